@@ -113,11 +113,15 @@ func (p *printer) clearestStatement(v *judge.SetVerdict, size statementSize) {
 		return
 	}
 
-	p.statement(&v.Statements[0], size.rows, size.notes)
+	folded := v.Statements[0]
+	folded.Rows = judge.Fold(folded.Rows)
+	p.statement(&folded, size.rows, size.notes)
 
 	legend := "A wrong balance is marked with !."
 	if marks := v.Statements[0].Marks; len(marks) > 0 && marks[0].Line > 0 {
 		legend = fmt.Sprintf("Look at the command marked >, in %s. %s", p.place(marks[0].Line), legend)
+	} else if len(marks) > 0 {
+		legend = "The start of the set is marked with >. " + legend
 	}
 	if more := len(v.Statements) - 1; more > 0 {
 		legend += fmt.Sprintf(" The report has %s.", count(more, "more wrong item", "more wrong items"))

@@ -6,7 +6,6 @@ import (
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // maxDiffering bounds the items that a failed set begins with. PrintDB has the others.
@@ -33,20 +32,12 @@ func (w *wrongBalance) isOn(node, balance string) bool {
 	return w.want != "" && balance != w.want && balance != "?"
 }
 
-// wrongBalances returns the items whose balance failed a check. What follows from the test set
-// takes precedence over the expected file.
-func wrongBalances(set *record.Set, checks []judge.Check) map[int64]wrongBalance {
+// wrongBalances returns the items of a set that have a wrong balance. A row of the expected file that is itself wrong does
+// not count.
+func wrongBalances(set *record.Set, v *judge.SetVerdict) map[int64]wrongBalance {
 	wrong := map[int64]wrongBalance{}
-	for i := range checks {
-		c := &checks[i]
-		if c.Verdict != judge.Fail || c.Check != testset.CheckBalance || isWrongRow(c) {
-			continue
-		}
-		item := c.Item
-		if _, known := wrong[item]; known && c.Source != judge.SourceOracle {
-			continue
-		}
-		if _, owned := set.Topology.Items.Cluster(item); owned {
+	for item, c := range balanceFailures(v) {
+		if _, owned := set.Topology.Items.Cluster(item); owned && !isWrongRow(c) {
 			wrong[item] = wrongBalance{wantedBalance(c, len(c.Nodes)), c.Nodes}
 		}
 	}
@@ -71,7 +62,7 @@ func (s *GradedSet) differing() (tables []balanceTable) {
 	if set == nil || set.Skipped || s.Verdict != judge.Fail {
 		return nil
 	}
-	at, byCluster, wrong := set.Owners(), nodesOf(set), wrongBalances(set, s.Checks)
+	at, byCluster, wrong := set.Owners(), nodesOf(set), wrongBalances(set, &s.SetVerdict)
 	items := slices.Sorted(maps.Keys(wrong))
 	for _, item := range modifiedItems(set) {
 		c, _ := at.End(item)

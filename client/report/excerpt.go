@@ -104,7 +104,7 @@ func (s *GradedSet) quotedLines() (list []record.Printed) {
 			add(p)
 		}
 	}
-	wrong := wrongBalances(s.Result, s.Checks)
+	wrong := wrongBalances(s.Result, &s.SetVerdict)
 	for _, p := range c.Balances {
 		if w, ok := wrong[p.Item]; ok && (len(w.nodes) == 0 || slices.Contains(w.nodes, p.Node)) {
 			add(p)

@@ -2,7 +2,6 @@ package report
 
 import (
 	"slices"
-	"strconv"
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/record"
@@ -58,31 +57,42 @@ func wrongItemsOf(set *record.Set, v *judge.SetVerdict) wrongItems {
 	return wrongItems{items: named, expected: expectedBalances(set, v)}
 }
 
-// expectedBalances returns the right balances of the items that have wrong ones. What the test set demands comes
-// before what the bank's answers give, and that comes before a row of the expected file.
+// expectedBalances returns the right balances of the items that have wrong ones, as the tables on the screen show them.
 func expectedBalances(set *record.Set, v *judge.SetVerdict) map[int64]string {
 	expected := map[int64]string{}
-	for i := range v.Statements {
-		for _, row := range v.Statements[i].Rows {
-			if row.Kind == "end" && row.Wrong && row.Balance != nil {
-				expected[v.Statements[i].Item] = strconv.FormatInt(*row.Balance, 10)
+	owners := set.Owners()
+	for item, c := range balanceFailures(v) {
+		if owner, owned := owners.End(item); owned {
+			expected[item] = wantedBalance(c, len(set.Topology.Clusters[owner].Nodes))
+		}
+	}
+	return expected
+}
+
+// balanceFailures returns, by item, which nodes have a wrong balance and what they should have. All tables take that
+// from the item's statement, so that they agree with it. An item without one gets the check against the test set, or
+// else the check of a row of the expected file.
+func balanceFailures(v *judge.SetVerdict) map[int64]*judge.Check {
+	failures := map[int64]*judge.Check{}
+	for _, source := range []string{judge.SourceExpected, judge.SourceOracle} { // the later one replaces the earlier
+		for i := range v.Checks {
+			if c := &v.Checks[i]; c.Verdict == judge.Fail && c.Check == testset.CheckBalance && c.Source == source {
+				failures[c.Item] = c
 			}
 		}
 	}
 
-	owners := set.Owners()
-	for i := range v.Checks {
-		c := &v.Checks[i]
-		owner, owned := owners.End(c.Item)
-		if c.Verdict != judge.Fail || c.Check != testset.CheckBalance || !owned {
+	for _, s := range v.Statements {
+		if s.Balances == nil {
 			continue
 		}
-
-		ofTestSet := c.Source == judge.SourceOracle && len(c.Balances) > 0
-		onlyOfRow := c.Source == judge.SourceExpected && expected[c.Item] == ""
-		if ofTestSet || onlyOfRow {
-			expected[c.Item] = wantedBalance(c, len(set.Topology.Clusters[owner].Nodes))
+		c := &judge.Check{Item: s.Item, Balances: s.Balances}
+		for _, b := range s.Balances {
+			if b.Node != "" {
+				c.Nodes = append(c.Nodes, b.Node)
+			}
 		}
+		failures[s.Item] = c
 	}
-	return expected
+	return failures
 }

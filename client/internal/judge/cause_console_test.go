@@ -104,8 +104,8 @@ func TestWhichLineAConsolesCauseNames(t *testing.T) {
 		"(1,2,1) (1,3,4) || 1=1 2=11 3=14":            2,
 		"(1,2,6) (1,3,7) || 1=-3 2=16 3=17":           0,
 		"(1,2,3) (1,2,3) | n1 | 1=7/10/10 2=13/10/10": 0,
-		// The second group shows the mistake, and the first one has the evidence.
-		"(1,3001,3) (2,3001,1) (5,6,1) (5,7,2) (7,8,4) || 1=7 2=9 3001=11 5=7 6=10 7=8 8=14": 1,
+		// The second group shows the mistake of both, and has the clearest statement.
+		"(1,3001,3) (2,3001,1) (5,6,1) (5,7,2) (7,8,4) || 1=7 2=9 3001=11 5=7 6=10 7=8 8=14": 3,
 	} {
 		if v := judgeKept(t, outcome.Rules{}, set)[0]; len(v.Causes) == 0 || v.Causes[0].Line != want {
 			t.Errorf("%s: want line %d: %+v", set, want, v.Causes)

@@ -12,7 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"paxbank/client/internal/judge/causes"
+	"paxbank/client/internal/judge/diagnosis"
 	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/record"
@@ -93,12 +93,12 @@ func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
 func TestWordingChangesNoDiagnosis(t *testing.T) {
 	planted(t, func(bug string, _ []string, sets []record.Set) {
 		j := examine.Set(&sets[0], nil, examine.HistorySteps)
-		want := causes.Of(j)
+		want := diagnosis.Of(j, nil).Causes
 		for i := range j.Findings {
 			f := &j.Findings[i]
 			f.Wording, f.Wanted.Words, f.Seen.Words = finding.Wording{Message: finding.Say("reworded")}, nil, nil
 		}
-		if diff := cmp.Diff(want, causes.Of(j), cmpopts.IgnoreFields(Cause{}, "Evidence", "Rule")); diff != "" {
+		if diff := cmp.Diff(want, diagnosis.Of(j, nil).Causes, cmpopts.IgnoreFields(Cause{}, "Evidence", "Rule")); diff != "" {
 			t.Errorf("%s (-before +after):\n%s", bug, diff)
 		}
 	})

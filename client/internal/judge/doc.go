@@ -72,6 +72,7 @@
 //	examine          from a record to its findings, verdict and points
 //	statement        the statements of the items that went wrong, with the transfers that explain them
 //	causes           the known mistakes, and which of them explain the findings
+//	diagnosis        joins statements and causes into one explanation
 //
 // Each exports few names, and internal/arch tests that. A check declares its kind of finding in its own package.
 package judge

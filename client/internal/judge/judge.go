@@ -3,12 +3,11 @@ package judge
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/causes"
+	"paxbank/client/internal/judge/diagnosis"
 	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
-	"paxbank/client/internal/judge/statement"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -19,24 +18,20 @@ type Findings struct{ judgement func() *examine.Judgement }
 // Examine returns the verdict of a set with its causes. Every source of records goes through it: nodes, adapters,
 // consoles, transcripts, stored runs and the browser. It does not modify the set.
 func Examine(set *record.Set, expected []testset.Expectation) (SetVerdict, Findings) {
-	j := withStatements(examine.Set(set, expected, examine.HistorySteps))
+	j := examine.Set(set, expected, examine.HistorySteps)
 	v := j.Report()
-	v.Statements = j.Statements
-	v.Causes = causes.Of(j)
+	diagnosis.Of(j, nil).Store(&v)
 	if v.Causes == nil { // nothing can be revised, and a large set need not stay in memory
 		return v, Findings{}
 	}
 	return v, Findings{func() *examine.Judgement { return j }}
 }
 
-func withStatements(j *examine.Judgement) *examine.Judgement {
-	j.Statements = statement.Of(j)
-	return j
-}
-
-// Statements returns those of a stored set, whose verdict and causes are known.
-func Statements(set *record.Set, expected []testset.Expectation) []Statement {
-	return statement.Of(examine.Set(set, expected, examine.HistorySteps))
+// Diagnose returns the causes and statements of a stored set, in a verdict without checks. earlier are the sets of its run
+// before it.
+func Diagnose(set *record.Set, expected []testset.Expectation, earlier []record.Set) (v SetVerdict) {
+	diagnosis.Of(examine.Set(set, expected, examine.HistorySteps), earlier).Store(&v)
+	return v
 }
 
 // Judge is Examine for a set that is not weighed against others.
@@ -73,18 +68,18 @@ func FindingsOf(set *record.Set, expected []testset.Expectation, v *SetVerdict) 
 	return Findings{lists.Lazy(func() *examine.Judgement {
 		madeByQuick := !slices.ContainsFunc(v.Checks, func(c Check) bool { return c.Check == onnodes.KindSerialisable.Name })
 		if madeByQuick {
-			return withStatements(examine.Set(set, expected, 0))
+			return examine.Set(set, expected, 0)
 		}
-		return withStatements(examine.Set(set, expected, examine.HistorySteps))
+		return examine.Set(set, expected, examine.HistorySteps)
 	})}
 }
 
 // Causes explains the findings that did not pass. REQUIRES: they are from FindingsOf.
-func (f Findings) Causes() []Cause { return causes.Of(f.judgement()) }
+func (f Findings) Causes() []Cause { return diagnosis.Of(f.judgement(), nil).Causes }
 
-// Weigh revises the causes of a run after its last set was judged. Verdicts and points do not change.
+// Weigh revises the causes and statements of a run after its last set was judged. Verdicts and points do not change.
 func Weigh(sets []record.Set, findings []Findings, verdicts []SetVerdict) {
-	causes.Weigh(sets, func(set int) *examine.Judgement { return findings[set].judgement() }, verdicts)
+	diagnosis.Revise(sets, func(set int) *examine.Judgement { return findings[set].judgement() }, verdicts)
 }
 
 // Weaknesses returns the wrong banks that pass a set, and the balances that a right one has after it. blank is its record

@@ -84,10 +84,11 @@ func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen [
 	return lists.Choose(effects, lack, most)
 }
 
-// Excerpt is [statement.Excerpt] for rows that have their text.
-func Excerpt(rows []Row, most int) []Row {
-	return statement.Excerpt(rows, most, func(i int) Row { return rows[i] })
-}
+// Excerpt is [statement.Excerpt].
+func Excerpt(rows []Row, limit int) []Row { return statement.Excerpt(rows, limit) }
+
+// Fold is [statement.Fold].
+func Fold(rows []Row) []Row { return statement.Fold(rows) }
 
 // With is [onconsole.With].
 func With(conduct *record.Conduct, set *record.Set) *record.Set { return onconsole.With(conduct, set) }

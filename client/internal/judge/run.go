@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"paxbank/client/internal/judge/diagnosis"
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
@@ -19,10 +20,8 @@ type RunCause struct {
 	Explained int `json:"explained"`
 }
 
-// NeedsSetsBefore reports whether a set failed because of the sets before it.
-func NeedsSetsBefore(v *SetVerdict) bool {
-	return slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == NotReset })
-}
+// NeedsSetsBefore reports whether a set has or may have failed because of what the sets before it have left.
+func NeedsSetsBefore(v *SetVerdict) bool { return diagnosis.NeedsSetsBefore(v.Causes) }
 
 // OfRun combines the causes of the sets of a run: the same mistake in several sets is one
 // cause. The one that shows in most sets comes first.

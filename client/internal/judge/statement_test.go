@@ -49,7 +49,7 @@ func TestStatementsOfAModelBankMarkItsBug(t *testing.T) {
 			continue
 		}
 		failed++
-		v := &SetVerdict{Statements: statement.Of(j)}
+		v := &SetVerdict{Statements: statement.NewLedger(j, nil, nil).Statements()}
 		if line := falselyCertain(v, m.lines); line != 0 {
 			t.Errorf("seed %d: line %d is certain, but %s hit %v on %v%s", seed, line, m.bug.names[0], m.lines, m.culprit, m)
 		}
@@ -61,7 +61,7 @@ func TestStatementsOfAModelBankMarkItsBug(t *testing.T) {
 		if pointsAt(v, m.lines) {
 			marked++
 		}
-		if diff := cmp.Diff(v.Statements, statement.Of(j)); diff != "" {
+		if diff := cmp.Diff(v.Statements, statement.NewLedger(j, nil, nil).Statements()); diff != "" {
 			t.Fatalf("seed %d has other statements the second time:\n%s", seed, diff)
 		}
 	}
@@ -241,7 +241,7 @@ func largeSet(tb testing.TB, rows, every int, items int64) *record.Set {
 }
 
 func TestALongStatementKeepsItsMarkAndItsSum(t *testing.T) {
-	s := Statements(largeSet(t, 2000, 2000, 3), nil)[0]
+	s := Judge(largeSet(t, 2000, 2000, 3), nil).Statements[0]
 	for _, rows := range [][]Row{s.Rows, Excerpt(s.Rows, 8)} {
 		balance := *rows[0].Balance
 		for _, r := range rows {

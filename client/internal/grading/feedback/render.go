@@ -166,11 +166,11 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 	if set.result.Verdict == judge.Pass || m.Result == nil || d.r.Inputs != d.sec.Inputs {
 		return
 	}
-	m.Statements = judge.Statements(m.Result, d.sec.Plan.Expected)
+	diagnosis := judge.Diagnose(m.Result, d.sec.Plan.Expected, setsBefore(d.recorded[at], m.Set))
+	m.Statements = diagnosis.Statements
 	planned := d.sec.Set(m.Set)
-	notReset := slices.ContainsFunc(m.Findings, func(f report.Finding) bool { return f.Name == judge.NotReset })
 	standsAlone := suite.Midflight(d.sec.Generated) || planned.Traffic // the student has no file with the sets before it
-	earlier := (notReset || d.sec.Plan.KeepState) && !standsAlone
+	earlier := (judge.NeedsSetsBefore(&diagnosis) || d.sec.Plan.KeepState) && !standsAlone
 	m.Line = planned.Line
 	sec := withRepeated(d.sec, run, m.Set)
 	m.Again = again(d.suite, sec, toRepeat(run, planned), set.score, len(d.r.Runs), m.Checks, d.recorded[at].NodeCmd, earlier)
@@ -214,4 +214,10 @@ func setOf(run *record.Run, number int) *record.Set {
 		}
 	}
 	return nil
+}
+
+// setsBefore returns the sets that a run has executed before the set with a number.
+// REQUIRES: the run has that set.
+func setsBefore(run *record.Run, number int) []record.Set {
+	return run.Sets[:slices.IndexFunc(run.Sets, func(s record.Set) bool { return s.Set.Number == number })]
 }

@@ -13,181 +13,203 @@ import (
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
-	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// consoleCauses returns the causes of a set that was run with the submission's own console. Each group of
-// items without a witness is explained by itself, and groups with the same explanation share a cause. What
-// is unknown has no cause.
-func (j inquiry) consoleCauses(open []int) (list []result.Cause) {
-	groups := j.explainGroups()
-	add := func(i int, x *explanation) {
-		f := &j.Findings[i]
-		at := slices.IndexFunc(list, func(c result.Cause) bool { return c.Name == x.mistake.Name })
-		if at < 0 {
-			at, list = len(list), append(list, j.consoleCause(f, x))
-		}
-		list[at].Checks, list[at].Items = append(list[at].Checks, i), lists.Merged(list[at].Items, f.Items)
-		if f.Item != 0 {
-			list[at].Items = lists.Merged(list[at].Items, []int64{f.Item})
-		}
-	}
-	failed := slices.DeleteFunc(slices.Clone(open), func(i int) bool { return !finding.Fails(j.Findings[i]) })
-	// A single balance is the best evidence, and that of the sender shows an overdraft best. Among equals, the
-	// clearest statement decides.
+// causesOnConsole returns the causes of a set that ran on a submission's own console. Findings with the same mistake
+// share a cause. A finding that is only unknown has none.
+func causesOnConsole(f failure) (causes []result.Cause) {
+	j := f.judgement
+	guessOfItem := guessMistakes(j.Console)
+
+	failed := lists.Filtered(f.open, func(i int) bool { return finding.Fails(j.Findings[i]) })
 	slices.SortStableFunc(failed, func(a, b int) int {
-		x, y := &j.Findings[a], &j.Findings[b]
-		return cmp.Or(asEvidence(x)-asEvidence(y), rankOf(j.Statements, x.Item)-rankOf(j.Statements, y.Item))
+		return slices.Compare(obscurityOf(&j.Findings[a], f.statements), obscurityOf(&j.Findings[b], f.statements))
 	})
+
 	for _, i := range failed {
-		f := &j.Findings[i]
-		item := f.Item
-		if len(f.Items) > 0 {
-			item = f.Items[0]
-		}
-		switch m := j.shownBy(f); {
-		case m != nil:
-			add(i, &explanation{mistake: m})
-		case groups[item] != nil:
-			add(i, groups[item])
-		case len(list) > 0: // a row, or the rest of a long list
-			list[0].Checks = append(list[0].Checks, i)
-		case f.Row != nil:
-			add(i, &explanation{mistake: expectedFile})
+		check := &j.Findings[i]
+		items := itemsOf(check)
+
+		g := &guess{mistake: mistakeOfConsoleFinding(j.Set.Console, check)}
+		switch {
+		case g.mistake != nil:
+		case items != nil && guessOfItem[items[0]] != nil:
+			g = guessOfItem[items[0]]
+		case len(causes) > 0: // a row of the expected file, or the rest of a long list
+			causes[0].Checks = append(causes[0].Checks, i)
+			continue
+		case check.Row != nil:
+			g.mistake = expectedFile
 		default:
-			add(i, &explanation{mistake: wrongPrinted})
+			g.mistake = unpredictedBalance
 		}
+
+		at := slices.IndexFunc(causes, func(c result.Cause) bool { return c.Name == g.mistake.name })
+		if at < 0 {
+			at = len(causes)
+			causes = append(causes, describeGuess(f, g, check))
+		}
+		causes[at].Checks = append(causes[at].Checks, i)
+		causes[at].Items = inFront(causes[at].Items, items)
 	}
-	return atMost(list, MaxCauses)
+	return causes
 }
 
-// asEvidence ranks a finding of a console's set: the lower, the better it shows a mistake.
-func asEvidence(f *finding.Finding) int {
+// itemsOf returns the items that a finding is about: a group, a single item, or none.
+func itemsOf(f *finding.Finding) []int64 {
+	if len(f.Items) == 0 && f.Item != 0 {
+		return []int64{f.Item}
+	}
+	return f.Items
+}
+
+// obscurityOf returns numbers by which to order the findings of a console: the lower, the better a finding shows a
+// mistake. The end of the program comes first, then an overdraft, then whatever has the clearest statement.
+func obscurityOf(f *finding.Finding, shown statements) []int {
+	isSingleBalance := f.Kind == onboth.KindPredictedBalance && f.Omitted == 0
 	switch {
 	case f.Kind == onboth.KindProcess:
-		return 0
+		return []int{0}
 	case slices.ContainsFunc(f.Balances, func(b result.NodeBalance) bool { return b.Got < 0 }):
-		return 1
-	case f.Kind == onboth.KindPredictedBalance && f.Omitted == 0:
-		return 2
+		return []int{1, shown.rank(f.Item)}
+	case isSingleBalance:
+		return []int{2, shown.rank(f.Item), 0}
+	case f.Kind.AboutWitness():
+		return []int{2, shown.rank(f.Items...), 1}
 	}
-	return 3
+	return []int{3, shown.rank(f.Item)}
 }
 
-// shownBy returns the mistake that a finding shows by itself, or nil.
-func (j inquiry) shownBy(f *finding.Finding) *mistake {
+// mistakeOfConsoleFinding returns the mistake that a finding of a console shows by itself, or nil.
+func mistakeOfConsoleFinding(console *record.Console, f *finding.Finding) *mistake {
 	switch {
-	case f.Kind == onboth.KindProcess && indexed.KilledAtLimit(j.Set.Console.Exit):
+	case f.Kind == onboth.KindProcess && indexed.KilledAtLimit(console.Exit):
 		return overLimit
-	case f.Kind == onboth.KindProcess && j.Set.Console.Crashed != "":
-		return crashed
+	case f.Kind == onboth.KindProcess && console.Crashed != "":
+		return nodeExits
 	case f.Kind == onboth.KindProcess:
-		return exits
+		return programEnds
 	case f.Kind == onboth.KindOverdraft:
 		return overdraft
 	case f.Kind == onboth.KindTotal:
 		return moneyCreated
 	case f.Kind == onboth.KindOutcome && f.Wanted.Outcome == outcome.Invalid:
-		return invalidDone
+		return invalidExecuted
 	case f.Kind == onboth.KindOutcome:
 		return readRefused
 	}
 	return nil
 }
 
-// refutedGroup is a group of items without a witness, whose mistake is looked for.
-type refutedGroup struct {
-	*onconsole.Refutation
-	// crossedRightly: in another group, all nodes have applied a transfer between clusters.
-	crossedRightly bool
+// describeGuess returns the cause of a guess, without its checks. check is the finding that shows the guess best. If a
+// statement shows a wrong balance of one of the finding's items, the cause takes its item and its balances from there.
+func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
+	j := f.judgement
+	if g.disagreement != nil && !slices.Contains(g.disagreement.Items, check.Item) {
+		// the replicas may agree on that item
+		check = g.disagreement
+	}
+
+	cause := g.mistake.cause(check.ShortText(), nil)
+	cause.Nodes = check.Nodes
+	if len(g.nodes) > 0 || check.Kind.Reason == onboth.ReplicasDiffer { // the finding names only the minority
+		cause.Nodes = g.nodes
+	}
+	if check.Command != nil {
+		cause.Line = check.Command.Line
+		cause.Command = check.Command.Text
+		if g.mistake == commitWithoutMajority {
+			cause.Title = answeredWithoutMajority
+		}
+	}
+
+	seen := check.Message.String()
+	item := check.Item
+	if s := statementOfGuess(f, g, check); s != nil {
+		seen = s.Title
+		item = s.Item
+		cause.Evidence = sentence.Clip(seen + quoteOfBalance(j.Console, s))
+		cause.Items = []int64{s.Item}
+		cause.OfBalance = true
+		if len(g.nodes) == 0 && cause.Nodes != nil {
+			cause.Nodes = s.Nodes
+		}
+	}
+
+	if transfer, found := blamedTransfer(j.Console, g, item); found {
+		cause.Line = j.Console.Commands[transfer].Line
+		cause.Command = j.Console.Commands[transfer].Text
+		if g.nodes == nil {
+			cause.Evidence = withWhatWasSaid(j.Console, transfer, seen, cause.Evidence)
+		}
+	}
+
+	cause.Evidence = strings.TrimPrefix(cause.Evidence, cause.Command+" is ") // reports print the command before it
+	if g.mistake == expectedFile {
+		pointAtRow(&cause, check, j.Findings)
+	}
+	addSuspects(&cause, g.suspects)
+	return cause
 }
 
-// explainGroups returns, by item, the explanations of the groups without a witness.
-func (j inquiry) explainGroups() map[int64]*explanation {
-	byItem := map[int64]*explanation{}
-	if j.Console == nil {
-		return byItem
+// statementOfGuess returns the clearest statement of a wrong balance that a guess explains: if possible of an item of
+// the transfers that it blames, or else of an item of a finding. It returns nil if there is none, or if the finding is
+// about something else than balances.
+func statementOfGuess(f failure, g *guess, check *finding.Finding) *result.Statement {
+	isOfBalances := check.Kind == onboth.KindPredictedBalance || check.Kind.AboutWitness()
+	if !isOfBalances || check.Command != nil {
+		return nil
 	}
-	p, budget := j.Console, onconsole.RefutationSteps
-	crossed := slices.ContainsFunc(p.Best.Steps, func(s witness.Step) bool { return s.Cross && s.Fate == witness.Committed })
-	var all []*explanation
-	for _, g := range p.Best.Refuted {
-		r := &refutedGroup{Refutation: p.RefutationOf(g, &budget), crossedRightly: crossed}
-		x := r.explain(p.Best.Reasons[g])
-		if reason := p.Best.Reasons[g]; x.mistake == replicasPart && reason.Kind.Reason == onboth.ReplicasDiffer {
-			x.disagreement = reason
-		}
-		all = append(all, x)
-		for _, item := range g.Items() {
-			byItem[item] = x
-		}
+
+	var transferred []int64
+	for _, position := range g.transfers {
+		transferred = append(transferred, f.judgement.Console.Commands[position].Items()...)
 	}
-	// What one group leaves open, another may have shown.
-	for _, x := range all {
-		shown := slices.DeleteFunc(slices.Clone(x.fits), func(fit explanation) bool {
-			return !slices.ContainsFunc(all, func(other *explanation) bool {
-				return other != x && other.suspects == nil && (other.mistake == fit.mistake || other.mistake == fit.form)
-			})
+	clearestOf := func(items []int64) *result.Statement {
+		return f.statements.clearest(func(s *result.Statement) bool {
+			return s.IsOfBalance() && slices.Contains(items, s.Item)
 		})
-		if narrowed := consensus(shown, nil); narrowed.mistake != nil {
-			*x = *narrowed
-		}
 	}
-	return byItem
+	return cmp.Or(clearestOf(transferred), clearestOf(itemsOf(check)))
 }
 
-// consoleCause describes an explanation by the first finding that follows from it.
-func (j inquiry) consoleCause(f *finding.Finding, x *explanation) result.Cause {
-	if x.disagreement != nil && !slices.Contains(x.disagreement.Items, f.Item) { // the replicas may agree on that item
-		f = x.disagreement
+// quoteOfBalance returns the line in which a console has printed the wrong balance of a statement, as the end of a
+// sentence.
+func quoteOfBalance(console *onconsole.Evidence, s *result.Statement) string {
+	printed := console.Printed[s.Item][cmp.Or(s.Nodes...)]
+	if printed == nil || printed.Text == "" {
+		return ""
 	}
-	out := result.Cause{Name: x.mistake.Name, Title: x.mistake.Title, Rule: x.mistake.Rule, Nodes: f.Nodes, Evidence: f.ShortText()}
-	if len(x.nodes) > 0 || f.Kind.Reason == onboth.ReplicasDiffer { // its nodes are only the minority
-		out.Nodes = x.nodes
-	}
-	if x.mistake == noMajority && f.Command != nil {
-		out.Title = answeredWithoutMajority
-	}
-	if f.Command != nil {
-		out.Line, out.Command = f.Command.Line, f.Command.Text
-	}
-	if k := blamedTransfer(j.Console, x, f.Item); k >= 0 {
-		c := &j.Console.Commands[k]
-		out.Line, out.Command = c.Line, c.Text
-		if x.nodes == nil {
-			out.Evidence = quoting(j.Console, k, f)
-		}
-	}
-	out.Evidence = strings.TrimPrefix(out.Evidence, out.Command+" is ") // the command stands before the evidence
-	if x.mistake == expectedFile {
-		pointAtRow(&out, f, j.Findings)
-	}
-	addSuspects(&out, x.suspects)
-	return out
+	return finding.QuotedLine(printed).String()
 }
 
-// blamedTransfer returns the position of a transfer that an explanation blames, if possible one of an item; or -1.
-func blamedTransfer(p *onconsole.Evidence, x *explanation, item int64) int {
-	if len(x.transfers) == 0 {
-		return -1
+// blamedTransfer returns the position of a transfer that a guess blames, if possible one that names an item.
+func blamedTransfer(console *onconsole.Evidence, g *guess, item int64) (position int, found bool) {
+	if len(g.transfers) == 0 {
+		return 0, false
 	}
-	return x.transfers[max(0, slices.IndexFunc(x.transfers, func(i int) bool { return indexed.NamesItem(&p.Commands[i], item) }))]
+	at := slices.IndexFunc(g.transfers, func(i int) bool { return indexed.NamesItem(&console.Commands[i], item) })
+	return g.transfers[max(at, 0)], true
 }
 
-// quoting returns the evidence of a finding with what the program printed about a transfer, which says more
-// than the line with the balance, and whether the server that was asked had been down.
-func quoting(p *onconsole.Evidence, transfer int, f *finding.Finding) string {
-	evidence := f.ShortText()
-	if k := slices.IndexFunc(p.Set.Console.Said, func(s record.Said) bool { return s.Command == transfer }); k >= 0 {
-		evidence = sentence.Clip(f.Message.String()) + finding.Quoted(p.Set.Console.Said[k].Text).String()
+// withWhatWasSaid returns the evidence of a cause that blames a transfer. It is what was seen, followed by what the
+// program has printed about the transfer; or the fallback, if it has printed nothing. It also says whether the server
+// that the client asks was down in an earlier set.
+func withWhatWasSaid(console *onconsole.Evidence, transfer int, seen, fallback string) string {
+	printed := console.Set.Console
+	text := fallback
+	if k := slices.IndexFunc(printed.Said, func(s record.Said) bool { return s.Command == transfer }); k >= 0 {
+		text = sentence.Clip(seen) + finding.Quoted(printed.Said[k].Text).String()
 	}
-	owner, _ := p.Index.Topology.Items.Cluster(p.Commands[transfer].From)
-	for _, n := range p.Index.Topology.Clusters[owner].Nodes {
-		if missed := p.Set.Console.Missed[n.ID]; missed > 0 && slices.Contains(p.Set.Set.Contacts, n.ID) {
-			evidence += fmt.Sprintf("; %s, which the client asks, was down in set %d", n.ID, missed)
+
+	bank := console.Index.Topology
+	owner, _ := bank.Items.Cluster(console.Commands[transfer].From)
+	for _, n := range bank.Clusters[owner].Nodes {
+		if missed := printed.Missed[n.ID]; missed > 0 && slices.Contains(console.Set.Set.Contacts, n.ID) {
+			text += fmt.Sprintf("; %s, which the client asks, was down in set %d", n.ID, missed)
 		}
 	}
-	return evidence
+	return text
 }

@@ -6,200 +6,309 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
-	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
-// firstLine returns the first line on which a diagnosis shows, or a high number.
-func (s *causeSearch) firstLine(f *diagnosis) int {
-	if len(f.calls) == 0 {
-		return 1 << 30
-	}
-	return s.Set.Calls[f.calls[0]].Command.Line
+// describer turns the explanations of a finished theory into causes.
+type describer struct {
+	evidence *evidence
+	theory   *theory
+	// model makes all mistakes of the theory, and otherwise answers rightly. It is nil if the set cannot be replayed.
+	model *model
 }
 
-// cause describes a diagnosis that explains checks.
-func (s *causeSearch) cause(f *diagnosis, checks []int) result.Cause {
-	call, evidence := s.prove(f)
-	evidence = cmp.Or(evidence, evidenceOf(&s.findings[checks[0]]))
-	for _, i := range f.problems {
-		if words := s.Set.Problems[i].Logged; words != "" { // the bank's own words come first
-			evidence = words + "; " + evidence
+// newDescriber returns the describer of a theory to which no rule will add anything.
+func newDescriber(e *evidence, t *theory) *describer {
+	m, _ := replayWithout(e, t, nil)
+	return &describer{evidence: e, theory: t, model: m}
+}
+
+// noCall stands for the position of a call where there is none.
+const noCall = -1
+
+// proof is the part of a record that shows a mistake best.
+type proof struct {
+	call int // where it shows, or noCall
+	text string
+	// statement is the one that the text is taken from, or nil.
+	statement *result.Statement
+}
+
+// describe returns the cause of an explanation. checks are the positions of the findings that follow from it.
+func (d *describer) describe(x *explanation, checks []int) result.Cause {
+	e := d.evidence
+	shown := d.prove(x)
+
+	text := cmp.Or(shown.text, evidenceOf(&e.findings[checks[0]]))
+	for _, i := range x.problems {
+		if logged := e.set.Problems[i].Logged; logged != "" { // the bank's own words come first
+			text = logged + "; " + text
 		}
 	}
-	title, rule := s.titleOf(f, call)
-	out := result.Cause{Name: f.Name, Title: title, Rule: rule, Evidence: evidence, Nodes: f.nodes, Items: f.items, Checks: checks}
-	for _, claim := range f.why {
-		if call >= 0 && !strings.Contains(out.Evidence, claim(s, call)) {
-			out.Evidence += "; " + claim(s, call)
+	for _, claim := range x.claims {
+		if shown.call != noCall && !strings.Contains(text, claim(e, shown.call)) {
+			text += "; " + claim(e, shown.call)
 		}
 	}
-	addSuspects(&out, f.suspects)
-	s.pointAtLine(&out, f.line)
-	s.pointAtCall(&out, call)
-	if found := s.balanceOf(f); found != nil {
-		out.Items = inFront([]int64{found.Item}, out.Items)
+
+	cause := x.mistake.cause(text, checks)
+	cause.Title = cmp.Or(d.preciseTitle(x, shown.call), x.title, cause.Title)
+	cause.Rule = cmp.Or(x.rule, cause.Rule)
+	if d.isUnfundedCommit(x) {
+		cause.Rule = fundsRule
 	}
-	return out
+	cause.Nodes = x.nodes
+	cause.Items = x.items
+	addSuspects(&cause, x.suspects)
+	pointAtLine(e, &cause, x.line)
+	pointAtProof(e, &cause, shown)
+	return cause
 }
 
-// pointAtCall makes a cause name a call, unless that is -1.
-func (s *causeSearch) pointAtCall(out *result.Cause, call int) {
-	if call < 0 {
-		return
+// prove returns the best proof of an explanation. Its text is "" if the explanation has none.
+func (d *describer) prove(x *explanation) proof {
+	if x.mistake == brokenAnswer && len(x.violations) > 0 {
+		return proveBrokenAnswer(d.evidence, x.violations)
 	}
-	c := &s.Set.Calls[call].Command
-	out.Line, out.Command = c.Line, c.Text
-	// The items of the command come first: their balances are printed.
-	own := c.Items()
-	if len(out.Items) > 0 {
-		own = slices.DeleteFunc(own, func(item int64) bool { return !slices.Contains(out.Items, item) })
+
+	byText := func(x *explanation) proof { return proof{call: noCall, text: x.text} }
+	if x.mistake == reportsDiffer && len(x.violations) > 0 { // the balances of such a node prove nothing
+		return byText(x)
 	}
-	out.Items = inFront(own, out.Items)
+
+	ways := []func(*explanation) proof{d.proveByBalance, d.proveByLeftover, d.proveByFinalRead, byText, d.proveByAnswer}
+	for _, way := range ways {
+		if shown := way(x); shown.text != "" {
+			return shown
+		}
+	}
+	return proof{call: noCall}
 }
 
-func inFront(first, items []int64) []int64 {
-	return slices.Concat(first, slices.DeleteFunc(slices.Clone(items), func(item int64) bool { return slices.Contains(first, item) }))
+// proveByBalance shows the clearest statement of a wrong balance that an explanation accounts for.
+func (d *describer) proveByBalance(x *explanation) proof {
+	e := d.evidence
+	s := e.statements.clearest(func(s *result.Statement) bool { return d.accountsFor(x, s) })
+	if s == nil {
+		return proof{}
+	}
+
+	call := blamedCall(e, s, x.provenCalls)
+	if x.suspects != nil && !slices.Contains(x.provenCalls, call) { // it may have been right, and was undone by another
+		call = noCall
+	}
+	shown := proveByStatement(e, s, call)
+
+	provenOfItem := lists.Intersection(x.provenCalls, e.index.TransfersOf([]int64{s.Item}, 0))
+	several := sentence.Claimed(len(provenOfItem) > 1, "; several transfers make the difference")
+	if line := lineOfLastingFailure(e, s.Nodes[0]); x.mistake == failureIgnored && line > 0 {
+		shown.text = fmt.Sprintf("%s%s: %s failed at line %d", s.Title, several, s.Nodes[0], line)
+		return shown
+	}
+	if call != noCall && d.isUnfundedCommit(x) {
+		shown.text = d.overdraftText(call)
+		return shown
+	}
+
+	shown.text += several
+	if call != noCall && d.theory.mistakeOfAnswer[call] == x.mistake {
+		shown.text += sentence.InBrackets(claimSentAgain(e, call))
+	}
+	otherNodes := lists.Filtered(without(x.nodes, s.Nodes), func(id string) bool { return len(x.nodeErrors[id]) > 0 })
+	shown.text += sentence.Claimed(otherNodes != nil, "; balances are also wrong on %s", strings.Join(otherNodes, " "))
+	return shown
 }
 
-// evidenceOf returns what a finding has seen, for want of a statement.
+// accountsFor reports whether a statement shows a wrong balance that follows from an explanation.
+func (d *describer) accountsFor(x *explanation, s *result.Statement) bool {
+	ofTransfer := d.theory.mistakeOfItem[s.Item] == x.mistake
+	ofStart := x.startErrors[s.Item] != 0 && slices.Contains(x.items, s.Item)
+	ofNode := slices.ContainsFunc(s.Nodes, func(id string) bool { return x.nodeErrors[id][s.Item] != 0 })
+	return s.IsOfBalance() && (ofTransfer || ofStart || ofNode)
+}
+
+// blamedCall returns the first call that a statement marks and that is among some proven calls. If there is none, it
+// returns the call that the statement alone proves wrong, or else noCall.
+func blamedCall(e *evidence, s *result.Statement, proven []int) int {
+	marked := markedCalls(e, *s)
+	if both := lists.Intersection(marked, proven); len(both) > 0 {
+		return both[0]
+	}
+	if len(s.Marks) == 1 && len(marked) == 1 && s.Marks[0].Needed {
+		return marked[0]
+	}
+	return noCall
+}
+
+// markedCalls returns the positions in the record of the calls that some statements mark.
+func markedCalls(e *evidence, shown ...result.Statement) (calls []int) {
+	for _, s := range shown {
+		for _, m := range s.Marks {
+			if call, found := slices.BinarySearch(e.index.CommandOfCall, m.Command); found {
+				calls = append(calls, call)
+			}
+		}
+	}
+	return calls
+}
+
+// proveByStatement returns the proof that sets the title of a statement against the answer to a call, which may be
+// noCall: "committed, but item 1 is 10 on n1 n2 n3, expected 7".
+func proveByStatement(e *evidence, s *result.Statement, call int) proof {
+	shown := proof{call: call, text: s.Title, statement: s}
+	if call != noCall {
+		shown.text = answerInWords(e.call(call)) + ", but " + s.Title
+	}
+	return shown
+}
+
+// lineOfLastingFailure returns the line of the command that has last stopped a node. It returns 0 if the node is live
+// at the end of the set.
+func lineOfLastingFailure(e *evidence, node string) (line int) {
+	if slices.Contains(e.set.LiveAtEnd, node) {
+		return 0
+	}
+	for _, event := range e.set.Events {
+		if slices.Contains(event.Nodes, node) && faults.Does(event.CommandKind(), faults.Stops) {
+			line = event.Line
+		}
+	}
+	return line
+}
+
+// proveByLeftover shows the lock or record that an explanation of leftovers accounts for.
+func (d *describer) proveByLeftover(x *explanation) proof {
+	isOfLeftovers := x.mistake == lockNotReleased || x.mistake == leftBehind || x.mistake == neverFinished
+	if !isOfLeftovers || len(x.leftoversOn) == 0 {
+		return proof{}
+	}
+
+	e := d.evidence
+	if s := e.statements.clearest(func(s *result.Statement) bool { return s.Kind == "lock" }); s != nil {
+		return proveByStatement(e, s, blamedCall(e, s, nil))
+	}
+	return proof{call: noCall, text: countLeftovers(e.index.Node(x.leftoversOn[0]))}
+}
+
+// countLeftovers says what a node has left at the end of the set: "2 locks left on n1 at the end".
+func countLeftovers(n *record.Node) string {
+	switch {
+	case n.Locks > 0:
+		return sentence.Counted(n.Locks, "lock") + " left on " + n.ID + " at the end"
+	case n.UndoRecords > 0:
+		return sentence.Counted(n.UndoRecords, "undo record") + " left on " + n.ID + " at the end"
+	case n.Prepared > 0:
+		return sentence.Counted(n.Prepared, "transfer") + " still prepared on " + n.ID + " at the end"
+	}
+	return sentence.Counted(n.Decided, "decision") + " still to be delivered on " + n.ID
+}
+
+// proveByFinalRead shows a read after the last command, if no command of the set shows the mistake of an explanation.
+func (d *describer) proveByFinalRead(x *explanation) proof {
+	e := d.evidence
+	if len(x.audits) == 0 || len(x.wrongAnswers) > 0 || len(x.transferErrors) > 0 {
+		return proof{}
+	}
+
+	clearestFirst := slices.SortedStableFunc(slices.Values(x.audits), func(a, b int) int {
+		return cmp.Compare(e.statements.rank(e.set.Audit[a].Item), e.statements.rank(e.set.Audit[b].Item))
+	})
+	for _, k := range clearestFirst {
+		if audit := &e.set.Audit[k]; audit.Outcome == outcome.Value && audit.Value != d.model.balance(audit.Item) {
+			return d.proveByFinalValue(x, audit)
+		}
+	}
+
+	if x.text != "" {
+		return proof{}
+	}
+	return proof{call: noCall, text: whyUnread(&e.set.Audit[x.audits[0]])}
+}
+
+// proveByFinalValue shows a wrong value that a read after the last command has returned. For a read of an uncommitted
+// transfer it names that transfer, if only one fits.
+func (d *describer) proveByFinalValue(x *explanation, audit *record.AuditRead) proof {
+	e := d.evidence
+	balance := d.model.balance(audit.Item)
+	against := "expected"
+	if d.theory.mistakeOfItem[audit.Item] != nil { // the read may be what is right
+		against = "but its balance is"
+	}
+	shown := proof{call: noCall}
+	shown.statement = e.statements.clearest(func(s *result.Statement) bool { return s.Item == audit.Item })
+	shown.text = fmt.Sprintf("%s returned %d for item %d at the end, %s %d",
+		audit.Node, audit.Value, audit.Item, against, balance)
+
+	seen := e.uncommittedTransfersChanging(audit.Item, audit.Value-balance, len(e.set.Calls))
+	if x.mistake == dirtyRead && len(seen) == 1 {
+		shown.call = seen[0]
+		shown.text = answerInWords(e.call(seen[0])) + ", but " + shown.text
+	}
+	return shown
+}
+
+// whyUnread says why an item could not be read at the end of the set.
+func whyUnread(audit *record.AuditRead) string {
+	return sentence.Clip(fmt.Sprintf("item %d cannot be read at the end: %s",
+		audit.Item, cmp.Or(audit.Message, "no answer")))
+}
+
+// evidenceOf returns in short what a finding has seen, for a cause that has no better proof.
 func evidenceOf(f *finding.Finding) string {
-	if f.Kind == onboth.KindPredictedBalance && f.Difference != nil { // that begins with the node
+	if f.Kind == onboth.KindPredictedBalance && f.Difference != nil { // its text begins with the node
 		return fmt.Sprintf("item %d on %s", f.Item, f.ShortText())
 	}
 	return f.ShortText()
 }
 
-// other describes checks that no diagnosis explains, by the first of them.
-func (s *causeSearch) other(checks []int) result.Cause {
-	first := &s.findings[checks[0]]
-	m := s.plainMistake(first)
-	out := result.Cause{Name: m.Name, Title: m.Title, Rule: cmp.Or(first.Rule, m.Rule), Nodes: first.Nodes, Evidence: evidenceOf(first), Checks: checks}
-	if m == unread {
-		owed := func(a record.AuditRead) bool { return a.Outcome != outcome.Value && !s.facts().MayStayLocked(a.Item) }
-		if k := slices.IndexFunc(s.Set.Audit, owed); k >= 0 {
-			out.Evidence = s.unread(k)
+// pointAtLine makes a cause name a line of the test set, unless the line is 0.
+func pointAtLine(e *evidence, cause *result.Cause, line int) {
+	if position := e.index.CommandOnLine(line); position >= 0 && line > 0 {
+		cause.Line = line
+		cause.Command = e.set.Set.Commands[position].Text
+	}
+}
+
+// pointAtProof makes a cause name the call of a proof, and puts the items of the proof in front of its other items.
+func pointAtProof(e *evidence, cause *result.Cause, shown proof) {
+	if shown.call != noCall {
+		c := &e.call(shown.call).Command
+		cause.Line = c.Line
+		cause.Command = c.Text
+
+		own := c.Items()
+		if len(cause.Items) > 0 {
+			own = lists.Intersection(own, cause.Items)
+		}
+		cause.Items = inFront(own, cause.Items)
+	}
+	if shown.statement != nil {
+		cause.Items = inFront([]int64{shown.statement.Item}, cause.Items)
+		cause.OfBalance = shown.statement.IsOfBalance()
+	}
+}
+
+// inFront returns some first items, followed by the other items of a list.
+func inFront(first, items []int64) []int64 { return slices.Concat(first, without(items, first)) }
+
+// addSuspects adds to a cause the mistakes that would each explain it.
+func addSuspects(cause *result.Cause, suspects []*mistake) {
+	var titles []string
+	for i, m := range suspects {
+		cause.Suspects = append(cause.Suspects, m.name)
+		if m.name == cause.Name && i > 0 {
+			titles = append(titles, "another mistake with this effect")
+		} else {
+			titles = append(titles, m.title)
 		}
 	}
-	// The lines of these findings are all that name an item, and the nodes may only show a consequence.
-	ofBalances := m.Name == wrongBalance.Name || m == replicasPart
-	// An answer may follow from a wrong balance, also one that a transfer without an outcome hides.
-	oneAnswer := m != noOrder || len(first.Lines) == 1 && len(s.facts().UnknownTransfers) == 0 && len(s.errors) == 0
-	if len(first.Lines) > 0 && !ofBalances && oneAnswer {
-		s.pointAtLine(&out, first.Lines[0])
-	}
-	if ofBalances && (first.Kind != onnodes.KindAgreement || len(first.Nodes) > 1) {
-		out.Nodes = nil
-	}
-	if found := s.statementOf(isOfBalance); ofBalances && found != nil {
-		call := s.blamedBy(found, nil)
-		out.Evidence, out.Items = s.headline(found, call), []int64{found.Item}
-		s.pointAtCall(&out, call)
-	}
-	if first.Row != nil {
-		pointAtRow(&out, first, s.findings)
-	}
-	return out
-}
-
-// pointAtLine makes a cause name a line, unless that is 0.
-func (s *causeSearch) pointAtLine(c *result.Cause, line int) {
-	if i := s.CommandOnLine(line); i >= 0 && line > 0 {
-		c.Line, c.Command = line, s.Set.Set.Commands[i].Text
-	}
-}
-
-// pointAtRow makes a cause name the row of the expected file, as file:line.
-func pointAtRow(c *result.Cause, f *finding.Finding, all []finding.Finding) {
-	c.Line, c.Command, c.Evidence = 0, "", fmt.Sprintf("%s:%d: %s", f.Row.File, f.Row.Line, c.Evidence)
-	if !f.WrongRow {
-		return
-	}
-
-	c.Title = wrongRow
-	c.Evidence += ". The row is wrong: " + f.WhyWrong.String()
-	againstBank := func(other finding.Finding) bool { return other.Verdict != result.Pass && !other.WrongRow }
-	if !slices.ContainsFunc(all, againstBank) {
-		c.Title = "the bank is right, and " + wrongRow
-	}
-}
-
-// whyUnfinished returns what has kept a set from running to its end.
-func whyUnfinished(set *record.Set) *mistake {
-	lacksCall := func(p record.Problem) bool {
-		return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
-	}
-	stopped := func(p record.Problem) bool { return p.Kind == record.Stopped }
-	lacksLeader := func(p record.Problem) bool { return p.LikelyKind() == record.NoLeader }
-	switch {
-	case slices.ContainsFunc(set.Problems, lacksCall):
-		return noCall
-	case slices.ContainsFunc(set.Problems, stopped) && len(set.Calls) == 0:
-		return notStarted
-	case slices.ContainsFunc(set.Problems, lacksLeader):
-		return lateLeader
-	}
-	return notSettled
-}
-
-// unread says why an item could not be read at the end of the set.
-func (s *causeSearch) unread(audit int) string {
-	a := &s.Set.Audit[audit]
-	return sentence.Clip(fmt.Sprintf("item %d cannot be read at the end: %s", a.Item, cmp.Or(a.Message, "no answer")))
-}
-
-// plainMistakes say what a finding of each kind shows, without a diagnosis.
-var plainMistakes = map[*finding.Kind]*mistake{
-	onnodes.KindContract:         broken,
-	examine.KindUnusable:         unable,
-	onnodes.KindSerialisable:     noOrder,
-	onnodes.KindLevels:           readOrder,
-	onnodes.KindAuditUnanswered:  unread,
-	onboth.KindPredictedBalance:  wrongPrinted,
-	onnodes.KindCommittedBalance: wrongBalance,
-	onboth.KindTotal:             wrongBalance,
-	onboth.KindOverdraft:         overdraft,
-	onnodes.KindAgreement:        replicasPart,
-	onnodes.KindLostCommit:       lost,
-	onnodes.KindState:            impossibleState,
-}
-
-func (s *causeSearch) plainMistake(f *finding.Finding) *mistake {
-	switch {
-	case f.Kind == examine.KindUnfinished:
-		return whyUnfinished(s.Set)
-	case f.Kind == onboth.KindStuck && f.Problem.Kind == record.NoLeader:
-		return noLeader
-	case f.Kind == onboth.KindStuck && f.Problem.Reason == outcome.NoStatus:
-		return hangs
-	case f.Kind == onnodes.KindReplication && finding.Fails(*f):
-		return notReplicated
-	case f.Row == nil:
-		return cmp.Or(plainMistakes[f.Kind], unwitnessed[f.Kind.Reason], &mistake{Name: "other", Title: "other checks do not pass"})
-	case testset.Measured(f.Row.Check):
-		return tooSlow
-	}
-	return expectedFile // all that the test set itself implies is right
-}
-
-// addSuspects adds the mistakes that would explain a cause.
-func addSuspects(c *result.Cause, list []*mistake) {
-	for i, m := range list {
-		joint := "; or "
-		if i == 0 {
-			joint = ". Each of these would explain it: "
-		}
-		title := m.Title
-		if m.Name == c.Name && i > 0 {
-			title = "another mistake with this effect"
-		}
-		c.Suspects, c.Evidence = append(c.Suspects, m.Name), c.Evidence+joint+title
-	}
+	cause.Evidence += sentence.Claimed(titles != nil, ". Each of these would explain it: %s",
+		strings.Join(titles, "; or "))
 }

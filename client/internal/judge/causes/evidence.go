@@ -1,114 +1,237 @@
 package causes
 
 import (
-	"fmt"
+	"maps"
 	"slices"
-	"strings"
 
-	"paxbank/client/internal/reading/faults"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// prove returns the command that shows a diagnosis best, or -1, and what was seen there. The
-// items in the text are those of the command, and its numbers are in the record.
-func (s *causeSearch) prove(f *diagnosis) (call int, text string) {
-	for _, try := range [...]func(*diagnosis) (int, string){s.contract, s.stated, s.lock, s.finalRead, s.told} {
-		if call, text = try(f); text != "" {
-			return call, text
-		}
-	}
-	return s.reply(f)
+// violationOfTwoBalances is the call of a violation by a node that reports two balances for one item.
+const violationOfTwoBalances = "Balance, Database"
+
+// evidence is what the rules know about a set that ran on nodes. Nothing changes it after gatherEvidence.
+//
+// Calls are given by their position in the record, and clusters by their position in the topology.
+type evidence struct {
+	set   *record.Set
+	index *indexed.Index
+	nodes *onnodes.Evidence // nil if the set has no results
+
+	rows       []testset.Expectation
+	findings   []finding.Finding
+	open       []int // the positions of the findings that are to be explained
+	statements statements
+	refuted    Refuted
+
+	// replayable means that the record is complete enough for the model. Otherwise the fields below are not set.
+	replayable bool
+	// anyOrder accepts every answer that some order of the commands explains.
+	anyOrder bool
+	// prediction is nil for a set with mid-flight commands.
+	prediction *oracle.Expectation
+	timeline   *indexed.Timeline
+
+	namedItems [][]int64 // by cluster: the items that the set names, ascending
+	isNamed    map[int64]bool
+	// mayLag has the nodes that came back, and rightly have not caught up yet.
+	mayLag map[string]bool
+	// reportsTwoBalances has the nodes that contradict themselves, so that their balances prove nothing.
+	reportsTwoBalances map[string]bool
+	// undecided has, by node, the changes of prepared transfers that may rightly wait for a cluster out of reach.
+	undecided map[string]change
 }
 
-// answerOf returns the answer to a call in words.
-func answerOf(c *record.Call) string {
-	if c.Outcome == outcome.Unknown || c.Outcome == "" {
-		if c.Node != "" {
-			return "no clear answer"
-		}
-		return "no answer"
+// gatherEvidence returns the evidence of a failure on nodes.
+func gatherEvidence(f failure, anyOrder bool) *evidence {
+	j := f.judgement
+	e := &evidence{
+		set: j.Set, nodes: j.Nodes, rows: j.Rows, findings: j.Findings,
+		open: f.open, statements: f.statements, refuted: f.refuted, anyOrder: anyOrder,
 	}
-	return strings.ReplaceAll(string(c.Outcome), "_", " ")
+	if e.nodes == nil && e.set.Unfinished == "" {
+		e.nodes = onnodes.Gather(e.set)
+	}
+	if e.nodes == nil {
+		e.index = indexed.New(e.set)
+		return e
+	}
+	e.index = e.nodes.Index
+
+	if len(e.index.CommandOfCall) != len(e.set.Calls) {
+		return e
+	}
+	if e.midflight() {
+		// After a crash in mid-flight, the other nodes may have failed only because that one was missing.
+		e.replayable = len(e.set.Crashed) == 0
+	} else {
+		e.prediction = onnodes.Predict(e.set)
+		e.replayable = e.prediction != nil
+	}
+
+	if e.replayable {
+		e.gatherItems()
+		e.gatherNodes()
+	}
+	return e
 }
 
-// failedAt returns the line at which a node failed last, or 0.
-func (s *causeSearch) failedAt(id string) (line int) {
-	for i := range s.Set.Events {
-		if e := &s.Set.Events[i]; slices.Contains(e.Nodes, id) && faults.Does(e.CommandKind(), faults.Stops) {
-			line = e.Line
+// gatherItems notes which items the set names.
+func (e *evidence) gatherItems() {
+	e.isNamed = map[int64]bool{}
+	for i := range e.set.Calls {
+		for _, item := range e.call(i).Command.Items() {
+			e.isNamed[item] = true
 		}
 	}
-	return line
+
+	e.namedItems = make([][]int64, len(e.index.Topology.Clusters))
+	for _, item := range slices.Sorted(maps.Keys(e.isNamed)) {
+		if cluster, exists := e.index.OwnerAtEnd(item); exists {
+			e.namedItems[cluster] = append(e.namedItems[cluster], item)
+		}
+	}
 }
 
-// finalRead shows a read at the end of the set, if no command of the set shows the mistake.
-func (s *causeSearch) finalRead(f *diagnosis) (int, string) {
-	if slices.ContainsFunc(f.calls, func(i int) bool { return s.blamed[i] == f || len(s.effects[i]) > 0 }) {
-		return -1, ""
-	}
-	byClarity := func(a, b int) int {
-		return rankOf(s.statements, s.Set.Audit[a].Item) - rankOf(s.statements, s.Set.Audit[b].Item)
-	}
-	for _, k := range slices.SortedStableFunc(slices.Values(f.audits), byClarity) {
-		a := &s.Set.Audit[k]
-		want := s.asRecorded.balance(a.Item)
-		if a.Outcome != outcome.Value || a.Value == want {
-			continue
+// gatherNodes notes how far each node must and may have come, and what its balances are worth.
+func (e *evidence) gatherNodes() {
+	e.timeline = e.index.Timeline()
+	spans := e.timeline.Span
+
+	e.mayLag = map[string]bool{}
+	for id := range e.index.ClusterOfNode {
+		if slices.Contains(e.nodes.MayLag, id) || e.sawNoCommitSinceRecovery(id) {
+			e.mayLag[id] = true
+			blamed := slices.ContainsFunc(e.open, func(i int) bool { return slices.Contains(e.findings[i].Nodes, id) })
+			spans[id] = indexed.Span{To: spans[id].To, Unknown: !blamed}
 		}
-		against := "expected"
-		if s.errors[a.Item] != nil { // the read may be the right one
-			against = "but its balance is"
-		}
-		text := fmt.Sprintf("%s returned %d for item %d at the end, %s %d", a.Node, a.Value, a.Item, against, want)
-		if seen := s.visible(a.Item, a.Value-want, len(s.Set.Calls)); f.mistake == dirtyRead && len(seen) == 1 {
-			return seen[0], answerOf(&s.Set.Calls[seen[0]]) + ", but " + text
-		}
-		return -1, text
 	}
-	if len(f.audits) > 0 && f.evidence == "" {
-		return -1, s.unread(f.audits[0])
+
+	// A node that is cut off may have applied what it has answered itself.
+	for i := range e.set.Calls {
+		if c := e.call(i); c.Outcome == outcome.Committed && slices.Contains(e.index.CutOff, c.Node) {
+			span := spans[c.Node]
+			span.To = max(span.To, i+1)
+			spans[c.Node] = span
+		}
 	}
-	return -1, ""
+
+	e.undecided = map[string]change{}
+	for i := range e.set.Nodes {
+		e.undecided[e.set.Nodes[i].ID] = e.undecidedChanges(&e.set.Nodes[i])
+	}
+
+	e.reportsTwoBalances = map[string]bool{}
+	for _, v := range e.set.Violations {
+		if v.Call == violationOfTwoBalances {
+			e.reportsTwoBalances[v.Node] = true
+		}
+	}
 }
 
-// visible returns the transfers before a position that did not commit and would change an item by an amount.
-func (s *causeSearch) visible(item, by int64, before int) []int {
-	return slices.DeleteFunc(s.TransfersOf([]int64{item}, 0), func(i int) bool {
-		c := &s.Set.Calls[i]
-		return i >= before || c.Outcome == outcome.Committed || changeOf(c, -1, 1, change{item: 0})[item] != by
+// sawNoCommitSinceRecovery reports whether a node has come back under lenient rules, has not caught up, and has had no
+// reason to, because its cluster has committed nothing since.
+func (e *evidence) sawNoCommitSinceRecovery(id string) bool {
+	absences := e.timeline.Absences[id]
+	n := e.index.Node(id)
+	if absences == nil || !e.index.Lenient() || n == nil {
+		return false
+	}
+
+	cluster := e.clusterOf(id)
+	notAhead := func(peer *record.Node) bool { return peer.AppliedIndex <= n.AppliedIndex }
+	if n.AppliedIndex > 0 && lists.All(e.index.NodesOfCluster[cluster], notAhead) {
+		return false
+	}
+
+	since := e.index.TransfersOf(e.namedItems[cluster], absences[len(absences)-1].To)
+	return lists.All(since, func(i int) bool {
+		refusedByOther := e.call(i).Outcome.WithoutEffect() && e.call(i).Node != id // a leader must have caught up
+		return refusedByOther || !e.wasLive(id, i)
 	})
 }
 
-// told returns what was noted when the diagnosis was made.
-func (s *causeSearch) told(f *diagnosis) (int, string) { return -1, f.evidence }
-
-// contract shows an answer that breaks the protocol.
-func (s *causeSearch) contract(f *diagnosis) (int, string) {
-	if len(f.violations) == 0 || f.mistake != broken && f.mistake != twoSums {
-		return -1, ""
-	}
-	first := &s.Set.Violations[f.violations[0]]
-	if f.mistake == twoSums {
-		return -1, first.Node + ": " + first.Got
-	}
-	answered := slices.ContainsFunc(s.Set.Calls, func(c record.Call) bool { return c.Outcome.Definite() })
-	if first.Field == "result" && !answered {
-		return -1, fmt.Sprintf("none of the %d commands got a result, only %s: is the handler still empty?", len(s.Set.Calls), first.Got)
-	}
-	for _, k := range f.violations {
-		v := &s.Set.Violations[k]
-		if i := s.CallOfViolation(v); i >= 0 && v.Field == first.Field {
-			return i, fmt.Sprintf("%s of %s: %s is %s", v.Call, v.Node, v.Field, v.Got)
+// undecidedChanges returns what a node has changed for prepared transfers that may rightly stay undecided.
+func (e *evidence) undecidedChanges(n *record.Node) change {
+	cluster := e.clusterOf(n.ID)
+	changes := change{}
+	for _, row := range onnodes.PreparedEntries(n) {
+		// A cluster without a majority cannot decide, so it may keep whatever it has prepared.
+		if e.nodes.HasQuorum[cluster] && !e.nodes.MayStayPrepared(cluster, row) {
+			continue
+		}
+		if row.Role == "coordinator" {
+			changes[row.From] -= row.Amount
+		} else {
+			changes[row.To] += row.Amount
 		}
 	}
-	return -1, fmt.Sprintf("%s of %s: %s is %s", first.Call, first.Node, first.Field, first.Got)
+	return changes
 }
 
-// reaches reports whether a node belongs to the cluster that a transfer is sent to.
-func (s *causeSearch) reaches(id string, c *testset.Command) bool {
-	at, ok := s.OwnerAtEnd(c.From)
-	own, known := s.ClusterOfNode[id]
-	return ok && known && own == at
+// midflight reports whether the set has run with mid-flight commands. Its requests then overlap, and it has no
+// prediction.
+func (e *evidence) midflight() bool { return e.set.Midflight != nil }
+
+// failedChecks returns the positions of the open findings of a kind that have failed.
+func (e *evidence) failedChecks(kind *finding.Kind) []int {
+	return lists.Filtered(e.open, func(i int) bool {
+		return e.findings[i].Kind == kind && finding.Fails(e.findings[i])
+	})
 }
+
+// clusterOf returns the cluster of a node.
+func (e *evidence) clusterOf(node string) int { return e.index.ClusterOfNode[node] }
+
+// clusterID returns the name of a cluster, such as "c1".
+func (e *evidence) clusterID(cluster int) string { return e.index.Topology.Clusters[cluster].ID }
+
+// firstNodeOf returns the node that the topology lists first in a cluster.
+func (e *evidence) firstNodeOf(cluster int) string {
+	return e.index.Topology.Clusters[cluster].Nodes[0].ID
+}
+
+// mustBeCurrent reports whether a node must have all that its cluster has committed, at the end of the set.
+func (e *evidence) mustBeCurrent(n *record.Node) bool {
+	return e.index.LiveAndConnected(n.ID) && !e.mayLag[n.ID]
+}
+
+// isComparable reports whether the balances of a node can be compared with the model: it has reported them, without
+// contradicting itself, and it is known how far it should have come.
+func (e *evidence) isComparable(n *record.Node) bool {
+	return n.Complete() && !e.timeline.Span[n.ID].Unknown && !e.reportsTwoBalances[n.ID]
+}
+
+// decidedBalance returns the balance of an item on a node, without the transfers that may rightly stay undecided.
+func (e *evidence) decidedBalance(n *record.Node, item int64) int64 {
+	return e.index.Balance(n, item) - e.undecided[n.ID][item]
+}
+
+// isBehind reports whether a node that must be current has applied fewer entries than another, and has a state that its
+// cluster can have had.
+func (e *evidence) isBehind(n *record.Node) bool {
+	best := e.nodes.MostAdvanced[e.clusterOf(n.ID)]
+	appliedFewer := best != nil && n.AppliedIndex < best.AppliedIndex
+	return appliedFewer && e.mustBeCurrent(n) && e.isSmall() && e.nodes.HasPastState(n)
+}
+
+// The sizes of sets, in calls, above which the rules search less.
+const (
+	// smallSet is the size up to which all rival explanations are collected.
+	smallSet = 500
+	// ManyCalls is the size above which only the pattern that explains most balances is tried on the model.
+	ManyCalls = 5000
+)
+
+// isSmall reports whether the set is small enough to collect all rival explanations.
+func (e *evidence) isSmall() bool { return len(e.set.Calls) <= smallSet }
+
+// isHuge reports whether the set is so large that each pass over it counts.
+func (e *evidence) isHuge() bool { return len(e.set.Calls) > ManyCalls }

@@ -3,121 +3,180 @@ package causes
 import (
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// special is a form of a mistake that says how it came about. That needs a claim which the record supports.
-type special struct {
+// A special form of a mistake says how the mistake came about: "a transfer that was sent again is applied twice". A
+// form is named only if the record shows its circumstance, and mostly only beside a control: a transfer that went
+// right without that circumstance.
+
+// specialForm is a form of a general mistake, with the claim that it rests on.
+type specialForm struct {
 	general, form *mistake
 	claim         claim
 	strength      strength
 }
 
-// claim returns its sentence about a call, or "" if the record does not show it.
-type claim func(s *causeSearch, call int) string
-
-// strength is how much a claim shows, if no other form fits.
+// strength says how much a claim shows, if no other form fits.
 type strength int
 
 const (
-	// conclusive: the claim shows the form.
+	// A conclusive claim shows its form.
 	conclusive strength = iota
-	// circumstantial: it does only beside a control, since the bank may make the mistake in all circumstances.
+	// A circumstantial claim shows its form only beside a control, since the bank may make the mistake in any case.
 	circumstantial
-	// suggestive: the form is never more than a suspect.
+	// A suggestive claim makes its form a suspect, and never more.
 	suggestive
 )
 
-var specials = []special{
-	{notCredited, foreignItem, (*causeSearch).listedBySender, conclusive},
-	{doneAnyway, noMajority, (*causeSearch).withoutMajority, conclusive},
-	{twice, twiceResent, (*causeSearch).sentAgain, circumstantial},
-	{twice, twiceReplayed, (*causeSearch).failureFollowed, circumstantial},
-	{lost, earlyAnswer, (*causeSearch).answeredApart, suggestive},
-	{lost, earlyAnswer, inFlight((*causeSearch).answeredEarly), conclusive},
-	{lost, memoryLost, inFlight((*causeSearch).onlyOnDisks), circumstantial},
-	{lost, lostByLeader, inFlight((*causeSearch).missedByFollower), circumstantial},
-	{notCredited, halfDone, inFlight((*causeSearch).committedByCoordinator), circumstantial},
+// specialForms are all known forms of mistakes with transfers.
+var specialForms = []specialForm{
+	{notCredited, foreignItem, claimSenderHasReceiver, conclusive},
+	{executedAlthoughFailed, commitWithoutMajority, claimNeverHadMajority, conclusive},
+	{appliedTwice, twiceAfterResend, claimSentAgain, circumstantial},
+	{appliedTwice, twiceAfterRecovery, claimFailureFollowed, circumstantial},
+	{commitLost, earlyAnswer, claimAnsweredWhileCutOff, suggestive},
+	{commitLost, earlyAnswer, inOneSituation(claimAnsweredEarly), conclusive},
+	{commitLost, stateLost, inOneSituation(claimOnlyOnDisks), circumstantial},
+	{commitLost, lostByLeader, inOneSituation(claimMissedByNextLeader), circumstantial},
+	{notCredited, decisionsDiffer, inOneSituation(claimOnlyCoordinatorCommitted), circumstantial},
 	// No vote is in the record, so these two cannot be told apart.
-	{halfDone, earlyVote, inFlight((*causeSearch).prepareWithoutMajority), suggestive},
-	{halfDone, missingVote, inFlight((*causeSearch).prepareWithoutMajority), suggestive},
-	{creditedAnyway, earlyCommit, inFlight((*causeSearch).abortedByCoordinator), conclusive},
-	{creditedAnyway, notUndone, inFlight((*causeSearch).noCommitLogged), suggestive},
-	{debitedTwice, notPaidBack, (*causeSearch).mayHaveAbortedFirst, suggestive},
-	{creditedTwice, notUndone, (*causeSearch).mayHaveAbortedFirst, suggestive},
-	{notDebited, undoneTwice, (*causeSearch).mayHaveAbortedFirst, suggestive},
+	{decisionsDiffer, earlyVote, inOneSituation(claimPrepareWithoutMajority), suggestive},
+	{decisionsDiffer, missingVote, inOneSituation(claimPrepareWithoutMajority), suggestive},
+	{creditedAlthoughFailed, earlyCommit, inOneSituation(claimCoordinatorAborted), conclusive},
+	{creditedAlthoughFailed, notUndone, inOneSituation(claimParticipantLoggedNoCommit), suggestive},
+	{debitedTwice, notPaidBack, claimMayHaveAbortedFirst, suggestive},
+	{creditedTwice, notUndone, claimMayHaveAbortedFirst, suggestive},
+	{notDebited, undoneTwice, claimMayHaveAbortedFirst, suggestive},
 }
 
-// refined returns the most special form of a mistake that the claims about some calls single out. If several forms
-// remain, they are the suspects. why has the claims.
-func (s *causeSearch) refined(m *mistake, calls []int) (form *mistake, suspects []*mistake, why []claim) {
-	generalFits := true
-	for _, x := range specials {
-		spared := func(i int) bool { return x.claim(s, i) == "" }
-		if x.general != m || len(calls) == 0 || s.refuted[x.form] || slices.ContainsFunc(calls, spared) {
+// naming is the name that the record allows for a mistake.
+type naming struct {
+	mistake *mistake
+	// suspects are the forms between which the record does not decide, or nil.
+	suspects []*mistake
+	claims   []claim
+}
+
+// specialise returns the most special form of a mistake whose claim holds for all of some wrong transfers. If several
+// forms remain, it returns the mistake itself, with these as its suspects.
+func specialise(e *evidence, m *mistake, calls []int) naming {
+	named := naming{mistake: m}
+	mayBeGeneral := true
+	for _, special := range specialForms {
+		holds := func(call int) bool { return special.claim(e, call) != "" }
+		if special.general != m || len(calls) == 0 || e.refuted[special.form] || !lists.All(calls, holds) {
 			continue
 		}
-		suspects, why = append(suspects, x.form), append(why, x.claim)
-		// Failures follow most transfers, so one such transfer may be a coincidence.
-		coincidence := x.form == twiceReplayed && len(calls) == 1
-		controlled := x.strength == circumstantial && !coincidence && (s.refuted[m] || s.hasControl(calls, spared))
-		generalFits = generalFits && x.strength != conclusive && !controlled
+		named.suspects = append(named.suspects, special.form)
+		named.claims = append(named.claims, special.claim)
+
+		// Failures follow most transfers, so with only one such transfer that may be a coincidence.
+		mayBeCoincidence := special.form == twiceAfterRecovery && len(calls) == 1
+		controlCounts := special.strength == circumstantial && !mayBeCoincidence
+		isControlled := controlCounts && (e.refuted[m] || hasControl(e, calls[0], holds))
+		if special.strength == conclusive || isControlled {
+			mayBeGeneral = false
+		}
 	}
-	if suspects != nil && generalFits {
-		suspects = append(suspects, m)
+
+	if named.suspects != nil && mayBeGeneral {
+		named.suspects = append(named.suspects, m)
 	}
-	if len(suspects) != 1 {
-		return m, suspects, why
+	if len(named.suspects) != 1 {
+		return named
 	}
-	form, suspects, more := s.refined(suspects[0], calls)
-	return form, suspects, append(why, more...)
+
+	moreSpecial := specialise(e, named.suspects[0], calls)
+	moreSpecial.claims = slices.Concat(named.claims, moreSpecial.claims)
+	return moreSpecial
 }
 
-// hasControl reports whether a transfer has committed that is of the kind of the first wrong one, and was spared its
-// circumstances.
-func (s *causeSearch) hasControl(wrong []int, spared func(call int) bool) bool {
-	for i := range s.Set.Calls {
-		if c := &s.Set.Calls[i]; c.Outcome == outcome.Committed && c.Kind == s.Set.Calls[wrong[0]].Kind && spared(i) {
+// hasControl reports whether a transfer has committed that is of the same kind as a wrong one (within a cluster, or
+// between clusters), but was not in the circumstance that is blamed.
+func hasControl(e *evidence, wrong int, inCircumstance func(call int) bool) bool {
+	for call := range e.set.Calls {
+		c := e.call(call)
+		if c.Outcome == outcome.Committed && c.Kind == e.call(wrong).Kind && !inCircumstance(call) {
 			return true
 		}
 	}
 	return false
 }
 
-// generalise replaces the diagnosis of a form by that of its general mistake, if that was seen too, or if the form has
-// no control. In the second case the form remains a suspect.
-func (s *causeSearch) generalise(general, form *mistake, controlled func(calls []int) bool) {
-	s.merge(general, form)
-	switch f := s.known(form); {
-	case f == nil:
-	case s.refuted[form]:
-		f.mistake = general
-	case !controlled(f.calls):
-		f.mistake, f.suspects = general, []*mistake{form, general}
+// generalForm is a mistake in answers that includes a more special one.
+type generalForm struct {
+	general, special *mistake
+	// hasControl reports whether the set shows that the bank does not make the general mistake. It is nil if the
+	// special mistake needs no control.
+	hasControl func(e *evidence, m *model, wrongCalls []int) bool
+}
+
+// generalForms are the pairs of mistakes in answers of which a set should name only one.
+var generalForms = []generalForm{
+	{general: commitWithoutMajority, special: readWithoutMajority}, // what commits without a majority answers reads too
+	{general: noLeader, special: noNewLeader},
+	{general: staleRead, special: staleLeader, hasControl: someReadIsFresh},
+	{general: refusesFunded, special: refusesWholeBalance, hasControl: somePartialPaymentCommits},
+	{general: missesOwnTransfer, special: wentBackwards},
+}
+
+// generalise returns a theory in which a special mistake in answers is replaced by its general form, if that was seen
+// too or if the special one is refuted. If it only lacks a control, it is replaced and remains a suspect.
+func generalise(e *evidence, t *theory) *theory {
+	var kept, renamed []*explanation
+	for _, x := range t.explanations {
+		at := slices.IndexFunc(generalForms, func(g generalForm) bool { return g.special == x.mistake })
+		if at < 0 {
+			kept = append(kept, x)
+			continue
+		}
+
+		pair := generalForms[at]
+		general := *x
+		general.mistake = pair.general
+		switch {
+		case t.has(pair.general) || e.refuted[pair.special]:
+			renamed = append(renamed, &general)
+		case pair.hasControl != nil && !pair.hasControl(e, t.model, x.calls):
+			general.suspects = []*mistake{pair.special, pair.general}
+			renamed = append(renamed, &general)
+		default:
+			kept = append(kept, x)
+		}
 	}
+
+	next := &theory{evidence: e, tookEffect: t.tookEffect, model: t.model}
+	next.setExplanations(slices.Concat(kept, renamed))
+	return next
 }
 
-// commitsLess is the control for refused transfers of a whole balance.
-func (w *world) commitsLess(refused []int) bool {
-	return w.hasControl(refused, func(i int) bool { return !w.spendsAll(i) })
+// somePartialPaymentCommits reports whether a transfer of less than a whole balance has committed that is of the same
+// kind as the first of some refused transfers.
+func somePartialPaymentCommits(e *evidence, m *model, refused []int) bool {
+	return hasControl(e, refused[0], m.spendsWholeBalance)
 }
 
-// readsChanges is the control for stale reads: one of the same level has returned a changed balance, and rightly.
-func (w *world) readsChanges(stale []int) bool {
-	level := testset.Linearizable // that of the audit
+// someReadIsFresh reports whether a read of the same level as some stale reads has rightly returned a changed balance.
+func someReadIsFresh(e *evidence, m *model, stale []int) bool {
+	level := testset.Linearizable // the level of the audit
 	if len(stale) > 0 {
-		level = w.Set.Calls[stale[0]].Command.Level
+		level = e.call(stale[0]).Command.Level
 	}
-	shows := func(reply *outcome.Reply, item int64, after int) bool {
-		return reply.Outcome == outcome.Value && reply.Value == w.balanceAfter(item, after) && reply.Value != w.Set.StartBalance(item)
+	isFresh := func(reply outcome.Reply, item int64, after int) bool {
+		isRight := reply.Outcome == outcome.Value && reply.Value == m.balanceAfter(item, after)
+		return isRight && reply.Value != e.set.StartBalance(item)
 	}
-	for i := range w.Set.Calls {
-		if c := &w.Set.Calls[i]; c.Command.Level == level && shows(&c.Reply, c.Command.Item, i) {
+
+	for call := range e.set.Calls {
+		if c := e.call(call); c.Command.Level == level && isFresh(c.Reply, c.Command.Item, call) {
 			return true
 		}
 	}
-	atEnd := func(a record.AuditRead) bool { return shows(&a.Reply, a.Item, len(w.Set.Calls)) }
-	return level == testset.Linearizable && slices.ContainsFunc(w.Set.Audit, atEnd)
+	return level == testset.Linearizable && slices.ContainsFunc(e.set.Audit, func(audit record.AuditRead) bool {
+		return isFresh(audit.Reply, audit.Item, len(e.set.Calls))
+	})
 }

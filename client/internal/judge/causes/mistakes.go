@@ -4,162 +4,559 @@ import (
 	"paxbank/client/internal/judge/sentence"
 )
 
-// mistake is a known mistake of a bank.
+// mistake is a known mistake of a bank. This file has the mistakes that several rules, or the consoles, refer to.
 type mistake struct {
-	// Name identifies it in summary.json. Title is its sentence for students, and rule what
-	// the protocol requires.
-	Name, Title, Rule string
+	name  string // identifies it in summary.json, so it never changes its meaning
+	title string // says it in one sentence, for students
+	rule  string // says what the protocol requires
 }
 
+// The rules of the protocol that several mistakes break.
 const (
-	undoRule    = "an aborted transfer changes no balance: what prepare changed is undone on every replica"
-	onceRule    = "a request is executed once, however often it arrives and whichever node leads: keep client and timestamp with its outcome"
+	undoRule = "an aborted transfer changes no balance: what prepare changed is undone on every replica"
+	onceRule = "a request is executed once, however often it arrives and whichever node " +
+		"leads: keep client and timestamp with its outcome"
 	bothRule    = "a committed transfer changes both balances by its amount, each exactly once"
 	quorumRule  = "a transfer commits only with a majority of live nodes in every cluster involved"
 	readRule    = "a read reflects every transfer that was acknowledged before the read was sent, and no undecided one"
 	fundsRule   = "a transfer is committed exactly if the sender has at least its amount"
-	sessionRule = "a session read reflects the transfers that its client was told are committed, and nothing older than the client has read"
-	limitRule   = "a program stays within the limits that docs/reference/sandbox.md lists"
+	sessionRule = "a session read reflects the transfers that its client was told are " +
+		"committed, and nothing older than the client has read"
+	limitRule = "a program stays within the limits that docs/reference/sandbox.md lists"
 )
 
 // Mistakes of single nodes.
 var (
-	crashed    = &mistake{"node-exits", "the process of a node ends by itself", "a node runs until it is stopped"}
-	notStarted = &mistake{"not-started", "the nodes could not be started or reset", "Configure and Reset start a node with the initial balances"}
-	hangs      = &mistake{"node-hangs", "a node answers no call any more", "a node always answers Status, also while it waits for other nodes"}
-	noCall     = &mistake{"not-implemented", "the nodes do not implement all required calls yet", "docs/reference/protocol.md lists the calls that every node implements"}
-	unable     = &mistake{"no-set-can-pass", "no test set can pass on these nodes yet", sentence.WorkRule}
-	nothing    = &mistake{"nothing-executed", "the bank executes no command", sentence.WorkRule}
-	silent     = &mistake{"no-answer", "commands are not answered in time", "a node answers every request before its deadline"}
-	noState    = &mistake{"state-not-reported", "a node does not report its balances", "every node answers the calls of Inspect, also while it is disconnected"}
-	broken     = &mistake{"broken-answer", "answers break the protocol", ""}
-	twoSums    = &mistake{"reports-differ", "a node reports two balances for the same item", "Balance, PrintDB and reads return the same balances"}
-	ignored    = &mistake{"failure-ignored", "a node that has failed or is cut off goes on working", "a node that was failed refuses all requests and takes no part in its cluster until it recovers"}
+	nodeExits = &mistake{
+		name:  "node-exits",
+		title: "the process of a node ends by itself",
+		rule:  "a node runs until it is stopped",
+	}
+	notStarted = &mistake{
+		name:  "not-started",
+		title: "the nodes could not be started or reset",
+		rule:  "Configure and Reset start a node with the initial balances",
+	}
+	nodeHangs = &mistake{
+		name:  "node-hangs",
+		title: "a node answers no call any more",
+		rule:  "a node always answers Status, also while it waits for other nodes",
+	}
+	notImplemented = &mistake{
+		name:  "not-implemented",
+		title: "the nodes do not implement all required calls yet",
+		rule:  "docs/reference/protocol.md lists the calls that every node implements",
+	}
+	noSetCanPass = &mistake{
+		name:  "no-set-can-pass",
+		title: "no test set can pass on these nodes yet",
+		rule:  sentence.WorkRule,
+	}
+	nothingExecuted = &mistake{
+		name:  "nothing-executed",
+		title: "the bank executes no command",
+		rule:  sentence.WorkRule,
+	}
+	noAnswer = &mistake{
+		name:  "no-answer",
+		title: "commands are not answered in time",
+		rule:  "a node answers every request before its deadline",
+	}
+	stateNotReported = &mistake{
+		name:  "state-not-reported",
+		title: "a node does not report its balances",
+		rule:  "every node answers the calls of Inspect, also while it is disconnected",
+	}
+	brokenAnswer = &mistake{
+		name:  "broken-answer",
+		title: "answers break the protocol",
+	}
+	reportsDiffer = &mistake{
+		name:  "reports-differ",
+		title: "a node reports two balances for the same item",
+		rule:  "Balance, PrintDB and reads return the same balances",
+	}
+	failureIgnored = &mistake{
+		name:  "failure-ignored",
+		title: "a node that has failed or is cut off goes on working",
+		rule:  "a node that was failed refuses all requests and takes no part in its cluster until it recovers",
+	}
 )
 
 // What a submission's own console shows.
 var (
-	exits           = &mistake{"program-ends", "the program ends by itself", "a program runs until the last set was run"}
-	overLimit       = &mistake{"over-limit", "the program exceeds a limit and is killed", limitRule}
-	wrongPrinted    = &mistake{"wrong-balance", "balances are not what the test set gives", bothRule}
-	dropped         = &mistake{"left-out-without-reason", "transfers are left out although nothing prevents them", "a transfer is left out only for a reason that the course allows: no money, no majority, or a lock held by another transfer"}
-	contradicted    = &mistake{"answer-against-balances", "an answer contradicts the balances", "one execution explains all answers, reads and balances"}
-	impossibleState = &mistake{"impossible-state", "a node shows balances that it cannot have had", "a node that lags or has failed keeps a state that its cluster had"}
-	moneyCreated    = &mistake{"money-created", "the accounts add up to more than the bank has", bothRule}
-	readRefused     = &mistake{"read-refused", "a read is refused although its cluster has a majority", "a cluster with a majority of live nodes answers reads"}
+	programEnds = &mistake{
+		name:  "program-ends",
+		title: "the program ends by itself",
+		rule:  "a program runs until the last set was run",
+	}
+	overLimit = &mistake{
+		name:  "over-limit",
+		title: "the program exceeds a limit and is killed",
+		rule:  limitRule,
+	}
+	unpredictedBalance = &mistake{
+		name:  "wrong-balance",
+		title: "balances are not what the test set gives",
+		rule:  bothRule,
+	}
+	leftOutWithoutReason = &mistake{
+		name:  "left-out-without-reason",
+		title: "transfers are left out although nothing prevents them",
+		rule: "a transfer is left out only for a reason that the course allows: no money, " +
+			"no majority, or a lock held by another transfer",
+	}
+	answerAgainstBalances = &mistake{
+		name:  "answer-against-balances",
+		title: "an answer contradicts the balances",
+		rule:  "one execution explains all answers, reads and balances",
+	}
+	impossibleState = &mistake{
+		name:  "impossible-state",
+		title: "a node shows balances that it cannot have had",
+		rule:  "a node that lags or has failed keeps a state that its cluster had",
+	}
+	moneyCreated = &mistake{
+		name:  "money-created",
+		title: "the accounts add up to more than the bank has",
+		rule:  bothRule,
+	}
+	readRefused = &mistake{
+		name:  "read-refused",
+		title: "a read is refused although its cluster has a majority",
+		rule:  "a cluster with a majority of live nodes answers reads",
+	}
 
-	failedEarly = &mistake{"not-executed-before-failure", "transfers before a failure were not executed",
-		"F and LF take effect when every live node has executed the transfers before them"}
+	notExecutedBeforeFailure = &mistake{
+		name:  "not-executed-before-failure",
+		title: "transfers before a failure were not executed",
+		rule:  "F and LF take effect when every live node has executed the transfers before them",
+	}
 )
 
 // Mistakes of consensus.
 var (
-	noLeader          = &mistake{"no-leader", "a cluster has no working leader", sentence.ElectionRule}
-	lateLeader        = &mistake{"no-leader-in-time", "a cluster had no leader in time", "a cluster with a majority of live nodes elects a leader"}
-	noNewLeader       = &mistake{"no-new-leader", "after it has lost its leader, a cluster has no new one that works", "a cluster with a majority of live nodes elects a leader"}
-	notReplicated     = &mistake{"not-replicated", "transfers are answered before any majority can know of them", "a transfer is on the disks of a majority of its cluster before it is answered"}
-	noMajority        = &mistake{"commit-without-majority", "a transfer is executed without a majority", quorumRule}
-	readAlone         = &mistake{"read-without-majority", "reads are answered without a majority", "a read is answered only by a leader that is in contact with a majority"}
-	notApplied        = &mistake{"not-applied-yet", "the nodes have entries that they have not applied yet", sentence.ReplicaRule}
-	leftOut           = &mistake{"replica-left-out", "a replica lacks credits or debits of committed transfers", sentence.ReplicaRule}
-	noCatchUp         = &mistake{"no-catch-up", "a recovered or reconnected node lacks the transfers that it missed", sentence.ReplicaRule}
-	staysBehind       = &mistake{"replica-stays-behind", "a live replica does not catch up with its cluster", sentence.ReplicaRule}
-	memoryLost        = &mistake{"state-lost", "a recovered node has lost the transfers that it had applied", "what a node has acknowledged is on its disk and survives a failure"}
-	skipsCrossShard   = &mistake{"replica-skips-cross-shard", "some replicas lack the transfers between clusters", sentence.ReplicaRule}
-	keepsAbortedDebit = &mistake{"replica-keeps-aborted-debit", "some replicas keep the debit of an aborted transfer", undoRule}
-	executedAlone     = &mistake{"replica-executes-uncommitted", "a replica has executed a transfer that did not commit", sentence.ReplicaRule}
-	replicasPart      = &mistake{"replicas-differ", "a replica has other balances than the rest of its cluster", sentence.ReplicaRule}
+	noLeader = &mistake{
+		name:  "no-leader",
+		title: "a cluster has no working leader",
+		rule:  sentence.ElectionRule,
+	}
+	lateLeader = &mistake{
+		name:  "no-leader-in-time",
+		title: "a cluster had no leader in time",
+		rule:  "a cluster with a majority of live nodes elects a leader",
+	}
+	noNewLeader = &mistake{
+		name:  "no-new-leader",
+		title: "after it has lost its leader, a cluster has no new one that works",
+		rule:  "a cluster with a majority of live nodes elects a leader",
+	}
+	notReplicated = &mistake{
+		name:  "not-replicated",
+		title: "transfers are answered before any majority can know of them",
+		rule:  "a transfer is on the disks of a majority of its cluster before it is answered",
+	}
+	commitWithoutMajority = &mistake{
+		name:  "commit-without-majority",
+		title: "a transfer is executed without a majority",
+		rule:  quorumRule,
+	}
+	readWithoutMajority = &mistake{
+		name:  "read-without-majority",
+		title: "reads are answered without a majority",
+		rule:  "a read is answered only by a leader that is in contact with a majority",
+	}
+	notApplied = &mistake{
+		name:  "not-applied-yet",
+		title: "the nodes have entries that they have not applied yet",
+		rule:  sentence.ReplicaRule,
+	}
+	replicaLeftOut = &mistake{
+		name:  "replica-left-out",
+		title: "a replica lacks credits or debits of committed transfers",
+		rule:  sentence.ReplicaRule,
+	}
+	noCatchUp = &mistake{
+		name:  "no-catch-up",
+		title: "a recovered or reconnected node lacks the transfers that it missed",
+		rule:  sentence.ReplicaRule,
+	}
+	staysBehind = &mistake{
+		name:  "replica-stays-behind",
+		title: "a live replica does not catch up with its cluster",
+		rule:  sentence.ReplicaRule,
+	}
+	stateLost = &mistake{
+		name:  "state-lost",
+		title: "a recovered node has lost the transfers that it had applied",
+		rule:  "what a node has acknowledged is on its disk and survives a failure",
+	}
+	skipsCrossShard = &mistake{
+		name:  "replica-skips-cross-shard",
+		title: "some replicas lack the transfers between clusters",
+		rule:  sentence.ReplicaRule,
+	}
+	keepsAbortedDebit = &mistake{
+		name:  "replica-keeps-aborted-debit",
+		title: "some replicas keep the debit of an aborted transfer",
+		rule:  undoRule,
+	}
+	executesUncommitted = &mistake{
+		name:  "replica-executes-uncommitted",
+		title: "a replica has executed a transfer that did not commit",
+		rule:  sentence.ReplicaRule,
+	}
+	replicasDiffer = &mistake{
+		name:  "replicas-differ",
+		title: "a replica has other balances than the rest of its cluster",
+		rule:  sentence.ReplicaRule,
+	}
 )
 
 // Mistakes with money.
 var (
-	noAbort        = &mistake{"coordinator-does-not-abort", "the coordinator does not abort a transfer that gets no vote", sentence.RuleAbort}
-	notPaidBack    = &mistake{"not-paid-back", "after an abort the sender does not get its money back", undoRule}
-	undoesOthers   = &mistake{"abort-undoes-others", "an abort restores an outdated balance", undoRule}
-	undoneTwice    = &mistake{"undone-too-much", "more is taken back than a failed transfer has changed", undoRule}
-	creditedAnyway = &mistake{"credited-although-failed", "the receiver gets the money of a transfer that failed", undoRule}
-	doneAnyway     = &mistake{"executed-although-failed", "a transfer is executed although its answer is that it failed", "an answer is the outcome that the cluster logged"}
-	twice          = &mistake{"applied-twice", "a transfer is applied twice", onceRule}
-	twiceResent    = &mistake{"applied-twice-after-resend", "a transfer that was sent again is applied twice", onceRule}
-	twiceReplayed  = &mistake{"applied-twice-after-recovery", "after a failure, transfers are applied a second time", onceRule}
-	lost           = &mistake{"acknowledged-and-lost", "a committed transfer is missing from the balances", bothRule}
-	swapped        = &mistake{"swapped", "sender and receiver are swapped", bothRule}
-	wrongSign      = &mistake{"wrong-sign", "a transfer changes one of its balances in the wrong direction", bothRule}
-	notCredited    = &mistake{"not-credited", "the receiver of a committed transfer ends without the credit", bothRule}
-	notDebited     = &mistake{"not-debited", "the sender of a committed transfer ends without the debit", bothRule}
-	debitedTwice   = &mistake{"debited-twice", "the sender pays twice", bothRule}
-	creditedTwice  = &mistake{"credited-twice", "the receiver gets the money twice", bothRule}
-	wrongBalance   = &mistake{"wrong-balance", "balances do not match the committed transfers", bothRule}
-	wrongItem      = &mistake{"wrong-item", "transfers change items that they do not name", bothRule}
-	foreignItem    = &mistake{"foreign-item", "a cluster executes transfers on items of another cluster", "each item belongs to one cluster, and only that cluster changes its balance"}
-	notReset       = &mistake{NotReset, "items that no transfer names are wrong, as after an incomplete reset", "Reset gives every item its initial balance, on every node"}
-	wrongStart     = &mistake{"wrong-initial-balance", "items are off by the same amount, as with a wrong initial balance", "the topology of Configure contains the initial balances"}
+	noAbort = &mistake{
+		name:  "coordinator-does-not-abort",
+		title: "the coordinator does not abort a transfer that gets no vote",
+		rule:  sentence.RuleAbort,
+	}
+	notPaidBack = &mistake{
+		name:  "not-paid-back",
+		title: "after an abort the sender does not get its money back",
+		rule:  undoRule,
+	}
+	undoesOthers = &mistake{
+		name:  "abort-undoes-others",
+		title: "an abort restores an outdated balance",
+		rule:  undoRule,
+	}
+	undoneTwice = &mistake{
+		name:  "undone-too-much",
+		title: "more is taken back than a failed transfer has changed",
+		rule:  undoRule,
+	}
+	creditedAlthoughFailed = &mistake{
+		name:  "credited-although-failed",
+		title: "the receiver gets the money of a transfer that failed",
+		rule:  undoRule,
+	}
+	executedAlthoughFailed = &mistake{
+		name:  "executed-although-failed",
+		title: "a transfer is executed although its answer is that it failed",
+		rule:  "an answer is the outcome that the cluster logged",
+	}
+	appliedTwice = &mistake{
+		name:  "applied-twice",
+		title: "a transfer is applied twice",
+		rule:  onceRule,
+	}
+	twiceAfterResend = &mistake{
+		name:  "applied-twice-after-resend",
+		title: "a transfer that was sent again is applied twice",
+		rule:  onceRule,
+	}
+	twiceAfterRecovery = &mistake{
+		name:  "applied-twice-after-recovery",
+		title: "after a failure, transfers are applied a second time",
+		rule:  onceRule,
+	}
+	commitLost = &mistake{
+		name:  "acknowledged-and-lost",
+		title: "a committed transfer is missing from the balances",
+		rule:  bothRule,
+	}
+	swapped = &mistake{
+		name:  "swapped",
+		title: "sender and receiver are swapped",
+		rule:  bothRule,
+	}
+	wrongSign = &mistake{
+		name:  "wrong-sign",
+		title: "a transfer changes one of its balances in the wrong direction",
+		rule:  bothRule,
+	}
+	notCredited = &mistake{
+		name:  "not-credited",
+		title: "the receiver of a committed transfer ends without the credit",
+		rule:  bothRule,
+	}
+	notDebited = &mistake{
+		name:  "not-debited",
+		title: "the sender of a committed transfer ends without the debit",
+		rule:  bothRule,
+	}
+	debitedTwice = &mistake{
+		name:  "debited-twice",
+		title: "the sender pays twice",
+		rule:  bothRule,
+	}
+	creditedTwice = &mistake{
+		name:  "credited-twice",
+		title: "the receiver gets the money twice",
+		rule:  bothRule,
+	}
+	wrongBalance = &mistake{
+		name:  "wrong-balance",
+		title: "balances do not match the committed transfers",
+		rule:  bothRule,
+	}
+	wrongItem = &mistake{
+		name:  "wrong-item",
+		title: "transfers change items that they do not name",
+		rule:  bothRule,
+	}
+	foreignItem = &mistake{
+		name:  "foreign-item",
+		title: "a cluster executes transfers on items of another cluster",
+		rule:  "each item belongs to one cluster, and only that cluster changes its balance",
+	}
+	notReset = &mistake{
+		name:  NotReset,
+		title: "items that no transfer names are wrong, as after an incomplete reset",
+		rule:  "Reset gives every item its initial balance, on every node",
+	}
+	wrongInitialBalance = &mistake{
+		name:  "wrong-initial-balance",
+		title: "items are off by the same amount, as with a wrong initial balance",
+		rule:  "the topology of Configure contains the initial balances",
+	}
+)
+
+// Mistakes that the sets before have a part in.
+var (
+	leftByEarlierSet = &mistake{
+		name:  NotReset,
+		title: "the reset leaves balances of an earlier set",
+		rule:  notReset.rule,
+	}
+	wrongSinceEarlierSet = &mistake{
+		name:  replicasDiffer.name,
+		title: "a replica still has the wrong balances of an earlier set",
+		rule:  replicasDiffer.rule,
+	}
 )
 
 // Mistakes with items that move.
 var (
-	noShards       = &mistake{"moves-not-offered", "the bank does not offer to move items", sentence.RuleShards}
-	notMoved       = &mistake{"item-not-moved", "items do not move although nothing prevents it", sentence.RuleMoves}
-	inTwoClusters  = &mistake{"item-in-two-clusters", "an item that has moved is also in its old cluster", sentence.RuleOneOwner}
-	lostOnMove     = &mistake{"balance-lost-by-move", "an item that has moved has lost its earlier balance", "an item has the same balance before and after a move"}
-	impossiblePlan = &mistake{"impossible-plan", "PrintReshard plans moves that are not possible", sentence.RulePlan}
-	worsePlan      = &mistake{"worse-plan", "the plan of PrintReshard makes more transfers cross-shard", sentence.RuleWorth}
-	unevenPlan     = &mistake{"uneven-plan", "the plan of PrintReshard gives a cluster too many items", sentence.RuleEven}
+	noShards = &mistake{
+		name:  "moves-not-offered",
+		title: "the bank does not offer to move items",
+		rule:  sentence.RuleShards,
+	}
+	notMoved = &mistake{
+		name:  "item-not-moved",
+		title: "items do not move although nothing prevents it",
+		rule:  sentence.RuleMoves,
+	}
+	inTwoClusters = &mistake{
+		name:  "item-in-two-clusters",
+		title: "an item that has moved is also in its old cluster",
+		rule:  sentence.RuleOneOwner,
+	}
+	lostOnMove = &mistake{
+		name:  "balance-lost-by-move",
+		title: "an item that has moved has lost its earlier balance",
+		rule:  "an item has the same balance before and after a move",
+	}
+	impossiblePlan = &mistake{
+		name:  "impossible-plan",
+		title: "PrintReshard plans moves that are not possible",
+		rule:  sentence.RulePlan,
+	}
+	worsePlan = &mistake{
+		name:  "worse-plan",
+		title: "the plan of PrintReshard makes more transfers cross-shard",
+		rule:  sentence.RuleWorth,
+	}
+	unevenPlan = &mistake{
+		name:  "uneven-plan",
+		title: "the plan of PrintReshard gives a cluster too many items",
+		rule:  sentence.RuleEven,
+	}
 )
 
 // Mistakes in answers.
 var (
-	overdraft     = &mistake{"overdraft", "a sender pays more than it has", fundsRule}
-	refusesAll    = &mistake{"refuses-whole-balance", "a sender cannot spend its whole balance", fundsRule}
-	refusesFunded = &mistake{"refused-although-funded", "transfers are refused although the sender has enough", fundsRule}
-	invalidDone   = &mistake{"invalid-executed", "an invalid transfer is executed", "an invalid command is never executed"}
-	validRefused  = &mistake{"valid-refused", "valid commands are answered as invalid", "invalid is returned only for invalid commands"}
-	staleRead     = &mistake{"stale-read", "a read misses transfers that were acknowledged before", readRule}
-	staleLeader   = &mistake{"stale-read-after-leader-change", "after a change of leader, reads return old balances", readRule}
-	dirtyRead     = &mistake{"read-of-uncommitted", "a read shows a transfer that did not commit", readRule}
-	missesOwn     = &mistake{"session-misses-own-transfer", "a session read misses a transfer of the same client", sessionRule}
-	wentBackwards = &mistake{"read-went-backwards", "a session read returns an older balance than the client has read before", sessionRule}
-	outdated      = &mistake{"outdated-replica", "an eventual read returns a balance from before the last fault command", "at a fault command all live replicas have applied everything; later reads return nothing older"}
-	eventualAlone = &mistake{"eventual-read-refused", "eventual reads are refused without a majority", "any live node answers an eventual read with what it has applied"}
-	readOrder     = &mistake{"reads-contradict", "no sequence of balances explains the reads of an item", ""}
-	wrongRead     = &mistake{"wrong-read", "reads return wrong balances", readRule}
-	locked        = &mistake{"lock-not-released", "a lock is never released", "commit and abort release the locks of a transfer on every replica"}
-	unread        = &mistake{"reads-unanswered", "items cannot be read at the end of the set", "a cluster with a majority of live nodes answers reads"}
-	leftBehind    = &mistake{"left-behind", "finished transfers leave records behind", "commit and abort delete undo records and prepared state"}
-	firstNode     = &mistake{"first-node-asked", "transfers into a cluster fail once it has lost its first node", "a coordinator finds the leader of the other cluster, whichever node that is"}
-	noReason      = &mistake{"aborted-without-reason", "transfers are aborted although nothing prevents them", sentence.WorkRule}
-	unavailable   = &mistake{"unavailable-with-majority", "a cluster refuses to work although it has a majority", sentence.WorkRule}
-	wrongWord     = &mistake{"wrong-outcome", "a transfer that fails is answered with another reason", "the outcome names the reason why a transfer did not happen"}
-	expectedFile  = &mistake{"expected-file", "a result differs from its row in the expected file", ""}
-	tooSlow       = &mistake{"too-slow", "the bank is slower than the expected file demands", ""}
-	notSettled    = &mistake{"not-settled", "no verdict: what was seen neither confirms nor refutes the results", ""}
-	fewCommitted  = &mistake{"too-few-committed", "too few transfers commit under contention", "a transfer that meets a lock waits or is tried again"}
-	noOrder       = &mistake{"no-serial-order", "the answers contradict each other", "one serial order that respects real time explains all answers"}
+	overdraft = &mistake{
+		name:  "overdraft",
+		title: "a sender pays more than it has",
+		rule:  fundsRule,
+	}
+	refusesWholeBalance = &mistake{
+		name:  "refuses-whole-balance",
+		title: "a sender cannot spend its whole balance",
+		rule:  fundsRule,
+	}
+	refusesFunded = &mistake{
+		name:  "refused-although-funded",
+		title: "transfers are refused although the sender has enough",
+		rule:  fundsRule,
+	}
+	invalidExecuted = &mistake{
+		name:  "invalid-executed",
+		title: "an invalid transfer is executed",
+		rule:  "an invalid command is never executed",
+	}
+	validRefused = &mistake{
+		name:  "valid-refused",
+		title: "valid commands are answered as invalid",
+		rule:  "invalid is returned only for invalid commands",
+	}
+	staleRead = &mistake{
+		name:  "stale-read",
+		title: "a read misses transfers that were acknowledged before",
+		rule:  readRule,
+	}
+	staleLeader = &mistake{
+		name:  "stale-read-after-leader-change",
+		title: "after a change of leader, reads return old balances",
+		rule:  readRule,
+	}
+	dirtyRead = &mistake{
+		name:  "read-of-uncommitted",
+		title: "a read shows a transfer that did not commit",
+		rule:  readRule,
+	}
+	missesOwnTransfer = &mistake{
+		name:  "session-misses-own-transfer",
+		title: "a session read misses a transfer of the same client",
+		rule:  sessionRule,
+	}
+	wentBackwards = &mistake{
+		name:  "read-went-backwards",
+		title: "a session read returns an older balance than the client has read before",
+		rule:  sessionRule,
+	}
+	outdatedReplica = &mistake{
+		name:  "outdated-replica",
+		title: "an eventual read returns a balance from before the last fault command",
+		rule:  "at a fault command all live replicas have applied everything; later reads return nothing older",
+	}
+	eventualReadRefused = &mistake{
+		name:  "eventual-read-refused",
+		title: "eventual reads are refused without a majority",
+		rule:  "any live node answers an eventual read with what it has applied",
+	}
+	readsContradict = &mistake{
+		name:  "reads-contradict",
+		title: "no sequence of balances explains the reads of an item",
+	}
+	wrongRead = &mistake{
+		name:  "wrong-read",
+		title: "reads return wrong balances",
+		rule:  readRule,
+	}
+	lockNotReleased = &mistake{
+		name:  "lock-not-released",
+		title: "a lock is never released",
+		rule:  "commit and abort release the locks of a transfer on every replica",
+	}
+	readsUnanswered = &mistake{
+		name:  "reads-unanswered",
+		title: "items cannot be read at the end of the set",
+		rule:  "a cluster with a majority of live nodes answers reads",
+	}
+	leftBehind = &mistake{
+		name:  "left-behind",
+		title: "finished transfers leave records behind",
+		rule:  "commit and abort delete undo records and prepared state",
+	}
+	firstNodeAsked = &mistake{
+		name:  "first-node-asked",
+		title: "transfers into a cluster fail once it has lost its first node",
+		rule:  "a coordinator finds the leader of the other cluster, whichever node that is",
+	}
+	abortedWithoutReason = &mistake{
+		name:  "aborted-without-reason",
+		title: "transfers are aborted although nothing prevents them",
+		rule:  sentence.WorkRule,
+	}
+	unavailableWithMajority = &mistake{
+		name:  "unavailable-with-majority",
+		title: "a cluster refuses to work although it has a majority",
+		rule:  sentence.WorkRule,
+	}
+	wrongOutcome = &mistake{
+		name:  "wrong-outcome",
+		title: "a transfer that fails is answered with another reason",
+		rule:  "the outcome names the reason why a transfer did not happen",
+	}
+	expectedFile = &mistake{
+		name:  "expected-file",
+		title: "a result differs from its row in the expected file",
+	}
+	tooSlow = &mistake{
+		name:  "too-slow",
+		title: "the bank is slower than the expected file demands",
+	}
+	notSettled = &mistake{
+		name:  "not-settled",
+		title: "no verdict: what was seen neither confirms nor refutes the results",
+	}
+	fewCommitted = &mistake{
+		name:  "too-few-committed",
+		title: "too few transfers commit under contention",
+		rule:  "a transfer that meets a lock waits or is tried again",
+	}
+	noSerialOrder = &mistake{
+		name:  "no-serial-order",
+		title: "the answers contradict each other",
+		rule:  "one serial order that respects real time explains all answers",
+	}
 )
 
 // Mistakes that show only when something fails in the middle of a transfer.
 var (
-	earlyVote = &mistake{"vote-before-majority", "a participant votes before a majority has its prepare",
-		"a participant votes yes only when its prepare is chosen"}
-	missingVote = &mistake{"commit-without-vote", "a coordinator commits without the participant's yes",
-		"a coordinator commits only after the participant has voted yes; no answer is a no"}
-	notUndone   = &mistake{"abort-not-undone", "an abort does not undo the prepare", undoRule}
-	earlyAnswer = &mistake{"answer-before-majority", "a transfer is answered before a majority has its commit",
-		"the client is told committed only when the commit is chosen"}
-	earlyCommit = &mistake{"commit-before-decision", "the participant commits what the coordinator's cluster has not decided",
-		"a coordinator sends its decision only when it is chosen, and a participant never decides by itself"}
-	lostByLeader = &mistake{"lost-by-new-leader", "a new leader loses a committed transfer",
-		"a new leader keeps, at every index, the value with the highest ballot that any node of its majority has accepted"}
-	halfDone = &mistake{"decisions-differ", "the coordinator has committed a transfer that the participant lacks",
-		"a decision never changes, and a prepared participant keeps its prepare until it learns the decision"}
-	deposedRead = &mistake{"read-by-deposed-leader", "a leader that is cut off answers reads with old balances",
-		"a leader confirms with a majority that it still leads before it answers a read"}
-	blocked = &mistake{"never-finished", "a transfer between clusters is never finished",
-		sentence.RuleFinish}
+	earlyVote = &mistake{
+		name:  "vote-before-majority",
+		title: "a participant votes before a majority has its prepare",
+		rule:  "a participant votes yes only when its prepare is chosen",
+	}
+	missingVote = &mistake{
+		name:  "commit-without-vote",
+		title: "a coordinator commits without the participant's yes",
+		rule:  "a coordinator commits only after the participant has voted yes; no answer is a no",
+	}
+	notUndone = &mistake{
+		name:  "abort-not-undone",
+		title: "an abort does not undo the prepare",
+		rule:  undoRule,
+	}
+	earlyAnswer = &mistake{
+		name:  "answer-before-majority",
+		title: "a transfer is answered before a majority has its commit",
+		rule:  "the client is told committed only when the commit is chosen",
+	}
+	earlyCommit = &mistake{
+		name:  "commit-before-decision",
+		title: "the participant commits what the coordinator's cluster has not decided",
+		rule:  "a coordinator sends its decision only when it is chosen, and a participant never decides by itself",
+	}
+	lostByLeader = &mistake{
+		name:  "lost-by-new-leader",
+		title: "a new leader loses a committed transfer",
+		rule: "a new leader keeps, at every index, the value with the highest ballot that " +
+			"any node of its majority has accepted",
+	}
+	decisionsDiffer = &mistake{
+		name:  "decisions-differ",
+		title: "the coordinator has committed a transfer that the participant lacks",
+		rule:  "a decision never changes, and a prepared participant keeps its prepare until it learns the decision",
+	}
+	deposedRead = &mistake{
+		name:  "read-by-deposed-leader",
+		title: "a leader that is cut off answers reads with old balances",
+		rule:  "a leader confirms with a majority that it still leads before it answers a read",
+	}
+	neverFinished = &mistake{
+		name:  "never-finished",
+		title: "a transfer between clusters is never finished",
+		rule:  sentence.RuleFinish,
+	}
 )
 
 // NotReset is the name of the cause that needs the sets before: alone such a set passes.
 const NotReset = "not-reset"
 
-// wrongRow is the title of expectedFile if no correct bank meets the row.
-const wrongRow = "a row of the expected file is wrong"
+// otherChecks stands for whatever no known mistake explains.
+var otherChecks = &mistake{name: "other", title: "other checks do not pass"}

@@ -3,43 +3,73 @@ package causes
 import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // pattern is a way in which transfers change balances wrongly.
 type pattern struct {
 	mistake *mistake
-	// Sender and receiver are the errors in the balances of both sides, as multiples of the
-	// amount. A transfer that was applied twice gives -1 and +1.
-	Sender, Receiver int64
-	// Committed: the transfers were answered as committed; otherwise as failed.
-	Committed bool
+	// sender and receiver are the errors in the two balances, as multiples of the amount. A transfer that was applied
+	// twice has -1 and +1.
+	sender, receiver int64
+	// ofCommitted says whether the pattern is about transfers that have committed, or about transfers that have failed.
+	ofCommitted bool
 }
 
-// patterns in the order in which they are preferred.
-var patterns = []pattern{
-	{notPaidBack, -1, 0, false},
-	{creditedAnyway, 0, 1, false},
-	{doneAnyway, -1, 1, false},
-	{twice, -1, 1, true},
-	{lost, 1, -1, true},
-	{swapped, 2, -2, true},
-	{notCredited, 0, -1, true},
-	{notDebited, 1, 0, true},
-	{debitedTwice, -1, 0, true},
-	{creditedTwice, 0, 1, true},
-	{undoneTwice, 1, 0, false},
-	{undoneTwice, 0, -1, false},
-	{wrongSign, 0, -2, true},
-	{wrongSign, 2, 0, true},
+// clusterPatterns are the ways in which all replicas apply transfers wrongly, in the order in which they are preferred.
+var clusterPatterns = []pattern{
+	{mistake: notPaidBack, sender: -1},
+	{mistake: creditedAlthoughFailed, receiver: 1},
+	{mistake: executedAlthoughFailed, sender: -1, receiver: 1},
+	{mistake: appliedTwice, sender: -1, receiver: 1, ofCommitted: true},
+	{mistake: commitLost, sender: 1, receiver: -1, ofCommitted: true},
+	{mistake: swapped, sender: 2, receiver: -2, ofCommitted: true},
+	{mistake: notCredited, receiver: -1, ofCommitted: true},
+	{mistake: notDebited, sender: 1, ofCommitted: true},
+	{mistake: debitedTwice, sender: -1, ofCommitted: true},
+	{mistake: creditedTwice, receiver: 1, ofCommitted: true},
+	{mistake: undoneTwice, sender: 1},
+	{mistake: undoneTwice, receiver: -1},
+	{mistake: wrongSign, receiver: -2, ofCommitted: true},
+	{mistake: wrongSign, sender: 2, ofCommitted: true},
 }
 
-// Fits reports whether a call is a transfer with the kind of answer that the pattern is about.
-func (p *pattern) Fits(c *record.Call) bool {
-	return c.Kind != "read" && c.Command.From != c.Command.To && c.Outcome.Definite() && p.Committed == (c.Outcome == outcome.Committed)
+// replicaPatterns are the ways in which one replica applies transfers wrongly. A replica has only its own side of a
+// transfer between clusters, so several patterns may give the same balances. Then the first counts.
+var replicaPatterns = []pattern{
+	{mistake: replicaLeftOut, sender: 1, receiver: -1, ofCommitted: true},
+	{mistake: replicaLeftOut, receiver: -1, ofCommitted: true},
+	{mistake: replicaLeftOut, sender: 1, ofCommitted: true},
+	{mistake: keepsAbortedDebit, sender: -1},
+	{mistake: creditedAlthoughFailed, receiver: 1},
+	{mistake: executesUncommitted, sender: -1, receiver: 1},
+	{mistake: appliedTwice, sender: -1, receiver: 1, ofCommitted: true},
+	{mistake: debitedTwice, sender: -1, ofCommitted: true},
+	{mistake: creditedTwice, receiver: 1, ofCommitted: true},
 }
 
-// Whole reports whether the pattern changes both sides alike.
-func (p *pattern) Whole() bool { return p.Sender == -p.Receiver }
+// missedTransferPatterns has the one pattern of a replica that lacks whole transfers.
+var missedTransferPatterns = replicaPatterns[:1]
 
-// Repeats reports whether the pattern executes something once more.
-func (p *pattern) Repeats() bool { return p.Committed && p.Sender <= 0 && p.Receiver >= 0 }
+// matchesAnswer reports whether a call is a transfer with the kind of answer that the pattern is about.
+func (p *pattern) matchesAnswer(c *record.Call) bool {
+	isTransfer := c.Kind != "read" && c.Command.From != c.Command.To
+	return isTransfer && c.Outcome.Definite() && p.ofCommitted == (c.Outcome == outcome.Committed)
+}
+
+// keepsTotal reports whether the pattern changes both sides alike, so that no money appears or vanishes.
+func (p *pattern) keepsTotal() bool { return p.sender == -p.receiver }
+
+// repeats reports whether the pattern executes a committed transfer, or one side of it, once more.
+func (p *pattern) repeats() bool { return p.ofCommitted && p.sender <= 0 && p.receiver >= 0 }
+
+// contradictsAnswerOnly reports whether the pattern gives the balances of the opposite outcome. Without an answer, that
+// is no mistake.
+func (p *pattern) contradictsAnswerOnly() bool {
+	return p.mistake == commitLost || p.mistake == executedAlthoughFailed
+}
+
+// errorsIn returns by how much the items of a transfer are off, if it follows the pattern.
+func (p *pattern) errorsIn(transfer *testset.Command) change {
+	return changeOf(transfer, p.sender, p.receiver)
+}

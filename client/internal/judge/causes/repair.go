@@ -5,114 +5,194 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// repaired returns the record as it would be if only the mistakes that kept allows had
-// happened. Whatever no mistake explains stays as it is.
-func (s *causeSearch) repaired(kept func(*diagnosis) bool) *record.Set {
-	if s.asRecorded == nil {
-		s.asRecorded = s.replay(func(*diagnosis) bool { return true })
+// repair takes some mistakes out of a record. Whatever none of them accounts for stays as it is.
+type repair struct {
+	evidence *evidence
+	// removed accounts for all that the mistakes do which are taken out.
+	removed []*explanation
+	// before is the model with all mistakes, and after is the model without the removed ones.
+	before, after *model
+	answers       []answer // of after
+}
+
+// repairedSet returns the record as it would be if some mistakes of a theory had not happened. withAll is the model
+// that makes all mistakes of the theory.
+func repairedSet(e *evidence, t *theory, withAll *model, removed []*mistake) *record.Set {
+	r := repair{evidence: e, before: withAll}
+	r.after, r.answers = replayWithout(e, t, removed)
+	r.removed = lists.Filtered(t.explanations, func(x *explanation) bool { return slices.Contains(removed, x.mistake) })
+
+	set := *e.set
+	set.Calls = r.calls()
+	set.Audit = r.audit()
+	set.Nodes = nil
+	for i := range e.set.Nodes {
+		set.Nodes = append(set.Nodes, r.node(&e.set.Nodes[i]))
 	}
-	before, now := s.asRecorded, s.replay(kept)
-	set := *s.Set
-	set.Calls = slices.Clone(set.Calls)
-	for i, a := range now.answers {
-		c := &set.Calls[i]
-		if a == (answer{c.Outcome, c.Value}) {
-			continue
-		}
-		if c.Outcome, c.Value, c.Message = a.outcome, a.value, ""; s.TimedOut(&s.Set.Calls[i]) {
-			c.End, c.Resolved = c.Start+time.Microsecond, false
-		}
+	r.relocateMovedItems(&set)
+
+	var violations, problems []int
+	for _, x := range r.removed {
+		violations = append(violations, x.violations...)
+		problems = append(problems, x.problems...)
 	}
-	fixed := func(f *diagnosis) bool { return !kept(f) }
-	set.Violations, set.Problems, set.Crashed = slices.Clone(set.Violations), slices.Clone(set.Problems), maps.Clone(set.Crashed)
-	set.Nodes, set.Audit = slices.Clone(set.Nodes), slices.Clone(set.Audit)
-	for i := range set.Nodes {
-		set.Nodes[i] = s.repairedNode(&set.Nodes[i], before, now, fixed)
+	set.Violations = withoutPositions(set.Violations, violations)
+	set.Problems = withoutPositions(set.Problems, problems)
+	if slices.Contains(removed, nodeExits) {
+		set.Crashed = nil
 	}
-	s.relocate(&set, now)
-	for k := range set.Audit {
-		a := &set.Audit[k]
-		if a.Outcome == outcome.Value {
-			a.Value += now.balance(a.Item) - before.balance(a.Item)
-		}
-	}
-	for _, f := range s.found {
-		if !fixed(f) {
-			continue
-		}
-		for _, k := range f.audits {
-			set.Audit[k].Outcome, set.Audit[k].Value = outcome.Value, now.balance(set.Audit[k].Item)
-		}
-		for _, i := range f.violations {
-			set.Violations[i].Count = 0
-		}
-		for _, i := range f.problems {
-			set.Problems[i] = record.Problem{}
-		}
-		if f.mistake == crashed {
-			set.Crashed = nil
-		}
-	}
-	set.Violations = slices.DeleteFunc(set.Violations, func(v outcome.Violation) bool { return v.Count == 0 })
-	set.Problems = slices.DeleteFunc(set.Problems, func(p record.Problem) bool { return p.Text == "" })
 	return &set
 }
 
-func (s *causeSearch) repairedNode(n *record.Node, before, now *world, fixed func(*diagnosis) bool) record.Node {
-	out := *n
-	changed := false
-	if !n.Complete() {
-		if !slices.ContainsFunc(s.found, func(f *diagnosis) bool { return fixed(f) && slices.Contains(f.nodes, n.ID) }) {
-			return out
-		}
-		out = record.Node{ID: n.ID, Cluster: n.Cluster, Live: n.Live, Reachable: true, Balances: map[int64]int64{}}
-		for _, item := range s.named[s.ClusterOfNode[n.ID]] {
-			out.Balances[item] = now.balanceAfter(item, s.time.Span[n.ID].To)
-		}
-		return out
-	}
-	out.Balances = map[int64]int64{}
-	maps.Copy(out.Balances, n.Balances)
-	at := s.time.Span[n.ID].To
-	for _, item := range s.named[s.ClusterOfNode[n.ID]] {
-		if _, listed := out.Balances[item]; !listed {
-			out.Balances[item] = s.Topology.Balance(item)
+// withoutPositions returns a copy of a list without the elements at some positions.
+func withoutPositions[T any](list []T, positions []int) (kept []T) {
+	for i, element := range list {
+		if !slices.Contains(positions, i) {
+			kept = append(kept, element)
 		}
 	}
-	for item := range out.Balances {
-		by := now.balanceAfter(item, at) - before.balanceAfter(item, at)
-		for _, f := range s.found {
-			if fixed(f) {
-				by -= f.lag[n.ID][item]
-			}
-		}
-		out.Balances[item] += by
-		changed = changed || by != 0
-	}
-	for _, f := range s.found {
-		if !fixed(f) {
+	return kept
+}
+
+// calls returns the calls of the record with the answers that they have after the repair.
+func (r *repair) calls() []record.Call {
+	calls := slices.Clone(r.evidence.set.Calls)
+	for i, repaired := range r.answers {
+		c := &calls[i]
+		if repaired == (answer{c.Outcome, c.Value}) {
 			continue
 		}
-		if slices.Contains(f.left, n.ID) {
-			out.Locks, out.UndoRecords, out.Prepared, out.Decided, out.LockTable = 0, 0, 0, 0, nil
-			changed = true
+
+		if r.evidence.index.TimedOut(c) { // now it is answered at once
+			c.End = c.Start + time.Microsecond
+			c.Resolved = false
 		}
-		if slices.Contains(f.nodes, n.ID) {
-			changed = true
+		c.Outcome = repaired.outcome
+		c.Value = repaired.value
+		c.Message = ""
+	}
+	return calls
+}
+
+// audit returns the reads at the end of the set with the values that they have after the repair.
+func (r *repair) audit() []record.AuditRead {
+	audit := slices.Clone(r.evidence.set.Audit)
+	for k := range audit {
+		if read := &audit[k]; read.Outcome == outcome.Value {
+			read.Value += r.after.balance(read.Item) - r.before.balance(read.Item)
 		}
 	}
-	if changed {
-		// The log and the checksum describe the balances as they were.
-		out.Log, out.Checksum = nil, 0
-		for _, other := range s.NodesOfCluster[s.ClusterOfNode[n.ID]] {
-			if s.isLive(n) && s.isLive(other) {
-				out.AppliedIndex = max(out.AppliedIndex, other.AppliedIndex)
+
+	for _, x := range r.removed {
+		for _, k := range x.audits {
+			audit[k].Outcome = outcome.Value
+			audit[k].Value = r.after.balance(audit[k].Item)
+		}
+	}
+	return audit
+}
+
+// node returns what a node reports after the repair.
+func (r *repair) node(n *record.Node) record.Node {
+	e := r.evidence
+	isBlamed := slices.ContainsFunc(r.removed, func(x *explanation) bool { return slices.Contains(x.nodes, n.ID) })
+	if !n.Complete() {
+		if isBlamed {
+			return r.revivedNode(n)
+		}
+		return *n
+	}
+
+	repaired := *n
+	var balancesChanged bool
+	repaired.Balances, balancesChanged = r.balances(n)
+
+	hadLeftovers := slices.ContainsFunc(r.removed, func(x *explanation) bool {
+		return slices.Contains(x.leftoversOn, n.ID)
+	})
+	if hadLeftovers {
+		repaired.Locks = 0
+		repaired.UndoRecords = 0
+		repaired.Prepared = 0
+		repaired.Decided = 0
+		repaired.LockTable = nil
+	}
+	if !isBlamed && !balancesChanged && !hadLeftovers {
+		return repaired
+	}
+
+	// The log and the checksum describe the node as it was.
+	repaired.Log = nil
+	repaired.Checksum = 0
+	for _, peer := range e.index.NodesOfCluster[e.clusterOf(n.ID)] {
+		if e.mustBeCurrent(n) && e.mustBeCurrent(peer) {
+			repaired.AppliedIndex = max(repaired.AppliedIndex, peer.AppliedIndex)
+		}
+	}
+	return repaired
+}
+
+// revivedNode returns the report of a node that has not reported its state, as if it had: with the right balances.
+func (r *repair) revivedNode(n *record.Node) record.Node {
+	e := r.evidence
+	revived := record.Node{ID: n.ID, Cluster: n.Cluster, Live: n.Live, Reachable: true, Balances: change{}}
+	for _, item := range e.namedItems[e.clusterOf(n.ID)] {
+		revived.Balances[item] = r.after.balanceAfter(item, e.timeline.Span[n.ID].To)
+	}
+	return revived
+}
+
+// balances returns the balances that a node has after the repair, and whether any of them has changed.
+func (r *repair) balances(n *record.Node) (balances change, changed bool) {
+	e := r.evidence
+	balances = change{}
+	for _, item := range e.namedItems[e.clusterOf(n.ID)] {
+		balances[item] = e.index.Topology.Balance(item)
+	}
+	maps.Copy(balances, n.Balances)
+
+	applied := e.timeline.Span[n.ID].To
+	for item := range balances {
+		correction := r.after.balanceAfter(item, applied) - r.before.balanceAfter(item, applied)
+		for _, x := range r.removed {
+			correction -= x.nodeErrors[n.ID][item]
+		}
+		balances[item] += correction
+		changed = changed || correction != 0
+	}
+	return balances, changed
+}
+
+// relocateMovedItems puts each item on the nodes of the cluster that has it at the end of a repaired set, if a move
+// has come out otherwise there than in the record.
+func (r *repair) relocateMovedItems(set *record.Set) {
+	owners := set.Owners()
+	for _, item := range owners.Moved() {
+		recordedOwner, _ := r.evidence.index.OwnerAtEnd(item)
+		owner, _ := owners.End(item)
+		if owner == recordedOwner {
+			continue
+		}
+
+		for i := range set.Nodes {
+			n := &set.Nodes[i]
+			cluster, known := r.evidence.index.ClusterOfNode[n.ID]
+			isConcerned := cluster == recordedOwner || cluster == owner
+			if !known || !n.Complete() || !isConcerned {
+				continue
 			}
+
+			delete(n.Balances, item)
+			if cluster == owner {
+				n.Balances[item] = r.after.balance(item)
+			}
+			n.Log = nil
+			n.Checksum = 0
 		}
 	}
-	return out
 }

@@ -1,7 +1,6 @@
 package causes
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -11,62 +10,83 @@ import (
 	"paxbank/client/outcome"
 )
 
+// answeredWithoutMajority is the title of commitWithoutMajority if only an answer shows it, and no balance need have
+// changed.
 const answeredWithoutMajority = "a transfer is answered as committed without a majority"
 
-// titleOf returns the sentence and the rule of a diagnosis, as precisely as the record allows.
-// call is the command that shows it, or -1.
-func (s *causeSearch) titleOf(f *diagnosis, call int) (title, rule string) {
-	title, rule = cmp.Or(f.title, f.mistake.Title), cmp.Or(f.rule, f.mistake.Rule)
-	wrong := s.wrongTransfers(f)
-	onlyCross := len(wrong) > 0 && lists.All(wrong, func(i int) bool { return s.Set.Calls[i].Kind == "cross" })
-	switch f.mistake {
-	case silent:
-		switch {
-		case call < 0 && indexed.FoundStuck(s.Set):
-			title = "the bank does not finish a request"
-		case call < 0:
-			title = "a node gives no usable answer"
-		case s.Set.Calls[call].Errored:
-			title = "a node answers with an error"
-		case refusedToTheEnd(&s.Set.Calls[call]):
-			title = "commands are not executed in time"
-		}
-	case noMajority:
-		if call >= 0 && s.Set.Calls[call].Outcome == outcome.Committed { // it need not have changed anything
-			title = answeredWithoutMajority
-		}
-	case locked:
-		switch {
-		case len(f.left)+len(f.audits) == 0: // it may have been released later
-			title = "a command fails at a lock that should be free"
-		case len(s.failed(onnodes.KindCleanEnd)) == 0: // it may wait for a cluster that is out of reach
-			title = "an item is still locked at the end"
-		case call < 0 || s.blamed[call] == f: // it has only met the lock
-		case s.Set.Calls[call].Outcome == outcome.Aborted:
-			title = "a lock is not released after an abort"
-		case s.Set.Calls[call].Outcome == outcome.Committed:
-			title = "a lock is not released after a commit"
-		}
-	case lost:
-		if s.unfunded(f) {
-			title, rule = "a transfer that the sender cannot pay is answered as committed", fundsRule
-		}
-	case notPaidBack:
-		if slices.ContainsFunc(wrong, func(i int) bool { return s.Set.Calls[i].Outcome != outcome.Aborted }) {
-			title = "the sender pays for a transfer that did not commit"
-		}
-	case notCredited, notDebited:
-		if onlyCross {
-			title = strings.Replace(title, "committed transfer", "transfer between clusters", 1)
-		}
-	case firstNode:
-		if call >= 0 && s.reachedParticipant([]int{call}) && s.otherLeader(call) != "" {
-			title = "a coordinator asks the first node of the other cluster instead of its leader"
-		}
-	case twiceReplayed:
-		if len(f.nodes) > 0 {
-			title = "a recovered node applies transfers a second time"
-		}
+// preciseTitle returns a title that says more than the title of an explanation's mistake, or "" if the record allows
+// none. call is the call that shows the mistake, or noCall.
+func (d *describer) preciseTitle(x *explanation, call int) string {
+	e := d.evidence
+	wrong := x.wrongTransfers()
+	isAborted := func(call int) bool { return e.call(call).Outcome == outcome.Aborted }
+	crossesClusters := func(call int) bool { return e.call(call).Kind == "cross" }
+	isOneSided := x.mistake == notCredited || x.mistake == notDebited
+
+	switch {
+	case x.mistake == noAnswer:
+		return titleOfSilence(e, call)
+	case x.mistake == lockNotReleased:
+		return d.titleOfLock(x, call)
+	case x.mistake == commitWithoutMajority && call != noCall && e.call(call).Outcome == outcome.Committed:
+		return answeredWithoutMajority
+	case d.isUnfundedCommit(x):
+		return "a transfer that the sender cannot pay is answered as committed"
+	case x.mistake == notPaidBack && !lists.All(wrong, isAborted):
+		return "the sender pays for a transfer that did not commit"
+	case isOneSided && len(wrong) > 0 && lists.All(wrong, crossesClusters):
+		return strings.Replace(x.mistake.title, "committed transfer", "transfer between clusters", 1)
+	case x.mistake == firstNodeAsked && call != noCall && provesFirstNodeAsked(e, call):
+		return "a coordinator asks the first node of the other cluster instead of its leader"
+	case x.mistake == twiceAfterRecovery && len(x.nodes) > 0:
+		return "a recovered node applies transfers a second time"
 	}
-	return title, rule
+	return ""
+}
+
+// provesFirstNodeAsked reports whether the record shows both that the coordinator of a transfer has called only the
+// first node of the other cluster, and that this node did not lead.
+func provesFirstNodeAsked(e *evidence, call int) bool {
+	return traceShowsFailedFirstNode(e, []int{call}) && whyFirstNodeIsNoLeader(e, call) != ""
+}
+
+// isUnfundedCommit reports whether an explanation is about committed transfers that have changed nothing, none of
+// which its sender could pay. Then the balances are right, and the answers are wrong.
+func (d *describer) isUnfundedCommit(x *explanation) bool {
+	return x.mistake == commitLost && !d.evidence.midflight() &&
+		!slices.ContainsFunc(x.wrongTransfers(), d.model.isFunded)
+}
+
+// titleOfSilence returns the precise title of noAnswer, or "". call is the call that shows it, or noCall.
+func titleOfSilence(e *evidence, call int) string {
+	switch {
+	case call == noCall && indexed.FoundStuck(e.set):
+		return "the bank does not finish a request"
+	case call == noCall:
+		return "a node gives no usable answer"
+	case e.call(call).Errored:
+		return "a node answers with an error"
+	case wasRefusedUntilDeadline(e.call(call)):
+		return "commands are not executed in time"
+	}
+	return ""
+}
+
+// titleOfLock returns the precise title of an explanation of lockNotReleased, or "". call is the call that shows it,
+// or noCall.
+func (d *describer) titleOfLock(x *explanation, call int) string {
+	e := d.evidence
+	switch {
+	case len(x.leftoversOn)+len(x.audits) == 0: // it may have been released later
+		return "a command fails at a lock that should be free"
+	case e.failedChecks(onnodes.KindCleanEnd) == nil: // it may wait for a cluster that is out of reach
+		return "an item is still locked at the end"
+	case call == noCall || d.theory.mistakeOfAnswer[call] == x.mistake: // the call has only met the lock
+		return ""
+	case e.call(call).Outcome == outcome.Aborted:
+		return "a lock is not released after an abort"
+	case e.call(call).Outcome == outcome.Committed:
+		return "a lock is not released after a commit"
+	}
+	return ""
 }

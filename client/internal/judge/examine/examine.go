@@ -45,9 +45,6 @@ type Judgement struct {
 	Findings []finding.Finding // the most important first
 	Gaps     []gap.Gap         // what the verdict does not cover
 	Verdict  result.Verdict
-
-	// Statements are added afterwards, for the causes.
-	Statements []result.Statement
 }
 
 // examination collects the findings of a set.

@@ -14,6 +14,11 @@ type Statement struct {
 	// Title is what was seen on Nodes: "item 65 is 17 on n1 n2 n3, want 15".
 	Title string   `json:"title"`
 	Nodes []string `json:"nodes,omitempty"`
+	// Balances are the wrong balances at the end of the set, with the ones that the tables show as expected.
+	Balances []NodeBalance `json:"balances,omitempty"`
+	// Errors are the amounts by which the balance or the read of Title may be off. There are several if transfers are
+	// undecided.
+	Errors []int64 `json:"-"`
 	// Rows are in the order of time, from the last moment at which the item was seen to be right.
 	Rows []Row `json:"rows"`
 	// Marks are the commands that explain it, the likeliest first. There may be none.
@@ -30,7 +35,8 @@ type Statement struct {
 
 // Row is a line of a statement.
 type Row struct {
-	// Kind is "start", "sent", "transfer", "read", "move", "fault", "leader", "end", or "gap" for rows that are left out.
+	// Kind is "start", "sent", "transfer", "read", "move", "fault", "leader", "end", or "gap" for rows that are left
+	// out.
 	Kind string `json:"kind"`
 	// Command is a position in the set's commands, or -1. Line is that of the test set, or 0.
 	Command int `json:"command"`
@@ -48,9 +54,9 @@ type Row struct {
 	Omitted int `json:"omitted,omitempty"`
 }
 
-// Mark is a command that explains a statement.
+// Mark is a command that explains a statement, or the start of the set.
 type Mark struct {
-	Command int    `json:"command"` // its position in the set's commands
+	Command int    `json:"command"` // its position in the set's commands, or -1
 	Line    int    `json:"line"`
 	Text    string `json:"text"`
 	// Start and End are the times of its first send and of its answer, since the start of the set. A console has none.
@@ -58,8 +64,20 @@ type Mark struct {
 	End   record.Duration `json:"end_us,omitzero"`
 	// Effect is what went wrong with it, such as "lost", "doubled" or "half-applied".
 	Effect string `json:"effect"`
-	// Certain: the record has no explanation without it.
-	Certain bool `json:"certain,omitempty"`
+	// Needed means that no mistakes in other commands add up to the difference. Certain means that, besides, nothing in
+	// the record speaks against the mark.
+	Needed  bool `json:"-"`
+	Certain bool `json:"certain"`
+	// Reason is the sentence about a mark that blames the start of the set, or a move that has lost the balance.
+	Reason string `json:"-"`
+}
+
+// IsOfBalance reports whether the statement is about a balance at the end of the set that the answers do not give.
+func (s *Statement) IsOfBalance() bool { return s.Kind == "balance" || s.Kind == "replica" }
+
+// BlamesNoTransfer reports whether the statement marks the start of the set, or a move that has lost the balance.
+func (s *Statement) BlamesNoTransfer() bool {
+	return slices.ContainsFunc(s.Marks, func(m Mark) bool { return m.Reason != "" })
 }
 
 // Compare orders statements with the clearest first.
@@ -73,6 +91,13 @@ func (s *Statement) obscurity() []int {
 	one := map[bool]int{true: 1}
 	// A wrong answer often only follows from a transfer that another statement shows.
 	secondary := s.Kind == "read" || s.Kind == "answer"
+	// A wrong start or move explains much that looks like wrong transfers.
+	blamesNoTransfer := s.BlamesNoTransfer()
 	certain := slices.ContainsFunc(s.Marks, func(m Mark) bool { return m.Certain })
-	return []int{one[len(s.Marks) == 0], one[len(s.Marks) > fewMarks], one[secondary], one[!certain], len(s.Marks), len(s.Rows) / screenful}
+	needed := slices.ContainsFunc(s.Marks, func(m Mark) bool { return m.Needed })
+
+	return []int{
+		one[len(s.Marks) == 0], one[len(s.Marks) > fewMarks], one[secondary],
+		one[!blamesNoTransfer], one[!certain], one[!needed], len(s.Marks), len(s.Rows) / screenful,
+	}
 }

@@ -116,6 +116,8 @@ type Cause struct {
 	// Consequences is how many of Checks pass once the mistake is taken out of the record. Others are only
 	// listed with it.
 	Consequences int `json:"consequences,omitempty"`
+	// OfBalance means that Evidence shows the wrong balance of a statement, whose item is the first of Items.
+	OfBalance bool `json:"-"`
 }
 
 // RunVerdict is the verdict of a run: fail if any set failed, else unknown if any set is

@@ -2,67 +2,112 @@ package statement
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
 )
 
-// ofAnswers shows the answers that no order explains, although each balance that was seen is possible by itself.
-func (l *ledger) ofAnswers() (drafts []*draft) {
+// This file has the drafts of sets in which every balance fits the answers, so that an answer must be what is wrong.
+
+// draftsOfContradictions returns a draft for each group of answers that no order of the requests explains.
+func (l *Ledger) draftsOfContradictions() (drafts []*draft) {
 	for _, f := range l.failed {
 		if f.Kind != onnodes.KindSerialisable && f.Kind != onnodes.KindLevels {
 			continue
 		}
-		named := lists.Filtered(l.requests, func(r *request) bool { return !r.WarmUp && slices.Contains(f.Lines, r.Line) })
-		if named == nil {
+		group := lists.Filtered(l.requests, func(r *request) bool {
+			return !r.command.WarmUp && slices.Contains(f.Lines, r.command.Line)
+		})
+		if group == nil {
 			continue
 		}
-		last := slices.MaxFunc(named, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
-		d := &draft{account: l.account(last.Items()[0]), kind: "answer"}
-		for _, r := range named {
-			d.marks = append(d.marks, mark{request: r, effect: "contradicts"})
+
+		last := slices.MaxFunc(group, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
+		item := last.command.Items()[0]
+		d := &draft{account: l.account(item), kind: "answer", marks: contradicting(group)}
+		d.title = fmt.Sprintf("no order of the requests for %s explains their answers", l.words.item(item))
+		d.notes = []string{"one of these answers is wrong: " + l.words.marks(d.marks)}
+		if len(group) == 1 {
+			d.notes = []string{fmt.Sprintf("the balance does not allow the answer to %s: %s",
+				l.words.line(last), answerOf(last))}
 		}
-		l.describeAnswers(d)
 		drafts = append(drafts, d)
 	}
 	return drafts
 }
 
-// ofPrediction shows the balances that the answers allow and the test set does not, as after a wrong refusal.
-func (l *ledger) ofPrediction() (drafts []*draft) {
-	for _, f := range l.wrongBalances() {
-		d := &draft{account: l.account(f.Item), kind: "answer", nodes: f.Nodes}
-		d.markAnswers(l.blames)
-		l.describePrediction(d, f.Balances[0])
+// draftsOfUnpredictedBalances returns a draft for each balance that the answers allow and the test set does not, as
+// after a transfer that was refused without a reason.
+func (l *Ledger) draftsOfUnpredictedBalances() (drafts []*draft) {
+	for _, f := range l.unpredictedBalances() {
+		a := l.account(f.Item)
+		first := f.Balances[0]
+		d := &draft{
+			account: a, kind: "answer", balances: f.Balances, marks: contradicting(a.transfersWhere(l.failsCheck)),
+		}
+		for _, b := range f.Balances {
+			if b.Node != "" && b.Got == first.Got && b.Want == first.Want {
+				d.nodes = append(d.nodes, b.Node)
+			}
+		}
+		d.title = fmt.Sprintf("%s is %d%s, but by the test set it must be %s",
+			l.words.item(a.item), first.Got, onNodes(d.nodes), first.Want)
+
+		for _, m := range d.marks[:min(len(d.marks), maxDescribed)] {
+			note := fmt.Sprintf("%s %s, which the test set does not allow",
+				l.words.subject(m.request), howItEnded(m.request))
+			d.notes = append(d.notes, note)
+		}
+		if d.notes == nil {
+			d.notes = []string{"the answers do not show which transfer makes the difference"}
+		}
 		drafts = append(drafts, d)
 	}
 	return drafts
 }
 
-// ofGroups shows an item of each group whose balances are possible one by one, but in no single execution.
-func (l *ledger) ofGroups() (drafts []*draft) {
+// draftsOfImpossibleGroups returns a draft for one item of each group whose balances are possible one by one, but not
+// in a single execution.
+func (l *Ledger) draftsOfImpossibleGroups() (drafts []*draft) {
 	for _, f := range l.failed {
 		if !f.Kind.AboutWitness() || len(f.Items) == 0 {
 			continue
 		}
-		d := &draft{account: l.account(f.Items[0]), kind: "answer", notes: []string{f.Message.String()}}
+
 		isBlamed := func(r *request) bool { return slices.Contains(f.Transfers, r.position) }
+		item := f.Items[0]
 		if at := slices.IndexFunc(l.requests, isBlamed); at >= 0 {
-			d.account = l.account(l.requests[at].Items()[0])
+			item = l.requests[at].command.Items()[0]
 		}
-		d.markAnswers(isBlamed)
-		d.title = "no correct bank could give these results for " + l.name(d.item)
-		drafts = append(drafts, d)
+
+		a := l.account(item)
+		drafts = append(drafts, &draft{
+			account: a,
+			kind:    "answer",
+			title:   "no correct bank could give these results for " + l.words.item(item),
+			marks:   contradicting(a.transfersWhere(isBlamed)),
+			notes:   []string{f.Message.String()},
+		})
 	}
 	return drafts
 }
 
-// markAnswers marks the item's transfers whose outcomes a check has refuted.
-func (d *draft) markAnswers(refuted func(*request) bool) {
-	for _, e := range d.entries {
-		if e.position >= 0 && refuted(e.request) {
-			d.marks = append(d.marks, mark{request: e.request, effect: "contradicts"})
+// transfersWhere returns the transfers of the set that name an account's item and meet a condition.
+func (a *account) transfersWhere(meets func(*request) bool) (transfers []*request) {
+	for _, e := range a.entries {
+		if e.transfer.position >= 0 && meets(e.transfer) {
+			transfers = append(transfers, e.transfer)
 		}
 	}
+	return transfers
+}
+
+// contradicting returns marks that say that the answers to some requests cannot all be right.
+func contradicting(requests []*request) (marks []mark) {
+	for _, r := range requests {
+		marks = append(marks, mark{request: r, effect: "contradicts"})
+	}
+	return marks
 }

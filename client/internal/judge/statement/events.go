@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
@@ -15,64 +16,68 @@ import (
 	"paxbank/internal/topology"
 )
 
-// maxLasting faults from before the first row of a statement are shown.
+// maxLasting is how many faults from before its first row a statement shows.
 const maxLasting = 6
 
-// events returns the faults and changes of leader of each cluster.
-func (l *ledger) events() [][]row {
-	byCluster := make([][]row, len(l.Topology.Clusters))
-	add := func(r row, nodes []string) {
-		for c := range byCluster {
-			if len(nodes) == 0 || slices.ContainsFunc(nodes, func(id string) bool { return l.ClusterOfNode[id] == c }) {
-				byCluster[c] = append(byCluster[c], r)
-			}
-		}
+// eventsByCluster returns, for each cluster, the rows of its faults and of its changes of leader. executed has the
+// event of each fault command that was executed, by its position in the set.
+func eventsByCluster(index *indexed.Index, requests []*request, executed map[int]*record.Event) [][]row {
+	events := slices.Concat(faultRows(index.Set, executed), leaderRows(index, requests))
+
+	byCluster := make([][]row, len(index.Topology.Clusters))
+	for cluster := range byCluster {
+		isMember := func(id string) bool { return index.ClusterOfNode[id] == cluster }
+		byCluster[cluster] = lists.Filtered(events, func(r row) bool {
+			return len(r.nodes) == 0 || slices.ContainsFunc(r.nodes, isMember)
+		})
 	}
-	l.addFaults(add)
-	l.addLeaders(add)
 	return byCluster
 }
 
-func (l *ledger) addFaults(add func(row, []string)) {
-	executed, previous := l.Set.Executed(), time.Duration(0)
-	for position := range l.Set.Set.Commands {
-		c, e := &l.Set.Set.Commands[position], executed[position]
-		if l.Set.Console != nil && c.Marker() {
-			e = &record.Event{At: l.timeOfPhase(position), Nodes: strings.Fields(c.Node)}
-		}
-		if e == nil {
+// faultRows returns a row for each executed fault command of a set that changes something.
+func faultRows(set *record.Set, executed map[int]*record.Event) (rows []row) {
+	previous := time.Duration(0)
+	for position := range set.Set.Commands {
+		c := &set.Set.Commands[position]
+		event := executed[position]
+		if event == nil {
 			continue
 		}
+
 		step := cmp.Or(c.Step, &testset.Step{})
-		at, endsHolds := e.At, false
+		at := event.At
+		endsHolds := false
 		if step.Until == testset.UntilIdle { // it ends the holds first, and may then wait for long
-			at, endsHolds = l.holdEnded(previous, e.At)
+			at, endsHolds = endOfHold(set, previous, event.At)
 		}
-		previous = e.At
-		resendsOne := c.Kind == testset.Resend && step.To == nil // the row of its transfer counts it
-		if c.Kind == testset.Wait && !endsHolds || resendsOne {
-			continue
+		previous = event.At
+
+		onlyWaits := c.Kind == testset.Wait && !endsHolds
+		resendsOne := c.Kind == testset.Resend && step.To == nil // the row of its transfer says so
+		if !onlyWaits && !resendsOne {
+			text := shortEventText(set.Topology, cmp.Or(event.Text, c.Text))
+			rows = append(rows, row{kind: "fault", at: at, position: position, line: c.Line, text: text,
+				nodes: event.Nodes})
 		}
-		r := note("fault", at, c.Line, l.brief(cmp.Or(e.Text, c.Text)))
-		r.Command, r.event = position, e
-		add(r, e.Nodes)
 	}
+	return rows
 }
 
-// holdEnded returns when a hold has ended between two events, if one has.
-func (l *ledger) holdEnded(after, until time.Duration) (at time.Duration, found bool) {
-	for _, h := range cmp.Or(l.Set.Midflight, &record.Midflight{}).Holds {
-		if end := time.Duration(h.End); after < end && end <= until {
+// endOfHold returns when a hold of messages ended after one time and by another, and whether any did.
+func endOfHold(set *record.Set, after, until time.Duration) (at time.Duration, found bool) {
+	for _, hold := range cmp.Or(set.Midflight, &record.Midflight{}).Holds {
+		if end := time.Duration(hold.End); after < end && end <= until {
 			return end, true
 		}
 	}
 	return 0, false
 }
 
-// brief shortens the text of an event: a cluster stands for all its nodes, and held links are not named twice.
-func (l *ledger) brief(text string) string {
-	for _, c := range l.Topology.Clusters {
-		text = strings.ReplaceAll(text, " "+strings.Join(topology.IDs(c.Nodes), " ")+" ", " "+c.ID+" ")
+// shortEventText shortens the text of an event: a cluster stands for all its nodes, and held links are not named twice.
+func shortEventText(bank *topology.Topology, text string) string {
+	for _, cluster := range bank.Clusters {
+		allNodes := strings.Join(topology.IDs(cluster.Nodes), " ")
+		text = strings.ReplaceAll(text, " "+allNodes+" ", " "+cluster.ID+" ")
 	}
 	if _, effect, _ := strings.Cut(text, ": "); strings.Contains(effect, "messages ") {
 		return effect
@@ -80,48 +85,59 @@ func (l *ledger) brief(text string) string {
 	return text
 }
 
-// since returns the events of a cluster from some time on, after the earlier faults that still last.
-func (l *ledger) since(events []row, from time.Duration) []row {
+// leaderRows returns a row for each time that another node of a cluster begins to commit transfers. Every bank shows
+// that much of its leaders.
+func leaderRows(index *indexed.Index, requests []*request) (rows []row) {
+	leaders := map[int]string{}
+	for _, id := range index.Set.Leaders {
+		leaders[index.ClusterOfNode[id]] = id
+	}
+
+	commits := lists.Filtered(requests, func(r *request) bool {
+		return r.call.Outcome == outcome.Committed && r.call.Node != ""
+	})
+	slices.SortStableFunc(commits, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
+	for _, commit := range commits {
+		id := commit.call.Node
+		cluster := index.ClusterOfNode[id]
+		if before := leaders[cluster]; before != id && before != "" {
+			text := fmt.Sprintf("%s now answers as the leader of %s, instead of %s",
+				id, index.Topology.Clusters[cluster].ID, before)
+			rows = append(rows, row{kind: "leader", at: commit.end - 1, position: -1, text: text, nodes: []string{id}})
+		}
+		leaders[cluster] = id
+	}
+	return rows
+}
+
+// eventsSince returns the events of a cluster from some time on, after the earlier faults that still last then.
+func eventsSince(set *testset.Set, events []row, from time.Duration) []row {
 	var lasting, later []row
-	for _, r := range events {
-		if r.at >= from {
-			later = append(later, r)
-		} else if r.Kind == "fault" {
-			lasting = slices.DeleteFunc(append(lasting, r), func(earlier row) bool { return !l.outlasts(earlier, r) })
+	for _, event := range events {
+		if event.at >= from {
+			later = append(later, event)
+		} else if event.kind == "fault" {
+			lasting = append(lasting, event)
+			lasting = slices.DeleteFunc(lasting, func(fault row) bool { return !outlasts(set, fault, event) })
 			lasting = lasting[max(len(lasting)-maxLasting, 0):]
 		}
 	}
 	return append(lasting, later...)
 }
 
-// outlasts reports whether a row begins a fault that a later one does not end.
-func (l *ledger) outlasts(fault, later row) bool {
-	begun, next := l.Set.Set.Commands[fault.Command].Kind, &l.Set.Set.Commands[later.Command]
-	concerned := func(id string) bool { return slices.Contains(later.event.Nodes, id) }
-	sameNodes := lists.All(fault.event.Nodes, concerned)
+// outlasts reports whether the command of a row begins a fault that the command of a later row does not end.
+func outlasts(set *testset.Set, fault, later row) bool {
+	begun := set.Commands[fault.position].Kind
+	next := &set.Commands[later.position]
+	sameNodes := lists.All(fault.nodes, func(id string) bool { return slices.Contains(later.nodes, id) })
+
 	switch {
 	case faults.Does(begun, faults.Stops):
-		return !(faults.Does(next.Kind, faults.Starts) && sameNodes)
+		restarted := sameNodes && faults.Does(next.Kind, faults.Starts)
+		return !restarted
 	case faults.Does(begun, faults.Holds):
-		return !(faults.Does(next.Kind, faults.Releases) && sameNodes) && !next.EndsFaults()
+		released := sameNodes && faults.Does(next.Kind, faults.Releases)
+		return !released && !next.EndsFaults()
 	}
 	return faults.Does(begun, faults.Cuts) && !faults.Does(next.Kind, faults.Heals)
-}
-
-// addLeaders adds a row wherever another node of a cluster begins to commit transfers. Every bank shows that much.
-func (l *ledger) addLeaders(add func(row, []string)) {
-	leaders := map[int]string{}
-	for _, id := range l.Set.Leaders {
-		leaders[l.ClusterOfNode[id]] = id
-	}
-	commits := lists.Filtered(l.requests, func(r *request) bool { return r.call.Outcome == outcome.Committed && r.call.Node != "" })
-	slices.SortStableFunc(commits, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
-	for _, r := range commits {
-		id := r.call.Node
-		cluster := l.ClusterOfNode[id]
-		if before := leaders[cluster]; before != id && before != "" {
-			add(note("leader", r.end-1, 0, fmt.Sprintf("%s now answers as the leader of %s, instead of %s", id, l.Topology.Clusters[cluster].ID, before)), []string{id})
-		}
-		leaders[cluster] = id
-	}
 }

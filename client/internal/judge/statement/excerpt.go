@@ -8,23 +8,141 @@ import (
 	"paxbank/client/internal/judge/result"
 )
 
-// Excerpt returns at most so many rows of a statement, and a gap wherever others are left out. It keeps the marks, the
-// beginning and the end, and then what is nearest to a mark. finish returns the i-th row as it is to be shown.
-func Excerpt(rows []result.Row, most int, finish func(i int) result.Row) (shown []result.Row) {
-	kept := byImportance(rows)[:min(len(rows), most)]
-	slices.Sort(kept)
+// Excerpt returns up to limit rows of a statement, and a gap wherever it leaves out others. It keeps the marks, the
+// beginning and the end, and then what is nearest to a mark.
+func Excerpt(rows []result.Row, limit int) []result.Row {
+	return withGaps(rows, mostTelling(rows, limit))
+}
+
+// Fold replaces the rows that do not explain the marks of a statement by gaps. These are the other transfers and reads,
+// unless they ended while a marked request was under way, or are the first wrong read. Without marks, all rows stay.
+func Fold(rows []result.Row) []result.Row {
+	if !slices.ContainsFunc(rows, func(r result.Row) bool { return r.Marked }) {
+		return rows
+	}
+
+	firstWrong := slices.IndexFunc(rows, func(r result.Row) bool { return r.Wrong })
+	duringMarked := duringMarkedRequests(rows)
+	kept := make([]bool, len(rows))
+	for i, r := range rows {
+		isRequest := r.Kind == "transfer" || r.Kind == "read" || r.Kind == "gap"
+		isOutermost := i == 0 || i == len(rows)-1
+		kept[i] = !isRequest || isOutermost || r.Marked || duringMarked[i] || i == firstWrong
+	}
+	keepSingleRows(kept)
+	return withGaps(rows, kept)
+}
+
+// duringMarkedRequests reports, for each row, whether it lies between the start of a marked request and its answer.
+func duringMarkedRequests(rows []result.Row) []bool {
+	during := make([]bool, len(rows))
+	underWay := 0
+	for i, r := range rows {
+		if r.Kind == "sent" {
+			underWay++
+		} else if r.Marked {
+			underWay = max(underWay-1, 0)
+		}
+		during[i] = underWay > 0
+	}
+	return during
+}
+
+// mostTelling reports, for each row, whether it is among the limit rows that tell most, or alone between two of them.
+func mostTelling(rows []result.Row, limit int) []bool {
+	ranks := rowRanks(rows)
+	order := make([]int, len(rows))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(ranks[a], ranks[b]) })
+
+	kept := make([]bool, len(rows))
+	for _, i := range order[:min(len(rows), limit)] {
+		kept[i] = true
+	}
+	keepSingleRows(kept)
+	return kept
+}
+
+// rowRanks returns a number for each row: the lower it is, the more the row tells. For most rows it is the distance to
+// the nearest marked request.
+func rowRanks(rows []result.Row) []int {
+	const (
+		ofFirstMark  = -4
+		ofFirstWrong = -3
+		outermost    = -2
+		important    = -1
+		// withoutEffect is added for a request that has not changed the balance.
+		withoutEffect = 4
+	)
+
+	var marked []int
+	for i, r := range rows {
+		if r.Marked || r.Kind == "sent" {
+			marked = append(marked, i)
+		}
+	}
+	firstMarked := slices.IndexFunc(rows, func(r result.Row) bool { return r.Marked })
+	firstWrong := slices.IndexFunc(rows, func(r result.Row) bool { return r.Wrong })
+	duringMarked := duringMarkedRequests(rows)
+
+	ranks := make([]int, len(rows))
+	for i, r := range rows {
+		distance := len(rows)
+		for _, at := range marked {
+			distance = min(distance, max(i-at, at-i))
+		}
+
+		isEvent := r.Kind == "fault" || r.Kind == "leader"
+		switch {
+		case i == firstMarked:
+			ranks[i] = ofFirstMark
+		case i == firstWrong:
+			ranks[i] = ofFirstWrong
+		case i == 0 || i == len(rows)-1:
+			ranks[i] = outermost
+		case r.Marked || r.Kind == "end":
+			ranks[i] = important
+		case isEvent && duringMarked[i]:
+			ranks[i] = 1
+		case isEvent:
+			ranks[i] = 1 + distance/2
+		case r.Balance != nil && r.Change == 0:
+			ranks[i] = distance + withoutEffect
+		default:
+			ranks[i] = distance
+		}
+	}
+	return ranks
+}
+
+// keepSingleRows keeps each row that lies alone between two rows that are kept, since a gap would be no shorter.
+func keepSingleRows(kept []bool) {
+	for i := 1; i+1 < len(kept); i++ {
+		if kept[i-1] && kept[i+1] {
+			kept[i] = true
+		}
+	}
+}
+
+// withGaps returns the rows that are kept, with one gap for each run of other rows between them.
+func withGaps(rows []result.Row, kept []bool) (shown []result.Row) {
 	next := 0
-	for _, i := range kept {
-		if i == next+1 { // a gap would be no shorter
-			shown = append(shown, finish(next))
-		} else if i > next {
+	for i, r := range rows {
+		if !kept[i] {
+			continue
+		}
+		if i > next {
 			shown = append(shown, gapFor(rows[next:i]))
 		}
-		shown, next = append(shown, finish(i)), i+1
+		shown = append(shown, r)
+		next = i + 1
 	}
 	return shown
 }
 
+// gapFor returns the row that stands for some rows that are left out. It has the sum of their changes.
 func gapFor(rows []result.Row) result.Row {
 	gap := result.Row{Kind: "gap", Command: -1}
 	for _, r := range rows {
@@ -34,46 +152,4 @@ func gapFor(rows []result.Row) result.Row {
 	}
 	gap.Text = fmt.Sprintf("… %d more rows", gap.Omitted)
 	return gap
-}
-
-// byImportance returns the positions of rows, the most telling first.
-func byImportance(rows []result.Row) []int {
-	// A request without an effect tells as little as a row that is so much further from a mark.
-	const idle = 4
-	var anchors []int
-	for i, r := range rows {
-		if r.Marked || r.Kind == "sent" {
-			anchors = append(anchors, i)
-		}
-	}
-	firstMarked := slices.IndexFunc(rows, func(r result.Row) bool { return r.Marked })
-	firstWrong := slices.IndexFunc(rows, func(r result.Row) bool { return r.Wrong })
-	underWay := 0 // of the marked requests
-	order, distance := make([]int, len(rows)), make([]int, len(rows))
-	for i, r := range rows {
-		order[i], distance[i] = i, len(rows)
-		for _, anchor := range anchors {
-			distance[i] = min(distance[i], max(i-anchor, anchor-i))
-		}
-		if r.Kind == "sent" {
-			underWay++
-		} else if r.Marked {
-			underWay = max(underWay-1, 0)
-		}
-		isEvent := r.Kind == "fault" || r.Kind == "leader"
-		switch {
-		case i == 0 || i == len(rows)-1 || i == firstMarked || i == firstWrong:
-			distance[i] = -2
-		case r.Marked || r.Kind == "end":
-			distance[i] = -1
-		case isEvent && underWay > 0:
-			distance[i] = 1
-		case isEvent:
-			distance[i] = 1 + distance[i]/2
-		case !r.Marked && r.Balance != nil && r.Change == 0:
-			distance[i] += idle
-		}
-	}
-	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(distance[a], distance[b]) })
-	return order
 }

@@ -3,304 +3,231 @@ package statement
 import (
 	"cmp"
 	"maps"
-	"math"
 	"slices"
-	"time"
 
+	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
-const (
-	// atEnd is the time of what was seen after the last command.
-	atEnd = time.Duration(math.MaxInt64 - 1)
-	// maxOptional transfers may be undecided when an item is seen. With more, nearly any balance is possible.
-	maxOptional = 10
-	// cannotCommit is why a transfer without a majority counts as not applied.
-	cannotCommit = "it cannot commit"
-)
+// cannotCommit is the reason why a transfer without a majority counts as not applied.
+const cannotCommit = "it cannot commit"
 
-// ledger has the accounts of a set.
-type ledger struct {
-	*indexed.Index
-	timeline *indexed.Timeline // of nodes
-	failed   []finding.Finding
-	requests []*request
+// Ledger has an account for each item of a failed set. A nil Ledger has no statements.
+type Ledger struct {
+	set    *record.Set
+	index  *indexed.Index
+	failed []finding.Finding
+	words  wording
+	logs   *nodeLogs
+
+	requests []*request // in the order of the set
 	accounts map[int64]*account
-	phases   []int                                 // of a console, by command
-	logs     map[string]map[int64][]*record.LogRow // by node and item, made on demand
-	// orderly: the transfers of an item ran one after the other, and their messages arrived.
-	orderly bool
-	// strayed: an item is wrong that no transfer names. Then an amount that fits is likely a coincidence. It may be one
-	// if the set is puzzling: the transfers of some wrong item cannot explain it.
-	strayed, puzzling bool
-	// guessed: several outcomes are unknown, so the balances may not tell which of them have happened.
-	guessed bool
+	// events has, by cluster, the rows of its faults and changes of leader.
+	events [][]row
+	// oldStates has, by node, the balances that the node may have begun with instead of the right ones.
+	oldStates map[string][]oldState
+
+	// trustedNodes has, by cluster, the node whose balances decide the unanswered transfers. With "", most nodes
+	// decide.
+	trustedNodes []string
+
+	// untouchedIsWrong means that an item is wrong which no transfer names. An amount that fits is then likely a
+	// coincidence.
+	untouchedIsWrong bool
+	// someInexplicable means that the transfers of some wrong item cannot explain it. An amount that fits may then be a
+	// coincidence.
+	someInexplicable bool
+	// severalUnanswered means that several outcomes are unknown, so the balances may not tell which of these transfers
+	// have happened.
+	severalUnanswered bool
 }
 
-// request is a transfer or a read.
-type request struct {
-	*testset.Command
-	position   int // in the set's commands; -1 for a transfer of an earlier set
-	call       *record.Call
-	start, end time.Duration
-	// times is how often a transfer should have been applied: 0 or 1. If it is open, either is right.
-	times int64
-	open  bool
-	// inferred says where times is from, if it is not from an answer.
-	inferred string
-	resent   bool
-}
-
-// entry is one side of a transfer.
-type entry struct {
-	*request
-	change int64
-	// waiting: this side may rightly be prepared and not decided.
-	waiting bool
-}
-
-func (e entry) optional() bool { return e.open || e.waiting }
-
-// due returns the time after which the balance must have the entry.
-func (e entry) due() time.Duration {
-	switch {
-	case e.optional():
-		return atEnd + 1
-	case e.call.Outcome == outcome.Unknown:
-		return atEnd - 1
+// NewLedger enters a judged set into accounts, and finds the balances that are wrong. earlier are the sets of the run
+// before it, and wrongNodes are nodes with wrong balances, as far as either is known. It returns nil unless the set
+// has run to its end and has failed.
+func NewLedger(j *examine.Judgement, earlier []record.Set, wrongNodes []string) *Ledger {
+	hasResults := j.Nodes != nil || j.Console != nil
+	if j.Verdict != result.Fail || !hasResults {
+		return nil
 	}
-	return e.end
+
+	l := &Ledger{set: j.Set, failed: lists.Filtered(j.Findings, finding.Fails), accounts: map[int64]*account{}}
+	l.trustedNodes = trustedNodes(j.Set.Topology, wrongNodes)
+	if j.Console != nil {
+		l.index = j.Console.Index
+	} else {
+		l.index = j.Nodes.Index
+	}
+	l.words = wording{index: l.index}
+	l.logs = newNodeLogs(l.index)
+
+	if j.Console != nil {
+		consoleReader{ledger: l, console: j.Console}.enterSet()
+	} else {
+		newNodeReader(l, j.Nodes).enterSet()
+	}
+	l.oldStates = l.findOldStates(earlier)
+	return l
 }
 
-// sighting is a balance that was seen. It must have the transfers that were due before from, and may have those that
-// were sent by until.
-type sighting struct {
-	value       int64
-	from, until time.Duration
-	nodes       []string
-	read        *request // nil for the state of nodes
-	// judged: a check has failed that covers it. Otherwise the rules of the set may excuse a difference.
-	judged bool
-	wrong  bool
+// trustedNodes returns, by cluster, its first node that is not among some wrong nodes. It has "" for a cluster without
+// wrong nodes.
+func trustedNodes(bank *topology.Topology, wrongNodes []string) []string {
+	trusted := make([]string, len(bank.Clusters))
+	for i, cluster := range bank.Clusters {
+		others := slices.DeleteFunc(topology.IDs(cluster.Nodes), func(id string) bool {
+			return slices.Contains(wrongNodes, id)
+		})
+		if len(others) < len(cluster.Nodes) {
+			trusted[i] = cmp.Or(others...)
+		}
+	}
+	return trusted
 }
 
-// account is what happened to an item.
-type account struct {
-	item, start  int64
-	entries      []entry // by start
-	reads, moves []*request
-	sightings    []*sighting // by from
-	lock         *lock
-	// unsure: a node may have begun with another balance, or may lag.
-	unsure bool
-	// split: its replicas differ.
-	split bool
-	// atEnd has its last difference by node, once that was needed.
-	atEnd map[string]difference
-}
-
-func (l *ledger) account(item int64) *account {
+// account returns the account of an item, and opens it if there is none yet.
+func (l *Ledger) account(item int64) *account {
 	if l.accounts[item] == nil {
-		l.accounts[item] = &account{item: item, start: l.Set.StartBalance(item), atEnd: map[string]difference{}}
+		start := l.set.StartBalance(item)
+		l.accounts[item] = &account{item: item, start: start, finalDifferences: map[string]difference{}}
 	}
 	return l.accounts[item]
 }
 
-func (l *ledger) sorted() []*account {
+// accountsByItem returns all accounts, in ascending order of their items.
+func (l *Ledger) accountsByItem() []*account {
 	return slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int { return cmp.Compare(a.item, b.item) })
 }
 
-// enter adds a call to the accounts of its items.
-func (l *ledger) enter(position int, c *record.Call) *request {
-	r := &request{Command: &c.Command, position: position, call: c, start: c.Start, end: max(c.End, c.ResolvedAt)}
-	r.open = !c.Outcome.Definite()
-	if c.Outcome == outcome.Committed {
+// enter adds a call to the accounts of its items. position is its index in the set's commands, or -1.
+func (l *Ledger) enter(position int, call *record.Call) *request {
+	c := &call.Command
+	r := &request{command: c, call: call, position: position, start: call.Start, end: max(call.End, call.ResolvedAt)}
+	r.undecided = !call.Outcome.Definite()
+	if call.Outcome == outcome.Committed {
 		r.times = 1
-	}
-	switch {
-	case r.Kind == testset.Read:
-		a := l.account(r.Item)
-		a.reads = append(a.reads, r)
-	case r.Kind == testset.Move:
-		a := l.account(r.Item)
-		a.moves = append(a.moves, r)
-	case r.Kind == testset.Transfer && r.From != r.To:
-		sender, receiver := l.account(r.From), l.account(r.To)
-		sender.entries = append(sender.entries, entry{request: r, change: -r.Amount})
-		receiver.entries = append(receiver.entries, entry{request: r, change: r.Amount})
 	}
 	if position >= 0 {
 		l.requests = append(l.requests, r)
 	}
+
+	switch {
+	case c.Kind == testset.Read:
+		a := l.account(c.Item)
+		a.reads = append(a.reads, r)
+	case c.Kind == testset.Move:
+		a := l.account(c.Item)
+		a.moves = append(a.moves, r)
+	case c.Kind == testset.Transfer && c.From != c.To:
+		sender := l.account(c.From)
+		sender.entries = append(sender.entries, entry{transfer: r, change: -c.Amount})
+		receiver := l.account(c.To)
+		receiver.entries = append(receiver.entries, entry{transfer: r, change: c.Amount})
+	}
 	return r
 }
 
-// seeState adds the balance of a node. Nodes that agree share a sighting. REQUIRES: no read was added yet.
-func (a *account) seeState(node string, seen sighting) {
-	at := slices.IndexFunc(a.sightings, func(s *sighting) bool {
-		return s.value == seen.value && s.from == seen.from && s.until == seen.until
-	})
-	if at < 0 {
-		at, a.sightings = len(a.sightings), append(a.sightings, &seen)
-	}
-	a.split = len(a.sightings) > 1
-	s := a.sightings[at]
-	s.judged = s.judged || seen.judged
-	if node != "" {
-		s.nodes = lists.Including(s.nodes, node)
-	}
-}
+// findWrongBalances decides the unanswered transfers as far as the balances allow, and then checks every sighting.
+func (l *Ledger) findWrongBalances() {
+	accounts := l.accountsByItem()
 
-// final returns the balance at the end that a node has, or else most nodes; nil if none was seen.
-func (a *account) final(node string) (most *sighting) {
-	for _, s := range a.sightings {
-		switch {
-		case s.read != nil || s.from != atEnd:
-		case slices.Contains(s.nodes, node):
-			return s
-		case most == nil || len(s.nodes) > len(most.nodes):
-			most = s
-		}
-	}
-	return most
-}
-
-// expected returns the balance that a sighting should have, and the entries that it may have besides.
-func (a *account) expected(s *sighting) (want int64, optional []entry) {
-	want = a.start
-	for _, e := range a.entries {
-		if e.due() < s.from {
-			want += e.times * e.change
-		} else if e.start <= s.until && e.mayCount() {
-			optional = append(optional, e)
-		}
-	}
-	return want, optional
-}
-
-func (e entry) mayCount() bool { return e.times > 0 || e.optional() }
-
-// sums returns what any choice of entries adds up to, ascending. REQUIRES: there are at most maxOptional.
-func sums(entries []entry) []int64 {
-	all := []int64{0}
-	for _, e := range entries {
-		for _, sum := range all {
-			all = append(all, sum+e.change)
-		}
-		slices.Sort(all)
-		all = slices.Compact(all)
-	}
-	return all
-}
-
-// reconcile finds the sightings that are wrong.
-func (l *ledger) reconcile() {
-	accounts := l.sorted()
-	// The sender's cluster decides a transfer, so its balance is asked first.
-	for _, sendersOnly := range []bool{true, false, false} {
+	// The sender's cluster decides a transfer, so its balance is asked first. The last pass uses what the second has
+	// decided.
+	for _, debitsOnly := range []bool{true, false, false} {
 		for _, a := range accounts {
-			l.inferOutcomes(a, sendersOnly)
+			l.inferOutcomes(a, debitsOnly)
 		}
 	}
+
 	for _, a := range accounts {
-		a.check()
-		if s := a.toExplain(); s != nil && s.read == nil && !a.unsure {
-			l.strayed = l.strayed || a.entries == nil
-			l.puzzling = l.puzzling || len(a.entries) <= maxTogether && a.needs(nil, s) // more explain nearly anything
+		a.findWrongSightings()
+		wrong := a.sightingToExplain()
+		if wrong == nil || wrong.read != nil || a.mayLag {
+			continue
+		}
+		if a.entries == nil {
+			l.untouchedIsWrong = true
+		}
+		fewTransfers := len(a.entries) <= maxTogether // more explain nearly anything
+		if fewTransfers && !a.explainableWithout(nil, wrong) {
+			l.someInexplicable = true
 		}
 	}
 }
 
-// inferOutcomes gives open transfers the outcome that an item's last balance leaves them. That reveals one that is
-// applied on one side only.
-func (l *ledger) inferOutcomes(a *account, sendersOnly bool) {
-	s := a.final("")
-	if s == nil || a.lock != nil {
+// inferOutcomes decides the undecided transfers of an item that its final balance must include, or cannot include. That
+// reveals a transfer which is applied on one side only.
+func (l *Ledger) inferOutcomes(a *account, debitsOnly bool) {
+	cluster, _ := l.index.OwnerAtEnd(a.item)
+	final := a.finalBalance(l.trustedNodes[cluster])
+	if final == nil || a.lock != nil {
 		return
 	}
-	want, optional := a.expected(s)
+	want, optional := a.expected(final)
 	if len(optional) > maxOptional {
 		return
 	}
+
 	for i, e := range optional {
-		if e.waiting || e.position < 0 || sendersOnly && e.From != a.item {
+		skipped := debitsOnly && e.transfer.command.From != a.item
+		if skipped || e.mayWait || e.transfer.position < 0 {
 			continue
 		}
-		others := sums(slices.Concat(optional[:i], optional[i+1:]))
-		without := slices.Contains(others, s.value-want)
-		with := slices.Contains(others, s.value-want-e.change)
-		if with && !without {
-			e.open, e.times, e.inferred = false, 1, l.name(a.item)+" has it"
-		} else if without && !with {
-			e.open, e.inferred = false, l.name(a.item)+" lacks it"
+
+		others := subsetSums(slices.Concat(optional[:i], optional[i+1:]))
+		fitsWithout := slices.Contains(others, final.value-want)
+		fitsWith := slices.Contains(others, final.value-want-e.change)
+		if fitsWith && !fitsWithout {
+			e.transfer.decide(1, l.words.item(a.item)+" has it")
+		} else if fitsWithout && !fitsWith {
+			e.transfer.decide(0, l.words.item(a.item)+" lacks it")
 		}
 	}
 }
 
-// check compares all sightings with what expected returns for them, in one pass.
-func (a *account) check() {
-	slices.SortStableFunc(a.entries, func(x, y entry) int { return cmp.Compare(x.start, y.start) })
-	slices.SortStableFunc(a.sightings, func(x, y *sighting) int { return cmp.Compare(x.from, y.from) })
-	unsent := lists.Filtered(a.entries, entry.mayCount)
-	notDue := slices.SortedFunc(slices.Values(unsent), func(x, y entry) int { return cmp.Compare(x.due(), y.due()) })
-	want := a.start
-	var underWay []entry
-	for _, s := range a.sightings {
-		for ; len(unsent) > 0 && unsent[0].start < s.from; unsent = unsent[1:] {
-			underWay = append(underWay, unsent[0])
-		}
-		for ; len(notDue) > 0 && notDue[0].due() < s.from; notDue = notDue[1:] {
-			want += notDue[0].change
-		}
-		sentMeanwhile, _ := slices.BinarySearchFunc(unsent, s.until+1, func(e entry, t time.Duration) int { return cmp.Compare(e.start, t) })
-		if len(notDue)-len(unsent)+sentMeanwhile > maxOptional {
-			continue
-		}
-		underWay = slices.DeleteFunc(underWay, func(e entry) bool { return e.due() < s.from })
-		s.wrong = s.value != want && !slices.Contains(sums(slices.Concat(underWay, unsent[:sentMeanwhile])), s.value-want)
-	}
+// hasFailed reports whether a check of one of some kinds has failed.
+func (l *Ledger) hasFailed(kinds ...*finding.Kind) bool {
+	return slices.ContainsFunc(l.failed, func(f finding.Finding) bool { return slices.Contains(kinds, f.Kind) })
 }
 
-// toExplain returns the wrong state of some nodes, or else the first wrong read, or nil.
-func (a *account) toExplain() (chosen *sighting) {
-	for _, s := range a.sightings {
-		if s.wrong && s.judged && (chosen == nil || s.read == nil) {
-			chosen = s
-		}
-	}
-	return chosen
+// unpredictedBalances returns the failed checks that compare an item with the balance that the test set predicts.
+func (l *Ledger) unpredictedBalances() []finding.Finding {
+	return lists.Filtered(l.failed, func(f finding.Finding) bool { return f.Balances != nil })
 }
 
-// otherItem returns the item of a transfer that is not the account's.
-func (a *account) otherItem(r *request) int64 { return r.From + r.To - a.item }
+// failsCheck reports whether a failed check is about the answer to a request. Rows of the expected file do not count.
+func (l *Ledger) failsCheck(r *request) bool {
+	return slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
+		return f.Row == nil && f.Command != nil && f.Command.Line == r.command.Line &&
+			f.Command.Column == r.command.Column
+	})
+}
 
-// clustersOf returns the clusters that had the items of a request, the sender's first.
-func (l *ledger) clustersOf(r *request) (clusters []int) {
-	for _, item := range r.Items() {
-		if c, exists := l.Owners.At(item, max(r.position, 0)); exists {
-			clusters = lists.Including(clusters, c)
+// clustersOf returns the clusters that had the items of a request when it was sent, the sender's first.
+func clustersOf(index *indexed.Index, r *request) (clusters []int) {
+	for _, item := range r.command.Items() {
+		if cluster, exists := index.Owners.At(item, max(r.position, 0)); exists {
+			clusters = lists.Including(clusters, cluster)
 		}
 	}
 	return clusters
 }
 
-func (l *ledger) hasFailed(kinds ...*finding.Kind) bool {
-	return slices.ContainsFunc(l.failed, func(f finding.Finding) bool { return slices.Contains(kinds, f.Kind) })
-}
-
-// wrongBalances returns the failed checks that compare an item with what the test set predicts.
-func (l *ledger) wrongBalances() []finding.Finding {
-	return lists.Filtered(l.failed, func(f finding.Finding) bool { return f.Balances != nil })
-}
-
-// blames reports whether a failed check is about a request.
-func (l *ledger) blames(r *request) bool {
-	return slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
-		return f.Row == nil && f.Command != nil && f.Command.Line == r.Line && f.Command.Column == r.Column
-	})
+// itemsOfFailedChecks returns the items that some failed check names.
+func (l *Ledger) itemsOfFailedChecks() map[int64]bool {
+	named := map[int64]bool{}
+	for _, f := range l.failed {
+		named[f.Item] = true
+		for _, item := range f.Items {
+			named[item] = true
+		}
+	}
+	return named
 }

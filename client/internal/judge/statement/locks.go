@@ -1,7 +1,6 @@
 package statement
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -9,173 +8,208 @@ import (
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
-	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// lock is what a transfer has left on an item.
+// lock is what a transfer has left on an item at the end of the set.
 type lock struct {
 	nodes []string
-	// state is "locked" or "prepared" if a node names the item, or counts a lock for each that has stopped answering.
-	// Otherwise it is "".
+	// state is "locked" or "prepared". It is "" if the nodes only count their locks, and the item is a guess.
 	state string
-	// owner is zero unless a node names it.
+	// owner is the request that a node names as the holder. It is zero if no node does.
 	owner indexed.Request
+	// holders are the transfers that most likely hold the lock.
+	holders []entry
+	// soleHolder is the only transfer that can have taken the lock, or nil.
+	soleHolder *request
 }
 
-// findLocks finds the items that stay locked on the nodes that should have nothing left.
-func (l *ledger) findLocks(f *onnodes.Evidence) {
-	l.orderly = l.Set.Midflight == nil && l.Set.Order != record.OrderFree && !faults.Cuts.In(&l.Set.Set)
-	for i := range l.Set.Nodes {
-		n := &l.Set.Nodes[i]
-		unclean := func(c finding.Finding) bool { return c.Kind == onnodes.KindCleanEnd && c.Node == n.ID }
-		if slices.ContainsFunc(l.failed, unclean) {
-			l.findLocksOn(n)
+// isOwnedBy reports whether a node names the transfer of an entry as the holder of the lock.
+func (k *lock) isOwnedBy(e entry) bool {
+	return k.owner != (indexed.Request{}) && indexed.RequestOf(e.transfer.call) == k.owner
+}
+
+// addLocks gives a lock to the account of each item that stays locked on a node that should have nothing left.
+func (r nodeReader) addLocks() {
+	l := r.ledger
+	for i := range l.set.Nodes {
+		n := &l.set.Nodes[i]
+		hasLeftovers := slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
+			return f.Kind == onnodes.KindCleanEnd && f.Node == n.ID
+		})
+		if hasLeftovers {
+			r.addLocksOf(n)
 		}
 	}
-	for _, a := range l.sorted() {
-		excused := func(e entry) bool {
-			return e.position < 0 || mayKeep(f, a.item, e.request).Lock
-		}
-		if a.lock != nil && slices.ContainsFunc(l.holders(a), excused) {
-			a.lock = nil // it may be held rightly, or be the mistake of an earlier set
+
+	for _, a := range lists.Filtered(l.accountsByItem(), (*account).isLocked) {
+		excused := slices.ContainsFunc(r.likelyHolders(a), func(e entry) bool {
+			ofEarlierSet := e.transfer.position < 0
+			return ofEarlierSet || r.mayKeep(a.item, e.transfer).Lock
+		})
+		if excused {
+			a.lock = nil
 		}
 	}
 }
 
-func (l *ledger) findLocksOn(n *record.Node) {
+// isLocked reports whether the account's item is left locked at the end of the set.
+func (a *account) isLocked() bool { return a.lock != nil }
+
+// findLockHolders notes, for each lock that is left, which transfers can hold it.
+func (r nodeReader) findLockHolders() {
+	for _, a := range lists.Filtered(r.ledger.accountsByItem(), (*account).isLocked) {
+		a.lock.holders = r.likelyHolders(a)
+		a.lock.soleHolder = r.soleHolder(a)
+	}
+}
+
+// addLocksOf adds the locks that one node has left. It takes their items from the node's lock table and log. If these
+// name fewer than the node counts, it takes the items that have stopped answering.
+func (r nodeReader) addLocksOf(n *record.Node) {
 	named := map[int64]bool{}
-	add := func(item int64, state string, owner indexed.Request) {
-		a := l.account(item)
-		if a.lock == nil || a.lock.state == "" && state != "" {
-			a.lock = &lock{state: state}
-		}
-		if a.lock.owner == (indexed.Request{}) {
-			a.lock.owner = owner
-		}
-		a.lock.nodes, named[item] = lists.Including(a.lock.nodes, n.ID), true
-	}
 	for _, held := range n.LockTable {
-		add(held.Item, "locked", indexed.Request{Client: held.ClientID, Timestamp: held.Timestamp})
+		owner := indexed.Request{Client: held.ClientID, Timestamp: held.Timestamp}
+		r.ledger.account(held.Item).addLock(n.ID, "locked", owner)
+		named[held.Item] = true
 	}
-	// A log that shows more than the node counts has decisions that were not recognised.
+
+	// A log that shows more prepared transfers than the node counts has decisions that were not recognised.
 	if prepared := onnodes.PreparedEntries(n); len(prepared) <= max(n.Prepared, n.UndoRecords) {
 		for _, row := range prepared {
 			item := row.To
 			if row.Role == "coordinator" {
 				item = row.From
 			}
-			add(item, "prepared", requestOf(row))
+			r.ledger.account(item).addLock(n.ID, "prepared", requestOf(row))
+			named[item] = true
 		}
 	}
 	if len(named) >= max(n.Locks, n.Prepared) {
 		return
 	}
-	stopped, state := l.stoppedAnswering(l.ClusterOfNode[n.ID]), ""
+
+	stopped := r.stoppedAnswering(r.ledger.index.ClusterOfNode[n.ID])
+	state := ""
 	if len(stopped) == n.Locks && lists.All(stopped, (*account).unreadable) {
 		state = "locked"
 	}
 	for _, a := range stopped {
-		add(a.item, state, indexed.Request{})
+		a.addLock(n.ID, state, indexed.Request{})
 	}
 }
 
-// stoppedAnswering returns the items of a cluster that cannot be read at the end, or else those whose last transfer was
-// turned away without a fault.
-func (l *ledger) stoppedAnswering(cluster int) []*account {
-	used := lists.Filtered(l.sorted(), func(a *account) bool {
-		home, exists := l.OwnerAtEnd(a.item)
-		return exists && home == cluster && a.entries != nil
+// addLock notes that a node has left a lock on the account's item. See lock for state and owner.
+func (a *account) addLock(node, state string, owner indexed.Request) {
+	replacesGuess := a.lock != nil && a.lock.state == "" && state != ""
+	if a.lock == nil || replacesGuess {
+		a.lock = &lock{state: state}
+	}
+	if a.lock.owner == (indexed.Request{}) {
+		a.lock.owner = owner
+	}
+	a.lock.nodes = lists.Including(a.lock.nodes, node)
+}
+
+// stoppedAnswering returns the accounts of a cluster whose items cannot be read at the end. If there are none, it
+// returns the accounts whose last transfer was turned away although no fault was in effect.
+func (r nodeReader) stoppedAnswering(cluster int) []*account {
+	index := r.ledger.index
+	used := lists.Filtered(r.ledger.accountsByItem(), func(a *account) bool {
+		owner, exists := index.OwnerAtEnd(a.item)
+		return exists && owner == cluster && a.entries != nil
 	})
 	if unreadable := lists.Filtered(used, (*account).unreadable); unreadable != nil {
 		return unreadable
 	}
+
 	return lists.Filtered(used, func(a *account) bool {
-		last := a.entries[len(a.entries)-1].call
+		last := a.entries[len(a.entries)-1].transfer.call
 		turnedAway := last.Outcome.Refused() || !last.Outcome.Definite()
-		return turnedAway && !l.FaultDuring(last.Start, last.End)
+		return turnedAway && !index.FaultDuring(last.Start, last.End)
 	})
 }
 
-// lastFree returns when the latest request was sent that got through.
-func (a *account) lastFree() (at time.Duration) {
+// unreadable reports whether the last read of the account's item has failed.
+func (a *account) unreadable() bool {
+	return len(a.reads) > 0 && a.reads[len(a.reads)-1].call.Outcome != outcome.Value
+}
+
+// lastSeenUnlocked returns when the latest request was sent that shows that the account's item was not locked.
+func (a *account) lastSeenUnlocked() (at time.Duration) {
 	for _, e := range a.entries {
-		if e.call.Outcome == outcome.Committed {
-			at = max(at, e.start)
+		if e.transfer.call.Outcome == outcome.Committed {
+			at = max(at, e.transfer.start)
 		}
 	}
-	for _, r := range a.reads {
-		if r.call.Outcome == outcome.Value && a.unreadable() {
-			at = max(at, r.start)
+	if !a.unreadable() { // in this bank reads pass a lock
+		return at
+	}
+
+	for _, read := range a.reads {
+		if read.call.Outcome == outcome.Value {
+			at = max(at, read.start)
 		}
 	}
 	return at
 }
 
-// unreadable reports whether the last read of an item has failed. In some banks reads pass a lock.
-func (a *account) unreadable() bool {
-	return len(a.reads) > 0 && a.reads[len(a.reads)-1].call.Outcome != outcome.Value
-}
+// likelyHolders returns the transfers that most likely hold the lock of an account. It narrows them down by one clue
+// after the other, the strongest first, and passes over a clue that would leave none.
+func (r nodeReader) likelyHolders(a *account) []entry {
+	off := a.difference(a.finalBalance(a.lock.nodes[0]))
+	leftBalanceHalfway := func(e entry) bool {
+		oppositeOutcome := (1 - 2*e.transfer.times) * e.change
+		return !off.explainedBy(0) && off.explainedBy(oppositeOutcome)
+	}
+	unlocked := a.lastSeenUnlocked()
+	endedAfterUnlocked := func(e entry) bool { return e.transfer.end >= unlocked }
+	didNotMeetLock := func(e entry) bool { return !r.metLock(a, e) }
+	wasSent := func(e entry) bool { return e.transfer.call.Attempts > 0 }
+	clues := []func(entry) bool{a.lock.isOwnedBy, leftBalanceHalfway, endedAfterUnlocked, didNotMeetLock, wasSent}
 
-// holders returns the transfers that most likely hold the lock of an item.
-func (l *ledger) holders(a *account) []entry {
-	free, off := a.lastFree(), a.difference(a.final(a.lock.nodes[0]))
 	holders := a.entries
-	for _, clue := range []func(e entry) bool{
-		a.lock.names,
-		func(e entry) bool { return !off.explainedBy(0) && off.explainedBy((1-2*e.times)*e.change) }, // the balance is halfway
-		func(e entry) bool { return e.end >= free },
-		func(e entry) bool { return !l.metLock(a, e) },
-		func(e entry) bool { return e.call.Attempts > 0 },
-	} {
+	for _, clue := range clues {
 		if narrowed := lists.Filtered(holders, clue); narrowed != nil {
 			holders = narrowed
 		}
 	}
-	// Those that were sent after another had failed have met the lock already.
-	if first := slices.IndexFunc(holders, func(e entry) bool { return e.times == 0 }); first >= 0 {
-		return lists.Filtered(holders, func(e entry) bool { return e.start <= holders[first].end })
+
+	// The transfers that were sent after another one had failed have met the lock already.
+	firstFailed := slices.IndexFunc(holders, func(e entry) bool { return e.transfer.times == 0 })
+	if firstFailed < 0 {
+		return holders
 	}
-	return holders
+	return lists.Filtered(holders, func(e entry) bool { return e.transfer.start <= holders[firstFailed].transfer.end })
 }
 
-// metLock reports whether a transfer was refused, and nothing but the lock of the item can be the reason.
-func (l *ledger) metLock(a *account, e entry) bool {
-	if !l.orderly || e.position < 0 || !e.call.Outcome.Refused() || l.account(a.otherItem(e.request)).lock != nil {
+// metLock reports whether a transfer was refused, and nothing but the lock of the account can be the reason.
+func (r nodeReader) metLock(a *account, e entry) bool {
+	l := r.ledger
+	t := e.transfer
+	if t.position < 0 || !t.call.Outcome.Refused() || l.account(a.otherItem(t)).lock != nil {
 		return false
 	}
-	return lists.All(l.clustersOf(e.request), func(c int) bool { return l.timeline.Quorum[l.BatchOfCommand[e.position]][c] })
+
+	oneAfterAnother := l.set.Midflight == nil && l.set.Order != record.OrderFree
+	quorum := r.timeline.Quorum[l.index.BatchOfCommand[t.position]]
+	hadMajorities := lists.All(clustersOf(l.index, t), func(cluster int) bool { return quorum[cluster] })
+	return oneAfterAnother && hadMajorities && !r.hasPartitions
 }
 
-// soleHolder returns the only transfer that can have locked an item, or nil.
-func (l *ledger) soleHolder(a *account) *request {
-	if len(a.entries) == 1 && a.lock.state != "" && l.Set.StartBalances == nil {
-		return a.entries[0].request
+// soleHolder returns the only transfer that can have locked the item of an account, or nil.
+func (r nodeReader) soleHolder(a *account) *request {
+	beganUnlocked := r.ledger.set.StartBalances == nil
+	if len(a.entries) == 1 && a.lock.state != "" && beganUnlocked {
+		return a.entries[0].transfer
 	}
-	free := a.lastFree()
-	since := lists.Filtered(a.entries, func(e entry) bool { return e.end >= free })
-	met := func(e entry) bool { return l.metLock(a, e) }
-	if len(since) > 1 && !met(since[0]) && lists.All(since[1:], met) {
-		return since[0].request
+
+	unlocked := a.lastSeenUnlocked()
+	since := lists.Filtered(a.entries, func(e entry) bool { return e.transfer.end >= unlocked })
+	metLock := func(e entry) bool { return r.metLock(a, e) }
+	if len(since) > 1 && !metLock(since[0]) && lists.All(since[1:], metLock) {
+		return since[0].transfer
 	}
 	return nil
-}
-
-func (k *lock) names(e entry) bool {
-	return k.owner != (indexed.Request{}) && indexed.RequestOf(e.call) == k.owner
-}
-
-// ofLock marks the transfers that can hold the lock of an item.
-func (l *ledger) ofLock(a *account) *draft {
-	d := &draft{account: a, kind: "lock", nodes: a.lock.nodes}
-	sole := l.soleHolder(a)
-	if sole != nil {
-		a.lock.state = cmp.Or(a.lock.state, "locked")
-	}
-	for _, e := range l.holders(a) {
-		d.marks = append(d.marks, mark{e.request, "holds-lock", e.request == sole || a.lock.names(e)})
-	}
-	l.describeLock(d)
-	return d
 }

@@ -13,80 +13,156 @@ import (
 	"paxbank/client/testset"
 )
 
-// logOf returns a node with only those rows of its log that name an item. It is nil unless the log covers the set, and
-// names the requests of these rows.
-func (l *ledger) logOf(id string, item int64) *record.Node {
-	n := l.Node(id)
+// nodeLogs looks up items in the logs that the nodes have reported.
+type nodeLogs struct {
+	index *indexed.Index
+	// rows has the transfers in each log, by node and item. A log is indexed when it is first needed.
+	rows map[string]map[int64][]*record.LogRow
+}
+
+// newNodeLogs returns the logs of the nodes of an indexed set.
+func newNodeLogs(index *indexed.Index) *nodeLogs {
+	return &nodeLogs{index: index, rows: map[string]map[int64][]*record.LogRow{}}
+}
+
+// ofItem returns a node whose log has only the rows that name an item. It returns nil unless the node's log covers the
+// whole set, and says which request each of these rows belongs to.
+func (logs *nodeLogs) ofItem(id string, item int64) *record.Node {
+	n := logs.index.Node(id)
 	if n == nil || n.LogErr != "" || n.CheckpointIndex > n.EarlierIndex || len(n.Log) == 0 {
 		return nil
 	}
-	if _, made := l.logs[id]; !made {
-		l.logs[id] = rowsByItem(n.Log)
+	if _, indexed := logs.rows[id]; !indexed {
+		logs.rows[id] = rowsByItem(n.Log)
 	}
-	if l.logs[id] == nil {
+	if logs.rows[id] == nil {
 		return nil
 	}
-	part := &record.Node{ID: id, AppliedIndex: n.AppliedIndex}
-	for _, r := range l.logs[id][item] {
-		if r.ClientID == 0 {
+
+	excerpt := &record.Node{ID: id, AppliedIndex: n.AppliedIndex}
+	for _, row := range logs.rows[id][item] {
+		if row.ClientID == 0 {
 			return nil
 		}
-		part.Log = append(part.Log, *r)
+		excerpt.Log = append(excerpt.Log, *row)
 	}
-	return part
+	return excerpt
 }
 
-// rowsByItem indexes a log. It returns nil if the log has transfers, but none with its items.
+// rowsByItem returns the transfers of a log by their items. It returns nil if the log has transfers, but gives the
+// items and amount of none.
 func rowsByItem(log []record.LogRow) map[int64][]*record.LogRow {
-	byItem, transfers := map[int64][]*record.LogRow{}, false
+	byItem := map[int64][]*record.LogRow{}
+	hasTransfers := false
 	for i := range log {
-		r := &log[i]
-		transfers = transfers || r.IsTransfer()
-		if r.IsTransfer() && r.Amount != 0 {
-			byItem[r.From] = append(byItem[r.From], r)
-			byItem[r.To] = append(byItem[r.To], r)
+		row := &log[i]
+		if !row.IsTransfer() {
+			continue
+		}
+		hasTransfers = true
+		if row.Amount != 0 {
+			byItem[row.From] = append(byItem[row.From], row)
+			byItem[row.To] = append(byItem[row.To], row)
 		}
 	}
-	if transfers && len(byItem) == 0 {
+
+	if hasTransfers && len(byItem) == 0 {
 		return nil
 	}
 	return byItem
 }
 
-// fromLog returns how the log of the wrong node deviates from the answers, if that is the whole difference.
-func (s *search) fromLog() (x explanation) {
-	n := s.logOf(firstOf(s.wrong.nodes), s.own.item)
-	if n == nil || s.wrong.read != nil || s.wrong.from != atEnd {
+// explain returns the transfers that the log of a wrong node has more or less often than their answers say. It returns
+// nil unless they make the whole difference of the sighting.
+func (logs *nodeLogs) explain(a *account, wrong *sighting) (x explanation) {
+	n := logs.ofItem(wrong.firstNode(), a.item)
+	if n == nil || wrong.read != nil || wrong.from != atEnd {
 		return nil
 	}
-	traces, sum := onnodes.LoggedChanges(n, s.own.item), int64(0)
-	for _, e := range s.own.entries {
-		d := deviation{entry: e, extra: int64(traces[indexed.RequestOf(e.call)].Times()) - e.times}
+
+	changes := onnodes.LoggedChanges(n, a.item)
+	sum := int64(0)
+	for _, e := range a.entries {
+		timesLogged := int64(changes[indexed.RequestOf(e.transfer.call)].Times())
+		d := deviation{entry: e, extra: timesLogged - e.transfer.times}
 		if d.extra != 0 && !e.optional() {
-			x, sum = append(x, d), sum+d.amount()
+			x = append(x, d)
+			sum += d.amount()
 		}
 	}
-	if !s.explainedBy(sum) {
+	if !a.difference(wrong).explainedBy(sum) {
 		return nil
 	}
 	return x
 }
 
-// logNotes quotes what the logs have of the first transfer that is marked: one log for each state of its items.
-func (l *ledger) logNotes(d *draft) (notes []string) {
-	at := slices.IndexFunc(d.marks, func(m mark) bool { return m.Kind == testset.Transfer })
-	if at < 0 {
-		return nil
+// contradict reports whether the wrong node of a draft has a complete log, and that log has the transfer of a deviation
+// exactly as often as it should.
+func (logs *nodeLogs) contradict(x deviation, d *draft) bool {
+	n := logs.ofItem(d.wrong.firstNode(), d.account.item)
+	if n == nil || d.wrong.read != nil {
+		return false
 	}
-	r, quoted := d.marks[at].request, map[string]bool{}
-	for _, item := range r.Items() {
+
+	transfer := x.entry.transfer
+	shouldHave := transfer.times
+	if transfer.start > d.wrong.until {
+		shouldHave = 0
+	}
+	timesLogged := onnodes.LoggedChanges(n, d.account.item)[indexed.RequestOf(transfer.call)].Times()
+	return int64(timesLogged) == shouldHave
+}
+
+// requestOf returns the request that a row of a log belongs to.
+func requestOf(row record.LogRow) indexed.Request {
+	return indexed.Request{Client: row.ClientID, Timestamp: row.Timestamp}
+}
+
+// logNotes returns the sentences of a draft that quote the logs of the nodes.
+func (l *Ledger) logNotes(d *draft) (notes []string) {
+	wrongLog := l.logs.ofItem(cmp.Or(d.nodes...), d.account.item)
+	if wrongLog != nil && l.set.StartBalances == nil {
+		notes = l.unrequestedEntryNotes(wrongLog, d.account)
+	}
+
+	at := slices.IndexFunc(d.marks, func(m mark) bool { return m.request.command.Kind == testset.Transfer })
+	if at >= 0 {
+		notes = append(notes, l.loggedTransferNotes(d.marks[at].request)...)
+	}
+	if at == 0 && wrongLog != nil {
+		notes = append(notes, l.logOrderNotes(wrongLog, d.account, d.marks[0].request)...)
+	}
+	return notes
+}
+
+// unrequestedEntryNotes names the first entry of a log that has changed an item and belongs to no request of the set.
+func (l *Ledger) unrequestedEntryNotes(n *record.Node, a *account) []string {
+	unrequested := onnodes.LoggedChanges(n, a.item)
+	for _, e := range a.entries {
+		delete(unrequested, indexed.RequestOf(e.transfer.call))
+	}
+
+	for _, row := range n.Log {
+		if unrequested[requestOf(row)] != nil {
+			transfer := l.words.transfer(row.From, row.To, row.Amount)
+			return []string{fmt.Sprintf("the log of %s has %s at %d, which no client sent", n.ID, transfer, row.Index)}
+		}
+	}
+	return nil
+}
+
+// loggedTransferNotes quotes what the logs have of a transfer. It takes one log for each balance that its items show.
+func (l *Ledger) loggedTransferNotes(transfer *request) (notes []string) {
+	quoted := map[string]bool{}
+	for _, item := range transfer.command.Items() {
 		for _, s := range l.account(item).sightings {
-			id := firstOf(s.nodes)
+			id := s.firstNode()
 			if s.read != nil || quoted[id] {
 				continue
 			}
-			if n := l.logOf(id, item); n != nil {
-				notes = append(notes, fmt.Sprintf("line %d in the log of %s: %s", r.Line, id, logged(n, r)))
+			if n := l.logs.ofItem(id, item); n != nil {
+				notes = append(notes, fmt.Sprintf("line %d in the log of %s: %s",
+					transfer.command.Line, id, entriesOf(n, transfer)))
 				quoted[id] = true
 			}
 		}
@@ -94,61 +170,41 @@ func (l *ledger) logNotes(d *draft) (notes []string) {
 	return notes
 }
 
-// orderNotes quotes the wrong node's log around the first marked transfer, if others have used the item too. That shows
-// an entry between another's prepare and its decision.
-func (l *ledger) orderNotes(d *draft) []string {
+// logOrderNotes quotes an item's entries in a log around a transfer, if other transfers are among them. That shows an
+// entry between the prepare and the decision of another transfer.
+func (l *Ledger) logOrderNotes(n *record.Node, a *account, transfer *request) []string {
 	const around = 4
-	n := l.logOf(firstOf(d.nodes), d.item)
-	if n == nil || len(d.marks) == 0 {
-		return nil
-	}
-	marked := func(row record.LogRow) bool { return requestOf(row) == indexed.RequestOf(d.marks[0].call) }
-	at := slices.IndexFunc(n.Log, marked)
+	isOfTransfer := func(row record.LogRow) bool { return requestOf(row) == indexed.RequestOf(transfer.call) }
+	at := slices.IndexFunc(n.Log, isOfTransfer)
 	near := n.Log[max(at-around, 0):min(at+1+around, len(n.Log))]
-	if at < 0 || lists.All(near, marked) {
+	if at < 0 || lists.All(near, isOfTransfer) {
 		return nil
 	}
+
 	list := sentence.FirstFew(near, len(near), func(row record.LogRow) string {
-		return sentence.Claimed(row.Phase != "", "%s of ", row.Phase) + l.transfer(row.From, row.To, row.Amount) + placeOf(row)
+		phase := sentence.Claimed(row.Phase != "", "%s of ", row.Phase)
+		return phase + l.words.transfer(row.From, row.To, row.Amount) + placeOf(row)
 	})
-	return []string{fmt.Sprintf("%s in the log of %s: %s", l.name(d.item), n.ID, list)}
+	return []string{fmt.Sprintf("%s in the log of %s: %s", l.words.item(a.item), n.ID, list)}
 }
 
-func requestOf(row record.LogRow) indexed.Request {
-	return indexed.Request{Client: row.ClientID, Timestamp: row.Timestamp}
-}
-
-// unsentNotes names an entry that has changed the item on the wrong node, and belongs to no request.
-func (l *ledger) unsentNotes(d *draft) []string {
-	n := l.logOf(firstOf(d.nodes), d.item)
-	if n == nil || l.Set.StartBalances != nil {
-		return nil
-	}
-	unsent := onnodes.LoggedChanges(n, d.item)
-	for _, e := range d.entries {
-		delete(unsent, indexed.RequestOf(e.call))
-	}
-	for _, r := range n.Log {
-		if unsent[requestOf(r)] != nil {
-			return []string{fmt.Sprintf("the log of %s has %s at %d, which no client sent", n.ID, l.transfer(r.From, r.To, r.Amount), r.Index)}
-		}
-	}
-	return nil
-}
-
-// logged lists the entries of a request: "P at 7 (ballot 1.n1), A at 9 (ballot 2.n2)".
-func logged(n *record.Node, r *request) string {
-	rows := lists.Filtered(n.Log, func(row record.LogRow) bool { return requestOf(row) == indexed.RequestOf(r.call) })
+// entriesOf lists the entries of a transfer in a node's log: "P at 7 (ballot 1.n1), A at 9 (ballot 2.n2)".
+func entriesOf(n *record.Node, transfer *request) string {
+	rows := lists.Filtered(n.Log, func(row record.LogRow) bool {
+		return requestOf(row) == indexed.RequestOf(transfer.call)
+	})
 	text := sentence.FirstFew(rows, sentence.MaxNamed, func(row record.LogRow) string {
-		return cmp.Or(row.Phase, "entry") + placeOf(row) + sentence.Claimed(row.Ballot != "", " (ballot %s)", row.Ballot)
+		return cmp.Or(row.Phase, "entry") + placeOf(row) + sentence.Claimed(row.Ballot != "", " (ballot %s)",
+			row.Ballot)
 	})
 	return cmp.Or(text, "no entry")
 }
 
-// placeOf returns the index of an entry, and says if it had no effect.
+// placeOf returns the index of a log entry, and says so if the entry had no effect: " at 7 not executed".
 func placeOf(row record.LogRow) string {
-	unusual := !slices.Contains([]string{"", "applied", "prepared"}, row.Effect)
+	unusualEffect := !slices.Contains([]string{"", "applied", "prepared"}, row.Effect)
+	notExecuted := row.Status != "" && row.Status != "E"
 	return fmt.Sprintf(" at %d", row.Index) +
-		sentence.Claimed(unusual, " with effect %s", row.Effect) +
-		sentence.Claimed(row.Status != "" && row.Status != "E", " not executed")
+		sentence.Claimed(unusualEffect, " with effect %s", row.Effect) +
+		sentence.Claimed(notExecuted, " not executed")
 }

@@ -12,133 +12,244 @@ import (
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // maxRows bounds a statement. Of a longer one, the rows near its marks are kept.
 const maxRows = 100
 
-// row is a row before its text is made. Most rows of a large set never get one.
+// row is a row of a statement before it is shown. See result.Row for its fields.
 type row struct {
-	result.Row
-	at      time.Duration
+	kind     string
+	at       time.Duration
+	position int
+	line     int
+	change   int64
+	balance  *int64
+	wrong    bool
+
+	// A row has either a text or a request. The text of a request is made last, since most rows of a large set are
+	// left out.
+	text    string
 	request *request
-	event   *record.Event
+	// nodes are the nodes that a fault or a change of leader concerns.
+	nodes []string
 }
 
-func byTime(a, b row) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.Command, b.Command)) }
-
-func note(kind string, at time.Duration, line int, text string) row {
-	return row{Row: result.Row{Kind: kind, Command: -1, Line: line, Text: text}, at: at}
+// requestRow returns a row of some kind for a request, at a time.
+func requestRow(kind string, at time.Duration, r *request) row {
+	return row{kind: kind, at: at, position: r.position, line: r.command.Line, request: r}
 }
 
-func rowOf(kind string, at time.Duration, r *request) row {
-	return row{Row: result.Row{Kind: kind, Command: r.position, Line: r.Line}, at: at, request: r}
+// byTime orders rows by their time, and rows of the same time as in the set.
+func byTime(a, b row) int {
+	return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.position, b.position))
 }
 
-// shown returns a time as a statement gives it.
-func (l *ledger) shown(at time.Duration) record.Duration {
-	if l.Set.Console != nil || at >= atEnd {
+// sinceStart returns a time as a statement shows it: since the start of the set, or 0 if it has no real time.
+func (l *Ledger) sinceStart(at time.Duration) record.Duration {
+	if l.set.Console != nil || at >= atEnd {
 		return 0
 	}
-	return record.Duration(max(at-l.Set.Started, 0))
+	return record.Duration(max(at-l.set.Started, 0))
 }
 
-// rows returns the rows of a statement.
-func (l *ledger) rows(d *draft, events [][]row) []result.Row {
-	home, _ := l.OwnerAtEnd(d.item)
-	clusters := []int{home}
+// rows returns the rows of a draft: what happened to its item, and the events in the clusters that are involved.
+func (l *Ledger) rows(d *draft) []result.Row {
+	owner, _ := l.index.OwnerAtEnd(d.account.item)
+	clusters := []int{owner}
 	for _, m := range d.marks {
-		clusters = lists.Merged(clusters, l.clustersOf(m.request))
+		clusters = lists.Merged(clusters, clustersOf(l.index, m.request))
 	}
-	rows := sinceLastRight(d, l.ownRows(d, clusters))
+
+	rows := sinceLastRightRead(d, l.itemRows(d, clusters))
 	from := rows[0].at
-	if l.Set.Set.Traffic && d.entries != nil { // each round has items of its own
-		from = max(from, d.entries[0].start)
+	if l.set.Set.Traffic && d.account.entries != nil { // each round of traffic has items of its own
+		from = max(from, d.account.entries[0].transfer.start)
 	}
-	for _, c := range clusters {
-		rows = append(rows, l.since(events[c], from)...)
+	for _, cluster := range clusters {
+		rows = append(rows, eventsSince(&l.set.Set, l.events[cluster], from)...)
 	}
+
+	// A marked request gets a second row for its start, if something happened while it was under way.
 	for _, m := range d.marks {
-		interrupted := slices.ContainsFunc(rows, func(r row) bool { return m.start < r.at && r.at < m.end-1 })
-		if interrupted {
-			rows = append(rows, rowOf("sent", m.start, m.request))
+		marked := m.request
+		if slices.ContainsFunc(rows, func(r row) bool { return marked.start < r.at && r.at < marked.end-1 }) {
+			rows = append(rows, requestRow("sent", marked.start, marked))
 		}
 	}
+
 	slices.SortStableFunc(rows, byTime)
-	rows = slices.Compact(rows) // a fault may concern two of the clusters
+	rows = slices.CompactFunc(rows, func(a, b row) bool { // a fault may concern two of the clusters
+		return a.kind == "fault" && b.kind == "fault" && a.position == b.position
+	})
+	return l.shownRows(d, rows)
+}
+
+// shownRows returns up to maxRows rows of a draft as a statement has them, with their marks and texts.
+func (l *Ledger) shownRows(d *draft, rows []row) []result.Row {
 	shown := make([]result.Row, len(rows))
 	for i, r := range rows {
-		shown[i] = r.Row
-	}
-	return Excerpt(shown, maxRows, func(i int) result.Row {
-		r := rows[i]
-		if r.At = l.shown(r.at); r.request != nil {
-			r.Text = l.rowText(r)
+		marked := r.kind != "sent" && slices.ContainsFunc(d.marks, func(m mark) bool { return m.isOn(r) })
+		shown[i] = result.Row{
+			Kind: r.kind, Command: r.position, Line: r.line, At: l.sinceStart(r.at), Text: r.text,
+			Change: r.change, Balance: r.balance, Marked: marked, Wrong: r.wrong,
 		}
-		return r.Row
-	})
+	}
+
+	kept := mostTelling(shown, maxRows)
+	for i, r := range rows {
+		if kept[i] && r.request != nil {
+			shown[i].Text = l.words.requestRowText(r)
+		}
+	}
+	return withGaps(shown, kept)
 }
 
-// ownRows returns all that has happened to the item, with its running balance.
-func (l *ledger) ownRows(d *draft, clusters []int) []row {
+// isOn reports whether a mark belongs on a row.
+func (m mark) isOn(r row) bool {
+	if m.request.position >= 0 {
+		return r.position == m.request.position
+	}
+	if m.request.command.Kind == testset.Transfer { // of an earlier set
+		return r.request == m.request
+	}
+	return r.kind == "start"
+}
+
+// itemRows returns a row for all that has happened to the item of a draft, in the order of time, with the balance that
+// the item should have after each. clusters are the clusters that are involved.
+func (l *Ledger) itemRows(d *draft, clusters []int) []row {
+	a := d.account
+	rows := []row{{kind: "start", position: -1, text: l.startText(d, clusters)}}
+	for _, e := range a.entries {
+		r := requestRow("transfer", e.transfer.end, e.transfer)
+		r.change = e.transfer.times * e.change
+		rows = append(rows, r)
+	}
+	for _, move := range a.moves {
+		rows = append(rows, requestRow("move", move.end, move))
+	}
+	rows = append(rows, readRows(d)...)
+	slices.SortStableFunc(rows, byTime)
+
+	balance := a.start
+	for i := range rows {
+		balance += rows[i].change
+		rows[i].balance = new(balance)
+	}
+	return append(rows, endRows(a, balance)...)
+}
+
+// startText returns the text of the first row of a draft. It names the nodes of some clusters that are down, and the
+// balance with which the wrong nodes have begun, if that is not the right one.
+func (l *Ledger) startText(d *draft, clusters []int) string {
 	var down []string
-	for _, n := range l.Topology.Nodes() {
-		if slices.Contains(clusters, l.ClusterOfNode[n.ID]) && !l.Set.Set.StartsLive(n.ID) {
+	for _, n := range l.index.Topology.Nodes() {
+		if slices.Contains(clusters, l.index.ClusterOfNode[n.ID]) && !l.set.Set.StartsLive(n.ID) {
 			down = append(down, n.ID)
 		}
 	}
-	rows := []row{note("start", 0, 0, "the set begins"+sentence.Claimed(down != nil, " without %s", strings.Join(down, " ")))}
-	for _, e := range d.entries {
-		r := rowOf("transfer", e.end, e.request)
-		r.Change = e.times * e.change
-		rows = append(rows, r)
+	text := "the set begins" + sentence.Claimed(down != nil, " without %s", strings.Join(down, " "))
+
+	switch old := d.oldStart; {
+	case old == nil:
+		return text
+	case old.state.effect == NotReset:
+		return fmt.Sprintf("%s; before the reset the item was %d%s", text, old.balance, onNodes(d.nodes))
+	case old.state.effect == NotCaughtUp:
+		return fmt.Sprintf("%s; %s comes back with %d, having missed earlier transfers",
+			text, d.wrong.firstNode(), old.balance)
+	default:
+		return fmt.Sprintf("%s; the item is already %d on %s", text, old.balance, d.wrong.firstNode())
 	}
-	for _, move := range d.moves {
-		rows = append(rows, rowOf("move", move.end, move))
-	}
+}
+
+// readRows returns the rows of the reads of a draft's item.
+func readRows(d *draft) (rows []row) {
 	wrong := map[*request]bool{}
-	for _, s := range d.sightings {
+	for _, s := range d.account.sightings {
 		wrong[s.read] = s.wrong
-		if s.read == nil {
-			r := note("end", atEnd+1, 0, fmt.Sprintf("at the end: %d%s", s.value, on(s.nodes)))
-			r.Wrong = s.wrong
+	}
+
+	for _, read := range d.account.reads {
+		repeatsFinalBalance := read.position < 0 && read.call.Outcome == outcome.Value && d.kind != "read"
+		if !repeatsFinalBalance {
+			r := requestRow("read", read.end, read)
+			r.wrong = wrong[read]
 			rows = append(rows, r)
 		}
-	}
-	for _, read := range d.reads {
-		r := rowOf("read", read.end, read)
-		r.Wrong = wrong[read]
-		if repeatsEnd := read.position < 0 && read.call.Outcome == outcome.Value && d.kind != "read"; !repeatsEnd {
-			rows = append(rows, r)
-		}
-	}
-	slices.SortStableFunc(rows, byTime)
-	balance := d.start
-	for i := range rows {
-		r := &rows[i]
-		balance += r.Change
-		r.Balance = new(balance)
-		r.Marked = slices.ContainsFunc(d.marks, func(m mark) bool { return m.request == r.request })
 	}
 	return rows
 }
 
-// sinceLastRight drops the rows before the last read that was right before anything went wrong.
-func sinceLastRight(d *draft, rows []row) []row {
-	trouble, first := atEnd, 0
-	for _, m := range d.marks {
-		trouble = min(trouble, m.start)
-	}
-	for i, r := range rows {
-		if r.Wrong || r.at >= trouble {
-			break
-		}
-		if r.Kind != "read" || r.request.call.Outcome != outcome.Value || r.request.call.Value != *r.Balance {
+// endRows returns a row for each balance that nodes show of an account at the end of the set. final is the balance that
+// follows from all answers. A node that should have stopped earlier gets the balance that it should have stopped at.
+func endRows(a *account, final int64) (rows []row) {
+	for _, s := range a.sightings {
+		if s.read != nil {
 			continue
 		}
-		if !d.split || slices.Contains(d.nodes, r.request.call.Node) {
+
+		r := row{kind: "end", at: atEnd + 1, position: -1, balance: &final, wrong: s.wrong}
+		r.text = fmt.Sprintf("at the end: %d%s", s.value, onNodes(s.nodes))
+		if want, _ := a.expected(s); s.until < atEnd && want != final {
+			r.balance = &want
+			r.text += ", down or cut off before the last transfers"
+		}
+		rows = append(rows, r)
+	}
+	return rows
+}
+
+// sinceLastRightRead drops the rows before the last read that was right before anything went wrong.
+func sinceLastRightRead(d *draft, rows []row) []row {
+	firstMarked := atEnd
+	for _, m := range d.marks {
+		firstMarked = min(firstMarked, m.request.start)
+	}
+
+	first := 0
+	for i, r := range rows {
+		if r.wrong || r.at >= firstMarked {
+			break
+		}
+		if r.kind != "read" {
+			continue
+		}
+
+		answer := r.request.call
+		isRight := answer.Outcome == outcome.Value && answer.Value == *r.balance
+		speaksForWrongNodes := !d.account.replicasDiffer || slices.Contains(d.nodes, answer.Node)
+		if isRight && speaksForWrongNodes {
 			first = i
 		}
 	}
 	return rows[first:]
+}
+
+// requestRowText returns the text of a row with a request: "(1, 2, 3): committed, answered by n1, sent 2 times".
+func (w wording) requestRowText(x row) string {
+	r := x.request
+	isTransfer := r.command.Kind == testset.Transfer
+	text := sentence.Claimed(r.command.WarmUp, "warm-up ") + w.request(r)
+	switch {
+	case x.kind == "sent":
+		return text + " is sent" + sentence.Claimed(r.call.Asked != "", " to %s", r.call.Asked)
+	case r.position < 0 && isTransfer:
+		return text + " of an earlier set has no outcome yet"
+	case r.position < 0:
+		text = "last read"
+	}
+
+	text += ": " + answerOf(r)
+	if r.call.Node != "" && r.call.Outcome.Definite() {
+		text += ", answered by " + r.call.Node
+	}
+	if isTransfer && r.call.Attempts > 1 {
+		text += fmt.Sprintf(", sent %d times", r.call.Attempts)
+	} else if isTransfer && r.resent {
+		text += ", sent again later"
+	}
+	return text
 }

@@ -1,111 +1,156 @@
-// Package statement makes the evidence of a failed set: for each item that went wrong, its account statement, with
-// the fewest commands marked that explain it. It knows no list of bugs, and changes no verdict.
-//
-//	ledger.go               accounts, their transfers, and what was seen of them
-//	nodes.go, console.go    the ledger of a record
-//	explain.go              which transfers make a difference
-//	answers.go              failures in which every balance fits the answers
-//	locks.go                which items stay locked, and by what
-//	logs.go                 what the logs of the nodes say
-//	events.go               faults and changes of leader
-//	rows.go, words.go       the text
-//	excerpt.go              the most telling rows
-//
-// Apart from sorting, the work is linear in the size of the set: all searches have constant bounds.
 package statement
 
 import (
 	"cmp"
 	"slices"
+	"strings"
 
-	"paxbank/client/internal/judge/examine"
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
-	"paxbank/client/record"
+	"paxbank/client/internal/judge/sentence"
 )
 
 const (
-	// maxExamined wrong items are explained: those with the fewest transfers. The clearest maxStatements are kept.
+	// maxExamined wrong items are explained: the ones with the fewest transfers. The clearest maxStatements are kept.
 	maxExamined   = 200
 	maxStatements = 50
 	// maxMarks bounds the marks of a statement. Nobody would check more.
 	maxMarks = 12
+	// anyCommand stands for the position of the command to blame if none is known.
+	anyCommand = -1
+)
+
+// The effects of the marks that blame no transfer.
+const (
+	NotReset    = "not-reset"     // the set began with what an earlier set had left
+	NotCaughtUp = "not-caught-up" // a node began without transfers of earlier sets, and never got them
+	WrongBefore = "wrong-before"  // an earlier set has made the balance wrong on a node
+	LostByMove  = "lost-by-move"  // the item arrived in another cluster with another balance
 )
 
 // draft is a statement without its rows.
 type draft struct {
-	*account
-	kind, title string
-	nodes       []string
-	wrong       *sighting // what the marks explain, or nil
-	marks       []mark
-	notes       []string
+	account *account
+	kind    string // see result.Statement
+	title   string
+	nodes   []string
+	// wrong is the sighting that the marks explain, or nil.
+	wrong *sighting
+	// balances are the wrong balances at the end of the set.
+	balances []result.NodeBalance
+	// oldStart is the balance with which the wrong nodes have or may have begun, or nil.
+	oldStart *oldBalance
+	marks    []mark
+	notes    []string
 }
 
-// mark blames a command.
+// mark blames a request. See result.Mark for the other fields.
 type mark struct {
-	*request
-	effect  string
-	certain bool
+	request         *request
+	effect          string
+	needed, certain bool
+	reason          string
 }
 
-// Of returns the statements of a set, the clearest first. Only a set that has failed has any.
-func Of(j *examine.Judgement) (list []result.Statement) {
-	if j.Verdict != result.Fail || j.Set.Unfinished != "" || j.Set.Obstacle != "" {
+// Statements returns the statements of the items that went wrong, the clearest first.
+func (l *Ledger) Statements() (statements []result.Statement) {
+	if l == nil {
 		return nil
 	}
-	l := &ledger{accounts: map[int64]*account{}, logs: map[string]map[int64][]*record.LogRow{}}
-	l.failed = lists.Filtered(j.Findings, finding.Fails)
-	switch {
-	case j.Console != nil:
-		l.readConsole(j.Console)
-	case j.Set.Console == nil:
-		l.readNodes(onnodes.Gather(j.Set))
-	default:
-		return nil
+	for _, d := range l.drafts() {
+		statements = append(statements, l.finish(d))
 	}
-	drafts := l.drafts()
-	events := l.events()
-	for _, d := range drafts {
-		list = append(list, l.statement(d, events))
-	}
-	slices.SortStableFunc(list, func(a, b result.Statement) int { return a.Compare(&b) })
-	return list[:min(len(list), maxStatements)]
+	slices.SortStableFunc(statements, func(a, b result.Statement) int { return a.Compare(&b) })
+	return statements[:min(len(statements), maxStatements)]
 }
 
-func (l *ledger) drafts() (drafts []*draft) {
-	l.reconcile()
-	wrong := lists.Filtered(l.sorted(), func(a *account) bool { return a.lock != nil || a.toExplain() != nil })
+// StatementBlaming returns the statement of an item's wrong balance, given that the transfer at a position of the set
+// went wrong.
+// REQUIRES: the transfer names the item, and Statements has a statement of the item's balance.
+func (l *Ledger) StatementBlaming(item int64, position int) result.Statement {
+	a := l.accounts[item]
+	d := l.draftOfBalance(a, position)
+
+	// The account alone may not show what is wrong with the transfer, if it has guessed some outcome wrongly.
+	if !slices.ContainsFunc(d.marks, func(m mark) bool { return m.request.position == position }) {
+		d.marks = contradicting(a.transfersWhere(func(r *request) bool { return r.position == position }))
+		d.notes = []string{"all wrong items together point to " + l.words.marks(d.marks)}
+	}
+	return l.finish(d)
+}
+
+// drafts returns a draft for each item that is locked or has a wrong balance. If there is none, it returns drafts for
+// the answers that are wrong.
+func (l *Ledger) drafts() (drafts []*draft) {
+	wrong := lists.Filtered(l.accountsByItem(), func(a *account) bool {
+		return a.lock != nil || a.sightingToExplain() != nil
+	})
 	slices.SortStableFunc(wrong, func(a, b *account) int { return cmp.Compare(len(a.entries), len(b.entries)) })
+
 	for _, a := range wrong[:min(len(wrong), maxExamined)] {
 		if a.lock != nil {
-			drafts = append(drafts, l.ofLock(a))
+			drafts = append(drafts, l.draftOfLock(a))
 		} else {
-			drafts = append(drafts, l.ofDifference(a, a.toExplain()))
+			drafts = append(drafts, l.draftOfBalance(a, anyCommand))
 		}
 	}
-	for _, weaker := range []func() []*draft{l.ofAnswers, l.ofPrediction, l.ofGroups} {
+
+	fallbacks := []func() []*draft{l.draftsOfContradictions, l.draftsOfUnpredictedBalances, l.draftsOfImpossibleGroups}
+	for _, fallback := range fallbacks {
 		if drafts == nil {
-			drafts = weaker()
+			drafts = fallback()
 		}
 	}
 	return drafts
 }
 
-func (l *ledger) statement(d *draft, events [][]row) result.Statement {
+// finish turns a draft into a statement, with its rows and the quotations from logs.
+func (l *Ledger) finish(d *draft) result.Statement {
 	d.marks = d.marks[:min(len(d.marks), maxMarks)]
-	s := result.Statement{Item: d.item, Kind: d.kind, Title: d.title, Nodes: d.nodes, Rows: l.rows(d, events)}
-	s.Notes = slices.Concat(d.notes, l.unsentNotes(d), l.logNotes(d), l.orderNotes(d), l.rivalNotes(d))
-	if d.kind == "read" {
-		s.Read.Proven = !l.mayInvert(d)
-		s.Read.Stale = l.mayInvert(d, 1)
-		s.Read.Dirty = l.mayInvert(d, 0)
+	s := result.Statement{Item: d.account.item, Kind: d.kind, Title: d.title, Nodes: d.nodes, Balances: d.balances}
+	s.Rows = l.rows(d)
+	s.Notes = slices.Concat(d.notes, l.logNotes(d), l.concurrencyNotes(d))
+
+	off := d.account.difference(d.wrong)
+	for _, slack := range off.slack {
+		s.Errors = append(s.Errors, off.off-slack)
 	}
+	if d.kind == "read" {
+		s.Read.Proven = !l.otherOutcomesExplain(d)
+		s.Read.Stale = l.otherOutcomesExplain(d, 1)
+		s.Read.Dirty = l.otherOutcomesExplain(d, 0)
+	}
+
 	for _, m := range d.marks {
-		s.Marks = append(s.Marks, result.Mark{Command: m.position, Line: m.Line, Text: l.plain(m.request),
-			Start: l.shown(m.start), End: l.shown(m.end), Effect: m.effect, Certain: m.certain})
+		r := m.request
+		s.Marks = append(s.Marks, result.Mark{
+			Command: r.position, Line: r.command.Line, Text: l.words.request(r),
+			Start: l.sinceStart(r.start), End: l.sinceStart(r.end),
+			Effect: m.effect, Needed: m.needed, Certain: m.certain, Reason: m.reason,
+		})
 	}
 	return s
+}
+
+// wrongFinalBalances returns, node by node, the balances of an account that a failed check has found wrong at the end
+// of the set, each with the balance that the node should have.
+func wrongFinalBalances(a *account) (balances []result.NodeBalance) {
+	for _, s := range a.sightings {
+		if s.read != nil || !s.wrong || !s.judged {
+			continue
+		}
+		right := a.rightBalances(s)
+		if len(right) == 0 || len(right) > sentence.MaxNamed { // the title names no balance either
+			continue
+		}
+
+		want := strings.Join(right, " or ")
+		if s.nodes == nil { // a console that names no nodes
+			balances = append(balances, result.NodeBalance{Got: s.value, Want: want})
+		}
+		for _, node := range s.nodes {
+			balances = append(balances, result.NodeBalance{Node: node, Got: s.value, Want: want})
+		}
+	}
+	return balances
 }

@@ -11,7 +11,9 @@ import (
 func Blamed(v *judge.SetVerdict) (lines []int) {
 	for _, s := range v.Statements[:min(1, len(v.Statements))] {
 		for _, m := range s.Marks {
-			lines = append(lines, m.Line)
+			if m.Line > 0 { // the start of the set has no line
+				lines = append(lines, m.Line)
+			}
 		}
 	}
 	if lines != nil {

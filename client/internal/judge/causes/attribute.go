@@ -1,0 +1,163 @@
+package causes
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/testset"
+)
+
+// This file finds out which checks follow from which mistake. It takes the mistake out of the record, and judges the
+// record again.
+
+// maxTested is how many mistakes are taken out one by one to rank them.
+const maxTested = 12
+
+// attribute returns a cause for each mistake of a describer's theory that explains a check, the one that explains most
+// first. It also returns the positions of the checks that none explains.
+func attribute(d *describer) (causes []result.Cause, unexplained []int) {
+	e := d.evidence
+	ranked := byChecksExplained(d)
+
+	var removed []*mistake
+	unexplained = e.open
+	for _, x := range ranked {
+		if len(unexplained) == 0 {
+			break
+		}
+		removed = append(removed, x.mistake)
+		left := stillFailing(d, unexplained, removed)
+		if explained := without(unexplained, left); explained != nil {
+			cause := d.describe(x, explained)
+			cause.Consequences = len(explained)
+			causes = append(causes, cause)
+		}
+		unexplained = left
+	}
+
+	if e.midflight() {
+		slices.SortStableFunc(causes, func(a, b result.Cause) int { return cmp.Compare(harmOf(e, &b), harmOf(e, &a)) })
+	}
+
+	// The prediction may allow an answer that no serial order of this run does. Then that check fails alone.
+	if len(causes) == 0 && len(unexplained) == 1 && e.findings[unexplained[0]].Kind == onnodes.KindSerialisable {
+		isNamed := func(call int) bool {
+			return slices.Contains(e.findings[unexplained[0]].Lines, e.call(call).Command.Line)
+		}
+		for _, x := range ranked {
+			if slices.ContainsFunc(x.calls, isNamed) {
+				return []result.Cause{d.describe(x, unexplained)}, nil
+			}
+		}
+	}
+	return causes, unexplained
+}
+
+// byChecksExplained returns the explanations of a describer's theory, ordered by how many checks each explains alone,
+// and then by the line on which it shows first.
+func byChecksExplained(d *describer) []*explanation {
+	e := d.evidence
+	ranked := slices.Clone(d.theory.explanations)
+	if len(ranked) == 1 {
+		return ranked
+	}
+
+	explained := map[*explanation]int{}
+	firstLine := map[*explanation]int{}
+	for _, x := range ranked {
+		if e.isHuge() || len(ranked) > maxTested {
+			explained[x] = len(x.calls) + len(x.items) // an estimate
+		} else {
+			explained[x] = len(e.open) - len(stillFailing(d, e.open, []*mistake{x.mistake}))
+		}
+
+		firstLine[x] = math.MaxInt
+		if len(x.calls) > 0 {
+			firstLine[x] = e.call(x.calls[0]).Command.Line
+		}
+	}
+
+	slices.SortStableFunc(ranked, func(a, b *explanation) int {
+		return cmp.Or(cmp.Compare(explained[b], explained[a]), cmp.Compare(firstLine[a], firstLine[b]))
+	})
+	return ranked
+}
+
+// stillFailing returns which of some checks would still not pass if some mistakes had not happened.
+func stillFailing(d *describer, checks []int, removed []*mistake) []int {
+	e := d.evidence
+	failing := map[finding.Subject]bool{}
+	for _, f := range examine.Set(repairedSet(e, d.theory, d.model, removed), e.rows, 0).Findings {
+		if f.Verdict != result.Pass {
+			failing[f.Subject()] = true
+		}
+	}
+
+	var namedByRule []int
+	for _, m := range removed {
+		namedByRule = append(namedByRule, d.theory.explanationOf(m).checks...)
+	}
+	return lists.Filtered(without(checks, namedByRule), func(i int) bool {
+		// The search for a serial order takes too long to repeat it.
+		return failing[e.findings[i].Subject()] || e.findings[i].Kind == onnodes.KindSerialisable
+	})
+}
+
+// harms are the kinds of finding in a mid-flight set, the worst last. Unfinished work fails most checks, but often only
+// follows from the damage.
+var harms = []*finding.Kind{
+	onnodes.KindProgress, onnodes.KindCleanEnd, onboth.KindStuck,
+	onnodes.KindSerialisable, onnodes.KindCommittedBalance, onnodes.KindAgreement,
+}
+
+// harmOf returns how bad the worst check of a cause is: the higher, the worse.
+func harmOf(e *evidence, c *result.Cause) (worst int) {
+	for _, i := range c.Checks {
+		worst = max(worst, 1+slices.Index(harms, e.findings[i].Kind))
+	}
+	return worst
+}
+
+// withUnexplained returns the causes with the checks that no mistake explains. Such a check goes to the first cause if
+// it follows from that all the same. The others get one more cause, which says what the first of them has seen.
+func withUnexplained(d *describer, causes []result.Cause, unexplained []int) []result.Cause {
+	e := d.evidence
+	if len(causes) > 0 {
+		consequences := lists.Filtered(unexplained, func(i int) bool {
+			return followsAnyway(e, &e.findings[i], &causes[0])
+		})
+		causes[0].Checks = append(causes[0].Checks, consequences...)
+		unexplained = without(unexplained, consequences)
+	}
+
+	someFailed := slices.ContainsFunc(unexplained, func(i int) bool { return finding.Fails(e.findings[i]) })
+	needsCause := someFailed || len(causes) == 0
+	if len(unexplained) == 0 || !needsCause {
+		return causes
+	}
+
+	rest := d.describeUnexplained(unexplained)
+	if same := slices.IndexFunc(causes, func(c result.Cause) bool { return c.Name == rest.Name }); same >= 0 {
+		causes[same].Checks = append(causes[same].Checks, unexplained...)
+		return causes
+	}
+	return append(causes, rest)
+}
+
+// followsAnyway reports whether a check that no repair removes is a consequence of a cause all the same.
+func followsAnyway(e *evidence, check *finding.Finding, cause *result.Cause) bool {
+	switch {
+	case check.Row != nil && check.Row.Check == testset.CheckViews: // these mistakes cause or prevent elections
+		return isOneOf(cause, unresponsive...) || isOneOf(cause, failureIgnored, commitWithoutMajority)
+	case check.Kind == onnodes.KindAgreement:
+		return e.mayLag[check.Node]
+	}
+	return check.Kind == onnodes.KindSerialisable
+}

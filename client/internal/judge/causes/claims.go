@@ -1,0 +1,261 @@
+package causes
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// claim is a circumstance that a special form of a mistake rests on. It returns the sentence that says so about a
+// transfer, or "" if the record does not show the circumstance.
+type claim func(e *evidence, call int) string
+
+// claimSenderHasReceiver claims that a node of the sender's cluster lists the receiver, which belongs to another
+// cluster.
+func claimSenderHasReceiver(e *evidence, call int) string {
+	c := &e.call(call).Command
+	own, _ := e.index.OwnerAtCall(c.From, call)
+	other := e.receiverCluster(call)
+	for _, n := range e.index.NodesOfCluster[own] {
+		if balance, listed := n.Balances[c.To]; listed && own != other {
+			return fmt.Sprintf("%s has item %d with %d, but it belongs to %s", n.ID, c.To, balance, e.clusterID(other))
+		}
+	}
+	return ""
+}
+
+// claimNeverHadMajority claims that a cluster of a transfer had no majority from the transfer to the end of the set.
+func claimNeverHadMajority(e *evidence, call int) string {
+	if e.midflight() {
+		return ""
+	}
+	since := e.timeline.Quorum[e.index.BatchOfCall(call):]
+	for _, cluster := range e.clustersOfCall(call) {
+		if !slices.ContainsFunc(since, func(quorum []bool) bool { return quorum[cluster] }) {
+			return whyNoMajority(e, cluster, call)
+		}
+	}
+	return ""
+}
+
+// claimSentAgain claims that a transfer was sent more than once.
+func claimSentAgain(e *evidence, call int) string {
+	// Attempts does not count the sends after a final outcome.
+	resentLater := e.midflight() && slices.Contains(e.set.Midflight.Resent, call)
+	sentAgain := e.call(call).Attempts > 1 || resentLater
+	return sentence.Claimed(sentAgain && hasOneSituation(e), "it was sent again")
+}
+
+// claimMayHaveAbortedFirst claims that a committed transfer between clusters can have been prepared more than once.
+func claimMayHaveAbortedFirst(e *evidence, call int) string {
+	c := e.call(call)
+	return sentence.Claimed(c.Kind == "cross" && e.index.FaultDuring(c.Start, c.End),
+		"a first attempt may have been aborted")
+}
+
+// claimAnsweredWhileCutOff claims that the node which answered "committed" had no majority of its own. It may still
+// have asked a leader.
+func claimAnsweredWhileCutOff(e *evidence, call int) string {
+	c := e.call(call)
+	cutOff := !e.midflight() && e.timeline.CutOff[e.index.BatchOfCall(call)][c.Node]
+	committed := c.Outcome == outcome.Committed && !c.Resolved
+	return sentence.Claimed(cutOff && committed, "%s answered while it was cut off from its majority", c.Node)
+}
+
+// claimFailureFollowed claims that the sender's cluster had a reason to go through its log again after a transfer: a
+// node was lost or came back, or another node took the lead.
+func claimFailureFollowed(e *evidence, call int) string {
+	if !hasOneSituation(e) {
+		return ""
+	}
+
+	c := e.call(call)
+	cluster, _ := e.index.OwnerAtCall(c.Command.From, call)
+	nodesChanged := e.timeline.ChangedAfter(e.index.Topology.Clusters[cluster].Nodes, e.index.BatchOfCall(call))
+	if nodesChanged || nodeStruckAfter(e, c, failsOrRecovers) != "" {
+		return fmt.Sprintf("a node of %s was lost or came back after it was sent", e.clusterID(cluster))
+	}
+	if next := laterLeader(e, c); next != "" {
+		return next + " led afterwards"
+	}
+
+	// A later send may have been answered by the node that took over.
+	mayHaveTakenOver := c.Node != "" && e.index.FaultDuring(c.Start, c.End) && !e.hadLedBefore(c)
+	return sentence.Claimed(mayHaveTakenOver, "%s may have taken over meanwhile", c.Node)
+}
+
+// inOneSituation limits a claim to mid-flight sets with a single situation. Among more faults, some would fit any
+// transfer.
+func inOneSituation(about func(*evidence, *record.Call) string) claim {
+	return func(e *evidence, call int) string {
+		if !e.midflight() || !hasOneSituation(e) {
+			return ""
+		}
+		return about(e, e.call(call))
+	}
+}
+
+// hasOneSituation reports whether no mid-flight fault of a set begins after earlier ones have been ended.
+func hasOneSituation(e *evidence) bool {
+	if !e.midflight() {
+		return true
+	}
+
+	begun := false
+	ended := false
+	for _, c := range e.set.Set.Commands {
+		isFault := faults.Does(c.Kind, faults.Holds|faults.EndsProcess)
+		if isFault && ended {
+			return false
+		}
+		begun = begun || isFault
+		if begun && c.EndsFaults() {
+			ended = true
+		}
+	}
+	return true
+}
+
+// claimAnsweredEarly claims that the node which answered a transfer was deposed, and had or may have had no majority
+// when it answered.
+func claimAnsweredEarly(e *evidence, c *record.Call) string {
+	next := laterLeader(e, c)
+	if next == "" {
+		return ""
+	}
+	if e.index.IsolatedDuring(c.Node, c.Start, c.End) {
+		const format = "%s answered while its messages reached no majority of its cluster, and %s led afterwards"
+		return fmt.Sprintf(format, c.Node, next)
+	}
+
+	killedWhileIsolated := c.Kind == "cross" && e.index.KilledWhileIsolated(c.Command.From, c) == c.Node
+	if killedWhileIsolated || otherNodeCommittedMeanwhile(e, c) {
+		return claimMissedByNextLeader(e, c)
+	}
+	return ""
+}
+
+// claimMissedByNextLeader claims that a transfer reached a majority but not all nodes, and that a node without it led
+// afterwards.
+func claimMissedByNextLeader(e *evidence, c *record.Call) string {
+	next := laterLeader(e, c)
+	if next == "" || e.index.IsolatedDuring(c.Node, c.Start, c.End) {
+		return ""
+	}
+
+	wasHeld := slices.ContainsFunc(e.set.Midflight.Holds, func(hold record.Hold) bool {
+		withinCluster := hold.To == "" || e.clusterOf(hold.To) == e.clusterOf(c.Node)
+		meanwhile := time.Duration(hold.Start) <= c.End && c.Start <= time.Duration(hold.End)
+		return hold.From == c.Node && withinCluster && meanwhile
+	})
+	nextLacksIt := onnodes.LoggedChanges(e.index.Node(next), c.Command.From)[indexed.RequestOf(c)] == nil
+	return sentence.Claimed(wasHeld && nextLacksIt, "messages of %s were held meanwhile, and %s led afterwards",
+		c.Node, next)
+}
+
+// claimOnlyOnDisks claims that the next leader had missed a transfer, and that a node which may have had it has
+// restarted.
+func claimOnlyOnDisks(e *evidence, c *record.Call) string {
+	restarted := nodeStruckAfter(e, c, isRestart)
+	return sentence.Claimed(restarted != "" && claimMissedByNextLeader(e, c) != "", "%s restarted", restarted)
+}
+
+// claimOnlyCoordinatorCommitted claims that a fault can have kept the participant of a transfer from committing, and
+// that no log says it has.
+func claimOnlyCoordinatorCommitted(e *evidence, c *record.Call) string {
+	hindered := claimParticipantLoggedNoCommit(e, c) != "" && e.index.FaultDuring(c.Start, e.set.Ended)
+	return sentence.Claimed(hindered, "item %d ends with the debit", c.Command.From)
+}
+
+// claimCoordinatorAborted claims that no log of the coordinator's cluster has the commit of a transfer between
+// clusters.
+func claimCoordinatorAborted(e *evidence, c *record.Call) string {
+	aborted := c.Kind == "cross" && !e.logShowsCommit(c, c.Command.From)
+	return sentence.Claimed(aborted, "item %d ends without the debit", c.Command.From)
+}
+
+// claimParticipantLoggedNoCommit claims that no log of the participant's cluster has the commit of a transfer.
+func claimParticipantLoggedNoCommit(e *evidence, c *record.Call) string {
+	notLogged := c.Kind == "cross" && !e.logShowsCommit(c, c.Command.To)
+	return sentence.Claimed(notLogged, "the participant has not reported a commit")
+}
+
+// claimPrepareWithoutMajority claims that a node of the participant was killed, and was isolated already when the
+// prepare could first reach it. If it was isolated only later, a majority may have had the prepare.
+func claimPrepareWithoutMajority(e *evidence, c *record.Call) string {
+	node := e.index.KilledWhileIsolated(c.Command.To, c)
+	arrival := c.Start
+	for _, hold := range e.set.Midflight.Holds {
+		if isOfSendersCluster(e, hold.From, c) && hold.To == node && time.Duration(hold.Start) <= c.Start {
+			arrival = max(arrival, time.Duration(hold.End))
+		}
+	}
+	return sentence.Claimed(e.index.IsolatedDuring(node, arrival, arrival),
+		"no majority had the prepare of %s when it failed", node)
+}
+
+// laterLeader returns the live node that leads the cluster of a call's node at the end of the set. It returns "" if
+// that is the same node, or not known.
+func laterLeader(e *evidence, c *record.Call) string {
+	cluster, known := e.index.ClusterOfNode[c.Node]
+	if !known {
+		return ""
+	}
+	for _, n := range e.index.NodesOfCluster[cluster] {
+		leads := n.Ready || n.Leader == n.ID
+		if leads && e.index.LiveAndConnected(n.ID) && n.ID != c.Node {
+			return n.ID
+		}
+	}
+	return ""
+}
+
+// failsOrRecovers reports whether an event stops or starts nodes.
+func failsOrRecovers(event *record.Event) bool {
+	return faults.Does(event.CommandKind(), faults.Switches)
+}
+
+// isRestart reports whether the nodes of an event have started again from their disks.
+func isRestart(event *record.Event) bool {
+	return faults.Does(event.CommandKind(), faults.Starts) && faults.Does(event.CommandKind(), faults.EndsProcess)
+}
+
+// nodeStruckAfter returns a node of the sender's cluster that some kind of event has struck since a transfer was sent.
+// It returns "" if there is none, or if the set has no mid-flight commands.
+func nodeStruckAfter(e *evidence, c *record.Call, isOfKind func(*record.Event) bool) string {
+	for _, event := range e.set.Events {
+		if !e.midflight() || !isOfKind(&event) || event.At < c.Start {
+			continue
+		}
+		for _, id := range event.Nodes {
+			if isOfSendersCluster(e, id, c) {
+				return id
+			}
+		}
+	}
+	return ""
+}
+
+// otherNodeCommittedMeanwhile reports whether another node of the sender's cluster has committed a transfer while a
+// call was under way.
+func otherNodeCommittedMeanwhile(e *evidence, c *record.Call) bool {
+	return slices.ContainsFunc(e.set.Calls, func(other record.Call) bool {
+		overlaps := other.Start < c.End && c.Start < other.End
+		return overlaps && other.Outcome == outcome.Committed && other.Node != c.Node &&
+			isOfSendersCluster(e, other.Node, c)
+	})
+}
+
+// isOfSendersCluster reports whether a node belongs to the cluster of a transfer's sender.
+func isOfSendersCluster(e *evidence, node string, c *record.Call) bool {
+	senders, exists := e.index.OwnerAtEnd(c.Command.From)
+	own, known := e.index.ClusterOfNode[node]
+	return exists && known && own == senders
+}

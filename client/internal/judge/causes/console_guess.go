@@ -1,0 +1,269 @@
+package causes
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/witness"
+)
+
+// A console shows balances, and not how they came about. Its checks divide the items into groups that transfers
+// connect, and look for a witness of each group: a right execution that gives what was shown. On a group without a
+// witness, every known mistake is tried. It fits if a right execution, with the mistake added, gives exactly the
+// balances that were shown. A mistake, transfer or node is named only if all that fit agree on it.
+
+// guess is a mistake that fits a group of items, or what several such guesses agree on.
+type guess struct {
+	mistake *mistake
+	// form is a special case of the mistake, or nil.
+	form *mistake
+	// suspects are the mistakes that fit, if there are several. The field mistake then only says what was seen.
+	suspects  []*mistake
+	transfers []int    // the positions of the transfers that the mistake was made with
+	nodes     []string // the nodes that made it, unless all did
+	// parts are the guesses that agree on this one.
+	parts []guess
+	// disagreement is the finding that shows differing replicas, if that is all that the guess says.
+	disagreement *finding.Finding
+}
+
+// mistakesByReason has the mistake that says no more than the reason why a group of items has no witness.
+var mistakesByReason = map[string]*mistake{
+	onboth.ReplicasDiffer:  replicasDiffer,
+	onboth.WrongTotal:      unpredictedBalance,
+	onboth.WrongBalances:   unpredictedBalance,
+	onboth.WrongLag:        impossibleState,
+	onboth.WrongAnswer:     answerAgainstBalances,
+	onboth.WithoutMajority: commitWithoutMajority,
+	onboth.WithoutReason:   leftOutWithoutReason,
+}
+
+// guessMistakes returns, by item, the guess for each group of items without a witness. console may be nil.
+func guessMistakes(console *onconsole.Evidence) map[int64]*guess {
+	if console == nil {
+		return nil
+	}
+
+	budget := onconsole.RefutationSteps
+	crossesRightly := slices.ContainsFunc(console.Best.Steps, func(s witness.Step) bool {
+		return s.Cross && s.Fate == witness.Committed
+	})
+
+	var all []*guess
+	guessOfItem := map[int64]*guess{}
+	for _, problem := range console.Best.Refuted {
+		reason := console.Best.Reasons[problem]
+		g := newWrongGroup(console, console.RefutationOf(problem, &budget), crossesRightly).guess(reason)
+		if g.mistake == replicasDiffer && reason.Kind.Reason == onboth.ReplicasDiffer {
+			g.disagreement = reason
+		}
+
+		all = append(all, g)
+		for _, item := range problem.Items() {
+			guessOfItem[item] = g
+		}
+	}
+
+	// What one group leaves open, another may have shown.
+	for _, g := range all {
+		shownElsewhere := lists.Filtered(g.parts, func(part guess) bool {
+			return slices.ContainsFunc(all, func(other *guess) bool {
+				isSame := other.mistake == part.mistake || other.mistake == part.form
+				return other != g && other.suspects == nil && isSame
+			})
+		})
+		if narrowed := consensus(shownElsewhere, nil); narrowed.mistake != nil {
+			*g = *narrowed
+		}
+	}
+	return guessOfItem
+}
+
+// consensus returns what some guesses agree on. If they name different mistakes, or if there are none, its mistake is
+// the fallback.
+func consensus(guesses []guess, fallback *mistake) *guess {
+	if len(guesses) == 0 {
+		return &guess{mistake: fallback}
+	}
+
+	agreed := guesses[0]
+	agreed.mistake = fallback
+	agreed.parts = guesses
+	for _, other := range guesses {
+		agreed.suspects = lists.Including(agreed.suspects, other.mistake)
+		agreed.transfers = lists.Intersection(agreed.transfers, other.transfers)
+		agreed.nodes = lists.Intersection(agreed.nodes, other.nodes)
+		if other.form != agreed.form {
+			agreed.form = nil
+		}
+	}
+
+	if len(agreed.suspects) == 1 {
+		agreed.mistake = cmp.Or(agreed.form, agreed.suspects[0])
+		agreed.suspects = nil
+	}
+	return &agreed
+}
+
+// wrongGroup is a group of items without a witness, whose mistake is looked for.
+type wrongGroup struct {
+	console    *onconsole.Evidence
+	refutation *onconsole.Refutation
+	// views has, for each cluster with items of the group, the different states that its current nodes show, the most
+	// frequent first.
+	views [][]view
+	// crossesRightly means that in another group all nodes have applied a transfer between clusters.
+	crossesRightly bool
+}
+
+// view is a state of a group's items that some nodes of one cluster show.
+type view struct {
+	balances change
+	nodes    []string
+}
+
+// newWrongGroup returns the group of items that a refutation is about. See wrongGroup for crossesRightly.
+func newWrongGroup(console *onconsole.Evidence, refutation *onconsole.Refutation, crossesRightly bool) *wrongGroup {
+	byCluster := make([][]view, len(console.Index.Topology.Clusters))
+	for _, observation := range refutation.Group.Observations {
+		if observation.ID >= 0 || observation.InDoubt { // a read, or a node that need not be current
+			continue
+		}
+
+		balances := change{}
+		for _, b := range observation.Balances {
+			balances[b.Item] = b.Value
+		}
+		node := refutation.Hypothesis.ReplicaOf(&observation)
+		views := byCluster[node.Cluster]
+		at := slices.IndexFunc(views, func(v view) bool { return maps.Equal(v.balances, balances) })
+		if at < 0 {
+			at = len(views)
+			views = append(views, view{balances: balances})
+		}
+		views[at].nodes = append(views[at].nodes, node.ID)
+		byCluster[node.Cluster] = views
+	}
+
+	group := &wrongGroup{console: console, refutation: refutation, crossesRightly: crossesRightly}
+	for _, views := range byCluster {
+		if views != nil {
+			slices.SortStableFunc(views, func(a, b view) int { return cmp.Compare(len(b.nodes), len(a.nodes)) })
+			group.views = append(group.views, views)
+		}
+	}
+	return group
+}
+
+// chosenBalances returns the balances of the group if one view of each cluster counts. choice has the position of each.
+func (w *wrongGroup) chosenBalances(choice []int) change {
+	balances := change{}
+	for cluster, at := range choice {
+		maps.Copy(balances, w.views[cluster][at].balances)
+	}
+	return balances
+}
+
+// commonestBalances returns the balances of the group that most nodes of each cluster show.
+func (w *wrongGroup) commonestBalances() change { return w.chosenBalances(make([]int, len(w.views))) }
+
+// guess returns the guess for the group. reason is the finding that says why the group has no witness, or nil.
+func (w *wrongGroup) guess(reason *finding.Finding) *guess {
+	switch {
+	case reason == nil:
+		return &guess{mistake: unpredictedBalance}
+	case reason.Kind.Reason == onboth.ReplicasDiffer:
+		return w.cautiousConsensus(w.replicaGuesses(), replicasDiffer)
+	case reason.Kind.Reason == onboth.WrongLag:
+		return w.laggingNodeGuess(reason)
+	case reason.Kind.Reason == onboth.WithoutMajority && !slices.ContainsFunc(reason.Transfers, w.showsOnlyOneSide):
+		return &guess{mistake: commitWithoutMajority, transfers: reason.Transfers}
+	case reason.Kind.Reason == onboth.WrongAnswer && reason.Transfers == nil:
+		return &guess{mistake: answerAgainstBalances}
+	}
+
+	var guesses []guess
+	if m := mistakesByReason[reason.Kind.Reason]; m != unpredictedBalance {
+		guesses = append(guesses, guess{mistake: m, transfers: reason.Transfers})
+	}
+	final := w.commonestBalances()
+	guesses = append(guesses, w.clusterGuesses(final)...)
+
+	isOverdrawn := func(item int64) bool { return final[item] < min(w.console.StartBalance(item), 0) }
+	if slices.ContainsFunc(sortedItems(final), isOverdrawn) {
+		return w.cautiousConsensus(guesses, overdraft)
+	}
+	return w.cautiousConsensus(guesses, unpredictedBalance)
+}
+
+// showsOnlyOneSide reports whether one item of the transfer at a position is unchanged on every node. An abort that
+// was not undone looks like that too.
+func (w *wrongGroup) showsOnlyOneSide(position int) bool {
+	return slices.ContainsFunc(w.console.Commands[position].Items(), func(item int64) bool {
+		for _, printed := range w.console.Printed[item] {
+			if printed.Balance != w.console.StartBalance(item) {
+				return false
+			}
+		}
+		return true
+	})
+}
+
+// cautiousConsensus returns what some guesses agree on, or else the fallback. It also returns the fallback if a search
+// has given up and the guesses blame only few transfers, because they then likely have a rival that was not found.
+func (w *wrongGroup) cautiousConsensus(guesses []guess, fallback *mistake) *guess {
+	agreed := consensus(guesses, fallback)
+	if w.refutation.GaveUp && len(agreed.transfers) <= itemsOfOneTransfer && agreed.mistake != leftOutWithoutReason {
+		return &guess{mistake: fallback}
+	}
+	return agreed
+}
+
+// laggingNodeGuess returns the guess for a node that need not be current, and shows a state that it cannot have had.
+// reason is the finding that says so.
+func (w *wrongGroup) laggingNodeGuess(reason *finding.Finding) *guess {
+	replicas := w.refutation.Hypothesis.Replicas
+	at := slices.IndexFunc(replicas, func(r onconsole.Replica) bool { return slices.Contains(reason.Nodes, r.ID) })
+	if at < 0 {
+		return &guess{mistake: impossibleState}
+	}
+	node := &replicas[at]
+
+	balances := change{}
+	for _, item := range w.refutation.Group.Items() {
+		if printed := w.console.Printed[item][node.ID]; printed != nil {
+			balances[item] = printed.Balance
+		}
+	}
+
+	var guesses []guess
+	if reason.Behind {
+		guesses = append(guesses, guess{mistake: notExecutedBeforeFailure})
+	}
+	isCurrent := slices.ContainsFunc(slices.Concat(w.views...), func(v view) bool {
+		return maps.Equal(v.balances, balances)
+	})
+	if isCurrent && !node.Live {
+		guesses = append(guesses, guess{mistake: failureIgnored})
+	}
+	if guesses == nil {
+		return &guess{mistake: impossibleState}
+	}
+
+	// The node may also have applied a transfer wrongly before it stopped.
+	for _, steps := range w.rightExecutions(w.commonestBalances()) {
+		untilStop := lists.Filtered(steps, func(s witness.Step) bool { return w.console.BatchOf(s.ID) <= node.Until })
+		for _, rival := range w.fittingGuesses(replicaPatterns, untilStop, balances) {
+			saysTheSame := reason.Behind && rival.mistake == replicaLeftOut
+			if !saysTheSame {
+				guesses = append(guesses, rival)
+			}
+		}
+	}
+	return consensus(guesses, impossibleState)
+}

@@ -1,0 +1,261 @@
+package causes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// This file puts into words why an answer is wrong.
+
+// proveByAnswer shows a wrong answer that an explanation accounts for, if possible one that a statement marks.
+func (d *describer) proveByAnswer(x *explanation) proof {
+	e := d.evidence
+	candidates := slices.Concat(markedCalls(e, e.statements...), x.calls)
+	at := slices.IndexFunc(candidates, func(call int) bool { return d.theory.mistakeOfAnswer[call] == x.mistake })
+	if at < 0 {
+		return proof{}
+	}
+
+	call := candidates[at]
+	shown := proof{call: call, text: d.whyWrong(x, call)}
+	shown.statement = e.statements.clearest(func(s *result.Statement) bool {
+		return slices.Contains(markedCalls(e, *s), call)
+	})
+
+	// The answer of a node with wrong balances shows that something went wrong earlier, and not where.
+	if c := e.call(call); len(x.nodeErrors[c.Node]) > 0 && x.mistake != failureIgnored {
+		shown.call = noCall
+		shown.text = fmt.Sprintf("at line %d %s: %s", c.Command.Line, c.Command.Text, shown.text)
+	}
+	return shown
+}
+
+// answerInWords returns the outcome of a call as a cause gives it: "insufficient funds" or "no answer".
+func answerInWords(c *record.Call) string {
+	switch {
+	case c.Outcome != outcome.Unknown && c.Outcome != "":
+		return strings.ReplaceAll(string(c.Outcome), "_", " ")
+	case c.Node != "":
+		return "no clear answer"
+	}
+	return "no answer"
+}
+
+// whyWrong returns the answer to a call, and what speaks against it. x is the explanation that accounts for the answer.
+func (d *describer) whyWrong(x *explanation, call int) string {
+	c := d.evidence.call(call)
+	switch {
+	case c.Errored && c.Outcome != outcome.Committed: // the bank's own words come first
+		return "error from " + sentence.Clip(c.Message)
+	case c.Kind == "move" && c.Message != "" && c.Outcome.Definite():
+		return fmt.Sprintf("%s, with the message %q", answerInWords(c), sentence.Clip(c.Message))
+	case c.Kind == "move" && c.Message != "":
+		return answerInWords(c) + ": " + sentence.Clip(c.Message)
+	case c.Outcome == outcome.Value:
+		return d.whyValueIsWrong(call)
+	case c.Outcome == outcome.Committed:
+		return d.whyCommitIsWrong(call)
+	}
+	return d.whyRefusalIsWrong(x, call)
+}
+
+// whyValueIsWrong returns the value that a read has returned, and what speaks against it.
+func (d *describer) whyValueIsWrong(call int) string {
+	e := d.evidence
+	c := e.call(call)
+	returned := fmt.Sprintf("%s returned %d", c.Node, c.Value)
+	clusters := e.clustersOfCall(call)
+	if clusters != nil && !e.preconditionsOf(call).ownMajority && !c.Command.Level.Local() {
+		return returned + ", but " + whyNoMajority(e, clusters[0], call)
+	}
+
+	right := d.model.rightAnswer(call).value
+	commits := lists.Filtered(e.index.TransfersOf([]int64{c.Command.Item}, 0), func(earlier int) bool {
+		return earlier < call && e.call(earlier).Outcome == outcome.Committed
+	})
+	if len(commits) > 0 {
+		if last := commits[len(commits)-1]; d.model.balanceAfter(c.Command.Item, last+1) == right {
+			transfer := &e.call(last).Command
+			return fmt.Sprintf("%s, but line %d %s left %d", returned, transfer.Line, transfer.Text, right)
+		}
+	}
+	return fmt.Sprintf("%s, expected %d", returned, right)
+}
+
+// whyCommitIsWrong says why a transfer should not have committed.
+func (d *describer) whyCommitIsWrong(call int) string {
+	e := d.evidence
+	found := e.preconditionsOf(call)
+	switch {
+	case !found.valid:
+		return "committed, but the transfer is invalid"
+	case !found.ownMajority:
+		return "committed, but " + whyNoMajority(e, e.clustersOfCall(call)[0], call)
+	case !found.otherMajority:
+		return "committed, but " + whyNoMajority(e, e.receiverCluster(call), call)
+	}
+	return d.overdraftText(call)
+}
+
+// overdraftText says that a transfer has committed although its sender had too little.
+func (d *describer) overdraftText(call int) string {
+	return fmt.Sprintf("committed, but item %d had only %d",
+		d.evidence.call(call).Command.From, d.model.senderBalance(call))
+}
+
+// whyRefusalIsWrong returns the answer to a call that was refused or got no answer, and what speaks against it. x is
+// the explanation that accounts for the answer.
+func (d *describer) whyRefusalIsWrong(x *explanation, call int) string {
+	e := d.evidence
+	c := e.call(call)
+	found := e.preconditionsOf(call)
+	answer := answerInWords(c)
+	withMessage := answer + sentence.InBrackets(sentence.Clip(c.Message))
+
+	aboutMoney := c.Outcome == outcome.InsufficientFunds && found.valid && found.ownMajority
+	ofClusters := []*mistake{noLeader, noNewLeader, lateLeader, unavailableWithMajority, eventualReadRefused}
+	aboutCluster := slices.Contains(ofClusters, x.mistake)
+	messageSaysMost := x.mistake == nothingExecuted || e.index.TimedOut(c)
+	switch {
+	case x.mistake == refusesWholeBalance || aboutMoney:
+		return fmt.Sprintf("%s, but item %d had %d", answer, c.Command.From, d.model.senderBalance(call))
+	case x.mistake == firstNodeAsked:
+		return withMessage + ", but " + cmp.Or(whyFirstNodeIsNoLeader(e, call),
+			whichNodesAreLive(e, e.receiverCluster(call), call))
+	case aboutCluster && found.valid:
+		cluster, known := x.leaderless[call]
+		if !known {
+			cluster = e.clustersOfCall(call)[0]
+		}
+		return answer + ", but " + whichNodesAreLive(e, cluster, call)
+	case x.mistake == noAnswer:
+		return describeSilence(e, c)
+	case messageSaysMost && c.Message != "":
+		return answer + ": " + c.Message
+	}
+
+	switch right := d.model.rightAnswer(call); right.outcome {
+	case outcome.Committed:
+		return withMessage + ", but " + d.whyShouldCommit(call)
+	case outcome.Value:
+		return fmt.Sprintf("%s, expected %d", answer, right.value)
+	default:
+		return fmt.Sprintf("%s, expected %s", answer, strings.ReplaceAll(string(right.outcome), "_", " "))
+	}
+}
+
+// whyShouldCommit says that nothing stood in the way of a transfer.
+func (d *describer) whyShouldCommit(call int) string {
+	e := d.evidence
+	live := "all nodes of the clusters involved"
+	for _, cluster := range e.clustersOfCall(call) {
+		if _, down := liveAndDown(e, cluster, call); down != nil {
+			live = "majorities"
+		}
+	}
+
+	text := fmt.Sprintf("item %d had %d, %s were live", e.call(call).Command.From, d.model.senderBalance(call), live)
+	return text + sentence.Claimed(!e.wasContended(call), " and no other transfer used these items meanwhile")
+}
+
+// wasRefusedUntilDeadline reports whether a call that has timed out was refused each time, and never left unanswered.
+func wasRefusedUntilDeadline(c *record.Call) bool {
+	return c.Outcome.WithoutEffect() && c.Unanswered == ""
+}
+
+// describeSilence says who has not answered a call, and how long the other calls of the set took. If they were fast,
+// the machine is not the reason.
+func describeSilence(e *evidence, c *record.Call) string {
+	seconds := c.Latency().Seconds()
+	message := sentence.InBrackets(sentence.Clip(c.Message))
+	var text string
+	switch {
+	case wasRefusedUntilDeadline(c):
+		text = fmt.Sprintf("%s after %.1f s%s", answerInWords(c), seconds, message)
+	case c.Unanswered != "" && c.Outcome.Definite(): // it was sent again, or its outcome was asked for
+		text = fmt.Sprintf("no answer from %s, and %s after %.1f s", c.Unanswered, answerInWords(c), seconds)
+	case c.Unanswered != "":
+		text = "no answer from " + c.Unanswered
+	case c.Node != "": // the node has answered that it does not know
+		text = fmt.Sprintf("no answer for %.1f s%s", seconds, message)
+	default:
+		text = fmt.Sprintf("no answer for %.1f s", seconds)
+	}
+
+	inTime := e.callsWhere(func(call int) bool { return !e.index.TimedOut(e.call(call)) })
+	if inTime == nil {
+		return text
+	}
+	longest := time.Duration(0)
+	for _, call := range inTime {
+		longest = max(longest, e.call(call).Latency())
+	}
+	return fmt.Sprintf("%s; %s took at most %d ms",
+		text, sentence.Counted(len(inTime), "other command"), longest.Milliseconds()+1)
+}
+
+// whyFirstNodeIsNoLeader says what shows that the first node of a receiver's cluster did not lead it when a transfer
+// was sent: "n5 leads c2, not n4". It returns "" if nothing does.
+func whyFirstNodeIsNoLeader(e *evidence, call int) string {
+	cluster := e.receiverCluster(call)
+	first := e.firstNodeOf(cluster)
+
+	var leaders []string
+	for other := range e.set.Calls {
+		c := e.call(other)
+		sameBatch := e.index.BatchOfCall(other) == e.index.BatchOfCall(call)
+		if sameBatch && answeredAsLeader(c) && e.clusterOf(c.Node) == cluster {
+			leaders = lists.Including(leaders, c.Node)
+		}
+	}
+	if len(leaders) == 1 && leaders[0] != first {
+		return fmt.Sprintf("%s leads %s, not %s", leaders[0], e.clusterID(cluster), first)
+	}
+	return sentence.Claimed(!e.wasLive(first, call), "%s has a majority without %s", e.clusterID(cluster), first)
+}
+
+// liveAndDown divides the nodes of a cluster by their state when a call was made. A node that its majority does not
+// reach counts as down.
+func liveAndDown(e *evidence, cluster, call int) (live, down []string) {
+	for _, n := range e.index.Topology.Clusters[cluster].Nodes {
+		if e.wasLive(n.ID, call) {
+			live = append(live, n.ID)
+		} else {
+			down = append(down, n.ID)
+		}
+	}
+	return live, down
+}
+
+// whichNodesAreLive says which nodes of a cluster were live when a call was made: "n2 n3 of c1 are live".
+func whichNodesAreLive(e *evidence, cluster, call int) string {
+	live, _ := liveAndDown(e, cluster, call)
+	return nodesAre(live, e.clusterID(cluster), "live")
+}
+
+// whyNoMajority says why a cluster had no majority when a call was made: "n2 n3 of c1 are down".
+func whyNoMajority(e *evidence, cluster, call int) string {
+	live, down := liveAndDown(e, cluster, call)
+	if len(live) > len(down) {
+		return fmt.Sprintf("a partition leaves %s without a majority", e.clusterID(cluster))
+	}
+	return nodesAre(down, e.clusterID(cluster), "down")
+}
+
+// nodesAre returns the sentence that some nodes of a cluster are in a state: "n2 of c1 is down".
+func nodesAre(nodes []string, cluster, state string) string {
+	verb := "is"
+	if len(nodes) > 1 {
+		verb = "are"
+	}
+	return fmt.Sprintf("%s of %s %s %s", cmp.Or(strings.Join(nodes, " "), "no node"), cluster, verb, state)
+}

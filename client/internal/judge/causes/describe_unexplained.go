@@ -1,0 +1,141 @@
+package causes
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// describeUnexplained returns the cause for the checks at some positions, which no rule explains. It says only what
+// the first of them has seen.
+func (d *describer) describeUnexplained(checks []int) result.Cause {
+	e := d.evidence
+	first := &e.findings[checks[0]]
+	m := mistakeOfFinding(e.set, first)
+	cause := m.cause(evidenceOf(first), checks)
+	cause.Rule = cmp.Or(first.Rule, m.rule)
+	cause.Nodes = first.Nodes
+
+	switch {
+	case m.name == wrongBalance.name || m == replicasDiffer:
+		d.showClearestBalance(&cause, first)
+	case m == readsUnanswered:
+		owed := func(a record.AuditRead) bool { return a.Outcome != outcome.Value && !e.nodes.MayStayLocked(a.Item) }
+		if k := slices.IndexFunc(e.set.Audit, owed); k >= 0 {
+			cause.Evidence = whyUnread(&e.set.Audit[k])
+		}
+	case m == noSerialOrder && !d.singlesOutOneAnswer(first):
+	case len(first.Lines) > 0:
+		pointAtLine(e, &cause, first.Lines[0])
+	}
+
+	if first.Row != nil {
+		pointAtRow(&cause, first, e.findings)
+	}
+	return cause
+}
+
+// showClearestBalance makes the cause of a finding about balances show the clearest statement of a wrong balance. The
+// lines of such a finding are all that name its item, and its nodes may only show a consequence, so the cause names
+// neither.
+func (d *describer) showClearestBalance(cause *result.Cause, first *finding.Finding) {
+	e := d.evidence
+	singlesOutOneReplica := first.Kind == onnodes.KindAgreement && len(first.Nodes) <= 1
+	if !singlesOutOneReplica {
+		cause.Nodes = nil
+	}
+
+	if s := e.statements.clearest((*result.Statement).IsOfBalance); s != nil {
+		shown := proveByStatement(e, s, blamedCall(e, s, nil))
+		cause.Evidence = shown.text
+		cause.Items = []int64{s.Item}
+		pointAtProof(e, cause, shown)
+	}
+}
+
+// singlesOutOneAnswer reports whether a finding of answers without a serial order shows which answer is wrong. It does
+// not if the answer may follow from a wrong balance, also from one that a transfer without an outcome hides.
+func (d *describer) singlesOutOneAnswer(f *finding.Finding) bool {
+	return len(f.Lines) == 1 && len(d.evidence.nodes.UnknownTransfers) == 0 && len(d.theory.mistakeOfItem) == 0
+}
+
+// mistakesByKind has the mistake that says no more than a failed finding of each kind does.
+var mistakesByKind = map[*finding.Kind]*mistake{
+	onnodes.KindContract:         brokenAnswer,
+	examine.KindUnusable:         noSetCanPass,
+	onnodes.KindSerialisable:     noSerialOrder,
+	onnodes.KindLevels:           readsContradict,
+	onnodes.KindAuditUnanswered:  readsUnanswered,
+	onboth.KindPredictedBalance:  unpredictedBalance,
+	onnodes.KindCommittedBalance: wrongBalance,
+	onboth.KindTotal:             wrongBalance,
+	onboth.KindOverdraft:         overdraft,
+	onnodes.KindAgreement:        replicasDiffer,
+	onnodes.KindLostCommit:       commitLost,
+	onnodes.KindState:            impossibleState,
+}
+
+// mistakeOfFinding returns the mistake that a finding of a set shows by itself.
+func mistakeOfFinding(set *record.Set, f *finding.Finding) *mistake {
+	switch {
+	case f.Kind == examine.KindUnfinished:
+		return mistakeOfUnfinishedSet(set)
+	case f.Kind == onboth.KindStuck && f.Problem.Kind == record.NoLeader:
+		return noLeader
+	case f.Kind == onboth.KindStuck && f.Problem.Reason == outcome.NoStatus:
+		return nodeHangs
+	case f.Kind == onnodes.KindReplication && finding.Fails(*f):
+		return notReplicated
+	case f.Row == nil:
+		return cmp.Or(mistakesByKind[f.Kind], mistakesByReason[f.Kind.Reason], otherChecks)
+	case testset.Measured(f.Row.Check):
+		return tooSlow
+	}
+	return expectedFile // all that the test set itself implies is right
+}
+
+// mistakeOfUnfinishedSet returns what has kept a set from running to its end.
+func mistakeOfUnfinishedSet(set *record.Set) *mistake {
+	lacksCall := func(p record.Problem) bool {
+		return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented
+	}
+	stopped := func(p record.Problem) bool { return p.Kind == record.Stopped }
+	lacksLeader := func(p record.Problem) bool { return p.LikelyKind() == record.NoLeader }
+
+	switch {
+	case slices.ContainsFunc(set.Problems, lacksCall):
+		return notImplemented
+	case slices.ContainsFunc(set.Problems, stopped) && len(set.Calls) == 0:
+		return notStarted
+	case slices.ContainsFunc(set.Problems, lacksLeader):
+		return lateLeader
+	}
+	return notSettled
+}
+
+// pointAtRow makes a cause name the row of the expected file that a finding is about, as file:line. If no right bank
+// meets the row, the cause says so. all are the findings of the set.
+func pointAtRow(cause *result.Cause, f *finding.Finding, all []finding.Finding) {
+	cause.Line = 0
+	cause.Command = ""
+	cause.Evidence = fmt.Sprintf("%s:%d: %s", f.Row.File, f.Row.Line, cause.Evidence)
+	if !f.WrongRow {
+		return
+	}
+
+	cause.Title = "a row of the expected file is wrong"
+	cause.Evidence += ". The row is wrong: " + f.WhyWrong.String()
+	speaksAgainstBank := func(other finding.Finding) bool { return other.Verdict != result.Pass && !other.WrongRow }
+	if !slices.ContainsFunc(all, speaksAgainstBank) {
+		cause.Title = "the bank is right, and " + cause.Title
+	}
+}

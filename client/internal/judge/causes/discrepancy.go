@@ -1,0 +1,132 @@
+package causes
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// discrepancy is how the balances of a node, or of whole clusters, differ from the model.
+type discrepancy struct {
+	// off has the items that differ: the balance that was seen, less the balance of the model.
+	off change
+	// isKnown reports whether the balance of an item was seen. An explanation must leave such an item as it is, unless
+	// the item is in off.
+	isKnown func(item int64) bool
+	// before is a position in the record. Only the calls before it can explain the discrepancy.
+	before int
+}
+
+// nodeDifferences returns by how much the balances of a node differ from a model. It leaves out a balance that the
+// model had at any point at which the node may have stopped.
+func nodeDifferences(e *evidence, m *model, n *record.Node) change {
+	cluster := e.clusterOf(n.ID)
+	items := slices.Clip(e.namedItems[cluster])
+	for item := range n.Balances {
+		if owner, exists := e.index.OwnerAtEnd(item); exists && owner == cluster && !e.isNamed[item] {
+			items = append(items, item)
+		}
+	}
+
+	off := change{}
+	span := e.timeline.Span[n.ID]
+	for _, item := range items {
+		if balance := e.decidedBalance(n, item); !m.hadDuring(item, balance, span) {
+			off[item] = balance - m.balanceAfter(item, span.To)
+		}
+	}
+	return off
+}
+
+// nodeDiscrepancy returns how a node differs from the model of a theory.
+func nodeDiscrepancy(e *evidence, t *theory, n *record.Node) discrepancy {
+	isOfNode := func(item int64) bool {
+		owner, exists := e.index.OwnerAtEnd(item)
+		return exists && owner == e.clusterOf(n.ID)
+	}
+	return discrepancy{off: nodeDifferences(e, t.model, n), isKnown: isOfNode, before: e.timeline.Span[n.ID].To}
+}
+
+// clusterDiscrepancy returns the differences from the model of a theory that the replicas of each cluster share. An
+// item on which they disagree counts as not known, unless some of them may be right.
+func clusterDiscrepancy(e *evidence, t *theory) discrepancy {
+	off := change{}
+	unclear := map[int64]bool{}
+	hasBalances := make([]bool, len(e.index.Topology.Clusters))
+	for cluster := range hasBalances {
+		var all, mayBeRight []change
+		for _, n := range representatives(e, t, cluster) {
+			d := nodeDiscrepancy(e, t, n)
+			all = append(all, d.off)
+			if unknownOutcomesMayExplain(e, t, d) {
+				mayBeRight = append(mayBeRight, d.off)
+			}
+		}
+		hasBalances[cluster] = all != nil
+		if mayBeRight != nil {
+			all = mayBeRight
+		}
+
+		// A single node does not speak for its cluster against a node that has failed.
+		rightElsewhere := func(item int64) bool { return stoppedNodeHasItRight(e, t.model, cluster, item) }
+		isOwnMistake := len(all) == 1 && mayBeRight == nil && slices.ContainsFunc(sortedItems(all[0]), rightElsewhere)
+		for _, differences := range all {
+			for item, amount := range differences {
+				off[item] = amount
+				unclear[item] = isOwnMistake || slices.ContainsFunc(all, func(other change) bool {
+					return other[item] != amount
+				})
+			}
+		}
+	}
+
+	maps.DeleteFunc(off, func(item, _ int64) bool { return unclear[item] })
+	isKnown := func(item int64) bool {
+		owner, exists := e.index.OwnerAtEnd(item)
+		return exists && hasBalances[owner] && !unclear[item]
+	}
+	return discrepancy{off: off, isKnown: isKnown, before: len(e.set.Calls)}
+}
+
+// representatives returns the nodes whose balances count as the balances of their cluster: the ones that were last in a
+// majority, and of these the live ones if there are any.
+func representatives(e *evidence, t *theory, cluster int) []*record.Node {
+	candidates := lists.Filtered(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
+		mayBeHalfway := e.midflight() && n.Prepared > 0
+		return e.isComparable(n) && !t.explainsNode(n.ID) && !mayBeHalfway
+	})
+
+	furthest := 0
+	for _, n := range candidates {
+		furthest = max(furthest, e.timeline.Span[n.ID].From)
+	}
+	latest := lists.Filtered(candidates, func(n *record.Node) bool { return e.timeline.Span[n.ID].From == furthest })
+
+	if current := lists.Filtered(latest, e.mustBeCurrent); current != nil {
+		return current
+	}
+	return latest
+}
+
+// stoppedNodeHasItRight reports whether some node of a cluster has the model's final balance of an item, and stopped
+// only after the last transfer that can have touched the item.
+func stoppedNodeHasItRight(e *evidence, m *model, cluster int, item int64) bool {
+	neverPrepared := func(call int) bool {
+		o := e.call(call).Outcome
+		mayHavePrepared := o == outcome.Aborted && e.timeline.Quorum[e.index.BatchOfCall(call)][cluster]
+		return o.WithoutEffect() && !mayHavePrepared
+	}
+	return slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
+		span := e.timeline.Span[n.ID]
+		hasItRight := n.Complete() && !span.Unknown && e.decidedBalance(n, item) == m.balance(item)
+		return hasItRight && lists.All(e.index.TransfersOf([]int64{item}, span.From), neverPrepared)
+	})
+}
+
+// countWrong returns how many balances of whole clusters, and how many answers, a theory leaves unexplained.
+func countWrong(e *evidence, t *theory) int {
+	return len(clusterDiscrepancy(e, t).off) + len(t.model.wrongAnswers)
+}

@@ -1,0 +1,186 @@
+package causes
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// With several transfers on few items, different mistakes give the same balances. This file collects all that fit a
+// discrepancy, so that a rule can name only what they agree on.
+
+// fit is one way to explain wrong balances: some transfers follow a pattern, and some without an answer have the other
+// outcome than was assumed.
+type fit struct {
+	pattern *pattern
+	calls   []int // ascending; a call that went wrong twice is there twice
+	flipped []int
+	items   []int64 // the items that it explains, ascending
+}
+
+// blaming returns the explanation that blames a mistake for the errors of the fit.
+func (f fit) blaming(m *mistake) explanation {
+	x := explanation{mistake: m, calls: f.calls, flipped: f.flipped}
+	for _, call := range f.calls {
+		x.transferErrors = append(x.transferErrors, transferError{call, f.pattern})
+	}
+	return x
+}
+
+// commonGround returns the mistakes that some fits name, and the calls that all of them blame.
+func commonGround(fits []fit) (mistakes []*mistake, calls []int) {
+	for k, f := range fits {
+		mistakes = lists.Including(mistakes, f.pattern.mistake)
+		if k == 0 {
+			calls = sortedUnique(f.calls)
+		}
+		calls = lists.Intersection(calls, f.calls)
+	}
+	return mistakes, calls
+}
+
+// findFits returns the ways in which one of some patterns explains a whole discrepancy. If there is none, it returns
+// one for each pattern that explains a part. They are not reliable if the search has given up and may have missed a
+// rival.
+func findFits(e *evidence, t *theory, d discrepancy, patterns []pattern) (fits []fit, reliable bool) {
+	complete := true
+	if e.isSmall() {
+		fits, complete = findWholeFits(e, t, d, patterns, 1)
+	}
+	if e.midflight() {
+		if fits == nil && complete { // what is sent again and again can go wrong more than once
+			return findWholeFits(e, t, d, patterns, 2)
+		}
+		return fits, complete
+	}
+	if complete && fits != nil {
+		return fits, true
+	}
+
+	for k := range patterns {
+		if partial := findPartialFit(e, d, &patterns[k], 0); partial.items != nil {
+			fits = append(fits, partial)
+		}
+	}
+	return fits, complete || len(d.off) > itemsOfOneTransfer
+}
+
+// findWholeFits returns the ways in which one of some patterns explains a whole discrepancy, if each transfer follows
+// its pattern at most the given number of times. complete says whether these are all.
+func findWholeFits(e *evidence, t *theory, d discrepancy, patterns []pattern, times int) (fits []fit, complete bool) {
+	flips := flipTerms(e, t, d)
+	complete = true
+	for k := range patterns {
+		p := &patterns[k]
+		if times > 1 && !p.repeats() {
+			continue
+		}
+
+		terms := slices.Clone(flips)
+		for i := range d.before {
+			if mayFollowPattern(e, p, e.call(i)) {
+				wrong := newTerm(transferAt(e, i), p.sender, p.receiver, d.isKnown)
+				terms = append(terms, slices.Repeat([]term{wrong}, times)...)
+			}
+		}
+
+		subsets, foundAll := subsetsAddingUpTo(terms, d.off)
+		complete = complete && foundAll
+		for _, s := range subsets {
+			if hasOutcomesOfPattern(e, t, s, p) {
+				fits = append(fits, fit{pattern: p, calls: s.wrong, flipped: s.flipped, items: sortedItems(d.off)})
+			}
+		}
+	}
+	return fits, complete
+}
+
+// findPartialFit returns one way in which the answered transfers from a position on explain as much of a discrepancy as
+// they can by following a pattern.
+func findPartialFit(e *evidence, d discrepancy, p *pattern, from int) fit {
+	var transfers []witness.Transfer
+	for i := from; i < d.before; i++ {
+		if p.matchesAnswer(e.call(i)) {
+			transfers = append(transfers, transferAt(e, i))
+		}
+	}
+	calls, items := explainPartly(errorTerms(p, transfers, d.isKnown), d.off)
+	return fit{pattern: p, calls: calls, items: items}
+}
+
+// someMistakeExplains reports whether one of some mistakes explains a whole discrepancy, by the transfers from a
+// position on.
+func someMistakeExplains(e *evidence, d discrepancy, from int, mistakes ...*mistake) bool {
+	return slices.ContainsFunc(clusterPatterns, func(p pattern) bool {
+		return slices.Contains(mistakes, p.mistake) && len(findPartialFit(e, d, &p, from).items) == len(d.off)
+	})
+}
+
+// oneTransferExplains reports whether a replica's mistake in a single transfer explains a whole discrepancy.
+func oneTransferExplains(e *evidence, t *theory, d discrepancy) bool {
+	fits, _ := findFits(e, t, d, replicaPatterns)
+	return slices.ContainsFunc(fits, func(f fit) bool { return len(f.items) == len(d.off) && len(f.calls) == 1 })
+}
+
+// transferAt returns the items and the amount of the call at a position.
+func transferAt(e *evidence, call int) witness.Transfer {
+	c := &e.call(call).Command
+	return witness.Transfer{ID: call, From: c.From, To: c.To, Amount: c.Amount}
+}
+
+// flipTerms returns a term for each transfer without an answer, which gives it the other outcome than a theory assumes.
+func flipTerms(e *evidence, t *theory, d discrepancy) (terms []term) {
+	for i := range d.before {
+		if c := e.call(i); c.Kind == "read" || c.Outcome.Definite() || t.errorsOfCall[i] != nil {
+			continue
+		}
+
+		flip := newTerm(transferAt(e, i), -1, 1, d.isKnown)
+		if t.tookEffect[i] {
+			flip = newTerm(transferAt(e, i), 1, -1, d.isKnown)
+		}
+		flip.isFlip = true
+		terms = append(terms, flip)
+	}
+	return terms
+}
+
+// unknownOutcomesMayExplain reports whether a discrepancy needs no mistake: it is empty, other outcomes of unanswered
+// transfers explain it, or there are too many of these to tell.
+func unknownOutcomesMayExplain(e *evidence, t *theory, d discrepancy) bool {
+	if len(d.off) == 0 {
+		return true
+	}
+	_, found, gaveUp := lists.ChooseAny(changesOf(flipTerms(e, t, d)), maps.Clone(d.off), maxSteps)
+	return found || gaveUp
+}
+
+// mayFollowPattern reports whether a call can have followed a pattern. For a transfer without an answer, the logs may
+// tell whether it has committed.
+func mayFollowPattern(e *evidence, p *pattern, c *record.Call) bool {
+	if c.Kind == "read" || c.Outcome.Definite() {
+		return p.matchesAnswer(c)
+	}
+	if p.contradictsAnswerOnly() {
+		return false
+	}
+
+	if e.logShowsCommit(c, c.Command.From) {
+		return p.ofCommitted
+	}
+	return !p.ofCommitted || !e.logShowsCommit(c, c.Command.To)
+}
+
+// hasOutcomesOfPattern reports whether a subset has wrong transfers, and gives each the outcome that a pattern is
+// about.
+func hasOutcomesOfPattern(e *evidence, t *theory, s subset, p *pattern) bool {
+	return len(s.wrong) > 0 && lists.All(s.wrong, func(call int) bool {
+		assumedCommitted := t.tookEffect[call] != slices.Contains(s.flipped, call)
+		committed := e.call(call).Outcome == outcome.Committed || assumedCommitted
+		return committed == p.ofCommitted
+	})
+}

@@ -1,0 +1,140 @@
+package causes
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/testset"
+)
+
+// This file says which answers a right bank gives, if it has the balances of the model.
+
+// allows reports whether a right bank may give some answer to a call.
+// REQUIRES: the model has executed the calls before this one, and no others.
+func (m *model) allows(call int, given answer) bool {
+	e := m.evidence
+	if e.midflight() { // its requests overlap, so only the statements can tell
+		return true
+	}
+
+	c := &e.call(call).Command
+	found := e.preconditionsOf(call)
+	predicted := m.predicted(call)
+	// After a timeout the prediction allows everything, so it says nothing.
+	isPredicted := !e.index.TimedOut(e.call(call)) && predicted.Allows(given.outcome, given.value)
+	inSomeOrder := e.anyOrder && isPredicted
+	mayDecide := found.valid && found.ownMajority
+	isFunded := m.balance(c.From) >= c.Amount
+
+	switch given.outcome {
+	case outcome.Value:
+		if c.Level.Local() {
+			return m.allowsLocalRead(call, given.value)
+		}
+		if !found.ownMajority {
+			return isPredicted
+		}
+		return inSomeOrder || given.value == m.balance(c.Item)
+	case outcome.Committed:
+		mayCommit := mayDecide && found.otherMajority && isFunded
+		return inSomeOrder || mayCommit
+	case outcome.InsufficientFunds:
+		mayRefuse := mayDecide && !isFunded
+		return inSomeOrder || mayRefuse
+	case outcome.Unknown, "":
+		if c.Level == testset.Eventual {
+			return predicted.Allows(outcome.Unavailable, 0)
+		}
+		return !found.ownMajority || !found.otherMajority // nobody could answer in time
+	}
+	return isPredicted || m.allowsRefusal(call, given)
+}
+
+// allowsRefusal reports whether a right bank may refuse a transfer or move with some answer, such as "aborted".
+func (m *model) allowsRefusal(call int, given answer) bool {
+	if m.evidence.call(call).Kind == "read" {
+		return false
+	}
+	right := m.rightAnswer(call)
+	standsForAnyReason := givesNoReason(m.evidence, given.outcome) && right.outcome.WithoutEffect()
+	return given == right || standsForAnyReason
+}
+
+// givesNoReason reports whether an outcome says only that a transfer has failed. Under lenient rules "aborted" does.
+func givesNoReason(e *evidence, o outcome.Outcome) bool {
+	abortedLeniently := o == outcome.Aborted && e.index.Lenient()
+	return o == outcome.Failed || abortedLeniently
+}
+
+// allowsLocalRead reports whether a session read or an eventual read, which any live node answers, may return a value.
+func (m *model) allowsLocalRead(call int, value int64) bool {
+	e := m.evidence
+	c := e.call(call)
+	isPredicted := m.predicted(call).Allows(outcome.Value, value)
+	if onNode, known := e.prediction.At(e.index.CommandOfCall[call], c.Node); known {
+		isPredicted = onNode.Contains(value)
+	}
+
+	isCurrent := value == m.balance(c.Command.Item) && e.preconditionsOf(call).ownMajority
+	if isPredicted || isCurrent {
+		return true
+	}
+	if c.Command.Level != testset.Eventual {
+		return false
+	}
+
+	// An eventual read may return any balance since the last fault command.
+	firstOfBatch := call
+	for firstOfBatch > 0 && e.index.BatchOfCall(firstOfBatch-1) == e.index.BatchOfCall(call) {
+		firstOfBatch--
+	}
+	return m.hadDuring(c.Command.Item, value, indexed.Span{From: firstOfBatch, To: call})
+}
+
+// predicted returns what the test set alone allows as the answer to a call.
+func (m *model) predicted(call int) *oracle.Expected {
+	return &m.evidence.prediction.Commands[m.evidence.index.CommandOfCall[call]]
+}
+
+// rightAnswer returns the answer of a right bank to a call, given the balances that the model had before the call.
+func (m *model) rightAnswer(call int) answer {
+	e := m.evidence
+	c := &e.call(call).Command
+	found := e.preconditionsOf(call)
+	switch {
+	case !found.valid:
+		return answer{outcome: outcome.Invalid}
+	case c.Level == testset.Eventual && !e.midflight():
+		return m.rightEventualRead(call)
+	case !found.ownMajority:
+		return answer{outcome: outcome.Unavailable}
+	case c.Kind == testset.Read:
+		return answer{outcome.Value, m.balanceAfter(c.Item, call)}
+	case !m.isFunded(call):
+		return answer{outcome: outcome.InsufficientFunds}
+	case !found.otherMajority:
+		return answer{outcome: outcome.Aborted}
+	}
+	return answer{outcome: outcome.Committed}
+}
+
+// rightEventualRead returns the answer of a right bank to an eventual read. Without a majority, a live node serves it
+// from what it has.
+func (m *model) rightEventualRead(call int) answer {
+	e := m.evidence
+	predicted := m.predicted(call)
+	if !slices.Contains(predicted.Outcomes, outcome.Value) {
+		return answer{outcome: outcome.Unavailable}
+	}
+
+	current := m.balanceAfter(e.call(call).Command.Item, call)
+	if e.preconditionsOf(call).ownMajority || predicted.Allows(outcome.Value, current) {
+		return answer{outcome.Value, current}
+	}
+	if onNode, known := e.prediction.At(e.index.CommandOfCall[call], e.call(call).Node); known {
+		return answer{outcome.Value, onNode.Lo}
+	}
+	return answer{outcome.Value, predicted.Values.Lo}
+}

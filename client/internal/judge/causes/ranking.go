@@ -1,0 +1,61 @@
+package causes
+
+import "slices"
+
+// rule finds one kind of mistake.
+type rule struct {
+	// name is also the name of the rule's file, rule_NAME.go, and of its scenario, testdata/NAME.txt.
+	name string
+	rank rank
+	// find returns an explanation for each place at which it sees its mistake. known has what the rules of earlier
+	// ranks have found. It changes neither of its arguments.
+	find func(e *evidence, known *theory) []explanation
+}
+
+// rank says when a rule runs. A rule sees what the rules of earlier ranks have found, and nothing of the rules of its
+// own rank. So what can explain other symptoms comes first.
+type rank int
+
+const (
+	// rankObserved is for what the runner has seen directly, such as a process that has ended.
+	rankObserved rank = iota
+
+	// The next ranks explain balances. All nodes of a cluster may have come back wrongly, so rankRecovery comes before
+	// what the replicas of a cluster share.
+	rankRecovery
+	rankUnanswered // which transfers without an answer took effect
+	rankStart      // balances that were wrong from the start
+	rankTransfers  // transfers that changed a whole cluster wrongly
+	rankReplicas   // single nodes that still differ
+
+	// The next ranks explain the answers that are still wrong, given those balances.
+	rankIdleBank
+	rankAnswers
+	rankNotExecuted
+	rankFinalReads
+
+	// The last ranks are for symptoms that mostly follow from an earlier mistake.
+	rankLeftovers
+	rankProblems
+
+	numberOfRanks
+)
+
+// rules has the registered rules, by rank.
+var rules [numberOfRanks][]rule
+
+// register adds a rule. Each rule's file calls it once, from its init function.
+func register(r rule) { rules[r.rank] = append(rules[r.rank], r) }
+
+// applyRules returns the theory that all rules together make of the evidence.
+func applyRules(e *evidence) *theory {
+	known := newTheory(e)
+	for _, sameRank := range rules {
+		var found []explanation
+		for _, r := range sameRank {
+			found = slices.Concat(found, r.find(e, known))
+		}
+		known = known.with(found...)
+	}
+	return generalise(e, known)
+}

@@ -1,0 +1,108 @@
+package causes
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// readNamer names the mistakes behind reads that have returned wrong values.
+type readNamer struct {
+	evidence *evidence
+	theory   *theory
+	// named has the mistakes of the reads that were examined so far. Each takes a pass over the set, so in a huge set
+	// the first few stand for all.
+	named []*mistake
+}
+
+// mistakeOfCall returns the mistake behind the wrong value that a read of the set has returned.
+func (r *readNamer) mistakeOfCall(call int) *mistake {
+	c := r.evidence.call(call)
+	isLocal := c.Command.Level.Local()
+	if r.theory.has(failureIgnored) {
+		return failureIgnored
+	}
+	if !isLocal && !r.evidence.preconditionsOf(call).ownMajority {
+		return readWithoutMajority
+	}
+
+	m := r.mistakeOfValue(c.Command.Item, c.Value, call, c.Node)
+	isOld := m == staleRead || m == staleLeader || m == readWithoutMajority
+	if isLocal && isOld {
+		return r.mistakeOfOldLocalRead(call)
+	}
+	return m
+}
+
+// mistakeOfOldLocalRead returns the promise that a session read or an eventual read has broken with an old value.
+func (r *readNamer) mistakeOfOldLocalRead(call int) *mistake {
+	c := r.evidence.call(call)
+	if c.Command.Level == testset.Eventual {
+		return outdatedReplica
+	}
+
+	current := r.theory.model.balanceAfter(c.Command.Item, call)
+	hadReadCurrent := slices.ContainsFunc(r.evidence.set.Calls[:call], func(earlier record.Call) bool {
+		return earlier.Outcome == outcome.Value && earlier.Command.Item == c.Command.Item && earlier.Value == current
+	})
+	if hadReadCurrent && current != c.Value {
+		return wentBackwards
+	}
+	return missesOwnTransfer
+}
+
+// mistakeOfValue returns the mistake of a node that has returned a wrong value for an item, after a number of calls.
+func (r *readNamer) mistakeOfValue(item, value int64, after int, node string) *mistake {
+	if r.evidence.reportsTwoBalances[node] || r.theory.mistakeOfItem[item] != nil {
+		return reportsDiffer
+	}
+	if r.evidence.isHuge() && len(r.named) >= finding.MaxListed {
+		return r.named[0]
+	}
+
+	m := r.examineValue(item, value, after, node)
+	r.named = append(r.named, m)
+	return m
+}
+
+// examineValue returns the mistake behind a wrong value of an item that a node has returned after a number of calls. It
+// asks whether the item once had the value, and whether a failed transfer would have given it.
+func (r *readNamer) examineValue(item, value int64, after int, node string) *mistake {
+	e := r.evidence
+	history := r.theory.model.history[item]
+	isStartBalance := value == e.set.StartBalance(item) && len(history) > 0
+	isOld := isStartBalance || slices.ContainsFunc(history, func(p point) bool {
+		return p.after < after && p.balance == value
+	})
+
+	batch := len(e.timeline.CutOff) - 1 // for a read after the last call
+	if after < len(e.set.Calls) {
+		batch = e.index.BatchOfCall(after)
+	}
+	if isOld && e.timeline.CutOff[batch][node] {
+		return readWithoutMajority
+	}
+
+	off := value - r.theory.model.balanceAfter(item, after)
+	m := staleOrDirty(isOld, e.uncommittedTransfersChanging(item, off, after) != nil)
+	isPredecessor := func(id string) bool { return id != node && e.clusterOf(id) == e.clusterOf(node) }
+	if m == staleRead && slices.ContainsFunc(e.leadersBefore(after), isPredecessor) {
+		return staleLeader
+	}
+	return m
+}
+
+// staleOrDirty returns the mistake of a wrong read. stale says whether missed commits explain the read, and dirty
+// whether failed transfers do. If both or neither do, the mistake only says that the read is wrong.
+func staleOrDirty(stale, dirty bool) *mistake {
+	switch {
+	case stale == dirty:
+		return wrongRead
+	case dirty:
+		return dirtyRead
+	}
+	return staleRead
+}

@@ -1,0 +1,158 @@
+package causes
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// Some causes claim more than one set can show: that the bank always makes a mistake, or only in some circumstance.
+// The other sets of the run may refute such a claim.
+
+// Refuted has the mistakes that other sets of a run have refuted. A nil value has none.
+type Refuted map[*mistake]bool
+
+// Run has the sets of a run with their verdicts, to test the causes of one set against the others.
+type Run struct {
+	sets     []record.Set
+	verdicts []result.SetVerdict
+	// models has the model of each set that was needed so far. It is nil for a set that cannot be replayed.
+	models map[int]*model
+}
+
+// NewRun returns the run of some sets. It reads the verdicts whenever it needs them, so it sees later changes of their
+// causes.
+func NewRun(sets []record.Set, verdicts []result.SetVerdict) *Run {
+	return &Run{sets: sets, verdicts: verdicts, models: map[int]*model{}}
+}
+
+// Refute adds to refuted the mistakes that the causes of one set name and another set disproves. Both sets are given
+// by their positions in the run. It reports whether it has added any.
+func (r *Run) Refute(doubted, other int, refuted Refuted) bool {
+	before := len(refuted)
+	for _, cause := range r.verdicts[doubted].Causes {
+		set := &r.sets[doubted]
+		var blamed *record.Call
+		if call := callOnLine(set, cause.Line); call >= 0 {
+			blamed = &set.Calls[call]
+		}
+
+		for special, general := range withoutCircumstance {
+			if !mentions(&cause, special) {
+				continue
+			}
+			// Mid-flight sets are mostly too short to have a control of their own.
+			if mentions(&cause, general[0]) && set.Midflight != nil && blamed != nil && r.isControl(other, blamed) {
+				refuted[general[0]] = true // as a mistake that the bank always makes
+			}
+			if r.showsWithoutFailure(other, general) {
+				refuted[special] = true
+			}
+		}
+
+		for m, disproves := range counterexamples {
+			if mentions(&cause, m) && blamed != nil && r.hasCommit(other, blamed, disproves) {
+				refuted[m] = true
+			}
+		}
+	}
+	return len(refuted) > before
+}
+
+// mentions reports whether a cause names a mistake, or has it as a suspect.
+func mentions(c *result.Cause, m *mistake) bool {
+	return c.Name == m.name || slices.Contains(c.Suspects, m.name)
+}
+
+// withoutCircumstance has the mistakes that blame a circumstance, each with the mistakes that are seen if the bank
+// does the same without that circumstance.
+var withoutCircumstance = map[*mistake][]*mistake{
+	twiceAfterResend:    {appliedTwice},
+	twiceAfterRecovery:  {appliedTwice},
+	lostByLeader:        {commitLost},
+	decisionsDiffer:     {notCredited},
+	staleLeader:         {staleRead},
+	firstNodeAsked:      {abortedWithoutReason},
+	refusesWholeBalance: {refusesFunded, abortedWithoutReason},
+}
+
+// isControl reports whether the set at a position has passed, with a commit of the same kind as a blamed transfer.
+func (r *Run) isControl(position int, blamed *record.Call) bool {
+	isAlike := func(c record.Call) bool { return c.Outcome == outcome.Committed && c.Kind == blamed.Kind }
+	return r.verdicts[position].Verdict == result.Pass && slices.ContainsFunc(r.sets[position].Calls, isAlike)
+}
+
+// showsWithoutFailure reports whether the set at a position certainly has one of some mistakes, although no node has
+// failed in it and no leader has changed.
+func (r *Run) showsWithoutFailure(position int, mistakes []*mistake) bool {
+	set := &r.sets[position]
+	hasMistake := func(c result.Cause) bool { return c.Suspects == nil && isOneOf(&c, mistakes...) }
+	isFailure := func(event record.Event) bool { return faults.Does(event.CommandKind(), faults.Switches|faults.Cuts) }
+	byNewLeader := func(c record.Call) bool {
+		return set.Midflight != nil && answeredAsLeader(&c) && !slices.Contains(set.Leaders, c.Node)
+	}
+	return slices.ContainsFunc(r.verdicts[position].Causes, hasMistake) &&
+		!slices.ContainsFunc(set.Events, isFailure) && !slices.ContainsFunc(set.Calls, byNewLeader)
+}
+
+// commit is a committed transfer of another set, which may disprove a mistake.
+type commit struct {
+	model     *model // of its set
+	call      int
+	setPassed bool
+}
+
+// counterexamples has the mistakes that claim what a bank always does. Each has a function that reports whether a
+// commit disproves that. blamed is the transfer that the claim rests on.
+var counterexamples = map[*mistake]func(c commit, blamed *record.Call) bool{
+	nothingExecuted:     func(commit, *record.Call) bool { return true },
+	refusesWholeBalance: spendsWholeBalanceAlike,
+	firstNodeAsked: func(c commit, _ *record.Call) bool {
+		return committedWithoutFirstNode(c.model.evidence, c.call)
+	},
+}
+
+// spendsWholeBalanceAlike reports whether a commit is of the same kind as a blamed transfer, and has emptied its
+// sender.
+func spendsWholeBalanceAlike(c commit, blamed *record.Call) bool {
+	e := c.model.evidence
+	inKnownOrder := e.set.Order != record.OrderFree && c.model.spendsWholeBalance(c.call)
+	byFinalBalance := c.setPassed && c.model.balance(e.call(c.call).Command.From) == 0
+	return e.call(c.call).Kind == blamed.Kind && (inKnownOrder || byFinalBalance)
+}
+
+// hasCommit reports whether the set at a position has a committed transfer that disproves a claim about a blamed
+// transfer.
+func (r *Run) hasCommit(position int, blamed *record.Call, disproves func(commit, *record.Call) bool) bool {
+	m := r.modelOf(position)
+	if m == nil {
+		return false
+	}
+
+	passed := r.verdicts[position].Verdict == result.Pass
+	for call, c := range r.sets[position].Calls {
+		if c.Outcome == outcome.Committed && c.Kind != "move" && disproves(commit{m, call, passed}, blamed) {
+			return true
+		}
+	}
+	return false
+}
+
+// modelOf returns the model that gives the answers of the set at a position, or nil if the set cannot be replayed.
+func (r *Run) modelOf(position int) *model {
+	if m, made := r.models[position]; made {
+		return m
+	}
+
+	r.models[position] = nil
+	if set := &r.sets[position]; set.Console == nil && !set.Skipped && !set.Set.Midflight() {
+		if e := gatherEvidence(failure{judgement: &examine.Judgement{Set: set}}, false); e.replayable {
+			r.models[position] = newTheory(e).model
+		}
+	}
+	return r.models[position]
+}

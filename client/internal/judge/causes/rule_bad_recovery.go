@@ -1,0 +1,140 @@
+package causes
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+func init() { register(rule{name: "bad_recovery", rank: rankRecovery, find: findBadRecoveries}) }
+
+// recoveryMistake is a way in which a node comes back from a failure with wrong balances.
+type recoveryMistake struct {
+	mistake *mistake
+	// errorAfter returns by how much an item is off on the node after a recovery. errorBefore is how much it was off
+	// before. The others are the right balances at the start of the set, at the failure and at the recovery.
+	errorAfter func(errorBefore, atStart, atFailure, atRecovery int64) int64
+}
+
+// recoveryMistakes are the known ones. Say an item goes from 10 to 7, the node fails, and the item goes to 6. Then the
+// node comes back with 7 if it does not catch up, with 9 if it has lost its state, and with 3 if it applies its log
+// again.
+var recoveryMistakes = []recoveryMistake{
+	{noCatchUp, func(before, _, atFailure, atRecovery int64) int64 { return before - (atRecovery - atFailure) }},
+	{stateLost, func(_, atStart, atFailure, _ int64) int64 { return atStart - atFailure }},
+	{twiceAfterRecovery, func(before, atStart, atFailure, _ int64) int64 { return 2*before + atFailure - atStart }},
+}
+
+// findBadRecoveries explains the nodes that have come back from a failure with wrong balances.
+func findBadRecoveries(e *evidence, known *theory) (found []explanation) {
+	wrongNodes := lists.Filtered(slices.Concat(e.index.NodesOfCluster...), func(n *record.Node) bool {
+		return e.isComparable(n) && len(e.timeline.Absences[n.ID]) > 0 && differsFromSteadyNodes(e, known.model, n)
+	})
+
+	for _, n := range wrongNodes {
+		d := nodeDiscrepancy(e, known, n)
+		m, calls := bestRecoveryMistake(e, known.model, n, d)
+		if m == nil {
+			continue
+		}
+
+		allAlike := lists.All(wrongNodes, func(other *record.Node) bool {
+			return maps.Equal(nodeDifferences(e, known.model, other), d.off)
+		})
+		mayBeOneTransfer := allAlike && oneTransferExplains(e, known, d)
+		isOnlyBehind := m != noCatchUp && e.isBehind(n)
+		needNotCatchUp := m == noCatchUp && e.mayLag[n.ID]
+		if mayBeOneTransfer || isOnlyBehind || needNotCatchUp {
+			continue
+		}
+
+		x := nodeExplanation(m, n.ID, d.off, calls)
+		x.explainedNodes = []string{n.ID}
+		found = append(found, x)
+	}
+	return found
+}
+
+// differsFromSteadyNodes reports whether a node has wrong balances that no node of its cluster shares which never
+// failed.
+func differsFromSteadyNodes(e *evidence, m *model, n *record.Node) bool {
+	off := nodeDifferences(e, m, n)
+	peers := e.index.NodesOfCluster[e.clusterOf(n.ID)]
+	return len(off) > 0 && !slices.ContainsFunc(peers, func(peer *record.Node) bool {
+		isSteady := e.isComparable(peer) && len(e.timeline.Absences[peer.ID]) == 0 && e.mustBeCurrent(peer)
+		return isSteady && maps.Equal(nodeDifferences(e, m, peer), off)
+	})
+}
+
+// bestRecoveryMistake returns the mistake at its recoveries that explains the discrepancy of a node best, or nil. It
+// also returns the transfers that the mistake has hit, if it explains all of the discrepancy.
+func bestRecoveryMistake(e *evidence, m *model, n *record.Node, d discrepancy) (best *mistake, calls []int) {
+	absences := e.timeline.Absences[n.ID]
+	cameBack := absences[len(absences)-1].To
+	items := lists.Merged(sortedItems(d.off), e.namedItems[e.clusterOf(n.ID)])
+
+	fewestLeft := len(d.off)
+	for _, candidate := range recoveryMistakes {
+		left, explained := candidate.subtractFrom(d.off, items, m, absences)
+		if explained == 0 || len(left) > fewestLeft {
+			continue
+		}
+
+		// With its other balances, the node may have decided later transfers in another way than its cluster.
+		rest := discrepancy{off: left, isKnown: d.isKnown, before: len(e.set.Calls)}
+		if !someMistakeExplains(e, rest, cameBack, executedAlthoughFailed, commitLost) {
+			continue
+		}
+
+		best = candidate.mistake
+		if len(left) == fewestLeft { // another one fits as well
+			best = nil
+		}
+		fewestLeft = len(left)
+	}
+
+	whole := discrepancy{off: d.off, isKnown: d.isKnown, before: len(e.set.Calls)}
+	if best == nil || someMistakeExplains(e, whole, cameBack, commitLost) { // it may only lack later transfers
+		return nil, nil
+	}
+	if fewestLeft > 0 { // later transfers differ too, and may make up any part of the difference
+		return best, nil
+	}
+
+	hitsMissedTransfers := best == noCatchUp
+	return best, lists.Filtered(e.index.TransfersOf(sortedItems(d.off), 0), func(call int) bool {
+		committedBefore := e.call(call).Outcome == outcome.Committed && call < cameBack
+		return committedBefore && wasAbsent(absences, call) == hitsMissedTransfers
+	})
+}
+
+// subtractFrom returns what is left of a node's errors in some items, if the node has made the mistake after each of
+// its absences. It also returns how many wrong items the mistake explains exactly.
+func (r recoveryMistake) subtractFrom(off change, items []int64, m *model, absences []indexed.Absence) (change, int) {
+	left := change{}
+	explained := 0
+	for _, item := range items {
+		predicted := int64(0)
+		for _, absence := range absences {
+			atStart := m.evidence.set.StartBalance(item)
+			predicted = r.errorAfter(predicted, atStart, m.balanceAfter(item, absence.From),
+				m.balanceAfter(item, absence.To))
+		}
+
+		if predicted != off[item] {
+			left[item] = off[item] - predicted
+		} else if predicted != 0 {
+			explained++
+		}
+	}
+	return left, explained
+}
+
+// wasAbsent reports whether a call was made during one of a node's absences.
+func wasAbsent(absences []indexed.Absence, call int) bool {
+	return slices.ContainsFunc(absences, func(a indexed.Absence) bool { return a.From <= call && call < a.To })
+}

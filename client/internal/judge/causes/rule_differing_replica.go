@@ -1,0 +1,252 @@
+package causes
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+func init() {
+	register(rule{name: "differing_replica", rank: rankReplicas, find: findDifferingReplicas})
+}
+
+// findDifferingReplicas explains the nodes whose balances still differ from the model.
+func findDifferingReplicas(e *evidence, known *theory) (found []explanation) {
+	shared := clusterDiscrepancy(e, known).off
+	rightBank := lists.Lazy(func() *model {
+		m, _ := replayWithout(e, known, known.mistakes())
+		return m
+	})
+
+	var blameless []*record.Node
+	for _, n := range slices.Concat(e.index.NodesOfCluster...) {
+		// After mid-flight faults, replicas that agree may share a transfer that is still undecided.
+		mayBeUndecided := e.midflight() && !replicasDisagree(e, e.clusterOf(n.ID))
+		if !n.Complete() || known.explainsNode(n.ID) || mayBeUndecided {
+			continue
+		}
+		if e.timeline.Span[n.ID].Unknown {
+			found = append(found, explainDownReplica(e, known, n)...)
+			continue
+		}
+
+		own := nodeDifferences(e, known.model, n)
+		if slices.Contains(representatives(e, known, e.clusterOf(n.ID)), n) {
+			var common change
+			own, common = splitOffShared(own, shared)
+			if len(common) > 0 { // no pattern explains these
+				found = append(found, nodeExplanation(wrongBalance, n.ID, common, nil))
+			}
+		}
+		if len(own) == 0 {
+			continue
+		}
+
+		mayHaveStoppedInTime := !e.mustBeCurrent(n) && anyItemIsBlamed(known, own)
+		if mayHaveStoppedInTime || len(nodeDifferences(e, rightBank(), n)) == 0 {
+			blameless = append(blameless, n)
+		} else {
+			found = append(found, explainReplica(e, known, n, own))
+		}
+	}
+	return append(found, explainBlameless(e, known, known.with(found...), blameless)...)
+}
+
+// splitOffShared divides the errors of a node into its own ones, and the ones that are also in shared.
+func splitOffShared(errors, shared change) (own, common change) {
+	own = maps.Clone(errors)
+	common = change{}
+	for item, amount := range errors {
+		if shared[item] == amount {
+			common[item] = amount
+			delete(own, item)
+		}
+	}
+	return own, common
+}
+
+// explainBlameless explains nodes that have the balances of a right bank, or may have failed before an item went
+// wrong. They differ from the model only because it follows a mistake of other nodes, so that mistake accounts for
+// them. all is the known theory with the explanations of the other nodes.
+func explainBlameless(e *evidence, known, all *theory, blameless []*record.Node) (found []explanation) {
+	culprit := all.first(func(x *explanation) bool { return len(x.nodeErrors)+len(x.transferErrors) > 0 })
+	for _, n := range blameless {
+		off := nodeDifferences(e, known.model, n)
+		if culprit != nil {
+			found = append(found, explanation{mistake: culprit.mistake, nodeErrors: map[string]change{n.ID: off}})
+		} else { // two errors of its own have cancelled
+			found = append(found, explainReplica(e, known, n, off))
+		}
+	}
+	return found
+}
+
+// anyItemIsBlamed reports whether a theory has a wrong transfer for one of some items. The model's balance of that
+// item is then a guess.
+func anyItemIsBlamed(t *theory, off change) bool {
+	return slices.ContainsFunc(sortedItems(off), func(item int64) bool { return t.mistakeOfItem[item] != nil })
+}
+
+// replicasDisagree reports whether a check has found different replicas in a cluster.
+func replicasDisagree(e *evidence, cluster int) bool {
+	return slices.ContainsFunc(e.failedChecks(onnodes.KindAgreement), func(i int) bool {
+		return e.clusterOf(e.findings[i].Node) == cluster
+	})
+}
+
+// explainDownReplica explains a node whose balances have changed although it was down for the whole set. Only some of
+// its balances from before the set are known.
+func explainDownReplica(e *evidence, known *theory, n *record.Node) []explanation {
+	off := change{}
+	for item, before := range e.set.Down[n.ID] {
+		if balance := e.decidedBalance(n, item); balance != before && balance != e.set.StartBalance(item) {
+			off[item] = balance - before
+		}
+	}
+	if len(off) == 0 || len(e.timeline.Absences[n.ID]) > 0 {
+		return nil
+	}
+	return []explanation{explainReplica(e, known, n, off)}
+}
+
+// explainReplica returns the explanation of the errors that one node has and its cluster has not.
+func explainReplica(e *evidence, known *theory, n *record.Node, off change) explanation {
+	if e.reportsTwoBalances[n.ID] {
+		return nodeExplanation(reportsDiffer, n.ID, off, nil)
+	}
+
+	d := nodeDiscrepancy(e, known, n)
+	d.off = off
+	items := sortedItems(off)
+	isUpToDate := lists.All(items, func(item int64) bool {
+		return e.decidedBalance(n, item) == known.model.balance(item)
+	})
+	if isUpToDate && !e.index.LiveAndConnected(n.ID) {
+		if known.has(failureIgnored) || !oneTransferExplains(e, known, d) {
+			return nodeExplanation(failureIgnored, n.ID, off, e.index.TransfersOf(items, d.before))
+		}
+	}
+
+	answeredWhileCutOff := func(call int) bool { return claimAnsweredWhileCutOff(e, call) != "" }
+	leaderMayBeAlone := replicasDisagree(e, e.clusterOf(n.ID)) &&
+		slices.ContainsFunc(e.index.TransfersOf(items, 0), answeredWhileCutOff)
+	othersMayBeWrong := unknownOutcomesMayExplain(e, known, d) || anyItemIsBlamed(known, off) || leaderMayBeAlone
+	if othersMayBeWrong {
+		return explanation{mistake: replicasDiffer, nodeErrors: map[string]change{n.ID: off}}
+	}
+
+	if e.mayLag[n.ID] || slices.Contains(e.index.CutOff, n.ID) {
+		// what it has missed, or got alone, may be the reason too
+		return nodeExplanation(replicasDiffer, n.ID, off, nil)
+	}
+	if len(off) > itemsOfOneTransfer && hasStartBalances(e, n) && e.timeline.Absences[n.ID] == nil && !e.midflight() {
+		x := nodeExplanation(replicaLeftOut, n.ID, off, nil)
+		x.title = "a replica lacks transfers, and has its initial balances"
+		return x
+	}
+	return explainByReplicaPatterns(e, known, n, d)
+}
+
+// hasStartBalances reports whether a node has not changed any item that the set names.
+func hasStartBalances(e *evidence, n *record.Node) bool {
+	return lists.All(e.namedItems[e.clusterOf(n.ID)], func(item int64) bool {
+		return e.decidedBalance(n, item) == e.set.StartBalance(item)
+	})
+}
+
+// explainByReplicaPatterns explains the discrepancy of a node by the transfers that it has not applied like its
+// cluster.
+func explainByReplicaPatterns(e *evidence, known *theory, n *record.Node, d discrepancy) explanation {
+	isBehind := e.isBehind(n)
+	patterns := replicaPatterns
+	if isBehind {
+		patterns = missedTransferPatterns
+	}
+
+	all, reliable := findFits(e, known, d, patterns)
+	var fits []fit
+	for _, f := range all {
+		isNew := !slices.ContainsFunc(fits, func(earlier fit) bool { return slices.Equal(earlier.calls, f.calls) })
+		if reliable && isNew && len(f.items) == len(d.off) {
+			fits = append(fits, f)
+		}
+	}
+
+	suspects, proven := commonGround(fits)
+	m := replicasDiffer
+	if e.midflight() { // an entry of a deposed leader looks like any of these mistakes
+		suspects = nil
+	} else if len(suspects) == 1 {
+		m = replicaMistake(e, n, fits)
+	}
+	if form := formsAfterRecovery[m]; form != nil && recoveredAfter(e, n, fits[0]) {
+		suspects = []*mistake{form, m}
+	}
+	if !isBehind && mayHaveRefusedLater(e, n, d.off, proven) {
+		m = replicasDiffer
+		suspects = append(suspects, replicasDiffer)
+		proven = nil
+	}
+
+	x := nodeExplanation(m, n.ID, d.off, proven)
+	if len(suspects) > 1 {
+		x.suspects = suspects
+	}
+	switch {
+	case m == replicasDiffer && isBehind:
+		x.title = "a replica is behind its cluster, with fewer entries applied"
+	case m == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.sender == 0 }):
+		x.title = "a replica has only the debit of transfers"
+	case m == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.receiver == 0 }):
+		x.title = "a replica has only the credit of transfers"
+	}
+	return x
+}
+
+// replicaMistake returns the mistake that some fits of a node agree on. If the node lacks transfers, the mistake says
+// which kind it lacks, where the fits show that.
+func replicaMistake(e *evidence, n *record.Node, fits []fit) *mistake {
+	if m := fits[0].pattern.mistake; m != replicaLeftOut {
+		return m
+	}
+
+	wasDown := func(call int) bool { return wasAbsent(e.timeline.Absences[n.ID], call) }
+	if lists.All(fits, func(f fit) bool { return f.pattern.keepsTotal() && lists.All(f.calls, wasDown) }) {
+		return noCatchUp
+	}
+
+	committedAcross := lists.Filtered(e.index.TransfersOf(e.namedItems[e.clusterOf(n.ID)], 0), func(call int) bool {
+		return e.call(call).Kind == "cross" && e.call(call).Outcome == outcome.Committed
+	})
+	if len(fits) == 1 && !hasStartBalances(e, n) && slices.Equal(fits[0].calls, committedAcross) {
+		return skipsCrossShard
+	}
+	return replicaLeftOut
+}
+
+// formsAfterRecovery has, for a mistake of a replica, the mistake at a later recovery that gives the same balances.
+var formsAfterRecovery = map[*mistake]*mistake{replicaLeftOut: stateLost, appliedTwice: twiceAfterRecovery}
+
+// recoveredAfter reports whether a fit is about whole transfers, and a node has come back from a failure after all of
+// them.
+func recoveredAfter(e *evidence, n *record.Node, f fit) bool {
+	absences := e.timeline.Absences[n.ID]
+	return f.pattern.keepsTotal() && absences != nil && slices.Max(f.calls) < absences[len(absences)-1].To
+}
+
+// mayHaveRefusedLater reports whether a node has too little left to pay for a commit after the first blamed transfer.
+// It may have refused that commit, and the errors of other transfers then add up to the same difference.
+func mayHaveRefusedLater(e *evidence, n *record.Node, off change, blamed []int) bool {
+	if len(blamed) == 0 {
+		return false
+	}
+	return slices.ContainsFunc(e.index.TransfersOf(e.namedItems[e.clusterOf(n.ID)], blamed[0]), func(call int) bool {
+		c := e.call(call)
+		cannotPay := off[c.Command.From] < 0 && e.decidedBalance(n, c.Command.From) < c.Command.Amount
+		return c.Outcome == outcome.Committed && cannotPay && !slices.Contains(blamed, call)
+	})
+}

@@ -1,0 +1,50 @@
+package causes
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+func init() { register(rule{name: "midflight_read", rank: rankAnswers, find: findMidflightRead}) }
+
+// findMidflightRead explains the wrong reads of a mid-flight set by the clearest one. The requests of such a set
+// overlap, so the model cannot tell which reads are wrong. The statements can, since they go by the times of the
+// requests.
+func findMidflightRead(e *evidence, _ *theory) []explanation {
+	shown := e.statements.clearest(func(s *result.Statement) bool { return s.Read.Proven })
+	// A wrong read of a wrong balance is no second mistake.
+	balancesAreWrong := e.failedChecks(onnodes.KindCommittedBalance) != nil ||
+		e.failedChecks(onnodes.KindAgreement) != nil
+	if !e.midflight() || shown == nil || balancesAreWrong {
+		return nil
+	}
+
+	read := wrongReadOf(e, shown)
+	m := staleOrDirty(shown.Read.Stale, shown.Read.Dirty)
+	if m == staleRead && e.index.IsolatedDuring(read.Node, read.Start, read.End) && e.hadLedBefore(read) {
+		m = deposedRead
+	}
+
+	return []explanation{{
+		mistake: m,
+		checks:  slices.Concat(e.failedChecks(onnodes.KindSerialisable), e.failedChecks(onnodes.KindAuditRead)),
+		line:    read.Command.Line,
+		items:   []int64{shown.Item},
+		text:    sentence.Claimed(read.Command.Line == 0, "at the end, ") + shown.Title,
+	}}
+}
+
+// wrongReadOf returns the call of the wrong read that a statement shows. For a read after the last command, which has
+// no call, it makes one up with the node and the time.
+func wrongReadOf(e *evidence, s *result.Statement) *record.Call {
+	if len(s.Marks) > 0 && s.Marks[0].Effect == "wrong-read" {
+		return e.index.CallOfCommand[s.Marks[0].Command]
+	}
+	return &record.Call{Reply: outcome.Reply{Node: cmp.Or(s.Nodes...)}, Start: e.set.Ended, End: e.set.Ended}
+}

@@ -1,0 +1,31 @@
+package causes
+
+import (
+	"fmt"
+
+	"paxbank/client/internal/judge/onnodes"
+)
+
+func init() { register(rule{name: "midflight_refusal", rank: rankAnswers, find: findMidflightRefusal}) }
+
+// findMidflightRefusal explains the requests of a mid-flight set that were refused although no fault hindered them. It
+// shows the first one.
+func findMidflightRefusal(e *evidence, _ *theory) []explanation {
+	refusals := e.failedChecks(onnodes.KindProgress)
+	if !e.midflight() || refusals == nil {
+		return nil
+	}
+	call := callOnLine(e.set, e.findings[refusals[0]].Lines[0])
+	if call < 0 {
+		return nil
+	}
+
+	c := e.call(call)
+	return []explanation{{
+		mistake: unavailableWithMajority,
+		checks:  refusals,
+		line:    c.Command.Line,
+		items:   c.Command.Items(),
+		text:    fmt.Sprintf("%s, although nothing was held any more", c.Outcome),
+	}}
+}

@@ -1,0 +1,71 @@
+package causes
+
+import (
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+func init() { register(rule{name: "missing_abort", rank: rankObserved, find: findMissingAborts}) }
+
+// findMissingAborts explains the transfers that a coordinator leaves undecided, although it cannot get a vote for them.
+func findMissingAborts(e *evidence, _ *theory) []explanation {
+	x := explanation{mistake: noAbort}
+	var lines []int
+
+	// The runner has watched the coordinator. A later command may have freed it, so the end of the set need not show
+	// it.
+	for i, problem := range e.set.Problems {
+		if problem.Reason == outcome.NoDecision {
+			x.problems = append(x.problems, i)
+			lines = append(lines, problem.Line)
+		}
+	}
+
+	for cluster := range e.index.NodesOfCluster {
+		leftovers := lists.Filtered(e.failedChecks(onnodes.KindCleanEnd), func(i int) bool {
+			return e.clusterOf(e.findings[i].Node) == cluster
+		})
+		if leftovers == nil {
+			continue
+		}
+		undecided := e.nodes.MustDecide(cluster)
+		if len(undecided) == 0 {
+			continue
+		}
+
+		lines = append(lines, undecided[0].Command.Line)
+		x.checks = append(x.checks, leftovers...)
+		for _, i := range leftovers {
+			x.leftoversOn = lists.Including(x.leftoversOn, e.findings[i].Node)
+		}
+	}
+	if lines == nil {
+		return nil
+	}
+	return []explanation{withUndecidedTransfer(e, x, lines[0])}
+}
+
+// withUndecidedTransfer returns an explanation that shows the transfer between clusters on a line of the test set.
+func withUndecidedTransfer(e *evidence, x explanation, line int) explanation {
+	call := slices.IndexFunc(e.set.Calls, func(c record.Call) bool {
+		return c.Command.Line == line && c.Kind == "cross"
+	})
+	if call < 0 {
+		x.text = "a transfer of an earlier set is still undecided"
+		return x
+	}
+
+	coordinator := e.clusterID(e.clustersOfCall(call)[0])
+	participant := e.clusterID(e.receiverCluster(call))
+	x.calls = []int{call}
+	x.line = line
+	x.items = []int64{e.call(call).Command.From}
+	x.text = fmt.Sprintf("%s could not reach a majority of %s, and kept waiting for its vote instead of aborting",
+		coordinator, participant)
+	return x
+}

@@ -1,0 +1,15 @@
+package causes
+
+import "paxbank/client/record"
+
+func init() { register(rule{name: "missing_call", rank: rankObserved, find: findMissingCalls}) }
+
+// findMissingCalls explains the required calls that the nodes have answered with "not implemented".
+func findMissingCalls(e *evidence, _ *theory) (found []explanation) {
+	for _, problem := range e.set.Problems {
+		if problem.LikelyKind() == record.Unimplemented {
+			found = append(found, explanation{mistake: notImplemented, text: problem.Text})
+		}
+	}
+	return found
+}

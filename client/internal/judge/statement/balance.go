@@ -1,0 +1,269 @@
+package statement
+
+import (
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// suspects has all that can explain one wrong sighting.
+type suspects struct {
+	search *search
+	// transfers are the likeliest explanations by transfers. There are several if the record does not decide.
+	transfers []explanation
+	// logged means that the log of the wrong node shows the only explanation in transfers.
+	logged bool
+	start  *oldBalance // nil if the node began rightly, as far as is known
+	move   *lastMove   // nil if the item has not moved
+}
+
+// draftOfBalance returns the draft of an item with a wrong balance or a wrong read. required is the position of a
+// transfer that is known to have gone wrong, or anyCommand.
+func (l *Ledger) draftOfBalance(a *account, required int) *draft {
+	wrong := a.sightingToExplain()
+	d := &draft{account: a, kind: "balance", title: l.words.mismatch(a, wrong), nodes: wrong.nodes, wrong: wrong}
+	d.balances = wrongFinalBalances(a)
+	if wrong.read != nil {
+		d.kind = "read"
+		if wrong.read.position >= 0 {
+			d.marks = []mark{{request: wrong.read, effect: "wrong-read", needed: true, certain: true}}
+		}
+	} else if a.replicasDiffer {
+		d.kind = "replica"
+	}
+
+	s := l.findSuspects(a, wrong, required)
+	if s.start != nil && s.start.state.likely && !s.logged {
+		d.oldStart = s.start
+	}
+	switch {
+	case s.startIsLikeliest():
+		l.blameStart(d, s)
+	case s.moveIsLikeliest():
+		l.blameMove(d, s.move)
+	default:
+		l.blameTransfers(d, s)
+	}
+	return d
+}
+
+// findSuspects returns the transfers, the old balance and the move that can explain a wrong sighting.
+func (l *Ledger) findSuspects(a *account, wrong *sighting, required int) *suspects {
+	s := &suspects{
+		search: newSearch(l.accounts, a, wrong, required), start: l.oldStartOf(a, wrong), move: l.lastMoveOf(a, wrong),
+	}
+
+	_, moved := l.index.Owners.Last(a.item) // a move leaves the item's log behind
+	if x := l.logs.explain(a, wrong); x != nil && !moved {
+		s.transfers = []explanation{x}
+		s.logged = true
+	} else if !l.untouchedIsWrong && !a.misreports(wrong) {
+		s.transfers = s.search.cheapestExplanations()
+	}
+	return s
+}
+
+// misreports reports whether a node that shows a wrong balance has answered the last read of the item rightly. No
+// transfer does that.
+func (a *account) misreports(wrong *sighting) bool {
+	return wrong.read == nil && slices.ContainsFunc(a.sightings, func(seen *sighting) bool {
+		isLastRead := seen.read != nil && seen.from == atEnd
+		return isLastRead && !seen.wrong && slices.Contains(wrong.nodes, seen.firstNode())
+	})
+}
+
+// startIsLikeliest reports whether a wrong balance at the start of the set explains the sighting best.
+func (s *suspects) startIsLikeliest() bool {
+	if s.start == nil || !s.start.explains || s.logged {
+		return false
+	}
+	// A cache that outlives the reset spoils only reads, so the balances of the node cannot bear it out.
+	onlyHope := s.search.wrong.read != nil && s.transfers == nil
+	return s.start.state.likely || onlyHope
+}
+
+// moveIsLikeliest reports whether the item's move explains the sighting best.
+func (s *suspects) moveIsLikeliest() bool {
+	return s.move != nil && s.move.explains && !s.otherItemsConfirm()
+}
+
+// otherItemsConfirm reports whether there is an explanation by transfers whose other items are all wrong to match.
+func (s *suspects) otherItemsConfirm() bool {
+	return s.transfers != nil && lists.All(s.transfers[0], s.search.otherItemConfirms)
+}
+
+// onlySimpleDeviation returns the explanation by transfers, if there is only one, and it is that one transfer was
+// applied once too often or too seldom.
+func (s *suspects) onlySimpleDeviation() (d deviation, found bool) {
+	if len(s.transfers) != 1 || len(s.transfers[0]) != 1 {
+		return deviation{}, false
+	}
+	d = s.transfers[0][0]
+	return d, d.extra == 1 || d.extra == -1
+}
+
+// blameStart marks the start of the set. It also marks a single transfer that explains the balance as well, unless the
+// log of the node speaks against that.
+func (l *Ledger) blameStart(d *draft, s *suspects) {
+	start := &request{command: &testset.Command{Text: "the set begins"}, call: &record.Call{}, position: -1}
+	d.oldStart = s.start
+	ofStart := s.start.describe(l.words.item(d.account.item) + onNodes(d.nodes))
+	d.marks = append(d.marks, mark{request: start, effect: s.start.state.effect, reason: s.start.describe("it")})
+
+	rival, found := s.onlySimpleDeviation()
+	if !found || l.logs.contradict(rival, d) {
+		d.notes = []string{"most likely, but not certain: " + ofStart}
+		return
+	}
+
+	d.marks = append(d.marks, mark{request: rival.entry.transfer, effect: s.search.effectOf(rival)})
+	d.notes = []string{"perhaps " + ofStart, "or perhaps " + l.words.deviation(s.search, rival)}
+}
+
+// blameMove marks the move that has changed the balance of the item.
+func (l *Ledger) blameMove(d *draft, move *lastMove) {
+	reason := fmt.Sprintf("it had %d before it moved, and arrived with %d", move.had, move.arrivedWith)
+	d.marks = append(d.marks, mark{request: move.request, effect: LostByMove, reason: reason})
+	d.notes = []string{"most likely, but not certain: " + move.describe(l.words.item(d.account.item))}
+}
+
+// blameTransfers marks the transfers of the likeliest explanations. It adds what else may have changed the balance.
+func (l *Ledger) blameTransfers(d *draft, s *suspects) {
+	var marked []deviation
+	allCertain := true
+	all := slices.Concat(s.transfers...)
+	for _, x := range all[:min(len(all), maxMarks)] {
+		transfer := x.entry.transfer
+		if slices.ContainsFunc(marked, func(other deviation) bool { return other.entry.transfer == transfer }) {
+			continue
+		}
+		marked = append(marked, x)
+
+		needed := l.isNeeded(transfer, d, s)
+		certain := needed && !l.logs.contradict(x, d)
+		allCertain = allCertain && certain
+		// If only a read is wrong, nothing need be wrong with the transfer that it misses.
+		ofBalance := d.wrong.read == nil
+		d.marks = append(d.marks, mark{
+			request: transfer, effect: s.search.effectOf(x), needed: needed && ofBalance, certain: certain && ofBalance,
+		})
+	}
+	d.notes = l.transferNotes(d, s, marked, allCertain)
+
+	item := l.words.item(d.account.item)
+	if s.move != nil && !s.otherItemsConfirm() {
+		d.marks = append(d.marks, mark{request: s.move.request, effect: "moved"})
+		d.notes = append(d.notes, "perhaps "+s.move.describe(item))
+	}
+	if s.start != nil && !s.logged {
+		d.notes = append(d.notes, "perhaps "+s.start.describe(item+onNodes(d.nodes)))
+	}
+}
+
+// isNeeded reports whether nothing but a mistake in a transfer can explain the wrong sighting of a draft.
+func (l *Ledger) isNeeded(transfer *request, d *draft, s *suspects) bool {
+	_, moved := l.index.Owners.Last(d.account.item) // a move can change a balance by any amount
+	if moved || d.account.mayLag || transfer.inferred != "" {
+		return false
+	}
+	if s.logged {
+		return true
+	}
+	return s.start == nil && !l.someInexplicable && !d.account.explainableWithout(transfer, d.wrong)
+}
+
+// transferNotes returns the sentences about the marked transfers of a draft, the conclusion first.
+func (l *Ledger) transferNotes(d *draft, s *suspects, marked []deviation, certain bool) []string {
+	if marked == nil {
+		return []string{l.whyNoTransfer(d)}
+	}
+
+	var notes []string
+	doubt := l.doubtAbout(d, marked, certain)
+	switch {
+	case len(s.transfers) > 1:
+		certain = false
+		choices := sentence.FirstFew(s.transfers, sentence.MaxNamed, l.words.explanation)
+		notes = []string{"the run does not show which transfer is at fault; probably one of these: " + choices}
+	case len(marked) > 1:
+		x := s.transfers[0]
+		notes = []string{fmt.Sprintf("%s%d transfers together make the difference: %s",
+			doubt, len(x), l.words.explanation(x))}
+	default:
+		return []string{doubt + l.words.deviation(s.search, marked[0])}
+	}
+
+	for _, x := range marked[:min(len(marked), maxDescribed)] {
+		notes = append(notes, sentence.Claimed(!certain, "perhaps ")+l.words.deviation(s.search, x))
+	}
+	return notes
+}
+
+// doubtAbout returns the words that begin a conclusion about some deviations, and say how sure it is.
+func (l *Ledger) doubtAbout(d *draft, marked []deviation, certain bool) string {
+	if certain {
+		return ""
+	}
+	if slices.ContainsFunc(marked, func(x deviation) bool { return l.logs.contradict(x, d) }) {
+		return fmt.Sprintf("the balance suggests this, but the log of %s does not show it: ", d.wrong.firstNode())
+	}
+	return "most likely, but not certain: "
+}
+
+// whyNoTransfer returns the sentence that says why a draft marks no transfer.
+func (l *Ledger) whyNoTransfer(d *draft) string {
+	switch {
+	case l.untouchedIsWrong:
+		return "some wrong items are in no transfer of the set, so no transfer is marked"
+	case d.account.misreports(d.wrong):
+		return "the last read of the item is right, so the node reports another balance than it has"
+	}
+	return "no small group of lost or repeated transfers explains the difference"
+}
+
+// effectOf returns the name of a deviation for result.Mark, such as "lost" or "doubled".
+func (s *search) effectOf(d deviation) string {
+	ofRead := s.wrong.read != nil
+	switch {
+	case ofRead && d.extra < 0:
+		return "unseen"
+	case ofRead:
+		return "seen"
+	case d.entry.transfer.start > s.wrong.until:
+		return "applied-while-down"
+	case d.timesApplied() > 1:
+		return "doubled"
+	case d.timesApplied() < 0:
+		return "reversed"
+	case s.otherItemDifference(d).explainedBy(0) && !s.account.replicasDiffer:
+		return "half-applied"
+	case d.timesApplied() == 0:
+		return "lost"
+	}
+	return "wrongly-applied"
+}
+
+// concurrencyNotes names the transfers that used the item of a draft while its first marked transfer was under way. A
+// lock should have kept them apart.
+func (l *Ledger) concurrencyNotes(d *draft) []string {
+	if len(d.marks) == 0 || d.kind != "balance" || l.set.Console != nil {
+		return nil
+	}
+
+	marked := d.marks[0].request
+	concurrent := lists.Filtered(d.account.entries, func(e entry) bool {
+		return e.transfer != marked && e.transfer.start < marked.end && marked.start < e.transfer.end
+	})
+	if concurrent == nil {
+		return nil
+	}
+
+	list := sentence.FirstFew(concurrent, maxDescribed, func(e entry) string {
+		return l.words.subject(e.transfer) + " which " + howItEnded(e.transfer)
+	})
+	return []string{fmt.Sprintf("line %d ran at the same time as %s", marked.command.Line, list)}
+}

@@ -1,0 +1,203 @@
+package statement
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// consoleReader enters what a submission's own console has printed into a ledger.
+type consoleReader struct {
+	ledger  *Ledger
+	console *onconsole.Evidence
+}
+
+// consoleTime returns the time that stands for the command at a position. A console has no times, so commands that may
+// run in any order get the same time, and later commands get a later one.
+func consoleTime(console *onconsole.Evidence, position int) time.Duration {
+	return time.Duration(console.PhaseOf[position] + 1)
+}
+
+// consoleEvents returns, by position, an event for each fault command of a console's set.
+func consoleEvents(console *onconsole.Evidence) map[int]*record.Event {
+	events := map[int]*record.Event{}
+	for position, c := range console.Set.Set.Commands {
+		if c.Marker() {
+			events[position] = &record.Event{At: consoleTime(console, position), Nodes: strings.Fields(c.Node)}
+		}
+	}
+	return events
+}
+
+// enterSet enters the requests of the set, and all balances that the console has printed. It finds the wrong ones.
+func (r consoleReader) enterSet() {
+	l := r.ledger
+	for _, pending := range l.set.Console.Pending {
+		l.enter(-1, &record.Call{Command: pending})
+	}
+	for position, c := range l.set.Set.Commands {
+		if !c.Marker() {
+			r.enterCommand(position)
+		}
+	}
+
+	judged := l.itemsOfFailedChecks()
+	balances := lists.Filtered(l.set.Console.Balances, func(b record.Printed) bool {
+		return !r.console.UnknownStart[b.Item]
+	})
+	for _, b := range balances {
+		if r.isCurrent(b) {
+			l.account(b.Item).addNodeBalance(b.Node, finalSighting(b.Balance, judged[b.Item]))
+		}
+	}
+	r.addMajorities(lists.Filtered(balances, func(b record.Printed) bool { return judged[b.Item] }))
+	r.addBlamedNodes(balances)
+	r.sortNodes()
+
+	for _, read := range l.requests {
+		item := read.command.Item
+		isComparable := read.command.Level == testset.Linearizable && !r.console.UnknownStart[item]
+		if read.call.Outcome == outcome.Value && isComparable {
+			l.account(item).addReadValue(read, judged[item] || l.failsCheck(read))
+		}
+	}
+
+	l.events = eventsByCluster(l.index, l.requests, consoleEvents(r.console))
+	l.findWrongBalances()
+}
+
+// enterCommand enters the command at a position with the answer that was printed. Where the test set leaves a transfer
+// only one outcome, that outcome counts, because the verdict wants the balances that follow from it.
+func (r consoleReader) enterCommand(position int) {
+	answer := r.console.AnswerTo[position]
+	at := consoleTime(r.console, position)
+	reply := outcome.Reply{Outcome: answer.Outcome, Value: answer.Value}
+	t := r.ledger.enter(position, &record.Call{Command: r.console.Commands[position], Reply: reply, Start: at, End: at})
+	if t.command.Kind != testset.Transfer {
+		return
+	}
+
+	required, _ := r.console.Oracle.Commands[position].Must()
+	mustCommit := required == outcome.Committed
+	mayCommit := r.console.Oracle.MayCommit(position)
+	switch {
+	case t.times > 0 && !mayCommit:
+		// The answer "committed" is the mistake. A node that lacks the transfer has not lost it.
+		t.undecided = true
+		t.times = 0
+	case t.undecided && mustCommit:
+		t.decide(1, "it must commit")
+	case t.undecided && !mayCommit:
+		t.decide(0, cannotCommit)
+	case t.times == 0 && mustCommit && r.partlyAsPredicted(t.command):
+		t.decide(1, "it must commit, and some nodes have it")
+	}
+}
+
+// partlyAsPredicted reports whether the items of a transfer have the balances that the test set predicts on some nodes,
+// while a check has found other balances on other nodes.
+func (r consoleReader) partlyAsPredicted(transfer *testset.Command) bool {
+	someWrong := slices.ContainsFunc(r.ledger.unpredictedBalances(), func(f finding.Finding) bool {
+		return slices.Contains(transfer.Items(), f.Item)
+	})
+	return someWrong && slices.ContainsFunc(r.ledger.set.Console.Balances, func(b record.Printed) bool {
+		return slices.Contains(transfer.Items(), b.Item) && r.console.Oracle.Final(b.Item).Contains(b.Balance)
+	})
+}
+
+// isCurrent reports whether a printed balance is from a node that must have all transfers of its item.
+func (r consoleReader) isCurrent(b record.Printed) bool {
+	if b.Node == "" {
+		return true
+	}
+
+	prediction := r.console.Oracle
+	_, beganBehind := r.ledger.set.Console.Stale[b.Node][b.Item]
+	onNode, known := prediction.Balance(b.Node, b.Item)
+	if beganBehind || !known || onNode.String() != prediction.Final(b.Item).String() {
+		return false
+	}
+
+	_, onlyOneIsRight := onNode.Single()
+	live, certain := prediction.Live(b.Node)
+	keptUp := live && certain && !prediction.Late(b.Node) && !prediction.Behind(b.Node)
+	return onlyOneIsRight || keptUp
+}
+
+// addMajorities adds the balance that a majority of nodes shows, for each item of which no node is known to be current.
+// That is so after LF, since a console does not tell which node it has failed.
+func (r consoleReader) addMajorities(balances []record.Printed) {
+	l := r.ledger
+	type itemBalance struct{ item, balance int64 }
+	nodesWith := map[itemBalance][]string{}
+	for _, b := range balances {
+		if l.account(b.Item).sightings == nil {
+			key := itemBalance{b.Item, b.Balance}
+			nodesWith[key] = lists.Including(nodesWith[key], b.Node)
+		}
+	}
+
+	for key, nodes := range nodesWith {
+		cluster, exists := l.index.OwnerAtEnd(key.item)
+		if exists && 2*len(nodes) > len(l.index.Topology.Clusters[cluster].Nodes) {
+			a := l.account(key.item)
+			a.mayLag = true
+			a.sightings = []*sighting{{value: key.balance, from: atEnd, until: atEnd, nodes: nodes, judged: true}}
+		}
+	}
+}
+
+// addBlamedNodes adds the balances of the nodes that need not be current, but that a failed check blames for an item.
+func (r consoleReader) addBlamedNodes(balances []record.Printed) {
+	l := r.ledger
+	for _, b := range balances {
+		blamed := slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
+			namesItem := f.Item == b.Item || slices.Contains(f.Items, b.Item)
+			return f.Row == nil && namesItem && slices.Contains(f.Nodes, b.Node)
+		})
+		if blamed && l.account(b.Item).balanceOn(b.Node) == nil {
+			stopped := r.stoppedAt(b.Node)
+			a := l.account(b.Item)
+			a.mayLag = true
+			a.addNodeBalance(b.Node, sighting{value: b.Balance, from: stopped, until: stopped, judged: true})
+		}
+	}
+}
+
+// sortNodes puts the nodes of each sighting into the order of the topology. A console prints them in any order.
+func (r consoleReader) sortNodes() {
+	all := topology.IDs(r.ledger.index.Topology.Nodes())
+	for _, a := range r.ledger.accounts {
+		for _, s := range a.sightings {
+			slices.SortFunc(s.nodes, func(x, y string) int { return slices.Index(all, x) - slices.Index(all, y) })
+		}
+	}
+}
+
+// stoppedAt returns the time since which a node is down, or atEnd if no command has left it down.
+func (r consoleReader) stoppedAt(node string) time.Duration {
+	set := &r.ledger.set.Set
+	stopped := atEnd
+	if !set.StartsLive(node) {
+		stopped = 0
+	}
+	for position, c := range set.Commands {
+		switch {
+		case c.Node != node:
+		case faults.Does(c.Kind, faults.Stops):
+			stopped = min(stopped, consoleTime(r.console, position))
+		case faults.Does(c.Kind, faults.Starts):
+			stopped = atEnd
+		}
+	}
+	return stopped
+}

@@ -1,0 +1,64 @@
+package statement
+
+import (
+	"fmt"
+	"slices"
+
+	"paxbank/client/record"
+)
+
+// lastMove is the last time that an item moved to another cluster in a set.
+type lastMove struct {
+	// request is the command M, or the PrintReshard whose plan had the item.
+	request *request
+	had     int64 // the balance before the move
+	// arrivedWith is the balance after the move that explains a wrong sighting, if explains is set.
+	arrivedWith int64
+	explains    bool
+}
+
+// lastMoveOf returns the last move of an item before a wrong sighting, or nil. The move explains the sighting if the
+// item arrived with its initial balance, with nothing, or with both its own and its initial balance.
+func (l *Ledger) lastMoveOf(a *account, wrong *sighting) *lastMove {
+	position, moved := l.index.Owners.Last(a.item)
+	if !moved || position < 0 {
+		return nil
+	}
+
+	move := &lastMove{had: a.start}
+	if at := slices.IndexFunc(a.moves, func(r *request) bool { return r.position == position }); at >= 0 {
+		move.request = a.moves[at]
+	} else {
+		move.request = &request{command: &l.set.Set.Commands[position], call: &record.Call{}, position: position}
+	}
+	if move.request.start > wrong.until {
+		return nil
+	}
+	for _, e := range a.entries {
+		if e.transfer.position < position {
+			move.had += e.transfer.times * e.change
+		}
+	}
+
+	off := a.difference(wrong)
+	initial := l.index.Topology.Balance(a.item)
+	for _, balance := range []int64{initial, 0, move.had + initial} {
+		if off.explainedBy(balance - move.had) {
+			move.arrivedWith = balance
+			move.explains = true
+			break
+		}
+	}
+	return move
+}
+
+// describe returns the sentence about what the move has or may have done. item is the name of the item.
+func (m *lastMove) describe(item string) string {
+	c := m.request.command
+	if m.explains {
+		return fmt.Sprintf("line %d %s has changed the balance: %s had %d before it moved, and arrived with %d",
+			c.Line, c.Text, item, m.had, m.arrivedWith)
+	}
+	return fmt.Sprintf("line %d %s has changed the balance of %s, which had %d before it moved",
+		c.Line, c.Text, item, m.had)
+}

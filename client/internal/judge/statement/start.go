@@ -1,0 +1,209 @@
+package statement
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/record"
+)
+
+// A node can begin a set with wrong balances in three ways: the reset has left it the balances of an earlier set, it
+// has missed transfers of earlier sets whose balances are kept, or an earlier set has already made it wrong. Each of
+// these can look exactly like a transfer of this set that was doubled or lost.
+
+// maxCopies is how many sets back a node's previous set can lie, if sets ran on several copies of the bank at once.
+const maxCopies = 8
+
+// oldState has balances with which a node may have begun the set, instead of the right ones.
+type oldState struct {
+	effect   string // NotReset, NotCaughtUp or WrongBefore
+	set      int    // for NotReset, the number of the set that has left the balances
+	balances map[int64]int64
+	// likely means that the balances at the end of the set bear it out, or that the record says so.
+	likely bool
+}
+
+// oldBalance is the balance of one item in an oldState.
+type oldBalance struct {
+	state   oldState
+	balance int64
+	// explains means that it accounts for the whole difference of the wrong sighting.
+	explains bool
+}
+
+// findOldStates returns, by node, the states that it may have begun with. earlier are the sets before this one.
+func (l *Ledger) findOldStates(earlier []record.Set) map[string][]oldState {
+	if l.set.StartBalances != nil {
+		return keptStates(l.set)
+	}
+
+	states := leftovers(l.set, earlier)
+	for node, candidates := range states {
+		for i := range candidates {
+			candidates[i].likely = l.endBearsOut(node, candidates[i].balances)
+		}
+	}
+	return states
+}
+
+// keptStates returns, by node, the other balances that the record of a set with kept balances says it began with.
+func keptStates(set *record.Set) map[string][]oldState {
+	states := map[string][]oldState{}
+	for node, balances := range set.Outdated {
+		states[node] = append(states[node], oldState{effect: NotCaughtUp, balances: balances, likely: true})
+	}
+	for node, balances := range set.Deviations {
+		states[node] = append(states[node], oldState{effect: WrongBefore, balances: balances, likely: true})
+	}
+	return states
+}
+
+// LeftoversFit reports whether one of a set's statements shows an item that is off by exactly what one of the earlier
+// sets has left in it. If not, knowing these sets changes no mark.
+func LeftoversFit(statements []result.Statement, set *record.Set, earlier []record.Set) bool {
+	if set.StartBalances != nil || statements == nil {
+		return false
+	}
+
+	states := leftovers(set, earlier)
+	return slices.ContainsFunc(statements, func(s result.Statement) bool {
+		return slices.ContainsFunc(states[cmp.Or(s.Nodes...)], func(old oldState) bool {
+			balance, listed := old.balances[s.Item]
+			return listed && slices.Contains(s.Errors, balance-set.StartBalance(s.Item))
+		})
+	})
+}
+
+// leftovers returns, by node, the states that earlier sets can have left before the reset of a set.
+func leftovers(set *record.Set, earlier []record.Set) map[string][]oldState {
+	if set.Console != nil {
+		return printedLeftovers(earlier)
+	}
+	return reportedLeftovers(set, earlier)
+}
+
+// reportedLeftovers returns, by node, the states that it can have had before the reset of a set: what any node of its
+// cluster reported at the end of the set before. A node that was killed then has reported nothing itself.
+func reportedLeftovers(set *record.Set, earlier []record.Set) map[string][]oldState {
+	states := map[string][]oldState{}
+	for _, before := range slices.Backward(earlier[max(len(earlier)-maxCopies, 0):]) {
+		for _, node := range set.Nodes {
+			for _, peer := range before.Nodes {
+				if peer.Cluster == node.Cluster && peer.Complete() {
+					left := oldState{effect: NotReset, set: before.Set.Number, balances: peer.Balances}
+					states[node.ID] = append(states[node.ID], left)
+				}
+			}
+		}
+
+		ranOnSameNodes := !before.Skipped && !before.Overlapped && !set.Overlapped
+		if ranOnSameNodes {
+			break
+		}
+	}
+	return states
+}
+
+// printedLeftovers returns, by node, the last balance that a console has printed for each item in earlier sets.
+func printedLeftovers(earlier []record.Set) map[string][]oldState {
+	states := map[string][]oldState{}
+	for _, before := range earlier {
+		if before.Console == nil {
+			continue
+		}
+		for _, b := range before.Console.Balances {
+			if states[b.Node] == nil {
+				states[b.Node] = []oldState{{effect: NotReset, balances: map[int64]int64{}}}
+			}
+			states[b.Node][0].balances[b.Item] = b.Balance
+		}
+	}
+	return states
+}
+
+// endBearsOut reports whether a node ends the set as if it had begun with some balances. They must explain most of its
+// wrong items, and more items than speak against them.
+//
+// Say set 1 left items 1 and 2 at 7 and 13. If the node ends set 2 with item 1 off by -3 and item 2 off by +3, that
+// bears them out. If item 2 is right, the reset has worked there, and item 1 is a coincidence.
+func (l *Ledger) endBearsOut(node string, began map[int64]int64) bool {
+	explained, against := 0, 0
+	for item, balance := range began {
+		leftover := balance - l.set.StartBalance(item)
+		if leftover == 0 {
+			continue
+		}
+
+		a := l.accounts[item]
+		if a == nil || a.balanceOn(node) == nil {
+			if l.set.Console == nil { // a node lists every item that it has changed
+				against++
+			}
+			continue
+		}
+		seen := a.balanceOn(node)
+		fits := a.difference(seen).explainedBy(leftover)
+		if seen.wrong && fits {
+			explained++
+		} else if !seen.wrong && !fits {
+			against++
+		}
+	}
+	if explained <= against {
+		return false
+	}
+
+	wrong := 0
+	for _, a := range l.accounts {
+		if seen := a.balanceOn(node); seen != nil && seen.wrong {
+			wrong++
+		}
+	}
+	return 2*explained > wrong
+}
+
+// oldStartOf returns the balance of an item with which the first node of a wrong sighting has or may have begun, or
+// nil. It prefers one that explains the sighting, and then one that is likely.
+func (l *Ledger) oldStartOf(a *account, wrong *sighting) *oldBalance {
+	off := a.difference(wrong)
+	var best *oldBalance
+	bestRank := 0
+	for _, state := range l.oldStates[wrong.firstNode()] {
+		balance, listed := state.balances[a.item]
+		if !listed || balance == a.start {
+			continue
+		}
+
+		old := &oldBalance{state: state, balance: balance, explains: off.explainedBy(balance - a.start)}
+		rank := 0
+		if old.explains {
+			rank += 2
+		}
+		if state.likely {
+			rank++
+		}
+		if rank > bestRank {
+			best = old
+			bestRank = rank
+		}
+	}
+	return best
+}
+
+// describe returns the sentence that says why some nodes had an old balance. who names the item and the nodes.
+func (old *oldBalance) describe(who string) string {
+	switch {
+	case old.state.effect == NotCaughtUp:
+		return fmt.Sprintf("%s began the set with %d, and has not caught up on what it missed in earlier sets",
+			who, old.balance)
+	case old.state.effect == WrongBefore:
+		return fmt.Sprintf("%s began the set with %d, which was already wrong in an earlier set", who, old.balance)
+	case old.state.set > 0:
+		return fmt.Sprintf("the reset has not restored %s: it began with the %d that set %d had left",
+			who, old.balance, old.state.set)
+	}
+	return fmt.Sprintf("the reset has not restored %s: it began with the %d that an earlier set had left",
+		who, old.balance)
+}
