@@ -1,33 +1,23 @@
 package examine
 
 import (
+	"maps"
 	"slices"
 
 	"paxbank/client/internal/judge/expect"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/reading/faults"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// Predict returns the prediction that the outcomes of a set are compared with, or nil if
-// they are not comparable.
-func Predict(set *record.Set) *oracle.Expectation {
-	if set.Console != nil {
-		e, _ := onconsole.Predict(set) // nil with an error
-		return e
-	}
-	return onnodes.Predict(set)
-}
-
-// HistorySteps limits the search of the serialisability check for one set, to a few seconds.
+// HistorySteps is the usual limit for the search for a serial order of a set's calls. It takes a few seconds to reach.
 const HistorySteps = 20_000_000
 
 // Judgement is what is known of a set before any text is made.
@@ -47,120 +37,84 @@ type Judgement struct {
 	Verdict  result.Verdict
 }
 
-// examination collects the findings of a set.
-type examination struct {
-	onconsole.Inspection
-	nodes *onnodes.Evidence
-}
+// Set judges the record of one set. expected has the rows of the expected file for all sets, and may be empty.
+// historySteps limits the search for a serial order of the calls; 0 leaves that check out.
+func Set(set *record.Set, expected []testset.Expectation, historySteps int) *Judgement {
+	j := &Judgement{
+		Set:  indexed.WithoutEarlierErrors(set, expected),
+		Rows: expect.RowsFor(set, expected),
+	}
 
-// Set makes the findings of a set. history limits the search for a serial order; 0 leaves it out.
-func Set(set *record.Set, expected []testset.Expectation, history int) *Judgement {
-	j := new(examination)
-	j.Set = indexed.WithoutEarlierErrors(set, expected)
-	for i := range expected {
-		if expected[i].Applies(set.Set.Number) && (set.Console == nil || onconsole.ShownByConsole(set, &expected[i])) {
-			j.Rows = append(j.Rows, expected[i].Under(&set.Set, set.Topology, set.Leaders))
-		}
-	}
-	whole := func(k *finding.Kind, verdict result.Verdict, wanted, seen, message string) []finding.Finding {
-		return []finding.Finding{finding.New(k, verdict, finding.Words("%s", wanted), finding.Words("%s", seen), "%s", message).Titled("set %d", set.Set.Number)}
-	}
-	unknownKind := faults.Check(&set.Set)
-	switch {
-	case set.Skipped:
-		j.Findings = []finding.Finding{finding.New(onboth.KindNotRun, result.Unknown, finding.Words("run"), finding.Words("skipped"), "the set was skipped, so there is nothing to check")}
-		j.Skip(gap.NotRun, 1)
-	case unknownKind != nil:
-		j.Findings = whole(KindUnfinished, result.Unknown, "complete", "incomplete", unknownKind.Error())
-	case set.Unfinished != "" && len(set.Calls) == 0 && indexed.FoundStuck(set): // there was no first leader
-		j.Findings = onboth.CheckProblems(set)
-	case set.Unfinished != "":
-		// The missing part may be the reason for any difference, so nothing fails.
-		j.Findings = whole(KindUnfinished, result.Unknown, "complete", "incomplete", set.Unfinished)
-	case set.Obstacle != "":
-		j.Findings = whole(KindUnusable, result.Fail, "nodes that execute transfers", "none", set.Obstacle)
-	case set.Console != nil && set.Set.Midflight():
-		j.Findings = []finding.Finding{midflightOnConsole()}
-	case set.Console != nil && set.Console.Doubt != "":
-		j.Findings = whole(kindDescription, result.Unknown, "balances that can be judged", "none", set.Console.Doubt)
+	var results finding.Results
+	switch whyNot := whyNotJudgeable(set); {
+	case whyNot != nil:
+		results.Add(whyNot...)
 	case set.Console != nil:
-		j.Check(expected, expect.OnConsole)
+		j.Console, results = examineConsole(j.Set, j.Rows, expected)
 	default:
-		j.examineNodes(history)
+		j.Nodes, results = examineNodes(j.Set, j.Rows, historySteps)
 	}
-	ran := !set.Skipped && set.Unfinished == ""
-	if ran && set.Rules.LocalExecution && set.Semantics == record.SemanticsCourse {
-		j.ApplyLocalExecution(Predict(j.Set))
+
+	if set.Skipped {
+		results.NotJudged(gap.NotRun, 1)
 	}
-	if ran {
-		j.coverDisputed(expected)
+
+	// Two things concern only the lenient rules: courses without consensus, and errors of earlier sets.
+	ranToEnd := !set.Skipped && set.Unfinished == ""
+	if ranToEnd && set.Semantics == record.SemanticsCourse {
+		if set.Rules.LocalExecution {
+			results = onconsole.UnderLocalExecution(results, j.Set, Predict(j.Set), j.Console)
+		}
+		results.Disputed = lists.Merged(results.Disputed, itemsWithEarlierErrors(j.Set, expected))
 	}
-	j.spareDeparted()
-	j.withdrawUndelayed()
-	arrange(j.Findings)
-	return &Judgement{
-		Set: j.Set, Rows: j.Rows, Nodes: j.nodes, Console: j.Console,
-		Findings: j.Findings, Gaps: j.Gaps, Verdict: finding.VerdictOf(j.Findings),
-	}
+	results.NotJudged(gap.Disputed, len(results.Disputed))
+
+	withdrawInapplicableRows(j.Set, results.Findings)
+	sortByImportance(results.Findings)
+
+	j.Findings = results.Findings
+	j.Gaps = results.Gaps
+	j.Verdict = results.Verdict()
+	return j
 }
 
-// examineNodes makes the findings of a set that ran on nodes which serve the contract.
-func (j *examination) examineNodes(history int) {
-	f := onnodes.Check(&j.Sheet, history)
-	j.nodes = f
-	if finding.VerdictOf(j.Findings) == result.Pass {
-		j.Findings = append(j.Findings, finding.Limit(j.reasons(f), "groups of items without a witness")...)
+// itemsWithEarlierErrors returns the items that are not judged, because an earlier set has already failed for them.
+func itemsWithEarlierErrors(set *record.Set, expected []testset.Expectation) []int64 {
+	items := slices.Collect(maps.Keys(set.Unjudged(expected)))
+	for node := range set.Deviations {
+		items = append(items, indexed.ErrorsOfUnknownSize(set, node)...)
 	}
-	if indexed.AllowsLockAborts(j.Set) && finding.VerdictOf(j.Findings) == result.Pass {
-		f.Contention().Judge(&j.Sheet)
-	}
-	j.Findings = append(j.Findings, expect.OnNodes(f, j.Rows)...)
-	j.coverNodes()
-	if finding.VerdictOf(j.Findings) == result.Pass {
-		j.Skip(gap.BlockedCoordinator, f.BlockedCoordinators())
-		j.Skip(gap.HeldUp, f.HeldUpByLocks())
-	}
+	return items
 }
 
-// Report returns the judgement with its text, without causes.
-func (j *Judgement) Report() result.SetVerdict {
-	v := result.SetVerdict{Set: j.Set.Set.Number, Skipped: j.Set.Skipped, Verdict: j.Verdict, Conduct: j.Console.Conduct()}
-	score, most := j.points()
-	v.Score, v.MaxScore = result.RoundPoints(score), result.RoundPoints(most)
-	for i := range j.Findings {
-		v.Checks = append(v.Checks, j.Findings[i].Result())
-	}
-	v.NotJudged = slices.Clone(j.Gaps)
-	return v
-}
+// withdrawInapplicableRows makes the findings of expected rows unknown if the set did not run under the conditions
+// that the rows were written for. A row about speed needs the set's network delay. Any other row needs the balances
+// that the earlier sets leave.
+func withdrawInapplicableRows(set *record.Set, findings []finding.Finding) {
+	for i := range findings {
+		f := &findings[i]
+		if f.Row == nil {
+			continue
+		}
 
-// points counts those of the rows of the expected file, or one point if there are no rows. A failed
-// invariant reduces the set to 0, and unknown checks earn nothing.
-func (j *Judgement) points() (score, most float64) {
-	for i := range j.Rows {
-		most += j.Rows[i].Points
-	}
-	if slices.ContainsFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == onboth.KindFewCommitted && finding.Fails(f) }) && len(j.Rows) > 0 {
-		return 0, most // its rows have passed because locks excuse them
-	}
-	for i := range j.Findings {
-		if f := &j.Findings[i]; f.Row != nil && f.Verdict == result.Pass {
-			score += f.Row.Points
+		aboutSpeed := testset.Measured(f.Row.Check)
+		switch {
+		case aboutSpeed && set.Undelayed != "":
+			f.MakePermanentlyUnknown("the row is not judged: the delay of %s could not be applied, since %s",
+				set.Delay, set.Undelayed)
+		case !aboutSpeed && set.Departure != "" && f.Verdict == result.Fail:
+			f.MakePermanentlyUnknown(
+				"the row is not judged: it counts on the balances that the earlier sets leave, but %s", set.Departure)
 		}
 	}
-	switch {
-	case len(j.Rows) == 0 && j.Verdict == result.Pass:
-		return 1, 1
-	case len(j.Rows) == 0:
-		return 0, 1
-	case slices.ContainsFunc(j.Findings, func(f finding.Finding) bool { return f.Kind.Invariant() && finding.Fails(f) }):
-		return 0, most
-	}
-	return score, most
 }
 
-// midflightOnConsole is the only check of a set with mid-flight commands that a console was to run.
-func midflightOnConsole() finding.Finding {
-	return finding.New(onboth.KindNotRun, result.Unknown, finding.Words("run as written"), finding.Words("not run"),
-		"mid-flight commands need nodes that serve the contract, or an adapter: a console runs a set by itself, so paxbank cannot stop a transfer halfway")
+// Predict returns the oracle's prediction for a set as it ran. It returns nil if the record cannot be compared with a
+// prediction, for example because some commands were not run.
+func Predict(set *record.Set) *oracle.Expectation {
+	if set.Console != nil {
+		predicted, _ := onconsole.Predict(set) // nil with an error
+		return predicted
+	}
+	return onnodes.Predict(set)
 }

@@ -1,78 +1,111 @@
 package expect
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
-	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// printedRow checks a row of the expected file for a balance.
-func printedRow(p *onconsole.Evidence, e *testset.Expectation, prospect *Prospect) finding.Finding {
-	c := findingOf(e)
-	nodes := p.Live(e.Item)
-	if e.Node != "" {
-		nodes = []string{e.Node}
-	}
-	if p.Set.Console.OneReplica || p.Printed[e.Item][""] != nil {
-		nodes = slices.DeleteFunc(append(nodes, ""), func(id string) bool { return p.Printed[e.Item][id] == nil })
-	}
-	var values, lacking []string
-	for _, id := range nodes {
-		b := p.Printed[e.Item][id]
-		if b == nil {
-			lacking = append(lacking, id)
+// OnConsole returns one finding for each row, for a set that ran on a console. The rows must be about balances or
+// views.
+func OnConsole(ev *onconsole.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
+	prospect := NewProspect(ev.Set, ev.Oracle)
+	for i := range rows {
+		row := &rows[i]
+		if row.Check == testset.CheckBalance {
+			findings = append(findings, comparePrintedBalance(ev, row, prospect))
 			continue
 		}
-		values = lists.Including(values, strconv.FormatInt(b.Balance, 10))
-		if e.Holds(float64(b.Balance)) {
-			continue
+
+		f := compareViews(ev.Set, row)
+		if f.Verdict == result.Fail && len(ev.Set.Views) == 0 {
+			// the console may print them in a form that is not known
+			f.MakeUnknown("no new-view message was found, expected %s", row.Expected)
 		}
-		// The set may leave open which of several results it has.
-		if allowed, known := p.Possible(id, e.Item); known && allowed.Contains(b.Balance) && holdsOneOf(e, allowed) && len(p.Best.Refuted) == 0 {
-			c.Remark = true
-			continue
-		}
-		c.Verdict = result.Fail
-		c.Quote = finding.QuotedLine(b)
-		differs(&c, finding.Say("%d", b.Balance))
+		findings = append(findings, f)
 	}
-	switch c.Seen = finding.Words("%s", strings.Join(values, ", ")); {
-	case c.Verdict == result.Fail:
-		prospect.blameRow(&c)
-	case values == nil:
-		c.Unknown("no balance of item %s was found", p.Index.Topology.ItemName(e.Item))
-	case lacking != nil:
-		c.Unknown("no balance of item %s was found on %s", p.Index.Topology.ItemName(e.Item), strings.Join(lacking, " "))
-	case c.Remark && len(p.Best.Unsettled) > 0:
-		c.Unknown("%s: expected %s, got %s; no execution that explains it was found", c.About, e.Expected, c.Seen)
-	case c.Remark:
-		c.Verdict, c.Remark = result.Fail, false
-		differs(&c, c.Seen.Words)
-		excuseBy(&c, prospect.meets(e))
-	}
-	return c
+	return findings
 }
 
-// OnConsole checks rows of balances and views against what a console has printed.
-func OnConsole(p *onconsole.Evidence, rows []testset.Expectation) (out []finding.Finding) {
-	prospect := NewProspect(p.Set, p.Oracle)
-	for i := range rows {
-		if rows[i].Check == testset.CheckBalance {
-			out = append(out, printedRow(p, &rows[i], prospect))
-			continue
+// comparePrintedBalance checks a row about an item's balance against what a console has printed.
+func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, prospect *Prospect) finding.Finding {
+	printed, silentNodes := printedBalances(ev, row)
+
+	f := newFinding(row)
+	var values []string
+	hasOtherRightResult := false
+	for _, balance := range printed {
+		values = lists.Including(values, strconv.FormatInt(balance.Balance, 10))
+		switch {
+		case row.Holds(float64(balance.Balance)):
+		case bothAreAllowed(ev, row, balance):
+			hasOtherRightResult = true
+		default:
+			miss(&f, "%d", balance.Balance)
+			f.Quote = finding.QuotedLine(balance)
 		}
-		c := (&rowCheck{Evidence: &onnodes.Evidence{Set: p.Set, Index: p.Index}}).expectation(&rows[i])
-		if c.Verdict == result.Fail && len(p.Set.Views) == 0 {
-			c.Unknown("no new-view message was found, expected %s", rows[i].Expected)
-		}
-		out = append(out, c)
 	}
-	return out
+	f = f.Got("%s", strings.Join(values, ", "))
+	f.Remark = hasOtherRightResult
+
+	switch item := ev.Set.Topology.ItemName(row.Item); {
+	case f.Verdict == result.Fail:
+		prospect.markIfRowIsWrong(&f)
+	case len(printed) == 0:
+		f.MakeUnknown("no balance of item %s was found", item)
+	case len(silentNodes) > 0:
+		f.MakeUnknown("no balance of item %s was found on %s", item, strings.Join(silentNodes, " "))
+	case hasOtherRightResult && len(ev.Best.Unsettled) > 0:
+		f.MakeUnknown("%s: expected %s, got %s; no execution that explains it was found", f.About, row.Expected, f.Seen)
+	case hasOtherRightResult:
+		f.Remark = false // unless the row is excused
+		miss(&f, "%s", f.Seen)
+		excuseIfMeetable(&f, prospect.search(row))
+	}
+	return f
+}
+
+// printedBalances returns the balances that a console has printed for the item and the nodes of a row. silentNodes are
+// the nodes for which it should have printed one, and has not.
+func printedBalances(
+	ev *onconsole.Evidence, row *testset.Expectation,
+) (printed []*record.Printed, silentNodes []string) {
+	nodes := ev.Live(row.Item)
+	if row.Node != "" {
+		nodes = []string{row.Node}
+	}
+
+	byNode := ev.Printed[row.Item]
+	for _, node := range nodes {
+		if balance := byNode[node]; balance != nil {
+			printed = append(printed, balance)
+		} else {
+			silentNodes = append(silentNodes, node)
+		}
+	}
+
+	// Some consoles print an item only once for its cluster, with or without the name of a node.
+	if unnamed := byNode[""]; unnamed != nil {
+		return append(printed, unnamed), nil
+	}
+	if ev.Set.Console.OneReplica {
+		return printed, nil
+	}
+	return printed, silentNodes
+}
+
+// bothAreAllowed reports whether the prediction allows a printed balance, and also allows a balance that meets a row.
+// It is false if any part of the console's output is known to be wrong.
+func bothAreAllowed(ev *onconsole.Evidence, row *testset.Expectation, printed *record.Printed) bool {
+	allowed, isPredicted := ev.Possible(printed.Node, row.Item)
+	if !isPredicted || len(ev.Best.Refuted) > 0 {
+		return false
+	}
+	return allowed.Contains(printed.Balance) && someValueMeets(row, allowed)
 }

@@ -1,64 +1,95 @@
 package expect
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// An expected file is written for certain leaders, but a bank may elect any node. A row then keeps its points if the bank
-// did right under its own leaders, and a right execution under the assumed ones meets the row.
+// An expected file is written for certain leaders, but a bank may elect any node. Say that a file assumes that n1
+// leads, and expects n1 to be behind after LF. A bank that has elected n2 leaves n2 behind instead. The row keeps its
+// points if the bank did right under its own leaders, and a correct bank meets the row under the assumed ones.
 
-// assumedProspects returns what right banks can make of the set under the leaders that a file can be written for: the first
-// live nodes of a new bank, and any nodes of one that is kept. REQUIRES: the set was predicted.
-func (f *rowCheck) assumedProspects() (prospects []*Prospect) {
-	elections := f.Set.Set.Elections(f.Index.Topology)
-	if f.Set.StartBalances == nil {
-		elections = elections[:1]
+// assumesOtherLeaders reports whether only the bank's choice of leaders keeps it from meeting a row.
+func (c *rowChecker) assumesOtherLeaders(row *testset.Expectation) bool {
+	if c.ev.Predicted == nil || hidesItsLeaders(c.ev.Set) {
+		return false
 	}
-	for _, leaders := range elections {
-		set, opt := *f.Set, f.Options()
-		set.Set.Commands = set.Set.Reelected(f.Index.Topology, set.Leaders, leaders)
-		set.Leaders, opt.Leaders = leaders, leaders
-		opt.FailedNodes, opt.Commits = nil, nil
-		predicted, _ := oracle.Expect(&set.Set, f.Index.Topology, opt) // it has accepted the set before
+	if row.Check == testset.CheckViews {
+		return c.viewsAssumeOtherLeaders(row)
+	}
+
+	meetsRow := func(assumed *Prospect) bool {
+		set := assumed.set
+		withNodes := row.Under(&set.Set, set.Topology, set.Leaders)
+		return assumed.searchToExcuse(&withNodes) == witness.Found
+	}
+	return c.hasOtherRightResult(row) && slices.ContainsFunc(c.otherLeaders(), meetsRow)
+}
+
+// viewsAssumeOtherLeaders reports whether a row about views is certain under the assumed leaders but not under the
+// bank's own, and the bank has had as many elections as its own leaders call for.
+func (c *rowChecker) viewsAssumeOtherLeaders(row *testset.Expectation) bool {
+	set := c.ev.Set
+	if set.NoViews {
+		return false
+	}
+
+	rightCounts := c.prospect().possibleViews(row)
+	rightCounts.Lo -= int64(unreportedViews(set, row))
+	countIsRight := rightCounts.Contains(int64(countViews(set, row)))
+
+	return countIsRight && c.otherLeaders()[0].alwaysHasViews(row) && !c.prospect().alwaysHasViews(row)
+}
+
+// hidesItsLeaders reports whether a wait for a leader has timed out, and an LF has found no leader to stop. A bank must
+// gain nothing from naming no leader.
+func hidesItsLeaders(set *record.Set) bool {
+	lackedLeader := slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NoLeader })
+	stoppedNobody := slices.ContainsFunc(set.Events, func(event record.Event) bool {
+		return event.Kind == record.LeaderFailed && event.Nodes == nil
+	})
+	return lackedLeader && stoppedNobody
+}
+
+// prospectsUnderAssumedLeaders returns what correct banks can make of a set, for each choice of leaders that an
+// expected file can assume. In a new bank these are the first live nodes. With kept balances they are any nodes. The
+// evidence must have a prediction.
+func prospectsUnderAssumedLeaders(ev *onnodes.Evidence) (prospects []*Prospect) {
+	choices := ev.Set.Set.Elections(ev.Set.Topology)
+	if isNewBank := ev.Set.StartBalances == nil; isNewBank {
+		choices = choices[:1]
+	}
+
+	for _, leaders := range choices {
+		set := *ev.Set
+		set.Set.Commands = set.Set.Reelected(set.Topology, ev.Set.Leaders, leaders)
+		set.Leaders = leaders
+
+		options := ev.OracleOptions()
+		options.Leaders = leaders
+		options.FailedNodes = nil // these two describe the real run
+		options.Commits = nil
+
+		predicted, _ := oracle.Expect(&set.Set, set.Topology, options) // the oracle has accepted the set before
 		prospects = append(prospects, NewProspect(&set, predicted))
 	}
 	return prospects
 }
 
-// assumesOtherLeaders reports whether only the bank's choice of leaders keeps it from meeting a row.
-func (f *rowCheck) assumesOtherLeaders(e *testset.Expectation) bool {
-	unelected := slices.ContainsFunc(f.Set.Problems, func(p record.Problem) bool { return p.Kind == record.NoLeader })
-	if f.Predicted == nil || unelected && !f.stoppedLeaders() {
-		return false
-	}
-	if e.Check != testset.CheckViews {
-		meets := func(p *Prospect) bool {
-			return p.excuses(new(e.Under(p.set, p.top, p.record.Leaders))) == witness.Found
+// describeLeaders says which leaders a bank has had, as in "n2 n4 n7 led at the start, LF in line 5 stopped n2".
+func describeLeaders(set *record.Set) string {
+	text := strings.Join(set.Leaders, " ") + " led at the start"
+	for _, event := range set.Events {
+		if event.Kind == record.LeaderFailed {
+			text += fmt.Sprintf(", LF in line %d stopped %s", event.Line, strings.Join(event.Nodes, " "))
 		}
-		return f.leftOpen(e) && slices.ContainsFunc(f.assumed(), meets)
-	}
-	actual := f.prospect().possibleViews(e)
-	actual.Lo -= int64(f.unreportedViews(e))
-	return !f.Set.NoViews && f.assumed()[0].views(e) == "" && f.prospect().views(e) != "" && actual.Contains(int64(f.views(e.Target)))
-}
-
-// stoppedLeaders reports whether every LF has found a leader. A bank gains nothing by naming none.
-func (f *rowCheck) stoppedLeaders() bool {
-	return !slices.ContainsFunc(f.Set.Events, func(e record.Event) bool { return e.Kind == record.LeaderFailed && e.Nodes == nil })
-}
-
-// elected says which leaders the bank has had.
-func (f *rowCheck) elected() string {
-	text := strings.Join(f.Set.Leaders, " ") + " led at the start"
-	for _, e := range f.Set.Events {
-		text += sentence.Claimed(e.Kind == record.LeaderFailed, ", LF in line %d stopped %s", e.Line, strings.Join(e.Nodes, " "))
 	}
 	return text
 }

@@ -6,56 +6,71 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/testset"
 )
 
-var verdictOf = map[condition.Answer]result.Verdict{condition.Met: result.Pass, condition.NotKnown: result.Unknown, condition.Missed: result.Fail}
+// compareSpeed checks a row about throughput, latency, the share of failed commands, or the time of a failover.
+func compareSpeed(figures speed.Figures, row *testset.Expectation) finding.Finding {
+	f := newFinding(row)
+	figure, words := figures.Of(row.Check, row.Target), wordsForMeasure(row.Check)
 
-// speedWords are those of a row about one measure.
-type speedWords struct {
-	// absent says why there is no figure, and cutShort why it is only a bound.
-	absent, cutShort string
-	show             func(float64) string
+	if !figure.Measured {
+		f.MakeUnknown("%s: %s", f.About, words.whyAbsent)
+		f.Permanent = !figures.WithoutFault // if the set has missed its fault, another attempt may reach it
+		return f
+	}
+
+	// The mark, such as ">", says that the figure is only a bound.
+	shown := figure.Mark() + words.format(figure.Value)
+	f = f.Got("%s", shown)
+
+	answer := row.Decide(figure)
+	switch {
+	case answer == condition.Met:
+		return f
+	case figures.WithoutFault:
+		miss(&f, "%s; the set ran without its fault", shown)
+	case figure.Mark() != "":
+		miss(&f, "%s; %s", shown, words.whyOnlyBound)
+	default:
+		miss(&f, "%s", shown)
+	}
+
+	if answer == condition.NotKnown {
+		f.Verdict = result.Unknown
+	}
+	return f
 }
 
-func wordsFor(measure string) speedWords {
-	words := speedWords{
-		absent:   "the set has no such command, so there is nothing to measure",
-		cutShort: "some commands had no answer within the --deadline",
-		show:     func(us float64) string { return (time.Duration(us) * time.Microsecond).String() },
+// measureWords are the texts for the findings about one measure, such as throughput.
+type measureWords struct {
+	whyAbsent    string // why the set has no such figure
+	whyOnlyBound string // why the figure is not exact
+	format       func(figure float64) string
+}
+
+// wordsForMeasure returns the texts for one of condition.Measures.
+func wordsForMeasure(measure string) measureWords {
+	words := measureWords{ // for a latency
+		whyAbsent:    "the set has no such command, so there is nothing to measure",
+		whyOnlyBound: "some commands had no answer within the --deadline",
+		format: func(microseconds float64) string {
+			return (time.Duration(microseconds) * time.Microsecond).String()
+		},
 	}
+
 	switch measure {
 	case condition.Throughput:
-		words.absent = "the set sent no command, so there is no throughput"
-		words.show = func(tps float64) string { return fmt.Sprintf("%.0f", tps) }
+		words.whyAbsent = "the set sent no command, so there is no throughput"
+		words.format = func(perSecond float64) string { return fmt.Sprintf("%.0f", perSecond) }
 	case condition.Failed:
-		words.show = func(percent float64) string { return fmt.Sprintf("%.3g %%", percent) }
+		words.format = func(percent float64) string { return fmt.Sprintf("%.3g %%", percent) }
 	case condition.Failover:
-		words.absent = "no failover was timed: that needs nodes that report their leaders, and a fault such as F(c1.leader)"
-		words.cutShort = "a failover was cut short"
+		words.whyAbsent = "no failover was timed: that needs nodes that report their leaders, " +
+			"and a fault such as F(c1.leader)"
+		words.whyOnlyBound = "a failover was cut short"
 	}
 	return words
-}
-
-// expectSpeed checks a row about one of condition.Measures.
-func (f *rowCheck) expectSpeed(e *testset.Expectation, c *finding.Finding) {
-	figure, words := f.figures().Of(e.Check, e.Target), wordsFor(e.Check)
-	if !figure.Measured {
-		c.Unknown("%s: %s", c.About, words.absent)
-		c.Permanent = !f.figures().WithoutFault // another attempt may reach the fault
-		return
-	}
-	shown := figure.Mark() + words.show(figure.Value)
-	c.Seen, c.Verdict = finding.Words("%s", shown), verdictOf[e.Decide(figure)]
-	if c.Verdict == result.Pass {
-		return
-	}
-
-	if f.figures().WithoutFault {
-		shown += "; the set ran without its fault"
-	} else if figure.Mark() != "" {
-		shown += "; " + words.cutShort
-	}
-	differs(c, finding.Say("%s", shown))
 }

@@ -1,58 +1,72 @@
 package expect
 
 import (
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// slowNote is appended to the message of a row that failed only because of a timeout.
-const slowNote = "; but a command reached its deadline or a wait timed out, so a slow machine may be the reason"
-
-// TooSlow reports whether a row of outcomes, values, balances or views failed only
-// because of a timeout: a correct bank could produce the result if it is slow, but not
-// if every command ended in time. Such a row is unknown and earns no points.
-func (f *rowCheck) tooSlow(e *testset.Expectation) bool {
-	if f.Predicted == nil {
+// timeoutExplains reports whether a row has failed only because of a timeout. A correct bank can have this result if it
+// is slow, but not if every command ends in time. Such a row is unknown, and earns no points.
+func (c *rowChecker) timeoutExplains(row *testset.Expectation) bool {
+	ev := c.ev
+	if ev.Predicted == nil {
 		return false
 	}
-	switch e.Check {
+
+	switch row.Check {
 	case testset.CheckOutcome, testset.CheckValue:
-		for _, at := range f.callsOf(e) {
-			if at >= len(f.Index.CommandOfCall) {
-				return false // a call without a command
-			}
-			i, call := f.Index.CommandOfCall[at], &f.Set.Calls[at]
-			// The rules may also allow what it came to, as an abort at a lock, and the row what it would have come to in time.
-			delayed := len(f.Open) > 0 && mayCome(e, &f.Strict.Commands[i])
-			slow := f.Open[i] || f.Predicted.Allows(i) && (delayed || !f.AllowsCall(f.Strict, i, call))
-			if verdict, _ := f.checkCall(e, at); verdict == result.Fail && !slow {
+		return lists.All(c.calls().namedBy(row), func(position int) bool {
+			if hasCommand := position < len(ev.Index.CommandOfCall); !hasCommand {
 				return false
 			}
-		}
-		return true
-	case testset.CheckViews:
-		// Whatever delays a command until its deadline, such as a suspended machine,
-		// also makes nodes elect leaders: there may be more views, never fewer.
-		for n := range f.views(e.Target) {
-			if e.Holds(float64(n)) {
-				return len(f.Open) > 0
-			}
-		}
-		return false
+			fails := compareCall(ev, row, position) == result.Fail
+			return !fails || timeoutExplainsAnswer(ev, row, ev.Index.CommandOfCall[position])
+		})
+
 	case testset.CheckBalance:
-		cluster, _ := f.Index.OwnerAtEnd(e.Item)
-		for _, s := range f.replicasOf(e, cluster) {
-			got := f.Index.Balance(s, e.Item)
-			if !s.Complete() || e.Holds(float64(got)) {
-				continue
-			}
-			timely, known := f.Strict.Balance(s.ID, e.Item)
-			allowed, _ := f.Predicted.Oracle.Balance(s.ID, e.Item)
-			if !known || timely.Contains(got) || f.Excuse(cluster, s) == nil && !allowed.Contains(got) {
-				return false
+		return lists.All(nodesThatMiss(ev, row), func(node *record.Node) bool {
+			return timeoutExplainsBalance(ev, node, row.Item)
+		})
+
+	case testset.CheckViews:
+		// Whatever delays a command until its deadline also makes nodes elect leaders. It never prevents an election.
+		hadTimeouts := len(ev.Predicted.Open) > 0
+		for fewer := range countViews(ev.Set, row) {
+			if row.Holds(float64(fewer)) {
+				return hadTimeouts
 			}
 		}
-		return true
 	}
 	return false
+}
+
+// timeoutExplainsAnswer reports whether the command at a position may have missed a row because it was late itself, or
+// because another command was.
+func timeoutExplainsAnswer(ev *onnodes.Evidence, row *testset.Expectation, command int) bool {
+	if ev.Predicted.Open[command] {
+		return true
+	}
+	if !ev.Allows(ev.Predicted.Oracle, command) {
+		return false
+	}
+
+	// The answer is right. Either only a timeout makes it right, or the command may have met the row without one.
+	needsTimeout := !ev.Allows(ev.Timely, command)
+	couldHaveMetRow := len(ev.Predicted.Open) > 0 && mayMeet(row, &ev.Timely.Commands[command])
+	return needsTimeout || couldHaveMetRow
+}
+
+// timeoutExplainsBalance reports whether an item's balance on a node is impossible without timeouts, and possible with
+// the late commands or the timed-out waits of this run.
+func timeoutExplainsBalance(ev *onnodes.Evidence, node *record.Node, item int64) bool {
+	balance := ev.Index.Balance(node, item)
+	if timely, isPredicted := ev.Timely.Balance(node.ID, item); !isPredicted || timely.Contains(balance) {
+		return false
+	}
+
+	withLateCommands, _ := ev.Predicted.Oracle.Balance(node.ID, item)
+	return withLateCommands.Contains(balance) || ev.ExcusingProblem(ev.Index.ClusterOfNode[node.ID], node) != nil
 }

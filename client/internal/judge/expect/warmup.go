@@ -8,29 +8,34 @@ import (
 	"paxbank/client/testset"
 )
 
-// balanceWithoutWarmUp returns what a node would have of an item if paxbank had sent no transfers of its own. A bank may
-// refuse the return of their unit, and a node may lag between the two. The invariants judge the real balance.
-func (f *rowCheck) balanceWithoutWarmUp(n *record.Node, item int64) int64 {
-	shown := f.Index.Balance(n, item)
-	start, borrowed := f.Set.Borrowed[item]
-	if !borrowed {
-		start = f.Set.StartBalance(item)
+// Before a mid-flight set, the runner warms the bank up: it transfers 1 between two items that the set does not use,
+// and then back. A bank may refuse the transfer back, and a node may lag between the two. The author of an expected
+// file knows nothing of that, so rows ignore the warm-up. The invariants judge the real balances.
+
+// balanceWithoutWarmUp returns the balance that a node would have for an item if there had been no warm-up.
+func balanceWithoutWarmUp(set *record.Set, node *record.Node, item int64) int64 {
+	shown := set.BalanceIn(node.Balances, item)
+
+	original, changedInEarlierSet := set.Borrowed[item]
+	if !changedInEarlierSet {
+		original = set.StartBalance(item)
 	}
-	offByTheUnit := shown == start-1 || shown == start+1
-	if f.Set.Midflight == nil && !borrowed || !offByTheUnit {
+	if offByOne := shown == original-1 || shown == original+1; !offByOne {
 		return shown
 	}
-	names := func(c record.Call) bool { return indexed.NamesItem(&c.Command, item) }
-	warmedUp := borrowed || slices.ContainsFunc(f.Set.Calls, names)
-	if warmedUp && !slices.ContainsFunc(f.Set.OwnCalls(), names) {
-		return start
+
+	namesItem := func(call record.Call) bool { return indexed.NamesItem(&call.Command, item) }
+	usedInThisSet := set.Midflight != nil && slices.ContainsFunc(set.Calls, namesItem)
+	mayBeWarmUp := changedInEarlierSet || usedInThisSet
+	if mayBeWarmUp && !slices.ContainsFunc(set.OwnCalls(), namesItem) { // OwnCalls are those of the test set
+		return original
 	}
 	return shown
 }
 
-// aboutBorrowedItem reports whether a row is about an item that only an earlier warm-up has changed. It has one right
-// balance, which is not the one that the oracle starts from.
-func (f *rowCheck) aboutBorrowedItem(e *testset.Expectation) bool {
-	_, borrowed := f.Set.Borrowed[e.Item]
-	return borrowed && e.Check == testset.CheckBalance
+// isAboutBorrowedItem reports whether a row is about the balance of an item that only the warm-up of an earlier set has
+// changed. Such an item has exactly one right balance, and the oracle does not know it.
+func isAboutBorrowedItem(set *record.Set, row *testset.Expectation) bool {
+	_, borrowed := set.Borrowed[row.Item]
+	return borrowed && row.Check == testset.CheckBalance
 }

@@ -2,7 +2,6 @@ package finding
 
 import (
 	"cmp"
-	"slices"
 
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
@@ -10,102 +9,143 @@ import (
 	"paxbank/client/testset"
 )
 
-// Finding is the result of one check. Verdict, points and causes follow from its fields; its
-// wording is only for text.go.
+// Finding is the result of one check.
 type Finding struct {
 	Kind    *Kind
 	Verdict result.Verdict
 
-	// What was checked. Each kind sets those that apply to it.
+	// What was checked. A check sets only the fields that apply to it.
 	Item      int64
 	Node      string
 	cluster   string
 	Command   *testset.Command
-	Row       *testset.Expectation
+	Row       *testset.Expectation // of the expected file
 	Problem   *record.Problem
 	Violation *outcome.Violation
 	Leftover  Leftover
 
+	// What was found.
 	Wanted, Seen Value
-	Items        []int64              // of a group without a witness
-	Nodes        []string             // that differ from what is wanted, or from each other
-	Balances     []result.NodeBalance // the wrong ones of item
-	Transfers    []int                // the positions of those that are certainly to blame for a group without a witness
-	Lines        []int                // of the test set, the most likely cause first
-	// Omitted is the number of findings that this one stands for, at the end of a long list.
+	Items        []int64              // items whose balances no execution explains together
+	Nodes        []string             // nodes that differ from what is wanted, or from each other
+	Balances     []result.NodeBalance // the wrong balances of Item
+	Lines        []int                // lines of the test set, the most likely cause first
+
+	// Transfers are the positions of the commands that are certainly to blame for Items. The list is empty if some
+	// transfers are suspected but none is certain, and nil if none is suspected.
+	Transfers []int
+	// Omitted is the number of findings that this one replaces at the end of a long list.
 	Omitted int
-	// Behind: a node shows a state that its cluster had, but an earlier one than it must have.
+	// Behind is true if a node shows a state that its cluster once had, but the node must have a later one.
 	Behind bool
-	// Remark: it passed, and is still worth reading.
+	// Remark is true if the check has passed, and its message is still worth reading.
 	Remark bool
-	// Excused: it is a row that the bank did not meet, and that earns its points.
+	// Excused is true if the bank did not meet Row, and earns the row's points because its result is right too.
 	Excused bool
-	// WrongRow: it is a row that no correct bank meets.
+	// WrongRow is true if no correct bank meets Row.
 	WrongRow bool
-	// Permanent: it is unknown, and would be so on any machine.
+	// Permanent is true if the verdict is unknown, and running the set again cannot change that.
 	Permanent bool
 
 	Wording
 }
 
-// Leftover is a counter of Status that an idle bank has at 0.
+// Leftover names something that an idle node should not have, such as "locks" or "undo records".
 type Leftover string
 
-// Value is what was wanted or seen: a number, an outcome, or something that only words describe.
-type Value struct {
-	number   int64
-	isNumber bool
-	Outcome  outcome.Outcome
-	Words    Phrase
-}
+// Pass returns a finding that has passed.
+func Pass(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Pass} }
 
-// Number returns a number as a value.
-func Number[T int | int64](n T) Value { return Value{number: int64(n), isNumber: true} }
+// Remark returns a finding that has passed, and whose message reports still show.
+func Remark(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Pass, Remark: true} }
 
-// Answered returns an outcome as a value.
-func Answered(o outcome.Outcome) Value { return Value{Outcome: o} }
+// Fail returns a finding that has failed.
+func Fail(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Fail} }
 
-// Words returns a value that only words describe.
-func Words(format string, args ...any) Value { return Value{Words: Say(format, args...)} }
+// Unknown returns a finding of a check that the record cannot decide.
+func Unknown(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Unknown} }
 
-// New returns a finding with its message.
-func New(k *Kind, verdict result.Verdict, wanted, seen Value, format string, args ...any) Finding {
-	return Finding{Kind: k, Verdict: verdict, Wanted: wanted, Seen: seen, Wording: Wording{Message: Say(format, args...)}}
-}
+// Fails reports whether a finding has failed.
+func Fails(f Finding) bool { return f.Verdict == result.Fail }
 
-// OnItem returns the finding as one about an item.
-func (f Finding) OnItem(item int64) Finding { f.Item = item; return f }
-
-// OnNode returns the finding as one about a node.
-func (f Finding) OnNode(id string) Finding { f.Node = id; return f }
-
-// OnCluster returns the finding as one about a cluster.
-func (f Finding) OnCluster(id string) Finding { f.cluster = id; return f }
-
-// OnCommand returns the finding as one about a command and its line.
-func (f Finding) OnCommand(c *testset.Command) Finding {
-	f.Command, f.Lines = c, []int{c.Line}
+// Want returns the finding with what the check wanted to see.
+func (f Finding) Want(format string, args ...any) Finding {
+	f.Wanted = Words(format, args...)
 	return f
 }
 
-// Unknown withdraws the verdict, and says why.
-func (f *Finding) Unknown(format string, args ...any) {
-	f.Verdict, f.Message, f.Quote = result.Unknown, Say(format, args...), Quote{}
+// Got returns the finding with what the check has seen.
+func (f Finding) Got(format string, args ...any) Finding {
+	f.Seen = Words(format, args...)
+	return f
 }
 
-// AlwaysUnknown withdraws the verdict for a reason that no further attempt at the set can remove.
-func (f *Finding) AlwaysUnknown(format string, args ...any) {
-	f.Unknown(format, args...)
+// WantOutcome returns the finding with the outcome that a command should have had.
+func (f Finding) WantOutcome(wanted outcome.Outcome) Finding {
+	f.Wanted = Value{Outcome: wanted}
+	return f
+}
+
+// GotOutcome returns the finding with the outcome that a command has had.
+func (f Finding) GotOutcome(seen outcome.Outcome) Finding {
+	f.Seen = Value{Outcome: seen}
+	return f
+}
+
+// OnItem returns the finding with the item that was checked.
+func (f Finding) OnItem(item int64) Finding {
+	f.Item = item
+	return f
+}
+
+// OnNode returns the finding with the node that was checked.
+func (f Finding) OnNode(id string) Finding {
+	f.Node = id
+	return f
+}
+
+// OnCluster returns the finding with the cluster that was checked.
+func (f Finding) OnCluster(id string) Finding {
+	f.cluster = id
+	return f
+}
+
+// OnCommand returns the finding with the command that was checked, and with that command's line.
+func (f Finding) OnCommand(command *testset.Command) Finding {
+	f.Command = command
+	f.Lines = []int{command.Line}
+	return f
+}
+
+// MakeUnknown changes the verdict to unknown, and replaces the message by the reason.
+func (f *Finding) MakeUnknown(format string, args ...any) {
+	f.Verdict = result.Unknown
+	f.Explain(format, args...)
+	f.Quote = Quote{}
+}
+
+// MakePermanentlyUnknown changes the verdict to unknown, and replaces the message by a reason that running the set
+// again cannot remove.
+func (f *Finding) MakePermanentlyUnknown(format string, args ...any) {
+	f.MakeUnknown(format, args...)
 	f.Permanent = true
 }
 
-// Excuse makes a failure unknown, because a problem of the run may be its reason.
-func (f *Finding) Excuse(p *record.Problem) {
+// MakeUnknownBecauseOf changes the verdict to unknown, because a problem of the run may have caused the failure. It
+// adds the problem to the message.
+func (f *Finding) MakeUnknownBecauseOf(problem *record.Problem) {
 	f.Verdict = result.Unknown
-	f.Add("; but the set was not run as written: %s", p.Text)
+	f.Add("; but the set was not run as written: %s", problem.Text)
 }
 
-// Subject identifies what a finding is about, whatever it found.
+// MakeRemark lets the finding pass, and keeps its message in reports.
+func (f *Finding) MakeRemark() {
+	f.Verdict = result.Pass
+	f.Remark = true
+}
+
+// Subject identifies what a finding is about, whatever its verdict is. Subjects can be compared with ==, to find the
+// same check in two judgements of a set.
 type Subject struct {
 	kind          *Kind
 	item          int64
@@ -113,51 +153,31 @@ type Subject struct {
 	node, cluster string
 	leftover      Leftover
 	omitted       bool
-	input         [2]string // the words of a row, problem or violation, as the judge got them
+	input         [2]string // the texts that identify a row, a problem or a violation
 }
 
 // Subject returns what the finding is about.
 func (f *Finding) Subject() Subject {
-	s := Subject{kind: cmp.Or(f.Kind.SameAs, f.Kind), item: f.Item, node: f.Node, cluster: f.cluster, leftover: f.Leftover, omitted: f.Omitted > 0}
+	subject := Subject{
+		kind:     cmp.Or(f.Kind.SameAs, f.Kind),
+		item:     f.Item,
+		node:     f.Node,
+		cluster:  f.cluster,
+		leftover: f.Leftover,
+		omitted:  f.Omitted > 0,
+	}
+
 	switch {
 	case f.Row != nil:
-		s.input = [2]string{f.Row.Check, f.Row.Target}
+		subject.input = [2]string{f.Row.Check, f.Row.Target}
 	case f.Problem != nil:
-		s.input[0] = f.Problem.Text
+		subject.input[0] = f.Problem.Text
 	case f.Violation != nil:
-		s.input = [2]string{f.Violation.Call, f.Violation.Node}
+		subject.input = [2]string{f.Violation.Call, f.Violation.Node}
 	case f.Command != nil:
-		s.line = f.Command.Line
+		subject.line = f.Command.Line
 	case len(f.Items) > 0:
-		s.item = f.Items[0]
+		subject.item = f.Items[0]
 	}
-	return s
-}
-
-// Fails reports whether a finding has failed.
-func Fails(f Finding) bool { return f.Verdict == result.Fail }
-
-// VerdictOf returns the most severe verdict of some findings.
-func VerdictOf(list []Finding) result.Verdict {
-	verdict := result.Pass
-	for i := range list {
-		verdict = result.MoreSevere(verdict, list[i].Verdict)
-	}
-	return verdict
-}
-
-// MaxListed limits how many findings of one kind are reported individually.
-const MaxListed = 20
-
-// Limit returns the first MaxListed findings of a kind, the most severe first, and one
-// with the number of the others.
-func Limit(list []Finding, what string) []Finding {
-	slices.SortStableFunc(list, func(a, b Finding) int { return result.Compare(a.Verdict, b.Verdict) })
-	if len(list) <= MaxListed {
-		return list
-	}
-	next, n := &list[MaxListed], len(list)-MaxListed
-	more := New(next.Kind, next.Verdict, Value{}, Number(n), "%d more %s", n, what)
-	more.Omitted = n
-	return append(slices.Clip(list[:MaxListed]), more)
+	return subject
 }

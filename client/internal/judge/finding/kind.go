@@ -1,29 +1,31 @@
 package finding
 
-import (
-	"paxbank/client/internal/judge/result"
-)
+import "paxbank/client/internal/judge/result"
 
-// Kind says what a finding has checked. The package that makes a check declares its kind once, and exports it only if
-// points or causes depend on it. Kinds are compared by address, since several share a name.
+// Kind says which check has made a finding. The package of a check declares its kind once, as a variable. Kinds are
+// compared by address, because several kinds can have the same name.
 type Kind struct {
-	// Source and Name are those of result.Check.
-	Source, Name string
-	// Rule is the one that all failures of this kind break, or "".
+	// Source says where the demand comes from: an invariant, the oracle's prediction or the expected file.
+	Source string
+	// Name is the name of the check in reports, such as "overdraft".
+	Name string
+	// Rule is the rule of the protocol that every failure of this kind breaks, or "".
 	Rule string
-	// Reason is one of package refutation, or "".
+	// Reason says why no execution explains a group of items, such as "money made or lost". Other kinds have "".
 	Reason string
-	// SameAs is the kind that the same check has with another answer, or nil.
+	// SameAs is the kind that the same check has if the bank answers differently, or nil. For example, the check of a
+	// read is about a value if the read was answered, and about an outcome if it was refused.
 	SameAs *Kind
-	// NamesNodes: the target is an item with the nodes that show it.
+	// NamesNodes is true if reports name the finding by its item and its nodes, as in "3@n1,n2".
 	NamesNodes bool
-	// UnderAnyRules: a failure counts even in a course whose servers execute transfers alone.
+	// UnderAnyRules is true if a failure counts even in a course whose servers execute transfers without consensus.
 	UnderAnyRules bool
 }
 
-// AboutWitness reports whether the search for a witness makes such findings.
+// AboutWitness reports whether findings of this kind come from the search for a witness, which is one execution of the
+// set that explains everything that was seen.
 func (k *Kind) AboutWitness() bool { return k.Name == result.CheckWitness }
 
-// Invariant reports whether no right bank fails such a check, however slow it is or far it lags.
-// A failure costs all points of the set.
+// Invariant reports whether every correct bank passes this check, however slow it is. A failed invariant costs all
+// points of the set.
 func (k *Kind) Invariant() bool { return k.Source == result.SourceInvariant }

@@ -12,120 +12,161 @@ import (
 	"paxbank/internal/topology"
 )
 
-// Index answers the questions about a record that checks and causes share. It decides nothing.
+// Index has lookup tables for the record of one set.
 //
-// Commands are numbered by their position in the set, and calls by theirs in the record. A fault
-// command has no call.
+// A command is a row of the test set, and a call is what the bank answered to it. Both are identified by their
+// position, and so are clusters. The positions differ, because a fault command has no call. A batch is a run of
+// commands between two fault commands:
+//
+//	            (1, 2, 5)   F(n3)   (2, 3, 1)
+//	command     0           1       2
+//	call        0                   1
+//	batch       1           1       2
 type Index struct {
 	Set      *record.Set
+	Commands []testset.Command // all commands of the set
 	Topology *topology.Topology
 	Owners   *owners.Map // which cluster has an item when
 
-	CommandOfCall  []int          // by call, also for calls that were never made
-	CallOfCommand  []*record.Call // by command; nil if it has none
-	BatchOfCommand []int          // by command, from 1. A fault command ends its batch
+	CommandOfCall  []int          // also has entries for calls that were never made
+	CallOfCommand  []*record.Call // nil for a command without a call
+	BatchOfCommand []int
 
-	ClusterOfNode  map[string]int   // by node
-	NodesOfCluster [][]*record.Node // by cluster, in topology order
+	ClusterOfNode  map[string]int
+	NodesOfCluster [][]*record.Node // what the nodes reported at the end, in topology order
 	Cuts           partition.Cuts   // the links that do not work at the end
-	CutOff         []string         // the live nodes that their majority does not reach at the end
+	CutOff         []string         // the live nodes that the majority of their cluster does not reach at the end
 }
 
 // New indexes a record.
 func New(set *record.Set) *Index {
-	commands := set.Set.Commands
-	x := &Index{Set: set, Topology: set.Topology, Owners: set.Owners(), CallOfCommand: make([]*record.Call, len(commands)), BatchOfCommand: make([]int, len(commands)),
-		ClusterOfNode: map[string]int{}, NodesOfCluster: make([][]*record.Node, len(set.Topology.Clusters))}
-	x.CommandOfCall = make([]int, 0, len(commands))
-	batch := 1
-	for i := range commands {
-		x.BatchOfCommand[i] = batch
-		if commands[i].Marker() {
-			x.Cuts = faults.CutsAfter(x.Cuts, &commands[i])
-			batch++
-			continue
-		}
-		if next := len(x.CommandOfCall); next < len(set.Calls) {
-			x.CallOfCommand[i] = &set.Calls[next]
-		}
-		x.CommandOfCall = append(x.CommandOfCall, i)
-	}
+	x := &Index{Set: set, Commands: set.Set.Commands, Topology: set.Topology, Owners: set.Owners()}
+	x.indexCommands()
+	x.indexNodes()
+
 	if x.Lenient() {
 		x.Cuts = x.Cuts.Lenient()
 	}
 	x.CutOff = x.Cuts.Behind(x.Topology, set.LiveAtEnd)
-	for c := range x.Topology.Clusters {
-		for _, n := range x.Topology.Clusters[c].Nodes {
-			x.ClusterOfNode[n.ID] = c
-		}
-	}
-	for i := range set.Nodes {
-		if c, ok := x.ClusterOfNode[set.Nodes[i].ID]; ok {
-			x.NodesOfCluster[c] = append(x.NodesOfCluster[c], &set.Nodes[i])
-		}
-	}
 	return x
 }
 
-// BatchOfCall returns the batch of a call.
+// indexCommands pairs commands with their calls and batches, and follows which links the fault commands cut.
+func (x *Index) indexCommands() {
+	x.CommandOfCall = make([]int, 0, len(x.Commands))
+	x.CallOfCommand = make([]*record.Call, len(x.Commands))
+	x.BatchOfCommand = make([]int, len(x.Commands))
+
+	batch := 1
+	for i := range x.Commands {
+		x.BatchOfCommand[i] = batch
+		if isFault := x.Commands[i].Marker(); isFault {
+			x.Cuts = faults.CutsAfter(x.Cuts, &x.Commands[i])
+			batch++
+			continue
+		}
+
+		if call := len(x.CommandOfCall); call < len(x.Set.Calls) {
+			x.CallOfCommand[i] = &x.Set.Calls[call]
+		}
+		x.CommandOfCall = append(x.CommandOfCall, i)
+	}
+}
+
+// indexNodes assigns the nodes to their clusters.
+func (x *Index) indexNodes() {
+	x.ClusterOfNode = map[string]int{}
+	for cluster := range x.Topology.Clusters {
+		for _, node := range x.Topology.Clusters[cluster].Nodes {
+			x.ClusterOfNode[node.ID] = cluster
+		}
+	}
+
+	x.NodesOfCluster = make([][]*record.Node, len(x.Topology.Clusters))
+	for i := range x.Set.Nodes {
+		node := &x.Set.Nodes[i]
+		if cluster, known := x.ClusterOfNode[node.ID]; known {
+			x.NodesOfCluster[cluster] = append(x.NodesOfCluster[cluster], node)
+		}
+	}
+}
+
+// Calls yields every call that was made, with the position of its command.
+func (x *Index) Calls(yield func(command int, call *record.Call) bool) {
+	for command, call := range x.CallOfCommand {
+		if call != nil && !yield(command, call) {
+			return
+		}
+	}
+}
+
+// BatchOfCall returns the batch of the call at a position.
 func (x *Index) BatchOfCall(call int) int { return x.BatchOfCommand[x.CommandOfCall[call]] }
 
 // CommandOnLine returns the position of the first command on a line of the test set, or -1.
 func (x *Index) CommandOnLine(line int) int {
-	return slices.IndexFunc(x.Set.Set.Commands, func(c testset.Command) bool { return c.Line == line })
+	return slices.IndexFunc(x.Commands, func(c testset.Command) bool { return c.Line == line })
 }
 
-// CallOfViolation returns the position of the transfer that a violation names, or -1.
-func (x *Index) CallOfViolation(v *outcome.Violation) int {
-	q := Request{Client: v.Client, Timestamp: v.Timestamp}
-	if q == (Request{}) {
+// CallOfViolation returns the position of the call whose answer has violated the protocol. It returns -1 if the
+// violation names no transfer of the set.
+func (x *Index) CallOfViolation(violation *outcome.Violation) int {
+	request := Request{Client: violation.Client, Timestamp: violation.Timestamp}
+	if request == (Request{}) {
 		return -1
 	}
-	return slices.IndexFunc(x.Set.Calls, func(c record.Call) bool { return c.Kind != "read" && RequestOf(&c) == q })
+	return slices.IndexFunc(x.Set.Calls, func(c record.Call) bool {
+		return c.Kind != "read" && RequestOf(&c) == request
+	})
 }
 
-// TransfersOf returns the transfers from a position on that name one of the items.
-func (x *Index) TransfersOf(items []int64, from int) (calls []int) {
-	for i := from; i < len(x.Set.Calls); i++ {
-		c := &x.Set.Calls[i]
-		if c.Kind == "read" {
+// TransfersOf returns the positions of the calls that transfer money from or to one of the items. It begins at the
+// position firstCall. The items must be ascending.
+func (x *Index) TransfersOf(items []int64, firstCall int) (calls []int) {
+	for i := firstCall; i < len(x.Set.Calls); i++ {
+		call := &x.Set.Calls[i]
+		if call.Kind == "read" {
 			continue
 		}
-		_, a := slices.BinarySearch(items, c.Command.From)
-		_, b := slices.BinarySearch(items, c.Command.To)
-		if a || b {
+
+		_, isSender := slices.BinarySearch(items, call.Command.From)
+		_, isReceiver := slices.BinarySearch(items, call.Command.To)
+		if isSender || isReceiver {
 			calls = append(calls, i)
 		}
 	}
 	return calls
 }
 
-// TimedOut reports whether a call ended because of its deadline or a slow election, or never ended. Its
-// outcome is then not a decision of the bank.
-func (x *Index) TimedOut(c *record.Call) bool {
-	switch {
-	case !c.Outcome.Definite() || c.Resolved || c.Disturbed:
+// TimedOut reports whether a call never ended, or ended because of its deadline or a slow election. Its outcome is
+// then not a decision of the bank.
+func (x *Index) TimedOut(call *record.Call) bool {
+	if !call.Outcome.Definite() || call.Resolved || call.Disturbed {
 		return true
-	case c.Outcome.Refused():
-		// The node measures the deadline from the arrival of the request and answers a
-		// little early.
-		return x.Set.Deadline > 0 && c.Latency() >= x.Set.Deadline*9/10
 	}
-	return false
+
+	// A node measures the deadline itself and answers a little early. So with a deadline of 2 s, a refusal after 1.8 s
+	// counts as a timeout.
+	deadline := x.Set.Deadline
+	return call.Outcome.Refused() && deadline > 0 && call.Latency() >= deadline*9/10
 }
 
-// OwnerAtEnd returns the cluster that has an item at the end of the set.
-func (x *Index) OwnerAtEnd(item int64) (int, bool) { return x.Owners.End(item) }
+// OwnerAtEnd returns the cluster that has an item at the end of the set. ok is false if there is no such item.
+func (x *Index) OwnerAtEnd(item int64) (cluster int, ok bool) { return x.Owners.End(item) }
 
-// OwnerAtCall returns the cluster that had an item when a call was made.
-func (x *Index) OwnerAtCall(item int64, call int) (int, bool) {
-	if call >= len(x.CommandOfCall) {
-		return x.OwnerAtEnd(item) // a call without a command
+// OwnerAtCall returns the cluster that had an item when the call at a position was made. ok is false if there is no
+// such item.
+func (x *Index) OwnerAtCall(item int64, call int) (cluster int, ok bool) {
+	if hasCommand := call < len(x.CommandOfCall); !hasCommand {
+		return x.OwnerAtEnd(item)
 	}
 	return x.Owners.At(item, x.CommandOfCall[call])
 }
 
-// Node returns what a node reported at the end, or nil.
+// ClusterID returns the name of the cluster at a position, such as "c1" for 0.
+func (x *Index) ClusterID(cluster int) string { return x.Topology.Clusters[cluster].ID }
+
+// Node returns what a node reported at the end of the set, or nil if the record does not have the node.
 func (x *Index) Node(id string) *record.Node {
 	if i := slices.IndexFunc(x.Set.Nodes, func(n record.Node) bool { return n.ID == id }); i >= 0 {
 		return &x.Set.Nodes[i]
@@ -133,41 +174,47 @@ func (x *Index) Node(id string) *record.Node {
 	return nil
 }
 
-// NodesWhere returns the nodes whose state at the end meets a condition.
+// NodesWhere returns the names of the nodes whose state at the end meets a condition.
 func (x *Index) NodesWhere(meets func(*record.Node) bool) (ids []string) {
 	for i := range x.Set.Nodes {
-		if n := &x.Set.Nodes[i]; meets(n) {
-			ids = append(ids, n.ID)
+		if node := &x.Set.Nodes[i]; meets(node) {
+			ids = append(ids, node.ID)
 		}
 	}
 	return ids
 }
 
-// LiveAndConnected reports whether a node is live at the end, and not cut off from its majority.
+// LiveAndConnected reports whether a node is live at the end, and is not cut off from the majority of its cluster.
 func (x *Index) LiveAndConnected(id string) bool {
 	return slices.Contains(x.Set.LiveAtEnd, id) && !slices.Contains(x.CutOff, id)
 }
 
-// Balance returns the balance of an item on a node. Nodes list modified items only; all
-// others have their initial balance.
-func (x *Index) Balance(n *record.Node, item int64) int64 { return x.Set.BalanceIn(n.Balances, item) }
+// Balance returns the balance of an item on a node at the end of the set. Nodes list only modified items, so an item
+// that is not listed has its initial balance.
+func (x *Index) Balance(node *record.Node, item int64) int64 {
+	return x.Set.BalanceIn(node.Balances, item)
+}
 
-// Lenient reports whether the set has the semantics of courses.
+// Lenient reports whether the set is judged by the lenient rules, which records call the semantics "course".
 func (x *Index) Lenient() bool { return x.Set.Semantics == record.SemanticsCourse }
 
-// NamesItem reports whether a command names an item.
-func NamesItem(c *testset.Command, item int64) bool { return slices.Contains(c.Items(), item) }
+// AllowsLockAborts reports whether the rules of a set let a bank abort a transfer because one of its items is locked.
+func AllowsLockAborts(set *record.Set) bool {
+	return set.Semantics == record.SemanticsCourse && !set.Rules.NoLockAborts
+}
 
-// Request identifies a transfer.
+// NamesItem reports whether a command reads, moves, debits or credits an item.
+func NamesItem(command *testset.Command, item int64) bool {
+	return slices.Contains(command.Items(), item)
+}
+
+// Request identifies a transfer in calls and in the logs of nodes.
 type Request struct {
 	Client    outcome.ClientID
 	Timestamp uint64
 }
 
-// RequestOf returns the identity of a call.
-func RequestOf(c *record.Call) Request { return Request{Client: c.ClientID, Timestamp: c.Timestamp} }
-
-// AllowsLockAborts reports whether the rules of a set let a transfer be aborted at a lock.
-func AllowsLockAborts(set *record.Set) bool {
-	return set.Semantics == record.SemanticsCourse && !set.Rules.NoLockAborts
+// RequestOf returns the identity of a call's transfer.
+func RequestOf(call *record.Call) Request {
+	return Request{Client: call.ClientID, Timestamp: call.Timestamp}
 }

@@ -7,133 +7,199 @@ import (
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/partition"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
-// Span is what a node may have applied: the first from to to commands of the set, in any
-// prefix. Unknown: it may also have the state of an earlier set.
+// Timeline says which nodes were live when. Batch 0 is the start of the set.
+type Timeline struct {
+	Quorum   [][]bool             // by batch and cluster: the cluster has a connected majority
+	Live     []map[string]bool    // by batch and node: the node is live, and not cut off from its majority
+	CutOff   []map[string]bool    // by batch and node: the node is cut off from its majority, but clients reach it
+	Span     map[string]Span      // by node: how much it may have applied at the end of the set
+	Absences map[string][]Absence // by node
+}
+
+// Span says how much a node may have applied: at least the first From calls of the set, and at most the first To calls.
 type Span struct {
 	From, To int
-	Unknown  bool
+	// Unknown is true if the node may also still have the state of an earlier set.
+	Unknown bool
 }
 
-// Timeline says who was live when, by the events of a record. Batch 0 is the start of the set.
-type Timeline struct {
-	Quorum   [][]bool             // by batch and cluster
-	Live     []map[string]bool    // by batch: the live nodes that the majority of their cluster reaches
-	CutOff   []map[string]bool    // by batch: the nodes that are cut off from the majority and still reached by clients
-	Span     map[string]Span      // by node, at the end of the set
-	Absences map[string][]Absence // by node: when it was not live, if it recovered
-}
-
-// Absence is the time between a failure of a node and its recovery, or between its separation from
-// the majority and the end of that, as numbers of commands before each.
+// Absence is a time in which a node was down or cut off, and after which it came back. From calls were made before it
+// began, and To calls before it ended.
 type Absence struct{ From, To int }
 
-// Timeline follows the events of the record.
-func (x *Index) Timeline() *Timeline {
-	set := x.Set
-	if set.Midflight != nil {
-		return x.timelineAtEnd()
-	}
-	t := &Timeline{Span: map[string]Span{}, Absences: map[string][]Absence{}}
-	failed := map[string]int{}
-	state := faults.AtStart(&set.Set)
-	for _, n := range set.Topology.Nodes() {
-		t.Span[n.ID] = Span{Unknown: set.StartBalances != nil}
-	}
-	calls, begin := 0, 0     // commands so far, and before this batch
-	away := map[string]int{} // live nodes that are cut off from the majority, with begin
-	end := func() {
-		quorum, reached, apart := make([]bool, len(set.Topology.Clusters)), map[string]bool{}, map[string]bool{}
-		for c, cl := range set.Topology.Clusters {
-			view := state.View(&cl)
-			quorum[c] = len(view.Hubs) > 0
-			for i, id := range topology.IDs(cl.Nodes) {
-				reached[id] = state.Live(id)
-				if !reached[id] {
-					_, hasFailed := failed[id]
-					apart[id] = hasFailed && set.Fault == record.FaultPartition
-					continue
-				}
-				since, wasAway := away[id]
-				if quorum[c] && view.Roles[i] == partition.Member {
-					t.Span[id] = Span{From: calls, To: calls}
-					if wasAway {
-						t.Absences[id] = append(t.Absences[id], Absence{since, begin})
-						delete(away, id)
-					}
-					continue
-				}
-				if quorum[c] {
-					apart[id] = !slices.Contains(view.Hubs, i)
-					if reached[id] = false; !wasAway {
-						away[id] = begin
-					}
-				}
-				if !quorum[c] || view.Roles[i] == partition.Near {
-					// Without a majority nothing should change, but it may.
-					s := t.Span[id]
-					s.To = calls
-					t.Span[id] = s
-				}
-			}
-		}
-		t.Quorum, t.Live, t.CutOff = append(t.Quorum, quorum), append(t.Live, reached), append(t.CutOff, apart)
-		begin = calls
-	}
-	end()
-	executed := set.Executed()
-	for i := range set.Set.Commands {
-		c := &set.Set.Commands[i]
-		if !c.Marker() {
-			calls++
-			continue
-		}
-		end()
-		event := cmp.Or(executed[i], &record.Event{})
-		for _, id := range state.Apply(c, event.Nodes) {
-			if state.Live(id) {
-				t.Absences[id] = append(t.Absences[id], Absence{failed[id], calls})
-				continue
-			}
-			failed[id] = calls
-			if s := t.Span[id]; set.Fault == record.FaultKill && !set.IdleReported {
-				s.From = 0 // its disk may lag behind
-				t.Span[id] = s
-			}
-		}
-	}
-	end()
-	return t
-}
-
-// timelineAtEnd is the timeline of a set with mid-flight commands. Their faults have no place between requests, so it
-// knows only the end.
-func (x *Index) timelineAtEnd() *Timeline {
-	t, batches := &Timeline{Span: map[string]Span{}}, len(x.Set.Set.Commands)+2
-	quorum, live := make([]bool, len(x.Topology.Clusters)), map[string]bool{}
-	for id, c := range x.ClusterOfNode {
-		quorum[c], live[id] = slices.Contains(x.Set.QuorumAtEnd, x.Topology.Clusters[c].ID), x.LiveAndConnected(id)
-		t.Span[id] = Span{From: len(x.Set.Calls), To: len(x.Set.Calls), Unknown: !quorum[c] || !live[id]}
-	}
-	t.Quorum, t.Live = slices.Repeat([][]bool{quorum}, batches), slices.Repeat([]map[string]bool{live}, batches)
-	return t
-}
-
-// FailedBefore reports whether a node was not live in some batch up to this one.
+// FailedBefore reports whether a node was down or cut off in some batch up to and including this one.
 func (t *Timeline) FailedBefore(node string, batch int) bool {
 	return slices.ContainsFunc(t.Live[:batch+1], func(live map[string]bool) bool { return !live[node] })
 }
 
 // ChangedAfter reports whether one of the nodes failed or recovered after a batch.
 func (t *Timeline) ChangedAfter(nodes []topology.Node, batch int) bool {
-	for b := batch + 1; b < len(t.Live); b++ {
-		for _, n := range nodes {
-			if t.Live[b-1][n.ID] != t.Live[b][n.ID] {
+	for later := batch + 1; later < len(t.Live); later++ {
+		for _, node := range nodes {
+			if t.Live[later-1][node.ID] != t.Live[later][node.ID] {
 				return true
 			}
 		}
 	}
 	return false
+}
+
+// Timeline replays the fault commands of the set, as they were executed.
+func (x *Index) Timeline() *Timeline {
+	if x.Set.Midflight != nil {
+		return x.midflightTimeline()
+	}
+
+	builder := newTimelineBuilder(x.Set)
+	builder.endBatch() // batch 0
+
+	events := x.Set.Executed()
+	for i := range x.Commands {
+		command := &x.Commands[i]
+		if isFault := command.Marker(); !isFault {
+			builder.calls++
+			continue
+		}
+
+		builder.endBatch()
+		builder.applyFault(command, cmp.Or(events[i], &record.Event{}).Nodes)
+	}
+
+	builder.endBatch()
+	return builder.timeline
+}
+
+// midflightTimeline returns the timeline of a mid-flight set. Its faults do not happen between two calls, so every
+// batch gets the state of the end of the set.
+func (x *Index) midflightTimeline() *Timeline {
+	quorum := make([]bool, len(x.Topology.Clusters))
+	live := map[string]bool{}
+	spans := map[string]Span{}
+	calls := len(x.Set.Calls)
+	for node, cluster := range x.ClusterOfNode {
+		quorum[cluster] = slices.Contains(x.Set.QuorumAtEnd, x.ClusterID(cluster))
+		live[node] = x.LiveAndConnected(node)
+		spans[node] = Span{From: calls, To: calls, Unknown: !quorum[cluster] || !live[node]}
+	}
+
+	maxBatches := len(x.Commands) + 2
+	return &Timeline{
+		Quorum: slices.Repeat([][]bool{quorum}, maxBatches),
+		Live:   slices.Repeat([]map[string]bool{live}, maxBatches),
+		Span:   spans,
+	}
+}
+
+// timelineBuilder fills a timeline batch by batch.
+type timelineBuilder struct {
+	set      *record.Set
+	state    *faults.State // which nodes are live and which links are cut now
+	timeline *Timeline
+
+	// All these are numbers of calls since the start of the set.
+	calls      int            // now
+	batchStart int            // when the present batch began
+	failedAt   map[string]int // when a node last failed
+	cutOffAt   map[string]int // when a live node was cut off, if it still is
+}
+
+func newTimelineBuilder(set *record.Set) *timelineBuilder {
+	timeline := &Timeline{Span: map[string]Span{}, Absences: map[string][]Absence{}}
+	for _, node := range set.Topology.Nodes() {
+		timeline.Span[node.ID] = Span{Unknown: set.StartBalances != nil}
+	}
+
+	return &timelineBuilder{
+		set: set, state: faults.AtStart(&set.Set), timeline: timeline,
+		failedAt: map[string]int{}, cutOffAt: map[string]int{},
+	}
+}
+
+// applyFault notes which nodes a fault command has stopped or started. targets are the nodes that the runner chose.
+func (b *timelineBuilder) applyFault(command *testset.Command, targets []string) {
+	diskMayLag := b.set.Fault == record.FaultKill && !b.set.IdleReported
+
+	for _, node := range b.state.Apply(command, targets) {
+		if b.state.Live(node) {
+			b.timeline.Absences[node] = append(b.timeline.Absences[node], Absence{b.failedAt[node], b.calls})
+			continue
+		}
+
+		b.failedAt[node] = b.calls
+		if diskMayLag { // a killed node may lose what it had applied
+			span := b.timeline.Span[node]
+			span.From = 0
+			b.timeline.Span[node] = span
+		}
+	}
+}
+
+// endBatch appends the present state of all clusters and nodes to the timeline.
+func (b *timelineBuilder) endBatch() {
+	clusters := b.set.Topology.Clusters
+	quorum := make([]bool, len(clusters))
+	live := map[string]bool{}
+	cutOff := map[string]bool{}
+
+	for c := range clusters {
+		view := b.state.View(&clusters[c])
+		quorum[c] = len(view.Hubs) > 0 // a hub is a node that reaches a majority
+
+		for i, node := range topology.IDs(clusters[c].Nodes) {
+			switch {
+			case !b.state.Live(node):
+				// With this kind of fault, F only cuts the node's links to other nodes.
+				_, hasFailed := b.failedAt[node]
+				live[node] = false
+				cutOff[node] = hasFailed && b.set.Fault == record.FaultPartition
+			case !quorum[c]:
+				live[node] = true
+				b.mayHaveAdvanced(node) // nothing should change without a majority, but it may
+			case view.Roles[i] == partition.Member:
+				live[node] = true
+				b.hasCaughtUp(node)
+			default:
+				live[node] = false
+				cutOff[node] = !slices.Contains(view.Hubs, i)
+				b.staysCutOff(node, view.Roles[i] == partition.Near)
+			}
+		}
+	}
+
+	b.timeline.Quorum = append(b.timeline.Quorum, quorum)
+	b.timeline.Live = append(b.timeline.Live, live)
+	b.timeline.CutOff = append(b.timeline.CutOff, cutOff)
+	b.batchStart = b.calls
+}
+
+// hasCaughtUp notes that a node has applied all calls so far. If the node was cut off, its absence has ended.
+func (b *timelineBuilder) hasCaughtUp(node string) {
+	b.timeline.Span[node] = Span{From: b.calls, To: b.calls}
+
+	if since, wasCutOff := b.cutOffAt[node]; wasCutOff {
+		b.timeline.Absences[node] = append(b.timeline.Absences[node], Absence{since, b.batchStart})
+		delete(b.cutOffAt, node)
+	}
+}
+
+// staysCutOff notes that a live node was outside the majority in this batch. hearsMajority is true if the node still
+// has a link over which it can learn of commits.
+func (b *timelineBuilder) staysCutOff(node string, hearsMajority bool) {
+	if _, wasCutOff := b.cutOffAt[node]; !wasCutOff {
+		b.cutOffAt[node] = b.batchStart
+	}
+	if hearsMajority {
+		b.mayHaveAdvanced(node)
+	}
+}
+
+// mayHaveAdvanced notes that a node may have applied all calls so far, but need not have.
+func (b *timelineBuilder) mayHaveAdvanced(node string) {
+	span := b.timeline.Span[node]
+	span.To = b.calls
+	b.timeline.Span[node] = span
 }

@@ -2,63 +2,76 @@ package lists
 
 import "slices"
 
-// Choose finds a subset of effects, each a change by item, that adds up to lack for every
-// item. It gives up after most steps.
-func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen []bool, ok bool) {
-	chosen, ok, _ = ChooseAny(effects, lack, most)
+// Choose looks for a subset of effects that adds up to target. An effect maps items to changes of their balances, and
+// so does target. chosen[i] says whether effects[i] is in the subset. The search gives up after maxSteps steps. It
+// modifies target.
+func Choose(effects []map[int64]int64, target map[int64]int64, maxSteps int) (chosen []bool, ok bool) {
+	chosen, ok, _ = ChooseAny(effects, target, maxSteps)
 	return chosen, ok
 }
 
-// ChooseAny is Choose, and also says whether it gave up.
-func ChooseAny(effects []map[int64]int64, lack map[int64]int64, most int) (chosen []bool, ok, exhausted bool) {
-	choices, complete := ChooseAll(effects, lack, most, 1)
+// ChooseAny looks for a subset of effects that adds up to target for every item. If it finds none, gaveUp says whether
+// the reason is the limit of maxSteps. It modifies target.
+func ChooseAny(effects []map[int64]int64, target map[int64]int64, maxSteps int) (chosen []bool, ok, gaveUp bool) {
+	choices, complete := ChooseAll(effects, target, maxSteps, 1)
 	if len(choices) == 0 {
 		return nil, false, !complete
 	}
 	return choices[0], true, false
 }
 
-// ChooseAll returns up to limit such subsets, and whether these are all.
-func ChooseAll(effects []map[int64]int64, lack map[int64]int64, most, limit int) (choices [][]bool, complete bool) {
-	last := LastEffects(effects)
-	for item, d := range lack {
-		if _, touched := last[item]; !touched && d != 0 {
+// ChooseAll returns up to limit subsets of effects that add up to target for every item. complete is false if the
+// search has stopped at limit or at maxSteps, so that there may be more. It modifies target.
+func ChooseAll(
+	effects []map[int64]int64, target map[int64]int64, maxSteps, limit int,
+) (choices [][]bool, complete bool) {
+	lastEffect := LastEffects(effects)
+	for item, change := range target {
+		if _, touched := lastEffect[item]; !touched && change != 0 {
 			return nil, true
 		}
 	}
-	steps, chosen := 0, make([]bool, len(effects))
-	var try func(i int) (stop bool)
-	try = func(i int) bool {
-		if steps++; steps > most {
+
+	steps := 0
+	chosen := make([]bool, len(effects))
+
+	// decide tries effect i left out and then included. target has what the effects from i on must still add up to.
+	var decide func(i int) (stop bool)
+	decide = func(i int) bool {
+		steps++
+		if steps > maxSteps {
 			return true
 		}
 		if i == len(effects) {
 			choices = append(choices, slices.Clone(chosen))
 			return len(choices) == limit
 		}
-		for sign := range int64(2) {
-			fits := true
-			for item, d := range effects[i] {
-				lack[item] -= sign * d
-				if last[item] == i && lack[item] != 0 {
-					fits = false
+
+		for times := range int64(2) {
+			chosen[i] = times == 1
+			reachable := true
+			for item, change := range effects[i] {
+				target[item] -= times * change
+				if lastEffect[item] == i && target[item] != 0 {
+					reachable = false // no later effect can make up for it
 				}
 			}
-			chosen[i] = sign == 1
-			if fits && try(i+1) {
+
+			if reachable && decide(i+1) {
 				return true
 			}
-			for item, d := range effects[i] {
-				lack[item] += sign * d
+			for item, change := range effects[i] {
+				target[item] += times * change
 			}
 		}
 		return false
 	}
-	stopped := try(0)
+
+	stopped := decide(0)
 	return choices, !stopped
 }
 
-// LastEffects returns, by item, the last effect that touches it.
+// LastEffects returns, for each item, the position of the last effect that changes the item.
 func LastEffects(effects []map[int64]int64) map[int64]int {
 	last := map[int64]int{}
 	for i := range effects {

@@ -6,38 +6,40 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 )
 
-const ruleReplicas = "a live replica has applied everything that its cluster committed, and a failed node keeps its state"
-
-// WrongBalance is a balance on a node that the prediction does not allow.
+// WrongBalance is a balance on one node that the prediction does not allow.
 type WrongBalance struct {
-	Node    string // "" if a console does not name it
+	Node    string // "" if a console does not name the node
 	Got     int64
 	Allowed oracle.Values
 }
 
-// UnpredictedBalances returns the finding of such balances of an item, without a message. lines are those of
-// its transfers.
-func UnpredictedBalances(item int64, wrong []WrongBalance, lines []int) *finding.Finding {
-	f := &finding.Finding{Kind: KindPredictedBalance, Verdict: result.Fail, Item: item, Lines: lines[:min(len(lines), finding.MaxListed)], Wording: finding.Wording{Rule: ruleReplicas}}
-	var wants, gots []string
-	for _, m := range wrong {
-		if m.Node != "" {
-			f.Nodes = append(f.Nodes, m.Node)
+// UnpredictedBalances returns the failed finding for an item that has wrong balances on some nodes. lines are the lines
+// of the item's transfers. The caller adds the message.
+func UnpredictedBalances(item int64, wrong []WrongBalance, lines []int) finding.Finding {
+	f := finding.Fail(KindPredictedBalance).OnItem(item)
+	f.Lines = lists.First(lines, finding.MaxListed)
+	f.Rule = "a live replica has applied everything that its cluster committed, and a failed node keeps its state"
+
+	var wanted, seen []string
+	for _, balance := range wrong {
+		if balance.Node != "" {
+			f.Nodes = append(f.Nodes, balance.Node)
 		}
-		f.Balances = append(f.Balances, result.NodeBalance{Node: m.Node, Got: m.Got, Want: m.Allowed.String()})
-		wants, gots = append(wants, m.Allowed.String()), append(gots, strconv.FormatInt(m.Got, 10))
+
+		allowed := balance.Allowed.String()
+		f.Balances = append(f.Balances, result.NodeBalance{Node: balance.Node, Got: balance.Got, Want: allowed})
+		wanted = append(wanted, allowed)
+		seen = append(seen, strconv.FormatInt(balance.Got, 10))
 	}
-	wants, gots = slices.Compact(wants), slices.Compact(gots)
-	f.Wanted, f.Seen = finding.Words("%s", strings.Join(wants, ", ")), finding.Words("%s", strings.Join(gots, ", "))
-	if want, single := wrong[0].Allowed.Single(); single && len(wants) == 1 {
-		f.Wanted = finding.Number(want)
+
+	wanted = slices.Compact(wanted)
+	if only, isSingle := wrong[0].Allowed.Single(); isSingle && len(wanted) == 1 {
+		wanted[0] = strconv.FormatInt(only, 10) // "5", and not "5 to 5"
 	}
-	if len(gots) == 1 {
-		f.Seen = finding.Number(wrong[0].Got)
-	}
-	return f
+	return f.Want("%s", strings.Join(wanted, ", ")).Got("%s", strings.Join(slices.Compact(seen), ", "))
 }

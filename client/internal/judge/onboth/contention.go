@@ -6,33 +6,46 @@ import (
 	"paxbank/client/internal/judge/result"
 )
 
-// Locks can excuse nearly every transfer of a contended set. A pass then says how few committed, and a course
-// may require a share.
+// Under the lenient rules, a bank may abort a transfer that finds an item locked. If many transfers share items, that
+// excuses nearly all of them, and a bank that does almost nothing passes. So a pass says how few transfers committed,
+// and a course can require a minimum share.
 
-// minContended is the number of transfers from which a set says that locks excuse most of them.
+// minContended is the number of transfers from which a pass says that locks excuse most of them.
 const minContended = 4
 
-// Contention has the transfers that had money and a majority.
+// Contention counts what became of the transfers that had enough money and a majority.
 type Contention struct {
-	Committed, Locked int
-	// Certain are the locked ones that no witness commits.
-	Certain int
+	Committed int
+	// Locked counts the transfers that did not commit, and that a lock excuses.
+	Locked int
+	// CertainlyLocked counts those among the Locked that have no other explanation.
+	CertainlyLocked int
 }
 
-// Judge adds what follows from the share of committed transfers to a set that passes otherwise.
-func (c Contention) Judge(j *finding.Sheet) {
-	all, percent := c.Committed+c.Locked, j.Set.Rules.MinCommitted
+// Check compares the share of committed transfers with the percentage that the course requires.
+//
+// Say that the course requires 50 %, and 3 of 10 transfers committed. If the other 7 were certainly locked, the check
+// fails. If only 5 of them certainly were, the verdict is unknown.
+func (c Contention) Check(requiredPercent int) (results finding.Results) {
+	all := c.Committed + c.Locked
 	if all >= minContended && c.Locked > c.Committed {
-		j.Gaps = append(j.Gaps, gap.Locked.Share(c.Locked, all))
+		results.Gaps = append(results.Gaps, gap.Locked.Share(c.Locked, all))
 	}
-	if c.Committed*100 >= percent*all {
-		return
+
+	isEnough := func(committed int) bool { return committed*100 >= requiredPercent*all }
+	if isEnough(c.Committed) {
+		return results
 	}
-	f := finding.New(KindFewCommitted, result.Fail, finding.Words("at least %d %% committed", percent), finding.Words("%d of %d", c.Committed, all),
-		"only %d of the %d transfers with money and a majority committed, and the course requires %d %%", c.Committed, all, percent)
-	if (all-c.Certain)*100 >= percent*all {
+
+	f := finding.Fail(KindFewCommitted).Want("at least %d %% committed", requiredPercent).
+		Got("%d of %d", c.Committed, all)
+	f.Explain("only %d of the %d transfers with money and a majority committed, and the course requires %d %%",
+		c.Committed, all, requiredPercent)
+	if isEnough(all - c.CertainlyLocked) {
 		f.Verdict = result.Unknown
 		f.Add("; but transfers that cancel out may have committed too")
 	}
-	j.Findings = append(j.Findings, f)
+
+	results.Add(f)
+	return results
 }

@@ -6,49 +6,63 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// CheckProblems reports what kept the set from running as written. A wait that timed out does not
-// make the set unknown: the checks that depend on it are, unless the state at the end is
-// right anyway.
-func CheckProblems(set *record.Set) []finding.Finding {
-	var out []finding.Finding
-	for i := range set.Problems {
-		p := &set.Problems[i]
-		c := finding.New(KindProblem, result.Unknown, finding.Words("run as written"), finding.Words("problem"), "%s", p.Text).Titled("%s", strings.Join(slices.Concat(p.Clusters, p.Nodes), ","))
-		c.Problem, c.Nodes = p, p.Nodes
-		switch p.Kind {
-		case record.NoLeader, record.NotIdle, record.NotIdleAtEnd, record.NotCaughtUp, record.NoStepDown, record.Unimplemented:
-			if !p.Disturbed {
-				c.Verdict, c.Remark = result.Pass, true
-			}
-		}
-		if indexed.ShowsStuck(p) {
-			c.Kind, c.Verdict, c.Remark = KindStuck, result.Fail, false
-			c.Wanted, c.Seen = finding.Words("a leader"), finding.Words("none")
-		}
-		if p.Kind == record.NoAnswer {
-			c.Wanted, c.Rule = finding.Words("an answer"), sentence.WorkRule
-		}
-		if p.Reason == outcome.NoDecision {
-			c.Wanted, c.Rule = finding.Words("an abort"), sentence.RuleAbort
-		}
-		if p.Reason == outcome.OpenTransactions && p.Watched > 0 {
-			c.Wanted, c.Seen, c.Rule = finding.Words("finished"), finding.Words("still open"), sentence.RuleFinish
-		}
-		if p.Kind == record.NotCaughtUp && p.Watched > 0 {
-			c.Wanted, c.Seen, c.Rule = finding.Words("caught up"), finding.Words("behind"), sentence.ReplicaRule
-		}
-		out = append(out, c)
-	}
-	return out
+// remarkOnly are the kinds of problem that do not make a set unknown by themselves. Most are waits that timed out. The
+// checks that depend on such a wait become unknown instead, unless the final state is right anyway.
+var remarkOnly = []record.ProblemKind{
+	record.NoLeader, record.NotIdle, record.NotIdleAtEnd, record.NotCaughtUp, record.NoStepDown, record.Unimplemented,
 }
 
-// NotComparable returns the finding of a set that has no prediction.
-func NotComparable(format string, args ...any) *finding.Finding {
-	return new(finding.New(kindNotComparable, result.Unknown, finding.Words("run as written"), finding.Words("not comparable"), format, args...))
+// CheckProblems returns a finding for each problem that kept a set from running as written. The finding fails if the
+// runner has confirmed that the bank was stuck. Otherwise it is a remark, or unknown.
+func CheckProblems(set *record.Set) (findings []finding.Finding) {
+	for i := range set.Problems {
+		findings = append(findings, checkProblem(&set.Problems[i]))
+	}
+	return findings
+}
+
+// checkProblem returns the finding for one problem of the run.
+func checkProblem(problem *record.Problem) finding.Finding {
+	stuck := indexed.ShowsStuck(problem)
+
+	f := finding.Unknown(KindProblem).Want("run as written").Got("problem")
+	switch {
+	case stuck:
+		f = finding.Fail(KindStuck).Want("a leader").Got("none")
+	case slices.Contains(remarkOnly, problem.Kind) && !problem.Disturbed:
+		f.MakeRemark()
+	}
+
+	// Say more exactly what the runner has waited for.
+	switch {
+	case stuck && problem.Kind == record.NotCaughtUp:
+		f = f.Want("caught up").Got("behind")
+		f.Rule = sentence.ReplicaRule
+	case stuck && problem.Reason == outcome.OpenTransactions:
+		f = f.Want("finished").Got("still open")
+		f.Rule = sentence.RuleFinish
+	case problem.Reason == outcome.NoDecision:
+		f = f.Want("an abort")
+		f.Rule = sentence.RuleAbort
+	case problem.Kind == record.NoAnswer:
+		f = f.Want("an answer")
+		f.Rule = sentence.WorkRule
+	}
+
+	f.Problem = problem
+	f.Nodes = problem.Nodes
+	f.Explain("%s", problem.Text)
+	return f.Titled("%s", strings.Join(slices.Concat(problem.Clusters, problem.Nodes), ","))
+}
+
+// NotComparable returns the unknown finding of a set that cannot be compared with a prediction, for the given reason.
+func NotComparable(reason error) finding.Finding {
+	f := finding.Unknown(kindNotComparable).Want("run as written").Got("not comparable")
+	f.Explain("%v", reason)
+	return f
 }

@@ -5,13 +5,16 @@ import (
 	"paxbank/client/internal/judge/result"
 )
 
-// OneExecution is what the checks of witnesses and states want.
+// A witness is one execution of a set that explains everything that was seen. Items that share no transfer are
+// independent, so each group of connected items has a witness of its own, or lacks one.
+
+// OneExecution is what a check for a witness wants, in the words of a report.
 const OneExecution = "one execution that explains all"
 
-// Unsettled is the field Actual of a CheckWitness whose search reached its limit.
+// Unsettled is what a check for a witness has seen if its search ran out of steps.
 const Unsettled = "not settled"
 
-// Why a group of items has no witness: the field Actual of a failed CheckWitness.
+// The reasons why a group of items has no witness. Result files store them as what the check has seen.
 const (
 	ReplicasDiffer  = "replicas that differ"
 	WrongTotal      = "money made or lost"
@@ -22,8 +25,8 @@ const (
 	WithoutReason   = "transfers left out without a reason"
 )
 
-// kinds has the kind of each reason.
-var kinds = map[string]*finding.Kind{
+// kindOfReason has the kind of finding for each reason. The first three are invariants, so they cost all points.
+var kindOfReason = map[string]*finding.Kind{
 	ReplicasDiffer:  {Source: result.SourceInvariant, Name: result.CheckWitness, Reason: ReplicasDiffer},
 	WrongTotal:      {Source: result.SourceInvariant, Name: result.CheckWitness, Reason: WrongTotal},
 	WrongBalances:   {Source: result.SourceInvariant, Name: result.CheckWitness, Reason: WrongBalances},
@@ -33,7 +36,8 @@ var kinds = map[string]*finding.Kind{
 	WithoutReason:   {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutReason},
 }
 
-// NoWitness returns the failed finding for one of the reasons.
-func NoWitness(reason, format string, args ...any) finding.Finding {
-	return finding.New(kinds[reason], result.Fail, finding.Words(OneExecution), finding.Words("%s", reason), format, args...)
+// NoWitness returns a failed finding that says that no execution explains what was seen. reason is one of the constants
+// above. The caller adds the message.
+func NoWitness(reason string) finding.Finding {
+	return finding.Fail(kindOfReason[reason]).Want(OneExecution).Got("%s", reason)
 }

@@ -1,78 +1,126 @@
 package onconsole
 
 import (
-	"slices"
-
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// answerFindings checks the answers that balances say nothing about: reads that were refused or have no
-// answer, and invalid transfers. The witness explains the values of reads.
-func (j *Inspection) answerFindings(p *Evidence) (list []finding.Finding) {
-	equal, due := p.readsByItem()
-	unjudged := map[gap.Kind]int{}
-	for i := range p.Set.Set.Commands {
-		command, a := &p.Set.Set.Commands[i], p.AnswerTo[i]
-		want, _ := p.Oracle.Commands[i].Must()
-		wrong := func(a record.Answer) finding.Finding {
-			f := finding.New(onboth.KindOutcome, result.Fail, finding.Answered(want), finding.Answered(a.Outcome), "%s: want %s (%s)", command.Text, want, p.Oracle.Why(i))
-			f.Quote = finding.Quoted(a.Text)
-			return f.OnCommand(command)
-		}
-		switch {
-		case command.Kind != testset.Read:
-			if want == outcome.Invalid && a.Outcome == outcome.Committed {
-				list = append(list, wrong(a))
+// checkAnswers checks the printed answers that the witness says nothing about: reads that were refused or not answered,
+// and invalid transfers. The values of reads are part of the witness.
+func checkAnswers(ev *Evidence) (results finding.Results) {
+	reads := newEqualReads(ev)
+	notJudged := map[gap.Kind]int{}
+
+	for position := range ev.Index.Commands {
+		answer := ev.AnswerTo[position]
+		required, _ := ev.Oracle.Commands[position].Must()
+
+		switch isRead := ev.Commands[position].Kind == testset.Read; {
+		case !isRead:
+			if required == outcome.Invalid && answer.Outcome == outcome.Committed {
+				results.Add(wrongAnswer(ev, position, answer))
 			}
-		case a.Outcome != "":
-			if want == outcome.Value && a.Outcome != want {
-				f := wrong(a)
-				if !a.Outcome.Definite() {
-					f.Verdict = result.Unknown
-				}
-				list = append(list, f)
+
+		case answer.Outcome != "":
+			if required == outcome.Value && answer.Outcome != outcome.Value {
+				results.Add(wrongAnswer(ev, position, answer))
 			}
-		case !p.Set.Console.ReadPattern:
-			unjudged[gap.ReadPattern]++
+
+		case !ev.Set.Console.ReadPattern:
+			notJudged[gap.ReadPattern]++
+
 		default:
-			switch lines := equal[command.Item]; {
-			case want == outcome.Value && len(lines) < due[command.Item]:
-				list = append(list, finding.New(onboth.KindOutcome, result.Unknown, finding.Answered(want), finding.Words("no answer"),
-					"%s had a majority, and `read` finds no answer to it in the output", command.Text).OnCommand(command))
-			case want == outcome.Value && !slices.ContainsFunc(lines, func(a record.Answer) bool { return !a.Outcome.WithoutEffect() }):
-				list = append(list, wrong(lines[0])) // whichever line is its answer
-			case len(lines) > 0:
-				unjudged[gap.ReadsUnattributed]++
-			default:
-				unjudged[gap.ReadsUnanswered]++
-			}
+			findings, whyNot := checkReadWithoutOwnAnswer(ev, position, reads)
+			results.Add(findings...)
+			notJudged[whyNot]++
 		}
 	}
-	for _, kind := range [...]gap.Kind{gap.ReadPattern, gap.ReadsUnanswered, gap.ReadsUnattributed} {
-		j.Skip(kind, unjudged[kind])
+
+	for _, kind := range []gap.Kind{gap.ReadPattern, gap.ReadsUnanswered, gap.ReadsUnattributed} {
+		results.NotJudged(kind, notJudged[kind])
 	}
-	return finding.Limit(list, "commands with a wrong outcome")
+	results.Findings = finding.Limit(results.Findings, "commands with a wrong outcome")
+	return results
 }
 
-// readsByItem returns the answers that belong to any of several equal reads, and how many reads must be answered.
-func (p *Evidence) readsByItem() (equal map[int64][]record.Answer, due map[int64]int) {
-	equal, due = map[int64][]record.Answer{}, map[int64]int{}
-	for _, a := range p.Set.Console.Unattributed {
-		if a.Command >= 0 && a.Command < len(p.Commands) {
-			item := p.Commands[a.Command].Item
-			equal[item] = append(equal[item], a)
+// equalReads describes the items that a set reads several times. A printed answer may belong to any of these reads.
+type equalReads struct {
+	answers  map[int64][]record.Answer // by item: the answers that belong to no certain read
+	required map[int64]int             // by item: how many reads must return a value
+}
+
+func newEqualReads(ev *Evidence) equalReads {
+	reads := equalReads{answers: map[int64][]record.Answer{}, required: map[int64]int{}}
+	for _, answer := range ev.Set.Console.Unattributed {
+		if 0 <= answer.Command && answer.Command < len(ev.Commands) {
+			item := ev.Commands[answer.Command].Item
+			reads.answers[item] = append(reads.answers[item], answer)
 		}
 	}
-	for i := range p.Oracle.Commands {
-		if want, _ := p.Oracle.Commands[i].Must(); want == outcome.Value {
-			due[p.Commands[i].Item]++
+
+	for position := range ev.Oracle.Commands {
+		if required, _ := ev.Oracle.Commands[position].Must(); required == outcome.Value {
+			reads.required[ev.Commands[position].Item]++
 		}
 	}
-	return equal, due
+	return reads
+}
+
+// checkReadWithoutOwnAnswer judges the read at a position, to which no printed line certainly belongs. It returns
+// either one finding, or the reason why the read is not judged.
+func checkReadWithoutOwnAnswer(ev *Evidence, position int, reads equalReads) (_ []finding.Finding, whyNot gap.Kind) {
+	read := &ev.Commands[position]
+	answers := reads.answers[read.Item]
+	required, _ := ev.Oracle.Commands[position].Must()
+	allRefused := lists.All(answers, func(answer record.Answer) bool { return answer.Outcome.WithoutEffect() })
+
+	switch {
+	case required == outcome.Value && len(answers) < reads.required[read.Item]:
+		f := finding.Unknown(onboth.KindOutcome).WantOutcome(required).Got("no answer").OnCommand(read)
+		f.Explain("%s had a majority, and `read` finds no answer to it in the output", read.Text)
+		return []finding.Finding{f}, ""
+	case required == outcome.Value && allRefused: // so it was refused, whichever line is its answer
+		return []finding.Finding{wrongAnswer(ev, position, answers[0])}, ""
+	case len(answers) > 0:
+		return nil, gap.ReadsUnattributed
+	}
+	return nil, gap.ReadsUnanswered
+}
+
+// wrongAnswer returns the finding for the command at a position, whose printed answer is not the one that the
+// prediction requires. It is unknown if the console reports a timeout, and fails otherwise.
+func wrongAnswer(ev *Evidence, position int, answer record.Answer) finding.Finding {
+	command := &ev.Commands[position]
+	required, _ := ev.Oracle.Commands[position].Must()
+
+	f := finding.Fail(onboth.KindOutcome).WantOutcome(required).GotOutcome(answer.Outcome).OnCommand(command)
+	if !answer.Outcome.Definite() {
+		f.Verdict = result.Unknown
+	}
+	f.Explain("%s: want %s (%s)", command.Text, required, ev.Oracle.Why(position))
+	f.Quote = finding.Quoted(answer.Text)
+	return f
+}
+
+// CheckAnswersAlone searches for one execution that gives the transfers of a set these answers. It looks at no balance,
+// so it also serves for a set that ran on nodes. It returns no findings if there is such an execution.
+func CheckAnswersAlone(index *indexed.Index, predicted *oracle.Expectation, answers []record.Answer) []finding.Finding {
+	ev := NewEvidence(index, predicted, &record.Console{Answers: answers})
+	best := solve(ev, WitnessSteps)
+
+	onlyUnsettled := len(best.Unsettled) > 0 && len(best.Refuted) == 0
+	if best.hypothesesLeft || onlyUnsettled {
+		return []finding.Finding{searchGaveUp(ev, best)}
+	}
+
+	best.Reasons = findReasons(ev, best)
+	return reasonsInOrder(best)
 }

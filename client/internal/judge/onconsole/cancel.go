@@ -1,206 +1,206 @@
 package onconsole
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/gap"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
 )
 
-// Transfers that cancel each other leave the balances as they were. A witness may commit them, but a bank that
-// executed none would show the same. So a pass claims no commit for them, and other evidence is weighed.
+// The transfers (1, 2, 5) and (2, 1, 5) cancel each other: they leave the balances as they were. A witness may commit
+// them, but a bank that executes nothing shows the same. So a pass does not claim that they ran, and other evidence is
+// weighed.
 
-// maxSearched is the number of transfers up to which a set is searched for some that cancel. In a larger one
-// that would take as long as the witness, so it is only tested whether all do.
-const maxSearched = 500
+// maxSearchedForCancelling is the number of transfers up to which a set is searched for some that cancel each other. In
+// a larger set that would take as long as the witness, so it is searched only if no balance has changed at all.
+const maxSearchedForCancelling = 500
 
-// cancelling returns the transfers that a witness commits although nothing shows that they ran.
-func (v *Evidence) cancelling(s *Solution) map[int]bool {
-	if len(s.Steps) > maxSearched && v.changesBalance(s) {
+// findCancelling returns the positions of the transfers that the witness commits, although nothing shows that they ran.
+// It returns nil unless the best solution explains everything.
+func findCancelling(ev *Evidence) map[int]bool {
+	best := ev.Best
+	tooLarge := len(best.Steps) > maxSearchedForCancelling && changesAnyBalance(ev)
+	if !best.explainsAll() || tooLarge {
 		return nil
 	}
-	unanswered := make([]witness.Transfer, 0, len(s.Steps))
-	for i := range s.Steps {
-		if step := &s.Steps[i]; step.Fate == witness.Committed && step.Known != witness.Commit {
+
+	var unanswered []witness.Transfer
+	for i := range best.Steps {
+		if step := &best.Steps[i]; step.Fate == witness.Committed && step.Known != witness.Commit {
 			unanswered = append(unanswered, step.Transfer)
 		}
 	}
-	ids := zeroSum(onCycles(unanswered))
-	if len(ids) == 0 {
+	cancelling := withZeroSum(withoutDeadEnds(unanswered))
+	if len(cancelling) == 0 {
 		return nil
 	}
-	// A read or a stopped node may have seen them halfway, and another transfer may have needed their money.
-	committed, budget := s.committed(), RefutationSteps
-	for _, group := range v.Problem(s.Hypothesis).Groups() {
-		if !slices.ContainsFunc(group.Transfers, func(t witness.Transfer) bool { return ids[t.ID] }) {
+
+	// They did run if the output needs them: a read or a stopped node may have seen them halfway, or another transfer
+	// may have used their money.
+	committed := best.committed()
+	isCancelling := func(transfer witness.Transfer) bool { return cancelling[transfer.ID] }
+	stepsLeft := RefutationSteps
+	for _, group := range ev.Problem(best.Hypothesis).Groups() {
+		if !slices.ContainsFunc(group.Transfers, isCancelling) {
 			continue
 		}
-		without := relaxed(group, func(t *witness.Transfer) {
-			t.Known, t.Excused = witness.Omit, true
-			if committed[t.ID] && !ids[t.ID] {
-				t.Known = witness.Commit
+
+		withoutThem := withTransfersChanged(group, func(transfer *witness.Transfer) {
+			transfer.Excused = true
+			transfer.Known = witness.Omit
+			if committed[transfer.ID] && !cancelling[transfer.ID] {
+				transfer.Known = witness.Commit
 			}
 		})
-		steps := min(probeSteps, budget)
-		budget -= steps
-		verdict, _ := witness.Solve(without, &steps)
-		if verdict == witness.Refuted {
-			for _, t := range group.Transfers {
-				delete(ids, t.ID)
+		if isRefutedByProbe(withoutThem, &stepsLeft) {
+			for _, transfer := range group.Transfers {
+				delete(cancelling, transfer.ID)
 			}
 		}
-		budget += steps
 	}
-	return ids
+	return cancelling
 }
 
-// changesBalance reports whether an item ends with another balance than it began with.
-func (v *Evidence) changesBalance(s *Solution) bool {
-	for item, balance := range s.result {
-		if balance != v.StartBalance(item) {
+// changesAnyBalance reports whether the witness leaves some item with another balance than it began with.
+func changesAnyBalance(ev *Evidence) bool {
+	for item, balance := range ev.Best.final {
+		if balance != ev.StartBalance(item) {
 			return true
 		}
 	}
 	return false
 }
 
-// committed returns the transfers that the witness commits.
-func (s *Solution) committed() map[int]bool {
-	ids := map[int]bool{}
-	for i := range s.Steps {
-		if s.Steps[i].Fate == witness.Committed {
-			ids[s.Steps[i].ID] = true
+// withoutDeadEnds drops transfers that cannot be cancelled, because their sender receives nothing or their receiver
+// pays nothing. It modifies its argument.
+func withoutDeadEnds(transfers []witness.Transfer) []witness.Transfer {
+	const maxRounds = 8 // a long chain loses only its two ends in each round, and what is left does no harm
+	for range maxRounds {
+		pays, receives := map[int64]bool{}, map[int64]bool{}
+		for i := range transfers {
+			pays[transfers[i].From] = true
+			receives[transfers[i].To] = true
 		}
-	}
-	return ids
-}
 
-// onCycles drops transfers that cannot cancel, because their sender gets nothing or their receiver pays nothing.
-func onCycles(list []witness.Transfer) []witness.Transfer {
-	const rounds = 8 // a long chain loses only its ends in each, and zeroSum copes with what is left
-	for range rounds {
-		pays, gets := map[int64]bool{}, map[int64]bool{}
-		for i := range list {
-			pays[list[i].From], gets[list[i].To] = true, true
-		}
-		before := len(list)
-		list = slices.DeleteFunc(list, func(t witness.Transfer) bool { return !gets[t.From] || !pays[t.To] })
-		if len(list) == before {
+		before := len(transfers)
+		transfers = slices.DeleteFunc(transfers, func(t witness.Transfer) bool {
+			return !receives[t.From] || !pays[t.To]
+		})
+		if len(transfers) == before {
 			break
 		}
 	}
-	return list
+	return transfers
 }
 
-// zeroSum returns transfers that together change no balance: whole groups of connected ones, and rings of equal
-// amounts. The largest such subset would need a search for subset sums.
-func zeroSum(list []witness.Transfer) map[int]bool {
+// withZeroSum returns the IDs of transfers that together change no balance. It finds whole groups of connected
+// transfers, and circles of equal amounts. To find the largest such subset would take a search for subset sums.
+func withZeroSum(transfers []witness.Transfer) map[int]bool {
 	ids := map[int]bool{}
-	for _, group := range (&witness.Problem{Transfers: list}).Groups() {
-		cancel := group.Transfers
-		if !cancelOut(cancel) {
-			cancel = rings(cancel)
+	for _, group := range (&witness.Problem{Transfers: transfers}).Groups() {
+		cancelling := group.Transfers
+		if !changeNothing(cancelling) {
+			cancelling = inCircles(cancelling)
 		}
-		for i := range cancel {
-			ids[cancel[i].ID] = true
+		for i := range cancelling {
+			ids[cancelling[i].ID] = true
 		}
 	}
 	return ids
 }
 
-func cancelOut(list []witness.Transfer) bool {
+// changeNothing reports whether some transfers together leave every balance as it was.
+func changeNothing(transfers []witness.Transfer) bool {
 	change := map[int64]int64{}
-	for i := range list {
-		change[list[i].From] -= list[i].Amount
-		change[list[i].To] += list[i].Amount
+	for i := range transfers {
+		change[transfers[i].From] -= transfers[i].Amount
+		change[transfers[i].To] += transfers[i].Amount
 	}
-	return !slices.ContainsFunc(slices.Collect(maps.Values(change)), func(by int64) bool { return by != 0 })
+	return lists.All(slices.Collect(maps.Values(change)), func(amount int64) bool { return amount == 0 })
 }
 
-// rings returns transfers that pass an amount around a circle. It follows each amount from item to item, and
-// takes every transfer once.
-func rings(list []witness.Transfer) (found []witness.Transfer) {
-	type stop struct{ item, amount int64 }
-	leaving := map[stop][]witness.Transfer{}
-	for _, t := range list {
-		leaving[stop{t.From, t.Amount}] = append(leaving[stop{t.From, t.Amount}], t)
+// inCircles returns transfers that pass the same amount around a circle of items, such as (1, 2, 5), (2, 3, 5) and
+// (3, 1, 5). It follows each amount from item to item, and uses every transfer at most once.
+func inCircles(transfers []witness.Transfer) (found []witness.Transfer) {
+	type holder struct{ item, amount int64 }
+	unused := map[holder][]witness.Transfer{} // by sender and amount
+	for _, transfer := range transfers {
+		sender := holder{transfer.From, transfer.Amount}
+		unused[sender] = append(unused[sender], transfer)
 	}
+
 	var path []witness.Transfer
-	for _, first := range list {
-		at := stop{first.From, first.Amount}
-		for len(leaving[at]) > 0 || len(path) > 0 {
-			if len(leaving[at]) == 0 { // a dead end
-				at.item, path = path[len(path)-1].From, path[:len(path)-1]
+	for _, first := range transfers {
+		here := holder{first.From, first.Amount}
+		for len(unused[here]) > 0 || len(path) > 0 {
+			if isDeadEnd := len(unused[here]) == 0; isDeadEnd {
+				here.item = path[len(path)-1].From // go back one step
+				path = path[:len(path)-1]
 				continue
 			}
-			path, leaving[at] = append(path, leaving[at][0]), leaving[at][1:]
-			at.item = path[len(path)-1].To
-			if k := slices.IndexFunc(path, func(t witness.Transfer) bool { return t.From == at.item }); k >= 0 {
-				found, path = append(found, path[k:]...), path[:k]
+
+			next := unused[here][0]
+			unused[here] = unused[here][1:]
+			path = append(path, next)
+			here.item = next.To
+
+			leftHere := func(transfer witness.Transfer) bool { return transfer.From == here.item }
+			if circleStart := slices.IndexFunc(path, leftHere); circleStart >= 0 {
+				found = append(found, path[circleStart:]...)
+				path = path[:circleStart]
 			}
 		}
 	}
 	return found
 }
 
-// judgeCancelling says that transfers of a set that passes were not seen to run, and withdraws the pass if
-// something speaks against them.
-func (j *Inspection) judgeCancelling() {
-	p := j.Console
-	cancelled := p.Best.cancelled
-	j.Skip(gap.Cancelling, len(cancelled))
-	if len(cancelled) == 0 {
-		return
+// doubtCancellingTransfers returns an unknown finding if something suggests that the transfers which cancel each other
+// never ran, although a correct bank has to run them. Otherwise it returns nil.
+func doubtCancellingTransfers(ev *Evidence) *finding.Finding {
+	cancelling := ev.Best.cancelling
+	if len(cancelling) == 0 {
+		return nil
 	}
-	doubt := func(format string, args ...any) finding.Finding {
-		f := finding.New(kindWitness, result.Unknown, finding.Words("transfers that are seen to run"), finding.Words("none"),
-			"%d transfers cancel each other, so the balances cannot show that they ran, and ", len(cancelled))
-		f.Add(format, args...)
-		return f
-	}
-	var against finding.Finding
-	unlike, example := p.unlikeCommits()
-	switch {
-	case p.before().Idle && len(p.Best.committed()) == len(cancelled):
-		against = doubt("the program executed nothing in the set before")
-	case 2*unlike > len(cancelled):
-		against = doubt("the last line about %d of them is unlike the program's lines about commits", unlike)
-		against.Quote = finding.Quoted(example)
+
+	f := finding.Unknown(kindWitness).Want("transfers that are seen to run").Got("none")
+	f.Explain("%d transfers cancel each other, so the balances cannot show that they ran, and ", len(cancelling))
+
+	nothingElseCommitted := len(ev.Best.committed()) == len(cancelling)
+	switch unusual := linesUnlikeCommits(ev); {
+	case nothingElseCommitted && conductBefore(ev).Idle:
+		f.Add("the program executed nothing in the set before")
+	case 2*len(unusual) > len(cancelling):
+		f.Add("the last line about %d of them is unlike the program's lines about commits", len(unusual))
+		f.Quote = finding.Quoted(cmp.Or(unusual...))
 	default:
-		return
+		return nil
 	}
-	if !p.passesWithout(cancelled) {
-		j.withdraw(against)
+
+	withoutThem := *ev
+	withoutThem.notCommitted = cancelling
+	if solve(&withoutThem, RefutationSteps).explainsAll() {
+		return nil // a correct bank may leave them all out
 	}
+	return &f
 }
 
-// unlikeCommits counts the cancelling transfers whose last line does not look like that of a commit, and returns
-// the first of these lines.
-func (p *Evidence) unlikeCommits() (n int, example string) {
-	known, lines := p.commitLines(), p.lastLines()
-	for _, id := range slices.Sorted(maps.Keys(p.Best.cancelled)) {
-		c, answer := &p.Commands[id], p.AnswerTo[id]
-		text, said := lines[transferOf(c)]
-		switch {
-		case answer.Outcome == outcome.Unknown: // the description's pattern has found a timeout
-			text = answer.Text
-		case !said || !p.unlike(known, c, text):
-			continue
-		}
-		if n++; example == "" {
-			example = text
+// linesUnlikeCommits returns the program's last line about each cancelling transfer, if that line reports a timeout or
+// does not look like the program's lines about commits.
+func linesUnlikeCommits(ev *Evidence) (lines []string) {
+	known, lastLines := wordingsOfCommits(ev), lastLineByTransfer(ev)
+	for _, position := range slices.Sorted(maps.Keys(ev.Best.cancelling)) {
+		command, answer := &ev.Commands[position], ev.AnswerTo[position]
+
+		switch line, printed := lastLines[keyOf(command)]; {
+		case answer.Outcome == outcome.Unknown:
+			lines = append(lines, answer.Text)
+		case printed && isUnusualWording(wordingOf(ev.Set.Topology, command, line), known):
+			lines = append(lines, line)
 		}
 	}
-	return n, example
-}
-
-// passesWithout reports whether a right bank may leave out all of some transfers.
-func (p *Evidence) passesWithout(ids map[int]bool) bool {
-	without := *p
-	without.withheld = ids
-	return without.solve(RefutationSteps).distance == 0
+	return lines
 }

@@ -4,72 +4,97 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/record"
 )
 
-// What earlier sets mean for one with kept balances: which old states a node may show, and which of its
-// errors have been paid for.
+// With kept balances, a node that lags may show a state from an earlier set. Carry.stale limits each of its balances by
+// itself. This file checks that the node's cluster has also had them together.
 
-// maxPast bounds the earlier sets in which an old state is looked for. Beyond it, any balance within
-// Console.Stale counts as one that a node may have had.
-const maxPast = 12
+// maxPastSets is how many earlier sets are searched for an old state.
+const maxPastSets = 12
 
-// remember keeps a set for as long as a node may still show a state from it. explained: it has a witness.
-// reach has the lowest and the highest balance that its items can have had.
-func (k *Carry) remember(set *record.Set, explained bool, reach map[int64][2]int64) {
-	if !slices.ContainsFunc(slices.Collect(maps.Values(k.stale)), func(spans map[int64][2]int64) bool { return len(spans) > 0 }) {
-		k.past, k.pastUnknown, k.passed = nil, false, nil
-		return
-	}
-	for item, before := range k.passed {
-		now, named := reach[item]
-		if !named {
-			now = before
-		}
-		reach[item] = [2]int64{min(before[0], now[0]), max(before[1], now[1])}
-	}
-	k.passed = reach
-	kept, console := *set, *set.Console
-	console.Balances, kept.Console = slices.Clone(console.Balances), &console
-	if k.past = append(slices.Clip(k.past), &kept); !explained || len(k.past) > maxPast {
-		k.past, k.pastUnknown = nil, true
-	}
+// pastSets are the sets that have run since some node began to lag.
+type pastSets struct {
+	sets []*record.Set
+	// incomplete is true if they were too many to keep, or one of them has no witness. Any old state may be right then.
+	incomplete bool
+	// reached has the balances that each item can have had during these sets.
+	reached map[int64]balanceRange
 }
 
-// neverHad returns the lagging nodes whose balances in a set are no state that their cluster had in the
-// earlier ones. Console.Stale bounds each item by itself, and allows more.
-func (k *Carry) neverHad(set *record.Set) (nodes []string) {
-	if k.pastUnknown || len(k.past) == 0 {
+// add appends a set that has ended. reachable has the balances that its items can have had; add keeps that map.
+func (p *pastSets) add(set *record.Set, hasWitness bool, reachable map[int64]balanceRange) {
+	for item, earlier := range p.reached {
+		if now, hasTransfers := reachable[item]; hasTransfers {
+			earlier = covering(earlier, now)
+		}
+		reachable[item] = earlier
+	}
+	p.reached = reachable
+
+	if !hasWitness || len(p.sets) == maxPastSets {
+		p.sets = nil
+		p.incomplete = true
+		return
+	}
+
+	// Keep a copy, because the caller may change the record later.
+	console := *set.Console
+	console.Balances = slices.Clone(console.Balances)
+	kept := *set
+	kept.Console = &console
+	p.sets = append(slices.Clip(p.sets), &kept)
+}
+
+// nodesWithStateNeverHad returns the lagging nodes whose printed balances in a set are no state that their cluster has
+// had during the earlier sets. The record must already say which nodes lag.
+func (c *Carry) nodesWithStateNeverHad(set *record.Set) (nodes []string) {
+	if c.past.incomplete || len(c.past.sets) == 0 {
 		return nil
 	}
-	for _, id := range slices.Sorted(maps.Keys(set.Console.Stale)) {
-		_, home, _ := set.Topology.Lookup(id)
-		var shown []witness.Balance
-		unchanged, current := true, true
-		for _, b := range set.Console.Balances {
-			if owner, _ := set.Topology.Items.Cluster(b.Item); b.Node != id || owner != home || k.open[b.Item] {
-				continue
+
+	for _, node := range slices.Sorted(maps.Keys(set.Console.Stale)) {
+		shown := c.knownBalancesOf(set, node)
+
+		isAsAtStart := func(balance witness.Balance) bool { return balance.Value == set.StartBalance(balance.Item) }
+		isAsBefore := func(balance witness.Balance) bool {
+			if old, lags := c.stale[node][balance.Item]; lags {
+				return old == exactly(balance.Value)
 			}
-			span, lags := k.stale[id][b.Item]
-			if !lags {
-				span = [2]int64{set.StartBalance(b.Item), set.StartBalance(b.Item)}
-			}
-			unchanged, current = unchanged && span == [2]int64{b.Balance, b.Balance}, current && b.Balance == set.StartBalance(b.Item)
-			shown = append(shown, witness.Balance{Item: b.Item, Value: b.Balance})
+			return isAsAtStart(balance)
 		}
-		if !unchanged && !current && !slices.ContainsFunc(k.past, func(past *record.Set) bool { return mayHaveHad(past, shown) }) {
-			nodes = append(nodes, id)
+		if lists.All(shown, isAsBefore) || lists.All(shown, isAsAtStart) {
+			continue
+		}
+
+		if !slices.ContainsFunc(c.past.sets, func(past *record.Set) bool { return mayHaveHad(past, shown) }) {
+			nodes = append(nodes, node)
 		}
 	}
 	return nodes
 }
 
-// mayHaveHad reports whether items can have had these balances at some moment of a set.
+// knownBalancesOf returns what a node has printed in a set for the items of its own cluster whose start is known.
+func (c *Carry) knownBalancesOf(set *record.Set, node string) (balances []witness.Balance) {
+	_, cluster, _ := set.Topology.Lookup(node)
+	for _, printed := range set.Console.Balances {
+		owner, _ := set.Topology.Items.Cluster(printed.Item)
+		if printed.Node == node && owner == cluster && !c.unknownStart[printed.Item] {
+			balances = append(balances, witness.Balance{Item: printed.Item, Value: printed.Balance})
+		}
+	}
+	return balances
+}
+
+// mayHaveHad reports whether items can have had these balances together at some moment of a set. In doubt, it says yes.
 func mayHaveHad(set *record.Set, balances []witness.Balance) bool {
-	p, err := searchPrinted(set, func(v *Evidence) *Solution {
-		v.sometime = slices.DeleteFunc(slices.Clone(balances), func(b witness.Balance) bool { return v.UnknownStart[b.Item] })
-		return v.solve(probeSteps)
+	ev, err := gatherAndSolve(set, func(ev *Evidence) *Solution {
+		ev.hadAtSomeTime = lists.Filtered(balances, func(balance witness.Balance) bool {
+			return !ev.UnknownStart[balance.Item]
+		})
+		return solve(ev, probeSteps)
 	})
-	return err != nil || len(p.Best.Refuted) == 0 || p.Best.incomplete
+	return err != nil || len(ev.Best.Refuted) == 0 || ev.Best.hypothesesLeft
 }

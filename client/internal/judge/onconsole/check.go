@@ -1,56 +1,133 @@
 package onconsole
 
 import (
-	"slices"
+	"fmt"
+	"strings"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
-	"paxbank/client/testset"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/record"
 )
 
-// rowChecker compares the rows of an expected file with what a console has printed.
-type rowChecker func(*Evidence, []testset.Expectation) []finding.Finding
+// The checks that only consoles have.
+var (
+	// KindLocalExecution: the set fits a course in which servers execute transfers without consensus.
+	KindLocalExecution = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckRules}
+	// kindWitness: one execution explains the output. A failure has the kind of its reason instead; see
+	// onboth.NoWitness.
+	kindWitness = &finding.Kind{Source: result.SourceOracle, Name: result.CheckWitness}
+)
 
-// Inspection is a sheet with what a console has printed.
-type Inspection struct {
-	finding.Sheet
-	Console *Evidence // nil unless the balances of a console were judged
+// Check gathers the evidence of a set that ran on a console, searches for an execution that explains it, and returns
+// the findings. The evidence is nil if the oracle cannot predict the set.
+func Check(set *record.Set) (*Evidence, finding.Results) {
+	results := finding.Results{Findings: checkRanToEnd(set)}
+	ranToEnd := len(results.Findings) == 0
+
+	ev, err := gatherAndSolve(set, withSteps(WitnessSteps))
+	if err != nil {
+		results.Add(onboth.NotComparable(fmt.Errorf("the oracle cannot evaluate the set: %w", err)))
+		return nil, results
+	}
+	ev.Best.cancelling = findCancelling(ev)
+	ev.Best.Reasons = findReasons(ev, ev.Best)
+
+	results.Add(checkBalances(ev, ranToEnd)...)
+	results.Merge(balancesNotShown(ev))
+	results.Merge(checkAnswers(ev))
+	return ev, results
 }
 
-// Check makes the findings of a set that ran with the submission's own console.
-func (j *Inspection) Check(expected []testset.Expectation, checkRows rowChecker) {
-	j.Findings = j.consoleFindings(checkRows)
-	j.coverRows(expected)
-	passes := func() bool { return j.Console != nil && finding.VerdictOf(j.Findings) == result.Pass }
-	if passes() && indexed.AllowsLockAborts(j.Set) {
-		j.Console.contention().Judge(&j.Sheet)
-		j.Skip(gap.CrossShard, j.Console.lockedCrossShard())
+// checkRanToEnd returns findings for what has kept a console from running a set to its end: a timeout, or an exit of
+// the program. The first finding quotes the end of the output.
+func checkRanToEnd(set *record.Set) []finding.Finding {
+	console := set.Console
+	findings := onboth.CheckProblems(set)
+
+	if console.Exit != "" {
+		f := finding.Fail(onboth.KindProcess).Want("runs").Got("%s", console.Exit).Titled("console")
+		f.Explain("%s", console.ExitMessage())
+		if indexed.KilledAtLimit(console.Exit) {
+			f.Explain("the program exceeded a limit that all its processes share (%s)", console.Exit)
+		}
+		findings = append(findings, f)
 	}
-	if passes() {
-		j.judgeCancelling()
+
+	if len(findings) > 0 {
+		findings[0].EndWithOutput(console)
 	}
-	if passes() {
-		j.judgeLeaderStops()
-		j.noteLateCommits()
-		j.coverUndecided(j.Console)
-	}
-	if deadline := j.Set.Console.Outlasted; deadline > 0 && passes() {
-		late := finding.New(onboth.KindProblem, result.Pass, finding.Words("within %s", deadline), finding.Words("later"), "the set took longer than its `deadline` of %s", deadline)
-		late.Remark = true
-		j.Findings = append(j.Findings, late.Titled("set %d", j.Set.Set.Number))
-	}
+	return findings
 }
 
-// withdraw makes a pass unknown. The rows of the expected file rest on the same evidence, so they earn nothing.
-func (j *Inspection) withdraw(reason finding.Finding) {
-	j.Findings = slices.DeleteFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == kindWitness })
-	j.Findings = slices.Insert(j.Findings, 0, reason)
-	for i := range j.Findings {
-		if f := &j.Findings[i]; f.Row != nil {
-			f.Unknown("the balances do not show that the set was run as written")
+// QualifyPass takes the results of a set that has passed so far, and adds what the pass does not prove. Right balances
+// do not show that locks were the reason for aborts, that transfers which cancel each other ran, or that LF stopped a
+// leader. If other evidence speaks against one of these, the set no longer passes.
+func QualifyPass(results finding.Results, ev *Evidence) finding.Results {
+	if indexed.AllowsLockAborts(ev.Set) {
+		results.Merge(countContention(ev).Check(ev.Set.Rules.MinCommitted))
+		results.NotJudged(gap.CrossShard, countLockedCrossShard(ev))
+	}
+	if results.Verdict() != result.Pass {
+		return results
+	}
+
+	results.NotJudged(gap.Cancelling, len(ev.Best.cancelling))
+	if doubt := doubtCancellingTransfers(ev); doubt != nil {
+		return withdrawPass(results, *doubt)
+	}
+
+	notShown, doubt := checkLeaderStops(ev)
+	results.NotJudged(gap.LeaderStop, notShown)
+	results.Add(remarkOnLateCommits(ev)...)
+	results.Merge(balancesLeftUndecided(ev))
+	if doubt != nil {
+		return withdrawPass(results, *doubt)
+	}
+
+	if deadline := ev.Set.Console.Outlasted; deadline > 0 {
+		f := finding.Remark(onboth.KindProblem).Want("within %s", deadline).Got("later").
+			Titled("set %d", ev.Set.Set.Number)
+		f.Explain("the set took longer than its `deadline` of %s", deadline)
+		results.Add(f)
+	}
+	return results
+}
+
+// withdrawPass replaces the witness in the results by an unknown finding. The rows of the expected file rest on the
+// same balances, so they become unknown too.
+func withdrawPass(results finding.Results, doubt finding.Finding) finding.Results {
+	findings := []finding.Finding{doubt}
+	for _, f := range results.Findings {
+		if f.Row != nil {
+			f.MakeUnknown("the balances do not show that the set was run as written")
+		}
+		if f.Kind != kindWitness {
+			findings = append(findings, f)
 		}
 	}
+
+	results.Findings = findings
+	return results
+}
+
+// remarkOnLateCommits returns a remark if the witness commits transfers that earlier sets have left pending.
+func remarkOnLateCommits(ev *Evidence) []finding.Finding {
+	var late []string
+	for _, step := range ev.Best.Steps {
+		if command := &ev.Commands[step.ID]; ev.isFromEarlierSet(step.ID) && step.Fate == witness.Committed {
+			late = append(late, fmt.Sprintf("%s of line %d", command.Text, command.Line))
+		}
+	}
+	if len(late) == 0 {
+		return nil
+	}
+
+	f := finding.Remark(onboth.KindProblem).Want("in its own set").Got("later").Titled("late commit")
+	f.Explain("committed late, from an earlier set: %s", sentence.FirstFew(late, sentence.MaxNamed, strings.Clone))
+	return []finding.Finding{f}
 }

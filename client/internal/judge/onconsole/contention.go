@@ -5,45 +5,59 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// contention counts by the witness of a console's set.
-func (p *Evidence) contention() (c onboth.Contention) {
-	locked := map[int]bool{}
-	for _, step := range p.Best.Steps {
+// countContention counts the transfers that the witness commits, and those that it leaves out because of a lock.
+func countContention(ev *Evidence) (counts onboth.Contention) {
+	locked := map[int]bool{} // by command
+	for _, step := range ev.Best.Steps {
 		switch step.Fate {
 		case witness.Committed:
-			c.Committed++
+			counts.Committed++
 		case witness.Locked:
-			c.Locked, locked[step.ID] = c.Locked+1, true
+			locked[step.ID] = true
 		}
 	}
-	if c.Committed*100 >= p.Set.Rules.MinCommitted*(c.Committed+c.Locked) {
-		return c
+	counts.Locked = len(locked)
+
+	// The next count takes a search for each transfer, and matters only if too few have committed.
+	if tooFew := counts.Committed*100 < ev.Set.Rules.MinCommitted*(counts.Committed+counts.Locked); tooFew {
+		counts.CertainlyLocked = countNeverCommitted(ev, locked)
 	}
-	budget := RefutationSteps
-	for _, g := range p.Problem(p.Best.Hypothesis).Groups() {
-		for i, t := range g.Transfers {
-			if !locked[t.ID] || budget <= 0 {
-				continue
-			}
-			forced := g.Clone()
-			forced.Transfers[i].Known = witness.Commit
-			budget -= 10 * len(g.Transfers)
-			if verdict, _ := witness.Solve(forced, &budget); verdict == witness.Refuted || t.Known == witness.Omit {
-				c.Certain++
-			}
-		}
-	}
-	return c
+	return counts
 }
 
-// lockedCrossShard returns how many cross-shard transfers only a lock excuses, or 0 if one has committed.
-func (p *Evidence) lockedCrossShard() (locked int) {
-	for _, step := range p.Best.Steps {
-		switch {
-		case !step.Cross:
-		case step.Fate == witness.Committed && !p.Best.cancelled[step.ID]:
+// countNeverCommitted returns how many of the transfers at some positions commit in no witness at all. It stops
+// counting when its steps run out.
+func countNeverCommitted(ev *Evidence, commands map[int]bool) (count int) {
+	stepsLeft := RefutationSteps
+	for _, group := range ev.Problem(ev.Best.Hypothesis).Groups() {
+		for _, transfer := range group.Transfers {
+			if !commands[transfer.ID] || stepsLeft <= 0 {
+				continue
+			}
+
+			stepsLeft -= 10 * len(group.Transfers) // for setting up the search
+			verdict, _ := witness.Solve(WithOutcome(group, transfer.ID, true), &stepsLeft)
+			if verdict == witness.Refuted || transfer.Known == witness.Omit {
+				count++
+			}
+		}
+	}
+	return count
+}
+
+// countLockedCrossShard returns how many cross-shard transfers the witness leaves out because of a lock. It returns 0
+// if any cross-shard transfer is seen to commit, because the bank then has a working two-phase commit.
+func countLockedCrossShard(ev *Evidence) (locked int) {
+	for i := range ev.Best.Steps {
+		step := &ev.Best.Steps[i]
+		if !step.Cross {
+			continue
+		}
+
+		switch labelOf(ev, step) {
+		case labelCommitted:
 			return 0
-		case step.Fate == witness.Locked, step.Fate == witness.Excused && !p.retried(p.Best.Hypothesis, step.ID):
+		case labelLocked:
 			locked++
 		}
 	}

@@ -6,165 +6,236 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
-// ApplyLocalExecution replaces the findings of a set under a course in which a server executes covered
-// transfers alone. What its servers show depends on when each last took part in a consensus, which no record
-// has. So only what is wrong in every bank fails. A set passes if all its transfers had a majority and all nodes
-// know of them, or if none had one and the servers show their own transfers.
-func (j *Inspection) ApplyLocalExecution(e *oracle.Expectation) {
-	certain := slices.DeleteFunc(slices.Clone(j.Findings), func(f finding.Finding) bool {
-		return !finding.Fails(f) || !f.Kind.UnderAnyRules
+// In some courses, each client has a server of its own. If the sender has enough money, that server executes a transfer
+// alone, without consensus. The other servers learn of it at the next consensus, and no record says when that was. So
+// most balances cannot be judged, and only what is wrong in every bank fails.
+
+// UnderLocalExecution revises the results of a set for a course with local execution. predicted may be nil, and ev is
+// nil unless the output of a console was judged.
+//
+// The set can pass in two ways. All its transfers had a majority, and all nodes know of them. Or none had a majority,
+// and each server shows its own transfers. Any other set that does not fail is unknown.
+func UnderLocalExecution(
+	results finding.Results, set *record.Set, predicted *oracle.Expectation, ev *Evidence,
+) finding.Results {
+	failures := lists.Filtered(results.Findings, func(f finding.Finding) bool {
+		return finding.Fails(f) && f.Kind.UnderAnyRules
 	})
-	if p := j.Console; p != nil {
-		certain = slices.Concat(certain, p.overdrawn(), p.createdMoney())
+	if ev != nil {
+		failures = slices.Concat(failures, checkNoOverdraft(ev), checkNoMoneyCreated(ev))
 	}
-	if len(certain) > 0 {
-		j.Findings = certain
-		return
+	if len(failures) > 0 {
+		results.Findings = failures
+		return results
 	}
-	transfers, alone := 0, 0
-	if e != nil {
-		for i := range j.Set.Set.Commands {
-			if j.Set.Set.Commands[i].Kind != testset.Transfer {
-				continue
-			}
-			if transfers++; e.LacksQuorum(i) {
-				alone++
-			}
+
+	withMajority, withoutMajority := countTransfersByMajority(set, predicted)
+	if withoutMajority > 0 && withMajority == 0 && ev != nil {
+		if uncredited, fits := fitsLocalExecution(ev); fits {
+			results.Findings = passedAsLocalExecution(results.Findings)
+			results.NotJudged(gap.LocalCredits, uncredited)
+			withoutMajority = 0 // they are explained
 		}
 	}
-	switch {
-	case alone == 0 && !slices.ContainsFunc(j.Findings, finding.Fails):
-	case alone > 0 && alone == transfers && j.Console != nil && j.executedAlone():
-	default:
-		j.Findings = []finding.Finding{finding.New(KindLocalExecution, result.Unknown, finding.Words("a replicated state"), finding.Words("local states"),
-			"in this course a covered transfer executes on the sender's server alone, and the receiver learns of it at the next consensus; the balances cannot be judged without knowing when that was").Titled("execution: local")}
-		// More time can bring only a set to pass in which all transfers have a majority, or none has.
-		j.Findings[0].Permanent = 0 < alone && alone < transfers
+	if withoutMajority == 0 && results.Verdict() != result.Fail {
+		return results
 	}
+
+	f := finding.Unknown(KindLocalExecution).Want("a replicated state").Got("local states").Titled("execution: local")
+	f.Explain("in this course a covered transfer executes on the sender's server alone, " +
+		"and the receiver learns of it " +
+		"at the next consensus; the balances cannot be judged without knowing when that was")
+	f.Permanent = withMajority > 0 && withoutMajority > 0 // such a set passes in neither way
+	results.Findings = []finding.Finding{f}
+	return results
 }
 
-// had returns what a node showed of an item after the set before, or else what its cluster had.
-func (p *Evidence) had(node string, item int64) int64 {
-	if span, lags := p.Set.Console.Stale[node][item]; lags && span[0] == span[1] {
-		return span[0]
-	}
-	return p.Set.StartBalance(item)
-}
-
-// overdrawn returns a balance that has become negative, or more negative, in this set.
-func (p *Evidence) overdrawn() []finding.Finding {
-	for _, b := range p.balances {
-		if b.Balance < min(p.had(b.Node, b.Item), 0) {
-			f := finding.New(onboth.KindOverdraft, result.Fail, finding.Words("at least 0"), finding.Number(b.Balance), "item %s is %d", p.Index.Topology.ItemName(b.Item), b.Balance)
-			f.Quote = finding.Quote{Lead: finding.Say(": "), Text: b.Text}
-			return []finding.Finding{f.OnItem(b.Item)}
+// countTransfersByMajority counts the transfers of a set that had their majorities, and those that may have lacked one.
+// Both counts are 0 if predicted is nil.
+func countTransfersByMajority(set *record.Set, predicted *oracle.Expectation) (with, without int) {
+	for position := range set.Set.Commands {
+		switch {
+		case predicted == nil || set.Set.Commands[position].Kind != testset.Transfer:
+		case predicted.LacksQuorum(position):
+			without++
+		default:
+			with++
 		}
+	}
+	return with, without
+}
+
+// passedAsLocalExecution replaces the findings that assume a replicated bank by a pass. The findings about reads and
+// about the rows of the expected file stay as they are.
+func passedAsLocalExecution(findings []finding.Finding) []finding.Finding {
+	kept := lists.Filtered(findings, func(f finding.Finding) bool {
+		return f.Kind != onboth.KindPredictedBalance && !f.Kind.AboutWitness()
+	})
+	pass := finding.Pass(KindLocalExecution).Want("covered transfers, executed alone").Got("as the course says")
+	return append(kept, pass.Titled("execution: local"))
+}
+
+// startBalanceOn returns what a node showed for an item after the set before, or else what its cluster had.
+func startBalanceOn(ev *Evidence, node string, item int64) int64 {
+	if old, lags := ev.Set.Console.Stale[node][item]; lags && isExact(old) {
+		return old[0]
+	}
+	return ev.Set.StartBalance(item)
+}
+
+// checkNoOverdraft fails for the first printed balance that has become negative, or more negative, in this set.
+func checkNoOverdraft(ev *Evidence) []finding.Finding {
+	for _, printed := range ev.balances {
+		if printed.Balance >= min(startBalanceOn(ev, printed.Node, printed.Item), 0) {
+			continue
+		}
+
+		f := finding.Fail(onboth.KindOverdraft).Want("at least 0").Got("%d", printed.Balance).OnItem(printed.Item)
+		f.Explain("item %s is %d", ev.Set.Topology.ItemName(printed.Item), printed.Balance)
+		f.Quote = finding.Quote{Lead: finding.Say(": "), Text: printed.Text}
+		return []finding.Finding{f}
 	}
 	return nil
 }
 
-// createdMoney returns a view of all accounts that adds up to more than the bank has. A receiver that learns
-// late makes the sum too small, never too large. A sum that was too large before the set is not judged again.
-func (p *Evidence) createdMoney() []finding.Finding {
-	spent := map[int64]int64{}
-	for i := range p.Commands {
-		if c := &p.Commands[i]; p.valid(c) {
-			spent[c.From] += min(c.Amount, plenty)
-		}
-	}
-	items := slices.Concat(p.Oracle.Items(), slices.Collect(maps.Keys(p.Printed)), slices.Collect(maps.Keys(p.Set.StartBalances)), p.Set.Console.Open)
+// checkNoMoneyCreated fails if the balances add up to more than the bank has. It adds up each item as its own server
+// shows it, and then each server's copy of all items. A receiver that learns late makes a sum too small, never too
+// large.
+func checkNoMoneyCreated(ev *Evidence) []finding.Finding {
+	items := slices.Concat(ev.Oracle.Items(), ev.Set.Console.Open)
+	items = slices.AppendSeq(items, maps.Keys(ev.Printed))
+	items = slices.AppendSeq(items, maps.Keys(ev.Set.StartBalances))
 	slices.Sort(items)
 	items = slices.Compact(items)
-	exceeds := func(balance func(item int64) (node string, shown *record.Printed)) (sum, total int64, created bool) {
-		var before int64
-		for _, item := range items {
-			node, b := balance(item)
-			least := max(p.had(node, item)-spent[item], 0)
-			if b != nil {
-				least = b.Balance
-			} else if p.UnknownStart[item] {
-				least = 0
-			}
-			sum, total, before = sum+least, total+p.Index.Topology.Balance(item), before+p.had(node, item)
-		}
-		return sum, total, sum > total && before <= total
+
+	var total int64
+	for _, item := range items {
+		total += ev.Set.Topology.Balance(item)
 	}
-	// Each account as its own server sees it, and then each server's copy of all accounts.
-	views := []func(int64) (string, *record.Printed){p.ownView}
-	for _, n := range p.Index.Topology.Nodes() {
-		if len(p.byNode[n.ID]) == len(items) {
-			views = append(views, func(item int64) (string, *record.Printed) { return n.ID, p.Printed[item][n.ID] })
+
+	// Each of these functions says from which node the balance of an item is taken.
+	sources := []func(item int64) string{func(item int64) string { return ownServer(ev, item) }}
+	for _, node := range ev.Set.Topology.Nodes() {
+		if showsAllItems := len(ev.byNode[node.ID]) == len(items); showsAllItems {
+			sources = append(sources, func(int64) string { return node.ID })
 		}
 	}
-	for _, view := range views {
-		if sum, total, created := exceeds(view); created {
-			f := finding.New(onboth.KindTotal, result.Fail, finding.Words("at most %d", total), finding.Number(sum), "the accounts add up to at least %d, and the bank has only %d", sum, total)
-			return []finding.Finding{f.Titled("total")}
+
+	for _, nodeOf := range sources {
+		// A sum that was too large before the set is not judged again.
+		if before, atLeast := sumBalances(ev, items, nodeOf); atLeast > total && before <= total {
+			f := finding.Fail(onboth.KindTotal).Want("at most %d", total).Got("%d", atLeast).Titled("total")
+			f.Explain("the accounts add up to at least %d, and the bank has only %d", atLeast, total)
+			return []finding.Finding{f}
 		}
 	}
 	return nil
 }
 
-// serverOf returns the server of an item's client: the items and the nodes of a cluster are in the same order.
-func (p *Evidence) serverOf(item int64) string {
-	c, ok := p.Index.Topology.Items.Cluster(item)
-	if k := item - p.Index.Topology.Items.Ranges[0].First; ok && len(p.Index.Topology.Clusters) == 1 && k < int64(len(p.Index.Topology.Clusters[c].Nodes)) {
-		return p.Index.Topology.Clusters[c].Nodes[k].ID
+// sumBalances adds up the items, each on the node that nodeOf names. It returns the sum before the set, and a lower
+// bound for the sum after it. An item that is not printed counts as if it had paid all its transfers and received
+// nothing.
+func sumBalances(ev *Evidence, items []int64, nodeOf func(item int64) string) (before, atLeast int64) {
+	debits := map[int64]int64{}
+	for position, command := range ev.Commands {
+		if ev.isValidTransfer(position) {
+			debits[command.From] += min(command.Amount, hugeBalance)
+		}
 	}
-	return ""
+
+	for _, item := range items {
+		node := nodeOf(item)
+		start := startBalanceOn(ev, node, item)
+		before += start
+
+		if printed := ev.Printed[item][node]; printed != nil {
+			atLeast += printed.Balance
+		} else if !ev.UnknownStart[item] {
+			atLeast += max(start-debits[item], 0)
+		}
+	}
+	return before, atLeast
 }
 
-// ownView returns the balance of an item on the server of its client, or where the console names no node.
-func (p *Evidence) ownView(item int64) (node string, shown *record.Printed) {
-	if b := p.Printed[item][""]; b != nil {
-		return "", b
+// serverOf returns the server of an item's client: the first item belongs to the first node, and so on. It returns ""
+// unless the bank has one cluster, with a node for the item.
+func serverOf(bank *topology.Topology, item int64) string {
+	_, exists := bank.Items.Cluster(item)
+	nodes := bank.Clusters[0].Nodes
+	position := item - bank.Items.Ranges[0].First
+	if !exists || len(bank.Clusters) != 1 || position >= int64(len(nodes)) {
+		return ""
 	}
-	return p.serverOf(item), p.Printed[item][p.serverOf(item)]
+	return nodes[position].ID
 }
 
-// ExecutedAlone passes a set without any majority if its covered transfers were executed, and no others. A
-// receiver may know of its credits or not; it cannot spend them without a consensus.
-func (j *Inspection) executedAlone() bool {
-	p := j.Console
-	if slices.ContainsFunc(p.Commands, func(c testset.Command) bool { return c.Marker() }) || len(p.Set.Problems) > 0 {
-		return false
+// ownServer returns the node whose printed balance counts for an item: the server of its client, or "" if the console
+// has printed the item without naming a node.
+func ownServer(ev *Evidence, item int64) string {
+	if ev.Printed[item][""] != nil {
+		return ""
 	}
-	paid, credits := map[int64]int64{}, map[int64]int64{}
-	for i := range p.Commands {
-		c := &p.Commands[i]
-		node, _ := p.ownView(c.From)
-		live := p.Set.Set.StartsLive(p.serverOf(c.From))
-		if p.valid(c) && live && p.had(node, c.From)-paid[c.From] >= c.Amount {
-			paid[c.From], credits[c.To] = paid[c.From]+c.Amount, credits[c.To]+c.Amount
+	return serverOf(ev.Set.Topology, item)
+}
+
+// fitsLocalExecution reports whether the balances show that each live server has executed the transfers for which its
+// client had the money, and no others. A receiver may or may not know of its credits. uncredited counts those that do
+// not.
+func fitsLocalExecution(ev *Evidence) (uncredited int, fits bool) {
+	hasFaults := slices.ContainsFunc(ev.Commands, func(command testset.Command) bool { return command.Marker() })
+	if hasFaults || len(ev.Set.Problems) > 0 {
+		return 0, false
+	}
+	paid, received := executeLocally(ev)
+
+	for _, item := range ev.Oracle.Items() {
+		server := ownServer(ev, item)
+		printed := ev.Printed[item][server]
+		withoutCredits := startBalanceOn(ev, server, item) - paid[item]
+
+		switch {
+		case printed == nil && serverIsLive(ev, item):
+			return 0, false
+		case printed == nil || printed.Balance == withoutCredits:
+			uncredited += int(min(received[item], 1))
+		case ev.UnknownStart[item] || printed.Balance != withoutCredits+received[item]:
+			return 0, false
 		}
 	}
-	uncredited := 0
-	for _, item := range p.Oracle.Items() {
-		node, b := p.ownView(item)
-		down := !p.Set.Set.StartsLive(p.serverOf(item))
-		switch own := p.had(node, item) - paid[item]; {
-		case b == nil && down, b != nil && b.Balance == own:
-			uncredited += int(min(credits[item], 1))
-		case b == nil, p.UnknownStart[item], b.Balance != own+credits[item]:
-			return false
+
+	// A copy on another server can differ from its start only by these transfers.
+	return uncredited, lists.All(ev.balances, func(printed record.Printed) bool {
+		start := startBalanceOn(ev, printed.Node, printed.Item)
+		return inRange(balanceRange{start - paid[printed.Item], start + received[printed.Item]}, printed.Balance)
+	})
+}
+
+// serverIsLive reports whether the server of an item's client is live at the start of the set.
+func serverIsLive(ev *Evidence, item int64) bool {
+	return ev.Set.Set.StartsLive(serverOf(ev.Set.Topology, item))
+}
+
+// executeLocally returns, by item, how much it pays and receives if each live server executes its client's transfers
+// alone. A client cannot spend what it receives, because that would take a consensus.
+func executeLocally(ev *Evidence) (paid, received map[int64]int64) {
+	paid, received = map[int64]int64{}, map[int64]int64{}
+	for position, command := range ev.Commands {
+		sender := command.From
+		left := startBalanceOn(ev, ownServer(ev, sender), sender) - paid[sender]
+
+		if ev.isValidTransfer(position) && serverIsLive(ev, sender) && left >= command.Amount {
+			paid[sender] += command.Amount
+			received[command.To] += command.Amount
 		}
 	}
-	// A copy on another server has no more than what these transfers did.
-	for _, b := range p.balances {
-		if had := p.had(b.Node, b.Item); b.Balance < had-paid[b.Item] || b.Balance > had+credits[b.Item] {
-			return false
-		}
-	}
-	// The rows and the reads are judged as they are; the witness of a replicated bank does not apply.
-	j.Findings = slices.DeleteFunc(j.Findings, func(f finding.Finding) bool { return f.Kind == onboth.KindPredictedBalance || f.Kind.AboutWitness() })
-	j.Findings = append(j.Findings, finding.New(KindLocalExecution, result.Pass, finding.Words("covered transfers, executed alone"), finding.Words("as the course says"), "").Titled("execution: local"))
-	j.Skip(gap.LocalCredits, uncredited)
-	return !slices.ContainsFunc(j.Findings, finding.Fails)
+	return paid, received
 }

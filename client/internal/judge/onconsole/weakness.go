@@ -2,63 +2,84 @@ package onconsole
 
 import (
 	"maps"
+	"slices"
 
-	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// Weakness is a wrong bank that passes a set if only its final balances are seen, as those of a console are.
+// Weakness describes a wrong bank that passes a set if only its final balances are seen, as on a console. It continues
+// the sentence "The set passes with a bank that".
 type Weakness string
 
-// The weaknesses, as the end of a sentence.
 const (
-	passesIdle  Weakness = "does nothing"
-	passesTwice Weakness = "executes every transfer twice"
+	doesNothing   Weakness = "does nothing"
+	executesTwice Weakness = "executes every transfer twice"
 )
 
-// Weaknesses tests a set. blank is its record without results: the commands, the bank, the rules and any kept
-// balances. after are the balances that a right bank has then, as the next set's StartBalances.
-func Weaknesses(blank *record.Set, verdict func(*record.Set) result.Verdict) (list []Weakness, after map[int64]int64) {
-	set := *blank
-	set.Console = &record.Console{OneReplica: true}
-	p, err := printedBy(&set)
+// Weaknesses tests whether a set is too easy: it gives the final balances of two wrong banks to judge, and returns the
+// first that passes. blank is the record of the set without results. after has the balances that a correct bank ends
+// with, which the next set starts from if balances are kept.
+func Weaknesses(blank *record.Set, judge func(*record.Set) result.Verdict) (found []Weakness, after map[int64]int64) {
+	ev, err := gather(withFinalBalances(blank, nil))
 	if err != nil {
 		return nil, blank.StartBalances
 	}
-	execute := func(times int) map[int64]int64 {
-		balances := map[int64]int64{}
-		for _, item := range p.Oracle.Items() {
-			balances[item] = set.StartBalance(item)
-		}
-		for i := range set.Set.Commands {
-			for c, n := &set.Set.Commands[i], 0; n < times && p.valid(c) && !p.Oracle.LacksQuorum(i) && balances[c.From] >= c.Amount; n++ {
-				balances[c.From], balances[c.To] = balances[c.From]-c.Amount, balances[c.To]+c.Amount
-			}
-		}
-		return balances
-	}
-	passes := func(balances map[int64]int64) bool {
-		set.Console = &record.Console{OneReplica: true, Read: len(balances)}
-		for _, item := range p.Oracle.Items() {
-			set.Console.Balances = append(set.Console.Balances, record.Printed{Item: item, Balance: balances[item]})
-		}
-		// Mostly there is no witness. To say why, or to try every way in which LF can fail nodes, takes seconds.
-		found, err := searchPrinted(&set, func(v *Evidence) *Solution { return v.solve(probeSteps) })
-		if !set.Rules.LocalExecution && (err != nil || found.Best.distance > 0) {
-			return false
-		}
-		return verdict(&set) == result.Pass
-	}
-	transfers := lists.Count(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Transfer })
+
 	after = map[int64]int64{}
 	maps.Copy(after, blank.StartBalances)
-	maps.Copy(after, execute(1))
-	if idle := execute(0); transfers > 0 && passes(idle) {
-		list = append(list, passesIdle)
-	} else if transfers > 0 && passes(execute(2)) {
-		list = append(list, passesTwice)
+	maps.Copy(after, executeEachTransfer(ev, 1))
+
+	passes := func(balances map[int64]int64) bool {
+		set := withFinalBalances(blank, balances)
+
+		// Mostly there is no witness. The judge would take seconds to say why, so try a short search first.
+		probed, err := gatherAndSolve(set, withSteps(probeSteps))
+		hasWitness := err == nil && probed.Best.explainsAll()
+		mayPass := hasWitness || set.Rules.LocalExecution
+		return mayPass && judge(set) == result.Pass
 	}
-	return list, after
+
+	isTransfer := func(command testset.Command) bool { return command.Kind == testset.Transfer }
+	switch {
+	case !slices.ContainsFunc(ev.Commands, isTransfer):
+	case passes(executeEachTransfer(ev, 0)):
+		found = []Weakness{doesNothing}
+	case passes(executeEachTransfer(ev, 2)):
+		found = []Weakness{executesTwice}
+	}
+	return found, after
+}
+
+// withFinalBalances returns a copy of a set whose console has printed these balances, by item, and nothing else.
+func withFinalBalances(blank *record.Set, balances map[int64]int64) *record.Set {
+	set := *blank
+	set.Console = &record.Console{OneReplica: true, Read: len(balances)}
+	for _, item := range slices.Sorted(maps.Keys(balances)) {
+		set.Console.Balances = append(set.Console.Balances, record.Printed{Item: item, Balance: balances[item]})
+	}
+	return &set
+}
+
+// executeEachTransfer returns the final balances of a bank that executes each valid transfer with a majority a number
+// of times, as long as the sender has the money.
+func executeEachTransfer(ev *Evidence, times int) map[int64]int64 {
+	balances := map[int64]int64{}
+	for _, item := range ev.Oracle.Items() {
+		balances[item] = ev.Set.StartBalance(item)
+	}
+
+	for position, command := range ev.Commands {
+		if !ev.isValidTransfer(position) || ev.Oracle.LacksQuorum(position) {
+			continue
+		}
+		for range times {
+			if balances[command.From] >= command.Amount {
+				balances[command.From] -= command.Amount
+				balances[command.To] += command.Amount
+			}
+		}
+	}
+	return balances
 }

@@ -11,7 +11,7 @@ import (
 
 func TestASearchThatRanOutIsUnknown(t *testing.T) {
 	v := &Evidence{Set: &record.Set{}, Index: &indexed.Index{}}
-	if open := v.unsettled(&Solution{Unsettled: []*witness.Problem{{}}}); len(open) != 1 || open[0].Verdict != result.Unknown {
+	if open := searchGaveUp(v, &Solution{Unsettled: []*witness.Problem{{}}}); open.Verdict != result.Unknown {
 		t.Errorf("a search that ran out gives %+v", open)
 	}
 }

@@ -4,61 +4,77 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
-	"paxbank/client/oracle"
-	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
-// Contention counts by the answers of nodes.
-func (f *Evidence) Contention() (c onboth.Contention) {
-	for i, call := range f.Index.CallOfCommand {
-		switch {
-		case call == nil || call.Command.Kind != testset.Transfer || f.Predicted == nil || f.Strict.LacksQuorum(i):
-		case call.Outcome == outcome.Committed:
-			c.Committed++
-		case f.Strict.MayBeLocked(i) && call.Outcome.GivenUp():
-			// Such an answer may also stand for a lack of money.
-			if c.Locked++; !f.Strict.Commands[i].Allows(outcome.InsufficientFunds, 0) {
-				c.Certain++
-			}
-		}
-	}
-	return c
-}
+// Check gathers the evidence of a set that ran on nodes, and runs all checks on it. historySteps limits the search for
+// a serial order of the calls; 0 leaves that check out.
+func Check(set *record.Set, historySteps int) (*Evidence, finding.Results) {
+	ev := Gather(set)
 
-// Predict returns the prediction that the outcomes of a set are compared with, or nil if there is none.
-func Predict(set *record.Set) *oracle.Expectation {
-	f := Gather(set)
-	if f.predict() != nil {
-		return nil
-	}
-	return f.Predicted.Oracle
-}
-
-// Check enters the findings of the invariants and of the prediction. history limits the search for a serial order.
-func Check(j *finding.Sheet, history int) *Evidence {
-	f := Gather(j.Set)
-	f.historyBudget = history
-	if j.Set.Set.Midflight() {
-		j.Findings = f.midflight()
+	var results finding.Results
+	if set.Set.Midflight() {
+		results.Findings = checkMidflightSet(ev, historySteps)
 	} else {
-		f.checkOrderEarly()
-		predicted := f.oracle() // the invariants use it
-		j.Findings = slices.Concat(f.invariants(), predicted)
-		f.excuseDelay(j.Findings)
+		ev, results.Findings = checkOrdinarySet(ev, historySteps)
 	}
-	if indexed.FoundStuck(j.Set) {
-		f.Fair = nil // the timeouts were the bank's fault, so they excuse no row of the expected file
+
+	// The last two checks cover the nodes that may lag. They search, and their findings are harder to follow. So they
+	// run only if no simpler check has failed.
+	if results.Verdict() != result.Fail {
+		results.Add(checkNoCommitLost(ev)...)
 	}
-	if finding.VerdictOf(j.Findings) != result.Fail {
-		j.Findings = append(j.Findings, f.lostCommits()...)
+	if results.Verdict() != result.Fail {
+		results.Merge(checkStatesOfAllNodes(ev))
 	}
-	if finding.VerdictOf(j.Findings) != result.Fail {
-		judgeStates(j, f)
+	return ev, results
+}
+
+// checkOrdinarySet checks a set whose faults happen between requests. The oracle can predict such a set. The evidence
+// that is returned has the prediction.
+func checkOrdinarySet(ev *Evidence, historySteps int) (*Evidence, []finding.Finding) {
+	// The serial order is checked first where possible, so that a large set does not need the memory of the search and
+	// of the prediction at once.
+	var serialOrder []finding.Finding
+	orderNeedsPrediction := hasUnclearOutcomes(ev)
+	if !orderNeedsPrediction {
+		serialOrder = checkSerialOrder(ev, historySteps)
 	}
-	return f
+	ev, whyNoPrediction := withPrediction(ev)
+	if orderNeedsPrediction {
+		serialOrder = checkSerialOrder(ev, historySteps)
+	}
+
+	findings := append(checkInvariants(ev), serialOrder...)
+	if whyNoPrediction != nil {
+		findings = append(findings, onboth.NotComparable(whyNoPrediction))
+	} else {
+		findings = append(findings, checkPredictedOutcomes(ev)...)
+		findings = append(findings, checkWeakReads(ev, historySteps)...)
+		findings = append(findings, checkPredictedBalances(ev, ev.Predicted.Oracle)...)
+	}
+
+	excuseSlowClusters(ev, findings)
+	return ev, findings
+}
+
+// checkInvariants runs the checks that every correct bank passes in every set, except the search for a serial order.
+func checkInvariants(ev *Evidence) []finding.Finding {
+	return slices.Concat(
+		onboth.CheckProblems(ev.Set),
+		checkNoNodeExited(ev),
+		checkNoProtocolViolation(ev),
+		checkReplicatedBeforeAnswer(ev),
+		checkLiveNodesAnswered(ev),
+		checkOutcomesKnown(ev),
+		checkBalancesMatchCommits(ev),
+		checkMoves(ev),
+		checkReplicasAgree(ev),
+		checkNoOverdraft(ev),
+		checkNothingLeftOpen(ev),
+		checkFinalReads(ev),
+		checkPerformanceCounters(ev),
+	)
 }

@@ -7,92 +7,133 @@ import (
 	"paxbank/client/internal/judge/blocking"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// cleanEnd checks that the live replicas of clusters with a majority keep no more of two-phase commits than the rule of
-// package blocking allows.
-func (f *Evidence) cleanEnd() []finding.Finding {
-	var out []finding.Finding
-	for c := range f.Index.NodesOfCluster {
-		if !f.HasQuorum[c] {
+// checkNothingLeftOpen checks that the current nodes of clusters with a quorum have no locks, undo records or open
+// transfers at the end. They may keep only what a blocked two-phase commit needs.
+func checkNothingLeftOpen(ev *Evidence) (findings []finding.Finding) {
+	for cluster, hasQuorum := range ev.HasQuorum {
+		if !hasQuorum {
 			continue
 		}
-		for _, n := range f.CurrentNodes(c) {
-			out = append(out, f.cleanNode(c, n)...)
+		for _, node := range ev.CurrentNodes(cluster) {
+			findings = append(findings, checkLeftoversOn(ev, cluster, node)...)
 		}
 	}
-	return append(out, f.keptDebits()...)
+	return append(findings, checkSendersPaidBack(ev)...)
 }
 
-// leftover is one count of a node's Status, with its limit.
+// leftover is one count that a node reports in its status, with the highest count that is allowed.
 type leftover struct {
-	what        finding.Leftover
-	count, most int
+	what           finding.Leftover
+	count, allowed int
 }
 
-func (f *Evidence) cleanNode(cluster int, n *record.Node) []finding.Finding {
-	if max(n.Locks, n.UndoRecords, n.Prepared, n.Decided) == 0 {
-		nothing := finding.Words("nothing left")
-		return []finding.Finding{finding.New(KindCleanEnd, result.Pass, nothing, nothing, "").OnNode(n.ID)}
+// checkLeftoversOn returns a finding for each kind of leftover that a node reports, or one pass if it reports none.
+func checkLeftoversOn(ev *Evidence, cluster int, node *record.Node) (findings []finding.Finding) {
+	if max(node.Locks, node.UndoRecords, node.Prepared, node.Decided) == 0 {
+		return []finding.Finding{finding.Pass(KindCleanEnd).Want("nothing left").Got("nothing left").OnNode(node.ID)}
 	}
 
-	var out []finding.Finding
-	for _, left := range f.leftovers(cluster, n) {
+	for _, left := range leftoversOn(ev, cluster, node) {
 		if left.count > 0 {
-			out = append(out, checkLeftover(n, left))
+			findings = append(findings, checkLeftover(node, left))
 		}
 	}
-	return out
+	return findings
 }
 
-// leftovers returns the counts of a node with their limits. Where the node names all that it counts, the names decide:
-// one lock that may stay on item 1 does not excuse a lock on item 2.
-func (f *Evidence) leftovers(cluster int, n *record.Node) []leftover {
-	limits := f.limits(cluster)
-	locks := len(limits.Locked)
-	if len(n.LockTable) == n.Locks {
-		locks = lists.Count(n.LockTable, func(l record.Lock) bool { return limits.Locked[l.Item] })
+// leftoversOn returns the four counts that a node reports, each with the highest count that is allowed.
+func leftoversOn(ev *Evidence, cluster int, node *record.Node) []leftover {
+	limits := ev.unfinished().limits(cluster)
+
+	// If the node names its locks, the names decide: a lock that may stay on item 1 does not excuse one on item 2.
+	allowedLocks := len(limits.Locked)
+	if namesAllLocks := len(node.LockTable) == node.Locks; namesAllLocks {
+		allowedLocks = lists.Count(node.LockTable, func(lock record.Lock) bool { return limits.Locked[lock.Item] })
 	}
 
-	logged := inDoubt(n)
-	waiting := lists.Count(logged.rows, func(row record.LogRow) bool { return f.MayStayPrepared(cluster, row) })
-	if f.hidesTransfers(cluster) {
-		// The calls of this set give no limit. Under the strict rules only a prepared transfer keeps a lock, so the log does.
-		locks, limits = math.MaxInt, blocking.Limits{Prepared: math.MaxInt, UndoRecords: math.MaxInt, Decided: math.MaxInt}
-		if !f.Index.Lenient() && logged.complete && len(n.Log) > 0 {
-			locks, limits.UndoRecords = waiting, waiting
+	prepared := preparedOn(node)
+	blocked := lists.Count(prepared.entries, func(entry record.LogRow) bool {
+		return ev.MayStayPrepared(cluster, entry)
+	})
+
+	if mayKeepUnlistedTransfers(ev, cluster) {
+		// The calls of this set give no limit then.
+		limits = blocking.Limits{Prepared: math.MaxInt, UndoRecords: math.MaxInt, Decided: math.MaxInt}
+		allowedLocks = math.MaxInt
+
+		// But under the strict rules only a prepared transfer keeps a lock, so a complete log gives one.
+		if !ev.Index.Lenient() && prepared.allLogged && len(node.Log) > 0 {
+			limits.UndoRecords = blocked
+			allowedLocks = blocked
 		}
 	}
-	if logged.complete {
-		limits.Prepared = min(limits.Prepared, waiting)
+	if prepared.allLogged {
+		limits.Prepared = min(limits.Prepared, blocked)
 	}
 
 	return []leftover{
-		{leftUndoRecords, n.UndoRecords, limits.UndoRecords},
-		{leftPrepared, n.Prepared, limits.Prepared},
-		{leftDecided, n.Decided, limits.Decided},
-		{LeftLocks, n.Locks, locks},
+		{leftUndoRecords, node.UndoRecords, limits.UndoRecords},
+		{leftPrepared, node.Prepared, limits.Prepared},
+		{leftDecided, node.Decided, limits.Decided},
+		{LeftLocks, node.Locks, allowedLocks},
 	}
 }
 
-func checkLeftover(n *record.Node, left leftover) finding.Finding {
-	seen := finding.Number(left.count)
-	if left.count <= left.most {
-		c := finding.New(KindCleanEnd, result.Pass, finding.Words("<=%d", left.count), seen, "waits for a cluster that is out of reach")
-		c.Leftover = left.what
-		return c.OnNode(n.ID)
+// checkLeftover compares one count of a node with its limit.
+func checkLeftover(node *record.Node, left leftover) finding.Finding {
+	if left.count <= left.allowed {
+		f := finding.Pass(KindCleanEnd).Want("<=%d", left.count).Got("%d", left.count).OnNode(node.ID)
+		f.Leftover = left.what
+		f.Explain("waits for a cluster that is out of reach")
+		return f
 	}
 
-	c := finding.New(KindCleanEnd, result.Fail, finding.Number(left.most), seen,
-		"%s on %s: %d left, want %d: invariant clean end, a finished transfer leaves nothing behind", left.what, n.ID, left.count, left.most)
-	c.Leftover, c.Nodes = left.what, []string{n.ID}
-	c.Rule = "C and A leave no undo record, and an idle bank has no locks and nothing prepared or decided"
-	if left.what == LeftLocks {
-		items := sentence.FirstFew(n.LockTable, finding.MaxListed, func(l record.Lock) string { return fmt.Sprint(l.Item) })
-		c.Add("%s", sentence.Claimed(items != "", " (items %s)", items))
+	f := finding.Fail(KindCleanEnd).Want("%d", left.allowed).Got("%d", left.count).OnNode(node.ID)
+	f.Leftover = left.what
+	f.Nodes = []string{node.ID}
+	f.Rule = "C and A leave no undo record, and an idle bank has no locks and nothing prepared or decided"
+	f.Explain("%s on %s: %d left, want %d: invariant clean end, a finished transfer leaves nothing behind",
+		left.what, node.ID, left.count, left.allowed)
+
+	if left.what == LeftLocks && len(node.LockTable) > 0 {
+		lockedItem := func(lock record.Lock) string { return fmt.Sprint(lock.Item) }
+		f.Add(" (items %s)", sentence.FirstFew(node.LockTable, finding.MaxListed, lockedItem))
 	}
-	return c.OnNode(n.ID)
+	return f
+}
+
+// checkSendersPaidBack fails for each sender that still lacks the money of a transfer which cannot have committed. That
+// shows a coordinator that has not aborted, even if its nodes report no counts.
+func checkSendersPaidBack(ev *Evidence) (findings []finding.Finding) {
+	if ev.Timely == nil {
+		return nil // in a mid-flight set, the participant may have voted before it failed
+	}
+
+	for position, call := range ev.Index.Calls {
+		senderIsDebited := ev.InferredOutcomes[call] == outcome.Committed
+		if !senderIsDebited || ev.Timely.MayCommit(position) {
+			continue
+		}
+
+		command := &call.Command
+		coordinator, _ := ev.Index.OwnerAtEnd(command.From)
+		node := ev.MostAdvanced[coordinator]
+		if node == nil || !ev.MayKeep(coordinator, call).MustDecide {
+			continue
+		}
+
+		f := finding.Fail(KindCleanEnd).Want("aborted").Got("debited").OnNode(node.ID)
+		f.Leftover = leftPrepared
+		f.Nodes = []string{node.ID}
+		f.Rule = sentence.RuleAbort
+		f.Explain("line %d %s cannot commit, but item %s on %s still lacks the money: the transfer must be aborted",
+			command.Line, command.Text, ev.Set.Topology.ItemName(command.From), node.ID)
+		findings = append(findings, f)
+	}
+	return finding.Limit(findings, "senders without their money")
 }

@@ -5,46 +5,44 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 )
 
-// contract reports answers and behaviour of nodes that docs/reference/protocol.md forbids. The
-// runner records each violation, since a client that retries would hide most of them.
-// Nodes with the same violation share one check.
-func (f *Evidence) contract() []finding.Finding {
-	var out []finding.Finding
-	type key struct{ call, field, rule string }
-	at := map[key]int{}
-	var groups [][]*outcome.Violation
-	for i := range f.Set.Violations {
-		v := &f.Set.Violations[i]
-		k := key{v.Call, v.Field, v.Rule}
-		j, known := at[k]
-		if !known {
-			j = len(groups)
-			at[k], groups = j, append(groups, nil)
-		}
-		groups[j] = append(groups[j], v)
+// checkNoProtocolViolation fails for each way in which nodes have violated docs/reference/protocol.md. The runner
+// records every violation, because a client that retries would hide most of them. Nodes that break the same rule in the
+// same field of the same call share one finding.
+func checkNoProtocolViolation(ev *Evidence) (findings []finding.Finding) {
+	sameMistake := func(v outcome.Violation) [3]string { return [3]string{v.Call, v.Field, v.Rule} }
+	for _, violations := range lists.GroupBy(ev.Set.Violations, sameMistake) {
+		findings = append(findings, violationFinding(ev, violations))
 	}
-	for _, list := range groups {
-		v, count := list[0], 0
-		var nodes []string
-		for _, one := range list {
-			count += one.Count
-			nodes = lists.Including(nodes, one.Node)
-		}
-		ids := strings.Join(nodes, ",")
-		times := sentence.Claimed(count > 1, " (%d times)", count)
-		c := finding.New(KindContract, result.Fail, finding.Words("as in docs/reference/protocol.md"), finding.Words("violated"), "%s of %s, field %s: %s%s", v.Call, ids, v.Field, v.Got, times).Titled("%s@%s", v.Call, ids)
-		c.Violation, c.Nodes, c.Rule, c.Difference = v, nodes, v.Rule, finding.Say("%s: %s: got %s", v.Node, v.Field, v.Got)
-		if i := f.Index.CallOfViolation(v); i >= 0 {
-			c = c.OnCommand(&f.Set.Calls[i].Command)
-			c.Add(", first on line %d, %s", c.Command.Line, c.Command.Text)
-		}
-		c.Add("; docs/reference/protocol.md: %s", v.Rule)
-		out = append(out, c)
+	return finding.Limit(findings, "kinds of protocol violations")
+}
+
+// violationFinding returns the failed finding for violations of one rule. The first violation serves as the example.
+func violationFinding(ev *Evidence, violations []outcome.Violation) finding.Finding {
+	var nodes []string
+	times := 0
+	for _, violation := range violations {
+		nodes = lists.Including(nodes, violation.Node)
+		times += violation.Count
 	}
-	return finding.Limit(out, "kinds of protocol violations")
+	first, nodeList := &violations[0], strings.Join(nodes, ",")
+
+	f := finding.Fail(KindContract).Want("as in docs/reference/protocol.md").Got("violated")
+	f.Violation = first
+	f.Nodes = nodes
+	f.Rule = first.Rule
+	f.Difference = finding.Say("%s: %s: got %s", first.Node, first.Field, first.Got)
+
+	f.Explain("%s of %s, field %s: %s", first.Call, nodeList, first.Field, first.Got)
+	if times > 1 {
+		f.Add(" (%d times)", times)
+	}
+	if call := ev.Index.CallOfViolation(first); call >= 0 {
+		f = f.OnCommand(&ev.Set.Calls[call].Command)
+		f.Add(", first on line %d, %s", f.Command.Line, f.Command.Text)
+	}
+	f.Add("; docs/reference/protocol.md: %s", first.Rule)
+	return f.Titled("%s@%s", first.Call, nodeList)
 }

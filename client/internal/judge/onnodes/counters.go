@@ -7,129 +7,136 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// counters compares the counters that nodes report (Inspect.Performance) with what the
-// test driver sent and received. The call is not graded, so a wrong counter costs no
-// points. It is reported as a remark, for readers who want to use the figures of the
-// node.
-//
-// Counters are compared only if they must match: no node failed or recovered,
-// since it may then restart its counters; the bank was reset before the set; every node
-// answered and reports counters; and they are not all zero. Nodes may count more answers
-// than the driver received, because an answer can be lost and requested again, but never
-// more than the driver sent.
-func (f *Evidence) counters() []finding.Finding {
-	if f.Set.StartBalances != nil || len(f.Set.Crashed) > 0 || len(f.Set.Problems) > 0 {
+// checkPerformanceCounters compares the counters that nodes report (Inspect.Performance) with what the client has sent
+// and received. The counters are not graded, so a wrong one is only a remark, for readers who want to use its figures.
+func checkPerformanceCounters(ev *Evidence) (remarks []finding.Finding) {
+	nodes := slices.Concat(ev.Index.NodesOfCluster...)
+	if !countersMustMatch(ev.Set, nodes) {
 		return nil
 	}
-	// A node may count moves of items as transactions, or not.
-	if slices.ContainsFunc(f.Set.Set.Commands, func(c testset.Command) bool { return c.Marker() || c.Step != nil || c.Kind == testset.Move }) {
-		return nil
+
+	for _, answer := range []outcome.Outcome{outcome.Committed, outcome.InsufficientFunds, outcome.Aborted} {
+		remarks = append(remarks, checkCountOfAnswers(ev.Set, nodes, answer)...)
 	}
-	var reported record.Counters
-	counted := map[outcome.Outcome]*uint64{outcome.Committed: &reported.Committed, outcome.InsufficientFunds: &reported.InsufficientFunds, outcome.Aborted: &reported.Aborted}
-	for _, nodes := range f.Index.NodesOfCluster {
-		for _, s := range nodes {
-			if s.Counters == nil || !s.Complete() {
-				return nil
-			}
-			for o, sum := range counted {
-				*sum += count(s, o)
-			}
-			reported.Reads += s.Counters.Reads
-			reported.Slowest = max(reported.Slowest, s.Counters.Slowest)
-			reported.LockHeld = max(reported.LockHeld, s.Counters.LockHeld)
-		}
+
+	var slowest, longestLock record.Duration
+	for _, node := range nodes {
+		slowest = max(slowest, node.Counters.Slowest)
+		longestLock = max(longestLock, node.Counters.LockHeld)
 	}
-	if reported == (record.Counters{Slowest: reported.Slowest, LockHeld: reported.LockHeld}) {
-		return nil // all counters are zero
-	}
-	var remarks []finding.Finding
-	remark := func(what, want, got, format string, args ...any) {
-		c := finding.New(kindCounters, result.Pass, finding.Words("%s", want), finding.Words("%s", got), format, args...).Titled("%s", what)
-		c.Remark = true
-		remarks = append(remarks, c)
-	}
-	for _, o := range []outcome.Outcome{outcome.Committed, outcome.InsufficientFunds, outcome.Aborted} {
-		received, sent, sure := f.answered(o)
-		reported, name := *counted[o], "performance "+string(o)
-		switch {
-		case reported < received:
-			remark(name, fmt.Sprintf(">=%d", received), fmt.Sprint(reported),
-				"the nodes together count %d answers %s (Performance), but the client received %d: the counters are wrong%s", reported, o, received, f.countsByNode(o))
-		case sure && reported > sent:
-			remark(name, fmt.Sprintf("<=%d", sent), fmt.Sprint(reported),
-				"the nodes together count %d answers %s (Performance), but the client sent at most %d requests that can have this outcome: the counters are wrong%s", reported, o, sent, f.countsByNode(o))
-		}
-	}
-	took := f.Set.Ended - f.Set.Started
-	for _, k := range []struct {
-		what     string
-		reported time.Duration
-	}{{"latency", time.Duration(reported.Slowest)}, {"lock hold", time.Duration(reported.LockHeld)}} {
-		if took > 0 && k.reported > took+took/10+clockSlack {
-			remark("performance "+k.what, "<="+took.Round(time.Millisecond).String(), k.reported.String(),
-				"a node reports a maximum %s of %s (Performance), but the whole set, reset included, took %s", k.what, k.reported, took.Round(time.Millisecond))
-		}
-	}
-	return remarks
+	remarks = append(remarks, checkLongestTime(ev.Set, "latency", time.Duration(slowest))...)
+	return append(remarks, checkLongestTime(ev.Set, "lock hold", time.Duration(longestLock))...)
 }
 
-// clockSlack is the tolerated difference between the clocks of a node and of the test
-// driver over a set, in addition to a tenth of its duration.
-const clockSlack = 100 * time.Millisecond
+// countersMustMatch reports whether the nodes have counters, and these have to cover exactly the calls of the set.
+func countersMustMatch(set *record.Set, nodes []*record.Node) bool {
+	wasReset := set.StartBalances == nil
+	ranSmoothly := len(set.Crashed) == 0 && len(set.Problems) == 0
 
-// answered counts the calls that were answered with an outcome, and the requests that
-// were sent for them. sure is false if more requests may have been sent than are
-// recorded.
-func (f *Evidence) answered(o outcome.Outcome) (received, sent uint64, sure bool) {
-	sure = true
-	for i := range f.Set.Calls {
-		c := &f.Set.Calls[i]
-		if c.Resolved || !c.Outcome.Definite() {
-			sure = false // answered late, or to Resolve
+	// A node may restart its counters after a fault, and it may or may not count a move as a transaction.
+	hasFaultsOrMoves := slices.ContainsFunc(set.Set.Commands, func(c testset.Command) bool {
+		return c.Marker() || c.Step != nil || c.Kind == testset.Move
+	})
+	allReport := lists.All(nodes, func(node *record.Node) bool { return node.Counters != nil && node.Complete() })
+	if !wasReset || !ranSmoothly || hasFaultsOrMoves || !allReport {
+		return false
+	}
+
+	// If all counters are 0, the bank does not keep any.
+	return slices.ContainsFunc(nodes, func(node *record.Node) bool {
+		counters := node.Counters
+		return max(counters.Committed, counters.InsufficientFunds, counters.Aborted, counters.Reads) > 0
+	})
+}
+
+// checkCountOfAnswers returns a remark if the nodes count too few or too many answers with an outcome. They may count
+// more than the client has received, because an answer can be lost and requested again. They may not count more than
+// the client has sent.
+func checkCountOfAnswers(set *record.Set, nodes []*record.Node, answer outcome.Outcome) []finding.Finding {
+	var counted uint64
+	var byNode []string
+	for _, node := range nodes {
+		if count := countOf(node.Counters, answer); count > 0 {
+			counted += count
+			byNode = append(byNode, fmt.Sprintf("%s: %d", node.ID, count))
+		}
+	}
+
+	f := finding.Remark(kindCounters).Got("%d", counted).Titled("performance %s", answer)
+	f.Explain("the nodes together count %d answers %s (Performance), but the client ", counted, answer)
+
+	switch received, sent, sentIsExact := clientCounts(set, answer); {
+	case counted < received:
+		f = f.Want(">=%d", received)
+		f.Add("received %d", received)
+	case sentIsExact && counted > sent:
+		f = f.Want("<=%d", sent)
+		f.Add("sent at most %d requests that can have this outcome", sent)
+	default:
+		return nil
+	}
+
+	f.Add(": the counters are wrong")
+	if len(byNode) > 0 {
+		f.Add("; %s", strings.Join(byNode, ", "))
+	}
+	return []finding.Finding{f}
+}
+
+// countOf returns a node's counter for Committed, InsufficientFunds or Aborted.
+func countOf(counters *record.Counters, answer outcome.Outcome) uint64 {
+	switch answer {
+	case outcome.Committed:
+		return counters.Committed
+	case outcome.InsufficientFunds:
+		return counters.InsufficientFunds
+	}
+	return counters.Aborted
+}
+
+// clientCounts returns how many answers with an outcome the client has received, and how many requests it has sent
+// that can have had this outcome. sentIsExact is false if it may have sent more than the record shows.
+func clientCounts(set *record.Set, answer outcome.Outcome) (received, sent uint64, sentIsExact bool) {
+	sentIsExact = true
+	for i := range set.Calls {
+		call := &set.Calls[i]
+		if answeredLate := call.Resolved || !call.Outcome.Definite(); answeredLate {
+			sentIsExact = false
 			continue
 		}
-		if c.Outcome == o {
+
+		if call.Outcome == answer {
 			received++
 		}
-		// An aborted transfer may be sent again and end with another outcome.
-		if c.Outcome == o || o == outcome.Aborted && c.Kind != "read" {
-			sent += uint64(max(c.Attempts, 1))
+		// An aborted transfer may be sent again, and then end with another outcome.
+		mayHaveBeenAborted := answer == outcome.Aborted && call.Kind != "read"
+		if call.Outcome == answer || mayHaveBeenAborted {
+			sent += uint64(max(call.Attempts, 1))
 		}
 	}
-	return received, sent, sure
+	return received, sent, sentIsExact
 }
 
-// count returns how many answers with an outcome a node has counted.
-func count(s *record.Node, o outcome.Outcome) uint64 {
-	switch o {
-	case outcome.Committed:
-		return s.Counters.Committed
-	case outcome.InsufficientFunds:
-		return s.Counters.InsufficientFunds
-	}
-	return s.Counters.Aborted
-}
+// clockSlack is how far the clocks of a node and of the client may drift apart in a set, besides a tenth of its
+// duration.
+const clockSlack = 100 * time.Millisecond
 
-// countsByNode lists how many answers with an outcome each node counts: "; n1: 3, n4:
-// 2".
-func (f *Evidence) countsByNode(o outcome.Outcome) string {
-	var parts []string
-	for _, nodes := range f.Index.NodesOfCluster {
-		for _, s := range nodes {
-			if n := count(s, o); n > 0 {
-				parts = append(parts, fmt.Sprintf("%s: %d", s.ID, n))
-			}
-		}
+// checkLongestTime returns a remark if the longest time that a node reports for something is longer than the whole set.
+func checkLongestTime(set *record.Set, what string, longest time.Duration) []finding.Finding {
+	duration := set.Ended - set.Started
+	if duration <= 0 || longest <= duration+duration/10+clockSlack {
+		return nil
 	}
-	if len(parts) == 0 {
-		return ""
-	}
-	return "; " + strings.Join(parts, ", ")
+
+	rounded := duration.Round(time.Millisecond)
+	f := finding.Remark(kindCounters).Want("<=%s", rounded).Got("%s", longest).Titled("performance %s", what)
+	f.Explain("a node reports a maximum %s of %s (Performance), but the whole set, reset included, took %s",
+		what, longest, rounded)
+	return []finding.Finding{f}
 }

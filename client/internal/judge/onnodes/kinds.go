@@ -8,34 +8,64 @@ import (
 	"paxbank/client/testset"
 )
 
-const stateRule = "every node shows a state that it could have reached in one execution of the set"
-
-const commitRule = "a fault can let nodes lag, but a committed transfer stays on the node that has executed it"
-
-// The checks of nodes.
+// The invariants that only nodes can show.
 var (
-	KindSituation        = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckSituation}
-	KindContract         = &finding.Kind{Source: result.SourceInvariant, Name: "contract", UnderAnyRules: true}
-	KindReplication      = &finding.Kind{Source: result.SourceInvariant, Name: "replication"}
-	kindReachable        = &finding.Kind{Source: result.SourceInvariant, Name: "reachable"}
-	kindResolved         = &finding.Kind{Source: result.SourceInvariant, Name: "resolved"}
+	// KindContract: answers follow docs/reference/protocol.md.
+	KindContract = &finding.Kind{Source: result.SourceInvariant, Name: "contract", UnderAnyRules: true}
+	// KindReplication: a majority can know of a transfer before it is answered.
+	KindReplication = &finding.Kind{Source: result.SourceInvariant, Name: "replication"}
+	// kindReachable: every live node reports its state at the end.
+	kindReachable = &finding.Kind{Source: result.SourceInvariant, Name: "reachable"}
+	// kindResolved: every transfer has a known outcome at the end.
+	kindResolved = &finding.Kind{Source: result.SourceInvariant, Name: "resolved"}
+	// KindCommittedBalance: an item's balance matches the committed transfers.
 	KindCommittedBalance = &finding.Kind{Source: result.SourceInvariant, Name: "balance"}
-	KindAgreement        = &finding.Kind{Source: result.SourceInvariant, Name: "agreement"}
-	KindCleanEnd         = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckCleanEnd}
-	KindAuditRead        = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
-	KindAuditUnanswered  = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
-	kindCounters         = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
-	KindSerialisable     = &finding.Kind{Source: result.SourceInvariant, Name: "serialisable"}
-	KindProgress         = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProgress}
-	KindState            = &finding.Kind{Source: result.SourceInvariant, Name: "state", Rule: stateRule}
-	KindLostCommit       = &finding.Kind{Source: result.SourceInvariant, Name: "state", Rule: commitRule}
-	kindValue            = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckValue, SameAs: onboth.KindOutcome}
-	KindLevels           = &finding.Kind{Source: result.SourceOracle, Name: "levels"}
+	// KindAgreement: the live replicas of a cluster have the same state.
+	KindAgreement = &finding.Kind{Source: result.SourceInvariant, Name: "agreement"}
+	// KindCleanEnd: no lock or undecided transfer is left at the end.
+	KindCleanEnd = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckCleanEnd}
+	// KindAuditRead: a read at the end returns the balance that the nodes report.
+	KindAuditRead = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
+	// KindAuditUnanswered: the reads at the end are answered.
+	KindAuditUnanswered = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
+	// kindCounters: the performance counters of the nodes match what the client has seen.
+	kindCounters = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
+	// KindSerialisable: one serial order that respects real time explains all answers.
+	KindSerialisable = &finding.Kind{Source: result.SourceInvariant, Name: "serialisable"}
+
+	// KindState: one execution explains the balances of all nodes, including those that lag.
+	KindState = &finding.Kind{
+		Source: result.SourceInvariant, Name: "state",
+		Rule: "every node shows a state that it could have reached in one execution of the set",
+	}
+	// KindLostCommit: no committed transfer has disappeared.
+	KindLostCommit = &finding.Kind{
+		Source: result.SourceInvariant, Name: "state",
+		Rule: "a fault can let nodes lag, but a committed transfer stays on the node that has executed it",
+	}
 )
 
-// The checks of items that move. They share a name, and differ in their rule.
+// The checks of mid-flight sets.
 var (
-	KindOneOwner    = &finding.Kind{Source: result.SourceInvariant, Name: "moves", Rule: sentence.RuleOneOwner, NamesNodes: true}
+	// KindSituation: the set has reached the situation that it was written for. It never fails.
+	KindSituation = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckSituation}
+	// KindProgress: the bank executes the commands that no fault hinders.
+	KindProgress = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProgress}
+)
+
+// The checks of reads.
+var (
+	// kindValue: a read returns a balance that the oracle allows.
+	kindValue = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckValue, SameAs: onboth.KindOutcome}
+	// KindLevels: reads of the weaker consistency levels keep the promises of their levels.
+	KindLevels = &finding.Kind{Source: result.SourceOracle, Name: "levels"}
+)
+
+// The checks of items that move to another cluster. They share a name, and differ in their rule.
+var (
+	KindOneOwner = &finding.Kind{
+		Source: result.SourceInvariant, Name: "moves", Rule: sentence.RuleOneOwner, NamesNodes: true,
+	}
 	kindPlan        = &finding.Kind{Source: result.SourceInvariant, Name: "moves", Rule: sentence.RulePlan}
 	kindPlanWorth   = &finding.Kind{Source: result.SourceInvariant, Name: "moves", Rule: sentence.RuleWorth}
 	kindPlanEven    = &finding.Kind{Source: result.SourceInvariant, Name: "moves", Rule: sentence.RuleEven}
@@ -43,7 +73,7 @@ var (
 	kindNoShards    = &finding.Kind{Source: result.SourceInvariant, Name: "moves", Rule: sentence.RuleShards}
 )
 
-// The counters of KindCleanEnd.
+// What a finding of KindCleanEnd can say is left on a node.
 const (
 	leftUndoRecords finding.Leftover = "undo records"
 	leftPrepared    finding.Leftover = "prepared"

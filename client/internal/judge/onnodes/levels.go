@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -13,160 +14,178 @@ import (
 	"paxbank/internal/history"
 )
 
-// levelRules say what a read of each level has to return, for messages.
-var levelRules = map[testset.Level]string{
-	testset.Linearizable: "a read reflects every transfer that was acknowledged before the read was sent, and no undecided one",
-	testset.Quorum:       "a quorum read reflects every transfer that was acknowledged before it was sent, and no undecided one",
-	testset.Session:      "a session read reflects the transfers that its client was told are committed, and nothing older than the client has read",
-	testset.Eventual:     "an eventual read returns a balance that was decided, and after a fault command none from before it, except at a node that is cut off or behind",
+// levelsByStrength lists the consistency levels of reads, the strongest first.
+var levelsByStrength = []testset.Level{testset.Linearizable, testset.Quorum, testset.Session, testset.Eventual}
+
+// ruleOfLevel says what a read of each level has to return.
+var ruleOfLevel = map[testset.Level]string{
+	testset.Linearizable: "a read reflects every transfer that was acknowledged before the read was sent, " +
+		"and no undecided one",
+	testset.Quorum: "a quorum read reflects every transfer that was acknowledged before it was sent, " +
+		"and no undecided one",
+	testset.Session: "a session read reflects the transfers that its client was told are committed, " +
+		"and nothing older than the client has read",
+	testset.Eventual: "an eventual read returns a balance that was decided, " +
+		"and after a fault command none from before it, " +
+		"except at a node that is cut off or behind",
 }
 
-// levels checks reads of the weaker levels if commands take effect in any order. Otherwise the
-// prediction says exactly what each of them may return.
-//
-// Some order of the transfers of an item has to explain all its reads. Each takes a place in
-// the sequence of the item's balances: a session read one between its start and its end; a
-// quorum read one after the last transfer that had ended when it began; an eventual read any
-// since its batch began. A balance that occurs several times counts for each of its places.
-func (f *Evidence) levels() []finding.Finding {
-	if f.Set.Order != record.OrderFree || f.historyBudget == 0 {
+// checkWeakReads checks the reads of levels weaker than linearizable, in a set whose commands may take effect in any
+// order. For each item, some order of its transfers has to explain all its reads. In other sets, the prediction already
+// says what each read may return. historySteps limits the searches; 0 leaves the check out.
+func checkWeakReads(ev *Evidence, historySteps int) (findings []finding.Finding) {
+	if ev.Set.Order != record.OrderFree || historySteps == 0 {
 		return nil
 	}
-	calls, began := f.callsOfWeaklyReadItems(), f.batchStarts()
-	var out []finding.Finding
-	carried := f.possibleStart()
-	for _, item := range slices.Sorted(maps.Keys(calls)) {
-		if _, open := carried[item]; open {
-			continue // transfers of earlier sets may change it at any time
-		}
-		ops, start := f.itemHistory(item, calls[item], began)
-		r := history.CheckSteps(start, ops, f.historyBudget/10)
-		if r.Verdict == history.Yes {
-			continue
-		}
-		c := finding.New(KindLevels, result.Unknown, finding.Words("one sequence of balances"), finding.Words("%s", r.Verdict), "item %d: %s%s", item, r.Reason, f.lines(r.Ops)).OnItem(item)
-		if r.Verdict == history.No {
-			c.Verdict, c.Rule = result.Fail, f.brokenLevel(r.Ops)
-			c.Add(": %s", c.Rule)
-		}
-		c.Lines = f.callLines(r.Ops, finding.MaxListed)
-		out = append(out, c)
+
+	callsOfItem := callsOfWeaklyReadItems(ev.Set)
+	for _, change := range carriedChanges(ev.Set) {
+		delete(callsOfItem, change.item) // a transfer of an earlier set may change it at any time
 	}
-	return finding.Limit(out, "items with reads that no order explains")
+	batchStart := batchStarts(ev.Set)
+
+	for _, item := range slices.Sorted(maps.Keys(callsOfItem)) {
+		transfers, startBalances := transfersOfItem(ev, item, callsOfItem[item])
+		reads := readsOfItem(ev, callsOfItem[item], transfers, batchStart)
+
+		startBalance := func(item int64) int64 { return startBalances[item] }
+		search := history.CheckSteps(startBalance, append(transfers, reads...), historySteps/10)
+		if search.Verdict != history.Yes {
+			findings = append(findings, unexplainedReads(ev.Set, item, search))
+		}
+	}
+	return finding.Limit(findings, "items with reads that no order explains")
 }
 
-// brokenLevel returns the rule of the weakest level among the reads of a refutation: the others
-// would be right without them.
-func (f *Evidence) brokenLevel(calls []int) string {
-	weakest := testset.Linearizable
-	order := []testset.Level{testset.Linearizable, testset.Quorum, testset.Session, testset.Eventual}
-	for _, i := range calls {
-		if i >= 0 && slices.Index(order, f.Set.Calls[i].Command.Level) > slices.Index(order, weakest) {
-			weakest = f.Set.Calls[i].Command.Level
-		}
+// unexplainedReads returns the finding for an item whose search has found no order. It fails if the search has proved
+// that there is none, and is unknown otherwise.
+func unexplainedReads(set *record.Set, item int64, search history.Result) finding.Finding {
+	lines := linesOfCalls(set, search.Ops)
+
+	f := finding.Unknown(KindLevels).Want("one sequence of balances").Got("%s", search.Verdict).OnItem(item)
+	f.Lines = lists.First(lines, finding.MaxListed)
+	f.Explain("item %d: %s%s", item, search.Reason, linesInBrackets(lines))
+	if search.Verdict != history.No {
+		return f
 	}
-	return levelRules[weakest]
+
+	// Blame the weakest level among these reads, since the others would be right without it.
+	weakest := 0
+	for _, position := range search.Ops {
+		weakest = max(weakest, slices.Index(levelsByStrength, set.Calls[position].Command.Level))
+	}
+	f.Verdict = result.Fail
+	f.Rule = ruleOfLevel[levelsByStrength[weakest]]
+	f.Add(": %s", f.Rule)
+	return f
 }
 
-// callsOfWeaklyReadItems returns the positions of all calls of each item that was read at a weaker level.
-func (f *Evidence) callsOfWeaklyReadItems() map[int64][]int {
-	calls := map[int64][]int{}
-	for i := range f.Set.Calls {
-		if c := &f.Set.Calls[i]; c.Command.Level != testset.Linearizable && c.Outcome == outcome.Value {
-			calls[c.Command.Item] = nil
+// callsOfWeaklyReadItems returns, for each item that was read at a weaker level, the positions of all calls that name
+// it.
+func callsOfWeaklyReadItems(set *record.Set) map[int64][]int {
+	callsOfItem := map[int64][]int{}
+	for i := range set.Calls {
+		if call := &set.Calls[i]; call.Command.Level != testset.Linearizable && call.Outcome == outcome.Value {
+			callsOfItem[call.Command.Item] = nil
 		}
 	}
-	for i := range f.Set.Calls {
-		for _, item := range slices.Compact(f.Set.Calls[i].Command.Items()) {
-			if list, read := calls[item]; read {
-				calls[item] = append(list, i)
+
+	for i := range set.Calls {
+		for _, item := range slices.Compact(set.Calls[i].Command.Items()) {
+			if positions, isWeaklyRead := callsOfItem[item]; isWeaklyRead {
+				callsOfItem[item] = append(positions, i)
 			}
 		}
 	}
-	return calls
+	return callsOfItem
 }
 
-// batchStarts returns when the first call of each batch began.
-func (f *Evidence) batchStarts() map[int]time.Duration {
-	began := map[int]time.Duration{}
-	for i := range f.Set.Calls {
-		c := &f.Set.Calls[i]
-		if first, known := began[c.Batch]; !known || c.Start < first {
-			began[c.Batch] = c.Start
+// batchStarts returns, by batch, when its first call began.
+func batchStarts(set *record.Set) map[int]time.Duration {
+	starts := map[int]time.Duration{}
+	for i := range set.Calls {
+		call := &set.Calls[i]
+		if earliest, known := starts[call.Batch]; !known || call.Start < earliest {
+			starts[call.Batch] = call.Start
 		}
 	}
-	return began
+	return starts
 }
 
-// itemHistory returns the operations of one item's calls. A transfer moves money between the item and
-// an artificial one that no other operation uses, since other items constrain nothing here.
-func (f *Evidence) itemHistory(item int64, calls []int, began map[int]time.Duration) (ops []history.Op, start func(int64) int64) {
-	funds := map[int64]int64{item: f.Set.StartBalance(item)}
-	var ended []time.Duration // of the transfers of the item
-	for _, i := range calls {
-		c := &f.Set.Calls[i]
-		t := &c.Command
-		if t.Kind != testset.Transfer || c.Outcome != outcome.Committed && c.Outcome.Definite() {
+// transfersOfItem returns operations for those calls that have changed an item, or may have. Other items constrain
+// nothing here, so each transfer gets an artificial partner with a negative number and enough money. startBalances has
+// the item and these partners.
+func transfersOfItem(ev *Evidence, item int64, calls []int) (ops []history.Op, startBalances map[int64]int64) {
+	startBalances = map[int64]int64{item: ev.Set.StartBalance(item)}
+	for _, position := range calls {
+		call := &ev.Set.Calls[position]
+		mayHaveCommitted := call.Outcome == outcome.Committed || !call.Outcome.Definite()
+		if call.Command.Kind != testset.Transfer || !mayHaveCommitted {
 			continue
 		}
-		outside := -int64(i) - 1
-		op := history.Op{ID: i, From: item, To: outside, Amount: t.Amount, Call: c.Start, Return: max(c.End, c.ResolvedAt), Outcome: history.Committed}
-		op.Hint, op.Likely = f.hint(c)
-		if t.To == item {
-			op.From, op.To = outside, item
-			funds[outside] = t.Amount
+
+		partner := -int64(position) - 1
+		op := history.Op{
+			ID: position, From: item, To: partner, Amount: call.Command.Amount,
+			Call: call.Start, Return: max(call.End, call.ResolvedAt), Outcome: history.Committed,
 		}
-		if !c.Outcome.Definite() {
+		op.Hint, op.Likely = claimedPlace(ev, call)
+
+		if call.Command.To == item {
+			op.From, op.To = op.To, op.From
+			startBalances[partner] = op.Amount
+		}
+		if !call.Outcome.Definite() {
 			op.Outcome = history.Indeterminate
-		} else {
-			ended = append(ended, op.Return)
 		}
 		ops = append(ops, op)
 	}
-	for _, i := range calls {
-		c := &f.Set.Calls[i]
-		if c.Kind != "read" || c.Outcome != outcome.Value {
+	return ops, startBalances
+}
+
+// readsOfItem returns operations for those calls that are answered reads. A weak read may return an older balance, so
+// its operation begins earlier than the call did. transfers are the operations on the same item.
+func readsOfItem(
+	ev *Evidence, calls []int, transfers []history.Op, batchStart map[int]time.Duration,
+) (ops []history.Op) {
+	for _, position := range calls {
+		call := &ev.Set.Calls[position]
+		if call.Kind != "read" || call.Outcome != outcome.Value {
 			continue
 		}
-		op := history.Op{ID: i, Read: true, Item: item, Value: c.Value, Call: c.Start, Return: c.End, Outcome: history.Value}
-		switch c.Command.Level {
-		case testset.Quorum:
-			op.Call = 0
-			for _, end := range ended {
-				if end < c.Start {
-					op.Call = max(op.Call, end+1)
-				}
-			}
-		case testset.Eventual:
-			if op.Call = began[c.Batch]; f.mayLag(i) {
-				op.Call = 0
-			}
+
+		earliest := call.Start
+		switch level := call.Command.Level; {
+		case level == testset.Quorum:
+			earliest = afterLastCommit(transfers, call.Start)
+		case level == testset.Eventual && mayReachLaggingNode(ev, position):
+			earliest = 0
+		case level == testset.Eventual:
+			earliest = batchStart[call.Batch]
 		}
-		ops = append(ops, op)
+
+		ops = append(ops, history.Op{
+			ID: position, Read: true, Item: call.Command.Item, Call: earliest, Return: call.End,
+			Outcome: history.Value, Value: call.Value,
+		})
 	}
-	return ops, func(i int64) int64 { return funds[i] }
+	return ops
 }
 
-// mayLag reports whether a node that may have answered a call can be behind its cluster.
-func (f *Evidence) mayLag(call int) bool {
-	return f.Predicted == nil || call >= len(f.Index.CommandOfCall) || f.Strict.MayLag(f.Index.CommandOfCall[call])
-}
-
-// behindAtBarrier returns the problem of the run because of which a session or eventual read may
-// have reached a node that was behind, although the test set implies that there was none.
-func (f *Evidence) behindAtBarrier(c *record.Call) *record.Problem {
-	if !c.Command.Level.Local() || c.Outcome != outcome.Value {
-		return nil
-	}
-	at, _ := f.Index.OwnerAtEnd(c.Command.Item)
-	for i := range f.Set.Problems {
-		p := &f.Set.Problems[i]
-		switch p.Kind {
-		case record.NoLeader, record.NotIdle, record.NotCaughtUp, record.NotExecuted:
-			if len(p.Nodes) > 0 && slices.Contains(p.Nodes, c.Node) || len(p.Nodes) == 0 && (len(p.Clusters) == 0 || slices.Contains(p.Clusters, f.Index.Topology.Clusters[at].ID)) {
-				return p
-			}
+// afterLastCommit returns the moment just after the last of the transfers that was answered as committed before a time.
+// It returns 0 if none was.
+func afterLastCommit(transfers []history.Op, before time.Duration) (moment time.Duration) {
+	for i := range transfers {
+		if op := &transfers[i]; op.Outcome == history.Committed && op.Return < before {
+			moment = max(moment, op.Return+1)
 		}
 	}
-	return nil
+	return moment
+}
+
+// mayReachLaggingNode reports whether the read at a position may have been answered by a node that is behind its
+// cluster. Without a prediction, it says yes.
+func mayReachLaggingNode(ev *Evidence, position int) bool {
+	commands := ev.Index.CommandOfCall
+	return ev.Predicted == nil || position >= len(commands) || ev.Timely.MayLag(commands[position])
 }

@@ -1,137 +1,100 @@
 package onnodes
 
 import (
-	"fmt"
-	"slices"
-
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/record"
 )
 
-// The functions of this file search logs for the reason of a failure that another check
-// found. Implementations need not return a log, so no failure depends on one.
+// This file reads the logs of nodes. A bank need not return its log, so no check fails because of a log. Logs only
+// help to explain the failures that other checks have found.
 
-// applied reports whether a row is a transfer that s has executed with effect.
-func applied(s *record.Node, r *record.LogRow) bool {
-	return transferRow(r) && (r.Status == "E" || r.Status == "" && r.Index <= s.AppliedIndex) && effective(r.Effect)
+// The words in the entries of a log, as docs/reference/protocol.md defines them.
+const (
+	phasePrepare    = "P"
+	phaseCommit     = "C"
+	phaseAbort      = "A"
+	statusExecuted  = "E"
+	roleCoordinator = "coordinator" // the sender's cluster
+	roleParticipant = "participant" // the receiver's cluster
+)
+
+// isDecision reports whether an entry commits or aborts a prepared transfer.
+func isDecision(entry *record.LogRow) bool {
+	return entry.Phase == phaseCommit || entry.Phase == phaseAbort
 }
 
-func transferRow(r *record.LogRow) bool {
-	return r.IsTransfer() && r.Amount != 0
+// movesMoney reports whether an entry is a transfer, or a phase of a transfer, with an amount.
+func movesMoney(entry *record.LogRow) bool { return entry.IsTransfer() && entry.Amount != 0 }
+
+// changesState reports whether executing an entry changes the state. A refused entry does not. An entry that names no
+// effect is taken to change it.
+func changesState(entry *record.LogRow) bool {
+	return entry.Effect == "applied" || entry.Effect == "prepared" || entry.Effect == ""
 }
 
-// LoggedChange are the log indexes at which a node applied a change of an item for one
-// request, without undoing it later.
+// isAppliedTransfer reports whether an entry of a node's log is a transfer that the node has executed with effect.
+func isAppliedTransfer(node *record.Node, entry *record.LogRow) bool {
+	executed := entry.Status == statusExecuted
+	if entry.Status == "" {
+		executed = entry.Index <= node.AppliedIndex
+	}
+	return executed && movesMoney(entry) && changesState(entry)
+}
+
+// requestOfEntry returns the identity of the transfer in a log entry.
+func requestOfEntry(entry *record.LogRow) indexed.Request {
+	return indexed.Request{Client: entry.ClientID, Timestamp: entry.Timestamp}
+}
+
+// LoggedChange says how one transfer has changed one item on a node, according to the node's log.
 type LoggedChange struct {
-	indexes []uint64
-	Row     *record.LogRow
-	// Prepared: the change is a P without C or A.
+	// Row is the first entry that has applied the change.
+	Row *record.LogRow
+	// Prepared is true if the last such entry is a prepare that is not committed yet.
 	Prepared bool
+
+	times int
 }
 
-// Times returns how often the change was applied. t may be nil.
-func (t *LoggedChange) Times() int {
-	if t == nil {
+// Times returns how often the change was applied and not undone. It is 0 for a nil change.
+func (change *LoggedChange) Times() int {
+	if change == nil {
 		return 0
 	}
-	return len(t.indexes)
+	return change.times
 }
 
-// LoggedChanges groups the changes of an item in the log of s by request.
-func LoggedChanges(s *record.Node, item int64) map[indexed.Request]*LoggedChange {
-	undone, decided := map[uint64]bool{}, map[uint64]bool{}
-	for i := range s.Log {
-		if r := &s.Log[i]; applied(s, r) {
-			undone[r.Seq] = undone[r.Seq] || r.Phase == "A"
-			decided[r.Seq] = decided[r.Seq] || r.Phase == "C"
+// LoggedChanges returns the changes of an item that a node's log has applied and not undone, by transfer.
+func LoggedChanges(node *record.Node, item int64) map[indexed.Request]*LoggedChange {
+	aborted, committed := map[uint64]bool{}, map[uint64]bool{} // by the sequence number of the prepare
+	for i := range node.Log {
+		entry := &node.Log[i]
+		switch {
+		case !isAppliedTransfer(node, entry):
+		case entry.Phase == phaseAbort:
+			aborted[entry.Seq] = true
+		case entry.Phase == phaseCommit:
+			committed[entry.Seq] = true
 		}
 	}
-	out := map[indexed.Request]*LoggedChange{}
-	for i := range s.Log {
-		r := &s.Log[i]
-		touches := r.From == item && r.Role != "participant" || r.To == item && r.Role != "coordinator"
-		if !applied(s, r) || !touches || r.Phase == "C" || r.Phase == "A" || r.Phase == "P" && undone[r.Seq] {
+
+	changes := map[indexed.Request]*LoggedChange{}
+	for i := range node.Log {
+		entry := &node.Log[i]
+		debitsItem := entry.From == item && entry.Role != roleParticipant
+		creditsItem := entry.To == item && entry.Role != roleCoordinator
+		changesItem := debitsItem || creditsItem
+		undone := entry.Phase == phasePrepare && aborted[entry.Seq]
+		if !changesItem || !isAppliedTransfer(node, entry) || isDecision(entry) || undone {
 			continue
 		}
-		q := indexed.Request{Client: r.ClientID, Timestamp: r.Timestamp}
-		if out[q] == nil {
-			out[q] = &LoggedChange{Row: r}
-		}
-		out[q].indexes = append(out[q].indexes, r.Index)
-		out[q].Prepared = r.Phase == "P" && !decided[r.Seq]
-	}
-	return out
-}
 
-// divergence is the first difference between the logs of a cluster's live replicas.
-type divergence struct {
-	nodes      []string // the replica that differs from the majority, or both if there is none
-	difference string   // with the nodes and the index
-}
-
-// FirstDivergence compares the logs of a cluster's live replicas up to the lowest
-// applied index. It returns false if they agree or if a log is missing.
-func (f *Evidence) FirstDivergence(c int) (d divergence, found bool) {
-	replicas := f.CurrentNodes(c)
-	if len(replicas) < 2 {
-		return d, false
-	}
-	from, to := uint64(1), replicas[0].AppliedIndex
-	rows := make([]map[uint64]*record.LogRow, len(replicas))
-	for i, s := range replicas {
-		if s.LogErr != "" || len(s.Log) == 0 {
-			return d, false
+		request := requestOfEntry(entry)
+		if changes[request] == nil {
+			changes[request] = &LoggedChange{Row: entry}
 		}
-		from, to = max(from, s.LogStart()+1), min(to, s.AppliedIndex)
-		rows[i] = make(map[uint64]*record.LogRow, len(s.Log))
-		for k := range s.Log {
-			rows[i][s.Log[k].Index] = &s.Log[k]
-		}
+		changes[request].times++
+		changes[request].Prepared = entry.Phase == phasePrepare && !committed[entry.Seq]
 	}
-	for index := from; index <= to; index++ {
-		texts := make([]string, len(replicas))
-		count := map[string]int{}
-		for i := range replicas {
-			texts[i] = entryText(rows[i][index])
-			count[texts[i]]++
-		}
-		if len(count) == 1 {
-			continue
-		}
-		most := texts[0]
-		for _, t := range texts {
-			if count[t] > count[most] {
-				most = t
-			}
-		}
-		odd := slices.IndexFunc(texts, func(t string) bool { return t != most })
-		d.nodes = []string{replicas[odd].ID}
-		d.difference = fmt.Sprintf("%s, log index %d: want %s, got %s", d.nodes[0], index, most, texts[odd])
-		if 2*count[most] <= len(replicas) {
-			d.nodes = append(d.nodes, replicas[slices.Index(texts, most)].ID)
-			d.difference = fmt.Sprintf("log index %d: %s has %s, but %s has %s", index, d.nodes[0], texts[odd], d.nodes[1], most)
-		}
-		return d, true
-	}
-	return d, false
-}
-
-// entryText describes the effect of a log row; it is equal on replicas that agree.
-// Entries that are not transfers count as nothing, since not every node shows them.
-func entryText(r *record.LogRow) string {
-	if r == nil || !transferRow(r) {
-		return "nothing"
-	}
-	text := fmt.Sprintf("(%d, %d, %d)", r.From, r.To, r.Amount)
-	if r.Phase != "" {
-		text = r.Phase + " of " + text
-	}
-	text += fmt.Sprintf(" (seq %d", r.Seq)
-	if r.ClientID != 0 {
-		text += fmt.Sprintf(", request %x/%d", r.ClientID, r.Timestamp)
-	}
-	if r.Effect != "" {
-		text += ", " + r.Effect
-	}
-	return text + ")"
+	return changes
 }

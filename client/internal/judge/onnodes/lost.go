@@ -5,46 +5,51 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/replicas"
-	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/record"
 )
 
-// lossTexts take the nodes.
-var lossTexts = map[replicas.Reason]string{
+// checkNoCommitLost fails for each cluster that has lost a committed transfer. Faults can excuse the lag of each single
+// node, but the node that has executed a transfer must still have it.
+func checkNoCommitLost(ev *Evidence) (findings []finding.Finding) {
+	for cluster := range ev.Set.Topology.Clusters {
+		if loss := ev.progression().Lost(cluster); loss != nil {
+			findings = append(findings, lostCommit(ev, loss))
+		}
+	}
+	return findings
+}
+
+// messageOfLoss says why nodes had to have a transfer. The %s stands for their names.
+var messageOfLoss = map[replicas.Reason]string{
 	replicas.Acknowledged: "a transfer that was answered as committed is missing on %s",
 	replicas.Served:       "%s has gone back behind what it has itself served, without a restart",
 	replicas.Applied:      "%s lacks a committed transfer, although it reports the applied index of a node that has it",
 }
 
-// lostCommits returns a finding for each cluster that lacks a commit, although faults let each of its nodes lag.
-func (f *Evidence) lostCommits() (out []finding.Finding) {
-	for cluster := range f.Index.NodesOfCluster {
-		if loss := f.progressed().Lost(cluster); loss != nil {
-			out = append(out, f.lostCommit(loss))
-		}
-	}
-	return out
-}
+// lostCommit returns the failed finding for nodes that lack a commit. If one item shows the loss, it names the item.
+func lostCommit(ev *Evidence, loss *replicas.Loss) finding.Finding {
+	f := finding.Fail(KindLostCommit)
+	f.Nodes = idsOf(loss.Nodes)
+	nodeList := strings.Join(f.Nodes, " ")
+	f.Explain(messageOfLoss[loss.Reason], nodeList)
 
-func (f *Evidence) lostCommit(loss *replicas.Loss) finding.Finding {
-	var ids, balances []string
-	for _, n := range loss.Nodes {
-		ids = append(ids, n.ID)
-		balances = append(balances, fmt.Sprintf("%d on %s", f.Index.Balance(n, loss.Item), n.ID))
+	item := loss.Item
+	if item == 0 {
+		return f.Want("every commit").Got("fewer").Titled("%s", nodeList)
 	}
-	names := strings.Join(ids, " ")
-	c := finding.New(KindLostCommit, result.Fail, finding.Words("every commit"), finding.Words("fewer"), lossTexts[loss.Reason], names)
-	c.Nodes = ids
-	if loss.Item == 0 {
-		return c.Titled("%s", names)
-	}
-	c.Wanted = finding.Number(f.Set.StartBalance(loss.Item) + f.accounts.want[loss.Item])
-	c.Seen = finding.Number(f.Index.Balance(loss.Nodes[0], loss.Item))
-	c.Items = []int64{loss.Item}
-	lines := f.callLines(f.Index.TransfersOf(c.Items, 0), len(f.Set.Calls))
-	c.Lines = lines[:min(len(lines), finding.MaxListed)]
-	c.Add(": item %s is %s, and the committed transfers give %s%s",
-		f.Index.Topology.ItemName(loss.Item), strings.Join(balances, ", "), c.Wanted, sentence.Touched(lines))
-	return c.OnItem(loss.Item)
+
+	balances := lists.Map(loss.Nodes, func(node *record.Node) string {
+		return fmt.Sprintf("%d on %s", ev.Index.Balance(node, item), node.ID)
+	})
+	want := committedBalance(ev, item)
+	lines := linesOfTransfers(ev, []int64{item})
+
+	f.Items = []int64{item}
+	f.Lines = lists.First(lines, finding.MaxListed)
+	f.Add(": item %s is %s, and the committed transfers give %d%s",
+		ev.Set.Topology.ItemName(item), strings.Join(balances, ", "), want, sentence.Touched(lines))
+	return f.Want("%d", want).Got("%d", ev.Index.Balance(loss.Nodes[0], item)).OnItem(item)
 }

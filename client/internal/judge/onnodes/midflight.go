@@ -12,90 +12,137 @@ import (
 	"paxbank/client/testset"
 )
 
-// midflight checks a set with mid-flight commands. Any request may fail during a fault, so
-// nothing is predicted: the invariants decide, and what the bank does without faults.
-func (f *Evidence) midflight() []finding.Finding {
-	out := slices.Concat(f.invariants(), f.levels(), f.progress())
-	f.excuseDelay(out)
-	if f.Set.Set.SafetyOnly {
-		for i := range out {
-			if c := &out[i]; c.Verdict != result.Pass && f.needsProgress(c) {
-				c.Verdict, c.Remark = result.Pass, true
-				c.Add("; the course does not demand progress after mid-flight faults")
-			}
-		}
+// checkMidflightSet checks a set that injects faults while requests are under way. Any request may fail during such a
+// fault, so nothing is predicted. The invariants must hold, and the commands that no fault hinders must be executed.
+func checkMidflightSet(ev *Evidence, historySteps int) []finding.Finding {
+	findings := slices.Concat(
+		checkInvariants(ev),
+		checkSerialOrder(ev, historySteps),
+		checkWeakReads(ev, historySteps),
+		checkUnhinderedCommands(ev),
+	)
+
+	excuseSlowClusters(ev, findings)
+	if ev.Set.Set.SafetyOnly {
+		excuseLackOfProgress(ev, findings)
 	}
-	if m := f.Set.Midflight; f.Set.Reached() {
-		out = append(out, finding.New(KindSituation, result.Pass, finding.Words("reached"), finding.Words("reached"), ""))
-	} else if m != nil && m.Missed != "" {
-		c := finding.New(KindSituation, result.Pass, finding.Words("reached"), finding.Words("not reached"), "the situation was not reached, so the set does not cover it: line %d: %s", m.MissedLine, m.Missed)
-		c.Remark, c.Lines = true, []int{m.MissedLine}
-		out = append(out, c)
-	}
-	return out
+	return append(findings, checkSituationReached(ev.Set)...)
 }
 
-// progress checks that the bank executed the commands that nothing hindered.
-func (f *Evidence) progress() []finding.Finding {
-	var out []finding.Finding
-	for i := range f.Set.Calls {
-		call := &f.Set.Calls[i]
-		if f.Set.Midflight == nil || !slices.Contains(f.Set.Midflight.Due, i) {
-			continue
-		}
-		switch o := f.OutcomeOf(call); {
-		case o == outcome.Committed, o == outcome.Value, o == outcome.InsufficientFunds: // serialisable judges these
-		case call.Kind != "read" && (call.Command.From == call.Command.To || f.mayLackFunds(i)):
-		default:
-			c := finding.New(KindProgress, result.Fail, finding.Words("executed"), finding.Answered(call.Outcome),
-				"line %d: %s is %s, although nothing is held and every cluster has a majority: %s", call.Command.Line, call.Command.Text, call.Outcome, sentence.ReasonOr(call.Message))
-			c = c.OnCommand(&call.Command).Titled("%s", call.Command.Text)
-			c.Rule = sentence.WorkRule
-			if f.Index.TimedOut(call) || call.Latency() >= f.Set.Deadline/2 || slices.Contains(f.available, false) {
-				c.Verdict = result.Unknown
-			}
-			out = append(out, c)
+// checkUnhinderedCommands checks that the bank has executed the commands that it got while no fault was in effect.
+func checkUnhinderedCommands(ev *Evidence) (findings []finding.Finding) {
+	if ev.Set.Midflight == nil {
+		return nil
+	}
+
+	for position := range ev.Set.Calls {
+		isUnhindered := slices.Contains(ev.Set.Midflight.Due, position)
+		if isUnhindered && !mayHaveBeenExecuted(ev, position) {
+			findings = append(findings, notExecuted(ev, &ev.Set.Calls[position]))
 		}
 	}
-	return out
+	return findings
 }
 
-// mayLackFunds reports whether a transfer that failed without a reason can have lacked the money.
-func (f *Evidence) mayLackFunds(call int) bool {
-	c := &f.Set.Calls[call].Command
-	least := f.Set.StartBalance(c.From)
-	for _, earlier := range slices.Concat(f.Set.Carried, f.Set.Calls[:call]) {
-		if earlier.Command.From == c.From && !earlier.Outcome.WithoutEffect() {
-			least -= earlier.Command.Amount
-		}
+// mayHaveBeenExecuted reports whether the call at a position has a result, or was refused for what may be a good
+// reason. Whether the result is right is up to checkSerialOrder.
+func mayHaveBeenExecuted(ev *Evidence, position int) bool {
+	call := &ev.Set.Calls[position]
+	switch actual := ev.OutcomeOf(call); {
+	case actual.Succeeded(), actual == outcome.InsufficientFunds:
+		return true
+	case call.Kind == "read":
+		return false
 	}
-	return least < c.Amount
+
+	isInvalid := call.Command.From == call.Command.To
+	return isInvalid || mayLackMoney(ev.Set, position)
 }
 
-// needsProgress reports whether a check cannot pass while a transfer stays undecided.
-func (f *Evidence) needsProgress(c *finding.Finding) bool {
-	locked := func(a record.AuditRead) bool {
-		return a.Outcome != outcome.Value && (c.Kind == onboth.KindTotal || c.Item == a.Item)
+// mayLackMoney reports whether the sender of the transfer at a position can have had too little money. It assumes the
+// worst: every earlier debit that was not refused has happened, and no credit has.
+func mayLackMoney(set *record.Set, position int) bool {
+	transfer := &set.Calls[position].Command
+
+	lowest := set.StartBalance(transfer.From)
+	for _, earlier := range slices.Concat(set.Carried, set.Calls[:position]) {
+		if earlier.Command.From == transfer.From && !earlier.Outcome.WithoutEffect() {
+			lowest -= earlier.Command.Amount
+		}
 	}
-	switch c.Kind {
+	return lowest < transfer.Amount
+}
+
+// notExecuted returns the finding for a call that the bank should have executed. It fails if the bank has refused the
+// call promptly, and is unknown if slowness or a failed node may be the reason.
+func notExecuted(ev *Evidence, call *record.Call) finding.Finding {
+	command := &call.Command
+
+	f := finding.Fail(KindProgress).Want("executed").GotOutcome(call.Outcome).OnCommand(command).
+		Titled("%s", command.Text)
+	f.Rule = sentence.WorkRule
+	f.Explain("line %d: %s is %s, although nothing is held and every cluster has a majority: %s",
+		command.Line, command.Text, call.Outcome, sentence.ReasonOr(call.Message))
+
+	wasSlow := ev.Index.TimedOut(call) || call.Latency() >= ev.Set.Deadline/2
+	if wasSlow || slices.Contains(ev.majorityAnswered, false) {
+		f.Verdict = result.Unknown
+	}
+	return f
+}
+
+// excuseLackOfProgress turns the findings that only say that the bank hangs into remarks. It is for a course that
+// demands safety after mid-flight faults, but no progress.
+func excuseLackOfProgress(ev *Evidence, findings []finding.Finding) {
+	for i := range findings {
+		if f := &findings[i]; f.Verdict != result.Pass && needsProgress(ev, f) {
+			f.MakeRemark()
+			f.Add("; the course does not demand progress after mid-flight faults")
+		}
+	}
+}
+
+// needsProgress reports whether a transfer that hangs after a mid-flight fault is enough to keep a finding from
+// passing.
+func needsProgress(ev *Evidence, f *finding.Finding) bool {
+	switch f.Kind {
 	case KindCleanEnd, kindResolved:
 		return true
-	case KindProgress: // it is still demanded before the first fault
-		first := slices.IndexFunc(f.Set.Set.Commands, func(c testset.Command) bool { return c.Step != nil })
-		return c.Lines[0] >= f.Set.Set.Commands[first].Line
+
+	case KindProgress:
+		// Progress is still demanded before the first mid-flight command.
+		first := slices.IndexFunc(ev.Index.Commands, func(c testset.Command) bool { return c.Step != nil })
+		return f.Lines[0] >= ev.Index.Commands[first].Line
+
 	case KindAuditRead, KindAuditUnanswered:
-		return c.Verdict == result.Unknown
+		return f.Verdict == result.Unknown
+
 	case KindCommittedBalance, onboth.KindTotal:
-		return c.Verdict == result.Unknown || slices.ContainsFunc(f.Set.Audit, locked)
+		// An item that could not be read at the end is still locked, so its balance is not final.
+		showsLock := func(read record.AuditRead) bool {
+			concernsFinding := f.Kind == onboth.KindTotal || f.Item == read.Item
+			return concernsFinding && read.Outcome != outcome.Value
+		}
+		return f.Verdict == result.Unknown || slices.ContainsFunc(ev.Set.Audit, showsLock)
 	}
 	return false
 }
 
-// lagging is cameBack for a set with mid-flight commands: the nodes that missed messages, are
-// in an earlier state of their cluster, and may catch up with the next transfer.
-func (f *Evidence) lagging() (ids []string) {
-	if !f.Index.Lenient() || f.Set.Midflight == nil {
+// checkSituationReached says whether a mid-flight set has brought about the situation that it was written for. A set
+// that has not still passes, with a remark.
+func checkSituationReached(set *record.Set) []finding.Finding {
+	if set.Reached() {
+		return []finding.Finding{finding.Pass(KindSituation).Want("reached").Got("reached")}
+	}
+
+	midflight := set.Midflight
+	if midflight == nil || midflight.Missed == "" {
 		return nil
 	}
-	return f.Index.NodesWhere(func(n *record.Node) bool { return slices.Contains(f.Set.Midflight.Lagging, n.ID) && f.onlyLags(n) })
+
+	f := finding.Remark(KindSituation).Want("reached").Got("not reached")
+	f.Lines = []int{midflight.MissedLine}
+	f.Explain("the situation was not reached, so the set does not cover it: line %d: %s",
+		midflight.MissedLine, midflight.Missed)
+	return []finding.Finding{f}
 }

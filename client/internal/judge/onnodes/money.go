@@ -7,269 +7,189 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
-	"paxbank/client/internal/judge/states"
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// money says what is wrong if the rule of package states rejects the most advanced replicas of the working clusters: which
-// items, sums of clusters and total differ from the committed transfers.
-//
-// A committed call counts on both sides. Transfers that a replica has prepared and cannot decide, because the other cluster
-// lost its quorum, are excluded.
-func (f *Evidence) money() []finding.Finding {
-	a := &f.accounts
-	out, want := f.itemChecks(a.want, a.off, a.explained), maps.Clone(a.want)
-	for _, c := range a.explained.applied {
-		f.addEffect(want, c)
+// checkBalancesMatchCommits checks that each item, the sum of each cluster and the total of the bank have changed by
+// exactly the committed transfers. It looks at the most advanced node of each cluster.
+func checkBalancesMatchCommits(ev *Evidence) []finding.Finding {
+	changes := &ev.changes
+
+	wanted := maps.Clone(changes.wanted)
+	for _, call := range changes.alsoCommitted {
+		addTransfer(ev, wanted, call)
 	}
-	undecided := func(item int64) bool { return a.got[item] != want[item] }
-	if a.explained.verdict == result.Pass && slices.ContainsFunc(a.off, undecided) { // the sums are not final
-		return out
+
+	if changes.verdict != result.Pass {
+		return append(wrongItems(ev), checkSums(ev, wanted)...)
 	}
-	return append(out, f.sums(want, a.got, a.explained)...)
+
+	pass := finding.Pass(KindCommittedBalance).Want("what committed transfers give").Got("the same").
+		Titled("every item")
+	if len(changes.alsoCommitted) > 0 {
+		commandText := func(call *record.Call) string { return call.Command.Text }
+		pass.Explain("if these transfers with unknown outcome committed: %s",
+			sentence.FirstFew(changes.alsoCommitted, finding.MaxListed, commandText))
+	}
+
+	// An item that still differs includes one side of an undecided transfer. The sums are not final then.
+	stillDiffers := func(item int64) bool { return changes.actual[item] != wanted[item] }
+	if slices.ContainsFunc(changes.differing, stillDiffers) {
+		return []finding.Finding{pass}
+	}
+	return append([]finding.Finding{pass}, checkSums(ev, wanted)...)
 }
 
-// accounts has the changes of all items during the set.
-type accounts struct {
-	want      map[int64]int64 // by committed calls
-	got       map[int64]int64 // the actual ones, on clusters that answered
-	off       []int64         // items for which they differ
-	explained reconciliation
+// wrongItems returns a finding for each of the first items that differ from the committed transfers, and one finding
+// that counts the others.
+func wrongItems(ev *Evidence) (findings []finding.Finding) {
+	changes := &ev.changes
+	for _, item := range lists.First(changes.differing, finding.MaxListed) {
+		findings = append(findings, wrongItem(ev, item))
+	}
+
+	if omitted := len(changes.differing) - len(findings); omitted > 0 {
+		more := finding.Finding{Kind: KindCommittedBalance, Verdict: changes.verdict, Omitted: omitted}
+		more.Explain("%d more of %d items do not match the committed transfers", omitted, len(changes.items))
+		findings = append(findings, more.Got("%d", omitted).Titled("more items"))
+	}
+	return findings
 }
 
-func (f *Evidence) reckon() accounts {
-	a := accounts{want: map[int64]int64{}, got: map[int64]int64{}}
-	for i := range f.Set.Calls {
-		if c := &f.Set.Calls[i]; c.Kind != "read" && c.Outcome == outcome.Committed {
-			f.addEffect(a.want, c)
-		}
+// wrongItem returns the finding for an item whose balance differs from the committed transfers.
+func wrongItem(ev *Evidence, item int64) finding.Finding {
+	cluster, _ := ev.Index.OwnerAtEnd(item)
+	node := ev.MostAdvanced[cluster]
+	start, change := ev.Set.StartBalance(item), ev.changes.wanted[item]
+	want := start + change + ev.prepared[cluster].change[item]
+	got := ev.Index.Balance(node, item)
+
+	f := finding.Finding{Kind: KindCommittedBalance, Verdict: ev.changes.verdict}.OnItem(item)
+	f = f.Want("%d", want).Got("%d", got)
+	f.Rule = "every balance matches the committed transfers, each applied exactly once on both sides"
+	f.Difference = finding.Say("item %d on %s: want %d, got %d", item, node.ID, want, got)
+
+	f.Explain("item %d on %s, want %d (%d at the start, %+d by committed transfers)",
+		item, balancesByNode(ev, cluster, item), want, start, change)
+	if f.Verdict == result.Unknown {
+		f.Add("; %s", ev.changes.whyUnknown)
+	} else if lowest, highest := possibleChange(ev, item); lowest < highest {
+		f.Add(", or %d to %d with transfers of unknown outcome, which must be applied on both sides or on neither",
+			start+lowest, start+highest)
 	}
-	for _, item := range f.items() {
-		c, _ := f.Index.OwnerAtEnd(item)
-		if f.MostAdvanced[c] == nil {
-			continue
-		}
-		a.got[item] = f.Index.Balance(f.MostAdvanced[c], item) - f.doubt[c].delta[item] - f.Set.StartBalance(item)
-		if a.got[item] != a.want[item] {
-			a.off = append(a.off, item)
-		}
-	}
-	a.explained = f.explain(a.off)
-	return a
+
+	lines := linesOfTransfers(ev, []int64{item})
+	f.Add(": balances must match the committed transfers%s", sentence.Touched(lines))
+	f.Lines = lists.First(lines, finding.MaxListed)
+	return f
 }
 
-// addEffect adds the effect of a committed call to its items. A side that is still
-// prepared is omitted: its cluster has not decided yet.
-func (f *Evidence) addEffect(sum map[int64]int64, c *record.Call) {
-	if i, ok := f.Index.OwnerAtEnd(c.Command.From); ok && !f.doubt[i].Requests[indexed.RequestOf(c)] {
-		sum[c.Command.From] -= c.Command.Amount
-	}
-	if i, ok := f.Index.OwnerAtEnd(c.Command.To); ok && !f.doubt[i].Requests[indexed.RequestOf(c)] {
-		sum[c.Command.To] += c.Command.Amount
-	}
+// linesOfTransfers returns the lines of all transfers that name one of the items, which must be ascending.
+func linesOfTransfers(ev *Evidence, items []int64) []int {
+	return linesOfCalls(ev.Set, ev.Index.TransfersOf(items, 0))
 }
 
-// reconciliation is what the rule of package states makes of the differences.
-type reconciliation struct {
-	verdict result.Verdict
-	// applied are the transfers of unknown outcome that have committed in the execution that it found.
-	applied []*record.Call
-	cause   string // why the verdict is Unknown
-}
+// balancesByNode lists the balances of an item on the current nodes of a cluster, as in "n1,n2: 9; n3: 7".
+func balancesByNode(ev *Evidence, cluster int, item int64) string {
+	balanceOn := func(node *record.Node) int64 { return ev.Index.Balance(node, item) }
 
-// explain asks the rule whether unknown outcomes and undecided transfers account for the items that are off.
-func (f *Evidence) explain(off []int64) reconciliation {
-	e := reconciliation{verdict: result.Pass}
-	if len(off) == 0 {
-		return e
-	}
-	p := f.progressed()
-	var parts []states.Node
-	for _, n := range lists.Filtered(f.MostAdvanced, func(n *record.Node) bool { return n != nil }) {
-		standing := f.current(n)
-		standing.WaitedFor = f.standing(n).WaitedFor
-		parts = append(parts, p.Show(n, standing).Parts...)
-	}
-	explained := states.Explain(p.Transfers, parts)
-	for _, i := range explained.Committed {
-		e.applied = append(e.applied, p.Call(i))
-	}
-	logIncomplete := func(item int64) bool {
-		c, _ := f.Index.OwnerAtEnd(item)
-		return !f.doubt[c].complete
-	}
-	switch {
-	case explained.Verdict == states.Possible:
-	case explained.Verdict == states.TooMany:
-		e.verdict = result.Unknown
-		e.cause = fmt.Sprintf("the outcomes of %d transfers are unknown, too many to try all combinations", len(f.UnknownTransfers)+len(f.Set.Carried))
-	case lists.All(off, logIncomplete):
-		c, _ := f.Index.OwnerAtEnd(off[0])
-		e.verdict = result.Unknown
-		e.cause = fmt.Sprintf("%s has %d prepared transfers, but its log shows only %d", f.MostAdvanced[c].ID, f.MostAdvanced[c].Prepared, len(f.doubt[c].rows))
-	default:
-		e.verdict = result.Fail
-	}
-	return e
-}
-
-// itemChecks reports every wrong item, or a single pass for all.
-func (f *Evidence) itemChecks(want map[int64]int64, off []int64, e reconciliation) []finding.Finding {
-	items := len(f.items())
-	if e.verdict == result.Pass {
-		c := finding.New(KindCommittedBalance, result.Pass, finding.Words("what committed transfers give"), finding.Words("the same"), "").Titled("every item")
-		if len(e.applied) > 0 {
-			c.Message = finding.Say("if these transfers with unknown outcome committed: %s", sentence.FirstFew(e.applied, finding.MaxListed, func(x *record.Call) string { return x.Command.Text }))
-		}
-		return []finding.Finding{c}
-	}
-	var out []finding.Finding
-	for n, item := range off {
-		if n == finding.MaxListed {
-			more := finding.New(KindCommittedBalance, e.verdict, finding.Value{}, finding.Number(len(off)-n), "%d more of %d items do not match the committed transfers", len(off)-n, items)
-			more.Omitted = len(off) - n
-			out = append(out, more.Titled("more items"))
-			break
-		}
-		c, _ := f.Index.OwnerAtEnd(item)
-		start := f.Set.StartBalance(item)
-		expected := finding.Number(start + want[item] + f.doubt[c].delta[item])
-		where := f.valuesByNode(c, item)
-		verdict, note := e.verdict, ""
-		if low, high := f.possibleChange(item, want[item]); verdict == result.Fail && low < high {
-			note = fmt.Sprintf(", or %d to %d with transfers of unknown outcome, which must be applied on both sides or on neither", start+low, start+high)
-		}
-		if verdict == result.Unknown {
-			note = "; " + e.cause
-		}
-		got := finding.Number(f.Index.Balance(f.MostAdvanced[c], item))
-		check := finding.New(KindCommittedBalance, verdict, expected, got,
-			"item %d on %s, want %s (%d at the start, %+d by committed transfers)%s: balances must match the committed transfers",
-			item, where, expected, start, want[item], note).OnItem(item)
-		check.Lines = f.callLines(f.Index.TransfersOf([]int64{item}, 0), len(f.Set.Calls))
-		check.Add("%s", sentence.Touched(check.Lines))
-		check.Lines = check.Lines[:min(len(check.Lines), finding.MaxListed)]
-		check.Rule = "every balance matches the committed transfers, each applied exactly once on both sides"
-		check.Difference = finding.Say("item %d on %s: want %s, got %s", item, f.MostAdvanced[c].ID, expected, got)
-		out = append(out, check)
-	}
-	return out
-}
-
-// possibleChange returns the range of an item's change if any subset of the unknown
-// transfers committed.
-func (f *Evidence) possibleChange(item, want int64) (low, high int64) {
-	low, high = want, want
-	for _, c := range f.UnknownTransfers {
-		effect := map[int64]int64{}
-		f.addEffect(effect, c)
-		low += min(effect[item], 0)
-		high += max(effect[item], 0)
-	}
-	for _, x := range f.carried() {
-		if x.item == item {
-			low, high = low+min(x.change, 0), high+max(x.change, 0)
-		}
-	}
-	return low, high
-}
-
-// valuesByNode lists the balances of an item on the live replicas: "n1,n2,n3: 9".
-func (f *Evidence) valuesByNode(c int, item int64) string {
 	var parts []string
-	byValue := map[int64][]string{}
-	var order []int64
-	for _, s := range f.CurrentNodes(c) {
-		b := f.Index.Balance(s, item)
-		order = lists.Including(order, b)
-		byValue[b] = append(byValue[b], s.ID)
-	}
-	for _, b := range order {
-		parts = append(parts, fmt.Sprintf("%s: %d", strings.Join(byValue[b], ","), b))
+	for _, nodes := range lists.GroupBy(ev.CurrentNodes(cluster), balanceOn) {
+		parts = append(parts, fmt.Sprintf("%s: %d", strings.Join(idsOf(nodes), ","), balanceOn(nodes[0])))
 	}
 	return strings.Join(parts, "; ")
 }
 
-// sums compares the total balance of every cluster, and of all together, with the
-// committed transfers.
-func (f *Evidence) sums(want, got map[int64]int64, e reconciliation) []finding.Finding {
-	wantSum, gotSum := make([]int64, len(f.Index.NodesOfCluster)), make([]int64, len(f.Index.NodesOfCluster))
-	for item, d := range want {
-		if c, ok := f.Index.OwnerAtEnd(item); ok {
-			wantSum[c] += d
-		}
-	}
-	for item, d := range got {
-		c, _ := f.Index.OwnerAtEnd(item)
-		gotSum[c] += d
-	}
-	var out []finding.Finding
-	all, wantAll, gotAll := true, int64(0), int64(0)
-	start := f.startTotals()
-	for c := range f.Index.NodesOfCluster {
-		if f.MostAdvanced[c] == nil {
-			all = false
+// checkSums checks the sum of each cluster's balances, and the total of the bank. wanted has, by item, the change that
+// the transfers give.
+func checkSums(ev *Evidence, wanted map[int64]int64) (findings []finding.Finding) {
+	start := sumsAtStart(ev)
+	wantedChange, actualChange := sumByCluster(ev, wanted), sumByCluster(ev, ev.changes.actual)
+
+	var wantTotal, gotTotal int64
+	for cluster, node := range ev.MostAdvanced {
+		if node == nil {
 			continue
 		}
-		id := f.Index.Topology.Clusters[c].ID
-		wantAll += start[c] + wantSum[c]
-		gotAll += start[c] + gotSum[c]
-		out = append(out, total(start[c]+wantSum[c], start[c]+gotSum[c], e, "the items of "+id, " on "+f.MostAdvanced[c].ID).OnCluster(id))
+
+		want, got := start[cluster]+wantedChange[cluster], start[cluster]+actualChange[cluster]
+		wantTotal += want
+		gotTotal += got
+
+		id := ev.Index.ClusterID(cluster)
+		findings = append(findings, checkSum(ev, want, got, "the items of "+id, " on "+node.ID).OnCluster(id))
 	}
-	if all && len(f.Index.NodesOfCluster) > 1 {
-		out = append(out, total(wantAll, gotAll, e, "all balances", "").Titled("total"))
+
+	allClustersAnswered := !slices.Contains(ev.MostAdvanced, nil)
+	if allClustersAnswered && len(ev.MostAdvanced) > 1 {
+		findings = append(findings, checkSum(ev, wantTotal, gotTotal, "all balances", "").Titled("total"))
 	}
-	return out
+	return findings
 }
 
-// total compares what some balances add up to with what the committed transfers give.
-func total(want, got int64, e reconciliation, what, where string) finding.Finding {
-	c := finding.New(onboth.KindTotal, result.Pass, finding.Number(want), finding.Number(got), "")
-	switch {
-	case want != got:
-		c.Verdict = result.Fail
-		c.Add("%s add up to %d%s, want %d (%+d): invariant money, balances with every committed transfer counted on both sides add up to the initial total", what, got, where, want, got-want)
-		if e.verdict == result.Unknown {
-			c.Verdict = result.Unknown
-			c.Add("; %s", e.cause)
+// checkSum compares one sum of balances with the wanted sum. The message begins "<what> add up to <got><where>".
+func checkSum(ev *Evidence, want, got int64, what, where string) finding.Finding {
+	f := finding.Pass(onboth.KindTotal).Want("%d", want).Got("%d", got)
+	undecidable := ev.changes.verdict == result.Unknown
+	if want == got {
+		if undecidable {
+			f.MakeUnknown("%s", ev.changes.whyUnknown)
 		}
-	case e.verdict == result.Unknown:
-		c.Unknown("%s", e.cause)
+		return f
 	}
-	return c
+
+	f.Verdict = result.Fail
+	f.Explain("%s add up to %d%s, want %d (%+d): invariant money, "+
+		"balances with every committed transfer counted on both sides add up to the initial total",
+		what, got, where, want, got-want)
+	if undecidable {
+		f.Verdict = result.Unknown
+		f.Add("; %s", ev.changes.whyUnknown)
+	}
+	return f
 }
 
-// startTotals returns the total balance at the start of the set of the items that every cluster has
-// at the end.
-func (f *Evidence) startTotals() []int64 {
-	sums := make([]int64, len(f.Index.NodesOfCluster))
-	for _, r := range f.Index.Topology.Items.Ranges {
-		sums[r.Cluster] += f.Index.Topology.InitialBalance * (r.Last - r.First + 1)
-	}
-	for item, b := range f.Index.Topology.Balances {
-		if c, ok := f.Index.OwnerAtEnd(item); ok {
-			sums[c] += b - f.Index.Topology.InitialBalance
+// sumByCluster adds up amounts by the cluster that has their item at the end of the set.
+func sumByCluster(ev *Evidence, amounts map[int64]int64) []int64 {
+	sums := make([]int64, len(ev.Set.Topology.Clusters))
+	for item, amount := range amounts {
+		if cluster, exists := ev.Index.OwnerAtEnd(item); exists {
+			sums[cluster] += amount
 		}
 	}
-	for _, item := range f.Index.Owners.Moved() { // it counts where it is at the end
-		from, _ := f.Index.Topology.Items.Cluster(item)
-		to, _ := f.Index.OwnerAtEnd(item)
-		sums[from] -= f.Index.Topology.InitialBalance
-		sums[to] += f.Index.Topology.InitialBalance
+	return sums
+}
+
+// sumsAtStart returns, by cluster, how much money its items had at the start of the set. An item that has moved counts
+// for the cluster that has it at the end.
+func sumsAtStart(ev *Evidence) []int64 {
+	bank := ev.Set.Topology
+
+	// A bank can have millions of items, so give each the usual balance, and add only the differences from it.
+	extra := map[int64]int64{}
+	for item, balance := range bank.Balances {
+		extra[item] = balance - bank.InitialBalance
 	}
-	for c := range sums {
-		sums[c] += f.Set.OmittedGain[c]
+	for item, balance := range ev.Set.StartBalances {
+		extra[item] = balance - bank.InitialBalance
 	}
-	for item, b := range f.Set.StartBalances {
-		if c, ok := f.Index.OwnerAtEnd(item); ok {
-			sums[c] += b - f.Index.Topology.Balance(item)
-		}
+
+	sums := sumByCluster(ev, extra)
+	for _, items := range bank.Items.Ranges {
+		sums[items.Cluster] += bank.InitialBalance * (items.Last - items.First + 1)
+	}
+	for _, item := range ev.Index.Owners.Moved() {
+		firstOwner, _ := bank.Items.Cluster(item)
+		lastOwner, _ := ev.Index.OwnerAtEnd(item)
+		sums[firstOwner] -= bank.InitialBalance
+		sums[lastOwner] += bank.InitialBalance
+	}
+	for cluster := range sums {
+		sums[cluster] += ev.Set.OmittedGain[cluster] // of the items that an abridged record leaves out
 	}
 	return sums
 }

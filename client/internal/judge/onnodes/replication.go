@@ -6,66 +6,85 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/finding"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/record"
 )
 
-// replication reports a bank that answers transfers before a majority of the sender's cluster can
-// have known of them. That follows from when anything passed between the nodes, whatever it was,
-// so every way to replicate is right in which the answer waits for a majority.
+// checkReplicatedBeforeAnswer fails a bank that answers transfers before a majority of the sender's cluster can have
+// known of them. The runner derives that from the times at which any bytes passed between the nodes. So the check
+// accepts every protocol in which the answer waits for a majority.
 //
-// It takes more than half of the transfers. Something can pass at the right moment by chance, and
-// a bank may have one log for several clusters, whose majority is sometimes elsewhere.
-func (f *Evidence) replication() []finding.Finding {
-	watched := 0
-	var alone []*record.Call
-	sender, needs := "", 0 // of the first of them
-	for i := range f.Set.Calls {
-		c := &f.Set.Calls[i]
-		cluster, ok := f.Index.OwnerAtCall(c.Command.From, i)
-		if c.Reached == 0 || !ok {
-			continue
-		}
-		watched++
-		if majority := len(f.Index.Topology.Clusters[cluster].Nodes)/2 + 1; c.Reached < majority {
-			if len(alone) == 0 {
-				sender, needs = f.Index.Topology.Clusters[cluster].ID, majority
-			}
-			alone = append(alone, c)
-		}
-	}
-	if 2*len(alone) <= watched {
+// It fails only if more than half of the observed transfers were answered too early. A message can pass at the right
+// moment by chance, and a bank may keep one log for several clusters, whose majority is sometimes in another cluster.
+func checkReplicatedBeforeAnswer(ev *Evidence) []finding.Finding {
+	tooEarly, observed := answersBeforeMajority(ev)
+	if 2*len(tooEarly) <= observed {
 		return nil
 	}
-	first := alone[0]
-	what := fmt.Sprintf("%d of %d committed transfers were answered before a majority of the sender's cluster can have known of them", len(alone), watched)
-	if systemIsBlind(f.Set.Unseen) {
-		c := finding.New(KindReplication, result.Unknown, finding.Words("known to a majority"), finding.Words("unknown"),
-			"%s, unless the nodes have connections that bypass paxbank; %s, so run this set on Linux for a verdict", what, f.Set.Unseen)
-		return []finding.Finding{c.Titled("transfers")}
+	summary := fmt.Sprintf(
+		"%d of %d committed transfers were answered before a majority of the sender's cluster can have known of them",
+		len(tooEarly), observed)
+
+	var f finding.Finding
+	switch whyUnseen := ev.Set.Unseen; {
+	case strings.HasPrefix(whyUnseen, systemHidesConnections):
+		// On Linux the set might fail, so it must not pass on another system.
+		f = finding.Unknown(KindReplication).Got("unknown")
+		f.Explain("%s, unless the nodes have connections that bypass paxbank; %s, "+
+			"so run this set on Linux for a verdict",
+			summary, whyUnseen)
+
+	case whyUnseen != "":
+		f = finding.Remark(KindReplication).Got("unknown")
+		f.Explain("it is not known whether transfers reach a majority before they are answered: %s", whyUnseen)
+
+	default:
+		f = answeredTooEarly(ev, tooEarly[0], summary)
 	}
-	if f.Set.Unseen != "" {
-		c := finding.New(KindReplication, result.Pass, finding.Words("known to a majority"), finding.Words("unknown"),
-			"it is not known whether transfers reach a majority before they are answered: %s", f.Set.Unseen)
-		c.Remark = true
-		return []finding.Finding{c.Titled("transfers")}
-	}
-	c := finding.New(KindReplication, result.Fail, finding.Words("known to a majority"), finding.Words("known to fewer nodes"),
-		"%s, first on line %d, %s: only %s, and %s needs %d", what, first.Command.Line, first.Command.Text, aware(first), sender, needs)
-	c.Rule = "a transfer is on the disks of a majority of its cluster before it is answered"
-	c.Difference = finding.Say("committed by %s after %s, when only %s", first.Node, first.Latency().Round(10*time.Microsecond), aware(first))
-	c.Lines, c.Nodes = []int{first.Command.Line}, []string{first.Node}
-	return []finding.Finding{c.Titled("transfers")}
+	return []finding.Finding{f.Want("known to a majority").Titled("transfers")}
 }
 
-// systemIsBlind reports whether the operating system is why messages may have passed unseen, and not the bank.
-// On Linux the set might fail, so it must not pass elsewhere. A record has only the words of package launch.
-func systemIsBlind(unseen string) bool { return strings.HasPrefix(unseen, "this system does not tell") }
+// systemHidesConnections begins the text that package launch records if the operating system, and not the bank, is the
+// reason why messages may have passed unseen.
+const systemHidesConnections = "this system does not tell"
 
-// aware says how many nodes can have known of a transfer.
-func aware(c *record.Call) string {
-	if c.Reached == 1 {
-		return c.Node + " can have known of it"
+// answersBeforeMajority returns the positions of the calls that were answered before a majority can have known of
+// them, and the number of all calls for which that was observed.
+func answersBeforeMajority(ev *Evidence) (calls []int, observed int) {
+	for i := range ev.Set.Calls {
+		call := &ev.Set.Calls[i]
+		cluster, exists := ev.Index.OwnerAtCall(call.Command.From, i)
+		if call.Reached == 0 || !exists {
+			continue
+		}
+
+		observed++
+		if call.Reached < majorityOf(ev, cluster) {
+			calls = append(calls, i)
+		}
 	}
-	return fmt.Sprintf("%d nodes can have known of it", c.Reached)
+	return calls, observed
+}
+
+// majorityOf returns how many nodes are a majority of a cluster.
+func majorityOf(ev *Evidence, cluster int) int {
+	return len(ev.Set.Topology.Clusters[cluster].Nodes)/2 + 1
+}
+
+// answeredTooEarly returns the failed finding that begins with summary, and gives the call at a position as an example.
+func answeredTooEarly(ev *Evidence, position int, summary string) finding.Finding {
+	call := &ev.Set.Calls[position]
+	cluster, _ := ev.Index.OwnerAtCall(call.Command.From, position)
+	informed := fmt.Sprintf("%d nodes", call.Reached)
+	if call.Reached == 1 {
+		informed = call.Node
+	}
+
+	f := finding.Fail(KindReplication).Got("known to fewer nodes")
+	f.Lines = []int{call.Command.Line}
+	f.Nodes = []string{call.Node}
+	f.Rule = "a transfer is on the disks of a majority of its cluster before it is answered"
+	f.Difference = finding.Say("committed by %s after %s, when only %s can have known of it",
+		call.Node, call.Latency().Round(10*time.Microsecond), informed)
+	f.Explain("%s, first on line %d, %s: only %s can have known of it, and %s needs %d",
+		summary, call.Command.Line, call.Command.Text, informed, ev.Index.ClusterID(cluster), majorityOf(ev, cluster))
+	return f
 }

@@ -3,9 +3,9 @@ package onnodes
 import (
 	"slices"
 	"strconv"
-	"time"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
@@ -14,141 +14,183 @@ import (
 	"paxbank/internal/history"
 )
 
-// checkOrderEarly checks for a serial order before the prediction is made, so that a large set does not need
-// the memory of both at once. Only failures without a reason and unknown outcomes need the prediction for that.
-func (f *Evidence) checkOrderEarly() {
-	unexplained := f.UnknownTransfers != nil
-	for i := range f.Set.Calls {
-		unexplained = unexplained || f.Set.Calls[i].Outcome == outcome.Failed
+// checkSerialOrder checks strict serialisability: one serial order of the calls that respects real time explains all
+// answers. Reads of weaker levels are left to checkWeakReads. The result has one finding, or none if maxSteps is 0.
+func checkSerialOrder(ev *Evidence, maxSteps int) []finding.Finding {
+	if maxSteps == 0 {
+		return nil
 	}
-	if f.historyBudget > 0 && !unexplained {
-		f.serial = new(f.serialisable())
+
+	ops := make([]history.Op, 0, len(ev.Set.Calls))
+	for position := range ev.Set.Calls {
+		if op, constrainsOrder := operationOf(ev, position); constrainsOrder {
+			ops = append(ops, op)
+		}
 	}
+	ops = append(ops, readsOfFinalBalances(ev, ops)...)
+	carried, startBalance := carriedOperations(ev.Set)
+
+	search := history.CheckSteps(startBalance, append(ops, carried...), maxSteps)
+
+	f := finding.Pass(KindSerialisable).Want("one serial order").Got("%s", search.Verdict).Titled("history")
+	lines := linesOfCalls(ev.Set, search.Ops)
+	switch search.Verdict {
+	case history.No:
+		f.Verdict = result.Fail
+		f.Lines = lists.First(lines, finding.MaxListed)
+		f.Explain("%s%s: invariant strict serialisability, "+
+			"one serial order that respects real time must explain all answers",
+			search.Reason, linesInBrackets(lines))
+	case history.Unknown:
+		f.MakeUnknown("%s%s", search.Reason, linesInBrackets(lines))
+		if ev.Set.Order == record.OrderFree {
+			f.Add("; `--order conflict` needs no search, " +
+				"and neither does a bank whose answers or logs give the true order")
+		}
+	}
+	return []finding.Finding{f}
 }
 
-// serialisable checks that one serial order that respects real time explains all
-// answers, except those to reads of weaker levels.
-func (f *Evidence) serialisable() finding.Finding {
-	ops := make([]history.Op, 0, len(f.Set.Calls))
-	var unknownItems []int64
-	for i := range f.Set.Calls {
-		c := &f.Set.Calls[i]
-		if c.Kind == "move" {
-			continue // changes no balance
+// hasUnclearOutcomes reports whether a transfer has no outcome, or a call has failed without a reason. What these
+// calls mean for the serial order depends on the prediction.
+func hasUnclearOutcomes(ev *Evidence) bool {
+	for i := range ev.Set.Calls {
+		if ev.Set.Calls[i].Outcome == outcome.Failed {
+			return true
 		}
-		op := history.Op{ID: i, Call: c.Start, Return: c.End, From: c.Command.From, To: c.Command.To, Amount: c.Command.Amount}
-		op.Hint, op.Likely = f.hint(c)
-		if c.Resolved && c.ResolvedAt > op.Return {
-			op.Return = c.ResolvedAt
-		}
-		switch c.Outcome {
-		case outcome.Committed:
-			op.Outcome = history.Committed
-		case outcome.InsufficientFunds:
-			op.Outcome = history.InsufficientFunds
-		case outcome.Value:
-			if c.Command.Level != testset.Linearizable {
-				continue // see levels
-			}
-			op.Read, op.Item, op.Outcome, op.Value = true, c.Command.Item, history.Value, c.Value
-		case outcome.Failed:
-			if !f.failedForMoney(i) {
-				continue
-			}
-			op.Outcome = history.InsufficientFunds
-		case outcome.Aborted, outcome.Unavailable, outcome.Invalid:
-			continue
-		default:
-			if c.Kind == "read" {
-				continue
-			}
-			op.Outcome = history.Indeterminate
-			unknownItems = append(unknownItems, op.From, op.To)
-		}
-		ops = append(ops, op)
 	}
-	// The final balances narrow down the possible outcomes of unknown transfers.
-	slices.Sort(unknownItems)
-	end := max(f.Set.Ended, lastEnd(ops)) + 1
-	for _, item := range slices.Compact(unknownItems) {
-		c, ok := f.Index.OwnerAtEnd(item)
-		if !ok || f.MostAdvanced[c] == nil || f.MostAdvanced[c].Prepared > 0 || !f.doubt[c].complete || f.awaitsAnyDecision(c, item) {
-			continue
-		}
-		ops = append(ops, history.Op{ID: -1, Read: true, Item: item, Value: f.Index.Balance(f.MostAdvanced[c], item), Call: end, Return: end, Outcome: history.Value})
-	}
-	ops, start := f.carriedOps(ops)
-	r := history.CheckSteps(start, ops, f.historyBudget)
-	verdict := map[history.Verdict]result.Verdict{history.Yes: result.Pass, history.No: result.Fail, history.Unknown: result.Unknown}[r.Verdict]
-	check := finding.New(KindSerialisable, verdict, finding.Words("one serial order"), finding.Words("%s", r.Verdict), "").Titled("history")
-	if verdict != result.Pass {
-		check.Add("%s%s", r.Reason, f.lines(r.Ops))
-	}
-	if verdict == result.Unknown && f.Set.Order == record.OrderFree {
-		check.Add("; `--order conflict` needs no search, and neither does a bank whose answers or logs give the true order")
-	}
-	if verdict == result.Fail {
-		check.Add(": invariant strict serialisability, one serial order that respects real time must explain all answers")
-		check.Lines = f.callLines(r.Ops, finding.MaxListed)
-	}
-	return check
+	return len(ev.UnknownTransfers) > 0
 }
 
-// failedForMoney reports whether a call that failed without a reason is right if the sender
-// lacked the money, and only then.
-func (f *Evidence) failedForMoney(call int) bool {
-	if f.Predicted == nil || call >= len(f.Index.CommandOfCall) || f.Index.TimedOut(&f.Set.Calls[call]) {
+// noCall is the ID of an operation that stands for no call of the set.
+const noCall = -1
+
+// operationOf returns the call at a position as an operation of a history. constrainsOrder is false for a call that
+// has neither changed nor observed a balance.
+func operationOf(ev *Evidence, position int) (op history.Op, constrainsOrder bool) {
+	call := &ev.Set.Calls[position]
+	command := &call.Command
+	if call.Kind == "move" {
+		return op, false
+	}
+
+	op = history.Op{ID: position, From: command.From, To: command.To, Amount: command.Amount}
+	op.Call = call.Start
+	op.Return = call.End
+	op.Hint, op.Likely = claimedPlace(ev, call)
+	if call.Resolved {
+		op.Return = max(call.End, call.ResolvedAt)
+	}
+
+	switch call.Outcome {
+	case outcome.Committed:
+		op.Outcome = history.Committed
+		return op, true
+	case outcome.InsufficientFunds:
+		op.Outcome = history.InsufficientFunds
+		return op, true
+	case outcome.Failed:
+		op.Outcome = history.InsufficientFunds
+		return op, onlyMoneyExplainsFailure(ev, position)
+	case outcome.Value:
+		op.Outcome = history.Value
+		op.Read = true
+		op.Item = command.Item
+		op.Value = call.Value
+		return op, command.Level == testset.Linearizable
+	case outcome.Aborted, outcome.Unavailable, outcome.Invalid:
+		return op, false
+	}
+
+	op.Outcome = history.Indeterminate
+	return op, call.Kind != "read"
+}
+
+// onlyMoneyExplainsFailure reports whether the call at a position, which has failed without a reason, is right if its
+// sender lacked the money, and in no other case.
+func onlyMoneyExplainsFailure(ev *Evidence, position int) bool {
+	hasCommand := position < len(ev.Index.CommandOfCall)
+	if ev.Predicted == nil || !hasCommand || ev.Index.TimedOut(&ev.Set.Calls[position]) {
 		return false
 	}
-	i := f.Index.CommandOfCall[call]
-	return f.Predicted.Allows(i) && !f.Strict.LacksQuorum(i) && !slices.ContainsFunc(f.Strict.Commands[i].Outcomes, func(o outcome.Outcome) bool {
-		return o.WithoutEffect() && o != outcome.InsufficientFunds
-	})
+
+	command := ev.Index.CommandOfCall[position]
+	hasOtherReason := slices.ContainsFunc(ev.Timely.Commands[command].Outcomes, outcome.Outcome.Refused)
+	return ev.Allows(ev.Predicted.Oracle, command) && !ev.Timely.LacksQuorum(command) && !hasOtherReason
 }
 
-// carriedOps adds operations for the transfers of earlier sets that may take effect in
-// this one, at any time or never. Each moves money between one of their items and an
-// artificial item that no other operation uses. start returns the initial balances,
-// including those of the artificial items.
-func (f *Evidence) carriedOps(ops []history.Op) (all []history.Op, start func(int64) int64) {
-	funds := map[int64]int64{}
-	for i, x := range f.carried() {
-		outside := -int64(i) - 1
-		op := history.Op{ID: -1, From: outside, To: x.item, Amount: x.change, Outcome: history.Indeterminate}
-		if x.change < 0 {
-			op.From, op.To, op.Amount = x.item, outside, -x.change
+// readsOfFinalBalances returns artificial reads that happen after all operations, and return the final balances. There
+// is one for each item of a transfer with an unknown outcome, because they narrow down what became of the transfer.
+func readsOfFinalBalances(ev *Evidence, ops []history.Op) (reads []history.Op) {
+	var items []int64
+	end := ev.Set.Ended
+	for i := range ops {
+		op := &ops[i]
+		end = max(end, op.Call, op.Return)
+		if op.Outcome == history.Indeterminate {
+			items = append(items, op.From, op.To)
 		}
-		funds[outside] = op.Amount
+	}
+	slices.Sort(items)
+
+	for _, item := range slices.Compact(items) {
+		cluster, exists := ev.Index.OwnerAtEnd(item)
+		if !exists {
+			continue
+		}
+
+		node := ev.MostAdvanced[cluster]
+		nothingPrepared := node != nil && node.Prepared == 0 && ev.prepared[cluster].allLogged
+		if nothingPrepared && !balanceMayBeUndecided(ev, cluster, item) {
+			reads = append(reads, history.Op{
+				ID: noCall, Read: true, Item: item, Call: end + 1, Return: end + 1,
+				Outcome: history.Value, Value: ev.Index.Balance(node, item),
+			})
+		}
+	}
+	return reads
+}
+
+// carriedOperations returns operations for the changes that undecided transfers of earlier sets may make in this set,
+// at any time or never. Each moves money between an item and an artificial item of its own, which has a negative
+// number. startBalance returns the balances at the start of the set, including those of the artificial items.
+func carriedOperations(set *record.Set) (ops []history.Op, startBalance func(item int64) int64) {
+	artificial := map[int64]int64{}
+	for i, change := range carriedChanges(set) {
+		partner := -int64(i) - 1
+		op := history.Op{From: partner, To: change.item, Amount: change.amount}
+		if change.amount < 0 {
+			op = history.Op{From: change.item, To: partner, Amount: -change.amount}
+		}
+		op.ID = noCall
+		op.Outcome = history.Indeterminate
+
+		artificial[partner] = op.Amount
 		ops = append(ops, op)
 	}
+
 	return ops, func(item int64) int64 {
-		if held, ok := funds[item]; ok {
-			return held
+		if balance, isArtificial := artificial[item]; isArtificial {
+			return balance
 		}
-		return f.Set.StartBalance(item)
+		return set.StartBalance(item)
 	}
 }
 
-// lastEnd returns the time at which the last operation with a known outcome ended.
-func lastEnd(ops []history.Op) (end time.Duration) {
-	for i := range ops {
-		end = max(end, ops[i].Return, ops[i].Call)
-	}
-	return end
-}
-
-// lines lists the lines of the test set that the calls come from.
-func (f *Evidence) lines(calls []int) string {
-	lines := f.callLines(calls, len(calls))
-	return sentence.Claimed(lines != nil, " (line %s)", sentence.FirstFew(lines, sentence.MaxNamed, strconv.Itoa))
-}
-
-// callLines returns the lines of the first calls of a history. A negative number stands for no call.
-func (f *Evidence) callLines(calls []int, most int) (lines []int) {
-	for _, i := range calls {
-		if i >= 0 && len(lines) < most {
-			lines = append(lines, f.Set.Calls[i].Command.Line)
+// linesOfCalls returns the lines of the test set that the calls at some positions come from. It skips noCall.
+func linesOfCalls(set *record.Set, positions []int) (lines []int) {
+	for _, position := range positions {
+		if position >= 0 {
+			lines = append(lines, set.Calls[position].Command.Line)
 		}
 	}
 	return lines
+}
+
+// linesInBrackets returns " (line 3, 5)" for the end of a sentence, or "" if there are no lines.
+func linesInBrackets(lines []int) string {
+	if len(lines) == 0 {
+		return ""
+	}
+	return " (line " + sentence.FirstFew(lines, sentence.MaxNamed, strconv.Itoa) + ")"
 }

@@ -10,64 +10,69 @@ import (
 	"paxbank/internal/history"
 )
 
-// hint returns where the bank says that it has executed a transfer, and whether one without a known
-// outcome seems to have happened. Package history verifies both.
-//
-// A log names the very entry, but a checkpoint may have cut it off. An answer always arrives, but names only
-// an index that includes the transfer, and after a resend that may be a much later one.
-func (f *Evidence) hint(c *record.Call) (h history.Hint, likely bool) {
-	if c.Kind == "read" || c.Outcome.Definite() && c.Outcome != outcome.Committed {
-		return h, false
+// The search for a serial order is fast if it knows which order to try first. This file takes that order from what the
+// bank claims. Package history verifies the claims, so a false one costs only time.
+
+// claimedPlace returns the log indexes at which the bank says that it has executed a transfer, in the sender's and in
+// the receiver's cluster. An index is 0 if it is not known. seemsCommitted is true for a transfer without an answer
+// that the final balances include.
+func claimedPlace(ev *Evidence, call *record.Call) (place history.Hint, seemsCommitted bool) {
+	mayHaveCommitted := call.Outcome == outcome.Committed || !call.Outcome.Definite()
+	if call.Kind == "read" || !mayHaveCommitted {
+		return history.Hint{}, false
 	}
-	if f.logged == nil {
-		f.logged = f.placesInLogs()
+
+	// A log names the very entry, but a checkpoint may have cut it off. An answer names only an index that includes the
+	// transfer, and after a resend that may be a much later one. So prefer the log.
+	logged := ev.logIndexes()[indexed.RequestOf(call)]
+	place = history.Hint{From: cmp.Or(logged.From, call.Index), To: cmp.Or(logged.To, call.PeerIndex)}
+	if call.Kind == "intra" {
+		place.To = place.From
 	}
-	logged := f.logged[indexed.RequestOf(c)]
-	h.From = cmp.Or(logged.From, c.Index)
-	h.To = cmp.Or(logged.To, c.PeerIndex)
-	if c.Kind == "intra" {
-		h.To = h.From
+
+	// An item that has moved is in two logs, and their indexes cannot be compared.
+	if movedDuringSet(ev, call.Command.From) {
+		place.From = 0
 	}
-	h.From = f.placeOfItem(c.Command.From, h.From)
-	h.To = f.placeOfItem(c.Command.To, h.To)
-	return h, f.InferredOutcomes[c] == outcome.Committed
+	if movedDuringSet(ev, call.Command.To) {
+		place.To = 0
+	}
+	return place, ev.InferredOutcomes[call] == outcome.Committed
 }
 
-// placeOfItem returns index, or 0 for an item that has moved: the indexes of two logs have no order.
-func (f *Evidence) placeOfItem(item int64, index uint64) uint64 {
-	if last, _ := f.Index.Owners.Last(item); last > owners.Before {
-		return 0
-	}
-	return index
+// movedDuringSet reports whether a command of this set has moved an item to another cluster, or may have.
+func movedDuringSet(ev *Evidence, item int64) bool {
+	lastMove, _ := ev.Index.Owners.Last(item)
+	return lastMove > owners.Before
 }
 
-// placesInLogs returns the indexes at which the most advanced replicas have applied each transfer. Of several
-// attempts, the last one has committed.
-func (f *Evidence) placesInLogs() map[indexed.Request]history.Hint {
+// findLogIndexes returns, by transfer, the log indexes at which the most advanced nodes have applied its debit and its
+// credit. If a transfer was attempted several times, the last attempt counts.
+func findLogIndexes(ev *Evidence) map[indexed.Request]history.Hint {
 	places := map[indexed.Request]history.Hint{}
-	for cluster, node := range f.MostAdvanced {
+	for cluster, node := range ev.MostAdvanced {
 		if node == nil {
 			continue
 		}
-		has := func(item int64) bool {
-			at, known := f.Index.OwnerAtEnd(item)
-			return known && at == cluster
+		isOwn := func(item int64) bool {
+			owner, exists := ev.Index.OwnerAtEnd(item)
+			return exists && owner == cluster
 		}
+
 		for i := range node.Log {
-			row := &node.Log[i]
-			decision := row.Phase == "C" || row.Phase == "A"
-			if !applied(node, row) || decision || row.ClientID == 0 {
+			entry := &node.Log[i]
+			if !isAppliedTransfer(node, entry) || isDecision(entry) || entry.ClientID == 0 {
 				continue
 			}
-			q := indexed.Request{Client: row.ClientID, Timestamp: row.Timestamp}
-			place := places[q]
-			if has(row.From) {
-				place.From = row.Index
+
+			place := places[requestOfEntry(entry)]
+			if isOwn(entry.From) {
+				place.From = entry.Index
 			}
-			if has(row.To) {
-				place.To = row.Index
+			if isOwn(entry.To) {
+				place.To = entry.Index
 			}
-			places[q] = place
+			places[requestOfEntry(entry)] = place
 		}
 	}
 	return places

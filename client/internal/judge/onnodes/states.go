@@ -8,160 +8,145 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
-	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/replicas"
-	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/states"
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// This file applies the rule of package states to a record. The checks of money, agreement and single balances are its
-// plainest cases, and come first because they can name an item and a line.
+// checkStatesOfAllNodes checks that one execution of the set explains the balances of all nodes, including the nodes
+// that are down or lag. Each node must show a state that it could have reached in that execution.
+//
+// The checks of money and of agreement are simple cases of this rule. They run first, because they can name an item
+// and a line.
+func checkStatesOfAllNodes(ev *Evidence) (results finding.Results) {
+	progression := ev.progression()
 
-// judgeStates adds the finding of nodes whose balances no execution gives, or notes that the rule cannot decide.
-func judgeStates(j *finding.Sheet, f *Evidence) {
-	p := f.progressed()
-	if len(p.Unfounded) > 0 && f.Predicted == nil && p.FaultsExecuted() {
-		c := &p.Unfounded[0].Command
-		commit := onboth.NoWitness(onboth.WithoutMajority,
-			"line %d %s is committed, but one of its clusters had no majority", c.Line, c.Text)
-		j.Findings = append(j.Findings, commit.OnCommand(c))
-		return
+	// Where there is a prediction, it has already judged the commits without a majority.
+	if ev.Predicted == nil && len(progression.Unfounded) > 0 && progression.FaultsExecuted() {
+		command := &progression.Unfounded[0].Command
+		f := onboth.NoWitness(onboth.WithoutMajority).OnCommand(command)
+		f.Explain("line %d %s is committed, but one of its clusters had no majority", command.Line, command.Text)
+		results.Add(f)
+		return results
 	}
-	var all observation
-	for _, nodes := range f.Index.NodesOfCluster {
-		f.observe(&all, nodes)
+
+	var observed observedStates
+	for _, nodes := range ev.Index.NodesOfCluster {
+		observed.addCluster(ev, nodes)
 	}
-	explained := states.Explain(p.Transfers, all.parts)
-	switch explained.Verdict {
+
+	switch execution := states.Explain(progression.Transfers, observed.toExplain); execution.Verdict {
 	case states.Impossible:
-		j.Findings = append(j.Findings, f.impossibleState(explained.Nodes))
+		results.Add(impossibleState(ev, execution.Nodes))
 	case states.TooMany:
-		all.undecided += all.searched
+		observed.undecidedNodes += observed.searchedNodes
 	}
-	j.Skip(gap.States, all.undecided)
-	j.Skip(gap.Foreign, all.foreign)
-	j.Disputed = all.disputed
+
+	results.NotJudged(gap.States, observed.undecidedNodes)
+	results.NotJudged(gap.Foreign, observed.foreignBalances)
+	results.Disputed = observed.disputedItems
+	return results
 }
 
-// observation accounts for all balances that were collected. Each is in a part that the rule decides, equals one that is
-// decided, or is counted as not judged.
-type observation struct {
-	parts               []states.Node
-	searched, undecided int // nodes
-	foreign             int // balances
-	disputed            []int64
+// observedStates collects what the search for an execution has to explain, and counts what it has to leave out.
+type observedStates struct {
+	toExplain       []states.Node
+	searchedNodes   int     // the nodes that have balances in toExplain
+	undecidedNodes  int     // the nodes whose state cannot be judged
+	foreignBalances int     // the balances that nodes list for items of other clusters
+	disputedItems   []int64 // the items that an earlier set has already failed for
 }
 
-// observe adds the nodes of a cluster.
-func (f *Evidence) observe(all *observation, nodes []*record.Node) {
-	p := f.progressed()
-	var current *record.Node
-	for _, n := range nodes {
-		if !n.Complete() {
-			all.undecided += min(len(n.Balances), 1)
+// addCluster takes in the final states of the nodes of one cluster.
+func (o *observedStates) addCluster(ev *Evidence, nodes []*record.Node) {
+	progression := ev.progression()
+
+	var lastCurrent *record.Node
+	for _, node := range nodes {
+		if !node.Complete() {
+			o.undecidedNodes += min(len(node.Balances), 1) // it counts only if it has shown something
 			continue
 		}
-		standing := f.standing(n)
-		shown, former := p.Show(n, standing), p.Former(n, standing)
-		all.foreign += shown.Foreign
-		all.disputed = lists.Merged(all.disputed, shown.Disputed)
-		switch {
-		case standing.Current && current != nil && maps.Equal(n.Balances, current.Balances):
-		case former == states.Possible:
-		case former == states.TooMany && !p.Possible(shown):
-			all.undecided++
-		default:
-			all.parts = append(all.parts, shown.Parts...)
-			all.searched += min(len(shown.Parts), 1)
-		}
+
+		standing := standingOf(ev, node)
+		shown := progression.Show(node, standing)
+		o.foreignBalances += shown.Foreign
+		o.disputedItems = lists.Merged(o.disputedItems, shown.Disputed)
+
+		isDuplicate := standing.Current && lastCurrent != nil && maps.Equal(node.Balances, lastCurrent.Balances)
 		if standing.Current {
-			current = n
+			lastCurrent = node
+		}
+
+		switch fromEarlierSet := progression.Former(node, standing); {
+		case isDuplicate, fromEarlierSet == states.Possible: // it is explained already
+		case fromEarlierSet == states.TooMany && !progression.Possible(shown):
+			o.undecidedNodes++
+		case len(shown.Parts) > 0:
+			o.toExplain = append(o.toExplain, shown.Parts...)
+			o.searchedNodes++
 		}
 	}
 }
 
-func (f *Evidence) impossibleState(nodes []states.Node) finding.Finding {
-	c := finding.Finding{Kind: KindState, Verdict: result.Fail, Wanted: finding.Words(onboth.OneExecution), Seen: finding.Words("none")}
-	var shown []string
-	for _, n := range nodes {
-		items := slices.Sorted(maps.Keys(n.Changes))
-		balance := func(item int64) string {
-			return fmt.Sprintf("item %s = %d", f.Index.Topology.ItemName(item), f.Index.Balance(f.Index.Node(n.ID), item))
-		}
-		shown = append(shown, n.ID+" has "+sentence.FirstFew(items, sentence.MaxNamed, balance))
-		c.Nodes, c.Items = lists.Including(c.Nodes, n.ID), lists.Merged(c.Items, items)
+// impossibleState returns the failed finding for nodes whose balances no execution gives together.
+func impossibleState(ev *Evidence, nodes []states.Node) finding.Finding {
+	f := finding.Fail(KindState).Want(onboth.OneExecution).Got("none")
+
+	var descriptions []string
+	var allItems []int64
+	for _, node := range nodes {
+		items := slices.Sorted(maps.Keys(node.Changes))
+		balances := sentence.FirstFew(items, sentence.MaxNamed, func(item int64) string {
+			balance := ev.Index.Balance(ev.Index.Node(node.ID), item)
+			return fmt.Sprintf("item %s = %d", ev.Set.Topology.ItemName(item), balance)
+		})
+
+		descriptions = append(descriptions, node.ID+" has "+balances)
+		allItems = lists.Merged(allItems, items)
+		f.Nodes = lists.Including(f.Nodes, node.ID)
 	}
-	c.Lines = f.callLines(f.Index.TransfersOf(c.Items, 0), finding.MaxListed)
-	c.Items = c.Items[:min(len(c.Items), finding.MaxListed)]
-	c.Message = finding.Say("%s; no execution with these answers and faults gives that", strings.Join(shown, "; "))
-	return c.Titled("%s", strings.Join(c.Nodes, ","))
+
+	f.Items = lists.First(allItems, finding.MaxListed)
+	f.Lines = lists.First(linesOfTransfers(ev, allItems), finding.MaxListed)
+	f.Explain("%s; no execution with these answers and faults gives that", strings.Join(descriptions, "; "))
+	return f.Titled("%s", strings.Join(f.Nodes, ","))
 }
 
-// standing says what the faults of a node and the problems of the run let the rule demand of it.
-func (f *Evidence) standing(n *record.Node) replicas.Standing {
-	cluster, s := f.Index.ClusterOfNode[n.ID], anywhere(n)
-	waitedFor := f.Excuse(cluster, n) == nil
-	if waitedFor && f.HasQuorum[cluster] && f.isLive(n) {
-		s = f.current(n)
+// standingOf returns how much can be demanded of a node at the end, given its faults and the problems of the run.
+func standingOf(ev *Evidence, node *record.Node) replicas.Standing {
+	cluster := ev.Index.ClusterOfNode[node.ID]
+	hadEnoughTime := ev.ExcusingProblem(cluster, node) == nil
+
+	standing := laggingStanding(node)
+	if hadEnoughTime && ev.HasQuorum[cluster] && ev.mustBeCurrent(node) {
+		standing = currentStanding(ev, node)
 	}
-	s.Bounded, s.WaitedFor = f.progressed().FaultsExecuted(), waitedFor
-	return s
+
+	standing.Bounded = ev.progression().FaultsExecuted()
+	standing.WaitedFor = hadEnoughTime
+	return standing
 }
 
-// anywhere is the standing of a node that may be anywhere in its cluster's log.
-func anywhere(n *record.Node) replicas.Standing {
-	mayBePrepared := lists.Lazy(func() bool { return n.Prepared > 0 || !showsNoPrepare(n) })
+// laggingStanding returns the demands on a node that may have stopped anywhere in its cluster's log.
+func laggingStanding(node *record.Node) replicas.Standing {
+	mayBePrepared := lists.Lazy(func() bool { return mayHavePrepared(node) })
 	return replicas.Standing{Undecided: func(int) bool { return mayBePrepared() }}
 }
 
-// current is the standing of a node that has all that its cluster has decided.
-func (f *Evidence) current(n *record.Node) replicas.Standing {
-	cluster, mayBePrepared := f.Index.ClusterOfNode[n.ID], anywhere(n).Undecided
-	undecided := func(transfer int) bool {
-		return n.Prepared > 0 || f.awaitsDecision(cluster, transfer) && mayBePrepared(transfer)
-	}
-	return replicas.Standing{Current: true, Undecided: undecided}
-}
+// currentStanding returns the demands on a node that must have all that its cluster has decided.
+func currentStanding(ev *Evidence, node *record.Node) replicas.Standing {
+	cluster := ev.Index.ClusterOfNode[node.ID]
+	mayBePrepared := lists.Lazy(func() bool { return mayHavePrepared(node) })
 
-// awaitsDecision reports whether a cluster that works may be unable to finish its side of a cross-shard transfer.
-func (f *Evidence) awaitsDecision(cluster, transfer int) bool {
-	c := f.progressed().Call(transfer)
-	unreadable := func(a record.AuditRead) bool {
-		return a.Outcome != outcome.Value && indexed.NamesItem(&c.Command, a.Item)
-	}
-	if f.Set.Set.SafetyOnly && slices.ContainsFunc(f.Set.Audit, unreadable) {
-		return true
-	}
-	return f.MayKeep(cluster, c).Balance
-}
-
-// awaitsAnyDecision reports whether that holds for a transfer of an item, whose balance is then not final.
-func (f *Evidence) awaitsAnyDecision(cluster int, item int64) bool {
-	if f.reachesAll(cluster) {
-		return false
-	}
-	for i, t := range f.progressed().Transfers {
-		if (t.From == item || t.To == item) && f.awaitsDecision(cluster, i) {
+	mayBeUndecided := func(transfer int) bool {
+		if node.Prepared > 0 {
 			return true
 		}
+		return mayAwaitDecision(ev, cluster, ev.progression().Call(transfer)) && mayBePrepared()
 	}
-	return false
-}
-
-// HasPastState reports whether a node's cluster can have had its balances at some time. It errs only towards yes.
-func (f *Evidence) HasPastState(n *record.Node) bool {
-	p, s := f.progressed(), anywhere(n)
-	return !n.Complete() || p.Former(n, s) != states.Impossible || p.Possible(p.Show(n, s))
-}
-
-// showsNoPrepare reports whether the log of a node proves that no undecided transfer is in its balances.
-func showsNoPrepare(n *record.Node) bool {
-	logsPhases := slices.ContainsFunc(n.Log, func(r record.LogRow) bool { return r.Phase == "P" && r.Status == "E" })
-	movedOn := slices.ContainsFunc(n.Log, func(r record.LogRow) bool { return r.Status == "E" && r.Index > n.AppliedIndex })
-	return logsPhases && !movedOn && n.LogErr == "" && len(PreparedEntries(n)) == 0
+	return replicas.Standing{Current: true, Undecided: mayBeUndecided}
 }

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -102,18 +101,17 @@ func TestWhatTheRuleDemandsOfANode(t *testing.T) {
 		"n4:4=1 c2-lost c2-never kept": "1 states-not-decided", "n4:4=1 c2-lost c2-never kept n4-former": "",
 		"n4:4=2 c2-lost c2-never kept n4-former": rejected,
 	} {
-		sheet, got := &finding.Sheet{Set: oneTransfer(t, words)}, ""
-		judgeStates(sheet, Gather(sheet.Set))
-		for _, f := range sheet.Findings {
+		results, got := checkStatesOfAllNodes(Gather(oneTransfer(t, words))), ""
+		for _, f := range results.Findings {
 			got += fmt.Sprintf("%s %v %v %v", f.Result().Check, f.Nodes, f.Items, f.Lines)
 			if f.Result().Message == "" {
 				t.Errorf("%s: no message", words)
 			}
 		}
-		for _, g := range sheet.Gaps {
+		for _, g := range results.Gaps {
 			got += fmt.Sprintf("%d %s", g.Count, g.Kind)
 		}
-		if got += sentence.Claimed(len(sheet.Disputed) > 0, "disputed %v", sheet.Disputed); got != want {
+		if got += sentence.Claimed(len(results.Disputed) > 0, "disputed %v", results.Disputed); got != want {
 			t.Errorf("%s: %q, want %q", words, got, want)
 		}
 	}
@@ -136,7 +134,7 @@ func TestWhichBalancesAreNotFinal(t *testing.T) {
 		item  int64
 		want  bool
 	}{{"c1-lost", 4, true}, {"c1-lost", 5, false}, {"", 4, false}, {"c2-lost unknown may-block", 1, true}, {"c2-lost unknown", 1, false}, {"c2-lost", 1, false}} {
-		if got := Gather(oneTransfer(t, c.words)).awaitsAnyDecision(int(c.item-1)/3, c.item); got != c.want {
+		if got := balanceMayBeUndecided(Gather(oneTransfer(t, c.words)), int(c.item-1)/3, c.item); got != c.want {
 			t.Errorf("%+v: %t", c, got)
 		}
 	}

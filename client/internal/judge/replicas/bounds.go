@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
@@ -15,205 +16,246 @@ import (
 	"paxbank/internal/topology"
 )
 
-// Progression follows the commands of a set, and finds how far each node must and can have come. It is the same for every
-// order, both rules and all kinds of fault.
+// Progression says how far each node must and can have come in a set. It holds for every order of sending, under both
+// the strict and the lenient rules, and for all kinds of fault. Progress is measured in positions of Transfers.
 type Progression struct {
-	// Transfers are those that the set carries, and then one for each call. All counts of calls here include the former.
+	// Transfers begins with the undecided transfers of earlier sets. Then it has one entry for each call of this set.
 	Transfers []states.Transfer
-	// Unfounded are the commits that were sent after one of their clusters last had a majority.
+	// Unfounded are the calls that were answered as committed, but were sent after one of their clusters last had a
+	// majority.
 	Unfounded []*record.Call
 
-	x       *indexed.Index
-	carried []*record.Call // by transfer
-	items   []int64
-	moved   map[int64]bool
-	bounds  map[string]*bounds
-	// executable is, by cluster, the number of calls that were sent before it last had a majority.
-	executable []int
-	state      *faults.State
-	// batchStart is the number of calls before the last barrier. calm: no mid-flight fault has followed it.
-	batchStart int
-	calm       bool
+	index   *indexed.Index
+	carried []*record.Call // the calls of the first entries of Transfers
+	items   func() []int64
+	moved   map[int64]bool     // the items that may have changed their cluster
+	bounds  map[string]*bounds // by node
+
+	// These describe the point that Follow has reached, and afterwards the end of the set.
+	state          *faults.State // which nodes are live, and which links are cut
+	lastMajority   []int         // by cluster: how many transfers had been sent when it last had a majority
+	batchStart     int           // how many transfers had been sent at the last barrier
+	midflightFault bool          // a fault has happened since the last barrier
 }
 
-// bounds are those of states.Node, and what they depend on.
+// bounds say how far one node has come.
 type bounds struct {
+	// The node has all that was settled among the first since transfers, and nothing after the first until transfers.
 	since, until int
-	// restarted: it may have begun to rebuild its state from its log, at last after restartedAt calls.
+	// restarted is true if the node may have begun to rebuild its state from its log, last after restartedAt transfers.
 	restarted   bool
 	restartedAt int
-	// missed: the node may have missed entries, and may get them only with the next transfer.
-	missed bool
-	// inherited: with kept balances, it may show a state of an earlier set.
+	// missedEntries is true if the node may have missed log entries, and may get them only with the next transfer.
+	missedEntries bool
+	// inherited is true if the node may still show a state of an earlier set.
 	inherited bool
 }
 
-// Follow returns the progression of a set.
-func Follow(x *indexed.Index) *Progression {
-	set := x.Set
-	p := &Progression{x: x, moved: map[int64]bool{}, bounds: map[string]*bounds{}, executable: make([]int, len(x.NodesOfCluster)), calm: true}
-	p.Transfers = make([]states.Transfer, 0, len(set.Calls))
-	p.state = faults.AtStart(&set.Set)
-	p.state.Cuts = p.state.Cuts.Lenient() // the prediction has what the strict rules demand beyond that
-	for _, item := range x.Owners.Moved() {
+// Follow goes through the commands of a set, and returns how far each node must and can have come at the end.
+func Follow(index *indexed.Index) *Progression {
+	set := index.Set
+	p := &Progression{
+		Transfers:    make([]states.Transfer, 0, len(set.Calls)),
+		index:        index,
+		items:        lists.Lazy(func() []int64 { return Items(set) }),
+		moved:        map[int64]bool{},
+		bounds:       map[string]*bounds{},
+		state:        faults.AtStart(&set.Set),
+		lastMajority: make([]int, len(index.NodesOfCluster)),
+	}
+	p.state.Cuts = p.state.Cuts.Lenient() // what the strict rules demand beyond that is up to the prediction
+
+	for _, item := range index.Owners.Moved() {
 		p.moved[item] = true
 	}
 	for i := range set.Carried {
-		p.carry(&set.Carried[i])
+		p.addCarried(&set.Carried[i])
+	}
+	for node := range index.ClusterOfNode {
+		_, laggedAtStart := set.Outdated[node]
+		p.bounds[node] = &bounds{
+			until: len(p.carried), missedEntries: laggedAtStart, inherited: set.StartBalances != nil,
+		}
 	}
 	p.batchStart = len(p.carried)
-	for id := range x.ClusterOfNode {
-		_, outdated := set.Outdated[id]
-		p.bounds[id] = &bounds{until: len(p.carried), missed: outdated, inherited: set.StartBalances != nil}
-	}
-	p.barrier()
-	executed := set.Executed()
-	for i := range set.Set.Commands {
-		c := &set.Set.Commands[i]
-		if x.CallOfCommand[i] != nil {
-			p.Transfers = append(p.Transfers, asTransfer(x.CallOfCommand[i]))
+	p.passBarrier()
+
+	events := set.Executed()
+	for i := range index.Commands {
+		if call := index.CallOfCommand[i]; call != nil {
+			p.Transfers = append(p.Transfers, asTransfer(call))
 			continue
 		}
-		p.execute(c, cmp.Or(executed[i], &record.Event{Nodes: faults.Named(c)}))
+
+		command := &index.Commands[i]
+		event := cmp.Or(events[i], &record.Event{Nodes: faults.Named(command)})
+		p.applyFault(command, event.Nodes)
 	}
-	p.barrier()
+
+	p.passBarrier()
 	return p
 }
 
-// oneHistory reports whether the start of the set was derived by History. Earlier releases took it from a node.
-func (p *Progression) oneHistory() bool { return p.x.Set.Former != nil }
-
-// carry adds a request of an earlier set, as one that was sent before all others and is never seen to end.
-func (p *Progression) carry(c *record.Call) {
-	t := asTransfer(c)
-	t.Start, t.End = 0, math.MaxInt64
-	transfers := []states.Transfer{t}
-	if !p.oneHistory() {
-		transfers = states.LooseSides(t)
-	}
-	p.Transfers = append(p.Transfers, transfers...)
-	p.carried = append(p.carried, slices.Repeat([]*record.Call{c}, len(transfers))...)
-}
-
-// Call returns the request of a transfer.
+// Call returns the call that the transfer at a position stands for.
 func (p *Progression) Call(transfer int) *record.Call {
 	if transfer < len(p.carried) {
 		return p.carried[transfer]
 	}
-	return &p.x.Set.Calls[transfer-len(p.carried)]
+	return &p.index.Set.Calls[transfer-len(p.carried)]
 }
 
-// Clusters returns those that had the sender and the receiver of a transfer.
-func (p *Progression) Clusters(transfer int) (from, to int) {
-	c, call := &p.Call(transfer).Command, max(0, transfer-len(p.carried))
-	from, _ = p.x.OwnerAtCall(c.From, call)
-	to, _ = p.x.OwnerAtCall(c.To, call)
-	return from, to
+// Clusters returns the clusters that had the sender and the receiver of the transfer at a position.
+func (p *Progression) Clusters(transfer int) (sender, receiver int) {
+	command := &p.Call(transfer).Command
+	call := max(0, transfer-len(p.carried))
+	sender, _ = p.index.OwnerAtCall(command.From, call)
+	receiver, _ = p.index.OwnerAtCall(command.To, call)
+	return sender, receiver
 }
 
-// FaultsExecuted reports whether the nodes were away when the set says so.
+// FaultsExecuted reports whether all fault commands were executed, so that nodes were really away when the set says so.
 func (p *Progression) FaultsExecuted() bool {
-	return !slices.ContainsFunc(p.x.Set.Problems, func(problem record.Problem) bool { return problem.Kind == record.NotExecuted })
+	return !slices.ContainsFunc(p.index.Set.Problems, func(problem record.Problem) bool {
+		return problem.Kind == record.NotExecuted
+	})
 }
 
-func asTransfer(c *record.Call) states.Transfer {
-	t := states.Transfer{
-		From: c.Command.From, To: c.Command.To, Amount: c.Command.Amount, Cross: c.Kind == "cross",
-		Start: c.Start, End: max(c.End, c.ResolvedAt), Settled: states.Never,
+// startIsFromHistory reports whether History has derived the balances that a set starts from. Earlier releases took
+// them from a node, so they may include any side of an undecided transfer.
+func startIsFromHistory(set *record.Set) bool { return set.Former != nil }
+
+// asTransfer describes a call for package states. A read or a move becomes a transfer that changes nothing.
+func asTransfer(call *record.Call) states.Transfer {
+	transfer := states.Transfer{
+		From: call.Command.From, To: call.Command.To, Amount: call.Command.Amount, Cross: call.Kind == "cross",
+		Start: call.Start, End: max(call.End, call.ResolvedAt), Settled: states.Never,
 	}
-	if c.Outcome == outcome.Committed && c.Kind != "move" {
-		t.Fate = states.Committed
-	} else if !c.Outcome.Definite() {
-		t.Fate = states.Open
+
+	switch {
+	case call.Outcome == outcome.Committed && call.Kind != "move":
+		transfer.Fate = states.Committed
+	case !call.Outcome.Definite():
+		transfer.Fate = states.Open
 	}
-	return t
+	return transfer
 }
 
-// execute follows a command that is no request.
-func (p *Progression) execute(c *testset.Command, event *record.Event) {
-	if c.EndsFaults() {
-		p.barrier()
+// addCarried adds an undecided transfer of an earlier set, as one that was sent before all others and has never ended.
+func (p *Progression) addCarried(call *record.Call) {
+	transfer := asTransfer(call)
+	transfer.Start = 0
+	transfer.End = math.MaxInt64
+
+	transfers := []states.Transfer{transfer}
+	if !startIsFromHistory(p.index.Set) {
+		transfers = states.LooseSides(transfer)
+	}
+
+	p.Transfers = append(p.Transfers, transfers...)
+	p.carried = append(p.carried, slices.Repeat([]*record.Call{call}, len(transfers))...)
+}
+
+// applyFault follows a command that has no call. targets are the nodes that it has acted on.
+func (p *Progression) applyFault(command *testset.Command, targets []string) {
+	if command.EndsFaults() {
+		p.passBarrier()
 	} else {
-		p.spread()
-		p.calm = false
+		p.raiseUpperBounds()
+		p.midflightFault = true
 	}
-	for _, id := range p.state.Apply(c, event.Nodes) {
-		b, known := p.bounds[id]
-		if !known {
-			continue
-		}
-		if faults.Does(c.Kind, faults.Starts) || p.x.Set.Fault == record.FaultKill {
-			b.restarted, b.restartedAt = true, len(p.Transfers)
-			b.since, b.missed, b.inherited = 0, true, p.x.Set.StartBalances != nil
-		}
-	}
-}
 
-// spread raises the upper bounds. A node in contact with a majority can have all that was sent. The other live nodes
-// execute nothing new, but may learn from each other. It returns what the faults leave of each cluster.
-func (p *Progression) spread() (views []partition.View) {
-	for cluster := range p.x.Topology.Clusters {
-		ids := topology.IDs(p.x.Topology.Clusters[cluster].Nodes)
-		view := p.state.View(&p.x.Topology.Clusters[cluster])
-		views = append(views, view)
-		var apart []*bounds
-		most := 0
-		for i, id := range ids {
-			b := p.bounds[id]
-			if view.Roles[i] != partition.Apart {
-				b.until, p.executable[cluster] = len(p.Transfers), len(p.Transfers)
-			} else if p.state.Live(id) {
-				apart, most = append(apart, b), max(most, b.until)
+	losesMemory := faults.Does(command.Kind, faults.Starts) || p.index.Set.Fault == record.FaultKill
+	for _, node := range p.state.Apply(command, targets) {
+		if b, known := p.bounds[node]; known && losesMemory {
+			*b = bounds{
+				until: b.until, restarted: true, restartedAt: len(p.Transfers),
+				missedEntries: true, inherited: p.index.Set.StartBalances != nil,
 			}
 		}
-		for _, b := range apart {
-			b.until = most
+	}
+}
+
+// raiseUpperBounds notes what each node can have by now. A node in contact with a majority can have all that was sent.
+// The other live nodes execute nothing new, but may learn from each other. It returns, by cluster, who reaches whom.
+func (p *Progression) raiseUpperBounds() (views []partition.View) {
+	sent := len(p.Transfers)
+	for cluster := range p.index.Topology.Clusters {
+		view := p.state.View(&p.index.Topology.Clusters[cluster])
+		views = append(views, view)
+
+		var cutOff []*bounds
+		furthestCutOff := 0
+		for i, node := range topology.IDs(p.index.Topology.Clusters[cluster].Nodes) {
+			switch b := p.bounds[node]; {
+			case view.Roles[i] != partition.Apart:
+				b.until = sent
+				p.lastMajority[cluster] = sent
+			case p.state.Live(node):
+				cutOff = append(cutOff, b)
+				furthestCutOff = max(furthestCutOff, b.until)
+			}
+		}
+
+		for _, b := range cutOff {
+			b.until = furthestCutOff
 		}
 	}
 	return views
 }
 
-// barrier raises the lower bounds, since the runner has waited here until the bank was idle.
-func (p *Progression) barrier() {
-	views := p.spread()
-	committed := p.settle(views)
+// passBarrier notes what each node must have by now, because the runner has waited here until the bank was idle.
+func (p *Progression) passBarrier() {
+	views := p.raiseUpperBounds()
+	hasCommitted := p.settleBatch(views)
+
 	for cluster, view := range views {
-		for i, n := range p.x.Topology.Clusters[cluster].Nodes {
-			b := p.bounds[n.ID]
-			reached := p.calm && view.Whole && view.Roles[i] == partition.Member
-			b.missed = !reached || b.missed && !committed[cluster]
-			if !b.missed {
-				b.since, b.inherited = len(p.Transfers), false
+		for i, node := range p.index.Topology.Clusters[cluster].Nodes {
+			b := p.bounds[node.ID]
+			wasReached := !p.midflightFault && view.Whole && view.Roles[i] == partition.Member
+			stillAwaitsTransfer := b.missedEntries && !hasCommitted[cluster]
+
+			b.missedEntries = !wasReached || stillAwaitsTransfer
+			if !b.missedEntries {
+				b.since = len(p.Transfers)
+				b.inherited = false
 			}
 		}
 	}
-	p.batchStart, p.calm = len(p.Transfers), true
+
+	p.batchStart = len(p.Transfers)
+	p.midflightFault = false
 }
 
-// settle marks the transfers of a batch that are finished at its barrier. It returns the clusters that have committed one.
-func (p *Progression) settle(views []partition.View) (committed []bool) {
-	committed = make([]bool, len(views))
-	undisturbed := p.calm && p.state.Cuts.None() && len(p.x.Set.Problems) == 0
+// settleBatch marks the transfers since the last barrier that both sides have certainly finished. It returns, by
+// cluster, whether the cluster has committed a transfer after which its lagging nodes had to catch up.
+func (p *Progression) settleBatch(views []partition.View) (hasCommitted []bool) {
+	set := p.index.Set
+	hasCommitted = make([]bool, len(views))
+	undisturbed := !p.midflightFault && p.state.Cuts.None() && len(set.Problems) == 0
+
 	for i := p.batchStart; i < len(p.Transfers); i++ {
-		t := &p.Transfers[i]
-		if t.Fate == states.Open || p.Call(i).Resolved {
+		transfer := &p.Transfers[i]
+		if transfer.Fate == states.Open || p.Call(i).Resolved {
 			continue
 		}
-		from, to := p.Clusters(i)
-		delivered := undisturbed && min(len(views[from].Hubs), len(views[to].Hubs)) > 0
-		if delivered || !t.Cross {
-			t.Settled = len(p.Transfers)
+
+		sender, receiver := p.Clusters(i)
+		bothHaveQuorum := len(views[sender].Hubs) > 0 && len(views[receiver].Hubs) > 0
+		if decisionDelivered := undisturbed && bothHaveQuorum; decisionDelivered || !transfer.Cross {
+			transfer.Settled = len(p.Transfers)
 		}
-		if t.Fate != states.Committed {
+		if transfer.Fate != states.Committed {
 			continue
 		}
-		if i >= min(p.executable[from], p.executable[to]) {
+
+		if i >= min(p.lastMajority[sender], p.lastMajority[receiver]) {
 			p.Unfounded = append(p.Unfounded, p.Call(i))
 		}
-		// Only after a transfer that nothing hindered does the runner wait for the nodes that have missed entries.
-		if p.x.Set.Midflight == nil || slices.Contains(p.x.Set.Midflight.Due, i-len(p.carried)) {
-			committed[from], committed[to] = true, true
+		// In a mid-flight set, the runner waits for lagging nodes only after a transfer that no fault has hindered.
+		if set.Midflight == nil || slices.Contains(set.Midflight.Due, i-len(p.carried)) {
+			hasCommitted[sender] = true
+			hasCommitted[receiver] = true
 		}
 	}
-	return committed
+	return hasCommitted
 }

@@ -1,7 +1,6 @@
 package replicas
 
 import (
-	"maps"
 	"slices"
 
 	"paxbank/client/internal/judge/indexed"
@@ -11,114 +10,124 @@ import (
 	"paxbank/client/testset"
 )
 
-// History follows a bank whose balances are kept. A set starts from what the committed transfers of the sets before it
-// give, whichever nodes have applied them. Only where the bank has made a mistake does it start from what the nodes show,
-// so that the mistake counts once.
+// History follows a bank on nodes whose balances are kept from set to set. The zero value is a new bank.
 //
-// It writes into each record what the judge needs of the earlier sets, so a record can be judged by itself. The zero value
-// is a new bank.
+// A set starts from the balances that the committed transfers of the earlier sets give, whichever nodes have applied
+// them. Only if the bank has made a mistake does the set start from what the nodes show, so that a mistake fails only
+// one set. History writes into each record what the judge needs to know of the earlier sets, so a record can be judged
+// alone.
 type History struct {
-	// last is the latest set. It is taken over only when the next one begins, since further commands may extend it.
+	// last is the latest set. It is taken over only when the next one begins, because further commands may extend it.
 	last *record.Set
-	// balances have all transfers that are known to have committed.
-	balances map[int64]int64
-	// undecided are transfers with an outcome that one of their clusters may not know yet.
+
+	balances map[int64]int64 // by item, with all transfers that are known to have committed
+	// undecided are the transfers that have an outcome, which one of their clusters may not know yet.
 	undecided []record.Call
-	// evident are the transfers without an answer that the balances have proved committed.
-	evident map[indexed.Request]bool
-	nodes   map[string]*replica
-	past
+	// provedCommitted is true for the transfers without an answer that the balances have proved to be committed.
+	provedCommitted map[indexed.Request]bool
+	nodes           map[string]*nodeAfterSet
+	past            pastSets
 }
 
-// replica is what is known of a node after a set.
-type replica struct {
-	// balances are those that it has listed; nil if it did not answer.
-	balances map[int64]int64
-	// current: it had to have all that its cluster had decided.
-	current bool
-	// wrong are the items on which it differs from its cluster by a mistake.
-	wrong []int64
-	// earliest is the first stage whose states it can show until it rebuilds its state.
-	earliest int
+// nodeAfterSet is what is known of a node after a set.
+type nodeAfterSet struct {
+	balances map[int64]int64 // as the node has listed them; nil if it did not answer
 	live     bool
+	// current is true if the node had to have all that its cluster had decided.
+	current bool
+	// wrong are the items on which the node differs from its cluster by a mistake, and not by lag.
+	wrong []int64
+	// earliestSet is the position of the first past set whose states the node can still show, unless it rebuilds its
+	// state.
+	earliestSet int
 }
 
-// rebuilds reports whether a node may rebuild its state from its log in the next set.
-func (r *replica) rebuilds(next *Progression, id string) bool {
-	return next.bounds[id].restarted || !r.live && next.x.Set.Set.StartsLive(id)
+// mayRebuildIn reports whether the node with this name may rebuild its state from its log during the next set.
+func (n *nodeAfterSet) mayRebuildIn(next *Progression, name string) bool {
+	startsAgain := !n.live && next.index.Set.Set.StartsLive(name)
+	return startsAgain || next.bounds[name].restarted
 }
 
-// End notes the state that was collected after a set, and fills in record.Set.Former.
+// End notes the state that was collected after a set. It writes into the record which nodes show a state of an earlier
+// set.
 func (h *History) End(set *record.Set) {
 	if set.StartBalances != nil {
-		h.recall(set)
+		set.Former = h.findFormerStates(set)
 	}
 	h.last = new(*set)
 }
 
-// Begin writes into a record what its set starts from. Carried has the requests whose outcome was unknown after the last
-// set, with what was found out since. finished reports whether the clusters of a request have had the time and the
-// majorities to finish it. REQUIRES: End was called for the set before.
+// Begin writes into a record what its set starts from. End must have been called for the set before.
+//
+// set.Carried must have the requests whose outcome was unknown after that set, with what was found out since. finished
+// reports whether the clusters of a request have had the time and the majorities to finish it.
 func (h *History) Begin(set *record.Set, finished func(*testset.Command) bool) {
 	h.takeOver(h.last)
+
 	for i := range set.Carried {
-		c := &set.Carried[i]
-		if h.evident[indexed.RequestOf(c)] {
-			c.Outcome, c.Resolved = outcome.Committed, true
+		if call := &set.Carried[i]; h.provedCommitted[indexed.RequestOf(call)] {
+			call.Outcome = outcome.Committed
+			call.Resolved = true
 		}
 	}
-	book(set, h.balances, set.Carried, 1)
-	pending := func(c record.Call) bool { return !c.Outcome.Definite() || !finished(&c.Command) }
-	set.Carried = lists.Filtered(slices.Concat(set.Carried, h.undecided), pending)
-	book(set, h.balances, set.Carried, -1)
+	addCommits(set, h.balances, set.Carried, +1)
+
+	// A transfer that is still unfinished is carried into this set, so the start does not include it.
+	isUnfinished := func(call record.Call) bool { return !call.Outcome.Definite() || !finished(&call.Command) }
+	set.Carried = lists.Filtered(slices.Concat(set.Carried, h.undecided), isUnfinished)
+	addCommits(set, h.balances, set.Carried, -1)
 
 	set.StartBalances = h.balances
-	set.Former, set.Outdated = map[string]map[int64]int64{}, map[string]map[int64]int64{}
-	h.closeStage(h.last, set)
+	set.Former = map[string]map[int64]int64{} // End fills it in
+	h.past.noteGains(h.last, set)
 	h.describeNodes(set)
 }
 
-// book adds the committed ones among some calls to balances, or with the sign -1 takes them out.
-func book(set *record.Set, balances map[int64]int64, calls []record.Call, sign int64) {
+// addCommits adds the committed transfers among some calls to balances. With the sign -1, it takes them out.
+func addCommits(set *record.Set, balances map[int64]int64, calls []record.Call, sign int64) {
 	for i := range calls {
-		if c := &calls[i].Command; c.Kind == testset.Transfer && calls[i].Outcome == outcome.Committed {
-			balances[c.From] = set.BalanceIn(balances, c.From) - sign*c.Amount
-			balances[c.To] = set.BalanceIn(balances, c.To) + sign*c.Amount
+		if command := &calls[i].Command; command.Kind == testset.Transfer && calls[i].Outcome == outcome.Committed {
+			balances[command.From] = set.BalanceIn(balances, command.From) - sign*command.Amount
+			balances[command.To] = set.BalanceIn(balances, command.To) + sign*command.Amount
 		}
 	}
 }
 
-// describeNodes records how the nodes differ from the start of a set.
+// describeNodes writes into the record of a set how each node differs from the balances that the set starts from.
 func (h *History) describeNodes(set *record.Set) {
-	x := indexed.New(h.last)
-	for id, r := range h.nodes {
-		other := h.differing(x, id, r.balances)
-		mayLag := !r.current || !slices.Contains(set.Live, id)
-		if r.balances == nil {
-			set.Outdated[id] = nil
-		} else if mayLag && len(other) > 0 {
-			set.Outdated[id] = other
+	lastIndex := indexed.New(h.last)
+	set.Outdated = map[string]map[int64]int64{}
+
+	for name, node := range h.nodes {
+		differing := h.differingBalances(lastIndex, name, node.balances)
+		mayLag := !node.current || !slices.Contains(set.Live, name)
+		switch {
+		case node.balances == nil:
+			set.Outdated[name] = nil // this says that its balances are not known
+		case mayLag && len(differing) > 0:
+			set.Outdated[name] = differing
 		}
-		for _, item := range r.wrong {
-			set.Deviate(id, item, set.BalanceIn(r.balances, item))
+
+		for _, item := range node.wrong {
+			set.Deviate(name, item, set.BalanceIn(node.balances, item))
 		}
-		set.Disputed = lists.Merged(set.Disputed, r.wrong)
+		set.Disputed = lists.Merged(set.Disputed, node.wrong)
 	}
-	set.Down = record.DownBalances(&set.Set, set.Topology, func(node string, item int64) (int64, bool) {
-		had := h.nodes[node].balances
-		return set.BalanceIn(had, item), had != nil && !h.moved[item]
+
+	set.Down = record.DownBalances(&set.Set, set.Topology, func(name string, item int64) (balance int64, known bool) {
+		listed := h.nodes[name].balances
+		return set.BalanceIn(listed, item), listed != nil && !h.past.moved[item]
 	})
 }
 
-// differing returns the balances of a node that are not those of its cluster.
-func (h *History) differing(x *indexed.Index, id string, listed map[int64]int64) map[int64]int64 {
-	other := maps.Clone(h.balances)
-	for item, right := range other {
-		home, _ := x.OwnerAtEnd(item)
-		other[item] = x.Set.BalanceIn(listed, item)
-		if home != x.ClusterOfNode[id] || other[item] == right {
-			delete(other, item)
+// differingBalances returns the balances in which a node differs from its cluster. listed are the node's balances.
+func (h *History) differingBalances(index *indexed.Index, node string, listed map[int64]int64) map[int64]int64 {
+	differing := map[int64]int64{}
+	for item, right := range h.balances {
+		owner, _ := index.OwnerAtEnd(item)
+		if shown := index.Set.BalanceIn(listed, item); owner == index.ClusterOfNode[node] && shown != right {
+			differing[item] = shown
 		}
 	}
-	return other
+	return differing
 }

@@ -10,97 +10,106 @@ import (
 	"paxbank/client/record"
 )
 
-// A fault can excuse the lag of every single node. It never excuses a lost commit.
-
-// Reason says why nodes had to have a commit.
+// Reason says why nodes had to have a commit that they lack.
 type Reason int
 
-// The reasons.
 const (
-	// Acknowledged: one of them has executed it.
+	// Acknowledged means that the bank has answered the transfer as committed, so one of the nodes has executed it.
 	Acknowledged Reason = iota
-	// Served: the node has answered it, or a read that shows it.
+	// Served means that this very node has answered the transfer, or a read that shows it.
 	Served
-	// Applied: the node reports the applied index of one that has it.
+	// Applied means that the node reports as high an applied index as a node that has the transfer.
 	Applied
 )
 
-// Loss says that some nodes all lack what one of them has to have.
+// Loss says that some nodes all lack a commit that one of them has to have.
 type Loss struct {
 	Reason Reason
 	Nodes  []*record.Node
-	// Item has a balance on the first of Nodes that shows the loss by itself; 0 if only several do together.
+	// Item is an item whose balance on the first node shows the loss. It is 0 if only several items show it together.
 	Item int64
 }
 
-// Lost returns the loss of a cluster, or nil.
+// Lost returns a commit that a cluster has lost, or nil. Faults can excuse the lag of each single node, but they never
+// excuse that a commit has disappeared.
 func (p *Progression) Lost(cluster int) *Loss {
-	nodes := lists.Filtered(p.x.NodesOfCluster[cluster], (*record.Node).Complete)
-	// Without faults every node has to have everything.
-	if len(nodes) == 0 || !faults.Disturbs.In(&p.x.Set.Set) || slices.ContainsFunc(p.x.Set.Problems, notAtRest) {
+	set := p.index.Set
+	nodes := lists.Filtered(p.index.NodesOfCluster[cluster], (*record.Node).Complete)
+	hasFaults := faults.Disturbs.In(&set.Set) // without faults, every node has to have everything anyway
+	if len(nodes) == 0 || !hasFaults || slices.ContainsFunc(set.Problems, hidesProgress) {
 		return nil
 	}
-	s := p.serviceOf(cluster)
-	// The node that has served most comes first, since it lacks only what is lost.
-	slices.SortStableFunc(nodes, func(a, b *record.Node) int { return len(s.byNode[b.ID]) - len(s.byNode[a.ID]) })
-	holders := lists.Filtered(nodes, func(n *record.Node) bool { return p.canHave(n, s.byAny) })
+
+	// Put the node first that has served most, because it lacks only what is lost.
+	served := findServed(p, cluster)
+	slices.SortStableFunc(nodes, func(a, b *record.Node) int {
+		return len(served.byNode[b.ID]) - len(served.byNode[a.ID])
+	})
+
+	holders := lists.Filtered(nodes, func(node *record.Node) bool { return canInclude(p, node, served.bySomeNode) })
 	if len(holders) == 0 {
-		return p.loss(Acknowledged, s.byAny, nodes...)
+		return describeLoss(p, Acknowledged, served.bySomeNode, nodes...)
 	}
-	for _, n := range nodes {
-		if !p.canHave(n, s.byNode[n.ID]) {
-			return p.loss(Served, s.byNode[n.ID], n)
+
+	for _, node := range nodes {
+		if !canInclude(p, node, served.byNode[node.ID]) {
+			return describeLoss(p, Served, served.byNode[node.ID], node)
 		}
-		if !slices.Contains(holders, n) && p.claimsAsMuch(n, holders) {
-			return p.loss(Applied, s.byAny, n)
+		if !slices.Contains(holders, node) && claimsToBeAsFar(p, node, holders) {
+			return describeLoss(p, Applied, served.bySomeNode, node)
 		}
 	}
 	return nil
 }
 
-// notAtRest reports whether a problem leaves open that nodes were still applying what they had answered, or were not where
-// the events say.
-func notAtRest(problem record.Problem) bool {
-	return slices.Contains([]record.ProblemKind{"", record.NotIdle, record.NotIdleAtEnd, record.NotExecuted, record.Stopped}, problem.Kind)
+// hidesProgress reports whether a problem of the run leaves open that nodes were still applying what they had answered,
+// or were not stopped when the record says so. Records of early releases have problems without a kind.
+func hidesProgress(problem record.Problem) bool {
+	kinds := []record.ProblemKind{"", record.NotIdle, record.NotIdleAtEnd, record.NotExecuted, record.Stopped}
+	return slices.Contains(kinds, problem.Kind)
 }
 
-// claimsAsMuch reports whether a node that was live throughout has applied as many entries as some others, by its own word.
-func (p *Progression) claimsAsMuch(n *record.Node, others []*record.Node) bool {
-	steady := p.state.Live(n.ID) && !p.bounds[n.ID].restarted
-	_, outdated := p.x.Set.Outdated[n.ID]
-	notAhead := func(other *record.Node) bool { return other.AppliedIndex > 0 && other.AppliedIndex <= n.AppliedIndex }
-	return steady && !outdated && lists.All(others, notAhead)
-}
-
-// canHave reports whether the balances of a node can contain some commits.
-func (p *Progression) canHave(n *record.Node, commits vouched) bool {
-	return len(commits) == 0 || states.Decide(p.Transfers, p.having(n, commits)) != states.Impossible
-}
-
-// having returns the balances of a node that may lag, but not behind some commits.
-func (p *Progression) having(n *record.Node, commits vouched) []states.Node {
-	inTwoPhaseCommit := n.Prepared+n.Locks+n.Decided > 0
-	has := func(transfer int) bool {
-		return commits[transfer] && !(inTwoPhaseCommit && p.Transfers[transfer].Cross)
+// claimsToBeAsFar reports whether a node was live and up to date throughout the set, and reports an applied index that
+// is at least as high as that of each other node.
+func claimsToBeAsFar(p *Progression, node *record.Node, others []*record.Node) bool {
+	liveThroughout := p.state.Live(node.ID) && !p.bounds[node.ID].restarted
+	_, laggedAtStart := p.index.Set.Outdated[node.ID]
+	isNotAhead := func(other *record.Node) bool {
+		return 0 < other.AppliedIndex && other.AppliedIndex <= node.AppliedIndex
 	}
-	return p.Show(n, Standing{Undecided: anyTransfer, Has: has}).Parts
+	return liveThroughout && !laggedAtStart && lists.All(others, isNotAhead)
 }
 
-// maxLossSteps bounds the search for the item of a loss. Each item takes a step for each transfer.
+// canInclude reports whether the balances of a node can include some commits. In doubt, it says yes.
+func canInclude(p *Progression, node *record.Node, commits commitSet) bool {
+	return len(commits) == 0 || states.Decide(p.Transfers, showWith(p, node, commits)) != states.Impossible
+}
+
+// showWith describes the balances of a node that may lag in any way, but must have some commits.
+func showWith(p *Progression, node *record.Node, commits commitSet) []states.Node {
+	isInTwoPhaseCommit := node.Prepared+node.Locks+node.Decided > 0
+	mustHave := func(transfer int) bool {
+		mayBeUnfinished := isInTwoPhaseCommit && p.Transfers[transfer].Cross
+		return commits[transfer] && !mayBeUnfinished
+	}
+	return p.Show(node, Standing{Undecided: anyTransfer, Has: mustHave}).Parts
+}
+
+// maxLossSteps limits the search for an item that shows a loss. Each item takes one step for each transfer.
 const maxLossSteps = 1 << 24
 
-func (p *Progression) loss(reason Reason, commits vouched, nodes ...*record.Node) *Loss {
-	loss := &Loss{Reason: reason, Nodes: nodes}
-	for _, part := range p.having(nodes[0], commits) {
-		changes := part.Changes
-		items := slices.Sorted(maps.Keys(changes))
-		for _, item := range items[:min(len(items), maxLossSteps/len(p.Transfers))] {
-			part.Changes = map[int64]int64{item: changes[item]}
-			if states.Decide(p.Transfers, []states.Node{part}) == states.Impossible {
-				loss.Item = item
-				return loss
+// describeLoss returns the loss of some commits on some nodes. It looks for one item that shows the loss on the first
+// node.
+func describeLoss(p *Progression, reason Reason, commits commitSet, nodes ...*record.Node) *Loss {
+	for _, part := range showWith(p, nodes[0], commits) {
+		items := slices.Sorted(maps.Keys(part.Changes))
+		for _, item := range lists.First(items, maxLossSteps/len(p.Transfers)) {
+			alone := part
+			alone.Changes = map[int64]int64{item: part.Changes[item]}
+			if states.Decide(p.Transfers, []states.Node{alone}) == states.Impossible {
+				return &Loss{Reason: reason, Nodes: nodes, Item: item}
 			}
 		}
 	}
-	return loss
+	return &Loss{Reason: reason, Nodes: nodes}
 }

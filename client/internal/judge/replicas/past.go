@@ -9,63 +9,78 @@ import (
 	"paxbank/client/record"
 )
 
-// past has the earlier sets of a run, in which the state of a node that lags is looked for.
-type past struct {
-	stages []stage
-	// moved are the items that have ever changed their cluster.
+// pastSets are the earlier sets of a run. A node that lags may still show a state that its cluster had during one of
+// them.
+type pastSets struct {
+	sets []pastSet
+	// moved has the items that have ever changed their cluster.
 	moved map[int64]bool
 	// unexplained are the clusters that have had states which their transfers do not give.
 	unexplained []int
 }
 
-// stage is an earlier set.
-type stage struct {
+// pastSet is one earlier set.
+type pastSet struct {
 	transfers []states.Transfer
-	// gained has what items had more at the start of the next set than at its own.
+	// gained has, by item, how much more it had at the start of the next set than at the start of this one.
 	gained map[int64]int64
 }
 
-func (h *past) openStage(p *Progression) {
-	maps.Copy(p.moved, h.moved)
-	h.stages, h.moved = append(h.stages, stage{p.Transfers, map[int64]int64{}}), p.moved
+// add appends the set that a progression has followed. It also tells the progression which items have moved before.
+func (past *pastSets) add(p *Progression) {
+	maps.Copy(p.moved, past.moved)
+	past.moved = p.moved
+	past.sets = append(past.sets, pastSet{transfers: p.Transfers, gained: map[int64]int64{}})
 }
 
-func (h *past) closeStage(set, next *record.Set) {
+// noteGains completes the set that was added last, once it is known what the next set starts from.
+func (past *pastSets) noteGains(last, next *record.Set) {
+	gained := past.sets[len(past.sets)-1].gained
 	for item, balance := range next.StartBalances {
-		if gain := balance - set.StartBalance(item); gain != 0 {
-			h.stages[len(h.stages)-1].gained[item] = gain
+		if gain := balance - last.StartBalance(item); gain != 0 {
+			gained[item] = gain
 		}
 	}
 }
 
-// recall fills in Former. Whether a node may lag that far is for the judge to say.
-func (h *History) recall(set *record.Set) {
-	set.Former = map[string]map[int64]int64{}
-	p, withMoves := Follow(indexed.New(set)), Follow(indexed.New(set))
-	maps.Copy(withMoves.moved, h.moved)
+// findFormerStates returns the nodes that end a set with a state from before it, with the balances that differ from the
+// set's start. The balances are nil if the earlier sets cannot tell. Whether a node may lag that far is up to the
+// judge.
+func (h *History) findFormerStates(set *record.Set) map[string]map[int64]int64 {
+	p := Follow(indexed.New(set))
+	withEarlierMoves := Follow(indexed.New(set))
+	maps.Copy(withEarlierMoves.moved, h.past.moved)
 	lagging := Standing{Bounded: p.FaultsExecuted(), Undecided: anyTransfer}
-	for _, id := range p.x.NodesWhere((*record.Node).Complete) {
-		n := p.x.Node(id)
-		shown := p.Show(n, lagging)
-		balances := p.differences(shown)
-		unchanged := h.nodes[id].balances != nil && equals(set, shown, h.nodes[id].balances)
-		verdict := states.Possible
+
+	former := map[string]map[int64]int64{}
+	for _, name := range p.index.NodesWhere((*record.Node).Complete) {
+		node, before := p.index.Node(name), h.nodes[name].balances
+		shown := p.Show(node, lagging)
+		changed := changedBalances(set, shown)
+
+		var verdict states.Verdict
 		switch {
-		case len(balances) == 0, !unchanged && p.Possible(shown):
+		case len(changed) == 0:
 			continue
-		case !unchanged:
-			verdict = h.search(withMoves, n, withMoves.Show(n, lagging))
+		case before != nil && showsBalances(set, shown, before): // it has not moved on since the set before
+			verdict = states.Possible
+		case p.Possible(shown): // this set explains it
+			continue
+		default:
+			verdict = h.searchPastSets(withEarlierMoves, name, withEarlierMoves.Show(node, lagging))
 		}
+
 		if verdict == states.Possible {
-			set.Former[id] = balances
-		} else if verdict == states.TooMany || slices.Contains(h.unexplained, p.x.ClusterOfNode[id]) {
-			set.Former[id] = nil
+			former[name] = changed
+		} else if verdict == states.TooMany || slices.Contains(h.past.unexplained, p.index.ClusterOfNode[name]) {
+			former[name] = nil
 		}
 	}
+	return former
 }
 
-// equals reports whether the parts of a node have the listed balances, and otherwise the initial ones.
-func equals(set *record.Set, shown Shown, listed map[int64]int64) bool {
+// showsBalances reports whether a node shows the listed balances, and the bank's initial balance for all other items.
+func showsBalances(set *record.Set, shown Shown, listed map[int64]int64) bool {
 	for _, part := range shown.Parts {
 		for item, change := range part.Changes {
 			if set.StartBalance(item)+change != set.BalanceIn(listed, item) {
@@ -76,43 +91,52 @@ func equals(set *record.Set, shown Shown, listed map[int64]int64) bool {
 	return true
 }
 
-// search says whether the cluster of a node has had its balances.
-func (h *History) search(p *Progression, n *record.Node, shown Shown) states.Verdict {
-	earliest := h.nodes[n.ID].earliest
-	if h.nodes[n.ID].rebuilds(p, n.ID) {
+// searchPastSets says whether a node's cluster has had the balances that the node shows, at a time to which the node
+// can have fallen back. p is the progression of the present set.
+func (h *History) searchPastSets(p *Progression, name string, shown Shown) states.Verdict {
+	earliest := h.nodes[name].earliestSet
+	if h.nodes[name].mayRebuildIn(p, name) {
 		earliest = 0
 	}
-	if earliest == 0 && equals(p.x.Set, shown, nil) { // the usual case, which would be found last
-		return states.Possible
+	if earliest == 0 && showsBalances(p.index.Set, shown, nil) {
+		return states.Possible // the initial state is the usual case, and the search would find it last
 	}
-	worst := states.Possible
+
+	verdict := states.Possible
 	for _, part := range shown.Parts {
 		if p.Possible(Shown{Parts: []states.Node{part}}) {
 			continue
 		}
-		verdict := during(h.stages[earliest:], part)
-		if verdict == states.Impossible {
-			return verdict
+
+		switch occursIn(h.past.sets[earliest:], part) {
+		case states.Impossible:
+			return states.Impossible
+		case states.TooMany:
+			verdict = states.TooMany
 		}
-		worst = max(worst, verdict)
 	}
-	return worst
+	return verdict
 }
 
-// during says whether one of the latest stages passes through a state. Its changes count from the end of the last.
-func during(stages []stage, part states.Node) states.Verdict {
+// occursIn says whether one of some consecutive sets passes through a node's state. The node's changes count from the
+// end of the last of these sets.
+func occursIn(sets []pastSet, node states.Node) states.Verdict {
+	node.Changes = maps.Clone(node.Changes)
+	node.Repeated = anyTransfer
+
 	verdict := states.Impossible
-	part.Changes, part.Repeated = maps.Clone(part.Changes), anyTransfer
-	for _, s := range slices.Backward(stages) {
-		for item := range part.Changes {
-			part.Changes[item] += s.gained[item]
+	for _, set := range slices.Backward(sets) {
+		for item := range node.Changes {
+			node.Changes[item] += set.gained[item] // now they count from the start of this set
 		}
-		part.Until = len(s.transfers)
-		found := states.Decide(s.transfers, []states.Node{part})
-		if found == states.Possible {
-			return found
+		node.Until = len(set.transfers)
+
+		switch states.Decide(set.transfers, []states.Node{node}) {
+		case states.Possible:
+			return states.Possible
+		case states.TooMany:
+			verdict = states.TooMany
 		}
-		verdict = max(verdict, found)
 	}
 	return verdict
 }

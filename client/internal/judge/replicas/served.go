@@ -3,6 +3,7 @@ package replicas
 import (
 	"slices"
 
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/outcome"
@@ -10,147 +11,186 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file finds the commits that answers vouch for. The node that has executed a request keeps it until it restarts,
-// whatever happens to its links and to the other nodes.
+// An answer proves that some node has executed a transfer. That node keeps the transfer until it restarts, whatever
+// happens to its links and to the other nodes. This file finds the commits that the answers of a set prove in this way.
 
-// vouched has committed transfers, by their position in Transfers.
-type vouched map[int]bool
+// commitSet has committed transfers, by their position in Progression.Transfers.
+type commitSet map[int]bool
 
-// service is what a cluster was seen to serve.
-type service struct {
-	p       *Progression
-	cluster int
-	// leaders are the nodes that executed the requests which they answered. Any other may have forwarded them.
-	leaders map[string]bool
-	// byAny is what one of the nodes has. byNode is what single nodes have.
-	byAny  vouched
-	byNode map[string]vouched
+// servedCommits are the commits that the nodes of one cluster must still have, because answers have shown them.
+type servedCommits struct {
+	bySomeNode commitSet            // at least one node has all of these
+	byNode     map[string]commitSet // this very node has these
+
+	progression *Progression
+	cluster     int
+	// isLeader is true for a node that has itself executed the requests which it answered. Others may have forwarded
+	// them.
+	isLeader map[string]bool
 }
 
-func (p *Progression) serviceOf(cluster int) *service {
-	s := &service{p: p, cluster: cluster, leaders: map[string]bool{}, byAny: vouched{}, byNode: map[string]vouched{}}
-	for _, n := range p.x.NodesOfCluster[cluster] {
-		s.leaders[n.ID] = n.Ready || p.ledThroughout(n)
-		s.byNode[n.ID] = vouched{}
+// findServed returns the commits that the answers of a set prove for the nodes of a cluster.
+func findServed(p *Progression, cluster int) *servedCommits {
+	served := &servedCommits{
+		bySomeNode: commitSet{}, byNode: map[string]commitSet{},
+		progression: p, cluster: cluster, isLeader: map[string]bool{},
 	}
-	audit := p.auditedItems()
-	for i := range p.Transfers {
-		if p.Transfers[i].Fate == states.Committed {
-			s.addAnswer(i)
-			s.addAudit(i, audit)
+	for _, node := range p.index.NodesOfCluster[cluster] {
+		served.isLeader[node.ID] = node.Ready || ledThroughout(p.index, node)
+		served.byNode[node.ID] = commitSet{}
+	}
+
+	finalReaders := nodesThatAnsweredFinalReads(p)
+	for transfer := range p.Transfers {
+		if p.Transfers[transfer].Fate == states.Committed {
+			served.addAnswerTo(transfer)
+			served.addFinalReadsOf(transfer, finalReaders)
 		}
 	}
-	s.addLocalReads()
-	return s
+	served.addLocalReads()
+	return served
 }
 
-// ledThroughout reports whether a node led at the start, and nothing shows that another has led since.
-func (p *Progression) ledThroughout(n *record.Node) bool {
-	set := p.x.Set
-	for _, f := range set.Failovers {
-		if f.Cluster == n.Cluster && !f.Unfinished {
+// ledThroughout reports whether a node led at the start of the set, and nothing shows that another node has led since.
+func ledThroughout(index *indexed.Index, node *record.Node) bool {
+	for _, failover := range index.Set.Failovers {
+		if failover.Cluster == node.Cluster && !failover.Unfinished {
 			return false
 		}
 	}
-	namesAnother := func(peer *record.Node) bool { return peer.Live && peer.Leader != "" && peer.Leader != n.ID }
-	return slices.Contains(set.Leaders, n.ID) && !slices.ContainsFunc(p.x.NodesOfCluster[p.x.ClusterOfNode[n.ID]], namesAnother)
+
+	peers := index.NodesOfCluster[index.ClusterOfNode[node.ID]]
+	namesOtherLeader := func(peer *record.Node) bool { return peer.Live && peer.Leader != "" && peer.Leader != node.ID }
+	return slices.Contains(index.Set.Leaders, node.ID) && !slices.ContainsFunc(peers, namesOtherLeader)
 }
 
-// keeps reports whether a node shows all that it has executed of the requests from a position on.
-func (p *Progression) keeps(n *record.Node, position int) bool {
-	wasDown := !p.state.Live(n.ID) && p.bounds[n.ID].until <= position
-	return wasDown || n.Complete() && p.bounds[n.ID].restartedAt <= position
+// showsAllSince reports whether a node's final state has all that the node has executed from a position of Transfers
+// on. That is so if it has not restarted since, or if it was down and has executed nothing.
+func showsAllSince(p *Progression, node *record.Node, position int) bool {
+	bounds := p.bounds[node.ID]
+	executedNothing := !p.state.Live(node.ID) && bounds.until <= position
+	keptItsState := node.Complete() && bounds.restartedAt <= position
+	return executedNothing || keptItsState
 }
 
-// add notes that a transfer was applied when a node answered the request at a position.
-func (s *service) add(transfer int, answerer string, position int) {
-	keeps := func(n *record.Node) bool { return s.p.keeps(n, position) }
-	if s.leaders[answerer] && keeps(s.p.x.Node(answerer)) {
+// add notes that a transfer had been applied when the node answerer answered the request at a position.
+func (s *servedCommits) add(transfer int, answerer string, position int) {
+	p := s.progression
+	showsIt := func(node *record.Node) bool { return showsAllSince(p, node, position) }
+
+	switch {
+	case s.isLeader[answerer] && showsIt(p.index.Node(answerer)):
 		s.byNode[answerer][transfer] = true
-		s.byAny[transfer] = true
-	} else if lists.All(s.p.x.NodesOfCluster[s.cluster], keeps) {
-		s.byAny[transfer] = true
+		s.bySomeNode[transfer] = true
+	case lists.All(p.index.NodesOfCluster[s.cluster], showsIt): // whichever node has executed it
+		s.bySomeNode[transfer] = true
 	}
 }
 
-// addAnswer notes what the answer to a transfer vouches for: its effect in the sender's cluster.
-func (s *service) addAnswer(transfer int) {
-	p := s.p
-	coordinator, _ := p.Clusters(transfer)
-	// A coordinator may apply its own side with a further entry, which a mid-flight fault can prevent.
-	interruptible := p.Transfers[transfer].Cross && p.x.Set.Midflight != nil
-	if coordinator == s.cluster && transfer >= len(p.carried) && !interruptible {
+// addAnswerTo notes what the answer to a committed transfer proves: the sender's cluster has applied it.
+func (s *servedCommits) addAnswerTo(transfer int) {
+	p := s.progression
+	senderCluster, _ := p.Clusters(transfer)
+	isOfThisSet := transfer >= len(p.carried)
+
+	// A coordinator may apply its own side with a further log entry, and a mid-flight fault can prevent that.
+	mayBeInterrupted := p.Transfers[transfer].Cross && p.index.Set.Midflight != nil
+	if senderCluster == s.cluster && isOfThisSet && !mayBeInterrupted {
 		s.add(transfer, p.Call(transfer).Node, transfer)
 	}
 }
 
-// auditedItems returns the nodes that have answered the reads at the end of the set, by item. An adapter answers from the
-// stored balances of its node, which after a restart may be those of any time.
-func (p *Progression) auditedItems() map[int64]string {
-	restarted := slices.ContainsFunc(p.x.Set.Nodes, func(n record.Node) bool { return !p.keeps(&n, len(p.carried)) })
+// nodesThatAnsweredFinalReads returns, by item, the node that has answered the read at the end of the set. It leaves
+// out an adapter's answers if any node has restarted, because an adapter reads stored balances, which may then be of
+// any age.
+func nodesThatAnsweredFinalReads(p *Progression) map[int64]string {
+	set := p.index.Set
+	anyRestarted := slices.ContainsFunc(set.Nodes, func(node record.Node) bool {
+		return !showsAllSince(p, &node, len(p.carried))
+	})
+
 	answerers := map[int64]string{}
-	for _, a := range p.x.Set.Audit {
-		if a.Outcome == outcome.Value && (a.ByBank || !restarted) {
-			answerers[a.Item] = a.Node
+	for _, read := range set.Audit {
+		isTrustworthy := read.ByBank || !anyRestarted
+		if read.Outcome == outcome.Value && isTrustworthy {
+			answerers[read.Item] = read.Node
 		}
 	}
 	return answerers
 }
 
-// addAudit notes a transfer both of whose items were read at the end, at nodes between which a decision can pass.
-func (s *service) addAudit(transfer int, answerers map[int64]string) {
-	t := &s.p.Transfers[transfer]
-	ends := []string{answerers[t.From], answerers[t.To]}
-	if slices.Contains(ends, "") || s.p.x.Cuts.Severed(ends[0], ends[1]) {
+// addFinalReadsOf notes a transfer whose two items were both read at the end, at nodes between which a decision can
+// pass. answerers has the node that has answered the read of each item.
+func (s *servedCommits) addFinalReadsOf(transfer int, answerers map[int64]string) {
+	p := s.progression
+	ofSender, ofReceiver := answerers[p.Transfers[transfer].From], answerers[p.Transfers[transfer].To]
+	if ofSender == "" || ofReceiver == "" || p.index.Cuts.Severed(ofSender, ofReceiver) {
 		return
 	}
-	for _, answerer := range ends {
-		if s.p.x.ClusterOfNode[answerer] == s.cluster {
-			s.add(transfer, answerer, len(s.p.Transfers))
+
+	for _, answerer := range []string{ofSender, ofReceiver} {
+		if p.index.ClusterOfNode[answerer] == s.cluster {
+			s.add(transfer, answerer, len(p.Transfers))
 		}
 	}
 }
 
-// maxLocalReads bounds the searches of addLocalReads, which takes the latest reads first.
+// maxLocalReads limits the reads that addLocalReads examines, since each takes a search.
 const maxLocalReads = 50
 
-// addLocalReads notes what nodes have shown in reads that they answer from their own state.
-func (s *service) addLocalReads() {
-	p, searches := s.p, 0
-	for i := len(p.Transfers) - 1; i >= len(p.carried) && searches < maxLocalReads; i-- {
-		c := p.Call(i)
-		isOwn := c.Command.Kind == testset.Read && c.Command.Level.Local() && s.byNode[c.Node] != nil
-		if !isOwn || c.Outcome != outcome.Value {
+// addLocalReads notes the commits that nodes have shown in reads which they answer from their own state. It takes the
+// latest reads first, and only those whose value differs from the node's final balance.
+func (s *servedCommits) addLocalReads() {
+	p := s.progression
+	searches := 0
+	for position := len(p.Transfers) - 1; position >= len(p.carried) && searches < maxLocalReads; position-- {
+		call := p.Call(position)
+		isLocalRead := call.Command.Kind == testset.Read && call.Command.Level.Local() && call.Outcome == outcome.Value
+		if _, isOfCluster := s.byNode[call.Node]; !isLocalRead || !isOfCluster {
 			continue
 		}
-		n := p.x.Node(c.Node)
-		_, outdated := p.x.Set.Outdated[n.ID] // the value may then be of an earlier set
-		if outdated || !p.keeps(n, i) || p.x.Balance(n, c.Command.Item) == c.Value {
+
+		node := p.index.Node(call.Node)
+		_, mayBeFromEarlierSet := p.index.Set.Outdated[node.ID]
+		stillShowsValue := p.index.Balance(node, call.Command.Item) == call.Value
+		if mayBeFromEarlierSet || stillShowsValue || !showsAllSince(p, node, position) {
 			continue
 		}
+
 		searches++
-		if transfer, found := p.latestIn(i); found {
-			s.byNode[n.ID][transfer] = true
+		if transfer, isProved := commitProvedByRead(p, position); isProved {
+			s.byNode[node.ID][transfer] = true
 		}
 	}
 }
 
-// latestIn returns the last commit on its item before a read, if the value of the read is impossible without it.
-func (p *Progression) latestIn(read int) (transfer int, found bool) {
-	c := p.Call(read)
-	item := c.Command.Item
-	for i, t := range slices.Backward(p.Transfers[:read]) {
-		if t.Fate != states.Committed || t.From != item && t.To != item {
-			continue
+// commitProvedByRead returns the last commit on an item before the read at a position. isProved is true if the value of
+// the read is impossible without that commit.
+func commitProvedByRead(p *Progression, read int) (transfer int, isProved bool) {
+	call := p.Call(read)
+	item := call.Command.Item
+	valueRead := states.Node{
+		Changes:   map[int64]int64{item: call.Value - p.index.Set.StartBalance(item)},
+		Until:     len(p.Transfers),
+		Undecided: func(int) bool { return false },
+	}
+
+	for position, earlier := range slices.Backward(p.Transfers[:read]) {
+		changesItem := earlier.From == item || earlier.To == item
+		if changesItem && earlier.Fate == states.Committed {
+			return position, isImpossibleWithout(p, position, []states.Node{valueRead})
 		}
-		value := states.Node{
-			Changes: map[int64]int64{item: c.Value - p.x.Set.StartBalance(item)}, Until: len(p.Transfers),
-			Undecided: func(int) bool { return false },
-		}
-		p.Transfers[i].Fate = states.Refused
-		found = states.Decide(p.Transfers, []states.Node{value}) == states.Impossible
-		p.Transfers[i].Fate = states.Committed
-		return i, found
 	}
 	return 0, false
+}
+
+// isImpossibleWithout reports whether no execution gives some nodes their balances if the transfer at a position is
+// refused.
+func isImpossibleWithout(p *Progression, transfer int, nodes []states.Node) bool {
+	// Change the list for a moment, because a set may have a million transfers to copy.
+	fate := p.Transfers[transfer].Fate
+	p.Transfers[transfer].Fate = states.Refused
+	verdict := states.Decide(p.Transfers, nodes)
+	p.Transfers[transfer].Fate = fate
+	return verdict == states.Impossible
 }

@@ -1,5 +1,3 @@
-// Package replicas states a record in the terms of package states: the transfers of a set, how far each node must and can
-// have come (Follow), and what it shows (Progression.Show). With kept balances, History joins the sets of a run.
 package replicas
 
 import (
@@ -10,92 +8,101 @@ import (
 	"paxbank/client/record"
 )
 
-// Standing says what can be demanded of a node at the end of a set.
+// Standing says what can be demanded of a node at the end of a set. The zero value demands least.
 type Standing struct {
-	// Bounded: its faults were executed, so it has nothing that was sent while it was away.
+	// Bounded is true if the node's faults were really executed. It then has nothing that was sent while it was away.
 	Bounded bool
-	// WaitedFor: no wait for it has timed out, so it has what was settled while it was reached.
+	// WaitedFor is true if no wait for the node has timed out. It then has all that was settled while it was reachable.
 	WaitedFor bool
-	// Current: it has all that its cluster has decided.
+	// Current is true if the node must have all that its cluster has decided.
 	Current bool
-	// Has and Undecided are those of states.Node.
-	Has, Undecided func(transfer int) bool
+	// Has reports whether the node is known to have the committed transfer at a position. It may be nil.
+	Has func(transfer int) bool
+	// Undecided reports whether the node may have prepared the transfer at a position, without knowing its outcome.
+	Undecided func(transfer int) bool
 }
 
-// Shown has all balances of a node. Each is in one of the parts, or in one of the counts.
+// anyTransfer is a Standing.Undecided that allows everything.
+func anyTransfer(int) bool { return true }
+
+// Shown has the balances of one node, sorted by whether they can be judged.
 type Shown struct {
-	// Parts are for the rule. An item that may have been elsewhere is a part of its own, since it has followed other logs.
+	// Parts have the balances that package states can judge. An item that may have been in another cluster is a part of
+	// its own, because it has followed another log.
 	Parts []states.Node
-	// Disputed are the items that an earlier set has paid for.
+	// Disputed are the items that are left out, because an earlier set has already failed for them.
 	Disputed []int64
-	// Foreign counts the changed balances of items that are not known to have been in its cluster.
+	// Foreign counts the changed balances of items that are not known to have been in the node's cluster.
 	Foreign int
 }
 
-// Show sorts the balances of a node, and gives them the bounds that follow from its standing.
-func (p *Progression) Show(n *record.Node, s Standing) (shown Shown) {
-	cluster, whole := p.x.ClusterOfNode[n.ID], p.bounded(n, s)
-	for _, item := range p.Items() {
-		balance := p.x.Balance(n, item)
-		change := balance - p.x.Set.StartBalance(item)
-		home, exists := p.x.OwnerAtEnd(item)
-		own := exists && home == cluster
-		_, listed := n.Balances[item]
-		_, disputed := slices.BinarySearch(p.x.Set.Disputed, item)
+// Show describes the final balances of a node for package states, with the bounds that follow from the node's standing.
+func (p *Progression) Show(node *record.Node, standing Standing) (shown Shown) {
+	set, cluster := p.index.Set, p.index.ClusterOfNode[node.ID]
+	main := p.withoutBalances(node, standing)
+
+	for _, item := range p.items() {
+		balance := p.index.Balance(node, item)
+		change := balance - set.StartBalance(item)
+
+		owner, exists := p.index.OwnerAtEnd(item)
+		isOwn := exists && owner == cluster
+		_, isListed := node.Balances[item]
+		_, isDisputed := slices.BinarySearch(set.Disputed, item)
+		followsOwnLog := standing.Current || !(isDisputed || p.moved[item])
+
 		switch {
-		case own && (s.Current || !disputed && !p.moved[item]):
-			whole.Changes[item] = change
-		case own && disputed:
+		case isOwn && followsOwnLog:
+			main.Changes[item] = change
+		case isOwn && isDisputed:
 			shown.Disputed = append(shown.Disputed, item)
-		case !listed: // nothing was collected
-		case slices.Contains(p.x.Owners.Visited(item), cluster):
-			alone := whole
+		case !isListed:
+		case slices.Contains(p.index.Owners.Visited(item), cluster):
+			alone := states.Node{ID: node.ID, Until: main.Until, Undecided: main.Undecided, Repeated: main.Repeated}
 			alone.Changes = map[int64]int64{item: change}
-			alone.Since, alone.Current, alone.Has = 0, false, nil
 			shown.Parts = append(shown.Parts, alone)
-		case balance != p.x.Topology.Balance(item):
+		case balance != set.Topology.Balance(item):
 			shown.Foreign++
 		}
 	}
-	if len(whole.Changes) > 0 {
-		shown.Parts = append(shown.Parts, whole)
+
+	if len(main.Changes) > 0 {
+		shown.Parts = append(shown.Parts, main)
 	}
 	return shown
 }
 
-// bounded returns a node without balances.
-func (p *Progression) bounded(n *record.Node, s Standing) states.Node {
-	node := states.Node{
-		ID: n.ID, Changes: map[int64]int64{}, Until: len(p.Transfers), Current: s.Current, Has: s.Has, Undecided: s.Undecided,
-		Repeated: func(transfer int) bool { return n.Prepared > 0 || p.Call(transfer).Attempts > 1 },
+// withoutBalances describes how far a node has come, for package states. The caller adds the balances.
+func (p *Progression) withoutBalances(node *record.Node, standing Standing) states.Node {
+	described := states.Node{
+		ID: node.ID, Changes: map[int64]int64{}, Until: len(p.Transfers),
+		Current: standing.Current, Has: standing.Has, Undecided: standing.Undecided,
+		Repeated: func(transfer int) bool { return node.Prepared > 0 || p.Call(transfer).Attempts > 1 },
 	}
-	if s.Bounded && !s.Current {
-		node.Until = p.bounds[n.ID].until
+
+	if standing.Bounded && !standing.Current {
+		described.Until = p.bounds[node.ID].until
 	}
-	if s.WaitedFor && n.Prepared == 0 { // otherwise the bank was not at rest, by its own word
-		node.Since = p.bounds[n.ID].since
+	if saysItIsIdle := node.Prepared == 0; standing.WaitedFor && saysItIsIdle {
+		described.Since = p.bounds[node.ID].since
 	}
-	return node
+	return described
 }
 
-// Items returns all items that the set names, that it inherits or that a node lists, ascending.
-func (p *Progression) Items() []int64 {
-	if p.items == nil {
-		p.items = Items(p.x.Set)
-	}
-	return p.items
-}
-
-// Items is Progression.Items without a progression.
+// Items returns all items that a set transfers or moves, that it has start balances for, or that a node lists,
+// ascending. The list may include 0, which is no item.
 func Items(set *record.Set) []int64 {
-	seen := map[int64]int64{}
+	seen := map[int64]int64{} // only the keys matter
 	for _, calls := range [][]record.Call{set.Carried, set.Calls} {
 		for i := range calls {
-			if c := &calls[i].Command; calls[i].Kind != "read" {
-				seen[c.From], seen[c.To], seen[c.Item] = 0, 0, 0
+			if command := &calls[i].Command; calls[i].Kind != "read" {
+				seen[command.From] = 0
+				seen[command.To] = 0
+				seen[command.Item] = 0
 			}
 		}
 	}
+
 	maps.Copy(seen, set.StartBalances)
 	for i := range set.Nodes {
 		maps.Copy(seen, set.Nodes[i].Balances)
@@ -103,43 +110,49 @@ func Items(set *record.Set) []int64 {
 	return slices.Sorted(maps.Keys(seen))
 }
 
-// Possible reports whether the transfers of the set can give a node what it shows. It errs only towards yes.
+// Possible reports whether the transfers of the set can give a node the balances that it shows. In doubt, it says yes.
 func (p *Progression) Possible(shown Shown) bool {
 	return states.Explain(p.Transfers, shown.Parts).Verdict != states.Impossible
 }
 
-// Former says whether a node rightly shows a state from before the set. It is TooMany if the record cannot tell.
-func (p *Progression) Former(n *record.Node, s Standing) states.Verdict {
-	set := p.x.Set
-	caughtUp := s.Current || s.WaitedFor && !p.bounds[n.ID].inherited
-	if set.StartBalances == nil || caughtUp {
+// Former says whether a node shows a state from an earlier set, and may lag that far. The result is states.TooMany if
+// the record cannot tell.
+func (p *Progression) Former(node *record.Node, standing Standing) states.Verdict {
+	set := p.index.Set
+	hadToCatchUp := standing.WaitedFor && !p.bounds[node.ID].inherited
+	if isNewBank := set.StartBalances == nil; isNewBank || standing.Current || hadToCatchUp {
 		return states.Impossible
 	}
-	former, found := set.Former[n.ID]
-	otherwise := states.Impossible
-	if !p.oneHistory() { // only what the node had after the set before is known
-		former, otherwise = set.Outdated[n.ID], states.TooMany
-	} else if found && former == nil {
-		otherwise = states.TooMany
+
+	// oldState has the balances of the old state that differ from the start of this set.
+	oldState, isListed := set.Former[node.ID]
+	recordCannotTell := isListed && oldState == nil
+	if !startIsFromHistory(set) { // only what the node had after the set before is known
+		oldState = set.Outdated[node.ID]
+		recordCannotTell = true
 	}
-	shown := p.Show(n, s)
-	former = maps.Clone(former)
+
+	oldState = maps.Clone(oldState)
 	for _, item := range set.Disputed {
-		delete(former, item)
+		delete(oldState, item)
 	}
-	if len(former) > 0 && maps.Equal(p.differences(shown), former) {
+
+	switch {
+	case len(oldState) > 0 && maps.Equal(changedBalances(set, p.Show(node, standing)), oldState):
 		return states.Possible
+	case recordCannotTell:
+		return states.TooMany
 	}
-	return otherwise
+	return states.Impossible
 }
 
-// differences returns the balances in the parts of a node that are not those of the start.
-func (p *Progression) differences(shown Shown) map[int64]int64 {
+// changedBalances returns, by item, the shown balances that differ from the start of a set.
+func changedBalances(set *record.Set, shown Shown) map[int64]int64 {
 	balances := map[int64]int64{}
 	for _, part := range shown.Parts {
 		for item, change := range part.Changes {
 			if change != 0 {
-				balances[item] = p.x.Set.StartBalance(item) + change
+				balances[item] = set.StartBalance(item) + change
 			}
 		}
 	}

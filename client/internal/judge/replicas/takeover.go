@@ -11,102 +11,101 @@ import (
 	"paxbank/client/record"
 )
 
-// This file finds out what a set leaves to the next.
-
-// takeOver advances the history to the end of a set.
+// takeOver advances the history to the end of a set: it adds the set's commits, and notes the state of each node.
 func (h *History) takeOver(set *record.Set) {
 	p := Follow(indexed.New(set))
+
 	h.balances = map[int64]int64{}
-	for _, item := range p.Items() {
-		if _, exists := p.x.OwnerAtEnd(item); exists {
+	for _, item := range p.items() {
+		if _, exists := p.index.OwnerAtEnd(item); exists {
 			h.balances[item] = set.StartBalance(item)
 		}
 	}
-	book(set, h.balances, set.Carried, 1)
-	book(set, h.balances, set.Calls, 1)
-	h.undecided, h.evident = p.undecided(), p.evident()
-	h.openStage(p)
+	addCommits(set, h.balances, set.Carried, +1)
+	addCommits(set, h.balances, set.Calls, +1)
+
+	h.undecided = possiblyUndecided(p)
+	h.provedCommitted = provedByBalances(p)
+	h.past.add(p)
 
 	before := h.nodes
-	h.nodes = map[string]*replica{}
-	for cluster, nodes := range p.x.NodesOfCluster {
-		mistaken := lists.Filtered(nodes, p.mistaken)
-		voters := p.voters(cluster, mistaken)
-		if loss := p.Lost(cluster); loss != nil {
-			mistaken = lists.Including(mistaken, loss.Nodes[0])
-			if voters == nil && loss.Reason == Acknowledged {
-				voters = loss.Nodes[:1]
-			}
-		}
+	h.nodes = map[string]*nodeAfterSet{}
+	for cluster, nodes := range p.index.NodesOfCluster {
+		mistaken, voters := findMistakes(p, cluster)
 		if voters != nil {
-			h.adopt(p, cluster, voters)
+			h.adoptBalances(p.index, cluster, voters)
 		}
-		for _, n := range nodes {
-			h.nodes[n.ID] = h.replicaAfter(p, n, before[n.ID], slices.Contains(mistaken, n))
+		for _, node := range nodes {
+			h.nodes[node.ID] = h.describeNode(p, node, before[node.ID], slices.Contains(mistaken, node))
 		}
 	}
 }
 
-// replicaAfter returns what is known of a node after a set. before is nil after the first.
-func (h *History) replicaAfter(p *Progression, n *record.Node, before *replica, mistaken bool) *replica {
-	if !n.Complete() {
-		return &replica{wrong: slices.Sorted(maps.Keys(p.x.Set.Deviations[n.ID]))}
-	}
-	r := &replica{balances: map[int64]int64{}, current: p.due(n), live: p.state.Live(n.ID)}
-	maps.Copy(r.balances, n.Balances)
-	r.wrong = slices.Sorted(maps.Keys(h.differing(p.x, n.ID, n.Balances)))
-	if !mistaken {
-		stillWrong := func(item int64) bool {
-			_, was := p.x.Set.Deviations[n.ID][item]
-			return was && !r.current
+// findMistakes returns the nodes of a cluster that show what no correct node can. If the cluster as a whole has gone
+// wrong, it also returns the nodes whose balances the next set has to start from.
+func findMistakes(p *Progression, cluster int) (mistaken, voters []*record.Node) {
+	mistaken = lists.Filtered(p.index.NodesOfCluster[cluster], func(node *record.Node) bool {
+		standing := standingByFaults(p, node)
+		return node.Complete() && p.Former(node, standing) == states.Impossible && !p.Possible(p.Show(node, standing))
+	})
+	voters = votersIfClusterIsWrong(p, cluster, mistaken)
+
+	if loss := p.Lost(cluster); loss != nil {
+		mistaken = lists.Including(mistaken, loss.Nodes[0])
+		if voters == nil && loss.Reason == Acknowledged { // no node has the commit any more
+			voters = loss.Nodes[:1]
 		}
-		r.wrong = lists.Filtered(r.wrong, stillWrong)
 	}
-	switch {
-	case r.current && p.undisturbed():
-		r.earliest = len(h.stages)
-	case before != nil && !before.rebuilds(p, n.ID):
-		r.earliest = before.earliest
-	}
-	return r
+	return mistaken, voters
 }
 
-// voters returns the nodes whose balances replace those of a cluster, if most are mistaken and no current one is right.
-func (p *Progression) voters(cluster int, mistaken []*record.Node) []*record.Node {
-	due := lists.Filtered(p.x.NodesOfCluster[cluster], p.due)
-	answered := lists.Count(p.x.NodesOfCluster[cluster], (*record.Node).Complete)
-	outweighed := 2*len(mistaken) <= answered || len(lists.Intersection(due, mistaken)) < len(due)
-	voters := mistaken
-	if len(due) > 0 {
-		voters = due
+// votersIfClusterIsWrong returns the nodes whose balances replace those of a cluster, if most of its nodes are mistaken
+// and no current node is right. These are the current nodes, or else the mistaken ones. Otherwise it returns nil.
+func votersIfClusterIsWrong(p *Progression, cluster int, mistaken []*record.Node) []*record.Node {
+	nodes := p.index.NodesOfCluster[cluster]
+	current := lists.Filtered(nodes, func(node *record.Node) bool { return mustBeCurrent(p, node) })
+
+	mostAreMistaken := 2*len(mistaken) > lists.Count(nodes, (*record.Node).Complete)
+	allCurrentAreMistaken := len(lists.Intersection(current, mistaken)) == len(current)
+	if !mostAreMistaken || !allCurrentAreMistaken {
+		return nil
 	}
-	onlySlow := func(n *record.Node) bool {
-		return !p.undisturbed() && p.Possible(p.Show(n, Standing{Undecided: anyTransfer}))
+
+	voters := current
+	if len(current) == 0 {
+		voters = mistaken
 	}
-	if outweighed || slices.ContainsFunc(voters, onlySlow) {
+
+	mayOnlyBeSlow := func(node *record.Node) bool {
+		return !hadEnoughTime(p.index.Set) && p.Possible(p.Show(node, Standing{Undecided: anyTransfer}))
+	}
+	if slices.ContainsFunc(voters, mayOnlyBeSlow) {
 		return nil
 	}
 	return voters
 }
 
-// adopt replaces the balances of a cluster by what some of its nodes show.
-func (h *History) adopt(p *Progression, cluster int, voters []*record.Node) {
-	h.unexplained = lists.Including(h.unexplained, cluster)
+// adoptBalances replaces the balances of a cluster's items by what some of its nodes show.
+func (h *History) adoptBalances(index *indexed.Index, cluster int, voters []*record.Node) {
+	h.past.unexplained = lists.Including(h.past.unexplained, cluster)
 	for item, right := range h.balances {
-		if home, _ := p.x.OwnerAtEnd(item); home == cluster {
-			h.balances[item] = p.vote(voters, item, right)
+		if owner, _ := index.OwnerAtEnd(item); owner == cluster {
+			h.balances[item] = electBalance(index, voters, item, right)
 		}
 	}
 }
 
-// vote returns the right balance of an item if one of some nodes has it, and else that of most.
-func (p *Progression) vote(nodes []*record.Node, item, right int64) int64 {
-	votes, winner := map[int64]int{}, right
-	for _, n := range nodes {
-		balance := p.x.Balance(n, item)
+// electBalance returns the right balance of an item if one of the nodes has it, and otherwise the balance that most
+// have.
+func electBalance(index *indexed.Index, nodes []*record.Node, item, right int64) int64 {
+	votes := map[int64]int{}
+	winner := right
+	for _, node := range nodes {
+		balance := index.Balance(node, item)
 		if balance == right {
 			return right
 		}
+
 		votes[balance]++
 		if votes[balance] > votes[winner] {
 			winner = balance
@@ -115,77 +114,113 @@ func (p *Progression) vote(nodes []*record.Node, item, right int64) int64 {
 	return winner
 }
 
-// mistaken reports whether a node shows what no right one can.
-func (p *Progression) mistaken(n *record.Node) bool {
-	s := p.standing(n)
-	return n.Complete() && p.Former(n, s) == states.Impossible && !p.Possible(p.Show(n, s))
+// describeNode returns what is known of a node after the set of a progression. before is what was known after the set
+// before it, or nil.
+func (h *History) describeNode(p *Progression, node *record.Node, before *nodeAfterSet, isMistaken bool) *nodeAfterSet {
+	set := p.index.Set
+	oldErrors := set.Deviations[node.ID]
+	if !node.Complete() {
+		return &nodeAfterSet{wrong: slices.Sorted(maps.Keys(oldErrors))}
+	}
+
+	after := &nodeAfterSet{balances: map[int64]int64{}, live: p.state.Live(node.ID), current: mustBeCurrent(p, node)}
+	maps.Copy(after.balances, node.Balances)
+
+	// If the node has made no mistake in this set, a difference is only lag, unless the node still has an old error.
+	differing := slices.Sorted(maps.Keys(h.differingBalances(p.index, node.ID, node.Balances)))
+	after.wrong = lists.Filtered(differing, func(item int64) bool {
+		_, hadError := oldErrors[item]
+		stillHasError := hadError && !after.current
+		return isMistaken || stillHasError
+	})
+
+	switch {
+	case after.current && hadEnoughTime(set):
+		after.earliestSet = len(h.past.sets)
+	case before != nil && !before.mayRebuildIn(p, node.ID):
+		after.earliestSet = before.earliestSet
+	}
+	return after
 }
 
-// standing is that of a node by the faults alone, under any rules.
-func (p *Progression) standing(n *record.Node) Standing {
-	due := p.due(n)
+// standingByFaults returns what can be demanded of a node under any rules, given only the faults of the set.
+func standingByFaults(p *Progression, node *record.Node) Standing {
+	current := mustBeCurrent(p, node)
 	return Standing{
-		Bounded: p.FaultsExecuted(), WaitedFor: due || p.undisturbed(), Current: due,
-		Undecided: func(transfer int) bool { return !due || n.Prepared > 0 || !p.connected(transfer) },
+		Bounded:   p.FaultsExecuted(),
+		WaitedFor: current || hadEnoughTime(p.index.Set),
+		Current:   current,
+		Undecided: func(transfer int) bool { return !current || node.Prepared > 0 || !canFinishAtEnd(p, transfer) },
 	}
 }
 
-// due reports whether a node has answered, and has to have all that its cluster has decided.
-func (p *Progression) due(n *record.Node) bool {
-	missed := p.bounds[n.ID].missed
-	if m := p.x.Set.Midflight; m != nil { // its end is a barrier, and the runner has noted who may lag then
-		_, outdated := p.x.Set.Outdated[n.ID]
-		missed = slices.Contains(m.Lagging, n.ID) || missed && outdated
+// mustBeCurrent reports whether a node has reported its state, and had to have all that its cluster has decided.
+func mustBeCurrent(p *Progression, node *record.Node) bool {
+	set := p.index.Set
+
+	mayLag := p.bounds[node.ID].missedEntries
+	if set.Midflight != nil { // the runner has noted which nodes may lag at the end of such a set
+		_, laggedAtStart := set.Outdated[node.ID]
+		neverCaughtUp := mayLag && laggedAtStart
+		mayLag = neverCaughtUp || slices.Contains(set.Midflight.Lagging, node.ID)
 	}
-	return n.Complete() && p.x.LiveAndConnected(n.ID) && slices.Contains(p.x.Set.QuorumAtEnd, n.Cluster) && !missed
+
+	isInMajority := p.index.LiveAndConnected(node.ID) && slices.Contains(set.QuorumAtEnd, node.Cluster)
+	return node.Complete() && isInMajority && !mayLag
 }
 
-// undisturbed reports whether all nodes have had the time to apply what they had to.
-func (p *Progression) undisturbed() bool {
-	return lists.All(p.x.Set.Problems, func(problem record.Problem) bool { return problem.Kind == record.NoStepDown })
+// hadEnoughTime reports whether no problem of a run has cut short the time in which the nodes could apply their logs.
+func hadEnoughTime(set *record.Set) bool {
+	return lists.All(set.Problems, func(problem record.Problem) bool { return problem.Kind == record.NoStepDown })
 }
 
-// connected reports whether the clusters of a transfer can work together at the end.
-func (p *Progression) connected(transfer int) bool {
+// canFinishAtEnd reports whether the two clusters of the transfer at a position can work together at the end of the
+// set.
+func canFinishAtEnd(p *Progression, transfer int) bool {
 	from, to := p.Clusters(transfer)
-	a, b, working := &p.x.Topology.Clusters[from], &p.x.Topology.Clusters[to], p.x.Set.QuorumAtEnd
-	return slices.Contains(working, a.ID) && slices.Contains(working, b.ID) && !p.x.Cuts.Apart(a, b)
+	sender, receiver := &p.index.Topology.Clusters[from], &p.index.Topology.Clusters[to]
+	withQuorum := p.index.Set.QuorumAtEnd
+	return slices.Contains(withQuorum, sender.ID) && slices.Contains(withQuorum, receiver.ID) &&
+		!p.index.Cuts.Apart(sender, receiver)
 }
 
-// undecided returns the transfers with an outcome that may still be prepared in one of their clusters. A fault between two
-// batches leaves none behind, unless it cuts links.
-func (p *Progression) undecided() (calls []record.Call) {
-	set := p.x.Set
-	cut := faults.Cuts.In(&set.Set)
-	prepared := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Prepared > 0 })
-	for i, t := range p.Transfers {
-		unsettled := t.Cross && t.Fate != states.Open && t.Settled == states.Never
-		interrupted := cut || set.Midflight != nil || i < len(p.carried)
-		if unsettled && (prepared || interrupted && !p.connected(i)) {
+// possiblyUndecided returns the cross-shard transfers that have an outcome, and may still be only prepared in one of
+// their clusters. A fault between two batches leaves no such transfer behind, unless it cuts links.
+func possiblyUndecided(p *Progression) (calls []record.Call) {
+	set := p.index.Set
+	faultsMayInterrupt := faults.Cuts.In(&set.Set) || set.Midflight != nil
+	someNodeHasPrepared := slices.ContainsFunc(set.Nodes, func(node record.Node) bool { return node.Prepared > 0 })
+
+	for i, transfer := range p.Transfers {
+		if !transfer.Cross || transfer.Fate == states.Open || transfer.Settled != states.Never {
+			continue
+		}
+
+		mayBeInterrupted := faultsMayInterrupt || i < len(p.carried)
+		mayBeBlocked := mayBeInterrupted && !canFinishAtEnd(p, i)
+		if someNodeHasPrepared || mayBeBlocked {
 			calls = append(calls, *p.Call(i))
 		}
 	}
 	return calls
 }
 
-// maxEvident bounds the searches of evident. Further transfers stay open.
-const maxEvident = 50
+// maxProofs limits the transfers that provedByBalances examines, since each takes a search. Further ones stay unknown.
+const maxProofs = 50
 
-// evident returns the transfers of unknown outcome without which no execution gives the current nodes their balances. A
-// bank that does not offer Resolve tells their outcome in no other way.
-func (p *Progression) evident() map[indexed.Request]bool {
+// provedByBalances returns the transfers of unknown outcome without which no execution gives the current nodes their
+// balances. A bank that does not offer the call Resolve tells their outcome in no other way.
+func provedByBalances(p *Progression) map[indexed.Request]bool {
 	var current []states.Node
-	for _, id := range p.x.NodesWhere(p.due) {
-		n := p.x.Node(id)
-		current = append(current, p.Show(n, p.standing(n)).Parts...)
+	for i := range p.index.Set.Nodes {
+		if node := &p.index.Set.Nodes[i]; mustBeCurrent(p, node) {
+			current = append(current, p.Show(node, standingByFaults(p, node)).Parts...)
+		}
 	}
-	evident, candidates := map[indexed.Request]bool{}, states.Explain(p.Transfers, current).Committed
-	for _, i := range candidates[:min(len(candidates), maxEvident)] {
-		p.Transfers[i].Fate = states.Refused
-		evident[indexed.RequestOf(p.Call(i))] = states.Decide(p.Transfers, current) == states.Impossible
-		p.Transfers[i].Fate = states.Open
-	}
-	return evident
-}
 
-func anyTransfer(int) bool { return true }
+	proved := map[indexed.Request]bool{}
+	for _, transfer := range lists.First(states.Explain(p.Transfers, current).Committed, maxProofs) {
+		proved[indexed.RequestOf(p.Call(transfer))] = isImpossibleWithout(p, transfer, current)
+	}
+	return proved
+}

@@ -6,277 +6,318 @@ import (
 	"time"
 )
 
-// search decides for each node and each transfer whether the node has it. It takes a node's transfers from the latest to
-// the earliest, since a later one in the prefix forces the earlier ones.
+// search is a depth-first search that decides, for each node and each transfer, whether the node has the transfer. It
+// takes a node's transfers from the latest to the earliest, because a node that has a later one must have the earlier
+// ones too.
 type search struct {
 	transfers []Transfer
 	replicas  []*replica
-	options   []option
-	// fates are those that the choices so far have given to open transfers.
-	fates map[int]Fate
-	steps *int
+	options   []option // the decisions to make, in their order
+	// fates has the fates that the decisions so far have given to transfers.
+	fates     map[int]Fate
+	stepsLeft *int
 }
 
-// replica is a node during a search.
+// replica is the state of one node during a search.
 type replica struct {
-	*Node
+	node  *Node
 	items map[int64]*account
-	total account
-	taken map[int]bool // by transfer
-	// turn says when its options are decided. The current nodes share the first, so that both sides of an open transfer are
-	// decided together.
+	total account      // the sum of all its items
+	taken map[int]bool // by transfer: it was decided that the node has committed it
+	// turn says when the node's options are decided. All current nodes have the turn 0, so that both sides of an open
+	// transfer are decided together.
 	turn int
 }
 
-// account is an item of a node, or the sum of its items.
+// account tracks how much of an item's change on a node is explained.
 type account struct {
-	// rest is the change that is not explained yet. The options that are left can explain from low to high.
-	rest, low, high int64
-	// latest and furthest are the highest start and position of a transfer that it has.
-	latest   time.Duration
-	furthest int
-	prepared int
+	// unexplained is the part of the change that the transfers so far do not give. The options that are left can give
+	// between lowest and highest.
+	unexplained, lowest, highest int64
+	// latestStart and lastPosition are the highest start time and the highest position among the transfers so far.
+	latestStart  time.Duration
+	lastPosition int
+	// prepares counts the undecided transfers in the balance. The item's lock allows only one.
+	prepares int
 }
 
-func (a *account) fits() bool { return a.low <= a.rest && a.rest <= a.high }
-
-// side is what a transfer does to an account.
-type side struct {
-	*account
-	by int64
+// isExplainable reports whether the options that are left may still give what is unexplained.
+func (a *account) isExplainable() bool {
+	return a.lowest <= a.unexplained && a.unexplained <= a.highest
 }
 
-// option is a transfer that a node may have or not.
+// effect is what a transfer does to one account.
+type effect struct {
+	account *account
+	change  int64
+}
+
+// option is a transfer that a node may or may not have.
 type option struct {
-	*replica
+	replica  *replica
 	transfer int
-	sides    []side // the total is the last
-	prepared bool   // it is not in the prefix, but undecided on top of it
+	effects  []effect // on one or two items of the node, and last on its total
+	// asPrepared is true if the node would have the transfer as an undecided prepare, and not as a commit.
+	asPrepared bool
 }
 
 // maxAmount keeps the sum of all options within an int64.
 const maxAmount = 1 << 40
 
-func solve(transfers []Transfer, nodes []Node, steps *int) Result {
-	s := &search{transfers: transfers, fates: map[int]Fate{}, steps: steps}
+// solve searches for one execution that gives all nodes their balances. It subtracts its steps from stepsLeft.
+func solve(transfers []Transfer, nodes []Node, stepsLeft *int) Result {
+	s := &search{transfers: transfers, fates: map[int]Fate{}, stepsLeft: stepsLeft}
 	for i := range nodes {
 		s.addNode(&nodes[i])
 	}
+
 	if slices.ContainsFunc(s.options, func(o option) bool { return transfers[o.transfer].Amount > maxAmount }) {
 		return Result{Verdict: TooMany}
 	}
 	for _, r := range s.replicas {
-		for _, a := range r.items {
-			if !a.fits() {
+		for _, item := range r.items {
+			if !item.isExplainable() {
 				return Result{Verdict: Impossible}
 			}
 		}
 	}
+
 	slices.SortStableFunc(s.options, func(a, b option) int {
-		return cmp.Or(a.turn-b.turn, cmp.Compare(transfers[b.transfer].Start, transfers[a.transfer].Start), b.transfer-a.transfer)
+		laterFirst := cmp.Compare(transfers[b.transfer].Start, transfers[a.transfer].Start)
+		return cmp.Or(a.replica.turn-b.replica.turn, laterFirst, b.transfer-a.transfer)
 	})
-	verdict := s.from(0)
-	return Result{Verdict: verdict, Committed: s.committed()}
+	verdict := s.decideFrom(0)
+	return Result{Verdict: verdict, Committed: s.openTransfersThatCommit()}
 }
 
-// committed returns the open transfers that the choices have let happen, ascending.
-func (s *search) committed() (transfers []int) {
-	for i, fate := range s.fates {
-		if fate == Committed && s.transfers[i].Fate == Open {
-			transfers = append(transfers, i)
+// openTransfersThatCommit returns the positions of the open transfers that the decisions let commit, ascending.
+func (s *search) openTransfersThatCommit() (positions []int) {
+	for position, fate := range s.fates {
+		if fate == Committed && s.transfers[position].Fate == Open {
+			positions = append(positions, position)
 		}
 	}
-	slices.Sort(transfers)
-	return transfers
+	slices.Sort(positions)
+	return positions
 }
 
-// addNode applies the transfers that a node must have, and makes options of those that it may have.
-func (s *search) addNode(n *Node) {
-	r := &replica{Node: n, items: map[int64]*account{}, taken: map[int]bool{}}
-	r.total.furthest = n.Since
-	for item, change := range n.Changes {
-		r.items[item] = &account{rest: change}
-		r.total.rest += change
+// addNode applies the transfers that a node must have, and adds an option for each transfer that it may have.
+func (s *search) addNode(node *Node) {
+	r := &replica{node: node, items: map[int64]*account{}, taken: map[int]bool{}}
+	r.total.lastPosition = node.Since
+	for item, change := range node.Changes {
+		r.items[item] = &account{unexplained: change}
+		r.total.unexplained += change
 	}
-	if !n.Current {
+	if !node.Current {
 		r.turn = 1 + len(s.replicas)
 	}
-	var buffer [3]side
-	for i := range s.transfers[:n.Until] {
-		t := &s.transfers[i]
-		o := option{replica: r, transfer: i, sides: r.sidesOf(t, buffer[:0])}
-		if len(o.sides) == 1 {
-			continue // none of its items is here
+
+	var buffer [3]effect // most transfers become no option, so they need no memory of their own
+	for position := range s.transfers[:node.Until] {
+		transfer := &s.transfers[position]
+		o := option{replica: r, transfer: position, effects: r.appendEffects(buffer[:0], transfer)}
+		if changesOnlyTotal := len(o.effects) == 1; changesOnlyTotal {
+			continue
 		}
-		if s.required(r, i) {
+
+		if s.mustHave(node, position) {
 			s.apply(&o)
-		} else if t.Fate != Refused {
-			s.offer(o)
+		} else if transfer.Fate != Refused {
+			s.addOption(o)
 		}
-		if s.undecided(r, i) {
-			o.prepared = true
-			s.offer(o)
+		if s.mayBeUndecided(node, position) {
+			o.asPrepared = true
+			s.addOption(o)
 		}
 	}
 	s.replicas = append(s.replicas, r)
 }
 
-func (r *replica) sidesOf(t *Transfer, sides []side) []side {
-	total := side{account: &r.total}
-	for _, one := range [...]side{{r.items[t.From], -t.Amount}, {r.items[t.To], t.Amount}} {
-		if one.account != nil {
-			sides = append(sides, one)
-			total.by += one.by
+// appendEffects appends what a transfer does to the node's items, and then what it does to the node's total.
+func (r *replica) appendEffects(effects []effect, transfer *Transfer) []effect {
+	onTotal := effect{account: &r.total}
+	debit, credit := effect{r.items[transfer.From], -transfer.Amount}, effect{r.items[transfer.To], transfer.Amount}
+	for _, onItem := range [...]effect{debit, credit} {
+		if onItem.account != nil {
+			effects = append(effects, onItem)
+			onTotal.change += onItem.change
 		}
 	}
-	return append(sides, total)
+	return append(effects, onTotal)
 }
 
-func (s *search) undecided(r *replica, transfer int) bool {
-	t := &s.transfers[transfer]
-	finished := t.Settled <= r.Since || r.has(transfer) && !r.Repeated(transfer)
-	return t.Cross && !finished && r.Undecided(transfer)
+// isKnownToHave reports whether the caller has said that a node has the transfer at a position.
+func isKnownToHave(node *Node, position int) bool { return node.Has != nil && node.Has(position) }
+
+// mayBeUndecided reports whether a node may have prepared the transfer at a position, and not know its outcome.
+func (s *search) mayBeUndecided(node *Node, position int) bool {
+	transfer := &s.transfers[position]
+	if !transfer.Cross || transfer.Settled <= node.Since {
+		return false
+	}
+	committedForGood := isKnownToHave(node, position) && !node.Repeated(position)
+	return !committedForGood && node.Undecided(position)
 }
 
-func (r *replica) has(transfer int) bool { return r.Has != nil && r.Has(transfer) }
-
-// informed reports whether a node has a transfer exactly if it has happened.
-func (s *search) informed(r *replica, transfer int) bool {
-	return s.transfers[transfer].Settled <= r.Since || r.Current && !s.undecided(r, transfer)
+// knowsOutcome reports whether a node has the transfer at a position exactly if the transfer has committed.
+func (s *search) knowsOutcome(node *Node, position int) bool {
+	if s.transfers[position].Settled <= node.Since {
+		return true
+	}
+	return node.Current && !s.mayBeUndecided(node, position)
 }
 
-func (s *search) required(r *replica, transfer int) bool {
-	return s.transfers[transfer].Fate == Committed && s.informed(r, transfer) || r.has(transfer)
+// mustHave reports whether a node has the transfer at a position in every execution.
+func (s *search) mustHave(node *Node, position int) bool {
+	knowsOfCommit := s.transfers[position].Fate == Committed && s.knowsOutcome(node, position)
+	return knowsOfCommit || isKnownToHave(node, position)
 }
 
-func (s *search) offer(o option) {
-	o.sides = slices.Clone(o.sides)
-	o.widen(1)
+// addOption adds a decision to the search.
+func (s *search) addOption(o option) {
+	o.effects = slices.Clone(o.effects)
+	o.addToBounds(+1)
 	s.options = append(s.options, o)
 }
 
-// widen adds an option to the bounds of its accounts, or with -1 takes it out.
-func (o *option) widen(sign int64) {
-	for _, one := range o.sides {
-		one.low += sign * min(one.by, 0)
-		one.high += sign * max(one.by, 0)
+// addToBounds counts an option in what its accounts can still explain. With the sign -1, it takes the option out again.
+func (o *option) addToBounds(sign int64) {
+	for _, e := range o.effects {
+		e.account.lowest += sign * min(e.change, 0)
+		e.account.highest += sign * max(e.change, 0)
 	}
 }
 
+// apply books the transfer of an option on its accounts.
 func (s *search) apply(o *option) {
-	for _, one := range o.sides {
-		one.rest -= one.by
-		one.latest = max(one.latest, s.transfers[o.transfer].Start)
-		one.furthest = max(one.furthest, o.transfer)
+	for _, e := range o.effects {
+		e.account.unexplained -= e.change
+		e.account.latestStart = max(e.account.latestStart, s.transfers[o.transfer].Start)
+		e.account.lastPosition = max(e.account.lastPosition, o.transfer)
 	}
 }
 
-// from decides the options from a position on.
-func (s *search) from(position int) Verdict {
-	*s.steps--
-	if *s.steps < 0 {
+// decideFrom searches all decisions for the options from a position on.
+func (s *search) decideFrom(position int) Verdict {
+	*s.stepsLeft--
+	if *s.stepsLeft < 0 {
 		return TooMany
 	}
 	if position == len(s.options) {
-		return s.oneOrder()
+		return s.checkOneOrder()
 	}
-	if verdict := s.try(position, s.leave); verdict != Impossible {
+
+	if verdict := s.try(position, s.leaveOut); verdict != Impossible {
 		return verdict
 	}
 	return s.try(position, s.take)
 }
 
-// try makes one choice for an option, searches on, and undoes the choice unless it has led to an execution.
-func (s *search) try(position int, choose func(*option) bool) Verdict {
+// try makes one decision for the option at a position, and searches on. It undoes the decision unless that has led to
+// an execution. decide reports whether the decision is consistent with the earlier ones.
+func (s *search) try(position int, decide func(*option) bool) Verdict {
 	o := &s.options[position]
-	var accounts [3]account
-	for i, one := range o.sides {
-		accounts[i] = *one.account
+
+	var savedAccounts [3]account
+	for i, e := range o.effects {
+		savedAccounts[i] = *e.account
 	}
-	fate, taken := s.fate(o.transfer), o.taken[o.transfer]
+	savedFate, savedTaken := s.fateOf(o.transfer), o.replica.taken[o.transfer]
 
 	verdict := Impossible
-	o.widen(-1)
-	if choose(o) && !slices.ContainsFunc(o.sides, func(one side) bool { return !one.fits() }) {
-		verdict = s.from(position + 1)
+	o.addToBounds(-1)
+	if decide(o) && !slices.ContainsFunc(o.effects, func(e effect) bool { return !e.account.isExplainable() }) {
+		verdict = s.decideFrom(position + 1)
 	}
 	if verdict == Possible {
 		return verdict
 	}
 
-	s.fates[o.transfer], o.taken[o.transfer] = fate, taken
-	for i, one := range o.sides {
-		*one.account = accounts[i]
+	s.fates[o.transfer] = savedFate
+	o.replica.taken[o.transfer] = savedTaken
+	for i, e := range o.effects {
+		*e.account = savedAccounts[i]
 	}
 	return verdict
 }
 
-func (s *search) fate(transfer int) Fate {
-	if fate, chosen := s.fates[transfer]; chosen {
+// fateOf returns the fate that the decisions have given to the transfer at a position, or else the fate it came with.
+func (s *search) fateOf(position int) Fate {
+	if fate, decided := s.fates[position]; decided {
 		return fate
 	}
-	return s.transfers[transfer].Fate
+	return s.transfers[position].Fate
 }
 
-// conclude gives a transfer a fate, and reports whether the other nodes agree.
-func (s *search) conclude(transfer int, fate Fate) bool {
-	before := s.fate(transfer)
-	s.fates[transfer] = fate
-	return before == Open || before == fate || s.transfers[transfer].Fate == loose
+// setFate gives a fate to the transfer at a position. It reports whether that agrees with what was known or decided
+// before.
+func (s *search) setFate(position int, fate Fate) bool {
+	before := s.fateOf(position)
+	s.fates[position] = fate
+	return before == Open || before == fate || s.transfers[position].Fate == loose
 }
 
-// take gives the node the transfer, and reports whether it can have it.
+// take decides that the node has the transfer of an option. It reports whether that is possible.
 func (s *search) take(o *option) bool {
 	s.apply(o)
-	if o.prepared {
-		item := o.sides[0]
-		item.prepared++
-		twice := o.taken[o.transfer]
-		return item.prepared == 1 && !s.pastBarrier(o) && (!twice || o.Repeated(o.transfer))
+	if !o.asPrepared {
+		o.replica.taken[o.transfer] = true
+		return s.setFate(o.transfer, Committed)
 	}
-	o.taken[o.transfer] = true
-	return s.conclude(o.transfer, Committed)
+
+	item := o.effects[0].account
+	item.prepares++
+	wouldCountTwice := o.replica.taken[o.transfer] && !o.replica.node.Repeated(o.transfer)
+	return item.prepares == 1 && !s.hasPassedSettlement(o) && !wouldCountTwice
 }
 
-// leave reports whether the node can be without the transfer.
-func (s *search) leave(o *option) bool {
-	if o.prepared {
+// leaveOut decides that the node does not have the transfer of an option. It reports whether that is possible.
+func (s *search) leaveOut(o *option) bool {
+	if o.asPrepared {
 		return true
 	}
-	t := &s.transfers[o.transfer]
-	later := o.total.latest
-	if t.Cross { // it may be applied after its answer, but holds its item until then
-		later = o.sides[0].latest
+
+	// A node that has a transfer which began after this one had ended must have this one too. A cross-shard transfer
+	// may be applied after its answer, but it holds its item until then. So for it, only transfers of the same item
+	// count.
+	transfer := &s.transfers[o.transfer]
+	latestStart := o.replica.total.latestStart
+	if transfer.Cross {
+		latestStart = o.effects[0].account.latestStart
 	}
-	overtaken := t.Fate == Committed && t.End < later
-	if overtaken || s.pastBarrier(o) || s.informed(o.replica, o.transfer) {
-		return s.conclude(o.transfer, Refused)
-	}
-	return true
+	hasLaterTransfer := transfer.Fate == Committed && transfer.End < latestStart
+
+	wouldHaveIt := hasLaterTransfer || s.hasPassedSettlement(o) || s.knowsOutcome(o.replica.node, o.transfer)
+	return !wouldHaveIt || s.setFate(o.transfer, Refused)
 }
 
-// pastBarrier reports whether the node has a transfer that was sent after this one was settled.
-func (s *search) pastBarrier(o *option) bool {
-	return s.transfers[o.transfer].Settled <= o.total.furthest
+// hasPassedSettlement reports whether the node of an option has a transfer that was sent after the option's transfer
+// was settled.
+func (s *search) hasPassedSettlement(o *option) bool {
+	return s.transfers[o.transfer].Settled <= o.replica.total.lastPosition
 }
 
-// oneOrder checks that the chosen prefixes are of one order: no two nodes of a cluster are each ahead of the other. A side
-// of a cross-shard transfer shows nothing, since it may have been undone and prepared again.
-func (s *search) oneOrder() Verdict {
-	*s.steps -= len(s.options)
-	ahead := map[[2]*replica]bool{}
+// checkOneOrder checks that the nodes have prefixes of one log: no two nodes each have a transfer that the other lacks.
+// A side of a cross-shard transfer does not count, because it may have been undone and prepared again.
+func (s *search) checkOneOrder() Verdict {
+	*s.stepsLeft -= len(s.options)
+
+	type pair struct{ ahead, behind *replica }
+	seen := map[pair]bool{}
 	for _, o := range s.options {
-		if s.transfers[o.transfer].Cross || o.taken[o.transfer] {
+		if s.transfers[o.transfer].Cross || o.replica.taken[o.transfer] {
 			continue
 		}
+
 		for _, other := range s.replicas {
 			if !other.taken[o.transfer] {
 				continue
 			}
-			if ahead[[2]*replica{o.replica, other}] {
+			if seen[pair{ahead: o.replica, behind: other}] {
 				return Impossible
 			}
-			ahead[[2]*replica{other, o.replica}] = true
+			seen[pair{ahead: other, behind: o.replica}] = true
 		}
 	}
 	return Possible

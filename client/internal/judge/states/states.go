@@ -2,8 +2,8 @@
 // shows a state that it could have reached in it.
 //
 // An execution says which of the transfers with an unknown outcome have happened, and gives each cluster one order of
-// its transfers that respects real time. A node has applied a prefix of that order. On top of it, each item may hold one
-// side of a prepared transfer that is undecided.
+// its transfers that respects real time. A node has applied a prefix of that order. On top of it, each item may hold
+// one side of a prepared transfer that is undecided.
 //
 // The package knows nothing of orders, rules or kinds of fault. They only decide the bounds of each Node.
 package states
@@ -20,12 +20,14 @@ import (
 // Fate is what the client knows of a transfer.
 type Fate uint8
 
-// The fates.
 const (
+	// Refused means that the transfer has had no effect.
 	Refused Fate = iota
+	// Committed means that the transfer has taken effect between its start and its end.
 	Committed
-	Open // it may take effect at any time after its start, or never
-	// loose: each node may have it or not, whatever the others have.
+	// Open means that the transfer may take effect at any time after its start, or never.
+	Open
+	// loose means that each node may have the transfer or not, whatever the other nodes have.
 	loose
 )
 
@@ -36,36 +38,41 @@ const Never = math.MaxInt
 type Transfer struct {
 	From, To, Amount int64
 	Start, End       time.Duration
-	// Settled is the number of requests before the first barrier at which both sides had certainly finished it.
+	// Settled is how many requests had been sent when both sides had certainly finished this one. That is known at the
+	// points at which the runner has waited until the bank was idle.
 	Settled int
 	Fate    Fate
 	// Cross says that the sides are in two clusters. Each may then be applied after the answer.
 	Cross bool
 }
 
-// LooseSides stands in for a transfer of which any side may be in the balances that the changes count from. Each side may
-// then be applied or undone.
-func LooseSides(t Transfer) (sides []Transfer) {
-	for _, ends := range [][2]int64{{t.From, 0}, {0, t.From}, {t.To, 0}, {0, t.To}} { // there is no item 0
-		sides = append(sides, Transfer{From: ends[0], To: ends[1], Amount: t.Amount, Fate: loose, Cross: true})
+// LooseSides returns four one-sided transfers that any node may have or not: a debit and a credit for each of the two
+// items of a transfer. They replace a transfer of which either side may already be in the balances at the start.
+func LooseSides(transfer Transfer) (sides []Transfer) {
+	const nowhere = 0 // there is no item 0
+	for _, item := range []int64{transfer.From, transfer.To} {
+		debit := Transfer{From: item, To: nowhere, Amount: transfer.Amount, Fate: loose, Cross: true}
+		credit := Transfer{From: nowhere, To: item, Amount: transfer.Amount, Fate: loose, Cross: true}
+		sides = append(sides, debit, credit)
 	}
 	return sides
 }
 
-// Node is what a replica shows, and how far it can have come.
+// Node is what a replica shows, and how far it can have come. A transfer is given by its position in the list of
+// transfers.
 type Node struct {
 	ID string
 	// Changes has every item that is judged, with the change of its balance during the set.
 	Changes map[int64]int64
-	// The node has all that was settled within the first Since requests, and none after the first Until.
+	// The node has all that was settled within the first Since requests, and nothing after the first Until requests.
 	Since, Until int
-	// Current says that the node has to have all that its cluster has decided.
+	// Current is true if the node has to have all that its cluster has decided.
 	Current bool
-	// Has reports whether the node is known to have a committed transfer, wherever else it is. It may be nil.
+	// Has reports whether the node is known to have a committed transfer, however far it lags otherwise. It may be nil.
 	Has func(transfer int) bool
 	// Undecided reports whether the node may have prepared a cross-shard transfer without knowing its outcome.
 	Undecided func(transfer int) bool
-	// Repeated reports whether that may be a second attempt at a transfer that has committed.
+	// Repeated reports whether such a prepare may be a second attempt at a transfer that the node has committed.
 	Repeated func(transfer int) bool
 }
 
@@ -76,61 +83,64 @@ type Verdict int
 const (
 	Possible Verdict = iota
 	Impossible
-	TooMany // the search has reached its limit
+	TooMany // there are too many combinations to try
 )
 
-// Result is a verdict. If it is Impossible, Nodes is a part of the observations that is impossible by itself.
+// Result is the outcome of a search for an execution.
 type Result struct {
 	Verdict Verdict
-	Nodes   []Node
-	// Committed are the open transfers that have happened in the execution that was found, ascending.
+	// Nodes is, for the verdict Impossible, a part of the nodes and of their items that is impossible by itself.
+	Nodes []Node
+	// Committed are the positions of the open transfers that commit in the execution that was found, ascending.
 	Committed []int
 }
 
 // maxSteps limits a search to some tens of milliseconds.
 const maxSteps = 1 << 19
 
-// Explain searches for one execution that gives all nodes their balances.
+// Decide says whether one execution of the transfers gives all nodes their balances.
+func Decide(transfers []Transfer, nodes []Node) Verdict {
+	return solve(transfers, nodes, new(maxSteps)).Verdict
+}
+
+// Explain searches for one execution of the transfers that gives all nodes their balances. If it finds none, it looks
+// for a small part of the balances that is impossible by itself.
 func Explain(transfers []Transfer, nodes []Node) Result {
 	whole := solve(transfers, nodes, new(maxSteps))
 	if whole.Verdict == Possible {
 		return whole
 	}
+
 	// A small part is easier to read, and may be refuted where the whole has too many combinations.
-	steps := 4 * maxSteps
-	for _, part := range parts(transfers, nodes) {
-		steps -= len(transfers)
-		if steps > 0 && solve(transfers, []Node{part}, &steps).Verdict == Impossible {
+	stepsLeft := 4 * maxSteps
+	for _, part := range append(splitByConnectedItems(transfers, nodes), nodes...) {
+		stepsLeft -= len(transfers) // for setting up the search
+		if stepsLeft > 0 && solve(transfers, []Node{part}, &stepsLeft).Verdict == Impossible {
 			return Result{Verdict: Impossible, Nodes: []Node{part}}
 		}
 	}
 	return Result{Verdict: whole.Verdict, Nodes: nodes}
 }
 
-// Decide is Explain without the search for a small part.
-func Decide(transfers []Transfer, nodes []Node) Verdict {
-	return solve(transfers, nodes, new(maxSteps)).Verdict
-}
-
-// parts returns each node with each group of items that transfers connect, and then the whole nodes.
-func parts(transfers []Transfer, nodes []Node) []Node {
+// splitByConnectedItems returns a copy of each node for each group of its items that transfers connect.
+func splitByConnectedItems(transfers []Transfer, nodes []Node) (parts []Node) {
 	groups := disjoint.Sets{}
 	for i := range transfers {
 		groups.Union(transfers[i].From, transfers[i].To)
 	}
-	var list []Node
-	for _, part := range nodes {
-		all := part.Changes
-		byGroup := map[int64]map[int64]int64{}
-		for _, item := range slices.Sorted(maps.Keys(all)) {
+
+	for _, node := range nodes {
+		changesOfGroup := map[int64]map[int64]int64{}
+		for _, item := range slices.Sorted(maps.Keys(node.Changes)) {
 			group := groups.Find(item)
-			if byGroup[group] == nil {
-				byGroup[group] = map[int64]int64{}
-				part.Changes = byGroup[group]
-				list = append(list, part)
+			if changesOfGroup[group] == nil {
+				changesOfGroup[group] = map[int64]int64{}
+				part := node
+				part.Changes = changesOfGroup[group]
+				parts = append(parts, part)
 			}
-			byGroup[group][item] = all[item]
+			changesOfGroup[group][item] = node.Changes[item]
 		}
 	}
-	return append(list, nodes...)
+	return parts
 }

@@ -1,0 +1,87 @@
+package examine
+
+import (
+	"slices"
+	"strconv"
+
+	"paxbank/client/internal/judge/expect"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// examineConsole checks a set that ran on a submission's own console, of which only the printed output is known. rows
+// are the rows of expected that a console can show. The evidence is nil if the output could not be judged.
+func examineConsole(set *record.Set, rows, expected []testset.Expectation) (*onconsole.Evidence, finding.Results) {
+	evidence, results := onconsole.Check(set)
+	results.Merge(rowsNotShown(set, expected))
+	if evidence == nil {
+		return nil, results
+	}
+
+	results.Add(expect.OnConsole(evidence, rows)...)
+
+	if results.Verdict() == result.Fail && set.Console.Unheard() {
+		// No balance has ever changed. Perhaps paxbank has typed the wrong command, so the bank is not to blame.
+		results.Findings = []finding.Finding{perhapsNotRun(set)}
+		return nil, results
+	}
+	if results.Verdict() == result.Pass {
+		results = onconsole.QualifyPass(results, evidence)
+	}
+	return evidence, results
+}
+
+// rowsNotShown counts, as gaps, the rows of the expected file that a console cannot show.
+func rowsNotShown(set *record.Set, expected []testset.Expectation) (gaps finding.Results) {
+	views, others := 0, 0
+	for i := range expected {
+		row := &expected[i]
+		if !row.Applies(set.Set.Number) || expect.CanBeChecked(set, row) {
+			continue
+		}
+
+		if row.Check == testset.CheckViews {
+			views++
+		} else {
+			others++
+		}
+	}
+
+	// Views would show that LF has led to an election, so they are missed even if no row asks for them.
+	failsLeader := func(c testset.Command) bool { return c.Kind == testset.LeaderFail }
+	if set.NoViews && slices.ContainsFunc(set.Set.Commands, failsLeader) {
+		views = max(views, 1)
+	}
+
+	gaps.NotJudged(gap.Views, views)
+	gaps.NotJudged(gap.Rows, others)
+	return gaps
+}
+
+// perhapsNotRun returns the unknown finding of a set in which nothing shows that the console has run the set.
+func perhapsNotRun(set *record.Set) finding.Finding {
+	f := finding.Unknown(onboth.KindNotRun).Want("balances that change").Got("none").Titled("set %d", set.Set.Number)
+
+	noEffect := set.Console.NoEffect
+	if noEffect.Since != set.Set.Number {
+		f.Explain("still no balance has changed, as in set %d", noEffect.Since)
+		return f
+	}
+
+	typed := "Enter"
+	if noEffect.Typed != "" {
+		typed = strconv.Quote(noEffect.Typed)
+	}
+	reaction := "showed its prompt again"
+	if noEffect.Answer != "" {
+		reaction = "answered " + strconv.Quote(noEffect.Answer)
+	}
+	f.Explain("`next` in the description of the console may be wrong: to %s the program %s, and no balance has changed",
+		typed, reaction)
+	return f
+}

@@ -1,0 +1,61 @@
+package examine
+
+import (
+	"paxbank/client/internal/judge/expect"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// examineNodes checks a set that ran on nodes, which have answered each command and reported their final state.
+func examineNodes(set *record.Set, rows []testset.Expectation, historySteps int) (*onnodes.Evidence, finding.Results) {
+	evidence, results := onnodes.Check(set, historySteps)
+
+	// The lenient rules let a bank refuse many transfers. If nothing else is wrong, see whether it has refused too
+	// many.
+	if results.Verdict() == result.Pass {
+		results.Merge(checkReasonsOfRefusals(evidence))
+	}
+	if results.Verdict() == result.Pass && indexed.AllowsLockAborts(set) {
+		results.Merge(evidence.Contention().Check(set.Rules.MinCommitted))
+	}
+
+	results.Add(expect.OnNodes(evidence, rows)...)
+
+	results.Merge(gapsOnNodes(set, results.Findings))
+	if results.Verdict() == result.Pass {
+		results.Merge(evidence.ExcusedByBlocking())
+	}
+	return evidence, results
+}
+
+// gapsOnNodes returns what the findings of a set on nodes do not cover: checks that could not be made, and faults that
+// did not happen.
+func gapsOnNodes(set *record.Set, findings []finding.Finding) (gaps finding.Results) {
+	uncountedViews := 0
+	for i := range findings {
+		switch f := &findings[i]; {
+		case f.Kind == onnodes.KindSituation && f.Remark:
+			gaps.NotJudged(gap.Situation, 1)
+		case f.Kind == onnodes.KindReplication && f.Remark:
+			gaps.NotJudged(gap.Replication, 1)
+		case f.Row != nil && f.Row.Check == testset.CheckViews && set.NoViews:
+			uncountedViews++
+		}
+	}
+	gaps.NotJudged(gap.Views, uncountedViews)
+
+	_, whyFaultMissed := set.MissedFault()
+	missedSituation := set.Midflight != nil && set.Midflight.Missed != "" // counted above
+	switch {
+	case set.RefusedTraffic() != "":
+		gaps.NotJudged(gap.Refused, 1)
+	case whyFaultMissed != "" && !missedSituation:
+		gaps.NotJudged(gap.NoEffect, 1)
+	}
+	return gaps
+}

@@ -1,0 +1,69 @@
+package examine
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+)
+
+// fundamental lists the invariants whose failure makes other checks fail, the most fundamental first. For example, if
+// a process has exited, wrong balances are only a consequence.
+var fundamental = []*finding.Kind{
+	onboth.KindProcess,
+	onnodes.KindContract,
+	onnodes.KindReplication,
+	onboth.KindOverdraft,
+	onnodes.KindCleanEnd,
+	onnodes.KindOneOwner,
+	onnodes.KindAgreement,
+	onnodes.KindCommittedBalance,
+	onboth.KindTotal,
+	onnodes.KindAuditRead,
+}
+
+// The ranks of the findings that are not fundamental. They follow after all fundamental ones.
+const (
+	rankOtherInvariant = 100 + iota
+	rankPrediction
+	rankWitness // a single wrong balance is easier to follow than a group of items
+	rankExpectedRow
+)
+
+// sortByImportance sorts findings for the reader: first the failed ones, then the unknown ones, then the passed ones.
+// Causes come before their consequences. Findings of equal rank keep their order.
+func sortByImportance(findings []finding.Finding) {
+	slices.SortStableFunc(findings, func(a, b finding.Finding) int {
+		return cmp.Or(result.Compare(a.Verdict, b.Verdict), cmp.Compare(rank(&a), rank(&b)))
+	})
+}
+
+// rank returns the place of a finding among the findings with the same verdict. A lower rank comes first.
+func rank(f *finding.Finding) int {
+	if f.Verdict == result.Pass {
+		return 0
+	}
+
+	kind := f.Kind
+	switch {
+	case kind.Name == onnodes.KindOneOwner.Name: // all checks of moves have this name
+		kind = onnodes.KindOneOwner
+	case kind == onnodes.KindAuditUnanswered:
+		kind = onnodes.KindAuditRead
+	}
+
+	switch position := slices.Index(fundamental, kind); {
+	case position >= 0:
+		return position
+	case kind.AboutWitness():
+		return rankWitness
+	case kind.Invariant():
+		return rankOtherInvariant
+	case kind.Source == result.SourceExpected:
+		return rankExpectedRow
+	}
+	return rankPrediction
+}

@@ -1,0 +1,64 @@
+package examine
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+)
+
+// Report returns the verdict of the set with its points and the texts of all findings. It has no diagnosis yet.
+func (j *Judgement) Report() result.SetVerdict {
+	score, maxScore := j.points()
+	verdict := result.SetVerdict{
+		Set:       j.Set.Set.Number,
+		Skipped:   j.Set.Skipped,
+		Verdict:   j.Verdict,
+		Score:     result.RoundPoints(score),
+		MaxScore:  result.RoundPoints(maxScore),
+		NotJudged: slices.Clone(j.Gaps),
+	}
+
+	for i := range j.Findings {
+		verdict.Checks = append(verdict.Checks, j.Findings[i].Result())
+	}
+	if j.Console != nil {
+		verdict.Conduct = j.Console.Conduct()
+	}
+	return verdict
+}
+
+// points returns the points that the set has earned, and those that it could have earned.
+//
+// Each row of the expected file earns its points if it passes. A set without rows is worth one point, and earns it if
+// every check passes.
+func (j *Judgement) points() (score, maxScore float64) {
+	if len(j.Rows) == 0 {
+		if j.Verdict == result.Pass {
+			return 1, 1
+		}
+		return 0, 1
+	}
+
+	for i := range j.Rows {
+		maxScore += j.Rows[i].Points
+	}
+	if slices.ContainsFunc(j.Findings, costsAllPoints) {
+		return 0, maxScore
+	}
+
+	for i := range j.Findings {
+		if f := &j.Findings[i]; f.Row != nil && f.Verdict == result.Pass {
+			score += f.Row.Points
+		}
+	}
+	return score, maxScore
+}
+
+// costsAllPoints reports whether a finding reduces its set to 0 points. A failed invariant does. So does too low a
+// share of commits, because the rows of such a set have passed only since locks excuse them.
+func costsAllPoints(f finding.Finding) bool {
+	isDecisive := f.Kind.Invariant() || f.Kind == onboth.KindFewCommitted
+	return isDecisive && f.Verdict == result.Fail
+}

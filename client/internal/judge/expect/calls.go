@@ -1,0 +1,157 @@
+package expect
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// callFinder finds the calls that a row names, without scanning all calls for each of thousands of rows.
+type callFinder struct {
+	calls  []record.Call
+	all    []int // all these are positions in calls
+	byText map[string][]int
+	byLine map[int][]int
+}
+
+func newCallFinder(set *record.Set) *callFinder {
+	finder := &callFinder{calls: set.Calls, byText: map[string][]int{}, byLine: map[int][]int{}}
+	for i := range set.Calls {
+		command := &set.Calls[i].Command
+		finder.all = append(finder.all, i)
+		finder.byText[command.Text] = append(finder.byText[command.Text], i)
+		finder.byLine[command.Line] = append(finder.byLine[command.Line], i)
+	}
+	return finder
+}
+
+// namedBy returns the positions of the calls that a row about outcomes or values applies to.
+func (f *callFinder) namedBy(row *testset.Expectation) []int {
+	candidates := f.byText[row.Target]
+	switch {
+	case row.TargetAll:
+		candidates = f.all
+	case row.TargetLine > 0:
+		candidates = f.byLine[row.TargetLine]
+	}
+	return lists.Filtered(candidates, func(i int) bool { return row.Matches(f.calls[i].Command) })
+}
+
+// compareCalls checks a row about outcomes or values against the calls at some positions. All of them must meet it.
+func compareCalls(ev *onnodes.Evidence, row *testset.Expectation, positions []int) finding.Finding {
+	f := newFinding(row)
+	if len(positions) == 0 {
+		f.MakePermanentlyUnknown("no command of the set matches %q", row.Target)
+		return f
+	}
+
+	var answers []string // the different ones
+	var worst *record.Call
+	verdict, misses := result.Pass, 0
+	for _, position := range positions {
+		call := &ev.Set.Calls[position]
+		if len(answers) <= finding.MaxListed {
+			answers = lists.Including(answers, answerOf(row, call))
+		}
+
+		callVerdict := compareCall(ev, row, position)
+		if callVerdict != result.Pass {
+			misses++
+		}
+		if result.MoreSevere(verdict, callVerdict) != verdict {
+			verdict = callVerdict
+			worst = call
+		}
+	}
+
+	if worst != nil {
+		f.About = finding.Say("%s of %s in line %d", row.Check, worst.Command.Text, worst.Command.Line)
+		miss(&f, "%s", describeMiss(row, worst, misses-1))
+		f.Verdict = verdict
+	}
+
+	if len(answers) > finding.MaxListed {
+		answers[finding.MaxListed] = "…"
+	}
+	return f.Got("%s", strings.Join(answers, ", "))
+}
+
+// describeMiss says what a call that has missed a row was answered, and how many other calls have missed the row too.
+func describeMiss(row *testset.Expectation, call *record.Call, others int) string {
+	text := answerOf(row, call)
+	if call.Message != "" {
+		text += fmt.Sprintf(", and the bank said %q", call.Message)
+	}
+	if others > 0 {
+		text += fmt.Sprintf("; %s missed this row too", sentence.Counted(others, "more command"))
+	}
+	return text
+}
+
+// answerOf returns the part of a call's answer that a row is about: the value that was read, or else the outcome.
+func answerOf(row *testset.Expectation, call *record.Call) string {
+	if row.Check == testset.CheckValue && call.Outcome == outcome.Value {
+		return strconv.FormatInt(call.Value, 10)
+	}
+	return string(call.Outcome)
+}
+
+// compareCall returns whether the call at a position meets a row. It is unknown if the call has no outcome.
+func compareCall(ev *onnodes.Evidence, row *testset.Expectation, position int) result.Verdict {
+	call := &ev.Set.Calls[position]
+
+	var meets bool
+	if row.Check == testset.CheckValue {
+		meets = call.Outcome == outcome.Value && row.Holds(float64(call.Value))
+	} else {
+		meets = slices.ContainsFunc(meaningsOfAnswer(ev, row, position), row.HoldsOutcome)
+	}
+
+	switch {
+	case meets:
+		return result.Pass
+	case !call.Outcome.Definite():
+		return result.Unknown
+	}
+	return result.Fail
+}
+
+// meaningsOfAnswer returns the outcomes that the answer to the call at a position can stand for.
+//
+// If the row names that very answer, the answer stands for itself. Otherwise, no answer stands for what the final
+// balances show. And a refusal without a reason stands for each reason that the set gives: "failed" meets a row that
+// wants insufficient_funds if the sender can have lacked the money. A row and its negation get the same list.
+func meaningsOfAnswer(ev *onnodes.Evidence, row *testset.Expectation, position int) []outcome.Outcome {
+	call := &ev.Set.Calls[position]
+	if slices.ContainsFunc(row.Conditions, func(c testset.Condition) bool { return c.Outcome == call.Outcome }) {
+		return []outcome.Outcome{call.Outcome}
+	}
+
+	actual := ev.OutcomeOf(call)
+	if !actual.Definite() {
+		return nil
+	}
+
+	abortedMeansAnything := actual == outcome.Aborted && ev.Index.Lenient()
+	if lacksReason := actual == outcome.Failed || abortedMeansAnything; !lacksReason {
+		return []outcome.Outcome{actual}
+	}
+
+	if ev.Timely != nil && position < len(ev.Index.CommandOfCall) {
+		predicted := ev.Timely.Commands[ev.Index.CommandOfCall[position]].Outcomes
+		if reasons := lists.Filtered(predicted, outcome.Outcome.WithoutEffect); len(reasons) > 0 {
+			return reasons
+		}
+	}
+	return []outcome.Outcome{outcome.Failed}
+}

@@ -1,0 +1,87 @@
+package expect
+
+import (
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/speed"
+	"paxbank/client/oracle"
+	"paxbank/client/testset"
+)
+
+// OnNodes returns one finding for each row, for a set that ran on nodes.
+func OnNodes(ev *onnodes.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
+	checker := newRowChecker(ev)
+	for i := range rows {
+		f := checker.compare(&rows[i])
+		if f.Verdict != result.Pass {
+			checker.reconsider(&f)
+		}
+		findings = append(findings, f)
+	}
+	return findings
+}
+
+// rowChecker compares rows with a set that ran on nodes. Its functions compute, on first use, what many rows share.
+type rowChecker struct {
+	ev *onnodes.Evidence
+
+	calls           func() *callFinder
+	figures         func() speed.Figures
+	prospect        func() *Prospect           // what correct banks can make of the set
+	otherLeaders    func() []*Prospect         // the same under the leaders that an expected file may assume
+	fairPrediction  func() *oracle.Expectation // see predictWithUnavoidableTimeouts
+	firstWrongLines func() map[int64]int       // by item: the first wrong outcome that may have affected it
+}
+
+func newRowChecker(ev *onnodes.Evidence) *rowChecker {
+	return &rowChecker{
+		ev:              ev,
+		calls:           lists.Lazy(func() *callFinder { return newCallFinder(ev.Set) }),
+		figures:         lists.Lazy(func() speed.Figures { return speed.FiguresOf(*ev.Set) }),
+		prospect:        lists.Lazy(func() *Prospect { return NewProspect(ev.Set, ev.Timely) }),
+		otherLeaders:    lists.Lazy(func() []*Prospect { return prospectsUnderAssumedLeaders(ev) }),
+		fairPrediction:  lists.Lazy(func() *oracle.Expectation { return predictWithUnavoidableTimeouts(ev) }),
+		firstWrongLines: lists.Lazy(ev.FirstWrongLines),
+	}
+}
+
+// compare returns whether the bank has met a row as it is written.
+func (c *rowChecker) compare(row *testset.Expectation) finding.Finding {
+	switch row.Check {
+	case testset.CheckBalance:
+		return compareBalance(c.ev, row)
+	case testset.CheckOutcome, testset.CheckValue:
+		return compareCalls(c.ev, row, c.calls().namedBy(row))
+	case testset.CheckViews:
+		return compareViews(c.ev.Set, row)
+	}
+	return compareSpeed(c.figures(), row)
+}
+
+// reconsider revises the finding of a row that the bank has not met, if the bank is not to blame. The row passes if the
+// bank's result is right too, and is unknown if a timeout may be the reason.
+func (c *rowChecker) reconsider(f *finding.Finding) {
+	row := f.Row
+	if isAboutBorrowedItem(c.ev.Set, row) {
+		return
+	}
+
+	if c.hasOtherRightResult(row) {
+		if decided := excuseIfMeetable(f, c.prospect().searchToExcuse(row)); decided {
+			return
+		}
+	}
+
+	switch {
+	case c.assumesOtherLeaders(row):
+		excuse(f, "; the row assumes other leaders than the bank elected: %s", describeLeaders(c.ev.Set))
+	case f.Verdict != result.Fail:
+	case c.timeoutExplains(row):
+		f.Verdict = result.Unknown
+		f.Add("; but a command reached its deadline or a wait timed out, so a slow machine may be the reason")
+	default:
+		c.prospect().markIfRowIsWrong(f)
+	}
+}

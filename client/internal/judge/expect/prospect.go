@@ -1,0 +1,198 @@
+package expect
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// Prospect says which rows of an expected file a correct bank can meet in a set. The judge excuses only such rows. The
+// warnings about an expected file come from it too.
+type Prospect struct {
+	set *record.Set // only its commands, its topology, its rules and its start are read
+	// predicted is nil if the set has no prediction. Only rows about speed can be examined then.
+	predicted *oracle.Expectation
+	// stepsLeft limits the searches for all rows together.
+	stepsLeft int
+
+	// These are computed on first use.
+	commands    func() *commandFinder
+	targets     func() []string            // by command: the name that a row gives to it
+	inFileOrder func() *oracle.Expectation // the prediction if the commands run one after the other
+	unobserved  func() *onconsole.Evidence // the evidence of the set before anything is seen of it
+}
+
+// NewProspect returns the prospect of a set. predicted is the oracle's prediction for the set, or nil.
+func NewProspect(set *record.Set, predicted *oracle.Expectation) *Prospect {
+	return &Prospect{
+		set:         set,
+		predicted:   predicted,
+		stepsLeft:   onconsole.WitnessSteps,
+		commands:    lists.Lazy(func() *commandFinder { return newCommandFinder(set.Set.Commands) }),
+		targets:     lists.Lazy(set.Set.Targets),
+		inFileOrder: lists.Lazy(func() *oracle.Expectation { return predictInFileOrder(set, predicted) }),
+		unobserved:  lists.Lazy(func() *onconsole.Evidence { return evidenceWithoutOutput(set, predicted) }),
+	}
+}
+
+// Targets returns the names that `paxbank expect` gives to the commands that a row is about.
+func (p *Prospect) Targets(row *testset.Expectation) []string {
+	return lists.Map(p.commands().namedBy(row), func(command int) string { return p.targets()[command] })
+}
+
+// Results returns all results that a correct bank may give for a row about a balance, outcomes or values, as they are
+// written in an expected file. The set must have a prediction.
+func (p *Prospect) Results(row *testset.Expectation) (results []string) {
+	if row.Check == testset.CheckBalance {
+		possible, isPredicted := possibleBalances(p.predicted, row)
+		if !isPredicted {
+			return []string{">=0"}
+		}
+		return strings.Split(possible.Condition(), "|")
+	}
+
+	for _, command := range p.commands().namedBy(row) {
+		predicted := &p.predicted.Commands[command]
+		if row.Check == testset.CheckOutcome {
+			for _, possible := range predicted.Outcomes {
+				results = lists.Including(results, string(possible))
+			}
+		} else if slices.Contains(predicted.Outcomes, outcome.Value) {
+			results = lists.Including(results, predicted.Values.Condition())
+		}
+	}
+	return results
+}
+
+// Impossible returns why no correct bank meets a row. It returns "" if one does, or if that is not certain.
+func (p *Prospect) Impossible(row *testset.Expectation) string {
+	switch {
+	case testset.Measured(row.Check):
+		return whyNotMeasurable(p.set, p.predicted, row)
+	case p.predicted == nil || row.Check == testset.CheckViews:
+		return ""
+	case p.search(row) == witness.Refuted:
+		return p.whyRowIsWrong(row)
+	}
+	return ""
+}
+
+// Uncertain returns why a correct bank may lose the points of a row that is not impossible, or "" if it cannot. It
+// assumes a bank that holds an election only when it has to.
+func (p *Prospect) Uncertain(row *testset.Expectation) string {
+	neverFails := row.Check == testset.CheckViews && row.Points == 0
+
+	switch {
+	case testset.Measured(row.Check), neverFails:
+		return ""
+	case p.predicted == nil:
+		return "the results of the set are not known before it runs"
+	case row.Check == testset.CheckViews:
+		return p.whyViewsAreUncertain(row)
+	case p.runWillTellMore(row) && p.contradiction(negated(row), p.predicted) == "":
+		return "the result depends on who is elected, or on how an earlier set ends"
+	case p.search(row) == witness.Exhausted:
+		return "the search for an execution that meets the row reached its limit of steps"
+	}
+	return ""
+}
+
+// runWillTellMore reports whether the judge will know more about a row than the prediction does now: what the earlier
+// sets have left, or which nodes LF has stopped. The judge then excuses fewer results.
+func (p *Prospect) runWillTellMore(row *testset.Expectation) bool {
+	options := p.predicted.Options()
+	startIsUncertain := len(options.May) > 0
+	nodeMayLag := options.Kept && row.Node != ""
+	lfMayStopAnyone := slices.ContainsFunc(p.set.Topology.Nodes(), func(node topology.Node) bool {
+		_, certain := p.predicted.Live(node.ID)
+		return !certain
+	})
+	return startIsUncertain || nodeMayLag || lfMayStopAnyone
+}
+
+// markIfRowIsWrong notes in a failed finding that the row itself is wrong, if the prediction rules out what the row
+// asks for. It does not search, because the steps of the search are kept for rows that can earn points by it.
+func (p *Prospect) markIfRowIsWrong(f *finding.Finding) {
+	row := f.Row
+	isPredicted := p.predicted != nil && !testset.Measured(row.Check) && row.Check != testset.CheckViews
+
+	// With kept balances, a right row also fails after the bank has made a mistake in an earlier set.
+	earlierSetMayExplain := len(p.set.StartBalances) > 0 && !row.Impossible
+	if isPredicted && !earlierSetMayExplain && p.contradiction(row, p.predicted) != "" {
+		f.WrongRow = true
+		f.WhyWrong = finding.Say("%s", p.whyRowIsWrong(row))
+	}
+}
+
+// contradiction returns what a prediction says against a row, such as "item 3 ends with 9". It returns "" if the
+// prediction allows the row. Each command and each node is looked at alone.
+func (p *Prospect) contradiction(row *testset.Expectation, predicted *oracle.Expectation) string {
+	if row.Check == testset.CheckBalance {
+		possible, isPredicted := possibleBalances(predicted, row)
+		if !isPredicted || someValueMeets(row, possible) {
+			return ""
+		}
+		return fmt.Sprintf("item %s ends with %s", strings.Replace(row.Target, "@", " on ", 1), possible)
+	}
+
+	commands := p.commands().namedBy(row)
+	if len(commands) == 0 {
+		return "the set has no such command"
+	}
+	for _, command := range commands {
+		if expected := &predicted.Commands[command]; !mayMeet(row, expected) {
+			return describePrediction(&p.set.Set.Commands[command], expected)
+		}
+	}
+	return ""
+}
+
+// possibleBalances returns the balances that a prediction allows for a row's item, on the row's node or else in the
+// item's cluster. isPredicted is false if the prediction says nothing about that node.
+func possibleBalances(predicted *oracle.Expectation, row *testset.Expectation) (_ oracle.Values, isPredicted bool) {
+	if row.Node != "" {
+		return predicted.Balance(row.Node, row.Item)
+	}
+	return predicted.Final(row.Item), true
+}
+
+// negated returns a row that is met by exactly the results that miss the given row.
+func negated(row *testset.Expectation) *testset.Expectation {
+	opposite := *row
+	opposite.Negated = !row.Negated
+	return &opposite
+}
+
+// commandFinder finds the commands that a row names, without scanning all commands for each row.
+type commandFinder struct {
+	commands []testset.Command
+	byText   map[string][]int // positions in commands; "*" has all
+	byLine   map[int][]int
+}
+
+func newCommandFinder(commands []testset.Command) *commandFinder {
+	finder := &commandFinder{commands: commands, byText: map[string][]int{}, byLine: map[int][]int{}}
+	for i := range commands {
+		command := &commands[i]
+		finder.byLine[command.Line] = append(finder.byLine[command.Line], i)
+		finder.byText[command.Text] = append(finder.byText[command.Text], i)
+		finder.byText["*"] = append(finder.byText["*"], i)
+	}
+	return finder
+}
+
+// namedBy returns the positions of the commands that a row about outcomes or values applies to.
+func (f *commandFinder) namedBy(row *testset.Expectation) []int {
+	candidates := slices.Concat(f.byText[row.Target], f.byLine[row.TargetLine])
+	return lists.Filtered(candidates, func(i int) bool { return row.Matches(f.commands[i]) })
+}

@@ -1,0 +1,181 @@
+package expect
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// The oracle says what each command may come to by itself. That is not enough for a row about several commands. If item
+// 1 has 10, each of (1, 2, 8) and (1, 3, 8) may commit, but no execution commits both. This file searches for one
+// execution that meets a whole row.
+
+// searchToExcuse searches for a correct execution that meets a row which the bank has missed. It is stricter than
+// search about a row that names a node: if nothing is known of that node's balance, there is no such execution.
+func (p *Prospect) searchToExcuse(row *testset.Expectation) witness.Verdict {
+	if row.Check == testset.CheckBalance && row.Node != "" {
+		possible, isPredicted := p.predicted.BalanceSinceStart(row.Node, row.Item)
+		if !isPredicted || !someValueMeets(row, possible) {
+			return witness.Refuted
+		}
+	}
+	return p.search(row)
+}
+
+// search looks for a correct execution that meets a row about outcomes, values or a balance.
+func (p *Prospect) search(row *testset.Expectation) witness.Verdict {
+	if p.contradiction(row, p.predicted) != "" {
+		return witness.Refuted
+	}
+	if p.contradiction(row, p.inFileOrder()) == "" {
+		return witness.Found // most rows are written for that execution
+	}
+
+	best := witness.Refuted // verdicts are ordered: Found < Exhausted < Refuted
+	evidence := p.unobserved()
+	for hypothesis := range evidence.Hypotheses {
+		if p.stepsLeft <= 0 {
+			return witness.Exhausted
+		}
+
+		problem := evidence.Problem(hypothesis)
+		p.restrictOutcomes(problem, row)
+		best = min(best, p.solve(problem, row, p.demandedBalances(row, hypothesis)))
+		if best == witness.Found {
+			break
+		}
+	}
+	return best
+}
+
+// predictInFileOrder returns the prediction for the execution that all rules allow: one command after the other,
+// without aborts at locks. predicted is the usual prediction of the set.
+func predictInFileOrder(set *record.Set, predicted *oracle.Expectation) *oracle.Expectation {
+	options := predicted.Options()
+	if options.Order != oracle.Free && options.Semantics != oracle.Course {
+		return predicted
+	}
+
+	options.Order = oracle.Serial
+	options.NoLockAborts = true
+	options.Open = nil
+	inFileOrder, _ := oracle.Expect(&set.Set, set.Topology, options) // the oracle has accepted the set before
+	return inFileOrder
+}
+
+// evidenceWithoutOutput returns the evidence of a set as if a console had printed nothing. Any correct execution
+// explains it.
+func evidenceWithoutOutput(set *record.Set, predicted *oracle.Expectation) *onconsole.Evidence {
+	nothing := &record.Console{Open: slices.Sorted(maps.Keys(predicted.Options().May))}
+	if set.Console != nil {
+		nothing.Pending = set.Console.Pending
+	}
+	return onconsole.NewEvidence(indexed.New(set), predicted, nothing)
+}
+
+// restrictOutcomes changes a problem so that the transfers which a row names can have only outcomes that meet the row.
+func (p *Prospect) restrictOutcomes(problem *witness.Problem, row *testset.Expectation) {
+	if row.Check != testset.CheckOutcome {
+		return
+	}
+
+	for i := range problem.Transfers {
+		transfer := &problem.Transfers[i]
+		if transfer.Known == witness.Omit || !row.Matches(p.set.Set.Commands[transfer.ID]) {
+			continue
+		}
+
+		wanted := lists.Filtered(p.predicted.Commands[transfer.ID].Outcomes, row.HoldsOutcome)
+		wantedRefusals := lists.Filtered(wanted, outcome.Outcome.WithoutEffect)
+		switch {
+		case !slices.Contains(wanted, outcome.Committed):
+			transfer.Known = witness.Omit
+		case len(wantedRefusals) == 0:
+			transfer.Known = witness.Commit
+		}
+
+		// If the row accepts no refusal but one for lack of money, neither a lock nor a late retry may be the reason.
+		if slices.Equal(wantedRefusals, []outcome.Outcome{outcome.InsufficientFunds}) {
+			transfer.Excused = p.unobserved().UnknownStart[transfer.From]
+			transfer.Lockable = false
+			transfer.First = transfer.Phase
+			transfer.Last = transfer.Phase
+		}
+	}
+}
+
+// demand says that an item must have a balance which meets a row, at some moment between two phases of the set.
+type demand struct {
+	item         int64
+	possible     oracle.Values // the balances that are worth trying
+	after, until int
+}
+
+// demandedBalances returns what a row demands of reads, or of the final balance. What a lagging node may show, or
+// return to a read, is left to the oracle.
+func (p *Prospect) demandedBalances(row *testset.Expectation, hypothesis *onconsole.Hypothesis) (demands []demand) {
+	evidence := p.unobserved()
+
+	switch row.Check {
+	case testset.CheckValue:
+		for _, i := range p.commands().namedBy(row) {
+			read, phase := &p.set.Set.Commands[i], evidence.PhaseOf[i]
+			if read.Level != testset.Eventual && !p.predicted.LacksQuorum(i) {
+				demands = append(demands, demand{read.Item, p.predicted.Commands[i].Values, phase - 1, phase})
+			}
+		}
+
+	case testset.CheckBalance:
+		nodeIsCurrent := slices.ContainsFunc(hypothesis.Replicas, func(replica onconsole.Replica) bool {
+			return replica.ID == row.Node && evidence.Current(replica.Replica)
+		})
+		if end := evidence.LastPhase(); row.Node == "" || nodeIsCurrent {
+			demands = []demand{{row.Item, p.predicted.Final(row.Item), end, end}}
+		}
+	}
+	return slices.DeleteFunc(demands, func(d demand) bool { return evidence.UnknownStart[d.item] })
+}
+
+// stepsPerCommand is what it costs to set up a search, in steps of the search for each command of the set.
+const stepsPerCommand = 200
+
+// solve searches for an execution of a problem that also fulfils the demands of a row. For the first demand it tries
+// each balance that meets the row, and then goes on with the other demands.
+func (p *Prospect) solve(problem *witness.Problem, row *testset.Expectation, demands []demand) witness.Verdict {
+	if len(demands) == 0 {
+		p.stepsLeft -= stepsPerCommand * len(p.set.Set.Commands)
+
+		worst := witness.Found
+		for _, group := range problem.Groups() {
+			verdict, _ := witness.Solve(group, &p.stepsLeft)
+			worst = max(worst, verdict)
+		}
+		return worst
+	}
+
+	first, best := demands[0], witness.Refuted
+	for balance := first.possible.Lo; balance <= first.possible.Hi && best != witness.Found; balance++ {
+		p.stepsLeft--
+		if p.stepsLeft <= 0 {
+			return witness.Exhausted
+		}
+		if !first.possible.Contains(balance) || !row.Holds(float64(balance)) {
+			continue
+		}
+
+		narrowed := *problem
+		narrowed.Observations = append(slices.Clip(problem.Observations), witness.Observation{
+			Balances: []witness.Balance{{Item: first.item, Value: balance}}, After: first.after, Until: first.until,
+		})
+		best = min(best, p.solve(&narrowed, row, demands[1:]))
+	}
+	return best
+}

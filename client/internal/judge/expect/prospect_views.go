@@ -1,0 +1,96 @@
+package expect
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/oracle"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// possibleViews returns how many elections a set calls for in the clusters that a row is about.
+func (p *Prospect) possibleViews(row *testset.Expectation) oracle.Values {
+	least := 0
+	exact := p.set.StartBalances == nil // with kept balances, the views of earlier sets count too
+	for i := range p.set.Topology.Clusters {
+		if cluster := &p.set.Topology.Clusters[i]; isAboutCluster(row, cluster.ID) {
+			count, isExact := countElections(p.set, cluster)
+			least += count
+			exact = exact && isExact
+		}
+	}
+
+	if exact {
+		return oracle.Values{Lo: int64(least), Hi: int64(least)}
+	}
+	return oracle.Values{Lo: int64(least), Hi: math.MaxInt32}
+}
+
+// alwaysHasViews reports whether every number of elections that the set may call for meets a row.
+func (p *Prospect) alwaysHasViews(row *testset.Expectation) bool {
+	return !someValueMeets(negated(row), p.possibleViews(row))
+}
+
+// whyViewsAreUncertain returns how many views a correct bank has, if that may miss a row. Otherwise it returns "".
+func (p *Prospect) whyViewsAreUncertain(row *testset.Expectation) string {
+	switch possible := p.possibleViews(row); {
+	case p.alwaysHasViews(row):
+		return ""
+	case possible.Hi > possible.Lo:
+		return fmt.Sprintf("the number of views is %d or more", possible.Lo)
+	default:
+		return fmt.Sprintf("the number of views is %d", possible.Lo)
+	}
+}
+
+// countElections returns how many elections the fault commands of a set force on a cluster, including the first one.
+// If a fault may or may not hit the leader, exact is false and the count is a lower bound.
+func countElections(set *record.Set, cluster *topology.Cluster) (count int, exact bool) {
+	members := topology.IDs(cluster.Nodes)
+	state := faults.AtStart(&set.Set)
+
+	// The first leader is the one that the run has seen. Before a run, it is the first live node.
+	reported := lists.Filtered(set.Leaders, func(node string) bool { return slices.Contains(members, node) })
+	leader := cmp.Or(append(reported, lists.Filtered(members, state.Live)...)...) // "" once it is not known who leads
+	hasLeader := false
+
+	electIfNeeded := func() {
+		hasMajority := state.HasMajority(cluster)
+		if !hasMajority {
+			leader = ""
+		} else if !hasLeader {
+			count++
+		}
+		hasLeader = hasMajority
+	}
+	electIfNeeded()
+
+	for i := range set.Set.Commands {
+		command := &set.Set.Commands[i]
+		if faults.Does(command.Kind, faults.Cuts) {
+			return count, false
+		}
+
+		aimsAtLeader := faults.Does(command.Kind, faults.AtLeader) && command.Concerns(cluster.ID)
+		if !aimsAtLeader && !slices.Contains(members, command.Node) {
+			continue
+		}
+		if faults.Does(command.Kind, faults.Stops) && leader == "" {
+			return count, false
+		}
+
+		state.Apply(command, []string{cmp.Or(command.Node, leader)})
+		if leader != "" && !state.Live(leader) {
+			leader = ""
+			hasLeader = false
+		}
+		electIfNeeded()
+	}
+	return count, true
+}

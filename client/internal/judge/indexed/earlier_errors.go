@@ -1,0 +1,136 @@
+package indexed
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// If balances are kept from set to set, a replica that has made an error keeps it. Only the set in which the error
+// happened should fail for it. This file takes such errors out of the records of later sets.
+
+// WithoutEarlierErrors returns a set without the errors that earlier sets have already failed for. It does not modify
+// its argument.
+//
+// An item on which replicas disagreed is left out, unless the set or an expected row names it. A named item is
+// corrected by the old error. For example, n3 began the set with 12 where the others had 10. If the others end with 7,
+// then a 9 on n3 is replaced by 7. Any other balance on n3 is a new error, and stays.
+func WithoutEarlierErrors(set *record.Set, expected []testset.Expectation) *record.Set {
+	set = set.Undisputed(expected)
+	if len(set.Disputed) == 0 || set.Semantics != record.SemanticsCourse {
+		return set
+	}
+
+	corrected := *set
+	if set.Console != nil {
+		corrected.Console = correctedConsole(set)
+		return &corrected
+	}
+
+	corrected.Nodes = correctedNodes(set)
+	for i := range corrected.Nodes {
+		correctErrorsOfUnknownSize(&corrected, &corrected.Nodes[i])
+	}
+	return &corrected
+}
+
+// shownBalance is the balance that a node shows for an item, with a function that overwrites it in the record.
+type shownBalance struct {
+	node    string
+	balance int64
+	replace func(int64)
+}
+
+// correctedConsole returns a copy of a console's output in which the old errors are corrected.
+func correctedConsole(set *record.Set) *record.Console {
+	console := *set.Console
+	console.Balances = slices.Clone(console.Balances)
+
+	byItem := map[int64][]shownBalance{}
+	for i := range console.Balances {
+		printed := &console.Balances[i]
+		replace := func(balance int64) { printed.Balance = balance }
+		byItem[printed.Item] = append(byItem[printed.Item], shownBalance{printed.Node, printed.Balance, replace})
+	}
+
+	for _, item := range set.Disputed {
+		correctItem(set, item, byItem[item])
+	}
+	return &console
+}
+
+// correctedNodes returns copies of the nodes' final states in which the old errors are corrected.
+func correctedNodes(set *record.Set) []record.Node {
+	nodes := slices.Clone(set.Nodes)
+	for i := range nodes {
+		nodes[i].Balances = maps.Clone(nodes[i].Balances)
+	}
+
+	for _, item := range set.Disputed {
+		var shown []shownBalance
+		for i := range nodes {
+			node := &nodes[i]
+			if balance, listed := node.Balances[item]; listed {
+				replace := func(balance int64) { overwriteBalance(node, item, balance) }
+				shown = append(shown, shownBalance{node.ID, balance, replace})
+			}
+		}
+		correctItem(set, item, shown)
+	}
+	return nodes
+}
+
+// overwriteBalance changes a balance in a node's state, and drops the node's checksum, which no longer fits.
+func overwriteBalance(node *record.Node, item, balance int64) {
+	node.Balances[item] = balance
+	node.Checksum = 0
+}
+
+// correctItem replaces each balance of an item that differs from an error-free replica by exactly its node's old error.
+func correctItem(set *record.Set, item int64, shown []shownBalance) {
+	onErrorFreeNode := map[int64]bool{} // by balance
+	for _, s := range shown {
+		if _, hadError := set.Deviations[s.node][item]; !hadError {
+			onErrorFreeNode[s.balance] = true
+		}
+	}
+
+	for _, s := range shown {
+		wrongStart, hadError := set.Deviations[s.node][item]
+		if !hadError || onErrorFreeNode[s.balance] {
+			continue
+		}
+
+		oldError := wrongStart - set.StartBalance(item)
+		if onErrorFreeNode[s.balance-oldError] {
+			s.replace(s.balance - oldError)
+		}
+	}
+}
+
+// ErrorsOfUnknownSize returns the items that a node had wrong at the start of a set while it also lagged behind its
+// cluster. Nobody knows which part of the difference is the error, and which part is the lag.
+func ErrorsOfUnknownSize(set *record.Set, node string) []int64 {
+	if _, lagged := set.Outdated[node]; !lagged || set.Console != nil {
+		return nil
+	}
+	return slices.Sorted(maps.Keys(set.Deviations[node]))
+}
+
+// correctErrorsOfUnknownSize overwrites a node's old errors of unknown size. It takes the balances from an error-free
+// replica that has applied as many log entries.
+func correctErrorsOfUnknownSize(set *record.Set, node *record.Node) {
+	for _, item := range ErrorsOfUnknownSize(set, node.ID) {
+		model := slices.IndexFunc(set.Nodes, func(other record.Node) bool {
+			_, hadError := set.Deviations[other.ID][item]
+			isAsFar := other.Cluster == node.Cluster && other.AppliedIndex == node.AppliedIndex
+			return isAsFar && other.Live && !hadError
+		})
+
+		if _, listed := node.Balances[item]; listed && model >= 0 {
+			overwriteBalance(node, item, set.BalanceIn(set.Nodes[model].Balances, item))
+		}
+	}
+}

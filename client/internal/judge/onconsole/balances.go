@@ -1,0 +1,171 @@
+package onconsole
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/judge/witness"
+)
+
+// checkBalances turns the best solution into findings: what no execution explains, what is missing, or else the
+// witness. ranToEnd is false if another finding already says that the console has stopped early, and so why balances
+// are missing.
+func checkBalances(ev *Evidence, ranToEnd bool) []finding.Finding {
+	best := ev.Best
+	if best.hypothesesLeft {
+		return []finding.Finding{searchGaveUp(ev, best)}
+	}
+
+	// An item that is wrong by itself is easier to follow than a group, so these findings come first.
+	var wrongItems []finding.Finding
+	for _, group := range slices.Concat(best.Refuted, best.Unsettled) {
+		wrongItems = append(wrongItems, itemsWrongByThemselves(ev, group)...)
+	}
+	findings := slices.Concat(
+		finding.Limit(wrongItems, "items with a wrong balance"),
+		finding.Limit(reasonsInOrder(best), "groups of items without a witness"),
+		missingBalances(ev, ranToEnd),
+	)
+	if len(findings) > 0 {
+		return findings
+	}
+	return checkWitnessProvesSomething(ev, ranToEnd)
+}
+
+// checkWitnessProvesSomething returns the findings of a set in which nothing is known to be wrong. The set passes only
+// if the search has finished, and had balances to explain.
+func checkWitnessProvesSomething(ev *Evidence, ranToEnd bool) []finding.Finding {
+	best, console := ev.Best, ev.Set.Console
+	itemsOfSet := ev.Oracle.Items()
+	unknownStart := lists.Filtered(itemsOfSet, func(item int64) bool { return ev.UnknownStart[item] })
+
+	f := finding.Unknown(kindWitness).Want(onboth.OneExecution)
+	switch {
+	case len(best.Unsettled) > 0:
+		f = searchGaveUp(ev, best)
+
+	case len(unknownStart) > 0:
+		f = f.Got("no known start")
+		f.Explain("the set before left open what item %s began with", listItems(ev, unknownStart))
+
+	case best.compared > 0:
+		balances := finding.Pass(onboth.KindPredictedBalance).Want("as predicted").Got("%d balances", best.compared)
+		return []finding.Finding{balances, describeWitness(ev)}
+
+	case !ranToEnd:
+		return nil
+
+	case len(console.Balances) > 0:
+		f = f.Got("nothing to compare")
+		f.Explain("%d balances were read, but only on nodes that may lag or may not hold the item",
+			len(console.Balances))
+
+	case len(itemsOfSet) == 0 && console.Read > 0: // the set has only faults, and all balances are the initial ones
+		f = describeWitness(ev)
+
+	default:
+		f = finding.Unknown(onboth.KindPredictedBalance).Want("balances").Got("none")
+		f.Explain("no balance of an item of the set was found")
+		f.EndWithOutput(console)
+	}
+	return []finding.Finding{f}
+}
+
+// listItems returns the names of the first few items, for a sentence.
+func listItems(ev *Evidence, items []int64) string {
+	return sentence.FirstFew(items, sentence.MaxNamed, ev.Set.Topology.ItemName)
+}
+
+// searchGaveUp returns the unknown finding for a solution that has hypotheses left, or a group that is not settled.
+func searchGaveUp(ev *Evidence, solution *Solution) finding.Finding {
+	f := finding.Unknown(kindWitness).Want(onboth.OneExecution).Got(onboth.Unsettled)
+	if solution.hypothesesLeft {
+		f.Explain("no witness was found, and there are too many ways in which LF can have failed nodes to try them all")
+		return f
+	}
+
+	group := solution.Unsettled[0]
+	f.Explain("the search for an execution of the %d transfers of item %s reached its limit of steps",
+		len(group.Transfers), listItems(ev, group.Items()))
+	return f
+}
+
+// missingBalances returns an unknown finding for each item that has changed, and that some nodes do not show. If
+// quoteOutput is true, the first finding quotes the end of the output.
+func missingBalances(ev *Evidence, quoteOutput bool) (findings []finding.Finding) {
+	for _, item := range slices.Sorted(maps.Keys(ev.Best.missing)) {
+		nodes := ev.Best.missing[item]
+
+		f := finding.Unknown(onboth.KindPredictedBalance).Want("a balance").Got("none").OnItem(item)
+		f.Nodes = nodes
+		f.Explain("no balance of item %s was found on %s", ev.Set.Topology.ItemName(item), strings.Join(nodes, " "))
+		if shownOnOneNode := len(ev.Printed[item]) == 1 && len(nodes) == len(ev.Live(item))-1; shownOnOneNode {
+			f.Add("; if the console shows one node of a cluster only, add `replicas: one` to its description")
+		}
+		findings = append(findings, f)
+	}
+
+	if len(findings) > 0 && quoteOutput {
+		findings[0].EndWithOutput(ev.Set.Console)
+	}
+	return finding.Limit(findings, "items without a balance")
+}
+
+// maxLinesInWitness is how many transfers of each fate the description of a witness lists.
+const maxLinesInWitness = 400
+
+// What became of a transfer, in the words and in the order of the description of a witness.
+const (
+	labelCommitted  = "committed, in this order"
+	labelNoMoney    = "no money"
+	labelLocked     = "locked by another transfer"
+	labelNoMajority = "no majority"
+	labelCancelling = "cancel each other"
+)
+
+// describeWitness returns the passed finding that shows the witness, as in "committed, in this order: line 2, 4; no
+// money: line 3".
+func describeWitness(ev *Evidence) finding.Finding {
+	lines := map[string][]int{} // by label
+	for i := range ev.Best.Steps {
+		step := &ev.Best.Steps[i]
+		label := labelOf(ev, step)
+		lines[label] = append(lines[label], ev.Commands[step.ID].Line)
+	}
+
+	var parts []string
+	for _, label := range []string{labelCommitted, labelNoMoney, labelLocked, labelNoMajority, labelCancelling} {
+		if len(lines[label]) > 0 {
+			parts = append(parts, label+": line "+sentence.FirstFew(lines[label], maxLinesInWitness, strconv.Itoa))
+		}
+	}
+
+	f := finding.Pass(kindWitness).Want(onboth.OneExecution)
+	f = f.Got("%d of %d transfers committed", len(lines[labelCommitted]), len(ev.Best.Steps))
+	if cancelling := len(lines[labelCancelling]); cancelling > 0 {
+		f = f.Got("%s, and %d cancel each other", f.Seen, cancelling)
+	}
+	f.Explain("%s", strings.Join(parts, "; "))
+	return f
+}
+
+// labelOf says in words what became of a transfer in the witness.
+func labelOf(ev *Evidence, step *witness.Step) string {
+	switch {
+	case ev.Best.cancelling[step.ID]:
+		return labelCancelling
+	case step.Fate == witness.Committed:
+		return labelCommitted
+	case step.Fate == witness.NoMoney:
+		return labelNoMoney
+	case step.Fate == witness.Excused && mayCommitLater(ev, ev.Best.Hypothesis, step.ID):
+		return labelNoMajority
+	}
+	return labelLocked
+}

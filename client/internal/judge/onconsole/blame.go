@@ -1,0 +1,148 @@
+package onconsole
+
+import (
+	"cmp"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/outcome"
+)
+
+// This file explains final balances that no execution gives. Each function drops one rule, and searches again. If there
+// is a witness then, the function blames the transfers that break the rule in that witness. Otherwise it returns nil.
+
+// explainFinalBalances returns the finding for a problem whose only observation, the final balances, is impossible.
+func (r *Refutation) explainFinalBalances(problem *witness.Problem) finding.Finding {
+	explanations := []func(*witness.Problem) *finding.Finding{
+		r.blameOneOmission,
+		r.blameOmissions,
+		r.blameCommitsWithoutMajority,
+		r.blameAnswers,
+	}
+	for _, explain := range explanations {
+		if f := explain(problem); f != nil {
+			return *f
+		}
+	}
+
+	balances := r.smallestContradiction(problem)
+	if len(balances) == 0 { // the answers contradict each other, whatever the balances are
+		f := r.newFinding(onboth.WrongAnswer, r.Group.Items())
+		f.Explain("no execution gives the answers to the transfers of item %s", listItems(r.Evidence, r.Group.Items()))
+		return f
+	}
+
+	f := r.newFinding(onboth.WrongBalances, itemsOf(balances))
+	f.Explain("no execution leaves %s", listBalances(r.Evidence, balances))
+	return f
+}
+
+// blameOneOmission blames a transfer that was left out without a reason, if exactly one transfer explains the problem
+// in that way.
+func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding {
+	var candidates []*finding.Finding
+	for i, transfer := range problem.Transfers {
+		if len(candidates) > 1 || *r.Budget <= RefutationSteps/2 {
+			break
+		}
+
+		relaxed := problem.Clone()
+		relaxed.Transfers[i].Excused = true
+		relaxed.Transfers[i].Known = cmp.Or(transfer.Known, witness.Omit)
+
+		const message = "%s had money and a majority, and nothing else explains why it was left out"
+		isLeftOut := func(step witness.Step) bool { return step.ID == transfer.ID && step.Fate != witness.Committed }
+		if f := r.blame(relaxed, isLeftOut, onboth.WithoutReason, message); f != nil {
+			candidates = append(candidates, f)
+		}
+	}
+
+	if len(candidates) != 1 {
+		return nil
+	}
+	return candidates[0]
+}
+
+// blameOmissions blames the transfers that are left out, if the problem has a witness in which no transfer needs a
+// reason.
+func (r *Refutation) blameOmissions(problem *witness.Problem) *finding.Finding {
+	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) { transfer.Excused = true })
+
+	const message = "%s left out: in no order does each have a reason that the course allows"
+	isLeftOut := func(step witness.Step) bool { return step.Fate != witness.Committed && !r.lackedMajority(step.ID) }
+	return r.blame(relaxed, isLeftOut, onboth.WithoutReason, message)
+}
+
+// blameCommitsWithoutMajority blames the transfers that commit without a majority, if the problem has a witness in
+// which they may.
+func (r *Refutation) blameCommitsWithoutMajority(problem *witness.Problem) *finding.Finding {
+	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) {
+		if r.lackedMajority(transfer.ID) {
+			transfer.Known = witness.Undecided
+			transfer.First = transfer.Phase
+		}
+	})
+
+	commitsAlone := func(step witness.Step) bool { return step.Fate == witness.Committed && r.lackedMajority(step.ID) }
+	return r.blame(relaxed, commitsAlone, onboth.WithoutMajority, "%s took effect without a majority")
+}
+
+// blameAnswers blames the transfers whose answers are false, if the problem has a witness that ignores all answers.
+func (r *Refutation) blameAnswers(problem *witness.Problem) *finding.Finding {
+	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) {
+		transfer.Known = witness.Undecided
+		transfer.Excused = true
+	})
+
+	contradictsAnswer := func(step witness.Step) bool {
+		answer := r.Evidence.AnswerTo[step.ID].Outcome
+		saidCommitted, didCommit := answer == outcome.Committed, step.Fate == witness.Committed
+		return answer.Definite() && saidCommitted != didCommit
+	}
+	return r.blame(relaxed, contradictsAnswer, onboth.WrongAnswer, "the balances contradict the answer to %s")
+}
+
+// lackedMajority reports whether the transfer at a position may have had no majority when it was sent in this set.
+func (r *Refutation) lackedMajority(command int) bool {
+	return mayCommitLater(r.Evidence, r.Hypothesis, command)
+}
+
+// blame searches for a witness of a relaxed problem, and returns a failed finding about the steps of that witness for
+// which breaksRule is true. The %s in message stands for these transfers. It returns nil if there are no such steps.
+func (r *Refutation) blame(
+	relaxed *witness.Problem, breaksRule func(witness.Step) bool, reason, message string,
+) *finding.Finding {
+	_, steps := r.Probe(relaxed)
+	culprits := lists.Filtered(steps, breaksRule)
+	if len(culprits) == 0 {
+		return nil
+	}
+
+	// A transfer is certainly to blame if no witness gives it the opposite fate.
+	var listed witness.Problem
+	var lines []int
+	certain := []int{} // not nil, which would say that no transfer is suspected
+	for _, step := range lists.First(culprits, finding.MaxListed) {
+		listed.Transfers = append(listed.Transfers, step.Transfer)
+		lines = append(lines, r.Evidence.Commands[step.ID].Line)
+
+		hadNoChoice := step.Known != witness.Undecided
+		if hadNoChoice || !r.hasWitness(WithOutcome(relaxed, step.ID, step.Fate != witness.Committed)) {
+			certain = append(certain, step.ID)
+		}
+	}
+
+	f := r.newFinding(reason, listed.Items())
+	f.Lines = lines
+	f.Transfers = certain
+
+	commandText := func(step witness.Step) string { return r.Evidence.Commands[step.ID].Text }
+	f.Explain(message, sentence.FirstFew(culprits, sentence.MaxNamed, commandText))
+	if len(certain) < len(lines) {
+		f.Add(", unless that holds for other transfers of these items instead")
+	}
+	return &f
+}

@@ -1,0 +1,72 @@
+package onconsole
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/blocking"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
+)
+
+// A cross-shard transfer is blocked if its two clusters cannot work together from when it is sent until the end of the
+// set. Package blocking says which side may then show the transfer in its balances, although it has not committed.
+
+// itemsOfBlockedTransfers returns the items whose final balance may include a blocked transfer. The value is the item's
+// side of that transfer: senderSide or receiverSide.
+func itemsOfBlockedTransfers(ev *Evidence, h *Hypothesis) map[int64]int {
+	neverReaches := blocking.Situation{
+		Reaches:             func(int, int) bool { return false },
+		CoordinatorMayBlock: ev.Set.Rules.CoordinatorMayBlock,
+	}
+
+	items := map[int64]int{}
+	for position := range ev.Index.Commands {
+		if !ev.isValidTransfer(position) || certainlyCouldFinish(ev, h, position) {
+			continue
+		}
+
+		command := &ev.Commands[position]
+		transfer := blocking.Transfer{
+			Sender: command.From, Receiver: command.To, Outcome: ev.AnswerTo[position].Outcome,
+			Coordinator: senderSide, Participant: receiverSide, // any two different clusters will do
+		}
+		whenSent := accessIn(ev, h, position, ev.BatchOf(position))
+
+		for _, side := range []int{senderSide, receiverSide} {
+			couldPrepare := whenSent.Cross && whenSent.Quorum[side]
+			if allowed := neverReaches.Allowed(side, transfer); couldPrepare && allowed.Balance {
+				items[allowed.Item] = side
+			}
+		}
+	}
+	return items
+}
+
+// certainlyCouldFinish reports whether the clusters of the transfer at a position have certainly worked together, in
+// the transfer's batch or in a later one.
+func certainlyCouldFinish(ev *Evidence, h *Hypothesis, command int) bool {
+	for batch := ev.BatchOf(command); batch <= ev.Oracle.Batches(); batch++ {
+		if accessIn(ev, h, command, batch).Certain {
+			return true
+		}
+	}
+	return false
+}
+
+// balancesLeftUndecided counts, as gaps, the items whose printed balance only a blocked transfer explains.
+func balancesLeftUndecided(ev *Evidence) (gaps finding.Results) {
+	var countBySide [2]int
+	for item, side := range itemsOfBlockedTransfers(ev, ev.Best.Hypothesis) {
+		differsFromWitness := func(replica Replica) bool {
+			printed := ev.Printed[item][replica.ID]
+			return ev.Current(replica.Replica) && printed != nil && printed.Balance != ev.Best.final[item]
+		}
+		if slices.ContainsFunc(ev.Best.Hypothesis.Replicas, differsFromWitness) {
+			countBySide[side]++
+		}
+	}
+
+	gaps.NotJudged(gap.BlockedCoordinator, countBySide[senderSide])
+	gaps.NotJudged(gap.BlockedParticipant, countBySide[receiverSide])
+	return gaps
+}

@@ -1,0 +1,243 @@
+package onconsole
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// Problem states what an execution has to explain under a hypothesis: the transfers, the answers to reads, and the
+// final balances of each replica. The ID of a transfer or of a read is the position of its command.
+func (ev *Evidence) Problem(h *Hypothesis) *witness.Problem {
+	problem := &witness.Problem{Start: ev.StartBalance}
+
+	for i := range ev.Commands {
+		// Begin with the transfers of earlier sets, which are last in the list but were sent first.
+		command := (i + len(ev.Index.Commands)) % len(ev.Commands)
+
+		switch {
+		case ev.isValidTransfer(command):
+			transfer, answerIsPossible := transferUnder(ev, h, command)
+			problem.Transfers = append(problem.Transfers, transfer)
+			if !answerIsPossible {
+				// No balance is ever this low. So this observation makes the search fail, and names the command.
+				problem.Observations = append(problem.Observations, witness.Observation{
+					ID: command, Balances: []witness.Balance{{Item: transfer.From, Value: -hugeBalance}},
+				})
+			}
+
+		case ev.Commands[command].Kind == testset.Read && ev.AnswerTo[command].Outcome == outcome.Value:
+			problem.Observations = append(problem.Observations, observeRead(ev, h, command)...)
+		}
+	}
+
+	undecided := itemsOfBlockedTransfers(ev, h)
+	for replica := range h.Replicas {
+		problem.Observations = append(problem.Observations, observeReplica(ev, h, replica, undecided)...)
+	}
+
+	atSomeTime := witness.Observation{Balances: ev.hadAtSomeTime, Until: ev.LastPhase(), InDoubt: true}
+	problem.Observations = append(problem.Observations, splitByMoment(ev, atSomeTime, true)...)
+
+	sortByAnswers(ev, problem.Transfers)
+	return problem
+}
+
+// sortByAnswers sorts the transfers of each phase in the order of their answers, if all have one. The search tries this
+// order first, and it is close to the order in which they took effect.
+func sortByAnswers(ev *Evidence, transfers []witness.Transfer) {
+	lacksAnswer := func(transfer witness.Transfer) bool { return ev.AnswerTo[transfer.ID].Outcome == "" }
+	if !ev.inAnyOrder() || slices.ContainsFunc(transfers, lacksAnswer) {
+		return
+	}
+
+	slices.SortStableFunc(transfers, func(a, b witness.Transfer) int {
+		return cmp.Or(a.Phase-b.Phase, ev.AnswerTo[a.ID].Line-ev.AnswerTo[b.ID].Line)
+	})
+}
+
+// transferUnder describes the transfer at a position for the search: when it may commit, whether it is known to, and
+// what excuses it if it does not. answerIsPossible is false if it was answered as committed, and cannot have been.
+func transferUnder(ev *Evidence, h *Hypothesis, command int) (transfer witness.Transfer, answerIsPossible bool) {
+	c, phase := &ev.Commands[command], ev.PhaseOf[command]
+	whenSent := accessIn(ev, h, command, ev.BatchOf(command))
+	transfer = witness.Transfer{
+		ID: command, From: c.From, To: c.To, Amount: c.Amount,
+		Phase: phase, First: phase, Last: phase,
+		Cross:    whenSent.Cross,
+		Lockable: ev.inAnyOrder() && indexed.AllowsLockAborts(ev.Set),
+	}
+	if whenSent.Cross {
+		transfer.Prepares = whenSent.Quorum // a cluster needs its majority to prepare
+	}
+
+	isRetried := mayCommitLater(ev, h, command)
+	canCommit := whenSent.Possible && !isIdleIn(ev, h, command, ev.BatchOf(command))
+	if isRetried {
+		canCommit = widenToBatchesWithMajority(ev, h, &transfer)
+	}
+	transfer.Excused = isRetried || ev.UnknownStart[c.From] || mayMeetUnmodelledLock(ev, command)
+
+	switch answer := ev.AnswerTo[command].Outcome; {
+	case !canCommit || ev.notCommitted[command]:
+		transfer.Known = witness.Omit
+		return transfer, answer != outcome.Committed
+	case answer == outcome.Committed:
+		transfer.Known = witness.Commit
+	case answer.WithoutEffect() && !isRetried: // a client that gives up without a majority cannot know the outcome
+		transfer.Known = witness.Omit
+	}
+	return transfer, true
+}
+
+// widenToBatchesWithMajority lets a transfer commit in any phase from the first to the last batch in which its clusters
+// may have their majorities, beginning with the batch in which it was sent. It reports whether there is such a batch.
+func widenToBatchesWithMajority(ev *Evidence, h *Hypothesis, transfer *witness.Transfer) (found bool) {
+	command := transfer.ID
+	for batch := ev.BatchOf(command); batch <= ev.Oracle.Batches() && !isIdleIn(ev, h, command, batch); batch++ {
+		access := accessIn(ev, h, command, batch)
+		if !access.Possible {
+			continue
+		}
+
+		if !found {
+			transfer.First = max(transfer.Phase, ev.endOfBatch[batch-1]+1)
+		}
+		transfer.Last = ev.endOfBatch[batch]
+		transfer.Prepares = [2]bool{access.Cross, access.Cross}
+		found = true
+	}
+	return found
+}
+
+// mayMeetUnmodelledLock reports whether the transfer at a position may be aborted at a lock that the search knows
+// nothing of. The search knows only the locks of transfers in the same phase, and not those of an earlier command or of
+// a move.
+func mayMeetUnmodelledLock(ev *Evidence, command int) bool {
+	if ev.isFromEarlierSet(command) || !ev.Oracle.MayBeLocked(command) {
+		return false
+	}
+	transfer := &ev.Commands[command]
+	return !ev.inAnyOrder() || ev.moved[transfer.From] || ev.moved[transfer.To]
+}
+
+// observeRead returns what the answer to the read at a position says about its item. The result is empty if the answer
+// constrains nothing.
+func observeRead(ev *Evidence, h *Hypothesis, command int) []witness.Observation {
+	read, value := &ev.Commands[command], ev.AnswerTo[command].Value
+	cluster, exists := ev.Set.Topology.Items.Cluster(read.Item)
+	if !exists || ev.UnknownStart[read.Item] {
+		return nil
+	}
+
+	observation := witness.Observation{
+		ID: command, Balances: []witness.Balance{{Item: read.Item, Value: value}},
+		After: ev.PhaseOf[command] - 1, Until: ev.PhaseOf[command],
+	}
+
+	hadMajority := ev.Oracle.Access(h.scenarios, read.Item, read.Item, ev.BatchOf(command)).Certain
+	if mayBeOld := !hadMajority || read.Level == testset.Eventual; mayBeOld {
+		if mayBeStaleInCluster(ev, cluster, read.Item, value) {
+			return nil
+		}
+		observation.After = 0
+	}
+	if !hadMajority { // any node may have answered, or the read was sent again later
+		observation.Until = ev.LastPhase()
+		observation.InDoubt = true
+	}
+	return []witness.Observation{observation}
+}
+
+// observeReplica returns what the final balances of the replica at a position say. undecided has the items whose
+// balances may include a transfer that is blocked in two-phase commit.
+func observeReplica(ev *Evidence, h *Hypothesis, position int, undecided map[int64]int) []witness.Observation {
+	replica := &h.Replicas[position]
+	whole := witness.Observation{
+		ID:    observationID(position),
+		After: ev.endOfBatch[replica.After], Until: ev.endOfBatch[replica.Until],
+		InDoubt: !ev.Current(replica.Replica),
+	}
+
+	var separate []witness.Observation
+	for _, printed := range ev.byNode[replica.ID] {
+		if !isJudgedOn(ev, replica, printed.Item) || mayBeFromEarlierSet(ev, replica, printed) {
+			continue
+		}
+
+		balance := witness.Balance{Item: printed.Item, Value: printed.Balance}
+		if _, mayBePrepared := undecided[printed.Item]; mayBePrepared && !whole.InDoubt {
+			alone := whole
+			alone.Balances = []witness.Balance{balance}
+			alone.InDoubt = true
+			separate = append(separate, alone)
+		} else {
+			whole.Balances = append(whole.Balances, balance)
+		}
+	}
+	return append(splitByMoment(ev, whole, replica.ID != ""), separate...)
+}
+
+// splitByMoment splits an observation of a node that may lag into single balances, unless the node must have had all of
+// them at one moment of the execution. isNamed says that all balances are known to come from the same node.
+func splitByMoment(ev *Evidence, observation witness.Observation, isNamed bool) (parts []witness.Observation) {
+	// In the default order, commands without a common item overtake each other, which the phases do not show.
+	searchSeesEveryOrder := ev.inAnyOrder() && isNamed
+	if !observation.InDoubt || ev.Set.Order == record.OrderSerial || searchSeesEveryOrder {
+		return []witness.Observation{observation}
+	}
+
+	for single := range slices.Chunk(observation.Balances, 1) {
+		observation.Balances = single
+		parts = append(parts, observation)
+	}
+	return parts
+}
+
+// mayBeFromEarlierSet reports whether a replica may rightly show a printed balance from before the set.
+func mayBeFromEarlierSet(ev *Evidence, replica *Replica, printed *record.Printed) bool {
+	console := ev.Set.Console
+	if console.Stale == nil { // the record does not say what the nodes had
+		return replica.Inherited
+	}
+	if mustHaveCaughtUp := replica.After > 0; mustHaveCaughtUp || slices.Contains(console.NeverHad, replica.ID) {
+		return false
+	}
+	if wasDownThroughout := !replica.Live && replica.Until == 0; wasDownThroughout {
+		return ev.MayBeStale(replica.ID, printed.Item, printed.Balance)
+	}
+
+	_, lagged := console.Stale[replica.ID]
+	stoppedWhileCatchingUp := lagged && isDownAtEnd(ev, replica) && wasPassedEarlier(ev, printed.Item, printed.Balance)
+	mayHaveLearnedFromPeer := lagged || replica.ID == ""
+	hasStateOfPeer := mayHaveLearnedFromPeer && mayBeStaleInCluster(ev, replica.Cluster, printed.Item, printed.Balance)
+	return stoppedWhileCatchingUp || hasStateOfPeer
+}
+
+// isDownAtEnd reports whether a replica is down after the last command of the set, even if it is assumed to return
+// then.
+func isDownAtEnd(ev *Evidence, replica *Replica) bool {
+	returnsAfterSet := ev.leadersBackAfter > 0 && replica.Returned > ev.leadersBackAfter
+	return !replica.Live || returnsAfterSet
+}
+
+// wasPassedEarlier reports whether an item can have had a balance during the earlier sets that a lagging node has
+// missed.
+func wasPassedEarlier(ev *Evidence, item, balance int64) bool {
+	passed, changed := ev.Set.Console.Passed[item]
+	return changed && inRange(passed, balance)
+}
+
+// mayBeStaleInCluster reports whether any node of a cluster can still have this balance for an item from an earlier
+// set.
+func mayBeStaleInCluster(ev *Evidence, cluster int, item, balance int64) bool {
+	return slices.ContainsFunc(ev.Set.Topology.Clusters[cluster].Nodes, func(node topology.Node) bool {
+		return ev.MayBeStale(node.ID, item, balance)
+	})
+}

@@ -1,0 +1,56 @@
+package onconsole
+
+import (
+	"paxbank/client/internal/judge/witness"
+)
+
+// balanceRange is the lowest and the highest balance that an item may have. Records store it in this form.
+type balanceRange = [2]int64
+
+// exactly returns the range that has only one balance.
+func exactly(balance int64) balanceRange { return balanceRange{balance, balance} }
+
+// isExact reports whether a range has only one balance.
+func isExact(r balanceRange) bool { return r[0] == r[1] }
+
+// inRange reports whether a range includes a balance.
+func inRange(r balanceRange, balance int64) bool { return r[0] <= balance && balance <= r[1] }
+
+// covering returns the smallest range that includes two ranges.
+func covering(a, b balanceRange) balanceRange { return balanceRange{min(a[0], b[0]), max(a[1], b[1])} }
+
+// The two sides of a transfer, as positions in witness.Transfer.Prepares.
+const (
+	senderSide   = 0
+	receiverSide = 1
+)
+
+// mayChange reports whether one side of a transfer can be in a balance at some moment, if only as prepared.
+func mayChange(transfer *witness.Transfer, side int) bool {
+	return transfer.Known != witness.Omit || transfer.Prepares[side]
+}
+
+// reachableBalances returns the range of balances that each item of a problem's transfers can have at any moment. An
+// item that starts with 10, may pay 3 and may receive 5 has the range 7 to 15.
+func reachableBalances(problem *witness.Problem) map[int64]balanceRange {
+	ranges := map[int64]balanceRange{}
+	for i := range problem.Transfers {
+		transfer := &problem.Transfers[i]
+		for side, item := range [...]int64{transfer.From, transfer.To} {
+			reach, seen := ranges[item]
+			if !seen {
+				reach = exactly(problem.Start(item))
+			}
+
+			switch {
+			case !mayChange(transfer, side):
+			case side == senderSide:
+				reach[0] -= min(transfer.Amount, max(reach[0], 0)) // no debit overdraws
+			default:
+				reach[1] += min(transfer.Amount, hugeBalance)
+			}
+			ranges[item] = reach
+		}
+	}
+	return ranges
+}

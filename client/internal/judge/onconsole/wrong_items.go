@@ -1,0 +1,102 @@
+package onconsole
+
+import (
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/judge/witness"
+)
+
+// itemsWrongByThemselves returns a failed finding for each item of a group whose balance the prediction rules out,
+// whatever the other items have.
+func itemsWrongByThemselves(ev *Evidence, group *witness.Problem) (findings []finding.Finding) {
+	hypothesis := ev.Best.Hypothesis
+
+	// The prediction does not know that a transfer may commit in a later batch.
+	mayCommitLate := func(transfer witness.Transfer) bool {
+		return transfer.Known != witness.Omit && mayCommitLater(ev, hypothesis, transfer.ID)
+	}
+	if slices.ContainsFunc(group.Transfers, mayCommitLate) {
+		return nil
+	}
+
+	nodesOfItem := map[int64][]string{}
+	for i := range group.Observations {
+		observation := &group.Observations[i]
+
+		// Nor does it know that, under the lenient rules, a node that lags may show a transfer that is only prepared.
+		mayShowPrepared := observation.InDoubt && observation.Until > 0 && ev.Index.Lenient()
+		if !isOfReplica(observation) || mayShowPrepared {
+			continue
+		}
+		for _, balance := range observation.Balances {
+			nodesOfItem[balance.Item] = append(nodesOfItem[balance.Item], hypothesis.ReplicaOf(observation).ID)
+		}
+	}
+
+	for _, item := range group.Items() {
+		if wrong := unpredictedBalances(ev, item, nodesOfItem[item]); len(wrong) > 0 {
+			findings = append(findings, wrongItem(ev, item, wrong))
+		}
+	}
+	return findings
+}
+
+// unpredictedBalances returns the balances that some nodes have printed for an item, and that the prediction rules out.
+func unpredictedBalances(ev *Evidence, item int64, nodes []string) (wrong []onboth.WrongBalance) {
+	for _, node := range nodes {
+		printed := ev.Printed[item][node]
+		allowed, isPredicted := ev.Possible(node, item)
+		if printed != nil && isPredicted && !allowed.Contains(printed.Balance) {
+			wrong = append(wrong, onboth.WrongBalance{Node: node, Got: printed.Balance, Allowed: allowed})
+		}
+	}
+	return wrong
+}
+
+// wrongItem returns the failed finding for an item with wrong balances. It quotes the line that shows the first of
+// them.
+func wrongItem(ev *Evidence, item int64, wrong []onboth.WrongBalance) finding.Finding {
+	lines := ev.Oracle.Lines(item)
+	f := onboth.UnpredictedBalances(item, wrong, lines)
+	firstNode, firstWant := wrong[0].Node, f.Balances[0].Want
+
+	// If all live nodes have the same wrong balance, the mistake is in the transfers, and not in the replication.
+	isOnLiveNode := firstNode == "" || len(lists.Intersection(f.Nodes, ev.Live(item))) > 0
+	if isOnLiveNode && liveNodesAgree(ev, item) {
+		f.Rule = "a transfer is committed exactly if its sender has the money; " +
+			"then it changes both balances by its amount, once"
+	}
+
+	f.Explain("item %s is %s", ev.Set.Topology.ItemName(item), f.Seen)
+	if firstNode != "" {
+		f.Add(" on %s", strings.Join(f.Nodes, " "))
+	}
+	f.Add(", want %s", firstWant)
+	if slices.ContainsFunc(f.Balances, func(balance result.NodeBalance) bool { return balance.Want != firstWant }) {
+		f.Add(" on %s", firstNode)
+	}
+
+	f.Quote = finding.QuotedLine(ev.Printed[item][firstNode])
+	f.Detail = finding.Say("%s", sentence.Touched(lines))
+	if reasons := slices.Compact(lists.Map(f.Nodes, ev.Oracle.WhyBalance)); len(reasons) > 0 {
+		f.Detail = finding.Say("\n%s%s", strings.Join(reasons, "; "), f.Detail)
+	}
+	return f
+}
+
+// liveNodesAgree reports whether all live nodes that have printed an item show the same balance.
+func liveNodesAgree(ev *Evidence, item int64) bool {
+	var balances []int64
+	for _, node := range ev.Live(item) {
+		if printed := ev.Printed[item][node]; printed != nil {
+			balances = lists.Including(balances, printed.Balance)
+		}
+	}
+	return len(balances) <= 1
+}

@@ -1,0 +1,136 @@
+package onnodes
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/blocking"
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// This file says what a cluster may keep at the end of a set, because two-phase commit is blocked: the other cluster of
+// a transfer has no majority, or the link to it is cut.
+
+// MayKeep returns what a cluster may still hold of a call at the end of the set, such as a lock.
+func (ev *Evidence) MayKeep(cluster int, call *record.Call) blocking.Allowance {
+	unfinished := ev.unfinished()
+	return unfinished.atEnd.Allowed(cluster, unfinished.transfers[call])
+}
+
+// MayStayLocked reports whether an item may keep a lock that only an unreachable cluster can release. A read of such
+// an item may go unanswered.
+func (ev *Evidence) MayStayLocked(item int64) bool {
+	cluster, _ := ev.Index.OwnerAtEnd(item)
+	return mayKeepUnlistedTransfers(ev, cluster) || ev.unfinished().limits(cluster).Locked[item]
+}
+
+// MayStayPrepared reports whether a prepare entry in a cluster's log may stay undecided. The entry need not be a call
+// of this set: it may be from an earlier set, or belong to a move.
+func (ev *Evidence) MayStayPrepared(cluster int, entry record.LogRow) bool {
+	transfer := blocking.Transfer{Sender: entry.From, Receiver: entry.To, Coordinator: cluster, Participant: cluster}
+
+	var otherItemExists bool
+	if entry.Role == roleCoordinator {
+		transfer.Participant, otherItemExists = ev.Index.OwnerAtEnd(entry.To)
+	} else {
+		transfer.Coordinator, otherItemExists = ev.Index.OwnerAtEnd(entry.From)
+	}
+	return otherItemExists && ev.unfinished().atEnd.Allowed(cluster, transfer).Prepared
+}
+
+// MayHaveMetLock reports whether a call was refused or not answered, and may have waited for a lock that a blocked
+// transfer was allowed to keep.
+func (ev *Evidence) MayHaveMetLock(call *record.Call) bool {
+	notExecuted := call.Outcome.Refused() || !call.Outcome.Definite()
+	return notExecuted && ev.unfinished().mayHaveWaited[call]
+}
+
+// MustDecide returns the transfers without an outcome that a cluster coordinates, and has to abort by itself because
+// it cannot get a vote.
+func (ev *Evidence) MustDecide(cluster int) []*record.Call {
+	return lists.Filtered(ev.UnknownTransfers, func(call *record.Call) bool {
+		return ev.MayKeep(cluster, call).MustDecide
+	})
+}
+
+// ExcusedByBlocking returns, as gaps, what a set passes with only because two-phase commit may block: transfers that
+// their coordinator has left undecided, and commands that may have waited for their locks.
+func (ev *Evidence) ExcusedByBlocking() (gaps finding.Results) {
+	undecided := lists.Count(ev.UnknownTransfers, func(call *record.Call) bool {
+		coordinator, _ := ev.Index.OwnerAtEnd(call.Command.From)
+		return ev.HasQuorum[coordinator] && ev.MayKeep(coordinator, call).Prepared
+	})
+	gaps.NotJudged(gap.BlockedCoordinator, undecided)
+
+	heldUp := 0
+	for command, call := range ev.Index.Calls {
+		if ev.Timely != nil && ev.MayHaveMetLock(call) && !ev.Timely.LacksQuorum(command) {
+			heldUp++
+		}
+	}
+	gaps.NotJudged(gap.HeldUp, heldUp)
+	return gaps
+}
+
+// reachesAllClusters reports whether a cluster can work with every other cluster at the end of the set.
+func reachesAllClusters(ev *Evidence, cluster int) bool {
+	return ev.unfinished().atEnd.ReachesAll(cluster, len(ev.Set.Topology.Clusters))
+}
+
+// mayKeepUnlistedTransfers reports whether a cluster may be blocked in two-phase commits that are not transfers of
+// this set. They can be left from earlier sets if balances are kept, or belong to moves of items.
+func mayKeepUnlistedTransfers(ev *Evidence, cluster int) bool {
+	movesItems := slices.ContainsFunc(ev.Index.Commands, func(c testset.Command) bool { return c.Kind.MovesItems() })
+	hasUnlisted := ev.Set.StartBalances != nil || movesItems
+	return hasUnlisted && !reachesAllClusters(ev, cluster)
+}
+
+// receiverMayKeepCredit reports whether the receiver of an aborted transfer seems to still have the money, and may
+// keep it because its cluster cannot learn of the abort. Only the lenient rules allow that.
+func receiverMayKeepCredit(ev *Evidence, call *record.Call) bool {
+	if !ev.Index.Lenient() || !call.Outcome.GivenUp() {
+		return false
+	}
+
+	receiver := call.Command.To
+	participant, _ := ev.Index.OwnerAtEnd(receiver)
+	if !ev.MayKeep(participant, call).Balance {
+		return false
+	}
+
+	loggedAsPrepared := ev.prepared[participant].requests[indexed.RequestOf(call)]
+	return loggedAsPrepared || slices.Contains(ev.changes.differing, receiver)
+}
+
+// mayAwaitDecision reports whether a cluster's balances may include its side of a transfer that is not decided.
+func mayAwaitDecision(ev *Evidence, cluster int, call *record.Call) bool {
+	// In a set that demands no progress, any transfer may hang. An item that cannot be read at the end shows which.
+	showsLock := func(read record.AuditRead) bool {
+		return read.Outcome != outcome.Value && indexed.NamesItem(&call.Command, read.Item)
+	}
+	if ev.Set.Set.SafetyOnly && slices.ContainsFunc(ev.Set.Audit, showsLock) {
+		return true
+	}
+	return ev.MayKeep(cluster, call).Balance
+}
+
+// balanceMayBeUndecided reports whether an item's balance in a cluster may include a transfer that is not decided.
+func balanceMayBeUndecided(ev *Evidence, cluster int, item int64) bool {
+	if reachesAllClusters(ev, cluster) {
+		return false
+	}
+
+	progression := ev.progression()
+	for i, transfer := range progression.Transfers {
+		changesItem := transfer.From == item || transfer.To == item
+		if changesItem && mayAwaitDecision(ev, cluster, progression.Call(i)) {
+			return true
+		}
+	}
+	return false
+}

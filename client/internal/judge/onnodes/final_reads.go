@@ -1,0 +1,157 @@
+package onnodes
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// At the end of a set, the runner reads a sample of items like any other client. The record calls these reads the
+// audit. They catch a bank that reports one balance in its tables and serves another.
+
+const ruleServesWhatItApplied = "a replica serves what it has applied"
+
+// checkFinalReads checks that the reads at the end of the set return the balances that the nodes report.
+func checkFinalReads(ev *Evidence) (findings []finding.Finding) {
+	var unanswered []*record.AuditRead
+	compared := 0
+	for i := range ev.Set.Audit {
+		read := &ev.Set.Audit[i]
+		cluster, exists := ev.Index.OwnerAtEnd(read.Item)
+		if !exists || slices.Contains(ev.MayLag, read.Node) {
+			continue
+		}
+
+		switch {
+		case ev.MostAdvanced[cluster] == nil:
+			findings = append(findings, compareReadWithItsNode(ev, read)...)
+		case read.Outcome == outcome.Value:
+			compared++
+			findings = append(findings, compareReadWithReplicas(ev, cluster, read)...)
+		case !ev.MayStayLocked(read.Item):
+			unanswered = append(unanswered, read)
+		}
+	}
+
+	if len(unanswered) > 0 {
+		f := finding.Unknown(KindAuditUnanswered).Want("answered").Got("no answer").Titled("reads")
+		f.Explain("reads without an answer at the end of the set, although their clusters have a quorum: %d; "+
+			"the first is of item %d: %s", len(unanswered), unanswered[0].Item,
+			sentence.ReasonOr(unanswered[0].Message))
+		findings = append(findings, f)
+	}
+
+	if len(findings) == 0 && compared > 0 {
+		pass := finding.Pass(KindAuditRead).Want("what reads return").Got("the same for %d items", compared)
+		return []finding.Finding{pass.Titled("nodes")}
+	}
+	return finding.Limit(findings, "items where reads differ from the reported balance")
+}
+
+// compareReadWithItsNode checks a read in a cluster whose nodes may all lag. The read is wrong if the node that
+// answered it and the committed transfers agree on another balance. The result has at most one failed finding.
+func compareReadWithItsNode(ev *Evidence, read *record.AuditRead) []finding.Finding {
+	node := ev.Index.Node(read.Node)
+	isIdle := node != nil && node.Complete() && node.Prepared+node.Locks == 0
+	if read.Outcome != outcome.Value || !isIdle {
+		return nil
+	}
+
+	stored := ev.Index.Balance(node, read.Item)
+	lowest, highest := possibleChange(ev, read.Item)
+	balanceIsCertain := lowest == highest && stored == committedBalance(ev, read.Item)
+	if !balanceIsCertain || read.Value == stored {
+		return nil
+	}
+
+	f := wrongRead(read, stored)
+	f.Explain("item %d: a read answered by %s returned %d, but its balance and the committed transfers give %d",
+		read.Item, read.Node, read.Value, stored)
+	return []finding.Finding{f}
+}
+
+// committedBalance returns the balance that the transfers which were answered as committed give to an item.
+func committedBalance(ev *Evidence, item int64) int64 {
+	return ev.Set.StartBalance(item) + ev.changes.wanted[item]
+}
+
+// wrongRead returns a failed finding that blames the node which has answered a read. The caller adds the message.
+func wrongRead(read *record.AuditRead, want int64) finding.Finding {
+	f := finding.Fail(KindAuditRead).Want("%d", want).Got("%d", read.Value).OnItem(read.Item)
+	f.Nodes = []string{read.Node}
+	f.Rule = ruleServesWhatItApplied
+	f.Difference = finding.Say("%s, read of item %d: want %d, got %d", read.Node, read.Item, want, read.Value)
+	return f
+}
+
+// compareReadWithReplicas compares a read with the balances that the current nodes of its cluster report. The result
+// is empty if they agree. Otherwise it has one finding, and the committed transfers decide which side it blames.
+func compareReadWithReplicas(ev *Evidence, cluster int, read *record.AuditRead) []finding.Finding {
+	if !ev.prepared[cluster].allLogged {
+		return nil // the balances may include undecided transfers that are not known
+	}
+
+	// Replicas that are behind, or that have a third balance, are left to checkReplicasAgree.
+	var agreeing, differing []string
+	var reported int64 // on the differing nodes
+	for _, node := range ev.CurrentNodes(cluster) {
+		switch balance := decidedBalance(ev, cluster, node, read.Item); {
+		case node.AppliedIndex != ev.MostAdvanced[cluster].AppliedIndex:
+		case balance == read.Value:
+			agreeing = append(agreeing, node.ID)
+		case len(differing) == 0 || balance == reported:
+			differing = append(differing, node.ID)
+			reported = balance
+		}
+	}
+	if len(differing) == 0 {
+		return nil
+	}
+
+	f := readContradictsNodes(read, differing, reported, committedBalance(ev, read.Item))
+	if len(agreeing) > 0 {
+		f.Add(" (%s: same value as the read)", strings.Join(agreeing, ","))
+	}
+
+	mayHaveChangedSince := len(ev.UnknownTransfers) > 0 || len(ev.Set.Carried) > 0
+	if mayHaveChangedSince || ev.ExcusingProblem(cluster, ev.MostAdvanced[cluster]) != nil {
+		f.Verdict = result.Unknown
+		f.Add("; but some transfers were still undecided when it was read")
+	}
+	return []finding.Finding{f}
+}
+
+// readContradictsNodes returns the failed finding for a read whose value differs from the balance that some nodes
+// report. committed is the balance that the committed transfers give.
+func readContradictsNodes(read *record.AuditRead, nodes []string, reported, committed int64) finding.Finding {
+	nodeList := strings.Join(nodes, ",")
+
+	f := finding.Fail(KindAuditRead).Want("%d", committed).Got("%d", reported).OnItem(read.Item)
+	f.Nodes = nodes
+	f.Rule = ruleServesWhatItApplied
+
+	var conclusion string
+	switch committed {
+	case read.Value:
+		conclusion = fmt.Sprintf("the balance reported by %s is wrong", nodeList)
+		f.Difference = finding.Say("%s, item %d: want %d as read, got %d", nodes[0], read.Item, read.Value, reported)
+	case reported:
+		conclusion = fmt.Sprintf("the read answered by %s is wrong", read.Node)
+		f = wrongRead(read, reported)
+	default:
+		conclusion = "both are wrong"
+		f.Difference = finding.Say("%s, item %d: want %d, got %d, and %s read %d",
+			nodes[0], read.Item, committed, reported, read.Node, read.Value)
+	}
+
+	f.Explain("item %d: a read answered by %s returned %d, but the balance on %s is %d, "+
+		"and committed transfers give %d: %s",
+		read.Item, read.Node, read.Value, nodeList, reported, committed, conclusion)
+	return f
+}

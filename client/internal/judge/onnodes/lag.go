@@ -1,0 +1,100 @@
+package onnodes
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/states"
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// A live node must normally have applied everything at the end of a set. This file finds the exceptions.
+
+// nodesThatMayLag returns the live nodes that need not have caught up with their cluster at the end of the set.
+//
+// Under the lenient rules, a node that has missed messages may wait for the next transfer before it catches up. Under
+// any rules, a node may lag if a busy machine has disturbed the wait for it. The set is then unknown.
+func nodesThatMayLag(ev *Evidence) []string {
+	var awaitingTransfer []string
+	switch {
+	case ev.commits != nil:
+		returned := oracle.LateNodes(&ev.Set.Set, ev.Set.Topology, ev.OracleOptions())
+		awaitingTransfer = slices.DeleteFunc(returned, func(id string) bool { return caughtUpWrongly(ev, id) })
+	case ev.Set.Midflight != nil && ev.Index.Lenient():
+		awaitingTransfer = ev.Index.NodesWhere(func(node *record.Node) bool {
+			return slices.Contains(ev.Set.Midflight.Lagging, node.ID) && onlyLags(ev, node)
+		})
+	}
+
+	disturbed := ev.Index.NodesWhere(func(node *record.Node) bool {
+		disturbsNode := func(p record.Problem) bool { return p.Disturbed && slices.Contains(p.Nodes, node.ID) }
+		return slices.ContainsFunc(ev.Set.Problems, disturbsNode) && onlyLags(ev, node)
+	})
+	return append(awaitingTransfer, disturbed...)
+}
+
+// commitsByBatch returns in which batches each cluster has committed a transfer. That decides, under the lenient
+// rules, whether a node that came back had to catch up. The result is nil for a set in which the question does not
+// arise, and for a mid-flight set.
+//
+// A transfer that had to commit counts even if the bank has refused it. Otherwise a bank that refuses everything would
+// never have to catch up.
+func commitsByBatch(ev *Evidence) oracle.Commits {
+	set := ev.Set
+	const bringsNodeBack = faults.Starts | faults.Cuts // one partition can end another
+	nodeComesBack := len(set.Outdated) > 0 || bringsNodeBack.In(&set.Set)
+	if set.Set.Midflight() || !ev.Index.Lenient() || !nodeComesBack {
+		return nil
+	}
+
+	predicted, err := oracle.Expect(&set.Set, set.Topology, ev.OracleOptions())
+	if err != nil {
+		return nil
+	}
+
+	return oracle.CommitsOf(&set.Set, set.Topology, ev.Index.Owners, func(command int) (may, must bool) {
+		answer := outcome.Unknown
+		if call := ev.Index.CallOfCommand[command]; call != nil {
+			answer = call.Outcome
+		}
+
+		required, _ := predicted.Commands[command].Must()
+		must = answer == outcome.Committed || required == outcome.Committed
+		return must || !answer.Definite(), must
+	})
+}
+
+// caughtUpWrongly reports whether a node has applied as many entries as any other, yet has balances that its cluster
+// never had. Lag does not explain such a node.
+func caughtUpWrongly(ev *Evidence, id string) bool {
+	node := ev.Index.Node(id)
+	if node == nil || node.AppliedIndex == 0 {
+		return false
+	}
+	return !appliedFewer(ev.Set, node) && !ev.HasPastState(node)
+}
+
+// onlyLags reports whether a node has applied fewer entries than another, and has balances that its cluster once had.
+func onlyLags(ev *Evidence, node *record.Node) bool {
+	return appliedFewer(ev.Set, node) && ev.HasPastState(node)
+}
+
+// appliedFewer reports whether a live node of the same cluster has applied more log entries than this node.
+func appliedFewer(set *record.Set, node *record.Node) bool {
+	return slices.ContainsFunc(set.Nodes, func(other record.Node) bool {
+		return other.Cluster == node.Cluster && other.Live && other.AppliedIndex > node.AppliedIndex
+	})
+}
+
+// HasPastState reports whether a node's cluster can have had the node's balances at some time. In doubt, it says yes.
+func (ev *Evidence) HasPastState(node *record.Node) bool {
+	if !node.Complete() {
+		return true
+	}
+
+	progression, standing := ev.progression(), laggingStanding(node)
+	inEarlierSet := progression.Former(node, standing) != states.Impossible
+	return inEarlierSet || progression.Possible(progression.Show(node, standing))
+}

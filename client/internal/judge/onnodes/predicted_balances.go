@@ -1,0 +1,112 @@
+package onnodes
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/oracle"
+	"paxbank/client/record"
+)
+
+// checkPredictedBalances compares the balances that all nodes report with a prediction. That includes the nodes that
+// are down, which must have kept their state.
+func checkPredictedBalances(ev *Evidence, predicted *oracle.Expectation) (findings []finding.Finding) {
+	for cluster, items := range itemsToCompare(ev, predicted) {
+		var wrongItems []finding.Finding
+		compared := 0
+		for _, item := range items {
+			wrong, count := compareWithPrediction(ev, predicted, cluster, item)
+			compared += count
+			if len(wrong) > 0 {
+				wrongItems = append(wrongItems, unpredictedItem(ev, predicted, cluster, item, wrong))
+			}
+		}
+
+		findings = append(findings, finding.Limit(wrongItems, "items with a wrong balance")...)
+		if len(wrongItems) == 0 && compared > 0 {
+			pass := finding.Pass(onboth.KindPredictedBalance).Want("as predicted on every node").
+				Got("%d balances", compared)
+			findings = append(findings, pass.OnCluster(ev.Index.ClusterID(cluster)))
+		}
+	}
+	return findings
+}
+
+// itemsToCompare returns, by cluster, those of its items that the set names or that one of its nodes lists, ascending.
+func itemsToCompare(ev *Evidence, predicted *oracle.Expectation) (itemsOfCluster [][]int64) {
+	named := predicted.Items()
+	for cluster, nodes := range ev.Index.NodesOfCluster {
+		items := slices.Clone(named)
+		for _, node := range nodes {
+			items = slices.AppendSeq(items, maps.Keys(node.Balances))
+		}
+
+		items = slices.DeleteFunc(items, func(item int64) bool {
+			owner, exists := ev.Index.OwnerAtEnd(item)
+			return !exists || owner != cluster
+		})
+		slices.Sort(items)
+		itemsOfCluster = append(itemsOfCluster, slices.Compact(items))
+	}
+	return itemsOfCluster
+}
+
+// compareWithPrediction compares an item on the nodes of its cluster with a prediction. It returns the balances that
+// are not allowed, and the number of all balances that it could compare.
+func compareWithPrediction(
+	ev *Evidence, predicted *oracle.Expectation, cluster int, item int64,
+) (wrong []onboth.WrongBalance, compared int) {
+	for _, node := range ev.Index.NodesOfCluster[cluster] {
+		allowed, isPredicted := predicted.Balance(node.ID, item)
+		if !isPredicted || !node.Complete() {
+			continue
+		}
+
+		// An old error on a lagging node cannot be corrected, since no other replica shows what the node should have.
+		_, hadError := ev.Set.Deviations[node.ID][item]
+		if hadError && ev.Index.Lenient() && !standingOf(ev, node).Current {
+			continue
+		}
+
+		compared++
+		if got := ev.Index.Balance(node, item); !allowed.Contains(got) {
+			wrong = append(wrong, onboth.WrongBalance{Node: node.ID, Got: got, Allowed: allowed})
+		}
+	}
+	return wrong, compared
+}
+
+// unpredictedItem returns the finding for an item that has wrong balances on some nodes. It is unknown if problems of
+// the run may be the reason on all these nodes, and fails otherwise.
+func unpredictedItem(
+	ev *Evidence, predicted *oracle.Expectation, cluster int, item int64, wrong []onboth.WrongBalance,
+) finding.Finding {
+	var details []string
+	var excuses []*record.Problem
+	for _, balance := range wrong {
+		why := predicted.WhyBalance(balance.Node)
+		detail := fmt.Sprintf("%s: want %s (%s), got %d", balance.Node, balance.Allowed, why, balance.Got)
+		details = append(details, detail)
+		excuses = append(excuses, ev.ExcusingProblem(cluster, ev.Index.Node(balance.Node)))
+	}
+
+	lines := predicted.Lines(item)
+	f := onboth.UnpredictedBalances(item, wrong, lines)
+	f.Difference = finding.Say("%s: want %s, got %d", wrong[0].Node, wrong[0].Allowed, wrong[0].Got)
+	f.Explain("item %d on %s%s", item, strings.Join(details, "; "), sentence.Touched(lines))
+
+	switch allExcused := !slices.Contains(excuses, nil); {
+	case ev.failedUnexpectedly(cluster):
+		f.Verdict = result.Unknown
+		f.Add("; but nodes of %s failed unexpectedly", ev.Index.ClusterID(cluster))
+	case allExcused:
+		f.MakeUnknownBecauseOf(excuses[0])
+	}
+	return f
+}

@@ -1,0 +1,199 @@
+package onnodes
+
+import (
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/internal/planner"
+)
+
+// The command PrintReshard asks a node for a plan: which items should move to which cluster, so that fewer transfers
+// are cross-shard. The runner then makes these moves. In this file, position is the place of that command in the set.
+
+// checkReshard checks one PrintReshard: its plan is valid and useful, and its moves were executed.
+func checkReshard(ev *Evidence, reshard *record.Reshard, position int) (findings []finding.Finding) {
+	if reshard.Failed {
+		findings = []finding.Finding{noPlan(reshard)}
+	} else {
+		var destinations map[int64]int
+		destinations, findings = checkPlanIsValid(ev, reshard, position)
+		if len(findings) == 0 {
+			findings = checkPlanIsUseful(ev, reshard, position, destinations)
+		}
+		findings = append(findings, checkPlanWasExecuted(ev, reshard, position)...)
+	}
+
+	command := &ev.Index.Commands[position]
+	for i, f := range findings {
+		f.Place = finding.Say("line %d %s: ", command.Line, command.Text)
+		f.Difference = finding.Say("want %s, got %s", f.Wanted, f.Seen)
+		if reshard.Node != "" {
+			f.Nodes = []string{reshard.Node}
+		}
+		findings[i] = f.OnCommand(command)
+	}
+	return findings
+}
+
+// noPlan returns the finding for a PrintReshard that got no plan. It fails if the bank has refused to make one.
+func noPlan(reshard *record.Reshard) finding.Finding {
+	f := finding.Unknown(kindNoShards).Want("a plan").Got("none")
+	if reshard.Refused {
+		f.Verdict = result.Fail
+	}
+	f.Explain("%s", reshard.Message)
+	return f
+}
+
+// checkPlanIsValid fails for each planned move that cannot be made. It also returns the new cluster of each item.
+func checkPlanIsValid(
+	ev *Evidence, reshard *record.Reshard, position int,
+) (destinations map[int64]int, findings []finding.Finding) {
+	destinations = map[int64]int{}
+	for _, move := range reshard.Planned {
+		owner, itemExists := ev.Index.Owners.At(move.Item, position)
+		destination := ev.Set.Topology.ClusterIndex(move.To)
+		_, namedBefore := destinations[move.Item]
+		allExist := itemExists && destination >= 0
+		if allExist {
+			destinations[move.Item] = destination
+		}
+
+		text := fmt.Sprintf("(%d, %s, %s)", move.Item, move.From, move.To)
+		f := finding.Fail(kindPlan).Got("%s", text).OnItem(move.Item)
+		switch {
+		case !allExist:
+			f = f.Want("an item and a cluster that exist")
+			f.Explain("%s planned %s, and there is no such item or cluster", reshard.Node, text)
+		case namedBefore:
+			f = f.Want("each item once")
+			f.Explain("%s named item %d twice, the second time as %s", reshard.Node, move.Item, text)
+		case move.From != ev.Index.ClusterID(owner):
+			f = f.Want("from %s", ev.Index.ClusterID(owner))
+			f.Explain("%s planned %s, but item %d is in %s", reshard.Node, text, move.Item, ev.Index.ClusterID(owner))
+		case destination == owner:
+			f = f.Want("another cluster")
+			f.Explain("%s planned %s, which moves nothing", reshard.Node, text)
+		default:
+			continue
+		}
+		findings = append(findings, f)
+	}
+	return destinations, findings
+}
+
+// checkPlanIsUseful checks that a valid plan makes no more transfers cross-shard, and overloads no cluster.
+// destinations has the new cluster of each item that the plan moves.
+func checkPlanIsUseful(
+	ev *Evidence, reshard *record.Reshard, position int, destinations map[int64]int,
+) (findings []finding.Finding) {
+	problem := planningProblem(ev, reshard, position)
+	before, after := problem.Cross(nil), problem.Cross(destinations) // numbers of cross-shard transfers
+
+	if after > before {
+		f := finding.Fail(kindPlanWorth).Want("at most %d cross-shard", before).Got("%d", after).Titled("transfers")
+		f.Explain("%d of the %d transfers before it were cross-shard, and would be %d with the plan of %s",
+			before, len(problem.Transfers), after, reshard.Node)
+		findings = append(findings, f)
+	}
+
+	findings = append(findings, checkClusterSizes(ev, problem, destinations, reshard.Node)...)
+	if after < before || before == 0 {
+		return findings
+	}
+
+	// A plan that saves nothing is allowed. It gets a remark if paxbank's own plan saves at least a fifth.
+	ownPlan := map[int64]int{}
+	for _, move := range planner.Make(problem).Moves {
+		ownPlan[move.Item] = move.To
+	}
+	if saved := before - problem.Cross(ownPlan); saved*5 >= before {
+		f := finding.Remark(kindPlanWorth).Want("%d cross-shard", before-saved).Got("%d", after).Titled("transfers")
+		f.Explain("the plan of %s saves none of %d cross-shard transfers; moving %d items would save %d",
+			reshard.Node, before, len(ownPlan), saved)
+		findings = append(findings, f)
+	}
+	return findings
+}
+
+// planningProblem returns what the bank had to plan for: the transfers so far, and where the items were.
+func planningProblem(ev *Evidence, reshard *record.Reshard, position int) *planner.Problem {
+	bank := ev.Set.Topology
+	problem := &planner.Problem{Cluster: func(item int64) int {
+		owner, _ := ev.Index.Owners.At(item, position)
+		return owner
+	}}
+
+	for _, transfer := range record.History(bank, ev.Index.Commands, position, reshard.Earlier) {
+		problem.Transfers = append(problem.Transfers, [2]int64{transfer[0], transfer[1]})
+	}
+
+	for _, size := range bank.ClusterSizes() {
+		problem.Items = append(problem.Items, int(size))
+	}
+	for _, item := range ev.Index.Owners.Moved() {
+		firstOwner, _ := bank.Items.Cluster(item)
+		problem.Items[firstOwner]--
+		problem.Items[problem.Cluster(item)]++
+	}
+	return problem
+}
+
+// checkClusterSizes fails for each cluster to which the plan of a node gives too many items.
+//
+// The limit is 110 % of the average, rounded up: 3,300 items for 9,000 in three clusters. It is never less than one
+// item above the average, or than the largest cluster has already.
+func checkClusterSizes(
+	ev *Evidence, problem *planner.Problem, destinations map[int64]int, node string,
+) (findings []finding.Finding) {
+	sizes := slices.Clone(problem.Items)
+	for item, destination := range destinations {
+		sizes[problem.Cluster(item)]--
+		sizes[destination]++
+	}
+
+	total, clusters := int(ev.Set.Topology.ItemCount()), len(sizes)
+	average := total / clusters
+	tenPercentAbove := (total*110 + 100*clusters - 1) / (100 * clusters)
+	limit := max(tenPercentAbove, average+1, slices.Max(problem.Items))
+
+	for cluster, size := range sizes {
+		if size > limit {
+			id := ev.Index.ClusterID(cluster)
+			f := finding.Fail(kindPlanEven).Want("at most %d items", limit).Got("%d", size).OnCluster(id)
+			f.Explain("%s would have %d items with the plan of %s, and the average is %d", id, size, node, average)
+			findings = append(findings, f)
+		}
+	}
+	return findings
+}
+
+// checkPlanWasExecuted returns a finding for each move of a plan whose outcome the prediction does not allow.
+func checkPlanWasExecuted(ev *Evidence, reshard *record.Reshard, position int) (findings []finding.Finding) {
+	if ev.Predicted == nil {
+		return nil
+	}
+
+	for i := range reshard.Moves {
+		move := &reshard.Moves[i]
+		from, _ := ev.Index.Owners.At(move.Command.Item, position)
+		to := ev.Set.Topology.ClusterIndex(move.Command.Cluster)
+		if hasExpectedOutcome(ev, move, ev.Timely.Reshard(position, from, to)) {
+			continue
+		}
+
+		f := finding.Fail(kindMoveRefused).WantOutcome(outcome.Committed).GotOutcome(move.Outcome).
+			OnItem(move.Command.Item)
+		if ev.Index.TimedOut(move) {
+			f.Verdict = result.Unknown
+		}
+		f.Explain("%s was answered %s (%s)", move.Command.Text, move.Outcome, sentence.ReasonOr(move.Message))
+		findings = append(findings, f)
+	}
+	return findings
+}
