@@ -7,198 +7,280 @@ import (
 	"slices"
 )
 
-// annealer changes choice and order together, by simulated annealing. Every transfer has a moment and a
-// choice, and every item a cost: by how much its balances miss the rules and the observations. It ignores
-// locks, so an execution without cost is only a candidate.
+// annealer searches for the choices and the order together, by simulated annealing. Every transfer has a choice and a
+// moment. Every item has a cost, which says by how much its balances miss the rules and the observations. The costs
+// ignore locks, so an arrangement without cost is only a candidate for a witness.
 type annealer struct {
-	*search
-	choice []Choice
-	moment []int    // by transfer: its phase times ticks, plus its place in the phase
-	events [][]term // by item, in the order of their moments
-	wanted [][]wanted
+	search *search
+	fixed  []Choice // by transfer: what holds in every witness
+
+	choice []Choice // by transfer
+	moment []int    // by transfer: its phase times ticksPerPhase, plus its place in that phase
+	terms  [][]term // by item, in the order of their moments
+	wanted [][]wantedBalance
 	cost   []int64 // by item
-	unit   int64   // the median amount, the scale of costs
-	moves  int64
-	// Buffers of costOf: the balances of an item, and the phases in which it got them.
-	values []int64
-	since  []int
+
+	medianAmount int64 // the scale of all costs
+	moves        int64 // how many were tried so far
+
+	// costOf keeps the history of one item here: each balance that it has had, and the phase in which it got it.
+	history       []int64
+	historyPhases []int
 }
 
-const ticks = 1 << 20
+// ticksPerPhase is how many different moments a phase has.
+const ticksPerPhase = 1 << 20
 
-// wanted is a balance that an item has at some moment, as in an observation.
-type wanted struct {
+// wantedBalance is a balance that an item must have at some moment from the end of one phase to the end of another.
+type wantedBalance struct {
 	after, until int
 	value        int64
 }
 
-// newAnnealer starts from the order of the file, to which real executions are close.
-func (s *search) newAnnealer() *annealer {
-	n, items := len(s.transfers), len(s.start)
-	a := &annealer{search: s, choice: slices.Clone(s.choices), moment: make([]int, n),
-		events: make([][]term, items), wanted: make([][]wanted, items), cost: make([]int64, items)}
-	balance := slices.Clone(s.start)
-	for k, p := range s.phases {
-		for place, i := range p.active {
-			t := &s.transfers[i]
-			if t.First != k {
-				continue
-			}
-			a.moment[i] = k*ticks + place*ticks/len(p.active)
-			if balance[t.item[0]] < t.Amount {
-				a.choice[i] = cmp.Or(a.choice[i], Omit)
-			}
-			a.choice[i] = cmp.Or(a.choice[i], Commit)
-			for side, item := range t.item {
-				if a.events[item] = append(a.events[item], term{i, t.change(side)}); a.choice[i] == Commit {
-					balance[item] += t.change(side)
-				}
-			}
-		}
+// newAnnealer returns an annealer that starts from the order of the file, because real executions are close to it.
+func newAnnealer(s *search, fixed []Choice) *annealer {
+	m := s.model
+	a := &annealer{
+		search: s, fixed: fixed,
+		choice: slices.Clone(fixed), moment: make([]int, len(m.transfers)),
+		terms: make([][]term, len(m.start)), cost: make([]int64, len(m.start)),
+		wanted: wantedBalances(m), medianAmount: medianAmount(m),
 	}
-	amounts := make([]int64, n)
-	for i := range amounts {
-		amounts[i] = s.transfers[i].Amount
-	}
-	slices.Sort(amounts)
-	a.unit = amounts[n/2]
-	for _, o := range s.observations {
-		for _, c := range o.cells {
-			if w := (wanted{o.after, o.until, c.value}); c.prepared == nil && !slices.Contains(a.wanted[c.item], w) {
-				a.wanted[c.item] = append(a.wanted[c.item], w)
-			}
-		}
-	}
+
+	a.arrangeInFileOrder()
 	for item := range a.cost {
 		a.cost[item] = a.costOf(item)
 	}
 	return a
 }
 
-// costOf returns by how much an item is overdrawn, misses its observations, and has too much money for the
-// transfers that are left out for lack of it.
-func (a *annealer) costOf(item int) (cost int64) {
-	events, balance := a.events[item], a.start[item]
-	a.left -= 3 + len(events)*(3+len(a.wanted[item]))/8
-	a.values, a.since = append(a.values[:0], balance), append(a.since[:0], 0)
-	var overdraft int64
-	for _, e := range events {
-		if a.choice[e.transfer] == Commit {
-			if balance += e.change; e.change < 0 {
-				overdraft = max(overdraft, -balance)
+// wantedBalances returns, by item, the balances that the observations demand exactly.
+func wantedBalances(m *model) [][]wantedBalance {
+	byItem := make([][]wantedBalance, len(m.start))
+	for _, observation := range m.observations {
+		for _, balance := range observation.balances {
+			wanted := wantedBalance{observation.after, observation.until, balance.value}
+			if balance.prepared == nil && !slices.Contains(byItem[balance.item], wanted) {
+				byItem[balance.item] = append(byItem[balance.item], wanted)
 			}
-			a.values, a.since = append(a.values, balance), append(a.since, a.moment[e.transfer]/ticks)
 		}
 	}
-	cost = a.penalty(overdraft)
-	for _, w := range a.wanted[item] {
-		nearest := int64(math.MaxInt64)
-		for _, v := range a.between(w.after, w.until) {
-			nearest = min(nearest, abs(v-w.value))
-		}
-		cost += a.penalty(nearest)
+	return byItem
+}
+
+// medianAmount returns the median of the amounts of a model's transfers. There must be one.
+func medianAmount(m *model) int64 {
+	amounts := make([]int64, len(m.transfers))
+	for i := range amounts {
+		amounts[i] = m.transfers[i].amount
 	}
-	phase, lowest := 0, int64(0)
-	for _, e := range events {
-		if t := &a.transfers[e.transfer]; e.change < 0 && a.choice[e.transfer] == Omit && !t.Excused && !t.Lockable {
-			if t.Phase != phase {
-				phase, lowest = t.Phase, slices.Min(a.between(t.Phase-1, t.Phase))
+	slices.Sort(amounts)
+	return amounts[len(amounts)/2]
+}
+
+// arrangeInFileOrder puts each transfer into its first phase, in the order of the file. An undecided transfer commits
+// if its sender has the money then.
+func (a *annealer) arrangeInFileOrder() {
+	m := a.search.model
+	balance := slices.Clone(m.start)
+
+	for phase := range m.phases {
+		active := m.phases[phase].active
+		for place, transfer := range active {
+			t := &m.transfers[transfer]
+			if t.first != phase {
+				continue
 			}
-			cost += a.penalty(lowest - t.Amount + 1)
-		}
-	}
-	return cost
-}
 
-// penalty is the cost of missing something by an amount. Its constant part favours exact hits.
-func (a *annealer) penalty(miss int64) int64 {
-	if miss <= 0 {
-		return 0
-	}
-	return 6*a.unit + 4*miss
-}
+			natural := Commit
+			if balance[t.item[sender]] < t.amount {
+				natural = Omit
+			}
+			a.choice[transfer] = cmp.Or(a.fixed[transfer], natural)
+			a.moment[transfer] = phase*ticksPerPhase + place*ticksPerPhase/len(active)
 
-// between returns the buffered balances from the end of one phase to the end of another.
-func (a *annealer) between(after, until int) []int64 {
-	first, _ := slices.BinarySearch(a.since, after+1)
-	end, _ := slices.BinarySearch(a.since, until+1)
-	return a.values[first-1 : end]
-}
-
-// place gives a transfer a choice and a moment.
-func (a *annealer) place(i int, c Choice, moment int) {
-	if a.choice[i] = c; a.moment[i] == moment {
-		return
-	}
-	a.moment[i] = moment
-	for _, item := range a.transfers[i].item {
-		events := a.events[item]
-		k := slices.IndexFunc(events, func(e term) bool { return e.transfer == i })
-		for ; k > 0 && a.moment[events[k-1].transfer] > moment; k-- {
-			events[k], events[k-1] = events[k-1], events[k]
-		}
-		for ; k+1 < len(events) && a.moment[events[k+1].transfer] < moment; k++ {
-			events[k], events[k+1] = events[k+1], events[k]
+			for side, item := range t.item {
+				a.terms[item] = append(a.terms[item], term{transfer, t.change(side)})
+				if a.choice[transfer] == Commit {
+					balance[item] += t.change(side)
+				}
+			}
 		}
 	}
 }
 
-// run anneals until it has a witness or no steps. It can be called again with more.
+// run anneals until it has a witness or no steps. It can be called again with more steps.
 func (a *annealer) run() Verdict {
-	for a.left >= 0 {
-		a.left--
-		item := a.violated(a.cost)
-		if item < 0 {
-			if a.replay() {
+	s := a.search
+	for s.stepsLeft >= 0 {
+		s.stepsLeft--
+
+		item, hasCost := randomNonZero(s, a.cost)
+		if !hasCost {
+			if a.isWitness() {
 				return Found
 			}
-			item = a.random.IntN(len(a.cost))
+			item = s.random.IntN(len(a.cost))
 		}
-		// A short walk from the item: its neighbours often have to make room first.
-		for range min(6, 3*len(a.events[item])) {
-			e := a.events[item][a.random.IntN(len(a.events[item]))]
-			if a.perturb(e.transfer); a.random.IntN(3) == 0 {
-				item = a.transfers[e.transfer].item[1-e.side()]
+
+		// Take a short walk from the item along its transfers, because its neighbours often have to make room first.
+		for range min(6, 3*len(a.terms[item])) {
+			term := a.terms[item][s.random.IntN(len(a.terms[item]))]
+			a.tryRandomMove(term.transfer)
+			if s.random.IntN(3) == 0 {
+				otherSide := 1 - term.side()
+				item = s.model.transfers[term.transfer].item[otherSide]
 			}
 		}
 	}
 	return Exhausted
 }
 
-// perturb changes a transfer at random, and mostly takes that back if the cost has risen.
-func (a *annealer) perturb(i int) {
-	t, choice, moment := &a.transfers[i], a.choice[i], a.moment[i]
-	next, when := choice, moment
-	if a.choices[i] == Undecided && (choice == Omit || a.random.IntN(2) == 0) {
-		next = Commit + Omit - choice
-	}
-	if next == Commit {
-		when = t.First*ticks + a.random.IntN((t.Last-t.First+1)*ticks)
-	}
+// tryRandomMove gives a transfer another choice or another moment. It mostly takes that back if the cost has risen.
+func (a *annealer) tryRandomMove(transfer int) {
+	random, t := a.search.random, &a.search.model.transfers[transfer]
+	oldChoice, oldMoment := a.choice[transfer], a.moment[transfer]
 	a.moves++
-	a.place(i, next, when)
-	from, to := a.costOf(t.item[0]), a.costOf(t.item[1])
-	// Geometric instead of exponential noise keeps floating point, which differs by processor, out of verdicts.
-	tolerated := a.unit * (8*int64(bits.TrailingZeros64(a.random.Uint64())) + a.random.Int64N(8)) * a.temperature() / 64
-	if from+to-a.cost[t.item[0]]-a.cost[t.item[1]] > tolerated {
-		a.place(i, choice, moment)
+
+	choice, moment := oldChoice, oldMoment
+	if a.fixed[transfer] == Undecided {
+		// An omitted transfer has no moment to change, so it is always flipped.
+		if oldChoice == Omit || random.IntN(2) == 0 {
+			choice = oldChoice.opposite()
+		}
+	}
+	if choice == Commit {
+		moment = t.first*ticksPerPhase + random.IntN((t.last-t.first+1)*ticksPerPhase)
+	}
+	a.place(transfer, choice, moment)
+
+	from, to := t.item[sender], t.item[receiver]
+	costOfSender, costOfReceiver := a.costOf(from), a.costOf(to)
+	if rise := costOfSender + costOfReceiver - a.cost[from] - a.cost[to]; rise > a.toleratedRise() {
+		a.place(transfer, oldChoice, oldMoment)
 		return
 	}
-	a.cost[t.item[0]], a.cost[t.item[1]] = from, to
+	a.cost[from] = costOfSender
+	a.cost[to] = costOfReceiver
 }
 
-// temperature falls and starts again: sparse sets settle at a higher one than dense sets.
-func (a *annealer) temperature() int64 { return 15 - a.moves>>15%8 }
+// toleratedRise draws by how much a move may raise the cost and still be kept.
+func (a *annealer) toleratedRise() int64 {
+	// The noise is geometric instead of exponential. That keeps floating point, which differs by processor, out of
+	// verdicts.
+	random := a.search.random
+	noise := 8*int64(bits.TrailingZeros64(random.Uint64())) + random.Int64N(8)
 
-// replay tests the candidate against the rules.
-func (a *annealer) replay() bool {
-	x := a.newExecution(a.choice)
-	for k, p := range a.phases {
-		order := slices.DeleteFunc(slices.Clone(p.active), func(i int) bool { return a.choice[i] == Omit || a.moment[i]/ticks != k })
+	// The temperature falls from 15 to 8 and starts again, because sparse sets settle at a higher one than dense sets.
+	const movesPerDegree = 1 << 15
+	temperature := 15 - a.moves/movesPerDegree%8
+	return a.medianAmount * noise * temperature / 64
+}
+
+// place gives a transfer a choice and a moment, and keeps the terms of its items in order.
+func (a *annealer) place(transfer int, choice Choice, moment int) {
+	a.choice[transfer] = choice
+	if a.moment[transfer] == moment {
+		return
+	}
+	a.moment[transfer] = moment
+
+	for _, item := range a.search.model.transfers[transfer].item {
+		terms := a.terms[item]
+		i := slices.IndexFunc(terms, func(t term) bool { return t.transfer == transfer })
+		for ; i > 0 && a.moment[terms[i-1].transfer] > moment; i-- {
+			terms[i], terms[i-1] = terms[i-1], terms[i]
+		}
+		for ; i+1 < len(terms) && a.moment[terms[i+1].transfer] < moment; i++ {
+			terms[i], terms[i+1] = terms[i+1], terms[i]
+		}
+	}
+}
+
+// costOf returns the cost of an item. It adds penalties for being overdrawn, for missing observations, and for having
+// too much money for the transfers that only a lack of money can excuse.
+func (a *annealer) costOf(item int) int64 {
+	a.search.stepsLeft -= 3 + len(a.terms[item])*(3+len(a.wanted[item]))/8
+	overdraft := a.recordHistory(item)
+	cost := a.penalty(overdraft)
+
+	for _, wanted := range a.wanted[item] {
+		distance := int64(math.MaxInt64)
+		for _, balance := range a.historyBetween(wanted.after, wanted.until) {
+			distance = min(distance, abs(balance-wanted.value))
+		}
+		cost += a.penalty(distance)
+	}
+
+	phase, lowestInPhase := 0, int64(0)
+	for _, term := range a.terms[item] {
+		t := &a.search.model.transfers[term.transfer]
+		if term.change > 0 || a.choice[term.transfer] != Omit || !t.needsLackOfMoney() {
+			continue
+		}
+		if t.phase != phase {
+			phase = t.phase
+			lowestInPhase = slices.Min(a.historyBetween(phase-1, phase))
+		}
+		cost += a.penalty(lowestInPhase - t.amount + 1)
+	}
+	return cost
+}
+
+// recordHistory replays the committed transfers of an item into history. It returns the largest overdraft on the way.
+func (a *annealer) recordHistory(item int) (overdraft int64) {
+	balance := a.search.model.start[item]
+	history, phases := append(a.history[:0], balance), append(a.historyPhases[:0], 0)
+
+	for _, term := range a.terms[item] {
+		if a.choice[term.transfer] != Commit {
+			continue
+		}
+		balance += term.change
+		if term.change < 0 {
+			overdraft = max(overdraft, -balance)
+		}
+		history = append(history, balance)
+		phases = append(phases, a.moment[term.transfer]/ticksPerPhase)
+	}
+
+	a.history = history
+	a.historyPhases = phases
+	return overdraft
+}
+
+// historyBetween returns the recorded balances from the end of one phase to the end of another.
+func (a *annealer) historyBetween(after, until int) []int64 {
+	first, _ := slices.BinarySearch(a.historyPhases, after+1)
+	end, _ := slices.BinarySearch(a.historyPhases, until+1)
+	return a.history[first-1 : end]
+}
+
+// penalty returns the cost of missing something by an amount. Its constant part favours exact hits.
+func (a *annealer) penalty(miss int64) int64 {
+	if miss <= 0 {
+		return 0
+	}
+	return 6*a.medianAmount + 4*miss
+}
+
+// isWitness executes the present arrangement under all rules. If that succeeds, it becomes the witness of the search.
+func (a *annealer) isWitness() bool {
+	x := newExecution(a.search, a.choice)
+	for number, phase := range a.search.model.phases {
+		order := slices.DeleteFunc(slices.Clone(phase.active), func(transfer int) bool {
+			return a.choice[transfer] == Omit || a.moment[transfer]/ticksPerPhase != number
+		})
 		slices.SortStableFunc(order, func(i, j int) int { return a.moment[i] - a.moment[j] })
-		if slices.ContainsFunc(order, func(i int) bool { return !x.funded(i) || !x.commit(i) }) || !x.endPhase() {
+
+		for _, transfer := range order {
+			if !x.senderHasMoney(transfer) || !x.commit(transfer) {
+				return false
+			}
+		}
+		if !x.endPhase() {
 			return false
 		}
 	}
-	return x.accept() == Found
+	return a.search.accept(x) == Found
 }

@@ -1,144 +1,125 @@
 package witness
 
-import "slices"
+import (
+	"slices"
+)
 
-// execution is a partial execution. Its two moves, commit and endPhase, are the rules; every strategy
-// goes through them, so that none can find a witness that breaks one.
+// execution is the beginning of an execution. It has two moves, commit and endPhase, and these enforce all rules. Every
+// strategy builds its witness with them, so none can find one that breaks a rule. Moves can be undone with rollBack.
 type execution struct {
-	*search
-	choices []Choice
+	model     *model
+	stepsLeft *int
+	choices   []Choice // by transfer: what this execution has to follow
+	steps     []step   // what became of the transfers so far
+
+	// All of this state is in int64, so that one undo log can restore it.
 	phase   int64
 	balance []int64 // by item
-	// lowest is the lowest balance of each sender in this phase, as far as a transfer can use it as its
-	// reason: it is capped at ceiling, which merges states that differ in nothing else.
+	// lowest is, by item, the lowest balance that a sender has had in this phase. It is capped at the item's ceiling,
+	// the largest amount that the item may have to refuse. The cap makes states equal that differ in nothing that
+	// matters.
 	lowest, ceiling []int64
 	committed       []int64 // by transfer: 0 or 1
-	matched         []int64 // by observation: 0 or 1
-	// below and above are, by equation, how far the open transfers can still miss its sum.
-	below, above []int64
-	hash         int64 // of all that the future depends on
-	steps        []fated
-	trail        []saved
+	observed        []int64 // by observation: 1 once the balances have matched it
+	// aboveLowest and belowHighest are, by equation, its remaining slack. See equation.slack.
+	aboveLowest, belowHighest []int64
+
+	hash    int64 // of all the state that later moves depend on
+	undoLog []oldValue
 }
 
-type fated struct {
+// step says what became of one transfer.
+type step struct {
 	transfer int
 	fate     Fate
 }
 
-type saved struct {
-	at    *int64
-	value int64
-}
+// newExecution returns an execution at the start, before phase 0 has ended.
+func newExecution(s *search, choices []Choice) *execution {
+	m := s.model
+	items, transfers, equations := len(m.start), len(m.transfers), len(m.equations)
+	s.stepsLeft -= 8 * (transfers + items + len(m.observations))
 
-// mark is a state to roll back to.
-type mark struct {
-	trail, steps int
-	hash         int64
-}
+	x := &execution{
+		model: m, stepsLeft: &s.stepsLeft, choices: choices,
+		balance:      slices.Clone(m.start),
+		lowest:       make([]int64, items),
+		ceiling:      make([]int64, items),
+		committed:    make([]int64, transfers),
+		observed:     make([]int64, len(m.observations)),
+		aboveLowest:  make([]int64, equations),
+		belowHighest: make([]int64, equations),
+	}
 
-// The parts of a state, for its hash.
-const (
-	partPhase = iota
-	partBalance
-	partLowest
-	partCommitted
-	partMatched
-)
-
-// mix is the finaliser of SplitMix64.
-func mix(x uint64) uint64 {
-	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
-	x = (x ^ x>>27) * 0x94d049bb133111eb
-	return x ^ x>>31
-}
-
-func key(part, index int, value int64) int64 {
-	return int64(mix(mix(uint64(index+1)<<3|uint64(part)) + uint64(value)))
-}
-
-func (s *search) newExecution(choices []Choice) *execution {
-	s.left -= 8 * (len(s.transfers) + len(s.start) + len(s.observations))
-	zeros := func(n int) []int64 { return make([]int64, n) }
-	x := &execution{search: s, choices: choices, balance: slices.Clone(s.start), lowest: zeros(len(s.start)), ceiling: zeros(len(s.start)),
-		committed: zeros(len(s.transfers)), matched: zeros(len(s.observations)), below: zeros(len(s.equations)), above: zeros(len(s.equations))}
-	for i := range s.transfers {
-		if t := &s.transfers[i]; choices[i] != Commit && !t.Excused {
-			x.ceiling[t.item[0]] = max(x.ceiling[t.item[0]], t.Amount)
+	for i := range m.transfers {
+		if t := &m.transfers[i]; choices[i] != Commit && !t.excused {
+			x.ceiling[t.item[sender]] = max(x.ceiling[t.item[sender]], t.amount)
 		}
 	}
-	for i := range s.equations {
-		x.below[i], x.above[i] = s.equations[i].slack(choices)
+	for i := range m.equations {
+		x.aboveLowest[i], x.belowHighest[i] = m.equations[i].slack(choices)
 	}
 	return x
 }
 
-func (x *execution) set(at *int64, value int64) {
-	x.trail = append(x.trail, saved{at, *at})
-	*at = value
+// hasEnded reports whether all phases have ended, so that the execution is a witness.
+func (x *execution) hasEnded() bool { return int(x.phase) == len(x.model.phases) }
+
+// mayStillCommit reports whether a transfer has not committed yet, and is not chosen to be left out.
+func (x *execution) mayStillCommit(transfer int) bool {
+	return x.committed[transfer] == 0 && x.choices[transfer] != Omit
 }
 
-// put is set for a part of the hash.
-func (x *execution) put(part int, list []int64, i int, value int64) {
-	if list[i] != value {
-		x.hash ^= key(part, i, list[i]) ^ key(part, i, value)
-		x.set(&list[i], value)
-	}
+// senderHasMoney reports whether the sender of a transfer has its amount now.
+func (x *execution) senderHasMoney(transfer int) bool {
+	t := &x.model.transfers[transfer]
+	return x.balance[t.item[sender]] >= t.amount
 }
 
-func (x *execution) mark() mark { return mark{len(x.trail), len(x.steps), x.hash} }
+// commit executes a transfer that may still commit, and whose sender has the money. It returns false if an equation can
+// no longer hold.
+func (x *execution) commit(transfer int) bool {
+	t := &x.model.transfers[transfer]
+	*x.stepsLeft -= 8
 
-func (x *execution) rollBack(m mark) {
-	for _, s := range slices.Backward(x.trail[m.trail:]) {
-		*s.at = s.value
-	}
-	x.trail, x.steps, x.hash = x.trail[:m.trail], x.steps[:m.steps], m.hash
-}
-
-func (x *execution) ended() bool { return int(x.phase) == len(x.phases) }
-
-// open reports whether an active transfer may still commit.
-func (x *execution) open(i int) bool { return x.committed[i] == 0 && x.choices[i] != Omit }
-
-func (x *execution) funded(i int) bool {
-	t := &x.transfers[i]
-	return x.balance[t.item[0]] >= t.Amount
-}
-
-// commit executes a transfer that is open and funded. It returns false at a dead end.
-func (x *execution) commit(i int) bool {
-	t := &x.transfers[i]
-	x.left -= 8
-	x.steps = append(x.steps, fated{i, Committed})
-	x.put(partCommitted, x.committed, i, 1)
+	x.steps = append(x.steps, step{transfer, Committed})
+	x.setHashed(hashCommitted, x.committed, transfer, 1)
 	for side, item := range t.item {
-		x.put(partBalance, x.balance, item, x.balance[item]+t.change(side))
+		x.setHashed(hashBalance, x.balance, item, x.balance[item]+t.change(side))
 	}
-	from := t.item[0]
-	x.put(partLowest, x.lowest, from, min(x.lowest[from], x.balance[from]))
+	from := t.item[sender]
+	x.setHashed(hashLowest, x.lowest, from, min(x.lowest[from], x.balance[from]))
+
 	for _, item := range t.item {
-		x.left -= len(x.watchers[item])
-		for _, w := range x.watchers[item] {
-			if x.awaits(w.observation) {
-				x.match(w.observation)
+		*x.stepsLeft -= len(x.model.watchers[item])
+		for _, watcher := range x.model.watchers[item] {
+			if x.awaits(watcher.observation) {
+				x.observeIfMatching(watcher.observation)
 			}
 		}
 	}
-	return x.decide(i, true)
+	return x.useUpSlack(transfer, true)
 }
 
-// decide takes a transfer out of the slack of its equations, and reports whether they can still hold.
-func (x *execution) decide(i int, commits bool) bool {
-	t := &x.transfers[i]
-	for side, e := range t.equation {
-		if e < 0 || x.choices[i] != Undecided {
+// useUpSlack takes an undecided transfer out of the slack of its equations, once it is known whether it commits. It
+// reports whether these equations can still hold.
+func (x *execution) useUpSlack(transfer int, commits bool) bool {
+	if x.choices[transfer] != Undecided {
+		return true
+	}
+
+	t := &x.model.transfers[transfer]
+	for side, equation := range t.equation {
+		if equation == noEquation {
 			continue
 		}
-		slack := &x.above[e]
-		if commits == (side == 1) {
-			slack = &x.below[e]
+
+		slack := &x.belowHighest[equation]
+		if raisesSum := commits == (side == receiver); raisesSum {
+			slack = &x.aboveLowest[equation]
 		}
-		if x.set(slack, *slack-t.Amount); *slack < 0 {
+		x.set(slack, *slack-t.amount)
+		if *slack < 0 {
 			return false
 		}
 	}
@@ -146,88 +127,104 @@ func (x *execution) decide(i int, commits bool) bool {
 }
 
 // awaits reports whether an observation can be made now, and has not been made yet.
-func (x *execution) awaits(i int) bool {
-	return x.matched[i] == 0 && x.observations[i].after < int(x.phase)
+func (x *execution) awaits(observation int) bool {
+	return x.observed[observation] == 0 && x.model.observations[observation].after < int(x.phase)
 }
 
-// match marks an observation as made if it agrees with the balances. Waiting never helps.
-func (x *execution) match(i int) {
-	o := &x.observations[i]
-	for range o.cells {
-		c := &o.cells[o.mismatch]
-		x.left--
-		if off := c.value - x.balance[c.item]; off != 0 {
-			x.left -= len(c.prepared)
-			if !slices.ContainsFunc(c.prepared, func(p term) bool { return p.change == off && x.committed[p.transfer] == 0 }) {
-				return
-			}
+// observeIfMatching marks an observation as made if all its balances match now. Making it later would never help.
+func (x *execution) observeIfMatching(observation int) {
+	o := &x.model.observations[observation]
+	for range o.balances {
+		if !x.matches(&o.balances[o.lastMismatch]) {
+			return
 		}
-		o.mismatch = (o.mismatch + 1) % len(o.cells)
+		o.lastMismatch = (o.lastMismatch + 1) % len(o.balances)
 	}
-	x.put(partMatched, x.matched, i, 1)
+	x.setHashed(hashObserved, x.observed, observation, 1)
 }
 
-// endPhase goes on to the next phase. It returns false if a transfer would be left out without a reason,
-// or an observation was not made in time.
+// matches reports whether an item has an observed balance now, if need be with one transfer that is only prepared.
+func (x *execution) matches(observed *observedBalance) bool {
+	*x.stepsLeft--
+	difference := observed.value - x.balance[observed.item]
+	if difference == 0 {
+		return true
+	}
+
+	*x.stepsLeft -= len(observed.prepared)
+	return slices.ContainsFunc(observed.prepared, func(prepared term) bool {
+		return prepared.change == difference && x.committed[prepared.transfer] == 0
+	})
+}
+
+// endPhase goes on to the next phase. It returns false if a transfer would be left out without a reason, or an
+// observation was not made in time.
 func (x *execution) endPhase() bool {
-	p := &x.phases[x.phase]
-	losers, ok := x.retire(p)
+	m := x.model
+	ending := &m.phases[x.phase]
+
+	lockedOut, ok := x.leaveOutTheRest(ending)
 	if !ok {
 		return false
 	}
-	for _, i := range p.opening {
-		x.match(i)
+
+	for _, observation := range ending.opening {
+		x.observeIfMatching(observation)
 	}
-	if slices.ContainsFunc(p.closing, func(i int) bool { return x.matched[i] == 0 }) || !x.canLose(p, losers) {
+	wasMissed := func(observation int) bool { return x.observed[observation] == 0 }
+	if slices.ContainsFunc(ending.closing, wasMissed) || !x.canAllBeLockedOut(ending, lockedOut) {
 		return false
 	}
-	for _, i := range p.active {
-		x.put(partLowest, x.lowest, x.transfers[i].item[0], 0)
+
+	for _, transfer := range ending.active {
+		x.setHashed(hashLowest, x.lowest, m.transfers[transfer].item[sender], 0)
 	}
-	x.hash ^= key(partPhase, 0, x.phase)
-	if x.set(&x.phase, x.phase+1); !x.ended() {
-		for _, i := range x.phases[x.phase].active {
-			from := x.transfers[i].item[0]
-			x.put(partLowest, x.lowest, from, min(x.balance[from], x.ceiling[from]))
-		}
+	x.hash ^= hashOf(hashPhase, 0, x.phase)
+	x.set(&x.phase, x.phase+1)
+	if x.hasEnded() {
+		return true
+	}
+
+	for _, transfer := range m.phases[x.phase].active {
+		from := m.transfers[transfer].item[sender]
+		x.setHashed(hashLowest, x.lowest, from, min(x.balance[from], x.ceiling[from]))
 	}
 	return true
 }
 
-// retire gives each transfer that ends with the phase its fate. losers have no reason but a lock.
-func (x *execution) retire(p *phase) (losers []int, ok bool) {
-	for _, i := range p.active {
-		t, fate := &x.transfers[i], Locked
-		x.left--
-		switch {
-		case t.Last > int(x.phase):
+// leaveOutTheRest gives a reason to each transfer that has not committed, and cannot commit after this phase. lockedOut
+// are the transfers that only a lock can excuse. ok is false if a transfer has no reason, or must commit.
+func (x *execution) leaveOutTheRest(ending *phase) (lockedOut []int, ok bool) {
+	for _, transfer := range ending.active {
+		t := &x.model.transfers[transfer]
+		*x.stepsLeft--
+		if t.last > int(x.phase) {
 			continue
-		case x.committed[i] == 1:
-			if !t.doubted { // from now on only the balances matter
-				x.hash ^= key(partCommitted, i, 0) ^ key(partCommitted, i, 1)
+		}
+
+		if x.committed[transfer] == 1 {
+			if !t.mayShowAsPrepared { // from now on only the balances matter, so take the commit out of the hash
+				x.hash ^= hashOf(hashCommitted, transfer, 0) ^ hashOf(hashCommitted, transfer, 1)
 			}
 			continue
-		case x.choices[i] == Commit || !x.decide(i, false):
+		}
+		if x.choices[transfer] == Commit || !x.useUpSlack(transfer, false) {
 			return nil, false
-		case t.Excused:
-			fate = Excused
-		case x.lowest[t.item[0]] < t.Amount:
-			fate = NoMoney
-		case t.Lockable:
-			losers = append(losers, i)
+		}
+
+		var reason Fate
+		switch {
+		case t.excused:
+			reason = Excused
+		case x.lowest[t.item[sender]] < t.amount:
+			reason = NoMoney
+		case t.lockable:
+			reason = Locked
+			lockedOut = append(lockedOut, transfer)
 		default:
 			return nil, false
 		}
-		x.steps = append(x.steps, fated{i, fate})
+		x.steps = append(x.steps, step{transfer, reason})
 	}
-	return losers, true
-}
-
-// accept makes an execution that has ended the witness of the search.
-func (x *execution) accept() Verdict {
-	x.witness = make([]Step, len(x.steps))
-	for i, s := range x.steps {
-		x.witness[i] = Step{x.source.Transfers[s.transfer], s.fate}
-	}
-	return Found
+	return lockedOut, true
 }

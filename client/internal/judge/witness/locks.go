@@ -1,38 +1,56 @@
 package witness
 
-import "slices"
+import (
+	"slices"
+)
 
-// canLose reports whether each of the losers, ascending, can have found an item locked by another transfer
-// of the phase.
+// canAllBeLockedOut reports whether each of some transfers can have found one of its items locked by another transfer
+// of a phase. lockedOut must be ascending.
 //
-// A transfer that is no loser can have held both its items. A loser within a cluster held none, since it
-// takes both locks at once. A loser between clusters can have held one item while it lost the other. Such
-// losers are edges between items, and all items of a connected component can have been held if one of them
-// was held by a winner, or if the component has a cycle, which is a deadlock.
-func (x *execution) canLose(p *phase, losers []int) bool {
-	if len(losers) == 0 {
+// A transfer that is not locked out can have held both its items. One that is locked out within a cluster has held
+// none, because it takes both locks at once. One that is locked out between clusters can have held one item while it
+// waited for the other.
+//
+// So treat the last kind as edges between items. All items of a connected component can have been held if one of them
+// was held by a transfer that is not locked out. They can also have been held if the component has a cycle, which is a
+// deadlock.
+func (x *execution) canAllBeLockedOut(p *phase, lockedOut []int) bool {
+	if len(lockedOut) == 0 {
 		return true
 	}
-	x.left -= len(x.start) + 4*len(p.active)
-	components := newDisjointSets(len(x.start))
-	var roots []int
-	for _, i := range p.sent {
-		t := &x.transfers[i]
-		if _, lost := slices.BinarySearch(losers, i); !lost || t.Cross && !components.union(t.item[0], t.item[1]) {
-			roots = append(roots, t.item[:]...)
+	m := x.model
+	*x.stepsLeft -= len(m.start) + 4*len(p.active)
+
+	components := newDisjointSets(len(m.start))
+	var heldItems []int
+	for _, transfer := range p.sent {
+		t := &m.transfers[transfer]
+		_, isLockedOut := slices.BinarySearch(lockedOut, transfer)
+
+		closesCycle := false
+		if isLockedOut && t.cross {
+			closesCycle = !components.union(t.item[sender], t.item[receiver])
+		}
+		if !isLockedOut || closesCycle {
+			heldItems = append(heldItems, t.item[:]...)
 		}
 	}
-	for _, i := range p.active {
-		if x.committed[i] == 1 { // perhaps by a retry
-			roots = append(roots, x.transfers[i].item[:]...)
+	for _, transfer := range p.active {
+		if x.committed[transfer] == 1 { // it may have been sent in an earlier phase
+			heldItems = append(heldItems, m.transfers[transfer].item[:]...)
 		}
 	}
-	held := make([]bool, len(x.start))
-	for _, item := range roots {
-		held[components.find(item)] = true
+
+	isHeld := make([]bool, len(m.start)) // by the root of a component
+	for _, item := range heldItems {
+		isHeld[components.find(item)] = true
 	}
-	return !slices.ContainsFunc(losers, func(i int) bool {
-		t := &x.transfers[i]
-		return !held[components.find(t.item[0])] && !held[components.find(t.item[1])]
-	})
+
+	for _, transfer := range lockedOut {
+		items := m.transfers[transfer].item
+		if !isHeld[components.find(items[sender])] && !isHeld[components.find(items[receiver])] {
+			return false
+		}
+	}
+	return true
 }

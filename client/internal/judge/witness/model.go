@@ -7,173 +7,259 @@ import (
 	"slices"
 )
 
-// model is a problem with items and phases numbered densely.
+// model is a problem in the form that the strategies work on. Items, phases, transfers, observations and equations are
+// all numbered from 0 without gaps, and refer to each other by these numbers.
 type model struct {
-	source       *Problem
+	problem      *Problem
 	start        []int64 // by item
 	transfers    []transfer
 	observations []observation
 	phases       []phase
 	watchers     [][]watcher // by item
 	equations    []equation
-	// contradiction: an observation is impossible whatever commits.
-	contradiction bool
+	// contradictory is true if an observation or an answer is impossible, whichever transfers commit.
+	contradictory bool
 }
 
-// transfer is a Transfer with dense phases. Its pairs are for sender and receiver.
+// The two sides of a transfer, as positions in its pairs.
+const (
+	sender   = 0
+	receiver = 1
+)
+
+// noEquation says that no equation has one side of a transfer, because that item was not observed.
+const noEquation = -1
+
+// transfer is a Transfer of the problem, with the model's numbers for its items and phases.
 type transfer struct {
-	Transfer
-	item     [2]int
-	equation [2]int // -1: that side was not observed
-	// doubted: an observation may show it prepared, also after its phase.
-	doubted bool
+	item     [2]int // by side
+	equation [2]int // by side
+	amount   int64
+
+	phase, first, last       int
+	known                    Choice
+	excused, lockable, cross bool
+	// mayShowAsPrepared is true if an observation may include it as prepared, even after its last phase.
+	mayShowAsPrepared bool
 }
 
-// change returns what a transfer adds to the balance of one side.
-func (t *transfer) change(side int) int64 { return t.Amount * int64(2*side-1) }
+// change returns what a transfer adds to the balance of one side: minus its amount for the sender.
+func (t *transfer) change(side int) int64 { return t.amount * int64(2*side-1) }
 
-type observation struct {
-	after, until int
-	cells        []cell
-	mismatch     int // the cell that differed last, which is tried first
-}
+// needsLackOfMoney reports whether a transfer can be left out only if its sender has too little money.
+func (t *transfer) needsLackOfMoney() bool { return !t.excused && !t.lockable }
 
-// cell is an observed balance, and the transfers that may be prepared in it.
-type cell struct {
-	item     int
-	value    int64
-	prepared []term
-}
-
-// watcher is an observation of an item that can be made within a phase.
-type watcher struct {
-	observation int
-	value       int64
-}
-
-type phase struct {
-	active, sent     []int // transfers
-	opening, closing []int // observations
-}
-
-// equation says by how much the committed ones of some transfers change an item.
-type equation struct {
-	terms []term
-	sum   int64
-}
-
+// term is what one transfer does to one item.
 type term struct {
 	transfer int
 	change   int64
 }
 
-// checkpoint is the balance of an item at the end of a phase.
+// side returns whether the item of a term is the sender or the receiver of the transfer.
+func (t term) side() int {
+	if t.change < 0 {
+		return sender
+	}
+	return receiver
+}
+
+// observation is an Observation of the problem, with the model's numbers for its items and phases.
+type observation struct {
+	after, until int
+	balances     []observedBalance
+	// lastMismatch is the position of the balance that differed last. It is compared first the next time.
+	lastMismatch int
+}
+
+// observedBalance is one balance of an observation.
+type observedBalance struct {
+	item  int
+	value int64
+	// prepared are the transfers of which one may be in the value without having committed.
+	prepared []term
+}
+
+// watcher is an observation of an item that can be made in the middle of a phase, with the value that it waits for.
+type watcher struct {
+	observation int
+	value       int64
+}
+
+// phase lists what concerns one phase.
+type phase struct {
+	sent    []int // the transfers that were sent in it
+	active  []int // the transfers that can commit in it
+	opening []int // the observations that can be made from its end on
+	closing []int // the observations that must have been made by its end
+}
+
+// equation says that the committed ones among some transfers change an item by exactly sum. If an item goes from 10 to
+// 7, and its terms are -3, -5 and +2, then either only the first commits, or the other two.
+type equation struct {
+	terms []term
+	sum   int64
+}
+
+// checkpoint is the exact balance of an item at the end of a phase.
 type checkpoint struct {
 	phase int
 	value int64
 }
 
-func newModel(p *Problem) *model {
-	items, times := p.Items(), p.times()
-	index, rank := positions(items), positions(times)
-	m := &model{source: p, phases: make([]phase, len(times)), watchers: make([][]watcher, len(items))}
-	var money int64
+// modelBuilder has what is needed only while a model is built.
+type modelBuilder struct {
+	model       *model
+	itemNumber  map[int64]int
+	phaseNumber map[int]int
+	money       int64          // the sum of all balances at the start
+	terms       [][]term       // by item
+	checkpoints [][]checkpoint // by item
+}
+
+// newModel numbers the parts of a problem, and derives its equations.
+func newModel(problem *Problem) *model {
+	items, phases := problem.Items(), namedPhases(problem)
+	m := &model{
+		problem:   problem,
+		transfers: make([]transfer, 0, len(problem.Transfers)),
+		phases:    make([]phase, len(phases)),
+		watchers:  make([][]watcher, len(items)),
+	}
+	builder := &modelBuilder{
+		model: m, itemNumber: positionsIn(items), phaseNumber: positionsIn(phases),
+		terms: make([][]term, len(items)), checkpoints: make([][]checkpoint, len(items)),
+	}
+
 	for _, item := range items {
-		m.start = append(m.start, p.Start(item))
-		money += min(max(p.Start(item), 0), math.MaxInt64-money)
+		start := problem.Start(item)
+		m.start = append(m.start, start)
+		builder.money += min(max(start, 0), math.MaxInt64-builder.money) // without overflow
 	}
-	terms := make([][]term, len(items))
-	m.transfers = make([]transfer, len(p.Transfers))
-	for i, given := range p.Transfers {
-		t := &m.transfers[i]
-		*t = transfer{Transfer: given, item: [2]int{index[given.From], index[given.To]}, equation: [2]int{-1, -1}}
-		t.Phase, t.First, t.Last = rank[t.Phase], rank[t.First], rank[t.Last]
-		if t.Amount > money { // keeps huge amounts out of all sums
-			m.contradiction = m.contradiction || t.Known == Commit
-			t.Known = Omit
-		}
-		m.phases[t.Phase].sent = append(m.phases[t.Phase].sent, i)
-		for k := t.First; k <= t.Last; k++ {
-			m.phases[k].active = append(m.phases[k].active, i)
-		}
-		for side, item := range t.item {
-			terms[item] = append(terms[item], term{i, t.change(side)})
-		}
+	for i := range problem.Transfers {
+		builder.addTransfer(&problem.Transfers[i])
 	}
-	checkpoints := make([][]checkpoint, len(items))
-	for i, given := range p.Observations {
-		o := observation{after: rank[given.After], until: rank[given.Until]}
-		for _, b := range given.Balances {
-			c := cell{item: index[b.Item], value: b.Value}
-			if given.InDoubt {
-				c.prepared = m.prepared(terms[c.item], o.until)
-			}
-			m.contradiction = m.contradiction || c.value < min(m.start[c.item], 0) || c.value > money && c.prepared == nil
-			if o.after < o.until {
-				m.watchers[c.item] = append(m.watchers[c.item], watcher{i, c.value})
-			} else if c.prepared == nil {
-				checkpoints[c.item] = append(checkpoints[c.item], checkpoint{o.until, c.value})
-			}
-			o.cells = append(o.cells, c)
-		}
-		m.observations = append(m.observations, o)
-		m.phases[o.after].opening = append(m.phases[o.after].opening, i)
-		m.phases[o.until].closing = append(m.phases[o.until].closing, i)
+	for i := range problem.Observations {
+		builder.addObservation(&problem.Observations[i])
 	}
 	for item := range items {
-		m.equate(item, terms[item], checkpoints[item])
+		builder.addEquations(item)
 	}
 	return m
 }
 
-// times returns the phases that a problem names, ascending from 0.
-func (p *Problem) times() []int {
+// namedPhases returns phase 0 and all phases that a problem names, ascending.
+func namedPhases(problem *Problem) []int {
 	named := map[int]bool{0: true}
-	for i := range p.Transfers {
-		t := &p.Transfers[i]
-		named[t.Phase], named[t.First], named[t.Last] = true, true, true
+	for i := range problem.Transfers {
+		transfer := &problem.Transfers[i]
+		named[transfer.Phase] = true
+		named[transfer.First] = true
+		named[transfer.Last] = true
 	}
-	for _, o := range p.Observations {
-		named[o.After], named[o.Until] = true, true
+	for _, observation := range problem.Observations {
+		named[observation.After] = true
+		named[observation.Until] = true
 	}
 	return slices.Sorted(maps.Keys(named))
 }
 
-func (x term) side() int {
-	if x.change < 0 {
-		return 0
+// addTransfer appends a transfer to the model, and enters it in its phases and in the terms of its items.
+func (b *modelBuilder) addTransfer(given *Transfer) {
+	m := b.model
+	number := len(m.transfers)
+	t := transfer{
+		item:     [2]int{b.itemNumber[given.From], b.itemNumber[given.To]},
+		equation: [2]int{noEquation, noEquation},
+		amount:   given.Amount,
+		phase:    b.phaseNumber[given.Phase], first: b.phaseNumber[given.First], last: b.phaseNumber[given.Last],
+		known: given.Known, excused: given.Excused, lockable: given.Lockable, cross: given.Cross,
 	}
-	return 1
+
+	// A transfer of more than all the money cannot commit. Saying so keeps huge amounts out of all sums.
+	if t.amount > b.money {
+		m.contradictory = m.contradictory || t.known == Commit
+		t.known = Omit
+	}
+	m.transfers = append(m.transfers, t)
+
+	m.phases[t.phase].sent = append(m.phases[t.phase].sent, number)
+	for phase := t.first; phase <= t.last; phase++ {
+		m.phases[phase].active = append(m.phases[phase].active, number)
+	}
+	for side, item := range t.item {
+		b.terms[item] = append(b.terms[item], term{number, t.change(side)})
+	}
 }
 
-// prepared returns the terms of an item whose transfers can have been prepared by a phase.
-func (m *model) prepared(terms []term, until int) (list []term) {
-	for _, x := range terms {
-		if t := &m.transfers[x.transfer]; t.Prepares[x.side()] && t.Phase <= until {
-			t.doubted, list = true, append(list, x)
+// addObservation appends an observation to the model. All transfers must have been added.
+func (b *modelBuilder) addObservation(given *Observation) {
+	m := b.model
+	number := len(m.observations)
+	o := observation{after: b.phaseNumber[given.After], until: b.phaseNumber[given.Until]}
+
+	for _, balance := range given.Balances {
+		item := b.itemNumber[balance.Item]
+		observed := observedBalance{item: item, value: balance.Value}
+		if given.InDoubt {
+			observed.prepared = b.markPossiblyPrepared(item, o.until)
+		}
+		o.balances = append(o.balances, observed)
+
+		isExact := observed.prepared == nil
+		isOverdrawn := observed.value < min(m.start[item], 0)
+		exceedsAllMoney := isExact && observed.value > b.money
+		m.contradictory = m.contradictory || isOverdrawn || exceedsAllMoney
+
+		if o.after < o.until {
+			m.watchers[item] = append(m.watchers[item], watcher{number, observed.value})
+		} else if isExact {
+			b.checkpoints[item] = append(b.checkpoints[item], checkpoint{o.until, observed.value})
 		}
 	}
-	return list
+
+	m.observations = append(m.observations, o)
+	m.phases[o.after].opening = append(m.phases[o.after].opening, number)
+	m.phases[o.until].closing = append(m.phases[o.until].closing, number)
 }
 
-// equate adds an equation for each interval between the checkpoints of an item. A checkpoint is passed
-// over if a transfer may commit on either side of it.
-func (m *model) equate(item int, terms []term, points []checkpoint) {
-	slices.SortStableFunc(points, func(a, b checkpoint) int { return cmp.Compare(a.phase, b.phase) })
-	from := checkpoint{0, m.start[item]}
-	for _, to := range slices.Compact(points) {
-		e, straddled := equation{sum: to.value - from.value}, false
-		for _, x := range terms {
-			if t := &m.transfers[x.transfer]; t.Known != Omit && t.First > from.phase && t.First <= to.phase {
-				e.terms, straddled = append(e.terms, x), straddled || t.Last > to.phase
+// markPossiblyPrepared returns the terms of an item whose transfers can have been prepared by the end of a phase. It
+// also marks these transfers.
+func (b *modelBuilder) markPossiblyPrepared(item, phase int) (prepared []term) {
+	for _, term := range b.terms[item] {
+		transfer := &b.model.transfers[term.transfer]
+		canPrepare := b.model.problem.Transfers[term.transfer].Prepares[term.side()]
+		if canPrepare && transfer.phase <= phase {
+			transfer.mayShowAsPrepared = true
+			prepared = append(prepared, term)
+		}
+	}
+	return prepared
+}
+
+// addEquations adds an equation for each interval between two checkpoints of an item. It skips a checkpoint if a
+// transfer may commit either before it or after it.
+func (b *modelBuilder) addEquations(item int) {
+	m, checkpoints := b.model, b.checkpoints[item]
+	slices.SortStableFunc(checkpoints, func(a, b checkpoint) int { return cmp.Compare(a.phase, b.phase) })
+
+	from := checkpoint{phase: 0, value: m.start[item]}
+	for _, to := range slices.Compact(checkpoints) {
+		e := equation{sum: to.value - from.value}
+		mayCommitLater := false
+		for _, term := range b.terms[item] {
+			if t := &m.transfers[term.transfer]; t.known != Omit && from.phase < t.first && t.first <= to.phase {
+				e.terms = append(e.terms, term)
+				mayCommitLater = mayCommitLater || t.last > to.phase
 			}
 		}
-		if straddled {
+		if mayCommitLater {
 			continue
 		}
-		for _, x := range e.terms {
-			m.transfers[x.transfer].equation[x.side()] = len(m.equations)
+
+		for _, term := range e.terms {
+			m.transfers[term.transfer].equation[term.side()] = len(m.equations)
 		}
-		m.equations, from = append(m.equations, e), to
+		m.equations = append(m.equations, e)
+		from = to
 	}
 }

@@ -5,143 +5,194 @@ import (
 	"slices"
 )
 
-// inFileOrder tries the one execution that takes the transfers as they were written, in linear time. A
-// transfer without money is left out or, with wait, takes effect as soon as its sender has received enough.
-func (s *search) inFileOrder(choices []Choice, wait bool) bool {
-	x := s.newExecution(choices)
-	for !x.ended() {
-		var waiting map[int][]int // by sender
-		stack := slices.Clone(s.phases[x.phase].active)
-		slices.Reverse(stack)
-		for len(stack) > 0 {
-			i := stack[len(stack)-1]
-			stack = stack[:len(stack)-1]
-			from, to := s.transfers[i].item[0], s.transfers[i].item[1]
-			switch s.left -= 4; {
-			case s.left < 0:
-				return false
-			case !x.open(i):
-			case x.funded(i):
-				if !x.commit(i) {
-					return false
-				}
-				slices.Reverse(waiting[to])
-				stack = append(stack, waiting[to]...)
-				delete(waiting, to)
-			case wait && waiting == nil:
-				waiting = map[int][]int{from: {i}}
-			case wait:
-				waiting[from] = append(waiting[from], i)
-			}
-		}
-		if !x.endPhase() {
+// The strategies of this file look for the order in which the transfers commit.
+
+// findOrder searches for an execution that follows some choices. It tries the order of the file, and then all orders
+// with at most maxSteps. It may fill in further choices.
+func findOrder(s *search, choices []Choice, maxSteps int) Verdict {
+	s.stepsLeft -= 8 + len(choices)
+	if !deduceFromMoney(s.model, choices) {
+		return Refuted
+	}
+	if tryFileOrder(s, choices, true) {
+		return Found
+	}
+	return s.runWithin(maxSteps, func() Verdict { return searchAllOrders(s, choices) })
+}
+
+// tryFileOrder reports whether the execution that takes the transfers as they were written is a witness. A transfer
+// whose sender lacks the money is left out. With waitForMoney, it commits as soon as its sender has received enough.
+func tryFileOrder(s *search, choices []Choice, waitForMoney bool) bool {
+	x := newExecution(s, choices)
+	for !x.hasEnded() {
+		if !commitInFileOrder(s, x, waitForMoney) || !x.endPhase() {
 			return false
 		}
 	}
-	return x.accept() == Found
+	return s.accept(x) == Found
 }
 
-// orderSearch is a depth-first search through all executions with some choices.
+// commitInFileOrder commits the transfers of an execution's present phase in their order. It returns false at a dead
+// end, or if the steps run out.
+func commitInFileOrder(s *search, x *execution, waitForMoney bool) bool {
+	waiting := map[int][]int{} // by sender
+	stack := slices.Clone(s.model.phases[x.phase].active)
+	slices.Reverse(stack)
+
+	for len(stack) > 0 {
+		transfer := stack[len(stack)-1]
+		stack = stack[:len(stack)-1]
+		from, to := s.model.transfers[transfer].item[sender], s.model.transfers[transfer].item[receiver]
+		s.stepsLeft -= 4
+
+		switch {
+		case s.stepsLeft < 0:
+			return false
+		case !x.mayStillCommit(transfer):
+		case x.senderHasMoney(transfer):
+			if !x.commit(transfer) {
+				return false
+			}
+			// The transfers that wait for the receiver's money come next.
+			slices.Reverse(waiting[to])
+			stack = append(stack, waiting[to]...)
+			delete(waiting, to)
+		case waitForMoney:
+			waiting[from] = append(waiting[from], transfer)
+		}
+	}
+	return true
+}
+
+// orderSearch is a depth-first search through all executions that follow some choices.
 type orderSearch struct {
-	*execution
-	visited map[int64]bool
-	// needs has, by item, the transfers that are left out and have no reason but its lack of money.
-	needs [][]int
+	search    *search
+	execution *execution
+	visited   map[int64]bool // the hashes of the states that were searched
+	// needLackOfMoney has, by sender, the omitted transfers that only a lack of money can excuse.
+	needLackOfMoney [][]int
 }
 
-// anyOrder searches all executions with these choices.
-func (s *search) anyOrder(choices []Choice) Verdict {
-	o := &orderSearch{execution: s.newExecution(choices), visited: map[int64]bool{}, needs: make([][]int, len(s.start))}
-	for i := range s.transfers {
-		if t := &s.transfers[i]; choices[i] == Omit && !t.Excused && !t.Lockable {
-			o.needs[t.item[0]] = append(o.needs[t.item[0]], i)
+// searchAllOrders searches all executions that follow some choices.
+func searchAllOrders(s *search, choices []Choice) Verdict {
+	o := &orderSearch{
+		search: s, execution: newExecution(s, choices),
+		visited: map[int64]bool{}, needLackOfMoney: make([][]int, len(s.model.start)),
+	}
+	for i := range s.model.transfers {
+		if t := &s.model.transfers[i]; choices[i] == Omit && t.needsLackOfMoney() {
+			o.needLackOfMoney[t.item[sender]] = append(o.needLackOfMoney[t.item[sender]], i)
 		}
 	}
 	return o.extend()
 }
 
+// extend searches all ways to continue the execution: with each transfer that can commit, and with the end of the
+// phase.
 func (o *orderSearch) extend() Verdict {
-	switch o.left -= 8; {
-	case o.ended():
-		return o.accept()
-	case o.left < 0:
+	s, x := o.search, o.execution
+	s.stepsLeft -= 8
+
+	switch {
+	case x.hasEnded():
+		return s.accept(x)
+	case s.stepsLeft < 0:
 		return Exhausted
-	case o.visited[o.hash]:
+	case o.visited[x.hash]:
 		return Refuted
 	}
-	o.visited[o.hash] = true
-	here := o.mark()
-	for moves := o.moves(); len(moves) > 0; moves = moves[1:] {
-		best := 0 // mostly only the first move is taken, so sorting would be wasted
-		for k := range moves {
-			if moves[k].score > moves[best].score {
-				best = k
+	o.visited[x.hash] = true
+
+	here := x.savepoint()
+	for candidates := o.candidates(); len(candidates) > 0; candidates = candidates[1:] {
+		moveBestToFront(candidates)
+		if x.commit(candidates[0].transfer) {
+			if verdict := o.extend(); verdict != Refuted {
+				return verdict
 			}
 		}
-		moves[0], moves[best] = moves[best], moves[0]
-		if o.commit(moves[0].transfer) {
-			if v := o.extend(); v != Refuted {
-				return v
-			}
-		}
-		o.rollBack(here)
+		x.rollBack(here)
 	}
-	if !o.endPhase() {
+
+	if !x.endPhase() {
 		return Refuted
 	}
 	return o.extend()
 }
 
-type move struct {
+// candidate is a transfer that can commit next. One with a higher score is tried earlier.
+type candidate struct {
 	transfer int
 	score    int64
 }
 
-// moves returns the transfers that can commit now. Large amounts come first, since they are hardest to fund
-// at the end, unless a move brings a balance to where something needs it.
-func (o *orderSearch) moves() (moves []move) {
-	active := o.phases[o.phase].active
-	o.left -= len(active) / 4
-	for _, i := range active {
-		if !o.open(i) || !o.funded(i) {
-			continue
+// moveBestToFront swaps the candidate with the highest score to the front. Mostly only that one is tried, so sorting
+// all would be wasted.
+func moveBestToFront(candidates []candidate) {
+	best := 0
+	for i := range candidates {
+		if candidates[i].score > candidates[best].score {
+			best = i
 		}
-		t := &o.transfers[i]
-		score := t.Amount*4 + int64(o.random.Uint64N(uint64(t.Amount)*4+1))
-		for side, item := range t.item {
-			score += o.progress(item, o.balance[item]+t.change(side)) * t.Amount * 8
-		}
-		moves = append(moves, move{i, score})
 	}
-	return moves
+	candidates[0], candidates[best] = candidates[best], candidates[0]
 }
 
-// progress rates a new balance of an item by the nearest one that is still needed: to make an observation,
-// or to refuse a transfer.
-func (o *orderSearch) progress(item int, next int64) int64 {
-	const reached, none = 16, math.MaxInt64
-	now := o.balance[item]
-	var before, after int64 = none, none
-	o.left -= 1 + (len(o.needs[item])+len(o.watchers[item]))/4
-	for _, i := range o.needs[item] {
-		if t := &o.transfers[i]; t.Phase == int(o.phase) && o.lowest[item] >= t.Amount {
-			before, after = min(before, now-t.Amount+1), min(after, max(next-t.Amount+1, 0))
+// candidates returns the transfers that can commit now. Large amounts score high, because they are hardest to fund at
+// the end. So do transfers that bring a balance closer to a value that is still needed.
+func (o *orderSearch) candidates() (candidates []candidate) {
+	s, x := o.search, o.execution
+	active := s.model.phases[x.phase].active
+	s.stepsLeft -= len(active) / 4
+
+	for _, transfer := range active {
+		if !x.mayStillCommit(transfer) || !x.senderHasMoney(transfer) {
+			continue
+		}
+
+		t := &s.model.transfers[transfer]
+		noise := int64(s.random.Uint64N(uint64(t.amount)*4 + 1))
+		score := t.amount*4 + noise
+		for side, item := range t.item {
+			score += o.rateBalance(item, x.balance[item]+t.change(side)) * t.amount * 8
+		}
+		candidates = append(candidates, candidate{transfer, score})
+	}
+	return candidates
+}
+
+// rateBalance rates a new balance of an item by its distance from the nearest balance that is still needed, either to
+// make an observation or to refuse a transfer. The rating is 16 for a hit, 1 for coming closer, -2 otherwise, and 0 if
+// none is needed.
+func (o *orderSearch) rateBalance(item int, next int64) int64 {
+	s, x := o.search, o.execution
+	s.stepsLeft -= 1 + (len(o.needLackOfMoney[item])+len(s.model.watchers[item]))/4
+
+	const nothingNeeded = math.MaxInt64
+	now := x.balance[item]
+	var distanceNow, distanceNext int64 = nothingNeeded, nothingNeeded
+
+	for _, transfer := range o.needLackOfMoney[item] {
+		t := &s.model.transfers[transfer]
+		if stillLacksReason := t.phase == int(x.phase) && x.lowest[item] >= t.amount; stillLacksReason {
+			distanceNow = min(distanceNow, now-t.amount+1)
+			distanceNext = min(distanceNext, max(next-t.amount+1, 0))
 		}
 	}
-	for _, w := range o.watchers[item] {
-		if o.awaits(w.observation) {
-			before, after = min(before, abs(now-w.value)), min(after, abs(next-w.value))
+	for _, watcher := range s.model.watchers[item] {
+		if x.awaits(watcher.observation) {
+			distanceNow = min(distanceNow, abs(now-watcher.value))
+			distanceNext = min(distanceNext, abs(next-watcher.value))
 		}
 	}
+
 	switch {
-	case before == none:
+	case distanceNow == nothingNeeded:
 		return 0
-	case after == 0:
-		return reached
-	case after < before:
+	case distanceNext == 0:
+		return 16
+	case distanceNext < distanceNow:
 		return 1
 	}
 	return -2
 }
-
-func abs(v int64) int64 { return max(v, -v) }

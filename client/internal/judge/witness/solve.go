@@ -5,152 +5,167 @@ import (
 	"slices"
 )
 
-// search is the state of Solve for one model.
+const (
+	// linearSteps are granted for each transfer and each balance besides the budget, so that the likely executions of a
+	// large set are always tried.
+	linearSteps = 500
+	// firstRoundSteps is the unit of steps that the strategies get in the first round. It grows fourfold in each round.
+	firstRoundSteps = 20_000
+)
+
+// Solve searches for a witness of a problem, and subtracts the steps that it took from the budget. The witness has
+// every transfer once, and the committed ones in their order.
+//
+// It first tries what takes only linear time. Then several strategies take turns, with more steps in each round.
+func Solve(problem *Problem, budget *int) (Verdict, []Step) {
+	main := newSolver(problem)
+	verdict := main.tryLinear()
+	if verdict != Exhausted {
+		return verdict, main.search.witness
+	}
+
+	// Mostly, a node that lags has all that it can have. That guess gives more equations, so it is searched alongside.
+	// If the guess is refuted, that proves nothing.
+	var guess *solver
+	guessVerdict := Refuted
+	if slices.ContainsFunc(problem.Observations, func(o Observation) bool { return o.InDoubt }) {
+		guess = newSolver(withoutLag(problem))
+		guessVerdict = guess.tryLinear()
+	}
+
+	for steps := firstRoundSteps; verdict == Exhausted && guessVerdict != Found && *budget > 0; steps *= 4 {
+		if guessVerdict == Exhausted {
+			guessVerdict = guess.runRound(steps, budget)
+		}
+		if guessVerdict != Found {
+			verdict = main.runRound(steps, budget)
+		}
+	}
+
+	if guessVerdict == Found {
+		return Found, guess.search.witness
+	}
+	return verdict, main.search.witness
+}
+
+// withoutLag returns a copy of a problem in which each node that may lag is at the last moment that it can have
+// reached.
+func withoutLag(problem *Problem) *Problem {
+	problem = problem.Clone()
+	for i := range problem.Observations {
+		if observation := &problem.Observations[i]; observation.InDoubt {
+			observation.After = observation.Until
+			observation.InDoubt = false
+		}
+	}
+	return problem
+}
+
+// search is what all strategies for one problem share.
 type search struct {
-	*model
-	left     int        // steps
-	random   *rand.Rand // with a fixed seed
-	choices  []Choice   // that all witnesses share
-	witness  []Step
+	model     *model
+	stepsLeft int
+	random    *rand.Rand // with a fixed seed
+	witness   []Step     // once a strategy has found one
+}
+
+// accept makes an execution that has passed all phases the witness of the search.
+func (s *search) accept(x *execution) Verdict {
+	s.witness = make([]Step, len(x.steps))
+	for i, step := range x.steps {
+		s.witness[i] = Step{s.model.problem.Transfers[step.transfer], step.fate}
+	}
+	return Found
+}
+
+// runWithin runs a strategy with at most some of the steps that are left.
+func (s *search) runWithin(steps int, strategy func() Verdict) Verdict {
+	withheld := max(s.stepsLeft-steps, 0)
+	s.stepsLeft -= withheld
+	verdict := strategy()
+	s.stepsLeft += withheld
+	return verdict
+}
+
+// solver runs the strategies for one problem, and keeps what they need from round to round.
+type solver struct {
+	search   *search
+	choices  []Choice // by transfer: what holds in every witness
 	annealer *annealer
 }
 
-const (
-	// linearSteps are granted for each transfer and balance beside the budget, so that the likely executions
-	// of a large set are always tried.
-	linearSteps = 500
-	// firstRound is the budget of each strategy at first. It grows fourfold from round to round.
-	firstRound = 20_000
-)
-
-// Solve searches for a witness, and subtracts the steps that it took from the budget. A witness has every
-// transfer once, the committed ones in their order.
-func Solve(p *Problem, budget *int) (Verdict, []Step) {
-	s, verdict := begin(p)
-	if verdict != Exhausted {
-		return verdict, s.witness
+func newSolver(problem *Problem) *solver {
+	s := &solver{search: &search{model: newModel(problem), random: rand.New(rand.NewPCG(1, 1))}}
+	for i := range s.search.model.transfers {
+		s.choices = append(s.choices, s.search.model.transfers[i].known)
 	}
-	// Mostly a node that lags has all that it can have. That guess gives equations to search by.
-	var guess *search
-	guessed := Refuted
-	if exact := withoutLag(p); exact != nil {
-		guess, guessed = begin(exact)
-	}
-	for steps := firstRound; verdict == Exhausted && guessed != Found && *budget > 0; steps *= 4 {
-		if guessed == Exhausted {
-			guessed = guess.round(steps, budget)
-		}
-		if guessed != Found {
-			verdict = s.round(steps, budget)
-		}
-	}
-	if guessed == Found {
-		return Found, guess.witness
-	}
-	return verdict, s.witness
+	return s
 }
 
-// withoutLag returns the problem with each node at the last moment that it can have reached, or nil if no
-// node lags.
-func withoutLag(p *Problem) *Problem {
-	if !slices.ContainsFunc(p.Observations, func(o Observation) bool { return o.InDoubt }) {
-		return nil
+// tryLinear tries the likely executions, and the refutations that need no search. It does not use the budget. Exhausted
+// means that the problem needs a search.
+func (s *solver) tryLinear() Verdict {
+	search, m := s.search, s.search.model
+	if m.contradictory {
+		return Refuted
 	}
-	p = p.Clone()
-	for i := range p.Observations {
-		if o := &p.Observations[i]; o.InDoubt {
-			o.After, o.InDoubt = o.Until, false
-		}
-	}
-	return p
-}
 
-// begin tries the likely executions, "all committed" first, and the refutations that need no search.
-func begin(p *Problem) (*search, Verdict) {
-	s := &search{model: newModel(p), random: rand.New(rand.NewPCG(1, 1))}
-	if s.contradiction {
-		return s, Refuted
+	size := 1 + len(m.transfers)
+	for i := range m.observations {
+		size += len(m.observations[i].balances)
 	}
-	size := 1 + len(s.transfers)
-	for i := range s.observations {
-		size += len(s.observations[i].cells)
+	worksInFileOrder := func(waitForMoney bool) bool {
+		search.stepsLeft = linearSteps * size
+		return tryFileOrder(search, s.choices, waitForMoney)
 	}
-	for i := range s.transfers {
-		s.choices = append(s.choices, s.transfers[i].Known)
-	}
-	likely := func(wait bool) bool {
-		s.left = linearSteps * size
-		return s.inFileOrder(s.choices, wait)
-	}
-	if likely(true) || likely(false) {
-		return s, Found
-	}
-	if len(s.transfers) == 0 {
-		return s, Refuted
-	}
-	all := make([]int, len(s.equations))
-	for e := range all {
-		all[e] = e
-	}
-	s.left = linearSteps * size
-	if !s.force(s.choices) || !s.propagate(s.choices, all) || !s.force(s.choices) || !s.propagate(s.choices, all) || !s.conserves(s.choices) {
-		return s, Refuted
-	}
-	if likely(true) {
-		return s, Found
-	}
-	return s, Exhausted
-}
 
-// round gives each strategy some steps. Choosing first settles sets in which few transfers share an item,
-// ordering first settles sets with small phases, and local search finds the witnesses of contended sets.
-func (s *search) round(steps int, budget *int) Verdict {
-	n := len(s.transfers)
-	descent := 2000 + 3*n*n // for one order with some backtracking
-	s.left = *budget
-	defer func() { *budget = s.left }()
-	if s.annealer == nil {
-		s.annealer = s.newAnnealer()
+	// Waiting for money comes first, because it prefers the witness in which all transfers commit.
+	if worksInFileOrder(true) || worksInFileOrder(false) {
+		return Found
 	}
-	repaired := func() Verdict {
-		for s.left >= 0 {
-			if choices := s.repair(s.choices); choices != nil && s.order(choices, descent) == Found {
-				return Found
-			}
-		}
-		return Exhausted
+	if len(m.transfers) == 0 {
+		return Refuted
 	}
-	for _, strategy := range []struct {
-		share int
-		run   func() Verdict
-	}{
-		{1, func() Verdict { return s.eachChoice(s.choices, max(descent, steps/16)) }},
-		{1, func() Verdict { return s.anyOrder(s.choices) }},
-		{2, repaired},
-		{5, s.annealer.run},
-	} {
-		if v := s.within(strategy.share*steps, strategy.run); v != Exhausted {
-			return v
-		}
+
+	search.stepsLeft = linearSteps * size
+	if !deduceChoices(search, s.choices) {
+		return Refuted
+	}
+	if worksInFileOrder(true) {
+		return Found
 	}
 	return Exhausted
 }
 
-// order searches for an order with these choices.
-func (s *search) order(choices []Choice, steps int) Verdict {
-	if s.left -= 8 + len(choices); !s.force(choices) {
-		return Refuted
-	}
-	if s.inFileOrder(choices, true) {
-		return Found
-	}
-	return s.within(steps, func() Verdict { return s.anyOrder(choices) })
-}
+// runRound gives each strategy its share of some steps, and subtracts what they take from the budget.
+func (s *solver) runRound(steps int, budget *int) Verdict {
+	search := s.search
+	search.stepsLeft = *budget
+	defer func() { *budget = search.stepsLeft }()
 
-// within runs a strategy with at most some of the steps that are left.
-func (s *search) within(steps int, strategy func() Verdict) Verdict {
-	reserved := max(s.left-steps, 0)
-	s.left -= reserved
-	defer func() { s.left += reserved }()
-	return strategy()
+	if s.annealer == nil {
+		s.annealer = newAnnealer(search, s.choices)
+	}
+	transfers := len(search.model.transfers)
+	stepsForOneOrder := 2000 + 3*transfers*transfers // allows for some backtracking
+
+	strategies := []struct {
+		share int
+		run   func() Verdict
+	}{
+		// This settles sets in which few transfers share an item.
+		{1, func() Verdict { return searchAllChoices(search, s.choices, max(stepsForOneOrder, steps/16)) }},
+		// This settles sets with small phases.
+		{1, func() Verdict { return searchAllOrders(search, s.choices) }},
+		// These two can only find a witness, and do so in sets with much contention.
+		{2, func() Verdict { return searchChoicesLocally(search, s.choices, stepsForOneOrder) }},
+		{5, s.annealer.run},
+	}
+
+	for _, strategy := range strategies {
+		if verdict := search.runWithin(strategy.share*steps, strategy.run); verdict != Exhausted {
+			return verdict
+		}
+	}
+	return Exhausted
 }
