@@ -1,12 +1,14 @@
-// Package judge decides whether a recorded set passed, and says why not. It is a pure function of the
-// record and the expected results:
+// Package judge decides whether a recorded set has passed, and says why not. It is a pure function of the record and
+// of the expected file:
 //
-//	record.Set → index → findings → verdict, coverage, causes → text
+//	record → evidence → findings → verdict
+//	             └→ diagnosis → headline, statement, tables, command to repeat
 //
-// The index answers questions about the record. Checks make typed findings from it, with the help of
-// three searches: the packages oracle, witness and history. Verdict, points and causes read only the
-// fields of findings. Their text is made last, so a reworded message changes no diagnosis. The causes
-// use the code of the verdict, and never the reverse.
+// The evidence is what follows from the record. Nodes and consoles each supply their own. A check is a function that
+// reads the evidence and returns findings. The verdict and the points follow from the findings. The diagnosis explains
+// a failure, and never changes a verdict.
+//
+// To follow a record, read [Examine], then examine.Set, and then onnodes.Check or onconsole.Check.
 //
 // # Verdicts
 //
@@ -16,12 +18,9 @@
 //
 // The verdict of a set combines three kinds of check:
 //
-//   - Invariants, which every bank must satisfy: balances that match the committed
-//     transfers, equal replicas, no overdraft, no leftover locks, strict
-//     serialisability, reads that agree with the reported state (claims),
-//     items that are in one cluster only and plans that are worth it (moves), processes
-//     that keep running (process), answers that follow docs/reference/protocol.md (contract), and
-//     transfers that other nodes can know of before they are answered (replication).
+//   - Invariants, which every bank must satisfy however slow it is. For example, balances
+//     match the committed transfers, replicas are equal, and no lock is left.
+//     onnodes/check.go lists them.
 //   - The outcomes and balances that package oracle predicts from the test set.
 //   - The rows of the expected file, if there is one.
 //
@@ -55,24 +54,31 @@
 //
 // # Packages
 //
-// Each imports only some of those above it in this list. This package joins them, and has the rule for tries that do not
-// count.
+// The way from a record to its verdict:
 //
-//	states, witness  the searches for the states of nodes, and for one execution
-//	blocking         the rule for what a transfer across clusters may leave open
-//	indexed          the record, indexed; who was live when
-//	replicas         how far each node can have come; with kept balances, the history of a run
-//	sentence, gap    rules and parts of sentences; what a verdict can leave out
-//	result           the verdicts of checks, sets and runs, as they are stored
-//	finding          what a check produces, and how that becomes a result
-//	onboth           checks that nodes and consoles share
-//	onnodes          checks of sets on nodes: invariants and the prediction
-//	onconsole        checks of sets on a submission's own console
-//	expect           rows of the expected file
-//	examine          from a record to its findings, verdict and points
+//	examine          runs the checks that apply to a set, and adds up verdict and points
+//	onnodes          the evidence and the checks of a set that ran on nodes
+//	onconsole        the evidence and the checks of a set that ran on a submission's own console
+//	onboth           the checks that nodes and consoles have in common
+//	expect           checks the rows of the expected file
+//	finding          the result of one check
+//	result, gap      verdicts as reports show them and files store them; what a verdict does not cover
+//
+// The explanation of a failure:
+//
+//	diagnosis        joins statements and causes into one explanation
 //	statement        the statements of the items that went wrong, with the transfers that explain them
 //	causes           the known mistakes, and which of them explain the findings
-//	diagnosis        joins statements and causes into one explanation
 //
-// Each exports few names, and internal/arch tests that. A check declares its kind of finding in its own package.
+// What these build on:
+//
+//	indexed          lookup tables for a record; which nodes were live when
+//	replicas         how far each node must and can have come; what kept balances leave to the next set
+//	states           searches for an execution that explains the final states of nodes
+//	witness          searches for an execution that explains what a console has printed
+//	blocking         the rule for what a cross-shard transfer may leave open
+//	speed            throughput and latencies
+//	sentence, lists  helpers for messages and for slices
+//
+// Package rows builds on this package. It examines and updates an expected file before any bank has run.
 package judge

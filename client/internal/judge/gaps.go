@@ -7,33 +7,44 @@ import (
 	"paxbank/client/internal/judge/lists"
 )
 
-// NoCrossShardCommit reports whether a gap is that of a pass which a bank without two-phase commit gets too.
+// A gap is something that a verdict does not cover, such as a read whose answer a console has not printed.
+
+// NoCrossShardCommit reports whether a gap says that no cross-shard transfer has committed. A bank without two-phase
+// commit gets such a pass too.
 func NoCrossShardCommit(g Gap) bool { return gap.Kind(g.Kind) == gap.CrossShard }
 
-// WithoutFault reports whether a gap is that of a set in which a fault did not happen, or had no transfer to meet.
+// WithoutFault reports whether a gap says that a fault of the set did not happen, or met no transfer.
 func WithoutFault(g Gap) bool {
 	return slices.Contains([]gap.Kind{gap.Situation, gap.NoEffect, gap.Refused}, gap.Kind(g.Kind))
 }
 
-// NotConfirmed is the gap of a generated test whose failure is void.
+// NotConfirmed returns the gap for a generated test that has failed once, and has passed when it was run again.
 func NotConfirmed() Gap { return gap.NotConfirmed.Count(1) }
 
-// combineGaps combines the gaps of sets by kind, in the order in which they first show.
-func combineGaps(sets []SetVerdict) (all []Gap) {
+// combineGaps adds up the gaps of several sets, by kind. The kinds are in the order in which they first occur.
+func combineGaps(sets []SetVerdict) (combined []Gap) {
 	for i := range sets {
-		for _, g := range sets[i].NotJudged {
-			k := slices.IndexFunc(all, func(o Gap) bool { return o.Kind == g.Kind })
-			if k < 0 {
-				k, all = len(all), append(all, Gap{})
+		for _, next := range sets[i].NotJudged {
+			position := slices.IndexFunc(combined, func(g Gap) bool { return g.Kind == next.Kind })
+			if position < 0 {
+				position = len(combined)
+				combined = append(combined, Gap{})
 			}
-			count := all[k].Count + g.Count
-			if gap.Kind(g.Kind) == gap.Disputed { // the same items stay disputed from set to set
-				count = max(all[k].Count, g.Count)
-			}
-			sum := gap.Kind(g.Kind).Share(count, all[k].Of+g.Of)
-			sum.Sets = lists.Merged(all[k].Sets, []int{sets[i].Set})
-			all[k] = sum
+			combined[position] = addGap(combined[position], next, sets[i].Set)
 		}
 	}
-	return all
+	return combined
+}
+
+// addGap returns a sum of gaps with one more gap of the same kind, from the set with a number.
+func addGap(sum, next Gap, set int) Gap {
+	kind := gap.Kind(next.Kind)
+	count := sum.Count + next.Count
+	if kind == gap.Disputed { // the same items stay disputed from set to set
+		count = max(sum.Count, next.Count)
+	}
+
+	added := kind.Share(count, sum.Of+next.Of)
+	added.Sets = lists.Merged(sum.Sets, []int{set})
+	return added
 }

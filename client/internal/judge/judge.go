@@ -12,78 +12,88 @@ import (
 	"paxbank/client/testset"
 )
 
-// Findings are what the judge has found in a set. Weigh needs them to revise its causes.
+// Examine returns the verdict of a set, with its points and the explanation of a failure. It does not modify the set.
+// expected has the rows of the expected file for all sets, and may be empty.
+//
+// Every record is judged here, whether it comes from nodes, an adapter, a console, a saved output or a stored run. The
+// findings are for Weigh, which may revise the explanation once later sets are known.
+func Examine(set *record.Set, expected []testset.Expectation) (SetVerdict, Findings) {
+	judgement := examine.Set(set, expected, examine.HistorySteps)
+	verdict := judgement.Report()
+	diagnosis.Of(judgement, nil).Store(&verdict)
+
+	if verdict.Causes == nil {
+		return verdict, Findings{} // there is nothing to revise, and a large set need not stay in memory
+	}
+	return verdict, Findings{judgement: func() *examine.Judgement { return judgement }}
+}
+
+// Findings hold the evidence and the findings of a set, so that its explanation can be revised later.
 type Findings struct{ judgement func() *examine.Judgement }
 
-// Examine returns the verdict of a set with its causes. Every source of records goes through it: nodes, adapters,
-// consoles, transcripts, stored runs and the browser. It does not modify the set.
-func Examine(set *record.Set, expected []testset.Expectation) (SetVerdict, Findings) {
-	j := examine.Set(set, expected, examine.HistorySteps)
-	v := j.Report()
-	diagnosis.Of(j, nil).Store(&v)
-	if v.Causes == nil { // nothing can be revised, and a large set need not stay in memory
-		return v, Findings{}
-	}
-	return v, Findings{func() *examine.Judgement { return j }}
-}
-
-// Diagnose returns the causes and statements of a stored set, in a verdict without checks. earlier are the sets of its run
-// before it.
-func Diagnose(set *record.Set, expected []testset.Expectation, earlier []record.Set) (v SetVerdict) {
-	diagnosis.Of(examine.Set(set, expected, examine.HistorySteps), earlier).Store(&v)
-	return v
-}
-
-// Judge is Examine for a set that is not weighed against others.
+// Judge returns the verdict of a single set, with its points and the explanation of a failure.
 func Judge(set *record.Set, expected []testset.Expectation) SetVerdict {
-	v, _ := Examine(set, expected)
-	return v
+	verdict, _ := Examine(set, expected)
+	return verdict
 }
 
-// Run judges the sets of a run that has ended.
-func Run(sets []record.Set, expected []testset.Expectation) []SetVerdict {
-	var verdicts []SetVerdict
-	var findings []Findings
-	for i := range sets {
-		v, found := Examine(onconsole.After(verdicts, &sets[i]), expected)
-		verdicts, findings = append(verdicts, v), append(findings, found)
-		Weigh(sets[:i+1], findings, verdicts)
-	}
-	return verdicts
-}
-
-// Set is Judge without the causes.
+// Set returns the verdict and the points of a set, without explaining a failure.
 func Set(set *record.Set, expected []testset.Expectation) SetVerdict {
 	return examine.Set(set, expected, examine.HistorySteps).Report()
 }
 
-// Quick is Set without the search for a serial order, which can take long. It finds all other failures.
+// Quick returns the verdict and the points of a set, without explaining a failure. It also leaves out the search for a
+// serial order of the calls, which can take long. It finds all other failures.
 func Quick(set *record.Set, expected []testset.Expectation) SetVerdict {
 	return examine.Set(set, expected, 0).Report()
 }
 
-// FindingsOf returns the findings of a verdict, for the callers of package cause, who have kept only that. They are made
-// again when they are needed.
-func FindingsOf(set *record.Set, expected []testset.Expectation, v *SetVerdict) Findings {
-	return Findings{lists.Lazy(func() *examine.Judgement {
-		madeByQuick := !slices.ContainsFunc(v.Checks, func(c Check) bool { return c.Check == onnodes.KindSerialisable.Name })
-		if madeByQuick {
+// Run returns the verdicts of all sets of a run that has ended. Each explanation takes the other sets into account.
+func Run(sets []record.Set, expected []testset.Expectation) []SetVerdict {
+	var verdicts []SetVerdict
+	var allFindings []Findings
+	for i := range sets {
+		set := onconsole.After(verdicts, &sets[i]) // with what a console has shown in the earlier sets
+		verdict, findings := Examine(set, expected)
+
+		verdicts = append(verdicts, verdict)
+		allFindings = append(allFindings, findings)
+		Weigh(sets[:i+1], allFindings, verdicts)
+	}
+	return verdicts
+}
+
+// Weigh revises the causes and statements in the verdicts of a run, by what all its sets so far show together. Call it
+// after each set is judged. The three lists are by set. Verdicts and points do not change.
+func Weigh(sets []record.Set, findings []Findings, verdicts []SetVerdict) {
+	diagnosis.Revise(sets, func(set int) *examine.Judgement { return findings[set].judgement() }, verdicts)
+}
+
+// Diagnose explains a stored set again. The result has only causes and statements, and no checks. earlier are the sets
+// of the same run before this one.
+func Diagnose(set *record.Set, expected []testset.Expectation, earlier []record.Set) (explanation SetVerdict) {
+	diagnosis.Of(examine.Set(set, expected, examine.HistorySteps), earlier).Store(&explanation)
+	return explanation
+}
+
+// FindingsOf returns the findings behind a verdict, for a caller that has kept only the verdict. The set is examined
+// again when they are first needed.
+func FindingsOf(set *record.Set, expected []testset.Expectation, verdict *SetVerdict) Findings {
+	return Findings{judgement: lists.Lazy(func() *examine.Judgement {
+		isSerialOrder := func(check Check) bool { return check.Check == onnodes.KindSerialisable.Name }
+		if madeByQuick := !slices.ContainsFunc(verdict.Checks, isSerialOrder); madeByQuick {
 			return examine.Set(set, expected, 0)
 		}
 		return examine.Set(set, expected, examine.HistorySteps)
 	})}
 }
 
-// Causes explains the findings that did not pass. REQUIRES: they are from FindingsOf.
+// Causes returns the mistakes that explain the findings which did not pass. The findings must come from FindingsOf.
 func (f Findings) Causes() []Cause { return diagnosis.Of(f.judgement(), nil).Causes }
 
-// Weigh revises the causes and statements of a run after its last set was judged. Verdicts and points do not change.
-func Weigh(sets []record.Set, findings []Findings, verdicts []SetVerdict) {
-	diagnosis.Revise(sets, func(set int) *examine.Judgement { return findings[set].judgement() }, verdicts)
-}
-
-// Weaknesses returns the wrong banks that pass a set, and the balances that a right one has after it. blank is its record
-// without results.
-func Weaknesses(blank *record.Set) (list []Weakness, after map[int64]int64) {
+// Weaknesses tests whether a set is too easy for a console, which shows only final balances. It returns the kinds of
+// wrong bank that pass the set, and the balances that a correct bank has after it. blank is the set's record without
+// results.
+func Weaknesses(blank *record.Set) (found []Weakness, after map[int64]int64) {
 	return onconsole.Weaknesses(blank, func(set *record.Set) Verdict { return examine.Set(set, nil, 0).Verdict })
 }

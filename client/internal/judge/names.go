@@ -17,8 +17,8 @@ import (
 	"paxbank/client/record"
 )
 
-// Other packages reach verdicts and causes through this package. These are the names that they need of the packages
-// below it. They import speed, rows, replicas and blocking directly.
+// This file passes on what the rest of the client needs from the packages below this one, so that most of the client
+// imports only package judge.
 
 // Types of results.
 type (
@@ -71,44 +71,46 @@ const (
 	NotReset        = causes.NotReset
 )
 
-// Predict is [examine.Predict].
+// Predict returns the oracle's prediction for a set as it ran, or nil if the record cannot be compared with one.
 func Predict(set *record.Set) *oracle.Expectation { return examine.Predict(set) }
 
-// NewProspect is [expect.NewProspect].
+// NewProspect returns a value that says which expected rows a correct bank can meet in a set. predicted may be nil.
 func NewProspect(set *record.Set, predicted *oracle.Expectation) *Prospect {
 	return expect.NewProspect(set, predicted)
 }
 
-// Choose is [lists.Choose].
-func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen []bool, ok bool) {
-	return lists.Choose(effects, lack, most)
+// Choose looks for a subset of effects, each a change by item, that adds up to target. chosen[i] says whether
+// effects[i] is in it. The search gives up after maxSteps steps, and modifies target.
+func Choose(effects []map[int64]int64, target map[int64]int64, maxSteps int) (chosen []bool, ok bool) {
+	return lists.Choose(effects, target, maxSteps)
 }
 
-// Excerpt is [statement.Excerpt].
+// Excerpt returns up to limit rows of a statement: the marked ones, the first and the last, and those near a mark.
 func Excerpt(rows []Row, limit int) []Row { return statement.Excerpt(rows, limit) }
 
-// Fold is [statement.Fold].
+// Fold replaces the rows of a statement that do not explain its marks by rows that count them.
 func Fold(rows []Row) []Row { return statement.Fold(rows) }
 
-// With is [onconsole.With].
+// With returns a copy of a console's set that has conduct as what the console has shown in earlier sets. It returns the
+// set itself if there is nothing to add.
 func With(conduct *record.Conduct, set *record.Set) *record.Set { return onconsole.With(conduct, set) }
 
-// MayStillPass is [onconsole.MayStillPass].
+// MayStillPass reports whether transfers and messages that are under way could still make a console's set right.
 func MayStillPass(set *record.Set) bool { return onconsole.MayStillPass(set) }
 
-// Printed is [onconsole.Printed].
+// Printed counts how many balances that a console has printed are allowed by the prediction, and how many are not.
 func Printed(set *record.Set) (right, wrong int) { return onconsole.Printed(set) }
 
-// LeftOut is [onconsole.LeftOut].
+// LeftOut returns the positions of the transfers that do not commit in the execution which explains a console's set.
 func LeftOut(set *record.Set) (commands []int) { return onconsole.LeftOut(set) }
 
-// Prepared is [onnodes.Prepared].
-func Prepared(n *record.Node) []record.LogRow { return onnodes.PreparedEntries(n) }
+// Prepared returns the prepare entries in a node's log that are neither committed nor aborted.
+func Prepared(node *record.Node) []record.LogRow { return onnodes.PreparedEntries(node) }
 
-// EndedRestless is [indexed.NotIdleAtEnd].
+// EndedRestless reports whether the nodes were still busy when the wait at the end of a set timed out.
 func EndedRestless(set *record.Set) bool { return indexed.NotIdleAtEnd(set) }
 
-// FoundStuck is [indexed.FoundStuck].
+// FoundStuck reports whether the runner has confirmed that the bank was stuck at some time of a set.
 func FoundStuck(set *record.Set) bool { return indexed.FoundStuck(set) }
 
 // RowSubject says in words what a row of an expected file is about, such as "balance of item 3 on n1".

@@ -10,87 +10,99 @@ import (
 	"paxbank/client/record"
 )
 
-// RunCause is a mistake that shows in one or several sets of a run. The JSON names are those
-// of summary.json.
+// Combine returns the verdict of a run from the verdicts of its sets: the most severe verdict, and the sum of the
+// points. A run without sets is unknown.
+func Combine(sets []SetVerdict) RunVerdict {
+	run := RunVerdict{Verdict: Pass, Sets: sets, NotJudged: combineGaps(sets)}
+	if len(sets) == 0 {
+		run.Verdict = Unknown
+	}
+
+	for i := range sets {
+		run.Verdict = result.MoreSevere(run.Verdict, sets[i].Verdict)
+		run.Score += sets[i].Score
+		run.MaxScore += sets[i].MaxScore
+	}
+	run.Score = result.RoundPoints(run.Score)
+	run.MaxScore = result.RoundPoints(run.MaxScore)
+	return run
+}
+
+// Total returns the verdict of a run, allowing for the sets that the run did not get to. These are unknown, and their
+// points count in the maximum. sets are the verdicts of the sets that did run.
+func Total(run *record.Run, sets []SetVerdict) RunVerdict {
+	all := slices.Clip(sets)
+	for _, notRun := range run.NotRun {
+		gaps := []Gap{gap.NotRun.Count(1)}
+		all = append(all, SetVerdict{Set: notRun.Set, Verdict: Unknown, MaxScore: notRun.MaxScore, NotJudged: gaps})
+	}
+
+	total := Combine(all)
+	total.Sets = sets
+	return total
+}
+
+// RunCause is a mistake that shows in one or several sets of a run. The JSON names are those of summary.json.
 type RunCause struct {
-	// Cause is that of the first set with it. Its Checks are omitted.
+	// Cause describes the mistake as the first of these sets shows it. Its Checks are omitted.
 	Cause
 	Sets []int `json:"sets"`
 	// Explained is the number of checks of all sets that follow from it.
 	Explained int `json:"explained"`
 }
 
-// NeedsSetsBefore reports whether a set has or may have failed because of what the sets before it have left.
-func NeedsSetsBefore(v *SetVerdict) bool { return diagnosis.NeedsSetsBefore(v.Causes) }
-
-// OfRun combines the causes of the sets of a run: the same mistake in several sets is one
-// cause. The one that shows in most sets comes first.
-func OfRun(verdicts []SetVerdict) []RunCause {
-	var out []RunCause
-	at := map[string]int{}
+// OfRun combines the causes of a run's sets, so that the same mistake in several sets is one cause. The mistake that
+// shows in most sets comes first.
+func OfRun(verdicts []SetVerdict) (causes []RunCause) {
+	positionOf := map[string]int{}
 	for i := range verdicts {
-		for _, c := range verdicts[i].Causes {
-			k, known := at[c.Name+c.Title] // a title may say more than the name, and must hold for every set
-			if !known {
-				k = len(out)
-				at[c.Name+c.Title], out = k, append(out, RunCause{Cause: c})
-				out[k].Checks = nil
+		for _, cause := range verdicts[i].Causes {
+			key := cause.Name + cause.Title // a title may say more than the name, and must hold for every set
+			if _, known := positionOf[key]; !known {
+				positionOf[key] = len(causes)
+				causes = append(causes, RunCause{Cause: cause})
 			}
-			out[k].Sets = append(out[k].Sets, verdicts[i].Set)
-			out[k].Explained += len(c.Checks)
+
+			combined := &causes[positionOf[key]]
+			combined.Checks = nil
+			combined.Sets = append(combined.Sets, verdicts[i].Set)
+			combined.Explained += len(cause.Checks)
 		}
 	}
-	slices.SortStableFunc(out, func(a, b RunCause) int {
+
+	slices.SortStableFunc(causes, func(a, b RunCause) int {
 		return cmp.Or(cmp.Compare(len(b.Sets), len(a.Sets)), cmp.Compare(b.Explained, a.Explained))
 	})
-	return out
+	return causes
 }
 
-// Clearest returns the position of the set to begin with: the failed one with the clearest statement, or else the first
-// that has failed, or else the first that is unknown although it was run. It is -1 if there is none.
+// NeedsSetsBefore reports whether a set has or may have failed because of what the sets before it have left.
+func NeedsSetsBefore(verdict *SetVerdict) bool { return diagnosis.NeedsSetsBefore(verdict.Causes) }
+
+// Clearest returns the position of the set that a student should look at first, or -1 if no set that was run has a
+// problem. That is the failed set with the clearest statement, or else the first failed set, or else the first unknown
+// one.
 func Clearest(verdicts []SetVerdict) int {
 	best := -1
 	for i := range verdicts {
-		if v := &verdicts[i]; v.Verdict != Pass && !v.Skipped && (best < 0 || clearer(v, &verdicts[best])) {
+		verdict := &verdicts[i]
+		if verdict.Verdict == Pass || verdict.Skipped {
+			continue
+		}
+		if best < 0 || isClearer(verdict, &verdicts[best]) {
 			best = i
 		}
 	}
 	return best
 }
 
-func clearer(v, than *SetVerdict) bool {
-	switch {
-	case v.Verdict != than.Verdict:
-		return v.Verdict == Fail
-	case len(v.Statements) == 0 || len(v.Statements[0].Marks) == 0:
+// isClearer reports whether a set that did not pass is a better one to begin with than another.
+func isClearer(verdict, other *SetVerdict) bool {
+	if verdict.Verdict != other.Verdict {
+		return verdict.Verdict == Fail
+	}
+	if marksCommand := len(verdict.Statements) > 0 && len(verdict.Statements[0].Marks) > 0; !marksCommand {
 		return false
 	}
-	return len(than.Statements) == 0 || v.Statements[0].Compare(&than.Statements[0]) < 0
-}
-
-// Combine combines the verdicts of sets into that of the run. A run without sets is
-// unknown.
-func Combine(sets []SetVerdict) RunVerdict {
-	rv := RunVerdict{Verdict: Pass, Sets: sets, NotJudged: combineGaps(sets)}
-	if len(sets) == 0 {
-		rv.Verdict = Unknown
-	}
-	for i := range sets {
-		rv.Verdict = result.MoreSevere(rv.Verdict, sets[i].Verdict)
-		rv.Score += sets[i].Score
-		rv.MaxScore += sets[i].MaxScore
-	}
-	rv.Score, rv.MaxScore = result.RoundPoints(rv.Score), result.RoundPoints(rv.MaxScore)
-	return rv
-}
-
-// Total is Combine for a run, with the sets that it did not get to. They count in the maximum, and are unknown.
-func Total(run *record.Run, sets []SetVerdict) RunVerdict {
-	all := slices.Clip(sets)
-	for _, s := range run.NotRun {
-		all = append(all, SetVerdict{Set: s.Set, Verdict: Unknown, MaxScore: s.MaxScore, NotJudged: []Gap{gap.NotRun.Count(1)}})
-	}
-	rv := Combine(all)
-	rv.Sets = sets
-	return rv
+	return len(other.Statements) == 0 || verdict.Statements[0].Compare(&other.Statements[0]) < 0
 }

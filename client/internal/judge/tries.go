@@ -5,66 +5,61 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/causes"
-	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
-// This file has the one rule for tries: a try is void only if it was held up, and a delay could explain
-// all that went wrong. docs/reference/judging.md explains it to users.
+// A try is one attempt to run a set. A correct bank can miss its deadlines on a busy machine, so a try that does not
+// pass may be void: it does not count, and the set runs again. This file has the one rule for that. A try is void only
+// if something has slowed it down, and slowness can explain all that went wrong.
 
-// MaxTries is how often a set is executed at most on a busy machine. A machine that is busy three times
-// in a row stays busy.
+// MaxTries is how often a set is run at most on a busy machine. A machine that is busy three times in a row stays busy.
 const MaxTries = 3
 
-// Hindrance is what has held up a try.
+// Hindrance says what has slowed a try down.
 type Hindrance int
 
-// The hindrances.
 const (
+	// Unhindered means that nothing has slowed the try down.
 	Unhindered Hindrance = iota
-	// BusyMachine: programs that paxbank does not control. They may stay, so the tries are limited.
+	// BusyMachine means programs that paxbank does not control. They may go on, so the number of tries is limited.
 	BusyMachine
-	// OwnLoad: other sets, other submissions, or the faults of a generated test. Such a try uses up none
-	// of MaxTries, so the caller must end with a try that runs alone.
+	// OwnLoad means other sets, other submissions, or the faults of a generated test. Such a try does not count towards
+	// MaxTries, so the caller must end with a try that runs alone.
 	OwnLoad
 )
 
-// Void reports whether a try does not count. set.Earlier are the void tries before it.
-func Void(set *record.Set, v *SetVerdict, by Hindrance) bool {
-	if v.Verdict == Pass || by == Unhindered {
+// Void reports whether a try does not count, so that the set should run again. set.Earlier must have the void tries
+// before it.
+func Void(set *record.Set, verdict *SetVerdict, hindrance Hindrance) bool {
+	if verdict.Verdict == Pass || hindrance == Unhindered {
 		return false
 	}
-	if by == BusyMachine && isLastTry(v, set.Earlier) {
+	if hindrance == BusyMachine && isLastTry(verdict, set.Earlier) {
 		return false
 	}
-	return delayExplains(set, v)
+	return delayExplains(set, verdict)
 }
 
-// isLastTry reports whether a try on a busy machine is the last one, or the second one that failed.
-// Further tries would hide mistakes that show only in some runs.
-func isLastTry(v *SetVerdict, earlier []record.Try) bool {
-	tries, failedBefore := 1, false
-	for _, t := range earlier {
-		if !t.Overlapped {
-			tries++
-			failedBefore = failedBefore || t.Verdict == string(Fail)
-		}
-	}
-	return tries >= MaxTries || failedBefore && v.Verdict == Fail
+// isLastTry reports whether a try on a busy machine has to count: it is the third one, or the second one that has
+// failed. Further tries would hide mistakes that show only in some runs.
+func isLastTry(verdict *SetVerdict, earlier []record.Try) bool {
+	ranAlone := lists.Filtered(earlier, func(try record.Try) bool { return !try.Overlapped })
+	failedBefore := slices.ContainsFunc(ranAlone, func(try record.Try) bool { return try.Verdict == string(Fail) })
+	failedTwice := failedBefore && verdict.Verdict == Fail
+	return len(ranAlone)+1 >= MaxTries || failedTwice
 }
 
-// Counts reports whether a try on nodes counts, however busy the machine was.
-func Counts(v *SetVerdict, earlier []record.Try) bool {
-	return !Void(&record.Set{Earlier: earlier}, v, BusyMachine)
+// Counts reports whether a try on nodes counts however busy the machine was. earlier are the void tries before it.
+func Counts(verdict *SetVerdict, earlier []record.Try) bool {
+	return !Void(&record.Set{Earlier: earlier}, verdict, BusyMachine)
 }
 
-// AfterReruns returns the verdict of a generated test that has failed and was run again. Its own faults
-// hold up the bank, so the failure is void if a delay explains it and all reruns pass.
+// AfterReruns returns the final verdict of a generated test that has failed and was run again. The test's own faults
+// slow the bank down, so it passes after all if slowness explains the failure and all reruns have passed.
 func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict {
 	switch {
 	case !Void(set, failed, OwnLoad) || slices.Contains(reruns, Fail):
@@ -75,112 +70,102 @@ func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict 
 	return Pass
 }
 
-// delayExplains reports whether a right bank can give this record if it is held up.
-func delayExplains(set *record.Set, v *SetVerdict) bool {
-	if unknownOnAnyMachine(v) {
+// delayExplains reports whether a correct bank can produce a set's record if something slows it down.
+func delayExplains(set *record.Set, verdict *SetVerdict) bool {
+	switch {
+	case isUnknownOnAnyMachine(verdict):
+		return false
+	case set.Console == nil:
+		return Slowness(verdict) && !indexed.WatchedLong(set)
+	case set.Console.Exit != "": // slowness does not make a program exit
 		return false
 	}
-	if set.Console == nil {
-		return Slowness(v) && !indexed.WatchedLong(set)
-	}
-	if set.Console.Exit != "" {
-		return false
-	}
-	return v.Verdict == Unknown || onconsole.DelayExplainsReading(set)
+	return verdict.Verdict == Unknown || onconsole.DelayExplainsReading(set)
 }
 
-// unknownOnAnyMachine reports whether a set is unknown only for reasons that no load changes. One of them is a search
-// that has reached its limit, because that limit counts steps.
-func unknownOnAnyMachine(v *SetVerdict) bool {
-	gaveUp := func(c Check) bool {
-		searches := c.Check == onnodes.KindSerialisable.Name || c.Check == onnodes.KindLevels.Name || c.Actual == Unsettled
-		return c.Verdict == Unknown && searches
+// isUnknownOnAnyMachine reports whether a set is unknown only for reasons that do not depend on the load. One of them
+// is a search that has given up, because its limit is in steps and not in time.
+func isUnknownOnAnyMachine(verdict *SetVerdict) bool {
+	someSearchGaveUp := slices.ContainsFunc(verdict.Checks, isAbandonedSearch)
+	isPermanent := func(check Check) bool {
+		mayDependOnSearch := someSearchGaveUp && check.Source == SourceExpected
+		return check.Permanent || isAbandonedSearch(check) || mayDependOnSearch
 	}
-	searchGaveUp := slices.ContainsFunc(v.Checks, gaveUp)
 
-	open := lists.Filtered(v.Checks, func(c Check) bool { return c.Verdict != Pass })
-	permanent := func(c Check) bool {
-		restsOnSearch := searchGaveUp && c.Source == SourceExpected
-		return c.Permanent || gaveUp(c) || restsOnSearch
-	}
-	return v.Verdict == Unknown && len(open) > 0 && lists.All(open, permanent)
+	notPassed := lists.Filtered(verdict.Checks, func(check Check) bool { return check.Verdict != Pass })
+	return verdict.Verdict == Unknown && len(notPassed) > 0 && lists.All(notPassed, isPermanent)
 }
 
-// Known reports whether a set shows only mistakes that the bank has shown in earlier sets that count,
-// with a verdict that was no better. The sets that ran beside it are not needed to explain it then.
-// Answers that were merely late once are no such mistake.
-func Known(v *SetVerdict, earlier []SetVerdict) bool {
-	shown := map[string]bool{}
-	for i := range earlier {
-		if e := &earlier[i]; e.Verdict == Fail || e.Verdict == v.Verdict {
-			for _, c := range e.Causes {
-				shown[c.Name] = shown[c.Name] || e.Verdict == Fail || !causes.MerelyLate(&c)
+// isAbandonedSearch reports whether a check is unknown because its search has run out of steps.
+func isAbandonedSearch(check Check) bool {
+	searchesForOrder := check.Check == onnodes.KindSerialisable.Name || check.Check == onnodes.KindLevels.Name
+	isSearch := searchesForOrder || check.Actual == Unsettled
+	return isSearch && check.Verdict == Unknown
+}
+
+// Slowness reports whether correct nodes could get the same verdict if they had too little processor time.
+//
+// Their transfers may then be aborted, refused or late, and commands may get no answer. But nothing commits without a
+// majority, and no invariant fails: no money is created, replicas are equal, and one serial order explains the answers.
+func Slowness(verdict *SetVerdict) bool {
+	dueToTimeouts := map[int]bool{} // by the position of a check
+	for i := range verdict.Causes {
+		cause := &verdict.Causes[i]
+		if causes.LacksCall(cause) {
+			return false // the nodes do not implement a call, which no further try changes
+		}
+		if causes.FromTimeouts(cause) {
+			for _, position := range cause.Checks {
+				dueToTimeouts[position] = true
 			}
 		}
 	}
-	return len(v.Causes) > 0 && !slices.ContainsFunc(v.Causes, func(c Cause) bool { return !shown[c.Name] })
-}
 
-// Slowness reports whether right nodes could have the same verdict if they got too little of the
-// processors. Their transfers may then be aborted, refused or late, and commands may have no answer,
-// which is unknown and not a failure. But nothing commits without a majority, and no invariant ever
-// fails: money is not created, replicas are equal, and one serial order explains the answers.
-func Slowness(v *SetVerdict) bool {
-	explained := map[int]bool{}
-	for i := range v.Causes {
-		if causes.LacksCall(&v.Causes[i]) { // no other try finds it
-			return false
-		}
-		if causes.FromTimeouts(&v.Causes[i]) {
-			for _, at := range v.Causes[i].Checks {
-				explained[at] = true
-			}
-		}
-	}
-	for i := range v.Checks {
-		c := &v.Checks[i]
-		timedOut := c.Check == CheckProgress || explained[i] && c.Source != SourceInvariant
-		if c.Check == CheckRules || c.Verdict == Fail && !timedOut {
+	for position := range verdict.Checks {
+		check := &verdict.Checks[position]
+		followsFromTimeout := dueToTimeouts[position] && check.Source != SourceInvariant
+		isRealFailure := check.Verdict == Fail && check.Check != CheckProgress && !followsFromTimeout
+		if isRealFailure || check.Check == CheckRules {
 			return false
 		}
 	}
 	return true
 }
 
-// TryOf returns a try that does not count, for the record of the next one. contention is how many
-// times longer than alone a computation took after it.
-func TryOf(set *record.Set, v *SetVerdict, contention float64) record.Try {
-	t := record.Try{Contention: math.Round(contention*10) / 10, Verdict: string(v.Verdict), Set: set}
-	for i := range v.Causes {
-		c := &v.Causes[i]
-		t.Found = append(t.Found, record.Found{Title: c.Title, Line: c.Line, Command: c.Command, Evidence: c.Evidence})
+// Known reports whether a set shows only mistakes that the bank has already shown in earlier sets, with a verdict that
+// was no better. The load of the sets that ran beside it is then not needed to explain it. Answers that were merely
+// late, in a set that did not fail, are no such mistake.
+func Known(verdict *SetVerdict, earlier []SetVerdict) bool {
+	shownBefore := map[string]bool{} // by the name of a cause
+	for i := range earlier {
+		failed := earlier[i].Verdict == Fail
+		if !failed && earlier[i].Verdict != verdict.Verdict {
+			continue
+		}
+		for _, cause := range earlier[i].Causes {
+			if failed || !causes.MerelyLate(&cause) {
+				shownBefore[cause.Name] = true
+			}
+		}
 	}
-	return t
+	return len(verdict.Causes) > 0 && lists.All(verdict.Causes, func(cause Cause) bool {
+		return shownBefore[cause.Name]
+	})
 }
 
-// StayedStuck reports whether a set shows that waiting does not help this bank: it did not come to
-// rest, and it failed as a right bank does not, however slow it is.
-func StayedStuck(set *record.Set, v *SetVerdict) bool {
-	return EndedRestless(set) && v.Verdict == Fail && !Slowness(v)
-}
-
-// Reading says whether more time can change the verdict of what a console has shown so far.
-type Reading struct {
-	Verdict Verdict
-	// Mendable: it does not pass, and transfers or messages that are under way could still make it right.
-	Mendable bool
-	// Void: it does not pass, and the try would not count if other sets have held it up.
-	Void bool
-	// LeftOut are the transfers that a pass takes as not committed. It rests on their never taking effect.
-	LeftOut []int
-}
-
-// Read judges a reading of a console's set, for the loop that waits until it is settled.
-func Read(set *record.Set, expected []testset.Expectation) Reading {
-	j := examine.Set(set, expected, examine.HistorySteps)
-	if j.Verdict != Pass {
-		void := Void(set, &SetVerdict{Verdict: j.Verdict}, OwnLoad)
-		return Reading{Verdict: j.Verdict, Mendable: MayStillPass(set), Void: void}
+// TryOf describes a void try, for the record of the next try. contention is how many times longer than on an idle
+// machine a computation took afterwards.
+func TryOf(set *record.Set, verdict *SetVerdict, contention float64) record.Try {
+	try := record.Try{Contention: math.Round(contention*10) / 10, Verdict: string(verdict.Verdict), Set: set}
+	for _, cause := range verdict.Causes {
+		found := record.Found{Title: cause.Title, Line: cause.Line, Command: cause.Command, Evidence: cause.Evidence}
+		try.Found = append(try.Found, found)
 	}
-	return Reading{Verdict: Pass, LeftOut: j.Console.LeftOut()}
+	return try
+}
+
+// StayedStuck reports whether a set shows that waiting does not help this bank: the nodes never became idle, and the
+// set has failed in a way that slowness cannot explain.
+func StayedStuck(set *record.Set, verdict *SetVerdict) bool {
+	return indexed.NotIdleAtEnd(set) && verdict.Verdict == Fail && !Slowness(verdict)
 }

@@ -113,7 +113,8 @@ type Limits struct {
 func (s Situation) Limits(cluster int, transfers []Transfer) Limits {
 	limits := Limits{Locked: map[int64]bool{}}
 	for _, t := range transfers {
-		allowed, attempts := s.Allowed(cluster, t), max(t.Sends, 1)
+		allowed := s.Allowed(cluster, t)
+		attempts := max(t.Sends, 1)
 		if allowed.Lock {
 			limits.Locked[allowed.Item] = true
 			limits.UndoRecords += attempts

@@ -10,60 +10,79 @@ import (
 	"paxbank/client/testset"
 )
 
-// Unpredictable says why the results of the i-th set of a plan cannot be predicted, or returns "".
-func Unpredictable(p *plan.Plan, i int) string {
-	first := i
+// Unpredictable says why the results of the set at a position of a plan cannot be predicted, or returns "". That is so
+// for a mid-flight set. If balances are kept, it is also so for every later set.
+func Unpredictable(p *plan.Plan, position int) string {
+	first := position // the first set whose timing matters
 	if p.KeepState {
-		first = slices.IndexFunc(p.Sets[:i+1], func(s plan.Set) bool { return s.Midflight() })
+		first = slices.IndexFunc(p.Sets[:position+1], func(set plan.Set) bool { return set.Midflight() })
 	}
 	if first < 0 || !p.Sets[first].Midflight() {
 		return ""
 	}
 
 	set := &p.Sets[first]
-	c := &set.Commands[slices.IndexFunc(set.Commands, func(c testset.Command) bool { return c.Step != nil })]
-	place := fmt.Sprintf("%s:%d: set %d is not predicted", filepath.Base(p.Path), c.Line, p.Sets[i].Number)
+	isMidflight := func(command testset.Command) bool { return command.Step != nil }
+	command := &set.Commands[slices.IndexFunc(set.Commands, isMidflight)]
+	place := fmt.Sprintf("%s:%d: set %d is not predicted", filepath.Base(p.Path), command.Line, p.Sets[position].Number)
+
 	switch {
-	case first < i:
+	case first < position:
 		return fmt.Sprintf("%s: it starts with the balances of set %d, whose results depend on the timing of %s",
-			place, set.Number, c.Text)
-	case c.Kind == testset.Wait:
+			place, set.Number, command.Text)
+	case command.Kind == testset.Wait:
 		return fmt.Sprintf("%s: in a set with %s, results may depend on timing. "+
-			"F, R and LF need no pause, since paxbank waits for the election by itself", place, c.Text)
+			"F, R and LF need no pause, since paxbank waits for the election by itself", place, command.Text)
 	}
-	return fmt.Sprintf("%s: %s acts while transfers are in progress, so the results depend on timing", place, c.Text)
+	return fmt.Sprintf("%s: %s acts while transfers are in progress, so the results depend on timing",
+		place, command.Text)
 }
 
-// Predict calls do with what must come of every set that is not Unpredictable. `paxbank expect` writes its rows from that.
-func Predict(p *plan.Plan, order, semantics string, do func(i int, e *oracle.Expectation) error) error {
-	fresh := oracle.Options{Order: order, Semantics: semantics, NoLockAborts: p.Rules.NoLockAborts}
-	opt := fresh
-	for i := range p.Sets {
-		set := &p.Sets[i]
+// Predict calls use with the position and the prediction of each set of a plan that can be predicted. It stops at the
+// first error. `paxbank expect` writes its rows from these predictions.
+func Predict(p *plan.Plan, order, semantics string, use func(position int, predicted *oracle.Expectation) error) error {
+	newBank := oracle.Options{Order: order, Semantics: semantics, NoLockAborts: p.Rules.NoLockAborts}
+
+	options := newBank
+	for position := range p.Sets {
+		set := &p.Sets[position]
 		if set.Midflight() && p.KeepState {
-			break
-		} else if set.Midflight() {
+			break // the later sets start from balances that depend on timing
+		}
+		if set.Midflight() {
 			continue
 		}
-		// A set with another topology runs on other nodes, which start with their
-		// initial balances.
-		if !p.KeepState || i > 0 && p.Sets[i-1].Topology != set.Topology {
-			opt = fresh
+
+		// A set with another topology runs on other nodes, which start with their initial balances.
+		changesTopology := position > 0 && p.Sets[position-1].Topology != set.Topology
+		if !p.KeepState || changesTopology {
+			options = newBank
 		}
-		e, err := oracle.Expect(&set.Set, set.Topology, opt)
+
+		predicted, err := predictSet(set, options, p.KeepState)
 		if err == nil {
-			// The judge excuses a row that assumes other leaders, but not where they have moved an item, or what
-			// they have left to a later set.
-			roleOrMove := func(c testset.Command) bool { return c.ByRole() || c.Kind.MovesItems() }
-			if p.KeepState || slices.ContainsFunc(set.Commands, roleOrMove) {
-				e = e.WithAnyLeaders()
-			}
-			opt = e.After()
-			err = do(i, e)
+			options = predicted.After()
+			err = use(position, predicted)
 		}
 		if err != nil {
 			return fmt.Errorf("%s, set %d: %w", p.Path, set.Number, err)
 		}
 	}
 	return nil
+}
+
+// predictSet returns a prediction for one set that holds whichever nodes the bank elects, as far as that matters.
+func predictSet(set *plan.Set, options oracle.Options, keepsBalances bool) (*oracle.Expectation, error) {
+	predicted, err := oracle.Expect(&set.Set, set.Topology, options)
+	if err != nil {
+		return nil, err
+	}
+
+	// The judge excuses a row that assumes other leaders. It cannot if the leaders decide which node a role names,
+	// where an item moves, or what a later set starts from.
+	usesRoleOrMove := func(command testset.Command) bool { return command.ByRole() || command.Kind.MovesItems() }
+	if keepsBalances || slices.ContainsFunc(set.Commands, usesRoleOrMove) {
+		return predicted.WithAnyLeaders(), nil
+	}
+	return predicted, nil
 }

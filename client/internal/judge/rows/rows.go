@@ -1,5 +1,3 @@
-// Package rows examines an expected file before any bank is compared with it. check, run, regrade and diff all
-// print its warnings. Without one, the reference server passes every row that is not about speed.
 package rows
 
 import (
@@ -9,116 +7,88 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/reading/condition"
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
-	"paxbank/client/record"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
-// Warnings returns one for each row of a plan that the reference server misses, or may miss. order is that of the
-// run, or "" for that of the plan. It also marks the rows of the plan that are Impossible.
-func Warnings(p *plan.Plan, order string) []string {
+// Warnings returns a warning for each expected row of a plan that the reference server misses, or may miss. order is
+// the order in which the run sends its commands, or "" for the plan's own. It also sets the field Impossible of the
+// plan's rows.
+func Warnings(p *plan.Plan, order string) (warnings []string) {
 	order = cmp.Or(order, p.Order)
-	ofReference := doubts(p, order, cmp.Or(p.Semantics, oracle.Strict))
-	if len(ofReference) == 0 {
+
+	// Unless the plan names its rules, the reference server follows the strict ones, and other banks may follow the
+	// lenient.
+	forReference := findDoubts(p, order, cmp.Or(p.Semantics, oracle.Strict))
+	if len(forReference) == 0 {
 		return nil
 	}
+	forAnyBank := findDoubts(p, order, cmp.Or(p.Semantics, oracle.Course))
+
 	for i := range p.Expected {
-		p.Expected[i].Impossible = ofReference[p.Expected[i].Line].impossible
+		p.Expected[i].Impossible = forReference[p.Expected[i].Line].impossible
 	}
 
-	ofAny := doubts(p, order, cmp.Or(p.Semantics, oracle.Course))
-	var warnings []string
-	for _, line := range slices.Sorted(maps.Keys(ofReference)) {
-		d, claim := ofReference[line], "a correct bank may give another result"
-		if ofAny[line].impossible {
+	for _, line := range slices.Sorted(maps.Keys(forReference)) {
+		doubt, claim := forReference[line], "a correct bank may give another result"
+		if forAnyBank[line].impossible {
 			claim = "this row is wrong"
+
+			// Prefer the reason under the strict rules: it names the one right result, where the lenient may list
+			// several.
+			if !doubt.impossible {
+				doubt = forAnyBank[line]
+			}
 		}
-		// The reason under the strict rules names the one right result, where the lenient rules may list several.
-		if ofAny[line].impossible && !d.impossible {
-			d = ofAny[line]
-		}
-		warnings = append(warnings, fmt.Sprintf("%s:%d: warning: in set %d, %s: %s", filepath.Base(p.ExpectedPath), line, d.set, claim, d.why))
+
+		place := fmt.Sprintf("%s:%d", filepath.Base(p.ExpectedPath), line)
+		warnings = append(warnings, fmt.Sprintf("%s: warning: in set %d, %s: %s", place, doubt.set, claim,
+			doubt.reason))
 	}
 	return warnings
 }
 
-// doubt is what speaks against a row, in the first set where anything does.
+// doubt is what speaks against a row, in the first set in which anything does.
 type doubt struct {
-	set        int
-	why        string
+	set    int
+	reason string
+	// impossible is true if no correct bank meets the row, and false if a correct bank only may miss it.
 	impossible bool
 }
 
-// everySet is the key of the rows whose set number is *.
+// everySet stands for the set number *, with which a row applies to all sets.
 const everySet = -1
 
-// doubts returns those under some rules, by the line of the row.
-func doubts(p *plan.Plan, order, semantics string) map[int]doubt {
-	bySet := map[int][]*testset.Expectation{}
-	for i := range p.Expected {
-		e := &p.Expected[i]
-		bySet[setOf(e)] = append(bySet[setOf(e)], e)
+// setOf returns the number of the set that a row applies to, or everySet.
+func setOf(row *testset.Expectation) int {
+	if row.AllSets {
+		return everySet
 	}
-	fresh := oracle.Options{Order: order, Semantics: semantics, NoLockAborts: p.Rules.NoLockAborts}
-	needed := slices.ContainsFunc(p.Expected, func(e testset.Expectation) bool { return !slices.Contains(condition.Latencies, e.Check) })
-	f := forecast{plan: p, fresh: fresh, lost: !needed || p.Rules.LocalExecution && semantics == oracle.Course}
-	found := map[int]doubt{}
+	return row.Set
+}
+
+// findDoubts returns the doubts about a plan's expected rows under one order and one semantics, by the line of the row.
+func findDoubts(p *plan.Plan, order, semantics string) map[int]doubt {
+	rowsOfSet := map[int][]*testset.Expectation{}
+	for i := range p.Expected {
+		row := &p.Expected[i]
+		rowsOfSet[setOf(row)] = append(rowsOfSet[setOf(row)], row)
+	}
+
+	doubts := map[int]doubt{}
+	forecast := newForecast(p, order, semantics)
 	for i := range p.Sets {
-		number, prospect := p.Sets[i].Number, f.next(&p.Sets[i])
-		for _, row := range slices.Concat(bySet[number], bySet[everySet]) {
-			e := new(row.Under(&p.Sets[i].Set, p.Sets[i].Topology, nil))
-			impossible := prospect.Impossible(e)
-			if why := cmp.Or(impossible, prospect.Uncertain(e)); why != "" {
-				found[e.Line] = cmp.Or(found[e.Line], doubt{number, why, impossible != ""})
+		set := &p.Sets[i]
+		prospect := forecast.next(set)
+
+		for _, written := range slices.Concat(rowsOfSet[set.Number], rowsOfSet[everySet]) {
+			row := written.Under(&set.Set, set.Topology, nil) // with nodes in place of roles
+			whyImpossible := prospect.Impossible(&row)
+			if reason := cmp.Or(whyImpossible, prospect.Uncertain(&row)); reason != "" {
+				doubts[row.Line] = cmp.Or(doubts[row.Line], doubt{set.Number, reason, whyImpossible != ""})
 			}
 		}
 	}
-	return found
-}
-
-// forecast predicts the sets of a plan, one after the other.
-type forecast struct {
-	plan  *plan.Plan
-	fresh oracle.Options
-	// last is the prediction of the set before, and bank its topology.
-	last *oracle.Expectation
-	bank *topology.Topology
-	lost bool // no further set is predicted
-}
-
-func (f *forecast) next(s *plan.Set) *judge.Prospect {
-	blank := &record.Set{Set: s.Set, Topology: s.Topology, Order: f.fresh.Order, Semantics: f.fresh.Semantics, Rules: f.plan.Rules}
-	opt := f.fresh
-	if f.plan.KeepState && f.bank != nil && f.bank.Hash() == s.Topology.Hash() {
-		f.lost = f.last == nil || f.plan.Rules.LateCommits && opt.Semantics == oracle.Course && lacksQuorum(f.last)
-		if !f.lost {
-			opt = after(f.last)
-		}
-	}
-	f.last, f.bank, blank.StartBalances = nil, s.Topology, opt.Start
-	if !f.lost && !s.Midflight() && s.Departure == "" {
-		f.last, _ = oracle.Expect(&s.Set, s.Topology, opt) // a run reports the error
-	}
-	return judge.NewProspect(blank, f.last)
-}
-
-// after returns what a set leaves to the next. The reference server elects the first live nodes only when it is new.
-func after(e *oracle.Expectation) oracle.Options {
-	if e.Options().Kept {
-		e = e.WithAnyLeaders()
-	}
-	return e.After()
-}
-
-func lacksQuorum(e *oracle.Expectation) bool {
-	for i := range e.Commands {
-		if e.LacksQuorum(i) {
-			return true
-		}
-	}
-	return false
+	return doubts
 }

@@ -2,7 +2,6 @@ package rows
 
 import (
 	"cmp"
-	"encoding/csv"
 	"fmt"
 	"slices"
 	"strconv"
@@ -13,7 +12,6 @@ import (
 	"paxbank/client/internal/reading/table"
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
-	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -36,7 +34,7 @@ type Change struct {
 	Before, After string
 }
 
-// Updater brings an expected file up to date. Give it the prediction of each set, and then call Apply.
+// Updater brings an expected file up to date. Give it the prediction of each set with Add, and then call Apply.
 type Updater struct {
 	// Plan has the sets whose rows are updated. The rows of other sets stay.
 	Plan *plan.Plan
@@ -46,81 +44,44 @@ type Updater struct {
 	sets []*predictedSet
 }
 
-// predictedSet is a set with the rows that `paxbank expect` prints for it.
-type predictedSet struct {
-	*plan.Set
-	prospect *judge.Prospect
-	fresh    []*freshRow
-	byKey    map[rowKey]*freshRow
-	hasRows  bool
-}
-
-// rowKey is what a row is about.
-type rowKey struct{ check, target string }
-
-type freshRow struct {
-	rowKey
-	expected string
-	listed   bool // the file has a row for it
-}
-
-// oldRow is a row of the file, with what becomes of it.
-type oldRow struct {
-	testset.Expectation
-	cells []table.Cell
-	// stale says why the row does not fit the test set any more, or is "".
-	stale            string
-	target, expected string // as they are to be
-}
-
-// Add takes the prediction of a set.
-func (u *Updater) Add(set *plan.Set, e *oracle.Expectation) {
-	opt := e.Options()
-	blank := &record.Set{Set: set.Set, Topology: set.Topology, Order: opt.Order, Semantics: opt.Semantics,
-		Rules: u.Plan.Rules, StartBalances: opt.Start}
-	s := &predictedSet{Set: set, prospect: judge.NewProspect(blank, e), byKey: map[rowKey]*freshRow{}}
-
-	printed, _ := csv.NewReader(strings.NewReader(e.CSV(false))).ReadAll() // encoding/csv has written it
-	for _, cells := range printed {
-		row := &freshRow{rowKey: rowKey{cells[1], cells[2]}, expected: cells[3]}
-		s.fresh, s.byKey[row.rowKey] = append(s.fresh, row), row
-	}
-	u.sets = append(u.sets, s)
+// Add takes the prediction for one set of the plan.
+func (u *Updater) Add(set *plan.Set, predicted *oracle.Expectation) {
+	u.sets = append(u.sets, newPredictedSet(set, u.Plan.Rules, predicted))
 }
 
 // Apply returns the old file with the right results. A row that a correct bank can meet stays as it is, and so do
-// points, comments and limits of speed.
+// points, comments and limits on speed. name is the file's name, for errors.
 func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 	if strings.TrimSpace(string(old)) == "" {
 		old = []byte(Header)
 	}
-	banks := map[int]*topology.Topology{}
-	for i := range u.Plan.Sets {
-		banks[u.Plan.Sets[i].Number] = u.Plan.Sets[i].Topology
-	}
-
-	var rows []*oldRow
-	bySet := map[int][]*oldRow{}
-	layout, err := u.Plan.File.ScanExpected(name, old, func(set int) *topology.Topology { return banks[set] },
-		func(e testset.Expectation, cells []table.Cell, stale string) {
-			row := &oldRow{Expectation: e, cells: cells, stale: stale, target: e.Target, expected: e.Expected}
-			rows, bySet[setOf(&e)] = append(rows, row), append(bySet[setOf(&e)], row)
-		})
+	rows, layout, err := readRows(u.Plan, name, old)
 	if err != nil {
 		return nil, err
 	}
 
-	for _, s := range u.sets {
-		s.update(bySet[s.Number])
+	// First decide what becomes of each row.
+	rowsOfSet := map[int][]*fileRow{}
+	for _, row := range rows {
+		rowsOfSet[setOf(&row.written)] = append(rowsOfSet[setOf(&row.written)], row)
 	}
-	for _, row := range bySet[everySet] {
-		u.updateForAll(row)
+	for _, set := range u.sets {
+		set.updateRows(rowsOfSet[set.set.Number])
+	}
+	for _, row := range rowsOfSet[everySet] {
+		u.updateRowForAllSets(row)
 	}
 
+	// Then edit the text.
 	editor := table.NewEditor(old, layout.Delimiter)
-	update := &Update{Changes: u.rewrite(editor, layout, rows)}
-	wanted := u.AllRows || len(rows) == 0 || u.listsEverything()
-	u.addRows(editor, layout, update, wanted && layout.Target != 0)
+	update := &Update{Changes: u.rewriteRows(editor, layout, rows)}
+
+	wantsAllRows := u.AllRows || len(rows) == 0 || u.listsEveryResult()
+	if hasTargetColumn := layout.Target != 0; wantsAllRows && hasTargetColumn {
+		update.Changes = append(update.Changes, u.appendUnlisted(editor, layout)...)
+	} else {
+		update.Unlisted = u.countUnlisted()
+	}
 	update.Text = editor.Bytes()
 
 	// What replaces the user's file must be readable, whatever form that file had.
@@ -130,166 +91,136 @@ func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 	return update, nil
 }
 
-// update decides what becomes of the rows of one set.
-func (s *predictedSet) update(rows []*oldRow) {
-	s.hasRows = len(rows) > 0
-	s.followLines(rows)
+// fileRow is a row of the old file, with what becomes of it.
+type fileRow struct {
+	written testset.Expectation
+	cells   []table.Cell
 
-	var lost []*oldRow
-	for _, row := range rows {
-		switch {
-		case row.stale != "":
-			lost = append(lost, row)
-		case row.target == row.Target: // followLines has not moved it
-			s.correct(row)
-		}
-	}
-	s.followCommands(lost)
+	// whyStale says why the row does not fit the test set any more, or is "".
+	whyStale               string
+	newTarget, newExpected string
 }
 
-// correct gives a row the right result, if no correct bank meets it.
-func (s *predictedSet) correct(row *oldRow) {
-	if !predictable(&row.Expectation) {
-		return
+// readRows returns the rows of an expected file, including those that no longer fit the plan, and the file's columns.
+func readRows(p *plan.Plan, name string, text []byte) (rows []*fileRow, layout table.Layout, err error) {
+	topologies := map[int]*topology.Topology{}
+	for i := range p.Sets {
+		topologies[p.Sets[i].Number] = p.Sets[i].Topology
 	}
-	e := new(row.Under(&s.Set.Set, s.Topology, nil))
-	same := s.freshRowsOf(e)
+	topologyOfSet := func(number int) *topology.Topology { return topologies[number] }
 
-	if s.prospect.Impossible(e) != "" || e.Conditions == nil {
-		if row.expected = strings.Join(s.prospect.Results(e), "|"); row.expected == "" {
-			row.stale, row.expected = "the read has no value: "+s.prospect.Impossible(e), row.Expected
-		}
-		// A target that has come to name several commands, or a line that may slip again, gets the name of one.
-		if len(same) > 0 && !e.TargetAll {
-			best := max(0, slices.IndexFunc(same, func(f *freshRow) bool { return f.expected == e.Expected }))
-			same = same[best : best+1]
-			row.target, row.expected = same[0].target, same[0].expected
-		}
+	addRow := func(row testset.Expectation, cells []table.Cell, whyStale string) {
+		rows = append(rows, &fileRow{
+			written: row, cells: cells, whyStale: whyStale, newTarget: row.Target, newExpected: row.Expected,
+		})
 	}
-	for _, f := range same {
-		f.listed = true
-	}
+	layout, err = p.File.ScanExpected(name, text, topologyOfSet, addRow)
+	return rows, layout, err
 }
 
-// freshRowsOf returns the predicted rows that a row of the file stands for.
-func (s *predictedSet) freshRowsOf(e *testset.Expectation) (same []*freshRow) {
-	if f := s.byKey[rowKey{e.Check, e.Target}]; f != nil {
-		return []*freshRow{f}
-	}
-	for _, target := range s.prospect.Targets(e) {
-		if f := s.byKey[rowKey{e.Check, target}]; f != nil {
-			same = append(same, f)
-		}
-	}
-	return same
-}
-
-// updateForAll corrects a row whose set number is *, so that it holds in every set.
-func (u *Updater) updateForAll(row *oldRow) {
-	if row.stale != "" || !predictable(&row.Expectation) {
+// updateRowForAllSets corrects a row whose set number is *, so that it allows the right results of every set. It does
+// so only if all sets of the test set were predicted.
+func (u *Updater) updateRowForAllSets(row *fileRow) {
+	if row.whyStale != "" || !isPredictable(&row.written) {
 		return
 	}
 
-	wrong, results := false, []string(nil)
-	for _, s := range u.sets {
-		e := new(row.Under(&s.Set.Set, s.Topology, nil))
-		if own := s.prospect.Results(e); len(own) > 0 {
-			wrong = wrong || s.prospect.Impossible(e) != ""
-			results = append(results, own...)
+	var results []string
+	isWrong := false
+	for _, set := range u.sets {
+		inSet := set.withNodes(row)
+		if possible := set.prospect.Results(inSet); len(possible) > 0 {
+			isWrong = isWrong || set.prospect.Impossible(inSet) != ""
+			results = append(results, possible...)
 		}
 	}
-	if wrong && len(u.sets) == len(u.Plan.File.Sets) {
+
+	if isWrong && len(u.sets) == len(u.Plan.File.Sets) {
 		slices.Sort(results)
-		row.expected = strings.Join(slices.Compact(results), "|")
+		row.newExpected = strings.Join(slices.Compact(results), "|")
 	}
 }
 
-// predictable reports whether the result of a row follows from the test set.
-func predictable(e *testset.Expectation) bool {
-	return !testset.Measured(e.Check) && e.Check != testset.CheckViews
-}
+// rewriteRows removes the stale rows from a file, and writes the new targets and results into the others.
+func (u *Updater) rewriteRows(editor *table.Editor, layout table.Layout, rows []*fileRow) (changes []Change) {
+	// An empty set number means the number of the row above. So the number of a removed row moves down to the next row.
+	inheritedNumber := ""
 
-// rewrite changes and removes rows.
-func (u *Updater) rewrite(editor *table.Editor, layout table.Layout, rows []*oldRow) (changes []Change) {
-	// An empty set number means that of the row above, so the number of a removed row moves down.
-	removedNumber := ""
 	for _, row := range rows {
+		written := &row.written
 		before, number := editor.Text(row.cells), layout.Set.Of(row.cells).Text
-		change := Change{Line: row.Line, About: about(setName(&row.Expectation), row.Check, row.Target), Before: before}
-		if row.stale != "" && u.covers(&row.Expectation) {
+
+		if row.whyStale != "" && u.isSelected(written) {
 			editor.Remove(row.cells)
-			change.About, removedNumber = row.stale, cmp.Or(number, removedNumber)
-			changes = append(changes, change)
+			changes = append(changes, Change{Line: written.Line, About: row.whyStale, Before: before})
+			inheritedNumber = cmp.Or(number, inheritedNumber)
 			continue
 		}
 
 		texts := map[table.Column]string{}
-		if number == "" && removedNumber != "" {
-			texts[layout.Set] = removedNumber
+		if number == "" && inheritedNumber != "" {
+			texts[layout.Set] = inheritedNumber
 		}
-		if row.target != row.Target {
-			texts[layout.Target] = row.target
+		inheritedNumber = ""
+		if row.newTarget != written.Target {
+			texts[layout.Target] = row.newTarget
 		}
-		if row.expected != row.Expected {
-			texts[layout.Expected] = row.expected
+		if row.newExpected != written.Expected {
+			texts[layout.Expected] = row.newExpected
 		}
-		removedNumber = ""
 
 		editor.Replace(row.cells, texts)
-		if change.After = editor.Text(row.cells); change.After != before {
-			changes = append(changes, change)
+		if after := editor.Text(row.cells); after != before {
+			about := describeRow(setOf(written), written.Check, written.Target)
+			changes = append(changes, Change{Line: written.Line, About: about, Before: before, After: after})
 		}
 	}
 	return changes
 }
 
-// covers reports whether a row is to be updated: --sets has not left its set out.
-func (u *Updater) covers(e *testset.Expectation) bool {
-	everything := len(u.Plan.Sets) == len(u.Plan.File.Sets)
-	return everything || slices.ContainsFunc(u.Plan.Sets, func(s plan.Set) bool { return !e.AllSets && s.Number == e.Set })
+// isSelected reports whether a row belongs to a set of the plan. The flag --sets may have left its set out.
+func (u *Updater) isSelected(row *testset.Expectation) bool {
+	hasAllSets := len(u.Plan.Sets) == len(u.Plan.File.Sets)
+	return hasAllSets || slices.ContainsFunc(u.Plan.Sets, func(set plan.Set) bool { return set.Number == setOf(row) })
 }
 
-// listsEverything reports whether the sets that have rows have one for every result. If the file lists only some
-// results, the user has chosen them, and more rows would change what the file is worth.
-func (u *Updater) listsEverything() bool {
-	withRows := lists.Filtered(u.sets, func(s *predictedSet) bool { return s.hasRows })
-	incomplete := func(s *predictedSet) bool {
-		return slices.ContainsFunc(s.fresh, func(f *freshRow) bool { return !f.listed })
+// listsEveryResult reports whether each set that has rows has one for every predicted result. If the file lists only
+// some results, the user has chosen them, and further rows would change what the file is worth.
+func (u *Updater) listsEveryResult() bool {
+	withRows := lists.Filtered(u.sets, func(set *predictedSet) bool { return set.hasRows })
+	return len(withRows) > 0 && lists.All(withRows, func(set *predictedSet) bool { return len(set.unlisted()) == 0 })
+}
+
+// countUnlisted returns how many predicted results have no row.
+func (u *Updater) countUnlisted() (count int) {
+	for _, set := range u.sets {
+		count += len(set.unlisted())
 	}
-	return len(withRows) > 0 && !slices.ContainsFunc(withRows, incomplete)
+	return count
 }
 
-// addRows adds a row for each result that has none. If adds is false, it only counts them.
-func (u *Updater) addRows(editor *table.Editor, layout table.Layout, update *Update, adds bool) {
-	for _, s := range u.sets {
-		number := strconv.Itoa(s.Number)
-		for _, f := range s.fresh {
-			switch {
-			case f.listed:
-			case adds:
-				text := editor.Append(map[table.Column]string{layout.Set: number, layout.Check: f.check,
-					layout.Target: f.target, layout.Expected: f.expected, layout.Points: "1"})
-				update.Changes = append(update.Changes, Change{About: about("set "+number, f.check, f.target), After: text})
-			default:
-				update.Unlisted++
-			}
+// appendUnlisted appends a row worth one point for each predicted result that has no row.
+func (u *Updater) appendUnlisted(editor *table.Editor, layout table.Layout) (changes []Change) {
+	for _, set := range u.sets {
+		number := set.set.Number
+		for _, result := range set.unlisted() {
+			text := editor.Append(map[table.Column]string{
+				layout.Set:      strconv.Itoa(number),
+				layout.Check:    result.check,
+				layout.Target:   result.target,
+				layout.Expected: result.expected,
+				layout.Points:   "1",
+			})
+			changes = append(changes, Change{About: describeRow(number, result.check, result.target), After: text})
 		}
 	}
+	return changes
 }
 
-func setName(e *testset.Expectation) string {
-	if e.AllSets {
-		return "every set"
+// describeRow says in words what a row is about, such as "balance of item 3 in set 2". set may be everySet.
+func describeRow(set int, check, target string) string {
+	if set == everySet {
+		return judge.RowSubject(check, target) + " in every set"
 	}
-	return fmt.Sprintf("set %d", e.Set)
-}
-
-func about(set, check, target string) string { return judge.RowSubject(check, target) + " in " + set }
-
-// setOf returns the set number of a row, or everySet.
-func setOf(e *testset.Expectation) int {
-	if e.AllSets {
-		return everySet
-	}
-	return e.Set
+	return fmt.Sprintf("%s in set %d", judge.RowSubject(check, target), set)
 }

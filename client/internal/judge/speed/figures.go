@@ -11,70 +11,88 @@ import (
 
 // Figures has all measures of some sets, in a form that a grade can store.
 type Figures struct {
-	// Latency is by the target of a latency, or by Name for failovers.
+	// Latency is by the kind of command: "", "intra", "cross", "read" or "healthy". It also has the failovers, under
+	// "failover" for all clusters and under "failover c1" for one.
 	Latency map[string]Latency
-	// Rates has the other measures, by Name.
+	// Rates has the throughput and the percentage of failed commands, under the keys that Name returns.
 	Rates map[string]float64
-	// WithoutFault: a mid-flight set was easier than it is written.
+	// WithoutFault is true if a mid-flight set has missed its fault, and so was easier than it is written.
 	WithoutFault bool
 }
 
-// Name returns a text such as "p99 cross".
+// Name joins a measure and the commands or the cluster that it is about, as in "p99 cross". The target may be "".
 func Name(measure, target string) string { return strings.TrimSpace(measure + " " + target) }
 
 // FiguresOf measures some sets together.
 func FiguresOf(sets ...record.Set) Figures {
-	f := Figures{Latency: map[string]Latency{}, Rates: map[string]float64{}}
+	figures := Figures{Latency: map[string]Latency{}, Rates: map[string]float64{}}
 	all := Measure(sets...)
-	for target, measured := range map[string]*Speed{"": all, condition.Healthy: Healthy(sets...)} {
-		f.Latency[target] = measured.All.Latency()
-		if tps, ok := measured.Throughput(); ok {
-			f.Rates[Name(condition.Throughput, target)] = tps
+
+	for target, speed := range map[string]*Speed{"": all, condition.Healthy: Healthy(sets...)} {
+		figures.Latency[target] = speed.All.Latency()
+		if throughput, ok := speed.Throughput(); ok {
+			figures.Rates[Name(condition.Throughput, target)] = throughput
 		}
 	}
 	for _, kind := range condition.Commands {
-		f.Latency[kind] = all.Of(kind).Latency()
+		figures.Latency[kind] = all.Of(kind).Latency()
 	}
-	if calls := all.All.Calls; calls > 0 {
-		executed := all.All.Committed + all.All.Read + all.Outcomes[outcome.InsufficientFunds]
-		for i := range sets {
-			executed += refusedForLackOfMoney(&sets[i])
-		}
-		f.Rates[condition.Failed] = 100 * float64(calls-executed) / float64(calls)
+	if all.All.Calls > 0 {
+		figures.Rates[condition.Failed] = percentFailed(all, sets)
 	}
-	f.Latency[condition.Failover] = Failovers("", sets...).Latency()
+
+	figures.Latency[condition.Failover] = Failovers("", sets...).Latency()
 	for i := range sets {
-		for _, span := range sets[i].Failovers {
-			f.Latency[Name(condition.Failover, span.Cluster)] = Failovers(span.Cluster, sets...).Latency()
+		for _, failover := range sets[i].Failovers {
+			figures.Latency[Name(condition.Failover, failover.Cluster)] = Failovers(failover.Cluster, sets...).Latency()
 		}
+
 		// In other sets, a fault has no effect only if the nodes already are as it orders.
-		_, why := sets[i].MissedFault()
-		f.WithoutFault = f.WithoutFault || why != "" && sets[i].Midflight != nil
+		if _, whyMissed := sets[i].MissedFault(); whyMissed != "" && sets[i].Midflight != nil {
+			figures.WithoutFault = true
+		}
 	}
-	maps.DeleteFunc(f.Latency, func(_ string, l Latency) bool { return l.Count == 0 })
-	return f
+
+	maps.DeleteFunc(figures.Latency, func(_ string, latency Latency) bool { return latency.Count == 0 })
+	return figures
 }
 
-// Of returns one of condition.Measures.
+// percentFailed returns the percentage of the commands of some sets that the bank has not executed. A refusal for lack
+// of money counts as executed. speed is the speed of these sets, and must have at least one call.
+func percentFailed(speed *Speed, sets []record.Set) float64 {
+	executed := speed.All.Committed + speed.All.Read + speed.Outcomes[outcome.InsufficientFunds]
+	for i := range sets {
+		executed += refusedForLackOfMoney(&sets[i])
+	}
+	return 100 * float64(speed.All.Calls-executed) / float64(speed.All.Calls)
+}
+
+// Of returns the figure for one of condition.Measures and a target, such as "p99" and "cross". If a set has missed its
+// fault, the figure is only a bound, because the fault might have made it worse.
 func (f Figures) Of(measure, target string) condition.Figure {
 	measure, target = condition.Expand(measure, target)
-	seen := f.seen(measure, target)
+	figure := f.measured(measure, target)
 	if f.WithoutFault && target != condition.Healthy {
-		return seen.OrWorse(measure)
+		return figure.OrWorse(measure)
 	}
-	return seen
+	return figure
 }
 
-func (f Figures) seen(measure, target string) condition.Figure {
-	if value, isRate := f.Rates[Name(measure, target)]; isRate {
-		return condition.Exactly(value)
+// measured looks up the figure for a measure and a target. It returns the zero value if there is none.
+func (f Figures) measured(measure, target string) condition.Figure {
+	if rate, isRate := f.Rates[Name(measure, target)]; isRate {
+		return condition.Exactly(rate)
 	}
-	if measure == condition.Failover {
-		measure, target = "max", Name(measure, target)
+
+	latency, statistic := f.Latency[target], measure
+	if measure == condition.Failover { // the longest one counts
+		latency = f.Latency[Name(measure, target)]
+		statistic = "max"
 	}
-	us, atLeast := f.Latency[target].Statistic(measure)
-	if us == 0 && !atLeast {
+
+	microseconds, atLeast := latency.Statistic(statistic)
+	if microseconds == 0 && !atLeast {
 		return condition.Figure{}
 	}
-	return condition.Waited(us, atLeast)
+	return condition.Waited(microseconds, atLeast)
 }

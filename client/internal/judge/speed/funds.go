@@ -19,32 +19,32 @@ func refusedForLackOfMoney(set *record.Set) (count int) {
 	own := set.OwnCalls()
 	refusals := map[int64][]*record.Call{} // by sender
 	for i := range own {
-		c := &own[i]
-		if c.Command.Kind == testset.Transfer && c.Outcome.GivenUp() && !unanswered(c) {
-			refusals[c.Command.From] = append(refusals[c.Command.From], c)
+		call := &own[i]
+		if call.Command.Kind == testset.Transfer && call.Outcome.GivenUp() && !isUnanswered(call) {
+			refusals[call.Command.From] = append(refusals[call.Command.From], call)
 		}
 	}
 
 	// A debit can have happened as soon as its transfer was sent. A credit is certain only once it was answered.
 	debits, credits := map[int64][]change{}, map[int64][]change{}
 	for i := range set.Calls {
-		c := &set.Calls[i]
-		if c.Outcome != outcome.Committed {
+		call := &set.Calls[i]
+		if call.Outcome != outcome.Committed {
 			continue
 		}
-		if refusals[c.Command.From] != nil {
-			debits[c.Command.From] = append(debits[c.Command.From], change{c.Start, c.Command.Amount})
+		if refusals[call.Command.From] != nil {
+			debits[call.Command.From] = append(debits[call.Command.From], change{call.Start, call.Command.Amount})
 		}
-		if refusals[c.Command.To] != nil {
-			credits[c.Command.To] = append(credits[c.Command.To], change{c.End, c.Command.Amount})
+		if refusals[call.Command.To] != nil {
+			credits[call.Command.To] = append(credits[call.Command.To], change{call.End, call.Command.Amount})
 		}
 	}
 
 	for sender, calls := range refusals {
 		paidBefore, receivedBefore := sumBefore(debits[sender]), sumBefore(credits[sender])
-		for _, c := range calls {
-			lowest := set.StartBalance(sender) + receivedBefore(c.Start+1) - paidBefore(c.End)
-			if lowest < c.Command.Amount {
+		for _, call := range calls {
+			lowest := set.StartBalance(sender) + receivedBefore(call.Start+1) - paidBefore(call.End)
+			if lowest < call.Command.Amount {
 				count++
 			}
 		}
@@ -62,8 +62,8 @@ type change struct {
 func sumBefore(changes []change) func(time.Duration) int64 {
 	slices.SortFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
 	sums := make([]int64, len(changes)+1)
-	for i, c := range changes {
-		sums[i+1] = sums[i] + c.amount
+	for i, next := range changes {
+		sums[i+1] = sums[i] + next.amount
 	}
 
 	return func(t time.Duration) int64 {

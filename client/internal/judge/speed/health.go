@@ -8,54 +8,66 @@ import (
 	"paxbank/client/record"
 )
 
-func healthy(set *record.Set, c *record.Call) bool { return set.HealthKnown && !c.Hindered }
+// A command is healthy if its clusters had a leader and a majority from when it was due until its answer. The figures
+// of healthy commands show the speed of a bank without the waits for faults.
 
-// heldUp reports whether a call has waited for a fault or a timeout. Without a record of the faults, a resend shows that.
-func heldUp(set *record.Set, c *record.Call) bool {
-	timedOut := unanswered(c) || c.Resolved || set.Deadline > 0 && c.Latency() >= set.Deadline
-	return timedOut || c.Hindered || !set.HealthKnown && c.Attempts > 1
+// isHealthy reports whether a call is known to have been healthy. That needs a bank that reports its leaders.
+func isHealthy(set *record.Set, call *record.Call) bool { return set.HealthKnown && !call.Hindered }
+
+// wasHeldUp reports whether a call has waited for a fault or a timeout.
+func wasHeldUp(set *record.Set, call *record.Call) bool {
+	reachedDeadline := set.Deadline > 0 && call.Latency() >= set.Deadline
+	timedOut := reachedDeadline || isUnanswered(call) || call.Resolved
+	resendSuggestsFault := !set.HealthKnown && call.Attempts > 1
+	return timedOut || call.Hindered || resendSuggestsFault
 }
 
-// Healthy is Measure for the commands whose clusters had a leader and a majority throughout.
+// Healthy returns the speed of the commands whose clusters had a leader and a majority throughout, for some sets
+// together.
 func Healthy(sets ...record.Set) *Speed {
-	s := measure(sets, healthy)
+	speed := tallyCalls(sets, isHealthy)
 	for i := range sets {
-		s.Busy += busy(sets[i].OwnCalls(), func(c *record.Call) bool { return healthy(&sets[i], c) })
+		set := &sets[i]
+		speed.Busy += timeInFlight(set.OwnCalls(), func(call *record.Call) bool { return isHealthy(set, call) })
 	}
-	return s
+	return speed
 }
 
-// Failovers summarises those of one cluster, or of all for "". One that has not ended counts like a call without an answer.
+// Failovers returns how long one cluster was without a working leader, each time that happened in some sets. For the
+// cluster "", it covers all clusters. A failover that has not ended counts like a call without an answer.
 func Failovers(cluster string, sets ...record.Set) *Tally {
-	all := newTally()
+	tally := newTally()
 	for i := range sets {
-		for _, f := range sets[i].Failovers {
-			if cmp.Or(cluster, f.Cluster) == f.Cluster {
-				all.addTime(time.Duration(f.End-f.Start-f.Idle), !f.Unfinished)
+		for _, failover := range sets[i].Failovers {
+			if cluster == "" || cluster == failover.Cluster {
+				tally.addLatency(time.Duration(failover.End-failover.Start-failover.Idle), !failover.Unfinished)
 			}
 		}
 	}
-	return all
+	return tally
 }
 
-// Busy returns the time in which any of some calls was held or in flight.
+// Busy returns for how long any of some calls was in flight, or was due and held back.
 func Busy(calls []record.Call) time.Duration {
-	return busy(calls, func(*record.Call) bool { return true })
+	return timeInFlight(calls, func(*record.Call) bool { return true })
 }
 
-func busy(calls []record.Call, counts func(*record.Call) bool) (total time.Duration) {
-	type span struct{ start, end time.Duration }
-	var spans []span
+// timeInFlight returns for how long any of the calls for which counts is true was in flight or held back. Time in which
+// several overlap counts once: calls from 0 to 3 ms and from 2 to 4 ms give 4 ms.
+func timeInFlight(calls []record.Call, counts func(*record.Call) bool) (total time.Duration) {
+	type interval struct{ start, end time.Duration }
+	var intervals []interval
 	for i := range calls {
-		if c := &calls[i]; c.Attempts > 0 && counts(c) {
-			spans = append(spans, span{c.Start - c.Held, c.End})
+		if call := &calls[i]; call.Attempts > 0 && counts(call) {
+			intervals = append(intervals, interval{call.Start - call.Held, call.End})
 		}
 	}
-	slices.SortFunc(spans, func(a, b span) int { return cmp.Compare(a.start, b.start) })
-	var counted time.Duration // up to this time
-	for _, s := range spans {
-		total += max(0, s.end-max(s.start, counted))
-		counted = max(counted, s.end)
+	slices.SortFunc(intervals, func(a, b interval) int { return cmp.Compare(a.start, b.start) })
+
+	var countedUntil time.Duration
+	for _, next := range intervals {
+		total += max(0, next.end-max(next.start, countedUntil))
+		countedUntil = max(countedUntil, next.end)
 	}
 	return total
 }

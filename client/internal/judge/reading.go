@@ -1,0 +1,38 @@
+package judge
+
+import (
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// A console does not say when a set has ended. So paxbank reads its balances again and again, and judges each reading,
+// until more time can no longer change the verdict.
+
+// Reading is the verdict on what a console has shown so far, and says whether more time can change it.
+type Reading struct {
+	Verdict Verdict
+	// Mendable is true if the set does not pass, but transfers or messages that are under way could still make it
+	// right.
+	Mendable bool
+	// Void is true if the set does not pass, and the try would not count if other sets have slowed it down.
+	Void bool
+	// LeftOut are the positions of the transfers that a pass takes as not committed. The pass holds only if they never
+	// commit.
+	LeftOut []int
+}
+
+// Read judges what a console has shown of a set so far.
+func Read(set *record.Set, expected []testset.Expectation) Reading {
+	judgement := examine.Set(set, expected, examine.HistorySteps)
+	if judgement.Verdict == Pass {
+		return Reading{Verdict: Pass, LeftOut: judgement.Console.LeftOut()}
+	}
+
+	return Reading{
+		Verdict:  judgement.Verdict,
+		Mendable: onconsole.MayStillPass(set),
+		Void:     Void(set, &SetVerdict{Verdict: judgement.Verdict}, OwnLoad),
+	}
+}

@@ -1,0 +1,123 @@
+package rows
+
+import (
+	"encoding/csv"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/oracle"
+	"paxbank/client/outcome"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// predictedSet is a set with its predicted results. It decides what becomes of the set's rows in an expected file.
+type predictedSet struct {
+	set      *plan.Set
+	prospect *judge.Prospect
+	results  []*predictedResult
+	byKey    map[[2]string]*predictedResult // by check and target
+	hasRows  bool                           // the old file has rows for this set
+}
+
+// predictedResult is one row that `paxbank expect` prints for a set.
+type predictedResult struct {
+	check, target, expected string
+	listed                  bool // the file has a row for it
+}
+
+func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expectation) *predictedSet {
+	options := predicted.Options()
+	blank := &record.Set{
+		Set: set.Set, Topology: set.Topology, StartBalances: options.Start,
+		Order: options.Order, Semantics: options.Semantics, Rules: rules,
+	}
+	s := &predictedSet{set: set, prospect: judge.NewProspect(blank, predicted), byKey: map[[2]string]*predictedResult{}}
+
+	printed, _ := csv.NewReader(strings.NewReader(predicted.CSV(false))).ReadAll() // encoding/csv has written it
+	for _, cells := range printed {
+		result := &predictedResult{check: cells[1], target: cells[2], expected: cells[3]}
+		s.results = append(s.results, result)
+		s.byKey[[2]string{result.check, result.target}] = result
+	}
+	return s
+}
+
+// unlisted returns the predicted results that have no row in the file.
+func (s *predictedSet) unlisted() []*predictedResult {
+	return lists.Filtered(s.results, func(result *predictedResult) bool { return !result.listed })
+}
+
+// withNodes returns a row of the file with each role, such as c1.leader, replaced by the node that has it in this set.
+func (s *predictedSet) withNodes(row *fileRow) *testset.Expectation {
+	return new(row.written.Under(&s.set.Set, s.set.Topology, nil))
+}
+
+// updateRows decides what becomes of the rows of this set.
+func (s *predictedSet) updateRows(rows []*fileRow) {
+	s.hasRows = len(rows) > 0
+	s.followShiftedLines(rows)
+
+	var withoutCommand []*fileRow
+	for _, row := range rows {
+		switch wasShifted := row.newTarget != row.written.Target; {
+		case row.whyStale != "":
+			withoutCommand = append(withoutCommand, row)
+		case !wasShifted && isPredictable(&row.written):
+			s.correctIfWrong(row)
+		}
+	}
+	s.followEditedCommands(withoutCommand)
+}
+
+// isPredictable reports whether the result that a row asks for follows from the test set. Speed and views do not.
+func isPredictable(row *testset.Expectation) bool {
+	return !testset.Measured(row.Check) && row.Check != testset.CheckViews
+}
+
+// correctIfWrong gives a row the right result, if it has none or no correct bank meets it. It also marks the predicted
+// results that the row stands for as listed.
+func (s *predictedSet) correctIfWrong(row *fileRow) {
+	written := s.withNodes(row)
+	results := s.resultsFor(written)
+
+	if s.prospect.Impossible(written) != "" || written.Conditions == nil {
+		if possible := s.prospect.Results(written); len(possible) > 0 {
+			row.newExpected = strings.Join(possible, "|")
+		} else {
+			row.whyStale = "the read has no value: " + s.prospect.Impossible(written)
+		}
+
+		// A target that now names several commands, or a line that may shift again, gets the name of one command.
+		// Prefer a command that has the result which the row asks for.
+		if len(results) > 0 && !written.TargetAll {
+			hasWrittenResult := func(result *predictedResult) bool { return result.expected == written.Expected }
+			best := results[max(0, slices.IndexFunc(results, hasWrittenResult))]
+
+			row.newTarget = best.target
+			row.newExpected = best.expected
+			results = []*predictedResult{best}
+		}
+	}
+
+	for _, result := range results {
+		result.listed = true
+	}
+}
+
+// resultsFor returns the predicted results that a row of the file stands for.
+func (s *predictedSet) resultsFor(row *testset.Expectation) (results []*predictedResult) {
+	if result := s.byKey[[2]string{row.Check, row.Target}]; result != nil {
+		return []*predictedResult{result}
+	}
+
+	for _, target := range s.prospect.Targets(row) {
+		if result := s.byKey[[2]string{row.Check, target}]; result != nil {
+			results = append(results, result)
+		}
+	}
+	return results
+}

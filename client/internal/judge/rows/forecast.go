@@ -1,0 +1,88 @@
+package rows
+
+import (
+	"slices"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/condition"
+	"paxbank/client/oracle"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	"paxbank/internal/topology"
+)
+
+// forecast predicts the sets of a plan, one after the other. If balances are kept, each set starts from the prediction
+// for the set before it.
+type forecast struct {
+	plan    *plan.Plan
+	newBank oracle.Options // the options for a set that starts from the initial balances
+
+	previous         *oracle.Expectation // nil if the set before was not predicted
+	previousTopology *topology.Topology
+	// givenUp is true if the next set will not be predicted.
+	givenUp bool
+}
+
+func newForecast(p *plan.Plan, order, semantics string) *forecast {
+	onlyLatencies := lists.All(p.Expected, func(row testset.Expectation) bool {
+		return slices.Contains(condition.Latencies, row.Check)
+	})
+	executesLocally := p.Rules.LocalExecution && semantics == oracle.Course // the oracle does not know such banks
+
+	return &forecast{
+		plan:    p,
+		newBank: oracle.Options{Order: order, Semantics: semantics, NoLockAborts: p.Rules.NoLockAborts},
+		givenUp: onlyLatencies || executesLocally,
+	}
+}
+
+// next returns what correct banks can make of the next set of the plan.
+func (f *forecast) next(set *plan.Set) *judge.Prospect {
+	options := f.newBank
+	continuesBank := f.plan.KeepState && f.previousTopology != nil && f.previousTopology.Hash() == set.Topology.Hash()
+	if continuesBank {
+		f.givenUp = f.previous == nil || f.mayCommitLate(f.previous)
+		if !f.givenUp {
+			options = optionsAfter(f.previous)
+		}
+	}
+
+	var predicted *oracle.Expectation
+	if !f.givenUp && !set.Midflight() && set.Departure == "" {
+		predicted, _ = oracle.Expect(&set.Set, set.Topology, options) // a run will report the error
+	}
+	f.previous = predicted
+	f.previousTopology = set.Topology
+
+	blank := &record.Set{
+		Set: set.Set, Topology: set.Topology, StartBalances: options.Start,
+		Order: f.newBank.Order, Semantics: f.newBank.Semantics, Rules: f.plan.Rules,
+	}
+	return judge.NewProspect(blank, predicted)
+}
+
+// mayCommitLate reports whether a predicted set has a command without a quorum, and the course lets such a command
+// commit during a later set.
+func (f *forecast) mayCommitLate(predicted *oracle.Expectation) bool {
+	if !f.plan.Rules.LateCommits || f.newBank.Semantics != oracle.Course {
+		return false
+	}
+
+	for command := range predicted.Commands {
+		if predicted.LacksQuorum(command) {
+			return true
+		}
+	}
+	return false
+}
+
+// optionsAfter returns the options for the set that follows a predicted set on the same bank.
+func optionsAfter(predicted *oracle.Expectation) oracle.Options {
+	// The reference server elects the first live nodes only when it is new. Later, any node may lead.
+	if predicted.Options().Kept {
+		predicted = predicted.WithAnyLeaders()
+	}
+	return predicted.After()
+}
