@@ -7,6 +7,7 @@ import (
 	"paxbank/client/internal/judge/diagnosis"
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/statement"
 	"paxbank/client/record"
 )
 
@@ -103,6 +104,9 @@ func isClearer(verdict, other *SetVerdict) bool {
 	}
 	if marksCommand := len(verdict.Statements) > 0 && len(verdict.Statements[0].Marks) > 0; !marksCommand {
 		return false
+	}
+	if verdict.Statements[0].Marks[0].Effect == statement.WrongBefore {
+		return false // the earlier set shows how it went wrong
 	}
 	return len(other.Statements) == 0 || verdict.Statements[0].Compare(&other.Statements[0]) < 0
 }

@@ -210,6 +210,22 @@ func TestTheClearestSetIsTheOneToBeginWith(t *testing.T) {
 	}
 }
 
+func TestASetThatOnlyInheritsAWrongBalanceIsNotTheOneToBeginWith(t *testing.T) {
+	first := played(t, "(2, 1, 2)")
+	node(first, "n3").Balances[1] = 17
+
+	second := endingWith(played(t, "(3, 4, 1)"), change{1: 12, 2: 8})
+	second.StartBalances = change{1: 12, 2: 8}
+	second.Disputed = []int64{1}
+	second.Deviate("n3", 1, 17)
+	node(second, "n3").Balances[1] = 17
+
+	verdicts := Run([]record.Set{*first, *second}, nil)
+	if marks := marksOf(t, verdicts[1], 1); marks != "0 wrong-before?" || Clearest(verdicts) != 0 {
+		t.Errorf("the second set marks %q, and the clearest is at %d", marks, Clearest(verdicts))
+	}
+}
+
 // largeSet returns a set of one cluster in which one row in every so many is a transfer that is applied twice. No other
 // has their amount.
 func largeSet(tb testing.TB, rows, every int, items int64) *record.Set {

@@ -66,7 +66,8 @@ func itemsOf(f *finding.Finding) []int64 {
 }
 
 // obscurityOf returns numbers by which to order the findings of a console: the lower, the better a finding shows a
-// mistake. The end of the program comes first, then an overdraft, then whatever has the clearest statement.
+// mistake. The end of the program comes first, then an overdraft, then a single balance, and then the rest. Among
+// equals, the clearest statement decides.
 func obscurityOf(f *finding.Finding, shown statements) []int {
 	isSingleBalance := f.Kind == onboth.KindPredictedBalance && f.Omitted == 0
 	switch {
@@ -75,11 +76,9 @@ func obscurityOf(f *finding.Finding, shown statements) []int {
 	case slices.ContainsFunc(f.Balances, func(b result.NodeBalance) bool { return b.Got < 0 }):
 		return []int{1, shown.rank(f.Item)}
 	case isSingleBalance:
-		return []int{2, shown.rank(f.Item), 0}
-	case f.Kind.AboutWitness():
-		return []int{2, shown.rank(f.Items...), 1}
+		return []int{2, shown.rank(f.Item)}
 	}
-	return []int{3, shown.rank(f.Item)}
+	return []int{3, shown.rank(itemsOf(f)...)}
 }
 
 // mistakeOfConsoleFinding returns the mistake that a finding of a console shows by itself, or nil.
@@ -104,12 +103,11 @@ func mistakeOfConsoleFinding(console *record.Console, f *finding.Finding) *mista
 }
 
 // describeGuess returns the cause of a guess, without its checks. check is the finding that shows the guess best. If a
-// statement shows a wrong balance of one of the finding's items, the cause takes its item and its balances from there.
+// statement shows the wrong balance, the cause takes its item and its balances from there.
 func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 	j := f.judgement
 	if g.disagreement != nil && !slices.Contains(g.disagreement.Items, check.Item) {
-		// the replicas may agree on that item
-		check = g.disagreement
+		check = g.disagreement // the replicas may agree on the item of the other finding
 	}
 
 	cause := g.mistake.cause(check.ShortText(), nil)
@@ -127,14 +125,16 @@ func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 
 	seen := check.Message.String()
 	item := check.Item
-	if s := statementOfGuess(f, g, check); s != nil {
-		seen = s.Title
+	if s, proven := statementOfGuess(f, g, check); s != nil {
 		item = s.Item
-		cause.Evidence = sentence.Clip(seen + quoteOfBalance(j.Console, s))
 		cause.Items = []int64{s.Item}
 		cause.OfBalance = true
-		if len(g.nodes) == 0 && cause.Nodes != nil {
-			cause.Nodes = s.Nodes
+		if proven {
+			seen = s.Title
+			cause.Evidence = sentence.Clip(seen + quoteOfBalance(j.Console, s))
+		}
+		if check.Kind == onboth.KindPredictedBalance && s.Item != check.Item && len(g.nodes) == 0 {
+			cause.Nodes = s.Nodes // the finding has the wrong nodes of another item
 		}
 	}
 
@@ -157,10 +157,14 @@ func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 // statementOfGuess returns the clearest statement of a wrong balance that a guess explains: if possible of an item of
 // the transfers that it blames, or else of an item of a finding. It returns nil if there is none, or if the finding is
 // about something else than balances.
-func statementOfGuess(f failure, g *guess, check *finding.Finding) *result.Statement {
-	isOfBalances := check.Kind == onboth.KindPredictedBalance || check.Kind.AboutWitness()
+//
+// A statement has to guess the outcomes that a console does not print, so it may take a right item or node for the
+// wrong one. proven says that the guess or the finding confirms its choice.
+func statementOfGuess(f failure, g *guess, check *finding.Finding) (s *result.Statement, proven bool) {
+	isSingleBalance := check.Kind == onboth.KindPredictedBalance
+	isOfBalances := isSingleBalance || check.Kind.AboutWitness()
 	if !isOfBalances || check.Command != nil {
-		return nil
+		return nil, false
 	}
 
 	var transferred []int64
@@ -172,7 +176,18 @@ func statementOfGuess(f failure, g *guess, check *finding.Finding) *result.State
 			return s.IsOfBalance() && slices.Contains(items, s.Item)
 		})
 	}
-	return cmp.Or(clearestOf(transferred), clearestOf(itemsOf(check)))
+
+	ofTransfer := clearestOf(transferred)
+	if ofTransfer != nil && g.suspects == nil {
+		knowsNodes := ofTransfer.Kind == "balance" || len(g.nodes) > 0
+		if knowsNodes {
+			return ofTransfer, true
+		}
+	}
+	if isSingleBalance {
+		return clearestOf(itemsOf(check)), true
+	}
+	return cmp.Or(ofTransfer, clearestOf(itemsOf(check))), false
 }
 
 // quoteOfBalance returns the line in which a console has printed the wrong balance of a statement, as the end of a

@@ -9,7 +9,7 @@ import (
 )
 
 // Excerpt returns up to limit rows of a statement, and a gap wherever it leaves out others. It keeps the marks, the
-// beginning and the end, and then what is nearest to a mark.
+// wrong balance, the beginning and the end, and then what is nearest to a mark.
 func Excerpt(rows []result.Row, limit int) []result.Row {
 	return withGaps(rows, mostTelling(rows, limit))
 }

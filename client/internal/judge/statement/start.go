@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/record"
 )
 
@@ -31,6 +32,8 @@ type oldBalance struct {
 	balance int64
 	// explains means that it accounts for the whole difference of the wrong sighting.
 	explains bool
+	// missedMore means that it does so only together with the transfers of this set for which the node was down.
+	missedMore bool
 }
 
 // findOldStates returns, by node, the states that it may have begun with. earlier are the sets before this one.
@@ -177,6 +180,11 @@ func (l *Ledger) oldStartOf(a *account, wrong *sighting) *oldBalance {
 		}
 
 		old := &oldBalance{state: state, balance: balance, explains: off.explainedBy(balance - a.start)}
+		if state.effect == NotCaughtUp && !old.explains {
+			old.missedMore = off.explainedBy(balance - a.start - l.changeWhileDown(a, wrong.firstNode()))
+			old.explains = old.missedMore
+		}
+
 		rank := 0
 		if old.explains {
 			rank += 2
@@ -192,9 +200,31 @@ func (l *Ledger) oldStartOf(a *account, wrong *sighting) *oldBalance {
 	return best
 }
 
+// changeWhileDown returns by how much the committed transfers of the set have changed an account while a node was down.
+func (l *Ledger) changeWhileDown(a *account, node string) (sum int64) {
+	downAt := make([]bool, len(l.set.Set.Commands))
+	down := !l.set.Set.StartsLive(node)
+	for position, c := range l.set.Set.Commands {
+		if c.Node == node && faults.Does(c.Kind, faults.Switches) {
+			down = faults.Does(c.Kind, faults.Stops)
+		}
+		downAt[position] = down
+	}
+
+	for _, e := range a.entries {
+		if e.transfer.position >= 0 && downAt[e.transfer.position] {
+			sum += e.transfer.times * e.change
+		}
+	}
+	return sum
+}
+
 // describe returns the sentence that says why some nodes had an old balance. who names the item and the nodes.
 func (old *oldBalance) describe(who string) string {
 	switch {
+	case old.missedMore:
+		return fmt.Sprintf("%s began the set with %d, and has not caught up on what it missed in this and earlier sets",
+			who, old.balance)
 	case old.state.effect == NotCaughtUp:
 		return fmt.Sprintf("%s began the set with %d, and has not caught up on what it missed in earlier sets",
 			who, old.balance)
