@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/replies"
+	"paxbank/client/internal/support/stamp"
 	"paxbank/internal/topology"
 )
 
@@ -189,7 +190,9 @@ func passResult(states []uint8, majority bool) (down, few bool) {
 // pause returns a pause between two passes, with jitter. It grows with the number of
 // requests in flight.
 func (s *Session) pause() time.Duration {
-	p := pauseMin + rand.N(pauseMax-pauseMin)
+	// The jitter is seeded with the clock, so that a run in virtual time repeats exactly.
+	dice := rand.NewPCG(uint64(stamp.Now().UnixNano()), 0)
+	p := pauseMin + time.Duration(dice.Uint64()%uint64(pauseMax-pauseMin))
 	return p * time.Duration(min(1+s.active.Load()/requestsPerPause, maxPauseFactor))
 }
 

@@ -2,6 +2,7 @@ package laws
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net"
 	"path"
@@ -40,6 +41,10 @@ type habits struct {
 	oneWay bool // a leader needs only its own calls, since their answers arrive
 	// streams: two nodes talk over one stream, which the one with the lower number opens, as in the reference server.
 	streams bool
+	// adapter: the nodes ask for the roster, as those behind an adapter do.
+	adapter bool
+	// resolves and plans: the nodes offer the optional calls Resolve and Plan.
+	resolves, plans bool
 }
 
 // modelBank is a right bank in memory, for virtual time. It elects any node, and offers only the required calls and Move.
@@ -54,6 +59,7 @@ type modelBank struct {
 	nodes    map[string]*modelNode
 	clusters []*modelCluster
 	epoch    uint64
+	log      *transcript // nil if no transcript is written
 	// drops is a mistake: the change of these items by a transfer of droppedAmount is acknowledged and left out.
 	drops   map[int64]bool
 	results map[[2]uint64]pb.Result // by client and timestamp
@@ -89,13 +95,14 @@ type modelNode struct {
 // address is no TCP address, so the links look for no further ports.
 func address(id string) string { return "unix:///" + id }
 
-func startModelBank(top *topology.Topology, p pace, h habits, seed uint64) *modelBank {
-	b := &modelBank{pace: p, habits: h, seed: seed, top: top, nodes: map[string]*modelNode{}}
+func startModelBank(top *topology.Topology, p pace, h habits, seed uint64, log *transcript) *modelBank {
+	b := &modelBank{pace: p, habits: h, seed: seed, top: top, nodes: map[string]*modelNode{}, log: log}
 	for _, cluster := range top.Clusters {
 		c := &modelCluster{}
 		for i, member := range cluster.Nodes {
 			cluster.Nodes[i].Address = address(member.ID)
-			n := &modelNode{bank: b, cluster: c, id: member.ID, listener: bufconn.Listen(1 << 14), server: grpc.NewServer()}
+			n := &modelNode{bank: b, cluster: c, id: member.ID, listener: bufconn.Listen(1 << 14)}
+			n.server = grpc.NewServer(log.interceptors(member.ID)...)
 			pb.RegisterBankServer(n.server, n)
 			pb.RegisterControlServer(n.server, n)
 			pb.RegisterInspectServer(n.server, n)
@@ -134,6 +141,7 @@ func (b *modelBank) stop() {
 }
 
 func (b *modelBank) Kill(id string) error {
+	b.log.arrive(id, "is killed")
 	defer b.enter()()
 	n := b.nodes[id]
 	n.live, n.ended = false, true
@@ -144,6 +152,7 @@ func (b *modelBank) Kill(id string) error {
 }
 
 func (b *modelBank) Restart(_ context.Context, id string) (string, error) {
+	b.log.arrive(id, "is restarted")
 	defer b.enter()()
 	b.nodes[id].ended = false
 	return address(id), nil
@@ -160,7 +169,10 @@ func (b *modelBank) Ended() map[string]string {
 	return ended
 }
 
-func (b *modelBank) Freeze(string, bool) error { return nil }
+func (b *modelBank) Freeze(id string, frozen bool) error {
+	b.log.arrive(id, fmt.Sprint("is frozen: ", frozen))
+	return nil
+}
 
 // enter locks the bank, and lets it do what the time has allowed.
 func (b *modelBank) enter() (leave func()) {

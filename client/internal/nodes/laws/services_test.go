@@ -1,6 +1,7 @@
 package laws
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -26,7 +27,7 @@ func (n *modelNode) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.Co
 func (n *modelNode) SetLive(_ context.Context, q *pb.SetLiveRequest) (*pb.SetLiveReply, error) {
 	defer n.bank.enter()()
 	n.live = q.Live
-	return &pb.SetLiveReply{}, nil
+	return &pb.SetLiveReply{WantsRoster: n.bank.adapter}, nil
 }
 
 func (n *modelNode) leader() string {
@@ -212,6 +213,36 @@ func (n *modelNode) Read(_ context.Context, q *pb.ReadRequest) (*pb.ReadReply, e
 		a.Result, a.Balance = pb.Result_RESULT_COMMITTED, n.cluster.balances()[q.Item]
 	}
 	return a, err
+}
+
+// Resolve tells the outcome of a transfer, and aborts it if it has none yet.
+func (n *modelNode) Resolve(ctx context.Context, q *pb.ResolveRequest) (*pb.ResolveReply, error) {
+	if !n.bank.resolves {
+		return n.UnimplementedBankServer.Resolve(ctx, q)
+	}
+	if err := n.awaitTurn(); err != nil {
+		return nil, err
+	}
+
+	defer n.bank.enter()()
+	refusal, err := n.admit()
+	reply := &pb.ResolveReply{Epoch: n.bank.epoch, Leader: n.leader(), Result: refusal}
+	if refusal == 0 && err == nil {
+		name := [2]uint64{q.ClientId, q.Timestamp}
+		n.bank.results[name] = cmp.Or(n.bank.results[name], pb.Result_RESULT_ABORTED)
+		reply.Result = n.bank.results[name]
+		reply.Final = true
+	}
+	return reply, err
+}
+
+// Plan always wants item 2 in the second cluster.
+func (n *modelNode) Plan(ctx context.Context, q *pb.PlanRequest) (*pb.PlanReply, error) {
+	if !n.bank.plans {
+		return n.UnimplementedShardsServer.Plan(ctx, q)
+	}
+	moves := []*pb.PlannedMove{{Item: 2, From: "c1", To: "c2"}}
+	return &pb.PlanReply{Epoch: q.Epoch, Result: pb.Result_RESULT_COMMITTED, Moves: moves}, nil
 }
 
 func (n *modelNode) show(items []int64) (shown []*pb.BalanceReply_Item) {

@@ -1,6 +1,7 @@
 package laws
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -98,35 +99,51 @@ func (x *trial) expected(t *testing.T) []testset.Expectation {
 	return expected
 }
 
-// run returns the records of the selected sets.
-func (x *trial) run(t *testing.T) (records []record.Set) {
+// withRunner starts the model bank and a runner for it, in virtual time. log and adjust may be nil.
+func (x *trial) withRunner(t *testing.T, log *transcript, adjust func(*runner.Options), use func(*plan.Plan, *modelBank, *runner.Runner)) {
 	synctest.Test(t, func(t *testing.T) {
 		p := x.plan(t)
 		top := p.Sets[0].Topology
 		defer time.Sleep(24 * time.Hour) // the handlers that are left end by themselves
-		bank := startModelBank(top, x.pace, x.habits, x.seed)
+
+		bank := startModelBank(top, x.pace, x.habits, x.seed, log)
 		defer bank.stop()
 		nodes, err := session.Connect(top, &auth.Access{Transport: []grpc.DialOption{grpc.WithContextDialer(bank.dial)}})
 		must(t, err)
 		defer nodes.Close()
+
 		cuts := x.fault == record.FaultPartition || strings.Contains(x.csv(), "P(") || strings.Contains(x.csv(), `"H`)
 		if cuts {
 			bank.links, err = links.New(top, links.Options{Only: func(string, string) bool { return false }})
 			must(t, err)
 			defer bank.links.Close()
 		}
-		r, err := runner.New(runner.Options{
+
+		options := runner.Options{
 			Nodes: nodes, Processes: bank, Started: time.Now(), Order: x.order, Deadline: x.deadline, Latency: x.latency,
 			Fault: x.fault, Nudge: x.rules == record.SemanticsCourse, KeepState: x.kept, Links: bank.links, Cuts: cuts,
 			KeptSets: p.KeptSets(),
-		})
+		}
+		if adjust != nil {
+			adjust(&options)
+		}
+		r, err := runner.New(options)
 		must(t, err)
+		use(p, bank, r)
+	})
+}
+
+// run returns the records of the selected sets.
+func (x *trial) run(t *testing.T) (records []record.Set) {
+	x.withRunner(t, nil, nil, func(p *plan.Plan, bank *modelBank, r *runner.Runner) {
 		for _, s := range slices.DeleteFunc(p.Sets, func(s plan.Set) bool { return s.Number == x.skipped }) {
 			if x.before != nil {
 				x.before(s.Number, bank)
 			}
-			set, err := r.RunSet(t.Context(), s.Set)
-			must(t, err)
+			set, err := r.RunSet(context.Background(), s.Set)
+			if err != nil {
+				t.Errorf("set %d: %v", s.Number, err)
+			}
 			set.Semantics = x.rules
 			if x.kept && 0 < x.skipped && x.skipped < s.Number {
 				set.Departure = "a set was not selected"
