@@ -10,47 +10,73 @@ import (
 	"paxbank/client/testset"
 )
 
-// Continue runs further commands after a set has ended, on the state that it left. It returns the
-// set with these commands, and with what the nodes report now. Problems and Violations are only
-// those of the further commands.
+// Continue runs further commands after a set has ended, such as commands that the user types. It returns a copy of the
+// set's record with these commands added, and with the state that the nodes report now. The Problems and Violations of
+// the copy concern only the further commands.
 //
-// Neither set nor the next set is affected, except that a next set with KeepState continues with
-// the balances that the commands leave.
+// The next set is not affected, unless it keeps the balances (Options.KeepState).
 func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []testset.Command) record.Set {
-	r.continued = r.continued || slices.ContainsFunc(commands, func(c testset.Command) bool { return c.Kind != testset.Read })
-	res := *set
-	res.Set.Commands, res.Set.Prints = commands, nil
-	res.Calls, res.Carried, res.Events = slices.Clone(set.Calls), slices.Clone(set.Carried), slices.Clone(set.Events)
-	res.Reshards, res.Failovers = slices.Clone(set.Reshards), slices.Clone(set.Failovers)
-	res.Crashed, res.Problems, res.Violations = maps.Clone(set.Crashed), nil, nil
-	run := r.newSetRun(&res)
-	defer r.opt.Progress("")
-	run.commands(ctx)
-	run.addUnimplemented()
-	run.resolveOpen(ctx)
-	run.awaitIdle(ctx, stallAtEnd)
-	run.recordHealth()
-	run.recordExits()
-	run.recordLive()
+	changesBank := func(c testset.Command) bool { return c.Kind != testset.Read }
+	r.changedByContinue = r.changedByContinue || slices.ContainsFunc(commands, changesBank)
+	defer r.options.Progress("")
 
-	r.remember(commands)
-	// The state of the nodes contains the effects of all commands.
-	res.Set.Commands = slices.Concat(set.Set.Commands, commands)
-	if batches := len(set.Calls); batches > 0 {
-		for i := batches; i < len(res.Calls); i++ {
-			res.Calls[i].Batch += set.Calls[batches-1].Batch
-		}
-	}
-	run.grant()
+	result := copyForFurtherCommands(set, commands)
+	run := r.newSetRun(result)
+	run.runCommands(ctx)
+	run.resolver.resolveAll(ctx)
+	run.record.addProblems(run.idleWaiter.waitUntilIdle(ctx, atEndOfSet))
+
+	run.failoverTimer.stopAndRecord()
+	run.exits.recordCrashes()
+	run.record.recordLiveNodes()
+	r.transferHistory.add(r.nodes.topology, commands)
+
+	// The nodes hold the effects of the earlier and the further commands, so the record lists both from here on.
+	result.Set.Commands = slices.Concat(set.Set.Commands, commands)
+	continueBatchNumbers(result.Calls, len(set.Calls))
+
 	collectCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), collectTimeout)
 	defer cancel()
-	run.collect(collectCtx)
-	// These would otherwise be attributed to the next set.
-	run.addSessionViolations()
-	run.addExceededLimits()
-	res.Busy, res.Ended = speed.Busy(res.Calls), r.now()
-	return res
+
+	r.answerQuota.grant(result.Set.Commands, r.items)
+	run.collector.collectNodeStates(collectCtx)
+	run.collector.recordFaultyAnswers()
+
+	result.Busy = speed.Busy(result.Calls)
+	result.Ended = r.clock.now()
+	return *result
 }
 
 // Continued reports whether Continue may have changed the bank.
-func (r *Runner) Continued() bool { return r.continued }
+func (r *Runner) Continued() bool { return r.changedByContinue }
+
+// copyForFurtherCommands returns a copy of a record that lists only the given commands. Running them adds to the copy,
+// and leaves the original as it is.
+func copyForFurtherCommands(set *record.Set, commands []testset.Command) *record.Set {
+	result := *set
+	result.Set.Commands = commands
+	result.Set.Prints = nil
+	result.Problems = nil
+	result.Violations = nil
+
+	result.Calls = slices.Clone(set.Calls)
+	result.Carried = slices.Clone(set.Carried)
+	result.Events = slices.Clone(set.Events)
+	result.Reshards = slices.Clone(set.Reshards)
+	result.Failovers = slices.Clone(set.Failovers)
+	result.Crashed = maps.Clone(set.Crashed)
+	return &result
+}
+
+// continueBatchNumbers renumbers the batches of the calls from firstNew on, which count from 1, so that they follow the
+// batches of the earlier calls.
+func continueBatchNumbers(calls []record.Call, firstNew int) {
+	if firstNew == 0 {
+		return
+	}
+
+	earlierBatches := calls[firstNew-1].Batch
+	for i := firstNew; i < len(calls); i++ {
+		calls[i].Batch += earlierBatches
+	}
+}

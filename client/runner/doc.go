@@ -1,66 +1,51 @@
-// Package runner executes the sets of a test set on a bank and records what happened. It
-// does not evaluate the results; package internal/judge does.
+// Package runner executes the sets of a test set on the nodes of a bank, and records what happened. It does not decide
+// whether a set has passed: package internal/judge does that, from the record.
 //
 //	r, err := runner.New(runner.Options{Nodes: nodes, …})
-//	result, err := r.RunSet(ctx, set) // result is a record.Set; err: the nodes cannot be used
+//	result, err := r.RunSet(ctx, set) // result is a record.Set; an error means that the nodes cannot be used
 //
-// RunSet resets the nodes, connects the live ones and waits until each cluster has a
-// leader. Then it runs the commands in batches, which are separated by the fault commands
-// and PrintReshard. At the end it collects the state of all nodes.
+// Begin with RunSet in runner.go. The scenarios in internal/nodes/laws/testdata show each call that the nodes get.
 //
-// # Fault commands
+// # Terms
 //
-// A fault command is a barrier. Before it is executed, all earlier commands have ended,
-// unknown outcomes are resolved where there is a quorum, and all live replicas have applied
-// the same entries. The balances that a failed node has stored are therefore predictable.
+//   - A set is a list of commands: transfers, reads, moves of items, and fault commands.
+//   - The fault commands are F (fail a node), R (recover it), LF (fail the leaders), P (cut links) and H (heal them).
+//     Before each one, all earlier commands have ended and the nodes are idle. So it is known which balances a failed
+//     node has stored.
+//   - A batch is the commands between two fault commands. They run concurrently, as far as the order allows.
+//   - A mid-flight set also has commands such as Start, Hold and Kill, which hit the bank while a transfer is under way.
+//   - A problem is an entry of the record that says why the set did not run as written, such as a wait that timed out.
+//   - A stuck check follows a timeout. It goes on trying for 45 s, to tell a bank that is stuck from one that is slow.
+//   - A cluster is named by its position in the topology (an int), and a node by its id (a string).
 //
-// # Waiting
+// # Parts
 //
-// The package does not sleep for fixed times. It polls the status of the nodes until a
-// condition is true, or package progress gives the wait up. That is recorded as a problem of
-// the set, with the clusters and nodes that it concerns.
+// The runner consists of small parts. Each owns its state, and has the other parts that it needs as fields. A part uses
+// only parts that stand above it in this list. parts.go connects them.
 //
-// Some banks do things only with the next request: a recovered node catches up, or a cluster
-// elects a leader. With Options.Nudge the runner reads items while it waits for these.
+// These last for the whole run:
 //
-// # Files
+//	bankTraits      what is known about the kind of bank: lenient rules, behind an adapter, started by paxbank
+//	nodeStates      which nodes are live, killed, frozen or cut off, and which clusters have a majority
+//	itemLocations   which cluster has each item
+//	proxy           whether the nodes talk to each other through paxbank's proxy
+//	nodeControl     the calls that configure, connect and query the nodes
 //
-//	runner.go     RunSet, from the reset to the final state
-//	ports.go      running a set again if the proxy lacked a port of the nodes
-//	links.go      whether the nodes talk through the proxy
-//	reset.go      configuring and resetting nodes
-//	start.go      connecting the nodes that are live
-//	restart.go    restarting nodes
-//	leaders.go    waiting for leaders, and for their end without a majority
-//	continue.go   running further commands after a set
-//	schedule.go   which commands of a batch wait for earlier ones
-//	batch.go      running the commands of a batch concurrently
-//	clock.go      for how long failovers hold each command back
-//	health.go     failovers, and the commands that they hinder
-//	resolve.go    resolving unknown outcomes
-//	fault.go      F, R and LF
-//	enforce.go    cutting a failed node off
-//	partition.go  P and H, and which nodes reach each other
-//	roster.go     telling adapters which nodes are live
-//	midflight*.go sets with commands such as Hold and Kill
-//	tables.go     the tables that rows of a test set ask for
-//	moves.go      M and PrintReshard, and which cluster has an item now
-//	wait.go       waiting until nodes are idle or have recovered
-//	timeouts.go   the events from which package timeouts derives the limits of all waits
-//	stuck.go      not waiting again on a bank that stays stuck
-//	progress.go   watching whether a bank is stuck: on a command (insist.go), a follower (lag.go),
-//	              open transactions (unfinished.go) or an outcome (unsettled.go)
-//	decisions.go  waiting for a coordinator to abort
-//	stalled.go    shortening the waits for a cluster that elects no leader
-//	longwait.go   telling the user what a long wait is missing
-//	nudge.go      reads during a wait
-//	meanwhile.go  reads that make a bank elect a leader while the set sends nothing
-//	collect*.go   collecting balances, logs, views and counters
-//	lockholds.go  how long the nodes held their locks
-//	obstacle.go   finding out that no set can pass, and not waiting for what cannot succeed
-//	trace.go      collecting the events that nodes record, for the report
-//	audit.go      reading the balances back through the bank
-//	contract.go   checking how nodes behave against the protocol
-//	carried.go    continuing with the state of the previous set
-//	allowance.go  limits for the size of the nodes' answers
+// These last for one set:
+//
+//	recorder          adds events and problems to the record
+//	waitLimits        how long a wait may last; waits.go lists every wait
+//	electionPrompter  makes a bank elect a leader, if it does so only on a request
+//	poller            polls the nodes until a condition holds
+//	leaderWaiter      waits for leaders
+//	stuckChecker      confirms that a bank is stuck
+//	resolver          learns the outcomes that a timeout has left unknown
+//	sender            sends one command, and sends it again if it had no effect
+//	idleWaiter        waits until the nodes are idle, and until a recovered node has caught up
+//	batchRunner       runs a batch
+//	faultRunner       executes the fault commands
+//	starter           resets the bank for a set, and waits for its leaders
+//	auditor           reads the balances back through the bank
+//	collector         asks each node for its balances, its log and its counters
+//	midflightRunner   runs a mid-flight set, with the parts above and those in midflight_*.go
 package runner

@@ -7,31 +7,59 @@ import (
 	"paxbank/client/testset"
 )
 
-// clientOf returns the client that sends a request. Each has its own id and timestamps, and its own idea of who leads.
-func (f *flight) clientOf(c testset.Command) *session.Session {
-	if c.Step == nil || len(c.Step.To) == 0 {
-		return f.session
-	}
-	name := c.Step.To[0]
-	if f.clients[name] == nil {
-		client, err := session.New(f.opt.Nodes)
-		if err != nil {
-			f.notExecuted(c, nil, err)
-			return f.session
-		}
-		client.SetEpoch(f.epoch, f.hash)
-		f.keepOutcomes(client) // it ends with the set
-		f.clients[name] = client
-	}
-	return f.clients[name]
+// midflightClients has the clients of a mid-flight set. A command such as "Start(1, 2, 5) by B" is sent by a further client,
+// which has its own client id, its own timestamps, and its own idea of who leads.
+type midflightClients struct {
+	// main sends every command that names no client.
+	main    *session.Session
+	control *nodeControl
+	record  *recorder
+
+	byName map[string]*session.Session
 }
 
-// keepOutcomes obliges the bank to remember all outcomes of a client until release, if the set sends old transfers
-// again. A timestamp that stays open keeps done_below from passing theirs.
-func (f *flight) keepOutcomes(client *session.Session) (release func()) {
-	resendsOld := func(c testset.Command) bool { return c.Kind == testset.Resend && c.Step.To != nil }
-	if !slices.ContainsFunc(f.res.Set.Commands, resendsOld) {
+// newMidflightClients returns the clients at the start of a set, when there is only the main one.
+func newMidflightClients(main *session.Session, control *nodeControl, record *recorder) *midflightClients {
+	return &midflightClients{main: main, control: control, record: record, byName: map[string]*session.Session{}}
+}
+
+// clientFor returns the client that is to send a command. It creates a named client at its first command.
+func (c *midflightClients) clientFor(command testset.Command) *session.Session {
+	if command.Step == nil || len(command.Step.To) == 0 {
+		return c.main
+	}
+
+	name := command.Step.To[0]
+	if client, exists := c.byName[name]; exists {
+		return client
+	}
+
+	client, err := session.New(c.control.connections)
+	if err != nil {
+		c.record.addNotExecuted(command, nil, err)
+		return c.main
+	}
+
+	client.SetEpoch(c.control.epoch, c.control.fingerprint)
+	c.keepOutcomes(client) // never released, because this client ends with the set
+	c.byName[name] = client
+	return client
+}
+
+// keepOutcomesOfMainClient makes the bank remember all outcomes of the main client until release is called, if the set sends
+// old transfers again.
+func (c *midflightClients) keepOutcomesOfMainClient() (release func()) { return c.keepOutcomes(c.main) }
+
+// keepOutcomes makes the bank remember all outcomes of a client until release is called, if the set sends old transfers again.
+//
+// Each request tells the bank that it may forget all outcomes below the client's oldest open timestamp. So this opens a
+// timestamp, for a transfer that is never sent.
+func (c *midflightClients) keepOutcomes(client *session.Session) (release func()) {
+	resendsOldTransfers := func(command testset.Command) bool { return command.Kind == testset.Resend && command.Step.To != nil }
+	if !slices.ContainsFunc(c.record.set.Set.Commands, resendsOldTransfers) {
 		return func() {}
 	}
-	return client.NewTransfer(0, 0, 0).Close
+
+	neverSent := client.NewTransfer(0, 0, 0)
+	return neverSent.Close
 }

@@ -20,7 +20,7 @@ func TestReadsOfAnAdapterDuringFaults(t *testing.T) {
 	}
 	for adapter, want := range map[bool]outcome.Outcome{false: outcome.Value, true: outcome.Unavailable} {
 		_, r := bank(t, Options{})
-		r.wantsRoster.Store(adapter)
+		r.traits.behindAdapter.Store(adapter)
 		calls := run(t, r, file.Sets[0]).Calls
 		if calls[0].Value != 10 || calls[1].Outcome != outcome.Committed || calls[2].Outcome != want || calls[3].Value != 7 {
 			t.Errorf("adapter %t: %+v; want the read in between to be %s", adapter, calls, want)
@@ -30,11 +30,13 @@ func TestReadsOfAnAdapterDuringFaults(t *testing.T) {
 
 func TestOnlyFaultsShortenTheDeadlineOfALeaderlessCluster(t *testing.T) {
 	_, r := bank(t, Options{})
-	f := &flight{setRun: r.newSetRun(&record.Set{}), improvising: true, unelected: []int{1}}
+	f := r.newParts(&record.Set{}).midflight.sender
+	f.skipsMissedSteps = true
+	f.phase.failedElections = []int{1}
 	local, across := &record.Call{Command: transfer(1, 1, 2, 1)}, &record.Call{Command: transfer(2, 1, 51, 1)}
 	withoutFaults := f.firstDeadline(across)
-	f.holds = map[direction]int{{"n4", "n5"}: 0}
-	if f.firstDeadline(across) != stallBetween || f.firstDeadline(local) != DefaultDeadline || withoutFaults != DefaultDeadline {
+	f.holds.active = map[link]int{{"n4", "n5"}: 0}
+	if f.firstDeadline(across) != quickTryTimeout || f.firstDeadline(local) != DefaultDeadline || withoutFaults != DefaultDeadline {
 		t.Errorf("across: %s, local: %s, without faults: %s", f.firstDeadline(across), f.firstDeadline(local), withoutFaults)
 	}
 }
@@ -59,7 +61,7 @@ func TestWaitIdleLetsARestartedNodeRejoin(t *testing.T) {
 	}
 	b, r := bank(t, Options{})
 	var pollsLeft, leftAtTransfer atomic.Int64
-	r.opt.Processes = restartable{b, func() { pollsLeft.Store(3) }}
+	r.options.Processes = restartable{b, func() { pollsLeft.Store(3) }}
 	b.Unaware = func(node string) bool { return node == "n3" && pollsLeft.Add(-1) >= 0 }
 	b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate {
 		leftAtTransfer.Store(pollsLeft.Load())
@@ -75,10 +77,11 @@ func TestANodeThatNeverRejoinsIsNoProblem(t *testing.T) {
 	b, r := bank(t, Options{})
 	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	b.Unaware = func(node string) bool { return node == "n3" }
-	f := &flight{setRun: r.newSetRun(&res), rebooted: []string{"n3"}}
-	f.awaitRejoin(t.Context(), time.Millisecond)
-	if len(res.Problems) > 0 || len(f.rebooted) > 0 {
-		t.Errorf("problems %v, still waited for: %v", res.Problems, f.rebooted)
+	f := r.newParts(&res).midflight
+	f.injector.restarted = []string{"n3"}
+	f.waiter.waitForRejoin(t.Context(), f.injector.takeRestartedNodes(), time.Millisecond)
+	if len(res.Problems) > 0 || len(f.injector.restarted) > 0 {
+		t.Errorf("problems %v, still waited for: %v", res.Problems, f.injector.restarted)
 	}
 }
 
@@ -86,11 +89,10 @@ func TestANodeThatNeverRejoinsIsNoProblem(t *testing.T) {
 func TestTwoFinalOutcomesBreakTheStoredRule(t *testing.T) {
 	_, r := bank(t, Options{})
 	res := record.Set{Calls: []record.Call{{Command: transfer(2, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Committed}}}}
-	resent := &sending{done: make(chan struct{})}
-	resent.Outcome = outcome.InsufficientFunds
+	resent := &send{done: make(chan struct{})}
+	resent.answer.Outcome = outcome.InsufficientFunds
 	close(resent.done)
-	f := &flight{setRun: r.newSetRun(&res)}
-	f.checkFinal(&request{sends: []*sending{resent}})
+	r.newParts(&res).midflight.resender.checkAnswersAgree(&request{sends: []*send{resent}})
 	if len(res.Violations) != 1 || res.Violations[0].Rule != "all sends of a request have the same final outcome" {
 		t.Errorf("violations: %+v", res.Violations)
 	}
@@ -99,9 +101,9 @@ func TestTwoFinalOutcomesBreakTheStoredRule(t *testing.T) {
 func TestContradictionSaysWhichAnswerCameFirst(t *testing.T) {
 	c := &record.Call{Command: transfer(2, 1, 2, 1), End: 5, Reply: outcome.Reply{Outcome: outcome.Committed, Node: "n1"}}
 	for end, want := range map[time.Duration]string{4: "before", 6: "after"} {
-		s := &sending{end: end}
-		s.Outcome = outcome.InsufficientFunds
-		if got := contradiction(c, s); got != "insufficient_funds for line 2, "+want+" n1 answered it with committed" {
+		s := &send{end: end}
+		s.answer.Outcome = outcome.InsufficientFunds
+		if got := describeContradiction(c, s); got != "insufficient_funds for line 2, "+want+" n1 answered it with committed" {
 			t.Errorf("at %d: %s", end, got)
 		}
 	}

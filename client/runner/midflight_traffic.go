@@ -2,96 +2,81 @@ package runner
 
 import (
 	"cmp"
-	"context"
-	"slices"
 	"time"
 
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// Generated traffic looks for mistakes, not for the limit of a bank. So a cluster gets only a window of requests at a time.
 const (
-	// maxBacklog is how long a bank may need for a window, even if it executes one request after the other. That is within
-	// the usual deadline.
-	maxBacklog = 4 * time.Second
-	// minWindow still lets two requests meet. A bank with fullWindow gets all transfers on time before a fault.
-	minWindow, fullWindow, maxWindow = 2, 16, 48
+	// maxTimePerWindow is how long a bank may need for one window of requests, even if it executes them one after the other.
+	// It is below the usual deadline.
+	maxTimePerWindow = 4 * time.Second
+
+	// minWindow still lets two requests meet.
+	minWindow = 2
+	// sufficientWindow lets all transfers start on time that generated traffic sends before a fault.
+	sufficientWindow = 16
+	maxWindow        = 48
 )
 
-// windowAfter returns the window for a bank by the calls before the first Start, which had it to themselves.
-func windowAfter(calls []record.Call) int {
-	fastest := map[string]time.Duration{} // by kind; the others may have waited for a connection or a processor
-	for i := range calls {
-		c := &calls[i]
-		if c.Command.Step != nil {
-			break
-		}
-		fastest[c.Kind] = min(cmp.Or(fastest[c.Kind], c.Latency()), c.Latency())
-	}
-	usual := max(fastest["intra"], fastest["cross"], maxBacklog/maxWindow)
-	return max(int(maxBacklog/usual), minWindow)
+// trafficWindow limits how many requests of generated traffic each cluster has at a time. Such traffic looks for mistakes, and
+// not for the limit of the bank's speed. So a slow bank gets fewer requests at once, and does not fail by being slow.
+type trafficWindow struct {
+	items *itemLocations
+	set   *record.Set
+
+	// slots has one channel for each cluster, with an entry for each request that the cluster has not answered yet. It is nil
+	// if there is no limit.
+	slots []chan struct{}
 }
 
-// limitTraffic gives each cluster its window. Other sets run as they are written.
-func (f *flight) limitTraffic() {
-	if !f.res.Set.Traffic {
+// open begins to limit the requests, if the set is generated traffic. The size of the window follows from the calls so far.
+func (w *trafficWindow) open() {
+	if !w.set.Set.Traffic {
 		return
 	}
-	window := windowAfter(f.res.Calls)
-	for range f.topology.Clusters {
-		f.underWay = append(f.underWay, make(chan struct{}, window))
+
+	size := trafficWindowFor(w.set.Calls)
+	for range w.items.topology.Clusters {
+		w.slots = append(w.slots, make(chan struct{}, size))
 	}
 }
 
-// auditWindow returns how many reads of the audit are under way at a time. Traffic names many items, and these reads have
-// only half of maxBacklog.
-func (s *setRun) auditWindow() int {
-	if !s.res.Set.Traffic {
-		return auditReads
-	}
-	return max(windowAfter(s.res.Calls)/3, 1)
-}
-
-// awaitRoom waits until the cluster of a request may get another one. That ends, since each has a deadline.
-func (f *flight) awaitRoom(c *testset.Command) (leave func()) {
-	if f.underWay == nil {
+// enter waits until the cluster of a command may get another request. That cannot last long, because every request has a
+// deadline. The caller calls leave when its request has ended.
+func (w *trafficWindow) enter(command *testset.Command) (leave func()) {
+	if w.slots == nil {
 		return func() {}
 	}
-	cluster, _ := f.clusterOf(c.Items()[0])
-	tokens := f.underWay[cluster]
-	if window := cap(tokens); len(tokens) == window && window < fullWindow {
-		f.rec.Window = window
+
+	cluster, _ := w.items.clusterOf(command.Items()[0])
+	slots := w.slots[cluster]
+
+	// The record says so if a small window has held a request back, because the bank was then tested with less traffic.
+	isFull := len(slots) == cap(slots)
+	if isFull && cap(slots) < sufficientWindow {
+		w.set.Midflight.Window = cap(slots)
 	}
-	tokens <- struct{}{}
-	return func() { <-tokens }
+
+	slots <- struct{}{}
+	return func() { <-slots }
 }
 
-// settleTraffic sends the transfers again whose outcomes Resolve has not told. A bank need not offer that call, but with
-// dozens of unknown outcomes the search for a serial order gives up.
-func (f *flight) settleTraffic(ctx context.Context) {
-	if !f.res.Set.Traffic {
-		return
-	}
-	var resent []*request
-	for _, q := range f.requests {
-		if c := &f.res.Calls[q.call]; q.transfer != nil && c.Outcome == outcome.Unknown {
-			f.send(ctx, q, nil, []string{f.knowsName(c)})
-			f.noteResent(q)
-			resent = append(resent, q)
+// trafficWindowFor returns how many requests a bank can be given at a time. It looks at the calls before the first Start, which
+// had the bank to themselves. A bank that needs 500 ms for a transfer gets 4 s / 500 ms = 8.
+func trafficWindowFor(calls []record.Call) int {
+	// The fastest call of each kind counts, because the others may have waited for a connection or a processor.
+	fastest := map[string]time.Duration{}
+	for i := range calls {
+		call := &calls[i]
+		if call.Command.Step != nil {
+			break
 		}
+		fastestSoFar := cmp.Or(fastest[call.Kind], call.Latency())
+		fastest[call.Kind] = min(fastestSoFar, call.Latency())
 	}
-	for _, q := range resent {
-		answer := q.sends[0]
-		<-answer.done
-		if f.isFinal(&answer.Result) {
-			c := &f.res.Calls[q.call]
-			answer.Attempts += c.Attempts
-			answer.Asked = cmp.Or(c.Asked, c.Node)
-			f.conclude(q)
-			f.open = slices.DeleteFunc(f.open, func(o openCall) bool { return o.call == q.call })
-		}
-		q.sends = nil
-	}
+
+	perTransfer := max(fastest[intraClusterCall], fastest[crossClusterCall], maxTimePerWindow/maxWindow)
+	return max(int(maxTimePerWindow/perTransfer), minWindow)
 }

@@ -13,140 +13,192 @@ import (
 	"paxbank/client/testset"
 )
 
-// A coordinator may first ask who leads the other cluster. A Hold would catch that answer instead of the vote. So before
-// the first mid-flight command, one unit goes to the other cluster and back. These transfers are recorded and judged like
-// any others, since they are in the logs, but the rows of an expected file are judged as if they had not been sent.
+const (
+	// warmUpTries allows for a coordinator that aborts once for each of three nodes that turns out not to lead.
+	warmUpTries = 3
+	// firstWarmUpPause is the pause after the bank has first refused to send the money back. It doubles with each refusal.
+	firstWarmUpPause = 20 * time.Millisecond
+)
 
-// warmUpTries allows for a coordinator that aborts once for each node of three that turns out not to lead.
-const warmUpTries = 3
+// warmUp lets the clusters find each other's leaders before the first mid-flight command.
+//
+// At its first transfer, a coordinator may ask who leads the other cluster. A Hold that is meant for the vote would catch that
+// answer instead. So the warm-up first sends an amount of 1 to the other cluster and back, between items that the set does not
+// use. These transfers are in the nodes' logs, so they are recorded and judged like any others. Only the rows of an expected
+// file ignore them.
+type warmUp struct {
+	deadline time.Duration
+	// keptSets are all sets that share their balances with this one.
+	keptSets []testset.Set
 
-// warmUp lets the clusters find each other that the set's transfers connect, from the command at a position on.
-func (f *flight) warmUp(ctx context.Context, at int) {
-	commands := f.res.Set.Commands
-	// The plan of a bank depends on the transfers that it has seen.
-	reshards := slices.ContainsFunc(f.affected(), func(c testset.Command) bool { return c.Kind == testset.Reshard })
-	for _, c := range f.firstCrossings(commands[at:]) {
-		if reshards || !f.exchange(ctx, at, &c) {
-			there, back := dialect.Transfer(f.topology, c.From, c.To, 1), dialect.Transfer(f.topology, c.To, c.From, 1)
-			f.advice = fmt.Sprintf("; the clusters may not have found each other: add the rows %s and %s before the first Hold",
+	nodes      *nodeStates
+	items      *itemLocations
+	record     *recorder
+	limits     *waitLimits
+	rules      *retryRules
+	resolver   *resolver
+	idleWaiter *idleWaiter
+	sender     *midflightSender
+
+	unknown      *unknownCalls
+	keptBalances *keptBalances
+
+	// nextCommand is the position of the first mid-flight command in the set, without the added commands.
+	nextCommand int
+	// addedCommands counts the transfers that the warm-up has inserted into the record's list of commands.
+	addedCommands int
+	// advice tells the author of the set which rows to add, if some warm-up was not possible. Otherwise it is "".
+	advice string
+}
+
+// run warms up each pair of clusters between which the set has a transfer, from the command at the given position on.
+func (w *warmUp) run(ctx context.Context, position int) {
+	w.nextCommand = position
+
+	// A bank plans PrintReshard from the transfers that it has seen, so extra transfers would change the plan.
+	wouldChangePlan := slices.ContainsFunc(w.commandsWithSameBalances(), isReshard)
+
+	for _, transfer := range w.firstTransferOfEachPair(w.record.set.Set.Commands[position:]) {
+		succeeded := !wouldChangePlan && w.sendThereAndBack(ctx, &transfer)
+		if !succeeded {
+			there := dialect.Transfer(w.nodes.topology, transfer.From, transfer.To, 1)
+			back := dialect.Transfer(w.nodes.topology, transfer.To, transfer.From, 1)
+			w.advice = fmt.Sprintf("; the clusters may not have found each other: add the rows %s and %s before the first Hold",
 				there.Text, back.Text)
 		}
 	}
-	if f.warmUps > 0 && len(f.res.Crashed) == 0 {
-		f.awaitIdle(ctx, stallBetween)
+
+	if w.addedCommands > 0 && !w.record.hasCrashes() {
+		w.record.addProblems(w.idleWaiter.waitUntilIdle(ctx, betweenCommands))
 	}
 }
 
-// affected returns the commands whose results a warm-up must not change.
-func (f *flight) affected() []testset.Command {
-	commands := slices.Clone(f.res.Set.Commands)
-	for i := range f.opt.KeptSets {
-		commands = append(commands, f.opt.KeptSets[i].Commands...)
+// commandsWithSameBalances returns the commands whose results the warm-up must not change: the commands of this set, and of all
+// sets that share their balances with it.
+func (w *warmUp) commandsWithSameBalances() []testset.Command {
+	commands := slices.Clone(w.record.set.Set.Commands)
+	for i := range w.keptSets {
+		commands = append(commands, w.keptSets[i].Commands...)
 	}
 	return commands
 }
 
-// firstCrossings returns the first transfer between each two clusters.
-func (f *flight) firstCrossings(commands []testset.Command) (first []testset.Command) {
-	seen := map[[2]int]bool{}
-	for _, c := range commands {
-		if !c.ValidTransfer(f.topology) {
+// firstTransferOfEachPair returns the first of the commands that is a transfer between two clusters, for each pair of clusters.
+func (w *warmUp) firstTransferOfEachPair(commands []testset.Command) (transfers []testset.Command) {
+	seenPairs := map[[2]int]bool{}
+
+	for _, command := range commands {
+		if !command.ValidTransfer(w.nodes.topology) {
 			continue
 		}
-		clusters, _ := f.clustersOf(&c)
+
+		clusters := w.items.routeOf(&command).clusters
 		pair := [2]int{slices.Min(clusters), slices.Max(clusters)}
-		if len(clusters) == 2 && !seen[pair] {
-			seen[pair] = true
-			first = append(first, c)
+		if len(clusters) == 2 && !seenPairs[pair] {
+			seenPairs[pair] = true
+			transfers = append(transfers, command)
 		}
 	}
-	return first
+	return transfers
 }
 
-// exchange sends one unit between the clusters of a transfer, and back. It reports whether both have committed.
-func (f *flight) exchange(ctx context.Context, at int, like *testset.Command) bool {
-	if !f.connected(&record.Call{Command: *like}) {
+// sendThereAndBack sends an amount of 1 from the first cluster of a transfer to its second, and back. It uses two spare items, and
+// reports whether both transfers have committed.
+func (w *warmUp) sendThereAndBack(ctx context.Context, like *testset.Command) bool {
+	route := w.items.routeOf(like)
+	if !w.nodes.mustExecute(route) {
 		return false
 	}
-	a, b := f.spareItem(like.From), f.spareItem(like.To)
-	if a == 0 || b == 0 {
+
+	lender, hasLender := w.spareItemIn(route.first())
+	borrower, hasBorrower := w.spareItemIn(route.last())
+	if !hasLender || !hasBorrower {
 		return false
 	}
-	lent, open := false, len(f.open)
-	for tries, again := 0, true; again && tries < warmUpTries; tries++ {
-		lent, again = f.sendWarmUp(ctx, at, a, b)
+
+	unknownBefore := len(w.unknown.calls)
+	wasLent := w.lend(ctx, lender, borrower)
+	wasReturned := wasLent && w.giveBack(ctx, borrower, lender)
+
+	// If the two balances may not be what they were, later sets have to know the old ones.
+	hasUnknownOutcome := len(w.unknown.calls) > unknownBefore
+	if wasLent != wasReturned || hasUnknownOutcome {
+		w.keptBalances.borrowed[lender] = w.record.set.StartBalance(lender)
+		w.keptBalances.borrowed[borrower] = w.record.set.StartBalance(borrower)
 	}
-	returned := lent && f.giveBack(ctx, at, b, a)
-	if lent && !returned || len(f.open) > open {
-		f.borrowed[a], f.borrowed[b] = f.res.StartBalance(a), f.res.StartBalance(b)
-	}
-	return returned
+	return wasReturned
 }
 
-// firstWarmUpPause is doubled after each refusal of the unit's return.
-const firstWarmUpPause = 20 * time.Millisecond
-
-// giveBack returns the unit, and reports whether that has committed. Its way there may keep the items locked for some time
-// after the answer, and a bank need not report its locks.
-func (f *flight) giveBack(ctx context.Context, at int, from, to int64) bool {
-	until := f.now() + f.opt.Deadline
-	for tries, pause := 1, firstWarmUpPause; ; tries, pause = tries+1, 2*pause {
-		committed, again := f.sendWarmUp(ctx, at, from, to)
-		if !again || tries >= warmUpTries && f.now() > until {
+// lend sends an amount of 1, up to three times if the bank refuses it, and reports whether it has committed.
+func (w *warmUp) lend(ctx context.Context, from, to int64) bool {
+	for tries := 1; ; tries++ {
+		committed, wasRefused := w.sendTransfer(ctx, from, to)
+		if !wasRefused || tries == warmUpTries {
 			return committed
 		}
-		f.awaitIdle(ctx, stallBetween)
-		waiting.Pause(ctx, pause)
 	}
 }
 
-// spareItem returns an item of the same cluster that has money, and that neither a command nor an open question of an earlier
-// set is about; or 0.
-func (f *flight) spareItem(like int64) int64 {
-	cluster, _ := f.clusterOf(like)
-	uses := countUses(f.affected())
-	for item := range f.topology.Items.Of(cluster) {
-		home, _ := f.clusterOf(item)
-		_, borrowed := f.res.Borrowed[item]
-		inDoubt := borrowed || f.carries(item) || slices.Contains(f.res.Disputed, item)
-		if uses[item] == 0 && home == cluster && !inDoubt && f.res.StartBalance(item) > 0 {
-			return item
+// giveBack sends the amount of 1 back, and reports whether that has committed. It tries for as long as one deadline, because the
+// first transfer may keep the items locked after its answer, and a bank need not report its locks.
+func (w *warmUp) giveBack(ctx context.Context, from, to int64) bool {
+	giveUpAt := w.record.clock.now() + w.deadline
+	pause := firstWarmUpPause
+
+	for tries := 1; ; tries++ {
+		committed, wasRefused := w.sendTransfer(ctx, from, to)
+		hasTriedEnough := tries >= warmUpTries && w.record.clock.now() > giveUpAt
+		if !wasRefused || hasTriedEnough {
+			return committed
+		}
+
+		w.record.addProblems(w.idleWaiter.waitUntilIdle(ctx, betweenCommands))
+		waiting.Pause(ctx, pause)
+		pause *= 2
+	}
+}
+
+// spareItemIn returns an item of a cluster that has money, that no command names, and whose balance earlier sets have not left
+// in doubt.
+func (w *warmUp) spareItemIn(cluster int) (item int64, found bool) {
+	commandsByItem := countCommandsByItem(w.commandsWithSameBalances())
+
+	for item := range w.nodes.topology.Items.Of(cluster) {
+		clusterNow, _ := w.items.clusterOf(item)
+		isUnused := commandsByItem[item] == 0 && clusterNow == cluster
+		if isUnused && !isInDoubt(w.record.set, item) && w.record.set.StartBalance(item) > 0 {
+			return item, true
 		}
 	}
-	return 0
+	return 0, false
 }
 
-// sendWarmUp adds a transfer before the command that had a position in the file. again says that it was refused, and may be
-// repeated. The bank is not watched for it, so neither a refusal nor a timeout fails the set.
-func (f *flight) sendWarmUp(ctx context.Context, at int, from, to int64) (committed, again bool) {
-	if ctx.Err() != nil || f.waits().Halted() || len(f.res.Crashed) > 0 {
+// isInDoubt reports whether earlier sets have left it unclear which balance an item has or will have: an earlier warm-up has not
+// restored it, a transfer with an unknown outcome names it, or the nodes disagree about it.
+func isInDoubt(set *record.Set, item int64) bool {
+	_, wasBorrowed := set.Borrowed[item]
+	namesItem := func(call record.Call) bool { return slices.Contains(call.Command.Items(), item) }
+	return wasBorrowed || slices.ContainsFunc(set.Carried, namesItem) || slices.Contains(set.Disputed, item)
+}
+
+// sendTransfer inserts a transfer of 1 into the set, before its first mid-flight command, and sends it. wasRefused says that it
+// had no effect and may be sent again. No stuck check follows, so neither a refusal nor a timeout fails the set.
+func (w *warmUp) sendTransfer(ctx context.Context, from, to int64) (committed, wasRefused bool) {
+	if ctx.Err() != nil || w.limits.history().MidflightSetIsStuck() || w.record.hasCrashes() {
 		return false, false
 	}
-	commands, position := f.res.Set.Commands, at+f.warmUps
-	c := dialect.WarmUp(f.topology, commands[position].Line, from, to)
-	f.res.Set.Commands = slices.Insert(slices.Clone(commands), position, c)
-	f.warmUps++
 
-	// It is not among f.requests, so no Resend means it.
-	q := &request{call: len(f.res.Calls), client: f.session, transfer: f.session.NewTransfer(from, to, c.Amount)}
-	f.res.Calls = append(f.res.Calls, record.Call{Command: c, Batch: f.batch, Kind: f.kindOf(&c), Start: f.now()})
-	f.attempt(ctx, q, f.opt.Deadline)
-	f.conclude(q)
-	f.resolveOpen(ctx)
-	call := &f.res.Calls[q.call]
-	return call.Outcome == outcome.Committed, f.mayRepeat(call)
-}
+	set := w.record.set
+	position := w.nextCommand + w.addedCommands
+	transfer := dialect.WarmUp(w.nodes.topology, set.Set.Commands[position].Line, from, to)
+	set.Set.Commands = slices.Insert(slices.Clone(set.Set.Commands), position, transfer)
+	w.addedCommands++
 
-// awaitPresentLeaders returns the leader of each cluster, or "". A second election may have followed the one that the set
-// has waited for, and a fault that is aimed at a leader would then be left out.
-func (f *flight) awaitPresentLeaders(ctx context.Context) []string {
-	leaders := f.presentLeaders(ctx)
-	electing := func(c int) bool { return leaders[c] == "" && f.quorumResponding(c) && f.waits().AwaitsLeader(c) }
-	waiting.Until(ctx, exactly(f.waitLimit(leaderTimeout)), func(ctx context.Context) (bool, string) {
-		for _, c := range f.clustersWhere(electing) {
-			leaders[c] = f.leaderOf(ctx, c)
-		}
-		return f.clustersWhere(electing) == nil, "leaders"
-	})
-	return leaders
+	r := w.sender.newRequest(transfer, w.sender.session)
+	w.sender.tryOnce(ctx, r, w.deadline)
+	w.sender.recordOutcome(r)
+	w.resolver.resolveAll(ctx)
+
+	call := &set.Calls[r.callIndex]
+	return call.Outcome == outcome.Committed, w.rules.canSendAgain(call)
 }

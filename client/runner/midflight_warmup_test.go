@@ -96,17 +96,18 @@ func TestASlowBankGetsLessTraffic(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			res := &record.Set{Set: testset.Set{Traffic: true}, Calls: []record.Call{{Kind: "cross", End: latency}}}
-			f := &flight{setRun: r.newSetRun(res), rec: &record.Midflight{}}
-			f.limitTraffic()
+			res.Midflight = &record.Midflight{}
+			window := &trafficWindow{items: r.items, set: res}
+			window.open()
 			began, atOnce := time.Now(), -1
 			for ; time.Since(began) == 0; atOnce++ {
-				time.AfterFunc(time.Second, f.awaitRoom(new(transfer(1, 1, 2, 1))))
+				time.AfterFunc(time.Second, window.enter(new(transfer(1, 1, 2, 1))))
 			}
-			if reads := f.auditWindow(); reads > 1 && time.Duration(reads)*latency > auditTimeout {
+			if reads := concurrentAuditReads(res); reads > 1 && time.Duration(reads)*latency > auditReadTimeout {
 				t.Errorf("latency %s: the audit sends %d reads at once", latency, reads)
 			}
-			if atOnce != want.window || f.rec.Window != want.noted {
-				t.Errorf("latency %s: %d requests at once, noted %d, want %+v", latency, atOnce, f.rec.Window, want)
+			if atOnce != want.window || res.Midflight.Window != want.noted {
+				t.Errorf("latency %s: %d requests at once, noted %d, want %+v", latency, atOnce, res.Midflight.Window, want)
 			}
 		})
 	}
@@ -124,8 +125,8 @@ func TestTrafficSettlesOutcomesWithoutResolve(t *testing.T) {
 		}
 		set := setWithRows(t, "Start(1, 2, 3) by B within 300ms; Wait(idle)")
 		set.Traffic = traffic
-		if c := run(t, r, set).Calls[0]; c.Outcome != want || traffic && len(r.open) > 0 {
-			t.Errorf("traffic %t: %s, want %s; %d are open", traffic, c.Outcome, want, len(r.open))
+		if c := run(t, r, set).Calls[0]; c.Outcome != want || traffic && len(r.unknownCalls.calls) > 0 {
+			t.Errorf("traffic %t: %s, want %s; %d are open", traffic, c.Outcome, want, len(r.unknownCalls.calls))
 		}
 	}
 }

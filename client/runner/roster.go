@@ -3,56 +3,80 @@ package runner
 import (
 	"context"
 	"slices"
+	"strings"
 
-	"paxbank/client/record"
+	"paxbank/client/session"
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// sendRoster tells the connected nodes who is live and whom clients contact, if they have asked for it.
-func (s *setRun) sendRoster(ctx context.Context, beginsSet bool, standIns ...string) error {
-	roster := &pb.Roster{Live: s.serving(), BeginsSet: beginsSet, StandIns: standIns}
-	for c := range s.topology.Clusters {
-		if id := s.contact(c); id != "" {
-			roster.Contacts = append(roster.Contacts, id)
+// roster tells the adapters which nodes are live, and which nodes clients contact.
+//
+// Many course projects have a driver that reads these two lists from the test set and passes them to the nodes. An
+// adapter takes the place of that driver, so it asks paxbank for them. Nodes that do not ask get no roster.
+type roster struct {
+	nodes   *nodeStates
+	control *nodeControl
+	session *session.Session
+	record  *recorder
+}
+
+// sendAtStartOfSet tells the adapters that a set begins, and with which live nodes.
+func (r *roster) sendAtStartOfSet(ctx context.Context) error {
+	return r.send(ctx, &pb.Roster{BeginsSet: true})
+}
+
+// sendAfterFault tells the adapters which nodes are live after the fault command in a line of the test set.
+func (r *roster) sendAfterFault(ctx context.Context, line int) {
+	err := r.send(ctx, &pb.Roster{})
+	if err != nil {
+		// This is only a note. If the node stays silent, the next command or wait shows it.
+		r.record.note(line, "%v", err)
+	}
+}
+
+// send adds the live nodes and the contact nodes to a roster, and sends it to every node that is connected.
+func (r *roster) send(ctx context.Context, message *pb.Roster) error {
+	message.Live = r.nodes.servingNodes()
+	message.Contacts = r.contacts()
+
+	recipients := r.nodes.where(func(id string) bool {
+		connected := r.nodes.live[id] || r.nodes.cutOff[id]
+		return connected && !r.nodes.exited[id] && !r.nodes.frozen[id]
+	})
+	return readableError(r.control.bank.SendRoster(ctx, recipients, message))
+}
+
+// contacts returns the nodes that clients contact first according to the test set: at most one live node per cluster.
+func (r *roster) contacts() (ids []string) {
+	for cluster := range r.nodes.topology.Clusters {
+		if id := r.contactIn(cluster); id != "" {
+			ids = append(ids, id)
 		}
 	}
-	connected := s.nodesWhere(func(id string) bool { return (s.live[id] || s.cutOff[id]) && !s.ended[id] && !s.frozen[id] })
-	return readable(s.control.SendRoster(ctx, connected, roster))
+	return ids
 }
 
-// updateRoster follows the fault command of a line: it tells the nodes who is live now, and times a failover.
-func (s *setRun) updateRoster(ctx context.Context, line int) {
-	s.survey(ctx, line)
-	s.tellRoster(ctx, line)
-}
-
-func (s *setRun) tellRoster(ctx context.Context, line int) {
-	if err := s.sendRoster(ctx, false); err != nil {
-		s.note(line, "%v", err) // a node that does not answer shows in what follows
-	}
-}
-
-// appointStandIns lets transfers reach the adapters of clusters without a leader, since many banks
-// start an election only when a request arrives.
-func (s *setRun) appointStandIns(ctx context.Context, clusters []int) error {
-	s.doubt(clusters...)
-	var standIns []string
-	for _, c := range clusters {
-		hubs, _ := s.hubs(c)
-		if len(hubs) == 0 {
-			continue
+// contactIn returns the live node of a cluster that clients contact first according to the test set, or "".
+func (r *roster) contactIn(cluster int) string {
+	live := r.nodes.liveIn(cluster)
+	for _, id := range r.record.set.Set.Contacts {
+		if slices.Contains(live, id) {
+			return id
 		}
-		id := hubs[max(0, slices.Index(hubs, s.contact(c)))]
-		standIns = append(standIns, id)
-		s.note(0, "%s has no leader: requests go to %s first, and may start an election", s.topology.Clusters[c].ID, id)
-	}
-	return s.sendRoster(ctx, false, standIns...)
-}
-
-// knowsName returns the only node that would recognise a resend of a transfer, or "" if its whole cluster would.
-func (s *setRun) knowsName(c *record.Call) string {
-	if s.wantsRoster.Load() { // each adapter remembers only what it has passed on itself
-		return c.Asked
 	}
 	return ""
+}
+
+// askContactsFirst makes the session send the first command of each cluster to its contact node. After that, the
+// session goes to the leader that the answers name.
+func (r *roster) askContactsFirst() {
+	contacts := r.contacts()
+	if contacts == nil {
+		return
+	}
+
+	for _, id := range contacts {
+		r.session.SetLeader(r.nodes.clusterOf[id], id)
+	}
+	r.record.note(r.record.set.Set.Line, "clients ask the contact nodes %s first", strings.Join(contacts, " "))
 }

@@ -253,10 +253,10 @@ func TestUnknownWaitsForRecovery(t *testing.T) {
 		b.Decide = func(_ string, q *pb.TransactionRequest) fakebank.Fate { return fakebank.DoSilently }
 		commands := []testset.Command{transfer(1, 1, 2, 1)}
 		lost := false
-		r.opt.Progress = func(text string) {
+		r.options.Progress = func(text string) {
 			if strings.Contains(text, "batch 1") && !lost {
 				lost = true
-				r.live["n2"], r.live["n3"] = false, false
+				r.nodes.live["n2"], r.nodes.live["n3"] = false, false
 			}
 		}
 		if back {
@@ -331,7 +331,8 @@ func TestOrder(t *testing.T) {
 		record.OrderSerial:   {{}, {0}, {1}, {2}, {3}, {4}, {5}, {6}},
 		record.OrderConflict: {{}, {}, {0, 1}, {1}, {0, 2}, {}, {}, {6}},
 	} {
-		after, waits := dependencies(how, commands)
+		order := newBatchOrder(how, commands)
+		after, waits := order.dependents, order.waitsFor
 		got := make([][]int, len(commands))
 		for i := range got {
 			got[i] = []int{}

@@ -108,7 +108,11 @@ func drawReplay(seed uint64) *replay {
 	switch {
 	case d.IntN(5) < 2:
 		last.live = nil
-		last.commands = strings.Split(oneOf(d, midflightStories...)+"; "+oneOf(d, midflightStories...)+"; (1)", "; ")
+		first, second := oneOf(d, midflightStories...), oneOf(d, midflightStories...)
+		if strings.Contains(first, "M(") { // Resend(c1) cannot follow a move
+			second = strings.ReplaceAll(second, "Resend(c1); ", "")
+		}
+		last.commands = strings.Split(first+"; "+second+"; (1)", "; ")
 		x.traffic = rarely()
 	case !isMidflight && d.coin():
 		last.commands = slices.Insert(last.commands, d.IntN(len(last.commands)), oneOf(d, "PrintReshard", "PrintDB"))
@@ -138,8 +142,9 @@ func (x *replay) play(t *testing.T, show func(lines []transcriptLine, set *recor
 		o.FoundStuck = func() bool { return x.foundStuck }
 		o.TraceLimit = 6
 		o.Progress = func(text string) {
-			// Two goroutines may update the countdown of a long wait at the same instant, in either order.
-			if !strings.HasSuffix(text, progress.HowToStop) {
+			// Timers write the countdown and the count of a batch. They may fire at the same instant, in either order.
+			fromTimer := strings.HasSuffix(text, progress.HowToStop) || strings.HasSuffix(text, "commands done")
+			if !fromTimer {
 				log.add("paxbank", "shows: "+text)
 			}
 		}

@@ -75,7 +75,7 @@ func summariseCalls(lines []transcriptLine) string {
 	previous := ""
 	for _, line := range lines {
 		name, _, _ := strings.Cut(line.what, "[")
-		if slices.Contains(routineCalls, name) || strings.HasSuffix(line.what, "commands done") {
+		if slices.Contains(routineCalls, name) {
 			continue
 		}
 

@@ -1,10 +1,14 @@
-// Package progress has the one rule for waiting on a bank. It takes what was observed over time, and answers: go on
-// waiting, done, stuck, or cannot tell.
+// Package progress decides when a wait for a bank ends. It gets what each poll has seen, and answers: go on waiting,
+// done, stuck, or cannot tell. It has no clock and makes no calls.
 //
-// A bank gets nearer to what is awaited if a node stores or applies an entry that its cluster had when the wait began, has
-// fewer open transactions than before, or if another command of the set is executed. Each of these can happen only so
-// often. A stuck bank can make any number of elections and new entries. So elections do not count, and new entries only
-// as far as they can be the backlog of paxbank's own requests.
+// A wait goes on as long as the bank makes progress. These count as progress:
+//
+//   - A node stores or applies a log entry that its cluster already had when the wait began.
+//   - A node has fewer open transactions than at any time before in this wait.
+//   - The bank executes another command of the set.
+//
+// Each of these can happen only a limited number of times. Elections and new log entries do not count, because a stuck
+// bank can produce any number of them. The exception is new entries for requests that paxbank has sent before the wait.
 package progress
 
 import "time"
@@ -12,171 +16,212 @@ import "time"
 // Answer is the decision about a wait.
 type Answer int
 
-// The answers.
 const (
+	// Waiting means that the wait goes on.
 	Waiting Answer = iota
+	// Done means that the awaited condition holds.
 	Done
-	// Stuck is the only answer that may fail a set.
+	// Stuck means that the bank has made no progress, although its nodes answered every poll at once. It is the only
+	// answer that may fail a set.
 	Stuck
+	// CannotTell means that the time is up, and the bank may only be slow.
 	CannotTell
 )
 
 const (
-	// StuckAfter is the usual Limits.Stall of a watch. It is far longer than an election.
+	// StuckAfter is how long a bank must make no progress to count as stuck. It is far longer than an election.
 	StuckAfter = 45 * time.Second
-	// Extension is how many times as long as a watch any wait can last while the bank gets nearer.
+	// Extension limits a wait during which the bank does make progress: it may last so many times StuckAfter.
 	Extension = 4
 
-	// promptStatus is below any usual election timeout. Nodes that need longer for their status may lack the
-	// processor time for an election.
-	promptStatus = 100 * time.Millisecond
-	// promptWhileLed replaces it while every cluster has a leader. Nodes that keep their leaders are not starved.
-	promptWhileLed = 250 * time.Millisecond
+	// quickAnswer is below any usual election timeout. Nodes that need longer for their status may lack the processor time
+	// for an election.
+	quickAnswer = 100 * time.Millisecond
+	// quickAnswerWithLeaders replaces it while every cluster has a leader. Nodes that keep their leaders get enough time.
+	quickAnswerWithLeaders = 250 * time.Millisecond
 
-	// entriesPerRequest is what a cross-shard transfer takes: its prepare, its decision and its end.
+	// entriesPerRequest is the most log entries for one transfer: its prepare, its decision and its end.
 	entriesPerRequest = 3
-	// backlogStep is the number of new entries that count as one step nearer. It is more than a bank writes that only logs
-	// the two long attempts of a watch, and never answers them.
+	// backlogStep is the number of new entries that count as one step of progress. A stuck check sends two long requests.
+	// A bank that logs both and never answers them stays just below this number.
 	backlogStep = 2*entriesPerRequest + 1
 
-	// graceLooks keeps one slow look from using up a Look.Grace.
-	graceLooks = 5
+	// minPollsBeforeShortStall keeps a single slow poll from using up a Look.ShortStall.
+	minPollsBeforeShortStall = 5
 )
 
 // HowToStop ends the progress line of a long wait. The command line recognises such a line by it.
 const HowToStop = "(Ctrl-C stops the run)"
 
-// Limits end a wait.
+// Limits say when a wait is given up.
 type Limits struct {
-	// Stall is how long the bank may get no nearer, and Total how long the wait may last in any case.
-	Stall, Total time.Duration
-	// Watch says that Stall is long enough to call a bank stuck. Only the time counts then in which all nodes were quick
-	// to answer, since a right bank may be starved.
+	// Stall is how long the bank may make no progress.
+	Stall time.Duration
+	// Total is how long the wait may last, even with progress.
+	Total time.Duration
+	// Watch says that Stall is long enough for the answer Stuck. Only the time in which all nodes answered quickly counts
+	// towards that answer, because a right bank may get no processor time.
 	Watch bool
-	// Backlog is the number of requests that the bank may have queued, and not yet logged, when the wait begins.
+	// Backlog is the number of requests that the bank may have in its queues, and not yet in its logs, when the wait begins.
 	Backlog uint64
 }
 
-// Node is one answer to Status.
+// Node is what one node has answered to Status.
 type Node struct {
-	ID              string
-	Cluster         int
+	ID      string
+	Cluster int
+	// Answered is false if the call failed. Ready says that the node leads its cluster and takes requests.
 	Answered, Ready bool
-	Took            time.Duration
-	Stored, Applied uint64 // log indexes
-	Open            uint64 // locks, undo records and unfinished two-phase commits
+	// Took is the duration of the call.
+	Took time.Duration
+	// Stored and Applied are the indexes of the last log entries that the node has stored and applied.
+	Stored, Applied uint64
+	// Open counts the node's locks, undo records and unfinished two-phase commits.
+	Open uint64
 }
 
-// Look is one observation.
+// Look is what one poll has seen.
 type Look struct {
-	// Elapsed is the time since the last look, of which the observer meant to sleep for Paused.
+	// Elapsed is the time since the previous poll ended. Paused is the part of it that was a planned pause.
 	Elapsed, Paused time.Duration
-	Done            bool
-	Nodes           []Node
-	// Executed counts the commands of the set that the bank has executed so far.
+	// Done says that the awaited condition holds.
+	Done  bool
+	Nodes []Node
+	// Executed counts the commands of the set that the bank has executed since the wait began.
 	Executed int64
-	// Grace, if not 0, is a shorter Limits.Stall: what is missing now has had a whole wait before.
-	Grace time.Duration
+	// ShortStall replaces Limits.Stall if it is not 0. It is for something that an earlier wait has already timed out on.
+	ShortStall time.Duration
 }
 
-// Wait adds up the looks of one wait.
+// Wait adds up the polls of one wait.
 type Wait struct {
-	Limits
-	// Elapsed is the whole time. Of that since the bank last got nearer, all nodes answered at once for Prompt.
-	Elapsed, Prompt time.Duration
-	// Grace is that of the look that has ended the wait early, or 0.
-	Grace time.Duration
+	Limits Limits
+	// Elapsed is the duration of the wait so far.
+	Elapsed time.Duration
+	// PromptTime is the time since the last progress in which all nodes answered quickly.
+	PromptTime time.Duration
+	// ShortStall is the Look.ShortStall that has ended the wait early, or 0.
+	ShortStall time.Duration
 
-	slow     time.Duration  // the rest of the time since then
-	looks    int            // since then
-	goals    map[int]uint64 // by cluster: the highest index in the first answers of its nodes
+	// otherTime is the rest of the time since the last progress, and polls the number of polls since then.
+	otherTime time.Duration
+	polls     int
+
+	// goals has, by cluster, the highest log index that its nodes had when they first answered.
+	goals map[int]uint64
+	// best has, by node, the highest indexes up to the goal and the fewest open transactions that it has reported.
 	best     map[string]Node
 	executed int64
 }
 
-// Begin returns a wait without looks.
+// Begin returns a wait that has had no poll yet.
 func Begin(limits Limits) *Wait {
 	return &Wait{Limits: limits, goals: map[int]uint64{}, best: map[string]Node{}}
 }
 
-// Add takes the next look, and decides.
+// Add takes the result of the next poll, and decides whether the wait goes on.
 func (w *Wait) Add(look Look) Answer {
 	w.Elapsed += look.Elapsed
-	w.looks++
-	switch {
-	case look.Done:
+	w.polls++
+	if look.Done {
 		return Done
-	case w.nearer(look):
-		w.Prompt, w.slow, w.looks = 0, 0, 0
-	case w.Watch && prompt(look):
-		w.Prompt += look.Elapsed
-	default:
-		w.slow += look.Elapsed
 	}
+
+	madeProgress := w.noteProgress(look)
 	switch {
-	case w.Prompt >= w.Stall:
+	case madeProgress:
+		w.PromptTime = 0
+		w.otherTime = 0
+		w.polls = 0
+	case w.Limits.Watch && wasPrompt(look):
+		w.PromptTime += look.Elapsed
+	default:
+		w.otherTime += look.Elapsed
+	}
+
+	shortStallIsOver := look.ShortStall > 0 && w.otherTime >= look.ShortStall && w.polls >= minPollsBeforeShortStall
+	switch {
+	case w.PromptTime >= w.Limits.Stall:
 		return Stuck
 	case w.Left() <= 0:
 		return CannotTell
-	case look.Grace > 0 && w.slow >= look.Grace && w.looks >= graceLooks:
-		w.Grace = look.Grace
+	case shortStallIsOver:
+		w.ShortStall = look.ShortStall
 		return CannotTell
 	}
 	return Waiting
 }
 
-// Left returns how long the wait goes on if no node answers any more.
-func (w *Wait) Left() time.Duration { return min(w.Stall-w.slow, w.Total-w.Elapsed) }
-
-// Outlasted reports whether a wait that has ended was cut short by its total limit.
-func (w *Wait) Outlasted() bool { return w.Elapsed >= w.Total && max(w.Prompt, w.slow) < w.Stall }
-
-func (w *Wait) nearer(look Look) bool {
-	nearer := look.Executed > w.executed
-	w.executed = look.Executed
-	for _, n := range look.Nodes {
-		if !n.Answered {
-			continue
-		}
-		before, seen := w.best[n.ID]
-		if !seen {
-			w.goals[n.Cluster] = max(w.goals[n.Cluster], n.Stored, n.Applied)
-			before = n
-		}
-		goal, best := w.goals[n.Cluster], before
-		best.Stored = max(before.Stored, min(n.Stored, goal))
-		best.Applied = max(before.Applied, min(n.Applied, goal)+w.workedOff(n.Applied, goal))
-		best.Open = min(before.Open, n.Open)
-		w.best[n.ID] = best
-		nearer = nearer || best != before
-	}
-	return nearer
+// Left returns how much longer the wait goes on if no node answers any more.
+func (w *Wait) Left() time.Duration {
+	return min(w.Limits.Stall-w.otherTime, w.Limits.Total-w.Elapsed)
 }
 
-// workedOff returns how many of the entries that a node has applied beyond its goal count as backlog, in whole steps.
-func (w *Wait) workedOff(applied, goal uint64) uint64 {
-	beyond := max(applied, goal) - goal
-	entries := min(beyond, w.Backlog*entriesPerRequest)
+// ReachedTotalLimit reports whether a wait has ended by its total limit, while the bank was still making progress.
+func (w *Wait) ReachedTotalLimit() bool {
+	withoutProgress := max(w.PromptTime, w.otherTime)
+	return w.Elapsed >= w.Limits.Total && withoutProgress < w.Limits.Stall
+}
+
+// noteProgress remembers how far the bank has come according to a poll, and reports whether that is further than before.
+func (w *Wait) noteProgress(look Look) (madeProgress bool) {
+	madeProgress = look.Executed > w.executed
+	w.executed = look.Executed
+
+	for _, node := range look.Nodes {
+		if !node.Answered {
+			continue
+		}
+
+		before, hasAnsweredBefore := w.best[node.ID]
+		if !hasAnsweredBefore {
+			w.goals[node.Cluster] = max(w.goals[node.Cluster], node.Stored, node.Applied)
+			before = node
+		}
+
+		goal := w.goals[node.Cluster]
+		best := before
+		best.Stored = max(before.Stored, min(node.Stored, goal))
+		best.Applied = max(before.Applied, min(node.Applied, goal)+w.backlogApplied(node.Applied, goal))
+		best.Open = min(before.Open, node.Open)
+
+		w.best[node.ID] = best
+		madeProgress = madeProgress || best != before
+	}
+	return madeProgress
+}
+
+// backlogApplied returns how many of the entries that a node has applied beyond its cluster's goal count as progress, because
+// they can belong to requests from before the wait.
+//
+// With a backlog of 10 requests, up to 30 entries can. They count in steps of 7, so 20 entries beyond the goal count as 14.
+func (w *Wait) backlogApplied(applied, goal uint64) uint64 {
+	beyondGoal := max(applied, goal) - goal
+	entries := min(beyondGoal, w.Limits.Backlog*entriesPerRequest)
 	return entries - entries%backlogStep
 }
 
-// prompt reports whether a look shows that neither the nodes nor the observer were held up.
-func prompt(look Look) bool {
+// wasPrompt reports whether a poll shows a machine that is not overloaded: all nodes answered quickly, and paxbank itself was
+// not held up either.
+func wasPrompt(look Look) bool {
 	var slowest time.Duration
-	clusters, led := map[int]bool{}, map[int]bool{}
-	for _, n := range look.Nodes {
-		if !n.Answered {
+	clusters := map[int]bool{}
+	clustersWithLeader := map[int]bool{}
+
+	for _, node := range look.Nodes {
+		if !node.Answered {
 			return false
 		}
-		if n.Ready {
-			led[n.Cluster] = true
+		if node.Ready {
+			clustersWithLeader[node.Cluster] = true
 		}
-		clusters[n.Cluster] = true
-		slowest = max(slowest, n.Took)
+		clusters[node.Cluster] = true
+		slowest = max(slowest, node.Took)
 	}
-	allowed := promptStatus
-	if len(led) == len(clusters) {
-		allowed = promptWhileLed
+
+	allowed := quickAnswer
+	if len(clustersWithLeader) == len(clusters) {
+		allowed = quickAnswerWithLeaders
 	}
 	return slowest <= allowed && look.Elapsed <= look.Paused+2*allowed
 }

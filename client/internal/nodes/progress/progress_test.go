@@ -40,8 +40,8 @@ func TestOnlyPromptNodesAreCalledStuck(t *testing.T) {
 	}{
 		"an idle machine":            {func(*Look, uint64) {}, Stuck},
 		"one slow status in five":    {func(l *Look, n uint64) { l.slow(time.Duration(n%5/4) * 400 * time.Millisecond) }, Stuck},
-		"busy nodes with leaders":    {func(l *Look, _ uint64) { l.slow(2 * promptStatus) }, Stuck},
-		"busy nodes without":         {func(l *Look, _ uint64) { l.slow(2 * promptStatus); l.Nodes[0].Ready = false }, CannotTell},
+		"busy nodes with leaders":    {func(l *Look, _ uint64) { l.slow(2 * quickAnswer) }, Stuck},
+		"busy nodes without":         {func(l *Look, _ uint64) { l.slow(2 * quickAnswer); l.Nodes[0].Ready = false }, CannotTell},
 		"starved nodes with leaders": {func(l *Look, _ uint64) { l.slow(2 * pause) }, CannotTell},
 		"a node stays silent":        {func(l *Look, _ uint64) { l.Nodes[1].Answered = false }, CannotTell},
 		"a closed lid":               {func(l *Look, _ uint64) { l.Elapsed = time.Hour }, CannotTell},
@@ -69,7 +69,7 @@ func TestABankThatGetsNearerIsNeverStuck(t *testing.T) {
 	} {
 		for every := uint64(1); every < uint64(StuckAfter/pause); every++ {
 			got, w := play(watch, func(l *Look, n uint64) { advance(l, n/every) })
-			if got != CannotTell || !w.Outlasted() {
+			if got != CannotTell || !w.ReachedTotalLimit() {
 				t.Fatalf("a bank that %s one in %d looks: %d after %s", name, every, got, w.Elapsed)
 			}
 		}
@@ -124,13 +124,13 @@ func TestWhenAWaitEnds(t *testing.T) {
 		want   Answer
 		after  time.Duration
 	}{
-		"nodes that are just prompt": {watch, took(promptWhileLed, 2*promptWhileLed), Stuck, StuckAfter},
+		"nodes that are just prompt": {watch, took(quickAnswerWithLeaders, 2*quickAnswerWithLeaders), Stuck, StuckAfter},
 		"slow nodes":                 {watch, silent, CannotTell, StuckAfter},
 		"both limits at once":        {Limits{Stall: time.Second, Total: time.Second}, silent, CannotTell, time.Second},
 		"a step nearer":              {watch, func(l *Look, n uint64) { l.Executed = int64(min(n/3, 1)) }, Stuck, time.Second + StuckAfter},
 	} {
-		if got, w := play(tc.limits, tc.change); got != tc.want || w.Elapsed != tc.after || w.Outlasted() {
-			t.Errorf("%s: %d after %s, outlasted: %t", name, got, w.Elapsed, w.Outlasted())
+		if got, w := play(tc.limits, tc.change); got != tc.want || w.Elapsed != tc.after || w.ReachedTotalLimit() {
+			t.Errorf("%s: %d after %s, outlasted: %t", name, got, w.Elapsed, w.ReachedTotalLimit())
 		}
 	}
 }
@@ -144,11 +144,11 @@ func TestAGraceEndsOnlyAWaitWithoutProgress(t *testing.T) {
 		"nothing changes":       {func(*Look, uint64) {}, grace},
 		"entries without end":   {func(l *Look, n uint64) { l.Nodes[0].Stored += n }, grace},
 		"a follower catches up": {func(l *Look, n uint64) { l.Nodes[1].Applied = n }, total},
-		"slow looks":            {func(l *Look, _ uint64) { l.Elapsed = time.Second }, graceLooks * time.Second},
-		"no grace":              {func(l *Look, _ uint64) { l.Grace = 0 }, stall},
+		"slow looks":            {func(l *Look, _ uint64) { l.Elapsed = time.Second }, minPollsBeforeShortStall * time.Second},
+		"no grace":              {func(l *Look, _ uint64) { l.ShortStall = 0 }, stall},
 	} {
 		answer, w := play(Limits{Stall: stall, Total: total}, func(l *Look, n uint64) {
-			l.Grace = grace
+			l.ShortStall = grace
 			tc.change(l, n)
 		})
 		if answer != CannotTell || w.Elapsed != tc.want {

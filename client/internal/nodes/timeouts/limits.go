@@ -8,133 +8,183 @@ import (
 	"paxbank/client/internal/nodes/progress"
 )
 
-// The usual limits.
+// The usual limits of waits. client/runner/waits.go says what follows when each of them times out.
 const (
-	// Election: every cluster with a majority elects a leader.
+	// Election is the time that a cluster with a majority gets to elect a leader.
 	Election = 10 * time.Second
-	// Rest: after the last command, the nodes become idle.
-	Rest = 10 * time.Second
-	// Resolve bounds one attempt to resolve an unknown outcome.
+	// Idle is the time that the nodes get to become idle.
+	Idle = 10 * time.Second
+	// Resolve is the time that the bank gets to tell one unknown outcome.
 	Resolve = 5 * time.Second
-	// Grace is left of a wait that repeats one that has timed out, and is what a stalled cluster gets after a fault command.
-	Grace = time.Second
+	// ShortWait replaces the limit of a wait that repeats one which has already timed out.
+	ShortWait = time.Second
 
-	// stepDown: nodes of a cluster without a majority notice that they have no leader.
+	// stepDown is the time that nodes get to notice that their cluster has lost its majority.
 	stepDown = 5 * time.Second
-	// slowElection follows the first Election of a mid-flight set, whose faults are aimed at leaders.
-	slowElection = 20 * time.Second
-	// knownStuck is enough to watch a bank that was found stuck in an earlier set.
-	knownStuck = 5 * time.Second
-	// hastyRepeat is a wait in haste, once the set has a problem.
-	hastyRepeat = 500 * time.Millisecond
-	// fewPolls is enough to name what a stalled cluster lacks.
+	// midflightElection is added to the first Election of a mid-flight set, whose faults cannot be aimed without leaders.
+	midflightElection = 20 * time.Second
+	// repeatedStuckCheck is the length of a stuck check if the bank has been found stuck in another set.
+	repeatedStuckCheck = 5 * time.Second
+	// hastyAfterProblem is the limit of every wait in a hasty run, once the set has a problem.
+	hastyAfterProblem = 500 * time.Millisecond
+	// fewPolls is just enough for a wait to find out what is missing, so that its message can say so.
 	fewPolls = 150 * time.Millisecond
 )
 
-// Limits gives the limits of a State at some time. The other fields are those of runner.Options.
+// Settings are the inputs of the limits that stay the same during a set.
+type Settings struct {
+	// Deadline is the time that the bank gets to answer one command.
+	Deadline time.Duration
+	// StuckAfter is how long a bank must make no progress to count as stuck. 0 means progress.StuckAfter.
+	StuckAfter time.Duration
+	// Hasty says that the run only looks for a smaller set on which a stuck bank is still stuck.
+	Hasty bool
+	// KeepState says that the next set continues with this set's balances.
+	KeepState bool
+	// Midflight says that the set has mid-flight commands.
+	Midflight bool
+}
+
+// Limits tells how long each wait may last at one moment of a set.
 type Limits struct {
-	State
+	Settings Settings
+	History  History
+	// Now counts from the start of the run.
 	Now time.Duration
 
-	Deadline, StuckAfter        time.Duration
-	Hasty, KeepState, Midflight bool
-	// What other sets have shown of the bank.
-	StaysStuck, KnownWrong, FoundStuck bool
+	// StaysStuck says that the bank has failed another set because it never became idle.
+	StaysStuck bool
+	// KnownWrong says that the bank has failed another set in a way that no delay explains.
+	KnownWrong bool
+	// FoundStuck says that a stuck check has failed another set.
+	FoundStuck bool
 }
 
-// independent reports whether nothing later needs the bank to recover: neither a next set nor an aimed fault.
-func (l Limits) independent() bool { return !l.KeepState && !l.Midflight }
+// nothingDependsOnRecovery reports whether it does no harm to give up on the bank in this set. It would do harm if the next
+// set continued with these balances, or if a later fault of this set had to be aimed at a leader.
+func (l Limits) nothingDependsOnRecovery() bool {
+	return !l.Settings.KeepState && !l.Settings.Midflight
+}
 
-// leftOf returns what remains of a time that the last fault command has begun.
-func (l Limits) leftOf(d time.Duration) time.Duration {
-	if !l.faulted {
+// leftAfterLastFault returns how much is left of a period that began with the last fault command. Of 10 s, 7 s are left 3 s
+// after the command. It returns 0 if the set has had no fault command.
+func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
+	if !l.History.hasHadFault {
 		return 0
 	}
-	return max(0, l.lastFault+d-l.Now)
+	return max(0, l.History.lastFaultAt+period-l.Now)
 }
 
-// MayHurry reports whether the waits of this set may be shortened.
-func (l Limits) MayHurry() bool { return l.KnownWrong && l.independent() }
+// MayShortenWaits reports whether the bank is already known to be wrong, and nothing later needs it to recover.
+func (l Limits) MayShortenWaits() bool { return l.KnownWrong && l.nothingDependsOnRecovery() }
 
-// Lost reports whether the set is stuck on a bank that is known not to get out of that. A long wait has timed out, and the
-// last fault command, which may free the nodes, is a whole wait ago.
-func (l Limits) Lost() bool {
-	timedOut := l.notIdle || l.unresolved
-	return timedOut && l.StaysStuck && l.independent() && l.leftOf(Rest) == 0
+// NotExpectedToRecover reports whether the set is stuck, on a bank that has never got out of that in another set. A fault
+// command may free the nodes, so this is false for 10 s after each one.
+func (l Limits) NotExpectedToRecover() bool {
+	longWaitTimedOut := l.History.idleTimedOut || l.History.resolveTimedOut
+	noRecentFault := l.leftAfterLastFault(Idle) == 0
+	return longWaitTimedOut && noRecentFault && l.StaysStuck && l.nothingDependsOnRecovery()
 }
 
-// Retries reports whether a command that had no effect by its deadline is sent again.
-func (l Limits) Retries() bool { return !l.exhausted && !l.Lost() }
+// AllowsRetries reports whether a command that had no effect by its deadline is sent again.
+func (l Limits) AllowsRetries() bool { return !l.History.triesUsedUp && !l.NotExpectedToRecover() }
 
-// MayStall reports whether a cluster counts as stalled as long as it has no leader.
-func (l Limits) MayStall(cluster int) bool { return slices.Contains(l.unled, cluster) && l.MayHurry() }
+// GivesUpOnElection reports whether waits for a cluster are cut short as long as it has no leader. That is so if its election
+// has already timed out, and the bank is known to be wrong.
+func (l Limits) GivesUpOnElection(cluster int) bool {
+	return slices.Contains(l.History.leaderless, cluster) && l.MayShortenWaits()
+}
 
-// Stalled returns what is left of any wait while a cluster is stalled.
-func (l Limits) Stalled() time.Duration { return max(fewPolls, l.leftOf(Grace)) }
+// WhileLeaderless returns the limit of a wait that is cut short because of GivesUpOnElection. The cluster gets one second after
+// each fault command, and otherwise only a few polls.
+func (l Limits) WhileLeaderless() time.Duration {
+	return max(fewPolls, l.leftAfterLastFault(ShortWait))
+}
 
-// Wait returns how long a wait for leaders or for rest lasts. In haste that is one quick election, and next to nothing
-// once the set has a problem.
-func (l Limits) Wait(usual time.Duration, hasProblem bool) time.Duration {
-	switch {
-	case !l.Hasty:
+// Wait returns the limit of a wait whose usual limit is given. Only a hasty run shortens it: to two deadlines, and to half a
+// second once the set has a problem.
+func (l Limits) Wait(usual time.Duration, setHasProblems bool) time.Duration {
+	if !l.Settings.Hasty {
 		return usual
-	case hasProblem:
-		return hastyRepeat
 	}
-	return min(usual, 2*l.Deadline)
+	if setHasProblems {
+		return hastyAfterProblem
+	}
+	return min(usual, 2*l.Settings.Deadline)
 }
 
-// Extended lets a wait go on while the bank gets nearer. After one has used up its total time, the set is unknown, and no
-// other is extended.
-func (l Limits) Extended(stall time.Duration) progress.Limits {
-	if l.outlasted {
-		return progress.Limits{Stall: stall, Total: stall}
+// ExtendedByProgress returns the limits of a wait that ends after the given time without progress. While the bank makes
+// progress, the wait goes on, for up to four times 45 s in all. Once a wait has reached that total, the set has no verdict
+// anyway, and no further wait is extended.
+func (l Limits) ExtendedByProgress(withoutProgress time.Duration) progress.Limits {
+	limits := progress.Limits{Stall: withoutProgress, Total: withoutProgress}
+	if !l.History.totalLimitReached {
+		limits.Total = max(withoutProgress, progress.Extension*l.stuckAfter())
 	}
-	return progress.Limits{Stall: stall, Total: max(stall, progress.Extension*cmp.Or(l.StuckAfter, progress.StuckAfter))}
+	return limits
 }
 
-// Watch returns how long a bank that does not go on is watched.
-func (l Limits) Watch() time.Duration {
-	limit := cmp.Or(l.StuckAfter, progress.StuckAfter)
+// stuckAfter returns how long a bank must make no progress to count as stuck.
+func (l Limits) stuckAfter() time.Duration { return cmp.Or(l.Settings.StuckAfter, progress.StuckAfter) }
+
+// StuckCheck returns how long a stuck check waits for progress: usually 45 s, and 5 s if the bank was stuck in another set.
+func (l Limits) StuckCheck() time.Duration {
 	if l.FoundStuck {
-		return min(limit, knownStuck)
+		return min(l.stuckAfter(), repeatedStuckCheck)
 	}
-	return limit
+	return l.stuckAfter()
 }
 
-// SlowElection returns how long the first election may go on after its wait has timed out.
-func (l Limits) SlowElection() time.Duration {
-	switch {
-	case l.FoundStuck:
+// ExtraTimeForFirstElection returns how long the election at the start of a set may go on after its usual 10 s. A course that
+// sets stuck_after to 60 s gives it 50 s more. Without that setting, only a mid-flight set gets extra time.
+func (l Limits) ExtraTimeForFirstElection() time.Duration {
+	if l.FoundStuck {
 		return 0
-	case l.Midflight:
-		return max(slowElection, l.StuckAfter-Election)
 	}
-	return max(0, l.StuckAfter-Election)
+
+	allowedByCourse := max(0, l.Settings.StuckAfter-Election)
+	if l.Settings.Midflight {
+		return max(midflightElection, allowedByCourse)
+	}
+	return allowedByCourse
 }
 
-// StepDown returns how long nodes get to notice that their majority is gone. missedBefore: some have not, in this run.
+// StepDown returns how long nodes get to notice that their cluster has lost its majority. missedBefore says that nodes of this
+// bank have already failed to do so in this run.
 func (l Limits) StepDown(missedBefore bool) time.Duration {
-	if missedBefore && l.MayHurry() {
-		return Grace
+	if missedBefore && l.MayShortenWaits() {
+		return ShortWait
 	}
 	return stepDown
 }
 
-// ResolveOpen returns the time for the outcomes that are still unknown at a barrier.
-func (l Limits) ResolveOpen(hasProblem bool) time.Duration {
-	if l.Lost() || l.halted || l.Hasty {
-		return l.Wait(Grace, hasProblem)
+// ResolveAll returns the time that the bank gets for each answer when the runner asks for all unknown outcomes.
+func (l Limits) ResolveAll(setHasProblems bool) time.Duration {
+	if l.NotExpectedToRecover() || l.History.midflightStuck || l.Settings.Hasty {
+		return l.Wait(ShortWait, setHasProblems)
 	}
 	return Resolve
 }
 
-// RestEndsEarly reports whether a wait until the nodes are idle is given up once they have got no nearer for Grace. An
-// election shows no change, so it is waited for unless the set has halted. Then the last request may still release its lock.
-func (l Limits) RestEndsEarly(atEnd, electing, unfinished bool) bool {
-	if electing {
-		return l.halted
+// IdleWait describes a wait for idle nodes, and what its latest poll has seen.
+type IdleWait struct {
+	AtEndOfSet          bool
+	LacksLeader         bool
+	HasOpenTransactions bool
+}
+
+// ShortensIdleWait reports whether a wait for idle nodes is given up after ShortWait without progress, and not after 10 s.
+func (l Limits) ShortensIdleWait(wait IdleWait) bool {
+	// An election shows no progress until it ends, so it gets its time unless the set has already failed.
+	if wait.LacksLeader {
+		return l.History.midflightStuck
 	}
-	repeated := l.notIdle && !atEnd || l.Lost()
-	return repeated || l.halted && !unfinished
+
+	// In the middle of a set, a wait that has timed out is not repeated in full. At the end it is, because that one decides.
+	repeatsTimeout := l.History.idleTimedOut && !wait.AtEndOfSet
+
+	// A mid-flight set that has failed waits only for locks, which its last request may still release.
+	hasNothingToWaitFor := l.History.midflightStuck && !wait.HasOpenTransactions
+
+	return repeatsTimeout || hasNothingToWaitFor || l.NotExpectedToRecover()
 }

@@ -2,6 +2,7 @@ package timeouts
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -13,28 +14,28 @@ import (
 func answers(l Limits) []string {
 	var all []string
 	add := func(question string, answer any) { all = append(all, fmt.Sprint(question, ": ", answer)) }
-	add("wait", l.Wait(Rest, false))
-	add("wait after a problem", l.Wait(Rest, true))
-	add("wait at most", l.Extended(Rest).Total)
-	add("watch", l.Watch())
-	add("slow election", l.SlowElection())
+	add("wait", l.Wait(Idle, false))
+	add("wait after a problem", l.Wait(Idle, true))
+	add("wait at most", l.ExtendedByProgress(Idle).Total)
+	add("watch", l.StuckCheck())
+	add("slow election", l.ExtraTimeForFirstElection())
 	add("second step-down", l.StepDown(true))
-	add("resolve", l.ResolveOpen(false))
-	add("stalled wait", l.Stalled())
-	add("short rest at a fault", l.RestEndsEarly(false, false, false))
-	add("short rest at the end", l.RestEndsEarly(true, false, false))
-	add("short rest with a lock", l.RestEndsEarly(true, false, true))
-	add("short rest in an election", l.RestEndsEarly(true, true, false))
-	add("retries", l.Retries())
-	add("may stall", l.MayStall(0))
-	add("spares requests", l.SparesRequests())
-	add("awaits leader", l.AwaitsLeader(0))
-	add("awaits node", l.AwaitsNode("n1"))
-	add("awaits step-down", l.AwaitsStepDown("n1"))
-	add("doubted", l.Doubted())
-	add("watched", l.Watched())
-	add("watches rest", l.WatchesRest())
-	add("ignored for", l.IgnoredFor(l.Now))
+	add("resolve", l.ResolveAll(false))
+	add("stalled wait", l.WhileLeaderless())
+	add("short rest at a fault", l.ShortensIdleWait(IdleWait{}))
+	add("short rest at the end", l.ShortensIdleWait(IdleWait{AtEndOfSet: true}))
+	add("short rest with a lock", l.ShortensIdleWait(IdleWait{AtEndOfSet: true, HasOpenTransactions: true}))
+	add("short rest in an election", l.ShortensIdleWait(IdleWait{AtEndOfSet: true, LacksLeader: true}))
+	add("retries", l.AllowsRetries())
+	add("may stall", l.GivesUpOnElection(0))
+	add("spares requests", l.History.HasWaitedOnLeaderlessCluster())
+	add("awaits leader", !l.History.FailedToElect(0))
+	add("awaits node", !slices.Contains(l.History.UnresponsiveNodes(), "n1"))
+	add("awaits step-down", !l.History.FailedToStepDown("n1"))
+	add("doubted", l.History.ClustersNotKnownReady())
+	add("watched", l.History.HasFailedStuckCheck())
+	add("watches rest", l.History.IdleTimeoutNeedsCheck())
+	add("ignored for", l.History.TimeWithoutAnswer(l.Now))
 	return all
 }
 
@@ -48,7 +49,10 @@ func TestScenarios(t *testing.T) {
 			case "set":
 				before = Limits{}
 				l = Limits{
-					Now: time.Second, Deadline: 2 * time.Second, Hasty: d.HasArg("hasty"), KeepState: d.HasArg("kept"), Midflight: d.HasArg("midflight"),
+					Now: time.Second,
+					Settings: Settings{
+						Deadline: 2 * time.Second, Hasty: d.HasArg("hasty"), KeepState: d.HasArg("kept"), Midflight: d.HasArg("midflight"),
+					},
 					StaysStuck: d.HasArg("stays-stuck"), KnownWrong: d.HasArg("known-wrong"), FoundStuck: d.HasArg("found-stuck"),
 				}
 			case "after":
@@ -58,7 +62,7 @@ func TestScenarios(t *testing.T) {
 				}
 				l.Now += passed
 			default:
-				l.State = l.After(Event{Kind: Kind(d.Cmd), At: l.Now, Clusters: []int{0}, Nodes: []string{"n1"}})
+				l.History = l.History.After(Event{Kind: EventKind(d.Cmd), At: l.Now, Clusters: []int{0}, Nodes: []string{"n1"}})
 			}
 			return strings.Join(without(answers(l), answers(before)), "\n")
 		})

@@ -6,31 +6,42 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// CaughtUp reports whether a node knows its leader, and has applied what any node of its cluster has committed.
-// The leader alone does not tell: a node that comes back may still take itself for the leader.
+// This file has conditions on the status of nodes, for which the commands run, bench and doctor all wait.
+
+// CaughtUp reports whether a node knows its leader, and has applied all that any node of its cluster has committed. cluster has
+// the statuses of all these nodes.
 func CaughtUp(node, leader *pb.StatusReply, cluster []*pb.StatusReply) bool {
+	// The leader's index alone is not enough, because a node that comes back may still take itself for the leader.
 	var committed uint64
-	for _, other := range cluster {
-		committed = max(committed, other.GetCommitIndex())
+	for _, member := range cluster {
+		committed = max(committed, member.GetCommitIndex())
 	}
-	follows := node.GetLeader() == leader.GetNodeId() || node.GetReady()
-	return follows && node.GetAppliedIndex() >= committed
+
+	knowsLeader := node.GetLeader() == leader.GetNodeId() || node.GetReady()
+	return knowsLeader && node.GetAppliedIndex() >= committed
 }
 
-// Behind names what a node of a cluster has yet to apply, or returns "" if both have applied all that is committed.
+// Behind compares two nodes of a cluster. It returns "" if they have applied the same entries, and the first has applied all that
+// it knows to be committed. Otherwise it names the node that is behind, in words that complete "waiting for".
 func Behind(cluster string, node, other *pb.StatusReply) string {
 	if node.GetAppliedIndex() == other.GetAppliedIndex() && node.GetAppliedIndex() == node.GetCommitIndex() {
 		return ""
 	}
+
+	behind := node
+	ahead := other
 	if node.GetAppliedIndex() > other.GetAppliedIndex() {
-		node, other = other, node
+		behind = other
+		ahead = node
 	}
-	return fmt.Sprintf("node %s to apply all entries of %s (applied %d, committed %d; %s applied %d)", node.GetNodeId(), cluster,
-		node.GetAppliedIndex(), node.GetCommitIndex(), other.GetNodeId(), other.GetAppliedIndex())
+
+	return fmt.Sprintf("node %s to apply all entries of %s (applied %d, committed %d; %s applied %d)",
+		behind.GetNodeId(), cluster, behind.GetAppliedIndex(), behind.GetCommitIndex(),
+		ahead.GetNodeId(), ahead.GetAppliedIndex())
 }
 
-// SteppedDown reports whether a node has noticed that its cluster has no majority. From then on it refuses requests without
-// a delay. A node that does not implement Status.quorum reports false for it.
+// SteppedDown reports whether a node has noticed that its cluster has no majority. From then on it refuses requests at once.
 func SteppedDown(node *pb.StatusReply) bool {
+	// The field "quorum" is optional. A node without it reports false, so that only the other two count.
 	return !node.GetReady() && node.GetLeader() == "" && !node.GetQuorum()
 }

@@ -1,150 +1,158 @@
-// Package waiting polls a bank until package progress ends the wait. It has the clock and the calls; the rule is there.
+// Package waiting polls a bank until a condition holds. It has the clock and makes the calls. Package progress decides
+// when the wait is given up.
+//
+//	result := waiting.Until(ctx, limits, func(ctx context.Context) (done bool, missing string) {
+//		status, _ := waiting.Status(ctx, node, "n1", 0)
+//		return status.GetReady(), "n1 to lead"
+//	})
 package waiting
 
 import (
 	"context"
 	"fmt"
-	"sync"
 	"time"
 
 	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/internal/support/sleep"
 	"paxbank/client/rpc"
-	pb "paxbank/proto/paxbank/v1"
 )
 
 const (
-	// pollEvery is the interval between two polls when a wait begins.
-	pollEvery = 5 * time.Millisecond
-	// pollSlowest is what that grows to in a long wait. It is well below any election timeout.
-	pollSlowest = 50 * time.Millisecond
-	// WatchEvery is the pause between two polls of a watch.
+	// shortestPause is the pause between two polls when a wait begins.
+	shortestPause = 5 * time.Millisecond
+	// usualLongestPause is what that pause grows to in a long wait. It is well below any election timeout.
+	usualLongestPause = 50 * time.Millisecond
+	// WatchEvery is the pause between two polls of a wait that can call the bank stuck (progress.Limits.Watch).
 	WatchEvery = 250 * time.Millisecond
 )
 
-// Poll reports whether the wait is over, or else names what is missing. What it learns through Status and Executed with
-// its context becomes one look of the wait.
+// Poll looks at the bank once, and reports whether the awaited condition holds. If not, missing completes the words
+// "waiting for", as in "a leader in c1". A poll passes its context on to Status, so that the wait sees the bank's progress.
 type Poll func(ctx context.Context) (done bool, missing string)
 
-// Result is how a wait has ended. Answer is Waiting if its context ended first.
+// Result says how a wait has ended.
 type Result struct {
-	*progress.Wait
-	Answer  progress.Answer
+	// Answer is progress.Waiting if the context of the wait has ended first.
+	Answer progress.Answer
+	// Missing is what the last complete poll was still waiting for.
 	Missing string
+	Limits  progress.Limits
+
+	// Elapsed is the duration of the wait.
+	Elapsed time.Duration
+	// PromptTime is the time since the last progress in which all nodes answered quickly.
+	PromptTime time.Duration
+	// ShortStall is the limit that a poll has set with Shorten, if that has ended the wait. Otherwise it is 0.
+	ShortStall time.Duration
+	// ReachedTotalLimit says that the wait has ended by its total limit, while the bank was still making progress.
+	ReachedTotalLimit bool
 }
 
-// Timeout says in a sentence why the wait was given up, or returns "".
+// Timeout says in a sentence why the wait was given up. It returns "" if the wait has succeeded or was interrupted.
 func (r Result) Timeout() string {
 	switch {
-	case r.Answer <= progress.Done:
+	case r.Answer == progress.Done, r.Answer == progress.Waiting:
 		return ""
-	case r.Grace > 0:
-		return fmt.Sprintf("gave up after another %s without progress, waiting for %s", r.Grace, r.Missing)
-	case r.Outlasted():
-		return fmt.Sprintf("reached the limit of %s waiting for %s, while the bank still made progress", r.Total, r.Missing)
-	case r.Watch && r.Answer == progress.CannotTell:
+	case r.ShortStall > 0:
+		return fmt.Sprintf("gave up after another %s without progress, waiting for %s", r.ShortStall, r.Missing)
+	case r.ReachedTotalLimit:
+		return fmt.Sprintf("reached the limit of %s waiting for %s, while the bank still made progress",
+			r.Limits.Total, r.Missing)
+	case r.Limits.Watch && r.Answer == progress.CannotTell:
 		return fmt.Sprintf("gave up waiting for %s; the nodes were slow to answer Status, as on a busy machine", r.Missing)
 	}
-	return fmt.Sprintf("timed out after %s waiting for %s", r.Stall, r.Missing)
+	return fmt.Sprintf("timed out after %s waiting for %s", r.Limits.Stall, r.Missing)
 }
 
-// Until polls until the rule ends the wait, or ctx ends.
+// Until calls poll again and again, until the condition holds, the limits are reached, or ctx ends.
 func Until(ctx context.Context, limits progress.Limits, poll Poll) Result {
-	r := Result{Wait: progress.Begin(limits)}
-	last := time.Now()
+	wait := progress.Begin(limits)
+	answer := progress.Waiting
+	missing := ""
+
+	previousPollEnded := time.Now()
 	var paused time.Duration
+
 	for {
-		began, seen := time.Now(), new(observer)
-		limited, cancel := context.WithDeadline(context.WithValue(ctx, observerKey{}, seen), last.Add(r.Left()))
-		done, missing := poll(limited)
-		// A poll that the timeout interrupted fails because of that. What it misses would be misleading.
-		if r.Missing == "" || !rpc.CutShort(limited) {
-			r.Missing = missing
-		}
-		cancel()
+		pollBegan := time.Now()
+		seen := runPoll(ctx, poll, previousPollEnded.Add(wait.Left()))
+		pollEnded := time.Now()
 
-		now, look := time.Now(), seen.look
-		look.Elapsed, look.Paused, look.Done = now.Sub(last), paused, done
-		last = now
-		r.Answer = r.Add(look)
-		paused = pauseAfter(r.Wait, look, now.Sub(began))
-		if r.Answer != progress.Waiting || ctx.Err() != nil {
-			return r
+		// A poll that the end of the wait has cut off fails because of that, so what it misses would be misleading.
+		if missing == "" || !seen.wasCutOff {
+			missing = seen.missing
 		}
-		select {
-		case <-time.After(paused):
-		case <-seen.news:
-			paused = min(paused, time.Since(now))
-		case <-ctx.Done():
-			return r
+
+		seen.look.Elapsed = pollEnded.Sub(previousPollEnded)
+		seen.look.Paused = paused
+		previousPollEnded = pollEnded
+
+		answer = wait.Add(seen.look)
+		if answer != progress.Waiting || ctx.Err() != nil {
+			break
 		}
+
+		paused = pauseUnlessWoken(ctx, pauseAfter(wait, seen.look, pollEnded.Sub(pollBegan)), seen.wakeUp)
+		if ctx.Err() != nil {
+			break
+		}
+	}
+
+	return Result{
+		Answer:            answer,
+		Missing:           missing,
+		Limits:            limits,
+		Elapsed:           wait.Elapsed,
+		PromptTime:        wait.PromptTime,
+		ShortStall:        wait.ShortStall,
+		ReachedTotalLimit: wait.ReachedTotalLimit(),
 	}
 }
 
-// pauseAfter grows with the time that a wait has lasted, and further for nodes that are slow to answer. Polling a node in a
-// slow language through a whole election would otherwise take more processor time than all its other work. The end of a
-// wait is polled at the full rate, so no bank loses time.
-func pauseAfter(w *progress.Wait, look progress.Look, took time.Duration) time.Duration {
-	switch {
-	case w.Watch:
-		return min(WatchEvery, w.Left()/2+pollEvery)
-	case len(look.Nodes) == 0:
-		return pollEvery
-	}
-	ofQuickNodes := min(w.Elapsed/10, pollSlowest)
-	ofSlowNodes := min(8*took, w.Elapsed/4, 4*pollSlowest)
-	fromTheStart := min(4*took, pollSlowest/2) // or slow nodes would at first do nothing but answer
-	return max(pollEvery-took, min(max(ofQuickNodes, ofSlowNodes, fromTheStart), w.Left()/3))
+// runPoll calls poll once, with a deadline, and returns all that the poll has seen.
+func runPoll(ctx context.Context, poll Poll, deadline time.Time) *observation {
+	seen := new(observation)
+	ctx, cancel := context.WithDeadline(context.WithValue(ctx, observationKey{}, seen), deadline)
+	defer cancel()
+
+	seen.look.Done, seen.missing = poll(ctx)
+	seen.wasCutOff = rpc.CutShort(ctx)
+	return seen
 }
 
-// Pause reports whether the time has passed before ctx ended.
+// pauseAfter returns the pause before the next poll, after a poll that took the given time.
+//
+// The pause grows with the duration of the wait: from 5 ms at first to 50 ms after half a second. It grows further for nodes
+// that are slow to answer, which would otherwise spend more time on the polls than on their election. Near the end of the wait
+// it shrinks again, so that no bank loses time to it.
+func pauseAfter(wait *progress.Wait, look progress.Look, took time.Duration) time.Duration {
+	if wait.Limits.Watch {
+		return min(WatchEvery, wait.Left()/2+shortestPause)
+	}
+	if len(look.Nodes) == 0 {
+		return shortestPause // the poll has called no node, so it costs the bank nothing
+	}
+
+	forQuickNodes := min(wait.Elapsed/10, usualLongestPause)
+	forSlowNodes := min(8*took, wait.Elapsed/4, 4*usualLongestPause)
+	forSlowNodesAtFirst := min(4*took, usualLongestPause/2)
+
+	pause := min(max(forQuickNodes, forSlowNodes, forSlowNodesAtFirst), wait.Left()/3)
+	return max(pause, shortestPause-took)
+}
+
+// pauseUnlessWoken sleeps for a pause, or until wakeUp delivers or ctx ends. It returns how much of the pause it has slept.
+func pauseUnlessWoken(ctx context.Context, pause time.Duration, wakeUp <-chan struct{}) time.Duration {
+	began := time.Now()
+	select {
+	case <-time.After(pause):
+	case <-wakeUp:
+	case <-ctx.Done():
+	}
+	return min(pause, time.Since(began))
+}
+
+// Pause sleeps for a time. It returns false if ctx has ended before that.
 func Pause(ctx context.Context, d time.Duration) bool {
 	return sleep.For(ctx, d) == nil
-}
-
-type observerKey struct{}
-
-// observer collects the look of one poll, whose calls may be concurrent.
-type observer struct {
-	mu   sync.Mutex
-	look progress.Look
-	news <-chan struct{}
-}
-
-// PollAgainOn ends the pause after a poll as soon as there is news. The poll itself has to call it.
-func PollAgainOn(ctx context.Context, news <-chan struct{}) {
-	if o, polling := ctx.Value(observerKey{}).(*observer); polling {
-		o.news = news
-	}
-}
-
-func observe(ctx context.Context, note func(*progress.Look)) {
-	if o, polling := ctx.Value(observerKey{}).(*observer); polling {
-		o.mu.Lock()
-		defer o.mu.Unlock()
-		note(&o.look)
-	}
-}
-
-// Status asks a node for its status. Within a poll, the wait learns the answer and how long it took.
-func Status(ctx context.Context, node pb.ControlClient, id string, cluster int) (*pb.StatusReply, error) {
-	asked := time.Now()
-	st, err := node.Status(ctx, &pb.StatusRequest{})
-	n := progress.Node{
-		ID: id, Cluster: cluster, Answered: err == nil, Ready: st.GetReady(), Took: time.Since(asked),
-		Stored: max(st.GetLastIndex(), st.GetCommitIndex()), Applied: st.GetAppliedIndex(),
-		Open: st.GetLocks() + st.GetUndoRecords() + st.GetPrepared() + st.GetDecided(),
-	}
-	observe(ctx, func(look *progress.Look) { look.Nodes = append(look.Nodes, n) })
-	return st, err
-}
-
-// Executed tells the wait of a poll how many commands the bank has executed.
-func Executed(ctx context.Context, commands int64) {
-	observe(ctx, func(look *progress.Look) { look.Executed = commands })
-}
-
-// Shorten lets the wait of a poll end if the bank has got no nearer for the grace.
-func Shorten(ctx context.Context, grace time.Duration) {
-	observe(ctx, func(look *progress.Look) { look.Grace = grace })
 }

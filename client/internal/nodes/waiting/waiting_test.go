@@ -17,14 +17,14 @@ func TestLongWaitsPollLessAndLoseNoTime(t *testing.T) {
 	}{
 		{20 * time.Millisecond, 20 * time.Millisecond, 5},
 		{300 * time.Millisecond, 330 * time.Millisecond, 35},
-		{2 * time.Second, 2*time.Second + pollSlowest, 70},
-		{timeout - 2*pollEvery, timeout - pollEvery, 250},
+		{2 * time.Second, 2*time.Second + usualLongestPause, 70},
+		{timeout - 2*shortestPause, timeout - shortestPause, 250},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began, polls := time.Now(), 0
 			w := Until(t.Context(), progress.Limits{Stall: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
 				polls++
-				observe(ctx, func(look *progress.Look) { look.Nodes = make([]progress.Node, 1) })
+				observe(ctx, func(seen *observation) { seen.look.Nodes = make([]progress.Node, 1) })
 				return time.Since(began) >= c.ready, "a leader"
 			})
 			if w.Answer != progress.Done || w.Elapsed > c.noticedBy || polls > c.maxPolls {

@@ -1,0 +1,72 @@
+package runner
+
+import (
+	"paxbank/client/session"
+	"paxbank/client/testset"
+)
+
+// The bytes of memory that a node's answers about its state may use after a set. They are generous: a log entry takes
+// about 500 bytes, and the reference server has two entries and a status row for a transfer across clusters. Other banks
+// may log more for each attempt, and may list items that have not changed.
+const (
+	bytesPerNode    = 256 << 10
+	bytesPerCommand = 4 << 10
+	bytesPerItem    = 64
+
+	// maxCountedItems is the most items of one cluster that add to the quota. A node should list only changed items.
+	maxCountedItems = 100_000
+	// maxBytesOfAllNodes limits the sum of bytesPerNode in a bank with very many nodes.
+	maxBytesOfAllNodes = 64 << 20
+)
+
+// answerQuota limits the size of each node's answers about its state, so that a faulty node cannot use up paxbank's
+// memory. The limit grows with the number of commands that the node's cluster has had to log.
+type answerQuota struct {
+	// keepsLogs says that there is no reset between sets, so the logs also have the commands of earlier sets.
+	keepsLogs   bool
+	connections *session.Nodes
+	nodes       *nodeStates
+
+	// loggedCommands counts, by cluster, the commands that the logs may hold.
+	loggedCommands map[int]int64
+}
+
+// grant gives every node a fresh quota that is enough for a set with the given commands.
+func (q *answerQuota) grant(commands []testset.Command, items *itemLocations) {
+	if !q.keepsLogs || q.loggedCommands == nil {
+		q.loggedCommands = map[int]int64{}
+	}
+	itemsMove := len(items.movedItems()) > 0 || movesItems(commands)
+	q.countCommands(commands, itemsMove)
+
+	itemCounts := q.nodes.topology.ClusterSizes()
+	perNode := min(bytesPerNode, maxBytesOfAllNodes/int64(len(q.nodes.ids)))
+
+	for _, id := range q.nodes.ids {
+		cluster := q.nodes.clusterOf[id]
+		forCommands := q.loggedCommands[cluster] * bytesPerCommand
+		forItems := min(itemCounts[cluster], maxCountedItems) * bytesPerItem
+		q.connections.Grant(id, perNode+forCommands+forItems)
+	}
+}
+
+// countCommands adds each command to the count of the clusters in which its items begin. If items move, any cluster may
+// get any command, so every cluster counts all commands twice more.
+func (q *answerQuota) countCommands(commands []testset.Command, itemsMove bool) {
+	if itemsMove {
+		for cluster := range q.nodes.topology.Clusters {
+			q.loggedCommands[cluster] += int64(2 * len(commands))
+		}
+	}
+
+	for i := range commands {
+		countedCluster := -1 // a transfer within one cluster counts once
+		for _, item := range commands[i].Items() {
+			cluster, exists := q.nodes.topology.Items.Cluster(item)
+			if exists && cluster != countedCluster {
+				q.loggedCommands[cluster]++
+				countedCluster = cluster
+			}
+		}
+	}
+}

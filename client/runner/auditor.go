@@ -1,0 +1,148 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/session"
+)
+
+const (
+	// maxAuditItems is the most items that are read in one cluster. Of more items, an evenly spaced sample is read.
+	maxAuditItems = 200
+	// maxConcurrentAuditReads is low enough for a slow bank to answer each read in time.
+	maxConcurrentAuditReads = 64
+	// auditRounds is how often a read is sent if it gets no balance.
+	auditRounds = 2
+	// deadlinesPerRound limits a round: after so many times the deadline of one read, no further read is sent.
+	deadlinesPerRound = 5
+)
+
+// auditor reads the items of a set back through the bank after the last command, as any client would. The judge compares
+// the answers with the balances that the nodes report about themselves. So a bank cannot pass by reporting one thing and
+// serving another.
+type auditor struct {
+	traits     *bankTraits
+	items      *itemLocations
+	session    *session.Session
+	record     *recorder
+	limits     *waitLimits
+	responsive *responsiveNodes
+	leaderless *leaderlessClusters
+	sender     *sender
+	idleWaiter *idleWaiter
+}
+
+// readBalancesBack reads the items that the set names, in the clusters that have a majority, and records the answers.
+func (a *auditor) readBalancesBack(ctx context.Context) {
+	if ctx.Err() != nil {
+		return
+	}
+	a.record.set.Audit = a.plannedReads()
+
+	for range auditRounds {
+		a.sendUnansweredReads(ctx)
+
+		cannotImprove := a.leaderless.exist(ctx) || a.limits.history().MidflightSetIsStuck() || a.limits.settings.Hasty
+		if cannotImprove {
+			break
+		}
+	}
+	a.checkUnansweredReads(ctx)
+
+	// A bank may write reads to its log. So wait until it is idle again, unless the wait before the audit timed out.
+	if a.limits.history().NodesBecameIdle() {
+		a.record.addProblems(a.idleWaiter.waitUntilIdle(ctx, afterAudit))
+	}
+}
+
+// plannedReads returns one read without an answer for each item of the audit, in the order of the items.
+func (a *auditor) plannedReads() (reads []record.AuditRead) {
+	reachesBank := !a.traits.behindAdapter.Load() // an adapter answers reads by itself
+
+	for cluster, items := range a.items.namedIn(a.record.set) {
+		if !a.responsive.haveMajority(cluster) {
+			continue
+		}
+		for _, item := range sampleItems(items, maxAuditItems) {
+			reads = append(reads, record.AuditRead{Item: item, ByBank: reachesBank})
+		}
+	}
+
+	slices.SortFunc(reads, func(x, y record.AuditRead) int { return cmp.Compare(x.Item, y.Item) })
+	return reads
+}
+
+// sendUnansweredReads sends each read of the audit once that has no balance yet. It removes the reads from the record
+// for which the time has not sufficed.
+func (a *auditor) sendUnansweredReads(ctx context.Context) {
+	set := a.record.set
+
+	// The usual deadline of 5 s gives 2 s. A user who raises the deadline for a slow machine raises this one too.
+	deadline := max(auditReadTimeout, a.limits.settings.Deadline*2/5)
+	endOfRound := time.Now().Add(deadlinesPerRound * deadline)
+
+	slots := make(chan struct{}, concurrentAuditReads(set))
+	var readers sync.WaitGroup
+	for i := range set.Audit {
+		read := &set.Audit[i]
+		if read.Outcome == outcome.Value {
+			continue
+		}
+
+		slots <- struct{}{}
+		if time.Now().After(endOfRound) {
+			break
+		}
+		readers.Go(func() {
+			read.Reply = a.session.Read(ctx, read.Item, deadline).Reply
+			<-slots
+		})
+	}
+	readers.Wait()
+
+	wasNeverSent := func(read record.AuditRead) bool { return read.Outcome == "" }
+	set.Audit = slices.DeleteFunc(set.Audit, wasNeverSent)
+}
+
+// checkUnansweredReads makes a stuck check for the reads that still have no balance, for 45 s in all. If a set ends with
+// a fault command, these reads are the only requests that can show that the bank has not recovered from it.
+func (a *auditor) checkUnansweredReads(ctx context.Context) {
+	end := time.Now().Add(a.limits.current().StuckCheck())
+
+	for i := range a.record.set.Audit {
+		read := &a.record.set.Audit[i]
+		if read.Outcome != outcome.Value && time.Now().Before(end) {
+			read.Reply = a.sender.retryRead(ctx, read.Item, read.Reply)
+		}
+	}
+}
+
+// concurrentAuditReads returns how many reads of the audit may be under way at a time. After generated traffic that is a
+// third of what the bank could handle in the traffic, because these reads have a shorter deadline.
+func concurrentAuditReads(set *record.Set) int {
+	if !set.Set.Traffic {
+		return maxConcurrentAuditReads
+	}
+	return max(trafficWindowFor(set.Calls)/3, 1)
+}
+
+// sampleItems returns all items if there are at most limit of them, and otherwise limit evenly spaced ones. The sample
+// of 4 from the items 1 to 1000 is 1, 251, 501 and 751.
+func sampleItems(items []int64, limit int) []int64 {
+	if len(items) <= limit {
+		return items
+	}
+
+	sorted := slices.Sorted(slices.Values(items))
+	sample := make([]int64, limit)
+	for i := range sample {
+		sample[i] = sorted[i*len(sorted)/limit]
+	}
+	return sample
+}

@@ -1,0 +1,98 @@
+package runner
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// The order of a run says which commands of a batch wait for earlier ones. Take this batch:
+//
+//	0: (1, 2, 5)    1: (3, 4, 5)    2: (2, 3, 5)
+//
+//	serial    1 waits for 0, and 2 waits for 1
+//	conflict  0 and 1 start at once; 2 waits for both, because it shares an item with each
+//	free      all three start at once
+
+// dependents are the positions of the commands that wait for one command. There are at most two: the next command on
+// each of its items. An unused entry is noDependent.
+type dependents [2]int32
+
+// noDependent can be 0, because the command at position 0 waits for no other.
+const noDependent = 0
+
+// add notes that the command at a position waits.
+func (d *dependents) add(position int) {
+	if d[0] == noDependent {
+		d[0] = int32(position)
+	} else {
+		d[1] = int32(position)
+	}
+}
+
+// batchOrder says which commands of a batch wait for which others. Both slices have one entry for each command.
+type batchOrder struct {
+	dependents []dependents
+	// waitsFor counts the earlier commands that a command still waits for. The command can start at 0.
+	waitsFor []atomic.Int32
+}
+
+// newBatchOrder works out which commands of a batch wait for which others under an order.
+func newBatchOrder(order string, commands []testset.Command) batchOrder {
+	o := batchOrder{dependents: make([]dependents, len(commands)), waitsFor: make([]atomic.Int32, len(commands))}
+
+	// It is enough to wait for the latest earlier command with the same key, because that one waits for those before it.
+	latestByKey := map[int64]int{}
+	for position := range commands {
+		for _, key := range orderingKeys(order, &commands[position]) {
+			earlier, found := latestByKey[key]
+			latestByKey[key] = position
+
+			// Two transfers may share both of their items. The later one still waits only once.
+			if found && !slices.Contains(o.dependents[earlier][:], int32(position)) {
+				o.dependents[earlier].add(position)
+				o.waitsFor[position].Add(1)
+			}
+		}
+	}
+	return o
+}
+
+// orderingKeys returns the keys of a command under an order. Commands that share a key run one after the other.
+func orderingKeys(order string, command *testset.Command) []int64 {
+	if order == record.OrderSerial {
+		return []int64{0} // all commands share this key
+	}
+
+	// Even in the free order, the moves of one item keep their order, so that it is known where the item ends up.
+	if order == record.OrderConflict || command.Kind == testset.Move {
+		return slices.Compact(command.Items())
+	}
+	return nil
+}
+
+// startAll calls start for each command that waits for no other command.
+func (o batchOrder) startAll(start func(position int32)) {
+	for position := range o.waitsFor {
+		if o.waitsFor[position].Load() == 0 {
+			start(int32(position))
+		}
+	}
+}
+
+// finish notes that the command at a position has ended, and calls start for each command that has nothing left to wait
+// for. It may be called concurrently.
+func (o batchOrder) finish(position int32, start func(position int32)) {
+	for _, dependent := range o.dependents[position] {
+		if dependent == noDependent {
+			break
+		}
+
+		stillWaitsFor := o.waitsFor[dependent].Add(-1)
+		if stillWaitsFor == 0 {
+			start(dependent)
+		}
+	}
+}

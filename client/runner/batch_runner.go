@@ -1,0 +1,110 @@
+package runner
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+
+	"paxbank/client/internal/nodes/turns"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// batchRunner runs a batch: the transfers, reads and moves between two fault commands.
+type batchRunner struct {
+	// order is record.OrderConflict, record.OrderFree or record.OrderSerial.
+	order string
+	// maxOutstanding is the most commands in flight at a time.
+	maxOutstanding int
+
+	items    *itemLocations
+	set      *record.Set
+	display  *progressDisplay
+	rules    *retryRules
+	sender   *sender
+	unknown  *unknownCalls
+	timer    *failoverTimer
+	heldTime *heldTimeTracker
+	catchUp  *catchUpWaiter
+}
+
+// run runs commands concurrently, as far as the order allows, and returns when all have ended. It adds one call for
+// each command to the record, with the given number of the batch.
+func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Command) {
+	firstCall := len(b.set.Calls)
+	for i := range commands {
+		call := record.Call{Command: commands[i], Batch: number, Kind: b.items.kindOf(&commands[i])}
+		b.set.Calls = append(b.set.Calls, call)
+	}
+	calls := b.set.Calls[firstCall:]
+
+	b.rules.beginBatch(commands)
+	order := newBatchOrder(b.order, commands)
+	batchDue := b.heldTime.nextDue
+	wasHealthy := b.heldTime.bankIsHealthy()
+
+	b.runInOrder(ctx, order, func(position int32) {
+		call := &calls[position]
+		unknown := b.runCall(ctx, call, wasHealthy)
+		if unknown != nil {
+			b.unknown.add(unknown, firstCall+int(position), call)
+		}
+	})
+
+	// If the runner has waited for an election before this batch, that time counts towards the latency of its commands.
+	b.heldTime.makeNextCommandDue()
+	if !wasHealthy {
+		b.heldTime.recordForBatch(calls, order.dependents, batchDue)
+	}
+
+	b.timer.noteSentCalls(firstCall)
+	b.catchUp.noteCommittedTransfers(calls)
+}
+
+// runInOrder calls runCommand once for each position of a batch, from a pool of workers. A position has its turn when
+// all commands that it waits for have ended. The user sees how many commands have ended.
+func (b *batchRunner) runInOrder(ctx context.Context, order batchOrder, runCommand func(position int32)) {
+	total := len(order.dependents)
+	var unfinished atomic.Int64
+	unfinished.Store(int64(total))
+
+	// The channel has room for every command, so a worker never blocks when it adds one.
+	ready := make(chan int32, total)
+	makeReady := func(position int32) { ready <- position }
+	order.startAll(makeReady)
+
+	var workers sync.WaitGroup
+	for range min(b.maxOutstanding, total) {
+		workers.Go(func() {
+			for position := range ready {
+				runCommand(position)
+				order.finish(position, makeReady)
+
+				left := unfinished.Add(-1)
+				if left == 0 {
+					close(ready)
+				}
+			}
+		})
+	}
+
+	stopShowing := inBackground(ctx, func(ctx context.Context) { b.display.showBatchProgress(ctx, total, &unfinished) })
+	workers.Wait()
+	stopShowing()
+}
+
+// runCall runs one command of a batch, and returns nil unless its outcome stays unknown. bankWasHealthy says that no
+// cluster was in a failover when the batch began.
+//
+// Other sets may be running on other copies of the bank at the same time. They pause while this command is timed, so
+// that they do not add to its latency. A command that is going to wait for an election does not make them pause.
+func (b *batchRunner) runCall(ctx context.Context, call *record.Call, bankWasHealthy bool) *unknownCall {
+	if turns.Shared(ctx) {
+		isWorthTiming := bankWasHealthy || b.heldTime.canBeServedNow(call)
+		if isWorthTiming {
+			endTurn := turns.Timed(ctx)
+			defer endTurn()
+		}
+	}
+	return b.sender.run(ctx, call)
+}

@@ -1,0 +1,139 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// catchUpWaiter waits until a node that was away has applied the entries that it missed.
+type catchUpWaiter struct {
+	nodes      *nodeStates
+	items      *itemLocations
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	poller     *poller
+	prompter   *electionPrompter
+}
+
+// waitForCatchUp waits until a node that has just come back has applied all entries that its cluster has committed. It
+// returns a problem if the node does not. It returns at once if no leader can reach the node.
+func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.Problem {
+	cluster := w.nodes.clusterOf[id]
+	w.exits.recordCrashes()
+	if !w.responsive.haveMajority(cluster) || w.nodes.exited[id] || !w.nodes.isFollower(id) {
+		return nil
+	}
+
+	began := time.Now()
+	timeout := w.limits.timeout(catchUpTimeout, w.record.hasProblems())
+	result := w.poller.pollUntil(ctx, timeout, w.newPoll(id))
+
+	failure := result.timeout
+	if w.nodes.returned[id].excused {
+		failure = fmt.Sprintf("node %s did not catch up when %s was read, so it may do so with the next transfer",
+			id, w.nodes.clusterID(cluster))
+	}
+	if failure == "" {
+		w.record.note(0, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
+		return result.problems
+	}
+
+	w.limits.note(timeouts.MayNotBeReady, cluster)
+	return append(result.problems, record.Problem{
+		Kind:     record.NotCaughtUp,
+		Clusters: w.nodes.clusterIDs(cluster),
+		Nodes:    []string{id},
+		Text:     failure,
+	})
+}
+
+// newPoll returns the poll of a wait for one node. Under the lenient rules the poll also sends reads. If two of them
+// bring the node no further, the poll excuses the node and ends the wait.
+func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
+	cluster := w.nodes.clusterOf[id]
+	possibleLeaders := w.nodes.possibleLeaders(cluster)
+	promptSchedule := control.NudgesAfter(control.FirstNudge)
+
+	var lastApplied uint64
+	promptsWithoutProgress := 0
+
+	return func(ctx context.Context) (done bool, missing string) {
+		statuses := w.control.statuses(ctx, w.responsive.in(cluster))
+		node, leader := findNodeAndLeader(statuses, id, possibleLeaders)
+		if leader != nil && waiting.CaughtUp(node, leader, statuses) {
+			return true, ""
+		}
+
+		if w.prompter.promptIfDue(ctx, promptSchedule, []int{cluster}) {
+			promptsWithoutProgress++
+		}
+		if leader == nil {
+			return false, "a leader in " + w.nodes.clusterID(cluster)
+		}
+		if node == nil {
+			return false, statusOfNode + id
+		}
+
+		if node.GetAppliedIndex() != lastApplied {
+			lastApplied = node.GetAppliedIndex()
+			promptsWithoutProgress = 0
+		}
+		if promptsWithoutProgress >= promptsBeforeExcuse {
+			w.nodes.returned.excuse(id, lastApplied)
+			return true, ""
+		}
+
+		return false, fmt.Sprintf("node %s to catch up with %s (applied %d of %d)",
+			id, leader.GetNodeId(), node.GetAppliedIndex(), leader.GetCommitIndex())
+	}
+}
+
+// findNodeAndLeader picks two of a cluster's statuses: the status of the node with the given id, and the status of a
+// ready leader among the possible leaders. Each is nil if there is none.
+func findNodeAndLeader(statuses []*pb.StatusReply, id string, possibleLeaders []string) (node, leader *pb.StatusReply) {
+	for _, status := range statuses {
+		if isReadyLeader(status) && slices.Contains(possibleLeaders, status.GetNodeId()) {
+			leader = status
+		}
+		if status.GetNodeId() == id {
+			node = status
+		}
+	}
+	return node, leader
+}
+
+// noteCommittedTransfers finds the clusters that have committed a transfer among some calls. Such a cluster has proved
+// that it is ready, and its returned nodes no longer have a reason to be behind.
+func (w *catchUpWaiter) noteCommittedTransfers(calls []record.Call) {
+	for i := range calls {
+		excusesLeft := len(w.nodes.returned) + len(w.limits.history().ClustersNotKnownReady())
+		if excusesLeft == 0 {
+			return // this saves a pass over a large batch
+		}
+
+		call := &calls[i]
+		if call.Command.Kind != testset.Transfer || call.Outcome != outcome.Committed {
+			continue
+		}
+
+		clusters := w.items.routeOf(&call.Command).clusters
+		w.limits.note(timeouts.ProvedReady, clusters...)
+		maps.DeleteFunc(w.nodes.returned, func(id string, _ returnedNode) bool {
+			return slices.Contains(clusters, w.nodes.clusterOf[id])
+		})
+	}
+}

@@ -1,0 +1,167 @@
+package runner
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/failover"
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// electionPrompter makes a bank elect a leader if it does so only when a request arrives, as many students' banks do.
+// Without a prompt, the runner and such a bank would wait for each other.
+//
+// A prompt is a read. It goes out at three kinds of moment:
+//
+//	promptAfterLeaderLoss  once, right after a fault command has taken a cluster's leader
+//	promptIfDue            now and then, while the runner waits for a leader or for a node to catch up
+//	promptDuringPause      all the time, while the runner itself holds the next command back
+//
+// An adapter answers reads by itself, so they start no election behind it. There, nameStandIns lets transfers through.
+type electionPrompter struct {
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	control *nodeControl
+	session *session.Session
+	record  *recorder
+	limits  *waitLimits
+	probe   *probeReader
+	roster  *roster
+
+	// runningPrompts are the reads of promptAfterLeaderLoss that have not ended.
+	runningPrompts sync.WaitGroup
+}
+
+// promptAfterLeaderLoss starts a read in each cluster that has just lost its leader, under the lenient rules only. It
+// does not wait for the answers. So the election can run while the runner finishes the fault command.
+func (p *electionPrompter) promptAfterLeaderLoss(ctx context.Context, clusters []int) {
+	if !p.traits.lenientRules || p.traits.behindAdapter.Load() {
+		return
+	}
+
+	for _, cluster := range clusters {
+		state := failoverStateOf(p.nodes, cluster)
+		if len(state.Doubtful) > 0 {
+			continue // under a one-way cut the old leader may go on, and a read could make another node replace it
+		}
+
+		p.session.SetLeader(cluster, state.Able[0])
+		p.runningPrompts.Go(func() { p.probe.readIn(ctx, cluster) })
+	}
+}
+
+// waitForRunningPrompts returns when all reads that promptAfterLeaderLoss has started have ended.
+func (p *electionPrompter) waitForRunningPrompts() { p.runningPrompts.Wait() }
+
+// promptIfDue reads in some clusters, if the rules are lenient and the schedule says that it is time. It reports
+// whether it has read.
+func (p *electionPrompter) promptIfDue(ctx context.Context, schedule *control.Nudges, clusters []int) bool {
+	return p.traits.lenientRules && schedule.IfDue(func() { p.probe.readIn(ctx, clusters...) })
+}
+
+// promptInBackground reads in some clusters by a schedule, under the lenient rules, until stop is called. It is for a
+// wait that must notice its end at once, which it cannot while it waits for the answer to a read.
+func (p *electionPrompter) promptInBackground(ctx context.Context, schedule *control.Nudges, clusters []int) (stop func()) {
+	return inBackground(ctx, func(ctx context.Context) {
+		for p.traits.lenientRules && waiting.Pause(ctx, time.Until(schedule.Next)) {
+			p.promptIfDue(ctx, schedule, clusters)
+		}
+	})
+}
+
+// promptDuringPause keeps sending reads to the clusters that are in a failover, until they have a leader or stop is
+// called. It asks only nodes among the candidates.
+//
+// This keeps paxbank's own time out of the measured failover. If a restart takes 3 s, and the bank elects in 0.5 s once
+// it is asked, then the failover is 0.5 s and not 3.5 s.
+func (p *electionPrompter) promptDuringPause(ctx context.Context, candidates []string) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var readers sync.WaitGroup
+
+	for _, cluster := range p.nodes.clustersWhere(p.mayPromptDuringPause) {
+		item, _ := p.probe.itemToRead(cluster)
+		request := &pb.ReadRequest{
+			Epoch:      p.control.epoch,
+			Topology:   p.control.fingerprint,
+			Item:       item,
+			DeadlineMs: uint32(probeReadTimeout.Milliseconds()),
+		}
+		readers.Go(func() { p.readUntilLeaderAppears(ctx, cluster, candidates, request) })
+	}
+
+	return func() {
+		cancel()
+		readers.Wait()
+	}
+}
+
+// mayPromptDuringPause reports whether a cluster is in a failover, and a read is allowed to start its election. The
+// strict rules want an election without a request, unless the set is going to send the cluster one anyway.
+func (p *electionPrompter) mayPromptDuringPause(cluster int) bool {
+	if p.candidatesInFailover(cluster) == nil || p.traits.behindAdapter.Load() {
+		return false
+	}
+
+	set := p.record.set
+	requests := filter(set.Set.Commands, func(c testset.Command) bool { return !c.Marker() })
+	unsentRequests := requests[min(len(set.Calls), len(requests)):]
+	needsCluster := func(c testset.Command) bool { return slices.Contains(p.items.routeOf(&c).clusters, cluster) }
+
+	return p.traits.lenientRules || slices.ContainsFunc(unsentRequests, needsCluster)
+}
+
+// candidatesInFailover returns the nodes that could become the leader of a cluster that has none. It returns nil if the
+// cluster has a leader, or has no majority.
+func (p *electionPrompter) candidatesInFailover(cluster int) (candidates []string) {
+	p.control.bank.Log(func(log *failover.Log) {
+		if log.Led(cluster) == failover.Never {
+			candidates, _ = log.Watched(cluster)
+		}
+	})
+	return candidates
+}
+
+// readUntilLeaderAppears sends a read again and again to one of the allowed nodes, until the cluster has a leader.
+//
+// It asks only one node, so that no two nodes compete in the election. It does not use the session, because the session
+// would learn the new leader from it, and the next command would then skip the search that a real client has to make.
+func (p *electionPrompter) readUntilLeaderAppears(ctx context.Context, cluster int, allowed []string, read *pb.ReadRequest) {
+	isAllowed := func(id string) bool { return slices.Contains(allowed, id) }
+
+	for waiting.Pause(ctx, failover.Resolution) {
+		candidates := filter(p.candidatesInFailover(cluster), isAllowed)
+		if len(candidates) == 0 {
+			return
+		}
+
+		readCtx, cancel := context.WithTimeout(ctx, probeReadTimeout)
+		_, _ = p.control.connections.Bank(candidates[0]).Read(readCtx, read) // the answer does not matter
+		cancel()
+	}
+}
+
+// nameStandIns names one node in each of some clusters without a leader as its stand-in. The adapter of a stand-in passes
+// transfers on to its node although that node does not lead, and the first of them can start an election.
+func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) error {
+	p.limits.note(timeouts.MayNotBeReady, clusters...)
+
+	var standIns []string
+	for _, cluster := range filter(clusters, p.nodes.hasMajority) {
+		candidates := p.nodes.nodesWithMajority(cluster)
+		contactPosition := slices.Index(candidates, p.roster.contactIn(cluster))
+		standIn := candidates[max(contactPosition, 0)] // the contact node if there is one, and else the first
+
+		standIns = append(standIns, standIn)
+		p.record.note(0, "%s has no leader: requests go to %s first, and may start an election",
+			p.nodes.clusterID(cluster), standIn)
+	}
+	return p.roster.send(ctx, &pb.Roster{StandIns: standIns})
+}

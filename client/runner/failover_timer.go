@@ -1,0 +1,177 @@
+package runner
+
+import (
+	"slices"
+	"time"
+
+	"paxbank/client/internal/nodes/failover"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// failoverTimer measures the failovers of a set, and marks the commands that a failover or a cut has hindered. A
+// failover is the time in which a cluster has a majority but no working leader. Reports leave hindered commands out of
+// the figures for a healthy bank.
+type failoverTimer struct {
+	clock   runClock
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	control *nodeControl
+	set     *record.Set
+	// prompter is needed only to let its reads end before the timing does.
+	prompter *electionPrompter
+
+	// sentCalls has an entry for each valid command so far.
+	sentCalls []sentCall
+	// askingDeposedLeader lists the clusters whose clients first ask a leader that a cut has separated from its
+	// majority. That lasts until the next fault command.
+	askingDeposedLeader []int
+}
+
+// sentCall remembers the situation in which a command was sent. Later, its items may have moved and cuts have healed.
+type sentCall struct {
+	// index is the position of the call in the record.
+	index int
+	// from is the cluster of the sender, and to the cluster of the receiver.
+	from, to int
+	// crossedCut says that a link between these two clusters was cut.
+	crossedCut bool
+	// tookDetour says that the command could meet a cut link, or was sent to a deposed leader on purpose.
+	tookDetour bool
+}
+
+// failoverStateOf returns the nodes that may lead a cluster, for package failover. The doubtful ones among them may
+// lead only because a cut works in one direction.
+func failoverStateOf(nodes *nodeStates, cluster int) failover.State {
+	possibleLeaders := nodes.possibleLeaders(cluster)
+	withMajority := nodes.nodesWithMajority(cluster)
+	doubtful := filter(possibleLeaders, func(id string) bool { return !slices.Contains(withMajority, id) })
+	return failover.State{Able: possibleLeaders, Doubtful: doubtful}
+}
+
+// noteFault starts to time a failover in each cluster that may have lost its leader through the fault command in a line
+// of the test set. It returns these clusters.
+func (t *failoverTimer) noteFault(line int) (lostLeader []int) {
+	for cluster := range t.nodes.topology.Clusters {
+		failoverBegins := t.control.bank.Changed(t.clock.started, cluster, failoverStateOf(t.nodes, cluster), line)
+		if failoverBegins {
+			lostLeader = append(lostLeader, cluster)
+		}
+	}
+	return lostLeader
+}
+
+// noteMidflightFault starts to time the failovers after the mid-flight command in a line of the test set. canLead says
+// which nodes still reach a majority, given the frozen nodes and the held links.
+func (t *failoverTimer) noteMidflightFault(line int, canLead func(id string) bool) {
+	for cluster := range t.nodes.topology.Clusters {
+		state := failoverStateOf(t.nodes, cluster)
+		stillAble := filter(state.Able, canLead)
+		state.Suspended = len(stillAble) < len(state.Able)
+		state.Able = stillAble
+
+		t.control.bank.Changed(t.clock.started, cluster, state, line)
+	}
+}
+
+// noteSentCalls remembers the present situation for the calls of the record from a position on.
+func (t *failoverTimer) noteSentCalls(first int) {
+	t.sentCalls = slices.Grow(t.sentCalls, len(t.set.Calls)-first)
+
+	for i := first; i < len(t.set.Calls); i++ {
+		route := t.items.routeOf(&t.set.Calls[i].Command)
+		if !route.exists {
+			continue
+		}
+
+		t.sentCalls = append(t.sentCalls, sentCall{
+			index:      i,
+			from:       route.first(),
+			to:         route.last(),
+			crossedCut: route.first() != route.last() && t.nodes.areApart(route.first(), route.last()),
+			tookDetour: t.takesDetour(route),
+		})
+	}
+}
+
+// takesDetour reports whether a command on a route may meet a cut link, or is sent to a deposed leader on purpose.
+func (t *failoverTimer) takesDetour(r route) bool {
+	asksDeposedLeader := func(cluster int) bool { return slices.Contains(t.askingDeposedLeader, cluster) }
+	mayMeetCut := !t.nodes.cuts.None() && !t.nodes.mustExecute(r)
+	return mayMeetCut || slices.ContainsFunc(r.clusters, asksDeposedLeader)
+}
+
+// stopAndRecord ends the timing. It adds the failovers to the record, and marks the calls that they have hindered.
+func (t *failoverTimer) stopAndRecord() {
+	t.prompter.waitForRunningPrompts()
+
+	requests := make([]failover.Request, len(t.sentCalls))
+	for i, sent := range t.sentCalls {
+		requests[i] = t.asRequest(&t.set.Calls[sent.index], sent.from, sent.to)
+		requests[i].Excused = requests[i].Excused || sent.crossedCut || t.wasTimedBySet(sent)
+	}
+	service := t.control.bank.StopTiming(requests)
+
+	for _, span := range service.Failovers {
+		line := max(span.Cause, 0) // 0 if no fault command caused it
+		t.set.AddFailover(t.nodes.clusterID(span.Cluster), line, span.Start, span.End, span.Unfinished)
+		t.set.Failovers[len(t.set.Failovers)-1].Idle = record.Duration(span.Idle)
+	}
+
+	// If the nodes have never named a leader, nothing is known about failovers.
+	t.set.HealthKnown = t.control.bank.Led.Load()
+	isMidflightSet := t.set.Midflight != nil // all its commands count as hindered
+
+	for i, sent := range t.sentCalls {
+		call := &t.set.Calls[sent.index]
+		metFault := call.Held > 0 || sent.tookDetour || !service.Healthy(&requests[i])
+		knownToBeHindered := metFault && t.set.HealthKnown
+		call.Hindered = knownToBeHindered || isMidflightSet
+	}
+}
+
+// asRequest describes a call for package failover, which learns from it when the clusters from and to were in service.
+func (t *failoverTimer) asRequest(call *record.Call, from, to int) failover.Request {
+	// An adapter answers reads by itself, and a read with a weaker consistency level needs no leader.
+	_, hasWeakerLevel := weakerReadLevels[call.Command.Level]
+	readsLocally := hasWeakerLevel || t.traits.behindAdapter.Load()
+	isLocalRead := call.Kind == readCall && readsLocally
+	needsNoLeader := isLocalRead || call.Outcome == outcome.Invalid
+
+	// Behind an adapter, a lack of money has the outcome Failed.
+	lackedMoney := call.Outcome == outcome.InsufficientFunds || call.Outcome == outcome.Failed
+	wasServed := wasExecuted(call) || lackedMoney
+
+	return failover.Request{
+		From:     from,
+		To:       to,
+		Node:     call.Node,
+		Sent:     call.Start,
+		End:      max(call.End, call.ResolvedAt),
+		Executed: wasServed && !needsNoLeader,
+		Unfunded: lackedMoney,
+		Excused:  needsNoLeader,
+	}
+}
+
+// wasTimedBySet reports whether mid-flight commands decided when a call could end. Its duration then says nothing about
+// the bank.
+func (t *failoverTimer) wasTimedBySet(sent sentCall) bool {
+	midflight := t.set.Midflight
+	if midflight == nil {
+		return false
+	}
+
+	call := &t.set.Calls[sent.index]
+	holdsCallBack := func(hold record.Hold) bool {
+		isBetweenClusters := hold.To != "" && t.nodes.clusterOf[hold.From] != t.nodes.clusterOf[hold.To]
+		overlapsCall := time.Duration(hold.Start) < call.End && time.Duration(hold.End) > call.Start
+		return isBetweenClusters && overlapsCall
+	}
+
+	wasHeld := sent.from != sent.to && slices.ContainsFunc(midflight.Holds, holdsCallBack)
+	wasSentToChosenNode := call.Command.Step != nil && len(call.Command.Step.Nodes) > 0
+	wasResent := slices.Contains(midflight.Resent, sent.index)
+	return wasHeld || wasSentToChosenNode || wasResent || call.Resolved
+}

@@ -1,0 +1,236 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/partition"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+)
+
+// cutByPartition is the reason that the proxy stores for a link that P has cut. A link that F has cut has the id of the
+// failed node as its reason. So H and R each heal only their own cuts.
+const cutByPartition = "P"
+
+var errUnknownFault = errors.New("paxbank cannot execute this kind of command")
+
+// faultRunner executes the commands between two batches, and waits until the bank has reacted to them.
+//
+//	F(n3)           fails a node
+//	R(n3)           recovers it
+//	LF              fails the leader of each cluster
+//	P(n1 | n2, n3)  cuts the links between groups of nodes
+//	H               heals these links
+//	PrintReshard    moves items between clusters, by the bank's own plan
+type faultRunner struct {
+	traits     *bankTraits
+	nodes      *nodeStates
+	proxy      *proxy
+	control    *nodeControl
+	session    *session.Session
+	record     *recorder
+	limits     *waitLimits
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	roster     *roster
+	prompter   *electionPrompter
+	timer      *failoverTimer
+	heldTime   *heldTimeTracker
+
+	leaderWaiter *leaderWaiter
+	idleWaiter   *idleWaiter
+	catchUp      *catchUpWaiter
+	resolver     *resolver
+	switcher     *nodeSwitcher
+	resharder    *resharder
+}
+
+// execute executes the fault command at a position of the set. All earlier commands have ended.
+func (f *faultRunner) execute(ctx context.Context, position int) {
+	command := f.record.set.Set.Commands[position]
+	now := f.heldTime.makeNextCommandDue()
+	f.limits.noteEvents(timeouts.Event{Kind: timeouts.FaultExecuted, At: now})
+
+	if command.Kind == testset.Reshard {
+		f.resharder.reshard(ctx, position)
+		return
+	}
+	if reason := f.whyWithoutEffect(command); reason != "" {
+		f.record.noteExecuted(command, nil, reason)
+		return
+	}
+
+	leadersBeforeCut := f.apply(ctx, command)
+	f.announceLiveNodes(ctx, command.Line)
+	f.record.addProblems(f.leaderWaiter.waitForStepDown(ctx))
+
+	// Under the strict rules, the next command is sent at once and meets the election. But a bank behind an adapter that
+	// elects only when a transfer arrives has to be waited for under any rules, because that wait lets transfers through.
+	if f.traits.lenientRules || f.control.bank.ElectsLazily {
+		f.record.addProblems(f.leaderWaiter.waitForLeadersAfterFault(ctx))
+	}
+
+	f.sendClientsToDeposedLeaders(leadersBeforeCut)
+}
+
+// whyWithoutEffect returns the reason if a command fails a node that is down, or recovers one that is live. Otherwise
+// it returns "".
+func (f *faultRunner) whyWithoutEffect(command testset.Command) string {
+	isLive := f.nodes.live[command.Node]
+	if command.Kind == testset.Fail && !isLive {
+		return "no effect, the node was already disconnected"
+	}
+	if command.Kind == testset.Recover && isLive {
+		return "no effect, the node was already live"
+	}
+	return ""
+}
+
+// apply does to the nodes what F, R, LF, P or H says. If the command cuts links, apply returns the leader that each
+// cluster had before. Otherwise it returns nil.
+func (f *faultRunner) apply(ctx context.Context, command testset.Command) (leadersBeforeCut []string) {
+	switch command.Kind {
+	case testset.Fail:
+		return f.switcher.fail(ctx, command, []string{command.Node})
+	case testset.LeaderFail:
+		return f.failLeaders(ctx, command)
+	case testset.Partition:
+		return f.cutLinks(ctx, command)
+	case testset.Recover:
+		f.recoverNode(ctx, command)
+	case testset.Heal:
+		f.healLinks(ctx, command)
+	default:
+		f.record.addNotExecuted(command, nil, errUnknownFault)
+	}
+	return nil
+}
+
+// announceLiveNodes follows up on the fault command in a line of the test set. It starts to time the failovers, prompts
+// their elections, and tells the adapters which nodes are live now.
+func (f *faultRunner) announceLiveNodes(ctx context.Context, line int) {
+	lostLeader := f.timer.noteFault(line)
+	f.prompter.promptAfterLeaderLoss(ctx, lostLeader)
+	f.roster.sendAfterFault(ctx, line)
+}
+
+// failLeaders executes LF. If a cluster is electing, it first waits for the leader. A cluster without a majority has
+// none. With --fault partition it returns the leader that each cluster had, and otherwise nil.
+func (f *faultRunner) failLeaders(ctx context.Context, command testset.Command) (leadersBeforeCut []string) {
+	f.exits.recordCrashes()
+	clusters := f.nodes.clustersWhere(func(cluster int) bool {
+		return command.Concerns(f.nodes.clusterID(cluster)) && f.responsive.haveMajority(cluster)
+	})
+
+	purpose := fmt.Sprintf(", which LF in line %d is to fail", command.Line)
+	election := f.leaderWaiter.waitForLeaders(ctx, clusters, findLeaderTimeout, purpose)
+	f.record.addProblems(election.problems)
+
+	leaders := election.leaderIDs(f.nodes)
+	if len(leaders) == 0 {
+		f.record.noteExecuted(command, nil, "no cluster has a leader")
+		return nil
+	}
+	return f.switcher.fail(ctx, command, leaders)
+}
+
+// recoverNode executes R: it connects the node again, and waits until the node has caught up.
+func (f *faultRunner) recoverNode(ctx context.Context, command testset.Command) {
+	if err := f.switcher.reconnect(ctx, command); err != nil {
+		f.record.addNotExecuted(command, []string{command.Node}, err)
+		return
+	}
+
+	f.announceLiveNodes(ctx, command.Line) // the cluster may have its majority again
+	f.idleWaiter.retryUnresponsiveNodes(ctx)
+	f.waitForReturnedNode(ctx, command.Node)
+	f.finishBlockedWork(ctx)
+}
+
+// cutLinks executes P. It returns the leader that each cluster had before.
+func (f *faultRunner) cutLinks(ctx context.Context, command testset.Command) (leadersBeforeCut []string) {
+	if err := f.proxy.checkCanCut(); err != nil {
+		f.record.addNotExecuted(command, nil, err)
+		return nil
+	}
+
+	leadersBeforeCut = f.control.currentLeaders(ctx)
+	for _, link := range partition.Links(&command) {
+		f.proxy.links.Cut(link.From, link.To, cutByPartition)
+	}
+	f.noteChangedCuts(command)
+
+	f.record.noteExecuted(command, slices.Concat(command.Groups...), "links cut")
+	return leadersBeforeCut
+}
+
+// healLinks executes H: it heals the links that P has cut, and waits until the nodes behind them have caught up.
+func (f *faultRunner) healLinks(ctx context.Context, command testset.Command) {
+	if err := f.proxy.checkCanCut(); err != nil {
+		f.record.addNotExecuted(command, nil, err)
+		return
+	}
+
+	var onlyAt []string // H(n1) heals the links of one node, and H heals all links
+	if command.Node != "" {
+		onlyAt = []string{command.Node}
+	}
+
+	wereOutOfReach := f.nodes.where(f.nodes.isLiveButOutOfReach)
+	f.proxy.links.Heal(cutByPartition, onlyAt...)
+	f.noteChangedCuts(command)
+
+	f.announceLiveNodes(ctx, command.Line)
+	f.record.noteExecuted(command, onlyAt, "links healed")
+
+	for _, id := range filter(wereOutOfReach, f.nodes.isFollower) {
+		f.waitForReturnedNode(ctx, id)
+	}
+	f.finishBlockedWork(ctx)
+}
+
+// noteChangedCuts updates the cut links after P or H, and tells the session which nodes it can ask now.
+func (f *faultRunner) noteChangedCuts(command testset.Command) {
+	f.nodes.cuts = faults.CutsAfter(f.nodes.cuts, &command)
+	f.session.SetLive(f.nodes.servingNodes())
+}
+
+// waitForReturnedNode notes that a node is within reach of its cluster again, and waits until the node has caught up.
+func (f *faultRunner) waitForReturnedNode(ctx context.Context, id string) {
+	cluster := f.nodes.clusterOf[id]
+	f.session.AskFirst(cluster, "") // clients no longer go to a deposed leader first
+	f.limits.note(timeouts.NodeReturned, cluster)
+	f.nodes.returned.add(id)
+
+	f.record.addProblems(f.catchUp.waitForCatchUp(ctx, id))
+}
+
+// finishBlockedWork learns the outcomes, and waits for the transfers, that a missing majority has held up until now.
+func (f *faultRunner) finishBlockedWork(ctx context.Context) {
+	f.resolver.resolveAll(ctx)
+	f.record.addProblems(f.idleWaiter.waitUntilIdle(ctx, betweenCommands))
+}
+
+// sendClientsToDeposedLeaders makes the next requests go first to each leader that a cut has just separated from its
+// majority. Such a leader cannot know what the others commit, so a right bank must not answer from it.
+func (f *faultRunner) sendClientsToDeposedLeaders(leadersBeforeCut []string) {
+	f.timer.askingDeposedLeader = nil
+
+	for cluster, leader := range leadersBeforeCut {
+		possibleLeaders := f.nodes.possibleLeaders(cluster)
+		isDeposed := leader != "" && len(possibleLeaders) > 0 && !slices.Contains(possibleLeaders, leader)
+		if !isDeposed {
+			continue
+		}
+
+		f.session.SetLeader(cluster, leader)
+		f.session.AskFirst(cluster, leader)
+		f.timer.askingDeposedLeader = append(f.timer.askingDeposedLeader, cluster)
+		f.record.note(0, "clients ask %s first, which led %s", leader, f.nodes.clusterID(cluster))
+	}
+}

@@ -1,0 +1,111 @@
+package runner
+
+import (
+	"slices"
+	"time"
+
+	"paxbank/client/internal/nodes/failover"
+	"paxbank/client/record"
+)
+
+// heldTimeTracker makes the latency of a command the same under the strict and the lenient rules.
+//
+// Say that F(n1) fails the leader at 1 s, and the election ends at 3 s. Under the strict rules the next transfer is
+// sent at 1 s and takes 2 s. Under the lenient rules the runner first waits for the leader, so the transfer is sent at
+// 3 s and takes no time. But it was due at 1 s. So the record says that it was held for 2 s (Call.Held), and reports
+// add that to its latency.
+//
+// A command is due when the fault command before it has been executed, and the commands that it depends on have ended.
+type heldTimeTracker struct {
+	// maxOutstanding is the most commands in flight at a time.
+	maxOutstanding int
+
+	clock   runClock
+	nodes   *nodeStates
+	items   *itemLocations
+	control *nodeControl
+	timer   *failoverTimer
+
+	// nextDue is when the next command would have been sent if the runner had waited for nothing.
+	nextDue time.Duration
+}
+
+// makeNextCommandDue notes that the next command is due now, and returns that time.
+func (h *heldTimeTracker) makeNextCommandDue() time.Duration {
+	h.nextDue = h.clock.now()
+	return h.nextDue
+}
+
+// bankIsHealthy reports whether no link is cut, and every cluster has had its leader since before the next command was
+// due. No command can have been held then.
+func (h *heldTimeTracker) bankIsHealthy() bool {
+	var electedLate []int
+	h.control.bank.Log(func(log *failover.Log) {
+		electedLate = h.nodes.clustersWhere(func(cluster int) bool { return log.Led(cluster) > h.nextDue })
+	})
+	return electedLate == nil && h.nodes.cuts.None()
+}
+
+// canBeServedNow reports whether the clusters of a call have their leaders, and no cut link is in its way.
+func (h *heldTimeTracker) canBeServedNow(call *record.Call) bool {
+	route := h.items.routeOf(&call.Command)
+
+	inFailover := false
+	h.control.bank.Log(func(log *failover.Log) {
+		lacksLeader := func(cluster int) bool { return log.Led(cluster) == failover.Never }
+		inFailover = slices.ContainsFunc(route.clusters, lacksLeader)
+	})
+	return !inFailover && !h.timer.takesDetour(route)
+}
+
+// recordForBatch sets Call.Held for the calls of a batch that has ended. It goes through the batch as if that had begun
+// at batchDue. dependents[i] are the calls that had to wait for call i.
+func (h *heldTimeTracker) recordForBatch(calls []record.Call, dependents []dependents, batchDue time.Duration) {
+	due := slices.Repeat([]time.Duration{batchDue}, len(calls))
+
+	// While maxOutstanding commands are held, no further one would have been sent. So the later ones are not held.
+	heldCalls := 0
+	for i := 0; i < len(calls) && heldCalls < h.maxOutstanding; i++ {
+		call := &calls[i]
+		wouldHaveEnded := h.recordHeld(call, due[i]) + call.Latency()
+		h.noteAnswered(call)
+
+		for _, dependent := range dependents[i] {
+			due[dependent] = max(due[dependent], wouldHaveEnded)
+		}
+		if call.Held > 0 {
+			heldCalls++
+		}
+	}
+}
+
+// recordForSingleCall sets Call.Held for a call of a mid-flight set, whose commands run one after the other.
+func (h *heldTimeTracker) recordForSingleCall(call *record.Call) {
+	// A call that is still under way has no end yet, and so a negative latency. It holds up no other.
+	h.nextDue = h.recordHeld(call, h.nextDue) + max(0, call.Latency())
+}
+
+// recordHeld sets Call.Held to the time for which failovers kept a call back after it was due. It returns the time at
+// which these failovers were over.
+func (h *heldTimeTracker) recordHeld(call *record.Call, due time.Duration) (couldBeSentAt time.Duration) {
+	clusters := h.items.routeOf(&call.Command).clusters
+
+	h.control.bank.Log(func(log *failover.Log) {
+		for _, cluster := range clusters {
+			held, until := log.Held(cluster, due, call.Start)
+			call.Held = max(call.Held, held)
+			couldBeSentAt = max(couldBeSentAt, until)
+		}
+	})
+	return couldBeSentAt
+}
+
+// noteAnswered tells the timing of failovers about the answer to a call. If the call was executed, the failover of its
+// clusters had ended by then, and later calls were not held by it.
+func (h *heldTimeTracker) noteAnswered(call *record.Call) {
+	route := h.items.routeOf(&call.Command)
+	if route.exists {
+		request := h.timer.asRequest(call, route.first(), route.last())
+		h.control.bank.Log(func(log *failover.Log) { log.Answered(request) })
+	}
+}

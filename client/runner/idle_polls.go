@@ -1,0 +1,196 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/outcome"
+	"paxbank/client/rpc"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// promptsBeforeExcuse is the number of reads after which a returned node that has applied nothing is no longer waited
+// for. Such a node catches up only with the next transfer, which the lenient rules allow.
+const promptsBeforeExcuse = 2
+
+// idlePolls makes the polls of one wait for idle nodes, and remembers what they have seen.
+type idlePolls struct {
+	moment idleMoment
+	// roundTrip is the longest time for which the proxy delays a message and its answer.
+	roundTrip time.Duration
+	// allowance is what each cluster may keep open, because another cluster has no majority.
+	allowance openAllowance
+
+	traits     *bankTraits
+	nodes      *nodeStates
+	control    *nodeControl
+	limits     *waitLimits
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	prompter   *electionPrompter
+
+	// logs knows for how long the log and the open transactions of each node have stayed the same.
+	logs control.Rest
+	// appliedIndex has the last index that each node has reported as applied.
+	appliedIndex map[string]uint64
+	// unresponsiveNode is a node that has missed a poll and has not answered since, or "".
+	unresponsiveNode string
+	// reason is outcome.OpenTransactions if only two-phase commits keep the nodes from being idle, and otherwise "".
+	reason outcome.Reason
+
+	promptSchedule *control.Nudges
+	promptsSent    int
+
+	latest idleObservation
+}
+
+// idleObservation is what one poll has seen of all clusters.
+type idleObservation struct {
+	// busyClusters lack a leader, or have nodes that are still at work. missing describes the first of them, or is "".
+	busyClusters []int
+	missing      string
+	// mayNeedRequest are the clusters that a read may help, because they lack a leader or a node lacks entries.
+	mayNeedRequest []int
+	lacksLeader    bool
+
+	// openTransactions describes the first node that has unfinished two-phase commits, or is "".
+	openTransactions string
+	// exceedsAllowance says that some of these commits could finish, so they have to be waited for.
+	exceedsAllowance bool
+}
+
+// poll asks all nodes for their status once, and reports whether they are idle. If not, missing says what is left to do.
+func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
+	p.observeAllClusters(ctx)
+	seen := &p.latest
+
+	isBusy := seen.missing != "" || seen.openTransactions != ""
+	if isBusy && p.repeatsFailedWait() {
+		waiting.Shorten(ctx, timeouts.ShortWait)
+	}
+
+	if seen.missing != "" {
+		// A poll that got no answer says nothing new, so it keeps the reason of the poll before.
+		if p.unresponsiveNode == "" && !rpc.CutShort(ctx) {
+			p.reason = ""
+		}
+		p.promptIfDue(ctx)
+		return false, seen.missing
+	}
+
+	// All nodes can look idle while the proxy still delays a message that will give one of them work.
+	unchangedFor := p.logs.Lasted()
+	if seen.openTransactions == "" {
+		return unchangedFor >= p.roundTrip, "the delayed messages to arrive"
+	}
+
+	// The open transactions need not end if the cluster that they wait for has no majority.
+	mayStayOpen := !seen.exceedsAllowance && unchangedFor >= p.moment.blockedAfter+p.roundTrip
+	if mayStayOpen {
+		return true, ""
+	}
+	p.reason = outcome.OpenTransactions
+	return false, seen.openTransactions
+}
+
+// repeatsFailedWait reports whether an earlier wait of this set has already timed out on what the latest poll misses.
+func (p *idlePolls) repeatsFailedWait() bool {
+	return p.unresponsiveNode == "" && p.limits.current().ShortensIdleWait(timeouts.IdleWait{
+		AtEndOfSet:          p.moment.isEndOfSet,
+		LacksLeader:         p.latest.lacksLeader,
+		HasOpenTransactions: p.latest.openTransactions != "",
+	})
+}
+
+// promptIfDue sends reads to the clusters that may need a request. After the second time, it stops waiting for the
+// returned nodes that have not caught up.
+func (p *idlePolls) promptIfDue(ctx context.Context) {
+	if !p.prompter.promptIfDue(ctx, p.promptSchedule, p.latest.mayNeedRequest) {
+		return
+	}
+
+	p.promptsSent++
+	if p.promptsSent != promptsBeforeExcuse {
+		return
+	}
+
+	for id, node := range p.nodes.returned {
+		index, wasPolled := p.appliedIndex[id]
+		if wasPolled && !node.excused {
+			p.nodes.returned.excuse(id, index)
+			p.limits.note(timeouts.MayNotBeReady, p.nodes.clusterOf[id])
+		}
+	}
+}
+
+// observeAllClusters replaces the latest observation by a new one of all clusters that have a responsive majority.
+func (p *idlePolls) observeAllClusters(ctx context.Context) {
+	p.latest = idleObservation{}
+
+	for cluster := range p.nodes.topology.Clusters {
+		if !p.responsive.haveMajority(cluster) {
+			continue
+		}
+
+		missing := p.observeCluster(ctx, cluster)
+		if missing != "" {
+			p.latest.busyClusters = append(p.latest.busyClusters, cluster)
+			p.latest.missing = cmp.Or(p.latest.missing, missing)
+		}
+	}
+}
+
+// observeCluster asks the nodes of one cluster for their status, and adds it to the latest observation. It returns what
+// the cluster has left to do apart from two-phase commits, or "" if its nodes are idle and equal.
+func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing string) {
+	followers := p.nodes.followersIn(cluster)
+	relevant := slices.Concat(followers, p.nodes.possibleLeaders(cluster))
+	ids := filter(p.responsive.in(cluster), func(id string) bool { return slices.Contains(relevant, id) })
+
+	statuses, unanswered := p.control.bank.Look(ctx, &p.logs, ids)
+	if unanswered != "" {
+		p.exits.recordCrashes()
+		if !rpc.CutShort(ctx) { // otherwise the end of the wait has cut the call off, which is not the node's fault
+			p.unresponsiveNode = unanswered
+		}
+		return statusOfNode + unanswered
+	}
+
+	if slices.Contains(ids, p.unresponsiveNode) {
+		p.unresponsiveNode = ""
+	}
+	p.noteStatuses(cluster, statuses)
+
+	if !slices.ContainsFunc(statuses, isReadyLeader) {
+		p.latest.lacksLeader = true
+		p.latest.mayNeedRequest = append(p.latest.mayNeedRequest, cluster)
+		return "a leader in " + p.nodes.clusterID(cluster)
+	}
+
+	mustBeEqual := filter(statuses, func(status *pb.StatusReply) bool {
+		id := status.GetNodeId()
+		hearsLeader := slices.Contains(followers, id) || isReadyLeader(status)
+		return hearsLeader && !p.nodes.returned.isExcusedAt(id, status.GetAppliedIndex())
+	})
+	missing, lacksEntries := p.logs.Missing(p.nodes.clusterID(cluster), mustBeEqual)
+	if lacksEntries {
+		p.latest.mayNeedRequest = append(p.latest.mayNeedRequest, cluster)
+	}
+	return missing
+}
+
+// noteStatuses remembers the log indexes and the open two-phase commits that the nodes of a cluster have reported.
+func (p *idlePolls) noteStatuses(cluster int, statuses []*pb.StatusReply) {
+	p.traits.reportsIdleness = p.logs.QuietOffered
+
+	for _, status := range statuses {
+		p.appliedIndex[status.GetNodeId()] = status.GetAppliedIndex()
+		p.latest.openTransactions = cmp.Or(p.latest.openTransactions, control.Unfinished(status))
+		p.latest.exceedsAllowance = p.latest.exceedsAllowance || p.allowance.isExceededBy(cluster, status)
+	}
+}

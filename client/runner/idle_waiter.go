@@ -1,0 +1,151 @@
+package runner
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/record"
+)
+
+// idleMoment says at which point of a set the runner waits for idle nodes.
+type idleMoment struct {
+	isEndOfSet bool
+	// blockedAfter matters if a cluster has no majority, so that transfers in other clusters cannot finish. The wait
+	// ends once these have not changed for so long.
+	blockedAfter time.Duration
+}
+
+// The moments at which the runner waits for idle nodes.
+var (
+	betweenCommands = idleMoment{blockedAfter: 500 * time.Millisecond}
+	atEndOfSet      = idleMoment{isEndOfSet: true, blockedAfter: 2 * time.Second}
+	// afterAudit follows atEndOfSet, which has already given the blocked transfers their time.
+	afterAudit = idleMoment{isEndOfSet: true}
+)
+
+// idleWaiter waits until the nodes are idle. That means, in each cluster with a majority:
+//
+//   - There is a leader.
+//   - All live nodes have applied the same entries, and have no more work.
+//   - Every two-phase commit has ended, unless it has to wait for a cluster without a majority.
+//
+// Each wait returns its problems, and the caller decides whether to record them.
+type idleWaiter struct {
+	// roundTrip is the longest time for which the proxy delays a message and its answer.
+	roundTrip time.Duration
+
+	traits     *bankTraits
+	nodes      *nodeStates
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	poller     *poller
+	prompter   *electionPrompter
+	unfinished *unfinishedTransfers
+	decisions  *decisionWaiter
+	checker    *stuckChecker
+	replicas   *replicaStuckChecker
+}
+
+// waitUntilIdle waits until the nodes are idle. If that times out, it checks whether the bank is stuck or only slow. It
+// returns no problems if the nodes became idle.
+func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []record.Problem {
+	// A set has only one stuck check that fails. But an earlier one may have failed without a problem in the record,
+	// because a lock explained it. Such a check must not prevent the checks below.
+	if !w.record.saysBankIsStuck() {
+		w.limits.note(timeouts.StuckCommandExcused)
+	}
+	w.nodes.noteNodesOutOfReach()
+
+	undecided := w.decisions.waitForDecisions(ctx)
+	setHasProblems := w.record.hasProblems() || len(undecided) > 0
+
+	notIdle := w.pollUntilIdle(ctx, moment, setHasProblems)
+	wasOnlySlow, stuck := w.replicas.checkAllClusters(ctx)
+	if wasOnlySlow {
+		// The timeout above does not count against the bank then. Wait once more for whatever else it had left to do.
+		w.retryUnresponsiveNodes(ctx)
+		notIdle = w.pollUntilIdle(ctx, moment, setHasProblems)
+	}
+	return slices.Concat(undecided, notIdle, stuck)
+}
+
+// pollUntilIdle polls the nodes until they are idle, or have made no progress for 10 s. It makes no stuck check.
+func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHasProblems bool) []record.Problem {
+	if ctx.Err() != nil {
+		return nil
+	}
+	w.exits.recordCrashes()
+
+	polls := w.newIdlePolls(moment)
+	timeout := w.limits.timeout(timeouts.Idle, setHasProblems) + w.roundTrip
+	result := w.poller.pollUntil(ctx, timeout, polls.poll)
+	if result.timeout == "" {
+		w.limits.note(timeouts.BecameIdle)
+		w.unfinished.noteBankIsIdle()
+		return result.problems
+	}
+
+	busyClusters := polls.latest.busyClusters
+	w.limits.note(timeouts.IdleTimedOut)
+	w.limits.note(timeouts.MayNotBeReady, busyClusters...)
+	if polls.unresponsiveNode != "" {
+		w.limits.noteEvents(timeouts.Event{Kind: timeouts.NodeUnresponsive, Nodes: []string{polls.unresponsiveNode}})
+	}
+
+	problem := record.Problem{
+		Kind:   record.NotIdle,
+		Reason: polls.reason,
+		// No cluster is named if only two-phase commits were missing, because those concern several clusters.
+		Clusters: w.nodes.clusterIDs(busyClusters...),
+		// A timeout alone does not show whether the bank is wrong or the machine is slow.
+		Inconclusive: !w.checker.bankHasOtherBug() && !w.limits.settings.Hasty,
+		Text:         result.timeout,
+	}
+	if moment.isEndOfSet {
+		problem.Kind = record.NotIdleAtEnd
+	}
+	return append(result.problems, problem)
+}
+
+// newIdlePolls returns the state of one wait for idle nodes, before its first poll.
+func (w *idleWaiter) newIdlePolls(moment idleMoment) *idlePolls {
+	return &idlePolls{
+		moment:    moment,
+		roundTrip: w.roundTrip,
+		allowance: w.unfinished.allowance(),
+
+		traits:     w.traits,
+		nodes:      w.nodes,
+		control:    w.control,
+		limits:     w.limits,
+		exits:      w.exits,
+		responsive: w.responsive,
+		prompter:   w.prompter,
+
+		logs:           control.Rest{QuietOffered: w.traits.reportsIdleness},
+		appliedIndex:   map[string]uint64{},
+		promptSchedule: control.NudgesAfter(control.FirstNudge),
+	}
+}
+
+// retryUnresponsiveNodes asks the nodes again that gave no status during an earlier wait, and reports whether any of
+// them answers now. Later waits include such a node again, which matters because it may be the leader of its cluster.
+func (w *idleWaiter) retryUnresponsiveNodes(ctx context.Context) (anyAnswered bool) {
+	ctx, cancel := context.WithTimeout(ctx, quickTryTimeout)
+	defer cancel()
+
+	ids := w.limits.history().UnresponsiveNodes()
+	for i, status := range w.control.statuses(ctx, ids) {
+		if status != nil {
+			w.limits.noteEvents(timeouts.Event{Kind: timeouts.NodeResponsive, Nodes: []string{ids[i]}})
+			anyAnswered = true
+		}
+	}
+	return anyAnswered
+}

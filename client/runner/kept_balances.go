@@ -1,0 +1,64 @@
+package runner
+
+import (
+	"maps"
+
+	"paxbank/client/internal/judge/replicas"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// keptBalances follows the balances from one set to the next, in a run without resets (Options.KeepState). It tells
+// each record from which balances its set has started, so that the judge can look at each set alone.
+type keptBalances struct {
+	// enabled is Options.KeepState. Without it, endSet does nothing.
+	enabled      bool
+	lenientRules bool
+
+	// history knows the balances after the earlier sets, and what each node has missed in them.
+	history replicas.History
+	// borrowed maps the items whose balance a warm-up has changed, and could not restore, to their balance before that.
+	borrowed map[int64]int64
+}
+
+// newKeptBalances returns the state before the first set.
+func newKeptBalances(options Options) *keptBalances {
+	return &keptBalances{enabled: options.KeepState, lenientRules: options.Nudge, borrowed: map[int64]int64{}}
+}
+
+// beginSet writes into the record of a set what the earlier sets have left: the balances, the moved items, and the
+// nodes that are behind.
+func (k *keptBalances) beginSet(set *record.Set, nodes *nodeStates, items *itemLocations) {
+	set.StartOwners = items.itemsAwayFromHome()
+	if len(k.borrowed) > 0 {
+		set.Borrowed = maps.Clone(k.borrowed)
+	}
+
+	canExecute := func(command *testset.Command) bool { return nodes.canExecute(items.routeOf(command)) }
+	k.history.Begin(set, canExecute)
+
+	// A node that the runner has stopped waiting for counts as outdated, even if it has missed no transfer. It may still
+	// be rebuilding its balances from its log.
+	for id, node := range nodes.returned {
+		_, isListed := set.Outdated[id]
+		if node.excused && !isListed {
+			set.Outdated[id] = nil
+		}
+	}
+}
+
+// endSet takes the balances at the end of a set from its record, for the next set.
+func (k *keptBalances) endSet(set *record.Set) {
+	if !k.enabled {
+		return
+	}
+
+	// The history needs to know the rules, but the caller of RunSet writes them into the record only later.
+	withRules := *set
+	if k.lenientRules {
+		withRules.Semantics = record.SemanticsCourse
+	}
+
+	k.history.End(&withRules)
+	set.Former = withRules.Former
+}

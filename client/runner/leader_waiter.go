@@ -1,0 +1,166 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/record"
+)
+
+// leaderWaiter waits until clusters have a leader, and until a cluster without a majority has none. Each wait returns
+// its problems, and the caller decides whether to record them.
+type leaderWaiter struct {
+	traits     *bankTraits
+	nodes      *nodeStates
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	display    *progressDisplay
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	poller     *poller
+	prompter   *electionPrompter
+}
+
+// electionResult is the result of a wait for leaders.
+type electionResult struct {
+	// leaders maps each cluster that was waited for to its leader, or to "" if it has none.
+	leaders map[int]string
+	// problems is empty if all clusters have elected a leader in time.
+	problems []record.Problem
+}
+
+// timedOut reports whether the wait for leaders was given up.
+func (r electionResult) timedOut() bool { return len(r.problems) > 0 }
+
+// leaderIDs returns the leaders that were found, in the order of the topology.
+func (r electionResult) leaderIDs(nodes *nodeStates) []string {
+	return nodes.where(func(id string) bool { return r.leaders[nodes.clusterOf[id]] == id })
+}
+
+// waitForLeaders waits until each of some clusters has a leader that is ready for requests. purpose is added to the
+// message of a timeout, and may be "".
+func (w *leaderWaiter) waitForLeaders(ctx context.Context, clusters []int, timeout time.Duration, purpose string) electionResult {
+	w.prompter.waitForRunningPrompts()
+
+	var problems []record.Problem
+	pollUntil := func(ctx context.Context, timeout time.Duration, poll waiting.Poll) (timedOut string) {
+		result := w.poller.pollUntil(ctx, timeout, poll)
+		problems = append(problems, result.problems...)
+		return result.timeout
+	}
+
+	began := time.Now()
+	promptSchedule := control.NudgesAfter(control.FirstNudge)
+	afterFailedPoll := func(ctx context.Context, withoutLeader []int) {
+		names := w.nodes.clusterIDs(withoutLeader...)
+		w.announceSlowFirstElection(names, time.Since(began))
+		w.display.countdown.noteLeaderless(names)
+		w.prompter.promptIfDue(ctx, promptSchedule, withoutLeader)
+	}
+
+	elected := w.control.bank.AwaitLeaders(ctx, control.Election{
+		Clusters: clusters,
+		Timeout:  timeout,
+		Purpose:  purpose,
+		Able:     w.nodes.possibleLeaders,
+		Await:    pollUntil,
+		Nudge:    afterFailedPoll,
+		StandIn:  w.prompter.nameStandIns,
+	})
+
+	withoutLeader := w.nodes.clusterIDs(elected.Missing...)
+	w.display.countdown.noteLeaderless(withoutLeader)
+	if elected.Timeout != "" {
+		w.limits.note(timeouts.MayNotBeReady, elected.Missing...)
+		problems = append(problems, record.Problem{Kind: record.NoLeader, Clusters: withoutLeader, Text: elected.Timeout})
+	}
+	return electionResult{leaders: elected.Leaders, problems: problems}
+}
+
+// announceSlowFirstElection tells the user, once in a run, that the bank has had no leader at all after a long wait.
+func (w *leaderWaiter) announceSlowFirstElection(clusters []string, waited time.Duration) {
+	hasHadLeader := w.control.bank.Led.Load()
+	if hasHadLeader || w.traits.slowFirstElectionAnnounced || waited < longWait {
+		return
+	}
+	w.traits.slowFirstElectionAnnounced = true
+
+	limit := timeouts.Election + w.limits.current().ExtraTimeForFirstElection()
+	w.display.notice(fmt.Sprintf("no leader in %s yet: Control.Status of no live node reports ready (waiting up to %s)",
+		strings.Join(clusters, ", "), limit))
+}
+
+// waitForLeadersAfterFault waits until every cluster with a majority has a leader again. It skips a cluster that has
+// already failed to elect one in this set.
+func (w *leaderWaiter) waitForLeadersAfterFault(ctx context.Context) []record.Problem {
+	w.exits.recordCrashes()
+
+	clusters := w.nodes.clustersWhere(w.canExpectLeader)
+	timeout := w.limits.timeout(timeouts.Election, w.record.hasProblems())
+	election := w.waitForLeaders(ctx, clusters, timeout, "")
+
+	for cluster, leader := range election.leaders {
+		if leader == "" && ctx.Err() == nil {
+			w.limits.note(timeouts.ElectionTimedOut, cluster)
+		} else {
+			w.limits.note(timeouts.LeaderElected, cluster)
+		}
+	}
+	return election.problems
+}
+
+// canExpectLeader reports whether a cluster has a responsive majority, and has not already failed to elect a leader.
+func (w *leaderWaiter) canExpectLeader(cluster int) bool {
+	return w.responsive.haveMajority(cluster) && !w.limits.history().FailedToElect(cluster)
+}
+
+// waitForStepDown waits until the live nodes of each cluster without a majority have noticed that they have no leader.
+// From then on they refuse requests at once, so the next commands do not run into their deadlines.
+func (w *leaderWaiter) waitForStepDown(ctx context.Context) []record.Problem {
+	w.exits.recordCrashes()
+
+	nodes := w.nodes.where(func(id string) bool {
+		lostMajority := w.responsive.include(id) && !w.nodes.hasMajority(w.nodes.clusterOf[id])
+		return lostMajority && !w.limits.history().FailedToStepDown(id)
+	})
+	if len(nodes) == 0 {
+		return nil
+	}
+
+	// Another cluster may be in a failover, which this wait must not make longer.
+	stopPrompting := w.prompter.promptDuringPause(ctx, w.responsive.notFrozen())
+	defer stopPrompting()
+
+	timeout := w.limits.current().StepDown(w.traits.missedStepDown)
+	result := w.poller.pollUntil(ctx, timeout, func(ctx context.Context) (done bool, missing string) {
+		return w.pollStepDown(ctx, nodes)
+	})
+	if result.timeout == "" {
+		return result.problems
+	}
+
+	w.traits.missedStepDown = true
+	w.limits.noteEvents(timeouts.Event{Kind: timeouts.StepDownTimedOut, Nodes: nodes})
+	return append(result.problems, record.Problem{Kind: record.NoStepDown, Nodes: nodes, Text: result.timeout})
+}
+
+// pollStepDown asks nodes once whether they have noticed that they have no leader. If one has not, missing names it.
+func (w *leaderWaiter) pollStepDown(ctx context.Context, ids []string) (done bool, missing string) {
+	for i, status := range w.control.statuses(ctx, ids) {
+		if status == nil {
+			return false, statusOfNode + ids[i]
+		}
+		if !waiting.SteppedDown(status) {
+			leader := cmp.Or(status.GetLeader(), "none")
+			return false, fmt.Sprintf("node %s to notice that its cluster has no majority (it reports leader %s)", ids[i], leader)
+		}
+	}
+	return true, ""
+}

@@ -1,0 +1,46 @@
+package runner
+
+import (
+	"context"
+	"slices"
+
+	"paxbank/client/internal/nodes/timeouts"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// leaderlessClusters finds the clusters for which waiting is a waste of time. All of this holds for such a cluster:
+//
+//   - The bank has already failed another set, so no verdict depends on more patience.
+//   - The cluster has a majority, but has elected no leader during a whole wait.
+//   - It has executed no command since, and still has no leader.
+//
+// Waits and requests that need such a cluster are cut short. They get their full time again as soon as it has a leader.
+// The methods may be called concurrently.
+type leaderlessClusters struct {
+	nodes   *nodeStates
+	control *nodeControl
+	limits  *waitLimits
+}
+
+// includeAny reports whether waiting is a waste of time for one of the given clusters.
+func (l *leaderlessClusters) includeAny(ctx context.Context, clusters ...int) bool {
+	return slices.ContainsFunc(clusters, func(cluster int) bool {
+		if !l.limits.current().GivesUpOnElection(cluster) || !l.nodes.hasMajority(cluster) {
+			return false
+		}
+
+		ctx, cancel := context.WithTimeout(ctx, timeouts.ShortWait)
+		defer cancel()
+
+		statuses := l.control.statuses(ctx, l.nodes.liveIn(cluster))
+		return !slices.ContainsFunc(statuses, isReadyLeader)
+	})
+}
+
+// exist reports whether waiting is a waste of time for any cluster of the bank.
+func (l *leaderlessClusters) exist(ctx context.Context) bool {
+	return l.includeAny(ctx, l.nodes.clustersWithMajority()...)
+}
+
+// isReadyLeader reports whether a node says that it leads its cluster and takes requests. status may be nil.
+func isReadyLeader(status *pb.StatusReply) bool { return status.GetReady() }

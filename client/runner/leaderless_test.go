@@ -1,0 +1,50 @@
+package runner
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// The first cluster has found no leader in a whole wait.
+func TestWhenWaitsForAClusterAreShort(t *testing.T) {
+	works := record.Call{Command: transfer(1, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Committed}}
+	for name, c := range map[string]struct {
+		electing bool
+		change   func(*setParts)
+		want     bool
+	}{
+		"still no leader":         {true, func(*setParts) {}, true},
+		"it has one now":          {false, func(*setParts) {}, false},
+		"it works without one":    {true, func(s *setParts) { s.sender.noteWhetherClustersWork(&works) }, false},
+		"no wait has timed out":   {true, func(s *setParts) { s.limits.note(timeouts.LeaderElected, 0) }, false},
+		"the bank may be right":   {true, func(s *setParts) { s.limits.knownWrong = func() bool { return false } }, false},
+		"all waits are asked for": {true, func(s *setParts) { s.limits.knownWrong = nil }, false},
+		"later sets depend on it": {true, func(s *setParts) { s.limits.settings.KeepState = true }, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b, r := bank(t, Options{KnownWrong: func() bool { return true }})
+			res := run(t, r, testset.Set{Number: 1})
+			b.SetElecting(c.electing, "n1", "n2", "n3")
+			s := r.newParts(&res)
+			s.limits.note(timeouts.ElectionTimedOut, 0)
+			c.change(s)
+			if s.sender.needsLeaderlessCluster(t.Context(), &works) {
+				t.Error("the first command does not get its deadline")
+			}
+			s.sender.noteWhetherClustersWork(&record.Call{Command: works.Command, Reply: outcome.Reply{Outcome: outcome.Unknown}})
+			if s.leaderless.exist(t.Context()) != c.want || s.sender.needsLeaderlessCluster(t.Context(), &works) != c.want {
+				t.Fatalf("want stalled to be %t", c.want)
+			}
+			never := func(context.Context) (bool, string) { return false, "nothing" }
+			if c.want && s.poller.pollUntil(t.Context(), time.Hour, never).timeout == "" {
+				t.Error("a short wait does not say that it timed out")
+			}
+		})
+	}
+}

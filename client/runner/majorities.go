@@ -1,0 +1,150 @@
+package runner
+
+import (
+	"slices"
+
+	"paxbank/client/partition"
+	"paxbank/internal/topology"
+)
+
+// This file says what a cluster can still do, given its live nodes and its cut links.
+//
+// Without cut links it is simple: a cluster works if more than half of its nodes are live. With cut links, a node
+// counts only if it has working links to enough others. Take the cluster n1, n2, n3, all live:
+//
+//	cut               nodes with a majority   followers   partly cut
+//	none              n1 n2 n3                n1 n2 n3    no
+//	P(n1 | n2, n3)    n2 n3                   n2 n3       no: it is as if n1 had failed
+//	P(n1 | n2)        n1 n2 n3                n3          yes: n1 and n2 reach only n3
+//	P(n1 | n2 | n3)   none                    none        no
+
+// viewOf returns what the cut links leave of a cluster, if the given nodes are the ones that work. The view names each
+// node by its position in members.
+func (s *nodeStates) viewOf(cluster int, works func(id string) bool) (members []string, view partition.View) {
+	members = s.membersOf(cluster)
+	view = s.cuts.Look(members, func(position int) bool { return works(members[position]) })
+	return members, view
+}
+
+// nodesWithMajority returns the live nodes of some clusters that have working links to a majority of their own cluster,
+// themselves included.
+func (s *nodeStates) nodesWithMajority(clusters ...int) (ids []string) {
+	for _, cluster := range clusters {
+		members, view := s.viewOf(cluster, s.isLive)
+		for _, position := range view.Hubs {
+			ids = append(ids, members[position])
+		}
+	}
+	return ids
+}
+
+// hasMajority reports whether some live node of a cluster reaches a majority of the cluster's nodes.
+func (s *nodeStates) hasMajority(cluster int) bool {
+	return len(s.nodesWithMajority(cluster)) > 0
+}
+
+// clustersWithMajority returns the positions of the clusters that have a majority.
+func (s *nodeStates) clustersWithMajority() []int { return s.clustersWhere(s.hasMajority) }
+
+// allHaveMajority reports whether every cluster has a majority.
+func (s *nodeStates) allHaveMajority() bool {
+	return len(s.clustersWithMajority()) == len(s.topology.Clusters)
+}
+
+// isPartlyCut reports whether some node of a cluster reaches only a part of the majority, or reaches it in only one
+// direction. Textbook Multi-Paxos and Raft promise no progress then.
+func (s *nodeStates) isPartlyCut(cluster int) bool {
+	_, view := s.viewOf(cluster, s.isLive)
+	return !view.Whole
+}
+
+// mustMakeProgress reports whether a cluster has a majority whose nodes all reach each other.
+func (s *nodeStates) mustMakeProgress(cluster int) bool {
+	return s.hasMajority(cluster) && !s.isPartlyCut(cluster)
+}
+
+// followersIn returns the live nodes of a cluster that every possible leader reaches. Each of them has to apply what
+// the cluster commits.
+func (s *nodeStates) followersIn(cluster int) []string {
+	members, view := s.viewOf(cluster, s.isLive)
+	return filter(members, func(id string) bool {
+		return s.live[id] && view.Roles[slices.Index(members, id)] == partition.Member
+	})
+}
+
+// isFollower reports whether a node is live, and has to apply what its cluster commits.
+func (s *nodeStates) isFollower(id string) bool {
+	return slices.Contains(s.followersIn(s.clusterOf[id]), id)
+}
+
+// isLiveButOutOfReach reports whether a node is live, but may not hear what its cluster commits.
+func (s *nodeStates) isLiveButOutOfReach(id string) bool { return s.live[id] && !s.isFollower(id) }
+
+// possibleLeaders returns the nodes that may lead a cluster, or nil if the cluster has no majority.
+//
+// After P(n2, n3 > n1), n2 and n3 cannot call n1. But n1 can call them and gets their answers. So n1 may stay the
+// leader, although its links do not work in both directions.
+func (s *nodeStates) possibleLeaders(cluster int) []string {
+	withMajority := s.nodesWithMajority(cluster)
+	if withMajority == nil || s.cuts.None() {
+		return withMajority
+	}
+
+	live := s.liveIn(cluster)
+	half := len(s.membersOf(cluster)) / 2
+	return filter(live, func(leader string) bool {
+		reached := filter(live, func(peer string) bool { return s.canSend(leader, peer) })
+		return len(reached) > half
+	})
+}
+
+// canSend reports whether a node's messages get to a peer. That can be so even if the node cannot call the peer: it may
+// send on a stream that the peer has opened.
+func (s *nodeStates) canSend(node, peer string) bool {
+	if !s.cuts.Cut(node, peer) {
+		return true
+	}
+	return !s.cuts.Cut(peer, node) && s.onlyAnswers(node, peer)
+}
+
+// areApart reports whether a link between the majorities of two clusters is cut. A cut at a node outside of the
+// majority does not count.
+func (s *nodeStates) areApart(cluster, other int) bool {
+	if s.cuts.None() {
+		return false
+	}
+
+	majorityOf := func(cluster int) *topology.Cluster {
+		leaders := s.possibleLeaders(cluster)
+		inMajority := func(node topology.Node) bool { return slices.Contains(leaders, node.ID) }
+		return &topology.Cluster{Nodes: filter(s.topology.Clusters[cluster].Nodes, inMajority)}
+	}
+	return s.cuts.Apart(majorityOf(cluster), majorityOf(other))
+}
+
+// servingNodes returns the live nodes that clients should ask: all but those that cut links separate from the majority.
+func (s *nodeStates) servingNodes() []string {
+	if s.cuts.None() {
+		return s.where(s.isLive) // the session finds out by itself whether they are a majority
+	}
+
+	return s.where(func(id string) bool {
+		members, view := s.viewOf(s.clusterOf[id], s.isLive)
+		return s.live[id] && view.Roles[slices.Index(members, id)] != partition.Apart
+	})
+}
+
+// canExecute reports whether all clusters on a command's route have a majority, and these majorities reach each other.
+func (s *nodeStates) canExecute(r route) bool {
+	lacksMajority := func(cluster int) bool { return !s.hasMajority(cluster) }
+	if !r.exists || slices.ContainsFunc(r.clusters, lacksMajority) {
+		return false
+	}
+	return !s.areApart(r.first(), r.last())
+}
+
+// mustExecute reports whether a right bank has to make progress on a command: the clusters on its route can execute it,
+// and none of them is partly cut.
+func (s *nodeStates) mustExecute(r route) bool {
+	return s.canExecute(r) && !slices.ContainsFunc(r.clusters, s.isPartlyCut)
+}

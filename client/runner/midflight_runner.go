@@ -1,0 +1,336 @@
+package runner
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"paxbank/client/internal/reading/faults"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/testset"
+)
+
+// midflightRunner runs a set with mid-flight commands. Such a set steers the bank into one situation in the middle of a
+// transfer, and fails a node there:
+//
+//	Hold(c2 > c1)        the proxy holds back all messages from c2 to c1
+//	Start(1, 51, 5)      sends a transfer, and does not wait for the answer
+//	Wait(held c2 > c1)   waits until c2's vote is held
+//	Kill(c1.leader)      kills the coordinator before it has heard the vote
+//	Wait(idle)           ends all holds, and waits until the bank has finished its work
+//
+// The commands run one after the other. Only the requests that Start has sent go on in the background.
+//
+// Wait(idle) and the ordinary fault commands end a phase: they release all links, and wait for all requests.
+type midflightRunner struct {
+	// skipsMissedSteps says that the set has a wait with its own time limit ("within"). Such a set goes on after a step
+	// that does not find its situation. Any other set leaves out all its further faults.
+	skipsMissedSteps bool
+
+	traits    *bankTraits
+	nodes     *nodeStates
+	proxy     *proxy
+	record    *recorder
+	limits    *waitLimits
+	display   *progressDisplay
+	exits     *exitMonitor
+	roster    *roster
+	timer     *failoverTimer
+	heldTime  *heldTimeTracker
+	checker   *stuckChecker
+	obstacles *obstacleFinder
+
+	resolver     *resolver
+	leaderWaiter *leaderWaiter
+	idleWaiter   *idleWaiter
+	batches      *batchRunner
+	faults       *faultRunner
+
+	phase    *midflightPhase
+	holds    *heldLinks
+	roles    *roleSelector
+	injector *faultInjector
+	waiter   *midflightWaiter
+	sender   *midflightSender
+	resender *resender
+	warmUp   *warmUp
+
+	// leavesOutFaults says that the situation of the set cannot be reached any more.
+	leavesOutFaults bool
+}
+
+// midflightPhase is what the parts of a mid-flight set know about the present phase. It is cleared when the phase ends.
+type midflightPhase struct {
+	// hasFaults says that the phase has had a fault, a Start or a Resend. The bank may refuse requests from then on.
+	hasFaults bool
+	// roles says which nodes names such as c1.leader stand for. It is nil until the first command of the phase needs it.
+	roles *testset.Roles
+	// latestSend is the last Start or Resend, or nil.
+	latestSend *send
+	// failedElections are the clusters for which the latest Wait(leader …) has timed out.
+	failedElections []int
+}
+
+// situationMissedError reports that the bank has not come to the situation that a mid-flight command needs. That is no
+// mistake of the bank: a right bank with another protocol may never come there.
+type situationMissedError string
+
+// Error says what did not happen.
+func (e situationMissedError) Error() string { return string(e) }
+
+// isSituationMissed reports whether err is a situationMissedError.
+func isSituationMissed(err error) bool {
+	_, isMissed := errors.AsType[situationMissedError](err)
+	return isMissed
+}
+
+// runCommands runs all commands of the set. After an interrupt it skips the faults, and still ends all holds.
+func (m *midflightRunner) runCommands(ctx context.Context) {
+	set := m.record.set
+	set.Midflight = &record.Midflight{}
+	forgetOutcomes := m.sender.clients.keepOutcomesOfMainClient()
+	defer forgetOutcomes()
+
+	// The warm-up inserts commands into the record's list. This loop goes over the list as it was before.
+	for position, command := range set.Set.Commands {
+		m.exits.recordCrashes()
+		if m.obstacles.skipsRestOfSet() {
+			break
+		}
+		m.display.show("%s", command.Text)
+
+		isMidflightCommand := command.Step != nil
+		if isMidflightCommand && !m.checker.midflightFaultsBegun {
+			m.checker.midflightFaultsBegun = true
+			m.warmUp.run(ctx, position)
+			m.sender.window.open()
+		}
+		m.runCommand(ctx, command, position+m.warmUp.addedCommands)
+	}
+
+	m.endPhase(ctx)
+	m.checkThatHoldsHadEffect()
+	set.Midflight.Lagging = slices.Sorted(maps.Keys(m.nodes.returned))
+	m.obstacles.checkRequiredCalls(ctx)
+}
+
+// runCommand runs one command, which stands at the given position in the record's list of commands.
+func (m *midflightRunner) runCommand(ctx context.Context, command testset.Command, position int) {
+	m.leavesOutFaults = m.leavesOutFaults || m.limits.history().MidflightSetIsStuck()
+	m.waiter.noteNextCommand(command)
+
+	switch {
+	case isFaultCommand(command) && ctx.Err() != nil:
+		// After an interrupt, only the requests are still recorded.
+	case command.EndsFaults():
+		m.endPhaseAndExecute(ctx, command, position)
+	case isFaultCommand(command):
+		m.runStep(ctx, command)
+	default:
+		m.runRequest(ctx, command)
+	}
+
+	// The time that a mid-flight step takes is wanted by the set, so it does not count as a delay of the next request.
+	if isFaultCommand(command) && command.Step != nil {
+		m.heldTime.makeNextCommandDue()
+	}
+}
+
+// runRequest sends a transfer or a read. It waits for the answer, unless the command is a Start.
+func (m *midflightRunner) runRequest(ctx context.Context, command testset.Command) {
+	if command.Step != nil {
+		m.phase.hasFaults = true
+		m.sender.start(ctx, command, m.receiverOf(ctx, command))
+	} else {
+		m.sender.sendAndWait(ctx, command)
+	}
+
+	latest := len(m.record.set.Calls) - 1
+	m.heldTime.recordForSingleCall(&m.record.set.Calls[latest])
+	m.timer.noteSentCalls(latest)
+}
+
+// receiverOf returns the nodes after "at" in a command such as "Start(1, 2, 5) at c1.leader". It returns nil if the
+// command names none, so that the request goes to the leader as usual.
+func (m *midflightRunner) receiverOf(ctx context.Context, start testset.Command) []string {
+	if m.leavesOutFaults {
+		return nil
+	}
+
+	receivers, err := m.roles.nodesFor(ctx, start.Step.Nodes)
+	if err == nil {
+		err = m.sender.checkReceiver(&start, receivers)
+	}
+	if err != nil && !m.skipsOnly(err) {
+		m.leaveOutFurtherFaults(start, err)
+	}
+	return receivers
+}
+
+// endPhaseAndExecute ends the phase, lets the bank finish its work, and then executes Wait(idle), a move or an ordinary
+// fault command.
+func (m *midflightRunner) endPhaseAndExecute(ctx context.Context, command testset.Command, position int) {
+	m.endPhase(ctx)
+
+	if !m.record.hasCrashes() { // after a crash the set has failed, and these waits would only time out
+		m.resolver.resolveAll(ctx)
+		m.resender.resendUnknownTraffic(ctx)
+		m.record.addProblems(m.idleWaiter.waitUntilIdle(ctx, betweenCommands))
+		m.waiter.waitForRejoin(ctx, m.injector.takeRestartedNodes(), rejoinTimeout)
+	}
+
+	switch command.Kind {
+	case testset.Wait:
+		m.record.noteExecuted(command, nil, "the faults have ended")
+	case testset.Move:
+		m.batches.run(ctx, m.sender.batchNumber, []testset.Command{command})
+	default:
+		m.sender.batchNumber++
+		m.faults.execute(ctx, position)
+	}
+}
+
+// endPhase releases all held links, thaws all frozen nodes, and waits for all requests to end. It does so after an
+// interrupt too. Killed nodes stay down.
+func (m *midflightRunner) endPhase(ctx context.Context) {
+	m.holds.releaseAll()
+	m.timer.noteMidflightFault(m.record.set.Set.Line, m.holds.leaveMajorityTo)
+	m.resender.finishRequests(ctx)
+
+	canGoOn := ctx.Err() == nil && !m.limits.history().MidflightSetIsStuck()
+	if m.phase.hasFaults && m.traits.lenientRules && canGoOn {
+		m.record.addProblems(m.leaderWaiter.waitForLeadersAfterFault(ctx))
+	}
+	*m.phase = midflightPhase{}
+}
+
+// runStep executes a mid-flight command other than Start and Wait(idle), and records what it did.
+func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) {
+	if m.leavesOutFaults {
+		m.record.noteExecuted(command, nil, "left out")
+		return
+	}
+
+	set := m.record.set
+	holdsBefore := len(set.Midflight.Holds)
+
+	nodes, whatHappened, err := m.executeStep(ctx, command)
+	switch {
+	case err == nil:
+		m.record.noteExecuted(command, nodes, whatHappened)
+	case m.skipsOnly(err):
+		m.noteSkipped(command, err)
+		m.record.noteExecuted(command, nil, "skipped: "+err.Error())
+	default:
+		m.leaveOutFurtherFaults(command, err)
+		m.record.noteExecuted(command, nil, err.Error())
+	}
+
+	// A new hold gets exactly the time of its command's event, so that the judge sees it in force at that event.
+	executedAt := record.Duration(set.Events[len(set.Events)-1].At)
+	for i := holdsBefore; i < len(set.Midflight.Holds); i++ {
+		set.Midflight.Holds[i].Start = executedAt
+	}
+
+	m.timer.noteMidflightFault(command.Line, m.holds.leaveMajorityTo)
+	if err == nil && faults.Does(command.Kind, faults.Switches) {
+		m.roster.sendAfterFault(ctx, command.Line)
+	}
+}
+
+// executeStep does what a mid-flight command says. It returns the nodes on which it has acted, and a few words about what
+// has happened, such as "n1 killed".
+func (m *midflightRunner) executeStep(ctx context.Context, command testset.Command) (nodes []string, whatHappened string, err error) {
+	step := command.Step
+	nodes, err = m.roles.nodesFor(ctx, step.Nodes)
+	if err != nil {
+		return nil, "", err
+	}
+	otherNodes, err := m.roles.nodesFor(ctx, step.To)
+	if err != nil {
+		return nil, "", err
+	}
+	selection := linkSelection{from: nodes, to: otherNodes, bothWays: step.Both}
+
+	switch {
+	case command.Kind == testset.Wait:
+		whatHappened, err = m.waiter.wait(ctx, step, selection)
+		return nil, whatHappened, err
+	case command.Kind == testset.Resend && otherNodes != nil:
+		whatHappened, err = m.resender.resendAll(ctx, step, nodes, otherNodes)
+	case command.Kind == testset.Resend:
+		whatHappened, err = m.resender.resendLatest(ctx, step, nodes)
+	case command.Kind.NeedsLinks():
+		whatHappened, err = m.injector.applyToLinks(command.Kind, selection)
+	default:
+		whatHappened, err = m.injector.applyToNodes(ctx, command, nodes)
+	}
+	return nodes, whatHappened, err
+}
+
+// skipsOnly reports whether an error makes the set skip only the command that met it, and not all further faults.
+func (m *midflightRunner) skipsOnly(err error) bool {
+	return m.skipsMissedSteps && isSituationMissed(err)
+}
+
+// noteSkipped records the first skipped command that changes what the set tests: a fault that does not happen, or a
+// Wait(held …), without which the next fault does not come at the intended moment.
+func (m *midflightRunner) noteSkipped(command testset.Command, err error) {
+	details := m.record.set.Midflight
+	changesTest := faults.Does(command.Kind, faults.Disturbs) || command.Step.Until == testset.UntilHeld
+	if changesTest && details.Skipped == "" {
+		details.Skipped = m.explainMiss(command, err)
+		details.SkippedLine = command.Line
+	}
+}
+
+// leaveOutFurtherFaults gives up the situation of the set after a command has failed, and records why.
+func (m *midflightRunner) leaveOutFurtherFaults(command testset.Command, err error) {
+	if isSituationMissed(err) {
+		m.record.set.Midflight.Missed = m.explainMiss(command, err)
+		m.record.set.Midflight.MissedLine = command.Line
+	} else {
+		m.record.addNotExecuted(command, nil, err)
+	}
+
+	m.leavesOutFaults = true
+	m.holds.releaseAll()
+}
+
+// explainMiss says why a command has not found its situation, and what the author of the set could do about it.
+func (m *midflightRunner) explainMiss(command testset.Command, err error) string {
+	return clipText(command.Text+": "+err.Error()) + m.warmUp.advice
+}
+
+// checkThatHoldsHadEffect records a problem if the set has a Hold, but the nodes send their messages past the proxy.
+func (m *midflightRunner) checkThatHoldsHadEffect() {
+	set := m.record.set
+	firstHold := slices.IndexFunc(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Hold })
+	if firstHold < 0 || !m.proxy.inUse || len(m.nodes.ids) == 1 {
+		return
+	}
+
+	problem := record.Problem{Kind: record.NotExecuted}
+	why := ""
+	if !m.proxy.hasCarriedMessages() {
+		why = proxyBypassed
+		problem.Reason = outcome.LinksBypassed
+	} else if m.waiter.waitedOnUnusedLink && m.proxy.otherConnections != nil {
+		// Other connections alone prove nothing, because they may belong to another program.
+		why = m.proxy.otherConnections()
+	}
+	if why == "" {
+		return
+	}
+
+	hold := set.Set.Commands[firstHold]
+	problem.Text = fmt.Sprintf("line %d: %s: %v", hold.Line, hold.Text, cannotHoldError(why))
+	m.record.addProblem(problem)
+
+	// If a wait has missed its situation, that was only a consequence.
+	set.Midflight.Missed = ""
+	set.Midflight.MissedLine = 0
+}

@@ -1,0 +1,257 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+)
+
+// midflightSender sends the transfers and reads of a mid-flight set, and writes their outcomes into the record.
+type midflightSender struct {
+	deadline time.Duration
+	// skipsMissedSteps says that the set goes on after a wait that does not find its situation.
+	skipsMissedSteps bool
+
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	session *session.Session
+	record  *recorder
+	limits  *waitLimits
+	rules   *retryRules
+	stuck   *commandStuckChecker
+	catchUp *catchUpWaiter
+	unknown *unknownCalls
+
+	phase   *midflightPhase
+	holds   *heldLinks
+	clients *midflightClients
+	window  *trafficWindow
+
+	// requests are all requests of the set so far, without those of the warm-up.
+	requests []*request
+	// batchNumber is the number that the record gives the next call. It grows with each ordinary fault command.
+	batchNumber int
+}
+
+// start executes Start: it sends a request, and does not wait for the answer. If receivers has a node, only that node gets
+// the request.
+func (s *midflightSender) start(ctx context.Context, command testset.Command, receivers []string) {
+	r := s.addRequest(command)
+	s.phase.latestSend = s.sendInBackground(ctx, r, cmp.Or(receivers...), command.Step.Duration())
+}
+
+// sendAndWait sends a request and waits for its answer. If the bank does not execute the request although it should, a
+// stuck check goes on trying.
+func (s *midflightSender) sendAndWait(ctx context.Context, command testset.Command) {
+	set := s.record.set
+	r := s.addRequest(command)
+	call := &set.Calls[r.callIndex]
+
+	mustBeExecuted := s.bankIsUndisturbed()
+	if mustBeExecuted {
+		set.Midflight.Due = append(set.Midflight.Due, r.callIndex)
+	}
+
+	took := s.tryOnce(ctx, r, s.firstDeadline(call))
+	retry := func(deadline time.Duration) bool {
+		took := s.tryOnce(ctx, r, deadline)
+		return !s.isOverdue(ctx, call, took)
+	}
+
+	if s.mayCheckTimeout() && s.isOverdue(ctx, call, took) {
+		s.stuck.checkAfterTimeout(ctx, call, retry)
+	} else if mustBeExecuted && s.rules.isStillOwed(ctx, call) {
+		s.stuck.checkAfterRefusal(ctx, call, retry)
+	}
+
+	if mustBeExecuted {
+		s.catchUp.noteCommittedTransfers(set.Calls[r.callIndex:])
+	}
+}
+
+// addRequest adds a call for a command to the record, and returns the request for it. It sends nothing yet.
+func (s *midflightSender) addRequest(command testset.Command) *request {
+	r := s.newRequest(command, s.clients.clientFor(command))
+	r.isAdapterReadDuringFault = r.transfer == nil && s.phase.hasFaults && s.traits.behindAdapter.Load()
+
+	s.requests = append(s.requests, r)
+	return r
+}
+
+// newRequest adds a call for a command to the record, and returns a request that no Resend will send again.
+func (s *midflightSender) newRequest(command testset.Command, client *session.Session) *request {
+	set := s.record.set
+	r := &request{callIndex: len(set.Calls), client: client}
+	if command.Kind == testset.Transfer {
+		r.transfer = client.NewTransfer(command.From, command.To, command.Amount)
+	}
+
+	set.Calls = append(set.Calls, record.Call{
+		Command: command,
+		Batch:   s.batchNumber,
+		Kind:    s.items.kindOf(&command),
+		Start:   s.record.clock.now(),
+	})
+	return r
+}
+
+// bankIsUndisturbed reports whether nothing can keep the bank from executing a request now.
+func (s *midflightSender) bankIsUndisturbed() bool {
+	hasNoFaults := !s.phase.hasFaults && s.nodes.allHaveMajority() && s.nodes.cuts.None()
+	hasFailed := s.record.hasCrashes() || s.limits.history().MidflightSetIsStuck()
+	return hasNoFaults && !hasFailed
+}
+
+// mayCheckTimeout reports whether a request that times out now deserves a stuck check. It does not while messages are held.
+// Nor does it after a fault behind an adapter, where the request may be unable to start the election that it needs.
+func (s *midflightSender) mayCheckTimeout() bool {
+	mayLackElection := s.phase.hasFaults && s.traits.behindAdapter.Load()
+	return s.holds.isEmpty() && !mayLackElection && !s.limits.history().MidflightSetIsStuck()
+}
+
+// firstDeadline returns the deadline for the first try of a call. It is only half a second if a cluster of the call has just
+// elected no leader, and links are still held. The holds excuse any failure then, so a longer wait could show nothing.
+func (s *midflightSender) firstDeadline(call *record.Call) time.Duration {
+	failedToElect := func(cluster int) bool { return slices.Contains(s.phase.failedElections, cluster) }
+	lacksLeader := slices.ContainsFunc(s.items.routeOf(&call.Command).clusters, failedToElect)
+
+	if lacksLeader && s.skipsMissedSteps && !s.holds.isEmpty() {
+		return min(s.deadline, quickTryTimeout)
+	}
+	return s.deadline
+}
+
+// isOverdue reports whether the bank has failed to execute a call, in a try that took the given time, in a way that calls
+// for another try.
+func (s *midflightSender) isOverdue(ctx context.Context, call *record.Call, took time.Duration) bool {
+	// If all nodes say that they have no leader, the session gives up after half of the deadline.
+	foundNoLeader := call.Outcome == outcome.Unavailable && took >= s.deadline/2
+	if s.rules.usedUpDeadline(took) || foundNoLeader {
+		return s.rules.canSendAgain(call) || call.Outcome == outcome.Unknown
+	}
+
+	// Under a cut, a right coordinator may abort at once while it looks for the other leader, but only until it has found it.
+	crossesClustersUnderCut := call.Kind == crossClusterCall && !s.nodes.cuts.None()
+	return crossesClustersUnderCut && !s.phase.hasFaults && s.rules.isStillOwed(ctx, call)
+}
+
+// tryOnce sends a request, waits for the answer, and writes it into the request's call. It returns the time that this took.
+func (s *midflightSender) tryOnce(ctx context.Context, r *request, deadline time.Duration) (took time.Duration) {
+	call := &s.record.set.Calls[r.callIndex]
+	began := s.record.clock.now()
+
+	if r.transfer == nil {
+		r.sends = nil // of a read, only the last answer counts
+	} else if s.certainlyHadNoEffect(r, call) {
+		// The bank would only repeat its refusal for the old timestamp, so this try gets a new one.
+		r.transfer.Close()
+		r.transfer = r.client.NewTransfer(call.Command.From, call.Command.To, call.Command.Amount)
+		r.sends = nil
+	}
+
+	sent := s.sendInBackground(ctx, r, s.traits.nodeForResend(call), deadline.Truncate(time.Millisecond))
+	<-sent.done
+
+	copyAnswer(call, &sent.answer)
+	call.End = sent.end
+	return s.record.clock.now() - began
+}
+
+// certainlyHadNoEffect reports whether a transfer has been refused, and none of its sends can still be executed. That is so
+// if every send has its answer, or if one refusal was final.
+func (s *midflightSender) certainlyHadNoEffect(r *request, call *record.Call) bool {
+	isUnknown := func(sent *send) bool { return sent.answer.Outcome == outcome.Unknown }
+	isFinal := func(sent *send) bool { return s.traits.isFinal(&sent.answer) }
+
+	allWereAnswered := r.sends != nil && !slices.ContainsFunc(r.sends, isUnknown)
+	wasRefusedForGood := call.Outcome.Refused() && slices.ContainsFunc(r.sends, isFinal)
+	return allWereAnswered || wasRefusedForGood
+}
+
+// checkReceiver returns an error if the node after "at" in a command does not belong to the cluster of the command's item.
+func (s *midflightSender) checkReceiver(command *testset.Command, receivers []string) error {
+	item := command.Items()[0]
+	cluster, _ := s.items.clusterOf(item)
+	if len(receivers) > 0 && s.nodes.clusterOf[receivers[0]] != cluster {
+		return fmt.Errorf("%s does not belong to the cluster of item %s", receivers[0], s.nodes.topology.ItemName(item))
+	}
+	return nil
+}
+
+// sendInBackground sends a request once, and returns without waiting for the answer. node is the only node to ask, or "" for
+// the leader. A deadline of 0 means the usual one.
+func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node string, deadline time.Duration) *send {
+	deadline = cmp.Or(deadline, s.deadline)
+	if s.record.hasCrashes() {
+		deadline = min(deadline, quickTryTimeout) // the set has failed already
+	}
+
+	// The goroutine gets copies, because the record and the request change while it runs.
+	command := s.record.set.Calls[r.callIndex].Command
+	transfer := r.transfer
+
+	leaveWindow := s.window.enter(&command)
+	start := s.record.clock.now()
+	sent := &send{start: start, deadline: start + deadline, done: make(chan struct{})}
+	r.sends = append(r.sends, sent)
+
+	go func() {
+		defer close(sent.done)
+		defer leaveWindow()
+
+		switch {
+		case s.limits.history().MidflightSetIsStuck():
+			sent.answer.Outcome = outcome.Unavailable
+			sent.answer.Message = "not sent: the bank is stuck"
+		case transfer != nil:
+			sent.answer = transfer.Send(ctx, node, deadline)
+		default:
+			sent.answer = s.session.ReadFrom(ctx, node, command.Item, weakerReadLevels[command.Level], deadline)
+		}
+		sent.end = s.record.clock.now()
+	}()
+	return sent
+}
+
+// recordOutcome waits for all sends of a request, and writes the outcome that they add up to into the record. A transfer whose
+// outcome is unknown is added to the calls that the resolver asks about.
+func (s *midflightSender) recordOutcome(r *request) {
+	call := &s.record.set.Calls[r.callIndex]
+	decisive, attempts := r.waitForSends()
+
+	copyAnswer(call, &decisive.answer)
+	call.End = decisive.end
+	call.ClientID = decisive.answer.Client
+	call.Timestamp = decisive.answer.Timestamp
+	call.Attempts = attempts
+	if first := r.sends[0]; first != decisive {
+		call.Asked = cmp.Or(first.answer.Asked, first.answer.Node, decisive.answer.Asked)
+	}
+
+	if r.isAdapterReadDuringFault && call.Outcome == outcome.Value {
+		call.Message = fmt.Sprintf("not judged: the adapter answered %d from the stored balances during a fault", call.Value)
+		call.Outcome = outcome.Unavailable
+		call.Value = 0
+	}
+
+	r.isRecorded = true
+	r.isFinal = s.traits.isFinal(&decisive.answer)
+	if r.transfer == nil {
+		return
+	}
+
+	if call.Outcome == outcome.Unknown {
+		cluster, _ := s.items.clusterOf(call.Command.From)
+		s.unknown.add(&unknownCall{client: r.client, request: r.transfer.Request, cluster: cluster}, r.callIndex, call)
+	} else {
+		r.transfer.Close() // the bank may now forget the outcome
+	}
+}

@@ -1,0 +1,229 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// afterDeadline is added to Wait(deadline), so that the node too has noticed that the deadline has passed.
+const afterDeadline = 60 * time.Millisecond
+
+// midflightWaiter executes the command Wait in all its forms but Wait(idle):
+//
+//	Wait(held c1 > c2)   until a message is held on one of these links
+//	Wait(leader c1)      until one of these nodes leads
+//	Wait(quiet)          until the logs stand still
+//	Wait(answer)         until the latest Start has its answer
+//	Wait(deadline)       until the deadline of the latest Start has passed
+//	Wait(200ms)          for a fixed time
+//
+// A wait that does not get what it waits for returns a situationMissedError. That is no problem of the bank.
+type midflightWaiter struct {
+	deadline time.Duration
+	// skipsMissedSteps says that the set goes on after a wait that does not find its situation.
+	skipsMissedSteps bool
+
+	clock      runClock
+	traits     *bankTraits
+	nodes      *nodeStates
+	proxy      *proxy
+	control    *nodeControl
+	session    *session.Session
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	prompter   *electionPrompter
+	phase      *midflightPhase
+	holds      *heldLinks
+	quiet      *quietWaiter
+
+	// isStillQuiet says that the bank was quiet after a Wait(held …), and that only other such waits have followed.
+	isStillQuiet bool
+	// waitedOnUnusedLink says that a Wait(held …) has timed out between nodes that have never connected through the proxy.
+	waitedOnUnusedLink bool
+}
+
+// noteNextCommand tells the waiter which command runs next. Any command but Wait(held …) may give the bank new work.
+func (w *midflightWaiter) noteNextCommand(command testset.Command) {
+	isWaitForHeld := command.Step != nil && command.Step.Until == testset.UntilHeld
+	w.isStillQuiet = w.isStillQuiet && isWaitForHeld
+}
+
+// wait executes a Wait, and returns a few words about what has happened. named has the nodes that the command names.
+func (w *midflightWaiter) wait(ctx context.Context, step *testset.Step, named linkSelection) (whatHappened string, err error) {
+	ownLimit := step.Duration() // 0 if the command has no "within"
+
+	switch step.Until {
+	case testset.UntilHeld:
+		return w.waitForHeldMessage(ctx, named, ownLimit)
+	case testset.UntilLeader:
+		return w.waitForLeaderAmong(ctx, named.from, ownLimit)
+	case testset.UntilQuiet:
+		w.quiet.waitUntilQuiet(ctx)
+		return "the logs stand still", nil
+	}
+
+	// The other waits must not make a failover longer, so they prompt elections. The waits above look at messages and
+	// logs, which such a read would change.
+	stopPrompting := w.prompter.promptDuringPause(ctx, w.responsive.notFrozen())
+	defer stopPrompting()
+
+	latest := w.phase.latestSend
+	switch {
+	case step.Until == testset.UntilElapsed:
+		waiting.Pause(ctx, ownLimit)
+		return "the time has passed", nil
+	case latest == nil:
+		return "", situationMissedError("no request was started")
+	case step.Until == testset.UntilDeadline:
+		waiting.Pause(ctx, latest.deadline+afterDeadline-w.clock.now())
+		return "the deadline of the request has passed", nil
+	}
+	return waitForAnswer(latest, ownLimit)
+}
+
+// waitForAnswer waits until a send has ended, or for the limit if that is not 0.
+func waitForAnswer(s *send, limit time.Duration) (whatHappened string, err error) {
+	var timeUp <-chan time.Time // a nil channel never delivers
+	if limit != 0 {
+		timeUp = time.After(limit)
+	}
+
+	select {
+	case <-s.done:
+		return "the request has ended: " + string(s.answer.Outcome), nil
+	case <-timeUp:
+		return "", situationMissedError("the request is still under way")
+	}
+}
+
+// waitForHeldMessage waits until the proxy holds a message on one of some links. That may be only a heartbeat, with the
+// message that matters still to come. So it then also waits until the bank is quiet. A limit of 0 means the usual one.
+func (w *midflightWaiter) waitForHeldMessage(ctx context.Context, selection linkSelection, limit time.Duration) (whatHappened string, err error) {
+	links := selection.links()
+	if !slices.ContainsFunc(links, w.holds.isHeld) {
+		return "", situationMissedError("no link " + selection.String() + " is held")
+	}
+
+	success := "a message " + selection.String() + " waits"
+	hasMessage := func(l link) bool { return w.proxy.links.Queued(l.from, l.to) }
+
+	// Several transfers may advance together, each with its own Wait(held …). They need to wait for quiet only once.
+	if w.skipsMissedSteps && w.isStillQuiet && slices.ContainsFunc(links, hasMessage) {
+		return success, nil
+	}
+
+	limit = cmp.Or(limit, max(heldMessageTimeout, w.deadline/2))
+	result := waiting.Until(ctx, fixedLimit(limit), func(context.Context) (done bool, missing string) {
+		return slices.ContainsFunc(links, hasMessage), "a message"
+	})
+	if result.Answer == progress.CannotTell {
+		wasUsed := func(l link) bool { return w.proxy.links.Connected(l.from, l.to) }
+		w.waitedOnUnusedLink = !w.skipsMissedSteps && !slices.ContainsFunc(links, wasUsed)
+		return "", situationMissedError(fmt.Sprintf("nothing was sent %s within %s", selection, limit))
+	}
+
+	w.quiet.waitUntilQuiet(ctx)
+	w.isStillQuiet = true
+	return success, nil
+}
+
+// waitForLeaderAmong waits until one of the candidates leads, in each of their clusters. That node gets the role
+// "successor", and requests go to it from then on. A limit of 0 means the usual one.
+func (w *midflightWaiter) waitForLeaderAmong(ctx context.Context, candidates []string, limit time.Duration) (whatHappened string, err error) {
+	if limit == 0 {
+		limit = max(timeouts.Election, w.deadline)
+	} else {
+		// A set with its own limits may have skipped earlier steps, so that some candidates cannot win.
+		candidates = filter(candidates, w.holds.leaveMajorityTo)
+		if len(candidates) == 0 {
+			return "", situationMissedError("none of them reaches a majority")
+		}
+	}
+
+	var clusters []int
+	for _, id := range candidates {
+		if cluster := w.nodes.clusterOf[id]; !slices.Contains(clusters, cluster) {
+			clusters = append(clusters, cluster)
+			w.session.SetLeader(cluster, id) // so that a prompt goes to a candidate
+		}
+	}
+
+	if w.traits.lenientRules { // the strict rules want this election without any request
+		stopPrompting := w.prompter.promptDuringPause(ctx, candidates)
+		defer stopPrompting()
+	}
+	successors, failed, timeout := w.pollForSuccessors(ctx, candidates, clusters, limit)
+
+	for _, id := range successors {
+		w.phase.roles.Successors[w.nodes.clusterOf[id]] = id
+		w.session.SetLeader(w.nodes.clusterOf[id], id)
+	}
+	failedBefore := filter(w.phase.failedElections, func(cluster int) bool { return !slices.Contains(clusters, cluster) })
+	w.phase.failedElections = append(failedBefore, failed...)
+
+	if len(failed) > 0 {
+		return "", situationMissedError(cmp.Or(timeout, "no leader was elected"))
+	}
+	return strings.Join(successors, " leads, ") + " leads", nil
+}
+
+// pollForSuccessors polls the candidates until one of them leads in each of the clusters, or for the limit. It returns these
+// leaders, the clusters that are still without one, and a sentence if the wait has timed out.
+func (w *midflightWaiter) pollForSuccessors(ctx context.Context, candidates []string, clusters []int, limit time.Duration) (successors []string, electing []int, timeout string) {
+	// Most banks elect by themselves, so the first prompt comes only after a second.
+	stopPrompting := w.prompter.promptInBackground(ctx, control.NudgesAfter(probeReadTimeout), clusters)
+	defer stopPrompting()
+
+	electing = slices.Clone(clusters)
+	mayWin := func(id string) bool {
+		return slices.Contains(candidates, id) && slices.Contains(electing, w.nodes.clusterOf[id])
+	}
+
+	result := waiting.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, missing string) {
+		w.exits.recordCrashes()
+
+		for _, status := range w.control.statuses(ctx, filter(w.responsive.notFrozen(), mayWin)) {
+			id := status.GetNodeId()
+			if isReadyLeader(status) && mayWin(id) { // mayWin is false for a second leader of the same cluster
+				successors = append(successors, id)
+				electing = filter(electing, func(cluster int) bool { return cluster != w.nodes.clusterOf[id] })
+			}
+		}
+
+		canStillElect := slices.ContainsFunc(electing, w.responsive.haveMajority)
+		return !canStillElect, "a leader among " + strings.Join(candidates, " ")
+	})
+	return successors, electing, result.Timeout()
+}
+
+// waitForRejoin waits until some restarted nodes know a leader, or for the limit.
+//
+// A node that has missed no entry looks idle even before the others have connected to it again, and would then take no part
+// in the next request. A timeout is no problem, because a bank without heartbeats reaches the node only with that request.
+func (w *midflightWaiter) waitForRejoin(ctx context.Context, restarted []string, limit time.Duration) {
+	ids := filter(restarted, func(id string) bool {
+		return w.responsive.include(id) && w.responsive.haveMajority(w.nodes.clusterOf[id])
+	})
+	knowsNoLeader := func(status *pb.StatusReply) bool { return status.GetLeader() == "" }
+
+	waiting.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, missing string) {
+		return !slices.ContainsFunc(w.control.statuses(ctx, ids), knowsNoLeader), "restarted nodes to know a leader"
+	})
+}
+
+// isWaitWithOwnLimit reports whether a command waits for a condition with a time limit, as in "Wait(answer) within 1s".
+func isWaitWithOwnLimit(command testset.Command) bool {
+	return command.Kind == testset.Wait && command.Step.Until != testset.UntilElapsed && command.Step.Millis != 0
+}

@@ -1,0 +1,135 @@
+package runner
+
+import (
+	"slices"
+
+	"paxbank/client/partition"
+	"paxbank/internal/topology"
+)
+
+// nodeStates knows what the runner has done to each node: which ones are live, killed, frozen or cut off. It makes no
+// calls. majorities.go derives from it what each cluster can still do.
+type nodeStates struct {
+	topology *topology.Topology
+	// ids are the ids of all nodes, in the order of the topology.
+	ids []string
+	// clusterOf maps each node to the position of its cluster in the topology.
+	clusterOf map[string]int
+
+	// live has the nodes that the set has not failed.
+	live map[string]bool
+	// cutOff has the nodes that F has failed by cutting all their links (--fault partition). They are not live.
+	cutOff map[string]bool
+	// killed and frozen have the nodes that the mid-flight commands Kill and Freeze have stopped.
+	killed, frozen map[string]bool
+	// exited has the nodes whose process is known to have ended: the killed ones, and those that have crashed.
+	exited map[string]bool
+	// returned has the live nodes that may still lack entries, because they were away.
+	returned returnedNodes
+
+	// cuts are the links between nodes that P has cut.
+	cuts partition.Cuts
+	// onlyAnswers reports whether a node has never called a peer, and talks to it only on a stream that the peer opened.
+	onlyAnswers func(node, peer string) bool
+}
+
+// newNodeStates returns the states at the start of a run, when no node is live.
+func newNodeStates(t *topology.Topology, onlyAnswers func(node, peer string) bool) *nodeStates {
+	s := &nodeStates{
+		topology:    t,
+		clusterOf:   map[string]int{},
+		live:        map[string]bool{},
+		cutOff:      map[string]bool{},
+		killed:      map[string]bool{},
+		frozen:      map[string]bool{},
+		exited:      map[string]bool{},
+		returned:    returnedNodes{},
+		onlyAnswers: onlyAnswers,
+	}
+
+	for position, cluster := range t.Clusters {
+		for _, node := range cluster.Nodes {
+			s.ids = append(s.ids, node.ID)
+			s.clusterOf[node.ID] = position
+		}
+	}
+	return s
+}
+
+// where returns the ids of the nodes that meet a condition, in the order of the topology.
+func (s *nodeStates) where(meets func(id string) bool) []string {
+	return filter(s.ids, meets)
+}
+
+// isLive reports whether the set wants a node to take part in the bank at the moment.
+func (s *nodeStates) isLive(id string) bool { return s.live[id] }
+
+// membersOf returns the ids of all nodes of a cluster, live or not.
+func (s *nodeStates) membersOf(cluster int) []string {
+	return topology.IDs(s.topology.Clusters[cluster].Nodes)
+}
+
+// liveIn returns the ids of the live nodes of a cluster.
+func (s *nodeStates) liveIn(cluster int) []string {
+	return filter(s.membersOf(cluster), s.isLive)
+}
+
+// clustersWhere returns the positions of the clusters that meet a condition.
+func (s *nodeStates) clustersWhere(meets func(cluster int) bool) (clusters []int) {
+	for cluster := range s.topology.Clusters {
+		if meets(cluster) {
+			clusters = append(clusters, cluster)
+		}
+	}
+	return clusters
+}
+
+// clusterID returns the name of the cluster at a position, such as "c1" for 0.
+func (s *nodeStates) clusterID(cluster int) string { return s.topology.Clusters[cluster].ID }
+
+// clusterIDs returns the names of the clusters at some positions.
+func (s *nodeStates) clusterIDs(clusters ...int) (ids []string) {
+	for _, cluster := range clusters {
+		ids = append(ids, s.clusterID(cluster))
+	}
+	return ids
+}
+
+// addressOf returns the address at which a node listens.
+func (s *nodeStates) addressOf(id string) string {
+	return s.topology.Nodes()[slices.Index(s.ids, id)].Address
+}
+
+// changeAddress gives a node another address. It replaces the topology by a copy, because the records of earlier sets
+// still point to the old one.
+func (s *nodeStates) changeAddress(id, address string) {
+	changed := *s.topology
+	changed.Clusters = slices.Clone(changed.Clusters)
+
+	cluster := &changed.Clusters[s.clusterOf[id]]
+	cluster.Nodes = slices.Clone(cluster.Nodes)
+	position := slices.Index(topology.IDs(cluster.Nodes), id)
+	cluster.Nodes[position].Address = address
+
+	s.topology = &changed
+}
+
+// healAllLinks forgets all cuts. The nodes that were cut off are live again, and may lack entries.
+func (s *nodeStates) healAllLinks() {
+	s.noteNodesOutOfReach()
+	s.cuts = partition.Cuts{}
+
+	for id := range s.cutOff {
+		s.live[id] = true
+		s.returned.add(id)
+	}
+	clear(s.cutOff)
+}
+
+// noteNodesOutOfReach counts the live nodes that cut links may keep from their leader as returned. They miss entries
+// now, and can come within reach at any time: by H, or because another node becomes the leader.
+func (s *nodeStates) noteNodesOutOfReach() {
+	if !s.cuts.None() {
+		s.returned.add(s.where(s.isLiveButOutOfReach)...)
+	}
+}

@@ -1,0 +1,328 @@
+package runner
+
+import (
+	"slices"
+	"sync/atomic"
+
+	"golang.org/x/sync/semaphore"
+
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/record"
+)
+
+// This file only connects the parts of a set to each other, and decides nothing. doc.go says what each part does.
+
+// newSetRun creates the parts that run a set, and write into its record.
+func (r *Runner) newSetRun(set *record.Set) *setRun {
+	p := r.newParts(set)
+	return &setRun{
+		isFirstSet: !r.hasRunSet,
+
+		record: p.record, display: p.display, limits: p.limits, traits: r.traits, nodes: r.nodes, proxy: r.proxy,
+		exits: p.exits, roster: p.roster, tracer: p.tracer, failoverTimer: p.timer, stuckChecker: p.checker,
+		finalChecker: p.finalChecker, resolver: p.resolver, idleWaiter: p.idleWaiter, obstacles: p.obstacles,
+		starter: p.starter, ordinary: p.ordinary, midflight: p.midflight, auditor: p.auditor, collector: p.collector,
+	}
+}
+
+// setParts lists the parts of one set while they are being connected. No part keeps this list.
+type setParts struct {
+	commits    *atomic.Int64
+	limits     *waitLimits
+	display    *progressDisplay
+	record     *recorder
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	leaderless *leaderlessClusters
+	probe      *probeReader
+	roster     *roster
+	prompter   *electionPrompter
+	timer      *failoverTimer
+	heldTime   *heldTimeTracker
+	tracer     *tracer
+
+	poller       *poller
+	leaderWaiter *leaderWaiter
+	catchUp      *catchUpWaiter
+	checker      *stuckChecker
+	unfinished   *unfinishedTransfers
+	resolver     *resolver
+	idleWaiter   *idleWaiter
+	finalChecker *finalStuckChecker
+
+	rules          *retryRules
+	commandChecker *commandStuckChecker
+	sender         *sender
+	batches        *batchRunner
+	obstacles      *obstacleFinder
+
+	restarter *restarter
+	switcher  *nodeSwitcher
+	faults    *faultRunner
+
+	starter   *starter
+	ordinary  *ordinaryRunner
+	auditor   *auditor
+	collector *collector
+	midflight *midflightRunner
+}
+
+// newParts creates and connects all parts of a set. Each step uses the parts of the steps before it.
+func (r *Runner) newParts(set *record.Set) *setParts {
+	p := &setParts{}
+	p.addRecording(r, set)
+	p.addElectionsAndTiming(r, set)
+	p.addWaits(r, set)
+	p.addSending(r, set)
+	p.addFaults(r)
+	p.addSteps(r, set)
+	p.addMidflight(r, set)
+	return p
+}
+
+// addRecording creates the parts that keep the record and the limits, and that show the progress.
+func (p *setParts) addRecording(r *Runner, set *record.Set) {
+	o := &r.options
+	p.commits = new(atomic.Int64)
+
+	p.limits = &waitLimits{
+		settings: timeouts.Settings{
+			Deadline: o.Deadline, StuckAfter: o.StuckAfter, Hasty: o.Hasty, KeepState: o.KeepState,
+			Midflight: set.Set.Midflight(),
+		},
+		clock: r.clock, staysStuck: o.StaysStuck, knownWrong: o.KnownWrong, foundStuck: o.FoundStuck,
+	}
+	p.display = &progressDisplay{
+		setNumber: set.Set.Number, showLine: o.Progress, notice: o.Notice,
+		clock: r.clock, limits: p.limits, commits: p.commits,
+	}
+	p.record = &recorder{set: set, clock: r.clock, nodes: r.nodes, display: p.display}
+	p.exits = &exitMonitor{processes: o.Processes, nodes: r.nodes, record: p.record}
+	p.tracer = &tracer{
+		maxCommands: o.TraceLimit, schema: o.Schema,
+		traits: r.traits, nodes: r.nodes, proxy: r.proxy, connections: o.Nodes, record: p.record,
+	}
+}
+
+// addElectionsAndTiming creates the parts that prompt elections, and that time failovers.
+func (p *setParts) addElectionsAndTiming(r *Runner, set *record.Set) {
+	p.probe = &probeReader{set: set, clock: r.clock, items: r.items, control: r.control, session: r.session}
+	p.roster = &roster{nodes: r.nodes, control: r.control, session: r.session, record: p.record}
+	p.prompter = &electionPrompter{
+		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, session: r.session,
+		record: p.record, limits: p.limits, probe: p.probe, roster: p.roster,
+	}
+	p.timer = &failoverTimer{
+		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, control: r.control,
+		set: set, prompter: p.prompter,
+	}
+	p.heldTime = &heldTimeTracker{
+		maxOutstanding: r.options.Outstanding, nextDue: r.clock.now(),
+		clock: r.clock, nodes: r.nodes, items: r.items, control: r.control, timer: p.timer,
+	}
+}
+
+// addWaits creates the parts that wait for the bank, and that confirm that it is stuck.
+func (p *setParts) addWaits(r *Runner, set *record.Set) {
+	p.responsive = &responsiveNodes{nodes: r.nodes, limits: p.limits}
+	p.leaderless = &leaderlessClusters{nodes: r.nodes, control: r.control, limits: p.limits}
+	p.poller = &poller{clock: r.clock, limits: p.limits, leaderless: p.leaderless, display: p.display}
+	p.leaderWaiter = &leaderWaiter{
+		traits: r.traits, nodes: r.nodes, control: r.control, record: p.record, limits: p.limits, display: p.display,
+		exits: p.exits, responsive: p.responsive, poller: p.poller, prompter: p.prompter,
+	}
+	p.catchUp = &catchUpWaiter{
+		nodes: r.nodes, items: r.items, control: r.control, record: p.record, limits: p.limits,
+		exits: p.exits, responsive: p.responsive, poller: p.poller, prompter: p.prompter,
+	}
+
+	p.checker = &stuckChecker{
+		clock: r.clock, traits: r.traits, nodes: r.nodes, control: r.control, session: r.session,
+		record: p.record, limits: p.limits, display: p.display, commits: p.commits,
+	}
+	p.unfinished = &unfinishedTransfers{
+		keepsBalances: r.options.KeepState, isMidflight: p.limits.settings.Midflight,
+		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, set: set,
+	}
+	p.resolver = &resolver{
+		maxConcurrent: r.options.Outstanding,
+
+		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session,
+		record: p.record, limits: p.limits, leaderless: p.leaderless, unknown: r.unknownCalls,
+	}
+	p.finalChecker = &finalStuckChecker{
+		traits: r.traits, nodes: r.nodes, control: r.control, record: p.record, limits: p.limits,
+		exits: p.exits, checker: p.checker, unknown: r.unknownCalls, resolver: p.resolver,
+	}
+
+	decisions := &decisionWaiter{
+		traits: r.traits, nodes: r.nodes, session: r.session, record: p.record, limits: p.limits,
+		checker: p.checker, unfinished: p.unfinished, unknown: r.unknownCalls, resolver: p.resolver,
+	}
+	replicas := &replicaStuckChecker{
+		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, set: set, limits: p.limits,
+		checker: p.checker, probe: p.probe, unfinished: p.unfinished,
+	}
+	p.idleWaiter = &idleWaiter{
+		roundTrip: 2 * r.options.Latency,
+
+		traits: r.traits, nodes: r.nodes, control: r.control, record: p.record, limits: p.limits,
+		exits: p.exits, responsive: p.responsive, poller: p.poller, prompter: p.prompter,
+		unfinished: p.unfinished, decisions: decisions, checker: p.checker, replicas: replicas,
+	}
+}
+
+// addSending creates the parts that send transfers, reads and moves.
+func (p *setParts) addSending(r *Runner, set *record.Set) {
+	o := &r.options
+
+	p.rules = &retryRules{
+		deadline: o.Deadline, freeOrder: o.Order == record.OrderFree,
+		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
+	}
+	p.rules.beginBatch(nil)
+
+	p.commandChecker = &commandStuckChecker{
+		nodes: r.nodes, items: r.items, control: r.control, record: p.record, limits: p.limits,
+		checker: p.checker, rules: p.rules, unfinished: p.unfinished, oneAtATime: semaphore.NewWeighted(1),
+	}
+	p.sender = &sender{
+		deadline: o.Deadline, silenceLimit: r.silenceLimit,
+		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
+		leaderless: p.leaderless, rules: p.rules, resolver: p.resolver, stuck: p.commandChecker, commits: p.commits,
+	}
+	p.batches = &batchRunner{
+		order: o.Order, maxOutstanding: o.Outstanding,
+		items: r.items, set: set, display: p.display, rules: p.rules, sender: p.sender, unknown: r.unknownCalls,
+		timer: p.timer, heldTime: p.heldTime, catchUp: p.catchUp,
+	}
+	p.obstacles = &obstacleFinder{
+		disabled: o.KeepGoing,
+
+		nodes: r.nodes, control: r.control, record: p.record, display: p.display,
+		exits: p.exits, responsive: p.responsive, probe: p.probe, sender: p.sender,
+	}
+}
+
+// addFaults creates the parts that execute F, R, LF, P, H and PrintReshard.
+func (p *setParts) addFaults(r *Runner) {
+	p.restarter = &restarter{
+		processes: r.options.Processes,
+
+		nodes: r.nodes, proxy: r.proxy, control: r.control, record: p.record,
+		prompter: p.prompter, tracer: p.tracer, lockHolds: r.lockHolds,
+	}
+	p.switcher = &nodeSwitcher{
+		fault: r.options.Fault,
+
+		nodes: r.nodes, proxy: r.proxy, control: r.control, record: p.record,
+		prompter: p.prompter, timer: p.timer, tracer: p.tracer, restarter: p.restarter,
+		disconnected: &disconnectChecker{nodes: r.nodes, control: r.control, record: p.record},
+	}
+	resharder := &resharder{
+		nodes: r.nodes, items: r.items, control: r.control, record: p.record, display: p.display,
+		responsive: p.responsive, sender: p.sender, unknown: r.unknownCalls, transferHistory: r.transferHistory,
+	}
+	p.faults = &faultRunner{
+		traits: r.traits, nodes: r.nodes, proxy: r.proxy, control: r.control, session: r.session,
+		record: p.record, limits: p.limits, exits: p.exits, responsive: p.responsive, roster: p.roster,
+		prompter: p.prompter, timer: p.timer, heldTime: p.heldTime, leaderWaiter: p.leaderWaiter,
+		idleWaiter: p.idleWaiter, catchUp: p.catchUp, resolver: p.resolver, switcher: p.switcher, resharder: resharder,
+	}
+}
+
+// addSteps creates the parts for the four steps of RunSet: the start, the commands, the audit, and collecting the state.
+func (p *setParts) addSteps(r *Runner, set *record.Set) {
+	resetter := &resetter{
+		nodes: r.nodes, items: r.items, proxy: r.proxy, control: r.control, record: p.record, display: p.display,
+		restarter: p.restarter, unknown: r.unknownCalls, transferHistory: r.transferHistory, lockHolds: r.lockHolds,
+	}
+	p.starter = &starter{
+		continuesPreviousSet: r.options.KeepState && r.hasRunSet,
+
+		traits: r.traits, nodes: r.nodes, items: r.items, proxy: r.proxy, control: r.control, session: r.session,
+		record: p.record, limits: p.limits, display: p.display, roster: p.roster, prompter: p.prompter, timer: p.timer,
+		resetter: resetter, restarter: p.restarter, leaderWaiter: p.leaderWaiter, idleWaiter: p.idleWaiter,
+		resolver: p.resolver, unknown: r.unknownCalls, keptBalances: r.keptBalances, lockHolds: r.lockHolds,
+	}
+
+	logs := &logReader{topology: r.nodes.topology, connections: r.options.Nodes, set: set, omitUpTo: r.omitLogsUpTo}
+	reader := &nodeReader{nodes: r.nodes, connections: r.options.Nodes, logs: logs}
+	tables := &tablePrinter{
+		render: r.options.Render,
+
+		nodes: r.nodes, items: r.items, record: p.record,
+		idleWaiter: p.idleWaiter, reader: reader, answerQuota: r.answerQuota,
+	}
+	p.ordinary = &ordinaryRunner{
+		session: r.session, record: p.record, display: p.display, idleWaiter: p.idleWaiter,
+		batches: p.batches, faults: p.faults, tables: tables, obstacles: p.obstacles,
+	}
+
+	p.auditor = &auditor{
+		traits: r.traits, items: r.items, session: r.session, record: p.record, limits: p.limits,
+		responsive: p.responsive, leaderless: p.leaderless, sender: p.sender, idleWaiter: p.idleWaiter,
+	}
+	p.collector = &collector{
+		nodes: r.nodes, items: r.items, control: r.control, record: p.record,
+		reader: reader, lockHolds: r.lockHolds, keptBalances: r.keptBalances,
+	}
+}
+
+// addMidflight creates the parts that only a mid-flight set uses.
+func (p *setParts) addMidflight(r *Runner, set *record.Set) {
+	deadline := r.options.Deadline
+	skipsMissedSteps := slices.ContainsFunc(set.Set.Commands, isWaitWithOwnLimit)
+	processFreezer, _ := r.options.Processes.(freezer)
+
+	phase := &midflightPhase{}
+	holds := &heldLinks{
+		freezer: processFreezer, active: map[link]int{},
+		nodes: r.nodes, proxy: r.proxy, record: p.record, responsive: p.responsive, phase: phase,
+	}
+	injector := &faultInjector{
+		freezer: processFreezer,
+
+		nodes: r.nodes, proxy: r.proxy, control: r.control, exits: p.exits, timer: p.timer,
+		restarter: p.restarter, switcher: p.switcher, phase: phase, holds: holds,
+	}
+
+	quiet := &quietWaiter{nodes: r.nodes, control: r.control, responsive: p.responsive, probe: p.probe}
+	roles := &roleSelector{
+		nodes: r.nodes, control: r.control, record: p.record, limits: p.limits,
+		responsive: p.responsive, leaderWaiter: p.leaderWaiter, quiet: quiet, phase: phase,
+	}
+	waiter := &midflightWaiter{
+		deadline: deadline, skipsMissedSteps: skipsMissedSteps,
+		clock: r.clock, traits: r.traits, nodes: r.nodes, proxy: r.proxy, control: r.control, session: r.session,
+		exits: p.exits, responsive: p.responsive, prompter: p.prompter, phase: phase, holds: holds, quiet: quiet,
+	}
+
+	sender := &midflightSender{
+		deadline: deadline, skipsMissedSteps: skipsMissedSteps, batchNumber: 1,
+		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, record: p.record, limits: p.limits,
+		rules: p.rules, stuck: p.commandChecker, catchUp: p.catchUp, unknown: r.unknownCalls,
+		phase: phase, holds: holds,
+		clients: newMidflightClients(r.session, r.control, p.record),
+		window:  &trafficWindow{items: r.items, set: set},
+	}
+	resender := &resender{
+		traits: r.traits, nodes: r.nodes, items: r.items, record: p.record, rules: p.rules, stuck: p.commandChecker,
+		unknown: r.unknownCalls, phase: phase, holds: holds, sender: sender,
+	}
+	warmUp := &warmUp{
+		deadline: deadline, keptSets: r.options.KeptSets,
+		nodes: r.nodes, items: r.items, record: p.record, limits: p.limits, rules: p.rules, resolver: p.resolver,
+		idleWaiter: p.idleWaiter, sender: sender, unknown: r.unknownCalls, keptBalances: r.keptBalances,
+	}
+
+	p.midflight = &midflightRunner{
+		skipsMissedSteps: skipsMissedSteps,
+
+		traits: r.traits, nodes: r.nodes, proxy: r.proxy, record: p.record, limits: p.limits, display: p.display,
+		exits: p.exits, roster: p.roster, timer: p.timer, heldTime: p.heldTime, checker: p.checker,
+		obstacles: p.obstacles, resolver: p.resolver, leaderWaiter: p.leaderWaiter, idleWaiter: p.idleWaiter,
+		batches: p.batches, faults: p.faults, phase: phase, holds: holds, roles: roles, injector: injector,
+		waiter: waiter, sender: sender, resender: resender, warmUp: warmUp,
+	}
+}

@@ -1,0 +1,32 @@
+package runner
+
+import "slices"
+
+// responsiveNodes knows which live nodes are worth waiting for. A node is not, if its process has ended or if it has
+// given no status during a whole wait. Both are in the record already, and every further wait would only time out.
+type responsiveNodes struct {
+	nodes  *nodeStates
+	limits *waitLimits
+}
+
+// include reports whether a node is live, and can be expected to answer.
+func (r *responsiveNodes) include(id string) bool {
+	isUnresponsive := slices.Contains(r.limits.history().UnresponsiveNodes(), id)
+	return r.nodes.live[id] && !r.nodes.exited[id] && !isUnresponsive
+}
+
+// in returns the live nodes of a cluster that can be expected to answer.
+func (r *responsiveNodes) in(cluster int) []string {
+	return filter(r.nodes.membersOf(cluster), r.include)
+}
+
+// notFrozen returns the live nodes of all clusters that can be expected to answer, without those that Freeze has stopped.
+func (r *responsiveNodes) notFrozen() []string {
+	return r.nodes.where(func(id string) bool { return r.include(id) && !r.nodes.frozen[id] })
+}
+
+// haveMajority reports whether a cluster has a majority if only the nodes count that can be expected to answer.
+func (r *responsiveNodes) haveMajority(cluster int) bool {
+	_, view := r.nodes.viewOf(cluster, r.include)
+	return len(view.Hubs) > 0
+}

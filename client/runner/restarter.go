@@ -1,0 +1,132 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"paxbank/client/rpc"
+)
+
+// restarter kills the processes of nodes, starts them again, and connects to the new processes.
+type restarter struct {
+	// processes is nil if paxbank cannot kill or start the nodes.
+	processes Processes
+
+	nodes     *nodeStates
+	proxy     *proxy
+	control   *nodeControl
+	record    *recorder
+	prompter  *electionPrompter
+	tracer    *tracer
+	lockHolds *lockHolds
+}
+
+// kill kills the processes of some nodes. It first fetches the events that they have traced, which would be lost.
+func (r *restarter) kill(ctx context.Context, ids []string) error {
+	r.tracer.stopRecording(ctx, ids)
+	return callNodes(ctx, ids, resetTimeout, func(_ context.Context, _ int, id string) error {
+		return r.processes.Kill(id)
+	})
+}
+
+// restartAllEnded restarts every node whose process has ended, and returns these nodes. They are not configured yet.
+func (r *restarter) restartAllEnded(ctx context.Context) (ids []string, err error) {
+	if r.processes == nil {
+		return nil, nil
+	}
+
+	ids = slices.Sorted(maps.Keys(r.processes.Ended()))
+	return ids, r.restart(ctx, ids...)
+}
+
+// restartKilled restarts the nodes among ids that the mid-flight command Kill has ended. They go on with the balances
+// on their disks, and are disconnected.
+func (r *restarter) restartKilled(ctx context.Context, ids ...string) error {
+	killed := filter(ids, func(id string) bool { return r.nodes.killed[id] })
+	if len(killed) == 0 {
+		return nil
+	}
+
+	if err := r.restart(ctx, killed...); err != nil {
+		return err
+	}
+	err := callNodes(ctx, killed, resetTimeout, func(ctx context.Context, _ int, id string) error {
+		return r.control.configureAgain(ctx, id)
+	})
+	r.tracer.startRecording(ctx, killed)
+	return err
+}
+
+// restart starts the processes of some nodes again, all at the same time, and connects to them. It does not configure
+// them.
+func (r *restarter) restart(ctx context.Context, ids ...string) error {
+	// A restart can take seconds, which must not count as a part of a failover.
+	others := r.nodes.where(func(id string) bool { return !slices.Contains(ids, id) })
+	stopPrompting := r.prompter.promptDuringPause(ctx, others)
+	defer stopPrompting()
+
+	addresses := make([]string, len(ids))
+	err := rpc.Each(ids, func(i int, id string) (err error) {
+		addresses[i], err = r.processes.Restart(ctx, id)
+		return err
+	})
+
+	for i, id := range ids {
+		hasStarted := addresses[i] != ""
+		if hasStarted {
+			err = cmp.Or(err, r.connectToNewProcess(ctx, id, addresses[i]))
+		} else {
+			r.noteFailedRestart(id)
+		}
+	}
+	return err
+}
+
+// noteFailedRestart handles a node that the set had killed, and whose new process has ended by itself. That is a crash
+// and not the end that the set asked for, so the node must no longer count as killed.
+func (r *restarter) noteFailedRestart(id string) {
+	endedByKill := strings.HasPrefix(r.processes.Ended()[id], "signal: killed")
+	if r.nodes.killed[id] && !endedByKill {
+		delete(r.nodes.exited, id)
+		delete(r.nodes.killed, id)
+	}
+}
+
+// connectToNewProcess forgets the old process of a node, and opens a connection to the new one at the given address.
+func (r *restarter) connectToNewProcess(ctx context.Context, id, address string) error {
+	r.lockHolds.forget(id)
+	delete(r.nodes.exited, id)
+	delete(r.nodes.killed, id)
+
+	if err := r.control.connections.Renew(id, address); err != nil {
+		return err
+	}
+	if address == r.nodes.addressOf(id) {
+		return nil
+	}
+	return r.announceNewAddress(ctx, id, address)
+}
+
+// announceNewAddress tells the other nodes where a node listens now, because another program took its port while it was
+// down. This disconnects them for a moment, which can cause an election.
+func (r *restarter) announceNewAddress(ctx context.Context, id, address string) error {
+	r.nodes.changeAddress(id, address)
+	r.record.set.Topology = r.nodes.topology
+	r.record.note(0, "node %s now uses %s, since its port was taken", id, address)
+
+	if r.proxy.links != nil {
+		r.proxy.links.Moved(id, address)
+	}
+
+	// Nodes that use the proxy know only the proxy's addresses, and those stay the same.
+	wereConfigured := r.control.epoch != 0
+	if r.proxy.inUse || !wereConfigured {
+		return nil
+	}
+
+	others := r.nodes.where(func(other string) bool { return other != id }) // the caller configures the node itself
+	return r.control.announceAddresses(ctx, others)
+}

@@ -1,0 +1,111 @@
+package runner
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+)
+
+// slowRefusal is about the shortest timeout that banks use between their nodes. A refusal that took at least this long
+// may come from such a timeout. It does not grow with the deadline, so a longer deadline never makes a verdict worse.
+const slowRefusal = 250 * time.Millisecond
+
+// retryRules decides whether a command that the bank has not executed deserves another try. Its methods may be called
+// concurrently during a batch.
+type retryRules struct {
+	deadline time.Duration
+	// freeOrder says that commands which share an item may run at the same time, and so wait for each other's locks.
+	freeOrder bool
+
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	session *session.Session
+	limits  *waitLimits
+
+	// commandsByItem returns how many commands of the present batch name each item.
+	commandsByItem func() map[int64]int
+}
+
+// beginBatch tells the rules which commands run together from now on.
+func (r *retryRules) beginBatch(commands []testset.Command) {
+	// Few batches ever need these counts, so they are made on the first use.
+	r.commandsByItem = sync.OnceValue(func() map[int64]int { return countCommandsByItem(commands) })
+}
+
+// wasExecuted reports whether the bank has carried out a call. Finding that the sender lacks the money counts too.
+func wasExecuted(call *record.Call) bool {
+	executed := []outcome.Outcome{outcome.Committed, outcome.InsufficientFunds, outcome.Value}
+	return slices.Contains(executed, call.Outcome)
+}
+
+// usedUpDeadline reports whether a request that took so long has run into the deadline. A node answers a little before
+// the deadline, so 4.5 s of 5 s are enough.
+func (r *retryRules) usedUpDeadline(took time.Duration) bool { return took >= r.deadline*9/10 }
+
+// canSendAgain reports whether a call certainly had no effect, although its clusters are able to execute it. Sending it
+// again as a new request is both safe and useful then.
+func (r *retryRules) canSendAgain(call *record.Call) bool {
+	hadNoEffect := call.Outcome.Refused()
+	if call.Kind == readCall {
+		hadNoEffect = call.Outcome != outcome.Value && call.Outcome != outcome.Invalid
+	}
+	return hadNoEffect && r.nodes.canExecute(r.items.routeOf(&call.Command))
+}
+
+// isStillOwed reports whether the bank has refused a call that it is able to execute, and has no reason to refuse.
+func (r *retryRules) isStillOwed(ctx context.Context, call *record.Call) bool {
+	return r.canSendAgain(call) && !r.mustBeRefused(ctx, &call.Command)
+}
+
+// mustBeRefused reports whether a command is a transfer that every bank has to refuse, because it is invalid or the
+// sender lacks the money. It reads the sender's balance to find out.
+func (r *retryRules) mustBeRefused(ctx context.Context, command *testset.Command) bool {
+	if command.Kind != testset.Transfer {
+		return false
+	}
+
+	sender := r.session.Read(ctx, command.From, r.deadline)
+	lacksMoney := sender.Outcome == outcome.Value && sender.Value < command.Amount
+	return lacksMoney || !command.ValidTransfer(r.nodes.topology)
+}
+
+// wasRefusedTooEarly reports whether the bank may have refused a call only because it was not ready yet. There are two
+// signs: an earlier wait for one of the call's clusters has timed out, or the refusal itself was slow.
+func (r *retryRules) wasRefusedTooEarly(ctx context.Context, call *record.Call) bool {
+	if !r.canSendAgain(call) {
+		return false
+	}
+
+	notReady := r.limits.history().ClustersNotKnownReady()
+	mayNotBeReady := func(cluster int) bool { return slices.Contains(notReady, cluster) }
+	afterFailedWait := slices.ContainsFunc(r.items.routeOf(&call.Command).clusters, mayNotBeReady)
+	wasSlow := call.Latency() >= slowRefusal && !r.mayHaveWaitedForLock(call)
+
+	showsSign := afterFailedWait || wasSlow
+	return showsSign && r.isStillOwed(ctx, call)
+}
+
+// mayHaveWaitedForLock reports whether a call may have waited for the lock of a concurrent command and then given up,
+// which the lenient rules allow.
+func (r *retryRules) mayHaveWaitedForLock(call *record.Call) bool {
+	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
+	return r.traits.lenientRules &&
+		r.mayHaveQueuedBehindOthers(call.Start, call.Latency()) &&
+		slices.ContainsFunc(call.Command.Items(), isShared)
+}
+
+// mayHaveQueuedBehindOthers reports whether a slow request may only have waited for its turn. That is so if the order
+// is free, and the bank committed another command in the second half of the request's time.
+//
+// For example, a request began at 10 s and took 5 s. A commit at 14 s shows that the bank was at work. A commit at 11 s
+// does not, because the bank may have stopped after it.
+func (r *retryRules) mayHaveQueuedBehindOthers(began, took time.Duration) bool {
+	return r.freeOrder && r.limits.history().CommittedAfter(began+took/2)
+}

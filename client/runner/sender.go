@@ -1,0 +1,291 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/session"
+	"paxbank/client/testset"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// weakerReadLevels translates the consistency levels that a read can name. A read without a level is linearizable.
+var weakerReadLevels = map[testset.Level]pb.ReadLevel{
+	testset.Quorum:   pb.ReadLevel_READ_LEVEL_QUORUM,
+	testset.Session:  pb.ReadLevel_READ_LEVEL_SESSION,
+	testset.Eventual: pb.ReadLevel_READ_LEVEL_EVENTUAL,
+}
+
+// sender runs one transfer, read or move, and writes its outcome into the command's entry in the record. Its methods
+// may be called concurrently for different commands.
+//
+// On a busy machine even a right bank can miss a deadline. So a command goes through up to three stages:
+//
+//  1. It is sent. If the outcome is unknown at the deadline, the sender asks the bank for it.
+//  2. If it certainly had no effect, it is sent again as a new request, up to three times in all.
+//  3. If the bank has still not executed it, a stuck check goes on trying for 45 s.
+type sender struct {
+	deadline time.Duration
+	// silenceLimit is how long the bank may answer no command at all before further commands stay unsent.
+	silenceLimit time.Duration
+
+	clock      runClock
+	traits     *bankTraits
+	nodes      *nodeStates
+	items      *itemLocations
+	session    *session.Session
+	limits     *waitLimits
+	leaderless *leaderlessClusters
+	rules      *retryRules
+	resolver   *resolver
+	stuck      *commandStuckChecker
+	// commits counts the commands that the bank has committed in this set.
+	commits *atomic.Int64
+}
+
+// run runs the command of a call through all stages. If the outcome is still unknown at the end, it returns what is
+// needed to ask for it later. Otherwise it returns nil.
+func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
+	call.Start = s.clock.now()
+	if reason := s.whyNotToSend(ctx, call); reason != "" {
+		call.End = call.Start
+		call.Outcome = outcome.Unknown
+		call.Message = reason
+		return nil
+	}
+	defer s.noteWhetherAnswered(call)
+
+	unknown, timedOut := s.sendUpToMaxTries(ctx, call)
+	retry := func(deadline time.Duration) (reacted bool) {
+		unknown, reacted = s.retryOnce(ctx, call, unknown, deadline)
+		return reacted
+	}
+
+	if timedOut {
+		s.stuck.checkAfterTimeout(ctx, call, retry)
+	} else if s.rules.wasRefusedTooEarly(ctx, call) {
+		firstRefusalAt := call.End
+		s.stuck.checkAfterRefusal(ctx, call, retry)
+		if s.rules.canSendAgain(call) {
+			call.End = firstRefusalAt // the refusal stands, and the record must not make it look like a timeout
+		}
+	}
+	return unknown
+}
+
+// whyNotToSend returns the reason if sending a command would be pointless, and otherwise "". It also updates the kind
+// of the call, because its items may have moved since the batch began.
+func (s *sender) whyNotToSend(ctx context.Context, call *record.Call) string {
+	if ctx.Err() != nil {
+		return "interrupted before it was sent"
+	}
+
+	silence := s.limits.history().TimeWithoutAnswer(call.Start)
+	if silence >= s.silenceLimit {
+		return fmt.Sprintf("not sent: no command was answered for %s", silence.Round(time.Second))
+	}
+
+	call.Kind = s.items.kindOf(&call.Command)
+	if s.needsLeaderlessCluster(ctx, call) {
+		return "not sent: its cluster still has no leader"
+	}
+	return ""
+}
+
+// needsLeaderlessCluster reports whether a call needs a cluster that is known to stay without a leader, after another
+// command has already waited its whole deadline for such a cluster.
+func (s *sender) needsLeaderlessCluster(ctx context.Context, call *record.Call) bool {
+	if !s.limits.history().HasWaitedOnLeaderlessCluster() {
+		return false
+	}
+	return s.leaderless.includeAny(ctx, s.items.routeOf(&call.Command).clusters...)
+}
+
+// sendUpToMaxTries sends a command, and sends it again as long as it runs into the deadline without any effect. unknown
+// is nil unless the outcome of the last try is unknown. timedOut says that the bank has given no result in time.
+func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unknown *unknownCall, timedOut bool) {
+	countedTries := 0
+	for try := 1; ; try++ {
+		began := s.clock.now()
+		unknown = s.sendOnce(ctx, call, s.deadline)
+		if try > 1 && !call.Errored { // after an error, the message is a quote of the node and stays as it is
+			message := fmt.Sprintf("sent %d times, since nothing had happened by its deadline; %s", try, call.Message)
+			call.Message = strings.TrimSuffix(message, "; ")
+		}
+
+		wasLate := s.rules.usedUpDeadline(max(call.End, call.ResolvedAt) - began)
+		if !wasLate || !s.rules.canSendAgain(call) || ctx.Err() != nil {
+			return unknown, wasLate && unknown != nil
+		}
+
+		// A try does not count if it only stood in line behind other commands. The line ends with the batch.
+		if !s.rules.mayHaveQueuedBehindOthers(began, s.deadline) {
+			countedTries++
+		}
+		// After three tries the bank is more than slow, so no later command of the set gets a second try either.
+		if countedTries == maxTries {
+			s.limits.note(timeouts.TriesUsedUp)
+		}
+		if !s.limits.current().AllowsRetries() || s.needsLeaderlessCluster(ctx, call) {
+			return nil, true
+		}
+	}
+}
+
+// retryOnce gives a command that was not executed another chance, for a stuck check. unknown is nil if the last try
+// certainly had no effect. reacted says that the command now has its final outcome, or that an answer came in time.
+func (s *sender) retryOnce(ctx context.Context, call *record.Call, unknown *unknownCall, deadline time.Duration) (stillUnknown *unknownCall, reacted bool) {
+	began := s.clock.now()
+
+	// Learn the outcome of the last try first. Otherwise the bank could execute the transfer twice.
+	if unknown != nil {
+		toldByResolve := s.resolver.resolve(ctx, unknown, call, timeouts.Resolve)
+		if toldByResolve || s.resolveByResend(ctx, call, unknown, deadline) {
+			unknown = nil
+		}
+	}
+
+	if s.rules.canSendAgain(call) {
+		unknown = s.sendOnce(ctx, call, deadline)
+	}
+
+	isFinished := unknown == nil && !s.rules.canSendAgain(call)
+	answeredInTime := !s.rules.usedUpDeadline(s.clock.now() - began)
+	return unknown, isFinished || answeredInTime
+}
+
+// resolveByResend tries to learn an unknown outcome by sending the command again, for a bank that does not tell it
+// through Resolve. It reports whether the outcome is known now.
+func (s *sender) resolveByResend(ctx context.Context, call *record.Call, unknown *unknownCall, deadline time.Duration) bool {
+	// If the item has moved, the request would go to a cluster that cannot recognise it as a repetition.
+	if cluster, _ := s.items.clusterOf(unknown.request.From); cluster != unknown.cluster {
+		return false
+	}
+
+	if call.Command.Kind != testset.Move {
+		answer := s.resolver.resend(ctx, unknown, call, deadline)
+		return s.traits.isFinal(&answer)
+	}
+
+	// A move can be sent as a new request, because a second move to the same cluster does no harm.
+	secondMove := *call
+	s.sendOnce(ctx, &secondMove, deadline)
+	if secondMove.Outcome == outcome.Committed {
+		*call = secondMove
+	}
+	return call.Outcome == outcome.Committed
+}
+
+// sendOnce sends the command of a call as a new request, and writes the answer into the call. It returns nil unless the
+// outcome of a transfer or a move stays unknown.
+func (s *sender) sendOnce(ctx context.Context, call *record.Call, deadline time.Duration) (unknown *unknownCall) {
+	earlierAttempts := call.Attempts
+	call.Resolved = false
+	call.ResolvedAt = 0
+
+	if call.Command.Kind == testset.Read {
+		answer := s.session.ReadAt(ctx, call.Command.Item, weakerReadLevels[call.Command.Level], deadline)
+		call.End = s.clock.now()
+		copyAnswer(call, &answer)
+	} else {
+		unknown = s.sendTransferOrMove(ctx, call, deadline)
+	}
+
+	call.Attempts += earlierAttempts
+	s.noteWhetherClustersWork(call)
+	return unknown
+}
+
+// sendTransferOrMove sends a transfer or a move. If it gets no definite answer, it asks for the outcome at once, so
+// that the commands that depend on this one start after its effect. It returns nil unless the outcome stays unknown.
+func (s *sender) sendTransferOrMove(ctx context.Context, call *record.Call, deadline time.Duration) *unknownCall {
+	command := &call.Command
+	var answer session.Result
+	if command.Kind == testset.Move {
+		answer = s.session.Move(ctx, command.Item, command.Cluster, deadline)
+	} else {
+		answer = s.session.Transfer(ctx, command.From, command.To, command.Amount, deadline)
+	}
+
+	call.End = s.clock.now()
+	if !answer.Answered.IsZero() {
+		// The session may have waited for other nodes after the deciding answer. That is not part of the latency.
+		call.End = answer.Answered.Sub(s.clock.started)
+	}
+	copyAnswer(call, &answer)
+	call.ClientID = answer.Client
+	call.Timestamp = answer.Timestamp
+	call.Index, call.PeerIndex = answer.Indexes()
+
+	if call.Outcome == outcome.Committed {
+		s.items.noteCommitted(command)
+	}
+	if call.Outcome != outcome.Unknown {
+		return nil
+	}
+
+	item := command.Items()[0]
+	cluster, _ := s.items.clusterOf(item)
+	unknown := &unknownCall{
+		client:   s.session,
+		request:  session.Request{Client: answer.Client, Timestamp: answer.Timestamp, Epoch: answer.Epoch, From: item},
+		cluster:  cluster,
+		original: *call,
+	}
+	if s.nodes.hasMajority(cluster) && s.resolver.resolve(ctx, unknown, call, timeouts.Resolve) {
+		return nil
+	}
+	return unknown
+}
+
+// copyAnswer writes the outcome of a request, and the node that got it, into the entry of a call.
+func copyAnswer(call *record.Call, answer *session.Result) {
+	call.Reply = answer.Reply
+	call.Errored = answer.Errored
+	call.Asked = answer.Asked
+}
+
+// noteWhetherClustersWork tells the wait limits what one request has shown about its clusters. A cluster that executes
+// a request works, even if none of its nodes says that it leads.
+func (s *sender) noteWhetherClustersWork(call *record.Call) {
+	clusters := s.items.routeOf(&call.Command).clusters
+	if call.Outcome.Succeeded() {
+		s.limits.note(timeouts.RequestExecuted, clusters...)
+	} else if !call.Outcome.Definite() {
+		s.limits.note(timeouts.RequestUnanswered, clusters...)
+	}
+}
+
+// noteWhetherAnswered tells the wait limits whether a command has ended with the answer that the bank owed. A bank owes
+// no answer for a cluster without a majority.
+func (s *sender) noteWhetherAnswered(call *record.Call) {
+	if call.Outcome == outcome.Committed {
+		s.limits.noteEvents(timeouts.Event{Kind: timeouts.CommandCommitted, At: call.End})
+		s.commits.Add(1)
+	}
+
+	if call.Outcome.Definite() || !s.nodes.canExecute(s.items.routeOf(&call.Command)) {
+		s.limits.note(timeouts.CommandAnswered)
+	} else {
+		s.limits.noteEvents(timeouts.Event{Kind: timeouts.CommandUnanswered, At: call.Start})
+	}
+}
+
+// retryRead goes on trying a read that is no command of the set, in a stuck check, after a first try has got no
+// balance. It returns the last answer, which is firstAnswer if no check was made.
+func (s *sender) retryRead(ctx context.Context, item int64, firstAnswer outcome.Reply) outcome.Reply {
+	read := testset.Command{Kind: testset.Read, Item: item, Text: "a read of item " + s.nodes.topology.ItemName(item)}
+	call := &record.Call{Command: read, Kind: readCall, Reply: firstAnswer}
+
+	s.stuck.checkAfterTimeout(ctx, call, func(deadline time.Duration) bool {
+		s.sendOnce(ctx, call, deadline)
+		return !s.rules.canSendAgain(call)
+	})
+	return call.Reply
+}

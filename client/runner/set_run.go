@@ -1,0 +1,138 @@
+package runner
+
+import (
+	"context"
+
+	"google.golang.org/grpc/codes"
+
+	"paxbank/client/internal/judge/speed"
+	"paxbank/client/internal/nodes/turns"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// setRun has the steps of one set, and the parts that carry them out.
+type setRun struct {
+	isFirstSet bool
+
+	record  *recorder
+	display *progressDisplay
+	limits  *waitLimits
+	traits  *bankTraits
+	nodes   *nodeStates
+	proxy   *proxy
+	exits   *exitMonitor
+	roster  *roster
+	tracer  *tracer
+
+	failoverTimer *failoverTimer
+	stuckChecker  *stuckChecker
+	finalChecker  *finalStuckChecker
+	resolver      *resolver
+	idleWaiter    *idleWaiter
+	obstacles     *obstacleFinder
+
+	starter   *starter
+	ordinary  *ordinaryRunner
+	midflight *midflightRunner
+	auditor   *auditor
+	collector *collector
+}
+
+// runSetCommands runs the commands of a set that has just started.
+func (s *setRun) runSetCommands(ctx context.Context) {
+	s.obstacles.checkThatLeadersExist(ctx)
+	s.tracer.startRecording(ctx, s.nodes.ids)
+	s.roster.askContactsFirst()
+	s.runCommands(ctx)
+}
+
+// runCommands runs the commands that the record lists, and records the calls that the nodes turn out not to implement.
+func (s *setRun) runCommands(ctx context.Context) {
+	if s.record.set.Set.Midflight() {
+		s.midflight.runCommands(ctx)
+	} else {
+		s.ordinary.runCommands(ctx)
+	}
+	s.obstacles.recordUnimplementedCalls()
+}
+
+// waitUntilIdleAndAudit lets the bank finish its work after the last command, and then reads the items of the set back.
+func (s *setRun) waitUntilIdleAndAudit(ctx context.Context) {
+	interrupted := ctx.Err() != nil
+	foundWhatItLooksFor := s.limits.settings.Hasty && s.limits.history().MidflightSetIsStuck()
+	if interrupted || s.obstacles.skipsRestOfSet() || foundWhatItLooksFor {
+		return
+	}
+
+	s.display.show("waiting until the nodes are idle")
+	s.finishOpenWork(ctx)
+	s.tracer.stopRecording(ctx, s.nodes.ids)
+	s.auditor.readBalancesBack(ctx)
+
+	// A node that gave no status in time is either stuck, or slow. A slow node gets the same time as the others.
+	s.record.addProblems(s.finalChecker.checkUnresponsiveNode(ctx))
+	if s.idleWaiter.retryUnresponsiveNodes(ctx) {
+		s.record.addProblems(s.idleWaiter.waitUntilIdle(ctx, atEndOfSet))
+	}
+}
+
+// finishOpenWork learns the outcomes that are still unknown, and waits until the nodes are idle.
+func (s *setRun) finishOpenWork(ctx context.Context) {
+	waitsWereShort := s.limits.current().NotExpectedToRecover()
+
+	s.resolver.resolveAll(ctx)
+	s.record.addProblems(s.idleWaiter.waitUntilIdle(ctx, atEndOfSet))
+
+	// If the bank has recovered against expectation, it gets its full time after all.
+	if waitsWereShort && !s.limits.current().NotExpectedToRecover() {
+		s.finishOpenWork(ctx)
+	}
+
+	s.record.addProblems(s.finalChecker.checkUnknownOutcome(ctx))
+}
+
+// collectResults completes the record: failovers, what the proxy has seen, the state of every node, and the trace. It
+// also works after an interrupt, so that the results so far are kept. started says that the set got past its start.
+func (s *setRun) collectResults(ctx context.Context, started bool) {
+	set := s.record.set
+	if ctx.Err() != nil {
+		s.record.addProblem(record.Problem{Kind: record.Stopped, Text: "interrupted"})
+	}
+	s.failoverTimer.stopAndRecord()
+
+	// Collecting takes processor time, so it waits while the commands of a set on other nodes are being timed.
+	endTurn := turns.Work(ctx)
+	defer endTurn()
+
+	s.proxy.recordObservations(set, s.isFirstSet)
+	s.exits.recordCrashes()
+	set.IdleReported = s.traits.reportsIdleness
+	s.record.recordLiveNodes()
+
+	collectCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), collectTimeout)
+	defer cancel()
+
+	s.display.show("collecting the state of the nodes")
+	s.collector.collectNodeStates(collectCtx)
+	if started && ctx.Err() == nil {
+		s.obstacles.checkRequiredCalls(ctx)
+	}
+	s.collector.recordFaultyAnswers()
+
+	set.Busy = speed.Busy(set.OwnCalls())
+	set.Ended = s.record.clock.now()
+	s.tracer.storeTrace(collectCtx)
+}
+
+// recordFailedStart records why the set could not start, and returns the error for the caller of RunSet.
+func (s *setRun) recordFailedStart(startErr error) *NodesError {
+	err := &NodesError{s.exits.withCrashedNode(startErr)}
+
+	problem := record.Problem{Kind: record.Stopped, Text: err.Error()}
+	if failedWith(startErr, codes.Unimplemented) {
+		problem.Reason = outcome.NotImplemented
+	}
+	s.record.addProblem(problem)
+	return err
+}

@@ -1,0 +1,146 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// unsentResolveTimeout limits the call of Resolve that tests whether the bank offers that call at all.
+const unsentResolveTimeout = 2 * time.Second
+
+// finalStuckChecker tells a stuck bank from a slow one after the last command of a set. It gives a further 45 s to a
+// node that gives no status, and to a transfer whose outcome the bank does not tell. Each check returns a problem if the
+// bank is stuck.
+type finalStuckChecker struct {
+	traits   *bankTraits
+	nodes    *nodeStates
+	control  *nodeControl
+	record   *recorder
+	limits   *waitLimits
+	exits    *exitMonitor
+	checker  *stuckChecker
+	unknown  *unknownCalls
+	resolver *resolver
+}
+
+// checkUnresponsiveNode checks a node whose process runs but does not even answer Status, as in a deadlock.
+//
+// The answers of the other clusters show that the machine is not overloaded. They say nothing about another machine, so
+// only nodes that paxbank has started are checked.
+func (c *finalStuckChecker) checkUnresponsiveNode(ctx context.Context) []record.Problem {
+	hasUnexplainedProblem := c.record.hasProblems() && !c.record.saysBankIsStuck()
+	mayCheck := c.traits.startedByPaxbank && c.checker.checksTimeouts() && c.checker.progressIsRequired()
+	if !hasUnexplainedProblem || !mayCheck {
+		return nil
+	}
+
+	running := c.nodes.where(c.shouldAnswer)
+	position := slices.Index(c.control.statuses(ctx, running), nil)
+	if position < 0 {
+		return nil
+	}
+	id := running[position]
+
+	answeringClusters := c.nodes.clustersWhere(func(cluster int) bool {
+		return !slices.Contains(c.control.statuses(ctx, c.nodes.liveIn(cluster)), nil)
+	})
+	result := c.checker.check(ctx, answeringClusters, statusOfNode+id, func(deadline time.Duration) bool {
+		ctx, cancel := context.WithTimeout(ctx, deadline)
+		defer cancel()
+
+		_, err := c.control.connections.Control(id).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true))
+		return !failedWith(err, codes.DeadlineExceeded)
+	})
+
+	c.exits.recordCrashes()
+	if result.Answer != progress.Stuck || c.nodes.exited[id] {
+		return nil
+	}
+	return []record.Problem{{
+		Kind:    record.NoAnswer,
+		Reason:  outcome.NoStatus,
+		Nodes:   []string{id},
+		Watched: record.Duration(result.PromptTime),
+		Logged:  c.checker.quoteFirstError([]string{id}),
+		Text: fmt.Sprintf("the process of %s was running, but gave no status in a further %.0f s",
+			id, result.Limits.Stall.Seconds()),
+	}}
+}
+
+// shouldAnswer reports whether a node's process runs, and the node either is live or did not react to a fault command.
+func (c *finalStuckChecker) shouldAnswer(id string) bool {
+	missedFaultCommand := slices.ContainsFunc(c.record.set.Problems, func(problem record.Problem) bool {
+		return problem.Kind == record.NotExecuted && slices.Contains(problem.Nodes, id)
+	})
+	isExpected := c.nodes.live[id] || missedFaultCommand
+	return isExpected && !c.nodes.exited[id]
+}
+
+// checkUnknownOutcome checks the first transfer of a mid-flight set whose outcome is still unknown, although the bank
+// is idle and nothing is in its way.
+//
+// A bank need not offer Resolve. So this is a lack of progress only if the bank does resolve another request.
+func (c *finalStuckChecker) checkUnknownOutcome(ctx context.Context) []record.Problem {
+	isOfThisSet := func(unknown unknownCall) bool { return unknown.callIndex != notInRecord }
+	position := slices.IndexFunc(c.unknown.calls, isOfThisSet)
+	if position < 0 || !c.mustTellAllOutcomes() {
+		return nil
+	}
+
+	unknown := c.unknown.calls[position]
+	call := &c.record.set.Calls[unknown.callIndex]
+	if !resolvesUnsentRequest(ctx, &unknown) {
+		return nil
+	}
+
+	resolved := false
+	clusters := []int{unknown.cluster}
+	waitingFor := fmt.Sprintf("the outcome of line %d %s", call.Command.Line, call.Command.Text)
+	result := c.checker.check(ctx, clusters, waitingFor, func(deadline time.Duration) bool {
+		began := time.Now()
+		resolved = c.resolver.resolve(ctx, &unknown, call, deadline)
+
+		// A quick "unknown" is an answer too: the bank may have forgotten the client.
+		answeredQuickly := time.Since(began) < deadline/2
+		return resolved || answeredQuickly
+	})
+
+	if resolved {
+		c.unknown.calls = slices.Delete(c.unknown.calls, position, position+1)
+	}
+	if result.Answer != progress.Stuck {
+		return nil
+	}
+
+	problem := record.Problem{Kind: record.NoAnswer}
+	return []record.Problem{c.checker.confirmStuck(problem, result, clusters, "Resolve did not tell "+waitingFor)}
+}
+
+// mustTellAllOutcomes reports whether the set is a mid-flight set after which the bank has no excuse for an unknown
+// outcome, and a stuck check may be made. An adapter is excused, because it cannot ask its node for an outcome.
+func (c *finalStuckChecker) mustTellAllOutcomes() bool {
+	nothingInTheWay := c.limits.history().NodesBecameIdle() && c.nodes.allHaveMajority() && c.nodes.cuts.None()
+	mayCheck := c.checker.checksTimeouts() && c.checker.isUseful()
+	isDirectMidflightSet := c.limits.settings.Midflight && !c.traits.behindAdapter.Load()
+	return isDirectMidflightSet && nothingInTheWay && mayCheck
+}
+
+// resolvesUnsentRequest tests whether the bank implements Resolve. It asks for the outcome of a transfer that resembles
+// the given one but was never sent. The right answer is "aborted".
+func resolvesUnsentRequest(ctx context.Context, like *unknownCall) bool {
+	command := &like.original.Command
+	unsent := like.client.NewTransfer(command.From, command.To, command.Amount)
+	defer unsent.Close()
+
+	return like.client.Resolve(ctx, unsent.Request, unsentResolveTimeout).Outcome == outcome.Aborted
+}

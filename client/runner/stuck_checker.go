@@ -1,0 +1,182 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/nodes/waiting"
+	"paxbank/client/record"
+	"paxbank/client/session"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// stuckChecker confirms that a bank is stuck.
+//
+// A timeout alone proves nothing, because a right bank may be slow, or may get no processor time. So before a lack of
+// progress can fail a set, the runner makes a stuck check. It tries again and again for 45 s, and polls the status of
+// the nodes meanwhile. The bank is stuck if no try succeeds although the nodes answer the polls at once.
+type stuckChecker struct {
+	clock   runClock
+	traits  *bankTraits
+	nodes   *nodeStates
+	control *nodeControl
+	session *session.Session
+	record  *recorder
+	limits  *waitLimits
+	display *progressDisplay
+	// commits counts the commands that the bank has committed in this set. Any new commit is progress.
+	commits *atomic.Int64
+
+	// loggedError quotes an error that a node has printed during the set. It is nil if paxbank cannot read that output.
+	loggedError func(id string) string
+	// midflightFaultsBegun says that the set has come to its first mid-flight command.
+	midflightFaultsBegun bool
+}
+
+// stuckAttempt is one try of a stuck check. It may take up to the deadline, and reports whether the bank did its job.
+type stuckAttempt func(deadline time.Duration) (succeeded bool)
+
+// checksTimeouts reports whether a command that times out is followed by a stuck check. A user who has shortened the
+// deadline wants a quick run, and accepts that such a set has no verdict.
+func (c *stuckChecker) checksTimeouts() bool {
+	settings := c.limits.settings
+	return settings.Deadline >= DefaultDeadline || settings.StuckAfter > 0
+}
+
+// isUseful reports whether a stuck check could find a bug that the record does not show yet.
+func (c *stuckChecker) isUseful() bool {
+	submit := c.control.connections.Support("Submit", c.nodes.ids)
+	read := c.control.connections.Support("Read", c.nodes.ids)
+	callsAreImplemented := submit.Unimplemented == nil && read.Unimplemented == nil
+
+	return callsAreImplemented && c.progressIsRequired() && !c.limits.history().HasFailedStuckCheck()
+}
+
+// progressIsRequired reports whether a lack of progress would be a new bug of the bank. It is not, if the course asks
+// only for safety during mid-flight faults, or if another bug explains it.
+func (c *stuckChecker) progressIsRequired() bool {
+	onlySafetyCounts := c.record.set.Set.SafetyOnly && c.midflightFaultsBegun
+	return !onlySafetyCounts && !c.bankHasOtherBug()
+}
+
+// bankHasOtherBug reports whether the bank has shown a bug that no slow machine explains: a crash, an answer that
+// breaks the protocol, or a wrong result in another set.
+func (c *stuckChecker) bankHasOtherBug() bool {
+	return c.record.hasCrashes() || c.control.connections.HasViolations() || c.limits.current().MayShortenWaits()
+}
+
+// check repeats an attempt until it succeeds, or until the given clusters have made no progress for 45 s. waitingFor
+// completes the words "waiting for" in messages.
+//
+// The Answer of the result is progress.Done if an attempt succeeded, progress.Stuck if the bank is stuck, and
+// progress.CannotTell if the nodes were too slow to answer the polls.
+func (c *stuckChecker) check(ctx context.Context, clusters []int, waitingFor string, attempt stuckAttempt) waiting.Result {
+	c.display.runningStuckChecks.Add(1)
+	defer c.display.runningStuckChecks.Add(-1)
+
+	limits := c.checkLimits()
+	poll := c.newPoll(clusters, waitingFor, limits)
+
+	var result waiting.Result
+	whilePolling, endPolling := context.WithCancel(ctx)
+	stopPolling := inBackground(ctx, func(ctx context.Context) {
+		defer endPolling()
+		result = waiting.Until(ctx, limits, poll)
+	})
+
+	// A slow bank gets a long deadline for each try: 15 s in a check of 45 s.
+	deadline := max(c.limits.settings.Deadline, limits.Stall/3)
+	succeeded := attempt(deadline)
+	for !succeeded && whilePolling.Err() == nil {
+		waiting.Pause(whilePolling, waiting.WatchEvery)
+		succeeded = attempt(deadline)
+	}
+	stopPolling()
+
+	switch {
+	case succeeded:
+		result.Answer = progress.Done
+	case result.Answer == progress.Stuck:
+		c.limits.note(timeouts.CheckFoundStuck)
+	default:
+		c.limits.note(timeouts.CheckInconclusive)
+	}
+	return result
+}
+
+// checkLimits returns the limits of a stuck check that begins now.
+func (c *stuckChecker) checkLimits() progress.Limits {
+	current := c.limits.current()
+	limits := current.ExtendedByProgress(current.StuckCheck())
+	limits.Backlog = c.session.Backlog()
+
+	// Requests from before the reset may still be in the nodes' queues. The nodes refuse them without writing a log
+	// entry, so a bank that is working them off looks the same as a stuck one. The check must not call it stuck then.
+	behindOldRequests := c.traits.mayHaveBacklog && !current.Settings.KeepState
+	limits.Watch = !behindOldRequests
+	return limits
+}
+
+// newPoll returns the poll of a stuck check. It never reports success: it only lets the wait see whether the bank makes
+// progress, and how fast the nodes answer.
+func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progress.Limits) waiting.Poll {
+	ids := c.nodes.nodesWithMajority(clusters...)
+	began := c.clock.now()
+	commitsBefore := c.commits.Load()
+
+	return func(ctx context.Context) (done bool, missing string) {
+		statuses := c.control.statuses(ctx, ids)
+		waiting.Executed(ctx, c.commits.Load()-commitsBefore)
+
+		c.display.countdown.noteLeaderless(c.namesWithoutLeader(clusters, statuses))
+		c.display.showWait(waitingFor, began, limits)
+		return false, waitingFor
+	}
+}
+
+// namesWithoutLeader returns the names of the clusters for which none of the statuses comes from a ready leader.
+func (c *stuckChecker) namesWithoutLeader(clusters []int, statuses []*pb.StatusReply) []string {
+	hasLeader := map[int]bool{}
+	for _, leader := range filter(statuses, isReadyLeader) {
+		hasLeader[c.nodes.clusterOf[leader.GetNodeId()]] = true
+	}
+
+	withoutLeader := filter(clusters, func(cluster int) bool { return !hasLeader[cluster] })
+	return c.nodes.clusterIDs(withoutLeader...)
+}
+
+// confirmStuck completes the problem for a check that has found some clusters stuck, and returns it. failure says what
+// they did not do, as in "they did not execute line 3". A mid-flight set sends no further requests after this.
+func (c *stuckChecker) confirmStuck(problem record.Problem, check waiting.Result, clusters []int, failure string) record.Problem {
+	if c.limits.settings.Midflight {
+		c.limits.note(timeouts.MidflightSetStuck)
+	}
+
+	ids := c.nodes.nodesWithMajority(clusters...)
+	problem.Clusters = c.nodes.clusterIDs(clusters...)
+	problem.Watched = record.Duration(check.PromptTime)
+	problem.Logged = c.quoteFirstError(slices.Concat(problem.Nodes, ids))
+	problem.Text = fmt.Sprintf("%s of %s were live and connected, and answered Status at once, but %s in a further %.0f s",
+		strings.Join(ids, " "), strings.Join(problem.Clusters, " and "), failure, check.Limits.Stall.Seconds())
+	return problem
+}
+
+// quoteFirstError quotes the first of some nodes that has printed an error during the set. It returns "" if none has.
+func (c *stuckChecker) quoteFirstError(ids []string) string {
+	if c.loggedError == nil {
+		return ""
+	}
+
+	for _, id := range ids {
+		if message := c.loggedError(id); message != "" {
+			return fmt.Sprintf(`%s printed "%s"`, id, message)
+		}
+	}
+	return ""
+}

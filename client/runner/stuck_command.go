@@ -1,0 +1,140 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"golang.org/x/sync/semaphore"
+
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+)
+
+// commandStuckChecker makes the stuck check for a command that the bank has not executed: it goes on trying the command
+// for 45 s, and records a problem if the bank is stuck. The commands of a batch call it concurrently.
+type commandStuckChecker struct {
+	nodes      *nodeStates
+	items      *itemLocations
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	checker    *stuckChecker
+	rules      *retryRules
+	unfinished *unfinishedTransfers
+
+	// oneAtATime is held during a check.
+	oneAtATime *semaphore.Weighted
+}
+
+// checkAfterTimeout goes on trying a command that has used up its deadline. retry sends the command again, and reports
+// whether the bank has reacted in time.
+//
+// A timeout alone fails no set. So if another command is being checked already, this one needs no check.
+func (c *commandStuckChecker) checkAfterTimeout(ctx context.Context, call *record.Call, retry stuckAttempt) {
+	route := c.items.routeOf(&call.Command)
+	allNodesAnswer := len(c.limits.history().UnresponsiveNodes()) == 0
+	owesProgress := allNodesAnswer && c.nodes.mustExecute(route)
+	if !c.checker.checksTimeouts() || !c.checker.isUseful() || !owesProgress {
+		return
+	}
+
+	hadLeaders := c.control.allHaveLeaders(ctx, route.clusters)
+	if hadLeaders && c.unfinished.mayBlock(ctx, call) {
+		return // a right bank may have to let the command wait for a lock
+	}
+
+	if !c.oneAtATime.TryAcquire(1) {
+		return
+	}
+	defer c.oneAtATime.Release(1)
+
+	attempt := func(deadline time.Duration) bool {
+		hadLeadersBefore := c.control.allHaveLeaders(ctx, route.clusters)
+		if !retry(deadline) {
+			return false
+		}
+
+		// An executed command shows that the bank works, even if the bank never names a leader.
+		if wasExecuted(call) {
+			return true
+		}
+
+		// A refusal shows that too, but only if it came from a settled leader or was the right answer.
+		keptLeaders := hadLeadersBefore && c.control.allHaveLeaders(ctx, route.clusters)
+		refusedOnPurpose := keptLeaders && !c.rules.wasRefusedTooEarly(ctx, call)
+		return refusedOnPurpose || c.rules.mustBeRefused(ctx, &call.Command)
+	}
+
+	lockIsRuledOut := hadLeaders // mayBlock was asked above only in that case
+	c.check(ctx, call, lockIsRuledOut, attempt)
+}
+
+// checkAfterRefusal goes on trying a command that the bank has refused, until the bank executes it. retry sends the
+// command again, and reports whether the bank has reacted in time.
+//
+// Every refusal that remains would fail the set. So this command waits for any other check, and then gets its own.
+func (c *commandStuckChecker) checkAfterRefusal(ctx context.Context, call *record.Call, retry stuckAttempt) {
+	if c.oneAtATime.Acquire(ctx, 1) != nil {
+		return // the run was interrupted
+	}
+	defer c.oneAtATime.Release(1)
+
+	owesProgress := func() bool { return c.nodes.mustExecute(c.items.routeOf(&call.Command)) }
+	if c.checker.isUseful() && owesProgress() && !c.unfinished.mayBlock(ctx, call) {
+		const lockIsRuledOut = false // another cluster may lose its leader during the check
+		c.check(ctx, call, lockIsRuledOut, func(deadline time.Duration) bool {
+			return retry(deadline) && !c.rules.isStillOwed(ctx, call)
+		})
+	}
+
+	// On a busy machine, or under a partial cut, nothing tells a slow election from a wrong one. The refusal then does
+	// not count against the bank.
+	cannotTell := c.limits.history().StuckCheckWasInconclusive() || !owesProgress()
+	call.Disturbed = cannotTell && c.rules.canSendAgain(call)
+}
+
+// check makes the stuck check on the clusters of a command, and records a problem if they are stuck. lockIsRuledOut
+// says that the command is known not to wait for a lock that the bank may rightly keep.
+func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lockIsRuledOut bool, attempt stuckAttempt) {
+	clusters := c.items.routeOf(&call.Command).clusters
+	command := call.Command.Text
+	if call.Command.Line > 0 {
+		command = fmt.Sprintf("line %d %s", call.Command.Line, command)
+	}
+
+	tries := 0
+	result := c.checker.check(ctx, clusters, command, func(deadline time.Duration) bool {
+		tries++
+		if tries > 1 && c.control.allHaveLeaders(ctx, clusters) {
+			// A leader that needs 20 s for one answer would miss every deadline of 15 s. So it gets the whole 45 s.
+			deadline = max(deadline, c.limits.current().StuckCheck())
+		}
+		return attempt(deadline)
+	})
+	if result.Answer != progress.Stuck {
+		return
+	}
+
+	// The time without an answer begins anew, so that later commands are still sent. A fault command may free the bank.
+	c.limits.noteEvents(
+		timeouts.Event{Kind: timeouts.CommandAnswered},
+		timeouts.Event{Kind: timeouts.CommandUnanswered, At: c.record.clock.now()},
+	)
+
+	failure := "did not execute " + command
+	if call.Outcome == outcome.Unknown {
+		failure = "gave no result for " + command // they may have executed it
+	}
+
+	if cluster, lacksLeader := c.control.firstWithoutLeader(ctx, clusters); lacksLeader {
+		problem := record.Problem{Kind: record.NoLeader}
+		failure = "they ended without a ready leader, and " + failure
+		c.record.addProblem(c.checker.confirmStuck(problem, result, []int{cluster}, failure))
+	} else if lockIsRuledOut || !c.unfinished.mayBlock(ctx, call) {
+		problem := record.Problem{Kind: record.NoAnswer}
+		c.record.addProblem(c.checker.confirmStuck(problem, result, clusters, "they "+failure))
+	}
+}

@@ -1,0 +1,147 @@
+package runner
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+// replicaStuckChecker tells a stuck bank from a slow one after a wait for idle nodes has timed out. It gives the bank a
+// further 45 s for the two things that would fail the set: a follower that does not catch up, and a two-phase commit
+// that does not end.
+type replicaStuckChecker struct {
+	traits     *bankTraits
+	nodes      *nodeStates
+	items      *itemLocations
+	control    *nodeControl
+	set        *record.Set
+	limits     *waitLimits
+	checker    *stuckChecker
+	probe      *probeReader
+	unfinished *unfinishedTransfers
+}
+
+// nothingToCheck is the answer for a cluster in which no stuck check was needed.
+const nothingToCheck = progress.Waiting
+
+// checkAllClusters checks the followers and the two-phase commits of every cluster that has to make progress, until one
+// check fails. It checks nothing if the last wait for idle nodes has succeeded.
+//
+// wasOnlySlow says that there was something to check, and the bank got it all done in the end.
+func (c *replicaStuckChecker) checkAllClusters(ctx context.Context) (wasOnlySlow bool, problems []record.Problem) {
+	type clusterCheck func(ctx context.Context, cluster int) (progress.Answer, []record.Problem)
+	answered := map[progress.Answer]bool{}
+
+	for _, check := range []clusterCheck{c.checkFollowers, c.checkTwoPhaseCommits} {
+		for cluster := range c.nodes.topology.Clusters {
+			owesProgress := c.checker.progressIsRequired() && !c.nodes.isPartlyCut(cluster)
+			if owesProgress && c.limits.history().IdleTimeoutNeedsCheck() {
+				answer, found := check(ctx, cluster)
+				answered[answer] = true
+				problems = append(problems, found...)
+			}
+		}
+	}
+
+	someCheckFailed := answered[progress.Stuck] || answered[progress.CannotTell]
+	return answered[progress.Done] && !someCheckFailed, problems
+}
+
+// checkFollowers makes a stuck check if followers of a cluster lack balances that their leader has.
+func (c *replicaStuckChecker) checkFollowers(ctx context.Context, cluster int) (progress.Answer, []record.Problem) {
+	lagging, leaderIndex := c.laggingFollowers(ctx, cluster)
+	if lagging == nil {
+		return nothingToCheck, nil
+	}
+
+	isBehind := func(status *pb.StatusReply) bool { return status.GetAppliedIndex() < leaderIndex }
+	waitingFor := strings.Join(lagging, " ") + " to catch up"
+	result := c.checker.check(ctx, []int{cluster}, waitingFor, func(time.Duration) bool {
+		// In textbook Multi-Paxos, a follower learns of a commit only with the next entry. A read may bring one.
+		c.probe.readIn(ctx, cluster)
+		return !slices.ContainsFunc(c.control.statuses(ctx, lagging), isBehind)
+	})
+
+	var problems []record.Problem
+	switch result.Answer {
+	case progress.CannotTell:
+		problem := record.Problem{Kind: record.NotCaughtUp, Nodes: lagging, Disturbed: true, Text: result.Timeout()}
+		problems = append(problems, problem)
+
+	case progress.Stuck:
+		stillLagging, _ := c.laggingFollowers(ctx, cluster)
+		if stillLagging != nil {
+			problem := record.Problem{Kind: record.NotCaughtUp, Nodes: stillLagging}
+			failure := strings.Join(stillLagging, " ") + " did not catch up with the leader"
+			problems = append(problems, c.checker.confirmStuck(problem, result, []int{cluster}, failure))
+		}
+	}
+	return result.Answer, problems
+}
+
+// laggingFollowers returns the followers of a cluster that have applied fewer entries than their leader, and show other
+// balances for the items of the set. It also returns the last index that the leader has applied.
+//
+// A follower that lacks only entries without an effect on these balances does no harm, and is not among them.
+func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int) (ids []string, leaderIndex uint64) {
+	members := c.nodes.nodesWithMajority(cluster)
+	statuses := c.control.statuses(ctx, members)
+	leader := slices.IndexFunc(statuses, isReadyLeader)
+	if leader < 0 {
+		return nil, 0
+	}
+
+	leaderIndex = statuses[leader].GetAppliedIndex()
+	items := sampleItems(c.items.namedIn(c.set)[cluster], maxAuditItems)
+
+	for i, id := range members {
+		lacksEntries := statuses[i] != nil && statuses[i].GetAppliedIndex() < leaderIndex
+		mayWaitForNextTransfer := c.traits.lenientRules && c.nodes.returned.contains(id)
+		if !lacksEntries || mayWaitForNextTransfer {
+			continue
+		}
+
+		ofFollower := c.control.storedBalances(ctx, id, items)
+		ofLeader := c.control.storedBalances(ctx, members[leader], items)
+		bothAnswered := len(ofFollower) > 0 && len(ofLeader) > 0
+		if bothAnswered && !maps.Equal(ofFollower, ofLeader) {
+			ids = append(ids, id)
+		}
+	}
+	return ids, leaderIndex
+}
+
+// checkTwoPhaseCommits makes a stuck check if a cluster keeps locks or undo records of transfers that it could finish.
+func (c *replicaStuckChecker) checkTwoPhaseCommits(ctx context.Context, cluster int) (progress.Answer, []record.Problem) {
+	allowance := c.unfinished.allowance()
+	ids := c.nodes.nodesWithMajority(cluster)
+	keepsTooMuch := func(status *pb.StatusReply) bool {
+		return allowance.isExceededBy(cluster, status) && !c.nodes.returned[status.GetNodeId()].excused
+	}
+
+	if c.limits.settings.Hasty || !slices.ContainsFunc(c.control.statuses(ctx, ids), keepsTooMuch) {
+		return nothingToCheck, nil
+	}
+
+	// The other clusters take part in these transfers, so their progress counts too.
+	waitingFor := c.nodes.clusterID(cluster) + " to finish two-phase commit"
+	result := c.checker.check(ctx, c.nodes.clustersWithMajority(), waitingFor, func(time.Duration) bool {
+		statuses := c.control.statuses(ctx, ids)
+		allAnswered := !slices.Contains(statuses, nil)
+		return allAnswered && !slices.ContainsFunc(statuses, keepsTooMuch)
+	})
+	if result.Answer != progress.Stuck {
+		return result.Answer, nil
+	}
+
+	problem := record.Problem{Kind: record.NotIdle, Reason: outcome.OpenTransactions}
+	problem = c.checker.confirmStuck(problem, result, []int{cluster}, "they did not finish two-phase commit")
+	return progress.Stuck, []record.Problem{problem}
+}

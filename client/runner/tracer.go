@@ -1,0 +1,228 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"maps"
+	"slices"
+	"time"
+
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
+	"paxbank/client/outcome"
+	"paxbank/client/record"
+	"paxbank/client/schema"
+	"paxbank/client/session"
+	"paxbank/internal/trace"
+	"paxbank/internal/tracepb"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+const (
+	// maxTraceEvents is the most events that are kept of one node at a time. The reference server records as many.
+	maxTraceEvents = 1 << 16
+	// traceTimeout limits the call Trace.
+	traceTimeout = 10 * time.Second
+	// schemaTimeout limits asking a node for the names of the fields in its messages.
+	schemaTimeout = time.Second
+)
+
+// tracer makes the trace of a set: the timeline of messages and events that the HTML report draws.
+//
+// Nodes that implement the optional call Trace record their own events. For other nodes, the trace has the messages that
+// the proxy has seen. A trace never changes a verdict, so errors here only make the report show less.
+type tracer struct {
+	// maxCommands is the most commands that a set may have to get a trace.
+	maxCommands int
+	schema      *schema.Schema
+
+	traits      *bankTraits
+	nodes       *nodeStates
+	proxy       *proxy
+	connections *session.Nodes
+	record      *recorder
+
+	// recordings has the events that the nodes have handed over so far. A node that was restarted has several.
+	recordings []trace.Recording
+}
+
+// setGetsTrace reports whether the set is short enough to get a trace.
+func (t *tracer) setGetsTrace() bool { return len(t.record.set.Set.Commands) <= t.maxCommands }
+
+// startRecording asks some nodes to record their events from now on.
+func (t *tracer) startRecording(ctx context.Context, ids []string) {
+	t.callTrace(ctx, ids, &pb.TraceRequest{Record: true})
+}
+
+// stopRecording asks some nodes to stop recording, and keeps the events that they have recorded.
+func (t *tracer) stopRecording(ctx context.Context, ids []string) {
+	t.recordings = append(t.recordings, t.callTrace(ctx, ids, &pb.TraceRequest{Record: false})...)
+}
+
+// callTrace sends a request to those of some nodes that can answer it, and returns the events that they hand over.
+func (t *tracer) callTrace(ctx context.Context, ids []string, request *pb.TraceRequest) (recordings []trace.Recording) {
+	if !t.setGetsTrace() {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, traceTimeout)
+	defer cancel()
+
+	asked := filter(ids, func(id string) bool { return !t.traits.lacksTrace[id] && !t.nodes.exited[id] && !t.nodes.frozen[id] })
+	answers := make([]trace.Recording, len(asked))
+	errs := make([]error, len(asked))
+	inParallel(len(asked), len(asked), func(i int) {
+		answers[i], errs[i] = t.fetchEvents(ctx, asked[i], request)
+	})
+
+	for i, id := range asked {
+		// A node that lacks the call is never asked again. After any other error, the next set tries again.
+		t.traits.lacksTrace[id] = status.Code(errs[i]) == codes.Unimplemented
+		if errs[i] == nil {
+			recordings = append(recordings, answers[i])
+		}
+	}
+	return recordings
+}
+
+// fetchEvents calls Trace on one node, and returns the events that the node has recorded since the last call.
+func (t *tracer) fetchEvents(ctx context.Context, id string, request *pb.TraceRequest) (trace.Recording, error) {
+	recording := trace.Recording{Node: id}
+	askedAt := t.microsSinceSetBegan()
+
+	stream, err := t.connections.Inspect(id).Trace(ctx, request)
+	if err != nil {
+		return recording, err
+	}
+
+	for isFirstReply := true; ; isFirstReply = false {
+		reply, err := stream.Recv()
+		if errors.Is(err, io.EOF) {
+			return recording, nil
+		}
+		if err != nil {
+			return recording, err
+		}
+
+		if isFirstReply {
+			recording.Until = t.microsSinceSetBegan()
+			recording.Offset = t.clockOffset(reply.GetNowUs(), askedAt, recording.Until)
+			recording.Dropped = reply.GetDropped()
+		}
+
+		events := reply.GetEvents()
+		kept := min(len(events), maxTraceEvents-len(recording.Events))
+		recording.Dropped += uint64(len(events) - kept)
+		for _, event := range events[:kept] {
+			recording.Events = append(recording.Events, tracepb.FromProto(event, clipWord))
+		}
+	}
+}
+
+// microsSinceSetBegan returns the present time on the clock of the trace, which counts microseconds from the set's start.
+func (t *tracer) microsSinceSetBegan() int64 {
+	return (t.record.clock.now() - t.record.set.Started).Microseconds()
+}
+
+// clockOffset returns what must be added to a node's clock to get the time of the trace. The node read nodeClock at some
+// time between askedAt and answeredAt, which are times of the trace. All values are microseconds.
+func (t *tracer) clockOffset(nodeClock, askedAt, answeredAt int64) int64 {
+	// If the node uses this machine's system time, the offset is known exactly.
+	exactOffset := -t.record.clock.started.Add(t.record.set.Started).UnixMicro()
+	readAt := nodeClock + exactOffset
+	if askedAt <= readAt && readAt <= answeredAt {
+		return exactOffset
+	}
+
+	// Otherwise assume that the node read its clock halfway between the question and the answer.
+	return (askedAt+answeredAt)/2 - nodeClock
+}
+
+// storeTrace puts the trace of the set together, and stores it in the record in compressed form.
+func (t *tracer) storeTrace(ctx context.Context) {
+	if !t.setGetsTrace() {
+		return
+	}
+
+	set := t.record.set
+	setTrace := record.TraceOf(t.record.clock.started, set)
+
+	if len(t.recordings) > 0 {
+		slices.SortStableFunc(t.recordings, func(a, b trace.Recording) int {
+			return cmp.Compare(slices.Index(t.nodes.ids, a.Node), slices.Index(t.nodes.ids, b.Node))
+		})
+		trace.Join(setTrace, t.recordings)
+	} else if t.proxy.inUse {
+		t.addProxyMessages(ctx, setTrace)
+	}
+	addCrashes(setTrace, set.Crashed)
+
+	packed, err := trace.Pack(setTrace)
+	if err != nil {
+		t.record.note(0, "the trace cannot be stored: %v", err)
+		return
+	}
+	set.Trace = packed
+}
+
+// addProxyMessages adds the messages that have passed the proxy to a trace. It asks one live node for the names of their
+// fields, so that the report can show their content.
+func (t *tracer) addProxyMessages(ctx context.Context, setTrace *trace.Trace) {
+	messages := t.proxy.recording.Sent
+
+	var methods []string
+	for i := range messages {
+		if !slices.Contains(methods, messages[i].Method) {
+			methods = append(methods, messages[i].Method)
+		}
+	}
+
+	running := t.nodes.where(func(id string) bool { return t.nodes.live[id] && !t.nodes.exited[id] })
+	if len(running) > 0 {
+		ctx, cancel := context.WithTimeout(ctx, schemaTimeout)
+		defer cancel()
+		t.schema.Ask(ctx, t.connections.Conn(running[0]), methods)
+	}
+
+	setTrace.Linked = true
+	trace.Observe(setTrace, messages, t.proxy.recording.Dropped, func(message *trace.Sent) json.RawMessage {
+		return t.schema.Text(message.Method, message.Answer, message.Body)
+	})
+}
+
+// addCrashes adds an event to a trace for each node that has crashed. crashed maps the nodes to how their processes ended.
+// The time of a crash is not known, so the event stands after the node's last sign of life. A node without one gets none.
+func addCrashes(setTrace *trace.Trace, crashed map[string]string) {
+	for _, id := range slices.Sorted(maps.Keys(crashed)) {
+		last := lastSignOfLife(setTrace, id)
+		if last >= 0 {
+			setTrace.Events = append(setTrace.Events, trace.Event{Time: last, Kind: trace.Live, Node: id, Text: crashed[id]})
+		}
+	}
+	slices.SortStableFunc(setTrace.Events, func(a, b trace.Event) int { return cmp.Compare(a.Time, b.Time) })
+}
+
+// lastSignOfLife returns the last time in a trace at which a node answered a command or did something itself, or -1.
+func lastSignOfLife(setTrace *trace.Trace, id string) int64 {
+	last := int64(-1)
+
+	for i := range setTrace.Commands {
+		command := &setTrace.Commands[i]
+		if command.Node == id && outcome.Outcome(command.Outcome).Definite() {
+			last = max(last, command.End)
+		}
+	}
+
+	for i := range setTrace.Events {
+		event := &setTrace.Events[i]
+		doneByPaxbank := event.Kind == trace.Link || event.Kind == trace.Hold
+		if event.Node == id && !doneByPaxbank {
+			last = max(last, event.Time)
+		}
+	}
+	return last
+}

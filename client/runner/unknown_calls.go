@@ -1,0 +1,87 @@
+package runner
+
+import (
+	"slices"
+	"sync"
+
+	"paxbank/client/record"
+	"paxbank/client/session"
+)
+
+// notInRecord is an index of an unknownCall that points to nothing.
+const notInRecord = -1
+
+// unknownCall is a transfer or a move that got no definite answer. The bank may have executed it, may still execute it,
+// or may never do so.
+type unknownCall struct {
+	// client has sent the request, and only the same client can ask for its outcome.
+	client  *session.Session
+	request session.Request
+	// cluster got the request, and knows its outcome.
+	cluster int
+	// original is a copy of the call, as it was when it timed out.
+	original record.Call
+
+	// callIndex is the position of the call in the Calls of the present set. carriedIndex is its position in Carried,
+	// which has the calls of earlier sets. At least one of the two is notInRecord.
+	callIndex, carriedIndex int
+	// decisionAwaited says that the coordinator has already had a whole stuck check in which to decide the transfer.
+	decisionAwaited bool
+}
+
+// recordIn returns the entry of the call in the record of the present set, or nil if the record has none.
+func (u *unknownCall) recordIn(set *record.Set) *record.Call {
+	if u.callIndex != notInRecord {
+		return &set.Calls[u.callIndex]
+	}
+	if u.carriedIndex != notInRecord {
+		return &set.Carried[u.carriedIndex]
+	}
+	return nil
+}
+
+// unknownCalls lists the calls whose outcome the runner still has to learn. If balances are kept, the list lasts from
+// one set to the next.
+type unknownCalls struct {
+	// mu guards calls during a batch, in which add is the only method that is called.
+	mu    sync.Mutex
+	calls []unknownCall
+}
+
+// add adds a call that has just ended without an outcome. callIndex is its position in the record, or notInRecord.
+func (l *unknownCalls) add(unknown *unknownCall, callIndex int, call *record.Call) {
+	unknown.original = *call
+	unknown.callIndex = callIndex
+	unknown.carriedIndex = notInRecord
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.calls = append(l.calls, *unknown)
+}
+
+// removeIf removes the calls that meet a condition.
+func (l *unknownCalls) removeIf(meets func(unknownCall) bool) {
+	l.calls = slices.DeleteFunc(l.calls, meets)
+}
+
+// carryInto lists the unknown calls of earlier sets in the record of a set that begins with their balances.
+func (l *unknownCalls) carryInto(set *record.Set) {
+	for i := range l.calls {
+		l.calls[i].callIndex = notInRecord
+		l.calls[i].carriedIndex = i
+		set.Carried = append(set.Carried, l.calls[i].original)
+	}
+}
+
+// keepOnlyCarried drops the calls that the record no longer carries with an unknown outcome, because the start of the
+// set has settled them. It updates the positions of the others.
+func (l *unknownCalls) keepOnlyCarried(set *record.Set) {
+	for i := range l.calls {
+		original := &l.calls[i].original
+		l.calls[i].carriedIndex = slices.IndexFunc(set.Carried, func(carried record.Call) bool {
+			isSameRequest := carried.ClientID == original.ClientID && carried.Timestamp == original.Timestamp
+			return isSameRequest && !carried.Outcome.Definite()
+		})
+	}
+	l.removeIf(func(unknown unknownCall) bool { return unknown.carriedIndex == notInRecord })
+}

@@ -1,0 +1,66 @@
+package runner
+
+import (
+	"sync"
+	"time"
+
+	"paxbank/client/internal/nodes/timeouts"
+)
+
+// waitLimits tells how long each wait of a set may last. That depends on how the earlier waits have ended: a bank that
+// may be right gets its full time, and a bank that is known to be wrong is not waited for twice.
+//
+// Package timeouts has the rules. This type gives them the clock and a lock, so its methods may be called concurrently.
+type waitLimits struct {
+	clock runClock
+	// settings has all inputs of the rules that do not change during the set.
+	settings timeouts.Settings
+	// These three say what other sets have shown about the bank; see Options. Each may be nil.
+	staysStuck, knownWrong, foundStuck func() bool
+
+	mu     sync.Mutex
+	events timeouts.History
+}
+
+// note adds an event that concerns some clusters, or none in particular.
+func (l *waitLimits) note(kind timeouts.EventKind, clusters ...int) {
+	l.noteEvents(timeouts.Event{Kind: kind, Clusters: clusters})
+}
+
+// noteEvents adds events in one step, so that no other goroutine sees only some of them.
+func (l *waitLimits) noteEvents(events ...timeouts.Event) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	for _, event := range events {
+		l.events = l.events.After(event)
+	}
+}
+
+// history returns a summary of the events of this set so far.
+func (l *waitLimits) history() timeouts.History {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.events
+}
+
+// current returns the limits that hold at this moment.
+func (l *waitLimits) current() timeouts.Limits {
+	holds := func(condition func() bool) bool { return condition != nil && condition() }
+
+	return timeouts.Limits{
+		Settings: l.settings,
+		History:  l.history(),
+		Now:      l.clock.now(),
+
+		StaysStuck: holds(l.staysStuck),
+		KnownWrong: holds(l.knownWrong),
+		FoundStuck: holds(l.foundStuck),
+	}
+}
+
+// timeout returns the limit of a wait whose usual limit is given. Only a hasty run makes it shorter, and shorter still
+// once the set has a problem.
+func (l *waitLimits) timeout(usual time.Duration, setHasProblems bool) time.Duration {
+	return l.current().Wait(usual, setHasProblems)
+}

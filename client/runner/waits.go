@@ -1,0 +1,85 @@
+package runner
+
+import (
+	"time"
+
+	"paxbank/client/internal/nodes/control"
+)
+
+// This page lists every wait of the runner: for what it waits, how long, and what follows if it ends without success.
+// No wait sleeps for a fixed time. It polls, and ends as soon as its condition holds.
+//
+// A time with + counts only while the bank makes no progress. As long as it does make progress, the wait goes on, for
+// up to 180 s in all. Package timeouts shortens the waits for a bank that is already known to be wrong or stuck.
+//
+//	AT THE START OF A SET            AT MOST         IF IT FAILS
+//	the reset of all nodes           30 s            the run ends
+//	a leader in each cluster         10 s +          a problem; the run ends if no cluster has ever had a leader
+//	  ... in a mid-flight set        20 s + more     the same
+//	  ... after naming stand-ins     3 s + more      the same; only behind an adapter
+//
+//	FOR EACH COMMAND
+//	its answer                       5 s (deadline)  the runner asks for the outcome with Resolve
+//	the answer of Resolve            5 s             the outcome stays unknown until after R or H, or the end of the set
+//	a command that had no effect     3 tries         a stuck check
+//	any answer in a batch            30 s            the rest of the batch is not sent
+//
+//	AROUND A FAULT COMMAND
+//	the coordinators' decisions      a stuck check   the set fails
+//	idle nodes, before it            10 s +          a problem, and a stuck check of lagging nodes and held locks
+//	LF: the leaders to fail          5 s +           a problem; these clusters keep all their nodes
+//	nodes to notice a lost majority  5 s +           a problem; these nodes are not waited for again
+//	new leaders (lenient rules)      10 s +          a problem; the cluster is not waited for again until a node returns
+//	R and H: a node to catch up      5 s +           a problem; the wait for idle nodes follows all the same
+//	PrintReshard: a plan             20 s            no item moves
+//
+//	IN A MID-FLIGHT SET
+//	Wait(held …)                     3 s             the remaining faults are left out (with "within": only this one)
+//	Wait(leader …)                   10 s            the same
+//	Wait(quiet)                      2.5 s           nothing: the set goes on
+//	leaders, to give nodes roles     5 s             a command that names c1.leader finds no node
+//	restarted nodes to know a leader 1.5 s           nothing: the set goes on
+//
+//	AT THE END OF A SET
+//	idle nodes                       10 s +          a problem, and a stuck check of lagging nodes and held locks
+//	each read of the audit           2 s, twice      a stuck check
+//	the state of all nodes           30 s            a problem for each node that has not answered
+//
+//	A STUCK CHECK
+//	the missing progress             45 s +          the set fails; it is unknown if the machine was too busy to tell
+//
+// For example, F(n3) on a right bank takes a few milliseconds. If the bank never becomes idle, F(n3) first waits 10 s,
+// and then 45 s for the stuck check. If the cluster loses its majority, its other nodes get up to 5 s to notice that.
+//
+// The times for leaders, idle nodes, Resolve and the stuck check are in package timeouts. The others follow.
+const (
+	// statusTimeout limits a call that does little work, such as Status or SetLive.
+	statusTimeout = 3 * time.Second
+	// resetTimeout limits a call that replaces the data on a node's disk, and the killing of a node.
+	resetTimeout = control.ResetTimeout
+	// findLeaderTimeout limits the search for a leader that a fault command is to hit.
+	findLeaderTimeout = 5 * time.Second
+	// catchUpTimeout limits the wait for a recovered node to catch up.
+	catchUpTimeout = 5 * time.Second
+	// planTimeout limits all calls of Plan for one PrintReshard.
+	planTimeout = 20 * time.Second
+	// collectTimeout limits collecting the state of all nodes.
+	collectTimeout = 30 * time.Second
+	// quickTryTimeout limits a request whose answer is not important, or not to be expected.
+	quickTryTimeout = 500 * time.Millisecond
+
+	// maxTries is how often a command is sent as a new request before a stuck check begins.
+	maxTries = 3
+	// A batch is given up after minSilenceLimit without any answer, or after deadlinesOfSilence deadlines if that is longer.
+	minSilenceLimit    = 30 * time.Second
+	deadlinesOfSilence = 6
+
+	// heldMessageTimeout limits Wait(held …). It is longer than the usual election timeouts.
+	heldMessageTimeout = 3 * time.Second
+	// rejoinTimeout limits the wait for a restarted node to know its leader. It covers the pause of a gRPC client before it
+	// connects again, and one heartbeat.
+	rejoinTimeout = 1500 * time.Millisecond
+
+	// auditReadTimeout is the shortest deadline of a read of the audit.
+	auditReadTimeout = 2 * time.Second
+)
