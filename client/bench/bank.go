@@ -119,7 +119,7 @@ func connect(t *topology.Topology, access *auth.Access) (*bank, error) {
 	b.control = &control.Bank{
 		Topology:      t,
 		Node:          func(id string) pb.ControlClient { return pb.NewControlClient(b.peer(id).connection()) },
-		Told:          b.told,
+		TopologyFor:   b.told,
 		StatusTimeout: callTimeout,
 	}
 	for c, cl := range t.Clusters {

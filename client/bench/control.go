@@ -53,7 +53,7 @@ func (b *bank) reset(ctx context.Context) error {
 // rehearseElection finds out whether a bank behind adapters needs stand-ins to replace a leader, and resets it. That takes
 // leaderTimeout, which must not fall into the measurement.
 func (b *bank) rehearseElection(ctx context.Context) error {
-	if !b.control.WantsRoster.Load() || b.control.ElectsLazily {
+	if !b.control.WantsRoster.Load() || b.control.NeedsStandIns {
 		return nil
 	}
 	// A bank that cannot do this shows it in the measurement.
@@ -116,15 +116,15 @@ func (b *bank) sendRoster(ctx context.Context, beginsSet bool, unled ...int) err
 // awaitLeaders waits until every cluster with a majority has a leader, or the proxy turns out to be in their way. Some
 // banks work and name no leader, so after the first wait a cluster that answers a read will do.
 func (b *bank) awaitLeaders(ctx context.Context) error {
-	nudges := control.NudgesAfter(control.FirstNudge)
+	nudges := control.NewPromptSchedule(control.FirstPromptDelay)
 	election := control.Election{
-		Clusters: b.working(),
-		Timeout:  leaderTimeout,
-		Able:     b.able,
-		Nudge:    func(ctx context.Context, missing []int) { nudges.IfDue(func() { b.unreadable(ctx, missing) }) },
-		StandIn:  func(ctx context.Context, missing []int) error { return b.sendRoster(ctx, false, missing...) },
+		Clusters:        b.working(),
+		Timeout:         leaderTimeout,
+		PossibleLeaders: b.able,
+		AfterFailedPoll: func(ctx context.Context, missing []int) { nudges.IfDue(func() { b.unreadable(ctx, missing) }) },
+		NameStandIns:    func(ctx context.Context, missing []int) error { return b.sendRoster(ctx, false, missing...) },
 		Await: func(ctx context.Context, timeout time.Duration, poll waiting.Poll) string {
-			return waiting.Until(ctx, progress.Limits{Stall: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
+			return waiting.Until(ctx, progress.Limits{WithoutProgress: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
 				done, missing := poll(ctx)
 				return done || b.missesPorts(), missing
 			}).Timeout()
@@ -149,9 +149,9 @@ func (b *bank) awaitLeaders(ctx context.Context) error {
 func (b *bank) unreadable(ctx context.Context, clusters []int) []int {
 	items := newLayout(b.topology)
 	return slices.DeleteFunc(slices.Clone(clusters), func(c int) bool {
-		ctx, cancel := context.WithTimeout(ctx, control.NudgeTimeout)
+		ctx, cancel := context.WithTimeout(ctx, control.PromptTimeout)
 		defer cancel()
-		q := &pb.ReadRequest{Epoch: b.epoch, Topology: b.hash, Item: items.clusters[c].item(0), DeadlineMs: uint32(control.NudgeTimeout.Milliseconds())}
+		q := &pb.ReadRequest{Epoch: b.epoch, Topology: b.hash, Item: items.clusters[c].item(0), DeadlineMs: uint32(control.PromptTimeout.Milliseconds())}
 		return slices.ContainsFunc(b.liveIn(c), func(p *peer) bool {
 			reply, _ := pb.NewBankClient(p.connection()).Read(ctx, q) // nil with an error
 			return reply.GetResult() == pb.Result_RESULT_COMMITTED
@@ -164,18 +164,18 @@ func (b *bank) unreadable(ctx context.Context, clusters []int) []int {
 func (b *bank) awaitIdle(ctx context.Context) error {
 	working := b.working()
 	whole := len(working) == len(b.clusters)
-	rest, nudges := control.Rest{LogsSuffice: !whole}, control.NudgesAfter(control.FirstNudge)
+	rest, nudges := control.IdleTracker{LogsSuffice: !whole}, control.NewPromptSchedule(control.FirstPromptDelay)
 	return await(ctx, idleTimeout, func(ctx context.Context) (missing string) {
 		var lagging []int
 		for _, c := range working {
-			replies, silent := b.control.Look(ctx, &rest, b.liveIDs(c))
+			replies, silent := b.control.PollForIdleness(ctx, &rest, b.liveIDs(c))
 			if silent != "" {
 				return control.StatusOf + silent
 			}
 			for i := 0; whole && i < len(replies); i++ {
-				missing = cmp.Or(missing, control.Unfinished(replies[i]))
+				missing = cmp.Or(missing, control.DescribeOpenTransactions(replies[i]))
 			}
-			what, behind := rest.Missing(b.topology.Clusters[c].ID, replies)
+			what, behind := rest.WhatKeepsBusy(b.topology.Clusters[c].ID, replies)
 			if behind {
 				lagging = append(lagging, c)
 			}

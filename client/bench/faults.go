@@ -134,7 +134,7 @@ func (n *nemesis) execute(ctx context.Context, i int) error {
 	n.hit[i], n.injected[i].at = p, n.engine.now()
 	n.engine.workers[p.cluster].watch(&n.injected[i])
 	var unled []int
-	if b.control.ElectsLazily {
+	if b.control.NeedsStandIns {
 		unled = b.working()
 	}
 	return b.sendRoster(ctx, false, unled...)
@@ -212,7 +212,7 @@ func (n *nemesis) report(r *Run) *failover.Service {
 			f := &r.Faults[span.Cause]
 			f.FailoverMillis, f.FailoverUnfinished = millis(span.Took()), span.Unfinished
 		} else if measured := int64(span.End) > e.warmEnd && int64(span.Start) < e.ended; measured {
-			f := result("leader lost", span.Lost, span.Cluster, span.Start)
+			f := result("leader lost", span.OldLeader, span.Cluster, span.Start)
 			f.FailoverMillis, f.FailoverUnfinished = millis(span.Took()), span.Unfinished
 			r.LostLeaders = append(r.LostLeaders, f)
 		}

@@ -39,23 +39,25 @@ func newOutages(e *engine) *outages {
 func (u *outages) begin() {
 	b := u.engine.bank
 	for c, peers := range b.clusters {
-		b.control.Changed(u.engine.base, c, failover.State{Able: b.able(c)}, 0)
+		b.control.NoteClusterState(u.engine.base, c, failover.State{PossibleLeaders: b.able(c)}, 0)
 		now := time.Duration(u.engine.now())
-		b.control.Log(func(log *failover.Log) { log.Saw(c, peers[b.leader(c)].id, b.control.Led.Load(), now, now) })
+		b.control.WithFailoverLog(func(log *failover.Log) {
+			log.NoteStatus(c, peers[b.leader(c)].id, b.control.HadLeader.Load(), now, now)
+		})
 	}
 }
 
 // changed follows the event at a position, which has changed the live nodes of a cluster.
 func (u *outages) changed(cluster, event int) {
 	b := u.engine.bank
-	b.control.Changed(u.engine.base, cluster, failover.State{Able: b.able(cluster)}, event)
+	b.control.NoteClusterState(u.engine.base, cluster, failover.State{PossibleLeaders: b.able(cluster)}, event)
 	u.trouble(cluster)
 }
 
 // unserved says that an operation goes on from the node at a position, which it was sent to at some time.
 func (u *outages) unserved(cluster, position int, sent int64) {
 	b := u.engine.bank
-	b.control.Unserved(cluster, b.clusters[cluster][position].id, u.engine.base.Add(time.Duration(sent)))
+	b.control.NoteUnserved(cluster, b.clusters[cluster][position].id, u.engine.base.Add(time.Duration(sent)))
 	u.trouble(cluster)
 }
 
@@ -108,7 +110,7 @@ func (u *outages) settle(all *recorder, firstCommits []failover.Request) *failov
 			all.endHealthy(&o.op, o.out, o.end, o.inWindow)
 		}
 	}
-	if !bank.Led.Load() {
+	if !bank.HadLeader.Load() {
 		all.healthy = newWaits()
 	}
 	return service
@@ -119,7 +121,7 @@ func (r *Run) setHealthy(e *engine, service *failover.Service) {
 	from, window := time.Duration(e.warmEnd), time.Duration(r.Seconds*float64(time.Second))
 	var served time.Duration
 	for c := range e.bank.clusters {
-		served += window - service.Out(c, from, from+window)
+		served += window - service.Downtime(c, from, from+window)
 	}
 	r.HealthyLatencyMicros = percentiles(r.record.healthy.answers)
 	if served > 0 {

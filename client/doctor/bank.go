@@ -178,14 +178,14 @@ func (s *suite) leaders(ctx context.Context) error {
 
 // leader waits until one of the given nodes of a cluster is its ready leader. REQUIRES: there is a node.
 func (s *suite) leader(ctx context.Context, among []*node) (*node, error) {
-	cluster, nudges := among[0].cluster, control.NudgesAfter(control.NudgeTimeout)
+	cluster, nudges := among[0].cluster, control.NewPromptSchedule(control.PromptTimeout)
 	var poll waiting.Poll
 	var err error
 	elected := s.control.AwaitLeaders(ctx, control.Election{
-		Clusters: []int{cluster},
-		Timeout:  leaderTimeout,
-		Purpose:  fmt.Sprintf(": one of %s to report ready", names(among)),
-		Able:     func(int) []string { return idsOf(among) },
+		Clusters:        []int{cluster},
+		Timeout:         leaderTimeout,
+		Purpose:         fmt.Sprintf(": one of %s to report ready", names(among)),
+		PossibleLeaders: func(int) []string { return idsOf(among) },
 		Await: func(ctx context.Context, timeout time.Duration, p waiting.Poll) string {
 			poll = p
 			if err = await(ctx, timeout, poll); err != nil {
@@ -193,10 +193,10 @@ func (s *suite) leader(ctx context.Context, among []*node) (*node, error) {
 			}
 			return ""
 		},
-		Nudge: func(ctx context.Context, _ []int) {
-			nudges.IfDue(func() { _, _ = s.readAt(ctx, among[0], s.items[cluster][0], control.NudgeTimeout) }) // only its arrival matters
+		AfterFailedPoll: func(ctx context.Context, _ []int) {
+			nudges.IfDue(func() { _, _ = s.readAt(ctx, among[0], s.items[cluster][0], control.PromptTimeout) }) // only its arrival matters
 		},
-		StandIn: func(ctx context.Context, _ []int) error {
+		NameStandIns: func(ctx context.Context, _ []int) error {
 			s.standIns = append(s.standIns, among[0].id)
 			return s.sendRoster(ctx, &pb.Roster{StandIns: s.standIns})
 		},
@@ -336,16 +336,16 @@ func (s *suite) balanceError(ctx context.Context, cluster int, item, want int64)
 // idle: either they report quiet, or their indices are stable. reportedIdle is true when
 // every node reported quiet.
 func (s *suite) awaitIdle(ctx context.Context) (reportedIdle bool, err error) {
-	rest := control.Rest{LogsSuffice: true} // a probe tells of nodes that do not report quiet
+	rest := control.IdleTracker{LogsSuffice: true} // a probe tells of nodes that do not report quiet
 	err = await(ctx, idleTimeout, func(ctx context.Context) (bool, string) {
 		reportedIdle = true
 		missing := ""
 		for c, cluster := range s.top.Clusters {
-			replies, silent := s.control.Look(ctx, &rest, idsOf(s.nodesOf(c)))
+			replies, silent := s.control.PollForIdleness(ctx, &rest, idsOf(s.nodesOf(c)))
 			if silent != "" {
 				return false, control.StatusOf + silent
 			}
-			what, _ := rest.Missing(cluster.ID, replies)
+			what, _ := rest.WhatKeepsBusy(cluster.ID, replies)
 			missing = cmp.Or(missing, what)
 			reportedIdle = reportedIdle && !slices.ContainsFunc(replies, func(st *pb.StatusReply) bool { return !st.GetQuiet() })
 		}

@@ -125,7 +125,7 @@ func Examine(ctx context.Context, o Options) (*Report, error) {
 	s.control = &control.Bank{
 		Topology:      o.Topology,
 		Node:          func(id string) pb.ControlClient { return s.node(id).control },
-		Told:          func(string) *topology.Topology { return s.top },
+		TopologyFor:   func(string) *topology.Topology { return s.top },
 		StatusTimeout: callTimeout,
 	}
 	for i := range probes {

@@ -121,7 +121,7 @@ func each(nodes []*node, do func(*node) error) error {
 // await polls until the wait is done, or the bank has got no nearer for some time. It then returns an error with the
 // condition that was missing.
 func await(ctx context.Context, stall time.Duration, poll waiting.Poll) error {
-	limits := progress.Limits{Stall: stall, Total: progress.Extension * progress.StuckAfter}
+	limits := progress.Limits{WithoutProgress: stall, Total: progress.Extension * progress.StuckAfter}
 	switch w := waiting.Until(ctx, limits, poll); w.Answer {
 	case progress.Done:
 		return nil

@@ -112,7 +112,7 @@ func (p *workerPool) growIfMachineIsIdle(ctx context.Context) {
 
 	p.growing = true
 	p.jobs.start(ctx, func(jobCtx context.Context) (applyResult func()) {
-		endTurn := turns.Work(jobCtx)
+		endTurn := turns.BeginHeavyWork(jobCtx)
 		defer endTurn()
 		machineIsIdle := p.measureContention() < maxContentionToGrow
 
@@ -140,7 +140,7 @@ func (p *workerPool) addWorker(ctx context.Context) {
 	p.extraLogDirs = append(p.extraLogDirs, logDir)
 
 	p.jobs.start(ctx, func(ctx context.Context) (applyResult func()) {
-		endTurn := turns.Work(ctx)
+		endTurn := turns.BeginHeavyWork(ctx)
 		defer endTurn()
 		err := nodes.startBank(ctx, 0) // every set that runs ahead has the topology of the first set
 

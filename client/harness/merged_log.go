@@ -28,7 +28,7 @@ func newMergedLog(dir string, runStarted time.Time, cpuTurns *turns.Machine) *me
 // record must name the items as the nodes know them, so it is the one from before Options.Restore.
 func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdict *judge.SetVerdict) {
 	// Reading logs is heavy work, so it waits while commands of other sets are being timed.
-	endTurn := l.cpuTurns.Work()
+	endTurn := l.cpuTurns.BeginHeavyWork()
 	defer endTurn()
 
 	// If the nodes have printed too much, the output near the commands that went wrong is kept.

@@ -107,7 +107,7 @@ func (s *resultStore) write() error {
 	}
 
 	// Writing is heavy work, so it waits while commands of other sets are being timed.
-	endTurn := s.cpuTurns.Work()
+	endTurn := s.cpuTurns.BeginHeavyWork()
 	defer endTurn()
 
 	return s.asRunError(s.recorder.Write(&s.result.Run, s.result.Verdicts))

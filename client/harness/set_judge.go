@@ -38,7 +38,7 @@ func (j *setJudge) judgeExecuted(position int, raw *record.Set, failure error) *
 
 	// Judging is heavy work, so it waits while commands of other sets are being timed. The turn begins only here,
 	// because Options.Restore may have waited for another set.
-	endTurn := j.cpuTurns.Work()
+	endTurn := j.cpuTurns.BeginHeavyWork()
 	defer endTurn()
 
 	set = j.keptBalances.shortenRecord(position, set)

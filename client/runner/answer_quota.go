@@ -6,8 +6,8 @@ import (
 )
 
 // The bytes of memory that a node's answers about its state may use after a set. They are generous: a log entry takes
-// about 500 bytes, and the reference server has two entries and a status row for a transfer across clusters. Other banks
-// may log more for each attempt, and may list items that have not changed.
+// about 500 bytes, and the reference server has two entries and a status row for a transfer across clusters. Other
+// banks may log more for each attempt, and may list items that have not changed.
 const (
 	bytesPerNode    = 256 << 10
 	bytesPerCommand = 4 << 10

@@ -23,9 +23,9 @@ const (
 	deadlinesPerRound = 5
 )
 
-// auditor reads the items of a set back through the bank after the last command, as any client would. The judge compares
-// the answers with the balances that the nodes report about themselves. So a bank cannot pass by reporting one thing and
-// serving another.
+// auditor reads the items of a set back through the bank after the last command, as any client would. The judge
+// compares the answers with the balances that the nodes report about themselves. So a bank cannot pass by reporting one
+// thing and serving another.
 type auditor struct {
 	traits     *bankTraits
 	items      *itemLocations
@@ -110,8 +110,8 @@ func (a *auditor) sendUnansweredReads(ctx context.Context) {
 	set.Audit = slices.DeleteFunc(set.Audit, wasNeverSent)
 }
 
-// checkUnansweredReads makes a stuck check for the reads that still have no balance, for 45 s in all. If a set ends with
-// a fault command, these reads are the only requests that can show that the bank has not recovered from it.
+// checkUnansweredReads makes a stuck check for the reads that still have no balance, for 45 s in all. If a set ends
+// with a fault command, these reads are the only requests that can show that the bank has not recovered from it.
 func (a *auditor) checkUnansweredReads(ctx context.Context) {
 	end := time.Now().Add(a.limits.current().StuckCheck())
 
@@ -123,8 +123,8 @@ func (a *auditor) checkUnansweredReads(ctx context.Context) {
 	}
 }
 
-// concurrentAuditReads returns how many reads of the audit may be under way at a time. After generated traffic that is a
-// third of what the bank could handle in the traffic, because these reads have a shorter deadline.
+// concurrentAuditReads returns how many reads of the audit may be under way at a time. After generated traffic that is
+// a third of what the bank could handle in the traffic, because these reads have a shorter deadline.
 func concurrentAuditReads(set *record.Set) int {
 	if !set.Set.Traffic {
 		return maxConcurrentAuditReads

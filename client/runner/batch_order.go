@@ -43,7 +43,8 @@ type batchOrder struct {
 func newBatchOrder(order string, commands []testset.Command) batchOrder {
 	o := batchOrder{dependents: make([]dependents, len(commands)), waitsFor: make([]atomic.Int32, len(commands))}
 
-	// It is enough to wait for the latest earlier command with the same key, because that one waits for those before it.
+	// It is enough to wait for the latest earlier command with the same key, because that one waits for those before
+	// it.
 	latestByKey := map[int64]int{}
 	for position := range commands {
 		for _, key := range orderingKeys(order, &commands[position]) {

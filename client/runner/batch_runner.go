@@ -99,10 +99,10 @@ func (b *batchRunner) runInOrder(ctx context.Context, order batchOrder, runComma
 // Other sets may be running on other copies of the bank at the same time. They pause while this command is timed, so
 // that they do not add to its latency. A command that is going to wait for an election does not make them pause.
 func (b *batchRunner) runCall(ctx context.Context, call *record.Call, bankWasHealthy bool) *unknownCall {
-	if turns.Shared(ctx) {
+	if turns.MachineIsShared(ctx) {
 		isWorthTiming := bankWasHealthy || b.heldTime.canBeServedNow(call)
 		if isWorthTiming {
-			endTurn := turns.Timed(ctx)
+			endTurn := turns.BeginTimedCommand(ctx)
 			defer endTurn()
 		}
 	}

@@ -66,7 +66,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 	cluster := w.nodes.clusterOf[id]
 	possibleLeaders := w.nodes.possibleLeaders(cluster)
-	promptSchedule := control.NudgesAfter(control.FirstNudge)
+	promptSchedule := control.NewPromptSchedule(control.FirstPromptDelay)
 
 	var lastApplied uint64
 	promptsWithoutProgress := 0

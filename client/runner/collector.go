@@ -65,7 +65,8 @@ func (c *collector) collectNodeStates(ctx context.Context) {
 }
 
 // readBalancesAgain asks a node with the call Balance for items that it has already reported with the call Database. It
-// returns nil if the two answers may rightly differ, because the node has open transactions or has applied more entries.
+// returns nil if the two answers may rightly differ, because the node has open transactions or has applied more
+// entries.
 func (c *collector) readBalancesAgain(ctx context.Context, state *record.Node, items []int64) []*pb.BalanceReply_Item {
 	hasOpenTransactions := state.Locks+state.UndoRecords+state.Prepared > 0
 	if state.Err != "" || len(items) == 0 || hasOpenTransactions {
@@ -84,9 +85,11 @@ func (c *collector) readBalancesAgain(ctx context.Context, state *record.Node, i
 	return reply.GetItems()
 }
 
-// compareBalances returns one violation if a node has reported other balances through the call Database than through the
-// call Balance, and otherwise none. The violation counts the items that differ, and quotes the first.
-func compareBalances(node string, fromDatabase map[int64]int64, fromBalance []*pb.BalanceReply_Item) []outcome.Violation {
+// compareBalances returns one violation if a node has reported other balances through the call Database than through
+// the call Balance, and otherwise none. The violation counts the items that differ, and quotes the first.
+func compareBalances(
+	node string, fromDatabase map[int64]int64, fromBalance []*pb.BalanceReply_Item,
+) []outcome.Violation {
 	differing := filter(fromBalance, func(item *pb.BalanceReply_Item) bool {
 		balance, isListed := fromDatabase[item.GetItem()]
 		return isListed && balance != item.GetBalance()

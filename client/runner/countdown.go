@@ -81,7 +81,7 @@ func (c *countdown) describe(wait runningWait) string {
 		c.commitsAtBegin = wait.commits
 	}
 
-	end := max(c.began+wait.allWaits, wait.began+wait.limits.Stall)
+	end := max(c.began+wait.allWaits, wait.began+wait.limits.WithoutProgress)
 	if end <= wait.now {
 		end = wait.began + wait.limits.Total // the wait was extended, because the bank makes progress
 	}

@@ -10,7 +10,7 @@ func TestLongWaitsShareOneCountdown(t *testing.T) {
 	check := func(began, now time.Duration, commits int64, want string) {
 		t.Helper()
 		w := runningWait{waitingFor: "an answer", began: began * time.Second, now: now * time.Second, commits: commits}
-		w.limits.Stall, w.limits.Total, w.allWaits = 10*time.Second, 180*time.Second, 75*time.Second
+		w.limits.WithoutProgress, w.limits.Total, w.allWaits = 10*time.Second, 180*time.Second, 75*time.Second
 		if got := teller.describe(w); got != want {
 			t.Errorf("at %d s: got %q, want %q", now, got, want)
 		}

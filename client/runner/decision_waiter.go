@@ -122,7 +122,9 @@ func (w *decisionWaiter) checkCoordinator(ctx context.Context, cluster int, unde
 
 // askForDecisions asks about several transfers at the same time. It returns those that are not decided, and what was
 // learned about each of them.
-func (w *decisionWaiter) askForDecisions(ctx context.Context, asked []*unknownCall) (undecided []*unknownCall, why []decisionAnswer) {
+func (w *decisionWaiter) askForDecisions(
+	ctx context.Context, asked []*unknownCall,
+) (undecided []*unknownCall, why []decisionAnswer) {
 	answers := make([]decisionAnswer, len(asked))
 	inParallel(len(asked), w.resolver.maxConcurrent, func(i int) {
 		answers[i] = w.askForDecision(ctx, asked[i])

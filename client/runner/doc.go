@@ -13,7 +13,8 @@
 //     Before each one, all earlier commands have ended and the nodes are idle. So it is known which balances a failed
 //     node has stored.
 //   - A batch is the commands between two fault commands. They run concurrently, as far as the order allows.
-//   - A mid-flight set also has commands such as Start, Hold and Kill, which hit the bank while a transfer is under way.
+//   - A mid-flight set also has commands such as Start, Hold and Kill, which hit the bank while a transfer is under
+//     way.
 //   - A problem is an entry of the record that says why the set did not run as written, such as a wait that timed out.
 //   - A stuck check follows a timeout. It goes on trying for 45 s, to tell a bank that is stuck from one that is slow.
 //   - A cluster is named by its position in the topology (an int), and a node by its id (a string).

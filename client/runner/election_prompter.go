@@ -49,11 +49,11 @@ func (p *electionPrompter) promptAfterLeaderLoss(ctx context.Context, clusters [
 
 	for _, cluster := range clusters {
 		state := failoverStateOf(p.nodes, cluster)
-		if len(state.Doubtful) > 0 {
+		if len(state.BehindOneWayCut) > 0 {
 			continue // under a one-way cut the old leader may go on, and a read could make another node replace it
 		}
 
-		p.session.SetLeader(cluster, state.Able[0])
+		p.session.SetLeader(cluster, state.PossibleLeaders[0])
 		p.runningPrompts.Go(func() { p.probe.readIn(ctx, cluster) })
 	}
 }
@@ -63,13 +63,15 @@ func (p *electionPrompter) waitForRunningPrompts() { p.runningPrompts.Wait() }
 
 // promptIfDue reads in some clusters, if the rules are lenient and the schedule says that it is time. It reports
 // whether it has read.
-func (p *electionPrompter) promptIfDue(ctx context.Context, schedule *control.Nudges, clusters []int) bool {
+func (p *electionPrompter) promptIfDue(ctx context.Context, schedule *control.PromptSchedule, clusters []int) bool {
 	return p.traits.lenientRules && schedule.IfDue(func() { p.probe.readIn(ctx, clusters...) })
 }
 
 // promptInBackground reads in some clusters by a schedule, under the lenient rules, until stop is called. It is for a
 // wait that must notice its end at once, which it cannot while it waits for the answer to a read.
-func (p *electionPrompter) promptInBackground(ctx context.Context, schedule *control.Nudges, clusters []int) (stop func()) {
+func (p *electionPrompter) promptInBackground(
+	ctx context.Context, schedule *control.PromptSchedule, clusters []int,
+) (stop func()) {
 	return inBackground(ctx, func(ctx context.Context) {
 		for p.traits.lenientRules && waiting.Pause(ctx, time.Until(schedule.Next)) {
 			p.promptIfDue(ctx, schedule, clusters)
@@ -121,9 +123,9 @@ func (p *electionPrompter) mayPromptDuringPause(cluster int) bool {
 // candidatesInFailover returns the nodes that could become the leader of a cluster that has none. It returns nil if the
 // cluster has a leader, or has no majority.
 func (p *electionPrompter) candidatesInFailover(cluster int) (candidates []string) {
-	p.control.bank.Log(func(log *failover.Log) {
-		if log.Led(cluster) == failover.Never {
-			candidates, _ = log.Watched(cluster)
+	p.control.bank.WithFailoverLog(func(log *failover.Log) {
+		if log.HasLeaderSince(cluster) == failover.Never {
+			candidates, _ = log.NodesToPoll(cluster)
 		}
 	})
 	return candidates
@@ -133,7 +135,9 @@ func (p *electionPrompter) candidatesInFailover(cluster int) (candidates []strin
 //
 // It asks only one node, so that no two nodes compete in the election. It does not use the session, because the session
 // would learn the new leader from it, and the next command would then skip the search that a real client has to make.
-func (p *electionPrompter) readUntilLeaderAppears(ctx context.Context, cluster int, allowed []string, read *pb.ReadRequest) {
+func (p *electionPrompter) readUntilLeaderAppears(
+	ctx context.Context, cluster int, allowed []string, read *pb.ReadRequest,
+) {
 	isAllowed := func(id string) bool { return slices.Contains(allowed, id) }
 
 	for waiting.Pause(ctx, failover.Resolution) {
@@ -148,8 +152,8 @@ func (p *electionPrompter) readUntilLeaderAppears(ctx context.Context, cluster i
 	}
 }
 
-// nameStandIns names one node in each of some clusters without a leader as its stand-in. The adapter of a stand-in passes
-// transfers on to its node although that node does not lead, and the first of them can start an election.
+// nameStandIns names one node in each of some clusters without a leader as its stand-in. The adapter of a stand-in
+// passes transfers on to its node although that node does not lead, and the first of them can start an election.
 func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) error {
 	p.limits.note(timeouts.MayNotBeReady, clusters...)
 

@@ -45,7 +45,7 @@ func TestNudgesGoOnBesideAWait(t *testing.T) {
 	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	r.options.Nodes.CloseStreams()
 	mute.Store(true)
-	due := &control.Nudges{}
+	due := &control.PromptSchedule{}
 	stop := r.newParts(&res).prompter.promptInBackground(t.Context(), due, []int{0})
 	<-asked
 	stop()

@@ -35,8 +35,8 @@ func (m *exitMonitor) recordCrashes() {
 	}
 }
 
-// firstCrashed returns the first of some nodes that has crashed in this set, and how its process ended. id is "" if none
-// has crashed.
+// firstCrashed returns the first of some nodes that has crashed in this set, and how its process ended. id is "" if
+// none has crashed.
 func (m *exitMonitor) firstCrashed(among []string) (id, reason string) {
 	for _, id := range among {
 		if reason := m.record.set.Crashed[id]; reason != "" {

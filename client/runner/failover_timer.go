@@ -41,20 +41,21 @@ type sentCall struct {
 	tookDetour bool
 }
 
-// failoverStateOf returns the nodes that may lead a cluster, for package failover. The doubtful ones among them may
+// failoverStateOf returns the nodes that may lead a cluster, for package failover. Some of them may
 // lead only because a cut works in one direction.
 func failoverStateOf(nodes *nodeStates, cluster int) failover.State {
 	possibleLeaders := nodes.possibleLeaders(cluster)
 	withMajority := nodes.nodesWithMajority(cluster)
-	doubtful := filter(possibleLeaders, func(id string) bool { return !slices.Contains(withMajority, id) })
-	return failover.State{Able: possibleLeaders, Doubtful: doubtful}
+	behindOneWayCut := filter(possibleLeaders, func(id string) bool { return !slices.Contains(withMajority, id) })
+	return failover.State{PossibleLeaders: possibleLeaders, BehindOneWayCut: behindOneWayCut}
 }
 
 // noteFault starts to time a failover in each cluster that may have lost its leader through the fault command in a line
 // of the test set. It returns these clusters.
 func (t *failoverTimer) noteFault(line int) (lostLeader []int) {
 	for cluster := range t.nodes.topology.Clusters {
-		failoverBegins := t.control.bank.Changed(t.clock.started, cluster, failoverStateOf(t.nodes, cluster), line)
+		state := failoverStateOf(t.nodes, cluster)
+		failoverBegins := t.control.bank.NoteClusterState(t.clock.started, cluster, state, line)
 		if failoverBegins {
 			lostLeader = append(lostLeader, cluster)
 		}
@@ -67,11 +68,11 @@ func (t *failoverTimer) noteFault(line int) (lostLeader []int) {
 func (t *failoverTimer) noteMidflightFault(line int, canLead func(id string) bool) {
 	for cluster := range t.nodes.topology.Clusters {
 		state := failoverStateOf(t.nodes, cluster)
-		stillAble := filter(state.Able, canLead)
-		state.Suspended = len(stillAble) < len(state.Able)
-		state.Able = stillAble
+		stillAble := filter(state.PossibleLeaders, canLead)
+		state.Suspended = len(stillAble) < len(state.PossibleLeaders)
+		state.PossibleLeaders = stillAble
 
-		t.control.bank.Changed(t.clock.started, cluster, state, line)
+		t.control.bank.NoteClusterState(t.clock.started, cluster, state, line)
 	}
 }
 
@@ -120,7 +121,7 @@ func (t *failoverTimer) stopAndRecord() {
 	}
 
 	// If the nodes have never named a leader, nothing is known about failovers.
-	t.set.HealthKnown = t.control.bank.Led.Load()
+	t.set.HealthKnown = t.control.bank.HadLeader.Load()
 	isMidflightSet := t.set.Midflight != nil // all its commands count as hindered
 
 	for i, sent := range t.sentCalls {

@@ -69,9 +69,10 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 	f.announceLiveNodes(ctx, command.Line)
 	f.record.addProblems(f.leaderWaiter.waitForStepDown(ctx))
 
-	// Under the strict rules, the next command is sent at once and meets the election. But a bank behind an adapter that
-	// elects only when a transfer arrives has to be waited for under any rules, because that wait lets transfers through.
-	if f.traits.lenientRules || f.control.bank.ElectsLazily {
+	// Under the strict rules, the next command is sent at once and meets the election. But a bank behind an adapter
+	// that elects only when a transfer arrives has to be waited for under any rules, because that wait lets transfers
+	// through.
+	if f.traits.lenientRules || f.control.bank.NeedsStandIns {
 		f.record.addProblems(f.leaderWaiter.waitForLeadersAfterFault(ctx))
 	}
 

@@ -40,8 +40,8 @@ func (h *heldTimeTracker) makeNextCommandDue() time.Duration {
 // due. No command can have been held then.
 func (h *heldTimeTracker) bankIsHealthy() bool {
 	var electedLate []int
-	h.control.bank.Log(func(log *failover.Log) {
-		electedLate = h.nodes.clustersWhere(func(cluster int) bool { return log.Led(cluster) > h.nextDue })
+	h.control.bank.WithFailoverLog(func(log *failover.Log) {
+		electedLate = h.nodes.clustersWhere(func(cluster int) bool { return log.HasLeaderSince(cluster) > h.nextDue })
 	})
 	return electedLate == nil && h.nodes.cuts.None()
 }
@@ -51,8 +51,8 @@ func (h *heldTimeTracker) canBeServedNow(call *record.Call) bool {
 	route := h.items.routeOf(&call.Command)
 
 	inFailover := false
-	h.control.bank.Log(func(log *failover.Log) {
-		lacksLeader := func(cluster int) bool { return log.Led(cluster) == failover.Never }
+	h.control.bank.WithFailoverLog(func(log *failover.Log) {
+		lacksLeader := func(cluster int) bool { return log.HasLeaderSince(cluster) == failover.Never }
 		inFailover = slices.ContainsFunc(route.clusters, lacksLeader)
 	})
 	return !inFailover && !h.timer.takesDetour(route)
@@ -90,9 +90,9 @@ func (h *heldTimeTracker) recordForSingleCall(call *record.Call) {
 func (h *heldTimeTracker) recordHeld(call *record.Call, due time.Duration) (couldBeSentAt time.Duration) {
 	clusters := h.items.routeOf(&call.Command).clusters
 
-	h.control.bank.Log(func(log *failover.Log) {
+	h.control.bank.WithFailoverLog(func(log *failover.Log) {
 		for _, cluster := range clusters {
-			held, until := log.Held(cluster, due, call.Start)
+			held, until := log.TimeHeldByFailover(cluster, due, call.Start)
 			call.Held = max(call.Held, held)
 			couldBeSentAt = max(couldBeSentAt, until)
 		}
@@ -106,6 +106,6 @@ func (h *heldTimeTracker) noteAnswered(call *record.Call) {
 	route := h.items.routeOf(&call.Command)
 	if route.exists {
 		request := h.timer.asRequest(call, route.first(), route.last())
-		h.control.bank.Log(func(log *failover.Log) { log.Answered(request) })
+		h.control.bank.WithFailoverLog(func(log *failover.Log) { log.NoteAnswer(request) })
 	}
 }

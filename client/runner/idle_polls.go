@@ -35,7 +35,7 @@ type idlePolls struct {
 	prompter   *electionPrompter
 
 	// logs knows for how long the log and the open transactions of each node have stayed the same.
-	logs control.Rest
+	logs control.IdleTracker
 	// appliedIndex has the last index that each node has reported as applied.
 	appliedIndex map[string]uint64
 	// unresponsiveNode is a node that has missed a poll and has not answered since, or "".
@@ -43,7 +43,7 @@ type idlePolls struct {
 	// reason is outcome.OpenTransactions if only two-phase commits keep the nodes from being idle, and otherwise "".
 	reason outcome.Reason
 
-	promptSchedule *control.Nudges
+	promptSchedule *control.PromptSchedule
 	promptsSent    int
 
 	latest idleObservation
@@ -64,7 +64,8 @@ type idleObservation struct {
 	exceedsAllowance bool
 }
 
-// poll asks all nodes for their status once, and reports whether they are idle. If not, missing says what is left to do.
+// poll asks all nodes for their status once, and reports whether they are idle. If not, missing says what is left to
+// do.
 func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
 	p.observeAllClusters(ctx)
 	seen := &p.latest
@@ -84,7 +85,7 @@ func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
 	}
 
 	// All nodes can look idle while the proxy still delays a message that will give one of them work.
-	unchangedFor := p.logs.Lasted()
+	unchangedFor := p.logs.UnchangedFor()
 	if seen.openTransactions == "" {
 		return unchangedFor >= p.roundTrip, "the delayed messages to arrive"
 	}
@@ -152,7 +153,7 @@ func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing st
 	relevant := slices.Concat(followers, p.nodes.possibleLeaders(cluster))
 	ids := filter(p.responsive.in(cluster), func(id string) bool { return slices.Contains(relevant, id) })
 
-	statuses, unanswered := p.control.bank.Look(ctx, &p.logs, ids)
+	statuses, unanswered := p.control.bank.PollForIdleness(ctx, &p.logs, ids)
 	if unanswered != "" {
 		p.exits.recordCrashes()
 		if !rpc.CutShort(ctx) { // otherwise the end of the wait has cut the call off, which is not the node's fault
@@ -177,7 +178,7 @@ func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing st
 		hearsLeader := slices.Contains(followers, id) || isReadyLeader(status)
 		return hearsLeader && !p.nodes.returned.isExcusedAt(id, status.GetAppliedIndex())
 	})
-	missing, lacksEntries := p.logs.Missing(p.nodes.clusterID(cluster), mustBeEqual)
+	missing, lacksEntries := p.logs.WhatKeepsBusy(p.nodes.clusterID(cluster), mustBeEqual)
 	if lacksEntries {
 		p.latest.mayNeedRequest = append(p.latest.mayNeedRequest, cluster)
 	}
@@ -186,11 +187,11 @@ func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing st
 
 // noteStatuses remembers the log indexes and the open two-phase commits that the nodes of a cluster have reported.
 func (p *idlePolls) noteStatuses(cluster int, statuses []*pb.StatusReply) {
-	p.traits.reportsIdleness = p.logs.QuietOffered
+	p.traits.reportsIdleness = p.logs.NodesReportIdleness
 
 	for _, status := range statuses {
 		p.appliedIndex[status.GetNodeId()] = status.GetAppliedIndex()
-		p.latest.openTransactions = cmp.Or(p.latest.openTransactions, control.Unfinished(status))
+		p.latest.openTransactions = cmp.Or(p.latest.openTransactions, control.DescribeOpenTransactions(status))
 		p.latest.exceedsAllowance = p.latest.exceedsAllowance || p.allowance.isExceededBy(cluster, status)
 	}
 }

@@ -128,9 +128,9 @@ func (w *idleWaiter) newIdlePolls(moment idleMoment) *idlePolls {
 		responsive: w.responsive,
 		prompter:   w.prompter,
 
-		logs:           control.Rest{QuietOffered: w.traits.reportsIdleness},
+		logs:           control.IdleTracker{NodesReportIdleness: w.traits.reportsIdleness},
 		appliedIndex:   map[string]uint64{},
-		promptSchedule: control.NudgesAfter(control.FirstNudge),
+		promptSchedule: control.NewPromptSchedule(control.FirstPromptDelay),
 	}
 }
 

@@ -21,8 +21,9 @@ func (r *Runner) Balance(ctx context.Context, node string, item int64) (int64, b
 	return balance, isReported
 }
 
-// Timelines asks all nodes when they locked, prepared, decided and released one transfer, which is named by its client and
-// its timestamp. The timelines are sorted by the time of the lock. There is an error only if no node has a timeline.
+// Timelines asks all nodes when they locked, prepared, decided and released one transfer, which is named by its client
+// and its timestamp. The timelines are sorted by the time of the lock. There is an error only if no node has a
+// timeline.
 func (r *Runner) Timelines(ctx context.Context, client outcome.ClientID, timestamp uint64) ([]record.Timeline, error) {
 	request := &pb.TimelineRequest{ClientId: uint64(client), Timestamp: timestamp}
 	replies := make([]*pb.TimelineReply, len(r.nodes.ids))
@@ -76,8 +77,8 @@ func recordedTimeline(timeline *pb.Timeline, node string, t *topology.Topology) 
 	}
 }
 
-// timeFromMicros converts microseconds since 1970 into a time. A node sends 0 for a step that has not happened, and that
-// becomes the zero time.
+// timeFromMicros converts microseconds since 1970 into a time. A node sends 0 for a step that has not happened, and
+// that becomes the zero time.
 func timeFromMicros(micros int64) time.Time {
 	if micros == 0 {
 		return time.Time{}

@@ -37,8 +37,8 @@ func (k *keptBalances) beginSet(set *record.Set, nodes *nodeStates, items *itemL
 	canExecute := func(command *testset.Command) bool { return nodes.canExecute(items.routeOf(command)) }
 	k.history.Begin(set, canExecute)
 
-	// A node that the runner has stopped waiting for counts as outdated, even if it has missed no transfer. It may still
-	// be rebuilding its balances from its log.
+	// A node that the runner has stopped waiting for counts as outdated, even if it has missed no transfer. It may
+	// still be rebuilding its balances from its log.
 	for id, node := range nodes.returned {
 		_, isListed := set.Outdated[id]
 		if node.excused && !isListed {

@@ -65,8 +65,8 @@ func (r *Runner) endSetAfterLatePort(ctx context.Context, result record.Set, set
 	return result, &NodesError{errors.Join(errLatePort, err)}
 }
 
-// runWhileWatchingPorts runs a set once. If the set can be repeated, it is stopped as soon as the proxy lacks a port, so
-// that it does not run into all its timeouts first.
+// runWhileWatchingPorts runs a set once. If the set can be repeated, it is stopped as soon as the proxy lacks a port,
+// so that it does not run into all its timeouts first.
 func (p *proxy) runWhileWatchingPorts(ctx context.Context, runOnce setAttempt, canRepeat bool) (record.Set, error) {
 	p.watchedLinks.Store(nil)
 	if p.links == nil || !canRepeat {

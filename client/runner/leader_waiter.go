@@ -46,7 +46,9 @@ func (r electionResult) leaderIDs(nodes *nodeStates) []string {
 
 // waitForLeaders waits until each of some clusters has a leader that is ready for requests. purpose is added to the
 // message of a timeout, and may be "".
-func (w *leaderWaiter) waitForLeaders(ctx context.Context, clusters []int, timeout time.Duration, purpose string) electionResult {
+func (w *leaderWaiter) waitForLeaders(
+	ctx context.Context, clusters []int, timeout time.Duration, purpose string,
+) electionResult {
 	w.prompter.waitForRunningPrompts()
 
 	var problems []record.Problem
@@ -57,7 +59,7 @@ func (w *leaderWaiter) waitForLeaders(ctx context.Context, clusters []int, timeo
 	}
 
 	began := time.Now()
-	promptSchedule := control.NudgesAfter(control.FirstNudge)
+	promptSchedule := control.NewPromptSchedule(control.FirstPromptDelay)
 	afterFailedPoll := func(ctx context.Context, withoutLeader []int) {
 		names := w.nodes.clusterIDs(withoutLeader...)
 		w.announceSlowFirstElection(names, time.Since(began))
@@ -66,27 +68,28 @@ func (w *leaderWaiter) waitForLeaders(ctx context.Context, clusters []int, timeo
 	}
 
 	elected := w.control.bank.AwaitLeaders(ctx, control.Election{
-		Clusters: clusters,
-		Timeout:  timeout,
-		Purpose:  purpose,
-		Able:     w.nodes.possibleLeaders,
-		Await:    pollUntil,
-		Nudge:    afterFailedPoll,
-		StandIn:  w.prompter.nameStandIns,
+		Clusters:        clusters,
+		Timeout:         timeout,
+		Purpose:         purpose,
+		PossibleLeaders: w.nodes.possibleLeaders,
+		Await:           pollUntil,
+		AfterFailedPoll: afterFailedPoll,
+		NameStandIns:    w.prompter.nameStandIns,
 	})
 
 	withoutLeader := w.nodes.clusterIDs(elected.Missing...)
 	w.display.countdown.noteLeaderless(withoutLeader)
 	if elected.Timeout != "" {
 		w.limits.note(timeouts.MayNotBeReady, elected.Missing...)
-		problems = append(problems, record.Problem{Kind: record.NoLeader, Clusters: withoutLeader, Text: elected.Timeout})
+		problem := record.Problem{Kind: record.NoLeader, Clusters: withoutLeader, Text: elected.Timeout}
+		problems = append(problems, problem)
 	}
 	return electionResult{leaders: elected.Leaders, problems: problems}
 }
 
 // announceSlowFirstElection tells the user, once in a run, that the bank has had no leader at all after a long wait.
 func (w *leaderWaiter) announceSlowFirstElection(clusters []string, waited time.Duration) {
-	hasHadLeader := w.control.bank.Led.Load()
+	hasHadLeader := w.control.bank.HadLeader.Load()
 	if hasHadLeader || w.traits.slowFirstElectionAnnounced || waited < longWait {
 		return
 	}
@@ -159,7 +162,8 @@ func (w *leaderWaiter) pollStepDown(ctx context.Context, ids []string) (done boo
 		}
 		if !waiting.SteppedDown(status) {
 			leader := cmp.Or(status.GetLeader(), "none")
-			return false, fmt.Sprintf("node %s to notice that its cluster has no majority (it reports leader %s)", ids[i], leader)
+			return false, fmt.Sprintf("node %s to notice that its cluster has no majority (it reports leader %s)",
+				ids[i], leader)
 		}
 	}
 	return true, ""

@@ -11,8 +11,8 @@ import (
 
 // lockHolds works out for how long the nodes held their locks during one set.
 //
-// Each node keeps a histogram of these times, which counts from its last reset or start. If balances are kept from set to
-// set, that includes the earlier sets. So the histogram from the beginning of the set has to be subtracted.
+// Each node keeps a histogram of these times, which counts from its last reset or start. If balances are kept from set
+// to set, that includes the earlier sets. So the histogram from the beginning of the set has to be subtracted.
 type lockHolds struct {
 	// atBeginOfSet and latest map each node to its histogram.
 	atBeginOfSet, latest map[string]*pb.Histogram
@@ -27,8 +27,8 @@ func (l *lockHolds) forget(id string) {
 	delete(l.latest, id)
 }
 
-// ofSet returns one histogram of the locks that all nodes have held since the set began. histograms has what each of the
-// nodes in ids reports now, or nil for a node that reports none.
+// ofSet returns one histogram of the locks that all nodes have held since the set began. histograms has what each of
+// the nodes in ids reports now, or nil for a node that reports none.
 func (l *lockHolds) ofSet(ids []string, histograms []*pb.Histogram) (all record.Histogram) {
 	l.latest = map[string]*pb.Histogram{}
 	countByUpperBound := map[uint64]uint64{}
@@ -76,7 +76,8 @@ func subtractHistogram(now, earlier *pb.Histogram) *pb.Histogram {
 	for _, bucket := range now.GetBuckets() {
 		upper := bucket.GetUpperUs()
 		if bucket.GetCount() > earlierCounts[upper] {
-			added.Buckets = append(added.Buckets, &pb.Bucket{UpperUs: upper, Count: bucket.GetCount() - earlierCounts[upper]})
+			growth := bucket.GetCount() - earlierCounts[upper]
+			added.Buckets = append(added.Buckets, &pb.Bucket{UpperUs: upper, Count: growth})
 			highestGrownBucket = upper
 		}
 	}

@@ -42,8 +42,8 @@ func (r *logReader) read(ctx context.Context, state *record.Node) {
 	r.readStatuses(ctx, state, wantedSeqs, movesBySeq)
 }
 
-// readEntries adds the log entries of a node to its state. It returns the texts of the entries that move an item, by their
-// sequence numbers.
+// readEntries adds the log entries of a node to its state. It returns the texts of the entries that move an item, by
+// their sequence numbers.
 func (r *logReader) readEntries(ctx context.Context, state *record.Node) (movesBySeq map[uint64]string) {
 	movesBySeq = map[uint64]string{}
 	addEntries := func(reply *pb.LogReply) {
@@ -81,7 +81,7 @@ func dropEarlierEntries(state *record.Node) (wantedSeqs []uint64) {
 	}
 
 	isEarlier := func(row record.LogRow) bool { return row.Index <= state.EarlierIndex }
-	state.Log = slices.Clone(slices.DeleteFunc(state.Log, isEarlier)) // the copy frees the memory of the earlier entries
+	state.Log = slices.Clone(slices.DeleteFunc(state.Log, isEarlier)) // the copy frees their memory
 	if len(state.Log) >= maxAskedStatuses {
 		return nil
 	}
@@ -97,7 +97,9 @@ func dropEarlierEntries(state *record.Node) (wantedSeqs []uint64) {
 
 // readStatuses adds the status of some transactions to the state of a node. With nil for wantedSeqs it adds all.
 // movesBySeq describes the transactions that are moves, because their status does not.
-func (r *logReader) readStatuses(ctx context.Context, state *record.Node, wantedSeqs []uint64, movesBySeq map[uint64]string) {
+func (r *logReader) readStatuses(
+	ctx context.Context, state *record.Node, wantedSeqs []uint64, movesBySeq map[uint64]string,
+) {
 	request := &pb.TransactionStatusRequest{Seqs: wantedSeqs}
 	reply, err := r.connections.Inspect(state.ID).TransactionStatus(ctx, request)
 	state.NoStatuses = err != nil
@@ -165,7 +167,10 @@ func transferText(transfer *pb.Transfer, t *topology.Topology) string {
 	if transfer == nil {
 		return ""
 	}
-	return fmt.Sprintf("(%s, %s, %d)", t.ItemName(transfer.GetFrom()), t.ItemName(transfer.GetTo()), transfer.GetAmount())
+
+	sender := t.ItemName(transfer.GetFrom())
+	receiver := t.ItemName(transfer.GetTo())
+	return fmt.Sprintf("(%s, %s, %d)", sender, receiver, transfer.GetAmount())
 }
 
 // sharedWord shortens a word from a node, and returns a copy that all equal words share. A log of a million rows then
@@ -180,7 +185,7 @@ func shareEqualLogs(nodes []record.Node) {
 		for j := range nodes {
 			other := &nodes[j]
 			arePeers := i != j && node.Cluster == other.Cluster
-			if arePeers && len(node.Log) > record.TraceLimit {
+			if arePeers && len(node.Log) > maxCommandsOfShortSet {
 				node.Log = shareEnd(other.Log, node.Log)
 				node.Statuses = shareEnd(other.Statuses, node.Statuses)
 			}

@@ -7,8 +7,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// midflightClients has the clients of a mid-flight set. A command such as "Start(1, 2, 5) by B" is sent by a further client,
-// which has its own client id, its own timestamps, and its own idea of who leads.
+// midflightClients has the clients of a mid-flight set. A command such as "Start(1, 2, 5) by B" is sent by a further
+// client, which has its own client id, its own timestamps, and its own idea of who leads.
 type midflightClients struct {
 	// main sends every command that names no client.
 	main    *session.Session
@@ -46,16 +46,19 @@ func (c *midflightClients) clientFor(command testset.Command) *session.Session {
 	return client
 }
 
-// keepOutcomesOfMainClient makes the bank remember all outcomes of the main client until release is called, if the set sends
-// old transfers again.
+// keepOutcomesOfMainClient makes the bank remember all outcomes of the main client until release is called, if the set
+// sends old transfers again.
 func (c *midflightClients) keepOutcomesOfMainClient() (release func()) { return c.keepOutcomes(c.main) }
 
-// keepOutcomes makes the bank remember all outcomes of a client until release is called, if the set sends old transfers again.
+// keepOutcomes makes the bank remember all outcomes of a client until release is called, if the set sends old transfers
+// again.
 //
 // Each request tells the bank that it may forget all outcomes below the client's oldest open timestamp. So this opens a
 // timestamp, for a transfer that is never sent.
 func (c *midflightClients) keepOutcomes(client *session.Session) (release func()) {
-	resendsOldTransfers := func(command testset.Command) bool { return command.Kind == testset.Resend && command.Step.To != nil }
+	resendsOldTransfers := func(command testset.Command) bool {
+		return command.Kind == testset.Resend && command.Step.To != nil
+	}
 	if !slices.ContainsFunc(c.record.set.Set.Commands, resendsOldTransfers) {
 		return func() {}
 	}

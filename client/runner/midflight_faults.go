@@ -67,7 +67,9 @@ func (f *faultInjector) applyToLinks(kind testset.Kind, selection linkSelection)
 }
 
 // applyToNodes executes Kill, Restart, Freeze or Thaw, and returns a few words about what has happened.
-func (f *faultInjector) applyToNodes(ctx context.Context, command testset.Command, ids []string) (whatHappened string, err error) {
+func (f *faultInjector) applyToNodes(
+	ctx context.Context, command testset.Command, ids []string,
+) (whatHappened string, err error) {
 	if f.freezer == nil {
 		return "", errors.New("the nodes were not started by this program, which therefore cannot kill or freeze them")
 	}
@@ -123,8 +125,8 @@ func (f *faultInjector) kill(ctx context.Context, ids []string) error {
 	return err
 }
 
-// restart starts some nodes again with what their disks have, and connects them. It first kills the ones that still run.
-// line is the line of the command in the test set.
+// restart starts some nodes again with what their disks have, and connects them. It first kills the ones that still
+// run. line is the line of the command in the test set.
 func (f *faultInjector) restart(ctx context.Context, line int, ids []string) error {
 	stillRunning := filter(ids, func(id string) bool { return !f.nodes.killed[id] })
 	if err := f.kill(ctx, stillRunning); err != nil {

@@ -51,8 +51,8 @@ func frozenNode(id string) link { return link{from: id} }
 // isFrozenNode reports whether an entry of heldLinks stands for a frozen node, and not for a real link.
 func (l link) isFrozenNode() bool { return l.to == "" }
 
-// heldLinks knows the links on which the proxy holds messages back, and records from when to when it does so. The record
-// lists a frozen node in the same way, as a link without a receiver, so frozen nodes are kept here too.
+// heldLinks knows the links on which the proxy holds messages back, and records from when to when it does so. The
+// record lists a frozen node in the same way, as a link without a receiver, so frozen nodes are kept here too.
 type heldLinks struct {
 	// freezer is nil if paxbank cannot freeze the nodes.
 	freezer freezer
@@ -111,7 +111,8 @@ func (h *heldLinks) drop(matches func(link) bool) {
 	h.end(matches, func(l link) { h.proxy.links.Drop(l.from, l.to) })
 }
 
-// end ends the holds that match, in the order in which they began. It thaws a frozen node, and calls endInProxy for a link.
+// end ends the holds that match, in the order in which they began. It thaws a frozen node, and calls endInProxy for a
+// link.
 func (h *heldLinks) end(matches func(link) bool, endInProxy func(link)) {
 	now := record.Duration(h.record.clock.now())
 	holds := h.record.set.Midflight.Holds
@@ -134,8 +135,8 @@ func (h *heldLinks) end(matches func(link) bool, endInProxy func(link)) {
 	}
 }
 
-// leaveMajorityTo reports whether a node runs, and the holds still let it exchange messages with a majority of its cluster.
-// If not, the node cannot lead, whatever it believes.
+// leaveMajorityTo reports whether a node runs, and the holds still let it exchange messages with a majority of its
+// cluster. If not, the node cannot lead, whatever it believes.
 func (h *heldLinks) leaveMajorityTo(id string) bool {
 	running := h.responsive.notFrozen()
 	members := h.nodes.membersOf(h.nodes.clusterOf[id])

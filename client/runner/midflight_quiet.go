@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// A bank counts as quiet when its logs have not changed for the time of readsPerQuietPeriod reads, within these bounds.
-	// The lower bound is above the usual delays of batching. Above the upper bound, election timeouts would expire while a
-	// link is held.
+	// A bank counts as quiet when its logs have not changed for the time of readsPerQuietPeriod reads, within these
+	// bounds. The lower bound is above the usual delays of batching. Above the upper bound, election timeouts would
+	// expire while a link is held.
 	readsPerQuietPeriod            = 3
 	minQuietPeriod, maxQuietPeriod = 30 * time.Millisecond, 250 * time.Millisecond
 
@@ -20,8 +20,8 @@ const (
 	maxQuietPeriods = 10
 )
 
-// quietWaiter waits until the bank has done all that it can do without the held messages. A quiet bank need not be idle:
-// it may be in the middle of a transfer.
+// quietWaiter waits until the bank has done all that it can do without the held messages. A quiet bank need not be
+// idle: it may be in the middle of a transfer.
 type quietWaiter struct {
 	nodes      *nodeStates
 	control    *nodeControl
@@ -32,8 +32,8 @@ type quietWaiter struct {
 	quietPeriod time.Duration
 }
 
-// measureBank reads once in each cluster, and derives the quiet period from the time that this takes. A bank that needs 20 ms
-// gets a period of 60 ms. The reads also make the nodes connect and elect a leader, if they do so only on demand.
+// measureBank reads once in each cluster, and derives the quiet period from the time that this takes. A bank that needs
+// 20 ms gets a period of 60 ms. The reads also make the nodes connect and elect a leader, if they do so only on demand.
 func (w *quietWaiter) measureBank(ctx context.Context) {
 	began := time.Now()
 	w.probe.readIn(ctx, w.nodes.clustersWithMajority()...)

@@ -23,8 +23,8 @@ type request struct {
 	isRecorded bool
 	// isFinal says that this outcome must also hold for all later sends.
 	isFinal bool
-	// isAdapterReadDuringFault marks a read that says nothing about the bank. An adapter answers it from its node's stored
-	// balance, and during a fault that may be a balance which a right bank is going to undo.
+	// isAdapterReadDuringFault marks a read that says nothing about the bank. An adapter answers it from its node's
+	// stored balance, and during a fault that may be a balance which a right bank is going to undo.
 	isAdapterReadDuringFault bool
 }
 
@@ -40,11 +40,12 @@ type send struct {
 	end    time.Duration
 }
 
-// waitForSends waits until all sends of a request have ended. It returns the send whose answer stands for the request, and
-// how many attempts the sends have made together.
+// waitForSends waits until all sends of a request have ended. It returns the send whose answer stands for the request,
+// and how many attempts the sends have made together.
 //
-// Say that one send was aborted and another was committed. Then the request is committed. If one was aborted and another has
-// no answer, the request is unknown. It is without effect only if every send was. Among equal answers, the first counts.
+// Say that one send was aborted and another was committed. Then the request is committed. If one was aborted and
+// another has no answer, the request is unknown. It is without effect only if every send was. Among equal answers, the
+// first counts.
 func (r *request) waitForSends() (decisive *send, attempts int) {
 	for _, s := range r.sends {
 		<-s.done
@@ -59,8 +60,8 @@ func (r *request) waitForSends() (decisive *send, attempts int) {
 	return decisive, attempts
 }
 
-// precedence ranks the outcomes that the sends of one request can have. The send with the highest rank decides the outcome of
-// the request. Refusals, which are not listed, have the lowest rank.
+// precedence ranks the outcomes that the sends of one request can have. The send with the highest rank decides the
+// outcome of the request. Refusals, which are not listed, have the lowest rank.
 func precedence(o outcome.Outcome) int {
 	ascending := []outcome.Outcome{outcome.Unknown, outcome.Invalid, outcome.InsufficientFunds, outcome.Committed}
 	return slices.Index(ascending, o)

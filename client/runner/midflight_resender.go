@@ -13,8 +13,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// resender sends transfers of a mid-flight set again under their old client id and timestamp, as a client does that has lost
-// an answer. It also checks the answers: the bank must answer a resend, and must not change a final outcome.
+// resender sends transfers of a mid-flight set again under their old client id and timestamp, as a client does that has
+// lost an answer. It also checks the answers: the bank must answer a resend, and must not change a final outcome.
 type resender struct {
 	traits  *bankTraits
 	nodes   *nodeStates
@@ -32,9 +32,11 @@ type resender struct {
 // callOf returns the entry of a request in the record.
 func (s *resender) callOf(r *request) *record.Call { return &s.record.set.Calls[r.callIndex] }
 
-// resendLatest executes a plain Resend: it sends the latest transfer of this phase again. If receivers has a node, only that
-// node gets it.
-func (s *resender) resendLatest(ctx context.Context, step *testset.Step, receivers []string) (whatHappened string, err error) {
+// resendLatest executes a plain Resend: it sends the latest transfer of this phase again. If receivers has a node, only
+// that node gets it.
+func (s *resender) resendLatest(
+	ctx context.Context, step *testset.Step, receivers []string,
+) (whatHappened string, err error) {
 	for _, r := range slices.Backward(s.sender.requests) {
 		if r.transfer != nil && !r.isRecorded {
 			whatHappened = fmt.Sprintf("the transfer of line %d is sent again", s.callOf(r).Command.Line)
@@ -44,16 +46,19 @@ func (s *resender) resendLatest(ctx context.Context, step *testset.Step, receive
 	return "", situationMissedError("no transfer was sent")
 }
 
-// resendAll executes Resend(c1): it sends every transfer of the set again whose sender is in the cluster of one of the named
-// nodes. If receivers has a node, only that node gets them.
-func (s *resender) resendAll(ctx context.Context, step *testset.Step, receivers, named []string) (whatHappened string, err error) {
+// resendAll executes Resend(c1): it sends every transfer of the set again whose sender is in the cluster of one of the
+// named nodes. If receivers has a node, only that node gets them.
+func (s *resender) resendAll(
+	ctx context.Context, step *testset.Step, receivers, named []string,
+) (whatHappened string, err error) {
 	count := 0
 	for _, r := range s.sender.requests {
 		call := s.callOf(r)
 		cluster, _ := s.items.clusterOf(call.Command.From)
 		isNamed := slices.ContainsFunc(named, func(id string) bool { return s.nodes.clusterOf[id] == cluster })
 
-		// The outcome of a transfer from an earlier phase is in the record. Unless it is final, a resend could change it.
+		// The outcome of a transfer from an earlier phase is in the record. Unless it is final, a resend could change
+		// it.
 		mayBeResent := !r.isRecorded || r.isFinal || call.Resolved
 		if r.transfer == nil || !isNamed || !mayBeResent {
 			continue
@@ -90,7 +95,8 @@ func (s *resender) noteResent(r *request) {
 	}
 }
 
-// finishRequests waits for all requests at the end of a phase, records their outcomes, and checks the answers to their resends.
+// finishRequests waits for all requests at the end of a phase, records their outcomes, and checks the answers to their
+// resends.
 func (s *resender) finishRequests(ctx context.Context) {
 	for _, r := range s.sender.requests {
 		s.checkIgnoredResend(ctx, r)
@@ -101,8 +107,9 @@ func (s *resender) finishRequests(ctx context.Context) {
 	}
 }
 
-// checkIgnoredResend makes a stuck check if a resend of a request has timed out although nothing was held. A client that has
-// lost the first answer depends on the second. An adapter cannot ask its node for an old answer, so it is not checked.
+// checkIgnoredResend makes a stuck check if a resend of a request has timed out although nothing was held. A client
+// that has lost the first answer depends on the second. An adapter cannot ask its node for an old answer, so it is not
+// checked.
 func (s *resender) checkIgnoredResend(ctx context.Context, r *request) {
 	wasIgnored := func(sent *send) bool { return sent.mustBeAnswered && s.hasTimedOut(sent) }
 	if !slices.ContainsFunc(r.sends, wasIgnored) || s.traits.behindAdapter.Load() {
@@ -132,8 +139,8 @@ func (s *resender) hasTimedOut(sent *send) bool {
 	return hasNoResult && s.rules.usedUpDeadline(sent.end-sent.start)
 }
 
-// checkAnswersAgree waits for the sends of a request, and records a violation for each answer that contradicts the recorded
-// outcome. It then forgets these sends.
+// checkAnswersAgree waits for the sends of a request, and records a violation for each answer that contradicts the
+// recorded outcome. It then forgets these sends.
 func (s *resender) checkAnswersAgree(r *request) {
 	call := s.callOf(r)
 	isCommitted := call.Outcome == outcome.Committed
@@ -168,8 +175,9 @@ func describeContradiction(call *record.Call, sent *send) string {
 		sent.answer.Outcome, call.Command.Line, order, call.Node, call.Outcome)
 }
 
-// resendUnknownTraffic learns the outcomes that are still unknown in generated traffic, by sending those transfers again. A bank
-// need not offer Resolve, but with dozens of unknown outcomes the judge could not find the order of the transfers.
+// resendUnknownTraffic learns the outcomes that are still unknown in generated traffic, by sending those transfers
+// again. A bank need not offer Resolve, but with dozens of unknown outcomes the judge could not find the order of the
+// transfers.
 func (s *resender) resendUnknownTraffic(ctx context.Context) {
 	if !s.record.set.Set.Traffic {
 		return

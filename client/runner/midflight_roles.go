@@ -23,8 +23,8 @@ type roleSelector struct {
 	phase        *midflightPhase
 }
 
-// nodesFor returns the ids of the nodes that some names stand for, each id once. A name is the id of a node, a cluster, or
-// a role. If no node has a role, the error is a situationMissedError.
+// nodesFor returns the ids of the nodes that some names stand for, each id once. A name is the id of a node, a cluster,
+// or a role. If no node has a role, the error is a situationMissedError.
 func (r *roleSelector) nodesFor(ctx context.Context, names []string) (ids []string, err error) {
 	if r.phase.roles == nil {
 		r.phase.roles = r.assignRoles(ctx)
@@ -45,8 +45,8 @@ func (r *roleSelector) nodesFor(ctx context.Context, names []string) (ids []stri
 	return ids, nil
 }
 
-// assignRoles waits until the bank has finished the work of earlier commands, so that a Hold does not catch their messages.
-// It then returns the roles of the nodes.
+// assignRoles waits until the bank has finished the work of earlier commands, so that a Hold does not catch their
+// messages. It then returns the roles of the nodes.
 func (r *roleSelector) assignRoles(ctx context.Context) *testset.Roles {
 	r.quiet.measureBank(ctx)
 	r.quiet.waitUntilQuiet(ctx)
@@ -58,8 +58,8 @@ func (r *roleSelector) assignRoles(ctx context.Context) *testset.Roles {
 	}
 }
 
-// waitForCurrentLeaders returns the leader of each cluster, or "" for a cluster without one. It waits up to 5 s for a cluster
-// that is electing again, because a fault that is aimed at its leader would otherwise be left out.
+// waitForCurrentLeaders returns the leader of each cluster, or "" for a cluster without one. It waits up to 5 s for a
+// cluster that is electing again, because a fault that is aimed at its leader would otherwise be left out.
 func (r *roleSelector) waitForCurrentLeaders(ctx context.Context) []string {
 	leaders := r.control.currentLeaders(ctx)
 	isElecting := func(cluster int) bool { return leaders[cluster] == "" && r.leaderWaiter.canExpectLeader(cluster) }

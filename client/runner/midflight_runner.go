@@ -66,7 +66,8 @@ type midflightRunner struct {
 type midflightPhase struct {
 	// hasFaults says that the phase has had a fault, a Start or a Resend. The bank may refuse requests from then on.
 	hasFaults bool
-	// roles says which nodes names such as c1.leader stand for. It is nil until the first command of the phase needs it.
+	// roles says which nodes names such as c1.leader stand for. It is nil until the first command of the phase needs
+	// it.
 	roles *testset.Roles
 	// latestSend is the last Start or Resend, or nil.
 	latestSend *send
@@ -241,9 +242,11 @@ func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) 
 	}
 }
 
-// executeStep does what a mid-flight command says. It returns the nodes on which it has acted, and a few words about what
-// has happened, such as "n1 killed".
-func (m *midflightRunner) executeStep(ctx context.Context, command testset.Command) (nodes []string, whatHappened string, err error) {
+// executeStep does what a mid-flight command says. It returns the nodes on which it has acted, and a few words about
+// what has happened, such as "n1 killed".
+func (m *midflightRunner) executeStep(
+	ctx context.Context, command testset.Command,
+) (nodes []string, whatHappened string, err error) {
 	step := command.Step
 	nodes, err = m.roles.nodesFor(ctx, step.Nodes)
 	if err != nil {

@@ -41,8 +41,8 @@ type midflightSender struct {
 	batchNumber int
 }
 
-// start executes Start: it sends a request, and does not wait for the answer. If receivers has a node, only that node gets
-// the request.
+// start executes Start: it sends a request, and does not wait for the answer. If receivers has a node, only that node
+// gets the request.
 func (s *midflightSender) start(ctx context.Context, command testset.Command, receivers []string) {
 	r := s.addRequest(command)
 	s.phase.latestSend = s.sendInBackground(ctx, r, cmp.Or(receivers...), command.Step.Duration())
@@ -110,15 +110,17 @@ func (s *midflightSender) bankIsUndisturbed() bool {
 	return hasNoFaults && !hasFailed
 }
 
-// mayCheckTimeout reports whether a request that times out now deserves a stuck check. It does not while messages are held.
-// Nor does it after a fault behind an adapter, where the request may be unable to start the election that it needs.
+// mayCheckTimeout reports whether a request that times out now deserves a stuck check. It does not while messages are
+// held. Nor does it after a fault behind an adapter, where the request may be unable to start the election that it
+// needs.
 func (s *midflightSender) mayCheckTimeout() bool {
 	mayLackElection := s.phase.hasFaults && s.traits.behindAdapter.Load()
 	return s.holds.isEmpty() && !mayLackElection && !s.limits.history().MidflightSetIsStuck()
 }
 
-// firstDeadline returns the deadline for the first try of a call. It is only half a second if a cluster of the call has just
-// elected no leader, and links are still held. The holds excuse any failure then, so a longer wait could show nothing.
+// firstDeadline returns the deadline for the first try of a call. It is only half a second if a cluster of the call has
+// just elected no leader, and links are still held. The holds excuse any failure then, so a longer wait could show
+// nothing.
 func (s *midflightSender) firstDeadline(call *record.Call) time.Duration {
 	failedToElect := func(cluster int) bool { return slices.Contains(s.phase.failedElections, cluster) }
 	lacksLeader := slices.ContainsFunc(s.items.routeOf(&call.Command).clusters, failedToElect)
@@ -129,8 +131,8 @@ func (s *midflightSender) firstDeadline(call *record.Call) time.Duration {
 	return s.deadline
 }
 
-// isOverdue reports whether the bank has failed to execute a call, in a try that took the given time, in a way that calls
-// for another try.
+// isOverdue reports whether the bank has failed to execute a call, in a try that took the given time, in a way that
+// calls for another try.
 func (s *midflightSender) isOverdue(ctx context.Context, call *record.Call, took time.Duration) bool {
 	// If all nodes say that they have no leader, the session gives up after half of the deadline.
 	foundNoLeader := call.Outcome == outcome.Unavailable && took >= s.deadline/2
@@ -138,12 +140,14 @@ func (s *midflightSender) isOverdue(ctx context.Context, call *record.Call, took
 		return s.rules.canSendAgain(call) || call.Outcome == outcome.Unknown
 	}
 
-	// Under a cut, a right coordinator may abort at once while it looks for the other leader, but only until it has found it.
+	// Under a cut, a right coordinator may abort at once while it looks for the other leader, but only until it has
+	// found it.
 	crossesClustersUnderCut := call.Kind == crossClusterCall && !s.nodes.cuts.None()
 	return crossesClustersUnderCut && !s.phase.hasFaults && s.rules.isStillOwed(ctx, call)
 }
 
-// tryOnce sends a request, waits for the answer, and writes it into the request's call. It returns the time that this took.
+// tryOnce sends a request, waits for the answer, and writes it into the request's call. It returns the time that this
+// took.
 func (s *midflightSender) tryOnce(ctx context.Context, r *request, deadline time.Duration) (took time.Duration) {
 	call := &s.record.set.Calls[r.callIndex]
 	began := s.record.clock.now()
@@ -165,8 +169,8 @@ func (s *midflightSender) tryOnce(ctx context.Context, r *request, deadline time
 	return s.record.clock.now() - began
 }
 
-// certainlyHadNoEffect reports whether a transfer has been refused, and none of its sends can still be executed. That is so
-// if every send has its answer, or if one refusal was final.
+// certainlyHadNoEffect reports whether a transfer has been refused, and none of its sends can still be executed. That
+// is so if every send has its answer, or if one refusal was final.
 func (s *midflightSender) certainlyHadNoEffect(r *request, call *record.Call) bool {
 	isUnknown := func(sent *send) bool { return sent.answer.Outcome == outcome.Unknown }
 	isFinal := func(sent *send) bool { return s.traits.isFinal(&sent.answer) }
@@ -176,7 +180,8 @@ func (s *midflightSender) certainlyHadNoEffect(r *request, call *record.Call) bo
 	return allWereAnswered || wasRefusedForGood
 }
 
-// checkReceiver returns an error if the node after "at" in a command does not belong to the cluster of the command's item.
+// checkReceiver returns an error if the node after "at" in a command does not belong to the cluster of the command's
+// item.
 func (s *midflightSender) checkReceiver(command *testset.Command, receivers []string) error {
 	item := command.Items()[0]
 	cluster, _ := s.items.clusterOf(item)
@@ -186,8 +191,8 @@ func (s *midflightSender) checkReceiver(command *testset.Command, receivers []st
 	return nil
 }
 
-// sendInBackground sends a request once, and returns without waiting for the answer. node is the only node to ask, or "" for
-// the leader. A deadline of 0 means the usual one.
+// sendInBackground sends a request once, and returns without waiting for the answer. node is the only node to ask, or
+// "" for the leader. A deadline of 0 means the usual one.
 func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node string, deadline time.Duration) *send {
 	deadline = cmp.Or(deadline, s.deadline)
 	if s.record.hasCrashes() {
@@ -221,8 +226,8 @@ func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node
 	return sent
 }
 
-// recordOutcome waits for all sends of a request, and writes the outcome that they add up to into the record. A transfer whose
-// outcome is unknown is added to the calls that the resolver asks about.
+// recordOutcome waits for all sends of a request, and writes the outcome that they add up to into the record. A
+// transfer whose outcome is unknown is added to the calls that the resolver asks about.
 func (s *midflightSender) recordOutcome(r *request) {
 	call := &s.record.set.Calls[r.callIndex]
 	decisive, attempts := r.waitForSends()
@@ -237,7 +242,8 @@ func (s *midflightSender) recordOutcome(r *request) {
 	}
 
 	if r.isAdapterReadDuringFault && call.Outcome == outcome.Value {
-		call.Message = fmt.Sprintf("not judged: the adapter answered %d from the stored balances during a fault", call.Value)
+		call.Message = fmt.Sprintf("not judged: the adapter answered %d from the stored balances during a fault",
+			call.Value)
 		call.Outcome = outcome.Unavailable
 		call.Value = 0
 	}

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// maxTimePerWindow is how long a bank may need for one window of requests, even if it executes them one after the other.
-	// It is below the usual deadline.
+	// maxTimePerWindow is how long a bank may need for one window of requests, even if it executes them one after the
+	// other. It is below the usual deadline.
 	maxTimePerWindow = 4 * time.Second
 
 	// minWindow still lets two requests meet.
@@ -20,18 +20,20 @@ const (
 	maxWindow        = 48
 )
 
-// trafficWindow limits how many requests of generated traffic each cluster has at a time. Such traffic looks for mistakes, and
-// not for the limit of the bank's speed. So a slow bank gets fewer requests at once, and does not fail by being slow.
+// trafficWindow limits how many requests of generated traffic each cluster has at a time. Such traffic looks for
+// mistakes, and not for the limit of the bank's speed. So a slow bank gets fewer requests at once, and does not fail by
+// being slow.
 type trafficWindow struct {
 	items *itemLocations
 	set   *record.Set
 
-	// slots has one channel for each cluster, with an entry for each request that the cluster has not answered yet. It is nil
-	// if there is no limit.
+	// slots has one channel for each cluster, with an entry for each request that the cluster has not answered yet. It
+	// is nil if there is no limit.
 	slots []chan struct{}
 }
 
-// open begins to limit the requests, if the set is generated traffic. The size of the window follows from the calls so far.
+// open begins to limit the requests, if the set is generated traffic. The size of the window follows from the calls so
+// far.
 func (w *trafficWindow) open() {
 	if !w.set.Set.Traffic {
 		return
@@ -43,8 +45,8 @@ func (w *trafficWindow) open() {
 	}
 }
 
-// enter waits until the cluster of a command may get another request. That cannot last long, because every request has a
-// deadline. The caller calls leave when its request has ended.
+// enter waits until the cluster of a command may get another request. That cannot last long, because every request has
+// a deadline. The caller calls leave when its request has ended.
 func (w *trafficWindow) enter(command *testset.Command) (leave func()) {
 	if w.slots == nil {
 		return func() {}
@@ -63,8 +65,8 @@ func (w *trafficWindow) enter(command *testset.Command) (leave func()) {
 	return func() { <-slots }
 }
 
-// trafficWindowFor returns how many requests a bank can be given at a time. It looks at the calls before the first Start, which
-// had the bank to themselves. A bank that needs 500 ms for a transfer gets 4 s / 500 ms = 8.
+// trafficWindowFor returns how many requests a bank can be given at a time. It looks at the calls before the first
+// Start, which had the bank to themselves. A bank that needs 500 ms for a transfer gets 4 s / 500 ms = 8.
 func trafficWindowFor(calls []record.Call) int {
 	// The fastest call of each kind counts, because the others may have waited for a connection or a processor.
 	fastest := map[string]time.Duration{}

@@ -50,7 +50,8 @@ type midflightWaiter struct {
 
 	// isStillQuiet says that the bank was quiet after a Wait(held …), and that only other such waits have followed.
 	isStillQuiet bool
-	// waitedOnUnusedLink says that a Wait(held …) has timed out between nodes that have never connected through the proxy.
+	// waitedOnUnusedLink says that a Wait(held …) has timed out between nodes that have never connected through the
+	// proxy.
 	waitedOnUnusedLink bool
 }
 
@@ -61,7 +62,9 @@ func (w *midflightWaiter) noteNextCommand(command testset.Command) {
 }
 
 // wait executes a Wait, and returns a few words about what has happened. named has the nodes that the command names.
-func (w *midflightWaiter) wait(ctx context.Context, step *testset.Step, named linkSelection) (whatHappened string, err error) {
+func (w *midflightWaiter) wait(
+	ctx context.Context, step *testset.Step, named linkSelection,
+) (whatHappened string, err error) {
 	ownLimit := step.Duration() // 0 if the command has no "within"
 
 	switch step.Until {
@@ -110,7 +113,9 @@ func waitForAnswer(s *send, limit time.Duration) (whatHappened string, err error
 
 // waitForHeldMessage waits until the proxy holds a message on one of some links. That may be only a heartbeat, with the
 // message that matters still to come. So it then also waits until the bank is quiet. A limit of 0 means the usual one.
-func (w *midflightWaiter) waitForHeldMessage(ctx context.Context, selection linkSelection, limit time.Duration) (whatHappened string, err error) {
+func (w *midflightWaiter) waitForHeldMessage(
+	ctx context.Context, selection linkSelection, limit time.Duration,
+) (whatHappened string, err error) {
 	links := selection.links()
 	if !slices.ContainsFunc(links, w.holds.isHeld) {
 		return "", situationMissedError("no link " + selection.String() + " is held")
@@ -141,7 +146,9 @@ func (w *midflightWaiter) waitForHeldMessage(ctx context.Context, selection link
 
 // waitForLeaderAmong waits until one of the candidates leads, in each of their clusters. That node gets the role
 // "successor", and requests go to it from then on. A limit of 0 means the usual one.
-func (w *midflightWaiter) waitForLeaderAmong(ctx context.Context, candidates []string, limit time.Duration) (whatHappened string, err error) {
+func (w *midflightWaiter) waitForLeaderAmong(
+	ctx context.Context, candidates []string, limit time.Duration,
+) (whatHappened string, err error) {
 	if limit == 0 {
 		limit = max(timeouts.Election, w.deadline)
 	} else {
@@ -170,7 +177,9 @@ func (w *midflightWaiter) waitForLeaderAmong(ctx context.Context, candidates []s
 		w.phase.roles.Successors[w.nodes.clusterOf[id]] = id
 		w.session.SetLeader(w.nodes.clusterOf[id], id)
 	}
-	failedBefore := filter(w.phase.failedElections, func(cluster int) bool { return !slices.Contains(clusters, cluster) })
+
+	isOtherCluster := func(cluster int) bool { return !slices.Contains(clusters, cluster) }
+	failedBefore := filter(w.phase.failedElections, isOtherCluster)
 	w.phase.failedElections = append(failedBefore, failed...)
 
 	if len(failed) > 0 {
@@ -179,11 +188,13 @@ func (w *midflightWaiter) waitForLeaderAmong(ctx context.Context, candidates []s
 	return strings.Join(successors, " leads, ") + " leads", nil
 }
 
-// pollForSuccessors polls the candidates until one of them leads in each of the clusters, or for the limit. It returns these
-// leaders, the clusters that are still without one, and a sentence if the wait has timed out.
-func (w *midflightWaiter) pollForSuccessors(ctx context.Context, candidates []string, clusters []int, limit time.Duration) (successors []string, electing []int, timeout string) {
+// pollForSuccessors polls the candidates until one of them leads in each of the clusters, or for the limit. It returns
+// these leaders, the clusters that are still without one, and a sentence if the wait has timed out.
+func (w *midflightWaiter) pollForSuccessors(
+	ctx context.Context, candidates []string, clusters []int, limit time.Duration,
+) (successors []string, electing []int, timeout string) {
 	// Most banks elect by themselves, so the first prompt comes only after a second.
-	stopPrompting := w.prompter.promptInBackground(ctx, control.NudgesAfter(probeReadTimeout), clusters)
+	stopPrompting := w.prompter.promptInBackground(ctx, control.NewPromptSchedule(probeReadTimeout), clusters)
 	defer stopPrompting()
 
 	electing = slices.Clone(clusters)
@@ -210,8 +221,9 @@ func (w *midflightWaiter) pollForSuccessors(ctx context.Context, candidates []st
 
 // waitForRejoin waits until some restarted nodes know a leader, or for the limit.
 //
-// A node that has missed no entry looks idle even before the others have connected to it again, and would then take no part
-// in the next request. A timeout is no problem, because a bank without heartbeats reaches the node only with that request.
+// A node that has missed no entry looks idle even before the others have connected to it again, and would then take no
+// part in the next request. A timeout is no problem, because a bank without heartbeats reaches the node only with that
+// request.
 func (w *midflightWaiter) waitForRejoin(ctx context.Context, restarted []string, limit time.Duration) {
 	ids := filter(restarted, func(id string) bool {
 		return w.responsive.include(id) && w.responsive.haveMajority(w.nodes.clusterOf[id])

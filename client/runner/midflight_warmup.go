@@ -16,16 +16,17 @@ import (
 const (
 	// warmUpTries allows for a coordinator that aborts once for each of three nodes that turns out not to lead.
 	warmUpTries = 3
-	// firstWarmUpPause is the pause after the bank has first refused to send the money back. It doubles with each refusal.
+	// firstWarmUpPause is the pause after the bank has first refused to send the money back. It doubles with each
+	// refusal.
 	firstWarmUpPause = 20 * time.Millisecond
 )
 
 // warmUp lets the clusters find each other's leaders before the first mid-flight command.
 //
-// At its first transfer, a coordinator may ask who leads the other cluster. A Hold that is meant for the vote would catch that
-// answer instead. So the warm-up first sends an amount of 1 to the other cluster and back, between items that the set does not
-// use. These transfers are in the nodes' logs, so they are recorded and judged like any others. Only the rows of an expected
-// file ignore them.
+// At its first transfer, a coordinator may ask who leads the other cluster. A Hold that is meant for the vote would
+// catch that answer instead. So the warm-up first sends an amount of 1 to the other cluster and back, between items
+// that the set does not use. These transfers are in the nodes' logs, so they are recorded and judged like any others.
+// Only the rows of an expected file ignore them.
 type warmUp struct {
 	deadline time.Duration
 	// keptSets are all sets that share their balances with this one.
@@ -63,8 +64,8 @@ func (w *warmUp) run(ctx context.Context, position int) {
 		if !succeeded {
 			there := dialect.Transfer(w.nodes.topology, transfer.From, transfer.To, 1)
 			back := dialect.Transfer(w.nodes.topology, transfer.To, transfer.From, 1)
-			w.advice = fmt.Sprintf("; the clusters may not have found each other: add the rows %s and %s before the first Hold",
-				there.Text, back.Text)
+			w.advice = fmt.Sprintf("; the clusters may not have found each other: "+
+				"add the rows %s and %s before the first Hold", there.Text, back.Text)
 		}
 	}
 
@@ -73,8 +74,8 @@ func (w *warmUp) run(ctx context.Context, position int) {
 	}
 }
 
-// commandsWithSameBalances returns the commands whose results the warm-up must not change: the commands of this set, and of all
-// sets that share their balances with it.
+// commandsWithSameBalances returns the commands whose results the warm-up must not change: the commands of this set,
+// and of all sets that share their balances with it.
 func (w *warmUp) commandsWithSameBalances() []testset.Command {
 	commands := slices.Clone(w.record.set.Set.Commands)
 	for i := range w.keptSets {
@@ -83,7 +84,8 @@ func (w *warmUp) commandsWithSameBalances() []testset.Command {
 	return commands
 }
 
-// firstTransferOfEachPair returns the first of the commands that is a transfer between two clusters, for each pair of clusters.
+// firstTransferOfEachPair returns the first of the commands that is a transfer between two clusters, for each pair of
+// clusters.
 func (w *warmUp) firstTransferOfEachPair(commands []testset.Command) (transfers []testset.Command) {
 	seenPairs := map[[2]int]bool{}
 
@@ -102,8 +104,8 @@ func (w *warmUp) firstTransferOfEachPair(commands []testset.Command) (transfers 
 	return transfers
 }
 
-// sendThereAndBack sends an amount of 1 from the first cluster of a transfer to its second, and back. It uses two spare items, and
-// reports whether both transfers have committed.
+// sendThereAndBack sends an amount of 1 from the first cluster of a transfer to its second, and back. It uses two spare
+// items, and reports whether both transfers have committed.
 func (w *warmUp) sendThereAndBack(ctx context.Context, like *testset.Command) bool {
 	route := w.items.routeOf(like)
 	if !w.nodes.mustExecute(route) {
@@ -139,8 +141,8 @@ func (w *warmUp) lend(ctx context.Context, from, to int64) bool {
 	}
 }
 
-// giveBack sends the amount of 1 back, and reports whether that has committed. It tries for as long as one deadline, because the
-// first transfer may keep the items locked after its answer, and a bank need not report its locks.
+// giveBack sends the amount of 1 back, and reports whether that has committed. It tries for as long as one deadline,
+// because the first transfer may keep the items locked after its answer, and a bank need not report its locks.
 func (w *warmUp) giveBack(ctx context.Context, from, to int64) bool {
 	giveUpAt := w.record.clock.now() + w.deadline
 	pause := firstWarmUpPause
@@ -158,8 +160,8 @@ func (w *warmUp) giveBack(ctx context.Context, from, to int64) bool {
 	}
 }
 
-// spareItemIn returns an item of a cluster that has money, that no command names, and whose balance earlier sets have not left
-// in doubt.
+// spareItemIn returns an item of a cluster that has money, that no command names, and whose balance earlier sets have
+// not left in doubt.
 func (w *warmUp) spareItemIn(cluster int) (item int64, found bool) {
 	commandsByItem := countCommandsByItem(w.commandsWithSameBalances())
 
@@ -173,16 +175,17 @@ func (w *warmUp) spareItemIn(cluster int) (item int64, found bool) {
 	return 0, false
 }
 
-// isInDoubt reports whether earlier sets have left it unclear which balance an item has or will have: an earlier warm-up has not
-// restored it, a transfer with an unknown outcome names it, or the nodes disagree about it.
+// isInDoubt reports whether earlier sets have left it unclear which balance an item has or will have: an earlier
+// warm-up has not restored it, a transfer with an unknown outcome names it, or the nodes disagree about it.
 func isInDoubt(set *record.Set, item int64) bool {
 	_, wasBorrowed := set.Borrowed[item]
 	namesItem := func(call record.Call) bool { return slices.Contains(call.Command.Items(), item) }
 	return wasBorrowed || slices.ContainsFunc(set.Carried, namesItem) || slices.Contains(set.Disputed, item)
 }
 
-// sendTransfer inserts a transfer of 1 into the set, before its first mid-flight command, and sends it. wasRefused says that it
-// had no effect and may be sent again. No stuck check follows, so neither a refusal nor a timeout fails the set.
+// sendTransfer inserts a transfer of 1 into the set, before its first mid-flight command, and sends it. wasRefused says
+// that it had no effect and may be sent again. No stuck check follows, so neither a refusal nor a timeout fails the
+// set.
 func (w *warmUp) sendTransfer(ctx context.Context, from, to int64) (committed, wasRefused bool) {
 	if ctx.Err() != nil || w.limits.history().MidflightSetIsStuck() || w.record.hasCrashes() {
 		return false, false

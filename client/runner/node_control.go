@@ -31,17 +31,18 @@ func newNodeControl(options Options, client *session.Session, nodes *nodeStates,
 	c.bank = &control.Bank{
 		Topology:      nodes.topology,
 		Node:          options.Nodes.Control,
-		Told:          c.topologyFor,
+		TopologyFor:   c.topologyFor,
 		Limits:        options.Limits,
 		StatusTimeout: statusTimeout,
 	}
 
 	// A leader that turns a request away may have lost its leadership. That begins the timing of a failover.
-	options.Nodes.OnUnserved = c.bank.Unserved
+	options.Nodes.OnUnserved = c.bank.NoteUnserved
 	return c
 }
 
-// topologyFor returns the topology to send to a node. If the proxy is in use, it has the proxy's addresses for the peers.
+// topologyFor returns the topology to send to a node. If the proxy is in use, it has the proxy's addresses for the
+// peers.
 func (c *nodeControl) topologyFor(id string) *topology.Topology {
 	if c.proxy.inUse {
 		return c.proxy.links.Topology(id)
@@ -67,8 +68,8 @@ func (c *nodeControl) resetBank(ctx context.Context) error {
 // sendTopologyWithNextReset makes the next reset configure the nodes anew, because their peers' addresses have changed.
 func (c *nodeControl) sendTopologyWithNextReset() { c.fingerprint = 0 }
 
-// configureAgain sends a node the topology and the present epoch. The node goes on with the balances on its disk, and is
-// disconnected afterwards.
+// configureAgain sends a node the topology and the present epoch. The node goes on with the balances on its disk, and
+// is disconnected afterwards.
 func (c *nodeControl) configureAgain(ctx context.Context, id string) error {
 	const configuredBefore = true
 	_, err := c.bank.Configure(ctx, id, c.epoch, configuredBefore)

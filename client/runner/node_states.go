@@ -29,7 +29,8 @@ type nodeStates struct {
 
 	// cuts are the links between nodes that P has cut.
 	cuts partition.Cuts
-	// onlyAnswers reports whether a node has never called a peer, and talks to it only on a stream that the peer opened.
+	// onlyAnswers reports whether a node has never called a peer, and talks to it only on a stream that the peer
+	// opened.
 	onlyAnswers func(node, peer string) bool
 }
 

@@ -69,7 +69,7 @@ func (s *nodeSwitcher) killAndRestart(ctx context.Context, command testset.Comma
 	s.noteFailed(ctx, command, ids)
 
 	// A restart takes processor time, so it waits while the commands of a set on other nodes are being timed.
-	endTurn := turns.Work(ctx)
+	endTurn := turns.BeginHeavyWork(ctx)
 	defer endTurn()
 
 	for _, id := range ids {

@@ -116,8 +116,8 @@ func (o *obstacleFinder) checkRequiredCall(ctx context.Context, call requiredCal
 	}
 }
 
-// cancelOnObstacle returns a context for a batch, which is cancelled if the nodes turn out to reject every transfer. The
-// caller calls stop after the batch.
+// cancelOnObstacle returns a context for a batch, which is cancelled if the nodes turn out to reject every transfer.
+// The caller calls stop after the batch.
 func (o *obstacleFinder) cancelOnObstacle(ctx context.Context) (batchCtx context.Context, stop func()) {
 	hasAnsweredTransfer := o.control.connections.Support("Submit", nil).Answered
 	if o.disabled || hasAnsweredTransfer {
@@ -128,7 +128,8 @@ func (o *obstacleFinder) cancelOnObstacle(ctx context.Context) (batchCtx context
 	stop = inBackground(ctx, func(whileBatchRuns context.Context) {
 		defer cancelBatch()
 		for !o.skipsRestOfSet() && waiting.Pause(whileBatchRuns, obstacleCheckInterval) {
-			// The check gets the outer context. If the end of the batch cut its reads off, they would look like refusals.
+			// The check gets the outer context. If the end of the batch cut its reads off, they would look like
+			// refusals.
 			o.checkRequiredCalls(ctx)
 		}
 	})
@@ -138,7 +139,7 @@ func (o *obstacleFinder) cancelOnObstacle(ctx context.Context) (batchCtx context
 // checkThatLeadersExist reports an obstacle if no cluster has ever had a leader, and no cluster answers a read either.
 // The reads are needed because some banks elect only on a request, and some work without ever naming a leader.
 func (o *obstacleFinder) checkThatLeadersExist(ctx context.Context) {
-	hasHadLeader := o.control.bank.Led.Load()
+	hasHadLeader := o.control.bank.HadLeader.Load()
 	if hasHadLeader || o.disabled || ctx.Err() != nil {
 		return
 	}

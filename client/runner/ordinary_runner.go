@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"paxbank/client/record"
 	"paxbank/client/session"
 	"paxbank/client/testset"
 )
@@ -34,7 +33,7 @@ func (r *ordinaryRunner) runCommands(ctx context.Context) {
 	set.Calls = slices.Grow(set.Calls, len(commands))
 
 	// A long set sends its reads on a stream, which is faster. A short set uses the call Read, which every bank has.
-	isLongSet := len(commands) > record.TraceLimit
+	isLongSet := len(commands) > maxCommandsOfShortSet
 	r.session.StreamReads(isLongSet)
 	defer r.session.StreamReads(false)
 

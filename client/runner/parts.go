@@ -231,7 +231,8 @@ func (p *setParts) addFaults(r *Runner) {
 	}
 }
 
-// addSteps creates the parts for the four steps of RunSet: the start, the commands, the audit, and collecting the state.
+// addSteps creates the parts for the four steps of RunSet: the start, the commands, the audit, and collecting the
+// state.
 func (p *setParts) addSteps(r *Runner, set *record.Set) {
 	resetter := &resetter{
 		nodes: r.nodes, items: r.items, proxy: r.proxy, control: r.control, record: p.record, display: p.display,

@@ -28,8 +28,8 @@ type poller struct {
 type pollResult struct {
 	// timeout is a sentence such as "timed out after 10s waiting for a leader in c1", or "".
 	timeout string
-	// problems has an entry if the wait reached its total limit while the bank still made progress. The caller adds its own
-	// problem for the timeout.
+	// problems has an entry if the wait reached its total limit while the bank still made progress. The caller adds its
+	// own problem for the timeout.
 	problems []record.Problem
 }
 
@@ -86,5 +86,5 @@ func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waitin
 
 // fixedLimit returns the limits of a wait that ends after the given time, even if the bank still makes progress.
 func fixedLimit(timeout time.Duration) progress.Limits {
-	return progress.Limits{Stall: timeout, Total: timeout}
+	return progress.Limits{WithoutProgress: timeout, Total: timeout}
 }

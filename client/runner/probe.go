@@ -12,7 +12,7 @@ import (
 )
 
 // probeReadTimeout is the deadline of a read that the runner sends for its own purposes.
-const probeReadTimeout = control.NudgeTimeout
+const probeReadTimeout = control.PromptTimeout
 
 // probeReader sends reads that are no commands of the set, and that the record does not list. Such a read shows whether
 // a cluster works, and makes a bank do what it does only on a request.
@@ -38,7 +38,7 @@ func (p *probeReader) readIn(ctx context.Context, clusters ...int) (anyAnswered 
 		outcomes[i] = p.session.Read(ctx, item, probeReadTimeout).Outcome
 
 		// The timing of a failover needs to know when the cluster first got a request.
-		p.control.bank.Log(func(log *failover.Log) { log.Nudged(clusters[i], sent, p.clock.now()) })
+		p.control.bank.WithFailoverLog(func(log *failover.Log) { log.NotePrompt(clusters[i], sent, p.clock.now()) })
 	})
 	return slices.Contains(outcomes, outcome.Value)
 }

@@ -10,6 +10,9 @@ import (
 	"paxbank/client/record"
 )
 
+// maxCommandsOfShortSet separates the sets that test a bank from the long ones that measure its speed.
+const maxCommandsOfShortSet = record.TraceLimit
+
 // proxy decides whether the nodes send their messages to each other through paxbank, and remembers what passed.
 //
 // Through the proxy, paxbank can record, cut, hold and delay these messages. But some banks cannot work with it, for
@@ -65,7 +68,7 @@ func newProxy(options Options) *proxy {
 // decideUse decides whether the nodes use the proxy in a set with so many commands, and reports whether that is a
 // change. A long set measures the speed of the bank, so it avoids the proxy, which would slow the bank down.
 func (p *proxy) decideUse(commands int) (changed bool) {
-	wanted := p.required || commands <= record.TraceLimit
+	wanted := p.required || commands <= maxCommandsOfShortSet
 	use := wanted && p.links != nil
 
 	changed = use != p.inUse

@@ -21,7 +21,8 @@ func (p *proxy) recordObservations(set *record.Set, isFirstSet bool) {
 
 	p.recording = p.links.Recorded()
 	if isFirstSet && !p.missedPort && p.isBypassed() {
-		p.notice("No node has connected to another one at the address that Configure gave it, so no messages are recorded.")
+		p.notice("No node has connected to another one at the address that Configure gave it, " +
+			"so no messages are recorded.")
 	}
 
 	allReachedMajority := countInformedNodes(set, p.recording.Passes)
@@ -69,8 +70,8 @@ func (p *proxy) whyMessagesMayBeUnseen() string {
 	return clipText(p.otherConnections())
 }
 
-// describeBlocking says whether the proxy has really kept all messages from the failed nodes of the set, and if not, why.
-// It returns nil if no node was failed.
+// describeBlocking says whether the proxy has really kept all messages from the failed nodes of the set, and if not,
+// why. It returns nil if no node was failed.
 func (p *proxy) describeBlocking() *record.Enforcement {
 	leaked := p.inUse && p.links.Leaked()
 	notBlocked := func(why string) *record.Enforcement { return &record.Enforcement{Why: why} }
@@ -83,7 +84,8 @@ func (p *proxy) describeBlocking() *record.Enforcement {
 	case !p.inUse:
 		return notBlocked("the messages between nodes do not pass through paxbank")
 	case leaked:
-		return notBlocked("the nodes use TLS or another protocol than gRPC, whose messages cannot be taken out one by one")
+		return notBlocked("the nodes use TLS or another protocol than gRPC, " +
+			"whose messages cannot be taken out one by one")
 	case p.isBypassed():
 		return notBlocked("the nodes do not use the addresses that Configure gave them")
 	case p.otherConnections == nil:

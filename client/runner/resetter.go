@@ -68,7 +68,7 @@ func (r *resetter) removeProxy(why string) {
 // disconnected afterwards.
 func (r *resetter) reset(ctx context.Context) error {
 	// A reset takes processor time, so it waits while the commands of a set on other nodes are being timed.
-	endTurn := turns.Work(ctx)
+	endTurn := turns.BeginHeavyWork(ctx)
 	defer endTurn()
 
 	r.display.show("resetting the nodes")

@@ -23,7 +23,8 @@ const maxConcurrentMoves = 64
 // next PrintReshard from them.
 type transferHistory struct{ transfers []record.Transferred }
 
-// add appends the transfers among the commands of a set that has ended. A PrintReshard among them clears what came before.
+// add appends the transfers among the commands of a set that has ended. A PrintReshard among them clears what came
+// before.
 func (h *transferHistory) add(t *topology.Topology, commands []testset.Command) {
 	h.transfers = record.History(t, commands, len(commands), h.transfers)
 }
@@ -72,15 +73,16 @@ func (r *resharder) reshard(ctx context.Context, position int) {
 	r.runMoves(ctx, result.Moves)
 
 	set.Reshards = append(set.Reshards, result)
-	r.record.noteExecuted(command, nil, fmt.Sprintf("%d of %d planned items moved", result.Moved(), len(result.Planned)))
+	summary := fmt.Sprintf("%d of %d planned items moved", result.Moved(), len(result.Planned))
+	r.record.noteExecuted(command, nil, summary)
 }
 
-// askForPlan asks the live nodes, one after the other, which items should move, until one of them answers with a plan. It
-// writes that plan into result.
+// askForPlan asks the live nodes, one after the other, which items should move, until one of them answers with a plan.
+// It writes that plan into result.
 func (r *resharder) askForPlan(ctx context.Context, transfers []record.Transferred, result *record.Reshard) error {
 	request := &pb.PlanRequest{Epoch: r.control.epoch, Topology: r.control.fingerprint, Owners: r.items.movedItems()}
-	for _, transfer := range transfers {
-		request.Transfers = append(request.Transfers, &pb.Transfer{From: transfer[0], To: transfer[1], Amount: transfer[2]})
+	for _, t := range transfers {
+		request.Transfers = append(request.Transfers, &pb.Transfer{From: t[0], To: t[1], Amount: t[2]})
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)

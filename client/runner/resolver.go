@@ -92,7 +92,9 @@ func (r *resolver) resolveAllWithin(ctx context.Context, timeout time.Duration) 
 
 // resend sends an unknown transfer again under the same client id and timestamp, and returns the answer. If that answer
 // is final, it becomes the outcome of call.
-func (r *resolver) resend(ctx context.Context, unknown *unknownCall, call *record.Call, deadline time.Duration) session.Result {
+func (r *resolver) resend(
+	ctx context.Context, unknown *unknownCall, call *record.Call, deadline time.Duration,
+) session.Result {
 	node := r.traits.nodeForResend(call)
 	answer := r.session.Resend(ctx, unknown.request, node, call.Command.To, call.Command.Amount, deadline)
 	if !r.traits.isFinal(&answer) {

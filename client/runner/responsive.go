@@ -20,7 +20,8 @@ func (r *responsiveNodes) in(cluster int) []string {
 	return filter(r.nodes.membersOf(cluster), r.include)
 }
 
-// notFrozen returns the live nodes of all clusters that can be expected to answer, without those that Freeze has stopped.
+// notFrozen returns the live nodes of all clusters that can be expected to answer, without those that Freeze has
+// stopped.
 func (r *responsiveNodes) notFrozen() []string {
 	return r.nodes.where(func(id string) bool { return r.include(id) && !r.nodes.frozen[id] })
 }

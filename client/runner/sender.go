@@ -140,7 +140,9 @@ func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unkno
 
 // retryOnce gives a command that was not executed another chance, for a stuck check. unknown is nil if the last try
 // certainly had no effect. reacted says that the command now has its final outcome, or that an answer came in time.
-func (s *sender) retryOnce(ctx context.Context, call *record.Call, unknown *unknownCall, deadline time.Duration) (stillUnknown *unknownCall, reacted bool) {
+func (s *sender) retryOnce(
+	ctx context.Context, call *record.Call, unknown *unknownCall, deadline time.Duration,
+) (stillUnknown *unknownCall, reacted bool) {
 	began := s.clock.now()
 
 	// Learn the outcome of the last try first. Otherwise the bank could execute the transfer twice.
@@ -162,7 +164,9 @@ func (s *sender) retryOnce(ctx context.Context, call *record.Call, unknown *unkn
 
 // resolveByResend tries to learn an unknown outcome by sending the command again, for a bank that does not tell it
 // through Resolve. It reports whether the outcome is known now.
-func (s *sender) resolveByResend(ctx context.Context, call *record.Call, unknown *unknownCall, deadline time.Duration) bool {
+func (s *sender) resolveByResend(
+	ctx context.Context, call *record.Call, unknown *unknownCall, deadline time.Duration,
+) bool {
 	// If the item has moved, the request would go to a cluster that cannot recognise it as a repetition.
 	if cluster, _ := s.items.clusterOf(unknown.request.From); cluster != unknown.cluster {
 		return false

@@ -102,7 +102,7 @@ func (s *setRun) collectResults(ctx context.Context, started bool) {
 	s.failoverTimer.stopAndRecord()
 
 	// Collecting takes processor time, so it waits while the commands of a set on other nodes are being timed.
-	endTurn := turns.Work(ctx)
+	endTurn := turns.BeginHeavyWork(ctx)
 	defer endTurn()
 
 	s.proxy.recordObservations(set, s.isFirstSet)

@@ -142,7 +142,8 @@ func (s *starter) proxyMayPreventElections() bool {
 	return canBeRemoved && s.proxy.mayHinderNodes() && !s.someClusterHasVoted()
 }
 
-// someClusterHasVoted reports whether a cluster of several nodes has elected a leader, which takes messages between them.
+// someClusterHasVoted reports whether a cluster of several nodes has elected a leader, which takes messages between
+// them.
 func (s *starter) someClusterHasVoted() bool {
 	neededVotes := func(leader string) bool { return len(s.nodes.membersOf(s.nodes.clusterOf[leader])) > 1 }
 	return slices.ContainsFunc(s.record.set.Leaders, neededVotes)

@@ -19,8 +19,8 @@ import (
 const unsentResolveTimeout = 2 * time.Second
 
 // finalStuckChecker tells a stuck bank from a slow one after the last command of a set. It gives a further 45 s to a
-// node that gives no status, and to a transfer whose outcome the bank does not tell. Each check returns a problem if the
-// bank is stuck.
+// node that gives no status, and to a transfer whose outcome the bank does not tell. Each check returns a problem if
+// the bank is stuck.
 type finalStuckChecker struct {
 	traits   *bankTraits
 	nodes    *nodeStates
@@ -73,7 +73,7 @@ func (c *finalStuckChecker) checkUnresponsiveNode(ctx context.Context) []record.
 		Watched: record.Duration(result.PromptTime),
 		Logged:  c.checker.quoteFirstError([]string{id}),
 		Text: fmt.Sprintf("the process of %s was running, but gave no status in a further %.0f s",
-			id, result.Limits.Stall.Seconds()),
+			id, result.Limits.WithoutProgress.Seconds()),
 	}}
 }
 

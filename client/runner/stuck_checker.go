@@ -76,7 +76,9 @@ func (c *stuckChecker) bankHasOtherBug() bool {
 //
 // The Answer of the result is progress.Done if an attempt succeeded, progress.Stuck if the bank is stuck, and
 // progress.CannotTell if the nodes were too slow to answer the polls.
-func (c *stuckChecker) check(ctx context.Context, clusters []int, waitingFor string, attempt stuckAttempt) waiting.Result {
+func (c *stuckChecker) check(
+	ctx context.Context, clusters []int, waitingFor string, attempt stuckAttempt,
+) waiting.Result {
 	c.display.runningStuckChecks.Add(1)
 	defer c.display.runningStuckChecks.Add(-1)
 
@@ -91,10 +93,10 @@ func (c *stuckChecker) check(ctx context.Context, clusters []int, waitingFor str
 	})
 
 	// A slow bank gets a long deadline for each try: 15 s in a check of 45 s.
-	deadline := max(c.limits.settings.Deadline, limits.Stall/3)
+	deadline := max(c.limits.settings.Deadline, limits.WithoutProgress/3)
 	succeeded := attempt(deadline)
 	for !succeeded && whilePolling.Err() == nil {
-		waiting.Pause(whilePolling, waiting.WatchEvery)
+		waiting.Pause(whilePolling, waiting.StuckCheckPause)
 		succeeded = attempt(deadline)
 	}
 	stopPolling()
@@ -119,7 +121,7 @@ func (c *stuckChecker) checkLimits() progress.Limits {
 	// Requests from before the reset may still be in the nodes' queues. The nodes refuse them without writing a log
 	// entry, so a bank that is working them off looks the same as a stuck one. The check must not call it stuck then.
 	behindOldRequests := c.traits.mayHaveBacklog && !current.Settings.KeepState
-	limits.Watch = !behindOldRequests
+	limits.IsStuckCheck = !behindOldRequests
 	return limits
 }
 
@@ -153,7 +155,9 @@ func (c *stuckChecker) namesWithoutLeader(clusters []int, statuses []*pb.StatusR
 
 // confirmStuck completes the problem for a check that has found some clusters stuck, and returns it. failure says what
 // they did not do, as in "they did not execute line 3". A mid-flight set sends no further requests after this.
-func (c *stuckChecker) confirmStuck(problem record.Problem, check waiting.Result, clusters []int, failure string) record.Problem {
+func (c *stuckChecker) confirmStuck(
+	problem record.Problem, check waiting.Result, clusters []int, failure string,
+) record.Problem {
 	if c.limits.settings.Midflight {
 		c.limits.note(timeouts.MidflightSetStuck)
 	}
@@ -162,8 +166,10 @@ func (c *stuckChecker) confirmStuck(problem record.Problem, check waiting.Result
 	problem.Clusters = c.nodes.clusterIDs(clusters...)
 	problem.Watched = record.Duration(check.PromptTime)
 	problem.Logged = c.quoteFirstError(slices.Concat(problem.Nodes, ids))
-	problem.Text = fmt.Sprintf("%s of %s were live and connected, and answered Status at once, but %s in a further %.0f s",
-		strings.Join(ids, " "), strings.Join(problem.Clusters, " and "), failure, check.Limits.Stall.Seconds())
+
+	who := strings.Join(ids, " ") + " of " + strings.Join(problem.Clusters, " and ")
+	problem.Text = fmt.Sprintf("%s were live and connected, and answered Status at once, but %s in a further %.0f s",
+		who, failure, check.Limits.WithoutProgress.Seconds())
 	return problem
 }
 

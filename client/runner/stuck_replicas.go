@@ -119,7 +119,9 @@ func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int)
 }
 
 // checkTwoPhaseCommits makes a stuck check if a cluster keeps locks or undo records of transfers that it could finish.
-func (c *replicaStuckChecker) checkTwoPhaseCommits(ctx context.Context, cluster int) (progress.Answer, []record.Problem) {
+func (c *replicaStuckChecker) checkTwoPhaseCommits(
+	ctx context.Context, cluster int,
+) (progress.Answer, []record.Problem) {
 	allowance := c.unfinished.allowance()
 	ids := c.nodes.nodesWithMajority(cluster)
 	keepsTooMuch := func(status *pb.StatusReply) bool {

@@ -9,7 +9,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// tablePrinter makes the tables that rows in the middle of a set ask for, such as PrintDB. It stores them in the record.
+// tablePrinter makes the tables that rows in the middle of a set ask for, such as PrintDB. It stores them in the
+// record.
 type tablePrinter struct {
 	// render is Options.Render. If it is nil, such rows are ignored.
 	render func(now *record.Set, row testset.Print) string
@@ -22,8 +23,8 @@ type tablePrinter struct {
 	answerQuota *answerQuota
 }
 
-// commandsBeforeNextTable returns how many commands can run, from a position of the set on, before the next row that asks
-// for a table. It returns math.MaxInt if there is no such row.
+// commandsBeforeNextTable returns how many commands can run, from a position of the set on, before the next row that
+// asks for a table. It returns math.MaxInt if there is no such row.
 func (p *tablePrinter) commandsBeforeNextTable(position int) int {
 	rows := p.record.set.Set.Prints
 	next := len(p.record.set.Tables)

@@ -33,8 +33,8 @@ const (
 
 // tracer makes the trace of a set: the timeline of messages and events that the HTML report draws.
 //
-// Nodes that implement the optional call Trace record their own events. For other nodes, the trace has the messages that
-// the proxy has seen. A trace never changes a verdict, so errors here only make the report show less.
+// Nodes that implement the optional call Trace record their own events. For other nodes, the trace has the messages
+// that the proxy has seen. A trace never changes a verdict, so errors here only make the report show less.
 type tracer struct {
 	// maxCommands is the most commands that a set may have to get a trace.
 	maxCommands int
@@ -63,7 +63,7 @@ func (t *tracer) stopRecording(ctx context.Context, ids []string) {
 	t.recordings = append(t.recordings, t.callTrace(ctx, ids, &pb.TraceRequest{Record: false})...)
 }
 
-// callTrace sends a request to those of some nodes that can answer it, and returns the events that they hand over.
+// callTrace sends a request to the nodes among ids that can answer it, and returns the events that they hand over.
 func (t *tracer) callTrace(ctx context.Context, ids []string, request *pb.TraceRequest) (recordings []trace.Recording) {
 	if !t.setGetsTrace() {
 		return nil
@@ -72,7 +72,9 @@ func (t *tracer) callTrace(ctx context.Context, ids []string, request *pb.TraceR
 	ctx, cancel := context.WithTimeout(ctx, traceTimeout)
 	defer cancel()
 
-	asked := filter(ids, func(id string) bool { return !t.traits.lacksTrace[id] && !t.nodes.exited[id] && !t.nodes.frozen[id] })
+	asked := filter(ids, func(id string) bool {
+		return !t.traits.lacksTrace[id] && !t.nodes.exited[id] && !t.nodes.frozen[id]
+	})
 	answers := make([]trace.Recording, len(asked))
 	errs := make([]error, len(asked))
 	inParallel(len(asked), len(asked), func(i int) {
@@ -123,13 +125,14 @@ func (t *tracer) fetchEvents(ctx context.Context, id string, request *pb.TraceRe
 	}
 }
 
-// microsSinceSetBegan returns the present time on the clock of the trace, which counts microseconds from the set's start.
+// microsSinceSetBegan returns the present time on the clock of the trace, which counts microseconds from the set's
+// start.
 func (t *tracer) microsSinceSetBegan() int64 {
 	return (t.record.clock.now() - t.record.set.Started).Microseconds()
 }
 
-// clockOffset returns what must be added to a node's clock to get the time of the trace. The node read nodeClock at some
-// time between askedAt and answeredAt, which are times of the trace. All values are microseconds.
+// clockOffset returns what must be added to a node's clock to get the time of the trace. The node read nodeClock at
+// some time between askedAt and answeredAt, which are times of the trace. All values are microseconds.
 func (t *tracer) clockOffset(nodeClock, askedAt, answeredAt int64) int64 {
 	// If the node uses this machine's system time, the offset is known exactly.
 	exactOffset := -t.record.clock.started.Add(t.record.set.Started).UnixMicro()
@@ -169,8 +172,8 @@ func (t *tracer) storeTrace(ctx context.Context) {
 	set.Trace = packed
 }
 
-// addProxyMessages adds the messages that have passed the proxy to a trace. It asks one live node for the names of their
-// fields, so that the report can show their content.
+// addProxyMessages adds the messages that have passed the proxy to a trace. It asks one live node for the names of
+// their fields, so that the report can show their content.
 func (t *tracer) addProxyMessages(ctx context.Context, setTrace *trace.Trace) {
 	messages := t.proxy.recording.Sent
 
@@ -194,13 +197,15 @@ func (t *tracer) addProxyMessages(ctx context.Context, setTrace *trace.Trace) {
 	})
 }
 
-// addCrashes adds an event to a trace for each node that has crashed. crashed maps the nodes to how their processes ended.
-// The time of a crash is not known, so the event stands after the node's last sign of life. A node without one gets none.
+// addCrashes adds an event to a trace for each node that has crashed. crashed maps the nodes to how their processes
+// ended. The time of a crash is not known, so the event stands after the node's last sign of life. A node without one
+// gets none.
 func addCrashes(setTrace *trace.Trace, crashed map[string]string) {
 	for _, id := range slices.Sorted(maps.Keys(crashed)) {
 		last := lastSignOfLife(setTrace, id)
 		if last >= 0 {
-			setTrace.Events = append(setTrace.Events, trace.Event{Time: last, Kind: trace.Live, Node: id, Text: crashed[id]})
+			crash := trace.Event{Time: last, Kind: trace.Live, Node: id, Text: crashed[id]}
+			setTrace.Events = append(setTrace.Events, crash)
 		}
 	}
 	slices.SortStableFunc(setTrace.Events, func(a, b trace.Event) int { return cmp.Compare(a.Time, b.Time) })

@@ -42,7 +42,8 @@ type errorLogs interface {
 	LoggedErrors() func(id string) string
 }
 
-// newBankTraits returns the traits that are known before the first set. behindAdapter is set later, by the nodes' answers.
+// newBankTraits returns the traits that are known before the first set. behindAdapter is set later, by the nodes'
+// answers.
 func newBankTraits(options Options, behindAdapter *atomic.Bool) *bankTraits {
 	_, startedByPaxbank := options.Processes.(errorLogs)
 	return &bankTraits{

@@ -10,7 +10,8 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// unfinishedTransfers knows which transfers across clusters the bank may not have finished, and what it may keep for them.
+// unfinishedTransfers knows which transfers across clusters the bank may not have finished, and what it may keep for
+// them.
 //
 // Two-phase commit can block. If c1 loses its majority after c2 has voted for a transfer, c2 must keep the receiver
 // locked until c1 is back. The runner must not wait for such a lock, and it must wait for every other one. Package
@@ -118,8 +119,8 @@ func (u *unfinishedTransfers) noteBankIsIdle() {
 	u.blockedCalls = slices.DeleteFunc(u.blockedCalls, isFinished)
 }
 
-// mayHoldUnlistedLocks reports whether a cluster may be blocked by a two-phase commit that is no transfer of this set: a
-// move, or a transfer of an earlier set whose balances were kept. That needs another cluster to be out of its reach.
+// mayHoldUnlistedLocks reports whether a cluster may be blocked by a two-phase commit that is no transfer of this set:
+// a move, or a transfer of an earlier set whose balances were kept. That needs another cluster to be out of its reach.
 func (u *unfinishedTransfers) mayHoldUnlistedLocks(situation blocking.Situation, cluster int) bool {
 	if situation.ReachesAll(cluster, len(u.nodes.topology.Clusters)) {
 		return false

@@ -59,8 +59,8 @@ func recordedView(view *pb.NewView, cluster string, t *topology.Topology) record
 	return recorded
 }
 
-// ballotNumber returns the number at the beginning of a ballot: 3 for "3.n1". It returns 0 for ballots of another form, so
-// that their views keep the order in which they were reported.
+// ballotNumber returns the number at the beginning of a ballot: 3 for "3.n1". It returns 0 for ballots of another form,
+// so that their views keep the order in which they were reported.
 func ballotNumber(ballot string) uint64 {
 	digits, _, _ := strings.Cut(ballot, ".")
 	number, err := strconv.ParseUint(digits, 10, 64)

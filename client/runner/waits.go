@@ -20,7 +20,7 @@ import (
 //
 //	FOR EACH COMMAND
 //	its answer                       5 s (deadline)  the runner asks for the outcome with Resolve
-//	the answer of Resolve            5 s             the outcome stays unknown until after R or H, or the end of the set
+//	the answer of Resolve            5 s             the runner asks again after R or H, and at the end of the set
 //	a command that had no effect     3 tries         a stuck check
 //	any answer in a batch            30 s            the rest of the batch is not sent
 //
@@ -29,7 +29,7 @@ import (
 //	idle nodes, before it            10 s +          a problem, and a stuck check of lagging nodes and held locks
 //	LF: the leaders to fail          5 s +           a problem; these clusters keep all their nodes
 //	nodes to notice a lost majority  5 s +           a problem; these nodes are not waited for again
-//	new leaders (lenient rules)      10 s +          a problem; the cluster is not waited for again until a node returns
+//	new leaders (lenient rules)      10 s +          a problem; no further wait for that cluster until a node returns
 //	R and H: a node to catch up      5 s +           a problem; the wait for idle nodes follows all the same
 //	PrintReshard: a plan             20 s            no item moves
 //
@@ -70,14 +70,15 @@ const (
 
 	// maxTries is how often a command is sent as a new request before a stuck check begins.
 	maxTries = 3
-	// A batch is given up after minSilenceLimit without any answer, or after deadlinesOfSilence deadlines if that is longer.
+	// A batch is given up after minSilenceLimit without any answer, or after deadlinesOfSilence deadlines if that is
+	// longer.
 	minSilenceLimit    = 30 * time.Second
 	deadlinesOfSilence = 6
 
 	// heldMessageTimeout limits Wait(held …). It is longer than the usual election timeouts.
 	heldMessageTimeout = 3 * time.Second
-	// rejoinTimeout limits the wait for a restarted node to know its leader. It covers the pause of a gRPC client before it
-	// connects again, and one heartbeat.
+	// rejoinTimeout limits the wait for a restarted node to know its leader. It covers the pause of a gRPC client
+	// before it connects again, and one heartbeat.
 	rejoinTimeout = 1500 * time.Millisecond
 
 	// auditReadTimeout is the shortest deadline of a read of the audit.

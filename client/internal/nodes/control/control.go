@@ -34,8 +34,9 @@ type Bank struct {
 	Topology *topology.Topology
 	// Node returns the current connection to a node.
 	Node func(id string) pb.ControlClient
-	// Told returns the topology that a node is given. With a proxy, it has the proxy's addresses for the other nodes.
-	Told func(id string) *topology.Topology
+	// TopologyFor returns the topology that a node is given. With a proxy, it has the proxy's addresses for the other
+	// nodes.
+	TopologyFor func(id string) *topology.Topology
 	// Limits are timeouts and sizes that are sent with every Configure. They may be nil.
 	Limits *pb.Limits
 	// StatusTimeout limits one call of Status.
@@ -45,10 +46,10 @@ type Bank struct {
 	Begun uint64
 	// WantsRoster is set once a node has asked for a roster, which is the list of the live nodes. Adapters do that.
 	WantsRoster atomic.Bool
-	// Led is set once some cluster has had a leader.
-	Led atomic.Bool
-	// ElectsLazily is set once the bank has turned out to elect a leader only when a transfer arrives.
-	ElectsLazily bool
+	// HadLeader is set once some cluster has had a leader.
+	HadLeader atomic.Bool
+	// NeedsStandIns is set once the bank has turned out to elect a leader only when a transfer arrives.
+	NeedsStandIns bool
 
 	timer failoverTimer
 }
@@ -95,7 +96,7 @@ func (b *Bank) Statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 func (b *Bank) Configure(ctx context.Context, id string, epoch uint64, existing bool) (*pb.ConfigureReply, error) {
 	reply, err := b.Node(id).Configure(ctx, &pb.ConfigureRequest{
 		NodeId:   id,
-		Topology: topologypb.ToProto(b.Told(id)),
+		Topology: topologypb.ToProto(b.TopologyFor(id)),
 		Epoch:    epoch,
 		Existing: existing,
 		Limits:   b.Limits,

@@ -37,7 +37,7 @@ func TestStandstill(t *testing.T) {
 func TestOnlyAReplicaThatLacksEntriesIsWorthARead(t *testing.T) {
 	for applied, want := range map[uint64]bool{4: true, 5: false} {
 		replicas := []*pb.StatusReply{{NodeId: "n1", CommitIndex: 5, AppliedIndex: 5}, {NodeId: "n2", CommitIndex: applied, AppliedIndex: applied}}
-		if what, behind := new(Rest).Missing("c1", replicas); what == "" || behind != want {
+		if what, behind := new(IdleTracker).WhatKeepsBusy("c1", replicas); what == "" || behind != want {
 			t.Errorf("n2 has applied %d: waits for %q, behind: %t", applied, what, behind)
 		}
 	}

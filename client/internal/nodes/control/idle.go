@@ -44,12 +44,12 @@ func (s standstill) isLongEnough() bool {
 	return s.polls >= idlePolls || enoughSlowPolls
 }
 
-// Rest collects the statuses of nodes during one wait, and tells when the nodes are idle. The zero value is ready to
-// use.
-type Rest struct {
-	// QuietOffered is set once a node has reported quiet. The bank then implements that field, so a log that stands
-	// still no longer makes a node idle.
-	QuietOffered bool
+// IdleTracker collects the statuses of nodes during one wait, and tells when the nodes are idle. The zero value is
+// ready to use.
+type IdleTracker struct {
+	// NodesReportIdleness is set once a node has reported quiet. The bank then implements that field, so a log that
+	// stands still no longer makes a node idle.
+	NodesReportIdleness bool
 	// LogsSuffice lets a log that stands still make a node idle even then.
 	LogsSuffice bool
 
@@ -61,13 +61,13 @@ type Rest struct {
 }
 
 // Observe adds the status that a poll has got from one node.
-func (r *Rest) Observe(status *pb.StatusReply) {
+func (r *IdleTracker) Observe(status *pb.StatusReply) {
 	if r.standstills == nil {
 		r.standstills = map[string]standstill{}
 		r.states = map[string]string{}
 	}
 	if status.GetQuiet() {
-		r.QuietOffered = true
+		r.NodesReportIdleness = true
 	}
 
 	node := status.GetNodeId()
@@ -75,22 +75,22 @@ func (r *Rest) Observe(status *pb.StatusReply) {
 	nodeStandstill.observe(Indexes(status))
 	r.standstills[node] = nodeStandstill
 
-	state := Indexes(status) + Unfinished(status)
+	state := Indexes(status) + DescribeOpenTransactions(status)
 	if state != r.states[node] {
 		r.states[node] = state
 		r.lastChange = time.Now()
 	}
 }
 
-// Lasted returns for how long no node's log and no open transaction has changed.
-func (r *Rest) Lasted() time.Duration { return time.Since(r.lastChange) }
+// UnchangedFor returns for how long no node's log and no open transaction has changed.
+func (r *IdleTracker) UnchangedFor() time.Duration { return time.Since(r.lastChange) }
 
-// Missing says in words what the replicas of a cluster still have to do, such as "node n2 to become idle (...)". It
-// returns "" if they are equal and idle. Their statuses must have been passed to Observe.
+// WhatKeepsBusy says in words what the replicas of a cluster still have to do, such as "node n2 to become idle (...)".
+// It returns "" if they are equal and idle. Their statuses must have been passed to Observe.
 //
 // behind says that a replica lacks log entries. Only then can a read help. Otherwise a read may add an entry, and so
 // prolong the wait.
-func (r *Rest) Missing(cluster string, replicas []*pb.StatusReply) (what string, behind bool) {
+func (r *IdleTracker) WhatKeepsBusy(cluster string, replicas []*pb.StatusReply) (what string, behind bool) {
 	for _, replica := range replicas {
 		if lag := waiting.Behind(cluster, replica, replicas[0]); lag != "" {
 			return lag, true
@@ -108,12 +108,12 @@ func (r *Rest) Missing(cluster string, replicas []*pb.StatusReply) (what string,
 }
 
 // isIdle reports whether a node says that it is quiet, or its log has stood still long enough where that is accepted.
-func (r *Rest) isIdle(status *pb.StatusReply) bool {
+func (r *IdleTracker) isIdle(status *pb.StatusReply) bool {
 	if status.GetQuiet() {
 		return true
 	}
 
-	standstillCounts := !r.QuietOffered || r.LogsSuffice
+	standstillCounts := !r.NodesReportIdleness || r.LogsSuffice
 	return standstillCounts && r.standstills[status.GetNodeId()].isLongEnough()
 }
 
@@ -122,9 +122,9 @@ func Indexes(status *pb.StatusReply) string {
 	return fmt.Sprint(status.GetLastIndex(), status.GetCommitIndex(), status.GetAppliedIndex())
 }
 
-// Unfinished says in words what a node still holds of two-phase commits, such as "node n1 to finish two-phase commit (2
-// locks, ...)". It returns "" if the node has no open transaction.
-func Unfinished(status *pb.StatusReply) string {
+// DescribeOpenTransactions says in words what a node still holds of two-phase commits, such as "node n1 to finish
+// two-phase commit (2 locks, ...)". It returns "" if the node has no open transaction.
+func DescribeOpenTransactions(status *pb.StatusReply) string {
 	if max(status.GetLocks(), status.GetUndoRecords(), status.GetPrepared(), status.GetDecided()) == 0 {
 		return ""
 	}
@@ -132,9 +132,11 @@ func Unfinished(status *pb.StatusReply) string {
 		status.GetNodeId(), status.GetLocks(), status.GetUndoRecords(), status.GetPrepared(), status.GetDecided())
 }
 
-// Look asks some nodes for their status, passes the replies to r.Observe, and returns them. If a node does not answer,
-// it returns only that node's id, as silent.
-func (b *Bank) Look(ctx context.Context, r *Rest, ids []string) (replies []*pb.StatusReply, silent string) {
+// PollForIdleness asks some nodes for their status, passes the replies to r.Observe, and returns them. If a node does
+// not answer, it returns only that node's id, as silent.
+func (b *Bank) PollForIdleness(
+	ctx context.Context, r *IdleTracker, ids []string,
+) (replies []*pb.StatusReply, silent string) {
 	replies = b.Statuses(ctx, ids)
 	if i := slices.Index(replies, nil); i >= 0 {
 		return nil, ids[i]

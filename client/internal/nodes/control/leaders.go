@@ -17,7 +17,7 @@ const lazyElectionTimeout = time.Second
 func (b *Bank) Leader(ctx context.Context, among []string) string {
 	for _, status := range b.Statuses(ctx, among) {
 		if status.GetReady() {
-			b.Led.Store(true)
+			b.HadLeader.Store(true)
 			return status.GetNodeId()
 		}
 	}
@@ -26,25 +26,27 @@ func (b *Bank) Leader(ctx context.Context, among []string) string {
 
 // Election describes a wait for the leaders of some clusters.
 //
-// Many banks elect a leader only when a request arrives. So the wait prompts them in two ways: first by reads (Nudge),
-// and after the timeout by naming a node that takes transfers until there is a leader (StandIn).
+// Many banks elect a leader only when a request arrives. So the wait prompts them in two ways: first by reads
+// (AfterFailedPoll), and after the timeout by naming a node that takes transfers until there is a leader
+// (NameStandIns).
 type Election struct {
 	Clusters []int
 	Timeout  time.Duration
-	// Able returns the nodes of a cluster that can reach a majority, and so could lead.
-	Able func(cluster int) []string
+	// PossibleLeaders returns the nodes of a cluster that can reach a majority, and so could lead.
+	PossibleLeaders func(cluster int) []string
 	// Await calls poll until that succeeds or the timeout has passed. It returns why it has given up, or "".
 	Await func(ctx context.Context, timeout time.Duration, poll waiting.Poll) string
-	// Nudge is called after each poll with the clusters that still lack a leader. It may read one of their items.
-	Nudge func(ctx context.Context, missing []int)
-	// StandIn lets transfers reach the clusters that lack a leader. It is called only for banks behind an adapter.
-	StandIn func(ctx context.Context, missing []int) error
+	// AfterFailedPoll is called after each poll with the clusters that still lack a leader. It may read one of their
+	// items.
+	AfterFailedPoll func(ctx context.Context, missing []int)
+	// NameStandIns lets transfers reach the clusters that lack a leader. It is called only for banks behind an adapter.
+	NameStandIns func(ctx context.Context, missing []int) error
 	// Purpose is appended to "a leader in c1" in the message of a timeout.
 	Purpose string
 }
 
-// Elected is the result of an Election.
-type Elected struct {
+// ElectionResult is the result of an Election.
+type ElectionResult struct {
 	// Leaders has the leader of each cluster, or "" if it has none.
 	Leaders map[int]string
 	// Missing are the clusters without a leader.
@@ -54,8 +56,8 @@ type Elected struct {
 }
 
 // AwaitLeaders waits until each cluster of an election has a ready leader, or the wait times out.
-func (b *Bank) AwaitLeaders(ctx context.Context, e Election) Elected {
-	result := Elected{Leaders: map[int]string{}}
+func (b *Bank) AwaitLeaders(ctx context.Context, e Election) ElectionResult {
+	result := ElectionResult{Leaders: map[int]string{}}
 	poll := func(ctx context.Context) (done bool, awaited string) {
 		// The polls that time a failover are more frequent than these, so they may find a leader first.
 		waiting.PollAgainOn(ctx, b.timer.signalNextLeader())
@@ -64,12 +66,12 @@ func (b *Bank) AwaitLeaders(ctx context.Context, e Election) Elected {
 		if result.Missing == nil {
 			return true, ""
 		}
-		e.Nudge(ctx, result.Missing)
+		e.AfterFailedPoll(ctx, result.Missing)
 		return false, "a leader in " + b.clusterNames(result.Missing) + e.Purpose
 	}
 
 	timeout := e.Timeout
-	if b.ElectsLazily {
+	if b.NeedsStandIns {
 		timeout = lazyElectionTimeout
 	}
 	result.Timeout = e.Await(ctx, timeout, poll)
@@ -80,11 +82,11 @@ func (b *Bank) AwaitLeaders(ctx context.Context, e Election) Elected {
 	}
 
 	// A stand-in claims to lead at once, so one status call is time enough.
-	if err := e.StandIn(ctx, result.Missing); err != nil {
+	if err := e.NameStandIns(ctx, result.Missing); err != nil {
 		return result
 	}
 	if gaveUp := e.Await(ctx, b.StatusTimeout, poll); gaveUp == "" {
-		b.ElectsLazily = true
+		b.NeedsStandIns = true
 		result.Timeout = ""
 	}
 	return result
@@ -95,7 +97,7 @@ func (b *Bank) AwaitLeaders(ctx context.Context, e Election) Elected {
 func (b *Bank) updateLeaders(ctx context.Context, e *Election, leaders map[int]string) (missing []int) {
 	for _, cluster := range e.Clusters {
 		// If the end of the wait has cut the question short, the answer of the poll before still holds.
-		leader := b.Leader(ctx, e.Able(cluster))
+		leader := b.Leader(ctx, e.PossibleLeaders(cluster))
 		if leader != "" || !rpc.CutShort(ctx) {
 			leaders[cluster] = leader
 		}
@@ -117,32 +119,32 @@ func (b *Bank) clusterNames(clusters []int) string {
 }
 
 const (
-	// FirstNudge is how long a wait usually lasts before its first nudge.
-	FirstNudge = 300 * time.Millisecond
-	// NudgeTimeout limits the read of one nudge.
-	NudgeTimeout = time.Second
-	// firstNudgePause is the time between the first nudge and the second.
-	firstNudgePause = 700 * time.Millisecond
+	// FirstPromptDelay is how long a wait usually lasts before its first prompt.
+	FirstPromptDelay = 300 * time.Millisecond
+	// PromptTimeout limits the read of one prompt.
+	PromptTimeout = time.Second
+	// firstPromptPause is the time between the first prompt and the second.
+	firstPromptPause = 700 * time.Millisecond
 )
 
-// Nudges is the schedule of the nudges in one wait. A nudge is a read that paxbank sends because some banks elect a
-// leader, or catch up, only with the next request.
+// PromptSchedule is the schedule of the prompts in one wait. A prompt is a read that paxbank sends because some banks
+// elect a leader, or catch up, only with the next request.
 //
 // The pauses double: 0.7 s, 1.4 s, 2.8 s and so on. A read may add a log entry, and some nodes count as idle only when
 // their log has stood still for a while.
-type Nudges struct {
-	// Next is when the next nudge is due.
+type PromptSchedule struct {
+	// Next is when the next prompt is due.
 	Next  time.Time
 	pause time.Duration
 }
 
-// NudgesAfter returns a schedule whose first nudge is due after some time.
-func NudgesAfter(first time.Duration) *Nudges {
-	return &Nudges{Next: time.Now().Add(first), pause: firstNudgePause}
+// NewPromptSchedule returns a schedule whose first prompt is due after some time.
+func NewPromptSchedule(first time.Duration) *PromptSchedule {
+	return &PromptSchedule{Next: time.Now().Add(first), pause: firstPromptPause}
 }
 
-// IfDue calls read if the next nudge is due, and schedules the one after. It reports whether it has called read.
-func (n *Nudges) IfDue(read func()) bool {
+// IfDue calls read if the next prompt is due, and schedules the one after. It reports whether it has called read.
+func (n *PromptSchedule) IfDue(read func()) bool {
 	if time.Now().Before(n.Next) {
 		return false
 	}

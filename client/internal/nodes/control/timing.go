@@ -65,18 +65,18 @@ func (t *failoverTimer) stopAllPolling() {
 	t.pollers.Wait()
 }
 
-// Log calls use with the log of leaders and failovers, while no other goroutine can change that log.
-func (b *Bank) Log(use func(*failover.Log)) {
+// WithFailoverLog calls use with the log of leaders and failovers, while no other goroutine can change that log.
+func (b *Bank) WithFailoverLog(use func(*failover.Log)) {
 	b.timer.mu.Lock()
 	defer b.timer.mu.Unlock()
 	use(&b.timer.log)
 }
 
-// Changed records the state of a cluster after a fault or a recovery, and reports whether the cluster may have lost its
-// leader. From the first call until StopTiming, failovers are timed in the background.
+// NoteClusterState records the state of a cluster after a fault or a recovery, and reports whether the cluster may have
+// lost its leader. From the first call until StopTiming, failovers are timed in the background.
 //
 // All times count from origin. cause is any number by which the caller will recognize the resulting failover.
-func (b *Bank) Changed(origin time.Time, cluster int, state failover.State, cause int) bool {
+func (b *Bank) NoteClusterState(origin time.Time, cluster int, state failover.State, cause int) bool {
 	t := &b.timer
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -94,9 +94,9 @@ func (b *Bank) Changed(origin time.Time, cluster int, state failover.State, caus
 	return mayHaveLostLeader
 }
 
-// Unserved records that a node did not serve a request that was sent at asked. If that node is the leader, its cluster
-// is polled, because a leader can be lost without any fault.
-func (b *Bank) Unserved(cluster int, node string, asked time.Time) {
+// NoteUnserved records that a node did not serve a request that was sent at asked. If that node is the leader, its
+// cluster is polled, because a leader can be lost without any fault.
+func (b *Bank) NoteUnserved(cluster int, node string, asked time.Time) {
 	t := &b.timer
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -114,10 +114,10 @@ func (b *Bank) noteStatus(cluster int, node string, claimsToLead bool, asked tim
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	ledSinceBefore := t.log.Led(cluster) // failover.Never without a leader
-	failoverBegun := t.log.Saw(cluster, node, claimsToLead, asked.Sub(t.origin), stamp.Since(t.origin))
+	ledSinceBefore := t.log.HasLeaderSince(cluster) // failover.Never without a leader
+	failoverBegun := t.log.NoteStatus(cluster, node, claimsToLead, asked.Sub(t.origin), stamp.Since(t.origin))
 
-	gotLeader := t.log.Led(cluster) < ledSinceBefore
+	gotLeader := t.log.HasLeaderSince(cluster) < ledSinceBefore
 	if gotLeader && t.leaderFound != nil {
 		close(t.leaderFound)
 		t.leaderFound = nil
@@ -131,7 +131,7 @@ func (b *Bank) noteStatus(cluster int, node string, claimsToLead bool, asked tim
 func (b *Bank) noteStandIns(ids []string) {
 	for _, id := range ids {
 		_, cluster, _ := b.Topology.Lookup(id)
-		b.Log(func(log *failover.Log) { log.StandIn(cluster, stamp.Since(b.timer.origin)) })
+		b.WithFailoverLog(func(log *failover.Log) { log.StandIn(cluster, stamp.Since(b.timer.origin)) })
 	}
 }
 
@@ -160,7 +160,7 @@ func (b *Bank) pollUntilFailoverEnds(ctx context.Context, origin time.Time, clus
 	for waiting.Pause(ctx, pause) {
 		var candidates []string
 		var lastPolled time.Duration
-		b.Log(func(log *failover.Log) { candidates, lastPolled = log.Watched(cluster) })
+		b.WithFailoverLog(func(log *failover.Log) { candidates, lastPolled = log.NodesToPoll(cluster) })
 		if candidates == nil {
 			return
 		}
@@ -180,9 +180,9 @@ func (b *Bank) pollUntilFailoverEnds(ctx context.Context, origin time.Time, clus
 }
 
 // StopTiming ends the background polls, and returns the failovers and outages since its last call. requests must
-// include every request that may have met one. It must not be called concurrently with Changed.
+// include every request that may have met one. It must not be called concurrently with NoteClusterState.
 func (b *Bank) StopTiming(requests []failover.Request) (service *failover.Service) {
 	b.timer.stopAllPolling()
-	b.Log(func(log *failover.Log) { service = log.Take(requests) })
+	b.WithFailoverLog(func(log *failover.Log) { service = log.TakeService(requests) })
 	return service
 }

@@ -4,7 +4,7 @@
 //
 // While the bank runs, a [Log] follows the faults and what the nodes claim in their status (log.go). But a node may
 // claim to lead before it can execute requests, or execute them before a poll has seen its claim. So afterwards
-// [Log.Take] corrects the claims by what became of the requests (service.go).
+// [Log.TakeService] corrects the claims by what became of the requests (service.go).
 //
 // For example, the leader n1 is killed at 1.0 s. A poll at 1.5 s finds that n2 claims to lead. A transfer that was
 // sent at 1.2 s commits at 1.7 s. The failover then took 0.7 s.
@@ -31,8 +31,8 @@ type Span struct {
 	Cluster int
 	// Cause is the number that was given to Log.Change, such as the line of a fault command, or Unprovoked.
 	Cause int
-	// Lost is the node that led before, or "".
-	Lost       string
+	// OldLeader is the node that led before, or "".
+	OldLeader  string
 	Start, End time.Duration
 	// Idle is the part of the span in which a node claimed to lead, and paxbank gave it no request.
 	Idle time.Duration
@@ -45,11 +45,11 @@ func (s Span) Took() time.Duration { return s.End - s.Start - s.Idle }
 
 // State is the condition in which the faults so far leave a cluster.
 type State struct {
-	// Able are the nodes that can reach a majority, and so could lead.
-	Able []string
-	// Doubtful are the able nodes that need links which are cut in one direction. Some banks keep such a leader, and
-	// others replace it.
-	Doubtful []string
+	// PossibleLeaders are the nodes that can reach a majority, and so could lead.
+	PossibleLeaders []string
+	// BehindOneWayCut are the able nodes that need links which are cut in one direction. Some banks keep such a leader,
+	// and others replace it.
+	BehindOneWayCut []string
 	// Suspended says that nodes are frozen or messages are held. A leader may survive that.
 	Suspended bool
 }

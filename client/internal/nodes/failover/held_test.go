@@ -12,12 +12,12 @@ func TestNoCommandIsHeldBetweenAnExecutionAndTheNextPoll(t *testing.T) {
 		{Sent: 110, End: 500, Node: "n1", Executed: true}: 10, // by the lost leader
 	} {
 		var l Log
-		l.Change(0, State{Able: []string{"n1", "n2", "n3"}}, 0, 0)
-		l.Saw(0, "n1", true, 1, 2)
-		l.Change(0, State{Able: []string{"n2", "n3"}}, 100, 1)
-		l.Saw(0, "n2", true, 530, 540)
-		l.Answered(answer)
-		if held, _ := l.Held(0, 500, 510); held != want {
+		l.Change(0, State{PossibleLeaders: []string{"n1", "n2", "n3"}}, 0, 0)
+		l.NoteStatus(0, "n1", true, 1, 2)
+		l.Change(0, State{PossibleLeaders: []string{"n2", "n3"}}, 100, 1)
+		l.NoteStatus(0, "n2", true, 530, 540)
+		l.NoteAnswer(answer)
+		if held, _ := l.TimeHeldByFailover(0, 500, 510); held != want {
 			t.Errorf("after %+v: held for %d, want %d", answer, held, want)
 		}
 	}

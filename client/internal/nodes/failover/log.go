@@ -56,7 +56,7 @@ func (l *Log) cluster(index int) *clusterState {
 // that its duration is to be reported.
 func (l *Log) beginOutage(span Span, isFailover bool) *outage {
 	c := l.cluster(span.Cluster)
-	span.Lost = c.leader
+	span.OldLeader = c.leader
 	span.End = span.Start
 	o := &outage{
 		span:          span,
@@ -85,11 +85,11 @@ func (l *Log) Change(cluster int, state State, now time.Duration, cause int) (mu
 		return false
 	}
 
-	ableChanged := !slices.Equal(state.Able, c.able)
-	c.able = state.Able
+	ableChanged := !slices.Equal(state.PossibleLeaders, c.able)
+	c.able = state.PossibleLeaders
 
 	// A leader that is cut off in one direction may stay. Polls will tell.
-	if slices.Contains(state.Doubtful, c.leader) {
+	if slices.Contains(state.BehindOneWayCut, c.leader) {
 		if c.suspectedSinceCut != nil {
 			return false
 		}
@@ -98,14 +98,14 @@ func (l *Log) Change(cluster int, state State, now time.Duration, cause int) (mu
 	}
 
 	c.suspectedSinceCut = nil
-	leaderIsAble := slices.Contains(state.Able, c.leader)
+	leaderIsAble := slices.Contains(state.PossibleLeaders, c.leader)
 	if !ableChanged || leaderIsAble {
 		return false
 	}
 	c.leaderChanged = now
 
 	// A failover that is in progress simply goes on.
-	hasMajority := len(state.Able) > 0
+	hasMajority := len(state.PossibleLeaders) > 0
 	if hasMajority && c.isElecting() {
 		if o := c.latestOutage; o.span.Cause == Unprovoked { // a request met this fault before it was reported here
 			o.span.Cause = cause
@@ -127,7 +127,7 @@ func (l *Log) addCluster(state State, firstElection Span) {
 		l.clusters = map[int]*clusterState{}
 	}
 
-	l.clusters[firstElection.Cluster] = &clusterState{able: state.Able, leaderChanged: firstElection.Start}
+	l.clusters[firstElection.Cluster] = &clusterState{able: state.PossibleLeaders, leaderChanged: firstElection.Start}
 	l.beginOutage(firstElection, false)
 }
 
@@ -140,9 +140,9 @@ func (l *Log) supersedeOutages(cluster int, now time.Duration) {
 	}
 }
 
-// Saw records a node's answer to a poll. ready says that the node claims to be a leader that can serve. Saw reports
-// whether the answer shows that a new failover has begun.
-func (l *Log) Saw(cluster int, node string, ready bool, asked, answered time.Duration) (begun bool) {
+// NoteStatus records a node's answer to a poll. ready says that the node claims to be a leader that can serve. It
+// reports whether the answer shows that a new failover has begun.
+func (l *Log) NoteStatus(cluster int, node string, ready bool, asked, answered time.Duration) (begun bool) {
 	c := l.cluster(cluster)
 
 	// A leader that has lost its majority may not have noticed yet, so only able nodes are believed.
@@ -166,7 +166,7 @@ func (l *Log) Saw(cluster int, node string, ready bool, asked, answered time.Dur
 	case ready:
 		o.span.End = answered
 		o.claimedAt = answered
-		o.leaderSurvived = o.bySuspension && node == o.span.Lost
+		o.leaderSurvived = o.bySuspension && node == o.span.OldLeader
 		c.leader = node
 		c.leaderChanged = answered
 		l.anyNodeClaimed = true
@@ -198,7 +198,7 @@ func (l *Log) Unserved(cluster int, node string, asked, left time.Duration) (mus
 	c := l.cluster(cluster)
 
 	o := c.latestOutage
-	wentToLostLeader := node == o.span.Lost && !slices.Contains(c.able, node)
+	wentToLostLeader := node == o.span.OldLeader && !slices.Contains(c.able, node)
 	if wentToLostLeader && o.detour.to == 0 {
 		o.detour = interval{asked, left}
 	}
@@ -210,9 +210,10 @@ func (l *Log) Unserved(cluster int, node string, asked, left time.Duration) (mus
 	return true
 }
 
-// Nudged records a read that paxbank has sent to prompt an election, while it held the commands of the set back. The
-// read waits in place of these commands. So if a node claimed to lead during the read, the claim counts from its end.
-func (l *Log) Nudged(cluster int, sent, ended time.Duration) {
+// NotePrompt records a read that paxbank has sent to prompt an election, while it held the commands of the set back.
+// The read waits in place of these commands. So if a node claimed to lead during the read, the claim counts from its
+// end.
+func (l *Log) NotePrompt(cluster int, sent, ended time.Duration) {
 	o := l.cluster(cluster).latestOutage
 	if sent <= o.claimedAt && o.claimedAt < ended {
 		o.span.End = ended
@@ -234,9 +235,9 @@ func (l *Log) StandIn(cluster int, now time.Duration) {
 	o.hasStandIn = true
 }
 
-// Watched returns the nodes that the caller should poll to see the end of a cluster's failover, and when one of them
-// was last polled. It returns nil if no failover is in progress or suspected.
-func (l *Log) Watched(cluster int) (able []string, asked time.Duration) {
+// NodesToPoll returns the nodes that the caller should poll to see the end of a cluster's failover, and when one of
+// them was last polled. It returns nil if no failover is in progress or suspected.
+func (l *Log) NodesToPoll(cluster int) (able []string, asked time.Duration) {
 	c := l.cluster(cluster)
 	if !c.isElecting() && c.suspectedFailover() == nil {
 		return nil, 0
@@ -244,12 +245,14 @@ func (l *Log) Watched(cluster int) (able []string, asked time.Duration) {
 	return c.able, c.latestOutage.span.End
 }
 
-// Led returns the time since which a cluster has had a majority and a node that claims to lead, or Never.
-func (l *Log) Led(cluster int) time.Duration { return l.cluster(cluster).latestOutage.claimedAt }
+// HasLeaderSince returns the time since which a cluster has had a majority and a node that claims to lead, or Never.
+func (l *Log) HasLeaderSince(cluster int) time.Duration {
+	return l.cluster(cluster).latestOutage.claimedAt
+}
 
-// Answered records a request that has ended. If it shows that its clusters serve again, Held counts their failovers as
-// over, even before a poll has seen a leader.
-func (l *Log) Answered(q Request) {
+// NoteAnswer records a request that has ended. If it shows that its clusters serve again, Held counts their failovers
+// as over, even before a poll has seen a leader.
+func (l *Log) NoteAnswer(q Request) {
 	for _, cluster := range []int{q.From, q.To} {
 		if o := l.cluster(cluster).latestOutage; o.isEndedBy(&q) {
 			o.executedAt = min(o.executedAt, q.End)
@@ -257,12 +260,13 @@ func (l *Log) Answered(q Request) {
 	}
 }
 
-// Held takes a command that was due at one time and sent at a later one. It returns how much of that wait was for the
-// failover of a cluster, and from when the command was free to be sent. The rest of the wait was paxbank's own.
+// TimeHeldByFailover takes a command that was due at one time and sent at a later one. It returns how much of that wait
+// was for the failover of a cluster, and from when the command was free to be sent. The rest of the wait was paxbank's
+// own.
 //
 // For example, a command is due at 1.0 s, when a failover begins. A node claims to lead at 1.5 s, and the command is
 // sent at 1.6 s. It was held for 0.5 s, and free at 1.5 s.
-func (l *Log) Held(cluster int, due, sent time.Duration) (held, free time.Duration) {
+func (l *Log) TimeHeldByFailover(cluster int, due, sent time.Duration) (held, free time.Duration) {
 	o := l.cluster(cluster).latestOutage
 	if !o.isFailover || !l.anyNodeClaimed {
 		return 0, due

@@ -37,7 +37,7 @@ type outage struct {
 func (o *outage) startAfterOldLeadersLastAnswer(requests []Request) {
 	for i := range requests {
 		q := &requests[i]
-		if q.Executed && q.Node == o.span.Lost && q.End <= o.lostForSureAt {
+		if q.Executed && q.Node == o.span.OldLeader && q.End <= o.lostForSureAt {
 			o.span.Start = max(o.span.Start, q.End)
 		}
 	}
@@ -62,8 +62,8 @@ func (o *outage) isEndedBy(q *Request) bool {
 	}
 
 	wasSentToCluster := q.From == o.span.Cluster // so q.Node is one of its nodes
-	answeredByOldLeader := q.Node != "" && q.Node == o.span.Lost
-	answeredByOtherNode := q.Node != "" && q.Node != o.span.Lost
+	answeredByOldLeader := q.Node != "" && q.Node == o.span.OldLeader
+	answeredByOtherNode := q.Node != "" && q.Node != o.span.OldLeader
 
 	// 1. Another node of the cluster has answered it.
 	if wasSentToCluster && answeredByOtherNode && q.End > o.span.Start {

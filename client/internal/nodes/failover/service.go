@@ -14,8 +14,8 @@ type Service struct {
 	outages map[int][]interval
 }
 
-// Out returns for how long a cluster did not serve between two times.
-func (s *Service) Out(cluster int, from, to time.Duration) (total time.Duration) {
+// Downtime returns for how long a cluster did not serve between two times.
+func (s *Service) Downtime(cluster int, from, to time.Duration) (total time.Duration) {
 	for _, outage := range s.outages[cluster] {
 		total += outage.overlap(interval{from, to})
 	}
@@ -25,12 +25,12 @@ func (s *Service) Out(cluster int, from, to time.Duration) (total time.Duration)
 // Healthy reports whether the clusters of a request served all the time from its sending to its answer.
 func (s *Service) Healthy(q *Request) bool {
 	end := max(q.End, q.Sent+1) // a coarse clock may not have advanced
-	return s.Out(q.From, q.Sent, end) == 0 && s.Out(q.To, q.Sent, end) == 0
+	return s.Downtime(q.From, q.Sent, end) == 0 && s.Downtime(q.To, q.Sent, end) == 0
 }
 
-// Take returns the outages since its last call, corrected by what became of the requests, and removes them from the
-// log. requests must include every request that may have met an outage.
-func (l *Log) Take(requests []Request) *Service {
+// TakeService returns the outages since its last call, corrected by what became of the requests, and removes them from
+// the log. requests must include every request that may have met an outage.
+func (l *Log) TakeService(requests []Request) *Service {
 	service := &Service{outages: map[int][]interval{}}
 	servesSince := map[int]time.Duration{} // by cluster
 

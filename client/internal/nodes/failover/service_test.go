@@ -15,13 +15,13 @@ func TestAFailoverLastsUntilARequestIsExecuted(t *testing.T) {
 		return func(l *Log) { l.Change(cluster, state, at, 1) }
 	}
 	says := func(node string, ready bool, at time.Duration) func(*Log) {
-		return func(l *Log) { l.Saw(0, node, ready, at, at) }
+		return func(l *Log) { l.NoteStatus(0, node, ready, at, at) }
 	}
 	leaves := func(asked, left time.Duration) func(*Log) { return func(l *Log) { l.Unserved(0, "n1", asked, left) } }
-	fail, claim := change(0, State{Able: followers}, 10), says("n2", true, 30)
-	freeze := change(0, State{Able: followers, Suspended: true}, 10)
+	fail, claim := change(0, State{PossibleLeaders: followers}, 10), says("n2", true, 30)
+	freeze := change(0, State{PossibleLeaders: followers, Suspended: true}, 10)
 	standIn := func(l *Log) { l.StandIn(0, 29) }
-	nudge := func(l *Log) { l.Nudged(0, 11, 60) }
+	nudge := func(l *Log) { l.NotePrompt(0, 11, 60) }
 	across := Request{To: 1, Sent: 11, End: 90}
 	for name, c := range map[string]struct {
 		story    story
@@ -43,10 +43,10 @@ func TestAFailoverLastsUntilARequestIsExecuted(t *testing.T) {
 		"an election on request":            {story{fail, standIn, claim}, []Request{executed(500, 540)}, "41"},
 		"no request for it":                 {story{fail, standIn, claim}, nil, ""},
 		"a frozen leader is replaced":       {story{freeze, claim}, nil, "20"},
-		"a frozen leader goes on":           {story{freeze, change(0, State{Able: all}, 20), says("n1", true, 21)}, nil, ">11"},
+		"a frozen leader goes on":           {story{freeze, change(0, State{PossibleLeaders: all}, 20), says("n1", true, 21)}, nil, ">11"},
 		"a leader steps down":               {story{leaves(11, 12), says("n1", false, 13), says("n1", true, 80)}, []Request{executed(11, 90)}, "79"},
 		"a leader serves on after a cut": {
-			story{change(0, State{Able: all, Doubtful: all[:1]}, 10), says("n1", false, 20), claim},
+			story{change(0, State{PossibleLeaders: all, BehindOneWayCut: all[:1]}, 10), says("n1", false, 20), claim},
 			[]Request{{Sent: 11, End: 15, Executed: true, Node: "n1"}, executed(15, 90)}, "75",
 		},
 		"and serves before the next poll": {story{leaves(11, 12), says("n1", false, 13)}, []Request{executed(10, 90), executed(90, 99)}, "79"},
@@ -61,7 +61,7 @@ func TestAFailoverLastsUntilARequestIsExecuted(t *testing.T) {
 			event(l)
 		}
 		var got []string
-		for _, span := range l.Take(c.requests).Failovers {
+		for _, span := range l.TakeService(c.requests).Failovers {
 			got = append(got, fmt.Sprint(map[bool]string{true: ">"}[span.Unfinished], int64(span.Took())))
 		}
 		if strings.Join(got, " ") != c.want {
@@ -73,17 +73,17 @@ func TestAFailoverLastsUntilARequestIsExecuted(t *testing.T) {
 func TestHealthyIsOutsideOfAllOutages(t *testing.T) {
 	l := led()
 	l.Unserved(0, "n1", 11, 12)
-	l.Saw(0, "n1", false, 13, 14)
-	l.Saw(0, "n2", true, 29, 30)
+	l.NoteStatus(0, "n1", false, 13, 14)
+	l.NoteStatus(0, "n2", true, 29, 30)
 	l.Change(0, State{}, 100, 1)
 	requests := []Request{executed(6, 10), executed(10, 90), executed(40, 95), executed(90, 99), {From: 1, Sent: 101, End: 101}, {From: 1, To: 1, End: 200}}
-	service := l.Take(requests)
+	service := l.TakeService(requests)
 	for i, want := range []bool{true, false, false, true, false, true} {
 		if service.Healthy(&requests[i]) != want {
 			t.Errorf("%+v is healthy: %t", requests[i], !want)
 		}
 	}
-	if l.Take(nil).Healthy(&Request{Sent: 300, End: 301}) {
+	if l.TakeService(nil).Healthy(&Request{Sent: 300, End: 301}) {
 		t.Error("a cluster without a majority serves in the next set")
 	}
 }

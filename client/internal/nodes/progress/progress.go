@@ -34,16 +34,17 @@ const (
 	// Extension limits a wait during which the bank does make progress: it may last so many times StuckAfter.
 	Extension = 4
 
-	// quickAnswer is below any usual election timeout. Nodes that need longer for their status may lack the processor time
-	// for an election.
+	// quickAnswer is below any usual election timeout. Nodes that need longer for their status may lack the processor
+	// time for an election.
 	quickAnswer = 100 * time.Millisecond
-	// quickAnswerWithLeaders replaces it while every cluster has a leader. Nodes that keep their leaders get enough time.
+	// quickAnswerWithLeaders replaces it while every cluster has a leader. Nodes that keep their leaders get enough
+	// time.
 	quickAnswerWithLeaders = 250 * time.Millisecond
 
 	// entriesPerRequest is the most log entries for one transfer: its prepare, its decision and its end.
 	entriesPerRequest = 3
-	// backlogStep is the number of new entries that count as one step of progress. A stuck check sends two long requests.
-	// A bank that logs both and never answers them stays just below this number.
+	// backlogStep is the number of new entries that count as one step of progress. A stuck check sends two long
+	// requests. A bank that logs both and never answers them stays just below this number.
 	backlogStep = 2*entriesPerRequest + 1
 
 	// minPollsBeforeShortStall keeps a single slow poll from using up a Look.ShortStall.
@@ -55,14 +56,15 @@ const HowToStop = "(Ctrl-C stops the run)"
 
 // Limits say when a wait is given up.
 type Limits struct {
-	// Stall is how long the bank may make no progress.
-	Stall time.Duration
+	// WithoutProgress is how long the bank may make no progress.
+	WithoutProgress time.Duration
 	// Total is how long the wait may last, even with progress.
 	Total time.Duration
-	// Watch says that Stall is long enough for the answer Stuck. Only the time in which all nodes answered quickly counts
-	// towards that answer, because a right bank may get no processor time.
-	Watch bool
-	// Backlog is the number of requests that the bank may have in its queues, and not yet in its logs, when the wait begins.
+	// IsStuckCheck says that WithoutProgress is long enough for the answer Stuck. Only the time in which all nodes
+	// answered quickly counts towards that answer, because a right bank may get no processor time.
+	IsStuckCheck bool
+	// Backlog is the number of requests that the bank may have in its queues, and not yet in its logs, when the wait
+	// begins.
 	Backlog uint64
 }
 
@@ -89,7 +91,8 @@ type Look struct {
 	Nodes []Node
 	// Executed counts the commands of the set that the bank has executed since the wait began.
 	Executed int64
-	// ShortStall replaces Limits.Stall if it is not 0. It is for something that an earlier wait has already timed out on.
+	// ShortStall replaces Limits.WithoutProgress if it is not 0. It is for something that an earlier wait has already
+	// timed out on.
 	ShortStall time.Duration
 }
 
@@ -133,7 +136,7 @@ func (w *Wait) Add(look Look) Answer {
 		w.PromptTime = 0
 		w.otherTime = 0
 		w.polls = 0
-	case w.Limits.Watch && wasPrompt(look):
+	case w.Limits.IsStuckCheck && wasPrompt(look):
 		w.PromptTime += look.Elapsed
 	default:
 		w.otherTime += look.Elapsed
@@ -141,7 +144,7 @@ func (w *Wait) Add(look Look) Answer {
 
 	shortStallIsOver := look.ShortStall > 0 && w.otherTime >= look.ShortStall && w.polls >= minPollsBeforeShortStall
 	switch {
-	case w.PromptTime >= w.Limits.Stall:
+	case w.PromptTime >= w.Limits.WithoutProgress:
 		return Stuck
 	case w.Left() <= 0:
 		return CannotTell
@@ -154,16 +157,17 @@ func (w *Wait) Add(look Look) Answer {
 
 // Left returns how much longer the wait goes on if no node answers any more.
 func (w *Wait) Left() time.Duration {
-	return min(w.Limits.Stall-w.otherTime, w.Limits.Total-w.Elapsed)
+	return min(w.Limits.WithoutProgress-w.otherTime, w.Limits.Total-w.Elapsed)
 }
 
 // ReachedTotalLimit reports whether a wait has ended by its total limit, while the bank was still making progress.
 func (w *Wait) ReachedTotalLimit() bool {
 	withoutProgress := max(w.PromptTime, w.otherTime)
-	return w.Elapsed >= w.Limits.Total && withoutProgress < w.Limits.Stall
+	return w.Elapsed >= w.Limits.Total && withoutProgress < w.Limits.WithoutProgress
 }
 
-// noteProgress remembers how far the bank has come according to a poll, and reports whether that is further than before.
+// noteProgress remembers how far the bank has come according to a poll, and reports whether that is further than
+// before.
 func (w *Wait) noteProgress(look Look) (madeProgress bool) {
 	madeProgress = look.Executed > w.executed
 	w.executed = look.Executed
@@ -191,18 +195,19 @@ func (w *Wait) noteProgress(look Look) (madeProgress bool) {
 	return madeProgress
 }
 
-// backlogApplied returns how many of the entries that a node has applied beyond its cluster's goal count as progress, because
-// they can belong to requests from before the wait.
+// backlogApplied returns how many of the entries that a node has applied beyond its cluster's goal count as progress,
+// because they can belong to requests from before the wait.
 //
-// With a backlog of 10 requests, up to 30 entries can. They count in steps of 7, so 20 entries beyond the goal count as 14.
+// With a backlog of 10 requests, up to 30 entries can. They count in steps of 7, so 20 entries beyond the goal count as
+// 14.
 func (w *Wait) backlogApplied(applied, goal uint64) uint64 {
 	beyondGoal := max(applied, goal) - goal
 	entries := min(beyondGoal, w.Limits.Backlog*entriesPerRequest)
 	return entries - entries%backlogStep
 }
 
-// wasPrompt reports whether a poll shows a machine that is not overloaded: all nodes answered quickly, and paxbank itself was
-// not held up either.
+// wasPrompt reports whether a poll shows a machine that is not overloaded: all nodes answered quickly, and paxbank
+// itself was not held up either.
 func wasPrompt(look Look) bool {
 	var slowest time.Duration
 	clusters := map[int]bool{}

@@ -8,7 +8,7 @@ import (
 
 const pause = 250 * time.Millisecond
 
-var watch = Limits{Stall: StuckAfter, Total: Extension * StuckAfter, Watch: true}
+var watch = Limits{WithoutProgress: StuckAfter, Total: Extension * StuckAfter, IsStuckCheck: true}
 
 // lagging is a prompt look at a leader with 1,000 entries and a follower without any.
 func lagging() Look {
@@ -54,7 +54,7 @@ func TestOnlyPromptNodesAreCalledStuck(t *testing.T) {
 		if got, _ := play(watch, tc.change); got != tc.want {
 			t.Errorf("%s: %d, want %d", name, got, tc.want)
 		}
-		if got, _ := play(Limits{Stall: StuckAfter, Total: watch.Total}, tc.change); got == Stuck {
+		if got, _ := play(Limits{WithoutProgress: StuckAfter, Total: watch.Total}, tc.change); got == Stuck {
 			t.Errorf("%s: a wait that is no watch calls the bank stuck", name)
 		}
 	}
@@ -126,7 +126,7 @@ func TestWhenAWaitEnds(t *testing.T) {
 	}{
 		"nodes that are just prompt": {watch, took(quickAnswerWithLeaders, 2*quickAnswerWithLeaders), Stuck, StuckAfter},
 		"slow nodes":                 {watch, silent, CannotTell, StuckAfter},
-		"both limits at once":        {Limits{Stall: time.Second, Total: time.Second}, silent, CannotTell, time.Second},
+		"both limits at once":        {Limits{WithoutProgress: time.Second, Total: time.Second}, silent, CannotTell, time.Second},
 		"a step nearer":              {watch, func(l *Look, n uint64) { l.Executed = int64(min(n/3, 1)) }, Stuck, time.Second + StuckAfter},
 	} {
 		if got, w := play(tc.limits, tc.change); got != tc.want || w.Elapsed != tc.after || w.ReachedTotalLimit() {
@@ -147,7 +147,7 @@ func TestAGraceEndsOnlyAWaitWithoutProgress(t *testing.T) {
 		"slow looks":            {func(l *Look, _ uint64) { l.Elapsed = time.Second }, minPollsBeforeShortStall * time.Second},
 		"no grace":              {func(l *Look, _ uint64) { l.ShortStall = 0 }, stall},
 	} {
-		answer, w := play(Limits{Stall: stall, Total: total}, func(l *Look, n uint64) {
+		answer, w := play(Limits{WithoutProgress: stall, Total: total}, func(l *Look, n uint64) {
 			l.ShortStall = grace
 			tc.change(l, n)
 		})

@@ -197,8 +197,8 @@ func overlap(a, b []int) bool {
 // NodesBecameIdle reports whether the last wait for idle nodes has succeeded. It is also true before the first one.
 func (h History) NodesBecameIdle() bool { return !h.idleTimedOut }
 
-// MidflightSetIsStuck reports whether a stuck check has failed a mid-flight set. The set then skips its further requests
-// and mid-flight commands.
+// MidflightSetIsStuck reports whether a stuck check has failed a mid-flight set. The set then skips its further
+// requests and mid-flight commands.
 func (h History) MidflightSetIsStuck() bool { return h.midflightStuck }
 
 // HasFailedStuckCheck reports whether a stuck check has ended without progress. The set then makes no further one.
@@ -210,7 +210,8 @@ func (h History) StuckCheckWasInconclusive() bool { return h.failedCheck == Chec
 // GaveUpOnBusyBank reports whether a long wait has ended while the bank may still have been at work.
 func (h History) GaveUpOnBusyBank() bool { return h.totalLimitReached || h.StuckCheckWasInconclusive() }
 
-// IdleTimeoutNeedsCheck reports whether the last wait for idle nodes has timed out, and a stuck check could still tell why.
+// IdleTimeoutNeedsCheck reports whether the last wait for idle nodes has timed out, and a stuck check could still tell
+// why.
 func (h History) IdleTimeoutNeedsCheck() bool {
 	return h.idleTimedOut && !h.HasFailedStuckCheck() && !h.totalLimitReached
 }
@@ -221,7 +222,8 @@ func (h History) UnresponsiveNodes() []string { return h.unresponsive }
 // FailedToStepDown reports whether a node has once failed to notice in time that its cluster has no majority.
 func (h History) FailedToStepDown(id string) bool { return slices.Contains(h.failedToStepDown, id) }
 
-// FailedToElect reports whether the wait for a cluster's leader has timed out, and none of its nodes has returned since.
+// FailedToElect reports whether the wait for a cluster's leader has timed out, and none of its nodes has returned
+// since.
 func (h History) FailedToElect(cluster int) bool { return slices.Contains(h.failedToElect, cluster) }
 
 // ClustersNotKnownReady returns the clusters that a wait has not seen ready, and that have committed no transfer since.

@@ -21,7 +21,8 @@ const (
 
 	// stepDown is the time that nodes get to notice that their cluster has lost its majority.
 	stepDown = 5 * time.Second
-	// midflightElection is added to the first Election of a mid-flight set, whose faults cannot be aimed without leaders.
+	// midflightElection is added to the first Election of a mid-flight set, whose faults cannot be aimed without
+	// leaders.
 	midflightElection = 20 * time.Second
 	// repeatedStuckCheck is the length of a stuck check if the bank has been found stuck in another set.
 	repeatedStuckCheck = 5 * time.Second
@@ -60,14 +61,14 @@ type Limits struct {
 	FoundStuck bool
 }
 
-// nothingDependsOnRecovery reports whether it does no harm to give up on the bank in this set. It would do harm if the next
-// set continued with these balances, or if a later fault of this set had to be aimed at a leader.
+// nothingDependsOnRecovery reports whether it does no harm to give up on the bank in this set. It would do harm if the
+// next set continued with these balances, or if a later fault of this set had to be aimed at a leader.
 func (l Limits) nothingDependsOnRecovery() bool {
 	return !l.Settings.KeepState && !l.Settings.Midflight
 }
 
-// leftAfterLastFault returns how much is left of a period that began with the last fault command. Of 10 s, 7 s are left 3 s
-// after the command. It returns 0 if the set has had no fault command.
+// leftAfterLastFault returns how much is left of a period that began with the last fault command. Of 10 s, 7 s are left
+// 3 s after the command. It returns 0 if the set has had no fault command.
 func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
 	if !l.History.hasHadFault {
 		return 0
@@ -78,8 +79,8 @@ func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
 // MayShortenWaits reports whether the bank is already known to be wrong, and nothing later needs it to recover.
 func (l Limits) MayShortenWaits() bool { return l.KnownWrong && l.nothingDependsOnRecovery() }
 
-// NotExpectedToRecover reports whether the set is stuck, on a bank that has never got out of that in another set. A fault
-// command may free the nodes, so this is false for 10 s after each one.
+// NotExpectedToRecover reports whether the set is stuck, on a bank that has never got out of that in another set. A
+// fault command may free the nodes, so this is false for 10 s after each one.
 func (l Limits) NotExpectedToRecover() bool {
 	longWaitTimedOut := l.History.idleTimedOut || l.History.resolveTimedOut
 	noRecentFault := l.leftAfterLastFault(Idle) == 0
@@ -89,20 +90,20 @@ func (l Limits) NotExpectedToRecover() bool {
 // AllowsRetries reports whether a command that had no effect by its deadline is sent again.
 func (l Limits) AllowsRetries() bool { return !l.History.triesUsedUp && !l.NotExpectedToRecover() }
 
-// GivesUpOnElection reports whether waits for a cluster are cut short as long as it has no leader. That is so if its election
-// has already timed out, and the bank is known to be wrong.
+// GivesUpOnElection reports whether waits for a cluster are cut short as long as it has no leader. That is so if its
+// election has already timed out, and the bank is known to be wrong.
 func (l Limits) GivesUpOnElection(cluster int) bool {
 	return slices.Contains(l.History.leaderless, cluster) && l.MayShortenWaits()
 }
 
-// WhileLeaderless returns the limit of a wait that is cut short because of GivesUpOnElection. The cluster gets one second after
-// each fault command, and otherwise only a few polls.
+// WhileLeaderless returns the limit of a wait that is cut short because of GivesUpOnElection. The cluster gets one
+// second after each fault command, and otherwise only a few polls.
 func (l Limits) WhileLeaderless() time.Duration {
 	return max(fewPolls, l.leftAfterLastFault(ShortWait))
 }
 
-// Wait returns the limit of a wait whose usual limit is given. Only a hasty run shortens it: to two deadlines, and to half a
-// second once the set has a problem.
+// Wait returns the limit of a wait whose usual limit is given. Only a hasty run shortens it: to two deadlines, and to
+// half a second once the set has a problem.
 func (l Limits) Wait(usual time.Duration, setHasProblems bool) time.Duration {
 	if !l.Settings.Hasty {
 		return usual
@@ -114,10 +115,10 @@ func (l Limits) Wait(usual time.Duration, setHasProblems bool) time.Duration {
 }
 
 // ExtendedByProgress returns the limits of a wait that ends after the given time without progress. While the bank makes
-// progress, the wait goes on, for up to four times 45 s in all. Once a wait has reached that total, the set has no verdict
-// anyway, and no further wait is extended.
+// progress, the wait goes on, for up to four times 45 s in all. Once a wait has reached that total, the set has no
+// verdict anyway, and no further wait is extended.
 func (l Limits) ExtendedByProgress(withoutProgress time.Duration) progress.Limits {
-	limits := progress.Limits{Stall: withoutProgress, Total: withoutProgress}
+	limits := progress.Limits{WithoutProgress: withoutProgress, Total: withoutProgress}
 	if !l.History.totalLimitReached {
 		limits.Total = max(withoutProgress, progress.Extension*l.stuckAfter())
 	}
@@ -127,7 +128,8 @@ func (l Limits) ExtendedByProgress(withoutProgress time.Duration) progress.Limit
 // stuckAfter returns how long a bank must make no progress to count as stuck.
 func (l Limits) stuckAfter() time.Duration { return cmp.Or(l.Settings.StuckAfter, progress.StuckAfter) }
 
-// StuckCheck returns how long a stuck check waits for progress: usually 45 s, and 5 s if the bank was stuck in another set.
+// StuckCheck returns how long a stuck check waits for progress: usually 45 s, and 5 s if the bank was stuck in another
+// set.
 func (l Limits) StuckCheck() time.Duration {
 	if l.FoundStuck {
 		return min(l.stuckAfter(), repeatedStuckCheck)
@@ -135,8 +137,8 @@ func (l Limits) StuckCheck() time.Duration {
 	return l.stuckAfter()
 }
 
-// ExtraTimeForFirstElection returns how long the election at the start of a set may go on after its usual 10 s. A course that
-// sets stuck_after to 60 s gives it 50 s more. Without that setting, only a mid-flight set gets extra time.
+// ExtraTimeForFirstElection returns how long the election at the start of a set may go on after its usual 10 s. A
+// course that sets stuck_after to 60 s gives it 50 s more. Without that setting, only a mid-flight set gets extra time.
 func (l Limits) ExtraTimeForFirstElection() time.Duration {
 	if l.FoundStuck {
 		return 0
@@ -149,8 +151,8 @@ func (l Limits) ExtraTimeForFirstElection() time.Duration {
 	return allowedByCourse
 }
 
-// StepDown returns how long nodes get to notice that their cluster has lost its majority. missedBefore says that nodes of this
-// bank have already failed to do so in this run.
+// StepDown returns how long nodes get to notice that their cluster has lost its majority. missedBefore says that nodes
+// of this bank have already failed to do so in this run.
 func (l Limits) StepDown(missedBefore bool) time.Duration {
 	if missedBefore && l.MayShortenWaits() {
 		return ShortWait
@@ -173,14 +175,16 @@ type IdleWait struct {
 	HasOpenTransactions bool
 }
 
-// ShortensIdleWait reports whether a wait for idle nodes is given up after ShortWait without progress, and not after 10 s.
+// ShortensIdleWait reports whether a wait for idle nodes is given up after ShortWait without progress, and not after
+// 10 s.
 func (l Limits) ShortensIdleWait(wait IdleWait) bool {
 	// An election shows no progress until it ends, so it gets its time unless the set has already failed.
 	if wait.LacksLeader {
 		return l.History.midflightStuck
 	}
 
-	// In the middle of a set, a wait that has timed out is not repeated in full. At the end it is, because that one decides.
+	// In the middle of a set, a wait that has timed out is not repeated in full. At the end it is, because that one
+	// decides.
 	repeatsTimeout := l.History.idleTimedOut && !wait.AtEndOfSet
 
 	// A mid-flight set that has failed waits only for locks, which its last request may still release.

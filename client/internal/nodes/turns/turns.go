@@ -37,18 +37,18 @@ type bankCopy struct{ machine *Machine }
 // bankCopyKey is the key under which a context carries its *bankCopy.
 type bankCopyKey struct{}
 
-// Join returns a context that stands for one more copy of the bank. Calls of Timed and Work with that context take
-// turns with the machine's other copies.
+// Join returns a context that stands for one more copy of the bank. Calls of BeginTimedCommand and BeginHeavyWork with
+// that context take turns with the machine's other copies.
 func (m *Machine) Join(ctx context.Context) context.Context {
 	return context.WithValue(ctx, bankCopyKey{}, &bankCopy{machine: m})
 }
 
-// Shared reports whether ctx comes from Join, so that its commands have to take turns.
-func Shared(ctx context.Context) bool { return ctx.Value(bankCopyKey{}) != nil }
+// MachineIsShared reports whether ctx comes from Join, so that its commands have to take turns.
+func MachineIsShared(ctx context.Context) bool { return ctx.Value(bankCopyKey{}) != nil }
 
-// Timed waits until the copy that ctx stands for has the machine to itself, so that one of its commands can be timed.
-// Call done when the command has ended. Commands of the same copy share a turn. ctx must come from Join.
-func Timed(ctx context.Context) (done func()) {
+// BeginTimedCommand waits until the copy that ctx stands for has the machine to itself, so that one of its commands can
+// be timed. Call done when the command has ended. Commands of the same copy share a turn. ctx must come from Join.
+func BeginTimedCommand(ctx context.Context) (done func()) {
 	caller := ctx.Value(bankCopyKey{}).(*bankCopy)
 	leave := caller.machine.waitForTurn(ctx, caller)
 
@@ -56,9 +56,9 @@ func Timed(ctx context.Context) (done func()) {
 	return func() { leaveTimer.Reset(holdAfterCommand) }
 }
 
-// Work waits until no command is being timed, so that heavy work can begin. Call done when the work has ended. All
-// heavy work shares a turn. If ctx does not come from Join, Work returns at once.
-func Work(ctx context.Context) (done func()) {
+// BeginHeavyWork waits until no command is being timed, so that heavy work can begin. Call done when the work has
+// ended. All heavy work shares a turn. If ctx does not come from Join, it returns at once.
+func BeginHeavyWork(ctx context.Context) (done func()) {
 	caller, joined := ctx.Value(bankCopyKey{}).(*bankCopy)
 	if !joined {
 		return func() {}
@@ -66,9 +66,9 @@ func Work(ctx context.Context) (done func()) {
 	return caller.machine.waitForTurn(ctx, nil)
 }
 
-// Work waits until no command is being timed, for heavy work that belongs to no copy of the bank. Call done when the
-// work has ended. It needs no context, since an interrupt ends all commands and so frees the machine.
-func (m *Machine) Work() (done func()) { return m.waitForTurn(context.Background(), nil) }
+// BeginHeavyWork waits until no command is being timed, for heavy work that belongs to no copy of the bank. Call done
+// when the work has ended. It needs no context, since an interrupt ends all commands and so frees the machine.
+func (m *Machine) BeginHeavyWork() (done func()) { return m.waitForTurn(context.Background(), nil) }
 
 // waitForTurn waits until the turn belongs to owner, which is nil for heavy work. leave gives the turn up, and may be
 // called more than once. If ctx ends first, the caller goes on without a turn.

@@ -15,13 +15,13 @@ func TestWhoWaitsForWhom(t *testing.T) {
 		sameParty     bool
 		lasts, want   time.Duration
 	}{
-		"commands of one bank":  {Timed, Timed, true, short, 0},
-		"commands of two banks": {Timed, Timed, false, short, short + holdAfterCommand},
-		"work after a command":  {Timed, Work, false, short, short + holdAfterCommand},
-		"a command after work":  {Work, Timed, false, time.Minute, time.Minute},
-		"work beside work":      {Work, Work, false, short, 0},
-		"a command that hangs":  {Timed, Timed, false, time.Minute, maxTimedTurn},
-		"an interrupt":          {Work, Timed, false, 2 * time.Hour, time.Hour},
+		"commands of one bank":  {BeginTimedCommand, BeginTimedCommand, true, short, 0},
+		"commands of two banks": {BeginTimedCommand, BeginTimedCommand, false, short, short + holdAfterCommand},
+		"work after a command":  {BeginTimedCommand, BeginHeavyWork, false, short, short + holdAfterCommand},
+		"a command after work":  {BeginHeavyWork, BeginTimedCommand, false, time.Minute, time.Minute},
+		"work beside work":      {BeginHeavyWork, BeginHeavyWork, false, short, 0},
+		"a command that hangs":  {BeginTimedCommand, BeginTimedCommand, false, time.Minute, maxTimedTurn},
+		"an interrupt":          {BeginHeavyWork, BeginTimedCommand, false, 2 * time.Hour, time.Hour},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			var m Machine

@@ -8,8 +8,8 @@ import (
 
 // This file has conditions on the status of nodes, for which the commands run, bench and doctor all wait.
 
-// CaughtUp reports whether a node knows its leader, and has applied all that any node of its cluster has committed. cluster has
-// the statuses of all these nodes.
+// CaughtUp reports whether a node knows its leader, and has applied all that any node of its cluster has committed.
+// cluster has the statuses of all these nodes.
 func CaughtUp(node, leader *pb.StatusReply, cluster []*pb.StatusReply) bool {
 	// The leader's index alone is not enough, because a node that comes back may still take itself for the leader.
 	var committed uint64
@@ -21,8 +21,9 @@ func CaughtUp(node, leader *pb.StatusReply, cluster []*pb.StatusReply) bool {
 	return knowsLeader && node.GetAppliedIndex() >= committed
 }
 
-// Behind compares two nodes of a cluster. It returns "" if they have applied the same entries, and the first has applied all that
-// it knows to be committed. Otherwise it names the node that is behind, in words that complete "waiting for".
+// Behind compares two nodes of a cluster. It returns "" if they have applied the same entries, and the first has
+// applied all that it knows to be committed. Otherwise it names the node that is behind, in words that complete
+// "waiting for".
 func Behind(cluster string, node, other *pb.StatusReply) string {
 	if node.GetAppliedIndex() == other.GetAppliedIndex() && node.GetAppliedIndex() == node.GetCommitIndex() {
 		return ""
@@ -40,7 +41,8 @@ func Behind(cluster string, node, other *pb.StatusReply) string {
 		ahead.GetNodeId(), ahead.GetAppliedIndex())
 }
 
-// SteppedDown reports whether a node has noticed that its cluster has no majority. From then on it refuses requests at once.
+// SteppedDown reports whether a node has noticed that its cluster has no majority. From then on it refuses requests at
+// once.
 func SteppedDown(node *pb.StatusReply) bool {
 	// The field "quorum" is optional. A node without it reports false, so that only the other two count.
 	return !node.GetReady() && node.GetLeader() == "" && !node.GetQuorum()

@@ -9,9 +9,9 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// A wait needs the answer to every Status call that its poll makes, to see whether the bank makes progress. Many of these calls
-// lie deep in functions that are also used outside of waits. So Until puts an observation into the context of each poll, and the
-// functions in this file add to it. With any other context they add nothing.
+// A wait needs the answer to every Status call that its poll makes, to see whether the bank makes progress. Many of
+// these calls lie deep in functions that are also used outside of waits. So Until puts an observation into the context
+// of each poll, and the functions in this file add to it. With any other context they add nothing.
 
 // observationKey is the key of the observation in the context of a poll.
 type observationKey struct{}
@@ -70,7 +70,8 @@ func Shorten(ctx context.Context, withoutProgress time.Duration) {
 	observe(ctx, func(seen *observation) { seen.look.ShortStall = withoutProgress })
 }
 
-// PollAgainOn lets a poll ask for the next poll as soon as a channel delivers or is closed, without the rest of the pause.
+// PollAgainOn lets a poll ask for the next poll as soon as a channel delivers or is closed, without the rest of the
+// pause.
 func PollAgainOn(ctx context.Context, wakeUp <-chan struct{}) {
 	observe(ctx, func(seen *observation) { seen.wakeUp = wakeUp })
 }

@@ -22,12 +22,13 @@ const (
 	shortestPause = 5 * time.Millisecond
 	// usualLongestPause is what that pause grows to in a long wait. It is well below any election timeout.
 	usualLongestPause = 50 * time.Millisecond
-	// WatchEvery is the pause between two polls of a wait that can call the bank stuck (progress.Limits.Watch).
-	WatchEvery = 250 * time.Millisecond
+	// StuckCheckPause is the pause between two polls of a stuck check.
+	StuckCheckPause = 250 * time.Millisecond
 )
 
 // Poll looks at the bank once, and reports whether the awaited condition holds. If not, missing completes the words
-// "waiting for", as in "a leader in c1". A poll passes its context on to Status, so that the wait sees the bank's progress.
+// "waiting for", as in "a leader in c1". A poll passes its context on to Status, so that the wait sees the bank's
+// progress.
 type Poll func(ctx context.Context) (done bool, missing string)
 
 // Result says how a wait has ended.
@@ -58,10 +59,11 @@ func (r Result) Timeout() string {
 	case r.ReachedTotalLimit:
 		return fmt.Sprintf("reached the limit of %s waiting for %s, while the bank still made progress",
 			r.Limits.Total, r.Missing)
-	case r.Limits.Watch && r.Answer == progress.CannotTell:
-		return fmt.Sprintf("gave up waiting for %s; the nodes were slow to answer Status, as on a busy machine", r.Missing)
+	case r.Limits.IsStuckCheck && r.Answer == progress.CannotTell:
+		return fmt.Sprintf("gave up waiting for %s; the nodes were slow to answer Status, as on a busy machine",
+			r.Missing)
 	}
-	return fmt.Sprintf("timed out after %s waiting for %s", r.Limits.Stall, r.Missing)
+	return fmt.Sprintf("timed out after %s waiting for %s", r.Limits.WithoutProgress, r.Missing)
 }
 
 // Until calls poll again and again, until the condition holds, the limits are reached, or ctx ends.
@@ -122,12 +124,12 @@ func runPoll(ctx context.Context, poll Poll, deadline time.Time) *observation {
 
 // pauseAfter returns the pause before the next poll, after a poll that took the given time.
 //
-// The pause grows with the duration of the wait: from 5 ms at first to 50 ms after half a second. It grows further for nodes
-// that are slow to answer, which would otherwise spend more time on the polls than on their election. Near the end of the wait
-// it shrinks again, so that no bank loses time to it.
+// The pause grows with the duration of the wait: from 5 ms at first to 50 ms after half a second. It grows further for
+// nodes that are slow to answer, which would otherwise spend more time on the polls than on their election. Near the
+// end of the wait it shrinks again, so that no bank loses time to it.
 func pauseAfter(wait *progress.Wait, look progress.Look, took time.Duration) time.Duration {
-	if wait.Limits.Watch {
-		return min(WatchEvery, wait.Left()/2+shortestPause)
+	if wait.Limits.IsStuckCheck {
+		return min(StuckCheckPause, wait.Left()/2+shortestPause)
 	}
 	if len(look.Nodes) == 0 {
 		return shortestPause // the poll has called no node, so it costs the bank nothing
@@ -141,7 +143,8 @@ func pauseAfter(wait *progress.Wait, look progress.Look, took time.Duration) tim
 	return max(pause, shortestPause-took)
 }
 
-// pauseUnlessWoken sleeps for a pause, or until wakeUp delivers or ctx ends. It returns how much of the pause it has slept.
+// pauseUnlessWoken sleeps for a pause, or until wakeUp delivers or ctx ends. It returns how much of the pause it has
+// slept.
 func pauseUnlessWoken(ctx context.Context, pause time.Duration, wakeUp <-chan struct{}) time.Duration {
 	began := time.Now()
 	select {

@@ -22,7 +22,7 @@ func TestLongWaitsPollLessAndLoseNoTime(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began, polls := time.Now(), 0
-			w := Until(t.Context(), progress.Limits{Stall: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
+			w := Until(t.Context(), progress.Limits{WithoutProgress: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
 				polls++
 				observe(ctx, func(seen *observation) { seen.look.Nodes = make([]progress.Node, 1) })
 				return time.Since(began) >= c.ready, "a leader"
@@ -41,7 +41,7 @@ func TestSlowNodesArePolledLessOften(t *testing.T) {
 		{100 * ms, ms, 10 * ms}, {2000 * ms, ms, 50 * ms},
 		{100 * ms, 10 * ms, 25 * ms}, {2000 * ms, 10 * ms, 80 * ms}, {2000 * ms, 3000 * ms, 200 * ms},
 	} {
-		w := &progress.Wait{Limits: progress.Limits{Stall: time.Hour, Total: time.Hour}, Elapsed: tc.waited}
+		w := &progress.Wait{Limits: progress.Limits{WithoutProgress: time.Hour, Total: time.Hour}, Elapsed: tc.waited}
 		if got := pauseAfter(w, progress.Look{Nodes: make([]progress.Node, 1)}, tc.lastPoll); got != tc.want {
 			t.Errorf("after %s and a poll of %s: %s, want %s", tc.waited, tc.lastPoll, got, tc.want)
 		}
