@@ -88,7 +88,7 @@ func (u *outages) keep(o endedOp) {
 
 func (u *outages) request(o *endedOp) failover.Request {
 	// An adapter answers reads itself.
-	needsNoLeader := o.kind == read && (u.engine.load.level != 0 || u.engine.bank.control.WantsRoster.Load())
+	needsNoLeader := o.kind == read && (u.engine.load.level != 0 || u.engine.bank.control.BehindAdapter.Load())
 	return failover.Request{
 		From: int(o.cluster), To: int(o.peer), Sent: time.Duration(o.start), End: time.Duration(o.end),
 		Executed: (o.out == committed || o.out == insufficientFunds) && !needsNoLeader, Excused: needsNoLeader,

@@ -12,8 +12,9 @@ import (
 	"paxbank/client/runner"
 )
 
-// nodeSource is the source for nodes that serve paxbank's gRPC contract, by themselves or through an adapter. It uses
-// the same nodes for as long as the topology stays the same and they can be reset.
+// nodeSource is the source for nodes that serve paxbank's gRPC contract, by themselves or through an adapter (a program
+// in front of each node that translates the calls). It uses the same nodes for as long as the topology stays the same
+// and they can be reset.
 type nodeSource struct {
 	plan         *plan.Plan
 	options      *Options

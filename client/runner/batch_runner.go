@@ -17,15 +17,15 @@ type batchRunner struct {
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int
 
-	items    *itemLocations
-	set      *record.Set
-	display  *progressDisplay
-	rules    *retryRules
-	sender   *sender
-	unknown  *unknownCalls
-	timer    *failoverTimer
-	heldTime *heldTimeTracker
-	catchUp  *catchUpWaiter
+	items   *itemLocations
+	set     *record.Set
+	display *progressDisplay
+	rules   *retryRules
+	sender  *sender
+	unknown *unknownCalls
+	timer   *failoverTimer
+	latency *failoverLatency
+	catchUp *catchUpWaiter
 }
 
 // run runs commands concurrently, as far as the order allows, and returns when all have ended. It adds one call for
@@ -40,8 +40,8 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 
 	b.rules.beginBatch(commands)
 	order := newBatchOrder(b.order, commands)
-	batchDue := b.heldTime.nextDue
-	wasHealthy := b.heldTime.bankIsHealthy()
+	batchDue := b.latency.nextDue
+	wasHealthy := b.latency.bankIsHealthy()
 
 	b.runInOrder(ctx, order, func(position int32) {
 		call := &calls[position]
@@ -52,9 +52,9 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 	})
 
 	// If the runner has waited for an election before this batch, that time counts towards the latency of its commands.
-	b.heldTime.makeNextCommandDue()
+	b.latency.startLatencyOfNextCommand()
 	if !wasHealthy {
-		b.heldTime.recordForBatch(calls, order.dependents, batchDue)
+		b.latency.recordForBatch(calls, order.dependents, batchDue)
 	}
 
 	b.timer.noteSentCalls(firstCall)
@@ -100,7 +100,7 @@ func (b *batchRunner) runInOrder(ctx context.Context, order batchOrder, runComma
 // that they do not add to its latency. A command that is going to wait for an election does not make them pause.
 func (b *batchRunner) runCall(ctx context.Context, call *record.Call, bankWasHealthy bool) *unknownCall {
 	if turns.MachineIsShared(ctx) {
-		isWorthTiming := bankWasHealthy || b.heldTime.canBeServedNow(call)
+		isWorthTiming := bankWasHealthy || b.latency.canBeServedNow(call)
 		if isWorthTiming {
 			endTurn := turns.BeginTimedCommand(ctx)
 			defer endTurn()

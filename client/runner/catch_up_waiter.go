@@ -34,7 +34,7 @@ type catchUpWaiter struct {
 func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.Problem {
 	cluster := w.nodes.clusterOf[id]
 	w.exits.recordCrashes()
-	if !w.responsive.haveMajority(cluster) || w.nodes.exited[id] || !w.nodes.isFollower(id) {
+	if !w.responsive.haveMajority(cluster) || w.nodes.exited[id] || !w.nodes.isInReachOfLeader(id) {
 		return nil
 	}
 
@@ -43,7 +43,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 	result := w.poller.pollUntil(ctx, timeout, w.newPoll(id))
 
 	failure := result.timeout
-	if w.nodes.returned[id].excused {
+	if w.nodes.mayBeBehind[id].notAwaited {
 		failure = fmt.Sprintf("node %s did not catch up when %s was read, so it may do so with the next transfer",
 			id, w.nodes.clusterID(cluster))
 	}
@@ -52,7 +52,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 		return result.problems
 	}
 
-	w.limits.note(timeouts.MayNotBeReady, cluster)
+	w.limits.note(timeouts.MayRefuseTooEarly, cluster)
 	return append(result.problems, record.Problem{
 		Kind:     record.NotCaughtUp,
 		Clusters: w.nodes.clusterIDs(cluster),
@@ -62,7 +62,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 }
 
 // newPoll returns the poll of a wait for one node. Under the lenient rules the poll also sends reads. If two of them
-// bring the node no further, the poll excuses the node and ends the wait.
+// bring the node no further, the poll stops waiting for the node.
 func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 	cluster := w.nodes.clusterOf[id]
 	possibleLeaders := w.nodes.possibleLeaders(cluster)
@@ -92,8 +92,8 @@ func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 			lastApplied = node.GetAppliedIndex()
 			promptsWithoutProgress = 0
 		}
-		if promptsWithoutProgress >= promptsBeforeExcuse {
-			w.nodes.returned.excuse(id, lastApplied)
+		if promptsWithoutProgress >= promptsBeforeGivingUp {
+			w.nodes.mayBeBehind.stopWaitingFor(id, lastApplied)
 			return true, ""
 		}
 
@@ -117,11 +117,11 @@ func findNodeAndLeader(statuses []*pb.StatusReply, id string, possibleLeaders []
 }
 
 // noteCommittedTransfers finds the clusters that have committed a transfer among some calls. Such a cluster has proved
-// that it is ready, and its returned nodes no longer have a reason to be behind.
+// that it is ready, and its recovered nodes no longer have a reason to be behind.
 func (w *catchUpWaiter) noteCommittedTransfers(calls []record.Call) {
 	for i := range calls {
-		excusesLeft := len(w.nodes.returned) + len(w.limits.history().ClustersNotKnownReady())
-		if excusesLeft == 0 {
+		leftToClear := len(w.nodes.mayBeBehind) + len(w.limits.history().ClustersNotKnownReady())
+		if leftToClear == 0 {
 			return // this saves a pass over a large batch
 		}
 
@@ -132,7 +132,7 @@ func (w *catchUpWaiter) noteCommittedTransfers(calls []record.Call) {
 
 		clusters := w.items.routeOf(&call.Command).clusters
 		w.limits.note(timeouts.ProvedReady, clusters...)
-		maps.DeleteFunc(w.nodes.returned, func(id string, _ returnedNode) bool {
+		maps.DeleteFunc(w.nodes.mayBeBehind, func(id string, _ nodeBehind) bool {
 			return slices.Contains(clusters, w.nodes.clusterOf[id])
 		})
 	}

@@ -38,7 +38,7 @@ func (r *Runner) Continue(ctx context.Context, set *record.Set, commands []tests
 	collectCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), collectTimeout)
 	defer cancel()
 
-	r.answerQuota.grant(result.Set.Commands, r.items)
+	r.replySizeLimits.allowRepliesFor(result.Set.Commands, r.items)
 	run.collector.collectNodeStates(collectCtx)
 	run.collector.recordFaultyAnswers()
 

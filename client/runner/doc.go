@@ -17,6 +17,11 @@
 //     way.
 //   - A problem is an entry of the record that says why the set did not run as written, such as a wait that timed out.
 //   - A stuck check follows a timeout. It goes on trying for 45 s, to tell a bank that is stuck from one that is slow.
+//   - Under the strict rules, a bank must elect leaders and bring recovered nodes up to date by itself. Under the
+//     lenient rules (Options.Nudge), it may wait for the next request. The runner then sends reads as prompts.
+//   - An adapter is a program in front of a student's node that translates paxbank's calls. It gets a roster: the list
+//     of live nodes. A stand-in is a node whose adapter passes transfers on although that node does not lead.
+//   - A contact node is the node of a cluster that clients ask first, if the test set names one.
 //   - A cluster is named by its position in the topology (an int), and a node by its id (a string).
 //
 // # Parts
@@ -36,6 +41,8 @@
 //
 //	recorder          adds events and problems to the record
 //	waitLimits        how long a wait may last; waits.go lists every wait
+//	roster            tells the adapters which nodes are live
+//	failoverTimer     measures for how long a cluster is without a leader
 //	electionPrompter  makes a bank elect a leader, if it does so only on a request
 //	poller            polls the nodes until a condition holds
 //	leaderWaiter      waits for leaders

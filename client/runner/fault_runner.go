@@ -40,7 +40,7 @@ type faultRunner struct {
 	roster     *roster
 	prompter   *electionPrompter
 	timer      *failoverTimer
-	heldTime   *heldTimeTracker
+	latency    *failoverLatency
 
 	leaderWaiter *leaderWaiter
 	idleWaiter   *idleWaiter
@@ -53,7 +53,9 @@ type faultRunner struct {
 // execute executes the fault command at a position of the set. All earlier commands have ended.
 func (f *faultRunner) execute(ctx context.Context, position int) {
 	command := f.record.set.Set.Commands[position]
-	now := f.heldTime.makeNextCommandDue()
+
+	// If the next command has to wait for an election, that time counts as a part of its latency.
+	now := f.latency.startLatencyOfNextCommand()
 	f.limits.noteEvents(timeouts.Event{Kind: timeouts.FaultExecuted, At: now})
 
 	if command.Kind == testset.Reshard {
@@ -69,9 +71,9 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 	f.announceLiveNodes(ctx, command.Line)
 	f.record.addProblems(f.leaderWaiter.waitForStepDown(ctx))
 
-	// Under the strict rules, the next command is sent at once and meets the election. But a bank behind an adapter
-	// that elects only when a transfer arrives has to be waited for under any rules, because that wait lets transfers
-	// through.
+	// Under the strict rules, a bank must elect by itself, so the next command is sent at once. The lenient rules let
+	// it wait for a request, so the runner prompts the election and waits for it. It also does so for adapters that
+	// need a node to be named as a stand-in for the leader.
 	if f.traits.lenientRules || f.control.bank.NeedsStandIns {
 		f.record.addProblems(f.leaderWaiter.waitForLeadersAfterFault(ctx))
 	}
@@ -189,7 +191,7 @@ func (f *faultRunner) healLinks(ctx context.Context, command testset.Command) {
 	f.announceLiveNodes(ctx, command.Line)
 	f.record.noteExecuted(command, onlyAt, "links healed")
 
-	for _, id := range filter(wereOutOfReach, f.nodes.isFollower) {
+	for _, id := range filter(wereOutOfReach, f.nodes.isInReachOfLeader) {
 		f.waitForReturnedNode(ctx, id)
 	}
 	f.finishBlockedWork(ctx)
@@ -206,7 +208,7 @@ func (f *faultRunner) waitForReturnedNode(ctx context.Context, id string) {
 	cluster := f.nodes.clusterOf[id]
 	f.session.AskFirst(cluster, "") // clients no longer go to a deposed leader first
 	f.limits.note(timeouts.NodeReturned, cluster)
-	f.nodes.returned.add(id)
+	f.nodes.mayBeBehind.add(id)
 
 	f.record.addProblems(f.catchUp.waitForCatchUp(ctx, id))
 }

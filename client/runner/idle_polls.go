@@ -14,9 +14,9 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// promptsBeforeExcuse is the number of reads after which a returned node that has applied nothing is no longer waited
-// for. Such a node catches up only with the next transfer, which the lenient rules allow.
-const promptsBeforeExcuse = 2
+// promptsBeforeGivingUp is the number of reads after which a recovered node that has applied nothing is no longer
+// waited for. Such a node catches up only with the next transfer, which the lenient rules allow.
+const promptsBeforeGivingUp = 2
 
 // idlePolls makes the polls of one wait for idle nodes, and remembers what they have seen.
 type idlePolls struct {
@@ -109,22 +109,22 @@ func (p *idlePolls) repeatsFailedWait() bool {
 }
 
 // promptIfDue sends reads to the clusters that may need a request. After the second time, it stops waiting for the
-// returned nodes that have not caught up.
+// recovered nodes that have not caught up.
 func (p *idlePolls) promptIfDue(ctx context.Context) {
 	if !p.prompter.promptIfDue(ctx, p.promptSchedule, p.latest.mayNeedRequest) {
 		return
 	}
 
 	p.promptsSent++
-	if p.promptsSent != promptsBeforeExcuse {
+	if p.promptsSent != promptsBeforeGivingUp {
 		return
 	}
 
-	for id, node := range p.nodes.returned {
+	for id, node := range p.nodes.mayBeBehind {
 		index, wasPolled := p.appliedIndex[id]
-		if wasPolled && !node.excused {
-			p.nodes.returned.excuse(id, index)
-			p.limits.note(timeouts.MayNotBeReady, p.nodes.clusterOf[id])
+		if wasPolled && !node.notAwaited {
+			p.nodes.mayBeBehind.stopWaitingFor(id, index)
+			p.limits.note(timeouts.MayRefuseTooEarly, p.nodes.clusterOf[id])
 		}
 	}
 }
@@ -149,8 +149,8 @@ func (p *idlePolls) observeAllClusters(ctx context.Context) {
 // observeCluster asks the nodes of one cluster for their status, and adds it to the latest observation. It returns what
 // the cluster has left to do apart from two-phase commits, or "" if its nodes are idle and equal.
 func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing string) {
-	followers := p.nodes.followersIn(cluster)
-	relevant := slices.Concat(followers, p.nodes.possibleLeaders(cluster))
+	inReach := p.nodes.nodesInReachOfLeader(cluster)
+	relevant := slices.Concat(inReach, p.nodes.possibleLeaders(cluster))
 	ids := filter(p.responsive.in(cluster), func(id string) bool { return slices.Contains(relevant, id) })
 
 	statuses, unanswered := p.control.bank.PollForIdleness(ctx, &p.logs, ids)
@@ -175,8 +175,8 @@ func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing st
 
 	mustBeEqual := filter(statuses, func(status *pb.StatusReply) bool {
 		id := status.GetNodeId()
-		hearsLeader := slices.Contains(followers, id) || isReadyLeader(status)
-		return hearsLeader && !p.nodes.returned.isExcusedAt(id, status.GetAppliedIndex())
+		hearsLeader := slices.Contains(inReach, id) || isReadyLeader(status)
+		return hearsLeader && !p.nodes.mayBeBehind.isNotAwaitedAt(id, status.GetAppliedIndex())
 	})
 	missing, lacksEntries := p.logs.WhatKeepsBusy(p.nodes.clusterID(cluster), mustBeEqual)
 	if lacksEntries {

@@ -55,10 +55,10 @@ type idleWaiter struct {
 // waitUntilIdle waits until the nodes are idle. If that times out, it checks whether the bank is stuck or only slow. It
 // returns no problems if the nodes became idle.
 func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []record.Problem {
-	// A set has only one stuck check that fails. But an earlier one may have failed without a problem in the record,
-	// because a lock explained it. Such a check must not prevent the checks below.
+	// Once a stuck check has failed, a set makes no other. But one that was not held against the bank, because a lock
+	// explained it, must not prevent the checks below.
 	if !w.record.saysBankIsStuck() {
-		w.limits.note(timeouts.StuckCommandExcused)
+		w.limits.note(timeouts.AnotherCheckAllowed)
 	}
 	w.nodes.noteNodesOutOfReach()
 
@@ -93,7 +93,7 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHa
 
 	busyClusters := polls.latest.busyClusters
 	w.limits.note(timeouts.IdleTimedOut)
-	w.limits.note(timeouts.MayNotBeReady, busyClusters...)
+	w.limits.note(timeouts.MayRefuseTooEarly, busyClusters...)
 	if polls.unresponsiveNode != "" {
 		w.limits.noteEvents(timeouts.Event{Kind: timeouts.NodeUnresponsive, Nodes: []string{polls.unresponsiveNode}})
 	}
@@ -103,7 +103,7 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHa
 		Reason: polls.reason,
 		// No cluster is named if only two-phase commits were missing, because those concern several clusters.
 		Clusters: w.nodes.clusterIDs(busyClusters...),
-		// A timeout alone does not show whether the bank is wrong or the machine is slow.
+		// A timeout alone does not show whether the bank is wrong or the machine is slow, so it fails no set.
 		Inconclusive: !w.checker.bankHasOtherBug() && !w.limits.settings.Hasty,
 		Text:         result.timeout,
 	}

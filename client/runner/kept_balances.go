@@ -39,9 +39,9 @@ func (k *keptBalances) beginSet(set *record.Set, nodes *nodeStates, items *itemL
 
 	// A node that the runner has stopped waiting for counts as outdated, even if it has missed no transfer. It may
 	// still be rebuilding its balances from its log.
-	for id, node := range nodes.returned {
+	for id, node := range nodes.mayBeBehind {
 		_, isListed := set.Outdated[id]
-		if node.excused && !isListed {
+		if node.notAwaited && !isListed {
 			set.Outdated[id] = nil
 		}
 	}

@@ -44,7 +44,7 @@ func (r *Runner) repeatAfterLatePort(ctx context.Context, runOnce setAttempt) (r
 		}
 
 		r.hasRunSet = hadRunSet
-		r.proxy.passedTrial = false // a proxy on trial looks for new ports at the next reset
+		r.proxy.provedToWork = false // so that the next reset looks for new ports, and forwards them
 	}
 }
 

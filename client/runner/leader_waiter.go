@@ -67,6 +67,8 @@ func (w *leaderWaiter) waitForLeaders(
 		w.prompter.promptIfDue(ctx, promptSchedule, withoutLeader)
 	}
 
+	// If the wait times out behind adapters, it names stand-ins (nodes that take transfers without leading), and goes
+	// on.
 	elected := w.control.bank.AwaitLeaders(ctx, control.Election{
 		Clusters:        clusters,
 		Timeout:         timeout,
@@ -80,7 +82,7 @@ func (w *leaderWaiter) waitForLeaders(
 	withoutLeader := w.nodes.clusterIDs(elected.Missing...)
 	w.display.countdown.noteLeaderless(withoutLeader)
 	if elected.Timeout != "" {
-		w.limits.note(timeouts.MayNotBeReady, elected.Missing...)
+		w.limits.note(timeouts.MayRefuseTooEarly, elected.Missing...) // a command that they refuse is tried again
 		problem := record.Problem{Kind: record.NoLeader, Clusters: withoutLeader, Text: elected.Timeout}
 		problems = append(problems, problem)
 	}

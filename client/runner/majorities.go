@@ -12,7 +12,7 @@ import (
 // Without cut links it is simple: a cluster works if more than half of its nodes are live. With cut links, a node
 // counts only if it has working links to enough others. Take the cluster n1, n2, n3, all live:
 //
-//	cut               nodes with a majority   followers   partly cut
+//	cut               nodes with a majority   in reach    partly cut
 //	none              n1 n2 n3                n1 n2 n3    no
 //	P(n1 | n2, n3)    n2 n3                   n2 n3       no: it is as if n1 had failed
 //	P(n1 | n2)        n1 n2 n3                n3          yes: n1 and n2 reach only n3
@@ -63,22 +63,24 @@ func (s *nodeStates) mustMakeProgress(cluster int) bool {
 	return s.hasMajority(cluster) && !s.isPartlyCut(cluster)
 }
 
-// followersIn returns the live nodes of a cluster that every possible leader reaches. Each of them has to apply what
-// the cluster commits.
-func (s *nodeStates) followersIn(cluster int) []string {
+// nodesInReachOfLeader returns the live nodes of a cluster that every possible leader reaches, the leader included.
+// Each of them has to apply what the cluster commits.
+func (s *nodeStates) nodesInReachOfLeader(cluster int) []string {
 	members, view := s.viewOf(cluster, s.isLive)
 	return filter(members, func(id string) bool {
 		return s.live[id] && view.Roles[slices.Index(members, id)] == partition.Member
 	})
 }
 
-// isFollower reports whether a node is live, and has to apply what its cluster commits.
-func (s *nodeStates) isFollower(id string) bool {
-	return slices.Contains(s.followersIn(s.clusterOf[id]), id)
+// isInReachOfLeader reports whether a node is live, and has to apply what its cluster commits.
+func (s *nodeStates) isInReachOfLeader(id string) bool {
+	return slices.Contains(s.nodesInReachOfLeader(s.clusterOf[id]), id)
 }
 
 // isLiveButOutOfReach reports whether a node is live, but may not hear what its cluster commits.
-func (s *nodeStates) isLiveButOutOfReach(id string) bool { return s.live[id] && !s.isFollower(id) }
+func (s *nodeStates) isLiveButOutOfReach(id string) bool {
+	return s.live[id] && !s.isInReachOfLeader(id)
+}
 
 // possibleLeaders returns the nodes that may lead a cluster, or nil if the cluster has no majority.
 //
@@ -104,7 +106,7 @@ func (s *nodeStates) canSend(node, peer string) bool {
 	if !s.cuts.Cut(node, peer) {
 		return true
 	}
-	return !s.cuts.Cut(peer, node) && s.onlyAnswers(node, peer)
+	return !s.cuts.Cut(peer, node) && s.neverCallsPeer(node, peer)
 }
 
 // areApart reports whether a link between the majorities of two clusters is cut. A cut at a node outside of the

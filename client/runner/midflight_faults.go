@@ -118,7 +118,7 @@ func (f *faultInjector) kill(ctx context.Context, ids []string) error {
 		f.control.markLive(id, false)
 
 		// If this was the leader, the others may lack its last entries.
-		f.nodes.returned.add(f.nodes.liveIn(f.nodes.clusterOf[id])...)
+		f.nodes.mayBeBehind.add(f.nodes.liveIn(f.nodes.clusterOf[id])...)
 	}
 
 	f.holds.drop(func(l link) bool { return slices.Contains(ids, l.from) || slices.Contains(ids, l.to) })
@@ -143,7 +143,7 @@ func (f *faultInjector) restart(ctx context.Context, line int, ids []string) err
 			f.switcher.healLinksOf(id) // a restart also ends an F, of whichever kind
 		}
 		f.control.markLive(id, true)
-		f.nodes.returned.add(id)
+		f.nodes.mayBeBehind.add(id)
 	}
 
 	f.restarted = append(f.restarted, ids...)

@@ -91,7 +91,7 @@ func (h *heldLinks) noteHeld(links ...link) {
 		// The nodes of this cluster may now miss entries, just like nodes that have been away.
 		cluster := h.nodes.clusterOf[l.from]
 		if l.isFrozenNode() || cluster == h.nodes.clusterOf[l.to] {
-			h.nodes.returned.add(h.nodes.liveIn(cluster)...)
+			h.nodes.mayBeBehind.add(h.nodes.liveIn(cluster)...)
 		}
 	}
 }

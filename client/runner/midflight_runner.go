@@ -39,7 +39,7 @@ type midflightRunner struct {
 	exits     *exitMonitor
 	roster    *roster
 	timer     *failoverTimer
-	heldTime  *heldTimeTracker
+	latency   *failoverLatency
 	checker   *stuckChecker
 	obstacles *obstacleFinder
 
@@ -114,7 +114,7 @@ func (m *midflightRunner) runCommands(ctx context.Context) {
 
 	m.endPhase(ctx)
 	m.checkThatHoldsHadEffect()
-	set.Midflight.Lagging = slices.Sorted(maps.Keys(m.nodes.returned))
+	set.Midflight.Lagging = slices.Sorted(maps.Keys(m.nodes.mayBeBehind))
 	m.obstacles.checkRequiredCalls(ctx)
 }
 
@@ -136,7 +136,7 @@ func (m *midflightRunner) runCommand(ctx context.Context, command testset.Comman
 
 	// The time that a mid-flight step takes is wanted by the set, so it does not count as a delay of the next request.
 	if isFaultCommand(command) && command.Step != nil {
-		m.heldTime.makeNextCommandDue()
+		m.latency.startLatencyOfNextCommand()
 	}
 }
 
@@ -150,7 +150,7 @@ func (m *midflightRunner) runRequest(ctx context.Context, command testset.Comman
 	}
 
 	latest := len(m.record.set.Calls) - 1
-	m.heldTime.recordForSingleCall(&m.record.set.Calls[latest])
+	m.latency.recordForSingleCall(&m.record.set.Calls[latest])
 	m.timer.noteSentCalls(latest)
 }
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/control"
-	"paxbank/client/internal/nodes/progress"
+
 	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/session"
@@ -133,7 +133,7 @@ func (w *midflightWaiter) waitForHeldMessage(
 	result := waiting.Until(ctx, fixedLimit(limit), func(context.Context) (done bool, missing string) {
 		return slices.ContainsFunc(links, hasMessage), "a message"
 	})
-	if result.Answer == progress.CannotTell {
+	if result.TimedOut() {
 		wasUsed := func(l link) bool { return w.proxy.links.Connected(l.from, l.to) }
 		w.waitedOnUnusedLink = !w.skipsMissedSteps && !slices.ContainsFunc(links, wasUsed)
 		return "", situationMissedError(fmt.Sprintf("nothing was sent %s within %s", selection, limit))

@@ -113,7 +113,7 @@ func (c *nodeControl) callSetLive(ctx context.Context, id string, live bool) err
 func (c *nodeControl) markLive(id string, live bool) {
 	c.nodes.live[id] = live
 	if !live {
-		delete(c.nodes.returned, id)
+		delete(c.nodes.mayBeBehind, id)
 	}
 
 	c.session.SetLive(c.nodes.servingNodes())

@@ -24,28 +24,28 @@ type nodeStates struct {
 	killed, frozen map[string]bool
 	// exited has the nodes whose process is known to have ended: the killed ones, and those that have crashed.
 	exited map[string]bool
-	// returned has the live nodes that may still lack entries, because they were away.
-	returned returnedNodes
+	// mayBeBehind has the live nodes that may still lack entries, because they were away.
+	mayBeBehind nodesBehind
 
 	// cuts are the links between nodes that P has cut.
 	cuts partition.Cuts
-	// onlyAnswers reports whether a node has never called a peer, and talks to it only on a stream that the peer
-	// opened.
-	onlyAnswers func(node, peer string) bool
+	// neverCallsPeer reports whether a node has never called a peer, and talks to it only on a stream that the peer
+	// opened. That matters only if a link is cut in one direction.
+	neverCallsPeer func(node, peer string) bool
 }
 
 // newNodeStates returns the states at the start of a run, when no node is live.
-func newNodeStates(t *topology.Topology, onlyAnswers func(node, peer string) bool) *nodeStates {
+func newNodeStates(t *topology.Topology, neverCallsPeer func(node, peer string) bool) *nodeStates {
 	s := &nodeStates{
-		topology:    t,
-		clusterOf:   map[string]int{},
-		live:        map[string]bool{},
-		cutOff:      map[string]bool{},
-		killed:      map[string]bool{},
-		frozen:      map[string]bool{},
-		exited:      map[string]bool{},
-		returned:    returnedNodes{},
-		onlyAnswers: onlyAnswers,
+		topology:       t,
+		clusterOf:      map[string]int{},
+		live:           map[string]bool{},
+		cutOff:         map[string]bool{},
+		killed:         map[string]bool{},
+		frozen:         map[string]bool{},
+		exited:         map[string]bool{},
+		mayBeBehind:    nodesBehind{},
+		neverCallsPeer: neverCallsPeer,
 	}
 
 	for position, cluster := range t.Clusters {
@@ -122,15 +122,15 @@ func (s *nodeStates) healAllLinks() {
 
 	for id := range s.cutOff {
 		s.live[id] = true
-		s.returned.add(id)
+		s.mayBeBehind.add(id)
 	}
 	clear(s.cutOff)
 }
 
-// noteNodesOutOfReach counts the live nodes that cut links may keep from their leader as returned. They miss entries
+// noteNodesOutOfReach adds the live nodes that cut links may keep from their leader to mayBeBehind. They miss entries
 // now, and can come within reach at any time: by H, or because another node becomes the leader.
 func (s *nodeStates) noteNodesOutOfReach() {
 	if !s.cuts.None() {
-		s.returned.add(s.where(s.isLiveButOutOfReach)...)
+		s.mayBeBehind.add(s.where(s.isLiveButOutOfReach)...)
 	}
 }

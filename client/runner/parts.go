@@ -38,7 +38,7 @@ type setParts struct {
 	roster     *roster
 	prompter   *electionPrompter
 	timer      *failoverTimer
-	heldTime   *heldTimeTracker
+	latency    *failoverLatency
 	tracer     *tracer
 
 	poller       *poller
@@ -116,7 +116,7 @@ func (p *setParts) addElectionsAndTiming(r *Runner, set *record.Set) {
 		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, control: r.control,
 		set: set, prompter: p.prompter,
 	}
-	p.heldTime = &heldTimeTracker{
+	p.latency = &failoverLatency{
 		maxOutstanding: r.options.Outstanding, nextDue: r.clock.now(),
 		clock: r.clock, nodes: r.nodes, items: r.items, control: r.control, timer: p.timer,
 	}
@@ -194,7 +194,7 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 	p.batches = &batchRunner{
 		order: o.Order, maxOutstanding: o.Outstanding,
 		items: r.items, set: set, display: p.display, rules: p.rules, sender: p.sender, unknown: r.unknownCalls,
-		timer: p.timer, heldTime: p.heldTime, catchUp: p.catchUp,
+		timer: p.timer, latency: p.latency, catchUp: p.catchUp,
 	}
 	p.obstacles = &obstacleFinder{
 		disabled: o.KeepGoing,
@@ -226,7 +226,7 @@ func (p *setParts) addFaults(r *Runner) {
 	p.faults = &faultRunner{
 		traits: r.traits, nodes: r.nodes, proxy: r.proxy, control: r.control, session: r.session,
 		record: p.record, limits: p.limits, exits: p.exits, responsive: p.responsive, roster: p.roster,
-		prompter: p.prompter, timer: p.timer, heldTime: p.heldTime, leaderWaiter: p.leaderWaiter,
+		prompter: p.prompter, timer: p.timer, latency: p.latency, leaderWaiter: p.leaderWaiter,
 		idleWaiter: p.idleWaiter, catchUp: p.catchUp, resolver: p.resolver, switcher: p.switcher, resharder: resharder,
 	}
 }
@@ -253,7 +253,7 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 		render: r.options.Render,
 
 		nodes: r.nodes, items: r.items, record: p.record,
-		idleWaiter: p.idleWaiter, reader: reader, answerQuota: r.answerQuota,
+		idleWaiter: p.idleWaiter, reader: reader, replySizeLimits: r.replySizeLimits,
 	}
 	p.ordinary = &ordinaryRunner{
 		session: r.session, record: p.record, display: p.display, idleWaiter: p.idleWaiter,
@@ -321,7 +321,7 @@ func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 		skipsMissedSteps: skipsMissedSteps,
 
 		traits: r.traits, nodes: r.nodes, proxy: r.proxy, record: p.record, limits: p.limits, display: p.display,
-		exits: p.exits, roster: p.roster, timer: p.timer, heldTime: p.heldTime, checker: p.checker,
+		exits: p.exits, roster: p.roster, timer: p.timer, latency: p.latency, checker: p.checker,
 		obstacles: p.obstacles, resolver: p.resolver, leaderWaiter: p.leaderWaiter, idleWaiter: p.idleWaiter,
 		batches: p.batches, faults: p.faults, phase: phase, holds: holds, roles: roles, injector: injector,
 		waiter: waiter, sender: sender, resender: resender, warmUp: warmUp,

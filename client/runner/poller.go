@@ -69,13 +69,14 @@ func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waitin
 		}
 		return done, missing
 	})
-	if wait.Answer != progress.CannotTell {
+	if !wait.TimedOut() {
 		return pollResult{}
 	}
 
 	result := pollResult{timeout: wait.Timeout()}
 	if wait.ReachedTotalLimit {
 		p.limits.note(timeouts.TotalLimitReached)
+		// The bank may only have been slow. "Disturbed" gives the set no verdict, and lets it run again.
 		result.problems = []record.Problem{{Kind: record.NotIdle, Disturbed: true, Text: wait.Timeout()}}
 	}
 	if lastCondition != "" && lastCondition != wait.Missing {

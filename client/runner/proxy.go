@@ -16,8 +16,8 @@ const maxCommandsOfShortSet = record.TraceLimit
 // proxy decides whether the nodes send their messages to each other through paxbank, and remembers what passed.
 //
 // Through the proxy, paxbank can record, cut, hold and delay these messages. But some banks cannot work with it, for
-// example because they take a peer's address for its name. So the proxy is on trial until the nodes have once elected
-// their leaders through it. During the trial it can be removed, unless the run requires it.
+// example because they take a peer's address for its name. So the proxy counts as unproven until the nodes have once
+// elected their leaders through it. Until then it can be removed, unless the run requires it.
 type proxy struct {
 	// links has one link for each pair of nodes. It is nil if the run has no proxy, or the proxy was removed.
 	links *links.Links
@@ -32,8 +32,8 @@ type proxy struct {
 
 	// inUse says that the nodes were given the proxy's addresses for their peers.
 	inUse bool
-	// passedTrial says that the nodes have elected their leaders through the proxy.
-	passedTrial bool
+	// provedToWork says that the nodes have elected their leaders through the proxy.
+	provedToWork bool
 	// whyRemoved is the reason for which the proxy was removed, or "".
 	whyRemoved string
 
@@ -76,8 +76,8 @@ func (p *proxy) decideUse(commands int) (changed bool) {
 	return changed
 }
 
-// isOnTrial reports whether the nodes use the proxy, and have not yet shown that they can work with it.
-func (p *proxy) isOnTrial() bool { return p.inUse && !p.passedTrial }
+// isUsedButUnproven reports whether the nodes use the proxy, and have not yet shown that they can work with it.
+func (p *proxy) isUsedButUnproven() bool { return p.inUse && !p.provedToWork }
 
 // remove makes the nodes talk to each other directly from the next reset on, and tells the user why.
 func (p *proxy) remove(why string) {
@@ -98,8 +98,8 @@ func (p *proxy) isBypassed() bool { return p.nodeCount > 1 && !p.hasCarriedMessa
 // they send through it, or if they listen on extra ports, which the proxy may not have forwarded.
 func (p *proxy) mayHinderNodes() bool { return p.hasCarriedMessages() || len(p.extraPorts()) > 0 }
 
-// onlyAnswers reports whether a node has never called a peer, although the peer has called it.
-func (p *proxy) onlyAnswers(node, peer string) bool { return p.links.OnlyAnswers(node, peer) }
+// neverCallsPeer reports whether a node has never called a peer, although the peer has called it.
+func (p *proxy) neverCallsPeer(node, peer string) bool { return p.links.OnlyAnswers(node, peer) }
 
 // startRecording begins to record the messages between the nodes. Their times count from setStart.
 func (p *proxy) startRecording(setStart time.Time) {

@@ -36,11 +36,11 @@ func (r *resetter) resetAndSetUpProxy(ctx context.Context) error {
 		return fmt.Errorf("links between nodes can be cut or delayed only if the fingerprint does not depend on "+
 			"addresses, since each node gets others: %w", err)
 	}
-	if fingerprintsDiffer && r.proxy.isOnTrial() {
+	if fingerprintsDiffer && r.proxy.isUsedButUnproven() {
 		r.removeProxy("their fingerprint of the topology contains addresses")
 		return r.reset(ctx)
 	}
-	if err != nil || !r.proxy.isOnTrial() {
+	if err != nil || !r.proxy.isUsedButUnproven() {
 		return err
 	}
 
@@ -97,5 +97,5 @@ func (r *resetter) forgetEarlierSets() {
 	r.transferHistory.transfers = nil
 	r.items.reset()
 	clear(r.nodes.live)
-	clear(r.nodes.returned)
+	clear(r.nodes.mayBeBehind)
 }

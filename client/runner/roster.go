@@ -67,9 +67,9 @@ func (r *roster) contactIn(cluster int) string {
 	return ""
 }
 
-// askContactsFirst makes the session send the first command of each cluster to its contact node. After that, the
-// session goes to the leader that the answers name.
-func (r *roster) askContactsFirst() {
+// sendClientsToContactNodes makes the session send the first command of each cluster to its contact node. After that,
+// the session goes to the leader that the answers name.
+func (r *roster) sendClientsToContactNodes() {
 	contacts := r.contacts()
 	if contacts == nil {
 		return

@@ -27,7 +27,7 @@ type Runner struct {
 	transferHistory *transferHistory
 	keptBalances    *keptBalances
 	lockHolds       *lockHolds
-	answerQuota     *answerQuota
+	replySizeLimits *replySizeLimits
 
 	// silenceLimit is how long the bank may answer no command at all before the rest of a batch stays unsent.
 	silenceLimit time.Duration
@@ -59,14 +59,14 @@ func New(opt Options) (*Runner, error) {
 
 	topology := options.Nodes.Topology()
 	proxy := newProxy(options)
-	nodes := newNodeStates(topology, proxy.onlyAnswers)
+	nodes := newNodeStates(topology, proxy.neverCallsPeer) // under a one-way cut, who may lead depends on who calls
 	control := newNodeControl(options, client, nodes, proxy)
 
 	return &Runner{
 		options: options,
 		clock:   runClock{started: options.Started},
 
-		traits:  newBankTraits(options, &control.bank.WantsRoster),
+		traits:  newBankTraits(options, &control.bank.BehindAdapter),
 		nodes:   nodes,
 		items:   &itemLocations{topology: topology},
 		proxy:   proxy,
@@ -77,7 +77,7 @@ func New(opt Options) (*Runner, error) {
 		transferHistory: &transferHistory{},
 		keptBalances:    newKeptBalances(options),
 		lockHolds:       &lockHolds{},
-		answerQuota:     &answerQuota{keepsLogs: options.KeepState, connections: options.Nodes, nodes: nodes},
+		replySizeLimits: &replySizeLimits{keepsLogs: options.KeepState, connections: options.Nodes, nodes: nodes},
 
 		silenceLimit: max(minSilenceLimit, deadlinesOfSilence*options.Deadline),
 	}, nil
@@ -126,7 +126,7 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 
 	run := r.newSetRun(result)
 	r.proxy.hasFailedNodes = false
-	r.answerQuota.grant(set.Commands, r.items)
+	r.replySizeLimits.allowRepliesFor(set.Commands, r.items)
 	if r.traits.startedByPaxbank {
 		run.stuckChecker.loggedError = r.options.Processes.(errorLogs).LoggedErrors()
 	}

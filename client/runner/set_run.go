@@ -43,7 +43,7 @@ type setRun struct {
 func (s *setRun) runSetCommands(ctx context.Context) {
 	s.obstacles.checkThatLeadersExist(ctx)
 	s.tracer.startRecording(ctx, s.nodes.ids)
-	s.roster.askContactsFirst()
+	s.roster.sendClientsToContactNodes() // the test set may name the node of each cluster that clients ask first
 	s.runCommands(ctx)
 }
 
@@ -59,9 +59,10 @@ func (s *setRun) runCommands(ctx context.Context) {
 
 // waitUntilIdleAndAudit lets the bank finish its work after the last command, and then reads the items of the set back.
 func (s *setRun) waitUntilIdleAndAudit(ctx context.Context) {
+	// A hasty run only wants to know whether a smaller set still gets the bank stuck. It needs nothing more after that.
+	hastyRunIsDone := s.limits.settings.Hasty && s.limits.history().MidflightSetIsStuck()
 	interrupted := ctx.Err() != nil
-	foundWhatItLooksFor := s.limits.settings.Hasty && s.limits.history().MidflightSetIsStuck()
-	if interrupted || s.obstacles.skipsRestOfSet() || foundWhatItLooksFor {
+	if interrupted || s.obstacles.skipsRestOfSet() || hastyRunIsDone {
 		return
 	}
 
@@ -79,6 +80,7 @@ func (s *setRun) waitUntilIdleAndAudit(ctx context.Context) {
 
 // finishOpenWork learns the outcomes that are still unknown, and waits until the nodes are idle.
 func (s *setRun) finishOpenWork(ctx context.Context) {
+	// The waits are short if this set is stuck, and the same bank has never got out of that in an earlier set.
 	waitsWereShort := s.limits.current().NotExpectedToRecover()
 
 	s.resolver.resolveAll(ctx)
@@ -120,6 +122,7 @@ func (s *setRun) collectResults(ctx context.Context, started bool) {
 	}
 	s.collector.recordFaultyAnswers()
 
+	// The throughput divides by the time in which commands were in flight. A mid-flight set's warm-up does not count.
 	set.Busy = speed.Busy(set.OwnCalls())
 	set.Ended = s.record.clock.now()
 	s.tracer.storeTrace(collectCtx)

@@ -131,14 +131,14 @@ func (s *starter) resetAndElect(ctx context.Context) (unexpectedLeaders []string
 		return s.resetAndElect(ctx)
 	}
 
-	s.proxy.passedTrial = s.proxy.passedTrial || s.proxy.inUse
+	s.proxy.provedToWork = s.proxy.provedToWork || s.proxy.inUse
 	s.record.addProblems(election.problems)
 	return unexpectedLeaders, nil
 }
 
 // proxyMayPreventElections reports whether the proxy could be the reason for a failed election, and can be removed.
 func (s *starter) proxyMayPreventElections() bool {
-	canBeRemoved := s.proxy.isOnTrial() && !s.proxy.required
+	canBeRemoved := s.proxy.isUsedButUnproven() && !s.proxy.required
 	return canBeRemoved && s.proxy.mayHinderNodes() && !s.someClusterHasVoted()
 }
 
@@ -223,7 +223,7 @@ func (s *starter) startWithKeptBalances(ctx context.Context) error {
 	if err := s.restartEndedNodes(ctx); err != nil {
 		return err
 	}
-	s.nodes.returned.add(filter(set.Live, func(id string) bool { return !s.nodes.live[id] })...)
+	s.nodes.mayBeBehind.add(filter(set.Live, func(id string) bool { return !s.nodes.live[id] })...)
 	if err := s.connectLiveNodes(ctx); err != nil {
 		return err
 	}

@@ -49,13 +49,13 @@ func TestWhichFollowersHaveToCatchUp(t *testing.T) {
 		behind, _ := s.idleWaiter.replicas.laggingFollowers(t.Context(), cluster)
 		return slices.Equal(behind, []string{"n3"})
 	}
-	if r.nodes.returned.add("n3"); !lags(0) || lags(1) {
+	if r.nodes.mayBeBehind.add("n3"); !lags(0) || lags(1) {
 		t.Error("by the strict rules, n3 and no other node has to catch up")
 	}
 	if r.traits.lenientRules = true; lags(0) {
 		t.Error("by the lenient rules, n3 may wait for the next transfer")
 	}
-	clear(r.nodes.returned)
+	clear(r.nodes.mayBeBehind)
 	answer, problems := s.idleWaiter.replicas.checkFollowers(t.Context(), 0)
 	if s.record.addProblems(problems); answer <= progress.Done || len(res.Problems) != 1 {
 		t.Fatalf("problems: %+v", res.Problems)

@@ -103,7 +103,7 @@ func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int)
 
 	for i, id := range members {
 		lacksEntries := statuses[i] != nil && statuses[i].GetAppliedIndex() < leaderIndex
-		mayWaitForNextTransfer := c.traits.lenientRules && c.nodes.returned.contains(id)
+		mayWaitForNextTransfer := c.traits.lenientRules && c.nodes.mayBeBehind.contains(id)
 		if !lacksEntries || mayWaitForNextTransfer {
 			continue
 		}
@@ -125,7 +125,7 @@ func (c *replicaStuckChecker) checkTwoPhaseCommits(
 	allowance := c.unfinished.allowance()
 	ids := c.nodes.nodesWithMajority(cluster)
 	keepsTooMuch := func(status *pb.StatusReply) bool {
-		return allowance.isExceededBy(cluster, status) && !c.nodes.returned[status.GetNodeId()].excused
+		return allowance.isExceededBy(cluster, status) && !c.nodes.mayBeBehind[status.GetNodeId()].notAwaited
 	}
 
 	if c.limits.settings.Hasty || !slices.ContainsFunc(c.control.statuses(ctx, ids), keepsTooMuch) {

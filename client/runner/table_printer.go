@@ -15,12 +15,12 @@ type tablePrinter struct {
 	// render is Options.Render. If it is nil, such rows are ignored.
 	render func(now *record.Set, row testset.Print) string
 
-	nodes       *nodeStates
-	items       *itemLocations
-	record      *recorder
-	idleWaiter  *idleWaiter
-	reader      *nodeReader
-	answerQuota *answerQuota
+	nodes           *nodeStates
+	items           *itemLocations
+	record          *recorder
+	idleWaiter      *idleWaiter
+	reader          *nodeReader
+	replySizeLimits *replySizeLimits
 }
 
 // commandsBeforeNextTable returns how many commands can run, from a position of the set on, before the next row that
@@ -66,7 +66,7 @@ func (p *tablePrinter) snapshot(ctx context.Context) *record.Set {
 	})
 	storeReports(&snapshot, reports, p.nodes.topology)
 
-	// These answers must not use up the quota of the answers at the end of the set.
-	p.answerQuota.grant(snapshot.Set.Commands, p.items)
+	// These answers must not count towards the size limit of the answers at the end of the set.
+	p.replySizeLimits.allowRepliesFor(snapshot.Set.Commands, p.items)
 	return &snapshot
 }

@@ -48,8 +48,9 @@ import (
 //	A STUCK CHECK
 //	the missing progress             45 s +          the set fails; it is unknown if the machine was too busy to tell
 //
-// For example, F(n3) on a right bank takes a few milliseconds. If the bank never becomes idle, F(n3) first waits 10 s,
-// and then 45 s for the stuck check. If the cluster loses its majority, its other nodes get up to 5 s to notice that.
+// For example, F(n3) on a right bank takes a few milliseconds. If the bank never becomes idle, F(n3) first waits 10 s.
+// If a follower then still lacks balances, or a lock is still held, a stuck check of 45 s follows. If the cluster loses
+// its majority, its other nodes get up to 5 s to notice that.
 //
 // The times for leaders, idle nodes, Resolve and the stuck check are in package timeouts. The others follow.
 const (

@@ -44,8 +44,8 @@ type Bank struct {
 
 	// Begun is the last epoch that some node may have been reset to. It is 0 while the bank is untouched.
 	Begun uint64
-	// WantsRoster is set once a node has asked for a roster, which is the list of the live nodes. Adapters do that.
-	WantsRoster atomic.Bool
+	// BehindAdapter is set once a node has asked for a roster, which is the list of the live nodes. Adapters do that.
+	BehindAdapter atomic.Bool
 	// HadLeader is set once some cluster has had a leader.
 	HadLeader atomic.Bool
 	// NeedsStandIns is set once the bank has turned out to elect a leader only when a transfer arrives.
@@ -115,7 +115,7 @@ func (b *Bank) SetLive(ctx context.Context, id string, live bool) error {
 	}
 
 	if reply.GetWantsRoster() {
-		b.WantsRoster.Store(true)
+		b.BehindAdapter.Store(true)
 	}
 	return nil
 }
@@ -123,7 +123,7 @@ func (b *Bank) SetLive(ctx context.Context, id string, live bool) error {
 // SendRoster tells some connected nodes which nodes are live. It does nothing unless the bank has asked for that. In
 // many course projects the client sends such a list, and the nodes rely on it.
 func (b *Bank) SendRoster(ctx context.Context, to []string, roster *pb.Roster) error {
-	if !b.WantsRoster.Load() {
+	if !b.BehindAdapter.Load() {
 		return nil
 	}
 

@@ -76,7 +76,7 @@ func (b *Bank) AwaitLeaders(ctx context.Context, e Election) ElectionResult {
 	}
 	result.Timeout = e.Await(ctx, timeout, poll)
 
-	canUseStandIns := b.WantsRoster.Load() && ctx.Err() == nil
+	canUseStandIns := b.BehindAdapter.Load() && ctx.Err() == nil
 	if result.Timeout == "" || !canUseStandIns {
 		return result
 	}

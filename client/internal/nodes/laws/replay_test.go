@@ -81,6 +81,7 @@ func drawReplay(seed uint64) *replay {
 		x.pace = oneOf(d, pace{election: never}, pace{catchUp: never}, pace{finish: never}, pace{stall: never, vote: s},
 			pace{vote: never}, pace{vote: 8 * s}, pace{queue: 6 * s}, pace{status: 20 * s}, pace{unlock: 3 * s, vote: s},
 			pace{lateLock: s / 100, vote: s}, pace{election: 6 * s, vote: s})
+		x.slow = true
 		x.knownWrong = d.IntN(3) == 0
 		x.staysStuck = d.IntN(3) == 0
 		x.foundStuck = d.IntN(3) == 0
@@ -100,6 +101,15 @@ func drawReplay(seed uint64) *replay {
 		x.typed = []testset.Command{
 			{Kind: testset.Fail, Node: "n4", Text: "F(n4)"},
 			{Kind: testset.Transfer, From: 1, To: 4, Amount: 1, Text: "(1, 4, 1)"},
+		}
+	}
+
+	// Of two equal transfers that start at the same instant, either could be the one that finds the money.
+	for _, set := range x.sets {
+		for i, command := range set.commands {
+			if strings.Count(command, ",") == 2 && slices.Contains(set.commands[:i], command) {
+				set.commands[i] = "(6)"
+			}
 		}
 	}
 
@@ -141,6 +151,9 @@ func (x *replay) play(t *testing.T, show func(lines []transcriptLine, set *recor
 		o.StaysStuck = func() bool { return x.staysStuck }
 		o.FoundStuck = func() bool { return x.foundStuck }
 		o.TraceLimit = 6
+		if x.slow {
+			o.Outstanding = 1 // of two commands that time out at the same instant, either could get the stuck check
+		}
 		o.Progress = func(text string) {
 			// Timers write the countdown and the count of a batch. They may fire at the same instant, in either order.
 			fromTimer := strings.HasSuffix(text, progress.HowToStop) || strings.HasSuffix(text, "commands done")
@@ -183,7 +196,8 @@ var requestNames = regexp.MustCompile(`"(ClientID|Timestamp)": [^,\n]*`)
 func asJSON(t *testing.T, set *record.Set) string {
 	shown := *set
 	shown.Topology = nil
-	shown.Trace = fmt.Append(nil, len(set.Trace) > 0) // it has the names of the requests too
+	shown.Trace = fmt.Append(nil, len(set.Trace) > 0)            // it has the names of the requests too
+	shown.Problems = append([]record.Problem{}, set.Problems...) // nil and empty mean the same
 	text, err := json.MarshalIndent(&shown, "", " ")
 	if err != nil {
 		t.Error(err)

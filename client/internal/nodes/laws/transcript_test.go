@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/client/internal/nodes/waiting"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -82,6 +83,33 @@ func (log *transcript) rejection(call string) error {
 	log.mu.Lock()
 	defer log.mu.Unlock()
 	return status.Error(log.rejected[call], "refused: not built yet") // nil for codes.OK
+}
+
+// withoutDeadline is a context that ends at its deadline, but does not tell that deadline to the server.
+type withoutDeadline struct{ context.Context }
+
+func (withoutDeadline) Deadline() (time.Time, bool) { return time.Time{}, false }
+
+// dialOptions returns the options for the client's side. They settle what happens if two timers fire at the same instant.
+func (log *transcript) dialOptions() []grpc.DialOption {
+	if log == nil {
+		return nil
+	}
+
+	unary := func(ctx context.Context, method string, request, reply any,
+		conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption,
+	) error {
+		// A call is never sent if its context ends at the instant at which it begins.
+		if !waiting.Pause(ctx, time.Nanosecond) || ctx.Err() != nil {
+			return status.FromContextError(ctx.Err()).Err()
+		}
+
+		// A deadline ends a call on the client's side only, and after all other timers of that instant.
+		err := invoke(withoutDeadline{ctx}, method, request, reply, conn, options...)
+		time.Sleep(time.Nanosecond)
+		return err
+	}
+	return []grpc.DialOption{grpc.WithChainUnaryInterceptor(unary)}
 }
 
 // interceptors returns the options with which the gRPC server of a node lists its calls.

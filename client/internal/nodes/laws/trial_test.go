@@ -108,7 +108,8 @@ func (x *trial) withRunner(t *testing.T, log *transcript, adjust func(*runner.Op
 
 		bank := startModelBank(top, x.pace, x.habits, x.seed, log)
 		defer bank.stop()
-		nodes, err := session.Connect(top, &auth.Access{Transport: []grpc.DialOption{grpc.WithContextDialer(bank.dial)}})
+		transport := append(log.dialOptions(), grpc.WithContextDialer(bank.dial))
+		nodes, err := session.Connect(top, &auth.Access{Transport: transport})
 		must(t, err)
 		defer nodes.Close()
 

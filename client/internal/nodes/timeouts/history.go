@@ -38,8 +38,9 @@ const (
 	ElectionTimedOut EventKind = "election-timed-out"
 	// NodeReturned: one of their nodes has come back.
 	NodeReturned EventKind = "node-returned"
-	// MayNotBeReady: a wait has ended without seeing them ready for requests.
-	MayNotBeReady EventKind = "may-not-be-ready"
+	// MayRefuseTooEarly: a wait has ended without seeing them ready for requests. A command that they refuse is tried
+	// again.
+	MayRefuseTooEarly EventKind = "may-refuse-too-early"
 	// ProvedReady: they have committed a transfer.
 	ProvedReady EventKind = "proved-ready"
 	// RequestExecuted: they have executed a request.
@@ -76,8 +77,8 @@ const (
 	CheckFoundStuck EventKind = "check-found-stuck"
 	// CheckInconclusive: it has seen no progress, but the machine may have been too busy.
 	CheckInconclusive EventKind = "check-inconclusive"
-	// StuckCommandExcused: its result does not count against the bank, because a lock explains it.
-	StuckCommandExcused EventKind = "stuck-command-excused"
+	// AnotherCheckAllowed: none has been held against the bank so far, so the set may make another one.
+	AnotherCheckAllowed EventKind = "another-check-allowed"
 	// MidflightSetStuck: it has failed a mid-flight set.
 	MidflightSetStuck EventKind = "midflight-set-stuck"
 )
@@ -143,7 +144,7 @@ func (h History) After(event Event) History {
 		h.leaderless = with(h.leaderless, event.Clusters)
 	case NodeReturned:
 		h.failedToElect = without(h.failedToElect, event.Clusters)
-	case MayNotBeReady:
+	case MayRefuseTooEarly:
 		h.notKnownReady = with(h.notKnownReady, event.Clusters)
 	case ProvedReady:
 		h.notKnownReady = without(h.notKnownReady, event.Clusters)
@@ -168,7 +169,7 @@ func (h History) After(event Event) History {
 
 	case CheckFoundStuck, CheckInconclusive:
 		h.failedCheck = event.Kind
-	case StuckCommandExcused:
+	case AnotherCheckAllowed:
 		if h.failedCheck == CheckFoundStuck {
 			h.failedCheck = "" // an inconclusive check stays, because another one would only be inconclusive too
 		}

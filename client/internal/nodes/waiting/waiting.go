@@ -49,10 +49,13 @@ type Result struct {
 	ReachedTotalLimit bool
 }
 
+// TimedOut reports whether the wait was given up. It was not if it has succeeded, or was interrupted.
+func (r Result) TimedOut() bool { return r.Answer == progress.Stuck || r.Answer == progress.CannotTell }
+
 // Timeout says in a sentence why the wait was given up. It returns "" if the wait has succeeded or was interrupted.
 func (r Result) Timeout() string {
 	switch {
-	case r.Answer == progress.Done, r.Answer == progress.Waiting:
+	case !r.TimedOut():
 		return ""
 	case r.ShortStall > 0:
 		return fmt.Sprintf("gave up after another %s without progress, waiting for %s", r.ShortStall, r.Missing)

@@ -8,7 +8,8 @@ import (
 	"paxbank/client/record"
 )
 
-// heldTimeTracker makes the latency of a command the same under the strict and the lenient rules.
+// failoverLatency adds the time for which a failover has held a command back to its latency. That makes the latency the
+// same under the strict and the lenient rules.
 //
 // Say that F(n1) fails the leader at 1 s, and the election ends at 3 s. Under the strict rules the next transfer is
 // sent at 1 s and takes 2 s. Under the lenient rules the runner first waits for the leader, so the transfer is sent at
@@ -16,7 +17,7 @@ import (
 // add that to its latency.
 //
 // A command is due when the fault command before it has been executed, and the commands that it depends on have ended.
-type heldTimeTracker struct {
+type failoverLatency struct {
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int
 
@@ -30,15 +31,16 @@ type heldTimeTracker struct {
 	nextDue time.Duration
 }
 
-// makeNextCommandDue notes that the next command is due now, and returns that time.
-func (h *heldTimeTracker) makeNextCommandDue() time.Duration {
+// startLatencyOfNextCommand notes that the next command is due now, so that its latency counts from here. It returns
+// that time.
+func (h *failoverLatency) startLatencyOfNextCommand() time.Duration {
 	h.nextDue = h.clock.now()
 	return h.nextDue
 }
 
 // bankIsHealthy reports whether no link is cut, and every cluster has had its leader since before the next command was
 // due. No command can have been held then.
-func (h *heldTimeTracker) bankIsHealthy() bool {
+func (h *failoverLatency) bankIsHealthy() bool {
 	var electedLate []int
 	h.control.bank.WithFailoverLog(func(log *failover.Log) {
 		electedLate = h.nodes.clustersWhere(func(cluster int) bool { return log.HasLeaderSince(cluster) > h.nextDue })
@@ -47,7 +49,7 @@ func (h *heldTimeTracker) bankIsHealthy() bool {
 }
 
 // canBeServedNow reports whether the clusters of a call have their leaders, and no cut link is in its way.
-func (h *heldTimeTracker) canBeServedNow(call *record.Call) bool {
+func (h *failoverLatency) canBeServedNow(call *record.Call) bool {
 	route := h.items.routeOf(&call.Command)
 
 	inFailover := false
@@ -60,7 +62,7 @@ func (h *heldTimeTracker) canBeServedNow(call *record.Call) bool {
 
 // recordForBatch sets Call.Held for the calls of a batch that has ended. It goes through the batch as if that had begun
 // at batchDue. dependents[i] are the calls that had to wait for call i.
-func (h *heldTimeTracker) recordForBatch(calls []record.Call, dependents []dependents, batchDue time.Duration) {
+func (h *failoverLatency) recordForBatch(calls []record.Call, dependents []dependents, batchDue time.Duration) {
 	due := slices.Repeat([]time.Duration{batchDue}, len(calls))
 
 	// While maxOutstanding commands are held, no further one would have been sent. So the later ones are not held.
@@ -80,14 +82,14 @@ func (h *heldTimeTracker) recordForBatch(calls []record.Call, dependents []depen
 }
 
 // recordForSingleCall sets Call.Held for a call of a mid-flight set, whose commands run one after the other.
-func (h *heldTimeTracker) recordForSingleCall(call *record.Call) {
+func (h *failoverLatency) recordForSingleCall(call *record.Call) {
 	// A call that is still under way has no end yet, and so a negative latency. It holds up no other.
 	h.nextDue = h.recordHeld(call, h.nextDue) + max(0, call.Latency())
 }
 
 // recordHeld sets Call.Held to the time for which failovers kept a call back after it was due. It returns the time at
 // which these failovers were over.
-func (h *heldTimeTracker) recordHeld(call *record.Call, due time.Duration) (couldBeSentAt time.Duration) {
+func (h *failoverLatency) recordHeld(call *record.Call, due time.Duration) (couldBeSentAt time.Duration) {
 	clusters := h.items.routeOf(&call.Command).clusters
 
 	h.control.bank.WithFailoverLog(func(log *failover.Log) {
@@ -102,7 +104,7 @@ func (h *heldTimeTracker) recordHeld(call *record.Call, due time.Duration) (coul
 
 // noteAnswered tells the timing of failovers about the answer to a call. If the call was executed, the failover of its
 // clusters had ended by then, and later calls were not held by it.
-func (h *heldTimeTracker) noteAnswered(call *record.Call) {
+func (h *failoverLatency) noteAnswered(call *record.Call) {
 	route := h.items.routeOf(&call.Command)
 	if route.exists {
 		request := h.timer.asRequest(call, route.first(), route.last())

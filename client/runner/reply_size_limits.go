@@ -13,15 +13,15 @@ const (
 	bytesPerCommand = 4 << 10
 	bytesPerItem    = 64
 
-	// maxCountedItems is the most items of one cluster that add to the quota. A node should list only changed items.
+	// maxCountedItems is the most items of one cluster that add to the limit. A node should list only changed items.
 	maxCountedItems = 100_000
 	// maxBytesOfAllNodes limits the sum of bytesPerNode in a bank with very many nodes.
 	maxBytesOfAllNodes = 64 << 20
 )
 
-// answerQuota limits the size of each node's answers about its state, so that a faulty node cannot use up paxbank's
+// replySizeLimits limits the size of each node's answers about its state, so that a faulty node cannot use up paxbank's
 // memory. The limit grows with the number of commands that the node's cluster has had to log.
-type answerQuota struct {
+type replySizeLimits struct {
 	// keepsLogs says that there is no reset between sets, so the logs also have the commands of earlier sets.
 	keepsLogs   bool
 	connections *session.Nodes
@@ -31,8 +31,8 @@ type answerQuota struct {
 	loggedCommands map[int]int64
 }
 
-// grant gives every node a fresh quota that is enough for a set with the given commands.
-func (q *answerQuota) grant(commands []testset.Command, items *itemLocations) {
+// allowRepliesFor sets the limit of every node anew, high enough for its answers after a set with the given commands.
+func (q *replySizeLimits) allowRepliesFor(commands []testset.Command, items *itemLocations) {
 	if !q.keepsLogs || q.loggedCommands == nil {
 		q.loggedCommands = map[int]int64{}
 	}
@@ -52,7 +52,7 @@ func (q *answerQuota) grant(commands []testset.Command, items *itemLocations) {
 
 // countCommands adds each command to the count of the clusters in which its items begin. If items move, any cluster may
 // get any command, so every cluster counts all commands twice more.
-func (q *answerQuota) countCommands(commands []testset.Command, itemsMove bool) {
+func (q *replySizeLimits) countCommands(commands []testset.Command, itemsMove bool) {
 	if itemsMove {
 		for cluster := range q.nodes.topology.Clusters {
 			q.loggedCommands[cluster] += int64(2 * len(commands))
