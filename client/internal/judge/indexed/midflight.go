@@ -52,7 +52,8 @@ func (x *Index) heldDuring(sender, receiver string, from, until time.Duration) b
 		holdsLink := hold.From == sender && hold.To == receiver
 		freezesReceiver := hold.From == receiver && hold.To == ""
 		coversPeriod := time.Duration(hold.Start) <= from && until <= time.Duration(hold.End)
-		return coversPeriod && (holdsLink || freezesReceiver)
+		holdsMessages := holdsLink || freezesReceiver
+		return holdsMessages && coversPeriod
 	})
 }
 

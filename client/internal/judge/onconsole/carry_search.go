@@ -165,7 +165,8 @@ func transfersWaitingForMajority(ev *Evidence, solution *Solution) (waiting []te
 		withoutThem.notCommitted = map[int]bool{position: true}
 		maps.Copy(withoutThem.notCommitted, equalOnes)
 
-		if mayBeNeeded := committed[position] || equalOnes != nil; mayBeNeeded && stepsLeft > 0 {
+		mayBeNeeded := committed[position] || equalOnes != nil
+		if mayBeNeeded && stepsLeft > 0 {
 			stepsLeft -= 50 * len(ev.Commands) // for setting up the search
 			refuted := solveUnder(&withoutThem, solution.Hypothesis, &stepsLeft).Refuted
 			if isNeeded := len(refuted) > len(solution.Refuted); isNeeded {

@@ -241,7 +241,8 @@ func (p *Progression) settleBatch(views []partition.View) (hasCommitted []bool) 
 
 		sender, receiver := p.Clusters(i)
 		bothHaveQuorum := len(views[sender].Hubs) > 0 && len(views[receiver].Hubs) > 0
-		if decisionDelivered := undisturbed && bothHaveQuorum; decisionDelivered || !transfer.Cross {
+		decisionDelivered := undisturbed && bothHaveQuorum
+		if decisionDelivered || !transfer.Cross {
 			transfer.Settled = len(p.Transfers)
 		}
 		if transfer.Fate != states.Committed {
