@@ -48,7 +48,7 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 	for range auditRounds {
 		a.sendUnansweredReads(ctx)
 
-		cannotImprove := a.leaderless.exist(ctx) || a.limits.history().MidflightSetIsStuck() || a.limits.settings.Hasty
+		cannotImprove := a.leaderless.exist(ctx) || a.limits.history().MidflightSetIsStuck() || a.limits.settings.Shrinking
 		if cannotImprove {
 			break
 		}
@@ -66,7 +66,7 @@ func (a *auditor) plannedReads() (reads []record.AuditRead) {
 	reachesBank := !a.traits.behindAdapter.Load() // an adapter answers reads by itself
 
 	for cluster, items := range a.items.namedIn(a.record.set) {
-		if !a.responsive.haveMajority(cluster) {
+		if !a.responsive.formMajorityIn(cluster) {
 			continue
 		}
 		for _, item := range sampleItems(items, maxAuditItems) {

@@ -34,7 +34,7 @@ type catchUpWaiter struct {
 func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.Problem {
 	cluster := w.nodes.clusterOf[id]
 	w.exits.recordCrashes()
-	if !w.responsive.haveMajority(cluster) || w.nodes.exited[id] || !w.nodes.isInReachOfLeader(id) {
+	if !w.responsive.formMajorityIn(cluster) || w.nodes.exited[id] || !w.nodes.isInReachOfLeader(id) {
 		return nil
 	}
 
@@ -52,7 +52,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 		return result.problems
 	}
 
-	w.limits.note(timeouts.MayRefuseTooEarly, cluster)
+	w.limits.note(timeouts.NotSeenReady, cluster)
 	return append(result.problems, record.Problem{
 		Kind:     record.NotCaughtUp,
 		Clusters: w.nodes.clusterIDs(cluster),
@@ -72,7 +72,7 @@ func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 	promptsWithoutProgress := 0
 
 	return func(ctx context.Context) (done bool, missing string) {
-		statuses := w.control.statuses(ctx, w.responsive.in(cluster))
+		statuses := w.control.statuses(ctx, w.responsive.inCluster(cluster))
 		node, leader := findNodeAndLeader(statuses, id, possibleLeaders)
 		if leader != nil && waiting.CaughtUp(node, leader, statuses) {
 			return true, ""

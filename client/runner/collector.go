@@ -117,7 +117,7 @@ func (c *collector) recordFaultyAnswers() {
 	c.record.addViolations(connections.Violations()...)
 
 	for _, id := range c.nodes.ids {
-		exceededLimits := connections.Passed(id)
+		exceededLimits := connections.Passed(id) // the limits on the size of replies that the node has gone past
 		for _, limit := range exceededLimits {
 			text := fmt.Sprintf("node %s: %s", id, limit)
 			c.record.addProblem(record.Problem{Kind: record.NoState, Nodes: []string{id}, Text: text})

@@ -69,8 +69,9 @@ func (w *decisionWaiter) undecidedIn(cluster int) (undecided []*unknownCall) {
 		return nil
 	}
 
-	situation := w.unfinished.situation(w.nodes.mustMakeProgress)
-	mayBeLocked := situation.Limits(cluster, w.unfinished.transfers()).Locked
+	// What a cluster must decide, and which items it may keep locked, depends on the clusters that it can reach.
+	reach := w.unfinished.whoReachesWhom(w.nodes.mustMakeProgress)
+	mayStayOpen := reach.Limits(cluster, w.unfinished.transfers())
 
 	for i := range w.unknown.calls {
 		unknown := &w.unknown.calls[i]
@@ -80,8 +81,8 @@ func (w *decisionWaiter) undecidedIn(cluster int) (undecided []*unknownCall) {
 		}
 
 		// A transfer that still waits for the sender's lock has not begun, so there is nothing to decide.
-		mustDecide := situation.Allowed(cluster, w.unfinished.callAsTransfer(call)).MustDecide
-		if mustDecide && !mayBeLocked[call.Command.From] {
+		mustDecide := reach.Allowed(cluster, w.unfinished.callAsTransfer(call)).MustDecide
+		if mustDecide && !mayStayOpen.Locked[call.Command.From] {
 			undecided = append(undecided, unknown)
 		}
 	}

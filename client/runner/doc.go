@@ -8,7 +8,8 @@
 //
 // # Terms
 //
-//   - A set is a list of commands: transfers, reads, moves of items, and fault commands.
+//   - A set is a list of commands: transfers, reads, moves of items, and fault commands. A row such as PrintDB between
+//     them asks for a table of the state at that point.
 //   - The fault commands are F (fail a node), R (recover it), LF (fail the leaders), P (cut links) and H (heal them).
 //     Before each one, all earlier commands have ended and the nodes are idle. So it is known which balances a failed
 //     node has stored.
@@ -16,12 +17,18 @@
 //   - A mid-flight set also has commands such as Start, Hold and Kill, which hit the bank while a transfer is under
 //     way.
 //   - A problem is an entry of the record that says why the set did not run as written, such as a wait that timed out.
+//     Two marks tell the judge that the bank may only have been slow. Inconclusive: the wait was too short to tell.
+//     Disturbed: even a long wait could not tell, because the machine was busy or the bank still made progress.
 //   - A stuck check follows a timeout. It goes on trying for 45 s, to tell a bank that is stuck from one that is slow.
 //   - Under the strict rules, a bank must elect leaders and bring recovered nodes up to date by itself. Under the
 //     lenient rules (Options.Nudge), it may wait for the next request. The runner then sends reads as prompts.
 //   - An adapter is a program in front of a student's node that translates paxbank's calls. It gets a roster: the list
 //     of live nodes. A stand-in is a node whose adapter passes transfers on although that node does not lead.
 //   - A contact node is the node of a cluster that clients ask first, if the test set names one.
+//   - A node is live unless the set has failed it. A live node is responsive unless it has crashed or gave no status
+//     during a whole wait. A live node may be behind, from the moment at which it comes back until its cluster commits
+//     the next transfer.
+//   - A shrinking run (Options.Hasty) tries ever smaller parts of a set that got the bank stuck, with short waits.
 //   - A cluster is named by its position in the topology (an int), and a node by its id (a string).
 //
 // # Parts
@@ -41,6 +48,7 @@
 //
 //	recorder          adds events and problems to the record
 //	waitLimits        how long a wait may last; waits.go lists every wait
+//	tracer            fetches the events that the nodes record, for the diagram in the report
 //	roster            tells the adapters which nodes are live
 //	failoverTimer     measures for how long a cluster is without a leader
 //	electionPrompter  makes a bank elect a leader, if it does so only on a request

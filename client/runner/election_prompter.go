@@ -155,7 +155,7 @@ func (p *electionPrompter) readUntilLeaderAppears(
 // nameStandIns names one node in each of some clusters without a leader as its stand-in. The adapter of a stand-in
 // passes transfers on to its node although that node does not lead, and the first of them can start an election.
 func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) error {
-	p.limits.note(timeouts.MayRefuseTooEarly, clusters...)
+	p.limits.note(timeouts.NotSeenReady, clusters...)
 
 	var standIns []string
 	for _, cluster := range filter(clusters, p.nodes.hasMajority) {

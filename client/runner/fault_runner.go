@@ -127,7 +127,7 @@ func (f *faultRunner) announceLiveNodes(ctx context.Context, line int) {
 func (f *faultRunner) failLeaders(ctx context.Context, command testset.Command) (leadersBeforeCut []string) {
 	f.exits.recordCrashes()
 	clusters := f.nodes.clustersWhere(func(cluster int) bool {
-		return command.Concerns(f.nodes.clusterID(cluster)) && f.responsive.haveMajority(cluster)
+		return command.Concerns(f.nodes.clusterID(cluster)) && f.responsive.formMajorityIn(cluster)
 	})
 
 	purpose := fmt.Sprintf(", which LF in line %d is to fail", command.Line)
@@ -200,7 +200,7 @@ func (f *faultRunner) healLinks(ctx context.Context, command testset.Command) {
 // noteChangedCuts updates the cut links after P or H, and tells the session which nodes it can ask now.
 func (f *faultRunner) noteChangedCuts(command testset.Command) {
 	f.nodes.cuts = faults.CutsAfter(f.nodes.cuts, &command)
-	f.session.SetLive(f.nodes.servingNodes())
+	f.session.SetLive(f.nodes.nodesThatClientsShouldAsk())
 }
 
 // waitForReturnedNode notes that a node is within reach of its cluster again, and waits until the node has caught up.

@@ -120,21 +120,23 @@ func (p *idlePolls) promptIfDue(ctx context.Context) {
 		return
 	}
 
+	// These nodes have come back, and their cluster has committed no transfer since.
 	for id, node := range p.nodes.mayBeBehind {
 		index, wasPolled := p.appliedIndex[id]
 		if wasPolled && !node.notAwaited {
 			p.nodes.mayBeBehind.stopWaitingFor(id, index)
-			p.limits.note(timeouts.MayRefuseTooEarly, p.nodes.clusterOf[id])
+			p.limits.note(timeouts.NotSeenReady, p.nodes.clusterOf[id])
 		}
 	}
 }
 
-// observeAllClusters replaces the latest observation by a new one of all clusters that have a responsive majority.
+// observeAllClusters replaces the latest observation by a new one of all clusters that have a majority, without
+// counting the live nodes that have crashed or no longer answer.
 func (p *idlePolls) observeAllClusters(ctx context.Context) {
 	p.latest = idleObservation{}
 
 	for cluster := range p.nodes.topology.Clusters {
-		if !p.responsive.haveMajority(cluster) {
+		if !p.responsive.formMajorityIn(cluster) {
 			continue
 		}
 
@@ -151,7 +153,7 @@ func (p *idlePolls) observeAllClusters(ctx context.Context) {
 func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing string) {
 	inReach := p.nodes.nodesInReachOfLeader(cluster)
 	relevant := slices.Concat(inReach, p.nodes.possibleLeaders(cluster))
-	ids := filter(p.responsive.in(cluster), func(id string) bool { return slices.Contains(relevant, id) })
+	ids := filter(p.responsive.inCluster(cluster), func(id string) bool { return slices.Contains(relevant, id) })
 
 	statuses, unanswered := p.control.bank.PollForIdleness(ctx, &p.logs, ids)
 	if unanswered != "" {

@@ -55,8 +55,9 @@ type idleWaiter struct {
 // waitUntilIdle waits until the nodes are idle. If that times out, it checks whether the bank is stuck or only slow. It
 // returns no problems if the nodes became idle.
 func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []record.Problem {
-	// Once a stuck check has failed, a set makes no other. But one that was not held against the bank, because a lock
-	// explained it, must not prevent the checks below.
+	// After a stuck check without progress, a set makes no other one. But such a check need not have blamed the bank:
+	// its transfer may have waited for an item that a cluster without a majority keeps locked. Checks are allowed again
+	// then.
 	if !w.record.saysBankIsStuck() {
 		w.limits.note(timeouts.AnotherCheckAllowed)
 	}
@@ -93,7 +94,7 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHa
 
 	busyClusters := polls.latest.busyClusters
 	w.limits.note(timeouts.IdleTimedOut)
-	w.limits.note(timeouts.MayRefuseTooEarly, busyClusters...)
+	w.limits.note(timeouts.NotSeenReady, busyClusters...)
 	if polls.unresponsiveNode != "" {
 		w.limits.noteEvents(timeouts.Event{Kind: timeouts.NodeUnresponsive, Nodes: []string{polls.unresponsiveNode}})
 	}
@@ -103,8 +104,8 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHa
 		Reason: polls.reason,
 		// No cluster is named if only two-phase commits were missing, because those concern several clusters.
 		Clusters: w.nodes.clusterIDs(busyClusters...),
-		// A timeout alone does not show whether the bank is wrong or the machine is slow, so it fails no set.
-		Inconclusive: !w.checker.bankHasOtherBug() && !w.limits.settings.Hasty,
+		// This wait is too short to tell a wrong bank from a slow one, unless the bank has shown another bug.
+		Inconclusive: !w.checker.bankHasOtherBug() && !w.limits.settings.Shrinking,
 		Text:         result.timeout,
 	}
 	if moment.isEndOfSet {

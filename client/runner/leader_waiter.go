@@ -82,7 +82,7 @@ func (w *leaderWaiter) waitForLeaders(
 	withoutLeader := w.nodes.clusterIDs(elected.Missing...)
 	w.display.countdown.noteLeaderless(withoutLeader)
 	if elected.Timeout != "" {
-		w.limits.note(timeouts.MayRefuseTooEarly, elected.Missing...) // a command that they refuse is tried again
+		w.limits.note(timeouts.NotSeenReady, elected.Missing...) // a command that they refuse is tried again
 		problem := record.Problem{Kind: record.NoLeader, Clusters: withoutLeader, Text: elected.Timeout}
 		problems = append(problems, problem)
 	}
@@ -123,7 +123,7 @@ func (w *leaderWaiter) waitForLeadersAfterFault(ctx context.Context) []record.Pr
 
 // canExpectLeader reports whether a cluster has a responsive majority, and has not already failed to elect a leader.
 func (w *leaderWaiter) canExpectLeader(cluster int) bool {
-	return w.responsive.haveMajority(cluster) && !w.limits.history().FailedToElect(cluster)
+	return w.responsive.formMajorityIn(cluster) && !w.limits.history().FailedToElect(cluster)
 }
 
 // waitForStepDown waits until the live nodes of each cluster without a majority have noticed that they have no leader.
@@ -132,7 +132,7 @@ func (w *leaderWaiter) waitForStepDown(ctx context.Context) []record.Problem {
 	w.exits.recordCrashes()
 
 	nodes := w.nodes.where(func(id string) bool {
-		lostMajority := w.responsive.include(id) && !w.nodes.hasMajority(w.nodes.clusterOf[id])
+		lostMajority := w.responsive.includes(id) && !w.nodes.hasMajority(w.nodes.clusterOf[id])
 		return lostMajority && !w.limits.history().FailedToStepDown(id)
 	})
 	if len(nodes) == 0 {

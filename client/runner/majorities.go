@@ -124,8 +124,9 @@ func (s *nodeStates) areApart(cluster, other int) bool {
 	return s.cuts.Apart(majorityOf(cluster), majorityOf(other))
 }
 
-// servingNodes returns the live nodes that clients should ask: all but those that cut links separate from the majority.
-func (s *nodeStates) servingNodes() []string {
+// nodesThatClientsShouldAsk returns the live nodes that clients should ask: all but those that cut links separate from
+// the majority.
+func (s *nodeStates) nodesThatClientsShouldAsk() []string {
 	if s.cuts.None() {
 		return s.where(s.isLive) // the session finds out by itself whether they are a majority
 	}

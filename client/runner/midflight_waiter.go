@@ -213,7 +213,7 @@ func (w *midflightWaiter) pollForSuccessors(
 			}
 		}
 
-		canStillElect := slices.ContainsFunc(electing, w.responsive.haveMajority)
+		canStillElect := slices.ContainsFunc(electing, w.responsive.formMajorityIn)
 		return !canStillElect, "a leader among " + strings.Join(candidates, " ")
 	})
 	return successors, electing, result.Timeout()
@@ -226,7 +226,7 @@ func (w *midflightWaiter) pollForSuccessors(
 // request.
 func (w *midflightWaiter) waitForRejoin(ctx context.Context, restarted []string, limit time.Duration) {
 	ids := filter(restarted, func(id string) bool {
-		return w.responsive.include(id) && w.responsive.haveMajority(w.nodes.clusterOf[id])
+		return w.responsive.includes(id) && w.responsive.formMajorityIn(w.nodes.clusterOf[id])
 	})
 	knowsNoLeader := func(status *pb.StatusReply) bool { return status.GetLeader() == "" }
 

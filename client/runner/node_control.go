@@ -104,7 +104,7 @@ func (c *nodeControl) disconnect(ctx context.Context, ids ...string) error {
 // callSetLive connects or disconnects one node. Before it connects a node, it lets the proxy pass the node's messages.
 func (c *nodeControl) callSetLive(ctx context.Context, id string, live bool) error {
 	if live {
-		c.proxy.unblock(id)
+		c.proxy.unblockMessagesOf(id)
 	}
 	return c.bank.SetLive(ctx, id, live)
 }
@@ -116,7 +116,7 @@ func (c *nodeControl) markLive(id string, live bool) {
 		delete(c.nodes.mayBeBehind, id)
 	}
 
-	c.session.SetLive(c.nodes.servingNodes())
+	c.session.SetLive(c.nodes.nodesThatClientsShouldAsk())
 	c.session.SetReachable(c.nodes.where(c.nodes.isLive))
 }
 

@@ -45,7 +45,7 @@ func (s *nodeSwitcher) fail(ctx context.Context, command testset.Command, ids []
 
 // pause fails nodes with SetLive(false), and checks that they obey.
 func (s *nodeSwitcher) pause(ctx context.Context, command testset.Command, ids []string) {
-	s.proxy.block(ids)
+	s.proxy.blockMessagesOf(ids)
 	err := s.control.disconnect(ctx, ids...)
 
 	s.record.noteExecuted(command, ids, strings.Join(ids, " ")+" disconnected")
@@ -60,7 +60,7 @@ func (s *nodeSwitcher) pause(ctx context.Context, command testset.Command, ids [
 // killAndRestart fails nodes by killing their processes. It restarts them at once but leaves them disconnected, so that
 // the balances on their disks can be read at the end of the set.
 func (s *nodeSwitcher) killAndRestart(ctx context.Context, command testset.Command, ids []string) {
-	s.proxy.block(ids)
+	s.proxy.blockMessagesOf(ids)
 	err := s.restarter.kill(ctx, ids)
 	allSucceeded := err == nil
 
@@ -81,7 +81,7 @@ func (s *nodeSwitcher) killAndRestart(ctx context.Context, command testset.Comma
 		s.recordError(command, []string{id}, err)
 		allSucceeded = allSucceeded && err == nil
 	}
-	s.tracer.startRecording(ctx, ids)
+	s.tracer.startRecordingEvents(ctx, ids)
 
 	if allSucceeded {
 		s.disconnected.checkAfterRestart(ctx, command, ids)

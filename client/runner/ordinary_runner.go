@@ -39,7 +39,7 @@ func (r *ordinaryRunner) runCommands(ctx context.Context) {
 
 	batchNumber := 0
 	for position := 0; position < len(commands) && !r.obstacles.skipsRestOfSet(); {
-		r.tables.printTablesBefore(ctx, position)
+		r.tables.printTablesBefore(ctx, position) // if a row such as PrintDB stands here
 
 		if isFaultCommand(commands[position]) {
 			r.runFaultCommand(ctx, position)

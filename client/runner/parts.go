@@ -87,7 +87,7 @@ func (p *setParts) addRecording(r *Runner, set *record.Set) {
 
 	p.limits = &waitLimits{
 		settings: timeouts.Settings{
-			Deadline: o.Deadline, StuckAfter: o.StuckAfter, Hasty: o.Hasty, KeepState: o.KeepState,
+			Deadline: o.Deadline, StuckAfter: o.StuckAfter, Shrinking: o.Hasty, KeepState: o.KeepState,
 			Midflight: set.Set.Midflight(),
 		},
 		clock: r.clock, staysStuck: o.StaysStuck, knownWrong: o.KnownWrong, foundStuck: o.FoundStuck,

@@ -76,7 +76,8 @@ func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waitin
 	result := pollResult{timeout: wait.Timeout()}
 	if wait.ReachedTotalLimit {
 		p.limits.note(timeouts.TotalLimitReached)
-		// The bank may only have been slow. "Disturbed" gives the set no verdict, and lets it run again.
+		// Even this long wait cannot tell whether the bank is wrong or only slow. The mark Disturbed tells the judge
+		// so.
 		result.problems = []record.Problem{{Kind: record.NotIdle, Disturbed: true, Text: wait.Timeout()}}
 	}
 	if lastCondition != "" && lastCondition != wait.Missing {

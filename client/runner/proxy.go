@@ -101,16 +101,17 @@ func (p *proxy) mayHinderNodes() bool { return p.hasCarriedMessages() || len(p.e
 // neverCallsPeer reports whether a node has never called a peer, although the peer has called it.
 func (p *proxy) neverCallsPeer(node, peer string) bool { return p.links.OnlyAnswers(node, peer) }
 
-// startRecording begins to record the messages between the nodes. Their times count from setStart.
-func (p *proxy) startRecording(setStart time.Time) {
+// startRecordingMessages begins to record the messages between the nodes. Their times count from setStart.
+func (p *proxy) startRecordingMessages(setStart time.Time) {
 	if p.inUse {
 		p.links.Record(setStart)
 	}
 }
 
-// block stops all messages from and to nodes that are about to fail, until unblock is called. SetLive(false) alone only
-// asks a node to be silent. block comes first, because a node that is warned could still hand its state to a peer.
-func (p *proxy) block(ids []string) {
+// blockMessagesOf stops all messages from and to nodes that are about to fail, until they are unblocked. SetLive(false)
+// alone only asks a node to be silent. The block comes first, because a node that is warned could still hand its state
+// to a peer.
+func (p *proxy) blockMessagesOf(ids []string) {
 	for _, id := range ids {
 		p.hasFailedNodes = true
 		if p.inUse {
@@ -119,8 +120,8 @@ func (p *proxy) block(ids []string) {
 	}
 }
 
-// unblock lets the messages of some nodes pass again.
-func (p *proxy) unblock(ids ...string) {
+// unblockMessagesOf lets the messages of some nodes pass again.
+func (p *proxy) unblockMessagesOf(ids ...string) {
 	if p.links == nil {
 		return
 	}

@@ -90,7 +90,7 @@ func (r *resharder) askForPlan(ctx context.Context, transfers []record.Transferr
 
 	var withoutPlanCall []string
 	var lastErr error
-	for _, id := range r.nodes.where(r.responsive.include) {
+	for _, id := range r.nodes.where(r.responsive.includes) {
 		reply, err := r.control.connections.Shards(id).Plan(ctx, request)
 
 		switch {

@@ -9,25 +9,25 @@ type responsiveNodes struct {
 	limits *waitLimits
 }
 
-// include reports whether a node is live, and can be expected to answer.
-func (r *responsiveNodes) include(id string) bool {
+// includes reports whether a node is live, and can be expected to answer.
+func (r *responsiveNodes) includes(id string) bool {
 	isUnresponsive := slices.Contains(r.limits.history().UnresponsiveNodes(), id)
 	return r.nodes.live[id] && !r.nodes.exited[id] && !isUnresponsive
 }
 
-// in returns the live nodes of a cluster that can be expected to answer.
-func (r *responsiveNodes) in(cluster int) []string {
-	return filter(r.nodes.membersOf(cluster), r.include)
+// inCluster returns the live nodes of a cluster that can be expected to answer.
+func (r *responsiveNodes) inCluster(cluster int) []string {
+	return filter(r.nodes.membersOf(cluster), r.includes)
 }
 
 // notFrozen returns the live nodes of all clusters that can be expected to answer, without those that Freeze has
 // stopped.
 func (r *responsiveNodes) notFrozen() []string {
-	return r.nodes.where(func(id string) bool { return r.include(id) && !r.nodes.frozen[id] })
+	return r.nodes.where(func(id string) bool { return r.includes(id) && !r.nodes.frozen[id] })
 }
 
-// haveMajority reports whether a cluster has a majority if only the nodes count that can be expected to answer.
-func (r *responsiveNodes) haveMajority(cluster int) bool {
-	_, view := r.nodes.viewOf(cluster, r.include)
+// formMajorityIn reports whether a cluster has a majority if only the nodes count that can be expected to answer.
+func (r *responsiveNodes) formMajorityIn(cluster int) bool {
+	_, view := r.nodes.viewOf(cluster, r.includes)
 	return len(view.Hubs) > 0
 }

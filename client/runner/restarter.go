@@ -26,7 +26,7 @@ type restarter struct {
 
 // kill kills the processes of some nodes. It first fetches the events that they have traced, which would be lost.
 func (r *restarter) kill(ctx context.Context, ids []string) error {
-	r.tracer.stopRecording(ctx, ids)
+	r.tracer.stopRecordingEvents(ctx, ids)
 	return callNodes(ctx, ids, resetTimeout, func(_ context.Context, _ int, id string) error {
 		return r.processes.Kill(id)
 	})
@@ -56,7 +56,7 @@ func (r *restarter) restartKilled(ctx context.Context, ids ...string) error {
 	err := callNodes(ctx, killed, resetTimeout, func(ctx context.Context, _ int, id string) error {
 		return r.control.configureAgain(ctx, id)
 	})
-	r.tracer.startRecording(ctx, killed)
+	r.tracer.startRecordingEvents(ctx, killed)
 	return err
 }
 

@@ -36,7 +36,7 @@ func (r *roster) sendAfterFault(ctx context.Context, line int) {
 
 // send adds the live nodes and the contact nodes to a roster, and sends it to every node that is connected.
 func (r *roster) send(ctx context.Context, message *pb.Roster) error {
-	message.Live = r.nodes.servingNodes()
+	message.Live = r.nodes.nodesThatClientsShouldAsk()
 	message.Contacts = r.contacts()
 
 	recipients := r.nodes.where(func(id string) bool {

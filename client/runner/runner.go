@@ -108,7 +108,8 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 		return r.endSet(run, set, startErr)
 	}
 
-	// This calls runOnce once, unless the nodes open a second port in the middle of the set, which the proxy lacks.
+	// Usually this calls runOnce once. But some nodes open another port for their peers' calls in the middle of a set.
+	// The proxy has to forward each such port, and the set then begins again.
 	return r.repeatAfterLatePort(ctx, runOnce)
 }
 

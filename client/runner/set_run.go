@@ -42,8 +42,8 @@ type setRun struct {
 // runSetCommands runs the commands of a set that has just started.
 func (s *setRun) runSetCommands(ctx context.Context) {
 	s.obstacles.checkThatLeadersExist(ctx)
-	s.tracer.startRecording(ctx, s.nodes.ids)
-	s.roster.sendClientsToContactNodes() // the test set may name the node of each cluster that clients ask first
+	s.tracer.startRecordingEvents(ctx, s.nodes.ids) // for the diagram in the report
+	s.roster.sendClientsToContactNodes()            // the test set may name the node of each cluster that clients ask first
 	s.runCommands(ctx)
 }
 
@@ -59,16 +59,16 @@ func (s *setRun) runCommands(ctx context.Context) {
 
 // waitUntilIdleAndAudit lets the bank finish its work after the last command, and then reads the items of the set back.
 func (s *setRun) waitUntilIdleAndAudit(ctx context.Context) {
-	// A hasty run only wants to know whether a smaller set still gets the bank stuck. It needs nothing more after that.
-	hastyRunIsDone := s.limits.settings.Hasty && s.limits.history().MidflightSetIsStuck()
+	// While a failing set is being shrunk, it only matters whether the smaller set still gets the bank stuck.
+	shrinkingHasAnswer := s.limits.settings.Shrinking && s.limits.history().MidflightSetIsStuck()
 	interrupted := ctx.Err() != nil
-	if interrupted || s.obstacles.skipsRestOfSet() || hastyRunIsDone {
+	if interrupted || s.obstacles.skipsRestOfSet() || shrinkingHasAnswer {
 		return
 	}
 
 	s.display.show("waiting until the nodes are idle")
 	s.finishOpenWork(ctx)
-	s.tracer.stopRecording(ctx, s.nodes.ids)
+	s.tracer.stopRecordingEvents(ctx, s.nodes.ids)
 	s.auditor.readBalancesBack(ctx)
 
 	// A node that gave no status in time is either stuck, or slow. A slow node gets the same time as the others.

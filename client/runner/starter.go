@@ -83,12 +83,12 @@ func (s *starter) healAllLinks() {
 // cluster leads. If another node does, it resets the bank again, up to two times.
 func (s *starter) startWithReset(ctx context.Context) error {
 	set := s.record.set
-	s.proxy.unblock(s.nodes.ids...)
+	s.proxy.unblockMessagesOf(s.nodes.ids...)
 	addressesChanged := s.proxy.decideUse(len(set.Set.Commands))
 	if addressesChanged {
 		s.control.sendTopologyWithNextReset()
 	}
-	s.proxy.startRecording(s.record.clock.started.Add(set.Started))
+	s.proxy.startRecordingMessages(s.record.clock.started.Add(set.Started))
 
 	for extraResets := 0; ; extraResets++ {
 		unexpectedLeaders, err := s.resetAndElect(ctx)
@@ -181,7 +181,7 @@ func (s *starter) connectLiveNodes(ctx context.Context) error {
 	shouldBeLive := func(id string) bool { return slices.Contains(set.Live, id) }
 	toSwitch := s.nodes.where(func(id string) bool { return shouldBeLive(id) != s.nodes.live[id] })
 
-	s.proxy.block(s.nodes.where(func(id string) bool { return !shouldBeLive(id) }))
+	s.proxy.blockMessagesOf(s.nodes.where(func(id string) bool { return !shouldBeLive(id) }))
 	s.proxy.startWatchingPorts()
 
 	err := callNodes(ctx, toSwitch, statusTimeout, func(ctx context.Context, _ int, id string) error {
@@ -215,7 +215,7 @@ func (s *starter) startWithKeptBalances(ctx context.Context) error {
 	set := s.record.set
 	s.record.note(set.Set.Line, "the state of the previous set is kept")
 	s.lockHolds.beginSet()
-	s.proxy.startRecording(s.record.clock.started.Add(set.Started))
+	s.proxy.startRecordingMessages(s.record.clock.started.Add(set.Started))
 
 	s.unknown.carryInto(set)
 	defer s.recordStartingPoint()

@@ -70,7 +70,7 @@ func (c *finalStuckChecker) checkUnresponsiveNode(ctx context.Context) []record.
 		Kind:    record.NoAnswer,
 		Reason:  outcome.NoStatus,
 		Nodes:   []string{id},
-		Watched: record.Duration(result.PromptTime),
+		Watched: record.Duration(result.TimeAnsweringAtOnce),
 		Logged:  c.checker.quoteFirstError([]string{id}),
 		Text: fmt.Sprintf("the process of %s was running, but gave no status in a further %.0f s",
 			id, result.Limits.WithoutProgress.Seconds()),

@@ -164,7 +164,7 @@ func (c *stuckChecker) confirmStuck(
 
 	ids := c.nodes.nodesWithMajority(clusters...)
 	problem.Clusters = c.nodes.clusterIDs(clusters...)
-	problem.Watched = record.Duration(check.PromptTime)
+	problem.Watched = record.Duration(check.TimeAnsweringAtOnce)
 	problem.Logged = c.quoteFirstError(slices.Concat(problem.Nodes, ids))
 
 	who := strings.Join(ids, " ") + " of " + strings.Join(problem.Clusters, " and ")

@@ -73,7 +73,7 @@ func TestOnlyHasteShortensWaits(t *testing.T) {
 	const hasProblems = true
 	limits := &waitLimits{settings: timeouts.Settings{Deadline: 2 * time.Second}}
 	usual := limits.timeout(timeouts.Idle, !hasProblems)
-	limits.settings.Hasty = true
+	limits.settings.Shrinking = true
 	first := limits.timeout(timeouts.Idle, !hasProblems)
 	if later := limits.timeout(timeouts.Idle, hasProblems); usual != timeouts.Idle || first != 4*time.Second || later != quickTryTimeout {
 		t.Errorf("%s, in haste %s and then %s", usual, first, later)

@@ -128,7 +128,7 @@ func (c *replicaStuckChecker) checkTwoPhaseCommits(
 		return allowance.isExceededBy(cluster, status) && !c.nodes.mayBeBehind[status.GetNodeId()].notAwaited
 	}
 
-	if c.limits.settings.Hasty || !slices.ContainsFunc(c.control.statuses(ctx, ids), keepsTooMuch) {
+	if c.limits.settings.Shrinking || !slices.ContainsFunc(c.control.statuses(ctx, ids), keepsTooMuch) {
 		return nothingToCheck, nil
 	}
 

@@ -53,13 +53,13 @@ type tracer struct {
 // setGetsTrace reports whether the set is short enough to get a trace.
 func (t *tracer) setGetsTrace() bool { return len(t.record.set.Set.Commands) <= t.maxCommands }
 
-// startRecording asks some nodes to record their events from now on.
-func (t *tracer) startRecording(ctx context.Context, ids []string) {
+// startRecordingEvents asks some nodes to record their events from now on.
+func (t *tracer) startRecordingEvents(ctx context.Context, ids []string) {
 	t.callTrace(ctx, ids, &pb.TraceRequest{Record: true})
 }
 
-// stopRecording asks some nodes to stop recording, and keeps the events that they have recorded.
-func (t *tracer) stopRecording(ctx context.Context, ids []string) {
+// stopRecordingEvents asks some nodes to stop recording, and keeps the events that they have recorded.
+func (t *tracer) stopRecordingEvents(ctx context.Context, ids []string) {
 	t.recordings = append(t.recordings, t.callTrace(ctx, ids, &pb.TraceRequest{Record: false})...)
 }
 

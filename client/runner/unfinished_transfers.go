@@ -32,8 +32,8 @@ type unfinishedTransfers struct {
 	blockedCalls []int
 }
 
-// situation describes the bank for package blocking: which clusters reach each other, given those that work.
-func (u *unfinishedTransfers) situation(works func(cluster int) bool) blocking.Situation {
+// whoReachesWhom describes the bank for package blocking: which clusters reach each other, given those that work.
+func (u *unfinishedTransfers) whoReachesWhom(works func(cluster int) bool) blocking.Situation {
 	clusterCount := len(u.nodes.topology.Clusters)
 	working := u.nodes.clustersWhere(works)
 
@@ -114,7 +114,7 @@ func (u *unfinishedTransfers) noteBankIsIdle() {
 	}
 	u.callsWhenLastIdle = len(u.set.Calls)
 
-	situation := u.situation(u.nodes.mustMakeProgress)
+	situation := u.whoReachesWhom(u.nodes.mustMakeProgress)
 	isFinished := func(i int) bool { return situation.CanFinish(u.callAsTransfer(&u.set.Calls[i])) }
 	u.blockedCalls = slices.DeleteFunc(u.blockedCalls, isFinished)
 }
@@ -134,7 +134,7 @@ type openAllowance map[int]blocking.Limits
 
 // allowance returns what each cluster may keep open in the present situation.
 func (u *unfinishedTransfers) allowance() openAllowance {
-	situation := u.situation(u.nodes.mustMakeProgress)
+	situation := u.whoReachesWhom(u.nodes.mustMakeProgress)
 	transfers := u.transfers()
 
 	allowance := openAllowance{}
@@ -161,7 +161,7 @@ func (a openAllowance) isExceededBy(cluster int, status *pb.StatusReply) bool {
 // mayBlock reports whether a command may have to wait for a lock that only a cluster which is out of reach, or has no
 // leader, can release. It may be called while a batch is running.
 func (u *unfinishedTransfers) mayBlock(ctx context.Context, call *record.Call) bool {
-	situation := u.situation(func(cluster int) bool {
+	situation := u.whoReachesWhom(func(cluster int) bool {
 		return u.nodes.mustMakeProgress(cluster) && u.control.leaderOf(ctx, cluster) != ""
 	})
 

@@ -59,8 +59,8 @@ func (l *waitLimits) current() timeouts.Limits {
 	}
 }
 
-// timeout returns the limit of a wait whose usual limit is given. Only a hasty run makes it shorter, and shorter still
-// once the set has a problem.
+// timeout returns the limit of a wait whose usual limit is given. Only a shrinking run makes it shorter, and shorter
+// still once the set has a problem.
 func (l *waitLimits) timeout(usual time.Duration, setHasProblems bool) time.Duration {
 	return l.current().Wait(usual, setHasProblems)
 }

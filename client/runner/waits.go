@@ -13,7 +13,7 @@ import (
 // up to 180 s in all. Package timeouts shortens the waits for a bank that is already known to be wrong or stuck.
 //
 //	AT THE START OF A SET            AT MOST         IF IT FAILS
-//	the reset of all nodes           30 s            the run ends
+//	the reset of all nodes           30 s            RunSet returns a NodesError
 //	a leader in each cluster         10 s +          a problem; the run ends if no cluster has ever had a leader
 //	  ... in a mid-flight set        20 s + more     the same
 //	  ... after naming stand-ins     3 s + more      the same; only behind an adapter

@@ -101,8 +101,8 @@ type Wait struct {
 	Limits Limits
 	// Elapsed is the duration of the wait so far.
 	Elapsed time.Duration
-	// PromptTime is the time since the last progress in which all nodes answered quickly.
-	PromptTime time.Duration
+	// TimeAnsweringAtOnce is the time since the last progress in which all nodes answered quickly.
+	TimeAnsweringAtOnce time.Duration
 	// ShortStall is the Look.ShortStall that has ended the wait early, or 0.
 	ShortStall time.Duration
 
@@ -133,18 +133,18 @@ func (w *Wait) Add(look Look) Answer {
 	madeProgress := w.noteProgress(look)
 	switch {
 	case madeProgress:
-		w.PromptTime = 0
+		w.TimeAnsweringAtOnce = 0
 		w.otherTime = 0
 		w.polls = 0
-	case w.Limits.IsStuckCheck && wasPrompt(look):
-		w.PromptTime += look.Elapsed
+	case w.Limits.IsStuckCheck && allAnsweredAtOnce(look):
+		w.TimeAnsweringAtOnce += look.Elapsed
 	default:
 		w.otherTime += look.Elapsed
 	}
 
 	shortStallIsOver := look.ShortStall > 0 && w.otherTime >= look.ShortStall && w.polls >= minPollsBeforeShortStall
 	switch {
-	case w.PromptTime >= w.Limits.WithoutProgress:
+	case w.TimeAnsweringAtOnce >= w.Limits.WithoutProgress:
 		return Stuck
 	case w.Left() <= 0:
 		return CannotTell
@@ -162,7 +162,7 @@ func (w *Wait) Left() time.Duration {
 
 // ReachedTotalLimit reports whether a wait has ended by its total limit, while the bank was still making progress.
 func (w *Wait) ReachedTotalLimit() bool {
-	withoutProgress := max(w.PromptTime, w.otherTime)
+	withoutProgress := max(w.TimeAnsweringAtOnce, w.otherTime)
 	return w.Elapsed >= w.Limits.Total && withoutProgress < w.Limits.WithoutProgress
 }
 
@@ -206,9 +206,9 @@ func (w *Wait) backlogApplied(applied, goal uint64) uint64 {
 	return entries - entries%backlogStep
 }
 
-// wasPrompt reports whether a poll shows a machine that is not overloaded: all nodes answered quickly, and paxbank
-// itself was not held up either.
-func wasPrompt(look Look) bool {
+// allAnsweredAtOnce reports whether a poll shows a machine that is not overloaded: all nodes answered quickly, and
+// paxbank itself was not held up either.
+func allAnsweredAtOnce(look Look) bool {
 	var slowest time.Duration
 	clusters := map[int]bool{}
 	clustersWithLeader := map[int]bool{}

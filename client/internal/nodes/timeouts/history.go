@@ -38,9 +38,9 @@ const (
 	ElectionTimedOut EventKind = "election-timed-out"
 	// NodeReturned: one of their nodes has come back.
 	NodeReturned EventKind = "node-returned"
-	// MayRefuseTooEarly: a wait has ended without seeing them ready for requests. A command that they refuse is tried
+	// NotSeenReady: a wait has ended without seeing them ready for requests. A command that they refuse is tried
 	// again.
-	MayRefuseTooEarly EventKind = "may-refuse-too-early"
+	NotSeenReady EventKind = "not-seen-ready"
 	// ProvedReady: they have committed a transfer.
 	ProvedReady EventKind = "proved-ready"
 	// RequestExecuted: they have executed a request.
@@ -144,7 +144,7 @@ func (h History) After(event Event) History {
 		h.leaderless = with(h.leaderless, event.Clusters)
 	case NodeReturned:
 		h.failedToElect = without(h.failedToElect, event.Clusters)
-	case MayRefuseTooEarly:
+	case NotSeenReady:
 		h.notKnownReady = with(h.notKnownReady, event.Clusters)
 	case ProvedReady:
 		h.notKnownReady = without(h.notKnownReady, event.Clusters)

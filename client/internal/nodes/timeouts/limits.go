@@ -26,8 +26,8 @@ const (
 	midflightElection = 20 * time.Second
 	// repeatedStuckCheck is the length of a stuck check if the bank has been found stuck in another set.
 	repeatedStuckCheck = 5 * time.Second
-	// hastyAfterProblem is the limit of every wait in a hasty run, once the set has a problem.
-	hastyAfterProblem = 500 * time.Millisecond
+	// shrinkingAfterProblem is the limit of every wait in a shrinking run, once the set has a problem.
+	shrinkingAfterProblem = 500 * time.Millisecond
 	// fewPolls is just enough for a wait to find out what is missing, so that its message can say so.
 	fewPolls = 150 * time.Millisecond
 )
@@ -38,8 +38,8 @@ type Settings struct {
 	Deadline time.Duration
 	// StuckAfter is how long a bank must make no progress to count as stuck. 0 means progress.StuckAfter.
 	StuckAfter time.Duration
-	// Hasty says that the run only looks for a smaller set on which a stuck bank is still stuck.
-	Hasty bool
+	// Shrinking says that the run only looks for a smaller set on which a stuck bank is still stuck.
+	Shrinking bool
 	// KeepState says that the next set continues with this set's balances.
 	KeepState bool
 	// Midflight says that the set has mid-flight commands.
@@ -102,14 +102,14 @@ func (l Limits) WhileLeaderless() time.Duration {
 	return max(fewPolls, l.leftAfterLastFault(ShortWait))
 }
 
-// Wait returns the limit of a wait whose usual limit is given. Only a hasty run shortens it: to two deadlines, and to
-// half a second once the set has a problem.
+// Wait returns the limit of a wait whose usual limit is given. Only a shrinking run shortens it: to two deadlines, and
+// to half a second once the set has a problem.
 func (l Limits) Wait(usual time.Duration, setHasProblems bool) time.Duration {
-	if !l.Settings.Hasty {
+	if !l.Settings.Shrinking {
 		return usual
 	}
 	if setHasProblems {
-		return hastyAfterProblem
+		return shrinkingAfterProblem
 	}
 	return min(usual, 2*l.Settings.Deadline)
 }
@@ -162,7 +162,7 @@ func (l Limits) StepDown(missedBefore bool) time.Duration {
 
 // ResolveAll returns the time that the bank gets for each answer when the runner asks for all unknown outcomes.
 func (l Limits) ResolveAll(setHasProblems bool) time.Duration {
-	if l.NotExpectedToRecover() || l.History.midflightStuck || l.Settings.Hasty {
+	if l.NotExpectedToRecover() || l.History.midflightStuck || l.Settings.Shrinking {
 		return l.Wait(ShortWait, setHasProblems)
 	}
 	return Resolve

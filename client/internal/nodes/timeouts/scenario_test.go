@@ -51,7 +51,7 @@ func TestScenarios(t *testing.T) {
 				l = Limits{
 					Now: time.Second,
 					Settings: Settings{
-						Deadline: 2 * time.Second, Hasty: d.HasArg("hasty"), KeepState: d.HasArg("kept"), Midflight: d.HasArg("midflight"),
+						Deadline: 2 * time.Second, Shrinking: d.HasArg("hasty"), KeepState: d.HasArg("kept"), Midflight: d.HasArg("midflight"),
 					},
 					StaysStuck: d.HasArg("stays-stuck"), KnownWrong: d.HasArg("known-wrong"), FoundStuck: d.HasArg("found-stuck"),
 				}

@@ -41,8 +41,8 @@ type Result struct {
 
 	// Elapsed is the duration of the wait.
 	Elapsed time.Duration
-	// PromptTime is the time since the last progress in which all nodes answered quickly.
-	PromptTime time.Duration
+	// TimeAnsweringAtOnce is the time since the last progress in which all nodes answered quickly.
+	TimeAnsweringAtOnce time.Duration
 	// ShortStall is the limit that a poll has set with Shorten, if that has ended the wait. Otherwise it is 0.
 	ShortStall time.Duration
 	// ReachedTotalLimit says that the wait has ended by its total limit, while the bank was still making progress.
@@ -104,13 +104,13 @@ func Until(ctx context.Context, limits progress.Limits, poll Poll) Result {
 	}
 
 	return Result{
-		Answer:            answer,
-		Missing:           missing,
-		Limits:            limits,
-		Elapsed:           wait.Elapsed,
-		PromptTime:        wait.PromptTime,
-		ShortStall:        wait.ShortStall,
-		ReachedTotalLimit: wait.ReachedTotalLimit(),
+		Answer:              answer,
+		Missing:             missing,
+		Limits:              limits,
+		Elapsed:             wait.Elapsed,
+		TimeAnsweringAtOnce: wait.TimeAnsweringAtOnce,
+		ShortStall:          wait.ShortStall,
+		ReachedTotalLimit:   wait.ReachedTotalLimit(),
 	}
 }
 
