@@ -51,9 +51,9 @@ type workerPool struct {
 	// extraLogDirs are the log directories of all extra workers that were ever started.
 	extraLogDirs []string
 
-	growing       bool      // the machine is being measured, or a worker is being started
-	noGrowthUntil time.Time // set when the machine was found busy
-	closed        bool      // no further set may start ahead, so no worker is added either
+	growing          bool      // the machine is being measured, or a worker is being started
+	noGrowthUntil    time.Time // set when the machine was found busy
+	startsNoMoreSets bool      // no further set may start ahead, so no worker is added either
 }
 
 // first returns the worker that has the run's first nodes.
@@ -117,7 +117,7 @@ func (p *workerPool) growIfMachineIsIdle(ctx context.Context) {
 		machineIsIdle := p.measureContention() < maxContentionToGrow
 
 		return func() {
-			if machineIsIdle && !p.closed {
+			if machineIsIdle && !p.startsNoMoreSets {
 				p.addWorker(ctx)
 				return
 			}
@@ -175,7 +175,7 @@ func (p *workerPool) shrink() {
 
 // close cancels all running sets, stops all workers but the first, and lets no further set start ahead.
 func (p *workerPool) close() {
-	p.closed = true
+	p.startsNoMoreSets = true
 	p.jobs.cancelAll()
 	p.shrink()
 }

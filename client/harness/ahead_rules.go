@@ -30,10 +30,11 @@ func mayRunAhead(p *plan.Plan, o *Options) bool {
 	return o.Overlap && hasSetsToRunAhead && setsAreIndependent && canStartCopies && canRepeatDisturbedSets
 }
 
-// mustRunAlone reports whether the set at a position must run on the first nodes, with the machine to itself.
+// mustRunAlone reports whether the set at a position must not run at the same time as any other set. The first set must
+// not, and neither must a set with another topology or with an expected speed.
 //
-// A set of more than 100 commands does, because its throughput is shown. But if the bank has let a set wait for
-// timeouts (bankIsSlow), saving time matters more than that figure, and only far larger sets run alone.
+// A set of more than 100 commands runs alone too, because its throughput is shown. But if the bank has let a set wait
+// for timeouts (bankIsSlow), saving time matters more than that figure, and only far larger sets run alone.
 func mustRunAlone(p *plan.Plan, position int, bankIsSlow bool) bool {
 	maxCommands := smallSetCommands
 	if bankIsSlow {

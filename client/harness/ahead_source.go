@@ -14,11 +14,19 @@ import (
 // pollInterval is how often a wait for sets that run ahead updates the progress message and looks for more work.
 const pollInterval = 25 * time.Millisecond
 
+// noMeasuredLoad is stored with an attempt that is discarded for another reason than the load on the machine.
+const noMeasuredLoad = 0
+
 // aheadSource wraps a nodeSource to save time. Most sets mostly wait, for an election or a timeout. Meanwhile this
 // source executes later sets on further copies of the bank. It keeps their attempts until the loop asks for them, so
 // the loop sees the same order as without it.
 //
-// Sets that cannot run ahead, and all repetitions, run on the wrapped source with the machine to themselves.
+// The rules, with the details in ahead_rules.go:
+//
+//   - A set runs alone, on the wrapped source, if its speed matters, if it needs other nodes, or if it is a repetition.
+//   - A result is thrown away if its copy of the bank did not work, or if its mid-flight fault came too late because of
+//     the other sets. The set then runs again, alone.
+//   - Running ahead ends for good when a set shows that the copies disturb each other.
 type aheadSource struct {
 	plan    *plan.Plan
 	options *Options
@@ -70,8 +78,8 @@ func newAheadSource(parts *sharedParts) *aheadSource {
 	}
 }
 
-// executeAndJudge returns the first attempt of the set at a position: the one that has run ahead if it is usable, and
-// otherwise a new one that runs alone.
+// executeAndJudge returns the first attempt of the set at a position: the one that has run ahead, or else a new one
+// that runs alone.
 func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
 	s.sizePoolOnce()
 
@@ -79,30 +87,33 @@ func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attem
 		s.output.clearProgress()
 
 		a := set.attempt
-		loadMayHaveSpoiledFault := a.overlapped && passedWithoutItsFault(a) && !s.faultsMissEvenAlone
-		if !loadMayHaveSpoiledFault {
+
+		// A mid-flight set can pass only because its fault missed the intended moment. If the load of other sets may be
+		// the reason, the set deserves a run alone.
+		needsRunAlone := a.overlapped && passedWithoutItsFault(a) && !s.faultsMissEvenAlone
+		if !needsRunAlone {
 			for _, text := range set.notices {
 				s.output.noticeOnce(text) // every copy of the bank gives the same notices
 			}
 			return a, nil
 		}
-		s.results.discard(a, discardedForMissedFault, 0)
+		s.results.discard(a, discardedForMissedFault, noMeasuredLoad)
 	}
 
-	s.pool.shrink()
+	s.pool.shrink() // waits for the other sets, and stops their nodes
 	return s.wrapped.executeAndJudge(ctx, position)
 }
 
 // sizePoolOnce finds out how many further copies of the bank fit on the machine, as soon as the first nodes are
-// running. If none fits, it closes the pool.
+// running. If none fits, no set will run ahead.
 func (s *aheadSource) sizePoolOnce() {
-	if s.poolIsSized || s.pool.closed || s.wrapped.bank == nil {
+	if s.poolIsSized || s.pool.startsNoMoreSets || s.wrapped.bank == nil {
 		return
 	}
 
 	s.poolIsSized = true
 	s.pool.maxExtraWorkers = s.options.copies(s.wrapped.bank.processes)
-	s.pool.closed = s.pool.maxExtraWorkers == 0
+	s.pool.startsNoMoreSets = s.pool.maxExtraWorkers == 0
 }
 
 // waitForSet keeps the workers busy until the set at a position has finished, and returns that set. It returns nil if
@@ -140,9 +151,11 @@ func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet
 // startSetsFrom gives idle workers the sets from the position next on, in the order of the plan. If sets are left
 // over, it lets the pool grow.
 func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
-	// The second set tests the reset of the first nodes. If it needs the machine to itself, nothing may overtake it.
-	waitsForSecondSet := next == 1 && mustRunAlone(s.plan, 1, false)
-	if s.pool.closed || !s.poolIsSized || waitsForSecondSet || ctx.Err() != nil {
+	// The second set is the first one that begins on used nodes, so it shows whether the bank can be reset at all. If
+	// it has to run alone, no later set starts before it.
+	const secondSet, bankIsSlow = 1, false
+	waitsForSecondSet := next == secondSet && mustRunAlone(s.plan, secondSet, bankIsSlow)
+	if s.pool.startsNoMoreSets || !s.poolIsSized || waitsForSecondSet || ctx.Err() != nil {
 		return
 	}
 	if s.pool.hasSetLongerThan(2 * s.options.commandDeadline()) {
@@ -151,7 +164,8 @@ func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 
 	end := min(next+maxSetsAhead, len(s.plan.Sets))
 	for position := next; position < end; position++ {
-		if goOn := s.startSetIfPossible(ctx, position); !goOn {
+		laterSetsMayStart := s.startSetIfPossible(ctx, position)
+		if !laterSetsMayStart {
 			return
 		}
 	}
@@ -159,15 +173,17 @@ func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 
 // startSetIfPossible starts the set at a position on an idle worker, unless the set has started already or has to
 // wait. It reports whether later sets may be started now.
-func (s *aheadSource) startSetIfPossible(ctx context.Context, position int) (goOn bool) {
+func (s *aheadSource) startSetIfPossible(ctx context.Context, position int) (laterSetsMayStart bool) {
 	if s.finished[position] != nil || s.pool.isExecuting(position) {
 		return true
 	}
 
 	running := len(s.pool.busyWorkers())
 	if mustRunAlone(s.plan, position, s.bankIsSlow) {
-		// While this set has to wait for others anyway, later sets may overtake it.
-		return running > 0
+		// While this set has to wait for running sets anyway, later sets may overtake it. Once none runs, it is its
+		// turn.
+		mustWaitForOthers := running > 0
+		return mustWaitForOthers
 	}
 	if s.plan.Sets[position].Midflight() && running >= maxRunningWithMidflight {
 		return false
@@ -204,7 +220,8 @@ func (s *aheadSource) startSet(ctx context.Context, w *worker, position int) {
 	})
 }
 
-// collect takes the attempt that a worker has finished, and keeps it for the loop if it is reliable. nodesWereNew says
+// collect takes the attempt that a worker has finished, and keeps it for the loop. If an extra copy of the bank may
+// have caused its failure, the attempt is discarded, and the set will run again on the first nodes. nodesWereNew says
 // that it was the worker's first set.
 func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesWereNew bool) {
 	w.busy = false
@@ -219,11 +236,11 @@ func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesW
 	if w == s.pool.first() || !isUnreliableOnExtraNodes(a, nodesWereNew) {
 		s.finished[w.position] = &finishedSet{attempt: a, notices: notices}
 	} else if ctx.Err() == nil {
-		s.results.discard(a, discardedWithItsNodes, 0)
+		s.results.discard(a, discardedWithItsNodes, noMeasuredLoad)
 	}
 
 	if showsThatSetsInteract(a) {
-		s.pool.closed = true
+		s.pool.startsNoMoreSets = true
 	}
 	if a.failure != nil {
 		w.nodes.stopBank()
@@ -242,7 +259,7 @@ func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error
 	}
 
 	if r.blamesOtherSets && a.passed() {
-		s.pool.closed = true
+		s.pool.startsNoMoreSets = true
 	}
 	return a, nil
 }
@@ -270,7 +287,7 @@ func (s *aheadSource) stopRunningAhead(reason discardReason) {
 	for _, position := range slices.Sorted(maps.Keys(s.finished)) {
 		// A cancelled set has no verdict that is worth storing.
 		if a := s.finished[position].attempt; !a.record.CutShort() {
-			s.results.discard(a, reason, 0)
+			s.results.discard(a, reason, noMeasuredLoad)
 		}
 	}
 	clear(s.finished)

@@ -34,9 +34,9 @@ func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdic
 	// If the nodes have printed too much, the output near the commands that went wrong is kept.
 	began := l.runStarted.Add(set.Started)
 	maxBytes := l.writer.Budget(verdict.Verdict == judge.Pass)
-	blamedLines := mergedlog.Blamed(verdict)
+	blamedLines := mergedlog.Blamed(verdict) // lines of the test set
 	lines := nodeLogs.Take(began, maxBytes, mergedlog.Moments(set, blamedLines))
-	if maxBytes > 0 {
+	if logHasRoom := maxBytes > 0; logHasRoom {
 		ownActions := mergedlog.Marks(set, blamedLines)
 		lines = append(ownActions, lines...)
 	}
@@ -50,8 +50,10 @@ func (l *mergedLog) addFinalOutput(nodeLogs *mergedlog.Follower) {
 	defer nodeLogs.Close()
 
 	now := stamp.Now()
-	maxBytes := l.writer.Budget(true) // as little as for a set that has passed
-	lines := nodeLogs.Take(now, maxBytes, []time.Duration{0})
+	const likePassedSet = true // which gets less room than a failed one
+	maxBytes := l.writer.Budget(likePassedSet)
+	keepNear := []time.Duration{0} // if there is too much output, its beginning is kept
+	lines := nodeLogs.Take(now, maxBytes, keepNear)
 	if lines != nil {
 		l.writer.Append(now.Sub(l.runStarted), "the nodes have stopped", lines)
 	}

@@ -15,6 +15,10 @@ import (
 
 // setJudge turns the record of a set into an attempt. It adds what the run knows to the record, and gets the verdict
 // from package judge. Sets that run ahead use it concurrently.
+//
+// A record comes from nodes, or from a console: a student's own client program, which paxbank types into and reads. The
+// items in a record may have other numbers than in the test set, because grading can rename them so that nobody can
+// hard-code the answers. Options.Restore gives them their original numbers back.
 type setJudge struct {
 	plan         *plan.Plan
 	options      *Options
@@ -24,7 +28,8 @@ type setJudge struct {
 	cpuTurns     *turns.Machine
 
 	// consoleHistory is what a console has printed in the sets that count so far, as far as later verdicts depend on
-	// it: its views, for example. It stays nil for nodes.
+	// it: the leaders that it has listed in PrintView, for example. Package judge calls this its conduct. It stays nil
+	// for nodes.
 	consoleHistory atomic.Pointer[record.Conduct]
 }
 
@@ -37,7 +42,7 @@ func (j *setJudge) judgeExecuted(position int, raw *record.Set, failure error) *
 	set := *j.withOriginalItemsAndHistory(raw)
 
 	// Judging is heavy work, so it waits while commands of other sets are being timed. The turn begins only here,
-	// because Options.Restore may have waited for another set.
+	// because the caller's function Options.Restore may itself wait for another set.
 	endTurn := j.cpuTurns.BeginHeavyWork()
 	defer endTurn()
 
@@ -72,8 +77,7 @@ func (j *setJudge) judgeSkipped(set *plan.Set) *attempt { return j.examine(j.ski
 // judgeUnexecuted returns the attempt that stands for a set which paxbank could not execute. Its verdict is unknown.
 // With an empty reason, package judge works out the reason from the commands of the set.
 func (j *setJudge) judgeUnexecuted(set *plan.Set, reason string) *attempt {
-	blank := j.skippedRecord(set)
-	blank.Skipped = false
+	blank := j.blankRecord(set)
 	blank.Unfinished = reason
 	return j.examine(blank)
 }
@@ -84,9 +88,16 @@ func (j *setJudge) maxScore(set *plan.Set) float64 {
 	return judge.Set(&blank, j.plan.Expected).MaxScore
 }
 
-// skippedRecord returns the record of a set that was skipped.
+// skippedRecord returns the record of a set that the user has left out.
 func (j *setJudge) skippedRecord(set *plan.Set) record.Set {
-	blank := record.Set{Set: set.Set, Topology: set.Topology, Semantics: j.options.Semantics, Skipped: true}
+	skipped := j.blankRecord(set)
+	skipped.Skipped = true
+	return skipped
+}
+
+// blankRecord returns the record of a set in which nothing has happened.
+func (j *setJudge) blankRecord(set *plan.Set) record.Set {
+	blank := record.Set{Set: set.Set, Topology: set.Topology, Semantics: j.options.Semantics}
 	blank = j.options.Restore(&blank)
 
 	// A console cannot show everything that nodes can, so other checks apply to it.
@@ -110,7 +121,8 @@ func (j *setJudge) assessProgress(partial *record.Set) judge.Reading {
 	return judge.Read(judge.With(j.consoleHistory.Load(), partial), nil)
 }
 
-// previewVerdict returns the verdict that a console's record would get if it were final.
+// previewVerdict judges a console's record as if it were final, with the expected file. The result has that verdict,
+// and says whether more time could change it.
 func (j *setJudge) previewVerdict(raw *record.Set) judge.Reading {
 	return judge.Read(j.withOriginalItemsAndHistory(raw), j.plan.Expected)
 }

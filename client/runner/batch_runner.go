@@ -10,22 +10,23 @@ import (
 	"paxbank/client/testset"
 )
 
-// batchRunner runs a batch: the transfers, reads and moves between two fault commands.
+// batchRunner runs a batch: the transfers, the reads, and the moves of items to other clusters, between two fault
+// commands.
 type batchRunner struct {
 	// order is record.OrderConflict, record.OrderFree or record.OrderSerial.
 	order string
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int
 
-	items   *itemLocations
-	set     *record.Set
-	display *progressDisplay
-	rules   *retryRules
-	sender  *sender
-	unknown *unknownCalls
-	timer   *failoverTimer
-	latency *failoverLatency
-	catchUp *catchUpWaiter
+	items   *itemLocations   // which cluster has each item
+	set     *record.Set      // the record of the set
+	display *progressDisplay // the progress line on the user's screen
+	rules   *retryRules      // decides whether a command deserves another try
+	sender  *sender          // sends one command
+	unknown *unknownCalls    // the transfers whose outcome is still unknown
+	timer   *failoverTimer   // measures how long clusters are without a leader
+	latency *failoverLatency // adds waiting for a leader to the latency of commands
+	catchUp *catchUpWaiter   // waits for recovered nodes to catch up
 }
 
 // run runs commands concurrently, as far as the order allows, and returns when all have ended. It adds one call for
@@ -40,6 +41,8 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 
 	b.rules.beginBatch(commands)
 	order := newBatchOrder(b.order, commands)
+
+	// The batch was due right after the fault command before it. The runner may have waited for an election since.
 	batchDue := b.latency.nextDue
 	wasHealthy := b.latency.bankIsHealthy()
 
@@ -51,9 +54,9 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 		}
 	})
 
-	// If the runner has waited for an election before this batch, that time counts towards the latency of its commands.
 	b.latency.startLatencyOfNextCommand()
 	if !wasHealthy {
+		// The time from batchDue to the end of such an election counts towards the latency of the commands.
 		b.latency.recordForBatch(calls, order.dependents, batchDue)
 	}
 

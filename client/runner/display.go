@@ -23,8 +23,8 @@ type progressDisplay struct {
 	setNumber int
 	// showLine and notice are Options.Progress and Options.Notice.
 	showLine, notice func(string)
-	clock            runClock
-	limits           *waitLimits
+	clock            runClock    // the time since the start of the run
+	limits           *waitLimits // how long waits may last, given how earlier ones have ended
 	// commits counts the commands that the bank has committed in this set.
 	commits *atomic.Int64
 

@@ -18,23 +18,27 @@ import (
 // electionPrompter makes a bank elect a leader if it does so only when a request arrives, as many students' banks do.
 // Without a prompt, the runner and such a bank would wait for each other.
 //
-// A prompt is a read. It goes out at three kinds of moment:
+// A prompt is a read. The lenient rules let a bank wait for a request, so under them the runner prompts at three kinds
+// of moment. The strict rules demand an election without a request, and allow only the third kind, and only if the set
+// is about to send a request anyway.
 //
 //	promptAfterLeaderLoss  once, right after a fault command has taken a cluster's leader
-//	promptIfDue            now and then, while the runner waits for a leader or for a node to catch up
+//	promptIfDue            now and then, while the runner waits for a leader or a lagging node (or promptInBackground)
 //	promptDuringPause      all the time, while the runner itself holds the next command back
 //
-// An adapter answers reads by itself, so they start no election behind it. There, nameStandIns lets transfers through.
+// Some nodes have an adapter in front: a program that translates paxbank's calls. An adapter answers reads by itself,
+// so a read never reaches its node. It passes a transfer on only if its node leads. To start an election in such a
+// bank, nameStandIns tells one adapter to pass transfers on all the same.
 type electionPrompter struct {
-	traits  *bankTraits
-	nodes   *nodeStates
-	items   *itemLocations
-	control *nodeControl
-	session *session.Session
-	record  *recorder
-	limits  *waitLimits
-	probe   *probeReader
-	roster  *roster
+	traits  *bankTraits      // what is known about the kind of bank
+	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
+	items   *itemLocations   // which cluster has each item
+	control *nodeControl     // configures, connects and queries the nodes
+	session *session.Session // the client that sends requests to the bank
+	record  *recorder        // the record of the set
+	limits  *waitLimits      // how long waits may last, given how earlier ones have ended
+	probe   *probeReader     // sends reads that are no commands of the set
+	roster  *roster          // tells the adapters in front of the nodes which nodes are live
 
 	// runningPrompts are the reads of promptAfterLeaderLoss that have not ended.
 	runningPrompts sync.WaitGroup
@@ -80,11 +84,11 @@ func (p *electionPrompter) promptInBackground(
 }
 
 // promptDuringPause keeps sending reads to the clusters that are in a failover, until they have a leader or stop is
-// called. It asks only nodes among the candidates.
+// called. It asks only the allowed nodes.
 //
 // This keeps paxbank's own time out of the measured failover. If a restart takes 3 s, and the bank elects in 0.5 s once
 // it is asked, then the failover is 0.5 s and not 3.5 s.
-func (p *electionPrompter) promptDuringPause(ctx context.Context, candidates []string) (stop func()) {
+func (p *electionPrompter) promptDuringPause(ctx context.Context, allowed []string) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var readers sync.WaitGroup
 
@@ -96,7 +100,7 @@ func (p *electionPrompter) promptDuringPause(ctx context.Context, candidates []s
 			Item:       item,
 			DeadlineMs: uint32(probeReadTimeout.Milliseconds()),
 		}
-		readers.Go(func() { p.readUntilLeaderAppears(ctx, cluster, candidates, request) })
+		readers.Go(func() { p.readUntilLeaderAppears(ctx, cluster, allowed, request) })
 	}
 
 	return func() {
@@ -112,8 +116,9 @@ func (p *electionPrompter) mayPromptDuringPause(cluster int) bool {
 		return false
 	}
 
+	// The record has one call for each request that has been sent so far.
 	set := p.record.set
-	requests := filter(set.Set.Commands, func(c testset.Command) bool { return !c.Marker() })
+	requests := filter(set.Set.Commands, isRequest)
 	unsentRequests := requests[min(len(set.Calls), len(requests)):]
 	needsCluster := func(c testset.Command) bool { return slices.Contains(p.items.routeOf(&c).clusters, cluster) }
 
@@ -155,13 +160,15 @@ func (p *electionPrompter) readUntilLeaderAppears(
 // nameStandIns names one node in each of some clusters without a leader as its stand-in. The adapter of a stand-in
 // passes transfers on to its node although that node does not lead, and the first of them can start an election.
 func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) error {
-	p.limits.note(timeouts.NotSeenReady, clusters...)
+	p.limits.note(timeouts.NotSeenReady, clusters...) // so a transfer that they refuse is tried again
 
 	var standIns []string
 	for _, cluster := range filter(clusters, p.nodes.hasMajority) {
 		candidates := p.nodes.nodesWithMajority(cluster)
+
+		// If the test set names a node that clients contact, that node is the stand-in. Otherwise the first one is.
 		contactPosition := slices.Index(candidates, p.roster.contactIn(cluster))
-		standIn := candidates[max(contactPosition, 0)] // the contact node if there is one, and else the first
+		standIn := candidates[max(contactPosition, 0)]
 
 		standIns = append(standIns, standIn)
 		p.record.note(0, "%s has no leader: requests go to %s first, and may start an election",

@@ -13,12 +13,12 @@ import (
 // failover is the time in which a cluster has a majority but no working leader. Reports leave hindered commands out of
 // the figures for a healthy bank.
 type failoverTimer struct {
-	clock   runClock
-	traits  *bankTraits
-	nodes   *nodeStates
-	items   *itemLocations
-	control *nodeControl
-	set     *record.Set
+	clock   runClock       // the time since the start of the run
+	traits  *bankTraits    // what is known about the kind of bank
+	nodes   *nodeStates    // which nodes are live, and which clusters have a majority
+	items   *itemLocations // which cluster has each item
+	control *nodeControl   // configures, connects and queries the nodes
+	set     *record.Set    // the record of the set
 	// prompter is needed only to let its reads end before the timing does.
 	prompter *electionPrompter
 

@@ -28,26 +28,26 @@ var errUnknownFault = errors.New("paxbank cannot execute this kind of command")
 //	H               heals these links
 //	PrintReshard    moves items between clusters, by the bank's own plan
 type faultRunner struct {
-	traits     *bankTraits
-	nodes      *nodeStates
-	proxy      *proxy
-	control    *nodeControl
-	session    *session.Session
-	record     *recorder
-	limits     *waitLimits
-	exits      *exitMonitor
-	responsive *responsiveNodes
-	roster     *roster
-	prompter   *electionPrompter
-	timer      *failoverTimer
-	latency    *failoverLatency
+	traits     *bankTraits       // what is known about the kind of bank
+	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
+	proxy      *proxy            // passes on the messages between the nodes
+	control    *nodeControl      // configures, connects and queries the nodes
+	session    *session.Session  // the client that sends requests to the bank
+	record     *recorder         // the record of the set
+	limits     *waitLimits       // how long waits may last, given how earlier ones have ended
+	exits      *exitMonitor      // notices crashed nodes
+	responsive *responsiveNodes  // the live nodes that have not crashed, and still answer
+	roster     *roster           // tells the adapters in front of the nodes which nodes are live
+	prompter   *electionPrompter // sends the reads that make some banks elect a leader
+	timer      *failoverTimer    // measures how long clusters are without a leader
+	latency    *failoverLatency  // adds waiting for a leader to the latency of commands
 
-	leaderWaiter *leaderWaiter
-	idleWaiter   *idleWaiter
-	catchUp      *catchUpWaiter
-	resolver     *resolver
-	switcher     *nodeSwitcher
-	resharder    *resharder
+	leaderWaiter *leaderWaiter  // waits for leaders
+	idleWaiter   *idleWaiter    // waits until the nodes are idle
+	catchUp      *catchUpWaiter // waits for recovered nodes to catch up
+	resolver     *resolver      // asks the bank for outcomes that a timeout has left unknown
+	switcher     *nodeSwitcher  // fails and recovers nodes
+	resharder    *resharder     // executes PrintReshard
 }
 
 // execute executes the fault command at a position of the set. All earlier commands have ended.

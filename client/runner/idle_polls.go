@@ -26,13 +26,13 @@ type idlePolls struct {
 	// allowance is what each cluster may keep open, because another cluster has no majority.
 	allowance openAllowance
 
-	traits     *bankTraits
-	nodes      *nodeStates
-	control    *nodeControl
-	limits     *waitLimits
-	exits      *exitMonitor
-	responsive *responsiveNodes
-	prompter   *electionPrompter
+	traits     *bankTraits       // what is known about the kind of bank
+	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
+	control    *nodeControl      // configures, connects and queries the nodes
+	limits     *waitLimits       // how long waits may last, given how earlier ones have ended
+	exits      *exitMonitor      // notices crashed nodes
+	responsive *responsiveNodes  // the live nodes that have not crashed, and still answer
+	prompter   *electionPrompter // sends the reads that make some banks elect a leader
 
 	// logs knows for how long the log and the open transactions of each node have stayed the same.
 	logs control.IdleTracker
@@ -108,8 +108,9 @@ func (p *idlePolls) repeatsFailedWait() bool {
 	})
 }
 
-// promptIfDue sends reads to the clusters that may need a request. After the second time, it stops waiting for the
-// recovered nodes that have not caught up.
+// promptIfDue sends a read to each cluster that lacks a leader or has a lagging node, because some banks elect or catch
+// up only on a request. It does so only under the lenient rules, first after 300 ms and then at growing intervals.
+// After the second time, it stops waiting for the recovered nodes that have not caught up.
 func (p *idlePolls) promptIfDue(ctx context.Context) {
 	if !p.prompter.promptIfDue(ctx, p.promptSchedule, p.latest.mayNeedRequest) {
 		return

@@ -17,9 +17,9 @@ import (
 // Waits and requests that need such a cluster are cut short. They get their full time again as soon as it has a leader.
 // The methods may be called concurrently.
 type leaderlessClusters struct {
-	nodes   *nodeStates
-	control *nodeControl
-	limits  *waitLimits
+	nodes   *nodeStates  // which nodes are live, and which clusters have a majority
+	control *nodeControl // configures, connects and queries the nodes
+	limits  *waitLimits  // how long waits may last, given how earlier ones have ended
 }
 
 // includeAny reports whether waiting is a waste of time for one of the given clusters.

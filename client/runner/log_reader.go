@@ -24,8 +24,8 @@ const noSuchTransaction = "X"
 // logReader asks a node for its log, and for the status of the transactions in that log.
 type logReader struct {
 	topology    *topology.Topology
-	connections *session.Nodes
-	set         *record.Set
+	connections *session.Nodes // the connections to the nodes
+	set         *record.Set    // the record of the set
 	// omitUpTo maps each node to the last log index that the record is to leave out, because an earlier record has it.
 	omitUpTo map[string]uint64
 }

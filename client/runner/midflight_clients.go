@@ -12,8 +12,8 @@ import (
 type midflightClients struct {
 	// main sends every command that names no client.
 	main    *session.Session
-	control *nodeControl
-	record  *recorder
+	control *nodeControl // configures, connects and queries the nodes
+	record  *recorder    // the record of the set
 
 	byName map[string]*session.Session
 }

@@ -23,15 +23,15 @@ type faultInjector struct {
 	// freezer is nil if paxbank has not started the nodes.
 	freezer freezer
 
-	nodes     *nodeStates
-	proxy     *proxy
-	control   *nodeControl
-	exits     *exitMonitor
-	timer     *failoverTimer
-	restarter *restarter
-	switcher  *nodeSwitcher
-	phase     *midflightPhase
-	holds     *heldLinks
+	nodes     *nodeStates     // which nodes are live, and which clusters have a majority
+	proxy     *proxy          // passes on the messages between the nodes
+	control   *nodeControl    // configures, connects and queries the nodes
+	exits     *exitMonitor    // notices crashed nodes
+	timer     *failoverTimer  // measures how long clusters are without a leader
+	restarter *restarter      // kills and restarts processes
+	switcher  *nodeSwitcher   // fails and recovers nodes
+	phase     *midflightPhase // what has happened since the last Wait(idle)
+	holds     *heldLinks      // the links whose messages are held back, and the frozen nodes
 
 	// restarted has the nodes that Restart has started, until takeRestartedNodes is called.
 	restarted []string

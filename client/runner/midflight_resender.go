@@ -16,17 +16,17 @@ import (
 // resender sends transfers of a mid-flight set again under their old client id and timestamp, as a client does that has
 // lost an answer. It also checks the answers: the bank must answer a resend, and must not change a final outcome.
 type resender struct {
-	traits  *bankTraits
-	nodes   *nodeStates
-	items   *itemLocations
-	record  *recorder
-	rules   *retryRules
-	stuck   *commandStuckChecker
-	unknown *unknownCalls
+	traits  *bankTraits          // what is known about the kind of bank
+	nodes   *nodeStates          // which nodes are live, and which clusters have a majority
+	items   *itemLocations       // which cluster has each item
+	record  *recorder            // the record of the set
+	rules   *retryRules          // decides whether a command deserves another try
+	stuck   *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
+	unknown *unknownCalls        // the transfers whose outcome is still unknown
 
-	phase  *midflightPhase
-	holds  *heldLinks
-	sender *midflightSender
+	phase  *midflightPhase  // what has happened since the last Wait(idle)
+	holds  *heldLinks       // the links whose messages are held back, and the frozen nodes
+	sender *midflightSender // sends the transfers and reads of a mid-flight set
 }
 
 // callOf returns the entry of a request in the record.

@@ -24,39 +24,47 @@ import (
 //
 // The commands run one after the other. Only the requests that Start has sent go on in the background.
 //
-// Wait(idle) and the ordinary fault commands end a phase: they release all links, and wait for all requests.
+// There are three kinds of command:
+//
+//	requests     transfers and reads, with or without Start                     runRequest
+//	steps        Hold, Kill, Wait(held …), Resend and the like; they act at once  runStep
+//	phase ends   Wait(idle), a move, and ordinary faults such as F(n1)           endPhaseAndExecute
+//
+// A step can fail in two ways. Either paxbank cannot execute it, which is a problem of the set. Or the bank never comes
+// to the situation that the step needs, as when no message is held. That is no mistake of the bank. In both cases the
+// further steps are left out. Only a set with its own time limits skips just the step that has missed its situation.
 type midflightRunner struct {
 	// skipsMissedSteps says that the set has a wait with its own time limit ("within"). Such a set goes on after a step
 	// that does not find its situation. Any other set leaves out all its further faults.
 	skipsMissedSteps bool
 
-	traits    *bankTraits
-	nodes     *nodeStates
-	proxy     *proxy
-	record    *recorder
-	limits    *waitLimits
-	display   *progressDisplay
-	exits     *exitMonitor
-	roster    *roster
-	timer     *failoverTimer
-	latency   *failoverLatency
-	checker   *stuckChecker
-	obstacles *obstacleFinder
+	traits    *bankTraits      // what is known about the kind of bank
+	nodes     *nodeStates      // which nodes are live, and which clusters have a majority
+	proxy     *proxy           // passes on the messages between the nodes
+	record    *recorder        // the record of the set
+	limits    *waitLimits      // how long waits may last, given how earlier ones have ended
+	display   *progressDisplay // the progress line on the user's screen
+	exits     *exitMonitor     // notices crashed nodes
+	roster    *roster          // tells the adapters in front of the nodes which nodes are live
+	timer     *failoverTimer   // measures how long clusters are without a leader
+	latency   *failoverLatency // adds waiting for a leader to the latency of commands
+	checker   *stuckChecker    // makes stuck checks: 45 s of further tries after a timeout
+	obstacles *obstacleFinder  // notices a bank on which no set can pass
 
-	resolver     *resolver
-	leaderWaiter *leaderWaiter
-	idleWaiter   *idleWaiter
-	batches      *batchRunner
-	faults       *faultRunner
+	resolver       *resolver     // asks the bank for outcomes that a timeout has left unknown
+	leaderWaiter   *leaderWaiter // waits for leaders
+	idleWaiter     *idleWaiter   // waits until the nodes are idle
+	batches        *batchRunner  // runs commands concurrently
+	ordinaryFaults *faultRunner  // executes F (fail), R (recover) and the other ordinary faults
 
-	phase    *midflightPhase
-	holds    *heldLinks
-	roles    *roleSelector
-	injector *faultInjector
-	waiter   *midflightWaiter
-	sender   *midflightSender
-	resender *resender
-	warmUp   *warmUp
+	phase    *midflightPhase  // what has happened since the last Wait(idle)
+	holds    *heldLinks       // the links whose messages are held back, and the frozen nodes
+	roles    *roleSelector    // finds the nodes behind names such as c1.leader
+	injector *faultInjector   // executes Hold, Kill and the other mid-flight faults
+	waiter   *midflightWaiter // executes Wait
+	sender   *midflightSender // sends the transfers and reads of a mid-flight set
+	resender *resender        // executes Resend
+	warmUp   *warmUp          // lets the clusters find each other's leaders first
 
 	// leavesOutFaults says that the situation of the set cannot be reached any more.
 	leavesOutFaults bool
@@ -82,6 +90,10 @@ type situationMissedError string
 // Error says what did not happen.
 func (e situationMissedError) Error() string { return string(e) }
 
+// isMidflightCommand reports whether a command exists only in mid-flight sets: Start, Resend, Wait, Hold, Kill and the
+// like.
+func isMidflightCommand(command testset.Command) bool { return command.Step != nil }
+
 // isSituationMissed reports whether err is a situationMissedError.
 func isSituationMissed(err error) bool {
 	_, isMissed := errors.AsType[situationMissedError](err)
@@ -103,11 +115,11 @@ func (m *midflightRunner) runCommands(ctx context.Context) {
 		}
 		m.display.show("%s", command.Text)
 
-		isMidflightCommand := command.Step != nil
-		if isMidflightCommand && !m.checker.midflightFaultsBegun {
+		// Before the first mid-flight command, the clusters get a few transfers with which to find each other.
+		if isMidflightCommand(command) && !m.checker.midflightFaultsBegun {
 			m.checker.midflightFaultsBegun = true
 			m.warmUp.run(ctx, position)
-			m.sender.window.open()
+			m.sender.window.open() // from here on, a slow bank gets fewer generated requests at a time
 		}
 		m.runCommand(ctx, command, position+m.warmUp.addedCommands)
 	}
@@ -124,25 +136,26 @@ func (m *midflightRunner) runCommand(ctx context.Context, command testset.Comman
 	m.waiter.noteNextCommand(command)
 
 	switch {
-	case isFaultCommand(command) && ctx.Err() != nil:
+	case !isRequest(command) && ctx.Err() != nil:
 		// After an interrupt, only the requests are still recorded.
 	case command.EndsFaults():
 		m.endPhaseAndExecute(ctx, command, position)
-	case isFaultCommand(command):
-		m.runStep(ctx, command)
-	default:
+	case isRequest(command):
 		m.runRequest(ctx, command)
+	default:
+		m.runStep(ctx, command)
 	}
 
 	// The time that a mid-flight step takes is wanted by the set, so it does not count as a delay of the next request.
-	if isFaultCommand(command) && command.Step != nil {
+	if isMidflightCommand(command) && !isRequest(command) {
 		m.latency.startLatencyOfNextCommand()
 	}
 }
 
 // runRequest sends a transfer or a read. It waits for the answer, unless the command is a Start.
 func (m *midflightRunner) runRequest(ctx context.Context, command testset.Command) {
-	if command.Step != nil {
+	isStart := isMidflightCommand(command)
+	if isStart {
 		m.phase.hasFaults = true
 		m.sender.start(ctx, command, m.receiverOf(ctx, command))
 	} else {
@@ -178,7 +191,7 @@ func (m *midflightRunner) endPhaseAndExecute(ctx context.Context, command testse
 
 	if !m.record.hasCrashes() { // after a crash the set has failed, and these waits would only time out
 		m.resolver.resolveAll(ctx)
-		m.resender.resendUnknownTraffic(ctx)
+		m.resender.resendUnknownTraffic(ctx) // in generated sets, for a bank that does not tell outcomes otherwise
 		m.record.addProblems(m.idleWaiter.waitUntilIdle(ctx, betweenCommands))
 		m.waiter.waitForRejoin(ctx, m.injector.takeRestartedNodes(), rejoinTimeout)
 	}
@@ -190,7 +203,7 @@ func (m *midflightRunner) endPhaseAndExecute(ctx context.Context, command testse
 		m.batches.run(ctx, m.sender.batchNumber, []testset.Command{command})
 	default:
 		m.sender.batchNumber++
-		m.faults.execute(ctx, position)
+		m.ordinaryFaults.execute(ctx, position)
 	}
 }
 
@@ -237,7 +250,8 @@ func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) 
 	}
 
 	m.timer.noteMidflightFault(command.Line, m.holds.leaveMajorityTo)
-	if err == nil && faults.Does(command.Kind, faults.Switches) {
+	changesLiveNodes := faults.Does(command.Kind, faults.Switches) // Kill and Restart do
+	if err == nil && changesLiveNodes {
 		m.roster.sendAfterFault(ctx, command.Line)
 	}
 }
@@ -262,9 +276,9 @@ func (m *midflightRunner) executeStep(
 	case command.Kind == testset.Wait:
 		whatHappened, err = m.waiter.wait(ctx, step, selection)
 		return nil, whatHappened, err
-	case command.Kind == testset.Resend && otherNodes != nil:
+	case command.Kind == testset.Resend && otherNodes != nil: // as in Resend(c1), for all transfers of a cluster
 		whatHappened, err = m.resender.resendAll(ctx, step, nodes, otherNodes)
-	case command.Kind == testset.Resend:
+	case command.Kind == testset.Resend: // a plain Resend, for the latest transfer
 		whatHappened, err = m.resender.resendLatest(ctx, step, nodes)
 	case command.Kind.NeedsLinks():
 		whatHappened, err = m.injector.applyToLinks(command.Kind, selection)

@@ -19,21 +19,21 @@ type midflightSender struct {
 	// skipsMissedSteps says that the set goes on after a wait that does not find its situation.
 	skipsMissedSteps bool
 
-	traits  *bankTraits
-	nodes   *nodeStates
-	items   *itemLocations
-	session *session.Session
-	record  *recorder
-	limits  *waitLimits
-	rules   *retryRules
-	stuck   *commandStuckChecker
-	catchUp *catchUpWaiter
-	unknown *unknownCalls
+	traits  *bankTraits          // what is known about the kind of bank
+	nodes   *nodeStates          // which nodes are live, and which clusters have a majority
+	items   *itemLocations       // which cluster has each item
+	session *session.Session     // the client that sends requests to the bank
+	record  *recorder            // the record of the set
+	limits  *waitLimits          // how long waits may last, given how earlier ones have ended
+	rules   *retryRules          // decides whether a command deserves another try
+	stuck   *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
+	catchUp *catchUpWaiter       // waits for recovered nodes to catch up
+	unknown *unknownCalls        // the transfers whose outcome is still unknown
 
-	phase   *midflightPhase
-	holds   *heldLinks
-	clients *midflightClients
-	window  *trafficWindow
+	phase   *midflightPhase   // what has happened since the last Wait(idle)
+	holds   *heldLinks        // the links whose messages are held back, and the frozen nodes
+	clients *midflightClients // the clients that commands name with "by"
+	window  *trafficWindow    // limits how many generated requests a slow bank gets at once
 
 	// requests are all requests of the set so far, without those of the warm-up.
 	requests []*request

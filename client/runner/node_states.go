@@ -16,9 +16,10 @@ type nodeStates struct {
 	// clusterOf maps each node to the position of its cluster in the topology.
 	clusterOf map[string]int
 
-	// live has the nodes that the set has not failed.
+	// live has the nodes that the set has not failed. A killed node is not live, but a frozen one is.
 	live map[string]bool
-	// cutOff has the nodes that F has failed by cutting all their links (--fault partition). They are not live.
+	// cutOff has the nodes that the command F (fail) has failed by cutting all their links (--fault partition). They
+	// are not live.
 	cutOff map[string]bool
 	// killed and frozen have the nodes that the mid-flight commands Kill and Freeze have stopped.
 	killed, frozen map[string]bool
@@ -27,7 +28,7 @@ type nodeStates struct {
 	// mayBeBehind has the live nodes that may still lack entries, because they were away.
 	mayBeBehind nodesBehind
 
-	// cuts are the links between nodes that P has cut.
+	// cuts are the links between nodes that the command P (partition) has cut.
 	cuts partition.Cuts
 	// neverCallsPeer reports whether a node has never called a peer, and talks to it only on a stream that the peer
 	// opened. That matters only if a link is cut in one direction.
@@ -128,7 +129,7 @@ func (s *nodeStates) healAllLinks() {
 }
 
 // noteNodesOutOfReach adds the live nodes that cut links may keep from their leader to mayBeBehind. They miss entries
-// now, and can come within reach at any time: by H, or because another node becomes the leader.
+// now, and can come within reach at any time: by the command H (heal), or because another node becomes the leader.
 func (s *nodeStates) noteNodesOutOfReach() {
 	if !s.cuts.None() {
 		s.mayBeBehind.add(s.where(s.isLiveButOutOfReach)...)

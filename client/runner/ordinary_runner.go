@@ -15,14 +15,14 @@ import (
 //	F(n3)                   waits until the nodes are idle, and then fails n3
 //	(1, 2, 1)  (2)          batch 2
 type ordinaryRunner struct {
-	session    *session.Session
-	record     *recorder
-	display    *progressDisplay
-	idleWaiter *idleWaiter
-	batches    *batchRunner
-	faults     *faultRunner
-	tables     *tablePrinter
-	obstacles  *obstacleFinder
+	session    *session.Session // the client that sends requests to the bank
+	record     *recorder        // the record of the set
+	display    *progressDisplay // the progress line on the user's screen
+	idleWaiter *idleWaiter      // waits until the nodes are idle
+	batches    *batchRunner     // runs commands concurrently
+	faults     *faultRunner     // executes F (fail), R (recover) and the other ordinary faults
+	tables     *tablePrinter    // makes the tables for rows such as PrintDB
+	obstacles  *obstacleFinder  // notices a bank on which no set can pass
 }
 
 // runCommands runs all commands of the set. After an interrupt, it skips the fault commands, and records the remaining
@@ -80,9 +80,12 @@ func (r *ordinaryRunner) runBatch(ctx context.Context, number int, commands []te
 	r.obstacles.checkRequiredCalls(ctx)
 }
 
-// isFaultCommand reports whether a command is anything but a transfer, a read or a move. PrintReshard counts as one
-// here, because it also stands between two batches.
-func isFaultCommand(command testset.Command) bool { return command.Marker() }
+// isRequest reports whether a command is sent to the bank as a client's request: a transfer, a read or a move.
+func isRequest(command testset.Command) bool { return !command.Marker() }
+
+// isFaultCommand reports whether a command of an ordinary set stands between two batches: F, R, LF, P, H or
+// PrintReshard.
+func isFaultCommand(command testset.Command) bool { return !isRequest(command) }
 
 // commandsBeforeNextFault returns how many of the commands come before the first fault command among them.
 func commandsBeforeNextFault(commands []testset.Command) int {

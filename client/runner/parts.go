@@ -12,7 +12,8 @@ import (
 
 // This file only connects the parts of a set to each other, and decides nothing. doc.go says what each part does.
 
-// newSetRun creates the parts that run a set, and write into its record.
+// newSetRun returns the steps for running one set, with all components that they need. These write into the given
+// record.
 func (r *Runner) newSetRun(set *record.Set) *setRun {
 	p := r.newParts(set)
 	return &setRun{
@@ -67,7 +68,8 @@ type setParts struct {
 	midflight *midflightRunner
 }
 
-// newParts creates and connects all parts of a set. Each step uses the parts of the steps before it.
+// newParts creates the components that run one set, such as the recorder, the waiters and the sender, and connects them
+// to each other. Each of the calls below uses what the calls before it have created.
 func (r *Runner) newParts(set *record.Set) *setParts {
 	p := &setParts{}
 	p.addRecording(r, set)
@@ -323,7 +325,7 @@ func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 		traits: r.traits, nodes: r.nodes, proxy: r.proxy, record: p.record, limits: p.limits, display: p.display,
 		exits: p.exits, roster: p.roster, timer: p.timer, latency: p.latency, checker: p.checker,
 		obstacles: p.obstacles, resolver: p.resolver, leaderWaiter: p.leaderWaiter, idleWaiter: p.idleWaiter,
-		batches: p.batches, faults: p.faults, phase: phase, holds: holds, roles: roles, injector: injector,
+		batches: p.batches, ordinaryFaults: p.faults, phase: phase, holds: holds, roles: roles, injector: injector,
 		waiter: waiter, sender: sender, resender: resender, warmUp: warmUp,
 	}
 }

@@ -15,10 +15,10 @@ import (
 //   - A problem says why the set did not run as written, such as a wait that timed out.
 //   - A violation says that an answer of a node broke the protocol.
 type recorder struct {
-	set     *record.Set
-	clock   runClock
-	nodes   *nodeStates
-	display *progressDisplay
+	set     *record.Set      // the record of the set
+	clock   runClock         // the time since the start of the run
+	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
+	display *progressDisplay // the progress line on the user's screen
 }
 
 // note adds an event that is only for the reader's information. line is the line of the test set, or 0.

@@ -14,10 +14,10 @@ import (
 // Many course projects have a driver that reads these two lists from the test set and passes them to the nodes. An
 // adapter takes the place of that driver, so it asks paxbank for them. Nodes that do not ask get no roster.
 type roster struct {
-	nodes   *nodeStates
-	control *nodeControl
-	session *session.Session
-	record  *recorder
+	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
+	control *nodeControl     // configures, connects and queries the nodes
+	session *session.Session // the client that sends requests to the bank
+	record  *recorder        // the record of the set
 }
 
 // sendAtStartOfSet tells the adapters that a set begins, and with which live nodes.

@@ -22,18 +22,20 @@ const unsentResolveTimeout = 2 * time.Second
 // node that gives no status, and to a transfer whose outcome the bank does not tell. Each check returns a problem if
 // the bank is stuck.
 type finalStuckChecker struct {
-	traits   *bankTraits
-	nodes    *nodeStates
-	control  *nodeControl
-	record   *recorder
-	limits   *waitLimits
-	exits    *exitMonitor
-	checker  *stuckChecker
-	unknown  *unknownCalls
-	resolver *resolver
+	traits   *bankTraits   // what is known about the kind of bank
+	nodes    *nodeStates   // which nodes are live, and which clusters have a majority
+	control  *nodeControl  // configures, connects and queries the nodes
+	record   *recorder     // the record of the set
+	limits   *waitLimits   // how long waits may last, given how earlier ones have ended
+	exits    *exitMonitor  // notices crashed nodes
+	checker  *stuckChecker // makes stuck checks: 45 s of further tries after a timeout
+	unknown  *unknownCalls // the transfers whose outcome is still unknown
+	resolver *resolver     // asks the bank for outcomes that a timeout has left unknown
 }
 
-// checkUnresponsiveNode checks a node whose process runs but does not even answer Status, as in a deadlock.
+// checkUnresponsiveNode looks for a deadlocked node, if the set has a problem that nothing explains yet. It takes the
+// first node whose process runs but does not answer Status, and goes on asking it for 45 s. It returns a problem if
+// that node stays silent.
 //
 // The answers of the other clusters show that the machine is not overloaded. They say nothing about another machine, so
 // only nodes that paxbank has started are checked.

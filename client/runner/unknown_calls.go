@@ -25,7 +25,7 @@ type unknownCall struct {
 	// callIndex is the position of the call in the Calls of the present set. carriedIndex is its position in Carried,
 	// which has the calls of earlier sets. At least one of the two is notInRecord.
 	callIndex, carriedIndex int
-	// decisionAwaited says that the coordinator has already had a whole stuck check in which to decide the transfer.
+	// decisionAwaited says that the coordinator has already had a further 45 s in which to decide the transfer.
 	decisionAwaited bool
 }
 

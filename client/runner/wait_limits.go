@@ -12,7 +12,7 @@ import (
 //
 // Package timeouts has the rules. This type gives them the clock and a lock, so its methods may be called concurrently.
 type waitLimits struct {
-	clock runClock
+	clock runClock // the time since the start of the run
 	// settings has all inputs of the rules that do not change during the set.
 	settings timeouts.Settings
 	// These three say what other sets have shown about the bank; see Options. Each may be nil.

@@ -88,8 +88,8 @@ func (r *IdleTracker) UnchangedFor() time.Duration { return time.Since(r.lastCha
 // WhatKeepsBusy says in words what the replicas of a cluster still have to do, such as "node n2 to become idle (...)".
 // It returns "" if they are equal and idle. Their statuses must have been passed to Observe.
 //
-// behind says that a replica lacks log entries. Only then can a read help. Otherwise a read may add an entry, and so
-// prolong the wait.
+// behind says that a replica lacks log entries. The caller may then send a read, which makes some banks bring that
+// replica up to date. At other times a read could add an entry, and so prolong the wait.
 func (r *IdleTracker) WhatKeepsBusy(cluster string, replicas []*pb.StatusReply) (what string, behind bool) {
 	for _, replica := range replicas {
 		if lag := waiting.Behind(cluster, replica, replicas[0]); lag != "" {

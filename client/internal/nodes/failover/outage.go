@@ -2,7 +2,14 @@ package failover
 
 import "time"
 
-// outage is a time in which a cluster had no leader, according to the faults and the polls.
+// outage is a time in which a cluster had no leader, according to the faults and the polls. Its moments usually come in
+// this order:
+//
+//	1.0 s  span.Start     a fault hits the leader, or the leader refuses a request
+//	1.0 s  lostForSureAt  the old leader certainly no longer leads; later if that was only suspected at first
+//	1.5 s  claimedAt      a poll finds a node that claims to lead; span.End is the same
+//	1.6 s  executedAt     a request is executed, which proves the claim
+//	9.0 s  supersededAt   the next fault begins another outage
 type outage struct {
 	// span ends at the first claim to lead, or at the last poll that found no leader.
 	span Span
@@ -54,14 +61,16 @@ func (o *outage) firstExecution(requests []Request) time.Duration {
 	return first
 }
 
-// isEndedBy reports whether a request shows that the cluster served again after this outage. It must have been
-// executed, and not by the old leader. There are three ways to know that.
+// isEndedBy reports whether a request shows that the cluster served again after this outage. The request must have been
+// executed, and one of three signs must show that this was not the work of the old leader.
 func (o *outage) isEndedBy(q *Request) bool {
 	if !q.Executed || !q.needs(o.span.Cluster) || q.End > o.supersededAt {
 		return false
 	}
 
-	wasSentToCluster := q.From == o.span.Cluster // so q.Node is one of its nodes
+	// A transfer is sent to the cluster of the account that it takes money from. So q.Node is then a node of this
+	// cluster.
+	wasSentToCluster := q.From == o.span.Cluster
 	answeredByOldLeader := q.Node != "" && q.Node == o.span.OldLeader
 	answeredByOtherNode := q.Node != "" && q.Node != o.span.OldLeader
 
@@ -70,24 +79,27 @@ func (o *outage) isEndedBy(q *Request) bool {
 		return true
 	}
 
-	// 2. It ended after a node had claimed to lead. The claim of a stand-in counts only for requests sent to it.
+	// 2. It ended after a node had claimed to lead, so the old leader had been replaced. A claim that paxbank has asked
+	// for counts only for requests that were sent to that cluster.
 	claimCounts := wasSentToCluster || !o.hasStandIn
 	if claimCounts && q.End >= o.claimedAt {
 		return true
 	}
 
-	// 3. It ended when the old leader was certainly gone. After a fault that is not enough: the old leader may have
-	// executed a request from before the fault, and may answer later ones from the state that it has.
+	// 3. It ended when the old leader was certainly gone. If a fault caused the outage, more is needed, because the old
+	// leader may have executed a request from before the fault, and may answer later ones from the state that it has.
 	begunAfterFault := q.Sent >= o.span.Start && !answeredByOldLeader
 	withoutFault := o.span.Cause == Unprovoked
 	return q.End > o.lostForSureAt && (begunAfterFault || withoutFault)
 }
 
-// extendByWaits lengthens a span to the end of the last request that has waited for the cluster. Gaps in which a node
-// claimed to lead and no request was waiting are added to span.Idle. waits must be sorted by their beginning.
+// extendByWaits lengthens span, a corrected copy of o.span, to the end of the last request that has waited for the
+// cluster. Gaps in which a node claimed to lead and no request was waiting are added to span.Idle. waits must be sorted
+// by their beginning.
 //
 // For example, a node claims to lead at 1.5 s, and the only request is sent at 2.0 s and answered at 2.3 s. The span
-// then ends at 2.3 s, and 0.5 s of it are idle.
+// then ends at 2.3 s, and 0.5 s of it are idle. If the request first wasted 0.2 s at the old leader (o.detour), 0.7 s
+// are idle.
 func (o *outage) extendByWaits(span *Span, waits []interval) {
 	for _, wait := range waits {
 		// While a request is at the old leader, the new one has nothing to do.

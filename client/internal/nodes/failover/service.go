@@ -73,8 +73,10 @@ func (l *Log) forgetOutages() {
 	}
 }
 
-// correctByRequests returns the span of an outage as the requests show it, and the time from which the outage hinders
-// no request any more.
+// correctByRequests returns the start and the end of an outage as clients have felt them. Polls show only when a node
+// claims to lead. The span ends earlier if a request was executed before that claim, and later if requests still had to
+// wait after it. servesAgain is the time from which the outage hinders no request. The start of o itself moves past any
+// request that the old leader still executed.
 func (l *Log) correctByRequests(o *outage, requests []Request) (span Span, servesAgain time.Duration) {
 	if !o.isFailover && !o.hasStandIn {
 		return o.span, min(o.claimedAt, o.supersededAt)

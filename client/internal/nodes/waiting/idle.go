@@ -17,7 +17,7 @@ func CaughtUp(node, leader *pb.StatusReply, cluster []*pb.StatusReply) bool {
 		committed = max(committed, member.GetCommitIndex())
 	}
 
-	knowsLeader := node.GetLeader() == leader.GetNodeId() || node.GetReady()
+	knowsLeader := node.GetLeader() == leader.GetNodeId() || node.GetReady() // a ready node is the leader itself
 	return knowsLeader && node.GetAppliedIndex() >= committed
 }
 
@@ -44,6 +44,6 @@ func Behind(cluster string, node, other *pb.StatusReply) string {
 // SteppedDown reports whether a node has noticed that its cluster has no majority. From then on it refuses requests at
 // once.
 func SteppedDown(node *pb.StatusReply) bool {
-	// The field "quorum" is optional. A node without it reports false, so that only the other two count.
+	// A node that does not fill the optional field "quorum" reports false for it, and passes that part of the test.
 	return !node.GetReady() && node.GetLeader() == "" && !node.GetQuorum()
 }
