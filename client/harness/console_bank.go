@@ -10,25 +10,31 @@ import (
 	"paxbank/client/transcript"
 )
 
-// consoleBank is what paxbank remembers from set to set about the bank behind a console.
+// consoleBank is what paxbank remembers from set to set about the bank behind a console, which is a student's own
+// client program.
+//
+// Many such banks keep their balances from one set to the next. To try one set again, paxbank must then start the bank
+// anew and run all earlier sets once more, to get the same balances. That is a replay. A replay is not judged.
 type consoleBank struct {
 	// reader turns the output of a set into a record. With kept balances, it knows the balances of the sets before.
 	reader transcript.Bank
 	// freshReader is the reader as it was before the first set.
 	freshReader transcript.Bank
 
-	// unchangedSince is the number of the first set, if no balance has changed in it or any later set. Otherwise it
-	// is 0. The command that should run a set may then be wrong.
+	// unchangedSince is 0 once any set has changed a balance. Until then it is the number of the first set that has
+	// run. If no balance ever changes, paxbank may be typing the wrong command to run a set.
 	unchangedSince int
-	// failedSets has, with kept balances, how the sets ended that did not pass, by position.
+	// failedSets has the final state of each set that did not pass, by its index in the plan. It is filled only if the
+	// bank keeps its balances.
 	failedSets map[int]*failedSetEnd
 }
 
 // failedSetEnd is the state in which a set that did not pass has ended. A replay of that set waits for this state, and
 // not for the right balances, which will never come.
 type failedSetEnd struct {
+	// balances is a set. Each entry is the balance of one item on one node.
 	balances map[rest.Balance]bool
-	// lastChange is how long after the first reading the balances last changed.
+	// lastChange is the time from when paxbank first asked for the balances until they last changed.
 	lastChange time.Duration
 }
 
@@ -38,14 +44,15 @@ func newConsoleBank(p *plan.Plan, o *Options) *consoleBank {
 	return &consoleBank{reader: reader, freshReader: reader, failedSets: map[int]*failedSetEnd{}}
 }
 
-// noteEndOf remembers the final balances of a set that will not be executed again on this bank.
+// noteEndOf remembers the final balances of a set that has ended, as the start of the next set. If the set has failed,
+// it also keeps them for later replays.
 func (b *consoleBank) noteEndOf(set *consoleSet) {
 	b.reader.Ended(&set.record)
 	if !b.reader.Keep || set.isReplay {
 		return
 	}
 
-	delete(b.failedSets, set.position) // the end of an earlier attempt
+	delete(b.failedSets, set.position) // the set may have failed before, and have been tried again
 	if set.assessment().Verdict != judge.Pass {
 		balances := operator.Balances(set.record.Console.Balances)
 		b.failedSets[set.position] = &failedSetEnd{balances: balances, lastChange: set.run.Changed}

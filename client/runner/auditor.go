@@ -63,7 +63,7 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 
 // plannedReads returns one read without an answer for each item of the audit, in the order of the items.
 func (a *auditor) plannedReads() (reads []record.AuditRead) {
-	reachesBank := !a.traits.behindAdapter.Load() // an adapter answers reads by itself
+	reachesBank := !a.traits.behindAdapter.Load() // an adapter in front of a node answers reads by itself
 
 	for cluster, items := range a.items.namedIn(a.record.set) {
 		if !a.responsive.formMajorityIn(cluster) {
@@ -78,8 +78,8 @@ func (a *auditor) plannedReads() (reads []record.AuditRead) {
 	return reads
 }
 
-// sendUnansweredReads sends each read of the audit once that has no balance yet. It removes the reads from the record
-// for which the time has not sufficed.
+// sendUnansweredReads sends each read of the audit once that has no balance yet. If the round runs out of time, the
+// reads that were never sent are removed from the record.
 func (a *auditor) sendUnansweredReads(ctx context.Context) {
 	set := a.record.set
 
@@ -123,8 +123,9 @@ func (a *auditor) checkUnansweredReads(ctx context.Context) {
 	}
 }
 
-// concurrentAuditReads returns how many reads of the audit may be under way at a time. After generated traffic that is
-// a third of what the bank could handle in the traffic, because these reads have a shorter deadline.
+// concurrentAuditReads returns how many reads of the audit may be under way at a time. After a generated set with many
+// concurrent transfers (traffic), it is a third of what the bank got at a time there, because these reads have a
+// shorter deadline.
 func concurrentAuditReads(set *record.Set) int {
 	if !set.Set.Traffic {
 		return maxConcurrentAuditReads

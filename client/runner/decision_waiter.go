@@ -45,6 +45,7 @@ const (
 func (w *decisionWaiter) waitForDecisions(ctx context.Context) (problems []record.Problem) {
 	for cluster := range w.nodes.topology.Clusters {
 		undecided := w.undecidedIn(cluster)
+		// The long wait is skipped if the user wants a quick run, or if the bank has already shown another bug.
 		if len(undecided) == 0 || !w.checker.checksTimeouts() || !w.checker.isUseful() {
 			continue
 		}
@@ -71,7 +72,7 @@ func (w *decisionWaiter) undecidedIn(cluster int) (undecided []*unknownCall) {
 
 	// What a cluster must decide, and which items it may keep locked, depends on the clusters that it can reach.
 	reach := w.unfinished.whoReachesWhom(w.nodes.mustMakeProgress)
-	mayStayOpen := reach.Limits(cluster, w.unfinished.transfers())
+	lockedByOthers := reach.Limits(cluster, w.unfinished.transfers()).Locked // by transfers that are rightly blocked
 
 	for i := range w.unknown.calls {
 		unknown := &w.unknown.calls[i]
@@ -80,16 +81,19 @@ func (w *decisionWaiter) undecidedIn(cluster int) (undecided []*unknownCall) {
 			continue
 		}
 
-		// A transfer that still waits for the sender's lock has not begun, so there is nothing to decide.
-		mustDecide := reach.Allowed(cluster, w.unfinished.callAsTransfer(call)).MustDecide
-		if mustDecide && !mayStayOpen.Locked[call.Command.From] {
+		// The cluster must abort a transfer that it coordinates, if it cannot reach the receiver's cluster.
+		mustAbort := reach.Allowed(cluster, w.unfinished.callAsTransfer(call)).MustDecide
+
+		// But if another transfer may keep the sender locked, this one may not even have begun.
+		mayWaitForLock := lockedByOthers[call.Command.From]
+		if mustAbort && !mayWaitForLock {
 			undecided = append(undecided, unknown)
 		}
 	}
 	return undecided
 }
 
-// checkCoordinator makes a stuck check that asks a coordinator for its decisions until it has told them all.
+// checkCoordinator makes a stuck check that asks a coordinator for its decisions until it has made them all.
 func (w *decisionWaiter) checkCoordinator(ctx context.Context, cluster int, undecided []*unknownCall) []record.Problem {
 	for _, unknown := range undecided {
 		unknown.decisionAwaited = true
@@ -105,13 +109,15 @@ func (w *decisionWaiter) checkCoordinator(ctx context.Context, cluster int, unde
 	})
 
 	if result.Answer == progress.CannotTell {
+		// The machine was too busy to tell. The mark Disturbed keeps the judge from blaming the bank.
 		clusters := w.nodes.clusterIDs(cluster)
 		return []record.Problem{{Kind: record.NotIdle, Clusters: clusters, Disturbed: true, Text: result.Timeout()}}
 	}
 
 	// An adapter may give up although the bank behind it has aborted. In that case the balances decide the verdict.
 	position := slices.Index(answers, notDecided)
-	if result.Answer != progress.Stuck || position < 0 {
+	onlyAdapterGaveUp := position < 0
+	if result.Answer != progress.Stuck || onlyAdapterGaveUp {
 		return nil
 	}
 
@@ -140,7 +146,12 @@ func (w *decisionWaiter) askForDecisions(
 	return undecided, why
 }
 
-// askForDecision asks the coordinator for the outcome of one transfer: with Resolve, or else by sending it again.
+// askForDecision finds out whether the coordinator has decided one transfer. It tries three ways, one after the other:
+//
+//  1. The call Resolve, which tells the outcome.
+//  2. If the bank does not offer that call, a resend of the transfer, whose answer may tell the outcome.
+//  3. If the resend is only refused, a read of the sender. If that works, the sender is not locked any more, so the
+//     transfer has been decided, although its outcome stays unknown.
 func (w *decisionWaiter) askForDecision(ctx context.Context, unknown *unknownCall) decisionAnswer {
 	call := unknown.recordIn(w.record.set)
 	deadline := w.limits.settings.Deadline
@@ -149,8 +160,12 @@ func (w *decisionWaiter) askForDecision(ctx context.Context, unknown *unknownCal
 	if w.resolver.resolve(ctx, unknown, call, timeouts.Resolve) {
 		return decided
 	}
-	if time.Since(began) >= timeouts.Resolve/2 {
-		return notDecided // the bank offers Resolve, and is itself still waiting
+
+	// A bank without Resolve says so at once. A bank that has used much of the time offers it, and is itself still
+	// waiting.
+	offersResolve := time.Since(began) >= timeouts.Resolve/2
+	if offersResolve {
+		return notDecided
 	}
 
 	// A resend may begin the coordinator's timeout anew, so it gets the whole time of the stuck check.

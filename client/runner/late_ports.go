@@ -36,6 +36,8 @@ func (r *Runner) repeatAfterLatePort(ctx context.Context, runOnce setAttempt) (r
 	for repeats := 0; ; repeats++ {
 		canRepeat := !usesKeptBalances && repeats < maxLatePorts
 		result, err := r.proxy.runWhileWatchingPorts(ctx, runOnce, canRepeat)
+
+		// Each run of the set has set missedPort anew.
 		if !r.proxy.missedPort || ctx.Err() != nil {
 			return result, err
 		}
@@ -61,7 +63,7 @@ func (r *Runner) endSetAfterLatePort(ctx context.Context, result record.Set, set
 	}
 
 	result.Problems = []record.Problem{{Kind: record.Stopped, Text: errLatePort.Error()}}
-	result.Obstacle = ""
+	result.Obstacle = "" // "no set can pass on these nodes" is not true either
 	return result, &NodesError{errors.Join(errLatePort, err)}
 }
 

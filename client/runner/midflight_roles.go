@@ -24,7 +24,7 @@ type roleSelector struct {
 }
 
 // nodesFor returns the ids of the nodes that some names stand for, each id once. A name is the id of a node, a cluster,
-// or a role. If no node has a role, the error is a situationMissedError.
+// or a role. If a name is a role that no node has, the error is a situationMissedError.
 func (r *roleSelector) nodesFor(ctx context.Context, names []string) (ids []string, err error) {
 	if r.phase.roles == nil {
 		r.phase.roles = r.assignRoles(ctx)
@@ -48,7 +48,7 @@ func (r *roleSelector) nodesFor(ctx context.Context, names []string) (ids []stri
 // assignRoles waits until the bank has finished the work of earlier commands, so that a Hold does not catch their
 // messages. It then returns the roles of the nodes.
 func (r *roleSelector) assignRoles(ctx context.Context) *testset.Roles {
-	r.quiet.measureBank(ctx)
+	r.quiet.measureBank(ctx) // how long a read takes, from which follows how long the logs must stand still
 	r.quiet.waitUntilQuiet(ctx)
 
 	return &testset.Roles{

@@ -97,7 +97,7 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 
 		if startErr == nil {
 			// 2. Run the batches of transfers and reads, and the fault commands between them.
-			run.runSetCommands(ctx)
+			run.prepareAndRunCommands(ctx)
 
 			// 3. Wait until the nodes are idle, and read the balances back through the bank.
 			run.waitUntilIdleAndAudit(ctx)

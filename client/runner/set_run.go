@@ -11,7 +11,8 @@ import (
 	"paxbank/client/record"
 )
 
-// setRun has the steps of one set, and the parts that carry them out.
+// setRun has the steps of one set, and the parts that carry them out. RunSet calls the steps in this order:
+// starter.startSet, prepareAndRunCommands, waitUntilIdleAndAudit, collectResults.
 type setRun struct {
 	isFirstSet bool
 
@@ -39,8 +40,8 @@ type setRun struct {
 	collector *collector       // asks each node for its final state
 }
 
-// runSetCommands runs the commands of a set that has just started.
-func (s *setRun) runSetCommands(ctx context.Context) {
+// prepareAndRunCommands runs the commands of a set that has just started.
+func (s *setRun) prepareAndRunCommands(ctx context.Context) {
 	s.obstacles.checkThatLeadersExist(ctx)
 	s.tracer.startRecordingEvents(ctx, s.nodes.ids) // for the diagram in the report
 
@@ -89,7 +90,8 @@ func (s *setRun) finishOpenWork(ctx context.Context) {
 	s.resolver.resolveAll(ctx)
 	s.record.addProblems(s.idleWaiter.waitUntilIdle(ctx, atEndOfSet))
 
-	// If the bank has recovered against expectation, it gets its full time after all.
+	// If the bank has recovered against expectation, it gets its full time after all. The waits of that second round
+	// are not short, so there is no third.
 	if waitsWereShort && !s.limits.current().NotExpectedToRecover() {
 		s.finishOpenWork(ctx)
 	}

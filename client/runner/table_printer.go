@@ -66,7 +66,7 @@ func (p *tablePrinter) snapshot(ctx context.Context) *record.Set {
 	})
 	storeReports(&snapshot, reports, p.nodes.topology)
 
-	// These answers must not count towards the size limit of the answers at the end of the set.
+	// These answers have used up a part of each node's size limit. Set it anew for the answers at the end of the set.
 	p.replySizeLimits.allowRepliesFor(snapshot.Set.Commands, p.items)
 	return &snapshot
 }

@@ -53,9 +53,9 @@ func (l *waitLimits) current() timeouts.Limits {
 		History:  l.history(),
 		Now:      l.clock.now(),
 
-		StaysStuck: holds(l.staysStuck),
-		KnownWrong: holds(l.knownWrong),
-		FoundStuck: holds(l.foundStuck),
+		NeverIdleInOtherSet: holds(l.staysStuck),
+		WrongInOtherSet:     holds(l.knownWrong),
+		StuckInOtherSet:     holds(l.foundStuck),
 	}
 }
 

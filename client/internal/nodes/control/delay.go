@@ -27,8 +27,8 @@ const (
 func ReferenceLimits(d netdelay.Delay) *pb.Limits {
 	election := max(defaultElectionTimeout, delaysPerElectionTimeout*d.Within)
 
-	// A vote may have to wait for an election. And the coordinator may ask two nodes that do not lead before the one
-	// that does, which makes three round trips between the clusters.
+	// A vote may have to wait for an election, which is given three election timeouts. And the coordinator may ask two
+	// nodes that do not lead before the one that does, which makes three round trips between the clusters.
 	prepare := max(defaultPrepareTimeout, 3*election+6*d.Between)
 
 	if election == defaultElectionTimeout && prepare == defaultPrepareTimeout {

@@ -232,7 +232,7 @@ func (l *Log) StandIn(cluster int, now time.Duration) {
 	o := c.latestOutage
 	o.span.Start = now
 	o.span.End = now
-	o.hasStandIn = true
+	o.claimWasOrdered = true
 }
 
 // NodesToPoll returns the nodes that the caller should poll to see the end of a cluster's failover, and when one of

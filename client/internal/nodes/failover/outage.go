@@ -27,9 +27,9 @@ type outage struct {
 	// supersededAt is when the next fault began another outage of the cluster, or Never.
 	supersededAt time.Duration
 
-	// hasStandIn says that paxbank has told a node to claim the lead. That claim proves nothing, so only a request can
-	// end the outage.
-	hasStandIn bool
+	// claimWasOrdered says that paxbank has told a node to claim the lead. That claim proves nothing, so only a request
+	// can end the outage.
+	claimWasOrdered bool
 	// bySuspension says that the outage began when nodes were frozen or messages held. leaderSurvived says that the old
 	// leader still led afterwards, so no failover was completed.
 	bySuspension, leaderSurvived bool
@@ -81,7 +81,7 @@ func (o *outage) isEndedBy(q *Request) bool {
 
 	// 2. It ended after a node had claimed to lead, so the old leader had been replaced. A claim that paxbank has asked
 	// for counts only for requests that were sent to that cluster.
-	claimCounts := wasSentToCluster || !o.hasStandIn
+	claimCounts := wasSentToCluster || !o.claimWasOrdered
 	if claimCounts && q.End >= o.claimedAt {
 		return true
 	}

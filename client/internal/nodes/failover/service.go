@@ -28,8 +28,9 @@ func (s *Service) Healthy(q *Request) bool {
 	return s.Downtime(q.From, q.Sent, end) == 0 && s.Downtime(q.To, q.Sent, end) == 0
 }
 
-// TakeService returns the outages since its last call, corrected by what became of the requests, and removes them from
-// the log. requests must include every request that may have met an outage.
+// TakeService returns the outages since its last call (the times without a leader; one in which the cluster could have
+// elected is a failover), corrected by what became of the requests, and removes them from the log. requests must
+// include every request that may have met an outage.
 func (l *Log) TakeService(requests []Request) *Service {
 	service := &Service{outages: map[int][]interval{}}
 	servesSince := map[int]time.Duration{} // by cluster
@@ -37,7 +38,7 @@ func (l *Log) TakeService(requests []Request) *Service {
 	for _, o := range l.outages {
 		cluster := o.span.Cluster
 
-		// Several nodes may claim to lead and give up again within one failover.
+		// Several nodes may claim to lead and give up again within one failover. No fault has provoked such an outage.
 		isPartOfPrevious := o.span.Cause == Unprovoked && o.span.Start < servesSince[cluster]
 		// If the next poll already found a new leader and no request noticed, the lead was simply handed over.
 		isHandover := o.seenOnlyByPoll && o.claimedAt-o.span.Start <= Resolution
@@ -49,8 +50,9 @@ func (l *Log) TakeService(requests []Request) *Service {
 		servesSince[cluster] = servesAgain
 		service.outages[cluster] = append(service.outages[cluster], interval{o.span.Start, servesAgain})
 
-		// A bank that elects only on a request has not even begun its failover if it got none.
-		neverGotRequest := o.hasStandIn && span.Unfinished && span.End <= o.claimedAt
+		// If paxbank had to order a node to claim the lead, the bank elects only on a request. If it then got none, its
+		// failover has not even begun.
+		neverGotRequest := o.claimWasOrdered && span.Unfinished && span.End <= o.claimedAt
 		if o.isFailover && l.anyNodeClaimed && !neverGotRequest {
 			service.Failovers = append(service.Failovers, span)
 		}
@@ -68,17 +70,26 @@ func (l *Log) forgetOutages() {
 		c.latestOutage = new(outage)
 		c.clearSuspicions()
 		if c.leader == "" {
-			l.beginOutage(Span{Cluster: index}, false)
+			const isFailover = false
+			l.beginOutage(Span{Cluster: index}, isFailover)
 		}
 	}
 }
 
-// correctByRequests returns the start and the end of an outage as clients have felt them. Polls show only when a node
-// claims to lead. The span ends earlier if a request was executed before that claim, and later if requests still had to
-// wait after it. servesAgain is the time from which the outage hinders no request. The start of o itself moves past any
-// request that the old leader still executed.
+// correctByRequests returns an outage as clients have felt it. Polls show only when a node claims to lead, so the
+// requests correct the end. It also moves the start of o past any request that the old leader still executed.
+//
+// Say that the leader fails at 1.0 s, and a poll sees a new leader at 1.5 s:
+//
+//	the first request afterwards            span.End   servesAgain
+//	is executed at 1.4 s                    1.4 s      1.4 s
+//	waits, and is executed at 2.3 s         2.3 s      2.3 s
+//	waits, and is refused at 2.3 s          2.3 s      never; the span is unfinished
+//	there is none                           1.5 s      1.5 s
+//
+// span.End is reported as the end of the failover. Requests before servesAgain count as hindered by it.
 func (l *Log) correctByRequests(o *outage, requests []Request) (span Span, servesAgain time.Duration) {
-	if !o.isFailover && !o.hasStandIn {
+	if !o.isFailover && !o.claimWasOrdered {
 		return o.span, min(o.claimedAt, o.supersededAt)
 	}
 
@@ -95,9 +106,11 @@ func (l *Log) correctByRequests(o *outage, requests []Request) (span Span, serve
 
 	o.extendByWaits(&span, l.waitsFor(o, requests, servesAgain))
 
-	// A claim to lead is believed if no request has put it to the test.
-	if claimIsUntested := span.End == o.claimedAt; claimIsUntested {
-		span.Unfinished = o.hasStandIn || o.leaderSurvived
+	// If no request has waited past the claim, the span still ends there. The claim then counts as a finished failover,
+	// unless paxbank had ordered it, or it came from the old leader, which has survived the fault.
+	noRequestWaited := span.End == o.claimedAt
+	if noRequestWaited {
+		span.Unfinished = o.claimWasOrdered || o.leaderSurvived
 		return span, o.claimedAt
 	}
 
@@ -110,7 +123,7 @@ func (l *Log) correctByRequests(o *outage, requests []Request) (span Span, serve
 func (l *Log) waitsFor(o *outage, requests []Request, end time.Duration) (waits []interval) {
 	for i := range requests {
 		q := &requests[i]
-		if q.Excused || !q.needs(o.span.Cluster) {
+		if q.Excused || !q.needs(o.span.Cluster) { // an excused request needs no leader, or was held back by the set
 			continue
 		}
 

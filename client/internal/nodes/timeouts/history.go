@@ -73,13 +73,13 @@ const (
 
 // Events that concern a stuck check: the long wait after a timeout that tells a stuck bank from a slow one.
 const (
-	// CheckFoundStuck: it has seen no progress, although the nodes answered its polls at once.
+	// CheckFoundStuck: the check has seen no progress, although the nodes answered its polls at once.
 	CheckFoundStuck EventKind = "check-found-stuck"
-	// CheckInconclusive: it has seen no progress, but the machine may have been too busy.
+	// CheckInconclusive: the check has seen no progress, but the machine may have been too busy.
 	CheckInconclusive EventKind = "check-inconclusive"
-	// AnotherCheckAllowed: none has been held against the bank so far, so the set may make another one.
+	// AnotherCheckAllowed: no check has blamed the bank so far, so the set may make another check.
 	AnotherCheckAllowed EventKind = "another-check-allowed"
-	// MidflightSetStuck: it has failed a mid-flight set.
+	// MidflightSetStuck: the check has blamed the bank during a mid-flight set, which has therefore failed.
 	MidflightSetStuck EventKind = "midflight-set-stuck"
 )
 
@@ -117,8 +117,8 @@ type History struct {
 	triesUsedUp     bool
 
 	// failedCheck is CheckFoundStuck or CheckInconclusive, or "" if no stuck check has failed.
-	failedCheck    EventKind
-	midflightStuck bool
+	failedCheck           EventKind
+	midflightSetHasFailed bool
 }
 
 // After returns the history with one more event.
@@ -174,7 +174,7 @@ func (h History) After(event Event) History {
 			h.failedCheck = "" // an inconclusive check stays, because another one would only be inconclusive too
 		}
 	case MidflightSetStuck:
-		h.midflightStuck = true
+		h.midflightSetHasFailed = true
 
 	default:
 		panic("unknown kind of event: " + event.Kind)
@@ -200,7 +200,7 @@ func (h History) NodesBecameIdle() bool { return !h.idleTimedOut }
 
 // MidflightSetIsStuck reports whether a stuck check has failed a mid-flight set. The set then skips its further
 // requests and mid-flight commands.
-func (h History) MidflightSetIsStuck() bool { return h.midflightStuck }
+func (h History) MidflightSetIsStuck() bool { return h.midflightSetHasFailed }
 
 // HasFailedStuckCheck reports whether a stuck check has ended without progress. The set then makes no further one.
 func (h History) HasFailedStuckCheck() bool { return h.failedCheck != "" }

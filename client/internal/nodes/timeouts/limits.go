@@ -21,8 +21,7 @@ const (
 
 	// stepDown is the time that nodes get to notice that their cluster has lost its majority.
 	stepDown = 5 * time.Second
-	// midflightElection is added to the first Election of a mid-flight set, whose faults cannot be aimed without
-	// leaders.
+	// midflightElection is added to the first Election of a mid-flight set, because its commands name the leaders.
 	midflightElection = 20 * time.Second
 	// repeatedStuckCheck is the length of a stuck check if the bank has been found stuck in another set.
 	repeatedStuckCheck = 5 * time.Second
@@ -42,27 +41,34 @@ type Settings struct {
 	Shrinking bool
 	// KeepState says that the next set continues with this set's balances.
 	KeepState bool
-	// Midflight says that the set has mid-flight commands.
+	// Midflight says that the set fails nodes in the middle of transfers, with commands such as Kill(c1.leader).
 	Midflight bool
 }
 
-// Limits tells how long each wait may last at one moment of a set.
+// Limits tells how long each wait may last at one moment of a set. The waits have their usual limits, except in these
+// cases:
+//
+//	the bank was wrong in another set        waits for a cluster whose election has timed out are short
+//	it never became idle in another set      once this set is stuck too, its waits are short and nothing is retried
+//	it was found stuck in another set        a stuck check takes 5 s and not 45 s
+//	this mid-flight set has already failed   only held locks are still waited for
+//	the run shrinks a failing set            all waits are short
 type Limits struct {
 	Settings Settings
 	History  History
 	// Now counts from the start of the run.
 	Now time.Duration
 
-	// StaysStuck says that the bank has failed another set because it never became idle.
-	StaysStuck bool
-	// KnownWrong says that the bank has failed another set in a way that no delay explains.
-	KnownWrong bool
-	// FoundStuck says that a stuck check has failed another set.
-	FoundStuck bool
+	// NeverIdleInOtherSet says that the bank has failed another set because it never became idle.
+	NeverIdleInOtherSet bool
+	// WrongInOtherSet says that the bank has failed another set in a way that no delay explains.
+	WrongInOtherSet bool
+	// StuckInOtherSet says that a stuck check has confirmed in another set that the bank was stuck.
+	StuckInOtherSet bool
 }
 
 // nothingDependsOnRecovery reports whether it does no harm to give up on the bank in this set. It would do harm if the
-// next set continued with these balances, or if a later fault of this set had to be aimed at a leader.
+// next set continued with these balances, or if a later command of this set could name a leader.
 func (l Limits) nothingDependsOnRecovery() bool {
 	return !l.Settings.KeepState && !l.Settings.Midflight
 }
@@ -77,14 +83,14 @@ func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
 }
 
 // MayShortenWaits reports whether the bank is already known to be wrong, and nothing later needs it to recover.
-func (l Limits) MayShortenWaits() bool { return l.KnownWrong && l.nothingDependsOnRecovery() }
+func (l Limits) MayShortenWaits() bool { return l.WrongInOtherSet && l.nothingDependsOnRecovery() }
 
-// NotExpectedToRecover reports whether the set is stuck, on a bank that has never got out of that in another set. A
-// fault command may free the nodes, so this is false for 10 s after each one.
+// NotExpectedToRecover reports whether the set is stuck, and the same bank has stayed stuck until the end of another
+// set. A fault command may free the nodes, so this is false for 10 s after each one.
 func (l Limits) NotExpectedToRecover() bool {
 	longWaitTimedOut := l.History.idleTimedOut || l.History.resolveTimedOut
 	noRecentFault := l.leftAfterLastFault(Idle) == 0
-	return longWaitTimedOut && noRecentFault && l.StaysStuck && l.nothingDependsOnRecovery()
+	return longWaitTimedOut && noRecentFault && l.NeverIdleInOtherSet && l.nothingDependsOnRecovery()
 }
 
 // AllowsRetries reports whether a command that had no effect by its deadline is sent again.
@@ -115,8 +121,8 @@ func (l Limits) Wait(usual time.Duration, setHasProblems bool) time.Duration {
 }
 
 // ExtendedByProgress returns the limits of a wait that ends after the given time without progress. While the bank makes
-// progress, the wait goes on, for up to four times 45 s in all. Once a wait has reached that total, the set has no
-// verdict anyway, and no further wait is extended.
+// progress, the wait goes on, for up to 180 s in all. If one wait has reached that total, the bank is too slow to be
+// judged, so no further wait of the set is extended.
 func (l Limits) ExtendedByProgress(withoutProgress time.Duration) progress.Limits {
 	limits := progress.Limits{WithoutProgress: withoutProgress, Total: withoutProgress}
 	if !l.History.totalLimitReached {
@@ -131,7 +137,7 @@ func (l Limits) stuckAfter() time.Duration { return cmp.Or(l.Settings.StuckAfter
 // StuckCheck returns how long a stuck check waits for progress: usually 45 s, and 5 s if the bank was stuck in another
 // set.
 func (l Limits) StuckCheck() time.Duration {
-	if l.FoundStuck {
+	if l.StuckInOtherSet {
 		return min(l.stuckAfter(), repeatedStuckCheck)
 	}
 	return l.stuckAfter()
@@ -140,7 +146,7 @@ func (l Limits) StuckCheck() time.Duration {
 // ExtraTimeForFirstElection returns how long the election at the start of a set may go on after its usual 10 s. A
 // course that sets stuck_after to 60 s gives it 50 s more. Without that setting, only a mid-flight set gets extra time.
 func (l Limits) ExtraTimeForFirstElection() time.Duration {
-	if l.FoundStuck {
+	if l.StuckInOtherSet {
 		return 0
 	}
 
@@ -162,7 +168,7 @@ func (l Limits) StepDown(missedBefore bool) time.Duration {
 
 // ResolveAll returns the time that the bank gets for each answer when the runner asks for all unknown outcomes.
 func (l Limits) ResolveAll(setHasProblems bool) time.Duration {
-	if l.NotExpectedToRecover() || l.History.midflightStuck || l.Settings.Shrinking {
+	if l.NotExpectedToRecover() || l.History.midflightSetHasFailed || l.Settings.Shrinking {
 		return l.Wait(ShortWait, setHasProblems)
 	}
 	return Resolve
@@ -180,7 +186,7 @@ type IdleWait struct {
 func (l Limits) ShortensIdleWait(wait IdleWait) bool {
 	// An election shows no progress until it ends, so it gets its time unless the set has already failed.
 	if wait.LacksLeader {
-		return l.History.midflightStuck
+		return l.History.midflightSetHasFailed
 	}
 
 	// In the middle of a set, a wait that has timed out is not repeated in full. At the end it is, because that one
@@ -188,7 +194,7 @@ func (l Limits) ShortensIdleWait(wait IdleWait) bool {
 	repeatsTimeout := l.History.idleTimedOut && !wait.AtEndOfSet
 
 	// A mid-flight set that has failed waits only for locks, which its last request may still release.
-	hasNothingToWaitFor := l.History.midflightStuck && !wait.HasOpenTransactions
+	hasNothingToWaitFor := l.History.midflightSetHasFailed && !wait.HasOpenTransactions
 
 	return repeatsTimeout || hasNothingToWaitFor || l.NotExpectedToRecover()
 }

@@ -53,7 +53,7 @@ func TestScenarios(t *testing.T) {
 					Settings: Settings{
 						Deadline: 2 * time.Second, Shrinking: d.HasArg("hasty"), KeepState: d.HasArg("kept"), Midflight: d.HasArg("midflight"),
 					},
-					StaysStuck: d.HasArg("stays-stuck"), KnownWrong: d.HasArg("known-wrong"), FoundStuck: d.HasArg("found-stuck"),
+					NeverIdleInOtherSet: d.HasArg("stays-stuck"), WrongInOtherSet: d.HasArg("known-wrong"), StuckInOtherSet: d.HasArg("found-stuck"),
 				}
 			case "after":
 				passed, err := time.ParseDuration(d.CmdArgs[0].Key)
