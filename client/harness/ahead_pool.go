@@ -56,7 +56,7 @@ type workerPool struct {
 	startsNoMoreSets bool      // no further set may start ahead, so no worker is added either
 }
 
-// first returns the worker that has the run's first nodes.
+// first returns the worker with the original copy of the bank, which every run has.
 func (p *workerPool) first() *worker { return p.workers[0] }
 
 // idleWorker returns the first worker that is not executing a set, or nil.
@@ -102,8 +102,8 @@ func (p *workerPool) progressOfEarliestSet() string {
 	return earliest.nodes.bankOutput.latestProgress()
 }
 
-// growIfMachineIsIdle measures the machine in the background, and adds a worker if processors are idle. Workers are
-// added one at a time, so that each measurement sees the load of the worker before.
+// growIfMachineIsIdle measures the machine in the background, and starts a further copy of the bank if processors are
+// idle. It does nothing if the pool is full or already growing, or the machine was busy a moment ago.
 func (p *workerPool) growIfMachineIsIdle(ctx context.Context) {
 	isFull := len(p.workers)-1 >= p.maxExtraWorkers
 	if p.growing || isFull || time.Now().Before(p.noGrowthUntil) {
@@ -173,7 +173,7 @@ func (p *workerPool) shrink() {
 	p.jobs.passOnPanic()
 }
 
-// close cancels all running sets, stops all workers but the first, and lets no further set start ahead.
+// close cancels all running sets, stops all workers but the first, and lets the pool start no further set.
 func (p *workerPool) close() {
 	p.startsNoMoreSets = true
 	p.jobs.cancelAll()

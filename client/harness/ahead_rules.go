@@ -51,7 +51,8 @@ func hasExpectedSpeed(p *plan.Plan, position int) bool {
 	return pace.Expected(p.Expected, p.Sets[position].Number)
 }
 
-// hasManyMidflightSets reports whether more of the sets have mid-flight commands than may run at the same time.
+// hasManyMidflightSets reports whether more than three of the sets inject faults while transfers are under way. Only
+// three such sets may run at the same time.
 func hasManyMidflightSets(sets []plan.Set) bool {
 	count := 0
 	for i := range sets {
@@ -71,15 +72,15 @@ func showsThatSetsInteract(a *attempt) bool {
 	return a.failure != nil || judge.NeedsSetsBefore(&a.verdict)
 }
 
-// passedWithoutItsFault reports whether a mid-flight set has passed although its fault missed the intended moment. It
-// has then tested nothing.
+// passedWithoutItsFault reports whether a set has passed although a fault that was to hit a transfer under way missed
+// the intended moment. It has then tested nothing.
 func passedWithoutItsFault(a *attempt) bool {
 	midflight := a.record.Midflight
 	return a.passed() && midflight != nil && midflight.Missed != ""
 }
 
-// isUnreliableOnExtraNodes reports whether an attempt that did not run on the first nodes must be discarded.
-// nodesWereNew says that it was the first set on its nodes.
+// isUnreliableOnExtraNodes reports whether the result of a set that ran on an additional copy of the bank must be
+// discarded. It must if the nodes broke down in their first set (nodesWereNew), or if it suggests that no set can pass.
 func isUnreliableOnExtraNodes(a *attempt, nodesWereNew bool) bool {
 	// New nodes may fail only because other copies are running, for example over a fixed port.
 	failedAtOnce := nodesWereNew && a.failure != nil

@@ -53,7 +53,8 @@ type finishedSet struct {
 	notices []string
 }
 
-// newAheadSource returns a source for nodes that runs sets ahead. It starts nothing yet.
+// newAheadSource returns a source that executes later sets on additional copies of the bank while an earlier set still
+// runs. It starts nothing yet.
 func newAheadSource(parts *sharedParts) *aheadSource {
 	scratch := parts.options.Scratch
 	wrapped := newNodeSource(parts, firstBankDirs(scratch))
@@ -78,8 +79,9 @@ func newAheadSource(parts *sharedParts) *aheadSource {
 	}
 }
 
-// executeAndJudge returns the first attempt of the set at a position: the one that has run ahead, or else a new one
-// that runs alone.
+// executeAndJudge returns the result of the set at a position. It runs that set and later ones side by side on copies
+// of the bank where it can. Otherwise it waits for the other sets and runs this one alone. It also does so if the load
+// of other sets may have made a fault miss its moment.
 func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
 	s.sizePoolOnce()
 
@@ -104,8 +106,8 @@ func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attem
 	return s.wrapped.executeAndJudge(ctx, position)
 }
 
-// sizePoolOnce finds out how many further copies of the bank fit on the machine, as soon as the first nodes are
-// running. If none fits, no set will run ahead.
+// sizePoolOnce finds out how many additional copies of the bank fit on the machine. It does so once, and not before the
+// original copy is running. If none fits, the sets run one after the other.
 func (s *aheadSource) sizePoolOnce() {
 	if s.poolIsSized || s.pool.startsNoMoreSets || s.wrapped.bank == nil {
 		return
@@ -148,8 +150,9 @@ func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet
 	}
 }
 
-// startSetsFrom gives idle workers the sets from the position next on, in the order of the plan. If sets are left
-// over, it lets the pool grow.
+// startSetsFrom gives idle workers the sets from the position next on, in the order of the plan, and lets the pool grow
+// if sets are left over. It does nothing if the pool has no size yet or is closed to new sets, or next is the second
+// set and must run alone.
 func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 	// The second set is the first one that begins on used nodes, so it shows whether the bank can be reset at all. If
 	// it has to run alone, no later set starts before it.
@@ -171,8 +174,8 @@ func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 	}
 }
 
-// startSetIfPossible starts the set at a position on an idle worker, unless the set has started already or has to
-// wait. It reports whether later sets may be started now.
+// startSetIfPossible starts the set at a position on an idle worker, unless the set has started already or has to wait.
+// If no worker is idle, it may add one. It reports whether later sets may be started now.
 func (s *aheadSource) startSetIfPossible(ctx context.Context, position int) (laterSetsMayStart bool) {
 	if s.finished[position] != nil || s.pool.isExecuting(position) {
 		return true
@@ -220,9 +223,10 @@ func (s *aheadSource) startSet(ctx context.Context, w *worker, position int) {
 	})
 }
 
-// collect takes the attempt that a worker has finished, and keeps it for the loop. If an extra copy of the bank may
-// have caused its failure, the attempt is discarded, and the set will run again on the first nodes. nodesWereNew says
-// that it was the worker's first set.
+// collect marks a worker as idle, and keeps the result of its set until that set is reported. It drops the result if
+// the set could not begin on damaged nodes, or an additional copy of the bank may have caused the failure; nodesWereNew
+// says that it was the worker's first set. It stops nodes that have failed, and lets no more sets start early if sets
+// affect each other.
 func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesWereNew bool) {
 	w.busy = false
 	a.overlapped = w.overlapped
@@ -247,11 +251,11 @@ func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesW
 	}
 }
 
-// waitForOtherSets lets the sets that are running ahead finish, and then stops all nodes but the first.
+// waitForOtherSets lets all running sets finish, and then stops all copies of the bank but the original one.
 func (s *aheadSource) waitForOtherSets() { s.pool.shrink() }
 
-// repeat executes and judges a set again on the first nodes. If the set passes only now that it runs alone, this bank
-// needs the machine to itself, and no further set runs ahead.
+// repeat executes and judges a set again, on the original copy of the bank. If other sets were blamed for its failure
+// and it passes now, all further sets run one after the other.
 func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error) {
 	a, err := s.wrapped.repeat(ctx, r)
 	if err != nil {
@@ -264,8 +268,9 @@ func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error
 	return a, nil
 }
 
-// noteCounted learns from the attempt that counts for a set. If it shows that sets affect each other on this bank, the
-// later sets that have run ahead are discarded, and will run in order on the first nodes.
+// noteCounted learns from the execution that gives a set its verdict. If it shows that sets affect each other on this
+// bank, the later sets that were started early are cancelled or discarded, and will run in order on the original copy
+// of the bank.
 func (s *aheadSource) noteCounted(a *attempt) {
 	if showsThatSetsInteract(a) {
 		s.stopRunningAhead(discardedWithItsNodes)
@@ -276,11 +281,12 @@ func (s *aheadSource) noteCounted(a *attempt) {
 	s.wrapped.noteCounted(a)
 }
 
-// abandonRemainingSets cancels the sets that are running ahead, and stores the finished ones as discarded.
+// abandonRemainingSets cancels the sets that were started before their turn, and stores the finished ones as results
+// that do not count.
 func (s *aheadSource) abandonRemainingSets() { s.stopRunningAhead(discardedAtEarlyEnd) }
 
-// stopRunningAhead cancels the sets that are running ahead, and discards the finished ones for a reason. No further
-// set runs ahead afterwards.
+// stopRunningAhead cancels the sets that were started before their turn, and stores the finished ones as results that
+// do not count, with a reason. It stops the additional copies of the bank, and no further set starts early.
 func (s *aheadSource) stopRunningAhead(reason discardReason) {
 	s.pool.close()
 

@@ -32,7 +32,7 @@ const (
 	wasHeldUp                         // others ran, and the console had to wait for processors
 )
 
-// setNumber returns the number that the test set gives the attempt's set.
+// setNumber returns the number by which the test set calls the set that was executed.
 func (a *attempt) setNumber() int { return a.record.Set.Number }
 
 // passed reports whether the verdict is pass.
@@ -41,7 +41,8 @@ func (a *attempt) passed() bool { return a.verdict.Verdict == judge.Pass }
 // showsThatNoSetCanPass reports whether the nodes lack something that every set needs, such as a call or an election.
 func (a *attempt) showsThatNoSetCanPass() bool { return isError[*runner.ObstacleError](a.failure) }
 
-// leftBankUnusable reports whether the bank broke down in this attempt, so that the next set needs a new one.
+// leftBankUnusable reports whether the bank broke down in this execution of a set, so that the next set needs a new
+// one. It is false if the nodes merely lack something that every set needs.
 func (a *attempt) leftBankUnusable() bool { return a.failure != nil && !a.showsThatNoSetCanPass() }
 
 // hasProblem reports whether a record has a problem of some kind, such as a wait for a leader that timed out.

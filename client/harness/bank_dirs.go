@@ -29,7 +29,8 @@ func extraNodesDirs(scratch string, number int) bankDirs {
 	}
 }
 
-// extraConsoleDirs returns the directories, below scratch, of a further copy of a console. These are numbered from 1.
+// extraConsoleDirs returns the directories, below scratch, of a further copy of a student's project that runs through
+// its own client program. These copies are numbered from 1.
 func extraConsoleDirs(scratch string, number int64) bankDirs {
 	first := firstBankDirs(scratch)
 	name := fmt.Sprintf("ahead-%d", number)

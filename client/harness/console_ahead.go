@@ -30,7 +30,8 @@ type consoleAhead struct {
 	lastDropped time.Time
 }
 
-// newConsoleAhead returns the state of a run in which no set runs ahead yet.
+// newConsoleAhead returns the part that runs later sets early, each on its own copy of a student's client program. It
+// starts nothing yet.
 func newConsoleAhead(parts *sharedParts, copies *consoleCopies) *consoleAhead {
 	return &consoleAhead{
 		plan:        parts.plan,
@@ -43,8 +44,9 @@ func newConsoleAhead(parts *sharedParts, copies *consoleCopies) *consoleAhead {
 	}
 }
 
-// startAfter lets the sets after a position run ahead, with what op knows about the console now. It does nothing if
-// sets are already running ahead, or copies of the project cannot run side by side.
+// startAfter begins to run the sets after a position in the background, each on its own copy of the project, with what
+// op knows about the program now. It leaves out sets that measure speed or inject faults during a transfer. It does
+// nothing if it has begun already, or copies cannot run side by side.
 func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operator.Operator) {
 	if a.queue.wasStarted() || op.Known().Copies == trust.InTurn {
 		return
@@ -59,14 +61,14 @@ func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operato
 	a.queue = startAheadQueue(ctx, positions, a.copies, op.Twin(), a.setJudge)
 }
 
-// isOutdated reports whether sets are running ahead, and op has since discovered something that changes how a set must
-// be run, such as a pause that the program needs after its start.
+// isOutdated reports whether later sets were started early, and op has since discovered something that changes how a
+// set must be run, such as a pause that the program needs after its start.
 func (a *consoleAhead) isOutdated(op *operator.Operator) bool {
 	return a.queue.wasStarted() && a.queue.operator.Known().Version != op.Known().Version
 }
 
-// dropOutdatedSets stops all sets that run ahead. It calls discard for each one that has finished and has no verdict
-// yet, and deletes the output of the others.
+// dropOutdatedSets stops all sets that were started before their turn, and empties the queue. It calls discard for each
+// one that has finished and has no verdict yet, and deletes the output of the others.
 func (a *consoleAhead) dropOutdatedSets(discard func(*aheadSet, discardReason)) {
 	for _, set := range a.queue.stop() {
 		if a.isWorthStoring(set) {
@@ -94,14 +96,15 @@ func (a *consoleAhead) keepLeftOverSets(sets []*aheadSet, discard func(*aheadSet
 	return err
 }
 
-// isWorthStoring reports whether a set that ran ahead was observed to its end, and no other execution of it counts.
+// isWorthStoring reports whether a set that was started before its turn was observed to its end, and no other execution
+// of it counts.
 func (a *consoleAhead) isWorthStoring(set *aheadSet) bool {
 	reported := a.results.result.Run.Sets
 	otherExecutionCounts := set.position < len(reported) && !reported[set.position].Skipped
 	return set.complete && !otherExecutionCounts
 }
 
-// hasRunSince reports whether a set has been running ahead at any time since a moment.
+// hasRunSince reports whether any set has been running on an additional copy of the project at any time since a moment.
 func (a *consoleAhead) hasRunSince(moment time.Time) bool {
 	return a.queue.hasRunSince(moment) || a.lastDropped.After(moment)
 }

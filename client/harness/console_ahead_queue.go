@@ -77,7 +77,7 @@ func startAheadQueue(
 	return q
 }
 
-// wasStarted reports whether the queue comes from startAheadQueue, and is not the zero value.
+// wasStarted reports whether the queue was ever set going, and is not the zero value.
 func (q *aheadQueue) wasStarted() bool { return q.cancel != nil }
 
 // waitUntil polls a condition, with the lock held, until it is true. It returns false if ctx ends first.

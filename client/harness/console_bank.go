@@ -44,8 +44,9 @@ func newConsoleBank(p *plan.Plan, o *Options) *consoleBank {
 	return &consoleBank{reader: reader, freshReader: reader, failedSets: map[int]*failedSetEnd{}}
 }
 
-// noteEndOf remembers the final balances of a set that has ended, as the start of the next set. If the set has failed,
-// it also keeps them for later replays.
+// noteEndOf remembers the final balances of a set that has ended, as the start of the next set. If balances carry over
+// between sets and this one did not pass, it also stores them, so that a rerun which only rebuilds the balances knows
+// when it is complete.
 func (b *consoleBank) noteEndOf(set *consoleSet) {
 	b.reader.Ended(&set.record)
 	if !b.reader.Keep || set.isReplay {
@@ -59,8 +60,8 @@ func (b *consoleBank) noteEndOf(set *consoleSet) {
 	}
 }
 
-// forgetBalances returns to the initial balances, because the sets will be replayed on a new bank. It keeps failedSets,
-// which the replay needs.
+// forgetBalances returns to the initial balances, because the earlier sets will be run again on a new bank. It keeps
+// the final balances of the failed sets, which show when their reruns are complete.
 func (b *consoleBank) forgetBalances() {
 	b.reader = b.freshReader
 	b.unchangedSince = 0

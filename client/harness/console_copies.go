@@ -43,16 +43,17 @@ func newConsoleCopies(parts *sharedParts, machine Machine) *consoleCopies {
 	}
 }
 
-// newFirstCopy returns the observer of the copy on which sets run in their turn. Its messages go to the user. The
-// caller must still give its program an operator. otherSetsRanSince tells it when sets were running ahead.
+// newFirstCopy returns the observer of the project's main copy, on which sets run in their turn. Its messages go to the
+// user. The caller must still give its program an operator. otherSetsRanSince tells it whether sets have run on other
+// copies.
 func (c *consoleCopies) newFirstCopy(otherSetsRanSince func(time.Time) bool) *consoleObserver {
 	observer := c.newCopy(firstBankDirs(c.options.Scratch), c.output.progress, otherSetsRanSince)
 	observer.notice = c.output.notice
 	return observer
 }
 
-// newExtraCopy returns the observer of a further copy, for one set that runs ahead. The copy has directories of its
-// own, knows what op knows about the console, and sends its progress messages to showProgress.
+// newExtraCopy returns the observer of a further copy of the project, for one set that runs before its turn. The copy
+// has directories of its own, knows what op knows about the program, and sends its progress messages to showProgress.
 func (c *consoleCopies) newExtraCopy(op *operator.Operator, showProgress func(string)) *consoleObserver {
 	dirs := extraConsoleDirs(c.options.Scratch, c.extraCopies.Add(1))
 	alwaysBesideOthers := func(time.Time) bool { return true }

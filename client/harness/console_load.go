@@ -33,8 +33,9 @@ type loadMonitor struct {
 // beginPeriod begins the time that is attributed to the next set.
 func (m *loadMonitor) beginPeriod() { m.periodBegan = time.Now() }
 
-// interferenceInPeriod says what others have done to the current set so far. A short delay excuses a first attempt. A
-// repetition needs a long one, so that a wrong bank does not get attempt after attempt.
+// interferenceInPeriod says whether other sets or runs have competed with the current set for processors so far, and
+// whether they have held it up. A short delay counts in a set's first execution. A repetition needs a long one, so that
+// a wrong bank does not get chance after chance.
 func (m *loadMonitor) interferenceInPeriod() interference {
 	threshold := load.LongDelay
 	if m.mode == firstAttempt {

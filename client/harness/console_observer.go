@@ -33,8 +33,9 @@ type consoleObserver struct {
 	load    *loadMonitor
 }
 
-// observe runs the set at a position on the running program, and returns it with its record. isReplay says that the
-// set already has its verdict, and only runs to rebuild kept balances.
+// observe runs the set at a position on the running program, and returns it with its record. It also adds the set to
+// the merged log, and keeps the project's log files if it did not pass. isReplay says that the set already has its
+// verdict, and only runs to rebuild the balances for a later set.
 func (o *consoleObserver) observe(ctx context.Context, position int, isReplay bool) *consoleSet {
 	set := &consoleSet{
 		plan:        o.plan,
@@ -176,7 +177,7 @@ const (
 )
 
 // graceForKeptBalances returns how long paxbank waits for a set beyond its deadline because the later sets need its
-// balances. It is 0 without kept balances.
+// balances. It is 0 if each set begins with a reset, or paxbank has proved unable to operate the program.
 func (o *consoleObserver) graceForKeptBalances() time.Duration {
 	deadline := o.options.Console.Deadline
 	if !o.plan.KeepState || descriptionIsUnfit(o.program.operator) {
@@ -192,8 +193,8 @@ func (o *consoleObserver) graceForKeptBalances() time.Duration {
 	return max(remaining, 0).Round(time.Second)
 }
 
-// allowExtraTimeIfGraded lets a graded program that is still busy at its deadline go on for longer. That is fairer than
-// a second attempt, which would give a rare deadlock a second chance.
+// allowExtraTimeIfGraded lets a program that is still busy at its deadline go on for longer, if the run is graded. That
+// is fairer than running the set again, which would give a rare deadlock a second chance.
 func (o *consoleObserver) allowExtraTimeIfGraded(ctx context.Context) {
 	if !o.options.Graded {
 		return

@@ -17,7 +17,8 @@ const ConsoleFile = "nodes/console.log"
 // gets it in place of the original.
 const GivenInput = "given.csv"
 
-// ConsoleOptions returns the options with which the console c is started for a plan. Its files and logs go below dir.
+// ConsoleOptions returns the options with which a student's own client program, described by c, is started for a plan.
+// Its files and logs go below dir.
 func ConsoleOptions(p *plan.Plan, c *transcript.Console, dir string) console.Options {
 	dirs := firstBankDirs(dir)
 	o := console.Options{

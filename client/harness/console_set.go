@@ -194,8 +194,9 @@ func (s *consoleSet) decisiveSuspects() []record.Printed {
 	return suspects
 }
 
-// verifySuspectBalances runs a calibration for the patterns of suspect balances that decide the verdict, and updates
-// the record. If they are still suspect afterwards, the record says so, and they cost no points.
+// verifySuspectBalances checks numbers in the output that may not be balances, if they decide the verdict. It runs a
+// small trial set to test the patterns that matched them, and updates the record. If they are still in doubt, the
+// record says so, and they cost no points.
 func (s *consoleSet) verifySuspectBalances(ctx context.Context) {
 	suspects := s.decisiveSuspects()
 	if suspects == nil {

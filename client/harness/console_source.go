@@ -46,7 +46,8 @@ type consoleSource struct {
 	failures failureStreak
 }
 
-// newConsoleSource returns the source for the console of the options. It starts nothing yet.
+// newConsoleSource returns a source that runs sets through the student's own client program, which the options
+// describe. It starts nothing yet.
 func newConsoleSource(parts *sharedParts) *consoleSource {
 	machine := parts.options.Machine
 	if machine == nil {
@@ -106,7 +107,8 @@ func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator
 // keepsBalancesAcrossSets reports whether some set of a plan continues with the balances of an earlier one.
 func keepsBalancesAcrossSets(p *plan.Plan) bool { return p.KeepState && len(p.Sets) > 1 }
 
-// canExecute reports whether a set has no mid-flight commands, which a console cannot read.
+// canExecute reports whether a student's own client program can read a set. It cannot if the set has commands such as
+// Start, Hold or Kill.
 func (s *consoleSource) canExecute(set *plan.Set) bool { return !set.Midflight() }
 
 // executeAndJudge starts the program if necessary, and returns the first attempt of the set at a position.
@@ -120,8 +122,9 @@ func (s *consoleSource) executeAndJudge(ctx context.Context, position int) (*att
 	return s.attemptOnce(ctx, position), nil
 }
 
-// prepareBank makes sure that the set at a position can be executed: a program is running that can go on with it, or
-// the set has already run ahead.
+// prepareBank makes sure that the set at a position can be executed. Unless the running program can go on with it, it
+// stops the program and starts later sets on other copies. It then waits for the set's result if another copy has begun
+// it, and otherwise starts the program anew.
 func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
 	if err := operator.CannotKeep(s.options.Console); err != nil && keepsBalancesAcrossSets(s.plan) {
 		return &NodesError{err}
@@ -154,8 +157,9 @@ func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
 	return nil
 }
 
-// runLaterSetsAhead lets the sets after a position run on further copies of the project, if that is possible. Sets that
-// have run ahead before the operator's latest discovery about the console are discarded first.
+// runLaterSetsAhead starts the sets after a position on further copies of the project, unless the current set must run
+// alone or copies are not possible. It first discards the sets that were started before paxbank's latest discovery
+// about how to operate the program.
 func (s *consoleSource) runLaterSetsAhead(ctx context.Context, position int) {
 	if s.ahead.isOutdated(s.operator) {
 		s.ahead.dropOutdatedSets(s.discardAhead)
@@ -212,7 +216,8 @@ func (s *consoleSource) executeUntilTrusted(ctx context.Context, position int, i
 	}
 }
 
-// observeOrAdopt returns the set at a position as it has run ahead, or else runs it now.
+// observeOrAdopt returns the execution of the set at a position that another copy of the project has already made, or
+// else runs the set now.
 func (s *consoleSource) observeOrAdopt(ctx context.Context, position int, isReplay bool) *consoleSet {
 	ranAhead := s.ranAhead
 	if ranAhead == nil {
@@ -308,21 +313,22 @@ func (s *consoleSource) judge(set *consoleSet) *attempt {
 	return a
 }
 
-// discard judges an executed set, and stores it as an attempt that does not count. A replay is not stored, because its
-// set already has a verdict.
+// discard judges an executed set, and stores it as a result that does not count. It does nothing for a set that was
+// only rerun to rebuild balances, because that set already has a verdict.
 func (s *consoleSource) discard(set *consoleSet, reason discardReason) {
 	if !set.isReplay {
 		s.results.discard(s.judge(set), reason, 0)
 	}
 }
 
-// discardAhead stores a set that has run ahead as an attempt that does not count, and moves its output to the run's
-// logs.
+// discardAhead judges a set that has run on an additional copy of the project, and stores it as a result that does not
+// count. It moves that copy's output to the run's logs.
 func (s *consoleSource) discardAhead(ranAhead *aheadSet, reason discardReason) {
 	s.discard(s.observer.adopt(ranAhead.set, ranAhead.logDir), reason)
 }
 
-// waitForOtherSets returns at once. A console's repetition pauses the other sets only if it has been held up twice.
+// waitForOtherSets does nothing. A set on a student's own client program is repeated while other sets go on, unless
+// they have held it up twice.
 func (s *consoleSource) waitForOtherSets() {}
 
 // heldUpLimit is the number of attempts that others may hold up before a set runs alone. Running alone leaves the
@@ -421,19 +427,21 @@ func (s *consoleSource) isHopeless(failure error) bool {
 	return descriptionIsUnfit(s.operator) || !seemsToWork
 }
 
-// abandonRemainingSets does nothing. The sets that run ahead are ended by close, together with the program.
+// abandonRemainingSets does nothing. The sets that were started before their turn end when the source is closed.
 func (s *consoleSource) abandonRemainingSets() {}
 
-// close stops all copies of the project. Sets that have finished ahead of a run that ends early are stored as
-// discarded. Of sets that were still running, only the output is kept.
+// close stops all copies of the project. Sets that have finished before their turn and were never reported are stored
+// as results that do not count. Of sets that were still running, only the output is kept.
 func (s *consoleSource) close() error {
 	leftOver := s.ahead.queue.stop()
 	stopErr := s.program.stop()
 	return errors.Join(stopErr, s.ahead.keepLeftOverSets(leftOver, s.discardAhead))
 }
 
-// descriptionIsUnfit reports whether the description of a console was in doubt, and has then failed its calibration.
+// descriptionIsUnfit reports whether the description of how to operate a student's program was in doubt, and has then
+// failed a small trial set (its calibration).
 func descriptionIsUnfit(op *operator.Operator) bool { return op.Known().Standing() == trust.Unfit }
 
-// descriptionIsProven reports whether a calibration or a set has shown that the description of a console works.
+// descriptionIsProven reports whether a small trial set (a calibration) or a real set has shown that the description of
+// how to operate a student's program works.
 func descriptionIsProven(op *operator.Operator) bool { return op.Known().Standing() == trust.Proven }

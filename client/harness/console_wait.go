@@ -133,8 +133,8 @@ func (w *balanceWait) programIgnoresAllSets() bool {
 	return bank.unchangedSince != 0 && bank.reader.Unchanged(&w.set.record)
 }
 
-// setWillBeRepeated reports whether this is a first attempt that others have held up, and that will not count as it
-// stands. The next attempt gets the whole deadline.
+// setWillBeRepeated reports whether this is the first execution of a set, other sets or runs have held it up, and that
+// can explain its verdict. It is false if the set may not be repeated.
 func (w *balanceWait) setWillBeRepeated() bool {
 	if !w.mayBeRepeated || w.load.mode != firstAttempt {
 		return false

@@ -17,7 +17,8 @@ type knownDefects struct {
 	madeNoProgress atomic.Bool
 }
 
-// noteFailure remembers if an attempt has failed in a way that no delay explains. The attempt need not count.
+// noteFailure remembers if an execution of a set has shown a defect of the bank: that it stayed stuck, or that it
+// failed in a way that no slowness explains. Later sets then wait less.
 func (d *knownDefects) noteFailure(a *attempt) {
 	if judge.StayedStuck(&a.record, &a.verdict) {
 		d.failedAndNeverIdle.Store(true)

@@ -23,7 +23,8 @@ type setLoop struct {
 	output       *userOutput
 }
 
-// newSetLoop returns a loop that gets its attempts from source.
+// newSetLoop returns the part that takes each set of the plan through execution on source, judging, repeating and
+// reporting.
 func newSetLoop(parts *sharedParts, source source) *setLoop {
 	return &setLoop{
 		plan:         parts.plan,
@@ -117,8 +118,8 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 	return !quit, nil
 }
 
-// reportUnsupportedSet reports a set that the source cannot execute, such as a mid-flight set on a console. Its verdict
-// is unknown, and says why. goOn is false after an error.
+// reportUnsupportedSet reports a set that has commands which this kind of bank cannot execute, such as Hold for a
+// student's own client program. Its verdict is unknown, and says why. goOn is false after an error.
 func (l *setLoop) reportUnsupportedSet(ctx context.Context, position int) (goOn bool, err error) {
 	set := &l.plan.Sets[position]
 	l.keptBalances.noteDeviation(fmt.Sprintf("set %d was not run", set.Number))

@@ -70,7 +70,9 @@ type nodeProcesses interface {
 // startedByPaxbank reports whether paxbank has started the nodes, rather than attached to running ones.
 func (b *bank) startedByPaxbank() bool { return b.processes != nil }
 
-// noteConditionAfter sets damaged and backlogged from the set that the bank has just executed.
+// noteConditionAfter updates two flags from the set that the bank has just executed. backlogged says that the nodes may
+// still have its requests queued. damaged says that a node has exited, given no state or failed to restart, and is set
+// only for nodes that paxbank has started.
 func (b *bank) noteConditionAfter(set *record.Set) {
 	b.backlogged = b.runner.Backlogged() || set.CutShort()
 	if !b.startedByPaxbank() {

@@ -114,7 +114,7 @@ func (l *bankLauncher) attach(ctx context.Context, t *topology.Topology) (*bank,
 	return b, l.connect(b, access, processControl)
 }
 
-// startStandIns returns a bank whose processes and runner are the stand-ins of a test.
+// startStandIns returns a bank whose processes and runner are fakes that a test has supplied.
 func (l *bankLauncher) startStandIns(ctx context.Context, t *topology.Topology) (*bank, error) {
 	began := time.Now()
 	processes, standIn, err := l.options.startScripted(ctx, l.runnerOptions())

@@ -178,8 +178,8 @@ func (s *nodeSource) repeat(ctx context.Context, r repetition) (*attempt, error)
 	return s.attemptOnUsableBank(ctx, r.position)
 }
 
-// repetitionNeedsNewNodes reports whether the running nodes must be replaced before a set is repeated. Usually the
-// reset at the start of the set is enough. With kept balances there is no such reset.
+// repetitionNeedsNewNodes reports whether the running nodes must be replaced before a set is repeated. They must if
+// they are damaged, or if balances carry over between sets, so that no reset clears them.
 func (s *nodeSource) repetitionNeedsNewNodes() bool {
 	damaged := s.bank != nil && s.bank.damaged
 	return s.plan.KeepState || damaged
@@ -213,7 +213,7 @@ func (s *nodeSource) recoverFrom(failure error, _ int, _ bool) error {
 	return nil
 }
 
-// abandonRemainingSets does nothing, since this source begins no set before the loop asks for it.
+// abandonRemainingSets does nothing, since this source begins no set before its turn.
 func (s *nodeSource) abandonRemainingSets() {}
 
 // close stops the nodes. It never fails.
@@ -238,7 +238,7 @@ func (s *nodeSource) hasBankFor(position int) bool {
 }
 
 // mustReplaceProcesses reports whether the last set has left the running nodes unusable or with queued requests, and
-// paxbank can replace them without losing kept balances. A process that has merely exited is restarted by the runner.
+// paxbank can replace them. It can only if it has started them, and balances do not carry over between sets.
 func (s *nodeSource) mustReplaceProcesses() bool {
 	replaceable := s.bank.startedByPaxbank() && !s.plan.KeepState
 	impaired := s.failures > 0 || s.bank.backlogged

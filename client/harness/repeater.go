@@ -23,7 +23,7 @@ type repeater struct {
 	knownDefects *knownDefects
 }
 
-// newRepeater returns a repeater that gets further attempts from source.
+// newRepeater returns the part that executes a set again on source if load on the machine may have made it fail.
 func newRepeater(parts *sharedParts, source source) *repeater {
 	return &repeater{
 		plan:         parts.plan,
@@ -35,8 +35,9 @@ func newRepeater(parts *sharedParts, source source) *repeater {
 	}
 }
 
-// repeatIfLoadMayBeTheCause takes the first attempt of the set at a position, and repeats the set for as long as load
-// may explain the latest verdict. It returns the attempt that counts, also with an error.
+// repeatIfLoadMayBeTheCause takes the first execution of the set at a position, and repeats the set for as long as load
+// on the machine may explain why it did not pass. It stores the earlier executions as ones that do not count. It
+// returns the one that counts, also with an error.
 func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, latest *attempt) (*attempt, error) {
 	next := repetition{position: position} // what the source is asked to do
 	var discarded []record.Try
@@ -75,13 +76,15 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 	return latest, nil
 }
 
-// loadExplains reports whether an attempt did not pass, and a right bank could have fared the same under some kind of
-// load. If other programs cause the load, it is false for the last attempt that a set may have.
+// loadExplains reports whether an execution of a set did not pass, and a right bank could have fared the same under the
+// given kind of load. If other programs cause the load, it is false once the set has used up its repetitions.
 func loadExplains(a *attempt, load judge.Hindrance) bool {
 	return judge.Void(&a.record, &a.verdict, load)
 }
 
-// canRepeat reports whether the set of an attempt may be executed again, and whether that could give another result.
+// canRepeat reports whether a set may be executed again, and that could give another result. It is false if the options
+// forbid repeats, typed commands may have changed balances that carry over, the nodes bypass the proxy, or the bank
+// broke down in a way that load cannot cause.
 func (r *repeater) canRepeat(a *attempt) bool {
 	if r.options.Once {
 		return false

@@ -174,7 +174,7 @@ func (s *resultStore) finish(logErr error) error {
 	return fmt.Errorf("the results cannot be written: %w", err)
 }
 
-// recordSetsNotReached lists the planned sets that the loop has not reached in the result. Some of them may have been
+// recordSetsNotReached lists in the result the planned sets that the run has not reached. Some of them may have been
 // executed before their turn, on another copy of the bank. It stores these results too, as ones that do not count.
 func (s *resultStore) recordSetsNotReached() {
 	run := &s.result.Run

@@ -108,7 +108,7 @@ func (j *setJudge) blankRecord(set *plan.Set) record.Set {
 	return blank
 }
 
-// examine returns an attempt that has a record and its verdict.
+// examine judges the record of a set, and returns it together with its verdict and findings.
 func (j *setJudge) examine(set record.Set) *attempt {
 	a := &attempt{record: set}
 	a.verdict, a.findings = judge.Examine(&a.record, j.plan.Expected)
@@ -134,7 +134,8 @@ func (j *setJudge) withOriginalItemsAndHistory(raw *record.Set) *record.Set {
 	return judge.With(j.consoleHistory.Load(), &restored)
 }
 
-// learnFrom takes from an attempt that counts what is needed to execute and judge later sets.
+// learnFrom remembers what later sets need from the execution that gives a set its verdict: the final balances, what a
+// student's client program has printed, and whether the bank was found stuck.
 func (j *setJudge) learnFrom(counted *attempt) {
 	j.keptBalances.update(&counted.record)
 	if history := counted.verdict.Conduct; history != nil {

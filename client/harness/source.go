@@ -52,7 +52,8 @@ type failureStreak int
 // maxFailureStreak is the streak after which a run gives up on a bank, because the next set would only time out too.
 const maxFailureStreak failureStreak = 2
 
-// update lengthens the streak if the attempt that counts for a set has left the bank unusable, and else ends it.
+// update adds one to the count of consecutive sets that have left the bank unusable, if this set did so. Otherwise it
+// resets the count to 0.
 func (s *failureStreak) update(counted *attempt) {
 	if counted.leftBankUnusable() {
 		*s++
@@ -71,8 +72,8 @@ type replayer interface {
 	replay(ctx context.Context, position int) error
 }
 
-// restoreStartingState brings a new bank to the state in which the set at a position began. With kept balances, it
-// replays the earlier sets that ran on the same bank. Their verdicts do not change.
+// restoreStartingState brings a new bank to the state in which the set at a position began. If balances carry over
+// between sets, it runs the earlier sets since the last change of topology again. Their verdicts do not change.
 func restoreStartingState(ctx context.Context, p *plan.Plan, source replayer, position int) error {
 	set := &p.Sets[position]
 

@@ -38,7 +38,9 @@ type auditor struct {
 	idleWaiter *idleWaiter         // waits until the nodes are idle
 }
 
-// readBalancesBack reads the items that the set names, in the clusters that have a majority, and records the answers.
+// readBalancesBack reads a sample of the items that the set names, in the clusters that have a majority, and records
+// the answers. It retries the reads that get no balance. It then waits until the nodes are idle again, unless the last
+// such wait has timed out.
 func (a *auditor) readBalancesBack(ctx context.Context) {
 	if ctx.Err() != nil {
 		return
@@ -61,7 +63,8 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 	}
 }
 
-// plannedReads returns one read without an answer for each item of the audit, in the order of the items.
+// plannedReads returns the reads, still without answers, that check the final balances of a set. They cover up to 200
+// of the items that the set names in each cluster with a majority, and are sorted by item.
 func (a *auditor) plannedReads() (reads []record.AuditRead) {
 	reachesBank := !a.traits.behindAdapter.Load() // an adapter in front of a node answers reads by itself
 
@@ -78,8 +81,8 @@ func (a *auditor) plannedReads() (reads []record.AuditRead) {
 	return reads
 }
 
-// sendUnansweredReads sends each read of the audit once that has no balance yet. If the round runs out of time, the
-// reads that were never sent are removed from the record.
+// sendUnansweredReads sends each read of the final balances once that has no balance yet, several at a time, and
+// records the answers. If time runs out, the reads that were never sent are removed from the record.
 func (a *auditor) sendUnansweredReads(ctx context.Context) {
 	set := a.record.set
 
@@ -110,8 +113,9 @@ func (a *auditor) sendUnansweredReads(ctx context.Context) {
 	set.Audit = slices.DeleteFunc(set.Audit, wasNeverSent)
 }
 
-// checkUnansweredReads makes a stuck check for the reads that still have no balance, for 45 s in all. If a set ends
-// with a fault command, these reads are the only requests that can show that the bank has not recovered from it.
+// checkUnansweredReads retries the reads of the final balances that still have no answer, to tell a stuck bank from a
+// slow one. It begins no further read after 45 s, by default. If a set ends with a fault command, only these reads can
+// show that the bank has not recovered from it.
 func (a *auditor) checkUnansweredReads(ctx context.Context) {
 	end := time.Now().Add(a.limits.current().StuckCheck())
 

@@ -30,7 +30,8 @@ type catchUpWaiter struct {
 }
 
 // waitForCatchUp waits until a node that has just come back has applied all entries that its cluster has committed. It
-// returns a problem if the node does not. It returns at once if no leader can reach the node.
+// returns a problem if the node does not. It returns nil at once if the node has crashed, its cluster has no majority,
+// or no leader can reach it.
 func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.Problem {
 	cluster := w.nodes.clusterOf[id]
 	w.exits.recordCrashes()
@@ -61,8 +62,9 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 	})
 }
 
-// newPoll returns the poll of a wait for one node. Under the lenient rules the poll also sends reads. If two of them
-// bring the node no further, the poll stops waiting for the node.
+// newPoll returns a function that checks once whether a node has caught up with its leader. If the bank may put off
+// catching up until a request comes, the function also sends reads. If two of them bring the node no further, it marks
+// the node as not worth waiting for, and reports that it is done.
 func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 	cluster := w.nodes.clusterOf[id]
 	possibleLeaders := w.nodes.possibleLeaders(cluster)

@@ -40,8 +40,9 @@ const (
 	adapterGaveUp
 )
 
-// waitForDecisions waits until each coordinator has told the outcome of the transfers that it must decide by itself. It
-// returns a problem for a coordinator that does not.
+// waitForDecisions waits until each coordinator has told the outcome of the transfers that it must abort because it
+// cannot reach the other cluster. It returns a problem for a coordinator that does not. It skips the wait if the user
+// has shortened the deadline, or the bank has already shown a bug.
 func (w *decisionWaiter) waitForDecisions(ctx context.Context) (problems []record.Problem) {
 	for cluster := range w.nodes.topology.Clusters {
 		undecided := w.undecidedIn(cluster)
@@ -63,8 +64,9 @@ func (w *decisionWaiter) waitForDecisions(ctx context.Context) (problems []recor
 	return problems
 }
 
-// undecidedIn returns the transfers with an unknown outcome that a cluster must decide by itself, and that have not
-// been waited for yet.
+// undecidedIn returns the transfers with an unknown outcome that a cluster must abort, because it coordinates them and
+// cannot reach the receiver's cluster. It leaves out those that were waited for already, or may be waiting for a lock.
+// It returns nil if the cluster need not make progress.
 func (w *decisionWaiter) undecidedIn(cluster int) (undecided []*unknownCall) {
 	if len(w.unknown.calls) == 0 || !w.nodes.mustMakeProgress(cluster) {
 		return nil
@@ -93,7 +95,9 @@ func (w *decisionWaiter) undecidedIn(cluster int) (undecided []*unknownCall) {
 	return undecided
 }
 
-// checkCoordinator makes a stuck check that asks a coordinator for its decisions until it has made them all.
+// checkCoordinator asks a coordinator for its decisions on some transfers until it has made them all, or has made no
+// progress for a long time. It returns a problem if the coordinator is stuck, or the machine was too busy to tell. The
+// transfers are marked so that they are not waited for again.
 func (w *decisionWaiter) checkCoordinator(ctx context.Context, cluster int, undecided []*unknownCall) []record.Problem {
 	for _, unknown := range undecided {
 		unknown.decisionAwaited = true

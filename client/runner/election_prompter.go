@@ -44,8 +44,9 @@ type electionPrompter struct {
 	runningPrompts sync.WaitGroup
 }
 
-// promptAfterLeaderLoss starts a read in each cluster that has just lost its leader, under the lenient rules only. It
-// does not wait for the answers. So the election can run while the runner finishes the fault command.
+// promptAfterLeaderLoss starts a read in each cluster that has just lost its leader, to trigger an election, and does
+// not wait for the answers. It does nothing if the bank must elect unasked, or a translating program (an adapter)
+// answers its reads. It skips a cluster whose old leader may survive a one-way cut.
 func (p *electionPrompter) promptAfterLeaderLoss(ctx context.Context, clusters []int) {
 	if !p.traits.lenientRules || p.traits.behindAdapter.Load() {
 		return
@@ -62,17 +63,19 @@ func (p *electionPrompter) promptAfterLeaderLoss(ctx context.Context, clusters [
 	}
 }
 
-// waitForRunningPrompts returns when all reads that promptAfterLeaderLoss has started have ended.
+// waitForRunningPrompts returns when all reads have ended that were started in the background to trigger an election
+// after the loss of a leader.
 func (p *electionPrompter) waitForRunningPrompts() { p.runningPrompts.Wait() }
 
-// promptIfDue reads in some clusters, if the rules are lenient and the schedule says that it is time. It reports
-// whether it has read.
+// promptIfDue sends a read to each of some clusters to trigger an election or a catch-up, and reports whether it has
+// done so. It sends only if the schedule says that it is time, and the rules allow the bank to wait for a request.
 func (p *electionPrompter) promptIfDue(ctx context.Context, schedule *control.PromptSchedule, clusters []int) bool {
 	return p.traits.lenientRules && schedule.IfDue(func() { p.probe.readIn(ctx, clusters...) })
 }
 
-// promptInBackground reads in some clusters by a schedule, under the lenient rules, until stop is called. It is for a
-// wait that must notice its end at once, which it cannot while it waits for the answer to a read.
+// promptInBackground sends reads to some clusters by a schedule, to trigger elections, until stop is called. It sends
+// none if the rules make the bank elect unasked. It is for a wait that must notice its end at once, and so cannot wait
+// for the answer to a read.
 func (p *electionPrompter) promptInBackground(
 	ctx context.Context, schedule *control.PromptSchedule, clusters []int,
 ) (stop func()) {
@@ -83,8 +86,9 @@ func (p *electionPrompter) promptInBackground(
 	})
 }
 
-// promptDuringPause keeps sending reads to the clusters that are in a failover, until they have a leader or stop is
-// called. It asks only the allowed nodes.
+// promptDuringPause keeps sending reads in the background to the clusters that have lost their leader, until they have
+// a new one or stop is called. It asks only the allowed nodes, and only in clusters where the rules let a read trigger
+// the election.
 //
 // This keeps paxbank's own time out of the measured failover. If a restart takes 3 s, and the bank elects in 0.5 s once
 // it is asked, then the failover is 0.5 s and not 3.5 s.
@@ -109,8 +113,9 @@ func (p *electionPrompter) promptDuringPause(ctx context.Context, allowed []stri
 	}
 }
 
-// mayPromptDuringPause reports whether a cluster is in a failover, and a read is allowed to start its election. The
-// strict rules want an election without a request, unless the set is going to send the cluster one anyway.
+// mayPromptDuringPause reports whether a cluster has a majority but no leader, and paxbank may send a read to trigger
+// its election. It may if the rules let the bank wait for a request, or the set is going to send the cluster one
+// anyway. It never may if a translating program (an adapter) answers the reads.
 func (p *electionPrompter) mayPromptDuringPause(cluster int) bool {
 	if p.candidatesInFailover(cluster) == nil || p.traits.behindAdapter.Load() {
 		return false
@@ -157,8 +162,9 @@ func (p *electionPrompter) readUntilLeaderAppears(
 	}
 }
 
-// nameStandIns names one node in each of some clusters without a leader as its stand-in. The adapter of a stand-in
-// passes transfers on to its node although that node does not lead, and the first of them can start an election.
+// nameStandIns picks one node in each given cluster with a majority to take transfers although it does not lead, so
+// that a transfer can trigger an election. It announces the choice to the adapters, the translating programs in front
+// of the nodes. It also notes that the clusters may not be ready.
 func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) error {
 	p.limits.note(timeouts.NotSeenReady, clusters...) // so a transfer that they refuse is tried again
 

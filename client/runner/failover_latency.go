@@ -60,8 +60,9 @@ func (h *failoverLatency) canBeServedNow(call *record.Call) bool {
 	return !inFailover && !h.timer.takesDetour(route)
 }
 
-// recordForBatch sets Call.Held for the calls of a batch that has ended. It goes through the batch as if that had begun
-// at batchDue. dependents[i] are the calls that had to wait for call i.
+// recordForBatch sets Call.Held, the time for which a failover delayed the sending, for the calls of a batch that has
+// ended. It goes through the batch as if it had begun at batchDue. dependents[i] are the calls that had to wait for
+// call i.
 func (h *failoverLatency) recordForBatch(calls []record.Call, dependents []dependents, batchDue time.Duration) {
 	due := slices.Repeat([]time.Duration{batchDue}, len(calls))
 
@@ -81,7 +82,8 @@ func (h *failoverLatency) recordForBatch(calls []record.Call, dependents []depen
 	}
 }
 
-// recordForSingleCall sets Call.Held for a call of a mid-flight set, whose commands run one after the other.
+// recordForSingleCall sets Call.Held to the time for which failovers delayed the sending of a call, in a set whose
+// commands run one after the other. It also works out when the next command is due.
 func (h *failoverLatency) recordForSingleCall(call *record.Call) {
 	// A call that is still under way has no end yet, and so a negative latency. It holds up no other.
 	h.nextDue = h.recordHeld(call, h.nextDue) + max(0, call.Latency())
@@ -102,8 +104,9 @@ func (h *failoverLatency) recordHeld(call *record.Call, due time.Duration) (coul
 	return couldBeSentAt
 }
 
-// noteAnswered tells the timing of failovers about the answer to a call. If the call was executed, the failover of its
-// clusters had ended by then, and later calls were not held by it.
+// noteAnswered tells the log of failovers about the answer to a call. If the call was executed, the failover of its
+// clusters had ended by then, so it has not delayed later calls. A call that names an item or cluster which does not
+// exist is ignored.
 func (h *failoverLatency) noteAnswered(call *record.Call) {
 	route := h.items.routeOf(&call.Command)
 	if route.exists {

@@ -63,8 +63,9 @@ func (t *failoverTimer) noteFault(line int) (lostLeader []int) {
 	return lostLeader
 }
 
-// noteMidflightFault starts to time the failovers after the mid-flight command in a line of the test set. canLead says
-// which nodes still reach a majority, given the frozen nodes and the held links.
+// noteMidflightFault starts to time a failover in each cluster that may have lost its leader through a command such as
+// Hold, Freeze or Kill, in a line of the test set. canLead says which nodes still reach a majority, given the frozen
+// nodes and the held links.
 func (t *failoverTimer) noteMidflightFault(line int, canLead func(id string) bool) {
 	for cluster := range t.nodes.topology.Clusters {
 		state := failoverStateOf(t.nodes, cluster)
@@ -76,7 +77,9 @@ func (t *failoverTimer) noteMidflightFault(line int, canLead func(id string) boo
 	}
 }
 
-// noteSentCalls remembers the present situation for the calls of the record from a position on.
+// noteSentCalls remembers, for each recorded call from the index first on, which clusters it needs and whether a cut
+// link or a deposed leader is in its way now. This later shows which calls a fault has hindered. It skips calls that
+// name an item or a cluster which does not exist.
 func (t *failoverTimer) noteSentCalls(first int) {
 	t.sentCalls = slices.Grow(t.sentCalls, len(t.set.Calls)-first)
 
@@ -132,7 +135,8 @@ func (t *failoverTimer) stopAndRecord() {
 	}
 }
 
-// asRequest describes a call for package failover, which learns from it when the clusters from and to were in service.
+// asRequest converts a call into a failover.Request: when it was sent and ended, and whether it shows that the clusters
+// from and to had a working leader. A call that needs no leader, such as a local read, is marked as excused.
 func (t *failoverTimer) asRequest(call *record.Call, from, to int) failover.Request {
 	// An adapter answers reads by itself, and a read with a weaker consistency level needs no leader.
 	_, hasWeakerLevel := weakerReadLevels[call.Command.Level]
@@ -156,8 +160,9 @@ func (t *failoverTimer) asRequest(call *record.Call, from, to int) failover.Requ
 	}
 }
 
-// wasTimedBySet reports whether mid-flight commands decided when a call could end. Its duration then says nothing about
-// the bank.
+// wasTimedBySet reports whether the test set, and not the bank, decided when a call could end: its messages between
+// clusters were held, it was sent to a chosen node or sent again, or its outcome was learned later. It is false in a
+// set without commands such as Start and Hold.
 func (t *failoverTimer) wasTimedBySet(sent sentCall) bool {
 	midflight := t.set.Midflight
 	if midflight == nil {

@@ -50,7 +50,9 @@ type faultRunner struct {
 	resharder    *resharder     // executes PrintReshard
 }
 
-// execute executes the fault command at a position of the set. All earlier commands have ended.
+// execute executes the fault command or PrintReshard at a position of the set, after all earlier commands have ended.
+// After a fault it waits until clusters without a majority have noticed that, and for new leaders if the bank may elect
+// only on a request. A command that would change nothing is only recorded.
 func (f *faultRunner) execute(ctx context.Context, position int) {
 	command := f.record.set.Set.Commands[position]
 
@@ -114,8 +116,8 @@ func (f *faultRunner) apply(ctx context.Context, command testset.Command) (leade
 	return nil
 }
 
-// announceLiveNodes follows up on the fault command in a line of the test set. It starts to time the failovers, prompts
-// their elections, and tells the adapters which nodes are live now.
+// announceLiveNodes follows up on the fault command in a line of the test set. It starts to time the failovers, sends
+// reads to trigger elections where that is allowed, and sends the list of live nodes to a bank that has asked for it.
 func (f *faultRunner) announceLiveNodes(ctx context.Context, line int) {
 	lostLeader := f.timer.noteFault(line)
 	f.prompter.promptAfterLeaderLoss(ctx, lostLeader)
@@ -172,7 +174,8 @@ func (f *faultRunner) cutLinks(ctx context.Context, command testset.Command) (le
 	return leadersBeforeCut
 }
 
-// healLinks executes H: it heals the links that P has cut, and waits until the nodes behind them have caught up.
+// healLinks executes H: it heals the links that P has cut, at one node or at all. It then waits until the nodes behind
+// them have caught up, and the transfers that were held up have ended. Without a proxy it only records a problem.
 func (f *faultRunner) healLinks(ctx context.Context, command testset.Command) {
 	if err := f.proxy.checkCanCut(); err != nil {
 		f.record.addNotExecuted(command, nil, err)
@@ -213,7 +216,8 @@ func (f *faultRunner) waitForReturnedNode(ctx context.Context, id string) {
 	f.record.addProblems(f.catchUp.waitForCatchUp(ctx, id))
 }
 
-// finishBlockedWork learns the outcomes, and waits for the transfers, that a missing majority has held up until now.
+// finishBlockedWork asks for the outcomes that are still unknown, and waits until the nodes are idle. It is for a
+// cluster that has just regained its majority. If the wait fails, it records the problems.
 func (f *faultRunner) finishBlockedWork(ctx context.Context) {
 	f.resolver.resolveAll(ctx)
 	f.record.addProblems(f.idleWaiter.waitUntilIdle(ctx, betweenCommands))

@@ -64,8 +64,9 @@ type idleObservation struct {
 	exceedsAllowance bool
 }
 
-// poll asks all nodes for their status once, and reports whether they are idle. If not, missing says what is left to
-// do.
+// poll asks the nodes for their status once, and reports whether they are idle. If not, missing says what is left to
+// do, and a read may be sent to trigger an election or a catch-up. Two-phase commits that are rightly blocked by a
+// missing majority count as idle after a while.
 func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
 	p.observeAllClusters(ctx)
 	seen := &p.latest
@@ -108,9 +109,9 @@ func (p *idlePolls) repeatsFailedWait() bool {
 	})
 }
 
-// promptIfDue sends a read to each cluster that lacks a leader or has a lagging node, because some banks elect or catch
-// up only on a request. It does so only under the lenient rules, first after 300 ms and then at growing intervals.
-// After the second time, it stops waiting for the recovered nodes that have not caught up.
+// promptIfDue sends a read to each cluster that lacks a leader or has a lagging node, if the rules allow a bank to
+// elect or catch up only on a request. It sends first after 300 ms, and then at growing intervals. After the second
+// time, it stops waiting for the recovered nodes that have not caught up.
 func (p *idlePolls) promptIfDue(ctx context.Context) {
 	if !p.prompter.promptIfDue(ctx, p.promptSchedule, p.latest.mayNeedRequest) {
 		return
@@ -188,7 +189,8 @@ func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing st
 	return missing
 }
 
-// noteStatuses remembers the log indexes and the open two-phase commits that the nodes of a cluster have reported.
+// noteStatuses remembers the log indexes and the open two-phase commits that the nodes of a cluster have reported, and
+// whether these are more than the cluster may rightly keep open.
 func (p *idlePolls) noteStatuses(cluster int, statuses []*pb.StatusReply) {
 	p.traits.reportsIdleness = p.logs.NodesReportIdleness
 

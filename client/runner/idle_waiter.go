@@ -52,8 +52,9 @@ type idleWaiter struct {
 	replicas   *replicaStuckChecker // gives lagging nodes and held locks a further 45 s
 }
 
-// waitUntilIdle waits until the nodes are idle. If that times out, it checks whether the bank is stuck or only slow. It
-// returns no problems if the nodes became idle.
+// waitUntilIdle waits until coordinators have decided the transfers that they must abort, and the nodes are idle. If
+// that times out, it checks whether the bank is stuck or only slow, and waits once more for a slow one. It returns the
+// problems that these waits have found.
 func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []record.Problem {
 	// After a stuck check without progress, a set makes no other one. But such a check need not have blamed the bank:
 	// its transfer may have waited for an item that a cluster without a majority keeps locked. Checks are allowed again
@@ -76,7 +77,8 @@ func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []rec
 	return slices.Concat(undecided, notIdle, stuck)
 }
 
-// pollUntilIdle polls the nodes until they are idle, or have made no progress for 10 s. It makes no stuck check.
+// pollUntilIdle polls the nodes until they are idle, or have made no progress for 10 s. It notes the result for later
+// waits, and returns a problem after a timeout. It does not find out whether the bank is stuck or only slow.
 func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHasProblems bool) []record.Problem {
 	if ctx.Err() != nil {
 		return nil

@@ -27,7 +27,9 @@ var errLatePort = errors.New(
 // setAttempt runs a set once, and returns what RunSet returns.
 type setAttempt func(ctx context.Context) (record.Set, error)
 
-// repeatAfterLatePort runs a set, and runs it again if the nodes opened a port that the proxy did not forward.
+// repeatAfterLatePort runs a set. If the nodes open a port during it that paxbank's proxy does not forward, it runs the
+// set again with that port forwarded, up to three times. A set that continues with the balances of the previous set is
+// not repeated.
 func (r *Runner) repeatAfterLatePort(ctx context.Context, runOnce setAttempt) (record.Set, error) {
 	hadRunSet := r.hasRunSet
 	// A set that continues with the balances of the previous set changes them, so it can run only once.
@@ -50,8 +52,9 @@ func (r *Runner) repeatAfterLatePort(ctx context.Context, runOnce setAttempt) (r
 	}
 }
 
-// endSetAfterLatePort handles a set that met a late port and cannot begin again. It forwards the port for the next set.
-// If this set had problems, it replaces them by one that blames the port, so that they do not count against the bank.
+// endSetAfterLatePort handles a set that cannot be repeated, during which the nodes opened a port that the proxy did
+// not forward. It forwards the port for the next set. If this set had problems, it replaces them by one that blames the
+// port, so that they do not count against the bank.
 func (r *Runner) endSetAfterLatePort(ctx context.Context, result record.Set, setErr error) (record.Set, error) {
 	addressesChanged, err := r.proxy.links.MirrorPorts()
 	if addressesChanged {

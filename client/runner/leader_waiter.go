@@ -44,8 +44,9 @@ func (r electionResult) leaderIDs(nodes *nodeStates) []string {
 	return nodes.where(func(id string) bool { return r.leaders[nodes.clusterOf[id]] == id })
 }
 
-// waitForLeaders waits until each of some clusters has a leader that is ready for requests. purpose is added to the
-// message of a timeout, and may be "".
+// waitForLeaders waits until each of some clusters has a leader that is ready for requests, and sends reads to trigger
+// elections where that is allowed. After a timeout, the result has a problem. purpose is added to its message, and may
+// be "".
 func (w *leaderWaiter) waitForLeaders(
 	ctx context.Context, clusters []int, timeout time.Duration, purpose string,
 ) electionResult {
@@ -126,8 +127,9 @@ func (w *leaderWaiter) canExpectLeader(cluster int) bool {
 	return w.responsive.formMajorityIn(cluster) && !w.limits.history().FailedToElect(cluster)
 }
 
-// waitForStepDown waits until the live nodes of each cluster without a majority have noticed that they have no leader.
-// From then on they refuse requests at once, so the next commands do not run into their deadlines.
+// waitForStepDown waits until the live nodes of each cluster without a majority have noticed that they have no leader,
+// so that they refuse the next requests at once. It returns a problem if they do not in time, and skips these nodes for
+// the rest of the set.
 func (w *leaderWaiter) waitForStepDown(ctx context.Context) []record.Problem {
 	w.exits.recordCrashes()
 

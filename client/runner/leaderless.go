@@ -22,7 +22,9 @@ type leaderlessClusters struct {
 	limits  *waitLimits  // how long waits may last, given how earlier ones have ended
 }
 
-// includeAny reports whether waiting is a waste of time for one of the given clusters.
+// includeAny reports whether paxbank has given up on the election in one of the given clusters. That is so if the bank
+// has already failed another set, and the cluster has a majority, has let a wait for its leader time out, and still has
+// no leader when its nodes are asked now.
 func (l *leaderlessClusters) includeAny(ctx context.Context, clusters ...int) bool {
 	return slices.ContainsFunc(clusters, func(cluster int) bool {
 		if !l.limits.current().GivesUpOnElection(cluster) || !l.nodes.hasMajority(cluster) {
@@ -37,7 +39,9 @@ func (l *leaderlessClusters) includeAny(ctx context.Context, clusters ...int) bo
 	})
 }
 
-// exist reports whether waiting is a waste of time for any cluster of the bank.
+// exist reports whether paxbank has given up on the election in any cluster. That is so if the bank has already failed
+// another set, and a cluster with a majority has let a wait for its leader time out, and still has no leader when its
+// nodes are asked now.
 func (l *leaderlessClusters) exist(ctx context.Context) bool {
 	return l.includeAny(ctx, l.nodes.clustersWithMajority()...)
 }

@@ -23,7 +23,8 @@ func newMidflightClients(main *session.Session, control *nodeControl, record *re
 	return &midflightClients{main: main, control: control, record: record, byName: map[string]*session.Session{}}
 }
 
-// clientFor returns the client that is to send a command. It creates a named client at its first command.
+// clientFor returns the client that is to send a command: the one that the command names, or else the main client. It
+// creates a named client at its first command. If that fails, it records a problem and returns the main client.
 func (c *midflightClients) clientFor(command testset.Command) *session.Session {
 	if command.Step == nil || len(command.Step.To) == 0 {
 		return c.main

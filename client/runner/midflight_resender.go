@@ -32,8 +32,9 @@ type resender struct {
 // callOf returns the entry of a request in the record.
 func (s *resender) callOf(r *request) *record.Call { return &s.record.set.Calls[r.callIndex] }
 
-// resendLatest executes a plain Resend: it sends the latest transfer of this phase again. If receivers has a node, only
-// that node gets it.
+// resendLatest executes a plain Resend: it sends the latest transfer whose outcome is not recorded yet again, without
+// waiting for the answer. If receivers has a node, only that node gets it. It returns an error if there is no such
+// transfer.
 func (s *resender) resendLatest(
 	ctx context.Context, step *testset.Step, receivers []string,
 ) (whatHappened string, err error) {
@@ -47,7 +48,8 @@ func (s *resender) resendLatest(
 }
 
 // resendAll executes Resend(c1): it sends every transfer of the set again whose sender is in the cluster of one of the
-// named nodes. If receivers has a node, only that node gets them.
+// named nodes. It skips a transfer whose recorded outcome a resend could still change. If receivers has a node, only
+// that node gets them.
 func (s *resender) resendAll(
 	ctx context.Context, step *testset.Step, receivers, named []string,
 ) (whatHappened string, err error) {
@@ -95,8 +97,8 @@ func (s *resender) noteResent(r *request) {
 	}
 }
 
-// finishRequests waits for all requests at the end of a phase, records their outcomes, and checks the answers to their
-// resends.
+// finishRequests waits for all requests that are still under way, and records their outcomes. It also checks that the
+// bank has answered their resends, and that no answer contradicts the outcome.
 func (s *resender) finishRequests(ctx context.Context) {
 	for _, r := range s.sender.requests {
 		s.checkIgnoredResend(ctx, r)
@@ -107,9 +109,9 @@ func (s *resender) finishRequests(ctx context.Context) {
 	}
 }
 
-// checkIgnoredResend makes a stuck check if a resend of a request has timed out although nothing was held. A client
-// that has lost the first answer depends on the second. An adapter cannot ask its node for an old answer, so it is not
-// checked.
+// checkIgnoredResend goes on resending a request if a resend has timed out although no messages were held, and records
+// a problem if the bank proves to be stuck. The recorded outcome does not change. It does nothing if the nodes are
+// behind translating programs (adapters), which cannot ask for an old answer.
 func (s *resender) checkIgnoredResend(ctx context.Context, r *request) {
 	wasIgnored := func(sent *send) bool { return sent.mustBeAnswered && s.hasTimedOut(sent) }
 	if !slices.ContainsFunc(r.sends, wasIgnored) || s.traits.behindAdapter.Load() {
@@ -175,9 +177,9 @@ func describeContradiction(call *record.Call, sent *send) string {
 		sent.answer.Outcome, call.Command.Line, order, call.Node, call.Outcome)
 }
 
-// resendUnknownTraffic learns the outcomes that are still unknown in generated traffic, by sending those transfers
-// again. A bank need not offer Resolve, but with dozens of unknown outcomes the judge could not find the order of the
-// transfers.
+// resendUnknownTraffic sends each transfer with an unknown outcome again, waits for the answers, and records the final
+// ones. It does so only in a generated set of many concurrent transfers, where dozens of unknown outcomes would keep
+// the judge from finding their order.
 func (s *resender) resendUnknownTraffic(ctx context.Context) {
 	if !s.record.set.Set.Traffic {
 		return

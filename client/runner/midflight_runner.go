@@ -90,17 +90,20 @@ type situationMissedError string
 // Error says what did not happen.
 func (e situationMissedError) Error() string { return string(e) }
 
-// isMidflightCommand reports whether a command exists only in mid-flight sets: Start, Resend, Wait, Hold, Kill and the
-// like.
+// isMidflightCommand reports whether a command is one of those that set up a fault while a transfer is under way:
+// Start, Resend, Wait, Hold, Kill and the like.
 func isMidflightCommand(command testset.Command) bool { return command.Step != nil }
 
-// isSituationMissed reports whether err is a situationMissedError.
+// isSituationMissed reports whether err says that the situation which a command needs did not arise, such as a held
+// message or a node with some role.
 func isSituationMissed(err error) bool {
 	_, isMissed := errors.AsType[situationMissedError](err)
 	return isMissed
 }
 
-// runCommands runs all commands of the set. After an interrupt it skips the faults, and still ends all holds.
+// runCommands runs the commands of a set that injects faults while transfers are under way. Before the first command
+// such as Start or Hold, it inserts a few transfers that make the clusters connect to each other. After an interrupt it
+// skips the faults. It always ends by releasing all held messages and frozen nodes.
 func (m *midflightRunner) runCommands(ctx context.Context) {
 	set := m.record.set
 	set.Midflight = &record.Midflight{}
@@ -130,7 +133,8 @@ func (m *midflightRunner) runCommands(ctx context.Context) {
 	m.obstacles.checkRequiredCalls(ctx)
 }
 
-// runCommand runs one command, which stands at the given position in the record's list of commands.
+// runCommand runs one request, fault or wait, which stands at the given position in the record's list of commands.
+// After an interrupt it skips all but requests.
 func (m *midflightRunner) runCommand(ctx context.Context, command testset.Command, position int) {
 	m.leavesOutFaults = m.leavesOutFaults || m.limits.history().MidflightSetIsStuck()
 	m.waiter.noteNextCommand(command)
@@ -152,7 +156,8 @@ func (m *midflightRunner) runCommand(ctx context.Context, command testset.Comman
 	}
 }
 
-// runRequest sends a transfer or a read. It waits for the answer, unless the command is a Start.
+// runRequest sends a transfer or a read, and notes what is needed to tell how failovers have delayed it. It waits for
+// the answer, unless the command is a Start, which also marks the beginning of faults.
 func (m *midflightRunner) runRequest(ctx context.Context, command testset.Command) {
 	isStart := isMidflightCommand(command)
 	if isStart {
@@ -168,7 +173,8 @@ func (m *midflightRunner) runRequest(ctx context.Context, command testset.Comman
 }
 
 // receiverOf returns the nodes after "at" in a command such as "Start(1, 2, 5) at c1.leader". It returns nil if the
-// command names none, so that the request goes to the leader as usual.
+// command names none or the set has given up its faults, so that the request goes to the leader. If the nodes cannot be
+// found or do not fit, the set may give up its further faults.
 func (m *midflightRunner) receiverOf(ctx context.Context, start testset.Command) []string {
 	if m.leavesOutFaults {
 		return nil
@@ -184,8 +190,9 @@ func (m *midflightRunner) receiverOf(ctx context.Context, start testset.Command)
 	return receivers
 }
 
-// endPhaseAndExecute ends the phase, lets the bank finish its work, and then executes Wait(idle), a move or an ordinary
-// fault command.
+// endPhaseAndExecute releases all held messages and frozen nodes, and waits for the open requests. Unless a node has
+// crashed, it also waits until the bank is idle. It then executes the command, which is Wait(idle), a move, or a fault
+// command such as F or R.
 func (m *midflightRunner) endPhaseAndExecute(ctx context.Context, command testset.Command, position int) {
 	m.endPhase(ctx)
 
@@ -207,8 +214,9 @@ func (m *midflightRunner) endPhaseAndExecute(ctx context.Context, command testse
 	}
 }
 
-// endPhase releases all held links, thaws all frozen nodes, and waits for all requests to end. It does so after an
-// interrupt too. Killed nodes stay down.
+// endPhase releases all held links, thaws all frozen nodes, and waits for all requests to end and records their
+// outcomes, even after an interrupt. After faults it also waits for leaders, if the bank may elect only on a request.
+// Killed nodes stay down.
 func (m *midflightRunner) endPhase(ctx context.Context) {
 	m.holds.releaseAll()
 	m.timer.noteMidflightFault(m.record.set.Set.Line, m.holds.leaveMajorityTo)
@@ -221,7 +229,9 @@ func (m *midflightRunner) endPhase(ctx context.Context) {
 	*m.phase = midflightPhase{}
 }
 
-// runStep executes a mid-flight command other than Start and Wait(idle), and records what it did.
+// runStep executes a command such as Hold, Kill, Resend or Wait(held …), and records what it did. If the command fails,
+// the set either skips it or gives up all further faults. Once they are given up, a command is only recorded as left
+// out.
 func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) {
 	if m.leavesOutFaults {
 		m.record.noteExecuted(command, nil, "left out")
@@ -256,8 +266,8 @@ func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) 
 	}
 }
 
-// executeStep does what a mid-flight command says. It returns the nodes on which it has acted, and a few words about
-// what has happened, such as "n1 killed".
+// executeStep does what a Wait, a Resend, or a fault such as Hold or Kill says. It returns the nodes on which it has
+// acted, and a few words about what has happened, such as "n1 killed".
 func (m *midflightRunner) executeStep(
 	ctx context.Context, command testset.Command,
 ) (nodes []string, whatHappened string, err error) {
@@ -288,7 +298,8 @@ func (m *midflightRunner) executeStep(
 	return nodes, whatHappened, err
 }
 
-// skipsOnly reports whether an error makes the set skip only the command that met it, and not all further faults.
+// skipsOnly reports whether err makes the set skip only the command that met it, and not all further faults. That is so
+// if the situation that the command needs did not arise, and the set has a Wait with its own time limit.
 func (m *midflightRunner) skipsOnly(err error) bool {
 	return m.skipsMissedSteps && isSituationMissed(err)
 }
@@ -304,7 +315,8 @@ func (m *midflightRunner) noteSkipped(command testset.Command, err error) {
 	}
 }
 
-// leaveOutFurtherFaults gives up the situation of the set after a command has failed, and records why.
+// leaveOutFurtherFaults makes the set skip all its remaining faults after a command has failed with err, and records
+// why. It also releases all held messages and frozen nodes.
 func (m *midflightRunner) leaveOutFurtherFaults(command testset.Command, err error) {
 	if isSituationMissed(err) {
 		m.record.set.Midflight.Missed = m.explainMiss(command, err)
@@ -317,12 +329,14 @@ func (m *midflightRunner) leaveOutFurtherFaults(command testset.Command, err err
 	m.holds.releaseAll()
 }
 
-// explainMiss says why a command has not found its situation, and what the author of the set could do about it.
+// explainMiss returns the text of a command and its error, for a command whose intended situation did not arise. It
+// appends advice for the author of the set, if there is any.
 func (m *midflightRunner) explainMiss(command testset.Command, err error) string {
 	return clipText(command.Text+": "+err.Error()) + m.warmUp.advice
 }
 
-// checkThatHoldsHadEffect records a problem if the set has a Hold, but the nodes send their messages past the proxy.
+// checkThatHoldsHadEffect records a problem if the set has a Hold, but the nodes send their messages past the proxy. It
+// then also clears the record's note that a wait has missed its moment, which was only a consequence.
 func (m *midflightRunner) checkThatHoldsHadEffect() {
 	set := m.record.set
 	firstHold := slices.IndexFunc(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Hold })

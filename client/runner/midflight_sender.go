@@ -48,8 +48,8 @@ func (s *midflightSender) start(ctx context.Context, command testset.Command, re
 	s.phase.latestSend = s.sendInBackground(ctx, r, cmp.Or(receivers...), command.Step.Duration())
 }
 
-// sendAndWait sends a request and waits for its answer. If the bank does not execute the request although it should, a
-// stuck check goes on trying.
+// sendAndWait adds a request to the record, sends it, and waits for its answer. If the bank does not execute the
+// request although it should, it goes on trying, and records a problem if the bank proves to be stuck.
 func (s *midflightSender) sendAndWait(ctx context.Context, command testset.Command) {
 	set := s.record.set
 	r := s.addRequest(command)
@@ -77,7 +77,8 @@ func (s *midflightSender) sendAndWait(ctx context.Context, command testset.Comma
 	}
 }
 
-// addRequest adds a call for a command to the record, and returns the request for it. It sends nothing yet.
+// addRequest adds a call for a command to the record, and returns the request for it, which is also listed for later
+// resends. It sends nothing yet.
 func (s *midflightSender) addRequest(command testset.Command) *request {
 	r := s.newRequest(command, s.clients.clientFor(command))
 	r.isAdapterReadDuringFault = r.transfer == nil && s.phase.hasFaults && s.traits.behindAdapter.Load()
@@ -86,7 +87,8 @@ func (s *midflightSender) addRequest(command testset.Command) *request {
 	return r
 }
 
-// newRequest adds a call for a command to the record, and returns a request that no Resend will send again.
+// newRequest adds a call for a command to the record, and returns a request for it. It neither sends the request nor
+// adds it to the list from which the command Resend picks.
 func (s *midflightSender) newRequest(command testset.Command, client *session.Session) *request {
 	set := s.record.set
 	r := &request{callIndex: len(set.Calls), client: client}
@@ -103,24 +105,25 @@ func (s *midflightSender) newRequest(command testset.Command, client *session.Se
 	return r
 }
 
-// bankIsUndisturbed reports whether nothing can keep the bank from executing a request now.
+// bankIsUndisturbed reports whether nothing can keep the bank from executing a request now: no fault is in progress,
+// every cluster has a majority, no link is cut, no node has crashed, and the bank has not proved to be stuck.
 func (s *midflightSender) bankIsUndisturbed() bool {
 	hasNoFaults := !s.phase.hasFaults && s.nodes.allHaveMajority() && s.nodes.cuts.None()
 	hasFailed := s.record.hasCrashes() || s.limits.history().MidflightSetIsStuck()
 	return hasNoFaults && !hasFailed
 }
 
-// mayCheckTimeout reports whether a request that times out now deserves a stuck check. It does not while messages are
-// held. Nor does it after a fault behind an adapter, where the request may be unable to start the election that it
-// needs.
+// mayCheckTimeout reports whether a request that times out now should be retried to see if the bank is stuck. It is
+// false while links are held or nodes frozen, and once the bank has proved to be stuck. It is also false during faults
+// if the nodes are behind translating programs (adapters), where an election may not start.
 func (s *midflightSender) mayCheckTimeout() bool {
 	mayLackElection := s.phase.hasFaults && s.traits.behindAdapter.Load()
 	return s.holds.isEmpty() && !mayLackElection && !s.limits.history().MidflightSetIsStuck()
 }
 
-// firstDeadline returns the deadline for the first try of a call. It is only half a second if a cluster of the call has
-// just elected no leader, and links are still held. The holds excuse any failure then, so a longer wait could show
-// nothing.
+// firstDeadline returns the deadline for the first try of a call, which is normally the usual one. It is only half a
+// second if a cluster of the call has just elected no leader, links are still held, and the set has a Wait with its own
+// time limit. The holds excuse any failure then.
 func (s *midflightSender) firstDeadline(call *record.Call) time.Duration {
 	failedToElect := func(cluster int) bool { return slices.Contains(s.phase.failedElections, cluster) }
 	lacksLeader := slices.ContainsFunc(s.items.routeOf(&call.Command).clusters, failedToElect)
@@ -131,8 +134,9 @@ func (s *midflightSender) firstDeadline(call *record.Call) time.Duration {
 	return s.deadline
 }
 
-// isOverdue reports whether the bank has failed to execute a call, in a try that took the given time, in a way that
-// calls for another try.
+// isOverdue reports whether a call needs another try after one that took the given time. It does if that try ran into
+// the deadline or found no leader, and had no effect or an unknown outcome. It also does if a transfer between clusters
+// was refused without a reason while a link is cut.
 func (s *midflightSender) isOverdue(ctx context.Context, call *record.Call, took time.Duration) bool {
 	// If all nodes say that they have no leader, the session gives up after half of the deadline.
 	foundNoLeader := call.Outcome == outcome.Unavailable && took >= s.deadline/2
@@ -146,8 +150,8 @@ func (s *midflightSender) isOverdue(ctx context.Context, call *record.Call, took
 	return crossesClustersUnderCut && !s.phase.hasFaults && s.rules.isStillOwed(ctx, call)
 }
 
-// tryOnce sends a request, waits for the answer, and writes it into the request's call. It returns the time that this
-// took.
+// tryOnce sends a request, waits for the answer, writes it into the request's call, and returns the time that this
+// took. A transfer whose earlier sends certainly had no effect is sent with a new timestamp.
 func (s *midflightSender) tryOnce(ctx context.Context, r *request, deadline time.Duration) (took time.Duration) {
 	call := &s.record.set.Calls[r.callIndex]
 	began := s.record.clock.now()
@@ -192,7 +196,8 @@ func (s *midflightSender) checkReceiver(command *testset.Command, receivers []st
 }
 
 // sendInBackground sends a request once, and returns without waiting for the answer. node is the only node to ask, or
-// "" for the leader. A deadline of 0 means the usual one.
+// "" for the leader. A deadline of 0 means the usual one. It first waits if the cluster has too many requests under
+// way. If the bank has proved to be stuck, nothing is sent, and the answer is "unavailable".
 func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node string, deadline time.Duration) *send {
 	deadline = cmp.Or(deadline, s.deadline)
 	if s.record.hasCrashes() {
@@ -226,8 +231,9 @@ func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node
 	return sent
 }
 
-// recordOutcome waits for all sends of a request, and writes the outcome that they add up to into the record. A
-// transfer whose outcome is unknown is added to the calls that the resolver asks about.
+// recordOutcome waits for all sends of a request, and writes their combined outcome into the record. A transfer with an
+// unknown outcome is listed to be asked about later; any other is closed, so that the bank may forget it. A balance
+// that a translating program (an adapter) gave during a fault is recorded as "unavailable", since it cannot be judged.
 func (s *midflightSender) recordOutcome(r *request) {
 	call := &s.record.set.Calls[r.callIndex]
 	decisive, attempts := r.waitForSends()

@@ -32,8 +32,8 @@ type trafficWindow struct {
 	slots []chan struct{}
 }
 
-// open begins to limit the requests, if the set is generated traffic. The size of the window follows from the calls so
-// far.
+// open begins to limit how many requests each cluster has under way at a time. The limit follows from how fast the
+// calls so far were. It does nothing unless the set is a generated one with many concurrent transfers.
 func (w *trafficWindow) open() {
 	if !w.set.Set.Traffic {
 		return
@@ -45,8 +45,9 @@ func (w *trafficWindow) open() {
 	}
 }
 
-// enter waits until the cluster of a command may get another request. That cannot last long, because every request has
-// a deadline. The caller calls leave when its request has ended.
+// enter waits until the cluster of a command has room for another request, and returns at once if requests are not
+// limited. The caller calls leave when its request has ended. If a small limit holds a request back, the record says
+// so.
 func (w *trafficWindow) enter(command *testset.Command) (leave func()) {
 	if w.slots == nil {
 		return func() {}

@@ -55,13 +55,16 @@ type midflightWaiter struct {
 	waitedOnUnusedLink bool
 }
 
-// noteNextCommand tells the waiter which command runs next. Any command but Wait(held …) may give the bank new work.
+// noteNextCommand forgets that the bank was seen to be quiet, unless the next command is Wait(held …). Any other
+// command may give the bank new work.
 func (w *midflightWaiter) noteNextCommand(command testset.Command) {
 	isWaitForHeld := command.Step != nil && command.Step.Until == testset.UntilHeld
 	w.isStillQuiet = w.isStillQuiet && isWaitForHeld
 }
 
-// wait executes a Wait, and returns a few words about what has happened. named has the nodes that the command names.
+// wait executes a Wait: for a held message, a leader, quiet logs, a fixed time, or the deadline or answer of the latest
+// request. named has the nodes that the command names. It returns a few words about what has happened, or an error if
+// the awaited event did not come.
 func (w *midflightWaiter) wait(
 	ctx context.Context, step *testset.Step, named linkSelection,
 ) (whatHappened string, err error) {
@@ -111,8 +114,9 @@ func waitForAnswer(s *send, limit time.Duration) (whatHappened string, err error
 	}
 }
 
-// waitForHeldMessage waits until the proxy holds a message on one of some links. That may be only a heartbeat, with the
-// message that matters still to come. So it then also waits until the bank is quiet. A limit of 0 means the usual one.
+// waitForHeldMessage waits until the proxy holds a message on one of some links. That may be only a heartbeat, so it
+// then also waits until the bank is quiet. It returns an error if none of the links is held, or no message comes within
+// the limit. A limit of 0 means the usual one.
 func (w *midflightWaiter) waitForHeldMessage(
 	ctx context.Context, selection linkSelection, limit time.Duration,
 ) (whatHappened string, err error) {
@@ -145,7 +149,8 @@ func (w *midflightWaiter) waitForHeldMessage(
 }
 
 // waitForLeaderAmong waits until one of the candidates leads, in each of their clusters. That node gets the role
-// "successor", and requests go to it from then on. A limit of 0 means the usual one.
+// "successor", and requests go to it from then on. If a cluster elects none within the limit, it notes that and returns
+// an error. A limit of 0 means the usual one.
 func (w *midflightWaiter) waitForLeaderAmong(
 	ctx context.Context, candidates []string, limit time.Duration,
 ) (whatHappened string, err error) {

@@ -52,7 +52,9 @@ type warmUp struct {
 	advice string
 }
 
-// run warms up each pair of clusters between which the set has a transfer, from the command at the given position on.
+// run makes clusters connect to each other before faults begin. For each pair of clusters between which the set has a
+// transfer from the given position on, it sends an amount of 1 there and back between unused items. It then waits until
+// the nodes are idle. It sends nothing if that would change the plan of a PrintReshard.
 func (w *warmUp) run(ctx context.Context, position int) {
 	w.nextCommand = position
 
@@ -74,8 +76,8 @@ func (w *warmUp) run(ctx context.Context, position int) {
 	}
 }
 
-// commandsWithSameBalances returns the commands whose results the warm-up must not change: the commands of this set,
-// and of all sets that share their balances with it.
+// commandsWithSameBalances returns the commands of this set, and of all sets that share their balances with it. The
+// extra transfers that paxbank inserts must not change their results.
 func (w *warmUp) commandsWithSameBalances() []testset.Command {
 	commands := slices.Clone(w.record.set.Set.Commands)
 	for i := range w.keptSets {
@@ -104,8 +106,10 @@ func (w *warmUp) firstTransferOfEachPair(commands []testset.Command) (transfers 
 	return transfers
 }
 
-// sendThereAndBack sends an amount of 1 from the first cluster of a transfer to its second, and back. It uses two spare
-// items, and reports whether both transfers have committed.
+// sendThereAndBack sends an amount of 1 from the sender's cluster of the transfer like to its receiver's cluster and
+// back, between two items that no command names. It reports whether both transfers have committed, and sends nothing if
+// the clusters cannot work together or lack such items. If the balances may have changed, it notes the old ones for
+// later sets.
 func (w *warmUp) sendThereAndBack(ctx context.Context, like *testset.Command) bool {
 	route := w.items.routeOf(like)
 	if !w.nodes.mustExecute(route) {
@@ -175,17 +179,18 @@ func (w *warmUp) spareItemIn(cluster int) (item int64, found bool) {
 	return 0, false
 }
 
-// isInDoubt reports whether earlier sets have left it unclear which balance an item has or will have: an earlier
-// warm-up has not restored it, a transfer with an unknown outcome names it, or the nodes disagree about it.
+// isInDoubt reports whether earlier sets have left it unclear which balance an item has or will have: paxbank has
+// borrowed money from or for it without a certain return, a transfer with an unknown outcome names it, or the nodes
+// disagree about it.
 func isInDoubt(set *record.Set, item int64) bool {
 	_, wasBorrowed := set.Borrowed[item]
 	namesItem := func(call record.Call) bool { return slices.Contains(call.Command.Items(), item) }
 	return wasBorrowed || slices.ContainsFunc(set.Carried, namesItem) || slices.Contains(set.Disputed, item)
 }
 
-// sendTransfer inserts a transfer of 1 into the set, before its first mid-flight command, and sends it. wasRefused says
-// that it had no effect and may be sent again. No stuck check follows, so neither a refusal nor a timeout fails the
-// set.
+// sendTransfer inserts a transfer of 1 into the set's commands, before the first one such as Start or Hold, sends it
+// once, and records the outcome. wasRefused says that it had no effect and may be sent again. It does nothing after an
+// interrupt or a crash, or if the bank has proved to be stuck.
 func (w *warmUp) sendTransfer(ctx context.Context, from, to int64) (committed, wasRefused bool) {
 	if ctx.Err() != nil || w.limits.history().MidflightSetIsStuck() || w.record.hasCrashes() {
 		return false, false

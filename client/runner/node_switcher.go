@@ -107,7 +107,8 @@ func (s *nodeSwitcher) renewConnection(command testset.Command, id string) {
 	s.recordError(command, []string{id}, err)
 }
 
-// cutOff fails nodes by cutting their links to all other nodes. It returns the leader that each cluster had before.
+// cutOff fails nodes by cutting their links to all other nodes, and returns the leader that each cluster had before.
+// The only node of a cluster is disconnected instead. Without a proxy it records a problem and returns nil.
 func (s *nodeSwitcher) cutOff(ctx context.Context, command testset.Command, ids []string) (leadersBeforeCut []string) {
 	s.proxy.hasFailedNodes = true
 	if err := s.proxy.checkCanCut(); err != nil {

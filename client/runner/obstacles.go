@@ -57,11 +57,12 @@ func (o *obstacleFinder) report(format string, args ...any) {
 	o.display.notice(o.obstacle)
 }
 
-// skipsRestOfSet reports whether an obstacle makes it pointless to go on with the set. If transfers work, the set goes
-// on, because their outcomes are worth knowing.
+// skipsRestOfSet reports whether the rest of the set is left out, because the nodes lack something that every set
+// needs, such as a call or a leader. It is false if transfers work, because their outcomes are worth knowing.
 func (o *obstacleFinder) skipsRestOfSet() bool { return o.obstacle != "" && !o.transfersWork }
 
-// asError returns an *ObstacleError if an obstacle has been found, and otherwise nil.
+// asError returns an *ObstacleError if the nodes were found to lack something that every set needs, such as a call or a
+// leader. Otherwise it returns nil.
 func (o *obstacleFinder) asError() error {
 	if o.obstacle == "" {
 		return nil
@@ -69,8 +70,9 @@ func (o *obstacleFinder) asError() error {
 	return &ObstacleError{text: o.obstacle, Cut: o.skipsRestOfSet()}
 }
 
-// checkRequiredCalls reports an obstacle if the nodes that should work have answered one of the required calls only
-// with "unimplemented" or with refusals.
+// checkRequiredCalls records and tells the user that no set can pass, if the nodes that should work have answered a
+// required call only with "unimplemented" or with refusals. It does nothing if such checks are disabled, or one has
+// already failed.
 func (o *obstacleFinder) checkRequiredCalls(ctx context.Context) {
 	if o.disabled || o.obstacle != "" {
 		return
@@ -87,7 +89,9 @@ func (o *obstacleFinder) checkRequiredCalls(ctx context.Context) {
 	}
 }
 
-// checkRequiredCall reports an obstacle if the nodes have been asked to make one call, and none of them has made it.
+// checkRequiredCall records and tells the user that no set can pass, if the nodes that should work have answered one
+// call only with "unimplemented" or with refusals. Refusals are excused if a read succeeds now. It also notes if
+// transfers work.
 func (o *obstacleFinder) checkRequiredCall(ctx context.Context, call requiredCall) {
 	shouldWork := o.nodesThatShouldWork()
 	answers := o.control.connections.Support(call.method, shouldWork)
@@ -117,7 +121,8 @@ func (o *obstacleFinder) checkRequiredCall(ctx context.Context, call requiredCal
 }
 
 // cancelOnObstacle returns a context for a batch, which is cancelled if the nodes turn out to reject every transfer.
-// The caller calls stop after the batch.
+// The caller calls stop after the batch. It returns ctx itself if such checks are disabled, or a transfer has already
+// been answered.
 func (o *obstacleFinder) cancelOnObstacle(ctx context.Context) (batchCtx context.Context, stop func()) {
 	hasAnsweredTransfer := o.control.connections.Support("Submit", nil).Answered
 	if o.disabled || hasAnsweredTransfer {
@@ -136,8 +141,9 @@ func (o *obstacleFinder) cancelOnObstacle(ctx context.Context) (batchCtx context
 	return batchCtx, stop
 }
 
-// checkThatLeadersExist reports an obstacle if no cluster has ever had a leader, and no cluster answers a read either.
-// The reads are needed because some banks elect only on a request, and some work without ever naming a leader.
+// checkThatLeadersExist records and tells the user that no set can pass, if no cluster has ever had a leader and none
+// answers a read either. The reads are needed because some banks elect only on a request, and some never name a leader.
+// It does nothing if such checks are disabled, or no cluster has a majority.
 func (o *obstacleFinder) checkThatLeadersExist(ctx context.Context) {
 	hasHadLeader := o.control.bank.HadLeader.Load()
 	if hasHadLeader || o.disabled || ctx.Err() != nil {
@@ -163,7 +169,8 @@ func (o *obstacleFinder) checkThatLeadersExist(ctx context.Context) {
 }
 
 // showsSignOfLife gives a bank without leaders a last chance, and reports whether it answers a read or names a leader.
-// It reads in all clusters for a second, and then in the given cluster for the whole time of a stuck check.
+// It reads in all clusters for a second, and then in the given cluster for usually 45 s. It also returns true after an
+// interrupt.
 func (o *obstacleFinder) showsSignOfLife(ctx context.Context, cluster int) bool {
 	if o.anyReadSucceeds(ctx) {
 		return true

@@ -106,7 +106,8 @@ func (p *setParts) addRecording(r *Runner, set *record.Set) {
 	}
 }
 
-// addElectionsAndTiming creates the parts that prompt elections, and that time failovers.
+// addElectionsAndTiming creates the parts that send reads to trigger elections, that announce the live nodes, and that
+// time failovers.
 func (p *setParts) addElectionsAndTiming(r *Runner, set *record.Set) {
 	p.probe = &probeReader{set: set, clock: r.clock, items: r.items, control: r.control, session: r.session}
 	p.roster = &roster{nodes: r.nodes, control: r.control, session: r.session, record: p.record}
@@ -272,7 +273,8 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 	}
 }
 
-// addMidflight creates the parts that only a mid-flight set uses.
+// addMidflight creates the parts that run a set with commands such as Start, Hold and Kill, which inject faults while a
+// transfer is under way.
 func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 	deadline := r.options.Deadline
 	skipsMissedSteps := slices.ContainsFunc(set.Set.Commands, isWaitWithOwnLimit)

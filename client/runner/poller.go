@@ -34,7 +34,8 @@ type pollResult struct {
 }
 
 // pollUntil calls poll until that reports success. It gives up when the bank has made no progress for the given time.
-// It gives up much sooner if a cluster is known to stay without a leader.
+// It gives up within a second if the bank is known to be wrong, and a cluster whose election has timed out still has no
+// leader.
 func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll waiting.Poll) pollResult {
 	var short pollResult
 	if p.leaderless.exist(ctx) {

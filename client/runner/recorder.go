@@ -76,7 +76,8 @@ func (r *recorder) addNotExecuted(command testset.Command, nodes []string, err e
 // hasProblems reports whether the record has any problem so far.
 func (r *recorder) hasProblems() bool { return len(r.set.Problems) > 0 }
 
-// saysBankIsStuck reports whether the record has a problem that a stuck check has confirmed.
+// saysBankIsStuck reports whether the record has a problem for which paxbank has kept trying after a timeout, and has
+// so confirmed that the bank is stuck and not only slow.
 func (r *recorder) saysBankIsStuck() bool {
 	return slices.ContainsFunc(r.set.Problems, func(problem record.Problem) bool { return problem.Watched > 0 })
 }

@@ -30,7 +30,8 @@ type resolver struct {
 }
 
 // resolve asks the bank for the outcome of an unknown call, and reports whether the bank told it. It writes the outcome
-// into call, which is the entry in the record and may be nil.
+// into call, which is the entry in the record and may be nil. A committed move updates the item's location, and a
+// timeout is noted for later waits.
 func (r *resolver) resolve(ctx context.Context, unknown *unknownCall, call *record.Call, timeout time.Duration) bool {
 	home, exists := r.nodes.topology.Items.Cluster(unknown.request.From)
 	if exists && r.leaderless.includeAny(ctx, home) {
@@ -66,7 +67,8 @@ func (r *resolver) resolveAll(ctx context.Context) {
 	r.resolveAllWithin(ctx, r.limits.current().ResolveAll(r.record.hasProblems()))
 }
 
-// resolveAllWithin asks for all outcomes that are still unknown, and gives the bank the timeout for each answer.
+// resolveAllWithin asks for the outcomes that are still unknown in the clusters that have a majority, and gives the
+// bank the timeout for each answer. It records the outcomes that it learns, and takes these calls off the list.
 func (r *resolver) resolveAllWithin(ctx context.Context, timeout time.Duration) {
 	if ctx.Err() != nil {
 		return

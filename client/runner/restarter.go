@@ -42,8 +42,8 @@ func (r *restarter) restartAllEnded(ctx context.Context) (ids []string, err erro
 	return ids, r.restart(ctx, ids...)
 }
 
-// restartKilled restarts the nodes among ids that the mid-flight command Kill has ended. They go on with the balances
-// on their disks, and are disconnected.
+// restartKilled restarts the nodes among ids that the command Kill has ended, and ignores the others. They go on with
+// the balances on their disks, and are disconnected.
 func (r *restarter) restartKilled(ctx context.Context, ids ...string) error {
 	killed := filter(ids, func(id string) bool { return r.nodes.killed[id] })
 	if len(killed) == 0 {

@@ -76,8 +76,10 @@ func (r *retryRules) mustBeRefused(ctx context.Context, command *testset.Command
 	return lacksMoney || !command.ValidTransfer(r.nodes.topology)
 }
 
-// wasRefusedTooEarly reports whether the bank may have refused a call only because it was not ready yet. There are two
-// signs: an earlier wait for one of the call's clusters has timed out, or the refusal itself was slow.
+// wasRefusedTooEarly reports whether the bank may have refused a call only because it was not ready yet. One of two
+// signs is needed: an earlier wait for one of the call's clusters has timed out, or the refusal was slow and no lock
+// explains that. It is false if the clusters cannot execute the call, or the transfer is invalid or lacks the money,
+// which it finds out with a read.
 func (r *retryRules) wasRefusedTooEarly(ctx context.Context, call *record.Call) bool {
 	if !r.canSendAgain(call) {
 		return false
@@ -92,8 +94,9 @@ func (r *retryRules) wasRefusedTooEarly(ctx context.Context, call *record.Call) 
 	return showsSign && r.isStillOwed(ctx, call)
 }
 
-// mayHaveWaitedForLock reports whether a call may have waited for the lock of a concurrent command and then given up,
-// which the lenient rules allow.
+// mayHaveWaitedForLock reports whether a call may rightly have given up waiting for a lock. That needs lenient rules, a
+// free order of commands, an item that another command of the batch also names, and a commit after the middle of the
+// call's time.
 func (r *retryRules) mayHaveWaitedForLock(call *record.Call) bool {
 	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
 	return r.traits.lenientRules &&

@@ -20,12 +20,14 @@ type roster struct {
 	record  *recorder        // the record of the set
 }
 
-// sendAtStartOfSet tells the adapters that a set begins, and with which live nodes.
+// sendAtStartOfSet tells the connected nodes that a set begins, and which nodes are live. It sends nothing unless the
+// bank has asked for such lists.
 func (r *roster) sendAtStartOfSet(ctx context.Context) error {
 	return r.send(ctx, &pb.Roster{BeginsSet: true})
 }
 
-// sendAfterFault tells the adapters which nodes are live after the fault command in a line of the test set.
+// sendAfterFault tells the connected nodes which nodes are live after the fault command in a line of the test set, if
+// the bank has asked for such lists. An error is only noted in the record.
 func (r *roster) sendAfterFault(ctx context.Context, line int) {
 	err := r.send(ctx, &pb.Roster{})
 	if err != nil {
@@ -34,7 +36,8 @@ func (r *roster) sendAfterFault(ctx context.Context, line int) {
 	}
 }
 
-// send adds the live nodes and the contact nodes to a roster, and sends it to every node that is connected.
+// send fills a message with the live nodes and the nodes that clients ask first, and sends it to every node that is
+// connected and running. It sends nothing unless the bank has asked for such lists.
 func (r *roster) send(ctx context.Context, message *pb.Roster) error {
 	message.Live = r.nodes.nodesThatClientsShouldAsk()
 	message.Contacts = r.contacts()

@@ -49,8 +49,9 @@ type sender struct {
 	commits *atomic.Int64
 }
 
-// run runs the command of a call through all stages. If the outcome is still unknown at the end, it returns what is
-// needed to ask for it later. Otherwise it returns nil.
+// run sends the command of a call, and writes the outcome into the call. It retries after a timeout or a premature
+// refusal, and sends nothing after an interrupt or if the bank has stopped answering. If a sent command's outcome stays
+// unknown, it returns what is needed to ask for it later, and otherwise nil.
 func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 	call.Start = s.clock.now()
 	if reason := s.whyNotToSend(ctx, call); reason != "" {
@@ -107,8 +108,9 @@ func (s *sender) needsLeaderlessCluster(ctx context.Context, call *record.Call) 
 	return s.leaderless.includeAny(ctx, s.items.routeOf(&call.Command).clusters...)
 }
 
-// sendUpToMaxTries sends a command, and sends it again as long as it runs into the deadline without any effect. unknown
-// is nil unless the outcome of the last try is unknown. timedOut says that the bank has given no result in time.
+// sendUpToMaxTries sends a command, and sends it again while it runs into the deadline without any effect, usually up
+// to three times in all. unknown is nil unless the outcome of the last try is unknown. timedOut says that the bank has
+// given no result in time.
 func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unknown *unknownCall, timedOut bool) {
 	countedTries := 0
 	for try := 1; ; try++ {
@@ -138,8 +140,9 @@ func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unkno
 	}
 }
 
-// retryOnce gives a command that was not executed another chance, for a stuck check. unknown is nil if the last try
-// certainly had no effect. reacted says that the command now has its final outcome, or that an answer came in time.
+// retryOnce gives a command that was not executed another chance. unknown is nil if the last try certainly had no
+// effect; otherwise it first asks for that try's outcome, so that nothing is executed twice. reacted says that the
+// command now has its final outcome, or that an answer came in time.
 func (s *sender) retryOnce(
 	ctx context.Context, call *record.Call, unknown *unknownCall, deadline time.Duration,
 ) (stillUnknown *unknownCall, reacted bool) {
@@ -163,7 +166,8 @@ func (s *sender) retryOnce(
 }
 
 // resolveByResend tries to learn an unknown outcome by sending the command again, for a bank that does not tell it
-// through Resolve. It reports whether the outcome is known now.
+// through Resolve. It reports whether the outcome is known now. It sends nothing if the item has moved to another
+// cluster since.
 func (s *sender) resolveByResend(
 	ctx context.Context, call *record.Call, unknown *unknownCall, deadline time.Duration,
 ) bool {
@@ -281,8 +285,9 @@ func (s *sender) noteWhetherAnswered(call *record.Call) {
 	}
 }
 
-// retryRead goes on trying a read that is no command of the set, in a stuck check, after a first try has got no
-// balance. It returns the last answer, which is firstAnswer if no check was made.
+// retryRead goes on reading an item after a first try has got no balance, and records a problem if the bank proves to
+// be stuck. The read is no command of the set. It returns the last answer, which is firstAnswer if retries were not
+// worthwhile.
 func (s *sender) retryRead(ctx context.Context, item int64, firstAnswer outcome.Reply) outcome.Reply {
 	read := testset.Command{Kind: testset.Read, Item: item, Text: "a read of item " + s.nodes.topology.ItemName(item)}
 	call := &record.Call{Command: read, Kind: readCall, Reply: firstAnswer}

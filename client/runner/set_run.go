@@ -40,7 +40,8 @@ type setRun struct {
 	collector *collector       // asks each node for its final state
 }
 
-// prepareAndRunCommands runs the commands of a set that has just started.
+// prepareAndRunCommands runs the commands of a set that has just started. Before that, it checks that the bank has ever
+// had a leader, starts the nodes' traces, and directs clients to the nodes that the set wants asked first.
 func (s *setRun) prepareAndRunCommands(ctx context.Context) {
 	s.obstacles.checkThatLeadersExist(ctx)
 	s.tracer.startRecordingEvents(ctx, s.nodes.ids) // for the diagram in the report
@@ -61,7 +62,9 @@ func (s *setRun) runCommands(ctx context.Context) {
 	s.obstacles.recordUnimplementedCalls()
 }
 
-// waitUntilIdleAndAudit lets the bank finish its work after the last command, and then reads the items of the set back.
+// waitUntilIdleAndAudit lets the bank finish its work after the last command, reads the items of the set back, and
+// checks for nodes that no longer answer. It does nothing after an interrupt, if the rest of the set is left out, or if
+// the run only had to show that the bank gets stuck and has done so.
 func (s *setRun) waitUntilIdleAndAudit(ctx context.Context) {
 	// While a failing set is being shrunk, it only matters whether the smaller set still gets the bank stuck.
 	shrinkingHasAnswer := s.limits.settings.Shrinking && s.limits.history().MidflightSetIsStuck()

@@ -80,7 +80,8 @@ func (s *starter) healAllLinks() {
 }
 
 // startWithReset resets the bank and waits for its leaders. Most test sets assume that the first live node of each
-// cluster leads. If another node does, it resets the bank again, up to two times.
+// cluster leads. If another node does, it resets the bank again, up to two times. If that does not help, later sets
+// accept any leader at once.
 func (s *starter) startWithReset(ctx context.Context) error {
 	set := s.record.set
 	s.proxy.unblockMessagesOf(s.nodes.ids...)
@@ -106,8 +107,9 @@ func (s *starter) startWithReset(ctx context.Context) error {
 	}
 }
 
-// resetAndElect resets the bank once, connects the live nodes, and waits for leaders. It returns a description of each
-// cluster that is not led by its first live node, such as "c1 (n2, not n1)".
+// resetAndElect resets the bank, connects the live nodes, and waits for leaders. If the proxy may have prevented the
+// election, it removes the proxy and begins again. It returns a description of each cluster that is not led by its
+// first live node, such as "c1 (n2, not n1)".
 func (s *starter) resetAndElect(ctx context.Context) (unexpectedLeaders []string, err error) {
 	if err := s.resetter.resetAndSetUpProxy(ctx); err != nil {
 		return nil, err
@@ -175,7 +177,9 @@ func (s *starter) describeUnexpectedLeaders() (descriptions []string) {
 	return descriptions
 }
 
-// connectLiveNodes connects the nodes that the set lists as live, and disconnects all others.
+// connectLiveNodes connects the nodes that the set lists as live, and disconnects all others. It also starts to time
+// any failover that this causes, directs clients to the first live node of each cluster, and sends the list of live
+// nodes to a bank that has asked for it.
 func (s *starter) connectLiveNodes(ctx context.Context) error {
 	set := s.record.set
 	shouldBeLive := func(id string) bool { return slices.Contains(set.Live, id) }
@@ -258,8 +262,8 @@ func (s *starter) restartEndedNodes(ctx context.Context) error {
 	return nil
 }
 
-// recordStartingPoint records what a set with kept balances inherits: the balances, the places of moved items, and the
-// transfers whose outcome is still unknown.
+// recordStartingPoint records what a set inherits if it begins without a reset: the balances, the places of moved
+// items, and the transfers whose outcome is still unknown.
 func (s *starter) recordStartingPoint() {
 	s.keptBalances.beginSet(s.record.set, s.nodes, s.items)
 	s.unknown.keepOnlyCarried(s.record.set)

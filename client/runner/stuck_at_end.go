@@ -88,8 +88,9 @@ func (c *finalStuckChecker) shouldAnswer(id string) bool {
 	return isExpected && !c.nodes.exited[id]
 }
 
-// checkUnknownOutcome checks the first transfer of a mid-flight set whose outcome is still unknown, although the bank
-// is idle and nothing is in its way.
+// checkUnknownOutcome keeps asking for the first outcome of the set that is still unknown, and returns a problem if the
+// bank proves to be stuck. It does so only after a set with commands such as Start and Hold, when the bank is idle and
+// nothing is in its way.
 //
 // A bank need not offer Resolve. So this is a lack of progress only if the bank does resolve another request.
 func (c *finalStuckChecker) checkUnknownOutcome(ctx context.Context) []record.Problem {
@@ -128,8 +129,9 @@ func (c *finalStuckChecker) checkUnknownOutcome(ctx context.Context) []record.Pr
 	return []record.Problem{c.checker.confirmStuck(problem, result, clusters, "Resolve did not tell "+waitingFor)}
 }
 
-// mustTellAllOutcomes reports whether the set is a mid-flight set after which the bank has no excuse for an unknown
-// outcome, and a stuck check may be made. An adapter is excused, because it cannot ask its node for an outcome.
+// mustTellAllOutcomes reports whether an outcome that is still unknown may be held against the bank. The set must have
+// commands such as Start and Hold, the bank must be idle with all majorities and no cuts, and long retries must be
+// allowed and useful. It is false for nodes behind translating programs (adapters), which cannot ask for an outcome.
 func (c *finalStuckChecker) mustTellAllOutcomes() bool {
 	nothingInTheWay := c.limits.history().NodesBecameIdle() && c.nodes.allHaveMajority() && c.nodes.cuts.None()
 	mayCheck := c.checker.checksTimeouts() && c.checker.isUseful()

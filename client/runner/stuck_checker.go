@@ -42,14 +42,17 @@ type stuckChecker struct {
 // stuckAttempt is one try of a stuck check. It may take up to the deadline, and reports whether the bank did its job.
 type stuckAttempt func(deadline time.Duration) (succeeded bool)
 
-// checksTimeouts reports whether a command that times out is followed by a stuck check. A user who has shortened the
-// deadline wants a quick run, and accepts that such a set has no verdict.
+// checksTimeouts reports whether a command that times out is retried for a long time, to tell a stuck bank from a slow
+// one. It is false if the user has shortened the deadline for a quick run, unless a time after which a bank counts as
+// stuck is set.
 func (c *stuckChecker) checksTimeouts() bool {
 	settings := c.limits.settings
 	return settings.Deadline >= DefaultDeadline || settings.StuckAfter > 0
 }
 
-// isUseful reports whether a stuck check could find a bug that the record does not show yet.
+// isUseful reports whether retrying after a timeout could find a bug that the record does not show yet. It is false if
+// nodes lack the call Submit or Read, the bank owes no progress or has shown another bug, or such retries have already
+// failed in this set.
 func (c *stuckChecker) isUseful() bool {
 	submit := c.control.connections.Support("Submit", c.nodes.ids)
 	read := c.control.connections.Support("Read", c.nodes.ids)
@@ -58,8 +61,8 @@ func (c *stuckChecker) isUseful() bool {
 	return callsAreImplemented && c.progressIsRequired() && !c.limits.history().HasFailedStuckCheck()
 }
 
-// progressIsRequired reports whether a lack of progress would be a new bug of the bank. It is not, if the course asks
-// only for safety during mid-flight faults, or if another bug explains it.
+// progressIsRequired reports whether a lack of progress would be a new bug of the bank. It is not if another bug
+// explains it, or if the set asks only for safety and its faults have begun.
 func (c *stuckChecker) progressIsRequired() bool {
 	onlySafetyCounts := c.record.set.Set.SafetyOnly && c.midflightFaultsBegun
 	return !onlySafetyCounts && !c.bankHasOtherBug()
@@ -71,8 +74,8 @@ func (c *stuckChecker) bankHasOtherBug() bool {
 	return c.record.hasCrashes() || c.control.connections.HasViolations() || c.limits.current().MayShortenWaits()
 }
 
-// check repeats an attempt until it succeeds, or until the given clusters have made no progress for 45 s. waitingFor
-// completes the words "waiting for" in messages.
+// check calls attempt again and again until it succeeds, or the given clusters have made no progress for usually 45 s.
+// A failure is noted for the later waits of the set. waitingFor completes the words "waiting for" in messages.
 //
 // The Answer of the result is progress.Done if an attempt succeeded, progress.Stuck if the bank is stuck, and
 // progress.CannotTell if the nodes were too slow to answer the polls.
@@ -112,7 +115,8 @@ func (c *stuckChecker) check(
 	return result
 }
 
-// checkLimits returns the limits of a stuck check that begins now.
+// checkLimits returns the time limits for the retries that tell a stuck bank from a slow one. If the nodes may still be
+// working off requests from before the reset, the limits do not allow the answer "stuck".
 func (c *stuckChecker) checkLimits() progress.Limits {
 	current := c.limits.current()
 	limits := current.ExtendedByProgress(current.StuckCheck())
@@ -125,8 +129,8 @@ func (c *stuckChecker) checkLimits() progress.Limits {
 	return limits
 }
 
-// newPoll returns the poll of a stuck check. It never reports success: it only lets the wait see whether the bank makes
-// progress, and how fast the nodes answer.
+// newPoll returns a function that asks the nodes of some clusters for their status once, and updates the progress line.
+// It never reports success: it only lets a wait see whether the bank makes progress, and how fast the nodes answer.
 func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progress.Limits) waiting.Poll {
 	ids := c.nodes.nodesWithMajority(clusters...)
 	began := c.clock.now()
@@ -154,7 +158,8 @@ func (c *stuckChecker) namesWithoutLeader(clusters []int, statuses []*pb.StatusR
 }
 
 // confirmStuck completes the problem for a check that has found some clusters stuck, and returns it. failure says what
-// they did not do, as in "they did not execute line 3". A mid-flight set sends no further requests after this.
+// they did not do, as in "they did not execute line 3". A set with commands such as Start and Hold sends no further
+// requests after this.
 func (c *stuckChecker) confirmStuck(
 	problem record.Problem, check waiting.Result, clusters []int, failure string,
 ) record.Problem {

@@ -29,8 +29,9 @@ type commandStuckChecker struct {
 	oneAtATime *semaphore.Weighted
 }
 
-// checkAfterTimeout goes on trying a command that has used up its deadline. retry sends the command again, and reports
-// whether the bank has reacted in time.
+// checkAfterTimeout goes on trying a command that has used up its deadline, and records a problem if the bank proves to
+// be stuck. retry sends the command again, and reports whether the bank has reacted in time. It does nothing if such
+// checks are off or useless, the bank owes no progress, or the command may rightly wait for a lock.
 //
 // A timeout alone fails no set. So if another command is being checked already, this one needs no check.
 func (c *commandStuckChecker) checkAfterTimeout(ctx context.Context, call *record.Call, retry stuckAttempt) {
@@ -72,8 +73,9 @@ func (c *commandStuckChecker) checkAfterTimeout(ctx context.Context, call *recor
 	c.check(ctx, call, lockIsRuledOut, attempt)
 }
 
-// checkAfterRefusal goes on trying a command that the bank has refused, until the bank executes it. retry sends the
-// command again, and reports whether the bank has reacted in time.
+// checkAfterRefusal goes on trying a command that the bank has refused although it owes progress, and records a problem
+// if the bank proves to be stuck. If that cannot be told, it marks the call as Disturbed, so that the refusal does not
+// count. retry sends the command again, and reports whether the bank has reacted in time.
 //
 // Every refusal that remains would fail the set. So this command waits for any other check, and then gets its own.
 func (c *commandStuckChecker) checkAfterRefusal(ctx context.Context, call *record.Call, retry stuckAttempt) {
@@ -96,8 +98,8 @@ func (c *commandStuckChecker) checkAfterRefusal(ctx context.Context, call *recor
 	call.Disturbed = cannotTell && c.rules.canSendAgain(call)
 }
 
-// check makes the stuck check on the clusters of a command, and records a problem if they are stuck. lockIsRuledOut
-// says that the command is known not to wait for a lock that the bank may rightly keep.
+// check calls attempt until it succeeds or the clusters of a command have made no progress for a long time, and records
+// a problem if they are stuck. A lock that the bank may rightly keep excuses them, unless lockIsRuledOut.
 func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lockIsRuledOut bool, attempt stuckAttempt) {
 	clusters := c.items.routeOf(&call.Command).clusters
 	command := call.Command.Text

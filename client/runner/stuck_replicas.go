@@ -31,8 +31,9 @@ type replicaStuckChecker struct {
 // nothingToCheck is the answer for a cluster in which no stuck check was needed.
 const nothingToCheck = progress.Waiting
 
-// checkAllClusters checks the followers and the two-phase commits of every cluster that has to make progress, until one
-// check fails. It checks nothing if the last wait for idle nodes has succeeded.
+// checkAllClusters gives each cluster that has to make progress a long time to bring its followers up to date and to
+// finish its two-phase commits, until one fails. It returns the problems found. It checks nothing unless the last wait
+// for idle nodes has timed out.
 //
 // wasOnlySlow says that there was something to check, and the bank got it all done in the end.
 func (c *replicaStuckChecker) checkAllClusters(ctx context.Context) (wasOnlySlow bool, problems []record.Problem) {
@@ -54,7 +55,9 @@ func (c *replicaStuckChecker) checkAllClusters(ctx context.Context) (wasOnlySlow
 	return answered[progress.Done] && !someCheckFailed, problems
 }
 
-// checkFollowers makes a stuck check if followers of a cluster lack balances that their leader has.
+// checkFollowers waits for the followers of a cluster that lack balances which their leader has, and sends reads to
+// help them catch up. It returns how the wait has ended, and a problem if they stay behind. Without such followers it
+// returns at once.
 func (c *replicaStuckChecker) checkFollowers(ctx context.Context, cluster int) (progress.Answer, []record.Problem) {
 	lagging, leaderIndex := c.laggingFollowers(ctx, cluster)
 	if lagging == nil {
@@ -118,7 +121,9 @@ func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int)
 	return ids, leaderIndex
 }
 
-// checkTwoPhaseCommits makes a stuck check if a cluster keeps locks or undo records of transfers that it could finish.
+// checkTwoPhaseCommits waits for a cluster to release the locks and undo records of transfers that it could finish. It
+// returns how the wait has ended, and a problem if the cluster is stuck. It returns at once if there are none, or the
+// run only searches for a smaller failing set.
 func (c *replicaStuckChecker) checkTwoPhaseCommits(
 	ctx context.Context, cluster int,
 ) (progress.Answer, []record.Problem) {

@@ -34,7 +34,8 @@ func (p *tablePrinter) commandsBeforeNextTable(position int) int {
 	return rows[next].After - position
 }
 
-// printTablesBefore makes the tables whose rows stand directly before the command at a position of the set.
+// printTablesBefore waits until the nodes are idle, and adds to the record the tables that rows such as PrintDB ask for
+// directly before the command at a position. It does nothing if there is no such row.
 func (p *tablePrinter) printTablesBefore(ctx context.Context, position int) {
 	if p.commandsBeforeNextTable(position) > 0 {
 		return

@@ -53,17 +53,20 @@ type tracer struct {
 // setGetsTrace reports whether the set is short enough to get a trace.
 func (t *tracer) setGetsTrace() bool { return len(t.record.set.Set.Commands) <= t.maxCommands }
 
-// startRecordingEvents asks some nodes to record their events from now on.
+// startRecordingEvents asks some nodes to record their events from now on. It does nothing if the set is too long to
+// get a trace.
 func (t *tracer) startRecordingEvents(ctx context.Context, ids []string) {
 	t.callTrace(ctx, ids, &pb.TraceRequest{Record: true})
 }
 
-// stopRecordingEvents asks some nodes to stop recording, and keeps the events that they have recorded.
+// stopRecordingEvents asks some nodes to stop recording, and keeps the events that they have recorded. It does nothing
+// if the set is too long to get a trace.
 func (t *tracer) stopRecordingEvents(ctx context.Context, ids []string) {
 	t.recordings = append(t.recordings, t.callTrace(ctx, ids, &pb.TraceRequest{Record: false})...)
 }
 
-// callTrace sends a request to the nodes among ids that can answer it, and returns the events that they hand over.
+// callTrace sends a trace request to the nodes among ids that can answer it, and returns the events that they hand
+// over. A node that lacks the call is never asked again. It sends nothing if the set is too long to get a trace.
 func (t *tracer) callTrace(ctx context.Context, ids []string, request *pb.TraceRequest) (recordings []trace.Recording) {
 	if !t.setGetsTrace() {
 		return nil
@@ -145,7 +148,8 @@ func (t *tracer) clockOffset(nodeClock, askedAt, answeredAt int64) int64 {
 	return (askedAt+answeredAt)/2 - nodeClock
 }
 
-// storeTrace puts the trace of the set together, and stores it in the record in compressed form.
+// storeTrace puts the trace of the set together, from the nodes' events or else from the proxy's messages, and stores
+// it in the record in compressed form. It does nothing if the set is too long to get a trace.
 func (t *tracer) storeTrace(ctx context.Context) {
 	if !t.setGetsTrace() {
 		return

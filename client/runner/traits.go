@@ -55,8 +55,9 @@ func newBankTraits(options Options, behindAdapter *atomic.Bool) *bankTraits {
 	}
 }
 
-// isFinal reports whether an answer to one send of a transfer holds for all sends of that transfer. An adapter knows
-// only the sends that went through it, so its refusal is never final.
+// isFinal reports whether an answer to one send of a transfer holds for all its sends: the transfer was executed, or
+// the node has marked its refusal as final. A refusal from a translating program in front of a node (an adapter) is
+// never final, since it knows only the sends that went through it.
 func (t *bankTraits) isFinal(answer *session.Result) bool {
 	wasExecuted := answer.Outcome == outcome.Committed || answer.Outcome == outcome.InsufficientFunds
 	isFinalRefusal := answer.Final && !t.behindAdapter.Load()
@@ -64,7 +65,8 @@ func (t *bankTraits) isFinal(answer *session.Result) bool {
 }
 
 // nodeForResend returns the node to which a transfer must go if it is sent again, or "" if any node of its cluster will
-// do. Behind adapters it must go to the same node, because only that adapter can recognise it as a repetition.
+// do. If each node is behind a translating program (an adapter), it is the node that was asked before, because only its
+// adapter can recognise the repetition.
 func (t *bankTraits) nodeForResend(call *record.Call) string {
 	if t.behindAdapter.Load() {
 		return call.Asked

@@ -101,7 +101,8 @@ func (u *unfinishedTransfers) transfers() (transfers []blocking.Transfer) {
 	return transfers
 }
 
-// noteBankIsIdle forgets the transfers whose two clusters can work together, because an idle bank has finished those.
+// noteBankIsIdle forgets the unfinished transfers whose two clusters can work together, because an idle bank has
+// finished those. It does nothing in a set with commands such as Hold and Drop, where a bank may only look idle.
 func (u *unfinishedTransfers) noteBankIsIdle() {
 	if u.isMidflight {
 		return // a message may have been dropped, and a bank that does not report its locks looks idle all the same
@@ -132,7 +133,8 @@ func (u *unfinishedTransfers) mayHoldUnlistedLocks(situation blocking.Situation,
 // without an entry may report any number.
 type openAllowance map[int]blocking.Limits
 
-// allowance returns what each cluster may keep open in the present situation.
+// allowance returns the locks and two-phase commit records that each cluster may rightly keep, given the unfinished
+// transfers and which clusters reach each other now. A cluster for which no limit is known is left out.
 func (u *unfinishedTransfers) allowance() openAllowance {
 	situation := u.whoReachesWhom(u.nodes.mustMakeProgress)
 	transfers := u.transfers()

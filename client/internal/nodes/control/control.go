@@ -107,7 +107,8 @@ func (b *Bank) Configure(ctx context.Context, id string, epoch uint64, existing 
 	return reply, nil
 }
 
-// SetLive connects a node to the other nodes and the clients, or disconnects it. It notes if the node wants a roster.
+// SetLive asks a node to connect to the other nodes and the clients, or to disconnect. If the node answers that it
+// wants to be told which nodes are live, SetLive sets b.BehindAdapter, so that such lists are sent from then on.
 func (b *Bank) SetLive(ctx context.Context, id string, live bool) error {
 	reply, err := b.Node(id).SetLive(ctx, &pb.SetLiveRequest{Live: live})
 	if err != nil {

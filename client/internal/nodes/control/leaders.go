@@ -55,7 +55,9 @@ type ElectionResult struct {
 	Timeout string
 }
 
-// AwaitLeaders waits until each cluster of an election has a ready leader, or the wait times out.
+// AwaitLeaders waits until each cluster of an election has a ready leader, or the wait times out. If it times out and
+// the nodes are behind translating programs (adapters), it has one node per leaderless cluster act as the leader, and
+// polls again. If that works, later calls wait only briefly before they do the same.
 func (b *Bank) AwaitLeaders(ctx context.Context, e Election) ElectionResult {
 	result := ElectionResult{Leaders: map[int]string{}}
 	poll := func(ctx context.Context) (done bool, awaited string) {
@@ -138,12 +140,14 @@ type PromptSchedule struct {
 	pause time.Duration
 }
 
-// NewPromptSchedule returns a schedule whose first prompt is due after some time.
+// NewPromptSchedule returns a schedule for the reads that trigger an election or a catch-up. The first read is due
+// after the given time, and the pauses between the later ones double.
 func NewPromptSchedule(first time.Duration) *PromptSchedule {
 	return &PromptSchedule{Next: time.Now().Add(first), pause: firstPromptPause}
 }
 
-// IfDue calls read if the next prompt is due, and schedules the one after. It reports whether it has called read.
+// IfDue calls read if the schedule's next time has come, and then sets the time after it, with a pause that doubles
+// each time. It reports whether it has called read.
 func (n *PromptSchedule) IfDue(read func()) bool {
 	if time.Now().Before(n.Next) {
 		return false

@@ -42,7 +42,7 @@ func (r nodeReport) usesOtherTopology() bool {
 }
 
 // Release leaves nodes that paxbank has not started as a working bank: running, connected, in one epoch, and if
-// possible with the topology that they were started with.
+// possible with the topology that they were started with. It does nothing if paxbank has never begun to reset them.
 //
 // hosts restarts nodes that do not answer, and may be nil. proxied says that the nodes were given the addresses of a
 // proxy. Release takes no context, since it must also work after an interrupt, even in the middle of a reset.

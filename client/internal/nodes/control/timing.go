@@ -127,7 +127,8 @@ func (b *Bank) noteStatus(cluster int, node string, claimsToLead bool, asked tim
 	}
 }
 
-// noteStandIns records that from now on these nodes accept requests for clusters that have no leader.
+// noteStandIns restarts the timing of the outage in the cluster of each given node, because that node now takes
+// requests although it does not lead. It skips a cluster that has a leader.
 func (b *Bank) noteStandIns(ids []string) {
 	for _, id := range ids {
 		_, cluster, _ := b.Topology.Lookup(id)

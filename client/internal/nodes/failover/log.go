@@ -210,9 +210,9 @@ func (l *Log) Unserved(cluster int, node string, asked, left time.Duration) (mus
 	return true
 }
 
-// NotePrompt records a read that paxbank has sent to prompt an election, while it held the commands of the set back.
-// The read waits in place of these commands. So if a node claimed to lead during the read, the claim counts from its
-// end.
+// NotePrompt records a read that paxbank has sent to trigger an election, while it held the commands of the set back.
+// If a node claimed to lead during the read, the claim and the end of the outage move to the end of the read. Otherwise
+// nothing changes.
 func (l *Log) NotePrompt(cluster int, sent, ended time.Duration) {
 	o := l.cluster(cluster).latestOutage
 	if sent <= o.claimedAt && o.claimedAt < ended {
@@ -221,8 +221,9 @@ func (l *Log) NotePrompt(cluster int, sent, ended time.Duration) {
 	}
 }
 
-// StandIn records that from now on, requests can reach a cluster that has no leader. It is for banks that elect a
-// leader only when a request arrives. Their outage counts from now, since until now they were waiting for paxbank.
+// StandIn records that from now on, requests can reach a cluster that has no leader, and makes its outage count from
+// now. It is for banks that elect only when a request arrives, and so were waiting for paxbank. It does nothing if the
+// cluster has a leader.
 func (l *Log) StandIn(cluster int, now time.Duration) {
 	c := l.cluster(cluster)
 	if c.leader != "" {

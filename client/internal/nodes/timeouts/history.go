@@ -198,21 +198,23 @@ func overlap(a, b []int) bool {
 // NodesBecameIdle reports whether the last wait for idle nodes has succeeded. It is also true before the first one.
 func (h History) NodesBecameIdle() bool { return !h.idleTimedOut }
 
-// MidflightSetIsStuck reports whether a stuck check has failed a mid-flight set. The set then skips its further
-// requests and mid-flight commands.
+// MidflightSetIsStuck reports whether the bank has proved to be stuck in a set that injects faults while transfers are
+// under way. Such a set then skips its further requests and faults.
 func (h History) MidflightSetIsStuck() bool { return h.midflightSetHasFailed }
 
-// HasFailedStuckCheck reports whether a stuck check has ended without progress. The set then makes no further one.
+// HasFailedStuckCheck reports whether the long retries after a timeout have ended without success in this set, because
+// the bank was stuck or the machine too busy to tell. No further timeout is then followed by such retries.
 func (h History) HasFailedStuckCheck() bool { return h.failedCheck != "" }
 
-// StuckCheckWasInconclusive reports whether a stuck check could not tell a stuck bank from a busy machine.
+// StuckCheckWasInconclusive reports whether the long retries after a timeout have ended without telling a stuck bank
+// from a busy machine.
 func (h History) StuckCheckWasInconclusive() bool { return h.failedCheck == CheckInconclusive }
 
 // GaveUpOnBusyBank reports whether a long wait has ended while the bank may still have been at work.
 func (h History) GaveUpOnBusyBank() bool { return h.totalLimitReached || h.StuckCheckWasInconclusive() }
 
-// IdleTimeoutNeedsCheck reports whether the last wait for idle nodes has timed out, and a stuck check could still tell
-// why.
+// IdleTimeoutNeedsCheck reports whether the last wait for idle nodes has timed out, and a longer wait could still tell
+// a stuck bank from a slow one. It could not if one has already failed, or a wait has reached its total limit.
 func (h History) IdleTimeoutNeedsCheck() bool {
 	return h.idleTimedOut && !h.HasFailedStuckCheck() && !h.totalLimitReached
 }

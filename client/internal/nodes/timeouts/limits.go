@@ -85,15 +85,17 @@ func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
 // MayShortenWaits reports whether the bank is already known to be wrong, and nothing later needs it to recover.
 func (l Limits) MayShortenWaits() bool { return l.WrongInOtherSet && l.nothingDependsOnRecovery() }
 
-// NotExpectedToRecover reports whether the set is stuck, and the same bank has stayed stuck until the end of another
-// set. A fault command may free the nodes, so this is false for 10 s after each one.
+// NotExpectedToRecover reports whether a wait for idle nodes or for an outcome has timed out, and the same bank has
+// stayed stuck until the end of another set. It is false for 10 s after each fault command, which may free the nodes,
+// and if later sets or commands depend on a recovery.
 func (l Limits) NotExpectedToRecover() bool {
 	longWaitTimedOut := l.History.idleTimedOut || l.History.resolveTimedOut
 	noRecentFault := l.leftAfterLastFault(Idle) == 0
 	return longWaitTimedOut && noRecentFault && l.NeverIdleInOtherSet && l.nothingDependsOnRecovery()
 }
 
-// AllowsRetries reports whether a command that had no effect by its deadline is sent again.
+// AllowsRetries reports whether a command that had no effect by its deadline is sent again. It is not once a command of
+// the set has used up all its tries, or the bank is not expected to recover.
 func (l Limits) AllowsRetries() bool { return !l.History.triesUsedUp && !l.NotExpectedToRecover() }
 
 // GivesUpOnElection reports whether waits for a cluster are cut short as long as it has no leader. That is so if its
@@ -102,14 +104,14 @@ func (l Limits) GivesUpOnElection(cluster int) bool {
 	return slices.Contains(l.History.leaderless, cluster) && l.MayShortenWaits()
 }
 
-// WhileLeaderless returns the limit of a wait that is cut short because of GivesUpOnElection. The cluster gets one
-// second after each fault command, and otherwise only a few polls.
+// WhileLeaderless returns how long to wait for a cluster whose election has already timed out, in a bank that is known
+// to be wrong. It is what is left of one second since the last fault command, but at least 150 ms.
 func (l Limits) WhileLeaderless() time.Duration {
 	return max(fewPolls, l.leftAfterLastFault(ShortWait))
 }
 
-// Wait returns the limit of a wait whose usual limit is given. Only a shrinking run shortens it: to two deadlines, and
-// to half a second once the set has a problem.
+// Wait returns the time limit of a wait, which is normally the usual one. A run that searches for a smaller failing set
+// gets at most two command deadlines, and half a second once the set has a problem.
 func (l Limits) Wait(usual time.Duration, setHasProblems bool) time.Duration {
 	if !l.Settings.Shrinking {
 		return usual
@@ -134,8 +136,8 @@ func (l Limits) ExtendedByProgress(withoutProgress time.Duration) progress.Limit
 // stuckAfter returns how long a bank must make no progress to count as stuck.
 func (l Limits) stuckAfter() time.Duration { return cmp.Or(l.Settings.StuckAfter, progress.StuckAfter) }
 
-// StuckCheck returns how long a stuck check waits for progress: usually 45 s, and 5 s if the bank was stuck in another
-// set.
+// StuckCheck returns for how long paxbank goes on trying after a timeout before a bank without progress counts as
+// stuck: usually 45 s, and at most 5 s if the bank was stuck in another set.
 func (l Limits) StuckCheck() time.Duration {
 	if l.StuckInOtherSet {
 		return min(l.stuckAfter(), repeatedStuckCheck)
@@ -144,7 +146,8 @@ func (l Limits) StuckCheck() time.Duration {
 }
 
 // ExtraTimeForFirstElection returns how long the election at the start of a set may go on after its usual 10 s. A
-// course that sets stuck_after to 60 s gives it 50 s more. Without that setting, only a mid-flight set gets extra time.
+// course that sets stuck_after to 60 s gives it 50 s more. A set that injects faults during transfers gets extra time
+// even without that setting. A bank that was stuck in another set gets none.
 func (l Limits) ExtraTimeForFirstElection() time.Duration {
 	if l.StuckInOtherSet {
 		return 0
@@ -166,7 +169,8 @@ func (l Limits) StepDown(missedBefore bool) time.Duration {
 	return stepDown
 }
 
-// ResolveAll returns the time that the bank gets for each answer when the runner asks for all unknown outcomes.
+// ResolveAll returns the time that the bank gets for each answer when the runner asks for all unknown outcomes. It is
+// at most a second if the bank is stuck, or the run only searches for a smaller failing set.
 func (l Limits) ResolveAll(setHasProblems bool) time.Duration {
 	if l.NotExpectedToRecover() || l.History.midflightSetHasFailed || l.Settings.Shrinking {
 		return l.Wait(ShortWait, setHasProblems)
@@ -181,8 +185,9 @@ type IdleWait struct {
 	HasOpenTransactions bool
 }
 
-// ShortensIdleWait reports whether a wait for idle nodes is given up after ShortWait without progress, and not after
-// 10 s.
+// ShortensIdleWait reports whether a wait for idle nodes is given up after 1 s without progress, and not after 10 s. It
+// is if the bank is known to be stuck, or the last such wait has timed out and the set has not ended. While a leader is
+// missing, only a bank that has proved to be stuck in this set gets the short time.
 func (l Limits) ShortensIdleWait(wait IdleWait) bool {
 	// An election shows no progress until it ends, so it gets its time unless the set has already failed.
 	if wait.LacksLeader {
