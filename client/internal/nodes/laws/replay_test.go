@@ -104,6 +104,13 @@ func drawReplay(seed uint64) *replay {
 		}
 	}
 
+	// The drawn sets seldom let a node miss a transfer and come back, and even more seldom on a bank that is slow at that.
+	if seed%5 == 0 {
+		x.sets[0] = drawnSet{commands: []string{"F(n3)", "(1, 2, 1)", "(4, 2, 1)", "R(n3)", "(2, 3, 1)"}}
+		x.catchUp = []time.Duration{0, 3 * s, 7 * s, never}[seed/5%4]
+		x.slow = x.slow || x.catchUp > 0
+	}
+
 	// Of two equal transfers that start at the same instant, either could be the one that finds the money.
 	for _, set := range x.sets {
 		for i, command := range set.commands {
