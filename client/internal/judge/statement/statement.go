@@ -95,6 +95,12 @@ func (l *Ledger) drafts() (drafts []*draft) {
 		}
 	}
 
+	// The headline of a console may be about any balance that the test set does not allow, so each needs a statement.
+	if l.set.Console != nil && drafts != nil {
+		isNew := func(d *draft) bool { return !slices.Contains(wrong, d.account) }
+		drafts = append(drafts, lists.Filtered(l.draftsOfUnpredictedBalances(), isNew)...)
+	}
+
 	fallbacks := []func() []*draft{l.draftsOfContradictions, l.draftsOfUnpredictedBalances, l.draftsOfImpossibleGroups}
 	for _, fallback := range fallbacks {
 		if drafts == nil {
