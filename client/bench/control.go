@@ -53,7 +53,7 @@ func (b *bank) reset(ctx context.Context) error {
 // rehearseElection finds out whether a bank behind adapters needs stand-ins to replace a leader, and resets it. That takes
 // leaderTimeout, which must not fall into the measurement.
 func (b *bank) rehearseElection(ctx context.Context) error {
-	if !b.control.BehindAdapter.Load() || b.control.NeedsStandIns {
+	if !b.control.BehindAdapter.Load() || b.control.ElectsOnlyOnTransfer {
 		return nil
 	}
 	// A bank that cannot do this shows it in the measurement.

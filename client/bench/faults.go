@@ -134,7 +134,7 @@ func (n *nemesis) execute(ctx context.Context, i int) error {
 	n.hit[i], n.injected[i].at = p, n.engine.now()
 	n.engine.workers[p.cluster].watch(&n.injected[i])
 	var unled []int
-	if b.control.NeedsStandIns {
+	if b.control.ElectsOnlyOnTransfer {
 		unled = b.working()
 	}
 	return b.sendRoster(ctx, false, unled...)

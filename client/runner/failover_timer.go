@@ -120,6 +120,8 @@ func (t *failoverTimer) stopAndRecord() {
 	for _, span := range service.Failovers {
 		line := max(span.Cause, 0) // 0 if no fault command caused it
 		t.set.AddFailover(t.nodes.clusterID(span.Cluster), line, span.Start, span.End, span.Unfinished)
+
+		// Idle is the part of the failover in which a node already claimed to lead, and no request was waiting.
 		t.set.Failovers[len(t.set.Failovers)-1].Idle = record.Duration(span.Idle)
 	}
 

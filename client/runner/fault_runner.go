@@ -58,7 +58,7 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 
 	// If the next command has to wait for an election, that time counts as a part of its latency.
 	now := f.latency.startLatencyOfNextCommand()
-	f.limits.noteEvents(timeouts.Event{Kind: timeouts.FaultExecuted, At: now})
+	f.limits.noteEvents(timeouts.Event{Kind: timeouts.FaultBegan, At: now})
 
 	if command.Kind == testset.Reshard {
 		f.resharder.reshard(ctx, position)
@@ -74,9 +74,9 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 	f.record.addProblems(f.leaderWaiter.waitForStepDown(ctx))
 
 	// Under the strict rules, a bank must elect by itself, so the next command is sent at once. The lenient rules let
-	// it wait for a request, so the runner prompts the election and waits for it. It also does so for adapters that
-	// need a node to be named as a stand-in for the leader.
-	if f.traits.lenientRules || f.control.bank.NeedsStandIns {
+	// it wait for a request, so the runner prompts the election and waits for it. It also does so for a bank that has
+	// been seen to elect only when a transfer arrives.
+	if f.traits.lenientRules || f.control.bank.ElectsOnlyOnTransfer {
 		f.record.addProblems(f.leaderWaiter.waitForLeadersAfterFault(ctx))
 	}
 

@@ -153,6 +153,7 @@ func (p *idlePolls) observeAllClusters(ctx context.Context) {
 // observeCluster asks the nodes of one cluster for their status, and adds it to the latest observation. It returns what
 // the cluster has left to do apart from two-phase commits, or "" if its nodes are idle and equal.
 func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing string) {
+	// Without cut links, the nodes in reach of the leader and the possible leaders are both simply the live nodes.
 	inReach := p.nodes.nodesInReachOfLeader(cluster)
 	relevant := slices.Concat(inReach, p.nodes.possibleLeaders(cluster))
 	ids := filter(p.responsive.inCluster(cluster), func(id string) bool { return slices.Contains(relevant, id) })
@@ -192,7 +193,7 @@ func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing st
 // noteStatuses remembers the log indexes and the open two-phase commits that the nodes of a cluster have reported, and
 // whether these are more than the cluster may rightly keep open.
 func (p *idlePolls) noteStatuses(cluster int, statuses []*pb.StatusReply) {
-	p.traits.reportsIdleness = p.logs.NodesReportIdleness
+	p.traits.statusHasQuietField = p.logs.NodesReportIdleness
 
 	for _, status := range statuses {
 		p.appliedIndex[status.GetNodeId()] = status.GetAppliedIndex()

@@ -56,13 +56,13 @@ type idleWaiter struct {
 // that times out, it checks whether the bank is stuck or only slow, and waits once more for a slow one. It returns the
 // problems that these waits have found.
 func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []record.Problem {
-	// After a stuck check without progress, a set makes no other one. But such a check need not have blamed the bank:
-	// its transfer may have waited for an item that a cluster without a majority keeps locked. Checks are allowed again
-	// then.
+	// To save time, a set makes no further stuck check once one has seen no progress. That check may have ended without
+	// blaming the bank, because its transfer was rightly waiting for a lock. It must then not keep this wait from
+	// making its own.
 	if !w.record.saysBankIsStuck() {
-		w.limits.note(timeouts.AnotherCheckAllowed)
+		w.limits.note(timeouts.ForgetBlamelessCheck)
 	}
-	w.nodes.noteNodesOutOfReach()
+	w.nodes.markCutOffNodesAsBehind()
 
 	undecided := w.decisions.waitForDecisions(ctx)
 	setHasProblems := w.record.hasProblems() || len(undecided) > 0
@@ -131,7 +131,7 @@ func (w *idleWaiter) newIdlePolls(moment idleMoment) *idlePolls {
 		responsive: w.responsive,
 		prompter:   w.prompter,
 
-		logs:           control.IdleTracker{NodesReportIdleness: w.traits.reportsIdleness},
+		logs:           control.IdleTracker{NodesReportIdleness: w.traits.statusHasQuietField},
 		appliedIndex:   map[string]uint64{},
 		promptSchedule: control.NewPromptSchedule(control.FirstPromptDelay),
 	}

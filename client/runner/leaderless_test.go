@@ -23,8 +23,8 @@ func TestWhenWaitsForAClusterAreShort(t *testing.T) {
 		"it has one now":          {false, func(*setParts) {}, false},
 		"it works without one":    {true, func(s *setParts) { s.sender.noteWhetherClustersWork(&works) }, false},
 		"no wait has timed out":   {true, func(s *setParts) { s.limits.note(timeouts.LeaderElected, 0) }, false},
-		"the bank may be right":   {true, func(s *setParts) { s.limits.knownWrong = func() bool { return false } }, false},
-		"all waits are asked for": {true, func(s *setParts) { s.limits.knownWrong = nil }, false},
+		"the bank may be right":   {true, func(s *setParts) { s.limits.wrongInOtherSet = func() bool { return false } }, false},
+		"all waits are asked for": {true, func(s *setParts) { s.limits.wrongInOtherSet = nil }, false},
 		"later sets depend on it": {true, func(s *setParts) { s.limits.settings.KeepState = true }, false},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -118,7 +118,7 @@ func (s *nodeStates) changeAddress(id, address string) {
 
 // healAllLinks forgets all cuts. The nodes that were cut off are live again, and may lack entries.
 func (s *nodeStates) healAllLinks() {
-	s.noteNodesOutOfReach()
+	s.markCutOffNodesAsBehind()
 	s.cuts = partition.Cuts{}
 
 	for id := range s.cutOff {
@@ -128,9 +128,10 @@ func (s *nodeStates) healAllLinks() {
 	clear(s.cutOff)
 }
 
-// noteNodesOutOfReach adds the live nodes that cut links may keep from their leader to mayBeBehind. They miss entries
-// now, and can come within reach at any time: by the command H (heal), or because another node becomes the leader.
-func (s *nodeStates) noteNodesOutOfReach() {
+// markCutOffNodesAsBehind adds the live nodes that cut links may keep from their leader to mayBeBehind. They miss
+// entries now, and can come within reach at any time: by the command H (heal), or because another node becomes the
+// leader.
+func (s *nodeStates) markCutOffNodesAsBehind() {
 	if !s.cuts.None() {
 		s.mayBeBehind.add(s.where(s.isLiveButOutOfReach)...)
 	}

@@ -110,7 +110,7 @@ func (s *nodeSwitcher) renewConnection(command testset.Command, id string) {
 // cutOff fails nodes by cutting their links to all other nodes, and returns the leader that each cluster had before.
 // The only node of a cluster is disconnected instead. Without a proxy it records a problem and returns nil.
 func (s *nodeSwitcher) cutOff(ctx context.Context, command testset.Command, ids []string) (leadersBeforeCut []string) {
-	s.proxy.hasFailedNodes = true
+	s.proxy.someNodeWasDownInSet = true
 	if err := s.proxy.checkCanCut(); err != nil {
 		s.record.addNotExecuted(command, ids, err)
 		return nil

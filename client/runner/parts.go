@@ -92,7 +92,7 @@ func (p *setParts) addRecording(r *Runner, set *record.Set) {
 			Deadline: o.Deadline, StuckAfter: o.StuckAfter, Shrinking: o.Hasty, KeepState: o.KeepState,
 			Midflight: set.Set.Midflight(),
 		},
-		clock: r.clock, staysStuck: o.StaysStuck, knownWrong: o.KnownWrong, foundStuck: o.FoundStuck,
+		clock: r.clock, neverIdleInOtherSet: o.StaysStuck, wrongInOtherSet: o.KnownWrong, stuckInOtherSet: o.FoundStuck,
 	}
 	p.display = &progressDisplay{
 		setNumber: set.Set.Number, showLine: o.Progress, notice: o.Notice,

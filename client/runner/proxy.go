@@ -42,8 +42,8 @@ type proxy struct {
 	// missedPort says that the nodes opened a port during the set, to which the proxy refused their calls.
 	missedPort bool
 
-	// hasFailedNodes says that some node was not live during the present set.
-	hasFailedNodes bool
+	// someNodeWasDownInSet says that some node was not live during the present set.
+	someNodeWasDownInSet bool
 	// recording has the messages that passed during the last set that used the proxy.
 	recording links.Recording
 }
@@ -113,7 +113,7 @@ func (p *proxy) startRecordingMessages(setStart time.Time) {
 // to a peer.
 func (p *proxy) blockMessagesOf(ids []string) {
 	for _, id := range ids {
-		p.hasFailedNodes = true
+		p.someNodeWasDownInSet = true
 		if p.inUse {
 			p.links.Fail(id)
 		}

@@ -77,7 +77,7 @@ func (p *proxy) describeBlocking() *record.Enforcement {
 	notBlocked := func(why string) *record.Enforcement { return &record.Enforcement{Why: why} }
 
 	switch {
-	case !p.hasFailedNodes:
+	case !p.someNodeWasDownInSet:
 		return nil
 	case !p.inUse && p.links != nil:
 		return notBlocked("the set is so long that the messages between nodes do not pass through paxbank")

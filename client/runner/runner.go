@@ -126,7 +126,7 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 	}
 
 	run := r.newSetRun(result)
-	r.proxy.hasFailedNodes = false
+	r.proxy.someNodeWasDownInSet = false
 	r.replySizeLimits.allowRepliesFor(set.Commands, r.items)
 	if r.traits.startedByPaxbank {
 		run.stuckChecker.loggedError = r.options.Processes.(errorLogs).LoggedErrors()

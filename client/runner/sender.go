@@ -229,7 +229,7 @@ func (s *sender) sendTransferOrMove(ctx context.Context, call *record.Call, dead
 	copyAnswer(call, &answer)
 	call.ClientID = answer.Client
 	call.Timestamp = answer.Timestamp
-	call.Index, call.PeerIndex = answer.Indexes()
+	call.Index, call.PeerIndex = answer.Indexes() // its places in the logs of the sender's and the receiver's cluster
 
 	if call.Outcome == outcome.Committed {
 		s.items.noteCommitted(command)

@@ -85,6 +85,8 @@ func (s *starter) healAllLinks() {
 func (s *starter) startWithReset(ctx context.Context) error {
 	set := s.record.set
 	s.proxy.unblockMessagesOf(s.nodes.ids...)
+
+	// A long set measures speed, so its nodes talk to each other directly and not through the proxy.
 	addressesChanged := s.proxy.decideUse(len(set.Set.Commands))
 	if addressesChanged {
 		s.control.sendTopologyWithNextReset()

@@ -15,8 +15,8 @@ type waitLimits struct {
 	clock runClock // the time since the start of the run
 	// settings has all inputs of the rules that do not change during the set.
 	settings timeouts.Settings
-	// These three say what other sets have shown about the bank; see Options. Each may be nil.
-	staysStuck, knownWrong, foundStuck func() bool
+	// These three say whether the bank has failed another set, and how. Each may be nil.
+	neverIdleInOtherSet, wrongInOtherSet, stuckInOtherSet func() bool
 
 	mu     sync.Mutex
 	events timeouts.History
@@ -53,9 +53,9 @@ func (l *waitLimits) current() timeouts.Limits {
 		History:  l.history(),
 		Now:      l.clock.now(),
 
-		NeverIdleInOtherSet: holds(l.staysStuck),
-		WrongInOtherSet:     holds(l.knownWrong),
-		StuckInOtherSet:     holds(l.foundStuck),
+		NeverIdleInOtherSet: holds(l.neverIdleInOtherSet),
+		WrongInOtherSet:     holds(l.wrongInOtherSet),
+		StuckInOtherSet:     holds(l.stuckInOtherSet),
 	}
 }
 

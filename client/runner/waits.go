@@ -15,8 +15,8 @@ import (
 //	AT THE START OF A SET            AT MOST         IF IT FAILS
 //	the reset of all nodes           30 s            RunSet returns a NodesError
 //	a leader in each cluster         10 s +          a problem; the run ends if no cluster has ever had a leader
-//	  ... in a mid-flight set        20 s + more     the same
-//	  ... after naming stand-ins     3 s + more      the same; only behind an adapter
+//	  ... in a mid-flight set        then 20 s +     the same
+//	  ... after naming stand-ins     then 3 s +      the same; only behind an adapter
 //
 //	FOR EACH COMMAND
 //	its answer                       5 s (deadline)  the runner asks for the outcome with Resolve

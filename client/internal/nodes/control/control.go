@@ -48,8 +48,8 @@ type Bank struct {
 	BehindAdapter atomic.Bool
 	// HadLeader is set once some cluster has had a leader.
 	HadLeader atomic.Bool
-	// NeedsStandIns is set once the bank has turned out to elect a leader only when a transfer arrives.
-	NeedsStandIns bool
+	// ElectsOnlyOnTransfer is set once the bank has turned out to elect a leader only when a transfer arrives.
+	ElectsOnlyOnTransfer bool
 
 	timer failoverTimer
 }

@@ -73,7 +73,7 @@ func (b *Bank) AwaitLeaders(ctx context.Context, e Election) ElectionResult {
 	}
 
 	timeout := e.Timeout
-	if b.NeedsStandIns {
+	if b.ElectsOnlyOnTransfer {
 		timeout = lazyElectionTimeout
 	}
 	result.Timeout = e.Await(ctx, timeout, poll)
@@ -88,7 +88,7 @@ func (b *Bank) AwaitLeaders(ctx context.Context, e Election) ElectionResult {
 		return result
 	}
 	if gaveUp := e.Await(ctx, b.StatusTimeout, poll); gaveUp == "" {
-		b.NeedsStandIns = true
+		b.ElectsOnlyOnTransfer = true
 		result.Timeout = ""
 	}
 	return result

@@ -18,8 +18,8 @@ type EventKind string
 
 // Events that concern the whole bank.
 const (
-	// FaultExecuted: a fault command was executed at the time At.
-	FaultExecuted EventKind = "fault-executed"
+	// FaultBegan: the runner has begun a fault command at the time At.
+	FaultBegan EventKind = "fault-began"
 	// BecameIdle: a wait for idle nodes has succeeded.
 	BecameIdle EventKind = "became-idle"
 	// IdleTimedOut: a wait for idle nodes has timed out.
@@ -77,8 +77,8 @@ const (
 	CheckFoundStuck EventKind = "check-found-stuck"
 	// CheckInconclusive: the check has seen no progress, but the machine may have been too busy.
 	CheckInconclusive EventKind = "check-inconclusive"
-	// AnotherCheckAllowed: no check has blamed the bank so far, so the set may make another check.
-	AnotherCheckAllowed EventKind = "another-check-allowed"
+	// ForgetBlamelessCheck: no check has blamed the bank so far, so the set may make another check.
+	ForgetBlamelessCheck EventKind = "forget-blameless-check"
 	// MidflightSetStuck: the check has blamed the bank during a mid-flight set, which has therefore failed.
 	MidflightSetStuck EventKind = "midflight-set-stuck"
 )
@@ -124,7 +124,7 @@ type History struct {
 // After returns the history with one more event.
 func (h History) After(event Event) History {
 	switch event.Kind {
-	case FaultExecuted:
+	case FaultBegan:
 		h.hasHadFault = true
 		h.lastFaultAt = event.At
 	case BecameIdle:
@@ -169,7 +169,7 @@ func (h History) After(event Event) History {
 
 	case CheckFoundStuck, CheckInconclusive:
 		h.failedCheck = event.Kind
-	case AnotherCheckAllowed:
+	case ForgetBlamelessCheck:
 		if h.failedCheck == CheckFoundStuck {
 			h.failedCheck = "" // an inconclusive check stays, because another one would only be inconclusive too
 		}
