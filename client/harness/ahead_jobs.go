@@ -26,7 +26,9 @@ type jobRunner struct {
 	panicText string
 }
 
-// start begins a job. The commands that the job sends take turns with the commands of other jobs.
+// start runs work in a new goroutine, and sends the function that work returns to r.results, for the receiver to call.
+// A panic in work is caught and passed on in the same way. The context of work makes its timed commands wait while
+// another job uses the machine.
 func (r *jobRunner) start(ctx context.Context, work job) {
 	ctx, cancel := context.WithCancel(r.cpuTurns.Join(ctx))
 	r.cancels = append(r.cancels, cancel)
@@ -48,7 +50,8 @@ func (r *jobRunner) start(ctx context.Context, work job) {
 	}()
 }
 
-// waitForAll waits until all jobs have ended, and applies their results.
+// waitForAll waits until all background jobs have ended. It calls the function that each job has returned, in the
+// caller's goroutine.
 func (r *jobRunner) waitForAll() {
 	for r.pending > 0 {
 		applyResult := <-r.results

@@ -19,7 +19,9 @@ const (
 	smallSetCommands = 100
 )
 
-// mayRunAhead reports whether a run on nodes may execute later sets on further copies of the bank.
+// mayRunAhead reports whether later sets may run on additional copies of the bank while an earlier set still runs. The
+// options must ask for that and allow repeats, the plan must have more than two sets, and paxbank must start the nodes
+// itself, without a sandbox. It is false if balances carry over, or the user is asked before each set.
 func mayRunAhead(p *plan.Plan, o *Options) bool {
 	// The first two sets always follow each other on the same nodes, which tests the reset.
 	hasSetsToRunAhead := len(p.Sets) > 2
@@ -72,8 +74,8 @@ func showsThatSetsInteract(a *attempt) bool {
 	return a.failure != nil || judge.NeedsSetsBefore(&a.verdict)
 }
 
-// passedWithoutItsFault reports whether a set has passed although a fault that was to hit a transfer under way missed
-// the intended moment. It has then tested nothing.
+// passedWithoutItsFault reports whether a set has passed although one of its faults, such as a Kill during a transfer,
+// was left out because the situation that it needs did not arise. The set has then not tested what it should.
 func passedWithoutItsFault(a *attempt) bool {
 	midflight := a.record.Midflight
 	return a.passed() && midflight != nil && midflight.Missed != ""

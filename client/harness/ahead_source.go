@@ -79,9 +79,9 @@ func newAheadSource(parts *sharedParts) *aheadSource {
 	}
 }
 
-// executeAndJudge returns the result of the set at a position. It runs that set and later ones side by side on copies
-// of the bank where it can. Otherwise it waits for the other sets and runs this one alone. It also does so if the load
-// of other sets may have made a fault miss its moment.
+// executeAndJudge returns the judged result of the set at a position. Where it can, it runs that set and later ones
+// side by side on copies of the bank. Otherwise it waits for the other sets, and runs this one alone. It also reruns
+// the set alone if it passed beside others with a fault left out, which their load may have caused.
 func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
 	s.sizePoolOnce()
 
@@ -118,8 +118,9 @@ func (s *aheadSource) sizePoolOnce() {
 	s.pool.startsNoMoreSets = s.pool.maxExtraWorkers == 0
 }
 
-// waitForSet keeps the workers busy until the set at a position has finished, and returns that set. It returns nil if
-// the set has not run and nothing is running any more.
+// waitForSet waits until the set at a position has finished on some copy of the bank, and returns its result. Meanwhile
+// it starts that set and later ones on idle copies, and shows their progress. It returns nil if the set has not run and
+// nothing is running any more.
 func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -150,9 +151,9 @@ func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet
 	}
 }
 
-// startSetsFrom gives idle workers the sets from the position next on, in the order of the plan, and lets the pool grow
-// if sets are left over. It does nothing if the pool has no size yet or is closed to new sets, or next is the second
-// set and must run alone.
+// startSetsFrom starts the sets from the position next on, in the order of the plan, on idle copies of the bank, and
+// may start a further copy. It does nothing if the number of copies is not decided yet, sets may no longer overlap, or
+// next is the second set and must run alone.
 func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 	// The second set is the first one that begins on used nodes, so it shows whether the bank can be reset at all. If
 	// it has to run alone, no later set starts before it.
@@ -174,8 +175,9 @@ func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 	}
 }
 
-// startSetIfPossible starts the set at a position on an idle worker, unless the set has started already or has to wait.
-// If no worker is idle, it may add one. It reports whether later sets may be started now.
+// startSetIfPossible starts the set at a position on an idle copy of the bank, unless it has started already or must
+// run alone. If no copy is idle, it may start a further one. It returns true if the set has started, now or earlier, or
+// if it must run alone and other sets are still running.
 func (s *aheadSource) startSetIfPossible(ctx context.Context, position int) (laterSetsMayStart bool) {
 	if s.finished[position] != nil || s.pool.isExecuting(position) {
 		return true
@@ -223,10 +225,10 @@ func (s *aheadSource) startSet(ctx context.Context, w *worker, position int) {
 	})
 }
 
-// collect marks a worker as idle, and keeps the result of its set until that set is reported. It drops the result if
-// the set could not begin on damaged nodes, or an additional copy of the bank may have caused the failure; nodesWereNew
-// says that it was the worker's first set. It stops nodes that have failed, and lets no more sets start early if sets
-// affect each other.
+// collect marks a copy of the bank as idle, and keeps the result a of its set until that set is reported. It drops a if
+// the set could not begin, or if w is an additional copy and may itself be why the set failed; nodesWereNew says that
+// it was w's first set. It stops w's nodes if they have broken down. If a shows that one set affects the next, no
+// further sets run side by side.
 func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesWereNew bool) {
 	w.busy = false
 	a.overlapped = w.overlapped
@@ -254,8 +256,8 @@ func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesW
 // waitForOtherSets lets all running sets finish, and then stops all copies of the bank but the original one.
 func (s *aheadSource) waitForOtherSets() { s.pool.shrink() }
 
-// repeat executes and judges a set again, on the original copy of the bank. If other sets were blamed for its failure
-// and it passes now, all further sets run one after the other.
+// repeat executes and judges a set again, on the original copy of the bank. If its failure was put down to sets that
+// ran at the same time, and it passes now, all further sets run one after the other.
 func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error) {
 	a, err := s.wrapped.repeat(ctx, r)
 	if err != nil {
@@ -268,9 +270,9 @@ func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error
 	return a, nil
 }
 
-// noteCounted learns from the execution that gives a set its verdict. If it shows that sets affect each other on this
-// bank, the later sets that were started early are cancelled or discarded, and will run in order on the original copy
-// of the bank.
+// noteCounted checks the execution that gives a set its verdict. If the bank broke down in it, or its reset left old
+// balances, the later sets that were started early are cancelled or discarded, and will run in order. It also notes if
+// a fault was left out although the set ran alone, so that later sets are not rerun for that reason.
 func (s *aheadSource) noteCounted(a *attempt) {
 	if showsThatSetsInteract(a) {
 		s.stopRunningAhead(discardedWithItsNodes)
@@ -299,13 +301,15 @@ func (s *aheadSource) stopRunningAhead(reason discardReason) {
 	clear(s.finished)
 }
 
-// canExecute reports whether the wrapped source supports all commands of a set.
+// canExecute reports whether the bank supports all commands of a set. It passes the question to the original copy of
+// the bank.
 func (s *aheadSource) canExecute(set *plan.Set) bool { return s.wrapped.canExecute(set) }
 
 // runnerForHooks returns nil, because the nodes may already be running another set.
 func (s *aheadSource) runnerForHooks() *runner.Runner { return nil }
 
-// recoverFrom lets the wrapped source decide whether the run must end after a set has left its nodes unusable.
+// recoverFrom returns an error if the run must end after a set has left the nodes unusable, because paxbank cannot
+// replace them or new nodes have not helped. It leaves that decision to the original copy of the bank.
 func (s *aheadSource) recoverFrom(failure error, position int, quitting bool) error {
 	return s.wrapped.recoverFrom(failure, position, quitting)
 }

@@ -44,9 +44,9 @@ func newConsoleAhead(parts *sharedParts, copies *consoleCopies) *consoleAhead {
 	}
 }
 
-// startAfter begins to run the sets after a position in the background, each on its own copy of the project, with what
-// op knows about the program now. It leaves out sets that measure speed or inject faults during a transfer. It does
-// nothing if it has begun already, or copies cannot run side by side.
+// startAfter begins to run the sets after a position in the background, each on its own copy of the student's project,
+// started in the way that op has found to work. It leaves out sets that measure speed or inject faults during a
+// transfer. It does nothing if it has begun already, or copies cannot run side by side.
 func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operator.Operator) {
 	if a.queue.wasStarted() || op.Known().Copies == trust.InTurn {
 		return
@@ -109,8 +109,9 @@ func (a *consoleAhead) hasRunSince(moment time.Time) bool {
 	return a.queue.hasRunSince(moment) || a.lastDropped.After(moment)
 }
 
-// isolationOfCopies says how copies of a project that run side by side are kept apart. It returns trust.InTurn if the
-// sets of the run must follow each other.
+// isolationOfCopies says how copies of a student's project that run sets at the same time are kept apart: by sandboxes
+// (Sandboxed), or by a network and files of their own (TryingSeparate). It returns InTurn, one set after the other, if
+// neither is possible, the options forbid overlaps or repeats, or the sets depend on each other.
 func isolationOfCopies(p *plan.Plan, o *Options) trust.Copies {
 	wanted := o.Overlap && len(p.Sets) > 1 && !o.asksBeforeEachSet()
 	setsAreIndependent := o.Console.RestartEachSet && o.Console.TakesTestSet() && !p.KeepState

@@ -95,7 +95,9 @@ func (q *aheadQueue) waitUntil(ctx context.Context, condition func() bool) bool 
 	return false
 }
 
-// mayStartSetLocked reports whether a set is waiting, and nothing in this run forbids starting it. q.mu must be held.
+// mayStartSetLocked reports whether a further set may start on a new copy of the project. A set must be waiting, the
+// queue must not be paused, the number of copies must be below its limit, no copy may need the whole machine, and all
+// copies in use must have started their processes. q.mu must be held.
 func (q *aheadQueue) mayStartSetLocked() bool {
 	// While a copy is being set up or removed, the processors only seem to be free. So a further set waits until the
 	// processes of all copies are running.
@@ -135,7 +137,9 @@ func (q *aheadQueue) startNextSet(ctx context.Context) {
 	q.goroutines.Go(func() { q.execute(ctx, execution, observer) })
 }
 
-// execute runs a set on the copy that an observer belongs to, and stores the outcome, or a panic, in execution.
+// execute starts a copy of the student's program through observer, runs one set on it, and stops it again. It stores
+// the result, or a panic, in execution, and marks that as ended. If a lack of processors may have kept the set from
+// passing, the set is queued once more.
 func (q *aheadQueue) execute(ctx context.Context, execution *aheadSet, observer *consoleObserver) {
 	willNotCount := false
 	defer func() {
@@ -155,8 +159,9 @@ func (q *aheadQueue) execute(ctx context.Context, execution *aheadSet, observer 
 	willNotCount = set.interference == wasHeldUp && q.setJudge.previewVerdict(&set.record).Void
 }
 
-// noteEnd marks an execution as ended. willNotCount says that other copies have held it up, and that this explains its
-// verdict. Fewer copies run from then on, and the set is queued a second time, without waiting for its turn.
+// noteEnd marks the execution of a set as ended. willNotCount says that the set did not pass, perhaps only because
+// other copies of the project took its processors. The limit on running copies is then lowered, and the set is put back
+// into the queue, at most once.
 func (q *aheadQueue) noteEnd(execution *aheadSet, willNotCount bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

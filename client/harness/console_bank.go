@@ -38,15 +38,16 @@ type failedSetEnd struct {
 	lastChange time.Duration
 }
 
-// newConsoleBank returns the state before the first set.
+// newConsoleBank returns the tracker of the balances that a student's client program should have at the start of each
+// set. No set has changed them yet.
 func newConsoleBank(p *plan.Plan, o *Options) *consoleBank {
 	reader := transcript.Bank{Order: o.Order, Semantics: o.Semantics, Keep: p.KeepState, Rules: p.Rules}
 	return &consoleBank{reader: reader, freshReader: reader, failedSets: map[int]*failedSetEnd{}}
 }
 
 // noteEndOf remembers the final balances of a set that has ended, as the start of the next set. If balances carry over
-// between sets and this one did not pass, it also stores them, so that a rerun which only rebuilds the balances knows
-// when it is complete.
+// between sets and this one did not pass, it also stores them under the set's position. A later rerun of the set, to
+// rebuild the balances, can stop waiting when it reaches the same ones.
 func (b *consoleBank) noteEndOf(set *consoleSet) {
 	b.reader.Ended(&set.record)
 	if !b.reader.Keep || set.isReplay {

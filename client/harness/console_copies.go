@@ -29,7 +29,8 @@ type consoleCopies struct {
 	tooHeavy atomic.Bool
 }
 
-// newConsoleCopies returns the state of a run that has no copy yet.
+// newConsoleCopies returns the part that creates copies of a student's project, and counts how many of them are
+// running. It creates no copy yet.
 func newConsoleCopies(parts *sharedParts, machine Machine) *consoleCopies {
 	return &consoleCopies{
 		plan:               parts.plan,
@@ -43,17 +44,18 @@ func newConsoleCopies(parts *sharedParts, machine Machine) *consoleCopies {
 	}
 }
 
-// newFirstCopy returns the observer of the project's main copy, on which sets run in their turn. Its messages go to the
-// user. The caller must still give its program an operator. otherSetsRanSince tells it whether sets have run on other
-// copies.
+// newFirstCopy returns the object that runs sets on the main copy of a student's project, and shows its messages to the
+// user. otherSetsRanSince tells it whether sets have run on other copies since a time. The caller must still set its
+// program.operator, which starts the program and types into it.
 func (c *consoleCopies) newFirstCopy(otherSetsRanSince func(time.Time) bool) *consoleObserver {
 	observer := c.newCopy(firstBankDirs(c.options.Scratch), c.output.progress, otherSetsRanSince)
 	observer.notice = c.output.notice
 	return observer
 }
 
-// newExtraCopy returns the observer of a further copy of the project, for one set that runs before its turn. The copy
-// has directories of its own, knows what op knows about the program, and sends its progress messages to showProgress.
+// newExtraCopy returns the object that runs one set on an additional copy of a student's project. The copy has
+// directories of its own, is started and read in the way that op has found to work, and sends its progress messages to
+// showProgress.
 func (c *consoleCopies) newExtraCopy(op *operator.Operator, showProgress func(string)) *consoleObserver {
 	dirs := extraConsoleDirs(c.options.Scratch, c.extraCopies.Add(1))
 	alwaysBesideOthers := func(time.Time) bool { return true }
@@ -63,7 +65,9 @@ func (c *consoleCopies) newExtraCopy(op *operator.Operator, showProgress func(st
 	return observer
 }
 
-// newCopy returns the observer of a copy that has no operator yet, and gives no notices.
+// newCopy returns the object that runs sets on one copy of a student's project, with its files in dirs. It starts no
+// process, and its notices are dropped. The caller must still set its program.operator, which starts the program and
+// types into it.
 func (c *consoleCopies) newCopy(
 	dirs bankDirs, showProgress func(string), otherSetsRanSince func(time.Time) bool,
 ) *consoleObserver {
@@ -104,8 +108,8 @@ func (c *consoleCopies) countLaunch() (ended func()) {
 	return func() { c.launched.Add(-1) }
 }
 
-// noteTooHeavy remembers that a copy needs the whole machine. The first time, it also tells the Machine, so that no
-// other run starts either.
+// noteTooHeavy remembers that one copy of the project needs the whole machine, so that no further copy starts. The
+// first time, it also tells the scheduler that shares the machine with other runs, if there is one.
 func (c *consoleCopies) noteTooHeavy() {
 	alreadyKnown := c.tooHeavy.Swap(true)
 	listener, listens := c.machine.(load.HeavyListener)

@@ -30,12 +30,13 @@ type loadMonitor struct {
 	periodBegan time.Time
 }
 
-// beginPeriod begins the time that is attributed to the next set.
+// beginPeriod notes the present time as the start of the next set, for measuring how long that set has had to wait for
+// processors.
 func (m *loadMonitor) beginPeriod() { m.periodBegan = time.Now() }
 
-// interferenceInPeriod says whether other sets or runs have competed with the current set for processors so far, and
-// whether they have held it up. A short delay counts in a set's first execution. A repetition needs a long one, so that
-// a wrong bank does not get chance after chance.
+// interferenceInPeriod says whether the current set has so far run alone, beside other sets or runs without harm, or
+// has had to wait for processors because of them. A short wait counts in a set's first execution. A repetition needs a
+// long one, so that a wrong bank does not get chance after chance.
 func (m *loadMonitor) interferenceInPeriod() interference {
 	threshold := load.LongDelay
 	if m.mode == firstAttempt {
@@ -44,8 +45,9 @@ func (m *loadMonitor) interferenceInPeriod() interference {
 	return m.interferenceSince(m.periodBegan, threshold)
 }
 
-// interferenceSince says what others have done to the copy since a moment. It counts as held up if others were running
-// and its delay reached a threshold.
+// interferenceSince says whether other sets or runs have slowed this copy of the project since a moment. It returns
+// ranAlone if none ran or that cannot be measured, wasHeldUp if the copy's wait for processors reached the threshold,
+// and otherwise ranUnhindered.
 func (m *loadMonitor) interferenceSince(since time.Time, threshold load.Delay) interference {
 	othersRan := m.otherSetsRanSince(since) || m.machine.Shared(since)
 	switch {

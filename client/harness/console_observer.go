@@ -156,7 +156,8 @@ func (o *consoleObserver) typesTransfersInOrder(position int) bool {
 	return paxbankTypes && !wantsFullSpeed && balancesShowWhenTransferEnds
 }
 
-// newBalanceWait returns the wait for the final balances of a set.
+// newBalanceWait returns the object that asks a student's client program for the balances again and again after a set,
+// until they are final. It asks nothing yet.
 func (o *consoleObserver) newBalanceWait(set *consoleSet) *balanceWait {
 	wait := &balanceWait{
 		set:           set,
@@ -208,8 +209,8 @@ func (o *consoleObserver) allowExtraTimeIfGraded(ctx context.Context) {
 	}
 }
 
-// recordHangOrExit notes in the record of a set if the program hung, or exited before it had shown the balances. A
-// grader needs this to tell a bank that hangs from a description that does not fit.
+// recordHangOrExit notes in the record of a set if the student's program hung, or exited before it had shown the
+// balances. A grader needs this to tell a bank that hangs from one that paxbank has operated in the wrong way.
 func (o *consoleObserver) recordHangOrExit(set *consoleSet) {
 	console := set.record.Console
 	if console.Exit != "" {
@@ -270,8 +271,9 @@ func (o *consoleObserver) startObserveAndStop(ctx context.Context, position int)
 	return o.observe(ctx, position, false)
 }
 
-// adopt takes over a set that has run on another copy, as if it had just run on this one. It moves that copy's logs
-// from logDir to the end of its own, and reads the output again with all that is known about the console by now.
+// adopt takes over a set that has run on another copy of the project, as if it had just run on this one. It moves that
+// copy's logs from logDir to the end of its own, and parses the set's output again with the patterns for balances that
+// are known by now.
 func (o *consoleObserver) adopt(set *consoleSet, logDir string) *consoleSet {
 	shiftLineNumbers, moveErr := operator.MoveLogs(logDir, o.program.dirs.logs)
 	shiftLineNumbers(set.run.Log)

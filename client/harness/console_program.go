@@ -54,8 +54,8 @@ func (p *consoleProgram) chooseSetsFrom(position int) {
 	}
 }
 
-// start starts the program for the chosen sets. The operator tries again as long as a failure may not be the
-// program's own fault.
+// start starts the student's client program for the sets that were chosen for it, and stores the session. A failed
+// start is tried again as long as the failure may not be the program's own fault.
 func (p *consoleProgram) start(ctx context.Context) (err error) {
 	p.session, err = p.operator.Start(ctx, p.prepareStart)
 	return err
@@ -67,8 +67,9 @@ func (p *consoleProgram) startWithoutRetry(ctx context.Context) (err error) {
 	return err
 }
 
-// prepareStart is called by the operator before each start of the program. It puts the directories, the topology and
-// the file of the chosen sets into the options for that start.
+// prepareStart fills in the options o for one start of the student's client program: the directories, the topology, and
+// a test set file with the sets that it is to run. It also shows the start as progress, and begins to follow the
+// program's logs.
 func (p *consoleProgram) prepareStart(o *operator.Options) error {
 	firstSet := &p.plan.Sets[p.firstPosition]
 	p.progress.beginStep(fmt.Sprintf("starting for set %d", firstSet.Number))
@@ -149,8 +150,9 @@ func (p *consoleProgram) numbersInFile() []int {
 	return numbers
 }
 
-// hasSetAfter reports whether the program was started for the set at a position, with a file that has an extra set
-// after it. Only then is it a mistake if the program exits after that set.
+// hasSetAfter reports whether the test set file that the student's program was given has an extra, padding set after
+// the set at a position. That is so only if the program is restarted for each set, was started for this one, and pauses
+// between sets. Only then is it a mistake if the program exits after the set.
 func (p *consoleProgram) hasSetAfter(position int) bool {
 	wholeFile := p.operator.TestSet
 	extraNumber := len(p.plan.File.Sets) + 1

@@ -48,7 +48,7 @@ type consoleSet struct {
 	failure      error // why the program cannot go on, or nil
 }
 
-// readOutput makes a new record from the output so far.
+// readOutput parses what the student's program has printed so far, and replaces the set's record with the result.
 func (s *consoleSet) readOutput() {
 	reader := &s.bank.reader
 	reader.Wanted = s.relevantItems()
@@ -66,22 +66,25 @@ func (s *consoleSet) readWithoutBalances() {
 	s.record.Console.End = s.run.LastLines()
 }
 
-// readOutputAgain makes the record of a finished set anew, with the patterns that the operator knows by now. Times,
-// problems and doubts stay as they were.
+// readOutputAgain parses the output of a finished set again, with the patterns for balances that are known by now, and
+// replaces its record. It keeps the old record's times, problems, notes on how the program ended, and any reason not to
+// trust the output.
 func (s *consoleSet) readOutputAgain() {
 	previous := s.record
 	s.readOutput()
 	copyObservations(&s.record, &previous)
 }
 
-// setRecord replaces the record, and with it the cached assessment.
+// setRecord replaces the record of the set, and arranges for its preliminary verdict to be computed anew on the next
+// use.
 func (s *consoleSet) setRecord(r record.Set) {
 	s.record = r
 	s.assessment = sync.OnceValue(func() judge.Reading { return s.setJudge.assessProgress(&r) })
 }
 
-// copyObservations copies from one record of a console's set to another everything that is not read from the
-// program's output: times, problems, how the program ended, and doubts.
+// copyObservations copies the fields that parsing a program's output cannot restore from one record of a set to
+// another: the start and end times, the problems, whether the program exited, crashed or hung, and the notes on why its
+// output may not be trusted. to keeps its own Console.Doubt if from has none.
 func copyObservations(to, from *record.Set) {
 	to.Started = from.Started
 	to.Ended = from.Ended
@@ -154,8 +157,9 @@ type missingPromptError interface {
 	Reason() string
 }
 
-// summaryForOperator returns the facts from which the operator decides whether the set's output can be trusted.
-// isFirstAfterStart says that the program had run no set before.
+// summaryForOperator returns the facts from which paxbank decides whether to accept a set's output or run the set
+// again: whether it passes or fails, whether the program crashed, whether balances were read and have changed, and
+// whether numbers or nodes may have been misread. isFirstAfterStart says that the program had run no set before.
 func (s *consoleSet) summaryForOperator(isFirstAfterStart bool) trust.Set {
 	r := &s.record
 	preview := s.setJudge.previewVerdict(r)
@@ -178,8 +182,9 @@ func (s *consoleSet) summaryForOperator(isFirstAfterStart bool) trust.Set {
 	}
 }
 
-// decisiveSuspects returns the suspect balances if the set has a definite verdict that would change without them.
-// Otherwise it returns nil.
+// decisiveSuspects returns the numbers in the program's output that were read as balances but may be something else, if
+// the set passes or fails with them and would get another verdict without them. Otherwise, or if the set broke off, it
+// returns nil.
 func (s *consoleSet) decisiveSuspects() []record.Printed {
 	suspects := s.reading.WithForms(s.operator.Console.Forms).Suspects()
 	if suspects == nil || s.failure != nil {
@@ -220,8 +225,9 @@ func (s *consoleSet) verifySuspectBalances(ctx context.Context) {
 	}
 }
 
-// showsThatDescriptionWorks reports whether paxbank can evidently operate the program: the description is proven, or
-// this set has shown enough balances for a definite verdict.
+// showsThatDescriptionWorks reports whether paxbank evidently types the right commands into a student's program and
+// reads its output correctly. That is so if a trial set or an earlier set has proved it, or this set has shown enough
+// balances to pass or fail.
 func (s *consoleSet) showsThatDescriptionWorks() bool {
 	if descriptionIsProven(s.operator) {
 		return true

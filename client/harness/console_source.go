@@ -77,7 +77,9 @@ func newConsoleSource(parts *sharedParts) *consoleSource {
 	return s
 }
 
-// newOperator returns the operator of the run's console. It calls countLaunch whenever it starts a copy's processes.
+// newOperator returns the object that starts a student's client program, types into it, and learns how to read its
+// output, set up from the run's plan and options. That object calls countLaunch whenever it starts the processes of a
+// copy.
 func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator.Operator {
 	session := ConsoleOptions(s.plan, s.options.Console, s.options.Scratch)
 	session.Project = s.options.WorkDir
@@ -111,7 +113,8 @@ func keepsBalancesAcrossSets(p *plan.Plan) bool { return p.KeepState && len(p.Se
 // Start, Hold or Kill.
 func (s *consoleSource) canExecute(set *plan.Set) bool { return !set.Midflight() }
 
-// executeAndJudge starts the program if necessary, and returns the first attempt of the set at a position.
+// executeAndJudge runs the set at a position through the student's client program, which it starts if necessary, and
+// returns the record with its verdict. It returns an error if the program does not start, or ctx has ended.
 func (s *consoleSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -169,7 +172,8 @@ func (s *consoleSource) runLaterSetsAhead(ctx context.Context, position int) {
 	}
 }
 
-// attemptOnce executes and judges the set at a position. prepareBank must have been called for it.
+// attemptOnce runs the set at a position through the student's client program, and returns the record with its verdict.
+// The program must be ready for that set, or another copy must have run it already.
 func (s *consoleSource) attemptOnce(ctx context.Context, position int) *attempt {
 	defer s.output.clearProgress()
 
@@ -183,8 +187,9 @@ func (s *consoleSource) replay(ctx context.Context, position int) error {
 	return s.executeUntilTrusted(ctx, position, true).failure
 }
 
-// executeUntilTrusted executes the set at a position, and does so again whenever the operator has found out that it
-// must start or read the program in another way. It returns the last execution.
+// executeUntilTrusted runs the set at a position through the student's client program. Whenever the result shows that
+// paxbank must start or read the program in another way, it discards the result, restarts the program, and runs the set
+// again. It returns the last execution. isReplay says that the set only runs to rebuild balances.
 func (s *consoleSource) executeUntilTrusted(ctx context.Context, position int, isReplay bool) *consoleSet {
 	for {
 		set := s.observeOrAdopt(ctx, position, isReplay)
@@ -228,8 +233,9 @@ func (s *consoleSource) observeOrAdopt(ctx context.Context, position int, isRepl
 	return s.observer.adopt(ranAhead.set, ranAhead.logDir)
 }
 
-// askOperator returns the operator's decision about an executed set: accept it, withhold its verdict, or run it again.
-// After an interrupt the set is accepted as it is.
+// askOperator decides from a set's output whether paxbank has operated the student's program correctly. It returns
+// Accept if the result counts, RunAgain if the set must be run in another way, and Withhold if it gets no verdict
+// because a small trial set has failed too. After an interrupt it returns Accept.
 func (s *consoleSource) askOperator(ctx context.Context, set *consoleSet) trust.Action {
 	if ctx.Err() != nil {
 		return trust.Accept
@@ -240,8 +246,9 @@ func (s *consoleSource) askOperator(ctx context.Context, set *consoleSet) trust.
 	return s.operator.Weigh(ctx, set.run.Session, set.summaryForOperator(isFirstAfterStart))
 }
 
-// completeRecord finishes a set that will not run again. It adds any doubts about the output to the record, tells the
-// user about timeouts, and remembers the final balances.
+// completeRecord finishes the record of a set that will not run again. It notes there if the set gets no verdict
+// (decision is Withhold), if the program may have ignored the set, or if numbers may have been misread as balances. It
+// also tells the user about timeouts, and remembers the final balances.
 func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, decision trust.Action) {
 	if decision == trust.Withhold {
 		fault := s.operator.Fault().String()
@@ -264,8 +271,9 @@ func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, dec
 	s.bank.noteEndOf(set)
 }
 
-// mayNotHaveRun reports whether the program may have ignored the command that should have run a set: no balance has
-// changed so far, and no calibration has settled whether that command works.
+// mayNotHaveRun reports whether the student's program may have ignored the command that should have run a set: no
+// balance has changed so far, and no trial set has shown whether that command works. It is false for a set that the
+// program runs by itself when it starts.
 func (s *consoleSource) mayNotHaveRun(set *consoleSet) bool {
 	calibrated := s.operator.Known().Calibration() == trust.Works || descriptionIsUnfit(s.operator)
 	ranWithoutCommand := s.options.Console.RunsFirst && set.position <= s.program.firstPosition
@@ -299,7 +307,9 @@ func (s *consoleSource) tellAboutTimeouts(set *consoleSet) {
 	}
 }
 
-// judge returns the attempt for an executed set. The set itself does not change.
+// judge judges a copy of the record of a set that ran through a student's client program. It returns that copy with its
+// verdict, and with whether other sets have slowed it. If a network delay was requested, the copy notes that none was
+// applied.
 func (s *consoleSource) judge(set *consoleSet) *attempt {
 	raw := set.record
 	raw.Console = new(*raw.Console) // a copy, because the caller may still add to the original
@@ -327,8 +337,8 @@ func (s *consoleSource) discardAhead(ranAhead *aheadSet, reason discardReason) {
 	s.discard(s.observer.adopt(ranAhead.set, ranAhead.logDir), reason)
 }
 
-// waitForOtherSets does nothing. A set on a student's own client program is repeated while other sets go on, unless
-// they have held it up twice.
+// waitForOtherSets does nothing, because a set that runs through a student's client program can be repeated while other
+// sets go on.
 func (s *consoleSource) waitForOtherSets() {}
 
 // heldUpLimit is the number of attempts that others may hold up before a set runs alone. Running alone leaves the
@@ -354,8 +364,9 @@ func (s *consoleSource) repeat(ctx context.Context, r repetition) (*attempt, err
 	return s.attemptOnce(ctx, r.position), nil
 }
 
-// beginRepetition is called before work is repeated that others have held up, and done is called after that work. With
-// alone, it waits until no other set or run is in progress, and none starts before done.
+// beginRepetition prepares for running something again that other sets or runs have slowed down. It tells the machine's
+// scheduler, and marks the work as a repetition until done is called. With alone, it also waits until no other set or
+// run is in progress, and none starts before done.
 func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done func()) {
 	s.bank.unchangedSince = 0 // load may be why no balance has changed, so that must not shorten the next wait
 
@@ -408,8 +419,9 @@ func (s *consoleSource) recoverFrom(failure error, position int, quitting bool) 
 	return &NodesError{fmt.Errorf("%s did not run, since the program stopped in set %d: %w", sets, number, failure)}
 }
 
-// isHopeless reports whether the program has failed several sets in a row, and nothing shows that paxbank can operate
-// it at all. failure is why it stopped in the last set.
+// isHopeless reports whether the run should stop because the student's program has broken down in several sets in a
+// row, and nothing shows that paxbank can operate it at all. A passed set shows that, and so does a mere timeout of a
+// program that has worked before. failure is why it stopped in the last set.
 func (s *consoleSource) isHopeless(failure error) bool {
 	if s.failures < maxFailureStreak {
 		return false
@@ -438,10 +450,10 @@ func (s *consoleSource) close() error {
 	return errors.Join(stopErr, s.ahead.keepLeftOverSets(leftOver, s.discardAhead))
 }
 
-// descriptionIsUnfit reports whether the description of how to operate a student's program was in doubt, and has then
-// failed a small trial set (its calibration).
+// descriptionIsUnfit reports whether a small trial set has shown that the configuration for a student's program, which
+// says what to type and how to read the output, does not work.
 func descriptionIsUnfit(op *operator.Operator) bool { return op.Known().Standing() == trust.Unfit }
 
-// descriptionIsProven reports whether a small trial set (a calibration) or a real set has shown that the description of
-// how to operate a student's program works.
+// descriptionIsProven reports whether a small trial set or a real set has shown that the configuration for a student's
+// program, which says what to type and how to read the output, works.
 func descriptionIsProven(op *operator.Operator) bool { return op.Known().Standing() == trust.Proven }

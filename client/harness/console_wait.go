@@ -80,8 +80,13 @@ func (w *balanceWait) forClientAgain(ctx context.Context) error {
 	return w.untilSettled(ctx)
 }
 
-// outlook says what more time can do to balances that were read twice in a row. waited is the time since the first
-// reading.
+// outlook says whether to keep asking a student's program for balances that have come twice in a row. waited is the
+// time since the first reading. The result is:
+//   - Final if waiting cannot change the verdict;
+//   - Provisional if they pass, but a late commit could make them wrong;
+//   - Incomplete if balances are missing;
+//   - Pending if they fail, but a transfer under way could make them right;
+//   - Doomed if they are pending but worth only a short wait, as the set will be repeated or already has a verdict.
 func (w *balanceWait) outlook(balances map[rest.Balance]bool, waited time.Duration) rest.Outlook {
 	assessment := w.assessWithoutSuspects()
 
@@ -109,8 +114,9 @@ func (w *balanceWait) outlook(balances map[rest.Balance]bool, waited time.Durati
 	}
 }
 
-// cannotLearnMore reports whether further questions are useless: the output cannot be trusted, or the program hangs,
-// has gone on to the next set, or has exited without leaving servers to ask.
+// cannotLearnMore reports whether it is useless to ask a student's program for its balances again. It is if a trial set
+// has shown that paxbank cannot operate the program, or the program hangs, has gone on to the next set, or has exited
+// without leaving servers to ask.
 func (w *balanceWait) cannotLearnMore() bool {
 	run := w.set.run
 	if descriptionIsUnfit(w.set.operator) || w.clientHangs || run.WentOn() {
@@ -126,15 +132,16 @@ func (w *balanceWait) noTransferCanStillCommit(uncommitted []int) bool {
 	return w.set.run.Concluded() || !slices.ContainsFunc(uncommitted, mayStillCommit)
 }
 
-// programIgnoresAllSets reports whether no balance has changed in this set, nor in the sets before it, which were
-// awaited in full.
+// programIgnoresAllSets reports whether the student's program has changed no balance in this set, nor in the earlier
+// sets, for which paxbank waited the full time.
 func (w *balanceWait) programIgnoresAllSets() bool {
 	bank := w.set.bank
 	return bank.unchangedSince != 0 && bank.reader.Unchanged(&w.set.record)
 }
 
-// setWillBeRepeated reports whether this is the first execution of a set, other sets or runs have held it up, and that
-// can explain its verdict. It is false if the set may not be repeated.
+// setWillBeRepeated reports whether the set is going to run again anyway. That is so if repeats are allowed, this is
+// its first execution, it does not pass so far, and it has had to wait for processors because of other sets or runs,
+// which can explain that.
 func (w *balanceWait) setWillBeRepeated() bool {
 	if !w.mayBeRepeated || w.load.mode != firstAttempt {
 		return false
@@ -144,8 +151,9 @@ func (w *balanceWait) setWillBeRepeated() bool {
 	return loadWouldExplainIt && w.load.interferenceInPeriod() == wasHeldUp
 }
 
-// assessWithoutSuspects returns the preliminary verdict of the last reading. If that is a failure which no time can
-// mend, it judges again without the suspect balances: a number that may be no balance must not end the wait.
+// assessWithoutSuspects returns the preliminary verdict on the balances that were read last. If they fail in a way that
+// waiting cannot change, it judges them again without the numbers that may have been misread as balances, so that such
+// a number does not end the wait.
 func (w *balanceWait) assessWithoutSuspects() judge.Reading {
 	assessment := w.set.assessment()
 	if !isFinalFailure(assessment) {
@@ -164,8 +172,9 @@ func isFinalFailure(assessment judge.Reading) bool {
 	return assessment.Verdict == judge.Fail && !assessment.Mendable
 }
 
-// doubtAfter returns why the last reading must not fail the set, given how the wait has ended. It returns "" if the
-// reading counts.
+// doubtAfter returns a sentence that says why the balances that were read last must not fail the set, or "" if they
+// count. The reasons are that they were still changing at the deadline, that the wait was cut short because other
+// programs slowed the bank, or that the set was ended by force while it could still pass.
 func (w *balanceWait) doubtAfter(end rest.End) string {
 	deadline := w.set.description.Deadline
 

@@ -26,7 +26,8 @@ func newKeptBalances(p *plan.Plan, o *Options) *keptBalances {
 	return &keptBalances{plan: p, userMayAskForTables: o.asksBeforeEachSet(), recorded: map[int64]int64{}}
 }
 
-// update takes the final balances from the record of a set that counts.
+// update remembers the final balances from the record that gives a set its verdict, as the balances with which the next
+// set begins.
 func (k *keptBalances) update(counted *record.Set) { counted.Enter(k.recorded) }
 
 // noteDeviation remembers why later sets will not begin with the balances that the test set leads to, such as "set 2

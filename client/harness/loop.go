@@ -23,8 +23,8 @@ type setLoop struct {
 	output       *userOutput
 }
 
-// newSetLoop returns the part that takes each set of the plan through execution on source, judging, repeating and
-// reporting.
+// newSetLoop returns the part that executes each set of the plan on source, judges it, repeats it if necessary, and
+// reports it.
 func newSetLoop(parts *sharedParts, source source) *setLoop {
 	return &setLoop{
 		plan:         parts.plan,
@@ -57,8 +57,9 @@ func (l *setLoop) run(ctx context.Context) error {
 	return nil
 }
 
-// handleSet runs the set at a position, unless the hook Before declines it or the source cannot execute it. goOn says
-// whether the loop continues with the next set.
+// handleSet runs and reports the set at a position, unless the caller's hook Before skips it or ends the run. A set
+// whose commands the bank does not support is reported as unknown. goOn says whether the run continues with the next
+// set.
 func (l *setLoop) handleSet(ctx context.Context, position int) (goOn bool, err error) {
 	set := &l.plan.Sets[position]
 	answer := Go
@@ -129,7 +130,8 @@ func (l *setLoop) reportUnsupportedSet(ctx context.Context, position int) (goOn 
 	return err == nil, err
 }
 
-// count adds an attempt to the results as the one that counts for its set. Later sets are judged in its light.
+// count adds an execution of a set to the results, as the one that gives the set its verdict, and remembers its final
+// balances and defects for later sets. It tells the user if the added network delay may be why the set did not pass.
 func (l *setLoop) count(a *attempt) {
 	if delayMayBeTheCause(a) {
 		l.output.notice(fmt.Sprintf("Set %d did not pass. %s", a.setNumber(), netdelay.LikelyCause(a.record.Delay)))

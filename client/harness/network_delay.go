@@ -31,7 +31,8 @@ func (o *Options) CheckDelay(p *plan.Plan) error {
 	return control.CheckReference(delay, o.commandDeadline(), hasSeveralClusters)
 }
 
-// delayMayBeTheCause reports whether an attempt did not pass, and the network delay that paxbank added can explain it.
+// delayMayBeTheCause reports whether a set that ran with an added network delay did not pass, and the delay can explain
+// it: slowness fits the verdict, and a wait or a command has timed out. It is false if the set was cut short.
 func delayMayBeTheCause(a *attempt) bool {
 	wasDelayed := a.record.Delay != "" && a.record.Undelayed == ""
 	if !wasDelayed || a.passed() || a.record.CutShort() {

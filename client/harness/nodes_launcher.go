@@ -187,7 +187,9 @@ func (l *bankLauncher) startProxy(b *bank, delaysMessages bool) (*links.Links, e
 	return links.New(b.topology, links.Options{Listen: b.listenForProxy, Messages: tracesMessages})
 }
 
-// wantsProxy reports whether the nodes should talk to each other through paxbank's proxy.
+// wantsProxy reports whether the nodes should talk to each other through paxbank's proxy. They should if the options
+// ask for it, or messages are to be delayed, held or cut. A student's nodes also use it otherwise, unless
+// Options.Direct is set.
 func (l *bankLauncher) wantsProxy(delaysMessages bool) bool {
 	// Mid-flight commands, such as Hold and Kill, act while a transfer is in progress.
 	holdsMessages := slices.ContainsFunc(l.plan.Sets, func(s plan.Set) bool { return s.Midflight() })

@@ -47,7 +47,8 @@ func newNodeSource(parts *sharedParts, dirs bankDirs) *nodeSource {
 // canExecute returns true, since nodes support every command.
 func (s *nodeSource) canExecute(*plan.Set) bool { return true }
 
-// executeAndJudge starts nodes if necessary, and returns the first attempt of the set at a position.
+// executeAndJudge runs the set at a position, on nodes that it starts if necessary, and returns the record with its
+// verdict. It returns an error if the nodes cannot be started, or ctx has ended.
 func (s *nodeSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err

@@ -106,16 +106,18 @@ func (r *repeater) canRepeat(a *attempt) bool {
 	return a.failure == nil || consoleWasLate || a.interference == wasHeldUp
 }
 
-// otherSetsMayBeTheCause reports whether an attempt ran beside other sets, and went wrong in a way that the bank has
-// not shown before.
+// otherSetsMayBeTheCause reports whether a set ran at the same time as other sets, and went wrong in a new way. It is
+// false if earlier sets show the same mistakes, or if the nodes did not become idle both in this set and in an earlier
+// failed one.
 func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
 	sameMistakesAsBefore := judge.Known(&a.verdict, r.results.result.Verdicts)
 	neverIdleAsBefore := r.knownDefects.failedAndNeverIdle.Load() && hasProblem(&a.record, record.NotIdleAtEnd)
 	return a.overlapped && !sameMistakesAsBefore && !neverIdleAsBefore
 }
 
-// classifyLoad says who has slowed down an attempt: paxbank's own sets and runs, other programs, or nobody. contention
-// is how many times longer than usual a computation took right after the attempt.
+// classifyLoad says what has slowed down one execution of a set. It returns OwnLoad if paxbank's other sets or runs
+// took its processors, or blamesOtherSets is true. It returns BusyMachine if the set ran alone and contention is high,
+// and otherwise Unhindered. contention is how many times longer than usual a test computation took right after the set.
 func classifyLoad(measured interference, blamesOtherSets bool, contention float64) judge.Hindrance {
 	switch {
 	case measured == wasHeldUp || blamesOtherSets:
@@ -127,8 +129,9 @@ func classifyLoad(measured interference, blamesOtherSets bool, contention float6
 	}
 }
 
-// giveUp handles an error that has prevented the repetition of the set at a position. It returns an attempt with the
-// verdict unknown, and the error if that must end the run.
+// giveUp returns a result with the verdict unknown for the set at a position, which err has kept from being repeated.
+// It also returns err, to end the run, unless this is the last set and err only says that the nodes could not be
+// started or reached.
 func (r *repeater) giveUp(position int, err error) (*attempt, error) {
 	unknown := r.withoutVerdict(position, err)
 
@@ -139,8 +142,8 @@ func (r *repeater) giveUp(position int, err error) (*attempt, error) {
 	return unknown, err
 }
 
-// withoutVerdict returns an attempt with the verdict unknown for the set at a position. It stands for a set whose last
-// attempt was discarded, and which err keeps from being executed again.
+// withoutVerdict returns a result with the verdict unknown for the set at a position. Its reason says that the set's
+// last execution does not count, and quotes the first line of err, which kept the set from running again.
 func (r *repeater) withoutVerdict(position int, err error) *attempt {
 	firstLine, _, _ := strings.Cut(err.Error(), "\n")
 	reason := "its last attempt does not count, and it could not be run again: " + firstLine

@@ -79,7 +79,8 @@ func (s *resultStore) registerNewSets(p *plan.Plan, maxScore func(*plan.Set) flo
 	return nil
 }
 
-// add appends the attempt that counts for the next set to the result. It writes no file.
+// add appends the record and the verdict of the next set to the run's result, with summaries of the set's earlier,
+// discarded executions. It updates the explanations of earlier failures, but not their verdicts. It writes no file.
 func (s *resultStore) add(counted *attempt) {
 	set := counted.record
 	set.Overlapped = counted.overlapped
@@ -113,10 +114,9 @@ func (s *resultStore) write() error {
 	return s.asRunError(s.recorder.Write(&s.result.Run, s.result.Verdicts))
 }
 
-// discard stores an attempt that does not count, and returns its summary. If the attempt did not pass and its set will
-// run again, the user is told. contention is the machine's slowdown after the attempt, or 0 if it was not measured.
-//
-// An error from writing the attempt is kept in discardErr.
+// discard writes an execution of a set that does not count to the run directory, and returns its summary. If it did not
+// pass and the set will run again, the user is told. contention is the machine's slowdown after the execution, or 0 if
+// it was not measured. An error from writing is kept in discardErr.
 func (s *resultStore) discard(a *attempt, reason discardReason, contention float64) record.Try {
 	number := a.setNumber()
 	set := a.record
@@ -138,7 +138,8 @@ func (s *resultStore) discard(a *attempt, reason discardReason, contention float
 	return summary
 }
 
-// checkDiscardedAttempts returns an error that ends the run if a discarded attempt could not be written.
+// checkDiscardedAttempts returns an error that ends the run if an execution of a set that does not count could not be
+// written to the run directory. Otherwise it returns nil.
 func (s *resultStore) checkDiscardedAttempts() error { return s.asRunError(s.discardErr) }
 
 // asRunError wraps an error from writing as the error with which the run ends. It returns nil for nil.
@@ -151,15 +152,16 @@ func (s *resultStore) asRunError(writeErr error) error {
 	return fmt.Errorf("writing results: %w", writeErr)
 }
 
-// takeDiscarded removes the discarded attempts of the set with some number from the store, and returns them.
+// takeDiscarded removes and returns the summaries of the executions that did not count, for the set with some number.
 func (s *resultStore) takeDiscarded(number int) []record.Try {
 	attempts := s.discarded[number]
 	delete(s.discarded, number)
 	return attempts
 }
 
-// finish completes the result and writes the final files, after the source was closed. logErr is the error from
-// writing the merged log, if any. finish returns nil if the run already ends with an error from writing.
+// finish lists the sets that the run has not reached, and writes the final reports. It returns any error from that,
+// from writing discarded executions, or from writing the merged log (logErr). It returns nil if an error from writing
+// has already been returned earlier.
 func (s *resultStore) finish(logErr error) error {
 	s.output.progress("writing the reports")
 	defer s.output.clearProgress()

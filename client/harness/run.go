@@ -57,7 +57,8 @@ type sharedParts struct {
 	cpuTurns     *turns.Machine // keeps heavy work away from commands that are being timed
 }
 
-// newSharedParts creates the parts of a run, and takes its start time. It starts no process and writes no file.
+// newSharedParts creates the objects that all sets of a run share, such as the judge, the store of results, the merged
+// log and the output to the user. It takes the run's start time, but starts no process and writes no file.
 func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	options := given.withDefaults(p)
 	started := stamp.Now()
@@ -89,7 +90,8 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	}
 }
 
-// newSource returns the source that fits the bank under test and the options. It starts nothing.
+// newSource returns the object that executes the sets: through a student's own client program if the options describe
+// one, on several copies of the nodes at once if that is allowed, and otherwise on one set of nodes. It starts nothing.
 func newSource(parts *sharedParts) source {
 	switch {
 	case parts.options.Console != nil:

@@ -33,8 +33,9 @@ type setJudge struct {
 	consoleHistory atomic.Pointer[record.Conduct]
 }
 
-// judgeExecuted judges the record that a source has made of the set at a position. failure says why the bank cannot
-// take the next set, or is nil. It also notes in raw by which rules the set is judged.
+// judgeExecuted judges the record raw of the set at a position, and returns the record with its verdict. failure says
+// why the bank cannot take the next set, or is nil, and is stored in the result. It also notes in raw by which rules
+// the set is judged.
 func (j *setJudge) judgeExecuted(position int, raw *record.Set, failure error) *attempt {
 	raw.Semantics = j.options.Semantics                      // strict or lenient
 	raw.Rules = cmp.Or(raw.Rules, j.plan.Rules)              // the course's own rules
@@ -71,11 +72,11 @@ func (j *setJudge) markIfInterrupted(ctx context.Context, set *record.Set) {
 	}
 }
 
-// judgeSkipped returns the attempt that stands for a set which the user has left out. Its verdict is unknown.
+// judgeSkipped returns an empty record with the verdict unknown, for a set that the user has left out.
 func (j *setJudge) judgeSkipped(set *plan.Set) *attempt { return j.examine(j.skippedRecord(set)) }
 
-// judgeUnexecuted returns the attempt that stands for a set which paxbank could not execute. Its verdict is unknown.
-// With an empty reason, package judge works out the reason from the commands of the set.
+// judgeUnexecuted returns an empty record with the verdict unknown, for a set that paxbank could not execute for the
+// given reason. With an empty reason, the verdict's explanation is derived from the commands of the set.
 func (j *setJudge) judgeUnexecuted(set *plan.Set, reason string) *attempt {
 	blank := j.blankRecord(set)
 	blank.Unfinished = reason
@@ -115,14 +116,16 @@ func (j *setJudge) examine(set record.Set) *attempt {
 	return a
 }
 
-// assessProgress judges what a console has shown so far, without the expected file. The result says whether more time
-// can still change the verdict.
+// assessProgress returns a preliminary verdict on the balances that a student's client program has printed so far,
+// without comparing them with the file of expected results. The result also says whether transfers under way could
+// still change the verdict.
 func (j *setJudge) assessProgress(partial *record.Set) judge.Reading {
 	return judge.Read(judge.With(j.consoleHistory.Load(), partial), nil)
 }
 
-// previewVerdict judges a console's record as if it were final, with the expected file. The result has that verdict,
-// and says whether more time could change it.
+// previewVerdict returns the verdict that a set would get if the student's client program printed nothing more. It uses
+// the file of expected results, and stores nothing. The result also says whether transfers under way could still change
+// the verdict.
 func (j *setJudge) previewVerdict(raw *record.Set) judge.Reading {
 	return judge.Read(j.withOriginalItemsAndHistory(raw), j.plan.Expected)
 }

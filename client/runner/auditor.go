@@ -127,9 +127,9 @@ func (a *auditor) checkUnansweredReads(ctx context.Context) {
 	}
 }
 
-// concurrentAuditReads returns how many reads of the audit may be under way at a time. After a generated set with many
-// concurrent transfers (traffic), it is a third of what the bank got at a time there, because these reads have a
-// shorter deadline.
+// concurrentAuditReads returns how many reads of the final balances may be under way at a time. It is a constant,
+// except after a generated set with many concurrent transfers. There it is a third of the number of requests that the
+// bank was given at a time, because these reads have a shorter deadline.
 func concurrentAuditReads(set *record.Set) int {
 	if !set.Set.Traffic {
 		return maxConcurrentAuditReads

@@ -23,7 +23,8 @@ type dependents [2]int32
 // noDependent can be 0, because the command at position 0 waits for no other.
 const noDependent = 0
 
-// add notes that the command at a position waits.
+// add adds a position in the batch to this list of the commands that must wait for one command to end. The list has
+// room for two positions.
 func (d *dependents) add(position int) {
 	if d[0] == noDependent {
 		d[0] = int32(position)
@@ -61,7 +62,9 @@ func newBatchOrder(order string, commands []testset.Command) batchOrder {
 	return o
 }
 
-// orderingKeys returns the keys of a command under an order. Commands that share a key run one after the other.
+// orderingKeys returns numbers for a command, such that commands which share a number run one after the other. In the
+// serial order, all commands get 0. In the conflict order, a command gets its items. In the free order, only a move
+// gets its item, and other commands get none.
 func orderingKeys(order string, command *testset.Command) []int64 {
 	if order == record.OrderSerial {
 		return []int64{0} // all commands share this key

@@ -118,8 +118,8 @@ func findNodeAndLeader(statuses []*pb.StatusReply, id string, possibleLeaders []
 	return node, leader
 }
 
-// noteCommittedTransfers finds the clusters that have committed a transfer among some calls. Such a cluster has proved
-// that it is ready, and its recovered nodes no longer have a reason to be behind.
+// noteCommittedTransfers finds the clusters that have committed a transfer among some calls, and marks them as ready
+// for requests. It also takes their nodes off the list of recovered nodes that may still lack log entries.
 func (w *catchUpWaiter) noteCommittedTransfers(calls []record.Call) {
 	for i := range calls {
 		leftToClear := len(w.nodes.mayBeBehind) + len(w.limits.history().ClustersNotKnownReady())

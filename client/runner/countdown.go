@@ -38,8 +38,8 @@ type runningWait struct {
 	allWaits time.Duration
 }
 
-// noteFault remembers the fault command that has just hit some clusters. It ends the countdown, because a fault command
-// may free a stuck bank.
+// noteFault remembers a fault command as the latest one in some clusters, for the progress line. It also ends the
+// countdown of seconds that the line shows during a long wait, because the command may free a stuck bank.
 func (c *countdown) noteFault(command string, clusters []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -60,7 +60,8 @@ func (c *countdown) noteLeaderless(clusters []string) {
 	c.leaderless = clusters
 }
 
-// stop ends the countdown, so that the next long wait begins a new one. The caller holds the lock.
+// stop ends the countdown of seconds that the progress line shows during a long wait, and forgets which clusters had no
+// leader. The caller holds the lock.
 func (c *countdown) stop() {
 	c.running = false
 	c.leaderless = nil

@@ -39,7 +39,7 @@ func (h *failoverLatency) startLatencyOfNextCommand() time.Duration {
 }
 
 // bankIsHealthy reports whether no link is cut, and every cluster has had its leader since before the next command was
-// due. No command can have been held then.
+// due to be sent. If so, no failover can have delayed that command.
 func (h *failoverLatency) bankIsHealthy() bool {
 	var electedLate []int
 	h.control.bank.WithFailoverLog(func(log *failover.Log) {
@@ -61,8 +61,8 @@ func (h *failoverLatency) canBeServedNow(call *record.Call) bool {
 }
 
 // recordForBatch sets Call.Held, the time for which a failover delayed the sending, for the calls of a batch that has
-// ended. It goes through the batch as if it had begun at batchDue. dependents[i] are the calls that had to wait for
-// call i.
+// ended. A call's delay counts from batchDue, or from when the calls that it waited for would have ended. dependents[i]
+// are the calls that had to wait for call i.
 func (h *failoverLatency) recordForBatch(calls []record.Call, dependents []dependents, batchDue time.Duration) {
 	due := slices.Repeat([]time.Duration{batchDue}, len(calls))
 
@@ -89,8 +89,8 @@ func (h *failoverLatency) recordForSingleCall(call *record.Call) {
 	h.nextDue = h.recordHeld(call, h.nextDue) + max(0, call.Latency())
 }
 
-// recordHeld sets Call.Held to the time for which failovers kept a call back after it was due. It returns the time at
-// which these failovers were over.
+// recordHeld sets Call.Held to the time for which failovers delayed the sending of a call, which should have been sent
+// at due. It returns the time at which these failovers were over.
 func (h *failoverLatency) recordHeld(call *record.Call, due time.Duration) (couldBeSentAt time.Duration) {
 	clusters := h.items.routeOf(&call.Command).clusters
 

@@ -41,8 +41,8 @@ type sentCall struct {
 	tookDetour bool
 }
 
-// failoverStateOf returns the nodes that may lead a cluster, for package failover. Some of them may
-// lead only because a cut works in one direction.
+// failoverStateOf returns the nodes that may lead a cluster. It also lists those among them that lack two-way links to
+// a majority, and may lead only because a link is cut in just one direction.
 func failoverStateOf(nodes *nodeStates, cluster int) failover.State {
 	possibleLeaders := nodes.possibleLeaders(cluster)
 	withMajority := nodes.nodesWithMajority(cluster)
@@ -99,7 +99,9 @@ func (t *failoverTimer) noteSentCalls(first int) {
 	}
 }
 
-// takesDetour reports whether a command on a route may meet a cut link, or is sent to a deposed leader on purpose.
+// takesDetour reports whether a command that needs the clusters of r may be slow because of a cut. That is so if links
+// are cut and these clusters need not make progress, or if clients are sent on purpose to a former leader of one of
+// them that is cut off from its majority.
 func (t *failoverTimer) takesDetour(r route) bool {
 	asksDeposedLeader := func(cluster int) bool { return slices.Contains(t.askingDeposedLeader, cluster) }
 	mayMeetCut := !t.nodes.cuts.None() && !t.nodes.mustExecute(r)

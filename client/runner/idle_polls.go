@@ -100,7 +100,9 @@ func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
 	return false, seen.openTransactions
 }
 
-// repeatsFailedWait reports whether an earlier wait of this set has already timed out on what the latest poll misses.
+// repeatsFailedWait reports whether this wait for idle nodes should end after 1 s without progress instead of 10 s,
+// because the bank is known to be stuck or the previous such wait has timed out. It is false if a node has not
+// answered. The end of the set, a missing leader and open two-phase commits can also keep the full time.
 func (p *idlePolls) repeatsFailedWait() bool {
 	return p.unresponsiveNode == "" && p.limits.current().ShortensIdleWait(timeouts.IdleWait{
 		AtEndOfSet:          p.moment.isEndOfSet,
@@ -190,8 +192,9 @@ func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing st
 	return missing
 }
 
-// noteStatuses remembers the log indexes and the open two-phase commits that the nodes of a cluster have reported, and
-// whether these are more than the cluster may rightly keep open.
+// noteStatuses remembers the applied log index of each node of a cluster, and a description of the first open two-phase
+// commit. It also notes whether a node reports more locks, undo records, or prepared or decided transactions than the
+// transfers that are blocked by a fault can explain.
 func (p *idlePolls) noteStatuses(cluster int, statuses []*pb.StatusReply) {
 	p.traits.statusHasQuietField = p.logs.NodesReportIdleness
 

@@ -18,8 +18,8 @@ import (
 //	P(n1 | n2)        n1 n2 n3                n3          yes: n1 and n2 reach only n3
 //	P(n1 | n2 | n3)   none                    none        no
 
-// viewOf returns what the cut links leave of a cluster, if the given nodes are the ones that work. The view names each
-// node by its position in members.
+// viewOf returns the nodes of a cluster, and a view that says which of them reach a majority over the links that are
+// not cut. Only the nodes for which works is true take part. The view names each node by its position in members.
 func (s *nodeStates) viewOf(cluster int, works func(id string) bool) (members []string, view partition.View) {
 	members = s.membersOf(cluster)
 	view = s.cuts.Look(members, func(position int) bool { return works(members[position]) })
@@ -146,8 +146,9 @@ func (s *nodeStates) canExecute(r route) bool {
 	return !s.areApart(r.first(), r.last())
 }
 
-// mustExecute reports whether a right bank has to make progress on a command: the clusters on its route can execute it,
-// and none of them is partly cut.
+// mustExecute reports whether a correct bank has to execute a command that needs the clusters of r. It has to if each
+// of them has a majority, these majorities reach each other, and no node reaches its majority only in part or only in
+// one direction.
 func (s *nodeStates) mustExecute(r route) bool {
 	return s.canExecute(r) && !slices.ContainsFunc(r.clusters, s.isPartlyCut)
 }

@@ -304,8 +304,8 @@ func (m *midflightRunner) skipsOnly(err error) bool {
 	return m.skipsMissedSteps && isSituationMissed(err)
 }
 
-// noteSkipped records the first skipped command that changes what the set tests: a fault that does not happen, or a
-// Wait(held …), without which the next fault does not come at the intended moment.
+// noteSkipped records the line of a skipped command and the reason err, if the command is a fault such as Kill, or a
+// Wait(held …). Skipping these changes what the set tests. Only the first such command of a set is recorded.
 func (m *midflightRunner) noteSkipped(command testset.Command, err error) {
 	details := m.record.set.Midflight
 	changesTest := faults.Does(command.Kind, faults.Disturbs) || command.Step.Until == testset.UntilHeld
@@ -335,8 +335,9 @@ func (m *midflightRunner) explainMiss(command testset.Command, err error) string
 	return clipText(command.Text+": "+err.Error()) + m.warmUp.advice
 }
 
-// checkThatHoldsHadEffect records a problem if the set has a Hold, but the nodes send their messages past the proxy. It
-// then also clears the record's note that a wait has missed its moment, which was only a consequence.
+// checkThatHoldsHadEffect records a problem if the set has a Hold command, but the nodes talk to each other directly
+// and not through paxbank's proxy, so that no message could be held. It then also removes the record's note that a
+// command did not find the situation it needs, such as a held message, because the problem explains that.
 func (m *midflightRunner) checkThatHoldsHadEffect() {
 	set := m.record.set
 	firstHold := slices.IndexFunc(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Hold })

@@ -55,8 +55,8 @@ type midflightWaiter struct {
 	waitedOnUnusedLink bool
 }
 
-// noteNextCommand forgets that the bank was seen to be quiet, unless the next command is Wait(held …). Any other
-// command may give the bank new work.
+// noteNextCommand clears the flag which says that the nodes' logs and locks have stopped changing, unless the next
+// command is Wait(held …). Any other command may give the bank new work.
 func (w *midflightWaiter) noteNextCommand(command testset.Command) {
 	isWaitForHeld := command.Step != nil && command.Step.Until == testset.UntilHeld
 	w.isStillQuiet = w.isStillQuiet && isWaitForHeld

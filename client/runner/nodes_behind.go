@@ -13,7 +13,8 @@ type nodeBehind struct {
 	appliedIndex uint64
 }
 
-// add notes that nodes have come back. The runner waits for them to catch up, even if it had stopped doing so before.
+// add lists nodes that have just been recovered or reconnected, and so may lack log entries. Later waits expect them to
+// catch up, even if an earlier wait had stopped expecting that.
 func (b nodesBehind) add(ids ...string) {
 	for _, id := range ids {
 		b[id] = nodeBehind{}

@@ -51,7 +51,8 @@ type obstacleFinder struct {
 	transfersWork bool
 }
 
-// report remembers why no set can pass, and tells the user at once.
+// report stores a formatted message that says what the nodes lack that every set needs, such as a call or a leader. It
+// also shows the message to the user at once.
 func (o *obstacleFinder) report(format string, args ...any) {
 	o.obstacle = fmt.Sprintf(format, args...)
 	o.display.notice(o.obstacle)

@@ -65,8 +65,9 @@ func newProxy(options Options) *proxy {
 	return p
 }
 
-// decideUse decides whether the nodes use the proxy in a set with so many commands, and reports whether that is a
-// change. A long set measures the speed of the bank, so it avoids the proxy, which would slow the bank down.
+// decideUse decides whether the nodes talk through the proxy in a set with so many commands, and reports whether that
+// is a change. They do if a proxy exists, and either the run requires it or the set is short. A long set measures the
+// speed of the bank, which the proxy would lower.
 func (p *proxy) decideUse(commands int) (changed bool) {
 	wanted := p.required || commands <= maxCommandsOfShortSet
 	use := wanted && p.links != nil

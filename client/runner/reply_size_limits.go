@@ -31,7 +31,8 @@ type replySizeLimits struct {
 	loggedCommands map[int]int64
 }
 
-// allowRepliesFor sets the limit of every node anew, high enough for its answers after a set with the given commands.
+// allowRepliesFor sets, for every node, how many bytes paxbank accepts in its replies. The limit is a base amount, plus
+// an amount for each item of the node's cluster and for each command that its log may hold after the given commands.
 func (q *replySizeLimits) allowRepliesFor(commands []testset.Command, items *itemLocations) {
 	if !q.keepsLogs || q.loggedCommands == nil {
 		q.loggedCommands = map[int]int64{}
@@ -50,8 +51,9 @@ func (q *replySizeLimits) allowRepliesFor(commands []testset.Command, items *ite
 	}
 }
 
-// countCommands adds each command to the count of the clusters in which its items begin. If items move, any cluster may
-// get any command, so every cluster counts all commands twice more.
+// countCommands adds to each cluster's count of commands that its log may hold, which sets the size limit for its
+// replies. A command counts in each cluster that has one of its items at the start. If items move, any cluster may get
+// any command, so every cluster also counts all commands twice.
 func (q *replySizeLimits) countCommands(commands []testset.Command, itemsMove bool) {
 	if itemsMove {
 		for cluster := range q.nodes.topology.Clusters {

@@ -90,7 +90,8 @@ func (r *resetter) reset(ctx context.Context) error {
 	return nil
 }
 
-// forgetEarlierSets clears all that the runner knows about the state of the bank.
+// forgetEarlierSets clears what the runner remembers of earlier sets: how long locks were held, the unknown outcomes,
+// the transfers that resharding is based on, the moved items, and which nodes are live or lack log entries.
 func (r *resetter) forgetEarlierSets() {
 	*r.lockHolds = lockHolds{}
 	r.unknown.calls = nil

@@ -33,7 +33,8 @@ type retryRules struct {
 	commandsByItem func() map[int64]int
 }
 
-// beginBatch tells the rules which commands run together from now on.
+// beginBatch stores the commands of a new batch, so that decisions about retries can tell whether several of them name
+// the same item.
 func (r *retryRules) beginBatch(commands []testset.Command) {
 	// Few batches ever need these counts, so they are made on the first use.
 	r.commandsByItem = sync.OnceValue(func() map[int64]int { return countCommandsByItem(commands) })
@@ -59,7 +60,9 @@ func (r *retryRules) canSendAgain(call *record.Call) bool {
 	return hadNoEffect && r.nodes.canExecute(r.items.routeOf(&call.Command))
 }
 
-// isStillOwed reports whether the bank has refused a call that it is able to execute, and has no reason to refuse.
+// isStillOwed reports whether a call certainly had no effect although the bank should have executed it: its clusters
+// have majorities that reach each other, and it is not a transfer that is invalid or lacks the money. It may read the
+// sender's balance to find out.
 func (r *retryRules) isStillOwed(ctx context.Context, call *record.Call) bool {
 	return r.canSendAgain(call) && !r.mustBeRefused(ctx, &call.Command)
 }
@@ -94,9 +97,9 @@ func (r *retryRules) wasRefusedTooEarly(ctx context.Context, call *record.Call) 
 	return showsSign && r.isStillOwed(ctx, call)
 }
 
-// mayHaveWaitedForLock reports whether a call may rightly have given up waiting for a lock. That needs lenient rules, a
-// free order of commands, an item that another command of the batch also names, and a commit after the middle of the
-// call's time.
+// mayHaveWaitedForLock reports whether a failed call may only have timed out waiting for a lock, which the lenient
+// rules allow. It is true if those rules apply, commands run in any order, another command of the batch names one of
+// its items, and the bank has committed something since the call was half over.
 func (r *retryRules) mayHaveWaitedForLock(call *record.Call) bool {
 	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
 	return r.traits.lenientRules &&

@@ -99,8 +99,9 @@ func (s *sender) whyNotToSend(ctx context.Context, call *record.Call) string {
 	return ""
 }
 
-// needsLeaderlessCluster reports whether a call needs a cluster that is known to stay without a leader, after another
-// command has already waited its whole deadline for such a cluster.
+// needsLeaderlessCluster reports whether a call needs a cluster whose election has timed out and that still has no
+// leader, in a bank that has already failed another set. It is false until one command has waited its whole deadline
+// for such a cluster.
 func (s *sender) needsLeaderlessCluster(ctx context.Context, call *record.Call) bool {
 	if !s.limits.history().HasWaitedOnLeaderlessCluster() {
 		return false
@@ -259,8 +260,9 @@ func copyAnswer(call *record.Call, answer *session.Result) {
 	call.Asked = answer.Asked
 }
 
-// noteWhetherClustersWork tells the wait limits what one request has shown about its clusters. A cluster that executes
-// a request works, even if none of its nodes says that it leads.
+// noteWhetherClustersWork notes for the clusters of a call that they have executed a request, if it succeeded, or have
+// left one unanswered, if its outcome is not definite. A refusal changes nothing. Later waits choose their time limits
+// by these notes.
 func (s *sender) noteWhetherClustersWork(call *record.Call) {
 	clusters := s.items.routeOf(&call.Command).clusters
 	if call.Outcome.Succeeded() {
@@ -270,8 +272,9 @@ func (s *sender) noteWhetherClustersWork(call *record.Call) {
 	}
 }
 
-// noteWhetherAnswered tells the wait limits whether a command has ended with the answer that the bank owed. A bank owes
-// no answer for a cluster without a majority.
+// noteWhetherAnswered notes whether a command has got a definite outcome, which paxbank uses to tell how long the bank
+// has been silent. A command whose clusters lack a majority or cannot reach each other counts as answered. It also
+// counts a commit, and notes its time.
 func (s *sender) noteWhetherAnswered(call *record.Call) {
 	if call.Outcome == outcome.Committed {
 		s.limits.noteEvents(timeouts.Event{Kind: timeouts.CommandCommitted, At: call.End})

@@ -61,8 +61,9 @@ func (c *stuckChecker) isUseful() bool {
 	return callsAreImplemented && c.progressIsRequired() && !c.limits.history().HasFailedStuckCheck()
 }
 
-// progressIsRequired reports whether a lack of progress would be a new bug of the bank. It is not if another bug
-// explains it, or if the set asks only for safety and its faults have begun.
+// progressIsRequired reports whether a bank that makes no progress now should be reported as stuck. It should not if a
+// node has crashed or broken the protocol, if waits are shortened because the bank has failed another set, or if this
+// set asks only for safety and its faults have begun.
 func (c *stuckChecker) progressIsRequired() bool {
 	onlySafetyCounts := c.record.set.Set.SafetyOnly && c.midflightFaultsBegun
 	return !onlySafetyCounts && !c.bankHasOtherBug()

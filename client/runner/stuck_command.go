@@ -98,8 +98,9 @@ func (c *commandStuckChecker) checkAfterRefusal(ctx context.Context, call *recor
 	call.Disturbed = cannotTell && c.rules.canSendAgain(call)
 }
 
-// check calls attempt until it succeeds or the clusters of a command have made no progress for a long time, and records
-// a problem if they are stuck. A lock that the bank may rightly keep excuses them, unless lockIsRuledOut.
+// check calls attempt, which retries a call within a deadline, until it succeeds or the call's clusters have made no
+// progress for usually 45 s. If they are stuck, it records that they have no leader or gave no answer. It leaves out
+// the latter if the call may be waiting for the lock of a blocked two-phase commit, unless lockIsRuledOut.
 func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lockIsRuledOut bool, attempt stuckAttempt) {
 	clusters := c.items.routeOf(&call.Command).clusters
 	command := call.Command.Text

@@ -32,7 +32,9 @@ type unfinishedTransfers struct {
 	blockedCalls []int
 }
 
-// whoReachesWhom describes the bank for package blocking: which clusters reach each other, given those that work.
+// whoReachesWhom returns the facts that decide which two-phase commits may stay blocked: which cluster reaches which,
+// and which rules apply to the bank. A cluster is reached if works is true for it, and no cut link separates the two
+// majorities.
 func (u *unfinishedTransfers) whoReachesWhom(works func(cluster int) bool) blocking.Situation {
 	clusterCount := len(u.nodes.topology.Clusters)
 	working := u.nodes.clustersWhere(works)
@@ -52,8 +54,8 @@ func (u *unfinishedTransfers) whoReachesWhom(works func(cluster int) bool) block
 	}
 }
 
-// commandAsTransfer describes a command for package blocking, without an outcome. For a read or a move it returns a
-// transfer within one cluster, for which the rule allows nothing to stay open.
+// commandAsTransfer returns the sender, the receiver, the coordinating cluster and the participating cluster of a
+// transfer command. It returns the zero value for a read, a move, or a transfer with an item that does not exist.
 func (u *unfinishedTransfers) commandAsTransfer(command *testset.Command) blocking.Transfer {
 	route := u.items.routeOf(command)
 	if command.Kind != testset.Transfer || !route.exists {
@@ -68,7 +70,8 @@ func (u *unfinishedTransfers) commandAsTransfer(command *testset.Command) blocki
 	}
 }
 
-// callAsTransfer describes a call that has ended for package blocking, with its outcome.
+// callAsTransfer returns the sender, the receiver, the two clusters and the outcome of a call that has ended, in the
+// form that is used to work out which locks may stay held.
 func (u *unfinishedTransfers) callAsTransfer(call *record.Call) blocking.Transfer {
 	transfer := u.commandAsTransfer(&call.Command)
 	transfer.Outcome = call.Outcome
@@ -120,8 +123,8 @@ func (u *unfinishedTransfers) noteBankIsIdle() {
 	u.blockedCalls = slices.DeleteFunc(u.blockedCalls, isFinished)
 }
 
-// mayHoldUnlistedLocks reports whether a cluster may be blocked by a two-phase commit that is no transfer of this set:
-// a move, or a transfer of an earlier set whose balances were kept. That needs another cluster to be out of its reach.
+// mayHoldUnlistedLocks reports whether a cluster may hold locks that no transfer of this set explains. That is so if it
+// cannot reach some other cluster, and either the set moves items or balances carry over from earlier sets.
 func (u *unfinishedTransfers) mayHoldUnlistedLocks(situation blocking.Situation, cluster int) bool {
 	if situation.ReachesAll(cluster, len(u.nodes.topology.Clusters)) {
 		return false
@@ -148,7 +151,8 @@ func (u *unfinishedTransfers) allowance() openAllowance {
 	return allowance
 }
 
-// isExceededBy reports whether the status of a node counts more than the node's cluster may keep open.
+// isExceededBy reports whether a node's status shows more locks, undo records, prepared transactions or decided
+// transactions than a allows for the node's cluster. It is false if a has no limits for that cluster.
 func (a openAllowance) isExceededBy(cluster int, status *pb.StatusReply) bool {
 	limit, isLimited := a[cluster]
 	excess := max(

@@ -73,8 +73,8 @@ func (l *unknownCalls) carryInto(set *record.Set) {
 	}
 }
 
-// keepOnlyCarried drops the calls that the record no longer carries with an unknown outcome, because the start of the
-// set has settled them. It updates the positions of the others.
+// keepOnlyCarried keeps only those calls with an unknown outcome that set.Carried, the list of calls inherited from
+// earlier sets, still has without a definite outcome. It stores each one's index in that list.
 func (l *unknownCalls) keepOnlyCarried(set *record.Set) {
 	for i := range l.calls {
 		original := &l.calls[i].original

@@ -22,12 +22,14 @@ type waitLimits struct {
 	events timeouts.History
 }
 
-// note adds an event that concerns some clusters, or none in particular.
+// note adds an event, such as a timed-out election or an executed request, to the history from which the time limits of
+// later waits follow. clusters are the ones that it concerns, and may be empty.
 func (l *waitLimits) note(kind timeouts.EventKind, clusters ...int) {
 	l.noteEvents(timeouts.Event{Kind: kind, Clusters: clusters})
 }
 
-// noteEvents adds events in one step, so that no other goroutine sees only some of them.
+// noteEvents adds events, such as a commit or a timeout, to the history from which the time limits of later waits
+// follow. It adds them in one step, so that no other goroutine sees only some of them.
 func (l *waitLimits) noteEvents(events ...timeouts.Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -44,7 +46,8 @@ func (l *waitLimits) history() timeouts.History {
 	return l.events
 }
 
-// current returns the limits that hold at this moment.
+// current returns a snapshot from which the time limit of any wait can be computed: the settings, the events of this
+// set so far, the present time, and whether the bank was wrong, stuck or never idle in another set.
 func (l *waitLimits) current() timeouts.Limits {
 	holds := func(condition func() bool) bool { return condition != nil && condition() }
 

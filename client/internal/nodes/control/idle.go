@@ -29,7 +29,8 @@ type standstill struct {
 	polls   int       // how many further polls have found them
 }
 
-// observe adds the log indexes that a poll has found. If they have changed, the standstill begins anew.
+// observe takes a node's log indexes from one poll. If they are the same as before, it counts one more poll without a
+// change. Otherwise it stores them, and restarts the count and the clock.
 func (s *standstill) observe(indexes string) {
 	if indexes == s.indexes {
 		s.polls++
@@ -38,7 +39,8 @@ func (s *standstill) observe(indexes string) {
 	*s = standstill{indexes: indexes, since: time.Now()}
 }
 
-// isLongEnough reports whether the log has stood still for so long that the node counts as idle.
+// isLongEnough reports whether a node's log indexes have stayed the same for long enough that it counts as idle: for a
+// fixed number of polls, or for fewer polls that span a minimum time.
 func (s standstill) isLongEnough() bool {
 	enoughSlowPolls := s.polls >= minIdlePolls && time.Since(s.since) >= idleTime
 	return s.polls >= idlePolls || enoughSlowPolls
@@ -107,7 +109,8 @@ func (r *IdleTracker) WhatKeepsBusy(cluster string, replicas []*pb.StatusReply) 
 	return "", false
 }
 
-// isIdle reports whether a node says that it is quiet, or its log has stood still long enough where that is accepted.
+// isIdle reports whether a node's status says that it has no work left. A node whose log indexes have stayed the same
+// for several polls is idle too, if the bank does not report idleness or r.LogsSuffice is set.
 func (r *IdleTracker) isIdle(status *pb.StatusReply) bool {
 	if status.GetQuiet() {
 		return true

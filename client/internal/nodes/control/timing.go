@@ -36,7 +36,7 @@ type failoverTimer struct {
 	leaderFound chan struct{}
 }
 
-// reset empties the log.
+// reset forgets all leaders and failovers that have been recorded.
 func (t *failoverTimer) reset() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -32,12 +32,14 @@ type clusterState struct {
 // isElecting reports whether a failover is in progress: the cluster has lost its leader, and has a majority.
 func (c *clusterState) isElecting() bool { return c.leader == "" && c.latestOutage.isFailover }
 
-// suspectedFailover returns the failover that may have begun although the cluster still has a leader, or nil.
+// suspectedFailover returns the failover that may have begun because a link was cut or the leader did not serve a
+// request, although no poll has found the leader gone yet. It returns nil if there is none.
 func (c *clusterState) suspectedFailover() *Span {
 	return cmp.Or(c.suspectedSinceCut, c.suspectedSinceRefusal)
 }
 
-// clearSuspicions forgets the failovers that may have begun.
+// clearSuspicions forgets that a cut link or an unserved request has suggested that the cluster may have lost its
+// leader.
 func (c *clusterState) clearSuspicions() {
 	c.suspectedSinceCut = nil
 	c.suspectedSinceRefusal = nil
@@ -192,8 +194,9 @@ func (l *Log) beginFailoverSeenByPoll(cluster int, asked time.Duration) {
 	c.leaderChanged = asked
 }
 
-// Unserved records that a node got a request at asked, and had not served it when the client moved on at left. It
-// reports whether that casts a new doubt on the cluster's leader, so that the caller must poll the cluster.
+// Unserved records that a node got a request at asked, and had not served it when the client moved on at left. If the
+// node is the cluster's leader, a failover may have begun at that time. It returns true for the first such request, and
+// the caller must then poll the cluster to find out.
 func (l *Log) Unserved(cluster int, node string, asked, left time.Duration) (mustPoll bool) {
 	c := l.cluster(cluster)
 
@@ -251,8 +254,8 @@ func (l *Log) HasLeaderSince(cluster int) time.Duration {
 	return l.cluster(cluster).latestOutage.claimedAt
 }
 
-// NoteAnswer records a request that has ended. If it shows that its clusters serve again, Held counts their failovers
-// as over, even before a poll has seen a leader.
+// NoteAnswer takes a request that has ended. If a new leader has executed it, the latest outage of each of its clusters
+// counts as over from the request's end, even if no poll has seen that leader yet.
 func (l *Log) NoteAnswer(q Request) {
 	for _, cluster := range []int{q.From, q.To} {
 		if o := l.cluster(cluster).latestOutage; o.isEndedBy(&q) {

@@ -62,7 +62,8 @@ func (o *outage) firstExecution(requests []Request) time.Duration {
 }
 
 // isEndedBy reports whether a request shows that the cluster served again after this outage. The request must have been
-// executed, and one of three signs must show that this was not the work of the old leader.
+// executed, and not by the old leader: another node of the cluster answered it, or it ended after a new leader had
+// appeared, or after the old leader was certainly gone.
 func (o *outage) isEndedBy(q *Request) bool {
 	if !q.Executed || !q.needs(o.span.Cluster) || q.End > o.supersededAt {
 		return false

@@ -166,8 +166,9 @@ func (w *Wait) ReachedTotalLimit() bool {
 	return w.Elapsed >= w.Limits.Total && withoutProgress < w.Limits.WithoutProgress
 }
 
-// noteProgress remembers how far the bank has come according to a poll, and reports whether that is further than
-// before.
+// noteProgress compares a poll with the earlier ones, and reports whether the bank has made progress: it has executed
+// more commands, or a node has fewer open transactions, or has stored or applied more entries. Entries added since the
+// first poll count only as far as requests from before the wait can explain them.
 func (w *Wait) noteProgress(look Look) (madeProgress bool) {
 	madeProgress = look.Executed > w.executed
 	w.executed = look.Executed
@@ -195,11 +196,11 @@ func (w *Wait) noteProgress(look Look) (madeProgress bool) {
 	return madeProgress
 }
 
-// backlogApplied returns how many of the entries that a node has applied beyond its cluster's goal count as progress,
-// because they can belong to requests from before the wait.
+// backlogApplied returns how many of a node's applied log entries above the index goal count as progress. goal is the
+// highest index that its cluster had when the wait began. Only requests that were queued by then (Limits.Backlog)
+// count, with up to 3 entries each.
 //
-// With a backlog of 10 requests, up to 30 entries can. They count in steps of 7, so 20 entries beyond the goal count as
-// 14.
+// The result is rounded down to a multiple of 7. So with 10 queued requests, 20 entries above goal count as 14.
 func (w *Wait) backlogApplied(applied, goal uint64) uint64 {
 	beyondGoal := max(applied, goal) - goal
 	entries := min(beyondGoal, w.Limits.Backlog*entriesPerRequest)

@@ -50,8 +50,9 @@ type Meaning struct {
 // Ends reports whether there is no use in sending the request again.
 func (m Meaning) Ends() bool { return m.Kind == Settled || m.Kind == GaveUp || m.Kind == Forgotten }
 
-// Decides reports whether m.Outcome is the outcome of the whole request. otherAttemptUnclear says that another attempt
-// may take effect.
+// Decides reports whether the reply's outcome, m.Outcome, is the outcome of the whole request. It is if the reply holds
+// for all sends of the request. It also is if the node only gave up on this send, unless another send may still take
+// effect (otherAttemptUnclear).
 func (m Meaning) Decides(otherAttemptUnclear bool) bool {
 	if m.Kind == GaveUp {
 		return !otherAttemptUnclear
@@ -59,7 +60,7 @@ func (m Meaning) Decides(otherAttemptUnclear bool) bool {
 	return m.Kind == Settled
 }
 
-// MayTakeEffect reports whether the reply leaves it open if this attempt changes any balance.
+// MayTakeEffect reports whether, after this reply, it is still unknown if this send of the request changes any balance.
 func (m Meaning) MayTakeEffect() bool { return m.Outcome == outcome.Unknown }
 
 // Of returns the meaning of a reply to a call. result and final are the reply's fields of those names. With final, a

@@ -210,7 +210,9 @@ func (h History) HasFailedStuckCheck() bool { return h.failedCheck != "" }
 // from a busy machine.
 func (h History) StuckCheckWasInconclusive() bool { return h.failedCheck == CheckInconclusive }
 
-// GaveUpOnBusyBank reports whether a long wait has ended while the bank may still have been at work.
+// GaveUpOnBusyBank reports whether paxbank has stopped waiting for a bank that may only have been slow: a wait reached
+// its total time limit despite progress, or the retries after a timeout could not tell a stuck bank from a busy
+// machine.
 func (h History) GaveUpOnBusyBank() bool { return h.totalLimitReached || h.StuckCheckWasInconclusive() }
 
 // IdleTimeoutNeedsCheck reports whether the last wait for idle nodes has timed out, and a longer wait could still tell

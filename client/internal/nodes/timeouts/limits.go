@@ -67,8 +67,9 @@ type Limits struct {
 	StuckInOtherSet bool
 }
 
-// nothingDependsOnRecovery reports whether it does no harm to give up on the bank in this set. It would do harm if the
-// next set continued with these balances, or if a later command of this set could name a leader.
+// nothingDependsOnRecovery reports whether paxbank may stop waiting early for a stuck bank without affecting later
+// results. It is false if the next set continues with this set's balances, or if this set has commands such as Hold and
+// Kill, which may need to find a leader.
 func (l Limits) nothingDependsOnRecovery() bool {
 	return !l.Settings.KeepState && !l.Settings.Midflight
 }
@@ -82,7 +83,8 @@ func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
 	return max(0, l.History.lastFaultAt+period-l.Now)
 }
 
-// MayShortenWaits reports whether the bank is already known to be wrong, and nothing later needs it to recover.
+// MayShortenWaits reports whether timeouts may be shortened because the bank has already failed another set. It is
+// false if balances carry over to the next set, or this set injects faults while transfers are under way.
 func (l Limits) MayShortenWaits() bool { return l.WrongInOtherSet && l.nothingDependsOnRecovery() }
 
 // NotExpectedToRecover reports whether a wait for idle nodes or for an outcome has timed out, and the same bank has

@@ -29,7 +29,8 @@ type observation struct {
 	wasCutOff bool
 }
 
-// observe changes the observation of the poll to which ctx belongs. It does nothing if ctx belongs to no poll.
+// observe calls change, under a lock, on the data that the current poll collects for its wait, such as the nodes'
+// statuses. That data is stored in ctx. It does nothing if ctx belongs to no poll.
 func observe(ctx context.Context, change func(*observation)) {
 	seen, isPoll := ctx.Value(observationKey{}).(*observation)
 	if !isPoll {
