@@ -21,8 +21,8 @@ type consoleBank struct {
 	// freshReader is the reader as it was before the first set.
 	freshReader transcript.Bank
 
-	// unchangedSince is 0 once any set has changed a balance. Until then it is the number of the first set that has
-	// run. If no balance ever changes, paxbank may be typing the wrong command to run a set.
+	// unchangedSince is the number of the first set that has run on this bank, or 0 before that. If no balance has
+	// changed since that set, paxbank may be typing the wrong command to run a set.
 	unchangedSince int
 	// failedSets has the final state of each set that did not pass, by its index in the plan. It is filled only if the
 	// bank keeps its balances.

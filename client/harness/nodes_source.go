@@ -201,7 +201,7 @@ func (s *nodeSource) runnerForHooks() *runner.Runner {
 		return nil
 	}
 
-	realRunner, _ := s.bank.runner.(*runner.Runner) // nil for the stand-in of a test
+	realRunner, _ := s.bank.runner.(*runner.Runner) // nil if a test has put a fake runner here
 	return realRunner
 }
 

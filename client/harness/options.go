@@ -95,7 +95,7 @@ type Options struct {
 	copies func(nodeProcesses) int
 	// delay returns how badly the watched processes have been held up since a moment.
 	delay func(*load.Watch, time.Time) load.Delay
-	// startScripted, unless nil, returns stand-ins for the processes of a bank and for their runner.
+	// startScripted, unless nil, returns fakes for the processes of a bank and for their runner.
 	startScripted func(context.Context, runner.Options) (nodeProcesses, setRunner, error)
 }
 

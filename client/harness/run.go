@@ -54,7 +54,7 @@ type sharedParts struct {
 	mergedLog    *mergedLog     // collects what the bank prints
 	keptBalances *keptBalances  // follows the balances from set to set
 	knownDefects *knownDefects  // what earlier sets have shown to be wrong with the bank
-	cpuTurns     *turns.Machine // keeps heavy work away from commands that are being timed
+	cpuTurns     *turns.Machine // if sets run on several copies of the bank, keeps one's judging from slowing another
 }
 
 // newSharedParts creates the objects that all sets of a run share, such as the judge, the store of results, the merged
@@ -71,8 +71,8 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 		plan: p, options: options, output: output, keptBalances: kept, knownDefects: defects, cpuTurns: cpuTurns,
 	}
 
-	// If items were renamed, the header needs the topology with the original names, which every record has.
-	topology := setJudge.skippedRecord(&p.Sets[0]).Topology
+	// Grading may run a set with renamed items. The header needs the original names, which even a blank record has.
+	topology := setJudge.blankRecord(&p.Sets[0]).Topology
 	header := describeRun(p, options, started, topology)
 
 	return &sharedParts{

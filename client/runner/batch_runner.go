@@ -34,6 +34,8 @@ type batchRunner struct {
 func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Command) {
 	firstCall := len(b.set.Calls)
 	for i := range commands {
+		// The kind of a call tells transfers within a cluster from those across clusters, and both from reads and
+		// moves.
 		call := record.Call{Command: commands[i], Batch: number, Kind: b.items.kindOf(&commands[i])}
 		b.set.Calls = append(b.set.Calls, call)
 	}

@@ -20,6 +20,7 @@
 //     Two marks tell the judge that the bank may only have been slow. Inconclusive: the wait was too short to tell.
 //     Disturbed: even a long wait could not tell, because the machine was busy or the bank still made progress.
 //   - A stuck check follows a timeout. It goes on trying for 45 s, to tell a bank that is stuck from one that is slow.
+//     The manual and the record call it a watch.
 //   - Under the strict rules, a bank must elect leaders and bring recovered nodes up to date by itself. Under the
 //     lenient rules (Options.Nudge), it may wait for the next request. The runner then sends reads as prompts.
 //   - An adapter is a program in front of a student's node that translates paxbank's calls. It gets a roster: the list

@@ -50,9 +50,9 @@ func failoverStateOf(nodes *nodeStates, cluster int) failover.State {
 	return failover.State{PossibleLeaders: possibleLeaders, BehindOneWayCut: behindOneWayCut}
 }
 
-// noteFault starts to time a failover in each cluster that may have lost its leader through the fault command in a line
-// of the test set. It returns these clusters.
-func (t *failoverTimer) noteFault(line int) (lostLeader []int) {
+// startTimingAfterFault starts to time a failover in each cluster that may have lost its leader through the fault
+// command in a line of the test set. It returns these clusters.
+func (t *failoverTimer) startTimingAfterFault(line int) (lostLeader []int) {
 	for cluster := range t.nodes.topology.Clusters {
 		state := failoverStateOf(t.nodes, cluster)
 		failoverBegins := t.control.bank.NoteClusterState(t.clock.started, cluster, state, line)
@@ -63,10 +63,10 @@ func (t *failoverTimer) noteFault(line int) (lostLeader []int) {
 	return lostLeader
 }
 
-// noteMidflightFault starts to time a failover in each cluster that may have lost its leader through a command such as
-// Hold, Freeze or Kill, in a line of the test set. canLead says which nodes still reach a majority, given the frozen
-// nodes and the held links.
-func (t *failoverTimer) noteMidflightFault(line int, canLead func(id string) bool) {
+// startTimingAfterMidflightFault starts to time a failover in each cluster that may have lost its leader through a
+// command such as Hold, Freeze or Kill, in a line of the test set. canLead says which nodes still reach a majority,
+// given the frozen nodes and the held links.
+func (t *failoverTimer) startTimingAfterMidflightFault(line int, canLead func(id string) bool) {
 	for cluster := range t.nodes.topology.Clusters {
 		state := failoverStateOf(t.nodes, cluster)
 		stillAble := filter(state.PossibleLeaders, canLead)

@@ -119,7 +119,7 @@ func (f *faultRunner) apply(ctx context.Context, command testset.Command) (leade
 // announceLiveNodes follows up on the fault command in a line of the test set. It starts to time the failovers, sends
 // reads to trigger elections where that is allowed, and sends the list of live nodes to a bank that has asked for it.
 func (f *faultRunner) announceLiveNodes(ctx context.Context, line int) {
-	lostLeader := f.timer.noteFault(line)
+	lostLeader := f.timer.startTimingAfterFault(line)
 	f.prompter.promptAfterLeaderLoss(ctx, lostLeader)
 	f.roster.sendAfterFault(ctx, line)
 }
@@ -216,8 +216,8 @@ func (f *faultRunner) waitForReturnedNode(ctx context.Context, id string) {
 	f.record.addProblems(f.catchUp.waitForCatchUp(ctx, id))
 }
 
-// finishBlockedWork asks for the outcomes that are still unknown, and waits until the nodes are idle. It is for a
-// cluster that has just regained its majority. If the wait fails, it records the problems.
+// finishBlockedWork asks for the outcomes that are still unknown, and waits until the nodes are idle. It follows every
+// R and H, because these may give a cluster its majority back. If the wait fails, it records the problems.
 func (f *faultRunner) finishBlockedWork(ctx context.Context) {
 	f.resolver.resolveAll(ctx)
 	f.record.addProblems(f.idleWaiter.waitUntilIdle(ctx, betweenCommands))

@@ -72,7 +72,7 @@ func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
 	seen := &p.latest
 
 	isBusy := seen.missing != "" || seen.openTransactions != ""
-	if isBusy && p.repeatsFailedWait() {
+	if isBusy && p.isCutShort() {
 		waiting.Shorten(ctx, timeouts.ShortWait)
 	}
 
@@ -100,10 +100,10 @@ func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
 	return false, seen.openTransactions
 }
 
-// repeatsFailedWait reports whether this wait for idle nodes should end after 1 s without progress instead of 10 s,
+// isCutShort reports whether this wait for idle nodes should end after 1 s without progress instead of 10 s,
 // because the bank is known to be stuck or the previous such wait has timed out. It is false if a node has not
 // answered. The end of the set, a missing leader and open two-phase commits can also keep the full time.
-func (p *idlePolls) repeatsFailedWait() bool {
+func (p *idlePolls) isCutShort() bool {
 	return p.unresponsiveNode == "" && p.limits.current().ShortensIdleWait(timeouts.IdleWait{
 		AtEndOfSet:          p.moment.isEndOfSet,
 		LacksLeader:         p.latest.lacksLeader,

@@ -60,7 +60,7 @@ func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []rec
 	// blaming the bank, because its transfer was rightly waiting for a lock. It must then not keep this wait from
 	// making its own.
 	if !w.record.saysBankIsStuck() {
-		w.limits.note(timeouts.ForgetBlamelessCheck)
+		w.limits.note(timeouts.AllowAnotherStuckCheck)
 	}
 	w.nodes.markCutOffNodesAsBehind()
 
@@ -96,7 +96,7 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHa
 
 	busyClusters := polls.latest.busyClusters
 	w.limits.note(timeouts.IdleTimedOut)
-	w.limits.note(timeouts.NotSeenReady, busyClusters...)
+	w.limits.note(timeouts.NotSeenReady, busyClusters...) // a command that they refuse is tried again
 	if polls.unresponsiveNode != "" {
 		w.limits.noteEvents(timeouts.Event{Kind: timeouts.NodeUnresponsive, Nodes: []string{polls.unresponsiveNode}})
 	}

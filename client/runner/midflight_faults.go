@@ -133,7 +133,7 @@ func (f *faultInjector) restart(ctx context.Context, line int, ids []string) err
 		return err
 	}
 
-	f.timer.noteMidflightFault(line, f.holds.leaveMajorityTo) // a failover begins with the kill, not with the restart
+	f.timer.startTimingAfterMidflightFault(line, f.holds.leaveMajorityTo) // a failover begins with the kill, not with the restart
 	if err := f.restarter.restartKilled(ctx, ids...); err != nil {
 		return err
 	}

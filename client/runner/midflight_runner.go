@@ -219,7 +219,7 @@ func (m *midflightRunner) endPhaseAndExecute(ctx context.Context, command testse
 // Killed nodes stay down.
 func (m *midflightRunner) endPhase(ctx context.Context) {
 	m.holds.releaseAll()
-	m.timer.noteMidflightFault(m.record.set.Set.Line, m.holds.leaveMajorityTo)
+	m.timer.startTimingAfterMidflightFault(m.record.set.Set.Line, m.holds.leaveMajorityTo)
 	m.resender.finishRequests(ctx)
 
 	canGoOn := ctx.Err() == nil && !m.limits.history().MidflightSetIsStuck()
@@ -259,7 +259,7 @@ func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) 
 		set.Midflight.Holds[i].Start = executedAt
 	}
 
-	m.timer.noteMidflightFault(command.Line, m.holds.leaveMajorityTo)
+	m.timer.startTimingAfterMidflightFault(command.Line, m.holds.leaveMajorityTo)
 	changesLiveNodes := faults.Does(command.Kind, faults.Switches) // Kill and Restart do
 	if err == nil && changesLiveNodes {
 		m.roster.sendAfterFault(ctx, command.Line)

@@ -95,7 +95,8 @@ func (s *nodeSwitcher) noteFailed(ctx context.Context, command testset.Command, 
 		s.renewConnection(command, id)
 	}
 
-	lostLeader := s.timer.noteFault(command.Line)
+	// The failover begins now, and not after the checks and the restart that follow.
+	lostLeader := s.timer.startTimingAfterFault(command.Line)
 	s.prompter.promptAfterLeaderLoss(ctx, lostLeader)
 }
 

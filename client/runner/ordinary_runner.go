@@ -81,7 +81,9 @@ func (r *ordinaryRunner) runBatch(ctx context.Context, number int, commands []te
 }
 
 // isRequest reports whether a command is sent to the bank as a client's request: a transfer, a read or a move.
-func isRequest(command testset.Command) bool { return !command.Marker() }
+func isRequest(command testset.Command) bool {
+	return !command.Marker() // package testset calls every other command a marker
+}
 
 // isFaultCommand reports whether a command of an ordinary set stands between two batches: F, R, LF, P, H or
 // PrintReshard.

@@ -188,7 +188,7 @@ func (s *starter) connectLiveNodes(ctx context.Context) error {
 	toSwitch := s.nodes.where(func(id string) bool { return shouldBeLive(id) != s.nodes.live[id] })
 
 	s.proxy.blockMessagesOf(s.nodes.where(func(id string) bool { return !shouldBeLive(id) }))
-	s.proxy.startWatchingPorts()
+	s.proxy.startWatchingPorts() // if the nodes open another port from now on, the set begins again
 
 	err := callNodes(ctx, toSwitch, statusTimeout, func(ctx context.Context, _ int, id string) error {
 		return s.control.callSetLive(ctx, id, shouldBeLive(id))
@@ -201,7 +201,7 @@ func (s *starter) connectLiveNodes(ctx context.Context) error {
 	}
 
 	// With kept balances, the leader of the previous set may be among the nodes that are not live now.
-	lostLeader := s.timer.noteFault(set.Set.Line)
+	lostLeader := s.timer.startTimingAfterFault(set.Set.Line)
 	s.prompter.promptAfterLeaderLoss(ctx, lostLeader)
 
 	// Until the leaders are known, the session asks the first live node of each cluster.

@@ -70,7 +70,8 @@ func (c *stuckChecker) progressIsRequired() bool {
 }
 
 // bankHasOtherBug reports whether the bank has shown a bug that no slow machine explains: a crash, an answer that
-// breaks the protocol, or a wrong result in another set.
+// breaks the protocol, or a wrong result in another set. The last does not count if later sets or commands need the
+// bank to recover.
 func (c *stuckChecker) bankHasOtherBug() bool {
 	return c.record.hasCrashes() || c.control.connections.HasViolations() || c.limits.current().MayShortenWaits()
 }

@@ -42,6 +42,7 @@ func (c *replicaStuckChecker) checkAllClusters(ctx context.Context) (wasOnlySlow
 
 	for _, check := range []clusterCheck{c.checkFollowers, c.checkTwoPhaseCommits} {
 		for cluster := range c.nodes.topology.Clusters {
+			// No cluster owes progress if the bank has already shown another bug, or if the set tests only safety.
 			owesProgress := c.checker.progressIsRequired() && !c.nodes.isPartlyCut(cluster)
 			if owesProgress && c.limits.history().IdleTimeoutNeedsCheck() {
 				answer, found := check(ctx, cluster)

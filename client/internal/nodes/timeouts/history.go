@@ -77,8 +77,8 @@ const (
 	CheckFoundStuck EventKind = "check-found-stuck"
 	// CheckInconclusive: the check has seen no progress, but the machine may have been too busy.
 	CheckInconclusive EventKind = "check-inconclusive"
-	// ForgetBlamelessCheck: no check has blamed the bank so far, so the set may make another check.
-	ForgetBlamelessCheck EventKind = "forget-blameless-check"
+	// AllowAnotherStuckCheck: no check has blamed the bank so far, so the set may make another check.
+	AllowAnotherStuckCheck EventKind = "allow-another-stuck-check"
 	// MidflightSetStuck: the check has blamed the bank during a mid-flight set, which has therefore failed.
 	MidflightSetStuck EventKind = "midflight-set-stuck"
 )
@@ -169,7 +169,7 @@ func (h History) After(event Event) History {
 
 	case CheckFoundStuck, CheckInconclusive:
 		h.failedCheck = event.Kind
-	case ForgetBlamelessCheck:
+	case AllowAnotherStuckCheck:
 		if h.failedCheck == CheckFoundStuck {
 			h.failedCheck = "" // an inconclusive check stays, because another one would only be inconclusive too
 		}
