@@ -96,8 +96,8 @@ func (a *consoleAhead) keepLeftOverSets(sets []*aheadSet, discard func(*aheadSet
 	return err
 }
 
-// isWorthStoring reports whether a set that was started before its turn was observed to its end, and no other execution
-// of it counts.
+// isWorthStoring reports whether to keep the result of a set that was run early, on an extra copy of the console. It is
+// kept if the set ran to its end, and the run has no other result for that set yet.
 func (a *consoleAhead) isWorthStoring(set *aheadSet) bool {
 	reported := a.results.result.Run.Sets
 	otherExecutionCounts := set.position < len(reported) && !reported[set.position].Skipped

@@ -133,7 +133,9 @@ func (f *faultInjector) restart(ctx context.Context, line int, ids []string) err
 		return err
 	}
 
-	f.timer.startTimingAfterMidflightFault(line, f.holds.leaveMajorityTo) // a failover begins with the kill, not with the restart
+	// A failover begins with the kill, and not only with the restart.
+	f.timer.startTimingAfterMidflightFault(line, f.holds.leaveMajorityTo)
+
 	if err := f.restarter.restartKilled(ctx, ids...); err != nil {
 		return err
 	}

@@ -93,7 +93,9 @@ func (c *replicaStuckChecker) checkFollowers(ctx context.Context, cluster int) (
 // laggingFollowers returns the followers of a cluster that have applied fewer entries than their leader, and show other
 // balances for the items of the set. It also returns the last index that the leader has applied.
 //
-// A follower that lacks only entries without an effect on these balances does no harm, and is not among them.
+// A follower that lacks only entries without an effect on these balances does no harm, and is not among them. Under the
+// lenient rules, neither is one that has just come back. Only a sample of the items is compared. Without a leader, the
+// result is empty.
 func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int) (ids []string, leaderIndex uint64) {
 	members := c.nodes.nodesWithMajority(cluster)
 	statuses := c.control.statuses(ctx, members)

@@ -173,12 +173,15 @@ func (s *scenario) run(commands string) *record.Set {
 //	log n1: 1 1 2                   the log of n1 has the transfers of these lines
 //	kept: 1=8                       the set begins with these balances of earlier sets
 //	begins n3: 1=10                 but n3 has these
+//	rules: course                   the set is judged by the lenient rules
 //	locked n1: 1                    n1 ends with a lock on item 1
 //	exits n1: signal: killed        the process of n1 ends
 //	violation n1 Submit result: 0   n1 answers a call with a wrong field
 //	problem KIND REASON n1: text    the runner notes a problem at the last request; - stands for no reason
 func (s *scenario) change(set *record.Set, verb string, arguments []string, value string) {
 	switch verb {
+	case "rules":
+		set.Semantics = value
 	case "answer":
 		s.callOn(set, arguments[0]).Reply = replyOf(s.callOn(set, arguments[0]).Node, value)
 	case "read":

@@ -33,7 +33,7 @@ type request struct {
 	// times is how often a transfer should have been applied: 0 or 1. If it is undecided, either is right.
 	times     int64
 	undecided bool
-	// inferred says why times has its value, if the answer is not the reason: "item 3 has it".
+	// inferred says why times has its value, if the answer is not the reason: "item 3 shows that it was applied".
 	inferred string
 }
 

@@ -209,7 +209,7 @@ func (l *Ledger) doubtAbout(d *draft, marked []deviation, certain bool) string {
 		return ""
 	}
 	if slices.ContainsFunc(marked, func(x deviation) bool { return l.logs.contradict(x, d) }) {
-		return fmt.Sprintf("the balance suggests this, but the log of %s does not show it: ", d.wrong.firstNode())
+		return fmt.Sprintf("judging by the balance, although the log of %s does not confirm it: ", d.wrong.firstNode())
 	}
 	return "most likely, but not certain: "
 }

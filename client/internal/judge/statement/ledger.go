@@ -185,9 +185,9 @@ func (l *Ledger) inferOutcomes(a *account, debitsOnly bool) {
 		fitsWithout := slices.Contains(others, final.value-want)
 		fitsWith := slices.Contains(others, final.value-want-e.change)
 		if fitsWith && !fitsWithout {
-			e.transfer.decide(1, l.words.item(a.item)+" has it")
+			e.transfer.decide(1, l.words.item(a.item)+" shows that it was applied")
 		} else if fitsWithout && !fitsWith {
-			e.transfer.decide(0, l.words.item(a.item)+" lacks it")
+			e.transfer.decide(0, l.words.item(a.item)+" shows that it was not applied")
 		}
 	}
 }

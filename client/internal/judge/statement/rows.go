@@ -193,7 +193,16 @@ func endRows(a *account, final int64) (rows []row) {
 
 		r := row{kind: "end", at: atEnd + 1, position: -1, balance: &final, wrong: s.wrong}
 		r.text = fmt.Sprintf("at the end: %d%s", s.value, onNodes(s.nodes))
-		if want, _ := a.expected(s); s.until < atEnd && want != final {
+
+		// Under the lenient rules, a node that came back and failed again may or may not have caught up in between.
+		// Unless its balance is wrong in any case, no single earlier balance is expected of it.
+		want, mayAlsoHave := a.expected(s)
+		stoppedEarly := s.until < atEnd && want != final
+		switch {
+		case !stoppedEarly:
+		case len(mayAlsoHave) > 0 && !s.wrong:
+			r.text += ", which need not have caught up"
+		default:
 			r.balance = &want
 			r.text += ", down or cut off before the last transfers"
 		}

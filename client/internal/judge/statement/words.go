@@ -140,7 +140,8 @@ func onNodes(nodes []string) string {
 	return sentence.Claimed(nodes != nil, " on %s", strings.Join(nodes, " "))
 }
 
-// answerOf returns the answer to a request: "7", "insufficient funds" or "no known outcome (item 3 has it)".
+// answerOf returns the answer to a request: "7", "insufficient funds" or "no known outcome (item 3 shows that it was
+// applied)".
 func answerOf(r *request) string {
 	answer := "no known outcome"
 	if r.call.Outcome == outcome.Value {

@@ -87,9 +87,10 @@ func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
 // false if balances carry over to the next set, or this set injects faults while transfers are under way.
 func (l Limits) MayShortenWaits() bool { return l.WrongInOtherSet && l.nothingDependsOnRecovery() }
 
-// NotExpectedToRecover reports whether a wait for idle nodes or for an outcome has timed out, and the same bank has
-// stayed stuck until the end of another set. It is false for 10 s after each fault command, which may free the nodes,
-// and if later sets or commands depend on a recovery.
+// NotExpectedToRecover reports whether further waits may be cut short, because the bank is probably stuck for good.
+// That needs two things: a long wait has timed out in this set, and the bank has failed an earlier set by never
+// becoming idle. It is false for 10 s after each fault command, which may free the nodes, and if later sets or commands
+// depend on a recovery.
 func (l Limits) NotExpectedToRecover() bool {
 	longWaitTimedOut := l.History.idleTimedOut || l.History.resolveTimedOut
 	noRecentFault := l.leftAfterLastFault(Idle) == 0

@@ -47,7 +47,8 @@ func (m *Machine) Join(ctx context.Context) context.Context {
 func MachineIsShared(ctx context.Context) bool { return ctx.Value(bankCopyKey{}) != nil }
 
 // BeginTimedCommand waits until the copy that ctx stands for has the machine to itself, so that one of its commands can
-// be timed. Call done when the command has ended. Commands of the same copy share a turn. ctx must come from Join.
+// be timed. Call done when the command has ended; the turn then ends a few milliseconds later. It also ends by itself
+// if the command takes long. Commands of the same copy share a turn. ctx must come from Join.
 func BeginTimedCommand(ctx context.Context) (done func()) {
 	caller := ctx.Value(bankCopyKey{}).(*bankCopy)
 	leave := caller.machine.waitForTurn(ctx, caller)
