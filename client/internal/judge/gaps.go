@@ -9,19 +9,22 @@ import (
 
 // A gap is something that a verdict does not cover, such as a read whose answer a console has not printed.
 
-// NoCrossShardCommit reports whether a gap says that no cross-shard transfer has committed. A bank without two-phase
-// commit gets such a pass too.
+// NoCrossShardCommit reports whether g, a note on what a pass does not cover, says that no cross-shard transfer has
+// committed. A bank without two-phase commit gets such a pass too.
 func NoCrossShardCommit(g Gap) bool { return gap.Kind(g.Kind) == gap.CrossShard }
 
-// WithoutFault reports whether a gap says that a fault of the set did not happen, or met no transfer.
+// WithoutFault reports whether g, a note on what a pass does not cover, says that a fault of the set did not happen, or
+// met no transfer.
 func WithoutFault(g Gap) bool {
 	return slices.Contains([]gap.Kind{gap.Situation, gap.NoEffect, gap.Refused}, gap.Kind(g.Kind))
 }
 
-// NotConfirmed returns the gap for a generated test that has failed once, and has passed when it was run again.
+// NotConfirmed returns the note, for a report's list of what was not judged, that a generated test has failed once and
+// has passed when it was run again.
 func NotConfirmed() Gap { return gap.NotConfirmed.Count(1) }
 
-// combineGaps adds up the gaps of several sets, by kind. The kinds are in the order in which they first occur.
+// combineGaps adds up the sets' counts of what was not judged, into one entry for each kind with the numbers of its
+// sets. The kinds are in the order in which they first occur.
 func combineGaps(sets []SetVerdict) (combined []Gap) {
 	for i := range sets {
 		for _, next := range sets[i].NotJudged {
@@ -36,7 +39,8 @@ func combineGaps(sets []SetVerdict) (combined []Gap) {
 	return combined
 }
 
-// addGap returns a sum of gaps with one more gap of the same kind, from the set with a number.
+// addGap returns the sum of two counts of things that were not judged, with set added to its list of sets. For items
+// that are skipped because an earlier set has failed for them, it takes the larger count, since the same items recur.
 func addGap(sum, next Gap, set int) Gap {
 	kind := gap.Kind(next.Kind)
 	count := sum.Count + next.Count

@@ -91,8 +91,9 @@ func Excerpt(rows []Row, limit int) []Row { return statement.Excerpt(rows, limit
 // Fold replaces the rows of a statement that do not explain its marks by rows that count them.
 func Fold(rows []Row) []Row { return statement.Fold(rows) }
 
-// With returns a copy of a console's set that has conduct as what the console has shown in earlier sets. It returns the
-// set itself if there is nothing to add.
+// With returns a copy of a set that ran on a submission's own console, with conduct attached: what the program has
+// printed in earlier sets, such as its views and leaders. It returns the set itself if conduct is nil, or if the set
+// has no console or has a conduct already.
 func With(conduct *record.Conduct, set *record.Set) *record.Set { return onconsole.With(conduct, set) }
 
 // MayStillPass reports whether transfers and messages that are under way could still make a console's set right.

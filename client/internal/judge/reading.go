@@ -23,7 +23,9 @@ type Reading struct {
 	LeftOut []int
 }
 
-// Read judges what a console has shown of a set so far.
+// Read judges what a submission's own console has printed for a set so far. For a pass, it also returns the transfers
+// that are taken as not committed. Otherwise it says whether messages under way could still make the set right, and
+// whether slowness could explain the result.
 func Read(set *record.Set, expected []testset.Expectation) Reading {
 	judgement := examine.Set(set, expected, examine.HistorySteps)
 	if judgement.Verdict == Pass {

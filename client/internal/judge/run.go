@@ -97,7 +97,9 @@ func Clearest(verdicts []SetVerdict) int {
 	return best
 }
 
-// isClearer reports whether a set that did not pass is a better one to begin with than another.
+// isClearer reports whether a student should look at the set of verdict before the set of other. A failure comes before
+// an unknown result. With equal verdicts, the first account statement of verdict must blame a command of its own set,
+// and must sort before the first statement of other, if that has one.
 func isClearer(verdict, other *SetVerdict) bool {
 	if verdict.Verdict != other.Verdict {
 		return verdict.Verdict == Fail

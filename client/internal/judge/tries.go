@@ -32,8 +32,9 @@ const (
 	OwnLoad
 )
 
-// Void reports whether a try does not count, so that the set should run again. set.Earlier must have the void tries
-// before it.
+// Void reports whether an attempt at a set should be discarded and repeated: it did not pass, something has slowed it
+// down, and a correct but slow bank could give the same result. On a busy machine, the third attempt or the second
+// failure is never discarded. set.Earlier must have the attempts that were discarded before.
 func Void(set *record.Set, verdict *SetVerdict, hindrance Hindrance) bool {
 	if verdict.Verdict == Pass || hindrance == Unhindered {
 		return false
@@ -44,8 +45,9 @@ func Void(set *record.Set, verdict *SetVerdict, hindrance Hindrance) bool {
 	return delayExplains(set, verdict)
 }
 
-// isLastTry reports whether a try on a busy machine has to count: it is the third one, or the second one that has
-// failed. Further tries would hide mistakes that show only in some runs.
+// isLastTry reports whether an attempt at a set on a busy machine has to count: it is the third attempt, or the second
+// one that has failed, not counting attempts that ran beside other sets. Further attempts would hide mistakes that show
+// only in some runs.
 func isLastTry(verdict *SetVerdict, earlier []record.Try) bool {
 	ranAlone := lists.Filtered(earlier, func(try record.Try) bool { return !try.Overlapped })
 	failedBefore := slices.ContainsFunc(ranAlone, func(try record.Try) bool { return try.Verdict == string(Fail) })
@@ -53,7 +55,9 @@ func isLastTry(verdict *SetVerdict, earlier []record.Try) bool {
 	return len(ranAlone)+1 >= MaxTries || failedTwice
 }
 
-// Counts reports whether a try on nodes counts however busy the machine was. earlier are the void tries before it.
+// Counts reports whether an attempt at a set on nodes is final, however busy the machine was: it has passed, slowness
+// cannot explain its verdict, or it is the third attempt or the second failure. earlier are the attempts that were
+// discarded before it.
 func Counts(verdict *SetVerdict, earlier []record.Try) bool {
 	return !Void(&record.Set{Earlier: earlier}, verdict, BusyMachine)
 }
@@ -132,9 +136,9 @@ func Slowness(verdict *SetVerdict) bool {
 	return true
 }
 
-// Known reports whether a set shows only mistakes that the bank has already shown in earlier sets, with a verdict that
-// was no better. The load of the sets that ran beside it is then not needed to explain it. Answers that were merely
-// late, in a set that did not fail, are no such mistake.
+// Known reports whether a set has diagnosed mistakes, and each of them has already appeared in an earlier set that
+// failed or had the same verdict. Answers that were merely late count only if that earlier set failed. The load on the
+// machine is then not needed to explain the set.
 func Known(verdict *SetVerdict, earlier []SetVerdict) bool {
 	shownBefore := map[string]bool{} // by the name of a cause
 	for i := range earlier {
@@ -153,8 +157,8 @@ func Known(verdict *SetVerdict, earlier []SetVerdict) bool {
 	})
 }
 
-// TryOf describes a void try, for the record of the next try. contention is how many times longer than on an idle
-// machine a computation took afterwards.
+// TryOf summarises an attempt at a set that is discarded, for the record of the next attempt. contention is how many
+// times longer than on an idle machine a computation took afterwards.
 func TryOf(set *record.Set, verdict *SetVerdict, contention float64) record.Try {
 	try := record.Try{Contention: math.Round(contention*10) / 10, Verdict: string(verdict.Verdict), Set: set}
 	for _, cause := range verdict.Causes {

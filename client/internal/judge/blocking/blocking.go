@@ -51,8 +51,9 @@ type Allowance struct {
 	MustDecide bool
 }
 
-// Allowed returns what a cluster with a majority may keep of a transfer. Nothing is demanded of a cluster without a
-// majority, so callers do not ask about such a cluster.
+// Allowed returns what a cluster may still hold of a cross-shard transfer because it cannot reach the transfer's other
+// cluster: a lock, a prepared entry, a changed balance or an unacknowledged decision. It allows nothing if the other
+// cluster is reachable. The cluster itself must have a majority.
 func (s Situation) Allowed(cluster int, t Transfer) Allowance {
 	switch {
 	case t.Coordinator == t.Participant, t.Outcome == outcome.Invalid:
@@ -67,7 +68,9 @@ func (s Situation) Allowed(cluster int, t Transfer) Allowance {
 	return Allowance{}
 }
 
-// ofCoordinator returns what a coordinator may keep while it cannot reach the participant.
+// ofCoordinator returns what a coordinator may hold while it cannot reach the participant. It may always keep an
+// unacknowledged decision. If it has told no outcome, it must abort, unless the rules let it block with the sender
+// locked and debited. After an outcome other than lack of money, only lenient rules let the sender stay locked.
 func (s Situation) ofCoordinator(t Transfer) Allowance {
 	decided := t.Outcome.Definite()
 	switch {
@@ -109,7 +112,8 @@ type Limits struct {
 	Locked map[int64]bool
 }
 
-// Limits adds up what a cluster may keep of some transfers.
+// Limits returns which items a cluster may keep locked for some transfers, and at most how many undo records, prepared
+// transfers and unacknowledged decisions it may keep. A transfer counts once for each time that it was sent.
 func (s Situation) Limits(cluster int, transfers []Transfer) Limits {
 	limits := Limits{Locked: map[int64]bool{}}
 	for _, t := range transfers {

@@ -41,7 +41,9 @@ func sortByImportance(findings []finding.Finding) {
 	})
 }
 
-// rank returns the place of a finding among the findings with the same verdict. A lower rank comes first.
+// rank returns the sort key of a finding among those with the same verdict; lower comes first. Basic failures, such as
+// a crash, a protocol violation or an overdraft, come before their likely consequences, such as a missed row of the
+// expected file. All passed findings get 0.
 func rank(f *finding.Finding) int {
 	if f.Verdict == result.Pass {
 		return 0

@@ -56,8 +56,9 @@ func (j *Judgement) points() (score, maxScore float64) {
 	return score, maxScore
 }
 
-// costsAllPoints reports whether a finding reduces its set to 0 points. A failed invariant does. So does too low a
-// share of commits, because the rows of such a set have passed only since locks excuse them.
+// costsAllPoints reports whether a finding reduces its set to 0 points: it has failed, and is about an invariant or
+// about too low a share of committed transfers. A bank that aborts nearly everything could otherwise earn points, since
+// lock conflicts may justify each single abort.
 func costsAllPoints(f finding.Finding) bool {
 	isDecisive := f.Kind.Invariant() || f.Kind == onboth.KindFewCommitted
 	return isDecisive && f.Verdict == result.Fail

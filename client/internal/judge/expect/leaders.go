@@ -16,7 +16,9 @@ import (
 // leads, and expects n1 to be behind after LF. A bank that has elected n2 leaves n2 behind instead. The row keeps its
 // points if the bank did right under its own leaders, and a correct bank meets the row under the assumed ones.
 
-// assumesOtherLeaders reports whether only the bank's choice of leaders keeps it from meeting a row.
+// assumesOtherLeaders reports whether the bank has missed a row of the expected file only because it elected other
+// leaders than the row assumes: its own result is right, and a correct bank with other leaders meets the row. It is
+// false without a prediction, or if the bank names no leaders.
 func (c *rowChecker) assumesOtherLeaders(row *testset.Expectation) bool {
 	if c.ev.Predicted == nil || hidesItsLeaders(c.ev.Set) {
 		return false
@@ -33,8 +35,9 @@ func (c *rowChecker) assumesOtherLeaders(row *testset.Expectation) bool {
 	return c.hasOtherRightResult(row) && slices.ContainsFunc(c.otherLeaders(), meetsRow)
 }
 
-// viewsAssumeOtherLeaders reports whether a row about views is certain under the assumed leaders but not under the
-// bank's own, and the bank has had as many elections as its own leaders call for.
+// viewsAssumeOtherLeaders reports whether a row about the number of views is missed only because of which nodes led.
+// The bank's count is right for its own leaders, and the row is sure to be met if the first choice of assumed leaders
+// had led, but not with the bank's own.
 func (c *rowChecker) viewsAssumeOtherLeaders(row *testset.Expectation) bool {
 	set := c.ev.Set
 	if set.NoViews {
@@ -58,9 +61,9 @@ func hidesItsLeaders(set *record.Set) bool {
 	return lackedLeader && stoppedNobody
 }
 
-// prospectsUnderAssumedLeaders returns what correct banks can make of a set, for each choice of leaders that an
-// expected file can assume. In a new bank these are the first live nodes. With kept balances they are any nodes. The
-// evidence must have a prediction.
+// prospectsUnderAssumedLeaders predicts the set again for each choice of initial leaders that the author of an expected
+// file can have assumed. A new bank has one choice, its first live nodes. A bank that continues from an earlier set can
+// have any leaders. The evidence must have a prediction.
 func prospectsUnderAssumedLeaders(ev *onnodes.Evidence) (prospects []*Prospect) {
 	choices := ev.Set.Set.Elections(ev.Set.Topology)
 	if isNewBank := ev.Set.StartBalances == nil; isNewBank {

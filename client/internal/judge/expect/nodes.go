@@ -47,7 +47,8 @@ func newRowChecker(ev *onnodes.Evidence) *rowChecker {
 	}
 }
 
-// compare returns whether the bank has met a row as it is written.
+// compare checks one row of the expected file, about a balance, outcomes, read values, views or speed, against what the
+// bank did. It takes the row literally, and does not ask whether another result would be right too.
 func (c *rowChecker) compare(row *testset.Expectation) finding.Finding {
 	switch row.Check {
 	case testset.CheckBalance:
@@ -60,8 +61,9 @@ func (c *rowChecker) compare(row *testset.Expectation) finding.Finding {
 	return compareSpeed(c.figures(), row)
 }
 
-// reconsider revises the finding of a row that the bank has not met, if the bank is not to blame. The row passes if the
-// bank's result is right too, and is unknown if a timeout may be the reason.
+// reconsider revises the finding of an expected row that the bank has missed. The row passes if the bank's result is
+// right too and a correct bank can meet the row, perhaps with other leaders. It becomes unknown if a timeout may be the
+// reason, or if the search gave up. Otherwise it notes whether the row itself is wrong.
 func (c *rowChecker) reconsider(f *finding.Finding) {
 	row := f.Row
 	if isAboutBorrowedItem(c.ev.Set, row) {

@@ -32,7 +32,8 @@ type Prospect struct {
 	unobserved  func() *onconsole.Evidence // the evidence of the set before anything is seen of it
 }
 
-// NewProspect returns the prospect of a set. predicted is the oracle's prediction for the set, or nil.
+// NewProspect returns a value that says which rows of an expected file a correct bank can meet in a set. predicted is
+// the oracle's prediction for the set, or nil.
 func NewProspect(set *record.Set, predicted *oracle.Expectation) *Prospect {
 	return &Prospect{
 		set:         set,
@@ -107,8 +108,8 @@ func (p *Prospect) Uncertain(row *testset.Expectation) string {
 	return ""
 }
 
-// runWillTellMore reports whether the judge will know more about a row than the prediction does now: what the earlier
-// sets have left, or which nodes LF has stopped. The judge then excuses fewer results.
+// runWillTellMore reports whether the prediction leaves open something that a real run will settle: the balances at the
+// start, which nodes a leader failure (LF) stops, or whether the row's node lags from an earlier set.
 func (p *Prospect) runWillTellMore(row *testset.Expectation) bool {
 	options := p.predicted.Options()
 	startIsUncertain := len(options.May) > 0

@@ -18,8 +18,8 @@ import (
 // 1 has 10, each of (1, 2, 8) and (1, 3, 8) may commit, but no execution commits both. This file searches for one
 // execution that meets a whole row.
 
-// searchToExcuse searches for a correct execution that meets a row which the bank has missed. It is stricter than
-// search about a row that names a node: if nothing is known of that node's balance, there is no such execution.
+// searchToExcuse searches for a correct execution that meets an expected row which the bank has missed. For a row about
+// one node's balance, it returns Refuted at once unless the prediction allows that node a balance which meets the row.
 func (p *Prospect) searchToExcuse(row *testset.Expectation) witness.Verdict {
 	if row.Check == testset.CheckBalance && row.Node != "" {
 		possible, isPredicted := p.predicted.BalanceSinceStart(row.Node, row.Item)
@@ -119,8 +119,9 @@ type demand struct {
 	after, until int
 }
 
-// demandedBalances returns what a row demands of reads, or of the final balance. What a lagging node may show, or
-// return to a read, is left to the oracle.
+// demandedBalances returns the balances that a search must check for an expected row, each with its item, possible
+// values and time: one for each read that the row names, or the item's final balance. It leaves out eventual reads,
+// reads without a quorum, nodes that may lag, and items with an unknown start balance.
 func (p *Prospect) demandedBalances(row *testset.Expectation, hypothesis *onconsole.Hypothesis) (demands []demand) {
 	evidence := p.unobserved()
 

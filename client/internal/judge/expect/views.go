@@ -54,8 +54,8 @@ func countViews(set *record.Set, row *testset.Expectation) int {
 	return lists.Count(set.Views, func(view record.View) bool { return isAboutCluster(row, view.Cluster) })
 }
 
-// unreportedViews returns how many clusters of a row may have had a first election without reporting a view for it.
-// Only the lenient rules allow that.
+// unreportedViews returns how many of the clusters that a row is about have reported no view for their first election.
+// It returns 0 unless the set is judged by the semantics "course", which lets a bank leave that view out.
 func unreportedViews(set *record.Set, row *testset.Expectation) int {
 	if set.Semantics != record.SemanticsCourse {
 		return 0

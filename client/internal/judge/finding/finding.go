@@ -156,7 +156,8 @@ type Subject struct {
 	input         [2]string // the texts that identify a row, a problem or a violation
 }
 
-// Subject returns what the finding is about.
+// Subject returns a key that identifies what the finding is about: its kind of check, item, node and cluster, and its
+// expected row, problem, violation or command. The verdict and the message are not part of it.
 func (f *Finding) Subject() Subject {
 	subject := Subject{
 		kind:     cmp.Or(f.Kind.SameAs, f.Kind),

@@ -18,14 +18,16 @@ type Results struct {
 // Add appends findings.
 func (r *Results) Add(findings ...Finding) { r.Findings = append(r.Findings, findings...) }
 
-// NotJudged notes that count things of a kind could not be judged. It does nothing if count is 0.
+// NotJudged notes that count things of a kind, such as reads without an answer, could not be judged. It does nothing if
+// count is 0.
 func (r *Results) NotJudged(kind gap.Kind, count int) {
 	if count > 0 {
 		r.Gaps = append(r.Gaps, kind.Count(count))
 	}
 }
 
-// Merge appends the findings, gaps and disputed items of other.
+// Merge appends what other has: its findings, its counts of what was not judged, and the items that it has skipped
+// because an earlier set has failed for them.
 func (r *Results) Merge(other Results) {
 	r.Add(other.Findings...)
 	r.Gaps = append(r.Gaps, other.Gaps...)

@@ -43,7 +43,9 @@ type shownBalance struct {
 	replace func(int64)
 }
 
-// correctedConsole returns a copy of a console's output in which the old errors are corrected.
+// correctedConsole returns a copy of a console's printed output without the errors of earlier sets. A balance that
+// differs from an error-free replica by exactly the amount that its node was already off is replaced by that replica's
+// balance.
 func correctedConsole(set *record.Set) *record.Console {
 	console := *set.Console
 	console.Balances = slices.Clone(console.Balances)
@@ -61,7 +63,8 @@ func correctedConsole(set *record.Set) *record.Console {
 	return &console
 }
 
-// correctedNodes returns copies of the nodes' final states in which the old errors are corrected.
+// correctedNodes returns copies of the nodes' final states without the errors of earlier sets. A balance that differs
+// from an error-free replica by exactly the amount that its node was already off is replaced by that replica's balance.
 func correctedNodes(set *record.Set) []record.Node {
 	nodes := slices.Clone(set.Nodes)
 	for i := range nodes {

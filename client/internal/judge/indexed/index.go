@@ -38,7 +38,7 @@ type Index struct {
 	CutOff         []string         // the live nodes that the majority of their cluster does not reach at the end
 }
 
-// New indexes a record.
+// New builds the lookup tables for the record of a set, such as the call of each command and the nodes of each cluster.
 func New(set *record.Set) *Index {
 	x := &Index{Set: set, Commands: set.Set.Commands, Topology: set.Topology, Owners: set.Owners()}
 	x.indexCommands()
@@ -51,7 +51,8 @@ func New(set *record.Set) *Index {
 	return x
 }
 
-// indexCommands pairs commands with their calls and batches, and follows which links the fault commands cut.
+// indexCommands fills in which call belongs to which command, and the batch of each command; each fault command ends a
+// batch. It also notes which links are cut after the last command.
 func (x *Index) indexCommands() {
 	x.CommandOfCall = make([]int, 0, len(x.Commands))
 	x.CallOfCommand = make([]*record.Call, len(x.Commands))

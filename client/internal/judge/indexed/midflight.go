@@ -12,7 +12,8 @@ import (
 // A mid-flight set injects faults while requests are under way: it holds back messages, and freezes or kills nodes.
 // This file says which of these faults were in effect when. Times are offsets from the start of the run.
 
-// FaultDuring reports whether a mid-flight set held a message, or killed or restarted a node, at some time of a period.
+// FaultDuring reports whether a message was held back, or a node was killed or restarted, at some time of a period.
+// Only a set that injects faults while requests are under way has such events.
 func (x *Index) FaultDuring(from, until time.Duration) bool {
 	if x.Set.Midflight == nil {
 		return false
@@ -27,8 +28,8 @@ func (x *Index) FaultDuring(from, until time.Duration) bool {
 	return slices.ContainsFunc(x.Set.Midflight.Holds, overlaps) || slices.ContainsFunc(x.Set.Events, endsProcess)
 }
 
-// IsolatedDuring reports whether a node's messages could not reach a majority of its cluster for a whole period. The
-// set must be a mid-flight set.
+// IsolatedDuring reports whether, throughout a period, a node's messages could not reach a majority of its cluster. The
+// set must be one that injects faults while requests are under way.
 func (x *Index) IsolatedDuring(node string, from, until time.Duration) bool {
 	cluster, known := x.ClusterOfNode[node]
 	if !known {

@@ -48,7 +48,8 @@ func (t *Timeline) ChangedAfter(nodes []topology.Node, batch int) bool {
 	return false
 }
 
-// Timeline replays the fault commands of the set, as they were executed.
+// Timeline replays the fault commands of the set as they were executed. For each batch of commands between two faults,
+// it returns which clusters had a majority, and which nodes were live or cut off.
 func (x *Index) Timeline() *Timeline {
 	if x.Set.Midflight != nil {
 		return x.midflightTimeline()
@@ -73,8 +74,8 @@ func (x *Index) Timeline() *Timeline {
 	return builder.timeline
 }
 
-// midflightTimeline returns the timeline of a mid-flight set. Its faults do not happen between two calls, so every
-// batch gets the state of the end of the set.
+// midflightTimeline returns the live nodes and the majorities, by batch, for a set that injects faults while requests
+// are under way. Such faults do not happen between two calls, so every batch gets the state of the end of the set.
 func (x *Index) midflightTimeline() *Timeline {
 	quorum := make([]bool, len(x.Topology.Clusters))
 	live := map[string]bool{}
@@ -138,7 +139,8 @@ func (b *timelineBuilder) applyFault(command *testset.Command, targets []string)
 	}
 }
 
-// endBatch appends the present state of all clusters and nodes to the timeline.
+// endBatch closes a batch of calls. It appends to the timeline which clusters have a majority and which nodes are live
+// or cut off, and notes how many calls each live node must or may have applied.
 func (b *timelineBuilder) endBatch() {
 	clusters := b.set.Topology.Clusters
 	quorum := make([]bool, len(clusters))

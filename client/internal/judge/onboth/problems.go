@@ -26,7 +26,9 @@ func CheckProblems(set *record.Set) (findings []finding.Finding) {
 	return findings
 }
 
-// checkProblem returns the finding for one problem of the run.
+// checkProblem returns the finding for something that kept a set from running as written, such as a wait that timed
+// out. It fails if the runner has seen the bank stuck, is a remark for the kinds in remarkOnly unless the nodes were
+// slow to answer or still making progress, and is unknown otherwise.
 func checkProblem(problem *record.Problem) finding.Finding {
 	stuck := indexed.ShowsStuck(problem)
 

@@ -36,8 +36,8 @@ var kindOfReason = map[string]*finding.Kind{
 	WithoutReason:   {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutReason},
 }
 
-// NoWitness returns a failed finding that says that no execution explains what was seen. reason is one of the constants
-// above. The caller adds the message.
+// NoWitness returns a failed finding that says that no execution of the set explains what was seen. reason, such as
+// WrongBalances or WrongAnswer, selects the kind of finding. The caller adds the message.
 func NoWitness(reason string) finding.Finding {
 	return finding.Fail(kindOfReason[reason]).Want(OneExecution).Got("%s", reason)
 }

@@ -13,8 +13,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// checkAnswers checks the printed answers that the witness says nothing about: reads that were refused or not answered,
-// and invalid transfers. The values of reads are part of the witness.
+// checkAnswers returns findings for reads that a console has refused or not answered although they had to return a
+// value, and for invalid transfers that it reports as committed. Reads without a recognisable answer are otherwise
+// counted as not judged. It does not check the values of reads.
 func checkAnswers(ev *Evidence) (results finding.Results) {
 	reads := newEqualReads(ev)
 	notJudged := map[gap.Kind]int{}

@@ -13,9 +13,9 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// checkBalances turns the best solution into findings: what no execution explains, what is missing, or else the
-// witness. ranToEnd is false if another finding already says that the console has stopped early, and so why balances
-// are missing.
+// checkBalances returns the findings about a console's printed balances: items with a wrong balance, groups of items
+// that no execution explains, and balances that are missing. Without any, it returns a pass, or an unknown finding if
+// too little could be checked. ranToEnd is false if the console is already reported to have stopped early.
 func checkBalances(ev *Evidence, ranToEnd bool) []finding.Finding {
 	best := ev.Best
 	if best.hypothesesLeft {
@@ -38,8 +38,9 @@ func checkBalances(ev *Evidence, ranToEnd bool) []finding.Finding {
 	return checkWitnessProvesSomething(ev, ranToEnd)
 }
 
-// checkWitnessProvesSomething returns the findings of a set in which nothing is known to be wrong. The set passes only
-// if the search has finished, and had balances to explain.
+// checkWitnessProvesSomething returns the findings of a console's set in which no balance is wrong. They pass if the
+// search for an execution has finished, all start balances are known, and some balance was compared or the set names no
+// item. Otherwise the result is unknown, or nil if the console has stopped early with nothing to compare.
 func checkWitnessProvesSomething(ev *Evidence, ranToEnd bool) []finding.Finding {
 	best, console := ev.Best, ev.Set.Console
 	itemsOfSet := ev.Oracle.Items()
@@ -82,7 +83,8 @@ func listItems(ev *Evidence, items []int64) string {
 	return sentence.FirstFew(items, sentence.MaxNamed, ev.Set.Topology.ItemName)
 }
 
-// searchGaveUp returns the unknown finding for a solution that has hypotheses left, or a group that is not settled.
+// searchGaveUp returns the unknown finding that says why the search for an execution has given up: there were too many
+// guesses about which nodes were stopped, or one group of items has used up its steps.
 func searchGaveUp(ev *Evidence, solution *Solution) finding.Finding {
 	f := finding.Unknown(kindWitness).Want(onboth.OneExecution).Got(onboth.Unsettled)
 	if solution.hypothesesLeft {
@@ -129,8 +131,8 @@ const (
 	labelCancelling = "cancel each other"
 )
 
-// describeWitness returns the passed finding that shows the witness, as in "committed, in this order: line 2, 4; no
-// money: line 3".
+// describeWitness returns the passed finding that lists what became of each transfer in the execution which explains
+// the output, as in "committed, in this order: line 2, 4; no money: line 3".
 func describeWitness(ev *Evidence) finding.Finding {
 	lines := map[string][]int{} // by label
 	for i := range ev.Best.Steps {
@@ -155,7 +157,7 @@ func describeWitness(ev *Evidence) finding.Finding {
 	return f
 }
 
-// labelOf says in words what became of a transfer in the witness.
+// labelOf says in words what became of a transfer in the execution that explains the output, such as "no money".
 func labelOf(ev *Evidence, step *witness.Step) string {
 	switch {
 	case ev.Best.cancelling[step.ID]:

@@ -14,7 +14,9 @@ import (
 // This file explains final balances that no execution gives. Each function drops one rule, and searches again. If there
 // is a witness then, the function blames the transfers that break the rule in that witness. Otherwise it returns nil.
 
-// explainFinalBalances returns the finding for a problem whose only observation, the final balances, is impossible.
+// explainFinalBalances returns the failed finding for final balances that no execution gives. It tries to blame, in
+// this order, transfers left out without a reason, commits without a majority, and false answers. Otherwise it names a
+// few balances that are impossible together.
 func (r *Refutation) explainFinalBalances(problem *witness.Problem) finding.Finding {
 	explanations := []func(*witness.Problem) *finding.Finding{
 		r.blameOneOmission,
@@ -40,8 +42,8 @@ func (r *Refutation) explainFinalBalances(problem *witness.Problem) finding.Find
 	return f
 }
 
-// blameOneOmission blames a transfer that was left out without a reason, if exactly one transfer explains the problem
-// in that way.
+// blameOneOmission returns a failed finding if exactly one transfer, when it is left out without needing a reason,
+// makes the balances possible. The finding names that transfer. It returns nil if it finds none or several.
 func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding {
 	var candidates []*finding.Finding
 	for i, transfer := range problem.Transfers {
@@ -66,8 +68,9 @@ func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding
 	return candidates[0]
 }
 
-// blameOmissions blames the transfers that are left out, if the problem has a witness in which no transfer needs a
-// reason.
+// blameOmissions searches for an execution in which any transfer may be left out without a reason. If that explains the
+// balances, it returns a failed finding that names the left-out transfers which had a majority. Otherwise it returns
+// nil.
 func (r *Refutation) blameOmissions(problem *witness.Problem) *finding.Finding {
 	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) { transfer.Excused = true })
 
@@ -76,8 +79,8 @@ func (r *Refutation) blameOmissions(problem *witness.Problem) *finding.Finding {
 	return r.blame(relaxed, isLeftOut, onboth.WithoutReason, message)
 }
 
-// blameCommitsWithoutMajority blames the transfers that commit without a majority, if the problem has a witness in
-// which they may.
+// blameCommitsWithoutMajority searches for an execution in which transfers may commit without a majority. If that
+// explains the balances, it returns a failed finding that names those transfers. Otherwise it returns nil.
 func (r *Refutation) blameCommitsWithoutMajority(problem *witness.Problem) *finding.Finding {
 	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) {
 		if r.lackedMajority(transfer.ID) {
@@ -90,7 +93,8 @@ func (r *Refutation) blameCommitsWithoutMajority(problem *witness.Problem) *find
 	return r.blame(relaxed, commitsAlone, onboth.WithoutMajority, "%s took effect without a majority")
 }
 
-// blameAnswers blames the transfers whose answers are false, if the problem has a witness that ignores all answers.
+// blameAnswers searches for an execution that explains the balances if the printed answers to transfers are ignored. It
+// returns a failed finding that names the transfers whose answers that execution contradicts, or nil.
 func (r *Refutation) blameAnswers(problem *witness.Problem) *finding.Finding {
 	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) {
 		transfer.Known = witness.Undecided
@@ -110,8 +114,9 @@ func (r *Refutation) lackedMajority(command int) bool {
 	return mayCommitLater(r.Evidence, r.Hypothesis, command)
 }
 
-// blame searches for a witness of a relaxed problem, and returns a failed finding about the steps of that witness for
-// which breaksRule is true. The %s in message stands for these transfers. It returns nil if there are no such steps.
+// blame searches for an execution of a problem whose rules were relaxed, and returns a failed finding about the
+// transfers of that execution for which breaksRule is true. The %s in message stands for them. It returns nil if it
+// finds no execution, or no such transfers.
 func (r *Refutation) blame(
 	relaxed *witness.Problem, breaksRule func(witness.Step) bool, reason, message string,
 ) *finding.Finding {

@@ -11,8 +11,9 @@ import (
 // A cross-shard transfer is blocked if its two clusters cannot work together from when it is sent until the end of the
 // set. Package blocking says which side may then show the transfer in its balances, although it has not committed.
 
-// itemsOfBlockedTransfers returns the items whose final balance may include a blocked transfer. The value is the item's
-// side of that transfer: senderSide or receiverSide.
+// itemsOfBlockedTransfers returns the items whose final balance may include a cross-shard transfer that is stuck in
+// two-phase commit, because its clusters may never have reached each other. Each item maps to senderSide or
+// receiverSide.
 func itemsOfBlockedTransfers(ev *Evidence, h *Hypothesis) map[int64]int {
 	neverReaches := blocking.Situation{
 		Reaches:             func(int, int) bool { return false },
@@ -53,7 +54,9 @@ func certainlyCouldFinish(ev *Evidence, h *Hypothesis, command int) bool {
 	return false
 }
 
-// balancesLeftUndecided counts, as gaps, the items whose printed balance only a blocked transfer explains.
+// balancesLeftUndecided counts, as not judged, the items of transfers that are stuck in two-phase commit, if an
+// up-to-date node has printed another balance than the committed transfers give. Senders and receivers are counted
+// apart.
 func balancesLeftUndecided(ev *Evidence) (gaps finding.Results) {
 	var countBySide [2]int
 	for item, side := range itemsOfBlockedTransfers(ev, ev.Best.Hypothesis) {

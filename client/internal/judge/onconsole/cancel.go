@@ -19,8 +19,9 @@ import (
 // a larger set that would take as long as the witness, so it is searched only if no balance has changed at all.
 const maxSearchedForCancelling = 500
 
-// findCancelling returns the positions of the transfers that the witness commits, although nothing shows that they ran.
-// It returns nil unless the best solution explains everything.
+// findCancelling returns the positions of the transfers that are taken as committed, although nothing shows that they
+// ran: they have no answer, together they change no balance, and no other output needs them. It returns nil if the
+// output is not fully explained, or the set is too large to search.
 func findCancelling(ev *Evidence) map[int]bool {
 	best := ev.Best
 	tooLarge := len(best.Steps) > maxSearchedForCancelling && changesAnyBalance(ev)
@@ -65,7 +66,8 @@ func findCancelling(ev *Evidence) map[int]bool {
 	return cancelling
 }
 
-// changesAnyBalance reports whether the witness leaves some item with another balance than it began with.
+// changesAnyBalance reports whether the execution that was found for a console's output leaves some item with another
+// balance than it began with.
 func changesAnyBalance(ev *Evidence) bool {
 	for item, balance := range ev.Best.final {
 		if balance != ev.StartBalance(item) {
@@ -158,8 +160,9 @@ func inCircles(transfers []witness.Transfer) (found []witness.Transfer) {
 	return found
 }
 
-// doubtCancellingTransfers returns an unknown finding if something suggests that the transfers which cancel each other
-// never ran, although a correct bank has to run them. Otherwise it returns nil.
+// doubtCancellingTransfers returns an unknown finding if transfers that together change no balance had to run, and seem
+// not to have: the program executed nothing else here or in the set before, or its lines about most of them are unlike
+// its lines about commits. Otherwise it returns nil.
 func doubtCancellingTransfers(ev *Evidence) *finding.Finding {
 	cancelling := ev.Best.cancelling
 	if len(cancelling) == 0 {

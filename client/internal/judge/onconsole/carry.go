@@ -33,13 +33,16 @@ func (c *Carry) Pending() []testset.Command { return c.pending }
 // Balances returns the known balances that the next set starts from, by item.
 func (c *Carry) Balances() map[int64]int64 { return maps.Clone(c.start) }
 
-// Follows reports whether earlier sets may have changed an item.
+// Follows reports whether an item's balance is tracked from earlier sets, either with a known value or marked as
+// unknown.
 func (c *Carry) Follows(item int64) bool {
 	_, hasBalance := c.start[item]
 	return hasBalance || c.unknownStart[item]
 }
 
-// Begin writes into the record of a set what the set starts from. The record must already have the printed balances.
+// Begin writes into the record of a set what the earlier sets have left: the start balances, the items that are unknown
+// or on which nodes disagree, the transfers that may still commit, and the balances of lagging or stopped nodes. It
+// does nothing for the first set. The record must already have the printed balances.
 func (c *Carry) Begin(set *record.Set) {
 	if c.start == nil {
 		return
@@ -104,7 +107,8 @@ type endedSet struct {
 	predicted map[int64]int64
 }
 
-// End takes over what a set leaves to the next one. It does nothing if the oracle cannot predict the set.
+// End remembers what a finished set leaves to the next one: each item's balance, which nodes lag or disagree, and which
+// transfers may still commit. It does nothing if the oracle cannot predict the set.
 func (c *Carry) End(set *record.Set) {
 	corrected := indexed.WithoutEarlierErrors(set, nil)
 	ev, err := gatherAndSolve(corrected, solvePreferringNoLateCommits)
@@ -205,8 +209,8 @@ func (c *Carry) takeOverBalance(ended *endedSet, item int64) {
 	}
 }
 
-// finalBalance returns the balance that an item has in its cluster after a set. It prefers what current nodes have
-// printed, then what the witness gives, then what the oracle predicts.
+// finalBalance returns the balance that an item has in its cluster after a set. It prefers what up-to-date nodes have
+// printed, then what the execution that explains the output gives, then what the oracle predicts.
 func finalBalance(ended *endedSet, item int64, votes balanceVotes) (balance int64, known bool) {
 	solution := ended.solution
 	inWitness, hasWitness := solution.final[item]

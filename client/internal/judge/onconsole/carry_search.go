@@ -14,8 +14,9 @@ import (
 // For a verdict, any witness will do. But the next set starts from the witness's balances, so Carry has to choose more
 // carefully, and has to know what the witness leaves open. This file has these searches.
 
-// solvePreferringNoLateCommits returns a solution in which no transfer of an earlier set commits, if that explains
-// everything. Otherwise it returns the best solution.
+// solvePreferringNoLateCommits searches for an execution that explains a console's output. It prefers one in which no
+// transfer left over from an earlier set commits, if that explains everything and does not lose the last node that must
+// be up to date.
 func solvePreferringNoLateCommits(ev *Evidence) *Solution {
 	best := solve(ev, WitnessSteps)
 	if hasPending := len(ev.Commands) > len(ev.Index.Commands); !hasPending {
@@ -88,8 +89,9 @@ func solveIgnoringStaleNodes(ev *Evidence) *Solution {
 	return nil
 }
 
-// ambiguousItems returns the items that end with another balance in another witness. That can happen only in a cluster
-// in which no node has to show the final state. The result is empty unless the solution explains everything.
+// ambiguousItems returns the items whose final balance differs between executions that all explain the output. That can
+// happen only in a cluster in which no node has to show the final state. The result is empty unless the solution
+// explains everything.
 func ambiguousItems(ev *Evidence, solution *Solution) map[int64]bool {
 	if !solution.explainsAll() {
 		return nil

@@ -64,9 +64,9 @@ func checkRanToEnd(set *record.Set) []finding.Finding {
 	return findings
 }
 
-// QualifyPass takes the results of a set that has passed so far, and adds what the pass does not prove. Right balances
-// do not show that locks were the reason for aborts, that transfers which cancel each other ran, or that LF stopped a
-// leader. If other evidence speaks against one of these, the set no longer passes.
+// QualifyPass runs further checks on a console's set whose balances are right: enough transfers have committed,
+// transfers that cancel each other really ran, and each LF has stopped a leader. What the output cannot show is counted
+// as not judged. If the output speaks against one of these, the set no longer passes.
 func QualifyPass(results finding.Results, ev *Evidence) finding.Results {
 	if indexed.AllowsLockAborts(ev.Set) {
 		results.Merge(countContention(ev).Check(ev.Set.Rules.MinCommitted))
@@ -98,8 +98,8 @@ func QualifyPass(results finding.Results, ev *Evidence) finding.Results {
 	return results
 }
 
-// withdrawPass replaces the witness in the results by an unknown finding. The rows of the expected file rest on the
-// same balances, so they become unknown too.
+// withdrawPass replaces the passed finding that an execution explains the output by doubt, an unknown finding. The rows
+// of the expected file rest on the same balances, so they become unknown too.
 func withdrawPass(results finding.Results, doubt finding.Finding) finding.Results {
 	findings := []finding.Finding{doubt}
 	for _, f := range results.Findings {
@@ -115,7 +115,8 @@ func withdrawPass(results finding.Results, doubt finding.Finding) finding.Result
 	return results
 }
 
-// remarkOnLateCommits returns a remark if the witness commits transfers that earlier sets have left pending.
+// remarkOnLateCommits returns a remark that names the transfers of earlier sets which commit only in this set,
+// according to the execution that explains the output. It returns nil if there are none.
 func remarkOnLateCommits(ev *Evidence) []finding.Finding {
 	var late []string
 	for _, step := range ev.Best.Steps {

@@ -14,8 +14,8 @@ import (
 // What a console has shown in earlier sets is evidence in later ones: how it words a commit, whether it executes
 // anything, and who leads. A record calls this the console's conduct. It has hashes in place of the program's text.
 
-// After returns a set with the conduct that its console has shown in the earlier sets, whose verdicts are given. It
-// does not modify its argument.
+// After returns a set with what its console has shown before, such as its views and leaders. It takes that from the
+// last of the earlier verdicts that records it. It does not modify its argument.
 func After(earlier []result.SetVerdict, set *record.Set) *record.Set {
 	for _, verdict := range slices.Backward(earlier) {
 		if verdict.Conduct != nil {
@@ -25,8 +25,9 @@ func After(earlier []result.SetVerdict, set *record.Set) *record.Set {
 	return set
 }
 
-// With returns a copy of a console's set that has conduct as what the console has shown before. It returns the set
-// itself if conduct is nil, or if the set has no console or has an earlier conduct already.
+// With returns a copy of a set that ran on a console, with conduct attached: what the program has printed in earlier
+// sets, such as its views and leaders. It returns the set itself if conduct is nil, or if the set has no console or has
+// a conduct already.
 func With(conduct *record.Conduct, set *record.Set) *record.Set {
 	if conduct == nil || set.Console == nil || set.Console.Before != nil {
 		return set
@@ -39,12 +40,14 @@ func With(conduct *record.Conduct, set *record.Set) *record.Set {
 	return &withConduct
 }
 
-// conductBefore returns what the console has shown before this set. It is empty for the first set.
+// conductBefore returns what is remembered of the program from earlier sets: its views and leaders, how it words
+// commits, and whether it executed nothing. It is empty for the first set.
 func conductBefore(ev *Evidence) record.Conduct {
 	return *cmp.Or(ev.Set.Console.Before, &record.Conduct{})
 }
 
-// Conduct returns what the console has shown up to the end of this set.
+// Conduct returns what later sets need to know of the program: the views and leaders that it has printed so far, how it
+// words its lines about commits, and whether it has left all balances unchanged although it had work to do.
 func (ev *Evidence) Conduct() *record.Conduct {
 	hadWorkToDo := len(ev.Best.Refuted) > 0 || conductBefore(ev).Idle
 	conduct := &record.Conduct{Idle: hadWorkToDo && showsNoChange(ev), CommitLines: wordingsOfCommits(ev)}

@@ -5,7 +5,8 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// countContention counts the transfers that the witness commits, and those that it leaves out because of a lock.
+// countContention counts the transfers that commit, and those that are aborted at a lock, in the execution that
+// explains a console's output.
 func countContention(ev *Evidence) (counts onboth.Contention) {
 	locked := map[int]bool{} // by command
 	for _, step := range ev.Best.Steps {
@@ -25,8 +26,8 @@ func countContention(ev *Evidence) (counts onboth.Contention) {
 	return counts
 }
 
-// countNeverCommitted returns how many of the transfers at some positions commit in no witness at all. It stops
-// counting when its steps run out.
+// countNeverCommitted returns how many of the transfers at some positions commit in none of the executions that explain
+// the output. It stops counting when its steps run out.
 func countNeverCommitted(ev *Evidence, commands map[int]bool) (count int) {
 	stepsLeft := RefutationSteps
 	for _, group := range ev.Problem(ev.Best.Hypothesis).Groups() {
@@ -45,8 +46,9 @@ func countNeverCommitted(ev *Evidence, commands map[int]bool) (count int) {
 	return count
 }
 
-// countLockedCrossShard returns how many cross-shard transfers the witness leaves out because of a lock. It returns 0
-// if any cross-shard transfer is seen to commit, because the bank then has a working two-phase commit.
+// countLockedCrossShard returns how many cross-shard transfers are aborted at a lock in the execution that explains the
+// output. It returns 0 if any cross-shard transfer is seen to commit, because the bank then has a working two-phase
+// commit.
 func countLockedCrossShard(ev *Evidence) (locked int) {
 	for i := range ev.Best.Steps {
 		step := &ev.Best.Steps[i]

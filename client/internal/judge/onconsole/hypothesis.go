@@ -45,7 +45,9 @@ func (h *Hypothesis) ReplicaOf(observation *witness.Observation) *Replica {
 	return &h.Replicas[-1-observation.ID]
 }
 
-// Hypotheses yields all hypotheses that the printed balances do not plainly rule out, the likely ones first.
+// Hypotheses yields each combination of guesses, one for each cluster, about which nodes a leader failure (LF) has
+// stopped and whether nodes that came back had to catch up. It skips most guesses that the printed balances rule out,
+// and begins with the likely ones.
 func (ev *Evidence) Hypotheses(yield func(*Hypothesis) bool) {
 	var guesses [][]clusterGuess
 	for cluster := range ev.Set.Topology.Clusters {
@@ -64,7 +66,8 @@ func (ev *Evidence) Hypotheses(yield func(*Hypothesis) bool) {
 	}
 }
 
-// add extends a hypothesis by a guess about the next cluster.
+// add appends the guess about which nodes of the next cluster were live when, and those nodes. It also appends a
+// nameless replica for balances printed without a node, which counts as the live node that has come furthest.
 func (h *Hypothesis) add(cluster int, guess *clusterGuess) {
 	h.scenarios = append(h.scenarios, guess.scenario)
 	h.idleFrom = append(h.idleFrom, guess.idleFrom)
@@ -95,8 +98,9 @@ type clusterGuess struct {
 	silentNodes int // nodes that show no balance
 }
 
-// guessesFor returns the guesses about a cluster under which its current nodes agree, the likely ones first. If none of
-// those without an idle time does, the best of these comes last, because it may explain a failure best.
+// guessesFor returns guesses about which nodes of a cluster were stopped, and from when it committed nothing. It keeps
+// those under which the up-to-date nodes print equal balances, those with the fewest silent nodes first. If every guess
+// in which the cluster keeps committing has a conflict, the best of these is appended.
 func guessesFor(ev *Evidence, cluster int) []clusterGuess {
 	var guesses []clusterGuess
 	seen := map[string]bool{}
@@ -121,8 +125,8 @@ func guessesFor(ev *Evidence, cluster int) []clusterGuess {
 	return agreeing
 }
 
-// possibleIdleTimes returns the values of idleFrom that make a difference in a scenario: never, and each batch in which
-// a node has come back.
+// possibleIdleTimes returns the batches from which a cluster may be assumed to have committed nothing: neverIdle, and
+// each batch in which a node of the scenario has come back.
 func possibleIdleTimes(scenario oracle.Scenario) []int {
 	batches := []int{neverIdle}
 	for _, replica := range scenario.Replicas {
@@ -133,8 +137,9 @@ func possibleIdleTimes(scenario oracle.Scenario) []int {
 	return batches
 }
 
-// newGuess returns the guess that a cluster has followed a scenario, and has committed nothing from the batch idleFrom
-// on. It counts what speaks against that.
+// newGuess returns the guess that a cluster's nodes were live as a scenario says, and that it has committed nothing
+// from the batch idleFrom on. It counts the nodes that must then be up to date but print nothing, and the balances on
+// which such nodes disagree.
 func newGuess(ev *Evidence, cluster int, scenario oracle.Scenario, idleFrom int) clusterGuess {
 	scenario.Replicas = slices.Clone(scenario.Replicas)
 	guess := clusterGuess{scenario: scenario, idleFrom: idleFrom}

@@ -17,8 +17,9 @@ import (
 // pass. An LF counts as shown if a new view follows it, or if the set has no witness without it. That is so if a node
 // stays behind, or a transfer is refused.
 
-// checkLeaderStops returns how many LFs of a set that passes are not shown. It also returns an unknown finding if the
-// course requires that they are shown, or if the console seems to have stopped a node that did not lead.
+// checkLeaderStops returns how many leader failures (LF) of a passing set have left no trace in the output, neither a
+// new view nor an effect on balances or answers. doubt is an unknown finding if the course requires such a trace, or if
+// the node that stays behind has never led.
 func checkLeaderStops(ev *Evidence) (notShown int, doubt *finding.Finding) {
 	stops := effectiveLeaderStops(ev)
 	if len(stops) == 0 {
@@ -78,8 +79,8 @@ func effectiveLeaderStops(ev *Evidence) (positions []int) {
 // maxSearchedStops is how many LFs of a set are tested, each with a search. Later ones count as dispensable.
 const maxSearchedStops = 16
 
-// countDispensableStops returns how many of the LFs at some positions can be assumed to stop nobody, all at once, while
-// the set still has a witness.
+// countDispensableStops returns how many of the leader failures (LF) at some positions can be assumed to stop nobody,
+// all at once, while an execution may still explain the output. Those beyond maxSearchedStops count without a search.
 func countDispensableStops(set *record.Set, stops []int) (count int) {
 	changed := *set
 	changed.Set.Commands = slices.Clone(set.Set.Commands)

@@ -16,11 +16,13 @@ import (
 // solver returns the best solution that it finds for some evidence.
 type solver func(*Evidence) *Solution
 
-// withSteps returns the solver that tries all hypotheses within a limit of steps.
+// withSteps returns a function that searches for an execution which explains a console's output, with at most this many
+// steps.
 func withSteps(steps int) solver { return func(ev *Evidence) *Solution { return solve(ev, steps) } }
 
-// gatherAndSolve returns the evidence of a console's set, with its best solution. If the stopped leaders explain more
-// by being back at the end, it returns the evidence of the set with that change. The error is the oracle's.
+// gatherAndSolve predicts a console's set, and searches with findBest for an execution that explains its output. If
+// none does and the rules allow it, it tries again with the stopped leaders restarted at the end, and returns the
+// evidence that fits better. The error is the oracle's.
 func gatherAndSolve(set *record.Set, findBest solver) (*Evidence, error) {
 	asWritten, err := gather(set)
 	if err != nil {

@@ -127,8 +127,9 @@ func mayMeetUnmodelledLock(ev *Evidence, command int) bool {
 	return !ev.inAnyOrder() || ev.moved[transfer.From] || ev.moved[transfer.To]
 }
 
-// observeRead returns what the answer to the read at a position says about its item. The result is empty if the answer
-// constrains nothing.
+// observeRead turns the value that the read at a position has returned into a constraint for the search: the item had
+// this balance at some time, which may be earlier for an eventual read, and any time without a majority. It returns nil
+// if the item's start balance is unknown, or such a read may show an earlier set's balance.
 func observeRead(ev *Evidence, h *Hypothesis, command int) []witness.Observation {
 	read, value := &ev.Commands[command], ev.AnswerTo[command].Value
 	cluster, exists := ev.Set.Topology.Items.Cluster(read.Item)
@@ -155,8 +156,9 @@ func observeRead(ev *Evidence, h *Hypothesis, command int) []witness.Observation
 	return []witness.Observation{observation}
 }
 
-// observeReplica returns what the final balances of the replica at a position say. undecided has the items whose
-// balances may include a transfer that is blocked in two-phase commit.
+// observeReplica turns the final balances that the replica at a position has printed into constraints for the search,
+// each with the period in which the replica can have had them. It skips balances that cannot be judged or may be from
+// an earlier set. Items in undecided may also include a transfer that is only prepared.
 func observeReplica(ev *Evidence, h *Hypothesis, position int, undecided map[int64]int) []witness.Observation {
 	replica := &h.Replicas[position]
 	whole := witness.Observation{
@@ -184,8 +186,9 @@ func observeReplica(ev *Evidence, h *Hypothesis, position int, undecided map[int
 	return append(splitByMoment(ev, whole, replica.ID != ""), separate...)
 }
 
-// splitByMoment splits an observation of a node that may lag into single balances, unless the node must have had all of
-// them at one moment of the execution. isNamed says that all balances are known to come from the same node.
+// splitByMoment splits the balances of a node that may lag into one observation each, so that each may be from another
+// moment. It keeps them together if the node is up to date, the set runs serially, or the commands run in any order and
+// isNamed says that all come from one node.
 func splitByMoment(ev *Evidence, observation witness.Observation, isNamed bool) (parts []witness.Observation) {
 	// In the default order, commands without a common item overtake each other, which the phases do not show.
 	searchSeesEveryOrder := ev.inAnyOrder() && isNamed
@@ -227,8 +230,8 @@ func isDownAtEnd(ev *Evidence, replica *Replica) bool {
 	return !replica.Live || returnsAfterSet
 }
 
-// wasPassedEarlier reports whether an item can have had a balance during the earlier sets that a lagging node has
-// missed.
+// wasPassedEarlier reports whether a balance is within the range that the record gives for an item during the earlier
+// sets which a lagging node has missed. It is false if those sets did not change the item.
 func wasPassedEarlier(ev *Evidence, item, balance int64) bool {
 	passed, changed := ev.Set.Console.Passed[item]
 	return changed && inRange(passed, balance)

@@ -27,12 +27,14 @@ type Refutation struct {
 	GaveUp bool
 }
 
-// RefutationOf returns the means to examine a group that the best solution has refuted. Its searches use up budget.
+// RefutationOf returns a helper for finding out why no execution explains a group of connected items. Its searches
+// subtract their steps from budget.
 func (ev *Evidence) RefutationOf(group *witness.Problem, budget *int) *Refutation {
 	return &Refutation{Evidence: ev, Hypothesis: ev.Best.Hypothesis, Group: group, Budget: budget}
 }
 
-// Probe searches for a witness of a changed problem, with a small part of the budget.
+// Probe searches for an execution that explains a variant of the problem, with a small part of the remaining steps. It
+// returns the verdict of the search, and the execution if there is one.
 func (r *Refutation) Probe(problem *witness.Problem) (witness.Verdict, []witness.Step) {
 	allowed := min(probeSteps, max(*r.Budget, 0))
 	stepsLeft := allowed
@@ -43,14 +45,14 @@ func (r *Refutation) Probe(problem *witness.Problem) (witness.Verdict, []witness
 	return verdict, steps
 }
 
-// hasWitness reports whether a short search finds a witness of a problem.
+// hasWitness reports whether a short search finds an execution that explains all observations of a problem.
 func (r *Refutation) hasWitness(problem *witness.Problem) bool {
 	verdict, _ := r.Probe(problem)
 	return verdict == witness.Found
 }
 
-// findReasons returns, for each refuted group of a solution, the failed finding that says why it has no witness. It
-// returns nil if other hypotheses were left untried, since nothing is certain then.
+// findReasons returns, for each group of items that no execution explains, the failed finding that says why. It returns
+// nil if other guesses about the stopped nodes were left untried, since nothing is certain then.
 func findReasons(ev *Evidence, solution *Solution) map[*witness.Problem]*finding.Finding {
 	if solution.hypothesesLeft {
 		return nil

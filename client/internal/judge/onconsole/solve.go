@@ -44,12 +44,13 @@ type Solution struct {
 	hypothesesLeft bool
 }
 
-// explainsAll reports whether every group has a witness, and no balance is missing.
+// explainsAll reports whether an execution was found for every group of connected items, and no changed balance is
+// missing from the output.
 func (s *Solution) explainsAll() bool { return len(s.Refuted)+len(s.Unsettled)+len(s.missing) == 0 }
 
-// badness orders solutions: the one that explains most has the lowest value. A refuted group weighs more than anything
-// that is merely open. A failure under the guess that a cluster was idle weighs most, so that it is not the one
-// reported.
+// badness returns a score that is 0 if the solution explains the whole output. Each group of items that no execution
+// explains adds 2^16, and each unfinished search or missing balance adds 1. A failure that assumes a cluster to have
+// stopped committing adds 2^24, so that it is not the one reported.
 func (s *Solution) badness() int {
 	const perRefutedGroup, forIdleCluster = 1 << 16, 1 << 24
 
@@ -60,7 +61,7 @@ func (s *Solution) badness() int {
 	return badness
 }
 
-// committed returns the positions of the transfers that the witness commits.
+// committed returns the positions of the transfers that commit in the execution which was found.
 func (s *Solution) committed() map[int]bool {
 	commands := map[int]bool{}
 	for i := range s.Steps {
@@ -71,7 +72,8 @@ func (s *Solution) committed() map[int]bool {
 	return commands
 }
 
-// solve tries hypotheses until one explains everything, or the steps are used up. It returns the best solution.
+// solve searches for an execution that explains a console's output, under one guess about the stopped nodes after the
+// other. It stops when one explains everything or the steps are used up, and returns the solution that explains most.
 func solve(ev *Evidence, steps int) (best *Solution) {
 	for hypothesis := range ev.Hypotheses {
 		if best != nil && steps <= 0 {
@@ -95,7 +97,9 @@ func solve(ev *Evidence, steps int) (best *Solution) {
 	return best
 }
 
-// solveUnder searches for a witness of each group of items under one hypothesis. It subtracts its steps from stepsLeft.
+// solveUnder searches, for each group of connected items, for an execution that explains the output under one guess
+// about the stopped nodes. The result lists the executions, and the groups that have none or ran out of steps. It
+// subtracts its steps from stepsLeft.
 func solveUnder(ev *Evidence, h *Hypothesis, stepsLeft *int) *Solution {
 	solution := &Solution{
 		Hypothesis: h, compared: countComparable(ev, h),
@@ -123,7 +127,8 @@ func solveUnder(ev *Evidence, h *Hypothesis, stepsLeft *int) *Solution {
 	return solution
 }
 
-// countComparable returns how many printed balances a witness has to explain under a hypothesis.
+// countComparable counts the printed balances that can be checked, under one guess about which nodes were stopped. The
+// node must certainly have the item, and must not possibly show an unrecorded state from an earlier set.
 func countComparable(ev *Evidence, h *Hypothesis) (count int) {
 	for i := range h.Replicas {
 		replica := &h.Replicas[i]
@@ -208,14 +213,15 @@ func (ev *Evidence) Replay(steps []witness.Step) map[int64]int64 {
 	return change
 }
 
-// LeftOut searches for the witness of a console's set, and returns the positions of the transfers that it does not
-// commit.
+// LeftOut searches for an execution that explains a console's output, and returns the positions of the transfers that
+// do not commit in it.
 func LeftOut(set *record.Set) (commands []int) {
 	ev, _ := gatherAndSolve(indexed.WithoutEarlierErrors(set, nil), withSteps(WitnessSteps)) // nil with an error
 	return ev.LeftOut()
 }
 
-// LeftOut returns the positions of the set's own transfers that the witness does not commit. The evidence may be nil.
+// LeftOut returns the positions of the set's own transfers that do not commit in the execution which explains the
+// output. The evidence may be nil.
 func (ev *Evidence) LeftOut() (commands []int) {
 	if ev == nil {
 		return nil
@@ -229,8 +235,8 @@ func (ev *Evidence) LeftOut() (commands []int) {
 	return commands
 }
 
-// isRefutedByProbe searches for a witness with at most probeSteps of stepsLeft, and subtracts the steps that it took.
-// It reports whether the search has proved that there is none.
+// isRefutedByProbe reports whether a short search proves that no execution explains a problem. It takes at most
+// probeSteps, and subtracts the steps that it took from stepsLeft.
 func isRefutedByProbe(problem *witness.Problem, stepsLeft *int) bool {
 	steps := min(probeSteps, *stepsLeft)
 	*stepsLeft -= steps

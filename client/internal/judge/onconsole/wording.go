@@ -39,8 +39,8 @@ func lastLineByTransfer(ev *Evidence) map[transferKey]string {
 	return lines
 }
 
-// wordingsOfCommits returns the wordings of the last lines about all transfers that were seen to commit, in this set
-// and in earlier ones, ascending. A set that does not pass adds nothing.
+// wordingsOfCommits returns hashes of how the program words its last line about a committed transfer, from this set and
+// earlier ones, ascending. This set adds none unless an execution explains its whole output.
 func wordingsOfCommits(ev *Evidence) []uint32 {
 	wordings := slices.Clone(conductBefore(ev).CommitLines)
 	lastLines := lastLineByTransfer(ev)
@@ -65,15 +65,17 @@ func wordingsOfCommits(ev *Evidence) []uint32 {
 	return wordings
 }
 
-// isUnusualWording reports whether a wording differs from all known wordings for the same kind of transfer. It says no
-// if none is known for that kind, or if the program has too many.
+// isUnusualWording reports whether the hash of a line's words is missing from known, the hashes of lines about commits.
+// It says no if known has none for the same kind of transfer, within a shard or across shards, or has reached
+// maxWordings.
 func isUnusualWording(wording uint32, known []uint32) bool {
 	isForSameKind := func(other uint32) bool { return other&crossShardBit == wording&crossShardBit }
 	canCompare := slices.ContainsFunc(known, isForSameKind) && len(known) < maxWordings
 	return canCompare && !slices.Contains(known, wording)
 }
 
-// wordingOf returns the wording of a line about a transfer.
+// wordingOf returns a hash of the distinct words in a printed line about a transfer, without numbers, single letters
+// and item names. One bit of it says whether the transfer is cross-shard.
 func wordingOf(bank *topology.Topology, transfer *testset.Command, line string) uint32 {
 	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 	sender, receiver := bank.ItemName(transfer.From), bank.ItemName(transfer.To)

@@ -22,8 +22,8 @@ func (ev *Evidence) Allows(predicted *oracle.Expectation, command int) bool {
 	return hasExpectedOutcome(ev, call, &predicted.Commands[command])
 }
 
-// hasExpectedOutcome reports whether a call has ended in one of the expected ways. Under the lenient rules, a bank may
-// answer "aborted" for any transfer without effect.
+// hasExpectedOutcome reports whether a call has ended in one of the expected ways. Under the semantics "course", a bank
+// may answer "aborted" for any transfer without effect.
 func hasExpectedOutcome(ev *Evidence, call *record.Call, expected *oracle.Expected) bool {
 	actual := ev.OutcomeOf(call)
 	if expected.Allows(actual, call.Value) {
@@ -58,8 +58,8 @@ func (ev *Evidence) NoBankCouldFinish(command int) bool {
 	return ev.MayHaveMetLock(call) || receiverMayKeepCredit(ev, call)
 }
 
-// Contention counts how many transfers with a majority have committed, and how many were aborted where a lock excuses
-// that. All counts are 0 if the set has no prediction.
+// Contention counts, among the transfers that had a majority, those that committed, those that were given up and may
+// have met a lock, and those of the latter that cannot have lacked money. All counts are 0 without a prediction.
 func (ev *Evidence) Contention() (counts onboth.Contention) {
 	if ev.Predicted == nil {
 		return counts

@@ -58,8 +58,8 @@ func (ev *Evidence) MustDecide(cluster int) []*record.Call {
 	})
 }
 
-// ExcusedByBlocking returns, as gaps, what a set passes with only because two-phase commit may block: transfers that
-// their coordinator has left undecided, and commands that may have waited for their locks.
+// ExcusedByBlocking counts, as not judged, what a set passes with only because two-phase commit may block: transfers
+// that their coordinator has left undecided, and commands that may have waited for their locks.
 func (ev *Evidence) ExcusedByBlocking() (gaps finding.Results) {
 	undecided := lists.Count(ev.UnknownTransfers, func(call *record.Call) bool {
 		coordinator, _ := ev.Index.OwnerAtEnd(call.Command.From)

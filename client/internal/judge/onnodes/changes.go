@@ -29,7 +29,9 @@ type balanceChanges struct {
 	whyUnknown string
 }
 
-// compareChanges compares the balances of each cluster's most advanced node with the committed transfers.
+// compareChanges returns, by item, the change that the committed transfers give and the change on the most advanced
+// node of its cluster. If they differ, it also searches whether transfers with an unknown outcome or still undecided
+// explain that, and returns the verdict.
 func compareChanges(ev *Evidence) balanceChanges {
 	changes := balanceChanges{wanted: map[int64]int64{}, actual: map[int64]int64{}, verdict: result.Pass}
 	changes.items = lists.Filtered(replicas.Items(ev.Set), func(item int64) bool {

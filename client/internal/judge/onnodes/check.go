@@ -60,7 +60,9 @@ func checkOrdinarySet(ev *Evidence, historySteps int) (*Evidence, []finding.Find
 	return ev, findings
 }
 
-// checkInvariants runs the checks that every correct bank passes in every set, except the search for a serial order.
+// checkInvariants runs the checks that need no prediction: problems of the run, crashes, protocol violations,
+// replication before answers, known outcomes, balances against commits, moves, equal replicas, overdrafts, leftover
+// locks, final reads and counters. It does not search for a serial order.
 func checkInvariants(ev *Evidence) []finding.Finding {
 	return slices.Concat(
 		onboth.CheckProblems(ev.Set),

@@ -32,7 +32,8 @@ type leftover struct {
 	count, allowed int
 }
 
-// checkLeftoversOn returns a finding for each kind of leftover that a node reports, or one pass if it reports none.
+// checkLeftoversOn returns a finding for each kind of unfinished work that a node reports at the end (undo records,
+// prepared transfers, unacknowledged decisions, locks), or one pass if it reports none.
 func checkLeftoversOn(ev *Evidence, cluster int, node *record.Node) (findings []finding.Finding) {
 	if max(node.Locks, node.UndoRecords, node.Prepared, node.Decided) == 0 {
 		return []finding.Finding{finding.Pass(KindCleanEnd).Want("nothing left").Got("nothing left").OnNode(node.ID)}
@@ -46,7 +47,8 @@ func checkLeftoversOn(ev *Evidence, cluster int, node *record.Node) (findings []
 	return findings
 }
 
-// leftoversOn returns the four counts that a node reports, each with the highest count that is allowed.
+// leftoversOn returns how many undo records, prepared transfers, unacknowledged decisions and locks a node reports at
+// the end, each with the highest count that blocked two-phase commits allow.
 func leftoversOn(ev *Evidence, cluster int, node *record.Node) []leftover {
 	limits := ev.unfinished().limits(cluster)
 
@@ -84,7 +86,8 @@ func leftoversOn(ev *Evidence, cluster int, node *record.Node) []leftover {
 	}
 }
 
-// checkLeftover compares one count of a node with its limit.
+// checkLeftover checks that one count which a node reports at the end, such as its locks or undo records, is within the
+// allowed limit.
 func checkLeftover(node *record.Node, left leftover) finding.Finding {
 	if left.count <= left.allowed {
 		f := finding.Pass(KindCleanEnd).Want("<=%d", left.count).Got("%d", left.count).OnNode(node.ID)

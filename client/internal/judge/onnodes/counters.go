@@ -34,7 +34,9 @@ func checkPerformanceCounters(ev *Evidence) (remarks []finding.Finding) {
 	return append(remarks, checkLongestTime(ev.Set, "lock hold", time.Duration(longestLock))...)
 }
 
-// countersMustMatch reports whether the nodes have counters, and these have to cover exactly the calls of the set.
+// countersMustMatch reports whether the nodes' performance counters can be compared with the calls of a set. The bank
+// must be new, the set must have no faults, moves, crashes or problems, all nodes must report counters, and these must
+// not all be 0.
 func countersMustMatch(set *record.Set, nodes []*record.Node) bool {
 	wasReset := set.StartBalances == nil
 	ranSmoothly := len(set.Crashed) == 0 && len(set.Problems) == 0

@@ -52,7 +52,9 @@ type Evidence struct {
 	logIndexes  func() map[indexed.Request]history.Hint // where the logs have each transfer
 }
 
-// Gather derives the evidence from the record of a set that ran on nodes. It makes no prediction.
+// Gather derives what the checks need from the record of a set that ran on nodes: which clusters have a quorum, their
+// most advanced nodes, the nodes that may lag, and what the balances say of transfers without an answer. It makes no
+// prediction.
 func Gather(set *record.Set) *Evidence {
 	ev := &Evidence{Set: set, Index: indexed.New(set)}
 	ev.progression = lists.Lazy(func() *replicas.Progression { return replicas.Follow(ev.Index) })

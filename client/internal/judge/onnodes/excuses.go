@@ -80,8 +80,9 @@ func problemBehindStaleRead(ev *Evidence, call *record.Call) *record.Problem {
 	return nil
 }
 
-// excuseSlowClusters changes those failed findings to unknown that more time could have mended, if a cluster may only
-// have been slow.
+// excuseSlowClusters changes failed findings to unknown if a cluster may only have needed more time, and adds the
+// reason to their messages. That concerns leftover locks or transfers, nodes that only lag, and balances of a cluster
+// that is still applying its log.
 func excuseSlowClusters(ev *Evidence, findings []finding.Finding) {
 	for cluster := range ev.Set.Topology.Clusters {
 		reason := whyMayBeSlow(ev, cluster)
@@ -98,7 +99,9 @@ func excuseSlowClusters(ev *Evidence, findings []finding.Finding) {
 	}
 }
 
-// whyMayBeSlow returns why a cluster may only have needed more time at the end of the set, or "" if it had enough.
+// whyMayBeSlow returns why a cluster may only have needed more time at the end of the set: it had no steady leader, it
+// got too little time to abort, or a wait timed out without showing a stuck bank. It returns "" if none applies, or if
+// the cluster has no quorum.
 func whyMayBeSlow(ev *Evidence, cluster int) string {
 	id := ev.Index.ClusterID(cluster)
 	waitWasInconclusive := slices.ContainsFunc(ev.Set.Problems, func(p record.Problem) bool { return p.Inconclusive })
@@ -147,7 +150,9 @@ func lackedTimeToAbort(ev *Evidence, cluster int) bool {
 	return len(undecided) > 0 && !slices.ContainsFunc(undecided, hadTime)
 }
 
-// timeCouldMend reports whether a failed finding might have passed if a cluster had got more time.
+// timeCouldMend reports whether a failed finding might have passed if a cluster had got more time. That is so for
+// leftover locks or transfers, for a node that only lags, and for a wrong balance or total while the cluster is still
+// applying its log.
 func timeCouldMend(ev *Evidence, f *finding.Finding, cluster int) bool {
 	switch f.Kind {
 	case KindCleanEnd:

@@ -29,7 +29,8 @@ func checkMidflightSet(ev *Evidence, historySteps int) []finding.Finding {
 	return append(findings, checkSituationReached(ev.Set)...)
 }
 
-// checkUnhinderedCommands checks that the bank has executed the commands that it got while no fault was in effect.
+// checkUnhinderedCommands returns a finding for each command that was sent while no fault was in effect, and that the
+// bank has not executed. It returns nil unless the set injects faults while requests are under way.
 func checkUnhinderedCommands(ev *Evidence) (findings []finding.Finding) {
 	if ev.Set.Midflight == nil {
 		return nil
@@ -91,8 +92,8 @@ func notExecuted(ev *Evidence, call *record.Call) finding.Finding {
 	return f
 }
 
-// excuseLackOfProgress turns the findings that only say that the bank hangs into remarks. It is for a course that
-// demands safety after mid-flight faults, but no progress.
+// excuseLackOfProgress turns the findings that only show a hanging bank, such as leftover locks or unanswered commands,
+// into remarks that pass. It is for a course that demands only safety after faults that hit requests under way.
 func excuseLackOfProgress(ev *Evidence, findings []finding.Finding) {
 	for i := range findings {
 		if f := &findings[i]; f.Verdict != result.Pass && needsProgress(ev, f) {
@@ -102,8 +103,9 @@ func excuseLackOfProgress(ev *Evidence, findings []finding.Finding) {
 	}
 }
 
-// needsProgress reports whether a transfer that hangs after a mid-flight fault is enough to keep a finding from
-// passing.
+// needsProgress reports whether a finding may be due only to a transfer that hangs after a fault has interrupted it.
+// Such findings are about leftover locks, unknown outcomes, commands not executed since the first such fault,
+// unanswered final reads, or balances that are not final.
 func needsProgress(ev *Evidence, f *finding.Finding) bool {
 	switch f.Kind {
 	case KindCleanEnd, kindResolved:
@@ -128,8 +130,9 @@ func needsProgress(ev *Evidence, f *finding.Finding) bool {
 	return false
 }
 
-// checkSituationReached says whether a mid-flight set has brought about the situation that it was written for. A set
-// that has not still passes, with a remark.
+// checkSituationReached returns a finding on whether a set that injects faults during requests has brought about the
+// situation that it was written for. If it has missed that situation, the finding is a remark that passes. For any
+// other set it returns nil.
 func checkSituationReached(set *record.Set) []finding.Finding {
 	if set.Reached() {
 		return []finding.Finding{finding.Pass(KindSituation).Want("reached").Got("reached")}

@@ -73,8 +73,8 @@ func compareOutcome(ev *Evidence, command int) finding.Finding {
 	return f.Want("%s", strings.Join(wanted, " or "))
 }
 
-// expectedOutcome returns the finding of a command that passes. If the command had no answer, it says what became of
-// it.
+// expectedOutcome returns the passed finding for the outcome of a command. If the command had no definite answer, the
+// message says what the final balances show of it, or that nobody could know.
 func expectedOutcome(ev *Evidence, command int) finding.Finding {
 	f := compareOutcome(ev, command)
 

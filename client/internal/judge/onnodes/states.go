@@ -60,7 +60,9 @@ type observedStates struct {
 	disputedItems   []int64 // the items that an earlier set has already failed for
 }
 
-// addCluster takes in the final states of the nodes of one cluster.
+// addCluster collects the final balances of one cluster's nodes that a search still has to explain. It skips an
+// up-to-date node that equals the one before, and a node that rightly shows an earlier set's state. It counts the nodes
+// and balances that cannot be judged.
 func (o *observedStates) addCluster(ev *Evidence, nodes []*record.Node) {
 	progression := ev.progression()
 
@@ -116,7 +118,8 @@ func impossibleState(ev *Evidence, nodes []states.Node) finding.Finding {
 	return f.Titled("%s", strings.Join(f.Nodes, ","))
 }
 
-// standingOf returns how much can be demanded of a node at the end, given its faults and the problems of the run.
+// standingOf returns what a node's final balances must meet. The node must have all that its cluster has decided if the
+// cluster has a quorum, the node had to catch up, and no problem of the run got in its way. Otherwise it may lag.
 func standingOf(ev *Evidence, node *record.Node) replicas.Standing {
 	cluster := ev.Index.ClusterOfNode[node.ID]
 	hadEnoughTime := ev.ExcusingProblem(cluster, node) == nil
@@ -131,13 +134,15 @@ func standingOf(ev *Evidence, node *record.Node) replicas.Standing {
 	return standing
 }
 
-// laggingStanding returns the demands on a node that may have stopped anywhere in its cluster's log.
+// laggingStanding returns the demands on a node that may have stopped anywhere in its cluster's log. It may lack any
+// transfer, and may have any as only prepared, unless its status and log rule that out.
 func laggingStanding(node *record.Node) replicas.Standing {
 	mayBePrepared := lists.Lazy(func() bool { return mayHavePrepared(node) })
 	return replicas.Standing{Undecided: func(int) bool { return mayBePrepared() }}
 }
 
-// currentStanding returns the demands on a node that must have all that its cluster has decided.
+// currentStanding returns the demands on a node that must have all that its cluster has decided. It may also have a
+// transfer as only prepared, if it reports prepared transfers or its cluster may still await that decision.
 func currentStanding(ev *Evidence, node *record.Node) replicas.Standing {
 	cluster := ev.Index.ClusterOfNode[node.ID]
 	mayBePrepared := lists.Lazy(func() bool { return mayHavePrepared(node) })

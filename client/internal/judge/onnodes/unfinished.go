@@ -84,8 +84,8 @@ func situationIn(index *indexed.Index, state *faults.State, majorityAnswers []bo
 	}
 }
 
-// asBlockingTransfer describes the call at a position in the terms of package blocking. A call that is no cross-shard
-// transfer gets the same cluster as coordinator and participant, and may then leave nothing behind.
+// asBlockingTransfer returns the items, the coordinating and the participating cluster, the outcome and the number of
+// attempts of the call at a position. For a call that is no valid transfer, it returns the zero value.
 func asBlockingTransfer(index *indexed.Index, call *record.Call, position int) blocking.Transfer {
 	command := &call.Command
 	if !command.ValidTransfer(index.Topology) {

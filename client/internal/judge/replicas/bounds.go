@@ -51,7 +51,8 @@ type bounds struct {
 	inherited bool
 }
 
-// Follow goes through the commands of a set, and returns how far each node must and can have come at the end.
+// Follow replays the commands and faults of a set. It returns the set's transfers, and for each node which of them it
+// must have applied at the end and which it can have.
 func Follow(index *indexed.Index) *Progression {
 	set := index.Set
 	p := &Progression{
@@ -140,7 +141,8 @@ func asTransfer(call *record.Call) states.Transfer {
 	return transfer
 }
 
-// addCarried adds an undecided transfer of an earlier set, as one that was sent before all others and has never ended.
+// addCarried appends a transfer that an earlier set has left undecided, as one that was sent before all others and has
+// never ended. If the start balances may already include a side of it, it appends optional debits and credits instead.
 func (p *Progression) addCarried(call *record.Call) {
 	transfer := asTransfer(call)
 	transfer.Start = 0
@@ -155,7 +157,9 @@ func (p *Progression) addCarried(call *record.Call) {
 	p.carried = append(p.carried, slices.Repeat([]*record.Call{call}, len(transfers))...)
 }
 
-// applyFault follows a command that has no call. targets are the nodes that it has acted on.
+// applyFault updates which nodes are live or cut off after a fault command, having first noted how far each node has
+// come. A node that loses its memory by it no longer has to have any transfer. targets are the nodes that the command
+// has acted on.
 func (p *Progression) applyFault(command *testset.Command, targets []string) {
 	if command.EndsFaults() {
 		p.passBarrier()
@@ -203,7 +207,9 @@ func (p *Progression) raiseUpperBounds() (views []partition.View) {
 	return views
 }
 
-// passBarrier notes what each node must have by now, because the runner has waited here until the bank was idle.
+// passBarrier ends a batch at a point where the runner has waited for the bank to be idle. A node in contact with its
+// majority must then have all finished transfers so far, unless it has missed entries and its cluster has committed
+// nothing since.
 func (p *Progression) passBarrier() {
 	views := p.raiseUpperBounds()
 	hasCommitted := p.settleBatch(views)
@@ -226,8 +232,9 @@ func (p *Progression) passBarrier() {
 	p.midflightFault = false
 }
 
-// settleBatch marks the transfers since the last barrier that both sides have certainly finished. It returns, by
-// cluster, whether the cluster has committed a transfer after which its lagging nodes had to catch up.
+// settleBatch marks the transfers of the present batch that both sides have certainly finished, and notes commits that
+// had no majority. It returns, by cluster, whether the cluster has committed a transfer after which its lagging nodes
+// had to catch up.
 func (p *Progression) settleBatch(views []partition.View) (hasCommitted []bool) {
 	set := p.index.Set
 	hasCommitted = make([]bool, len(views))

@@ -42,7 +42,8 @@ type nodeAfterSet struct {
 	earliestSet int
 }
 
-// mayRebuildIn reports whether the node with this name may rebuild its state from its log during the next set.
+// mayRebuildIn reports whether the node with this name restarts at the beginning of the next set or during it, and so
+// may rebuild its state from its log.
 func (n *nodeAfterSet) mayRebuildIn(next *Progression, name string) bool {
 	startsAgain := !n.live && next.index.Set.Set.StartsLive(name)
 	return startsAgain || next.bounds[name].restarted
@@ -93,7 +94,8 @@ func addCommits(set *record.Set, balances map[int64]int64, calls []record.Call, 
 	}
 }
 
-// describeNodes writes into the record of a set how each node differs from the balances that the set starts from.
+// describeNodes writes into the record of a set what its nodes begin with: the balances in which a lagging node differs
+// from its cluster, the items that a node already has wrong, and the balances of nodes that are down.
 func (h *History) describeNodes(set *record.Set) {
 	lastIndex := indexed.New(h.last)
 	set.Outdated = map[string]map[int64]int64{}

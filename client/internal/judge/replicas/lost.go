@@ -30,8 +30,9 @@ type Loss struct {
 	Item int64
 }
 
-// Lost returns a commit that a cluster has lost, or nil. Faults can excuse the lag of each single node, but they never
-// excuse that a commit has disappeared.
+// Lost returns a committed transfer that is missing from all nodes of a cluster, from a node that has answered with it,
+// or from a node that claims to have applied as much as those that have it. It returns nil if there is none, if the set
+// has no faults, or if a problem of the run leaves that open.
 func (p *Progression) Lost(cluster int) *Loss {
 	set := p.index.Set
 	nodes := lists.Filtered(p.index.NodesOfCluster[cluster], (*record.Node).Complete)
@@ -85,7 +86,8 @@ func canInclude(p *Progression, node *record.Node, commits commitSet) bool {
 	return len(commits) == 0 || states.Decide(p.Transfers, showWith(p, node, commits)) != states.Impossible
 }
 
-// showWith describes the balances of a node that may lag in any way, but must have some commits.
+// showWith returns a node's final balance changes as input for the search for an execution. The node may lag in any
+// way, but must have the given commits, except cross-shard ones while it reports an unfinished two-phase commit.
 func showWith(p *Progression, node *record.Node, commits commitSet) []states.Node {
 	isInTwoPhaseCommit := node.Prepared+node.Locks+node.Decided > 0
 	mustHave := func(transfer int) bool {

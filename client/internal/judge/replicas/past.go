@@ -26,14 +26,16 @@ type pastSet struct {
 	gained map[int64]int64
 }
 
-// add appends the set that a progression has followed. It also tells the progression which items have moved before.
+// add appends the transfers of the set that p has replayed to the history. It also merges the items that have moved in
+// earlier sets into p.moved, and keeps that map.
 func (past *pastSets) add(p *Progression) {
 	maps.Copy(p.moved, past.moved)
 	past.moved = p.moved
 	past.sets = append(past.sets, pastSet{transfers: p.Transfers, gained: map[int64]int64{}})
 }
 
-// noteGains completes the set that was added last, once it is known what the next set starts from.
+// noteGains stores with the set that was added last how much each item has gained or lost in it: the item's start
+// balance in next minus its start balance in last.
 func (past *pastSets) noteGains(last, next *record.Set) {
 	gained := past.sets[len(past.sets)-1].gained
 	for item, balance := range next.StartBalances {

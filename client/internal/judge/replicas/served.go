@@ -29,7 +29,9 @@ type servedCommits struct {
 	isLeader map[string]bool
 }
 
-// findServed returns the commits that the answers of a set prove for the nodes of a cluster.
+// findServed returns the committed transfers that nodes of a cluster must have applied, by node and for the cluster as
+// a whole. The proof is that a node has answered the transfer, a final read of its items, or a local read that shows
+// it.
 func findServed(p *Progression, cluster int) *servedCommits {
 	served := &servedCommits{
 		bySomeNode: commitSet{}, byNode: map[string]commitSet{},

@@ -22,7 +22,8 @@ type Standing struct {
 	Undecided func(transfer int) bool
 }
 
-// anyTransfer is a Standing.Undecided that allows everything.
+// anyTransfer returns true for every transfer. As Standing.Undecided, it lets a node have any transfer as only
+// prepared.
 func anyTransfer(int) bool { return true }
 
 // Shown has the balances of one node, sorted by whether they can be judged.
@@ -36,7 +37,9 @@ type Shown struct {
 	Foreign int
 }
 
-// Show describes the final balances of a node for package states, with the bounds that follow from the node's standing.
+// Show returns how a node's balances have changed during the set, with the transfers that the node must and can have,
+// as input for the search for an execution. It lists apart the items that an earlier set has failed for, if the node
+// may lag, and counts changed items that its cluster never had.
 func (p *Progression) Show(node *record.Node, standing Standing) (shown Shown) {
 	set, cluster := p.index.Set, p.index.ClusterOfNode[node.ID]
 	main := p.withoutBalances(node, standing)
@@ -72,7 +75,8 @@ func (p *Progression) Show(node *record.Node, standing Standing) (shown Shown) {
 	return shown
 }
 
-// withoutBalances describes how far a node has come, for package states. The caller adds the balances.
+// withoutBalances returns which transfers a node must have, can have, and may have as only prepared, as input for the
+// search for an execution. The caller adds the changes of its balances.
 func (p *Progression) withoutBalances(node *record.Node, standing Standing) states.Node {
 	described := states.Node{
 		ID: node.ID, Changes: map[int64]int64{}, Until: len(p.Transfers),
@@ -115,8 +119,8 @@ func (p *Progression) Possible(shown Shown) bool {
 	return states.Explain(p.Transfers, shown.Parts).Verdict != states.Impossible
 }
 
-// Former says whether a node shows a state from an earlier set, and may lag that far. The result is states.TooMany if
-// the record cannot tell.
+// Former returns Possible if a node may still lag from an earlier set, and shows exactly the old balances that the
+// record has for it. It returns TooMany if the node may lag so but the record cannot tell, and Impossible otherwise.
 func (p *Progression) Former(node *record.Node, standing Standing) states.Verdict {
 	set := p.index.Set
 	hadToCatchUp := standing.WaitedFor && !p.bounds[node.ID].inherited

@@ -41,8 +41,9 @@ func (h *History) takeOver(set *record.Set) {
 	}
 }
 
-// findMistakes returns the nodes of a cluster that show what no correct node can. If the cluster as a whole has gone
-// wrong, it also returns the nodes whose balances the next set has to start from.
+// findMistakes returns as mistaken the nodes of a cluster whose balances no execution gives, or that have lost a
+// commit. If most nodes are wrong, or an acknowledged commit is gone from all, voters are the nodes whose balances the
+// next set starts from.
 func findMistakes(p *Progression, cluster int) (mistaken, voters []*record.Node) {
 	mistaken = lists.Filtered(p.index.NodesOfCluster[cluster], func(node *record.Node) bool {
 		standing := standingByFaults(p, node)
@@ -114,8 +115,9 @@ func electBalance(index *indexed.Index, nodes []*record.Node, item, right int64)
 	return winner
 }
 
-// describeNode returns what is known of a node after the set of a progression. before is what was known after the set
-// before it, or nil.
+// describeNode returns what the next set needs to know of a node: its balances, whether it is live and up to date,
+// which items it has wrong, and the earliest set whose state it may still show. before is the same for the previous
+// set, or nil. With isMistaken, every balance that differs from its cluster counts as wrong.
 func (h *History) describeNode(p *Progression, node *record.Node, before *nodeAfterSet, isMistaken bool) *nodeAfterSet {
 	set := p.index.Set
 	oldErrors := set.Deviations[node.ID]
@@ -143,7 +145,8 @@ func (h *History) describeNode(p *Progression, node *record.Node, before *nodeAf
 	return after
 }
 
-// standingByFaults returns what can be demanded of a node under any rules, given only the faults of the set.
+// standingByFaults returns what a node's final balances must meet under any rules: whether it must be up to date, had
+// the time to catch up, and may have a transfer as only prepared.
 func standingByFaults(p *Progression, node *record.Node) Standing {
 	current := mustBeCurrent(p, node)
 	return Standing{

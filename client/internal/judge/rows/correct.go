@@ -56,7 +56,8 @@ func (s *predictedSet) withNodes(row *fileRow) *testset.Expectation {
 	return new(row.written.Under(&s.set.Set, s.set.Topology, nil))
 }
 
-// updateRows decides what becomes of the rows of this set.
+// updateRows updates the expected file's rows for this set. It adjusts line numbers that have shifted, corrects results
+// that no correct bank gives, and moves rows whose command is gone to an edited form of that command.
 func (s *predictedSet) updateRows(rows []*fileRow) {
 	s.hasRows = len(rows) > 0
 	s.followShiftedLines(rows)

@@ -17,7 +17,8 @@ const maxShift = 1000
 // namesLine reports whether a row names its command by its line, as in line:12.
 func namesLine(row *fileRow) bool { return strings.HasPrefix(row.written.Target, "line:") }
 
-// become makes a row stand for a predicted result.
+// become gives a row of the expected file the target and the value of a predicted result. The row is then no longer
+// stale, and the result is marked as having a row.
 func (row *fileRow) become(result *predictedResult) {
 	row.whyStale = ""
 	row.newTarget = result.target

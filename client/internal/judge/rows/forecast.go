@@ -38,7 +38,9 @@ func newForecast(p *plan.Plan, order, semantics string) *forecast {
 	}
 }
 
-// next returns what correct banks can make of the next set of the plan.
+// next predicts the next set of the plan, continuing from the previous set's balances if the plan keeps them. The
+// result says which expected rows a correct bank can meet. It has no prediction if the set, or one that it continues
+// from, cannot be predicted.
 func (f *forecast) next(set *plan.Set) *judge.Prospect {
 	options := f.newBank
 	continuesBank := f.plan.KeepState && f.previousTopology != nil && f.previousTopology.Hash() == set.Topology.Hash()

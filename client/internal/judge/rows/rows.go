@@ -68,7 +68,8 @@ func setOf(row *testset.Expectation) int {
 	return row.Set
 }
 
-// findDoubts returns the doubts about a plan's expected rows under one order and one semantics, by the line of the row.
+// findDoubts returns the expected rows of a plan that a correct bank cannot meet or may miss, under one order and one
+// semantics. It maps the line of each such row to the first set concerned and the reason.
 func findDoubts(p *plan.Plan, order, semantics string) map[int]doubt {
 	rowsOfSet := map[int][]*testset.Expectation{}
 	for i := range p.Expected {

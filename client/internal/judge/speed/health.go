@@ -11,10 +11,12 @@ import (
 // A command is healthy if its clusters had a leader and a majority from when it was due until its answer. The figures
 // of healthy commands show the speed of a bank without the waits for faults.
 
-// isHealthy reports whether a call is known to have been healthy. That needs a bank that reports its leaders.
+// isHealthy reports whether the clusters of a call are known to have had a leader and a majority throughout the call.
+// That needs a bank that reports its leaders.
 func isHealthy(set *record.Set, call *record.Call) bool { return set.HealthKnown && !call.Hindered }
 
-// wasHeldUp reports whether a call has waited for a fault or a timeout.
+// wasHeldUp reports whether a call has waited for a fault or a timeout: it reached its deadline, got no answer, had its
+// outcome looked up later, or lacked a leader or a majority. If the bank reports no leaders, a resent call counts too.
 func wasHeldUp(set *record.Set, call *record.Call) bool {
 	reachedDeadline := set.Deadline > 0 && call.Latency() >= set.Deadline
 	timedOut := reachedDeadline || isUnanswered(call) || call.Resolved

@@ -85,7 +85,8 @@ func (s *Speed) Throughput() (perSecond float64, ok bool) {
 	return float64(s.All.Committed+s.All.Read) / s.Busy.Seconds(), true
 }
 
-// MostlyWaiting reports whether the figures say more about faults and timeouts than about the bank's speed.
+// MostlyWaiting reports whether more than half of the time with commands in flight was spent waiting for faults and
+// timeouts. The figures then say little about the bank's speed.
 func (s *Speed) MostlyWaiting() bool { return s.Waiting > s.Busy/2 }
 
 // Of returns the tally for one kind of call: "intra", "cross" or "read". For "", it returns that for all three

@@ -41,7 +41,8 @@ type account struct {
 	prepares int
 }
 
-// isExplainable reports whether the options that are left may still give what is unexplained.
+// isExplainable reports whether the part of a balance change that is not explained yet lies between the lowest and the
+// highest sum that the transfers still to be decided can give.
 func (a *account) isExplainable() bool {
 	return a.lowest <= a.unexplained && a.unexplained <= a.highest
 }
@@ -101,7 +102,8 @@ func (s *search) openTransfersThatCommit() (positions []int) {
 	return positions
 }
 
-// addNode applies the transfers that a node must have, and adds an option for each transfer that it may have.
+// addNode sets up the search for one node's balance changes. It books the transfers that the node must have, and adds a
+// yes-or-no decision for each transfer that it may have, as committed or as only prepared.
 func (s *search) addNode(node *Node) {
 	r := &replica{node: node, items: map[int64]*account{}, taken: map[int]bool{}}
 	r.total.lastPosition = node.Since
@@ -174,14 +176,16 @@ func (s *search) mustHave(node *Node, position int) bool {
 	return knowsOfCommit || isKnownToHave(node, position)
 }
 
-// addOption adds a decision to the search.
+// addOption appends a transfer that a node may or may not have to the decisions of the search. It widens the range of
+// changes that the node's affected balances can still get.
 func (s *search) addOption(o option) {
 	o.effects = slices.Clone(o.effects)
 	o.addToBounds(+1)
 	s.options = append(s.options, o)
 }
 
-// addToBounds counts an option in what its accounts can still explain. With the sign -1, it takes the option out again.
+// addToBounds adds the debit or credit of an optional transfer to the lowest or highest change that each affected
+// balance can still get. With the sign -1, it takes them out again.
 func (o *option) addToBounds(sign int64) {
 	for _, e := range o.effects {
 		e.account.lowest += sign * min(e.change, 0)
@@ -189,7 +193,8 @@ func (o *option) addToBounds(sign int64) {
 	}
 }
 
-// apply books the transfer of an option on its accounts.
+// apply counts a transfer as applied on a node. It subtracts the transfer's changes from what is still unexplained of
+// the affected balances, and updates the latest start time and position among their transfers.
 func (s *search) apply(o *option) {
 	for _, e := range o.effects {
 		e.account.unexplained -= e.change
@@ -198,7 +203,9 @@ func (s *search) apply(o *option) {
 	}
 }
 
-// decideFrom searches all decisions for the options from a position on.
+// decideFrom decides by backtracking, for each optional transfer from a position on, whether its node has it. It
+// returns Possible if some decisions explain all balances with one log order, TooMany if the steps run out, and
+// Impossible otherwise.
 func (s *search) decideFrom(position int) Verdict {
 	*s.stepsLeft--
 	if *s.stepsLeft < 0 {
@@ -242,7 +249,8 @@ func (s *search) try(position int, decide func(*option) bool) Verdict {
 	return verdict
 }
 
-// fateOf returns the fate that the decisions have given to the transfer at a position, or else the fate it came with.
+// fateOf returns whether the transfer at a position is committed, refused or still open: as the search has decided so
+// far, or else as the input says.
 func (s *search) fateOf(position int) Fate {
 	if fate, decided := s.fates[position]; decided {
 		return fate
@@ -250,8 +258,8 @@ func (s *search) fateOf(position int) Fate {
 	return s.transfers[position].Fate
 }
 
-// setFate gives a fate to the transfer at a position. It reports whether that agrees with what was known or decided
-// before.
+// setFate records that the transfer at a position is committed or refused. It reports whether that agrees with what was
+// known or decided before. An optional debit or credit, which each node may have or not, always agrees.
 func (s *search) setFate(position int, fate Fate) bool {
 	before := s.fateOf(position)
 	s.fates[position] = fate
@@ -292,8 +300,8 @@ func (s *search) leaveOut(o *option) bool {
 	return !wouldHaveIt || s.setFate(o.transfer, Refused)
 }
 
-// hasPassedSettlement reports whether the node of an option has a transfer that was sent after the option's transfer
-// was settled.
+// hasPassedSettlement reports whether the node of o is known to have come as far as the point at which o's transfer was
+// finished in all its clusters, for example because it has a transfer that was sent later.
 func (s *search) hasPassedSettlement(o *option) bool {
 	return s.transfers[o.transfer].Settled <= o.replica.total.lastPosition
 }

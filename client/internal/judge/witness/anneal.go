@@ -109,7 +109,8 @@ func (a *annealer) arrangeInFileOrder() {
 	}
 }
 
-// run anneals until it has a witness or no steps. It can be called again with more steps.
+// run changes at random which transfers commit and when, by simulated annealing. It returns Found once an execution
+// explains all observations, or Exhausted when the steps run out. It can be called again with more steps.
 func (a *annealer) run() Verdict {
 	s := a.search
 	for s.stepsLeft >= 0 {
@@ -177,7 +178,7 @@ func (a *annealer) toleratedRise() int64 {
 	return a.medianAmount * noise * temperature / 64
 }
 
-// place gives a transfer a choice and a moment, and keeps the terms of its items in order.
+// place sets whether a transfer commits and at which moment, and keeps the transfers of its two items sorted by moment.
 func (a *annealer) place(transfer int, choice Choice, moment int) {
 	a.choice[transfer] = choice
 	if a.moment[transfer] == moment {
@@ -197,8 +198,9 @@ func (a *annealer) place(transfer int, choice Choice, moment int) {
 	}
 }
 
-// costOf returns the cost of an item. It adds penalties for being overdrawn, for missing observations, and for having
-// too much money for the transfers that only a lack of money can excuse.
+// costOf returns how far the present arrangement is from valid for an item; 0 is best. It adds penalties for an
+// overdraft, for the distance from each observed balance, and for having enough money for an omitted transfer that may
+// be refused only for lack of money. It uses up steps.
 func (a *annealer) costOf(item int) int64 {
 	a.search.stepsLeft -= 3 + len(a.terms[item])*(3+len(a.wanted[item]))/8
 	overdraft := a.recordHistory(item)
@@ -264,7 +266,8 @@ func (a *annealer) penalty(miss int64) int64 {
 	return 6*a.medianAmount + 4*miss
 }
 
-// isWitness executes the present arrangement under all rules. If that succeeds, it becomes the witness of the search.
+// isWitness executes the transfers with their present choices and moments, and reports whether that keeps all rules and
+// explains all observations. If so, the search stores the execution as its result.
 func (a *annealer) isWitness() bool {
 	x := newExecution(a.search, a.choice)
 	for number, phase := range a.search.model.phases {

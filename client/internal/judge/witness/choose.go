@@ -125,8 +125,9 @@ func (t *tabuSearch) run() []Choice {
 	return nil
 }
 
-// cheapestFlip returns the transfer of an equation whose flip lowers the weighted residuals most, with the cost of that
-// flip. The transfer is -1 if none may be flipped in this round.
+// cheapestFlip returns the transfer of an equation that is best switched between committed and omitted, and the cost:
+// mainly how much the weighted errors of its equations grow. It skips fixed and recently switched transfers, and
+// returns -1 if none is left.
 func (t *tabuSearch) cheapestFlip(equation, round int) (best int, lowestCost int64) {
 	s := t.search
 	terms := s.model.equations[equation].terms

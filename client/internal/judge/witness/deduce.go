@@ -6,7 +6,8 @@ import (
 
 // This file deduces, without a search, which transfers must commit and which cannot. A list of choices is by transfer.
 
-// deduceChoices fills in the choices that hold in every witness. It returns false if there can be no witness.
+// deduceChoices fills in the transfers that must commit or must be omitted, as follows from the senders' money and the
+// observed balances. It returns false if it finds that no execution can explain the observations.
 func deduceChoices(s *search, choices []Choice) bool {
 	allEquations := make([]int, len(s.model.equations))
 	for i := range allEquations {

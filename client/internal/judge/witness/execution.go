@@ -101,8 +101,9 @@ func (x *execution) commit(transfer int) bool {
 	return x.useUpSlack(transfer, true)
 }
 
-// useUpSlack takes an undecided transfer out of the slack of its equations, once it is known whether it commits. It
-// reports whether these equations can still hold.
+// useUpSlack narrows the sums that the balance equations of a transfer's two items can still reach, once it is known
+// whether the transfer commits. It reports whether both can still hold. It does nothing if the transfer's choice was
+// fixed beforehand.
 func (x *execution) useUpSlack(transfer int, commits bool) bool {
 	if x.choices[transfer] != Undecided {
 		return true

@@ -116,7 +116,8 @@ type modelBuilder struct {
 	checkpoints [][]checkpoint // by item
 }
 
-// newModel numbers the parts of a problem, and derives its equations.
+// newModel converts a problem for the search. It numbers the items and phases, enters the transfers and observations,
+// and derives equations that say by how much committed transfers must change an item between two observed balances.
 func newModel(problem *Problem) *model {
 	items, phases := problem.Items(), namedPhases(problem)
 	m := &model{
@@ -236,8 +237,8 @@ func (b *modelBuilder) markPossiblyPrepared(item, phase int) (prepared []term) {
 	return prepared
 }
 
-// addEquations adds an equation for each interval between two checkpoints of an item. It skips a checkpoint if a
-// transfer may commit either before it or after it.
+// addEquations adds an equation for each two consecutive known balances of an item: the transfers that commit between
+// them add up to the difference. It skips a known balance if a transfer may commit either before it or after it.
 func (b *modelBuilder) addEquations(item int) {
 	m, checkpoints := b.model, b.checkpoints[item]
 	slices.SortStableFunc(checkpoints, func(a, b checkpoint) int { return cmp.Compare(a.phase, b.phase) })

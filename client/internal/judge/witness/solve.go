@@ -69,7 +69,7 @@ type search struct {
 	witness   []Step     // once a strategy has found one
 }
 
-// accept makes an execution that has passed all phases the witness of the search.
+// accept stores an execution that has passed all phases as the result of the search, and returns Found.
 func (s *search) accept(x *execution) Verdict {
 	s.witness = make([]Step, len(x.steps))
 	for i, step := range x.steps {
@@ -102,8 +102,8 @@ func newSolver(problem *Problem) *solver {
 	return s
 }
 
-// tryLinear tries the likely executions, and the refutations that need no search. It does not use the budget. Exhausted
-// means that the problem needs a search.
+// tryLinear tries the transfers in the order of the file, and deductions that need no search. It returns Found if that
+// explains the observations, Refuted if nothing can, and Exhausted if a search is needed. It does not use the budget.
 func (s *solver) tryLinear() Verdict {
 	search, m := s.search, s.search.model
 	if m.contradictory {
