@@ -20,8 +20,9 @@ import (
 // maxTested is how many mistakes are taken out one by one to rank them.
 const maxTested = 12
 
-// attribute returns a cause for each mistake of a describer's theory that explains a check, the one that explains most
-// first. It also returns the positions of the checks that none explains.
+// attribute takes the mistakes that were found out of the record, one after the other, and returns a cause for each
+// whose removal lets more checks pass. The one that explains most checks comes first; with faults during requests, the
+// most harmful one does. It also returns the positions of the checks that still do not pass.
 func attribute(d *describer) (causes []result.Cause, unexplained []int) {
 	e := d.evidence
 	ranked := byChecksExplained(d)
@@ -90,7 +91,9 @@ func byChecksExplained(d *describer) []*explanation {
 	return ranked
 }
 
-// stillFailing returns which of some checks would still not pass if some mistakes had not happened.
+// stillFailing judges a copy of the record from which the effects of some mistakes are removed, and returns which of
+// some checks still do not pass. A check that one of these mistakes accounts for by name counts as passed. Any other
+// check for a serial order counts as failing.
 func stillFailing(d *describer, checks []int, removed []*mistake) []int {
 	e := d.evidence
 	failing := map[finding.Subject]bool{}
@@ -117,7 +120,8 @@ var harms = []*finding.Kind{
 	onnodes.KindSerialisable, onnodes.KindCommittedBalance, onnodes.KindAgreement,
 }
 
-// harmOf returns how bad the worst check of a cause is: the higher, the worse.
+// harmOf returns the highest rank, from 1, that the kind of any check of a cause has in the list harms. The higher, the
+// worse. It returns 0 if none of the kinds is listed.
 func harmOf(e *evidence, c *result.Cause) (worst int) {
 	for _, i := range c.Checks {
 		worst = max(worst, 1+slices.Index(harms, e.findings[i].Kind))
@@ -125,8 +129,9 @@ func harmOf(e *evidence, c *result.Cause) (worst int) {
 	return worst
 }
 
-// withUnexplained returns the causes with the checks that no mistake explains. Such a check goes to the first cause if
-// it follows from that all the same. The others get one more cause, which says what the first of them has seen.
+// withUnexplained adds to the causes the checks that no mistake explains. The first cause takes the ones that are side
+// effects of it. The others go to a cause that only says what the first of them has seen, but only if one of them has
+// failed or there is no cause yet.
 func withUnexplained(d *describer, causes []result.Cause, unexplained []int) []result.Cause {
 	e := d.evidence
 	if len(causes) > 0 {
@@ -151,7 +156,9 @@ func withUnexplained(d *describer, causes []result.Cause, unexplained []int) []r
 	return append(causes, rest)
 }
 
-// followsAnyway reports whether a check that no repair removes is a consequence of a cause all the same.
+// followsAnyway reports whether a check counts as a side effect of a cause, although it still does not pass without the
+// mistake. That holds for a check for a serial order, for the disagreement of a replica that may lag, and for an
+// expected number of views if the cause is a mistake that starts or prevents elections.
 func followsAnyway(e *evidence, check *finding.Finding, cause *result.Cause) bool {
 	switch {
 	case check.Row != nil && check.Row.Check == testset.CheckViews: // these mistakes cause or prevent elections

@@ -25,8 +25,9 @@ type failure struct {
 	refuted    Refuted
 }
 
-// Of returns the causes of the findings that did not pass, the most important first. shown are the statements of the
-// set, the clearest first. No cause names a mistake that other sets have refuted.
+// Of returns up to MaxCauses causes of the findings that did not pass, the most important first, or nil if the set has
+// passed or could not be judged. shown are the histories of the set's wrong items, the clearest first. No cause names a
+// mistake that other sets have refuted.
 func Of(j *examine.Judgement, shown []result.Statement, refuted Refuted) []result.Cause {
 	f := failure{judgement: j, statements: shown, refuted: refuted}
 	for i := range j.Findings {
@@ -59,8 +60,9 @@ func Of(j *examine.Judgement, shown []result.Statement, refuted Refuted) []resul
 	return atMost(causes, MaxCauses)
 }
 
-// hasCauses reports whether there is anything to explain. There is not if the set has passed, or if its first finding
-// says why it could not be judged.
+// hasCauses reports whether there is anything to explain. There is not if the set has passed, was skipped or cut short,
+// or if its first open finding says that the servers may have executed transfers without consensus. A set with faults
+// during requests must also have failed, or have a crashed node.
 func (f failure) hasCauses() bool {
 	j := f.judgement
 	if len(f.open) == 0 || j.Set.Skipped || j.Set.CutShort() {
@@ -70,7 +72,9 @@ func (f failure) hasCauses() bool {
 	return !undecidedMidflight && j.Findings[f.open[0]].Kind != onconsole.KindLocalExecution
 }
 
-// causesOnNodes returns the causes of a set that ran on nodes.
+// causesOnNodes returns the causes of a set that ran on nodes, not on a submission's console: the known mistakes that
+// explain its findings, and one more cause for the rest. If the commands may take effect in any order, it first accepts
+// every answer that some order explains, and takes the order of the file if that finds no cause.
 func causesOnNodes(f failure) []result.Cause {
 	// If commands may take effect in any order, first accept every answer that some order explains. If that leaves
 	// nothing to explain the failure, take the order of the file.
@@ -86,8 +90,9 @@ func causesOnNodes(f failure) []result.Cause {
 	return withoutGuesses(causes, f.judgement.Findings)
 }
 
-// explainOnNodes applies the rules to a set. It returns the causes that they find, and the positions of the findings
-// that none of these explains. anyOrder accepts every answer that some order of the commands explains.
+// explainOnNodes searches the record of a set for known mistakes. It returns their causes, and the positions of the
+// findings that none explains. anyOrder accepts every answer that some order of the commands explains. If the set
+// cannot be replayed, the only possible cause is that a node's process has ended.
 func explainOnNodes(f failure, anyOrder bool) (d *describer, causes []result.Cause, unexplained []int) {
 	e := gatherEvidence(f, anyOrder)
 	if e.replayable {
@@ -104,8 +109,9 @@ func explainOnNodes(f failure, anyOrder bool) (d *describer, causes []result.Cau
 	return d, nil, f.open
 }
 
-// withoutGuesses withdraws the causes that explain no failed finding, since a slow machine explains unknown findings as
-// well as a mistake does. It keeps the causes that only say what was seen: that the bank did not answer.
+// withoutGuesses drops the causes whose findings are all unknown rather than failed, since a slow machine explains
+// these too. It keeps the causes that only report an observation, such as a missing answer. If it drops all, it returns
+// one cause that says that the bank did not settle.
 func withoutGuesses(causes []result.Cause, findings []finding.Finding) (kept []result.Cause) {
 	observations := slices.Concat(unresponsive,
 		[]*mistake{lateLeader, nothingExecuted, readsUnanswered, noShards, notStarted, stateNotReported})

@@ -17,8 +17,8 @@ import (
 // transfer, or "" if the record does not show the circumstance.
 type claim func(e *evidence, call int) string
 
-// claimSenderHasReceiver claims that a node of the sender's cluster lists the receiver, which belongs to another
-// cluster.
+// claimSenderHasReceiver returns a sentence with the node and the balance, if a node of the sender's cluster lists the
+// receiver of a transfer although that item belongs to another cluster. Otherwise it returns "".
 func claimSenderHasReceiver(e *evidence, call int) string {
 	c := &e.call(call).Command
 	own, _ := e.index.OwnerAtCall(c.From, call)
@@ -31,7 +31,8 @@ func claimSenderHasReceiver(e *evidence, call int) string {
 	return ""
 }
 
-// claimNeverHadMajority claims that a cluster of a transfer had no majority from the transfer to the end of the set.
+// claimNeverHadMajority returns why a cluster of a transfer had no majority, such as "n2 n3 of c1 are down", if it had
+// none from the transfer to the end of the set. Otherwise, and for a set with faults during requests, it returns "".
 func claimNeverHadMajority(e *evidence, call int) string {
 	if e.midflight() {
 		return ""
@@ -45,7 +46,8 @@ func claimNeverHadMajority(e *evidence, call int) string {
 	return ""
 }
 
-// claimSentAgain claims that a transfer was sent more than once.
+// claimSentAgain returns "it was sent again" if a transfer was sent more than once, and otherwise "". It also returns
+// "" if the set has several separate rounds of faults during requests.
 func claimSentAgain(e *evidence, call int) string {
 	// Attempts does not count the sends after a final outcome.
 	resentLater := e.midflight() && slices.Contains(e.set.Midflight.Resent, call)
@@ -53,15 +55,16 @@ func claimSentAgain(e *evidence, call int) string {
 	return sentence.Claimed(sentAgain && hasOneSituation(e), "it was sent again")
 }
 
-// claimMayHaveAbortedFirst claims that a committed transfer between clusters can have been prepared more than once.
+// claimMayHaveAbortedFirst returns "a first attempt may have been aborted" if a call is a transfer between clusters and
+// a fault was in effect while it was under way. Otherwise it returns "".
 func claimMayHaveAbortedFirst(e *evidence, call int) string {
 	c := e.call(call)
 	return sentence.Claimed(c.Kind == "cross" && e.index.FaultDuring(c.Start, c.End),
 		"a first attempt may have been aborted")
 }
 
-// claimAnsweredWhileCutOff claims that the node which answered "committed" had no majority of its own. It may still
-// have asked a leader.
+// claimAnsweredWhileCutOff returns a sentence that says so if a node answered "committed" while it was cut off from the
+// majority of its cluster. Otherwise, and for a set with faults during requests, it returns "".
 func claimAnsweredWhileCutOff(e *evidence, call int) string {
 	c := e.call(call)
 	cutOff := !e.midflight() && e.timeline.CutOff[e.index.BatchOfCall(call)][c.Node]
@@ -69,8 +72,9 @@ func claimAnsweredWhileCutOff(e *evidence, call int) string {
 	return sentence.Claimed(cutOff && committed, "%s answered while it was cut off from its majority", c.Node)
 }
 
-// claimFailureFollowed claims that the sender's cluster had a reason to go through its log again after a transfer: a
-// node was lost or came back, or another node took the lead.
+// claimFailureFollowed returns a sentence about why the sender's cluster may have gone through its log again after a
+// transfer: a node was lost or came back, or another node took or may have taken the lead. It returns "" if none of
+// that happened, or if the set has several separate rounds of faults during requests.
 func claimFailureFollowed(e *evidence, call int) string {
 	if !hasOneSituation(e) {
 		return ""
@@ -91,7 +95,8 @@ func claimFailureFollowed(e *evidence, call int) string {
 	return sentence.Claimed(mayHaveTakenOver, "%s may have taken over meanwhile", c.Node)
 }
 
-// inOneSituation limits a claim to mid-flight sets with a single situation. Among more faults, some would fit any
+// inOneSituation wraps a function that describes a circumstance of a call. The wrapper returns "" unless the set has
+// faults during requests, and all of them begin before any are ended. Among more rounds of faults, some would fit any
 // transfer.
 func inOneSituation(about func(*evidence, *record.Call) string) claim {
 	return func(e *evidence, call int) string {
@@ -102,7 +107,8 @@ func inOneSituation(about func(*evidence, *record.Call) string) claim {
 	}
 }
 
-// hasOneSituation reports whether no mid-flight fault of a set begins after earlier ones have been ended.
+// hasOneSituation reports whether a set has at most one round of faults during requests: no command holds messages or
+// kills a process after earlier such faults have been ended. It is true for a set without faults during requests.
 func hasOneSituation(e *evidence) bool {
 	if !e.midflight() {
 		return true
@@ -123,8 +129,8 @@ func hasOneSituation(e *evidence) bool {
 	return true
 }
 
-// claimAnsweredEarly claims that the node which answered a transfer was deposed, and had or may have had no majority
-// when it answered.
+// claimAnsweredEarly returns a sentence that says that the node which answered a transfer had or may have had no
+// majority then, and that another node led afterwards. It returns "" if the record does not show both.
 func claimAnsweredEarly(e *evidence, c *record.Call) string {
 	next := laterLeader(e, c)
 	if next == "" {
@@ -142,8 +148,9 @@ func claimAnsweredEarly(e *evidence, c *record.Call) string {
 	return ""
 }
 
-// claimMissedByNextLeader claims that a transfer reached a majority but not all nodes, and that a node without it led
-// afterwards.
+// claimMissedByNextLeader returns a sentence that says so if messages of the node that answered a transfer were held
+// meanwhile, and another node that lacks the transfer in its log leads at the end. Otherwise it returns "", as it does
+// if the answering node reached no majority at all.
 func claimMissedByNextLeader(e *evidence, c *record.Call) string {
 	next := laterLeader(e, c)
 	if next == "" || e.index.IsolatedDuring(c.Node, c.Start, c.End) {
@@ -160,35 +167,37 @@ func claimMissedByNextLeader(e *evidence, c *record.Call) string {
 		c.Node, next)
 }
 
-// claimOnlyOnDisks claims that the next leader had missed a transfer, and that a node which may have had it has
-// restarted.
+// claimOnlyOnDisks returns "n2 restarted" if that node of the sender's cluster has restarted since a transfer was sent,
+// and the next leader has missed the transfer while messages were held. Otherwise it returns "".
 func claimOnlyOnDisks(e *evidence, c *record.Call) string {
 	restarted := nodeStruckAfter(e, c, isRestart)
 	return sentence.Claimed(restarted != "" && claimMissedByNextLeader(e, c) != "", "%s restarted", restarted)
 }
 
-// claimOnlyCoordinatorCommitted claims that a fault can have kept the participant of a transfer from committing, and
-// that no log says it has.
+// claimOnlyCoordinatorCommitted returns "item 1 ends with the debit" for a transfer between clusters if no log of the
+// receiver's cluster has its commit, and a fault was in effect at some time since it was sent. Otherwise it returns "".
 func claimOnlyCoordinatorCommitted(e *evidence, c *record.Call) string {
 	hindered := claimParticipantLoggedNoCommit(e, c) != "" && e.index.FaultDuring(c.Start, e.set.Ended)
 	return sentence.Claimed(hindered, "item %d ends with the debit", c.Command.From)
 }
 
-// claimCoordinatorAborted claims that no log of the coordinator's cluster has the commit of a transfer between
-// clusters.
+// claimCoordinatorAborted returns "item 1 ends without the debit" for a transfer between clusters if no log of the
+// sender's cluster has its commit. Otherwise it returns "".
 func claimCoordinatorAborted(e *evidence, c *record.Call) string {
 	aborted := c.Kind == "cross" && !e.logShowsCommit(c, c.Command.From)
 	return sentence.Claimed(aborted, "item %d ends without the debit", c.Command.From)
 }
 
-// claimParticipantLoggedNoCommit claims that no log of the participant's cluster has the commit of a transfer.
+// claimParticipantLoggedNoCommit returns "the participant has not reported a commit" for a transfer between clusters if
+// no log of the receiver's cluster has its commit. Otherwise it returns "".
 func claimParticipantLoggedNoCommit(e *evidence, c *record.Call) string {
 	notLogged := c.Kind == "cross" && !e.logShowsCommit(c, c.Command.To)
 	return sentence.Claimed(notLogged, "the participant has not reported a commit")
 }
 
-// claimPrepareWithoutMajority claims that a node of the participant was killed, and was isolated already when the
-// prepare could first reach it. If it was isolated only later, a majority may have had the prepare.
+// claimPrepareWithoutMajority returns a sentence that says that no majority had the prepare of a transfer, if a node of
+// the receiver's cluster was killed, and was isolated already when the prepare could first reach it. Otherwise it
+// returns "".
 func claimPrepareWithoutMajority(e *evidence, c *record.Call) string {
 	node := e.index.KilledWhileIsolated(c.Command.To, c)
 	arrival := c.Start
@@ -227,8 +236,8 @@ func isRestart(event *record.Event) bool {
 	return faults.Does(event.CommandKind(), faults.Starts) && faults.Does(event.CommandKind(), faults.EndsProcess)
 }
 
-// nodeStruckAfter returns a node of the sender's cluster that some kind of event has struck since a transfer was sent.
-// It returns "" if there is none, or if the set has no mid-flight commands.
+// nodeStruckAfter returns the first node of the sender's cluster that an event of some kind, such as a restart, has
+// affected since a transfer was sent. It returns "" if there is none, or if the set has no faults during requests.
 func nodeStruckAfter(e *evidence, c *record.Call, isOfKind func(*record.Event) bool) string {
 	for _, event := range e.set.Events {
 		if !e.midflight() || !isOfKind(&event) || event.At < c.Start {

@@ -65,9 +65,9 @@ func itemsOf(f *finding.Finding) []int64 {
 	return f.Items
 }
 
-// obscurityOf returns numbers by which to order the findings of a console: the lower, the better a finding shows a
-// mistake. The end of the program comes first, then an overdraft, then a single balance, and then the rest. Among
-// equals, the clearest statement decides.
+// obscurityOf returns the sort key of a finding of a set that ran on a submission's console. The first number is 0 for
+// the end of the program, 1 for a negative balance, 2 for a single wrong balance, and otherwise 3. Except after 0, a
+// second number gives the first position in shown that is about one of the finding's items.
 func obscurityOf(f *finding.Finding, shown statements) []int {
 	isSingleBalance := f.Kind == onboth.KindPredictedBalance && f.Omitted == 0
 	switch {
@@ -81,7 +81,9 @@ func obscurityOf(f *finding.Finding, shown statements) []int {
 	return []int{3, shown.rank(itemsOf(f)...)}
 }
 
-// mistakeOfConsoleFinding returns the mistake that a finding of a console shows by itself, or nil.
+// mistakeOfConsoleFinding returns the mistake that follows from the kind of a finding alone, in a set that ran on a
+// submission's console: the program has ended, crashed or exceeded a limit, an item is overdrawn, the total is wrong,
+// an invalid command was executed, or a read was refused. For other kinds it returns nil.
 func mistakeOfConsoleFinding(console *record.Console, f *finding.Finding) *mistake {
 	switch {
 	case f.Kind == onboth.KindProcess && indexed.KilledAtLimit(console.Exit):
@@ -102,8 +104,9 @@ func mistakeOfConsoleFinding(console *record.Console, f *finding.Finding) *mista
 	return nil
 }
 
-// describeGuess returns the cause of a guess, without its checks. check is the finding that shows the guess best. If a
-// statement shows the wrong balance, the cause takes its item and its balances from there.
+// describeGuess returns the cause for a mistake that was guessed from a console's balances: its title, evidence, nodes
+// and rival mistakes, and the line of a blamed transfer, but not its checks. check is the finding that shows the
+// mistake best. If the history of an item shows the wrong balance, the cause names that item.
 func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 	j := f.judgement
 	if g.disagreement != nil && !slices.Contains(g.disagreement.Items, check.Item) {
@@ -190,8 +193,8 @@ func statementOfGuess(f failure, g *guess, check *finding.Finding) (s *result.St
 	return cmp.Or(ofTransfer, clearestOf(itemsOf(check))), false
 }
 
-// quoteOfBalance returns the line in which a console has printed the wrong balance of a statement, as the end of a
-// sentence.
+// quoteOfBalance returns the line of output in which a submission has printed the wrong balance that s is about, quoted
+// so that it can end a sentence. It returns "" if no such line is known.
 func quoteOfBalance(console *onconsole.Evidence, s *result.Statement) string {
 	printed := console.Printed[s.Item][cmp.Or(s.Nodes...)]
 	if printed == nil || printed.Text == "" {

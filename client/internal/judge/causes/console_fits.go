@@ -27,8 +27,9 @@ var consolePatterns = append([]pattern{
 	{mistake: leftOutWithoutReason, sender: 1, receiver: -1, ofCommitted: true},
 }, clusterPatterns...)
 
-// rightExecutions returns the right executions of the group that end with some balances, one for each choice of
-// transfers that commit. With no balances it returns all.
+// rightExecutions returns the ways in which a correct bank can execute the transfers of a group of items and end with
+// some balances, one for each choice of transfers that commit. With no balances, any end is allowed. The search stops
+// at a limit.
 func (w *wrongGroup) rightExecutions(final change) [][]witness.Step {
 	end := witness.Observation{After: w.console.LastPhase(), Until: w.console.LastPhase()}
 	for _, item := range sortedItems(final) {
@@ -79,7 +80,10 @@ func (w *wrongGroup) differences(balances change, steps []witness.Step) change {
 	return off
 }
 
-// mayFollowPattern reports whether a step of a right execution can have gone wrong by a pattern.
+// mayFollowPattern reports whether a transfer of a correct execution can have gone wrong in the way that a pattern
+// describes. It must have the outcome that the pattern is about, committed or failed, and lack the money if the pattern
+// is an overdraft. A failed transfer can change only one side only if it crosses clusters. Patterns that merely
+// contradict the answer never fit.
 func (w *wrongGroup) mayFollowPattern(p *pattern, s *witness.Step) bool {
 	switch {
 	case p.ofCommitted != (s.Fate == witness.Committed):
@@ -95,8 +99,9 @@ func (w *wrongGroup) mayFollowPattern(p *pattern, s *witness.Step) bool {
 	return p.ofCommitted || p.keepsTotal() || s.Cross
 }
 
-// fittingGuesses returns all ways in which steps that follow one of some patterns turn the result of an execution into
-// some balances.
+// fittingGuesses returns a guess for each pattern (a way to misapply a transfer) and each choice of an execution's
+// transfers whose errors by that pattern add up to the difference between some balances and the execution's result. If
+// the search hits a limit, it notes that it has given up.
 func (w *wrongGroup) fittingGuesses(patterns []pattern, steps []witness.Step, balances change) (guesses []guess) {
 	off := w.differences(balances, steps)
 	isShown := func(item int64) bool {
@@ -130,7 +135,8 @@ func (w *wrongGroup) fittingGuesses(patterns []pattern, steps []witness.Step, ba
 	return guesses
 }
 
-// clusterGuesses returns the guesses that fit final balances on which all current nodes agree.
+// clusterGuesses returns each mistake, with the transfers that it hits, that turns the result of some correct execution
+// into the final balances on which the up-to-date nodes agree.
 func (w *wrongGroup) clusterGuesses(final change) (guesses []guess) {
 	for _, steps := range w.rightExecutions(nil) {
 		guesses = append(guesses, w.fittingGuesses(consolePatterns, steps, final)...)
@@ -138,7 +144,9 @@ func (w *wrongGroup) clusterGuesses(final change) (guesses []guess) {
 	return guesses
 }
 
-// replicaGuesses returns the guesses that fit replicas which differ. Any view of a cluster may be the right one.
+// replicaGuesses returns the mistakes that explain why the replicas of a cluster show different balances. Up to a
+// limit, it takes each combination of the balances shown as the right one, and collects the mistakes that explain all
+// nodes with other balances.
 func (w *wrongGroup) replicaGuesses() (guesses []guess) {
 	choice := make([]int, len(w.views))
 	for range maxReferences {
@@ -196,7 +204,9 @@ func (w *wrongGroup) guessesForAllWrongNodes(steps []witness.Step) []guess {
 	})
 }
 
-// guessesForNode returns the guesses that explain why the balances of one node differ from an execution.
+// guessesForNode returns the mistakes of a replica, each with its transfers, that explain why the balances of one node
+// differ from the result of an execution. If the node lacks only what it was down for, or only the transfers between
+// clusters, the guess says so.
 func (w *wrongGroup) guessesForNode(node string, balances change, steps []witness.Step) []guess {
 	guesses := w.fittingGuesses(replicaPatterns, steps, balances)
 	if w.onlyLacksWhatItMissed(node, balances, steps) {

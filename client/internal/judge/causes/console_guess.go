@@ -43,7 +43,9 @@ var mistakesByReason = map[string]*mistake{
 	onboth.WithoutReason:   leftOutWithoutReason,
 }
 
-// guessMistakes returns, by item, the guess for each group of items without a witness. console may be nil.
+// guessMistakes guesses the mistake behind each group of items whose printed balances no correct execution gives, and
+// returns the guesses by item. If several mistakes fit a group, it prefers one that another group shows for certain. It
+// returns nil if console is nil.
 func guessMistakes(console *onconsole.Evidence) map[int64]*guess {
 	if console == nil {
 		return nil
@@ -127,7 +129,9 @@ type view struct {
 	nodes    []string
 }
 
-// newWrongGroup returns the group of items that a refutation is about. See wrongGroup for crossesRightly.
+// newWrongGroup returns a group of items whose printed balances no correct execution gives. For each cluster it
+// collects the different final balances that up-to-date nodes show, the commonest first. crossesRightly says whether a
+// transfer between clusters has committed rightly among the other items.
 func newWrongGroup(console *onconsole.Evidence, refutation *onconsole.Refutation, crossesRightly bool) *wrongGroup {
 	byCluster := make([][]view, len(console.Index.Topology.Clusters))
 	for _, observation := range refutation.Group.Observations {
@@ -160,7 +164,8 @@ func newWrongGroup(console *onconsole.Evidence, refutation *onconsole.Refutation
 	return group
 }
 
-// chosenBalances returns the balances of the group if one view of each cluster counts. choice has the position of each.
+// chosenBalances returns the balances of the group's items if, for each cluster, one of the different sets of balances
+// that its nodes show counts. choice has the position of that one for each cluster.
 func (w *wrongGroup) chosenBalances(choice []int) change {
 	balances := change{}
 	for cluster, at := range choice {
@@ -172,7 +177,9 @@ func (w *wrongGroup) chosenBalances(choice []int) change {
 // commonestBalances returns the balances of the group that most nodes of each cluster show.
 func (w *wrongGroup) commonestBalances() change { return w.chosenBalances(make([]int, len(w.views))) }
 
-// guess returns the guess for the group. reason is the finding that says why the group has no witness, or nil.
+// guess returns the mistake that best explains why no correct execution gives the balances of a group of items, with
+// the transfers that it blames. reason is the finding that says what is wrong, or nil. If no single mistake fits, the
+// result only says that balances are wrong, overdrawn or different among replicas.
 func (w *wrongGroup) guess(reason *finding.Finding) *guess {
 	switch {
 	case reason == nil:
@@ -214,8 +221,9 @@ func (w *wrongGroup) showsOnlyOneSide(position int) bool {
 	})
 }
 
-// cautiousConsensus returns what some guesses agree on, or else the fallback. It also returns the fallback if a search
-// has given up and the guesses blame only few transfers, because they then likely have a rival that was not found.
+// cautiousConsensus returns the mistake that some guesses agree on, or else the fallback. It also returns the fallback
+// if a search has given up and they agree on at most two transfers, since a rival was then likely missed, unless the
+// mistake is that transfers were left out without a reason.
 func (w *wrongGroup) cautiousConsensus(guesses []guess, fallback *mistake) *guess {
 	agreed := consensus(guesses, fallback)
 	if w.refutation.GaveUp && len(agreed.transfers) <= itemsOfOneTransfer && agreed.mistake != leftOutWithoutReason {
@@ -224,8 +232,9 @@ func (w *wrongGroup) cautiousConsensus(guesses []guess, fallback *mistake) *gues
 	return agreed
 }
 
-// laggingNodeGuess returns the guess for a node that need not be current, and shows a state that it cannot have had.
-// reason is the finding that says so.
+// laggingNodeGuess returns the mistake of a node that may lag, but shows balances that it cannot have had: it had not
+// executed a commit before it failed, or it went on working while it was down. If neither fits, or several mistakes do,
+// the mistake only says that the state is impossible. reason is the finding that names the node.
 func (w *wrongGroup) laggingNodeGuess(reason *finding.Finding) *guess {
 	replicas := w.refutation.Hypothesis.Replicas
 	at := slices.IndexFunc(replicas, func(r onconsole.Replica) bool { return slices.Contains(reason.Nodes, r.ID) })

@@ -24,7 +24,8 @@ type describer struct {
 	model *model
 }
 
-// newDescriber returns the describer of a theory to which no rule will add anything.
+// newDescriber returns what turns the mistakes of a finished theory into causes. It replays the set once with all these
+// mistakes, to know the balance of each item at each call.
 func newDescriber(e *evidence, t *theory) *describer {
 	m, _ := replayWithout(e, t, nil)
 	return &describer{evidence: e, theory: t, model: m}
@@ -41,7 +42,9 @@ type proof struct {
 	statement *result.Statement
 }
 
-// describe returns the cause of an explanation. checks are the positions of the findings that follow from it.
+// describe returns the cause that reports one mistake that was found: its title, the broken rule, a sentence of
+// evidence, the nodes, items and line concerned, and other mistakes that would fit. checks are the positions of the
+// findings that follow from it.
 func (d *describer) describe(x *explanation, checks []int) result.Cause {
 	e := d.evidence
 	shown := d.prove(x)
@@ -72,7 +75,9 @@ func (d *describer) describe(x *explanation, checks []int) result.Cause {
 	return cause
 }
 
-// prove returns the best proof of an explanation. Its text is "" if the explanation has none.
+// prove returns the sentence of evidence for a mistake that was found, with the call that shows it. It takes the first
+// that exists of: a breach of the protocol, a wrong balance, a lock or record that is left, a bad final read, the
+// explanation's own text, and a wrong answer. If none does, the text is "".
 func (d *describer) prove(x *explanation) proof {
 	if x.mistake == brokenAnswer && len(x.violations) > 0 {
 		return proveBrokenAnswer(d.evidence, x.violations)
@@ -92,7 +97,9 @@ func (d *describer) prove(x *explanation) proof {
 	return proof{call: noCall}
 }
 
-// proveByBalance shows the clearest statement of a wrong balance that an explanation accounts for.
+// proveByBalance returns as evidence the clearest wrong final balance that follows from an explanation, set against the
+// answer to the transfer to blame if that is known: "committed, but item 1 is 10 on n1, expected 7". The proof is empty
+// if there is no such balance.
 func (d *describer) proveByBalance(x *explanation) proof {
 	e := d.evidence
 	s := e.statements.clearest(func(s *result.Statement) bool { return d.accountsFor(x, s) })
@@ -126,7 +133,8 @@ func (d *describer) proveByBalance(x *explanation) proof {
 	return shown
 }
 
-// accountsFor reports whether a statement shows a wrong balance that follows from an explanation.
+// accountsFor reports whether s is about a wrong final balance, and an explanation has an error in the same item: by a
+// transfer, at the start of the set, or on one of the nodes that show the balance.
 func (d *describer) accountsFor(x *explanation, s *result.Statement) bool {
 	ofTransfer := d.theory.mistakeOfItem[s.Item] == x.mistake
 	ofStart := x.startErrors[s.Item] != 0 && slices.Contains(x.items, s.Item)
@@ -134,8 +142,9 @@ func (d *describer) accountsFor(x *explanation, s *result.Statement) bool {
 	return s.IsOfBalance() && (ofTransfer || ofStart || ofNode)
 }
 
-// blamedCall returns the first call that a statement marks and that is among some proven calls. If there is none, it
-// returns the call that the statement alone proves wrong, or else noCall.
+// blamedCall returns the position of the first call that the history of a wrong item blames and that is among some
+// proven calls. If there is none, it returns the only call that the history blames, if nothing else can explain the
+// item, or else noCall.
 func blamedCall(e *evidence, s *result.Statement, proven []int) int {
 	marked := markedCalls(e, *s)
 	if both := lists.Intersection(marked, proven); len(both) > 0 {
@@ -147,7 +156,7 @@ func blamedCall(e *evidence, s *result.Statement, proven []int) int {
 	return noCall
 }
 
-// markedCalls returns the positions in the record of the calls that some statements mark.
+// markedCalls returns the positions in the record of the calls that the histories of some wrong items blame.
 func markedCalls(e *evidence, shown ...result.Statement) (calls []int) {
 	for _, s := range shown {
 		for _, m := range s.Marks {
@@ -183,7 +192,9 @@ func lineOfLastingFailure(e *evidence, node string) (line int) {
 	return line
 }
 
-// proveByLeftover shows the lock or record that an explanation of leftovers accounts for.
+// proveByLeftover returns as evidence an item that is still locked at the end of the set, or else how many locks or
+// records a node has left. The proof is empty unless the explanation is about such leftovers and names a node with
+// them.
 func (d *describer) proveByLeftover(x *explanation) proof {
 	isOfLeftovers := x.mistake == lockNotReleased || x.mistake == leftBehind || x.mistake == neverFinished
 	if !isOfLeftovers || len(x.leftoversOn) == 0 {
@@ -210,7 +221,9 @@ func countLeftovers(n *record.Node) string {
 	return sentence.Counted(n.Decided, "decision") + " still to be delivered on " + n.ID
 }
 
-// proveByFinalRead shows a read after the last command, if no command of the set shows the mistake of an explanation.
+// proveByFinalRead returns as evidence a read after the last command that an explanation accounts for: one with a wrong
+// value, or else one without a value, unless the explanation has a text of its own. The proof is empty if there is no
+// such read, or if the explanation also has wrong answers or transfers.
 func (d *describer) proveByFinalRead(x *explanation) proof {
 	e := d.evidence
 	if len(x.audits) == 0 || len(x.wrongAnswers) > 0 || len(x.transferErrors) > 0 {
@@ -276,7 +289,9 @@ func pointAtLine(e *evidence, cause *result.Cause, line int) {
 	}
 }
 
-// pointAtProof makes a cause name the call of a proof, and puts the items of the proof in front of its other items.
+// pointAtProof sets the line and the command of a cause to the call that its evidence is about, if there is one. It
+// puts the item that the evidence shows first among the cause's items, and then the items of the call. It also notes
+// whether the evidence is a wrong final balance.
 func pointAtProof(e *evidence, cause *result.Cause, shown proof) {
 	if shown.call != noCall {
 		c := &e.call(shown.call).Command
@@ -298,7 +313,8 @@ func pointAtProof(e *evidence, cause *result.Cause, shown proof) {
 // inFront returns some first items, followed by the other items of a list.
 func inFront(first, items []int64) []int64 { return slices.Concat(first, without(items, first)) }
 
-// addSuspects adds to a cause the mistakes that would each explain it.
+// addSuspects adds to a cause the names of some mistakes that would each explain it, and appends a sentence with their
+// titles to its evidence.
 func addSuspects(cause *result.Cause, suspects []*mistake) {
 	var titles []string
 	for i, m := range suspects {

@@ -16,7 +16,9 @@ import (
 
 // This file puts into words why an answer is wrong.
 
-// proveByAnswer shows a wrong answer that an explanation accounts for, if possible one that a statement marks.
+// proveByAnswer returns as evidence a call whose wrong answer is blamed on an explanation's mistake, with what speaks
+// against the answer. It prefers a call that the history of a wrong item blames too. The proof is empty if there is no
+// such call.
 func (d *describer) proveByAnswer(x *explanation) proof {
 	e := d.evidence
 	candidates := slices.Concat(markedCalls(e, e.statements...), x.calls)
@@ -153,7 +155,8 @@ func (d *describer) whyRefusalIsWrong(x *explanation, call int) string {
 	}
 }
 
-// whyShouldCommit says that nothing stood in the way of a transfer.
+// whyShouldCommit says why a transfer should have committed: "item 1 had 10, majorities were live". If no other
+// transfer used its items meanwhile, it says that too.
 func (d *describer) whyShouldCommit(call int) string {
 	e := d.evidence
 	live := "all nodes of the clusters involved"

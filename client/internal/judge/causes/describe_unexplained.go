@@ -44,9 +44,9 @@ func (d *describer) describeUnexplained(checks []int) result.Cause {
 	return cause
 }
 
-// showClearestBalance makes the cause of a finding about balances show the clearest statement of a wrong balance. The
-// lines of such a finding are all that name its item, and its nodes may only show a consequence, so the cause names
-// neither.
+// showClearestBalance makes the clearest wrong final balance, if there is one, the evidence and the item of a cause. It
+// also names the line of a transfer that alone can explain that balance. It clears the nodes of the cause, unless the
+// finding is that a single replica disagrees.
 func (d *describer) showClearestBalance(cause *result.Cause, first *finding.Finding) {
 	e := d.evidence
 	singlesOutOneReplica := first.Kind == onnodes.KindAgreement && len(first.Nodes) <= 1
@@ -63,7 +63,7 @@ func (d *describer) showClearestBalance(cause *result.Cause, first *finding.Find
 }
 
 // singlesOutOneAnswer reports whether a finding of answers without a serial order shows which answer is wrong. It does
-// not if the answer may follow from a wrong balance, also from one that a transfer without an outcome hides.
+// if it names exactly one line, every transfer has a known outcome, and no transfer is blamed for a wrong balance.
 func (d *describer) singlesOutOneAnswer(f *finding.Finding) bool {
 	return len(f.Lines) == 1 && len(d.evidence.nodes.UnknownTransfers) == 0 && len(d.theory.mistakeOfItem) == 0
 }
@@ -103,7 +103,8 @@ func mistakeOfFinding(set *record.Set, f *finding.Finding) *mistake {
 	return expectedFile // all that the test set itself implies is right
 }
 
-// mistakeOfUnfinishedSet returns what has kept a set from running to its end.
+// mistakeOfUnfinishedSet returns what has kept a set from running to its end. That is the first that applies of: a call
+// is not implemented, the set was stopped before any call, no leader came in time, and the bank did not settle.
 func mistakeOfUnfinishedSet(set *record.Set) *mistake {
 	lacksCall := func(p record.Problem) bool {
 		return p.Reason == outcome.NotImplemented || p.LikelyKind() == record.Unimplemented

@@ -41,7 +41,9 @@ func nodeDifferences(e *evidence, m *model, n *record.Node) change {
 	return off
 }
 
-// nodeDiscrepancy returns how a node differs from the model of a theory.
+// nodeDiscrepancy returns by how much each balance of a node differs from a replay of the set with the mistakes found
+// so far. The result also says that only the items of the node's cluster are known, and how many calls the node can
+// have executed.
 func nodeDiscrepancy(e *evidence, t *theory, n *record.Node) discrepancy {
 	isOfNode := func(item int64) bool {
 		owner, exists := e.index.OwnerAtEnd(item)
@@ -50,8 +52,9 @@ func nodeDiscrepancy(e *evidence, t *theory, n *record.Node) discrepancy {
 	return discrepancy{off: nodeDifferences(e, t.model, n), isKnown: isOfNode, before: e.timeline.Span[n.ID].To}
 }
 
-// clusterDiscrepancy returns the differences from the model of a theory that the replicas of each cluster share. An
-// item on which they disagree counts as not known, unless some of them may be right.
+// clusterDiscrepancy returns by how much the balances that the replicas of each cluster share differ from a replay of
+// the set with the mistakes found so far. If some replicas may be right, only these count. An item on which the
+// replicas disagree is left out, and counts as not known.
 func clusterDiscrepancy(e *evidence, t *theory) discrepancy {
 	off := change{}
 	unclear := map[int64]bool{}

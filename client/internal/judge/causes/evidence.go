@@ -49,7 +49,9 @@ type evidence struct {
 	undecided map[string]change
 }
 
-// gatherEvidence returns the evidence of a failure on nodes.
+// gatherEvidence collects what the search for mistakes needs of a set that ran on nodes: its record, its findings and
+// an index. It decides whether the set can be replayed, and if so notes the items that it names and how far each node
+// should have come. anyOrder accepts every answer that some order of the commands explains.
 func gatherEvidence(f failure, anyOrder bool) *evidence {
 	j := f.judgement
 	e := &evidence{
@@ -100,7 +102,8 @@ func (e *evidence) gatherItems() {
 	}
 }
 
-// gatherNodes notes how far each node must and may have come, and what its balances are worth.
+// gatherNodes notes for each node how many calls it must and may have executed, whether it may lag, what it has changed
+// for transfers that are still undecided, and whether it has reported two different balances for an item.
 func (e *evidence) gatherNodes() {
 	e.timeline = e.index.Timeline()
 	spans := e.timeline.Span
@@ -176,8 +179,8 @@ func (e *evidence) undecidedChanges(n *record.Node) change {
 	return changes
 }
 
-// midflight reports whether the set has run with mid-flight commands. Its requests then overlap, and it has no
-// prediction.
+// midflight reports whether the set has run with commands that inject faults while requests are under way. Its requests
+// then overlap, and their answers cannot be predicted.
 func (e *evidence) midflight() bool { return e.set.Midflight != nil }
 
 // failedChecks returns the positions of the open findings of a kind that have failed.
@@ -230,8 +233,8 @@ const (
 	ManyCalls = 5000
 )
 
-// isSmall reports whether the set is small enough to collect all rival explanations.
+// isSmall reports whether the set has at most smallSet calls, which is few enough to collect all rival explanations.
 func (e *evidence) isSmall() bool { return len(e.set.Calls) <= smallSet }
 
-// isHuge reports whether the set is so large that each pass over it counts.
+// isHuge reports whether the set has more than ManyCalls calls, so that repeated passes over them take too long.
 func (e *evidence) isHuge() bool { return len(e.set.Calls) > ManyCalls }

@@ -22,7 +22,8 @@ type fit struct {
 	items   []int64 // the items that it explains, ascending
 }
 
-// blaming returns the explanation that blames a mistake for the errors of the fit.
+// blaming returns the explanation that blames a mistake for the transfers of the fit, each of which has changed its
+// balances wrongly by the fit's pattern. It keeps the outcomes that the fit assumes for unanswered transfers.
 func (f fit) blaming(m *mistake) explanation {
 	x := explanation{mistake: m, calls: f.calls, flipped: f.flipped}
 	for _, call := range f.calls {
@@ -31,7 +32,8 @@ func (f fit) blaming(m *mistake) explanation {
 	return x
 }
 
-// commonGround returns the mistakes that some fits name, and the calls that all of them blame.
+// commonGround returns all mistakes that any of some rival accounts of wrong balances names, each once, and the calls
+// that every one of them blames.
 func commonGround(fits []fit) (mistakes []*mistake, calls []int) {
 	for k, f := range fits {
 		mistakes = lists.Including(mistakes, f.pattern.mistake)
@@ -43,9 +45,10 @@ func commonGround(fits []fit) (mistakes []*mistake, calls []int) {
 	return mistakes, calls
 }
 
-// findFits returns the ways in which one of some patterns explains a whole discrepancy. If there is none, it returns
-// one for each pattern that explains a part. They are not reliable if the search has given up and may have missed a
-// rival.
+// findFits returns the choices of transfers whose errors, all by one pattern (a way to misapply a transfer), add up to
+// the balance differences d. If it finds none or the set is large, it returns for each pattern a choice that explains
+// some items, except in a set with faults during requests. reliable is false if the search has given up and may have
+// missed a rival.
 func findFits(e *evidence, t *theory, d discrepancy, patterns []pattern) (fits []fit, reliable bool) {
 	complete := true
 	if e.isSmall() {
@@ -69,8 +72,9 @@ func findFits(e *evidence, t *theory, d discrepancy, patterns []pattern) (fits [
 	return fits, complete || len(d.off) > itemsOfOneTransfer
 }
 
-// findWholeFits returns the ways in which one of some patterns explains a whole discrepancy, if each transfer follows
-// its pattern at most the given number of times. complete says whether these are all.
+// findWholeFits returns the choices of transfers whose errors, all by one pattern (a way to misapply a transfer), add
+// up to exactly the balance differences d. Unanswered transfers may have either outcome. A transfer may go wrong up to
+// the given number of times; above 1, only patterns that repeat it count. complete says whether these are all choices.
 func findWholeFits(e *evidence, t *theory, d discrepancy, patterns []pattern, times int) (fits []fit, complete bool) {
 	flips := flipTerms(e, t, d)
 	complete = true
@@ -99,8 +103,8 @@ func findWholeFits(e *evidence, t *theory, d discrepancy, patterns []pattern, ti
 	return fits, complete
 }
 
-// findPartialFit returns one way in which the answered transfers from a position on explain as much of a discrepancy as
-// they can by following a pattern.
+// findPartialFit returns one choice among the answered transfers from a position on whose errors by a pattern (a way to
+// misapply a transfer) explain as many wrong items of d as they can, and these items.
 func findPartialFit(e *evidence, d discrepancy, p *pattern, from int) fit {
 	var transfers []witness.Transfer
 	for i := from; i < d.before; i++ {
@@ -132,7 +136,9 @@ func transferAt(e *evidence, call int) witness.Transfer {
 	return witness.Transfer{ID: call, From: c.From, To: c.To, Amount: c.Amount}
 }
 
-// flipTerms returns a term for each transfer without an answer, which gives it the other outcome than a theory assumes.
+// flipTerms returns, for each transfer without a known outcome, how the balances would change if it had the opposite of
+// the outcome that a theory assumes. It leaves out the transfers that are blamed already, and the ones that came too
+// late for the balances of d.
 func flipTerms(e *evidence, t *theory, d discrepancy) (terms []term) {
 	for i := range d.before {
 		if c := e.call(i); c.Kind == "read" || c.Outcome.Definite() || t.errorsOfCall[i] != nil {
@@ -159,8 +165,9 @@ func unknownOutcomesMayExplain(e *evidence, t *theory, d discrepancy) bool {
 	return found || gaveUp
 }
 
-// mayFollowPattern reports whether a call can have followed a pattern. For a transfer without an answer, the logs may
-// tell whether it has committed.
+// mayFollowPattern reports whether a call can have the outcome, committed or failed, that a pattern of wrong balances
+// is about. A definite answer decides that. Without one, a commit in the logs of the nodes does, and a pattern that
+// only contradicts the answer never fits.
 func mayFollowPattern(e *evidence, p *pattern, c *record.Call) bool {
 	if c.Kind == "read" || c.Outcome.Definite() {
 		return p.matchesAnswer(c)
@@ -175,8 +182,9 @@ func mayFollowPattern(e *evidence, p *pattern, c *record.Call) bool {
 	return !p.ofCommitted || !e.logShowsCommit(c, c.Command.To)
 }
 
-// hasOutcomesOfPattern reports whether a subset has wrong transfers, and gives each the outcome that a pattern is
-// about.
+// hasOutcomesOfPattern reports whether a subset blames at least one transfer, and all that it blames have committed if
+// the pattern is about commits, or else have all failed. An unanswered transfer has the outcome that the theory
+// assumes, or the opposite if the subset flips it.
 func hasOutcomesOfPattern(e *evidence, t *theory, s subset, p *pattern) bool {
 	return len(s.wrong) > 0 && lists.All(s.wrong, func(call int) bool {
 		assumedCommitted := t.tookEffect[call] != slices.Contains(s.flipped, call)

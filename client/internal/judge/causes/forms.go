@@ -61,8 +61,9 @@ type naming struct {
 	claims   []claim
 }
 
-// specialise returns the most special form of a mistake whose claim holds for all of some wrong transfers. If several
-// forms remain, it returns the mistake itself, with these as its suspects.
+// specialise narrows a mistake down to a variant whose circumstance holds for all of some wrong transfers, such as
+// "applied twice after being sent again", and then narrows that down in turn. If several variants fit, or the
+// circumstance may be chance, it returns the mistake itself with the candidates as suspects.
 func specialise(e *evidence, m *mistake, calls []int) naming {
 	named := naming{mistake: m}
 	mayBeGeneral := true
@@ -124,8 +125,9 @@ var generalForms = []generalForm{
 	{general: missesOwnTransfer, special: wentBackwards},
 }
 
-// generalise returns a theory in which a special mistake in answers is replaced by its general form, if that was seen
-// too or if the special one is refuted. If it only lacks a control, it is replaced and remains a suspect.
+// generalise returns a theory in which each narrow mistake, such as refusing to spend a whole balance, is replaced by
+// its general form if that was found too or the narrow one is refuted. If no right answer in the set speaks against the
+// general form, it is replaced as well, and both are listed as suspects.
 func generalise(e *evidence, t *theory) *theory {
 	var kept, renamed []*explanation
 	for _, x := range t.explanations {

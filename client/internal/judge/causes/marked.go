@@ -50,8 +50,9 @@ var mistakesOfWholeTransfers = map[string]*mistake{
 	"wrongly-applied": executedAlthoughFailed,
 }
 
-// causeOfMark returns the cause of a set whose clearest statement blames the start of the set or a move. The cause
-// takes all open checks that a wrong balance can fail.
+// causeOfMark returns a cause if the clearest history of a wrong item blames its balance at the start of the set, or a
+// move of the item, rather than a transfer. The cause takes all checks that such a balance can have failed. found is
+// false if there is no such blame, or no such check.
 func causeOfMark(f failure) (cause result.Cause, found bool) {
 	if len(f.statements) == 0 {
 		return cause, false
@@ -114,8 +115,9 @@ func mayFollowFromWrongBalance(f *finding.Finding, shown statements) bool {
 	return ofCertainTransfer == nil
 }
 
-// nameByMarks gives a name to the cause that only says that balances are wrong, if the statements of both items of its
-// transfer agree on what happened. In a long set no single pattern may fit all items, although one transfer is clear.
+// nameByMarks replaces the name, title and rule of the cause that only says that balances are wrong by a specific
+// mistake, such as a lost commit. It does so if the histories of both items of the cause's transfer blame only that
+// transfer, for the same effect, and no other cause has that name.
 func nameByMarks(causes []result.Cause, shown statements) {
 	at := slices.IndexFunc(causes, func(c result.Cause) bool {
 		return c.Name == wrongBalance.name && c.Suspects == nil

@@ -30,7 +30,9 @@ type answer struct {
 	value   int64
 }
 
-// replayAsRecorded returns the model that gives the recorded answers, and makes all mistakes of a theory.
+// replayAsRecorded replays the calls of a set with their recorded answers and with the balance errors of a theory's
+// mistakes. It returns the resulting model of the bank, which has each item's balances over time, and lists the calls
+// whose answers a right bank could not give with these balances.
 func replayAsRecorded(e *evidence, t *theory) *model {
 	m := newModel(e, t, nil)
 	for i := range e.set.Calls {

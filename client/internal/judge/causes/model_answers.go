@@ -52,7 +52,8 @@ func (m *model) allows(call int, given answer) bool {
 	return isPredicted || m.allowsRefusal(call, given)
 }
 
-// allowsRefusal reports whether a right bank may refuse a transfer or move with some answer, such as "aborted".
+// allowsRefusal reports whether a right bank may refuse a transfer or move with some answer: it is the right answer, or
+// it gives no reason and the right answer is a refusal too. It is false for a read.
 func (m *model) allowsRefusal(call int, given answer) bool {
 	if m.evidence.call(call).Kind == "read" {
 		return false
@@ -68,7 +69,9 @@ func givesNoReason(e *evidence, o outcome.Outcome) bool {
 	return o == outcome.Failed || abortedLeniently
 }
 
-// allowsLocalRead reports whether a session read or an eventual read, which any live node answers, may return a value.
+// allowsLocalRead reports whether a session read or an eventual read may return a value. It may if the test set
+// predicts the value for the answering node, or if that is the current balance and the cluster has a majority. An
+// eventual read may also return any balance since the last fault command.
 func (m *model) allowsLocalRead(call int, value int64) bool {
 	e := m.evidence
 	c := e.call(call)

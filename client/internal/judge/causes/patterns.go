@@ -51,7 +51,8 @@ var replicaPatterns = []pattern{
 // missedTransferPatterns has the one pattern of a replica that lacks whole transfers.
 var missedTransferPatterns = replicaPatterns[:1]
 
-// matchesAnswer reports whether a call is a transfer with the kind of answer that the pattern is about.
+// matchesAnswer reports whether a call is a transfer between two different items that has a definite answer:
+// "committed" if the pattern is about committed transfers, and any other if it is about failed ones.
 func (p *pattern) matchesAnswer(c *record.Call) bool {
 	isTransfer := c.Kind != "read" && c.Command.From != c.Command.To
 	return isTransfer && c.Outcome.Definite() && p.ofCommitted == (c.Outcome == outcome.Committed)
@@ -63,8 +64,8 @@ func (p *pattern) keepsTotal() bool { return p.sender == -p.receiver }
 // repeats reports whether the pattern executes a committed transfer, or one side of it, once more.
 func (p *pattern) repeats() bool { return p.ofCommitted && p.sender <= 0 && p.receiver >= 0 }
 
-// contradictsAnswerOnly reports whether the pattern gives the balances of the opposite outcome. Without an answer, that
-// is no mistake.
+// contradictsAnswerOnly reports whether the pattern is that a committed transfer has changed nothing, or that a failed
+// one was executed in full. For a transfer without an answer, neither is a mistake.
 func (p *pattern) contradictsAnswerOnly() bool {
 	return p.mistake == commitLost || p.mistake == executedAlthoughFailed
 }

@@ -47,7 +47,9 @@ var rules [numberOfRanks][]rule
 // register adds a rule. Each rule's file calls it once, from its init function.
 func register(r rule) { rules[r.rank] = append(rules[r.rank], r) }
 
-// applyRules returns the theory that all rules together make of the evidence.
+// applyRules runs all registered rules, each of which looks for one kind of mistake, in the order of their ranks. A
+// rule sees what the earlier ranks have found. It returns all that they find, with narrow mistakes replaced by general
+// ones where the record does not bear them out.
 func applyRules(e *evidence) *theory {
 	known := newTheory(e)
 	for _, sameRank := range rules {

@@ -37,7 +37,9 @@ func (r *readNamer) mistakeOfCall(call int) *mistake {
 	return m
 }
 
-// mistakeOfOldLocalRead returns the promise that a session read or an eventual read has broken with an old value.
+// mistakeOfOldLocalRead returns the mistake of a session read or an eventual read that has returned an old balance. An
+// eventual read shows an outdated replica. A session read went backwards if an earlier read had returned the current
+// balance, and otherwise it misses the client's own transfer.
 func (r *readNamer) mistakeOfOldLocalRead(call int) *mistake {
 	c := r.evidence.call(call)
 	if c.Command.Level == testset.Eventual {
@@ -54,7 +56,9 @@ func (r *readNamer) mistakeOfOldLocalRead(call int) *mistake {
 	return missesOwnTransfer
 }
 
-// mistakeOfValue returns the mistake of a node that has returned a wrong value for an item, after a number of calls.
+// mistakeOfValue returns the mistake of a node that has returned a wrong value for an item after a number of calls,
+// such as a stale or dirty read, and remembers it. If the node has reported two balances or a transfer of the item is
+// blamed, the mistake is that reports differ. In a huge set, all but the first few reads get the first one's mistake.
 func (r *readNamer) mistakeOfValue(item, value int64, after int, node string) *mistake {
 	if r.evidence.reportsTwoBalances[node] || r.theory.mistakeOfItem[item] != nil {
 		return reportsDiffer
@@ -68,8 +72,10 @@ func (r *readNamer) mistakeOfValue(item, value int64, after int, node string) *m
 	return m
 }
 
-// examineValue returns the mistake behind a wrong value of an item that a node has returned after a number of calls. It
-// asks whether the item once had the value, and whether a failed transfer would have given it.
+// examineValue returns the mistake behind a wrong value of an item that a node has returned after a number of calls. An
+// earlier balance is a stale read, or more precisely one without a majority if the node was cut off, or one after a
+// change of leader. A value that a failed transfer would have given is a dirty read. If both or neither fit, the read
+// is just wrong.
 func (r *readNamer) examineValue(item, value int64, after int, node string) *mistake {
 	e := r.evidence
 	history := r.theory.model.history[item]

@@ -24,8 +24,8 @@ type Run struct {
 	models map[int]*model
 }
 
-// NewRun returns the run of some sets. It reads the verdicts whenever it needs them, so it sees later changes of their
-// causes.
+// NewRun returns a Run, which tests the causes of one set against the other sets. It keeps the two lists without
+// copying them, so it sees later changes of the verdicts' causes.
 func NewRun(sets []record.Set, verdicts []result.SetVerdict) *Run {
 	return &Run{sets: sets, verdicts: verdicts, models: map[int]*model{}}
 }

@@ -59,7 +59,8 @@ func withoutPositions[T any](list []T, positions []int) (kept []T) {
 	return kept
 }
 
-// calls returns the calls of the record with the answers that they have after the repair.
+// calls returns a copy of the recorded calls with the answers that they would have got without the removed mistakes. A
+// call whose answer changes loses its message, and is answered at once if it had timed out.
 func (r *repair) calls() []record.Call {
 	calls := slices.Clone(r.evidence.set.Calls)
 	for i, repaired := range r.answers {
@@ -79,7 +80,8 @@ func (r *repair) calls() []record.Call {
 	return calls
 }
 
-// audit returns the reads at the end of the set with the values that they have after the repair.
+// audit returns a copy of the reads at the end of the set, with the values that they would have returned without the
+// removed mistakes. A read that one of these mistakes had spoilt returns the balance of its item.
 func (r *repair) audit() []record.AuditRead {
 	audit := slices.Clone(r.evidence.set.Audit)
 	for k := range audit {
@@ -97,7 +99,9 @@ func (r *repair) audit() []record.AuditRead {
 	return audit
 }
 
-// node returns what a node reports after the repair.
+// node returns the final state that a node would have reported without the removed mistakes: with corrected balances,
+// and without the locks and records that they left. A node that is blamed or changes loses its log and checksum, and
+// counts as caught up if it must be. A blamed node that has reported nothing gets a state.
 func (r *repair) node(n *record.Node) record.Node {
 	e := r.evidence
 	isBlamed := slices.ContainsFunc(r.removed, func(x *explanation) bool { return slices.Contains(x.nodes, n.ID) })
@@ -147,7 +151,8 @@ func (r *repair) revivedNode(n *record.Node) record.Node {
 	return revived
 }
 
-// balances returns the balances that a node has after the repair, and whether any of them has changed.
+// balances returns the balances that a node would have without the removed mistakes, and whether any of them differs
+// from what the node has reported.
 func (r *repair) balances(n *record.Node) (balances change, changed bool) {
 	e := r.evidence
 	balances = change{}
@@ -168,8 +173,9 @@ func (r *repair) balances(n *record.Node) (balances change, changed bool) {
 	return balances, changed
 }
 
-// relocateMovedItems puts each item on the nodes of the cluster that has it at the end of a repaired set, if a move
-// has come out otherwise there than in the record.
+// relocateMovedItems corrects a copy of the record from which mistakes were removed. If an item now ends in another
+// cluster because a move has another outcome, it takes the item from the nodes of the recorded cluster and gives it to
+// the nodes of the new one. These nodes lose their logs and checksums.
 func (r *repair) relocateMovedItems(set *record.Set) {
 	owners := set.Owners()
 	for _, item := range owners.Moved() {

@@ -14,7 +14,8 @@ import (
 // An abort or a restart may set an item back to an earlier balance. At the end of the set, that looks as if the
 // transfers in between had never changed the item.
 
-// possibleRollbacks returns the mistakes that can have set all wrong items back to earlier balances.
+// possibleRollbacks returns which of two mistakes can explain all wrong items of off: an abort has restored an outdated
+// balance, or a restart has lost the latest commits.
 func possibleRollbacks(e *evidence, t *theory, off change) (mistakes []*mistake) {
 	items := sortedItems(off)
 	if lists.All(items, func(item int64) bool { return mayBeUndoneByAbort(e, item, off[item]) }) {
@@ -26,7 +27,8 @@ func possibleRollbacks(e *evidence, t *theory, off change) (mistakes []*mistake)
 	return mistakes
 }
 
-// mayBeUndoneByAbort reports whether the error of an item is that of an abort which has restored an outdated balance.
+// mayBeUndoneByAbort reports whether an item is off by exactly its last few commits before the start or the end of an
+// aborted transfer between clusters that names it. The abort may then have restored an outdated balance.
 func mayBeUndoneByAbort(e *evidence, item, off int64) bool {
 	return slices.ContainsFunc(e.set.Calls, func(c record.Call) bool {
 		if c.Kind != "cross" || !c.Outcome.GivenUp() || !indexed.NamesItem(&c.Command, item) {

@@ -70,8 +70,9 @@ func differsFromSteadyNodes(e *evidence, m *model, n *record.Node) bool {
 	})
 }
 
-// bestRecoveryMistake returns the mistake at its recoveries that explains the discrepancy of a node best, or nil. It
-// also returns the transfers that the mistake has hit, if it explains all of the discrepancy.
+// bestRecoveryMistake returns the mistake in coming back from a failure, such as not catching up, that leaves the
+// fewest wrong balances of a node unexplained. It returns nil if none fits, if two fit equally, or if the node may only
+// lack later transfers. If the mistake explains all balances, it also returns the committed transfers that it has hit.
 func bestRecoveryMistake(e *evidence, m *model, n *record.Node, d discrepancy) (best *mistake, calls []int) {
 	absences := e.timeline.Absences[n.ID]
 	cameBack := absences[len(absences)-1].To

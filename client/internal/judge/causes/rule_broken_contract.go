@@ -21,7 +21,9 @@ var brokenAnswerTitles = map[string]string{
 	"message":              "answers cannot be decoded",
 }
 
-// findBrokenContract explains what nodes have answered or done against the contract.
+// findBrokenContract returns an explanation for each recorded violation of the protocol between the harness and the
+// nodes. Its mistake is that a node reports two balances for an item, that it goes on working when it was told to fail,
+// or else that an answer is malformed.
 func findBrokenContract(e *evidence, _ *theory) (found []explanation) {
 	var firstBrokenAnswer *outcome.Violation
 	for i := range e.set.Violations {

@@ -14,7 +14,9 @@ func init() {
 	register(rule{name: "differing_replica", rank: rankReplicas, find: findDifferingReplicas})
 }
 
-// findDifferingReplicas explains the nodes whose balances still differ from the model.
+// findDifferingReplicas returns explanations for the nodes whose final balances differ from a replay of the set with
+// the mistakes found so far, and that are not explained yet. Errors that a whole cluster shares are just wrong
+// balances. The errors of a single node get a mistake of that replica, unless it only differs because others are wrong.
 func findDifferingReplicas(e *evidence, known *theory) (found []explanation) {
 	shared := clusterDiscrepancy(e, known).off
 	rightBank := lists.Lazy(func() *model {
@@ -113,7 +115,9 @@ func explainDownReplica(e *evidence, known *theory, n *record.Node) []explanatio
 	return []explanation{explainReplica(e, known, n, off)}
 }
 
-// explainReplica returns the explanation of the errors that one node has and its cluster has not.
+// explainReplica returns the explanation of the balance errors that one node has and its cluster has not. It blames two
+// different reports of a balance, work while the node was down, or transfers that it has left out or misapplied. If the
+// other nodes may be the wrong ones, or the node may lag, it only says that the replicas differ.
 func explainReplica(e *evidence, known *theory, n *record.Node, off change) explanation {
 	if e.reportsTwoBalances[n.ID] {
 		return nodeExplanation(reportsDiffer, n.ID, off, nil)
@@ -158,8 +162,9 @@ func hasStartBalances(e *evidence, n *record.Node) bool {
 	})
 }
 
-// explainByReplicaPatterns explains the discrepancy of a node by the transfers that it has not applied like its
-// cluster.
+// explainByReplicaPatterns searches for transfers that a node has left out, repeated or wrongly applied, and that add
+// up to all its balance errors d. The explanation names the mistake if only one fits, and otherwise says that the
+// replicas differ. It blames the transfers that all solutions share.
 func explainByReplicaPatterns(e *evidence, known *theory, n *record.Node, d discrepancy) explanation {
 	isBehind := e.isBehind(n)
 	patterns := replicaPatterns
@@ -231,8 +236,8 @@ func replicaMistake(e *evidence, n *record.Node, fits []fit) *mistake {
 // formsAfterRecovery has, for a mistake of a replica, the mistake at a later recovery that gives the same balances.
 var formsAfterRecovery = map[*mistake]*mistake{replicaLeftOut: stateLost, appliedTwice: twiceAfterRecovery}
 
-// recoveredAfter reports whether a fit is about whole transfers, and a node has come back from a failure after all of
-// them.
+// recoveredAfter reports whether the wrong transfers of a fit are off on both sides alike, and a node has last come
+// back from a failure after all of them.
 func recoveredAfter(e *evidence, n *record.Node, f fit) bool {
 	absences := e.timeline.Absences[n.ID]
 	return f.pattern.keepsTotal() && absences != nil && slices.Max(f.calls) < absences[len(absences)-1].To

@@ -59,7 +59,9 @@ func differsFromSomeNode(e *evidence, cluster int, audit record.AuditRead) bool 
 	})
 }
 
-// explainFinalValue explains the wrong value of the read at a position of the audit.
+// explainFinalValue returns the explanation of a wrong value that a read at the end of the set has returned. position
+// is its index among these reads. If the answering node is known to have a wrong balance of the item, that mistake is
+// blamed, and otherwise one of reading, such as a stale or dirty read.
 func explainFinalValue(e *evidence, known *theory, reads *readNamer, position int) explanation {
 	audit := &e.set.Audit[position]
 	ofNode := known.first(func(x *explanation) bool { return x.nodeErrors[audit.Node][audit.Item] != 0 })

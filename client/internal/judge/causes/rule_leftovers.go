@@ -31,7 +31,9 @@ func findLeftovers(e *evidence, known *theory) (found []explanation) {
 	return found
 }
 
-// mistakeOfLeftovers returns the mistake that the locks or records on a node show.
+// mistakeOfLeftovers returns the mistake that the locks or records left on a node show. That is an aborted debit that
+// was never undone, if the node is blamed for one already; or an unfinished transfer, if more than locks is left after
+// faults during requests; or an unreleased lock, if the node has any; or else records that are left behind.
 func mistakeOfLeftovers(e *evidence, known *theory, n *record.Node) *mistake {
 	if x := known.explanationOf(keepsAbortedDebit); x != nil && slices.Contains(x.nodes, n.ID) {
 		return keepsAbortedDebit // the same transfer was never undone

@@ -13,9 +13,9 @@ import (
 
 func init() { register(rule{name: "midflight_read", rank: rankAnswers, find: findMidflightRead}) }
 
-// findMidflightRead explains the wrong reads of a mid-flight set by the clearest one. The requests of such a set
-// overlap, so the model cannot tell which reads are wrong. The statements can, since they go by the times of the
-// requests.
+// findMidflightRead returns one explanation for the wrong reads of a set with faults during requests. It shows the
+// clearest read that is proven wrong, and names it stale, dirty, answered by a deposed leader, or just wrong. It
+// returns nil for other sets, without such a read, or if final balances are wrong too.
 func findMidflightRead(e *evidence, _ *theory) []explanation {
 	shown := e.statements.clearest(func(s *result.Statement) bool { return s.Read.Proven })
 	// A wrong read of a wrong balance is no second mistake.

@@ -50,7 +50,9 @@ func findMissingAborts(e *evidence, _ *theory) []explanation {
 	return []explanation{withUndecidedTransfer(e, x, lines[0])}
 }
 
-// withUndecidedTransfer returns an explanation that shows the transfer between clusters on a line of the test set.
+// withUndecidedTransfer returns an explanation with the call, the line and the sender of the transfer between clusters
+// on a line of the test set, and with the text that its coordinator kept waiting for a vote instead of aborting. If the
+// line has no such transfer, the text says that one of an earlier set is undecided.
 func withUndecidedTransfer(e *evidence, x explanation, line int) explanation {
 	call := slices.IndexFunc(e.set.Calls, func(c record.Call) bool {
 		return c.Command.Line == line && c.Kind == "cross"

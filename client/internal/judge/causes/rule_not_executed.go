@@ -64,7 +64,9 @@ type obstacleFinder struct {
 // clusterBatch is one cluster during one batch of a set.
 type clusterBatch struct{ cluster, batch int }
 
-// newObstacleFinder returns the finder for the calls of a set that should have been executed and were not.
+// newObstacleFinder returns what finds out why some calls were not executed. It notes which clusters seem to have had
+// no leader between two fault commands: such a call to the cluster did not reach a known leader, and no call to it got
+// a value, a commit, an abort or "insufficient funds" in that time.
 func newObstacleFinder(e *evidence, known *theory, unexecuted []int) *obstacleFinder {
 	leaderless := map[clusterBatch]bool{}
 	for _, call := range unexecuted {
@@ -94,7 +96,9 @@ func wasSentToLeader(e *evidence, c *record.Call, cluster int) bool {
 	})
 }
 
-// explain returns the explanation of one unexecuted call. It takes the most certain obstacle.
+// explain returns the explanation of a call that should have been executed and was not. It blames the first that
+// applies of: a mistake that the record shows elsewhere, such as a crash or a lock that is left; a cluster without a
+// leader; and a guess from the call's outcome.
 func (f *obstacleFinder) explain(call int) explanation {
 	if m := f.provenObstacle(call); m != nil {
 		return answerExplanation(m, call)
@@ -110,8 +114,9 @@ func (f *obstacleFinder) explain(call int) explanation {
 	return answerExplanation(f.guessObstacle(call), call)
 }
 
-// provenObstacle returns a mistake that other parts of the record show, and that has kept a call from being executed.
-// It returns nil if there is none.
+// provenObstacle returns what the record shows to have kept a call from being executed: a call that is not implemented,
+// a malformed answer, a node of its clusters that has ended or hangs, a lock that was left, or an error as the answer.
+// It returns nil if there is none of these.
 func (f *obstacleFinder) provenObstacle(call int) *mistake {
 	e := f.evidence
 	c := e.call(call)
@@ -163,7 +168,9 @@ func mayBeLeftLocked(e *evidence, item int64) bool {
 	})
 }
 
-// missingLeader returns the mistake of a cluster that had no leader for a call, or nil if nothing shows that.
+// missingLeader returns the mistake of a cluster that had no leader for a call: it has elected none, none after losing
+// its leader, or, if only a wait for one has timed out, none in time. It returns nil if nothing shows that a leader was
+// missing.
 func (f *obstacleFinder) missingLeader(cluster, call int) *mistake {
 	e := f.evidence
 	hadFirstLeader := slices.ContainsFunc(e.set.Leaders, func(id string) bool { return e.clusterOf(id) == cluster })
@@ -203,7 +210,9 @@ func lostLeaderBefore(e *evidence, cluster, call int) bool {
 	})
 }
 
-// guessObstacle returns the mistake that fits an unexecuted call whose clusters had leaders, as far as is known.
+// guessObstacle guesses why a call was not executed although its clusters had leaders. It returns the first that fits
+// of: a leader came late, the coordinator asks only the failed first node of the other cluster, no answer came in time,
+// the transfer was aborted without a reason, and the cluster was unavailable despite a majority.
 func (f *obstacleFinder) guessObstacle(call int) *mistake {
 	c := f.evidence.call(call)
 	transferFailed := c.Outcome == outcome.Failed && c.Kind != "read"

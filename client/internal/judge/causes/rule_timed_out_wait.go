@@ -39,7 +39,9 @@ func findTimedOutWaits(e *evidence, known *theory) (found []explanation) {
 	return found
 }
 
-// isMistakeOfBank reports whether a problem shows a mistake that no other rule explains.
+// isMistakeOfBank reports whether a problem that the runner has recorded, such as a wait that has timed out, needs an
+// explanation of its own. A missing two-phase commit decision does not, nor does a leader that has not stepped down. In
+// a set with faults during requests, only a problem that shows the bank to be stuck does.
 func isMistakeOfBank(e *evidence, problem *record.Problem) bool {
 	if e.midflight() && !indexed.ShowsStuck(problem) { // any fault may let a wait time out
 		return false
@@ -72,7 +74,9 @@ func mistakeOfProblem(e *evidence, known *theory, problem *record.Problem) *mist
 	return noAnswer
 }
 
-// mistakeOfLaggingNodes returns the mistake of the nodes that a problem says have not caught up.
+// mistakeOfLaggingNodes returns the mistake of the nodes that a problem says have not caught up. If the wait followed a
+// recovery or names no node, that is not catching up after a failure. Otherwise it is the mistake that is known to have
+// made the first node's balances wrong, or else that a replica stays behind.
 func mistakeOfLaggingNodes(known *theory, problem *record.Problem) *mistake {
 	// Nodes that were watched need not have failed before.
 	afterRecovery := problem.Watched == 0 && !problem.Disturbed
@@ -85,7 +89,9 @@ func mistakeOfLaggingNodes(known *theory, problem *record.Problem) *mistake {
 	return staysBehind
 }
 
-// mistakeOfBusyBank returns the mistake of a bank that a problem says has not become idle.
+// mistakeOfBusyBank returns the mistake of a bank that has not become idle in time. If transactions stayed open, that
+// is a known mistake that leaves them open, or else an unreleased lock or, after faults during requests, an unfinished
+// transfer. Otherwise it is a known mistake that makes replicas differ, or else that a replica is left out.
 func mistakeOfBusyBank(e *evidence, known *theory, problem *record.Problem) *mistake {
 	if problem.Reason != outcome.OpenTransactions {
 		return known.firstFound(replicaLeftOut, replicasDiffer, stateLost, noCatchUp, skipsCrossShard)

@@ -99,7 +99,9 @@ func mistakeOfAnswer(e *evidence, known *theory, reads *readNamer, call int) *mi
 	return wrongOutcome
 }
 
-// mistakeOfCommit returns the mistake of a transfer that has committed and should not have.
+// mistakeOfCommit returns the mistake of a transfer that has committed and should not have. If it was invalid, that is
+// the mistake. If a cluster had no majority, it is a commit without one, or that nodes ignore being failed if that is
+// known. Otherwise it is an overdraft.
 func mistakeOfCommit(known *theory, found preconditions) *mistake {
 	switch {
 	case !found.valid:

@@ -41,8 +41,10 @@ func findWrongStart(e *evidence, known *theory) []explanation {
 	return []explanation{x}
 }
 
-// startMistake returns the mistake that the shape of a discrepancy suggests, or nil. isTransferred has the items that
-// the transfers of the set name.
+// startMistake returns the mistake that the wrong items of d suggest. If several are off by the same amount and no
+// transferred item is right, the initial balance is wrong. If some are in no transfer, the reset has failed, or, if
+// they have just what the others lack, transfers went to the wrong items. Otherwise it returns nil. isTransferred has
+// the items that the set's transfers name.
 func startMistake(e *evidence, d discrepancy, isTransferred map[int64]bool) *mistake {
 	amounts := slices.Collect(maps.Values(d.off))
 	sameAmount := len(amounts) > 1 && slices.Min(amounts) == slices.Max(amounts)

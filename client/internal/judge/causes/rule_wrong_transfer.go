@@ -14,8 +14,9 @@ func init() { register(rule{name: "wrong_transfer", rank: rankTransfers, find: f
 // maxPatterns is how many patterns may explain the balances of one set together.
 const maxPatterns = 4
 
-// findWrongTransfers explains the wrong balances that the replicas of a cluster share, by transfers that have followed
-// a pattern. It takes the pattern that explains most, and then looks for another one for the rest.
+// findWrongTransfers explains the wrong balances that the replicas of a cluster share, by transfers that were all
+// misapplied in the same way, such as lost or applied twice. It takes the way that explains most, and repeats that for
+// the rest, up to maxPatterns times. If the choice is doubtful, the explanation only says that balances are wrong.
 func findWrongTransfers(e *evidence, known *theory) (found []explanation) {
 	for round := range maxPatterns {
 		d := clusterDiscrepancy(e, known)
@@ -120,8 +121,10 @@ func mistakeWithPattern(t *theory, p *pattern) *mistake {
 	return x.mistake
 }
 
-// isDoubtful reports whether the record speaks against the first of the best fits, so that no mistake should be named
-// after it. afterOtherPattern says whether another pattern has explained a part of the balances already.
+// isDoubtful reports whether the best choice of misapplied transfers is too doubtful to name a mistake. It is if it
+// explains only a few of the wrong items of a small set. One that changes the total is also doubtful if it makes a
+// right answer wrong, or if a concurrent transfer or an overdraft may be the reason. afterOtherPattern says whether
+// some balances were explained in another way already.
 func isDoubtful(e *evidence, known *theory, d discrepancy, best equalFits, afterOtherPattern bool) bool {
 	f := best.fits[0]
 
@@ -150,8 +153,9 @@ func isDoubtful(e *evidence, known *theory, d discrepancy, best equalFits, after
 	return f.pattern.mistake == notDebited && !known.model.isFunded(f.calls[0])
 }
 
-// nameFits returns the explanation that names what some equally good fits agree on. The model follows the first of
-// them.
+// nameFits turns some equally good choices of misapplied transfers into one explanation, with the errors of the first
+// choice. If they agree on the mistake, it names that as precisely as it can. If they do not, or if a rollback or
+// unapplied log entries give the same balances, it only says that balances are wrong, and lists the suspects.
 func nameFits(e *evidence, known *theory, d discrepancy, fits []fit) explanation {
 	first := fits[0]
 	earlier := mistakeWithPattern(known, first.pattern)

@@ -73,8 +73,9 @@ func nodeExplanation(m *mistake, node string, off change, calls []int) explanati
 // sortedItems returns the items of a change, ascending.
 func sortedItems(c change) []int64 { return slices.Sorted(maps.Keys(c)) }
 
-// joined returns one explanation that accounts for all that some explanations of the same mistake do. Where only one
-// can be shown, the first counts.
+// joined merges some explanations of the same mistake into one, with all their calls, nodes, items and errors. Of the
+// rule, the line and the text it takes the first that is set. It keeps a title only if all parts that name nodes agree
+// on it.
 func joined(parts []*explanation) *explanation {
 	all := &explanation{
 		mistake: parts[0].mistake, leaderless: map[int]int{}, startErrors: change{}, nodeErrors: map[string]change{},
@@ -158,7 +159,8 @@ func newTheory(e *evidence) *theory {
 	return t
 }
 
-// with returns a theory that also has some further explanations.
+// with returns a theory that also has some further explanations, and the outcomes that they assume for unanswered
+// transfers. It replays the set again if they change balances. The theory itself stays as it is.
 func (t *theory) with(found ...explanation) *theory {
 	if len(found) == 0 {
 		return t
@@ -185,8 +187,8 @@ func (t *theory) with(found ...explanation) *theory {
 	return next
 }
 
-// setExplanations joins the parts that name the same mistake, and indexes the result. It is for a theory that is being
-// made.
+// setExplanations merges the parts that name the same mistake, and stores them in a new theory. It also fills the
+// theory's tables of which mistake is blamed for each answer, each transfer and each item.
 func (t *theory) setExplanations(parts []*explanation) {
 	var mistakes []*mistake
 	partsOf := map[*mistake][]*explanation{}

@@ -57,7 +57,9 @@ func (d *describer) isUnfundedCommit(x *explanation) bool {
 		!slices.ContainsFunc(x.wrongTransfers(), d.model.isFunded)
 }
 
-// titleOfSilence returns the precise title of noAnswer, or "". call is the call that shows it, or noCall.
+// titleOfSilence returns a more precise title for the mistake that a node does not answer: the bank is stuck, gives no
+// usable answer, answers with an error, or refuses until the deadline. It returns "" if the call simply got no answer.
+// call is the call that shows the mistake, or noCall.
 func titleOfSilence(e *evidence, call int) string {
 	switch {
 	case call == noCall && indexed.FoundStuck(e.set):
@@ -72,8 +74,9 @@ func titleOfSilence(e *evidence, call int) string {
 	return ""
 }
 
-// titleOfLock returns the precise title of an explanation of lockNotReleased, or "". call is the call that shows it,
-// or noCall.
+// titleOfLock returns a more precise title for the mistake that a lock is not released: a command fails at the lock, an
+// item is still locked at the end, or the lock stays after an abort or after a commit. It returns "" if the record
+// shows none of these. call is the call that shows the mistake, or noCall.
 func (d *describer) titleOfLock(x *explanation, call int) string {
 	e := d.evidence
 	switch {

@@ -32,8 +32,9 @@ type Diagnosis struct {
 // Of returns the diagnosis of a judged set. earlier are the sets of the run before it, or nil if they are not known.
 func Of(j *examine.Judgement, earlier []record.Set) Diagnosis { return diagnose(j, earlier, nil) }
 
-// diagnose returns the diagnosis of a judged set that names none of some refuted mistakes. earlier are the sets before
-// it.
+// diagnose returns the causes of a judged set's failure, and the histories of its wrong items. It makes both blame the
+// same nodes and transfers, and puts the history that the first cause is about first. No cause names a refuted mistake.
+// earlier are the sets of the run before this one.
 func diagnose(j *examine.Judgement, earlier []record.Set, refuted causes.Refuted) Diagnosis {
 	ledger := statement.NewLedger(j, earlier, nil)
 	d := fromLedger(j, ledger, refuted)
@@ -54,13 +55,14 @@ func diagnose(j *examine.Judgement, earlier []record.Set, refuted causes.Refuted
 	return d
 }
 
-// fromLedger returns the statements of a ledger, and the causes that show them.
+// fromLedger returns a diagnosis with the histories of a ledger's wrong items, and the causes that are found with their
+// help. No cause names a refuted mistake.
 func fromLedger(j *examine.Judgement, ledger *statement.Ledger, refuted causes.Refuted) Diagnosis {
 	statements := ledger.Statements()
 	return Diagnosis{Causes: causes.Of(j, statements, refuted), Statements: statements}
 }
 
-// statementOf returns the position of the statement that a cause is about, or -1.
+// statementOf returns the position in d.Statements of the history of a cause's first item, or -1 if there is none.
 func (d *Diagnosis) statementOf(cause *result.Cause) int {
 	if len(cause.Items) == 0 {
 		return -1
@@ -68,8 +70,8 @@ func (d *Diagnosis) statementOf(cause *result.Cause) int {
 	return slices.IndexFunc(d.Statements, func(s result.Statement) bool { return s.Item == cause.Items[0] })
 }
 
-// blamesOtherNodes reports whether a cause shows the wrong balance of a statement, and blames only nodes that do not
-// have it.
+// blamesOtherNodes reports whether a cause is about a wrong final balance and names nodes, but none of the nodes that
+// have this balance according to the history of its item.
 func (d *Diagnosis) blamesOtherNodes(cause *result.Cause) bool {
 	if !cause.OfBalance || len(cause.Nodes) == 0 {
 		return false
@@ -78,8 +80,9 @@ func (d *Diagnosis) blamesOtherNodes(cause *result.Cause) bool {
 	return len(lists.Intersection(cause.Nodes, shown.Nodes)) == 0
 }
 
-// reconcile makes a cause and the statement whose balance it shows blame the same transfer: the statement marks only
-// the line of the cause. The cause gives up the line and the nodes that the statement cannot show.
+// reconcile makes a cause about a wrong final balance agree with the history of its item. It writes the history again
+// so that it blames the cause's transfer, or clears the cause's line if that command does not name the item. It clears
+// the cause's nodes if none of them has the wrong balance.
 func (d *Diagnosis) reconcile(cause *result.Cause, ledger *statement.Ledger, set *testset.Set) {
 	if !cause.OfBalance {
 		return

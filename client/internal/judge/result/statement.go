@@ -75,7 +75,8 @@ type Mark struct {
 // IsOfBalance reports whether the statement is about a balance at the end of the set that the answers do not give.
 func (s *Statement) IsOfBalance() bool { return s.Kind == "balance" || s.Kind == "replica" }
 
-// BlamesNoTransfer reports whether the statement marks the start of the set, or a move that has lost the balance.
+// BlamesNoTransfer reports whether the statement, which is the history of a wrong item, blames the balance at the start
+// of the set or a move that has lost the balance. Only such marks have a reason.
 func (s *Statement) BlamesNoTransfer() bool {
 	return slices.ContainsFunc(s.Marks, func(m Mark) bool { return m.Reason != "" })
 }
@@ -85,7 +86,9 @@ func (s *Statement) Compare(o *Statement) int {
 	return slices.Compare(s.obscurity(), o.obscurity())
 }
 
-// obscurity returns what makes a statement hard to follow, the weightiest first.
+// obscurity returns the key that sorts the clearest history of a wrong item first. In this order, it counts against one
+// that it blames nothing, blames more than three commands, is only about a read or an answer, blames neither the start
+// nor a move, and has no certain or no needed blame. Then fewer blamed commands and fewer rows win.
 func (s *Statement) obscurity() []int {
 	const fewMarks, screenful = 3, 10
 	one := map[bool]int{true: 1}

@@ -13,7 +13,7 @@ const MaxNamed = 6
 // maxEvidence bounds the length of evidence that is the text of a finding.
 const maxEvidence = 200
 
-// Clip shortens a text to the length of evidence.
+// Clip cuts a text that is longer than maxEvidence characters to that length, and then appends "…".
 func Clip(text string) string {
 	if r := []rune(text); len(r) > maxEvidence {
 		text = string(r[:maxEvidence]) + "…"
@@ -21,7 +21,8 @@ func Clip(text string) string {
 	return text
 }
 
-// FirstFew formats the beginning of a list.
+// FirstFew formats the first elements of a list, up to most, and joins them with commas. If there are more, it appends
+// how many: "1, 2 and 3 more".
 func FirstFew[T any](list []T, most int, format func(T) string) string {
 	var parts []string
 	for _, v := range list[:min(len(list), most)] {
@@ -41,7 +42,8 @@ func Counted(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// Touched lists the lines that change the balance of an item, as the end of a sentence.
+// Touched returns the end of a sentence that lists the lines which change an item: "; touched by lines 3, 5", or "; no
+// transfer of the set touches it".
 func Touched(lines []int) string {
 	switch len(lines) {
 	case 0:
@@ -52,13 +54,13 @@ func Touched(lines []int) string {
 	return "; touched by lines " + FirstFew(lines, MaxNamed, strconv.Itoa)
 }
 
-// InBrackets returns what a node said about its answer, as the end of a sentence.
+// InBrackets returns a message in parentheses after a space, or "" if the message is empty.
 func InBrackets(message string) string { return Claimed(message != "", " (%s)", message) }
 
-// ReasonOr returns a node's reason, or says that it gave none.
+// ReasonOr returns s, or "no reason given" if s is empty.
 func ReasonOr(s string) string { return cmp.Or(s, "no reason given") }
 
-// Claimed returns a text if a condition holds, and otherwise "".
+// Claimed formats a text as fmt.Sprintf does if a condition holds, and otherwise returns "".
 func Claimed(holds bool, format string, args ...any) string {
 	if !holds {
 		return ""

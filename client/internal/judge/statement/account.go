@@ -58,7 +58,9 @@ func (e entry) optional() bool { return e.transfer.undecided || e.mayWait }
 // mayCount reports whether a right balance can ever include the entry.
 func (e entry) mayCount() bool { return e.transfer.times > 0 || e.optional() }
 
-// due returns the time after which a balance must include the entry, if its transfer has committed.
+// due returns the time after which an item's balance must include a committed transfer: when the transfer ended, or
+// just before the end of the set if its outcome was only inferred. If the balance is right both with and without it,
+// the time is after the end of the set.
 func (e entry) due() time.Duration {
 	switch {
 	case e.optional():
@@ -81,7 +83,8 @@ type sighting struct {
 	wrong  bool
 }
 
-// finalSighting returns the sighting of a balance at the end of the set. judged says whether a failed check covers it.
+// finalSighting returns the observation that an item has some balance at the end of the set, without any nodes yet.
+// judged says whether a failed check covers it.
 func finalSighting(balance int64, judged bool) sighting {
 	return sighting{value: balance, from: atEnd, until: atEnd, judged: judged}
 }
@@ -106,7 +109,8 @@ type account struct {
 	finalDifferences map[string]difference
 }
 
-// addNodeBalance adds the balance that a node shows. Nodes that agree share one sighting.
+// addNodeBalance notes that a node shows some balance of the account's item. Nodes with the same balance and times
+// share one observation, and more than one observation means that the replicas differ.
 // REQUIRES: no read was added yet.
 func (a *account) addNodeBalance(node string, seen sighting) {
 	at := slices.IndexFunc(a.sightings, func(s *sighting) bool {
@@ -134,8 +138,8 @@ func (a *account) addReadValue(read *request, judged bool) {
 	a.sightings = append(a.sightings, seen)
 }
 
-// balanceOn returns the sighting of a node's state, or nil if the account has none. A console that names no nodes has
-// one sighting, which is returned for the node "".
+// balanceOn returns the balance of the account's item that a node has reported as its state, not in a read, or nil. If
+// a submission's console prints balances without nodes, the node "" has that balance.
 func (a *account) balanceOn(node string) *sighting {
 	for _, s := range a.sightings {
 		isOfNode := slices.Contains(s.nodes, node) || s.firstNode() == node
@@ -164,7 +168,9 @@ func (a *account) finalBalance(node string) *sighting {
 	return commonest
 }
 
-// expected returns the balance that a sighting should have, and the entries that it may include besides.
+// expected returns the balance that an item should have had when it was observed: its start balance plus the transfers
+// that had to be applied by then. It also returns the transfers that may or may not be included, because they were
+// under way or are undecided.
 func (a *account) expected(s *sighting) (want int64, optional []entry) {
 	want = a.start
 	for _, e := range a.entries {
@@ -177,8 +183,9 @@ func (a *account) expected(s *sighting) (want int64, optional []entry) {
 	return want, optional
 }
 
-// findWrongSightings sorts the account by time, and sets the field wrong of each sighting that no choice of the
-// optional entries explains. It takes one pass, because an item can have a million entries and reads.
+// findWrongSightings sorts the transfers and the observed balances of an item by time. It flags each observation as
+// wrong that the finished transfers do not give, with any choice of the ones that are under way or undecided. It skips
+// an observation with more than maxOptional of these.
 func (a *account) findWrongSightings() {
 	slices.SortStableFunc(a.entries, func(x, y entry) int { return cmp.Compare(x.transfer.start, y.transfer.start) })
 	slices.SortStableFunc(a.sightings, func(x, y *sighting) int { return cmp.Compare(x.from, y.from) })
@@ -213,8 +220,8 @@ func (a *account) findWrongSightings() {
 	}
 }
 
-// sightingToExplain returns a wrong balance of nodes, or else the first wrong read, or else nil. It passes over what no
-// failed check covers.
+// sightingToExplain returns the wrong observation of an item's balance that is to be explained: the last one that nodes
+// report as their state, or else the first wrong read, or else nil. It passes over what no failed check covers.
 func (a *account) sightingToExplain() *sighting {
 	var chosen *sighting
 	for _, s := range a.sightings {

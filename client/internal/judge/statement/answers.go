@@ -11,7 +11,9 @@ import (
 
 // This file has the drafts of sets in which every balance fits the answers, so that an answer must be what is wrong.
 
-// draftsOfContradictions returns a draft for each group of answers that no order of the requests explains.
+// draftsOfContradictions returns a draft report for each failed check that has found no order of some requests that
+// explains their answers. The draft is about the first item of the request that ended last, and blames all these
+// requests.
 func (l *Ledger) draftsOfContradictions() (drafts []*draft) {
 	for _, f := range l.failed {
 		if f.Kind != onnodes.KindSerialisable && f.Kind != onnodes.KindLevels {

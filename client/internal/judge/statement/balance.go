@@ -21,7 +21,8 @@ type suspects struct {
 	move   *lastMove   // nil if the item has not moved
 }
 
-// draftOfBalance returns the draft of an item with a wrong balance or a wrong read. required is the position of a
+// draftOfBalance returns the draft report of an item with a wrong balance or a wrong read. It blames the likeliest of
+// the balance at the start of the set, a move of the item, and some of its transfers. required is the position of a
 // transfer that is known to have gone wrong, or anyCommand.
 func (l *Ledger) draftOfBalance(a *account, required int) *draft {
 	wrong := a.sightingToExplain()
@@ -51,7 +52,10 @@ func (l *Ledger) draftOfBalance(a *account, required int) *draft {
 	return d
 }
 
-// findSuspects returns the transfers, the old balance and the move that can explain a wrong sighting.
+// findSuspects returns what can explain a wrong balance of an item: an old balance at the start of the set, its last
+// move, and misapplied transfers. It takes the transfers from the node's log if that explains the difference, and
+// otherwise searches for the likeliest. The search must blame the transfer at position required, unless that is
+// anyCommand.
 func (l *Ledger) findSuspects(a *account, wrong *sighting, required int) *suspects {
 	s := &suspects{
 		search: newSearch(l.accounts, a, wrong, required), start: l.oldStartOf(a, wrong), move: l.lastMoveOf(a, wrong),
@@ -76,7 +80,9 @@ func (a *account) misreports(wrong *sighting) bool {
 	})
 }
 
-// startIsLikeliest reports whether a wrong balance at the start of the set explains the sighting best.
+// startIsLikeliest reports whether a wrong balance is to be blamed on an old balance with which the set began. The old
+// balance must explain the difference, and the node's log must not. Also, the record must make that start likely, or
+// the wrong value must be a read that no transfers explain.
 func (s *suspects) startIsLikeliest() bool {
 	if s.start == nil || !s.start.explains || s.logged {
 		return false
@@ -86,12 +92,15 @@ func (s *suspects) startIsLikeliest() bool {
 	return s.start.state.likely || onlyHope
 }
 
-// moveIsLikeliest reports whether the item's move explains the sighting best.
+// moveIsLikeliest reports whether a wrong balance is to be blamed on the item's move to another cluster: the move
+// explains the difference, and the best explanation by transfers, if any, is not confirmed by matching errors in their
+// other items.
 func (s *suspects) moveIsLikeliest() bool {
 	return s.move != nil && s.move.explains && !s.otherItemsConfirm()
 }
 
-// otherItemsConfirm reports whether there is an explanation by transfers whose other items are all wrong to match.
+// otherItemsConfirm reports whether misapplied transfers explain a wrong balance, and the other item of each transfer
+// in the first such explanation is wrong by the opposite amount.
 func (s *suspects) otherItemsConfirm() bool {
 	return s.transfers != nil && lists.All(s.transfers[0], s.search.otherItemConfirms)
 }
@@ -106,8 +115,9 @@ func (s *suspects) onlySimpleDeviation() (d deviation, found bool) {
 	return d, d.extra == 1 || d.extra == -1
 }
 
-// blameStart marks the start of the set. It also marks a single transfer that explains the balance as well, unless the
-// log of the node speaks against that.
+// blameStart makes a draft report blame the old balance with which its item began the set, and writes its notes. If one
+// transfer that was applied once too often or too seldom explains the balance as well, it blames that too, unless the
+// node's log speaks against it.
 func (l *Ledger) blameStart(d *draft, s *suspects) {
 	start := &request{command: &testset.Command{Text: "the set begins"}, call: &record.Call{}, position: -1}
 	d.oldStart = s.start
@@ -124,14 +134,17 @@ func (l *Ledger) blameStart(d *draft, s *suspects) {
 	d.notes = []string{"perhaps " + ofStart, "or perhaps " + l.words.deviation(s.search, rival)}
 }
 
-// blameMove marks the move that has changed the balance of the item.
+// blameMove makes a draft report blame the move of its item to another cluster, and sets its note to the balances that
+// the item had before the move and arrived with.
 func (l *Ledger) blameMove(d *draft, move *lastMove) {
 	reason := fmt.Sprintf("it had %d before it moved, and arrived with %d", move.had, move.arrivedWith)
 	d.marks = append(d.marks, mark{request: move.request, effect: LostByMove, reason: reason})
 	d.notes = []string{"most likely, but not certain: " + move.describe(l.words.item(d.account.item))}
 }
 
-// blameTransfers marks the transfers of the likeliest explanations. It adds what else may have changed the balance.
+// blameTransfers makes a draft report blame the transfers of the likeliest explanations, up to maxMarks, each with what
+// went wrong and how certain that is, and writes its notes. It adds a move of the item or an old start balance as
+// further possibilities, unless the record speaks for the transfers.
 func (l *Ledger) blameTransfers(d *draft, s *suspects) {
 	var marked []deviation
 	allCertain := true
@@ -164,7 +177,9 @@ func (l *Ledger) blameTransfers(d *draft, s *suspects) {
 	}
 }
 
-// isNeeded reports whether nothing but a mistake in a transfer can explain the wrong sighting of a draft.
+// isNeeded reports whether the wrong balance of a draft cannot be explained without a mistake in a given transfer: the
+// node's log shows the mistake, or neither other transfers nor an old start balance can make the difference. It is
+// false if the item has moved, its nodes may lag, or the transfer's outcome was only inferred.
 func (l *Ledger) isNeeded(transfer *request, d *draft, s *suspects) bool {
 	_, moved := l.index.Owners.Last(d.account.item) // a move can change a balance by any amount
 	if moved || d.account.mayLag || transfer.inferred != "" {
@@ -176,7 +191,9 @@ func (l *Ledger) isNeeded(transfer *request, d *draft, s *suspects) bool {
 	return s.start == nil && !l.someInexplicable && !d.account.explainableWithout(transfer, d.wrong)
 }
 
-// transferNotes returns the sentences about the marked transfers of a draft, the conclusion first.
+// transferNotes returns the sentences that say what went wrong with the blamed transfers of a draft report, and how
+// sure that is. With several transfers or rival explanations, a summary comes first. With none, one sentence says why
+// no transfer is blamed.
 func (l *Ledger) transferNotes(d *draft, s *suspects, marked []deviation, certain bool) []string {
 	if marked == nil {
 		return []string{l.whyNoTransfer(d)}
@@ -203,7 +220,8 @@ func (l *Ledger) transferNotes(d *draft, s *suspects, marked []deviation, certai
 	return notes
 }
 
-// doubtAbout returns the words that begin a conclusion about some deviations, and say how sure it is.
+// doubtAbout returns the words that begin a conclusion about some misapplied transfers: "" if it is certain, a warning
+// if the wrong node's log contradicts one of them, and otherwise "most likely, but not certain: ".
 func (l *Ledger) doubtAbout(d *draft, marked []deviation, certain bool) string {
 	if certain {
 		return ""
@@ -214,7 +232,9 @@ func (l *Ledger) doubtAbout(d *draft, marked []deviation, certain bool) string {
 	return "most likely, but not certain: "
 }
 
-// whyNoTransfer returns the sentence that says why a draft marks no transfer.
+// whyNoTransfer returns the sentence that says why no transfer is blamed for a wrong balance: some wrong items are in
+// no transfer, the node reports another balance than its last read returned, or no small group of transfers explains
+// the difference.
 func (l *Ledger) whyNoTransfer(d *draft) string {
 	switch {
 	case l.untouchedIsWrong:
@@ -225,7 +245,9 @@ func (l *Ledger) whyNoTransfer(d *draft) string {
 	return "no small group of lost or repeated transfers explains the difference"
 }
 
-// effectOf returns the name of a deviation for result.Mark, such as "lost" or "doubled".
+// effectOf returns the word for what went wrong with a transfer. For a wrong read that is "unseen" or "seen". For a
+// wrong balance it is "applied-while-down", "doubled", "reversed", "half-applied" (the other item is right), "lost" or
+// "wrongly-applied".
 func (s *search) effectOf(d deviation) string {
 	ofRead := s.wrong.read != nil
 	switch {
@@ -247,8 +269,9 @@ func (s *search) effectOf(d deviation) string {
 	return "wrongly-applied"
 }
 
-// concurrencyNotes names the transfers that used the item of a draft while its first marked transfer was under way. A
-// lock should have kept them apart.
+// concurrencyNotes returns a sentence that names the transfers which used a draft's item while its first blamed request
+// was under way. It returns nil if there are none, if the draft is not about a final balance on which the replicas
+// agree, or if the set ran on a submission's console.
 func (l *Ledger) concurrencyNotes(d *draft) []string {
 	if len(d.marks) == 0 || d.kind != "balance" || l.set.Console != nil {
 		return nil

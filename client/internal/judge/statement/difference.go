@@ -22,8 +22,9 @@ func (d difference) explainedBy(amount int64) bool {
 	return found
 }
 
-// difference returns by how much a sighting is off. Nothing explains the result if the sighting is nil, or if more than
-// maxOptional transfers are undecided.
+// difference returns by how much an observed balance differs from the expected one, and the amounts that undecided
+// transfers may rightly add. If s is nil or more than maxOptional transfers are undecided, it returns the empty
+// difference, which no amount explains.
 func (a *account) difference(s *sighting) difference {
 	if s == nil {
 		return difference{}

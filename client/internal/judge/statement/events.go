@@ -73,7 +73,8 @@ func endOfHold(set *record.Set, after, until time.Duration) (at time.Duration, f
 	return 0, false
 }
 
-// shortEventText shortens the text of an event: a cluster stands for all its nodes, and held links are not named twice.
+// shortEventText shortens the text of a fault event. It replaces the list of all nodes of a cluster by the cluster's
+// name. If the part after the colon speaks of messages, it returns only that part.
 func shortEventText(bank *topology.Topology, text string) string {
 	for _, cluster := range bank.Clusters {
 		allNodes := strings.Join(topology.IDs(cluster.Nodes), " ")

@@ -8,14 +8,16 @@ import (
 	"paxbank/client/internal/judge/result"
 )
 
-// Excerpt returns up to limit rows of a statement, and a gap wherever it leaves out others. It keeps the marks, the
-// wrong balance, the beginning and the end, and then what is nearest to a mark.
+// Excerpt shortens the history of an item to about limit rows, and puts a row that stands for the omitted ones into
+// each gap. It prefers the blamed requests, the first wrong balance, the beginning and the end, and then what is
+// nearest to a blamed request. A single row between two kept ones stays too.
 func Excerpt(rows []result.Row, limit int) []result.Row {
 	return withGaps(rows, mostTelling(rows, limit))
 }
 
-// Fold replaces the rows that do not explain the marks of a statement by gaps. These are the other transfers and reads,
-// unless they ended while a marked request was under way, or are the first wrong read. Without marks, all rows stay.
+// Fold shortens the history of an item: it replaces runs of transfers and reads that are not blamed by one row each. It
+// keeps the first and the last row, the first wrong one, what ended while a blamed request was under way, and a single
+// row between two kept ones. If no row is blamed, all rows stay.
 func Fold(rows []result.Row) []result.Row {
 	if !slices.ContainsFunc(rows, func(r result.Row) bool { return r.Marked }) {
 		return rows
@@ -48,7 +50,9 @@ func duringMarkedRequests(rows []result.Row) []bool {
 	return during
 }
 
-// mostTelling reports, for each row, whether it is among the limit rows that tell most, or alone between two of them.
+// mostTelling reports, for each row of an item's history, whether to keep it: it is among the limit most important
+// rows, or alone between two of them. Most important are the blamed rows, the first wrong one, the beginning and the
+// end, and then the rows nearest to a blamed one.
 func mostTelling(rows []result.Row, limit int) []bool {
 	ranks := rowRanks(rows)
 	order := make([]int, len(rows))
@@ -65,8 +69,10 @@ func mostTelling(rows []result.Row, limit int) []bool {
 	return kept
 }
 
-// rowRanks returns a number for each row: the lower it is, the more the row tells. For most rows it is the distance to
-// the nearest marked request.
+// rowRanks returns a number for each row of an item's history: the lower, the more important. The first blamed row is
+// lowest, then the first wrong one, the first and the last row, and the other blamed rows and final balances. The rest
+// go by their distance from a blamed request, with faults and new leaders preferred, and requests without effect put
+// back.
 func rowRanks(rows []result.Row) []int {
 	const (
 		ofFirstMark  = -4

@@ -38,7 +38,9 @@ func consoleEvents(console *onconsole.Evidence) map[int]*record.Event {
 	return events
 }
 
-// enterSet enters the requests of the set, and all balances that the console has printed. It finds the wrong ones.
+// enterSet fills the ledger's account of each item from a set that ran on a submission's console: the requests, the
+// printed balances of the nodes that are up to date or blamed, and the values of linearizable reads. It also notes the
+// faults of each cluster, and then flags the balances that are wrong.
 func (r consoleReader) enterSet() {
 	l := r.ledger
 	for _, pending := range l.set.Console.Pending {
@@ -75,8 +77,9 @@ func (r consoleReader) enterSet() {
 	l.findWrongBalances()
 }
 
-// enterCommand enters the command at a position with the answer that was printed. Where the test set leaves a transfer
-// only one outcome, that outcome counts, because the verdict wants the balances that follow from it.
+// enterCommand adds the command at a position to the accounts of its items, with the answer that the submission has
+// printed. A transfer without an answer gets the outcome that the test set requires, if there is one. A forbidden
+// commit counts as undecided, and a refused transfer that must commit counts as committed if some nodes have it.
 func (r consoleReader) enterCommand(position int) {
 	answer := r.console.AnswerTo[position]
 	at := consoleTime(r.console, position)
@@ -133,8 +136,9 @@ func (r consoleReader) isCurrent(b record.Printed) bool {
 	return onlyOneIsRight || keptUp
 }
 
-// addMajorities adds the balance that a majority of nodes shows, for each item of which no node is known to be current.
-// That is so after LF, since a console does not tell which node it has failed.
+// addMajorities adds, for each item without an observed balance so far, the final balance that a majority of its
+// cluster has printed, and notes that its nodes may lag. That is needed after a leader was failed, since a submission's
+// console does not tell which node that was.
 func (r consoleReader) addMajorities(balances []record.Printed) {
 	l := r.ledger
 	type itemBalance struct{ item, balance int64 }

@@ -25,7 +25,8 @@ type nodeReader struct {
 	hasPartitions bool
 }
 
-// newNodeReader returns a reader that enters the set of some evidence into a ledger.
+// newNodeReader returns a reader that fills a ledger, which has an account for each item, from the record of a set that
+// ran on nodes. It notes when each node was live, and whether the set has partitions.
 func newNodeReader(l *Ledger, nodes *onnodes.Evidence) nodeReader {
 	return nodeReader{
 		ledger: l, nodes: nodes, timeline: nodes.Index.Timeline(), hasPartitions: faults.Cuts.In(&nodes.Set.Set),
@@ -143,7 +144,8 @@ func (r nodeReader) rightlyLags(n *record.Node) bool {
 	return !committedSince && r.nodes.HasPastState(n)
 }
 
-// mayKeep returns what the cluster of an item may rightly keep of one of the item's transfers at the end of the set.
+// mayKeep returns whether the cluster of an item may rightly still have one of the item's transfers prepared, or hold
+// its lock, at the end of the set.
 func (r nodeReader) mayKeep(item int64, transfer *request) blocking.Allowance {
 	cluster, _ := r.ledger.index.OwnerAtEnd(item)
 	return r.nodes.MayKeep(cluster, transfer.call)
@@ -168,8 +170,9 @@ func (r nodeReader) addStoppedNodes() {
 	}
 }
 
-// sightingAfter returns the sighting of a balance on a node that has executed at least span.From and at most span.To of
-// the requests.
+// sightingAfter returns the observation of a balance on a node that has executed at least the first span.From and at
+// most the first span.To requests. Its times are just before the next request after each of these was sent, or the end
+// of the set.
 func (r nodeReader) sightingAfter(span indexed.Span, balance int64) sighting {
 	s := finalSighting(balance, true)
 	for i, later := range r.ledger.requests {
@@ -203,7 +206,9 @@ func (r nodeReader) addImpossibleStates() {
 	}
 }
 
-// addLostCommits adds the balances that lack a committed transfer, in a set whose faults allow each single node to lag.
+// addLostCommits adds, for each failed check that has found a committed transfer lost, the final balance of its first
+// item on the nodes that it names, as far as they agree with the first one. It notes that these nodes may lag, and
+// skips an item that already has a balance which a failed check covers.
 func (r nodeReader) addLostCommits() {
 	l := r.ledger
 	for _, f := range l.failed {

@@ -49,9 +49,9 @@ type Ledger struct {
 	severalUnanswered bool
 }
 
-// NewLedger enters a judged set into accounts, and finds the balances that are wrong. earlier are the sets of the run
-// before it, and wrongNodes are nodes with wrong balances, as far as either is known. It returns nil unless the set
-// has run to its end and has failed.
+// NewLedger returns an account for each item of a judged set, with its requests and the balances that were seen, the
+// wrong ones flagged. earlier are the sets of the run before it, and wrongNodes are nodes with wrong balances, as far
+// as either is known. It returns nil unless the set has run to its end and has failed.
 func NewLedger(j *examine.Judgement, earlier []record.Set, wrongNodes []string) *Ledger {
 	hasResults := j.Nodes != nil || j.Console != nil
 	if j.Verdict != result.Fail || !hasResults {
@@ -106,7 +106,9 @@ func (l *Ledger) accountsByItem() []*account {
 	return slices.SortedFunc(maps.Values(l.accounts), func(a, b *account) int { return cmp.Compare(a.item, b.item) })
 }
 
-// enter adds a call to the accounts of its items. position is its index in the set's commands, or -1.
+// enter makes a request of a call, adds it to the accounts of its items as a read, a move, or a debit and a credit, and
+// returns it. position is its index in the set's commands, or -1 for a call that is none of them. Only the set's own
+// commands join the ledger's list of requests.
 func (l *Ledger) enter(position int, call *record.Call) *request {
 	c := &call.Command
 	r := &request{command: c, call: call, position: position, start: call.Start, end: max(call.End, call.ResolvedAt)}
@@ -134,7 +136,9 @@ func (l *Ledger) enter(position int, call *record.Call) *request {
 	return r
 }
 
-// findWrongBalances decides the unanswered transfers as far as the balances allow, and then checks every sighting.
+// findWrongBalances infers from the final balances which unanswered transfers have committed, and then flags each
+// observed balance that the transfers do not give. It also notes whether some wrong item is in no transfer, and whether
+// one is off by an amount that no mistakes in its few transfers add up to.
 func (l *Ledger) findWrongBalances() {
 	accounts := l.accountsByItem()
 
@@ -162,8 +166,9 @@ func (l *Ledger) findWrongBalances() {
 	}
 }
 
-// inferOutcomes decides the undecided transfers of an item that its final balance must include, or cannot include. That
-// reveals a transfer which is applied on one side only.
+// inferOutcomes counts an undecided transfer of an item as committed if the final balance can only be reached with it,
+// and as failed if only without it. debitsOnly limits that to the transfers that the item sends. It does nothing for an
+// item that is left locked, or has more than maxOptional undecided transfers.
 func (l *Ledger) inferOutcomes(a *account, debitsOnly bool) {
 	cluster, _ := l.index.OwnerAtEnd(a.item)
 	final := a.finalBalance(l.trustedNodes[cluster])

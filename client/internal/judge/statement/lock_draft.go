@@ -23,7 +23,9 @@ func (l *Ledger) draftOfLock(a *account) *draft {
 	return d
 }
 
-// lockTitle returns the sentence that says where an item is left locked, as surely as the nodes have reported it.
+// lockTitle returns the sentence that says on which nodes an item is still locked or prepared at the end. If it is not
+// certain that the locks are on this item, it says that locks are left, and that the item has stopped answering or its
+// last transfer has failed.
 func (l *Ledger) lockTitle(a *account) string {
 	item := l.words.item(a.item)
 	where := onNodes(a.lock.nodes)

@@ -30,7 +30,8 @@ func (k *lock) isOwnedBy(e entry) bool {
 	return k.owner != (indexed.Request{}) && indexed.RequestOf(e.transfer.call) == k.owner
 }
 
-// addLocks gives a lock to the account of each item that stays locked on a node that should have nothing left.
+// addLocks notes which items are still locked on the nodes on which a failed check has found locks or records at the
+// end of the set. It leaves out a lock whose likely holder is from an earlier set, or may rightly keep it.
 func (r nodeReader) addLocks() {
 	l := r.ledger
 	for i := range l.set.Nodes {
@@ -100,7 +101,9 @@ func (r nodeReader) addLocksOf(n *record.Node) {
 	}
 }
 
-// addLock notes that a node has left a lock on the account's item. See lock for state and owner.
+// addLock notes that a node has left a lock on the account's item. state is "locked" or "prepared", or "" if the lock
+// is only guessed; a known state replaces a guess with its nodes. owner is the request that the node names as the
+// holder, or zero. The first owner stays.
 func (a *account) addLock(node, state string, owner indexed.Request) {
 	replacesGuess := a.lock != nil && a.lock.state == "" && state != ""
 	if a.lock == nil || replacesGuess {
@@ -155,8 +158,10 @@ func (a *account) lastSeenUnlocked() (at time.Duration) {
 	return at
 }
 
-// likelyHolders returns the transfers that most likely hold the lock of an account. It narrows them down by one clue
-// after the other, the strongest first, and passes over a clue that would leave none.
+// likelyHolders returns the transfers that most likely hold the lock that is left on an item. It narrows them down by
+// these clues, passing over any that would leave none: a node names it as the holder, it explains the wrong balance, it
+// ended after the item was last seen unlocked, it was not refused at the lock, and it was sent. Last, it drops the ones
+// sent after another had failed.
 func (r nodeReader) likelyHolders(a *account) []entry {
 	off := a.difference(a.finalBalance(a.lock.nodes[0]))
 	leftBalanceHalfway := func(e entry) bool {

@@ -20,7 +20,7 @@ type nodeLogs struct {
 	rows map[string]map[int64][]*record.LogRow
 }
 
-// newNodeLogs returns the logs of the nodes of an indexed set.
+// newNodeLogs returns an empty cache for looking up the log entries of a set's nodes by item. It is filled on demand.
 func newNodeLogs(index *indexed.Index) *nodeLogs {
 	return &nodeLogs{index: index, rows: map[string]map[int64][]*record.LogRow{}}
 }
@@ -96,8 +96,9 @@ func (logs *nodeLogs) explain(a *account, wrong *sighting) (x explanation) {
 	return x
 }
 
-// contradict reports whether the wrong node of a draft has a complete log, and that log has the transfer of a deviation
-// exactly as often as it should.
+// contradict reports whether a node's log speaks against the guess that a transfer was misapplied: the first node with
+// the draft's wrong balance has a complete log, which has the transfer exactly as often as it should. It is false for a
+// wrong read.
 func (logs *nodeLogs) contradict(x deviation, d *draft) bool {
 	n := logs.ofItem(d.wrong.firstNode(), d.account.item)
 	if n == nil || d.wrong.read != nil {
@@ -118,7 +119,8 @@ func requestOf(row record.LogRow) indexed.Request {
 	return indexed.Request{Client: row.ClientID, Timestamp: row.Timestamp}
 }
 
-// logNotes returns the sentences of a draft that quote the logs of the nodes.
+// logNotes returns the sentences of a draft report that quote the nodes' logs: an entry of its item that no client has
+// sent, the entries of the first blamed transfer, and the entries around that transfer on the wrong node.
 func (l *Ledger) logNotes(d *draft) (notes []string) {
 	wrongLog := l.logs.ofItem(cmp.Or(d.nodes...), d.account.item)
 	if wrongLog != nil && l.set.StartBalances == nil {

@@ -54,7 +54,9 @@ func (l *Ledger) sinceStart(at time.Duration) record.Duration {
 	return record.Duration(max(at-l.set.Started, 0))
 }
 
-// rows returns the rows of a draft: what happened to its item, and the events in the clusters that are involved.
+// rows returns the history of a draft's item in the order of time, from the last right read before anything went wrong:
+// its requests, its final balances, and the faults and new leaders of the clusters involved. A blamed request gets a
+// second row for its start if something happened meanwhile. A long history is shortened.
 func (l *Ledger) rows(d *draft) []result.Row {
 	owner, _ := l.index.OwnerAtEnd(d.account.item)
 	clusters := []int{owner}
@@ -86,7 +88,9 @@ func (l *Ledger) rows(d *draft) []result.Row {
 	return l.shownRows(d, rows)
 }
 
-// shownRows returns up to maxRows rows of a draft as a statement has them, with their marks and texts.
+// shownRows converts the rows of an item's history for the report: it flags the ones that the draft blames, and writes
+// the texts of the requests. It keeps about maxRows of the most important rows, and puts one row for the omitted ones
+// into each gap.
 func (l *Ledger) shownRows(d *draft, rows []row) []result.Row {
 	shown := make([]result.Row, len(rows))
 	for i, r := range rows {
@@ -106,7 +110,8 @@ func (l *Ledger) shownRows(d *draft, rows []row) []result.Row {
 	return withGaps(shown, kept)
 }
 
-// isOn reports whether a mark belongs on a row.
+// isOn reports whether a row of an item's history shows what a mark blames: the same command of the set, the same
+// transfer of an earlier set, or else the start of the set.
 func (m mark) isOn(r row) bool {
 	if m.request.position >= 0 {
 		return r.position == m.request.position

@@ -61,7 +61,9 @@ type search struct {
 	bestCost int
 }
 
-// newSearch prepares the search for a wrong sighting of an account. accounts has all accounts, by item.
+// newSearch prepares the search for the misapplied transfers that explain a wrong balance of an item. Unless the
+// replicas differ, it notes the first wrong read before that balance, and the last right read before both. accounts has
+// all accounts, by item. required is the position of a transfer that must be blamed, or anyCommand.
 func newSearch(accounts map[int64]*account, a *account, wrong *sighting, required int) *search {
 	s := &search{accounts: accounts, account: a, wrong: wrong, difference: a.difference(wrong), required: required}
 	if a.replicasDiffer { // a read says nothing about another replica
@@ -82,7 +84,9 @@ func newSearch(accounts map[int64]*account, a *account, wrong *sighting, require
 	return s
 }
 
-// cheapestExplanations returns the explanations that have to assume least, or nil if it finds none.
+// cheapestExplanations returns the likeliest groups of misapplied transfers that add up to the wrong balance, or nil.
+// It tries combinations of up to maxTogether transfers, and runs of the latest transfers that all went wrong alike.
+// Only if none fits does it try one transfer that was applied again and again.
 func (s *search) cheapestExplanations() []explanation {
 	candidates := s.possibleDeviations()
 	for size := 1; size <= maxTogether; size++ {
@@ -96,7 +100,9 @@ func (s *search) cheapestExplanations() []explanation {
 	return s.best
 }
 
-// possibleDeviations returns all that can have gone wrong with single transfers of the item, the latest first.
+// possibleDeviations returns each way in which one of the set's transfers of the item can have been applied too often
+// or too seldom, with a cost for how unlikely that is, the latest transfer first. A transfer that came after the wrong
+// balance counts only as applied by a node that should have been down.
 func (s *search) possibleDeviations() (all []deviation) {
 	for _, e := range slices.Backward(s.account.entries) {
 		cameLater := e.transfer.start > s.wrong.until
@@ -123,7 +129,9 @@ func (s *search) possibleDeviations() (all []deviation) {
 	return all
 }
 
-// costOf returns how unlikely a deviation is, by its kind and by the rest of the record.
+// costOf returns how unlikely it is that a transfer was misapplied in some way. The cost is lower if its other item is
+// off to match. It is higher for each oddity, such as a transfer that was reversed, repeated without being sent again,
+// refused for lack of money, or followed by a right read.
 func (s *search) costOf(d deviation) int {
 	cost := costOfTransfer
 	if s.otherItemConfirms(d) {
@@ -162,8 +170,9 @@ func (s *search) otherItemConfirms(d deviation) bool {
 	return other.explainedBy(-d.amount()) && !other.explainedBy(0)
 }
 
-// tryCombinations offers every explanation that consists of chosen and exactly more of the candidates. sum is the
-// amount of chosen. It counts steps down, and gives up at 0.
+// tryCombinations extends the misapplied transfers in chosen by further candidates, as many as the parameter more says,
+// and submits each combination that adds up to the wrong balance as a possible best explanation. sum is by how much
+// chosen changes the balance. Each try takes one from steps, and it gives up at 0.
 func (s *search) tryCombinations(candidates []deviation, chosen explanation, sum int64, more int, steps *int) {
 	for i := 0; i < len(candidates) && *steps > 0; i++ {
 		*steps--
@@ -188,9 +197,10 @@ type seriesKind struct {
 	scope        string // "intra", "cross", or "" for both
 }
 
-// trySeries offers the explanations in which, from some moment on, all transfers of a kind went wrong in the same way:
-// a replica has stopped, or a bank makes its mistake every time. The candidates are in the order of
-// possibleDeviations.
+// trySeries submits as possible best explanations the runs of an item's latest transfers that all went wrong in the
+// same way and add up to the wrong balance, as when a replica has stopped. A run takes all transfers with the same
+// outcome, or only the debits or the credits, or only these within or between clusters. candidates must have the latest
+// transfer first.
 func (s *search) trySeries(candidates []deviation) {
 	series := map[seriesKind]explanation{}
 	sums := map[seriesKind]int64{}
@@ -219,8 +229,9 @@ func (s *search) trySeries(candidates []deviation) {
 	}
 }
 
-// mistakesIn returns as how many mistakes a series counts at most. A replica or read that lacks all of the latest
-// transfers shows an earlier state, which is one mistake however much it lacks.
+// mistakesIn returns how many transfers of a run that all went wrong alike add to the cost of that explanation. It is 1
+// if a read or a differing replica lacks all the latest commits, since that is just an earlier state. Otherwise it is
+// maxTogether.
 func (s *search) mistakesIn(kind seriesKind) int {
 	lacksLatest := kind == seriesKind{times: 1, extra: -1}
 	mayBeOld := s.wrong.read != nil || s.account.replicasDiffer
@@ -230,8 +241,9 @@ func (s *search) mistakesIn(kind seriesKind) int {
 	return maxTogether
 }
 
-// tryEndlessRepeats offers the explanations in which one committed transfer was applied again and again. Both of its
-// items must then have run off in its direction. They need not match, since a console shows one after the other.
+// tryEndlessRepeats submits as a possible best explanation each committed transfer of which more than two further
+// executions give the wrong balance. Its other item must be off by more than two executions too, but not by as many,
+// since a submission's console prints one balance after the other.
 func (s *search) tryEndlessRepeats() {
 	for _, e := range s.account.entries {
 		if e.transfer.times != 1 || e.change == 0 {
@@ -247,8 +259,9 @@ func (s *search) tryEndlessRepeats() {
 	}
 }
 
-// offer keeps an explanation, unless a cheaper one is known or it lacks the required transfer. x has the latest
-// deviation first, and only the first maxCounted deviations add to its cost.
+// offer adds a group of misapplied transfers to the best explanations if it costs as little as they do, and replaces
+// them if it costs less. It ignores a group that lacks the required transfer. Only the first maxCounted transfers of x,
+// which has the latest first, add to the cost. Mixed kinds of errors and an unexplained earlier wrong read cost extra.
 func (s *search) offer(x explanation, maxCounted int) {
 	if s.required != anyCommand && !x.includes(s.required) {
 		return

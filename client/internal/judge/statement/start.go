@@ -36,7 +36,9 @@ type oldBalance struct {
 	missedMore bool
 }
 
-// findOldStates returns, by node, the states that it may have begun with. earlier are the sets before this one.
+// findOldStates returns, by node, the old balances that it may have begun the set with. If the set keeps the balances
+// of the one before, its record names them. Otherwise they are what the earlier sets have left, in case the reset has
+// failed, and count as likely if the node's final balances fit them.
 func (l *Ledger) findOldStates(earlier []record.Set) map[string][]oldState {
 	if l.set.StartBalances != nil {
 		return keptStates(l.set)
@@ -51,7 +53,8 @@ func (l *Ledger) findOldStates(earlier []record.Set) map[string][]oldState {
 	return states
 }
 
-// keptStates returns, by node, the other balances that the record of a set with kept balances says it began with.
+// keptStates returns, by node, the balances with which it began a set that has no reset, where they differ from the
+// right ones: because it had not caught up, or because they were wrong already. All count as likely.
 func keptStates(set *record.Set) map[string][]oldState {
 	states := map[string][]oldState{}
 	for node, balances := range set.Outdated {
@@ -63,8 +66,8 @@ func keptStates(set *record.Set) map[string][]oldState {
 	return states
 }
 
-// LeftoversFit reports whether one of a set's statements shows an item that is off by exactly what one of the earlier
-// sets has left in it. If not, knowing these sets changes no mark.
+// LeftoversFit reports whether one of a set's wrong items is off by exactly as much as if the reset had not removed the
+// balance that an earlier set left on the node. It is false for a set without a reset.
 func LeftoversFit(statements []result.Statement, set *record.Set, earlier []record.Set) bool {
 	if set.StartBalances != nil || statements == nil {
 		return false
@@ -79,7 +82,9 @@ func LeftoversFit(statements []result.Statement, set *record.Set, earlier []reco
 	})
 }
 
-// leftovers returns, by node, the states that earlier sets can have left before the reset of a set.
+// leftovers returns, by node, the balances that it can have had before the reset of a set: the last ones that a
+// submission's console has printed in the earlier sets, or else the ones that the nodes of its cluster have reported at
+// the end of the set before.
 func leftovers(set *record.Set, earlier []record.Set) map[string][]oldState {
 	if set.Console != nil {
 		return printedLeftovers(earlier)

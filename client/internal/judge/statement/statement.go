@@ -52,7 +52,8 @@ type mark struct {
 	reason          string
 }
 
-// Statements returns the statements of the items that went wrong, the clearest first.
+// Statements returns a report on each item that went wrong, with its history and the commands to blame: up to
+// maxStatements, the clearest first. It returns nil for a nil ledger.
 func (l *Ledger) Statements() (statements []result.Statement) {
 	if l == nil {
 		return nil
@@ -64,8 +65,8 @@ func (l *Ledger) Statements() (statements []result.Statement) {
 	return statements[:min(len(statements), maxStatements)]
 }
 
-// StatementBlaming returns the statement of an item's wrong balance, given that the transfer at a position of the set
-// went wrong.
+// StatementBlaming returns the report on an item's wrong balance, with its history, written so that it blames the
+// transfer at a position of the set.
 // REQUIRES: the transfer names the item, and Statements has a statement of the item's balance.
 func (l *Ledger) StatementBlaming(item int64, position int) result.Statement {
 	a := l.accounts[item]
@@ -79,8 +80,9 @@ func (l *Ledger) StatementBlaming(item int64, position int) result.Statement {
 	return l.finish(d)
 }
 
-// drafts returns a draft for each item that is locked or has a wrong balance. If there is none, it returns drafts for
-// the answers that are wrong.
+// drafts returns a draft report for up to maxExamined items that are left locked or have a wrong balance or read, the
+// ones with the fewest transfers first. For a submission's console it adds the other balances that the test set does
+// not allow. If there are no such items, it returns drafts for answers or balances that no correct execution gives.
 func (l *Ledger) drafts() (drafts []*draft) {
 	wrong := lists.Filtered(l.accountsByItem(), func(a *account) bool {
 		return a.lock != nil || a.sightingToExplain() != nil
@@ -110,7 +112,9 @@ func (l *Ledger) drafts() (drafts []*draft) {
 	return drafts
 }
 
-// finish turns a draft into a statement, with its rows and the quotations from logs.
+// finish turns a draft into the report on a wrong item. It adds the item's history, quotations from logs, concurrent
+// transfers, the amounts by which the balance may be off, and up to maxMarks blamed commands. For a wrong read it notes
+// whether it is proven wrong, and whether it may be stale or dirty.
 func (l *Ledger) finish(d *draft) result.Statement {
 	d.marks = d.marks[:min(len(d.marks), maxMarks)]
 	s := result.Statement{Item: d.account.item, Kind: d.kind, Title: d.title, Nodes: d.nodes, Balances: d.balances}
