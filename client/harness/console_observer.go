@@ -15,8 +15,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// consoleObserver runs sets on one copy of a project, and makes their records from what the program prints. It does
-// not decide whether a set counts.
+// consoleObserver runs sets on one copy of a project, and makes their records from what the program prints. It does not
+// decide whether a set counts. The project's description (Options.Console) says what to type into its client program,
+// and how to read the output.
 type consoleObserver struct {
 	plan       *plan.Plan
 	options    *Options
@@ -61,7 +62,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, isReplay bo
 	set.record.Started = began
 	set.record.Ended = time.Since(o.runStarted)
 	if set.run.Outlasted() {
-		set.record.Console.Outlasted = o.options.Console.Deadline
+		set.record.Console.Outlasted = o.options.Console.Deadline // the deadline that the set has exceeded
 	}
 
 	set.interference = o.load.interferenceInPeriod()
@@ -75,6 +76,9 @@ func (o *consoleObserver) observe(ctx context.Context, position int, isReplay bo
 
 // runAndRead gives the program a set, waits for the final balances, and makes the set's record. The error says why the
 // program cannot go on.
+//
+// A set has the deadline of the description. It can get more time for two reasons: later sets need its balances
+// (session.Grace), or the run is graded and the program is still busy (session.Extension).
 func (o *consoleObserver) runAndRead(ctx context.Context, set *consoleSet) error {
 	description := o.options.Console
 	session := o.program.session
@@ -91,19 +95,23 @@ func (o *consoleObserver) runAndRead(ctx context.Context, set *consoleSet) error
 
 	err := o.giveSet(ctx, set)
 	wait.clientHangs = isError[*operator.TimeoutError](err)
+
+	// Asking for the balances gets the extra time in any case, also if running the set did not.
 	o.allowExtraTimeIfGraded(ctx)
 
 	switch {
 	case err == nil:
 		err = wait.untilSettled(ctx)
 	case wait.clientHangs && clientMayHang:
-		// If the servers show a final result, the set counts, and the next set gets a new program.
-		if wait.untilSettled(ctx) == nil && !set.assessment().Mendable {
+		// If the servers show a result that more time cannot change, the set counts. The next set gets a new program.
+		balancesHaveSettled := wait.untilSettled(ctx) == nil
+		if balancesHaveSettled && !set.assessment().Mendable {
 			o.keepProjectLogs(set) // stopping the program removes its files
 			return o.program.stop()
 		}
 
-		readsSetFromFile := description.Type == nil
+		// Otherwise a graded run gives the hanging client another chance to finish the set.
+		readsSetFromFile := description.Type == nil // the description has no command for typing a transfer
 		if o.options.Graded && readsSetFromFile {
 			err = wait.forClientAgain(ctx)
 		}
@@ -122,6 +130,8 @@ func (o *consoleObserver) runAndRead(ctx context.Context, set *consoleSet) error
 // shown that the set has ended. It always fills in set.run.
 func (o *consoleObserver) giveSet(ctx context.Context, set *consoleSet) (err error) {
 	program := o.program
+
+	// The program reads a copy of the test set, in which the selected sets may have other numbers.
 	numbersInFile := program.numbersInFile()
 	place := operator.Position{
 		First: set.position == program.firstPosition,
@@ -129,7 +139,7 @@ func (o *consoleObserver) giveSet(ctx context.Context, set *consoleSet) (err err
 		Among: numbersInFile,
 	}
 
-	// A set that a hook has appended since the start is not in the program's file, and keeps its number.
+	// A set that the caller has added since the start is not in the program's file, and keeps its number.
 	given := set.planned.Set
 	if i := slices.Index(program.givenNumbers, given.Number); i >= 0 {
 		given.Number = numbersInFile[i]
@@ -143,6 +153,8 @@ func (o *consoleObserver) giveSet(ctx context.Context, set *consoleSet) (err err
 
 	// The record of an empty set has the balances that the earlier sets have left.
 	balances := o.bank.reader.Record(o.options.Console, &testset.Set{}, topology, nil).StartBalances
+
+	// If each transfer was seen to end before the next one on its items began, none can have met a lock.
 	set.run, set.noLockConflicts, err = operator.GiveInTurn(ctx, program.session, &given, topology, place, balances)
 	return err
 }
@@ -165,13 +177,14 @@ func (o *consoleObserver) newBalanceWait(set *consoleSet) *balanceWait {
 		mayBeRepeated: !set.isReplay && !o.options.Once && !o.options.asksBeforeEachSet(),
 	}
 	if set.isReplay {
-		wait.earlierEnd = o.bank.failedSets[set.position]
+		wait.earlierEnd = o.bank.failedSets[set.position] // if the set has failed, its wrong balances are the goal
 	}
 	return wait
 }
 
 const (
-	// maxExtraDeadlines is how many further deadlines a slow set gets at most, where much depends on it.
+	// maxExtraDeadlines is how many further deadlines a slow set gets at most, in a graded run or if later sets need
+	// its balances.
 	maxExtraDeadlines = 9
 	// maxExtraTimeIfGraded limits that time in a graded run, unless the deadline itself is long.
 	maxExtraTimeIfGraded = 3 * time.Minute
@@ -224,7 +237,8 @@ func (o *consoleObserver) recordHangOrExit(set *consoleSet) {
 	}
 
 	exitedDuringSet := isError[*operator.EndedError](set.failure)
-	exitedWithoutBalances := console.Read == 0 && o.program.session != nil && set.run.Ended()
+	noBalanceWasRead := console.Read == 0
+	exitedWithoutBalances := noBalanceWasRead && o.program.session != nil && set.run.Ended()
 	exitedBeforeNextSet := exitedWithoutBalances && o.program.hasSetAfter(set.position)
 	if exitedDuringSet || exitedBeforeNextSet {
 		console.Unanswered = "it ended before it had shown the balances"

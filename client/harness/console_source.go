@@ -1,28 +1,28 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"slices"
 	"time"
 
 	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/support/format"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
-	"paxbank/client/record"
 	"paxbank/client/runner"
 	"paxbank/client/transcript"
 )
 
-// consoleSource is the source for a project that is operated through its own client program, its console.
+// consoleSource executes sets on a student's project that does not serve paxbank's gRPC calls. paxbank types into the
+// project's own client program, its console, and reads what that prints. It implements the interface source.
 //
-// paxbank knows a console only from its description, which may be wrong. That must not cost points. So after each set
-// the operator decides whether the output can be trusted. It may first run a calibration, and ask for the set again.
+//   - The description is a file that says what to type, and how to read the balances from the output. It may be wrong,
+//     and that must not cost the student points.
+//   - The operator (package operator) does the typing and reading, and tracks how far the description can be trusted.
+//   - A calibration is a small trial set with known results. The operator runs it to test the description.
+//
+// A set goes through these steps: prepareBank starts the program if necessary. executeUntilTrusted runs the set, and
+// runs it again if the operator has learned something new (console_trust.go). judge gives it its verdict.
+// console_repeat.go handles a set that must be repeated, and a program that breaks down.
 type consoleSource struct {
 	plan         *plan.Plan
 	options      *Options
@@ -86,20 +86,22 @@ func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator
 	session.Sandbox = s.options.Sandbox
 	session.Host = s.options.ConsoleHost
 	session.StartDeadline = s.options.StartDeadline
-	session.Follow = s.load.watch.Follow
+	session.Follow = s.load.watch.Follow // measures whether the started processes have to wait for a processor
 	session.Progress = s.program.progress.showDetail
 
 	return operator.New(session, operator.Setting{
 		Kept:       keepsBalancesAcrossSets(s.plan),
-		Copies:     isolationOfCopies(s.plan, s.options),
+		Copies:     isolationOfCopies(s.plan, s.options), // how copies that run at the same time are kept apart
 		CrossShard: operator.HasCrossShard(s.plan),
-		Memory:     s.options.Memory,
+		Memory:     s.options.Memory, // the results of calibrations in other runs
 		Step:       s.program.progress.beginStep,
 		Notice:     s.output.notice,
 		Launched:   countLaunch,
 		Calibration: func() (*transcript.Calibration, error) {
 			return transcript.NewCalibration(s.plan.File, session.TestSet, session.Topology, s.plan.KeepState)
 		},
+
+		// A calibration needs the program stopped. It is repeated, alone, if the load of others may have spoiled it.
 		Stop:   func() { s.stopErr = errors.Join(s.stopErr, s.program.stop()) },
 		HeldUp: func(since time.Time) bool { return s.load.interferenceSince(since, load.LongDelay) == wasHeldUp },
 		Alone:  func(ctx context.Context) (done func()) { return s.beginRepetition(ctx, true) },
@@ -139,18 +141,20 @@ func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
 		return err
 	}
 
-	// Later sets can already start during a calibration. If it changes how sets are run, they start anew.
+	// Prepare runs a calibration if one is due. Later sets can already start during it. If it changes how sets are run,
+	// they start anew.
 	s.runLaterSetsAhead(ctx, position)
 	s.operator.Prepare(ctx)
 	s.runLaterSetsAhead(ctx, position)
 
 	s.program.chooseSetsFrom(position)
-	s.ranAhead = s.ahead.queue.take(position, s.output.progress)
+	s.ranAhead = s.ahead.queue.take(position, s.output.progress) // waits if another copy is running this set
 	if s.ranAhead != nil {
 		return nil
 	}
 
 	if consoleMeasuresSpeed(s.plan, s.options.Console, position) {
+		// The other copies pause until this program has been stopped again.
 		resume := s.ahead.queue.pause(ctx)
 		s.program.afterStop = resume
 	}
@@ -187,126 +191,6 @@ func (s *consoleSource) replay(ctx context.Context, position int) error {
 	return s.executeUntilTrusted(ctx, position, true).failure
 }
 
-// executeUntilTrusted runs the set at a position through the student's client program. Whenever the result shows that
-// paxbank must start or read the program in another way, it discards the result, restarts the program, and runs the set
-// again. It returns the last execution. isReplay says that the set only runs to rebuild balances.
-func (s *consoleSource) executeUntilTrusted(ctx context.Context, position int, isReplay bool) *consoleSet {
-	for {
-		set := s.observeOrAdopt(ctx, position, isReplay)
-
-		// If the description lacks a command for this set, nothing was typed, and the bank is as it was.
-		if isError[*operator.UntypedError](set.failure) {
-			s.keptBalances.noteDeviation(fmt.Sprintf("set %d was not run", set.planned.Number))
-			set.failure = nil
-			set.interference = ranUnhindered
-			return set
-		}
-
-		decision := s.askOperator(ctx, set)
-		if decision != trust.RunAgain {
-			s.completeRecord(ctx, set, decision)
-			set.failure = errors.Join(set.failure, s.stopErr)
-			s.stopErr = nil
-			return set
-		}
-
-		s.discard(set, discardedBeforeCalibration)
-		stopErr := s.program.stop()
-		startErr := s.prepareBank(ctx, position)
-		if err := cmp.Or(stopErr, startErr); err != nil {
-			set.record.Console.Doubt = err.Error()
-			set.failure = err
-			return set
-		}
-	}
-}
-
-// observeOrAdopt returns the execution of the set at a position that another copy of the project has already made, or
-// else runs the set now.
-func (s *consoleSource) observeOrAdopt(ctx context.Context, position int, isReplay bool) *consoleSet {
-	ranAhead := s.ranAhead
-	if ranAhead == nil {
-		return s.observer.observe(ctx, position, isReplay)
-	}
-
-	s.ranAhead = nil
-	return s.observer.adopt(ranAhead.set, ranAhead.logDir)
-}
-
-// askOperator decides from a set's output whether paxbank has operated the student's program correctly. It returns
-// Accept if the result counts, RunAgain if the set must be run in another way, and Withhold if it gets no verdict
-// because a small trial set has failed too. After an interrupt it returns Accept.
-func (s *consoleSource) askOperator(ctx context.Context, set *consoleSet) trust.Action {
-	if ctx.Err() != nil {
-		return trust.Accept
-	}
-
-	s.operator.Prove(set.reading.Proves()) // the patterns that this set has shown to be balances
-	isFirstAfterStart := set.position == s.program.firstPosition
-	return s.operator.Weigh(ctx, set.run.Session, set.summaryForOperator(isFirstAfterStart))
-}
-
-// completeRecord finishes the record of a set that will not run again. It notes there if the set gets no verdict
-// (decision is Withhold), if the program may have ignored the set, or if numbers may have been misread as balances. It
-// also tells the user about timeouts, and remembers the final balances.
-func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, decision trust.Action) {
-	if decision == trust.Withhold {
-		fault := s.operator.Fault().String()
-		set.record.Console.Doubt = "not judged, since the description fails its calibration; " + fault
-		if set.interference == wasHeldUp {
-			set.interference = ranUnhindered // a repetition would not be judged either
-		}
-	} else if s.mayNotHaveRun(set) {
-		s.recordNoEffect(set)
-	}
-
-	if ctx.Err() == nil {
-		set.verifySuspectBalances(ctx)
-	}
-	set.record.Console.Worked = s.options.Graded && set.showsThatDescriptionWorks()
-
-	if !set.isReplay {
-		s.tellAboutTimeouts(set)
-	}
-	s.bank.noteEndOf(set)
-}
-
-// mayNotHaveRun reports whether the student's program may have ignored the command that should have run a set: no
-// balance has changed so far, and no trial set has shown whether that command works. It is false for a set that the
-// program runs by itself when it starts.
-func (s *consoleSource) mayNotHaveRun(set *consoleSet) bool {
-	calibrated := s.operator.Known().Calibration() == trust.Works || descriptionIsUnfit(s.operator)
-	ranWithoutCommand := s.options.Console.RunsFirst && set.position <= s.program.firstPosition
-	return !calibrated && !ranWithoutCommand && s.bank.reader.Unchanged(&set.record)
-}
-
-// recordNoEffect notes in the record of a set what was typed to run it and what the program answered, since no balance
-// has changed.
-func (s *consoleSource) recordNoEffect(set *consoleSet) {
-	s.bank.unchangedSince = cmp.Or(s.bank.unchangedSince, set.record.Set.Number)
-
-	description := s.options.Console
-	firstOutput := set.run.Log[:min(1, len(set.run.Log))]
-	set.record.Console.NoEffect = &record.NoEffect{
-		Typed:  description.Next,
-		Answer: description.Answer(firstOutput),
-		Since:  s.bank.unchangedSince,
-	}
-}
-
-// tellAboutTimeouts gives the user a notice if a set took longer than its deadline, or had to be ended by force.
-func (s *consoleSource) tellAboutTimeouts(set *consoleSet) {
-	number := set.record.Set.Number
-	if deadline := set.record.Console.Outlasted; deadline > 0 {
-		s.output.notice(fmt.Sprintf("set %d took longer than `deadline` (%s): "+
-			"if it is only slow, raise that field of the description", number, deadline))
-	}
-	if set.run.TimedOut() && set.assessment().Verdict != judge.Pass {
-		s.output.notice(fmt.Sprintf("set %d did not end, so `on_timeout` was typed: "+
-			"what the program then skipped counts as not executed", number))
-	}
-}
-
 // judge judges a copy of the record of a set that ran through a student's client program. It returns that copy with its
 // verdict, and with whether other sets have slowed it. If a network delay was requested, the copy notes that none was
 // applied.
@@ -315,7 +199,7 @@ func (s *consoleSource) judge(set *consoleSet) *attempt {
 	raw.Console = new(*raw.Console) // a copy, because the caller may still add to the original
 	if delay, requested := requestedDelay(s.plan, s.options); requested {
 		raw.Delay = delay.String()
-		raw.Undelayed = "a console connects its own nodes"
+		raw.Undelayed = "a console connects its own nodes" // why there was no delay
 	}
 
 	a := s.setJudge.judgeExecuted(set.position, &raw, set.failure)
@@ -341,103 +225,8 @@ func (s *consoleSource) discardAhead(ranAhead *aheadSet, reason discardReason) {
 // sets go on.
 func (s *consoleSource) waitForOtherSets() {}
 
-// heldUpLimit is the number of attempts that others may hold up before a set runs alone. Running alone leaves the
-// machine idle for long, and the load has usually passed by the second attempt.
-const heldUpLimit = 2
-
-// repeat starts the program anew, and executes and judges a set again from the same starting state.
-func (s *consoleSource) repeat(ctx context.Context, r repetition) (*attempt, error) {
-	if s.plan.KeepState {
-		s.bank.forgetBalances()
-	}
-	if err := s.program.stop(); err != nil {
-		return nil, err
-	}
-
-	if r.timesHeldUp > 0 {
-		done := s.beginRepetition(ctx, r.timesHeldUp >= heldUpLimit)
-		defer done()
-	}
-	if err := restoreStartingState(ctx, s.plan, s, r.position); err != nil {
-		return nil, err
-	}
-	return s.attemptOnce(ctx, r.position), nil
-}
-
-// beginRepetition prepares for running something again that other sets or runs have slowed down. It tells the machine's
-// scheduler, and marks the work as a repetition until done is called. With alone, it also waits until no other set or
-// run is in progress, and none starts before done.
-func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done func()) {
-	s.bank.unchangedSince = 0 // load may be why no balance has changed, so that must not shorten the next wait
-
-	previousMode := s.load.mode
-	mustWait := alone && previousMode != repeatingAlone
-	s.load.mode = max(previousMode, repeating)
-
-	resumeOtherSets := func() {}
-	if mustWait {
-		s.load.mode = repeatingAlone
-		s.output.progress("waiting until nothing else runs")
-		resumeOtherSets = s.ahead.queue.pause(ctx)
-	}
-	resumeOtherRuns := s.machine.Repeat(ctx, mustWait)
-
-	return func() {
-		s.load.mode = previousMode
-		resumeOtherRuns()
-		resumeOtherSets()
-	}
-}
-
-// noteCounted keeps track of how many sets in a row the program has not survived.
-func (s *consoleSource) noteCounted(a *attempt) { s.failures.update(a) }
-
 // runnerForHooks returns nil, because the nodes behind a console do not serve paxbank's contract.
 func (s *consoleSource) runnerForHooks() *runner.Runner { return nil }
-
-// recoverFrom stops a program that has failed in the set at a position, so that the next set starts a new one. It
-// returns an error if the remaining sets cannot run, or are not worth the time.
-func (s *consoleSource) recoverFrom(failure error, position int, quitting bool) error {
-	if err := s.program.stop(); err != nil {
-		return err
-	}
-
-	remaining := len(s.plan.Sets) - position - 1
-	switch {
-	case quitting || remaining == 0:
-		return nil
-	case s.plan.KeepState:
-		// The remaining sets need the balances that were lost with the program.
-	case s.isHopeless(failure):
-		failure = &operator.LimitError{Err: failure} // leaving them out is paxbank's choice, to save time
-	default:
-		return nil
-	}
-
-	sets := format.Count(remaining, "set")
-	number := s.plan.Sets[position].Number
-	return &NodesError{fmt.Errorf("%s did not run, since the program stopped in set %d: %w", sets, number, failure)}
-}
-
-// isHopeless reports whether the run should stop because the student's program has broken down in several sets in a
-// row, and nothing shows that paxbank can operate it at all. A passed set shows that, and so does a mere timeout of a
-// program that has worked before. failure is why it stopped in the last set.
-func (s *consoleSource) isHopeless(failure error) bool {
-	if s.failures < maxFailureStreak {
-		return false
-	}
-
-	result := s.results.result
-	worked := func(set record.Set) bool { return set.Console != nil && set.Console.Worked }
-	if slices.ContainsFunc(result.Run.Sets, worked) {
-		return false
-	}
-
-	anyPassed := slices.ContainsFunc(result.Verdicts, func(v judge.SetVerdict) bool { return v.Verdict == judge.Pass })
-	merelySlow := isError[*operator.TimeoutError](failure) && descriptionIsProven(s.operator)
-	seemsToWork := anyPassed || merelySlow
-	return descriptionIsUnfit(s.operator) || !seemsToWork
-}
 
 // abandonRemainingSets does nothing. The sets that were started before their turn end when the source is closed.
 func (s *consoleSource) abandonRemainingSets() {}
@@ -449,11 +238,3 @@ func (s *consoleSource) close() error {
 	stopErr := s.program.stop()
 	return errors.Join(stopErr, s.ahead.keepLeftOverSets(leftOver, s.discardAhead))
 }
-
-// descriptionIsUnfit reports whether a small trial set has shown that the configuration for a student's program, which
-// says what to type and how to read the output, does not work.
-func descriptionIsUnfit(op *operator.Operator) bool { return op.Known().Standing() == trust.Unfit }
-
-// descriptionIsProven reports whether a small trial set or a real set has shown that the configuration for a student's
-// program, which says what to type and how to read the output, works.
-func descriptionIsProven(op *operator.Operator) bool { return op.Known().Standing() == trust.Proven }

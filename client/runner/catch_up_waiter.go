@@ -43,6 +43,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 	timeout := w.limits.timeout(catchUpTimeout, w.record.hasProblems())
 	result := w.poller.pollUntil(ctx, timeout, w.newPoll(id))
 
+	// The poll also ends without a timeout if it stops waiting for the node, as the lenient rules allow.
 	failure := result.timeout
 	if w.nodes.mayBeBehind[id].notAwaited {
 		failure = fmt.Sprintf("node %s did not catch up when %s was read, so it may do so with the next transfer",

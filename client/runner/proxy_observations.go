@@ -14,18 +14,24 @@ import (
 // and how many nodes had heard of each transfer when it was answered.
 func (p *proxy) recordObservations(set *record.Set, isFirstSet bool) {
 	set.Enforcement = p.describeBlocking()
+
+	// If the nodes have opened a port that the proxy does not forward, their calls to it were refused.
 	p.missedPort = p.lacksPort()
 	if !p.inUse {
 		return
 	}
 
 	p.recording = p.links.Recorded()
+
+	// A missing port would explain why no message came through, so there is no notice then.
 	if isFirstSet && !p.missedPort && p.isBypassed() {
 		p.notice("No node has connected to another one at the address that Configure gave it, " +
 			"so no messages are recorded.")
 	}
 
-	allReachedMajority := countInformedNodes(set, p.recording.Passes)
+	// A transfer that was answered before a majority heard of it was not replicated, unless messages were missed.
+	messages := p.recording.Passes
+	allReachedMajority := countInformedNodes(set, messages)
 	if !allReachedMajority {
 		set.Unseen = p.whyMessagesMayBeUnseen()
 	}
@@ -42,7 +48,8 @@ func countInformedNodes(set *record.Set, messages []trace.Pass) (allReachedMajor
 		_, cluster, knownNode := set.Topology.Lookup(call.Node)
 		committedTransfer := call.Command.Kind == testset.Transfer && call.Outcome == outcome.Committed
 
-		// If several nodes were asked, it is not known at which of them the transfer began.
+		// If several nodes were asked, or the outcome was learned only later (Resolved), it is not known at which of
+		// them the transfer began.
 		askedOneNode := knownNode && call.Attempts == 1 && !call.Resolved
 		if !committedTransfer || !askedOneNode {
 			continue
@@ -73,17 +80,18 @@ func (p *proxy) whyMessagesMayBeUnseen() string {
 // describeBlocking says whether the proxy has really kept all messages from the failed nodes of the set, and if not,
 // why. It returns nil if no node was failed.
 func (p *proxy) describeBlocking() *record.Enforcement {
-	leaked := p.inUse && p.links.Leaked()
+	unusedInLongSet := !p.inUse && p.links != nil // only a long set leaves an existing proxy unused
+	hadUnreadableMessages := p.inUse && p.links.Leaked()
 	notBlocked := func(why string) *record.Enforcement { return &record.Enforcement{Why: why} }
 
 	switch {
 	case !p.someNodeWasDownInSet:
 		return nil
-	case !p.inUse && p.links != nil:
+	case unusedInLongSet:
 		return notBlocked("the set is so long that the messages between nodes do not pass through paxbank")
 	case !p.inUse:
 		return notBlocked("the messages between nodes do not pass through paxbank")
-	case leaked:
+	case hadUnreadableMessages:
 		return notBlocked("the nodes use TLS or another protocol than gRPC, " +
 			"whose messages cannot be taken out one by one")
 	case p.isBypassed():
@@ -93,13 +101,17 @@ func (p *proxy) describeBlocking() *record.Enforcement {
 	}
 
 	// The links were blocked, but the nodes may have had connections past them.
-	doubt := clipText(p.otherConnections())
-	return &record.Enforcement{Enforced: doubt == "", Cut: doubt != "", Why: doubt}
+	whyNotCertain := clipText(p.otherConnections())
+	if whyNotCertain != "" {
+		return &record.Enforcement{Cut: true, Why: whyNotCertain}
+	}
+	return &record.Enforcement{Enforced: true}
 }
 
 // Passes returns the messages that passed between the nodes during the last set, whose record is given. It leaves out
 // those before from, which counts from the start of the run. The error says why the messages are not known.
 func (r *Runner) Passes(set *record.Set, from time.Duration) ([]trace.Pass, error) {
+	// Messages are recorded under the same condition under which they can be held: the nodes use the proxy.
 	if err := r.proxy.checkCanHold(); err != nil {
 		return nil, err
 	}

@@ -37,14 +37,15 @@ const (
 	// quickAnswer is below any usual election timeout. Nodes that need longer for their status may lack the processor
 	// time for an election.
 	quickAnswer = 100 * time.Millisecond
-	// quickAnswerWithLeaders replaces it while every cluster has a leader. Nodes that keep their leaders get enough
-	// time.
+	// quickAnswerWithLeaders replaces it while every cluster has a leader. Nodes that manage to keep their leaders are
+	// evidently not short of processor time.
 	quickAnswerWithLeaders = 250 * time.Millisecond
 
 	// entriesPerRequest is the most log entries for one transfer: its prepare, its decision and its end.
 	entriesPerRequest = 3
-	// backlogStep is the number of new entries that count as one step of progress. A stuck check sends two long
-	// requests. A bank that logs both and never answers them stays just below this number.
+	// backlogStep is the number of new entries that count as one step of progress. During the 45 s in which paxbank
+	// tests whether a bank is stuck, it sends the same transfer up to two more times. A stuck bank may log both, which
+	// makes 6 entries. That must not look like progress.
 	backlogStep = 2*entriesPerRequest + 1
 
 	// minPollsBeforeShortStall keeps a single slow poll from using up a Look.ShortStall.
@@ -91,12 +92,15 @@ type Look struct {
 	Nodes []Node
 	// Executed counts the commands of the set that the bank has executed since the wait began.
 	Executed int64
-	// ShortStall replaces Limits.WithoutProgress if it is not 0. It is for something that an earlier wait has already
-	// timed out on.
+	// ShortStall replaces Limits.WithoutProgress if it is not 0. A poll sets it if an earlier wait has already used the
+	// full time on the same bank, without success.
 	ShortStall time.Duration
 }
 
-// Wait adds up the polls of one wait.
+// Wait adds up the polls of one wait. It keeps two separate totals of the time since the last progress. One has the
+// time in which all nodes answered the polls quickly, and when it reaches the limit, the bank is stuck. The other has
+// all other time, and when it reaches the limit, the wait cannot tell. Only a stuck check (Limits.IsStuckCheck) uses
+// the first total.
 type Wait struct {
 	Limits Limits
 	// Elapsed is the duration of the wait so far.
