@@ -52,14 +52,14 @@ func claimSentAgain(e *evidence, call int) string {
 	// Attempts does not count the sends after a final outcome.
 	resentLater := e.midflight() && slices.Contains(e.set.Midflight.Resent, call)
 	sentAgain := e.call(call).Attempts > 1 || resentLater
-	return sentence.Claimed(sentAgain && hasOneSituation(e), "it was sent again")
+	return sentence.If(sentAgain && hasOneSituation(e), "it was sent again")
 }
 
 // claimMayHaveAbortedFirst returns "a first attempt may have been aborted" if a call is a transfer between clusters and
 // a fault was in effect while it was under way. Otherwise it returns "".
 func claimMayHaveAbortedFirst(e *evidence, call int) string {
 	c := e.call(call)
-	return sentence.Claimed(c.Kind == "cross" && e.index.FaultDuring(c.Start, c.End),
+	return sentence.If(c.Kind == "cross" && e.index.FaultDuring(c.Start, c.End),
 		"a first attempt may have been aborted")
 }
 
@@ -69,7 +69,7 @@ func claimAnsweredWhileCutOff(e *evidence, call int) string {
 	c := e.call(call)
 	cutOff := !e.midflight() && e.timeline.CutOff[e.index.BatchOfCall(call)][c.Node]
 	committed := c.Outcome == outcome.Committed && !c.Resolved
-	return sentence.Claimed(cutOff && committed, "%s answered while it was cut off from its majority", c.Node)
+	return sentence.If(cutOff && committed, "%s answered while it was cut off from its majority", c.Node)
 }
 
 // claimFailureFollowed returns a sentence about why the sender's cluster may have gone through its log again after a
@@ -92,7 +92,7 @@ func claimFailureFollowed(e *evidence, call int) string {
 
 	// A later send may have been answered by the node that took over.
 	mayHaveTakenOver := c.Node != "" && e.index.FaultDuring(c.Start, c.End) && !e.hadLedBefore(c)
-	return sentence.Claimed(mayHaveTakenOver, "%s may have taken over meanwhile", c.Node)
+	return sentence.If(mayHaveTakenOver, "%s may have taken over meanwhile", c.Node)
 }
 
 // inOneSituation wraps a function that describes a circumstance of a call. The wrapper returns "" unless the set has
@@ -163,7 +163,7 @@ func claimMissedByNextLeader(e *evidence, c *record.Call) string {
 		return hold.From == c.Node && withinCluster && meanwhile
 	})
 	nextLacksIt := onnodes.LoggedChanges(e.index.Node(next), c.Command.From)[indexed.RequestOf(c)] == nil
-	return sentence.Claimed(wasHeld && nextLacksIt, "messages of %s were held meanwhile, and %s led afterwards",
+	return sentence.If(wasHeld && nextLacksIt, "messages of %s were held meanwhile, and %s led afterwards",
 		c.Node, next)
 }
 
@@ -171,28 +171,28 @@ func claimMissedByNextLeader(e *evidence, c *record.Call) string {
 // and the next leader has missed the transfer while messages were held. Otherwise it returns "".
 func claimOnlyOnDisks(e *evidence, c *record.Call) string {
 	restarted := nodeStruckAfter(e, c, isRestart)
-	return sentence.Claimed(restarted != "" && claimMissedByNextLeader(e, c) != "", "%s restarted", restarted)
+	return sentence.If(restarted != "" && claimMissedByNextLeader(e, c) != "", "%s restarted", restarted)
 }
 
 // claimOnlyCoordinatorCommitted returns "item 1 ends with the debit" for a transfer between clusters if no log of the
 // receiver's cluster has its commit, and a fault was in effect at some time since it was sent. Otherwise it returns "".
 func claimOnlyCoordinatorCommitted(e *evidence, c *record.Call) string {
 	hindered := claimParticipantLoggedNoCommit(e, c) != "" && e.index.FaultDuring(c.Start, e.set.Ended)
-	return sentence.Claimed(hindered, "item %d ends with the debit", c.Command.From)
+	return sentence.If(hindered, "item %d ends with the debit", c.Command.From)
 }
 
 // claimCoordinatorAborted returns "item 1 ends without the debit" for a transfer between clusters if no log of the
 // sender's cluster has its commit. Otherwise it returns "".
 func claimCoordinatorAborted(e *evidence, c *record.Call) string {
 	aborted := c.Kind == "cross" && !e.logShowsCommit(c, c.Command.From)
-	return sentence.Claimed(aborted, "item %d ends without the debit", c.Command.From)
+	return sentence.If(aborted, "item %d ends without the debit", c.Command.From)
 }
 
 // claimParticipantLoggedNoCommit returns "the participant has not reported a commit" for a transfer between clusters if
 // no log of the receiver's cluster has its commit. Otherwise it returns "".
 func claimParticipantLoggedNoCommit(e *evidence, c *record.Call) string {
 	notLogged := c.Kind == "cross" && !e.logShowsCommit(c, c.Command.To)
-	return sentence.Claimed(notLogged, "the participant has not reported a commit")
+	return sentence.If(notLogged, "the participant has not reported a commit")
 }
 
 // claimPrepareWithoutMajority returns a sentence that says that no majority had the prepare of a transfer, if a node of
@@ -206,7 +206,7 @@ func claimPrepareWithoutMajority(e *evidence, c *record.Call) string {
 			arrival = max(arrival, time.Duration(hold.End))
 		}
 	}
-	return sentence.Claimed(e.index.IsolatedDuring(node, arrival, arrival),
+	return sentence.If(e.index.IsolatedDuring(node, arrival, arrival),
 		"no majority had the prepare of %s when it failed", node)
 }
 

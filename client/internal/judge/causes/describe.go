@@ -114,7 +114,7 @@ func (d *describer) proveByBalance(x *explanation) proof {
 	shown := proveByStatement(e, s, call)
 
 	provenOfItem := lists.Intersection(x.provenCalls, e.index.TransfersOf([]int64{s.Item}, 0))
-	several := sentence.Claimed(len(provenOfItem) > 1, "; several transfers make the difference")
+	several := sentence.If(len(provenOfItem) > 1, "; several transfers make the difference")
 	if line := lineOfLastingFailure(e, s.Nodes[0]); x.mistake == failureIgnored && line > 0 {
 		shown.text = fmt.Sprintf("%s%s: %s failed at line %d", s.Title, several, s.Nodes[0], line)
 		return shown
@@ -129,7 +129,7 @@ func (d *describer) proveByBalance(x *explanation) proof {
 		shown.text += sentence.InBrackets(claimSentAgain(e, call))
 	}
 	otherNodes := lists.Filtered(without(x.nodes, s.Nodes), func(id string) bool { return len(x.nodeErrors[id]) > 0 })
-	shown.text += sentence.Claimed(otherNodes != nil, "; balances are also wrong on %s", strings.Join(otherNodes, " "))
+	shown.text += sentence.If(otherNodes != nil, "; balances are also wrong on %s", strings.Join(otherNodes, " "))
 	return shown
 }
 
@@ -325,6 +325,6 @@ func addSuspects(cause *result.Cause, suspects []*mistake) {
 			titles = append(titles, m.title)
 		}
 	}
-	cause.Evidence += sentence.Claimed(titles != nil, ". Each of these would explain it: %s",
+	cause.Evidence += sentence.If(titles != nil, ". Each of these would explain it: %s",
 		strings.Join(titles, "; or "))
 }

@@ -167,7 +167,7 @@ func (d *describer) whyShouldCommit(call int) string {
 	}
 
 	text := fmt.Sprintf("item %d had %d, %s were live", e.call(call).Command.From, d.model.senderBalance(call), live)
-	return text + sentence.Claimed(!e.wasContended(call), " and no other transfer used these items meanwhile")
+	return text + sentence.If(!e.wasContended(call), " and no other transfer used these items meanwhile")
 }
 
 // wasRefusedUntilDeadline reports whether a call that has timed out was refused each time, and never left unanswered.
@@ -223,7 +223,7 @@ func whyFirstNodeIsNoLeader(e *evidence, call int) string {
 	if len(leaders) == 1 && leaders[0] != first {
 		return fmt.Sprintf("%s leads %s, not %s", leaders[0], e.clusterID(cluster), first)
 	}
-	return sentence.Claimed(!e.wasLive(first, call), "%s has a majority without %s", e.clusterID(cluster), first)
+	return sentence.If(!e.wasLive(first, call), "%s has a majority without %s", e.clusterID(cluster), first)
 }
 
 // liveAndDown divides the nodes of a cluster by their state when a call was made. A node that its majority does not

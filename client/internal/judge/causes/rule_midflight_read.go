@@ -36,7 +36,7 @@ func findMidflightRead(e *evidence, _ *theory) []explanation {
 		checks:  slices.Concat(e.failedChecks(onnodes.KindSerialisable), e.failedChecks(onnodes.KindAuditRead)),
 		line:    read.Command.Line,
 		items:   []int64{shown.Item},
-		text:    sentence.Claimed(read.Command.Line == 0, "at the end, ") + shown.Title,
+		text:    sentence.If(read.Command.Line == 0, "at the end, ") + shown.Title,
 	}}
 }
 

@@ -111,7 +111,7 @@ func TestWhatTheRuleDemandsOfANode(t *testing.T) {
 		for _, g := range results.Gaps {
 			got += fmt.Sprintf("%d %s", g.Count, g.Kind)
 		}
-		if got += sentence.Claimed(len(results.Disputed) > 0, "disputed %v", results.Disputed); got != want {
+		if got += sentence.If(len(results.Disputed) > 0, "disputed %v", results.Disputed); got != want {
 			t.Errorf("%s: %q, want %q", words, got, want)
 		}
 	}

@@ -55,13 +55,13 @@ func Touched(lines []int) string {
 }
 
 // InBrackets returns a message in parentheses after a space, or "" if the message is empty.
-func InBrackets(message string) string { return Claimed(message != "", " (%s)", message) }
+func InBrackets(message string) string { return If(message != "", " (%s)", message) }
 
 // ReasonOr returns s, or "no reason given" if s is empty.
 func ReasonOr(s string) string { return cmp.Or(s, "no reason given") }
 
-// Claimed formats a text as fmt.Sprintf does if a condition holds, and otherwise returns "".
-func Claimed(holds bool, format string, args ...any) string {
+// If formats a text as fmt.Sprintf does if a condition holds, and otherwise returns "".
+func If(holds bool, format string, args ...any) string {
 	if !holds {
 		return ""
 	}

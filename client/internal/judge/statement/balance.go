@@ -215,7 +215,7 @@ func (l *Ledger) transferNotes(d *draft, s *suspects, marked []deviation, certai
 	}
 
 	for _, x := range marked[:min(len(marked), maxDescribed)] {
-		notes = append(notes, sentence.Claimed(!certain, "perhaps ")+l.words.deviation(s.search, x))
+		notes = append(notes, sentence.If(!certain, "perhaps ")+l.words.deviation(s.search, x))
 	}
 	return notes
 }

@@ -53,7 +53,7 @@ func (l *Ledger) holderNote(d *draft) string {
 	if holder.command.From == d.account.item {
 		side = "sender"
 	}
-	doubt := sentence.Claimed(!d.marks[0].certain, "probably ")
+	doubt := sentence.If(!d.marks[0].certain, "probably ")
 	return fmt.Sprintf("%s %s, but %sstill holds the lock on its %s",
 		l.words.subject(holder), howItEnded(holder), doubt, side)
 }

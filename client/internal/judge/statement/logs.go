@@ -184,7 +184,7 @@ func (l *Ledger) logOrderNotes(n *record.Node, a *account, transfer *request) []
 	}
 
 	list := sentence.FirstFew(near, len(near), func(row record.LogRow) string {
-		phase := sentence.Claimed(row.Phase != "", "%s of ", row.Phase)
+		phase := sentence.If(row.Phase != "", "%s of ", row.Phase)
 		return phase + l.words.transfer(row.From, row.To, row.Amount) + placeOf(row)
 	})
 	return []string{fmt.Sprintf("%s in the log of %s: %s", l.words.item(a.item), n.ID, list)}
@@ -196,7 +196,7 @@ func entriesOf(n *record.Node, transfer *request) string {
 		return requestOf(row) == indexed.RequestOf(transfer.call)
 	})
 	text := sentence.FirstFew(rows, sentence.MaxNamed, func(row record.LogRow) string {
-		return cmp.Or(row.Phase, "entry") + placeOf(row) + sentence.Claimed(row.Ballot != "", " (ballot %s)",
+		return cmp.Or(row.Phase, "entry") + placeOf(row) + sentence.If(row.Ballot != "", " (ballot %s)",
 			row.Ballot)
 	})
 	return cmp.Or(text, "no entry")
@@ -207,6 +207,6 @@ func placeOf(row record.LogRow) string {
 	unusualEffect := !slices.Contains([]string{"", "applied", "prepared"}, row.Effect)
 	notExecuted := row.Status != "" && row.Status != "E"
 	return fmt.Sprintf(" at %d", row.Index) +
-		sentence.Claimed(unusualEffect, " with effect %s", row.Effect) +
-		sentence.Claimed(notExecuted, " not executed")
+		sentence.If(unusualEffect, " with effect %s", row.Effect) +
+		sentence.If(notExecuted, " not executed")
 }

@@ -155,7 +155,7 @@ func (l *Ledger) startText(d *draft, clusters []int) string {
 			down = append(down, n.ID)
 		}
 	}
-	text := "the set begins" + sentence.Claimed(down != nil, " without %s", strings.Join(down, " "))
+	text := "the set begins" + sentence.If(down != nil, " without %s", strings.Join(down, " "))
 
 	switch old := d.oldStart; {
 	case old == nil:
@@ -246,10 +246,10 @@ func sinceLastRightRead(d *draft, rows []row) []row {
 func (w wording) requestRowText(x row) string {
 	r := x.request
 	isTransfer := r.command.Kind == testset.Transfer
-	text := sentence.Claimed(r.command.WarmUp, "warm-up ") + w.request(r)
+	text := sentence.If(r.command.WarmUp, "warm-up ") + w.request(r)
 	switch {
 	case x.kind == "sent":
-		return text + " is sent" + sentence.Claimed(r.call.Asked != "", " to %s", r.call.Asked)
+		return text + " is sent" + sentence.If(r.call.Asked != "", " to %s", r.call.Asked)
 	case r.position < 0 && isTransfer:
 		return text + " of an earlier set has no outcome yet"
 	case r.position < 0:

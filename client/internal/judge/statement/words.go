@@ -33,7 +33,7 @@ func (w wording) request(r *request) string {
 	case testset.Transfer:
 		return w.transfer(c.From, c.To, c.Amount)
 	case testset.Read:
-		return sentence.Claimed(c.Level != testset.Linearizable, "%s ", c.Level) + "read"
+		return sentence.If(c.Level != testset.Linearizable, "%s ", c.Level) + "read"
 	}
 	return c.Text
 }
@@ -45,7 +45,7 @@ func (w wording) line(r *request) string {
 
 // subject returns the beginning of a sentence about a transfer: "line 7 (1, 3001, 2), from c1 to c2,".
 func (w wording) subject(r *request) string {
-	text := sentence.Claimed(r.command.WarmUp, "the warm-up before ") + w.line(r)
+	text := sentence.If(r.command.WarmUp, "the warm-up before ") + w.line(r)
 
 	all := w.index.Topology.Clusters
 	switch clusters := clustersOf(w.index, r); len(clusters) {
@@ -69,7 +69,7 @@ func (w wording) explanation(x explanation) string {
 		lines = append(lines, w.line(d.entry.transfer))
 	}
 	omitted := len(x) - len(lines)
-	return strings.Join(lines, " + ") + sentence.Claimed(omitted > 0, " + %d more", omitted)
+	return strings.Join(lines, " + ") + sentence.If(omitted > 0, " + %d more", omitted)
 }
 
 // mismatch sets a wrong sighting against what it should be: "item 1 is 4 on n1 n2 n3, expected 7".
@@ -137,7 +137,7 @@ func whatBalanceHas(d deviation) string {
 
 // onNodes returns " on n1 n2", or "" without nodes.
 func onNodes(nodes []string) string {
-	return sentence.Claimed(nodes != nil, " on %s", strings.Join(nodes, " "))
+	return sentence.If(nodes != nil, " on %s", strings.Join(nodes, " "))
 }
 
 // answerOf returns the answer to a request: "7", "insufficient funds" or "no known outcome (item 3 shows that it was
