@@ -14,8 +14,12 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file finds out which checks follow from which mistake. It takes the mistake out of the record, and judges the
-// record again.
+// This file finds out which failed checks follow from which mistake of the bank. It takes a mistake out of the record,
+// and judges the record again. Say a transfer was applied twice, and the checks of items 1 and 2 and of a later read
+// have failed. If all three pass with the transfer applied once, they become one cause, which is what the report shows.
+//
+// The mistakes come from a theory, which has one explanation for each: the mistake, and the parts of the record that it
+// accounts for. A check is given by the position of its finding, and is open if it has not passed and has no cause yet.
 
 // maxTested is how many mistakes are taken out one by one to rank them.
 const maxTested = 12
@@ -47,7 +51,9 @@ func attribute(d *describer) (causes []result.Cause, unexplained []int) {
 		slices.SortStableFunc(causes, func(a, b result.Cause) int { return cmp.Compare(harmOf(e, &b), harmOf(e, &a)) })
 	}
 
-	// The prediction may allow an answer that no serial order of this run does. Then that check fails alone.
+	// An answer may fit the prediction, and yet fit no serial order of this run. Then only the check for a serial order
+	// fails, which stillFailing never clears. It goes to the first mistake that shows on one of the lines that it
+	// names.
 	if len(causes) == 0 && len(unexplained) == 1 && e.findings[unexplained[0]].Kind == onnodes.KindSerialisable {
 		isNamed := func(call int) bool {
 			return slices.Contains(e.findings[unexplained[0]].Lines, e.call(call).Command.Line)
@@ -92,8 +98,8 @@ func byChecksExplained(d *describer) []*explanation {
 }
 
 // stillFailing judges a copy of the record from which the effects of some mistakes are removed, and returns which of
-// some checks still do not pass. A check that one of these mistakes accounts for by name counts as passed. Any other
-// check for a serial order counts as failing.
+// some checks still do not pass. A check that the explanation of one of these mistakes lists in its field checks counts
+// as passed. Any other check for a serial order counts as failing.
 func stillFailing(d *describer, checks []int, removed []*mistake) []int {
 	e := d.evidence
 	failing := map[finding.Subject]bool{}
@@ -103,18 +109,18 @@ func stillFailing(d *describer, checks []int, removed []*mistake) []int {
 		}
 	}
 
-	var namedByRule []int
+	var listed []int
 	for _, m := range removed {
-		namedByRule = append(namedByRule, d.theory.explanationOf(m).checks...)
+		listed = append(listed, d.theory.explanationOf(m).checks...)
 	}
-	return lists.Filtered(without(checks, namedByRule), func(i int) bool {
+	return lists.Filtered(without(checks, listed), func(i int) bool {
 		// The search for a serial order takes too long to repeat it.
 		return failing[e.findings[i].Subject()] || e.findings[i].Kind == onnodes.KindSerialisable
 	})
 }
 
-// harms are the kinds of finding in a mid-flight set, the worst last. Unfinished work fails most checks, but often only
-// follows from the damage.
+// harms are the kinds of finding in a set with faults during requests, the worst last. Unfinished work fails most
+// checks, but often only follows from the damage.
 var harms = []*finding.Kind{
 	onnodes.KindProgress, onnodes.KindCleanEnd, onboth.KindStuck,
 	onnodes.KindSerialisable, onnodes.KindCommittedBalance, onnodes.KindAgreement,

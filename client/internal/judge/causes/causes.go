@@ -13,6 +13,13 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has the entry point of the package. A mistake is a known bug of banks, such as "a transfer is applied
+// twice". A cause is the report of one mistake in one set: its title, a sentence of evidence, and the checks that have
+// failed because of it. A finding is the result of one check, and checks are given by the positions of their findings.
+//
+// The search starts from the set's statements. A statement is the report on one wrong item, and its marks point at the
+// commands that it blames.
+
 // MaxCauses is the number of causes that a set has at most. More would hide the one to begin with.
 const MaxCauses = 3
 
@@ -26,8 +33,8 @@ type failure struct {
 }
 
 // Of returns up to MaxCauses causes of the findings that did not pass, the most important first, or nil if the set has
-// passed or could not be judged. shown are the histories of the set's wrong items, the clearest first. No cause names a
-// mistake that other sets have refuted.
+// passed or could not be judged. shown are the statements of the set's wrong items, the clearest first. No cause names
+// a mistake that other sets have refuted.
 func Of(j *examine.Judgement, shown []result.Statement, refuted Refuted) []result.Cause {
 	f := failure{judgement: j, statements: shown, refuted: refuted}
 	for i := range j.Findings {
@@ -39,11 +46,13 @@ func Of(j *examine.Judgement, shown []result.Statement, refuted Refuted) []resul
 		return nil
 	}
 
-	// Every other check has passed only because locks excuse it.
+	// If too few transfers have committed, that is the whole story: the other checks have passed only because locks
+	// excuse the refusals.
 	if first := &j.Findings[f.open[0]]; first.Kind == onboth.KindFewCommitted && finding.Fails(*first) {
 		return []result.Cause{fewCommitted.cause(first.ShortText(), f.open)}
 	}
 
+	// A balance that went wrong at the start of the set or in a move comes first, and leaves the rest to explain.
 	var causes []result.Cause
 	if marked, found := causeOfMark(f); found {
 		causes = []result.Cause{marked}
@@ -51,7 +60,7 @@ func Of(j *examine.Judgement, shown []result.Statement, refuted Refuted) []resul
 		f.statements = lists.Filtered(shown, func(s result.Statement) bool { return !s.BlamesNoTransfer() })
 	}
 	switch {
-	case len(f.open) == 0:
+	case len(f.open) == 0: // nothing is left to explain
 	case j.Set.Console != nil:
 		causes = append(causes, causesOnConsole(f)...)
 	default:
@@ -76,8 +85,6 @@ func (f failure) hasCauses() bool {
 // explain its findings, and one more cause for the rest. If the commands may take effect in any order, it first accepts
 // every answer that some order explains, and takes the order of the file if that finds no cause.
 func causesOnNodes(f failure) []result.Cause {
-	// If commands may take effect in any order, first accept every answer that some order explains. If that leaves
-	// nothing to explain the failure, take the order of the file.
 	set := f.judgement.Set
 	anyOrder := set.Order == record.OrderFree && set.Midflight == nil
 	describer, causes, unexplained := explainOnNodes(f, anyOrder)
@@ -152,7 +159,7 @@ func atMost(causes []result.Cause, limit int) []result.Cause {
 
 // cause returns a cause that names the mistake, with its evidence and the positions of the checks that it explains.
 func (m *mistake) cause(evidence string, checks []int) result.Cause {
-	return result.Cause{Name: m.name, Title: m.title, Rule: m.rule, Evidence: evidence, Checks: checks}
+	return result.Cause{Name: m.name, Title: m.title, Rule: m.requirement, Evidence: evidence, Checks: checks}
 }
 
 // isOneOf reports whether a cause has the name of one of some mistakes.

@@ -13,6 +13,14 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has the claims: tests for circumstances that tell how a mistake came about. Say a transfer was applied
+// twice. If claimSentAgain holds for it, the mistake may be named more precisely, as "a transfer that was sent again is
+// applied twice". Such a narrower mistake is a special form; forms.go pairs each form with its claim.
+//
+// Many claims are about mid-flight sets, which inject faults while requests are under way: they kill nodes, or hold
+// their messages back. One round of such faults, up to the command that ends them, is called a situation. A call of the
+// kind "cross" is a transfer between clusters.
+
 // claim is a circumstance that a special form of a mistake rests on. It returns the sentence that says so about a
 // transfer, or "" if the record does not show the circumstance.
 type claim func(e *evidence, call int) string
@@ -200,7 +208,7 @@ func claimParticipantLoggedNoCommit(e *evidence, c *record.Call) string {
 // returns "".
 func claimPrepareWithoutMajority(e *evidence, c *record.Call) string {
 	node := e.index.KilledWhileIsolated(c.Command.To, c)
-	arrival := c.Start
+	arrival := c.Start // when the prepare could first reach the node: at once, or when the holds on it ended
 	for _, hold := range e.set.Midflight.Holds {
 		if isOfSendersCluster(e, hold.From, c) && hold.To == node && time.Duration(hold.Start) <= c.Start {
 			arrival = max(arrival, time.Duration(hold.End))

@@ -17,6 +17,13 @@ import (
 	"paxbank/client/record"
 )
 
+// This file makes the causes of a set that ran on a submission's own console, which shows little more than final
+// balances. A cause is the report of one mistake, with the failed checks (findings) that follow from it.
+//
+// Some findings name their mistake by themselves, such as a crash. For wrong balances there is a guess from
+// console_guess.go: the mistake, transfers and nodes that would give exactly these balances. The evidence for a guess
+// is taken from a statement, which is the report on one wrong item.
+
 // causesOnConsole returns the causes of a set that ran on a submission's own console. Findings with the same mistake
 // share a cause. A finding that is only unknown has none.
 func causesOnConsole(f failure) (causes []result.Cause) {
@@ -34,7 +41,7 @@ func causesOnConsole(f failure) (causes []result.Cause) {
 
 		g := &guess{mistake: mistakeOfConsoleFinding(j.Set.Console, check)}
 		switch {
-		case g.mistake != nil:
+		case g.mistake != nil: // the finding names it
 		case items != nil && guessOfItem[items[0]] != nil:
 			g = guessOfItem[items[0]]
 		case len(causes) > 0: // a row of the expected file, or the rest of a long list
@@ -65,9 +72,9 @@ func itemsOf(f *finding.Finding) []int64 {
 	return f.Items
 }
 
-// obscurityOf returns the sort key of a finding of a set that ran on a submission's console. The first number is 0 for
-// the end of the program, 1 for a negative balance, 2 for a single wrong balance, and otherwise 3. Except after 0, a
-// second number gives the first position in shown that is about one of the finding's items.
+// obscurityOf returns the sort key of a finding: the lower, the easier the finding is to understand. The first number
+// is 0 for the end of the program, 1 for a negative balance, 2 for a single wrong balance, and otherwise 3. Except
+// after 0, a second number gives the first position in shown that is about one of the finding's items.
 func obscurityOf(f *finding.Finding, shown statements) []int {
 	isSingleBalance := f.Kind == onboth.KindPredictedBalance && f.Omitted == 0
 	switch {
@@ -106,7 +113,7 @@ func mistakeOfConsoleFinding(console *record.Console, f *finding.Finding) *mista
 
 // describeGuess returns the cause for a mistake that was guessed from a console's balances: its title, evidence, nodes
 // and rival mistakes, and the line of a blamed transfer, but not its checks. check is the finding that shows the
-// mistake best. If the history of an item shows the wrong balance, the cause names that item.
+// mistake best. If the statement of an item shows the wrong balance, the cause names that item.
 func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 	j := f.judgement
 	if g.disagreement != nil && !slices.Contains(g.disagreement.Items, check.Item) {
@@ -182,6 +189,7 @@ func statementOfGuess(f failure, g *guess, check *finding.Finding) (s *result.St
 
 	ofTransfer := clearestOf(transferred)
 	if ofTransfer != nil && g.suspects == nil {
+		// The kind "balance" means that the replicas agree, so there is no wrong node to single out.
 		knowsNodes := ofTransfer.Kind == "balance" || len(g.nodes) > 0
 		if knowsNodes {
 			return ofTransfer, true

@@ -11,10 +11,18 @@ import (
 	"paxbank/client/outcome"
 )
 
-// This file collects the guesses that fit the balances which a console has shown of a group of items.
+// A console shows final balances, and not how they came about. This file collects the guesses that fit the balances of
+// a group of items which no correct bank gives. A guess is a mistake with the transfers that it has hit.
+//
+// It takes each right execution of the group's transfers (package witness finds them, as lists of steps), and asks
+// whether a pattern makes up the difference. A pattern is a way to misapply a transfer. Say items 1 and 2 start at 10,
+// a transfer moves 3 from 1 to 2, and the console shows 4 and 16. The execution in which it commits gives 7 and 13, and
+// the pattern "applied twice" adds the missing -3 and +3.
+//
+// A change is an amount by item. A refutation is the state of the search for one group, with its budget of steps.
 
 const (
-	// maxReferences bounds the choices of replicas that are taken as the right ones.
+	// maxReferences bounds how many choices are tried of which replicas are the right ones.
 	maxReferences = 32
 	// maxExecutions bounds the right executions that mistakes are added to.
 	maxExecutions = 64
@@ -23,8 +31,8 @@ const (
 // consolePatterns are the ways in which all replicas of a console apply transfers wrongly. A console need not print
 // outcomes, so a wrong outcome is a pattern too.
 var consolePatterns = append([]pattern{
-	{mistake: overdraft, sender: -1, receiver: 1},
-	{mistake: leftOutWithoutReason, sender: 1, receiver: -1, ofCommitted: true},
+	{mistake: overdraft, senderError: -1, receiverError: 1},
+	{mistake: leftOutWithoutReason, senderError: 1, receiverError: -1, ofCommitted: true},
 }, clusterPatterns...)
 
 // rightExecutions returns the ways in which a correct bank can execute the transfers of a group of items and end with
@@ -52,7 +60,8 @@ func (w *wrongGroup) appendExecutions(executions [][]witness.Step, problem *witn
 	}
 	executions = append(executions, steps)
 
-	// Every other execution has a first transfer in which it differs from this one.
+	// Every other execution has a first transfer in which it differs from this one. So for each transfer whose outcome
+	// is open, search with the opposite outcome, and then fix the outcome before going on to the next transfer.
 	for _, s := range steps {
 		if s.Known != witness.Undecided {
 			continue
@@ -99,7 +108,7 @@ func (w *wrongGroup) mayFollowPattern(p *pattern, s *witness.Step) bool {
 	return p.ofCommitted || p.keepsTotal() || s.Cross
 }
 
-// fittingGuesses returns a guess for each pattern (a way to misapply a transfer) and each choice of an execution's
+// fittingGuesses returns a guess for each pattern and each choice of an execution's
 // transfers whose errors by that pattern add up to the difference between some balances and the execution's result. If
 // the search hits a limit, it notes that it has given up.
 func (w *wrongGroup) fittingGuesses(patterns []pattern, steps []witness.Step, balances change) (guesses []guess) {
@@ -242,7 +251,7 @@ func (w *wrongGroup) onlyLacksWhatItMissed(node string, balances change, steps [
 	// Add what the node lacked at the start, and leave out the items for which that is not known.
 	caughtUp := maps.Clone(balances)
 	for item, balance := range balances {
-		if began, lags := set.Console.Stale[node][item]; lags && began[0] == began[1] {
+		if began, lags := set.Console.Stale[node][item]; lags && began[0] == began[1] { // its start is known exactly
 			caughtUp[item] += w.console.StartBalance(item) - began[0]
 		} else if w.console.MayBeStale(node, item, balance) {
 			delete(caughtUp, item)

@@ -12,10 +12,14 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// A console shows balances, and not how they came about. Its checks divide the items into groups that transfers
-// connect, and look for a witness of each group: a right execution that gives what was shown. On a group without a
-// witness, every known mistake is tried. It fits if a right execution, with the mistake added, gives exactly the
-// balances that were shown. A mistake, transfer or node is named only if all that fit agree on it.
+// This file guesses the mistake behind the wrong balances of a console, which does not show how they came about.
+//
+// The checks have divided the items into groups that transfers connect, and have looked for a witness of each group: a
+// right execution that gives what was shown. A group without a witness is called refuted. On such a group, every known
+// mistake is tried. It fits if a right execution, with the mistake added, gives exactly the balances that were shown.
+//
+// A mistake, transfer or node is named only if all guesses that fit agree on it. If "line 3 was applied twice" and
+// "line 5 was applied twice" both fit, the result is "applied twice", without a line.
 
 // guess is a mistake that fits a group of items, or what several such guesses agree on.
 type guess struct {

@@ -2,7 +2,8 @@ package causes
 
 import "paxbank/client/internal/judge/result"
 
-// This file tells the rule for tries which causes a delay can explain.
+// A set that has failed may be tried again if a slow machine can be the reason. This file tells the code that decides
+// this which causes a delay can explain. A cause is the report of one known mistake in a set.
 
 // FromTimeouts reports whether a right bank can seem to have a cause, when it gets so little of the processors that its
 // timeouts expire.

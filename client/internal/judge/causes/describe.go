@@ -16,6 +16,16 @@ import (
 	"paxbank/client/record"
 )
 
+// This file writes causes. A cause is what a student reads about one mistake: a title, the requirement that it breaks,
+// a line of the test set, and one sentence of evidence, such as "committed, but item 1 is 10 on n1, expected 7".
+//
+// The input is a theory, which has an explanation for each mistake that was found: the calls, balances and nodes that
+// the mistake accounts for. Most of the work is to choose the proof, the one fact among these that shows the mistake
+// best.
+//
+// Proofs are taken from statements where possible, so that the two agree. A statement is the report on one wrong item,
+// and its marks point at the commands that it blames. The audit is the reads with which the runner ends a set.
+
 // describer turns the explanations of a finished theory into causes.
 type describer struct {
 	evidence *evidence
@@ -42,7 +52,7 @@ type proof struct {
 	statement *result.Statement
 }
 
-// describe returns the cause that reports one mistake that was found: its title, the broken rule, a sentence of
+// describe returns the cause that reports one mistake that was found: its title, the broken requirement, a sentence of
 // evidence, the nodes, items and line concerned, and other mistakes that would fit. checks are the positions of the
 // findings that follow from it.
 func (d *describer) describe(x *explanation, checks []int) result.Cause {
@@ -63,7 +73,7 @@ func (d *describer) describe(x *explanation, checks []int) result.Cause {
 
 	cause := x.mistake.cause(text, checks)
 	cause.Title = cmp.Or(d.preciseTitle(x, shown.call), x.title, cause.Title)
-	cause.Rule = cmp.Or(x.rule, cause.Rule)
+	cause.Rule = cmp.Or(x.requirement, cause.Rule)
 	if d.isUnfundedCommit(x) {
 		cause.Rule = fundsRule
 	}
@@ -108,7 +118,8 @@ func (d *describer) proveByBalance(x *explanation) proof {
 	}
 
 	call := blamedCall(e, s, x.provenCalls)
-	if x.suspects != nil && !slices.Contains(x.provenCalls, call) { // it may have been right, and was undone by another
+	// If several mistakes fit, an unproven transfer may have been right, and was only undone by another one.
+	if x.suspects != nil && !slices.Contains(x.provenCalls, call) {
 		call = noCall
 	}
 	shown := proveByStatement(e, s, call)
@@ -142,21 +153,23 @@ func (d *describer) accountsFor(x *explanation, s *result.Statement) bool {
 	return s.IsOfBalance() && (ofTransfer || ofStart || ofNode)
 }
 
-// blamedCall returns the position of the first call that the history of a wrong item blames and that is among some
-// proven calls. If there is none, it returns the only call that the history blames, if nothing else can explain the
-// item, or else noCall.
+// blamedCall returns the call to name as the reason for a statement's wrong item, or noCall. A statement marks mere
+// suspects too, so a marked call is named only if something confirms it. proven are the calls that went wrong in every
+// way of explaining the record.
 func blamedCall(e *evidence, s *result.Statement, proven []int) int {
 	marked := markedCalls(e, *s)
-	if both := lists.Intersection(marked, proven); len(both) > 0 {
-		return both[0]
+	if confirmed := lists.Intersection(marked, proven); len(confirmed) > 0 {
+		return confirmed[0]
 	}
-	if len(s.Marks) == 1 && len(marked) == 1 && s.Marks[0].Needed {
+
+	hasOneSuspect := len(s.Marks) == 1 && len(marked) == 1
+	if hasOneSuspect && s.Marks[0].Needed { // no mistakes in other commands add up to the difference
 		return marked[0]
 	}
 	return noCall
 }
 
-// markedCalls returns the positions in the record of the calls that the histories of some wrong items blame.
+// markedCalls returns the positions in the record of the calls that the statements of some wrong items blame.
 func markedCalls(e *evidence, shown ...result.Statement) (calls []int) {
 	for _, s := range shown {
 		for _, m := range s.Marks {
@@ -221,12 +234,12 @@ func countLeftovers(n *record.Node) string {
 	return sentence.Counted(n.Decided, "decision") + " still to be delivered on " + n.ID
 }
 
-// proveByFinalRead returns as evidence a read after the last command that an explanation accounts for: one with a wrong
-// value, or else one without a value, unless the explanation has a text of its own. The proof is empty if there is no
-// such read, or if the explanation also has wrong answers or transfers.
+// proveByFinalRead returns as evidence a read of the audit that an explanation accounts for, if possible one with a
+// wrong value. The proof is empty if there is no such read, or if the explanation has better evidence.
 func (d *describer) proveByFinalRead(x *explanation) proof {
 	e := d.evidence
-	if len(x.audits) == 0 || len(x.wrongAnswers) > 0 || len(x.transferErrors) > 0 {
+	showsInCalls := len(x.wrongAnswers) > 0 || len(x.transferErrors) > 0
+	if len(x.audits) == 0 || showsInCalls {
 		return proof{}
 	}
 
@@ -239,6 +252,7 @@ func (d *describer) proveByFinalRead(x *explanation) proof {
 		}
 	}
 
+	// No read has a wrong value. A read without a value says less than the explanation's own text, if it has one.
 	if x.text != "" {
 		return proof{}
 	}
@@ -259,10 +273,10 @@ func (d *describer) proveByFinalValue(x *explanation, audit *record.AuditRead) p
 	shown.text = fmt.Sprintf("%s returned %d for item %d at the end, %s %d",
 		audit.Node, audit.Value, audit.Item, against, balance)
 
-	seen := e.uncommittedTransfersChanging(audit.Item, audit.Value-balance, len(e.set.Calls))
-	if x.mistake == dirtyRead && len(seen) == 1 {
-		shown.call = seen[0]
-		shown.text = answerInWords(e.call(seen[0])) + ", but " + shown.text
+	uncommitted := e.uncommittedTransfersChanging(audit.Item, audit.Value-balance, len(e.set.Calls))
+	if x.mistake == dirtyRead && len(uncommitted) == 1 {
+		shown.call = uncommitted[0]
+		shown.text = answerInWords(e.call(uncommitted[0])) + ", but " + shown.text
 	}
 	return shown
 }
@@ -319,7 +333,7 @@ func addSuspects(cause *result.Cause, suspects []*mistake) {
 	var titles []string
 	for i, m := range suspects {
 		cause.Suspects = append(cause.Suspects, m.name)
-		if m.name == cause.Name && i > 0 {
+		if m.name == cause.Name && i > 0 { // its title would only repeat the title of the cause
 			titles = append(titles, "another mistake with this effect")
 		} else {
 			titles = append(titles, m.title)

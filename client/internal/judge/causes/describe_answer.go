@@ -14,11 +14,16 @@ import (
 	"paxbank/client/record"
 )
 
-// This file puts into words why an answer is wrong.
+// This file puts into words why an answer is wrong, as in "insufficient funds, but item 1 had 10". Such a sentence,
+// with the call that it is about, is a proof: the evidence that a report gives for a mistake.
+//
+// An explanation (x) names a mistake and the calls that it accounts for. The model is a bank without replicas that has
+// replayed the set, and supplies the balances and the right answers. A statement is the report on one wrong item, and
+// its marks point at the commands that it blames.
 
 // proveByAnswer returns as evidence a call whose wrong answer is blamed on an explanation's mistake, with what speaks
-// against the answer. It prefers a call that the history of a wrong item blames too. The proof is empty if there is no
-// such call.
+// against the answer. It prefers a call that the statement of a wrong item blames too. The proof is empty if there is
+// no such call.
 func (d *describer) proveByAnswer(x *explanation) proof {
 	e := d.evidence
 	candidates := slices.Concat(markedCalls(e, e.statements...), x.calls)
@@ -96,13 +101,13 @@ func (d *describer) whyValueIsWrong(call int) string {
 // whyCommitIsWrong says why a transfer should not have committed.
 func (d *describer) whyCommitIsWrong(call int) string {
 	e := d.evidence
-	found := e.preconditionsOf(call)
+	conditions := e.preconditionsOf(call)
 	switch {
-	case !found.valid:
+	case !conditions.valid:
 		return "committed, but the transfer is invalid"
-	case !found.ownMajority:
+	case !conditions.ownMajority:
 		return "committed, but " + whyNoMajority(e, e.clustersOfCall(call)[0], call)
-	case !found.otherMajority:
+	case !conditions.otherMajority:
 		return "committed, but " + whyNoMajority(e, e.receiverCluster(call), call)
 	}
 	return d.overdraftText(call)
@@ -119,11 +124,11 @@ func (d *describer) overdraftText(call int) string {
 func (d *describer) whyRefusalIsWrong(x *explanation, call int) string {
 	e := d.evidence
 	c := e.call(call)
-	found := e.preconditionsOf(call)
+	conditions := e.preconditionsOf(call)
 	answer := answerInWords(c)
 	withMessage := answer + sentence.InBrackets(sentence.Clip(c.Message))
 
-	aboutMoney := c.Outcome == outcome.InsufficientFunds && found.valid && found.ownMajority
+	aboutMoney := c.Outcome == outcome.InsufficientFunds && conditions.valid && conditions.ownMajority
 	ofClusters := []*mistake{noLeader, noNewLeader, lateLeader, unavailableWithMajority, eventualReadRefused}
 	aboutCluster := slices.Contains(ofClusters, x.mistake)
 	messageSaysMost := x.mistake == nothingExecuted || e.index.TimedOut(c)
@@ -133,7 +138,7 @@ func (d *describer) whyRefusalIsWrong(x *explanation, call int) string {
 	case x.mistake == firstNodeAsked:
 		return withMessage + ", but " + cmp.Or(whyFirstNodeIsNoLeader(e, call),
 			whichNodesAreLive(e, e.receiverCluster(call), call))
-	case aboutCluster && found.valid:
+	case aboutCluster && conditions.valid:
 		cluster, known := x.leaderless[call]
 		if !known {
 			cluster = e.clustersOfCall(call)[0]

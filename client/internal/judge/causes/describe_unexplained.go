@@ -15,14 +15,19 @@ import (
 	"paxbank/client/testset"
 )
 
-// describeUnexplained returns the cause for the checks at some positions, which no rule explains. It says only what
-// the first of them has seen.
+// This file writes the cause for the failed checks that no known mistake explains. Such a cause guesses nothing. It
+// takes a mistake that only restates the first check, such as "balances do not match the committed transfers", and
+// quotes what that check has seen. A finding is the result of one check, and a statement is the report on one wrong
+// item.
+
+// describeUnexplained returns the cause for the checks at some positions, which no known mistake explains. It says only
+// what the first of them has seen.
 func (d *describer) describeUnexplained(checks []int) result.Cause {
 	e := d.evidence
 	first := &e.findings[checks[0]]
 	m := mistakeOfFinding(e.set, first)
 	cause := m.cause(evidenceOf(first), checks)
-	cause.Rule = cmp.Or(first.Rule, m.rule)
+	cause.Rule = cmp.Or(first.Rule, m.requirement)
 	cause.Nodes = first.Nodes
 
 	switch {
@@ -33,7 +38,7 @@ func (d *describer) describeUnexplained(checks []int) result.Cause {
 		if k := slices.IndexFunc(e.set.Audit, owed); k >= 0 {
 			cause.Evidence = whyUnread(&e.set.Audit[k])
 		}
-	case m == noSerialOrder && !d.singlesOutOneAnswer(first):
+	case m == noSerialOrder && !d.singlesOutOneAnswer(first): // any of its lines may be the wrong one, so name none
 	case len(first.Lines) > 0:
 		pointAtLine(e, &cause, first.Lines[0])
 	}

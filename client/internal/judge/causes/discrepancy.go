@@ -9,6 +9,15 @@ import (
 	"paxbank/client/record"
 )
 
+// This file measures which wrong balances are still unexplained. It compares the nodes with the model: a bank without
+// replicas that has replayed the set with the mistakes found so far (the theory).
+//
+// Say the model ends with 7 for item 1. If n1, n2 and n3 all have 4, their cluster is off by -3. If only n3 has 4, that
+// node is off by -3 and the cluster is right. A change is such an amount by item.
+//
+// A node that has failed need not have the final balances. Its Span bounds the calls that it has applied: at least the
+// first From, and at most the first To.
+
 // discrepancy is how the balances of a node, or of whole clusters, differ from the model.
 type discrepancy struct {
 	// off has the items that differ: the balance that was seen, less the balance of the model.
@@ -60,26 +69,28 @@ func clusterDiscrepancy(e *evidence, t *theory) discrepancy {
 	unclear := map[int64]bool{}
 	hasBalances := make([]bool, len(e.index.Topology.Clusters))
 	for cluster := range hasBalances {
-		var all, mayBeRight []change
+		var offByNode, mayBeRight []change
 		for _, n := range representatives(e, t, cluster) {
 			d := nodeDiscrepancy(e, t, n)
-			all = append(all, d.off)
-			if unknownOutcomesMayExplain(e, t, d) {
+			offByNode = append(offByNode, d.off)
+			if unknownOutcomesMayExplain(e, t, d) { // it is right, at least for some outcomes of unanswered transfers
 				mayBeRight = append(mayBeRight, d.off)
 			}
 		}
-		hasBalances[cluster] = all != nil
+		hasBalances[cluster] = offByNode != nil
 		if mayBeRight != nil {
-			all = mayBeRight
+			offByNode = mayBeRight
 		}
 
-		// A single node does not speak for its cluster against a node that has failed.
+		// If the only representative is wrong in an item that a stopped node has right, the error is its own, and not
+		// its cluster's.
 		rightElsewhere := func(item int64) bool { return stoppedNodeHasItRight(e, t.model, cluster, item) }
-		isOwnMistake := len(all) == 1 && mayBeRight == nil && slices.ContainsFunc(sortedItems(all[0]), rightElsewhere)
-		for _, differences := range all {
+		isOwnMistake := len(offByNode) == 1 && mayBeRight == nil &&
+			slices.ContainsFunc(sortedItems(offByNode[0]), rightElsewhere)
+		for _, differences := range offByNode {
 			for item, amount := range differences {
 				off[item] = amount
-				unclear[item] = isOwnMistake || slices.ContainsFunc(all, func(other change) bool {
+				unclear[item] = isOwnMistake || slices.ContainsFunc(offByNode, func(other change) bool {
 					return other[item] != amount
 				})
 			}
@@ -102,7 +113,7 @@ func representatives(e *evidence, t *theory, cluster int) []*record.Node {
 		return e.isComparable(n) && !t.explainsNode(n.ID) && !mayBeHalfway
 	})
 
-	furthest := 0
+	furthest := 0 // the most calls that any candidate must have applied
 	for _, n := range candidates {
 		furthest = max(furthest, e.timeline.Span[n.ID].From)
 	}

@@ -14,7 +14,15 @@ import (
 	"paxbank/client/testset"
 )
 
-// violationOfTwoBalances is the call of a violation by a node that reports two balances for one item.
+// This file gathers the evidence: the facts about a failed set on which the rules work. A rule is a function that looks
+// for one kind of mistake. Most rules compare the record with the model, a bank without replicas that replays the set.
+//
+// The timeline says how far each node should have come. The Span of a node bounds the calls that it has applied: at
+// least the first From, and at most the first To. Its Absences are the times in which it was down or cut off before it
+// came back. Under the lenient rules of judging, a node that comes back need not catch up until its cluster commits
+// again.
+
+// violationOfTwoBalances is the field Call of the protocol violation in which a node reports two balances for one item.
 const violationOfTwoBalances = "Balance, Database"
 
 // evidence is what the rules know about a set that ran on nodes. Nothing changes it after gatherEvidence.
@@ -25,11 +33,11 @@ type evidence struct {
 	index *indexed.Index
 	nodes *onnodes.Evidence // nil if the set has no results
 
-	rows       []testset.Expectation
+	rows       []testset.Expectation // of the expected file
 	findings   []finding.Finding
-	open       []int // the positions of the findings that are to be explained
-	statements statements
-	refuted    Refuted
+	open       []int      // the positions of the findings that are to be explained
+	statements statements // the reports on the wrong items
+	refuted    Refuted    // the mistakes that other sets of the run have ruled out
 
 	// replayable means that the record is complete enough for the model. Otherwise the fields below are not set.
 	replayable bool
@@ -113,6 +121,8 @@ func (e *evidence) gatherNodes() {
 		if slices.Contains(e.nodes.MayLag, id) || e.sawNoCommitSinceRecovery(id) {
 			e.mayLag[id] = true
 			blamed := slices.ContainsFunc(e.open, func(i int) bool { return slices.Contains(e.findings[i].Nodes, id) })
+			// It may have applied any number of calls up to To. It is compared with the model only if a check blames
+			// it.
 			spans[id] = indexed.Span{To: spans[id].To, Unknown: !blamed}
 		}
 	}
@@ -229,7 +239,8 @@ func (e *evidence) isBehind(n *record.Node) bool {
 const (
 	// smallSet is the size up to which all rival explanations are collected.
 	smallSet = 500
-	// ManyCalls is the size above which only the pattern that explains most balances is tried on the model.
+	// ManyCalls is the size above which only the way of misapplying transfers that explains most balances is tried on
+	// the model.
 	ManyCalls = 5000
 )
 

@@ -11,7 +11,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file has what the evidence says about single calls.
+// This file answers questions about single calls of a set, such as which clusters had a majority when a call was made.
+// A call is a transfer, a read or a move with its answer, and is given by its position in the record. A batch is the
+// calls between two fault commands, during which the same nodes are live.
 
 // call returns the call at a position of the record.
 func (e *evidence) call(i int) *record.Call { return &e.set.Calls[i] }
@@ -119,6 +121,7 @@ func (e *evidence) logShowsCommit(c *record.Call, item int64) bool {
 	cluster, exists := e.index.OwnerAtEnd(item)
 	return exists && slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
 		logged := onnodes.LoggedChanges(n, item)[indexed.RequestOf(c)]
+		// The log has its prepare (phase P), and the change has stayed and is no longer waiting for a decision.
 		return logged != nil && logged.Row.Phase == "P" && !logged.Prepared
 	})
 }
@@ -132,8 +135,8 @@ func (e *evidence) uncommittedTransfersChanging(item, amount int64, before int) 
 	})
 }
 
-// changeOf returns the changes of a transfer's sender and receiver by some multiples of its amount. It leaves out an
-// item that does not change.
+// changeOf returns the changes of a transfer's sender and receiver by some multiples of its amount. With -1 and 1 that
+// is what the transfer should do. It leaves out an item that does not change.
 func changeOf(transfer *testset.Command, sender, receiver int64) change {
 	changes := change{transfer.From: sender * transfer.Amount}
 	changes[transfer.To] += receiver * transfer.Amount

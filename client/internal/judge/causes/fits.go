@@ -10,8 +10,16 @@ import (
 	"paxbank/client/record"
 )
 
-// With several transfers on few items, different mistakes give the same balances. This file collects all that fit a
-// discrepancy, so that a rule can name only what they agree on.
+// This file finds the transfers that can explain a discrepancy, which says by how much each wrong item is off. A
+// pattern is a way to misapply a transfer, such as "applied twice". A fit is a pattern with some transfers whose errors
+// add up to the discrepancy.
+//
+// Say item 1 is off by -3, and has sent a committed transfer of 3 and an aborted one of 3. Then "the first was debited
+// twice" and "the second was not paid back" both fit. So all fits are collected, and the caller names only what they
+// agree on.
+//
+// A transfer without an answer has the outcome that the theory, which is all that was found so far, assumes for it. A
+// fit may flip that outcome, which is no mistake. A term is one error or one flip, as a change of balances.
 
 // fit is one way to explain wrong balances: some transfers follow a pattern, and some without an answer have the other
 // outcome than was assumed.
@@ -32,7 +40,7 @@ func (f fit) blaming(m *mistake) explanation {
 	return x
 }
 
-// commonGround returns all mistakes that any of some rival accounts of wrong balances names, each once, and the calls
+// commonGround returns all mistakes that any of some fits names, each once, and the calls
 // that every one of them blames.
 func commonGround(fits []fit) (mistakes []*mistake, calls []int) {
 	for k, f := range fits {
@@ -45,7 +53,7 @@ func commonGround(fits []fit) (mistakes []*mistake, calls []int) {
 	return mistakes, calls
 }
 
-// findFits returns the choices of transfers whose errors, all by one pattern (a way to misapply a transfer), add up to
+// findFits returns the choices of transfers whose errors, all by one pattern, add up to
 // the balance differences d. If it finds none or the set is large, it returns for each pattern a choice that explains
 // some items, except in a set with faults during requests. reliable is false if the search has given up and may have
 // missed a rival.
@@ -69,10 +77,11 @@ func findFits(e *evidence, t *theory, d discrepancy, patterns []pattern) (fits [
 			fits = append(fits, partial)
 		}
 	}
+	// A fit of more items than one transfer has is hardly a coincidence, even if the search was not complete.
 	return fits, complete || len(d.off) > itemsOfOneTransfer
 }
 
-// findWholeFits returns the choices of transfers whose errors, all by one pattern (a way to misapply a transfer), add
+// findWholeFits returns the choices of transfers whose errors, all by one pattern, add
 // up to exactly the balance differences d. Unanswered transfers may have either outcome. A transfer may go wrong up to
 // the given number of times; above 1, only patterns that repeat it count. complete says whether these are all choices.
 func findWholeFits(e *evidence, t *theory, d discrepancy, patterns []pattern, times int) (fits []fit, complete bool) {
@@ -87,7 +96,7 @@ func findWholeFits(e *evidence, t *theory, d discrepancy, patterns []pattern, ti
 		terms := slices.Clone(flips)
 		for i := range d.before {
 			if mayFollowPattern(e, p, e.call(i)) {
-				wrong := newTerm(transferAt(e, i), p.sender, p.receiver, d.isKnown)
+				wrong := newTerm(transferAt(e, i), p.senderError, p.receiverError, d.isKnown)
 				terms = append(terms, slices.Repeat([]term{wrong}, times)...)
 			}
 		}
@@ -103,8 +112,8 @@ func findWholeFits(e *evidence, t *theory, d discrepancy, patterns []pattern, ti
 	return fits, complete
 }
 
-// findPartialFit returns one choice among the answered transfers from a position on whose errors by a pattern (a way to
-// misapply a transfer) explain as many wrong items of d as they can, and these items.
+// findPartialFit returns one choice among the answered transfers from a position on whose errors by a pattern
+// explain as many wrong items of d as they can, and these items.
 func findPartialFit(e *evidence, d discrepancy, p *pattern, from int) fit {
 	var transfers []witness.Transfer
 	for i := from; i < d.before; i++ {
@@ -145,8 +154,8 @@ func flipTerms(e *evidence, t *theory, d discrepancy) (terms []term) {
 			continue
 		}
 
-		flip := newTerm(transferAt(e, i), -1, 1, d.isKnown)
-		if t.tookEffect[i] {
+		flip := newTerm(transferAt(e, i), -1, 1, d.isKnown) // apply it after all
+		if t.tookEffect[i] {                                // take it back
 			flip = newTerm(transferAt(e, i), 1, -1, d.isKnown)
 		}
 		flip.isFlip = true

@@ -9,9 +9,13 @@ import (
 	"paxbank/client/testset"
 )
 
-// A special form of a mistake says how the mistake came about: "a transfer that was sent again is applied twice". A
-// form is named only if the record shows its circumstance, and mostly only beside a control: a transfer that went
-// right without that circumstance.
+// This file chooses how precisely a mistake is named. A special form of a general mistake says how it came about: "a
+// transfer that was sent again is applied twice" is a form of "a transfer is applied twice".
+//
+// A form is named only if its claim holds, that is, if the record shows its circumstance: here, that the transfer was
+// sent again. Mostly it also needs a control: a transfer that went right without the circumstance. Without one, the
+// bank may apply every transfer twice, so both mistakes are listed as suspects. A mistake is refuted if other sets of
+// the run have ruled it out.
 
 // specialForm is a form of a general mistake, with the claim that it rests on.
 type specialForm struct {
@@ -61,8 +65,8 @@ type naming struct {
 	claims   []claim
 }
 
-// specialise narrows a mistake down to a variant whose circumstance holds for all of some wrong transfers, such as
-// "applied twice after being sent again", and then narrows that down in turn. If several variants fit, or the
+// specialise narrows a mistake down to a form whose circumstance holds for all of some wrong transfers, such as
+// "applied twice after being sent again", and then narrows that down in turn. If several forms fit, or the
 // circumstance may be chance, it returns the mistake itself with the candidates as suspects.
 func specialise(e *evidence, m *mistake, calls []int) naming {
 	named := naming{mistake: m}
@@ -125,9 +129,9 @@ var generalForms = []generalForm{
 	{general: missesOwnTransfer, special: wentBackwards},
 }
 
-// generalise returns a theory in which each narrow mistake, such as refusing to spend a whole balance, is replaced by
-// its general form if that was found too or the narrow one is refuted. If no right answer in the set speaks against the
-// general form, it is replaced as well, and both are listed as suspects.
+// generalise returns a copy of a theory (the mistakes that were found) in which each special mistake, such as refusing
+// to spend a whole balance, is replaced by its general form if that was found too or the special one is refuted. If no
+// right answer in the set speaks against the general form, it is replaced as well, and both are listed as suspects.
 func generalise(e *evidence, t *theory) *theory {
 	var kept, renamed []*explanation
 	for _, x := range t.explanations {

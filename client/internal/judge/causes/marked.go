@@ -12,7 +12,10 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file has the mistakes that the marks of a statement name by themselves. They hold for nodes and consoles alike.
+// This file has the mistakes that can be read directly from a statement, on nodes and consoles alike. A statement is
+// the report on one wrong item. Each of its marks points at something to blame, and has an effect, which says what went
+// wrong. For example, a mark on the start of the set with the effect NotReset gives the mistake "the reset leaves
+// balances of an earlier set". A cause is the report of such a mistake, with the failed checks that follow from it.
 
 // statements are the statements of a set, the clearest first.
 type statements []result.Statement
@@ -50,8 +53,8 @@ var mistakesOfWholeTransfers = map[string]*mistake{
 	"wrongly-applied": executedAlthoughFailed,
 }
 
-// causeOfMark returns a cause if the clearest history of a wrong item blames its balance at the start of the set, or a
-// move of the item, rather than a transfer. The cause takes all checks that such a balance can have failed. found is
+// causeOfMark returns a cause if the clearest statement of a wrong item blames its balance at the start of the set, or
+// a move of the item, rather than a transfer. The cause takes all checks that such a balance can have failed. found is
 // false if there is no such blame, or no such check.
 func causeOfMark(f failure) (cause result.Cause, found bool) {
 	if len(f.statements) == 0 {
@@ -73,6 +76,7 @@ func causeOfMark(f failure) (cause result.Cause, found bool) {
 	mark := shown.Marks[at]
 	m := mistakesOutsideTransfers[mark.Effect]
 	cause = m.cause(shown.Title+"; "+mark.Reason, checks)
+	// If a transfer is marked too, it explains the balance as well as the reset does, and both are only suspects.
 	if rivals := shown.Marks[at+1:]; len(rivals) > 0 && m == leftByEarlierSet {
 		cause = wrongBalance.cause(shown.Title, checks)
 		addSuspects(&cause, []*mistake{m, cmp.Or(mistakesOfWholeTransfers[rivals[0].Effect], wrongBalance)})
@@ -115,9 +119,9 @@ func mayFollowFromWrongBalance(f *finding.Finding, shown statements) bool {
 	return ofCertainTransfer == nil
 }
 
-// nameByMarks replaces the name, title and rule of the cause that only says that balances are wrong by a specific
-// mistake, such as a lost commit. It does so if the histories of both items of the cause's transfer blame only that
-// transfer, for the same effect, and no other cause has that name.
+// nameByMarks replaces the name, title and requirement of the cause that only says that balances are wrong by a
+// specific mistake, such as a lost commit. It does so if the statements of both items of the cause's transfer blame
+// only that transfer, for the same effect, and no other cause has that name.
 func nameByMarks(causes []result.Cause, shown statements) {
 	at := slices.IndexFunc(causes, func(c result.Cause) bool {
 		return c.Name == wrongBalance.name && c.Suspects == nil
@@ -134,7 +138,7 @@ func nameByMarks(causes []result.Cause, shown statements) {
 		}
 	}
 	agree := len(sides) == 2 && sides[0].Command == sides[1].Command && sides[0].Effect == sides[1].Effect
-	if !agree || !sides[0].Needed {
+	if !agree || !sides[0].Needed { // a mark is needed if no other commands can make the difference
 		return
 	}
 
@@ -142,7 +146,7 @@ func nameByMarks(causes []result.Cause, shown statements) {
 	if m != nil && !slices.ContainsFunc(causes, func(other result.Cause) bool { return other.Name == m.name }) {
 		vague.Name = m.name
 		vague.Title = m.title
-		vague.Rule = m.rule
+		vague.Rule = m.requirement
 		vague.Consequences = 0
 	}
 }

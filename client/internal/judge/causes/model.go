@@ -9,6 +9,13 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file has the model, which tells what the balances would be if the bank had made certain mistakes and no others.
+// The mistakes come from a theory, which is all that was found so far.
+//
+// Say item 1 starts at 10, sends 4, and is then refused another 4 for lack of money. A model without mistakes has 6, so
+// the refusal is a wrong answer. A model that applies the first transfer twice has 2, so the refusal is right, and one
+// mistake explains everything.
+
 // model is a simple bank without replicas that has run the calls of a set, one after the other. It remembers every
 // balance that an item has had.
 type model struct {
@@ -52,6 +59,8 @@ func replayWithout(e *evidence, t *theory, removed []*mistake) (*model, []answer
 	answers := make([]answer, len(e.set.Calls))
 	for i := range e.set.Calls {
 		answers[i] = answer{e.call(i).Outcome, e.call(i).Value}
+		// An answer is put right if its mistake is removed, or if it was right only with the balances that a removed
+		// mistake had led to.
 		blamed := t.mistakeOfAnswer[i]
 		followsFromOthers := blamed == nil && !m.allows(i, answers[i])
 		if followsFromOthers || slices.Contains(removed, blamed) {
@@ -92,8 +101,8 @@ func (m *model) execute(call int, given answer, t *theory, removed []*mistake) {
 	}
 	for _, wrong := range t.errorsOfCall[call] {
 		if !slices.Contains(removed, wrong.mistake) {
-			m.add(call+1, c.From, wrong.pattern.sender*c.Amount)
-			m.add(call+1, c.To, wrong.pattern.receiver*c.Amount)
+			m.add(call+1, c.From, wrong.pattern.senderError*c.Amount)
+			m.add(call+1, c.To, wrong.pattern.receiverError*c.Amount)
 		}
 	}
 }

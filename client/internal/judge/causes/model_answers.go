@@ -9,23 +9,27 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file says which answers a right bank gives, if it has the balances of the model.
+// This file says which answers a right bank gives, if it has the balances of the model. The model is a bank without
+// replicas that replays a set with the mistakes found so far. So if a doubled debit has left an item with 2 instead of
+// 6, "insufficient funds" is the right answer to a transfer of 4, and is not counted as a second mistake.
+//
+// The prediction is a second source: it has the answers that the test set alone allows, and knows no mistakes.
 
 // allows reports whether a right bank may give some answer to a call.
 // REQUIRES: the model has executed the calls before this one, and no others.
 func (m *model) allows(call int, given answer) bool {
 	e := m.evidence
-	if e.midflight() { // its requests overlap, so only the statements can tell
+	if e.midflight() { // its requests overlap, so a replay in one order cannot tell
 		return true
 	}
 
 	c := &e.call(call).Command
-	found := e.preconditionsOf(call)
+	conditions := e.preconditionsOf(call)
 	predicted := m.predicted(call)
 	// After a timeout the prediction allows everything, so it says nothing.
 	isPredicted := !e.index.TimedOut(e.call(call)) && predicted.Allows(given.outcome, given.value)
 	inSomeOrder := e.anyOrder && isPredicted
-	mayDecide := found.valid && found.ownMajority
+	mayDecide := conditions.valid && conditions.ownMajority
 	isFunded := m.balance(c.From) >= c.Amount
 
 	switch given.outcome {
@@ -33,12 +37,12 @@ func (m *model) allows(call int, given answer) bool {
 		if c.Level.Local() {
 			return m.allowsLocalRead(call, given.value)
 		}
-		if !found.ownMajority {
+		if !conditions.ownMajority {
 			return isPredicted
 		}
 		return inSomeOrder || given.value == m.balance(c.Item)
 	case outcome.Committed:
-		mayCommit := mayDecide && found.otherMajority && isFunded
+		mayCommit := mayDecide && conditions.otherMajority && isFunded
 		return inSomeOrder || mayCommit
 	case outcome.InsufficientFunds:
 		mayRefuse := mayDecide && !isFunded
@@ -47,7 +51,7 @@ func (m *model) allows(call int, given answer) bool {
 		if c.Level == testset.Eventual {
 			return predicted.Allows(outcome.Unavailable, 0)
 		}
-		return !found.ownMajority || !found.otherMajority // nobody could answer in time
+		return !conditions.ownMajority || !conditions.otherMajority // nobody could answer in time
 	}
 	return isPredicted || m.allowsRefusal(call, given)
 }
@@ -105,19 +109,19 @@ func (m *model) predicted(call int) *oracle.Expected {
 func (m *model) rightAnswer(call int) answer {
 	e := m.evidence
 	c := &e.call(call).Command
-	found := e.preconditionsOf(call)
+	conditions := e.preconditionsOf(call)
 	switch {
-	case !found.valid:
+	case !conditions.valid:
 		return answer{outcome: outcome.Invalid}
 	case c.Level == testset.Eventual && !e.midflight():
 		return m.rightEventualRead(call)
-	case !found.ownMajority:
+	case !conditions.ownMajority:
 		return answer{outcome: outcome.Unavailable}
 	case c.Kind == testset.Read:
 		return answer{outcome.Value, m.balanceAfter(c.Item, call)}
 	case !m.isFunded(call):
 		return answer{outcome: outcome.InsufficientFunds}
-	case !found.otherMajority:
+	case !conditions.otherMajority:
 		return answer{outcome: outcome.Aborted}
 	}
 	return answer{outcome: outcome.Committed}
@@ -137,7 +141,7 @@ func (m *model) rightEventualRead(call int) answer {
 		return answer{outcome.Value, current}
 	}
 	if onNode, known := e.prediction.At(e.index.CommandOfCall[call], e.call(call).Node); known {
-		return answer{outcome.Value, onNode.Lo}
+		return answer{outcome.Value, onNode.Lo} // the lowest of the values that are allowed
 	}
 	return answer{outcome.Value, predicted.Values.Lo}
 }

@@ -2,6 +2,13 @@ package causes
 
 import "slices"
 
+// This file runs the rules, which are the detectors of known mistakes. Each rule reads the evidence, the facts about a
+// failed set, and returns explanations: a mistake, with the parts of the record that it accounts for. The explanations
+// found so far make up the theory.
+//
+// The order matters. If a doubled debit is found first, a later "insufficient funds" is seen to follow from it, and is
+// not reported as a second mistake.
+
 // rule finds one kind of mistake.
 type rule struct {
 	// name is also the name of the rule's file, rule_NAME.go, and of its scenario, testdata/NAME.txt.

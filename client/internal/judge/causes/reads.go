@@ -9,6 +9,12 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file names the mistake behind a read that has returned a wrong value. Say item 1 went from 10 to 7, and a
+// further debit of 2 was aborted. A read of 10 is stale, a read of 5 is dirty, and a read of 8 is just wrong.
+//
+// The balances come from the model, a bank without replicas that has replayed the set with the mistakes found so far
+// (the theory). A local read is a session read or an eventual read, which a node may answer from its own state.
+
 // readNamer names the mistakes behind reads that have returned wrong values.
 type readNamer struct {
 	evidence *evidence

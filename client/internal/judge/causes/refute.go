@@ -10,8 +10,12 @@ import (
 	"paxbank/client/record"
 )
 
-// Some causes claim more than one set can show: that the bank always makes a mistake, or only in some circumstance.
-// The other sets of the run may refute such a claim.
+// This file tests the causes of one set against the other sets of the run. A cause names a mistake, and may claim more
+// than one set can show: that the bank always makes the mistake, or only in some circumstance.
+//
+// Say set 1 suggests "a sender cannot spend its whole balance". If a transfer of the same kind has emptied its sender
+// in set 2, that mistake is refuted, and no cause of set 1 may name it. A control is a transfer that went right and is
+// like the blamed one. A model is a replay of a set that knows each item's balance at each call.
 
 // Refuted has the mistakes that other sets of a run have refuted. A nil value has none.
 type Refuted map[*mistake]bool
@@ -45,11 +49,12 @@ func (r *Run) Refute(doubted, other int, refuted Refuted) bool {
 			if !mentions(&cause, special) {
 				continue
 			}
-			// Mid-flight sets are mostly too short to have a control of their own.
+			// A control in the other set shows that the bank does not always make the general mistake. Sets with
+			// faults during requests need that, since they are mostly too short to have a control of their own.
 			if mentions(&cause, general[0]) && set.Midflight != nil && blamed != nil && r.isControl(other, blamed) {
-				refuted[general[0]] = true // as a mistake that the bank always makes
+				refuted[general[0]] = true
 			}
-			if r.showsWithoutFailure(other, general) {
+			if r.showsWithoutFailure(other, general) { // so the circumstance is not the reason
 				refuted[special] = true
 			}
 		}

@@ -10,14 +10,25 @@ import (
 	"paxbank/client/record"
 )
 
+// This file rewrites the record of a set as if some mistakes had not happened. The caller judges the repaired record
+// again, and the checks that pass then are the consequences of these mistakes.
+//
+// It compares two models, which are replays of the set: one with all mistakes that were found (the theory), and one
+// without the removed ones. If item 1 ends at 4 in the first and at 7 in the second, each node's balance of it is
+// raised by 3. Adding the difference, rather than setting the balance to 7, keeps any further error of a node in the
+// record.
+//
+// An explanation lists the parts of the record that one mistake accounts for. The Span of a node bounds the calls that
+// it has applied; it has at most the first Span.To.
+
 // repair takes some mistakes out of a record. Whatever none of them accounts for stays as it is.
 type repair struct {
 	evidence *evidence
-	// removed accounts for all that the mistakes do which are taken out.
+	// removed has the explanations of the mistakes that are taken out.
 	removed []*explanation
 	// before is the model with all mistakes, and after is the model without the removed ones.
 	before, after *model
-	answers       []answer // of after
+	answers       []answer // that the model after gives, by call
 }
 
 // repairedSet returns the record as it would be if some mistakes of a theory had not happened. withAll is the model

@@ -12,7 +12,11 @@ import (
 )
 
 // An abort or a restart may set an item back to an earlier balance. At the end of the set, that looks as if the
-// transfers in between had never changed the item.
+// transfers in between had never changed the item. This file tests whether wrong balances can have come about that way.
+//
+// Say a transfer between clusters prepares item 1 at 10, a credit of 2 commits, and the abort then restores the 10. The
+// item ends off by -2, which is exactly its last commit before the abort. off always is the balance seen less the right
+// one.
 
 // possibleRollbacks returns which of two mistakes can explain all wrong items of off: an abort has restored an outdated
 // balance, or a restart has lost the latest commits.

@@ -10,6 +10,15 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
+// mistakes.
+//
+// This rule is about nodes that come back from an absence, a time in which they were down or cut off, with wrong
+// balances. It computes the errors that each known recovery mistake would leave, and compares them with the node's
+// discrepancy: by how much each of its balances differs from the model.
+
 func init() { register(rule{name: "bad_recovery", rank: rankRecovery, find: findBadRecoveries}) }
 
 // recoveryMistake is a way in which a node comes back from a failure with wrong balances.
@@ -42,6 +51,7 @@ func findBadRecoveries(e *evidence, known *theory) (found []explanation) {
 			continue
 		}
 
+		// Leave the node to later rules if something simpler fits.
 		allAlike := lists.All(wrongNodes, func(other *record.Node) bool {
 			return maps.Equal(nodeDifferences(e, known.model, other), d.off)
 		})
@@ -59,8 +69,8 @@ func findBadRecoveries(e *evidence, known *theory) (found []explanation) {
 	return found
 }
 
-// differsFromSteadyNodes reports whether a node has wrong balances that no node of its cluster shares which never
-// failed.
+// differsFromSteadyNodes reports whether a node has wrong balances, and no steady node of its cluster has the same
+// ones. A node is steady if it has never failed.
 func differsFromSteadyNodes(e *evidence, m *model, n *record.Node) bool {
 	off := nodeDifferences(e, m, n)
 	peers := e.index.NodesOfCluster[e.clusterOf(n.ID)]
@@ -106,6 +116,8 @@ func bestRecoveryMistake(e *evidence, m *model, n *record.Node, d discrepancy) (
 		return best, nil
 	}
 
+	// Not catching up hits the commits during the absences. The other two mistakes hit the ones that the node was up
+	// for.
 	hitsMissedTransfers := best == noCatchUp
 	return best, lists.Filtered(e.index.TransfersOf(sortedItems(d.off), 0), func(call int) bool {
 		committedBefore := e.call(call).Outcome == outcome.Committed && call < cameBack

@@ -9,6 +9,12 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+//
+// This rule is about the contract between the harness and the nodes, such as that an answer carries the id of its
+// request. The runner has already recorded each breach as a violation, so the rule only sorts them into mistakes.
+
 func init() { register(rule{name: "broken_contract", rank: rankObserved, find: findBrokenContract}) }
 
 // brokenAnswerTitles are the sentences for answers that break the protocol, by the rule or else the field of a
@@ -44,7 +50,7 @@ func findBrokenContract(e *evidence, _ *theory) (found []explanation) {
 		default:
 			firstBrokenAnswer = cmp.Or(firstBrokenAnswer, v)
 			x.mistake = brokenAnswer
-			x.rule = firstBrokenAnswer.Rule
+			x.requirement = firstBrokenAnswer.Rule
 			x.title = cmp.Or(brokenAnswerTitles[firstBrokenAnswer.Rule], brokenAnswerTitles[firstBrokenAnswer.Field])
 		}
 		found = append(found, x)

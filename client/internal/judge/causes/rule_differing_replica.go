@@ -10,6 +10,18 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
+// mistakes.
+//
+// This rule is about single nodes whose final balances differ from the model. Say the model and two nodes have 7 for
+// item 1 after a debit of 3, and n3 has 10. Then n3 is off by +3, and the rule looks for a fit: a pattern (a way to
+// misapply a transfer) and some transfers whose errors add up to that. Here n3 has left out the debit.
+//
+// A change is an amount by item. A node's Span bounds the calls that it has applied, and its Absences are the times in
+// which it was down or cut off before it came back.
+
 func init() {
 	register(rule{name: "differing_replica", rank: rankReplicas, find: findDifferingReplicas})
 }
@@ -31,16 +43,18 @@ func findDifferingReplicas(e *evidence, known *theory) (found []explanation) {
 		if !n.Complete() || known.explainsNode(n.ID) || mayBeUndecided {
 			continue
 		}
-		if e.timeline.Span[n.ID].Unknown {
+		if e.timeline.Span[n.ID].Unknown { // it may still have the state of an earlier set
 			found = append(found, explainDownReplica(e, known, n)...)
 			continue
 		}
 
+		// First, compare the node with the model. If its balances stand for its cluster, split off the errors that the
+		// whole cluster has.
 		own := nodeDifferences(e, known.model, n)
 		if slices.Contains(representatives(e, known, e.clusterOf(n.ID)), n) {
 			var common change
 			own, common = splitOffShared(own, shared)
-			if len(common) > 0 { // no pattern explains these
+			if len(common) > 0 { // the earlier rules have found no transfers for these
 				found = append(found, nodeExplanation(wrongBalance, n.ID, common, nil))
 			}
 		}
@@ -48,8 +62,10 @@ func findDifferingReplicas(e *evidence, known *theory) (found []explanation) {
 			continue
 		}
 
-		mayHaveStoppedInTime := !e.mustBeCurrent(n) && anyItemIsBlamed(known, own)
-		if mayHaveStoppedInTime || len(nodeDifferences(e, rightBank(), n)) == 0 {
+		// The model makes the mistakes of other nodes, so a node may differ from it by being right. That is so if it
+		// matches a bank without mistakes, and may be so if it stopped before the others got an item wrong.
+		mayHaveStoppedBeforeMistake := !e.mustBeCurrent(n) && anyItemIsBlamed(known, own)
+		if mayHaveStoppedBeforeMistake || len(nodeDifferences(e, rightBank(), n)) == 0 {
 			blameless = append(blameless, n)
 		} else {
 			found = append(found, explainReplica(e, known, n, own))
@@ -129,7 +145,7 @@ func explainReplica(e *evidence, known *theory, n *record.Node, off change) expl
 	isUpToDate := lists.All(items, func(item int64) bool {
 		return e.decidedBalance(n, item) == known.model.balance(item)
 	})
-	if isUpToDate && !e.index.LiveAndConnected(n.ID) {
+	if isUpToDate && !e.index.LiveAndConnected(n.ID) { // it has transfers that it should have missed
 		if known.has(failureIgnored) || !oneTransferExplains(e, known, d) {
 			return nodeExplanation(failureIgnored, n.ID, off, e.index.TransfersOf(items, d.before))
 		}
@@ -164,7 +180,7 @@ func hasStartBalances(e *evidence, n *record.Node) bool {
 
 // explainByReplicaPatterns searches for transfers that a node has left out, repeated or wrongly applied, and that add
 // up to all its balance errors d. The explanation names the mistake if only one fits, and otherwise says that the
-// replicas differ. It blames the transfers that all solutions share.
+// replicas differ. It blames the transfers that all fits share.
 func explainByReplicaPatterns(e *evidence, known *theory, n *record.Node, d discrepancy) explanation {
 	isBehind := e.isBehind(n)
 	patterns := replicaPatterns
@@ -172,6 +188,7 @@ func explainByReplicaPatterns(e *evidence, known *theory, n *record.Node, d disc
 		patterns = missedTransferPatterns
 	}
 
+	// Keep the fits that explain every wrong item, one for each choice of transfers.
 	all, reliable := findFits(e, known, d, patterns)
 	var fits []fit
 	for _, f := range all {
@@ -181,32 +198,35 @@ func explainByReplicaPatterns(e *evidence, known *theory, n *record.Node, d disc
 		}
 	}
 
+	// Choose the mistake. suspects are the mistakes of all fits, and proven are the transfers that every fit blames.
 	suspects, proven := commonGround(fits)
-	m := replicasDiffer
+	chosen := replicasDiffer
 	if e.midflight() { // an entry of a deposed leader looks like any of these mistakes
 		suspects = nil
 	} else if len(suspects) == 1 {
-		m = replicaMistake(e, n, fits)
+		chosen = replicaMistake(e, n, fits)
 	}
-	if form := formsAfterRecovery[m]; form != nil && recoveredAfter(e, n, fits[0]) {
-		suspects = []*mistake{form, m}
+	if form := formsAfterRecovery[chosen]; form != nil && recoveredAfter(e, n, fits[0]) {
+		suspects = []*mistake{form, chosen}
 	}
 	if !isBehind && mayHaveRefusedLater(e, n, d.off, proven) {
-		m = replicasDiffer
+		chosen = replicasDiffer
 		suspects = append(suspects, replicasDiffer)
 		proven = nil
 	}
 
-	x := nodeExplanation(m, n.ID, d.off, proven)
+	x := nodeExplanation(chosen, n.ID, d.off, proven)
 	if len(suspects) > 1 {
 		x.suspects = suspects
 	}
+
+	// The mistake is settled. Where the record says more, give it a more precise title.
 	switch {
-	case m == replicasDiffer && isBehind:
+	case chosen == replicasDiffer && isBehind:
 		x.title = "a replica is behind its cluster, with fewer entries applied"
-	case m == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.sender == 0 }):
+	case chosen == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.senderError == 0 }):
 		x.title = "a replica has only the debit of transfers"
-	case m == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.receiver == 0 }):
+	case chosen == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.receiverError == 0 }):
 		x.title = "a replica has only the credit of transfers"
 	}
 	return x

@@ -10,6 +10,9 @@ import (
 	"paxbank/client/internal/judge/indexed"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+
 func init() { register(rule{name: "exited_node", rank: rankObserved, find: findExitedNodes}) }
 
 // findExitedNodes explains the nodes whose processes have ended by themselves, or were killed at a limit.
@@ -23,7 +26,7 @@ func findExitedNodes(e *evidence, _ *theory) []explanation {
 		exit := e.set.Crashed[id]
 		if indexed.KilledAtLimit(exit) { // the other nodes may have failed only because this one was missing
 			x.title = "a node exceeds a limit and is killed"
-			x.rule = limitRule
+			x.requirement = limitRule
 		}
 
 		quotesOutput := strings.Contains(exit, ": ") && !strings.HasPrefix(exit, "signal: ")

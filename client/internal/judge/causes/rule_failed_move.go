@@ -2,6 +2,12 @@ package causes
 
 import "paxbank/client/internal/judge/sentence"
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+//
+// This rule is about moving items between clusters. The field Rule of a check is something else: the sentence of the
+// protocol that the check enforces.
+
 func init() { register(rule{name: "failed_move", rank: rankObserved, find: findFailedMoves}) }
 
 // mistakesOfMoves has the mistakes with moves and plans, by the rule of the check that shows them.

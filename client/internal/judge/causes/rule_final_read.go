@@ -8,6 +8,14 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
+// mistakes.
+//
+// This rule is about the audit: the reads with which the runner ends a set. If the model and the nodes have 7 for item
+// 1 and the audit reads 10, the balance is right and reading is broken.
+
 func init() { register(rule{name: "final_read", rank: rankFinalReads, find: findWrongFinalReads}) }
 
 // unresponsive are the mistakes that leave reads without an answer, the most fundamental first.

@@ -2,6 +2,13 @@ package causes
 
 import "paxbank/client/outcome"
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
+// mistakes.
+//
+// This rule gives a bank that does nothing one mistake, instead of one for each command.
+
 func init() { register(rule{name: "idle_bank", rank: rankIdleBank, find: findIdleBank}) }
 
 // findIdleBank explains all wrong answers of a bank that has executed nothing at all, although it should have from the
@@ -13,7 +20,7 @@ func findIdleBank(e *evidence, known *theory) (found []explanation) {
 	}
 
 	m := known.firstFound(nothingExecuted, notImplemented)
-	if e.refuted[m] {
+	if e.refuted[m] { // another set of the run has ruled it out
 		return nil
 	}
 	for i, c := range e.set.Calls {
@@ -32,7 +39,8 @@ func isIdle(e *evidence, m *model) bool {
 		case outcome.Committed, outcome.Value, outcome.InsufficientFunds:
 			return false
 		}
-		if e.index.BatchOfCall(i) == 1 && m.rightAnswer(i).outcome.Succeeded() {
+		beforeFirstFault := e.index.BatchOfCall(i) == 1
+		if beforeFirstFault && m.rightAnswer(i).outcome.Succeeded() {
 			shouldHaveBegun = true
 		}
 	}

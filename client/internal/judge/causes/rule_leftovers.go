@@ -8,6 +8,13 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found.
+//
+// This rule is about leftovers: the locks, undo records and prepared transfers that a node still has when all transfers
+// should have finished.
+
 func init() { register(rule{name: "leftovers", rank: rankLeftovers, find: findLeftovers}) }
 
 // findLeftovers explains the locks and records of transfers that remain on live nodes at the end of the set.

@@ -11,6 +11,13 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+//
+// This rule is about reads in mid-flight sets, which inject faults while requests are under way. Their requests
+// overlap, so the set cannot be replayed in one order. The rule relies on the statements instead, which are the reports
+// on the wrong items. A statement calls a read proven wrong if no outcomes of unanswered transfers explain it.
+
 func init() { register(rule{name: "midflight_read", rank: rankAnswers, find: findMidflightRead}) }
 
 // findMidflightRead returns one explanation for the wrong reads of a set with faults during requests. It shows the

@@ -6,6 +6,11 @@ import (
 	"paxbank/client/internal/judge/onnodes"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+//
+// This rule is about mid-flight sets, which hold messages back or kill nodes while requests are under way.
+
 func init() { register(rule{name: "midflight_refusal", rank: rankAnswers, find: findMidflightRefusal}) }
 
 // findMidflightRefusal explains the requests of a mid-flight set that were refused although no fault hindered them. It

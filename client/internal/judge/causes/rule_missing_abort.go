@@ -10,6 +10,13 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+//
+// This rule is about a coordinator that waits for ever for a participant without a majority. That shows in two ways:
+// the runner's wait for the decision has timed out, or the coordinator's nodes still have locks or records (leftovers)
+// at the end of the set.
+
 func init() { register(rule{name: "missing_abort", rank: rankObserved, find: findMissingAborts}) }
 
 // findMissingAborts explains the transfers that a coordinator leaves undecided, although it cannot get a vote for them.
@@ -17,8 +24,8 @@ func findMissingAborts(e *evidence, _ *theory) []explanation {
 	x := explanation{mistake: noAbort}
 	var lines []int
 
-	// The runner has watched the coordinator. A later command may have freed it, so the end of the set need not show
-	// it.
+	// First the waits that have timed out. A later command may have freed the coordinator, so these need not leave
+	// leftovers.
 	for i, problem := range e.set.Problems {
 		if problem.Reason == outcome.NoDecision {
 			x.problems = append(x.problems, i)
@@ -26,6 +33,7 @@ func findMissingAborts(e *evidence, _ *theory) []explanation {
 		}
 	}
 
+	// Then the clusters that have leftovers, and transfers that they should have decided.
 	for cluster := range e.index.NodesOfCluster {
 		leftovers := lists.Filtered(e.failedChecks(onnodes.KindCleanEnd), func(i int) bool {
 			return e.clusterOf(e.findings[i].Node) == cluster

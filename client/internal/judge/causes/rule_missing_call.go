@@ -2,6 +2,9 @@ package causes
 
 import "paxbank/client/record"
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+
 func init() { register(rule{name: "missing_call", rank: rankObserved, find: findMissingCalls}) }
 
 // findMissingCalls explains the required calls that the nodes have answered with "not implemented".

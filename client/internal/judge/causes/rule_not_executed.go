@@ -10,6 +10,18 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found.
+//
+// This rule is about calls that a right bank would have executed, but that were refused or never answered. For each it
+// looks for the obstacle, from the surest to the least sure: something that the record proves, such as a lock that was
+// left; a cluster without a leader; or a guess from the answer.
+//
+// A batch is the calls between two fault commands. A problem is a wait of the runner that has timed out. If it is
+// Watched, the nodes were responsive and still made no progress, so a slow machine is no excuse. A mistake is refuted
+// if another set of the run has ruled it out.
+
 func init() { register(rule{name: "not_executed", rank: rankNotExecuted, find: findUnexecutedCalls}) }
 
 // findUnexecutedCalls explains the calls that should have been executed and were not, each by what has stood in its

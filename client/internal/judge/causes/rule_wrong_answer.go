@@ -6,6 +6,15 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
+// mistakes.
+//
+// This rule is about answers that do not fit the balances of the model. Say a transfer of 4 is refused for lack of
+// money although the model's sender has 6. If the answering node is known to have wrong balances, the refusal follows
+// from that mistake. Otherwise it is a mistake of its own.
+
 func init() { register(rule{name: "wrong_answer", rank: rankAnswers, find: findWrongAnswers}) }
 
 // findWrongAnswers explains the answers that a right bank would not give with the balances of the model. It leaves the
@@ -72,7 +81,7 @@ func earlierMistakeBehind(e *evidence, known *theory, call int) *mistake {
 // should have been executed and was not.
 func mistakeOfAnswer(e *evidence, known *theory, reads *readNamer, call int) *mistake {
 	c := e.call(call)
-	found := e.preconditionsOf(call)
+	conditions := e.preconditionsOf(call)
 	shouldSucceed := known.model.rightAnswer(call).outcome.Succeeded()
 	if c.Kind == "move" && shouldSucceed {
 		return mistakeOfRefusedMove(e, call)
@@ -84,15 +93,15 @@ func mistakeOfAnswer(e *evidence, known *theory, reads *readNamer, call int) *mi
 	case outcome.Invalid:
 		return validRefused
 	case outcome.Committed:
-		return mistakeOfCommit(known, found)
+		return mistakeOfCommit(known, conditions)
 	case outcome.InsufficientFunds:
-		return mistakeOfInsufficientFunds(known.model, call, found)
+		return mistakeOfInsufficientFunds(known.model, call, conditions)
 	}
 
-	if c.Command.Level == testset.Eventual && !found.ownMajority {
+	if c.Command.Level == testset.Eventual && !conditions.ownMajority {
 		return eventualReadRefused
 	}
-	clusterDoesNotWork := c.Outcome == outcome.Unavailable && found.ownMajority
+	clusterDoesNotWork := c.Outcome == outcome.Unavailable && conditions.ownMajority
 	if shouldSucceed || clusterDoesNotWork || e.index.TimedOut(c) {
 		return nil
 	}
@@ -102,20 +111,20 @@ func mistakeOfAnswer(e *evidence, known *theory, reads *readNamer, call int) *mi
 // mistakeOfCommit returns the mistake of a transfer that has committed and should not have. If it was invalid, that is
 // the mistake. If a cluster had no majority, it is a commit without one, or that nodes ignore being failed if that is
 // known. Otherwise it is an overdraft.
-func mistakeOfCommit(known *theory, found preconditions) *mistake {
+func mistakeOfCommit(known *theory, conditions preconditions) *mistake {
 	switch {
-	case !found.valid:
+	case !conditions.valid:
 		return invalidExecuted
-	case !found.ownMajority || !found.otherMajority:
+	case !conditions.ownMajority || !conditions.otherMajority:
 		return known.firstFound(commitWithoutMajority, failureIgnored)
 	}
 	return overdraft
 }
 
 // mistakeOfInsufficientFunds returns the mistake of a transfer that was wrongly refused for lack of money.
-func mistakeOfInsufficientFunds(m *model, call int, found preconditions) *mistake {
+func mistakeOfInsufficientFunds(m *model, call int, conditions preconditions) *mistake {
 	switch {
-	case !found.ownMajority || !found.valid:
+	case !conditions.ownMajority || !conditions.valid:
 		return wrongOutcome
 	case m.spendsWholeBalance(call):
 		return refusesWholeBalance

@@ -7,11 +7,19 @@ import (
 	"paxbank/client/internal/judge/lists"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found.
+//
+// This rule is about balances that were wrong before any transfer. For example, if every item ends 90 too high, the
+// bank has begun with 100 instead of 10. It works on the discrepancy d, whose field off has the amount by which each
+// item is still wrong on its whole cluster.
+
 func init() { register(rule{name: "wrong_start", rank: rankStart, find: findWrongStart}) }
 
 // findWrongStart explains wrong balances that have nothing to do with the transfers of their items: all items are off
 // by the same amount, or items are off that no transfer names. It needs no earlier set. If one is known to have left
-// the balances, the statements say so, and causeOfMark comes first.
+// the balances, causeOfMark has already reported that.
 func findWrongStart(e *evidence, known *theory) []explanation {
 	d := clusterDiscrepancy(e, known)
 	if unknownOutcomesMayExplain(e, known, d) {
@@ -35,6 +43,7 @@ func findWrongStart(e *evidence, known *theory) []explanation {
 	if untouched := lists.Filtered(x.items, func(item int64) bool { return !isTransferred[item] }); untouched != nil {
 		x.items = untouched
 	}
+	// Keep the explanation only if it leaves fewer balances and answers wrong than there are now.
 	if countWrong(e, known.with(x)) >= len(d.off)+len(known.model.wrongAnswers) {
 		return nil
 	}
@@ -69,8 +78,8 @@ func startMistake(e *evidence, d discrepancy, isTransferred map[int64]bool) *mis
 	return notReset
 }
 
-// oneTransferFits reports whether a discrepancy has no more items than one transfer changes, and some pattern explains
-// it.
+// oneTransferFits reports whether a discrepancy has no more items than one transfer changes, and some way of
+// misapplying transfers explains it.
 func oneTransferFits(e *evidence, known *theory, d discrepancy) bool {
 	if len(d.off) > itemsOfOneTransfer {
 		return false

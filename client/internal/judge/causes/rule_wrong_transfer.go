@@ -9,14 +9,25 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
+// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
+// mistakes.
+//
+// This rule is about balances that are wrong on a whole cluster. Say a committed transfer sends 3 from item 1 to item
+// 2, and these end off by -3 and +3 (the discrepancy). The rule looks for fits: a pattern, which is a way to misapply a
+// transfer, with some transfers whose errors add up to the discrepancy. Here "applied twice" fits. It replays the set
+// with each fit, and keeps the ones that leave the least unexplained. If they name different mistakes, these are only
+// suspects.
+
 func init() { register(rule{name: "wrong_transfer", rank: rankTransfers, find: findWrongTransfers}) }
 
 // maxPatterns is how many patterns may explain the balances of one set together.
 const maxPatterns = 4
 
 // findWrongTransfers explains the wrong balances that the replicas of a cluster share, by transfers that were all
-// misapplied in the same way, such as lost or applied twice. It takes the way that explains most, and repeats that for
-// the rest, up to maxPatterns times. If the choice is doubtful, the explanation only says that balances are wrong.
+// misapplied in the same way, such as lost or applied twice. It takes the pattern that explains most, and repeats that
+// for the rest, up to maxPatterns times. If the choice is doubtful, the explanation only says that balances are wrong.
 func findWrongTransfers(e *evidence, known *theory) (found []explanation) {
 	for round := range maxPatterns {
 		d := clusterDiscrepancy(e, known)
@@ -81,12 +92,12 @@ func bestFits(e *evidence, known *theory, fits []fit, wrongNow int) equalFits {
 			return !isLost || after.model.isFunded(call)
 		})
 
-		wrong := len(clusterDiscrepancy(e, after).off) + len(wrongAnswers)
+		stillWrong := len(clusterDiscrepancy(e, after).off) + len(wrongAnswers)
 		tried := equalFits{fits: []fit{f}, theory: after, wrongAnswers: wrongAnswers}
-		if wrong < fewest {
+		if stillWrong < fewest {
 			best = []equalFits{tried}
-			fewest = wrong
-		} else if wrong == fewest && best != nil && slices.Equal(f.items, best[0].fits[0].items) {
+			fewest = stillWrong
+		} else if stillWrong == fewest && best != nil && slices.Equal(f.items, best[0].fits[0].items) {
 			best = append(best, tried)
 		}
 	}
@@ -94,7 +105,7 @@ func bestFits(e *evidence, known *theory, fits []fit, wrongNow int) equalFits {
 		return equalFits{}
 	}
 
-	// What these items leave open, other items may have shown.
+	// Among equally good fits, prefer a pattern that has already explained other items.
 	seenBefore := lists.Filtered(best, func(b equalFits) bool {
 		return mistakeWithPattern(known, b.fits[0].pattern) != nil
 	})
@@ -121,7 +132,7 @@ func mistakeWithPattern(t *theory, p *pattern) *mistake {
 	return x.mistake
 }
 
-// isDoubtful reports whether the best choice of misapplied transfers is too doubtful to name a mistake. It is if it
+// isDoubtful reports whether the best fit is too doubtful to name a mistake. It is if it
 // explains only a few of the wrong items of a small set. One that changes the total is also doubtful if it makes a
 // right answer wrong, or if a concurrent transfer or an overdraft may be the reason. afterOtherPattern says whether
 // some balances were explained in another way already.
@@ -153,9 +164,9 @@ func isDoubtful(e *evidence, known *theory, d discrepancy, best equalFits, after
 	return f.pattern.mistake == notDebited && !known.model.isFunded(f.calls[0])
 }
 
-// nameFits turns some equally good choices of misapplied transfers into one explanation, with the errors of the first
-// choice. If they agree on the mistake, it names that as precisely as it can. If they do not, or if a rollback or
-// unapplied log entries give the same balances, it only says that balances are wrong, and lists the suspects.
+// nameFits turns some equally good fits into one explanation, with the errors of the first. If they agree on the
+// mistake, it names that as precisely as it can. If they do not, or if a rollback or unapplied log entries give the
+// same balances, it only says that balances are wrong, and lists the suspects.
 func nameFits(e *evidence, known *theory, d discrepancy, fits []fit) explanation {
 	first := fits[0]
 	earlier := mistakeWithPattern(known, first.pattern)

@@ -8,7 +8,13 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// This file has the arithmetic of finding transfers whose errors add up to wrong balances. Nodes and consoles share it.
+// This file has the arithmetic of finding transfers whose errors add up to wrong balances, which is a subset-sum
+// problem. Nodes and consoles share it.
+//
+// A change is an amount by item, and off is the change by which the balances are wrong. A pattern is a way to misapply
+// a transfer. A term is the change that one misapplied transfer makes. Say off is {1: -5, 2: +3, 3: +2}. Under the
+// pattern "applied twice", a transfer of 3 from item 1 to 2 has the term {1: -3, 2: +3}, and one of 2 from item 1 to 3
+// has {1: -2, 3: +2}. Together they add up to off.
 
 const (
 	// maxSteps limits one search for a subset of transfers.
@@ -44,7 +50,7 @@ func newTerm(t witness.Transfer, sender, receiver int64, isKnown func(item int64
 // errorTerms returns the errors that some transfers make in the known items, if they follow a pattern.
 func errorTerms(p *pattern, transfers []witness.Transfer, isKnown func(item int64) bool) (terms []term) {
 	for _, t := range transfers {
-		terms = append(terms, newTerm(t, p.sender, p.receiver, isKnown))
+		terms = append(terms, newTerm(t, p.senderError, p.receiverError, isKnown))
 	}
 	return terms
 }

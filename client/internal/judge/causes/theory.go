@@ -8,6 +8,16 @@ import (
 	"paxbank/client/internal/judge/lists"
 )
 
+// This file has the two types in which the search for mistakes keeps its results. A mistake is a known bug of banks,
+// and a rule is a function that looks for one kind of mistake in the record of a failed set.
+//
+// An explanation is one result of a rule, such as "the transfer on line 3 was applied twice, which accounts for items 1
+// and 2". A theory is all explanations so far, with a model: a bank without replicas that has replayed the set with
+// these mistakes. So a later rule can tell what is still unexplained.
+//
+// A pattern is a way to misapply a transfer. Problems (waits that timed out), violations (breaches of the protocol) and
+// audits (the reads that end a set) are lists in the record.
+
 // change is an amount by item.
 type change = map[int64]int64
 
@@ -16,11 +26,11 @@ type change = map[int64]int64
 type explanation struct {
 	// mistake is nil if the explanation only assumes outcomes.
 	mistake *mistake
-	// title and rule replace those of the mistake, if they are set.
-	title, rule string
+	// title and requirement replace the mistake's own, if they are set.
+	title, requirement string
 	// suspects are the mistakes that explain the record equally well, if there are several.
 	suspects []*mistake
-	// claims say what speaks for the mistake or its suspects.
+	// claims give the circumstances that speak for the mistake or its suspects, such as "it was sent again".
 	claims []claim
 
 	// Where it shows.
@@ -42,7 +52,7 @@ type explanation struct {
 	violations     []int
 	problems       []int
 	audits         []int
-	checks         []int // positions of findings that say themselves which rule is broken
+	checks         []int // positions of findings that name the mistake by themselves
 
 	// What it assumes.
 	flipped []int // transfers without an answer that had the other outcome than was assumed so far
@@ -74,14 +84,14 @@ func nodeExplanation(m *mistake, node string, off change, calls []int) explanati
 func sortedItems(c change) []int64 { return slices.Sorted(maps.Keys(c)) }
 
 // joined merges some explanations of the same mistake into one, with all their calls, nodes, items and errors. Of the
-// rule, the line and the text it takes the first that is set. It keeps a title only if all parts that name nodes agree
-// on it.
+// requirement, the line and the text it takes the first that is set. It keeps a title only if all parts that name nodes
+// agree on it.
 func joined(parts []*explanation) *explanation {
 	all := &explanation{
 		mistake: parts[0].mistake, leaderless: map[int]int{}, startErrors: change{}, nodeErrors: map[string]change{},
 	}
 	for _, x := range parts {
-		if len(all.calls) == 0 && len(all.nodes) == 0 {
+		if len(all.calls) == 0 && len(all.nodes) == 0 { // the first part with a call or a node decides these
 			all.suspects = x.suspects
 			all.claims = x.claims
 		}
@@ -90,7 +100,7 @@ func joined(parts []*explanation) *explanation {
 		} else if len(x.nodes) > 0 && x.title != all.title {
 			all.title = "" // a title must hold for all nodes
 		}
-		all.rule = cmp.Or(all.rule, x.rule)
+		all.requirement = cmp.Or(all.requirement, x.requirement)
 		all.line = cmp.Or(all.line, x.line)
 		all.text = cmp.Or(all.text, x.text)
 

@@ -10,6 +10,10 @@ import (
 	"paxbank/client/outcome"
 )
 
+// Each known mistake has a general title, such as "a lock is never released". This file replaces it by a more precise
+// one where the record allows that: "a lock is not released after an abort". An explanation (x) names a mistake, and
+// the calls, nodes and final reads (audits) in which it shows.
+
 // answeredWithoutMajority is the title of commitWithoutMajority if only an answer shows it, and no balance need have
 // changed.
 const answeredWithoutMajority = "a transfer is answered as committed without a majority"

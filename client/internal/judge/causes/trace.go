@@ -6,6 +6,9 @@ import (
 	"paxbank/internal/trace"
 )
 
+// A common bug is that a coordinator always calls the first node of the other cluster instead of its leader. This file
+// looks for that in the trace, the optional recording of the messages between the nodes.
+
 // traceShowsFailedFirstNode reports whether the trace of a set shows that the coordinator of one of some transfers has
 // called the receiver's cluster, and there only a first node that had failed before. The coordinator had accepted the
 // sender's balance by then, so the way in which it finds the leader is the best suspect.

@@ -3,9 +3,11 @@
 //	record → evidence → findings → verdict
 //	            └→ diagnosis → headline, statement, tables, command to repeat
 //
-// Package statement finds the wrong balances, and the commands that can have made them wrong. Package causes names the
-// mistake, and takes items, nodes and balances from the statements. This package joins the two, so that the first
-// cause and the first statement are about the same item and the same command. No verdict depends on it.
+// Package statement writes a statement for each wrong item: a report that lists what happened to the item, and marks
+// the commands that can have made it wrong. It works from a ledger, which has the debits, credits and balances of all
+// items. Package causes names the mistake, and takes items, nodes and balances from the statements. This package joins
+// the two, so that the first cause and the first statement are about the same item and the same command. No verdict
+// depends on it.
 package diagnosis
 
 import (
@@ -32,9 +34,9 @@ type Diagnosis struct {
 // Of returns the diagnosis of a judged set. earlier are the sets of the run before it, or nil if they are not known.
 func Of(j *examine.Judgement, earlier []record.Set) Diagnosis { return diagnose(j, earlier, nil) }
 
-// diagnose returns the causes of a judged set's failure, and the histories of its wrong items. It makes both blame the
-// same nodes and transfers, and puts the history that the first cause is about first. No cause names a refuted mistake.
-// earlier are the sets of the run before this one.
+// diagnose returns the causes of a judged set's failure, and the statements of its wrong items. It makes both blame the
+// same nodes and transfers, and puts the statement that the first cause is about first. earlier are the sets of the run
+// before this one. refuted has the mistakes that other sets of the run have ruled out, and no cause names these.
 func diagnose(j *examine.Judgement, earlier []record.Set, refuted causes.Refuted) Diagnosis {
 	ledger := statement.NewLedger(j, earlier, nil)
 	d := fromLedger(j, ledger, refuted)
@@ -55,14 +57,14 @@ func diagnose(j *examine.Judgement, earlier []record.Set, refuted causes.Refuted
 	return d
 }
 
-// fromLedger returns a diagnosis with the histories of a ledger's wrong items, and the causes that are found with their
-// help. No cause names a refuted mistake.
+// fromLedger returns a diagnosis with the statements of a ledger's wrong items, and the causes that are found with
+// their help. No cause names a mistake that other sets of the run have ruled out (refuted).
 func fromLedger(j *examine.Judgement, ledger *statement.Ledger, refuted causes.Refuted) Diagnosis {
 	statements := ledger.Statements()
 	return Diagnosis{Causes: causes.Of(j, statements, refuted), Statements: statements}
 }
 
-// statementOf returns the position in d.Statements of the history of a cause's first item, or -1 if there is none.
+// statementOf returns the position in d.Statements of the statement of a cause's first item, or -1 if there is none.
 func (d *Diagnosis) statementOf(cause *result.Cause) int {
 	if len(cause.Items) == 0 {
 		return -1
@@ -71,7 +73,7 @@ func (d *Diagnosis) statementOf(cause *result.Cause) int {
 }
 
 // blamesOtherNodes reports whether a cause is about a wrong final balance and names nodes, but none of the nodes that
-// have this balance according to the history of its item.
+// have this balance according to the statement of its item.
 func (d *Diagnosis) blamesOtherNodes(cause *result.Cause) bool {
 	if !cause.OfBalance || len(cause.Nodes) == 0 {
 		return false
@@ -80,9 +82,9 @@ func (d *Diagnosis) blamesOtherNodes(cause *result.Cause) bool {
 	return len(lists.Intersection(cause.Nodes, shown.Nodes)) == 0
 }
 
-// reconcile makes a cause about a wrong final balance agree with the history of its item. It writes the history again
-// so that it blames the cause's transfer, or clears the cause's line if that command does not name the item. It clears
-// the cause's nodes if none of them has the wrong balance.
+// reconcile makes a cause about a wrong final balance agree with the statement of its item. It writes the statement
+// again so that it blames the cause's transfer, or clears the cause's line if that command does not name the item. It
+// clears the cause's nodes if none of them has the wrong balance.
 func (d *Diagnosis) reconcile(cause *result.Cause, ledger *statement.Ledger, set *testset.Set) {
 	if !cause.OfBalance {
 		return

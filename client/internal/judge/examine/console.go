@@ -53,7 +53,8 @@ func rowsNotShown(set *record.Set, expected []testset.Expectation) (gaps finding
 		}
 	}
 
-	// Views would show that LF has led to an election, so they are missed even if no row asks for them.
+	// Views would show that the command LF, which stops a leader, has led to an election. So their absence counts even
+	// if no row asks for them.
 	failsLeader := func(c testset.Command) bool { return c.Kind == testset.LeaderFail }
 	if set.NoViews && slices.ContainsFunc(set.Set.Commands, failsLeader) {
 		views = max(views, 1)

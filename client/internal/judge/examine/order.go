@@ -27,9 +27,15 @@ var fundamental = []*finding.Kind{
 
 // The ranks of the findings that are not fundamental. They follow after all fundamental ones.
 const (
+	// rankOtherInvariant is for the other checks that every correct bank passes. 100 exceeds every position in
+	// fundamental.
 	rankOtherInvariant = 100 + iota
+	// rankPrediction is for a result that differs from what the test set predicts, such as a single wrong balance.
 	rankPrediction
-	rankWitness // a single wrong balance is easier to follow than a group of items
+	// rankWitness is for a group of items without a witness: no single execution gives all their balances. That is
+	// harder to follow than a single wrong balance.
+	rankWitness
+	// rankExpectedRow is for a row of the expected file that the bank has missed.
 	rankExpectedRow
 )
 

@@ -15,8 +15,9 @@ import (
 // checkReasonsOfRefusals checks that one execution gives a reason for all transfers that nodes have refused. It
 // concerns only sets that send their commands all at once, under the lenient rules.
 //
-// The prediction judges each transfer alone. If (1, 2, 5) and (2, 3, 5) run at the same time, it allows each to be
-// aborted because the other has locked item 2. But in no execution are both aborted for that reason.
+// These rules allow a bank to abort a transfer that meets a lock, and the prediction judges each transfer alone. If the
+// transfers (1, 2, 5) and (2, 3, 5), each written as sender, receiver and amount, run at the same time, it allows each
+// to be aborted because the other has locked item 2. But in no execution are both aborted for that reason.
 func checkReasonsOfRefusals(evidence *onnodes.Evidence) (results finding.Results) {
 	set, index := evidence.Set, evidence.Index
 	if evidence.Predicted == nil || set.Order != record.OrderFree || !index.Lenient() {
@@ -25,6 +26,7 @@ func checkReasonsOfRefusals(evidence *onnodes.Evidence) (results finding.Results
 
 	var answers []record.Answer
 	refusals := 0
+	// An undecided transfer of an earlier set or a timeout can be the reason for any refusal, so none is judged then.
 	disturbed := len(set.Carried) > 0 || len(set.Problems) > 0
 	for command, call := range index.Calls {
 		if call.Command.Kind != testset.Transfer {

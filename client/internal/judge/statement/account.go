@@ -12,9 +12,18 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file has the account of one item, and finds the balances of the item that are wrong. An account has an entry for
+// each debit and credit, and a sighting for each balance that a node or a read has shown.
+//
+// Say item 1 starts at 10, a debit of 3 has committed, and a credit of 2 is still under way when the item is read. Then
+// the sighting is right with 7 or 9, and wrong with any other value.
+
 const (
 	// atEnd is the time of whatever was seen after the last command.
 	atEnd = time.Duration(math.MaxInt64 - 1)
+	// beforeEnd is later than every command, and earlier than the final balances. afterEnd is later than these too.
+	beforeEnd = atEnd - 1
+	afterEnd  = atEnd + 1
 	// maxOptional is how many transfers may be undecided when a balance is checked. With more, nearly any balance is
 	// possible.
 	maxOptional = 10
@@ -58,15 +67,13 @@ func (e entry) optional() bool { return e.transfer.undecided || e.mayWait }
 // mayCount reports whether a right balance can ever include the entry.
 func (e entry) mayCount() bool { return e.transfer.times > 0 || e.optional() }
 
-// due returns the time after which an item's balance must include a committed transfer: when the transfer ended, or
-// just before the end of the set if its outcome was only inferred. If the balance is right both with and without it,
-// the time is after the end of the set.
+// due returns the time after which a sighting must include the entry of a committed transfer.
 func (e entry) due() time.Duration {
 	switch {
-	case e.optional():
-		return atEnd + 1
-	case e.transfer.call.Outcome == outcome.Unknown:
-		return atEnd - 1
+	case e.optional(): // no sighting has to include it
+		return afterEnd
+	case e.transfer.call.Outcome == outcome.Unknown: // its outcome was inferred, so only final balances must have it
+		return beforeEnd
 	}
 	return e.transfer.end
 }
@@ -78,15 +85,17 @@ type sighting struct {
 	from, until time.Duration
 	nodes       []string
 	read        *request // nil for the state of nodes
-	// judged means that a failed check covers the sighting. Otherwise the rules of the set may excuse a difference.
-	judged bool
-	wrong  bool
+	// inFailedCheck means that a check of this balance has failed. Only such a sighting is explained, since the rules
+	// of the set may excuse a difference in any other.
+	inFailedCheck bool
+	// wrong means that the entries do not give the value. findWrongSightings sets it.
+	wrong bool
 }
 
-// finalSighting returns the observation that an item has some balance at the end of the set, without any nodes yet.
-// judged says whether a failed check covers it.
-func finalSighting(balance int64, judged bool) sighting {
-	return sighting{value: balance, from: atEnd, until: atEnd, judged: judged}
+// finalSighting returns the sighting of a balance at the end of the set, without any nodes yet.
+// inFailedCheck says whether a check of it has failed.
+func finalSighting(balance int64, inFailedCheck bool) sighting {
+	return sighting{value: balance, from: atEnd, until: atEnd, inFailedCheck: inFailedCheck}
 }
 
 // firstNode returns the first node that shows the balance, or "" if a console names none.
@@ -110,7 +119,7 @@ type account struct {
 }
 
 // addNodeBalance notes that a node shows some balance of the account's item. Nodes with the same balance and times
-// share one observation, and more than one observation means that the replicas differ.
+// share one sighting, and more than one sighting means that the replicas differ.
 // REQUIRES: no read was added yet.
 func (a *account) addNodeBalance(node string, seen sighting) {
 	at := slices.IndexFunc(a.sightings, func(s *sighting) bool {
@@ -123,15 +132,17 @@ func (a *account) addNodeBalance(node string, seen sighting) {
 	a.replicasDiffer = len(a.sightings) > 1
 
 	shared := a.sightings[at]
-	shared.judged = shared.judged || seen.judged
+	shared.inFailedCheck = shared.inFailedCheck || seen.inFailedCheck
 	if node != "" {
 		shared.nodes = lists.Including(shared.nodes, node)
 	}
 }
 
-// addReadValue adds the balance that a read has returned. judged says whether a failed check covers the read.
-func (a *account) addReadValue(read *request, judged bool) {
-	seen := &sighting{value: read.call.Value, from: read.start, until: read.end, read: read, judged: judged}
+// addReadValue adds the balance that a read has returned. inFailedCheck says whether a check of the read has failed.
+func (a *account) addReadValue(read *request, inFailedCheck bool) {
+	seen := &sighting{
+		value: read.call.Value, from: read.start, until: read.end, read: read, inFailedCheck: inFailedCheck,
+	}
 	if read.call.Node != "" {
 		seen.nodes = []string{read.call.Node}
 	}
@@ -183,13 +194,17 @@ func (a *account) expected(s *sighting) (want int64, optional []entry) {
 	return want, optional
 }
 
-// findWrongSightings sorts the transfers and the observed balances of an item by time. It flags each observation as
+// findWrongSightings sorts the transfers and the sightings of an item by time. It flags each sighting as
 // wrong that the finished transfers do not give, with any choice of the ones that are under way or undecided. It skips
-// an observation with more than maxOptional of these.
+// a sighting with more than maxOptional of these.
 func (a *account) findWrongSightings() {
 	slices.SortStableFunc(a.entries, func(x, y entry) int { return cmp.Compare(x.transfer.start, y.transfer.start) })
 	slices.SortStableFunc(a.sightings, func(x, y *sighting) int { return cmp.Compare(x.from, y.from) })
 
+	// One sweep through time does the work of calling expected for each sighting. After the two inner loops:
+	//   - want is the start balance plus the entries that were due before s.from, and notDue has all other entries;
+	//   - unsent has the entries that were not sent before s.from, which are all in notDue too;
+	//   - underWay has the entries that were sent before s.from. The ones that are due are dropped before it is used.
 	unsent := lists.Filtered(a.entries, entry.mayCount)
 	notDue := slices.SortedFunc(slices.Values(unsent), func(x, y entry) int { return cmp.Compare(x.due(), y.due()) })
 	var underWay []entry
@@ -204,6 +219,7 @@ func (a *account) findWrongSightings() {
 			notDue = notDue[1:]
 		}
 
+		// A read may also include the transfers that were sent while it was under way.
 		sentMeanwhile, _ := slices.BinarySearchFunc(unsent, s.until+1, func(e entry, t time.Duration) int {
 			return cmp.Compare(e.transfer.start, t)
 		})
@@ -220,13 +236,14 @@ func (a *account) findWrongSightings() {
 	}
 }
 
-// sightingToExplain returns the wrong observation of an item's balance that is to be explained: the last one that nodes
-// report as their state, or else the first wrong read, or else nil. It passes over what no failed check covers.
+// sightingToExplain returns the wrong sighting of an item's balance that is to be explained: the last one that nodes
+// report as their state, or else the first wrong read, or else nil. It passes over the sightings whose checks have not
+// failed.
 func (a *account) sightingToExplain() *sighting {
 	var chosen *sighting
 	for _, s := range a.sightings {
 		preferred := chosen == nil || s.read == nil
-		if s.wrong && s.judged && preferred {
+		if s.wrong && s.inFailedCheck && preferred {
 			chosen = s
 		}
 	}

@@ -9,9 +9,13 @@ import (
 	"paxbank/client/internal/judge/onnodes"
 )
 
-// This file has the drafts of sets in which every balance fits the answers, so that an answer must be what is wrong.
+// This file explains the failures in which an answer must be wrong, because the balances fit the answers. For example,
+// a transfer that had to commit is refused and changes nothing: the balances fit the refusal, but not the test set.
+//
+// Each function makes drafts from one kind of failed check. A draft is the unfinished report on one item: a title,
+// marks that point at the requests to blame, and notes, which are sentences about these.
 
-// draftsOfContradictions returns a draft report for each failed check that has found no order of some requests that
+// draftsOfContradictions returns a draft for each failed check that has found no order of some requests that
 // explains their answers. The draft is about the first item of the request that ended last, and blames all these
 // requests.
 func (l *Ledger) draftsOfContradictions() (drafts []*draft) {

@@ -10,6 +10,18 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file decides what to blame for a wrong sighting, which is a balance that a node or a read has shown and that the
+// answers do not give. The result is a draft: the unfinished report on the item, with a mark for each thing that it
+// blames, and notes, which are sentences about the marks.
+//
+// Say item 1 starts at 10, its only transfer is a committed debit of 3, and it ends at 4. There are three suspects:
+//   - the start: the reset may have left the 7 of an earlier set;
+//   - a move: if the item has moved to another cluster, it may have arrived with another balance;
+//   - the transfers: the debit may have been applied twice.
+//
+// A deviation says that one transfer was applied too often or too seldom. An explanation is a list of deviations that
+// add up to the difference, here -3.
+
 // suspects has all that can explain one wrong sighting.
 type suspects struct {
 	search *search
@@ -21,7 +33,7 @@ type suspects struct {
 	move   *lastMove   // nil if the item has not moved
 }
 
-// draftOfBalance returns the draft report of an item with a wrong balance or a wrong read. It blames the likeliest of
+// draftOfBalance returns the draft of an item with a wrong balance or a wrong read. It blames the likeliest of
 // the balance at the start of the set, a move of the item, and some of its transfers. required is the position of a
 // transfer that is known to have gone wrong, or anyCommand.
 func (l *Ledger) draftOfBalance(a *account, required int) *draft {
@@ -38,7 +50,7 @@ func (l *Ledger) draftOfBalance(a *account, required int) *draft {
 	}
 
 	s := l.findSuspects(a, wrong, required)
-	if s.start != nil && s.start.state.likely && !s.logged {
+	if s.start != nil && s.start.state.likely && !s.logged { // the first row shows it, whatever gets the blame
 		d.oldStart = s.start
 	}
 	switch {
@@ -62,8 +74,8 @@ func (l *Ledger) findSuspects(a *account, wrong *sighting, required int) *suspec
 	}
 
 	_, moved := l.index.Owners.Last(a.item) // a move leaves the item's log behind
-	if x := l.logs.explain(a, wrong); x != nil && !moved {
-		s.transfers = []explanation{x}
+	if fromLog := l.logs.explain(a, wrong); fromLog != nil && !moved {
+		s.transfers = []explanation{fromLog}
 		s.logged = true
 	} else if !l.untouchedIsWrong && !a.misreports(wrong) {
 		s.transfers = s.search.cheapestExplanations()
@@ -88,8 +100,8 @@ func (s *suspects) startIsLikeliest() bool {
 		return false
 	}
 	// A cache that outlives the reset spoils only reads, so the balances of the node cannot bear it out.
-	onlyHope := s.search.wrong.read != nil && s.transfers == nil
-	return s.start.state.likely || onlyHope
+	nothingElseExplainsRead := s.search.wrong.read != nil && s.transfers == nil
+	return s.start.state.likely || nothingElseExplainsRead
 }
 
 // moveIsLikeliest reports whether a wrong balance is to be blamed on the item's move to another cluster: the move
@@ -115,7 +127,7 @@ func (s *suspects) onlySimpleDeviation() (d deviation, found bool) {
 	return d, d.extra == 1 || d.extra == -1
 }
 
-// blameStart makes a draft report blame the old balance with which its item began the set, and writes its notes. If one
+// blameStart makes a draft blame the old balance with which its item began the set, and writes its notes. If one
 // transfer that was applied once too often or too seldom explains the balance as well, it blames that too, unless the
 // node's log speaks against it.
 func (l *Ledger) blameStart(d *draft, s *suspects) {
@@ -134,7 +146,7 @@ func (l *Ledger) blameStart(d *draft, s *suspects) {
 	d.notes = []string{"perhaps " + ofStart, "or perhaps " + l.words.deviation(s.search, rival)}
 }
 
-// blameMove makes a draft report blame the move of its item to another cluster, and sets its note to the balances that
+// blameMove makes a draft blame the move of its item to another cluster, and sets its note to the balances that
 // the item had before the move and arrived with.
 func (l *Ledger) blameMove(d *draft, move *lastMove) {
 	reason := fmt.Sprintf("it had %d before it moved, and arrived with %d", move.had, move.arrivedWith)
@@ -142,27 +154,30 @@ func (l *Ledger) blameMove(d *draft, move *lastMove) {
 	d.notes = []string{"most likely, but not certain: " + move.describe(l.words.item(d.account.item))}
 }
 
-// blameTransfers makes a draft report blame the transfers of the likeliest explanations, up to maxMarks, each with what
+// blameTransfers makes a draft blame the transfers of the likeliest explanations, up to maxMarks, each with what
 // went wrong and how certain that is, and writes its notes. It adds a move of the item or an old start balance as
 // further possibilities, unless the record speaks for the transfers.
 func (l *Ledger) blameTransfers(d *draft, s *suspects) {
 	var marked []deviation
 	allCertain := true
 	all := slices.Concat(s.transfers...)
-	for _, x := range all[:min(len(all), maxMarks)] {
-		transfer := x.entry.transfer
+	for _, blamed := range all[:min(len(all), maxMarks)] {
+		transfer := blamed.entry.transfer
 		if slices.ContainsFunc(marked, func(other deviation) bool { return other.entry.transfer == transfer }) {
 			continue
 		}
-		marked = append(marked, x)
+		marked = append(marked, blamed)
 
+		// A mark is needed if nothing else can make the difference, and certain if the log does not contradict it
+		// either.
 		needed := l.isNeeded(transfer, d, s)
-		certain := needed && !l.logs.contradict(x, d)
+		certain := needed && !l.logs.contradict(blamed, d)
 		allCertain = allCertain && certain
 		// If only a read is wrong, nothing need be wrong with the transfer that it misses.
 		ofBalance := d.wrong.read == nil
 		d.marks = append(d.marks, mark{
-			request: transfer, effect: s.search.effectOf(x), needed: needed && ofBalance, certain: certain && ofBalance,
+			request: transfer, effect: s.search.effectOf(blamed),
+			needed: needed && ofBalance, certain: certain && ofBalance,
 		})
 	}
 	d.notes = l.transferNotes(d, s, marked, allCertain)
@@ -191,7 +206,7 @@ func (l *Ledger) isNeeded(transfer *request, d *draft, s *suspects) bool {
 	return s.start == nil && !l.someInexplicable && !d.account.explainableWithout(transfer, d.wrong)
 }
 
-// transferNotes returns the sentences that say what went wrong with the blamed transfers of a draft report, and how
+// transferNotes returns the sentences that say what went wrong with the blamed transfers of a draft, and how
 // sure that is. With several transfers or rival explanations, a summary comes first. With none, one sentence says why
 // no transfer is blamed.
 func (l *Ledger) transferNotes(d *draft, s *suspects, marked []deviation, certain bool) []string {
@@ -207,9 +222,9 @@ func (l *Ledger) transferNotes(d *draft, s *suspects, marked []deviation, certai
 		choices := sentence.FirstFew(s.transfers, sentence.MaxNamed, l.words.explanation)
 		notes = []string{"the run does not show which transfer is at fault; probably one of these: " + choices}
 	case len(marked) > 1:
-		x := s.transfers[0]
+		together := s.transfers[0]
 		notes = []string{fmt.Sprintf("%s%d transfers together make the difference: %s",
-			doubt, len(x), l.words.explanation(x))}
+			doubt, len(together), l.words.explanation(together))}
 	default:
 		return []string{doubt + l.words.deviation(s.search, marked[0])}
 	}
@@ -270,16 +285,18 @@ func (s *search) effectOf(d deviation) string {
 }
 
 // concurrencyNotes returns a sentence that names the transfers which used a draft's item while its first blamed request
-// was under way. It returns nil if there are none, if the draft is not about a final balance on which the replicas
-// agree, or if the set ran on a submission's console.
+// was under way, since a race with them may be the reason. It returns nil if there are none, or if the draft is not
+// about a final balance on which the replicas agree.
 func (l *Ledger) concurrencyNotes(d *draft) []string {
-	if len(d.marks) == 0 || d.kind != "balance" || l.set.Console != nil {
+	hasTimes := l.set.Console == nil // a submission's console does not tell when a request was under way
+	if len(d.marks) == 0 || d.kind != "balance" || !hasTimes {
 		return nil
 	}
 
-	marked := d.marks[0].request
+	blamed := d.marks[0].request
 	concurrent := lists.Filtered(d.account.entries, func(e entry) bool {
-		return e.transfer != marked && e.transfer.start < marked.end && marked.start < e.transfer.end
+		overlaps := e.transfer.start < blamed.end && blamed.start < e.transfer.end
+		return overlaps && e.transfer != blamed
 	})
 	if concurrent == nil {
 		return nil
@@ -288,5 +305,5 @@ func (l *Ledger) concurrencyNotes(d *draft) []string {
 	list := sentence.FirstFew(concurrent, maxDescribed, func(e entry) string {
 		return l.words.subject(e.transfer) + " which " + howItEnded(e.transfer)
 	})
-	return []string{fmt.Sprintf("line %d ran at the same time as %s", marked.command.Line, list)}
+	return []string{fmt.Sprintf("line %d ran at the same time as %s", blamed.command.Line, list)}
 }

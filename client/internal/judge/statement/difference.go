@@ -5,6 +5,9 @@ import (
 	"strconv"
 )
 
+// This file measures how far a sighting, which is a balance that a node or a read has shown, is from the balance that
+// the debits and credits of its item give.
+
 // difference says by how much a balance that was seen is off.
 //
 // Say an item should have 10, a credit of 2 is undecided, and a node shows 15. Then off is 5, and slack is {0, 2}. So
@@ -22,7 +25,7 @@ func (d difference) explainedBy(amount int64) bool {
 	return found
 }
 
-// difference returns by how much an observed balance differs from the expected one, and the amounts that undecided
+// difference returns by how much a sighting differs from the expected balance, and the amounts that undecided
 // transfers may rightly add. If s is nil or more than maxOptional transfers are undecided, it returns the empty
 // difference, which no amount explains.
 func (a *account) difference(s *sighting) difference {

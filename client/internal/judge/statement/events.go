@@ -16,6 +16,10 @@ import (
 	"paxbank/internal/topology"
 )
 
+// A statement is the report on one wrong item, with a row for each thing that happened to it. This file makes the rows
+// that are not requests: the faults that the test set has injected, such as a failed node or held messages, and the
+// changes of leader. Together they are called events.
+
 // maxLasting is how many faults from before its first row a statement shows.
 const maxLasting = 6
 
@@ -63,7 +67,8 @@ func faultRows(set *record.Set, executed map[int]*record.Event) (rows []row) {
 	return rows
 }
 
-// endOfHold returns when a hold of messages ended after one time and by another, and whether any did.
+// endOfHold returns the end of a hold, which is a time in which messages were kept back, that lies in the interval
+// (after, until]. found is false if no hold ended then.
 func endOfHold(set *record.Set, after, until time.Duration) (at time.Duration, found bool) {
 	for _, hold := range cmp.Or(set.Midflight, &record.Midflight{}).Holds {
 		if end := time.Duration(hold.End); after < end && end <= until {
@@ -104,7 +109,8 @@ func leaderRows(index *indexed.Index, requests []*request) (rows []row) {
 		if before := leaders[cluster]; before != id && before != "" {
 			text := fmt.Sprintf("%s now answers as the leader of %s, instead of %s",
 				id, index.Topology.Clusters[cluster].ID, before)
-			rows = append(rows, row{kind: "leader", at: commit.end - 1, position: -1, text: text, nodes: []string{id}})
+			justBefore := commit.end - 1 // so that the row comes before the commit that shows the new leader
+			rows = append(rows, row{kind: "leader", at: justBefore, position: -1, text: text, nodes: []string{id}})
 		}
 		leaders[cluster] = id
 	}

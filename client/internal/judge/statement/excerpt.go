@@ -8,14 +8,20 @@ import (
 	"paxbank/client/internal/judge/result"
 )
 
-// Excerpt shortens the history of an item to about limit rows, and puts a row that stands for the omitted ones into
+// A statement is the report on one wrong item, with a row for each thing that happened to it. This file shortens long
+// statements. It replaces each run of rows that it leaves out by one row, a gap: "… 12 more rows".
+//
+// A row is marked if its request is blamed, and wrong if it shows a balance that the answers do not give. The row of a
+// request stands at the time of its answer. A marked request may also have a row of the kind "sent" at its start.
+
+// Excerpt shortens a statement to about limit rows, and puts a row that stands for the omitted ones into
 // each gap. It prefers the blamed requests, the first wrong balance, the beginning and the end, and then what is
 // nearest to a blamed request. A single row between two kept ones stays too.
 func Excerpt(rows []result.Row, limit int) []result.Row {
 	return withGaps(rows, mostTelling(rows, limit))
 }
 
-// Fold shortens the history of an item: it replaces runs of transfers and reads that are not blamed by one row each. It
+// Fold shortens a statement: it replaces runs of transfers and reads that are not blamed by one row each. It
 // keeps the first and the last row, the first wrong one, what ended while a blamed request was under way, and a single
 // row between two kept ones. If no row is blamed, all rows stay.
 func Fold(rows []result.Row) []result.Row {
@@ -50,7 +56,7 @@ func duringMarkedRequests(rows []result.Row) []bool {
 	return during
 }
 
-// mostTelling reports, for each row of an item's history, whether to keep it: it is among the limit most important
+// mostTelling reports, for each row of a statement, whether to keep it: it is among the limit most important
 // rows, or alone between two of them. Most important are the blamed rows, the first wrong one, the beginning and the
 // end, and then the rows nearest to a blamed one.
 func mostTelling(rows []result.Row, limit int) []bool {
@@ -69,7 +75,7 @@ func mostTelling(rows []result.Row, limit int) []bool {
 	return kept
 }
 
-// rowRanks returns a number for each row of an item's history: the lower, the more important. The first blamed row is
+// rowRanks returns a number for each row of a statement: the lower, the more important. The first blamed row is
 // lowest, then the first wrong one, the first and the last row, and the other blamed rows and final balances. The rest
 // go by their distance from a blamed request, with faults and new leaders preferred, and requests without effect put
 // back.

@@ -15,6 +15,14 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file fills a ledger from a set that ran on a submission's own console, which prints balances but has no times
+// and often no answers. A ledger has an account for each item, with its debits and credits, and with its sightings: the
+// balances that were printed for it.
+//
+// Where the console is silent, the oracle fills in, which predicts from the test set alone what a correct bank does.
+// For example, a transfer without a printed answer counts as applied once (times is 1) if every correct bank commits
+// it.
+
 // consoleReader enters what a submission's own console has printed into a ledger.
 type consoleReader struct {
 	ledger  *Ledger
@@ -52,16 +60,16 @@ func (r consoleReader) enterSet() {
 		}
 	}
 
-	judged := l.itemsOfFailedChecks()
+	inFailedCheck := l.itemsOfFailedChecks()
 	balances := lists.Filtered(l.set.Console.Balances, func(b record.Printed) bool {
 		return !r.console.UnknownStart[b.Item]
 	})
 	for _, b := range balances {
 		if r.isCurrent(b) {
-			l.account(b.Item).addNodeBalance(b.Node, finalSighting(b.Balance, judged[b.Item]))
+			l.account(b.Item).addNodeBalance(b.Node, finalSighting(b.Balance, inFailedCheck[b.Item]))
 		}
 	}
-	r.addMajorities(lists.Filtered(balances, func(b record.Printed) bool { return judged[b.Item] }))
+	r.addMajorities(lists.Filtered(balances, func(b record.Printed) bool { return inFailedCheck[b.Item] }))
 	r.addBlamedNodes(balances)
 	r.sortNodes()
 
@@ -69,7 +77,7 @@ func (r consoleReader) enterSet() {
 		item := read.command.Item
 		isComparable := read.command.Level == testset.Linearizable && !r.console.UnknownStart[item]
 		if read.call.Outcome == outcome.Value && isComparable {
-			l.account(item).addReadValue(read, judged[item] || l.failsCheck(read))
+			l.account(item).addReadValue(read, inFailedCheck[item] || l.failsCheck(read))
 		}
 	}
 
@@ -84,8 +92,9 @@ func (r consoleReader) enterCommand(position int) {
 	answer := r.console.AnswerTo[position]
 	at := consoleTime(r.console, position)
 	reply := outcome.Reply{Outcome: answer.Outcome, Value: answer.Value}
-	t := r.ledger.enter(position, &record.Call{Command: r.console.Commands[position], Reply: reply, Start: at, End: at})
-	if t.command.Kind != testset.Transfer {
+	call := &record.Call{Command: r.console.Commands[position], Reply: reply, Start: at, End: at}
+	entered := r.ledger.enter(position, call)
+	if entered.command.Kind != testset.Transfer {
 		return
 	}
 
@@ -93,16 +102,16 @@ func (r consoleReader) enterCommand(position int) {
 	mustCommit := required == outcome.Committed
 	mayCommit := r.console.Oracle.MayCommit(position)
 	switch {
-	case t.times > 0 && !mayCommit:
+	case entered.times > 0 && !mayCommit:
 		// The answer "committed" is the mistake. A node that lacks the transfer has not lost it.
-		t.undecided = true
-		t.times = 0
-	case t.undecided && mustCommit:
-		t.decide(1, "it must commit")
-	case t.undecided && !mayCommit:
-		t.decide(0, cannotCommit)
-	case t.times == 0 && mustCommit && r.partlyAsPredicted(t.command):
-		t.decide(1, "it must commit, and some nodes have it")
+		entered.undecided = true
+		entered.times = 0
+	case entered.undecided && mustCommit:
+		entered.decide(1, "it must commit")
+	case entered.undecided && !mayCommit:
+		entered.decide(0, cannotCommit)
+	case entered.times == 0 && mustCommit && r.partlyAsPredicted(entered.command):
+		entered.decide(1, "it must commit, and some nodes have it")
 	}
 }
 
@@ -130,13 +139,15 @@ func (r consoleReader) isCurrent(b record.Printed) bool {
 		return false
 	}
 
+	// The node is allowed the same balances as its cluster. If these are several, it may have stopped at any of them,
+	// unless it has certainly kept up.
 	_, onlyOneIsRight := onNode.Single()
 	live, certain := prediction.Live(b.Node)
 	keptUp := live && certain && !prediction.Late(b.Node) && !prediction.Behind(b.Node)
 	return onlyOneIsRight || keptUp
 }
 
-// addMajorities adds, for each item without an observed balance so far, the final balance that a majority of its
+// addMajorities adds, for each item without a sighting so far, the final balance that a majority of its
 // cluster has printed, and notes that its nodes may lag. That is needed after a leader was failed, since a submission's
 // console does not tell which node that was.
 func (r consoleReader) addMajorities(balances []record.Printed) {
@@ -155,7 +166,9 @@ func (r consoleReader) addMajorities(balances []record.Printed) {
 		if exists && 2*len(nodes) > len(l.index.Topology.Clusters[cluster].Nodes) {
 			a := l.account(key.item)
 			a.mayLag = true
-			a.sightings = []*sighting{{value: key.balance, from: atEnd, until: atEnd, nodes: nodes, judged: true}}
+			a.sightings = []*sighting{
+				{value: key.balance, from: atEnd, until: atEnd, nodes: nodes, inFailedCheck: true},
+			}
 		}
 	}
 }
@@ -172,7 +185,7 @@ func (r consoleReader) addBlamedNodes(balances []record.Printed) {
 			stopped := r.stoppedAt(b.Node)
 			a := l.account(b.Item)
 			a.mayLag = true
-			a.addNodeBalance(b.Node, sighting{value: b.Balance, from: stopped, until: stopped, judged: true})
+			a.addNodeBalance(b.Node, sighting{value: b.Balance, from: stopped, until: stopped, inFailedCheck: true})
 		}
 	}
 }

@@ -16,6 +16,14 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file fills a ledger from a set that ran on nodes, which have answered each request and reported their final
+// state. A ledger has an account for each item, with its debits and credits, and with its sightings: the balances that
+// nodes and reads have shown.
+//
+// The hard part is what each balance is compared with. A node that is live and connected must have all transfers. A
+// node that failed after the third of five requests must have only the first three, so its sighting is dated just
+// before the fourth. A node that may rightly lag is left out, unless a failed check names it.
+
 // nodeReader enters a set that ran on nodes into a ledger.
 type nodeReader struct {
 	ledger   *Ledger
@@ -102,7 +110,7 @@ func (r nodeReader) addCurrentNodes() {
 	for cluster := range current {
 		current[cluster] = slices.DeleteFunc(r.nodes.CurrentNodes(cluster), r.rightlyLags)
 	}
-	judged := l.hasFailed(onnodes.KindCommittedBalance, onnodes.KindAgreement, onnodes.KindState,
+	inFailedCheck := l.hasFailed(onnodes.KindCommittedBalance, onnodes.KindAgreement, onnodes.KindState,
 		onboth.KindPredictedBalance)
 	blamed := l.itemsOfFailedChecks()
 
@@ -116,7 +124,7 @@ func (r nodeReader) addCurrentNodes() {
 
 		somePrepared := false
 		for _, n := range current[cluster] {
-			a.addNodeBalance(n.ID, finalSighting(l.index.Balance(n, a.item), judged))
+			a.addNodeBalance(n.ID, finalSighting(l.index.Balance(n, a.item), inFailedCheck))
 			_, beganBehind := l.set.Outdated[n.ID]
 			a.mayLag = a.mayLag || beganBehind
 			somePrepared = somePrepared || n.Prepared > 0
@@ -128,8 +136,9 @@ func (r nodeReader) addCurrentNodes() {
 }
 
 // rightlyLags reports whether a node has come back under lenient rules, its cluster has committed nothing since, and it
-// shows an earlier state of the cluster. The checks also count what should have committed, but then the transfers that
-// the node has missed are not to blame.
+// shows an earlier state of the cluster. The lenient rules let such a node wait for the next commit before it catches
+// up. A check may still fail it, because some transfer should have committed since, but then the transfers that the
+// node has missed are not to blame.
 func (r nodeReader) rightlyLags(n *record.Node) bool {
 	l := r.ledger
 	absences := r.timeline.Absences[n.ID]
@@ -158,7 +167,7 @@ func (r nodeReader) addStoppedNodes() {
 	for _, f := range l.unpredictedBalances() {
 		a := l.account(f.Item)
 		for _, b := range f.Balances {
-			span := r.timeline.Span[b.Node]
+			span := r.timeline.Span[b.Node] // it has applied at least the first From and at most the first To requests
 			if span.Unknown || a.balanceOn(b.Node) != nil {
 				continue
 			}
@@ -170,7 +179,7 @@ func (r nodeReader) addStoppedNodes() {
 	}
 }
 
-// sightingAfter returns the observation of a balance on a node that has executed at least the first span.From and at
+// sightingAfter returns the sighting of a balance on a node that has executed at least the first span.From and at
 // most the first span.To requests. Its times are just before the next request after each of these was sent, or the end
 // of the set.
 func (r nodeReader) sightingAfter(span indexed.Span, balance int64) sighting {
@@ -208,7 +217,7 @@ func (r nodeReader) addImpossibleStates() {
 
 // addLostCommits adds, for each failed check that has found a committed transfer lost, the final balance of its first
 // item on the nodes that it names, as far as they agree with the first one. It notes that these nodes may lag, and
-// skips an item that already has a balance which a failed check covers.
+// skips an item that already has a balance whose check has failed.
 func (r nodeReader) addLostCommits() {
 	l := r.ledger
 	for _, f := range l.failed {
@@ -216,7 +225,7 @@ func (r nodeReader) addLostCommits() {
 			continue
 		}
 		a := l.account(f.Items[0])
-		if slices.ContainsFunc(a.sightings, func(s *sighting) bool { return s.judged }) {
+		if slices.ContainsFunc(a.sightings, func(s *sighting) bool { return s.inFailedCheck }) {
 			continue
 		}
 

@@ -16,6 +16,14 @@ import (
 	"paxbank/internal/topology"
 )
 
+// A ledger is the bookkeeping of one failed set, from which the reports on its wrong items (statements) are written.
+// Each item has an account, with an entry for each debit and credit, and a sighting for each balance that a node or a
+// read has shown. This file builds the ledger, and finds the wrong sightings.
+//
+// Before that, it settles the transfers that got no answer. Say item 1 starts at 10 and has one unanswered debit of 3.
+// If the item ends at 7, the transfer counts as committed, and its receiver must then have the credit. If it ends at
+// 10, the transfer counts as failed.
+
 // cannotCommit is the reason why a transfer without a majority counts as not applied.
 const cannotCommit = "it cannot commit"
 
@@ -29,7 +37,7 @@ type Ledger struct {
 
 	requests []*request // in the order of the set
 	accounts map[int64]*account
-	// events has, by cluster, the rows of its faults and changes of leader.
+	// events has, by cluster, the rows in which a statement shows its faults and changes of leader.
 	events [][]row
 	// oldStates has, by node, the balances that the node may have begun with instead of the right ones.
 	oldStates map[string][]oldState
@@ -137,7 +145,7 @@ func (l *Ledger) enter(position int, call *record.Call) *request {
 }
 
 // findWrongBalances infers from the final balances which unanswered transfers have committed, and then flags each
-// observed balance that the transfers do not give. It also notes whether some wrong item is in no transfer, and whether
+// sighting that the transfers do not give. It also notes whether some wrong item is in no transfer, and whether
 // one is off by an amount that no mistakes in its few transfers add up to.
 func (l *Ledger) findWrongBalances() {
 	accounts := l.accountsByItem()
@@ -186,9 +194,10 @@ func (l *Ledger) inferOutcomes(a *account, debitsOnly bool) {
 			continue
 		}
 
-		others := subsetSums(slices.Concat(optional[:i], optional[i+1:]))
-		fitsWithout := slices.Contains(others, final.value-want)
-		fitsWith := slices.Contains(others, final.value-want-e.change)
+		// Can the other undecided transfers make up the final balance without this one, and can they with it?
+		sumsOfOthers := subsetSums(slices.Concat(optional[:i], optional[i+1:]))
+		fitsWithout := slices.Contains(sumsOfOthers, final.value-want)
+		fitsWith := slices.Contains(sumsOfOthers, final.value-want-e.change)
 		if fitsWith && !fitsWithout {
 			e.transfer.decide(1, l.words.item(a.item)+" shows that it was applied")
 		} else if fitsWithout && !fitsWith {

@@ -7,11 +7,15 @@ import (
 	"paxbank/client/internal/judge/sentence"
 )
 
+// This file writes the draft for an item that is still locked at the end of a set. A draft is the unfinished report on
+// one item: a title, marks that point at the transfers to blame, and notes, which are sentences about these. locks.go
+// has found the lock, and the transfers that may hold it.
+
 // draftOfLock returns the draft of an item that is left locked. It marks the transfers that can hold the lock.
 func (l *Ledger) draftOfLock(a *account) *draft {
 	d := &draft{account: a, kind: "lock", title: l.lockTitle(a), nodes: a.lock.nodes}
-	for _, e := range a.lock.holders {
-		certain := e.transfer == a.lock.soleHolder || a.lock.isOwnedBy(e)
+	for _, e := range a.lock.likelyHolders {
+		certain := e.transfer == a.lock.provenHolder || a.lock.hasNamedHolder(e)
 		d.marks = append(d.marks, mark{request: e.transfer, effect: "holds-lock", needed: certain, certain: certain})
 	}
 	d.notes = []string{l.holderNote(d)}
@@ -30,7 +34,7 @@ func (l *Ledger) lockTitle(a *account) string {
 	item := l.words.item(a.item)
 	where := onNodes(a.lock.nodes)
 	switch {
-	case a.lock.state != "" || a.lock.soleHolder != nil:
+	case a.lock.state != "" || a.lock.provenHolder != nil:
 		return fmt.Sprintf("%s is still %s%s at the end", item, cmp.Or(a.lock.state, "locked"), where)
 	case a.unreadable():
 		return fmt.Sprintf("locks are left%s at the end, and %s has stopped answering", where, item)
@@ -62,11 +66,11 @@ func (l *Ledger) holderNote(d *draft) string {
 // the lock makes the difference.
 func (l *Ledger) lockedBalanceNote(a *account, final *sighting) string {
 	note := l.words.mismatch(a, final)
-	if len(a.lock.holders) != 1 {
+	if len(a.lock.likelyHolders) != 1 {
 		return note
 	}
-	for _, extra := range []int64{1, -1} {
-		d := deviation{entry: a.lock.holders[0], extra: extra}
+	for _, extra := range []int64{1, -1} { // the holder was applied once too often, or once too seldom
+		d := deviation{entry: a.lock.likelyHolders[0], extra: extra}
 		if a.difference(final).explainedBy(d.amount()) {
 			note += ": the balance " + whatBalanceHas(d)
 		}

@@ -12,22 +12,33 @@ import (
 	"paxbank/client/record"
 )
 
+// This file finds the items that are still locked at the end of a set, and the transfers that hold these locks. It
+// works on accounts: each has the entries (debits and credits) and the reads of one item.
+//
+// A node may list its locks with their holders, but it may also just count them. Then both the item and the holder are
+// inferred. Say three transfers of item 1 run one after the other, with all nodes live. The first commits, the second
+// and third are refused, and their other items are not locked. Then these two have met the lock, and the first holds
+// it.
+
 // lock is what a transfer has left on an item at the end of the set.
 type lock struct {
 	nodes []string
 	// state is "locked" or "prepared". It is "" if the nodes only count their locks, and the item is a guess.
 	state string
-	// owner is the request that a node names as the holder. It is zero if no node does.
-	owner indexed.Request
-	// holders are the transfers that most likely hold the lock.
-	holders []entry
-	// soleHolder is the only transfer that can have taken the lock, or nil.
-	soleHolder *request
+
+	// There are three kinds of knowledge about the transfer that holds the lock.
+
+	// namedHolder is the request that a node names. It is zero if no node names one.
+	namedHolder indexed.Request
+	// likelyHolders are the best guesses.
+	likelyHolders []entry
+	// provenHolder is the only transfer that can have taken the lock, or nil.
+	provenHolder *request
 }
 
-// isOwnedBy reports whether a node names the transfer of an entry as the holder of the lock.
-func (k *lock) isOwnedBy(e entry) bool {
-	return k.owner != (indexed.Request{}) && indexed.RequestOf(e.transfer.call) == k.owner
+// hasNamedHolder reports whether a node names the transfer of an entry as the holder of the lock.
+func (k *lock) hasNamedHolder(e entry) bool {
+	return k.namedHolder != (indexed.Request{}) && indexed.RequestOf(e.transfer.call) == k.namedHolder
 }
 
 // addLocks notes which items are still locked on the nodes on which a failed check has found locks or records at the
@@ -61,8 +72,8 @@ func (a *account) isLocked() bool { return a.lock != nil }
 // findLockHolders notes, for each lock that is left, which transfers can hold it.
 func (r nodeReader) findLockHolders() {
 	for _, a := range lists.Filtered(r.ledger.accountsByItem(), (*account).isLocked) {
-		a.lock.holders = r.likelyHolders(a)
-		a.lock.soleHolder = r.soleHolder(a)
+		a.lock.likelyHolders = r.likelyHolders(a)
+		a.lock.provenHolder = r.provenHolder(a)
 	}
 }
 
@@ -71,8 +82,8 @@ func (r nodeReader) findLockHolders() {
 func (r nodeReader) addLocksOf(n *record.Node) {
 	named := map[int64]bool{}
 	for _, held := range n.LockTable {
-		owner := indexed.Request{Client: held.ClientID, Timestamp: held.Timestamp}
-		r.ledger.account(held.Item).addLock(n.ID, "locked", owner)
+		holder := indexed.Request{Client: held.ClientID, Timestamp: held.Timestamp}
+		r.ledger.account(held.Item).addLock(n.ID, "locked", holder)
 		named[held.Item] = true
 	}
 
@@ -92,7 +103,7 @@ func (r nodeReader) addLocksOf(n *record.Node) {
 	}
 
 	stopped := r.stoppedAnswering(r.ledger.index.ClusterOfNode[n.ID])
-	state := ""
+	state := "" // a guess, unless exactly as many items are unreadable as the node counts locks
 	if len(stopped) == n.Locks && lists.All(stopped, (*account).unreadable) {
 		state = "locked"
 	}
@@ -102,15 +113,15 @@ func (r nodeReader) addLocksOf(n *record.Node) {
 }
 
 // addLock notes that a node has left a lock on the account's item. state is "locked" or "prepared", or "" if the lock
-// is only guessed; a known state replaces a guess with its nodes. owner is the request that the node names as the
-// holder, or zero. The first owner stays.
-func (a *account) addLock(node, state string, owner indexed.Request) {
+// is only guessed; a known state replaces a guess with its nodes. holder is the request that the node names, or zero.
+// The first named holder stays.
+func (a *account) addLock(node, state string, holder indexed.Request) {
 	replacesGuess := a.lock != nil && a.lock.state == "" && state != ""
 	if a.lock == nil || replacesGuess {
 		a.lock = &lock{state: state}
 	}
-	if a.lock.owner == (indexed.Request{}) {
-		a.lock.owner = owner
+	if a.lock.namedHolder == (indexed.Request{}) {
+		a.lock.namedHolder = holder
 	}
 	a.lock.nodes = lists.Including(a.lock.nodes, node)
 }
@@ -146,7 +157,8 @@ func (a *account) lastSeenUnlocked() (at time.Duration) {
 			at = max(at, e.transfer.start)
 		}
 	}
-	if !a.unreadable() { // in this bank reads pass a lock
+	// If the last read has succeeded despite the lock, this bank lets reads pass locks, and they prove nothing.
+	if !a.unreadable() {
 		return at
 	}
 
@@ -158,21 +170,28 @@ func (a *account) lastSeenUnlocked() (at time.Duration) {
 	return at
 }
 
-// likelyHolders returns the transfers that most likely hold the lock that is left on an item. It narrows them down by
-// these clues, passing over any that would leave none: a node names it as the holder, it explains the wrong balance, it
-// ended after the item was last seen unlocked, it was not refused at the lock, and it was sent. Last, it drops the ones
-// sent after another had failed.
+// likelyHolders returns the transfers that most likely hold the lock that is left on an item. It starts with all
+// transfers of the item and narrows them down clue by clue. It passes over a clue that would
+// leave none.
 func (r nodeReader) likelyHolders(a *account) []entry {
 	off := a.difference(a.finalBalance(a.lock.nodes[0]))
+	// An unfinished transfer may leave the balance as if it had the opposite outcome: a failed debit of 3 leaves it
+	// off by -3, and a committed one by +3.
 	leftBalanceHalfway := func(e entry) bool {
-		oppositeOutcome := (1 - 2*e.transfer.times) * e.change
+		oppositeOutcome := (1 - 2*e.transfer.times) * e.change // times is 0 if it has failed, and 1 if it has committed
 		return !off.explainedBy(0) && off.explainedBy(oppositeOutcome)
 	}
 	unlocked := a.lastSeenUnlocked()
 	endedAfterUnlocked := func(e entry) bool { return e.transfer.end >= unlocked }
 	didNotMeetLock := func(e entry) bool { return !r.metLock(a, e) }
 	wasSent := func(e entry) bool { return e.transfer.call.Attempts > 0 }
-	clues := []func(entry) bool{a.lock.isOwnedBy, leftBalanceHalfway, endedAfterUnlocked, didNotMeetLock, wasSent}
+	clues := []func(entry) bool{
+		a.lock.hasNamedHolder, // a node says so
+		leftBalanceHalfway,    // the wrong balance points to it
+		endedAfterUnlocked,    // an earlier transfer had released its lock
+		didNotMeetLock,        // a transfer that the lock has turned away does not hold it
+		wasSent,               // a transfer that no node got has locked nothing
+	}
 
 	holders := a.entries
 	for _, clue := range clues {
@@ -203,13 +222,14 @@ func (r nodeReader) metLock(a *account, e entry) bool {
 	return oneAfterAnother && hadMajorities && !r.hasPartitions
 }
 
-// soleHolder returns the only transfer that can have locked the item of an account, or nil.
-func (r nodeReader) soleHolder(a *account) *request {
+// provenHolder returns the only transfer that can have locked the item of an account, or nil.
+func (r nodeReader) provenHolder(a *account) *request {
 	beganUnlocked := r.ledger.set.StartBalances == nil
 	if len(a.entries) == 1 && a.lock.state != "" && beganUnlocked {
 		return a.entries[0].transfer
 	}
 
+	// Otherwise it is the first transfer since the item was last seen unlocked, if all later ones have met its lock.
 	unlocked := a.lastSeenUnlocked()
 	since := lists.Filtered(a.entries, func(e entry) bool { return e.transfer.end >= unlocked })
 	metLock := func(e entry) bool { return r.metLock(a, e) }

@@ -13,6 +13,16 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file uses the Paxos logs that the nodes have reported, in two ways.
+//
+// First, a log tests a guess. Say item 1 is 3 too low on n1, and has a committed debit of 3. If the log of n1 has
+// applied that transfer twice, it explains the balance. If it has applied it once, it contradicts the guess that the
+// debit was doubled. Such a guess about one transfer is a deviation, and the balance that was seen is a sighting.
+//
+// Second, the log is quoted in the notes of a draft, which is the unfinished report on a wrong item.
+//
+// A LogRow is an entry of a log. The type entry is something else: a debit or a credit in the account of an item.
+
 // nodeLogs looks up items in the logs that the nodes have reported.
 type nodeLogs struct {
 	index *indexed.Index
@@ -25,14 +35,17 @@ func newNodeLogs(index *indexed.Index) *nodeLogs {
 	return &nodeLogs{index: index, rows: map[string]map[int64][]*record.LogRow{}}
 }
 
-// ofItem returns a node whose log has only the rows that name an item. It returns nil unless the node's log covers the
-// whole set, and says which request each of these rows belongs to.
+// ofItem returns an excerpt of a node's report, whose log has only the rows that name an item. It returns nil unless
+// the node's log goes back to the start of the set, and says which request each of these rows belongs to.
 func (logs *nodeLogs) ofItem(id string, item int64) *record.Node {
 	n := logs.index.Node(id)
-	if n == nil || n.LogErr != "" || n.CheckpointIndex > n.EarlierIndex || len(n.Log) == 0 {
+	if n == nil || n.LogErr != "" || len(n.Log) == 0 {
 		return nil
 	}
-	if _, indexed := logs.rows[id]; !indexed {
+	if n.CheckpointIndex > n.EarlierIndex { // a checkpoint may have replaced entries of this set
+		return nil
+	}
+	if _, cached := logs.rows[id]; !cached {
 		logs.rows[id] = rowsByItem(n.Log)
 	}
 	if logs.rows[id] == nil {
@@ -41,7 +54,7 @@ func (logs *nodeLogs) ofItem(id string, item int64) *record.Node {
 
 	excerpt := &record.Node{ID: id, AppliedIndex: n.AppliedIndex}
 	for _, row := range logs.rows[id][item] {
-		if row.ClientID == 0 {
+		if row.ClientID == 0 { // the row does not name its request
 			return nil
 		}
 		excerpt.Log = append(excerpt.Log, *row)
@@ -74,7 +87,7 @@ func rowsByItem(log []record.LogRow) map[int64][]*record.LogRow {
 
 // explain returns the transfers that the log of a wrong node has more or less often than their answers say. It returns
 // nil unless they make the whole difference of the sighting.
-func (logs *nodeLogs) explain(a *account, wrong *sighting) (x explanation) {
+func (logs *nodeLogs) explain(a *account, wrong *sighting) (found explanation) {
 	n := logs.ofItem(wrong.firstNode(), a.item)
 	if n == nil || wrong.read != nil || wrong.from != atEnd {
 		return nil
@@ -86,28 +99,28 @@ func (logs *nodeLogs) explain(a *account, wrong *sighting) (x explanation) {
 		timesLogged := int64(changes[indexed.RequestOf(e.transfer.call)].Times())
 		d := deviation{entry: e, extra: timesLogged - e.transfer.times}
 		if d.extra != 0 && !e.optional() {
-			x = append(x, d)
+			found = append(found, d)
 			sum += d.amount()
 		}
 	}
 	if !a.difference(wrong).explainedBy(sum) {
 		return nil
 	}
-	return x
+	return found
 }
 
 // contradict reports whether a node's log speaks against the guess that a transfer was misapplied: the first node with
 // the draft's wrong balance has a complete log, which has the transfer exactly as often as it should. It is false for a
 // wrong read.
-func (logs *nodeLogs) contradict(x deviation, d *draft) bool {
+func (logs *nodeLogs) contradict(guess deviation, d *draft) bool {
 	n := logs.ofItem(d.wrong.firstNode(), d.account.item)
 	if n == nil || d.wrong.read != nil {
 		return false
 	}
 
-	transfer := x.entry.transfer
+	transfer := guess.entry.transfer
 	shouldHave := transfer.times
-	if transfer.start > d.wrong.until {
+	if transfer.start > d.wrong.until { // it was sent after the node had stopped
 		shouldHave = 0
 	}
 	timesLogged := onnodes.LoggedChanges(n, d.account.item)[indexed.RequestOf(transfer.call)].Times()
@@ -119,19 +132,20 @@ func requestOf(row record.LogRow) indexed.Request {
 	return indexed.Request{Client: row.ClientID, Timestamp: row.Timestamp}
 }
 
-// logNotes returns the sentences of a draft report that quote the nodes' logs: an entry of its item that no client has
+// logNotes returns the sentences of a draft that quote the nodes' logs: an entry of its item that no client has
 // sent, the entries of the first blamed transfer, and the entries around that transfer on the wrong node.
 func (l *Ledger) logNotes(d *draft) (notes []string) {
 	wrongLog := l.logs.ofItem(cmp.Or(d.nodes...), d.account.item)
-	if wrongLog != nil && l.set.StartBalances == nil {
+	beganWithReset := l.set.StartBalances == nil // otherwise the log may have requests of earlier sets
+	if wrongLog != nil && beganWithReset {
 		notes = l.unrequestedEntryNotes(wrongLog, d.account)
 	}
 
-	at := slices.IndexFunc(d.marks, func(m mark) bool { return m.request.command.Kind == testset.Transfer })
-	if at >= 0 {
-		notes = append(notes, l.loggedTransferNotes(d.marks[at].request)...)
+	firstTransfer := slices.IndexFunc(d.marks, func(m mark) bool { return m.request.command.Kind == testset.Transfer })
+	if firstTransfer >= 0 {
+		notes = append(notes, l.loggedTransferNotes(d.marks[firstTransfer].request)...)
 	}
-	if at == 0 && wrongLog != nil {
+	if firstTransfer == 0 && wrongLog != nil {
 		notes = append(notes, l.logOrderNotes(wrongLog, d.account, d.marks[0].request)...)
 	}
 	return notes
@@ -175,7 +189,7 @@ func (l *Ledger) loggedTransferNotes(transfer *request) (notes []string) {
 // logOrderNotes quotes an item's entries in a log around a transfer, if other transfers are among them. That shows an
 // entry between the prepare and the decision of another transfer.
 func (l *Ledger) logOrderNotes(n *record.Node, a *account, transfer *request) []string {
-	const around = 4
+	const around = 4 // rows on each side
 	isOfTransfer := func(row record.LogRow) bool { return requestOf(row) == indexed.RequestOf(transfer.call) }
 	at := slices.IndexFunc(n.Log, isOfTransfer)
 	near := n.Log[max(at-around, 0):min(at+1+around, len(n.Log))]
@@ -205,7 +219,7 @@ func entriesOf(n *record.Node, transfer *request) string {
 // placeOf returns the index of a log entry, and says so if the entry had no effect: " at 7 not executed".
 func placeOf(row record.LogRow) string {
 	unusualEffect := !slices.Contains([]string{"", "applied", "prepared"}, row.Effect)
-	notExecuted := row.Status != "" && row.Status != "E"
+	notExecuted := row.Status != "" && row.Status != "E" // E stands for executed
 	return fmt.Sprintf(" at %d", row.Index) +
 		sentence.If(unusualEffect, " with effect %s", row.Effect) +
 		sentence.If(notExecuted, " not executed")

@@ -7,6 +7,10 @@ import (
 	"paxbank/client/record"
 )
 
+// This file asks whether an item has lost its balance when it moved to another cluster. Say item 1 starts at 10, has 7
+// when it moves, and no transfer follows. If it is then seen with 10, 0 or 17, the move explains that wrong sighting:
+// the new cluster has used the initial balance, no balance, or the sum of both.
+
 // lastMove is the last time that an item moved to another cluster in a set.
 type lastMove struct {
 	// request is the command M, or the PrintReshard whose plan had the item.

@@ -15,6 +15,13 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file makes the rows of a statement, the report on one wrong item. As in a bank statement, each row is something
+// that happened to the item, with the balance that it should have afterwards: the set begins (10), a debit of 3 commits
+// (7), n1 fails, and the nodes end with 4 (7, so this row is wrong).
+//
+// The input is a draft, which is a statement without rows. Its marks point at the requests to blame, and its account
+// has the item's entries (debits and credits) and sightings (the balances that nodes and reads have shown).
+
 // maxRows bounds a statement. Of a longer one, the rows near its marks are kept.
 const maxRows = 100
 
@@ -54,7 +61,7 @@ func (l *Ledger) sinceStart(at time.Duration) record.Duration {
 	return record.Duration(max(at-l.set.Started, 0))
 }
 
-// rows returns the history of a draft's item in the order of time, from the last right read before anything went wrong:
+// rows returns the rows of a draft in the order of time, from the last right read before anything went wrong:
 // its requests, its final balances, and the faults and new leaders of the clusters involved. A blamed request gets a
 // second row for its start if something happened meanwhile. A long history is shortened.
 func (l *Ledger) rows(d *draft) []result.Row {
@@ -73,7 +80,8 @@ func (l *Ledger) rows(d *draft) []result.Row {
 		rows = append(rows, eventsSince(&l.set.Set, l.events[cluster], from)...)
 	}
 
-	// A marked request gets a second row for its start, if something happened while it was under way.
+	// A marked request gets a second row for its start, if something happened while it was under way. The row at
+	// end-1 does not count: it only says that the answer came from a new leader.
 	for _, m := range d.marks {
 		marked := m.request
 		if slices.ContainsFunc(rows, func(r row) bool { return marked.start < r.at && r.at < marked.end-1 }) {
@@ -88,7 +96,7 @@ func (l *Ledger) rows(d *draft) []result.Row {
 	return l.shownRows(d, rows)
 }
 
-// shownRows converts the rows of an item's history for the report: it flags the ones that the draft blames, and writes
+// shownRows converts the rows of a statement for the report: it flags the ones that the draft blames, and writes
 // the texts of the requests. It keeps about maxRows of the most important rows, and puts one row for the omitted ones
 // into each gap.
 func (l *Ledger) shownRows(d *draft, rows []row) []result.Row {
@@ -110,7 +118,7 @@ func (l *Ledger) shownRows(d *draft, rows []row) []result.Row {
 	return withGaps(shown, kept)
 }
 
-// isOn reports whether a row of an item's history shows what a mark blames: the same command of the set, the same
+// isOn reports whether a row of a statement shows what a mark blames: the same command of the set, the same
 // transfer of an earlier set, or else the start of the set.
 func (m mark) isOn(r row) bool {
 	if m.request.position >= 0 {
@@ -196,7 +204,7 @@ func endRows(a *account, final int64) (rows []row) {
 			continue
 		}
 
-		r := row{kind: "end", at: atEnd + 1, position: -1, balance: &final, wrong: s.wrong}
+		r := row{kind: "end", at: afterEnd, position: -1, balance: &final, wrong: s.wrong}
 		r.text = fmt.Sprintf("at the end: %d%s", s.value, onNodes(s.nodes))
 
 		// Under the lenient rules, a node that came back and failed again may or may not have caught up in between.
@@ -243,12 +251,12 @@ func sinceLastRightRead(d *draft, rows []row) []row {
 }
 
 // requestRowText returns the text of a row with a request: "(1, 2, 3): committed, answered by n1, sent 2 times".
-func (w wording) requestRowText(x row) string {
-	r := x.request
+func (w wording) requestRowText(shown row) string {
+	r := shown.request
 	isTransfer := r.command.Kind == testset.Transfer
 	text := sentence.If(r.command.WarmUp, "warm-up ") + w.request(r)
 	switch {
-	case x.kind == "sent":
+	case shown.kind == "sent":
 		return text + " is sent" + sentence.If(r.call.Asked != "", " to %s", r.call.Asked)
 	case r.position < 0 && isTransfer:
 		return text + " of an earlier set has no outcome yet"

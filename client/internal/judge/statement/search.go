@@ -8,13 +8,22 @@ import (
 	"paxbank/client/outcome"
 )
 
+// This file searches for the transfers to blame for a wrong sighting, which is a balance that a node or a read has
+// shown and that the answers do not give. A deviation is the guess that one entry (a debit or a credit) of the item was
+// applied too often or too seldom. An explanation is a list of deviations that add up to the difference. Many
+// explanations may fit, so each has a cost for how much it assumes, and the cheapest win.
+//
+// Say item 1 has committed debits of 1, 2 and 3, and is 3 too high. "The debit of 3 is lost" costs 4, or only 1 if the
+// receiver of that transfer is 3 too low. "The debits of 1 and 2 are lost" costs 8 if their receivers are right.
+
 const (
-	// maxTogether transfers are combined freely, in at most maxSteps for each number of them.
+	// maxTogether is the size up to which all combinations of transfers are tried.
 	maxTogether = 3
-	maxSteps    = 50_000
+	// maxSteps bounds the tries for each size.
+	maxSteps = 50_000
 )
 
-// The cost of an explanation says how much it has to assume. The cheapest explanations are marked.
+// The parts of the cost of an explanation.
 const (
 	costOfTransfer  = 4 // for each transfer that went wrong
 	costOfOddity    = 2 // for each circumstance that speaks against it
@@ -38,7 +47,8 @@ func (d deviation) timesApplied() int64 { return d.entry.transfer.times + d.extr
 // explanation is a list of deviations that add up to a difference.
 type explanation []deviation
 
-// extras has the usual values of deviation.extra, for a transfer that should have been applied never, and once.
+// extras has the usual values of deviation.extra. extras[0] is for a transfer that should not have been applied, and
+// extras[1] for one that should have been applied once. For the latter, -2 means that it was applied in reverse.
 var extras = [2][]int64{{1, -1, 2}, {1, -1, 2, -2}}
 
 // search looks for the transfers that explain one wrong sighting.
@@ -116,6 +126,7 @@ func (s *search) possibleDeviations() (all []deviation) {
 			continue
 		}
 
+		// To lack a commit that was not due yet at the sighting is no mistake.
 		mayBeMissing := e.transfer.times == 1 && e.due() >= s.wrong.from
 		for _, extra := range extras[e.transfer.times] {
 			if extra == -1 && mayBeMissing {
@@ -144,7 +155,7 @@ func (s *search) costOf(d deviation) int {
 	ofRead := s.wrong.read != nil
 	oddities := [...]bool{
 		reversed,
-		reversed || d.extra == 2,
+		reversed || d.extra == 2, // so a reversal counts as two oddities
 		repeated && !t.resent && t.call.Attempts < 2,
 		repeated && ofRead,
 		t.call.Outcome == outcome.InsufficientFunds,
@@ -190,7 +201,8 @@ func (s *search) tryCombinations(candidates []deviation, chosen explanation, sum
 	}
 }
 
-// seriesKind says which deviations belong to one series.
+// seriesKind says which deviations belong to one series, which is a run of an item's latest transfers that all went
+// wrong in the same way. {times: 1, extra: -1} stands for "the latest commits are all missing".
 type seriesKind struct {
 	times, extra int64
 	direction    int    // -1 for debits, +1 for credits, 0 for both
@@ -223,16 +235,16 @@ func (s *search) trySeries(candidates []deviation) {
 			sums[kind] += d.amount()
 			if s.difference.explainedBy(sums[kind]) {
 				complete[kind] = true
-				s.offer(series[kind], s.mistakesIn(kind))
+				s.offer(series[kind], s.transfersCounted(kind))
 			}
 		}
 	}
 }
 
-// mistakesIn returns how many transfers of a run that all went wrong alike add to the cost of that explanation. It is 1
-// if a read or a differing replica lacks all the latest commits, since that is just an earlier state. Otherwise it is
-// maxTogether.
-func (s *search) mistakesIn(kind seriesKind) int {
+// transfersCounted returns for how many of its transfers a series is charged. A read or a replica that lacks the last
+// 20 commits has made one mistake, not 20: it shows an earlier state. So that series costs as much as one transfer. Any
+// other is charged for up to maxTogether.
+func (s *search) transfersCounted(kind seriesKind) int {
 	lacksLatest := kind == seriesKind{times: 1, extra: -1}
 	mayBeOld := s.wrong.read != nil || s.account.replicasDiffer
 	if lacksLatest && mayBeOld {
@@ -242,8 +254,8 @@ func (s *search) mistakesIn(kind seriesKind) int {
 }
 
 // tryEndlessRepeats submits as a possible best explanation each committed transfer of which more than two further
-// executions give the wrong balance. Its other item must be off by more than two executions too, but not by as many,
-// since a submission's console prints one balance after the other.
+// executions give the wrong balance. Its other item must be off by more than two executions too, but need not be off by
+// as many, since a submission's console prints one balance after the other.
 func (s *search) tryEndlessRepeats() {
 	for _, e := range s.account.entries {
 		if e.transfer.times != 1 || e.change == 0 {
@@ -260,21 +272,23 @@ func (s *search) tryEndlessRepeats() {
 }
 
 // offer adds a group of misapplied transfers to the best explanations if it costs as little as they do, and replaces
-// them if it costs less. It ignores a group that lacks the required transfer. Only the first maxCounted transfers of x,
-// which has the latest first, add to the cost. Mixed kinds of errors and an unexplained earlier wrong read cost extra.
-func (s *search) offer(x explanation, maxCounted int) {
-	if s.required != anyCommand && !x.includes(s.required) {
+// them if it costs less. It ignores a group that lacks the required transfer. Only the first maxCounted transfers of
+// the group, which has the latest first, add to the cost. Mixed kinds of errors and an unexplained earlier wrong read
+// cost extra.
+func (s *search) offer(group explanation, maxCounted int) {
+	if s.required != anyCommand && !group.includes(s.required) {
 		return
 	}
 
 	cost := 0
-	for _, d := range x[:min(len(x), maxCounted)] {
+	for _, d := range group[:min(len(group), maxCounted)] {
 		cost += d.cost
-		if d.entry.transfer.times != x[0].entry.transfer.times || d.extra != x[0].extra { // that takes two mistakes
+		differsFromFirst := d.entry.transfer.times != group[0].entry.transfer.times || d.extra != group[0].extra
+		if differsFromFirst { // that takes two mistakes
 			cost += costOfOddity
 		}
 	}
-	if !s.explainsFirstWrongRead(x) {
+	if !s.explainsFirstWrongRead(group) {
 		cost += costOfRead
 	}
 
@@ -286,7 +300,7 @@ func (s *search) offer(x explanation, maxCounted int) {
 		return
 	}
 
-	inOrder := slices.Clone(x)
+	inOrder := slices.Clone(group)
 	slices.Reverse(inOrder)
 	if !slices.ContainsFunc(s.best, func(known explanation) bool { return slices.Equal(known, inOrder) }) {
 		s.best = append(s.best, inOrder)

@@ -10,9 +10,14 @@ import (
 	"paxbank/client/record"
 )
 
-// A node can begin a set with wrong balances in three ways: the reset has left it the balances of an earlier set, it
-// has missed transfers of earlier sets whose balances are kept, or an earlier set has already made it wrong. Each of
-// these can look exactly like a transfer of this set that was doubled or lost.
+// This file asks whether a balance was wrong before the set began. A node can begin a set with wrong balances in three
+// ways:
+//   - NotReset: the reset has left it the balances of an earlier set, which are called leftovers;
+//   - NotCaughtUp: the set keeps the balances of earlier sets, and the node has missed some of their transfers;
+//   - WrongBefore: the set keeps the balances of earlier sets, and one of them has made the node wrong.
+//
+// Each can look exactly like a transfer of this set that was doubled or lost. Say item 1 should start at 10, has a
+// debit of 3, and is seen with 4. That wrong sighting fits a doubled debit, but also a 7 that the set before has left.
 
 // maxCopies is how many sets back a node's previous set can lie, if sets ran on several copies of the bank at once.
 const maxCopies = 8
@@ -32,7 +37,8 @@ type oldBalance struct {
 	balance int64
 	// explains means that it accounts for the whole difference of the wrong sighting.
 	explains bool
-	// missedMore means that it does so only together with the transfers of this set for which the node was down.
+	// missedMore means that it accounts for the difference only together with the transfers of this set for which the
+	// node was down.
 	missedMore bool
 }
 
@@ -84,7 +90,7 @@ func LeftoversFit(statements []result.Statement, set *record.Set, earlier []reco
 
 // leftovers returns, by node, the balances that it can have had before the reset of a set: the last ones that a
 // submission's console has printed in the earlier sets, or else the ones that the nodes of its cluster have reported at
-// the end of the set before.
+// the end of the latest sets.
 func leftovers(set *record.Set, earlier []record.Set) map[string][]oldState {
 	if set.Console != nil {
 		return printedLeftovers(earlier)
@@ -93,7 +99,12 @@ func leftovers(set *record.Set, earlier []record.Set) map[string][]oldState {
 }
 
 // reportedLeftovers returns, by node, the states that it can have had before the reset of a set: what any node of its
-// cluster reported at the end of the set before. A node that was killed then has reported nothing itself.
+// cluster reported at the end of an earlier set. Its peers count because a node that was killed has reported nothing
+// itself.
+//
+// Usually only the set before matters. But if that was skipped, or sets ran on several copies of the bank at once, the
+// nodes may last have run an older one. So it goes back until a set certainly ran on the same nodes, by at most
+// maxCopies sets.
 func reportedLeftovers(set *record.Set, earlier []record.Set) map[string][]oldState {
 	states := map[string][]oldState{}
 	for _, before := range slices.Backward(earlier[max(len(earlier)-maxCopies, 0):]) {
@@ -163,13 +174,13 @@ func (l *Ledger) endBearsOut(node string, began map[int64]int64) bool {
 		return false
 	}
 
-	wrong := 0
+	wrongItems := 0
 	for _, a := range l.accounts {
 		if seen := a.balanceOn(node); seen != nil && seen.wrong {
-			wrong++
+			wrongItems++
 		}
 	}
-	return 2*explained > wrong
+	return 2*explained > wrongItems
 }
 
 // oldStartOf returns the balance of an item with which the first node of a wrong sighting has or may have begun, or
@@ -191,7 +202,7 @@ func (l *Ledger) oldStartOf(a *account, wrong *sighting) *oldBalance {
 		}
 
 		rank := 0
-		if old.explains {
+		if old.explains { // this outweighs being likely
 			rank += 2
 		}
 		if state.likely {

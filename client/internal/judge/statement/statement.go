@@ -10,6 +10,16 @@ import (
 	"paxbank/client/internal/judge/sentence"
 )
 
+// This file turns a ledger, the bookkeeping of a failed set, into statements. A statement is the report on one wrong
+// item. It has:
+//   - a title, such as "item 1 is 4 on n1 n2 n3, expected 7";
+//   - rows, which list what happened to the item;
+//   - marks, which point at what is to blame, such as the transfer on line 3 with the effect "doubled";
+//   - notes, which are sentences about the marks.
+//
+// The ledger has an account for each item, with its entries (debits and credits) and its sightings (the balances that
+// nodes and reads have shown).
+
 const (
 	// maxExamined wrong items are explained: the ones with the fewest transfers. The clearest maxStatements are kept.
 	maxExamined   = 200
@@ -31,7 +41,7 @@ const (
 // draft is a statement without its rows.
 type draft struct {
 	account *account
-	kind    string // see result.Statement
+	kind    string // what is wrong: "balance", "replica", "lock", "read" or "answer"
 	title   string
 	nodes   []string
 	// wrong is the sighting that the marks explain, or nil.
@@ -44,15 +54,19 @@ type draft struct {
 	notes    []string
 }
 
-// mark blames a request. See result.Mark for the other fields.
+// mark blames a request.
 type mark struct {
-	request         *request
-	effect          string
-	needed, certain bool
-	reason          string
+	request *request
+	effect  string // what went wrong with it, such as "lost" or "doubled"
+	// needed means that no mistakes in other requests add up to the difference.
+	needed bool
+	// certain means that the mark is needed, and that nothing in the record speaks against it.
+	certain bool
+	// reason is the sentence about a mark that blames the start of the set or a move.
+	reason string
 }
 
-// Statements returns a report on each item that went wrong, with its history and the commands to blame: up to
+// Statements returns a statement for each item that went wrong: up to
 // maxStatements, the clearest first. It returns nil for a nil ledger.
 func (l *Ledger) Statements() (statements []result.Statement) {
 	if l == nil {
@@ -65,7 +79,7 @@ func (l *Ledger) Statements() (statements []result.Statement) {
 	return statements[:min(len(statements), maxStatements)]
 }
 
-// StatementBlaming returns the report on an item's wrong balance, with its history, written so that it blames the
+// StatementBlaming returns the statement of an item's wrong balance, written so that it blames the
 // transfer at a position of the set.
 // REQUIRES: the transfer names the item, and Statements has a statement of the item's balance.
 func (l *Ledger) StatementBlaming(item int64, position int) result.Statement {
@@ -80,7 +94,7 @@ func (l *Ledger) StatementBlaming(item int64, position int) result.Statement {
 	return l.finish(d)
 }
 
-// drafts returns a draft report for up to maxExamined items that are left locked or have a wrong balance or read, the
+// drafts returns a draft for up to maxExamined items that are left locked or have a wrong balance or read, the
 // ones with the fewest transfers first. For a submission's console it adds the other balances that the test set does
 // not allow. If there are no such items, it returns drafts for answers or balances that no correct execution gives.
 func (l *Ledger) drafts() (drafts []*draft) {
@@ -112,7 +126,7 @@ func (l *Ledger) drafts() (drafts []*draft) {
 	return drafts
 }
 
-// finish turns a draft into the report on a wrong item. It adds the item's history, quotations from logs, concurrent
+// finish turns a draft into a statement. It adds the rows, quotations from logs, concurrent
 // transfers, the amounts by which the balance may be off, and up to maxMarks blamed commands. For a wrong read it notes
 // whether it is proven wrong, and whether it may be stale or dirty.
 func (l *Ledger) finish(d *draft) result.Statement {
@@ -121,14 +135,16 @@ func (l *Ledger) finish(d *draft) result.Statement {
 	s.Rows = l.rows(d)
 	s.Notes = slices.Concat(d.notes, l.logNotes(d), l.concurrencyNotes(d))
 
-	off := d.account.difference(d.wrong)
-	for _, slack := range off.slack {
-		s.Errors = append(s.Errors, off.off-slack)
+	// Each sum that the undecided transfers may have added leaves another error.
+	diff := d.account.difference(d.wrong)
+	for _, slack := range diff.slack {
+		s.Errors = append(s.Errors, diff.off-slack)
 	}
 	if d.kind == "read" {
+		const committed, failed = 1, 0 // how often such a transfer should have been applied
 		s.Read.Proven = !l.otherOutcomesExplain(d)
-		s.Read.Stale = l.otherOutcomesExplain(d, 1)
-		s.Read.Dirty = l.otherOutcomesExplain(d, 0)
+		s.Read.Stale = l.otherOutcomesExplain(d, committed)
+		s.Read.Dirty = l.otherOutcomesExplain(d, failed)
 	}
 
 	for _, m := range d.marks {
@@ -146,7 +162,7 @@ func (l *Ledger) finish(d *draft) result.Statement {
 // of the set, each with the balance that the node should have.
 func wrongFinalBalances(a *account) (balances []result.NodeBalance) {
 	for _, s := range a.sightings {
-		if s.read != nil || !s.wrong || !s.judged {
+		if s.read != nil || !s.wrong || !s.inFailedCheck {
 			continue
 		}
 		right := a.rightBalances(s)

@@ -12,6 +12,10 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file has the phrases of a statement, the report on one wrong item. A sighting is a balance that a node or a read
+// has shown. A deviation says that one transfer was applied too often or too seldom, and an explanation is a list of
+// deviations that add up to a wrong balance. A mark points at a request that the statement blames.
+
 // maxDescribed is how many marks get a sentence of their own.
 const maxDescribed = 3
 
@@ -80,7 +84,7 @@ func (w wording) mismatch(a *account, s *sighting) string {
 	}
 
 	right := a.rightBalances(s)
-	if right == nil {
+	if right == nil { // the answers give only negative balances
 		overdrawn := a.difference(s).off - s.value
 		return fmt.Sprintf("%s, and its committed transfers take %d more than it should have had", seen, overdrawn)
 	}
