@@ -8,13 +8,16 @@ import (
 	"paxbank/client/internal/nodes/turns"
 )
 
+// This file lets several sets run at the same time, each on its own copy of the bank. One goroutine, the main loop,
+// owns all shared state, and hands the slow work to jobs.
+
 // A job does slow work in a goroutine of its own, such as starting nodes or executing a set. It changes no shared
-// state itself. It returns a function that does so, which is called in the goroutine of the loop. So that state needs
-// no lock.
+// state itself. It returns a function that does so, which is called in the main loop. So that state needs no lock.
 type job func(ctx context.Context) (applyResult func())
 
-// jobRunner runs jobs in the background. Only the goroutine of the loop may call its methods.
+// jobRunner runs jobs in the background. Only the main loop may call its methods.
 type jobRunner struct {
+	// cpuTurns makes the jobs take turns, so that none slows down a command whose latency another one measures.
 	cpuTurns *turns.Machine
 
 	// results receives one function from each job that has ended. The receiver must call it.
@@ -27,8 +30,8 @@ type jobRunner struct {
 }
 
 // start runs work in a new goroutine, and sends the function that work returns to r.results, for the receiver to call.
-// A panic in work is caught and passed on in the same way. The context of work makes its timed commands wait while
-// another job uses the machine.
+// A panic in work is caught and passed on in the same way. Through its context, work takes turns with the other jobs
+// (cpuTurns).
 func (r *jobRunner) start(ctx context.Context, work job) {
 	ctx, cancel := context.WithCancel(r.cpuTurns.Join(ctx))
 	r.cancels = append(r.cancels, cancel)

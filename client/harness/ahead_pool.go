@@ -11,6 +11,10 @@ import (
 	"paxbank/client/internal/nodes/turns"
 )
 
+// This file keeps the copies of the bank on which sets run ahead: to save time, they start before their turn, while an
+// earlier set still runs. A copy is a complete group of nodes with its own directories. Sets are named by their
+// position in the plan.
+
 const (
 	// maxContentionToGrow is the slowdown of the machine from which no further bank is started. At 1.5, a computation
 	// takes half as long again as on an idle machine.
@@ -21,7 +25,7 @@ const (
 
 // worker is one copy of the bank, with the set that it is executing.
 type worker struct {
-	nodes *nodeSource
+	nodes *nodeSource // starts and stops the copy's nodes, and executes sets on them
 
 	busy     bool
 	position int       // of the current or last set
@@ -30,15 +34,16 @@ type worker struct {
 	overlapped bool
 }
 
-// isReadyFor reports whether the worker's nodes are running, and can take the set at a position without a restart.
+// isReadyFor reports whether the worker's nodes are running, and can take the set at a position without a restart. They
+// cannot if they are backlogged: they may still have requests of the last set in a queue.
 func (w *worker) isReadyFor(position int) bool {
 	return w.nodes.hasBankFor(position) && !w.nodes.bank.backlogged
 }
 
 // workerPool has the copies of the bank on which sets run ahead. It grows while the machine has idle processors. Only
-// the goroutine of the loop may call its methods.
+// the goroutine that reports the sets in their order may call its methods.
 type workerPool struct {
-	jobs *jobRunner
+	jobs *jobRunner // does slow work in the background, and has its results applied in that goroutine
 	// newExtraSource returns the source of a further worker, with nodes that are not started yet.
 	newExtraSource func(number int) *nodeSource
 	// measureContention returns how many times longer a computation takes now than on an idle machine.
@@ -112,7 +117,7 @@ func (p *workerPool) growIfMachineIsIdle(ctx context.Context) {
 
 	p.growing = true
 	p.jobs.start(ctx, func(jobCtx context.Context) (applyResult func()) {
-		endTurn := turns.BeginHeavyWork(jobCtx)
+		endTurn := turns.BeginHeavyWork(jobCtx) // waits until no other set is timing a command
 		defer endTurn()
 		machineIsIdle := p.measureContention() < maxContentionToGrow
 
@@ -135,7 +140,7 @@ func (p *workerPool) addWorker(ctx context.Context) {
 	}
 
 	nodes := p.newExtraSource(len(p.extraLogDirs) + 2) // the first nodes are number 1
-	nodes.bankOutput.hold()
+	nodes.bankOutput.hold()                            // keeps the messages of these nodes from the user
 	logDir := nodes.launcher.dirs.logs
 	p.extraLogDirs = append(p.extraLogDirs, logDir)
 

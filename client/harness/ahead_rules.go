@@ -7,7 +7,10 @@ import (
 	"paxbank/client/record"
 )
 
-// This file decides which sets may run ahead, and whether to trust the results.
+// To save time, a set can run ahead: it starts before its turn, on an additional copy of the bank, while an earlier set
+// still runs. This file decides which sets may do so, and whether to trust the results.
+//
+// An attempt is one execution of a set, with its verdict. Sets are named by their position in the plan.
 
 const (
 	// maxSetsAhead limits how far a set may be ahead of the set that is reported next.
@@ -40,7 +43,7 @@ func mayRunAhead(p *plan.Plan, o *Options) bool {
 func mustRunAlone(p *plan.Plan, position int, bankIsSlow bool) bool {
 	maxCommands := smallSetCommands
 	if bankIsSlow {
-		maxCommands = record.TraceLimit
+		maxCommands = record.TraceLimit // larger sets are there to measure speed
 	}
 
 	set := &p.Sets[position]
@@ -53,8 +56,8 @@ func hasExpectedSpeed(p *plan.Plan, position int) bool {
 	return pace.Expected(p.Expected, p.Sets[position].Number)
 }
 
-// hasManyMidflightSets reports whether more than three of the sets inject faults while transfers are under way. Only
-// three such sets may run at the same time.
+// hasManyMidflightSets reports whether more than three of the sets inject faults while transfers are under way. Such a
+// set starts only while fewer than three sets are running.
 func hasManyMidflightSets(sets []plan.Set) bool {
 	count := 0
 	for i := range sets {
@@ -81,12 +84,12 @@ func passedWithoutItsFault(a *attempt) bool {
 	return a.passed() && midflight != nil && midflight.Missed != ""
 }
 
-// isUnreliableOnExtraNodes reports whether the result of a set that ran on an additional copy of the bank must be
-// discarded. It must if the nodes broke down in their first set (nodesWereNew), or if it suggests that no set can pass.
+// isUnreliableOnExtraNodes reports whether the result of a set that ran on an additional copy of the bank must not
+// count. That is so if the nodes broke down in their first set (nodesWereNew), or if it suggests that no set can pass.
 func isUnreliableOnExtraNodes(a *attempt, nodesWereNew bool) bool {
 	// New nodes may fail only because other copies are running, for example over a fixed port.
 	failedAtOnce := nodesWereNew && a.failure != nil
 
-	// Only the first nodes have been through enough sets to show that none can pass.
+	// Only the original copy has been through enough sets to show that none can pass.
 	return failedAtOnce || a.showsThatNoSetCanPass()
 }

@@ -17,15 +17,19 @@ const pollInterval = 25 * time.Millisecond
 // noMeasuredLoad is stored with an attempt that is discarded for another reason than the load on the machine.
 const noMeasuredLoad = 0
 
-// aheadSource wraps a nodeSource to save time. Most sets mostly wait, for an election or a timeout. Meanwhile this
-// source executes later sets on further copies of the bank. It keeps their attempts until the loop asks for them, so
-// the loop sees the same order as without it.
+// aheadSource executes sets for the main loop, which asks for them one after the other by their position in the plan.
+// It wraps a nodeSource, which executes one set at a time on one copy of the bank.
+//
+// Most sets mostly wait, for an election or a timeout. To save time, aheadSource lets later sets run ahead meanwhile:
+// they start before their turn, on additional copies of the bank. It keeps each attempt (an execution with its verdict)
+// until the loop asks for it, so the loop sees the same order as without it.
 //
 // The rules, with the details in ahead_rules.go:
 //
 //   - A set runs alone, on the wrapped source, if its speed matters, if it needs other nodes, or if it is a repetition.
-//   - A result is thrown away if its copy of the bank did not work, or if its mid-flight fault came too late because of
-//     the other sets. The set then runs again, alone.
+//   - An attempt is discarded if its copy of the bank did not work, or if a mid-flight fault (one that must hit a
+//     transfer in progress) came too late because of the other sets. It is stored, but does not count, and the set runs
+//     again, alone.
 //   - Running ahead ends for good when a set shows that the copies disturb each other.
 type aheadSource struct {
 	plan    *plan.Plan
@@ -33,9 +37,9 @@ type aheadSource struct {
 	results *resultStore
 	output  *userOutput
 
-	wrapped *nodeSource // has the run's first nodes, which are also the pool's first worker
-	pool    *workerPool
-	jobs    *jobRunner
+	wrapped *nodeSource // has the original copy of the bank, which is also the pool's first worker
+	pool    *workerPool // has one worker for each copy
+	jobs    *jobRunner  // runs sets in the background
 
 	// finished has the attempts that have run ahead and that the loop has not asked for yet, by position.
 	finished map[int]*finishedSet
@@ -217,7 +221,7 @@ func (s *aheadSource) startSet(ctx context.Context, w *worker, position int) {
 	w.position = position
 	w.began = time.Now()
 	w.overlapped = s.pool.growing || len(s.pool.workers) > 1
-	w.nodes.bankOutput.hold()
+	w.nodes.bankOutput.hold() // its notices are shown when the loop asks for the set
 
 	s.jobs.start(ctx, func(ctx context.Context) (applyResult func()) {
 		a := w.nodes.attemptOnce(ctx, position)
@@ -305,7 +309,8 @@ func (s *aheadSource) stopRunningAhead(reason discardReason) {
 // the bank.
 func (s *aheadSource) canExecute(set *plan.Set) bool { return s.wrapped.canExecute(set) }
 
-// runnerForHooks returns nil, because the nodes may already be running another set.
+// runnerForHooks returns nil. The caller's callbacks must not query the nodes, which may already be running
+// another set.
 func (s *aheadSource) runnerForHooks() *runner.Runner { return nil }
 
 // recoverFrom returns an error if the run must end after a set has left the nodes unusable, because paxbank cannot

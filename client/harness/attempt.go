@@ -19,7 +19,8 @@ type attempt struct {
 
 	// overlapped says that nodes for other sets were running at the same time.
 	overlapped bool
-	// interference is what other sets or runs did to a console. It is not measured for nodes.
+	// interference is what other sets or runs did to a console, which is a student's own client program. It is not
+	// measured for nodes that paxbank calls directly.
 	interference interference
 }
 

@@ -14,24 +14,27 @@ import (
 	"paxbank/client/transcript"
 )
 
-// consoleAhead decides which sets of a console run ahead, each on a copy of the project with a network of its own. It
-// also cleans up after sets that have run ahead in vain. Only the goroutine of the loop may call its methods.
+// consoleAhead saves time when sets are run through a console, which is the client program of a student's project.
+// While the current set runs on the first copy of the project, later sets run ahead: each starts before its turn, on an
+// extra copy with its own network and files. consoleAhead chooses these sets, and cleans up after the ones whose
+// results are never used.
+//
+// Only the goroutine that reports the sets in their order may call its methods.
 type consoleAhead struct {
 	plan        *plan.Plan
-	description *transcript.Console
-	logDir      string // of the first copy
+	description *transcript.Console // says what to type into the console, and how to read its output
+	logDir      string              // of the first copy
 	setJudge    *setJudge
 	results     *resultStore
-	copies      *consoleCopies
+	copies      *consoleCopies // creates the extra copies
 
 	// queue runs the sets. While none are to run ahead, it is an empty queue that was never started.
 	queue *aheadQueue
-	// lastDropped is when outdated sets were last stopped.
+	// lastDropped is when dropOutdatedSets was last called.
 	lastDropped time.Time
 }
 
-// newConsoleAhead returns the part that runs later sets early, each on its own copy of a student's client program. It
-// starts nothing yet.
+// newConsoleAhead returns a consoleAhead that runs no set yet.
 func newConsoleAhead(parts *sharedParts, copies *consoleCopies) *consoleAhead {
 	return &consoleAhead{
 		plan:        parts.plan,
@@ -44,11 +47,12 @@ func newConsoleAhead(parts *sharedParts, copies *consoleCopies) *consoleAhead {
 	}
 }
 
-// startAfter begins to run the sets after a position in the background, each on its own copy of the student's project,
-// started in the way that op has found to work. It leaves out sets that measure speed or inject faults during a
-// transfer. It does nothing if it has begun already, or copies cannot run side by side.
+// startAfter lets the sets after a position in the plan run ahead. op operates the console, and the extra copies are
+// started in the way that op has found to work. Sets that measure speed or inject faults during a transfer (Midflight)
+// are left out. It does nothing if it has begun already, or copies cannot run side by side.
 func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operator.Operator) {
-	if a.queue.wasStarted() || op.Known().Copies == trust.InTurn {
+	onlyOneCopyAtATime := op.Known().Copies == trust.InTurn
+	if a.queue.wasStarted() || onlyOneCopyAtATime {
 		return
 	}
 
@@ -58,21 +62,24 @@ func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operato
 			positions = append(positions, later)
 		}
 	}
-	a.queue = startAheadQueue(ctx, positions, a.copies, op.Twin(), a.setJudge)
+
+	opSnapshot := op.Twin() // keeps what op knows now, for isOutdated to compare
+	a.queue = startAheadQueue(ctx, positions, a.copies, opSnapshot, a.setJudge)
 }
 
-// isOutdated reports whether later sets were started early, and op has since discovered something that changes how a
-// set must be run, such as a pause that the program needs after its start.
+// isOutdated reports whether sets have begun to run ahead, and op has since discovered something that changes how a
+// set must be run, such as a pause that the console needs after its start. Each such discovery changes Version.
 func (a *consoleAhead) isOutdated(op *operator.Operator) bool {
 	return a.queue.wasStarted() && a.queue.operator.Known().Version != op.Known().Version
 }
 
-// dropOutdatedSets stops all sets that were started before their turn, and empties the queue. It calls discard for each
-// one that has finished and has no verdict yet, and deletes the output of the others.
-func (a *consoleAhead) dropOutdatedSets(discard func(*aheadSet, discardReason)) {
+// dropOutdatedSets stops all sets that run ahead, and empties the queue, after isOutdated has returned true. For each
+// set that is worth storing, it calls storeUncounted, which saves the result as one that gives no points. It deletes
+// the output of the others.
+func (a *consoleAhead) dropOutdatedSets(storeUncounted func(*aheadSet, discardReason)) {
 	for _, set := range a.queue.stop() {
 		if a.isWorthStoring(set) {
-			discard(set, discardedBeforeCalibration)
+			storeUncounted(set, discardedBeforeCalibration) // it ran before paxbank knew how to operate the console
 		}
 		_ = os.RemoveAll(set.logDir) // what is left belongs to no verdict
 	}
@@ -81,12 +88,13 @@ func (a *consoleAhead) dropOutdatedSets(discard func(*aheadSet, discardReason)) 
 	a.lastDropped = time.Now()
 }
 
-// keepLeftOverSets handles the sets that were still in the queue when the run ended. It calls discard for each one that
-// has finished and has no verdict yet. Of the others, it moves the output to the logs of the first copy.
-func (a *consoleAhead) keepLeftOverSets(sets []*aheadSet, discard func(*aheadSet, discardReason)) (err error) {
+// keepLeftOverSets handles the sets that were still in the queue when the run ended. For each one that is worth
+// storing, it calls storeUncounted, which saves the result as one that gives no points. It moves the output of the
+// others to the logs of the first copy.
+func (a *consoleAhead) keepLeftOverSets(sets []*aheadSet, storeUncounted func(*aheadSet, discardReason)) (err error) {
 	for _, set := range sets {
 		if a.isWorthStoring(set) {
-			discard(set, discardedAtEarlyEnd)
+			storeUncounted(set, discardedAtEarlyEnd)
 		} else {
 			_, moveErr := operator.MoveLogs(set.logDir, a.logDir)
 			err = errors.Join(err, moveErr)
@@ -96,15 +104,15 @@ func (a *consoleAhead) keepLeftOverSets(sets []*aheadSet, discard func(*aheadSet
 	return err
 }
 
-// isWorthStoring reports whether to keep the result of a set that was run early, on an extra copy of the console. It is
-// kept if the set ran to its end, and the run has no other result for that set yet.
+// isWorthStoring reports whether to keep the result of a set that has run ahead. It is kept if the set ran to its end,
+// and the run has no other result for that set yet.
 func (a *consoleAhead) isWorthStoring(set *aheadSet) bool {
 	reported := a.results.result.Run.Sets
 	otherExecutionCounts := set.position < len(reported) && !reported[set.position].Skipped
 	return set.complete && !otherExecutionCounts
 }
 
-// hasRunSince reports whether any set has been running on an additional copy of the project at any time since a moment.
+// hasRunSince reports whether any set has been running ahead at any time since a moment.
 func (a *consoleAhead) hasRunSince(moment time.Time) bool {
 	return a.queue.hasRunSince(moment) || a.lastDropped.After(moment)
 }
@@ -115,8 +123,10 @@ func (a *consoleAhead) hasRunSince(moment time.Time) bool {
 func isolationOfCopies(p *plan.Plan, o *Options) trust.Copies {
 	wanted := o.Overlap && len(p.Sets) > 1 && !o.asksBeforeEachSet()
 	setsAreIndependent := o.Console.RestartEachSet && o.Console.TakesTestSet() && !p.KeepState
-	canRepeatHeldUpSets := !o.Once && load.Measurable()
-	if !wanted || !setsAreIndependent || !canRepeatHeldUpSets {
+
+	// Copies compete for the processors. A set that fails for that reason must be noticed, and run again.
+	canRepeatSlowedSets := !o.Once && load.Measurable()
+	if !wanted || !setsAreIndependent || !canRepeatSlowedSets {
 		return trust.InTurn
 	}
 

@@ -15,11 +15,18 @@ import (
 // maxConsoleCopies limits how many copies of a project run ahead at a time.
 const maxConsoleCopies = 10
 
-// aheadQueue runs sets of a console in the background, as far as the machine has room, and keeps them until the loop
-// takes them. It is safe for concurrent use. The zero value is an empty queue that was never started.
+// aheadQueue saves time when sets are run through a console, which is the client program of a student's project. It
+// lets sets run ahead: each starts before its turn, on a new copy of the project, as far as the machine has room. The
+// main loop, which reports the sets in their order, takes each result when that set's turn has come.
+//
+// A set is held up if it has to wait for processors because other sets or runs use them all. If that may be why it did
+// not pass, it is queued once more, and fewer copies run from then on.
+//
+// Sets are named by their position in the plan. The queue is safe for concurrent use. The zero value is an empty queue
+// that was never started.
 type aheadQueue struct {
 	copies   *consoleCopies
-	operator *operator.Operator // what was known about the console when the queue started
+	operator *operator.Operator // how to start and read the console, as known when the queue started
 	setJudge *setJudge
 
 	cancel     context.CancelFunc
@@ -69,6 +76,7 @@ func startAheadQueue(
 		maxRunning: maxConsoleCopies,
 	}
 
+	// Admit waits until the machine has room for another copy.
 	q.goroutines.Go(func() {
 		for q.waitUntil(ctx, q.mayStartSetLocked) && copies.machine.Admit(ctx) == nil {
 			q.startNextSet(ctx)
@@ -131,7 +139,7 @@ func (q *aheadQueue) startNextSet(ctx context.Context) {
 	})
 	execution.logDir = observer.program.dirs.logs
 	if q.requeued[execution.position] {
-		observer.load.mode = repeating
+		observer.load.mode = repeating // only a long wait for processors excuses a second failure
 	}
 
 	q.goroutines.Go(func() { q.execute(ctx, execution, observer) })
@@ -156,6 +164,8 @@ func (q *aheadQueue) execute(ctx context.Context, execution *aheadSet, observer 
 
 	execution.set = set
 	execution.complete = ctx.Err() == nil
+
+	// Void says that the set did not pass, and that a right bank could have fared the same under load.
 	willNotCount = set.interference == wasHeldUp && q.setJudge.previewVerdict(&set.record).Void
 }
 

@@ -9,19 +9,23 @@ import (
 	"paxbank/client/plan"
 )
 
-// consoleCopies creates the copies of a project that a run uses, and keeps track of the load that they put on the
-// machine. It is safe for concurrent use.
+// consoleCopies creates the copies of a student's project that a run uses, and keeps track of the load that they put on
+// the machine. A copy is one instance of the project, with its own processes and directories. paxbank runs sets on it
+// by typing into its client program, the console. Every run has a first copy. Extra copies run later sets at the same
+// time.
+//
+// Each copy is represented by a consoleObserver, which runs sets on it. consoleCopies is safe for concurrent use.
 type consoleCopies struct {
 	plan               *plan.Plan
 	options            *Options
 	runStarted         time.Time
-	freeOrderRequested bool
+	freeOrderRequested bool // all transfers of a set are to be typed at once
 	setJudge           *setJudge
 	mergedLog          *mergedLog
 	output             *userOutput
-	machine            Machine
+	machine            Machine // the scheduler that shares the machine with other runs
 
-	// extraCopies is the number of further copies that were created so far.
+	// extraCopies is the number of extra copies that were created so far.
 	extraCopies atomic.Int64
 	// launched is the number of copies whose processes are running.
 	launched atomic.Int64
@@ -44,16 +48,16 @@ func newConsoleCopies(parts *sharedParts, machine Machine) *consoleCopies {
 	}
 }
 
-// newFirstCopy returns the object that runs sets on the main copy of a student's project, and shows its messages to the
-// user. otherSetsRanSince tells it whether sets have run on other copies since a time. The caller must still set its
-// program.operator, which starts the program and types into it.
+// newFirstCopy returns the object that runs sets on the first copy of a student's project, and shows its messages to
+// the user. otherSetsRanSince tells it whether sets have run on other copies since a time. The caller must still set
+// its program.operator, which starts the program and types into it.
 func (c *consoleCopies) newFirstCopy(otherSetsRanSince func(time.Time) bool) *consoleObserver {
 	observer := c.newCopy(firstBankDirs(c.options.Scratch), c.output.progress, otherSetsRanSince)
 	observer.notice = c.output.notice
 	return observer
 }
 
-// newExtraCopy returns the object that runs one set on an additional copy of a student's project. The copy has
+// newExtraCopy returns the object that runs one set on an extra copy of a student's project. The copy has
 // directories of its own, is started and read in the way that op has found to work, and sends its progress messages to
 // showProgress.
 func (c *consoleCopies) newExtraCopy(op *operator.Operator, showProgress func(string)) *consoleObserver {
@@ -61,7 +65,7 @@ func (c *consoleCopies) newExtraCopy(op *operator.Operator, showProgress func(st
 	alwaysBesideOthers := func(time.Time) bool { return true }
 
 	observer := c.newCopy(dirs, showProgress, alwaysBesideOthers)
-	observer.program.operator = op.Twin()
+	observer.program.operator = op.Twin() // a separate operator that knows what op knows
 	return observer
 }
 

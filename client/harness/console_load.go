@@ -6,6 +6,10 @@ import (
 	"paxbank/client/internal/support/load"
 )
 
+// This file tells whether a set that runs through a student's client program (a console) was held up: its processes had
+// to wait for processors because other sets or runs used them all. A right bank can fail in that case, so such a set
+// may get another attempt, which is one more execution.
+
 // attemptMode says why a console is executing its current set.
 type attemptMode int
 
@@ -16,9 +20,9 @@ const (
 	repeatingAlone             // others have done so again, and now nothing else may run
 )
 
-// loadMonitor tells whether other sets or runs have held up one copy of a console.
+// loadMonitor tells whether other sets or runs have held up one running copy of a student's project.
 type loadMonitor struct {
-	machine Machine
+	machine Machine // knows whether other runs are in progress
 	// watch follows the copy's processes, and measureDelay says how long they have waited for processors.
 	watch        *load.Watch
 	measureDelay func(watch *load.Watch, since time.Time) load.Delay

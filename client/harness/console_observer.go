@@ -15,9 +15,11 @@ import (
 	"paxbank/client/testset"
 )
 
-// consoleObserver runs sets on one copy of a project, and makes their records from what the program prints. It does not
-// decide whether a set counts. The project's description (Options.Console) says what to type into its client program,
-// and how to read the output.
+// consoleObserver runs sets on one copy of a student's project, by typing into the project's client program (its
+// console). It makes the record of each set from what the program prints. It does not decide whether a set counts.
+//
+// The project's description (Options.Console) says what to type, how to read the output, and how long a set may take. A
+// run is graded (Options.Graded) if its results give a student points.
 type consoleObserver struct {
 	plan       *plan.Plan
 	options    *Options
@@ -29,9 +31,9 @@ type consoleObserver struct {
 	machine            Machine
 	notice             func(string) // tells the user something
 
-	program *consoleProgram
-	bank    *consoleBank
-	load    *loadMonitor
+	program *consoleProgram // starts and stops the copy
+	bank    *consoleBank    // remembers the balances of earlier sets
+	load    *loadMonitor    // tells whether other sets or runs took the processors of the copy
 }
 
 // observe runs the set at a position on the running program, and returns it with its record. It also adds the set to
@@ -68,7 +70,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, isReplay bo
 	set.interference = o.load.interferenceInPeriod()
 	o.load.beginPeriod()
 
-	// A set that runs ahead gets its final verdict much later, so the log goes by a preliminary one.
+	// A set that runs before its turn gets its final verdict much later, so the log goes by a preliminary one.
 	o.mergedLog.addSet(o.program.nodeLogs, &set.record, &judge.SetVerdict{Verdict: set.assessment().Verdict})
 	o.keepProjectLogs(set)
 	return set
@@ -105,7 +107,7 @@ func (o *consoleObserver) runAndRead(ctx context.Context, set *consoleSet) error
 	case wait.clientHangs && clientMayHang:
 		// If the servers show a result that more time cannot change, the set counts. The next set gets a new program.
 		balancesHaveSettled := wait.untilSettled(ctx) == nil
-		if balancesHaveSettled && !set.assessment().Mendable {
+		if balancesHaveSettled && !set.assessment().Mendable { // Mendable: more time could change the verdict
 			o.keepProjectLogs(set) // stopping the program removes its files
 			return o.program.stop()
 		}
@@ -136,7 +138,7 @@ func (o *consoleObserver) giveSet(ctx context.Context, set *consoleSet) (err err
 	place := operator.Position{
 		First: set.position == program.firstPosition,
 		Last:  set.position == program.lastPosition,
-		Among: numbersInFile,
+		Among: numbersInFile, // all sets that the program was given
 	}
 
 	// A set that the caller has added since the start is not in the program's file, and keeps its number.
@@ -218,7 +220,9 @@ func (o *consoleObserver) allowExtraTimeIfGraded(ctx context.Context) {
 	deadline := o.options.Console.Deadline
 	extraTime := max(2*deadline, min(maxExtraDeadlines*deadline, maxExtraTimeIfGraded))
 	o.program.session.Extension = func() (time.Duration, func()) {
-		return extraTime, o.machine.Repeat(ctx, false) // so that the later sets lose none of their time
+		// Like a repetition, the extra time is not charged to the project, so the later sets lose none of theirs.
+		const alone = false
+		return extraTime, o.machine.Repeat(ctx, alone)
 	}
 }
 

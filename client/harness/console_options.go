@@ -10,7 +10,7 @@ import (
 	"paxbank/client/transcript"
 )
 
-// ConsoleFile is the file in the run directory that has what the submission's own console printed.
+// ConsoleFile is the file in the run directory that has what a student's own client program (its console) printed.
 const ConsoleFile = "nodes/console.log"
 
 // GivenInput is the name of an optional input file of a plan. It has the test set with renamed items, and a console

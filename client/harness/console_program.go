@@ -12,15 +12,18 @@ import (
 	"paxbank/client/transcript"
 )
 
-// consoleProgram starts and stops one copy of a project. Most consoles read their sets from a file, so each start gets
-// a file with the sets that it is to run.
+// consoleProgram starts and stops one copy of a student's project, which paxbank operates through its client program (a
+// console). Most consoles read their sets from a file, so each start gets a file with the sets that it is to run: the
+// given sets.
+//
+// The position of a set is its index in the plan. Its number is what a test set file calls it.
 type consoleProgram struct {
 	plan        *plan.Plan
-	description *transcript.Console
-	operator    *operator.Operator
+	description *transcript.Console // says how the program is started, and how it takes its sets
+	operator    *operator.Operator  // starts the processes, and types into the program
 	dirs        bankDirs
 	mergedLog   *mergedLog
-	load        *loadMonitor
+	load        *loadMonitor // measures how long the processes wait for processors
 	progress    *stepProgress
 	// hasRealProcesses is false in tests that simulate the processes. Their clock does not fit the merged log.
 	hasRealProcesses bool
@@ -98,8 +101,8 @@ func (p *consoleProgram) prepareStart(o *operator.Options) error {
 	return p.narrowTestSet(o)
 }
 
-// narrowTestSet replaces the whole test set in o with a file that has only the given sets. It returns an error if the
-// program cannot be started with such a file.
+// narrowTestSet replaces the whole test set in o with a file that has only the given sets. It returns an
+// operator.LimitError, which blames paxbank and not the project, if the program cannot be started with such a file.
 func (p *consoleProgram) narrowTestSet(o *operator.Options) (err error) {
 	wholeFile := o.TestSet
 	firstNumber := p.givenNumbers[0]
@@ -113,13 +116,14 @@ func (p *consoleProgram) narrowTestSet(o *operator.Options) (err error) {
 	if err != nil {
 		return &operator.LimitError{Err: fmt.Errorf("%s: %w", p.plan.Path, err)}
 	}
+	// The rest applies only if each start gets a fresh copy of the working directory.
 	if !p.description.RunsInCopy() {
 		return nil
 	}
 
 	// A program that paxbank cannot give a file always begins with the first set of its own.
 	if !p.description.TakesTestSet() && firstNumber != p.plan.File.Sets[0].Number {
-		reason := operator.Uncalibrated(p.description)
+		reason := operator.Uncalibrated(p.description) // what the description lacks
 		return &operator.LimitError{Err: fmt.Errorf("the program cannot be started at set %d; %s", firstNumber, reason)}
 	}
 

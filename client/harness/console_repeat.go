@@ -13,6 +13,9 @@ import (
 
 // This file handles the sets of a student's client program (a console) that do not end well. It repeats a set that load
 // on the machine may have spoiled, and decides whether the run goes on after the program has broken down.
+//
+// An attempt is one execution of a set. It is held up if its processes had to wait for processors because other sets or
+// runs used them all.
 
 // heldUpLimit is the number of attempts that others may hold up before a set runs alone. Running alone leaves the
 // machine idle for long, and the load has usually passed by the second attempt.
@@ -62,11 +65,12 @@ func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done f
 	}
 }
 
-// noteCounted keeps track of how many sets in a row the program has not survived.
+// noteCounted takes the attempt that gives a set its verdict, and keeps track of how many sets in a row the program has
+// not survived.
 func (s *consoleSource) noteCounted(a *attempt) { s.failures.update(a) }
 
 // recoverFrom stops a program that has failed in the set at a position, so that the next set starts a new one. It
-// returns an error if the remaining sets cannot run, or are not worth the time.
+// returns an error if the remaining sets cannot run, or are not worth the time. quitting says that the run ends anyway.
 func (s *consoleSource) recoverFrom(failure error, position int, quitting bool) error {
 	if err := s.program.stop(); err != nil {
 		return err
@@ -90,9 +94,12 @@ func (s *consoleSource) recoverFrom(failure error, position int, quitting bool) 
 }
 
 // isHopeless reports whether the run should stop because the student's program has broken down in several sets in a
-// row, and nothing shows that paxbank can operate it at all. A set of a graded run that has proved the description
-// shows that for certain. A passed set, or a mere timeout under a description that has worked before, shows it unless a
-// calibration has failed. failure is why it stopped in the last set.
+// row, and nothing shows that paxbank can operate it at all. failure is why it stopped in the last set.
+//
+// paxbank operates the program by a description: a file that says what to type, and how to read the output. A set that
+// is marked as Worked shows for certain that the description is right. A passed set suggests it, and so does a mere
+// timeout under a description that has worked before. These two do not count if the description has failed a trial set
+// (descriptionIsUnfit).
 func (s *consoleSource) isHopeless(failure error) bool {
 	if s.failures < maxFailureStreak {
 		return false

@@ -17,15 +17,16 @@ import (
 	"paxbank/client/transcript"
 )
 
-// consoleSet is one execution of a set on a console. It has what the program printed, and makes the record from that.
+// consoleSet is one execution of a set on a console, which is a student's own client program. It has what the program
+// printed, and makes the record from that.
 //
 // paxbank finds balances in the output by patterns, such as "n1: 10". A balance is suspect if nothing has proven yet
 // that its pattern shows balances and not other numbers. A suspect balance must not decide a verdict.
 type consoleSet struct {
 	plan        *plan.Plan
-	description *transcript.Console // as the user gave it
+	description *transcript.Console // what to type and how to read the output, as the user gave it
 	setJudge    *setJudge
-	operator    *operator.Operator // knows the patterns
+	operator    *operator.Operator // types and reads, and knows the patterns (it calls them forms)
 	bank        *consoleBank       // knows the earlier sets
 
 	position int
@@ -44,8 +45,8 @@ type consoleSet struct {
 	// assessment returns the record's preliminary verdict, and whether more time can change it. It is computed once.
 	assessment func() judge.Reading
 
-	interference interference
-	failure      error // why the program cannot go on, or nil
+	interference interference // whether other sets or runs have slowed the set down
+	failure      error        // why the program cannot go on, or nil
 }
 
 // readOutput parses what the student's program has printed so far, and replaces the set's record with the result.
@@ -145,6 +146,8 @@ func (s *consoleSet) recordFailure(err error) {
 		}
 		s.record.Problems = []record.Problem{{Kind: record.NoPrompt, Text: text}}
 	default:
+		// This is not held against the program. Untested says that paxbank could not type the set, or met a limit of
+		// its own.
 		console.Doubt = err.Error()
 		console.Untested = isError[*operator.UntypedError](err) || isError[*operator.LimitError](err)
 	}
@@ -165,13 +168,14 @@ func (s *consoleSet) summaryForOperator(isFirstAfterStart bool) trust.Set {
 	preview := s.setJudge.previewVerdict(r)
 	passed := preview.Verdict == judge.Pass
 
-	// Only a calibration can tell whether paxbank has mixed up the nodes, or the bank has a balance on the wrong one.
+	// Only a trial set with known results can tell whether paxbank has mixed up the nodes, or the bank has a balance on
+	// the wrong one.
 	nodesMayBeMixedUp := !passed && s.operator.Console.MayMisnameNodes(s.run.Parts(), r.Topology)
 
 	return trust.Set{
 		Passed:     passed,
 		Failed:     preview.Verdict == judge.Fail,
-		Mendable:   preview.Mendable,
+		Mendable:   preview.Mendable, // more time could change the verdict
 		Crashed:    r.Console.Crashed != "",
 		ShowsItRan: transcript.ShowsItRan(r),
 		Read:       r.Console.Read > 0,
@@ -208,7 +212,7 @@ func (s *consoleSet) verifySuspectBalances(ctx context.Context) {
 		return
 	}
 
-	// A program may print other things while nodes are down, so the calibration takes the same nodes down.
+	// A program may print other things while nodes are down, so the trial set takes the same nodes down.
 	var downNodes []string
 	for _, node := range s.record.Nodes {
 		if !node.Live {

@@ -19,6 +19,8 @@ import (
 //     and that must not cost the student points.
 //   - The operator (package operator) does the typing and reading, and tracks how far the description can be trusted.
 //   - A calibration is a small trial set with known results. The operator runs it to test the description.
+//   - A copy is one running instance of the project. Sets run on the first copy in their turn. To save time, later sets
+//     may run ahead: they start before their turn, each on a further copy.
 //
 // A set goes through these steps: prepareBank starts the program if necessary. executeUntilTrusted runs the set, and
 // runs it again if the operator has learned something new (console_trust.go). judge gives it its verdict.
@@ -35,15 +37,15 @@ type consoleSource struct {
 	program  *consoleProgram    // the copy of the project on which sets run in their turn
 	observer *consoleObserver   // runs sets on that copy
 	bank     *consoleBank       // what that copy has shown in earlier sets
-	load     *loadMonitor       // tells whether that copy was held up
+	load     *loadMonitor       // tells whether other sets or runs took the processors of that copy
 	ahead    *consoleAhead      // runs later sets on further copies
 	machine  Machine
 
 	// ranAhead is the current set if it has already run on a further copy, and otherwise nil.
 	ranAhead *aheadSet
-	// stopErr is the error from stopping the program for a calibration. It is returned with the next set.
-	stopErr  error
-	failures failureStreak
+	// calibrationStopErr is the error from stopping the program for a calibration. It is returned with the next set.
+	calibrationStopErr error
+	failures           failureStreak
 }
 
 // newConsoleSource returns a source that runs sets through the student's own client program, which the options
@@ -102,7 +104,7 @@ func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator
 		},
 
 		// A calibration needs the program stopped. It is repeated, alone, if the load of others may have spoiled it.
-		Stop:   func() { s.stopErr = errors.Join(s.stopErr, s.program.stop()) },
+		Stop:   func() { s.calibrationStopErr = errors.Join(s.calibrationStopErr, s.program.stop()) },
 		HeldUp: func(since time.Time) bool { return s.load.interferenceSince(since, load.LongDelay) == wasHeldUp },
 		Alone:  func(ctx context.Context) (done func()) { return s.beginRepetition(ctx, true) },
 	})
@@ -169,7 +171,7 @@ func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
 // about how to operate the program.
 func (s *consoleSource) runLaterSetsAhead(ctx context.Context, position int) {
 	if s.ahead.isOutdated(s.operator) {
-		s.ahead.dropOutdatedSets(s.discardAhead)
+		s.ahead.dropOutdatedSets(s.storeAheadUncounted)
 	}
 	if s.load.mode != repeatingAlone {
 		s.ahead.startAfter(ctx, position, s.operator)
@@ -207,25 +209,26 @@ func (s *consoleSource) judge(set *consoleSet) *attempt {
 	return a
 }
 
-// discard judges an executed set, and stores it as a result that does not count. It does nothing for a set that was
-// only rerun to rebuild balances, because that set already has a verdict.
-func (s *consoleSource) discard(set *consoleSet, reason discardReason) {
+// storeUncounted judges an executed set, and stores it as a result that does not count. It does nothing for a set that
+// was only rerun to rebuild balances, because that set already has a verdict.
+func (s *consoleSource) storeUncounted(set *consoleSet, reason discardReason) {
 	if !set.isReplay {
-		s.results.discard(s.judge(set), reason, 0)
+		s.results.discard(s.judge(set), reason, noMeasuredLoad)
 	}
 }
 
-// discardAhead judges a set that has run on an additional copy of the project, and stores it as a result that does not
-// count. It moves that copy's output to the run's logs.
-func (s *consoleSource) discardAhead(ranAhead *aheadSet, reason discardReason) {
-	s.discard(s.observer.adopt(ranAhead.set, ranAhead.logDir), reason)
+// storeAheadUncounted judges a set that has run on a further copy of the project, and stores it as a result that does
+// not count. It moves that copy's output to the run's logs.
+func (s *consoleSource) storeAheadUncounted(ranAhead *aheadSet, reason discardReason) {
+	s.storeUncounted(s.observer.adopt(ranAhead.set, ranAhead.logDir), reason)
 }
 
 // waitForOtherSets does nothing, because a set that runs through a student's client program can be repeated while other
 // sets go on.
 func (s *consoleSource) waitForOtherSets() {}
 
-// runnerForHooks returns nil, because the nodes behind a console do not serve paxbank's contract.
+// runnerForHooks returns nil. The caller's callbacks cannot query the nodes behind a console, because these do not
+// serve paxbank's contract.
 func (s *consoleSource) runnerForHooks() *runner.Runner { return nil }
 
 // abandonRemainingSets does nothing. The sets that were started before their turn end when the source is closed.
@@ -236,5 +239,5 @@ func (s *consoleSource) abandonRemainingSets() {}
 func (s *consoleSource) close() error {
 	leftOver := s.ahead.queue.stop()
 	stopErr := s.program.stop()
-	return errors.Join(stopErr, s.ahead.keepLeftOverSets(leftOver, s.discardAhead))
+	return errors.Join(stopErr, s.ahead.keepLeftOverSets(leftOver, s.storeAheadUncounted))
 }

@@ -15,11 +15,13 @@ import (
 	"paxbank/client/transcript"
 )
 
-// balanceWait waits for the final balances of one set on a console.
+// balanceWait waits for the final balances of one set on a console, which is a student's own client program.
 //
 // Many consoles show their prompt before their transfers are done. So paxbank asks for the balances until two readings
-// agree, and beyond that for as long as more time could change the verdict. Package rest has the timing. This type
-// tells it what each reading means.
+// agree, and beyond that for as long as more time could change the verdict. Package rest decides when to ask again and
+// when to stop. This type tells it what each reading means (outlook).
+//
+// A replay is a further execution of a set that already has its verdict. It only rebuilds the balances for a later set.
 type balanceWait struct {
 	set  *consoleSet
 	load *loadMonitor
@@ -104,7 +106,7 @@ func (w *balanceWait) outlook(balances map[rest.Balance]bool, waited time.Durati
 	case assessment.Verdict == judge.Unknown:
 		return rest.Incomplete // an answer may be late, or a table lists an item only once it has changed
 
-	// From here on, the reading fails the set.
+	// From here on, the reading fails the set. CutShort says that paxbank has ended the set by force.
 	case !assessment.Mendable || w.set.run.CutShort() || w.programIgnoresAllSets():
 		return rest.Final
 	case w.setWillBeRepeated() || replayIsOverdue:
@@ -167,7 +169,8 @@ func (w *balanceWait) assessWithoutSuspects() judge.Reading {
 	return w.set.setJudge.assessProgress(&w.set.reading.Without(suspects).Record)
 }
 
-// isFinalFailure reports whether a reading has a balance that no right bank shows, however slow it is.
+// isFinalFailure reports whether a reading has a balance that no right bank shows, however slow it is. A failure is
+// Mendable if a transfer under way could still make the balances right.
 func isFinalFailure(assessment judge.Reading) bool {
 	return assessment.Verdict == judge.Fail && !assessment.Mendable
 }

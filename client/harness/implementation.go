@@ -17,7 +17,7 @@ import (
 )
 
 // Implementation selects the bank under test. It is one of three things: nodes that paxbank starts with Command, nodes
-// that are already running (Attach), or a project that is operated through its Console.
+// that are already running (Attach), or a project that is operated through its own client program (Console).
 type Implementation struct {
 	// Command starts one node. Its arguments contain {id}, {listen} and {data}. It is empty if Attach is set.
 	Command []string
@@ -30,8 +30,8 @@ type Implementation struct {
 	// Access has the client's certificate and control token. It may be nil. Nodes that paxbank starts also get a
 	// generated control token.
 	Access *auth.Access
-	// Console, unless nil, describes the submission's own client program. That program then runs the test set, and
-	// the hook After gets no runner.
+	// Console, unless nil, describes the submission's own client program. That program then runs the test set, and the
+	// callback Hooks.After cannot query the nodes.
 	Console *transcript.Console
 	// Name is the command as the user entered it. It is "" for the reference server.
 	Name string

@@ -7,13 +7,14 @@ import (
 )
 
 // knownDefects is what earlier sets have shown to be wrong with the bank. The runner shortens its waits for a bank
-// that is known to be wrong, since more patience would not help it. Sets that run ahead use it concurrently.
+// that is known to be wrong, since more patience would not help it. Several sets may use it concurrently.
 type knownDefects struct {
 	// failedRegardlessOfSpeed says that a set has failed in a way that no delay explains, such as by creating money.
 	failedRegardlessOfSpeed atomic.Bool
 	// failedAndNeverIdle says that a set has failed in such a way, and the nodes were still not idle at its end.
 	failedAndNeverIdle atomic.Bool
-	// madeNoProgress says that in a set that counts, the runner has confirmed that the bank was stuck.
+	// madeNoProgress says that in the execution that gave a set its verdict, the runner has confirmed that the bank was
+	// stuck.
 	madeNoProgress atomic.Bool
 }
 

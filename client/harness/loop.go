@@ -9,17 +9,20 @@ import (
 	"paxbank/client/plan"
 )
 
-// setLoop takes the sets of a plan through their steps, one set after the other: execute, judge, repeat if load may
-// be the cause, report.
+// setLoop takes the sets of a plan through their steps, one set after the other: execute, judge, repeat if load on the
+// machine may be why it did not pass, report.
+//
+// An attempt is one execution of a set, with its verdict. One attempt of each set counts. The others are discarded:
+// they are stored, but give no points. Sets are named by their position in the plan.
 type setLoop struct {
 	plan  *plan.Plan
-	hooks Hooks
+	hooks Hooks // the caller's callbacks, which run before and after each set
 
-	source       source
+	source       source // starts the bank, and executes sets on it
 	setJudge     *setJudge
 	repeater     *repeater
 	results      *resultStore
-	keptBalances *keptBalances
+	keptBalances *keptBalances // follows the balances from set to set, in a run without resets
 	output       *userOutput
 }
 

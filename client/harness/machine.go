@@ -7,16 +7,17 @@ import (
 	"paxbank/client/internal/support/load"
 )
 
-// Machine coordinates the run of a console with other runs on the same machine, as when a class is graded. Its methods
-// are called concurrently.
+// Machine coordinates one run with other runs on the same machine, as when a class is graded. It is used for projects
+// that paxbank operates through their own client program. Such a run may start several copies of the project, to
+// execute sets side by side. Its methods are called concurrently.
 type Machine interface {
 	// Admit waits until there is room for another copy of the project, or returns the error of ctx.
 	Admit(ctx context.Context) error
 	// Shared reports whether another run has been in progress at any time since a moment.
 	Shared(since time.Time) bool
-	// Repeat is called before paxbank repeats work that others have held up, and done is called after that work. The
-	// time in between is not charged to the submission. With alone, Repeat waits until no other run is in progress,
-	// and no run starts before done.
+	// Repeat is called before paxbank repeats work that other sets or runs have slowed down, and done is called after
+	// that work. The time in between is not charged to the submission. With alone, Repeat waits until no other run is
+	// in progress, and no run starts before done.
 	Repeat(ctx context.Context, alone bool) (done func())
 }
 

@@ -12,7 +12,7 @@ import (
 )
 
 // mergedLog writes the file merged.log, which has the output of all nodes and paxbank's own actions in order of time.
-// Sets that run ahead use it concurrently.
+// Several sets may use it concurrently.
 type mergedLog struct {
 	writer     mergedlog.Writer
 	runStarted time.Time
@@ -25,7 +25,8 @@ func newMergedLog(dir string, runStarted time.Time, cpuTurns *turns.Machine) *me
 }
 
 // addSet appends what the nodes have printed during a set that has just ended, and what paxbank did in that set. The
-// record must name the items as the nodes know them, so it is the one from before Options.Restore.
+// record must name the items as the nodes know them, so if grading has renamed them, it must not have their original
+// names back yet.
 func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdict *judge.SetVerdict) {
 	// Reading logs is heavy work, so it waits while commands of other sets are being timed.
 	endTurn := l.cpuTurns.BeginHeavyWork()

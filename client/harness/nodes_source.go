@@ -12,9 +12,11 @@ import (
 	"paxbank/client/runner"
 )
 
-// nodeSource is the source for nodes that serve paxbank's gRPC contract, by themselves or through an adapter (a program
-// in front of each node that translates the calls). It uses the same nodes for as long as the topology stays the same
-// and they can be reset.
+// nodeSource executes and judges sets, one at a time, on nodes that serve paxbank's gRPC contract, by themselves or
+// through an adapter (a program in front of each node that translates the calls). It uses the same nodes for as long as
+// the topology stays the same and they can be reset.
+//
+// An attempt is one execution of a set, with its verdict. Sets are named by their position in the plan.
 type nodeSource struct {
 	plan         *plan.Plan
 	options      *Options
@@ -192,10 +194,12 @@ func (s *nodeSource) replay(ctx context.Context, position int) error {
 	return failure
 }
 
-// noteCounted keeps track of how many sets in a row have left the nodes unusable.
+// noteCounted takes the attempt that gives a set its verdict, and keeps track of how many sets in a row have left the
+// nodes unusable.
 func (s *nodeSource) noteCounted(a *attempt) { s.failures.update(a) }
 
-// runnerForHooks returns the runner of the running nodes, or nil if there are none.
+// runnerForHooks returns the runner through which the caller's callbacks can query the nodes, or nil if none are
+// running.
 func (s *nodeSource) runnerForHooks() *runner.Runner {
 	if s.bank == nil {
 		return nil

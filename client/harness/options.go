@@ -15,6 +15,9 @@ import (
 )
 
 // Options configure a run. Only Implementation and Dir are required.
+//
+// Some options apply only to a console: a student's own client program, which paxbank types into instead of calling the
+// nodes. An attempt is one execution of a set. A set gets another if load on the machine may have spoiled it.
 type Options struct {
 	// Implementation selects the bank under test.
 	Implementation
@@ -50,13 +53,14 @@ type Options struct {
 	Hasty bool
 	// Once lets the first attempt of every set count, however busy the machine is.
 	Once bool
-	// Overlap lets later sets run ahead on further copies of the bank while a set waits, where that is safe. Sets are
+	// Overlap lets later sets start early on further copies of the bank while a set waits, where that is safe. Sets are
 	// still reported in order. The hook After then gets no runner, and Processes and Restore are called concurrently.
 	Overlap bool
 
 	// Machine coordinates the run of a console with other runs on the same machine. It is nil if there are none.
 	Machine Machine
-	// Memory lets several runs of one console on one bank share a calibration. Optional.
+	// Memory lets several runs of one console on one bank share the result of the trial set that tests how paxbank
+	// operates it. Optional.
 	Memory *operator.Memory
 	// ConsoleHost replaces the processes and terminals of a console, for tests. Optional.
 	ConsoleHost operator.StartHost
@@ -93,7 +97,7 @@ type Options struct {
 	contention func() float64
 	// copies returns how many further banks like this one the machine has room for.
 	copies func(nodeProcesses) int
-	// delay returns how badly the watched processes have been held up since a moment.
+	// delay returns how long the watched processes have had to wait for processors since a moment.
 	delay func(*load.Watch, time.Time) load.Delay
 	// startScripted, unless nil, returns fakes for the processes of a bank and for their runner.
 	startScripted func(context.Context, runner.Options) (nodeProcesses, setRunner, error)

@@ -14,10 +14,14 @@ import (
 
 // repeater runs a set again if load on the machine may be why it did not pass. A right bank that gets too little
 // processor time aborts transfers or answers late, and that must not cost points.
+//
+// An attempt is one execution of a set, with its verdict. When a set is repeated, the attempt before is discarded: it
+// is stored, but does not count. An attempt was held up if its processes had to wait for processors because paxbank's
+// other sets or runs used them all.
 type repeater struct {
 	plan         *plan.Plan
 	options      *Options
-	source       source
+	source       source // executes the sets
 	setJudge     *setJudge
 	results      *resultStore
 	knownDefects *knownDefects
@@ -101,9 +105,10 @@ func (r *repeater) canRepeat(a *attempt) bool {
 		return false
 	}
 
-	// Load can break down a bank only in these two ways.
-	consoleWasLate := hasProblem(&a.record, record.NoPrompt)
-	return a.failure == nil || consoleWasLate || a.interference == wasHeldUp
+	// a.failure says that the bank broke down. Load explains that only if a prompt was late, or the attempt was held
+	// up.
+	promptCameLate := hasProblem(&a.record, record.NoPrompt) // in a student's own client program
+	return a.failure == nil || promptCameLate || a.interference == wasHeldUp
 }
 
 // otherSetsMayBeTheCause reports whether a set ran at the same time as other sets, and went wrong in a new way. It is

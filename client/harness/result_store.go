@@ -13,6 +13,9 @@ import (
 	"paxbank/client/report"
 )
 
+// An attempt is one execution of a set, with its verdict. One attempt of each set counts. The others are discarded:
+// they are stored and shown, but give no points. Package record calls a discarded attempt a Try.
+
 // discardReason says why an attempt does not count. Its text is stored as record.Try.Reason, and shown to the user.
 type discardReason = string
 
@@ -24,8 +27,8 @@ const (
 	discardedAtEarlyEnd        discardReason = "ahead of its turn, in a run that ended early"
 )
 
-// resultStore collects all attempts of a run, and writes them to the run directory. Only the goroutine of the loop
-// may use it.
+// resultStore collects all attempts of a run, and writes them to the run directory. Only the goroutine that reports the
+// sets in their order may use it.
 type resultStore struct {
 	output   *userOutput
 	cpuTurns *turns.Machine
@@ -181,7 +184,8 @@ func (s *resultStore) finish(logErr error) error {
 func (s *resultStore) recordSetsNotReached() {
 	run := &s.result.Run
 
-	// After a hook has quit, the remaining sets were added as skipped before their attempts were discarded.
+	// If the caller has ended the run early, the remaining sets were added as skipped before their attempts were
+	// discarded.
 	for i := range run.Sets {
 		set := &run.Sets[i]
 		set.Earlier = append(set.Earlier, s.takeDiscarded(set.Set.Number)...)

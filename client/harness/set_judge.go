@@ -13,8 +13,8 @@ import (
 	"paxbank/client/report"
 )
 
-// setJudge turns the record of a set into an attempt. It adds what the run knows to the record, and gets the verdict
-// from package judge. Sets that run ahead use it concurrently.
+// setJudge gives the record of a set its verdict. The two together are an attempt. setJudge adds what the run knows to
+// the record, and gets the verdict from package judge. Several sets may use it concurrently.
 //
 // A record comes from nodes, or from a console: a student's own client program, which paxbank types into and reads. The
 // items in a record may have other numbers than in the test set, because grading can rename them so that nobody can

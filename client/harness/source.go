@@ -8,10 +8,12 @@ import (
 	"paxbank/client/runner"
 )
 
-// A source gives the loop its attempts. It starts the bank when a set needs it, executes sets, and has their records
-// judged. Sets are named by their position in the plan.
+// A source executes sets for the main loop (setLoop). It starts the bank when a set needs it, and has the record of
+// each execution judged. An execution with its verdict is an attempt. A set may have several attempts, of which one
+// counts. Sets are named by their position in the plan.
 //
-// The sources are nodeSource, aheadSource and consoleSource.
+// nodeSource calls the nodes over gRPC. aheadSource does so on several copies of the bank at once. consoleSource types
+// into a student's own client program, a console.
 type source interface {
 	// canExecute reports whether the source supports all commands of a set.
 	canExecute(set *plan.Set) bool
@@ -25,7 +27,8 @@ type source interface {
 
 	// noteCounted tells the source which attempt counts for the current set.
 	noteCounted(a *attempt)
-	// runnerForHooks returns the runner through which a hook can query the nodes, or nil if that is not possible.
+	// runnerForHooks returns the runner through which a hook (a callback of the caller) can query the nodes, or nil if
+	// that is not possible.
 	runnerForHooks() *runner.Runner
 	// recoverFrom is called when the attempt that counts has left the bank unusable. It returns an error if the run
 	// must end. quitting says that a hook ends the run anyway.
@@ -40,7 +43,8 @@ type source interface {
 // repetition says which set is to be executed again, and why.
 type repetition struct {
 	position int
-	// timesHeldUp is the number of attempts in which other sets or runs have held up a console.
+	// timesHeldUp is the number of attempts in which a console had to wait for processors because of other sets or
+	// runs.
 	timesHeldUp int
 	// blamesOtherSets says that sets which ran beside the last attempt may be why it did not pass.
 	blamesOtherSets bool

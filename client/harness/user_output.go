@@ -35,8 +35,9 @@ func (u *userOutput) noticeOnce(text string) {
 	}
 }
 
-// bankOutput passes the messages of one copy of the bank on to the user. While that copy runs a set ahead, its messages
-// are held back, so that the user sees them in the order of the sets. It is safe for concurrent use.
+// bankOutput passes the messages of one copy of the bank on to the user. While that copy runs a set before its turn,
+// beside earlier sets, its messages are held back, so that the user sees them in the order of the sets. It is safe for
+// concurrent use.
 type bankOutput struct {
 	user *userOutput
 

@@ -12,6 +12,8 @@ import (
 	"paxbank/client/session"
 )
 
+// The audit follows the last command of a set: paxbank reads the final balances back through the bank.
+
 const (
 	// maxAuditItems is the most items that are read in one cluster. Of more items, an evenly spaced sample is read.
 	maxAuditItems = 200
@@ -50,7 +52,8 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 	for range auditRounds {
 		a.sendUnansweredReads(ctx)
 
-		// A second round would only time out again, or is not worth its time.
+		// A second round would only time out again if a cluster has no leader or the bank is stuck. It is not worth its
+		// time in a run that only searches for a smaller failing set (Shrinking).
 		if a.leaderless.exist(ctx) || a.limits.history().MidflightSetIsStuck() || a.limits.settings.Shrinking {
 			break
 		}
@@ -66,7 +69,7 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 // plannedReads returns the reads, still without answers, that check the final balances of a set. They cover up to 200
 // of the items that the set names in each cluster with a majority, and are sorted by item.
 func (a *auditor) plannedReads() (reads []record.AuditRead) {
-	reachesBank := !a.traits.behindAdapter.Load() // an adapter in front of a node answers reads by itself
+	reachesBank := !a.traits.behindAdapter.Load() // a translating program in front of a node answers reads itself
 
 	for cluster, items := range a.items.namedIn(a.record.set) {
 		if !a.responsive.formMajorityIn(cluster) {

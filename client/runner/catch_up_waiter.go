@@ -17,6 +17,9 @@ import (
 )
 
 // catchUpWaiter waits until a node that was away has applied the entries that it missed.
+//
+// Under the lenient rules, a bank may put that off until a request arrives. The waiter then sends reads, which are
+// called prompts. If these do not help, the node may catch up with the next transfer.
 type catchUpWaiter struct {
 	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
 	items      *itemLocations    // which cluster has each item

@@ -16,8 +16,8 @@ import (
 // decisionWaiter waits for coordinators to abort the transfers that they cannot commit.
 //
 // The coordinator of a transfer across clusters is the sender's cluster. If it cannot reach the receiver's cluster, it
-// has to abort. Its own timeout may be 20 s while a command's deadline is 5 s, and that is no mistake. So it gets the
-// 45 s of a stuck check, like any slow bank.
+// has to abort. Its own timeout may be 20 s while a command's deadline is 5 s, and that is no mistake. So it gets a
+// stuck check, like any slow bank: the runner goes on asking for 45 s before it calls the bank stuck.
 type decisionWaiter struct {
 	traits     *bankTraits          // what is known about the kind of bank
 	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
@@ -36,7 +36,8 @@ type decisionAnswer int
 const (
 	decided decisionAnswer = iota
 	notDecided
-	// adapterGaveUp says that the adapter ended the request with an error, so the decision cannot be seen.
+	// adapterGaveUp says that an adapter (a program in front of the node that translates paxbank's calls) ended the
+	// request with an error, so the decision cannot be seen.
 	adapterGaveUp
 )
 

@@ -21,7 +21,7 @@ const (
 // progressDisplay writes the line that tells the user what the runner is doing. Its methods may be called concurrently.
 type progressDisplay struct {
 	setNumber int
-	// showLine and notice are Options.Progress and Options.Notice.
+	// showLine and notice show the user a line that replaces the one before, and a sentence that stays.
 	showLine, notice func(string)
 	clock            runClock    // the time since the start of the run
 	limits           *waitLimits // how long waits may last, given how earlier ones have ended
@@ -29,7 +29,8 @@ type progressDisplay struct {
 	commits *atomic.Int64
 
 	countdown countdown
-	// runningStuckChecks counts the stuck checks that are under way.
+	// runningStuckChecks counts the stuck checks that are under way. Such a check goes on trying after a timeout, to
+	// tell a stuck bank from a slow one.
 	runningStuckChecks atomic.Int32
 }
 

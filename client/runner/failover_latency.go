@@ -9,7 +9,8 @@ import (
 )
 
 // failoverLatency adds the time for which a failover has held a command back to its latency. That makes the latency the
-// same under the strict and the lenient rules.
+// same under the strict rules, by which a bank must elect a leader by itself, and under the lenient rules, by which it
+// may wait for a request.
 //
 // Say that F(n1) fails the leader at 1 s, and the election ends at 3 s. Under the strict rules the next transfer is
 // sent at 1 s and takes 2 s. Under the lenient rules the runner first waits for the leader, so the transfer is sent at

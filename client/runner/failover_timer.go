@@ -12,6 +12,9 @@ import (
 // failoverTimer measures the failovers of a set, and marks the commands that a failover or a cut has hindered. A
 // failover is the time in which a cluster has a majority but no working leader. Reports leave hindered commands out of
 // the figures for a healthy bank.
+//
+// A cut is a link between nodes on which the test set has blocked all messages. A deposed leader is one that a cut has
+// separated from its majority. Clients are sent to it on purpose, to test that it serves nothing.
 type failoverTimer struct {
 	clock   runClock       // the time since the start of the run
 	traits  *bankTraits    // what is known about the kind of bank
@@ -129,11 +132,13 @@ func (t *failoverTimer) stopAndRecord() {
 
 	// If the nodes have never named a leader, nothing is known about failovers.
 	t.set.HealthKnown = t.control.bank.HadLeader.Load()
-	isMidflightSet := t.set.Midflight != nil // all its commands count as hindered
+	// In a set that injects faults while transfers are under way, all commands count as hindered.
+	isMidflightSet := t.set.Midflight != nil
 
 	for i, sent := range t.sentCalls {
 		call := &t.set.Calls[sent.index]
-		metFault := call.Held > 0 || sent.tookDetour || !service.Healthy(&requests[i])
+		waitedForElection := call.Held > 0
+		metFault := waitedForElection || sent.tookDetour || !service.Healthy(&requests[i])
 		knownToBeHindered := metFault && t.set.HealthKnown
 		call.Hindered = knownToBeHindered || isMidflightSet
 	}
@@ -142,7 +147,8 @@ func (t *failoverTimer) stopAndRecord() {
 // asRequest converts a call into a failover.Request: when it was sent and ended, and whether it shows that the clusters
 // from and to had a working leader. A call that needs no leader, such as a local read, is marked as excused.
 func (t *failoverTimer) asRequest(call *record.Call, from, to int) failover.Request {
-	// An adapter answers reads by itself, and a read with a weaker consistency level needs no leader.
+	// An adapter (a translating program in front of a node) answers reads by itself, and a read with a weaker
+	// consistency level needs no leader.
 	_, hasWeakerLevel := weakerReadLevels[call.Command.Level]
 	readsLocally := hasWeakerLevel || t.traits.behindAdapter.Load()
 	isLocalRead := call.Kind == readCall && readsLocally

@@ -15,15 +15,26 @@ import (
 )
 
 // promptsBeforeGivingUp is the number of reads after which a recovered node that has applied nothing is no longer
-// waited for. Such a node catches up only with the next transfer, which the lenient rules allow.
+// waited for. Such a node catches up only with the next transfer, which is allowed for a bank that acts only on
+// requests (the lenient rules).
 const promptsBeforeGivingUp = 2
 
-// idlePolls makes the polls of one wait for idle nodes, and remembers what they have seen.
+// idlePolls makes the polls of one wait for idle nodes, and remembers what they have seen. The nodes are idle if, in
+// each cluster with a majority:
+//
+//   - there is a leader;
+//   - the live nodes have applied the same log entries, and have no more work;
+//   - every two-phase commit has ended, unless it has to wait for a cluster without a majority.
+//
+// Some banks elect a leader, or bring a recovered node up to date, only when a request arrives. So the polls may send
+// reads, which are called prompts.
 type idlePolls struct {
+	// moment says whether the set has ended, and after how long without a change a two-phase commit counts as blocked.
 	moment idleMoment
 	// roundTrip is the longest time for which the proxy delays a message and its answer.
 	roundTrip time.Duration
-	// allowance is what each cluster may keep open, because another cluster has no majority.
+	// allowance is how many locks and two-phase commits each cluster may keep open, because another cluster has no
+	// majority.
 	allowance openAllowance
 
 	traits     *bankTraits       // what is known about the kind of bank
@@ -72,13 +83,14 @@ func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
 	seen := &p.latest
 
 	isBusy := seen.missing != "" || seen.openTransactions != ""
-	if isBusy && p.isCutShort() {
+	if isBusy && p.deservesOnlyShortWait() {
 		waiting.Shorten(ctx, timeouts.ShortWait)
 	}
 
 	if seen.missing != "" {
 		// A poll that got no answer says nothing new, so it keeps the reason of the poll before.
-		if p.unresponsiveNode == "" && !rpc.CutShort(ctx) {
+		waitIsEnding := rpc.CutShort(ctx)
+		if p.unresponsiveNode == "" && !waitIsEnding {
 			p.reason = ""
 		}
 		p.promptIfDue(ctx)
@@ -100,10 +112,10 @@ func (p *idlePolls) poll(ctx context.Context) (done bool, missing string) {
 	return false, seen.openTransactions
 }
 
-// isCutShort reports whether this wait for idle nodes should end after 1 s without progress instead of 10 s,
+// deservesOnlyShortWait reports whether this wait for idle nodes should end after 1 s without progress instead of 10 s,
 // because the bank is known to be stuck or the previous such wait has timed out. It is false if a node has not
 // answered. The end of the set, a missing leader and open two-phase commits can also keep the full time.
-func (p *idlePolls) isCutShort() bool {
+func (p *idlePolls) deservesOnlyShortWait() bool {
 	return p.unresponsiveNode == "" && p.limits.current().ShortensIdleWait(timeouts.IdleWait{
 		AtEndOfSet:          p.moment.isEndOfSet,
 		LacksLeader:         p.latest.lacksLeader,
@@ -113,7 +125,7 @@ func (p *idlePolls) isCutShort() bool {
 
 // promptIfDue sends a read to each cluster that lacks a leader or has a lagging node, if the rules allow a bank to
 // elect or catch up only on a request. It sends first after 300 ms, and then at growing intervals. After the second
-// time, it stops waiting for the recovered nodes that have not caught up.
+// time, it stops waiting for recovered nodes, as long as they apply nothing further.
 func (p *idlePolls) promptIfDue(ctx context.Context) {
 	if !p.prompter.promptIfDue(ctx, p.promptSchedule, p.latest.mayNeedRequest) {
 		return
@@ -124,12 +136,14 @@ func (p *idlePolls) promptIfDue(ctx context.Context) {
 		return
 	}
 
-	// These nodes have come back, and their cluster has committed no transfer since.
+	// These nodes have come back, and their cluster has committed no transfer since. Each is excused at its present
+	// index, which matters only if it is behind. If n3 stays at 5 while its leader is at 8, the cluster can now count
+	// as idle. If n3 moves on to 6, it is waited for again.
 	for id, node := range p.nodes.mayBeBehind {
 		index, wasPolled := p.appliedIndex[id]
 		if wasPolled && !node.notAwaited {
 			p.nodes.mayBeBehind.stopWaitingFor(id, index)
-			p.limits.note(timeouts.NotSeenReady, p.nodes.clusterOf[id])
+			p.limits.note(timeouts.NotSeenReady, p.nodes.clusterOf[id]) // a command that it refuses is tried again
 		}
 	}
 }
@@ -196,6 +210,7 @@ func (p *idlePolls) observeCluster(ctx context.Context, cluster int) (missing st
 // commit. It also notes whether a node reports more locks, undo records, or prepared or decided transactions than the
 // transfers that are blocked by a fault can explain.
 func (p *idlePolls) noteStatuses(cluster int, statuses []*pb.StatusReply) {
+	// Once a node has reported itself as idle, later waits know that this bank fills that optional field of the status.
 	p.traits.statusHasQuietField = p.logs.NodesReportIdleness
 
 	for _, status := range statuses {

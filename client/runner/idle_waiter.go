@@ -56,9 +56,9 @@ type idleWaiter struct {
 // that times out, it checks whether the bank is stuck or only slow, and waits once more for a slow one. It returns the
 // problems that these waits have found.
 func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []record.Problem {
-	// To save time, a set makes no further stuck check once one has seen no progress. That check may have ended without
-	// blaming the bank, because its transfer was rightly waiting for a lock. It must then not keep this wait from
-	// making its own.
+	// A stuck check is a further 45 s of tries after a timeout. To save time, a set makes no more of them after the
+	// first that has seen no progress. That check may have ended without blaming the bank, because its transfer was
+	// rightly waiting for a lock. It must then not keep this wait from making its own.
 	if !w.record.saysBankIsStuck() {
 		w.limits.note(timeouts.AllowAnotherStuckCheck)
 	}
@@ -106,7 +106,8 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHa
 		Reason: polls.reason,
 		// No cluster is named if only two-phase commits were missing, because those concern several clusters.
 		Clusters: w.nodes.clusterIDs(busyClusters...),
-		// This wait is too short to tell a wrong bank from a slow one, unless the bank has shown another bug.
+		// This wait is too short to tell a wrong bank from a slow one, unless the bank has shown another bug. A run
+		// that only searches for a smaller failing set (Shrinking) needs no certainty.
 		Inconclusive: !w.checker.bankHasOtherBug() && !w.limits.settings.Shrinking,
 		Text:         result.timeout,
 	}

@@ -12,12 +12,16 @@ import (
 // each record from which balances its set has started, so that the judge can look at each set alone.
 type keptBalances struct {
 	// enabled is Options.KeepState. Without it, endSet does nothing.
-	enabled      bool
+	enabled bool
+	// lenientRules says that the bank may bring a recovered node up to date only with the next request. The options
+	// call these rules Nudge, and the record calls them SemanticsCourse.
 	lenientRules bool
 
 	// history knows the balances after the earlier sets, and what each node has missed in them.
 	history replicas.History
-	// borrowed maps the items whose balance a warm-up has changed, and could not restore, to their balance before that.
+	// borrowed has the items that paxbank's own transfers may have left changed, with their balances before that. Ahead
+	// of a set's faults, paxbank may send an amount of 1 to another cluster and back, so that the clusters find each
+	// other. The way back can fail. The type warmUp, which sends these transfers, fills this map.
 	borrowed map[int64]int64
 }
 
@@ -29,25 +33,29 @@ func newKeptBalances(options Options) *keptBalances {
 // beginSet writes into the record of a set what the earlier sets have left: the balances, the moved items, and the
 // nodes that are behind.
 func (k *keptBalances) beginSet(set *record.Set, nodes *nodeStates, items *itemLocations) {
-	set.StartOwners = items.itemsAwayFromHome()
+	set.StartOwners = items.itemsAwayFromHome() // the present cluster of each item that has moved
 	if len(k.borrowed) > 0 {
 		set.Borrowed = maps.Clone(k.borrowed)
 	}
 
+	// The history fills in the starting balances and set.Outdated. It needs to know which transfers of earlier sets the
+	// bank has been able to finish since.
 	canExecute := func(command *testset.Command) bool { return nodes.canExecute(items.routeOf(command)) }
 	k.history.Begin(set, canExecute)
 
-	// A node that the runner has stopped waiting for counts as outdated, even if it has missed no transfer. It may
+	// set.Outdated maps each node that lacks some of the starting balances to the balances that it has instead. A
+	// recovered node that the runner has stopped waiting for belongs there, even if it has missed no transfer. It may
 	// still be rebuilding its balances from its log.
 	for id, node := range nodes.mayBeBehind {
 		_, isListed := set.Outdated[id]
 		if node.notAwaited && !isListed {
-			set.Outdated[id] = nil
+			set.Outdated[id] = nil // outdated, with unknown balances
 		}
 	}
 }
 
-// endSet takes the balances at the end of a set from its record, for the next set.
+// endSet takes the balances at the end of a set from its record, for the next set. It also notes in the record which
+// nodes still show the state of an earlier set.
 func (k *keptBalances) endSet(set *record.Set) {
 	if !k.enabled {
 		return
@@ -60,5 +68,5 @@ func (k *keptBalances) endSet(set *record.Set) {
 	}
 
 	k.history.End(&withRules)
-	set.Former = withRules.Former
+	set.Former = withRules.Former // End has listed the nodes with an earlier state here
 }

@@ -21,7 +21,11 @@ const maxAskedStatuses = 10_000
 // noSuchTransaction is the status that a node gives a sequence number which it does not know.
 const noSuchTransaction = "X"
 
-// logReader asks a node for its log, and for the status of the transactions in that log.
+// logReader asks a node for its log, and for the status of the transactions in that log, and writes both into the
+// record of a set.
+//
+// In a run without resets, the logs grow from set to set. A record then leaves out the entries up to the index
+// record.Node.EarlierIndex, because the records of earlier sets have them.
 type logReader struct {
 	topology    *topology.Topology
 	connections *session.Nodes // the connections to the nodes
@@ -49,7 +53,8 @@ func (r *logReader) readEntries(ctx context.Context, state *record.Node) (movesB
 	addEntries := func(reply *pb.LogReply) {
 		state.CheckpointIndex = max(state.CheckpointIndex, reply.GetCheckpointIndex())
 
-		// Reserve the memory for the whole log at once. A node may claim any length, so the set's own size limits that.
+		// Reserve the memory for the whole log at once. A node may claim any length, so the set's own size limits that:
+		// a transfer across clusters usually has two entries, its prepare and its decision.
 		isFirstPart := state.Log == nil && len(reply.GetEntries()) > 0
 		if isFirstPart && state.LastIndex > state.CheckpointIndex {
 			claimed := state.LastIndex - state.CheckpointIndex
@@ -64,6 +69,7 @@ func (r *logReader) readEntries(ctx context.Context, state *record.Node) (movesB
 		}
 	}
 
+	// Housekeeping also asks for the entries that the bank writes for its own purposes, such as no-ops.
 	request := &pb.LogRequest{FromIndex: state.EarlierIndex, Housekeeping: true}
 	stream, err := r.connections.Inspect(state.ID).Log(ctx, request)
 	if err := rpc.Drain(stream, err, addEntries); err != nil {
@@ -73,8 +79,8 @@ func (r *logReader) readEntries(ctx context.Context, state *record.Node) (movesB
 	return movesBySeq
 }
 
-// dropEarlierEntries removes the entries of earlier sets from a node's log, if the node has sent them although it was
-// not asked to. It returns the sorted sequence numbers whose status the record needs, or nil if it needs all.
+// dropEarlierEntries removes the entries of earlier sets from a node's log, if the node has sent any. It returns the
+// sorted sequence numbers whose status the record needs, or nil if it needs all.
 func dropEarlierEntries(state *record.Node) (wantedSeqs []uint64) {
 	if state.EarlierIndex == 0 {
 		return nil

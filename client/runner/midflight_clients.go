@@ -7,8 +7,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// midflightClients has the clients of a mid-flight set. A command such as "Start(1, 2, 5) by B" is sent by a further
-// client, which has its own client id, its own timestamps, and its own idea of who leads.
+// midflightClients has the clients of a mid-flight set, which is a set that injects faults while transfers are under
+// way. Most commands are sent by the main client. A command such as "Start(1, 2, 5) by B" is sent by a further client,
+// which has its own client id, its own timestamps, and its own idea of who leads.
 type midflightClients struct {
 	// main sends every command that names no client.
 	main    *session.Session
@@ -26,6 +27,7 @@ func newMidflightClients(main *session.Session, control *nodeControl, record *re
 // clientFor returns the client that is to send a command: the one that the command names, or else the main client. It
 // creates a named client at its first command. If that fails, it records a problem and returns the main client.
 func (c *midflightClients) clientFor(command testset.Command) *session.Session {
+	// Step has the arguments of a command such as Start. For a transfer, Step.To has the name after "by", if any.
 	if command.Step == nil || len(command.Step.To) == 0 {
 		return c.main
 	}
@@ -41,8 +43,8 @@ func (c *midflightClients) clientFor(command testset.Command) *session.Session {
 		return c.main
 	}
 
-	client.SetEpoch(c.control.epoch, c.control.fingerprint)
-	c.keepOutcomes(client) // never released, because this client ends with the set
+	client.SetEpoch(c.control.epoch, c.control.fingerprint) // the nodes refuse requests from before the last reset
+	c.keepOutcomes(client)                                  // never released, because this client ends with the set
 	c.byName[name] = client
 	return client
 }
@@ -58,6 +60,8 @@ func (c *midflightClients) keepOutcomesOfMainClient() (release func()) { return 
 // timestamp, for a transfer that is never sent.
 func (c *midflightClients) keepOutcomes(client *session.Session) (release func()) {
 	resendsOldTransfers := func(command testset.Command) bool {
+		// For a Resend, Step.To has the clusters in its parentheses. Resend(c1) repeats all earlier transfers of c1,
+		// whereas a plain Resend repeats only the latest transfer, which is still open.
 		return command.Kind == testset.Resend && command.Step.To != nil
 	}
 	if !slices.ContainsFunc(c.record.set.Set.Commands, resendsOldTransfers) {

@@ -14,7 +14,8 @@ type freezer interface {
 	Freeze(id string, frozen bool) error
 }
 
-// faultInjector executes the mid-flight faults. Unlike F and R, they act at once, and wait for nothing before or after.
+// faultInjector executes the mid-flight faults, which hit the bank while a transfer is under way. Unlike the ordinary
+// commands F (fail a node) and R (recover it), they act at once, and wait for nothing before or after.
 //
 //	Hold, Release, Drop   hold back the messages on some links; deliver them; lose them
 //	Kill, Restart         end the processes of nodes; start them again from their disks

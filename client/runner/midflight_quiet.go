@@ -20,8 +20,8 @@ const (
 	maxQuietPeriods = 10
 )
 
-// quietWaiter waits until the bank has done all that it can do without the held messages. A quiet bank need not be
-// idle: it may be in the middle of a transfer.
+// quietWaiter waits until the bank has done all that it can do without the messages that paxbank's proxy is holding
+// back for a Hold command. A quiet bank need not be idle: it may be in the middle of a transfer.
 type quietWaiter struct {
 	nodes      *nodeStates      // which nodes are live, and which clusters have a majority
 	control    *nodeControl     // configures, connects and queries the nodes

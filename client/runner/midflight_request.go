@@ -9,29 +9,32 @@ import (
 	"paxbank/client/session"
 )
 
-// request is a transfer or a read of a mid-flight set. Resend can send one request several times, even concurrently.
+// request is a transfer or a read of a mid-flight set, which injects faults while transfers are under way. The command
+// Resend can send one request several times, even concurrently.
 type request struct {
 	// callIndex is the position of the request's call in the record.
 	callIndex int
 	client    *session.Session
 	// transfer has the client id and the timestamp under which every send goes out. It is nil for a read.
 	transfer *session.Repeatable
-	// sends are the sends of the present phase.
+	// sends are the sends since the faults last ended, as they do at Wait(idle).
 	sends []*send
 
 	// isRecorded says that the outcome of the request has been written into the record.
 	isRecorded bool
 	// isFinal says that this outcome must also hold for all later sends.
 	isFinal bool
-	// isAdapterReadDuringFault marks a read that says nothing about the bank. An adapter answers it from its node's
-	// stored balance, and during a fault that may be a balance which a right bank is going to undo.
+	// isAdapterReadDuringFault marks a read that says nothing about the bank. An adapter (a program in front of a node
+	// that translates paxbank's calls) answers it from its node's stored balance, and during a fault that may be a
+	// balance which a right bank is going to undo.
 	isAdapterReadDuringFault bool
 }
 
 // send is one sending of a request. Its times count from the start of the run.
 type send struct {
 	start, deadline time.Duration
-	// mustBeAnswered marks a Resend that went out while nothing was held, so the bank has no excuse to ignore it.
+	// mustBeAnswered marks a Resend that went out while no messages were held back and no node was frozen, so the bank
+	// has no excuse to ignore it.
 	mustBeAnswered bool
 
 	// done is closed when the send has ended. answer and end are valid only from then on.
@@ -41,7 +44,7 @@ type send struct {
 }
 
 // waitForSends waits until all sends of a request have ended. It returns the send whose answer stands for the request,
-// and how many attempts the sends have made together.
+// and how many calls to nodes the sends have made together.
 //
 // Say that one send was aborted and another was committed. Then the request is committed. If one was aborted and
 // another has no answer, the request is unknown. It is without effect only if every send was. Among equal answers, the

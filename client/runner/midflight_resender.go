@@ -15,6 +15,10 @@ import (
 
 // resender sends transfers of a mid-flight set again under their old client id and timestamp, as a client does that has
 // lost an answer. It also checks the answers: the bank must answer a resend, and must not change a final outcome.
+//
+// A mid-flight set injects faults while transfers are under way. A phase is a stretch of the set up to the next command
+// that ends its faults, such as Wait(idle). When a phase ends, the answers to all sends of each request are combined
+// into its recorded outcome.
 type resender struct {
 	traits  *bankTraits          // what is known about the kind of bank
 	nodes   *nodeStates          // which nodes are live, and which clusters have a majority

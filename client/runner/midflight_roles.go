@@ -9,9 +9,11 @@ import (
 )
 
 // roleSelector finds the nodes that a mid-flight command names by their role, such as c1.leader or c2.followers.
+// Mid-flight commands, such as Hold and Kill, inject faults while a transfer is under way.
 //
-// The roles are fixed at the first mid-flight command of a phase. So in "Kill(c1.leader); Restart(c1.leader)", both
-// commands mean the same node.
+// A phase is a stretch of the set up to the next command that ends its faults, such as Wait(idle). The roles are fixed
+// at the first mid-flight command of a phase. So in "Kill(c1.leader); Restart(c1.leader)", both commands mean the same
+// node.
 type roleSelector struct {
 	nodes        *nodeStates      // which nodes are live, and which clusters have a majority
 	control      *nodeControl     // configures, connects and queries the nodes

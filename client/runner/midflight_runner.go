@@ -30,6 +30,8 @@ import (
 //	steps        Hold, Kill, Wait(held …), Resend and the like; they act at once  runStep
 //	phase ends   Wait(idle), a move, and ordinary faults such as F(n1)           endPhaseAndExecute
 //
+// A phase is the commands from one phase end to the next. Its holds and freezes end with it.
+//
 // A step can fail in two ways. Either paxbank cannot execute it, which is a problem of the set. Or the bank never comes
 // to the situation that the step needs, as when no message is held. That is no mistake of the bank. In both cases the
 // further steps are left out. Only a set with its own time limits skips just the step that has missed its situation.

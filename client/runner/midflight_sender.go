@@ -14,6 +14,10 @@ import (
 )
 
 // midflightSender sends the transfers and reads of a mid-flight set, and writes their outcomes into the record.
+//
+// A mid-flight set injects faults while transfers are under way. Its command Start sends a request without waiting for
+// the answer, and Resend sends it again. So one request can have several sends. A phase is a stretch of the set up to
+// the next command that ends its faults, such as Wait(idle).
 type midflightSender struct {
 	deadline time.Duration
 	// skipsMissedSteps says that the set goes on after a wait that does not find its situation.
@@ -35,7 +39,7 @@ type midflightSender struct {
 	clients *midflightClients // the clients that commands name with "by"
 	window  *trafficWindow    // limits how many generated requests a slow bank gets at once
 
-	// requests are all requests of the set so far, without those of the warm-up.
+	// requests are all requests of the set so far, without the transfers that paxbank has inserted itself (see warmUp).
 	requests []*request
 	// batchNumber is the number that the record gives the next call. It grows with each ordinary fault command.
 	batchNumber int
@@ -57,7 +61,7 @@ func (s *midflightSender) sendAndWait(ctx context.Context, command testset.Comma
 
 	mustBeExecuted := s.bankIsUndisturbed()
 	if mustBeExecuted {
-		set.Midflight.Due = append(set.Midflight.Due, r.callIndex)
+		set.Midflight.Due = append(set.Midflight.Due, r.callIndex) // tells the judge so
 	}
 
 	took := s.tryOnce(ctx, r, s.firstDeadline(call))

@@ -8,6 +8,9 @@ import (
 	"paxbank/client/testset"
 )
 
+// Generated traffic is a set that paxbank has made up: it starts many concurrent transfers, and injects faults among
+// them. Its window is the number of requests that one cluster may have under way at a time.
+
 const (
 	// maxTimePerWindow is how long a bank may need for one window of requests, even if it executes them one after the
 	// other. It is below the usual deadline.
@@ -73,7 +76,7 @@ func trafficWindowFor(calls []record.Call) int {
 	fastest := map[string]time.Duration{}
 	for i := range calls {
 		call := &calls[i]
-		if call.Command.Step != nil {
+		if isMidflightCommand(call.Command) { // the first Start
 			break
 		}
 		fastestSoFar := cmp.Or(fastest[call.Kind], call.Latency())

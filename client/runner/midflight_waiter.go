@@ -20,7 +20,9 @@ import (
 // afterDeadline is added to Wait(deadline), so that the node too has noticed that the deadline has passed.
 const afterDeadline = 60 * time.Millisecond
 
-// midflightWaiter executes the command Wait in all its forms but Wait(idle):
+// midflightWaiter executes the command Wait, with which a set steers the bank to a chosen point in the middle of a
+// transfer. Such a set uses Start to send a request without waiting for its answer, and Hold to make paxbank's proxy
+// hold messages back. These are all forms of Wait but Wait(idle):
 //
 //	Wait(held c1 > c2)   until a message is held on one of these links
 //	Wait(leader c1)      until one of these nodes leads
@@ -80,8 +82,8 @@ func (w *midflightWaiter) wait(
 		return "the logs stand still", nil
 	}
 
-	// The other waits must not make a failover longer, so they prompt elections. The waits above look at messages and
-	// logs, which such a read would change.
+	// The other waits must not make a failover longer, so they send reads to trigger elections. The waits above look at
+	// messages and logs, which such a read would change.
 	stopPrompting := w.prompter.promptDuringPause(ctx, w.responsive.notFrozen())
 	defer stopPrompting()
 
@@ -168,7 +170,7 @@ func (w *midflightWaiter) waitForLeaderAmong(
 	for _, id := range candidates {
 		if cluster := w.nodes.clusterOf[id]; !slices.Contains(clusters, cluster) {
 			clusters = append(clusters, cluster)
-			w.session.SetLeader(cluster, id) // so that a prompt goes to a candidate
+			w.session.SetLeader(cluster, id) // so that a read which is to trigger the election goes to a candidate
 		}
 	}
 
@@ -198,7 +200,7 @@ func (w *midflightWaiter) waitForLeaderAmong(
 func (w *midflightWaiter) pollForSuccessors(
 	ctx context.Context, candidates []string, clusters []int, limit time.Duration,
 ) (successors []string, electing []int, timeout string) {
-	// Most banks elect by themselves, so the first prompt comes only after a second.
+	// Most banks elect by themselves, so the first read to trigger an election comes only after a second.
 	stopPrompting := w.prompter.promptInBackground(ctx, control.NewPromptSchedule(probeReadTimeout), clusters)
 	defer stopPrompting()
 

@@ -21,7 +21,8 @@ const (
 	firstWarmUpPause = 20 * time.Millisecond
 )
 
-// warmUp lets the clusters find each other's leaders before the first mid-flight command.
+// warmUp lets the clusters find each other's leaders before the first mid-flight command, which is a command such as
+// Start or Hold that sets up a fault in the middle of a transfer.
 //
 // At its first transfer, a coordinator may ask who leads the other cluster. A Hold that is meant for the vote would
 // catch that answer instead. So the warm-up first sends an amount of 1 to the other cluster and back, between items

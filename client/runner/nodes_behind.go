@@ -1,13 +1,14 @@
 package runner
 
 // nodesBehind has, by id, the live nodes that may lack log entries because they were away. A node stays in it from the
-// moment at which it comes back until its cluster has committed a transfer. Under the lenient rules, the node may catch
-// up only with that transfer.
+// moment at which it comes back until its cluster has committed a transfer. Some banks are allowed to bring the node up
+// to date only with that transfer.
 type nodesBehind map[string]nodeBehind
 
 // nodeBehind says whether the runner still waits for a node to catch up.
 type nodeBehind struct {
-	// notAwaited says that reads have not made the node catch up, so the runner has stopped waiting for it.
+	// notAwaited says that the runner has sent reads to make the node catch up, without success, and has stopped
+	// waiting for it.
 	notAwaited bool
 	// appliedIndex is the last log entry that the node had applied at that moment.
 	appliedIndex uint64

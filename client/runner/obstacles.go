@@ -33,7 +33,7 @@ var requiredCalls = []requiredCall{
 // obstacleFinder notices that a bank is too unfinished for any set to pass: it lacks a required call, or never elects a
 // leader. A student who has only begun then gets one sentence about what to build next, and not minutes of timeouts.
 type obstacleFinder struct {
-	// disabled is Options.KeepGoing.
+	// disabled says that the user wants every set to run to its end all the same (Options.KeepGoing).
 	disabled bool
 
 	nodes      *nodeStates      // which nodes are live, and which clusters have a majority
@@ -95,7 +95,7 @@ func (o *obstacleFinder) checkRequiredCalls(ctx context.Context) {
 // transfers work.
 func (o *obstacleFinder) checkRequiredCall(ctx context.Context, call requiredCall) {
 	shouldWork := o.nodesThatShouldWork()
-	answers := o.control.connections.Support(call.method, shouldWork)
+	answers := o.control.connections.Support(call.method, shouldWork) // how they have answered this call so far
 	name := call.service + "." + call.method
 	advice := "so no set can pass. Build it next: proto/paxbank/v1/" + call.protoFile + "."
 

@@ -70,7 +70,8 @@ type Options struct {
 
 	// KeepState lets each set continue with the balances that the previous set has left, without a reset.
 	KeepState bool
-	// KeptSets are all sets that share these balances. The warm-up of a mid-flight set avoids their items.
+	// KeptSets are all sets that share these balances. The transfers that the runner inserts by itself avoid their
+	// items.
 	KeptSets []testset.Set
 
 	// Started is the start of the run. All recorded times count from it.

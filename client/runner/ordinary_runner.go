@@ -8,8 +8,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// ordinaryRunner runs the commands of a set that has no mid-flight commands. Such a set alternates between batches and
-// fault commands:
+// ordinaryRunner runs the commands of a set that injects no faults while transfers are under way. Such a set alternates
+// between batches and fault commands:
 //
 //	(1, 2, 5)  (3, 4, 5)    batch 1: these run concurrently
 //	F(n3)                   waits until the nodes are idle, and then fails n3

@@ -24,7 +24,8 @@ type proxy struct {
 	// required says that the run cuts or delays links, so the proxy must not be removed.
 	required  bool
 	nodeCount int
-	// otherConnections is Options.Elsewhere.
+	// otherConnections says how the nodes may have talked past the proxy, or returns "". It is nil if paxbank cannot
+	// tell.
 	otherConnections func() string
 	// extraPorts returns the ports on which the nodes listen besides their main ports, as far as they are known.
 	extraPorts func() []int

@@ -10,6 +10,9 @@ import (
 	"paxbank/internal/trace"
 )
 
+// The nodes send their messages to each other through paxbank's proxy, which can record and block them. This file turns
+// what the proxy has seen into evidence for the judge.
+
 // recordObservations adds to the record of a set what the proxy has seen: whether the failed nodes were really cut off,
 // and how many nodes had heard of each transfer when it was answered.
 func (p *proxy) recordObservations(set *record.Set, isFirstSet bool) {

@@ -17,7 +17,7 @@ import (
 const slowRefusal = 250 * time.Millisecond
 
 // retryRules decides whether a command that the bank has not executed deserves another try. Its methods may be called
-// concurrently during a batch.
+// concurrently during a batch, which is the commands between two faults.
 type retryRules struct {
 	deadline time.Duration
 	// freeOrder says that commands which share an item may run at the same time, and so wait for each other's locks.
@@ -97,9 +97,10 @@ func (r *retryRules) wasRefusedTooEarly(ctx context.Context, call *record.Call) 
 	return showsSign && r.isStillOwed(ctx, call)
 }
 
-// mayHaveWaitedForLock reports whether a failed call may only have timed out waiting for a lock, which the lenient
-// rules allow. It is true if those rules apply, commands run in any order, another command of the batch names one of
-// its items, and the bank has committed something since the call was half over.
+// mayHaveWaitedForLock reports whether a failed call may only have timed out waiting for a lock, which a bank may do
+// under the lenient rules, the default for students' banks. It is true if those rules apply, commands run in any order,
+// another command of the batch names one of its items, and the bank has committed something since the call was half
+// over.
 func (r *retryRules) mayHaveWaitedForLock(call *record.Call) bool {
 	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
 	return r.traits.lenientRules &&

@@ -12,7 +12,8 @@ import (
 // roster tells the adapters which nodes are live, and which nodes clients contact.
 //
 // Many course projects have a driver that reads these two lists from the test set and passes them to the nodes. An
-// adapter takes the place of that driver, so it asks paxbank for them. Nodes that do not ask get no roster.
+// adapter, which is a program in front of a student's node that translates paxbank's calls, takes the place of that
+// driver, so it asks paxbank for them. Nodes that do not ask get no roster.
 type roster struct {
 	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
 	control *nodeControl     // configures, connects and queries the nodes

@@ -130,7 +130,8 @@ func (s *setRun) collectResults(ctx context.Context, started bool) {
 	}
 	s.collector.recordFaultyAnswers()
 
-	// The throughput divides by the time in which commands were in flight. A mid-flight set's warm-up does not count.
+	// The throughput divides by the time in which commands were in flight. The transfers that paxbank has inserted
+	// itself do not count.
 	set.Busy = speed.Busy(set.OwnCalls())
 	set.Ended = s.record.clock.now()
 	s.tracer.storeTrace(collectCtx)

@@ -268,5 +268,5 @@ func (s *starter) restartEndedNodes(ctx context.Context) error {
 // items, and the transfers whose outcome is still unknown.
 func (s *starter) recordStartingPoint() {
 	s.keptBalances.beginSet(s.record.set, s.nodes, s.items)
-	s.unknown.keepOnlyCarried(s.record.set)
+	s.unknown.dropSettled(s.record.set)
 }

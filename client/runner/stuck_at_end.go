@@ -21,6 +21,8 @@ const unsentResolveTimeout = 2 * time.Second
 // finalStuckChecker tells a stuck bank from a slow one after the last command of a set. It gives a further 45 s to a
 // node that gives no status, and to a transfer whose outcome the bank does not tell. Each check returns a problem if
 // the bank is stuck.
+//
+// Resolve is the optional call by which a bank tells the outcome of an earlier transfer.
 type finalStuckChecker struct {
 	traits   *bankTraits   // what is known about the kind of bank
 	nodes    *nodeStates   // which nodes are live, and which clusters have a majority
@@ -72,7 +74,7 @@ func (c *finalStuckChecker) checkUnresponsiveNode(ctx context.Context) []record.
 		Kind:    record.NoAnswer,
 		Reason:  outcome.NoStatus,
 		Nodes:   []string{id},
-		Watched: record.Duration(result.TimeAnsweringAtOnce),
+		Watched: record.Duration(result.TimeAnsweringAtOnce), // how long the other clusters answered quickly
 		Logged:  c.checker.quoteFirstError([]string{id}),
 		Text: fmt.Sprintf("the process of %s was running, but gave no status in a further %.0f s",
 			id, result.Limits.WithoutProgress.Seconds()),

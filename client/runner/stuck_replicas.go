@@ -15,7 +15,7 @@ import (
 
 // replicaStuckChecker tells a stuck bank from a slow one after a wait for idle nodes has timed out. It gives the bank a
 // further 45 s for the two things that would fail the set: a follower that does not catch up, and a two-phase commit
-// that does not end.
+// that does not end. That extra time is called a stuck check.
 type replicaStuckChecker struct {
 	traits     *bankTraits          // what is known about the kind of bank
 	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
@@ -93,9 +93,9 @@ func (c *replicaStuckChecker) checkFollowers(ctx context.Context, cluster int) (
 // laggingFollowers returns the followers of a cluster that have applied fewer entries than their leader, and show other
 // balances for the items of the set. It also returns the last index that the leader has applied.
 //
-// A follower that lacks only entries without an effect on these balances does no harm, and is not among them. Under the
-// lenient rules, neither is one that has just come back. Only a sample of the items is compared. Without a leader, the
-// result is empty.
+// A follower that lacks only entries without an effect on these balances does no harm, and is not among them. Neither
+// is one that has just come back, if the bank may put off catching up until the next transfer (lenientRules). Only a
+// sample of the items is compared. Without a leader, the result is empty.
 func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int) (ids []string, leaderIndex uint64) {
 	members := c.nodes.nodesWithMajority(cluster)
 	statuses := c.control.statuses(ctx, members)
@@ -130,8 +130,9 @@ func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int)
 func (c *replicaStuckChecker) checkTwoPhaseCommits(
 	ctx context.Context, cluster int,
 ) (progress.Answer, []record.Problem) {
-	allowance := c.unfinished.allowance()
+	allowance := c.unfinished.allowance() // what transfers that are rightly blocked may keep
 	ids := c.nodes.nodesWithMajority(cluster)
+	// A recovered node that the runner has stopped waiting for (notAwaited) may still show old locks.
 	keepsTooMuch := func(status *pb.StatusReply) bool {
 		return allowance.isExceededBy(cluster, status) && !c.nodes.mayBeBehind[status.GetNodeId()].notAwaited
 	}

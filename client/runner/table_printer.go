@@ -12,7 +12,7 @@ import (
 // tablePrinter makes the tables that rows in the middle of a set ask for, such as PrintDB. It stores them in the
 // record.
 type tablePrinter struct {
-	// render is Options.Render. If it is nil, such rows are ignored.
+	// render returns the table that a row asks for, from the state at that row. If it is nil, such rows are ignored.
 	render func(now *record.Set, row testset.Print) string
 
 	nodes           *nodeStates      // which nodes are live, and which clusters have a majority
@@ -31,7 +31,7 @@ func (p *tablePrinter) commandsBeforeNextTable(position int) int {
 	if p.render == nil || next >= len(rows) {
 		return math.MaxInt
 	}
-	return rows[next].After - position
+	return rows[next].After - position // After is the number of commands that stand before the row
 }
 
 // printTablesBefore waits until the nodes are idle, and adds to the record the tables that rows such as PrintDB ask for

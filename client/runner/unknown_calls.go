@@ -8,6 +8,11 @@ import (
 	"paxbank/client/session"
 )
 
+// This file keeps track of requests that timed out, so that the runner can ask for their outcomes later.
+//
+// The record of a set lists its own requests in Calls. In a run without resets, a request may still be unknown when the
+// next set begins. It is then carried over: the record of that set lists it in Carried.
+
 // notInRecord is an index of an unknownCall that points to nothing.
 const notInRecord = -1
 
@@ -25,7 +30,8 @@ type unknownCall struct {
 	// callIndex is the position of the call in the Calls of the present set. carriedIndex is its position in Carried,
 	// which has the calls of earlier sets. At least one of the two is notInRecord.
 	callIndex, carriedIndex int
-	// decisionAwaited says that the coordinator has already had a further 45 s in which to decide the transfer.
+	// decisionAwaited says that the runner has already made its one long wait for the coordinator to decide the
+	// transfer.
 	decisionAwaited bool
 }
 
@@ -43,7 +49,7 @@ func (u *unknownCall) recordIn(set *record.Set) *record.Call {
 // unknownCalls lists the calls whose outcome the runner still has to learn. If balances are kept, the list lasts from
 // one set to the next.
 type unknownCalls struct {
-	// mu guards calls during a batch, in which add is the only method that is called.
+	// mu guards calls while commands run concurrently. add is the only method that is called then.
 	mu    sync.Mutex
 	calls []unknownCall
 }
@@ -73,9 +79,12 @@ func (l *unknownCalls) carryInto(set *record.Set) {
 	}
 }
 
-// keepOnlyCarried keeps only those calls with an unknown outcome that set.Carried, the list of calls inherited from
-// earlier sets, still has without a definite outcome. It stores each one's index in that list.
-func (l *unknownCalls) keepOnlyCarried(set *record.Set) {
+// dropSettled removes the calls that are no longer open when the commands of a set begin, and updates carriedIndex for
+// the others. It is needed because set.Carried may have changed since carryInto: a call that has been settled meanwhile
+// has a definite outcome there, or has been taken out, and other transfers may have been added.
+//
+// If Carried was [A, B] and is now [B], then A is removed, and the carriedIndex of B goes from 1 to 0.
+func (l *unknownCalls) dropSettled(set *record.Set) {
 	for i := range l.calls {
 		original := &l.calls[i].original
 		l.calls[i].carriedIndex = slices.IndexFunc(set.Carried, func(carried record.Call) bool {

@@ -7,10 +7,17 @@ import (
 )
 
 // This page lists every wait of the runner: for what it waits, how long, and what follows if it ends without success.
-// No wait sleeps for a fixed time. It polls, and ends as soon as its condition holds.
+// None of these waits sleeps for a fixed time. Each polls, and ends as soon as its condition holds.
 //
 // A time with + counts only while the bank makes no progress. As long as it does make progress, the wait goes on, for
 // up to 180 s in all. Package timeouts shortens the waits for a bank that is already known to be wrong or stuck.
+//
+// A problem is an entry of the record that says why the set did not run as written. A stuck check goes on trying after
+// a timeout, to tell a stuck bank from a slow one. The fault commands are F (fail a node), R (recover it), LF (fail the
+// leaders), P (cut links) and H (heal them), and a batch is the commands between two of them. A mid-flight set injects
+// faults while transfers are under way. The audit reads the final balances back through the bank. An adapter is a
+// translating program in front of a node, and a stand-in is a node whose adapter passes transfers on although that node
+// does not lead.
 //
 //	AT THE START OF A SET            AT MOST         IF IT FAILS
 //	the reset of all nodes           30 s            RunSet returns a NodesError

@@ -25,7 +25,8 @@ import (
 )
 
 // ResetTimeout limits the slow calls: Configure and Reset, which replace the data on disk, and the call that sends a
-// roster, at which an adapter may begin a set.
+// roster (the list of live nodes), at which an adapter may begin a set. An adapter is a program in front of a student's
+// node that translates paxbank's calls.
 const ResetTimeout = 30 * time.Second
 
 // Bank controls the nodes of one bank. Clusters are named by their index in the topology.

@@ -17,6 +17,11 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
+// paxbank can run sets on nodes that the user has started. The sets leave them failed, reset, or with the addresses of
+// paxbank's proxy. This file hands them back as a working bank.
+//
+// An epoch is the life of a bank from one reset to the next. Nodes work together only if they are in the same epoch.
+
 // Restarter starts a node that was stopped, at the same address.
 type Restarter interface {
 	Restart(ctx context.Context, id string) (address string, err error)
@@ -25,8 +30,8 @@ type Restarter interface {
 // nodeReport is what a node says about itself before it is released.
 type nodeReport struct {
 	status *pb.StatusReply // nil if the node does not answer
-	// ownFingerprint has the fingerprint of the topology that the node was started with. It is empty if the node cannot
-	// return to that topology.
+	// ownFingerprint has the fingerprint (a hash) of the topology that the node was started with. It is empty if the
+	// node cannot return to that topology.
 	ownFingerprint []string
 }
 
@@ -47,7 +52,7 @@ func (r nodeReport) usesOtherTopology() bool {
 // hosts restarts nodes that do not answer, and may be nil. proxied says that the nodes were given the addresses of a
 // proxy. Release takes no context, since it must also work after an interrupt, even in the middle of a reset.
 func (b *Bank) Release(hosts Restarter, proxied bool) error {
-	if b.Begun == 0 {
+	if neverReset := b.Begun == 0; neverReset {
 		return nil // the bank is untouched, and may have balances to keep
 	}
 
@@ -63,7 +68,7 @@ func (b *Bank) Release(hosts Restarter, proxied bool) error {
 	}
 
 	reconnectErr := b.reconnect(ctx, ids, reports, proxied)
-	rosterErr := b.SendRoster(ctx, ids, &pb.Roster{Live: ids})
+	rosterErr := b.SendRoster(ctx, ids, &pb.Roster{Live: ids}) // some banks must be told which nodes are live
 	if err := cmp.Or(unreachableErr, reconnectErr, rosterErr); err != nil {
 		const message = "not all nodes could be connected again, so restart them before you use the bank: %s"
 		return fmt.Errorf(message, escape.Text(err.Error()))
@@ -74,7 +79,7 @@ func (b *Bank) Release(hosts Restarter, proxied bool) error {
 // reconnect brings all nodes to one epoch and one topology without a proxy, and makes them live. reports has what each
 // node has said about itself. proxied says that the nodes were given the addresses of a proxy.
 func (b *Bank) reconnect(ctx context.Context, ids []string, reports []nodeReport, proxied bool) error {
-	epoch := b.Begun
+	epoch := b.Begun // the epoch of the last reset that paxbank has begun
 	for _, report := range reports {
 		epoch = max(epoch, report.status.GetEpoch())
 	}
@@ -93,7 +98,10 @@ func (b *Bank) reconnect(ctx context.Context, ids []string, reports []nodeReport
 	}
 
 	return forEachNode(ctx, ids, ResetTimeout, func(ctx context.Context, i int, id string) error {
-		if proxied || returnToOwn || reports[i].status.GetEpoch() != epoch {
+		// A node is configured anew if it has the proxy's addresses, is to return to its own topology, or is in another
+		// epoch than the chosen one. Existing is false only if that epoch was created above.
+		isInOtherEpoch := reports[i].status.GetEpoch() != epoch
+		if proxied || returnToOwn || isInOtherEpoch {
 			request := &pb.ConfigureRequest{NodeId: id, Topology: newTopology, Epoch: epoch, Existing: !topologyChanges}
 			if _, err := b.Node(id).Configure(ctx, request); err != nil {
 				return fmt.Errorf("node %s: Configure: %w", id, err)

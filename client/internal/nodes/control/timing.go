@@ -13,6 +13,9 @@ import (
 
 // This file measures failovers. Package failover does the computing. The code here gives it the time, and polls a
 // cluster in the background while the cluster may be without a leader.
+//
+// An outage is any time in which a cluster has no leader. A failover is an outage in which the cluster has lost its
+// leader but still has a majority, and so can elect a new one.
 
 const (
 	// minPollPause and maxPollPause are the limits of the pause between two polls during a failover.
@@ -114,7 +117,8 @@ func (b *Bank) noteStatus(cluster int, node string, claimsToLead bool, asked tim
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	ledSinceBefore := t.log.HasLeaderSince(cluster) // failover.Never without a leader
+	// Without a leader, HasLeaderSince is failover.Never, the largest time. So it falls when the cluster gets one.
+	ledSinceBefore := t.log.HasLeaderSince(cluster)
 	failoverBegun := t.log.NoteStatus(cluster, node, claimsToLead, asked.Sub(t.origin), stamp.Since(t.origin))
 
 	gotLeader := t.log.HasLeaderSince(cluster) < ledSinceBefore
@@ -127,8 +131,9 @@ func (b *Bank) noteStatus(cluster int, node string, claimsToLead bool, asked tim
 	}
 }
 
-// noteStandIns restarts the timing of the outage in the cluster of each given node, because that node now takes
-// requests although it does not lead. It skips a cluster that has a leader.
+// noteStandIns restarts the timing of the outage in the cluster of each given node, because that node is now a
+// stand-in: it takes requests although it does not lead. Some banks elect only when a request arrives, so until now
+// they were waiting for paxbank. It skips a cluster that has a leader.
 func (b *Bank) noteStandIns(ids []string) {
 	for _, id := range ids {
 		_, cluster, _ := b.Topology.Lookup(id)
@@ -180,8 +185,8 @@ func (b *Bank) pollUntilFailoverEnds(ctx context.Context, origin time.Time, clus
 	}
 }
 
-// StopTiming ends the background polls, and returns the failovers and outages since its last call. requests must
-// include every request that may have met one. It must not be called concurrently with NoteClusterState.
+// StopTiming ends the background polls, and returns the outages since its last call, including the failovers. requests
+// must include every request that may have met an outage. It must not be called concurrently with NoteClusterState.
 func (b *Bank) StopTiming(requests []failover.Request) (service *failover.Service) {
 	b.timer.stopAllPolling()
 	b.WithFailoverLog(func(log *failover.Log) { service = log.TakeService(requests) })

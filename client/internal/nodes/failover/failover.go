@@ -47,8 +47,8 @@ func (s Span) Took() time.Duration { return s.End - s.Start - s.Idle }
 type State struct {
 	// PossibleLeaders are the nodes that can reach a majority, and so could lead.
 	PossibleLeaders []string
-	// BehindOneWayCut are the able nodes that need links which are cut in one direction. Some banks keep such a leader,
-	// and others replace it.
+	// BehindOneWayCut are the possible leaders that need links which are cut in one direction. Some banks keep such a
+	// leader, and others replace it.
 	BehindOneWayCut []string
 	// Suspended says that nodes are frozen or messages are held. A leader may survive that.
 	Suspended bool

@@ -7,6 +7,10 @@ import (
 )
 
 // Log has what is known about the leaders of one bank since its reset. The zero value is ready to use.
+//
+// It lists outages: the times in which a cluster had no leader. An outage is a failover if the cluster has lost its
+// leader but still has a majority. The log learns of them from faults (Change), from polls of the nodes (NoteStatus),
+// and from requests that a leader did not serve (Unserved).
 type Log struct {
 	clusters map[int]*clusterState
 	outages  []*outage // in the order in which they began
@@ -119,7 +123,7 @@ func (l *Log) Change(cluster int, state State, now time.Duration, cause int) (mu
 	// Without a majority no bank can elect a leader, so that time is an outage, but no failover.
 	l.supersedeOutages(cluster, now)
 	o := l.beginOutage(span, hasMajority)
-	o.bySuspension = state.Suspended
+	o.bySuspension = state.Suspended // nodes are only frozen or messages held, so the old leader may survive
 	return hasMajority
 }
 
@@ -236,7 +240,7 @@ func (l *Log) StandIn(cluster int, now time.Duration) {
 	o := c.latestOutage
 	o.span.Start = now
 	o.span.End = now
-	o.claimWasOrdered = true
+	o.claimWasOrdered = true // paxbank has told a node to act as the leader, so its claim proves nothing
 }
 
 // NodesToPoll returns the nodes that the caller should poll to see the end of a cluster's failover, and when one of

@@ -6,6 +6,10 @@ import (
 	"time"
 )
 
+// An outage is a time in which a cluster had no leader. It is a failover if the cluster could have elected a new one.
+// Polls show only when a node claims to lead (claimedAt). This file corrects these times by what became of the
+// requests.
+
 // Service says when the clusters of a bank did not serve requests.
 type Service struct {
 	// Failovers are in the order in which they began.
@@ -28,9 +32,8 @@ func (s *Service) Healthy(q *Request) bool {
 	return s.Downtime(q.From, q.Sent, end) == 0 && s.Downtime(q.To, q.Sent, end) == 0
 }
 
-// TakeService returns the outages since its last call (the times without a leader; one in which the cluster could have
-// elected is a failover), corrected by what became of the requests, and removes them from the log. requests must
-// include every request that may have met an outage.
+// TakeService returns the outages since its last call, corrected by what became of the requests, and removes them from
+// the log. requests must include every request that may have met an outage.
 func (l *Log) TakeService(requests []Request) *Service {
 	service := &Service{outages: map[int][]interval{}}
 	servesSince := map[int]time.Duration{} // by cluster

@@ -8,6 +8,12 @@ import (
 	"paxbank/client/internal/nodes/progress"
 )
 
+// This file computes how long the runner waits for a bank. It uses three terms:
+//
+//   - A stuck check goes on trying after a timeout, usually for 45 s, to tell a stuck bank from a slow one.
+//   - A mid-flight set injects faults while transfers are under way.
+//   - A shrinking run tries ever smaller parts of a set that got the bank stuck.
+
 // The usual limits of waits. client/runner/waits.go says what follows when each of them times out.
 const (
 	// Election is the time that a cluster with a majority gets to elect a leader.

@@ -9,7 +9,8 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// A wait needs the answer to every Status call that its poll makes, to see whether the bank makes progress. Many of
+// A wait (the function Until) calls a poll again and again, until the poll finds that some condition on the bank holds.
+// The wait needs the answer to every Status call that its poll makes, to see whether the bank makes progress. Many of
 // these calls lie deep in functions that are also used outside of waits. So Until puts an observation into the context
 // of each poll, and the functions in this file add to it. With any other context they add nothing.
 
@@ -19,13 +20,15 @@ type observationKey struct{}
 // observation collects what one poll has seen.
 type observation struct {
 	// mu guards look and wakeUp, because a poll may call several nodes at the same time.
-	mu   sync.Mutex
+	mu sync.Mutex
+	// look has the nodes' answers, and all else from which the wait tells whether the bank makes progress.
 	look progress.Look
 	// wakeUp ends the pause after the poll early. It may be nil.
 	wakeUp <-chan struct{}
 
-	// missing is the result of the poll. wasCutOff says that the end of the wait has interrupted the poll.
-	missing   string
+	// missing is what the poll says is still being waited for, such as "a leader in c1".
+	missing string
+	// wasCutOff says that the end of the wait has interrupted the poll.
 	wasCutOff bool
 }
 

@@ -22,7 +22,8 @@ const (
 	shortestPause = 5 * time.Millisecond
 	// usualLongestPause is what that pause grows to in a long wait. It is well below any election timeout.
 	usualLongestPause = 50 * time.Millisecond
-	// StuckCheckPause is the pause between two polls of a stuck check.
+	// StuckCheckPause is the pause between two polls of a stuck check, which is the long wait after a timeout that
+	// tells a stuck bank from a slow one.
 	StuckCheckPause = 250 * time.Millisecond
 )
 
