@@ -13,6 +13,13 @@ import (
 	"paxbank/client/testset"
 )
 
+// A row of the expected file asks for one result of a test set, and is worth some points. This file checks the rows
+// about a final balance, such as "item 3 ends with 11", for a bank whose nodes report their state. An item is an
+// account. A row may name one node, as in 3@n1. Otherwise it is about the current nodes of the item's cluster. A node
+// is current if it must have applied all that its cluster has committed.
+//
+// A finding is permanently unknown if running the set again cannot help.
+
 // compareBalance checks a row about an item's balance on the nodes that the row is about.
 func compareBalance(ev *onnodes.Evidence, row *testset.Expectation) finding.Finding {
 	f := newFinding(row)
@@ -37,11 +44,12 @@ func compareBalance(ev *onnodes.Evidence, row *testset.Expectation) finding.Find
 	case len(nodes) == 0:
 		f.MakeUnknown("no node of %s answered", clusterID)
 		return f
-	case !nodes[0].Complete():
+	case !nodes[0].Complete(): // only a node that the row names can be here without having reported its state
 		f.MakeUnknown("node %s did not answer: %s", row.Node, sentence.ReasonOr(nodes[0].Err))
 		return f
 	}
 
+	// The row's author knows nothing of the transfers with which paxbank warms a bank up.
 	balanceOn := func(node *record.Node) int64 { return balanceWithoutWarmUp(ev.Set, node, row.Item) }
 	var balances, details []string
 	allMeet := true

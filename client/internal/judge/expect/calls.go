@@ -16,6 +16,15 @@ import (
 	"paxbank/client/testset"
 )
 
+// A row of the expected file asks for one result of a test set, and is worth some points. This file checks the rows
+// about the outcome of a transfer or the value of a read. A command is a request as the test set writes it, and its
+// call is the record of the bank's answer.
+//
+// A row's target names its commands by their text, such as (1, 2, 5), by their line, such as line:12, or all at once
+// with *. An outcome is definite if the client has learned it. The oracle predicts, from the commands of a test set
+// alone, which results a correct bank may give. ev.Timely is the prediction for a run in which every command ends
+// before its deadline.
+
 // callFinder finds the calls that a row names, without scanning all calls for each of thousands of rows.
 type callFinder struct {
 	calls  []record.Call
@@ -60,7 +69,7 @@ func compareCalls(ev *onnodes.Evidence, row *testset.Expectation, positions []in
 	verdict, misses := result.Pass, 0
 	for _, position := range positions {
 		call := &ev.Set.Calls[position]
-		if len(answers) <= finding.MaxListed {
+		if len(answers) <= finding.MaxListed { // one more than is listed, to make room for the ellipsis
 			answers = lists.Including(answers, answerOf(row, call))
 		}
 
@@ -128,9 +137,9 @@ func compareCall(ev *onnodes.Evidence, row *testset.Expectation, position int) r
 
 // meaningsOfAnswer returns the outcomes that the answer to the call at a position can stand for.
 //
-// If the row names that very answer, the answer stands for itself. Otherwise, no answer stands for what the final
-// balances show. And a refusal without a reason stands for each reason that the set gives: "failed" meets a row that
-// wants insufficient_funds if the sender can have lacked the money. A row and its negation get the same list.
+// If the row names that very answer, the answer stands for itself. Otherwise, a missing answer stands for what the
+// final balances show. And a refusal without a reason stands for each reason that the set gives: "failed" meets a row
+// that wants insufficient_funds if the sender can have lacked the money. A row and its negation get the same list.
 func meaningsOfAnswer(ev *onnodes.Evidence, row *testset.Expectation, position int) []outcome.Outcome {
 	call := &ev.Set.Calls[position]
 	if slices.ContainsFunc(row.Conditions, func(c testset.Condition) bool { return c.Outcome == call.Outcome }) {

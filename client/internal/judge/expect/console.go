@@ -12,6 +12,15 @@ import (
 	"paxbank/client/testset"
 )
 
+// A row of the expected file asks for one result of a test set, and is worth some points. This file checks the rows
+// against what a console has printed. A console is a student's own program, which runs a test set by itself. It shows
+// only the balances of items (accounts), and perhaps views, which are reports of elections.
+//
+// A set may have several right results. If a row wants 7, the console prints 10, and a correct bank may give either,
+// the row is excused and earns its points. That needs an execution which explains the whole output. ev.Best is the
+// result of the search for one: it lists the groups of items that have none as Refuted, and those for which the search
+// gave up as Unsettled.
+
 // OnConsole returns one finding for each row, for a set that ran on a console. The rows must be about balances or
 // views.
 func OnConsole(ev *onconsole.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
@@ -25,7 +34,7 @@ func OnConsole(ev *onconsole.Evidence, rows []testset.Expectation) (findings []f
 
 		f := compareViews(ev.Set, row)
 		if f.Verdict == result.Fail && len(ev.Set.Views) == 0 {
-			// the console may print them in a form that is not known
+			// The console may print its views in a form that paxbank does not know.
 			f.MakeUnknown("no new-view message was found, expected %s", row.Expected)
 		}
 		findings = append(findings, f)
@@ -43,7 +52,7 @@ func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, pro
 	for _, balance := range printed {
 		values = lists.Including(values, strconv.FormatInt(balance.Balance, 10))
 		switch {
-		case row.Holds(float64(balance.Balance)):
+		case row.Holds(float64(balance.Balance)): // it meets the row
 		case bothAreAllowed(ev, row, balance):
 			hasOtherRightResult = true
 		default:
@@ -64,7 +73,8 @@ func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, pro
 	case hasOtherRightResult && len(ev.Best.Unsettled) > 0:
 		f.MakeUnknown("%s: expected %s, got %s; no execution that explains it was found", f.About, row.Expected, f.Seen)
 	case hasOtherRightResult:
-		f.Remark = false // unless the row is excused
+		// Fail the row first. It becomes a passing remark again if some correct execution meets the row.
+		f.Remark = false
 		miss(&f, "%s", f.Seen)
 		excuseIfMeetable(&f, prospect.search(row))
 	}
@@ -76,7 +86,7 @@ func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, pro
 func printedBalances(
 	ev *onconsole.Evidence, row *testset.Expectation,
 ) (printed []*record.Printed, silentNodes []string) {
-	nodes := ev.Live(row.Item)
+	nodes := ev.Live(row.Item) // the nodes that must show the item's final balance
 	if row.Node != "" {
 		nodes = []string{row.Node}
 	}

@@ -15,6 +15,10 @@ import (
 // An expected file is written for certain leaders, but a bank may elect any node. Say that a file assumes that n1
 // leads, and expects n1 to be behind after LF. A bank that has elected n2 leaves n2 behind instead. The row keeps its
 // points if the bank did right under its own leaders, and a correct bank meets the row under the assumed ones.
+//
+// A row of that file asks for one result of a test set. The command LF stops whichever node leads. A view is the report
+// of an election. The oracle predicts, from the commands of a test set alone, which results a correct bank may give. A
+// Prospect says which rows a correct bank can meet.
 
 // assumesOtherLeaders reports whether the bank has missed a row of the expected file only because it elected other
 // leaders than the row assumes: its own result is right, and a correct bank with other leaders meets the row. It is
@@ -29,7 +33,7 @@ func (c *rowChecker) assumesOtherLeaders(row *testset.Expectation) bool {
 
 	meetsRow := func(assumed *Prospect) bool {
 		set := assumed.set
-		withNodes := row.Under(&set.Set, set.Topology, set.Leaders)
+		withNodes := row.Under(&set.Set, set.Topology, set.Leaders) // replaces roles such as c1.leader by nodes
 		return assumed.searchToExcuse(&withNodes) == witness.Found
 	}
 	return c.hasOtherRightResult(row) && slices.ContainsFunc(c.otherLeaders(), meetsRow)
@@ -40,12 +44,12 @@ func (c *rowChecker) assumesOtherLeaders(row *testset.Expectation) bool {
 // had led, but not with the bank's own.
 func (c *rowChecker) viewsAssumeOtherLeaders(row *testset.Expectation) bool {
 	set := c.ev.Set
-	if set.NoViews {
+	if set.NoViews { // the bank reports no views
 		return false
 	}
 
 	rightCounts := c.prospect().possibleViews(row)
-	rightCounts.Lo -= int64(unreportedViews(set, row))
+	rightCounts.Lo -= int64(unreportedViews(set, row)) // a bank need not report its first election
 	countIsRight := rightCounts.Contains(int64(countViews(set, row)))
 
 	return countIsRight && c.otherLeaders()[0].alwaysHasViews(row) && !c.prospect().alwaysHasViews(row)

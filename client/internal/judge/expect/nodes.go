@@ -10,6 +10,16 @@ import (
 	"paxbank/client/testset"
 )
 
+// A row of the expected file asks for one result of a test set, and is worth some points. This file checks the rows for
+// a bank whose nodes report their answers and state. It first takes each row literally, and then reconsiders those that
+// the bank has missed.
+//
+// For example, item (account) 1 has 10, and two transfers of 8 from it are sent at once. A row wants the first to
+// commit, and the bank commits the second. Both results are right, so the row is excused and earns its points.
+//
+// The oracle predicts, from the commands of a test set alone, which results a correct bank may give. A view is the
+// report of an election.
+
 // OnNodes returns one finding for each row, for a set that ran on nodes.
 func OnNodes(ev *onnodes.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
 	checker := newRowChecker(ev)
@@ -67,7 +77,7 @@ func (c *rowChecker) compare(row *testset.Expectation) finding.Finding {
 func (c *rowChecker) reconsider(f *finding.Finding) {
 	row := f.Row
 	if isAboutBorrowedItem(c.ev.Set, row) {
-		return
+		return // paxbank's own warm-up has changed the item, so the oracle does not know its right balance
 	}
 
 	if c.hasOtherRightResult(row) {
@@ -79,7 +89,7 @@ func (c *rowChecker) reconsider(f *finding.Finding) {
 	switch {
 	case c.assumesOtherLeaders(row):
 		excuse(f, "; the row assumes other leaders than the bank elected: %s", describeLeaders(c.ev.Set))
-	case f.Verdict != result.Fail:
+	case f.Verdict != result.Fail: // it is unknown, and stays so
 	case c.timeoutExplains(row):
 		f.Verdict = result.Unknown
 		f.Add("; but a command reached its deadline or a wait timed out, so a slow machine may be the reason")

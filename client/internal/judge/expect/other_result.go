@@ -13,6 +13,15 @@ import (
 	"paxbank/client/testset"
 )
 
+// A row of the expected file asks for one result of a test set, and is worth some points. But a set may have several
+// right results: if an item (an account) has 10, and two transfers of 8 from it are sent at once, either may be the one
+// that commits. This file decides whether a bank that has missed a row has given one of the other right results.
+//
+// The oracle predicts, from the commands of a test set alone, which results a correct bank may give. A command is a
+// request as the test set writes it, and its call is the record of the bank's answer. ev.Predicted also allows for the
+// timeouts of this run: it leaves late commands open, which means that they may have any outcome. The fair prediction
+// leaves open only those that no bank could have finished in time, so that slowness earns no points.
+
 // hasOtherRightResult reports whether the bank has missed a row with a result that the oracle allows too.
 //
 // A result that follows from an earlier wrong outcome does not count. Otherwise a bank that refuses every transfer

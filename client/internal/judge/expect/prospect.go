@@ -16,6 +16,16 @@ import (
 	"paxbank/internal/topology"
 )
 
+// A row of the expected file asks for one result of a test set, and is worth some points. This file asks whether a
+// correct bank can meet a row at all, without looking at what any bank did. The oracle predicts, from the commands of a
+// test set alone, which results a correct bank may give.
+//
+// For example, item (account) 1 has 10, and its only transfer takes 3. A row that wants it to end with 8 is impossible.
+// A row about the balance on n1 may be uncertain, if the set stops a leader that may or may not be n1.
+//
+// A row's check is a balance, the outcome of a transfer, the value of a read, the number of views (elections), or a
+// measured speed. A search for an execution that meets a row ends as Found, Refuted, or Exhausted if its steps run out.
+
 // Prospect says which rows of an expected file a correct bank can meet in a set. The judge excuses only such rows. The
 // warnings about an expected file come from it too.
 type Prospect struct {
@@ -100,7 +110,7 @@ func (p *Prospect) Uncertain(row *testset.Expectation) string {
 		return "the results of the set are not known before it runs"
 	case row.Check == testset.CheckViews:
 		return p.whyViewsAreUncertain(row)
-	case p.runWillTellMore(row) && p.contradiction(negated(row), p.predicted) == "":
+	case p.runWillTellMore(row) && p.contradiction(negated(row), p.predicted) == "": // missing the row is allowed too
 		return "the result depends on who is elected, or on how an earlier set ends"
 	case p.search(row) == witness.Exhausted:
 		return "the search for an execution that meets the row reached its limit of steps"
@@ -112,7 +122,7 @@ func (p *Prospect) Uncertain(row *testset.Expectation) string {
 // start, which nodes a leader failure (LF) stops, or whether the row's node lags from an earlier set.
 func (p *Prospect) runWillTellMore(row *testset.Expectation) bool {
 	options := p.predicted.Options()
-	startIsUncertain := len(options.May) > 0
+	startIsUncertain := len(options.May) > 0 // some item has a range of start balances
 	nodeMayLag := options.Kept && row.Node != ""
 	lfMayStopAnyone := slices.ContainsFunc(p.set.Topology.Nodes(), func(node topology.Node) bool {
 		_, certain := p.predicted.Live(node.ID)
@@ -128,6 +138,7 @@ func (p *Prospect) markIfRowIsWrong(f *finding.Finding) {
 	isPredicted := p.predicted != nil && !testset.Measured(row.Check) && row.Check != testset.CheckViews
 
 	// With kept balances, a right row also fails after the bank has made a mistake in an earlier set.
+	// row.Impossible says that the row was found wrong before the run, without such mistakes.
 	earlierSetMayExplain := len(p.set.StartBalances) > 0 && !row.Impossible
 	if isPredicted && !earlierSetMayExplain && p.contradiction(row, p.predicted) != "" {
 		f.WrongRow = true

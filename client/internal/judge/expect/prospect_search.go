@@ -17,6 +17,12 @@ import (
 // The oracle says what each command may come to by itself. That is not enough for a row about several commands. If item
 // 1 has 10, each of (1, 2, 8) and (1, 3, 8) may commit, but no execution commits both. This file searches for one
 // execution that meets a whole row.
+//
+// A row is a line of the expected file, which asks for one result of a test set. An item is an account. The search is
+// borrowed from package onconsole, which explains a program's output: here it gets an empty output, with the row's
+// demands added. It tries each hypothesis, which is a guess about which nodes the set's faults have stopped. It counts
+// time in phases, within which commands may take effect in any order. Its verdict is Found, Refuted, or Exhausted if
+// its steps run out.
 
 // searchToExcuse searches for a correct execution that meets an expected row which the bank has missed. For a row about
 // one node's balance, it returns Refuted at once unless the prediction allows that node a balance which meets the row.
@@ -61,7 +67,7 @@ func (p *Prospect) search(row *testset.Expectation) witness.Verdict {
 func predictInFileOrder(set *record.Set, predicted *oracle.Expectation) *oracle.Expectation {
 	options := predicted.Options()
 	if options.Order != oracle.Free && options.Semantics != oracle.Course {
-		return predicted
+		return predicted // without a free order or the lenient rules, it is that prediction already
 	}
 
 	options.Order = oracle.Serial
@@ -74,6 +80,7 @@ func predictInFileOrder(set *record.Set, predicted *oracle.Expectation) *oracle.
 // evidenceWithoutOutput returns the evidence of a set as if a console had printed nothing. Any correct execution
 // explains it.
 func evidenceWithoutOutput(set *record.Set, predicted *oracle.Expectation) *onconsole.Evidence {
+	// Open lists the items whose start balance is not known.
 	nothing := &record.Console{Open: slices.Sorted(maps.Keys(predicted.Options().May))}
 	if set.Console != nil {
 		nothing.Pending = set.Console.Pending
@@ -154,6 +161,7 @@ func (p *Prospect) solve(problem *witness.Problem, row *testset.Expectation, dem
 	if len(demands) == 0 {
 		p.stepsLeft -= stepsPerCommand * len(p.set.Set.Commands)
 
+		// Groups of items that share no transfer are searched apart, and each needs an execution.
 		worst := witness.Found
 		for _, group := range problem.Groups() {
 			verdict, _ := witness.Solve(group, &p.stepsLeft)

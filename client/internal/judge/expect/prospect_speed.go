@@ -10,6 +10,11 @@ import (
 	"paxbank/internal/topology"
 )
 
+// A row of the expected file may set a limit on a speed, such as the latency of cross-shard transfers in a test set.
+// This file finds the rows that no bank can meet, because the set gives nothing to measure. The row's target names the
+// kind of request: "read", "intra" for transfers within a cluster, "cross" for those between clusters, or "" for all.
+// The oracle predicts, from the commands of a test set alone, which results a correct bank may give.
+
 // whyNotMeasurable returns why no bank can meet a row about speed in a set, or "" if one can. predicted may be nil.
 func whyNotMeasurable(set *record.Set, predicted *oracle.Expectation, row *testset.Expectation) string {
 	if reason := row.Unmeasurable(); reason != "" {
@@ -21,7 +26,7 @@ func whyNotMeasurable(set *record.Set, predicted *oracle.Expectation, row *tests
 		return "the set has no " + commandsOfTarget[row.Target]
 	}
 
-	wantsThroughput := row.Check == testset.CheckThroughput && !row.Holds(0)
+	wantsThroughput := row.Check == testset.CheckThroughput && !row.Holds(0) // a throughput of 0 would miss the row
 	maySucceed := func(command oracle.Expected) bool {
 		return slices.ContainsFunc(command.Outcomes, outcome.Outcome.Succeeded)
 	}

@@ -14,6 +14,13 @@ import (
 	"paxbank/internal/topology"
 )
 
+// A view is the report of an election, and a row of the expected file may ask for their number. This file counts the
+// elections that the faults of a test set force on a correct bank.
+//
+// For example, a new cluster of three elects n1. Stopping n3 forces nothing. Stopping n1 instead forces a second
+// election. Any node may win that one, so it is not known whether a further stop hits the leader, and the count is then
+// only a lower bound.
+
 // possibleViews returns how many elections a set calls for in the clusters that a row is about.
 func (p *Prospect) possibleViews(row *testset.Expectation) oracle.Values {
 	least := 0
@@ -29,7 +36,7 @@ func (p *Prospect) possibleViews(row *testset.Expectation) oracle.Values {
 	if exact {
 		return oracle.Values{Lo: int64(least), Hi: int64(least)}
 	}
-	return oracle.Values{Lo: int64(least), Hi: math.MaxInt32}
+	return oracle.Values{Lo: int64(least), Hi: math.MaxInt32} // no upper limit
 }
 
 // alwaysHasViews reports whether every number of elections that the set may call for meets a row.
@@ -57,8 +64,9 @@ func countElections(set *record.Set, cluster *topology.Cluster) (count int, exac
 
 	// The first leader is the one that the run has seen. Before a run, it is the first live node.
 	reported := lists.Filtered(set.Leaders, func(node string) bool { return slices.Contains(members, node) })
-	leader := cmp.Or(append(reported, lists.Filtered(members, state.Live)...)...) // "" once it is not known who leads
-	hasLeader := false
+	candidates := append(reported, lists.Filtered(members, state.Live)...)
+	leader := cmp.Or(candidates...) // "" once it is not known who leads
+	hasLeader := false              // some node leads, even if it is not known which
 
 	electIfNeeded := func() {
 		hasMajority := state.HasMajority(cluster)
@@ -74,7 +82,7 @@ func countElections(set *record.Set, cluster *topology.Cluster) (count int, exac
 	for i := range set.Set.Commands {
 		command := &set.Set.Commands[i]
 		if faults.Does(command.Kind, faults.Cuts) {
-			return count, false
+			return count, false // cut links may cause any number of elections
 		}
 
 		aimsAtLeader := faults.Does(command.Kind, faults.AtLeader) && command.Concerns(cluster.ID)

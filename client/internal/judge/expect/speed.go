@@ -11,6 +11,13 @@ import (
 	"paxbank/client/testset"
 )
 
+// A row of the expected file may set a limit on a speed, such as "the latency is below 50 ms". This file compares such
+// a row with the figure that was measured in a test set.
+//
+// A figure may be only a bound. If a command had no answer within 2 s, the highest latency is ">2s". That misses a
+// limit of 50 ms, but cannot decide a limit of 5 s, which is then unknown. A set ran without its fault if the fault
+// that it was to measure did not come about.
+
 // compareSpeed checks a row about throughput, latency, the share of failed commands, or the time of a failover.
 func compareSpeed(figures speed.Figures, row *testset.Expectation) finding.Finding {
 	f := newFinding(row)

@@ -8,6 +8,15 @@ import (
 	"paxbank/client/testset"
 )
 
+// A row of the expected file asks for one result of a test set, and is worth some points. This file decides whether a
+// bank may have missed a row only because the machine was slow. For example, a row wants an item (an account) to end
+// with 7, its transfer of 3 times out without effect, and the item ends with 10.
+//
+// The oracle predicts, from the commands of a test set alone, which results a correct bank may give. ev.Timely is the
+// prediction for a run in which every command ends before its deadline. ev.Predicted also allows for the timeouts of
+// this run: it leaves late commands open, which means that they may have any outcome. A command is a request as the
+// test set writes it, and its call is the record of the bank's answer.
+
 // timeoutExplains reports whether a row has failed only because of a timeout. A correct bank can have this result if it
 // is slow, but not if every command ends in time. Such a row is unknown, and earns no points.
 func (c *rowChecker) timeoutExplains(row *testset.Expectation) bool {
@@ -34,7 +43,7 @@ func (c *rowChecker) timeoutExplains(row *testset.Expectation) bool {
 	case testset.CheckViews:
 		// Whatever delays a command until its deadline also makes nodes elect leaders. It never prevents an election.
 		hadTimeouts := len(ev.Predicted.Open) > 0
-		for fewer := range countViews(ev.Set, row) {
+		for fewer := range countViews(ev.Set, row) { // would fewer views, which count elections, have met the row?
 			if row.Holds(float64(fewer)) {
 				return hadTimeouts
 			}

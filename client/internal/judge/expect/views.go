@@ -12,7 +12,9 @@ import (
 	"paxbank/internal/topology"
 )
 
-// A view is the message in which a newly elected leader announces itself. So a row about views counts elections.
+// A view is the message in which a newly elected leader announces itself. A row of the expected file may ask for the
+// number of views in a test set, which counts its elections. This file checks such rows. A row that is excused earns
+// its points although the bank has missed it, and a remark is a finding that is shown but passes.
 
 // compareViews checks a row about the number of views. Banks need not report views, and a busy machine causes further
 // elections. So a row that has no points never fails; it only becomes a remark.
@@ -55,7 +57,7 @@ func countViews(set *record.Set, row *testset.Expectation) int {
 }
 
 // unreportedViews returns how many of the clusters that a row is about have reported no view for their first election.
-// It returns 0 unless the set is judged by the semantics "course", which lets a bank leave that view out.
+// It returns 0 unless the set is judged by the lenient rules (SemanticsCourse), which let a bank leave that view out.
 func unreportedViews(set *record.Set, row *testset.Expectation) int {
 	if set.Semantics != record.SemanticsCourse {
 		return 0
@@ -78,7 +80,9 @@ func reportsFirstElection(set *record.Set, cluster *topology.Cluster) bool {
 		return round == "1" && view.Leader == cluster.Nodes[0].ID
 	}
 
-	// Without a fault, nothing calls for a second election. It takes two faults to elect the first leader again.
+	// Without a fault, nothing calls for a second election. Otherwise the view must name a node that led at the start
+	// (set.Leaders). With two faults or more, that node may have been elected again, so the view must also be of round
+	// 1.
 	faultCount := lists.Count(set.Set.Commands, func(c testset.Command) bool { return c.Marker() })
 	if faultCount == 0 {
 		return true

@@ -8,14 +8,17 @@ import (
 	"paxbank/client/testset"
 )
 
-// Before a mid-flight set, the runner warms the bank up: it transfers 1 between two items that the set does not use,
-// and then back. A bank may refuse the transfer back, and a node may lag between the two. The author of an expected
-// file knows nothing of that, so rows ignore the warm-up. The invariants judge the real balances.
+// Before a mid-flight set, which injects faults while requests are under way, paxbank warms the bank up: it transfers 1
+// between two items (accounts) that the set does not use, and then back. A bank may refuse the transfer back, and a
+// node may lag between the two. The author of an expected file knows nothing of that, so rows ignore the warm-up. For
+// example, an item that began with 10 and shows 9 only because of the warm-up counts as 10. The invariants judge the
+// real balances.
 
 // balanceWithoutWarmUp returns the balance that a node would have for an item if there had been no warm-up.
 func balanceWithoutWarmUp(set *record.Set, node *record.Node, item int64) int64 {
 	shown := set.BalanceIn(node.Balances, item)
 
+	// Borrowed has the original balances of the items that only the warm-up of an earlier set has changed.
 	original, changedInEarlierSet := set.Borrowed[item]
 	if !changedInEarlierSet {
 		original = set.StartBalance(item)

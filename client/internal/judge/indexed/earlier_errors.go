@@ -10,6 +10,10 @@ import (
 
 // If balances are kept from set to set, a replica that has made an error keeps it. Only the set in which the error
 // happened should fail for it. This file takes such errors out of the records of later sets.
+//
+// An item is an account. The record of a set lists such items in Disputed, and has in Deviations the wrong balances
+// with which nodes began the set. A record has either the final state of each node, or the balances that the student's
+// own console program has printed.
 
 // WithoutEarlierErrors returns a set without the errors that earlier sets have already failed for. It does not modify
 // its argument.
@@ -18,8 +22,8 @@ import (
 // corrected by the old error. For example, n3 began the set with 12 where the others had 10. If the others end with 7,
 // then a 9 on n3 is replaced by 7. Any other balance on n3 is a new error, and stays.
 func WithoutEarlierErrors(set *record.Set, expected []testset.Expectation) *record.Set {
-	set = set.Undisputed(expected)
-	if len(set.Disputed) == 0 || set.Semantics != record.SemanticsCourse {
+	set = set.Undisputed(expected) // leaves out the disputed items that nothing names
+	if isLenient := set.Semantics == record.SemanticsCourse; len(set.Disputed) == 0 || !isLenient {
 		return set
 	}
 
@@ -126,14 +130,14 @@ func ErrorsOfUnknownSize(set *record.Set, node string) []int64 {
 // replica that has applied as many log entries.
 func correctErrorsOfUnknownSize(set *record.Set, node *record.Node) {
 	for _, item := range ErrorsOfUnknownSize(set, node.ID) {
-		model := slices.IndexFunc(set.Nodes, func(other record.Node) bool {
+		errorFreePeer := slices.IndexFunc(set.Nodes, func(other record.Node) bool {
 			_, hadError := set.Deviations[other.ID][item]
 			isAsFar := other.Cluster == node.Cluster && other.AppliedIndex == node.AppliedIndex
 			return isAsFar && other.Live && !hadError
 		})
 
-		if _, listed := node.Balances[item]; listed && model >= 0 {
-			overwriteBalance(node, item, set.BalanceIn(set.Nodes[model].Balances, item))
+		if _, listed := node.Balances[item]; listed && errorFreePeer >= 0 {
+			overwriteBalance(node, item, set.BalanceIn(set.Nodes[errorFreePeer].Balances, item))
 		}
 	}
 }

@@ -11,6 +11,10 @@ import (
 
 // A mid-flight set injects faults while requests are under way: it holds back messages, and freezes or kills nodes.
 // This file says which of these faults were in effect when. Times are offsets from the start of the run.
+//
+// A hold is a period in which the messages from one node to another were held back. A hold without a receiver has
+// frozen its node, which then neither sends nor receives. For example, in a cluster of three, n1 is isolated while its
+// messages to n2 are held and n3 is down.
 
 // FaultDuring reports whether a message was held back, or a node was killed or restarted, at some time of a period.
 // Only a set that injects faults while requests are under way has such events.

@@ -8,6 +8,10 @@ import (
 	"paxbank/client/record"
 )
 
+// The runner, which sends a test set to the bank, notes a problem in the set's record when something goes wrong with
+// the run, such as a wait that times out. If the bank seems stuck, the runner watches it for a while, and records in
+// Problem.Watched for how long it saw no progress. This file answers questions about these problems.
+
 // NotIdleAtEnd reports whether the nodes were still busy when the wait at the end of a set timed out.
 func NotIdleAtEnd(set *record.Set) bool {
 	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotIdleAtEnd })

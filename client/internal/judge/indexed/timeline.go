@@ -11,6 +11,20 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file replays the fault commands of a test set, to say which nodes were live when. Time is counted in calls,
+// which are the requests sent to the bank, and in batches. A batch is the calls between two fault commands, or other
+// commands that send no request. F(n3) fails the node n3, and R(n3) recovers it:
+//
+//	         start   (1, 2, 5)   F(n3)   (2, 3, 1)   (3, 4, 1)   R(n3)
+//	batch    0       1                   2           2                   3
+//	n3 live  yes     yes                 no          no                  yes
+//
+// Here n3 has the Absence{From: 1, To: 3}.
+//
+// With cut links, a live node can be in several positions. A hub has working links to enough nodes for a majority, so
+// it can lead. A partition.Member is linked both ways with every hub, so any leader reaches it. A node that is
+// partition.Near is no member, but has a path of links to a hub, over which it may learn of commits.
+
 // Timeline says which nodes were live when. Batch 0 is the start of the set.
 type Timeline struct {
 	Quorum   [][]bool             // by batch and cluster: the cluster has a connected majority
@@ -61,7 +75,7 @@ func (x *Index) Timeline() *Timeline {
 	events := x.Set.Executed()
 	for i := range x.Commands {
 		command := &x.Commands[i]
-		if isFault := command.Marker(); !isFault {
+		if endsBatch := command.Marker(); !endsBatch {
 			builder.calls++
 			continue
 		}
@@ -87,6 +101,7 @@ func (x *Index) midflightTimeline() *Timeline {
 		spans[node] = Span{From: calls, To: calls, Unknown: !quorum[cluster] || !live[node]}
 	}
 
+	// Each command ends at most one batch. Besides, there are batch 0 and the batch after the last command.
 	maxBatches := len(x.Commands) + 2
 	return &Timeline{
 		Quorum: slices.Repeat([][]bool{quorum}, maxBatches),
@@ -111,7 +126,7 @@ type timelineBuilder struct {
 func newTimelineBuilder(set *record.Set) *timelineBuilder {
 	timeline := &Timeline{Span: map[string]Span{}, Absences: map[string][]Absence{}}
 	for _, node := range set.Topology.Nodes() {
-		timeline.Span[node.ID] = Span{Unknown: set.StartBalances != nil}
+		timeline.Span[node.ID] = Span{Unknown: set.StartBalances != nil} // balances are kept from an earlier set
 	}
 
 	return &timelineBuilder{
@@ -122,6 +137,7 @@ func newTimelineBuilder(set *record.Set) *timelineBuilder {
 
 // applyFault notes which nodes a fault command has stopped or started. targets are the nodes that the runner chose.
 func (b *timelineBuilder) applyFault(command *testset.Command, targets []string) {
+	// Unless the nodes report when they are idle, nothing shows that their writes were on disk before a kill.
 	diskMayLag := b.set.Fault == record.FaultKill && !b.set.IdleReported
 
 	for _, node := range b.state.Apply(command, targets) {
@@ -149,12 +165,13 @@ func (b *timelineBuilder) endBatch() {
 
 	for c := range clusters {
 		view := b.state.View(&clusters[c])
-		quorum[c] = len(view.Hubs) > 0 // a hub is a node that reaches a majority
+		quorum[c] = len(view.Hubs) > 0
 
 		for i, node := range topology.IDs(clusters[c].Nodes) {
 			switch {
 			case !b.state.Live(node):
-				// With this kind of fault, F only cuts the node's links to other nodes.
+				// If the set's faults are partitions, F only cuts the node's links to other nodes, and clients still
+				// reach it.
 				_, hasFailed := b.failedAt[node]
 				live[node] = false
 				cutOff[node] = hasFailed && b.set.Fault == record.FaultPartition
@@ -164,7 +181,7 @@ func (b *timelineBuilder) endBatch() {
 			case view.Roles[i] == partition.Member:
 				live[node] = true
 				b.hasCaughtUp(node)
-			default:
+			default: // the node runs, but not every leader can reach it
 				live[node] = false
 				cutOff[node] = !slices.Contains(view.Hubs, i)
 				b.staysCutOff(node, view.Roles[i] == partition.Near)

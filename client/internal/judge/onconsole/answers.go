@@ -13,6 +13,14 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file checks the answers that a console has printed to single commands. A console is a student's own program,
+// which runs a test set by itself and prints balances. The oracle says which outcome each command must have, if only
+// one is right.
+//
+// The console's description has patterns that recognise answers in the output. But if a set reads item (account) 3
+// twice, a line such as "balance of 3: 7" may belong to either read. Such an answer is unattributed. What cannot be
+// judged is counted as a gap, which the report lists.
+
 // checkAnswers returns findings for reads that a console has refused or not answered although they had to return a
 // value, and for invalid transfers that it reports as committed. Reads without a recognisable answer are otherwise
 // counted as not judged. It does not check the values of reads.
@@ -30,12 +38,12 @@ func checkAnswers(ev *Evidence) (results finding.Results) {
 				results.Add(wrongAnswer(ev, position, answer))
 			}
 
-		case answer.Outcome != "":
+		case answer.Outcome != "": // the read has an answer of its own
 			if required == outcome.Value && answer.Outcome != outcome.Value {
 				results.Add(wrongAnswer(ev, position, answer))
 			}
 
-		case !ev.Set.Console.ReadPattern:
+		case !ev.Set.Console.ReadPattern: // the description has no pattern for the answers to reads
 			notJudged[gap.ReadPattern]++
 
 		default:
@@ -118,7 +126,7 @@ func CheckAnswersAlone(index *indexed.Index, predicted *oracle.Expectation, answ
 	best := solve(ev, WitnessSteps)
 
 	onlyUnsettled := len(best.Unsettled) > 0 && len(best.Refuted) == 0
-	if best.hypothesesLeft || onlyUnsettled {
+	if best.hypothesesLeft || onlyUnsettled { // either way, the search ran out of steps and has proved nothing
 		return []finding.Finding{searchGaveUp(ev, best)}
 	}
 

@@ -13,11 +13,24 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
+// This file turns the result of the search for a witness, ev.Best, into findings about a console's balances. A console
+// is a student's own program, which runs a test set by itself and prints balances. A witness is one correct execution
+// of the set that explains all that was printed.
+//
+// A group is a set of items (accounts) that transfers connect, and is searched by itself. It is refuted if it has no
+// witness, which fails the set. It is unsettled if the search ran out of steps, which leaves the set unknown. The
+// command LF stops whichever node leads, and the output need not say which one that was. So the search is repeated
+// under each hypothesis about that.
+//
+// Transfers cancel each other if together they change no balance, like (1, 2, 5) and (2, 1, 5). A witness may commit
+// them, but the balances cannot show that they ran, so they are reported apart from the commits.
+
 // checkBalances returns the findings about a console's printed balances: items with a wrong balance, groups of items
 // that no execution explains, and balances that are missing. Without any, it returns a pass, or an unknown finding if
 // too little could be checked. ranToEnd is false if the console is already reported to have stopped early.
 func checkBalances(ev *Evidence, ranToEnd bool) []finding.Finding {
 	best := ev.Best
+	// Groups are refuted, but the steps ran out before all hypotheses were tried. Another one might explain them.
 	if best.hypothesesLeft {
 		return []finding.Finding{searchGaveUp(ev, best)}
 	}
@@ -55,7 +68,7 @@ func checkWitnessProvesSomething(ev *Evidence, ranToEnd bool) []finding.Finding 
 		f = f.Got("no known start")
 		f.Explain("the set before left open what item %s began with", listItems(ev, unknownStart))
 
-	case best.compared > 0:
+	case best.compared > 0: // the witness has explained some printed balances
 		balances := finding.Pass(onboth.KindPredictedBalance).Want("as predicted").Got("%d balances", best.compared)
 		return []finding.Finding{balances, describeWitness(ev)}
 
@@ -169,5 +182,5 @@ func labelOf(ev *Evidence, step *witness.Step) string {
 	case step.Fate == witness.Excused && mayCommitLater(ev, ev.Best.Hypothesis, step.ID):
 		return labelNoMajority
 	}
-	return labelLocked
+	return labelLocked // also for a transfer that is excused for another reason than a missing majority
 }

@@ -11,8 +11,16 @@ import (
 	"paxbank/client/outcome"
 )
 
-// This file explains final balances that no execution gives. Each function drops one rule, and searches again. If there
-// is a witness then, the function blames the transfers that break the rule in that witness. Otherwise it returns nil.
+// This file explains why the final balances that a student's program has printed have no witness: no correct execution
+// of the transfers gives them. Each function drops one rule, and searches again. If there is a witness then, the
+// function blames the transfers that break the rule in that witness. Otherwise it returns nil.
+//
+// For example, item (account) 1 starts with 10, its only transfer (1, 2, 5) had a majority, and both balances are
+// unchanged. There is a witness only if that transfer may be left out without a reason, so it is blamed.
+//
+// Rules are dropped through the fields of a witness.Transfer. Excused lets it be left out without a reason. Known says
+// whether it must commit, must be omitted, or is undecided. First is the earliest phase in which it may commit, and
+// Phase the one in which it was sent. Its ID is the position of its command.
 
 // explainFinalBalances returns the failed finding for final balances that no execution gives. It tries to blame, in
 // this order, transfers left out without a reason, commits without a majority, and false answers. Otherwise it names a
@@ -47,13 +55,14 @@ func (r *Refutation) explainFinalBalances(problem *witness.Problem) finding.Find
 func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding {
 	var candidates []*finding.Finding
 	for i, transfer := range problem.Transfers {
-		if len(candidates) > 1 || *r.Budget <= RefutationSteps/2 {
+		halfOfBudgetIsSpent := *r.Budget <= RefutationSteps/2 // the rest is for the other explanations
+		if len(candidates) > 1 || halfOfBudgetIsSpent {
 			break
 		}
 
 		relaxed := problem.Clone()
 		relaxed.Transfers[i].Excused = true
-		relaxed.Transfers[i].Known = cmp.Or(transfer.Known, witness.Omit)
+		relaxed.Transfers[i].Known = cmp.Or(transfer.Known, witness.Omit) // omit it, unless it is decided already
 
 		const message = "%s had money and a majority, and nothing else explains why it was left out"
 		isLeftOut := func(step witness.Step) bool { return step.ID == transfer.ID && step.Fate != witness.Committed }

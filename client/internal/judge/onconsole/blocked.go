@@ -10,6 +10,13 @@ import (
 
 // A cross-shard transfer is blocked if its two clusters cannot work together from when it is sent until the end of the
 // set. Package blocking says which side may then show the transfer in its balances, although it has not committed.
+//
+// For example, (1, 3001, 5) is sent while the receiver's cluster has no majority, and it never gets one. The sender's
+// cluster may have prepared the transfer, and may then show item (account) 1 with 5 less at the end.
+//
+// Here the balances are those that a student's own program has printed. A batch is the commands between two faults. A
+// hypothesis is a guess about what the output leaves open, such as which node was leader when the set stopped the
+// leader. Package oracle says, as an Access, which clusters of a transfer had a majority in a batch.
 
 // itemsOfBlockedTransfers returns the items whose final balance may include a cross-shard transfer that is stuck in
 // two-phase commit, because its clusters may never have reached each other. Each item maps to senderSide or

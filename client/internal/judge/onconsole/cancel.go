@@ -11,9 +11,15 @@ import (
 	"paxbank/client/outcome"
 )
 
-// The transfers (1, 2, 5) and (2, 1, 5) cancel each other: they leave the balances as they were. A witness may commit
-// them, but a bank that executes nothing shows the same. So a pass does not claim that they ran, and other evidence is
-// weighed.
+// A console is a student's own program, which runs a test set by itself and prints balances. A witness is one correct
+// execution of the set that explains all that was printed.
+//
+// The transfers (1, 2, 5) and (2, 1, 5) cancel each other: they leave the balances of the items (accounts) as they
+// were. A witness may commit them, but a bank that executes nothing shows the same. This file finds such transfers, so
+// that a pass does not claim that they ran. It also weighs the other evidence of whether they did.
+//
+// ev.Best has the witness, whose steps say what became of each transfer. A transfer's ID is the position of its
+// command.
 
 // maxSearchedForCancelling is the number of transfers up to which a set is searched for some that cancel each other. In
 // a larger set that would take as long as the witness, so it is searched only if no balance has changed at all.
@@ -50,6 +56,7 @@ func findCancelling(ev *Evidence) map[int]bool {
 			continue
 		}
 
+		// Search for a witness with exactly the other commits, in which no omission needs a reason.
 		withoutThem := withTransfersChanged(group, func(transfer *witness.Transfer) {
 			transfer.Excused = true
 			transfer.Known = witness.Omit

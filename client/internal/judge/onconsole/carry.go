@@ -12,6 +12,17 @@ import (
 	"paxbank/internal/topology"
 )
 
+// A console is a student's own program, which runs a test set by itself and prints balances. This file works out what
+// each set starts from if the balances of the items (accounts) are kept from set to set. A witness is one correct
+// execution of the set that explains all that was printed.
+//
+// A node is current if it must have applied the whole set. Other nodes may lag, and their balances are then stale. For
+// example, item 1 goes from 10 to 7 in a set while n3 is down throughout. The next set starts from 7, and notes that n3
+// may still have 10. If n3 had to be current and printed 9, the item is disputed, and the 9 is remembered as n3's
+// error.
+//
+// Where a node has printed nothing, only a balanceRange is known: the lowest and the highest balance that it may have.
+
 // Carry follows a bank on a console whose balances are kept from set to set. Each set starts from what was printed
 // after the set before, so a mistake fails only one set. Call Begin before a set is judged, and End afterwards. The
 // zero value is a new bank.
@@ -50,9 +61,9 @@ func (c *Carry) Begin(set *record.Set) {
 
 	set.StartBalances = c.Balances()
 	set.Disputed = slices.Sorted(maps.Keys(c.disputed))
-	set.Console.Open = slices.Sorted(maps.Keys(c.unknownStart))
+	set.Console.Open = slices.Sorted(maps.Keys(c.unknownStart)) // the items with an unknown start
 	set.Console.Pending = c.pending
-	set.Console.Passed = maps.Clone(c.past.reached)
+	set.Console.Passed = maps.Clone(c.past.reached) // the balances that a lagging node may pass while it catches up
 
 	c.describeLaggingNodes(set)
 	set.Console.NeverHad = c.nodesWithStateNeverHad(set)
@@ -120,10 +131,10 @@ func (c *Carry) End(set *record.Set) {
 	}
 
 	solution := ev.Best
-	if len(solution.Refuted) > 0 {
+	if hasFailed := len(solution.Refuted) > 0; hasFailed {
 		solution = cmp.Or(solveIgnoringStaleNodes(ev), solution)
 	}
-	if set.Semantics == record.SemanticsCourse {
+	if isLenient := set.Semantics == record.SemanticsCourse; isLenient {
 		c.pending = transfersThatMayStillCommit(ev, solution)
 	}
 
@@ -225,7 +236,7 @@ func finalBalance(ended *endedSet, item int64, votes balanceVotes) (balance int6
 		return 0, false
 	case isExact(reach):
 		return reach[0], true
-	case solution.explainsAll() && solution.compared > 0:
+	case solution.explainsAll() && solution.compared > 0: // the witness rests on some printed balances
 		return inWitness, hasWitness && !ended.ambiguous[item]
 	}
 

@@ -9,8 +9,15 @@ import (
 	"paxbank/client/record"
 )
 
-// With kept balances, a node that lags may show a state from an earlier set. Carry.stale limits each of its balances by
-// itself. This file checks that the node's cluster has also had them together.
+// If the balances of the items (accounts) are kept from one test set to the next, a node that lags may print a state
+// from an earlier set. Carry.stale has, for each of its balances alone, the range in which it may lie. This file checks
+// that the node's cluster has also had them together.
+//
+// For example, a node was stopped at some time of a set whose only transfer was (1, 2, 5), within one cluster. Both
+// items began with 10. The node may have 5 for item 1, and it may have 10 for item 2, but not both.
+//
+// A witness is one correct execution of the set that explains all that was printed. The check searches each earlier set
+// for a witness that also passes through the node's balances.
 
 // maxPastSets is how many earlier sets are searched for an old state.
 const maxPastSets = 12

@@ -11,8 +11,17 @@ import (
 	"paxbank/internal/topology"
 )
 
-// For a verdict, any witness will do. But the next set starts from the witness's balances, so Carry has to choose more
-// carefully, and has to know what the witness leaves open. This file has these searches.
+// A console is a student's own program, which runs a test set by itself and prints balances. A witness is one correct
+// execution of the set that explains all that was printed.
+//
+// For a verdict, any witness will do. But if balances are kept, the next set starts from the witness's balances. So
+// Carry, which hands them on, has to choose more carefully, and has to know what the witness leaves open. This file has
+// these searches.
+//
+// A transfer is pending if it may still commit in a later set, for example because it had no majority. ev.Commands has
+// the set's own commands, ev.Index.Commands, and then the pending transfers of earlier sets. A node is current if it
+// must have applied the whole set. A group is a set of items (accounts) that transfers connect, and is searched by
+// itself. It is refuted if it has no witness.
 
 // solvePreferringNoLateCommits searches for an execution that explains a console's output. It prefers one in which no
 // transfer left over from an earlier set commits, if that explains everything and does not lose the last node that must
@@ -72,6 +81,7 @@ func solveIgnoringStaleNodes(ev *Evidence) *Solution {
 		return nil
 	}
 
+	// First ignore one node at a time. Then keep one node at a time, and ignore the rest of its cluster.
 	for _, ignoreItsPeers := range []bool{false, true} {
 		for _, node := range slices.Sorted(maps.Keys(ev.byNode)) {
 			_, cluster, _ := set.Topology.Lookup(node)

@@ -14,6 +14,14 @@ import (
 	"paxbank/client/record"
 )
 
+// This file has the entry points for judging a set that ran on a console. A console is a student's own program, which
+// runs a test set by itself and prints balances. A witness is one correct execution of the set that explains all that
+// was printed. Check searches for one. QualifyPass then asks whether a pass proves enough, since right balances can
+// also come from a bank that skips work.
+//
+// The command LF stops whichever node leads, and the output need not say which one that was. The oracle predicts what a
+// correct bank may do. A gap is something that the output cannot show; the report lists it as not judged.
+
 // The checks that only consoles have.
 var (
 	// KindLocalExecution: the set fits a course in which servers execute transfers without consensus.
@@ -89,7 +97,7 @@ func QualifyPass(results finding.Results, ev *Evidence) finding.Results {
 		return withdrawPass(results, *doubt)
 	}
 
-	if deadline := ev.Set.Console.Outlasted; deadline > 0 {
+	if deadline := ev.Set.Console.Outlasted; deadline > 0 { // it is 0 if the set ended in time
 		f := finding.Remark(onboth.KindProblem).Want("within %s", deadline).Got("later").
 			Titled("set %d", ev.Set.Set.Number)
 		f.Explain("the set took longer than its `deadline` of %s", deadline)

@@ -11,8 +11,13 @@ import (
 	"paxbank/client/record"
 )
 
-// What a console has shown in earlier sets is evidence in later ones: how it words a commit, whether it executes
-// anything, and who leads. A record calls this the console's conduct. It has hashes in place of the program's text.
+// A console is a student's own program, which runs a test set by itself and prints balances. What it has shown in
+// earlier sets is evidence in later ones: how it words a commit, whether it executes anything, and who leads. A record
+// calls this the console's conduct. It has hashes in place of the program's text. This file passes the conduct from set
+// to set.
+//
+// A view is a printed report of an election, with its cluster, ballot and leader. If a program prints all its views
+// after every set, only the conduct tells which of them are new.
 
 // After returns a set with what its console has shown before, such as its views and leaders. It takes that from the
 // last of the earlier verdicts that records it. It does not modify its argument.
@@ -49,6 +54,7 @@ func conductBefore(ev *Evidence) record.Conduct {
 // Conduct returns what later sets need to know of the program: the views and leaders that it has printed so far, how it
 // words its lines about commits, and whether it has left all balances unchanged although it had work to do.
 func (ev *Evidence) Conduct() *record.Conduct {
+	// Unchanged balances that no correct execution explains show that transfers were due.
 	hadWorkToDo := len(ev.Best.Refuted) > 0 || conductBefore(ev).Idle
 	conduct := &record.Conduct{Idle: hadWorkToDo && showsNoChange(ev), CommitLines: wordingsOfCommits(ev)}
 	conduct.Views, conduct.Leaders = viewsAndLeadersSoFar(ev)

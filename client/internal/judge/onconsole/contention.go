@@ -5,6 +5,13 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
+// Under the lenient rules, a bank may abort a transfer that finds one of its items (accounts) locked. A bank that
+// aborts nearly everything would then pass, so a course can demand that Rules.MinCommitted percent of the transfers
+// commit. This file does the counting for a student's own console program, which may print only final balances.
+//
+// The counts come from ev.Best, one execution that explains the output. Another such execution may commit other
+// transfers. So a transfer is certainly locked out only if it commits in none.
+
 // countContention counts the transfers that commit, and those that are aborted at a lock, in the execution that
 // explains a console's output.
 func countContention(ev *Evidence) (counts onboth.Contention) {

@@ -13,6 +13,14 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file indexes what a console has printed about a set. A console is a student's own program, which runs a test set
+// by itself and prints balances. The oracle predicts what a correct bank may show.
+//
+// An item is an account. A batch is the commands between two fault commands, such as F(n1), which fails a node.
+// Commands are named by their position. The command LF stops whichever node leads, and the output need not say which
+// one that was. A hypothesis is a guess about what the output leaves open, such as which node was leader when the set
+// stopped the leader.
+
 // Evidence is what a console has printed about a set, with the oracle's prediction.
 //
 // It counts time in phases, from 1. Commands of one phase may take effect in any order. If a set sends its commands all
@@ -50,7 +58,7 @@ const hugeBalance = 1 << 44
 func Predict(set *record.Set) (*oracle.Expectation, error) {
 	unknownStart := map[int64]oracle.Values{}
 	for _, item := range set.Console.Open {
-		unknownStart[item] = oracle.Values{Hi: math.MaxInt64}
+		unknownStart[item] = oracle.Values{Hi: math.MaxInt64} // any balance from 0 up
 	}
 
 	return oracle.Expect(&set.Set, set.Topology, oracle.Options{
@@ -111,7 +119,7 @@ func NewEvidence(index *indexed.Index, predicted *oracle.Expectation, output *re
 
 	ev.PhaseOf, ev.endOfBatch = assignPhases(index.Commands, ev.inAnyOrder())
 	for range output.Pending {
-		ev.PhaseOf = append(ev.PhaseOf, 1)
+		ev.PhaseOf = append(ev.PhaseOf, 1) // a transfer of an earlier set counts as sent at the start
 	}
 	return ev
 }
@@ -165,7 +173,7 @@ func (ev *Evidence) StartBalance(item int64) int64 {
 	return ev.Set.StartBalance(item)
 }
 
-// Current reports whether a replica must have applied the whole set.
+// Current reports whether a replica must have applied the whole set. replica.After is the last batch that it must have.
 func (ev *Evidence) Current(replica oracle.Replica) bool { return replica.After == ev.Oracle.Batches() }
 
 // MayBeStale reports whether a node that lags can still have this balance for an item from an earlier set.

@@ -11,6 +11,22 @@ import (
 	"paxbank/client/oracle"
 )
 
+// A console is a student's own program, which runs a test set by itself and prints balances. The command LF stops
+// whichever node leads, and the output need not say which one that was. This file lists the possibilities, so that each
+// can be tested against the balances.
+//
+// A batch is the commands between two faults. An oracle.Scenario is one way in which the nodes of a cluster can have
+// been live. It has an oracle.Replica for each node, which says that the node has all batches up to After, has none
+// after Until, and came back in the batch Returned, or 0. Inherited says that it may still show a state of an earlier
+// set. A node is current if it must have all batches.
+//
+// For example, a set has a transfer, LF, and a second transfer. If n2 and n3 print the same balances and n1 prints
+// others, the guess that LF stopped n2 has a conflict, because n1 and n3 would both be current. The guess that it
+// stopped n1 has none.
+//
+// A node that comes back has to catch up only once its cluster commits something. So a guess also says from which batch
+// on the cluster has been idle.
+
 // Hypothesis settles what a console's output leaves open about the nodes: which of them LF has stopped, and whether a
 // node that came back had to catch up.
 type Hypothesis struct {

@@ -13,9 +13,13 @@ import (
 	"paxbank/internal/topology"
 )
 
-// A console executes LF by itself, and the leader may be back when the set has ended. So a bank that ignores LF can
-// pass. An LF counts as shown if a new view follows it, or if the set has no witness without it. That is so if a node
-// stays behind, or a transfer is refused.
+// A console is a student's own program, which runs a test set by itself and prints balances. The command LF tells it to
+// stop the leader. That leader may be back when the set has ended, so a bank that ignores LF could pass. This file
+// looks for a trace of each LF in the output.
+//
+// An LF counts as shown if a new view follows it, which is a printed report of an election. It also counts if no
+// correct execution (no witness) explains the output without it. That is so if a node stays behind, or a transfer is
+// refused. An LF that the output can do without is dispensable.
 
 // checkLeaderStops returns how many leader failures (LF) of a passing set have left no trace in the output, neither a
 // new view nor an effect on balances or answers. doubt is an unknown finding if the course requires such a trace, or if
@@ -137,7 +141,7 @@ func beginsWithFirstElection(ev *Evidence, cluster int, views []record.View) boo
 	}
 
 	liveNodes := lists.Filtered(topology.IDs(ev.Set.Topology.Clusters[cluster].Nodes), startsLive)
-	firstLiveNode := cmp.Or(liveNodes...)
+	firstLiveNode := cmp.Or(liveNodes...) // "" if there is none
 	return views[0].Leader == "" || views[0].Leader == firstLiveNode
 }
 
@@ -158,6 +162,7 @@ func allLeadersOf(ev *Evidence, cluster int) []string {
 	stops := countLeaderStops(ev.Set)
 	leaders := lists.Filtered(leadersOfEarlierSets(ev, cluster), ev.Set.Set.StartsLive)
 
+	// Each LF causes one view. So if there are more views than LFs, one of them is from the first election.
 	firstLeaderIsKnown := len(leaders) > 0 || len(views) > stops || beginsWithFirstElection(ev, cluster, views)
 	for _, view := range views {
 		leaders = append(leaders, view.Leader)

@@ -10,8 +10,15 @@ import (
 	"paxbank/internal/topology"
 )
 
-// A console executes LF by itself. Under the lenient rules, it may bring the stopped leader back when the set has
-// ended, before it prints the balances. The record does not say whether it does, so both are tried.
+// A console is a student's own program, which runs a test set by itself and prints balances. The command LF tells it to
+// stop the leader. Under the lenient rules (record.SemanticsCourse), it may bring that node back when the set has
+// ended, before it prints the balances. The record does not say whether it does, so this file tries both, and keeps
+// what explains the output better.
+//
+// For example, a set has LF and then a transfer, and all three nodes print the new balances. As written, the stopped
+// node cannot have the transfer. With a recovery appended to the set, it can.
+//
+// A solution's badness is 0 if it explains the whole output, and grows with what it leaves unexplained.
 
 // solver returns the best solution that it finds for some evidence.
 type solver func(*Evidence) *Solution

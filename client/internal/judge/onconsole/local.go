@@ -18,6 +18,10 @@ import (
 // In some courses, each client has a server of its own. If the sender has enough money, that server executes a transfer
 // alone, without consensus. The other servers learn of it at the next consensus, and no record says when that was. So
 // most balances cannot be judged, and only what is wrong in every bank fails.
+//
+// For example, A and B start with 10, and A sends 3 to B. A's server shows A with 7, while B's server may show B with
+// 10 or with 13. Each client has one item (account). The transfer is called covered, because A had the money. The
+// evidence, ev, has the balances that the student's own console program has printed.
 
 // UnderLocalExecution revises the results of a set for a course with local execution. predicted may be nil, and ev is
 // nil unless the output of a console was judged.
@@ -206,7 +210,7 @@ func fitsLocalExecution(ev *Evidence) (uncredited int, fits bool) {
 		case printed == nil && serverIsLive(ev, item):
 			return 0, false
 		case printed == nil || printed.Balance == withoutCredits:
-			uncredited += int(min(received[item], 1))
+			uncredited += int(min(received[item], 1)) // counts the item once if it has received anything
 		case ev.UnknownStart[item] || printed.Balance != withoutCredits+received[item]:
 			return 0, false
 		}

@@ -10,6 +10,13 @@ import (
 	"paxbank/client/testset"
 )
 
+// A console is a student's own program, which runs a test set by itself and prints balances. It need not print every
+// node, and what it leaves out cannot be judged. This file counts such gaps, so that the report can say how much a pass
+// has covered.
+//
+// ev.Best.Hypothesis is the guess about the nodes that explains the output best. Its replica with the ID "" is no real
+// node, but stands for balances that were printed without a node's name.
+
 // balancesNotShown counts, as gaps, the nodes for which a console has printed no balance, and the printed balances of
 // items that may have moved.
 func balancesNotShown(ev *Evidence) (gaps finding.Results) {

@@ -12,6 +12,18 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file translates what a console has printed into a problem for package witness, which searches for one correct
+// execution that explains it. A console is a student's own program, which runs a test set by itself and prints
+// balances. A hypothesis is a guess about what the output leaves open, such as which node was leader when the set
+// stopped the leader.
+//
+// A batch is the commands between two faults. The search counts time in phases: commands of one phase may take effect
+// in any order. An observation says that some items (accounts) had certain balances together, at one moment between the
+// ends of the phases After and Until. If it is InDoubt, each balance may include a transfer that is only prepared.
+//
+// For example, a read in phase 3 that returns 7 becomes the observation of 7 with After 2 and Until 3. The final
+// balances of a node that must be up to date have the last phase as both After and Until.
+
 // Problem states what an execution has to explain under a hypothesis: the transfers, the answers to reads, and the
 // final balances of each replica. The ID of a transfer or of a read is the position of its command.
 func (ev *Evidence) Problem(h *Hypothesis) *witness.Problem {
@@ -42,6 +54,7 @@ func (ev *Evidence) Problem(h *Hypothesis) *witness.Problem {
 		problem.Observations = append(problem.Observations, observeReplica(ev, h, replica, undecided)...)
 	}
 
+	// Some callers ask whether the set has passed through certain balances. For all others, this list is empty.
 	atSomeTime := witness.Observation{Balances: ev.hadAtSomeTime, Until: ev.LastPhase(), InDoubt: true}
 	problem.Observations = append(problem.Observations, splitByMoment(ev, atSomeTime, true)...)
 
@@ -161,6 +174,7 @@ func observeRead(ev *Evidence, h *Hypothesis, command int) []witness.Observation
 // an earlier set. Items in undecided may also include a transfer that is only prepared.
 func observeReplica(ev *Evidence, h *Hypothesis, position int, undecided map[int64]int) []witness.Observation {
 	replica := &h.Replicas[position]
+	// The replica must have all batches up to replica.After, and can have none after replica.Until.
 	whole := witness.Observation{
 		ID:    observationID(position),
 		After: ev.endOfBatch[replica.After], Until: ev.endOfBatch[replica.Until],
@@ -216,6 +230,7 @@ func mayBeFromEarlierSet(ev *Evidence, replica *Replica, printed *record.Printed
 		return ev.MayBeStale(replica.ID, printed.Item, printed.Balance)
 	}
 
+	// A node that began the set behind may have stopped halfway through catching up, or copied a peer that lags too.
 	_, lagged := console.Stale[replica.ID]
 	stoppedWhileCatchingUp := lagged && isDownAtEnd(ev, replica) && wasPassedEarlier(ev, printed.Item, printed.Balance)
 	mayHaveLearnedFromPeer := lagged || replica.ID == ""

@@ -15,6 +15,17 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file finds the reason to report when a console's output has no witness. A console is a student's own program,
+// which runs a test set by itself and prints balances. A witness is one correct execution of the set that explains all
+// that was printed. A group is a set of items (accounts) that transfers connect, and is searched by itself.
+//
+// The search is given observations. Each has balances that were seen together: the value of a read, or the final state
+// of a node. A node is current if it must have applied the whole set. The observation of a node that may lag, or may
+// show a transfer that is only prepared, is InDoubt.
+//
+// For example, items 1 and 2 start with 10, and their only transfer is (1, 2, 3). If they end with 7 and 10, the reason
+// is the total. If they end with 7 and 13 but a read has returned 8, the reason is that read.
+
 // Refutation examines one group of items that has no witness. It finds out why, by searching again under weaker rules:
 // if the group has a witness once some rule is dropped, the bank has broken that rule.
 type Refutation struct {
@@ -212,6 +223,7 @@ func (r *Refutation) explainLaggingNode(problem *witness.Problem, balances []wit
 	f := r.newFinding(onboth.WrongLag, itemsOf(balances))
 	f.Explain("%s shows %s, a state that it cannot have had", name, listBalances(ev, balances))
 
+	// If the state fits once the node may lag without limit, then it is a real state, but too old.
 	atAnyEarlierTime := problem.Clone()
 	atAnyEarlierTime.Observations[last].After = 0
 

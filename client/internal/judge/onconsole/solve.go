@@ -10,6 +10,17 @@ import (
 	"paxbank/client/record"
 )
 
+// This file runs the search for a witness of a console's set. A console is a student's own program, which runs a test
+// set by itself and prints balances. A witness is one correct execution of the set that explains all that was printed.
+// A hypothesis is a guess about what the output leaves open, such as which node was leader when the set stopped the
+// leader. The search tries one hypothesis after the other, and the set passes if any of them has a witness.
+//
+// For example, a set stops the leader and then commits a transfer, and n1 alone lacks it. The hypothesis that n2 was
+// stopped fails, because n1 would have to have the transfer. The hypothesis that n1 was stopped explains the output.
+//
+// An item is an account. Two kinds of step occur here: a budget counts steps of work, while a witness.Step says what
+// became of one transfer.
+
 // The searches are limited in steps and not in time, so that a record has the same verdict on every machine.
 const (
 	// WitnessSteps limits the search for the witness of a set. It takes about a second to reach.

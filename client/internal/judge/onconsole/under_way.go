@@ -11,8 +11,16 @@ import (
 	"paxbank/client/testset"
 )
 
-// A console does not say when a set has ended. Balances that look wrong may have been printed while transfers were
-// still under way. This file decides whether that can be the reason.
+// A console is a student's own program, which runs a test set by itself and prints balances. It does not say when a set
+// has ended, so balances that look wrong may have been printed while transfers were still under way. This file decides
+// whether that can be the reason.
+//
+// For example, items (accounts) 1 and 2 start with 10, and the set has the transfer (1, 2, 3). For item 1, both 10 and
+// 7 are on the way, so waiting may help. An 8 is not, and no wait can make it right.
+//
+// A hypothesis is a guess about what the output leaves open, such as which node was leader when the set stopped the
+// leader. An observation has the balances that one node has printed. Its Until is the last phase, or period of the set,
+// that the node can have reached; 0 is the start.
 
 // MayStillPass reports whether transfers and messages that are under way could still make a console's set right. That
 // is so if each printed balance is one that its item can have on the way, and no read has returned a wrong value.

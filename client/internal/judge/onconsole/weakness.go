@@ -9,6 +9,11 @@ import (
 	"paxbank/client/testset"
 )
 
+// A console is a student's own program, which runs a test set by itself and prints balances. Often only the final
+// balances can be judged, and a badly chosen set then lets a wrong bank pass. For example, the transfers (1, 2, 5) and
+// (2, 1, 5) leave the balances as they were, so a bank that does nothing passes. This file finds such sets, by making
+// up the output of wrong banks and judging it.
+
 // Weakness describes a wrong bank that passes a set if only its final balances are seen, as on a console. It continues
 // the sentence "The set passes with a bank that".
 type Weakness string
@@ -34,7 +39,8 @@ func Weaknesses(blank *record.Set, judge func(*record.Set) result.Verdict) (foun
 	passes := func(balances map[int64]int64) bool {
 		set := withFinalBalances(blank, balances)
 
-		// Mostly there is no witness. The judge would take seconds to say why, so try a short search first.
+		// Mostly no correct execution (no witness) gives these balances. The judge would take seconds to say why, so
+		// try a short search first.
 		probed, err := gatherAndSolve(set, withSteps(probeSteps))
 		hasWitness := err == nil && probed.Best.explainsAll()
 		mayPass := hasWitness || set.Rules.LocalExecution

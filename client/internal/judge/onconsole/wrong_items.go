@@ -12,12 +12,20 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
+// A console is a student's own program, which runs a test set by itself and prints balances. If no correct execution
+// explains the balances of a group of items (accounts) that transfers connect, the clearest report names a single item:
+// "item 1 is 8, want 7". This file finds such items, by comparing each balance alone with the values that the oracle's
+// prediction allows.
+//
+// The prediction knows fewer of a correct bank's liberties than the search for an execution does. Where one of these
+// may apply, nothing is reported here.
+
 // itemsWrongByThemselves returns a failed finding for each item of a group whose balance the prediction rules out,
 // whatever the other items have.
 func itemsWrongByThemselves(ev *Evidence, group *witness.Problem) (findings []finding.Finding) {
 	hypothesis := ev.Best.Hypothesis
 
-	// The prediction does not know that a transfer may commit in a later batch.
+	// The prediction does not know that a transfer without a majority may commit once there is one.
 	mayCommitLate := func(transfer witness.Transfer) bool {
 		return transfer.Known != witness.Omit && mayCommitLater(ev, hypothesis, transfer.ID)
 	}
@@ -30,7 +38,8 @@ func itemsWrongByThemselves(ev *Evidence, group *witness.Problem) (findings []fi
 		observation := &group.Observations[i]
 
 		// Nor does it know that, under the lenient rules, a node that lags may show a transfer that is only prepared.
-		mayShowPrepared := observation.InDoubt && observation.Until > 0 && ev.Index.Lenient()
+		mayLag, wasEverLive := observation.InDoubt, observation.Until > 0
+		mayShowPrepared := mayLag && wasEverLive && ev.Index.Lenient()
 		if !isOfReplica(observation) || mayShowPrepared {
 			continue
 		}

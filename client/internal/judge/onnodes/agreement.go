@@ -11,6 +11,13 @@ import (
 	"paxbank/client/record"
 )
 
+// This file checks that the replicas of a cluster end a test set in the same state. It compares only current nodes. A
+// node is current if it must have applied all that its cluster has committed. The reference, ev.MostAdvanced, is the
+// current node that has applied most log entries. It is nil if the cluster has no quorum or no current node.
+//
+// A node can differ from the reference in three ways: an item (an account) has another balance, the node has not
+// applied all transfers, or it has applied as much and reports another checksum of its state.
+
 // checkReplicasAgree checks that all current nodes of a cluster with a quorum have the same state.
 func checkReplicasAgree(ev *Evidence) (findings []finding.Finding) {
 	for cluster, reference := range ev.MostAdvanced {
@@ -43,12 +50,12 @@ func compareReplicas(ev *Evidence, cluster int) (findings []finding.Finding) {
 		}
 
 		isBehind := node.AppliedIndex < reference.AppliedIndex
-		haveChecksums := node.Checksum != 0 && reference.Checksum != 0
+		haveChecksums := node.Checksum != 0 && reference.Checksum != 0 // 0 says that there is none
 
 		switch items := differingItems(ev, reference, node); {
 		case len(items) > 0:
 			findings = append(findings, balancesDiffer(ev, cluster, node, items))
-		case isBehind && appliedTransfersAfter(reference, node.AppliedIndex):
+		case isBehind && mayHaveAppliedTransfersAfter(reference, node.AppliedIndex):
 			findings = append(findings, notCaughtUp(node, reference))
 		case !isBehind && haveChecksums && node.Checksum != reference.Checksum:
 			findings = append(findings, checksumsDiffer(ev, cluster, node))
@@ -67,9 +74,10 @@ func differingItems(ev *Evidence, a, b *record.Node) []int64 {
 	return slices.Compact(items)
 }
 
-// appliedTransfersAfter reports whether a node has applied transfers at log indexes above index. Other entries do not
-// count, because they may have been written between the queries of two nodes.
-func appliedTransfersAfter(node *record.Node, index uint64) bool {
+// mayHaveAppliedTransfersAfter reports whether a node has applied transfers at log indexes above index, or may have
+// because its log no longer shows these entries. Other entries do not count, because they may have been written between
+// the queries of two nodes.
+func mayHaveAppliedTransfersAfter(node *record.Node, index uint64) bool {
 	for i := range node.Log {
 		entry := &node.Log[i]
 		concernsTransfer := entry.IsTransfer() || entry.Kind == "tombstone"

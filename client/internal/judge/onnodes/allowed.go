@@ -8,7 +8,14 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file compares single calls with a prediction. A command is given by its position, and must have a call.
+// This file compares single calls with a prediction. A command is a request as the test set writes it, and its call is
+// the record of the bank's answer. A command is given by its position, and must have a call. The oracle predicts, from
+// the commands of a test set alone, which results a correct bank may give. ev.Timely is the prediction for a run in
+// which every command ends before its deadline.
+//
+// An outcome is definite if the client has learned it. A transfer is blocked if it is stuck in two-phase commit because
+// its clusters cannot work together. It may then keep an item (an account) locked, so that a later command on that item
+// times out through no fault of the bank.
 
 // Allows reports whether a prediction allows the outcome of a command, and for a read also its value.
 func (ev *Evidence) Allows(predicted *oracle.Expectation, command int) bool {
@@ -22,7 +29,7 @@ func (ev *Evidence) Allows(predicted *oracle.Expectation, command int) bool {
 	return hasExpectedOutcome(ev, call, &predicted.Commands[command])
 }
 
-// hasExpectedOutcome reports whether a call has ended in one of the expected ways. Under the semantics "course", a bank
+// hasExpectedOutcome reports whether a call has ended in one of the expected ways. Under the lenient rules, a bank
 // may answer "aborted" for any transfer without effect.
 func hasExpectedOutcome(ev *Evidence, call *record.Call, expected *oracle.Expected) bool {
 	actual := ev.OutcomeOf(call)
@@ -50,7 +57,7 @@ func wasLate(ev *Evidence, command int) bool {
 func (ev *Evidence) NoBankCouldFinish(command int) bool {
 	call := ev.Index.CallOfCommand[command]
 
-	answeredLate := call.Resolved && wasLate(ev, command)
+	answeredLate := call.Resolved && wasLate(ev, command) // Resolved: the client learned the outcome by asking again
 	missedDeadline := !call.Outcome.Definite() || answeredLate
 	if missedDeadline && ev.Timely.LacksQuorum(command) {
 		return true

@@ -38,7 +38,7 @@ func checkLiveNodesAnswered(ev *Evidence) (findings []finding.Finding) {
 	for cluster, nodes := range ev.Index.NodesOfCluster {
 		for _, node := range nodes {
 			mustAnswer := ev.Index.LiveAndConnected(node.ID) || slices.Contains(ev.MayLag, node.ID)
-			if mustAnswer && !node.Complete() {
+			if hasReportedState := node.Complete(); mustAnswer && !hasReportedState {
 				f := finding.Unknown(kindReachable).Want("answers").Got("no answer").OnNode(node.ID)
 				f.Explain("live node %s did not answer at the end of the set: %s", node.ID, sentence.ReasonOr(node.Err))
 				findings = append(findings, f)
@@ -61,8 +61,8 @@ func checkLiveNodesAnswered(ev *Evidence) (findings []finding.Finding) {
 func checkOutcomesKnown(ev *Evidence) (findings []finding.Finding) {
 	for _, call := range ev.UnknownTransfers {
 		command := &call.Command
-		_, inferred := ev.InferredOutcomes[call]
-		cluster, exists := ev.Index.OwnerAtEnd(command.From)
+		_, inferred := ev.InferredOutcomes[call]             // the final balances show its outcome
+		cluster, exists := ev.Index.OwnerAtEnd(command.From) // the cluster of the sender's account
 		if inferred || !exists || !ev.HasQuorum[cluster] {
 			continue
 		}

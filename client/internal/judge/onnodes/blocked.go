@@ -15,6 +15,15 @@ import (
 
 // This file says what a cluster may keep at the end of a set, because two-phase commit is blocked: the other cluster of
 // a transfer has no majority, or the link to it is cut.
+//
+// The sender's cluster is the coordinator, and the receiver's is the participant. For example, a participant has
+// prepared (1, 3001, 5), and then the coordinator loses its majority. The participant cannot learn the decision, so it
+// may keep item (account) 3001 locked, and a read of that item may go unanswered.
+//
+// Package blocking has the rule. Its Allowance says whether a cluster may keep the transfer as Prepared, whether its
+// Balance may include the transfer, and whether it MustDecide by itself. ev.unfinished() has the transfers that the
+// bank has had no chance to finish. ev.Timely is the prediction for a run in which every command ends before its
+// deadline. It is nil for a set without a prediction.
 
 // MayKeep returns what a cluster may still hold of a call at the end of the set, such as a lock.
 func (ev *Evidence) MayKeep(cluster int, call *record.Call) blocking.Allowance {
@@ -86,7 +95,8 @@ func reachesAllClusters(ev *Evidence, cluster int) bool {
 // this set. They can be left from earlier sets if balances are kept, or belong to moves of items.
 func mayKeepUnlistedTransfers(ev *Evidence, cluster int) bool {
 	movesItems := slices.ContainsFunc(ev.Index.Commands, func(c testset.Command) bool { return c.Kind.MovesItems() })
-	hasUnlisted := ev.Set.StartBalances != nil || movesItems
+	balancesAreKept := ev.Set.StartBalances != nil
+	hasUnlisted := balancesAreKept || movesItems
 	return hasUnlisted && !reachesAllClusters(ev, cluster)
 }
 
@@ -104,7 +114,8 @@ func receiverMayKeepCredit(ev *Evidence, call *record.Call) bool {
 	}
 
 	loggedAsPrepared := ev.prepared[participant].requests[indexed.RequestOf(call)]
-	return loggedAsPrepared || slices.Contains(ev.changes.differing, receiver)
+	differsFromCommits := slices.Contains(ev.changes.differing, receiver)
+	return loggedAsPrepared || differsFromCommits
 }
 
 // mayAwaitDecision reports whether a cluster's balances may include its side of a transfer that is not decided.

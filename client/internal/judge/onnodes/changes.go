@@ -13,6 +13,17 @@ import (
 	"paxbank/client/record"
 )
 
+// This file compares the final balances of the items (accounts) with the transfers that the bank has answered as
+// committed. Where they differ, it asks whether transfers without a known outcome explain that. The most advanced node
+// of a cluster is the one that has applied most log entries, among those that must be up to date. It stands for its
+// cluster here.
+//
+// For example, items 1 and 2 start with 10. The transfer (1, 2, 3) is answered as committed, and (1, 2, 4) times out.
+// Final balances of 7 and 13 show that the second transfer has not happened, and 3 and 17 show that it has. Balances of
+// 3 and 13 fail, because no outcome gives them.
+//
+// ev.prepared has, by cluster, the cross-shard transfers that this node's log shows as prepared and undecided.
+
 // balanceChanges compares how the balances have changed during a set with how the committed transfers change them.
 // Transfers that are only prepared are left out of both.
 type balanceChanges struct {
@@ -90,6 +101,7 @@ func explainDifferences(
 ) (_ result.Verdict, committed []*record.Call, whyUnknown string) {
 	progression := ev.progression()
 
+	// Describe each node for the search: its balances, and which transfers it must and can have.
 	var shown []states.Node
 	for _, node := range ev.MostAdvanced {
 		if node != nil {

@@ -9,6 +9,14 @@ import (
 	"paxbank/client/record"
 )
 
+// This file runs all checks of a test set that ran on nodes, whose answers and final states are in the set's record.
+// Each check returns findings, which pass, fail, or are unknown.
+//
+// There are two kinds of check. Invariants hold in every run, such as that no balance is negative. The others compare
+// the run with a prediction. The oracle predicts, from the commands of a test set alone, which results a correct bank
+// may give. A mid-flight set injects faults while requests are under way. Its results depend on timing, so it has no
+// prediction.
+
 // Check gathers the evidence of a set that ran on nodes, and runs all checks on it. historySteps limits the search for
 // a serial order of the calls; 0 leaves that check out.
 func Check(set *record.Set, historySteps int) (*Evidence, finding.Results) {

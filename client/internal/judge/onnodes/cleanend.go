@@ -12,6 +12,14 @@ import (
 	"paxbank/client/record"
 )
 
+// This file checks that the bank has cleaned up at the end of a test set. It looks at current nodes. A node is current
+// if it must have applied all that its cluster has committed.
+//
+// A leftover is a lock, an undo record, a prepared transfer, or a decision that the other cluster has not acknowledged.
+// Normally none may stay. The exception is a blocked two-phase commit, whose other cluster is out of reach. For
+// example, a cluster that has prepared the credit of (1, 3001, 5) and cannot reach the coordinator may keep that
+// transfer prepared, with its lock on item (account) 3001.
+
 // checkNothingLeftOpen checks that the current nodes of clusters with a quorum have no locks, undo records or open
 // transfers at the end. They may keep only what a blocked two-phase commit needs.
 func checkNothingLeftOpen(ev *Evidence) (findings []finding.Finding) {
@@ -64,11 +72,12 @@ func leftoversOn(ev *Evidence, cluster int, node *record.Node) []leftover {
 	})
 
 	if mayKeepUnlistedTransfers(ev, cluster) {
-		// The calls of this set give no limit then.
+		// Two-phase commits of earlier sets or of moved items may be blocked too, so this set's calls give no limit.
 		limits = blocking.Limits{Prepared: math.MaxInt, UndoRecords: math.MaxInt, Decided: math.MaxInt}
 		allowedLocks = math.MaxInt
 
-		// But under the strict rules only a prepared transfer keeps a lock, so a complete log gives one.
+		// But under the strict rules only a prepared transfer keeps a lock, so a log that shows all prepared transfers
+		// gives a limit again.
 		if !ev.Index.Lenient() && prepared.allLogged && len(node.Log) > 0 {
 			limits.UndoRecords = blocked
 			allowedLocks = blocked
@@ -90,6 +99,7 @@ func leftoversOn(ev *Evidence, cluster int, node *record.Node) []leftover {
 // allowed limit.
 func checkLeftover(node *record.Node, left leftover) finding.Finding {
 	if left.count <= left.allowed {
+		// The report shows the count as the bound, because the real limit may be math.MaxInt.
 		f := finding.Pass(KindCleanEnd).Want("<=%d", left.count).Got("%d", left.count).OnNode(node.ID)
 		f.Leftover = left.what
 		f.Explain("waits for a cluster that is out of reach")
@@ -113,11 +123,14 @@ func checkLeftover(node *record.Node, left leftover) finding.Finding {
 // checkSendersPaidBack fails for each sender that still lacks the money of a transfer which cannot have committed. That
 // shows a coordinator that has not aborted, even if its nodes report no counts.
 func checkSendersPaidBack(ev *Evidence) (findings []finding.Finding) {
-	if ev.Timely == nil {
-		return nil // in a mid-flight set, the participant may have voted before it failed
+	// Only the oracle's prediction, ev.Timely, tells that a transfer cannot commit. A set that injects faults while
+	// requests are under way has none: there, the participant may have voted before it failed.
+	if hasPrediction := ev.Timely != nil; !hasPrediction {
+		return nil
 	}
 
 	for position, call := range ev.Index.Calls {
+		// InferredOutcomes has what the final balances show of the transfers without an answer.
 		senderIsDebited := ev.InferredOutcomes[call] == outcome.Committed
 		if !senderIsDebited || ev.Timely.MayCommit(position) {
 			continue

@@ -13,6 +13,10 @@ import (
 	"paxbank/client/testset"
 )
 
+// A node may count its own answers and measure its own latencies, and report them through the call Inspect.Performance.
+// This file checks these figures for plausibility. For example, if the client has received 10 commits, the nodes
+// together must count at least 10. A mismatch gives a remark, which is a finding that is shown but passes.
+
 // checkPerformanceCounters compares the counters that nodes report (Inspect.Performance) with what the client has sent
 // and received. The counters are not graded, so a wrong one is only a remark, for readers who want to use its figures.
 func checkPerformanceCounters(ev *Evidence) (remarks []finding.Finding) {
@@ -43,7 +47,8 @@ func countersMustMatch(set *record.Set, nodes []*record.Node) bool {
 
 	// A node may restart its counters after a fault, and it may or may not count a move as a transaction.
 	hasFaultsOrMoves := slices.ContainsFunc(set.Set.Commands, func(c testset.Command) bool {
-		return c.Marker() || c.Step != nil || c.Kind == testset.Move
+		isFaultOrBarrier, isMidflight := c.Marker(), c.Step != nil
+		return isFaultOrBarrier || isMidflight || c.Kind == testset.Move
 	})
 	allReport := lists.All(nodes, func(node *record.Node) bool { return node.Counters != nil && node.Complete() })
 	if !wasReset || !ranSmoothly || hasFaultsOrMoves || !allReport {

@@ -8,6 +8,10 @@ import (
 	"paxbank/client/record"
 )
 
+// When the replicas of a cluster end with different states, their logs may show where they parted. This file finds the
+// first log index at which they have different transfers, for the message of that failure. It compares only current
+// nodes. A node is current if it must have applied all that its cluster has committed.
+
 // divergence is the first index at which the logs of a cluster's replicas have different entries.
 type divergence struct {
 	nodes []string // the replica that differs from the majority, or two replicas if no entry has a majority
@@ -25,14 +29,14 @@ func (ev *Evidence) FirstDivergence(cluster int) (d divergence, found bool) {
 
 	first, last := uint64(1), nodes[0].AppliedIndex
 	for _, node := range nodes {
-		first = max(first, node.LogStart()+1)
+		first = max(first, node.LogStart()+1) // a checkpoint has cut off the entries up to LogStart
 		last = min(last, node.AppliedIndex)
 	}
 
 	logs := lists.Map(nodes, entriesByIndex)
 	for index := first; index <= last; index++ {
 		entries := lists.Map(logs, func(log map[uint64]*record.LogRow) string { return describeEntry(log[index]) })
-		if slices.Min(entries) != slices.Max(entries) {
+		if allEqual := slices.Min(entries) == slices.Max(entries); !allEqual {
 			return divergenceAt(index, idsOf(nodes), entries), true
 		}
 	}

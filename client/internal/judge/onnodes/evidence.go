@@ -14,6 +14,13 @@ import (
 	"paxbank/internal/history"
 )
 
+// This file derives, once, the facts that several checks need from the record of a test set. The record has the set's
+// commands, the bank's answer to each request (a call), and the state that each node has reported at the end.
+//
+// An item is an account. A node is current if it must have applied all that its cluster has committed. A batch is the
+// commands between two faults. The oracle predicts, from the commands of a test set alone, which results a correct bank
+// may give.
+
 // Evidence is what follows from the record of a set that ran on nodes. Checks read it, and never change it.
 type Evidence struct {
 	Set   *record.Set

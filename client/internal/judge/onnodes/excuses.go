@@ -16,6 +16,13 @@ import (
 // The runner waits for the bank at many points: for a leader, for a node to catch up, for all nodes to be idle. If a
 // wait times out, the record has a problem. A correct bank on a slow machine can cause that. So a failure that such a
 // problem may explain becomes unknown. This file says which problem may explain which failure.
+//
+// For example, the wait at the end times out, and n3 has applied fewer entries than n1. If n3's balances are ones that
+// its cluster once had, and the runner has not seen the bank stuck, n3 may only be slow. If its cluster never had them,
+// more time would not help, and the failure stays.
+//
+// The runner is the part of paxbank that sends a test set to the bank. A problem is inconclusive if its wait has ended
+// without showing that the bank is stuck.
 
 // ExcusingProblem returns the first problem of the run that may be the reason for a wrong balance on a node of a
 // cluster. It returns nil if there is none.
@@ -36,7 +43,7 @@ func mayAffectBalances(ev *Evidence, problem *record.Problem, cluster int, node 
 		slices.Contains(problem.Nodes, node.ID)
 
 	switch problem.Kind {
-	case record.NoStepDown, record.Unimplemented:
+	case record.NoStepDown, record.Unimplemented: // these affect no balance
 		return false
 
 	case record.NoLeader, record.NoAnswer, record.NotIdle, record.NotCaughtUp:
@@ -165,7 +172,8 @@ func timeCouldMend(ev *Evidence, f *finding.Finding, cluster int) bool {
 
 	case KindCommittedBalance:
 		owner, _ := ev.Index.OwnerAtEnd(f.Item)
-		concernsCluster := owner == cluster || f.Omitted > 0
+		sumsUpFurtherItems := f.Omitted > 0 // these may be in any cluster
+		concernsCluster := owner == cluster || sumsUpFurtherItems
 		return concernsCluster && isStillApplying(ev, cluster)
 
 	case onboth.KindTotal:

@@ -14,6 +14,12 @@ import (
 
 // At the end of a set, the runner reads a sample of items like any other client. The record calls these reads the
 // audit. They catch a bank that reports one balance in its tables and serves another.
+//
+// For example, the nodes report 7 for an item (an account), and the read returns 10. The committed transfers then
+// decide who is blamed: if they give 7, the read is wrong, and if they give 10, the report is.
+//
+// A node is current if it must have applied all that its cluster has committed. ev.MostAdvanced has, by cluster, the
+// current node that has applied most, or nil if the cluster has no quorum or no such node.
 
 const ruleServesWhatItApplied = "a replica serves what it has applied"
 
@@ -64,7 +70,7 @@ func compareReadWithItsNode(ev *Evidence, read *record.AuditRead) []finding.Find
 	}
 
 	stored := ev.Index.Balance(node, read.Item)
-	lowest, highest := possibleChange(ev, read.Item)
+	lowest, highest := possibleChange(ev, read.Item) // they differ if a transfer of the item has no known outcome
 	balanceIsCertain := lowest == highest && stored == committedBalance(ev, read.Item)
 	if !balanceIsCertain || read.Value == stored {
 		return nil
@@ -102,7 +108,7 @@ func compareReadWithReplicas(ev *Evidence, cluster int, read *record.AuditRead) 
 	var reported int64 // on the differing nodes
 	for _, node := range ev.CurrentNodes(cluster) {
 		switch balance := decidedBalance(ev, cluster, node, read.Item); {
-		case node.AppliedIndex != ev.MostAdvanced[cluster].AppliedIndex:
+		case node.AppliedIndex != ev.MostAdvanced[cluster].AppliedIndex: // it is behind
 		case balance == read.Value:
 			agreeing = append(agreeing, node.ID)
 		case len(differing) == 0 || balance == reported:

@@ -8,6 +8,11 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file lists the kinds of finding that the checks of nodes report. A finding is the result of one check, and its
+// kind says which rule was checked. Name is what the report calls the check, and several kinds may share one. Source
+// says whether the rule is an invariant, which holds in every run, or comes from the oracle's prediction for the test
+// set. An item is an account. A mid-flight set injects faults while requests are under way.
+
 // The invariants that only nodes can show.
 var (
 	// KindContract: answers follow docs/reference/protocol.md.

@@ -11,6 +11,14 @@ import (
 )
 
 // A live node must normally have applied everything at the end of a set. This file finds the exceptions.
+//
+// For example, n3 is down while a transfer commits, and recovers as the last command of the set. Under the strict
+// rules, it must then fetch what it has missed. Under the lenient rules, it may wait until its cluster commits
+// something again, so it may end the set behind.
+//
+// Lag excuses only balances that the cluster has really had at some time. A batch is the commands between two faults. A
+// mid-flight set injects faults while requests are under way. The oracle predicts, from the commands of a test set
+// alone, which results a correct bank may give.
 
 // nodesThatMayLag returns the live nodes that need not have caught up with their cluster at the end of the set.
 //
@@ -19,7 +27,8 @@ import (
 func nodesThatMayLag(ev *Evidence) []string {
 	var awaitingTransfer []string
 	switch {
-	case ev.commits != nil:
+	case ev.commits != nil: // an ordinary set under the lenient rules, in which a node comes back
+		// These nodes are back, and need not have caught up.
 		returned := oracle.LateNodes(&ev.Set.Set, ev.Set.Topology, ev.OracleOptions())
 		awaitingTransfer = slices.DeleteFunc(returned, func(id string) bool { return caughtUpWrongly(ev, id) })
 	case ev.Set.Midflight != nil && ev.Index.Lenient():
@@ -44,7 +53,8 @@ func nodesThatMayLag(ev *Evidence) []string {
 func commitsByBatch(ev *Evidence) oracle.Commits {
 	set := ev.Set
 	const bringsNodeBack = faults.Starts | faults.Cuts // one partition can end another
-	nodeComesBack := len(set.Outdated) > 0 || bringsNodeBack.In(&set.Set)
+	someNodeStartsBehind := len(set.Outdated) > 0
+	nodeComesBack := someNodeStartsBehind || bringsNodeBack.In(&set.Set)
 	if set.Set.Midflight() || !ev.Index.Lenient() || !nodeComesBack {
 		return nil
 	}
@@ -94,6 +104,7 @@ func (ev *Evidence) HasPastState(node *record.Node) bool {
 		return true
 	}
 
+	// Let the node have stopped anywhere in the log, and search the earlier sets (Former) and this one (Possible).
 	progression, standing := ev.progression(), laggingStanding(node)
 	inEarlierSet := progression.Former(node, standing) != states.Impossible
 	return inEarlierSet || progression.Possible(progression.Show(node, standing))

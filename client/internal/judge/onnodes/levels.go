@@ -14,6 +14,17 @@ import (
 	"paxbank/internal/history"
 )
 
+// A read may ask for a consistency level that is weaker than linearizable, and may then return an older balance. This
+// file checks such reads with the search for a linearizable order from package history, by moving the start of each
+// read back to the oldest moment whose balance it may return.
+//
+// For example, an item (an account) has 10, a transfer of 3 from it is answered at 2 s, and an eventual read at 5 s
+// returns 10. As a linearizable read, that would be wrong. With its start moved back to the beginning of its batch,
+// which is the commands since the last fault, it can be ordered before a transfer of that batch.
+//
+// An operation of the search lasts from its Call to its Return, and has the position of its call in the record as its
+// ID.
+
 // levelsByStrength lists the consistency levels of reads, the strongest first.
 var levelsByStrength = []testset.Level{testset.Linearizable, testset.Quorum, testset.Session, testset.Eventual}
 
@@ -49,6 +60,7 @@ func checkWeakReads(ev *Evidence, historySteps int) (findings []finding.Finding)
 		reads := readsOfItem(ev, callsOfItem[item], transfers, batchStart)
 
 		startBalance := func(item int64) int64 { return startBalances[item] }
+		// Each item has a search of its own, so each gets only a tenth of the steps.
 		search := history.CheckSteps(startBalance, append(transfers, reads...), historySteps/10)
 		if search.Verdict != history.Yes {
 			findings = append(findings, unexplainedReads(ev.Set, item, search))
@@ -129,9 +141,9 @@ func transfersOfItem(ev *Evidence, item int64, calls []int) (ops []history.Op, s
 			ID: position, From: item, To: partner, Amount: call.Command.Amount,
 			Call: call.Start, Return: max(call.End, call.ResolvedAt), Outcome: history.Committed,
 		}
-		op.Hint, op.Likely = claimedPlace(ev, call)
+		op.Hint, op.Likely = claimedPlace(ev, call) // only says which order to try first
 
-		if call.Command.To == item {
+		if isCredit := call.Command.To == item; isCredit {
 			op.From, op.To = op.To, op.From
 			startBalances[partner] = op.Amount
 		}

@@ -7,6 +7,10 @@ import (
 
 // This file reads the logs of nodes. A bank need not return its log, so no check fails because of a log. Logs only
 // help to explain the failures that other checks have found.
+//
+// A transfer within a cluster is one entry. A cross-shard transfer has two in each of its clusters, with the same
+// sequence number: a prepare, which already changes the balance of the item (the account), and a commit or an abort. An
+// abort undoes the change.
 
 // The words in the entries of a log, as docs/reference/protocol.md defines them.
 const (

@@ -11,6 +11,10 @@ import (
 	"paxbank/client/record"
 )
 
+// This file reports the committed transfers that a cluster has lost; package replicas finds them. For example, an item
+// (an account) starts with 10, a transfer of 3 from it is answered as committed, and after a partition all nodes show
+// 10. Any one of them might rightly lag, but not all.
+
 // checkNoCommitLost fails for each cluster that has lost a committed transfer. Faults can excuse the lag of each single
 // node, but the node that has executed a transfer must still have it.
 func checkNoCommitLost(ev *Evidence) (findings []finding.Finding) {
@@ -37,7 +41,7 @@ func lostCommit(ev *Evidence, loss *replicas.Loss) finding.Finding {
 	f.Explain(messageOfLoss[loss.Reason], nodeList)
 
 	item := loss.Item
-	if item == 0 {
+	if noSingleItemShowsIt := item == 0; noSingleItemShowsIt {
 		return f.Want("every commit").Got("fewer").Titled("%s", nodeList)
 	}
 

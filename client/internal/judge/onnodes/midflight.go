@@ -12,6 +12,14 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file judges mid-flight sets. A mid-flight set injects faults while requests are under way. It is written to
+// bring about one situation, such as a leader that is killed between the two phases of a commit, and timing may make it
+// miss that.
+//
+// Safety is always demanded: the invariants must hold. Progress is demanded only of the calls (the requests) that no
+// fault has hindered, which the record lists as Midflight.Due. A set that is SafetyOnly does not demand even that once
+// its faults have begun. A remark is a finding that is shown but passes.
+
 // checkMidflightSet checks a set that injects faults while requests are under way. Any request may fail during such a
 // fault, so nothing is predicted. The invariants must hold, and the commands that no fault hinders must be executed.
 func checkMidflightSet(ev *Evidence, historySteps int) []finding.Finding {
@@ -86,7 +94,8 @@ func notExecuted(ev *Evidence, call *record.Call) finding.Finding {
 		command.Line, command.Text, call.Outcome, sentence.ReasonOr(call.Message))
 
 	wasSlow := ev.Index.TimedOut(call) || call.Latency() >= ev.Set.Deadline/2
-	if wasSlow || slices.Contains(ev.majorityAnswered, false) {
+	someClusterLacksMajority := slices.Contains(ev.majorityAnswered, false)
+	if wasSlow || someClusterLacksMajority {
 		f.Verdict = result.Unknown
 	}
 	return f
@@ -113,7 +122,8 @@ func needsProgress(ev *Evidence, f *finding.Finding) bool {
 
 	case KindProgress:
 		// Progress is still demanded before the first mid-flight command.
-		first := slices.IndexFunc(ev.Index.Commands, func(c testset.Command) bool { return c.Step != nil })
+		isMidflight := func(c testset.Command) bool { return c.Step != nil }
+		first := slices.IndexFunc(ev.Index.Commands, isMidflight)
 		return f.Lines[0] >= ev.Index.Commands[first].Line
 
 	case KindAuditRead, KindAuditUnanswered:

@@ -14,6 +14,15 @@ import (
 	"paxbank/client/record"
 )
 
+// This file checks that no money has appeared or vanished: each item (each account) has changed by exactly the
+// committed transfers, and so have the sums. The most advanced node of a cluster is the one that has applied most log
+// entries, among those that must be up to date. It stands for its cluster here.
+//
+// The comparison itself is in ev.changes. It has, by item, the wanted change from the transfers that were answered as
+// committed, and the actual change. If an item starts with 10, has paid 3 and ends with 3, these are -3 and -7. That
+// still passes if a transfer of 4 without a known outcome explains the difference on both its sides;
+// ev.changes.alsoCommitted then lists that transfer.
+
 // checkBalancesMatchCommits checks that each item, the sum of each cluster and the total of the bank have changed by
 // exactly the committed transfers. It looks at the most advanced node of each cluster.
 func checkBalancesMatchCommits(ev *Evidence) []finding.Finding {
@@ -65,7 +74,7 @@ func wrongItem(ev *Evidence, item int64) finding.Finding {
 	cluster, _ := ev.Index.OwnerAtEnd(item)
 	node := ev.MostAdvanced[cluster]
 	start, change := ev.Set.StartBalance(item), ev.changes.wanted[item]
-	want := start + change + ev.prepared[cluster].change[item]
+	want := start + change + ev.prepared[cluster].change[item] // a balance includes what is only prepared
 	got := ev.Index.Balance(node, item)
 
 	f := finding.Finding{Kind: KindCommittedBalance, Verdict: ev.changes.verdict}.OnItem(item)

@@ -11,6 +11,11 @@ import (
 	"paxbank/client/testset"
 )
 
+// An item (an account) can move to another cluster: by a command of the test set, or by the plan that the bank makes
+// for the command PrintReshard. This file checks that the cluster which has given an item away no longer lists it.
+// Otherwise its money would exist twice. Only current nodes are asked. A node is current if it must have applied all
+// that its cluster has committed.
+
 // checkMoves checks that an item which has moved is only in its new cluster, and that the plans of PrintReshard are
 // sound. It returns nothing for a set that moves and plans nothing.
 func checkMoves(ev *Evidence) (findings []finding.Finding) {
@@ -42,7 +47,7 @@ func checkMoves(ev *Evidence) (findings []finding.Finding) {
 // checkOldOwnersForgot returns a finding for each cluster that has given an item away, and whose current nodes still
 // list it.
 func checkOldOwnersForgot(ev *Evidence, item int64) (findings []finding.Finding) {
-	possibleOwners := ev.Index.Owners.AtEnd(item)
+	possibleOwners := ev.Index.Owners.AtEnd(item) // several if a move has no known outcome
 	if len(possibleOwners) != 1 {
 		return nil // it is not known where the item is
 	}
@@ -69,7 +74,7 @@ func stillListed(ev *Evidence, item int64, owner, oldOwner int, nodes []*record.
 		item, from, to, strings.Join(f.Nodes, " "), balance)
 	f.Detail = finding.Say(": %s", sentence.RuleOneOwner)
 
-	if lastMove, _ := ev.Index.Owners.Last(item); lastMove >= 0 {
+	if lastMove, _ := ev.Index.Owners.Last(item); lastMove >= 0 { // a command of this set has moved it
 		f.Lines = []int{ev.Index.Commands[lastMove].Line}
 	}
 	if problem := ev.ExcusingProblem(oldOwner, nodes[0]); problem != nil {

@@ -10,8 +10,12 @@ import (
 	"paxbank/client/record"
 )
 
+// The oracle predicts, from the commands of a test set alone, which results a correct bank may give. Some things are
+// not in the commands, such as which node led when the command LF stopped the leader. This file takes them from the
+// record of the run. An item is an account.
+
 // OracleOptions returns what the oracle has to know of how the set was run: the rules, the balances at the start, who
-// led, and which nodes LF has stopped. No command is left open.
+// led, and which nodes LF has stopped. It allows for no timeouts.
 func (ev *Evidence) OracleOptions() oracle.Options {
 	set := ev.Set
 	options := oracle.Options{
@@ -19,20 +23,23 @@ func (ev *Evidence) OracleOptions() oracle.Options {
 		Semantics:    set.Semantics,
 		NoLockAborts: set.Rules.NoLockAborts,
 
+		// These say what earlier sets have left, if balances are kept from set to set.
 		Kept:   set.StartBalances != nil,
 		Start:  set.StartBalances,
 		May:    uncertainStartBalances(set),
-		Down:   set.Down,
-		Former: slices.Collect(maps.Keys(set.Former)),
+		Down:   set.Down,                              // the balances of the nodes that begin the set down
+		Former: slices.Collect(maps.Keys(set.Former)), // the nodes that end it with a state of an earlier set
 
+		// These say what the run has shown.
 		Ran:         true,
 		Owners:      ev.Index.Owners,
 		Leaders:     set.Leaders,
 		FailedNodes: failedLeaders(set),
-		DiskLags:    set.Fault == record.FaultKill && !set.IdleReported,
+		DiskLags:    set.Fault == record.FaultKill && !set.IdleReported, // a killed node may lose its last writes
 	}
 
 	if ev.Index.Lenient() {
+		// The lenient rules let a node that has missed entries lag until its cluster commits again.
 		options.Outdated = set.Outdated
 		options.Commits = ev.commits
 		// A node that has recovered may apply nothing until a leader tells it which entries of its log are committed.

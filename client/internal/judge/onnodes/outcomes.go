@@ -13,6 +13,15 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file compares each answer of the bank with the prediction. A command is a request as the test set writes it, and
+// its call is the record of the bank's answer. Commands are named by their position. The oracle predicts, from the
+// commands of a test set alone, which results a correct bank may give. ev.Predicted also allows for the timeouts of
+// this run: it leaves late commands open, which means that they may have any outcome.
+//
+// For example, item (account) 1 has 10, and the command is (1, 2, 50). The answer insufficient_funds passes, and
+// committed fails. If there is no answer in time, the finding is unknown, because a slow machine can cause that. An
+// outcome is definite if the client has learned it.
+
 // maxListedCommands is the size of a set up to which each command that passes gets a finding of its own.
 const maxListedCommands = 50
 
@@ -32,7 +41,7 @@ func checkPredictedOutcomes(ev *Evidence) []finding.Finding {
 
 	if right := total - len(notPassed); total > maxListedCommands && right > 0 {
 		summary := finding.Pass(onboth.KindOutcome).Want("as predicted").Got("%d of %d commands", right, total)
-		passed = append(passed, summary.Titled("*"))
+		passed = append(passed, summary.Titled("*")) // the title * stands for all commands
 	}
 	return append(finding.Limit(notPassed, "commands with a wrong outcome"), passed...)
 }
@@ -40,7 +49,8 @@ func checkPredictedOutcomes(ev *Evidence) []finding.Finding {
 // outcomePasses reports whether the command at a position has ended in time and as predicted, or could not end in time
 // in any bank.
 func outcomePasses(ev *Evidence, command int) bool {
-	asPredicted := !ev.Predicted.Open[command] && ev.Allows(ev.Predicted.Oracle, command)
+	inTime := !ev.Predicted.Open[command]
+	asPredicted := inTime && ev.Allows(ev.Predicted.Oracle, command)
 	return asPredicted || ev.NoBankCouldFinish(command)
 }
 
@@ -53,8 +63,8 @@ func compareOutcome(ev *Evidence, command int) finding.Finding {
 	var wanted []string
 	for _, allowed := range expected.Outcomes {
 		switch allowed {
-		case outcome.Unknown:
-		case outcome.Value:
+		case outcome.Unknown: // it may be allowed, but is not shown as wanted
+		case outcome.Value: // a read: show the allowed balances
 			values, dependsOnNode := ev.Predicted.Oracle.At(command, call.Node)
 			if !dependsOnNode {
 				values = expected.Values
@@ -79,7 +89,7 @@ func expectedOutcome(ev *Evidence, command int) finding.Finding {
 	f := compareOutcome(ev, command)
 
 	switch call := ev.Index.CallOfCommand[command]; {
-	case call.Outcome.Definite():
+	case call.Outcome.Definite(): // the answer needs no explanation
 	case call.Kind == "read":
 		f.Explain("it was not answered, and could not be")
 	case ev.InferredOutcomes[call] == outcome.Committed:
@@ -139,7 +149,7 @@ func asTimeout(f finding.Finding, ev *Evidence, command int) finding.Finding {
 	switch {
 	case call.Errored:
 		reason = "a node answered with an error"
-	case call.Disturbed:
+	case call.Disturbed: // it was refused, and the runner could not tell whether the bank was stuck
 		reason = "a cluster was not ready yet"
 		advice = "; the nodes were slow, as on a busy machine"
 	default:
@@ -205,6 +215,8 @@ var ruleOfOutcome = map[outcome.Outcome]string{
 // FirstWrongLines returns, for each item that a wrong outcome may have affected, the line of the first such command. A
 // wrong outcome affects its own items, and spreads to other items along later transfers. The evidence must have the
 // prediction Predicted.
+//
+// For example, if (1, 2, 5) on line 3 is wrongly refused, and (2, 4, 1) follows, then items 1, 2 and 4 all map to 3.
 func (ev *Evidence) FirstWrongLines() map[int64]int {
 	firstWrong := map[int64]int{}
 	mark := func(item int64, line int) {

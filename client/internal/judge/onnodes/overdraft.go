@@ -30,6 +30,8 @@ func checkNoOverdraft(ev *Evidence) (findings []finding.Finding) {
 // overdrawnItems returns the items that have become negative, or more negative, on a node during a set, ascending.
 func overdrawnItems(set *record.Set, node *record.Node) (items []int64) {
 	for item, balance := range node.Balances {
+		// If balances are kept from set to set, a node that lagged began with a balance of its own for the item
+		// (account).
 		atStart, nodeLagged := set.Outdated[node.ID][item]
 		if !nodeLagged {
 			atStart = set.StartBalance(item)

@@ -14,6 +14,15 @@ import (
 	"paxbank/client/record"
 )
 
+// This file compares the final balance of each item (each account) on each node with a prediction. The oracle predicts,
+// from the commands of a test set alone, which results a correct bank may give.
+//
+// The prediction is by node, and may allow several balances. For example, item 1 has 10, the set stops n3, and then
+// commits a transfer of 3 from that item. The prediction is 7 on n1 and n2, and 10 on n3.
+//
+// A wrong balance fails, unless a problem of the run, such as a wait that has timed out, may be the reason. The finding
+// is then unknown.
+
 // checkPredictedBalances compares the balances that all nodes report with a prediction. That includes the nodes that
 // are down, which must have kept their state.
 func checkPredictedBalances(ev *Evidence, predicted *oracle.Expectation) (findings []finding.Finding) {
@@ -64,11 +73,13 @@ func compareWithPrediction(
 ) (wrong []onboth.WrongBalance, compared int) {
 	for _, node := range ev.Index.NodesOfCluster[cluster] {
 		allowed, isPredicted := predicted.Balance(node.ID, item)
-		if !isPredicted || !node.Complete() {
+		if hasReportedState := node.Complete(); !isPredicted || !hasReportedState {
 			continue
 		}
 
-		// An old error on a lagging node cannot be corrected, since no other replica shows what the node should have.
+		// If balances are kept, a node may have had this item wrong since an earlier set, which has failed for it.
+		// Under the lenient rules, such errors were taken out of the record by comparing with other replicas. That
+		// cannot work for a node that may lag, since no other replica shows what it should have. So skip it.
 		_, hadError := ev.Set.Deviations[node.ID][item]
 		if hadError && ev.Index.Lenient() && !standingOf(ev, node).Current {
 			continue
@@ -93,7 +104,7 @@ func unpredictedItem(
 		why := predicted.WhyBalance(balance.Node)
 		detail := fmt.Sprintf("%s: want %s (%s), got %d", balance.Node, balance.Allowed, why, balance.Got)
 		details = append(details, detail)
-		excuses = append(excuses, ev.ExcusingProblem(cluster, ev.Index.Node(balance.Node)))
+		excuses = append(excuses, ev.ExcusingProblem(cluster, ev.Index.Node(balance.Node))) // nil if there is none
 	}
 
 	lines := predicted.Lines(item)

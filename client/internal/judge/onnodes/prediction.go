@@ -15,6 +15,13 @@ import (
 
 // The oracle predicts a set from its commands alone. But a run has timeouts, and a command that has timed out may take
 // effect later or never. This file finds the prediction that allows for the timeouts of one run.
+//
+// For example, item (account) 1 has 10, and sends 8 twice. The timely prediction, which assumes no timeouts, is that
+// the first transfer commits and the second lacks the money. If the first times out without effect, the second rightly
+// commits. So the first is left open: the oracle allows it any outcome, and then allows both results for the second.
+//
+// Every open command weakens the checks. So commands are opened only if the run does not fit otherwise. A command is
+// named by its position in the set, and its call is the record of the bank's answer.
 
 // Prediction is the oracle's prediction for a set, with the outcomes of some commands left open.
 type Prediction struct {
@@ -154,11 +161,11 @@ func countUnexplained(ev *Evidence, predicted *oracle.Expectation) (count int) {
 // A slow machine may miss a single answer. But if 3 cross-shard transfers had their majorities and got no answer, and
 // only 2 got one, then the bank is the reason. These 3 stay without an outcome.
 func trustworthyInferences(ev *Evidence) map[*record.Call]outcome.Outcome {
-	unanswered := map[string][]*record.Call{} // by the kind of call
+	unanswered := map[string][]*record.Call{} // by the kind of call, such as cross-shard
 	answered := map[string]int{}
 	for command, call := range ev.Index.Calls {
 		switch {
-		case call.Kind == "read" || ev.Timely.LacksQuorum(command) || ev.MayHaveMetLock(call):
+		case call.Kind == "read" || ev.Timely.LacksQuorum(command) || ev.MayHaveMetLock(call): // not counted
 		case call.Outcome.Definite():
 			answered[call.Kind]++
 		default:

@@ -8,6 +8,14 @@ import (
 	"paxbank/client/internal/judge/finding"
 )
 
+// This file catches a bank that answers a transfer first and replicates it afterwards. Its final balances may be right,
+// but a crash at the wrong moment would lose a commit.
+//
+// The runner, which sends the test set to the bank, also sees the traffic between the nodes. For each committed
+// transfer it records in Call.Reached how many nodes of the sender's cluster can have known of it when it was answered,
+// or 0 if that was not observed. In a cluster of three, 1 is too few. Set.Unseen says why nodes may have had traffic
+// that the runner could not see, or is "".
+
 // checkReplicatedBeforeAnswer fails a bank that answers transfers before a majority of the sender's cluster can have
 // known of them. The runner derives that from the times at which any bytes passed between the nodes. So the check
 // accepts every protocol in which the answer waits for a majority.

@@ -13,7 +13,9 @@ import (
 )
 
 // The command PrintReshard asks a node for a plan: which items should move to which cluster, so that fewer transfers
-// are cross-shard. The runner then makes these moves. In this file, position is the place of that command in the set.
+// are cross-shard. An item is an account, and the move (7, c1, c2) takes item 7 from cluster c1 to c2. The runner,
+// which sends the test set to the bank, then makes these moves. In this file, position is the place of that command in
+// the set.
 
 // checkReshard checks one PrintReshard: its plan is valid and useful, and its moves were executed.
 func checkReshard(ev *Evidence, reshard *record.Reshard, position int) (findings []finding.Finding) {
@@ -129,10 +131,12 @@ func planningProblem(ev *Evidence, reshard *record.Reshard, position int) *plann
 		return owner
 	}}
 
+	// Each of these transfers begins with its sender and its receiver.
 	for _, transfer := range record.History(bank, ev.Index.Commands, position, reshard.Earlier) {
 		problem.Transfers = append(problem.Transfers, [2]int64{transfer[0], transfer[1]})
 	}
 
+	// problem.Items is the number of items in each cluster: the initial sizes, adjusted for the moves so far.
 	for _, size := range bank.ClusterSizes() {
 		problem.Items = append(problem.Items, int(size))
 	}
@@ -176,7 +180,7 @@ func checkClusterSizes(
 // checkPlanWasExecuted returns a finding for each move of a plan whose outcome the prediction does not allow.
 func checkPlanWasExecuted(ev *Evidence, reshard *record.Reshard, position int) (findings []finding.Finding) {
 	if ev.Predicted == nil {
-		return nil
+		return nil // only the oracle's prediction says which moves had to succeed
 	}
 
 	for i := range reshard.Moves {

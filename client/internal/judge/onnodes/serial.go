@@ -14,6 +14,16 @@ import (
 	"paxbank/internal/history"
 )
 
+// This file checks that the bank has behaved as if it executed one request at a time. It turns the calls, which are the
+// recorded requests with their answers and times, into operations for the search of package history.
+//
+// For example, item (account) 1 has 10, and a transfer of 3 from it is answered as committed at 2 s. A read that began
+// at 1 s may return 10 or 7. A read that began at 3 s must return 7.
+//
+// An operation lasts from its Call to its Return. An Indeterminate one is a transfer without a known outcome, which may
+// have taken effect or not. The oracle predicts, from the commands of a test set alone, which results a correct bank
+// may give. That is needed only for a call that has failed without giving a reason.
+
 // checkSerialOrder checks strict serialisability: one serial order of the calls that respects real time explains all
 // answers. Reads of weaker levels are left to checkWeakReads. The result has one finding, or none if maxSteps is 0.
 func checkSerialOrder(ev *Evidence, maxSteps int) []finding.Finding {
@@ -77,8 +87,8 @@ func operationOf(ev *Evidence, position int) (op history.Op, constrainsOrder boo
 	op = history.Op{ID: position, From: command.From, To: command.To, Amount: command.Amount}
 	op.Call = call.Start
 	op.Return = call.End
-	op.Hint, op.Likely = claimedPlace(ev, call)
-	if call.Resolved {
+	op.Hint, op.Likely = claimedPlace(ev, call) // only says which order to try first
+	if call.Resolved {                          // the client learned the outcome only by asking again
 		op.Return = max(call.End, call.ResolvedAt)
 	}
 
@@ -89,7 +99,7 @@ func operationOf(ev *Evidence, position int) (op history.Op, constrainsOrder boo
 	case outcome.InsufficientFunds:
 		op.Outcome = history.InsufficientFunds
 		return op, true
-	case outcome.Failed:
+	case outcome.Failed: // refused without a reason
 		op.Outcome = history.InsufficientFunds
 		return op, onlyMoneyExplainsFailure(ev, position)
 	case outcome.Value:
@@ -139,7 +149,8 @@ func readsOfFinalBalances(ev *Evidence, ops []history.Op) (reads []history.Op) {
 			continue
 		}
 
-		node := ev.MostAdvanced[cluster]
+		// A balance is final only if it includes no transfer that is prepared and undecided.
+		node := ev.MostAdvanced[cluster] // the up-to-date node that has applied most, or nil
 		nothingPrepared := node != nil && node.Prepared == 0 && ev.prepared[cluster].allLogged
 		if nothingPrepared && !balanceMayBeUndecided(ev, cluster, item) {
 			reads = append(reads, history.Op{

@@ -12,6 +12,10 @@ import (
 
 // The search for a serial order is fast if it knows which order to try first. This file takes that order from what the
 // bank claims. Package history verifies the claims, so a false one costs only time.
+//
+// A serial order is one sequence of all requests that explains all answers. For example, if the log has (2, 3, 1) at
+// index 4 and (1, 2, 5) at index 5, the search tries them in that order. An item is an account. The most advanced node
+// of a cluster is the one that has applied most log entries, among those that must be up to date.
 
 // claimedPlace returns the log indexes at which the bank says that it has executed a transfer, in the sender's and in
 // the receiver's cluster. An index is 0 if it is not known. seemsCommitted is true for a transfer without an answer
@@ -26,7 +30,7 @@ func claimedPlace(ev *Evidence, call *record.Call) (place history.Hint, seemsCom
 	// transfer, and after a resend that may be a much later one. So prefer the log.
 	logged := ev.logIndexes()[indexed.RequestOf(call)]
 	place = history.Hint{From: cmp.Or(logged.From, call.Index), To: cmp.Or(logged.To, call.PeerIndex)}
-	if call.Kind == "intra" {
+	if call.Kind == "intra" { // within one cluster, a single entry has both sides
 		place.To = place.From
 	}
 
@@ -43,7 +47,7 @@ func claimedPlace(ev *Evidence, call *record.Call) (place history.Hint, seemsCom
 // movedDuringSet reports whether a command of this set has moved an item to another cluster, or may have.
 func movedDuringSet(ev *Evidence, item int64) bool {
 	lastMove, _ := ev.Index.Owners.Last(item)
-	return lastMove > owners.Before
+	return lastMove > owners.Before // lastMove is the position of a command, unless the move was before the set
 }
 
 // findLogIndexes returns, by transfer, the log indexes at which the most advanced nodes have applied its debit and its

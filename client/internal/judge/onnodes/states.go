@@ -16,6 +16,15 @@ import (
 	"paxbank/client/record"
 )
 
+// This file checks the balances of the nodes that other checks pass over because they may lag. Such a node need not
+// have every transfer, but it cannot have just any balances. For example, item (account) 1 starts with 10, and pays 3
+// and afterwards 5. A node that lags may show 10, 7 or 2. It may not show 5, which would skip a log entry.
+//
+// Package states does the search, and says Possible, Impossible, or TooMany if it gives up. ev.progression() knows
+// which transfers each node must and can have. Its method Show describes a node for the search, given a standing, which
+// is what can be demanded of that node. Its method Former says whether the node shows a state of an earlier test set. A
+// node is current if it must have applied all that its cluster has committed.
+
 // checkStatesOfAllNodes checks that one execution of the set explains the balances of all nodes, including the nodes
 // that are down or lag. Each node must show a state that it could have reached in that execution.
 //
@@ -24,7 +33,7 @@ import (
 func checkStatesOfAllNodes(ev *Evidence) (results finding.Results) {
 	progression := ev.progression()
 
-	// Where there is a prediction, it has already judged the commits without a majority.
+	// Unfounded are the commits without a majority. Where the oracle has predicted the set, they are judged already.
 	if ev.Predicted == nil && len(progression.Unfounded) > 0 && progression.FaultsExecuted() {
 		command := &progression.Unfounded[0].Command
 		f := onboth.NoWitness(onboth.WithoutMajority).OnCommand(command)
@@ -129,8 +138,8 @@ func standingOf(ev *Evidence, node *record.Node) replicas.Standing {
 		standing = currentStanding(ev, node)
 	}
 
-	standing.Bounded = ev.progression().FaultsExecuted()
-	standing.WaitedFor = hadEnoughTime
+	standing.Bounded = ev.progression().FaultsExecuted() // it has nothing that was sent while it was away
+	standing.WaitedFor = hadEnoughTime                   // it has all that was finished while it was reachable
 	return standing
 }
 

@@ -14,6 +14,11 @@ import (
 // A cross-shard transfer cannot finish while its two clusters cannot work together. Package blocking has the rule for
 // what such a transfer may leave behind: a lock, a prepared entry, a decision that is not acknowledged. This file finds
 // these transfers in a record.
+//
+// It goes through the test set batch by batch. A batch is the calls (the requests) between two fault commands. For
+// example, (1, 3001, 5) is sent while the receiver's cluster has no majority, so it is unfinished. If that cluster has
+// a majority again in a later batch that ends with a fault, the bank had its chance, and the transfer is dropped from
+// the list. What may stay of the others depends on the situation at the end. An item is an account.
 
 // unfinishedTransfers are the cross-shard transfers that the bank has had no chance to finish.
 type unfinishedTransfers struct {
@@ -29,7 +34,7 @@ type unfinishedTransfers struct {
 func findUnfinished(index *indexed.Index, majorityAnswered []bool) *unfinishedTransfers {
 	set := index.Set
 	u := &unfinishedTransfers{transfers: map[*record.Call]blocking.Transfer{}, mayHaveWaited: map[*record.Call]bool{}}
-	for i := range set.Carried {
+	for i := range set.Carried { // the transfers that earlier sets have left unfinished
 		u.transfers[&set.Carried[i]] = asBlockingTransfer(index, &set.Carried[i], 0)
 	}
 
@@ -70,7 +75,7 @@ func situationIn(index *indexed.Index, state *faults.State, majorityAnswers []bo
 	works := make([]bool, len(clusters))
 	for c := range clusters {
 		view := state.View(&clusters[c])
-		hasQuorum := len(view.Hubs) > 0
+		hasQuorum := len(view.Hubs) > 0 // a hub is a node that reaches a majority
 		// If nodes reach only some of the others, the cluster need not find a leader even with a quorum.
 		works[c] = majorityAnswers[c] && hasQuorum && view.Whole
 	}

@@ -16,6 +16,16 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file replays the requests and faults of a test set, to find two bounds for each node: which transfers it must
+// have applied at the end, and which it can have. Both are counted in requests, in the order of sending.
+//
+// The runner, which sends the requests, waits until the bank is idle before each ordinary fault command and at the end
+// of the set. Such a point is a barrier, and the requests between two barriers are a batch. A mid-flight fault is
+// injected without that wait. A transfer is settled once all its clusters have certainly finished it.
+//
+// For example, a set sends three transfers, stops n3, and sends two more. If n3 keeps its memory, it must have the
+// first three, and cannot have the others: both its bounds are 3. For the nodes that stay in the majority, both are 5.
+
 // Progression says how far each node must and can have come in a set. It holds for every order of sending, under both
 // the strict and the lenient rules, and for all kinds of fault. Progress is measured in positions of Transfers.
 type Progression struct {
@@ -64,6 +74,7 @@ func Follow(index *indexed.Index) *Progression {
 		state:        faults.AtStart(&set.Set),
 		lastMajority: make([]int, len(index.NodesOfCluster)),
 	}
+	// The lenient rules are the weaker ones, so bounds under them also hold under the strict rules.
 	p.state.Cuts = p.state.Cuts.Lenient() // what the strict rules demand beyond that is up to the prediction
 
 	for _, item := range index.Owners.Moved() {
@@ -73,7 +84,7 @@ func Follow(index *indexed.Index) *Progression {
 		p.addCarried(&set.Carried[i])
 	}
 	for node := range index.ClusterOfNode {
-		_, laggedAtStart := set.Outdated[node]
+		_, laggedAtStart := set.Outdated[node] // it lacked something of the earlier sets
 		p.bounds[node] = &bounds{
 			until: len(p.carried), missedEntries: laggedAtStart, inherited: set.StartBalances != nil,
 		}
@@ -191,7 +202,7 @@ func (p *Progression) raiseUpperBounds() (views []partition.View) {
 		furthestCutOff := 0
 		for i, node := range topology.IDs(p.index.Topology.Clusters[cluster].Nodes) {
 			switch b := p.bounds[node]; {
-			case view.Roles[i] != partition.Apart:
+			case view.Roles[i] != partition.Apart: // some path of links leads to a node that reaches a majority
 				b.until = sent
 				p.lastMajority[cluster] = sent
 			case p.state.Live(node):
@@ -217,6 +228,8 @@ func (p *Progression) passBarrier() {
 	for cluster, view := range views {
 		for i, node := range p.index.Topology.Clusters[cluster].Nodes {
 			b := p.bounds[node.ID]
+			// A member is linked both ways with every possible leader. Whole means that no links join a majority to the
+			// rest.
 			wasReached := !p.midflightFault && view.Whole && view.Roles[i] == partition.Member
 			stillAwaitsTransfer := b.missedEntries && !hasCommitted[cluster]
 
@@ -242,12 +255,13 @@ func (p *Progression) settleBatch(views []partition.View) (hasCommitted []bool) 
 
 	for i := p.batchStart; i < len(p.Transfers); i++ {
 		transfer := &p.Transfers[i]
+		// An outcome that is unknown, or was found out only by asking later, says nothing about this barrier.
 		if transfer.Fate == states.Open || p.Call(i).Resolved {
 			continue
 		}
 
 		sender, receiver := p.Clusters(i)
-		bothHaveQuorum := len(views[sender].Hubs) > 0 && len(views[receiver].Hubs) > 0
+		bothHaveQuorum := len(views[sender].Hubs) > 0 && len(views[receiver].Hubs) > 0 // a hub reaches a majority
 		decisionDelivered := undisturbed && bothHaveQuorum
 		if decisionDelivered || !transfer.Cross {
 			transfer.Settled = len(p.Transfers)
@@ -256,7 +270,7 @@ func (p *Progression) settleBatch(views []partition.View) (hasCommitted []bool) 
 			continue
 		}
 
-		if i >= min(p.lastMajority[sender], p.lastMajority[receiver]) {
+		if sentAfterLastMajority := i >= min(p.lastMajority[sender], p.lastMajority[receiver]); sentAfterLastMajority {
 			p.Unfounded = append(p.Unfounded, p.Call(i))
 		}
 		// In a mid-flight set, the runner waits for lagging nodes only after a transfer that no fault has hindered.

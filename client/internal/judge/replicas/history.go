@@ -10,6 +10,12 @@ import (
 	"paxbank/client/testset"
 )
 
+// A run consists of test sets, and may keep the balances of the items (accounts) from one set to the next. This file
+// works out what each set then starts from, and writes that into the set's record.
+//
+// For example, item 1 starts with 10, and set 1 commits a transfer of 3 from it while n3 is down. Set 2 then starts
+// with 7 for that item, and its record notes that n3 is outdated and still has 10.
+
 // History follows a bank on nodes whose balances are kept from set to set. The zero value is a new bank.
 //
 // A set starts from the balances that the committed transfers of the earlier sets give, whichever nodes have applied
@@ -63,7 +69,7 @@ func (h *History) End(set *record.Set) {
 // set.Carried must have the requests whose outcome was unknown after that set, with what was found out since. finished
 // reports whether the clusters of a request have had the time and the majorities to finish it.
 func (h *History) Begin(set *record.Set, finished func(*testset.Command) bool) {
-	h.takeOver(h.last)
+	h.takeOver(h.last) // fills in h from the results of that set
 
 	for i := range set.Carried {
 		if call := &set.Carried[i]; h.provedCommitted[indexed.RequestOf(call)] {
@@ -73,7 +79,8 @@ func (h *History) Begin(set *record.Set, finished func(*testset.Command) bool) {
 	}
 	addCommits(set, h.balances, set.Carried, +1)
 
-	// A transfer that is still unfinished is carried into this set, so the start does not include it.
+	// Until here, set.Carried had the requests of unknown outcome. From here on, it has the transfers that are still
+	// unfinished. They may take effect during this set, so their commits are taken out of the start balances again.
 	isUnfinished := func(call record.Call) bool { return !call.Outcome.Definite() || !finished(&call.Command) }
 	set.Carried = lists.Filtered(slices.Concat(set.Carried, h.undecided), isUnfinished)
 	addCommits(set, h.balances, set.Carried, -1)
@@ -111,9 +118,9 @@ func (h *History) describeNodes(set *record.Set) {
 		}
 
 		for _, item := range node.wrong {
-			set.Deviate(name, item, set.BalanceIn(node.balances, item))
+			set.Deviate(name, item, set.BalanceIn(node.balances, item)) // notes the node's wrong balance
 		}
-		set.Disputed = lists.Merged(set.Disputed, node.wrong)
+		set.Disputed = lists.Merged(set.Disputed, node.wrong) // the items that some node has wrong
 	}
 
 	set.Down = record.DownBalances(&set.Set, set.Topology, func(name string, item int64) (balance int64, known bool) {

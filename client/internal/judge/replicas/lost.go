@@ -10,6 +10,16 @@ import (
 	"paxbank/client/record"
 )
 
+// This file looks for a committed transfer that a fault has made a cluster lose. After faults, any single node may
+// rightly lag, so checking each node alone would miss that.
+//
+// For example, item (account) 1 starts with 10. The bank answers a transfer of 3 from it as committed, and then a link
+// is cut. No node restarts. At the end, all three nodes of the cluster show 10. Each of them might be the one that
+// lags, but the node that executed the transfer must show 7. So the commit is lost.
+//
+// Nodes report balances, and not transfers. A node therefore lacks a commit if package states finds no execution in
+// which the node has applied that commit and ends with its balances.
+
 // Reason says why nodes had to have a commit that they lack.
 type Reason int
 
@@ -30,18 +40,24 @@ type Loss struct {
 	Item int64
 }
 
-// Lost returns a committed transfer that is missing from all nodes of a cluster, from a node that has answered with it,
-// or from a node that claims to have applied as much as those that have it. It returns nil if there is none, if the set
-// has no faults, or if a problem of the run leaves that open.
+// Lost returns the first loss that it finds in a cluster. It tests three things, one for each Reason:
+//   - Some node has all commits that the cluster's answers have shown.
+//   - Each node has the commits that its own answers have shown.
+//   - A node that claims to have applied as much as the nodes with all those commits has them too.
+//
+// It returns nil if all of that holds, if the set has no faults, or if a problem of the run leaves it open.
 func (p *Progression) Lost(cluster int) *Loss {
 	set := p.index.Set
+
+	// Only a node that has reported its complete state can be compared.
 	nodes := lists.Filtered(p.index.NodesOfCluster[cluster], (*record.Node).Complete)
 	hasFaults := faults.Disturbs.In(&set.Set) // without faults, every node has to have everything anyway
 	if len(nodes) == 0 || !hasFaults || slices.ContainsFunc(set.Problems, hidesProgress) {
 		return nil
 	}
 
-	// Put the node first that has served most, because it lacks only what is lost.
+	// A commit is served if an answer proves that a node has applied it. Put the node first that has served most: it
+	// should be furthest ahead, so what it lacks shows the loss, and not mere lag.
 	served := findServed(p, cluster)
 	slices.SortStableFunc(nodes, func(a, b *record.Node) int {
 		return len(served.byNode[b.ID]) - len(served.byNode[a.ID])
@@ -70,8 +86,8 @@ func hidesProgress(problem record.Problem) bool {
 	return slices.Contains(kinds, problem.Kind)
 }
 
-// claimsToBeAsFar reports whether a node was live and up to date throughout the set, and reports an applied index that
-// is at least as high as that of each other node.
+// claimsToBeAsFar reports whether a node was live and up to date throughout the set, and has by its own report applied
+// at least as many log entries as each of the others. An applied index of 0 gives nothing to compare with.
 func claimsToBeAsFar(p *Progression, node *record.Node, others []*record.Node) bool {
 	liveThroughout := p.state.Live(node.ID) && !p.bounds[node.ID].restarted
 	_, laggedAtStart := p.index.Set.Outdated[node.ID]
@@ -86,15 +102,19 @@ func canInclude(p *Progression, node *record.Node, commits commitSet) bool {
 	return len(commits) == 0 || states.Decide(p.Transfers, showWith(p, node, commits)) != states.Impossible
 }
 
-// showWith returns a node's final balance changes as input for the search for an execution. The node may lag in any
-// way, but must have the given commits, except cross-shard ones while it reports an unfinished two-phase commit.
+// showWith returns what a node shows at the end of the set, as input for package states: how its balances have changed,
+// in parts that have each followed one log. The node may lag in any way, but must have the given commits. Cross-shard
+// commits are exempt while the node reports an unfinished two-phase commit, which may be one of them.
 func showWith(p *Progression, node *record.Node, commits commitSet) []states.Node {
 	isInTwoPhaseCommit := node.Prepared+node.Locks+node.Decided > 0
 	mustHave := func(transfer int) bool {
 		mayBeUnfinished := isInTwoPhaseCommit && p.Transfers[transfer].Cross
 		return commits[transfer] && !mayBeUnfinished
 	}
-	return p.Show(node, Standing{Undecided: anyTransfer, Has: mustHave}).Parts
+
+	// Demand only these commits. Any cross-shard transfer may be in the balances as prepared and undecided.
+	demands := Standing{Undecided: anyTransfer, Has: mustHave}
+	return p.Show(node, demands).Parts
 }
 
 // maxLossSteps limits the search for an item that shows a loss. Each item takes one step for each transfer.

@@ -9,6 +9,16 @@ import (
 	"paxbank/client/record"
 )
 
+// A run consists of test sets, and may keep the balances of the items (accounts) from one set to the next. A node that
+// lags may then end a set with balances from an earlier one. This file decides whether its cluster has really had them.
+//
+// For example, item 1 goes from 10 to 7 in set 1, and from 7 to 2 in set 2. If n3 was down throughout and shows 10, the
+// transfers of set 2 cannot explain that, but the start of set 1 does. A 9 would be a state that the cluster never had.
+//
+// A verdict of package states is Possible, Impossible, or TooMany if its search has given up. What a node shows is
+// split into parts, each with the items that have followed one log, and with how their balances have changed in the
+// set.
+
 // pastSets are the earlier sets of a run. A node that lags may still show a state that its cluster had during one of
 // them.
 type pastSets struct {
@@ -50,8 +60,9 @@ func (past *pastSets) noteGains(last, next *record.Set) {
 // judge.
 func (h *History) findFormerStates(set *record.Set) map[string]map[int64]int64 {
 	p := Follow(indexed.New(set))
-	withEarlierMoves := Follow(indexed.New(set))
+	withEarlierMoves := Follow(indexed.New(set)) // an item that has ever moved has followed another log
 	maps.Copy(withEarlierMoves.moved, h.past.moved)
+	// Demand little of a node: only that it has nothing which was sent while it was really away.
 	lagging := Standing{Bounded: p.FaultsExecuted(), Undecided: anyTransfer}
 
 	former := map[string]map[int64]int64{}
@@ -124,7 +135,7 @@ func (h *History) searchPastSets(p *Progression, name string, shown Shown) state
 // end of the last of these sets.
 func occursIn(sets []pastSet, node states.Node) states.Verdict {
 	node.Changes = maps.Clone(node.Changes)
-	node.Repeated = anyTransfer
+	node.Repeated = anyTransfer // any transfer may have been prepared a second time
 
 	verdict := states.Impossible
 	for _, set := range slices.Backward(sets) {

@@ -11,8 +11,18 @@ import (
 	"paxbank/client/testset"
 )
 
-// An answer proves that some node has executed a transfer. That node keeps the transfer until it restarts, whatever
-// happens to its links and to the other nodes. This file finds the commits that the answers of a set prove in this way.
+// This file finds the committed transfers that the nodes of a cluster must still have at the end of a test set,
+// whatever faults there were. A node that has executed a transfer keeps it until it restarts. Three kinds of answer
+// prove that a node has executed one:
+//   - The answer to the transfer. The sender's cluster answers "committed" only after a node has applied it.
+//   - The reads of its two items (accounts) at the end of the set. They come after the transfer, so the nodes that
+//     execute them must have applied it, unless a cut link keeps the decision from one of them.
+//   - A local read, which a node answers from its own state. If item 1 starts with 10, its only transfer takes 3, and
+//     n2 answers a read with 7, then n2 has applied that transfer.
+//
+// Requests are named by their position in Progression.Transfers. In spite of its name, that list also has the reads and
+// moves, as transfers that change nothing. It begins with the unfinished transfers that are carried over from earlier
+// sets.
 
 // commitSet has committed transfers, by their position in Progression.Transfers.
 type commitSet map[int]bool
@@ -38,7 +48,8 @@ func findServed(p *Progression, cluster int) *servedCommits {
 		progression: p, cluster: cluster, isLeader: map[string]bool{},
 	}
 	for _, node := range p.index.NodesOfCluster[cluster] {
-		served.isLeader[node.ID] = node.Ready || ledThroughout(p.index, node)
+		leadsAtEnd := node.Ready // it has reported that it is ready to lead
+		served.isLeader[node.ID] = leadsAtEnd || ledThroughout(p.index, node)
 		served.byNode[node.ID] = commitSet{}
 	}
 
@@ -70,12 +81,15 @@ func ledThroughout(index *indexed.Index, node *record.Node) bool {
 // on. That is so if it has not restarted since, or if it was down and has executed nothing.
 func showsAllSince(p *Progression, node *record.Node, position int) bool {
 	bounds := p.bounds[node.ID]
-	executedNothing := !p.state.Live(node.ID) && bounds.until <= position
-	keptItsState := node.Complete() && bounds.restartedAt <= position
+	hasNothingFromThen := bounds.until <= position // it can have only the requests before until
+	executedNothing := !p.state.Live(node.ID) && hasNothingFromThen
+	stateIsKnown := node.Complete()
+	keptItsState := stateIsKnown && bounds.restartedAt <= position
 	return executedNothing || keptItsState
 }
 
-// add notes that a transfer had been applied when the node answerer answered the request at a position.
+// add notes that a transfer had been applied when the node answerer answered the request at a position. A leader must
+// then have it itself. Another node may have forwarded the request, which proves only that some node has it.
 func (s *servedCommits) add(transfer int, answerer string, position int) {
 	p := s.progression
 	showsIt := func(node *record.Node) bool { return showsAllSince(p, node, position) }
@@ -95,16 +109,19 @@ func (s *servedCommits) addAnswerTo(transfer int) {
 	senderCluster, _ := p.Clusters(transfer)
 	isOfThisSet := transfer >= len(p.carried)
 
-	// A coordinator may apply its own side with a further log entry, and a mid-flight fault can prevent that.
+	// A coordinator may apply its own side with a further log entry, and a fault that is injected while requests are
+	// under way can prevent that.
 	mayBeInterrupted := p.Transfers[transfer].Cross && p.index.Set.Midflight != nil
 	if senderCluster == s.cluster && isOfThisSet && !mayBeInterrupted {
 		s.add(transfer, p.Call(transfer).Node, transfer)
 	}
 }
 
-// nodesThatAnsweredFinalReads returns, by item, the node that has answered the read at the end of the set. It leaves
-// out an adapter's answers if any node has restarted, because an adapter reads stored balances, which may then be of
-// any age.
+// nodesThatAnsweredFinalReads returns, by item, the node that has answered the read at the end of the set.
+//
+// Such a read is answered either by the bank itself, or by an adapter, which connects a student's bank to paxbank and
+// takes the balance that its node has stored. After a restart, a stored balance may be of any age. So an adapter's
+// answers are left out if any node has restarted.
 func nodesThatAnsweredFinalReads(p *Progression) map[int64]string {
 	set := p.index.Set
 	anyRestarted := slices.ContainsFunc(set.Nodes, func(node record.Node) bool {
@@ -112,7 +129,7 @@ func nodesThatAnsweredFinalReads(p *Progression) map[int64]string {
 	})
 
 	answerers := map[int64]string{}
-	for _, read := range set.Audit {
+	for _, read := range set.Audit { // the reads at the end of the set
 		isTrustworthy := read.ByBank || !anyRestarted
 		if read.Outcome == outcome.Value && isTrustworthy {
 			answerers[read.Item] = read.Node
@@ -153,7 +170,7 @@ func (s *servedCommits) addLocalReads() {
 		}
 
 		node := p.index.Node(call.Node)
-		_, mayBeFromEarlierSet := p.index.Set.Outdated[node.ID]
+		_, mayBeFromEarlierSet := p.index.Set.Outdated[node.ID] // the node lagged when the set began
 		stillShowsValue := p.index.Balance(node, call.Command.Item) == call.Value
 		if mayBeFromEarlierSet || stillShowsValue || !showsAllSince(p, node, position) {
 			continue
@@ -171,6 +188,7 @@ func (s *servedCommits) addLocalReads() {
 func commitProvedByRead(p *Progression, read int) (transfer int, isProved bool) {
 	call := p.Call(read)
 	item := call.Command.Item
+	// Describe the read as a node that shows only this item, may have any of the transfers, and has none as prepared.
 	valueRead := states.Node{
 		Changes:   map[int64]int64{item: call.Value - p.index.Set.StartBalance(item)},
 		Until:     len(p.Transfers),

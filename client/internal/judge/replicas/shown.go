@@ -8,6 +8,15 @@ import (
 	"paxbank/client/record"
 )
 
+// This file turns the balances that a node reports at the end of a test set into input for package states, which
+// searches for an execution of the set's transfers that gives them. The input has the change of each item (account),
+// and bounds for the transfers that the node has, by their positions in the order of sending.
+//
+// For example, item 1 starts with 10, and n3 shows 7. If n3 was stopped after three of five transfers, the input says
+// that the item has changed by -3, and that n3 has nothing after the third transfer.
+//
+// A transfer is settled once all its clusters have certainly finished it.
+
 // Standing says what can be demanded of a node at the end of a set. The zero value demands least.
 type Standing struct {
 	// Bounded is true if the node's faults were really executed. It then has nothing that was sent while it was away.
@@ -52,6 +61,7 @@ func (p *Progression) Show(node *record.Node, standing Standing) (shown Shown) {
 		isOwn := exists && owner == cluster
 		_, isListed := node.Balances[item]
 		_, isDisputed := slices.BinarySearch(set.Disputed, item)
+		// A node that lags may have a moved item from before the move, or an old error in a disputed one.
 		followsOwnLog := standing.Current || !(isDisputed || p.moved[item])
 
 		switch {
@@ -59,12 +69,12 @@ func (p *Progression) Show(node *record.Node, standing Standing) (shown Shown) {
 			main.Changes[item] = change
 		case isOwn && isDisputed:
 			shown.Disputed = append(shown.Disputed, item)
-		case !isListed:
-		case slices.Contains(p.index.Owners.Visited(item), cluster):
+		case !isListed: // the node says nothing of this item
+		case slices.Contains(p.index.Owners.Visited(item), cluster): // it has moved to or from this cluster
 			alone := states.Node{ID: node.ID, Until: main.Until, Undecided: main.Undecided, Repeated: main.Repeated}
 			alone.Changes = map[int64]int64{item: change}
 			shown.Parts = append(shown.Parts, alone)
-		case balance != set.Topology.Balance(item):
+		case balance != set.Topology.Balance(item): // it differs from the initial balance
 			shown.Foreign++
 		}
 	}
@@ -119,8 +129,10 @@ func (p *Progression) Possible(shown Shown) bool {
 	return states.Explain(p.Transfers, shown.Parts).Verdict != states.Impossible
 }
 
-// Former returns Possible if a node may still lag from an earlier set, and shows exactly the old balances that the
-// record has for it. It returns TooMany if the node may lag so but the record cannot tell, and Impossible otherwise.
+// Former says whether a node's balances are explained as a state from an earlier set, which matters if balances are
+// kept from set to set. It returns Possible if the node may still lag that far, and shows exactly the old balances that
+// the record has for it. It returns TooMany, which here means "unknown", if the node may lag so but the record cannot
+// tell. Otherwise it returns Impossible.
 func (p *Progression) Former(node *record.Node, standing Standing) states.Verdict {
 	set := p.index.Set
 	hadToCatchUp := standing.WaitedFor && !p.bounds[node.ID].inherited

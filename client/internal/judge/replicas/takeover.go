@@ -11,6 +11,18 @@ import (
 	"paxbank/client/record"
 )
 
+// A run consists of test sets, and may keep the balances of the items (accounts) from one set to the next. This file
+// takes the results of a finished set over into the History, from which the next set starts.
+//
+// Normally the next set starts from what the committed transfers give. But a mistake should fail only one set. Suppose
+// that item 1 should end with 7, and all three nodes show 4. The next set then starts from 4. The nodes whose balances
+// are adopted in this way are called voters. If only n3 shows 4, the next set starts from 7, and remembers that n3 has
+// the item wrong.
+//
+// A node is current if it has to have all that its cluster has decided. Progression.Show describes a node's balances,
+// given a Standing, which says what is demanded of the node. Progression.Possible says whether this set's transfers can
+// give them, and Progression.Former whether they are a state of an earlier set.
+
 // takeOver advances the history to the end of a set: it adds the set's commits, and notes the state of each node.
 func (h *History) takeOver(set *record.Set) {
 	p := Follow(indexed.New(set))
@@ -138,7 +150,7 @@ func (h *History) describeNode(p *Progression, node *record.Node, before *nodeAf
 
 	switch {
 	case after.current && hadEnoughTime(set):
-		after.earliestSet = len(h.past.sets)
+		after.earliestSet = len(h.past.sets) // it has caught up, so it can show no past set
 	case before != nil && !before.mayRebuildIn(p, node.ID):
 		after.earliestSet = before.earliestSet
 	}
@@ -162,7 +174,7 @@ func mustBeCurrent(p *Progression, node *record.Node) bool {
 	set := p.index.Set
 
 	mayLag := p.bounds[node.ID].missedEntries
-	if set.Midflight != nil { // the runner has noted which nodes may lag at the end of such a set
+	if set.Midflight != nil { // faults came while requests were under way, and the runner has noted who may lag
 		_, laggedAtStart := set.Outdated[node.ID]
 		neverCaughtUp := mayLag && laggedAtStart
 		mayLag = neverCaughtUp || slices.Contains(set.Midflight.Lagging, node.ID)
@@ -195,7 +207,8 @@ func possiblyUndecided(p *Progression) (calls []record.Call) {
 	someNodeHasPrepared := slices.ContainsFunc(set.Nodes, func(node record.Node) bool { return node.Prepared > 0 })
 
 	for i, transfer := range p.Transfers {
-		if !transfer.Cross || transfer.Fate == states.Open || transfer.Settled != states.Never {
+		seenToFinish := transfer.Settled != states.Never
+		if !transfer.Cross || transfer.Fate == states.Open || seenToFinish {
 			continue
 		}
 
@@ -222,6 +235,7 @@ func provedByBalances(p *Progression) map[indexed.Request]bool {
 	}
 
 	proved := map[indexed.Request]bool{}
+	// Only a transfer that commits in one execution can be needed in all, so those are the candidates.
 	for _, transfer := range lists.First(states.Explain(p.Transfers, current).Committed, maxProofs) {
 		proved[indexed.RequestOf(p.Call(transfer))] = isImpossibleWithout(p, transfer, current)
 	}

@@ -14,6 +14,14 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file corrects the rows of one set after the test set was edited. An expected file is a CSV file whose rows say
+// which results a test set must give. A row has a set number, a check such as outcome or balance, a target such as the
+// command (1, 2, 5), and the expected result.
+//
+// For example, a row expects (1, 2, 5) to commit, and an edit has left the sender with too little money. No correct
+// bank meets that row any more, so it gets the predicted result. A row is stale if it cannot be corrected, for example
+// because its command is gone. The set's judge.Prospect says which results a correct bank can give.
+
 // predictedSet is a set with its predicted results. It decides what becomes of the set's rows in an expected file.
 type predictedSet struct {
 	set      *plan.Set
@@ -31,6 +39,7 @@ type predictedResult struct {
 
 func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expectation) *predictedSet {
 	options := predicted.Options()
+	// This is the record of the set before it has run: it has the commands and the rules, but no results.
 	blank := &record.Set{
 		Set: set.Set, Topology: set.Topology, StartBalances: options.Start,
 		Order: options.Order, Semantics: options.Semantics, Rules: rules,
@@ -39,6 +48,7 @@ func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expec
 
 	printed, _ := csv.NewReader(strings.NewReader(predicted.CSV(false))).ReadAll() // encoding/csv has written it
 	for _, cells := range printed {
+		// cells[0] is the set number.
 		result := &predictedResult{check: cells[1], target: cells[2], expected: cells[3]}
 		s.results = append(s.results, result)
 		s.byKey[[2]string{result.check, result.target}] = result
@@ -85,7 +95,8 @@ func (s *predictedSet) correctIfWrong(row *fileRow) {
 	written := s.withNodes(row)
 	results := s.resultsFor(written)
 
-	if s.prospect.Impossible(written) != "" || written.Conditions == nil {
+	isWrong, hasNoResult := s.prospect.Impossible(written) != "", written.Conditions == nil
+	if isWrong || hasNoResult {
 		if possible := s.prospect.Results(written); len(possible) > 0 {
 			row.newExpected = strings.Join(possible, "|")
 		} else {

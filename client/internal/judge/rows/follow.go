@@ -8,8 +8,16 @@ import (
 	"paxbank/client/testset"
 )
 
-// An edit of the test set may leave a row without its command. This file finds the command that the row now stands for,
-// so that the row keeps its points and its notes.
+// An expected file is a CSV file whose rows say which results a test set must give. A row has a set number, a check
+// such as outcome or balance, a target such as the command (1, 2, 5), and the expected result.
+//
+// An edit of the test set may leave a row without its command, which makes the row stale. This file finds the command
+// that the row now stands for, so that the row keeps its points and its notes. For example, a row about (1, 2, 5)
+// follows the edit to (1, 2, 6), and a row about line:12 becomes one about the command on line 14 if two lines were
+// added above it.
+//
+// A predicted result is the row that the oracle would write for a command. prospect.Impossible says why no correct bank
+// meets a row, or returns "".
 
 // maxShift is by how many lines a set is searched for above and below its old place.
 const maxShift = 1000

@@ -13,6 +13,10 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file predicts the test sets of a plan before any bank has run them, so that the rows of the expected file, which
+// state the results that the sets must give, can be checked. The oracle computes what a correct bank does. Its
+// semantics are the strict rules, or the lenient ones (oracle.Course).
+
 // forecast predicts the sets of a plan, one after the other. If balances are kept, each set starts from the prediction
 // for the set before it.
 type forecast struct {
@@ -26,6 +30,7 @@ type forecast struct {
 }
 
 func newForecast(p *plan.Plan, order, semantics string) *forecast {
+	// Rows about latency need no prediction.
 	onlyLatencies := lists.All(p.Expected, func(row testset.Expectation) bool {
 		return slices.Contains(condition.Latencies, row.Check)
 	})
@@ -52,12 +57,15 @@ func (f *forecast) next(set *plan.Set) *judge.Prospect {
 	}
 
 	var predicted *oracle.Expectation
-	if !f.givenUp && !set.Midflight() && set.Departure == "" {
+	dependsOnTiming := set.Midflight()       // it injects faults while requests are under way
+	followsSkippedSet := set.Departure != "" // balances are kept, and an earlier set is not selected
+	if !f.givenUp && !dependsOnTiming && !followsSkippedSet {
 		predicted, _ = oracle.Expect(&set.Set, set.Topology, options) // a run will report the error
 	}
 	f.previous = predicted
 	f.previousTopology = set.Topology
 
+	// This is the record of the set before it has run: it has the commands and the rules, but no results.
 	blank := &record.Set{
 		Set: set.Set, Topology: set.Topology, StartBalances: options.Start,
 		Order: f.newBank.Order, Semantics: f.newBank.Semantics, Rules: f.plan.Rules,
@@ -83,7 +91,7 @@ func (f *forecast) mayCommitLate(predicted *oracle.Expectation) bool {
 // optionsAfter returns the options for the set that follows a predicted set on the same bank.
 func optionsAfter(predicted *oracle.Expectation) oracle.Options {
 	// The reference server elects the first live nodes only when it is new. Later, any node may lead.
-	if predicted.Options().Kept {
+	if continuedEarlierSet := predicted.Options().Kept; continuedEarlierSet {
 		predicted = predicted.WithAnyLeaders()
 	}
 	return predicted.After()

@@ -10,6 +10,12 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file asks the oracle, which computes what a correct bank does, for the results of each test set of a plan. They
+// become the rows of an expected file, against which banks are judged.
+//
+// A mid-flight set has commands that act while transfers are under way. Its results depend on timing, so it is not
+// predicted. If the plan keeps the balances from set to set, neither is any set after it.
+
 // Unpredictable says why the results of the set at a position of a plan cannot be predicted, or returns "". That is so
 // for a mid-flight set. If balances are kept, it is also so for every later set.
 func Unpredictable(p *plan.Plan, position int) string {
@@ -71,15 +77,19 @@ func Predict(p *plan.Plan, order, semantics string, use func(position int, predi
 	return nil
 }
 
-// predictSet returns a prediction for one set that holds whichever nodes the bank elects, as far as that matters.
+// predictSet returns the prediction for one set.
+//
+// The oracle assumes certain nodes to be the first leaders, but a bank may elect others. Mostly that does no harm,
+// because the judge excuses a row that is missed only for that reason. Where the judge cannot, the prediction is
+// widened to the results under any leaders.
 func predictSet(set *plan.Set, options oracle.Options, keepsBalances bool) (*oracle.Expectation, error) {
 	predicted, err := oracle.Expect(&set.Set, set.Topology, options)
 	if err != nil {
 		return nil, err
 	}
 
-	// The judge excuses a row that assumes other leaders. It cannot if the leaders decide which node a role names,
-	// where an item moves, or what a later set starts from.
+	// The judge cannot excuse a row if the leaders decide which node a role such as c1.leader names, to which cluster
+	// an item (an account) moves, or which balances a later set starts from.
 	usesRoleOrMove := func(command testset.Command) bool { return command.ByRole() || command.Kind.MovesItems() }
 	if keepsBalances || slices.ContainsFunc(set.Commands, usesRoleOrMove) {
 		return predicted.WithAnyLeaders(), nil

@@ -12,6 +12,14 @@ import (
 	"paxbank/client/testset"
 )
 
+// This file warns of rows that would fail a correct bank. An expected file is a CSV file whose rows say which results a
+// test set must give. A row has a set number, a check such as outcome or balance, a target such as the command (1, 2,
+// 5), and the expected result.
+//
+// A correct bank follows the strict rules (oracle.Strict) or the lenient ones (oracle.Course), which allow more
+// results. The reference server is paxbank's own bank. A row that expects 8 where every correct bank gives 7 is wrong.
+// A row that expects 7 where a correct bank gives 7 or 10 is only uncertain.
+
 // Warnings returns a warning for each expected row of a plan that the reference server misses, or may miss. order is
 // the order in which the run sends its commands, or "" for the plan's own. It also sets the field Impossible of the
 // plan's rows.

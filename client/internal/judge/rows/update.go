@@ -16,6 +16,14 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file brings an expected file up to date after its test set was edited. An expected file is a CSV file whose rows
+// say which results a test set must give. A row has a set number, a check such as outcome or balance, a target such as
+// the command (1, 2, 5), and the expected result.
+//
+// The file is edited in place, so that the user's points, comments and layout stay. A row that no correct bank meets
+// gets the predicted result. A row that is stale, because it no longer fits the test set, is removed. A predicted
+// result without a row is called unlisted.
+
 // Header is the first line of a new expected file.
 const Header = "Set Number,Check,Target,Expected,Points\n"
 

@@ -6,6 +6,21 @@ import (
 	"time"
 )
 
+// This file decides whether one execution of some transfers can give several nodes the balances that they show. A node
+// may lag, so it need not have applied every committed transfer. A transfer is named by its position in the order of
+// sending. Its fate is Committed, Refused, or Open if the client has never learned the outcome.
+//
+// For example, item (account) 1 has lost 3 on a node, and has sent 3 and then 5, which both committed. That is
+// possible: the node has the first transfer and lacks the second. A loss of 5 is impossible if the first transfer had
+// ended before the second began, because the node would have skipped a log entry.
+//
+// Three more things bound what a node has:
+//   - A transfer is settled once all its clusters have certainly finished it. Transfer.Settled is how many requests had
+//     been sent by then. A node knows the outcome of all that was settled within its first Node.Since requests, and has
+//     nothing after the first Node.Until.
+//   - A current node has all that its cluster has decided.
+//   - A balance may include one side of a cross-shard transfer that is prepared and still undecided.
+
 // search is a depth-first search that decides, for each node and each transfer, whether the node has the transfer. It
 // takes a node's transfers from the latest to the earliest, because a node that has a later one must have the earlier
 // ones too.
@@ -52,6 +67,9 @@ type effect struct {
 	account *account
 	change  int64
 }
+
+// maxEffects is how many accounts a transfer can change: its sender, its receiver and the node's total.
+const maxEffects = 3
 
 // option is a transfer that a node may or may not have.
 type option struct {
@@ -115,7 +133,7 @@ func (s *search) addNode(node *Node) {
 		r.turn = 1 + len(s.replicas)
 	}
 
-	var buffer [3]effect // most transfers become no option, so they need no memory of their own
+	var buffer [maxEffects]effect // most transfers become no option, so they need no memory of their own
 	for position := range s.transfers[:node.Until] {
 		transfer := &s.transfers[position]
 		o := option{replica: r, transfer: position, effects: r.appendEffects(buffer[:0], transfer)}
@@ -158,6 +176,7 @@ func (s *search) mayBeUndecided(node *Node, position int) bool {
 	if !transfer.Cross || transfer.Settled <= node.Since {
 		return false
 	}
+	// A node that has committed it can have it prepared again only as a second attempt, which Repeated tells.
 	committedForGood := isKnownToHave(node, position) && !node.Repeated(position)
 	return !committedForGood && node.Undecided(position)
 }
@@ -226,7 +245,7 @@ func (s *search) decideFrom(position int) Verdict {
 func (s *search) try(position int, decide func(*option) bool) Verdict {
 	o := &s.options[position]
 
-	var savedAccounts [3]account
+	var savedAccounts [maxEffects]account
 	for i, e := range o.effects {
 		savedAccounts[i] = *e.account
 	}
@@ -274,7 +293,7 @@ func (s *search) take(o *option) bool {
 		return s.setFate(o.transfer, Committed)
 	}
 
-	item := o.effects[0].account
+	item := o.effects[0].account // the side of the cross-shard transfer that this node has
 	item.prepares++
 	wouldCountTwice := o.replica.taken[o.transfer] && !o.replica.node.Repeated(o.transfer)
 	return item.prepares == 1 && !s.hasPassedSettlement(o) && !wouldCountTwice
@@ -297,6 +316,7 @@ func (s *search) leaveOut(o *option) bool {
 	hasLaterTransfer := transfer.Fate == Committed && transfer.End < latestStart
 
 	wouldHaveIt := hasLaterTransfer || s.hasPassedSettlement(o) || s.knowsOutcome(o.replica.node, o.transfer)
+	// If the node would have the transfer had it committed, then lacking it means that it was refused.
 	return !wouldHaveIt || s.setFate(o.transfer, Refused)
 }
 
@@ -311,6 +331,7 @@ func (s *search) hasPassedSettlement(o *option) bool {
 func (s *search) checkOneOrder() Verdict {
 	*s.stepsLeft -= len(s.options)
 
+	// seen has a pair once its first node is found to have a transfer that its second lacks.
 	type pair struct{ ahead, behind *replica }
 	seen := map[pair]bool{}
 	for _, o := range s.options {

@@ -7,6 +7,21 @@ import (
 	"slices"
 )
 
+// This file is one of the strategies that search for a witness: an execution of some transfers that explains all
+// observed balances. It changes at random which transfers commit and when, and prefers changes that come closer to a
+// witness.
+//
+// An item is an account. Time is a sequence of phases, and a transfer may commit in those from its first to its last.
+// Its choice says whether it commits or is omitted. A term is what one transfer does to one item, such as -3 for the
+// sender of 3.
+//
+// For example, an item starts with 10, has the terms -3 and -5, and was observed with 7. If both transfers commit, the
+// item ends with 2 and misses the observation by 5, which has a cost. Omitting the second transfer removes that cost,
+// provided that the transfer has a reason not to commit.
+//
+// Every piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these
+// estimates only weigh the pieces against each other.
+
 // annealer searches for the choices and the order together, by simulated annealing. Every transfer has a choice and a
 // moment. Every item has a cost, which says by how much its balances miss the rules and the observations. The costs
 // ignore locks, so an arrangement without cost is only a candidate for a witness.
@@ -60,6 +75,7 @@ func wantedBalances(m *model) [][]wantedBalance {
 	for _, observation := range m.observations {
 		for _, balance := range observation.balances {
 			wanted := wantedBalance{observation.after, observation.until, balance.value}
+			// A balance that may include a prepared transfer is not exact, and is left to isWitness.
 			if balance.prepared == nil && !slices.Contains(byItem[balance.item], wanted) {
 				byItem[balance.item] = append(byItem[balance.item], wanted)
 			}
@@ -125,10 +141,11 @@ func (a *annealer) run() Verdict {
 		}
 
 		// Take a short walk from the item along its transfers, because its neighbours often have to make room first.
-		for range min(6, 3*len(a.terms[item])) {
+		const maxMoves, movesPerTerm = 6, 3
+		for range min(maxMoves, movesPerTerm*len(a.terms[item])) {
 			term := a.terms[item][s.random.IntN(len(a.terms[item]))]
 			a.tryRandomMove(term.transfer)
-			if s.random.IntN(3) == 0 {
+			if walksOn := s.random.IntN(3) == 0; walksOn {
 				otherSide := 1 - term.side()
 				item = s.model.transfers[term.transfer].item[otherSide]
 			}
@@ -172,9 +189,11 @@ func (a *annealer) toleratedRise() int64 {
 	random := a.search.random
 	noise := 8*int64(bits.TrailingZeros64(random.Uint64())) + random.Int64N(8)
 
-	// The temperature falls from 15 to 8 and starts again, because sparse sets settle at a higher one than dense sets.
-	const movesPerDegree = 1 << 15
-	temperature := 15 - a.moves/movesPerDegree%8
+	// The temperature falls from 15 to 8 and starts again, because problems with few transfers per item settle at a
+	// higher one than those with many.
+	const hottest, degrees, movesPerDegree = 15, 8, 1 << 15
+	temperature := hottest - a.moves/movesPerDegree%degrees
+	// The noise is about 12 on average, so the result is around two median amounts.
 	return a.medianAmount * noise * temperature / 64
 }
 
@@ -214,10 +233,12 @@ func (a *annealer) costOf(item int) int64 {
 		cost += a.penalty(distance)
 	}
 
+	// A refusal of 5 for lack of money needs a balance of at most 4 at some moment of the transfer's phase.
 	phase, lowestInPhase := 0, int64(0)
 	for _, term := range a.terms[item] {
 		t := &a.search.model.transfers[term.transfer]
-		if term.change > 0 || a.choice[term.transfer] != Omit || !t.needsLackOfMoney() {
+		isOmittedDebit := term.change <= 0 && a.choice[term.transfer] == Omit
+		if !isOmittedDebit || !t.needsLackOfMoney() {
 			continue
 		}
 		if t.phase != phase {
@@ -255,6 +276,7 @@ func (a *annealer) recordHistory(item int) (overdraft int64) {
 func (a *annealer) historyBetween(after, until int) []int64 {
 	first, _ := slices.BinarySearch(a.historyPhases, after+1)
 	end, _ := slices.BinarySearch(a.historyPhases, until+1)
+	// The entry before first is the balance with which the phase after ends.
 	return a.history[first-1 : end]
 }
 

@@ -5,8 +5,17 @@ import (
 	"slices"
 )
 
-// The strategies of this file first choose which transfers commit, so that all equations hold. Then they look for an
-// order.
+// This file has two strategies that search for a witness: an execution of some transfers that explains all observed
+// balances. Both first choose which transfers commit and which are omitted. Then they look for an order.
+//
+// The choices must satisfy equations. An equation says by how much the committed transfers change one item (an account)
+// between two observed balances. Its terms are what each transfer would add to the item. If an item goes from 10 to 7
+// and has the terms -3, -5 and +2, then either the first transfer commits, or the other two. The residual of an
+// equation is what is missing from its sum: if all three commit, it is -3 - (-6) = 3. The equation holds if that is 0.
+//
+// A strategy returns Found, Refuted if it has ruled out every execution, or Exhausted if its budget has run out. Every
+// piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these estimates
+// only weigh the pieces against each other.
 
 // searchAllChoices tries all choices for the undecided transfers that satisfy the equations. For each, it searches for
 // an order with at most orderSteps.
@@ -25,7 +34,7 @@ func searchAllChoices(s *search, choices []Choice, orderSteps int) Verdict {
 		extended := slices.Clone(choices)
 		extended[next] = choice
 		if deduceFromEquations(s, extended, slices.Clone(s.model.transfers[next].equation[:])) {
-			best = min(best, searchAllChoices(s, extended, orderSteps))
+			best = min(best, searchAllChoices(s, extended, orderSteps)) // Found < Exhausted < Refuted
 		}
 		if best == Found {
 			break
@@ -83,6 +92,16 @@ type tabuSearch struct {
 	weight    []int64 // by equation
 }
 
+// The parts of the cost of a flip.
+const (
+	baseWeight     = 16 // for each unit by which a residual moves away from 0, besides the weight of its equation
+	costOfOmitting = 4  // a transfer that is left out will need a reason
+	maxTieBreak    = 8  // a random number below this breaks ties
+)
+
+// noTransfer says that no transfer of an equation may be flipped.
+const noTransfer = -1
+
 func newTabuSearch(s *search, fixed []Choice) *tabuSearch {
 	choices := slices.Clone(fixed)
 	for i := range choices {
@@ -111,15 +130,16 @@ func (t *tabuSearch) run() []Choice {
 		if cost > 0 {
 			t.weight[violated]++
 		}
-		if transfer < 0 {
+		if transfer == noTransfer {
 			continue
 		}
 
 		// A flip that makes things clearly worse is taken only once in 16 times.
-		if isClearlyWorse := cost > 12; isClearlyWorse && s.random.IntN(16) > 0 {
+		if isClearlyWorse := cost > maxTieBreak+costOfOmitting; isClearlyWorse && s.random.IntN(16) > 0 {
 			continue
 		}
 		t.flip(transfer)
+		// Forbid flipping it back for a few rounds. A random number of them keeps the search out of cycles.
 		t.tabuUntil[transfer] = round + 2 + s.random.IntN(8)
 	}
 	return nil
@@ -127,27 +147,27 @@ func (t *tabuSearch) run() []Choice {
 
 // cheapestFlip returns the transfer of an equation that is best switched between committed and omitted, and the cost:
 // mainly how much the weighted errors of its equations grow. It skips fixed and recently switched transfers, and
-// returns -1 if none is left.
+// returns noTransfer if none is left.
 func (t *tabuSearch) cheapestFlip(equation, round int) (best int, lowestCost int64) {
 	s := t.search
 	terms := s.model.equations[equation].terms
 	s.stepsLeft -= 4 + 2*len(terms)
 
-	best, lowestCost = -1, math.MaxInt64
+	best, lowestCost = noTransfer, math.MaxInt64
 	for _, term := range terms {
 		i := term.transfer
 		if t.fixed[i] != Undecided || t.tabuUntil[i] > round {
 			continue
 		}
 
-		cost := s.random.Int64N(8) // breaks ties
+		cost := s.random.Int64N(maxTieBreak)
 		if t.choices[i] == Commit {
-			cost += 4 // a transfer that is left out will need a reason
+			cost += costOfOmitting
 		}
 		for side, e := range s.model.transfers[i].equation {
 			if e != noEquation {
 				growth := abs(t.residual[e]+t.effectOfFlip(i, side)) - abs(t.residual[e])
-				cost += (16 + t.weight[e]) * growth
+				cost += (baseWeight + t.weight[e]) * growth
 			}
 		}
 

@@ -4,7 +4,19 @@ import (
 	"slices"
 )
 
-// This file deduces, without a search, which transfers must commit and which cannot. A list of choices is by transfer.
+// This file deduces, without a search, which transfers must commit and which must be omitted, so that the observed
+// balances come about. A list of choices has Commit, Omit or Undecided for each transfer.
+//
+// An item is an account. Time is a sequence of phases. A transfer is active, which means that it may commit, in the
+// phases from its first to its last. An equation says by how much the committed transfers change one item between two
+// observed balances: that is its sum. Its terms are what each transfer would add to the item. So a transfer is in up to
+// two equations, one for its sender and one for its receiver.
+//
+// For example, an item goes from 10 to 7, and has the terms -3, -5 and +1. Only -3 alone gives the sum -3, so the first
+// transfer commits and the others are omitted. That in turn decides a term in the equations of their other items.
+//
+// Every piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these
+// estimates only weigh the pieces against each other.
 
 // deduceChoices fills in the transfers that must commit or must be omitted, as follows from the senders' money and the
 // observed balances. It returns false if it finds that no execution can explain the observations.
@@ -22,8 +34,8 @@ func deduceChoices(s *search, choices []Choice) bool {
 	return moneyIsConserved(s, choices)
 }
 
-// deduceFromMoney commits the transfers whose sender always has the money and that have no other excuse. It omits those
-// whose sender never has it. It returns false if that contradicts a choice that was already made.
+// deduceFromMoney commits the transfers whose sender always has the money and that may be refused for no other reason.
+// It omits those whose sender never has it. It returns false if that contradicts a choice that was already made.
 func deduceFromMoney(m *model, choices []Choice) bool {
 	least, most := slices.Clone(m.start), slices.Clone(m.start) // by item: bounds for its balance in the present phase
 	for phase := range m.phases {
@@ -116,6 +128,7 @@ func deduceFromEquations(s *search, choices []Choice, queue []int) bool {
 		// Each term either raises the sum above the lowest, or keeps it below the highest. A credit raises it by
 		// committing, and a debit by being left out.
 		for i, term := range undecided {
+			// The sizes of the terms that raise the sum must add up to aboveLowest, and the rest to belowHighest.
 			size := abs(term.change)
 			canRaise := canSplitInto(s, undecided, i, aboveLowest-size, belowHighest)
 			canKeepLow := canSplitInto(s, undecided, i, aboveLowest, belowHighest-size)
@@ -126,7 +139,7 @@ func deduceFromEquations(s *search, choices []Choice, queue []int) bool {
 				continue
 			case !canRaise && !canKeepLow:
 				return false
-			case canRaise == isCredit:
+			case canRaise == isCredit: // a credit that must raise the sum, or a debit that must keep it low
 				choices[term.transfer] = Commit
 			default:
 				choices[term.transfer] = Omit
@@ -151,7 +164,8 @@ func canSplitInto(s *search, terms []term, except int, a, b int64) bool {
 	}
 
 	// For a small target, one word has a bit for each sum that a subset can have.
-	if target < 64 {
+	const bitsPerWord = 64
+	if target < bitsPerWord {
 		s.stepsLeft -= 1 + len(terms)/4
 		sums := uint64(1)
 		for i, term := range terms {
@@ -190,8 +204,12 @@ func residuals(s *search, choices []Choice) []int64 {
 
 // moneyIsConserved reports whether the residuals add up to 0 in each set of equations that undecided transfers connect.
 // A set that is connected to an unobserved item may have any sum.
+//
+// An undecided transfer takes from one equation what it gives to another. So if one item still has to lose 5, and the
+// only item connected to it has to gain 3, no choices can satisfy both.
 func moneyIsConserved(s *search, choices []Choice) bool {
-	element := func(equation int) int { return equation - noEquation } // so all unobserved items are the element 0
+	// The sets need numbers from 0. noEquation is -1, so it becomes 0 and stands for all unobserved items together.
+	element := func(equation int) int { return equation - noEquation }
 
 	connected := newDisjointSets(len(s.model.equations) + 1)
 	for i := range s.model.transfers {

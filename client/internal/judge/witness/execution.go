@@ -4,6 +4,22 @@ import (
 	"slices"
 )
 
+// This file has the rules of an execution. A witness is an execution that explains all observed balances.
+//
+// An item is an account. Time is a sequence of phases, and within a phase, transfers may commit in any order. The rules
+// are:
+//   - A transfer commits at most once, in one of its phases, and only while its sender has the money.
+//   - A transfer that does not commit needs a reason: it is excused, its sender had too little at some moment of its
+//     phase, or another transfer held its lock.
+//   - Each observation, which is a list of balances, matches at some moment of its period.
+//
+// Equations only find dead ends early. An equation says by how much the committed transfers must change an item between
+// two observed balances. Its slack is the distance of that sum from the lowest and the highest sum that the undecided
+// transfers can still give. If either distance is negative, the sum is out of reach.
+//
+// Every piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these
+// estimates only weigh the pieces against each other.
+
 // execution is the beginning of an execution. It has two moves, commit and endPhase, and these enforce all rules. Every
 // strategy builds its witness with them, so none can find one that breaks a rule. Moves can be undone with rollBack.
 type execution struct {
@@ -92,7 +108,7 @@ func (x *execution) commit(transfer int) bool {
 
 	for _, item := range t.item {
 		*x.stepsLeft -= len(x.model.watchers[item])
-		for _, watcher := range x.model.watchers[item] {
+		for _, watcher := range x.model.watchers[item] { // the item's observations that can be made mid-phase
 			if x.awaits(watcher.observation) {
 				x.observeIfMatching(watcher.observation)
 			}
@@ -115,6 +131,7 @@ func (x *execution) useUpSlack(transfer int, commits bool) bool {
 			continue
 		}
 
+		// Committing a credit or omitting a debit raises the lowest sum. The opposite lowers the highest.
 		slack := &x.belowHighest[equation]
 		if raisesSum := commits == (side == receiver); raisesSum {
 			slack = &x.aboveLowest[equation]
@@ -135,6 +152,7 @@ func (x *execution) awaits(observation int) bool {
 // observeIfMatching marks an observation as made if all its balances match now. Making it later would never help.
 func (x *execution) observeIfMatching(observation int) {
 	o := &x.model.observations[observation]
+	// Begin with the balance that differed last time, because it most likely still does.
 	for range o.balances {
 		if !x.matches(&o.balances[o.lastMismatch]) {
 			return
@@ -169,7 +187,7 @@ func (x *execution) endPhase() bool {
 		return false
 	}
 
-	for _, observation := range ending.opening {
+	for _, observation := range ending.opening { // their periods begin here, and those in ending.closing end
 		x.observeIfMatching(observation)
 	}
 	wasMissed := func(observation int) bool { return x.observed[observation] == 0 }
@@ -180,6 +198,7 @@ func (x *execution) endPhase() bool {
 	for _, transfer := range ending.active {
 		x.setHashed(hashLowest, x.lowest, m.transfers[transfer].item[sender], 0)
 	}
+	// The lowest balances are cleared above, and start afresh below, because they count only within one phase.
 	x.hash ^= hashOf(hashPhase, 0, x.phase)
 	x.set(&x.phase, x.phase+1)
 	if x.hasEnded() {

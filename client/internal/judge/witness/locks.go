@@ -4,6 +4,14 @@ import (
 	"slices"
 )
 
+// An execution may leave a transfer out because it was locked out: it found one of its two items (accounts) locked by
+// another transfer of the same phase, which is a period in which transfers run concurrently. This file checks that some
+// transfer can really have held each of these locks.
+//
+// For example, the transfers 1→2 and 2→3 within one cluster cannot both be locked out if there is no third, because
+// neither has ever held a lock. The transfers 1→2 and 2→1 between two clusters can: each has locked its sender, and has
+// found its receiver locked.
+
 // canAllBeLockedOut reports whether each of some transfers can have found one of its items locked by another transfer
 // of a phase. lockedOut must be ascending.
 //

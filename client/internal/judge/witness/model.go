@@ -7,6 +7,15 @@ import (
 	"slices"
 )
 
+// This file translates a Problem into the tables with which the strategies search for a witness: an execution of the
+// transfers that explains all observed balances. The tables use these words:
+//   - An item is an account.
+//   - A phase is a period in which transfers may take effect in any order. Phase 0 is the start.
+//   - An observation says that some items had certain balances at one moment between the ends of two phases.
+//   - A term is what one transfer does to one item. A transfer of 3 has the term -3 for its sender and +3 for its
+//     receiver.
+//   - An equation says what the committed terms of an item add up to between two exactly known balances.
+
 // model is a problem in the form that the strategies work on. Items, phases, transfers, observations and equations are
 // all numbered from 0 without gaps, and refer to each other by these numbers.
 type model struct {
@@ -36,9 +45,12 @@ type transfer struct {
 	equation [2]int // by side
 	amount   int64
 
-	phase, first, last       int
-	known                    Choice
-	excused, lockable, cross bool
+	phase       int    // when it was sent
+	first, last int    // the phases in which it can commit
+	known       Choice // whether it commits, as far as that is known before the search
+	excused     bool   // it may be left out without a reason
+	lockable    bool   // it may be left out because another transfer holds a lock
+	cross       bool   // it is between two clusters
 	// mayShowAsPrepared is true if an observation may include it as prepared, even after its last phase.
 	mayShowAsPrepared bool
 }
@@ -65,7 +77,7 @@ func (t term) side() int {
 
 // observation is an Observation of the problem, with the model's numbers for its items and phases.
 type observation struct {
-	after, until int
+	after, until int // it was made between the ends of these phases
 	balances     []observedBalance
 	// lastMismatch is the position of the balance that differed last. It is compared first the next time.
 	lastMismatch int
@@ -134,7 +146,7 @@ func newModel(problem *Problem) *model {
 	for _, item := range items {
 		start := problem.Start(item)
 		m.start = append(m.start, start)
-		builder.money += min(max(start, 0), math.MaxInt64-builder.money) // without overflow
+		builder.money += min(max(start, 0), math.MaxInt64-builder.money) // stops at the largest int64
 	}
 	for i := range problem.Transfers {
 		builder.addTransfer(&problem.Transfers[i])
@@ -201,7 +213,7 @@ func (b *modelBuilder) addObservation(given *Observation) {
 	for _, balance := range given.Balances {
 		item := b.itemNumber[balance.Item]
 		observed := observedBalance{item: item, value: balance.Value}
-		if given.InDoubt {
+		if given.InDoubt { // the node may show a transfer that it has only prepared
 			observed.prepared = b.markPossiblyPrepared(item, o.until)
 		}
 		o.balances = append(o.balances, observed)
@@ -211,7 +223,7 @@ func (b *modelBuilder) addObservation(given *Observation) {
 		exceedsAllMoney := isExact && observed.value > b.money
 		m.contradictory = m.contradictory || isOverdrawn || exceedsAllMoney
 
-		if o.after < o.until {
+		if mayBeMidPhase := o.after < o.until; mayBeMidPhase {
 			m.watchers[item] = append(m.watchers[item], watcher{number, observed.value})
 		} else if isExact {
 			b.checkpoints[item] = append(b.checkpoints[item], checkpoint{o.until, observed.value})
@@ -223,8 +235,9 @@ func (b *modelBuilder) addObservation(given *Observation) {
 	m.phases[o.until].closing = append(m.phases[o.until].closing, number)
 }
 
-// markPossiblyPrepared returns the terms of an item whose transfers can have been prepared by the end of a phase. It
-// also marks these transfers.
+// markPossiblyPrepared returns the terms that a node may show in an item's balance by the end of a phase, although
+// their transfers are only prepared. These are the transfers that were sent by then, and that the item's cluster can
+// have prepared. It sets mayShowAsPrepared on each, so that the search remembers whether it has committed.
 func (b *modelBuilder) markPossiblyPrepared(item, phase int) (prepared []term) {
 	for _, term := range b.terms[item] {
 		transfer := &b.model.transfers[term.transfer]
@@ -248,7 +261,9 @@ func (b *modelBuilder) addEquations(item int) {
 		e := equation{sum: to.value - from.value}
 		mayCommitLater := false
 		for _, term := range b.terms[item] {
-			if t := &m.transfers[term.transfer]; t.known != Omit && from.phase < t.first && t.first <= to.phase {
+			t := &m.transfers[term.transfer]
+			beginsInBetween := from.phase < t.first && t.first <= to.phase
+			if t.known != Omit && beginsInBetween {
 				e.terms = append(e.terms, term)
 				mayCommitLater = mayCommitLater || t.last > to.phase
 			}

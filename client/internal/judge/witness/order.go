@@ -5,7 +5,17 @@ import (
 	"slices"
 )
 
-// The strategies of this file look for the order in which the transfers commit.
+// This file has the strategies that look for the order in which transfers commit. They search for a witness: an
+// execution that explains all observed balances.
+//
+// They are given choices, which say for each transfer whether it must commit, must be omitted, or is undecided. Time is
+// a sequence of phases, and only the order within a phase is free. That order matters: if item (account) 1 has 10 and
+// item 2 has 0, then (2, 3, 5) can commit only after (1, 2, 5), and can be refused for lack of money only before it.
+// The order of the file is the order in which the test set lists the transfers.
+//
+// A strategy returns Found, Refuted if it has ruled out every execution, or Exhausted if its budget has run out. Every
+// piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these estimates
+// only weigh the pieces against each other.
 
 // findOrder searches for an execution that follows some choices. It tries the order of the file, and then all orders
 // with at most maxSteps. It may fill in further choices.
@@ -14,7 +24,8 @@ func findOrder(s *search, choices []Choice, maxSteps int) Verdict {
 	if !deduceFromMoney(s.model, choices) {
 		return Refuted
 	}
-	if tryFileOrder(s, choices, true) {
+	const waitForMoney = true
+	if tryFileOrder(s, choices, waitForMoney) {
 		return Found
 	}
 	return s.runWithin(maxSteps, func() Verdict { return searchAllOrders(s, choices) })
@@ -48,7 +59,7 @@ func commitInFileOrder(s *search, x *execution, waitForMoney bool) bool {
 		switch {
 		case s.stepsLeft < 0:
 			return false
-		case !x.mayStillCommit(transfer):
+		case !x.mayStillCommit(transfer): // it has committed already, or is omitted
 		case x.senderHasMoney(transfer):
 			if !x.commit(transfer) {
 				return false
@@ -151,6 +162,7 @@ func (o *orderSearch) candidates() (candidates []candidate) {
 		}
 
 		t := &s.model.transfers[transfer]
+		// The amount counts 4 times, with a noise of up to as much again. Each point of a rating counts 8 times.
 		noise := int64(s.random.Uint64N(uint64(t.amount)*4 + 1))
 		score := t.amount*4 + noise
 		for side, item := range t.item {
@@ -172,6 +184,7 @@ func (o *orderSearch) rateBalance(item int, next int64) int64 {
 	now := x.balance[item]
 	var distanceNow, distanceNext int64 = nothingNeeded, nothingNeeded
 
+	// To refuse a transfer of 5, the balance must fall to 4. x.lowest has the lowest balance in this phase so far.
 	for _, transfer := range o.needLackOfMoney[item] {
 		t := &s.model.transfers[transfer]
 		if stillLacksReason := t.phase == int(x.phase) && x.lowest[item] >= t.amount; stillLacksReason {
@@ -179,7 +192,7 @@ func (o *orderSearch) rateBalance(item int, next int64) int64 {
 			distanceNext = min(distanceNext, max(next-t.amount+1, 0))
 		}
 	}
-	for _, watcher := range s.model.watchers[item] {
+	for _, watcher := range s.model.watchers[item] { // the item's observations that can be made mid-phase
 		if x.awaits(watcher.observation) {
 			distanceNow = min(distanceNow, abs(now-watcher.value))
 			distanceNext = min(distanceNext, abs(next-watcher.value))

@@ -5,6 +5,12 @@ import (
 	"slices"
 )
 
+// This file runs the strategies that search for a witness: an execution of a problem's transfers that explains all its
+// observed balances. The verdict is Found, Refuted if there is no witness, or Exhausted if the budget ends first. The
+// budget counts steps, which estimate work, so that the verdict does not depend on the machine.
+//
+// No strategy is best for all problems, and it is not known beforehand which one suits. So they take turns.
+
 const (
 	// linearSteps are granted for each transfer and each balance besides the budget, so that the likely executions of a
 	// large set are always tried.
@@ -24,10 +30,11 @@ func Solve(problem *Problem, budget *int) (Verdict, []Step) {
 		return verdict, main.search.witness
 	}
 
-	// Mostly, a node that lags has all that it can have. That guess gives more equations, so it is searched alongside.
-	// If the guess is refuted, that proves nothing.
+	// An observation that is InDoubt comes from a node that may lag. Mostly, such a node has all that it can have.
+	// Guessing so fixes the moment of its balances, which narrows the search, so a second solver tries that alongside.
+	// A witness for the guess is one for the problem. If the guess is refuted, that proves nothing.
 	var guess *solver
-	guessVerdict := Refuted
+	guessVerdict := Refuted // without a guess, there is nothing to search
 	if slices.ContainsFunc(problem.Observations, func(o Observation) bool { return o.InDoubt }) {
 		guess = newSolver(withoutLag(problem))
 		guessVerdict = guess.tryLinear()
@@ -123,7 +130,7 @@ func (s *solver) tryLinear() Verdict {
 	if worksInFileOrder(true) || worksInFileOrder(false) {
 		return Found
 	}
-	if len(m.transfers) == 0 {
+	if len(m.transfers) == 0 { // the only execution was just tried
 		return Refuted
 	}
 
@@ -150,7 +157,7 @@ func (s *solver) runRound(steps int, budget *int) Verdict {
 	stepsForOneOrder := 2000 + 3*transfers*transfers // allows for some backtracking
 
 	strategies := []struct {
-		share int
+		share int // it may take share*steps
 		run   func() Verdict
 	}{
 		// This settles sets in which few transfers share an item.

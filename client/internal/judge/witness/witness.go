@@ -6,6 +6,14 @@ import (
 	"slices"
 )
 
+// This file has the input and the result of a search for a witness: one execution of some transfers that explains all
+// observed balances. An item is an account. Time is a sequence of phases, from 1, and the transfers of one phase may
+// take effect in any order.
+//
+// For example, item 1 starts with 10, and phase 1 has two transfers from it, of 7 and of 6. After the phase, it is
+// observed with 4. The witness commits the transfer of 6, and leaves out the other for lack of money. An observed 5
+// would have no witness.
+
 // Problem is what an execution has to explain.
 type Problem struct {
 	// Start returns the balance of an item before the first phase.
