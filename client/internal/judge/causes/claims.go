@@ -175,8 +175,9 @@ func claimMissedByNextLeader(e *evidence, c *record.Call) string {
 		c.Node, next)
 }
 
-// claimOnlyOnDisks returns "n2 restarted" if that node of the sender's cluster has restarted since a transfer was sent,
-// and the next leader has missed the transfer while messages were held. Otherwise it returns "".
+// claimOnlyOnDisks looks for a sign that a lost transfer could have survived only on the disks of some nodes: a node of
+// the sender's cluster has restarted since it was sent, and the next leader has missed it because the test set delayed
+// messages. It returns the words for the evidence, such as "n2 restarted", or "" if there is no such sign.
 func claimOnlyOnDisks(e *evidence, c *record.Call) string {
 	restarted := nodeStruckAfter(e, c, isRestart)
 	return sentence.If(restarted != "" && claimMissedByNextLeader(e, c) != "", "%s restarted", restarted)

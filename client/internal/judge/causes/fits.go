@@ -30,8 +30,9 @@ type fit struct {
 	items   []int64 // the items that it explains, ascending
 }
 
-// blaming returns the explanation that blames a mistake for the transfers of the fit, each of which has changed its
-// balances wrongly by the fit's pattern. It keeps the outcomes that the fit assumes for unanswered transfers.
+// blaming turns a fit into an explanation that names a mistake. A fit is some transfers that were all misapplied in one
+// way, such as "credited twice", and so add up to the wrong balances. The explanation keeps the outcomes that the fit
+// assumes for unanswered transfers.
 func (f fit) blaming(m *mistake) explanation {
 	x := explanation{mistake: m, calls: f.calls, flipped: f.flipped}
 	for _, call := range f.calls {

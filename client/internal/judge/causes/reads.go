@@ -28,7 +28,9 @@ type readNamer struct {
 func (r *readNamer) mistakeOfCall(call int) *mistake {
 	c := r.evidence.call(call)
 	isLocal := c.Command.Level.Local()
+	// A bank that ignores the command to fail a node gives wrong reads for that reason alone.
 	if r.theory.has(failureIgnored) {
+
 		return failureIgnored
 	}
 	if !isLocal && !r.evidence.preconditionsOf(call).ownMajority {
@@ -63,9 +65,12 @@ func (r *readNamer) mistakeOfOldLocalRead(call int) *mistake {
 }
 
 // mistakeOfValue returns the mistake of a node that has returned a wrong value for an item after a number of calls,
-// such as a stale or dirty read, and remembers it. If the node has reported two balances or a transfer of the item is
-// blamed, the mistake is that reports differ. In a huge set, all but the first few reads get the first one's mistake.
+// such as a stale or dirty read, and remembers it. In a huge set, all but the first few reads get the first one's
+// mistake.
 func (r *readNamer) mistakeOfValue(item, value int64, after int, node string) *mistake {
+	// The model already includes a transfer that is blamed for the item's final balance. A read that still differs
+	// from
+	// the model contradicts the node's own report, as does a node that has reported two balances.
 	if r.evidence.reportsTwoBalances[node] || r.theory.mistakeOfItem[item] != nil {
 		return reportsDiffer
 	}

@@ -11,14 +11,15 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
-// mistakes.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
+// these mistakes.
 //
 // This rule is about nodes that come back from an absence, a time in which they were down or cut off, with wrong
 // balances. It computes the errors that each known recovery mistake would leave, and compares them with the node's
 // discrepancy: by how much each of its balances differs from the model.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "bad_recovery", rank: rankRecovery, find: findBadRecoveries}) }
 
 // recoveryMistake is a way in which a node comes back from a failure with wrong balances.
@@ -29,12 +30,15 @@ type recoveryMistake struct {
 	errorAfter func(errorBefore, atStart, atFailure, atRecovery int64) int64
 }
 
-// recoveryMistakes are the known ones. Say an item goes from 10 to 7, the node fails, and the item goes to 6. Then the
-// node comes back with 7 if it does not catch up, with 9 if it has lost its state, and with 3 if it applies its log
-// again.
+// recoveryMistakes are the known ones. In the examples, an item goes from 10 to 7, the node fails, and the item goes to
+// 6, which the node should have when it is back.
 var recoveryMistakes = []recoveryMistake{
+	// The node lacks what has happened while it was away. It stays at 7, and is off by +1.
+
 	{noCatchUp, func(before, _, atFailure, atRecovery int64) int64 { return before - (atRecovery - atFailure) }},
+	// The node begins anew with 10, and gets only what it has missed. It has 9, and is off by +3.
 	{stateLost, func(_, atStart, atFailure, _ int64) int64 { return atStart - atFailure }},
+	// The node applies its log a second time, which also doubles an earlier error. It has 3, and is off by -3.
 	{twiceAfterRecovery, func(before, atStart, atFailure, _ int64) int64 { return 2*before + atFailure - atStart }},
 }
 
@@ -46,8 +50,8 @@ func findBadRecoveries(e *evidence, known *theory) (found []explanation) {
 
 	for _, n := range wrongNodes {
 		d := nodeDiscrepancy(e, known, n)
-		m, calls := bestRecoveryMistake(e, known.model, n, d)
-		if m == nil {
+		best, calls := bestRecoveryMistake(e, known.model, n, d)
+		if best == nil {
 			continue
 		}
 
@@ -56,13 +60,13 @@ func findBadRecoveries(e *evidence, known *theory) (found []explanation) {
 			return maps.Equal(nodeDifferences(e, known.model, other), d.off)
 		})
 		mayBeOneTransfer := allAlike && oneTransferExplains(e, known, d)
-		isOnlyBehind := m != noCatchUp && e.isBehind(n)
-		needNotCatchUp := m == noCatchUp && e.mayLag[n.ID]
+		isOnlyBehind := best != noCatchUp && e.isBehind(n)    // its balances fit a shorter log
+		needNotCatchUp := best == noCatchUp && e.mayLag[n.ID] // the rules allow it to catch up later
 		if mayBeOneTransfer || isOnlyBehind || needNotCatchUp {
 			continue
 		}
 
-		x := nodeExplanation(m, n.ID, d.off, calls)
+		x := nodeExplanation(best, n.ID, d.off, calls)
 		x.explainedNodes = []string{n.ID}
 		found = append(found, x)
 	}
@@ -95,14 +99,17 @@ func bestRecoveryMistake(e *evidence, m *model, n *record.Node, d discrepancy) (
 			continue
 		}
 
-		// With its other balances, the node may have decided later transfers in another way than its cluster.
+		// The balances that the candidate leaves unexplained must come from transfers after the node came back,
+		// which
+		// the node has applied although they failed, or lacks although they committed.
+
 		rest := discrepancy{off: left, isKnown: d.isKnown, before: len(e.set.Calls)}
 		if !someMistakeExplains(e, rest, cameBack, executedAlthoughFailed, commitLost) {
 			continue
 		}
 
 		best = candidate.mistake
-		if len(left) == fewestLeft { // another one fits as well
+		if len(left) == fewestLeft { // an earlier candidate fits equally well, so neither can be named
 			best = nil
 		}
 		fewestLeft = len(left)

@@ -15,6 +15,7 @@ import (
 // This rule is about the contract between the harness and the nodes, such as that an answer carries the id of its
 // request. The runner has already recorded each breach as a violation, so the rule only sorts them into mistakes.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "broken_contract", rank: rankObserved, find: findBrokenContract}) }
 
 // brokenAnswerTitles are the sentences for answers that break the protocol, by the rule or else the field of a

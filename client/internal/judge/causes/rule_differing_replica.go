@@ -11,9 +11,9 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
-// mistakes.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
+// these mistakes.
 //
 // This rule is about single nodes whose final balances differ from the model. Say the model and two nodes have 7 for
 // item 1 after a debit of 3, and n3 has 10. Then n3 is off by +3, and the rule looks for a fit: a pattern (a way to
@@ -22,6 +22,7 @@ import (
 // A change is an amount by item. A node's Span bounds the calls that it has applied, and its Absences are the times in
 // which it was down or cut off before it came back.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() {
 	register(rule{name: "differing_replica", rank: rankReplicas, find: findDifferingReplicas})
 }

@@ -13,6 +13,7 @@ import (
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
 // returns explanations, each of which names a mistake and the parts of the record that it accounts for.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "exited_node", rank: rankObserved, find: findExitedNodes}) }
 
 // findExitedNodes explains the nodes whose processes have ended by themselves, or were killed at a limit.

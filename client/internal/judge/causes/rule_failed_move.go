@@ -8,6 +8,7 @@ import "paxbank/client/internal/judge/sentence"
 // This rule is about moving items between clusters. The field Rule of a check is something else: the sentence of the
 // protocol that the check enforces.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "failed_move", rank: rankObserved, find: findFailedMoves}) }
 
 // mistakesOfMoves has the mistakes with moves and plans, by the rule of the check that shows them.

@@ -9,13 +9,14 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
-// mistakes.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
+// these mistakes.
 //
 // This rule is about the audit: the reads with which the runner ends a set. If the model and the nodes have 7 for item
 // 1 and the audit reads 10, the balance is right and reading is broken.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "final_read", rank: rankFinalReads, find: findWrongFinalReads}) }
 
 // unresponsive are the mistakes that leave reads without an answer, the most fundamental first.

@@ -10,6 +10,7 @@ import (
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
 // returns explanations, each of which names a mistake and the parts of the record that it accounts for.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "hanging_node", rank: rankObserved, find: findHangingNodes}) }
 
 // findHangingNodes explains the live nodes that do not even answer Status at the end of the set.

@@ -3,12 +3,13 @@ package causes
 import "paxbank/client/outcome"
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
-// mistakes.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
+// these mistakes.
 //
 // This rule gives a bank that does nothing one mistake, instead of one for each command.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "idle_bank", rank: rankIdleBank, find: findIdleBank}) }
 
 // findIdleBank explains all wrong answers of a bank that has executed nothing at all, although it should have from the

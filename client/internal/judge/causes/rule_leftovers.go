@@ -9,12 +9,13 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found.
 //
 // This rule is about leftovers: the locks, undo records and prepared transfers that a node still has when all transfers
 // should have finished.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "leftovers", rank: rankLeftovers, find: findLeftovers}) }
 
 // findLeftovers explains the locks and records of transfers that remain on live nodes at the end of the set.

@@ -18,6 +18,7 @@ import (
 // overlap, so the set cannot be replayed in one order. The rule relies on the statements instead, which are the reports
 // on the wrong items. A statement calls a read proven wrong if no outcomes of unanswered transfers explain it.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "midflight_read", rank: rankAnswers, find: findMidflightRead}) }
 
 // findMidflightRead returns one explanation for the wrong reads of a set with faults during requests. It shows the

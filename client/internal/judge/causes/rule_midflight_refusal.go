@@ -11,6 +11,7 @@ import (
 //
 // This rule is about mid-flight sets, which hold messages back or kill nodes while requests are under way.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "midflight_refusal", rank: rankAnswers, find: findMidflightRefusal}) }
 
 // findMidflightRefusal explains the requests of a mid-flight set that were refused although no fault hindered them. It

@@ -17,6 +17,7 @@ import (
 // the runner's wait for the decision has timed out, or the coordinator's nodes still have locks or records (leftovers)
 // at the end of the set.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "missing_abort", rank: rankObserved, find: findMissingAborts}) }
 
 // findMissingAborts explains the transfers that a coordinator leaves undecided, although it cannot get a vote for them.

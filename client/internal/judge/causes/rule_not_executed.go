@@ -11,8 +11,8 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found.
 //
 // This rule is about calls that a right bank would have executed, but that were refused or never answered. For each it
 // looks for the obstacle, from the surest to the least sure: something that the record proves, such as a lock that was
@@ -22,6 +22,7 @@ import (
 // Watched, the nodes were responsive and still made no progress, so a slow machine is no excuse. A mistake is refuted
 // if another set of the run has ruled it out.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "not_executed", rank: rankNotExecuted, find: findUnexecutedCalls}) }
 
 // findUnexecutedCalls explains the calls that should have been executed and were not, each by what has stood in its
@@ -54,7 +55,7 @@ func findUnexecutedCalls(e *evidence, known *theory) (found []explanation) {
 }
 
 // mayBeRefusedForWholeBalance reports whether the call of an explanation transfers a whole balance, and has failed
-// promptly, without a reason and without an obstacle that the record proves.
+// promptly and without a reason, while the explanation blames only a mistake that is not proven, such as "no leader".
 func mayBeRefusedForWholeBalance(e *evidence, m *model, x explanation) bool {
 	c := e.call(x.calls[0])
 	unproven := []*mistake{noLeader, noNewLeader, firstNodeAsked, abortedWithoutReason, unavailableWithMajority}

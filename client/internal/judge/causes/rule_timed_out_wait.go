@@ -8,14 +8,15 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found.
 //
 // This rule is about problems, which mostly are waits of the runner that have timed out. It runs last, because a wait
 // usually times out for a reason that is known by then: if a node hangs, the wait for a leader is no second mistake. So
 // it often calls known.firstFound(fallback, candidates...), which returns the first candidate that was found already,
 // or else the fallback. A problem is Watched if the nodes were responsive and still made no progress.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "timed_out_wait", rank: rankProblems, find: findTimedOutWaits}) }
 
 // findTimedOutWaits explains the problems of a record: the waits of the runner that have timed out, and whatever else

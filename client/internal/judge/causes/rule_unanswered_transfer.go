@@ -3,12 +3,13 @@ package causes
 import "paxbank/client/internal/judge/lists"
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found.
 //
 // This rule settles the transfers without an answer, which count as failed at first. Say such a transfer sends 3 from
 // item 1 to item 2, and these end off by -3 and +3. Then the transfer is flipped: from now on it counts as committed.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() {
 	register(rule{name: "unanswered_transfer", rank: rankUnanswered, find: findUnansweredCommits})
 }

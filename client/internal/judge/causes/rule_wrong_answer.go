@@ -7,14 +7,15 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
-// mistakes.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
+// these mistakes.
 //
 // This rule is about answers that do not fit the balances of the model. Say a transfer of 4 is refused for lack of
 // money although the model's sender has 6. If the answering node is known to have wrong balances, the refusal follows
 // from that mistake. Otherwise it is a mistake of its own.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_answer", rank: rankAnswers, find: findWrongAnswers}) }
 
 // findWrongAnswers explains the answers that a right bank would not give with the balances of the model. It leaves the

@@ -8,18 +8,19 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found.
 //
 // This rule is about balances that were wrong before any transfer. For example, if every item ends 90 too high, the
 // bank has begun with 100 instead of 10. It works on the discrepancy d, whose field off has the amount by which each
 // item is still wrong on its whole cluster.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_start", rank: rankStart, find: findWrongStart}) }
 
 // findWrongStart explains wrong balances that have nothing to do with the transfers of their items: all items are off
-// by the same amount, or items are off that no transfer names. It needs no earlier set. If one is known to have left
-// the balances, causeOfMark has already reported that.
+// by the same amount, or items are off that no transfer names. It looks only at this set. Balances that are known to be
+// left from an earlier set have been reported before any rule runs.
 func findWrongStart(e *evidence, known *theory) []explanation {
 	d := clusterDiscrepancy(e, known)
 	if unknownOutcomesMayExplain(e, known, d) {
@@ -50,10 +51,12 @@ func findWrongStart(e *evidence, known *theory) []explanation {
 	return []explanation{x}
 }
 
-// startMistake returns the mistake that the wrong items of d suggest. If several are off by the same amount and no
-// transferred item is right, the initial balance is wrong. If some are in no transfer, the reset has failed, or, if
-// they have just what the others lack, transfers went to the wrong items. Otherwise it returns nil. isTransferred has
-// the items that the set's transfers name.
+// startMistake returns the mistake that the wrong items of d suggest, or nil:
+//   - The initial balance is wrong, if several items are off by the same amount and no transferred item is right.
+//   - Transfers went to the wrong items, if items that are in no transfer have just what the others lack.
+//   - The reset has failed, if items that are in no transfer are wrong in any other way.
+//
+// isTransferred has the items that the set's transfers name.
 func startMistake(e *evidence, d discrepancy, isTransferred map[int64]bool) *mistake {
 	amounts := slices.Collect(maps.Values(d.off))
 	sameAmount := len(amounts) > 1 && slices.Min(amounts) == slices.Max(amounts)
@@ -66,7 +69,7 @@ func startMistake(e *evidence, d discrepancy, isTransferred map[int64]bool) *mis
 
 	ofTransferred := discrepancy{off: maps.Clone(d.off), isKnown: d.isKnown, before: d.before}
 	maps.DeleteFunc(ofTransferred.off, func(item, _ int64) bool { return !isTransferred[item] })
-	if len(ofTransferred.off) == len(d.off) {
+	if onlyTransferredAreWrong := len(ofTransferred.off) == len(d.off); onlyTransferredAreWrong {
 		return nil
 	}
 

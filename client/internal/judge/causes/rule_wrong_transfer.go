@@ -10,9 +10,9 @@ import (
 )
 
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The theory
-// known has what earlier rules have found, and a model: a bank without replicas that replays the set with these
-// mistakes.
+// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
+// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
+// these mistakes.
 //
 // This rule is about balances that are wrong on a whole cluster. Say a committed transfer sends 3 from item 1 to item
 // 2, and these end off by -3 and +3 (the discrepancy). The rule looks for fits: a pattern, which is a way to misapply a
@@ -20,6 +20,7 @@ import (
 // with each fit, and keeps the ones that leave the least unexplained. If they name different mistakes, these are only
 // suspects.
 
+// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_transfer", rank: rankTransfers, find: findWrongTransfers}) }
 
 // maxPatterns is how many patterns may explain the balances of one set together.

@@ -32,7 +32,8 @@ func (j *Judgement) Report() result.SetVerdict {
 // points returns the points that the set has earned, and those that it could have earned.
 //
 // Each row of the expected file earns its points if it passes. A set without rows is worth one point, and earns it if
-// every check passes.
+// every check passes. A failed invariant, or too few committed transfers, costs all points of the set.
+
 func (j *Judgement) points() (score, maxScore float64) {
 	if len(j.Rows) == 0 {
 		if j.Verdict == result.Pass {

@@ -17,9 +17,10 @@ import (
 // only the balances of items (accounts), and perhaps views, which are reports of elections.
 //
 // A set may have several right results. If a row wants 7, the console prints 10, and a correct bank may give either,
-// the row is excused and earns its points. That needs an execution which explains the whole output. ev.Best is the
-// result of the search for one: it lists the groups of items that have none as Refuted, and those for which the search
-// gave up as Unsettled.
+// the row is excused and earns its points. That needs two searches to succeed:
+//   - One for a correct execution that explains the whole output. It has run before, and its result is Evidence.Best.
+//     That lists the items without such an execution as Refuted, and those for which the search gave up as Unsettled.
+//   - One for a correct execution that meets the row, so that a mistaken row is not excused. A Prospect runs it.
 
 // OnConsole returns one finding for each row, for a set that ran on a console. The rows must be about balances or
 // views.
@@ -61,7 +62,7 @@ func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, pro
 		}
 	}
 	f = f.Got("%s", strings.Join(values, ", "))
-	f.Remark = hasOtherRightResult
+	f.Remark = hasOtherRightResult // a remark is a finding that is shown although it has not failed
 
 	switch item := ev.Set.Topology.ItemName(row.Item); {
 	case f.Verdict == result.Fail:

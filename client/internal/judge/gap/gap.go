@@ -98,7 +98,8 @@ func (g Gap) reason() string {
 	return reason
 }
 
-// ForStudents returns the gap without advice that only staff can follow.
+// ForStudents returns a note on what was not judged, with only the reason in the place of the remedy, since only staff
+// can follow that advice.
 func (g Gap) ForStudents() Gap {
 	g.Remedy = g.reason()
 	return g

@@ -16,9 +16,14 @@ import (
 // can be tested against the balances.
 //
 // A batch is the commands between two faults. An oracle.Scenario is one way in which the nodes of a cluster can have
-// been live. It has an oracle.Replica for each node, which says that the node has all batches up to After, has none
-// after Until, and came back in the batch Returned, or 0. Inherited says that it may still show a state of an earlier
-// set. A node is current if it must have all batches.
+// been live. It has an oracle.Replica for each node, with these fields:
+//   - After: the node has applied at least the batches up to this one.
+//   - Until: it has applied at most the batches up to this one.
+//   - Returned: the batch in which it came back from a failure, or 0.
+//   - Inherited: it may still show a state of an earlier set.
+//
+// A node is current if it must have applied all batches.
+
 //
 // For example, a set has a transfer, LF, and a second transfer. If n2 and n3 print the same balances and n1 prints
 // others, the guess that LF stopped n2 has a conflict, because n1 and n3 would both be current. The guess that it
@@ -47,8 +52,9 @@ type Replica struct {
 	Cluster int
 }
 
-// An observation of a read has the position of its command as its ID. An observation of a replica's final balances has
-// a negative ID: -1 for the first replica, -2 for the second.
+// An observation is a balance or several that the console has printed, and that an execution must explain. That of a
+// read has the position of its command as its ID. That of a replica's final balances has a negative ID: -1 for the
+// first replica, -2 for the second.
 
 // observationID returns the ID for observations of the replica at a position of Hypothesis.Replicas.
 func observationID(replica int) int { return -1 - replica }
@@ -116,7 +122,8 @@ type clusterGuess struct {
 
 // guessesFor returns guesses about which nodes of a cluster were stopped, and from when it committed nothing. It keeps
 // those under which the up-to-date nodes print equal balances, those with the fewest silent nodes first. If every guess
-// in which the cluster keeps committing has a conflict, the best of these is appended.
+// in which the cluster keeps committing has a conflict, the best of these is appended, so that the ordinary case is
+// always among the guesses and the result is never empty.
 func guessesFor(ev *Evidence, cluster int) []clusterGuess {
 	var guesses []clusterGuess
 	seen := map[string]bool{}
@@ -215,7 +222,8 @@ func nodesThatMustShow(ev *Evidence, h *Hypothesis, item int64) (nodes []string)
 	return nodes
 }
 
-// accessIn returns whether the clusters of the transfer at a position can work together in a batch, under a hypothesis.
+// accessIn returns whether it is certain, possible or ruled out that both clusters of the transfer at a position have a
+// majority and reach each other in a batch. The hypothesis says which nodes are live then.
 func accessIn(ev *Evidence, h *Hypothesis, command, batch int) oracle.Access {
 	transfer := &ev.Commands[command]
 	return ev.Oracle.Access(h.scenarios, transfer.From, transfer.To, batch)

@@ -22,7 +22,8 @@ import (
 // Final balances of 7 and 13 show that the second transfer has not happened, and 3 and 17 show that it has. Balances of
 // 3 and 13 fail, because no outcome gives them.
 //
-// ev.prepared has, by cluster, the cross-shard transfers that this node's log shows as prepared and undecided.
+// ev.prepared has, by cluster, the cross-shard transfers that the log of the most advanced node shows as prepared and
+// undecided.
 
 // balanceChanges compares how the balances have changed during a set with how the committed transfers change them.
 // Transfers that are only prepared are left out of both.
@@ -105,7 +106,11 @@ func explainDifferences(
 	var shown []states.Node
 	for _, node := range ev.MostAdvanced {
 		if node != nil {
+			// A standing says what may be demanded of a node. This one must have all decided transfers, but
+			// it keeps
+			// the allowance that it gets if the runner's wait for it has timed out.
 			standing := currentStanding(ev, node)
+
 			standing.WaitedFor = standingOf(ev, node).WaitedFor
 			shown = append(shown, progression.Show(node, standing).Parts...)
 		}

@@ -26,8 +26,9 @@ import (
 // For example, a set sends three transfers, stops n3, and sends two more. If n3 keeps its memory, it must have the
 // first three, and cannot have the others: both its bounds are 3. For the nodes that stay in the majority, both are 5.
 
-// Progression says how far each node must and can have come in a set. It holds for every order of sending, under both
-// the strict and the lenient rules, and for all kinds of fault. Progress is measured in positions of Transfers.
+// Progression says how far each node must and can have come in a set. Progress is measured in positions of Transfers.
+// It holds for every order of sending and for all kinds of fault. It also holds under both rule books that a bank can
+// be judged by: the strict one, and the lenient one, which also allows what course projects commonly do.
 type Progression struct {
 	// Transfers begins with the undecided transfers of earlier sets. Then it has one entry for each call of this set.
 	Transfers []states.Transfer
@@ -50,8 +51,11 @@ type Progression struct {
 
 // bounds say how far one node has come.
 type bounds struct {
-	// The node has all that was settled among the first since transfers, and nothing after the first until transfers.
-	since, until int
+	// mustHave is a number of transfers, counted from the first. The node has each of them that was settled by
+	// then.
+	mustHave int
+	// canHave is such a number too. The node has no later transfer.
+	canHave int
 	// restarted is true if the node may have begun to rebuild its state from its log, last after restartedAt transfers.
 	restarted   bool
 	restartedAt int
@@ -86,7 +90,7 @@ func Follow(index *indexed.Index) *Progression {
 	for node := range index.ClusterOfNode {
 		_, laggedAtStart := set.Outdated[node] // it lacked something of the earlier sets
 		p.bounds[node] = &bounds{
-			until: len(p.carried), missedEntries: laggedAtStart, inherited: set.StartBalances != nil,
+			canHave: len(p.carried), missedEntries: laggedAtStart, inherited: set.StartBalances != nil,
 		}
 	}
 	p.batchStart = len(p.carried)
@@ -132,8 +136,9 @@ func (p *Progression) FaultsExecuted() bool {
 	})
 }
 
-// startIsFromHistory reports whether History has derived the balances that a set starts from. Earlier releases took
-// them from a node, so they may include any side of an undecided transfer.
+// startIsFromHistory reports whether the balances that a set starts from were computed from the transfers of the
+// earlier sets. Only then does the record have the field Former. Older versions of paxbank asked a node for those
+// balances, so theirs may include either side of an undecided transfer.
 func startIsFromHistory(set *record.Set) bool { return set.Former != nil }
 
 // asTransfer describes a call for package states. A read or a move becomes a transfer that changes nothing.
@@ -183,7 +188,7 @@ func (p *Progression) applyFault(command *testset.Command, targets []string) {
 	for _, node := range p.state.Apply(command, targets) {
 		if b, known := p.bounds[node]; known && losesMemory {
 			*b = bounds{
-				until: b.until, restarted: true, restartedAt: len(p.Transfers),
+				canHave: b.canHave, restarted: true, restartedAt: len(p.Transfers),
 				missedEntries: true, inherited: p.index.Set.StartBalances != nil,
 			}
 		}
@@ -203,16 +208,16 @@ func (p *Progression) raiseUpperBounds() (views []partition.View) {
 		for i, node := range topology.IDs(p.index.Topology.Clusters[cluster].Nodes) {
 			switch b := p.bounds[node]; {
 			case view.Roles[i] != partition.Apart: // some path of links leads to a node that reaches a majority
-				b.until = sent
+				b.canHave = sent
 				p.lastMajority[cluster] = sent
 			case p.state.Live(node):
 				cutOff = append(cutOff, b)
-				furthestCutOff = max(furthestCutOff, b.until)
+				furthestCutOff = max(furthestCutOff, b.canHave)
 			}
 		}
 
 		for _, b := range cutOff {
-			b.until = furthestCutOff
+			b.canHave = furthestCutOff
 		}
 	}
 	return views
@@ -228,14 +233,18 @@ func (p *Progression) passBarrier() {
 	for cluster, view := range views {
 		for i, node := range p.index.Topology.Clusters[cluster].Nodes {
 			b := p.bounds[node.ID]
-			// A member is linked both ways with every possible leader. Whole means that no links join a majority to the
-			// rest.
-			wasReached := !p.midflightFault && view.Whole && view.Roles[i] == partition.Member
+			// If n3 is cut off from n1 and n2, the split is clean, and n1 and n2 hear from any leader. If
+			// only the link
+			// between n1 and n3 is cut, it is not clean, and nothing is demanded of any node.
+			isCleanSplit := view.Whole
+			hearsEveryLeader := view.Roles[i] == partition.Member
+			wasReached := !p.midflightFault && isCleanSplit && hearsEveryLeader
+
 			stillAwaitsTransfer := b.missedEntries && !hasCommitted[cluster]
 
 			b.missedEntries = !wasReached || stillAwaitsTransfer
 			if !b.missedEntries {
-				b.since = len(p.Transfers)
+				b.mustHave = len(p.Transfers)
 				b.inherited = false
 			}
 		}

@@ -16,8 +16,8 @@ import (
 	"paxbank/internal/topology"
 )
 
-// played returns the record of commands on two clusters of three nodes, with the items 1 to 3 and 4 to 6. A request commits
-// unless "=" and another outcome follow it. LF stops n2.
+// played returns the record of commands on two clusters of three nodes, with the items 1 to 3 and 4 to 6. A request
+// commits unless "=" and another outcome follow it. LF stops n2.
 func played(t *testing.T, script string, down ...string) *record.Set {
 	t.Helper()
 	top, err := topology.Uniform(2, 3, 6, 10)
@@ -59,13 +59,13 @@ func played(t *testing.T, script string, down ...string) *record.Set {
 	return set
 }
 
-// summary has the bounds of n1 to n3, with ~ where a node may show an earlier set; and then when each transfer was settled,
-// with ! if it has committed without a majority.
+// summary has the bounds of n1 to n3, with ~ where a node may show an earlier set; and then when each transfer was
+// settled, with ! if it has committed without a majority.
 func summary(p *Progression) string {
 	var words []string
 	for _, id := range []string{"n1", "n2", "n3"} {
 		b := p.bounds[id]
-		words = append(words, fmt.Sprintf("%s%d-%d", map[bool]string{true: "~"}[b.inherited], b.since, b.until))
+		words = append(words, fmt.Sprintf("%s%d-%d", map[bool]string{true: "~"}[b.inherited], b.mustHave, b.canHave))
 	}
 	words = append(words, "|")
 	for i, t := range p.Transfers {

@@ -81,7 +81,7 @@ func ledThroughout(index *indexed.Index, node *record.Node) bool {
 // on. That is so if it has not restarted since, or if it was down and has executed nothing.
 func showsAllSince(p *Progression, node *record.Node, position int) bool {
 	bounds := p.bounds[node.ID]
-	hasNothingFromThen := bounds.until <= position // it can have only the requests before until
+	hasNothingFromThen := bounds.canHave <= position
 	executedNothing := !p.state.Live(node.ID) && hasNothingFromThen
 	stateIsKnown := node.Complete()
 	keptItsState := stateIsKnown && bounds.restartedAt <= position

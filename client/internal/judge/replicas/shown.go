@@ -95,10 +95,10 @@ func (p *Progression) withoutBalances(node *record.Node, standing Standing) stat
 	}
 
 	if standing.Bounded && !standing.Current {
-		described.Until = p.bounds[node.ID].until
+		described.Until = p.bounds[node.ID].canHave
 	}
 	if saysItIsIdle := node.Prepared == 0; standing.WaitedFor && saysItIsIdle {
-		described.Since = p.bounds[node.ID].since
+		described.Since = p.bounds[node.ID].mustHave
 	}
 	return described
 }

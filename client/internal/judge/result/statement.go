@@ -6,7 +6,16 @@ import (
 	"paxbank/client/record"
 )
 
-// Statement is the account statement of an item that went wrong. The JSON names are those of summary.json.
+// Statement is the history of an item that went wrong, in the manner of a bank's account statement. For example:
+//
+//	Title:  item 1 is 4 on n2, want 7
+//	Rows:   the set begins       10
+//	        (1, 2, 3) committed   7   marked
+//	        the set ends          4   wrong
+//	Marks:  (1, 2, 3) was doubled
+//
+// The JSON names are those of summary.json.
+
 type Statement struct {
 	Item int64 `json:"item"`
 	// Kind is what is wrong: "balance", "replica", "lock", "read" or "answer".
@@ -14,10 +23,13 @@ type Statement struct {
 	// Title is what was seen on Nodes: "item 65 is 17 on n1 n2 n3, want 15".
 	Title string   `json:"title"`
 	Nodes []string `json:"nodes,omitempty"`
-	// Balances are the wrong balances at the end of the set, with the ones that the tables show as expected.
+	// Balances are the wrong balances at the end of the set, each with the expected one. The printed tables of
+	// balances
+	// take their expected values from here.
+
 	Balances []NodeBalance `json:"balances,omitempty"`
-	// Errors are the amounts by which the balance or the read of Title may be off. There are several if transfers are
-	// undecided.
+	// Errors are amounts of money: the seen balance minus the right one, -3 in the example. There are several if
+	// transfers are undecided, since several balances are then right.
 	Errors []int64 `json:"-"`
 	// Rows are in the order of time, from the last moment at which the item was seen to be right.
 	Rows []Row `json:"rows"`
@@ -25,11 +37,12 @@ type Statement struct {
 	Marks []Mark `json:"marks,omitempty"`
 	// Notes are sentences about the marks. The first is the conclusion.
 	Notes []string `json:"notes"`
-	// Read has all that can explain a wrong read, and so names the mistake. The marks have only the likeliest.
+	// Read says in which ways a wrong read can be explained, whereas Marks has only the likeliest way.
 	Read struct {
-		Proven bool // unknown outcomes cannot
-		Stale  bool // commits that it misses can
-		Dirty  bool // failed transfers that it shows can
+		Proven bool // the read is wrong, however the transfers with an unknown outcome have ended
+		Stale  bool // it can be explained as missing some committed transfers
+		Dirty  bool // it can be explained as including some failed transfers
+
 	} `json:"-"`
 }
 
@@ -64,15 +77,17 @@ type Mark struct {
 	End   record.Duration `json:"end_us,omitzero"`
 	// Effect is what went wrong with it, such as "lost", "doubled" or "half-applied".
 	Effect string `json:"effect"`
-	// Needed means that no mistakes in other commands add up to the difference. Certain means that, besides, nothing in
-	// the record speaks against the mark.
+	// Needed means that the wrong balance cannot be explained by mistakes in other commands alone. Certain means
+	// that,
+	// besides, nothing in the record speaks against the mark.
 	Needed  bool `json:"-"`
 	Certain bool `json:"certain"`
 	// Reason is the sentence about a mark that blames the start of the set, or a move that has lost the balance.
 	Reason string `json:"-"`
 }
 
-// IsOfBalance reports whether the statement is about a balance at the end of the set that the answers do not give.
+// IsOfBalance reports whether the statement is about a balance at the end of the set: one that differs from what the
+// answered transfers add up to ("balance"), or one on which the replicas disagree ("replica").
 func (s *Statement) IsOfBalance() bool { return s.Kind == "balance" || s.Kind == "replica" }
 
 // BlamesNoTransfer reports whether the statement, which is the history of a wrong item, blames the balance at the start
@@ -86,21 +101,27 @@ func (s *Statement) Compare(o *Statement) int {
 	return slices.Compare(s.obscurity(), o.obscurity())
 }
 
-// obscurity returns the key that sorts the clearest history of a wrong item first. In this order, it counts against one
-// that it blames nothing, blames more than three commands, is only about a read or an answer, blames neither the start
-// nor a move, and has no certain or no needed blame. Then fewer blamed commands and fewer rows win.
+// obscurity returns the key that sorts the clearest history of a wrong item first. It is a list of penalties, with the
+// heaviest first. The clearest history blames few commands with certainty, and is short.
 func (s *Statement) obscurity() []int {
 	const fewMarks, screenful = 3, 10
-	one := map[bool]int{true: 1}
+	penaltyIf := map[bool]int{true: 1}
+
 	// A wrong answer often only follows from a transfer that another statement shows.
 	secondary := s.Kind == "read" || s.Kind == "answer"
 	// A wrong start or move explains much that looks like wrong transfers.
-	blamesNoTransfer := s.BlamesNoTransfer()
+	blamesStartOrMove := s.BlamesNoTransfer()
 	certain := slices.ContainsFunc(s.Marks, func(m Mark) bool { return m.Certain })
 	needed := slices.ContainsFunc(s.Marks, func(m Mark) bool { return m.Needed })
 
 	return []int{
-		one[len(s.Marks) == 0], one[len(s.Marks) > fewMarks], one[secondary],
-		one[!blamesNoTransfer], one[!certain], one[!needed], len(s.Marks), len(s.Rows) / screenful,
+		penaltyIf[len(s.Marks) == 0],
+		penaltyIf[len(s.Marks) > fewMarks],
+		penaltyIf[secondary],
+		penaltyIf[!blamesStartOrMove],
+		penaltyIf[!certain],
+		penaltyIf[!needed],
+		len(s.Marks),
+		len(s.Rows) / screenful,
 	}
 }

@@ -19,7 +19,8 @@ const (
 	Unknown Verdict = "unknown"
 )
 
-// Where a check comes from.
+// Where a check comes from: paxbank's own prediction, a row of the expected file, or a rule that holds in every set.
+
 const (
 	SourceOracle    = "oracle"
 	SourceExpected  = "expected"
@@ -50,7 +51,7 @@ type Check struct {
 	// Item is the one that the check is about, and Balances are its wrong ones.
 	Item     int64         `json:"item,omitempty"`
 	Balances []NodeBalance `json:"balances,omitempty"`
-	// Items are those of a group without a witness.
+	// Items are those for which no serial order of the transfers gives what the bank has shown.
 	Items []int64 `json:"items,omitempty"`
 	// FirstDifference is "want X, got Y" at the first point of difference: an outcome,
 	// the first divergent replica and log index, or the first item.
@@ -59,7 +60,8 @@ type Check struct {
 	Printed string `json:"printed,omitempty"`
 	// Remark marks a check that passed and whose Message is still worth reading.
 	Remark bool `json:"remark,omitempty"`
-	// Excused marks a row of the expected file that the bank did not meet, and that passes since both are right.
+	// Excused marks a row of the expected file that the bank did not meet. It passes, because a correct bank may give
+	// either the expected result or the one that was seen.
 	Excused bool `json:"excused,omitempty"`
 	// Permanent marks an unknown check that would be unknown on any machine, so the set is not run again for it.
 	Permanent bool `json:"permanent,omitempty"`
@@ -81,7 +83,7 @@ type SetVerdict struct {
 	Checks          []Check
 	// Causes explain the checks that did not pass, the most important first.
 	Causes []Cause
-	// Statements are those of the items that went wrong, the clearest first.
+	// Statements are the account statements of the items that went wrong, the clearest first.
 	Statements []Statement `json:",omitempty"`
 	// NotJudged is what the verdict does not cover.
 	NotJudged []gap.Gap
@@ -113,10 +115,10 @@ type Cause struct {
 	// Checks are the positions in SetVerdict.Checks of the checks that this mistake
 	// explains, the one that shows it best first.
 	Checks []int `json:"checks,omitempty"`
-	// Consequences is how many of Checks pass once the mistake is taken out of the record. Others are only
-	// listed with it.
+	// Consequences is the number of Checks that are proven to follow from the mistake: they pass if a copy of the
+	// record is corrected for it and judged again. It is 0 if that was not tried.
 	Consequences int `json:"consequences,omitempty"`
-	// OfBalance means that Evidence shows the wrong balance of a statement, whose item is the first of Items.
+	// OfBalance means that Evidence shows the wrong balance of an account statement, whose item is the first of Items.
 	OfBalance bool `json:"-"`
 }
 

@@ -85,8 +85,8 @@ type sighting struct {
 	from, until time.Duration
 	nodes       []string
 	read        *request // nil for the state of nodes
-	// inFailedCheck means that a check of this balance has failed. Only such a sighting is explained, since the rules
-	// of the set may excuse a difference in any other.
+	// inFailedCheck means that a check which covers this balance, perhaps among others, has failed. Only such a
+	// sighting is explained, since the rules of the set may excuse a difference in any other.
 	inFailedCheck bool
 	// wrong means that the entries do not give the value. findWrongSightings sets it.
 	wrong bool

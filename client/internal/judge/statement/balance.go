@@ -33,9 +33,9 @@ type suspects struct {
 	move   *lastMove   // nil if the item has not moved
 }
 
-// draftOfBalance returns the draft of an item with a wrong balance or a wrong read. It blames the likeliest of
-// the balance at the start of the set, a move of the item, and some of its transfers. required is the position of a
-// transfer that is known to have gone wrong, or anyCommand.
+// draftOfBalance begins the report that explains an item's wrong balance or wrong read. It blames the likeliest of
+// the balance at the start of the set, a move of the item to another cluster, and some of its transfers. required is
+// the position of a transfer that is known to have gone wrong, or anyCommand.
 func (l *Ledger) draftOfBalance(a *account, required int) *draft {
 	wrong := a.sightingToExplain()
 	d := &draft{account: a, kind: "balance", title: l.words.mismatch(a, wrong), nodes: wrong.nodes, wrong: wrong}
@@ -83,8 +83,8 @@ func (l *Ledger) findSuspects(a *account, wrong *sighting, required int) *suspec
 	return s
 }
 
-// misreports reports whether a node that shows a wrong balance has answered the last read of the item rightly. No
-// transfer does that.
+// misreports reports whether a node shows a wrong final balance, although it has rightly answered a read after the
+// item's last transfer. A misapplied transfer cannot be the reason, because it would have spoiled that read too.
 func (a *account) misreports(wrong *sighting) bool {
 	return wrong.read == nil && slices.ContainsFunc(a.sightings, func(seen *sighting) bool {
 		isLastRead := seen.read != nil && seen.from == atEnd
@@ -99,7 +99,10 @@ func (s *suspects) startIsLikeliest() bool {
 	if s.start == nil || !s.start.explains || s.logged {
 		return false
 	}
-	// A cache that outlives the reset spoils only reads, so the balances of the node cannot bear it out.
+	// A bank may answer reads from a cache that its reset does not clear. Then only the read has the old balance,
+	// and
+	// the node's final balances cannot confirm it.
+
 	nothingElseExplainsRead := s.search.wrong.read != nil && s.transfers == nil
 	return s.start.state.likely || nothingElseExplainsRead
 }

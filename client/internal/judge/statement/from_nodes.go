@@ -52,7 +52,7 @@ func (r nodeReader) enterSet() {
 	r.addCurrentNodes()
 	r.addStoppedNodes()
 	r.addImpossibleStates()
-	r.addLostCommits()
+	r.addBalancesOfLostCommits()
 	r.addReads()
 	r.addLocks()
 
@@ -110,7 +110,7 @@ func (r nodeReader) addCurrentNodes() {
 	for cluster := range current {
 		current[cluster] = slices.DeleteFunc(r.nodes.CurrentNodes(cluster), r.rightlyLags)
 	}
-	inFailedCheck := l.hasFailed(onnodes.KindCommittedBalance, onnodes.KindAgreement, onnodes.KindState,
+	someCheckFailed := l.hasFailed(onnodes.KindCommittedBalance, onnodes.KindAgreement, onnodes.KindState,
 		onboth.KindPredictedBalance)
 	blamed := l.itemsOfFailedChecks()
 
@@ -124,7 +124,7 @@ func (r nodeReader) addCurrentNodes() {
 
 		somePrepared := false
 		for _, n := range current[cluster] {
-			a.addNodeBalance(n.ID, finalSighting(l.index.Balance(n, a.item), inFailedCheck))
+			a.addNodeBalance(n.ID, finalSighting(l.index.Balance(n, a.item), someCheckFailed))
 			_, beganBehind := l.set.Outdated[n.ID]
 			a.mayLag = a.mayLag || beganBehind
 			somePrepared = somePrepared || n.Prepared > 0
@@ -215,10 +215,10 @@ func (r nodeReader) addImpossibleStates() {
 	}
 }
 
-// addLostCommits adds, for each failed check that has found a committed transfer lost, the final balance of its first
-// item on the nodes that it names, as far as they agree with the first one. It notes that these nodes may lag, and
-// skips an item that already has a balance whose check has failed.
-func (r nodeReader) addLostCommits() {
+// addBalancesOfLostCommits enters one wrong final balance into the ledger for each check that has found a committed
+// transfer lost. It takes the check's first item, with its balance on the check's first node and on the others that
+// agree. It notes that these nodes may lag, and skips an item for which the ledger already has a failed balance.
+func (r nodeReader) addBalancesOfLostCommits() {
 	l := r.ledger
 	for _, f := range l.failed {
 		if f.Kind != onnodes.KindLostCommit || f.Items == nil {

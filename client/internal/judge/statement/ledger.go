@@ -144,9 +144,10 @@ func (l *Ledger) enter(position int, call *record.Call) *request {
 	return r
 }
 
-// findWrongBalances infers from the final balances which unanswered transfers have committed, and then flags each
-// sighting that the transfers do not give. It also notes whether some wrong item is in no transfer, and whether
-// one is off by an amount that no mistakes in its few transfers add up to.
+// findWrongBalances infers from the final balances which unanswered transfers have committed. Then it marks each
+// balance that a node or a read has shown as wrong, if the transfers do not add up to it. It sets untouchedIsWrong if
+// some wrong item is in no transfer, and someInexplicable if one is off by an amount that no mistakes in its few
+// transfers add up to.
 func (l *Ledger) findWrongBalances() {
 	accounts := l.accountsByItem()
 

@@ -66,8 +66,8 @@ type mark struct {
 	reason string
 }
 
-// Statements returns a statement for each item that went wrong: up to
-// maxStatements, the clearest first. It returns nil for a nil ledger.
+// Statements returns a statement for each item that went wrong, up to maxStatements. The clearest comes first: the one
+// that blames few commands with certainty, and is short. It returns nil for a nil ledger.
 func (l *Ledger) Statements() (statements []result.Statement) {
 	if l == nil {
 		return nil

@@ -8,7 +8,9 @@ import (
 
 // This file decides whether one execution of some transfers can give several nodes the balances that they show. A node
 // may lag, so it need not have applied every committed transfer. A transfer is named by its position in the order of
-// sending. Its fate is Committed, Refused, or Open if the client has never learned the outcome.
+// sending. Its fate is Committed, Refused, or Open if the client has never learned the outcome. A fourth
+// fate, loose, is for a debit or credit that is left from an earlier set, and that each node may have or not.
+
 //
 // For example, item (account) 1 has lost 3 on a node, and has sent 3 and then 5, which both committed. That is
 // possible: the node has the first transfer and lacks the second. A loss of 5 is impossible if the first transfer had
@@ -37,7 +39,7 @@ type search struct {
 type replica struct {
 	node  *Node
 	items map[int64]*account
-	total account      // the sum of all its items
+	total account      // treats all its items as one, and so also tracks how far the whole node has come
 	taken map[int]bool // by transfer: it was decided that the node has committed it
 	// turn says when the node's options are decided. All current nodes have the turn 0, so that both sides of an open
 	// transfer are decided together.
@@ -49,7 +51,9 @@ type account struct {
 	// unexplained is the part of the change that the transfers so far do not give. The options that are left can give
 	// between lowest and highest.
 	unexplained, lowest, highest int64
-	// latestStart and lastPosition are the highest start time and the highest position among the transfers so far.
+	// latestStart and lastPosition are the highest start time and the highest position among the transfers so far. In
+	// a node's total, lastPosition begins at Node.Since, because the node is known to have come that far.
+
 	latestStart  time.Duration
 	lastPosition int
 	// prepares counts the undecided transfers in the balance. The item's lock allows only one.
@@ -137,7 +141,7 @@ func (s *search) addNode(node *Node) {
 	for position := range s.transfers[:node.Until] {
 		transfer := &s.transfers[position]
 		o := option{replica: r, transfer: position, effects: r.appendEffects(buffer[:0], transfer)}
-		if changesOnlyTotal := len(o.effects) == 1; changesOnlyTotal {
+		if touchesNoItem := len(o.effects) == 1; touchesNoItem {
 			continue
 		}
 
@@ -176,7 +180,8 @@ func (s *search) mayBeUndecided(node *Node, position int) bool {
 	if !transfer.Cross || transfer.Settled <= node.Since {
 		return false
 	}
-	// A node that has committed it can have it prepared again only as a second attempt, which Repeated tells.
+	// A node that has committed the transfer can have it prepared as well only if the transfer was attempted twice.
+
 	committedForGood := isKnownToHave(node, position) && !node.Repeated(position)
 	return !committedForGood && node.Undecided(position)
 }
@@ -278,7 +283,7 @@ func (s *search) fateOf(position int) Fate {
 }
 
 // setFate records that the transfer at a position is committed or refused. It reports whether that agrees with what was
-// known or decided before. An optional debit or credit, which each node may have or not, always agrees.
+// known or decided before. A loose debit or credit, which each node may have or not, always agrees.
 func (s *search) setFate(position int, fate Fate) bool {
 	before := s.fateOf(position)
 	s.fates[position] = fate
@@ -316,7 +321,10 @@ func (s *search) leaveOut(o *option) bool {
 	hasLaterTransfer := transfer.Fate == Committed && transfer.End < latestStart
 
 	wouldHaveIt := hasLaterTransfer || s.hasPassedSettlement(o) || s.knowsOutcome(o.replica.node, o.transfer)
-	// If the node would have the transfer had it committed, then lacking it means that it was refused.
+	// If the node would have the transfer had it committed, then lacking it means that it was refused. For a
+	// transfer
+	// that is known to have committed, that is a contradiction, and setFate returns false.
+
 	return !wouldHaveIt || s.setFate(o.transfer, Refused)
 }
 

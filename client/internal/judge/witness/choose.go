@@ -69,8 +69,9 @@ func mostConstrainedTransfer(s *search, choices []Choice) (transfer int, found b
 	return transfer, fewest != math.MaxInt
 }
 
-// searchChoicesLocally finds choices that satisfy the equations by local search, and searches for an order with at most
-// orderSteps. It repeats that until it has a witness or no steps. fixed has the choices that hold in every witness.
+// searchChoicesLocally chooses by local search which transfers commit, so that they add up to the observed balances.
+// Then it searches for a serial order of them, with at most orderSteps. It repeats both until it has found an execution
+// or has used up its budget of steps. fixed has the choices that hold in every execution.
 func searchChoicesLocally(s *search, fixed []Choice, orderSteps int) Verdict {
 	for s.stepsLeft >= 0 {
 		choices := newTabuSearch(s, fixed).run()
@@ -102,6 +103,8 @@ const (
 // noTransfer says that no transfer of an equation may be flipped.
 const noTransfer = -1
 
+// newTabuSearch prepares a local search for the transfers that must commit to give the observed balances. It keeps the
+// choices in fixed, and begins by committing each undecided transfer that takes part in an equation.
 func newTabuSearch(s *search, fixed []Choice) *tabuSearch {
 	choices := slices.Clone(fixed)
 	for i := range choices {
