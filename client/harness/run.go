@@ -72,7 +72,7 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	}
 
 	// Grading may run a set with renamed items. The header needs the original names, which even a blank record has.
-	topology := setJudge.blankRecord(&p.Sets[0]).Topology
+	topology := setJudge.skippedRecord(&p.Sets[0]).Topology
 	header := describeRun(p, options, started, topology)
 
 	return &sharedParts{

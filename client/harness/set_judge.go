@@ -78,7 +78,8 @@ func (j *setJudge) judgeSkipped(set *plan.Set) *attempt { return j.examine(j.ski
 // judgeUnexecuted returns an empty record with the verdict unknown, for a set that paxbank could not execute for the
 // given reason. With an empty reason, the verdict's explanation is derived from the commands of the set.
 func (j *setJudge) judgeUnexecuted(set *plan.Set, reason string) *attempt {
-	blank := j.blankRecord(set)
+		blank := j.skippedRecord(set)
+	blank.Skipped = false // the user has asked for this set
 	blank.Unfinished = reason
 	return j.examine(blank)
 }
@@ -89,16 +90,11 @@ func (j *setJudge) maxScore(set *plan.Set) float64 {
 	return judge.Set(&blank, j.plan.Expected).MaxScore
 }
 
-// skippedRecord returns the record of a set that the user has left out.
+// skippedRecord returns the record of a set that was left out, and in which nothing has happened.
 func (j *setJudge) skippedRecord(set *plan.Set) record.Set {
-	skipped := j.blankRecord(set)
-	skipped.Skipped = true
-	return skipped
-}
+	// By the field Skipped, the caller's function Options.Restore can tell this record from that of an execution.
+	blank := record.Set{Set: set.Set, Topology: set.Topology, Semantics: j.options.Semantics, Skipped: true}
 
-// blankRecord returns the record of a set in which nothing has happened.
-func (j *setJudge) blankRecord(set *plan.Set) record.Set {
-	blank := record.Set{Set: set.Set, Topology: set.Topology, Semantics: j.options.Semantics}
 	blank = j.options.Restore(&blank)
 
 	// A console cannot show everything that nodes can, so other checks apply to it.
