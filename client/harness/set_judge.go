@@ -78,7 +78,7 @@ func (j *setJudge) judgeSkipped(set *plan.Set) *attempt { return j.examine(j.ski
 // judgeUnexecuted returns an empty record with the verdict unknown, for a set that paxbank could not execute for the
 // given reason. With an empty reason, the verdict's explanation is derived from the commands of the set.
 func (j *setJudge) judgeUnexecuted(set *plan.Set, reason string) *attempt {
-		blank := j.skippedRecord(set)
+	blank := j.skippedRecord(set)
 	blank.Skipped = false // the user has asked for this set
 	blank.Unfinished = reason
 	return j.examine(blank)
