@@ -236,7 +236,7 @@ func TestTranscriptsRepeatExactly(t *testing.T) {
 
 func TestWriteTranscripts(t *testing.T) {
 	if *transcriptDirectory == "" {
-		t.Skip("it needs -transcripts")
+		testenv.Optional(t, "-transcripts DIRECTORY writes them")
 	}
 
 	must(t, os.MkdirAll(*transcriptDirectory, 0o755))
