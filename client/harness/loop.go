@@ -96,8 +96,8 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 
 	// Even after an error there is an attempt that counts. It is reported before the error ends the run.
 	counted, repeatErr := l.repeater.repeatIfLoadMayBeTheCause(ctx, position, first)
-	l.source.noteCounted(counted)
 	l.count(counted)
+	l.source.noteCounted(counted) // only now does its diagnosis take the earlier sets into account
 
 	// A full disk may show in two places: when a discarded attempt was written, and when this one is.
 	storeErr := l.results.checkDiscardedAttempts()
@@ -116,21 +116,30 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 			return false, err
 		}
 	}
+	return l.goOnUnlessQuit(position, quit), nil
+}
+
+// goOnUnlessQuit reports whether the run continues after the set at a position. If the hook After wants to quit, it
+// records the later sets as skipped.
+func (l *setLoop) goOnUnlessQuit(position int, quit bool) (goOn bool) {
 	if quit {
 		l.quitBefore(position + 1)
 	}
-	return !quit, nil
+	return !quit
 }
 
 // reportUnsupportedSet reports a set that has commands which this kind of bank cannot execute, such as Hold for a
-// student's own client program. Its verdict is unknown, and says why. goOn is false after an error.
+// student's own client program. Its verdict is unknown, and says why. goOn says whether the loop continues.
 func (l *setLoop) reportUnsupportedSet(ctx context.Context, position int) (goOn bool, err error) {
 	set := &l.plan.Sets[position]
 	l.keptBalances.noteDeviation(fmt.Sprintf("set %d was not run", set.Number))
 	l.count(l.setJudge.judgeUnexecuted(set, "")) // the judge knows the reason
 
-	_, err = l.reportLastSet(ctx) // a hook cannot end the run at a set that was never executed
-	return err == nil, err
+	quit, err := l.reportLastSet(ctx)
+	if err != nil {
+		return false, err
+	}
+	return l.goOnUnlessQuit(position, quit), nil
 }
 
 // count adds an execution of a set to the results, as the one that gives the set its verdict, and remembers its final

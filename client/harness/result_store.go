@@ -83,7 +83,7 @@ func (s *resultStore) registerNewSets(p *plan.Plan, maxScore func(*plan.Set) flo
 }
 
 // add appends the record and the verdict of the next set to the run's result, with summaries of the set's earlier,
-// discarded executions. It updates the explanations of earlier failures, but not their verdicts. It writes no file.
+// discarded executions. It updates the explanations of counted and of earlier sets. It writes no file.
 func (s *resultStore) add(counted *attempt) {
 	set := counted.record
 	set.Overlapped = counted.overlapped
@@ -93,8 +93,11 @@ func (s *resultStore) add(counted *attempt) {
 	s.result.Verdicts = append(s.result.Verdicts, counted.verdict)
 	s.findings = append(s.findings, counted.findings)
 
-	// The new set may shed light on why earlier sets failed. Their verdicts and points do not change.
+	// One set can explain why another has failed, for example by the balances that a missing reset has left. Verdicts
+	// and points do not change.
 	judge.Weigh(s.result.Run.Sets, s.findings, s.result.Verdicts)
+	_, revised := s.lastSet()
+	counted.verdict = *revised
 }
 
 // lastSet returns the record and the verdict of the set that was added last.

@@ -70,7 +70,11 @@ func (s script) plan(t *testing.T) *plan.Plan {
 	var rows, expected strings.Builder
 	for n := 1; n <= s.number("sets", 1); n++ {
 		traits := fmt.Sprintf("set %d is", n)
-		fmt.Fprintf(&rows, "%d,\"(%d, %d, %d)\",\n", n, 10*n, 10*n+1, scriptedAmount)
+		from, to := 10*n, 10*n+1
+		if s.has(traits, "the reverse of set 1") {
+			from, to = 11, 10
+		}
+		fmt.Fprintf(&rows, "%d,\"(%d, %d, %d)\",\n", n, from, to, scriptedAmount)
 		if s.has(traits, "mid-flight") {
 			rows.WriteString(",Wait(1ms),\n")
 		}

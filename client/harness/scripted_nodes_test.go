@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -134,8 +135,8 @@ func (n *scriptedNodes) committed(set testset.Set, started time.Duration, skipsR
 	default:
 		clear(n.balances)
 	}
-	n.balances[transfer.From] = 10 - scriptedAmount
-	n.balances[transfer.To] = 10 + scriptedAmount
+	n.balances[transfer.From] = cmp.Or(n.balances[transfer.From], 10) - scriptedAmount
+	n.balances[transfer.To] = cmp.Or(n.balances[transfer.To], 10) + scriptedAmount
 	return r
 }
 
