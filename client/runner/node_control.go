@@ -76,7 +76,8 @@ func (c *nodeControl) configureAgain(ctx context.Context, id string) error {
 	return err
 }
 
-// announceAddresses tells some nodes the present addresses of their peers. The live ones stay live.
+// announceAddresses tells some nodes the present addresses of their peers. That disconnects them, so it then connects
+// the live ones again.
 func (c *nodeControl) announceAddresses(ctx context.Context, ids []string) error {
 	return callNodes(ctx, ids, resetTimeout, func(ctx context.Context, _ int, id string) error {
 		err := c.configureAgain(ctx, id)

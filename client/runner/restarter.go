@@ -127,6 +127,7 @@ func (r *restarter) announceNewAddress(ctx context.Context, id, address string) 
 		return nil
 	}
 
-	others := r.nodes.where(func(other string) bool { return other != id }) // the caller configures the node itself
+	// The caller configures the node itself. A node that is down learns the address when it is restarted.
+	others := r.nodes.where(func(other string) bool { return other != id && !r.nodes.exited[other] })
 	return r.control.announceAddresses(ctx, others)
 }

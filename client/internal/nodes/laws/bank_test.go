@@ -45,6 +45,8 @@ type habits struct {
 	adapter bool
 	// resolves and plans: the nodes offer the optional calls Resolve and Plan.
 	resolves, plans bool
+	// losesPort: a node that is restarted finds its port taken, and listens at another address.
+	losesPort bool
 }
 
 // modelBank is a right bank in memory, for virtual time. It elects any node, and offers only the required calls and Move.
@@ -155,6 +157,9 @@ func (b *modelBank) Restart(_ context.Context, id string) (string, error) {
 	b.log.arrive(id, "is restarted")
 	defer b.enter()()
 	b.nodes[id].ended = false
+	if b.losesPort {
+		return address("other/" + id), nil
+	}
 	return address(id), nil
 }
 

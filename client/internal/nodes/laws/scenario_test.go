@@ -46,6 +46,7 @@ func scenarioOf(t *testing.T, d *datadriven.TestData) *replay {
 	x.lazy = d.HasArg("catches-up-with-next-transfer")
 	x.adapter = d.HasArg("adapter")
 	x.resolves = d.HasArg("offers-resolve")
+	x.losesPort = d.HasArg("port-is-taken")
 	x.staysStuck = d.HasArg("stuck-in-earlier-set")
 	if d.HasArg("lenient") {
 		x.rules = record.SemanticsCourse

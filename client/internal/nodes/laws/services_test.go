@@ -17,6 +17,9 @@ import (
 
 func (n *modelNode) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.ConfigureReply, error) {
 	defer n.bank.enter()()
+	if n.ended {
+		return nil, status.Error(codes.Unavailable, "connection refused")
+	}
 	n.live = false
 	if q.Epoch != n.bank.epoch {
 		n.bank.reset(q.Epoch)
