@@ -15,7 +15,7 @@ import (
 const (
 	// maxSetsAhead limits how far a set may be ahead of the set that is reported next.
 	maxSetsAhead = 16
-	// maxRunningWithMidflight limits the sets that are running once a mid-flight set has started. Such a set injects
+	// maxRunningWithMidflight keeps a mid-flight set from starting while that many sets run. Such a set injects
 	// its faults while a transfer is in progress, and on a loaded machine they miss that moment.
 	maxRunningWithMidflight = 3
 	// smallSetCommands is the number of commands up to which the throughput of a set says nothing about a bank.

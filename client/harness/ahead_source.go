@@ -30,7 +30,7 @@ const noMeasuredLoad = 0
 //   - An attempt is discarded if its copy of the bank did not work, or if a mid-flight fault (one that must hit a
 //     transfer in progress) came too late because of the other sets. It is stored, but does not count, and the set runs
 //     again, alone.
-//   - Running ahead ends for good when a set shows that the copies disturb each other.
+//   - Running ahead ends for good once the copies disturb each other, or one set affects the next.
 type aheadSource struct {
 	plan    *plan.Plan
 	options *Options
@@ -161,8 +161,9 @@ func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet
 func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 	// The second set is the first one that begins on used nodes, so it shows whether the bank can be reset at all. If
 	// it has to run alone, no later set starts before it.
-	const secondSet, bankIsSlow = 1, false
-	waitsForSecondSet := next == secondSet && mustRunAlone(s.plan, secondSet, bankIsSlow)
+	const secondSet = 1
+	const assumeSlowBank = false
+	waitsForSecondSet := next == secondSet && mustRunAlone(s.plan, secondSet, assumeSlowBank)
 	if s.pool.startsNoMoreSets || !s.poolIsSized || waitsForSecondSet || ctx.Err() != nil {
 		return
 	}
@@ -229,10 +230,9 @@ func (s *aheadSource) startSet(ctx context.Context, w *worker, position int) {
 	})
 }
 
-// collect marks a copy of the bank as idle, and keeps the result a of its set until that set is reported. It drops a if
-// the set could not begin, or if w is an additional copy and may itself be why the set failed; nodesWereNew says that
-// it was w's first set. It stops w's nodes if they have broken down. If a shows that one set affects the next, no
-// further sets run side by side.
+// collect takes the attempt that a copy of the bank has just finished, and marks that copy as idle. It keeps the
+// attempt for the main loop, unless the copy itself may have spoiled it. nodesWereNew says that this was the copy's
+// first set.
 func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesWereNew bool) {
 	w.busy = false
 	a.overlapped = w.overlapped
@@ -243,16 +243,18 @@ func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesW
 		return
 	}
 
-	if w == s.pool.first() || !isUnreliableOnExtraNodes(a, nodesWereNew) {
+	// A set whose attempt is not kept will run again.
+	ranOnOriginalCopy := w == s.pool.first()
+	if ranOnOriginalCopy || !isUnreliableOnExtraNodes(a, nodesWereNew) {
 		s.finished[w.position] = &finishedSet{attempt: a, notices: notices}
 	} else if ctx.Err() == nil {
 		s.results.discard(a, discardedWithItsNodes, noMeasuredLoad)
 	}
 
 	if showsThatSetsInteract(a) {
-		s.pool.startsNoMoreSets = true
+		s.pool.startsNoMoreSets = true // new nodes would hide what one set leaves to the next
 	}
-	if a.failure != nil {
+	if a.failure != nil { // the nodes have broken down
 		w.nodes.stopBank()
 	}
 }

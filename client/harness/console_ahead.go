@@ -19,6 +19,9 @@ import (
 // extra copy with its own network and files. consoleAhead chooses these sets, and cleans up after the ones whose
 // results are never used.
 //
+// An operator types into the console, and learns during the run how to do so: for example, that the console needs a
+// pause after its start. Its method Known returns what it has learned. Sets that ran ahead without that are outdated.
+//
 // Only the goroutine that reports the sets in their order may call its methods.
 type consoleAhead struct {
 	plan        *plan.Plan
@@ -74,8 +77,8 @@ func (a *consoleAhead) isOutdated(op *operator.Operator) bool {
 }
 
 // dropOutdatedSets stops all sets that run ahead, and empties the queue, after isOutdated has returned true. For each
-// set that is worth storing, it calls storeUncounted, which saves the result as one that gives no points. It deletes
-// the output of the others.
+// set that is worth storing, it calls storeUncounted, which moves its logs away and saves its result as one that gives
+// no points. It deletes the logs of the others, because these sets will run again.
 func (a *consoleAhead) dropOutdatedSets(storeUncounted func(*aheadSet, discardReason)) {
 	for _, set := range a.queue.stop() {
 		if a.isWorthStoring(set) {
@@ -89,8 +92,8 @@ func (a *consoleAhead) dropOutdatedSets(storeUncounted func(*aheadSet, discardRe
 }
 
 // keepLeftOverSets handles the sets that were still in the queue when the run ended. For each one that is worth
-// storing, it calls storeUncounted, which saves the result as one that gives no points. It moves the output of the
-// others to the logs of the first copy.
+// storing, it calls storeUncounted, which moves its logs away and saves its result as one that gives no points. The
+// others will not run again, so it keeps what they have printed, with the logs of the first copy.
 func (a *consoleAhead) keepLeftOverSets(sets []*aheadSet, storeUncounted func(*aheadSet, discardReason)) (err error) {
 	for _, set := range sets {
 		if a.isWorthStoring(set) {
@@ -108,13 +111,14 @@ func (a *consoleAhead) keepLeftOverSets(sets []*aheadSet, storeUncounted func(*a
 // and the run has no other result for that set yet.
 func (a *consoleAhead) isWorthStoring(set *aheadSet) bool {
 	reported := a.results.result.Run.Sets
-	otherExecutionCounts := set.position < len(reported) && !reported[set.position].Skipped
-	return set.complete && !otherExecutionCounts
+	alreadyHasResult := set.position < len(reported) && !reported[set.position].Skipped
+	return set.complete && !alreadyHasResult
 }
 
 // hasRunSince reports whether any set has been running ahead at any time since a moment.
 func (a *consoleAhead) hasRunSince(moment time.Time) bool {
-	return a.queue.hasRunSince(moment) || a.lastDropped.After(moment)
+	earlierQueueHasRun := a.lastDropped.After(moment) // its sets may have run until they were dropped
+	return a.queue.hasRunSince(moment) || earlierQueueHasRun
 }
 
 // isolationOfCopies says how copies of a student's project that run sets at the same time are kept apart: by sandboxes
@@ -134,7 +138,7 @@ func isolationOfCopies(p *plan.Plan, o *Options) trust.Copies {
 	switch {
 	case sandboxed && o.Sandbox.HasOwnFiles():
 		return trust.Sandboxed
-	case !sandboxed && operator.CanSeparate() == nil:
+	case !sandboxed && operator.CanSeparate() == nil: // no error: the system has the namespaces for it
 		return trust.TryingSeparate // each copy gets its own network and files, unless the project then fails
 	default:
 		return trust.InTurn

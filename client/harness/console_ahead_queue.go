@@ -166,7 +166,7 @@ func (q *aheadQueue) execute(ctx context.Context, execution *aheadSet, observer 
 	execution.complete = ctx.Err() == nil
 
 	// Void says that the set did not pass, and that a right bank could have fared the same under load.
-	willNotCount = set.interference == wasHeldUp && q.setJudge.previewVerdict(&set.record).Void
+	willNotCount = set.interference == wasHeldUp && q.setJudge.previewWithExpected(&set.record).Void
 }
 
 // noteEnd marks the execution of a set as ended. willNotCount says that the set did not pass, perhaps only because

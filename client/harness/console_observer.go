@@ -243,7 +243,7 @@ func (o *consoleObserver) recordHangOrExit(set *consoleSet) {
 	exitedDuringSet := isError[*operator.EndedError](set.failure)
 	noBalanceWasRead := console.Read == 0
 	exitedWithoutBalances := noBalanceWasRead && o.program.session != nil && set.run.Ended()
-	exitedBeforeNextSet := exitedWithoutBalances && o.program.hasSetAfter(set.position)
+	exitedBeforeNextSet := exitedWithoutBalances && o.program.hasSpareSetAfter(set.position)
 	if exitedDuringSet || exitedBeforeNextSet {
 		console.Unanswered = "it ended before it had shown the balances"
 		console.Quit = true

@@ -16,7 +16,9 @@ import (
 // console). Most consoles read their sets from a file, so each start gets a file with the sets that it is to run: the
 // given sets.
 //
-// The position of a set is its index in the plan. Its number is what a test set file calls it.
+// The position of a set is its index in the plan. Its number is what a test set file calls it. Say that the plan has
+// the sets 3, 4 and 7, and the program is started at position 1. The given sets are then 4 and 7. Its file usually
+// calls them 1 and 2, and ends with a spare set 3, which is never run.
 type consoleProgram struct {
 	plan        *plan.Plan
 	description *transcript.Console // says how the program is started, and how it takes its sets
@@ -86,7 +88,7 @@ func (p *consoleProgram) prepareStart(o *operator.Options) error {
 	o.Logs = p.dirs.logs
 	o.Dir = p.dirs.data
 	o.Progress = p.progress.showDetail
-	o.Follow = p.load.watch.Follow
+	o.Follow = p.load.watch.Follow // includes each new process in the measurement of the load
 	o.Topology = firstSet.Topology
 	if firstSet.Topology != p.plan.Sets[0].Topology {
 		o.Ports = trust.Ports{} // the ports that the operator has learned belong to other nodes
@@ -127,10 +129,10 @@ func (p *consoleProgram) narrowTestSet(o *operator.Options) (err error) {
 		return &operator.LimitError{Err: fmt.Errorf("the program cannot be started at set %d; %s", firstNumber, reason)}
 	}
 
-	// Many programs exit after their last set, before paxbank can ask for the balances. An extra set keeps them alive.
+	// Many programs exit after their last set, before paxbank can ask for the balances. A spare set keeps them alive.
 	if !p.description.RunsWholeFile() {
-		extraNumber := slices.Max(p.numbersInFile()) + 1
-		o.TestSet = transcript.Padded(p.plan.File, wholeFile, o.TestSet, extraNumber, o.Topology)
+		spareNumber := slices.Max(p.numbersInFile()) + 1
+		o.TestSet = transcript.Padded(p.plan.File, wholeFile, o.TestSet, spareNumber, o.Topology)
 	}
 	return nil
 }
@@ -154,14 +156,14 @@ func (p *consoleProgram) numbersInFile() []int {
 	return numbers
 }
 
-// hasSetAfter reports whether the test set file that the student's program was given has an extra, padding set after
+// hasSpareSetAfter reports whether the test set file that the student's program was given has a spare set after
 // the set at a position. That is so only if the program is restarted for each set, was started for this one, and pauses
 // between sets. Only then is it a mistake if the program exits after the set.
-func (p *consoleProgram) hasSetAfter(position int) bool {
+func (p *consoleProgram) hasSpareSetAfter(position int) bool {
 	wholeFile := p.operator.TestSet
-	extraNumber := len(p.plan.File.Sets) + 1
-	padded := transcript.Padded(p.plan.File, wholeFile, wholeFile, extraNumber, p.plan.Sets[position].Topology)
-	canAddSet := len(padded) > len(wholeFile)
+	spareNumber := len(p.plan.File.Sets) + 1
+	padded := transcript.Padded(p.plan.File, wholeFile, wholeFile, spareNumber, p.plan.Sets[position].Topology)
+	canAddSet := len(padded) > len(wholeFile) // Padded returns the file unchanged if it cannot add one
 
 	startedForThisSet := position == p.firstPosition && p.description.RestartEachSet
 	return canAddSet && startedForThisSet && !p.description.RunsWholeFile()

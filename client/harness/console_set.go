@@ -80,7 +80,7 @@ func (s *consoleSet) readOutputAgain() {
 // use.
 func (s *consoleSet) setRecord(r record.Set) {
 	s.record = r
-	s.assessment = sync.OnceValue(func() judge.Reading { return s.setJudge.assessProgress(&r) })
+	s.assessment = sync.OnceValue(func() judge.Reading { return s.setJudge.previewWithoutExpected(&r) })
 }
 
 // copyObservations copies the fields that parsing a program's output cannot restore from one record of a set to
@@ -165,7 +165,7 @@ type missingPromptError interface {
 // whether numbers or nodes may have been misread. isFirstAfterStart says that the program had run no set before.
 func (s *consoleSet) summaryForOperator(isFirstAfterStart bool) trust.Set {
 	r := &s.record
-	preview := s.setJudge.previewVerdict(r)
+	preview := s.setJudge.previewWithExpected(r)
 	passed := preview.Verdict == judge.Pass
 
 	// Only a trial set with known results can tell whether paxbank has mixed up the nodes, or the bank has a balance on
@@ -195,8 +195,8 @@ func (s *consoleSet) decisiveSuspects() []record.Printed {
 		return nil
 	}
 
-	verdictWith := s.setJudge.previewVerdict(&s.record).Verdict
-	verdictWithout := s.setJudge.previewVerdict(&s.reading.Without(suspects).Record).Verdict
+	verdictWith := s.setJudge.previewWithExpected(&s.record).Verdict
+	verdictWithout := s.setJudge.previewWithExpected(&s.reading.Without(suspects).Record).Verdict
 	if verdictWith == verdictWithout || verdictWith == judge.Unknown {
 		return nil
 	}
@@ -236,5 +236,5 @@ func (s *consoleSet) showsThatDescriptionWorks() bool {
 	if descriptionIsProven(s.operator) {
 		return true
 	}
-	return s.record.Console.Read > 0 && s.setJudge.previewVerdict(&s.record).Verdict != judge.Unknown
+	return s.record.Console.Read > 0 && s.setJudge.previewWithExpected(&s.record).Verdict != judge.Unknown
 }

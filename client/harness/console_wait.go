@@ -166,7 +166,7 @@ func (w *balanceWait) assessWithoutSuspects() judge.Reading {
 	if suspects == nil {
 		return assessment
 	}
-	return w.set.setJudge.assessProgress(&w.set.reading.Without(suspects).Record)
+	return w.set.setJudge.previewWithoutExpected(&w.set.reading.Without(suspects).Record)
 }
 
 // isFinalFailure reports whether a reading has a balance that no right bank shows, however slow it is. A failure is

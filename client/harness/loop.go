@@ -100,7 +100,7 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 	l.source.noteCounted(counted) // only now does its diagnosis take the earlier sets into account
 
 	// A full disk may show in two places: when a discarded attempt was written, and when this one is.
-	storeErr := l.results.checkDiscardedAttempts()
+	storeErr := l.results.errorFromWritingDiscarded()
 	quit, reportErr := l.reportLastSet(ctx)
 	if err := cmp.Or(reportErr, storeErr, repeatErr); err != nil {
 		return false, err

@@ -225,7 +225,7 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 		KeepState:  l.plan.KeepState,
 		KeptSets:   l.plan.KeptSets(),
 		TraceLimit: o.TraceLimit,
-		Schema:     o.Schema.Clone(),
+		Schema:     o.Schema.Clone(), // decodes the messages between the nodes, for diagrams
 
 		// What the bank is allowed to do.
 		Nudge:               lenientRules, // it may then need a read to prompt an election or a catch-up
@@ -242,8 +242,8 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 		Progress: l.output.progress,
 		Notice:   l.output.notice,
 		Render: func(current *record.Set, table testset.Print) string {
-			restored := o.Restore(current)
-			return report.Table(&restored, table)
+			withOriginalItems := o.Restore(current) // grading may have renamed the items
+			return report.Table(&withOriginalItems, table)
 		},
 	}
 }

@@ -144,9 +144,9 @@ func (s *resultStore) discard(a *attempt, reason discardReason, contention float
 	return summary
 }
 
-// checkDiscardedAttempts returns an error that ends the run if an execution of a set that does not count could not be
-// written to the run directory. Otherwise it returns nil.
-func (s *resultStore) checkDiscardedAttempts() error { return s.asRunError(s.discardErr) }
+// errorFromWritingDiscarded returns an error that ends the run if an execution of a set that does not count could not
+// be written to the run directory. Otherwise it returns nil.
+func (s *resultStore) errorFromWritingDiscarded() error { return s.asRunError(s.discardErr) }
 
 // asRunError wraps an error from writing as the error with which the run ends. It returns nil for nil.
 func (s *resultStore) asRunError(writeErr error) error {

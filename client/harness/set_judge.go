@@ -33,23 +33,22 @@ type setJudge struct {
 	consoleHistory atomic.Pointer[record.Conduct]
 }
 
-// judgeExecuted judges the record raw of the set at a position, and returns the record with its verdict. failure says
-// why the bank cannot take the next set, or is nil, and is stored in the result. It also notes in raw by which rules
-// the set is judged.
-func (j *setJudge) judgeExecuted(position int, raw *record.Set, failure error) *attempt {
-	raw.Semantics = j.options.Semantics                      // strict or lenient
-	raw.Rules = cmp.Or(raw.Rules, j.plan.Rules)              // the course's own rules
-	raw.Departure = j.keptBalances.deviationBefore(position) // why the set began with unplanned balances, or ""
-	set := *j.withOriginalItemsAndHistory(raw)
+// judgeExecuted returns the record of the set at a position together with its verdict. It also notes in that record by
+// which rules the set is judged. failure says why the bank cannot take the next set, or is nil.
+func (j *setJudge) judgeExecuted(position int, executed *record.Set, failure error) *attempt {
+	executed.Semantics = j.options.Semantics                      // strict or lenient
+	executed.Rules = cmp.Or(executed.Rules, j.plan.Rules)         // the course's own rules
+	executed.Departure = j.keptBalances.deviationBefore(position) // why it began with unplanned balances, or ""
+	set := *j.withOriginalItemsAndHistory(executed)
 
-	// Judging is heavy work, so it waits while commands of other sets are being timed. The turn begins only here,
-	// because the caller's function Options.Restore may itself wait for another set.
+	// Judging is heavy work, so it waits while commands of other sets are being timed. It must not hold its turn
+	// during Options.Restore above: that is the caller's code, and may block.
 	endTurn := j.cpuTurns.BeginHeavyWork()
 	defer endTurn()
 
-	set = j.keptBalances.shortenRecord(position, set)
+	set = j.keptBalances.shortenRecord(position, set) // drops the items that only other sets have touched
 	if isLarge(&set) {
-		j.output.progress(fmt.Sprintf("set %d: checking %d results", raw.Set.Number, len(raw.Calls)))
+		j.output.progress(fmt.Sprintf("set %d: checking %d results", executed.Set.Number, len(executed.Calls)))
 	}
 
 	a := j.examine(set)
@@ -60,7 +59,8 @@ func (j *setJudge) judgeExecuted(position int, raw *record.Set, failure error) *
 	return a
 }
 
-// markIfInterrupted notes in a record that the set was cut short, if ctx has been cancelled.
+// markIfInterrupted notes in a record that the set was cut short, if ctx has been cancelled. If the caller has set
+// a time limit for the whole run, the record names that limit as the reason, and otherwise the user.
 func (j *setJudge) markIfInterrupted(ctx context.Context, set *record.Set) {
 	if ctx.Err() == nil {
 		return
@@ -92,7 +92,7 @@ func (j *setJudge) maxScore(set *plan.Set) float64 {
 
 // skippedRecord returns the record of a set that was left out, and in which nothing has happened.
 func (j *setJudge) skippedRecord(set *plan.Set) record.Set {
-	// By the field Skipped, the caller's function Options.Restore can tell this record from that of an execution.
+	// Skipped is set first, so that Options.Restore does not take this record for the record of an execution.
 	blank := record.Set{Set: set.Set, Topology: set.Topology, Semantics: j.options.Semantics, Skipped: true}
 
 	blank = j.options.Restore(&blank)
@@ -112,24 +112,25 @@ func (j *setJudge) examine(set record.Set) *attempt {
 	return a
 }
 
-// assessProgress returns a preliminary verdict on the balances that a student's client program has printed so far,
-// without comparing them with the file of expected results. The result also says whether transfers under way could
+// previewWithoutExpected returns a preliminary verdict on the balances that a student's client program has printed so
+// far, without comparing them with the file of expected results. The result also says whether transfers under way could
 // still change the verdict.
-func (j *setJudge) assessProgress(partial *record.Set) judge.Reading {
-	return judge.Read(judge.With(j.consoleHistory.Load(), partial), nil)
+func (j *setJudge) previewWithoutExpected(partial *record.Set) judge.Reading {
+	withHistory := judge.With(j.consoleHistory.Load(), partial)
+	return judge.Read(withHistory, nil)
 }
 
-// previewVerdict returns the verdict that a set would get if the student's client program printed nothing more. It uses
-// the file of expected results, and stores nothing. The result also says whether transfers under way could still change
-// the verdict.
-func (j *setJudge) previewVerdict(raw *record.Set) judge.Reading {
-	return judge.Read(j.withOriginalItemsAndHistory(raw), j.plan.Expected)
+// previewWithExpected returns the verdict that a set would get if the student's client program printed nothing more. It
+// uses the file of expected results, and stores nothing. The result also says whether transfers under way could still
+// change the verdict.
+func (j *setJudge) previewWithExpected(executed *record.Set) judge.Reading {
+	return judge.Read(j.withOriginalItemsAndHistory(executed), j.plan.Expected)
 }
 
 // withOriginalItemsAndHistory returns a copy of a record in which renamed items have their original names. For a
 // console, the copy also has what the console printed in earlier sets.
-func (j *setJudge) withOriginalItemsAndHistory(raw *record.Set) *record.Set {
-	restored := j.options.Restore(raw)
+func (j *setJudge) withOriginalItemsAndHistory(executed *record.Set) *record.Set {
+	restored := j.options.Restore(executed)
 	return judge.With(j.consoleHistory.Load(), &restored)
 }
 

@@ -77,7 +77,7 @@ func orderingKeys(order string, command *testset.Command) []int64 {
 	return nil
 }
 
-// startAll calls start for each command that waits for no other command.
+// startAll calls start for each command that waits for no other command. It must return before finish is called.
 func (o batchOrder) startAll(start func(position int32)) {
 	for position := range o.waitsFor {
 		if o.waitsFor[position].Load() == 0 {

@@ -44,7 +44,7 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 	b.rules.beginBatch(commands)
 	order := newBatchOrder(b.order, commands)
 
-	// The batch was due right after the fault command before it. The runner may have waited for an election since.
+	// The batch was due when the fault command before it began. The runner may have waited for an election since.
 	batchDue := b.latency.nextDue
 	wasHealthy := b.latency.bankIsHealthy()
 

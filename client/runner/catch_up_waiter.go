@@ -53,7 +53,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 			id, w.nodes.clusterID(cluster))
 	}
 	if failure == "" {
-		w.record.note(0, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
+		w.record.note(noLine, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
 		return result.problems
 	}
 

@@ -177,7 +177,7 @@ func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) err
 		standIn := candidates[max(contactPosition, 0)]
 
 		standIns = append(standIns, standIn)
-		p.record.note(0, "%s has no leader: requests go to %s first, and may start an election",
+		p.record.note(noLine, "%s has no leader: requests go to %s first, and may start an election",
 			p.nodes.clusterID(cluster), standIn)
 	}
 	return p.roster.send(ctx, &pb.Roster{StandIns: standIns})

@@ -31,7 +31,7 @@ func (m *exitMonitor) recordCrashes() {
 			m.record.set.Crashed = map[string]string{}
 		}
 		m.record.set.Crashed[id] = reasons[id]
-		m.record.note(0, "the process of node %s exited unexpectedly (%s)", id, reasons[id])
+		m.record.note(noLine, "the process of node %s exited unexpectedly (%s)", id, reasons[id])
 	}
 }
 

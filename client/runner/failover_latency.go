@@ -17,7 +17,7 @@ import (
 // 3 s and takes no time. But it was due at 1 s. So the record says that it was held for 2 s (Call.Held), and reports
 // add that to its latency.
 //
-// A command is due when the fault command before it has been executed, and the commands that it depends on have ended.
+// A command is due when the fault command before it has begun, and the commands that it depends on have ended.
 type failoverLatency struct {
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int

@@ -118,6 +118,7 @@ func (f *faultRunner) apply(ctx context.Context, command testset.Command) (leade
 
 // announceLiveNodes follows up on the fault command in a line of the test set. It starts to time the failovers, sends
 // reads to trigger elections where that is allowed, and sends the list of live nodes to a bank that has asked for it.
+// It is safe to repeat: a cluster whose state has not changed starts no new failover.
 func (f *faultRunner) announceLiveNodes(ctx context.Context, line int) {
 	lostLeader := f.timer.startTimingAfterFault(line)
 	f.prompter.promptAfterLeaderLoss(ctx, lostLeader)
@@ -238,6 +239,6 @@ func (f *faultRunner) sendClientsToDeposedLeaders(leadersBeforeCut []string) {
 		f.session.SetLeader(cluster, leader)
 		f.session.AskFirst(cluster, leader)
 		f.timer.askingDeposedLeader = append(f.timer.askingDeposedLeader, cluster)
-		f.record.note(0, "clients ask %s first, which led %s", leader, f.nodes.clusterID(cluster))
+		f.record.note(noLine, "clients ask %s first, which led %s", leader, f.nodes.clusterID(cluster))
 	}
 }

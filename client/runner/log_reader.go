@@ -22,7 +22,8 @@ const maxAskedStatuses = 10_000
 const noSuchTransaction = "X"
 
 // logReader asks a node for its log, and for the status of the transactions in that log, and writes both into the
-// record of a set.
+// record of a set. An index is the place of an entry in the log. A sequence number names a transaction, so its prepare
+// and its decision have two indexes but one sequence number.
 //
 // In a run without resets, the logs grow from set to set. A record then leaves out the entries up to the index
 // record.Node.EarlierIndex, because the records of earlier sets have them.

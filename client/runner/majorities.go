@@ -10,13 +10,16 @@ import (
 // This file says what a cluster can still do, given its live nodes and its cut links.
 //
 // Without cut links it is simple: a cluster works if more than half of its nodes are live. With cut links, a node
-// counts only if it has working links to enough others. Take the cluster n1, n2, n3, all live:
+// can lead only if it has working links to a majority, itself included. A node is sure to hear what is committed only
+// if every node that can lead reaches it. A cluster is partly cut if some node reaches only a part of the majority.
 //
-//	cut               nodes with a majority   in reach    partly cut
-//	none              n1 n2 n3                n1 n2 n3    no
-//	P(n1 | n2, n3)    n2 n3                   n2 n3       no: it is as if n1 had failed
-//	P(n1 | n2)        n1 n2 n3                n3          yes: n1 and n2 reach only n3
-//	P(n1 | n2 | n3)   none                    none        no
+// The command P(a | b) cuts the links between a and b. Take the cluster n1, n2, n3, all live:
+//
+//	cut               nodes with a majority   in reach of every leader   partly cut
+//	none              n1 n2 n3                n1 n2 n3                   no
+//	P(n1 | n2, n3)    n2 n3                   n2 n3                      no: it is as if n1 had failed
+//	P(n1 | n2)        n1 n2 n3                n3                         yes: if n1 leads, n2 hears nothing
+//	P(n1 | n2 | n3)   none                    none                       no
 
 // viewOf returns the nodes of a cluster, and a view that says which of them reach a majority over the links that are
 // not cut. Only the nodes for which works is true take part. The view names each node by its position in members.
@@ -31,7 +34,8 @@ func (s *nodeStates) viewOf(cluster int, works func(id string) bool) (members []
 func (s *nodeStates) nodesWithMajority(clusters ...int) (ids []string) {
 	for _, cluster := range clusters {
 		members, view := s.viewOf(cluster, s.isLive)
-		for _, position := range view.Hubs {
+		withMajority := view.Hubs
+		for _, position := range withMajority {
 			ids = append(ids, members[position])
 		}
 	}
@@ -58,17 +62,18 @@ func (s *nodeStates) isPartlyCut(cluster int) bool {
 	return !view.Whole
 }
 
-// mustMakeProgress reports whether a cluster has a majority whose nodes all reach each other.
+// mustMakeProgress reports whether a cluster has a majority, and no node reaches that majority only in part.
 func (s *nodeStates) mustMakeProgress(cluster int) bool {
 	return s.hasMajority(cluster) && !s.isPartlyCut(cluster)
 }
 
-// nodesInReachOfLeader returns the live nodes of a cluster that every possible leader reaches, the leader included.
-// Each of them has to apply what the cluster commits.
+// nodesInReachOfLeader returns the live nodes of a cluster that every possible leader reaches. A node reaches
+// itself. Each of them has to apply what the cluster commits.
 func (s *nodeStates) nodesInReachOfLeader(cluster int) []string {
 	members, view := s.viewOf(cluster, s.isLive)
 	return filter(members, func(id string) bool {
-		return s.live[id] && view.Roles[slices.Index(members, id)] == partition.Member
+		isReachedByAllLeaders := view.Roles[slices.Index(members, id)] == partition.Member
+		return s.live[id] && isReachedByAllLeaders
 	})
 }
 
@@ -106,7 +111,10 @@ func (s *nodeStates) canSend(node, peer string) bool {
 	if !s.cuts.Cut(node, peer) {
 		return true
 	}
-	return !s.cuts.Cut(peer, node) && s.neverCallsPeer(node, peer)
+
+	// A node that has never called its peer must have been sending on the peer's stream.
+	peerCanCall := !s.cuts.Cut(peer, node)
+	return peerCanCall && s.neverCallsPeer(node, peer)
 }
 
 // areApart reports whether a link between the majorities of two clusters is cut. A cut at a node outside of the
@@ -116,12 +124,12 @@ func (s *nodeStates) areApart(cluster, other int) bool {
 		return false
 	}
 
-	majorityOf := func(cluster int) *topology.Cluster {
+	possibleLeadersOf := func(cluster int) *topology.Cluster {
 		leaders := s.possibleLeaders(cluster)
-		inMajority := func(node topology.Node) bool { return slices.Contains(leaders, node.ID) }
-		return &topology.Cluster{Nodes: filter(s.topology.Clusters[cluster].Nodes, inMajority)}
+		mayLead := func(node topology.Node) bool { return slices.Contains(leaders, node.ID) }
+		return &topology.Cluster{Nodes: filter(s.topology.Clusters[cluster].Nodes, mayLead)}
 	}
-	return s.cuts.Apart(majorityOf(cluster), majorityOf(other))
+	return s.cuts.Apart(possibleLeadersOf(cluster), possibleLeadersOf(other))
 }
 
 // nodesThatClientsShouldAsk returns the live nodes that clients should ask: all but those that cut links separate from
@@ -133,7 +141,8 @@ func (s *nodeStates) nodesThatClientsShouldAsk() []string {
 
 	return s.where(func(id string) bool {
 		members, view := s.viewOf(s.clusterOf[id], s.isLive)
-		return s.live[id] && view.Roles[slices.Index(members, id)] != partition.Apart
+		isCutOff := view.Roles[slices.Index(members, id)] == partition.Apart
+		return s.live[id] && !isCutOff
 	})
 }
 

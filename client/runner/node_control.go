@@ -60,10 +60,14 @@ func (c *nodeControl) resetBank(ctx context.Context) error {
 
 	c.epoch = epoch.Number
 	c.fingerprint = epoch.Fingerprint
-	c.connections.CloseStreams()
+	c.closeTransferStreams()
 	c.session.SetEpoch(c.epoch, c.fingerprint)
 	return nil
 }
+
+// closeTransferStreams closes the long-lived gRPC streams on which transfers are sent, so that the next transfers open
+// new ones. A node may drop an old stream at any time now, which would leave the outcome of a new transfer unknown.
+func (c *nodeControl) closeTransferStreams() { c.connections.CloseStreams() }
 
 // sendTopologyWithNextReset makes the next reset configure the nodes anew, because their peers' addresses have changed.
 func (c *nodeControl) sendTopologyWithNextReset() { c.fingerprint = 0 }
@@ -117,8 +121,12 @@ func (c *nodeControl) markLive(id string, live bool) {
 		delete(c.nodes.mayBeBehind, id)
 	}
 
-	c.session.SetLive(c.nodes.nodesThatClientsShouldAsk())
-	c.session.SetReachable(c.nodes.where(c.nodes.isLive))
+	// The session keeps two lists. Transfers and ordinary reads need a node that is not cut off from its majority. A
+	// read with a weaker consistency level can go to any live node.
+	nodesForTransfers := c.nodes.nodesThatClientsShouldAsk()
+	nodesForWeakReads := c.nodes.where(c.nodes.isLive)
+	c.session.SetLive(nodesForTransfers)
+	c.session.SetReachable(nodesForWeakReads)
 }
 
 // statuses asks several nodes for their status at the same time. The status of a node that does not answer is nil.

@@ -21,6 +21,9 @@ type recorder struct {
 	display *progressDisplay // the progress line on the user's screen
 }
 
+// noLine stands for the line of an event that no command of the test set has caused.
+const noLine = 0
+
 // note adds an event that is only for the reader's information. line is the line of the test set, or 0.
 func (r *recorder) note(line int, format string, args ...any) {
 	r.addEvent(record.Event{Line: line, Kind: record.Noted, Text: fmt.Sprintf(format, args...)})

@@ -67,7 +67,7 @@ func (r *resetter) removeProxy(why string) {
 // reset restarts the nodes whose processes have ended, and gives all nodes the initial balances. They are all
 // disconnected afterwards.
 func (r *resetter) reset(ctx context.Context) error {
-	// A reset takes processor time, so it waits while the commands of a set on other nodes are being timed.
+	// A reset takes processor time, so it waits while another copy of the bank is being timed.
 	endTurn := turns.BeginHeavyWork(ctx)
 	defer endTurn()
 

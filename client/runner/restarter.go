@@ -10,7 +10,8 @@ import (
 	"paxbank/client/rpc"
 )
 
-// restarter kills the processes of nodes, starts them again, and connects to the new processes.
+// restarter kills the processes of nodes, starts them again, and opens gRPC connections to the new processes.
+// A restarted node is not live yet: it takes no part in its cluster until it gets SetLive(true).
 type restarter struct {
 	// processes is nil if paxbank cannot kill or start the nodes.
 	processes Processes
@@ -43,7 +44,7 @@ func (r *restarter) restartAllEnded(ctx context.Context) (ids []string, err erro
 }
 
 // restartKilled restarts the nodes among ids that the command Kill has ended, and ignores the others. They go on with
-// the balances on their disks, and are disconnected.
+// the balances on their disks, and are not live yet.
 func (r *restarter) restartKilled(ctx context.Context, ids ...string) error {
 	killed := filter(ids, func(id string) bool { return r.nodes.killed[id] })
 	if len(killed) == 0 {
@@ -60,10 +61,10 @@ func (r *restarter) restartKilled(ctx context.Context, ids ...string) error {
 	return err
 }
 
-// restart starts the processes of some nodes again, all at the same time, and connects to them. It does not configure
-// them.
+// restart starts the processes of some nodes again, all at the same time, and dials them. It does not configure them.
 func (r *restarter) restart(ctx context.Context, ids ...string) error {
-	// A restart can take seconds, which must not count as a part of a failover.
+	// Some banks elect a leader only when a request arrives. So the other nodes get reads meanwhile. Otherwise the
+	// seconds of the restart would be measured as a part of the failover.
 	others := r.nodes.where(func(id string) bool { return !slices.Contains(ids, id) })
 	stopPrompting := r.prompter.promptDuringPause(ctx, others)
 	defer stopPrompting()
@@ -77,7 +78,7 @@ func (r *restarter) restart(ctx context.Context, ids ...string) error {
 	for i, id := range ids {
 		hasStarted := addresses[i] != ""
 		if hasStarted {
-			err = cmp.Or(err, r.connectToNewProcess(ctx, id, addresses[i]))
+			err = cmp.Or(err, r.dialNewProcess(ctx, id, addresses[i]))
 		} else {
 			r.noteFailedRestart(id)
 		}
@@ -88,15 +89,16 @@ func (r *restarter) restart(ctx context.Context, ids ...string) error {
 // noteFailedRestart handles a node that the set had killed, and whose new process has ended by itself. That is a crash
 // and not the end that the set asked for, so the node must no longer count as killed.
 func (r *restarter) noteFailedRestart(id string) {
+	// If no new process was started at all, the last exit is still the kill of the old one.
 	endedByKill := strings.HasPrefix(r.processes.Ended()[id], "signal: killed")
 	if r.nodes.killed[id] && !endedByKill {
-		delete(r.nodes.exited, id)
+		delete(r.nodes.exited, id) // so exitMonitor takes the exit for a new one, and records it as a crash
 		delete(r.nodes.killed, id)
 	}
 }
 
-// connectToNewProcess forgets the old process of a node, and opens a connection to the new one at the given address.
-func (r *restarter) connectToNewProcess(ctx context.Context, id, address string) error {
+// dialNewProcess forgets the old process of a node, and opens a connection to the new one at the given address.
+func (r *restarter) dialNewProcess(ctx context.Context, id, address string) error {
 	r.lockHolds.forget(id)
 	delete(r.nodes.exited, id)
 	delete(r.nodes.killed, id)
@@ -115,7 +117,7 @@ func (r *restarter) connectToNewProcess(ctx context.Context, id, address string)
 func (r *restarter) announceNewAddress(ctx context.Context, id, address string) error {
 	r.nodes.changeAddress(id, address)
 	r.record.set.Topology = r.nodes.topology
-	r.record.note(0, "node %s now uses %s, since its port was taken", id, address)
+	r.record.note(noLine, "node %s now uses %s, since its port was taken", id, address)
 
 	if r.proxy.links != nil {
 		r.proxy.links.Moved(id, address)

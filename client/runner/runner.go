@@ -129,7 +129,8 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 	r.proxy.someNodeWasDownInSet = false
 	r.replySizeLimits.allowRepliesFor(set.Commands, r.items)
 	if r.traits.startedByPaxbank {
-		run.stuckChecker.loggedError = r.options.Processes.(errorLogs).LoggedErrors()
+		// LoggedErrors returns a function that quotes an error which a node prints from now on.
+		run.stuckChecker.quoteLoggedError = r.options.Processes.(errorLogs).LoggedErrors()
 	}
 	return run
 }

@@ -194,7 +194,7 @@ func (s *sender) resolveByResend(
 // sendOnce sends the command of a call as a new request, and writes the answer into the call. It returns nil unless the
 // outcome of a transfer or a move stays unknown.
 func (s *sender) sendOnce(ctx context.Context, call *record.Call, deadline time.Duration) (unknown *unknownCall) {
-	earlierAttempts := call.Attempts
+	earlierSends := call.Reply.Attempts // the new answer will replace all of call.Reply
 	call.Resolved = false
 	call.ResolvedAt = 0
 
@@ -206,7 +206,7 @@ func (s *sender) sendOnce(ctx context.Context, call *record.Call, deadline time.
 		unknown = s.sendTransferOrMove(ctx, call, deadline)
 	}
 
-	call.Attempts += earlierAttempts
+	call.Reply.Attempts += earlierSends
 	s.noteWhetherClustersWork(call)
 	return unknown
 }
@@ -227,7 +227,7 @@ func (s *sender) sendTransferOrMove(ctx context.Context, call *record.Call, dead
 		// The session may have waited for other nodes after the deciding answer. That is not part of the latency.
 		call.End = answer.Answered.Sub(s.clock.started)
 	}
-	copyAnswer(call, &answer)
+	copyAnswer(call, &answer) // sets call.Outcome
 	call.ClientID = answer.Client
 	call.Timestamp = answer.Timestamp
 	call.Index, call.PeerIndex = answer.Indexes() // its places in the logs of the sender's and the receiver's cluster

@@ -27,8 +27,8 @@ type setRun struct {
 	tracer  *tracer          // fetches the nodes' events for the report
 
 	failoverTimer *failoverTimer     // measures how long clusters are without a leader
-	stuckChecker  *stuckChecker      // makes stuck checks: 45 s of further tries after a timeout
-	finalChecker  *finalStuckChecker // gives silent nodes and unknown outcomes a further 45 s
+	stuckChecker  *stuckChecker      // after a timeout, tries for a further 45 s to see if the bank is stuck
+	finalChecker  *finalStuckChecker // does so at the end of the set, for silent nodes and unknown outcomes
 	resolver      *resolver          // asks the bank for outcomes that a timeout has left unknown
 	idleWaiter    *idleWaiter        // waits until the nodes are idle
 	obstacles     *obstacleFinder    // notices a bank on which no set can pass
@@ -78,7 +78,7 @@ func (s *setRun) waitUntilIdleAndAudit(ctx context.Context) {
 	s.tracer.stopRecordingEvents(ctx, s.nodes.ids)
 	s.auditor.readBalancesBack(ctx)
 
-	// A node that gave no status in time is either stuck, or slow. A slow node gets the same time as the others.
+	// A node that gave no status in time is stuck or slow. If it answers after all, wait until it is idle too.
 	s.record.addProblems(s.finalChecker.checkUnresponsiveNode(ctx))
 	if s.idleWaiter.retryUnresponsiveNodes(ctx) {
 		s.record.addProblems(s.idleWaiter.waitUntilIdle(ctx, atEndOfSet))
@@ -111,7 +111,7 @@ func (s *setRun) collectResults(ctx context.Context, started bool) {
 	}
 	s.failoverTimer.stopAndRecord()
 
-	// Collecting takes processor time, so it waits while the commands of a set on other nodes are being timed.
+	// Collecting takes processor time, so it waits while another copy of the bank is being timed.
 	endTurn := turns.BeginHeavyWork(ctx)
 	defer endTurn()
 
@@ -132,7 +132,8 @@ func (s *setRun) collectResults(ctx context.Context, started bool) {
 
 	// The throughput divides by the time in which commands were in flight. The transfers that paxbank has inserted
 	// itself do not count.
-	set.Busy = speed.Busy(set.OwnCalls())
+	callsFromTestSet := set.OwnCalls()
+	set.Busy = speed.Busy(callsFromTestSet)
 	set.Ended = s.record.clock.now()
 	s.tracer.storeTrace(collectCtx)
 }

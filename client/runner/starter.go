@@ -204,8 +204,9 @@ func (s *starter) connectLiveNodes(ctx context.Context) error {
 	lostLeader := s.timer.startTimingAfterFault(set.Set.Line)
 	s.prompter.promptAfterLeaderLoss(ctx, lostLeader)
 
+	s.control.closeTransferStreams()
+
 	// Until the leaders are known, the session asks the first live node of each cluster.
-	s.control.connections.CloseStreams()
 	for cluster := range s.nodes.topology.Clusters {
 		firstLive := cmp.Or(s.nodes.liveIn(cluster)...)
 		s.session.SetLeader(cluster, cmp.Or(firstLive, s.nodes.membersOf(cluster)[0]))

@@ -33,8 +33,9 @@ type stuckChecker struct {
 	// commits counts the commands that the bank has committed in this set. Any new commit is progress.
 	commits *atomic.Int64
 
-	// loggedError quotes an error that a node has printed during the set. It is nil if paxbank cannot read that output.
-	loggedError func(id string) string
+	// quoteLoggedError quotes an error that a node has printed during the set. It is nil if paxbank cannot read that
+	// output.
+	quoteLoggedError func(id string) string
 	// midflightFaultsBegun says that the set has come to its first mid-flight command.
 	midflightFaultsBegun bool
 }
@@ -73,7 +74,8 @@ func (c *stuckChecker) progressIsRequired() bool {
 // breaks the protocol, or a wrong result in another set. The last does not count if later sets or commands need the
 // bank to recover.
 func (c *stuckChecker) bankHasOtherBug() bool {
-	return c.record.hasCrashes() || c.control.connections.HasViolations() || c.limits.current().MayShortenWaits()
+	setHasFailed := c.record.hasCrashes() || c.control.connections.HasViolations()
+	return setHasFailed || c.limits.current().IsWrongAndNeedNotRecover()
 }
 
 // check calls attempt again and again until it succeeds, or the given clusters have made no progress for usually 45 s.
@@ -182,12 +184,12 @@ func (c *stuckChecker) confirmStuck(
 
 // quoteFirstError quotes the first of some nodes that has printed an error during the set. It returns "" if none has.
 func (c *stuckChecker) quoteFirstError(ids []string) string {
-	if c.loggedError == nil {
+	if c.quoteLoggedError == nil {
 		return ""
 	}
 
 	for _, id := range ids {
-		if message := c.loggedError(id); message != "" {
+		if message := c.quoteLoggedError(id); message != "" {
 			return fmt.Sprintf(`%s printed "%s"`, id, message)
 		}
 	}

@@ -124,7 +124,7 @@ func TestAStuckBankIsQuoted(t *testing.T) {
 	_, r := bank(t, Options{})
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newParts(&res)
-	s.checker.loggedError = func(id string) string { return map[string]string{"n1": "KeyError: 1", "n3": "KeyError: 3"}[id] }
+	s.checker.quoteLoggedError = func(id string) string { return map[string]string{"n1": "KeyError: 1", "n3": "KeyError: 3"}[id] }
 	lags := s.checker.confirmStuck(record.Problem{Kind: record.NotCaughtUp, Nodes: []string{"n3"}}, waiting.Result{}, []int{0}, "n3 lags").Logged
 	other := s.checker.confirmStuck(record.Problem{Kind: record.NoLeader}, waiting.Result{}, []int{1}, "none leads").Logged
 	if lags != `n3 printed "KeyError: 3"` || other != "" {

@@ -170,7 +170,7 @@ func (t *tracer) storeTrace(ctx context.Context) {
 
 	packed, err := trace.Pack(setTrace)
 	if err != nil {
-		t.record.note(0, "the trace cannot be stored: %v", err)
+		t.record.note(noLine, "the trace cannot be stored: %v", err)
 		return
 	}
 	set.Trace = packed

@@ -117,8 +117,8 @@ type History struct {
 	triesUsedUp     bool
 
 	// failedCheck is CheckFoundStuck or CheckInconclusive, or "" if no stuck check has failed.
-	failedCheck           EventKind
-	midflightSetHasFailed bool
+	failedCheck         EventKind
+	midflightSetIsStuck bool
 }
 
 // After returns the history with one more event.
@@ -174,7 +174,7 @@ func (h History) After(event Event) History {
 			h.failedCheck = "" // an inconclusive check stays, because another one would only be inconclusive too
 		}
 	case MidflightSetStuck:
-		h.midflightSetHasFailed = true
+		h.midflightSetIsStuck = true
 
 	default:
 		panic("unknown kind of event: " + event.Kind)
@@ -200,7 +200,7 @@ func (h History) NodesBecameIdle() bool { return !h.idleTimedOut }
 
 // MidflightSetIsStuck reports whether the bank has proved to be stuck in a set that injects faults while transfers are
 // under way. Such a set then skips its further requests and faults.
-func (h History) MidflightSetIsStuck() bool { return h.midflightSetHasFailed }
+func (h History) MidflightSetIsStuck() bool { return h.midflightSetIsStuck }
 
 // HasFailedStuckCheck reports whether the long retries after a timeout have ended without success in this set, because
 // the bank was stuck or the machine too busy to tell. No further timeout is then followed by such retries.

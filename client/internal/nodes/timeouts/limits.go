@@ -10,7 +10,8 @@ import (
 
 // This file computes how long the runner waits for a bank. It uses three terms:
 //
-//   - A stuck check goes on trying after a timeout, usually for 45 s, to tell a stuck bank from a slow one.
+//   - A stuck check goes on trying after a timeout, usually for 45 s, to tell a stuck bank from a slow one. A bank
+//     is called stuck only once such a check has failed.
 //   - A mid-flight set injects faults while transfers are under way.
 //   - A shrinking run tries ever smaller parts of a set that got the bank stuck.
 
@@ -31,7 +32,7 @@ const (
 	midflightElection = 20 * time.Second
 	// repeatedStuckCheck is the length of a stuck check if the bank has been found stuck in another set.
 	repeatedStuckCheck = 5 * time.Second
-	// shrinkingAfterProblem is the limit of every wait in a shrinking run, once the set has a problem.
+	// shrinkingAfterProblem replaces the usual limit of a wait in a shrinking run, once the set has a problem.
 	shrinkingAfterProblem = 500 * time.Millisecond
 	// fewPolls is just enough for a wait to find out what is missing, so that its message can say so.
 	fewPolls = 150 * time.Millisecond
@@ -54,11 +55,11 @@ type Settings struct {
 // Limits tells how long each wait may last at one moment of a set. The waits have their usual limits, except in these
 // cases:
 //
-//	the bank was wrong in another set        waits for a cluster whose election has timed out are short
-//	it never became idle in another set      once this set is stuck too, its waits are short and nothing is retried
-//	it was found stuck in another set        a stuck check takes 5 s and not 45 s
-//	this mid-flight set has already failed   only held locks are still waited for
-//	the run shrinks a failing set            all waits are short
+//	the bank was wrong in another set           waits for a cluster whose election has timed out are short
+//	it never became idle in another set         after one timeout in this set, waits are short and nothing is retried
+//	it was found stuck in another set           a stuck check takes 5 s and not 45 s
+//	it was found stuck in this mid-flight set   only held locks are still waited for
+//	the run shrinks a failing set               a wait takes at most two deadlines of a command
 type Limits struct {
 	Settings Settings
 	History  History
@@ -73,7 +74,7 @@ type Limits struct {
 	StuckInOtherSet bool
 }
 
-// nothingDependsOnRecovery reports whether paxbank may stop waiting early for a stuck bank without affecting later
+// nothingDependsOnRecovery reports whether paxbank may stop waiting early for a bank without affecting later
 // results. It is false if the next set continues with this set's balances, or if this set has commands such as Hold and
 // Kill, which may need to find a leader.
 func (l Limits) nothingDependsOnRecovery() bool {
@@ -89,11 +90,14 @@ func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
 	return max(0, l.History.lastFaultAt+period-l.Now)
 }
 
-// MayShortenWaits reports whether timeouts may be shortened because the bank has already failed another set. It is
-// false if balances carry over to the next set, or this set injects faults while transfers are under way.
-func (l Limits) MayShortenWaits() bool { return l.WrongInOtherSet && l.nothingDependsOnRecovery() }
+// IsWrongAndNeedNotRecover reports whether the bank has already failed another set, and nothing is lost if paxbank
+// gives up on it early. It is false if balances carry over to the next set, or this set injects faults while transfers
+// are under way.
+func (l Limits) IsWrongAndNeedNotRecover() bool {
+	return l.WrongInOtherSet && l.nothingDependsOnRecovery()
+}
 
-// NotExpectedToRecover reports whether further waits may be cut short, because the bank is probably stuck for good.
+// NotExpectedToRecover reports whether further waits may be cut short, because they would probably time out too.
 // That needs two things: a long wait has timed out in this set, and the bank has failed an earlier set by never
 // becoming idle. It is false for 10 s after each fault command, which may free the nodes, and if later sets or commands
 // depend on a recovery.
@@ -110,7 +114,7 @@ func (l Limits) AllowsRetries() bool { return !l.History.triesUsedUp && !l.NotEx
 // GivesUpOnElection reports whether waits for a cluster are cut short as long as it has no leader. That is so if its
 // election has already timed out, and the bank is known to be wrong.
 func (l Limits) GivesUpOnElection(cluster int) bool {
-	return slices.Contains(l.History.leaderless, cluster) && l.MayShortenWaits()
+	return slices.Contains(l.History.leaderless, cluster) && l.IsWrongAndNeedNotRecover()
 }
 
 // WhileLeaderless returns how long to wait for a cluster whose election has already timed out, in a bank that is known
@@ -119,9 +123,9 @@ func (l Limits) WhileLeaderless() time.Duration {
 	return max(fewPolls, l.leftAfterLastFault(ShortWait))
 }
 
-// Wait returns the time limit of a wait, which is normally the usual one. A run that searches for a smaller failing set
-// gets at most two command deadlines, and half a second once the set has a problem.
-func (l Limits) Wait(usual time.Duration, setHasProblems bool) time.Duration {
+// ShortenedIfShrinking returns the time limit of a wait, which is normally the usual one. A run that searches for a
+// smaller failing set gets at most two command deadlines, and half a second once the set has a problem.
+func (l Limits) ShortenedIfShrinking(usual time.Duration, setHasProblems bool) time.Duration {
 	if !l.Settings.Shrinking {
 		return usual
 	}
@@ -162,6 +166,7 @@ func (l Limits) ExtraTimeForFirstElection() time.Duration {
 		return 0
 	}
 
+	// Only a course that sets stuck_after asks for more time. The default of 45 s does not.
 	allowedByCourse := max(0, l.Settings.StuckAfter-Election)
 	if l.Settings.Midflight {
 		return max(midflightElection, allowedByCourse)
@@ -172,17 +177,17 @@ func (l Limits) ExtraTimeForFirstElection() time.Duration {
 // StepDown returns how long nodes get to notice that their cluster has lost its majority. missedBefore says that nodes
 // of this bank have already failed to do so in this run.
 func (l Limits) StepDown(missedBefore bool) time.Duration {
-	if missedBefore && l.MayShortenWaits() {
+	if missedBefore && l.IsWrongAndNeedNotRecover() {
 		return ShortWait
 	}
 	return stepDown
 }
 
 // ResolveAll returns the time that the bank gets for each answer when the runner asks for all unknown outcomes. It is
-// at most a second if the bank is stuck, or the run only searches for a smaller failing set.
+// at most a second if the bank is stuck or not expected to recover, or the run only searches for a smaller failing set.
 func (l Limits) ResolveAll(setHasProblems bool) time.Duration {
-	if l.NotExpectedToRecover() || l.History.midflightSetHasFailed || l.Settings.Shrinking {
-		return l.Wait(ShortWait, setHasProblems)
+	if l.NotExpectedToRecover() || l.History.midflightSetIsStuck || l.Settings.Shrinking {
+		return l.ShortenedIfShrinking(ShortWait, setHasProblems)
 	}
 	return Resolve
 }
@@ -195,12 +200,12 @@ type IdleWait struct {
 }
 
 // ShortensIdleWait reports whether a wait for idle nodes is given up after 1 s without progress, and not after 10 s. It
-// is if the bank is known to be stuck, or the last such wait has timed out and the set has not ended. While a leader is
-// missing, only a bank that has proved to be stuck in this set gets the short time.
+// is if the bank is stuck or not expected to recover, or the last such wait has timed out and the set has not ended.
+// While a leader is missing, only a bank that was found stuck in this mid-flight set gets the short time.
 func (l Limits) ShortensIdleWait(wait IdleWait) bool {
 	// An election shows no progress until it ends, so it gets its time unless the set has already failed.
 	if wait.LacksLeader {
-		return l.History.midflightSetHasFailed
+		return l.History.midflightSetIsStuck
 	}
 
 	// In the middle of a set, a wait that has timed out is not repeated in full. At the end it is, because that one
@@ -208,7 +213,7 @@ func (l Limits) ShortensIdleWait(wait IdleWait) bool {
 	repeatsTimeout := l.History.idleTimedOut && !wait.AtEndOfSet
 
 	// A mid-flight set that has failed waits only for locks, which its last request may still release.
-	hasNothingToWaitFor := l.History.midflightSetHasFailed && !wait.HasOpenTransactions
+	hasNothingToWaitFor := l.History.midflightSetIsStuck && !wait.HasOpenTransactions
 
 	return repeatsTimeout || hasNothingToWaitFor || l.NotExpectedToRecover()
 }

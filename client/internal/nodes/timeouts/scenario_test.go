@@ -14,8 +14,8 @@ import (
 func answers(l Limits) []string {
 	var all []string
 	add := func(question string, answer any) { all = append(all, fmt.Sprint(question, ": ", answer)) }
-	add("wait", l.Wait(Idle, false))
-	add("wait after a problem", l.Wait(Idle, true))
+	add("wait", l.ShortenedIfShrinking(Idle, false))
+	add("wait after a problem", l.ShortenedIfShrinking(Idle, true))
 	add("wait at most", l.ExtendedByProgress(Idle).Total)
 	add("watch", l.StuckCheck())
 	add("slow election", l.ExtraTimeForFirstElection())
@@ -39,7 +39,8 @@ func answers(l Limits) []string {
 	return all
 }
 
-// A step of a scenario is "set" with what is given, "after" with a time, or an event. It prints the answers that change.
+// A step of a scenario is "set" with what is given, "after" with a time, or an event. It prints the answers that
+// change.
 func TestScenarios(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var l Limits
