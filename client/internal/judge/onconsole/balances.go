@@ -141,6 +141,7 @@ const (
 	labelNoMoney    = "no money"
 	labelLocked     = "locked by another transfer"
 	labelNoMajority = "no majority"
+	labelNoStart    = "left out, and the sender's balance at the start is unknown"
 	labelCancelling = "cancel each other"
 )
 
@@ -155,7 +156,8 @@ func describeWitness(ev *Evidence) finding.Finding {
 	}
 
 	var parts []string
-	for _, label := range []string{labelCommitted, labelNoMoney, labelLocked, labelNoMajority, labelCancelling} {
+	labels := []string{labelCommitted, labelNoMoney, labelLocked, labelNoMajority, labelNoStart, labelCancelling}
+	for _, label := range labels {
 		if len(lines[label]) > 0 {
 			parts = append(parts, label+": line "+sentence.FirstFew(lines[label], maxLinesInWitness, strconv.Itoa))
 		}
@@ -181,6 +183,8 @@ func labelOf(ev *Evidence, step *witness.Step) string {
 		return labelNoMoney
 	case step.Fate == witness.Excused && mayCommitLater(ev, ev.Best.Hypothesis, step.ID):
 		return labelNoMajority
+	case ev.UnknownStart[ev.Commands[step.ID].From]:
+		return labelNoStart
 	}
-	return labelLocked // also for a transfer that is excused for another reason than a missing majority
+	return labelLocked
 }

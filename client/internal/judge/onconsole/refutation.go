@@ -120,18 +120,35 @@ func (r *Refutation) findReason() finding.Finding {
 		return f
 	}
 
+	return r.explainFirstContradiction(atEnd, others)
+}
+
+// explainFirstContradiction returns the finding for the first observation that no execution can explain. It begins with
+// the final balances, and adds the other observations one by one. If a search runs out of steps before the last one is
+// added, the finding blames none of them.
+func (r *Refutation) explainFirstContradiction(
+	atEnd witness.Observation, others []witness.Observation,
+) finding.Finding {
 	problem := r.Group.Clone()
 	problem.Observations = []witness.Observation{atEnd}
-	if !r.hasWitness(problem) {
-		return r.explainFinalBalances(problem)
+	verdict, _ := r.Probe(problem)
+
+	added := 0
+	for ; verdict == witness.Found && added < len(others); added++ {
+		problem.Observations = append(problem.Observations, others[added])
+		verdict, _ = r.Probe(problem)
 	}
 
-	// Add the other observations one by one, until one makes the problem impossible.
-	for _, observation := range others {
-		problem.Observations = append(problem.Observations, observation)
-		if !r.hasWitness(problem) {
-			break
-		}
+	// With all observations the problem is the whole group, which a longer search has refuted already.
+	isRefuted := verdict == witness.Refuted || added == len(others)
+	switch {
+	case !isRefuted:
+		items := r.Group.Items()
+		f := r.newFinding(onboth.WrongBalances, items)
+		f.Explain("no execution gives all that was printed for item %s", listItems(r.Evidence, items))
+		return f
+	case added == 0:
+		return r.explainFinalBalances(problem)
 	}
 	return r.explainLastObservation(problem)
 }
