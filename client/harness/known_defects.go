@@ -7,7 +7,7 @@ import (
 )
 
 // knownDefects is what earlier sets have shown to be wrong with the bank. The runner shortens its waits for a bank
-// that is known to be wrong, since more patience would not help it. Several sets may use it concurrently.
+// that is known to be wrong, since longer waits would not help it. Several sets may use it concurrently.
 type knownDefects struct {
 	// failedRegardlessOfSpeed says that a set has failed in a way that no delay explains, such as by creating money.
 	failedRegardlessOfSpeed atomic.Bool

@@ -74,7 +74,8 @@ func (b *bank) startedByPaxbank() bool { return b.processes != nil }
 // still have its requests queued. damaged says that a node has exited, given no state or failed to restart, and is set
 // only for nodes that paxbank has started.
 func (b *bank) noteConditionAfter(set *record.Set) {
-	b.backlogged = b.runner.Backlogged() || set.CutShort()
+	endedByUserOrTimeLimit := set.CutShort()
+	b.backlogged = b.runner.Backlogged() || endedByUserOrTimeLimit
 	if !b.startedByPaxbank() {
 		return // paxbank could not replace damaged nodes anyway
 	}

@@ -71,8 +71,7 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 		plan: p, options: options, output: output, keptBalances: kept, knownDefects: defects, cpuTurns: cpuTurns,
 	}
 
-	// Grading may run a set with renamed items. The header needs the original names, which even a blank record has.
-	topology := setJudge.skippedRecord(&p.Sets[0]).Topology
+	topology := setJudge.topologyWithOriginalNames(&p.Sets[0])
 	header := describeRun(p, options, started, topology)
 
 	return &sharedParts{

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/internal/topology"
 )
 
 // setJudge gives the record of a set its verdict. The two together are an attempt. setJudge adds what the run knows to
@@ -103,6 +104,12 @@ func (j *setJudge) skippedRecord(set *plan.Set) record.Set {
 		blank.NoViews = !console.ShowsViews()
 	}
 	return blank
+}
+
+// topologyWithOriginalNames returns the topology of a set as the test file has it. Grading may run a set with renamed
+// items, and Options.Restore puts the original names back into every record, also into a blank one.
+func (j *setJudge) topologyWithOriginalNames(set *plan.Set) *topology.Topology {
+	return j.skippedRecord(set).Topology
 }
 
 // examine judges the record of a set, and returns it together with its verdict and findings.

@@ -44,8 +44,9 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 	b.rules.beginBatch(commands)
 	order := newBatchOrder(b.order, commands)
 
-	// The batch was due when the fault command before it began. The runner may have waited for an election since.
-	batchDue := b.latency.nextDue
+	// A client that waits for nothing would have sent the batch when the fault command before it began. The runner may
+	// have waited for an election since, and that time counts towards the latency.
+	batchDue := b.latency.intendedSendTime
 	wasHealthy := b.latency.bankIsHealthy()
 
 	b.runInOrder(ctx, order, func(position int32) {

@@ -57,7 +57,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 		return result.problems
 	}
 
-	w.limits.note(timeouts.NotSeenReady, cluster)
+	w.limits.addToHistory(timeouts.NotSeenReady, cluster)
 	return append(result.problems, record.Problem{
 		Kind:     record.NotCaughtUp,
 		Clusters: w.nodes.clusterIDs(cluster),
@@ -137,7 +137,7 @@ func (w *catchUpWaiter) noteCommittedTransfers(calls []record.Call) {
 		}
 
 		clusters := w.items.routeOf(&call.Command).clusters
-		w.limits.note(timeouts.ProvedReady, clusters...)
+		w.limits.addToHistory(timeouts.ProvedReady, clusters...)
 		maps.DeleteFunc(w.nodes.mayBeBehind, func(id string, _ nodeBehind) bool {
 			return slices.Contains(clusters, w.nodes.clusterOf[id])
 		})

@@ -22,7 +22,7 @@ type collector struct {
 }
 
 // collectNodeStates records the balances, the log, the locks and the counters of every node. It records a problem for
-// each node that does not give them.
+// each node that does not give its status or its balances. A node may leave out all the rest.
 func (c *collector) collectNodeStates(ctx context.Context) {
 	set := c.record.set
 	itemsByCluster := c.items.namedIn(set)

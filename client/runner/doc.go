@@ -35,7 +35,8 @@
 // # Parts
 //
 // The runner consists of small parts. Each owns its state, and has the other parts that it needs as fields. A part uses
-// only parts that stand above it in this list. parts.go connects them.
+// only parts that stand above it in this list, except that nodeStates gets one function of the proxy. parts.go connects
+// them.
 //
 // These last for the whole run:
 //
@@ -47,12 +48,12 @@
 //
 // These last for one set:
 //
-//	recorder          adds events and problems to the record
 //	waitLimits        how long a wait may last; waits.go lists every wait
+//	recorder          adds events and problems to the record
 //	tracer            fetches the events that the nodes record, for the diagram in the report
 //	roster            tells the adapters which nodes are live
-//	failoverTimer     measures for how long a cluster is without a leader
 //	electionPrompter  makes a bank elect a leader, if it does so only on a request
+//	failoverTimer     measures for how long a cluster is without a leader
 //	poller            polls the nodes until a condition holds
 //	leaderWaiter      waits for leaders
 //	stuckChecker      confirms that a bank is stuck

@@ -166,7 +166,7 @@ func (p *electionPrompter) readUntilLeaderAppears(
 // that a transfer can trigger an election. It announces the choice to the adapters, the translating programs in front
 // of the nodes. It also notes that the clusters may not be ready.
 func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) error {
-	p.limits.note(timeouts.NotSeenReady, clusters...) // so a transfer that they refuse is tried again
+	p.limits.addToHistory(timeouts.NotSeenReady, clusters...) // so a transfer that they refuse is tried again
 
 	var standIns []string
 	for _, cluster := range filter(clusters, p.nodes.hasMajority) {

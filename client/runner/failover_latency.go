@@ -28,15 +28,15 @@ type failoverLatency struct {
 	control *nodeControl   // configures, connects and queries the nodes
 	timer   *failoverTimer // measures how long clusters are without a leader
 
-	// nextDue is when the next command would have been sent if the runner had waited for nothing.
-	nextDue time.Duration
+	// intendedSendTime is when the next command would have been sent if the runner had waited for nothing.
+	intendedSendTime time.Duration
 }
 
 // startLatencyOfNextCommand notes that the next command is due now, so that its latency counts from here. It returns
 // that time.
 func (h *failoverLatency) startLatencyOfNextCommand() time.Duration {
-	h.nextDue = h.clock.now()
-	return h.nextDue
+	h.intendedSendTime = h.clock.now()
+	return h.intendedSendTime
 }
 
 // bankIsHealthy reports whether no link is cut, and every cluster has had its leader since before the next command was
@@ -44,7 +44,9 @@ func (h *failoverLatency) startLatencyOfNextCommand() time.Duration {
 func (h *failoverLatency) bankIsHealthy() bool {
 	var electedLate []int
 	h.control.bank.WithFailoverLog(func(log *failover.Log) {
-		electedLate = h.nodes.clustersWhere(func(cluster int) bool { return log.HasLeaderSince(cluster) > h.nextDue })
+		electedLate = h.nodes.clustersWhere(func(cluster int) bool {
+			return log.HasLeaderSince(cluster) > h.intendedSendTime
+		})
 	})
 	return electedLate == nil && h.nodes.cuts.None()
 }
@@ -87,7 +89,7 @@ func (h *failoverLatency) recordForBatch(calls []record.Call, dependents []depen
 // commands run one after the other. It also works out when the next command is due.
 func (h *failoverLatency) recordForSingleCall(call *record.Call) {
 	// A call that is still under way has no end yet, and so a negative latency. It holds up no other.
-	h.nextDue = h.recordHeld(call, h.nextDue) + max(0, call.Latency())
+	h.intendedSendTime = h.recordHeld(call, h.intendedSendTime) + max(0, call.Latency())
 }
 
 // recordHeld sets Call.Held to the time for which failovers delayed the sending of a call, which should have been sent

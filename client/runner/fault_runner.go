@@ -58,7 +58,7 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 
 	// If the next command has to wait for an election, that time counts as a part of its latency.
 	now := f.latency.startLatencyOfNextCommand()
-	f.limits.noteEvents(timeouts.Event{Kind: timeouts.FaultBegan, At: now})
+	f.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.FaultBegan, At: now})
 
 	if command.Kind == testset.Reshard {
 		f.resharder.reshard(ctx, position)
@@ -210,8 +210,8 @@ func (f *faultRunner) noteChangedCuts(command testset.Command) {
 // waitForReturnedNode notes that a node is within reach of its cluster again, and waits until the node has caught up.
 func (f *faultRunner) waitForReturnedNode(ctx context.Context, id string) {
 	cluster := f.nodes.clusterOf[id]
-	f.session.AskFirst(cluster, "") // clients no longer go to a deposed leader first
-	f.limits.note(timeouts.NodeReturned, cluster)
+	f.session.AskFirst(cluster, noNode) // reads no longer go first to a leader that was cut off
+	f.limits.addToHistory(timeouts.NodeReturned, cluster)
 	f.nodes.mayBeBehind.add(id)
 
 	f.record.addProblems(f.catchUp.waitForCatchUp(ctx, id))

@@ -143,7 +143,8 @@ func (p *idlePolls) promptIfDue(ctx context.Context) {
 		index, wasPolled := p.appliedIndex[id]
 		if wasPolled && !node.notAwaited {
 			p.nodes.mayBeBehind.stopWaitingFor(id, index)
-			p.limits.note(timeouts.NotSeenReady, p.nodes.clusterOf[id]) // a command that it refuses is tried again
+			// A command that the cluster refuses is then tried again.
+			p.limits.addToHistory(timeouts.NotSeenReady, p.nodes.clusterOf[id])
 		}
 	}
 }

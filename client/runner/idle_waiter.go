@@ -60,7 +60,7 @@ func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []rec
 	// first that has seen no progress. That check may have ended without blaming the bank, because its transfer was
 	// rightly waiting for a lock. It must then not keep this wait from making its own.
 	if !w.record.saysBankIsStuck() {
-		w.limits.note(timeouts.AllowAnotherStuckCheck)
+		w.limits.addToHistory(timeouts.AllowAnotherStuckCheck)
 	}
 	w.nodes.markCutOffNodesAsBehind()
 
@@ -89,16 +89,17 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHa
 	timeout := w.limits.timeout(timeouts.Idle, setHasProblems) + w.roundTrip
 	result := w.poller.pollUntil(ctx, timeout, polls.poll)
 	if result.timeout == "" {
-		w.limits.note(timeouts.BecameIdle)
+		w.limits.addToHistory(timeouts.BecameIdle)
 		w.unfinished.noteBankIsIdle()
 		return result.problems
 	}
 
 	busyClusters := polls.latest.busyClusters
-	w.limits.note(timeouts.IdleTimedOut)
-	w.limits.note(timeouts.NotSeenReady, busyClusters...) // a command that they refuse is tried again
+	w.limits.addToHistory(timeouts.IdleTimedOut)
+	w.limits.addToHistory(timeouts.NotSeenReady, busyClusters...) // a command that they refuse is tried again
 	if polls.unresponsiveNode != "" {
-		w.limits.noteEvents(timeouts.Event{Kind: timeouts.NodeUnresponsive, Nodes: []string{polls.unresponsiveNode}})
+		event := timeouts.Event{Kind: timeouts.NodeUnresponsive, Nodes: []string{polls.unresponsiveNode}}
+		w.limits.addEventsToHistory(event)
 	}
 
 	problem := record.Problem{
@@ -122,7 +123,7 @@ func (w *idleWaiter) newIdlePolls(moment idleMoment) *idlePolls {
 	return &idlePolls{
 		moment:    moment,
 		roundTrip: w.roundTrip,
-		allowance: w.unfinished.allowance(),
+		allowance: w.unfinished.whatMayStayOpen(),
 
 		traits:     w.traits,
 		nodes:      w.nodes,
@@ -147,7 +148,7 @@ func (w *idleWaiter) retryUnresponsiveNodes(ctx context.Context) (anyAnswered bo
 	ids := w.limits.history().UnresponsiveNodes()
 	for i, status := range w.control.statuses(ctx, ids) {
 		if status != nil {
-			w.limits.noteEvents(timeouts.Event{Kind: timeouts.NodeResponsive, Nodes: []string{ids[i]}})
+			w.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.NodeResponsive, Nodes: []string{ids[i]}})
 			anyAnswered = true
 		}
 	}

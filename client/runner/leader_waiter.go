@@ -83,7 +83,7 @@ func (w *leaderWaiter) waitForLeaders(
 	withoutLeader := w.nodes.clusterIDs(elected.Missing...)
 	w.display.countdown.noteLeaderless(withoutLeader)
 	if elected.Timeout != "" {
-		w.limits.note(timeouts.NotSeenReady, elected.Missing...) // a command that they refuse is tried again
+		w.limits.addToHistory(timeouts.NotSeenReady, elected.Missing...) // a command that they refuse is tried again
 		problem := record.Problem{Kind: record.NoLeader, Clusters: withoutLeader, Text: elected.Timeout}
 		problems = append(problems, problem)
 	}
@@ -114,9 +114,9 @@ func (w *leaderWaiter) waitForLeadersAfterFault(ctx context.Context) []record.Pr
 
 	for cluster, leader := range election.leaders {
 		if leader == "" && ctx.Err() == nil {
-			w.limits.note(timeouts.ElectionTimedOut, cluster)
+			w.limits.addToHistory(timeouts.ElectionTimedOut, cluster)
 		} else {
-			w.limits.note(timeouts.LeaderElected, cluster)
+			w.limits.addToHistory(timeouts.LeaderElected, cluster)
 		}
 	}
 	return election.problems
@@ -154,7 +154,7 @@ func (w *leaderWaiter) waitForStepDown(ctx context.Context) []record.Problem {
 	}
 
 	w.traits.missedStepDown = true
-	w.limits.noteEvents(timeouts.Event{Kind: timeouts.StepDownTimedOut, Nodes: nodes})
+	w.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.StepDownTimedOut, Nodes: nodes})
 	return append(result.problems, record.Problem{Kind: record.NoStepDown, Nodes: nodes, Text: result.timeout})
 }
 

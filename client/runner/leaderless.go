@@ -10,7 +10,7 @@ import (
 
 // leaderlessClusters finds the clusters for which waiting is a waste of time. All of this holds for such a cluster:
 //
-//   - The bank has already failed another set, so no verdict depends on more patience.
+//   - The bank has already failed another set, so no verdict depends on a longer wait.
 //   - The cluster has a majority, but has elected no leader during a whole wait.
 //   - It has executed no command since, and still has no leader.
 //

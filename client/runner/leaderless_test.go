@@ -22,7 +22,7 @@ func TestWhenWaitsForAClusterAreShort(t *testing.T) {
 		"still no leader":         {true, func(*setParts) {}, true},
 		"it has one now":          {false, func(*setParts) {}, false},
 		"it works without one":    {true, func(s *setParts) { s.sender.noteWhetherClustersWork(&works) }, false},
-		"no wait has timed out":   {true, func(s *setParts) { s.limits.note(timeouts.LeaderElected, 0) }, false},
+		"no wait has timed out":   {true, func(s *setParts) { s.limits.addToHistory(timeouts.LeaderElected, 0) }, false},
 		"the bank may be right":   {true, func(s *setParts) { s.limits.wrongInOtherSet = func() bool { return false } }, false},
 		"all waits are asked for": {true, func(s *setParts) { s.limits.wrongInOtherSet = nil }, false},
 		"later sets depend on it": {true, func(s *setParts) { s.limits.settings.KeepState = true }, false},
@@ -32,7 +32,7 @@ func TestWhenWaitsForAClusterAreShort(t *testing.T) {
 			res := run(t, r, testset.Set{Number: 1})
 			b.SetElecting(c.electing, "n1", "n2", "n3")
 			s := r.newParts(&res)
-			s.limits.note(timeouts.ElectionTimedOut, 0)
+			s.limits.addToHistory(timeouts.ElectionTimedOut, 0)
 			c.change(s)
 			if s.sender.needsLeaderlessCluster(t.Context(), &works) {
 				t.Error("the first command does not get its deadline")

@@ -137,7 +137,7 @@ func (f *faultInjector) restart(ctx context.Context, line int, ids []string) err
 	// A failover begins with the kill, and not only with the restart.
 	f.timer.startTimingAfterMidflightFault(line, f.holds.leaveMajorityTo)
 
-	if err := f.restarter.restartKilled(ctx, ids...); err != nil {
+	if err := f.restarter.restartIfKilled(ctx, ids...); err != nil {
 		return err
 	}
 

@@ -7,6 +7,9 @@ import (
 	"paxbank/internal/topology"
 )
 
+// noNode stands in the place of a node's id.
+const noNode = ""
+
 // nodeStates knows what the runner has done to each node: which ones are live, killed, frozen or cut off. It makes no
 // calls. majorities.go derives from it what each cluster can still do.
 type nodeStates struct {

@@ -145,7 +145,7 @@ func (s *nodeSwitcher) cutAllLinksOf(id string) {
 // reconnect makes the node of an R command live again, in whichever way it was failed.
 func (s *nodeSwitcher) reconnect(ctx context.Context, command testset.Command) error {
 	id := command.Node
-	if err := s.restarter.restartKilled(ctx, id); err != nil {
+	if err := s.restarter.restartIfKilled(ctx, id); err != nil {
 		return err
 	}
 

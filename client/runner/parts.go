@@ -120,7 +120,7 @@ func (p *setParts) addElectionsAndTiming(r *Runner, set *record.Set) {
 		set: set, prompter: p.prompter,
 	}
 	p.latency = &failoverLatency{
-		maxOutstanding: r.options.Outstanding, nextDue: r.clock.now(),
+		maxOutstanding: r.options.Outstanding, intendedSendTime: r.clock.now(),
 		clock: r.clock, nodes: r.nodes, items: r.items, control: r.control, timer: p.timer,
 	}
 }

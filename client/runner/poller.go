@@ -76,7 +76,7 @@ func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waitin
 
 	result := pollResult{timeout: wait.Timeout()}
 	if wait.ReachedTotalLimit {
-		p.limits.note(timeouts.TotalLimitReached)
+		p.limits.addToHistory(timeouts.TotalLimitReached)
 		// Even this long wait cannot tell whether the bank is wrong or only slow. The mark Disturbed tells the judge
 		// so.
 		result.problems = []record.Problem{{Kind: record.NotIdle, Disturbed: true, Text: wait.Timeout()}}

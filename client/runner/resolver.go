@@ -43,7 +43,7 @@ func (r *resolver) resolve(ctx context.Context, unknown *unknownCall, call *reco
 	if answer.Outcome == outcome.Unknown {
 		// A bank that does not offer Resolve says so at once. Only a bank that uses up the time may be stuck.
 		if time.Since(began) >= timeouts.Resolve*9/10 {
-			r.limits.note(timeouts.ResolveTimedOut)
+			r.limits.addToHistory(timeouts.ResolveTimedOut)
 		}
 		return false
 	}

@@ -43,9 +43,9 @@ func (r *restarter) restartAllEnded(ctx context.Context) (ids []string, err erro
 	return ids, r.restart(ctx, ids...)
 }
 
-// restartKilled restarts the nodes among ids that the command Kill has ended, and ignores the others. They go on with
+// restartIfKilled restarts the nodes among ids that the command Kill has ended, and ignores the others. They go on with
 // the balances on their disks, and are not live yet.
-func (r *restarter) restartKilled(ctx context.Context, ids ...string) error {
+func (r *restarter) restartIfKilled(ctx context.Context, ids ...string) error {
 	killed := filter(ids, func(id string) bool { return r.nodes.killed[id] })
 	if len(killed) == 0 {
 		return nil

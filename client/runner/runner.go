@@ -140,7 +140,11 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 func (r *Runner) endSet(run *setRun, set testset.Set, startErr error) (record.Set, error) {
 	r.hasRunSet = true
 	r.transferHistory.add(r.nodes.topology, set.Commands)
-	r.traits.mayHaveBacklog = run.limits.history().GaveUpOnBusyBank() && r.session.Backlog() > 0
+
+	// If the runner stopped waiting while the bank may still have been working, unanswered requests may still be
+	// queued.
+	stoppedWaitingEarly := run.limits.history().GaveUpOnBusyBank()
+	r.traits.mayHaveBacklog = stoppedWaitingEarly && r.session.Backlog() > 0
 
 	if startErr != nil {
 		err := run.recordFailedStart(startErr)

@@ -28,7 +28,8 @@ var weakerReadLevels = map[testset.Level]pb.ReadLevel{
 // On a busy machine even a right bank can miss a deadline. So a command goes through up to three stages:
 //
 //  1. It is sent. If the outcome is unknown at the deadline, the sender asks the bank for it.
-//  2. If it certainly had no effect, it is sent again as a new request, up to three times in all.
+//  2. If it certainly had no effect, it is sent again as a new request. It gets three tries, not counting a try that
+//     only waited behind other commands.
 //  3. If the bank has still not executed it, a stuck check goes on trying for 45 s.
 type sender struct {
 	deadline time.Duration
@@ -117,7 +118,8 @@ func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unkno
 	for try := 1; ; try++ {
 		began := s.clock.now()
 		unknown = s.sendOnce(ctx, call, s.deadline)
-		if try > 1 && !call.Errored { // after an error, the message is a quote of the node and stays as it is
+		quotesGRPCError := call.Errored // the message is then a node's own text, and stays as it is
+		if try > 1 && !quotesGRPCError {
 			message := fmt.Sprintf("sent %d times, since nothing had happened by its deadline; %s", try, call.Message)
 			call.Message = strings.TrimSuffix(message, "; ")
 		}
@@ -133,7 +135,7 @@ func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unkno
 		}
 		// After three tries the bank is more than slow, so no later command of the set gets a second try either.
 		if countedTries == maxTries {
-			s.limits.note(timeouts.TriesUsedUp)
+			s.limits.addToHistory(timeouts.TriesUsedUp)
 		}
 		if !s.limits.current().AllowsRetries() || s.needsLeaderlessCluster(ctx, call) {
 			return nil, true
@@ -256,8 +258,8 @@ func (s *sender) sendTransferOrMove(ctx context.Context, call *record.Call, dead
 // copyAnswer writes the outcome of a request, and the node that got it, into the entry of a call.
 func copyAnswer(call *record.Call, answer *session.Result) {
 	call.Reply = answer.Reply
-	call.Errored = answer.Errored
-	call.Asked = answer.Asked
+	call.Errored = answer.Errored // whether a gRPC error has left the outcome unknown
+	call.Asked = answer.Asked     // the id of the node that got the request, if its outcome was not known at once
 }
 
 // noteWhetherClustersWork notes for the clusters of a call that they have executed a request, if it succeeded, or have
@@ -266,9 +268,9 @@ func copyAnswer(call *record.Call, answer *session.Result) {
 func (s *sender) noteWhetherClustersWork(call *record.Call) {
 	clusters := s.items.routeOf(&call.Command).clusters
 	if call.Outcome.Succeeded() {
-		s.limits.note(timeouts.RequestExecuted, clusters...)
+		s.limits.addToHistory(timeouts.RequestExecuted, clusters...)
 	} else if !call.Outcome.Definite() {
-		s.limits.note(timeouts.RequestUnanswered, clusters...)
+		s.limits.addToHistory(timeouts.RequestUnanswered, clusters...)
 	}
 }
 
@@ -277,14 +279,14 @@ func (s *sender) noteWhetherClustersWork(call *record.Call) {
 // counts a commit, and notes its time.
 func (s *sender) noteWhetherAnswered(call *record.Call) {
 	if call.Outcome == outcome.Committed {
-		s.limits.noteEvents(timeouts.Event{Kind: timeouts.CommandCommitted, At: call.End})
+		s.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.CommandCommitted, At: call.End})
 		s.commits.Add(1)
 	}
 
 	if call.Outcome.Definite() || !s.nodes.canExecute(s.items.routeOf(&call.Command)) {
-		s.limits.note(timeouts.CommandAnswered)
+		s.limits.addToHistory(timeouts.CommandAnswered)
 	} else {
-		s.limits.noteEvents(timeouts.Event{Kind: timeouts.CommandUnanswered, At: call.Start})
+		s.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.CommandUnanswered, At: call.Start})
 	}
 }
 

@@ -130,10 +130,10 @@ func (s *setRun) collectResults(ctx context.Context, started bool) {
 	}
 	s.collector.recordFaultyAnswers()
 
-	// The throughput divides by the time in which commands were in flight. The transfers that paxbank has inserted
-	// itself do not count.
-	callsFromTestSet := set.OwnCalls()
-	set.Busy = speed.Busy(callsFromTestSet)
+	// The throughput divides by the time in which commands were in flight. A mid-flight set begins with transfers
+	// that only warm the bank up, and these do not count.
+	callsWithoutWarmUp := set.OwnCalls()
+	set.Busy = speed.Busy(callsWithoutWarmUp)
 	set.Ended = s.record.clock.now()
 	s.tracer.storeTrace(collectCtx)
 }

@@ -72,7 +72,7 @@ func TestASlowElectionCostsNoTransferBehindAStandIn(t *testing.T) {
 		set := underWay(t, r).record.set
 		r.options.Deadline = time.Minute
 		s := r.newParts(set)
-		s.limits.note(timeouts.NotSeenReady, standIns...)
+		s.limits.addToHistory(timeouts.NotSeenReady, standIns...)
 		s.batches.run(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1)})
 		if got := s.record.set.Calls[0].Outcome; got != want || len(s.limits.history().ClustersNotKnownReady()) > 0 {
 			t.Errorf("%s, want %s; stand-ins are left in %v", got, want, s.limits.history().ClustersNotKnownReady())
@@ -84,7 +84,7 @@ func TestASlowElectionCostsNoMidflightTransfer(t *testing.T) {
 	s := overdueElection(t, Options{StuckAfter: time.Hour}, maxTries)
 	s.record.set.Midflight = &record.Midflight{}
 	// A node that comes back may cause an election after the wait.
-	s.limits.note(timeouts.ProvedReady, s.limits.history().ClustersNotKnownReady()...)
+	s.limits.addToHistory(timeouts.ProvedReady, s.limits.history().ClustersNotKnownReady()...)
 	s.midflight.runRequest(t.Context(), transfer(2, 3, 53, 1))
 	if c := s.record.set.Calls[0]; c.Outcome != outcome.Committed {
 		t.Errorf("call: %+v", c)
@@ -131,7 +131,7 @@ func TestACourseCanAllowASlowFirstElection(t *testing.T) {
 func TestOnlyADisturbedWatchExcusesLaterRefusals(t *testing.T) {
 	for _, starved := range []bool{false, true} {
 		s := overdueElection(t, Options{StuckAfter: time.Hour}, 1000)
-		s.limits.note(map[bool]timeouts.EventKind{false: timeouts.CheckFoundStuck, true: timeouts.CheckInconclusive}[starved])
+		s.limits.addToHistory(map[bool]timeouts.EventKind{false: timeouts.CheckFoundStuck, true: timeouts.CheckInconclusive}[starved])
 		s.batches.run(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1), transfer(3, 4, 5, 1)})
 		if electing, led := s.record.set.Calls[0], s.record.set.Calls[1]; electing.Disturbed != starved || led.Disturbed {
 			t.Errorf("starved %t: %+v", starved, s.record.set.Calls)

@@ -75,7 +75,7 @@ func (s *starter) healAllLinks() {
 	s.nodes.healAllLinks()
 
 	for cluster := range s.nodes.topology.Clusters {
-		s.session.AskFirst(cluster, "") // clients no longer go to a deposed leader first
+		s.session.AskFirst(cluster, noNode) // reads no longer go first to a leader that was cut off
 	}
 }
 

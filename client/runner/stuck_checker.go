@@ -112,9 +112,9 @@ func (c *stuckChecker) check(
 	case succeeded:
 		result.Answer = progress.Done
 	case result.Answer == progress.Stuck:
-		c.limits.note(timeouts.CheckFoundStuck)
+		c.limits.addToHistory(timeouts.CheckFoundStuck)
 	default:
-		c.limits.note(timeouts.CheckInconclusive)
+		c.limits.addToHistory(timeouts.CheckInconclusive)
 	}
 	return result
 }
@@ -168,7 +168,7 @@ func (c *stuckChecker) confirmStuck(
 	problem record.Problem, check waiting.Result, clusters []int, failure string,
 ) record.Problem {
 	if c.limits.settings.Midflight {
-		c.limits.note(timeouts.MidflightSetStuck)
+		c.limits.addToHistory(timeouts.MidflightSetStuck)
 	}
 
 	ids := c.nodes.nodesWithMajority(clusters...)

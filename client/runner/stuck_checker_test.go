@@ -87,7 +87,7 @@ func TestOnlyHasteLeavesAStuckBankUnread(t *testing.T) {
 		res.Audit, r.options.Hasty = nil, c.hasty
 		s := r.newSetRun(&res)
 		if c.stuck {
-			s.limits.note(timeouts.MidflightSetStuck)
+			s.limits.addToHistory(timeouts.MidflightSetStuck)
 		}
 		if s.waitUntilIdleAndAudit(t.Context()); (len(res.Audit) > 0) != c.read {
 			t.Errorf("%+v: %d reads", c, len(res.Audit))

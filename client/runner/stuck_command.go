@@ -122,7 +122,7 @@ func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lock
 	}
 
 	// The time without an answer begins anew, so that later commands are still sent. A fault command may free the bank.
-	c.limits.noteEvents(
+	c.limits.addEventsToHistory(
 		timeouts.Event{Kind: timeouts.CommandAnswered},
 		timeouts.Event{Kind: timeouts.CommandUnanswered, At: c.record.clock.now()},
 	)

@@ -246,24 +246,24 @@ func TestOnlyALostCoordinatorExcusesAPreparedTransfer(t *testing.T) {
 	s.record.set.Calls = []record.Call{{Command: transfer(2, 1, 51, 1), Kind: "cross", Reply: outcome.Reply{Attempts: 1}}}
 
 	r.nodes.cuts = r.nodes.cuts.After(&testset.Command{Kind: testset.Partition, Groups: [][]string{{"n3"}, {"n1", "n2"}}})
-	if !s.unfinished.allowance().isExceededBy(c2, prepared) {
+	if !s.unfinished.whatMayStayOpen().isExceededBy(c2, prepared) {
 		t.Error("a follower that is cut off excuses the participant")
 	}
 
 	r.nodes.cuts, r.nodes.live["n4"], r.nodes.live["n5"] = r.nodes.cuts.Healed(""), false, false
-	if !s.unfinished.allowance().isExceededBy(c1, prepared) {
+	if !s.unfinished.whatMayStayOpen().isExceededBy(c1, prepared) {
 		t.Error("a lost participant excuses the coordinator")
 	}
 
 	r.nodes.live["n1"], r.nodes.live["n2"], r.nodes.live["n4"] = false, false, true
-	if s.unfinished.noteBankIsIdle(); s.unfinished.allowance().isExceededBy(c2, prepared) {
+	if s.unfinished.noteBankIsIdle(); s.unfinished.whatMayStayOpen().isExceededBy(c2, prepared) {
 		t.Error("a lost coordinator does not excuse the participant")
 	}
 
 	r.nodes.live["n1"] = true
 	s.unfinished.noteBankIsIdle()
 	r.nodes.live["n1"] = false
-	if !s.unfinished.allowance().isExceededBy(c2, prepared) {
+	if !s.unfinished.whatMayStayOpen().isExceededBy(c2, prepared) {
 		t.Error("a coordinator that is lost after the transfer excuses the participant")
 	}
 }

@@ -130,7 +130,7 @@ func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int)
 func (c *replicaStuckChecker) checkTwoPhaseCommits(
 	ctx context.Context, cluster int,
 ) (progress.Answer, []record.Problem) {
-	allowance := c.unfinished.allowance() // what transfers that are rightly blocked may keep
+	allowance := c.unfinished.whatMayStayOpen() // what transfers that are rightly blocked may keep
 	ids := c.nodes.nodesWithMajority(cluster)
 	// A recovered node that the runner has stopped waiting for (notAwaited) may still show old locks.
 	keepsTooMuch := func(status *pb.StatusReply) bool {

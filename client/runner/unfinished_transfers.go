@@ -136,9 +136,9 @@ func (u *unfinishedTransfers) mayHoldUnlistedLocks(situation blocking.Situation,
 // without an entry may report any number.
 type openAllowance map[int]blocking.Limits
 
-// allowance returns the locks and two-phase commit records that each cluster may rightly keep, given the unfinished
-// transfers and which clusters reach each other now. A cluster for which no limit is known is left out.
-func (u *unfinishedTransfers) allowance() openAllowance {
+// whatMayStayOpen returns the locks and two-phase commit records that each cluster may rightly keep, given the
+// unfinished transfers and which clusters reach each other now. A cluster for which no limit is known is left out.
+func (u *unfinishedTransfers) whatMayStayOpen() openAllowance {
 	situation := u.whoReachesWhom(u.nodes.mustMakeProgress)
 	transfers := u.transfers()
 

@@ -22,15 +22,15 @@ type waitLimits struct {
 	events timeouts.History
 }
 
-// note adds an event, such as a timed-out election or an executed request, to the history from which the time limits of
-// later waits follow. clusters are the ones that it concerns, and may be empty.
-func (l *waitLimits) note(kind timeouts.EventKind, clusters ...int) {
-	l.noteEvents(timeouts.Event{Kind: kind, Clusters: clusters})
+// addToHistory adds an event, such as a timed-out election or an executed request, to the history from which the time
+// limits of later waits follow. clusters are the ones that it concerns, and may be empty.
+func (l *waitLimits) addToHistory(kind timeouts.EventKind, clusters ...int) {
+	l.addEventsToHistory(timeouts.Event{Kind: kind, Clusters: clusters})
 }
 
-// noteEvents adds events, such as a commit or a timeout, to the history from which the time limits of later waits
-// follow. It adds them in one step, so that no other goroutine sees only some of them.
-func (l *waitLimits) noteEvents(events ...timeouts.Event) {
+// addEventsToHistory adds events, such as a commit or a timeout, to the history from which the time limits of later
+// waits follow. It adds them in one step, so that no other goroutine sees only some of them.
+func (l *waitLimits) addEventsToHistory(events ...timeouts.Event) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 

@@ -37,8 +37,8 @@ type Nodes struct {
 	answers    answers
 	// abandoned counts the attempts of all sessions that have timed out in this epoch.
 	abandoned atomic.Uint64
-	// OnUnserved, if it is set before the first request, is called whenever a request goes on from a node that has turned it
-	// away or has been silent since asked. It is called concurrently.
+	// OnUnserved, if it is set before the first request, is called whenever a request goes on from a node that has
+	// turned it away or has been silent since asked. It is called concurrently.
 	OnUnserved func(cluster int, node string, asked time.Time)
 }
 
@@ -103,7 +103,7 @@ func (n *Nodes) Renew(id, address string) error {
 }
 
 // CloseStreams closes all streams, so that the next transfers open new ones. It is called
-// after a reset, while no request is in flight. Otherwise a node that closes an old stream
+// before each set, while no request is in flight. Otherwise a node that closes an old stream
 // could leave the outcome of a request of the new epoch unknown.
 func (n *Nodes) CloseStreams() {
 	for _, nc := range n.byID {
