@@ -87,8 +87,10 @@ func (u *outages) keep(o endedOp) {
 }
 
 func (u *outages) request(o *endedOp) failover.Request {
-	// An adapter answers reads itself.
-	needsNoLeader := o.kind == read && (u.engine.load.level != 0 || u.engine.bank.control.BehindAdapter.Load())
+	// Any node may answer a read that is not linearizable, and an adapter answers all reads itself.
+	readsSkipLeader := u.engine.load.level != 0 || u.engine.bank.control.BehindAdapter.Load()
+	needsNoLeader := o.kind == read && readsSkipLeader
+
 	return failover.Request{
 		From: int(o.cluster), To: int(o.peer), Sent: time.Duration(o.start), End: time.Duration(o.end),
 		Executed: (o.out == committed || o.out == insufficientFunds) && !needsNoLeader, Excused: needsNoLeader,
@@ -96,8 +98,8 @@ func (u *outages) request(o *endedOp) failover.Request {
 	}
 }
 
-// settle ends the timing, and adds the kept operations that were healthy to a recorder. firstCommits are those after the
-// faults. REQUIRES: the load has ended.
+// settle ends the timing, and adds the kept operations that were healthy to a recorder. firstCommits are those after
+// the faults. REQUIRES: the load has ended.
 func (u *outages) settle(all *recorder, firstCommits []failover.Request) *failover.Service {
 	var requests []failover.Request
 	for i := range u.kept {

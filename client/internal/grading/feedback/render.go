@@ -170,7 +170,8 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 	m.Statements = diagnosis.Statements
 	planned := d.sec.Set(m.Set)
 	standsAlone := suite.Midflight(d.sec.Generated) || planned.Traffic // the student has no file with the sets before it
-	earlier := (judge.NeedsSetsBefore(&diagnosis) || d.sec.Plan.KeepState) && !standsAlone
+	dependsOnEarlierSets := judge.NeedsSetsBefore(&diagnosis) || d.sec.Plan.KeepState
+	earlier := dependsOnEarlierSets && !standsAlone
 	m.Line = planned.Line
 	sec := withRepeated(d.sec, run, m.Set)
 	m.Again = again(d.suite, sec, toRepeat(run, planned), set.score, len(d.r.Runs), m.Checks, d.recorded[at].NodeCmd, earlier)

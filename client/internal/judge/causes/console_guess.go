@@ -229,8 +229,12 @@ func (w *wrongGroup) showsOnlyOneSide(position int) bool {
 // if a search has given up and they agree on at most two transfers, since a rival was then likely missed, unless the
 // mistake is that transfers were left out without a reason.
 func (w *wrongGroup) cautiousConsensus(guesses []guess, fallback *mistake) *guess {
+	// So few transfers can fit a wrong mistake by chance.
+	const fewTransfers = 2
+
 	agreed := consensus(guesses, fallback)
-	if w.refutation.GaveUp && len(agreed.transfers) <= itemsOfOneTransfer && agreed.mistake != leftOutWithoutReason {
+	mayBeCoincidence := len(agreed.transfers) <= fewTransfers && agreed.mistake != leftOutWithoutReason
+	if w.refutation.GaveUp && mayBeCoincidence {
 		return &guess{mistake: fallback}
 	}
 	return agreed

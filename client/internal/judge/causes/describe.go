@@ -150,7 +150,9 @@ func (d *describer) accountsFor(x *explanation, s *result.Statement) bool {
 	ofTransfer := d.theory.mistakeOfItem[s.Item] == x.mistake
 	ofStart := x.startErrors[s.Item] != 0 && slices.Contains(x.items, s.Item)
 	ofNode := slices.ContainsFunc(s.Nodes, func(id string) bool { return x.nodeErrors[id][s.Item] != 0 })
-	return s.IsOfBalance() && (ofTransfer || ofStart || ofNode)
+	hasErrorInItem := ofTransfer || ofStart || ofNode
+
+	return s.IsOfBalance() && hasErrorInItem
 }
 
 // blamedCall returns the call to name as the reason for a statement's wrong item, or noCall. A statement marks mere

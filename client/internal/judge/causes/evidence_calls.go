@@ -85,7 +85,8 @@ func (e *evidence) preconditionsOf(call int) preconditions {
 // answeredAsLeader reports whether a call has an answer that only a leader gives.
 func answeredAsLeader(c *record.Call) bool {
 	isLinearizableRead := c.Outcome == outcome.Value && !c.Command.Level.Local()
-	return c.Node != "" && (c.Outcome == outcome.Committed || isLinearizableRead)
+	needsLeader := c.Outcome == outcome.Committed || isLinearizableRead
+	return c.Node != "" && needsLeader
 }
 
 // leadersBefore returns the nodes that have led before a call, by their own word or by their answers.

@@ -127,7 +127,9 @@ func spendsWholeBalanceAlike(c commit, blamed *record.Call) bool {
 	e := c.model.evidence
 	inKnownOrder := e.set.Order != record.OrderFree && c.model.spendsWholeBalance(c.call)
 	byFinalBalance := c.setPassed && c.model.balance(e.call(c.call).Command.From) == 0
-	return e.call(c.call).Kind == blamed.Kind && (inKnownOrder || byFinalBalance)
+	emptiedSender := inKnownOrder || byFinalBalance
+
+	return e.call(c.call).Kind == blamed.Kind && emptiedSender
 }
 
 // hasCommit reports whether the set at a position has a committed transfer that disproves a claim about a blamed

@@ -13,9 +13,9 @@ import (
 // This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
 // returns explanations, each of which names a mistake and the parts of the record that it accounts for.
 //
-// This rule is about a coordinator that waits for ever for a participant without a majority. That shows in two ways:
-// the runner's wait for the decision has timed out, or the coordinator's nodes still have locks or records (leftovers)
-// at the end of the set.
+// This rule is about a coordinator that never stops waiting for a participant without a majority. That shows in two
+// ways: the runner's wait for the decision has timed out, or the coordinator's nodes still have locks or records
+// (leftovers) at the end of the set.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "missing_abort", rank: rankObserved, find: findMissingAborts}) }

@@ -30,7 +30,7 @@ func balanceWithoutWarmUp(set *record.Set, node *record.Node, item int64) int64 
 	namesItem := func(call record.Call) bool { return indexed.NamesItem(&call.Command, item) }
 	usedInThisSet := set.Midflight != nil && slices.ContainsFunc(set.Calls, namesItem)
 	mayBeWarmUp := changedInEarlierSet || usedInThisSet
-	if mayBeWarmUp && !slices.ContainsFunc(set.OwnCalls(), namesItem) { // OwnCalls are those of the test set
+	if mayBeWarmUp && !slices.ContainsFunc(set.OwnCalls(), namesItem) { // OwnCalls leaves out the warm-up
 		return original
 	}
 	return shown

@@ -186,7 +186,7 @@ func (ev *Evidence) MayBeStale(node string, item, balance int64) bool {
 func (ev *Evidence) Live(item int64) []string { return nodesThatMustShow(ev, ev.Best.Hypothesis, item) }
 
 // Possible returns the final balances that the prediction allows for an item on a node. For the node "", it returns
-// those of a node that is live and has caught up. isPredicted is false if the prediction says nothing.
+// the balances of a node that is live and has caught up. isPredicted is false if the prediction says nothing.
 func (ev *Evidence) Possible(node string, item int64) (allowed oracle.Values, isPredicted bool) {
 	if node != "" {
 		return ev.Oracle.Balance(node, item)
@@ -207,7 +207,8 @@ func (ev *Evidence) Possible(node string, item int64) (allowed oracle.Values, is
 	return allowed, isPredicted
 }
 
-// nodesPredictedCurrent returns the nodes of an item's cluster that are live and have caught up, whoever has led.
+// nodesPredictedCurrent returns the nodes of an item's cluster that are live and have caught up, no matter which
+// nodes were the leaders.
 func nodesPredictedCurrent(ev *Evidence, item int64) []string {
 	cluster, known := ev.Oracle.Cluster(item)
 	if !known {

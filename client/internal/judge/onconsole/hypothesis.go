@@ -116,7 +116,7 @@ type clusterGuess struct {
 	idleFrom int
 
 	// What speaks against the guess, among the nodes that it takes to be current:
-	conflicts   int // balances that differ from those of another such node
+	conflicts   int // balances on which two such nodes disagree
 	silentNodes int // nodes that show no balance
 }
 

@@ -65,8 +65,8 @@ func (ev *Evidence) NoBankCouldFinish(command int) bool {
 	return ev.MayHaveMetLock(call) || receiverMayKeepCredit(ev, call)
 }
 
-// Contention counts, among the transfers that had a majority, those that committed, those that were given up and may
-// have met a lock, and those of the latter that cannot have lacked money. All counts are 0 without a prediction.
+// Contention returns three counts of the transfers that had a majority: how many committed, how many were given up and
+// may have met a lock, and how many of the given-up ones certainly had the money. All are 0 without a prediction.
 func (ev *Evidence) Contention() (counts onboth.Contention) {
 	if ev.Predicted == nil {
 		return counts

@@ -47,7 +47,7 @@ func checkPredictedBalances(ev *Evidence, predicted *oracle.Expectation) (findin
 	return findings
 }
 
-// itemsToCompare returns, by cluster, those of its items that the set names or that one of its nodes lists, ascending.
+// itemsToCompare returns the items of each cluster that the set names or that a node lists, in ascending order.
 func itemsToCompare(ev *Evidence, predicted *oracle.Expectation) (itemsOfCluster [][]int64) {
 	named := predicted.Items()
 	for cluster, nodes := range ev.Index.NodesOfCluster {

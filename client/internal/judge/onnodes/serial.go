@@ -164,7 +164,7 @@ func readsOfFinalBalances(ev *Evidence, ops []history.Op) (reads []history.Op) {
 
 // carriedOperations returns operations for the changes that undecided transfers of earlier sets may make in this set,
 // at any time or never. Each moves money between an item and an artificial item of its own, which has a negative
-// number. startBalance returns the balances at the start of the set, including those of the artificial items.
+// number. startBalance returns the balance of a real or artificial item at the start of the set.
 func carriedOperations(set *record.Set) (ops []history.Op, startBalance func(item int64) int64) {
 	artificial := map[int64]int64{}
 	for i, change := range carriedChanges(set) {

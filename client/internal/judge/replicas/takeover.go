@@ -72,8 +72,9 @@ func findMistakes(p *Progression, cluster int) (mistaken, voters []*record.Node)
 	return mistaken, voters
 }
 
-// votersIfClusterIsWrong returns the nodes whose balances replace those of a cluster, if most of its nodes are mistaken
-// and no current node is right. These are the current nodes, or else the mistaken ones. Otherwise it returns nil.
+// votersIfClusterIsWrong returns the nodes from which the next set takes a cluster's balances, if most of its nodes are
+// mistaken and no current node is right. It returns the current nodes, or the mistaken ones if none is current. For any
+// other cluster it returns nil.
 func votersIfClusterIsWrong(p *Progression, cluster int, mistaken []*record.Node) []*record.Node {
 	nodes := p.index.NodesOfCluster[cluster]
 	current := lists.Filtered(nodes, func(node *record.Node) bool { return mustBeCurrent(p, node) })

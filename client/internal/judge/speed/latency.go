@@ -38,8 +38,8 @@ type Tally struct {
 	// balance.
 	Calls, Committed, Read int
 
-	// latencies has those of the answered calls, in microseconds. A tally of one kind has one list. The tally of all
-	// kinds shares their lists, so that each is sorted only once.
+	// latencies has the latency of each answered call, in microseconds. A tally of one kind of call has one list. The
+	// tally of all kinds shares these lists, so that each is sorted only once.
 	latencies  [][]int64
 	unanswered int
 	longest    int64 // in microseconds, including the unanswered calls

@@ -91,7 +91,8 @@ func (o *outage) isEndedBy(q *Request) bool {
 	// leader may have executed a request from before the fault, and may answer later ones from the state that it has.
 	begunAfterFault := q.Sent >= o.span.Start && !answeredByOldLeader
 	withoutFault := o.span.Cause == Unprovoked
-	return q.End > o.lostForSureAt && (begunAfterFault || withoutFault)
+	notByOldLeader := begunAfterFault || withoutFault
+	return q.End > o.lostForSureAt && notByOldLeader
 }
 
 // extendByWaits lengthens span, a corrected copy of o.span, to the end of the last request that has waited for the
