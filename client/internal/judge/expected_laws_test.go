@@ -118,7 +118,7 @@ func TestARowPassesIfOneExecutionMeetsIt(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		before := NewProspect(&record.Set{Set: set.Set, Topology: set.Topology, Order: set.Order}, predicted)
+		before := NewFeasibility(&record.Set{Set: set.Set, Topology: set.Topology, Order: set.Order}, predicted)
 		warning := before.Impossible(&rows[0]) + before.Uncertain(&rows[0])
 		got, possible := checkOfRow(set, rows), m.anyOrderMeets(&rows[0], nil)
 		if (got.Verdict == Pass) != possible || (warning == "") != possible || got.Excused != (possible && !m.meets(&rows[0], order)) {

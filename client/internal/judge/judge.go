@@ -12,11 +12,20 @@ import (
 	"paxbank/client/testset"
 )
 
+// Every record is judged by examine.Set, whether it comes from nodes, an adapter, a console, a saved output or a stored
+// run. The functions of this file differ in how much they do with it:
+//
+//	Quick     verdict and points, without the slowest check
+//	Set       verdict and points
+//	Judge     verdict, points and the explanation of a failure
+//	Examine   the same, and what Weigh needs to revise the explanation when later sets are known
+//	Run       Examine and Weigh, for all sets of a run
+//	Diagnose  only the explanation
+
 // Examine returns the verdict of a set, with its points and the explanation of a failure. It does not modify the set.
 // expected has the rows of the expected file for all sets, and may be empty.
 //
-// Every record is judged here, whether it comes from nodes, an adapter, a console, a saved output or a stored run. The
-// findings are for Weigh, which may revise the explanation once later sets are known.
+// The findings are for Weigh, which may revise the explanation once later sets are known.
 func Examine(set *record.Set, expected []testset.Expectation) (SetVerdict, Findings) {
 	judgement := examine.Set(set, expected, examine.HistorySteps)
 	verdict := judgement.Report()
@@ -42,10 +51,13 @@ func Set(set *record.Set, expected []testset.Expectation) SetVerdict {
 	return examine.Set(set, expected, examine.HistorySteps).Report()
 }
 
+// noSerialSearch is a limit of steps that leaves out the search for a serial order of the calls.
+const noSerialSearch = 0
+
 // Quick returns the verdict and the points of a set, without explaining a failure. It also leaves out the search for a
 // serial order of the calls, which can take long. It finds all other failures.
 func Quick(set *record.Set, expected []testset.Expectation) SetVerdict {
-	return examine.Set(set, expected, 0).Report()
+	return examine.Set(set, expected, noSerialSearch).Report()
 }
 
 // Run returns the verdicts of all sets of a run that has ended. Each explanation takes the other sets into account.
@@ -82,7 +94,7 @@ func FindingsOf(set *record.Set, expected []testset.Expectation, verdict *SetVer
 	return Findings{judgement: lists.Lazy(func() *examine.Judgement {
 		isSerialOrder := func(check Check) bool { return check.Check == onnodes.KindSerialisable.Name }
 		if madeByQuick := !slices.ContainsFunc(verdict.Checks, isSerialOrder); madeByQuick {
-			return examine.Set(set, expected, 0)
+			return examine.Set(set, expected, noSerialSearch)
 		}
 		return examine.Set(set, expected, examine.HistorySteps)
 	})}
@@ -95,5 +107,7 @@ func (f Findings) Causes() []Cause { return diagnosis.Of(f.judgement(), nil).Cau
 // wrong bank that pass the set, and the balances that a correct bank has after it. blank is the set's record without
 // results.
 func Weaknesses(blank *record.Set) (found []Weakness, after map[int64]int64) {
-	return onconsole.Weaknesses(blank, func(set *record.Set) Verdict { return examine.Set(set, nil, 0).Verdict })
+	return onconsole.Weaknesses(blank, func(set *record.Set) Verdict {
+		return examine.Set(set, nil, noSerialSearch).Verdict
+	})
 }

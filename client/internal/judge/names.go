@@ -22,7 +22,7 @@ import (
 
 // Types of results.
 type (
-	Prospect    = expect.Prospect
+	Feasibility = expect.Feasibility
 	Gap         = gap.Gap
 	Verdict     = result.Verdict
 	Check       = result.Check
@@ -74,9 +74,9 @@ const (
 // Predict returns the oracle's prediction for a set as it ran, or nil if the record cannot be compared with one.
 func Predict(set *record.Set) *oracle.Expectation { return examine.Predict(set) }
 
-// NewProspect returns a value that says which expected rows a correct bank can meet in a set. predicted may be nil.
-func NewProspect(set *record.Set, predicted *oracle.Expectation) *Prospect {
-	return expect.NewProspect(set, predicted)
+// NewFeasibility returns a value that says which expected rows a correct bank can meet in a set. predicted may be nil.
+func NewFeasibility(set *record.Set, predicted *oracle.Expectation) *Feasibility {
+	return expect.NewFeasibility(set, predicted)
 }
 
 // Choose looks for a subset of effects, each a change by item, that adds up to target. chosen[i] says whether

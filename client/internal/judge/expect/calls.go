@@ -21,9 +21,7 @@ import (
 // call is the record of the bank's answer.
 //
 // A row's target names its commands by their text, such as (1, 2, 5), by their line, such as line:12, or all at once
-// with *. An outcome is definite if the client has learned it. The oracle predicts, from the commands of a test set
-// alone, which results a correct bank may give. ev.Timely is the prediction for a run in which every command ends
-// before its deadline.
+// with *.
 
 // callFinder finds the calls that a row names, without scanning all calls for each of thousands of rows.
 type callFinder struct {
@@ -129,7 +127,7 @@ func compareCall(ev *onnodes.Evidence, row *testset.Expectation, position int) r
 	switch {
 	case meets:
 		return result.Pass
-	case !call.Outcome.Definite():
+	case !call.Outcome.Definite(): // the client has not learned the outcome
 		return result.Unknown
 	}
 	return result.Fail
@@ -137,9 +135,12 @@ func compareCall(ev *onnodes.Evidence, row *testset.Expectation, position int) r
 
 // meaningsOfAnswer returns the outcomes that the answer to the call at a position can stand for.
 //
-// If the row names that very answer, the answer stands for itself. Otherwise, a missing answer stands for what the
-// final balances show. And a refusal without a reason stands for each reason that the set gives: "failed" meets a row
-// that wants insufficient_funds if the sender can have lacked the money. A row and its negation get the same list.
+//   - An answer that the row itself names stands only for itself.
+//   - A missing answer stands for the outcome that the final balances show.
+//   - A refusal without a reason stands for each reason that the set gives. So "failed" meets a row that wants
+//     insufficient_funds, if the sender can have lacked the money.
+//
+// A row and its negation get the same list.
 func meaningsOfAnswer(ev *onnodes.Evidence, row *testset.Expectation, position int) []outcome.Outcome {
 	call := &ev.Set.Calls[position]
 	if slices.ContainsFunc(row.Conditions, func(c testset.Condition) bool { return c.Outcome == call.Outcome }) {
@@ -156,6 +157,7 @@ func meaningsOfAnswer(ev *onnodes.Evidence, row *testset.Expectation, position i
 		return []outcome.Outcome{actual}
 	}
 
+	// ev.Timely predicts the outcomes of a correct bank that misses no deadline.
 	if ev.Timely != nil && position < len(ev.Index.CommandOfCall) {
 		predicted := ev.Timely.Commands[ev.Index.CommandOfCall[position]].Outcomes
 		if reasons := lists.Filtered(predicted, outcome.Outcome.WithoutEffect); len(reasons) > 0 {

@@ -17,19 +17,19 @@ import (
 // only the balances of items (accounts), and perhaps views, which are reports of elections.
 //
 // A set may have several right results. If a row wants 7, the console prints 10, and a correct bank may give either,
-// the row is excused and earns its points. That needs two searches to succeed:
-//   - One for a correct execution that explains the whole output. It has run before, and its result is Evidence.Best.
-//     That lists the items without such an execution as Refuted, and those for which the search gave up as Unsettled.
-//   - One for a correct execution that meets the row, so that a mistaken row is not excused. A Prospect runs it.
+// the row is excused and earns its points. That needs two things:
+//
+//  1. Some correct execution explains the whole output. That search has run before, and Evidence.Best is its result.
+//  2. Some correct execution meets the row, so that a mistaken row is not excused. [Feasibility] searches for it.
 
 // OnConsole returns one finding for each row, for a set that ran on a console. The rows must be about balances or
 // views.
 func OnConsole(ev *onconsole.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
-	prospect := NewProspect(ev.Set, ev.Oracle)
+	feasibility := NewFeasibility(ev.Set, ev.Oracle)
 	for i := range rows {
 		row := &rows[i]
 		if row.Check == testset.CheckBalance {
-			findings = append(findings, comparePrintedBalance(ev, row, prospect))
+			findings = append(findings, comparePrintedBalance(ev, row, feasibility))
 			continue
 		}
 
@@ -44,7 +44,7 @@ func OnConsole(ev *onconsole.Evidence, rows []testset.Expectation) (findings []f
 }
 
 // comparePrintedBalance checks a row about an item's balance against what a console has printed.
-func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, prospect *Prospect) finding.Finding {
+func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, feasibility *Feasibility) finding.Finding {
 	printed, silentNodes := printedBalances(ev, row)
 
 	f := newFinding(row)
@@ -64,20 +64,22 @@ func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, pro
 	f = f.Got("%s", strings.Join(values, ", "))
 	f.Remark = hasOtherRightResult // a remark is a finding that is shown although it has not failed
 
-	switch item := ev.Set.Topology.ItemName(row.Item); {
+	item := ev.Set.Topology.ItemName(row.Item)
+	searchGaveUp := len(ev.Best.Unsettled) > 0
+	switch {
 	case f.Verdict == result.Fail:
-		prospect.markIfRowIsWrong(&f)
+		feasibility.markIfRowIsWrong(&f)
 	case len(printed) == 0:
 		f.MakeUnknown("no balance of item %s was found", item)
 	case len(silentNodes) > 0:
 		f.MakeUnknown("no balance of item %s was found on %s", item, strings.Join(silentNodes, " "))
-	case hasOtherRightResult && len(ev.Best.Unsettled) > 0:
+	case hasOtherRightResult && searchGaveUp:
 		f.MakeUnknown("%s: expected %s, got %s; no execution that explains it was found", f.About, row.Expected, f.Seen)
 	case hasOtherRightResult:
 		// Fail the row first. It becomes a passing remark again if some correct execution meets the row.
 		f.Remark = false
 		miss(&f, "%s", f.Seen)
-		excuseIfMeetable(&f, prospect.search(row))
+		excuseIfMeetable(&f, feasibility.search(row))
 	}
 	return f
 }
@@ -115,7 +117,8 @@ func printedBalances(
 // It is false if any part of the console's output is known to be wrong.
 func bothAreAllowed(ev *onconsole.Evidence, row *testset.Expectation, printed *record.Printed) bool {
 	allowed, isPredicted := ev.Possible(printed.Node, row.Item)
-	if !isPredicted || len(ev.Best.Refuted) > 0 {
+	outputIsWrong := len(ev.Best.Refuted) > 0
+	if !isPredicted || outputIsWrong {
 		return false
 	}
 	return allowed.Contains(printed.Balance) && someValueMeets(row, allowed)

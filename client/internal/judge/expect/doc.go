@@ -2,6 +2,6 @@
 // with 11", and is worth some points.
 //
 // [OnNodes] and [OnConsole] compare the rows with the evidence. A set may have several right results, so a bank that
-// misses a row can still earn its points. For that, a correct bank must be able to meet the row, which [Prospect]
+// misses a row can still earn its points. For that, a correct bank must be able to meet the row, which [Feasibility]
 // decides.
 package expect

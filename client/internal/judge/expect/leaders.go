@@ -12,13 +12,14 @@ import (
 	"paxbank/client/testset"
 )
 
-// An expected file is written for certain leaders, but a bank may elect any node. Say that a file assumes that n1
-// leads, and expects n1 to be behind after LF. A bank that has elected n2 leaves n2 behind instead. The row keeps its
-// points if the bank did right under its own leaders, and a correct bank meets the row under the assumed ones.
+// This file excuses a row of the expected file that was written for other leaders than the bank has elected.
 //
-// A row of that file asks for one result of a test set. The command LF stops whichever node leads. A view is the report
-// of an election. The oracle predicts, from the commands of a test set alone, which results a correct bank may give. A
-// Prospect says which rows a correct bank can meet.
+// For example, a set has the command LF, which stops whichever node leads. The expected file assumes that n1 leads, so
+// it has a row that says "n1 keeps the old balance". A bank may just as well elect n2. Then LF stops n2, n1 gets the
+// new balance, and the row is missed. The row earns its points if both of these hold:
+//
+//  1. The bank's result is right for the leaders that it has elected.
+//  2. A correct bank that has the assumed leaders can meet the row. So a mistaken row is not excused.
 
 // assumesOtherLeaders reports whether the bank has missed a row of the expected file only because it elected other
 // leaders than the row assumes: its own result is right, and a correct bank with other leaders meets the row. It is
@@ -31,28 +32,31 @@ func (c *rowChecker) assumesOtherLeaders(row *testset.Expectation) bool {
 		return c.viewsAssumeOtherLeaders(row)
 	}
 
-	meetsRow := func(assumed *Prospect) bool {
+	meetsRow := func(assumed *Feasibility) bool {
 		set := assumed.set
 		withNodes := row.Under(&set.Set, set.Topology, set.Leaders) // replaces roles such as c1.leader by nodes
-		return assumed.searchToExcuse(&withNodes) == witness.Found
+		return assumed.searchForMissedRow(&withNodes) == witness.Found
 	}
-	return c.hasOtherRightResult(row) && slices.ContainsFunc(c.otherLeaders(), meetsRow)
+	return c.hasOtherRightResult(row) && slices.ContainsFunc(c.underAssumedLeaders(), meetsRow)
 }
 
-// viewsAssumeOtherLeaders reports whether a row about the number of views is missed only because of which nodes led.
-// The bank's count is right for its own leaders, and the row is sure to be met if the first choice of assumed leaders
-// had led, but not with the bank's own.
+// viewsAssumeOtherLeaders reports whether a row about the number of views (reported elections) is missed only because
+// of which nodes led. For example, F(n1) causes a second election only if n1 leads, and the row counts on that.
 func (c *rowChecker) viewsAssumeOtherLeaders(row *testset.Expectation) bool {
 	set := c.ev.Set
 	if set.NoViews { // the bank reports no views
 		return false
 	}
 
-	rightCounts := c.prospect().possibleViews(row)
+	actual := c.feasibility()
+	assumed := c.underAssumedLeaders()[0] // the usual assumption: the first live node of each cluster leads
+
+	rightCounts := actual.rightViewCounts(row)
 	rightCounts.Lo -= int64(unreportedViews(set, row)) // a bank need not report its first election
 	countIsRight := rightCounts.Contains(int64(countViews(set, row)))
 
-	return countIsRight && c.otherLeaders()[0].alwaysHasViews(row) && !c.prospect().alwaysHasViews(row)
+	leadersMatter := assumed.viewCountAlwaysMeets(row) && !actual.viewCountAlwaysMeets(row)
+	return countIsRight && leadersMatter
 }
 
 // hidesItsLeaders reports whether a wait for a leader has timed out, and an LF has found no leader to stop. A bank must
@@ -65,29 +69,35 @@ func hidesItsLeaders(set *record.Set) bool {
 	return lackedLeader && stoppedNobody
 }
 
-// prospectsUnderAssumedLeaders predicts the set again for each choice of initial leaders that the author of an expected
+// predictUnderAssumedLeaders predicts the set again for each choice of initial leaders that the author of an expected
 // file can have assumed. A new bank has one choice, its first live nodes. A bank that continues from an earlier set can
 // have any leaders. The evidence must have a prediction.
-func prospectsUnderAssumedLeaders(ev *onnodes.Evidence) (prospects []*Prospect) {
-	choices := ev.Set.Set.Elections(ev.Set.Topology)
+func predictUnderAssumedLeaders(ev *onnodes.Evidence) (byChoice []*Feasibility) {
+	testSet := &ev.Set.Set
+
+	// Each choice has one leader for each cluster.
+	choices := testSet.Elections(ev.Set.Topology)
 	if isNewBank := ev.Set.StartBalances == nil; isNewBank {
 		choices = choices[:1]
 	}
 
 	for _, leaders := range choices {
+		// A command such as F(c1.leader) means another node now.
 		set := *ev.Set
-		set.Set.Commands = set.Set.Reelected(set.Topology, ev.Set.Leaders, leaders)
+		set.Set.Commands = testSet.Reelected(set.Topology, ev.Set.Leaders, leaders)
 		set.Leaders = leaders
 
 		options := ev.OracleOptions()
 		options.Leaders = leaders
-		options.FailedNodes = nil // these two describe the real run
+
+		// The nodes that failed and the transfers that committed in the real run say nothing about this imagined one.
+		options.FailedNodes = nil
 		options.Commits = nil
 
 		predicted, _ := oracle.Expect(&set.Set, set.Topology, options) // the oracle has accepted the set before
-		prospects = append(prospects, NewProspect(&set, predicted))
+		byChoice = append(byChoice, NewFeasibility(&set, predicted))
 	}
-	return prospects
+	return byChoice
 }
 
 // describeLeaders says which leaders a bank has had, as in "n2 n4 n7 led at the start, LF in line 5 stopped n2".

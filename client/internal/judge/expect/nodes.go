@@ -17,8 +17,7 @@ import (
 // For example, item (account) 1 has 10, and two transfers of 8 from it are sent at once. A row wants the first to
 // commit, and the bank commits the second. Both results are right, so the row is excused and earns its points.
 //
-// The oracle predicts, from the commands of a test set alone, which results a correct bank may give. A view is the
-// report of an election.
+// Package oracle predicts which results are right, from the commands of the test set alone.
 
 // OnNodes returns one finding for each row, for a set that ran on nodes.
 func OnNodes(ev *onnodes.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
@@ -37,23 +36,23 @@ func OnNodes(ev *onnodes.Evidence, rows []testset.Expectation) (findings []findi
 type rowChecker struct {
 	ev *onnodes.Evidence
 
-	calls           func() *callFinder
-	figures         func() speed.Figures
-	prospect        func() *Prospect           // what correct banks can make of the set
-	otherLeaders    func() []*Prospect         // the same under the leaders that an expected file may assume
-	fairPrediction  func() *oracle.Expectation // see predictWithUnavoidableTimeouts
-	firstWrongLines func() map[int64]int       // by item: the first wrong outcome that may have affected it
+	calls               func() *callFinder
+	figures             func() speed.Figures
+	feasibility         func() *Feasibility        // what correct banks can make of the set
+	underAssumedLeaders func() []*Feasibility      // the same under the leaders that an expected file may assume
+	strictPrediction    func() *oracle.Expectation // see predictWithUnavoidableTimeouts
+	firstWrongLines     func() map[int64]int       // by item: the first wrong outcome that may have affected it
 }
 
 func newRowChecker(ev *onnodes.Evidence) *rowChecker {
 	return &rowChecker{
-		ev:              ev,
-		calls:           lists.Lazy(func() *callFinder { return newCallFinder(ev.Set) }),
-		figures:         lists.Lazy(func() speed.Figures { return speed.FiguresOf(*ev.Set) }),
-		prospect:        lists.Lazy(func() *Prospect { return NewProspect(ev.Set, ev.Timely) }),
-		otherLeaders:    lists.Lazy(func() []*Prospect { return prospectsUnderAssumedLeaders(ev) }),
-		fairPrediction:  lists.Lazy(func() *oracle.Expectation { return predictWithUnavoidableTimeouts(ev) }),
-		firstWrongLines: lists.Lazy(ev.FirstWrongLines),
+		ev:                  ev,
+		calls:               lists.Lazy(func() *callFinder { return newCallFinder(ev.Set) }),
+		figures:             lists.Lazy(func() speed.Figures { return speed.FiguresOf(*ev.Set) }),
+		feasibility:         lists.Lazy(func() *Feasibility { return NewFeasibility(ev.Set, ev.Timely) }),
+		underAssumedLeaders: lists.Lazy(func() []*Feasibility { return predictUnderAssumedLeaders(ev) }),
+		strictPrediction:    lists.Lazy(func() *oracle.Expectation { return predictWithUnavoidableTimeouts(ev) }),
+		firstWrongLines:     lists.Lazy(ev.FirstWrongLines),
 	}
 }
 
@@ -81,7 +80,7 @@ func (c *rowChecker) reconsider(f *finding.Finding) {
 	}
 
 	if c.hasOtherRightResult(row) {
-		if decided := excuseIfMeetable(f, c.prospect().searchToExcuse(row)); decided {
+		if decided := excuseIfMeetable(f, c.feasibility().searchForMissedRow(row)); decided {
 			return
 		}
 	}
@@ -94,6 +93,6 @@ func (c *rowChecker) reconsider(f *finding.Finding) {
 		f.Verdict = result.Unknown
 		f.Add("; but a command reached its deadline or a wait timed out, so a slow machine may be the reason")
 	default:
-		c.prospect().markIfRowIsWrong(f)
+		c.feasibility().markIfRowIsWrong(f)
 	}
 }

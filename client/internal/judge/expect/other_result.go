@@ -17,10 +17,9 @@ import (
 // right results: if an item (an account) has 10, and two transfers of 8 from it are sent at once, either may be the one
 // that commits. This file decides whether a bank that has missed a row has given one of the other right results.
 //
-// The oracle predicts, from the commands of a test set alone, which results a correct bank may give. A command is a
-// request as the test set writes it, and its call is the record of the bank's answer. ev.Predicted also allows for the
-// timeouts of this run: it leaves late commands open, which means that they may have any outcome. The fair prediction
-// leaves open only those that no bank could have finished in time, so that slowness earns no points.
+// The right results come from a prediction of package oracle. The usual prediction, ev.Predicted, allows any outcome
+// for a command that has missed its deadline. That would let a slow bank earn points. So this file uses a stricter
+// prediction, which allows any outcome only for a command that no bank could have finished in time.
 
 // hasOtherRightResult reports whether the bank has missed a row with a result that the oracle allows too.
 //
@@ -61,7 +60,7 @@ func (c *rowChecker) callIsRight(position int) bool {
 	}
 
 	command := c.ev.Index.CommandOfCall[position]
-	return c.ev.Allows(c.fairPrediction(), command) || c.ev.NoBankCouldFinish(command)
+	return c.ev.Allows(c.strictPrediction(), command) || c.ev.NoBankCouldFinish(command)
 }
 
 // balancesAreRight reports whether a correct bank may have the balances with which nodes miss a row, and no wrong
@@ -75,18 +74,20 @@ func (c *rowChecker) balancesAreRight(row *testset.Expectation) bool {
 
 	// A balance that is not predicted is left to the invariants, whose failure costs all points.
 	return lists.All(nodesThatMiss(c.ev, row), func(node *record.Node) bool {
-		allowed, isPredicted := c.fairPrediction().Balance(node.ID, row.Item)
+		allowed, isPredicted := c.strictPrediction().Balance(node.ID, row.Item)
 		return !isPredicted || allowed.Contains(c.ev.Index.Balance(node, row.Item))
 	})
 }
 
-// predictWithUnavoidableTimeouts returns the prediction that leaves open only the commands that no bank could finish in
-// time. It does not allow for the timeouts of a bank that is merely slow. The evidence must have a prediction.
+// predictWithUnavoidableTimeouts returns the prediction that allows any outcome only for the commands that no bank
+// could finish in time. It does not allow for the timeouts of a bank that is merely slow. The evidence must have a
+// prediction.
 func predictWithUnavoidableTimeouts(ev *onnodes.Evidence) *oracle.Expectation {
-	unavoidable := maps.Clone(ev.Predicted.Open)
+	lateCommands := ev.Predicted.Open
+	unavoidable := maps.Clone(lateCommands)
 	maps.DeleteFunc(unavoidable, func(command int, _ bool) bool { return !ev.NoBankCouldFinish(command) })
 
-	if len(unavoidable) == len(ev.Predicted.Open) {
+	if len(unavoidable) == len(lateCommands) {
 		return ev.Predicted.Oracle
 	}
 	return ev.PredictWithOpen(unavoidable).Oracle

@@ -12,10 +12,10 @@ import (
 // bank may have missed a row only because the machine was slow. For example, a row wants an item (an account) to end
 // with 7, its transfer of 3 times out without effect, and the item ends with 10.
 //
-// The oracle predicts, from the commands of a test set alone, which results a correct bank may give. ev.Timely is the
-// prediction for a run in which every command ends before its deadline. ev.Predicted also allows for the timeouts of
-// this run: it leaves late commands open, which means that they may have any outcome. A command is a request as the
-// test set writes it, and its call is the record of the bank's answer.
+// It compares two predictions of what a correct bank may give:
+//
+//	ev.Timely     every command ends before its deadline
+//	ev.Predicted  the commands that were late in this run (ev.Predicted.Open) may have any outcome
 
 // timeoutExplains reports whether a row has failed only because of a timeout. A correct bank can have this result if it
 // is slow, but not if every command ends in time. Such a row is unknown, and earns no points.
@@ -55,10 +55,10 @@ func (c *rowChecker) timeoutExplains(row *testset.Expectation) bool {
 // timeoutExplainsAnswer reports whether the command at a position may have missed a row because it was late itself, or
 // because another command was.
 func timeoutExplainsAnswer(ev *onnodes.Evidence, row *testset.Expectation, command int) bool {
-	if ev.Predicted.Open[command] {
+	if wasLate := ev.Predicted.Open[command]; wasLate {
 		return true
 	}
-	if !ev.Allows(ev.Predicted.Oracle, command) {
+	if answerIsRight := ev.Allows(ev.Predicted.Oracle, command); !answerIsRight {
 		return false
 	}
 
@@ -77,5 +77,6 @@ func timeoutExplainsBalance(ev *onnodes.Evidence, node *record.Node, item int64)
 	}
 
 	withLateCommands, _ := ev.Predicted.Oracle.Balance(node.ID, item)
-	return withLateCommands.Contains(balance) || ev.ExcusingProblem(ev.Index.ClusterOfNode[node.ID], node) != nil
+	timedOutWait := ev.ExcusingProblem(ev.Index.ClusterOfNode[node.ID], node)
+	return withLateCommands.Contains(balance) || timedOutWait != nil
 }

@@ -13,11 +13,11 @@ import (
 )
 
 // A view is the message in which a newly elected leader announces itself. A row of the expected file may ask for the
-// number of views in a test set, which counts its elections. This file checks such rows. A row that is excused earns
-// its points although the bank has missed it, and a remark is a finding that is shown but passes.
+// number of views in a test set, and so for the number of its elections. This file checks such rows.
 
-// compareViews checks a row about the number of views. Banks need not report views, and a busy machine causes further
-// elections. So a row that has no points never fails; it only becomes a remark.
+// compareViews checks a row about the number of views. That number is unreliable, since a busy machine causes further
+// elections. So a wrong number fails the set only if the row's author has given the row points. Otherwise it is a
+// remark, which the report shows although the row passes.
 func compareViews(set *record.Set, row *testset.Expectation) finding.Finding {
 	f := newFinding(row)
 	count := countViews(set, row)
@@ -25,23 +25,30 @@ func compareViews(set *record.Set, row *testset.Expectation) finding.Finding {
 	switch {
 	case set.NoViews:
 		f.MakePermanentlyUnknown("no node reports its new-view messages (Inspect.Views), so they cannot be counted")
-
 	case row.Holds(float64(count)):
 		return f.Got("%d", count)
-
 	default:
-		f = f.Got("%d", count)
-		miss(&f, "%d", count)
-
-		withUnreported := oracle.Values{Lo: int64(count), Hi: int64(count + unreportedViews(set, row))}
-		if someValueMeets(row, withUnreported) {
-			excuse(&f, "; a bank need not report its first election")
-			f.Excused = row.Points > 0
-		}
+		f = wrongViewCount(set, row, count)
 	}
 
 	if row.Points == 0 {
 		f.MakeRemark()
+	}
+	return f
+}
+
+// wrongViewCount returns the finding for a number of views that misses a row. The row fails, unless the number would
+// meet it together with the first elections that the bank has not reported.
+func wrongViewCount(set *record.Set, row *testset.Expectation, count int) finding.Finding {
+	f := newFinding(row)
+	f = f.Got("%d", count) // for the column "actual" of a table
+	miss(&f, "%d", count)  // for the message
+
+	withUnreported := oracle.Values{Lo: int64(count), Hi: int64(count + unreportedViews(set, row))}
+	if someValueMeets(row, withUnreported) {
+		f.MakeRemark()
+		f.Add("; a bank need not report its first election")
+		f.Excused = row.Points > 0 // the row earns points that it would otherwise lose
 	}
 	return f
 }
@@ -76,17 +83,20 @@ func reportsFirstElection(set *record.Set, cluster *topology.Cluster) bool {
 	view := &set.Views[position]
 	round, _, _ := strings.Cut(view.Ballot, ".") // a ballot reads "round.node"
 
+	// A bank that was not reset has held its first election in an earlier set, whose leaders are not in this record.
+	// Then only the first node, in round 1, counts as the first leader.
 	if electedInEarlierSet := set.StartBalances != nil; electedInEarlierSet {
 		return round == "1" && view.Leader == cluster.Nodes[0].ID
 	}
 
-	// Without a fault, nothing calls for a second election. Otherwise the view must name a node that led at the start
-	// (set.Leaders). With two faults or more, that node may have been elected again, so the view must also be of round
-	// 1.
-	faultCount := lists.Count(set.Set.Commands, func(c testset.Command) bool { return c.Marker() })
+	isFault := func(c testset.Command) bool { return c.Marker() }
+	faultCount := lists.Count(set.Set.Commands, isFault)
 	if faultCount == 0 {
-		return true
+		return true // nothing has called for a second election
 	}
+
+	// After two faults the first leader may have been elected again, and only the round tells the two views apart.
+	namesFirstLeader := slices.Contains(set.Leaders, view.Leader)
 	mayBeReelected := faultCount > 1 && round != "1"
-	return slices.Contains(set.Leaders, view.Leader) && !mayBeReelected
+	return namesFirstLeader && !mayBeReelected
 }

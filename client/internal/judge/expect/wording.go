@@ -96,7 +96,7 @@ func describePrediction(command *testset.Command, predicted *oracle.Expected) st
 }
 
 // whyRowIsWrong explains a row that no correct bank meets. It says what a correct bank has instead, and why.
-func (p *Prospect) whyRowIsWrong(row *testset.Expectation) string {
+func (p *Feasibility) whyRowIsWrong(row *testset.Expectation) string {
 	instead := p.contradiction(row, p.predicted)
 	switch {
 	case instead == "":
@@ -118,7 +118,7 @@ const maxExplainingTransfers = 3
 
 // explainBalance says which transfers give a row's item its predicted balance. Transfers that do not commit come first,
 // because the author of a wrong row has most often counted one of them.
-func (p *Prospect) explainBalance(row *testset.Expectation) string {
+func (p *Feasibility) explainBalance(row *testset.Expectation) string {
 	commands := p.set.Set.Commands
 
 	var refused, committed []int

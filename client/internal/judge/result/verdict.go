@@ -37,8 +37,10 @@ type Check struct {
 	Verdict  Verdict `json:"verdict"`
 	Points   float64 `json:"points"`
 	Message  string  `json:"message"`
-	// The following fields repeat parts of Message for programs. They are absent where
-	// they do not apply. Rule is the rule of the protocol that was broken.
+
+	// The fields from Rule to Printed repeat parts of Message for programs. They are absent where they do not apply.
+
+	// Rule is the rule of the protocol that was broken.
 	Rule string `json:"rule,omitempty"`
 	// Lines of the test set that the check refers to, the most likely cause first.
 	Lines []int `json:"lines,omitempty"`
@@ -58,6 +60,7 @@ type Check struct {
 	FirstDifference string `json:"first_difference,omitempty"`
 	// Printed is the line of a console's output that Message quotes.
 	Printed string `json:"printed,omitempty"`
+
 	// Remark marks a check that passed and whose Message is still worth reading.
 	Remark bool `json:"remark,omitempty"`
 	// Excused marks a row of the expected file that the bank did not meet. It passes, because a correct bank may give
@@ -146,9 +149,9 @@ func MoreSevere(a, b Verdict) Verdict {
 func RoundPoints(points float64) float64 { return math.Round(points*1e6) / 1e6 }
 
 // Compare orders verdicts with the most severe first.
-func Compare(a, b Verdict) int { return cmp.Compare(severity(a), severity(b)) }
+func Compare(a, b Verdict) int { return cmp.Compare(sortRank(a), sortRank(b)) }
 
-func severity(v Verdict) int {
+func sortRank(v Verdict) int {
 	switch v {
 	case Fail:
 		return 0

@@ -20,15 +20,15 @@ import (
 //
 // For example, a row expects (1, 2, 5) to commit, and an edit has left the sender with too little money. No correct
 // bank meets that row any more, so it gets the predicted result. A row is stale if it cannot be corrected, for example
-// because its command is gone. The set's judge.Prospect says which results a correct bank can give.
+// because its command is gone. The set's judge.Feasibility says which results a correct bank can give.
 
 // predictedSet is a set with its predicted results. It decides what becomes of the set's rows in an expected file.
 type predictedSet struct {
-	set      *plan.Set
-	prospect *judge.Prospect
-	results  []*predictedResult
-	byKey    map[[2]string]*predictedResult // by check and target
-	hasRows  bool                           // the old file has rows for this set
+	set         *plan.Set
+	feasibility *judge.Feasibility
+	results     []*predictedResult
+	byKey       map[[2]string]*predictedResult // by check and target
+	hasRows     bool                           // the old file has rows for this set
 }
 
 // predictedResult is one row that `paxbank expect` prints for a set.
@@ -44,7 +44,11 @@ func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expec
 		Set: set.Set, Topology: set.Topology, StartBalances: options.Start,
 		Order: options.Order, Semantics: options.Semantics, Rules: rules,
 	}
-	s := &predictedSet{set: set, prospect: judge.NewProspect(blank, predicted), byKey: map[[2]string]*predictedResult{}}
+	s := &predictedSet{
+		set:         set,
+		feasibility: judge.NewFeasibility(blank, predicted),
+		byKey:       map[[2]string]*predictedResult{},
+	}
 
 	printed, _ := csv.NewReader(strings.NewReader(predicted.CSV(false))).ReadAll() // encoding/csv has written it
 	for _, cells := range printed {
@@ -95,12 +99,12 @@ func (s *predictedSet) correctIfWrong(row *fileRow) {
 	written := s.withNodes(row)
 	results := s.resultsFor(written)
 
-	isWrong, hasNoResult := s.prospect.Impossible(written) != "", written.Conditions == nil
+	isWrong, hasNoResult := s.feasibility.Impossible(written) != "", written.Conditions == nil
 	if isWrong || hasNoResult {
-		if possible := s.prospect.Results(written); len(possible) > 0 {
+		if possible := s.feasibility.Results(written); len(possible) > 0 {
 			row.newExpected = strings.Join(possible, "|")
 		} else {
-			row.whyStale = "the read has no value: " + s.prospect.Impossible(written)
+			row.whyStale = "the read has no value: " + s.feasibility.Impossible(written)
 		}
 
 		// A target that now names several commands, or a line that may shift again, gets the name of one command.
@@ -126,7 +130,7 @@ func (s *predictedSet) resultsFor(row *testset.Expectation) (results []*predicte
 		return []*predictedResult{result}
 	}
 
-	for _, target := range s.prospect.Targets(row) {
+	for _, target := range s.feasibility.Targets(row) {
 		if result := s.byKey[[2]string{row.Check, target}]; result != nil {
 			results = append(results, result)
 		}

@@ -16,8 +16,8 @@ import (
 // follows the edit to (1, 2, 6), and a row about line:12 becomes one about the command on line 14 if two lines were
 // added above it.
 //
-// A predicted result is the row that the oracle would write for a command. prospect.Impossible says why no correct bank
-// meets a row, or returns "".
+// A predicted result is the row that the oracle would write for a command. feasibility.Impossible says why no correct
+// bank meets a row, or returns "".
 
 // maxShift is by how many lines a set is searched for above and below its old place.
 const maxShift = 1000
@@ -41,7 +41,7 @@ func (s *predictedSet) followShiftedLines(allRows []*fileRow) {
 	someRowIsStale := slices.ContainsFunc(rows, func(row *fileRow) bool { return row.whyStale != "" })
 
 	// A single wrong row proves no shift, because it would also fit some other line by chance.
-	isWrong := func(row *fileRow) bool { return s.prospect.Impossible(&row.written) != "" }
+	isWrong := func(row *fileRow) bool { return s.feasibility.Impossible(&row.written) != "" }
 	wrongAmongSeveral := len(rows) > 1 && slices.ContainsFunc(rows, isWrong)
 	if !someRowIsStale && !wrongAmongSeveral {
 		return
@@ -66,7 +66,7 @@ func (s *predictedSet) resultAfterShift(row *fileRow, shift int) *predictedResul
 	shifted := row.written
 	shifted.TargetLine += shift
 
-	if results := s.resultsFor(&shifted); len(results) == 1 && s.prospect.Impossible(&shifted) == "" {
+	if results := s.resultsFor(&shifted); len(results) == 1 && s.feasibility.Impossible(&shifted) == "" {
 		return results[0]
 	}
 	return nil

@@ -89,12 +89,12 @@ func findDoubts(p *plan.Plan, order, semantics string) map[int]doubt {
 	forecast := newForecast(p, order, semantics)
 	for i := range p.Sets {
 		set := &p.Sets[i]
-		prospect := forecast.next(set)
+		feasibility := forecast.next(set)
 
 		for _, written := range slices.Concat(rowsOfSet[set.Number], rowsOfSet[everySet]) {
 			row := written.Under(&set.Set, set.Topology, nil) // with nodes in place of roles
-			whyImpossible := prospect.Impossible(&row)
-			if reason := cmp.Or(whyImpossible, prospect.Uncertain(&row)); reason != "" {
+			whyImpossible := feasibility.Impossible(&row)
+			if reason := cmp.Or(whyImpossible, feasibility.Uncertain(&row)); reason != "" {
 				doubts[row.Line] = cmp.Or(doubts[row.Line], doubt{set.Number, reason, whyImpossible != ""})
 			}
 		}

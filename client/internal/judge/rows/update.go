@@ -137,8 +137,8 @@ func (u *Updater) updateRowForAllSets(row *fileRow) {
 	isWrong := false
 	for _, set := range u.sets {
 		inSet := set.withNodes(row)
-		if possible := set.prospect.Results(inSet); len(possible) > 0 {
-			isWrong = isWrong || set.prospect.Impossible(inSet) != ""
+		if possible := set.feasibility.Results(inSet); len(possible) > 0 {
+			isWrong = isWrong || set.feasibility.Impossible(inSet) != ""
 			results = append(results, possible...)
 		}
 	}

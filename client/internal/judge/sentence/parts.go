@@ -10,7 +10,7 @@ import (
 // MaxNamed limits the items or transfers in a sentence.
 const MaxNamed = 6
 
-// maxEvidence bounds the length of evidence that is the text of a finding.
+// maxEvidence is the most characters that Clip keeps. A cause quotes the message of a finding as its evidence.
 const maxEvidence = 200
 
 // Clip cuts a text that is longer than maxEvidence characters to that length, and then appends "…".

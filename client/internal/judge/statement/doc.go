@@ -1,8 +1,8 @@
 // Package statement writes, for each item that went wrong in a set, something like a bank statement: what happened to
 // the item, which balance follows from that, and the fewest commands that explain why another balance was seen.
 //
-// It knows no list of bugs, and changes no verdict. It considers all that can change a balance: transfers, moves, the
-// reset, and what a node missed in earlier sets.
+// Unlike package causes, it does not look for known mistakes. It changes no verdict. It considers all that can change a
+// balance: transfers, moves of items between clusters, the reset between sets, and what a node missed in earlier sets.
 //
 // A statement is made in four steps:
 //

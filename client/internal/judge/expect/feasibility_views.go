@@ -21,8 +21,8 @@ import (
 // election. Any node may win that one, so it is not known whether a further stop hits the leader, and the count is then
 // only a lower bound.
 
-// possibleViews returns how many elections a set calls for in the clusters that a row is about.
-func (p *Prospect) possibleViews(row *testset.Expectation) oracle.Values {
+// rightViewCounts returns how many elections a set calls for in the clusters that a row is about.
+func (p *Feasibility) rightViewCounts(row *testset.Expectation) oracle.Values {
 	least := 0
 	exact := p.set.StartBalances == nil // with kept balances, the views of earlier sets count too
 	for i := range p.set.Topology.Clusters {
@@ -39,15 +39,15 @@ func (p *Prospect) possibleViews(row *testset.Expectation) oracle.Values {
 	return oracle.Values{Lo: int64(least), Hi: math.MaxInt32} // no upper limit
 }
 
-// alwaysHasViews reports whether every number of elections that the set may call for meets a row.
-func (p *Prospect) alwaysHasViews(row *testset.Expectation) bool {
-	return !someValueMeets(negated(row), p.possibleViews(row))
+// viewCountAlwaysMeets reports whether every number of elections that the set may call for meets a row.
+func (p *Feasibility) viewCountAlwaysMeets(row *testset.Expectation) bool {
+	return !someValueMeets(negated(row), p.rightViewCounts(row))
 }
 
 // whyViewsAreUncertain returns how many views a correct bank has, if that may miss a row. Otherwise it returns "".
-func (p *Prospect) whyViewsAreUncertain(row *testset.Expectation) string {
-	switch possible := p.possibleViews(row); {
-	case p.alwaysHasViews(row):
+func (p *Feasibility) whyViewsAreUncertain(row *testset.Expectation) string {
+	switch possible := p.rightViewCounts(row); {
+	case p.viewCountAlwaysMeets(row):
 		return ""
 	case possible.Hi > possible.Lo:
 		return fmt.Sprintf("the number of views is %d or more", possible.Lo)
@@ -65,19 +65,22 @@ func countElections(set *record.Set, cluster *topology.Cluster) (count int, exac
 	// The first leader is the one that the run has seen. Before a run, it is the first live node.
 	reported := lists.Filtered(set.Leaders, func(node string) bool { return slices.Contains(members, node) })
 	candidates := append(reported, lists.Filtered(members, state.Live)...)
-	leader := cmp.Or(candidates...) // "" once it is not known who leads
-	hasLeader := false              // some node leads, even if it is not known which
+
+	// leader is the node that leads, or that wins the first election. It is "" once any node may have won.
+	leader := cmp.Or(candidates...)
+	// isElected says that the cluster needs no election now, even if it is not known who has won the last one.
+	isElected := false
 
 	electIfNeeded := func() {
 		hasMajority := state.HasMajority(cluster)
 		if !hasMajority {
 			leader = ""
-		} else if !hasLeader {
+		} else if !isElected {
 			count++
 		}
-		hasLeader = hasMajority
+		isElected = hasMajority
 	}
-	electIfNeeded()
+	electIfNeeded() // the first election
 
 	for i := range set.Set.Commands {
 		command := &set.Set.Commands[i]
@@ -90,13 +93,14 @@ func countElections(set *record.Set, cluster *topology.Cluster) (count int, exac
 			continue
 		}
 		if faults.Does(command.Kind, faults.Stops) && leader == "" {
-			return count, false
+			return count, false // the command may or may not stop the leader
 		}
 
-		state.Apply(command, []string{cmp.Or(command.Node, leader)})
+		target := cmp.Or(command.Node, leader) // LF names no node
+		state.Apply(command, []string{target})
 		if leader != "" && !state.Live(leader) {
 			leader = ""
-			hasLeader = false
+			isElected = false
 		}
 		electIfNeeded()
 	}

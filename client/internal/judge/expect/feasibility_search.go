@@ -14,19 +14,17 @@ import (
 	"paxbank/client/testset"
 )
 
-// The oracle says what each command may come to by itself. That is not enough for a row about several commands. If item
-// 1 has 10, each of (1, 2, 8) and (1, 3, 8) may commit, but no execution commits both. This file searches for one
-// execution that meets a whole row.
+// This file searches for one correct execution of a set that meets a whole row of the expected file. The oracle's
+// prediction is not enough for that, since it looks at each command alone. If item (account) 1 has 10, each of the
+// transfers (1, 2, 8) and (1, 3, 8) may commit, but no execution commits both.
 //
-// A row is a line of the expected file, which asks for one result of a test set. An item is an account. The search is
-// borrowed from package onconsole, which explains a program's output: here it gets an empty output, with the row's
-// demands added. It tries each hypothesis, which is a guess about which nodes the set's faults have stopped. It counts
-// time in phases, within which commands may take effect in any order. Its verdict is Found, Refuted, or Exhausted if
-// its steps run out.
+// Package onconsole can already search for an execution that explains a program's output. Here it gets an empty output,
+// to which the row's demands are added. The search ends as Found, as Refuted, or as Exhausted if its steps run out.
 
-// searchToExcuse searches for a correct execution that meets an expected row which the bank has missed. For a row about
-// one node's balance, it returns Refuted at once unless the prediction allows that node a balance which meets the row.
-func (p *Prospect) searchToExcuse(row *testset.Expectation) witness.Verdict {
+// searchForMissedRow searches for a correct execution that meets an expected row which the bank has missed. For a row
+// about one node's balance, it returns Refuted at once unless the prediction allows that node a balance which meets the
+// row.
+func (p *Feasibility) searchForMissedRow(row *testset.Expectation) witness.Verdict {
 	if row.Check == testset.CheckBalance && row.Node != "" {
 		possible, isPredicted := p.predicted.BalanceSinceStart(row.Node, row.Item)
 		if !isPredicted || !someValueMeets(row, possible) {
@@ -37,7 +35,7 @@ func (p *Prospect) searchToExcuse(row *testset.Expectation) witness.Verdict {
 }
 
 // search looks for a correct execution that meets a row about outcomes, values or a balance.
-func (p *Prospect) search(row *testset.Expectation) witness.Verdict {
+func (p *Feasibility) search(row *testset.Expectation) witness.Verdict {
 	if p.contradiction(row, p.predicted) != "" {
 		return witness.Refuted
 	}
@@ -46,7 +44,9 @@ func (p *Prospect) search(row *testset.Expectation) witness.Verdict {
 	}
 
 	best := witness.Refuted // verdicts are ordered: Found < Exhausted < Refuted
-	evidence := p.unobserved()
+	evidence := p.blankEvidence()
+
+	// Each hypothesis is one guess about which nodes led, and so were stopped by the set's faults.
 	for hypothesis := range evidence.Hypotheses {
 		if p.stepsLeft <= 0 {
 			return witness.Exhausted
@@ -54,7 +54,9 @@ func (p *Prospect) search(row *testset.Expectation) witness.Verdict {
 
 		problem := evidence.Problem(hypothesis)
 		p.restrictOutcomes(problem, row)
-		best = min(best, p.solve(problem, row, p.demandedBalances(row, hypothesis)))
+		demands := p.demandedBalances(row, hypothesis)
+
+		best = min(best, p.solve(problem, row, demands))
 		if best == witness.Found {
 			break
 		}
@@ -80,23 +82,24 @@ func predictInFileOrder(set *record.Set, predicted *oracle.Expectation) *oracle.
 // evidenceWithoutOutput returns the evidence of a set as if a console had printed nothing. Any correct execution
 // explains it.
 func evidenceWithoutOutput(set *record.Set, predicted *oracle.Expectation) *onconsole.Evidence {
-	// Open lists the items whose start balance is not known.
-	nothing := &record.Console{Open: slices.Sorted(maps.Keys(predicted.Options().May))}
+	itemsWithUnknownStart := slices.Sorted(maps.Keys(predicted.Options().May))
+	nothing := &record.Console{Open: itemsWithUnknownStart}
 	if set.Console != nil {
-		nothing.Pending = set.Console.Pending
+		nothing.Pending = set.Console.Pending // transfers of earlier sets that may still commit
 	}
 	return onconsole.NewEvidence(indexed.New(set), predicted, nothing)
 }
 
 // restrictOutcomes changes a problem so that the transfers which a row names can have only outcomes that meet the row.
-func (p *Prospect) restrictOutcomes(problem *witness.Problem, row *testset.Expectation) {
+func (p *Feasibility) restrictOutcomes(problem *witness.Problem, row *testset.Expectation) {
 	if row.Check != testset.CheckOutcome {
 		return
 	}
 
 	for i := range problem.Transfers {
 		transfer := &problem.Transfers[i]
-		if transfer.Known == witness.Omit || !row.Matches(p.set.Set.Commands[transfer.ID]) {
+		cannotCommit := transfer.Known == witness.Omit
+		if cannotCommit || !row.Matches(p.set.Set.Commands[transfer.ID]) {
 			continue
 		}
 
@@ -111,15 +114,19 @@ func (p *Prospect) restrictOutcomes(problem *witness.Problem, row *testset.Expec
 
 		// If the row accepts no refusal but one for lack of money, neither a lock nor a late retry may be the reason.
 		if slices.Equal(wantedRefusals, []outcome.Outcome{outcome.InsufficientFunds}) {
-			transfer.Excused = p.unobserved().UnknownStart[transfer.From]
+			mayLackMoneyAnyway := p.blankEvidence().UnknownStart[transfer.From]
+			transfer.Excused = mayLackMoneyAnyway // it may be left out without a reason
 			transfer.Lockable = false
+
+			// It is tried only in the phase in which it was sent.
 			transfer.First = transfer.Phase
 			transfer.Last = transfer.Phase
 		}
 	}
 }
 
-// demand says that an item must have a balance which meets a row, at some moment between two phases of the set.
+// demand says that an item must have a balance which meets a row, at some moment between the ends of two phases. A
+// phase is a group of commands that may take effect in any order.
 type demand struct {
 	item         int64
 	possible     oracle.Values // the balances that are worth trying
@@ -129,15 +136,17 @@ type demand struct {
 // demandedBalances returns the balances that a search must check for an expected row, each with its item, possible
 // values and time: one for each read that the row names, or the item's final balance. It leaves out eventual reads,
 // reads without a quorum, nodes that may lag, and items with an unknown start balance.
-func (p *Prospect) demandedBalances(row *testset.Expectation, hypothesis *onconsole.Hypothesis) (demands []demand) {
-	evidence := p.unobserved()
+func (p *Feasibility) demandedBalances(row *testset.Expectation, hypothesis *onconsole.Hypothesis) (demands []demand) {
+	evidence := p.blankEvidence()
 
 	switch row.Check {
 	case testset.CheckValue:
 		for _, i := range p.commands().namedBy(row) {
 			read, phase := &p.set.Set.Commands[i], evidence.PhaseOf[i]
 			if read.Level != testset.Eventual && !p.predicted.LacksQuorum(i) {
-				demands = append(demands, demand{read.Item, p.predicted.Commands[i].Values, phase - 1, phase})
+				demands = append(demands, demand{
+					item: read.Item, possible: p.predicted.Commands[i].Values, after: phase - 1, until: phase,
+				})
 			}
 		}
 
@@ -146,7 +155,7 @@ func (p *Prospect) demandedBalances(row *testset.Expectation, hypothesis *oncons
 			return replica.ID == row.Node && evidence.Current(replica.Replica)
 		})
 		if end := evidence.LastPhase(); row.Node == "" || nodeIsCurrent {
-			demands = []demand{{row.Item, p.predicted.Final(row.Item), end, end}}
+			demands = []demand{{item: row.Item, possible: p.predicted.Final(row.Item), after: end, until: end}}
 		}
 	}
 	return slices.DeleteFunc(demands, func(d demand) bool { return evidence.UnknownStart[d.item] })
@@ -157,7 +166,7 @@ const stepsPerCommand = 200
 
 // solve searches for an execution of a problem that also fulfils the demands of a row. For the first demand it tries
 // each balance that meets the row, and then goes on with the other demands.
-func (p *Prospect) solve(problem *witness.Problem, row *testset.Expectation, demands []demand) witness.Verdict {
+func (p *Feasibility) solve(problem *witness.Problem, row *testset.Expectation, demands []demand) witness.Verdict {
 	if len(demands) == 0 {
 		p.stepsLeft -= stepsPerCommand * len(p.set.Set.Commands)
 

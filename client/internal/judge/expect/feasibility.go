@@ -16,19 +16,15 @@ import (
 	"paxbank/internal/topology"
 )
 
-// A row of the expected file asks for one result of a test set, and is worth some points. This file asks whether a
-// correct bank can meet a row at all, without looking at what any bank did. The oracle predicts, from the commands of a
-// test set alone, which results a correct bank may give.
+// This file asks whether a correct bank can meet a row of the expected file at all, without looking at what any bank
+// did. It relies on the prediction of package oracle, which knows only the commands of the test set.
 //
 // For example, item (account) 1 has 10, and its only transfer takes 3. A row that wants it to end with 8 is impossible.
-// A row about the balance on n1 may be uncertain, if the set stops a leader that may or may not be n1.
-//
-// A row's check is a balance, the outcome of a transfer, the value of a read, the number of views (elections), or a
-// measured speed. A search for an execution that meets a row ends as Found, Refuted, or Exhausted if its steps run out.
+// A row about the balance on n1 is uncertain if the set stops a leader that may or may not be n1.
 
-// Prospect says which rows of an expected file a correct bank can meet in a set. The judge excuses only such rows. The
-// warnings about an expected file come from it too.
-type Prospect struct {
+// Feasibility says which rows of an expected file a correct bank can meet in a set. The judge excuses only such rows.
+// The warnings about an expected file come from it too.
+type Feasibility struct {
 	set *record.Set // only its commands, its topology, its rules and its start are read
 	// predicted is nil if the set has no prediction. Only rows about speed can be examined then.
 	predicted *oracle.Expectation
@@ -36,34 +32,34 @@ type Prospect struct {
 	stepsLeft int
 
 	// These are computed on first use.
-	commands    func() *commandFinder
-	targets     func() []string            // by command: the name that a row gives to it
-	inFileOrder func() *oracle.Expectation // the prediction if the commands run one after the other
-	unobserved  func() *onconsole.Evidence // the evidence of the set before anything is seen of it
+	commands      func() *commandFinder
+	targets       func() []string            // by command: the name that a row gives to it
+	inFileOrder   func() *oracle.Expectation // the prediction if the commands run one after the other
+	blankEvidence func() *onconsole.Evidence // the evidence of the set before anything is seen of it
 }
 
-// NewProspect returns a value that says which rows of an expected file a correct bank can meet in a set. predicted is
-// the oracle's prediction for the set, or nil.
-func NewProspect(set *record.Set, predicted *oracle.Expectation) *Prospect {
-	return &Prospect{
-		set:         set,
-		predicted:   predicted,
-		stepsLeft:   onconsole.WitnessSteps,
-		commands:    lists.Lazy(func() *commandFinder { return newCommandFinder(set.Set.Commands) }),
-		targets:     lists.Lazy(set.Set.Targets),
-		inFileOrder: lists.Lazy(func() *oracle.Expectation { return predictInFileOrder(set, predicted) }),
-		unobserved:  lists.Lazy(func() *onconsole.Evidence { return evidenceWithoutOutput(set, predicted) }),
+// NewFeasibility returns a value that says which rows of an expected file a correct bank can meet in a set. predicted
+// is the oracle's prediction for the set, or nil.
+func NewFeasibility(set *record.Set, predicted *oracle.Expectation) *Feasibility {
+	return &Feasibility{
+		set:           set,
+		predicted:     predicted,
+		stepsLeft:     onconsole.WitnessSteps,
+		commands:      lists.Lazy(func() *commandFinder { return newCommandFinder(set.Set.Commands) }),
+		targets:       lists.Lazy(set.Set.Targets),
+		inFileOrder:   lists.Lazy(func() *oracle.Expectation { return predictInFileOrder(set, predicted) }),
+		blankEvidence: lists.Lazy(func() *onconsole.Evidence { return evidenceWithoutOutput(set, predicted) }),
 	}
 }
 
 // Targets returns the names that `paxbank expect` gives to the commands that a row is about.
-func (p *Prospect) Targets(row *testset.Expectation) []string {
+func (p *Feasibility) Targets(row *testset.Expectation) []string {
 	return lists.Map(p.commands().namedBy(row), func(command int) string { return p.targets()[command] })
 }
 
 // Results returns all results that a correct bank may give for a row about a balance, outcomes or values, as they are
 // written in an expected file. The set must have a prediction.
-func (p *Prospect) Results(row *testset.Expectation) (results []string) {
+func (p *Feasibility) Results(row *testset.Expectation) (results []string) {
 	if row.Check == testset.CheckBalance {
 		possible, isPredicted := possibleBalances(p.predicted, row)
 		if !isPredicted {
@@ -86,7 +82,7 @@ func (p *Prospect) Results(row *testset.Expectation) (results []string) {
 }
 
 // Impossible returns why no correct bank meets a row. It returns "" if one does, or if that is not certain.
-func (p *Prospect) Impossible(row *testset.Expectation) string {
+func (p *Feasibility) Impossible(row *testset.Expectation) string {
 	switch {
 	case testset.Measured(row.Check):
 		return whyNotMeasurable(p.set, p.predicted, row)
@@ -100,7 +96,7 @@ func (p *Prospect) Impossible(row *testset.Expectation) string {
 
 // Uncertain returns why a correct bank may lose the points of a row that is not impossible, or "" if it cannot. It
 // assumes a bank that holds an election only when it has to.
-func (p *Prospect) Uncertain(row *testset.Expectation) string {
+func (p *Feasibility) Uncertain(row *testset.Expectation) string {
 	neverFails := row.Check == testset.CheckViews && row.Points == 0
 
 	switch {
@@ -110,20 +106,26 @@ func (p *Prospect) Uncertain(row *testset.Expectation) string {
 		return "the results of the set are not known before it runs"
 	case row.Check == testset.CheckViews:
 		return p.whyViewsAreUncertain(row)
-	case p.runWillTellMore(row) && p.contradiction(negated(row), p.predicted) == "": // missing the row is allowed too
+	case p.dependsOnTheRun(row) && p.mayBeMissed(row):
 		return "the result depends on who is elected, or on how an earlier set ends"
-	case p.search(row) == witness.Exhausted:
+	case p.search(row) == witness.Exhausted: // the search has run out of steps
 		return "the search for an execution that meets the row reached its limit of steps"
 	}
 	return ""
 }
 
-// runWillTellMore reports whether the prediction leaves open something that a real run will settle: the balances at the
+// mayBeMissed reports whether the prediction allows a result that does not meet a row.
+func (p *Feasibility) mayBeMissed(row *testset.Expectation) bool {
+	return p.contradiction(negated(row), p.predicted) == ""
+}
+
+// dependsOnTheRun reports whether the prediction leaves open something that a real run will settle: the balances at the
 // start, which nodes a leader failure (LF) stops, or whether the row's node lags from an earlier set.
-func (p *Prospect) runWillTellMore(row *testset.Expectation) bool {
+func (p *Feasibility) dependsOnTheRun(row *testset.Expectation) bool {
 	options := p.predicted.Options()
 	startIsUncertain := len(options.May) > 0 // some item has a range of start balances
-	nodeMayLag := options.Kept && row.Node != ""
+	balancesAreKept := options.Kept          // the bank is not reset between sets
+	nodeMayLag := balancesAreKept && row.Node != ""
 	lfMayStopAnyone := slices.ContainsFunc(p.set.Topology.Nodes(), func(node topology.Node) bool {
 		_, certain := p.predicted.Live(node.ID)
 		return !certain
@@ -133,9 +135,10 @@ func (p *Prospect) runWillTellMore(row *testset.Expectation) bool {
 
 // markIfRowIsWrong notes in a failed finding that the row itself is wrong, if the prediction rules out what the row
 // asks for. It does not search, because the steps of the search are kept for rows that can earn points by it.
-func (p *Prospect) markIfRowIsWrong(f *finding.Finding) {
+func (p *Feasibility) markIfRowIsWrong(f *finding.Finding) {
 	row := f.Row
-	isPredicted := p.predicted != nil && !testset.Measured(row.Check) && row.Check != testset.CheckViews
+	isAboutSpeedOrViews := testset.Measured(row.Check) || row.Check == testset.CheckViews
+	isPredicted := p.predicted != nil && !isAboutSpeedOrViews
 
 	// With kept balances, a right row also fails after the bank has made a mistake in an earlier set.
 	// row.Impossible says that the row was found wrong before the run, without such mistakes.
@@ -148,7 +151,7 @@ func (p *Prospect) markIfRowIsWrong(f *finding.Finding) {
 
 // contradiction returns what a prediction says against a row, such as "item 3 ends with 9". It returns "" if the
 // prediction allows the row. Each command and each node is looked at alone.
-func (p *Prospect) contradiction(row *testset.Expectation, predicted *oracle.Expectation) string {
+func (p *Feasibility) contradiction(row *testset.Expectation, predicted *oracle.Expectation) string {
 	if row.Check == testset.CheckBalance {
 		possible, isPredicted := possibleBalances(predicted, row)
 		if !isPredicted || someValueMeets(row, possible) {
