@@ -144,7 +144,8 @@ func (r *Refutation) blame(
 		lines = append(lines, r.Evidence.Commands[step.ID].Line)
 
 		hadNoChoice := step.Known != witness.Undecided
-		if hadNoChoice || !r.hasWitness(WithOutcome(relaxed, step.ID, step.Fate != witness.Committed)) {
+		withOppositeFate := WithOutcome(relaxed, step.ID, step.Fate != witness.Committed)
+		if hadNoChoice || r.isRefuted(withOppositeFate) {
 			certain = append(certain, step.ID)
 		}
 	}

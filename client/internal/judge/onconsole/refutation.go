@@ -62,6 +62,13 @@ func (r *Refutation) hasWitness(problem *witness.Problem) bool {
 	return verdict == witness.Found
 }
 
+// isRefuted reports whether a short search proves that no execution explains all observations of a problem. It is false
+// if the search runs out of steps.
+func (r *Refutation) isRefuted(problem *witness.Problem) bool {
+	verdict, _ := r.Probe(problem)
+	return verdict == witness.Refuted
+}
+
 // findReasons returns, for each group of items that no execution explains, the failed finding that says why. It returns
 // nil if other guesses about the stopped nodes were left untried, since nothing is certain then.
 func findReasons(ev *Evidence, solution *Solution) map[*witness.Problem]*finding.Finding {
@@ -140,9 +147,9 @@ func (r *Refutation) explainFirstContradiction(
 	}
 
 	// With all observations the problem is the whole group, which a longer search has refuted already.
-	isRefuted := verdict == witness.Refuted || added == len(others)
+	isProven := verdict == witness.Refuted || added == len(others)
 	switch {
-	case !isRefuted:
+	case !isProven:
 		items := r.Group.Items()
 		f := r.newFinding(onboth.WrongBalances, items)
 		f.Explain("no execution gives all that was printed for item %s", listItems(r.Evidence, items))
@@ -277,7 +284,7 @@ func (r *Refutation) smallestContradiction(problem *witness.Problem) []witness.B
 	for size := len(needed) / 2; size > 0; size /= 2 {
 		for from := 0; from < len(needed) && *r.Budget > 0; {
 			observation.Balances = slices.Concat(needed[:from], needed[min(from+size, len(needed)):])
-			if verdict, _ := r.Probe(problem); verdict == witness.Refuted {
+			if r.isRefuted(problem) {
 				needed = observation.Balances
 			} else {
 				from += size

@@ -1,11 +1,15 @@
 package onconsole
 
 import (
+	"fmt"
 	"maps"
+	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
@@ -71,6 +75,48 @@ func TestARightReadIsNotBlamedWhenTheSearchForAReasonRunsOut(t *testing.T) {
 		if reason.Verdict != result.Fail || reason.Message.String() != want {
 			t.Errorf("%s with %q, want a failure with %q", reason.Verdict, reason.Message, want)
 		}
+	}
+}
+
+func TestASearchThatRunsOutMakesNoTransferCertain(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	compared := 0
+
+	for range 200 {
+		// The bank leaves out some of eight transfers between three items.
+		var rows []string
+		balances := map[int64]int64{1: 10, 2: 10, 3: 10}
+		for range 8 {
+			from, amount := 1+random.Int64N(3), 1+random.Int64N(4)
+			to := 1 + (from+random.Int64N(2))%3
+			rows = append(rows, fmt.Sprintf(`,"(%d, %d, %d)",`, from, to, amount))
+			if random.IntN(2) == 0 && balances[from] >= amount {
+				balances[from] -= amount
+				balances[to] += amount
+			}
+		}
+		set := consoleSet(t, "1"+strings.Join(rows, "\n"), balances)
+		set.Rules.NoLockAborts = true
+
+		ev, err := gatherAndSolve(set, withSteps(probeSteps))
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, group := range ev.Best.Refuted {
+			hasty := ev.RefutationOf(group, new(0)).blameOmissions(group)
+			thorough := ev.RefutationOf(group, new(RefutationSteps)).blameOmissions(group)
+			if hasty == nil {
+				continue
+			}
+
+			compared++
+			if len(lists.Intersection(hasty.Transfers, thorough.Transfers)) < len(hasty.Transfers) {
+				t.Errorf("%s: %v are called certain, but only %v are", rows, hasty.Transfers, thorough.Transfers)
+			}
+		}
+	}
+	if compared < 20 {
+		t.Errorf("only %d sets were compared", compared)
 	}
 }
 
