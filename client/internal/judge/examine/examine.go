@@ -60,9 +60,8 @@ func Set(set *record.Set, expected []testset.Expectation, historySteps int) *Jud
 	}
 
 	// The lenient rules, whose name in a record is "course", also allow what course projects commonly do. Two
-	// things
-	// concern only them: courses without consensus, and items that an earlier set has already left wrong. Such items
-	// are called disputed, and are not judged again.
+	// things concern only them: courses without consensus, and items that an earlier set has already left wrong. Such
+	// items are called disputed, and are not judged again.
 
 	ranToEnd := !set.Skipped && set.Unfinished == ""
 	if ranToEnd && set.Semantics == record.SemanticsCourse {

@@ -33,7 +33,6 @@ func (j *Judgement) Report() result.SetVerdict {
 //
 // Each row of the expected file earns its points if it passes. A set without rows is worth one point, and earns it if
 // every check passes. A failed invariant, or too few committed transfers, costs all points of the set.
-
 func (j *Judgement) points() (score, maxScore float64) {
 	if len(j.Rows) == 0 {
 		if j.Verdict == result.Pass {

@@ -107,8 +107,7 @@ func explainDifferences(
 	for _, node := range ev.MostAdvanced {
 		if node != nil {
 			// A standing says what may be demanded of a node. This one must have all decided transfers, but
-			// it keeps
-			// the allowance that it gets if the runner's wait for it has timed out.
+			// it keeps the allowance that it gets if the runner's wait for it has timed out.
 			standing := currentStanding(ev, node)
 
 			standing.WaitedFor = standingOf(ev, node).WaitedFor

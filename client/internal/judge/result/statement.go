@@ -8,25 +8,22 @@ import (
 
 // Statement is the history of an item that went wrong, in the manner of a bank's account statement. For example:
 //
-//	Title:  item 1 is 4 on n2, want 7
+//	Title:  item 1 is 4 on n2, expected 7
 //	Rows:   the set begins       10
 //	        (1, 2, 3) committed   7   marked
 //	        the set ends          4   wrong
 //	Marks:  (1, 2, 3) was doubled
 //
 // The JSON names are those of summary.json.
-
 type Statement struct {
 	Item int64 `json:"item"`
 	// Kind is what is wrong: "balance", "replica", "lock", "read" or "answer".
 	Kind string `json:"kind"`
-	// Title is what was seen on Nodes: "item 65 is 17 on n1 n2 n3, want 15".
+	// Title is what was seen on Nodes: "item 65 is 17 on n1 n2 n3, expected 15".
 	Title string   `json:"title"`
 	Nodes []string `json:"nodes,omitempty"`
 	// Balances are the wrong balances at the end of the set, each with the expected one. The printed tables of
-	// balances
-	// take their expected values from here.
-
+	// balances take their expected values from here.
 	Balances []NodeBalance `json:"balances,omitempty"`
 	// Errors are amounts of money: the seen balance minus the right one, -3 in the example. There are several if
 	// transfers are undecided, since several balances are then right.
@@ -42,7 +39,6 @@ type Statement struct {
 		Proven bool // the read is wrong, however the transfers with an unknown outcome have ended
 		Stale  bool // it can be explained as missing some committed transfers
 		Dirty  bool // it can be explained as including some failed transfers
-
 	} `json:"-"`
 }
 
@@ -78,8 +74,7 @@ type Mark struct {
 	// Effect is what went wrong with it, such as "lost", "doubled" or "half-applied".
 	Effect string `json:"effect"`
 	// Needed means that the wrong balance cannot be explained by mistakes in other commands alone. Certain means
-	// that,
-	// besides, nothing in the record speaks against the mark.
+	// that, besides, nothing in the record speaks against the mark.
 	Needed  bool `json:"-"`
 	Certain bool `json:"certain"`
 	// Reason is the sentence about a mark that blames the start of the set, or a move that has lost the balance.

@@ -100,9 +100,7 @@ func (s *suspects) startIsLikeliest() bool {
 		return false
 	}
 	// A bank may answer reads from a cache that its reset does not clear. Then only the read has the old balance,
-	// and
-	// the node's final balances cannot confirm it.
-
+	// and the node's final balances cannot confirm it.
 	nothingElseExplainsRead := s.search.wrong.read != nil && s.transfers == nil
 	return s.start.state.likely || nothingElseExplainsRead
 }

@@ -53,7 +53,6 @@ type account struct {
 	unexplained, lowest, highest int64
 	// latestStart and lastPosition are the highest start time and the highest position among the transfers so far. In
 	// a node's total, lastPosition begins at Node.Since, because the node is known to have come that far.
-
 	latestStart  time.Duration
 	lastPosition int
 	// prepares counts the undecided transfers in the balance. The item's lock allows only one.
@@ -322,8 +321,7 @@ func (s *search) leaveOut(o *option) bool {
 
 	wouldHaveIt := hasLaterTransfer || s.hasPassedSettlement(o) || s.knowsOutcome(o.replica.node, o.transfer)
 	// If the node would have the transfer had it committed, then lacking it means that it was refused. For a
-	// transfer
-	// that is known to have committed, that is a contradiction, and setFate returns false.
+	// transfer that is known to have committed, that is a contradiction, and setFate returns false.
 
 	return !wouldHaveIt || s.setFate(o.transfer, Refused)
 }
