@@ -65,7 +65,7 @@ func Run(sets []record.Set, expected []testset.Expectation) []SetVerdict {
 	var verdicts []SetVerdict
 	var allFindings []Findings
 	for i := range sets {
-		set := onconsole.After(verdicts, &sets[i]) // with what a console has shown in the earlier sets
+		set := onconsole.WithEarlierOutput(verdicts, &sets[i]) // with what a console has shown in the earlier sets
 		verdict, findings := Examine(set, expected)
 
 		verdicts = append(verdicts, verdict)

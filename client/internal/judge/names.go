@@ -94,13 +94,15 @@ func Fold(rows []Row) []Row { return statement.Fold(rows) }
 // With returns a copy of a set that ran on a submission's own console, with conduct attached: what the program has
 // printed in earlier sets, such as its views and leaders. It returns the set itself if conduct is nil, or if the set
 // has no console or has a conduct already.
-func With(conduct *record.Conduct, set *record.Set) *record.Set { return onconsole.With(conduct, set) }
+func With(conduct *record.Conduct, set *record.Set) *record.Set {
+	return onconsole.WithConduct(conduct, set)
+}
 
 // MayStillPass reports whether transfers and messages that are under way could still make a console's set right.
 func MayStillPass(set *record.Set) bool { return onconsole.MayStillPass(set) }
 
 // Printed counts how many balances that a console has printed are allowed by the prediction, and how many are not.
-func Printed(set *record.Set) (right, wrong int) { return onconsole.Printed(set) }
+func Printed(set *record.Set) (right, wrong int) { return onconsole.CountPrintedBalances(set) }
 
 // LeftOut returns the positions of the transfers that do not commit in the execution which explains a console's set.
 func LeftOut(set *record.Set) (commands []int) { return onconsole.LeftOut(set) }

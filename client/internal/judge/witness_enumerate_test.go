@@ -144,8 +144,8 @@ func (s *smallSet) states(path []smallState, node int) (list [][2]int64) {
 	return list
 }
 
-// doubtedBatches returns the number of batches whose transfers may be prepared in the balance of an item. That is the usual
-// number, unless the item receives a transfer whose coordinator its cluster has never been able to reach.
+// doubtedBatches returns the number of batches whose transfers may be prepared in the balance of an item. That is the
+// usual number, unless the item receives a transfer whose coordinator its cluster has never been able to reach.
 func (s *smallSet) doubtedBatches(item, usual int, current bool) int {
 	for _, t := range s.transfers {
 		blocked := !s.majorities(t, t.batch) && !s.majorities(t, 1)
@@ -156,7 +156,7 @@ func (s *smallSet) doubtedBatches(item, usual int, current bool) int {
 	return usual
 }
 
-// InDoubt returns the balances of an item with at most one prepared transfer of the first batches.
+// MayIncludePrepared returns the balances of an item with at most one prepared transfer of the first batches.
 func (s *smallSet) inDoubt(at smallState, item, batches int) []int64 {
 	values := []int64{at.balances[item]}
 	for i, t := range s.transfers {

@@ -39,7 +39,7 @@ var consolePatterns = append([]pattern{
 // some balances, one for each choice of transfers that commit. With no balances, any end is allowed. The search stops
 // at a limit.
 func (w *wrongGroup) rightExecutions(final change) [][]witness.Step {
-	end := witness.Observation{After: w.console.LastPhase(), Until: w.console.LastPhase()}
+	end := witness.Observation{AfterPhase: w.console.LastPhase(), UntilPhase: w.console.LastPhase()}
 	for _, item := range sortedItems(final) {
 		end.Balances = append(end.Balances, witness.Balance{Item: item, Value: final[item]})
 	}
@@ -52,7 +52,7 @@ func (w *wrongGroup) rightExecutions(final change) [][]witness.Step {
 // limit it stops, and notes in the refutation that it has given up.
 func (w *wrongGroup) appendExecutions(executions [][]witness.Step, problem *witness.Problem) [][]witness.Step {
 	verdict, steps := w.refutation.Probe(problem)
-	if verdict == witness.Exhausted {
+	if verdict == witness.OutOfSteps {
 		w.refutation.GaveUp = true
 	}
 	if verdict != witness.Found {
@@ -63,7 +63,7 @@ func (w *wrongGroup) appendExecutions(executions [][]witness.Step, problem *witn
 	// Every other execution has a first transfer in which it differs from this one. So for each transfer whose outcome
 	// is open, search with the opposite outcome, and then fix the outcome before going on to the next transfer.
 	for _, s := range steps {
-		if s.Known != witness.Undecided {
+		if s.Required != witness.Undecided {
 			continue
 		}
 		if len(executions) >= maxExecutions || *w.refutation.Budget < onconsole.RefutationSteps/2 {
@@ -105,7 +105,7 @@ func (w *wrongGroup) mayFollowPattern(p *pattern, s *witness.Step) bool {
 		return false
 	}
 	// Only a transfer between clusters can fail after it has changed one side.
-	return p.ofCommitted || p.keepsTotal() || s.Cross
+	return p.ofCommitted || p.keepsTotal() || s.CrossShard
 }
 
 // fittingGuesses returns a guess for each pattern and each choice of an execution's
@@ -222,7 +222,7 @@ func (w *wrongGroup) guessesForNode(node string, balances change, steps []witnes
 		return append(guesses, guess{mistake: replicaLeftOut, form: noCatchUp})
 	}
 
-	withinClusters := lists.Filtered(steps, func(s witness.Step) bool { return !s.Cross })
+	withinClusters := lists.Filtered(steps, func(s witness.Step) bool { return !s.CrossShard })
 	crosses := func(transfer int) bool {
 		return !slices.ContainsFunc(withinClusters, func(s witness.Step) bool { return s.ID == transfer })
 	}

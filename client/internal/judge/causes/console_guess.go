@@ -57,7 +57,7 @@ func guessMistakes(console *onconsole.Evidence) map[int64]*guess {
 
 	budget := onconsole.RefutationSteps
 	crossesRightly := slices.ContainsFunc(console.Best.Steps, func(s witness.Step) bool {
-		return s.Cross && s.Fate == witness.Committed
+		return s.CrossShard && s.Fate == witness.Committed
 	})
 
 	var all []*guess
@@ -139,7 +139,7 @@ type view struct {
 func newWrongGroup(console *onconsole.Evidence, refutation *onconsole.Refutation, crossesRightly bool) *wrongGroup {
 	byCluster := make([][]view, len(console.Index.Topology.Clusters))
 	for _, observation := range refutation.Group.Observations {
-		if observation.ID >= 0 || observation.InDoubt { // a read, or a node that need not be current
+		if observation.ID >= 0 || observation.MayIncludePrepared { // a read, or a node that need not be current
 			continue
 		}
 
@@ -259,7 +259,7 @@ func (w *wrongGroup) laggingNodeGuess(reason *finding.Finding) *guess {
 	}
 
 	var guesses []guess
-	if reason.Behind {
+	if reason.StateIsTooOld {
 		guesses = append(guesses, guess{mistake: notExecutedBeforeFailure})
 	}
 	isCurrent := slices.ContainsFunc(slices.Concat(w.views...), func(v view) bool {
@@ -276,7 +276,7 @@ func (w *wrongGroup) laggingNodeGuess(reason *finding.Finding) *guess {
 	for _, steps := range w.rightExecutions(w.commonestBalances()) {
 		untilStop := lists.Filtered(steps, func(s witness.Step) bool { return w.console.BatchOf(s.ID) <= node.Until })
 		for _, rival := range w.fittingGuesses(replicaPatterns, untilStop, balances) {
-			saysTheSame := reason.Behind && rival.mistake == replicaLeftOut
+			saysTheSame := reason.StateIsTooOld && rival.mistake == replicaLeftOut
 			if !saysTheSame {
 				guesses = append(guesses, rival)
 			}

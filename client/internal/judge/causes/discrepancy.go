@@ -41,10 +41,10 @@ func nodeDifferences(e *evidence, m *model, n *record.Node) change {
 	}
 
 	off := change{}
-	span := e.timeline.Span[n.ID]
+	span := e.timeline.Applied[n.ID]
 	for _, item := range items {
 		if balance := e.decidedBalance(n, item); !m.hadDuring(item, balance, span) {
-			off[item] = balance - m.balanceAfter(item, span.To)
+			off[item] = balance - m.balanceAfter(item, span.AtMost)
 		}
 	}
 	return off
@@ -58,7 +58,7 @@ func nodeDiscrepancy(e *evidence, t *theory, n *record.Node) discrepancy {
 		owner, exists := e.index.OwnerAtEnd(item)
 		return exists && owner == e.clusterOf(n.ID)
 	}
-	return discrepancy{off: nodeDifferences(e, t.model, n), isKnown: isOfNode, before: e.timeline.Span[n.ID].To}
+	return discrepancy{off: nodeDifferences(e, t.model, n), isKnown: isOfNode, before: e.timeline.Applied[n.ID].AtMost}
 }
 
 // clusterDiscrepancy returns by how much the balances that the replicas of each cluster share differ from a replay of
@@ -115,9 +115,9 @@ func representatives(e *evidence, t *theory, cluster int) []*record.Node {
 
 	furthest := 0 // the most calls that any candidate must have applied
 	for _, n := range candidates {
-		furthest = max(furthest, e.timeline.Span[n.ID].From)
+		furthest = max(furthest, e.timeline.Applied[n.ID].AtLeast)
 	}
-	latest := lists.Filtered(candidates, func(n *record.Node) bool { return e.timeline.Span[n.ID].From == furthest })
+	latest := lists.Filtered(candidates, func(n *record.Node) bool { return e.timeline.Applied[n.ID].AtLeast == furthest })
 
 	if current := lists.Filtered(latest, e.mustBeCurrent); current != nil {
 		return current
@@ -134,9 +134,9 @@ func stoppedNodeHasItRight(e *evidence, m *model, cluster int, item int64) bool 
 		return o.WithoutEffect() && !mayHavePrepared
 	}
 	return slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
-		span := e.timeline.Span[n.ID]
-		hasItRight := n.Complete() && !span.Unknown && e.decidedBalance(n, item) == m.balance(item)
-		return hasItRight && lists.All(e.index.TransfersOf([]int64{item}, span.From), neverPrepared)
+		span := e.timeline.Applied[n.ID]
+		hasItRight := n.Complete() && !span.MayHaveOldState && e.decidedBalance(n, item) == m.balance(item)
+		return hasItRight && lists.All(e.index.TransfersOf([]int64{item}, span.AtLeast), neverPrepared)
 	})
 }
 

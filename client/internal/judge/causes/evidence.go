@@ -114,7 +114,7 @@ func (e *evidence) gatherItems() {
 // for transfers that are still undecided, and whether it has reported two different balances for an item.
 func (e *evidence) gatherNodes() {
 	e.timeline = e.index.Timeline()
-	spans := e.timeline.Span
+	spans := e.timeline.Applied
 
 	e.mayLag = map[string]bool{}
 	for id := range e.index.ClusterOfNode {
@@ -123,7 +123,7 @@ func (e *evidence) gatherNodes() {
 			blamed := slices.ContainsFunc(e.open, func(i int) bool { return slices.Contains(e.findings[i].Nodes, id) })
 			// It may have applied any number of calls up to To. It is compared with the model only if a check blames
 			// it.
-			spans[id] = indexed.Span{To: spans[id].To, Unknown: !blamed}
+			spans[id] = indexed.AppliedRange{AtMost: spans[id].AtMost, MayHaveOldState: !blamed}
 		}
 	}
 
@@ -131,7 +131,7 @@ func (e *evidence) gatherNodes() {
 	for i := range e.set.Calls {
 		if c := e.call(i); c.Outcome == outcome.Committed && slices.Contains(e.index.CutOff, c.Node) {
 			span := spans[c.Node]
-			span.To = max(span.To, i+1)
+			span.AtMost = max(span.AtMost, i+1)
 			spans[c.Node] = span
 		}
 	}
@@ -219,7 +219,7 @@ func (e *evidence) mustBeCurrent(n *record.Node) bool {
 // isComparable reports whether the balances of a node can be compared with the model: it has reported them, without
 // contradicting itself, and it is known how far it should have come.
 func (e *evidence) isComparable(n *record.Node) bool {
-	return n.Complete() && !e.timeline.Span[n.ID].Unknown && !e.reportsTwoBalances[n.ID]
+	return n.Complete() && !e.timeline.Applied[n.ID].MayHaveOldState && !e.reportsTwoBalances[n.ID]
 }
 
 // decidedBalance returns the balance of an item on a node, without the transfers that may rightly stay undecided.

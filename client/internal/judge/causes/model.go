@@ -134,9 +134,9 @@ func (m *model) balanceAfter(item int64, calls int) int64 {
 }
 
 // hadDuring reports whether an item had a balance after span.From calls, after span.To calls, or at any time between.
-func (m *model) hadDuring(item, balance int64, span indexed.Span) bool {
-	return m.balanceAfter(item, span.From) == balance || slices.ContainsFunc(m.history[item], func(p point) bool {
-		return span.From < p.after && p.after <= span.To && m.balanceAfter(item, p.after) == balance
+func (m *model) hadDuring(item, balance int64, span indexed.AppliedRange) bool {
+	return m.balanceAfter(item, span.AtLeast) == balance || slices.ContainsFunc(m.history[item], func(p point) bool {
+		return span.AtLeast < p.after && p.after <= span.AtMost && m.balanceAfter(item, p.after) == balance
 	})
 }
 

@@ -97,7 +97,7 @@ func (m *model) allowsLocalRead(call int, value int64) bool {
 	for firstOfBatch > 0 && e.index.BatchOfCall(firstOfBatch-1) == e.index.BatchOfCall(call) {
 		firstOfBatch--
 	}
-	return m.hadDuring(c.Command.Item, value, indexed.Span{From: firstOfBatch, To: call})
+	return m.hadDuring(c.Command.Item, value, indexed.AppliedRange{AtLeast: firstOfBatch, AtMost: call})
 }
 
 // predicted returns what the test set alone allows as the answer to a call.

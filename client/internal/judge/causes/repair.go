@@ -19,7 +19,7 @@ import (
 // record.
 //
 // An explanation lists the parts of the record that one mistake accounts for. The Span of a node bounds the calls that
-// it has applied; it has at most the first Span.To.
+// it has applied; it has at most the first Span.AtMost.
 
 // repair takes some mistakes out of a record. Whatever none of them accounts for stays as it is.
 type repair struct {
@@ -157,7 +157,7 @@ func (r *repair) revivedNode(n *record.Node) record.Node {
 	e := r.evidence
 	revived := record.Node{ID: n.ID, Cluster: n.Cluster, Live: n.Live, Reachable: true, Balances: change{}}
 	for _, item := range e.namedItems[e.clusterOf(n.ID)] {
-		revived.Balances[item] = r.after.balanceAfter(item, e.timeline.Span[n.ID].To)
+		revived.Balances[item] = r.after.balanceAfter(item, e.timeline.Applied[n.ID].AtMost)
 	}
 	return revived
 }
@@ -172,7 +172,7 @@ func (r *repair) balances(n *record.Node) (balances change, changed bool) {
 	}
 	maps.Copy(balances, n.Balances)
 
-	applied := e.timeline.Span[n.ID].To
+	applied := e.timeline.Applied[n.ID].AtMost
 	for item := range balances {
 		correction := r.after.balanceAfter(item, applied) - r.before.balanceAfter(item, applied)
 		for _, x := range r.removed {

@@ -44,7 +44,7 @@ func findDifferingReplicas(e *evidence, known *theory) (found []explanation) {
 		if !n.Complete() || known.explainsNode(n.ID) || mayBeUndecided {
 			continue
 		}
-		if e.timeline.Span[n.ID].Unknown { // it may still have the state of an earlier set
+		if e.timeline.Applied[n.ID].MayHaveOldState { // it may still have the state of an earlier set
 			found = append(found, explainDownReplica(e, known, n)...)
 			continue
 		}

@@ -37,7 +37,7 @@ func checkReasonsOfRefusals(evidence *onnodes.Evidence) (results finding.Results
 		if call.Outcome.GivenUp() {
 			refusals++
 		}
-		if index.TimedOut(call) && !evidence.Timely.LacksQuorum(command) {
+		if index.TimedOut(call) && !evidence.PredictedWithoutTimeouts.LacksQuorum(command) {
 			disturbed = true
 		}
 	}

@@ -157,9 +157,8 @@ func meaningsOfAnswer(ev *onnodes.Evidence, row *testset.Expectation, position i
 		return []outcome.Outcome{actual}
 	}
 
-	// ev.Timely predicts the outcomes of a correct bank that misses no deadline.
-	if ev.Timely != nil && position < len(ev.Index.CommandOfCall) {
-		predicted := ev.Timely.Commands[ev.Index.CommandOfCall[position]].Outcomes
+	if ev.PredictedWithoutTimeouts != nil && position < len(ev.Index.CommandOfCall) {
+		predicted := ev.PredictedWithoutTimeouts.Commands[ev.Index.CommandOfCall[position]].Outcomes
 		if reasons := lists.Filtered(predicted, outcome.Outcome.WithoutEffect); len(reasons) > 0 {
 			return reasons
 		}

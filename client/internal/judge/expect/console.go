@@ -65,7 +65,7 @@ func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, fea
 	f.Remark = hasOtherRightResult // a remark is a finding that is shown although it has not failed
 
 	item := ev.Set.Topology.ItemName(row.Item)
-	searchGaveUp := len(ev.Best.Unsettled) > 0
+	searchGaveUp := len(ev.Best.OutOfSteps) > 0
 	switch {
 	case f.Verdict == result.Fail:
 		feasibility.markIfRowIsWrong(&f)
@@ -89,7 +89,7 @@ func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, fea
 func printedBalances(
 	ev *onconsole.Evidence, row *testset.Expectation,
 ) (printed []*record.Printed, silentNodes []string) {
-	nodes := ev.Live(row.Item) // the nodes that must show the item's final balance
+	nodes := ev.NodesThatMustShow(row.Item)
 	if row.Node != "" {
 		nodes = []string{row.Node}
 	}
@@ -116,7 +116,7 @@ func printedBalances(
 // bothAreAllowed reports whether the prediction allows a printed balance, and also allows a balance that meets a row.
 // It is false if any part of the console's output is known to be wrong.
 func bothAreAllowed(ev *onconsole.Evidence, row *testset.Expectation, printed *record.Printed) bool {
-	allowed, isPredicted := ev.Possible(printed.Node, row.Item)
+	allowed, isPredicted := ev.AllowedBalances(printed.Node, row.Item)
 	outputIsWrong := len(ev.Best.Refuted) > 0
 	if !isPredicted || outputIsWrong {
 		return false

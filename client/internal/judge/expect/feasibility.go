@@ -108,7 +108,7 @@ func (p *Feasibility) Uncertain(row *testset.Expectation) string {
 		return p.whyViewsAreUncertain(row)
 	case p.dependsOnTheRun(row) && p.mayBeMissed(row):
 		return "the result depends on who is elected, or on how an earlier set ends"
-	case p.search(row) == witness.Exhausted: // the search has run out of steps
+	case p.search(row) == witness.OutOfSteps:
 		return "the search for an execution that meets the row reached its limit of steps"
 	}
 	return ""

@@ -19,7 +19,7 @@ import (
 // transfers (1, 2, 8) and (1, 3, 8) may commit, but no execution commits both.
 //
 // Package onconsole can already search for an execution that explains a program's output. Here it gets an empty output,
-// to which the row's demands are added. The search ends as Found, as Refuted, or as Exhausted if its steps run out.
+// to which the row's demands are added.
 
 // searchForMissedRow searches for a correct execution that meets an expected row which the bank has missed. For a row
 // about one node's balance, it returns Refuted at once unless the prediction allows that node a balance which meets the
@@ -43,13 +43,13 @@ func (p *Feasibility) search(row *testset.Expectation) witness.Verdict {
 		return witness.Found // most rows are written for that execution
 	}
 
-	best := witness.Refuted // verdicts are ordered: Found < Exhausted < Refuted
+	best := witness.Refuted // verdicts are ordered: Found < OutOfSteps < Refuted
 	evidence := p.blankEvidence()
 
 	// Each hypothesis is one guess about which nodes led, and so were stopped by the set's faults.
 	for hypothesis := range evidence.Hypotheses {
 		if p.stepsLeft <= 0 {
-			return witness.Exhausted
+			return witness.OutOfSteps
 		}
 
 		problem := evidence.Problem(hypothesis)
@@ -98,7 +98,7 @@ func (p *Feasibility) restrictOutcomes(problem *witness.Problem, row *testset.Ex
 
 	for i := range problem.Transfers {
 		transfer := &problem.Transfers[i]
-		cannotCommit := transfer.Known == witness.Omit
+		cannotCommit := transfer.Required == witness.LeaveOut
 		if cannotCommit || !row.Matches(p.set.Set.Commands[transfer.ID]) {
 			continue
 		}
@@ -107,20 +107,20 @@ func (p *Feasibility) restrictOutcomes(problem *witness.Problem, row *testset.Ex
 		wantedRefusals := lists.Filtered(wanted, outcome.Outcome.WithoutEffect)
 		switch {
 		case !slices.Contains(wanted, outcome.Committed):
-			transfer.Known = witness.Omit
+			transfer.Required = witness.LeaveOut
 		case len(wantedRefusals) == 0:
-			transfer.Known = witness.Commit
+			transfer.Required = witness.Commit
 		}
 
 		// If the row accepts no refusal but one for lack of money, neither a lock nor a late retry may be the reason.
 		if slices.Equal(wantedRefusals, []outcome.Outcome{outcome.InsufficientFunds}) {
 			mayLackMoneyAnyway := p.blankEvidence().UnknownStart[transfer.From]
-			transfer.Excused = mayLackMoneyAnyway // it may be left out without a reason
-			transfer.Lockable = false
+			transfer.NeedsNoReason = mayLackMoneyAnyway
+			transfer.MayAbortAtLock = false
 
 			// It is tried only in the phase in which it was sent.
-			transfer.First = transfer.Phase
-			transfer.Last = transfer.Phase
+			transfer.FirstPhase = transfer.SentIn
+			transfer.LastPhase = transfer.SentIn
 		}
 	}
 }
@@ -152,7 +152,7 @@ func (p *Feasibility) demandedBalances(row *testset.Expectation, hypothesis *onc
 
 	case testset.CheckBalance:
 		nodeIsCurrent := slices.ContainsFunc(hypothesis.Replicas, func(replica onconsole.Replica) bool {
-			return replica.ID == row.Node && evidence.Current(replica.Replica)
+			return replica.ID == row.Node && evidence.MustBeUpToDate(replica.Replica)
 		})
 		if end := evidence.LastPhase(); row.Node == "" || nodeIsCurrent {
 			demands = []demand{{item: row.Item, possible: p.predicted.Final(row.Item), after: end, until: end}}
@@ -183,7 +183,7 @@ func (p *Feasibility) solve(problem *witness.Problem, row *testset.Expectation, 
 	for balance := first.possible.Lo; balance <= first.possible.Hi && best != witness.Found; balance++ {
 		p.stepsLeft--
 		if p.stepsLeft <= 0 {
-			return witness.Exhausted
+			return witness.OutOfSteps
 		}
 		if !first.possible.Contains(balance) || !row.Holds(float64(balance)) {
 			continue
@@ -191,7 +191,7 @@ func (p *Feasibility) solve(problem *witness.Problem, row *testset.Expectation, 
 
 		narrowed := *problem
 		narrowed.Observations = append(slices.Clip(problem.Observations), witness.Observation{
-			Balances: []witness.Balance{{Item: first.item, Value: balance}}, After: first.after, Until: first.until,
+			Balances: []witness.Balance{{Item: first.item, Value: balance}}, AfterPhase: first.after, UntilPhase: first.until,
 		})
 		best = min(best, p.solve(&narrowed, row, demands[1:]))
 	}

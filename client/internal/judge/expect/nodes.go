@@ -49,7 +49,7 @@ func newRowChecker(ev *onnodes.Evidence) *rowChecker {
 		ev:                  ev,
 		calls:               lists.Lazy(func() *callFinder { return newCallFinder(ev.Set) }),
 		figures:             lists.Lazy(func() speed.Figures { return speed.FiguresOf(*ev.Set) }),
-		feasibility:         lists.Lazy(func() *Feasibility { return NewFeasibility(ev.Set, ev.Timely) }),
+		feasibility:         lists.Lazy(func() *Feasibility { return NewFeasibility(ev.Set, ev.PredictedWithoutTimeouts) }),
 		underAssumedLeaders: lists.Lazy(func() []*Feasibility { return predictUnderAssumedLeaders(ev) }),
 		strictPrediction:    lists.Lazy(func() *oracle.Expectation { return predictWithUnavoidableTimeouts(ev) }),
 		firstWrongLines:     lists.Lazy(ev.FirstWrongLines),

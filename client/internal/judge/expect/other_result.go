@@ -83,12 +83,12 @@ func (c *rowChecker) balancesAreRight(row *testset.Expectation) bool {
 // could finish in time. It does not allow for the timeouts of a bank that is merely slow. The evidence must have a
 // prediction.
 func predictWithUnavoidableTimeouts(ev *onnodes.Evidence) *oracle.Expectation {
-	lateCommands := ev.Predicted.Open
+	lateCommands := ev.Predicted.LateCommands
 	unavoidable := maps.Clone(lateCommands)
 	maps.DeleteFunc(unavoidable, func(command int, _ bool) bool { return !ev.NoBankCouldFinish(command) })
 
 	if len(unavoidable) == len(lateCommands) {
 		return ev.Predicted.Oracle
 	}
-	return ev.PredictWithOpen(unavoidable).Oracle
+	return ev.PredictWithLateCommands(unavoidable).Oracle
 }

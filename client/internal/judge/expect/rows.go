@@ -74,7 +74,7 @@ func excuseIfMeetable(f *finding.Finding, search witness.Verdict) (decided bool)
 	switch search {
 	case witness.Found:
 		excuse(f, "; both are right, since the set leaves it open")
-	case witness.Exhausted:
+	case witness.OutOfSteps:
 		f.Verdict = result.Unknown
 		f.Add("; the search for an execution that meets the row reached its limit of steps")
 	}

@@ -14,8 +14,8 @@ import (
 //
 // It compares two predictions of what a correct bank may give:
 //
-//	ev.Timely     every command ends before its deadline
-//	ev.Predicted  the commands that were late in this run (ev.Predicted.Open) may have any outcome
+//	ev.PredictedWithoutTimeouts  every command ends before its deadline
+//	ev.Predicted                 the commands that were late in this run may have any outcome
 
 // timeoutExplains reports whether a row has failed only because of a timeout. A correct bank can have this result if it
 // is slow, but not if every command ends in time. Such a row is unknown, and earns no points.
@@ -42,7 +42,7 @@ func (c *rowChecker) timeoutExplains(row *testset.Expectation) bool {
 
 	case testset.CheckViews:
 		// Whatever delays a command until its deadline also makes nodes elect leaders. It never prevents an election.
-		hadTimeouts := len(ev.Predicted.Open) > 0
+		hadTimeouts := len(ev.Predicted.LateCommands) > 0
 		for fewer := range countViews(ev.Set, row) { // would fewer views, which count elections, have met the row?
 			if row.Holds(float64(fewer)) {
 				return hadTimeouts
@@ -55,7 +55,7 @@ func (c *rowChecker) timeoutExplains(row *testset.Expectation) bool {
 // timeoutExplainsAnswer reports whether the command at a position may have missed a row because it was late itself, or
 // because another command was.
 func timeoutExplainsAnswer(ev *onnodes.Evidence, row *testset.Expectation, command int) bool {
-	if wasLate := ev.Predicted.Open[command]; wasLate {
+	if wasLate := ev.Predicted.LateCommands[command]; wasLate {
 		return true
 	}
 	if answerIsRight := ev.Allows(ev.Predicted.Oracle, command); !answerIsRight {
@@ -63,8 +63,8 @@ func timeoutExplainsAnswer(ev *onnodes.Evidence, row *testset.Expectation, comma
 	}
 
 	// The answer is right. Either only a timeout makes it right, or the command may have met the row without one.
-	needsTimeout := !ev.Allows(ev.Timely, command)
-	couldHaveMetRow := len(ev.Predicted.Open) > 0 && mayMeet(row, &ev.Timely.Commands[command])
+	needsTimeout := !ev.Allows(ev.PredictedWithoutTimeouts, command)
+	couldHaveMetRow := len(ev.Predicted.LateCommands) > 0 && mayMeet(row, &ev.PredictedWithoutTimeouts.Commands[command])
 	return needsTimeout || couldHaveMetRow
 }
 
@@ -72,7 +72,7 @@ func timeoutExplainsAnswer(ev *onnodes.Evidence, row *testset.Expectation, comma
 // the late commands or the timed-out waits of this run.
 func timeoutExplainsBalance(ev *onnodes.Evidence, node *record.Node, item int64) bool {
 	balance := ev.Index.Balance(node, item)
-	if timely, isPredicted := ev.Timely.Balance(node.ID, item); !isPredicted || timely.Contains(balance) {
+	if timely, isPredicted := ev.PredictedWithoutTimeouts.Balance(node.ID, item); !isPredicted || timely.Contains(balance) {
 		return false
 	}
 

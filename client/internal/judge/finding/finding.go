@@ -36,8 +36,8 @@ type Finding struct {
 	Transfers []int
 	// Omitted is the number of findings that this one replaces at the end of a long list.
 	Omitted int
-	// Behind is true if a node shows a state that its cluster once had, but the node must have a later one.
-	Behind bool
+	// StateIsTooOld is true if a node shows a state that its cluster once had, but the node must have a later one.
+	StateIsTooOld bool
 	// Remark is true if the check has passed, and its message is still worth reading.
 	Remark bool
 	// Excused is true if the bank did not meet Row, and earns the row's points because its result is right too.

@@ -27,18 +27,19 @@ import (
 
 // Timeline says which nodes were live when. Batch 0 is the start of the set.
 type Timeline struct {
-	Quorum   [][]bool             // by batch and cluster: the cluster has a connected majority
-	Live     []map[string]bool    // by batch and node: the node is live, and not cut off from its majority
-	CutOff   []map[string]bool    // by batch and node: the node is cut off from its majority, but clients reach it
-	Span     map[string]Span      // by node: how much it may have applied at the end of the set
-	Absences map[string][]Absence // by node
+	Quorum   [][]bool                // by batch and cluster: the cluster has a connected majority
+	Live     []map[string]bool       // by batch and node: the node is live, and not cut off from its majority
+	CutOff   []map[string]bool       // by batch and node: the node is cut off from its majority, but clients reach it
+	Applied  map[string]AppliedRange // by node: how much it may have applied at the end of the set
+	Absences map[string][]Absence    // by node
 }
 
-// Span says how much a node may have applied: at least the first From calls of the set, and at most the first To calls.
-type Span struct {
-	From, To int
-	// Unknown is true if the node may also still have the state of an earlier set.
-	Unknown bool
+// AppliedRange says how much a node may have applied: a number of the first calls of the set, from AtLeast
+// to AtMost.
+type AppliedRange struct {
+	AtLeast, AtMost int
+	// MayHaveOldState is true if the node may also still have the state of an earlier set.
+	MayHaveOldState bool
 }
 
 // Absence is a time in which a node was down or cut off, and after which it came back. From calls were made before it
@@ -93,20 +94,20 @@ func (x *Index) Timeline() *Timeline {
 func (x *Index) midflightTimeline() *Timeline {
 	quorum := make([]bool, len(x.Topology.Clusters))
 	live := map[string]bool{}
-	spans := map[string]Span{}
+	spans := map[string]AppliedRange{}
 	calls := len(x.Set.Calls)
 	for node, cluster := range x.ClusterOfNode {
 		quorum[cluster] = slices.Contains(x.Set.QuorumAtEnd, x.ClusterID(cluster))
 		live[node] = x.LiveAndConnected(node)
-		spans[node] = Span{From: calls, To: calls, Unknown: !quorum[cluster] || !live[node]}
+		spans[node] = AppliedRange{AtLeast: calls, AtMost: calls, MayHaveOldState: !quorum[cluster] || !live[node]}
 	}
 
 	// Each command ends at most one batch. Besides, there are batch 0 and the batch after the last command.
 	maxBatches := len(x.Commands) + 2
 	return &Timeline{
-		Quorum: slices.Repeat([][]bool{quorum}, maxBatches),
-		Live:   slices.Repeat([]map[string]bool{live}, maxBatches),
-		Span:   spans,
+		Quorum:  slices.Repeat([][]bool{quorum}, maxBatches),
+		Live:    slices.Repeat([]map[string]bool{live}, maxBatches),
+		Applied: spans,
 	}
 }
 
@@ -124,9 +125,9 @@ type timelineBuilder struct {
 }
 
 func newTimelineBuilder(set *record.Set) *timelineBuilder {
-	timeline := &Timeline{Span: map[string]Span{}, Absences: map[string][]Absence{}}
+	timeline := &Timeline{Applied: map[string]AppliedRange{}, Absences: map[string][]Absence{}}
 	for _, node := range set.Topology.Nodes() {
-		timeline.Span[node.ID] = Span{Unknown: set.StartBalances != nil} // balances are kept from an earlier set
+		timeline.Applied[node.ID] = AppliedRange{MayHaveOldState: set.StartBalances != nil} // balances are kept from an earlier set
 	}
 
 	return &timelineBuilder{
@@ -148,9 +149,9 @@ func (b *timelineBuilder) applyFault(command *testset.Command, targets []string)
 
 		b.failedAt[node] = b.calls
 		if diskMayLag { // a killed node may lose what it had applied
-			span := b.timeline.Span[node]
-			span.From = 0
-			b.timeline.Span[node] = span
+			span := b.timeline.Applied[node]
+			span.AtLeast = 0
+			b.timeline.Applied[node] = span
 		}
 	}
 }
@@ -197,7 +198,7 @@ func (b *timelineBuilder) endBatch() {
 
 // hasCaughtUp notes that a node has applied all calls so far. If the node was cut off, its absence has ended.
 func (b *timelineBuilder) hasCaughtUp(node string) {
-	b.timeline.Span[node] = Span{From: b.calls, To: b.calls}
+	b.timeline.Applied[node] = AppliedRange{AtLeast: b.calls, AtMost: b.calls}
 
 	if since, wasCutOff := b.cutOffAt[node]; wasCutOff {
 		b.timeline.Absences[node] = append(b.timeline.Absences[node], Absence{since, b.batchStart})
@@ -218,7 +219,7 @@ func (b *timelineBuilder) staysCutOff(node string, hearsMajority bool) {
 
 // mayHaveAdvanced notes that a node may have applied all calls so far, but need not have.
 func (b *timelineBuilder) mayHaveAdvanced(node string) {
-	span := b.timeline.Span[node]
-	span.To = b.calls
-	b.timeline.Span[node] = span
+	span := b.timeline.Applied[node]
+	span.AtMost = b.calls
+	b.timeline.Applied[node] = span
 }

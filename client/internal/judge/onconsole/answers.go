@@ -125,7 +125,7 @@ func CheckAnswersAlone(index *indexed.Index, predicted *oracle.Expectation, answ
 	ev := NewEvidence(index, predicted, &record.Console{Answers: answers})
 	best := solve(ev, WitnessSteps)
 
-	onlyUnsettled := len(best.Unsettled) > 0 && len(best.Refuted) == 0
+	onlyUnsettled := len(best.OutOfSteps) > 0 && len(best.Refuted) == 0
 	if best.hypothesesLeft || onlyUnsettled { // either way, the search ran out of steps and has proved nothing
 		return []finding.Finding{searchGaveUp(ev, best)}
 	}

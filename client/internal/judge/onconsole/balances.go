@@ -37,7 +37,7 @@ func checkBalances(ev *Evidence, ranToEnd bool) []finding.Finding {
 
 	// An item that is wrong by itself is easier to follow than a group, so these findings come first.
 	var wrongItems []finding.Finding
-	for _, group := range slices.Concat(best.Refuted, best.Unsettled) {
+	for _, group := range slices.Concat(best.Refuted, best.OutOfSteps) {
 		wrongItems = append(wrongItems, itemsWrongByThemselves(ev, group)...)
 	}
 	findings := slices.Concat(
@@ -61,7 +61,7 @@ func checkWitnessProvesSomething(ev *Evidence, ranToEnd bool) []finding.Finding 
 
 	f := finding.Unknown(kindWitness).Want(onboth.OneExecution)
 	switch {
-	case len(best.Unsettled) > 0:
+	case len(best.OutOfSteps) > 0:
 		f = searchGaveUp(ev, best)
 
 	case len(unknownStart) > 0:
@@ -105,7 +105,7 @@ func searchGaveUp(ev *Evidence, solution *Solution) finding.Finding {
 		return f
 	}
 
-	group := solution.Unsettled[0]
+	group := solution.OutOfSteps[0]
 	f.Explain("the search for an execution of the %d transfers of item %s reached its limit of steps",
 		len(group.Transfers), listItems(ev, group.Items()))
 	return f
@@ -120,7 +120,7 @@ func missingBalances(ev *Evidence, quoteOutput bool) (findings []finding.Finding
 		f := finding.Unknown(onboth.KindPredictedBalance).Want("a balance").Got("none").OnItem(item)
 		f.Nodes = nodes
 		f.Explain("no balance of item %s was found on %s", ev.Set.Topology.ItemName(item), strings.Join(nodes, " "))
-		if shownOnOneNode := len(ev.Printed[item]) == 1 && len(nodes) == len(ev.Live(item))-1; shownOnOneNode {
+		if shownOnOneNode := len(ev.Printed[item]) == 1 && len(nodes) == len(ev.NodesThatMustShow(item))-1; shownOnOneNode {
 			f.Add("; if the console shows one node of a cluster only, add `replicas: one` to its description")
 		}
 		findings = append(findings, f)
@@ -181,7 +181,7 @@ func labelOf(ev *Evidence, step *witness.Step) string {
 		return labelCommitted
 	case step.Fate == witness.NoMoney:
 		return labelNoMoney
-	case step.Fate == witness.Excused && mayCommitLater(ev, ev.Best.Hypothesis, step.ID):
+	case step.Fate == witness.WithoutReason && mayCommitLater(ev, ev.Best.Hypothesis, step.ID):
 		return labelNoMajority
 	case ev.UnknownStart[ev.Commands[step.ID].From]:
 		return labelNoStart

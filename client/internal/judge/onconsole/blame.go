@@ -61,8 +61,8 @@ func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding
 		}
 
 		relaxed := problem.Clone()
-		relaxed.Transfers[i].Excused = true
-		relaxed.Transfers[i].Known = cmp.Or(transfer.Known, witness.Omit) // omit it, unless it is decided already
+		relaxed.Transfers[i].NeedsNoReason = true
+		relaxed.Transfers[i].Required = cmp.Or(transfer.Required, witness.LeaveOut) // omit it, unless it is decided already
 
 		const message = "%s had money and a majority, and nothing else explains why it was left out"
 		isLeftOut := func(step witness.Step) bool { return step.ID == transfer.ID && step.Fate != witness.Committed }
@@ -81,7 +81,7 @@ func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding
 // balances, it returns a failed finding that names the left-out transfers which had a majority. Otherwise it returns
 // nil.
 func (r *Refutation) blameOmissions(problem *witness.Problem) *finding.Finding {
-	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) { transfer.Excused = true })
+	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) { transfer.NeedsNoReason = true })
 
 	const message = "%s left out: in no order does each have a reason that the course allows"
 	isLeftOut := func(step witness.Step) bool { return step.Fate != witness.Committed && !r.lackedMajority(step.ID) }
@@ -93,8 +93,8 @@ func (r *Refutation) blameOmissions(problem *witness.Problem) *finding.Finding {
 func (r *Refutation) blameCommitsWithoutMajority(problem *witness.Problem) *finding.Finding {
 	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) {
 		if r.lackedMajority(transfer.ID) {
-			transfer.Known = witness.Undecided
-			transfer.First = transfer.Phase
+			transfer.Required = witness.Undecided
+			transfer.FirstPhase = transfer.SentIn
 		}
 	})
 
@@ -106,8 +106,8 @@ func (r *Refutation) blameCommitsWithoutMajority(problem *witness.Problem) *find
 // returns a failed finding that names the transfers whose answers that execution contradicts, or nil.
 func (r *Refutation) blameAnswers(problem *witness.Problem) *finding.Finding {
 	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) {
-		transfer.Known = witness.Undecided
-		transfer.Excused = true
+		transfer.Required = witness.Undecided
+		transfer.NeedsNoReason = true
 	})
 
 	contradictsAnswer := func(step witness.Step) bool {
@@ -143,7 +143,7 @@ func (r *Refutation) blame(
 		listed.Transfers = append(listed.Transfers, step.Transfer)
 		lines = append(lines, r.Evidence.Commands[step.ID].Line)
 
-		hadNoChoice := step.Known != witness.Undecided
+		hadNoChoice := step.Required != witness.Undecided
 		withOppositeFate := WithOutcome(relaxed, step.ID, step.Fate != witness.Committed)
 		if hadNoChoice || r.isRefuted(withOppositeFate) {
 			certain = append(certain, step.ID)

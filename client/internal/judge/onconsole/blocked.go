@@ -69,7 +69,7 @@ func balancesLeftUndecided(ev *Evidence) (gaps finding.Results) {
 	for item, side := range itemsOfBlockedTransfers(ev, ev.Best.Hypothesis) {
 		differsFromWitness := func(replica Replica) bool {
 			printed := ev.Printed[item][replica.ID]
-			return ev.Current(replica.Replica) && printed != nil && printed.Balance != ev.Best.final[item]
+			return ev.MustBeUpToDate(replica.Replica) && printed != nil && printed.Balance != ev.Best.final[item]
 		}
 		if slices.ContainsFunc(ev.Best.Hypothesis.Replicas, differsFromWitness) {
 			countBySide[side]++

@@ -37,7 +37,7 @@ func findCancelling(ev *Evidence) map[int]bool {
 
 	var unanswered []witness.Transfer
 	for i := range best.Steps {
-		if step := &best.Steps[i]; step.Fate == witness.Committed && step.Known != witness.Commit {
+		if step := &best.Steps[i]; step.Fate == witness.Committed && step.Required != witness.Commit {
 			unanswered = append(unanswered, step.Transfer)
 		}
 	}
@@ -58,10 +58,10 @@ func findCancelling(ev *Evidence) map[int]bool {
 
 		// Search for a witness with exactly the other commits, in which no omission needs a reason.
 		withoutThem := withTransfersChanged(group, func(transfer *witness.Transfer) {
-			transfer.Excused = true
-			transfer.Known = witness.Omit
+			transfer.NeedsNoReason = true
+			transfer.Required = witness.LeaveOut
 			if committed[transfer.ID] && !cancelling[transfer.ID] {
-				transfer.Known = witness.Commit
+				transfer.Required = witness.Commit
 			}
 		})
 		if isRefutedByProbe(withoutThem, &stepsLeft) {

@@ -150,7 +150,7 @@ func (c *Carry) End(set *record.Set) {
 
 	// A node that is current has caught up. Only its errors stay.
 	for _, replica := range solution.Hypothesis.Replicas {
-		if ev.Current(replica.Replica) {
+		if ev.MustBeUpToDate(replica.Replica) {
 			maps.DeleteFunc(c.stale[replica.ID], func(item int64, _ balanceRange) bool { return !c.disputed[item] })
 		}
 	}
@@ -261,7 +261,7 @@ func countVotes(ended *endedSet, item int64) balanceVotes {
 	most := 0
 	for _, replica := range hypothesis.Replicas {
 		printed := ev.Printed[item][replica.ID]
-		if printed == nil || !ev.Current(replica.Replica) || !holdsItem(ev, &replica, item) {
+		if printed == nil || !ev.MustBeUpToDate(replica.Replica) || !holdsItem(ev, &replica, item) {
 			continue
 		}
 		if showsOldError(ev, printed) {
@@ -317,9 +317,9 @@ func (c *Carry) takeOverLag(ended *endedSet, item int64) {
 		switch printed := ev.Printed[item][node]; {
 		case printed != nil:
 			possible = exactly(printed.Balance)
-			lagIsNoExcuse := ev.Current(replica) || c.hadError[node][item]
+			lagIsNoExcuse := ev.MustBeUpToDate(replica) || c.hadError[node][item]
 			c.hadError[node][item] = lagIsNoExcuse && printed.Balance != c.start[item]
-		case ev.Current(replica):
+		case ev.MustBeUpToDate(replica):
 			continue
 		default:
 			possible = c.rangeOnSilentNode(ended, replica, item)

@@ -41,7 +41,7 @@ func solvePreferringNoLateCommits(ev *Evidence) *Solution {
 
 	// A solution in which no node has to be current proves less than one in which some node is.
 	hasCurrentNode := func(solution *Solution) bool {
-		return slices.ContainsFunc(solution.Hypothesis.Replicas, func(r Replica) bool { return ev.Current(r.Replica) })
+		return slices.ContainsFunc(solution.Hypothesis.Replicas, func(r Replica) bool { return ev.MustBeUpToDate(r.Replica) })
 	}
 	provesLess := !hasCurrentNode(simpler) && hasCurrentNode(best)
 	if simpler.explainsAll() && !provesLess {
@@ -73,7 +73,7 @@ func solveIgnoringStaleNodes(ev *Evidence) *Solution {
 
 		solution := solve(&reduced, probeSteps)
 		showsFinalState := func(replica Replica) bool {
-			return replica.Cluster == cluster && ev.Current(replica.Replica) && reduced.byNode[replica.ID] != nil
+			return replica.Cluster == cluster && ev.MustBeUpToDate(replica.Replica) && reduced.byNode[replica.ID] != nil
 		}
 		if solution.explainsAll() && slices.ContainsFunc(solution.Hypothesis.Replicas, showsFinalState) {
 			return solution
@@ -110,7 +110,7 @@ func ambiguousItems(ev *Evidence, solution *Solution) map[int64]bool {
 	hypothesis := solution.Hypothesis
 	isUnobserved := func(item int64) bool {
 		cluster, _ := ev.Oracle.Cluster(item)
-		return !slices.ContainsFunc(hypothesis.scenarios[cluster].Replicas, ev.Current)
+		return !slices.ContainsFunc(hypothesis.scenarios[cluster].Replicas, ev.MustBeUpToDate)
 	}
 
 	ambiguous := map[int64]bool{}
@@ -126,7 +126,7 @@ func ambiguousItems(ev *Evidence, solution *Solution) map[int64]bool {
 		for _, transfer := range group.Transfers {
 			// A transfer that may commit in a later set is carried as pending, so it leaves the start certain.
 			isPending := ev.Set.Rules.LateCommits && mayCommitLater(ev, hypothesis, transfer.ID)
-			if transfer.Known != witness.Undecided || isPending || stepsLeft <= 0 {
+			if transfer.Required != witness.Undecided || isPending || stepsLeft <= 0 {
 				continue
 			}
 
@@ -197,7 +197,7 @@ func transfersWaitingForMajority(ev *Evidence, solution *Solution) (waiting []te
 func overdueTransfers(ev *Evidence, solution *Solution) (overdue []testset.Command) {
 	stepsLeft := RefutationSteps
 	for _, group := range solution.Refuted {
-		anyMayBeLeftOut := withTransfersChanged(group, func(transfer *witness.Transfer) { transfer.Excused = true })
+		anyMayBeLeftOut := withTransfersChanged(group, func(transfer *witness.Transfer) { transfer.NeedsNoReason = true })
 		_, steps := witness.Solve(anyMayBeLeftOut, &stepsLeft)
 
 		for _, step := range steps {

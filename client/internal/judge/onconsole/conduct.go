@@ -19,21 +19,21 @@ import (
 // A view is a printed report of an election, with its cluster, ballot and leader. If a program prints all its views
 // after every set, only the conduct tells which of them are new.
 
-// After returns a set with what its console has shown before, such as its views and leaders. It takes that from the
-// last of the earlier verdicts that records it. It does not modify its argument.
-func After(earlier []result.SetVerdict, set *record.Set) *record.Set {
+// WithEarlierOutput returns a set with what its console has shown before, such as its views and leaders. It takes that
+// from the last of the earlier verdicts that records it. It does not modify its argument.
+func WithEarlierOutput(earlier []result.SetVerdict, set *record.Set) *record.Set {
 	for _, verdict := range slices.Backward(earlier) {
 		if verdict.Conduct != nil {
-			return With(verdict.Conduct, set)
+			return WithConduct(verdict.Conduct, set)
 		}
 	}
 	return set
 }
 
-// With returns a copy of a set that ran on a console, with conduct attached: what the program has printed in earlier
-// sets, such as its views and leaders. It returns the set itself if conduct is nil, or if the set has no console or has
-// a conduct already.
-func With(conduct *record.Conduct, set *record.Set) *record.Set {
+// WithConduct returns a copy of a set that ran on a console, with conduct attached: what the program has printed in
+// earlier sets, such as its views and leaders. It returns the set itself if conduct is nil, or if the set has no
+// console or has a conduct already.
+func WithConduct(conduct *record.Conduct, set *record.Set) *record.Set {
 	if conduct == nil || set.Console == nil || set.Console.Before != nil {
 		return set
 	}

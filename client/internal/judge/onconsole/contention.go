@@ -45,7 +45,7 @@ func countNeverCommitted(ev *Evidence, commands map[int]bool) (count int) {
 
 			stepsLeft -= 10 * len(group.Transfers) // for setting up the search
 			verdict, _ := witness.Solve(WithOutcome(group, transfer.ID, true), &stepsLeft)
-			if verdict == witness.Refuted || transfer.Known == witness.Omit {
+			if verdict == witness.Refuted || transfer.Required == witness.LeaveOut {
 				count++
 			}
 		}
@@ -59,7 +59,7 @@ func countNeverCommitted(ev *Evidence, commands map[int]bool) (count int) {
 func countLockedCrossShard(ev *Evidence) (locked int) {
 	for i := range ev.Best.Steps {
 		step := &ev.Best.Steps[i]
-		if !step.Cross {
+		if !step.CrossShard {
 			continue
 		}
 

@@ -173,8 +173,11 @@ func (ev *Evidence) StartBalance(item int64) int64 {
 	return ev.Set.StartBalance(item)
 }
 
-// Current reports whether a replica must have applied the whole set. replica.After is the last batch that it must have.
-func (ev *Evidence) Current(replica oracle.Replica) bool { return replica.After == ev.Oracle.Batches() }
+// MustBeUpToDate reports whether a replica must have applied the whole set. replica.After is the last batch that it
+// must have.
+func (ev *Evidence) MustBeUpToDate(replica oracle.Replica) bool {
+	return replica.After == ev.Oracle.Batches()
+}
 
 // MayBeStale reports whether a node that lags can still have this balance for an item from an earlier set.
 func (ev *Evidence) MayBeStale(node string, item, balance int64) bool {
@@ -182,19 +185,21 @@ func (ev *Evidence) MayBeStale(node string, item, balance int64) bool {
 	return lags && inRange(old, balance)
 }
 
-// Live returns the nodes that must show the final balance of an item. The evidence must have been solved.
-func (ev *Evidence) Live(item int64) []string { return nodesThatMustShow(ev, ev.Best.Hypothesis, item) }
+// NodesThatMustShow returns the nodes that must show the final balance of an item. The evidence must have been solved.
+func (ev *Evidence) NodesThatMustShow(item int64) []string {
+	return nodesThatMustShow(ev, ev.Best.Hypothesis, item)
+}
 
-// Possible returns the final balances that the prediction allows for an item on a node. For the node "", it returns
-// the balances of a node that is live and has caught up. isPredicted is false if the prediction says nothing.
-func (ev *Evidence) Possible(node string, item int64) (allowed oracle.Values, isPredicted bool) {
+// AllowedBalances returns the final balances that the prediction allows for an item on a node. For the node "", it
+// returns the balances of a node that is live and has caught up. isPredicted is false if the prediction says nothing.
+func (ev *Evidence) AllowedBalances(node string, item int64) (allowed oracle.Values, isPredicted bool) {
 	if node != "" {
 		return ev.Oracle.Balance(node, item)
 	}
 
 	var candidates []string
 	if ev.Best != nil {
-		candidates = ev.Live(item)
+		candidates = ev.NodesThatMustShow(item)
 	} else {
 		candidates = nodesPredictedCurrent(ev, item)
 	}
@@ -221,16 +226,16 @@ func nodesPredictedCurrent(ev *Evidence, item int64) []string {
 	})
 }
 
-// Printed counts how many of the balances that a console has printed are allowed by the prediction, and how many are
-// not. It looks at each balance alone.
-func Printed(set *record.Set) (right, wrong int) {
+// CountPrintedBalances counts how many of the balances that a console has printed are allowed by the prediction, and
+// how many are not. It looks at each balance alone.
+func CountPrintedBalances(set *record.Set) (right, wrong int) {
 	ev, err := gather(set)
 	if err != nil {
 		return 0, 0
 	}
 
 	for _, printed := range ev.balances {
-		switch allowed, isPredicted := ev.Possible(printed.Node, printed.Item); {
+		switch allowed, isPredicted := ev.AllowedBalances(printed.Node, printed.Item); {
 		case !isPredicted:
 		case allowed.Contains(printed.Balance):
 			right++

@@ -174,7 +174,7 @@ func newGuess(ev *Evidence, cluster int, scenario oracle.Scenario, idleFrom int)
 			replica.After = replica.Until
 			replica.Inherited = false
 		}
-		if !ev.Current(*replica) {
+		if !ev.MustBeUpToDate(*replica) {
 			continue
 		}
 

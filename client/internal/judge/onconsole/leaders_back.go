@@ -110,7 +110,7 @@ func leadersSeemBack(ev *Evidence) bool {
 	for _, stopped := range replicas {
 		stoppedByLF := !stopped.Live && isLiveUnlessLeader(ev.Set, stopped.ID)
 		isCurrentAndEqual := func(other Replica) bool {
-			return ev.Current(other.Replica) && showTheSame(ev, stopped.ID, other.ID)
+			return ev.MustBeUpToDate(other.Replica) && showTheSame(ev, stopped.ID, other.ID)
 		}
 		if stoppedByLF && slices.ContainsFunc(replicas, isCurrentAndEqual) {
 			return true

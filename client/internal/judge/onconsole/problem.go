@@ -19,10 +19,11 @@ import (
 //
 // A batch is the commands between two faults. The search counts time in phases: commands of one phase may take effect
 // in any order. An observation says that some items (accounts) had certain balances together, at one moment between the
-// ends of the phases After and Until. If it is InDoubt, each balance may include a transfer that is only prepared.
+// ends of the phases AfterPhase and UntilPhase. With MayIncludePrepared, each balance may include a transfer that is
+// only prepared.
 //
-// For example, a read in phase 3 that returns 7 becomes the observation of 7 with After 2 and Until 3. The final
-// balances of a node that must be up to date have the last phase as both After and Until.
+// For example, a read in phase 3 that returns 7 becomes the observation of 7 with AfterPhase 2 and UntilPhase 3. The
+// final balances of a node that must be up to date have the last phase as both.
 
 // Problem states what an execution has to explain under a hypothesis: the transfers, the answers to reads, and the
 // final balances of each replica. The ID of a transfer or of a read is the position of its command.
@@ -55,7 +56,7 @@ func (ev *Evidence) Problem(h *Hypothesis) *witness.Problem {
 	}
 
 	// Some callers ask whether the set has passed through certain balances. For all others, this list is empty.
-	atSomeTime := witness.Observation{Balances: ev.hadAtSomeTime, Until: ev.LastPhase(), InDoubt: true}
+	atSomeTime := witness.Observation{Balances: ev.hadAtSomeTime, UntilPhase: ev.LastPhase(), MayIncludePrepared: true}
 	problem.Observations = append(problem.Observations, splitByMoment(ev, atSomeTime, true)...)
 
 	sortByAnswers(ev, problem.Transfers)
@@ -71,7 +72,7 @@ func sortByAnswers(ev *Evidence, transfers []witness.Transfer) {
 	}
 
 	slices.SortStableFunc(transfers, func(a, b witness.Transfer) int {
-		return cmp.Or(a.Phase-b.Phase, ev.AnswerTo[a.ID].Line-ev.AnswerTo[b.ID].Line)
+		return cmp.Or(a.SentIn-b.SentIn, ev.AnswerTo[a.ID].Line-ev.AnswerTo[b.ID].Line)
 	})
 }
 
@@ -82,12 +83,12 @@ func transferUnder(ev *Evidence, h *Hypothesis, command int) (transfer witness.T
 	whenSent := accessIn(ev, h, command, ev.BatchOf(command))
 	transfer = witness.Transfer{
 		ID: command, From: c.From, To: c.To, Amount: c.Amount,
-		Phase: phase, First: phase, Last: phase,
-		Cross:    whenSent.Cross,
-		Lockable: ev.inAnyOrder() && indexed.AllowsLockAborts(ev.Set),
+		SentIn: phase, FirstPhase: phase, LastPhase: phase,
+		CrossShard:     whenSent.Cross,
+		MayAbortAtLock: ev.inAnyOrder() && indexed.AllowsLockAborts(ev.Set),
 	}
 	if whenSent.Cross {
-		transfer.Prepares = whenSent.Quorum // a cluster needs its majority to prepare
+		transfer.MayBePreparedBy = whenSent.Quorum // a cluster needs its majority to prepare
 	}
 
 	isRetried := mayCommitLater(ev, h, command)
@@ -95,16 +96,16 @@ func transferUnder(ev *Evidence, h *Hypothesis, command int) (transfer witness.T
 	if isRetried {
 		canCommit = widenToBatchesWithMajority(ev, h, &transfer)
 	}
-	transfer.Excused = isRetried || ev.UnknownStart[c.From] || mayMeetUnmodelledLock(ev, command)
+	transfer.NeedsNoReason = isRetried || ev.UnknownStart[c.From] || mayMeetUnmodelledLock(ev, command)
 
 	switch answer := ev.AnswerTo[command].Outcome; {
 	case !canCommit || ev.notCommitted[command]:
-		transfer.Known = witness.Omit
+		transfer.Required = witness.LeaveOut
 		return transfer, answer != outcome.Committed
 	case answer == outcome.Committed:
-		transfer.Known = witness.Commit
+		transfer.Required = witness.Commit
 	case answer.WithoutEffect() && !isRetried: // a client that gives up without a majority cannot know the outcome
-		transfer.Known = witness.Omit
+		transfer.Required = witness.LeaveOut
 	}
 	return transfer, true
 }
@@ -120,10 +121,10 @@ func widenToBatchesWithMajority(ev *Evidence, h *Hypothesis, transfer *witness.T
 		}
 
 		if !found {
-			transfer.First = max(transfer.Phase, ev.endOfBatch[batch-1]+1)
+			transfer.FirstPhase = max(transfer.SentIn, ev.endOfBatch[batch-1]+1)
 		}
-		transfer.Last = ev.endOfBatch[batch]
-		transfer.Prepares = [2]bool{access.Cross, access.Cross}
+		transfer.LastPhase = ev.endOfBatch[batch]
+		transfer.MayBePreparedBy = [2]bool{access.Cross, access.Cross}
 		found = true
 	}
 	return found
@@ -152,7 +153,7 @@ func observeRead(ev *Evidence, h *Hypothesis, command int) []witness.Observation
 
 	observation := witness.Observation{
 		ID: command, Balances: []witness.Balance{{Item: read.Item, Value: value}},
-		After: ev.PhaseOf[command] - 1, Until: ev.PhaseOf[command],
+		AfterPhase: ev.PhaseOf[command] - 1, UntilPhase: ev.PhaseOf[command],
 	}
 
 	hadMajority := ev.Oracle.Access(h.scenarios, read.Item, read.Item, ev.BatchOf(command)).Certain
@@ -160,11 +161,11 @@ func observeRead(ev *Evidence, h *Hypothesis, command int) []witness.Observation
 		if mayBeStaleInCluster(ev, cluster, read.Item, value) {
 			return nil
 		}
-		observation.After = 0
+		observation.AfterPhase = 0
 	}
 	if !hadMajority { // any node may have answered, or the read was sent again later
-		observation.Until = ev.LastPhase()
-		observation.InDoubt = true
+		observation.UntilPhase = ev.LastPhase()
+		observation.MayIncludePrepared = true
 	}
 	return []witness.Observation{observation}
 }
@@ -176,9 +177,9 @@ func observeReplica(ev *Evidence, h *Hypothesis, position int, undecided map[int
 	replica := &h.Replicas[position]
 	// The replica must have all batches up to replica.After, and can have none after replica.Until.
 	whole := witness.Observation{
-		ID:    observationID(position),
-		After: ev.endOfBatch[replica.After], Until: ev.endOfBatch[replica.Until],
-		InDoubt: !ev.Current(replica.Replica),
+		ID:         observationID(position),
+		AfterPhase: ev.endOfBatch[replica.After], UntilPhase: ev.endOfBatch[replica.Until],
+		MayIncludePrepared: !ev.MustBeUpToDate(replica.Replica),
 	}
 
 	var separate []witness.Observation
@@ -188,10 +189,10 @@ func observeReplica(ev *Evidence, h *Hypothesis, position int, undecided map[int
 		}
 
 		balance := witness.Balance{Item: printed.Item, Value: printed.Balance}
-		if _, mayBePrepared := undecided[printed.Item]; mayBePrepared && !whole.InDoubt {
+		if _, mayBePrepared := undecided[printed.Item]; mayBePrepared && !whole.MayIncludePrepared {
 			alone := whole
 			alone.Balances = []witness.Balance{balance}
-			alone.InDoubt = true
+			alone.MayIncludePrepared = true
 			separate = append(separate, alone)
 		} else {
 			whole.Balances = append(whole.Balances, balance)
@@ -206,7 +207,7 @@ func observeReplica(ev *Evidence, h *Hypothesis, position int, undecided map[int
 func splitByMoment(ev *Evidence, observation witness.Observation, isNamed bool) (parts []witness.Observation) {
 	// In the default order, commands without a common item overtake each other, which the phases do not show.
 	searchSeesEveryOrder := ev.inAnyOrder() && isNamed
-	if !observation.InDoubt || ev.Set.Order == record.OrderSerial || searchSeesEveryOrder {
+	if !observation.MayIncludePrepared || ev.Set.Order == record.OrderSerial || searchSeesEveryOrder {
 		return []witness.Observation{observation}
 	}
 

@@ -22,7 +22,7 @@ func inRange(r balanceRange, balance int64) bool { return r[0] <= balance && bal
 // covering returns the smallest range that includes two ranges.
 func covering(a, b balanceRange) balanceRange { return balanceRange{min(a[0], b[0]), max(a[1], b[1])} }
 
-// The two sides of a transfer, as positions in witness.Transfer.Prepares.
+// The two sides of a transfer, as positions in witness.Transfer.MayBePreparedBy.
 const (
 	senderSide   = 0
 	receiverSide = 1
@@ -30,7 +30,7 @@ const (
 
 // mayChange reports whether one side of a transfer can be in a balance at some moment, if only as prepared.
 func mayChange(transfer *witness.Transfer, side int) bool {
-	return transfer.Known != witness.Omit || transfer.Prepares[side]
+	return transfer.Required != witness.LeaveOut || transfer.MayBePreparedBy[side]
 }
 
 // reachableBalances returns the range of balances that each item of a problem's transfers can have at any moment. An

@@ -21,7 +21,7 @@ import (
 //
 // The search is given observations. Each has balances that were seen together: the value of a read, or the final state
 // of a node. A node is current if it must have applied the whole set. The observation of a node that may lag, or may
-// show a transfer that is only prepared, is InDoubt.
+// show a transfer that is only prepared, is MayIncludePrepared.
 //
 // For example, items 1 and 2 start with 10, and their only transfer is (1, 2, 3). If they end with 7 and 10, the reason
 // is the total. If they end with 7 and 13 but a read has returned 8, the reason is that read.
@@ -99,7 +99,7 @@ func (r *Refutation) findReason() finding.Finding {
 	final := map[int64]int64{} // by item, as the current nodes show it
 	var others []witness.Observation
 	for _, observation := range r.Group.Observations {
-		if isFinalState := isOfReplica(&observation) && !observation.InDoubt; !isFinalState {
+		if isFinalState := isOfReplica(&observation) && !observation.MayIncludePrepared; !isFinalState {
 			others = append(others, observation)
 			continue
 		}
@@ -112,7 +112,7 @@ func (r *Refutation) findReason() finding.Finding {
 	}
 
 	items := r.Group.Items()
-	atEnd := witness.Observation{After: ev.LastPhase(), Until: ev.LastPhase()}
+	atEnd := witness.Observation{AfterPhase: ev.LastPhase(), UntilPhase: ev.LastPhase()}
 	var totalAtStart, totalAtEnd int64
 	for _, item := range items {
 		if balance, shown := final[item]; shown {
@@ -249,18 +249,18 @@ func (r *Refutation) explainLaggingNode(problem *witness.Problem, balances []wit
 
 	// If the state fits once the node may lag without limit, then it is a real state, but too old.
 	atAnyEarlierTime := problem.Clone()
-	atAnyEarlierTime.Observations[last].After = 0
+	atAnyEarlierTime.Observations[last].AfterPhase = 0
 
 	switch {
-	case observation.After > 0 && r.hasWitness(atAnyEarlierTime):
-		f.Behind = true
+	case observation.AfterPhase > 0 && r.hasWitness(atAnyEarlierTime):
+		f.StateIsTooOld = true
 		f.Explain("%s shows %s: it has not executed all transfers before the failure", name, listBalances(ev, balances))
 
 	case replica.Live:
 		// A live node that lags is cut off from its majority. Perhaps it has gone on alone.
 		end := ev.LastPhase()
 		alone := problem.Clone()
-		alone.Observations = []witness.Observation{{Balances: observation.Balances, After: end, Until: end}}
+		alone.Observations = []witness.Observation{{Balances: observation.Balances, AfterPhase: end, UntilPhase: end}}
 		if wentOn := r.blameCommitsWithoutMajority(alone); wentOn != nil && replica.Until < ev.Oracle.Batches() {
 			wentOn.Add(": %s", f.Message)
 			f = *wentOn

@@ -38,8 +38,8 @@ type Solution struct {
 
 	// Steps say what became of each transfer of the groups that have a witness. Commits are in their order.
 	Steps []witness.Step
-	// Refuted are the groups that have no witness, and Unsettled the groups whose search ran out of steps.
-	Refuted, Unsettled []*witness.Problem
+	// Refuted are the groups that have no witness, and OutOfSteps the groups whose search ran out of steps.
+	Refuted, OutOfSteps []*witness.Problem
 	// Reasons has a failed finding for each refuted group. Only Check fills it in.
 	Reasons map[*witness.Problem]*finding.Finding
 
@@ -57,7 +57,7 @@ type Solution struct {
 
 // explainsAll reports whether an execution was found for every group of connected items, and no changed balance is
 // missing from the output.
-func (s *Solution) explainsAll() bool { return len(s.Refuted)+len(s.Unsettled)+len(s.missing) == 0 }
+func (s *Solution) explainsAll() bool { return len(s.Refuted)+len(s.OutOfSteps)+len(s.missing) == 0 }
 
 // badness returns a score that is 0 if the solution explains the whole output. Each group of items that no execution
 // explains adds 2^16, and each unfinished search or missing balance adds 1. A failure that assumes a cluster to have
@@ -65,7 +65,7 @@ func (s *Solution) explainsAll() bool { return len(s.Refuted)+len(s.Unsettled)+l
 func (s *Solution) badness() int {
 	const perRefutedGroup, forIdleCluster = 1 << 16, 1 << 24
 
-	badness := len(s.Refuted)*perRefutedGroup + min(len(s.Unsettled)+len(s.missing), perRefutedGroup-1)
+	badness := len(s.Refuted)*perRefutedGroup + min(len(s.OutOfSteps)+len(s.missing), perRefutedGroup-1)
 	if s.assumesIdleCluster {
 		badness += forIdleCluster
 	}
@@ -126,8 +126,8 @@ func solveUnder(ev *Evidence, h *Hypothesis, stepsLeft *int) *Solution {
 		switch verdict, steps := witness.Solve(group, stepsLeft); verdict {
 		case witness.Found:
 			solution.addWitness(ev, group, steps, stepsLeft)
-		case witness.Exhausted:
-			solution.Unsettled = append(solution.Unsettled, group)
+		case witness.OutOfSteps:
+			solution.OutOfSteps = append(solution.OutOfSteps, group)
 		case witness.Refuted:
 			solution.Refuted = append(solution.Refuted, group)
 			if slices.ContainsFunc(group.Transfers, isForbidden) {
@@ -160,7 +160,7 @@ func (s *Solution) addWitness(ev *Evidence, group *witness.Problem, steps []witn
 	change := ev.Replay(steps)
 
 	silentNodes := map[int64][]string{} // by item
-	unchanged := witness.Observation{After: ev.LastPhase(), Until: ev.LastPhase()}
+	unchanged := witness.Observation{AfterPhase: ev.LastPhase(), UntilPhase: ev.LastPhase()}
 	for _, item := range items {
 		if nodes := nodesThatOmit(ev, s.Hypothesis, item); len(nodes) > 0 {
 			silentNodes[item] = nodes
@@ -267,14 +267,14 @@ func withTransfersChanged(problem *witness.Problem, change func(*witness.Transfe
 
 // WithOutcome returns a copy of a problem in which the transfer with an ID must commit, or must not.
 func WithOutcome(problem *witness.Problem, id int, commits bool) *witness.Problem {
-	known := witness.Omit
+	known := witness.LeaveOut
 	if commits {
 		known = witness.Commit
 	}
 
 	return withTransfersChanged(problem, func(transfer *witness.Transfer) {
 		if transfer.ID == id {
-			transfer.Known = known
+			transfer.Required = known
 		}
 	})
 }

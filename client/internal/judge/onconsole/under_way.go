@@ -19,8 +19,8 @@ import (
 // 7 are on the way, so waiting may help. An 8 is not, and no wait can make it right.
 //
 // A hypothesis is a guess about what the output leaves open, such as which node was leader when the set stopped the
-// leader. An observation has the balances that one node has printed. Its Until is the last phase, or period of the set,
-// that the node can have reached; 0 is the start.
+// leader. An observation has the balances that one node has printed. Its UntilPhase is the last phase, or period of the
+// set, that the node can have reached; 0 is the start.
 
 // MayStillPass reports whether transfers and messages that are under way could still make a console's set right. That
 // is so if each printed balance is one that its item can have on the way, and no read has returned a wrong value.
@@ -82,7 +82,7 @@ func readsAreWrong(set *record.Set) bool {
 	if err != nil {
 		return false
 	}
-	searchFinished := len(ev.Best.Unsettled) == 0 && !ev.Best.hypothesesLeft
+	searchFinished := len(ev.Best.OutOfSteps) == 0 && !ev.Best.hypothesesLeft
 	return searchFinished && len(ev.Best.Refuted) > 0
 }
 
@@ -130,11 +130,11 @@ func eachBalanceIsOnTheWay(ev *Evidence, h *Hypothesis) bool {
 		}
 
 		reach, hasTransfers := reachable[item]
-		isInReach := hasTransfers && observation.Until > 0 && inRange(reach, balance)
+		isInReach := hasTransfers && observation.UntilPhase > 0 && inRange(reach, balance)
 		if laggedAtStart(ev, node) { // while it catches up, it also shows sums of the transfers of earlier sets
 			return isInReach || wasPassedEarlier(ev, item, balance)
 		}
-		return isInReach && someTransfersAddUpTo(transfersOf[item], item, balance-start, observation.Until)
+		return isInReach && someTransfersAddUpTo(transfersOf[item], item, balance-start, observation.UntilPhase)
 	}
 
 	for i := range problem.Observations {
@@ -171,7 +171,7 @@ func someTransfersAddUpTo(transfers []*witness.Transfer, item, change int64, las
 			amount = -amount
 		}
 
-		isTooLate := transfer.Phase > lastPhase && !transfer.Cross
+		isTooLate := transfer.SentIn > lastPhase && !transfer.CrossShard
 		if isTooLate || !mayChange(transfer, side) {
 			continue
 		}
@@ -205,7 +205,7 @@ func eachNodeIsOnTheWay(ev *Evidence, h *Hypothesis) bool {
 			continue
 		}
 
-		halves.Observations = []witness.Observation{{Balances: observation.Balances, After: 1, Until: 1}}
+		halves.Observations = []witness.Observation{{Balances: observation.Balances, AfterPhase: 1, UntilPhase: 1}}
 		for _, group := range halves.Groups() {
 			if isRefutedByProbe(group, &stepsLeft) {
 				return false
@@ -233,14 +233,14 @@ func splitIntoDebitsAndCredits(problem *witness.Problem) *witness.Problem {
 	for i, transfer := range problem.Transfers {
 		between := int64(-1 - i)
 		artificial[between] = 0
-		if transfer.Cross {
+		if transfer.CrossShard {
 			artificial[between] = min(transfer.Amount, hugeBalance)
 		}
 
 		half := func(from, to int64) witness.Transfer {
 			return witness.Transfer{
-				ID: transfer.ID, From: from, To: to, Amount: transfer.Amount, Phase: 1, First: 1, Last: 1,
-				Excused: true,
+				ID: transfer.ID, From: from, To: to, Amount: transfer.Amount, SentIn: 1, FirstPhase: 1, LastPhase: 1,
+				NeedsNoReason: true,
 			}
 		}
 		halves.Transfers = append(halves.Transfers, half(transfer.From, between), half(between, transfer.To))

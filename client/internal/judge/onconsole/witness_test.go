@@ -20,7 +20,7 @@ import (
 
 func TestASearchThatRanOutIsUnknown(t *testing.T) {
 	v := &Evidence{Set: &record.Set{}, Index: &indexed.Index{}}
-	if open := searchGaveUp(v, &Solution{Unsettled: []*witness.Problem{{}}}); open.Verdict != result.Unknown {
+	if open := searchGaveUp(v, &Solution{OutOfSteps: []*witness.Problem{{}}}); open.Verdict != result.Unknown {
 		t.Errorf("a search that ran out gives %+v", open)
 	}
 }

@@ -27,7 +27,7 @@ func itemsWrongByThemselves(ev *Evidence, group *witness.Problem) (findings []fi
 
 	// The prediction does not know that a transfer without a majority may commit once there is one.
 	mayCommitLate := func(transfer witness.Transfer) bool {
-		return transfer.Known != witness.Omit && mayCommitLater(ev, hypothesis, transfer.ID)
+		return transfer.Required != witness.LeaveOut && mayCommitLater(ev, hypothesis, transfer.ID)
 	}
 	if slices.ContainsFunc(group.Transfers, mayCommitLate) {
 		return nil
@@ -38,7 +38,7 @@ func itemsWrongByThemselves(ev *Evidence, group *witness.Problem) (findings []fi
 		observation := &group.Observations[i]
 
 		// Nor does it know that, under the lenient rules, a node that lags may show a transfer that is only prepared.
-		mayLag, wasEverLive := observation.InDoubt, observation.Until > 0
+		mayLag, wasEverLive := observation.MayIncludePrepared, observation.UntilPhase > 0
 		mayShowPrepared := mayLag && wasEverLive && ev.Index.Lenient()
 		if !isOfReplica(observation) || mayShowPrepared {
 			continue
@@ -60,7 +60,7 @@ func itemsWrongByThemselves(ev *Evidence, group *witness.Problem) (findings []fi
 func unpredictedBalances(ev *Evidence, item int64, nodes []string) (wrong []onboth.WrongBalance) {
 	for _, node := range nodes {
 		printed := ev.Printed[item][node]
-		allowed, isPredicted := ev.Possible(node, item)
+		allowed, isPredicted := ev.AllowedBalances(node, item)
 		if printed != nil && isPredicted && !allowed.Contains(printed.Balance) {
 			wrong = append(wrong, onboth.WrongBalance{Node: node, Got: printed.Balance, Allowed: allowed})
 		}
@@ -76,7 +76,7 @@ func wrongItem(ev *Evidence, item int64, wrong []onboth.WrongBalance) finding.Fi
 	firstNode, firstWant := wrong[0].Node, f.Balances[0].Want
 
 	// If all live nodes have the same wrong balance, the mistake is in the transfers, and not in the replication.
-	isOnLiveNode := firstNode == "" || len(lists.Intersection(f.Nodes, ev.Live(item))) > 0
+	isOnLiveNode := firstNode == "" || len(lists.Intersection(f.Nodes, ev.NodesThatMustShow(item))) > 0
 	if isOnLiveNode && liveNodesAgree(ev, item) {
 		f.Rule = "a transfer is committed exactly if its sender has the money; " +
 			"then it changes both balances by its amount, once"
@@ -102,7 +102,7 @@ func wrongItem(ev *Evidence, item int64, wrong []onboth.WrongBalance) finding.Fi
 // liveNodesAgree reports whether all live nodes that have printed an item show the same balance.
 func liveNodesAgree(ev *Evidence, item int64) bool {
 	var balances []int64
-	for _, node := range ev.Live(item) {
+	for _, node := range ev.NodesThatMustShow(item) {
 		if printed := ev.Printed[item][node]; printed != nil {
 			balances = lists.Including(balances, printed.Balance)
 		}

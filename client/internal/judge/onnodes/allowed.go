@@ -10,8 +10,8 @@ import (
 
 // This file compares single calls with a prediction. A command is a request as the test set writes it, and its call is
 // the record of the bank's answer. A command is given by its position, and must have a call. The oracle predicts, from
-// the commands of a test set alone, which results a correct bank may give. ev.Timely is the prediction for a run in
-// which every command ends before its deadline.
+// the commands of a test set alone, which results a correct bank may give. ev.PredictedWithoutTimeouts is the
+// prediction for a run in which every command ends before its deadline.
 //
 // An outcome is definite if the client has learned it. A transfer is blocked if it is stuck in two-phase commit because
 // its clusters cannot work together. It may then keep an item (an account) locked, so that a later command on that item
@@ -49,7 +49,7 @@ func wasLate(ev *Evidence, command int) bool {
 	if !ev.Index.TimedOut(call) {
 		return false
 	}
-	return call.Outcome != outcome.Committed || ev.Timely.MayCommit(command)
+	return call.Outcome != outcome.Committed || ev.PredictedWithoutTimeouts.MayCommit(command)
 }
 
 // NoBankCouldFinish reports whether no bank could have finished a command in time. It needed a cluster without a
@@ -59,7 +59,7 @@ func (ev *Evidence) NoBankCouldFinish(command int) bool {
 
 	answeredLate := call.Resolved && wasLate(ev, command) // Resolved: the client learned the outcome by asking again
 	missedDeadline := !call.Outcome.Definite() || answeredLate
-	if missedDeadline && ev.Timely.LacksQuorum(command) {
+	if missedDeadline && ev.PredictedWithoutTimeouts.LacksQuorum(command) {
 		return true
 	}
 	return ev.MayHaveMetLock(call) || receiverMayKeepCredit(ev, call)
@@ -74,12 +74,12 @@ func (ev *Evidence) Contention() (counts onboth.Contention) {
 
 	for command, call := range ev.Index.Calls {
 		switch {
-		case call.Command.Kind != testset.Transfer || ev.Timely.LacksQuorum(command):
+		case call.Command.Kind != testset.Transfer || ev.PredictedWithoutTimeouts.LacksQuorum(command):
 		case call.Outcome == outcome.Committed:
 			counts.Committed++
-		case call.Outcome.GivenUp() && ev.Timely.MayBeLocked(command):
+		case call.Outcome.GivenUp() && ev.PredictedWithoutTimeouts.MayBeLocked(command):
 			counts.Locked++
-			if mayLackMoney := ev.Timely.Commands[command].Allows(outcome.InsufficientFunds, 0); !mayLackMoney {
+			if mayLackMoney := ev.PredictedWithoutTimeouts.Commands[command].Allows(outcome.InsufficientFunds, 0); !mayLackMoney {
 				counts.CertainlyLocked++
 			}
 		}

@@ -22,8 +22,8 @@ import (
 //
 // Package blocking has the rule. Its Allowance says whether a cluster may keep the transfer as Prepared, whether its
 // Balance may include the transfer, and whether it MustDecide by itself. ev.unfinished() has the transfers that the
-// bank has had no chance to finish. ev.Timely is the prediction for a run in which every command ends before its
-// deadline. It is nil for a set without a prediction.
+// bank has had no chance to finish. ev.PredictedWithoutTimeouts is the prediction for a run in which every command ends
+// before its deadline. It is nil for a set without a prediction.
 
 // MayKeep returns what a cluster may still hold of a call at the end of the set, such as a lock.
 func (ev *Evidence) MayKeep(cluster int, call *record.Call) blocking.Allowance {
@@ -78,7 +78,7 @@ func (ev *Evidence) ExcusedByBlocking() (gaps finding.Results) {
 
 	heldUp := 0
 	for command, call := range ev.Index.Calls {
-		if ev.Timely != nil && ev.MayHaveMetLock(call) && !ev.Timely.LacksQuorum(command) {
+		if ev.PredictedWithoutTimeouts != nil && ev.MayHaveMetLock(call) && !ev.PredictedWithoutTimeouts.LacksQuorum(command) {
 			heldUp++
 		}
 	}

@@ -110,8 +110,8 @@ func explainDifferences(
 			// it keeps the allowance that it gets if the runner's wait for it has timed out.
 			standing := currentStanding(ev, node)
 
-			standing.WaitedFor = standingOf(ev, node).WaitedFor
-			shown = append(shown, progression.Show(node, standing).Parts...)
+			standing.HadTimeToCatchUp = standingOf(ev, node).HadTimeToCatchUp
+			shown = append(shown, progression.ChangesOf(node, standing).Parts...)
 		}
 	}
 	execution := states.Explain(progression.Transfers, shown)

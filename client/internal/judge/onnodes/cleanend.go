@@ -123,16 +123,16 @@ func checkLeftover(node *record.Node, left leftover) finding.Finding {
 // checkSendersPaidBack fails for each sender that still lacks the money of a transfer which cannot have committed. That
 // shows a coordinator that has not aborted, even if its nodes report no counts.
 func checkSendersPaidBack(ev *Evidence) (findings []finding.Finding) {
-	// Only the oracle's prediction, ev.Timely, tells that a transfer cannot commit. A set that injects faults while
-	// requests are under way has none: there, the participant may have voted before it failed.
-	if hasPrediction := ev.Timely != nil; !hasPrediction {
+	// Only the oracle's prediction, ev.PredictedWithoutTimeouts, tells that a transfer cannot commit. A set that
+	// injects faults while requests are under way has none: there, the participant may have voted before it failed.
+	if hasPrediction := ev.PredictedWithoutTimeouts != nil; !hasPrediction {
 		return nil
 	}
 
 	for position, call := range ev.Index.Calls {
 		// InferredOutcomes has what the final balances show of the transfers without an answer.
 		senderIsDebited := ev.InferredOutcomes[call] == outcome.Committed
-		if !senderIsDebited || ev.Timely.MayCommit(position) {
+		if !senderIsDebited || ev.PredictedWithoutTimeouts.MayCommit(position) {
 			continue
 		}
 

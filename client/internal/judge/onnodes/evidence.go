@@ -46,10 +46,11 @@ type Evidence struct {
 	// changes compares how the balances have changed with how the committed transfers change them.
 	changes balanceChanges
 
-	// Timely is the oracle's prediction for a run in which every command ends before its deadline. Predicted also
-	// allows for the commands that did not. Only Check fills these in, and only for a set that can be predicted.
-	Timely    *oracle.Expectation
-	Predicted *Prediction
+	// PredictedWithoutTimeouts is the oracle's prediction for a run in which every command ends before its deadline.
+	// Predicted also allows for the commands that did not. Only Check fills these in, and only for a set that can be
+	// predicted.
+	PredictedWithoutTimeouts *oracle.Expectation
+	Predicted                *Prediction
 	// commits tells the oracle in which batches each cluster has committed. It is nil if no prediction depends on that.
 	commits oracle.Commits
 

@@ -106,6 +106,6 @@ func (ev *Evidence) HasPastState(node *record.Node) bool {
 
 	// Let the node have stopped anywhere in the log, and search the earlier sets (Former) and this one (Possible).
 	progression, standing := ev.progression(), laggingStanding(node)
-	inEarlierSet := progression.Former(node, standing) != states.Impossible
-	return inEarlierSet || progression.Possible(progression.Show(node, standing))
+	inEarlierSet := progression.AsStateOfEarlierSet(node, standing) != states.Impossible
+	return inEarlierSet || progression.Possible(progression.ChangesOf(node, standing))
 }

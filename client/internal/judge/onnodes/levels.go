@@ -199,5 +199,5 @@ func afterLastCommit(transfers []history.Op, before time.Duration) (moment time.
 // cluster. Without a prediction, it says yes.
 func mayReachLaggingNode(ev *Evidence, position int) bool {
 	commands := ev.Index.CommandOfCall
-	return ev.Predicted == nil || position >= len(commands) || ev.Timely.MayLag(commands[position])
+	return ev.Predicted == nil || position >= len(commands) || ev.PredictedWithoutTimeouts.MayLag(commands[position])
 }

@@ -19,7 +19,7 @@ import (
 // node, but the node that has executed a transfer must still have it.
 func checkNoCommitLost(ev *Evidence) (findings []finding.Finding) {
 	for cluster := range ev.Set.Topology.Clusters {
-		if loss := ev.progression().Lost(cluster); loss != nil {
+		if loss := ev.progression().FindLostCommit(cluster); loss != nil {
 			findings = append(findings, lostCommit(ev, loss))
 		}
 	}

@@ -49,7 +49,7 @@ func checkPredictedOutcomes(ev *Evidence) []finding.Finding {
 // outcomePasses reports whether the command at a position has ended in time and as predicted, or could not end in time
 // in any bank.
 func outcomePasses(ev *Evidence, command int) bool {
-	inTime := !ev.Predicted.Open[command]
+	inTime := !ev.Predicted.LateCommands[command]
 	asPredicted := inTime && ev.Allows(ev.Predicted.Oracle, command)
 	return asPredicted || ev.NoBankCouldFinish(command)
 }
@@ -112,7 +112,7 @@ func unexpectedOutcome(ev *Evidence, command int) finding.Finding {
 	if call.Node != "" {
 		f.Nodes = []string{call.Node}
 	}
-	if ev.Predicted.Open[command] || !call.Outcome.Definite() {
+	if ev.Predicted.LateCommands[command] || !call.Outcome.Definite() {
 		return asTimeout(f, ev, command)
 	}
 

@@ -26,8 +26,8 @@ import (
 // Prediction is the oracle's prediction for a set, with the outcomes of some commands left open.
 type Prediction struct {
 	Oracle *oracle.Expectation
-	// Open has the positions of the commands that were late. The oracle allows them any outcome.
-	Open map[int]bool
+	// LateCommands has the positions of the commands that were late. The oracle allows them any outcome.
+	LateCommands map[int]bool
 }
 
 // Predict returns the oracle's prediction for a set that ran on nodes, allowing for its timeouts. It returns nil if the
@@ -55,10 +55,10 @@ func withPrediction(gathered *Evidence) (*Evidence, error) {
 	if err != nil {
 		return ev, fmt.Errorf("the oracle cannot evaluate the set: %w", err)
 	}
-	ev.Timely = timely
+	ev.PredictedWithoutTimeouts = timely
 	ev.InferredOutcomes = trustworthyInferences(ev)
 
-	predicted := openLateCommands(ev, Prediction{Oracle: timely, Open: map[int]bool{}})
+	predicted := openLateCommands(ev, Prediction{Oracle: timely, LateCommands: map[int]bool{}})
 	predicted = openUncertainTransfersIfBetter(ev, predicted)
 	if err := compareLiveNodes(set, predicted.Oracle); err != nil {
 		return ev, err
@@ -68,13 +68,13 @@ func withPrediction(gathered *Evidence) (*Evidence, error) {
 	return ev, nil
 }
 
-// PredictWithOpen returns the oracle's prediction in which the commands at some positions may have any outcome. The
-// evidence must have the prediction Timely.
-func (ev *Evidence) PredictWithOpen(open map[int]bool) Prediction {
+// PredictWithLateCommands returns the oracle's prediction in which the commands at some positions may have any outcome.
+// The evidence must have the prediction PredictedWithoutTimeouts.
+func (ev *Evidence) PredictWithLateCommands(open map[int]bool) Prediction {
 	options := ev.OracleOptions()
 	options.Open = open
 	predicted, _ := oracle.Expect(&ev.Set.Set, ev.Set.Topology, options) // the oracle has accepted the set before
-	return Prediction{Oracle: predicted, Open: open}
+	return Prediction{Oracle: predicted, LateCommands: open}
 }
 
 // openLateCommands returns a prediction that also leaves open every late command whose outcome was not allowed. That
@@ -83,7 +83,7 @@ func openLateCommands(ev *Evidence, predicted Prediction) Prediction {
 	for {
 		var late, unexpected []int
 		for command := range ev.Index.Calls {
-			if predicted.Open[command] || !wasLate(ev, command) {
+			if predicted.LateCommands[command] || !wasLate(ev, command) {
 				continue
 			}
 			late = append(late, command)
@@ -96,10 +96,10 @@ func openLateCommands(ev *Evidence, predicted Prediction) Prediction {
 		}
 
 		// Each round costs a whole prediction. So if one round was not enough, open all late commands at once.
-		if len(predicted.Open) > 0 {
+		if len(predicted.LateCommands) > 0 {
 			unexpected = late
 		}
-		predicted = ev.PredictWithOpen(withCommands(predicted.Open, unexpected))
+		predicted = ev.PredictWithLateCommands(withCommands(predicted.LateCommands, unexpected))
 	}
 }
 
@@ -111,7 +111,7 @@ func openLateCommands(ev *Evidence, predicted Prediction) Prediction {
 func openUncertainTransfersIfBetter(ev *Evidence, predicted Prediction) Prediction {
 	var uncertain []int
 	for command, call := range ev.Index.Calls {
-		if call.Kind == "read" || predicted.Open[command] {
+		if call.Kind == "read" || predicted.LateCommands[command] {
 			continue
 		}
 		if !call.Outcome.Definite() || receiverMayKeepCredit(ev, call) {
@@ -127,7 +127,7 @@ func openUncertainTransfersIfBetter(ev *Evidence, predicted Prediction) Predicti
 		return predicted
 	}
 
-	wider := openLateCommands(ev, ev.PredictWithOpen(withCommands(predicted.Open, uncertain)))
+	wider := openLateCommands(ev, ev.PredictWithLateCommands(withCommands(predicted.LateCommands, uncertain)))
 	if countUnexplained(ev, wider.Oracle) < unexplained {
 		return wider
 	}
@@ -165,7 +165,7 @@ func trustworthyInferences(ev *Evidence) map[*record.Call]outcome.Outcome {
 	answered := map[string]int{}
 	for command, call := range ev.Index.Calls {
 		switch {
-		case call.Kind == "read" || ev.Timely.LacksQuorum(command) || ev.MayHaveMetLock(call): // not counted
+		case call.Kind == "read" || ev.PredictedWithoutTimeouts.LacksQuorum(command) || ev.MayHaveMetLock(call): // not counted
 		case call.Outcome.Definite():
 			answered[call.Kind]++
 		default:

@@ -187,7 +187,7 @@ func checkPlanWasExecuted(ev *Evidence, reshard *record.Reshard, position int) (
 		move := &reshard.Moves[i]
 		from, _ := ev.Index.Owners.At(move.Command.Item, position)
 		to := ev.Set.Topology.ClusterIndex(move.Command.Cluster)
-		if hasExpectedOutcome(ev, move, ev.Timely.Reshard(position, from, to)) {
+		if hasExpectedOutcome(ev, move, ev.PredictedWithoutTimeouts.Reshard(position, from, to)) {
 			continue
 		}
 

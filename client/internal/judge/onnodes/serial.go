@@ -125,8 +125,8 @@ func onlyMoneyExplainsFailure(ev *Evidence, position int) bool {
 	}
 
 	command := ev.Index.CommandOfCall[position]
-	hasOtherReason := slices.ContainsFunc(ev.Timely.Commands[command].Outcomes, outcome.Outcome.Refused)
-	return ev.Allows(ev.Predicted.Oracle, command) && !ev.Timely.LacksQuorum(command) && !hasOtherReason
+	hasOtherReason := slices.ContainsFunc(ev.PredictedWithoutTimeouts.Commands[command].Outcomes, outcome.Outcome.Refused)
+	return ev.Allows(ev.Predicted.Oracle, command) && !ev.PredictedWithoutTimeouts.LacksQuorum(command) && !hasOtherReason
 }
 
 // readsOfFinalBalances returns artificial reads that happen after all operations, and return the final balances. There

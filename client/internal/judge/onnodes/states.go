@@ -21,9 +21,9 @@ import (
 // and afterwards 5. A node that lags may show 10, 7 or 2. It may not show 5, which would skip a log entry.
 //
 // Package states does the search, and says Possible, Impossible, or TooMany if it gives up. ev.progression() knows
-// which transfers each node must and can have. Its method Show describes a node for the search, given a standing, which
-// is what can be demanded of that node. Its method Former says whether the node shows a state of an earlier test set. A
-// node is current if it must have applied all that its cluster has committed.
+// which transfers each node must and can have. Its method ChangesOf describes a node for the search, given a standing,
+// which is what can be demanded of that node. Its method AsStateOfEarlierSet says whether the node shows a state of an
+// earlier test set. A node is current if it must have applied all that its cluster has committed.
 
 // checkStatesOfAllNodes checks that one execution of the set explains the balances of all nodes, including the nodes
 // that are down or lag. Each node must show a state that it could have reached in that execution.
@@ -33,9 +33,10 @@ import (
 func checkStatesOfAllNodes(ev *Evidence) (results finding.Results) {
 	progression := ev.progression()
 
-	// Unfounded are the commits without a majority. Where the oracle has predicted the set, they are judged already.
-	if ev.Predicted == nil && len(progression.Unfounded) > 0 && progression.FaultsExecuted() {
-		command := &progression.Unfounded[0].Command
+	// CommittedWithoutMajority are the commits without a majority. Where the oracle has predicted the set, they are
+	// judged already.
+	if ev.Predicted == nil && len(progression.CommittedWithoutMajority) > 0 && progression.FaultsExecuted() {
+		command := &progression.CommittedWithoutMajority[0].Command
 		f := onboth.NoWitness(onboth.WithoutMajority).OnCommand(command)
 		f.Explain("line %d %s is committed, but one of its clusters had no majority", command.Line, command.Text)
 		results.Add(f)
@@ -83,8 +84,8 @@ func (o *observedStates) addCluster(ev *Evidence, nodes []*record.Node) {
 		}
 
 		standing := standingOf(ev, node)
-		shown := progression.Show(node, standing)
-		o.foreignBalances += shown.Foreign
+		shown := progression.ChangesOf(node, standing)
+		o.foreignBalances += shown.ForeignItems
 		o.disputedItems = lists.Merged(o.disputedItems, shown.Disputed)
 
 		isDuplicate := standing.Current && lastCurrent != nil && maps.Equal(node.Balances, lastCurrent.Balances)
@@ -92,7 +93,7 @@ func (o *observedStates) addCluster(ev *Evidence, nodes []*record.Node) {
 			lastCurrent = node
 		}
 
-		switch fromEarlierSet := progression.Former(node, standing); {
+		switch fromEarlierSet := progression.AsStateOfEarlierSet(node, standing); {
 		case isDuplicate, fromEarlierSet == states.Possible: // it is explained already
 		case fromEarlierSet == states.TooMany && !progression.Possible(shown):
 			o.undecidedNodes++
@@ -129,7 +130,7 @@ func impossibleState(ev *Evidence, nodes []states.Node) finding.Finding {
 
 // standingOf returns what a node's final balances must meet. The node must have all that its cluster has decided if the
 // cluster has a quorum, the node had to catch up, and no problem of the run got in its way. Otherwise it may lag.
-func standingOf(ev *Evidence, node *record.Node) replicas.Standing {
+func standingOf(ev *Evidence, node *record.Node) replicas.Demands {
 	cluster := ev.Index.ClusterOfNode[node.ID]
 	hadEnoughTime := ev.ExcusingProblem(cluster, node) == nil
 
@@ -138,21 +139,21 @@ func standingOf(ev *Evidence, node *record.Node) replicas.Standing {
 		standing = currentStanding(ev, node)
 	}
 
-	standing.Bounded = ev.progression().FaultsExecuted() // it has nothing that was sent while it was away
-	standing.WaitedFor = hadEnoughTime                   // it has all that was finished while it was reachable
+	standing.FaultsWereExecuted = ev.progression().FaultsExecuted() // it has nothing that was sent while it was away
+	standing.HadTimeToCatchUp = hadEnoughTime                       // it has all that was finished while it was reachable
 	return standing
 }
 
 // laggingStanding returns the demands on a node that may have stopped anywhere in its cluster's log. It may lack any
 // transfer, and may have any as only prepared, unless its status and log rule that out.
-func laggingStanding(node *record.Node) replicas.Standing {
+func laggingStanding(node *record.Node) replicas.Demands {
 	mayBePrepared := lists.Lazy(func() bool { return mayHavePrepared(node) })
-	return replicas.Standing{Undecided: func(int) bool { return mayBePrepared() }}
+	return replicas.Demands{Undecided: func(int) bool { return mayBePrepared() }}
 }
 
 // currentStanding returns the demands on a node that must have all that its cluster has decided. It may also have a
 // transfer as only prepared, if it reports prepared transfers or its cluster may still await that decision.
-func currentStanding(ev *Evidence, node *record.Node) replicas.Standing {
+func currentStanding(ev *Evidence, node *record.Node) replicas.Demands {
 	cluster := ev.Index.ClusterOfNode[node.ID]
 	mayBePrepared := lists.Lazy(func() bool { return mayHavePrepared(node) })
 
@@ -162,5 +163,5 @@ func currentStanding(ev *Evidence, node *record.Node) replicas.Standing {
 		}
 		return mayAwaitDecision(ev, cluster, ev.progression().Call(transfer)) && mayBePrepared()
 	}
-	return replicas.Standing{Current: true, Undecided: mayBeUndecided}
+	return replicas.Demands{Current: true, Undecided: mayBeUndecided}
 }

@@ -32,9 +32,9 @@ import (
 type Progression struct {
 	// Transfers begins with the undecided transfers of earlier sets. Then it has one entry for each call of this set.
 	Transfers []states.Transfer
-	// Unfounded are the calls that were answered as committed, but were sent after one of their clusters last had a
-	// majority.
-	Unfounded []*record.Call
+	// CommittedWithoutMajority are the calls that were answered as committed, but were sent after one of their clusters
+	// last had a majority.
+	CommittedWithoutMajority []*record.Call
 
 	index   *indexed.Index
 	carried []*record.Call // the calls of the first entries of Transfers
@@ -280,7 +280,7 @@ func (p *Progression) settleBatch(views []partition.View) (hasCommitted []bool) 
 		}
 
 		if sentAfterLastMajority := i >= min(p.lastMajority[sender], p.lastMajority[receiver]); sentAfterLastMajority {
-			p.Unfounded = append(p.Unfounded, p.Call(i))
+			p.CommittedWithoutMajority = append(p.CommittedWithoutMajority, p.Call(i))
 		}
 		// In a mid-flight set, the runner waits for lagging nodes only after a transfer that no fault has hindered.
 		if set.Midflight == nil || slices.Contains(set.Midflight.Due, i-len(p.carried)) {

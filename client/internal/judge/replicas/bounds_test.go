@@ -70,7 +70,7 @@ func summary(p *Progression) string {
 	words = append(words, "|")
 	for i, t := range p.Transfers {
 		settled := strings.Replace(strconv.Itoa(t.Settled), strconv.Itoa(states.Never), "never", 1)
-		words = append(words, settled+map[bool]string{true: "!"}[slices.Contains(p.Unfounded, p.Call(i))])
+		words = append(words, settled+map[bool]string{true: "!"}[slices.Contains(p.CommittedWithoutMajority, p.Call(i))])
 	}
 	return strings.Join(words, " ")
 }

@@ -40,13 +40,13 @@ type Loss struct {
 	Item int64
 }
 
-// Lost returns the first loss that it finds in a cluster. It tests three things, one for each Reason:
+// FindLostCommit returns the first loss that it finds in a cluster. It tests three things, one for each Reason:
 //   - Some node has all commits that the cluster's answers have shown.
 //   - Each node has the commits that its own answers have shown.
 //   - A node that claims to have applied as much as the nodes with all those commits has them too.
 //
 // It returns nil if all of that holds, if the set has no faults, or if a problem of the run leaves it open.
-func (p *Progression) Lost(cluster int) *Loss {
+func (p *Progression) FindLostCommit(cluster int) *Loss {
 	set := p.index.Set
 
 	// Only a node that has reported its complete state can be compared.
@@ -113,8 +113,8 @@ func showWith(p *Progression, node *record.Node, commits commitSet) []states.Nod
 	}
 
 	// Demand only these commits. Any cross-shard transfer may be in the balances as prepared and undecided.
-	demands := Standing{Undecided: anyTransfer, Has: mustHave}
-	return p.Show(node, demands).Parts
+	demands := Demands{Undecided: anyTransfer, Has: mustHave}
+	return p.ChangesOf(node, demands).Parts
 }
 
 // maxLossSteps limits the search for an item that shows a loss. Each item takes one step for each transfer.

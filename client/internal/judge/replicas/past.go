@@ -63,12 +63,12 @@ func (h *History) findFormerStates(set *record.Set) map[string]map[int64]int64 {
 	withEarlierMoves := Follow(indexed.New(set)) // an item that has ever moved has followed another log
 	maps.Copy(withEarlierMoves.moved, h.past.moved)
 	// Demand little of a node: only that it has nothing which was sent while it was really away.
-	lagging := Standing{Bounded: p.FaultsExecuted(), Undecided: anyTransfer}
+	lagging := Demands{FaultsWereExecuted: p.FaultsExecuted(), Undecided: anyTransfer}
 
 	former := map[string]map[int64]int64{}
 	for _, name := range p.index.NodesWhere((*record.Node).Complete) {
 		node, before := p.index.Node(name), h.nodes[name].balances
-		shown := p.Show(node, lagging)
+		shown := p.ChangesOf(node, lagging)
 		changed := changedBalances(set, shown)
 
 		var verdict states.Verdict
@@ -80,7 +80,7 @@ func (h *History) findFormerStates(set *record.Set) map[string]map[int64]int64 {
 		case p.Possible(shown): // this set explains it
 			continue
 		default:
-			verdict = h.searchPastSets(withEarlierMoves, name, withEarlierMoves.Show(node, lagging))
+			verdict = h.searchPastSets(withEarlierMoves, name, withEarlierMoves.ChangesOf(node, lagging))
 		}
 
 		if verdict == states.Possible {
@@ -93,7 +93,7 @@ func (h *History) findFormerStates(set *record.Set) map[string]map[int64]int64 {
 }
 
 // showsBalances reports whether a node shows the listed balances, and the bank's initial balance for all other items.
-func showsBalances(set *record.Set, shown Shown, listed map[int64]int64) bool {
+func showsBalances(set *record.Set, shown NodeChanges, listed map[int64]int64) bool {
 	for _, part := range shown.Parts {
 		for item, change := range part.Changes {
 			if set.StartBalance(item)+change != set.BalanceIn(listed, item) {
@@ -106,7 +106,7 @@ func showsBalances(set *record.Set, shown Shown, listed map[int64]int64) bool {
 
 // searchPastSets says whether a node's cluster has had the balances that the node shows, at a time to which the node
 // can have fallen back. p is the progression of the present set.
-func (h *History) searchPastSets(p *Progression, name string, shown Shown) states.Verdict {
+func (h *History) searchPastSets(p *Progression, name string, shown NodeChanges) states.Verdict {
 	earliest := h.nodes[name].earliestSet
 	if h.nodes[name].mayRebuildIn(p, name) {
 		earliest = 0
@@ -117,7 +117,7 @@ func (h *History) searchPastSets(p *Progression, name string, shown Shown) state
 
 	verdict := states.Possible
 	for _, part := range shown.Parts {
-		if p.Possible(Shown{Parts: []states.Node{part}}) {
+		if p.Possible(NodeChanges{Parts: []states.Node{part}}) {
 			continue
 		}
 

@@ -17,12 +17,14 @@ import (
 //
 // A transfer is settled once all its clusters have certainly finished it.
 
-// Standing says what can be demanded of a node at the end of a set. The zero value demands least.
-type Standing struct {
-	// Bounded is true if the node's faults were really executed. It then has nothing that was sent while it was away.
-	Bounded bool
-	// WaitedFor is true if no wait for the node has timed out. It then has all that was settled while it was reachable.
-	WaitedFor bool
+// Demands says what can be demanded of a node at the end of a set. The zero value demands least.
+type Demands struct {
+	// FaultsWereExecuted is true if the node's faults were really executed. It then has nothing that was sent while it
+	// was away.
+	FaultsWereExecuted bool
+	// HadTimeToCatchUp is true if no wait for the node has timed out. It then has all that was settled while it was
+	// reachable.
+	HadTimeToCatchUp bool
 	// Current is true if the node must have all that its cluster has decided.
 	Current bool
 	// Has reports whether the node is known to have the committed transfer at a position. It may be nil.
@@ -31,25 +33,25 @@ type Standing struct {
 	Undecided func(transfer int) bool
 }
 
-// anyTransfer returns true for every transfer. As Standing.Undecided, it lets a node have any transfer as only
+// anyTransfer returns true for every transfer. As Demands.Undecided, it lets a node have any transfer as only
 // prepared.
 func anyTransfer(int) bool { return true }
 
-// Shown has the balances of one node, sorted by whether they can be judged.
-type Shown struct {
+// NodeChanges has the balances of one node, sorted by whether they can be judged.
+type NodeChanges struct {
 	// Parts have the balances that package states can judge. An item that may have been in another cluster is a part of
 	// its own, because it has followed another log.
 	Parts []states.Node
 	// Disputed are the items that are left out, because an earlier set has already failed for them.
 	Disputed []int64
-	// Foreign counts the changed balances of items that are not known to have been in the node's cluster.
-	Foreign int
+	// ForeignItems counts the changed balances of items that are not known to have been in the node's cluster.
+	ForeignItems int
 }
 
-// Show returns how a node's balances have changed during the set, with the transfers that the node must and can have,
-// as input for the search for an execution. It lists apart the items that an earlier set has failed for, if the node
-// may lag, and counts changed items that its cluster never had.
-func (p *Progression) Show(node *record.Node, standing Standing) (shown Shown) {
+// ChangesOf returns how a node's balances have changed during the set, with the transfers that the node must and can
+// have, as input for the search for an execution. It lists apart the items that an earlier set has failed for, if the
+// node may lag, and counts changed items that its cluster never had.
+func (p *Progression) ChangesOf(node *record.Node, standing Demands) (shown NodeChanges) {
 	set, cluster := p.index.Set, p.index.ClusterOfNode[node.ID]
 	main := p.withoutBalances(node, standing)
 
@@ -75,7 +77,7 @@ func (p *Progression) Show(node *record.Node, standing Standing) (shown Shown) {
 			alone.Changes = map[int64]int64{item: change}
 			shown.Parts = append(shown.Parts, alone)
 		case balance != set.Topology.Balance(item): // it differs from the initial balance
-			shown.Foreign++
+			shown.ForeignItems++
 		}
 	}
 
@@ -87,17 +89,17 @@ func (p *Progression) Show(node *record.Node, standing Standing) (shown Shown) {
 
 // withoutBalances returns which transfers a node must have, can have, and may have as only prepared, as input for the
 // search for an execution. The caller adds the changes of its balances.
-func (p *Progression) withoutBalances(node *record.Node, standing Standing) states.Node {
+func (p *Progression) withoutBalances(node *record.Node, standing Demands) states.Node {
 	described := states.Node{
 		ID: node.ID, Changes: map[int64]int64{}, Until: len(p.Transfers),
 		Current: standing.Current, Has: standing.Has, Undecided: standing.Undecided,
 		Repeated: func(transfer int) bool { return node.Prepared > 0 || p.Call(transfer).Attempts > 1 },
 	}
 
-	if standing.Bounded && !standing.Current {
+	if standing.FaultsWereExecuted && !standing.Current {
 		described.Until = p.bounds[node.ID].canHave
 	}
-	if saysItIsIdle := node.Prepared == 0; standing.WaitedFor && saysItIsIdle {
+	if saysItIsIdle := node.Prepared == 0; standing.HadTimeToCatchUp && saysItIsIdle {
 		described.Since = p.bounds[node.ID].mustHave
 	}
 	return described
@@ -125,17 +127,17 @@ func Items(set *record.Set) []int64 {
 }
 
 // Possible reports whether the transfers of the set can give a node the balances that it shows. In doubt, it says yes.
-func (p *Progression) Possible(shown Shown) bool {
+func (p *Progression) Possible(shown NodeChanges) bool {
 	return states.Explain(p.Transfers, shown.Parts).Verdict != states.Impossible
 }
 
-// Former says whether a node's balances are explained as a state from an earlier set, which matters if balances are
-// kept from set to set. It returns Possible if the node may still lag that far, and shows exactly the old balances that
-// the record has for it. It returns TooMany, which here means "unknown", if the node may lag so but the record cannot
-// tell. Otherwise it returns Impossible.
-func (p *Progression) Former(node *record.Node, standing Standing) states.Verdict {
+// AsStateOfEarlierSet says whether a node's balances are explained as a state from an earlier set, which matters if
+// balances are kept from set to set. It returns Possible if the node may still lag that far, and shows exactly the old
+// balances that the record has for it. It returns TooMany, which here means "unknown", if the node may lag so but the
+// record cannot tell. Otherwise it returns Impossible.
+func (p *Progression) AsStateOfEarlierSet(node *record.Node, standing Demands) states.Verdict {
 	set := p.index.Set
-	hadToCatchUp := standing.WaitedFor && !p.bounds[node.ID].inherited
+	hadToCatchUp := standing.HadTimeToCatchUp && !p.bounds[node.ID].inherited
 	if isNewBank := set.StartBalances == nil; isNewBank || standing.Current || hadToCatchUp {
 		return states.Impossible
 	}
@@ -154,7 +156,7 @@ func (p *Progression) Former(node *record.Node, standing Standing) states.Verdic
 	}
 
 	switch {
-	case len(oldState) > 0 && maps.Equal(changedBalances(set, p.Show(node, standing)), oldState):
+	case len(oldState) > 0 && maps.Equal(changedBalances(set, p.ChangesOf(node, standing)), oldState):
 		return states.Possible
 	case recordCannotTell:
 		return states.TooMany
@@ -163,7 +165,7 @@ func (p *Progression) Former(node *record.Node, standing Standing) states.Verdic
 }
 
 // changedBalances returns, by item, the shown balances that differ from the start of a set.
-func changedBalances(set *record.Set, shown Shown) map[int64]int64 {
+func changedBalances(set *record.Set, shown NodeChanges) map[int64]int64 {
 	balances := map[int64]int64{}
 	for _, part := range shown.Parts {
 		for item, change := range part.Changes {

@@ -19,9 +19,9 @@ import (
 // are adopted in this way are called voters. If only n3 shows 4, the next set starts from 7, and remembers that n3 has
 // the item wrong.
 //
-// A node is current if it has to have all that its cluster has decided. Progression.Show describes a node's balances,
-// given a Standing, which says what is demanded of the node. Progression.Possible says whether this set's transfers can
-// give them, and Progression.Former whether they are a state of an earlier set.
+// A node is current if it has to have all that its cluster has decided. Progression.ChangesOf describes a node's
+// balances, given a Demands, which says what is demanded of the node. Progression.Possible says whether this set's
+// transfers can give them, and Progression.AsStateOfEarlierSet whether they are a state of an earlier set.
 
 // takeOver advances the history to the end of a set: it adds the set's commits, and notes the state of each node.
 func (h *History) takeOver(set *record.Set) {
@@ -59,11 +59,11 @@ func (h *History) takeOver(set *record.Set) {
 func findMistakes(p *Progression, cluster int) (mistaken, voters []*record.Node) {
 	mistaken = lists.Filtered(p.index.NodesOfCluster[cluster], func(node *record.Node) bool {
 		standing := standingByFaults(p, node)
-		return node.Complete() && p.Former(node, standing) == states.Impossible && !p.Possible(p.Show(node, standing))
+		return node.Complete() && p.AsStateOfEarlierSet(node, standing) == states.Impossible && !p.Possible(p.ChangesOf(node, standing))
 	})
 	voters = votersIfClusterIsWrong(p, cluster, mistaken)
 
-	if loss := p.Lost(cluster); loss != nil {
+	if loss := p.FindLostCommit(cluster); loss != nil {
 		mistaken = lists.Including(mistaken, loss.Nodes[0])
 		if voters == nil && loss.Reason == Acknowledged { // no node has the commit any more
 			voters = loss.Nodes[:1]
@@ -91,7 +91,7 @@ func votersIfClusterIsWrong(p *Progression, cluster int, mistaken []*record.Node
 	}
 
 	mayOnlyBeSlow := func(node *record.Node) bool {
-		return !hadEnoughTime(p.index.Set) && p.Possible(p.Show(node, Standing{Undecided: anyTransfer}))
+		return !hadEnoughTime(p.index.Set) && p.Possible(p.ChangesOf(node, Demands{Undecided: anyTransfer}))
 	}
 	if slices.ContainsFunc(voters, mayOnlyBeSlow) {
 		return nil
@@ -160,13 +160,13 @@ func (h *History) describeNode(p *Progression, node *record.Node, before *nodeAf
 
 // standingByFaults returns what a node's final balances must meet under any rules: whether it must be up to date, had
 // the time to catch up, and may have a transfer as only prepared.
-func standingByFaults(p *Progression, node *record.Node) Standing {
+func standingByFaults(p *Progression, node *record.Node) Demands {
 	current := mustBeCurrent(p, node)
-	return Standing{
-		Bounded:   p.FaultsExecuted(),
-		WaitedFor: current || hadEnoughTime(p.index.Set),
-		Current:   current,
-		Undecided: func(transfer int) bool { return !current || node.Prepared > 0 || !canFinishAtEnd(p, transfer) },
+	return Demands{
+		FaultsWereExecuted: p.FaultsExecuted(),
+		HadTimeToCatchUp:   current || hadEnoughTime(p.index.Set),
+		Current:            current,
+		Undecided:          func(transfer int) bool { return !current || node.Prepared > 0 || !canFinishAtEnd(p, transfer) },
 	}
 }
 
@@ -231,7 +231,7 @@ func provedByBalances(p *Progression) map[indexed.Request]bool {
 	var current []states.Node
 	for i := range p.index.Set.Nodes {
 		if node := &p.index.Set.Nodes[i]; mustBeCurrent(p, node) {
-			current = append(current, p.Show(node, standingByFaults(p, node)).Parts...)
+			current = append(current, p.ChangesOf(node, standingByFaults(p, node)).Parts...)
 		}
 	}
 

@@ -167,12 +167,12 @@ func (r nodeReader) addStoppedNodes() {
 	for _, f := range l.unpredictedBalances() {
 		a := l.account(f.Item)
 		for _, b := range f.Balances {
-			span := r.timeline.Span[b.Node] // it has applied at least the first From and at most the first To requests
-			if span.Unknown || a.balanceOn(b.Node) != nil {
+			span := r.timeline.Applied[b.Node] // it has applied at least the first From and at most the first To requests
+			if span.MayHaveOldState || a.balanceOn(b.Node) != nil {
 				continue
 			}
 			if absences := r.timeline.Absences[b.Node]; absences != nil && l.index.Lenient() {
-				span.From = min(span.From, absences[0].From) // it need not have caught up
+				span.AtLeast = min(span.AtLeast, absences[0].From) // it need not have caught up
 			}
 			a.addNodeBalance(b.Node, r.sightingAfter(span, b.Got))
 		}
@@ -182,13 +182,13 @@ func (r nodeReader) addStoppedNodes() {
 // sightingAfter returns the sighting of a balance on a node that has executed at least the first span.From and at
 // most the first span.To requests. Its times are just before the next request after each of these was sent, or the end
 // of the set.
-func (r nodeReader) sightingAfter(span indexed.Span, balance int64) sighting {
+func (r nodeReader) sightingAfter(span indexed.AppliedRange, balance int64) sighting {
 	s := finalSighting(balance, true)
 	for i, later := range r.ledger.requests {
-		if i >= span.From {
+		if i >= span.AtLeast {
 			s.from = min(s.from, later.start-1)
 		}
-		if i >= span.To {
+		if i >= span.AtMost {
 			s.until = min(s.until, later.start-1)
 		}
 	}

@@ -110,7 +110,7 @@ func (a *annealer) arrangeInFileOrder() {
 
 			natural := Commit
 			if balance[t.item[sender]] < t.amount {
-				natural = Omit
+				natural = LeaveOut
 			}
 			a.choice[transfer] = cmp.Or(a.fixed[transfer], natural)
 			a.moment[transfer] = phase*ticksPerPhase + place*ticksPerPhase/len(active)
@@ -126,7 +126,7 @@ func (a *annealer) arrangeInFileOrder() {
 }
 
 // run changes at random which transfers commit and when, by simulated annealing. It returns Found once an execution
-// explains all observations, or Exhausted when the steps run out. It can be called again with more steps.
+// explains all observations, or OutOfSteps when the steps run out. It can be called again with more steps.
 func (a *annealer) run() Verdict {
 	s := a.search
 	for s.stepsLeft >= 0 {
@@ -151,7 +151,7 @@ func (a *annealer) run() Verdict {
 			}
 		}
 	}
-	return Exhausted
+	return OutOfSteps
 }
 
 // tryRandomMove gives a transfer another choice or another moment. It mostly takes that back if the cost has risen.
@@ -163,7 +163,7 @@ func (a *annealer) tryRandomMove(transfer int) {
 	choice, moment := oldChoice, oldMoment
 	if a.fixed[transfer] == Undecided {
 		// An omitted transfer has no moment to change, so it is always flipped.
-		if oldChoice == Omit || random.IntN(2) == 0 {
+		if oldChoice == LeaveOut || random.IntN(2) == 0 {
 			choice = oldChoice.opposite()
 		}
 	}
@@ -237,7 +237,7 @@ func (a *annealer) costOf(item int) int64 {
 	phase, lowestInPhase := 0, int64(0)
 	for _, term := range a.terms[item] {
 		t := &a.search.model.transfers[term.transfer]
-		isOmittedDebit := term.change <= 0 && a.choice[term.transfer] == Omit
+		isOmittedDebit := term.change <= 0 && a.choice[term.transfer] == LeaveOut
 		if !isOmittedDebit || !t.needsLackOfMoney() {
 			continue
 		}
@@ -294,7 +294,7 @@ func (a *annealer) isWitness() bool {
 	x := newExecution(a.search, a.choice)
 	for number, phase := range a.search.model.phases {
 		order := slices.DeleteFunc(slices.Clone(phase.active), func(transfer int) bool {
-			return a.choice[transfer] == Omit || a.moment[transfer]/ticksPerPhase != number
+			return a.choice[transfer] == LeaveOut || a.moment[transfer]/ticksPerPhase != number
 		})
 		slices.SortStableFunc(order, func(i, j int) int { return a.moment[i] - a.moment[j] })
 

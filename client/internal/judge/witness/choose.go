@@ -13,7 +13,7 @@ import (
 // and has the terms -3, -5 and +2, then either the first transfer commits, or the other two. The residual of an
 // equation is what is missing from its sum: if all three commit, it is -3 - (-6) = 3. The equation holds if that is 0.
 //
-// A strategy returns Found, Refuted if it has ruled out every execution, or Exhausted if its budget has run out. Every
+// A strategy returns Found, Refuted if it has ruled out every execution, or OutOfSteps if its budget has run out. Every
 // piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these estimates
 // only weigh the pieces against each other.
 
@@ -26,15 +26,15 @@ func searchAllChoices(s *search, choices []Choice, orderSteps int) Verdict {
 	}
 
 	best := Refuted
-	for _, choice := range [...]Choice{Commit, Omit} {
+	for _, choice := range [...]Choice{Commit, LeaveOut} {
 		if s.stepsLeft < 0 {
-			return Exhausted
+			return OutOfSteps
 		}
 
 		extended := slices.Clone(choices)
 		extended[next] = choice
 		if deduceFromEquations(s, extended, slices.Clone(s.model.transfers[next].equation[:])) {
-			best = min(best, searchAllChoices(s, extended, orderSteps)) // Found < Exhausted < Refuted
+			best = min(best, searchAllChoices(s, extended, orderSteps)) // Found < OutOfSteps < Refuted
 		}
 		if best == Found {
 			break
@@ -79,7 +79,7 @@ func searchChoicesLocally(s *search, fixed []Choice, orderSteps int) Verdict {
 			return Found
 		}
 	}
-	return Exhausted
+	return OutOfSteps
 }
 
 // tabuSearch starts with all undecided transfers committed, and keeps flipping the best transfer of a violated

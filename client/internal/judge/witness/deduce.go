@@ -5,7 +5,7 @@ import (
 )
 
 // This file deduces, without a search, which transfers must commit and which must be omitted, so that the observed
-// balances come about. A list of choices has Commit, Omit or Undecided for each transfer.
+// balances come about. A list of choices has Commit, LeaveOut or Undecided for each transfer.
 //
 // An item is an account. Time is a sequence of phases. A transfer is active, which means that it may commit, in the
 // phases from its first to its last. An equation says by how much the committed transfers change one item between two
@@ -43,7 +43,7 @@ func deduceFromMoney(m *model, choices []Choice) bool {
 
 		// A transfer that may commit from now on widens the bounds.
 		for _, i := range active {
-			if t := &m.transfers[i]; t.first == phase && choices[i] != Omit {
+			if t := &m.transfers[i]; t.first == phase && choices[i] != LeaveOut {
 				least[t.item[sender]] -= t.amount
 				most[t.item[receiver]] += t.amount
 			}
@@ -52,14 +52,14 @@ func deduceFromMoney(m *model, choices []Choice) bool {
 		for _, i := range active {
 			t := &m.transfers[i]
 			leastBefore := least[t.item[sender]]
-			if choices[i] != Omit {
+			if choices[i] != LeaveOut {
 				leastBefore += t.amount // the bound includes this transfer's own debit
 			}
 
 			var forced Choice
 			switch {
 			case t.last == phase && most[t.item[sender]] < t.amount:
-				forced = Omit
+				forced = LeaveOut
 			case t.needsLackOfMoney() && leastBefore >= t.amount:
 				forced = Commit
 			default:
@@ -142,7 +142,7 @@ func deduceFromEquations(s *search, choices []Choice, queue []int) bool {
 			case canRaise == isCredit: // a credit that must raise the sum, or a debit that must keep it low
 				choices[term.transfer] = Commit
 			default:
-				choices[term.transfer] = Omit
+				choices[term.transfer] = LeaveOut
 			}
 
 			otherSide := 1 - term.side()

@@ -83,7 +83,7 @@ func (x *execution) hasEnded() bool { return int(x.phase) == len(x.model.phases)
 
 // mayStillCommit reports whether a transfer has not committed yet, and is not chosen to be left out.
 func (x *execution) mayStillCommit(transfer int) bool {
-	return x.committed[transfer] == 0 && x.choices[transfer] != Omit
+	return x.committed[transfer] == 0 && x.choices[transfer] != LeaveOut
 }
 
 // senderHasMoney reports whether the sender of a transfer has its amount now.
@@ -235,7 +235,7 @@ func (x *execution) leaveOutTheRest(ending *phase) (lockedOut []int, ok bool) {
 		var reason Fate
 		switch {
 		case t.excused:
-			reason = Excused
+			reason = WithoutReason
 		case x.lowest[t.item[sender]] < t.amount:
 			reason = NoMoney
 		case t.lockable:

@@ -165,13 +165,13 @@ func namedPhases(problem *Problem) []int {
 	named := map[int]bool{0: true}
 	for i := range problem.Transfers {
 		transfer := &problem.Transfers[i]
-		named[transfer.Phase] = true
-		named[transfer.First] = true
-		named[transfer.Last] = true
+		named[transfer.SentIn] = true
+		named[transfer.FirstPhase] = true
+		named[transfer.LastPhase] = true
 	}
 	for _, observation := range problem.Observations {
-		named[observation.After] = true
-		named[observation.Until] = true
+		named[observation.AfterPhase] = true
+		named[observation.UntilPhase] = true
 	}
 	return slices.Sorted(maps.Keys(named))
 }
@@ -184,14 +184,14 @@ func (b *modelBuilder) addTransfer(given *Transfer) {
 		item:     [2]int{b.itemNumber[given.From], b.itemNumber[given.To]},
 		equation: [2]int{noEquation, noEquation},
 		amount:   given.Amount,
-		phase:    b.phaseNumber[given.Phase], first: b.phaseNumber[given.First], last: b.phaseNumber[given.Last],
-		known: given.Known, excused: given.Excused, lockable: given.Lockable, cross: given.Cross,
+		phase:    b.phaseNumber[given.SentIn], first: b.phaseNumber[given.FirstPhase], last: b.phaseNumber[given.LastPhase],
+		known: given.Required, excused: given.NeedsNoReason, lockable: given.MayAbortAtLock, cross: given.CrossShard,
 	}
 
 	// A transfer of more than all the money cannot commit. Saying so keeps huge amounts out of all sums.
 	if t.amount > b.money {
 		m.contradictory = m.contradictory || t.known == Commit
-		t.known = Omit
+		t.known = LeaveOut
 	}
 	m.transfers = append(m.transfers, t)
 
@@ -208,12 +208,12 @@ func (b *modelBuilder) addTransfer(given *Transfer) {
 func (b *modelBuilder) addObservation(given *Observation) {
 	m := b.model
 	number := len(m.observations)
-	o := observation{after: b.phaseNumber[given.After], until: b.phaseNumber[given.Until]}
+	o := observation{after: b.phaseNumber[given.AfterPhase], until: b.phaseNumber[given.UntilPhase]}
 
 	for _, balance := range given.Balances {
 		item := b.itemNumber[balance.Item]
 		observed := observedBalance{item: item, value: balance.Value}
-		if given.InDoubt { // the node may show a transfer that it has only prepared
+		if given.MayIncludePrepared { // the node may show a transfer that it has only prepared
 			observed.prepared = b.markPossiblyPrepared(item, o.until)
 		}
 		o.balances = append(o.balances, observed)
@@ -241,7 +241,7 @@ func (b *modelBuilder) addObservation(given *Observation) {
 func (b *modelBuilder) markPossiblyPrepared(item, phase int) (prepared []term) {
 	for _, term := range b.terms[item] {
 		transfer := &b.model.transfers[term.transfer]
-		canPrepare := b.model.problem.Transfers[term.transfer].Prepares[term.side()]
+		canPrepare := b.model.problem.Transfers[term.transfer].MayBePreparedBy[term.side()]
 		if canPrepare && transfer.phase <= phase {
 			transfer.mayShowAsPrepared = true
 			prepared = append(prepared, term)
@@ -263,7 +263,7 @@ func (b *modelBuilder) addEquations(item int) {
 		for _, term := range b.terms[item] {
 			t := &m.transfers[term.transfer]
 			beginsInBetween := from.phase < t.first && t.first <= to.phase
-			if t.known != Omit && beginsInBetween {
+			if t.known != LeaveOut && beginsInBetween {
 				e.terms = append(e.terms, term)
 				mayCommitLater = mayCommitLater || t.last > to.phase
 			}

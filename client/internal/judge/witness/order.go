@@ -13,7 +13,7 @@ import (
 // item 2 has 0, then (2, 3, 5) can commit only after (1, 2, 5), and can be refused for lack of money only before it.
 // The order of the file is the order in which the test set lists the transfers.
 //
-// A strategy returns Found, Refuted if it has ruled out every execution, or Exhausted if its budget has run out. Every
+// A strategy returns Found, Refuted if it has ruled out every execution, or OutOfSteps if its budget has run out. Every
 // piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these estimates
 // only weigh the pieces against each other.
 
@@ -91,7 +91,7 @@ func searchAllOrders(s *search, choices []Choice) Verdict {
 		visited: map[int64]bool{}, needLackOfMoney: make([][]int, len(s.model.start)),
 	}
 	for i := range s.model.transfers {
-		if t := &s.model.transfers[i]; choices[i] == Omit && t.needsLackOfMoney() {
+		if t := &s.model.transfers[i]; choices[i] == LeaveOut && t.needsLackOfMoney() {
 			o.needLackOfMoney[t.item[sender]] = append(o.needLackOfMoney[t.item[sender]], i)
 		}
 	}
@@ -108,7 +108,7 @@ func (o *orderSearch) extend() Verdict {
 	case x.hasEnded():
 		return s.accept(x)
 	case s.stepsLeft < 0:
-		return Exhausted
+		return OutOfSteps
 	case o.visited[x.hash]:
 		return Refuted
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // This file runs the strategies that search for a witness: an execution of a problem's transfers that explains all its
-// observed balances. The verdict is Found, Refuted if there is no witness, or Exhausted if the budget ends first. The
+// observed balances. The verdict is Found, Refuted if there is no witness, or OutOfSteps if the budget ends first. The
 // budget counts steps, which estimate work, so that the verdict does not depend on the machine.
 //
 // No strategy is best for all problems, and it is not known beforehand which one suits. So they take turns.
@@ -26,22 +26,22 @@ const (
 func Solve(problem *Problem, budget *int) (Verdict, []Step) {
 	main := newSolver(problem)
 	verdict := main.tryLinear()
-	if verdict != Exhausted {
+	if verdict != OutOfSteps {
 		return verdict, main.search.witness
 	}
 
-	// An observation that is InDoubt comes from a node that may lag. Mostly, such a node has all that it can have.
-	// Guessing so fixes the moment of its balances, which narrows the search, so a second solver tries that alongside.
-	// A witness for the guess is one for the problem. If the guess is refuted, that proves nothing.
+	// An observation that is MayIncludePrepared comes from a node that may lag. Mostly, such a node has all that it can
+	// have. Guessing so fixes the moment of its balances, which narrows the search, so a second solver tries that
+	// alongside. A witness for the guess is one for the problem. If the guess is refuted, that proves nothing.
 	var guess *solver
 	guessVerdict := Refuted // without a guess, there is nothing to search
-	if slices.ContainsFunc(problem.Observations, func(o Observation) bool { return o.InDoubt }) {
+	if slices.ContainsFunc(problem.Observations, func(o Observation) bool { return o.MayIncludePrepared }) {
 		guess = newSolver(withoutLag(problem))
 		guessVerdict = guess.tryLinear()
 	}
 
-	for steps := firstRoundSteps; verdict == Exhausted && guessVerdict != Found && *budget > 0; steps *= 4 {
-		if guessVerdict == Exhausted {
+	for steps := firstRoundSteps; verdict == OutOfSteps && guessVerdict != Found && *budget > 0; steps *= 4 {
+		if guessVerdict == OutOfSteps {
 			guessVerdict = guess.runRound(steps, budget)
 		}
 		if guessVerdict != Found {
@@ -60,9 +60,9 @@ func Solve(problem *Problem, budget *int) (Verdict, []Step) {
 func withoutLag(problem *Problem) *Problem {
 	problem = problem.Clone()
 	for i := range problem.Observations {
-		if observation := &problem.Observations[i]; observation.InDoubt {
-			observation.After = observation.Until
-			observation.InDoubt = false
+		if observation := &problem.Observations[i]; observation.MayIncludePrepared {
+			observation.AfterPhase = observation.UntilPhase
+			observation.MayIncludePrepared = false
 		}
 	}
 	return problem
@@ -110,7 +110,7 @@ func newSolver(problem *Problem) *solver {
 }
 
 // tryLinear tries the transfers in the order of the file, and deductions that need no search. It returns Found if that
-// explains the observations, Refuted if nothing can, and Exhausted if a search is needed. It does not use the budget.
+// explains the observations, Refuted if nothing can, and OutOfSteps if a search is needed. It does not use the budget.
 func (s *solver) tryLinear() Verdict {
 	search, m := s.search, s.search.model
 	if m.contradictory {
@@ -141,7 +141,7 @@ func (s *solver) tryLinear() Verdict {
 	if worksInFileOrder(true) {
 		return Found
 	}
-	return Exhausted
+	return OutOfSteps
 }
 
 // runRound gives each strategy its share of some steps, and subtracts what they take from the budget.
@@ -170,9 +170,9 @@ func (s *solver) runRound(steps int, budget *int) Verdict {
 	}
 
 	for _, strategy := range strategies {
-		if verdict := search.runWithin(strategy.share*steps, strategy.run); verdict != Exhausted {
+		if verdict := search.runWithin(strategy.share*steps, strategy.run); verdict != OutOfSteps {
 			return verdict
 		}
 	}
-	return Exhausted
+	return OutOfSteps
 }

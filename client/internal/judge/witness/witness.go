@@ -26,19 +26,19 @@ type Problem struct {
 type Transfer struct {
 	ID               int // for the caller
 	From, To, Amount int64
-	// Phase is when it was sent. It can commit in the phases from First to Last. The three differ only if it is
-	// Excused.
-	Phase, First, Last int
-	// Known is what its answer, or the lack of a majority, says about it.
-	Known Choice
-	// Excused is true if it needs no further reason to be left out.
-	Excused bool
-	// Lockable is true if it may be left out because another transfer of its phase holds a lock.
-	Lockable bool
-	// Cross is true if it is between two clusters, so that it takes its two locks separately.
-	Cross bool
-	// Prepares says whether the sender's cluster and the receiver's cluster can have prepared it.
-	Prepares [2]bool
+	// SentIn is when it was sent. It can commit in the phases from FirstPhase to LastPhase. The three differ only if it
+	// needs no reason to be left out.
+	SentIn, FirstPhase, LastPhase int
+	// Required is what its answer, or the lack of a majority, says about it.
+	Required Choice
+	// NeedsNoReason is true if it needs no further reason to be left out.
+	NeedsNoReason bool
+	// MayAbortAtLock is true if it may be left out because another transfer of its phase holds a lock.
+	MayAbortAtLock bool
+	// CrossShard is true if it is between two clusters, so that it takes its two locks separately.
+	CrossShard bool
+	// MayBePreparedBy says whether the sender's cluster and the receiver's cluster can have prepared it.
+	MayBePreparedBy [2]bool
 }
 
 // Choice says whether a transfer commits.
@@ -48,23 +48,24 @@ type Choice int8
 const (
 	Undecided Choice = iota
 	Commit
-	Omit
+	LeaveOut
 )
 
-// opposite returns Omit for Commit, and Commit for Omit.
-func (c Choice) opposite() Choice { return Commit + Omit - c }
+// opposite returns LeaveOut for Commit, and Commit for LeaveOut.
+func (c Choice) opposite() Choice { return Commit + LeaveOut - c }
 
 // Balance is the balance of an item.
 type Balance struct{ Item, Value int64 }
 
-// Observation says that some items had these balances together, at some moment from the end of phase After to the end
-// of phase Until.
+// Observation says that some items had these balances together, at some moment from the end of AfterPhase to the end
+// of UntilPhase.
 type Observation struct {
-	ID           int // for the caller
-	Balances     []Balance
-	After, Until int
-	// InDoubt is true if each balance may include one prepared transfer that has not committed at that moment.
-	InDoubt bool
+	ID                     int // for the caller
+	Balances               []Balance
+	AfterPhase, UntilPhase int
+	// MayIncludePrepared is true if each balance may include one prepared transfer that has not committed at that
+	// moment.
+	MayIncludePrepared bool
 }
 
 // Verdict is the result of a search.
@@ -72,9 +73,9 @@ type Verdict int
 
 // The verdicts, from best to worst.
 const (
-	Found     Verdict = iota // there is a witness
-	Exhausted                // the budget ended first
-	Refuted                  // there is no witness
+	Found      Verdict = iota // there is a witness
+	OutOfSteps                // the budget ended first
+	Refuted                   // there is no witness
 )
 
 // Step is one transfer of a witness, with what became of it.
@@ -88,10 +89,10 @@ type Fate int
 
 // The fates.
 const (
-	Committed Fate = iota
-	Excused        // it needed no reason
-	NoMoney        // its sender had too little at some moment of its phase
-	Locked         // another transfer held the lock of one of its items
+	Committed     Fate = iota
+	WithoutReason      // it needed no reason
+	NoMoney            // its sender had too little at some moment of its phase
+	Locked             // another transfer held the lock of one of its items
 )
 
 // Clone returns a copy whose transfers and observations can be changed. The lists of balances are shared.

@@ -17,7 +17,7 @@ func contended(seed uint64, n int, items, amount int64, lost, reads, phases int)
 		first, used := len(p.Transfers), map[int64]bool{}
 		for range n / phases {
 			from := r.Int64N(items)
-			t := Transfer{From: from, To: (from + 1 + r.Int64N(items-1)) % items, Amount: 1 + r.Int64N(amount), Phase: k, First: k, Last: k, Lockable: lost > 0}
+			t := Transfer{From: from, To: (from + 1 + r.Int64N(items-1)) % items, Amount: 1 + r.Int64N(amount), SentIn: k, FirstPhase: k, LastPhase: k, MayAbortAtLock: lost > 0}
 			p.Transfers = append(p.Transfers, t)
 			if p.Start(0)+change[t.From] >= t.Amount && (r.IntN(100) >= lost || !used[t.From]) {
 				change[t.From] -= t.Amount
@@ -25,13 +25,13 @@ func contended(seed uint64, n int, items, amount int64, lost, reads, phases int)
 				used[t.From], used[t.To] = true, true
 			}
 			if r.IntN(100) < reads {
-				p.Observations = append(p.Observations, Observation{Balances: []Balance{{from, p.Start(0) + change[from]}}, After: k - 1, Until: k})
+				p.Observations = append(p.Observations, Observation{Balances: []Balance{{from, p.Start(0) + change[from]}}, AfterPhase: k - 1, UntilPhase: k})
 			}
 		}
 		batch := p.Transfers[first:]
 		r.Shuffle(len(batch), func(i, j int) { batch[i], batch[j] = batch[j], batch[i] })
 	}
-	end := Observation{After: phases, Until: phases}
+	end := Observation{AfterPhase: phases, UntilPhase: phases}
 	for item, by := range change {
 		end.Balances = append(end.Balances, Balance{int64(item), p.Start(0) + by})
 	}
@@ -66,7 +66,7 @@ func TestContended(t *testing.T) {
 func TestBudget(t *testing.T) {
 	p := contended(1, 300, 10, 5, 30, 0, 1)
 	budget := 100
-	if v, _ := Solve(p, &budget); v != Exhausted {
+	if v, _ := Solve(p, &budget); v != OutOfSteps {
 		t.Errorf("verdict %d within 100 steps", v)
 	}
 	_, first := solveGroups(p)
