@@ -1,7 +1,9 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"paxbank/client/internal/judge"
@@ -115,18 +117,29 @@ func (p *printer) clearestStatement(v *judge.SetVerdict, size statementSize) {
 
 	folded := v.Statements[0]
 	folded.Rows = judge.Fold(folded.Rows)
+
+	// The first cause stands above. If the statement shows another one, it must not seem to explain the first.
+	isShown := func(c judge.Cause) bool { return cmp.Or(c.Items...) == folded.Item }
+	if at := slices.IndexFunc(v.Causes, isShown); at > 0 {
+		p.text("", 0, 2, "Another mistake in this set: "+v.Causes[at].Title)
+	}
 	p.statement(&folded, size.rows, size.notes)
 
-	legend := "A wrong balance is marked with !."
-	if marks := v.Statements[0].Marks; len(marks) > 0 && marks[0].Line > 0 {
-		legend = fmt.Sprintf("Look at the command marked >, in %s. %s", p.place(marks[0].Line), legend)
+	var legend []string
+	if marks := folded.Marks; len(marks) > 0 && marks[0].Line > 0 {
+		legend = append(legend, fmt.Sprintf("Look at the command marked >, in %s.", p.place(marks[0].Line)))
 	} else if len(marks) > 0 {
-		legend = "The start of the set is marked with >. " + legend
+		legend = append(legend, "The start of the set is marked with >.")
+	}
+	if slices.ContainsFunc(folded.Rows, func(r judge.Row) bool { return r.Wrong && !r.Marked }) {
+		legend = append(legend, "A wrong balance is marked with !.")
 	}
 	if more := len(v.Statements) - 1; more > 0 {
-		legend += fmt.Sprintf(" The report has %s.", count(more, "more wrong item", "more wrong items"))
+		legend = append(legend, fmt.Sprintf("The report has %s.", count(more, "more wrong item", "more wrong items")))
 	}
-	p.text("  ", 2, 2, legend)
+	if legend != nil {
+		p.text("  ", 2, 2, strings.Join(legend, " "))
+	}
 }
 
 // Statement prints the clearest statement of some sets, with its set and cause. Without one it prints nothing.

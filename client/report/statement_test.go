@@ -60,6 +60,21 @@ func TestTheLastLinesAreAboutOneSet(t *testing.T) {
 	}
 }
 
+func TestAStatementStandsBelowItsOwnCause(t *testing.T) {
+	run, rv := runOfBugs(t, "server.vote-before-applied")
+	v := &rv.Sets[0]
+	const introduction = "Another mistake in this set: "
+	if got := lastLines(t, run, &rv); strings.Contains(got, introduction) {
+		t.Errorf("the only cause is called another one:\n%s", got)
+	}
+
+	want := introduction + v.Causes[0].Title
+	v.Causes = slices.Insert(v.Causes, 0, judge.Cause{Title: "a request gets two different final outcomes"})
+	if got := lastLines(t, run, &rv); !strings.Contains(strings.Join(strings.Fields(got), " "), want) {
+		t.Errorf("want %q in:\n%s", want, got)
+	}
+}
+
 // Whatever the bug and however long the commands, the last screen has the verdict, the mistake and what to type.
 func TestTheLast24LinesAreEnough(t *testing.T) {
 	files, _ := filepath.Glob("../internal/judge/testdata/planted/*.jsonl.gz")

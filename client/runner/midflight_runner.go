@@ -236,7 +236,7 @@ func (m *midflightRunner) endPhase(ctx context.Context) {
 // out.
 func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) {
 	if m.leavesOutFaults {
-		m.record.noteExecuted(command, nil, "left out")
+		m.record.noteExecuted(command, nil, faults.LeftOut)
 		return
 	}
 

@@ -57,21 +57,21 @@ func TestExplanations(t *testing.T) {
 				n.Log = append(n.Log, row(6, 6, "", "", "applied", 1, 1, 2, 3))
 				n.Balances[1], n.Balances[2], n.AppliedIndex = 0, 16, 6
 			}, "n1", "n2", "n3")
-		}, "balance", "line 1 in the log of n1: entry at 2, entry at 6; item 1 in the log of n1: (1, 2, 3) at 2, P of (1, 11, 4) at 3", "exactly once", "", 3, "item 1 on n1: want 3, got 0"},
+		}, "balance", "line 1 in the log of n1: entry at index 2, entry at index 6; item 1 in the log of n1: (1, 2, 3) at index 2, P of (1, 11, 4) at index 3", "exactly once", "", 3, "item 1 on n1: want 3, got 0"},
 		{"not applied at all", func(s *record.Set) {
 			onAll(s, func(n *record.Node) { n.Log, n.Balances[11] = n.Log[:1], 10 }, "n4", "n5", "n6")
 		}, "balance", "line 2 in the log of n4: no entry", "", "", 1, "item 11 on n4: want 14, got 10"},
 		{"committed on one side only", func(s *record.Set) {
 			s.Calls[1].Outcome = outcome.Aborted
 			onAll(s, func(n *record.Node) { n.Log[3].Phase, n.Balances[1] = "A", 7 }, "n1", "n2", "n3")
-		}, "balance", "n1: P at 3, A at 4; line 2 in the log of n4: P at 2, C at 3", "", "", 1, "item 11 on n4: want 10, got 14"},
+		}, "balance", "n1: P at index 3, A at index 4; line 2 in the log of n4: P at index 2, C at index 3", "", "", 1, "item 11 on n4: want 10, got 14"},
 		{"undone on one side only", func(s *record.Set) {
 			s.Calls[1].Outcome = outcome.Aborted
 			onAll(s, func(n *record.Node) { n.Log[3].Phase, n.Balances[1] = "A", 7 }, "n1", "n2", "n3")
 			onAll(s, func(n *record.Node) { n.Log, n.Prepared, n.UndoRecords = n.Log[:2], 1, 1 }, "n4", "n5", "n6")
 		}, "clean end", "line 2 (1, 11, 4), from c1 to c2, was aborted, but still holds the lock on its receiver", "", "n4", 0, ""},
 		{"aborted and committed", func(s *record.Set) { s.Calls[1].Outcome = outcome.Aborted }, "balance",
-			"line 2 in the log of n1: P at 3, C at 4", "", "", 3, ""},
+			"line 2 in the log of n1: P at index 3, C at index 4", "", "", 3, ""},
 		{"refused and applied", func(s *record.Set) { s.Calls[0].Outcome = outcome.InsufficientFunds }, "balance",
 			"line 1 (1, 2, 3), within c1, is wrongly applied: it ended as insufficient funds", "", "", 3, ""},
 		{"an entry without a request", func(s *record.Set) {
@@ -79,7 +79,7 @@ func TestExplanations(t *testing.T) {
 				n.Log = append(n.Log, row(6, 6, "", "", "applied", 77, 2, 3, 1))
 				n.Balances[2], n.Balances[3], n.AppliedIndex = 12, 11, 6
 			}, "n1", "n2", "n3")
-		}, "balance", "the log of n1 has (2, 3, 1) at 6, which no client sent", "", "", 1, ""},
+		}, "balance", "the log of n1 has (2, 3, 1) at index 6, which no client sent", "", "", 1, ""},
 		{"a log that begins with a checkpoint explains nothing", func(s *record.Set) {
 			onAll(s, func(n *record.Node) { n.CheckpointIndex, n.Balances[11] = 2, 10 }, "n4", "n5", "n6")
 		}, "balance", "; touched by line 2", "", "", 1, ""},

@@ -51,8 +51,9 @@ func diagnose(j *examine.Judgement, earlier []record.Set, refuted causes.Refuted
 		d.reconcile(&d.Causes[i], ledger, &j.Set.Set)
 	}
 
-	if len(d.Causes) > 0 {
-		d.showFirst(d.statementOf(&d.Causes[0]))
+	// The statements come in the order of their causes. A cause need not have one, for example a node that has exited.
+	for i := range slices.Backward(d.Causes) {
+		d.showFirst(d.statementOf(&d.Causes[i]))
 	}
 	return d
 }

@@ -243,7 +243,7 @@ func (l *Ledger) doubtAbout(d *draft, marked []deviation, certain bool) string {
 		return ""
 	}
 	if slices.ContainsFunc(marked, func(x deviation) bool { return l.logs.contradict(x, d) }) {
-		return fmt.Sprintf("judging by the balance, although the log of %s does not confirm it: ", d.wrong.firstNode())
+		return fmt.Sprintf("the log of %s shows no mistake here, so this is only a guess: ", d.wrong.firstNode())
 	}
 	return "most likely, but not certain: "
 }

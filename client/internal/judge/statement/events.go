@@ -58,7 +58,9 @@ func faultRows(set *record.Set, executed map[int]*record.Event) (rows []row) {
 
 		onlyWaits := c.Kind == testset.Wait && !endsHolds
 		resendsOne := c.Kind == testset.Resend && step.To == nil // the row of its transfer says so
-		if !onlyWaits && !resendsOne {
+		wasLeftOut := strings.HasSuffix(event.Text, faults.LeftOut)
+		changesSomething := !onlyWaits && !resendsOne && !wasLeftOut
+		if changesSomething {
 			text := shortEventText(set.Topology, cmp.Or(event.Text, c.Text))
 			rows = append(rows, row{kind: "fault", at: at, position: position, line: c.Line, text: text,
 				nodes: event.Nodes})

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // This file fills a ledger from a set that ran on nodes, which have answered each request and reported their final
@@ -164,31 +165,43 @@ func (r nodeReader) mayKeep(item int64, transfer *request) blocking.Allowance {
 // set, because they failed or were cut off.
 func (r nodeReader) addStoppedNodes() {
 	l := r.ledger
+	nodesInOrder := topology.IDs(l.index.Topology.Nodes())
+
 	for _, f := range l.unpredictedBalances() {
 		a := l.account(f.Item)
 		for _, b := range f.Balances {
-			span := r.timeline.Applied[b.Node] // it has applied at least the first From and at most the first To requests
-			if span.MayHaveOldState || a.balanceOn(b.Node) != nil {
+			applied := r.timeline.Applied[b.Node]
+			if applied.MayHaveOldState || a.balanceOn(b.Node) != nil {
 				continue
 			}
 			if absences := r.timeline.Absences[b.Node]; absences != nil && l.index.Lenient() {
-				span.AtLeast = min(span.AtLeast, absences[0].From) // it need not have caught up
+				applied.AtLeast = min(applied.AtLeast, absences[0].From) // it need not have caught up
 			}
-			a.addNodeBalance(b.Node, r.sightingAfter(span, b.Got))
+
+			// A node that stopped after the item's last transfer must have the same balance as the nodes that went on.
+			seen := r.sightingAfter(applied, b.Got)
+			if lists.All(a.entries, func(e entry) bool { return e.due() < seen.from }) {
+				seen = finalSighting(b.Got, true)
+			}
+			a.addNodeBalance(b.Node, seen)
+
+			// The live nodes were added first, so this one may stand in the wrong place.
+			shared := a.balanceOn(b.Node)
+			shared.nodes = lists.Intersection(nodesInOrder, shared.nodes)
 		}
 	}
 }
 
-// sightingAfter returns the sighting of a balance on a node that has executed at least the first span.From and at
-// most the first span.To requests. Its times are just before the next request after each of these was sent, or the end
-// of the set.
-func (r nodeReader) sightingAfter(span indexed.AppliedRange, balance int64) sighting {
+// sightingAfter returns the sighting of a balance on a node that has applied only the first requests of the set.
+// If it has applied at least 3 and at most 5, the sighting lasts from just before the fourth request was sent until
+// just before the sixth was, or until the end of the set if there is no sixth.
+func (r nodeReader) sightingAfter(applied indexed.AppliedRange, balance int64) sighting {
 	s := finalSighting(balance, true)
 	for i, later := range r.ledger.requests {
-		if i >= span.AtLeast {
+		if i >= applied.AtLeast {
 			s.from = min(s.from, later.start-1)
 		}
-		if i >= span.AtMost {
+		if i >= applied.AtMost {
 			s.until = min(s.until, later.start-1)
 		}
 	}

@@ -161,7 +161,8 @@ func (l *Ledger) unrequestedEntryNotes(n *record.Node, a *account) []string {
 	for _, row := range n.Log {
 		if unrequested[requestOf(row)] != nil {
 			transfer := l.words.transfer(row.From, row.To, row.Amount)
-			return []string{fmt.Sprintf("the log of %s has %s at %d, which no client sent", n.ID, transfer, row.Index)}
+			return []string{fmt.Sprintf("the log of %s has %s at index %d, which no client sent",
+				n.ID, transfer, row.Index)}
 		}
 	}
 	return nil
@@ -204,7 +205,7 @@ func (l *Ledger) logOrderNotes(n *record.Node, a *account, transfer *request) []
 	return []string{fmt.Sprintf("%s in the log of %s: %s", l.words.item(a.item), n.ID, list)}
 }
 
-// entriesOf lists the entries of a transfer in a node's log: "P at 7 (ballot 1.n1), A at 9 (ballot 2.n2)".
+// entriesOf lists the entries of a transfer in a node's log: "P at index 7 (ballot 1.n1), A at index 9".
 func entriesOf(n *record.Node, transfer *request) string {
 	rows := lists.Filtered(n.Log, func(row record.LogRow) bool {
 		return requestOf(row) == indexed.RequestOf(transfer.call)
@@ -216,11 +217,11 @@ func entriesOf(n *record.Node, transfer *request) string {
 	return cmp.Or(text, "no entry")
 }
 
-// placeOf returns the index of a log entry, and says so if the entry had no effect: " at 7 not executed".
+// placeOf returns the index of a log entry, and says so if the entry had no effect: " at index 7 not executed".
 func placeOf(row record.LogRow) string {
 	unusualEffect := !slices.Contains([]string{"", "applied", "prepared"}, row.Effect)
 	notExecuted := row.Status != "" && row.Status != "E" // E stands for executed
-	return fmt.Sprintf(" at %d", row.Index) +
+	return fmt.Sprintf(" at index %d", row.Index) +
 		sentence.If(unusualEffect, " with effect %s", row.Effect) +
 		sentence.If(notExecuted, " not executed")
 }

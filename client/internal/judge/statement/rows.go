@@ -250,7 +250,7 @@ func sinceLastRightRead(d *draft, rows []row) []row {
 	return rows[first:]
 }
 
-// requestRowText returns the text of a row with a request: "(1, 2, 3): committed, answered by n1, sent 2 times".
+// requestRowText returns the text of a row with a request: "(1, 2, 3): committed, answered by n1".
 func (w wording) requestRowText(shown row) string {
 	r := shown.request
 	isTransfer := r.command.Kind == testset.Transfer
@@ -269,9 +269,9 @@ func (w wording) requestRowText(shown row) string {
 		text += ", answered by " + r.call.Node
 	}
 	if isTransfer && r.call.Attempts > 1 {
-		text += fmt.Sprintf(", sent %d times", r.call.Attempts)
+		text += fmt.Sprintf(", paxbank sent it %d times", r.call.Attempts)
 	} else if isTransfer && r.resent {
-		text += ", sent again later"
+		text += ", paxbank sent it again later"
 	}
 	return text
 }

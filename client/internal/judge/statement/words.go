@@ -95,7 +95,7 @@ func (w wording) mismatch(a *account, s *sighting) string {
 }
 
 // deviation returns the sentence about a deviation that a search has found: "line 3 (1, 2, 3), within c1, is lost: it
-// was committed, but item 1 lacks its debit; item 2 is off by the matching -3".
+// was committed, but item 1 lacks its debit; item 2 lacks its credit".
 func (w wording) deviation(s *search, d deviation) string {
 	transfer := d.entry.transfer
 	subject := w.subject(transfer)
@@ -116,11 +116,14 @@ func (w wording) deviation(s *search, d deviation) string {
 
 	other := s.otherItemDifference(d)
 	otherItem := w.item(s.account.otherItem(transfer))
+	otherSide := entry{transfer: transfer, change: -d.entry.change}
 	switch {
 	case other.explainedBy(0):
-		text += fmt.Sprintf("; %s is right", otherItem)
+		// The item is not called right, since the answer that it agrees with may be wrong itself.
+		byTimes := []string{"has no %s", "has its %s once"}
+		text += fmt.Sprintf("; %s "+byTimes[transfer.times], otherItem, otherSide.name())
 	case other.explainedBy(-d.amount()):
-		text += fmt.Sprintf("; %s is off by the matching %+d", otherItem, -d.amount())
+		text += fmt.Sprintf("; %s %s", otherItem, whatBalanceHas(deviation{entry: otherSide, extra: d.extra}))
 	case other.slack != nil:
 		text += fmt.Sprintf("; %s is off by %+d", otherItem, other.off)
 	}
@@ -129,14 +132,18 @@ func (w wording) deviation(s *search, d deviation) string {
 
 // whatBalanceHas says what a balance with a deviation has of the transfer: "lacks its credit".
 func whatBalanceHas(d deviation) string {
-	side := "credit"
-	if d.entry.change < 0 {
-		side = "debit"
-	}
 	byTimes := map[int64]string{
 		-1: "has the opposite of its %s", 0: "lacks its %s", 1: "has its %s", 2: "has its %s twice",
 	}
-	return fmt.Sprintf(cmp.Or(byTimes[d.timesApplied()], "has its %s several times"), side)
+	return fmt.Sprintf(cmp.Or(byTimes[d.timesApplied()], "has its %s several times"), d.entry.name())
+}
+
+// name returns "debit" or "credit".
+func (e entry) name() string {
+	if e.change < 0 {
+		return "debit"
+	}
+	return "credit"
 }
 
 // onNodes returns " on n1 n2", or "" without nodes.

@@ -15,6 +15,9 @@ import (
 	"paxbank/client/testset"
 )
 
+// LeftOut ends the text of an event whose command was not executed, because the set had given up its faults before.
+const LeftOut = "left out"
+
 // Effect is a set of things that a command does.
 type Effect uint16
 
