@@ -16,55 +16,60 @@ import (
 
 // This file finds out which failed checks follow from which mistake of the bank. It takes a mistake out of the record,
 // and judges the record again. Say a transfer was applied twice, and the checks of items 1 and 2 and of a later read
-// have failed. If all three pass with the transfer applied once, they become one cause, which is what the report shows.
+// have failed. If all three pass with the transfer applied once, the report shows them as one cause.
 //
-// The mistakes come from a theory, which has one explanation for each: the mistake, and the parts of the record that it
-// accounts for. A check is given by the position of its finding, and is open if it has not passed and has no cause yet.
+// Checks are given by their positions in the findings of the set.
 
-// maxTested is how many mistakes are taken out one by one to rank them.
-const maxTested = 12
+// maxRankedByRepair is the most mistakes that are ranked by judging the record without each of them in turn.
+const maxRankedByRepair = 12
 
-// attribute takes the mistakes that were found out of the record, one after the other, and returns a cause for each
-// whose removal lets more checks pass. The one that explains most checks comes first; with faults during requests, the
-// most harmful one does. It also returns the positions of the checks that still do not pass.
+// attribute returns a cause for each mistake of the describer's theory that explains some failed checks, the most
+// important cause first. It also returns the checks that no mistake explains.
 func attribute(d *describer) (causes []result.Cause, unexplained []int) {
 	e := d.evidence
 	ranked := byChecksExplained(d)
 
+	// Take out one more mistake in each round. The checks that only then pass follow from that mistake.
 	var removed []*mistake
 	unexplained = e.open
-	for _, x := range ranked {
+	for _, expl := range ranked {
 		if len(unexplained) == 0 {
 			break
 		}
-		removed = append(removed, x.mistake)
-		left := stillFailing(d, unexplained, removed)
-		if explained := without(unexplained, left); explained != nil {
-			cause := d.describe(x, explained)
+		removed = append(removed, expl.mistake)
+		remaining := stillFailing(d, unexplained, removed)
+		if explained := without(unexplained, remaining); explained != nil {
+			cause := d.describe(expl, explained)
 			cause.Consequences = len(explained)
 			causes = append(causes, cause)
 		}
-		unexplained = left
+		unexplained = remaining
 	}
 
-	if e.midflight() {
+	// After mid-flight faults, unfinished work fails the most checks, but often only follows from worse damage.
+	if e.hasMidflightFaults() {
 		slices.SortStableFunc(causes, func(a, b result.Cause) int { return cmp.Compare(harmOf(e, &b), harmOf(e, &a)) })
 	}
 
-	// An answer may fit the prediction, and yet fit no serial order of this run. Then only the check for a serial order
-	// fails, which stillFailing never clears. It goes to the first mistake that shows on one of the lines that it
-	// names.
+	// A wrong answer may fail only the check for a serial order. No repair clears that check, so it goes to the first
+	// mistake that shows on one of the check's lines.
 	if len(causes) == 0 && len(unexplained) == 1 && e.findings[unexplained[0]].Kind == onnodes.KindSerialisable {
-		isNamed := func(call int) bool {
-			return slices.Contains(e.findings[unexplained[0]].Lines, e.call(call).Command.Line)
-		}
-		for _, x := range ranked {
-			if slices.ContainsFunc(x.calls, isNamed) {
-				return []result.Cause{d.describe(x, unexplained)}, nil
-			}
+		if expl := firstOnLines(e, ranked, e.findings[unexplained[0]].Lines); expl != nil {
+			return []result.Cause{d.describe(expl, unexplained)}, nil
 		}
 	}
 	return causes, unexplained
+}
+
+// firstOnLines returns the first explanation that has a call on one of some lines of the test set, or nil.
+func firstOnLines(e *evidence, explanations []*explanation, lines []int) *explanation {
+	isOnLines := func(call int) bool { return slices.Contains(lines, e.call(call).Command.Line) }
+	for _, expl := range explanations {
+		if slices.ContainsFunc(expl.calls, isOnLines) {
+			return expl
+		}
+	}
+	return nil
 }
 
 // byChecksExplained returns the explanations of a describer's theory, ordered by how many checks each explains alone,
@@ -78,16 +83,16 @@ func byChecksExplained(d *describer) []*explanation {
 
 	explained := map[*explanation]int{}
 	firstLine := map[*explanation]int{}
-	for _, x := range ranked {
-		if e.isHuge() || len(ranked) > maxTested {
-			explained[x] = len(x.calls) + len(x.items) // an estimate
+	for _, expl := range ranked {
+		if e.isHugeSet() || len(ranked) > maxRankedByRepair {
+			explained[expl] = len(expl.calls) + len(expl.items) // an estimate, since judging takes too long
 		} else {
-			explained[x] = len(e.open) - len(stillFailing(d, e.open, []*mistake{x.mistake}))
+			explained[expl] = len(e.open) - len(stillFailing(d, e.open, []*mistake{expl.mistake}))
 		}
 
-		firstLine[x] = math.MaxInt
-		if len(x.calls) > 0 {
-			firstLine[x] = e.call(x.calls[0]).Command.Line
+		firstLine[expl] = math.MaxInt
+		if len(expl.calls) > 0 {
+			firstLine[expl] = e.call(expl.calls[0]).Command.Line
 		}
 	}
 
@@ -97,57 +102,58 @@ func byChecksExplained(d *describer) []*explanation {
 	return ranked
 }
 
-// stillFailing judges a copy of the record from which the effects of some mistakes are removed, and returns which of
-// some checks still do not pass. A check that the explanation of one of these mistakes lists in its field checks counts
-// as passed. Any other check for a serial order counts as failing.
+// stillFailing returns which of some checks still do not pass when some mistakes are taken out of the record.
 func stillFailing(d *describer, checks []int, removed []*mistake) []int {
+	// The search for a serial order takes too long to repeat it, so it is left out, and its check counts as failing.
+	const noSearchForSerialOrder = 0
+
 	e := d.evidence
+	repaired := repairedSet(e, d.theory, d.model, removed)
 	failing := map[finding.Subject]bool{}
-	for _, f := range examine.Set(repairedSet(e, d.theory, d.model, removed), e.rows, 0).Findings {
+	for _, f := range examine.Set(repaired, e.rows, noSearchForSerialOrder).Findings {
 		if f.Verdict != result.Pass {
 			failing[f.Subject()] = true
 		}
 	}
 
-	var listed []int
+	// Some rules say themselves which checks follow from their mistake. These count as passed.
+	var namedByRules []int
 	for _, m := range removed {
-		listed = append(listed, d.theory.explanationOf(m).checks...)
+		namedByRules = append(namedByRules, d.theory.explanationOf(m).checks...)
 	}
-	return lists.Filtered(without(checks, listed), func(i int) bool {
-		// The search for a serial order takes too long to repeat it.
+	return lists.Filtered(without(checks, namedByRules), func(i int) bool {
 		return failing[e.findings[i].Subject()] || e.findings[i].Kind == onnodes.KindSerialisable
 	})
 }
 
-// harms are the kinds of finding in a set with faults during requests, the worst last. Unfinished work fails most
-// checks, but often only follows from the damage.
-var harms = []*finding.Kind{
+// kindsByHarm are the kinds of check that mid-flight faults can fail, from the least harmful to the most harmful.
+var kindsByHarm = []*finding.Kind{
 	onnodes.KindProgress, onnodes.KindCleanEnd, onboth.KindStuck,
 	onnodes.KindSerialisable, onnodes.KindCommittedBalance, onnodes.KindAgreement,
 }
 
-// harmOf returns the highest rank, from 1, that the kind of any check of a cause has in the list harms. The higher, the
-// worse. It returns 0 if none of the kinds is listed.
+// harmOf returns how harmful the worst check of a cause is: its position in kindsByHarm, counted from 1. It returns 0
+// if the cause has no check of these kinds.
 func harmOf(e *evidence, c *result.Cause) (worst int) {
 	for _, i := range c.Checks {
-		worst = max(worst, 1+slices.Index(harms, e.findings[i].Kind))
+		worst = max(worst, 1+slices.Index(kindsByHarm, e.findings[i].Kind))
 	}
 	return worst
 }
 
-// withUnexplained adds to the causes the checks that no mistake explains. The first cause takes the ones that are side
-// effects of it. The others go to a cause that only says what the first of them has seen, but only if one of them has
-// failed or there is no cause yet.
+// withUnexplained returns the causes with the checks that no mistake explains added to them. Side effects go to the
+// first cause. The other checks get a cause of their own, which only says what the first of them has seen.
 func withUnexplained(d *describer, causes []result.Cause, unexplained []int) []result.Cause {
 	e := d.evidence
 	if len(causes) > 0 {
-		consequences := lists.Filtered(unexplained, func(i int) bool {
-			return followsAnyway(e, &e.findings[i], &causes[0])
+		sideEffects := lists.Filtered(unexplained, func(i int) bool {
+			return isSideEffect(e, &e.findings[i], &causes[0])
 		})
-		causes[0].Checks = append(causes[0].Checks, consequences...)
-		unexplained = without(unexplained, consequences)
+		causes[0].Checks = append(causes[0].Checks, sideEffects...)
+		unexplained = without(unexplained, sideEffects)
 	}
 
+	// Beside a real cause, checks that are only unknown are not worth a cause of their own.
 	someFailed := slices.ContainsFunc(unexplained, func(i int) bool { return finding.Fails(e.findings[i]) })
 	needsCause := someFailed || len(causes) == 0
 	if len(unexplained) == 0 || !needsCause {
@@ -162,15 +168,16 @@ func withUnexplained(d *describer, causes []result.Cause, unexplained []int) []r
 	return append(causes, rest)
 }
 
-// followsAnyway reports whether a check counts as a side effect of a cause, although it still does not pass without the
-// mistake. That holds for a check for a serial order, for the disagreement of a replica that may lag, and for an
-// expected number of views if the cause is a mistake that starts or prevents elections.
-func followsAnyway(e *evidence, check *finding.Finding, cause *result.Cause) bool {
+// isSideEffect reports whether a check counts as a consequence of a cause, although the check still does not pass when
+// the cause's mistake is taken out of the record.
+func isSideEffect(e *evidence, check *finding.Finding, cause *result.Cause) bool {
 	switch {
-	case check.Row != nil && check.Row.Check == testset.CheckViews: // these mistakes cause or prevent elections
-		return isOneOf(cause, unresponsive...) || isOneOf(cause, failureIgnored, commitWithoutMajority)
+	case check.Row != nil && check.Row.Check == testset.CheckViews:
+		// These mistakes start or prevent elections, and no repair changes the number of views.
+		return isOneOf(cause, mistakesThatBlockReads...) || isOneOf(cause, failureIgnored, commitWithoutMajority)
 	case check.Kind == onnodes.KindAgreement:
+		// It is not known how much of a correction a lagging node should get.
 		return e.mayLag[check.Node]
 	}
-	return check.Kind == onnodes.KindSerialisable
+	return check.Kind == onnodes.KindSerialisable // this check is never repeated on the repaired record
 }

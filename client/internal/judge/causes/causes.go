@@ -13,12 +13,11 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has the entry point of the package. A mistake is a known bug of banks, such as "a transfer is applied
-// twice". A cause is the report of one mistake in one set: its title, a sentence of evidence, and the checks that have
-// failed because of it. A finding is the result of one check, and checks are given by the positions of their findings.
+// This file has the entry point of the package, which turns the failed checks of a set into a few causes. Say three
+// checks have failed: the balances of items 1 and 2, and a later read. The result may be a single cause, which names
+// the mistake "a transfer is applied twice", has a sentence of evidence, and lists the three checks.
 //
-// The search starts from the set's statements. A statement is the report on one wrong item, and its marks point at the
-// commands that it blames.
+// The result of a check is called a finding. Checks are given by their positions in the findings of the set.
 
 // MaxCauses is the number of causes that a set has at most. More would hide the one to begin with.
 const MaxCauses = 3
@@ -28,21 +27,21 @@ type failure struct {
 	judgement *examine.Judgement
 	// open has the positions of the findings that have not passed, and that no cause explains yet.
 	open       []int
-	statements statements
-	refuted    Refuted
+	statements statements // the reports on the wrong items
+	refuted    Refuted    // the mistakes that other sets have ruled out
 }
 
 // Of returns up to MaxCauses causes of the findings that did not pass, the most important first, or nil if the set has
-// passed or could not be judged. shown are the statements of the set's wrong items, the clearest first. No cause names
-// a mistake that other sets have refuted.
-func Of(j *examine.Judgement, shown []result.Statement, refuted Refuted) []result.Cause {
-	f := failure{judgement: j, statements: shown, refuted: refuted}
+// passed or could not be judged. wrongItems has a report on each wrong item of the set, the clearest first. No cause
+// names a mistake that other sets have refuted.
+func Of(j *examine.Judgement, wrongItems []result.Statement, refuted Refuted) []result.Cause {
+	f := failure{judgement: j, statements: wrongItems, refuted: refuted}
 	for i := range j.Findings {
 		if j.Findings[i].Verdict != result.Pass {
 			f.open = append(f.open, i)
 		}
 	}
-	if !f.hasCauses() {
+	if !f.needsCauses() {
 		return nil
 	}
 
@@ -54,10 +53,10 @@ func Of(j *examine.Judgement, shown []result.Statement, refuted Refuted) []resul
 
 	// A balance that went wrong at the start of the set or in a move comes first, and leaves the rest to explain.
 	var causes []result.Cause
-	if marked, found := causeOfMark(f); found {
-		causes = []result.Cause{marked}
-		f.open = without(f.open, marked.Checks)
-		f.statements = lists.Filtered(shown, func(s result.Statement) bool { return !s.BlamesNoTransfer() })
+	if cause, found := causeOutsideTransfers(f); found {
+		causes = []result.Cause{cause}
+		f.open = without(f.open, cause.Checks)
+		f.statements = lists.Filtered(wrongItems, func(s result.Statement) bool { return !s.BlamesNoTransfer() })
 	}
 	switch {
 	case len(f.open) == 0: // nothing is left to explain
@@ -69,37 +68,41 @@ func Of(j *examine.Judgement, shown []result.Statement, refuted Refuted) []resul
 	return atMost(causes, MaxCauses)
 }
 
-// hasCauses reports whether there is anything to explain. There is not if the set has passed, was skipped or cut short,
-// or if its first open finding says that the servers may have executed transfers without consensus. A set with faults
-// during requests must also have failed, or have a crashed node.
-func (f failure) hasCauses() bool {
+// needsCauses reports whether the set has run, and has findings for which a mistake should be named.
+func (f failure) needsCauses() bool {
 	j := f.judgement
 	if len(f.open) == 0 || j.Set.Skipped || j.Set.CutShort() {
 		return false
 	}
+
+	// Faults during requests can leave the verdict on a right bank unknown.
 	undecidedMidflight := j.Set.Set.Midflight() && j.Verdict != result.Fail && len(j.Set.Crashed) == 0
-	return !undecidedMidflight && j.Findings[f.open[0]].Kind != onconsole.KindLocalExecution
+	// That a console's servers may have executed transfers without consensus is an explanation already.
+	explainsItself := j.Findings[f.open[0]].Kind == onconsole.KindLocalExecution
+	return !undecidedMidflight && !explainsItself
 }
 
 // causesOnNodes returns the causes of a set that ran on nodes, not on a submission's console: the known mistakes that
-// explain its findings, and one more cause for the rest. If the commands may take effect in any order, it first accepts
-// every answer that some order explains, and takes the order of the file if that finds no cause.
+// explain its findings, and one more cause for the rest.
 func causesOnNodes(f failure) []result.Cause {
+	// If the commands may take effect in any order, first accept every answer that some order explains. Each answer may
+	// then look right although no single order explains all. In that case, try again with the order of the file.
 	set := f.judgement.Set
 	anyOrder := set.Order == record.OrderFree && set.Midflight == nil
 	describer, causes, unexplained := explainOnNodes(f, anyOrder)
 	if anyOrder && len(causes) == 0 {
-		describer, causes, unexplained = explainOnNodes(f, false)
+		anyOrder = false
+		describer, causes, unexplained = explainOnNodes(f, anyOrder)
 	}
 
 	causes = withUnexplained(describer, causes, unexplained)
-	nameByMarks(causes, f.statements)
-	return withoutGuesses(causes, f.judgement.Findings)
+	nameVagueCause(causes, f.statements)
+	return withoutUnproven(causes, f.judgement.Findings)
 }
 
-// explainOnNodes searches the record of a set for known mistakes. It returns their causes, and the positions of the
-// findings that none explains. anyOrder accepts every answer that some order of the commands explains. If the set
-// cannot be replayed, the only possible cause is that a node's process has ended.
+// explainOnNodes searches the record of a set for known mistakes. It returns their causes, the checks that no mistake
+// explains, and a describer that can put these checks into words. anyOrder accepts every answer that some order of the
+// commands explains.
 func explainOnNodes(f failure, anyOrder bool) (d *describer, causes []result.Cause, unexplained []int) {
 	e := gatherEvidence(f, anyOrder)
 	if e.replayable {
@@ -116,28 +119,30 @@ func explainOnNodes(f failure, anyOrder bool) (d *describer, causes []result.Cau
 	return d, nil, f.open
 }
 
-// withoutGuesses drops the causes whose findings are all unknown rather than failed, since a slow machine explains
-// these too. It keeps the causes that only report an observation, such as a missing answer. If it drops all, it returns
-// one cause that says that the bank did not settle.
-func withoutGuesses(causes []result.Cause, findings []finding.Finding) (kept []result.Cause) {
-	observations := slices.Concat(unresponsive,
+// withoutUnproven drops the causes that blame the bank although none of their checks has failed. Such checks are only
+// unknown, and a slow machine explains them too. If no cause is left, it returns one that says that there is no
+// verdict.
+func withoutUnproven(causes []result.Cause, findings []finding.Finding) (kept []result.Cause) {
+	// These mistakes only say what was observed, such as a missing answer, so they are true on a slow machine too.
+	observations := slices.Concat(mistakesThatBlockReads,
 		[]*mistake{lateLeader, nothingExecuted, readsUnanswered, noShards, notStarted, stateNotReported})
 
-	var withdrawn []int
+	var checksOfDropped []int
 	for _, c := range causes {
 		explainsFailure := slices.ContainsFunc(c.Checks, func(i int) bool { return finding.Fails(findings[i]) })
 		if explainsFailure || isOneOf(&c, observations...) {
 			kept = append(kept, c)
 		} else {
-			withdrawn = append(withdrawn, c.Checks...)
+			checksOfDropped = append(checksOfDropped, c.Checks...)
 		}
 	}
-	if len(kept) > 0 || len(withdrawn) == 0 {
+	if len(kept) > 0 || len(checksOfDropped) == 0 {
 		return kept
 	}
 
-	first := &findings[withdrawn[0]]
-	return []result.Cause{notSettled.cause(sentence.Clip(first.Message.String()+first.Quote.String()), withdrawn)}
+	first := &findings[checksOfDropped[0]]
+	seen := sentence.Clip(first.Message.String() + first.Quote.String())
+	return []result.Cause{notSettled.cause(seen, checksOfDropped)}
 }
 
 // atMost returns up to limit causes. If there are more, the last one stands for all the rest.

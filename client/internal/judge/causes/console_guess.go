@@ -12,19 +12,17 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// This file guesses the mistake behind the wrong balances of a console, which does not show how they came about.
+// A console prints final balances, and not how they came about. This file guesses the mistake behind the wrong ones.
 //
-// The checks have divided the items into groups that transfers connect, and have looked for a witness of each group: a
-// right execution that gives what was shown. A group without a witness is called refuted. On such a group, every known
-// mistake is tried. It fits if a right execution, with the mistake added, gives exactly the balances that were shown.
-//
-// A mistake, transfer or node is named only if all guesses that fit agree on it. If "line 3 was applied twice" and
-// "line 5 was applied twice" both fit, the result is "applied twice", without a line.
+// The checks have divided the items into groups that transfers connect, and have found the groups whose balances no
+// right execution gives. On such a group every known mistake is tried (console_fits.go), and the result is what all
+// guesses that fit agree on. If "line 3 was applied twice" and "line 5 was applied twice" both fit, the result is
+// "applied twice", without a line.
 
 // guess is a mistake that fits a group of items, or what several such guesses agree on.
 type guess struct {
 	mistake *mistake
-	// form is a special case of the mistake, or nil.
+	// form is a more precise name for the mistake, such as "does not catch up" for "lacks transfers", or nil.
 	form *mistake
 	// suspects are the mistakes that fit, if there are several. The field mistake then only says what was seen.
 	suspects  []*mistake
@@ -36,7 +34,7 @@ type guess struct {
 	disagreement *finding.Finding
 }
 
-// mistakesByReason has the mistake that says no more than the reason why a group of items has no witness.
+// mistakesByReason has, for each reason why a check rejects a group of items, the mistake that only restates it.
 var mistakesByReason = map[string]*mistake{
 	onboth.ReplicasDiffer:  replicasDiffer,
 	onboth.WrongTotal:      unpredictedBalance,
@@ -47,38 +45,51 @@ var mistakesByReason = map[string]*mistake{
 	onboth.WithoutReason:   leftOutWithoutReason,
 }
 
-// guessMistakes guesses the mistake behind each group of items whose printed balances no correct execution gives, and
-// returns the guesses by item. If several mistakes fit a group, it prefers one that another group shows for certain. It
-// returns nil if console is nil.
+// guessMistakes guesses the mistake behind each group of items whose printed balances no right execution gives, and
+// returns the guesses by item. It returns nil if console is nil.
 func guessMistakes(console *onconsole.Evidence) map[int64]*guess {
 	if console == nil {
 		return nil
 	}
 
-	budget := onconsole.RefutationSteps
-	crossesRightly := slices.ContainsFunc(console.Best.Steps, func(s witness.Step) bool {
+	// console.Best is the result of the checks. It has the steps that explain the right groups, and the wrong groups.
+	checked := console.Best
+	crossShardWorks := slices.ContainsFunc(checked.Steps, func(s witness.Step) bool {
 		return s.CrossShard && s.Fate == witness.Committed
 	})
 
-	var all []*guess
+	budget := onconsole.RefutationSteps // of search steps, which all groups share
+	var guesses []*guess
 	guessOfItem := map[int64]*guess{}
-	for _, problem := range console.Best.Refuted {
-		reason := console.Best.Reasons[problem]
-		g := newWrongGroup(console, console.RefutationOf(problem, &budget), crossesRightly).guess(reason)
+	for _, refuted := range checked.Refuted {
+		search := console.RefutationOf(refuted, &budget)
+		group := &wrongGroup{
+			console: console, search: search, views: viewsByCluster(console, search),
+			crossShardWorksElsewhere: crossShardWorks,
+		}
+
+		reason := checked.Reasons[refuted]
+		g := group.bestGuess(reason)
 		if g.mistake == replicasDiffer && reason.Kind.Reason == onboth.ReplicasDiffer {
 			g.disagreement = reason
 		}
 
-		all = append(all, g)
-		for _, item := range problem.Items() {
+		guesses = append(guesses, g)
+		for _, item := range refuted.Items() {
 			guessOfItem[item] = g
 		}
 	}
 
-	// What one group leaves open, another may have shown.
-	for _, g := range all {
+	narrowByOtherGroups(guesses)
+	return guessOfItem
+}
+
+// narrowByOtherGroups makes the guesses for some groups more precise, in place. If several mistakes fit one group, and
+// another group shows one of them for certain, the bank has most likely made that mistake in both.
+func narrowByOtherGroups(guesses []*guess) {
+	for _, g := range guesses {
 		shownElsewhere := lists.Filtered(g.parts, func(part guess) bool {
-			return slices.ContainsFunc(all, func(other *guess) bool {
+			return slices.ContainsFunc(guesses, func(other *guess) bool {
 				isSame := other.mistake == part.mistake || other.mistake == part.form
 				return other != g && other.suspects == nil && isSame
 			})
@@ -87,18 +98,16 @@ func guessMistakes(console *onconsole.Evidence) map[int64]*guess {
 			*g = *narrowed
 		}
 	}
-	return guessOfItem
 }
 
-// consensus returns what some guesses agree on. If they name different mistakes, or if there are none, its mistake is
-// the fallback.
+// consensus returns what some guesses agree on: the transfers and nodes that all of them blame, and their mistake if
+// all name the same. Otherwise its mistake is the fallback, and its suspects are the mistakes that they name.
 func consensus(guesses []guess, fallback *mistake) *guess {
 	if len(guesses) == 0 {
 		return &guess{mistake: fallback}
 	}
 
 	agreed := guesses[0]
-	agreed.mistake = fallback
 	agreed.parts = guesses
 	for _, other := range guesses {
 		agreed.suspects = lists.Including(agreed.suspects, other.mistake)
@@ -112,66 +121,70 @@ func consensus(guesses []guess, fallback *mistake) *guess {
 	if len(agreed.suspects) == 1 {
 		agreed.mistake = cmp.Or(agreed.form, agreed.suspects[0])
 		agreed.suspects = nil
+	} else {
+		agreed.mistake = fallback
 	}
 	return &agreed
 }
 
-// wrongGroup is a group of items without a witness, whose mistake is looked for.
+// wrongGroup is a group of items whose printed balances no right execution gives.
 type wrongGroup struct {
-	console    *onconsole.Evidence
-	refutation *onconsole.Refutation
-	// views has, for each cluster with items of the group, the different states that its current nodes show, the most
-	// frequent first.
+	console *onconsole.Evidence
+	// search has the group's transfers and balances, and looks for executions of them within a budget of steps.
+	search *onconsole.Refutation
+	// views has, for each cluster with items of the group, the different states that its up-to-date nodes show, the
+	// most frequent first.
 	views [][]view
-	// crossesRightly means that in another group all nodes have applied a transfer between clusters.
-	crossesRightly bool
+	// crossShardWorksElsewhere means that in another group all nodes have applied a transfer between clusters.
+	crossShardWorksElsewhere bool
 }
 
 // view is a state of a group's items that some nodes of one cluster show.
 type view struct {
-	balances change
+	balances balanceByItem
 	nodes    []string
 }
 
-// newWrongGroup returns a group of items whose printed balances no correct execution gives. For each cluster it
-// collects the different final balances that up-to-date nodes show, the commonest first. crossesRightly says whether a
-// transfer between clusters has committed rightly among the other items.
-func newWrongGroup(console *onconsole.Evidence, refutation *onconsole.Refutation, crossesRightly bool) *wrongGroup {
+// viewsByCluster returns the different final states of a group's items that up-to-date nodes show. It has one list for
+// each cluster with such a node, with the most frequent state first.
+func viewsByCluster(console *onconsole.Evidence, search *onconsole.Refutation) [][]view {
 	byCluster := make([][]view, len(console.Index.Topology.Clusters))
-	for _, observation := range refutation.Group.Observations {
-		if observation.ID >= 0 || observation.MayIncludePrepared { // a read, or a node that need not be current
+	for _, observation := range search.Group.Observations {
+		isRead := observation.ID >= 0 // the final states of nodes have negative ids
+		mayLagOrBePrepared := observation.MayIncludePrepared
+		if isRead || mayLagOrBePrepared {
 			continue
 		}
 
-		balances := change{}
+		balances := balanceByItem{}
 		for _, b := range observation.Balances {
 			balances[b.Item] = b.Value
 		}
-		node := refutation.Hypothesis.ReplicaOf(&observation)
-		views := byCluster[node.Cluster]
-		at := slices.IndexFunc(views, func(v view) bool { return maps.Equal(v.balances, balances) })
-		if at < 0 {
-			at = len(views)
-			views = append(views, view{balances: balances})
-		}
-		views[at].nodes = append(views[at].nodes, node.ID)
-		byCluster[node.Cluster] = views
+		node := search.Hypothesis.ReplicaOf(&observation)
+		byCluster[node.Cluster] = withNode(byCluster[node.Cluster], node.ID, balances)
 	}
 
-	group := &wrongGroup{console: console, refutation: refutation, crossesRightly: crossesRightly}
+	byCluster = lists.Filtered(byCluster, func(views []view) bool { return views != nil })
 	for _, views := range byCluster {
-		if views != nil {
-			slices.SortStableFunc(views, func(a, b view) int { return cmp.Compare(len(b.nodes), len(a.nodes)) })
-			group.views = append(group.views, views)
-		}
+		slices.SortStableFunc(views, func(a, b view) int { return cmp.Compare(len(b.nodes), len(a.nodes)) })
 	}
-	return group
+	return byCluster
 }
 
-// chosenBalances returns the balances of the group's items if, for each cluster, one of the different sets of balances
-// that its nodes show counts. choice has the position of that one for each cluster.
-func (w *wrongGroup) chosenBalances(choice []int) change {
-	balances := change{}
+// withNode adds a node to the view that has the node's balances, or else to a new view, and returns the views.
+func withNode(views []view, node string, balances balanceByItem) []view {
+	at := slices.IndexFunc(views, func(v view) bool { return maps.Equal(v.balances, balances) })
+	if at < 0 {
+		return append(views, view{balances: balances, nodes: []string{node}})
+	}
+	views[at].nodes = append(views[at].nodes, node)
+	return views
+}
+
+// chosenBalances returns the balances of the group's items if one view of each cluster is taken as right. choice has
+// the position of that view for each cluster.
+func (w *wrongGroup) chosenBalances(choice []int) balanceByItem {
+	balances := balanceByItem{}
 	for cluster, at := range choice {
 		maps.Copy(balances, w.views[cluster][at].balances)
 	}
@@ -179,12 +192,15 @@ func (w *wrongGroup) chosenBalances(choice []int) change {
 }
 
 // commonestBalances returns the balances of the group that most nodes of each cluster show.
-func (w *wrongGroup) commonestBalances() change { return w.chosenBalances(make([]int, len(w.views))) }
+func (w *wrongGroup) commonestBalances() balanceByItem {
+	firstViews := make([]int, len(w.views))
+	return w.chosenBalances(firstViews)
+}
 
-// guess returns the mistake that best explains why no correct execution gives the balances of a group of items, with
-// the transfers that it blames. reason is the finding that says what is wrong, or nil. If no single mistake fits, the
-// result only says that balances are wrong, overdrawn or different among replicas.
-func (w *wrongGroup) guess(reason *finding.Finding) *guess {
+// bestGuess returns the mistake that best explains the group's balances, with the transfers that it blames. reason is
+// the finding that says what is wrong with the group, or nil. If no single mistake fits, the result only says that
+// balances are wrong, overdrawn or different among replicas.
+func (w *wrongGroup) bestGuess(reason *finding.Finding) *guess {
 	switch {
 	case reason == nil:
 		return &guess{mistake: unpredictedBalance}
@@ -198,6 +214,7 @@ func (w *wrongGroup) guess(reason *finding.Finding) *guess {
 		return &guess{mistake: answerAgainstBalances}
 	}
 
+	// The replicas agree on wrong balances. If the finding gives a more precise reason than that, it is one guess.
 	var guesses []guess
 	if m := mistakesByReason[reason.Kind.Reason]; m != unpredictedBalance {
 		guesses = append(guesses, guess{mistake: m, transfers: reason.Transfers})
@@ -205,6 +222,7 @@ func (w *wrongGroup) guess(reason *finding.Finding) *guess {
 	final := w.commonestBalances()
 	guesses = append(guesses, w.clusterGuesses(final)...)
 
+	// An item that began the set negative is overdrawn only if it has sunk further.
 	isOverdrawn := func(item int64) bool { return final[item] < min(w.console.StartBalance(item), 0) }
 	if slices.ContainsFunc(sortedItems(final), isOverdrawn) {
 		return w.cautiousConsensus(guesses, overdraft)
@@ -225,47 +243,45 @@ func (w *wrongGroup) showsOnlyOneSide(position int) bool {
 	})
 }
 
-// cautiousConsensus returns the mistake that some guesses agree on, or else the fallback. It also returns the fallback
-// if a search has given up and they agree on at most two transfers, since a rival was then likely missed, unless the
-// mistake is that transfers were left out without a reason.
+// cautiousConsensus is like consensus, but returns only the fallback if the agreement may be chance. That is so if a
+// search has given up, and so may have missed a rival, while the guesses agree on only a few transfers.
 func (w *wrongGroup) cautiousConsensus(guesses []guess, fallback *mistake) *guess {
-	// So few transfers can fit a wrong mistake by chance.
 	const fewTransfers = 2
 
+	// That transfers were left out without a reason stands even for few transfers.
 	agreed := consensus(guesses, fallback)
 	mayBeCoincidence := len(agreed.transfers) <= fewTransfers && agreed.mistake != leftOutWithoutReason
-	if w.refutation.GaveUp && mayBeCoincidence {
+	if w.search.GaveUp && mayBeCoincidence {
 		return &guess{mistake: fallback}
 	}
 	return agreed
 }
 
-// laggingNodeGuess returns the mistake of a node that may lag, but shows balances that it cannot have had: it had not
-// executed a commit before it failed, or it went on working while it was down. If neither fits, or several mistakes do,
-// the mistake only says that the state is impossible. reason is the finding that names the node.
+// laggingNodeGuess returns the mistake of a node that may lag, but shows balances that it cannot have had. reason is
+// the finding that names the node. Unless exactly one mistake fits, the result only says that the state is impossible.
 func (w *wrongGroup) laggingNodeGuess(reason *finding.Finding) *guess {
-	replicas := w.refutation.Hypothesis.Replicas
+	replicas := w.search.Hypothesis.Replicas
 	at := slices.IndexFunc(replicas, func(r onconsole.Replica) bool { return slices.Contains(reason.Nodes, r.ID) })
 	if at < 0 {
 		return &guess{mistake: impossibleState}
 	}
 	node := &replicas[at]
 
-	balances := change{}
-	for _, item := range w.refutation.Group.Items() {
+	balances := balanceByItem{}
+	for _, item := range w.search.Group.Items() {
 		if printed := w.console.Printed[item][node.ID]; printed != nil {
 			balances[item] = printed.Balance
 		}
 	}
 
 	var guesses []guess
-	if reason.StateIsTooOld {
+	if reason.StateIsTooOld { // the node lacks a transfer that had committed before it failed
 		guesses = append(guesses, guess{mistake: notExecutedBeforeFailure})
 	}
-	isCurrent := slices.ContainsFunc(slices.Concat(w.views...), func(v view) bool {
+	isUpToDate := slices.ContainsFunc(slices.Concat(w.views...), func(v view) bool {
 		return maps.Equal(v.balances, balances)
 	})
-	if isCurrent && !node.Live {
+	if isUpToDate && !node.Live { // the node has gone on working while it was down
 		guesses = append(guesses, guess{mistake: failureIgnored})
 	}
 	if guesses == nil {

@@ -14,32 +14,29 @@ import (
 	"paxbank/client/record"
 )
 
-// This file puts into words why an answer is wrong, as in "insufficient funds, but item 1 had 10". Such a sentence,
-// with the call that it is about, is a proof: the evidence that a report gives for a mistake.
-//
-// An explanation (x) names a mistake and the calls that it accounts for. The model is a bank without replicas that has
-// replayed the set, and supplies the balances and the right answers. A statement is the report on one wrong item, and
-// its marks point at the commands that it blames.
+// This file puts into words why an answer is wrong, as in "insufficient funds, but item 1 had 10". Such a sentence is
+// the evidence that a report gives for a mistake. The balances and the right answers in it come from the describer's
+// model, which is a replay of the set.
 
 // proveByAnswer returns as evidence a call whose wrong answer is blamed on an explanation's mistake, with what speaks
-// against the answer. It prefers a call that the statement of a wrong item blames too. The proof is empty if there is
-// no such call.
-func (d *describer) proveByAnswer(x *explanation) proof {
+// against the answer. The proof is empty if there is no such call.
+func (d *describer) proveByAnswer(expl *explanation) proof {
+	// The report also prints a statement on each wrong item. Prefer a call that these mark, so that the two agree.
 	e := d.evidence
-	candidates := slices.Concat(markedCalls(e, e.statements...), x.calls)
-	at := slices.IndexFunc(candidates, func(call int) bool { return d.theory.mistakeOfAnswer[call] == x.mistake })
+	candidates := slices.Concat(markedCalls(e, e.statements...), expl.calls)
+	at := slices.IndexFunc(candidates, func(call int) bool { return d.theory.mistakeOfAnswer[call] == expl.mistake })
 	if at < 0 {
 		return proof{}
 	}
 
 	call := candidates[at]
-	shown := proof{call: call, text: d.whyWrong(x, call)}
+	shown := proof{call: call, text: d.whyWrong(expl, call)}
 	shown.statement = e.statements.clearest(func(s *result.Statement) bool {
 		return slices.Contains(markedCalls(e, *s), call)
 	})
 
 	// The answer of a node with wrong balances shows that something went wrong earlier, and not where.
-	if c := e.call(call); len(x.nodeErrors[c.Node]) > 0 && x.mistake != failureIgnored {
+	if c := e.call(call); len(expl.nodeErrors[c.Node]) > 0 && expl.mistake != failureIgnored {
 		shown.call = noCall
 		shown.text = fmt.Sprintf("at line %d %s: %s", c.Command.Line, c.Command.Text, shown.text)
 	}
@@ -57,8 +54,8 @@ func answerInWords(c *record.Call) string {
 	return "no answer"
 }
 
-// whyWrong returns the answer to a call, and what speaks against it. x is the explanation that accounts for the answer.
-func (d *describer) whyWrong(x *explanation, call int) string {
+// whyWrong returns the answer to a call, and what speaks against it. expl names the mistake behind the answer.
+func (d *describer) whyWrong(expl *explanation, call int) string {
 	c := d.evidence.call(call)
 	switch {
 	case c.Errored && c.Outcome != outcome.Committed: // the bank's own words come first
@@ -72,7 +69,7 @@ func (d *describer) whyWrong(x *explanation, call int) string {
 	case c.Outcome == outcome.Committed:
 		return d.whyCommitIsWrong(call)
 	}
-	return d.whyRefusalIsWrong(x, call)
+	return d.whyRefusalIsWrong(expl, call)
 }
 
 // whyValueIsWrong returns the value that a read has returned, and what speaks against it.
@@ -85,8 +82,9 @@ func (d *describer) whyValueIsWrong(call int) string {
 		return returned + ", but " + whyNoMajority(e, clusters[0], call)
 	}
 
+	// If the last commit before the read has left the right balance, name that transfer.
 	right := d.model.rightAnswer(call).value
-	commits := lists.Filtered(e.index.TransfersOf([]int64{c.Command.Item}, 0), func(earlier int) bool {
+	commits := lists.Filtered(e.transfersOf(c.Command.Item), func(earlier int) bool {
 		return earlier < call && e.call(earlier).Outcome == outcome.Committed
 	})
 	if len(commits) > 0 {
@@ -119,44 +117,59 @@ func (d *describer) overdraftText(call int) string {
 		d.evidence.call(call).Command.From, d.model.senderBalance(call))
 }
 
-// whyRefusalIsWrong returns the answer to a call that was refused or got no answer, and what speaks against it. x is
-// the explanation that accounts for the answer.
-func (d *describer) whyRefusalIsWrong(x *explanation, call int) string {
+// whyRefusalIsWrong returns the answer to a call that was refused or got no answer, and what speaks against it. expl
+// names the mistake behind the answer, which decides what is worth saying.
+func (d *describer) whyRefusalIsWrong(expl *explanation, call int) string {
 	e := d.evidence
 	c := e.call(call)
 	conditions := e.preconditionsOf(call)
 	answer := answerInWords(c)
-	withMessage := answer + sentence.InBrackets(sentence.Clip(c.Message))
 
 	aboutMoney := c.Outcome == outcome.InsufficientFunds && conditions.valid && conditions.ownMajority
-	ofClusters := []*mistake{noLeader, noNewLeader, lateLeader, unavailableWithMajority, eventualReadRefused}
-	aboutCluster := slices.Contains(ofClusters, x.mistake)
-	messageSaysMost := x.mistake == nothingExecuted || e.index.TimedOut(c)
+	mistakesOfClusters := []*mistake{noLeader, noNewLeader, lateLeader, unavailableWithMajority, eventualReadRefused}
+	aboutCluster := slices.Contains(mistakesOfClusters, expl.mistake)
+	messageIsBestHint := expl.mistake == nothingExecuted || e.index.TimedOut(c)
+
 	switch {
-	case x.mistake == refusesWholeBalance || aboutMoney:
+	case expl.mistake == refusesWholeBalance || aboutMoney:
 		return fmt.Sprintf("%s, but item %d had %d", answer, c.Command.From, d.model.senderBalance(call))
-	case x.mistake == firstNodeAsked:
-		return withMessage + ", but " + cmp.Or(whyFirstNodeIsNoLeader(e, call),
-			whichNodesAreLive(e, e.receiverCluster(call), call))
+
+	case expl.mistake == asksOnlyFirstNode:
+		objection := cmp.Or(whyFirstNodeIsNoLeader(e, call), whichNodesAreLive(e, e.receiverCluster(call), call))
+		return answerWithMessage(c) + ", but " + objection
+
 	case aboutCluster && conditions.valid:
-		cluster, known := x.leaderless[call]
-		if !known {
-			cluster = e.clustersOfCall(call)[0]
+		cluster, wasLeaderless := expl.leaderless[call]
+		if !wasLeaderless {
+			cluster = e.clustersOfCall(call)[0] // the cluster that the call was sent to
 		}
 		return answer + ", but " + whichNodesAreLive(e, cluster, call)
-	case x.mistake == noAnswer:
-		return describeSilence(e, c)
-	case messageSaysMost && c.Message != "":
+
+	case expl.mistake == noAnswer:
+		return describeSilence(c) + noteOnOtherLatencies(e)
+
+	case messageIsBestHint && c.Message != "":
 		return answer + ": " + c.Message
 	}
+	return d.contrastWithRightAnswer(call)
+}
 
+// answerWithMessage returns the outcome of a call, and the bank's message if there is one: "aborted (no vote)".
+func answerWithMessage(c *record.Call) string {
+	return answerInWords(c) + sentence.InBrackets(sentence.Clip(c.Message))
+}
+
+// contrastWithRightAnswer returns the answer to a call, and what a right bank would have done: "unavailable, expected
+// 7".
+func (d *describer) contrastWithRightAnswer(call int) string {
+	c := d.evidence.call(call)
 	switch right := d.model.rightAnswer(call); right.outcome {
 	case outcome.Committed:
-		return withMessage + ", but " + d.whyShouldCommit(call)
+		return answerWithMessage(c) + ", but " + d.whyShouldCommit(call)
 	case outcome.Value:
-		return fmt.Sprintf("%s, expected %d", answer, right.value)
+		return fmt.Sprintf("%s, expected %d", answerInWords(c), right.value)
 	default:
-		return fmt.Sprintf("%s, expected %s", answer, strings.ReplaceAll(string(right.outcome), "_", " "))
+		return fmt.Sprintf("%s, expected %s", answerInWords(c), strings.ReplaceAll(string(right.outcome), "_", " "))
 	}
 }
 
@@ -180,35 +193,38 @@ func wasRefusedUntilDeadline(c *record.Call) bool {
 	return c.Outcome.WithoutEffect() && c.Unanswered == ""
 }
 
-// describeSilence says who has not answered a call, and how long the other calls of the set took. If they were fast,
-// the machine is not the reason.
-func describeSilence(e *evidence, c *record.Call) string {
+// describeSilence says how a call has gone without a timely answer: "no answer from n1", or "unavailable after 5.0 s".
+func describeSilence(c *record.Call) string {
 	seconds := c.Latency().Seconds()
 	message := sentence.InBrackets(sentence.Clip(c.Message))
-	var text string
+	silentNode := c.Unanswered
 	switch {
 	case wasRefusedUntilDeadline(c):
-		text = fmt.Sprintf("%s after %.1f s%s", answerInWords(c), seconds, message)
-	case c.Unanswered != "" && c.Outcome.Definite(): // it was sent again, or its outcome was asked for
-		text = fmt.Sprintf("no answer from %s, and %s after %.1f s", c.Unanswered, answerInWords(c), seconds)
-	case c.Unanswered != "":
-		text = "no answer from " + c.Unanswered
+		return fmt.Sprintf("%s after %.1f s%s", answerInWords(c), seconds, message)
+	case silentNode != "" && c.Outcome.Definite(): // it was sent again, or its outcome was asked for
+		return fmt.Sprintf("no answer from %s, and %s after %.1f s", silentNode, answerInWords(c), seconds)
+	case silentNode != "":
+		return "no answer from " + silentNode
 	case c.Node != "": // the node has answered that it does not know
-		text = fmt.Sprintf("no answer for %.1f s%s", seconds, message)
-	default:
-		text = fmt.Sprintf("no answer for %.1f s", seconds)
+		return fmt.Sprintf("no answer for %.1f s%s", seconds, message)
 	}
+	return fmt.Sprintf("no answer for %.1f s", seconds)
+}
 
+// noteOnOtherLatencies says how long the calls took that did not time out: "; 9 other commands took at most 3 ms". If
+// they were fast, the machine is not the reason for a timeout. It returns "" if all calls have timed out.
+func noteOnOtherLatencies(e *evidence) string {
 	inTime := e.callsWhere(func(call int) bool { return !e.index.TimedOut(e.call(call)) })
 	if inTime == nil {
-		return text
+		return ""
 	}
+
 	longest := time.Duration(0)
 	for _, call := range inTime {
 		longest = max(longest, e.call(call).Latency())
 	}
-	return fmt.Sprintf("%s; %s took at most %d ms",
-		text, sentence.Counted(len(inTime), "other command"), longest.Milliseconds()+1)
+	roundedUp := longest.Milliseconds() + 1
+	return fmt.Sprintf("; %s took at most %d ms", sentence.Counted(len(inTime), "other command"), roundedUp)
 }
 
 // whyFirstNodeIsNoLeader says what shows that the first node of a receiver's cluster did not lead it when a transfer
@@ -217,6 +233,7 @@ func whyFirstNodeIsNoLeader(e *evidence, call int) string {
 	cluster := e.receiverCluster(call)
 	first := e.firstNodeOf(cluster)
 
+	// Collect the nodes that have answered as its leader between the same two fault commands.
 	var leaders []string
 	for other := range e.set.Calls {
 		c := e.call(other)

@@ -15,10 +15,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file writes the cause for the failed checks that no known mistake explains. Such a cause guesses nothing. It
-// takes a mistake that only restates the first check, such as "balances do not match the committed transfers", and
-// quotes what that check has seen. A finding is the result of one check, and a statement is the report on one wrong
-// item.
+// This file writes the cause for the failed checks that no known mistake explains. Such a cause guesses nothing. Its
+// title only restates the first of these checks, such as "balances do not match the committed transfers", and its
+// evidence quotes the finding, which is what that check has seen.
 
 // describeUnexplained returns the cause for the checks at some positions, which no known mistake explains. It says only
 // what the first of them has seen.
@@ -30,15 +29,20 @@ func (d *describer) describeUnexplained(checks []int) result.Cause {
 	cause.Rule = cmp.Or(first.Rule, m.requirement)
 	cause.Nodes = first.Nodes
 
+	// Where the record has something clearer than the text of the finding, show that.
+	isAboutBalances := m.name == wrongBalance.name || m == replicasDiffer // by name, to include unpredictedBalance
 	switch {
-	case m.name == wrongBalance.name || m == replicasDiffer:
+	case isAboutBalances:
 		d.showClearestBalance(&cause, first)
 	case m == readsUnanswered:
-		owed := func(a record.AuditRead) bool { return a.Outcome != outcome.Value && !e.nodes.MayStayLocked(a.Item) }
-		if k := slices.IndexFunc(e.set.Audit, owed); k >= 0 {
+		k := slices.IndexFunc(e.set.Audit, func(read record.AuditRead) bool {
+			return read.Outcome != outcome.Value && !e.nodes.MayStayLocked(read.Item)
+		})
+		if k >= 0 {
 			cause.Evidence = whyUnread(&e.set.Audit[k])
 		}
-	case m == noSerialOrder && !d.singlesOutOneAnswer(first): // any of its lines may be the wrong one, so name none
+	case m == noSerialOrder && !d.singlesOutOneAnswer(first):
+		// Any of the finding's lines may be the wrong one, so the cause names none.
 	case len(first.Lines) > 0:
 		pointAtLine(e, &cause, first.Lines[0])
 	}
@@ -49,10 +53,10 @@ func (d *describer) describeUnexplained(checks []int) result.Cause {
 	return cause
 }
 
-// showClearestBalance makes the clearest wrong final balance, if there is one, the evidence and the item of a cause. It
-// also names the line of a transfer that alone can explain that balance. It clears the nodes of the cause, unless the
-// finding is that a single replica disagrees.
+// showClearestBalance makes the clearest wrong final balance, if there is one, the evidence of a cause. If only one
+// transfer can explain that balance, the cause also names its line. first is the cause's first finding.
 func (d *describer) showClearestBalance(cause *result.Cause, first *finding.Finding) {
+	// A node is to blame only if it alone disagrees with its cluster.
 	e := d.evidence
 	singlesOutOneReplica := first.Kind == onnodes.KindAgreement && len(first.Nodes) <= 1
 	if !singlesOutOneReplica {
@@ -100,9 +104,9 @@ func mistakeOfFinding(set *record.Set, f *finding.Finding) *mistake {
 		return nodeHangs
 	case f.Kind == onnodes.KindReplication && finding.Fails(*f):
 		return notReplicated
-	case f.Row == nil:
+	case f.Row == nil: // the finding is not about a row of the expected file
 		return cmp.Or(mistakesByKind[f.Kind], mistakesByReason[f.Kind.Reason], otherChecks)
-	case testset.Measured(f.Row.Check):
+	case testset.Measured(f.Row.Check): // the row asks for a throughput or a latency
 		return tooSlow
 	}
 	return expectedFile // all that the test set itself implies is right

@@ -12,7 +12,7 @@
 //     the set under that theory (model*.go), so that a refusal which is right after a wrong debit is no second mistake.
 //  3. Each mistake is taken out of the record, and the record is judged again (repair.go). The checks that pass then
 //     follow from the mistake (attribute.go).
-//  4. Each mistake that explains a check becomes a cause (describe*.go, title.go).
+//  4. Each mistake that explains a check becomes a cause (describe*.go, proof.go, title.go).
 //
 // A console shows too little for that, so every known mistake is tried on its balances (console*.go).
 //

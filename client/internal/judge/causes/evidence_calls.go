@@ -15,6 +15,9 @@ import (
 // A call is a transfer, a read or a move with its answer, and is given by its position in the record. A batch is the
 // calls between two fault commands, during which the same nodes are live.
 
+// crossShard is the Kind of a call that is a transfer between two clusters.
+const crossShard = "cross"
+
 // call returns the call at a position of the record.
 func (e *evidence) call(i int) *record.Call { return &e.set.Calls[i] }
 
@@ -26,6 +29,17 @@ func (e *evidence) callsWhere(meets func(call int) bool) (calls []int) {
 		}
 	}
 	return calls
+}
+
+// transfersOf returns the positions of the transfers from or to an item.
+func (e *evidence) transfersOf(item int64) []int { return e.transfersOfAny([]int64{item}) }
+
+// transfersOfAny returns the positions of the transfers from or to one of some items, which must be ascending.
+func (e *evidence) transfersOfAny(items []int64) []int { return e.transfersSince(items, 0) }
+
+// transfersSince is like transfersOfAny, but leaves out the transfers before the position firstCall.
+func (e *evidence) transfersSince(items []int64, firstCall int) []int {
+	return e.index.TransfersOf(items, firstCall)
 }
 
 // callOnLine returns the position of the first call on a line of the test set, or -1.
@@ -71,15 +85,21 @@ func (e *evidence) preconditionsOf(call int) preconditions {
 		return exists && quorum[cluster]
 	}
 	if c.Kind == testset.Transfer {
-		return preconditions{c.ValidTransfer(e.index.Topology), hasMajority(c.From), hasMajority(c.To)}
+		valid := c.ValidTransfer(e.index.Topology)
+		return preconditions{valid: valid, ownMajority: hasMajority(c.From), otherMajority: hasMajority(c.To)}
 	}
 
-	_, exists := e.index.OwnerAtCall(c.Item, call)
+	_, itemExists := e.index.OwnerAtCall(c.Item, call)
 	if c.Kind == testset.Move {
 		target := e.index.Topology.ClusterIndex(c.Cluster)
-		return preconditions{exists && target >= 0, hasMajority(c.Item), target >= 0 && quorum[target]}
+		targetExists := target >= 0
+		return preconditions{
+			valid:         itemExists && targetExists,
+			ownMajority:   hasMajority(c.Item),
+			otherMajority: targetExists && quorum[target],
+		}
 	}
-	return preconditions{exists, hasMajority(c.Item), hasMajority(c.Item)}
+	return preconditions{valid: itemExists, ownMajority: hasMajority(c.Item), otherMajority: hasMajority(c.Item)}
 }
 
 // answeredAsLeader reports whether a call has an answer that only a leader gives.
@@ -110,7 +130,7 @@ func (e *evidence) hadLedBefore(c *record.Call) bool {
 // wasContended reports whether another transfer used an item of a call while the call was under way.
 func (e *evidence) wasContended(call int) bool {
 	c := e.call(call)
-	sameItems := e.index.TransfersOf(sortedUnique(c.Command.Items()), 0)
+	sameItems := e.transfersOfAny(sortedUnique(c.Command.Items()))
 	return slices.ContainsFunc(sameItems, func(other int) bool {
 		return other != call && e.call(other).Start < c.End && c.Start < e.call(other).End
 	})
@@ -122,7 +142,7 @@ func (e *evidence) logShowsCommit(c *record.Call, item int64) bool {
 	cluster, exists := e.index.OwnerAtEnd(item)
 	return exists && slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
 		logged := onnodes.LoggedChanges(n, item)[indexed.RequestOf(c)]
-		// The log has its prepare (phase P), and the change has stayed and is no longer waiting for a decision.
+		// A change that was prepared (phase P), is still in effect, and no longer waits for a decision has committed.
 		return logged != nil && logged.Row.Phase == "P" && !logged.Prepared
 	})
 }
@@ -130,17 +150,20 @@ func (e *evidence) logShowsCommit(c *record.Call, item int64) bool {
 // uncommittedTransfersChanging returns the transfers before a call that did not commit, and would have changed an item
 // by exactly some amount.
 func (e *evidence) uncommittedTransfersChanging(item, amount int64, before int) []int {
-	return lists.Filtered(e.index.TransfersOf([]int64{item}, 0), func(i int) bool {
+	return lists.Filtered(e.transfersOf(item), func(i int) bool {
 		c := e.call(i)
-		return i < before && c.Outcome != outcome.Committed && changeOf(&c.Command, -1, 1)[item] == amount
+		return i < before && c.Outcome != outcome.Committed && effectOf(&c.Command)[item] == amount
 	})
 }
 
-// changeOf returns the changes of a transfer's sender and receiver by some multiples of its amount. With -1 and 1 that
-// is what the transfer should do. It leaves out an item that does not change.
-func changeOf(transfer *testset.Command, sender, receiver int64) change {
-	changes := change{transfer.From: sender * transfer.Amount}
-	changes[transfer.To] += receiver * transfer.Amount
+// effectOf returns how a transfer changes its two items if it commits.
+func effectOf(transfer *testset.Command) amountByItem { return scaledEffectOf(transfer, -1, +1) }
+
+// scaledEffectOf returns changes of a transfer's sender and receiver by some multiples of its amount. It leaves out an
+// item that does not change.
+func scaledEffectOf(transfer *testset.Command, senderFactor, receiverFactor int64) amountByItem {
+	changes := amountByItem{transfer.From: senderFactor * transfer.Amount}
+	changes[transfer.To] += receiverFactor * transfer.Amount
 	for item, amount := range changes {
 		if amount == 0 {
 			delete(changes, item)

@@ -10,40 +10,36 @@ import (
 	"paxbank/client/record"
 )
 
-// This file finds the transfers that can explain a discrepancy, which says by how much each wrong item is off. A
-// pattern is a way to misapply a transfer, such as "applied twice". A fit is a pattern with some transfers whose errors
-// add up to the discrepancy.
+// This file finds the transfers that can explain some wrong balances. Say item 1 is off by -3, and has sent a committed
+// transfer of 3 and an aborted transfer of 3. Then "the first was debited twice" and "the second was not paid back"
+// both fit. So all fits are collected, and the caller names only what they agree on.
 //
-// Say item 1 is off by -3, and has sent a committed transfer of 3 and an aborted one of 3. Then "the first was debited
-// twice" and "the second was not paid back" both fit. So all fits are collected, and the caller names only what they
-// agree on.
-//
-// A transfer without an answer has the outcome that the theory, which is all that was found so far, assumes for it. A
-// fit may flip that outcome, which is no mistake. A term is one error or one flip, as a change of balances.
+// A transfer without an answer counts as failed, unless an earlier rule has assumed that it committed. A fit may flip
+// that assumption, which is no mistake of the bank.
 
-// fit is one way to explain wrong balances: some transfers follow a pattern, and some without an answer have the other
-// outcome than was assumed.
+// fit is one way to explain wrong balances: some transfers were all misapplied in the same way.
 type fit struct {
-	pattern *pattern
-	calls   []int // ascending; a call that went wrong twice is there twice
-	flipped []int
-	items   []int64 // the items that it explains, ascending
+	pattern *pattern // the way in which they were misapplied, such as "debited twice"
+	calls   []int    // the transfers, ascending; one that went wrong twice is there twice
+	flipped []int    // the unanswered transfers that must have had the other outcome than was assumed
+	items   []int64  // the wrong items that the fit explains, ascending
 }
 
-// blaming turns a fit into an explanation that names a mistake. A fit is some transfers that were all misapplied in one
-// way, such as "credited twice", and so add up to the wrong balances. The explanation keeps the outcomes that the fit
-// assumes for unanswered transfers.
+// fromFirstCall lets a search use the transfers of the whole set.
+const fromFirstCall = 0
+
+// blaming returns the explanation that blames a mistake for the misapplied transfers of a fit.
 func (f fit) blaming(m *mistake) explanation {
-	x := explanation{mistake: m, calls: f.calls, flipped: f.flipped}
+	expl := explanation{mistake: m, calls: f.calls, flipped: f.flipped}
 	for _, call := range f.calls {
-		x.transferErrors = append(x.transferErrors, transferError{call, f.pattern})
+		expl.transferErrors = append(expl.transferErrors, transferError{call, f.pattern})
 	}
-	return x
+	return expl
 }
 
-// commonGround returns all mistakes that any of some fits names, each once, and the calls
-// that every one of them blames.
-func commonGround(fits []fit) (mistakes []*mistake, calls []int) {
+// suspectsAndSharedCalls returns the mistakes that any of some fits names, each once, and the calls that all fits
+// blame.
+func suspectsAndSharedCalls(fits []fit) (mistakes []*mistake, calls []int) {
 	for k, f := range fits {
 		mistakes = lists.Including(mistakes, f.pattern.mistake)
 		if k == 0 {
@@ -54,18 +50,23 @@ func commonGround(fits []fit) (mistakes []*mistake, calls []int) {
 	return mistakes, calls
 }
 
-// findFits returns the choices of transfers whose errors, all by one pattern, add up to
-// the balance differences d. If it finds none or the set is large, it returns for each pattern a choice that explains
-// some items, except in a set with faults during requests. reliable is false if the search has given up and may have
-// missed a rival.
-func findFits(e *evidence, t *theory, d discrepancy, patterns []pattern) (fits []fit, reliable bool) {
+// findFits returns the fits of some patterns for the wrong balances in diff. It prefers fits that explain all wrong
+// items, but may return fits that explain only some. reliable is false if the search may have missed a better fit.
+func findFits(e *evidence, known *theory, diff discrepancy, patterns []pattern) (fits []fit, reliable bool) {
+	// How often one transfer may go wrong in a fit.
+	const once, twice = 1, 2
+
+	// The search for all whole fits takes exponential time, so only small sets get it.
 	complete := true
-	if e.isSmall() {
-		fits, complete = findWholeFits(e, t, d, patterns, 1)
+	if e.isSmallSet() {
+		fits, complete = findWholeFits(e, known, diff, patterns, once)
 	}
-	if e.midflight() {
-		if fits == nil && complete { // what is sent again and again can go wrong more than once
-			return findWholeFits(e, t, d, patterns, 2)
+
+	// Partial fits use only answered transfers, so they are no use after mid-flight faults. But there a request is sent
+	// again and again, and can go wrong more than once.
+	if e.hasMidflightFaults() {
+		if fits == nil && complete {
+			return findWholeFits(e, known, diff, patterns, twice)
 		}
 		return fits, complete
 	}
@@ -74,70 +75,72 @@ func findFits(e *evidence, t *theory, d discrepancy, patterns []pattern) (fits [
 	}
 
 	for k := range patterns {
-		if partial := findPartialFit(e, d, &patterns[k], 0); partial.items != nil {
+		if partial := findPartialFit(e, diff, &patterns[k], fromFirstCall); partial.items != nil {
 			fits = append(fits, partial)
 		}
 	}
 	// A fit of more items than one transfer has is hardly a coincidence, even if the search was not complete.
-	return fits, complete || len(d.off) > itemsOfOneTransfer
+	return fits, complete || len(diff.off) > itemsOfOneTransfer
 }
 
-// findWholeFits returns the choices of transfers whose errors, all by one pattern, add
-// up to exactly the balance differences d. Unanswered transfers may have either outcome. A transfer may go wrong up to
-// the given number of times; above 1, only patterns that repeat it count. complete says whether these are all choices.
-func findWholeFits(e *evidence, t *theory, d discrepancy, patterns []pattern, times int) (fits []fit, complete bool) {
-	flips := flipTerms(e, t, d)
+// findWholeFits returns the fits of some patterns that explain all wrong items of diff exactly. A fit may blame one
+// transfer up to maxRepeats times. complete is false if the search has stopped at a limit.
+func findWholeFits(
+	e *evidence, known *theory, diff discrepancy, patterns []pattern, maxRepeats int,
+) (fits []fit, complete bool) {
+	flips := flipTerms(e, known, diff)
 	complete = true
 	for k := range patterns {
 		p := &patterns[k]
-		if times > 1 && !p.repeats() {
+		if maxRepeats > 1 && !p.repeats() { // a transfer can be applied three times, but not be lost twice
 			continue
 		}
 
+		// Each term is a change of balances that a fit may include: a flip, or the error of one transfer.
 		terms := slices.Clone(flips)
-		for i := range d.before {
+		for i := range diff.callCount {
 			if mayFollowPattern(e, p, e.call(i)) {
-				wrong := newTerm(transferAt(e, i), p.senderError, p.receiverError, d.isKnown)
-				terms = append(terms, slices.Repeat([]term{wrong}, times)...)
+				wrong := newTerm(transferAt(e, i), p.senderError, p.receiverError, diff.isKnown)
+				terms = append(terms, slices.Repeat([]term{wrong}, maxRepeats)...)
 			}
 		}
 
-		subsets, foundAll := subsetsAddingUpTo(terms, d.off)
+		subsets, foundAll := subsetsAddingUpTo(terms, diff.off)
 		complete = complete && foundAll
 		for _, s := range subsets {
-			if hasOutcomesOfPattern(e, t, s, p) {
-				fits = append(fits, fit{pattern: p, calls: s.wrong, flipped: s.flipped, items: sortedItems(d.off)})
+			if hasOutcomesOfPattern(e, known, s, p) {
+				fits = append(fits, fit{pattern: p, calls: s.wrong, flipped: s.flipped, items: sortedItems(diff.off)})
 			}
 		}
 	}
 	return fits, complete
 }
 
-// findPartialFit returns one choice among the answered transfers from a position on whose errors by a pattern
-// explain as many wrong items of d as they can, and these items.
-func findPartialFit(e *evidence, d discrepancy, p *pattern, from int) fit {
+// findPartialFit returns a fit of a pattern that explains as many wrong items of diff as it can, which may be none. It
+// blames only answered transfers, and none before the position from.
+func findPartialFit(e *evidence, diff discrepancy, p *pattern, from int) fit {
 	var transfers []witness.Transfer
-	for i := from; i < d.before; i++ {
+	for i := from; i < diff.callCount; i++ {
 		if p.matchesAnswer(e.call(i)) {
 			transfers = append(transfers, transferAt(e, i))
 		}
 	}
-	calls, items := explainPartly(errorTerms(p, transfers, d.isKnown), d.off)
+	calls, items := explainPartly(errorTerms(p, transfers, diff.isKnown), diff.off)
 	return fit{pattern: p, calls: calls, items: items}
 }
 
-// someMistakeExplains reports whether one of some mistakes explains a whole discrepancy, by the transfers from a
-// position on.
-func someMistakeExplains(e *evidence, d discrepancy, from int, mistakes ...*mistake) bool {
+// someMistakeExplains reports whether one of some mistakes explains all wrong items of diff, without blaming a transfer
+// before the position from.
+func someMistakeExplains(e *evidence, diff discrepancy, from int, mistakes ...*mistake) bool {
 	return slices.ContainsFunc(clusterPatterns, func(p pattern) bool {
-		return slices.Contains(mistakes, p.mistake) && len(findPartialFit(e, d, &p, from).items) == len(d.off)
+		return slices.Contains(mistakes, p.mistake) && len(findPartialFit(e, diff, &p, from).items) == len(diff.off)
 	})
 }
 
 // oneTransferExplains reports whether a replica's mistake in a single transfer explains a whole discrepancy.
-func oneTransferExplains(e *evidence, t *theory, d discrepancy) bool {
-	fits, _ := findFits(e, t, d, replicaPatterns)
-	return slices.ContainsFunc(fits, func(f fit) bool { return len(f.items) == len(d.off) && len(f.calls) == 1 })
+func oneTransferExplains(e *evidence, known *theory, diff discrepancy) bool {
+	fits, _ := findFits(e, known, diff, replicaPatterns)
+	return slices.ContainsFunc(fits, func(f fit) bool { return len(f.items) == len(diff.off) && len(f.calls) == 1 })
 }
 
 // transferAt returns the items and the amount of the call at a position.
@@ -146,58 +149,62 @@ func transferAt(e *evidence, call int) witness.Transfer {
 	return witness.Transfer{ID: call, From: c.From, To: c.To, Amount: c.Amount}
 }
 
-// flipTerms returns, for each transfer without a known outcome, how the balances would change if it had the opposite of
-// the outcome that a theory assumes. It leaves out the transfers that are blamed already, and the ones that came too
-// late for the balances of d.
-func flipTerms(e *evidence, t *theory, d discrepancy) (terms []term) {
-	for i := range d.before {
-		if c := e.call(i); c.Kind == "read" || c.Outcome.Definite() || t.errorsOfCall[i] != nil {
+// flipTerms returns, for each unanswered transfer, how the balances would change if it had the other outcome than is
+// assumed so far. It leaves out the transfers that are blamed already, and the ones that came too late to affect diff.
+func flipTerms(e *evidence, known *theory, diff discrepancy) (terms []term) {
+	for i := range diff.callCount {
+		if c := e.call(i); c.Kind == "read" || c.Outcome.Definite() || known.errorsOfCall[i] != nil {
 			continue
 		}
 
-		flip := newTerm(transferAt(e, i), -1, 1, d.isKnown) // apply it after all
-		if t.tookEffect[i] {                                // take it back
-			flip = newTerm(transferAt(e, i), 1, -1, d.isKnown)
+		senderFactor, receiverFactor := int64(-1), int64(+1) // the transfer is applied after all
+		if known.assumedCommitted[i] {
+			senderFactor, receiverFactor = +1, -1 // the transfer is taken back
 		}
+		flip := newTerm(transferAt(e, i), senderFactor, receiverFactor, diff.isKnown)
 		flip.isFlip = true
 		terms = append(terms, flip)
 	}
 	return terms
 }
 
-// unknownOutcomesMayExplain reports whether a discrepancy needs no mistake: it is empty, other outcomes of unanswered
-// transfers explain it, or there are too many of these to tell.
-func unknownOutcomesMayExplain(e *evidence, t *theory, d discrepancy) bool {
-	if len(d.off) == 0 {
+// mayNeedNoMistake reports whether a right bank may have the balances of diff. That is so if no item is off, if other
+// outcomes of unanswered transfers explain the differences, or if there are too many such transfers to tell.
+func mayNeedNoMistake(e *evidence, known *theory, diff discrepancy) bool {
+	if len(diff.off) == 0 {
 		return true
 	}
-	_, found, gaveUp := lists.ChooseAny(changesOf(flipTerms(e, t, d)), maps.Clone(d.off), maxSteps)
+	_, found, gaveUp := lists.ChooseAny(changesOf(flipTerms(e, known, diff)), maps.Clone(diff.off), maxSearchSteps)
 	return found || gaveUp
 }
 
-// mayFollowPattern reports whether a call can have the outcome, committed or failed, that a pattern of wrong balances
-// is about. A definite answer decides that. Without one, a commit in the logs of the nodes does, and a pattern that
-// only contradicts the answer never fits.
+// mayFollowPattern reports whether a call can have gone wrong by a pattern. Each pattern is either about committed
+// transfers or about failed ones, so this depends on how the call can have ended.
 func mayFollowPattern(e *evidence, p *pattern, c *record.Call) bool {
 	if c.Kind == "read" || c.Outcome.Definite() {
 		return p.matchesAnswer(c)
 	}
-	if p.contradictsAnswerOnly() {
+	if p.isOppositeOutcome() { // without an answer, either outcome is right
 		return false
 	}
 
+	// The logs may show the outcome. The sender's cluster decides, so a commit in its log settles it.
 	if e.logShowsCommit(c, c.Command.From) {
 		return p.ofCommitted
 	}
-	return !p.ofCommitted || !e.logShowsCommit(c, c.Command.To)
+	// A commit in the receiver's log alone means that the transfer has failed, and the receiver has kept the credit.
+	if e.logShowsCommit(c, c.Command.To) {
+		return !p.ofCommitted
+	}
+	return true
 }
 
-// hasOutcomesOfPattern reports whether a subset blames at least one transfer, and all that it blames have committed if
-// the pattern is about commits, or else have all failed. An unanswered transfer has the outcome that the theory
-// assumes, or the opposite if the subset flips it.
-func hasOutcomesOfPattern(e *evidence, t *theory, s subset, p *pattern) bool {
+// hasOutcomesOfPattern reports whether a subset blames at least one transfer, and each blamed transfer has the outcome
+// that a pattern is about: committed or failed. An unanswered transfer has the outcome that is assumed for it, or the
+// other outcome if the subset flips it.
+func hasOutcomesOfPattern(e *evidence, known *theory, s subset, p *pattern) bool {
 	return len(s.wrong) > 0 && lists.All(s.wrong, func(call int) bool {
-		assumedCommitted := t.tookEffect[call] != slices.Contains(s.flipped, call)
+		assumedCommitted := known.assumedCommitted[call] != slices.Contains(s.flipped, call)
 		committed := e.call(call).Outcome == outcome.Committed || assumedCommitted
 		return committed == p.ofCommitted
 	})

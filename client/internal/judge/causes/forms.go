@@ -5,22 +5,19 @@ import (
 
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
-	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
-// This file chooses how precisely a mistake is named. A special form of a general mistake says how it came about: "a
-// transfer that was sent again is applied twice" is a form of "a transfer is applied twice".
+// This file chooses how precisely a mistake with transfers is named. "A transfer that was sent again is applied twice"
+// is a special form of "a transfer is applied twice": it also says how the mistake came about.
 //
-// A form is named only if its claim holds, that is, if the record shows its circumstance: here, that the transfer was
-// sent again. Mostly it also needs a control: a transfer that went right without the circumstance. Without one, the
-// bank may apply every transfer twice, so both mistakes are listed as suspects. A mistake is refuted if other sets of
-// the run have ruled it out.
+// A form is named only if the record shows its circumstance, here that the transfer was sent again. Mostly it also
+// needs a control, as an experiment does: a transfer that went right without the circumstance. Without a control, the
+// bank may apply every transfer twice, so both mistakes are listed as suspects.
 
-// specialForm is a form of a general mistake, with the claim that it rests on.
+// specialForm is a form of a general mistake.
 type specialForm struct {
 	general, form *mistake
-	claim         claim
+	claim         claim // tests whether a transfer was in the form's circumstance
 	strength      strength
 }
 
@@ -43,15 +40,15 @@ var specialForms = []specialForm{
 	{appliedTwice, twiceAfterResend, claimSentAgain, circumstantial},
 	{appliedTwice, twiceAfterRecovery, claimFailureFollowed, circumstantial},
 	{commitLost, earlyAnswer, claimAnsweredWhileCutOff, suggestive},
-	{commitLost, earlyAnswer, inOneSituation(claimAnsweredEarly), conclusive},
-	{commitLost, stateLost, inOneSituation(claimOnlyOnDisks), circumstantial},
-	{commitLost, lostByLeader, inOneSituation(claimMissedByNextLeader), circumstantial},
-	{notCredited, decisionsDiffer, inOneSituation(claimOnlyCoordinatorCommitted), circumstantial},
+	{commitLost, earlyAnswer, ifOneRoundOfFaults(claimAnsweredEarly), conclusive},
+	{commitLost, stateLost, ifOneRoundOfFaults(claimOnlyOnDisks), circumstantial},
+	{commitLost, lostByLeader, ifOneRoundOfFaults(claimMissedByNextLeader), circumstantial},
+	{notCredited, decisionsDiffer, ifOneRoundOfFaults(claimOnlyCoordinatorCommitted), circumstantial},
 	// No vote is in the record, so these two cannot be told apart.
-	{decisionsDiffer, earlyVote, inOneSituation(claimPrepareWithoutMajority), suggestive},
-	{decisionsDiffer, missingVote, inOneSituation(claimPrepareWithoutMajority), suggestive},
-	{creditedAlthoughFailed, earlyCommit, inOneSituation(claimCoordinatorAborted), conclusive},
-	{creditedAlthoughFailed, notUndone, inOneSituation(claimParticipantLoggedNoCommit), suggestive},
+	{decisionsDiffer, earlyVote, ifOneRoundOfFaults(claimPrepareWithoutMajority), suggestive},
+	{decisionsDiffer, missingVote, ifOneRoundOfFaults(claimPrepareWithoutMajority), suggestive},
+	{creditedAlthoughFailed, earlyCommit, ifOneRoundOfFaults(claimCoordinatorAborted), conclusive},
+	{creditedAlthoughFailed, notUndone, ifOneRoundOfFaults(claimParticipantLoggedNoCommit), suggestive},
 	{debitedTwice, notPaidBack, claimMayHaveAbortedFirst, suggestive},
 	{creditedTwice, notUndone, claimMayHaveAbortedFirst, suggestive},
 	{notDebited, undoneTwice, claimMayHaveAbortedFirst, suggestive},
@@ -62,42 +59,59 @@ type naming struct {
 	mistake *mistake
 	// suspects are the forms between which the record does not decide, or nil.
 	suspects []*mistake
-	claims   []claim
+	// claims are the circumstances that speak for the mistake or its suspects.
+	claims []claim
 }
 
-// specialise narrows a mistake down to a form whose circumstance holds for all of some wrong transfers, such as
-// "applied twice after being sent again", and then narrows that down in turn. If several forms fit, or the
-// circumstance may be chance, it returns the mistake itself with the candidates as suspects.
-func specialise(e *evidence, m *mistake, calls []int) naming {
-	named := naming{mistake: m}
-	mayBeGeneral := true
+// specialise returns the most precise name for a mistake that was made with some transfers. If the record decides on
+// one special form, that is the name. If several forms fit, or a circumstance may be chance, the name stays the general
+// mistake, and the candidates are suspects.
+func specialise(e *evidence, general *mistake, calls []int) naming {
+	var candidates []*mistake
+	var claims []claim
+	generalIsRuledOut := false
 	for _, special := range specialForms {
-		holds := func(call int) bool { return special.claim(e, call) != "" }
-		if special.general != m || len(calls) == 0 || e.refuted[special.form] || !lists.All(calls, holds) {
+		if special.general != general || !special.fitsAll(e, calls) {
 			continue
 		}
-		named.suspects = append(named.suspects, special.form)
-		named.claims = append(named.claims, special.claim)
-
-		// Failures follow most transfers, so with only one such transfer that may be a coincidence.
-		mayBeCoincidence := special.form == twiceAfterRecovery && len(calls) == 1
-		controlCounts := special.strength == circumstantial && !mayBeCoincidence
-		isControlled := controlCounts && (e.refuted[m] || hasControl(e, calls[0], holds))
-		if special.strength == conclusive || isControlled {
-			mayBeGeneral = false
-		}
+		candidates = append(candidates, special.form)
+		claims = append(claims, special.claim)
+		generalIsRuledOut = generalIsRuledOut || special.rulesOutGeneral(e, calls)
 	}
 
-	if named.suspects != nil && mayBeGeneral {
-		named.suspects = append(named.suspects, m)
+	if candidates != nil && !generalIsRuledOut {
+		candidates = append(candidates, general)
 	}
-	if len(named.suspects) != 1 {
-		return named
+	if len(candidates) != 1 {
+		return naming{mistake: general, suspects: candidates, claims: claims}
 	}
 
-	moreSpecial := specialise(e, named.suspects[0], calls)
-	moreSpecial.claims = slices.Concat(named.claims, moreSpecial.claims)
-	return moreSpecial
+	// The one form that is left may have special forms of its own.
+	named := specialise(e, candidates[0], calls)
+	named.claims = slices.Concat(claims, named.claims)
+	return named
+}
+
+// appliesTo reports whether the transfer at a position was in the form's circumstance.
+func (s specialForm) appliesTo(e *evidence, call int) bool { return s.claim(e, call) != "" }
+
+// fitsAll reports whether the form can explain some wrong transfers: there is at least one, all were in the form's
+// circumstance, and no other set has refuted the form.
+func (s specialForm) fitsAll(e *evidence, calls []int) bool {
+	return len(calls) > 0 && !e.refutedByOtherSets[s.form] &&
+		lists.All(calls, func(call int) bool { return s.appliesTo(e, call) })
+}
+
+// rulesOutGeneral reports whether the record shows that the form's circumstance is the reason why some transfers went
+// wrong, so that the bank does not simply always make the general mistake.
+func (s specialForm) rulesOutGeneral(e *evidence, calls []int) bool {
+	// Failures follow most transfers, so with only one such transfer that may be a coincidence.
+	mayBeCoincidence := s.form == twiceAfterRecovery && len(calls) == 1
+	if s.strength == circumstantial && !mayBeCoincidence {
+		inCircumstance := func(call int) bool { return s.appliesTo(e, call) }
+		return e.refutedByOtherSets[s.general] || hasControl(e, calls[0], inCircumstance)
+	}
+	return s.strength == conclusive
 }
 
 // hasControl reports whether a transfer has committed that is of the same kind as a wrong one (within a cluster, or
@@ -110,79 +124,4 @@ func hasControl(e *evidence, wrong int, inCircumstance func(call int) bool) bool
 		}
 	}
 	return false
-}
-
-// generalForm is a mistake in answers that includes a more special one.
-type generalForm struct {
-	general, special *mistake
-	// hasControl reports whether the set shows that the bank does not make the general mistake. It is nil if the
-	// special mistake needs no control.
-	hasControl func(e *evidence, m *model, wrongCalls []int) bool
-}
-
-// generalForms are the pairs of mistakes in answers of which a set should name only one.
-var generalForms = []generalForm{
-	{general: commitWithoutMajority, special: readWithoutMajority}, // what commits without a majority answers reads too
-	{general: noLeader, special: noNewLeader},
-	{general: staleRead, special: staleLeader, hasControl: someReadIsFresh},
-	{general: refusesFunded, special: refusesWholeBalance, hasControl: somePartialPaymentCommits},
-	{general: missesOwnTransfer, special: wentBackwards},
-}
-
-// generalise returns a copy of a theory (the mistakes that were found) in which each special mistake, such as refusing
-// to spend a whole balance, is replaced by its general form if that was found too or the special one is refuted. If no
-// right answer in the set speaks against the general form, it is replaced as well, and both are listed as suspects.
-func generalise(e *evidence, t *theory) *theory {
-	var kept, renamed []*explanation
-	for _, x := range t.explanations {
-		at := slices.IndexFunc(generalForms, func(g generalForm) bool { return g.special == x.mistake })
-		if at < 0 {
-			kept = append(kept, x)
-			continue
-		}
-
-		pair := generalForms[at]
-		general := *x
-		general.mistake = pair.general
-		switch {
-		case t.has(pair.general) || e.refuted[pair.special]:
-			renamed = append(renamed, &general)
-		case pair.hasControl != nil && !pair.hasControl(e, t.model, x.calls):
-			general.suspects = []*mistake{pair.special, pair.general}
-			renamed = append(renamed, &general)
-		default:
-			kept = append(kept, x)
-		}
-	}
-
-	next := &theory{evidence: e, tookEffect: t.tookEffect, model: t.model}
-	next.setExplanations(slices.Concat(kept, renamed))
-	return next
-}
-
-// somePartialPaymentCommits reports whether a transfer of less than a whole balance has committed that is of the same
-// kind as the first of some refused transfers.
-func somePartialPaymentCommits(e *evidence, m *model, refused []int) bool {
-	return hasControl(e, refused[0], m.spendsWholeBalance)
-}
-
-// someReadIsFresh reports whether a read of the same level as some stale reads has rightly returned a changed balance.
-func someReadIsFresh(e *evidence, m *model, stale []int) bool {
-	level := testset.Linearizable // the level of the audit
-	if len(stale) > 0 {
-		level = e.call(stale[0]).Command.Level
-	}
-	isFresh := func(reply outcome.Reply, item int64, after int) bool {
-		isRight := reply.Outcome == outcome.Value && reply.Value == m.balanceAfter(item, after)
-		return isRight && reply.Value != e.set.StartBalance(item)
-	}
-
-	for call := range e.set.Calls {
-		if c := e.call(call); c.Command.Level == level && isFresh(c.Reply, c.Command.Item, call) {
-			return true
-		}
-	}
-	return level == testset.Linearizable && slices.ContainsFunc(e.set.Audit, func(audit record.AuditRead) bool {
-		return isFresh(audit.Reply, audit.Item, len(e.set.Calls))
-	})
 }

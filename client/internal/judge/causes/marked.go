@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
@@ -12,10 +13,10 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file has the mistakes that can be read directly from a statement, on nodes and consoles alike. A statement is
-// the report on one wrong item. Each of its marks points at something to blame, and has an effect, which says what went
-// wrong. For example, a mark on the start of the set with the effect NotReset gives the mistake "the reset leaves
-// balances of an earlier set". A cause is the report of such a mistake, with the failed checks that follow from it.
+// This file reads mistakes directly from statements, on nodes and consoles alike. A statement is the report on one
+// wrong item, such as "item 1 is 7, expected 10". It has marks, each of which blames something for the balance. Say a
+// mark blames the start of the set, with the effect NotReset. That gives the mistake "the reset leaves balances of an
+// earlier set", without any search.
 
 // statements are the statements of a set, the clearest first.
 type statements []result.Statement
@@ -53,39 +54,40 @@ var mistakesOfWholeTransfers = map[string]*mistake{
 	"wrongly-applied": executedAlthoughFailed,
 }
 
-// causeOfMark returns a cause if the clearest statement of a wrong item blames its balance at the start of the set, or
-// a move of the item, rather than a transfer. The cause takes all checks that such a balance can have failed. found is
-// false if there is no such blame, or no such check.
-func causeOfMark(f failure) (cause result.Cause, found bool) {
+// causeOutsideTransfers returns a cause if the clearest statement blames the start of the set or a move for its item's
+// balance, rather than a transfer. The cause takes all checks that such a balance can have failed. found is false if
+// there is no such blame, or no such check.
+func causeOutsideTransfers(f failure) (cause result.Cause, found bool) {
 	if len(f.statements) == 0 {
 		return cause, false
 	}
-	shown := &f.statements[0]
-	at := slices.IndexFunc(shown.Marks, func(m result.Mark) bool { return mistakesOutsideTransfers[m.Effect] != nil })
+	clearest := &f.statements[0]
+	at := slices.IndexFunc(clearest.Marks, func(m result.Mark) bool {
+		return mistakesOutsideTransfers[m.Effect] != nil
+	})
 	if at < 0 {
 		return cause, false
 	}
+	mark, laterMarks := clearest.Marks[at], clearest.Marks[at+1:]
 
-	var checks []int
-	for _, i := range f.open {
-		if mayFollowFromWrongBalance(&f.judgement.Findings[i], f.statements) {
-			checks = append(checks, i)
-		}
-	}
+	checks := lists.Filtered(f.open, func(i int) bool {
+		return mayFollowFromWrongBalance(&f.judgement.Findings[i], f.statements)
+	})
 
-	mark := shown.Marks[at]
 	m := mistakesOutsideTransfers[mark.Effect]
-	cause = m.cause(shown.Title+"; "+mark.Reason, checks)
-	// If a transfer is marked too, it explains the balance as well as the reset does, and both are only suspects.
-	if rivals := shown.Marks[at+1:]; len(rivals) > 0 && m == leftByEarlierSet {
-		cause = wrongBalance.cause(shown.Title, checks)
-		addSuspects(&cause, []*mistake{m, cmp.Or(mistakesOfWholeTransfers[rivals[0].Effect], wrongBalance)})
+	if m == leftByEarlierSet && len(laterMarks) > 0 {
+		// A transfer is marked too, and explains the balance as well as the reset does. So both are only suspects.
+		rival := cmp.Or(mistakesOfWholeTransfers[laterMarks[0].Effect], wrongBalance)
+		cause = wrongBalance.cause(clearest.Title, checks)
+		addSuspects(&cause, []*mistake{m, rival})
+	} else {
+		cause = m.cause(clearest.Title+"; "+mark.Reason, checks)
 	}
 
-	cause.Items = []int64{shown.Item}
-	cause.OfBalance = shown.IsOfBalance()
-	if shown.Kind == "replica" {
-		cause.Nodes = shown.Nodes
+	cause.Items = []int64{clearest.Item}
+	cause.OfBalance = clearest.IsOfBalance()
+	if clearest.Kind == "replica" { // only some nodes have the wrong balance
+		cause.Nodes = clearest.Nodes
 	}
 	if mark.Line > 0 {
 		cause.Line = mark.Line
@@ -103,26 +105,26 @@ var kindsOfBalances = []*finding.Kind{
 }
 
 // mayFollowFromWrongBalance reports whether a balance that went wrong outside any transfer can explain a finding. It
-// cannot if the finding is about something else, such as a lock, or if a statement has proven a transfer of its item
-// wrong.
-func mayFollowFromWrongBalance(f *finding.Finding, shown statements) bool {
+// cannot if the finding is about something else, such as a lock, or if a statement has proven a transfer of the
+// finding's item wrong.
+func mayFollowFromWrongBalance(f *finding.Finding, all statements) bool {
+	// A row of the expected file asks for a balance or an answer, unless it is about speed or the number of views.
 	isRowOfResults := f.Row != nil && !testset.Measured(f.Row.Check) && f.Row.Check != testset.CheckViews
-	if !isRowOfResults && !f.Kind.AboutWitness() && !slices.Contains(kindsOfBalances, cmp.Or(f.Kind.SameAs, f.Kind)) {
-		return false
-	}
+	isOfConsoleBalances := f.Kind.AboutWitness()
+	isOfBalances := slices.Contains(kindsOfBalances, cmp.Or(f.Kind.SameAs, f.Kind))
+	dependsOnBalances := isRowOfResults || isOfConsoleBalances || isOfBalances
 
-	ofCertainTransfer := shown.clearest(func(s *result.Statement) bool {
-		return s.Item == f.Item && s.IsOfBalance() && slices.ContainsFunc(s.Marks, func(m result.Mark) bool {
-			return m.Certain
-		})
+	transferIsProvenWrong := slices.ContainsFunc(all, func(s result.Statement) bool {
+		hasCertainMark := slices.ContainsFunc(s.Marks, func(m result.Mark) bool { return m.Certain })
+		return s.Item == f.Item && s.IsOfBalance() && hasCertainMark
 	})
-	return ofCertainTransfer == nil
+	return dependsOnBalances && !transferIsProvenWrong
 }
 
-// nameByMarks replaces the name, title and requirement of the cause that only says that balances are wrong by a
-// specific mistake, such as a lost commit. It does so if the statements of both items of the cause's transfer blame
-// only that transfer, for the same effect, and no other cause has that name.
-func nameByMarks(causes []result.Cause, shown statements) {
+// nameVagueCause gives a precise name to the cause that only says that balances are wrong, if the statements allow it.
+// Say that cause points at line 3, and the statements of both items of that transfer blame only line 3, as "lost". The
+// cause then becomes "a committed transfer is missing from the balances".
+func nameVagueCause(causes []result.Cause, all statements) {
 	at := slices.IndexFunc(causes, func(c result.Cause) bool {
 		return c.Name == wrongBalance.name && c.Suspects == nil
 	})
@@ -131,18 +133,19 @@ func nameByMarks(causes []result.Cause, shown statements) {
 	}
 	vague := &causes[at]
 
-	var sides []result.Mark
-	for _, s := range shown {
+	var marks []result.Mark // of the items that blame nothing but that line
+	for _, s := range all {
 		if s.Kind == "balance" && len(s.Marks) == 1 && s.Marks[0].Line == vague.Line {
-			sides = append(sides, s.Marks[0])
+			marks = append(marks, s.Marks[0])
 		}
 	}
-	agree := len(sides) == 2 && sides[0].Command == sides[1].Command && sides[0].Effect == sides[1].Effect
-	if !agree || !sides[0].Needed { // a mark is needed if no other commands can make the difference
+	bothItemsAgree := len(marks) == 2 && marks[0].Command == marks[1].Command && marks[0].Effect == marks[1].Effect
+	if !bothItemsAgree || !marks[0].Needed { // a mark is needed if no other commands can make the difference
 		return
 	}
 
-	m := mistakesOfWholeTransfers[sides[0].Effect]
+	// No two causes of a set may have the same name.
+	m := mistakesOfWholeTransfers[marks[0].Effect]
 	if m != nil && !slices.ContainsFunc(causes, func(other result.Cause) bool { return other.Name == m.name }) {
 		vague.Name = m.name
 		vague.Title = m.title

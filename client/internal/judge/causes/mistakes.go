@@ -96,6 +96,7 @@ var (
 		title:       "the program exceeds a limit and is killed",
 		requirement: limitRule,
 	}
+	// This has the name of wrongBalance, but compares with the test set instead of with the bank's own answers.
 	unpredictedBalance = &mistake{
 		name:        "wrong-balance",
 		title:       "balances are not what the test set gives",
@@ -462,7 +463,7 @@ var (
 		title:       "finished transfers leave records behind",
 		requirement: "commit and abort delete undo records and prepared state",
 	}
-	firstNodeAsked = &mistake{
+	asksOnlyFirstNode = &mistake{
 		name:        "first-node-asked",
 		title:       "transfers into a cluster fail once it has lost its first node",
 		requirement: "a coordinator finds the leader of the other cluster, whichever node that is",

@@ -6,11 +6,12 @@ import (
 
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/outcome"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// This file has the model, which tells what the balances would be if the bank had made certain mistakes and no others.
-// The mistakes come from a theory, which is all that was found so far.
+// This file has the model: a bank without replicas that replays a set with the mistakes found so far (the theory), and
+// with no others.
 //
 // Say item 1 starts at 10, sends 4, and is then refused another 4 for lack of money. A model without mistakes has 6, so
 // the refusal is a wrong answer. A model that applies the first transfer twice has 2, so the refusal is right, and one
@@ -37,72 +38,76 @@ type answer struct {
 	value   int64
 }
 
-// replayAsRecorded replays the calls of a set with their recorded answers and with the balance errors of a theory's
-// mistakes. It returns the resulting model of the bank, which has each item's balances over time, and lists the calls
-// whose answers a right bank could not give with these balances.
-func replayAsRecorded(e *evidence, t *theory) *model {
-	m := newModel(e, t, nil)
+// recordedAnswer returns the answer that the record has for a call.
+func recordedAnswer(c *record.Call) answer { return answer{c.Outcome, c.Value} }
+
+// replayAsRecorded returns the model that gives the recorded answers and makes all known mistakes. Its wrongAnswers are
+// the recorded answers that do not fit its balances.
+func replayAsRecorded(e *evidence, known *theory) *model {
+	m := newModel(e, known, nil)
 	for i := range e.set.Calls {
-		recorded := answer{e.call(i).Outcome, e.call(i).Value}
+		recorded := recordedAnswer(e.call(i))
 		if !m.allows(i, recorded) {
 			m.wrongAnswers = append(m.wrongAnswers, i)
 		}
-		m.execute(i, recorded, t, nil)
+		m.execute(i, recorded, known, nil)
 	}
 	return m
 }
 
-// replayWithout returns the model that makes the mistakes of a theory except the removed ones, and the answers that it
-// gives. A recorded answer stays as long as the model allows it, or a remaining mistake is blamed for it.
-func replayWithout(e *evidence, t *theory, removed []*mistake) (*model, []answer) {
-	m := newModel(e, t, removed)
+// replayWithout returns the model that makes the known mistakes except the removed ones, and the answers that it gives.
+// These are the recorded answers, except where a removed mistake has led to them.
+func replayWithout(e *evidence, known *theory, removed []*mistake) (*model, []answer) {
+	m := newModel(e, known, removed)
 	answers := make([]answer, len(e.set.Calls))
 	for i := range e.set.Calls {
-		answers[i] = answer{e.call(i).Outcome, e.call(i).Value}
-		// An answer is put right if its mistake is removed, or if it was right only with the balances that a removed
-		// mistake had led to.
-		blamed := t.mistakeOfAnswer[i]
-		followsFromOthers := blamed == nil && !m.allows(i, answers[i])
-		if followsFromOthers || slices.Contains(removed, blamed) {
+		answers[i] = recordedAnswer(e.call(i))
+
+		blamed := known.mistakeOfAnswer[i]
+		mistakeIsRemoved := slices.Contains(removed, blamed)
+		// An answer that is no mistake itself may have been right only with the balances of a removed mistake.
+		noLongerFits := blamed == nil && !m.allows(i, answers[i])
+		if mistakeIsRemoved || noLongerFits {
 			answers[i] = m.rightAnswer(i)
 		}
-		m.execute(i, answers[i], t, removed)
+		m.execute(i, answers[i], known, removed)
 	}
 	return m, answers
 }
 
 // newModel returns a model before its first call. It has the wrong start balances of a theory's mistakes, except the
 // removed ones.
-func newModel(e *evidence, t *theory, removed []*mistake) *model {
+func newModel(e *evidence, known *theory, removed []*mistake) *model {
 	m := &model{evidence: e, history: map[int64][]point{}}
-	for _, x := range t.explanations {
-		if slices.Contains(removed, x.mistake) {
+	for _, expl := range known.explanations {
+		if slices.Contains(removed, expl.mistake) {
 			continue
 		}
-		for item, amount := range x.startErrors {
+		for item, amount := range expl.startErrors {
 			m.add(0, item, amount)
 		}
 	}
 	return m
 }
 
-// execute changes the balances for a call that has got some answer. It adds the errors that the mistakes of a theory
-// make in the call, except the removed mistakes.
-func (m *model) execute(call int, given answer, t *theory, removed []*mistake) {
+// execute changes the balances as the answer to a call implies. It then adds the errors that the known mistakes make in
+// the call, except for the removed mistakes.
+func (m *model) execute(call int, given answer, known *theory, removed []*mistake) {
 	c := &m.evidence.call(call).Command
 	if c.Kind != testset.Transfer {
 		return
 	}
 
-	assumedCommitted := !given.outcome.Definite() && t.tookEffect[call]
+	callsDone := call + 1
+	assumedCommitted := !given.outcome.Definite() && known.assumedCommitted[call]
 	if given.outcome == outcome.Committed || assumedCommitted {
-		m.add(call+1, c.From, -c.Amount)
-		m.add(call+1, c.To, c.Amount)
+		m.add(callsDone, c.From, -c.Amount)
+		m.add(callsDone, c.To, c.Amount)
 	}
-	for _, wrong := range t.errorsOfCall[call] {
+	for _, wrong := range known.errorsOfCall[call] {
 		if !slices.Contains(removed, wrong.mistake) {
-			m.add(call+1, c.From, wrong.pattern.senderError*c.Amount)
-			m.add(call+1, c.To, wrong.pattern.receiverError*c.Amount)
+			m.add(callsDone, c.From, wrong.pattern.senderError*c.Amount)
+			m.add(callsDone, c.To, wrong.pattern.receiverError*c.Amount)
 		}
 	}
 }
@@ -133,10 +138,16 @@ func (m *model) balanceAfter(item int64, calls int) int64 {
 	return history[later-1].balance
 }
 
-// hadDuring reports whether an item had a balance after span.From calls, after span.To calls, or at any time between.
-func (m *model) hadDuring(item, balance int64, span indexed.AppliedRange) bool {
-	return m.balanceAfter(item, span.AtLeast) == balance || slices.ContainsFunc(m.history[item], func(p point) bool {
-		return span.AtLeast < p.after && p.after <= span.AtMost && m.balanceAfter(item, p.after) == balance
+// hadBalanceDuring reports whether an item had a balance after span.AtLeast calls, after span.AtMost calls, or in
+// between.
+func (m *model) hadBalanceDuring(item, balance int64, span indexed.AppliedRange) bool {
+	if m.balanceAfter(item, span.AtLeast) == balance {
+		return true
+	}
+	return slices.ContainsFunc(m.history[item], func(p point) bool {
+		// A misapplied transfer adds several points, and only the last is a balance that the item had after the call.
+		inSpan := span.AtLeast < p.after && p.after <= span.AtMost
+		return inSpan && m.balanceAfter(item, p.after) == balance
 	})
 }
 

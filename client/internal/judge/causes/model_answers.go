@@ -9,17 +9,18 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file says which answers a right bank gives, if it has the balances of the model. The model is a bank without
-// replicas that replays a set with the mistakes found so far. So if a doubled debit has left an item with 2 instead of
-// 6, "insufficient funds" is the right answer to a transfer of 4, and is not counted as a second mistake.
+// This file says which answers a right bank may give, if it has the balances of the model. The model replays a set with
+// the mistakes found so far. So if a doubled debit has left an item with 2 instead of 6, "insufficient funds" is the
+// right answer to a transfer of 4, and is not counted as a second mistake.
 //
-// The prediction is a second source: it has the answers that the test set alone allows, and knows no mistakes.
+// The model runs the calls in one order, and has no replicas. Where the order or the answering node matters, this file
+// asks the prediction instead: the answers that package oracle allows from the test set alone.
 
 // allows reports whether a right bank may give some answer to a call.
 // REQUIRES: the model has executed the calls before this one, and no others.
 func (m *model) allows(call int, given answer) bool {
 	e := m.evidence
-	if e.midflight() { // its requests overlap, so a replay in one order cannot tell
+	if e.hasMidflightFaults() { // its requests overlap, so a replay in one order cannot tell
 		return true
 	}
 
@@ -28,7 +29,7 @@ func (m *model) allows(call int, given answer) bool {
 	predicted := m.predicted(call)
 	// After a timeout the prediction allows everything, so it says nothing.
 	isPredicted := !e.index.TimedOut(e.call(call)) && predicted.Allows(given.outcome, given.value)
-	inSomeOrder := e.anyOrder && isPredicted
+	fitsSomeOrder := e.anyOrder && isPredicted
 	mayDecide := conditions.valid && conditions.ownMajority
 	isFunded := m.balance(c.From) >= c.Amount
 
@@ -37,27 +38,30 @@ func (m *model) allows(call int, given answer) bool {
 		if c.Level.Local() {
 			return m.allowsLocalRead(call, given.value)
 		}
-		if !conditions.ownMajority {
+		if !conditions.ownMajority { // only the prediction knows whether the rules allow a value then
 			return isPredicted
 		}
-		return inSomeOrder || given.value == m.balance(c.Item)
+		return fitsSomeOrder || given.value == m.balance(c.Item)
+
 	case outcome.Committed:
 		mayCommit := mayDecide && conditions.otherMajority && isFunded
-		return inSomeOrder || mayCommit
+		return fitsSomeOrder || mayCommit
+
 	case outcome.InsufficientFunds:
 		mayRefuse := mayDecide && !isFunded
-		return inSomeOrder || mayRefuse
-	case outcome.Unknown, "":
-		if c.Level == testset.Eventual {
+		return fitsSomeOrder || mayRefuse
+
+	case outcome.Unknown, "": // no answer, which is excused where no node could have given one
+		if c.Level == testset.Eventual { // such a read needs no majority, only a live node
 			return predicted.Allows(outcome.Unavailable, 0)
 		}
-		return !conditions.ownMajority || !conditions.otherMajority // nobody could answer in time
+		return !conditions.ownMajority || !conditions.otherMajority
 	}
 	return isPredicted || m.allowsRefusal(call, given)
 }
 
-// allowsRefusal reports whether a right bank may refuse a transfer or move with some answer: it is the right answer, or
-// it gives no reason and the right answer is a refusal too. It is false for a read.
+// allowsRefusal reports whether a right bank may refuse a transfer or move with the given answer. Besides the exact
+// refusal, such as "unavailable", a bank may give one that names no reason, such as "failed". It is false for a read.
 func (m *model) allowsRefusal(call int, given answer) bool {
 	if m.evidence.call(call).Kind == "read" {
 		return false
@@ -73,9 +77,10 @@ func givesNoReason(e *evidence, o outcome.Outcome) bool {
 	return o == outcome.Failed || abortedLeniently
 }
 
-// allowsLocalRead reports whether a session read or an eventual read may return a value. It may if the test set
-// predicts the value for the answering node, or if that is the current balance and the cluster has a majority. An
-// eventual read may also return any balance since the last fault command.
+// allowsLocalRead reports whether a session read or an eventual read may return a value. It may in three cases:
+//   - The prediction allows the value for the answering node.
+//   - The value is the current balance, and the cluster has a majority.
+//   - The read is eventual, and the item has had the value since the last fault command.
 func (m *model) allowsLocalRead(call int, value int64) bool {
 	e := m.evidence
 	c := e.call(call)
@@ -97,7 +102,7 @@ func (m *model) allowsLocalRead(call int, value int64) bool {
 	for firstOfBatch > 0 && e.index.BatchOfCall(firstOfBatch-1) == e.index.BatchOfCall(call) {
 		firstOfBatch--
 	}
-	return m.hadDuring(c.Command.Item, value, indexed.AppliedRange{AtLeast: firstOfBatch, AtMost: call})
+	return m.hadBalanceDuring(c.Command.Item, value, indexed.AppliedRange{AtLeast: firstOfBatch, AtMost: call})
 }
 
 // predicted returns what the test set alone allows as the answer to a call.
@@ -113,7 +118,7 @@ func (m *model) rightAnswer(call int) answer {
 	switch {
 	case !conditions.valid:
 		return answer{outcome: outcome.Invalid}
-	case c.Level == testset.Eventual && !e.midflight():
+	case c.Level == testset.Eventual && !e.hasMidflightFaults():
 		return m.rightEventualRead(call)
 	case !conditions.ownMajority:
 		return answer{outcome: outcome.Unavailable}
@@ -127,8 +132,8 @@ func (m *model) rightAnswer(call int) answer {
 	return answer{outcome: outcome.Committed}
 }
 
-// rightEventualRead returns the answer of a right bank to an eventual read. Without a majority, a live node serves it
-// from what it has.
+// rightEventualRead returns the answer of a right bank to an eventual read. That is the current balance where possible.
+// Without a majority, a live node serves the read from what it has, which may be an older balance.
 func (m *model) rightEventualRead(call int) answer {
 	e := m.evidence
 	predicted := m.predicted(call)

@@ -55,8 +55,9 @@ var replicaPatterns = []pattern{
 // missedTransferPatterns has the one pattern of a replica that lacks whole transfers.
 var missedTransferPatterns = replicaPatterns[:1]
 
-// matchesAnswer reports whether a call is a transfer between two different items that has a definite answer:
-// "committed" if the pattern is about committed transfers, and any other if it is about failed ones.
+// matchesAnswer reports whether the answer to a call allows the pattern. A pattern of committed transfers needs the
+// answer "committed", and a pattern of failed transfers needs any other definite answer. Reads and transfers from an
+// item to itself never match.
 func (p *pattern) matchesAnswer(c *record.Call) bool {
 	isTransfer := c.Kind != "read" && c.Command.From != c.Command.To
 	return isTransfer && c.Outcome.Definite() && p.ofCommitted == (c.Outcome == outcome.Committed)
@@ -68,13 +69,13 @@ func (p *pattern) keepsTotal() bool { return p.senderError == -p.receiverError }
 // repeats reports whether the pattern executes a committed transfer, or one side of it, once more.
 func (p *pattern) repeats() bool { return p.ofCommitted && p.senderError <= 0 && p.receiverError >= 0 }
 
-// contradictsAnswerOnly reports whether the pattern is that a committed transfer has changed nothing, or that a failed
-// one was executed in full. For a transfer without an answer, neither is a mistake.
-func (p *pattern) contradictsAnswerOnly() bool {
+// isOppositeOutcome reports whether the pattern is simply the other outcome: a committed transfer has changed nothing,
+// or a failed transfer was executed in full. For a transfer without an answer, neither is a mistake.
+func (p *pattern) isOppositeOutcome() bool {
 	return p.mistake == commitLost || p.mistake == executedAlthoughFailed
 }
 
 // errorsIn returns by how much the items of a transfer are off, if it follows the pattern.
-func (p *pattern) errorsIn(transfer *testset.Command) change {
-	return changeOf(transfer, p.senderError, p.receiverError)
+func (p *pattern) errorsIn(transfer *testset.Command) amountByItem {
+	return scaledEffectOf(transfer, p.senderError, p.receiverError)
 }

@@ -2,9 +2,8 @@ package causes
 
 import "slices"
 
-// This file runs the rules, which are the detectors of known mistakes. Each rule reads the evidence, the facts about a
-// failed set, and returns explanations: a mistake, with the parts of the record that it accounts for. The explanations
-// found so far make up the theory.
+// This file runs the rules. Each rule looks for one kind of mistake in the evidence of a failed set, and returns
+// explanations: a mistake, with the parts of the record that it accounts for.
 //
 // The order matters. If a doubled debit is found first, a later "insufficient funds" is seen to follow from it, and is
 // not reported as a second mistake.
@@ -54,9 +53,7 @@ var rules [numberOfRanks][]rule
 // register adds a rule. Each rule's file calls it once, from its init function.
 func register(r rule) { rules[r.rank] = append(rules[r.rank], r) }
 
-// applyRules runs all registered rules, each of which looks for one kind of mistake, in the order of their ranks. A
-// rule sees what the earlier ranks have found. It returns all that they find, with narrow mistakes replaced by general
-// ones where the record does not bear them out.
+// applyRules runs all rules in the order of their ranks, and returns all mistakes that they find.
 func applyRules(e *evidence) *theory {
 	known := newTheory(e)
 	for _, sameRank := range rules {

@@ -10,12 +10,11 @@ import (
 	"paxbank/client/record"
 )
 
-// This file tests the causes of one set against the other sets of the run. A cause names a mistake, and may claim more
-// than one set can show: that the bank always makes the mistake, or only in some circumstance.
+// This file tests the causes of one set against the other sets of the run. A cause may claim more than one set can
+// show: that the bank always makes a mistake, or that it makes the mistake only in some circumstance.
 //
 // Say set 1 suggests "a sender cannot spend its whole balance". If a transfer of the same kind has emptied its sender
-// in set 2, that mistake is refuted, and no cause of set 1 may name it. A control is a transfer that went right and is
-// like the blamed one. A model is a replay of a set that knows each item's balance at each call.
+// in set 2, that mistake is refuted, and no cause of set 1 may name it.
 
 // Refuted has the mistakes that other sets of a run have refuted. A nil value has none.
 type Refuted map[*mistake]bool
@@ -24,7 +23,7 @@ type Refuted map[*mistake]bool
 type Run struct {
 	sets     []record.Set
 	verdicts []result.SetVerdict
-	// models has the model of each set that was needed so far. It is nil for a set that cannot be replayed.
+	// models caches the replays of sets, by their positions. An entry is nil for a set that cannot be replayed.
 	models map[int]*model
 }
 
@@ -34,38 +33,44 @@ func NewRun(sets []record.Set, verdicts []result.SetVerdict) *Run {
 	return &Run{sets: sets, verdicts: verdicts, models: map[int]*model{}}
 }
 
-// Refute adds to refuted the mistakes that the causes of one set name and another set disproves. Both sets are given
-// by their positions in the run. It reports whether it has added any.
+// Refute adds to refuted the mistakes that the causes of the doubted set name and the other set disproves. Both sets
+// are given by their positions in the run. It reports whether it has added any.
 func (r *Run) Refute(doubted, other int, refuted Refuted) bool {
-	before := len(refuted)
+	countBefore := len(refuted)
+	set := &r.sets[doubted]
 	for _, cause := range r.verdicts[doubted].Causes {
-		set := &r.sets[doubted]
-		var blamed *record.Call
+		var blamed *record.Call // the call that the cause points at, if any
 		if call := callOnLine(set, cause.Line); call >= 0 {
 			blamed = &set.Calls[call]
 		}
 
-		for special, general := range withoutCircumstance {
+		// First the mistakes that blame a circumstance, such as "applied twice after it was sent again".
+		for special, generalMistakes := range withoutCircumstance {
 			if !mentions(&cause, special) {
 				continue
 			}
-			// A control in the other set shows that the bank does not always make the general mistake. Sets with
-			// faults during requests need that, since they are mostly too short to have a control of their own.
-			if mentions(&cause, general[0]) && set.Midflight != nil && blamed != nil && r.isControl(other, blamed) {
-				refuted[general[0]] = true
+
+			// If a like transfer went right in the other set, the bank does not always make the general mistake. Sets
+			// with faults during requests need that, since they are mostly too short to have such a transfer.
+			general := generalMistakes[0]
+			needsOtherSet := mentions(&cause, general) && set.Midflight != nil
+			if needsOtherSet && blamed != nil && r.passesWithCommitLike(other, blamed) {
+				refuted[general] = true
 			}
-			if r.showsWithoutFailure(other, general) { // so the circumstance is not the reason
+			// If the other set goes wrong in the same way without any failure, the circumstance is not the reason.
+			if r.showsWithoutFailure(other, generalMistakes) {
 				refuted[special] = true
 			}
 		}
 
+		// Then the mistakes that say what the bank always does, which a single commit can disprove.
 		for m, disproves := range counterexamples {
 			if mentions(&cause, m) && blamed != nil && r.hasCommit(other, blamed, disproves) {
 				refuted[m] = true
 			}
 		}
 	}
-	return len(refuted) > before
+	return len(refuted) > countBefore
 }
 
 // mentions reports whether a cause names a mistake, or has it as a suspect.
@@ -81,12 +86,12 @@ var withoutCircumstance = map[*mistake][]*mistake{
 	lostByLeader:        {commitLost},
 	decisionsDiffer:     {notCredited},
 	staleLeader:         {staleRead},
-	firstNodeAsked:      {abortedWithoutReason},
+	asksOnlyFirstNode:   {abortedWithoutReason},
 	refusesWholeBalance: {refusesFunded, abortedWithoutReason},
 }
 
-// isControl reports whether the set at a position has passed, with a commit of the same kind as a blamed transfer.
-func (r *Run) isControl(position int, blamed *record.Call) bool {
+// passesWithCommitLike reports whether the set at a position has passed, with a commit of the same kind as a transfer.
+func (r *Run) passesWithCommitLike(position int, blamed *record.Call) bool {
 	isAlike := func(c record.Call) bool { return c.Outcome == outcome.Committed && c.Kind == blamed.Kind }
 	return r.verdicts[position].Verdict == result.Pass && slices.ContainsFunc(r.sets[position].Calls, isAlike)
 }
@@ -100,23 +105,24 @@ func (r *Run) showsWithoutFailure(position int, mistakes []*mistake) bool {
 	byNewLeader := func(c record.Call) bool {
 		return set.Midflight != nil && answeredAsLeader(&c) && !slices.Contains(set.Leaders, c.Node)
 	}
-	return slices.ContainsFunc(r.verdicts[position].Causes, hasMistake) &&
-		!slices.ContainsFunc(set.Events, isFailure) && !slices.ContainsFunc(set.Calls, byNewLeader)
+
+	hadFailure := slices.ContainsFunc(set.Events, isFailure) || slices.ContainsFunc(set.Calls, byNewLeader)
+	return slices.ContainsFunc(r.verdicts[position].Causes, hasMistake) && !hadFailure
 }
 
 // commit is a committed transfer of another set, which may disprove a mistake.
 type commit struct {
-	model     *model // of its set
-	call      int
+	model     *model // the replay of its set, which knows each item's balance at each call
+	call      int    // its position in that set
 	setPassed bool
 }
 
 // counterexamples has the mistakes that claim what a bank always does. Each has a function that reports whether a
 // commit disproves that. blamed is the transfer that the claim rests on.
 var counterexamples = map[*mistake]func(c commit, blamed *record.Call) bool{
-	nothingExecuted:     func(commit, *record.Call) bool { return true },
+	nothingExecuted:     func(commit, *record.Call) bool { return true }, // any commit will do
 	refusesWholeBalance: spendsWholeBalanceAlike,
-	firstNodeAsked: func(c commit, _ *record.Call) bool {
+	asksOnlyFirstNode: func(c commit, _ *record.Call) bool {
 		return committedWithoutFirstNode(c.model.evidence, c.call)
 	},
 }
@@ -125,6 +131,8 @@ var counterexamples = map[*mistake]func(c commit, blamed *record.Call) bool{
 // sender.
 func spendsWholeBalanceAlike(c commit, blamed *record.Call) bool {
 	e := c.model.evidence
+	// The replay knows what the sender had only if the order of the commands is fixed. In any order, a sender that ends
+	// with 0 in a set that has passed was emptied by some transfer.
 	inKnownOrder := e.set.Order != record.OrderFree && c.model.spendsWholeBalance(c.call)
 	byFinalBalance := c.setPassed && c.model.balance(e.call(c.call).Command.From) == 0
 	emptiedSender := inKnownOrder || byFinalBalance
@@ -149,17 +157,24 @@ func (r *Run) hasCommit(position int, blamed *record.Call, disproves func(commit
 	return false
 }
 
-// modelOf returns the model that gives the answers of the set at a position, or nil if the set cannot be replayed.
+// modelOf returns the replay of the set at a position, or nil if the set cannot be replayed.
 func (r *Run) modelOf(position int) *model {
-	if m, made := r.models[position]; made {
-		return m
-	}
-
-	r.models[position] = nil
-	if set := &r.sets[position]; set.Console == nil && !set.Skipped && !set.Set.Midflight() {
-		if e := gatherEvidence(failure{judgement: &examine.Judgement{Set: set}}, false); e.replayable {
-			r.models[position] = newTheory(e).model
-		}
+	if _, cached := r.models[position]; !cached {
+		r.models[position] = replayOtherSet(&r.sets[position])
 	}
 	return r.models[position]
+}
+
+// replayOtherSet replays a set with its recorded answers and without mistakes. It returns nil if that is not possible.
+func replayOtherSet(set *record.Set) *model {
+	if set.Console != nil || set.Skipped || set.Set.Midflight() {
+		return nil
+	}
+
+	const anyOrder = false
+	e := gatherEvidence(failure{judgement: &examine.Judgement{Set: set}}, anyOrder)
+	if !e.replayable {
+		return nil
+	}
+	return newTheory(e).model
 }

@@ -13,48 +13,48 @@ import (
 // This file rewrites the record of a set as if some mistakes had not happened. The caller judges the repaired record
 // again, and the checks that pass then are the consequences of these mistakes.
 //
-// It compares two models, which are replays of the set: one with all mistakes that were found (the theory), and one
-// without the removed ones. If item 1 ends at 4 in the first and at 7 in the second, each node's balance of it is
-// raised by 3. Adding the difference, rather than setting the balance to 7, keeps any further error of a node in the
-// record.
-//
-// An explanation lists the parts of the record that one mistake accounts for. The Span of a node bounds the calls that
-// it has applied; it has at most the first Span.AtMost.
+// Say a debit of 3 was applied twice. A replay of the set with that mistake ends with 4 for the item, and a replay
+// without it ends with 7. So the balance is raised by 3 on each node that has applied the debit. Setting it to 7
+// instead would also hide any other error that a node has in the item.
 
 // repair takes some mistakes out of a record. Whatever none of them accounts for stays as it is.
 type repair struct {
 	evidence *evidence
-	// removed has the explanations of the mistakes that are taken out.
-	removed []*explanation
-	// before is the model with all mistakes, and after is the model without the removed ones.
-	before, after *model
-	answers       []answer // that the model after gives, by call
+	// toUndo has an explanation for each mistake that is taken out: the parts of the record that it accounts for.
+	toUndo []*explanation
+
+	faulty          *model   // the replay of the set with all mistakes that were found
+	repaired        *model   // the replay without the mistakes that are taken out
+	repairedAnswers []answer // the answers in that second replay, by call
 }
 
-// repairedSet returns the record as it would be if some mistakes of a theory had not happened. withAll is the model
-// that makes all mistakes of the theory.
-func repairedSet(e *evidence, t *theory, withAll *model, removed []*mistake) *record.Set {
-	r := repair{evidence: e, before: withAll}
-	r.after, r.answers = replayWithout(e, t, removed)
-	r.removed = lists.Filtered(t.explanations, func(x *explanation) bool { return slices.Contains(removed, x.mistake) })
+// repairedSet returns a copy of the record as it would be without the mistakes in takenOut. known has all mistakes that
+// were found, and faulty is the replay of the set with all of them.
+func repairedSet(e *evidence, known *theory, faulty *model, takenOut []*mistake) *record.Set {
+	r := repair{evidence: e, faulty: faulty}
+	r.repaired, r.repairedAnswers = replayWithout(e, known, takenOut)
+	r.toUndo = lists.Filtered(known.explanations, func(expl *explanation) bool {
+		return slices.Contains(takenOut, expl.mistake)
+	})
 
 	set := *e.set
-	set.Calls = r.calls()
-	set.Audit = r.audit()
+	set.Calls = r.repairCalls()
+	set.Audit = r.repairFinalReads()
 	set.Nodes = nil
 	for i := range e.set.Nodes {
-		set.Nodes = append(set.Nodes, r.node(&e.set.Nodes[i]))
+		set.Nodes = append(set.Nodes, r.repairNode(&e.set.Nodes[i]))
 	}
 	r.relocateMovedItems(&set)
 
+	// Drop the protocol violations, the timed-out waits and the crashes that these mistakes account for.
 	var violations, problems []int
-	for _, x := range r.removed {
-		violations = append(violations, x.violations...)
-		problems = append(problems, x.problems...)
+	for _, expl := range r.toUndo {
+		violations = append(violations, expl.violations...)
+		problems = append(problems, expl.problems...)
 	}
 	set.Violations = withoutPositions(set.Violations, violations)
 	set.Problems = withoutPositions(set.Problems, problems)
-	if slices.Contains(removed, nodeExits) {
+	if slices.Contains(takenOut, nodeExits) {
 		set.Crashed = nil
 	}
 	return &set
@@ -70,17 +70,17 @@ func withoutPositions[T any](list []T, positions []int) (kept []T) {
 	return kept
 }
 
-// calls returns a copy of the recorded calls with the answers that they would have got without the removed mistakes. A
-// call whose answer changes loses its message, and is answered at once if it had timed out.
-func (r *repair) calls() []record.Call {
+// repairCalls returns a copy of the recorded calls with the answers of the repaired replay. A call whose answer changes
+// loses its message.
+func (r *repair) repairCalls() []record.Call {
 	calls := slices.Clone(r.evidence.set.Calls)
-	for i, repaired := range r.answers {
+	for i, repaired := range r.repairedAnswers {
 		c := &calls[i]
-		if repaired == (answer{c.Outcome, c.Value}) {
+		if repaired == recordedAnswer(c) {
 			continue
 		}
 
-		if r.evidence.index.TimedOut(c) { // now it is answered at once
+		if r.evidence.index.TimedOut(c) { // let the new answer come at once, or the call would still count as timed out
 			c.End = c.Start + time.Microsecond
 			c.Resolved = false
 		}
@@ -91,102 +91,114 @@ func (r *repair) calls() []record.Call {
 	return calls
 }
 
-// audit returns a copy of the reads at the end of the set, with the values that they would have returned without the
-// removed mistakes. A read that one of these mistakes had spoilt returns the balance of its item.
-func (r *repair) audit() []record.AuditRead {
-	audit := slices.Clone(r.evidence.set.Audit)
-	for k := range audit {
-		if read := &audit[k]; read.Outcome == outcome.Value {
-			read.Value += r.after.balance(read.Item) - r.before.balance(read.Item)
+// repairFinalReads returns a copy of the reads that end the set, with the values that they would have returned without
+// the mistakes.
+func (r *repair) repairFinalReads() []record.AuditRead {
+	// A read that has returned a value follows the correction of its item's balance.
+	reads := slices.Clone(r.evidence.set.Audit)
+	for k := range reads {
+		if read := &reads[k]; read.Outcome == outcome.Value {
+			read.Value += r.repaired.balance(read.Item) - r.faulty.balance(read.Item)
 		}
 	}
 
-	for _, x := range r.removed {
-		for _, k := range x.audits {
-			audit[k].Outcome = outcome.Value
-			audit[k].Value = r.after.balance(audit[k].Item)
+	// A read that was itself wrong or unanswered because of one of the mistakes gets the repaired balance.
+	for _, expl := range r.toUndo {
+		for _, k := range expl.finalReads {
+			reads[k].Outcome = outcome.Value
+			reads[k].Value = r.repaired.balance(reads[k].Item)
 		}
 	}
-	return audit
+	return reads
 }
 
-// node returns the final state that a node would have reported without the removed mistakes: with corrected balances,
-// and without the locks and records that they left. A node that is blamed or changes loses its log and checksum, and
-// counts as caught up if it must be. A blamed node that has reported nothing gets a state.
-func (r *repair) node(n *record.Node) record.Node {
-	e := r.evidence
-	isBlamed := slices.ContainsFunc(r.removed, func(x *explanation) bool { return slices.Contains(x.nodes, n.ID) })
-	if !n.Complete() {
+// repairNode returns the final state that a node would have reported without the mistakes.
+func (r *repair) repairNode(n *record.Node) record.Node {
+	isBlamed := slices.ContainsFunc(r.toUndo, func(expl *explanation) bool { return slices.Contains(expl.nodes, n.ID) })
+	if hasReported := n.Complete(); !hasReported {
 		if isBlamed {
-			return r.revivedNode(n)
+			return r.reportForSilentNode(n)
 		}
 		return *n
 	}
 
-	repaired := *n
-	var balancesChanged bool
-	repaired.Balances, balancesChanged = r.balances(n)
+	node := *n
+	balances, balancesChanged := r.repairBalances(n)
+	node.Balances = balances
 
-	hadLeftovers := slices.ContainsFunc(r.removed, func(x *explanation) bool {
-		return slices.Contains(x.leftoversOn, n.ID)
+	// If one of the mistakes has left locks or records on the node, all of the node's locks and records are cleared.
+	hasLeftovers := slices.ContainsFunc(r.toUndo, func(expl *explanation) bool {
+		return slices.Contains(expl.leftoversOn, n.ID)
 	})
-	if hadLeftovers {
-		repaired.Locks = 0
-		repaired.UndoRecords = 0
-		repaired.Prepared = 0
-		repaired.Decided = 0
-		repaired.LockTable = nil
-	}
-	if !isBlamed && !balancesChanged && !hadLeftovers {
-		return repaired
+	if hasLeftovers {
+		node.Locks = 0
+		node.UndoRecords = 0
+		node.Prepared = 0
+		node.Decided = 0
+		node.LockTable = nil
 	}
 
-	// The log and the checksum describe the node as it was.
-	repaired.Log = nil
-	repaired.Checksum = 0
+	// The log, the checksum and the applied index describe the node with the mistakes, and would contradict the repair.
+	if isBlamed || balancesChanged || hasLeftovers {
+		node.Log = nil
+		node.Checksum = 0
+		node.AppliedIndex = r.repairAppliedIndex(n)
+	}
+	return node
+}
+
+// repairAppliedIndex returns how many log entries a repaired node has applied. A node that must be up to date gets the
+// highest index among such nodes of its cluster. Any other node keeps its own index.
+func (r *repair) repairAppliedIndex(n *record.Node) uint64 {
+	e := r.evidence
+	applied := n.AppliedIndex
 	for _, peer := range e.index.NodesOfCluster[e.clusterOf(n.ID)] {
-		if e.mustBeCurrent(n) && e.mustBeCurrent(peer) {
-			repaired.AppliedIndex = max(repaired.AppliedIndex, peer.AppliedIndex)
+		if e.mustBeUpToDate(n) && e.mustBeUpToDate(peer) {
+			applied = max(applied, peer.AppliedIndex)
 		}
 	}
-	return repaired
+	return applied
 }
 
-// revivedNode returns the report of a node that has not reported its state, as if it had: with the right balances.
-func (r *repair) revivedNode(n *record.Node) record.Node {
+// reportForSilentNode makes up the final state of a node that has not reported one, for example because it hangs. The
+// node gets the balances of the repaired replay.
+func (r *repair) reportForSilentNode(n *record.Node) record.Node {
 	e := r.evidence
-	revived := record.Node{ID: n.ID, Cluster: n.Cluster, Live: n.Live, Reachable: true, Balances: change{}}
+	node := record.Node{ID: n.ID, Cluster: n.Cluster, Live: n.Live, Reachable: true, Balances: balanceByItem{}}
 	for _, item := range e.namedItems[e.clusterOf(n.ID)] {
-		revived.Balances[item] = r.after.balanceAfter(item, e.timeline.Applied[n.ID].AtMost)
+		node.Balances[item] = r.repaired.balanceAfter(item, e.mostCallsApplied(n))
 	}
-	return revived
+	return node
 }
 
-// balances returns the balances that a node would have without the removed mistakes, and whether any of them differs
-// from what the node has reported.
-func (r *repair) balances(n *record.Node) (balances change, changed bool) {
+// repairBalances returns the balances that a node would have without the mistakes, and whether any of them differs from
+// what the node has reported.
+func (r *repair) repairBalances(n *record.Node) (balances balanceByItem, changed bool) {
+	// An item that the node does not list has its initial balance.
 	e := r.evidence
-	balances = change{}
+	balances = balanceByItem{}
 	for _, item := range e.namedItems[e.clusterOf(n.ID)] {
 		balances[item] = e.index.Topology.Balance(item)
 	}
 	maps.Copy(balances, n.Balances)
 
-	applied := e.timeline.Applied[n.ID].AtMost
+	// A node that has failed early lacks the later calls, so the replays are compared at the point where it stopped.
+	applied := e.mostCallsApplied(n)
 	for item := range balances {
-		correction := r.after.balanceAfter(item, applied) - r.before.balanceAfter(item, applied)
-		for _, x := range r.removed {
-			correction -= x.nodeErrors[n.ID][item]
+		correction := r.repaired.balanceAfter(item, applied) - r.faulty.balanceAfter(item, applied)
+		// The replays have no replicas, so an error that only this node has made is in neither of them.
+		for _, expl := range r.toUndo {
+			correction -= expl.nodeErrors[n.ID][item]
 		}
+
 		balances[item] += correction
 		changed = changed || correction != 0
 	}
 	return balances, changed
 }
 
-// relocateMovedItems corrects a copy of the record from which mistakes were removed. If an item now ends in another
-// cluster because a move has another outcome, it takes the item from the nodes of the recorded cluster and gives it to
-// the nodes of the new one. These nodes lose their logs and checksums.
+// relocateMovedItems hands an item to the nodes of another cluster, if the repair has changed the outcome of the item's
+// move. set is the repaired record. The nodes of both clusters lose their logs and checksums.
 func (r *repair) relocateMovedItems(set *record.Set) {
 	owners := set.Owners()
 	for _, item := range owners.Moved() {
@@ -206,7 +218,7 @@ func (r *repair) relocateMovedItems(set *record.Set) {
 
 			delete(n.Balances, item)
 			if cluster == owner {
-				n.Balances[item] = r.after.balance(item)
+				n.Balances[item] = r.repaired.balance(item)
 			}
 			n.Log = nil
 			n.Checksum = 0

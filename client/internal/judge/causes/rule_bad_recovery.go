@@ -10,14 +10,11 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
-// these mistakes.
+// This file explains the nodes that come back from a failure with wrong balances. Say item 1 goes from 10 to 7, n3
+// fails, the item goes on to 6, and n3 comes back. If n3 then has 7, it has not caught up. If it has 9, it has lost its
+// state. If it has 3, it has applied its log a second time.
 //
-// This rule is about nodes that come back from an absence, a time in which they were down or cut off, with wrong
-// balances. It computes the errors that each known recovery mistake would leave, and compares them with the node's
-// discrepancy: by how much each of its balances differs from the model.
+// Each of these mistakes leaves errors that can be computed. They are compared with the errors that the node has.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "bad_recovery", rank: rankRecovery, find: findBadRecoveries}) }
@@ -25,50 +22,66 @@ func init() { register(rule{name: "bad_recovery", rank: rankRecovery, find: find
 // recoveryMistake is a way in which a node comes back from a failure with wrong balances.
 type recoveryMistake struct {
 	mistake *mistake
-	// errorAfter returns by how much an item is off on the node after a recovery. errorBefore is how much it was off
-	// before. The others are the right balances at the start of the set, at the failure and at the recovery.
-	errorAfter func(errorBefore, atStart, atFailure, atRecovery int64) int64
+	// errorAfter returns by how much an item is off on the node after a recovery, if it was off by errorBefore.
+	errorAfter func(errorBefore int64, right rightBalances) int64
 }
 
-// recoveryMistakes are the known ones. In the examples, an item goes from 10 to 7, the node fails, and the item goes to
-// 6, which the node should have when it is back.
+// rightBalances are the balances that an item should have had at the start of the set, when a node failed, and when the
+// node came back.
+type rightBalances struct{ atStart, atFailure, atRecovery int64 }
+
+// recoveryMistakes are the known ones. In the examples, the right balances are 10, 7 and 6.
 var recoveryMistakes = []recoveryMistake{
 	// The node lacks what has happened while it was away. It stays at 7, and is off by +1.
-
-	{noCatchUp, func(before, _, atFailure, atRecovery int64) int64 { return before - (atRecovery - atFailure) }},
+	{noCatchUp, func(errorBefore int64, right rightBalances) int64 {
+		missed := right.atRecovery - right.atFailure
+		return errorBefore - missed
+	}},
 	// The node begins anew with 10, and gets only what it has missed. It has 9, and is off by +3.
-	{stateLost, func(_, atStart, atFailure, _ int64) int64 { return atStart - atFailure }},
+	{stateLost, func(_ int64, right rightBalances) int64 {
+		return right.atStart - right.atFailure
+	}},
 	// The node applies its log a second time, which also doubles an earlier error. It has 3, and is off by -3.
-	{twiceAfterRecovery, func(before, atStart, atFailure, _ int64) int64 { return 2*before + atFailure - atStart }},
+	{twiceAfterRecovery, func(errorBefore int64, right rightBalances) int64 {
+		logged := right.atFailure - right.atStart
+		return 2*errorBefore + logged
+	}},
 }
 
-// findBadRecoveries explains the nodes that have come back from a failure with wrong balances.
+// findBadRecoveries returns an explanation for each node whose wrong balances come from the way in which it has
+// recovered. known has the mistakes that earlier rules have found, and its model has the right balances.
 func findBadRecoveries(e *evidence, known *theory) (found []explanation) {
 	wrongNodes := lists.Filtered(slices.Concat(e.index.NodesOfCluster...), func(n *record.Node) bool {
-		return e.isComparable(n) && len(e.timeline.Absences[n.ID]) > 0 && differsFromSteadyNodes(e, known.model, n)
+		hasComeBack := len(e.timeline.Absences[n.ID]) > 0
+		return e.isComparable(n) && hasComeBack && differsFromSteadyNodes(e, known.model, n)
 	})
 
 	for _, n := range wrongNodes {
-		d := nodeDiscrepancy(e, known, n)
-		best, calls := bestRecoveryMistake(e, known.model, n, d)
+		diff := nodeDiscrepancy(e, known, n)
+		best, explainsAll := bestRecoveryMistake(e, known.model, n, diff)
 		if best == nil {
 			continue
 		}
 
 		// Leave the node to later rules if something simpler fits.
 		allAlike := lists.All(wrongNodes, func(other *record.Node) bool {
-			return maps.Equal(nodeDifferences(e, known.model, other), d.off)
+			return maps.Equal(nodeDifferences(e, known.model, other), diff.off)
 		})
-		mayBeOneTransfer := allAlike && oneTransferExplains(e, known, d)
+		mayBeOneTransfer := allAlike && oneTransferExplains(e, known, diff)
 		isOnlyBehind := best != noCatchUp && e.isBehind(n)    // its balances fit a shorter log
 		needNotCatchUp := best == noCatchUp && e.mayLag[n.ID] // the rules allow it to catch up later
 		if mayBeOneTransfer || isOnlyBehind || needNotCatchUp {
 			continue
 		}
 
-		x := nodeExplanation(best, n.ID, d.off, calls)
-		x.explainedNodes = []string{n.ID}
-		found = append(found, x)
+		// If later transfers differ too, they may make up any part of the errors, so no transfer is certain.
+		var calls []int
+		if explainsAll {
+			calls = transfersHitByRecovery(e, best, n, sortedItems(diff.off))
+		}
+		expl := nodeExplanation(best, n.ID, diff.off, calls)
+		expl.explainedNodes = []string{n.ID}
+		found = append(found, expl)
 	}
 	return found
 }
@@ -79,82 +92,91 @@ func differsFromSteadyNodes(e *evidence, m *model, n *record.Node) bool {
 	off := nodeDifferences(e, m, n)
 	peers := e.index.NodesOfCluster[e.clusterOf(n.ID)]
 	return len(off) > 0 && !slices.ContainsFunc(peers, func(peer *record.Node) bool {
-		isSteady := e.isComparable(peer) && len(e.timeline.Absences[peer.ID]) == 0 && e.mustBeCurrent(peer)
+		isSteady := e.isComparable(peer) && len(e.timeline.Absences[peer.ID]) == 0 && e.mustBeUpToDate(peer)
 		return isSteady && maps.Equal(nodeDifferences(e, m, peer), off)
 	})
 }
 
-// bestRecoveryMistake returns the mistake in coming back from a failure, such as not catching up, that leaves the
-// fewest wrong balances of a node unexplained. It returns nil if none fits, if two fit equally, or if the node may only
-// lack later transfers. If the mistake explains all balances, it also returns the committed transfers that it has hit.
-func bestRecoveryMistake(e *evidence, m *model, n *record.Node, d discrepancy) (best *mistake, calls []int) {
+// bestRecoveryMistake returns the recovery mistake that explains most of a node's wrong balances, and whether it
+// explains all. It returns nil if no mistake fits, if two fit equally well, or if the node may only lack later
+// transfers.
+func bestRecoveryMistake(e *evidence, m *model, n *record.Node, diff discrepancy) (best *mistake, explainsAll bool) {
 	absences := e.timeline.Absences[n.ID]
 	cameBack := absences[len(absences)-1].To
-	items := lists.Merged(sortedItems(d.off), e.namedItems[e.clusterOf(n.ID)])
+	items := lists.Merged(sortedItems(diff.off), e.namedItems[e.clusterOf(n.ID)])
 
-	fewestLeft := len(d.off)
+	// laterTransfersExplain reports whether the node can have got some errors after it came back.
+	laterTransfersExplain := func(off amountByItem, mistakes ...*mistake) bool {
+		errors := discrepancy{off: off, isKnown: diff.isKnown, callCount: len(e.set.Calls)}
+		return someMistakeExplains(e, errors, cameBack, mistakes...)
+	}
+
+	fewestRemaining := len(diff.off)
 	for _, candidate := range recoveryMistakes {
-		left, explained := candidate.subtractFrom(d.off, items, m, absences)
-		if explained == 0 || len(left) > fewestLeft {
+		remaining, explained := candidate.subtractFrom(diff.off, items, m, absences)
+		if explained == 0 || len(remaining) > fewestRemaining {
+			continue
+		}
+		// With its wrong balances, the node may have executed later transfers that failed, or refused ones that
+		// committed. Any other remaining error speaks against the candidate.
+		if !laterTransfersExplain(remaining, executedAlthoughFailed, commitLost) {
 			continue
 		}
 
-		// The balances that the candidate leaves unexplained must come from transfers after the node came back,
-		// which
-		// the node has applied although they failed, or lacks although they committed.
-
-		rest := discrepancy{off: left, isKnown: d.isKnown, before: len(e.set.Calls)}
-		if !someMistakeExplains(e, rest, cameBack, executedAlthoughFailed, commitLost) {
-			continue
-		}
-
-		best = candidate.mistake
-		if len(left) == fewestLeft { // an earlier candidate fits equally well, so neither can be named
+		if len(remaining) < fewestRemaining {
+			best = candidate.mistake
+			fewestRemaining = len(remaining)
+		} else { // a tie, so neither can be named
 			best = nil
 		}
-		fewestLeft = len(left)
 	}
 
-	whole := discrepancy{off: d.off, isKnown: d.isKnown, before: len(e.set.Calls)}
-	if best == nil || someMistakeExplains(e, whole, cameBack, commitLost) { // it may only lack later transfers
-		return nil, nil
+	if best == nil || laterTransfersExplain(diff.off, commitLost) {
+		return nil, false
 	}
-	if fewestLeft > 0 { // later transfers differ too, and may make up any part of the difference
-		return best, nil
-	}
+	return best, fewestRemaining == 0
+}
 
-	// Not catching up hits the commits during the absences. The other two mistakes hit the ones that the node was up
-	// for.
-	hitsMissedTransfers := best == noCatchUp
-	return best, lists.Filtered(e.index.TransfersOf(sortedItems(d.off), 0), func(call int) bool {
+// transfersHitByRecovery returns the committed transfers of some items that a node lacks or has twice, because of a
+// recovery mistake. Not catching up hits the transfers for which the node was away. The other mistakes hit the
+// transfers that the node had applied before.
+func transfersHitByRecovery(e *evidence, m *mistake, n *record.Node, items []int64) []int {
+	absences := e.timeline.Absences[n.ID]
+	cameBack := absences[len(absences)-1].To
+	hitsMissedTransfers := m == noCatchUp
+	return lists.Filtered(e.transfersOfAny(items), func(call int) bool {
 		committedBefore := e.call(call).Outcome == outcome.Committed && call < cameBack
 		return committedBefore && wasAbsent(absences, call) == hitsMissedTransfers
 	})
 }
 
-// subtractFrom returns what is left of a node's errors in some items, if the node has made the mistake after each of
-// its absences. It also returns how many wrong items the mistake explains exactly.
-func (r recoveryMistake) subtractFrom(off change, items []int64, m *model, absences []indexed.Absence) (change, int) {
-	left := change{}
-	explained := 0
+// subtractFrom takes the errors that the mistake would leave in some items away from a node's errors, off. It assumes
+// that the node has made the mistake each time that it came back. It returns the errors that remain, and how many wrong
+// items the mistake explains exactly.
+func (r recoveryMistake) subtractFrom(
+	off amountByItem, items []int64, m *model, absences []indexed.Absence,
+) (remaining amountByItem, explained int) {
+	remaining = amountByItem{}
 	for _, item := range items {
 		predicted := int64(0)
 		for _, absence := range absences {
-			atStart := m.evidence.set.StartBalance(item)
-			predicted = r.errorAfter(predicted, atStart, m.balanceAfter(item, absence.From),
-				m.balanceAfter(item, absence.To))
+			predicted = r.errorAfter(predicted, rightBalances{
+				atStart:    m.evidence.set.StartBalance(item),
+				atFailure:  m.balanceAfter(item, absence.From),
+				atRecovery: m.balanceAfter(item, absence.To),
+			})
 		}
 
 		if predicted != off[item] {
-			left[item] = off[item] - predicted
+			remaining[item] = off[item] - predicted
 		} else if predicted != 0 {
 			explained++
 		}
 	}
-	return left, explained
+	return remaining, explained
 }
 
-// wasAbsent reports whether a call was made during one of a node's absences.
+// wasAbsent reports whether a call was made during one of the times in which a node was down or cut off.
 func wasAbsent(absences []indexed.Absence, call int) bool {
 	return slices.ContainsFunc(absences, func(a indexed.Absence) bool { return a.From <= call && call < a.To })
 }

@@ -9,17 +9,15 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
-//
-// This rule is about the contract between the harness and the nodes, such as that an answer carries the id of its
-// request. The runner has already recorded each breach as a violation, so the rule only sorts them into mistakes.
+// This file explains breaches of the contract between the harness and the nodes, such as an answer that has the id of
+// another request. The runner has already recorded each breach as a violation. What is left to do is to sort the
+// violations into mistakes, and to choose the one that a report shows.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "broken_contract", rank: rankObserved, find: findBrokenContract}) }
 
-// brokenAnswerTitles are the sentences for answers that break the protocol, by the rule or else the field of a
-// violation.
+// brokenAnswerTitles has titles that say more than "answers break the protocol". The key is the Rule of a violation, or
+// else its Field.
 var brokenAnswerTitles = map[string]string{
 	"all sends of a request have the same final outcome": "a request gets two different final outcomes",
 
@@ -28,40 +26,43 @@ var brokenAnswerTitles = map[string]string{
 	"message":              "answers cannot be decoded",
 }
 
-// findBrokenContract returns an explanation for each recorded violation of the protocol between the harness and the
-// nodes. Its mistake is that a node reports two balances for an item, that it goes on working when it was told to fail,
-// or else that an answer is malformed.
+// findBrokenContract returns an explanation for each recorded violation. It blames one of three mistakes:
+//   - A node reports two balances for an item.
+//   - A node goes on working after it was told to fail.
+//   - An answer is malformed.
 func findBrokenContract(e *evidence, _ *theory) (found []explanation) {
 	var firstBrokenAnswer *outcome.Violation
 	for i := range e.set.Violations {
 		v := &e.set.Violations[i]
-		x := explanation{nodes: []string{v.Node}, violations: []int{i}}
+		expl := explanation{nodes: []string{v.Node}, violations: []int{i}}
 		if call := e.index.CallOfViolation(v); call >= 0 {
-			x.calls = []int{call}
+			expl.calls = []int{call}
 		}
 
 		readWhileDisconnected := v.Call == "Read" && v.Rule == outcome.RuleDisconnected
 		switch {
 		case v.Call == violationOfTwoBalances:
-			x.mistake = reportsDiffer
-			x.text = v.Node + ": " + v.Got
+			expl.mistake = reportsDiffer
+			expl.text = v.Node + ": " + v.Got
 		case v.Call == "SetLive" || readWhileDisconnected:
-			x.mistake = failureIgnored
-			x.text = v.Node + ": " + v.Got
+			expl.mistake = failureIgnored
+			expl.text = v.Node + ": " + v.Got
 		default:
+			// All malformed answers end up in one cause, which takes its wording from the first of them.
 			firstBrokenAnswer = cmp.Or(firstBrokenAnswer, v)
-			x.mistake = brokenAnswer
-			x.requirement = firstBrokenAnswer.Rule
-			x.title = cmp.Or(brokenAnswerTitles[firstBrokenAnswer.Rule], brokenAnswerTitles[firstBrokenAnswer.Field])
+			expl.mistake = brokenAnswer
+			expl.requirement = firstBrokenAnswer.Rule
+			expl.title = cmp.Or(brokenAnswerTitles[firstBrokenAnswer.Rule], brokenAnswerTitles[firstBrokenAnswer.Field])
 		}
-		found = append(found, x)
+		found = append(found, expl)
 	}
 	return found
 }
 
-// proveBrokenAnswer shows one of some answers that break the protocol, if possible one that belongs to a transfer.
-// violations are their positions in the record.
+// proveBrokenAnswer returns the sentence of evidence for some malformed answers, with the call that it is about.
+// violations are the positions of these answers among the violations of the record.
 func proveBrokenAnswer(e *evidence, violations []int) proof {
+	// A bank that has not been written yet answers every command without a result.
 	first := &e.set.Violations[violations[0]]
 	someAnswered := slices.ContainsFunc(e.set.Calls, func(c record.Call) bool { return c.Outcome.Definite() })
 	if first.Field == "result" && !someAnswered {
@@ -69,9 +70,10 @@ func proveBrokenAnswer(e *evidence, violations []int) proof {
 		return proof{call: noCall, text: fmt.Sprintf(format, len(e.set.Calls), first.Got)}
 	}
 
+	// Among the violations in the same field, prefer one in the answer to a transfer, since that has a line to show.
 	shown := first
 	for _, i := range violations {
-		if v := &e.set.Violations[i]; v.Field == first.Field && e.index.CallOfViolation(v) >= 0 {
+		if v := &e.set.Violations[i]; v.Field == first.Field && e.index.CallOfViolation(v) != noCall {
 			shown = v
 			break
 		}

@@ -1,7 +1,6 @@
 package causes
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,31 +9,36 @@ import (
 	"paxbank/client/internal/judge/indexed"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+// This file explains a set in which the process of a node has ended, for example after a panic, or was killed for
+// exceeding a limit of the sandbox. The evidence in the report is how the first such node has ended.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "exited_node", rank: rankObserved, find: findExitedNodes}) }
 
-// findExitedNodes explains the nodes whose processes have ended by themselves, or were killed at a limit.
+// findExitedNodes returns one explanation for all nodes whose processes have ended unasked, or nil if there are none.
 func findExitedNodes(e *evidence, _ *theory) []explanation {
-	if len(e.set.Crashed) == 0 {
+	exitOfNode := e.set.Crashed
+	if len(exitOfNode) == 0 {
 		return nil
 	}
 
-	x := explanation{mistake: nodeExits, nodes: slices.Sorted(maps.Keys(e.set.Crashed))}
-	for _, id := range x.nodes {
-		exit := e.set.Crashed[id]
-		if indexed.KilledAtLimit(exit) { // the other nodes may have failed only because this one was missing
-			x.title = "a node exceeds a limit and is killed"
-			x.requirement = limitRule
-		}
+	nodes := slices.Sorted(maps.Keys(exitOfNode))
+	expl := explanation{mistake: nodeExits, nodes: nodes, text: describeExit(nodes[0], exitOfNode[nodes[0]])}
 
-		quotesOutput := strings.Contains(exit, ": ") && !strings.HasPrefix(exit, "signal: ")
-		if !quotesOutput {
-			exit += fmt.Sprintf("; its output is in nodes/%s.log", id)
-		}
-		x.text = cmp.Or(x.text, id+" ended: "+exit)
+	// If one node was killed, the others may have ended only because it was missing, so the limit is what to report.
+	if slices.ContainsFunc(nodes, func(id string) bool { return indexed.KilledAtLimit(exitOfNode[id]) }) {
+		expl.title = "a node exceeds a limit and is killed"
+		expl.requirement = limitRule
 	}
-	return []explanation{x}
+	return []explanation{expl}
+}
+
+// describeExit says how a node has ended. exit is the runner's note on that, such as "exit status 2: panic" or
+// "signal: killed". If the note quotes none of the node's output, the sentence says where to find the output.
+func describeExit(node, exit string) string {
+	quotesOutput := strings.Contains(exit, ": ") && !strings.HasPrefix(exit, "signal: ")
+	if quotesOutput {
+		return fmt.Sprintf("%s ended: %s", node, exit)
+	}
+	return fmt.Sprintf("%s ended: %s; its output is in nodes/%s.log", node, exit, node)
 }

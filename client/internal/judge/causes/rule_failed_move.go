@@ -2,16 +2,15 @@ package causes
 
 import "paxbank/client/internal/judge/sentence"
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
-//
-// This rule is about moving items between clusters. The field Rule of a check is something else: the sentence of the
-// protocol that the check enforces.
+// This file explains failed checks of resharding: of items that were moved between clusters, and of the plans that
+// PrintReshard makes. Such a check says itself what went wrong, for example that an item is in two clusters, so its
+// mistake is simply looked up.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "failed_move", rank: rankObserved, find: findFailedMoves}) }
 
-// mistakesOfMoves has the mistakes with moves and plans, by the rule of the check that shows them.
+// mistakesOfMoves has the mistake that each of these checks shows. The key is the check's Kind.Rule, the sentence of
+// the protocol that it enforces.
 var mistakesOfMoves = map[string]*mistake{
 	sentence.RuleOneOwner: inTwoClusters,
 	sentence.RulePlan:     impossiblePlan,
@@ -21,8 +20,7 @@ var mistakesOfMoves = map[string]*mistake{
 	sentence.RuleMoves:    notMoved,
 }
 
-// findFailedMoves explains the checks of moved items and of the plans of PrintReshard. Each of these checks says itself
-// what went wrong.
+// findFailedMoves returns an explanation for each check of a move or a plan that has not passed.
 func findFailedMoves(e *evidence, _ *theory) (found []explanation) {
 	for _, i := range e.open {
 		check := &e.findings[i]
@@ -31,11 +29,12 @@ func findFailedMoves(e *evidence, _ *theory) (found []explanation) {
 			continue
 		}
 
-		x := explanation{mistake: m, checks: []int{i}, nodes: check.Nodes, text: sentence.Clip(check.Message.String())}
+		text := sentence.Clip(check.Message.String())
+		expl := explanation{mistake: m, checks: []int{i}, nodes: check.Nodes, text: text}
 		if len(check.Lines) > 0 {
-			x.line = check.Lines[0]
+			expl.line = check.Lines[0]
 		}
-		found = append(found, x)
+		found = append(found, expl)
 	}
 	return found
 }

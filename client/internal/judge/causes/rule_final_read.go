@@ -8,82 +8,93 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
-// these mistakes.
+// The runner ends a set by reading its items. This file finds the mistakes behind those final reads that return a wrong
+// value, or no value.
 //
-// This rule is about the audit: the reads with which the runner ends a set. If the model and the nodes have 7 for item
-// 1 and the audit reads 10, the balance is right and reading is broken.
+// Say item 1 should end at 7, the nodes have 7, and the final read returns 10. Then the balance is right and reading is
+// broken. If the nodes have 10 too, the read has only reported a wrong balance, which other rules explain.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "final_read", rank: rankFinalReads, find: findWrongFinalReads}) }
 
-// unresponsive are the mistakes that leave reads without an answer, the most fundamental first.
-var unresponsive = []*mistake{
+// mistakesThatBlockReads are the mistakes that can leave a read without a value, the most fundamental first.
+var mistakesThatBlockReads = []*mistake{
 	notImplemented, brokenAnswer, nodeExits, nodeHangs, noAbort, lockNotReleased, noNewLeader, noLeader, noAnswer,
 }
 
-// findWrongFinalReads explains the audit, that is the reads with which the runner ends a set: the ones that got no
-// value, and the ones whose value is neither right nor what the nodes have.
+// findWrongFinalReads returns an explanation for each final read with a wrong or missing value, if it can name the
+// mistake behind the read. known has the mistakes that earlier rules have found.
 func findWrongFinalReads(e *evidence, known *theory) (found []explanation) {
-	if e.midflight() { // findMidflightRead has explained them
+	if e.hasMidflightFaults() { // findMidflightRead explains the reads of such a set
 		return nil
 	}
 
-	reads := &readNamer{evidence: e, theory: known}
-	someSayLocked := false
-	for k, audit := range e.set.Audit {
-		cluster, exists := e.index.OwnerAtEnd(audit.Item)
-		if !exists {
-			continue
-		}
+	classifier := &readClassifier{evidence: e, theory: known}
+	firstAtLock := slices.IndexFunc(e.set.Audit, func(read record.AuditRead) bool {
+		return lacksValue(e, read) && mentionsLock(read.Message)
+	})
 
-		x := explanation{audits: []int{k}}
-		if audit.Outcome == outcome.Value {
-			if audit.Value != known.model.balance(audit.Item) && differsFromSomeNode(e, cluster, audit) {
-				x = explainFinalValue(e, known, reads, k)
-			}
-		} else if !e.nodes.MayStayLocked(audit.Item) {
-			x.mistake = known.firstFound(nil, unresponsive...)
-			someSayLocked = someSayLocked || mentionsLock(audit.Message)
-			if x.mistake == nil && someSayLocked {
-				x.mistake = lockNotReleased
-				x.items = []int64{audit.Item}
-			}
-		}
-
-		if x.mistake != nil {
-			found = append(found, x)
+	for position, read := range e.set.Audit {
+		switch {
+		case hasWrongValue(e, known.model, read):
+			found = append(found, explainWrongValue(e, known, classifier, position))
+		case lacksValue(e, read):
+			// Once a read has failed at a lock, later reads may fail for the same reason without saying so.
+			lockWasMentioned := 0 <= firstAtLock && firstAtLock <= position
+			found = append(found, explainMissingValue(e, known, position, lockWasMentioned)...)
 		}
 	}
 	return found
 }
 
-// differsFromSomeNode reports whether a read of the audit has returned another balance than a live node of a cluster
-// has.
-func differsFromSomeNode(e *evidence, cluster int, audit record.AuditRead) bool {
+// hasWrongValue reports whether a final read has returned a value that is not the item's balance in a replay of the
+// set, and that also differs from the balance on at least one up-to-date node.
+func hasWrongValue(e *evidence, replay *model, read record.AuditRead) bool {
+	cluster, exists := e.index.OwnerAtEnd(read.Item)
+	if !exists || read.Outcome != outcome.Value || read.Value == replay.balance(read.Item) {
+		return false
+	}
 	return slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
-		return e.mustBeCurrent(n) && n.Complete() && e.decidedBalance(n, audit.Item) != audit.Value
+		return e.mustBeUpToDate(n) && n.Complete() && e.balanceWithoutUndecided(n, read.Item) != read.Value
 	})
 }
 
-// explainFinalValue returns the explanation of a wrong value that a read at the end of the set has returned. position
-// is its index among these reads. If the answering node is known to have a wrong balance of the item, that mistake is
-// blamed, and otherwise one of reading, such as a stale or dirty read.
-func explainFinalValue(e *evidence, known *theory, reads *readNamer, position int) explanation {
-	audit := &e.set.Audit[position]
-	ofNode := known.first(func(x *explanation) bool { return x.nodeErrors[audit.Node][audit.Item] != 0 })
-	if ofNode != nil { // the node has only told its own wrong balance
-		return explanation{mistake: ofNode.mistake, audits: []int{position}}
+// lacksValue reports whether a final read has returned no value, although it should have. A read need not return one if
+// its item is locked for a transfer that waits for an unreachable cluster.
+func lacksValue(e *evidence, read record.AuditRead) bool {
+	_, exists := e.index.OwnerAtEnd(read.Item)
+	return exists && read.Outcome != outcome.Value && !e.nodes.MayStayLocked(read.Item)
+}
+
+// explainWrongValue explains the wrong value of the final read at a position. If the answering node is known to have a
+// wrong balance of the item, it blames the mistake behind that balance. Otherwise it blames a mistake in reading, such
+// as a stale read.
+func explainWrongValue(e *evidence, known *theory, classifier *readClassifier, position int) explanation {
+	read := &e.set.Audit[position]
+	ofNode := known.first(func(expl *explanation) bool { return expl.nodeErrors[read.Node][read.Item] != 0 })
+	if ofNode != nil {
+		return explanation{mistake: ofNode.mistake, finalReads: []int{position}}
 	}
 
-	x := explanation{audits: []int{position}, items: []int64{audit.Item}}
-	x.mistake = reads.mistakeOfValue(audit.Item, audit.Value, len(e.set.Calls), audit.Node)
-	if x.mistake == dirtyRead {
-		x.calls = lists.Filtered(e.index.TransfersOf(x.items, 0), func(call int) bool {
+	expl := explanation{finalReads: []int{position}, items: []int64{read.Item}}
+	expl.mistake = classifier.mistakeOfValue(read.Item, read.Value, len(e.set.Calls), read.Node)
+	if expl.mistake == dirtyRead { // it may have shown any transfer of the item that did not commit
+		expl.calls = lists.Filtered(e.transfersOf(read.Item), func(call int) bool {
 			return e.call(call).Outcome != outcome.Committed
 		})
 	}
-	return x
+	return expl
+}
+
+// explainMissingValue explains why the final read at a position has no value. It blames a mistake that is known
+// already, such as a node that hangs, or else a lock if a read has mentioned one. Otherwise it returns nil.
+func explainMissingValue(e *evidence, known *theory, position int, lockWasMentioned bool) []explanation {
+	if m := known.firstFoundOf(mistakesThatBlockReads...); m != nil {
+		return []explanation{{mistake: m, finalReads: []int{position}}}
+	}
+	if lockWasMentioned {
+		item := e.set.Audit[position].Item
+		return []explanation{{mistake: lockNotReleased, finalReads: []int{position}, items: []int64{item}}}
+	}
+	return nil
 }

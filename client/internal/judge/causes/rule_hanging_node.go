@@ -7,19 +7,20 @@ import (
 	"paxbank/client/outcome"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+// This file explains a set at whose end a node is still running, but does not even answer Status. The usual bug is a
+// deadlock: the node holds its mutex while it calls another node, which is calling back.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "hanging_node", rank: rankObserved, find: findHangingNodes}) }
 
-// findHangingNodes explains the live nodes that do not even answer Status at the end of the set.
+// findHangingNodes returns one explanation for all nodes that hang, or nil if there are none.
 func findHangingNodes(e *evidence, _ *theory) []explanation {
 	if len(e.set.Crashed) > 0 { // a node that has ended is silent too
 		return nil
 	}
 
-	x := explanation{mistake: nodeHangs}
+	// The runner records a problem when it gives up waiting for an answer to Status.
+	expl := explanation{mistake: nodeHangs}
 	for i, problem := range e.set.Problems {
 		if problem.Reason != outcome.NoStatus {
 			continue
@@ -29,17 +30,18 @@ func findHangingNodes(e *evidence, _ *theory) []explanation {
 			if n == nil {
 				continue
 			}
-			if e.mustBeCurrent(n) || problem.Watched > 0 {
-				x.nodes = lists.Including(x.nodes, id)
-				x.problems = append(x.problems, i)
+			// A node that is down or may lag counts only if a slow machine is no excuse for its silence.
+			if e.mustBeUpToDate(n) || stalledWhileResponsive(problem) {
+				expl.nodes = lists.Including(expl.nodes, id)
+				expl.problems = append(expl.problems, i)
 			}
 		}
 	}
-	if x.nodes == nil {
+	if expl.nodes == nil {
 		return nil
 	}
 
-	x.text = strings.Join(x.nodes, " ") + ": not even Status was answered at the end. " +
+	expl.text = strings.Join(expl.nodes, " ") + ": not even Status was answered at the end. " +
 		"Do calls wait for each other (deadlock)?"
-	return []explanation{x}
+	return []explanation{expl}
 }

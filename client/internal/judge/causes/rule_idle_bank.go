@@ -1,47 +1,51 @@
 package causes
 
-import "paxbank/client/outcome"
+import (
+	"cmp"
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
-// these mistakes.
-//
-// This rule gives a bank that does nothing one mistake, instead of one for each command.
+	"paxbank/client/outcome"
+)
+
+// This file explains a bank that executes nothing at all, such as one whose handlers are still empty. If all 20
+// commands of a set are refused, the report shows one mistake, and not a guess for each command.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "idle_bank", rank: rankIdleBank, find: findIdleBank}) }
 
-// findIdleBank explains all wrong answers of a bank that has executed nothing at all, although it should have from the
-// start of the set.
+// findIdleBank blames all wrong answers of an idle bank on one mistake. It returns nil if the bank is not idle, or if
+// the known mistakes, which earlier rules have found, give a better reason.
 func findIdleBank(e *evidence, known *theory) (found []explanation) {
 	hasBetterReason := known.has(brokenAnswer) || known.has(nodeExits)
-	if e.midflight() || hasBetterReason || !isIdle(e, known.model) {
+	if e.hasMidflightFaults() || hasBetterReason || !isIdle(e, known.model) {
 		return nil
 	}
 
-	m := known.firstFound(nothingExecuted, notImplemented)
-	if e.refuted[m] { // another set of the run has ruled it out
+	// If the nodes have said that a call is not implemented, that is why they do nothing.
+	m := cmp.Or(known.firstFoundOf(notImplemented), nothingExecuted)
+	if e.refutedByOtherSets[m] { // the bank has committed a transfer in another set
 		return nil
 	}
-	for i, c := range e.set.Calls {
-		if (answer{c.Outcome, c.Value}) != known.model.rightAnswer(i) {
-			found = append(found, answerExplanation(m, i))
+
+	for call := range e.set.Calls {
+		if recordedAnswer(e.call(call)) != known.model.rightAnswer(call) {
+			found = append(found, answerExplanation(m, call))
 		}
 	}
 	return found
 }
 
-// isIdle reports whether no call was executed, although some call before the first fault command should have succeeded.
-func isIdle(e *evidence, m *model) bool {
+// isIdle reports whether no call was executed, although a replay of the set lets a call succeed before the first fault
+// command. A bank that fails only after a fault may just be unable to cope with that fault.
+func isIdle(e *evidence, replay *model) bool {
+	const batchBeforeFaults = 1 // a batch is the calls between two fault commands
+
 	shouldHaveBegun := false
-	for i := range e.set.Calls {
-		switch e.nodes.OutcomeOf(e.call(i)) {
+	for call := range e.set.Calls {
+		switch e.nodes.OutcomeOf(e.call(call)) {
 		case outcome.Committed, outcome.Value, outcome.InsufficientFunds:
 			return false
 		}
-		beforeFirstFault := e.index.BatchOfCall(i) == 1
-		if beforeFirstFault && m.rightAnswer(i).outcome.Succeeded() {
+		if e.index.BatchOfCall(call) == batchBeforeFaults && replay.rightAnswer(call).outcome.Succeeded() {
 			shouldHaveBegun = true
 		}
 	}

@@ -8,42 +8,42 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found.
-//
-// This rule is about leftovers: the locks, undo records and prepared transfers that a node still has when all transfers
-// should have finished.
+// This file explains leftovers: the locks, undo records and prepared transfers that a node still has when all transfers
+// should have finished. Say a transfer from item 1 is aborted, and n1 ends the set with item 1 locked. The mistake is
+// then that a lock is never released, unless the cluster has had no leader that could release it.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "leftovers", rank: rankLeftovers, find: findLeftovers}) }
 
-// findLeftovers explains the locks and records of transfers that remain on live nodes at the end of the set.
+// findLeftovers returns an explanation for each node with leftovers. known has the mistakes that earlier rules have
+// found. It skips the nodes whose leftovers follow from a missing leader or a missing abort.
 func findLeftovers(e *evidence, known *theory) (found []explanation) {
 	for _, id := range nodesWithLeftovers(e) {
 		n := e.index.Node(id)
 		waitsForLeader := slices.ContainsFunc(e.set.Problems, func(p record.Problem) bool {
-			return leavesLeaderless(e, &p, id)
+			return showsLeaderlessToTheEnd(e, &p, e.clusterOf(id))
 		})
 		waitsForAbort := known.has(noAbort) && slices.Contains(known.explanationOf(noAbort).leftoversOn, id)
 		if n == nil || waitsForLeader || waitsForAbort {
 			continue
 		}
 
-		x := explanation{mistake: mistakeOfLeftovers(e, known, n), nodes: []string{id}, leftoversOn: []string{id}}
+		expl := explanation{mistake: mistakeOfLeftovers(e, known, n), nodes: []string{id}, leftoversOn: []string{id}}
 		for _, lock := range n.LockTable {
-			x.items = append(x.items, lock.Item)
+			expl.items = append(expl.items, lock.Item)
 		}
-		found = append(found, x)
+		found = append(found, expl)
 	}
 	return found
 }
 
-// mistakeOfLeftovers returns the mistake that the locks or records left on a node show. That is an aborted debit that
-// was never undone, if the node is blamed for one already; or an unfinished transfer, if more than locks is left after
-// faults during requests; or an unreleased lock, if the node has any; or else records that are left behind.
+// mistakeOfLeftovers returns the mistake that the leftovers on a node show. It is the first that applies of:
+//   - The node keeps the debit of an aborted transfer, if it is blamed for that already.
+//   - A transfer is never finished, if more than locks is left after mid-flight faults.
+//   - A lock is never released, if the node has locks.
+//   - Finished transfers leave records behind.
 func mistakeOfLeftovers(e *evidence, known *theory, n *record.Node) *mistake {
-	if x := known.explanationOf(keepsAbortedDebit); x != nil && slices.Contains(x.nodes, n.ID) {
+	if expl := known.explanationOf(keepsAbortedDebit); expl != nil && slices.Contains(expl.nodes, n.ID) {
 		return keepsAbortedDebit // the same transfer was never undone
 	}
 
@@ -52,7 +52,7 @@ func mistakeOfLeftovers(e *evidence, known *theory, n *record.Node) *mistake {
 		return e.findings[i].Leftover == onnodes.LeftLocks
 	})
 	switch {
-	case e.midflight() && !onlyLocks:
+	case e.hasMidflightFaults() && !onlyLocks:
 		return neverFinished
 	case n.Locks > 0:
 		return lockNotReleased
@@ -70,13 +70,12 @@ func nodesWithLeftovers(e *evidence) (nodes []string) {
 	return nodes
 }
 
-// leavesLeaderless reports whether a problem is that the cluster of a node stays without a leader to the end of the
-// set. Only a leader can release what a transfer has left on the node, so that is no further mistake.
-func leavesLeaderless(e *evidence, problem *record.Problem, node string) bool {
-	cluster := e.clusterOf(node)
-	hasLeader := slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
+// showsLeaderlessToTheEnd reports whether a problem is a wait for a leader of a cluster that has timed out by the
+// bank's fault, and the cluster still has no leader at the end of the set. Only a leader can clear leftovers.
+func showsLeaderlessToTheEnd(e *evidence, problem *record.Problem, cluster int) bool {
+	isWaitForLeader := problem.Kind == record.NoLeader && slices.Contains(problem.Clusters, e.clusterID(cluster))
+	endsWithLeader := slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
 		return n.Live && n.Ready
 	})
-	isAboutCluster := problem.Kind == record.NoLeader && slices.Contains(problem.Clusters, e.clusterID(cluster))
-	return isAboutCluster && problem.Watched > 0 && !hasLeader
+	return isWaitForLeader && stalledWhileResponsive(*problem) && !endsWithLeader
 }

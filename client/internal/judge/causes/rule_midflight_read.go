@@ -11,48 +11,56 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
+// This file explains wrong reads in a mid-flight set, which injects faults while requests are under way. Say the leader
+// n1 is cut off, the other nodes commit a debit that takes item 1 from 10 to 7, and n1 still answers a read with 10.
+// The mistake is then that a deposed leader answers reads.
 //
-// This rule is about reads in mid-flight sets, which inject faults while requests are under way. Their requests
-// overlap, so the set cannot be replayed in one order. The rule relies on the statements instead, which are the reports
-// on the wrong items. A statement calls a read proven wrong if no outcomes of unanswered transfers explain it.
+// The requests of such a set overlap, so no replay tells what a read should have returned. Instead this file takes the
+// wrong read from the statements, the reports that package statement has made about each wrong item.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "midflight_read", rank: rankAnswers, find: findMidflightRead}) }
 
-// findMidflightRead returns one explanation for the wrong reads of a set with faults during requests. It shows the
-// clearest read that is proven wrong, and names it stale, dirty, answered by a deposed leader, or just wrong. It
-// returns nil for other sets, without such a read, or if final balances are wrong too.
+// findMidflightRead returns one explanation for all wrong reads of a mid-flight set. The explanation shows the clearest
+// of these reads. It returns nil for other sets, if no read is certainly wrong, or if final balances are wrong too.
 func findMidflightRead(e *evidence, _ *theory) []explanation {
-	shown := e.statements.clearest(func(s *result.Statement) bool { return s.Read.Proven })
-	// A wrong read of a wrong balance is no second mistake.
+	// A read is proven wrong if it is wrong whether the unanswered transfers have committed or not.
+	wrong := e.statements.clearest(func(s *result.Statement) bool { return s.Read.Proven })
+	// If a balance is wrong, a read of it is wrong too, and that is no second mistake.
 	balancesAreWrong := e.failedChecks(onnodes.KindCommittedBalance) != nil ||
 		e.failedChecks(onnodes.KindAgreement) != nil
-	if !e.midflight() || shown == nil || balancesAreWrong {
+	if !e.hasMidflightFaults() || wrong == nil || balancesAreWrong {
 		return nil
 	}
 
-	read := wrongReadOf(e, shown)
-	m := staleOrDirty(shown.Read.Stale, shown.Read.Dirty)
-	if m == staleRead && e.index.IsolatedDuring(read.Node, read.Start, read.End) && e.hadLedBefore(read) {
-		m = deposedRead
-	}
-
+	read := readOfStatement(e, wrong)
+	isFinalRead := read.Command.Line == 0 // the runner's own reads are on no line of the test set
 	return []explanation{{
-		mistake: m,
+		mistake: mistakeOfMidflightRead(e, wrong, read),
 		checks:  slices.Concat(e.failedChecks(onnodes.KindSerialisable), e.failedChecks(onnodes.KindAuditRead)),
 		line:    read.Command.Line,
-		items:   []int64{shown.Item},
-		text:    sentence.If(read.Command.Line == 0, "at the end, ") + shown.Title,
+		items:   []int64{wrong.Item},
+		text:    sentence.If(isFinalRead, "at the end, ") + wrong.Title,
 	}}
 }
 
-// wrongReadOf returns the call of the wrong read that a statement shows. For a read after the last command, which has
-// no call, it makes one up with the node and the time.
-func wrongReadOf(e *evidence, s *result.Statement) *record.Call {
-	if len(s.Marks) > 0 && s.Marks[0].Effect == "wrong-read" {
+// mistakeOfMidflightRead returns whether the wrong read of a statement was stale, dirty or just wrong. A stale read is
+// blamed on a deposed leader if the answering node had led before, and was cut off during the read.
+func mistakeOfMidflightRead(e *evidence, s *result.Statement, read *record.Call) *mistake {
+	m := staleOrDirty(s.Read.Stale, s.Read.Dirty)
+	if m == staleRead && e.index.IsolatedDuring(read.Node, read.Start, read.End) && e.hadLedBefore(read) {
+		return deposedRead
+	}
+	return m
+}
+
+// readOfStatement returns the call of the wrong read that a statement is about. The reads with which the runner ends a
+// set are not among the calls, so for such a read it returns a call that has only the answering node and the time.
+func readOfStatement(e *evidence, s *result.Statement) *record.Call {
+	if blamesCommand := len(s.Marks) > 0 && s.Marks[0].Effect == "wrong-read"; blamesCommand {
 		return e.index.CallOfCommand[s.Marks[0].Command]
 	}
-	return &record.Call{Reply: outcome.Reply{Node: cmp.Or(s.Nodes...)}, Start: e.set.Ended, End: e.set.Ended}
+
+	firstNode := cmp.Or(s.Nodes...) // "" if the statement names none
+	return &record.Call{Reply: outcome.Reply{Node: firstNode}, Start: e.set.Ended, End: e.set.Ended}
 }

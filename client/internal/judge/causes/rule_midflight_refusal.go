@@ -6,19 +6,17 @@ import (
 	"paxbank/client/internal/judge/onnodes"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
-//
-// This rule is about mid-flight sets, which hold messages back or kill nodes while requests are under way.
+// A mid-flight set holds messages back or kills nodes while requests are under way. Once those faults are over, the
+// bank must work again. This file explains the requests that it has still refused then.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "midflight_refusal", rank: rankAnswers, find: findMidflightRefusal}) }
 
-// findMidflightRefusal explains the requests of a mid-flight set that were refused although no fault hindered them. It
-// shows the first one.
+// findMidflightRefusal returns one explanation for all requests of a mid-flight set that were refused although no fault
+// hindered them. The explanation shows the first of these requests. It returns nil if there is none.
 func findMidflightRefusal(e *evidence, _ *theory) []explanation {
-	refusals := e.failedChecks(onnodes.KindProgress)
-	if !e.midflight() || refusals == nil {
+	refusals := e.failedChecks(onnodes.KindProgress) // the check of progress has found such requests already
+	if !e.hasMidflightFaults() || refusals == nil {
 		return nil
 	}
 	call := callOnLine(e.set, e.findings[refusals[0]].Lines[0])

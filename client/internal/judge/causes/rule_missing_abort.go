@@ -10,26 +10,24 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for.
-//
-// This rule is about a coordinator that never stops waiting for a participant without a majority. That shows in two
-// ways: the runner's wait for the decision has timed out, or the coordinator's nodes still have locks or records
-// (leftovers) at the end of the set.
+// This file explains a coordinator that never gives up on a participant. Say c1 coordinates a transfer into c2, and c2
+// has no majority. c1 gets no vote, so it must abort. If it keeps waiting instead, that shows in two ways: the runner's
+// wait for the decision times out, or the nodes of c1 still have locks or records (leftovers) at the end of the set.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "missing_abort", rank: rankObserved, find: findMissingAborts}) }
 
-// findMissingAborts explains the transfers that a coordinator leaves undecided, although it cannot get a vote for them.
+// findMissingAborts returns one explanation for all transfers that a coordinator should have aborted and has left
+// undecided. It returns nil if there are none.
 func findMissingAborts(e *evidence, _ *theory) []explanation {
-	x := explanation{mistake: noAbort}
-	var lines []int
+	expl := explanation{mistake: noAbort}
+	var lines []int // of the undecided transfers in the test set
 
-	// First the waits that have timed out. A later command may have freed the coordinator, so these need not leave
-	// leftovers.
+	// First the waits that have timed out. They need not come with leftovers, since a later command may have brought
+	// the participant back.
 	for i, problem := range e.set.Problems {
 		if problem.Reason == outcome.NoDecision {
-			x.problems = append(x.problems, i)
+			expl.problems = append(expl.problems, i)
 			lines = append(lines, problem.Line)
 		}
 	}
@@ -48,35 +46,34 @@ func findMissingAborts(e *evidence, _ *theory) []explanation {
 		}
 
 		lines = append(lines, undecided[0].Command.Line)
-		x.checks = append(x.checks, leftovers...)
+		expl.checks = append(expl.checks, leftovers...)
 		for _, i := range leftovers {
-			x.leftoversOn = lists.Including(x.leftoversOn, e.findings[i].Node)
+			expl.leftoversOn = lists.Including(expl.leftoversOn, e.findings[i].Node)
 		}
 	}
 	if lines == nil {
 		return nil
 	}
-	return []explanation{withUndecidedTransfer(e, x, lines[0])}
+	return []explanation{withUndecidedTransfer(e, expl, lines[0])}
 }
 
-// withUndecidedTransfer returns an explanation with the call, the line and the sender of the transfer between clusters
-// on a line of the test set, and with the text that its coordinator kept waiting for a vote instead of aborting. If the
-// line has no such transfer, the text says that one of an earlier set is undecided.
-func withUndecidedTransfer(e *evidence, x explanation, line int) explanation {
+// withUndecidedTransfer returns a copy of an explanation that shows the undecided transfer on a line of the test set.
+// If that line has no transfer between clusters, the copy says that the transfer is from an earlier set.
+func withUndecidedTransfer(e *evidence, expl explanation, line int) explanation {
 	call := slices.IndexFunc(e.set.Calls, func(c record.Call) bool {
-		return c.Command.Line == line && c.Kind == "cross"
+		return c.Command.Line == line && c.Kind == crossShard
 	})
 	if call < 0 {
-		x.text = "a transfer of an earlier set is still undecided"
-		return x
+		expl.text = "a transfer of an earlier set is still undecided"
+		return expl
 	}
 
 	coordinator := e.clusterID(e.clustersOfCall(call)[0])
 	participant := e.clusterID(e.receiverCluster(call))
-	x.calls = []int{call}
-	x.line = line
-	x.items = []int64{e.call(call).Command.From}
-	x.text = fmt.Sprintf("%s could not reach a majority of %s, and kept waiting for its vote instead of aborting",
+	expl.calls = []int{call}
+	expl.line = line
+	expl.items = []int64{e.call(call).Command.From}
+	expl.text = fmt.Sprintf("%s could not reach a majority of %s, and kept waiting for its vote instead of aborting",
 		coordinator, participant)
-	return x
+	return expl
 }

@@ -1,6 +1,7 @@
 package causes
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 
@@ -10,42 +11,40 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found.
+// This file explains the calls that a right bank would have executed, but that were refused or never answered. For each
+// call it looks for the obstacle, from the surest to the least sure:
 //
-// This rule is about calls that a right bank would have executed, but that were refused or never answered. For each it
-// looks for the obstacle, from the surest to the least sure: something that the record proves, such as a lock that was
-// left; a cluster without a leader; or a guess from the answer.
-//
-// A batch is the calls between two fault commands. A problem is a wait of the runner that has timed out. If it is
-// Watched, the nodes were responsive and still made no progress, so a slow machine is no excuse. A mistake is refuted
-// if another set of the run has ruled it out.
+//  1. Something that the record shows directly: a transfer from item 1 is aborted, and item 1 is locked at the end.
+//  2. A cluster without a leader: after its leader has failed, every call to the cluster is "unavailable".
+//  3. A guess from the answer: "aborted" becomes "transfers are aborted although nothing prevents them".
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "not_executed", rank: rankNotExecuted, find: findUnexecutedCalls}) }
 
-// findUnexecutedCalls explains the calls that should have been executed and were not, each by what has stood in its
-// way.
+// findUnexecutedCalls returns an explanation for each call that should have been executed and was not. known has the
+// mistakes that earlier rules have found.
 func findUnexecutedCalls(e *evidence, known *theory) (found []explanation) {
-	calls := unexplainedAnswers(e, known)
-	if calls == nil {
+	// findWrongAnswers has explained all other wrong answers, so only refusals and missing answers are left.
+	unexecuted := unexplainedWrongAnswers(e, known)
+	if unexecuted == nil {
 		return nil
 	}
 
-	askedFailedNode := traceShowsFailedFirstNode(e, calls)
-	finder := newObstacleFinder(e, known, calls)
-	for _, call := range calls {
-		x := finder.explain(call)
-		if x.mistake == firstNodeAsked && len(e.set.Trace) > 0 && !askedFailedNode {
-			x.mistake = abortedWithoutReason // the trace would show it
-		}
-		found = append(found, x)
+	finder := &obstacleFinder{
+		evidence: e, theory: known, unexecuted: unexecuted,
+		leaderless:          findLeaderlessBatches(e, unexecuted),
+		traceShowsFirstNode: traceShowsCallsOnlyToFailedNode(e, unexecuted),
+	}
+	for _, call := range unexecuted {
+		found = append(found, finder.explain(call))
 	}
 
-	// If only transfers of a whole balance have failed, that may be the reason, or it may be chance.
-	spendsAllInVain := func(x explanation) bool { return mayBeRefusedForWholeBalance(e, known.model, x) }
-	if !e.refuted[refusesWholeBalance] && !askedFailedNode && lists.All(found, spendsAllInVain) {
+	// A bank that tests balance > amount, instead of >=, refuses exactly the transfers of a whole balance. If only such
+	// transfers have failed, that bug is as likely as the obstacles that were guessed, so both become suspects.
+	allSpendWholeBalance := lists.All(found, func(expl explanation) bool {
+		return mayBeRefusedForWholeBalance(e, known.model, expl)
+	})
+	if allSpendWholeBalance && !finder.traceShowsFirstNode && !e.refutedByOtherSets[refusesWholeBalance] {
 		for i := range found {
 			found[i].suspects = []*mistake{refusesWholeBalance, found[i].mistake}
 			found[i].mistake = abortedWithoutReason
@@ -54,13 +53,16 @@ func findUnexecutedCalls(e *evidence, known *theory) (found []explanation) {
 	return found
 }
 
-// mayBeRefusedForWholeBalance reports whether the call of an explanation transfers a whole balance, and has failed
-// promptly and without a reason, while the explanation blames only a mistake that is not proven, such as "no leader".
-func mayBeRefusedForWholeBalance(e *evidence, m *model, x explanation) bool {
-	c := e.call(x.calls[0])
-	unproven := []*mistake{noLeader, noNewLeader, firstNodeAsked, abortedWithoutReason, unavailableWithMajority}
-	return givesNoReason(e, c.Outcome) && !e.index.TimedOut(c) && m.spendsWholeBalance(x.calls[0]) &&
-		slices.Contains(unproven, x.mistake)
+// mayBeRefusedForWholeBalance reports whether the call of an explanation may have failed only because it transfers all
+// that its sender has in a replay of the set.
+func mayBeRefusedForWholeBalance(e *evidence, replay *model, expl explanation) bool {
+	call := expl.calls[0]
+	refusedWithoutReason := givesNoReason(e, e.call(call).Outcome) && !e.index.TimedOut(e.call(call))
+
+	guesses := []*mistake{noLeader, noNewLeader, asksOnlyFirstNode, abortedWithoutReason, unavailableWithMajority}
+	obstacleIsGuessed := slices.Contains(guesses, expl.mistake)
+
+	return refusedWithoutReason && obstacleIsGuessed && replay.spendsWholeBalance(call)
 }
 
 // obstacleFinder finds out what has kept calls from being executed.
@@ -69,70 +71,36 @@ type obstacleFinder struct {
 	theory   *theory
 	// unexecuted are all calls that should have been executed and were not, ascending.
 	unexecuted []int
-	// leaderless has the clusters and batches in which no leader has answered, although an unexecuted call was sent
-	// there.
+	// leaderless says which clusters seem to have had no leader, and when.
 	leaderless map[clusterBatch]bool
+	// traceShowsFirstNode means that the recorded messages between the nodes show a common bug: a coordinator has
+	// called the failed first node of the other cluster instead of its leader.
+	traceShowsFirstNode bool
 }
 
-// clusterBatch is one cluster during one batch of a set.
-type clusterBatch struct{ cluster, batch int }
-
-// newObstacleFinder returns what finds out why some calls were not executed. It notes which clusters seem to have had
-// no leader between two fault commands: such a call to the cluster did not reach a known leader, and no call to it got
-// a value, a commit, an abort or "insufficient funds" in that time.
-func newObstacleFinder(e *evidence, known *theory, unexecuted []int) *obstacleFinder {
-	leaderless := map[clusterBatch]bool{}
-	for _, call := range unexecuted {
-		clusters := e.clustersOfCall(call)
-		c := e.call(call)
-		mayBeLeadersAnswer := c.Outcome == outcome.Failed && !e.index.TimedOut(c)
-		if clusters != nil && !mayBeLeadersAnswer && !wasSentToLeader(e, c, clusters[0]) {
-			leaderless[clusterBatch{clusters[0], e.index.BatchOfCall(call)}] = true
-		}
-	}
-
-	for call := range e.set.Calls {
-		switch e.call(call).Outcome {
-		case outcome.Committed, outcome.Value, outcome.InsufficientFunds, outcome.Aborted:
-			if clusters := e.clustersOfCall(call); clusters != nil {
-				delete(leaderless, clusterBatch{clusters[0], e.index.BatchOfCall(call)})
-			}
-		}
-	}
-	return &obstacleFinder{evidence: e, theory: known, unexecuted: unexecuted, leaderless: leaderless}
-}
-
-// wasSentToLeader reports whether a call was sent to the node that leads a cluster at the end of the set.
-func wasSentToLeader(e *evidence, c *record.Call, cluster int) bool {
-	return slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
-		return n.ID == c.Asked && e.mustBeCurrent(n) && n.Ready
-	})
-}
-
-// explain returns the explanation of a call that should have been executed and was not. It blames the first that
-// applies of: a mistake that the record shows elsewhere, such as a crash or a lock that is left; a cluster without a
-// leader; and a guess from the call's outcome.
+// explain returns the explanation of a call that should have been executed and was not. It tries the three kinds of
+// obstacle in order: a proven one, a missing leader, and a guess.
 func (f *obstacleFinder) explain(call int) explanation {
 	if m := f.provenObstacle(call); m != nil {
 		return answerExplanation(m, call)
 	}
 
 	for _, cluster := range f.evidence.clustersOfCall(call) {
-		if m := f.missingLeader(cluster, call); m != nil {
-			x := answerExplanation(m, call)
-			x.leaderless = map[int]int{call: cluster}
-			return x
+		if m := missingLeaderMistake(f.evidence, f.leaderless, cluster, call); m != nil {
+			expl := answerExplanation(m, call)
+			expl.leaderless = map[int]int{call: cluster}
+			return expl
 		}
 	}
 	return answerExplanation(f.guessObstacle(call), call)
 }
 
-// provenObstacle returns what the record shows to have kept a call from being executed: a call that is not implemented,
-// a malformed answer, a node of its clusters that has ended or hangs, a lock that was left, or an error as the answer.
-// It returns nil if there is none of these.
+// provenObstacle returns the mistake that the record shows to have kept a call from being executed, or nil.
 func (f *obstacleFinder) provenObstacle(call int) *mistake {
 	e := f.evidence
 	c := e.call(call)
+
+	// The nodes do not keep to the protocol.
 	if f.theory.has(notImplemented) {
 		return notImplemented
 	}
@@ -140,133 +108,69 @@ func (f *obstacleFinder) provenObstacle(call int) *mistake {
 		return brokenAnswer
 	}
 
+	// A node of the call's clusters has ended or hangs.
 	isInvolved := func(node string) bool { return slices.Contains(e.clustersOfCall(call), e.clusterOf(node)) }
 	for _, m := range []*mistake{nodeExits, nodeHangs} {
-		if x := f.theory.explanationOf(m); x != nil && slices.ContainsFunc(x.nodes, isInvolved) {
+		if expl := f.theory.explanationOf(m); expl != nil && slices.ContainsFunc(expl.nodes, isInvolved) {
 			return m
 		}
 	}
 
+	// The call has run into a lock. A coordinator that never aborts keeps its locks, which is then no second mistake.
 	isLocked := func(item int64) bool { return mayBeLeftLocked(e, item) }
 	if slices.ContainsFunc(c.Command.Items(), isLocked) || mentionsLock(c.Message) || e.nodes.MayHaveMetLock(c) {
-		return f.theory.firstFound(lockNotReleased, noAbort)
+		return cmp.Or(f.theory.firstFoundOf(noAbort), lockNotReleased)
 	}
+
+	// A node has answered with an error instead of an outcome.
 	if c.Errored {
 		return noAnswer
 	}
 	return nil
 }
 
-// lockWord finds locks in the text of an answer. The locks in Status are optional, and many banks tell of them only
-// there.
+// lockWord finds the word "lock" in the message of an answer. A node need not report its locks, and many banks mention
+// them only in such messages.
 var lockWord = regexp.MustCompile(`(?i)\block(s|ed)?\b`)
 
 // mentionsLock reports whether the message of an answer speaks of a lock.
 func mentionsLock(message string) bool { return lockWord.MatchString(message) }
 
-// mayBeLeftLocked reports whether a live node lists a lock on an item at the end of the set. If a node only counts its
-// locks, any item of a transfer between clusters may be one of them.
+// mayBeLeftLocked reports whether an up-to-date node lists a lock on an item at the end of the set. If a node reports
+// only how many locks it has, any item of a transfer between clusters may be locked.
 func mayBeLeftLocked(e *evidence, item int64) bool {
 	cluster, exists := e.index.OwnerAtEnd(item)
 	return exists && slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
-		if !e.mustBeCurrent(n) || n.Locks == 0 {
+		if !e.mustBeUpToDate(n) || n.Locks == 0 {
 			return false
 		}
 		if len(n.LockTable) > 0 {
 			return slices.ContainsFunc(n.LockTable, func(l record.Lock) bool { return l.Item == item })
 		}
 		return slices.ContainsFunc(e.set.Calls, func(c record.Call) bool {
-			return c.Kind == "cross" && indexed.NamesItem(&c.Command, item)
+			return c.Kind == crossShard && indexed.NamesItem(&c.Command, item)
 		})
 	})
 }
 
-// missingLeader returns the mistake of a cluster that had no leader for a call: it has elected none, none after losing
-// its leader, or, if only a wait for one has timed out, none in time. It returns nil if nothing shows that a leader was
-// missing.
-func (f *obstacleFinder) missingLeader(cluster, call int) *mistake {
-	e := f.evidence
-	hadFirstLeader := slices.ContainsFunc(e.set.Leaders, func(id string) bool { return e.clusterOf(id) == cluster })
-	lostLeader := lists.Lazy(func() bool { return lostLeaderBefore(e, cluster, call) })
-
-	waitTimedOut := false
-	confirmed := f.leaderless[clusterBatch{cluster, e.index.BatchOfCall(call)}]
-	for _, problem := range e.set.Problems {
-		if !slices.Contains(problem.Clusters, e.clusterID(cluster)) {
-			continue
-		}
-		if problem.Kind == record.NoAnswer { // it had a leader while the runner watched it not execute a request
-			return nil
-		}
-		// A wait for a new leader says nothing about the calls before the old one failed.
-		if problem.Kind == record.NoLeader && (!hadFirstLeader || lostLeader()) {
-			waitTimedOut = true
-			confirmed = confirmed || problem.Watched > 0
-		}
-	}
-
-	switch {
-	case confirmed && lostLeader():
-		return noNewLeader
-	case confirmed:
-		return noLeader
-	case waitTimedOut:
-		return lateLeader
-	}
-	return nil
-}
-
-// lostLeaderBefore reports whether a node that had led a cluster was down or cut off at some time before a call.
-func lostLeaderBefore(e *evidence, cluster, call int) bool {
-	return slices.ContainsFunc(e.leadersBefore(call), func(id string) bool {
-		return e.clusterOf(id) == cluster && e.timeline.FailedBefore(id, e.index.BatchOfCall(call))
-	})
-}
-
-// guessObstacle guesses why a call was not executed although its clusters had leaders. It returns the first that fits
-// of: a leader came late, the coordinator asks only the failed first node of the other cluster, no answer came in time,
-// the transfer was aborted without a reason, and the cluster was unavailable despite a majority.
+// guessObstacle returns the likeliest reason why a call was not executed, if the record proves no obstacle and no
+// leader was missing. It never returns nil.
 func (f *obstacleFinder) guessObstacle(call int) *mistake {
-	c := f.evidence.call(call)
+	e := f.evidence
+	c := e.call(call)
 	transferFailed := c.Outcome == outcome.Failed && c.Kind != "read"
 	switch {
-	case c.Disturbed:
+	case c.Disturbed: // the runner could not tell whether the bank was stuck or the machine was slow
 		return lateLeader
-	case c.Kind == "cross" && f.failsSinceFirstNodeFailed(f.evidence.receiverCluster(call)):
-		return firstNodeAsked
-	case f.evidence.index.TimedOut(c):
+	case c.Kind == crossShard && mayAskOnlyFirstNode(e, f.unexecuted, e.receiverCluster(call)):
+		if hasTrace := len(e.set.Trace) > 0; hasTrace && !f.traceShowsFirstNode { // the trace would show that bug
+			return abortedWithoutReason
+		}
+		return asksOnlyFirstNode
+	case e.index.TimedOut(c):
 		return noAnswer
 	case c.Outcome == outcome.Aborted || transferFailed:
 		return abortedWithoutReason
 	}
 	return unavailableWithMajority
-}
-
-// failsSinceFirstNodeFailed reports whether transfers into a cluster fail only after its first node has failed, and no
-// transfer has reached any cluster while the first node of that cluster was down.
-func (f *obstacleFinder) failsSinceFirstNodeFailed(cluster int) bool {
-	e := f.evidence
-	for call := range e.set.Calls {
-		if e.call(call).Kind != "cross" {
-			continue
-		}
-		if committedWithoutFirstNode(e, call) {
-			return false
-		}
-
-		_, failed := slices.BinarySearch(f.unexecuted, call)
-		failedIntoCluster := failed && e.receiverCluster(call) == cluster
-		if failedIntoCluster && !e.timeline.FailedBefore(e.firstNodeOf(cluster), e.index.BatchOfCall(call)) {
-			return false
-		}
-	}
-	return !e.refuted[firstNodeAsked]
-}
-
-// committedWithoutFirstNode reports whether a call is a transfer between clusters that has committed while the first
-// node of the receiver's cluster was down. Its coordinator has then found another node.
-func committedWithoutFirstNode(e *evidence, call int) bool {
-	c := e.call(call)
-	return c.Kind == "cross" && c.Outcome == outcome.Committed &&
-		!e.wasLive(e.firstNodeOf(e.receiverCluster(call)), call)
 }

@@ -1,63 +1,65 @@
 package causes
 
 import (
+	"cmp"
+
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found.
+// This file explains the problems of a record, which mostly are waits of the runner that have timed out: for a leader,
+// for a node to catch up, or for the bank to become idle.
 //
-// This rule is about problems, which mostly are waits of the runner that have timed out. It runs last, because a wait
-// usually times out for a reason that is known by then: if a node hangs, the wait for a leader is no second mistake. So
-// it often calls known.firstFound(fallback, candidates...), which returns the first candidate that was found already,
-// or else the fallback. A problem is Watched if the nodes were responsive and still made no progress.
+// A wait usually times out for a reason that another rule has found. If a node hangs, the wait for a leader is no
+// second mistake. So this rule runs last, and blames a known mistake wherever one can be the reason.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "timed_out_wait", rank: rankProblems, find: findTimedOutWaits}) }
 
-// findTimedOutWaits explains the problems of a record: the waits of the runner that have timed out, and whatever else
-// has kept the set from running as written. Where a known mistake can be the reason, that mistake gets the blame.
+// findTimedOutWaits returns an explanation for each problem of the record that is the bank's fault. known has the
+// mistakes that earlier rules have found.
 func findTimedOutWaits(e *evidence, known *theory) (found []explanation) {
 	for i := range e.set.Problems {
 		problem := &e.set.Problems[i]
-		if !isMistakeOfBank(e, problem) {
+		if !needsExplanation(e, problem) {
 			continue
 		}
 
-		// These mistakes explain any problem.
-		m := known.firstFound(mistakeOfProblem(e, known, problem),
-			nodeHangs, nodeExits, notImplemented, nothingExecuted, failureIgnored)
-		x := explanation{mistake: m, problems: []int{i}}
-		x.leftoversOn = lists.Filtered(nodesWithLeftovers(e), func(id string) bool {
-			return leavesLeaderless(e, problem, id)
+		explainsAnyProblem := known.firstFoundOf(nodeHangs, nodeExits, notImplemented, nothingExecuted, failureIgnored)
+		m := cmp.Or(explainsAnyProblem, mistakeOfProblem(e, known, problem))
+		expl := explanation{mistake: m, problems: []int{i}}
+
+		// A cluster without a leader cannot release its locks, so the same mistake accounts for them.
+		expl.leftoversOn = lists.Filtered(nodesWithLeftovers(e), func(id string) bool {
+			return showsLeaderlessToTheEnd(e, problem, e.clusterOf(id))
 		})
 		if m == staysBehind {
-			x.nodes = sortedUnique(problem.Nodes)
+			expl.nodes = sortedUnique(problem.Nodes)
 		}
+		// A call that went wrong is better evidence than the runner's note on a wait.
 		shownByCalls := known.has(m) && len(known.explanationOf(m).calls) > 0
 		if !shownByCalls {
-			x.text = problem.Text
+			expl.text = problem.Text
 		}
 
-		found = append(found, x)
-		known = known.with(x) // a later problem may follow from this one
+		found = append(found, expl)
+		known = known.with(expl) // a later problem may follow from this one
 	}
 	return found
 }
 
-// isMistakeOfBank reports whether a problem that the runner has recorded, such as a wait that has timed out, needs an
-// explanation of its own. A missing two-phase commit decision does not, nor does a leader that has not stepped down. In
-// a set with faults during requests, only a problem that shows the bank to be stuck does.
-func isMistakeOfBank(e *evidence, problem *record.Problem) bool {
-	if e.midflight() && !indexed.ShowsStuck(problem) { // any fault may let a wait time out
-		return false
-	}
-	// findMissingAborts explains a missing decision. And a cluster without a majority need not notice that it has none.
-	return problem.Reason != outcome.NoDecision && problem.LikelyKind() != record.NoStepDown
+// needsExplanation reports whether this rule has to find a mistake for a problem.
+func needsExplanation(e *evidence, problem *record.Problem) bool {
+	// A mid-flight fault may let any wait time out.
+	excusedByFaults := e.hasMidflightFaults() && !indexed.ShowsStuck(problem)
+	// findMissingAborts explains a missing decision of a two-phase commit.
+	explainedElsewhere := problem.Reason == outcome.NoDecision
+	// A leader that has lost its majority need not notice that, and need not step down.
+	isAllowed := problem.LikelyKind() == record.NoStepDown
+
+	return !excusedByFaults && !explainedElsewhere && !isAllowed
 }
 
 // mistakeOfProblem returns the known mistake that is most likely behind a problem, or else the mistake that only says
@@ -67,15 +69,16 @@ func mistakeOfProblem(e *evidence, known *theory, problem *record.Problem) *mist
 	case record.Unimplemented:
 		return notImplemented
 	case record.NoState:
-		return known.firstFound(stateNotReported, noAnswer)
+		return cmp.Or(known.firstFoundOf(noAnswer), stateNotReported)
 	case record.NoLeader:
-		if problem.Watched > 0 {
-			return known.firstFound(noLeader, noLeader, noNewLeader)
+		earlier := known.firstFoundOf(noLeader, noNewLeader)
+		if stalledWhileResponsive(*problem) {
+			return cmp.Or(earlier, noLeader)
 		}
-		return known.firstFound(lateLeader, noLeader, noNewLeader) // the machine may have been slow
+		return cmp.Or(earlier, lateLeader) // the machine may have been slow
 	case record.NoAnswer:
-		return known.firstFound(noAnswer, lockNotReleased, firstNodeAsked, abortedWithoutReason,
-			unavailableWithMajority)
+		obstacles := []*mistake{lockNotReleased, asksOnlyFirstNode, abortedWithoutReason, unavailableWithMajority}
+		return cmp.Or(known.firstFoundOf(obstacles...), noAnswer)
 	case record.NotCaughtUp:
 		return mistakeOfLaggingNodes(known, problem)
 	case record.NotIdle, record.NotIdleAtEnd:
@@ -84,33 +87,33 @@ func mistakeOfProblem(e *evidence, known *theory, problem *record.Problem) *mist
 	return noAnswer
 }
 
-// mistakeOfLaggingNodes returns the mistake of the nodes that a problem says have not caught up. If the wait followed a
-// recovery or names no node, that is not catching up after a failure. Otherwise it is the mistake that is known to have
-// made the first node's balances wrong, or else that a replica stays behind.
+// mistakeOfLaggingNodes returns the mistake behind a wait for nodes to catch up that has timed out.
 func mistakeOfLaggingNodes(known *theory, problem *record.Problem) *mistake {
-	// Nodes that were watched need not have failed before.
-	afterRecovery := problem.Watched == 0 && !problem.Disturbed
-	if afterRecovery || len(problem.Nodes) == 0 {
+	// The runner waits for a node to catch up after its recovery. It also watches nodes that lag without having failed,
+	// and such a watch ends either in a stall or as disturbed.
+	comesFromWatch := stalledWhileResponsive(*problem) || problem.Disturbed
+	if !comesFromWatch || len(problem.Nodes) == 0 {
 		return noCatchUp
 	}
-	if x := known.first(func(x *explanation) bool { return len(x.nodeErrors[problem.Nodes[0]]) > 0 }); x != nil {
-		return x.mistake
+
+	// If the first of the nodes is known to have wrong balances, its lag belongs to the same mistake.
+	ofNode := known.first(func(expl *explanation) bool { return len(expl.nodeErrors[problem.Nodes[0]]) > 0 })
+	if ofNode != nil {
+		return ofNode.mistake
 	}
 	return staysBehind
 }
 
-// mistakeOfBusyBank returns the mistake of a bank that has not become idle in time. If transactions stayed open, that
-// is a known mistake that leaves them open, or else an unreleased lock or, after faults during requests, an unfinished
-// transfer. Otherwise it is a known mistake that makes replicas differ, or else that a replica is left out.
+// mistakeOfBusyBank returns the mistake behind a wait for the bank to become idle that has timed out. A bank is not
+// idle while transactions are open, or while its replicas differ.
 func mistakeOfBusyBank(e *evidence, known *theory, problem *record.Problem) *mistake {
 	if problem.Reason != outcome.OpenTransactions {
-		return known.firstFound(replicaLeftOut, replicasDiffer, stateLost, noCatchUp, skipsCrossShard)
+		return cmp.Or(known.firstFoundOf(replicasDiffer, stateLost, noCatchUp, skipsCrossShard), replicaLeftOut)
 	}
 
-	fallback := lockNotReleased
-	if e.midflight() {
-		fallback = neverFinished
+	earlier := known.firstFoundOf(noAbort, keepsAbortedDebit, notPaidBack, neverFinished, leftBehind, lockNotReleased)
+	if e.hasMidflightFaults() {
+		return cmp.Or(earlier, neverFinished)
 	}
-	return known.firstFound(fallback, noAbort, keepsAbortedDebit, notPaidBack, neverFinished, leftBehind,
-		lockNotReleased)
+	return cmp.Or(earlier, lockNotReleased)
 }

@@ -1,31 +1,28 @@
 package causes
 
 import (
+	"cmp"
+
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
-// these mistakes.
-//
-// This rule is about answers that do not fit the balances of the model. Say a transfer of 4 is refused for lack of
-// money although the model's sender has 6. If the answering node is known to have wrong balances, the refusal follows
-// from that mistake. Otherwise it is a mistake of its own.
+// This file explains the answers that do not fit the balances. Say a transfer of 4 is refused for lack of money,
+// although its sender has 6 in the model, a replay of the set with the mistakes found so far. If the answering node is
+// known to have wrong balances, the refusal follows from that mistake. Otherwise the refusal is a mistake of its own.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_answer", rank: rankAnswers, find: findWrongAnswers}) }
 
-// findWrongAnswers explains the answers that a right bank would not give with the balances of the model. It leaves the
-// calls that were simply not executed to findUnexecutedCalls.
+// findWrongAnswers returns an explanation for each answer that a right bank would not give. known has the mistakes that
+// earlier rules have found. The calls that were simply not executed are left to findUnexecutedCalls.
 func findWrongAnswers(e *evidence, known *theory) (found []explanation) {
-	reads := &readNamer{evidence: e, theory: known}
-	for _, call := range unexplainedAnswers(e, known) {
+	classifier := &readClassifier{evidence: e, theory: known}
+	for _, call := range unexplainedWrongAnswers(e, known) {
 		m := earlierMistakeBehind(e, known, call)
 		if m == nil {
-			m = mistakeOfAnswer(e, known, reads, call)
+			m = mistakeOfAnswer(e, known, classifier, call)
 		}
 		if m != nil {
 			found = append(found, answerExplanation(m, call))
@@ -34,45 +31,49 @@ func findWrongAnswers(e *evidence, known *theory) (found []explanation) {
 	return found
 }
 
-// unexplainedAnswers returns the calls with a wrong answer that a theory blames on no mistake. It leaves out the calls
-// before which the runner had given up, since they show nothing of the bank.
-func unexplainedAnswers(e *evidence, t *theory) []int {
-	return lists.Filtered(t.model.wrongAnswers, func(call int) bool {
+// unexplainedWrongAnswers returns the calls with a wrong answer that a theory blames on no mistake. It leaves out the
+// calls before which the runner had given up, since they show nothing of the bank.
+func unexplainedWrongAnswers(e *evidence, known *theory) []int {
+	return lists.Filtered(known.model.wrongAnswers, func(call int) bool {
 		c := e.call(call)
 		neverSent := c.Outcome == outcome.Unknown && c.Attempts == 0 && c.Start > 0 && c.End == c.Start
-		return t.mistakeOfAnswer[call] == nil && !neverSent
+		return known.mistakeOfAnswer[call] == nil && !neverSent
 	})
 }
 
-// earlierMistakeBehind returns a known mistake that also explains the wrong answer to a call, or nil. That is an error
-// in the same transfer, a wrong balance of its item, or a wrong state of the node that has answered.
+// earlierMistakeBehind returns a known mistake that also explains the wrong answer to a call, or nil.
 func earlierMistakeBehind(e *evidence, known *theory, call int) *mistake {
+	// The same transfer is known to have been misapplied.
 	if errors := known.errorsOfCall[call]; errors != nil && errors[0].mistake != wrongBalance {
 		return errors[0].mistake
 	}
 
 	c := e.call(call)
-	m := known.model
-	isOverdraft := c.Outcome == outcome.Committed && !m.isFunded(call)
+	replay := known.model
+	isOverdraft := c.Outcome == outcome.Committed && !replay.isFunded(call)
 	dependsOnBalance := c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || isOverdraft
 
-	// The record does not show since when a balance is wrong. But nothing excuses an overdraft of the start balance.
+	// The item that is read or debited is known to end wrong. The record does not show since when, so it may have been
+	// wrong at this call. But that cannot excuse an overdraft of an item that no transfer had changed yet.
 	item := c.Command.Items()[0]
-	changedBefore := len(m.history[item]) > 0 && m.history[item][0].after <= call
+	changedBefore := len(replay.history[item]) > 0 && replay.history[item][0].after <= call
 	mayBeWrongAlready := changedBefore || !isOverdraft
 	if blamed := known.mistakeOfItem[item]; blamed != nil && dependsOnBalance && mayBeWrongAlready {
 		return blamed
 	}
 
-	for _, x := range known.explanations {
-		// Later errors may have cancelled the one that the node had in this item, so any error of the node counts.
-		errors := x.nodeErrors[c.Node]
-		if len(errors) > 0 && dependsOnBalance {
-			return x.mistake
+	// The node that has answered is known to have wrong balances.
+	for _, expl := range known.explanations {
+		// Later errors may have cancelled the node's error in this item, so an error in any item counts.
+		errorsOfNode := expl.nodeErrors[c.Node]
+		if len(errorsOfNode) > 0 && dependsOnBalance {
+			return expl.mistake
 		}
-		fundedOnNode := m.senderBalance(call)+errors[c.Command.From] >= c.Command.Amount
-		if c.Outcome.GivenUp() && m.isFunded(call) != fundedOnNode {
-			return x.mistake
+
+		// An "aborted" or "failed" names no reason. It counts if the node's error decides whether the sender can pay.
+		fundedOnNode := replay.senderBalance(call)+errorsOfNode[c.Command.From] >= c.Command.Amount
+		if c.Outcome.GivenUp() && replay.isFunded(call) != fundedOnNode {
+			return expl.mistake
 		}
 	}
 	return nil
@@ -80,7 +81,7 @@ func earlierMistakeBehind(e *evidence, known *theory, call int) *mistake {
 
 // mistakeOfAnswer returns the mistake that the wrong answer to a call shows by itself. It returns nil if the call
 // should have been executed and was not.
-func mistakeOfAnswer(e *evidence, known *theory, reads *readNamer, call int) *mistake {
+func mistakeOfAnswer(e *evidence, known *theory, classifier *readClassifier, call int) *mistake {
 	c := e.call(call)
 	conditions := e.preconditionsOf(call)
 	shouldSucceed := known.model.rightAnswer(call).outcome.Succeeded()
@@ -90,7 +91,7 @@ func mistakeOfAnswer(e *evidence, known *theory, reads *readNamer, call int) *mi
 
 	switch c.Outcome {
 	case outcome.Value:
-		return reads.mistakeOfCall(call)
+		return classifier.mistakeOfCall(call)
 	case outcome.Invalid:
 		return validRefused
 	case outcome.Committed:
@@ -99,25 +100,26 @@ func mistakeOfAnswer(e *evidence, known *theory, reads *readNamer, call int) *mi
 		return mistakeOfInsufficientFunds(known.model, call, conditions)
 	}
 
-	if c.Command.Level == testset.Eventual && !conditions.ownMajority {
+	// What is left are refusals that do not blame the money, and calls without an answer.
+	if c.Command.Level == testset.Eventual && !conditions.ownMajority { // such a read needs no majority
 		return eventualReadRefused
 	}
 	clusterDoesNotWork := c.Outcome == outcome.Unavailable && conditions.ownMajority
-	if shouldSucceed || clusterDoesNotWork || e.index.TimedOut(c) {
+	if wasNotExecuted := shouldSucceed || clusterDoesNotWork || e.index.TimedOut(c); wasNotExecuted {
 		return nil
 	}
-	return wrongOutcome
+	return wrongOutcome // the call had to fail, but for another reason
 }
 
-// mistakeOfCommit returns the mistake of a transfer that has committed and should not have. If it was invalid, that is
-// the mistake. If a cluster had no majority, it is a commit without one, or that nodes ignore being failed if that is
-// known. Otherwise it is an overdraft.
+// mistakeOfCommit returns the mistake of a transfer that has committed and should not have: it was invalid, a cluster
+// had no majority, or the sender lacked the money.
 func mistakeOfCommit(known *theory, conditions preconditions) *mistake {
 	switch {
 	case !conditions.valid:
 		return invalidExecuted
 	case !conditions.ownMajority || !conditions.otherMajority:
-		return known.firstFound(commitWithoutMajority, failureIgnored)
+		// Nodes that ignore being failed still form a majority, and that is then no second mistake.
+		return cmp.Or(known.firstFoundOf(failureIgnored), commitWithoutMajority)
 	}
 	return overdraft
 }

@@ -7,23 +7,20 @@ import (
 	"paxbank/client/internal/judge/lists"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found.
+// This file explains wrong balances that have nothing to do with the transfers of their items. If every item ends 90
+// too high, the bank has begun with 100 instead of 10. If an item is wrong that no transfer names, the reset has missed
+// it, or a transfer has changed the wrong item.
 //
-// This rule is about balances that were wrong before any transfer. For example, if every item ends 90 too high, the
-// bank has begun with 100 instead of 10. It works on the discrepancy d, whose field off has the amount by which each
-// item is still wrong on its whole cluster.
+// It looks only at this set. A balance that is known to be left from an earlier set is reported before any rule runs.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_start", rank: rankStart, find: findWrongStart}) }
 
-// findWrongStart explains wrong balances that have nothing to do with the transfers of their items: all items are off
-// by the same amount, or items are off that no transfer names. It looks only at this set. Balances that are known to be
-// left from an earlier set have been reported before any rule runs.
+// findWrongStart returns one explanation that takes all wrong balances of whole clusters as wrong from the start, or
+// nil if the balances do not suggest that. known has the mistakes that earlier rules have found.
 func findWrongStart(e *evidence, known *theory) []explanation {
-	d := clusterDiscrepancy(e, known)
-	if unknownOutcomesMayExplain(e, known, d) {
+	diff := clusterDiscrepancy(e, known)
+	if mayNeedNoMistake(e, known, diff) {
 		return nil
 	}
 
@@ -34,65 +31,67 @@ func findWrongStart(e *evidence, known *theory) []explanation {
 			isTransferred[c.Command.To] = true
 		}
 	}
-	m := startMistake(e, d, isTransferred)
-	if m == nil || oneTransferFits(e, known, d) {
+	m := startMistake(e, diff, isTransferred)
+	if m == nil || fewItemsFitWrongTransfers(e, known, diff) { // a misapplied transfer is the simpler explanation
 		return nil
 	}
 
 	// An item that no transfer names shows the mistake best.
-	x := explanation{mistake: m, startErrors: d.off, items: sortedItems(d.off)}
-	if untouched := lists.Filtered(x.items, func(item int64) bool { return !isTransferred[item] }); untouched != nil {
-		x.items = untouched
+	expl := explanation{mistake: m, startErrors: diff.off, items: sortedItems(diff.off)}
+	untouched := lists.Filtered(expl.items, func(item int64) bool { return !isTransferred[item] })
+	if untouched != nil {
+		expl.items = untouched
 	}
+
 	// Keep the explanation only if it leaves fewer balances and answers wrong than there are now.
-	if countWrong(e, known.with(x)) >= len(d.off)+len(known.model.wrongAnswers) {
+	unexplainedNow := len(diff.off) + len(known.model.wrongAnswers)
+	if countUnexplained(e, known.with(expl)) >= unexplainedNow {
 		return nil
 	}
-	return []explanation{x}
+	return []explanation{expl}
 }
 
-// startMistake returns the mistake that the wrong items of d suggest, or nil:
+// startMistake returns the mistake that the wrong items of diff suggest, or nil:
 //   - The initial balance is wrong, if several items are off by the same amount and no transferred item is right.
 //   - Transfers went to the wrong items, if items that are in no transfer have just what the others lack.
 //   - The reset has failed, if items that are in no transfer are wrong in any other way.
 //
 // isTransferred has the items that the set's transfers name.
-func startMistake(e *evidence, d discrepancy, isTransferred map[int64]bool) *mistake {
-	amounts := slices.Collect(maps.Values(d.off))
+func startMistake(e *evidence, diff discrepancy, isTransferred map[int64]bool) *mistake {
+	amounts := slices.Collect(maps.Values(diff.off))
 	sameAmount := len(amounts) > 1 && slices.Min(amounts) == slices.Max(amounts)
 	noneIsRight := lists.All(slices.Collect(maps.Keys(isTransferred)), func(item int64) bool {
-		return !d.isKnown(item) || d.off[item] != 0
+		return !diff.isKnown(item) || diff.off[item] != 0
 	})
 	if sameAmount && noneIsRight {
 		return wrongInitialBalance
 	}
 
-	ofTransferred := discrepancy{off: maps.Clone(d.off), isKnown: d.isKnown, before: d.before}
+	ofTransferred := discrepancy{off: maps.Clone(diff.off), isKnown: diff.isKnown, callCount: diff.callCount}
 	maps.DeleteFunc(ofTransferred.off, func(item, _ int64) bool { return !isTransferred[item] })
-	if onlyTransferredAreWrong := len(ofTransferred.off) == len(d.off); onlyTransferredAreWrong {
+	if onlyTransferredAreWrong := len(ofTransferred.off) == len(diff.off); onlyTransferredAreWrong {
 		return nil
 	}
 
 	// If the other items have exactly what the items of the transfers lack, the transfers went to the wrong items.
-	mayBeMisdirected := totalOf(d.off) == 0 && len(ofTransferred.off) > 0
-	if mayBeMisdirected && someMistakeExplains(e, ofTransferred, 0, notCredited, notDebited, commitLost) {
+	mayBeMisdirected := totalOf(diff.off) == 0 && len(ofTransferred.off) > 0
+	if mayBeMisdirected && someMistakeExplains(e, ofTransferred, fromFirstCall, notCredited, notDebited, commitLost) {
 		return wrongItem
 	}
 	return notReset
 }
 
-// oneTransferFits reports whether a discrepancy has no more items than one transfer changes, and some way of
-// misapplying transfers explains it.
-func oneTransferFits(e *evidence, known *theory, d discrepancy) bool {
-	if len(d.off) > itemsOfOneTransfer {
+// fewItemsFitWrongTransfers reports whether at most two items are wrong, and misapplied transfers can explain them.
+func fewItemsFitWrongTransfers(e *evidence, known *theory, diff discrepancy) bool {
+	if len(diff.off) > itemsOfOneTransfer {
 		return false
 	}
-	fits, _ := findFits(e, known, d, clusterPatterns)
-	return fits != nil && len(fits[0].items) == len(d.off)
+	fits, _ := findFits(e, known, diff, clusterPatterns)
+	return fits != nil && len(fits[0].items) == len(diff.off)
 }
 
-// totalOf returns the sum of all amounts of a change.
-func totalOf(c change) (total int64) {
+// totalOf returns the sum of the amounts of all items.
+func totalOf(c amountByItem) (total int64) {
 	for _, amount := range c {
 		total += amount
 	}

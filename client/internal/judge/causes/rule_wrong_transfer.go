@@ -9,16 +9,12 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has a rule, which is a function that looks for one kind of mistake in the record of a failed set. It
-// returns explanations, each of which names a mistake and the parts of the record that it accounts for. The parameter
-// known, a theory, has what earlier rules have found, and a model: a bank without replicas that replays the set with
-// these mistakes.
+// This file explains balances that are wrong on all replicas of a cluster. Say a committed transfer sends 3 from item 1
+// to item 2, and these items end off by -3 and +3. Then "this transfer was applied twice" fits.
 //
-// This rule is about balances that are wrong on a whole cluster. Say a committed transfer sends 3 from item 1 to item
-// 2, and these end off by -3 and +3 (the discrepancy). The rule looks for fits: a pattern, which is a way to misapply a
-// transfer, with some transfers whose errors add up to the discrepancy. Here "applied twice" fits. It replays the set
-// with each fit, and keeps the ones that leave the least unexplained. If they name different mistakes, these are only
-// suspects.
+// Such a fit has a pattern, which is the way in which transfers were misapplied, and the transfers that it blames.
+// Often several fits add up to the same balances. The set is replayed with each, and the fits that leave the least
+// unexplained are kept. If they name different mistakes, the report lists these as suspects.
 
 // init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_transfer", rank: rankTransfers, find: findWrongTransfers}) }
@@ -26,45 +22,50 @@ func init() { register(rule{name: "wrong_transfer", rank: rankTransfers, find: f
 // maxPatterns is how many patterns may explain the balances of one set together.
 const maxPatterns = 4
 
-// findWrongTransfers explains the wrong balances that the replicas of a cluster share, by transfers that were all
-// misapplied in the same way, such as lost or applied twice. It takes the pattern that explains most, and repeats that
-// for the rest, up to maxPatterns times. If the choice is doubtful, the explanation only says that balances are wrong.
+// findWrongTransfers returns explanations for the wrong balances that the replicas of a cluster share. known has the
+// mistakes that earlier rules have found. Each round takes the pattern that explains most of what is still wrong.
 func findWrongTransfers(e *evidence, known *theory) (found []explanation) {
 	for round := range maxPatterns {
-		d := clusterDiscrepancy(e, known)
-		if unknownOutcomesMayExplain(e, known, d) {
+		diff := clusterDiscrepancy(e, known)
+		if mayNeedNoMistake(e, known, diff) {
 			break
 		}
 
-		fits, reliable := findFits(e, known, d, clusterPatterns)
-		if e.isHuge() && fits != nil {
-			fits = []fit{widestFit(fits, d.off)}
+		fits, reliable := findFits(e, known, diff, clusterPatterns)
+		if e.isHugeSet() && fits != nil { // a replay for each fit would take too long
+			fits = []fit{widestFit(fits, diff.off)}
 		}
-		best := bestFits(e, known, fits, len(d.off)+len(known.model.wrongAnswers))
+		unexplainedNow := len(diff.off) + len(known.model.wrongAnswers)
+		best := bestFits(e, known, fits, unexplainedNow)
 		if best.fits == nil {
 			break
 		}
 
-		x := best.fits[0].blaming(wrongBalance)
-		if reliable && !isDoubtful(e, known, d, best, round > 0) {
-			x = nameFits(e, known, d, best.fits)
+		// A doubtful fit still accounts for the balances, but the report then only says that balances are wrong.
+		var expl explanation
+		isLaterRound := round > 0
+		if reliable && !isDoubtful(e, known, diff, best, isLaterRound) {
+			expl = explanationOfFits(e, known, diff, best.fits)
+		} else {
+			expl = best.fits[0].blaming(wrongBalance)
 		}
+		// A transfer that was executed should not have been answered as failed, even if a refusal was allowed.
 		if best.fits[0].pattern.mistake == executedAlthoughFailed {
-			x.wrongAnswers = x.calls // also where another reason for the answer is possible
+			expl.wrongAnswers = expl.calls
 		}
 
-		if e.isHuge() {
-			return []explanation{withRemainingErrors(e, best.theory, x)}
+		if e.isHugeSet() {
+			return []explanation{withRemainingErrors(e, best.theory, expl)}
 		}
-		found = append(found, x)
-		known = known.with(x)
+		found = append(found, expl)
+		known = known.with(expl)
 	}
 	return found
 }
 
 // widestFit returns the fit that explains most items. If no money has appeared or vanished, it prefers a pattern that
 // keeps the total.
-func widestFit(fits []fit, off change) fit {
+func widestFit(fits []fit, off amountByItem) fit {
 	keepingTotal := lists.Filtered(fits, func(f fit) bool { return f.pattern.keepsTotal() })
 	if totalOf(off) == 0 && keepingTotal != nil {
 		fits = keepingTotal
@@ -80,25 +81,19 @@ type equalFits struct {
 	wrongAnswers []int
 }
 
-// bestFits returns the fits that leave the fewest balances and answers unexplained. It returns none unless they leave
-// fewer than wrongNow.
-func bestFits(e *evidence, known *theory, fits []fit, wrongNow int) equalFits {
-	var best []equalFits
-	fewest := wrongNow
+// bestFits replays the set with each fit, and returns the fits that leave the fewest balances and answers unexplained.
+// It returns no fits unless they leave fewer than unexplainedNow.
+func bestFits(e *evidence, known *theory, fits []fit, unexplainedNow int) equalFits {
+	var best []equalFits // each has a single fit
+	fewest := unexplainedNow
 	for _, f := range fits {
-		after := known.with(f.blaming(f.pattern.mistake))
-		// To be answered as committed without the money, and to change nothing, is one mistake.
-		wrongAnswers := lists.Filtered(after.model.wrongAnswers, func(call int) bool {
-			isLost := f.pattern.mistake == commitLost && after.errorsOfCall[call] != nil
-			return !isLost || after.model.isFunded(call)
-		})
-
-		stillWrong := len(clusterDiscrepancy(e, after).off) + len(wrongAnswers)
-		tried := equalFits{fits: []fit{f}, theory: after, wrongAnswers: wrongAnswers}
-		if stillWrong < fewest {
+		tried, unexplained := tryFit(e, known, f)
+		tiesWithBest := unexplained == fewest && best != nil && slices.Equal(f.items, best[0].fits[0].items)
+		switch {
+		case unexplained < fewest:
 			best = []equalFits{tried}
-			fewest = stillWrong
-		} else if stillWrong == fewest && best != nil && slices.Equal(f.items, best[0].fits[0].items) {
+			fewest = unexplained
+		case tiesWithBest:
 			best = append(best, tried)
 		}
 	}
@@ -106,55 +101,73 @@ func bestFits(e *evidence, known *theory, fits []fit, wrongNow int) equalFits {
 		return equalFits{}
 	}
 
-	// Among equally good fits, prefer a pattern that has already explained other items.
+	// A bank is likelier to repeat one bug than to have two, so prefer a pattern that has explained other items.
 	seenBefore := lists.Filtered(best, func(b equalFits) bool {
 		return mistakeWithPattern(known, b.fits[0].pattern) != nil
 	})
 	if seenBefore != nil {
 		best = seenBefore
 	}
+
+	merged := best[0]
 	for _, other := range best[1:] {
-		best[0].fits = append(best[0].fits, other.fits...)
+		merged.fits = append(merged.fits, other.fits...)
 	}
-	return best[0]
+	return merged
+}
+
+// tryFit replays the set with the known mistakes and one fit. It returns the result, and how many balances and answers
+// are still unexplained.
+func tryFit(e *evidence, known *theory, f fit) (tried equalFits, unexplained int) {
+	withFit := known.with(f.blaming(f.pattern.mistake))
+
+	// A bank may answer "committed" to a transfer that lacks the money, and change nothing. The fit "the commit is
+	// lost" then explains the answer as well.
+	wrongAnswers := lists.Filtered(withFit.model.wrongAnswers, func(call int) bool {
+		isLost := f.pattern.mistake == commitLost && withFit.errorsOfCall[call] != nil
+		explainedByFit := isLost && !withFit.model.isFunded(call)
+		return !explainedByFit
+	})
+
+	tried = equalFits{fits: []fit{f}, theory: withFit, wrongAnswers: wrongAnswers}
+	return tried, len(clusterDiscrepancy(e, withFit).off) + len(wrongAnswers)
 }
 
 // mistakeWithPattern returns the mistake that a theory blames for transfers which follow a pattern, or nil.
-func mistakeWithPattern(t *theory, p *pattern) *mistake {
-	x := t.first(func(x *explanation) bool {
-		hasPattern := slices.ContainsFunc(x.transferErrors, func(wrong transferError) bool {
+func mistakeWithPattern(known *theory, p *pattern) *mistake {
+	expl := known.first(func(expl *explanation) bool {
+		hasPattern := slices.ContainsFunc(expl.transferErrors, func(wrong transferError) bool {
 			return wrong.pattern == p
 		})
-		return hasPattern && x.mistake != wrongBalance
+		return hasPattern && expl.mistake != wrongBalance
 	})
-	if x == nil {
+	if expl == nil {
 		return nil
 	}
-	return x.mistake
+	return expl.mistake
 }
 
-// isDoubtful reports whether the best fit is too doubtful to name a mistake. It is if it
-// explains only a few of the wrong items of a small set. One that changes the total is also doubtful if it makes a
-// right answer wrong, or if a concurrent transfer or an overdraft may be the reason. afterOtherPattern says whether
-// some balances were explained in another way already.
-func isDoubtful(e *evidence, known *theory, d discrepancy, best equalFits, afterOtherPattern bool) bool {
+// isDoubtful reports whether the first of the best fits may match the balances by chance, so that its mistake should
+// not be named. afterOtherPattern says whether another pattern has explained some balances already.
+func isDoubtful(e *evidence, known *theory, diff discrepancy, best equalFits, afterOtherPattern bool) bool {
 	f := best.fits[0]
 
 	// Among wrong balances that it leaves unexplained, a pattern fits a few by chance.
-	isPartial := afterOtherPattern || len(f.items) < len(d.off)
+	isPartial := afterOtherPattern || len(f.items) < len(diff.off)
 	explainsFew := len(f.items) <= itemsOfOneTransfer || len(f.items) < len(f.calls)
-	if isPartial && explainsFew && e.isSmall() {
+	if isPartial && explainsFew && e.isSmallSet() {
 		return true
 	}
 	if f.pattern.keepsTotal() { // a whole transfer can be lost or repeated at any time, so no answer refutes it
 		return false
 	}
 
-	// A right answer may show that the transfer had changed both sides rightly.
-	if len(lists.Merged(best.wrongAnswers, known.model.wrongAnswers)) > len(known.model.wrongAnswers) {
+	// The fit says that only one side of a transfer went wrong. An answer that was right so far may contradict that.
+	wrongBeforeOrAfter := lists.Merged(best.wrongAnswers, known.model.wrongAnswers)
+	if spoilsRightAnswer := len(wrongBeforeOrAfter) > len(known.model.wrongAnswers); spoilsRightAnswer {
 		return true
 	}
-	if e.midflight() {
+	if e.hasMidflightFaults() {
 		// Both sides of a transfer within a cluster are one entry of the log. So if another transfer used its items
 		// meanwhile, that one may be wrong.
 		return slices.ContainsFunc(f.calls, func(call int) bool {
@@ -165,68 +178,83 @@ func isDoubtful(e *evidence, known *theory, d discrepancy, best equalFits, after
 	return f.pattern.mistake == notDebited && !known.model.isFunded(f.calls[0])
 }
 
-// nameFits turns some equally good fits into one explanation, with the errors of the first. If they agree on the
-// mistake, it names that as precisely as it can. If they do not, or if a rollback or unapplied log entries give the
-// same balances, it only says that balances are wrong, and lists the suspects.
-func nameFits(e *evidence, known *theory, d discrepancy, fits []fit) explanation {
+// explanationOfFits turns some equally good fits into one explanation, which accounts for the errors of the first fit.
+// If only one mistake can have led to the balances, the explanation names it as precisely as the record allows.
+// Otherwise it only says that balances are wrong, and lists the suspects.
+func explanationOfFits(e *evidence, known *theory, diff discrepancy, fits []fit) explanation {
 	first := fits[0]
-	earlier := mistakeWithPattern(known, first.pattern)
-	suspects, proven := commonGround(fits)
+	suspects, proven := suspectsOfFits(e, known, diff, fits)
+	namedEarlier := mistakeWithPattern(known, first.pattern)
 
-	// Some mistakes leave the same balances as a pattern, although no transfer went wrong.
+	expl := first.blaming(first.pattern.mistake)
+	expl.provenCalls = proven
+	switch {
+	case len(suspects) > 1:
+		expl.mistake = wrongBalance
+		expl.suspects = suspects
+
+	case namedEarlier != nil:
+		expl.mistake = namedEarlier
+
+	case first.pattern.mistake == executedAlthoughFailed && mayBeSecondAnswers(e, known.model, first.calls):
+		repetition := known.firstFoundOf(twiceAfterRecovery, twiceAfterResend, appliedTwice)
+		expl.mistake = cmp.Or(repetition, executedAlthoughFailed)
+		expl.suspects = []*mistake{appliedTwice, executedAlthoughFailed}
+
+	case slices.Equal(proven, sortedUnique(first.calls)): // the transfers are certain, so their circumstances count
+		special := specialise(e, first.pattern.mistake, proven)
+		expl.mistake = special.mistake
+		expl.suspects = special.suspects
+		expl.claims = special.claims
+	}
+	return expl
+}
+
+// suspectsOfFits returns all mistakes that give the same balances as some equally good fits, and the transfers that
+// went wrong whichever of these mistakes the bank has made.
+func suspectsOfFits(e *evidence, known *theory, diff discrepancy, fits []fit) (suspects []*mistake, proven []int) {
+	suspects, proven = suspectsAndSharedCalls(fits)
+	p := fits[0].pattern
+
+	// Two further kinds of mistake leave such balances although no transfer was misapplied. The first is that the nodes
+	// have not applied all entries of their logs.
 	var rivals []*mistake
-	if !first.pattern.repeats() && first.pattern.mistake != swapped && mayBeUnapplied(e, known, d.off) {
+	if !p.repeats() && p.mistake != swapped && mayBeUnapplied(e, known, diff.off) {
 		rivals = []*mistake{notApplied}
 	}
+	// The second is that an abort or a restart has set balances back. "A commit is lost" says that already.
 	var rollbacks []*mistake
-	if e.isSmall() && earlier == nil && first.pattern.mistake != commitLost { // "lost" includes a rollback
-		rollbacks = possibleRollbacks(e, known, d.off)
+	if e.isSmallSet() && mistakeWithPattern(known, p) == nil && p.mistake != commitLost {
+		rollbacks = possibleRollbacks(e, known, diff.off)
 	}
+
 	if len(rivals)+len(rollbacks) > 0 {
 		suspects[0] = specialise(e, suspects[0], proven).mistake
 		suspects = slices.Concat(suspects, rivals, rollbacks)
 	}
-	if rollbacks != nil {
-		proven = nil
+	if rollbacks != nil { // the blamed transfers may have been right, and were only undone later
+		return suspects, nil
 	}
-
-	x := first.blaming(first.pattern.mistake)
-	x.provenCalls = proven
-	switch {
-	case len(suspects) > 1:
-		x.mistake = wrongBalance
-		x.suspects = suspects
-	case earlier != nil:
-		x.mistake = earlier
-	case first.pattern.mistake == executedAlthoughFailed && mayBeSecondAnswers(e, known.model, first.calls):
-		x.mistake = known.firstFound(executedAlthoughFailed, twiceAfterRecovery, twiceAfterResend, appliedTwice)
-		x.suspects = []*mistake{appliedTwice, executedAlthoughFailed}
-	case slices.Equal(proven, sortedUnique(first.calls)):
-		special := specialise(e, first.pattern.mistake, proven)
-		x.mistake = special.mistake
-		x.suspects = special.suspects
-		x.claims = special.claims
-	}
-	return x
+	return suspects, proven
 }
 
 // mayBeUnapplied reports whether all nodes that show some wrong items also have entries that they have yet to apply.
-func mayBeUnapplied(e *evidence, t *theory, off change) bool {
+func mayBeUnapplied(e *evidence, known *theory, off amountByItem) bool {
 	hasPendingEntries := func(n *record.Node) bool {
 		mayBeCommitted := !n.Ready && n.LastIndex > n.AppliedIndex // a ready leader knows which entries are committed
 		pending := n.CommitIndex > n.AppliedIndex || mayBeCommitted
-		return pending && e.isSmall() && e.nodes.HasPastState(n)
+		return pending && e.isSmallSet() && e.nodes.HasPastState(n)
 	}
 	return lists.All(sortedItems(off), func(item int64) bool {
 		cluster, _ := e.index.OwnerAtEnd(item)
-		return lists.All(representatives(e, t, cluster), hasPendingEntries)
+		return lists.All(representatives(e, known, cluster), hasPendingEntries)
 	})
 }
 
 // mayBeSecondAnswers reports whether some transfers were all refused for lack of money, although their senders could
-// pay exactly once. The answers may then be from a second execution.
+// pay exactly once. The bank may then have executed each transfer twice, and have answered for the second execution.
 func mayBeSecondAnswers(e *evidence, m *model, calls []int) bool {
-	return !e.midflight() && lists.All(calls, func(call int) bool {
+	return !e.hasMidflightFaults() && lists.All(calls, func(call int) bool {
 		c := e.call(call)
 		return c.Outcome == outcome.InsufficientFunds && m.isFunded(call) && m.senderBalance(call) < 2*c.Command.Amount
 	})
@@ -234,15 +262,15 @@ func mayBeSecondAnswers(e *evidence, m *model, calls []int) bool {
 
 // withRemainingErrors returns an explanation that also accounts for every balance that a theory leaves wrong. In a huge
 // set the search cannot find a transfer for each of them.
-func withRemainingErrors(e *evidence, t *theory, x explanation) explanation {
-	x.nodeErrors = map[string]change{}
+func withRemainingErrors(e *evidence, known *theory, expl explanation) explanation {
+	expl.nodeErrors = map[string]amountByItem{}
 	for cluster := range e.index.NodesOfCluster {
-		for _, n := range representatives(e, t, cluster) {
-			if off := nodeDifferences(e, t.model, n); len(off) > 0 {
-				x.nodeErrors[n.ID] = off
-				x.explainedNodes = append(x.explainedNodes, n.ID)
+		for _, n := range representatives(e, known, cluster) {
+			if off := nodeDifferences(e, known.model, n); len(off) > 0 {
+				expl.nodeErrors[n.ID] = off
+				expl.explainedNodes = append(expl.explainedNodes, n.ID)
 			}
 		}
 	}
-	return x
+	return expl
 }

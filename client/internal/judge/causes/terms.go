@@ -8,41 +8,40 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// This file has the arithmetic of finding transfers whose errors add up to wrong balances, which is a subset-sum
-// problem. Nodes and consoles share it.
+// This file has the arithmetic of finding transfers whose errors add up to some wrong balances, which is a subset-sum
+// problem. The searches on nodes and on consoles share it.
 //
-// A change is an amount by item, and off is the change by which the balances are wrong. A pattern is a way to misapply
-// a transfer. A term is the change that one misapplied transfer makes. Say off is {1: -5, 2: +3, 3: +2}. Under the
-// pattern "applied twice", a transfer of 3 from item 1 to 2 has the term {1: -3, 2: +3}, and one of 2 from item 1 to 3
-// has {1: -2, 3: +2}. Together they add up to off.
+// Say three items are off by {1: -5, 2: +3, 3: +2}, and transfers may have been applied twice. A transfer of 3 from
+// item 1 to 2 then adds the error {1: -3, 2: +3}, and a transfer of 2 from item 1 to 3 adds {1: -2, 3: +2}. These two
+// are the terms of a sum that gives exactly the wrong balances.
 
 const (
-	// maxSteps limits one search for a subset of transfers.
-	maxSteps = 1 << 14
-	// fullSearches is how many groups of transfers get maxSteps each. More groups share these steps, or a large set
-	// would take minutes.
-	fullSearches = 16
-	// maxChoices bounds the subsets that are collected for one pattern.
-	maxChoices = 24
+	// maxSearchSteps limits one search for a subset of transfers.
+	maxSearchSteps = 1 << 14
+	// groupsWithFullSearch is how many groups of transfers get maxSearchSteps each. More groups share these steps, or a
+	// large set would take minutes.
+	groupsWithFullSearch = 16
+	// maxSubsets bounds the subsets that are collected for one pattern.
+	maxSubsets = 24
 	// itemsOfOneTransfer is how many items one transfer changes. If many more fit a pattern, that is hardly a
 	// coincidence.
 	itemsOfOneTransfer = 2
 )
 
-// term is a change of balances that an explanation may include.
+// term is a change of balances by one transfer, which may be part of the sum.
 type term struct {
 	transfer int // its position
 	// isFlip means that the transfer has no answer, and the term gives it the other outcome. Otherwise the term is an
 	// error.
 	isFlip bool
-	change change
+	change amountByItem
 }
 
 // newTerm returns the term in which a transfer changes its sender and receiver by some multiples of its amount. It has
 // only the items whose balances are known.
-func newTerm(t witness.Transfer, sender, receiver int64, isKnown func(item int64) bool) term {
-	changes := change{t.From: sender * t.Amount}
-	changes[t.To] += receiver * t.Amount
+func newTerm(t witness.Transfer, senderFactor, receiverFactor int64, isKnown func(item int64) bool) term {
+	changes := amountByItem{t.From: senderFactor * t.Amount}
+	changes[t.To] += receiverFactor * t.Amount
 	maps.DeleteFunc(changes, func(item, amount int64) bool { return amount == 0 || !isKnown(item) })
 	return term{transfer: t.ID, change: changes}
 }
@@ -56,7 +55,7 @@ func errorTerms(p *pattern, transfers []witness.Transfer, isKnown func(item int6
 }
 
 // changesOf returns the change of each term.
-func changesOf(terms []term) (changes []change) {
+func changesOf(terms []term) (changes []amountByItem) {
 	for _, t := range terms {
 		changes = append(changes, t.change)
 	}
@@ -79,20 +78,20 @@ func subsetOf(terms []term, chosen []bool) (s subset) {
 	return s
 }
 
-// subsetsAddingUpTo returns up to maxChoices subsets of some terms whose changes add up to exactly off. complete says
+// subsetsAddingUpTo returns up to maxSubsets subsets of some terms whose changes add up to exactly off. complete says
 // whether these are all.
-func subsetsAddingUpTo(terms []term, off change) (subsets []subset, complete bool) {
-	terms = slices.Concat(connectedGroups(terms, off)...)
-	choices, complete := lists.ChooseAll(changesOf(terms), maps.Clone(off), maxSteps, maxChoices)
+func subsetsAddingUpTo(terms []term, off amountByItem) (subsets []subset, complete bool) {
+	terms = slices.Concat(connectedGroups(terms, off)...) // the terms that matter, in a good order for the search
+	choices, complete := lists.ChooseAll(changesOf(terms), maps.Clone(off), maxSearchSteps, maxSubsets)
 	for _, chosen := range choices {
 		subsets = append(subsets, subsetOf(terms, chosen))
 	}
 	return subsets, complete
 }
 
-// connectedGroups returns the groups of terms that shared items link to an item of off. Each group goes item by item,
-// because in that order a search soon notices a wrong choice.
-func connectedGroups(terms []term, off change) (groups [][]term) {
+// connectedGroups divides terms into groups that share no item with each other. It leaves out the groups that have no
+// item of off. Within a group, the terms of one item are adjacent, so that a search soon notices a wrong choice.
+func connectedGroups(terms []term, off amountByItem) (groups [][]term) {
 	termsOfItem := map[int64][]int{}
 	for k, t := range terms {
 		for item := range t.change {
@@ -102,6 +101,7 @@ func connectedGroups(terms []term, off change) (groups [][]term) {
 
 	taken := make([]bool, len(terms))
 	for _, first := range sortedItems(off) {
+		// Search breadth-first from a wrong item. Items are the vertices, and terms are the edges.
 		var group []term
 		for queue := []int64{first}; len(queue) > 0; queue = queue[1:] {
 			for _, k := range termsOfItem[queue[0]] {
@@ -120,10 +120,12 @@ func connectedGroups(terms []term, off change) (groups [][]term) {
 	return groups
 }
 
-// explainPartly returns one choice among some error terms that explains as many items of off as it can, and these
-// items. Both are ascending. Items that transfers connect are explained together or not at all.
-func explainPartly(terms []term, off change) (transfers []int, explained []int64) {
-	onlyWrongItems := lists.Filtered(terms, func(t term) bool {
+// explainPartly chooses error terms that explain as many wrong items of off as it can. It returns the transfers of
+// these terms and the explained items, both ascending. Items that transfers connect are explained together or not at
+// all.
+func explainPartly(terms []term, off amountByItem) (transfers []int, explained []int64) {
+	// A term that changes a right item would need another term to cancel it, which is too unlikely to search for.
+	candidates := lists.Filtered(terms, func(t term) bool {
 		for item := range t.change {
 			if off[item] == 0 {
 				return false
@@ -132,31 +134,39 @@ func explainPartly(terms []term, off change) (transfers []int, explained []int64
 		return true
 	})
 
-	groups := connectedGroups(onlyWrongItems, off)
+	groups := connectedGroups(candidates, off)
 	for _, group := range groups {
-		sum := change{}
-		wanted := change{}
+		sumOfAll := amountByItem{}
+		wanted := amountByItem{}
 		for _, t := range group {
 			for item, amount := range t.change {
-				sum[item] += amount
+				sumOfAll[item] += amount
 				wanted[item] = off[item]
 			}
 		}
 
 		// Most mistakes are made every time, so try all terms first.
 		chosen := slices.Repeat([]bool{true}, len(group))
-		found := maps.Equal(sum, wanted)
+		found := maps.Equal(sumOfAll, wanted)
 		if !found {
-			steps := max(maxSteps*fullSearches/len(groups), 4*len(group))
-			chosen, found = lists.Choose(changesOf(group), wanted, min(steps, maxSteps))
+			chosen, found = lists.Choose(changesOf(group), wanted, stepsForGroup(len(group), len(groups)))
 		}
 		if found {
 			transfers = append(transfers, subsetOf(group, chosen).wrong...)
-			explained = slices.AppendSeq(explained, maps.Keys(sum))
+			explained = slices.AppendSeq(explained, maps.Keys(sumOfAll))
 		}
 	}
 
 	slices.Sort(transfers)
 	slices.Sort(explained)
 	return transfers, explained
+}
+
+// stepsForGroup returns how many steps the search may take in one group of terms, if there are groupCount groups. The
+// groups share a budget, but each gets enough steps to go through its terms a few times.
+func stepsForGroup(termCount, groupCount int) int {
+	const minStepsPerTerm = 4
+
+	share := maxSearchSteps * groupsWithFullSearch / groupCount
+	return min(max(share, minStepsPerTerm*termCount), maxSearchSteps)
 }

@@ -8,23 +8,22 @@ import (
 	"paxbank/client/internal/judge/lists"
 )
 
-// This file has the two types in which the search for mistakes keeps its results. A mistake is a known bug of banks,
-// and a rule is a function that looks for one kind of mistake in the record of a failed set.
+// This file has the two types in which the search for mistakes keeps its results.
 //
-// An explanation is one result of a rule, such as "the transfer on line 3 was applied twice, which accounts for items 1
-// and 2". A theory is all explanations so far, with a model: a bank without replicas that has replayed the set with
-// these mistakes. So a later rule can tell what is still unexplained.
-//
-// A pattern is a way to misapply a transfer. Problems (waits that timed out), violations (breaches of the protocol) and
-// audits (the reads that end a set) are lists in the record.
+// An explanation is one result of a rule, such as "the transfer on line 3 was applied twice, which accounts for the
+// wrong balances of items 1 and 2". A theory is all explanations so far, together with a replay of the set that makes
+// the same mistakes. Wherever that replay still differs from the record, a later rule has something to explain.
 
-// change is an amount by item.
-type change = map[int64]int64
+// amountByItem has, for some items, by how much their balances change or are wrong.
+type amountByItem = map[int64]int64
+
+// balanceByItem has the balances of some items.
+type balanceByItem = map[int64]int64
 
 // explanation is what a rule has found: a mistake, where it shows, and which parts of the record it accounts for.
-// Calls, problems, violations and audits are given by their positions in the record.
+// Calls, violations, problems and final reads are given by their positions in the record.
 type explanation struct {
-	// mistake is nil if the explanation only assumes outcomes.
+	// mistake is nil if the explanation only settles the outcomes of unanswered transfers.
 	mistake *mistake
 	// title and requirement replace the mistake's own, if they are set.
 	title, requirement string
@@ -44,15 +43,15 @@ type explanation struct {
 	leaderless map[int]int
 
 	// What it accounts for. When the mistake is taken out of the record, all of this is put right.
-	wrongAnswers   []int
-	transferErrors []transferError
-	startErrors    change            // by how much items were off at the start of the set
-	nodeErrors     map[string]change // by how much the balances of single nodes differ from the model
-	leftoversOn    []string          // nodes on which locks or records remain
-	violations     []int
-	problems       []int
-	audits         []int
-	checks         []int // positions of findings that name the mistake by themselves
+	wrongAnswers   []int                   // calls whose answers are wrong
+	transferErrors []transferError         // transfers that have changed the balances of whole clusters wrongly
+	startErrors    amountByItem            // by how much items were off at the start of the set
+	nodeErrors     map[string]amountByItem // by how much the balances of single nodes differ from the replay
+	leftoversOn    []string                // nodes on which locks or records remain
+	violations     []int                   // breaches of the protocol
+	problems       []int                   // waits of the runner that have timed out
+	finalReads     []int                   // reads with which the runner has ended the set (its Audit)
+	checks         []int                   // positions of findings that name the mistake by themselves
 
 	// What it assumes.
 	flipped []int // transfers without an answer that had the other outcome than was assumed so far
@@ -60,7 +59,7 @@ type explanation struct {
 	explainedNodes []string
 }
 
-// transferError says that a transfer has changed its balances by a pattern, beyond what its answer implies.
+// transferError says that a transfer was misapplied, and in which way, such as "credited twice".
 type transferError struct {
 	call    int
 	pattern *pattern
@@ -73,54 +72,27 @@ func answerExplanation(m *mistake, call int) explanation {
 
 // nodeExplanation returns the explanation that blames a mistake for the differences between a node and its cluster.
 // calls are the transfers that certainly make these differences.
-func nodeExplanation(m *mistake, node string, off change, calls []int) explanation {
+func nodeExplanation(m *mistake, node string, off amountByItem, calls []int) explanation {
 	return explanation{
 		mistake: m, nodes: []string{node}, items: sortedItems(off), calls: calls, provenCalls: calls,
-		nodeErrors: map[string]change{node: off},
+		nodeErrors: map[string]amountByItem{node: off},
 	}
 }
 
-// sortedItems returns the items of a change, ascending.
-func sortedItems(c change) []int64 { return slices.Sorted(maps.Keys(c)) }
+// sortedItems returns the items of a map, ascending.
+func sortedItems(c amountByItem) []int64 { return slices.Sorted(maps.Keys(c)) }
 
-// joined merges some explanations of the same mistake into one, with all their calls, nodes, items and errors. Of the
-// requirement, the line and the text it takes the first that is set. It keeps a title only if all parts that name nodes
-// agree on it.
+// joined merges some explanations of the same mistake into one, with all their calls, nodes, items and errors.
 func joined(parts []*explanation) *explanation {
 	all := &explanation{
-		mistake: parts[0].mistake, leaderless: map[int]int{}, startErrors: change{}, nodeErrors: map[string]change{},
+		mistake:     parts[0].mistake,
+		leaderless:  map[int]int{},
+		startErrors: amountByItem{},
+		nodeErrors:  map[string]amountByItem{},
 	}
-	for _, x := range parts {
-		if len(all.calls) == 0 && len(all.nodes) == 0 { // the first part with a call or a node decides these
-			all.suspects = x.suspects
-			all.claims = x.claims
-		}
-		if len(all.nodes) == 0 {
-			all.title = x.title
-		} else if len(x.nodes) > 0 && x.title != all.title {
-			all.title = "" // a title must hold for all nodes
-		}
-		all.requirement = cmp.Or(all.requirement, x.requirement)
-		all.line = cmp.Or(all.line, x.line)
-		all.text = cmp.Or(all.text, x.text)
-
-		for _, node := range x.nodes {
-			all.nodes = lists.Including(all.nodes, node)
-		}
-		all.calls = append(all.calls, x.calls...)
-		all.provenCalls = append(all.provenCalls, x.provenCalls...)
-		all.items = append(all.items, x.items...)
-		all.wrongAnswers = append(all.wrongAnswers, x.wrongAnswers...)
-		all.transferErrors = append(all.transferErrors, x.transferErrors...)
-		all.leftoversOn = append(all.leftoversOn, x.leftoversOn...)
-		all.violations = append(all.violations, x.violations...)
-		all.problems = append(all.problems, x.problems...)
-		all.audits = append(all.audits, x.audits...)
-		all.checks = append(all.checks, x.checks...)
-		all.explainedNodes = append(all.explainedNodes, x.explainedNodes...)
-		maps.Copy(all.leaderless, x.leaderless)
-		maps.Copy(all.startErrors, x.startErrors)
-		maps.Copy(all.nodeErrors, x.nodeErrors)
+	for _, part := range parts {
+		all.mergeWording(part) // first, since it looks at the calls and nodes of the earlier parts
+		all.mergeFacts(part)
 	}
 
 	all.calls = sortedUnique(all.calls)
@@ -129,12 +101,54 @@ func joined(parts []*explanation) *explanation {
 	return all
 }
 
+// mergeWording takes over from a part what a report can show only once, such as the title. Mostly the first part that
+// has a value wins.
+func (expl *explanation) mergeWording(part *explanation) {
+	if len(expl.calls) == 0 && len(expl.nodes) == 0 { // the first part with a call or a node decides these
+		expl.suspects = part.suspects
+		expl.claims = part.claims
+	}
+
+	// A title must hold for all nodes, so it is dropped if two parts with nodes disagree on it.
+	if len(expl.nodes) == 0 {
+		expl.title = part.title
+	} else if len(part.nodes) > 0 && part.title != expl.title {
+		expl.title = ""
+	}
+
+	expl.requirement = cmp.Or(expl.requirement, part.requirement)
+	expl.line = cmp.Or(expl.line, part.line)
+	expl.text = cmp.Or(expl.text, part.text)
+}
+
+// mergeFacts adds the places at which a part shows, and all that the part accounts for.
+func (expl *explanation) mergeFacts(part *explanation) {
+	for _, node := range part.nodes {
+		expl.nodes = lists.Including(expl.nodes, node)
+	}
+	expl.calls = append(expl.calls, part.calls...)
+	expl.provenCalls = append(expl.provenCalls, part.provenCalls...)
+	expl.items = append(expl.items, part.items...)
+	maps.Copy(expl.leaderless, part.leaderless)
+
+	expl.wrongAnswers = append(expl.wrongAnswers, part.wrongAnswers...)
+	expl.transferErrors = append(expl.transferErrors, part.transferErrors...)
+	expl.leftoversOn = append(expl.leftoversOn, part.leftoversOn...)
+	expl.violations = append(expl.violations, part.violations...)
+	expl.problems = append(expl.problems, part.problems...)
+	expl.finalReads = append(expl.finalReads, part.finalReads...)
+	expl.checks = append(expl.checks, part.checks...)
+	expl.explainedNodes = append(expl.explainedNodes, part.explainedNodes...)
+	maps.Copy(expl.startErrors, part.startErrors)
+	maps.Copy(expl.nodeErrors, part.nodeErrors)
+}
+
 // sortedUnique returns the elements of a list in ascending order, each once. It leaves the list as it is.
 func sortedUnique[T cmp.Ordered](list []T) []T { return lists.Merged(nil, list) }
 
-// wrongTransfers returns the calls that have changed balances wrongly by an explanation, ascending.
-func (x *explanation) wrongTransfers() (calls []int) {
-	for _, wrong := range x.transferErrors {
+// wrongTransfers returns the calls that an explanation blames for wrong balances of whole clusters, ascending.
+func (expl *explanation) wrongTransfers() (calls []int) {
+	for _, wrong := range expl.transferErrors {
 		calls = append(calls, wrong.call)
 	}
 	return sortedUnique(calls)
@@ -145,9 +159,9 @@ type theory struct {
 	evidence *evidence
 	// explanations has one for each mistake, in the order in which the mistakes were found.
 	explanations []*explanation
-	// tookEffect has the transfers without an answer that are assumed to have committed.
-	tookEffect map[int]bool
-	// model is the bank after it has given the recorded answers and has made these mistakes.
+	// assumedCommitted has the transfers without an answer that are assumed to have committed.
+	assumedCommitted map[int]bool
+	// model is the replay of the set with the recorded answers and with these mistakes.
 	model *model
 
 	// The explanations, indexed.
@@ -164,7 +178,7 @@ type blamedError struct {
 
 // newTheory returns the theory that the bank has made no mistake.
 func newTheory(e *evidence) *theory {
-	t := &theory{evidence: e, tookEffect: map[int]bool{}}
+	t := &theory{evidence: e, assumedCommitted: map[int]bool{}}
 	t.model = replayAsRecorded(e, t)
 	return t
 }
@@ -176,18 +190,18 @@ func (t *theory) with(found ...explanation) *theory {
 		return t
 	}
 
-	next := &theory{evidence: t.evidence, tookEffect: maps.Clone(t.tookEffect), model: t.model}
+	next := &theory{evidence: t.evidence, assumedCommitted: maps.Clone(t.assumedCommitted), model: t.model}
 	parts := slices.Clone(t.explanations)
 	changesBalances := false
 	for i := range found {
-		x := &found[i]
-		for _, call := range x.flipped {
-			next.tookEffect[call] = !next.tookEffect[call]
+		expl := &found[i]
+		for _, call := range expl.flipped {
+			next.assumedCommitted[call] = !next.assumedCommitted[call]
 		}
-		if x.mistake != nil {
-			parts = append(parts, x)
+		if expl.mistake != nil {
+			parts = append(parts, expl)
 		}
-		changesBalances = changesBalances || len(x.flipped)+len(x.transferErrors)+len(x.startErrors) > 0
+		changesBalances = changesBalances || len(expl.flipped)+len(expl.transferErrors)+len(expl.startErrors) > 0
 	}
 
 	next.setExplanations(parts)
@@ -202,20 +216,20 @@ func (t *theory) with(found ...explanation) *theory {
 func (t *theory) setExplanations(parts []*explanation) {
 	var mistakes []*mistake
 	partsOf := map[*mistake][]*explanation{}
-	for _, x := range parts {
-		mistakes = lists.Including(mistakes, x.mistake)
-		partsOf[x.mistake] = append(partsOf[x.mistake], x)
+	for _, expl := range parts {
+		mistakes = lists.Including(mistakes, expl.mistake)
+		partsOf[expl.mistake] = append(partsOf[expl.mistake], expl)
 	}
 
 	t.mistakeOfAnswer = map[int]*mistake{}
 	t.errorsOfCall = map[int][]blamedError{}
 	for _, m := range mistakes {
-		x := joined(partsOf[m])
-		t.explanations = append(t.explanations, x)
-		for _, call := range x.wrongAnswers {
+		expl := joined(partsOf[m])
+		t.explanations = append(t.explanations, expl)
+		for _, call := range expl.wrongAnswers {
 			t.mistakeOfAnswer[call] = m
 		}
-		for _, wrong := range x.transferErrors {
+		for _, wrong := range expl.transferErrors {
 			t.errorsOfCall[wrong.call] = append(t.errorsOfCall[wrong.call], blamedError{m, wrong.pattern})
 		}
 	}
@@ -240,29 +254,29 @@ func (t *theory) first(meets func(*explanation) bool) *explanation {
 
 // explanationOf returns the explanation that names a mistake, or nil.
 func (t *theory) explanationOf(m *mistake) *explanation {
-	return t.first(func(x *explanation) bool { return x.mistake == m })
+	return t.first(func(expl *explanation) bool { return expl.mistake == m })
 }
 
 // has reports whether a mistake has been found.
 func (t *theory) has(m *mistake) bool { return t.explanationOf(m) != nil }
 
-// firstFound returns the first of some candidates that has been found, or else the fallback.
-func (t *theory) firstFound(fallback *mistake, candidates ...*mistake) *mistake {
+// firstFoundOf returns the first of some mistakes that has been found already, or nil.
+func (t *theory) firstFoundOf(candidates ...*mistake) *mistake {
 	if at := slices.IndexFunc(candidates, t.has); at >= 0 {
 		return candidates[at]
 	}
-	return fallback
+	return nil
 }
 
 // explainsNode reports whether the balances of a node need no further explanation.
 func (t *theory) explainsNode(id string) bool {
-	return t.first(func(x *explanation) bool { return slices.Contains(x.explainedNodes, id) }) != nil
+	return t.first(func(expl *explanation) bool { return slices.Contains(expl.explainedNodes, id) }) != nil
 }
 
 // mistakes returns the mistakes that have been found, in the order in which they were.
 func (t *theory) mistakes() (found []*mistake) {
-	for _, x := range t.explanations {
-		found = append(found, x.mistake)
+	for _, expl := range t.explanations {
+		found = append(found, expl.mistake)
 	}
 	return found
 }

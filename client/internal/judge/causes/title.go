@@ -11,59 +11,57 @@ import (
 )
 
 // Each known mistake has a general title, such as "a lock is never released". This file replaces it by a more precise
-// one where the record allows that: "a lock is not released after an abort". An explanation (x) names a mistake, and
-// the calls, nodes and final reads (audits) in which it shows.
+// one where the record allows that: "a lock is not released after an abort".
 
 // answeredWithoutMajority is the title of commitWithoutMajority if only an answer shows it, and no balance need have
 // changed.
 const answeredWithoutMajority = "a transfer is answered as committed without a majority"
 
 // preciseTitle returns a title that says more than the title of an explanation's mistake, or "" if the record allows
-// none. call is the call that shows the mistake, or noCall.
-func (d *describer) preciseTitle(x *explanation, call int) string {
+// none. call is the position of the call that the report shows as evidence, or noCall if it shows none.
+func (d *describer) preciseTitle(expl *explanation, call int) string {
 	e := d.evidence
-	wrong := x.wrongTransfers()
+	wrong := expl.wrongTransfers()
 	isAborted := func(call int) bool { return e.call(call).Outcome == outcome.Aborted }
-	crossesClusters := func(call int) bool { return e.call(call).Kind == "cross" }
-	isOneSided := x.mistake == notCredited || x.mistake == notDebited
+	crossesClusters := func(call int) bool { return e.call(call).Kind == crossShard }
+	isOneSided := expl.mistake == notCredited || expl.mistake == notDebited
 
 	switch {
-	case x.mistake == noAnswer:
+	case expl.mistake == noAnswer:
 		return titleOfSilence(e, call)
-	case x.mistake == lockNotReleased:
-		return d.titleOfLock(x, call)
-	case x.mistake == commitWithoutMajority && call != noCall && e.call(call).Outcome == outcome.Committed:
+	case expl.mistake == lockNotReleased:
+		return d.titleOfLock(expl, call)
+	case expl.mistake == commitWithoutMajority && call != noCall && e.call(call).Outcome == outcome.Committed:
 		return answeredWithoutMajority
-	case d.isUnfundedCommit(x):
+	case d.isUnfundedCommit(expl):
 		return "a transfer that the sender cannot pay is answered as committed"
-	case x.mistake == notPaidBack && !lists.All(wrong, isAborted):
+	case expl.mistake == notPaidBack && !lists.All(wrong, isAborted):
 		return "the sender pays for a transfer that did not commit"
 	case isOneSided && len(wrong) > 0 && lists.All(wrong, crossesClusters):
-		return strings.Replace(x.mistake.title, "committed transfer", "transfer between clusters", 1)
-	case x.mistake == firstNodeAsked && call != noCall && provesFirstNodeAsked(e, call):
+		return strings.Replace(expl.mistake.title, "committed transfer", "transfer between clusters", 1)
+	case expl.mistake == asksOnlyFirstNode && call != noCall && provesOnlyFirstNodeWasAsked(e, call):
 		return "a coordinator asks the first node of the other cluster instead of its leader"
-	case x.mistake == twiceAfterRecovery && len(x.nodes) > 0:
+	case expl.mistake == twiceAfterRecovery && len(expl.nodes) > 0:
 		return "a recovered node applies transfers a second time"
 	}
 	return ""
 }
 
-// provesFirstNodeAsked reports whether the record shows both that the coordinator of a transfer has called only the
-// first node of the other cluster, and that this node did not lead.
-func provesFirstNodeAsked(e *evidence, call int) bool {
-	return traceShowsFailedFirstNode(e, []int{call}) && whyFirstNodeIsNoLeader(e, call) != ""
+// provesOnlyFirstNodeWasAsked reports whether the record shows both that the coordinator of a transfer has called only
+// the first node of the other cluster, and that this node did not lead.
+func provesOnlyFirstNodeWasAsked(e *evidence, call int) bool {
+	return traceShowsCallsOnlyToFailedNode(e, []int{call}) && whyFirstNodeIsNoLeader(e, call) != ""
 }
 
 // isUnfundedCommit reports whether an explanation is about committed transfers that have changed nothing, none of
 // which its sender could pay. Then the balances are right, and the answers are wrong.
-func (d *describer) isUnfundedCommit(x *explanation) bool {
-	return x.mistake == commitLost && !d.evidence.midflight() &&
-		!slices.ContainsFunc(x.wrongTransfers(), d.model.isFunded)
+func (d *describer) isUnfundedCommit(expl *explanation) bool {
+	return expl.mistake == commitLost && !d.evidence.hasMidflightFaults() &&
+		!slices.ContainsFunc(expl.wrongTransfers(), d.model.isFunded)
 }
 
-// titleOfSilence returns a more precise title for the mistake that a node does not answer: the bank is stuck, gives no
-// usable answer, answers with an error, or refuses until the deadline. It returns "" if the call simply got no answer.
-// call is the call that shows the mistake, or noCall.
+// titleOfSilence returns a more precise title for the mistake that a node does not answer. It returns "" if the call
+// simply got no answer. call is the call that shows the mistake, or noCall.
 func titleOfSilence(e *evidence, call int) string {
 	switch {
 	case call == noCall && indexed.FoundStuck(e.set):
@@ -78,17 +76,22 @@ func titleOfSilence(e *evidence, call int) string {
 	return ""
 }
 
-// titleOfLock returns a more precise title for the mistake that a lock is not released: a command fails at the lock, an
-// item is still locked at the end, or the lock stays after an abort or after a commit. It returns "" if the record
-// shows none of these. call is the call that shows the mistake, or noCall.
-func (d *describer) titleOfLock(x *explanation, call int) string {
+// titleOfLock returns a title that says what the record shows about a lock that is not released, or "" if the general
+// title says it best. call is the call that shows the mistake, or noCall.
+func (d *describer) titleOfLock(expl *explanation, call int) string {
 	e := d.evidence
+	seenAtTheEnd := len(expl.leftoversOn) > 0 || len(expl.finalReads) > 0
+	// No check fails for a lock that may rightly wait for a cluster that is out of reach.
+	lockMayBeRight := e.failedChecks(onnodes.KindCleanEnd) == nil
+
 	switch {
-	case len(x.leftoversOn)+len(x.audits) == 0: // it may have been released later
+	case !seenAtTheEnd: // the lock may have been released later
 		return "a command fails at a lock that should be free"
-	case e.failedChecks(onnodes.KindCleanEnd) == nil: // it may wait for a cluster that is out of reach
+	case lockMayBeRight:
 		return "an item is still locked at the end"
-	case call == noCall || d.theory.mistakeOfAnswer[call] == x.mistake: // the call has only met the lock
+	case call == noCall:
+		return ""
+	case d.theory.mistakeOfAnswer[call] == expl.mistake: // the call has only run into the lock of another transfer
 		return ""
 	case e.call(call).Outcome == outcome.Aborted:
 		return "a lock is not released after an abort"
