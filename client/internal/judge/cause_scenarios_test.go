@@ -170,7 +170,7 @@ func (s *scenario) run(commands string) *record.Set {
 //	answer 2: aborted               the answer on line 2; a number is the value of a read
 //	read 1 n1: 10                   after the last command, n1 returns 10 for item 1
 //	ends n1 n2: 1=4 2=16            these nodes end with these balances
-//	log n1: 1 1 2                   the log of n1 has the transfers of these lines
+//	log n1: 1 1 2!                  the log of n1 has the transfers of these lines; ! means that the money was lacking
 //	kept: 1=8                       the set begins with these balances of earlier sets
 //	begins n3: 1=10                 but n3 has these
 //	rules: course                   the set is judged by the lenient rules
@@ -196,9 +196,11 @@ func (s *scenario) change(set *record.Set, verb string, arguments []string, valu
 	case "log":
 		n := node(set, arguments[0])
 		for line := range strings.FieldsSeq(value) {
+			line, refused := strings.CutSuffix(line, "!")
+			effect := map[bool]string{false: "applied", true: "insufficient_funds"}[refused]
 			c := s.callOn(set, line)
 			index := uint64(len(n.Log) + 1)
-			n.Log = append(n.Log, row(index, index, "", "", "applied", c.Timestamp, c.Command.From, c.Command.To,
+			n.Log = append(n.Log, row(index, index, "", "", effect, c.Timestamp, c.Command.From, c.Command.To,
 				c.Command.Amount))
 		}
 	case "kept":

@@ -36,6 +36,9 @@ var clusterPatterns = []pattern{
 	{mistake: undoneTwice, receiverError: -1},
 	{mistake: wrongSign, receiverError: -2, ofCommitted: true},
 	{mistake: wrongSign, senderError: 2, ofCommitted: true},
+	// An abort repeats the change of the prepare, where it should take it back.
+	{mistake: wrongSign, receiverError: 2},
+	{mistake: wrongSign, senderError: -2},
 }
 
 // replicaPatterns are the ways in which one replica applies transfers wrongly. A replica has only its own side of a

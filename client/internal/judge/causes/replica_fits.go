@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -35,8 +36,13 @@ func explainByWrongTransfers(e *evidence, known *theory, n *record.Node, diff di
 	if rival := sameEffectAtRecovery[chosen]; rival != nil && recoveryCanMimic(e, n, fits[0]) {
 		suspects = []*mistake{rival, chosen}
 	}
-	// If the node has refused a later commit for lack of money, the fits are built on too few transfers.
-	if !isBehind && mayHaveRefusedLater(e, n, diff.off, proven) {
+	// If the node has refused a commit for lack of money, an earlier error was the reason, and the fits know nothing
+	// of that.
+	hasRefused := slices.ContainsFunc(proven, func(call int) bool {
+		return onnodes.RefusedForLackOfMoney(n, e.call(call))
+	})
+	mayHaveRefused := !isBehind && mayHaveRefusedLater(e, n, diff.off, proven)
+	if hasRefused || mayHaveRefused {
 		chosen = replicasDiffer
 		suspects = append(suspects, replicasDiffer)
 		proven = nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -226,6 +227,8 @@ func (l *Ledger) transferNotes(d *draft, s *suspects, marked []deviation, certai
 		together := s.transfers[0]
 		notes = []string{fmt.Sprintf("%s%d transfers together make the difference: %s",
 			doubt, len(together), l.words.explanation(together))}
+	case s.logged && onnodes.RefusedForLackOfMoney(l.index.Node(d.wrong.firstNode()), marked[0].entry.transfer.call):
+		return []string{l.words.refusal(marked[0].entry.transfer, d.wrong.firstNode())}
 	default:
 		return []string{doubt + l.words.deviation(s.search, marked[0])}
 	}

@@ -130,6 +130,13 @@ func (w wording) deviation(s *search, d deviation) string {
 	return text
 }
 
+// refusal returns the sentence about a committed transfer that a node has refused for lack of money. The mistake then
+// lies before that transfer, even if the sender's balance is right again at the end.
+func (w wording) refusal(transfer *request, node string) string {
+	return fmt.Sprintf("%s %s, but %s has refused it for lack of money; look at what had changed %s on %s before",
+		w.subject(transfer), howItEnded(transfer), node, w.item(transfer.command.From), node)
+}
+
 // whatBalanceHas says what a balance with a deviation has of the transfer: "lacks its credit".
 func whatBalanceHas(d deviation) string {
 	byTimes := map[int64]string{
