@@ -4,22 +4,15 @@ import (
 	"slices"
 )
 
-// This file deduces, without a search, which transfers must commit and which must be omitted, so that the observed
-// balances come about. A list of choices has Commit, LeaveOut or Undecided for each transfer.
+// This file deduces, without a search, which transfers must commit and which must be left out, so that the observed
+// balances come about.
 //
-// An item is an account. Time is a sequence of phases. A transfer is active, which means that it may commit, in the
-// phases from its first to its last. An equation says by how much the committed transfers change one item between two
-// observed balances: that is its sum. Its terms are what each transfer would add to the item. So a transfer is in up to
-// two equations, one for its sender and one for its receiver.
-//
-// For example, an item goes from 10 to 7, and has the terms -3, -5 and +1. Only -3 alone gives the sum -3, so the first
-// transfer commits and the others are omitted. That in turn decides a term in the equations of their other items.
-//
-// Every piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these
-// estimates only weigh the pieces against each other.
+// For example, an item (an account) goes from 10 to 7, and its transfers would change it by -3, -5 and +1. These are
+// the terms of its equation, and the committed ones must add up to the sum -3. Only -3 alone does, so the first
+// transfer commits and the others are left out. That in turn decides a term in the equations of their other items.
 
-// deduceChoices fills in the transfers that must commit or must be omitted, as follows from the senders' money and the
-// observed balances. It returns false if it finds that no execution can explain the observations.
+// deduceChoices fills in choices, by transfer, as far as they follow from the senders' money and from the observed
+// balances. It returns false if it finds that no execution can explain the observations.
 func deduceChoices(s *search, choices []Choice) bool {
 	allEquations := make([]int, len(s.model.equations))
 	for i := range allEquations {
@@ -27,59 +20,11 @@ func deduceChoices(s *search, choices []Choice) bool {
 	}
 
 	for range 2 { // each kind of deduction can enable the other
-		if !deduceFromMoney(s.model, choices) || !deduceFromEquations(s, choices, allEquations) {
+		if !deduceFromSendersMoney(s.model, choices) || !deduceFromEquations(s, choices, allEquations) {
 			return false
 		}
 	}
 	return moneyIsConserved(s, choices)
-}
-
-// deduceFromMoney commits the transfers whose sender always has the money and that may be refused for no other reason.
-// It omits those whose sender never has it. It returns false if that contradicts a choice that was already made.
-func deduceFromMoney(m *model, choices []Choice) bool {
-	least, most := slices.Clone(m.start), slices.Clone(m.start) // by item: bounds for its balance in the present phase
-	for phase := range m.phases {
-		active := m.phases[phase].active
-
-		// A transfer that may commit from now on widens the bounds.
-		for _, i := range active {
-			if t := &m.transfers[i]; t.first == phase && choices[i] != LeaveOut {
-				least[t.item[sender]] -= t.amount
-				most[t.item[receiver]] += t.amount
-			}
-		}
-
-		for _, i := range active {
-			t := &m.transfers[i]
-			leastBefore := least[t.item[sender]]
-			if choices[i] != LeaveOut {
-				leastBefore += t.amount // the bound includes this transfer's own debit
-			}
-
-			var forced Choice
-			switch {
-			case t.last == phase && most[t.item[sender]] < t.amount:
-				forced = LeaveOut
-			case t.needsLackOfMoney() && leastBefore >= t.amount:
-				forced = Commit
-			default:
-				continue
-			}
-			if choices[i] == forced.opposite() {
-				return false
-			}
-			choices[i] = forced
-		}
-
-		// A transfer that has certainly committed by now narrows them again.
-		for _, i := range active {
-			if t := &m.transfers[i]; t.last == phase && choices[i] == Commit {
-				most[t.item[sender]] -= t.amount
-				least[t.item[receiver]] += t.amount
-			}
-		}
-	}
-	return true
 }
 
 // slack returns how far the sum of an equation is above the lowest sum that the choices still allow, and how far it is
@@ -105,51 +50,62 @@ func (e *equation) slack(choices []Choice) (aboveLowest, belowHighest int64) {
 // deduceFromEquations decides the transfers to which the equations in a queue leave no choice, and goes on with the
 // other equations of these transfers. It returns false if an equation cannot hold.
 func deduceFromEquations(s *search, choices []Choice, queue []int) bool {
-	var undecided []term
-	for ; len(queue) > 0 && s.stepsLeft >= 0; queue = queue[1:] {
+	var undecided []term // only its memory is reused from one equation to the next
+	for ; len(queue) > 0 && !s.isOutOfSteps(); queue = queue[1:] {
 		if queue[0] == noEquation {
 			continue
 		}
 		equation := &s.model.equations[queue[0]]
-		s.stepsLeft -= 4 + len(equation.terms)
+		s.chargeSteps(4 + len(equation.terms))
 
 		aboveLowest, belowHighest := equation.slack(choices)
 		if aboveLowest < 0 || belowHighest < 0 {
 			return false
 		}
 
-		undecided = undecided[:0]
-		for _, term := range equation.terms {
-			if choices[term.transfer] == Undecided {
-				undecided = append(undecided, term)
-			}
-		}
-
-		// Each term either raises the sum above the lowest, or keeps it below the highest. A credit raises it by
-		// committing, and a debit by being left out.
+		undecided = equation.appendUndecided(undecided[:0], choices)
 		for i, term := range undecided {
-			// The sizes of the terms that raise the sum must add up to aboveLowest, and the rest to belowHighest.
-			size := abs(term.change)
-			canRaise := canSplitInto(s, undecided, i, aboveLowest-size, belowHighest)
-			canKeepLow := canSplitInto(s, undecided, i, aboveLowest, belowHighest-size)
-			isCredit := term.change > 0
-
+			canCommit, canBeLeftOut := possibleChoices(s, undecided, i, aboveLowest, belowHighest)
 			switch {
-			case canRaise && canKeepLow:
+			case canCommit && canBeLeftOut:
 				continue
-			case !canRaise && !canKeepLow:
-				return false
-			case canRaise == isCredit: // a credit that must raise the sum, or a debit that must keep it low
+			case canCommit:
 				choices[term.transfer] = Commit
-			default:
+			case canBeLeftOut:
 				choices[term.transfer] = LeaveOut
+			default:
+				return false
 			}
-
-			otherSide := 1 - term.side()
-			queue = append(queue, s.model.transfers[term.transfer].equation[otherSide])
+			queue = append(queue, s.model.transfers[term.transfer].equation[term.otherSide()])
 		}
 	}
 	return true
+}
+
+// appendUndecided appends to a list the terms of an equation whose transfers are undecided.
+func (e *equation) appendUndecided(list []term, choices []Choice) []term {
+	for _, term := range e.terms {
+		if choices[term.transfer] == Undecided {
+			list = append(list, term)
+		}
+	}
+	return list
+}
+
+// possibleChoices reports whether an equation may still hold if the transfer of undecided[i] commits, and if it is left
+// out. undecided are all undecided terms of the equation, and the last two arguments are its slack.
+//
+// A credit that commits and a debit that is left out both raise the sum above the lowest. The sizes of all such terms
+// must add up to aboveLowest, and the sizes of the other terms to belowHighest.
+func possibleChoices(s *search, undecided []term, i int, aboveLowest, belowHighest int64) (commit, leaveOut bool) {
+	size := abs(undecided[i].change)
+	canRaiseSum := canSplitInto(s, undecided, i, aboveLowest-size, belowHighest)
+	canKeepSumLow := canSplitInto(s, undecided, i, aboveLowest, belowHighest-size)
+
+	if isCredit := undecided[i].change > 0; isCredit {
+		return canRaiseSum, canKeepSumLow
+	}
+	return canKeepSumLow, canRaiseSum
 }
 
 // maxExactTerms is the number of terms up to which canSplitInto solves the subset sum exactly.
@@ -158,7 +114,7 @@ const maxExactTerms = 12
 // canSplitInto reports whether the sizes of some terms, without the one at the position except, may be split into two
 // parts with the sums a and b. The sizes must add up to a+b. For many terms, it says yes unless a sum is negative.
 func canSplitInto(s *search, terms []term, except int, a, b int64) bool {
-	target := min(a, b)
+	target := min(a, b) // if a subset has this sum, the other terms have the other sum
 	if target <= 0 || len(terms) > maxExactTerms {
 		return target >= 0
 	}
@@ -166,18 +122,18 @@ func canSplitInto(s *search, terms []term, except int, a, b int64) bool {
 	// For a small target, one word has a bit for each sum that a subset can have.
 	const bitsPerWord = 64
 	if target < bitsPerWord {
-		s.stepsLeft -= 1 + len(terms)/4
-		sums := uint64(1)
+		s.chargeSteps(1 + len(terms)/4)
+		sums := uint64(1) // the empty subset has the sum 0
 		for i, term := range terms {
 			if i != except {
 				sums |= sums << abs(term.change)
 			}
 		}
-		return sums>>target&1 == 1
+		return sums&(1<<target) != 0
 	}
 
 	// Otherwise put the last term into either part.
-	s.stepsLeft--
+	s.chargeSteps(1)
 	last := len(terms) - 1
 	if last == except {
 		return canSplitInto(s, terms[:last], except, a, b)
@@ -188,7 +144,7 @@ func canSplitInto(s *search, terms []term, except int, a, b int64) bool {
 
 // residuals returns, by equation, the part of its sum that the committed transfers do not give.
 func residuals(s *search, choices []Choice) []int64 {
-	s.stepsLeft -= len(s.model.transfers)
+	s.chargeSteps(len(s.model.transfers))
 
 	residual := make([]int64, len(s.model.equations))
 	for i, equation := range s.model.equations {
@@ -222,6 +178,6 @@ func moneyIsConserved(s *search, choices []Choice) bool {
 	for equation, residual := range residuals(s, choices) {
 		sums[connected.find(element(equation))] += residual
 	}
-	sums[connected.find(element(noEquation))] = 0
+	sums[connected.find(element(noEquation))] = 0 // unobserved items can make up for any amount
 	return !slices.ContainsFunc(sums, func(sum int64) bool { return sum != 0 })
 }

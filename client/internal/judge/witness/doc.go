@@ -5,8 +5,7 @@
 // The caller translates batches, majorities and the rules of a course into phases and flags.
 //
 // The problem includes subset sum, so a search has a budget of steps, and may end without an answer. It is pure: the
-// same problem and budget give the same result on every machine. The numbers that the code subtracts from the budget
-// estimate the time of each piece of work. Changing one can change which searches end without an answer.
+// same problem and budget give the same result on every machine.
 //
 // [Solve] is the place to begin reading. The rules of an execution are in execution.go, and all strategies go through
 // them.

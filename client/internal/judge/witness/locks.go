@@ -4,9 +4,9 @@ import (
 	"slices"
 )
 
-// An execution may leave a transfer out because it was locked out: it found one of its two items (accounts) locked by
-// another transfer of the same phase, which is a period in which transfers run concurrently. This file checks that some
-// transfer can really have held each of these locks.
+// This file checks the excuse that a transfer was locked out: it found one of its two items (accounts) locked. Some
+// other transfer of the same phase, a period in which transfers run concurrently, must have been able to hold that
+// lock.
 //
 // For example, the transfers 1→2 and 2→3 within one cluster cannot both be locked out if there is no third, because
 // neither has ever held a lock. The transfers 1→2 and 2→1 between two clusters can: each has locked its sender, and has
@@ -14,51 +14,56 @@ import (
 
 // canAllBeLockedOut reports whether each of some transfers can have found one of its items locked by another transfer
 // of a phase. lockedOut must be ascending.
-//
-// A transfer that is not locked out can have held both its items. One that is locked out within a cluster has held
-// none, because it takes both locks at once. One that is locked out between clusters can have held one item while it
-// waited for the other.
-//
-// So treat the last kind as edges between items. All items of a connected component can have been held if one of them
-// was held by a transfer that is not locked out. They can also have been held if the component has a cycle, which is a
-// deadlock.
-func (x *execution) canAllBeLockedOut(p *phase, lockedOut []int) bool {
+func (exec *execution) canAllBeLockedOut(p *phase, lockedOut []int) bool {
 	if len(lockedOut) == 0 {
 		return true
 	}
-	m := x.model
-	*x.stepsLeft -= len(m.start) + 4*len(p.active)
+	exec.search.chargeSteps(len(exec.model.start) + 4*len(p.mayCommit))
 
-	components := newDisjointSets(len(m.start))
-	var heldItems []int
-	for _, transfer := range p.sent {
-		t := &m.transfers[transfer]
-		_, isLockedOut := slices.BinarySearch(lockedOut, transfer)
-
-		closesCycle := false
-		if isLockedOut && t.cross {
-			closesCycle = !components.union(t.item[sender], t.item[receiver])
-		}
-		if !isLockedOut || closesCycle {
-			heldItems = append(heldItems, t.item[:]...)
+	mayHaveBeenHeld := exec.possiblyHeldItems(p, lockedOut)
+	for _, transfer := range lockedOut {
+		items := exec.model.transfers[transfer].item
+		if metLock := mayHaveBeenHeld(items[sender]) || mayHaveBeenHeld(items[receiver]); !metLock {
+			return false
 		}
 	}
-	for _, transfer := range p.active {
-		if x.committed[transfer] == 1 { // it may have been sent in an earlier phase
+	return true
+}
+
+// possiblyHeldItems returns a test of whether some transfer can have held the lock of an item during a phase. There are
+// three kinds of transfer:
+//   - One that is not locked out can have held both its items.
+//   - One that is locked out within a cluster has held none, because it takes both locks at once.
+//   - One that is locked out between clusters can have held one item, if the other item was held.
+//
+// So the third kind links its two items: if one item of a linked component was held, all can have been. They can also
+// all have been held if the links form a cycle, which is a deadlock.
+func (exec *execution) possiblyHeldItems(p *phase, lockedOut []int) func(item int) bool {
+	m := exec.model
+	linked := newDisjointSets(len(m.start))
+	var heldItems []int
+
+	for _, transfer := range p.sent {
+		t := &m.transfers[transfer]
+		switch _, isLockedOut := slices.BinarySearch(lockedOut, transfer); {
+		case !isLockedOut:
+			heldItems = append(heldItems, t.item[:]...)
+		case t.crossShard:
+			wereApart := linked.union(t.item[sender], t.item[receiver])
+			if closesCycle := !wereApart; closesCycle {
+				heldItems = append(heldItems, t.item[:]...)
+			}
+		}
+	}
+	for _, transfer := range p.mayCommit {
+		if exec.hasCommitted(transfer) { // it may have been sent in an earlier phase
 			heldItems = append(heldItems, m.transfers[transfer].item[:]...)
 		}
 	}
 
 	isHeld := make([]bool, len(m.start)) // by the root of a component
 	for _, item := range heldItems {
-		isHeld[components.find(item)] = true
+		isHeld[linked.find(item)] = true
 	}
-
-	for _, transfer := range lockedOut {
-		items := m.transfers[transfer].item
-		if !isHeld[components.find(items[sender])] && !isHeld[components.find(items[receiver])] {
-			return false
-		}
-	}
-	return true
+	return func(item int) bool { return isHeld[linked.find(item)] }
 }

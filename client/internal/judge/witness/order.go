@@ -2,77 +2,26 @@ package witness
 
 import (
 	"math"
-	"slices"
 )
 
-// This file has the strategies that look for the order in which transfers commit. They search for a witness: an
-// execution that explains all observed balances.
+// This file searches, depth first, for the order in which transfers commit. The goal is a witness: an execution that
+// explains all observed balances.
 //
-// They are given choices, which say for each transfer whether it must commit, must be omitted, or is undecided. Time is
-// a sequence of phases, and only the order within a phase is free. That order matters: if item (account) 1 has 10 and
-// item 2 has 0, then (2, 3, 5) can commit only after (1, 2, 5), and can be refused for lack of money only before it.
-// The order of the file is the order in which the test set lists the transfers.
-//
-// A strategy returns Found, Refuted if it has ruled out every execution, or OutOfSteps if its budget has run out. Every
-// piece of work subtracts an estimate of its time from stepsLeft, the search's budget. The numbers in these estimates
-// only weigh the pieces against each other.
+// For example, item (account) 1 has 10 and item 2 has 0. Then (2, 3, 5) can commit only after (1, 2, 5), and can be
+// refused for lack of money only before it. Time is a sequence of phases, and only the order within a phase is free.
 
-// findOrder searches for an execution that follows some choices. It tries the order of the file, and then all orders
-// with at most maxSteps. It may fill in further choices.
+// findOrder searches for a witness that follows some choices, which say for each transfer whether it commits, is left
+// out, or is undecided. It tries the order in which the transfers are listed, and then all orders with at most
+// maxSteps. It may fill in further choices.
 func findOrder(s *search, choices []Choice, maxSteps int) Verdict {
-	s.stepsLeft -= 8 + len(choices)
-	if !deduceFromMoney(s.model, choices) {
+	s.chargeSteps(8 + len(choices))
+	if !deduceFromSendersMoney(s.model, choices) {
 		return Refuted
 	}
-	const waitForMoney = true
 	if tryFileOrder(s, choices, waitForMoney) {
 		return Found
 	}
 	return s.runWithin(maxSteps, func() Verdict { return searchAllOrders(s, choices) })
-}
-
-// tryFileOrder reports whether the execution that takes the transfers as they were written is a witness. A transfer
-// whose sender lacks the money is left out. With waitForMoney, it commits as soon as its sender has received enough.
-func tryFileOrder(s *search, choices []Choice, waitForMoney bool) bool {
-	x := newExecution(s, choices)
-	for !x.hasEnded() {
-		if !commitInFileOrder(s, x, waitForMoney) || !x.endPhase() {
-			return false
-		}
-	}
-	return s.accept(x) == Found
-}
-
-// commitInFileOrder commits the transfers of an execution's present phase in their order. It returns false at a dead
-// end, or if the steps run out.
-func commitInFileOrder(s *search, x *execution, waitForMoney bool) bool {
-	waiting := map[int][]int{} // by sender
-	stack := slices.Clone(s.model.phases[x.phase].active)
-	slices.Reverse(stack)
-
-	for len(stack) > 0 {
-		transfer := stack[len(stack)-1]
-		stack = stack[:len(stack)-1]
-		from, to := s.model.transfers[transfer].item[sender], s.model.transfers[transfer].item[receiver]
-		s.stepsLeft -= 4
-
-		switch {
-		case s.stepsLeft < 0:
-			return false
-		case !x.mayStillCommit(transfer): // it has committed already, or is omitted
-		case x.senderHasMoney(transfer):
-			if !x.commit(transfer) {
-				return false
-			}
-			// The transfers that wait for the receiver's money come next.
-			slices.Reverse(waiting[to])
-			stack = append(stack, waiting[to]...)
-			delete(waiting, to)
-		case waitForMoney:
-			waiting[from] = append(waiting[from], transfer)
-		}
-	}
-	return true
 }
 
 // orderSearch is a depth-first search through all executions that follow some choices.
@@ -80,19 +29,20 @@ type orderSearch struct {
 	search    *search
 	execution *execution
 	visited   map[int64]bool // the hashes of the states that were searched
-	// needLackOfMoney has, by sender, the omitted transfers that only a lack of money can excuse.
-	needLackOfMoney [][]int
+	// refusalsOf has, by sender, the transfers that must be left out, and can be only for lack of money.
+	refusalsOf [][]int
 }
 
-// searchAllOrders searches all executions that follow some choices.
+// searchAllOrders searches all executions that follow some choices. It returns Found, Refuted if none of them is a
+// witness, or OutOfSteps.
 func searchAllOrders(s *search, choices []Choice) Verdict {
 	o := &orderSearch{
 		search: s, execution: newExecution(s, choices),
-		visited: map[int64]bool{}, needLackOfMoney: make([][]int, len(s.model.start)),
+		visited: map[int64]bool{}, refusalsOf: make([][]int, len(s.model.start)),
 	}
 	for i := range s.model.transfers {
-		if t := &s.model.transfers[i]; choices[i] == LeaveOut && t.needsLackOfMoney() {
-			o.needLackOfMoney[t.item[sender]] = append(o.needLackOfMoney[t.item[sender]], i)
+		if t := &s.model.transfers[i]; choices[i] == LeaveOut && t.isRefusableOnlyForMoney() {
+			o.refusalsOf[t.item[sender]] = append(o.refusalsOf[t.item[sender]], i)
 		}
 	}
 	return o.extend()
@@ -101,31 +51,31 @@ func searchAllOrders(s *search, choices []Choice) Verdict {
 // extend searches all ways to continue the execution: with each transfer that can commit, and with the end of the
 // phase.
 func (o *orderSearch) extend() Verdict {
-	s, x := o.search, o.execution
-	s.stepsLeft -= 8
+	s, exec := o.search, o.execution
+	s.chargeSteps(8)
 
 	switch {
-	case x.hasEnded():
-		return s.accept(x)
-	case s.stepsLeft < 0:
+	case exec.hasEnded():
+		return s.accept(exec)
+	case s.isOutOfSteps():
 		return OutOfSteps
-	case o.visited[x.hash]:
+	case o.visited[exec.hash]: // a witness from this state would have ended the search
 		return Refuted
 	}
-	o.visited[x.hash] = true
+	o.visited[exec.hash] = true
 
-	here := x.savepoint()
+	here := exec.savepoint()
 	for candidates := o.candidates(); len(candidates) > 0; candidates = candidates[1:] {
 		moveBestToFront(candidates)
-		if x.commit(candidates[0].transfer) {
+		if canGoOn := exec.commit(candidates[0].transfer); canGoOn {
 			if verdict := o.extend(); verdict != Refuted {
 				return verdict
 			}
 		}
-		x.rollBack(here)
+		exec.rollBack(here)
 	}
 
-	if !x.endPhase() {
+	if !exec.endPhase() {
 		return Refuted
 	}
 	return o.extend()
@@ -149,63 +99,74 @@ func moveBestToFront(candidates []candidate) {
 	candidates[0], candidates[best] = candidates[best], candidates[0]
 }
 
-// candidates returns the transfers that can commit now. Large amounts score high, because they are hardest to fund at
-// the end. So do transfers that bring a balance closer to a value that is still needed.
+// candidates returns the transfers that can commit now, with their scores.
 func (o *orderSearch) candidates() (candidates []candidate) {
-	s, x := o.search, o.execution
-	active := s.model.phases[x.phase].active
-	s.stepsLeft -= len(active) / 4
+	s, exec := o.search, o.execution
+	ofPhase := s.model.phases[exec.phase].mayCommit
+	s.chargeSteps(len(ofPhase) / 4)
 
-	for _, transfer := range active {
-		if !x.mayStillCommit(transfer) || !x.senderHasMoney(transfer) {
-			continue
+	for _, transfer := range ofPhase {
+		if exec.mayStillCommit(transfer) && exec.senderHasMoney(transfer) {
+			candidates = append(candidates, candidate{transfer, o.score(&s.model.transfers[transfer])})
 		}
-
-		t := &s.model.transfers[transfer]
-		// The amount counts 4 times, with a noise of up to as much again. Each point of a rating counts 8 times.
-		noise := int64(s.random.Uint64N(uint64(t.amount)*4 + 1))
-		score := t.amount*4 + noise
-		for side, item := range t.item {
-			score += o.rateBalance(item, x.balance[item]+t.change(side)) * t.amount * 8
-		}
-		candidates = append(candidates, candidate{transfer, score})
 	}
 	return candidates
 }
 
-// rateBalance rates a new balance of an item by its distance from the nearest balance that is still needed, either to
-// make an observation or to refuse a transfer. The rating is 16 for a hit, 1 for coming closer, -2 otherwise, and 0 if
-// none is needed.
+// score says how promising it is to commit a transfer next. Large amounts score high, because they are hardest to fund
+// at the end. So do transfers that bring a balance closer to a value that is still needed.
+func (o *orderSearch) score(t *transfer) int64 {
+	const weightOfAmount, weightOfRating = 4, 8
+
+	score := t.amount * weightOfAmount
+	score += int64(o.search.random.Uint64N(uint64(score) + 1)) // so that each round tries other orders
+	for side, item := range t.item {
+		newBalance := o.execution.balance[item] + t.change(side)
+		score += o.rateBalance(item, newBalance) * t.amount * weightOfRating
+	}
+	return score
+}
+
+// The ratings of a new balance, by its distance from the nearest balance that is still needed.
+const (
+	ratingHit           = 16
+	ratingCloser        = 1
+	ratingNothingNeeded = 0
+	ratingNotCloser     = -2
+)
+
+// rateBalance rates the next balance of an item. A balance is needed if an observation has it, or if it is low enough
+// to refuse a transfer that must be left out.
 func (o *orderSearch) rateBalance(item int, next int64) int64 {
-	s, x := o.search, o.execution
-	s.stepsLeft -= 1 + (len(o.needLackOfMoney[item])+len(s.model.watchers[item]))/4
+	s, exec := o.search, o.execution
+	s.chargeSteps(1 + (len(o.refusalsOf[item])+len(s.model.midPhaseBalances[item]))/4)
 
 	const nothingNeeded = math.MaxInt64
-	now := x.balance[item]
+	now := exec.balance[item]
 	var distanceNow, distanceNext int64 = nothingNeeded, nothingNeeded
 
-	// To refuse a transfer of 5, the balance must fall to 4. x.lowest has the lowest balance in this phase so far.
-	for _, transfer := range o.needLackOfMoney[item] {
+	// To refuse a transfer of 5, the balance must fall to 4.
+	for _, transfer := range o.refusalsOf[item] {
 		t := &s.model.transfers[transfer]
-		if stillLacksReason := t.phase == int(x.phase) && x.lowest[item] >= t.amount; stillLacksReason {
+		if stillLacksReason := t.sentIn == int(exec.phase) && exec.lowestInPhase[item] >= t.amount; stillLacksReason {
 			distanceNow = min(distanceNow, now-t.amount+1)
 			distanceNext = min(distanceNext, max(next-t.amount+1, 0))
 		}
 	}
-	for _, watcher := range s.model.watchers[item] { // the item's observations that can be made mid-phase
-		if x.awaits(watcher.observation) {
-			distanceNow = min(distanceNow, abs(now-watcher.value))
-			distanceNext = min(distanceNext, abs(next-watcher.value))
+	for _, wanted := range s.model.midPhaseBalances[item] {
+		if exec.awaits(wanted.observation) {
+			distanceNow = min(distanceNow, abs(now-wanted.value))
+			distanceNext = min(distanceNext, abs(next-wanted.value))
 		}
 	}
 
 	switch {
 	case distanceNow == nothingNeeded:
-		return 0
+		return ratingNothingNeeded
 	case distanceNext == 0:
-		return 16
+		return ratingHit
 	case distanceNext < distanceNow:
-		return 1
+		return ratingCloser
 	}
-	return -2
+	return ratingNotCloser
 }

@@ -6,92 +6,66 @@ import (
 )
 
 // This file runs the strategies that search for a witness: an execution of a problem's transfers that explains all its
-// observed balances. The verdict is Found, Refuted if there is no witness, or OutOfSteps if the budget ends first. The
-// budget counts steps, which estimate work, so that the verdict does not depend on the machine.
-//
-// No strategy is best for all problems, and it is not known beforehand which one suits. So they take turns.
+// observed balances. No strategy is best for all problems, and it is not known beforehand which one suits. So they take
+// turns, in rounds that get longer.
 
 const (
-	// linearSteps are granted for each transfer and each balance besides the budget, so that the likely executions of a
-	// large set are always tried.
-	linearSteps = 500
+	// freeStepsPerEntry are granted for each transfer and each observed balance, and do not count against the budget.
+	// So the likely executions of a large set are always tried.
+	freeStepsPerEntry = 500
 	// firstRoundSteps is the unit of steps that the strategies get in the first round. It grows fourfold in each round.
 	firstRoundSteps = 20_000
 )
 
 // Solve searches for a witness of a problem, and subtracts the steps that it took from the budget. The witness has
-// every transfer once, and the committed ones in their order.
-//
-// It first tries what takes only linear time. Then several strategies take turns, with more steps in each round.
+// every transfer once, and the committed ones in their order. It is nil unless the verdict is Found.
 func Solve(problem *Problem, budget *int) (Verdict, []Step) {
-	main := newSolver(problem)
-	verdict := main.tryLinear()
-	if verdict != OutOfSteps {
-		return verdict, main.search.witness
+	general := newSolver(problem)
+	general.verdict = general.tryWithoutSearch()
+	if general.verdict != OutOfSteps {
+		return general.verdict, general.search.witness
 	}
 
-	// An observation that is MayIncludePrepared comes from a node that may lag. Mostly, such a node has all that it can
-	// have. Guessing so fixes the moment of its balances, which narrows the search, so a second solver tries that
-	// alongside. A witness for the guess is one for the problem. If the guess is refuted, that proves nothing.
-	var guess *solver
-	guessVerdict := Refuted // without a guess, there is nothing to search
-	if slices.ContainsFunc(problem.Observations, func(o Observation) bool { return o.MayIncludePrepared }) {
-		guess = newSolver(withoutLag(problem))
-		guessVerdict = guess.tryLinear()
-	}
+	// The shortcut solves a narrower problem. Its witness is also one for the whole problem, but its refutation proves
+	// nothing.
+	shortcut := newSolverWithoutLag(problem)
 
-	for steps := firstRoundSteps; verdict == OutOfSteps && guessVerdict != Found && *budget > 0; steps *= 4 {
-		if guessVerdict == OutOfSteps {
-			guessVerdict = guess.runRound(steps, budget)
+	isOpen := func() bool { return general.verdict == OutOfSteps && shortcut.verdict != Found }
+	for steps := firstRoundSteps; isOpen() && *budget > 0; steps *= 4 {
+		if shortcut.verdict == OutOfSteps {
+			shortcut.verdict = shortcut.runRound(steps, budget)
 		}
-		if guessVerdict != Found {
-			verdict = main.runRound(steps, budget)
+		if shortcut.verdict != Found {
+			general.verdict = general.runRound(steps, budget)
 		}
 	}
 
-	if guessVerdict == Found {
-		return Found, guess.search.witness
+	if shortcut.verdict == Found {
+		return Found, shortcut.search.witness
 	}
-	return verdict, main.search.witness
+	return general.verdict, general.search.witness
 }
 
-// withoutLag returns a copy of a problem in which each node that may lag is at the last moment that it can have
-// reached.
-func withoutLag(problem *Problem) *Problem {
-	problem = problem.Clone()
-	for i := range problem.Observations {
-		if observation := &problem.Observations[i]; observation.MayIncludePrepared {
+// newSolverWithoutLag returns a solver for the guess that each node which may lag has all that it can have. That is
+// mostly true, and it fixes the moment of the node's balances, which narrows the search. If no node may lag, the solver
+// has the verdict Refuted, so that it never runs.
+func newSolverWithoutLag(problem *Problem) *solver {
+	mayLag := func(o Observation) bool { return o.MayIncludePrepared } // the caller sets this for such nodes
+	if !slices.ContainsFunc(problem.Observations, mayLag) {
+		return &solver{verdict: Refuted}
+	}
+
+	narrowed := problem.Clone()
+	for i := range narrowed.Observations {
+		if observation := &narrowed.Observations[i]; mayLag(*observation) {
 			observation.AfterPhase = observation.UntilPhase
 			observation.MayIncludePrepared = false
 		}
 	}
-	return problem
-}
 
-// search is what all strategies for one problem share.
-type search struct {
-	model     *model
-	stepsLeft int
-	random    *rand.Rand // with a fixed seed
-	witness   []Step     // once a strategy has found one
-}
-
-// accept stores an execution that has passed all phases as the result of the search, and returns Found.
-func (s *search) accept(x *execution) Verdict {
-	s.witness = make([]Step, len(x.steps))
-	for i, step := range x.steps {
-		s.witness[i] = Step{s.model.problem.Transfers[step.transfer], step.fate}
-	}
-	return Found
-}
-
-// runWithin runs a strategy with at most some of the steps that are left.
-func (s *search) runWithin(steps int, strategy func() Verdict) Verdict {
-	withheld := max(s.stepsLeft-steps, 0)
-	s.stepsLeft -= withheld
-	verdict := strategy()
-	s.stepsLeft += withheld
-	return verdict
+	s := newSolver(narrowed)
+	s.verdict = s.tryWithoutSearch()
+	return s
 }
 
 // solver runs the strategies for one problem, and keeps what they need from round to round.
@@ -99,46 +73,48 @@ type solver struct {
 	search   *search
 	choices  []Choice // by transfer: what holds in every witness
 	annealer *annealer
+	verdict  Verdict // OutOfSteps as long as the problem is open
 }
 
 func newSolver(problem *Problem) *solver {
 	s := &solver{search: &search{model: newModel(problem), random: rand.New(rand.NewPCG(1, 1))}}
 	for i := range s.search.model.transfers {
-		s.choices = append(s.choices, s.search.model.transfers[i].known)
+		s.choices = append(s.choices, s.search.model.transfers[i].required)
 	}
 	return s
 }
 
-// tryLinear tries the transfers in the order of the file, and deductions that need no search. It returns Found if that
-// explains the observations, Refuted if nothing can, and OutOfSteps if a search is needed. It does not use the budget.
-func (s *solver) tryLinear() Verdict {
+// tryWithoutSearch tries the transfers in the order in which they are listed, and makes the deductions that need no
+// search. It returns OutOfSteps if that settles nothing. It takes linear time, and does not use the budget.
+func (s *solver) tryWithoutSearch() Verdict {
 	search, m := s.search, s.search.model
 	if m.contradictory {
 		return Refuted
 	}
 
-	size := 1 + len(m.transfers)
+	entries := 1 + len(m.transfers)
 	for i := range m.observations {
-		size += len(m.observations[i].balances)
+		entries += len(m.observations[i].balances)
 	}
-	worksInFileOrder := func(waitForMoney bool) bool {
-		search.stepsLeft = linearSteps * size
-		return tryFileOrder(search, s.choices, waitForMoney)
+	freeSteps := freeStepsPerEntry * entries // each attempt gets them anew
+	worksInFileOrder := func(policy lackOfMoneyPolicy) bool {
+		search.stepsLeft = freeSteps
+		return tryFileOrder(search, s.choices, policy)
 	}
 
 	// Waiting for money comes first, because it prefers the witness in which all transfers commit.
-	if worksInFileOrder(true) || worksInFileOrder(false) {
+	if worksInFileOrder(waitForMoney) || worksInFileOrder(refuseAtOnce) {
 		return Found
 	}
 	if len(m.transfers) == 0 { // the only execution was just tried
 		return Refuted
 	}
 
-	search.stepsLeft = linearSteps * size
+	search.stepsLeft = freeSteps
 	if !deduceChoices(search, s.choices) {
 		return Refuted
 	}
-	if worksInFileOrder(true) {
+	if worksInFileOrder(waitForMoney) { // now with the deduced choices
 		return Found
 	}
 	return OutOfSteps
@@ -154,19 +130,20 @@ func (s *solver) runRound(steps int, budget *int) Verdict {
 		s.annealer = newAnnealer(search, s.choices)
 	}
 	transfers := len(search.model.transfers)
-	stepsForOneOrder := 2000 + 3*transfers*transfers // allows for some backtracking
+	stepsForOneOrder := 2000 + 3*transfers*transfers     // allows for some backtracking
+	stepsForOneChoice := max(stepsForOneOrder, steps/16) // later rounds search each choice more deeply
 
 	strategies := []struct {
 		share int // it may take share*steps
 		run   func() Verdict
 	}{
 		// This settles sets in which few transfers share an item.
-		{1, func() Verdict { return searchAllChoices(search, s.choices, max(stepsForOneOrder, steps/16)) }},
+		{share: 1, run: func() Verdict { return searchAllChoices(search, s.choices, stepsForOneChoice) }},
 		// This settles sets with small phases.
-		{1, func() Verdict { return searchAllOrders(search, s.choices) }},
-		// These two can only find a witness, and do so in sets with much contention.
-		{2, func() Verdict { return searchChoicesLocally(search, s.choices, stepsForOneOrder) }},
-		{5, s.annealer.run},
+		{share: 1, run: func() Verdict { return searchAllOrders(search, s.choices) }},
+		// These two cannot refute a problem. They find a witness in sets with much contention.
+		{share: 2, run: func() Verdict { return searchChoicesByTabu(search, s.choices, stepsForOneOrder) }},
+		{share: 5, run: s.annealer.run},
 	}
 
 	for _, strategy := range strategies {

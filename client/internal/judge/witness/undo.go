@@ -20,21 +20,23 @@ type savepoint struct {
 }
 
 // savepoint returns the present state of the execution.
-func (x *execution) savepoint() savepoint { return savepoint{len(x.undoLog), len(x.steps), x.hash} }
+func (exec *execution) savepoint() savepoint {
+	return savepoint{len(exec.undoLog), len(exec.steps), exec.hash}
+}
 
 // rollBack undoes all moves since a savepoint.
-func (x *execution) rollBack(to savepoint) {
-	for _, old := range slices.Backward(x.undoLog[to.undoEntries:]) {
+func (exec *execution) rollBack(to savepoint) {
+	for _, old := range slices.Backward(exec.undoLog[to.undoEntries:]) {
 		*old.variable = old.value
 	}
-	x.undoLog = x.undoLog[:to.undoEntries]
-	x.steps = x.steps[:to.steps]
-	x.hash = to.hash
+	exec.undoLog = exec.undoLog[:to.undoEntries]
+	exec.steps = exec.steps[:to.steps]
+	exec.hash = to.hash
 }
 
 // set changes a variable of the execution, so that rollBack can restore it.
-func (x *execution) set(variable *int64, value int64) {
-	x.undoLog = append(x.undoLog, oldValue{variable, *variable})
+func (exec *execution) set(variable *int64, value int64) {
+	exec.undoLog = append(exec.undoLog, oldValue{variable, *variable})
 	*variable = value
 }
 
@@ -48,17 +50,18 @@ const (
 )
 
 // setHashed changes list[i] so that rollBack can restore it, and updates the hash. part says which list it is.
-func (x *execution) setHashed(part int, list []int64, i int, value int64) {
+func (exec *execution) setHashed(part int, list []int64, i int, value int64) {
 	if list[i] != value {
-		x.hash ^= hashOf(part, i, list[i]) ^ hashOf(part, i, value)
-		x.set(&list[i], value)
+		exec.hash ^= hashOf(part, i, list[i]) ^ hashOf(part, i, value)
+		exec.set(&list[i], value)
 	}
 }
 
 // hashOf returns the hash of one value at one position of a part of the state. The hash of the state is the XOR of
 // these.
 func hashOf(part, position int, value int64) int64 {
-	place := uint64(position+1)<<3 | uint64(part)
+	const bitsOfPart = 3
+	place := uint64(position+1)<<bitsOfPart | uint64(part)
 	return int64(mixBits(mixBits(place) + uint64(value)))
 }
 

@@ -7,12 +7,11 @@ import (
 )
 
 // This file has the input and the result of a search for a witness: one execution of some transfers that explains all
-// observed balances. An item is an account. Time is a sequence of phases, from 1, and the transfers of one phase may
-// take effect in any order.
+// observed balances.
 //
-// For example, item 1 starts with 10, and phase 1 has two transfers from it, of 7 and of 6. After the phase, it is
-// observed with 4. The witness commits the transfer of 6, and leaves out the other for lack of money. An observed 5
-// would have no witness.
+// For example, item (account) 1 starts with 10, and has two transfers from it, of 7 and of 6. Both are sent in phase 1,
+// and the transfers of one phase may take effect in any order. After the phase, the item is observed with 4. The
+// witness commits the transfer of 6, and leaves out the other for lack of money. An observed 5 would have no witness.
 
 // Problem is what an execution has to explain.
 type Problem struct {
@@ -24,16 +23,16 @@ type Problem struct {
 
 // Transfer is a valid transfer: it moves a positive amount between two different items.
 type Transfer struct {
-	ID               int // for the caller
+	ID               int // the search ignores it; it lets the caller recognise the transfer
 	From, To, Amount int64
-	// SentIn is when it was sent. It can commit in the phases from FirstPhase to LastPhase. The three differ only if it
-	// needs no reason to be left out.
+	// The transfer was sent in the phase SentIn, and can commit in the phases from FirstPhase to LastPhase. The three
+	// may differ only if NeedsNoReason is true, as for a transfer that waits for a majority.
 	SentIn, FirstPhase, LastPhase int
-	// Required is what its answer, or the lack of a majority, says about it.
+	// Required is the outcome that the witness must give it, for example because of its answer.
 	Required Choice
-	// NeedsNoReason is true if it needs no further reason to be left out.
+	// NeedsNoReason lets the witness leave it out although the sender has the money and no lock is in the way.
 	NeedsNoReason bool
-	// MayAbortAtLock is true if it may be left out because another transfer of its phase holds a lock.
+	// MayAbortAtLock lets the witness leave it out because another transfer of its phase holds a lock.
 	MayAbortAtLock bool
 	// CrossShard is true if it is between two clusters, so that it takes its two locks separately.
 	CrossShard bool
@@ -51,7 +50,7 @@ const (
 	LeaveOut
 )
 
-// opposite returns LeaveOut for Commit, and Commit for LeaveOut.
+// opposite returns LeaveOut for Commit, and Commit for LeaveOut. It must not be called on Undecided.
 func (c Choice) opposite() Choice { return Commit + LeaveOut - c }
 
 // Balance is the balance of an item.
@@ -60,7 +59,7 @@ type Balance struct{ Item, Value int64 }
 // Observation says that some items had these balances together, at some moment from the end of AfterPhase to the end
 // of UntilPhase.
 type Observation struct {
-	ID                     int // for the caller
+	ID                     int // the search ignores it; it lets the caller recognise the observation
 	Balances               []Balance
 	AfterPhase, UntilPhase int
 	// MayIncludePrepared is true if each balance may include one prepared transfer that has not committed at that
@@ -115,9 +114,10 @@ func (p *Problem) Items() []int64 {
 	return slices.Sorted(maps.Keys(named))
 }
 
-// Groups splits a problem into independent ones, one for each group of items that transfers connect. The groups with
-// the fewest transfers come first. An observation is split too, so a node that lags may be at another moment in each
-// group.
+// Groups splits a problem into independent ones, one for each group of items that transfers connect. The transfers 1→2,
+// 2→3 and 4→5 give two groups. The groups with the fewest transfers come first.
+//
+// An observation is split too, so a node that lags may be at another moment in each group.
 func (p *Problem) Groups() (groups []*Problem) {
 	items := p.Items()
 	positionOf := positionsIn(items)
@@ -127,7 +127,7 @@ func (p *Problem) Groups() (groups []*Problem) {
 	}
 
 	byRoot := make([]*Problem, len(items))
-	groupOf := func(item int64) *Problem {
+	findOrAddGroup := func(item int64) *Problem {
 		root := connected.find(positionOf[item])
 		if byRoot[root] == nil {
 			byRoot[root] = &Problem{Start: p.Start}
@@ -137,27 +137,32 @@ func (p *Problem) Groups() (groups []*Problem) {
 	}
 
 	for _, transfer := range p.Transfers {
-		group := groupOf(transfer.From)
+		group := findOrAddGroup(transfer.From)
 		group.Transfers = append(group.Transfers, transfer)
 	}
-
-	lastObservation := map[*Problem]*Observation{} // the last one of which a group has got a part
-	for i := range p.Observations {
-		whole := &p.Observations[i]
-		for _, balance := range whole.Balances {
-			group := groupOf(balance.Item)
-			if lastObservation[group] != whole {
-				lastObservation[group] = whole
-				empty := *whole
-				empty.Balances = nil
-				group.Observations = append(group.Observations, empty)
-			}
-
-			part := &group.Observations[len(group.Observations)-1]
-			part.Balances = append(part.Balances, balance)
-		}
+	for _, observation := range p.Observations {
+		distribute(observation, findOrAddGroup)
 	}
 
 	slices.SortStableFunc(groups, func(a, b *Problem) int { return cmp.Compare(len(a.Transfers), len(b.Transfers)) })
 	return groups
+}
+
+// distribute gives each group a copy of an observation that has only the balances of the group's own items. A group
+// without any of these items gets no copy.
+func distribute(observation Observation, groupOf func(item int64) *Problem) {
+	withoutBalances := observation
+	withoutBalances.Balances = nil
+
+	hasCopy := map[*Problem]bool{}
+	for _, balance := range observation.Balances {
+		group := groupOf(balance.Item)
+		if !hasCopy[group] {
+			hasCopy[group] = true
+			group.Observations = append(group.Observations, withoutBalances)
+		}
+
+		ownCopy := &group.Observations[len(group.Observations)-1]
+		ownCopy.Balances = append(ownCopy.Balances, balance)
+	}
 }

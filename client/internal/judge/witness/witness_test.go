@@ -17,7 +17,10 @@ func contended(seed uint64, n int, items, amount int64, lost, reads, phases int)
 		first, used := len(p.Transfers), map[int64]bool{}
 		for range n / phases {
 			from := r.Int64N(items)
-			t := Transfer{From: from, To: (from + 1 + r.Int64N(items-1)) % items, Amount: 1 + r.Int64N(amount), SentIn: k, FirstPhase: k, LastPhase: k, MayAbortAtLock: lost > 0}
+			t := Transfer{
+				From: from, To: (from + 1 + r.Int64N(items-1)) % items, Amount: 1 + r.Int64N(amount),
+				SentIn: k, FirstPhase: k, LastPhase: k, MayAbortAtLock: lost > 0,
+			}
 			p.Transfers = append(p.Transfers, t)
 			if p.Start(0)+change[t.From] >= t.Amount && (r.IntN(100) >= lost || !used[t.From]) {
 				change[t.From] -= t.Amount
@@ -25,7 +28,9 @@ func contended(seed uint64, n int, items, amount int64, lost, reads, phases int)
 				used[t.From], used[t.To] = true, true
 			}
 			if r.IntN(100) < reads {
-				p.Observations = append(p.Observations, Observation{Balances: []Balance{{from, p.Start(0) + change[from]}}, AfterPhase: k - 1, UntilPhase: k})
+				p.Observations = append(p.Observations, Observation{
+					Balances: []Balance{{from, p.Start(0) + change[from]}}, AfterPhase: k - 1, UntilPhase: k,
+				})
 			}
 		}
 		batch := p.Transfers[first:]
