@@ -13,43 +13,43 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file checks the answers that a console has printed to single commands. A console is a student's own program,
-// which runs a test set by itself and prints balances. The oracle says which outcome each command must have, if only
-// one is right.
+// This file checks the answers that a console (a student's own program) has printed to single commands. The oracle says
+// which outcome each command must have, if only one is right.
 //
-// The console's description has patterns that recognise answers in the output. But if a set reads item (account) 3
-// twice, a line such as "balance of 3: 7" may belong to either read. Such an answer is unattributed. What cannot be
-// judged is counted as a gap, which the report lists.
+// An answer cannot always be matched to its command. If a set reads item (account) 3 twice, a line such as "balance of
+// 3: 7" may belong to either read. Such an answer is unattributed. What cannot be judged is counted as a gap, which the
+// report lists.
 
-// checkAnswers returns findings for reads that a console has refused or not answered although they had to return a
-// value, and for invalid transfers that it reports as committed. Reads without a recognisable answer are otherwise
-// counted as not judged. It does not check the values of reads.
+// checkAnswers returns findings for two kinds of command: reads that had to return a value and were refused or not
+// answered, and invalid transfers that are reported as committed. It counts the other reads without an answer of their
+// own as not judged. It does not check the values of reads.
 func checkAnswers(ev *Evidence) (results finding.Results) {
-	reads := newEqualReads(ev)
+	reads := collectReadsByItem(ev)
 	notJudged := map[gap.Kind]int{}
 
 	for position := range ev.Index.Commands {
-		answer := ev.AnswerTo[position]
-		required, _ := ev.Oracle.Commands[position].Must()
+		answer, required := ev.AnswerTo[position], requiredOutcome(ev, position)
 
-		switch isRead := ev.Commands[position].Kind == testset.Read; {
-		case !isRead:
+		if ev.Commands[position].Kind != testset.Read {
 			if required == outcome.Invalid && answer.Outcome == outcome.Committed {
 				results.Add(wrongAnswer(ev, position, answer))
 			}
+			continue
+		}
 
-		case answer.Outcome != "": // the read has an answer of its own
+		switch hasOwnAnswer := answer.Outcome != ""; {
+		case hasOwnAnswer:
 			if required == outcome.Value && answer.Outcome != outcome.Value {
 				results.Add(wrongAnswer(ev, position, answer))
 			}
 
-		case !ev.Set.Console.ReadPattern: // the description has no pattern for the answers to reads
+		case !ev.Set.Console.ReadPattern: // the console's description does not say how to find the answers to reads
 			notJudged[gap.ReadPattern]++
 
 		default:
-			findings, whyNot := checkReadWithoutOwnAnswer(ev, position, reads)
+			findings, whyNotJudged := checkReadWithoutOwnAnswer(ev, position, reads)
 			results.Add(findings...)
-			notJudged[whyNot]++
+			notJudged[whyNotJudged]++ // "" if it was judged, and that count is not reported
 		}
 	}
 
@@ -60,24 +60,30 @@ func checkAnswers(ev *Evidence) (results finding.Results) {
 	return results
 }
 
-// equalReads describes the items that a set reads several times. A printed answer may belong to any of these reads.
-type equalReads struct {
-	answers  map[int64][]record.Answer // by item: the answers that belong to no certain read
-	required map[int64]int             // by item: how many reads must return a value
+// requiredOutcome returns the outcome that the oracle demands of the command at a position, if only one is right.
+func requiredOutcome(ev *Evidence, position int) outcome.Outcome {
+	required, _ := ev.Oracle.Commands[position].Must()
+	return required
 }
 
-func newEqualReads(ev *Evidence) equalReads {
-	reads := equalReads{answers: map[int64][]record.Answer{}, required: map[int64]int{}}
+// readsByItem has what is needed to judge the reads of one item together, when their answers cannot be told apart.
+type readsByItem struct {
+	unattributed map[int64][]record.Answer // the answers that belong to no certain read
+	valuesDue    map[int64]int             // how many reads must return a value
+}
+
+func collectReadsByItem(ev *Evidence) readsByItem {
+	reads := readsByItem{unattributed: map[int64][]record.Answer{}, valuesDue: map[int64]int{}}
 	for _, answer := range ev.Set.Console.Unattributed {
-		if 0 <= answer.Command && answer.Command < len(ev.Commands) {
+		if isPositionIn(ev.Commands, answer.Command) {
 			item := ev.Commands[answer.Command].Item
-			reads.answers[item] = append(reads.answers[item], answer)
+			reads.unattributed[item] = append(reads.unattributed[item], answer)
 		}
 	}
 
 	for position := range ev.Oracle.Commands {
-		if required, _ := ev.Oracle.Commands[position].Must(); required == outcome.Value {
-			reads.required[ev.Commands[position].Item]++
+		if requiredOutcome(ev, position) == outcome.Value {
+			reads.valuesDue[ev.Commands[position].Item]++
 		}
 	}
 	return reads
@@ -85,20 +91,24 @@ func newEqualReads(ev *Evidence) equalReads {
 
 // checkReadWithoutOwnAnswer judges the read at a position, to which no printed line certainly belongs. It returns
 // either one finding, or the reason why the read is not judged.
-func checkReadWithoutOwnAnswer(ev *Evidence, position int, reads equalReads) (_ []finding.Finding, whyNot gap.Kind) {
+func checkReadWithoutOwnAnswer(ev *Evidence, position int, reads readsByItem) ([]finding.Finding, gap.Kind) {
 	read := &ev.Commands[position]
-	answers := reads.answers[read.Item]
-	required, _ := ev.Oracle.Commands[position].Must()
-	allRefused := lists.All(answers, func(answer record.Answer) bool { return answer.Outcome.WithoutEffect() })
+	answers := reads.unattributed[read.Item]
 
-	switch {
-	case required == outcome.Value && len(answers) < reads.required[read.Item]:
-		f := finding.Unknown(onboth.KindOutcome).WantOutcome(required).Got("no answer").OnCommand(read)
-		f.Explain("%s had a majority, and `read` finds no answer to it in the output", read.Text)
-		return []finding.Finding{f}, ""
-	case required == outcome.Value && allRefused: // so it was refused, whichever line is its answer
-		return []finding.Finding{wrongAnswer(ev, position, answers[0])}, ""
-	case len(answers) > 0:
+	if requiredOutcome(ev, position) == outcome.Value {
+		if tooFewAnswers := len(answers) < reads.valuesDue[read.Item]; tooFewAnswers {
+			f := finding.Unknown(onboth.KindOutcome).WantOutcome(outcome.Value).Got("no answer").OnCommand(read)
+			f.Explain("%s had a majority, and `read` finds no answer to it in the output", read.Text)
+			return []finding.Finding{f}, ""
+		}
+
+		isRefusal := func(answer record.Answer) bool { return answer.Outcome.WithoutEffect() }
+		if lists.All(answers, isRefusal) { // so this read was refused, whichever line is its answer
+			return []finding.Finding{wrongAnswer(ev, position, answers[0])}, ""
+		}
+	}
+
+	if len(answers) > 0 {
 		return nil, gap.ReadsUnattributed
 	}
 	return nil, gap.ReadsUnanswered
@@ -108,7 +118,7 @@ func checkReadWithoutOwnAnswer(ev *Evidence, position int, reads equalReads) (_ 
 // prediction requires. It is unknown if the console reports a timeout, and fails otherwise.
 func wrongAnswer(ev *Evidence, position int, answer record.Answer) finding.Finding {
 	command := &ev.Commands[position]
-	required, _ := ev.Oracle.Commands[position].Must()
+	required := requiredOutcome(ev, position)
 
 	f := finding.Fail(onboth.KindOutcome).WantOutcome(required).GotOutcome(answer.Outcome).OnCommand(command)
 	if !answer.Outcome.Definite() {
@@ -125,8 +135,9 @@ func CheckAnswersAlone(index *indexed.Index, predicted *oracle.Expectation, answ
 	ev := NewEvidence(index, predicted, &record.Console{Answers: answers})
 	best := solve(ev, WitnessSteps)
 
-	onlyUnsettled := len(best.OutOfSteps) > 0 && len(best.Refuted) == 0
-	if best.hypothesesLeft || onlyUnsettled { // either way, the search ran out of steps and has proved nothing
+	// In both of these cases, the search ran out of steps before it had proved anything.
+	unfinishedWithoutFailure := len(best.OutOfSteps) > 0 && len(best.Refuted) == 0
+	if best.hasUntriedHypotheses || unfinishedWithoutFailure {
 		return []finding.Finding{searchGaveUp(ev, best)}
 	}
 

@@ -1,26 +1,21 @@
 package onconsole
 
 import (
-	"cmp"
-
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
+	"paxbank/client/testset"
 )
 
-// This file explains why the final balances that a student's program has printed have no witness: no correct execution
-// of the transfers gives them. Each function drops one rule, and searches again. If there is a witness then, the
-// function blames the transfers that break the rule in that witness. Otherwise it returns nil.
+// This file finds the transfers to blame when no correct execution gives the final balances that a student's program
+// has printed. It drops one rule at a time, and searches again. If there is an execution then, the transfers that break
+// the rule in that execution are to blame.
 //
 // For example, item (account) 1 starts with 10, its only transfer (1, 2, 5) had a majority, and both balances are
-// unchanged. There is a witness only if that transfer may be left out without a reason, so it is blamed.
-//
-// Rules are dropped through the fields of a witness.Transfer. Excused lets it be left out without a reason. Known says
-// whether it must commit, must be omitted, or is undecided. First is the earliest phase in which it may commit, and
-// Phase the one in which it was sent. Its ID is the position of its command.
+// unchanged. There is an execution only if that transfer may be left out without a reason, so it is blamed.
 
 // explainFinalBalances returns the failed finding for final balances that no execution gives. It tries to blame, in
 // this order, transfers left out without a reason, commits without a majority, and false answers. Otherwise it names a
@@ -38,7 +33,7 @@ func (r *Refutation) explainFinalBalances(problem *witness.Problem) finding.Find
 		}
 	}
 
-	balances := r.smallestContradiction(problem)
+	balances := r.shrinkContradiction(problem)
 	if len(balances) == 0 { // the answers contradict each other, whatever the balances are
 		f := r.newFinding(onboth.WrongAnswer, r.Group.Items())
 		f.Explain("no execution gives the answers to the transfers of item %s", listItems(r.Evidence, r.Group.Items()))
@@ -50,21 +45,26 @@ func (r *Refutation) explainFinalBalances(problem *witness.Problem) finding.Find
 	return f
 }
 
-// blameOneOmission returns a failed finding if exactly one transfer, when it is left out without needing a reason,
-// makes the balances possible. The finding names that transfer. It returns nil if it finds none or several.
+// blameOneOmission lets one transfer at a time be left out without a reason. If that makes the balances possible for
+// exactly one of the transfers that it tries, it returns a failed finding that names this transfer. Otherwise it
+// returns nil. It stops trying when half of the budget is spent.
 func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding {
+	const message = "%s had money and a majority, and nothing else explains why it was left out"
+
 	var candidates []*finding.Finding
 	for i, transfer := range problem.Transfers {
 		halfOfBudgetIsSpent := *r.Budget <= RefutationSteps/2 // the rest is for the other explanations
-		if len(candidates) > 1 || halfOfBudgetIsSpent {
+		isAmbiguous := len(candidates) > 1
+		if isAmbiguous || halfOfBudgetIsSpent {
 			break
 		}
 
 		relaxed := problem.Clone()
 		relaxed.Transfers[i].NeedsNoReason = true
-		relaxed.Transfers[i].Required = cmp.Or(transfer.Required, witness.LeaveOut) // omit it, unless it is decided already
+		if transfer.Required == witness.Undecided {
+			relaxed.Transfers[i].Required = witness.LeaveOut
+		}
 
-		const message = "%s had money and a majority, and nothing else explains why it was left out"
 		isLeftOut := func(step witness.Step) bool { return step.ID == transfer.ID && step.Fate != witness.Committed }
 		if f := r.blame(relaxed, isLeftOut, onboth.WithoutReason, message); f != nil {
 			candidates = append(candidates, f)
@@ -81,24 +81,28 @@ func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding
 // balances, it returns a failed finding that names the left-out transfers which had a majority. Otherwise it returns
 // nil.
 func (r *Refutation) blameOmissions(problem *witness.Problem) *finding.Finding {
-	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) { transfer.NeedsNoReason = true })
+	relaxed := withoutNeedForReasons(problem)
 
 	const message = "%s left out: in no order does each have a reason that the course allows"
-	isLeftOut := func(step witness.Step) bool { return step.Fate != witness.Committed && !r.lackedMajority(step.ID) }
-	return r.blame(relaxed, isLeftOut, onboth.WithoutReason, message)
+	isLeftOutDespiteMajority := func(step witness.Step) bool {
+		return step.Fate != witness.Committed && !r.mayHaveLackedMajority(step.ID)
+	}
+	return r.blame(relaxed, isLeftOutDespiteMajority, onboth.WithoutReason, message)
 }
 
 // blameCommitsWithoutMajority searches for an execution in which transfers may commit without a majority. If that
 // explains the balances, it returns a failed finding that names those transfers. Otherwise it returns nil.
 func (r *Refutation) blameCommitsWithoutMajority(problem *witness.Problem) *finding.Finding {
 	relaxed := withTransfersChanged(problem, func(transfer *witness.Transfer) {
-		if r.lackedMajority(transfer.ID) {
+		if r.mayHaveLackedMajority(transfer.ID) {
 			transfer.Required = witness.Undecided
-			transfer.FirstPhase = transfer.SentIn
+			transfer.FirstPhase = transfer.SentIn // it need not wait until the majority is back
 		}
 	})
 
-	commitsAlone := func(step witness.Step) bool { return step.Fate == witness.Committed && r.lackedMajority(step.ID) }
+	commitsAlone := func(step witness.Step) bool {
+		return step.Fate == witness.Committed && r.mayHaveLackedMajority(step.ID)
+	}
 	return r.blame(relaxed, commitsAlone, onboth.WithoutMajority, "%s took effect without a majority")
 }
 
@@ -118,9 +122,10 @@ func (r *Refutation) blameAnswers(problem *witness.Problem) *finding.Finding {
 	return r.blame(relaxed, contradictsAnswer, onboth.WrongAnswer, "the balances contradict the answer to %s")
 }
 
-// lackedMajority reports whether the transfer at a position may have had no majority when it was sent in this set.
-func (r *Refutation) lackedMajority(command int) bool {
-	return mayCommitLater(r.Evidence, r.Hypothesis, command)
+// mayHaveLackedMajority reports whether the transfer with an ID may have had no majority when it was sent. That is also
+// assumed of a transfer that is left over from an earlier set.
+func (r *Refutation) mayHaveLackedMajority(id int) bool {
+	return mayCommitLater(r.Evidence, r.Hypothesis, id)
 }
 
 // blame searches for an execution of a problem whose rules were relaxed, and returns a failed finding about the
@@ -129,35 +134,42 @@ func (r *Refutation) lackedMajority(command int) bool {
 func (r *Refutation) blame(
 	relaxed *witness.Problem, breaksRule func(witness.Step) bool, reason, message string,
 ) *finding.Finding {
-	_, steps := r.Probe(relaxed)
-	culprits := lists.Filtered(steps, breaksRule)
-	if len(culprits) == 0 {
+	_, execution := r.Probe(relaxed)
+	suspects := lists.Filtered(execution, breaksRule)
+	if len(suspects) == 0 {
 		return nil
 	}
+	listed := lists.First(suspects, finding.MaxListed)
+	commandOf := func(step witness.Step) *testset.Command { return &r.Evidence.Commands[step.ID] }
 
-	// A transfer is certainly to blame if no witness gives it the opposite fate.
-	var listed witness.Problem
-	var lines []int
-	certain := []int{} // not nil, which would say that no transfer is suspected
-	for _, step := range lists.First(culprits, finding.MaxListed) {
-		listed.Transfers = append(listed.Transfers, step.Transfer)
-		lines = append(lines, r.Evidence.Commands[step.ID].Line)
+	f := r.newFinding(reason, itemsOfSteps(listed))
+	f.Lines = lists.Map(listed, func(step witness.Step) int { return commandOf(step).Line })
+	f.Transfers = r.certainCulprits(relaxed, listed)
 
-		hadNoChoice := step.Required != witness.Undecided
-		withOppositeFate := WithOutcome(relaxed, step.ID, step.Fate != witness.Committed)
-		if hadNoChoice || r.isRefuted(withOppositeFate) {
-			certain = append(certain, step.ID)
-		}
-	}
-
-	f := r.newFinding(reason, listed.Items())
-	f.Lines = lines
-	f.Transfers = certain
-
-	commandText := func(step witness.Step) string { return r.Evidence.Commands[step.ID].Text }
-	f.Explain(message, sentence.FirstFew(culprits, sentence.MaxNamed, commandText))
-	if len(certain) < len(lines) {
+	commandText := func(step witness.Step) string { return commandOf(step).Text }
+	f.Explain(message, sentence.FirstFew(suspects, sentence.MaxNamed, commandText))
+	if someAreUncertain := len(f.Transfers) < len(listed); someAreUncertain {
 		f.Add(", unless that holds for other transfers of these items instead")
 	}
 	return &f
+}
+
+// certainCulprits returns the IDs of the suspects that have the same outcome in every execution of a problem. The
+// others may be innocent: of two equal transfers, either may be the one that was left out.
+func (r *Refutation) certainCulprits(problem *witness.Problem, suspects []witness.Step) []int {
+	certain := []int{} // not nil, which in a finding would say that no transfer is suspected
+	for _, step := range suspects {
+		outcomeIsGiven := step.Required != witness.Undecided
+		hasCommitted := step.Fate == witness.Committed
+		if outcomeIsGiven || r.isRefuted(WithOutcome(problem, step.ID, !hasCommitted)) {
+			certain = append(certain, step.ID)
+		}
+	}
+	return certain
+}
+
+// itemsOfSteps returns the senders and receivers of some steps, ascending.
+func itemsOfSteps(steps []witness.Step) []int64 {
+	transfers := lists.Map(steps, func(step witness.Step) witness.Transfer { return step.Transfer })
+	return (&witness.Problem{Transfers: transfers}).Items()
 }

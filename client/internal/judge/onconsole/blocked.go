@@ -8,21 +8,18 @@ import (
 	"paxbank/client/internal/judge/gap"
 )
 
-// A cross-shard transfer is blocked if its two clusters cannot work together from when it is sent until the end of the
-// set. Package blocking says which side may then show the transfer in its balances, although it has not committed.
+// This file finds the balances that may include a blocked transfer, among those that a student's program has printed. A
+// cross-shard transfer is blocked if its two clusters cannot work together from when it is sent until the end of the
+// set.
 //
 // For example, (1, 3001, 5) is sent while the receiver's cluster has no majority, and it never gets one. The sender's
-// cluster may have prepared the transfer, and may then show item (account) 1 with 5 less at the end.
-//
-// Here the balances are those that a student's own program has printed. A batch is the commands between two faults. A
-// hypothesis is a guess about what the output leaves open, such as which node was leader when the set stopped the
-// leader. Package oracle says, as an Access, which clusters of a transfer had a majority in a batch.
+// cluster may have prepared the transfer. It may then show item (account) 1 with 5 less at the end, although the
+// transfer has not committed. Package blocking has the rule for which side may do so.
 
-// itemsOfBlockedTransfers returns the items whose final balance may include a cross-shard transfer that is stuck in
-// two-phase commit, because its clusters may never have reached each other. Each item maps to senderSide or
-// receiverSide.
+// itemsOfBlockedTransfers returns the items whose final balance may include a blocked transfer. The hypothesis says
+// which nodes were live when. Each item maps to its side of the transfer, senderSide or receiverSide.
 func itemsOfBlockedTransfers(ev *Evidence, h *Hypothesis) map[int64]int {
-	neverReaches := blocking.Situation{
+	disconnected := blocking.Situation{
 		Reaches:             func(int, int) bool { return false },
 		CoordinatorMayBlock: ev.Set.Rules.CoordinatorMayBlock,
 	}
@@ -34,15 +31,16 @@ func itemsOfBlockedTransfers(ev *Evidence, h *Hypothesis) map[int64]int {
 		}
 
 		command := &ev.Commands[position]
+		// Package blocking only has to tell the two clusters apart, so the sides serve as their numbers.
 		transfer := blocking.Transfer{
 			Sender: command.From, Receiver: command.To, Outcome: ev.AnswerTo[position].Outcome,
-			Coordinator: senderSide, Participant: receiverSide, // any two different clusters will do
+			Coordinator: senderSide, Participant: receiverSide,
 		}
 		whenSent := accessIn(ev, h, position, ev.BatchOf(position))
 
 		for _, side := range []int{senderSide, receiverSide} {
 			couldPrepare := whenSent.Cross && whenSent.Quorum[side]
-			if allowed := neverReaches.Allowed(side, transfer); couldPrepare && allowed.Balance {
+			if allowed := disconnected.Allowed(side, transfer); couldPrepare && allowed.Balance {
 				items[allowed.Item] = side
 			}
 		}
@@ -51,27 +49,29 @@ func itemsOfBlockedTransfers(ev *Evidence, h *Hypothesis) map[int64]int {
 }
 
 // certainlyCouldFinish reports whether the clusters of the transfer at a position have certainly worked together, in
-// the transfer's batch or in a later one.
-func certainlyCouldFinish(ev *Evidence, h *Hypothesis, command int) bool {
-	for batch := ev.BatchOf(command); batch <= ev.Oracle.Batches(); batch++ {
-		if accessIn(ev, h, command, batch).Certain {
+// the transfer's batch or in a later one. A batch is the commands between two faults.
+func certainlyCouldFinish(ev *Evidence, h *Hypothesis, position int) bool {
+	for batch := ev.BatchOf(position); batch <= ev.Oracle.Batches(); batch++ {
+		if accessIn(ev, h, position, batch).Certain {
 			return true
 		}
 	}
 	return false
 }
 
-// balancesLeftUndecided counts, as not judged, the items of transfers that are stuck in two-phase commit, if an
+// balancesLeftUndecided counts, as not judged, the items of blocked transfers, if an
 // up-to-date node has printed another balance than the committed transfers give. Senders and receivers are counted
 // apart.
 func balancesLeftUndecided(ev *Evidence) (gaps finding.Results) {
+	upToDate := upToDateReplicas(ev, ev.Best.Hypothesis)
+
 	var countBySide [2]int
 	for item, side := range itemsOfBlockedTransfers(ev, ev.Best.Hypothesis) {
 		differsFromWitness := func(replica Replica) bool {
 			printed := ev.Printed[item][replica.ID]
-			return ev.MustBeUpToDate(replica.Replica) && printed != nil && printed.Balance != ev.Best.final[item]
+			return printed != nil && printed.Balance != ev.Best.finalBalances[item]
 		}
-		if slices.ContainsFunc(ev.Best.Hypothesis.Replicas, differsFromWitness) {
+		if slices.ContainsFunc(upToDate, differsFromWitness) {
 			countBySide[side]++
 		}
 	}

@@ -9,15 +9,15 @@ import (
 	"paxbank/client/record"
 )
 
-// If the balances of the items (accounts) are kept from one test set to the next, a node that lags may print a state
-// from an earlier set. Carry.stale has, for each of its balances alone, the range in which it may lie. This file checks
-// that the node's cluster has also had them together.
+// This file checks that the balances of a lagging node fit together. If a student's program keeps its balances from set
+// to set, such a node may print a state from an earlier set. But its cluster must have had that whole state at some
+// moment.
 //
 // For example, a node was stopped at some time of a set whose only transfer was (1, 2, 5), within one cluster. Both
-// items began with 10. The node may have 5 for item 1, and it may have 10 for item 2, but not both.
+// items (accounts) began with 10. The node may have 5 for item 1, and it may have 10 for item 2, but not both.
 //
-// A witness is one correct execution of the set that explains all that was printed. The check searches each earlier set
-// for a witness that also passes through the node's balances.
+// So each earlier set is searched for a witness, a correct execution that explains its output, which also passes
+// through the node's balances.
 
 // maxPastSets is how many earlier sets are searched for an old state.
 const maxPastSets = 12
@@ -31,13 +31,15 @@ type pastSets struct {
 	reached map[int64]balanceRange
 }
 
-// add appends a set that has ended. reachable has the balances that its items can have had; add keeps that map.
+// add appends a set that has ended. reachable has the balances that its items can have had; add changes that map and
+// keeps it.
 func (p *pastSets) add(set *record.Set, hasWitness bool, reachable map[int64]balanceRange) {
 	for item, earlier := range p.reached {
 		if now, hasTransfers := reachable[item]; hasTransfers {
-			earlier = covering(earlier, now)
+			reachable[item] = rangeCovering(earlier, now)
+		} else {
+			reachable[item] = earlier
 		}
-		reachable[item] = earlier
 	}
 	p.reached = reachable
 
@@ -62,25 +64,27 @@ func (c *Carry) nodesWithStateNeverHad(set *record.Set) (nodes []string) {
 		return nil
 	}
 
-	for _, node := range slices.Sorted(maps.Keys(set.Console.Stale)) {
-		shown := c.knownBalancesOf(set, node)
+	laggingNodes := slices.Sorted(maps.Keys(set.Console.Stale))
+	return lists.Filtered(laggingNodes, func(node string) bool { return !c.mayShowEarlierState(set, node) })
+}
 
-		isAsAtStart := func(balance witness.Balance) bool { return balance.Value == set.StartBalance(balance.Item) }
-		isAsBefore := func(balance witness.Balance) bool {
-			if old, lags := c.stale[node][balance.Item]; lags {
-				return old == exactly(balance.Value)
-			}
-			return isAsAtStart(balance)
-		}
-		if lists.All(shown, isAsBefore) || lists.All(shown, isAsAtStart) {
-			continue
-		}
+// mayShowEarlierState reports whether what a lagging node has printed in a set can be a state from before that set.
+func (c *Carry) mayShowEarlierState(set *record.Set, node string) bool {
+	shown := c.knownBalancesOf(set, node)
 
-		if !slices.ContainsFunc(c.past.sets, func(past *record.Set) bool { return mayHaveHad(past, shown) }) {
-			nodes = append(nodes, node)
+	// Two states need no search: the one with which the cluster began this set, and the one with which the node did.
+	isAsClusterBegan := func(balance witness.Balance) bool { return balance.Value == set.StartBalance(balance.Item) }
+	isAsNodeBegan := func(balance witness.Balance) bool {
+		if old, lags := c.stale[node][balance.Item]; lags {
+			return old == exactly(balance.Value)
 		}
+		return isAsClusterBegan(balance)
 	}
-	return nodes
+	if lists.All(shown, isAsNodeBegan) || lists.All(shown, isAsClusterBegan) {
+		return true
+	}
+
+	return slices.ContainsFunc(c.past.sets, func(past *record.Set) bool { return mayHaveHad(past, shown) })
 }
 
 // knownBalancesOf returns what a node has printed in a set for the items of its own cluster whose start is known.
@@ -98,10 +102,10 @@ func (c *Carry) knownBalancesOf(set *record.Set, node string) (balances []witnes
 // mayHaveHad reports whether items can have had these balances together at some moment of a set. In doubt, it says yes.
 func mayHaveHad(set *record.Set, balances []witness.Balance) bool {
 	ev, err := gatherAndSolve(set, func(ev *Evidence) *Solution {
-		ev.hadAtSomeTime = lists.Filtered(balances, func(balance witness.Balance) bool {
+		ev.assumedAtSomeMoment = lists.Filtered(balances, func(balance witness.Balance) bool {
 			return !ev.UnknownStart[balance.Item]
 		})
 		return solve(ev, probeSteps)
 	})
-	return err != nil || len(ev.Best.Refuted) == 0 || ev.Best.hypothesesLeft
+	return err != nil || !ev.Best.isCertainlyRefuted()
 }

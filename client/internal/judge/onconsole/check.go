@@ -2,25 +2,22 @@ package onconsole
 
 import (
 	"fmt"
-	"strings"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/record"
 )
 
-// This file has the entry points for judging a set that ran on a console. A console is a student's own program, which
-// runs a test set by itself and prints balances. A witness is one correct execution of the set that explains all that
-// was printed. Check searches for one. QualifyPass then asks whether a pass proves enough, since right balances can
-// also come from a bank that skips work.
+// This file has the entry points for judging a set that ran on a console: a student's own program, which runs a test
+// set by itself and prints balances.
 //
-// The command LF stops whichever node leads, and the output need not say which one that was. The oracle predicts what a
-// correct bank may do. A gap is something that the output cannot show; the report lists it as not judged.
+// Check searches for a witness, which is one correct execution of the set that explains all that was printed.
+// QualifyPass then asks whether a pass proves enough, since right balances can also come from a bank that skips work.
+// For example, a bank that does nothing has the right balances after (1, 2, 5) and (2, 1, 5).
 
 // The checks that only consoles have.
 var (
@@ -59,9 +56,10 @@ func checkRanToEnd(set *record.Set) []finding.Finding {
 
 	if console.Exit != "" {
 		f := finding.Fail(onboth.KindProcess).Want("runs").Got("%s", console.Exit).Titled("console")
-		f.Explain("%s", console.ExitMessage())
 		if indexed.KilledAtLimit(console.Exit) {
 			f.Explain("the program exceeded a limit that all its processes share (%s)", console.Exit)
+		} else {
+			f.Explain("%s", console.ExitMessage())
 		}
 		findings = append(findings, f)
 	}
@@ -72,9 +70,13 @@ func checkRanToEnd(set *record.Set) []finding.Finding {
 	return findings
 }
 
-// QualifyPass runs further checks on a console's set whose balances are right: enough transfers have committed,
-// transfers that cancel each other really ran, and each LF has stopped a leader. What the output cannot show is counted
-// as not judged. If the output speaks against one of these, the set no longer passes.
+// QualifyPass runs three further checks on a console's set whose balances are right:
+//   - Enough transfers have committed.
+//   - Transfers that cancel each other really ran.
+//   - Each LF, the command that stops a leader, has had an effect.
+//
+// If the output speaks against one of these, the set no longer passes. What the output cannot show is listed as a gap,
+// which is not judged.
 func QualifyPass(results finding.Results, ev *Evidence) finding.Results {
 	if indexed.AllowsLockAborts(ev.Set) {
 		results.Merge(countContention(ev).Check(ev.Set.Rules.MinCommitted))
@@ -97,17 +99,24 @@ func QualifyPass(results finding.Results, ev *Evidence) finding.Results {
 		return withdrawPass(results, *doubt)
 	}
 
-	if deadline := ev.Set.Console.Outlasted; deadline > 0 { // it is 0 if the set ended in time
-		f := finding.Remark(onboth.KindProblem).Want("within %s", deadline).Got("later").
-			Titled("set %d", ev.Set.Set.Number)
-		f.Explain("the set took longer than its `deadline` of %s", deadline)
-		results.Add(f)
-	}
+	results.Add(remarkOnMissedDeadline(ev.Set)...)
 	return results
 }
 
-// withdrawPass replaces the passed finding that an execution explains the output by doubt, an unknown finding. The rows
-// of the expected file rest on the same balances, so they become unknown too.
+// remarkOnMissedDeadline returns a remark if a set has taken longer than its console's description allows, or else nil.
+func remarkOnMissedDeadline(set *record.Set) []finding.Finding {
+	deadline := set.Console.Outlasted
+	if endedInTime := deadline <= 0; endedInTime {
+		return nil
+	}
+
+	f := finding.Remark(onboth.KindProblem).Want("within %s", deadline).Got("later").Titled("set %d", set.Set.Number)
+	f.Explain("the set took longer than its `deadline` of %s", deadline)
+	return []finding.Finding{f}
+}
+
+// withdrawPass makes a passed set unknown. It drops the finding that an execution explains the output, and puts doubt,
+// an unknown finding, first. The rows of the expected file rest on the same balances, so they become unknown too.
 func withdrawPass(results finding.Results, doubt finding.Finding) finding.Results {
 	findings := []finding.Finding{doubt}
 	for _, f := range results.Findings {
@@ -128,7 +137,8 @@ func withdrawPass(results finding.Results, doubt finding.Finding) finding.Result
 func remarkOnLateCommits(ev *Evidence) []finding.Finding {
 	var late []string
 	for _, step := range ev.Best.Steps {
-		if command := &ev.Commands[step.ID]; ev.isFromEarlierSet(step.ID) && step.Fate == witness.Committed {
+		if ev.isFromEarlierSet(step.ID) && step.Fate == witness.Committed {
+			command := &ev.Commands[step.ID]
 			late = append(late, fmt.Sprintf("%s of line %d", command.Text, command.Line))
 		}
 	}
@@ -137,6 +147,6 @@ func remarkOnLateCommits(ev *Evidence) []finding.Finding {
 	}
 
 	f := finding.Remark(onboth.KindProblem).Want("in its own set").Got("later").Titled("late commit")
-	f.Explain("committed late, from an earlier set: %s", sentence.FirstFew(late, sentence.MaxNamed, strings.Clone))
+	f.Explain("committed late, from an earlier set: %s", listTexts(late))
 	return []finding.Finding{f}
 }

@@ -11,13 +11,12 @@ import (
 	"paxbank/client/record"
 )
 
-// A console is a student's own program, which runs a test set by itself and prints balances. What it has shown in
-// earlier sets is evidence in later ones: how it words a commit, whether it executes anything, and who leads. A record
-// calls this the console's conduct. It has hashes in place of the program's text. This file passes the conduct from set
-// to set.
+// This file passes the conduct of a console (a student's own program) from set to set. The conduct is what the program
+// has shown so far: how it words a commit, whether it executes anything, and who leads. It has hashes in place of the
+// program's text.
 //
-// A view is a printed report of an election, with its cluster, ballot and leader. If a program prints all its views
-// after every set, only the conduct tells which of them are new.
+// For example, a program prints all its views, which are reports of elections, after every set. After set 2 it prints
+// three, and the conduct has two of them from set 1. So only one election has happened in set 2.
 
 // WithEarlierOutput returns a set with what its console has shown before, such as its views and leaders. It takes that
 // from the last of the earlier verdicts that records it. It does not modify its argument.
@@ -54,9 +53,11 @@ func conductBefore(ev *Evidence) record.Conduct {
 // Conduct returns what later sets need to know of the program: the views and leaders that it has printed so far, how it
 // words its lines about commits, and whether it has left all balances unchanged although it had work to do.
 func (ev *Evidence) Conduct() *record.Conduct {
-	// Unchanged balances that no correct execution explains show that transfers were due.
-	hadWorkToDo := len(ev.Best.Refuted) > 0 || conductBefore(ev).Idle
-	conduct := &record.Conduct{Idle: hadWorkToDo && showsNoChange(ev), CommitLines: wordingsOfCommits(ev)}
+	// Unchanged balances prove idleness only if they are wrong. If they are right, the earlier judgement stands.
+	isSuspect := len(ev.Best.Refuted) > 0 || conductBefore(ev).Idle
+	isIdle := isSuspect && showsNoChange(ev)
+
+	conduct := &record.Conduct{Idle: isIdle, CommitLines: wordingsOfCommits(ev)}
 	conduct.Views, conduct.Leaders = viewsAndLeadersSoFar(ev)
 	return conduct
 }
@@ -67,13 +68,13 @@ func showsNoChange(ev *Evidence) bool {
 		return printed.Balance == ev.StartBalance(printed.Item) ||
 			ev.MayBeStale(printed.Node, printed.Item, printed.Balance)
 	}
-	return len(ev.balances) > 0 && lists.All(ev.balances, isAsAtStart)
+	return len(ev.allPrinted) > 0 && lists.All(ev.allPrinted, isAsAtStart)
 }
 
 // newViews returns the views that the program has printed in this set, and not already in an earlier set of the same
 // bank.
 func newViews(ev *Evidence) []record.View {
-	if isNewBank := ev.Set.StartBalances == nil; isNewBank {
+	if ev.isNewBank() {
 		return ev.Set.Views
 	}
 
@@ -86,7 +87,7 @@ func newViews(ev *Evidence) []record.View {
 // viewsAndLeadersSoFar returns the hashes of all views that this bank has printed, and the leaders that each cluster's
 // latest views name.
 func viewsAndLeadersSoFar(ev *Evidence) (views []uint32, leaders []string) {
-	if balancesAreKept := ev.Set.StartBalances != nil; balancesAreKept {
+	if !ev.isNewBank() {
 		views = slices.Clone(conductBefore(ev).Views)
 		leaders = slices.Clone(conductBefore(ev).Leaders)
 	}
@@ -94,7 +95,8 @@ func viewsAndLeadersSoFar(ev *Evidence) (views []uint32, leaders []string) {
 	added := newViews(ev)
 	for _, view := range added { // a new view replaces the earlier leaders of its cluster
 		leaders = slices.DeleteFunc(leaders, func(leader string) bool {
-			return view.Cluster == "" || view.Cluster == ev.Index.ClusterID(ev.Index.ClusterOfNode[leader])
+			namesNoCluster := view.Cluster == ""
+			return namesNoCluster || view.Cluster == ev.Index.ClusterID(ev.Index.ClusterOfNode[leader])
 		})
 	}
 

@@ -5,17 +5,17 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// Under the lenient rules, a bank may abort a transfer that finds one of its items (accounts) locked. A bank that
-// aborts nearly everything would then pass, so a course can demand that Rules.MinCommitted percent of the transfers
-// commit. This file does the counting for a student's own console program, which may print only final balances.
+// This file counts the transfers that a student's own console program has aborted because an item (an account) was
+// locked. The lenient rules allow such aborts, so a bank that aborts nearly everything would pass. Against that, a
+// course can demand that Rules.MinCommitted percent of the transfers commit.
 //
-// The counts come from ev.Best, one execution that explains the output. Another such execution may commit other
-// transfers. So a transfer is certainly locked out only if it commits in none.
+// The program may print only final balances, so the counts come from ev.Best, one execution that explains the output.
+// Another such execution may commit other transfers. So a transfer is certainly locked out only if it commits in none.
 
 // countContention counts the transfers that commit, and those that are aborted at a lock, in the execution that
 // explains a console's output.
 func countContention(ev *Evidence) (counts onboth.Contention) {
-	locked := map[int]bool{} // by command
+	locked := map[int]bool{} // by the position of the command
 	for _, step := range ev.Best.Steps {
 		switch step.Fate {
 		case witness.Committed:
@@ -27,7 +27,8 @@ func countContention(ev *Evidence) (counts onboth.Contention) {
 	counts.Locked = len(locked)
 
 	// The next count takes a search for each transfer, and matters only if too few have committed.
-	if tooFew := counts.Committed*100 < ev.Set.Rules.MinCommitted*(counts.Committed+counts.Locked); tooFew {
+	total := counts.Committed + counts.Locked
+	if isBelowPercentage := 100*counts.Committed < ev.Set.Rules.MinCommitted*total; isBelowPercentage {
 		counts.CertainlyLocked = countNeverCommitted(ev, locked)
 	}
 	return counts
@@ -35,17 +36,21 @@ func countContention(ev *Evidence) (counts onboth.Contention) {
 
 // countNeverCommitted returns how many of the transfers at some positions commit in none of the executions that explain
 // the output. It stops counting when its steps run out.
-func countNeverCommitted(ev *Evidence, commands map[int]bool) (count int) {
+func countNeverCommitted(ev *Evidence, positions map[int]bool) (count int) {
+	const setUpSteps = 10 // for each search and each transfer of its group
+	const mustCommit = true
+
 	stepsLeft := RefutationSteps
 	for _, group := range ev.Problem(ev.Best.Hypothesis).Groups() {
 		for _, transfer := range group.Transfers {
-			if !commands[transfer.ID] || stepsLeft <= 0 {
+			if !positions[transfer.ID] || stepsLeft <= 0 {
 				continue
 			}
 
-			stepsLeft -= 10 * len(group.Transfers) // for setting up the search
-			verdict, _ := witness.Solve(WithOutcome(group, transfer.ID, true), &stepsLeft)
-			if verdict == witness.Refuted || transfer.Required == witness.LeaveOut {
+			stepsLeft -= setUpSteps * len(group.Transfers)
+			verdict, _ := witness.Solve(WithOutcome(group, transfer.ID, mustCommit), &stepsLeft)
+			isRuledOutAnyway := transfer.Required == witness.LeaveOut // as by its answer, which WithOutcome overrides
+			if verdict == witness.Refuted || isRuledOutAnyway {
 				count++
 			}
 		}

@@ -1,7 +1,6 @@
 package onconsole
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -10,35 +9,33 @@ import (
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/record"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
-// A console is a student's own program, which runs a test set by itself and prints balances. The command LF tells it to
-// stop the leader. That leader may be back when the set has ended, so a bank that ignores LF could pass. This file
-// looks for a trace of each LF in the output.
+// This file looks for a trace of each LF in the output of a console (a student's own program). The command LF tells it
+// to stop the leader. That leader may be back when the set has ended, so a bank that ignores LF could pass.
 //
-// An LF counts as shown if a new view follows it, which is a printed report of an election. It also counts if no
-// correct execution (no witness) explains the output without it. That is so if a node stays behind, or a transfer is
-// refused. An LF that the output can do without is dispensable.
+// There are two kinds of trace. One is a new view, which is a printed report of an election. The other is output that
+// no correct execution explains without the LF, such as a node that stays behind or a transfer that is refused.
 
 // checkLeaderStops returns how many leader failures (LF) of a passing set have left no trace in the output, neither a
 // new view nor an effect on balances or answers. doubt is an unknown finding if the course requires such a trace, or if
 // the node that stays behind has never led.
 func checkLeaderStops(ev *Evidence) (notShown int, doubt *finding.Finding) {
-	stops := effectiveLeaderStops(ev)
+	stops := leaderStopsThatMatter(ev)
 	if len(stops) == 0 {
 		return 0, nil
 	}
 
-	if follower, leaders := stoppedFollower(ev); follower != "" {
+	if follower, leaders := findStoppedFollower(ev); follower != "" {
 		f := finding.Unknown(kindWitness).Want("the leader stays behind").Got("%s", follower)
 		f.Explain("%s stays behind as if LF had stopped it, but the program's views name only %s as leader",
 			follower, strings.Join(leaders, " "))
 		return 0, &f
 	}
 
+	// Either kind of trace is enough. A view does not say which LF it follows, so only the numbers are compared.
 	if withoutView := len(stops) - countReelections(ev); withoutView > 0 {
-		notShown = min(withoutView, countDispensableStops(ev.Set, stops))
+		notShown = min(withoutView, countStopsWithoutEffect(ev.Set, stops))
 	}
 	if notShown == 0 || !ev.Set.Rules.LeaderStopsShown {
 		return notShown, nil
@@ -60,8 +57,8 @@ func countLeaderStops(set *record.Set) int {
 	})
 }
 
-// effectiveLeaderStops returns the positions of the LFs that had a leader to stop, in a cluster that the set uses.
-func effectiveLeaderStops(ev *Evidence) (positions []int) {
+// leaderStopsThatMatter returns the positions of the LFs that had a leader to stop, in a cluster that the set uses.
+func leaderStopsThatMatter(ev *Evidence) (positions []int) {
 	for position := range ev.Index.Commands {
 		command := &ev.Index.Commands[position]
 		if command.Kind != testset.LeaderFail {
@@ -80,21 +77,23 @@ func effectiveLeaderStops(ev *Evidence) (positions []int) {
 	return positions
 }
 
-// maxSearchedStops is how many LFs of a set are tested, each with a search. Later ones count as dispensable.
+// maxSearchedStops is how many LFs of a set are tested, each with a search. Later ones count as having had no effect.
 const maxSearchedStops = 16
 
-// countDispensableStops returns how many of the leader failures (LF) at some positions can be assumed to stop nobody,
+// countStopsWithoutEffect returns how many of the leader failures (LF) at some positions can be assumed to stop nobody,
 // all at once, while an execution may still explain the output. Those beyond maxSearchedStops count without a search.
-func countDispensableStops(set *record.Set, stops []int) (count int) {
-	changed := *set
-	changed.Set.Commands = slices.Clone(set.Set.Commands)
+func countStopsWithoutEffect(set *record.Set, stops []int) (count int) {
+	withFewerStops := *set
+	withFewerStops.Set.Commands = slices.Clone(set.Set.Commands)
 
+	// Disable one LF after the other, beginning with the last. Each stays disabled unless the output needs it.
 	for number, position := range slices.Backward(stops) {
-		changed.Set.Commands[position].Cluster = noCluster
-		if number >= maxSearchedStops || mayHaveWitness(&changed) {
+		stop := &withFewerStops.Set.Commands[position]
+		stop.Cluster = noCluster
+		if number >= maxSearchedStops || mayHaveWitness(&withFewerStops) {
 			count++
 		} else {
-			changed.Set.Commands[position] = set.Set.Commands[position]
+			*stop = set.Set.Commands[position]
 		}
 	}
 	return count
@@ -103,87 +102,21 @@ func countDispensableStops(set *record.Set, stops []int) (count int) {
 // mayHaveWitness runs a short search for an execution that explains a console's set. In doubt, it says yes.
 func mayHaveWitness(set *record.Set) bool {
 	ev, err := gatherAndSolve(set, withSteps(probeSteps))
-	return err != nil || ev.Best.hypothesesLeft || len(ev.Best.Refuted)+len(ev.Best.missing) == 0
+	if searchIsInconclusive := err != nil || ev.Best.hasUntriedHypotheses; searchIsInconclusive {
+		return true
+	}
+	return len(ev.Best.Refuted)+len(ev.Best.missingOn) == 0
 }
 
-// countReelections returns the highest number of new views in any cluster, not counting an election at the set's start.
-func countReelections(ev *Evidence) (most int) {
-	for cluster := range ev.Set.Topology.Clusters {
-		views := newViewsOf(ev, cluster)
-		count := len(views)
-		if beginsWithFirstElection(ev, cluster, views) {
-			count--
-		}
-		most = max(most, count)
-	}
-	return most
-}
-
-// newViewsOf returns the views that a cluster has printed for the first time in this set. A view that names no cluster
-// belongs to the first one.
-func newViewsOf(ev *Evidence, cluster int) []record.View {
-	return lists.Filtered(newViews(ev), func(view record.View) bool {
-		return cmp.Or(view.Cluster, ev.Index.ClusterID(0)) == ev.Index.ClusterID(cluster)
-	})
-}
-
-// beginsWithFirstElection reports whether the first of a cluster's new views may be from the election at the start of
-// the set. Some programs print that view. In others, the first node leads without one.
-func beginsWithFirstElection(ev *Evidence, cluster int, views []record.View) bool {
-	if len(views) == 0 {
-		return false
-	}
-	startsLive := ev.Set.Set.StartsLive
-
-	if balancesAreKept := ev.Set.StartBalances != nil; balancesAreKept {
-		earlier := leadersOfEarlierSets(ev, cluster)
-		return len(earlier) > 0 && !slices.ContainsFunc(earlier, startsLive)
-	}
-
-	liveNodes := lists.Filtered(topology.IDs(ev.Set.Topology.Clusters[cluster].Nodes), startsLive)
-	firstLiveNode := cmp.Or(liveNodes...) // "" if there is none
-	return views[0].Leader == "" || views[0].Leader == firstLiveNode
-}
-
-// leadersOfEarlierSets returns the nodes that the latest views of a cluster named before this set. A new bank has none.
-func leadersOfEarlierSets(ev *Evidence, cluster int) []string {
-	if isNewBank := ev.Set.StartBalances == nil; isNewBank {
-		return nil
-	}
-	return lists.Filtered(conductBefore(ev).Leaders, func(node string) bool {
-		return ev.Index.ClusterOfNode[node] == cluster
-	})
-}
-
-// allLeadersOf returns every node that has led a cluster during the set, sorted. It returns nil if the views do not
-// name them all.
-func allLeadersOf(ev *Evidence, cluster int) []string {
-	views := newViewsOf(ev, cluster)
-	stops := countLeaderStops(ev.Set)
-	leaders := lists.Filtered(leadersOfEarlierSets(ev, cluster), ev.Set.Set.StartsLive)
-
-	// Each LF causes one view. So if there are more views than LFs, one of them is from the first election.
-	firstLeaderIsKnown := len(leaders) > 0 || len(views) > stops || beginsWithFirstElection(ev, cluster, views)
-	for _, view := range views {
-		leaders = append(leaders, view.Leader)
-	}
-	slices.Sort(leaders)
-	leaders = slices.Compact(leaders)
-
-	viewIsMissing := len(leaders) < stops
-	if !firstLeaderIsKnown || viewIsMissing || slices.Contains(leaders, "") {
-		return nil
-	}
-	return leaders
-}
-
-// stoppedFollower returns a node that stays behind although only LF can have stopped it, and that has never led. It
-// also returns the nodes that have led its cluster. The node is "" if there is none.
-func stoppedFollower(ev *Evidence) (node string, leaders []string) {
+// findStoppedFollower detects a program whose LF stops a fixed node instead of the leader. It returns a node that stays
+// behind although only LF can have stopped it, and that has never led. It also returns the nodes that have led its
+// cluster. The node is "" if there is none.
+func findStoppedFollower(ev *Evidence) (node string, leaders []string) {
 	set := &ev.Set.Set
 	for _, replica := range ev.Best.Hypothesis.Replicas {
 		hasOtherExcuse := !set.StartsLive(replica.ID) || faults.StopsByName(set, replica.ID) || faults.Cuts.In(set)
-		if replica.ID == "" || hasOtherExcuse || !isDownAtEnd(ev, &replica) || !lacksChange(ev, replica.ID) {
+		staysBehind := replica.ID != unnamedNode && isDownAtEnd(ev, &replica) && lagsBehindWitness(ev, replica.ID)
+		if hasOtherExcuse || !staysBehind {
 			continue
 		}
 
@@ -195,10 +128,12 @@ func stoppedFollower(ev *Evidence) (node string, leaders []string) {
 	return "", nil
 }
 
-// lacksChange reports whether a node does not show the final balance of some item that the set has changed.
-func lacksChange(ev *Evidence, node string) bool {
-	return slices.ContainsFunc(ev.byNode[node], func(printed *record.Printed) bool {
-		final, known := ev.Best.final[printed.Item]
-		return known && final != ev.StartBalance(printed.Item) && final != printed.Balance
+// lagsBehindWitness reports whether a node has printed another balance than the final one, for some item that changes
+// in the execution which explains the output.
+func lagsBehindWitness(ev *Evidence, node string) bool {
+	return slices.ContainsFunc(ev.printedBy[node], func(printed *record.Printed) bool {
+		final, known := ev.Best.finalBalances[printed.Item]
+		hasChanged := known && final != ev.StartBalance(printed.Item)
+		return hasChanged && printed.Balance != final
 	})
 }

@@ -10,28 +10,18 @@ import (
 	"paxbank/internal/topology"
 )
 
-// A console is a student's own program, which runs a test set by itself and prints balances. The command LF tells it to
-// stop the leader. Under the lenient rules (record.SemanticsCourse), it may bring that node back when the set has
-// ended, before it prints the balances. The record does not say whether it does, so this file tries both, and keeps
-// what explains the output better.
+// This file decides whether a console (a student's own program) has restarted the leaders that a set has stopped with
+// the command LF. Under the lenient rules (record.SemanticsCourse), it may do so when the set has ended, before it
+// prints the balances. The record does not say whether it does, so both are tried.
 //
 // For example, a set has LF and then a transfer, and all three nodes print the new balances. As written, the stopped
 // node cannot have the transfer. With a recovery appended to the set, it can.
-//
-// A solution's badness is 0 if it explains the whole output, and grows with what it leaves unexplained.
-
-// solver returns the best solution that it finds for some evidence.
-type solver func(*Evidence) *Solution
-
-// withSteps returns a function that searches for an execution which explains a console's output, with at most this many
-// steps.
-func withSteps(steps int) solver { return func(ev *Evidence) *Solution { return solve(ev, steps) } }
 
 // gatherAndSolve predicts a console's set, and searches with findBest for an execution that explains its output. If
 // none does and the rules allow it, it tries again with the stopped leaders restarted at the end, and returns the
 // evidence that fits better. The error is the oracle's.
 func gatherAndSolve(set *record.Set, findBest solver) (*Evidence, error) {
-	asWritten, err := gather(set)
+	asWritten, err := gatherEvidence(set)
 	if err != nil {
 		return nil, err
 	}
@@ -40,18 +30,19 @@ func gatherAndSolve(set *record.Set, findBest solver) (*Evidence, error) {
 		return asWritten, nil
 	}
 
-	back, err := gather(withLeadersBack(set))
+	restarted, err := gatherEvidence(withLeadersBack(set))
 	if err != nil {
 		return nil, err
 	}
-	back.leadersBackAfter = asWritten.Oracle.Batches()
-	back.Best = findBest(back)
+	restarted.leadersBackAfter = asWritten.Oracle.Batches()
+	restarted.Best = findBest(restarted)
 
-	explainsMore := back.Best.badness() < asWritten.Best.badness()
-	explainsAsMuch := back.Best.badness() == asWritten.Best.badness()
+	// A solution's badness grows with what it leaves unexplained.
+	explainsMore := restarted.Best.badness() < asWritten.Best.badness()
+	explainsAsMuch := restarted.Best.badness() == asWritten.Best.badness()
 	seemsBack := explainsAsMuch && leadersSeemBack(asWritten)
 	if explainsMore || seemsBack {
-		return back, nil
+		return restarted, nil
 	}
 	return asWritten, nil
 }
@@ -65,8 +56,9 @@ func leadersMayBeBack(set *record.Set) bool {
 func withLeadersBack(set *record.Set) *record.Set {
 	commands := slices.Clone(set.Set.Commands)
 	lastLine := commands[len(commands)-1].Line
-	for _, node := range inOrderOfReturn(set) {
-		recovery := faults.Switch(node, true)
+	for _, node := range nodesToRestart(set) {
+		const live = true
+		recovery := faults.Switch(node, live)
 		recovery.Line = lastLine
 		commands = append(commands, recovery)
 	}
@@ -81,14 +73,15 @@ func isLiveUnlessLeader(set *record.Set, node string) bool {
 	return faults.Ordered(&set.Set).Live(node)
 }
 
-// inOrderOfReturn returns the nodes that only an LF can have stopped. The first to return may restore a majority, and
-// must then have what that majority commits. So the nodes whose balances most others share come first.
-func inOrderOfReturn(set *record.Set) []string {
+// nodesToRestart returns the nodes that only an LF can have stopped, in the order in which they are assumed to return.
+// The first to return may restore a majority, and must then have what that majority commits. So the nodes whose
+// balances most others share come first.
+func nodesToRestart(set *record.Set) []string {
 	timesShown := map[witness.Balance]int{}
 	for _, printed := range set.Console.Balances {
 		timesShown[witness.Balance{Item: printed.Item, Value: printed.Balance}]++
 	}
-	agreement := map[string]int{} // by node
+	agreement := map[string]int{} // by node: how often its balances were printed in all
 	for _, printed := range set.Console.Balances {
 		agreement[printed.Node] += timesShown[witness.Balance{Item: printed.Item, Value: printed.Balance}]
 	}
@@ -106,13 +99,11 @@ func leadersSeemBack(ev *Evidence) bool {
 		return true
 	}
 
-	replicas := ev.Best.Hypothesis.Replicas
-	for _, stopped := range replicas {
-		stoppedByLF := !stopped.Live && isLiveUnlessLeader(ev.Set, stopped.ID)
-		isCurrentAndEqual := func(other Replica) bool {
-			return ev.MustBeUpToDate(other.Replica) && showTheSame(ev, stopped.ID, other.ID)
-		}
-		if stoppedByLF && slices.ContainsFunc(replicas, isCurrentAndEqual) {
+	upToDate := upToDateReplicas(ev, ev.Best.Hypothesis)
+	for _, replica := range ev.Best.Hypothesis.Replicas {
+		stoppedByLF := !replica.Live && isLiveUnlessLeader(ev.Set, replica.ID)
+		hasSameBalances := func(other Replica) bool { return showTheSame(ev, replica.ID, other.ID) }
+		if stoppedByLF && slices.ContainsFunc(upToDate, hasSameBalances) {
 			return true
 		}
 	}
@@ -122,7 +113,7 @@ func leadersSeemBack(ev *Evidence) bool {
 // allNodesAgree reports whether no two nodes that were live at the start show different balances for an item.
 func allNodesAgree(ev *Evidence) bool {
 	shown := map[int64]int64{}
-	for _, printed := range ev.balances {
+	for _, printed := range ev.allPrinted {
 		if !ev.Set.Set.StartsLive(printed.Node) {
 			continue
 		}
@@ -141,6 +132,6 @@ func showTheSame(ev *Evidence, node, other string) bool {
 		return onOther != nil && onOther.Balance == printed.Balance
 	}
 
-	shown := ev.byNode[node]
-	return len(shown) > 0 && len(shown) == len(ev.byNode[other]) && lists.All(shown, isSameOnOther)
+	shown := ev.printedBy[node]
+	return len(shown) > 0 && len(shown) == len(ev.printedBy[other]) && lists.All(shown, isSameOnOther)
 }

@@ -10,21 +10,19 @@ import (
 	"paxbank/client/testset"
 )
 
-// A console is a student's own program, which runs a test set by itself and prints balances. It need not print every
-// node, and what it leaves out cannot be judged. This file counts such gaps, so that the report can say how much a pass
-// has covered.
+// This file counts what a console (a student's own program) has left out of its output. It need not print every node,
+// and what it leaves out cannot be judged. The report lists these gaps, to say how much a pass has covered.
 //
-// ev.Best.Hypothesis is the guess about the nodes that explains the output best. Its replica with the ID "" is no real
-// node, but stands for balances that were printed without a node's name.
+// For example, a program prints balances only for n1. Then n2 and n3 count as two live nodes that were not judged.
 
 // balancesNotShown counts, as gaps, the nodes for which a console has printed no balance, and the printed balances of
 // items that may have moved.
 func balancesNotShown(ev *Evidence) (gaps finding.Results) {
-	if crashed := ev.Set.Console.Exit != ""; crashed && len(ev.balances) == 0 {
-		return gaps // the advice of these gaps, a better description of the console, would not help
+	if crashed := ev.Set.Console.Exit != ""; crashed && len(ev.allPrinted) == 0 {
+		return gaps // a gap advises a better description of the console, which would not help here
 	}
 
-	isUsed := map[int]bool{} // by cluster
+	isUsed := map[int]bool{} // by cluster: the set names one of its items (accounts)
 	for _, item := range ev.Oracle.Items() {
 		cluster, _ := ev.Oracle.Cluster(item)
 		isUsed[cluster] = true
@@ -32,11 +30,15 @@ func balancesNotShown(ev *Evidence) (gaps finding.Results) {
 
 	silentLive, silentDown := 0, 0
 	for _, replica := range ev.Best.Hypothesis.Replicas {
-		switch isSilent := replica.ID != "" && len(ev.byNode[replica.ID]) == 0; {
-		case !isSilent || !isUsed[replica.Cluster]:
-		case replica.Live:
+		isRealNode := replica.ID != unnamedNode
+		isSilent := len(ev.printedBy[replica.ID]) == 0
+		if isGap := isRealNode && isSilent && isUsed[replica.Cluster]; !isGap {
+			continue
+		}
+
+		if replica.Live {
 			silentLive++
-		default:
+		} else {
 			silentDown++
 		}
 	}
@@ -53,9 +55,9 @@ func countPossiblyMoved(ev *Evidence) int {
 		return 0
 	}
 
-	return lists.Count(ev.balances, func(printed record.Printed) bool {
+	return lists.Count(ev.allPrinted, func(printed record.Printed) bool {
 		isHolder := func(replica Replica) bool {
-			return replica.ID == printed.Node && holdsItem(ev, &replica, printed.Item)
+			return replica.ID == printed.Node && certainlyHoldsItem(ev, &replica, printed.Item)
 		}
 		return !slices.ContainsFunc(ev.Best.Hypothesis.Replicas, isHolder)
 	})

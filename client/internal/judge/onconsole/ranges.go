@@ -10,17 +10,27 @@ import (
 // balanceRange is the lowest and the highest balance that an item may have. Records store it in this form.
 type balanceRange = [2]int64
 
+// The positions in a balanceRange.
+const (
+	lowest  = 0
+	highest = 1
+)
+
 // exactly returns the range that has only one balance.
 func exactly(balance int64) balanceRange { return balanceRange{balance, balance} }
 
 // isExact reports whether a range has only one balance.
-func isExact(r balanceRange) bool { return r[0] == r[1] }
+func isExact(r balanceRange) bool { return r[lowest] == r[highest] }
 
-// inRange reports whether a range includes a balance.
-func inRange(r balanceRange, balance int64) bool { return r[0] <= balance && balance <= r[1] }
+// rangeIncludes reports whether a range includes a balance.
+func rangeIncludes(r balanceRange, balance int64) bool {
+	return r[lowest] <= balance && balance <= r[highest]
+}
 
-// covering returns the smallest range that includes two ranges.
-func covering(a, b balanceRange) balanceRange { return balanceRange{min(a[0], b[0]), max(a[1], b[1])} }
+// rangeCovering returns the smallest range that includes two ranges.
+func rangeCovering(a, b balanceRange) balanceRange {
+	return balanceRange{min(a[lowest], b[lowest]), max(a[highest], b[highest])}
+}
 
 // The two sides of a transfer, as positions in witness.Transfer.MayBePreparedBy.
 const (
@@ -28,8 +38,8 @@ const (
 	receiverSide = 1
 )
 
-// mayChange reports whether one side of a transfer can be in a balance at some moment, if only as prepared.
-func mayChange(transfer *witness.Transfer, side int) bool {
+// mayShowInBalance reports whether one side of a transfer can be in a balance at some moment, if only as prepared.
+func mayShowInBalance(transfer *witness.Transfer, side int) bool {
 	return transfer.Required != witness.LeaveOut || transfer.MayBePreparedBy[side]
 }
 
@@ -46,11 +56,11 @@ func reachableBalances(problem *witness.Problem) map[int64]balanceRange {
 			}
 
 			switch {
-			case !mayChange(transfer, side):
+			case !mayShowInBalance(transfer, side): // the range stays as it is
 			case side == senderSide:
-				reach[0] -= min(transfer.Amount, max(reach[0], 0)) // no debit overdraws
+				reach[lowest] -= min(transfer.Amount, max(reach[lowest], 0)) // no debit overdraws
 			default:
-				reach[1] += min(transfer.Amount, hugeBalance)
+				reach[highest] += min(transfer.Amount, hugeBalance) // the cap prevents an overflow
 			}
 			ranges[item] = reach
 		}

@@ -1,40 +1,31 @@
 package onconsole
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
-	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/witness"
-	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
-// This file finds the reason to report when a console's output has no witness. A console is a student's own program,
-// which runs a test set by itself and prints balances. A witness is one correct execution of the set that explains all
-// that was printed. A group is a set of items (accounts) that transfers connect, and is searched by itself.
+// This file has the tools for examining a refuted group: some items (accounts), connected by transfers, whose printed
+// balances no correct execution explains. The tools are short searches on variants of the group's problem, which share
+// one budget.
 //
-// The search is given observations. Each has balances that were seen together: the value of a read, or the final state
-// of a node. A node is current if it must have applied the whole set. The observation of a node that may lag, or may
-// show a transfer that is only prepared, is MayIncludePrepared.
-//
-// For example, items 1 and 2 start with 10, and their only transfer is (1, 2, 3). If they end with 7 and 10, the reason
-// is the total. If they end with 7 and 13 but a read has returned 8, the reason is that read.
+// For example, a node has printed 40 balances that are impossible together. Searches without some of them show that two
+// balances are enough for the contradiction, so the report names only these two.
 
-// Refutation examines one group of items that has no witness. It finds out why, by searching again under weaker rules:
-// if the group has a witness once some rule is dropped, the bank has broken that rule.
+// Refutation is the examination of one group of items whose output no correct execution explains.
 type Refutation struct {
 	Evidence   *Evidence
 	Hypothesis *Hypothesis
-	Group      *witness.Problem
+	// Group has the transfers of the items, and all observations of their balances.
+	Group *witness.Problem
 	// Budget has the steps that are left. All groups of a set share it.
 	Budget *int
-	// GaveUp is true once a search for an explanation has run out of steps.
+	// GaveUp is for package causes, which notes here that one of its own searches was cut short. This package neither
+	// sets nor reads it.
 	GaveUp bool
 }
 
@@ -51,8 +42,8 @@ func (r *Refutation) Probe(problem *witness.Problem) (witness.Verdict, []witness
 	stepsLeft := allowed
 	verdict, steps := witness.Solve(problem, &stepsLeft)
 
-	costOfSetUp := 100 * len(problem.Transfers)
-	*r.Budget -= costOfSetUp + allowed - stepsLeft
+	used := allowed - stepsLeft
+	*r.Budget -= setUpStepsPerTransfer*len(problem.Transfers) + used
 	return verdict, steps
 }
 
@@ -67,97 +58,6 @@ func (r *Refutation) hasWitness(problem *witness.Problem) bool {
 func (r *Refutation) isRefuted(problem *witness.Problem) bool {
 	verdict, _ := r.Probe(problem)
 	return verdict == witness.Refuted
-}
-
-// findReasons returns, for each group of items that no execution explains, the failed finding that says why. It returns
-// nil if other guesses about the stopped nodes were left untried, since nothing is certain then.
-func findReasons(ev *Evidence, solution *Solution) map[*witness.Problem]*finding.Finding {
-	if solution.hypothesesLeft {
-		return nil
-	}
-
-	reasons := map[*witness.Problem]*finding.Finding{}
-	budget := RefutationSteps
-	for _, group := range solution.Refuted {
-		refutation := &Refutation{Evidence: ev, Hypothesis: solution.Hypothesis, Group: group, Budget: &budget}
-		reasons[group] = new(refutation.findReason())
-	}
-	return reasons
-}
-
-// reasonsInOrder returns the findings in Solution.Reasons, in the order of the refuted groups.
-func reasonsInOrder(solution *Solution) []finding.Finding {
-	return lists.Map(solution.Refuted, func(group *witness.Problem) finding.Finding { return *solution.Reasons[group] })
-}
-
-// findReason returns the simplest reason why the group has no witness. It tries these in turn: the current nodes
-// differ, the total is wrong, the final balances are impossible, and a read or a lagging node contradicts the final
-// balances.
-func (r *Refutation) findReason() finding.Finding {
-	ev := r.Evidence
-
-	final := map[int64]int64{} // by item, as the current nodes show it
-	var others []witness.Observation
-	for _, observation := range r.Group.Observations {
-		if isFinalState := isOfReplica(&observation) && !observation.MayIncludePrepared; !isFinalState {
-			others = append(others, observation)
-			continue
-		}
-		for _, balance := range observation.Balances {
-			if first, seen := final[balance.Item]; seen && first != balance.Value {
-				return r.replicasDiffer(balance.Item)
-			}
-			final[balance.Item] = balance.Value
-		}
-	}
-
-	items := r.Group.Items()
-	atEnd := witness.Observation{AfterPhase: ev.LastPhase(), UntilPhase: ev.LastPhase()}
-	var totalAtStart, totalAtEnd int64
-	for _, item := range items {
-		if balance, shown := final[item]; shown {
-			atEnd.Balances = append(atEnd.Balances, witness.Balance{Item: item, Value: balance})
-			totalAtStart += ev.StartBalance(item)
-			totalAtEnd += balance
-		}
-	}
-	if allShown := len(final) == len(items); allShown && totalAtEnd != totalAtStart {
-		f := r.newFinding(onboth.WrongTotal, items)
-		f.Explain("the total is %d, not %d, with %s", totalAtEnd, totalAtStart, listBalances(ev, atEnd.Balances))
-		return f
-	}
-
-	return r.explainFirstContradiction(atEnd, others)
-}
-
-// explainFirstContradiction returns the finding for the first observation that no execution can explain. It begins with
-// the final balances, and adds the other observations one by one. If a search runs out of steps before the last one is
-// added, the finding blames none of them.
-func (r *Refutation) explainFirstContradiction(
-	atEnd witness.Observation, others []witness.Observation,
-) finding.Finding {
-	problem := r.Group.Clone()
-	problem.Observations = []witness.Observation{atEnd}
-	verdict, _ := r.Probe(problem)
-
-	added := 0
-	for ; verdict == witness.Found && added < len(others); added++ {
-		problem.Observations = append(problem.Observations, others[added])
-		verdict, _ = r.Probe(problem)
-	}
-
-	// With all observations the problem is the whole group, which a longer search has refuted already.
-	isProven := verdict == witness.Refuted || added == len(others)
-	switch {
-	case !isProven:
-		items := r.Group.Items()
-		f := r.newFinding(onboth.WrongBalances, items)
-		f.Explain("no execution gives all that was printed for item %s", listItems(r.Evidence, items))
-		return f
-	case added == 0:
-		return r.explainFinalBalances(problem)
-	}
-	return r.explainLastObservation(problem)
 }
 
 // newFinding returns a failed finding about some items of the group, with the lines of their transfers. reason is one
@@ -175,123 +75,32 @@ func (r *Refutation) newFinding(reason string, items []int64) finding.Finding {
 	return f
 }
 
-// listBalances returns the first few balances for a sentence: "item 1 at 7, item 2 at 13".
-func listBalances(ev *Evidence, balances []witness.Balance) string {
-	return sentence.FirstFew(balances, sentence.MaxNamed, func(balance witness.Balance) string {
-		return fmt.Sprintf("item %s at %d", ev.Set.Topology.ItemName(balance.Item), balance.Value)
-	})
-}
-
-// replicasDiffer returns the finding for an item on which current nodes differ. It blames the nodes in the minority.
-func (r *Refutation) replicasDiffer(item int64) finding.Finding {
-	ev := r.Evidence
-
-	var printed []*record.Printed
-	for _, node := range append(nodesThatMustShow(ev, r.Hypothesis, item), "") {
-		if balance := ev.Printed[item][node]; balance != nil {
-			printed = append(printed, balance)
-		}
-	}
-	groups := lists.GroupBy(printed, func(p *record.Printed) int64 { return p.Balance })
-	slices.SortStableFunc(groups, func(a, b []*record.Printed) int { return len(b) - len(a) })
-
-	f := r.newFinding(onboth.ReplicasDiffer, []int64{item})
-	var parts []string
-	for rank, group := range groups {
-		nodes := lists.Map(group, func(p *record.Printed) string { return cmp.Or(p.Node, "an unnamed node") })
-		parts = append(parts, fmt.Sprintf("%d on %s", group[0].Balance, strings.Join(nodes, " ")))
-		if rank > 0 {
-			f.Nodes = append(f.Nodes, nodes...)
-		}
-	}
-
-	f.Explain("live replicas differ: item %s is %s",
-		ev.Set.Topology.ItemName(item), sentence.FirstFew(parts, sentence.MaxNamed, strings.Clone))
-	return f
-}
-
-// explainLastObservation returns the finding for a problem whose last observation contradicts the others. That is the
-// answer to a command, or the state of a node that lags.
-func (r *Refutation) explainLastObservation(problem *witness.Problem) finding.Finding {
-	observation := &problem.Observations[len(problem.Observations)-1]
-	balances := r.smallestContradiction(problem)
-	if isOfReplica(observation) {
-		return r.explainLaggingNode(problem, balances)
-	}
-
-	answer, command := r.Evidence.AnswerTo[observation.ID], &r.Evidence.Commands[observation.ID]
-	var f finding.Finding
-	if command.Kind == testset.Transfer {
-		f = r.newFinding(onboth.WithoutMajority, itemsOf(balances))
-		f.Explain("%s is reported as committed, but had no majority", command.Text)
-	} else {
-		f = r.newFinding(onboth.WrongAnswer, itemsOf(balances))
-		f.Explain("%s returned %d, which no execution with these balances gives", command.Text, answer.Value)
-	}
-
-	if answer.Text != "" {
-		f.Quote = finding.Quoted(answer.Text)
-	}
-	return f.OnCommand(command)
-}
-
-// explainLaggingNode returns the finding for a problem whose last observation is a state that its node cannot have.
-// balances are the part of that state that shows it.
-func (r *Refutation) explainLaggingNode(problem *witness.Problem, balances []witness.Balance) finding.Finding {
-	ev := r.Evidence
-	last := len(problem.Observations) - 1
-	observation := &problem.Observations[last]
-	replica := r.Hypothesis.ReplicaOf(observation)
-	name := cmp.Or(replica.ID, "a node")
-
-	f := r.newFinding(onboth.WrongLag, itemsOf(balances))
-	f.Explain("%s shows %s, a state that it cannot have had", name, listBalances(ev, balances))
-
-	// If the state fits once the node may lag without limit, then it is a real state, but too old.
-	atAnyEarlierTime := problem.Clone()
-	atAnyEarlierTime.Observations[last].AfterPhase = 0
-
-	switch {
-	case observation.AfterPhase > 0 && r.hasWitness(atAnyEarlierTime):
-		f.StateIsTooOld = true
-		f.Explain("%s shows %s: it has not executed all transfers before the failure", name, listBalances(ev, balances))
-
-	case replica.Live:
-		// A live node that lags is cut off from its majority. Perhaps it has gone on alone.
-		end := ev.LastPhase()
-		alone := problem.Clone()
-		alone.Observations = []witness.Observation{{Balances: observation.Balances, AfterPhase: end, UntilPhase: end}}
-		if wentOn := r.blameCommitsWithoutMajority(alone); wentOn != nil && replica.Until < ev.Oracle.Batches() {
-			wentOn.Add(": %s", f.Message)
-			f = *wentOn
-		}
-	}
-
-	if replica.ID != "" {
-		f.Nodes = []string{replica.ID}
-		f.Detail = finding.Say("\n%s", ev.Oracle.WhyBalance(replica.ID))
-	}
-	return f
-}
-
-// smallestContradiction returns few balances of a refuted problem's last observation that are enough to refute it. It
-// drops half of the balances at a time, then a quarter, and so on, as long as the problem stays refuted.
-func (r *Refutation) smallestContradiction(problem *witness.Problem) []witness.Balance {
+// shrinkContradiction takes a refuted problem, and returns a few balances of its last observation that are enough to
+// refute it. It tries to drop half of the balances at a time, then a quarter, and so on.
+func (r *Refutation) shrinkContradiction(problem *witness.Problem) []witness.Balance {
 	problem = problem.Clone()
-	observation := &problem.Observations[len(problem.Observations)-1]
+	observation := lastObservation(problem)
 
 	needed := observation.Balances
-	for size := len(needed) / 2; size > 0; size /= 2 {
-		for from := 0; from < len(needed) && *r.Budget > 0; {
-			observation.Balances = slices.Concat(needed[:from], needed[min(from+size, len(needed)):])
+	for chunk := len(needed) / 2; chunk > 0; chunk /= 2 {
+		for start := 0; start < len(needed) && *r.Budget > 0; {
+			end := min(start+chunk, len(needed))
+			withoutChunk := slices.Concat(needed[:start], needed[end:])
+
+			observation.Balances = withoutChunk
 			if r.isRefuted(problem) {
-				needed = observation.Balances
+				needed = withoutChunk // the next chunk has moved up to start
 			} else {
-				from += size
+				start += chunk
 			}
 		}
 	}
 	return needed
+}
+
+// lastObservation returns the observation that was added to a problem last.
+func lastObservation(problem *witness.Problem) *witness.Observation {
+	return &problem.Observations[len(problem.Observations)-1]
 }
 
 // itemsOf returns the items of some balances.

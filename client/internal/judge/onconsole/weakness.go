@@ -9,10 +9,11 @@ import (
 	"paxbank/client/testset"
 )
 
-// A console is a student's own program, which runs a test set by itself and prints balances. Often only the final
-// balances can be judged, and a badly chosen set then lets a wrong bank pass. For example, the transfers (1, 2, 5) and
-// (2, 1, 5) leave the balances as they were, so a bank that does nothing passes. This file finds such sets, by making
-// up the output of wrong banks and judging it.
+// This file finds test sets that a wrong bank would pass on a console, which is a student's own program. Often only its
+// final balances can be judged. So this file makes up the final balances of wrong banks, and has them judged.
+//
+// For example, the transfers (1, 2, 5) and (2, 1, 5) leave the balances as they were, so a bank that does nothing
+// passes.
 
 // Weakness describes a wrong bank that passes a set if only its final balances are seen, as on a console. It continues
 // the sentence "The set passes with a bank that".
@@ -24,17 +25,19 @@ const (
 )
 
 // Weaknesses tests whether a set is too easy: it gives the final balances of two wrong banks to judge, and returns the
-// first that passes. blank is the record of the set without results. after has the balances that a correct bank ends
-// with, which the next set starts from if balances are kept.
+// first that passes, as a list of at most one. blank is the record of the set without results. after has the balances
+// that a correct bank ends with, which the next set starts from if balances are kept.
 func Weaknesses(blank *record.Set, judge func(*record.Set) result.Verdict) (found []Weakness, after map[int64]int64) {
-	ev, err := gather(withFinalBalances(blank, nil))
+	ev, err := gatherEvidence(withFinalBalances(blank, nil))
 	if err != nil {
 		return nil, blank.StartBalances
 	}
 
+	const never, once, twice = 0, 1, 2
+
 	after = map[int64]int64{}
 	maps.Copy(after, blank.StartBalances)
-	maps.Copy(after, executeEachTransfer(ev, 1))
+	maps.Copy(after, executeEachTransfer(ev, once))
 
 	passes := func(balances map[int64]int64) bool {
 		set := withFinalBalances(blank, balances)
@@ -43,16 +46,16 @@ func Weaknesses(blank *record.Set, judge func(*record.Set) result.Verdict) (foun
 		// try a short search first.
 		probed, err := gatherAndSolve(set, withSteps(probeSteps))
 		hasWitness := err == nil && probed.Best.explainsAll()
-		mayPass := hasWitness || set.Rules.LocalExecution
+		mayPass := hasWitness || set.Rules.LocalExecution // under that rule, a set can pass without a witness
 		return mayPass && judge(set) == result.Pass
 	}
 
 	isTransfer := func(command testset.Command) bool { return command.Kind == testset.Transfer }
 	switch {
-	case !slices.ContainsFunc(ev.Commands, isTransfer):
-	case passes(executeEachTransfer(ev, 0)):
+	case !slices.ContainsFunc(ev.Commands, isTransfer): // all these banks are right then
+	case passes(executeEachTransfer(ev, never)):
 		found = []Weakness{doesNothing}
-	case passes(executeEachTransfer(ev, 2)):
+	case passes(executeEachTransfer(ev, twice)):
 		found = []Weakness{executesTwice}
 	}
 	return found, after

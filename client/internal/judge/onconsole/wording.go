@@ -9,9 +9,11 @@ import (
 	"paxbank/internal/topology"
 )
 
-// paxbank does not understand most lines that a program prints about a transfer. But it can learn how the program words
-// a commit, and notice a line that is different. The wording of a line is a hash of its words, without numbers and
-// names. So "transfer 1 -> 2 committed" and "transfer 7 -> 9 committed" have the same wording.
+// This file learns how a student's program words a commit, so that it can notice a line that is different. paxbank does
+// not understand most lines that a program prints about a transfer.
+//
+// The wording of a line is a hash of its words, without numbers and names. So "transfer 1 -> 2 committed" and "transfer
+// 7 -> 9 committed" have the same wording, and "transfer 1 -> 2 dropped" has another.
 
 // maxWordings limits the known wordings of commits. A program with more has no usual line for a commit.
 const maxWordings = 64
@@ -32,7 +34,7 @@ func keyOf(transfer *testset.Command) transferKey {
 func lastLineByTransfer(ev *Evidence) map[transferKey]string {
 	lines := map[transferKey]string{}
 	for _, said := range slices.Concat(ev.Set.Console.Said, ev.Set.Console.SaidOfEqual) {
-		if 0 <= said.Command && said.Command < len(ev.Commands) {
+		if isPositionIn(ev.Commands, said.Command) {
 			lines[keyOf(&ev.Commands[said.Command])] = said.Text
 		}
 	}
@@ -51,7 +53,8 @@ func wordingsOfCommits(ev *Evidence) []uint32 {
 	// Among equal transfers, the last line counts only if all of them were seen to commit.
 	committed := ev.Best.committed()
 	for position := range ev.Commands {
-		if !committed[position] || ev.Best.cancelling[position] {
+		// Transfers that cancel each other change no balance, so nothing shows that they ran.
+		if seenToCommit := committed[position] && !ev.Best.cancelling[position]; !seenToCommit {
 			delete(lastLines, keyOf(&ev.Commands[position]))
 		}
 	}
@@ -69,7 +72,7 @@ func wordingsOfCommits(ev *Evidence) []uint32 {
 // It says no if known has none for the same kind of transfer, within a shard or across shards, or has reached
 // maxWordings.
 func isUnusualWording(wording uint32, known []uint32) bool {
-	isForSameKind := func(other uint32) bool { return other&crossShardBit == wording&crossShardBit }
+	isForSameKind := func(other uint32) bool { return (other & crossShardBit) == (wording & crossShardBit) }
 	canCompare := slices.ContainsFunc(known, isForSameKind) && len(known) < maxWordings
 	return canCompare && !slices.Contains(known, wording)
 }
@@ -86,12 +89,12 @@ func wordingOf(bank *topology.Topology, transfer *testset.Command, line string) 
 
 	words := slices.DeleteFunc(strings.FieldsFunc(line, isSeparator), isNameOrNumber)
 	slices.Sort(words)
-	wording := hashOf(strings.Join(slices.Compact(words), " ")) &^ crossShardBit
+	hash := hashOf(strings.Join(slices.Compact(words), " "))
 
 	senderCluster, _ := bank.Items.Cluster(transfer.From)
 	receiverCluster, _ := bank.Items.Cluster(transfer.To)
 	if senderCluster != receiverCluster {
-		wording |= crossShardBit
+		return hash | crossShardBit
 	}
-	return wording
+	return hash &^ crossShardBit
 }

@@ -12,13 +12,11 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// A console is a student's own program, which runs a test set by itself and prints balances. If no correct execution
-// explains the balances of a group of items (accounts) that transfers connect, the clearest report names a single item:
-// "item 1 is 8, want 7". This file finds such items, by comparing each balance alone with the values that the oracle's
-// prediction allows.
+// This file finds single items (accounts) whose balance is wrong in the output of a student's program. If no correct
+// execution explains a group of items that transfers connect, the clearest report names one item: "item 1 is 8, want
+// 7". So each balance alone is compared with the values that the oracle's prediction allows.
 //
-// The prediction knows fewer of a correct bank's liberties than the search for an execution does. Where one of these
-// may apply, nothing is reported here.
+// The prediction is stricter than the rules in two cases, which are marked below. Nothing is reported in these cases.
 
 // itemsWrongByThemselves returns a failed finding for each item of a group whose balance the prediction rules out,
 // whatever the other items have.
@@ -33,23 +31,24 @@ func itemsWrongByThemselves(ev *Evidence, group *witness.Problem) (findings []fi
 		return nil
 	}
 
-	nodesOfItem := map[int64][]string{}
+	nodesToCompare := map[int64][]string{} // by item
 	for i := range group.Observations {
 		observation := &group.Observations[i]
 
-		// Nor does it know that, under the lenient rules, a node that lags may show a transfer that is only prepared.
-		mayLag, wasEverLive := observation.MayIncludePrepared, observation.UntilPhase > 0
-		mayShowPrepared := mayLag && wasEverLive && ev.Index.Lenient()
+		// Nor does the prediction know that, under the lenient rules, a node that lags may show a transfer that is only
+		// prepared.
+		wasEverLive := observation.UntilPhase > 0
+		mayShowPrepared := observation.MayIncludePrepared && wasEverLive && ev.Index.Lenient()
 		if !isOfReplica(observation) || mayShowPrepared {
 			continue
 		}
 		for _, balance := range observation.Balances {
-			nodesOfItem[balance.Item] = append(nodesOfItem[balance.Item], hypothesis.ReplicaOf(observation).ID)
+			nodesToCompare[balance.Item] = append(nodesToCompare[balance.Item], hypothesis.ReplicaOf(observation).ID)
 		}
 	}
 
 	for _, item := range group.Items() {
-		if wrong := unpredictedBalances(ev, item, nodesOfItem[item]); len(wrong) > 0 {
+		if wrong := unpredictedBalances(ev, item, nodesToCompare[item]); len(wrong) > 0 {
 			findings = append(findings, wrongItem(ev, item, wrong))
 		}
 	}
@@ -71,27 +70,30 @@ func unpredictedBalances(ev *Evidence, item int64, nodes []string) (wrong []onbo
 // wrongItem returns the failed finding for an item with wrong balances. It quotes the line that shows the first of
 // them.
 func wrongItem(ev *Evidence, item int64, wrong []onboth.WrongBalance) finding.Finding {
-	lines := ev.Oracle.Lines(item)
+	lines := ev.Oracle.Lines(item) // of the transfers that name the item
 	f := onboth.UnpredictedBalances(item, wrong, lines)
 	firstNode, firstWant := wrong[0].Node, f.Balances[0].Want
 
 	// If all live nodes have the same wrong balance, the mistake is in the transfers, and not in the replication.
-	isOnLiveNode := firstNode == "" || len(lists.Intersection(f.Nodes, ev.NodesThatMustShow(item))) > 0
+	isOnLiveNode := firstNode == unnamedNode || len(lists.Intersection(f.Nodes, ev.NodesThatMustShow(item))) > 0
 	if isOnLiveNode && liveNodesAgree(ev, item) {
 		f.Rule = "a transfer is committed exactly if its sender has the money; " +
 			"then it changes both balances by its amount, once"
 	}
 
 	f.Explain("item %s is %s", ev.Set.Topology.ItemName(item), f.Seen)
-	if firstNode != "" {
+	if firstNode != unnamedNode {
 		f.Add(" on %s", strings.Join(f.Nodes, " "))
 	}
 	f.Add(", want %s", firstWant)
-	if slices.ContainsFunc(f.Balances, func(balance result.NodeBalance) bool { return balance.Want != firstWant }) {
+	wantsAnother := func(balance result.NodeBalance) bool { return balance.Want != firstWant }
+	if slices.ContainsFunc(f.Balances, wantsAnother) { // as for a node that was stopped earlier
 		f.Add(" on %s", firstNode)
 	}
 
 	f.Quote = finding.QuotedLine(ev.Printed[item][firstNode])
+
+	// The detail says what each node should have applied, and then which lines touch the item.
 	f.Detail = finding.Say("%s", sentence.Touched(lines))
 	if reasons := slices.Compact(lists.Map(f.Nodes, ev.Oracle.WhyBalance)); len(reasons) > 0 {
 		f.Detail = finding.Say("\n%s%s", strings.Join(reasons, "; "), f.Detail)
@@ -99,7 +101,8 @@ func wrongItem(ev *Evidence, item int64, wrong []onboth.WrongBalance) finding.Fi
 	return f
 }
 
-// liveNodesAgree reports whether all live nodes that have printed an item show the same balance.
+// liveNodesAgree reports whether the nodes that must show the final balance of an item agree, as far as they have
+// printed it.
 func liveNodesAgree(ev *Evidence, item int64) bool {
 	var balances []int64
 	for _, node := range ev.NodesThatMustShow(item) {

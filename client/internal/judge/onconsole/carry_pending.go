@@ -1,0 +1,93 @@
+package onconsole
+
+import (
+	"maps"
+
+	"paxbank/client/internal/judge/witness"
+	"paxbank/client/testset"
+)
+
+// This file finds the transfers that may still commit in a later set, if a console (a student's own program) keeps its
+// balances from set to set.
+//
+// For example, (1, 2, 5) is sent in set 1 while its cluster has no majority. Set 2 restores the majority, and a new
+// leader finds the transfer. So set 2 may show it as committed, although the transfer is none of its own commands.
+//
+// A witness is one correct execution of a set that explains the output.
+
+// maxPending limits the transfers that later sets have to consider. A bank that leaves out more has stopped executing
+// them.
+const maxPending = 24
+
+// transfersThatMayStillCommit returns the transfers that a later set may show as committed: those that lacked a
+// majority, and those that this set has failed for leaving out. The latter are dropped if there are too many in all.
+func transfersThatMayStillCommit(ev *Evidence, solution *Solution) []testset.Command {
+	waiting, overdue := transfersWaitingForMajority(ev, solution), overdueTransfers(ev, solution)
+	if len(waiting)+len(overdue) > maxPending {
+		return waiting
+	}
+	return append(waiting, overdue...)
+}
+
+// transfersWaitingForMajority returns the transfers that lacked a majority, and that may not have committed yet. The
+// solution's witness is only one of several, so a transfer counts as committed only if no witness does without it.
+func transfersWaitingForMajority(ev *Evidence, solution *Solution) (waiting []testset.Command) {
+	committed := solution.committed()
+	stepsLeft := RefutationSteps
+
+	// Equal transfers can stand in for each other. If one of two has committed, a witness can do without either, but
+	// not without both. So each is tested together with the equal ones that are waiting already.
+	waitingPositions := map[transferKey]map[int]bool{}
+
+	for position, command := range ev.Commands {
+		mayOutliveSet := ev.Set.Rules.LateCommits || ev.isFromEarlierSet(position)
+		isCandidate := mayOutliveSet && ev.isValidTransfer(position) &&
+			mayCommitLater(ev, solution.Hypothesis, position)
+		if !isCandidate {
+			continue
+		}
+
+		equalWaiting := waitingPositions[keyOf(&command)]
+		tested := map[int]bool{position: true}
+		maps.Copy(tested, equalWaiting)
+
+		needsSearch := committed[position] || equalWaiting != nil
+		if needsSearch && stepsLeft > 0 && someMustHaveCommitted(ev, solution, tested, &stepsLeft) {
+			continue
+		}
+
+		waitingPositions[keyOf(&command)] = tested
+		waiting = append(waiting, command)
+	}
+	return waiting
+}
+
+// someMustHaveCommitted reports whether the output proves that at least one of the transfers at some positions has
+// committed: without them, more groups of items lack a witness than in solution. It subtracts its steps from budget.
+func someMustHaveCommitted(ev *Evidence, solution *Solution, positions map[int]bool, budget *int) bool {
+	withoutThem := *ev
+	withoutThem.assumedNotCommitted = positions
+
+	*budget -= setUpStepsPerEntry * len(ev.Commands)
+	refuted := solveUnder(&withoutThem, solution.Hypothesis, budget).Refuted
+	return len(refuted) > len(solution.Refuted)
+}
+
+// overdueTransfers returns the transfers that a set has failed for leaving out, unless the program has refused them. If
+// they commit in a later set, that set should not fail as well.
+func overdueTransfers(ev *Evidence, solution *Solution) (overdue []testset.Command) {
+	stepsLeft := RefutationSteps
+	for _, group := range solution.Refuted {
+		_, execution := witness.Solve(withoutNeedForReasons(group), &stepsLeft)
+
+		for _, step := range execution {
+			isLeftOut := step.Fate != witness.Committed
+			wasRefused := ev.AnswerTo[step.ID].Outcome.WithoutEffect()
+			hadMajority := !mayCommitLater(ev, solution.Hypothesis, step.ID)
+			if isLeftOut && hadMajority && !wasRefused {
+				overdue = append(overdue, ev.Commands[step.ID])
+			}
+		}
+	}
+	return overdue
+}
