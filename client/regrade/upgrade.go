@@ -33,7 +33,11 @@ func (r *Regrade) upgrade() {
 			carry = judge.Carry{}
 		}
 		carry.Begin(set)
-		carry.End(set)
+
+		// A set that paxbank could not type has left the bank as it was.
+		if wasNotTyped := set.Console.Untested && set.Console.Read == 0; !wasNotTyped {
+			carry.End(set)
+		}
 	}
 }
 
