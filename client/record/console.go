@@ -30,6 +30,8 @@ type Console struct {
 	Pending []testset.Command `json:"pending,omitzero"`
 	// OneReplica: the console shows an item on one node of its cluster.
 	OneReplica bool `json:"one_replica,omitzero"`
+	// NewProcesses is true if the program was started anew for this set, so that no reset was needed.
+	NewProcesses bool `json:"new_processes,omitzero"`
 	// Said are the lines that name transfers of the set, printed while it ran.
 	Said []Said `json:"said,omitzero"`
 	// Answers are the outcomes of transfers and the values of reads that the program printed.

@@ -42,6 +42,7 @@ func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []
 		Set: *set, Topology: t, Order: b.Order, Semantics: b.Semantics, Rules: b.Rules, Views: shown.Views, NoViews: !c.ShowsViews(),
 		Console: &record.Console{OneReplica: c.OneReplica, End: shown.End, Performance: c.selfReported(parts)},
 	}
+	r.Console.NewProcesses = c.RestartEachSet && !b.Keep
 	r.Console.Said, r.Console.SaidOfEqual = saidOfAll(parts, set, t)
 	r.Console.Answers, r.Console.Unattributed = c.answers(parts, set, t)
 	r.Console.ReadPattern = c.reads != nil && (c.Type == nil || c.Type[testset.Read] != nil)

@@ -174,6 +174,7 @@ func (s *scenario) run(commands string) *record.Set {
 //	kept: 1=8                       the set begins with these balances of earlier sets
 //	begins n3: 1=10                 but n3 has these
 //	rules: course                   the set is judged by the lenient rules
+//	restarted: yes                  the console was started anew for the set
 //	locked n1: 1                    n1 ends with a lock on item 1
 //	exits n1: signal: killed        the process of n1 ends
 //	violation n1 Submit result: 0   n1 answers a call with a wrong field
@@ -182,6 +183,8 @@ func (s *scenario) change(set *record.Set, verb string, arguments []string, valu
 	switch verb {
 	case "rules":
 		set.Semantics = value
+	case "restarted":
+		set.Console.NewProcesses = value == "yes"
 	case "answer":
 		s.callOn(set, arguments[0]).Reply = replyOf(s.callOn(set, arguments[0]).Node, value)
 	case "read":

@@ -83,7 +83,7 @@ func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding
 func (r *Refutation) blameOmissions(problem *witness.Problem) *finding.Finding {
 	relaxed := withoutNeedForReasons(problem)
 
-	const message = "%s left out: in no order does each have a reason that the course allows"
+	const message = "%s left out: no order of the transfers gives each of these a reason, such as too little money"
 	isLeftOutDespiteMajority := func(step witness.Step) bool {
 		return step.Fate != witness.Committed && !r.mayHaveLackedMajority(step.ID)
 	}

@@ -114,6 +114,8 @@ type account struct {
 	mayLag bool
 	// replicasDiffer means that the nodes do not all have the same sighting.
 	replicasDiffer bool
+	// beforeInference is by how much the final balance was off before any outcome was inferred from it.
+	beforeInference difference
 	// finalDifferences remembers the results of finalDifference, by node.
 	finalDifferences map[string]difference
 }

@@ -280,7 +280,7 @@ func (s *search) effectOf(d deviation) string {
 		return "doubled"
 	case d.timesApplied() < 0:
 		return "reversed"
-	case s.otherItemDifference(d).explainedBy(0) && !s.account.replicasDiffer:
+	case s.otherItemLacksError(d) && !s.account.replicasDiffer:
 		return "half-applied"
 	case d.timesApplied() == 0:
 		return "lost"

@@ -107,11 +107,11 @@ func (r consoleReader) enterCommand(position int) {
 		entered.undecided = true
 		entered.times = 0
 	case entered.undecided && mustCommit:
-		entered.decide(1, "it must commit")
+		entered.decide(1, "the test set demands a commit")
 	case entered.undecided && !mayCommit:
 		entered.decide(0, cannotCommit)
 	case entered.times == 0 && mustCommit && r.partlyAsPredicted(entered.command):
-		entered.decide(1, "it must commit, and some nodes have it")
+		entered.decide(1, "the test set demands a commit, and some nodes have it")
 	}
 }
 

@@ -189,6 +189,10 @@ func (l *Ledger) inferOutcomes(a *account, debitsOnly bool) {
 		return
 	}
 
+	if isFirstPass := debitsOnly; isFirstPass && optional != nil {
+		a.beforeInference = a.difference(final)
+	}
+
 	for i, e := range optional {
 		skipped := debitsOnly && e.transfer.command.From != a.item
 		if skipped || e.mayWait || e.transfer.position < 0 {

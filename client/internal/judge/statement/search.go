@@ -181,6 +181,16 @@ func (s *search) otherItemConfirms(d deviation) bool {
 	return other.explainedBy(-d.amount()) && !other.explainedBy(0)
 }
 
+// otherItemLacksError reports whether the other item of a deviation's transfer is known not to share the error. If
+// some of that item's transfers have no answer, its balance may fit both with and without the error.
+func (s *search) otherItemLacksError(d deviation) bool {
+	other := s.otherItemDifference(d)
+	byAnswersAlone := s.accounts[s.account.otherItem(d.entry.transfer)].beforeInference
+	mayShareError := other.explainedBy(-d.amount()) || byAnswersAlone.explainedBy(-d.amount())
+
+	return other.explainedBy(0) && !mayShareError
+}
+
 // tryCombinations extends the misapplied transfers in chosen by further candidates, as many as the parameter more says,
 // and submits each combination that adds up to the wrong balance as a possible best explanation. sum is by how much
 // chosen changes the balance. Each try takes one from steps, and it gives up at 0.

@@ -92,10 +92,13 @@ func LeftoversFit(statements []result.Statement, set *record.Set, earlier []reco
 // submission's console has printed in the earlier sets, or else the ones that the nodes of its cluster have reported at
 // the end of the latest sets.
 func leftovers(set *record.Set, earlier []record.Set) map[string][]oldState {
-	if set.Console != nil {
-		return printedLeftovers(earlier)
+	switch {
+	case set.Console == nil:
+		return reportedLeftovers(set, earlier)
+	case set.Console.NewProcesses: // they know nothing of earlier sets
+		return nil
 	}
-	return reportedLeftovers(set, earlier)
+	return printedLeftovers(earlier)
 }
 
 // reportedLeftovers returns, by node, the states that it can have had before the reset of a set: what any node of its

@@ -118,13 +118,13 @@ func (w wording) deviation(s *search, d deviation) string {
 	otherItem := w.item(s.account.otherItem(transfer))
 	otherSide := entry{transfer: transfer, change: -d.entry.change}
 	switch {
-	case other.explainedBy(0):
+	case s.otherItemLacksError(d):
 		// The item is not called right, since the answer that it agrees with may be wrong itself.
 		byTimes := []string{"has no %s", "has its %s once"}
 		text += fmt.Sprintf("; %s "+byTimes[transfer.times], otherItem, otherSide.name())
-	case other.explainedBy(-d.amount()):
+	case s.otherItemConfirms(d):
 		text += fmt.Sprintf("; %s %s", otherItem, whatBalanceHas(deviation{entry: otherSide, extra: d.extra}))
-	case other.slack != nil:
+	case other.slack != nil && !other.explainedBy(0):
 		text += fmt.Sprintf("; %s is off by %+d", otherItem, other.off)
 	}
 	return text
