@@ -46,8 +46,8 @@ func (r *Refutation) explainFinalBalances(problem *witness.Problem) finding.Find
 }
 
 // blameOneOmission lets one transfer at a time be left out without a reason. If that makes the balances possible for
-// exactly one of the transfers that it tries, it returns a failed finding that names this transfer. Otherwise it
-// returns nil. It stops trying when half of the budget is spent.
+// exactly one transfer, it returns a failed finding that names this transfer. Otherwise it returns nil. It also returns
+// nil if half of the budget is spent before all transfers are tried, since an untried one may fit as well.
 func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding {
 	const message = "%s had money and a majority, and nothing else explains why it was left out"
 
@@ -56,7 +56,7 @@ func (r *Refutation) blameOneOmission(problem *witness.Problem) *finding.Finding
 		halfOfBudgetIsSpent := *r.Budget <= RefutationSteps/2 // the rest is for the other explanations
 		isAmbiguous := len(candidates) > 1
 		if isAmbiguous || halfOfBudgetIsSpent {
-			break
+			return nil
 		}
 
 		relaxed := problem.Clone()

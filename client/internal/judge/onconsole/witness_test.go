@@ -120,6 +120,24 @@ func TestASearchThatRunsOutMakesNoTransferCertain(t *testing.T) {
 	}
 }
 
+func TestAnOmissionIsNotCalledTheOnlyOneBeforeAllAreTried(t *testing.T) {
+	const csv = `1,"(1, 2, 1)",
+,"(1, 2, 1)",`
+	set := consoleSet(t, csv, map[int64]int64{1: 9, 2: 11})
+	set.Rules.NoLockAborts = true
+
+	ev, err := gatherAndSolve(set, withSteps(probeSteps))
+	if err != nil || len(ev.Best.Refuted) != 1 {
+		t.Fatalf("%v, %+v", err, ev)
+	}
+
+	group := ev.Best.Refuted[0]
+	enoughForOneTransfer := RefutationSteps/2 + 1
+	if f := ev.RefutationOf(group, &enoughForOneTransfer).blameOneOmission(group); f != nil {
+		t.Errorf("either transfer may be the missing one, but the finding is %q", f.Message)
+	}
+}
+
 func TestATransferFromAnUnknownBalanceIsNotCalledLocked(t *testing.T) {
 	set := consoleSet(t, `1,"(1, 2, 1)",`, map[int64]int64{2: 10})
 	set.Console.Open = []int64{1}
