@@ -11,16 +11,15 @@ import (
 // If balances are kept from set to set, a replica that has made an error keeps it. Only the set in which the error
 // happened should fail for it. This file takes such errors out of the records of later sets.
 //
-// An item is an account. The record of a set lists such items in Disputed, and has in Deviations the wrong balances
-// with which nodes began the set. A record has either the final state of each node, or the balances that the student's
-// own console program has printed.
+// For example, n3 began a set with 12 for an item (an account) where the other replicas had 10. The set's record lists
+// that item in Disputed, and the 12 in Deviations. If the others end with 7, then a 9 on n3 is the old error, and is
+// replaced by 7. Any other wrong balance on n3 is a new error, and stays.
 
 // WithoutEarlierErrors returns a set without the errors that earlier sets have already failed for. It does not modify
 // its argument.
 //
-// An item on which replicas disagreed is left out, unless the set or an expected row names it. A named item is
-// corrected by the old error. For example, n3 began the set with 12 where the others had 10. If the others end with 7,
-// then a 9 on n3 is replaced by 7. Any other balance on n3 is a new error, and stays.
+// An item on which replicas disagreed is left out, unless the set or an expected row names it. Under the lenient rules,
+// a named item is corrected by the old error.
 func WithoutEarlierErrors(set *record.Set, expected []testset.Expectation) *record.Set {
 	set = set.Undisputed(expected) // leaves out the disputed items that nothing names
 	if isLenient := set.Semantics == record.SemanticsCourse; len(set.Disputed) == 0 || !isLenient {
@@ -28,7 +27,7 @@ func WithoutEarlierErrors(set *record.Set, expected []testset.Expectation) *reco
 	}
 
 	corrected := *set
-	if set.Console != nil {
+	if set.Console != nil { // the balances are those that the student's own console program has printed
 		corrected.Console = correctedConsole(set)
 		return &corrected
 	}
@@ -47,9 +46,7 @@ type shownBalance struct {
 	replace func(int64)
 }
 
-// correctedConsole returns a copy of a console's printed output without the errors of earlier sets. A balance that
-// differs from an error-free replica by exactly the amount that its node was already off is replaced by that replica's
-// balance.
+// correctedConsole returns a copy of a console's printed output without the errors of earlier sets.
 func correctedConsole(set *record.Set) *record.Console {
 	console := *set.Console
 	console.Balances = slices.Clone(console.Balances)
@@ -67,8 +64,7 @@ func correctedConsole(set *record.Set) *record.Console {
 	return &console
 }
 
-// correctedNodes returns copies of the nodes' final states without the errors of earlier sets. A balance that differs
-// from an error-free replica by exactly the amount that its node was already off is replaced by that replica's balance.
+// correctedNodes returns copies of the nodes' final states without the errors of earlier sets.
 func correctedNodes(set *record.Set) []record.Node {
 	nodes := slices.Clone(set.Nodes)
 	for i := range nodes {
@@ -98,21 +94,21 @@ func overwriteBalance(node *record.Node, item, balance int64) {
 // correctItem replaces each balance of an item that differs from an error-free replica by exactly its node's old error.
 func correctItem(set *record.Set, item int64, shown []shownBalance) {
 	onErrorFreeNode := map[int64]bool{} // by balance
-	for _, s := range shown {
-		if _, hadError := set.Deviations[s.node][item]; !hadError {
-			onErrorFreeNode[s.balance] = true
+	for _, replica := range shown {
+		if _, hadError := set.Deviations[replica.node][item]; !hadError {
+			onErrorFreeNode[replica.balance] = true
 		}
 	}
 
-	for _, s := range shown {
-		wrongStart, hadError := set.Deviations[s.node][item]
-		if !hadError || onErrorFreeNode[s.balance] {
+	for _, replica := range shown {
+		wrongStart, hadError := set.Deviations[replica.node][item]
+		if !hadError || onErrorFreeNode[replica.balance] {
 			continue
 		}
 
 		oldError := wrongStart - set.StartBalance(item)
-		if onErrorFreeNode[s.balance-oldError] {
-			s.replace(s.balance - oldError)
+		if onErrorFreeNode[replica.balance-oldError] {
+			replica.replace(replica.balance - oldError)
 		}
 	}
 }

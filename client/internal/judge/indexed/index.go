@@ -44,61 +44,61 @@ type Index struct {
 
 // New builds the lookup tables for the record of a set, such as the call of each command and the nodes of each cluster.
 func New(set *record.Set) *Index {
-	x := &Index{Set: set, Commands: set.Set.Commands, Topology: set.Topology, Owners: set.Owners()}
-	x.indexCommands()
-	x.indexNodes()
+	index := &Index{Set: set, Commands: set.Set.Commands, Topology: set.Topology, Owners: set.Owners()}
+	index.indexCommands()
+	index.indexNodes()
 
-	if x.Lenient() {
-		x.Cuts = x.Cuts.Lenient()
+	if index.Lenient() {
+		index.Cuts = index.Cuts.Lenient()
 	}
-	x.CutOff = x.Cuts.Behind(x.Topology, set.LiveAtEnd)
-	return x
+	index.CutOff = index.Cuts.Behind(index.Topology, set.LiveAtEnd)
+	return index
 }
 
 // indexCommands fills in which call belongs to which command, and the batch of each command; each fault command ends a
 // batch. It also notes which links are cut after the last command.
-func (x *Index) indexCommands() {
-	x.CommandOfCall = make([]int, 0, len(x.Commands))
-	x.CallOfCommand = make([]*record.Call, len(x.Commands))
-	x.BatchOfCommand = make([]int, len(x.Commands))
+func (index *Index) indexCommands() {
+	index.CommandOfCall = make([]int, 0, len(index.Commands))
+	index.CallOfCommand = make([]*record.Call, len(index.Commands))
+	index.BatchOfCommand = make([]int, len(index.Commands))
 
 	batch := 1
-	for i := range x.Commands {
-		x.BatchOfCommand[i] = batch
-		if isFault := x.Commands[i].Marker(); isFault {
-			x.Cuts = faults.CutsAfter(x.Cuts, &x.Commands[i])
+	for i := range index.Commands {
+		index.BatchOfCommand[i] = batch
+		if isFault := index.Commands[i].Marker(); isFault {
+			index.Cuts = faults.CutsAfter(index.Cuts, &index.Commands[i])
 			batch++
 			continue
 		}
 
-		if call := len(x.CommandOfCall); call < len(x.Set.Calls) {
-			x.CallOfCommand[i] = &x.Set.Calls[call]
+		if call := len(index.CommandOfCall); call < len(index.Set.Calls) {
+			index.CallOfCommand[i] = &index.Set.Calls[call]
 		}
-		x.CommandOfCall = append(x.CommandOfCall, i)
+		index.CommandOfCall = append(index.CommandOfCall, i)
 	}
 }
 
 // indexNodes assigns the nodes to their clusters.
-func (x *Index) indexNodes() {
-	x.ClusterOfNode = map[string]int{}
-	for cluster := range x.Topology.Clusters {
-		for _, node := range x.Topology.Clusters[cluster].Nodes {
-			x.ClusterOfNode[node.ID] = cluster
+func (index *Index) indexNodes() {
+	index.ClusterOfNode = map[string]int{}
+	for cluster := range index.Topology.Clusters {
+		for _, node := range index.Topology.Clusters[cluster].Nodes {
+			index.ClusterOfNode[node.ID] = cluster
 		}
 	}
 
-	x.NodesOfCluster = make([][]*record.Node, len(x.Topology.Clusters))
-	for i := range x.Set.Nodes {
-		node := &x.Set.Nodes[i]
-		if cluster, known := x.ClusterOfNode[node.ID]; known {
-			x.NodesOfCluster[cluster] = append(x.NodesOfCluster[cluster], node)
+	index.NodesOfCluster = make([][]*record.Node, len(index.Topology.Clusters))
+	for i := range index.Set.Nodes {
+		node := &index.Set.Nodes[i]
+		if cluster, known := index.ClusterOfNode[node.ID]; known {
+			index.NodesOfCluster[cluster] = append(index.NodesOfCluster[cluster], node)
 		}
 	}
 }
 
 // Calls yields every call that was made, with the position of its command.
-func (x *Index) Calls(yield func(command int, call *record.Call) bool) {
-	for command, call := range x.CallOfCommand {
+func (index *Index) Calls(yield func(command int, call *record.Call) bool) {
+	for command, call := range index.CallOfCommand {
 		if call != nil && !yield(command, call) {
 			return
 		}
@@ -106,30 +106,32 @@ func (x *Index) Calls(yield func(command int, call *record.Call) bool) {
 }
 
 // BatchOfCall returns the batch of the call at a position.
-func (x *Index) BatchOfCall(call int) int { return x.BatchOfCommand[x.CommandOfCall[call]] }
+func (index *Index) BatchOfCall(call int) int {
+	return index.BatchOfCommand[index.CommandOfCall[call]]
+}
 
 // CommandOnLine returns the position of the first command on a line of the test set, or -1.
-func (x *Index) CommandOnLine(line int) int {
-	return slices.IndexFunc(x.Commands, func(c testset.Command) bool { return c.Line == line })
+func (index *Index) CommandOnLine(line int) int {
+	return slices.IndexFunc(index.Commands, func(c testset.Command) bool { return c.Line == line })
 }
 
 // CallOfViolation returns the position of the call whose answer has violated the protocol. It returns -1 if the
 // violation names no transfer of the set.
-func (x *Index) CallOfViolation(violation *outcome.Violation) int {
+func (index *Index) CallOfViolation(violation *outcome.Violation) int {
 	request := Request{Client: violation.Client, Timestamp: violation.Timestamp}
 	if request == (Request{}) {
 		return -1
 	}
-	return slices.IndexFunc(x.Set.Calls, func(c record.Call) bool {
+	return slices.IndexFunc(index.Set.Calls, func(c record.Call) bool {
 		return c.Kind != "read" && RequestOf(&c) == request
 	})
 }
 
-// TransfersOf returns the positions of the calls that transfer money from or to one of the items. It begins at the
-// position firstCall. The items must be ascending.
-func (x *Index) TransfersOf(items []int64, firstCall int) (calls []int) {
-	for i := firstCall; i < len(x.Set.Calls); i++ {
-		call := &x.Set.Calls[i]
+// TransfersOf returns the positions of the calls that transfer money from or to one of the items, which must be
+// ascending. It skips the calls before the position firstCall.
+func (index *Index) TransfersOf(items []int64, firstCall int) (calls []int) {
+	for i := firstCall; i < len(index.Set.Calls); i++ {
+		call := &index.Set.Calls[i]
 		if call.Kind == "read" {
 			continue
 		}
@@ -145,44 +147,51 @@ func (x *Index) TransfersOf(items []int64, firstCall int) (calls []int) {
 
 // TimedOut reports whether a call never ended, or ended because of its deadline or a slow election. Its outcome is
 // then not a decision of the bank.
-func (x *Index) TimedOut(call *record.Call) bool {
-	if !call.Outcome.Definite() || call.Resolved || call.Disturbed {
+func (index *Index) TimedOut(call *record.Call) bool {
+	neverAnswered := !call.Outcome.Definite()
+	answeredOnlyWhenAskedAgain := call.Resolved
+	refusedWhileNodesWereSlow := call.Disturbed
+	if neverAnswered || answeredOnlyWhenAskedAgain || refusedWhileNodesWereSlow {
 		return true
 	}
 
 	// A node measures the deadline itself and answers a little early. So with a deadline of 2 s, a refusal after 1.8 s
 	// counts as a timeout.
-	deadline := x.Set.Deadline
+	deadline := index.Set.Deadline
 	return call.Outcome.Refused() && deadline > 0 && call.Latency() >= deadline*9/10
 }
 
 // OwnerAtEnd returns the cluster that has an item at the end of the set. ok is false if there is no such item.
-func (x *Index) OwnerAtEnd(item int64) (cluster int, ok bool) { return x.Owners.End(item) }
+func (index *Index) OwnerAtEnd(item int64) (cluster int, ok bool) {
+	return index.Owners.End(item)
+}
 
 // OwnerAtCall returns the cluster that had an item when the call at a position was made. ok is false if there is no
 // such item.
-func (x *Index) OwnerAtCall(item int64, call int) (cluster int, ok bool) {
-	if hasCommand := call < len(x.CommandOfCall); !hasCommand {
-		return x.OwnerAtEnd(item)
+func (index *Index) OwnerAtCall(item int64, call int) (cluster int, ok bool) {
+	if hasCommand := call < len(index.CommandOfCall); !hasCommand {
+		return index.OwnerAtEnd(item)
 	}
-	return x.Owners.At(item, x.CommandOfCall[call])
+	return index.Owners.At(item, index.CommandOfCall[call])
 }
 
 // ClusterID returns the name of the cluster at a position, such as "c1" for 0.
-func (x *Index) ClusterID(cluster int) string { return x.Topology.Clusters[cluster].ID }
+func (index *Index) ClusterID(cluster int) string {
+	return index.Topology.Clusters[cluster].ID
+}
 
 // Node returns what a node reported at the end of the set, or nil if the record does not have the node.
-func (x *Index) Node(id string) *record.Node {
-	if i := slices.IndexFunc(x.Set.Nodes, func(n record.Node) bool { return n.ID == id }); i >= 0 {
-		return &x.Set.Nodes[i]
+func (index *Index) Node(id string) *record.Node {
+	if i := slices.IndexFunc(index.Set.Nodes, func(n record.Node) bool { return n.ID == id }); i >= 0 {
+		return &index.Set.Nodes[i]
 	}
 	return nil
 }
 
 // NodesWhere returns the names of the nodes whose state at the end meets a condition.
-func (x *Index) NodesWhere(meets func(*record.Node) bool) (ids []string) {
-	for i := range x.Set.Nodes {
-		if node := &x.Set.Nodes[i]; meets(node) {
+func (index *Index) NodesWhere(meets func(*record.Node) bool) (ids []string) {
+	for i := range index.Set.Nodes {
+		if node := &index.Set.Nodes[i]; meets(node) {
 			ids = append(ids, node.ID)
 		}
 	}
@@ -190,18 +199,20 @@ func (x *Index) NodesWhere(meets func(*record.Node) bool) (ids []string) {
 }
 
 // LiveAndConnected reports whether a node is live at the end, and is not cut off from the majority of its cluster.
-func (x *Index) LiveAndConnected(id string) bool {
-	return slices.Contains(x.Set.LiveAtEnd, id) && !slices.Contains(x.CutOff, id)
+func (index *Index) LiveAndConnected(id string) bool {
+	return slices.Contains(index.Set.LiveAtEnd, id) && !slices.Contains(index.CutOff, id)
 }
 
 // Balance returns the balance of an item on a node at the end of the set. Nodes list only modified items, so an item
 // that is not listed has its initial balance.
-func (x *Index) Balance(node *record.Node, item int64) int64 {
-	return x.Set.BalanceIn(node.Balances, item)
+func (index *Index) Balance(node *record.Node, item int64) int64 {
+	return index.Set.BalanceIn(node.Balances, item)
 }
 
 // Lenient reports whether the set is judged by the lenient rules, which records call the semantics "course".
-func (x *Index) Lenient() bool { return x.Set.Semantics == record.SemanticsCourse }
+func (index *Index) Lenient() bool {
+	return index.Set.Semantics == record.SemanticsCourse
+}
 
 // AllowsLockAborts reports whether the rules of a set let a bank abort a transfer because one of its items is locked.
 func AllowsLockAborts(set *record.Set) bool {

@@ -18,8 +18,8 @@ import (
 
 // FaultDuring reports whether a message was held back, or a node was killed or restarted, at some time of a period.
 // Only a set that injects faults while requests are under way has such events.
-func (x *Index) FaultDuring(from, until time.Duration) bool {
-	if x.Set.Midflight == nil {
+func (index *Index) FaultDuring(from, until time.Duration) bool {
+	if index.Set.Midflight == nil {
 		return false
 	}
 
@@ -29,21 +29,22 @@ func (x *Index) FaultDuring(from, until time.Duration) bool {
 	endsProcess := func(event record.Event) bool {
 		return from <= event.At && event.At <= until && faults.Does(event.CommandKind(), faults.EndsProcess)
 	}
-	return slices.ContainsFunc(x.Set.Midflight.Holds, overlaps) || slices.ContainsFunc(x.Set.Events, endsProcess)
+	wasHeld := slices.ContainsFunc(index.Set.Midflight.Holds, overlaps)
+	return wasHeld || slices.ContainsFunc(index.Set.Events, endsProcess)
 }
 
 // IsolatedDuring reports whether, throughout a period, a node's messages could not reach a majority of its cluster. The
 // set must be one that injects faults while requests are under way.
-func (x *Index) IsolatedDuring(node string, from, until time.Duration) bool {
-	cluster, known := x.ClusterOfNode[node]
+func (index *Index) IsolatedDuring(node string, from, until time.Duration) bool {
+	cluster, known := index.ClusterOfNode[node]
 	if !known {
 		return false
 	}
 
-	members := x.Topology.Clusters[cluster].Nodes
+	members := index.Topology.Clusters[cluster].Nodes
 	reached := 0
 	for _, peer := range members {
-		unreachable := x.heldDuring(node, peer.ID, from, until) || x.downDuring(peer.ID, from, until)
+		unreachable := index.heldDuring(node, peer.ID, from, until) || index.downDuring(peer.ID, from, until)
 		if peer.ID == node || !unreachable {
 			reached++
 		}
@@ -52,8 +53,8 @@ func (x *Index) IsolatedDuring(node string, from, until time.Duration) bool {
 }
 
 // heldDuring reports whether the messages from sender to receiver were held back for a whole period.
-func (x *Index) heldDuring(sender, receiver string, from, until time.Duration) bool {
-	return slices.ContainsFunc(x.Set.Midflight.Holds, func(hold record.Hold) bool {
+func (index *Index) heldDuring(sender, receiver string, from, until time.Duration) bool {
+	return slices.ContainsFunc(index.Set.Midflight.Holds, func(hold record.Hold) bool {
 		holdsLink := hold.From == sender && hold.To == receiver
 		freezesReceiver := hold.From == receiver && hold.To == ""
 		coversPeriod := time.Duration(hold.Start) <= from && until <= time.Duration(hold.End)
@@ -64,17 +65,17 @@ func (x *Index) heldDuring(sender, receiver string, from, until time.Duration) b
 
 // downDuring reports whether a command has stopped a node before a period, and none has started it before the period's
 // end.
-func (x *Index) downDuring(node string, from, until time.Duration) (down bool) {
-	for _, event := range x.Set.Events {
+func (index *Index) downDuring(node string, from, until time.Duration) (down bool) {
+	for _, event := range index.Set.Events {
 		if !slices.Contains(event.Nodes, node) {
 			continue
 		}
 
 		switch {
 		case faults.Does(event.CommandKind(), faults.Stops):
-			down = down || event.At <= from
+			down = down || event.At <= from // a stop after the period began comes too late
 		case faults.Does(event.CommandKind(), faults.Starts):
-			down = down && event.At > until
+			down = down && event.At > until // a start after the period ended changes nothing
 		}
 	}
 	return down
@@ -82,16 +83,16 @@ func (x *Index) downDuring(node string, from, until time.Duration) (down bool) {
 
 // KilledWhileIsolated returns a node of an item's cluster that was killed after a call began, at a time when its
 // messages reached no majority. It returns "" if there is none.
-func (x *Index) KilledWhileIsolated(item int64, call *record.Call) string {
-	cluster, _ := x.OwnerAtEnd(item)
-	for i, event := range x.Set.Events {
+func (index *Index) KilledWhileIsolated(item int64, call *record.Call) string {
+	cluster, _ := index.OwnerAtEnd(item)
+	for i, event := range index.Set.Events {
 		if i == 0 || event.Kind != record.EventOf(testset.Kill) || event.At < call.Start {
 			continue
 		}
 
-		justBefore := x.Set.Events[i-1].At // the kill itself ends the holds
+		justBefore := index.Set.Events[i-1].At // the kill itself ends the holds
 		for _, node := range event.Nodes {
-			if x.ClusterOfNode[node] == cluster && x.IsolatedDuring(node, justBefore, justBefore) {
+			if index.ClusterOfNode[node] == cluster && index.IsolatedDuring(node, justBefore, justBefore) {
 				return node
 			}
 		}

@@ -20,10 +20,6 @@ import (
 //	n3 live  yes     yes                 no          no                  yes
 //
 // Here n3 has the Absence{From: 1, To: 3}.
-//
-// With cut links, a live node can be in several positions. A hub has working links to enough nodes for a majority, so
-// it can lead. A partition.Member is linked both ways with every hub, so any leader reaches it. A node that is
-// partition.Near is no member, but has a path of links to a hub, over which it may learn of commits.
 
 // Timeline says which nodes were live when. Batch 0 is the start of the set.
 type Timeline struct {
@@ -34,16 +30,15 @@ type Timeline struct {
 	Absences map[string][]Absence    // by node
 }
 
-// AppliedRange says how much a node may have applied: a number of the first calls of the set, from AtLeast
-// to AtMost.
+// AppliedRange says how many of the first calls of the set a node may have applied.
 type AppliedRange struct {
 	AtLeast, AtMost int
 	// MayHaveOldState is true if the node may also still have the state of an earlier set.
 	MayHaveOldState bool
 }
 
-// Absence is a time in which a node was down or cut off, and after which it came back. From calls were made before it
-// began, and To calls before it ended.
+// Absence is a time in which a node was down or cut off, and after which it came back. From is the number of calls that
+// were made before the absence began, and To the number before it ended.
 type Absence struct{ From, To int }
 
 // FailedBefore reports whether a node was down or cut off in some batch up to and including this one.
@@ -65,24 +60,25 @@ func (t *Timeline) ChangedAfter(nodes []topology.Node, batch int) bool {
 
 // Timeline replays the fault commands of the set as they were executed. For each batch of commands between two faults,
 // it returns which clusters had a majority, and which nodes were live or cut off.
-func (x *Index) Timeline() *Timeline {
-	if x.Set.Midflight != nil {
-		return x.midflightTimeline()
+func (index *Index) Timeline() *Timeline {
+	if index.Set.Midflight != nil {
+		return index.midflightTimeline()
 	}
 
-	builder := newTimelineBuilder(x.Set)
+	builder := newTimelineBuilder(index.Set)
 	builder.endBatch() // batch 0
 
-	events := x.Set.Executed()
-	for i := range x.Commands {
-		command := &x.Commands[i]
+	events := index.Set.Executed()
+	for i := range index.Commands {
+		command := &index.Commands[i]
 		if endsBatch := command.Marker(); !endsBatch {
 			builder.calls++
 			continue
 		}
 
 		builder.endBatch()
-		builder.applyFault(command, cmp.Or(events[i], &record.Event{}).Nodes)
+		executed := cmp.Or(events[i], &record.Event{})
+		builder.applyFault(command, executed.Nodes)
 	}
 
 	builder.endBatch()
@@ -91,23 +87,24 @@ func (x *Index) Timeline() *Timeline {
 
 // midflightTimeline returns the live nodes and the majorities, by batch, for a set that injects faults while requests
 // are under way. Such faults do not happen between two calls, so every batch gets the state of the end of the set.
-func (x *Index) midflightTimeline() *Timeline {
-	quorum := make([]bool, len(x.Topology.Clusters))
+func (index *Index) midflightTimeline() *Timeline {
+	quorum := make([]bool, len(index.Topology.Clusters))
 	live := map[string]bool{}
-	spans := map[string]AppliedRange{}
-	calls := len(x.Set.Calls)
-	for node, cluster := range x.ClusterOfNode {
-		quorum[cluster] = slices.Contains(x.Set.QuorumAtEnd, x.ClusterID(cluster))
-		live[node] = x.LiveAndConnected(node)
-		spans[node] = AppliedRange{AtLeast: calls, AtMost: calls, MayHaveOldState: !quorum[cluster] || !live[node]}
+	applied := map[string]AppliedRange{}
+	calls := len(index.Set.Calls)
+	for node, cluster := range index.ClusterOfNode {
+		quorum[cluster] = slices.Contains(index.Set.QuorumAtEnd, index.ClusterID(cluster))
+		live[node] = index.LiveAndConnected(node)
+		mayLag := !quorum[cluster] || !live[node]
+		applied[node] = AppliedRange{AtLeast: calls, AtMost: calls, MayHaveOldState: mayLag}
 	}
 
 	// Each command ends at most one batch. Besides, there are batch 0 and the batch after the last command.
-	maxBatches := len(x.Commands) + 2
+	maxBatches := len(index.Commands) + 2
 	return &Timeline{
 		Quorum:  slices.Repeat([][]bool{quorum}, maxBatches),
 		Live:    slices.Repeat([]map[string]bool{live}, maxBatches),
-		Applied: spans,
+		Applied: applied,
 	}
 }
 
@@ -126,8 +123,9 @@ type timelineBuilder struct {
 
 func newTimelineBuilder(set *record.Set) *timelineBuilder {
 	timeline := &Timeline{Applied: map[string]AppliedRange{}, Absences: map[string][]Absence{}}
+	balancesAreKept := set.StartBalances != nil
 	for _, node := range set.Topology.Nodes() {
-		timeline.Applied[node.ID] = AppliedRange{MayHaveOldState: set.StartBalances != nil} // balances are kept from an earlier set
+		timeline.Applied[node.ID] = AppliedRange{MayHaveOldState: balancesAreKept}
 	}
 
 	return &timelineBuilder{
@@ -142,16 +140,16 @@ func (b *timelineBuilder) applyFault(command *testset.Command, targets []string)
 	diskMayLag := b.set.Fault == record.FaultKill && !b.set.IdleReported
 
 	for _, node := range b.state.Apply(command, targets) {
-		if b.state.Live(node) {
+		if hasRecovered := b.state.Live(node); hasRecovered {
 			b.timeline.Absences[node] = append(b.timeline.Absences[node], Absence{b.failedAt[node], b.calls})
 			continue
 		}
 
 		b.failedAt[node] = b.calls
 		if diskMayLag { // a killed node may lose what it had applied
-			span := b.timeline.Applied[node]
-			span.AtLeast = 0
-			b.timeline.Applied[node] = span
+			applied := b.timeline.Applied[node]
+			applied.AtLeast = 0
+			b.timeline.Applied[node] = applied
 		}
 	}
 }
@@ -166,7 +164,7 @@ func (b *timelineBuilder) endBatch() {
 
 	for c := range clusters {
 		view := b.state.View(&clusters[c])
-		quorum[c] = len(view.Hubs) > 0
+		quorum[c] = len(view.Hubs) > 0 // a hub has working links to enough nodes for a majority, so it can lead
 
 		for i, node := range topology.IDs(clusters[c].Nodes) {
 			switch {
@@ -178,14 +176,17 @@ func (b *timelineBuilder) endBatch() {
 				cutOff[node] = hasFailed && b.set.Fault == record.FaultPartition
 			case !quorum[c]:
 				live[node] = true
-				b.mayHaveAdvanced(node) // nothing should change without a majority, but it may
-			case view.Roles[i] == partition.Member:
+				b.noteMayHaveAdvanced(node) // nothing should change without a majority, but it may
+			case view.Roles[i] == partition.Member: // it is linked both ways with every hub, so any leader reaches it
 				live[node] = true
-				b.hasCaughtUp(node)
+				b.noteCaughtUp(node)
 			default: // the node runs, but not every leader can reach it
 				live[node] = false
 				cutOff[node] = !slices.Contains(view.Hubs, i)
-				b.staysCutOff(node, view.Roles[i] == partition.Near)
+				b.noteCutOff(node)
+				if hasPathToHub := view.Roles[i] == partition.Near; hasPathToHub {
+					b.noteMayHaveAdvanced(node) // it may learn of commits over that path
+				}
 			}
 		}
 	}
@@ -196,8 +197,8 @@ func (b *timelineBuilder) endBatch() {
 	b.batchStart = b.calls
 }
 
-// hasCaughtUp notes that a node has applied all calls so far. If the node was cut off, its absence has ended.
-func (b *timelineBuilder) hasCaughtUp(node string) {
+// noteCaughtUp notes that a node has applied all calls so far. If the node was cut off, its absence has ended.
+func (b *timelineBuilder) noteCaughtUp(node string) {
 	b.timeline.Applied[node] = AppliedRange{AtLeast: b.calls, AtMost: b.calls}
 
 	if since, wasCutOff := b.cutOffAt[node]; wasCutOff {
@@ -206,20 +207,16 @@ func (b *timelineBuilder) hasCaughtUp(node string) {
 	}
 }
 
-// staysCutOff notes that a live node was outside the majority in this batch. hearsMajority is true if the node still
-// has a link over which it can learn of commits.
-func (b *timelineBuilder) staysCutOff(node string, hearsMajority bool) {
+// noteCutOff notes that a live node was outside the majority in this batch.
+func (b *timelineBuilder) noteCutOff(node string) {
 	if _, wasCutOff := b.cutOffAt[node]; !wasCutOff {
 		b.cutOffAt[node] = b.batchStart
 	}
-	if hearsMajority {
-		b.mayHaveAdvanced(node)
-	}
 }
 
-// mayHaveAdvanced notes that a node may have applied all calls so far, but need not have.
-func (b *timelineBuilder) mayHaveAdvanced(node string) {
-	span := b.timeline.Applied[node]
-	span.AtMost = b.calls
-	b.timeline.Applied[node] = span
+// noteMayHaveAdvanced notes that a node may have applied all calls so far, but need not have.
+func (b *timelineBuilder) noteMayHaveAdvanced(node string) {
+	applied := b.timeline.Applied[node]
+	applied.AtMost = b.calls
+	b.timeline.Applied[node] = applied
 }
