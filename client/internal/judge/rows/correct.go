@@ -14,22 +14,21 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file corrects the rows of one set after the test set was edited. An expected file is a CSV file whose rows say
-// which results a test set must give. A row has a set number, a check such as outcome or balance, a target such as the
-// command (1, 2, 5), and the expected result.
-//
-// For example, a row expects (1, 2, 5) to commit, and an edit has left the sender with too little money. No correct
-// bank meets that row any more, so it gets the predicted result. A row is stale if it cannot be corrected, for example
-// because its command is gone. The set's judge.Feasibility says which results a correct bank can give.
+// This file corrects the rows of an expected file, which say which results a test set must give, after the test set was
+// edited. For example, the row `1,outcome,"(1, 2, 5)",committed` expects a transfer of set 1 to commit, and an edit has
+// left the sender with too little money. No correct bank meets that row any more, so it gets the predicted result.
 
 // predictedSet is a set with its predicted results. It decides what becomes of the set's rows in an expected file.
 type predictedSet struct {
 	set         *plan.Set
-	feasibility *judge.Feasibility
+	feasibility *judge.Feasibility // says which results a correct bank can give
 	results     []*predictedResult
-	byKey       map[[2]string]*predictedResult // by check and target
-	hasRows     bool                           // the old file has rows for this set
+	byKey       map[resultKey]*predictedResult
+	hasRows     bool // the old file has rows for this set
 }
+
+// resultKey says what a result is about, such as the outcome (check) of the command (1, 2, 5) (target).
+type resultKey struct{ check, target string }
 
 // predictedResult is one row that `paxbank expect` prints for a set.
 type predictedResult struct {
@@ -47,15 +46,16 @@ func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expec
 	s := &predictedSet{
 		set:         set,
 		feasibility: judge.NewFeasibility(blank, predicted),
-		byKey:       map[[2]string]*predictedResult{},
+		byKey:       map[resultKey]*predictedResult{},
 	}
 
-	printed, _ := csv.NewReader(strings.NewReader(predicted.CSV(false))).ReadAll() // encoding/csv has written it
+	const noHeader = false
+	printed, _ := csv.NewReader(strings.NewReader(predicted.CSV(noHeader))).ReadAll() // encoding/csv has written it
 	for _, cells := range printed {
 		// cells[0] is the set number.
 		result := &predictedResult{check: cells[1], target: cells[2], expected: cells[3]}
 		s.results = append(s.results, result)
-		s.byKey[[2]string{result.check, result.target}] = result
+		s.byKey[resultKey{result.check, result.target}] = result
 	}
 	return s
 }
@@ -101,37 +101,44 @@ func (s *predictedSet) correctIfWrong(row *fileRow) {
 
 	isWrong, hasNoResult := s.feasibility.Impossible(written) != "", written.Conditions == nil
 	if isWrong || hasNoResult {
-		if possible := s.feasibility.Results(written); len(possible) > 0 {
-			row.newExpected = strings.Join(possible, "|")
-		} else {
-			row.whyStale = "the read has no value: " + s.feasibility.Impossible(written)
-		}
-
-		// A target that now names several commands, or a line that may shift again, gets the name of one command.
-		// Prefer a command that has the result which the row asks for.
-		if len(results) > 0 && !written.TargetAll {
-			hasWrittenResult := func(result *predictedResult) bool { return result.expected == written.Expected }
-			best := results[max(0, slices.IndexFunc(results, hasWrittenResult))]
-
-			row.newTarget = best.target
-			row.newExpected = best.expected
-			results = []*predictedResult{best}
-		}
+		results = s.correct(row, written, results)
 	}
-
 	for _, result := range results {
 		result.listed = true
 	}
 }
 
+// correct gives a row the right result, or marks it as stale if there is none. written is the row with nodes in place
+// of roles. Of the predicted results that the row has stood for, correct returns those that it still stands for.
+func (s *predictedSet) correct(
+	row *fileRow, written *testset.Expectation, results []*predictedResult,
+) []*predictedResult {
+	if possible := s.feasibility.Results(written); len(possible) > 0 {
+		row.newExpected = strings.Join(possible, "|")
+	} else {
+		row.whyStale = "the read has no value: " + s.feasibility.Impossible(written)
+	}
+	if len(results) == 0 || written.TargetAll {
+		return results
+	}
+
+	// The target may now name several commands, or a line that may shift again. So narrow the row to one command, by
+	// name. Prefer a command that has the result which the row asks for, and otherwise take the first.
+	hasWrittenResult := func(result *predictedResult) bool { return result.expected == written.Expected }
+	best := results[max(0, slices.IndexFunc(results, hasWrittenResult))]
+	row.newTarget = best.target
+	row.newExpected = best.expected
+	return []*predictedResult{best}
+}
+
 // resultsFor returns the predicted results that a row of the file stands for.
 func (s *predictedSet) resultsFor(row *testset.Expectation) (results []*predictedResult) {
-	if result := s.byKey[[2]string{row.Check, row.Target}]; result != nil {
+	if result := s.byKey[resultKey{row.Check, row.Target}]; result != nil {
 		return []*predictedResult{result}
 	}
 
 	for _, target := range s.feasibility.Targets(row) {
-		if result := s.byKey[[2]string{row.Check, target}]; result != nil {
+		if result := s.byKey[resultKey{row.Check, target}]; result != nil {
 			results = append(results, result)
 		}
 	}

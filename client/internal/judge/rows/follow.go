@@ -8,16 +8,11 @@ import (
 	"paxbank/client/testset"
 )
 
-// An expected file is a CSV file whose rows say which results a test set must give. A row has a set number, a check
-// such as outcome or balance, a target such as the command (1, 2, 5), and the expected result.
+// An edit of a test set may leave a row of its expected file without its command, which makes the row stale. This file
+// finds the command that the row now stands for, so that the row keeps its points and its notes.
 //
-// An edit of the test set may leave a row without its command, which makes the row stale. This file finds the command
-// that the row now stands for, so that the row keeps its points and its notes. For example, a row about (1, 2, 5)
-// follows the edit to (1, 2, 6), and a row about line:12 becomes one about the command on line 14 if two lines were
-// added above it.
-//
-// A predicted result is the row that the oracle would write for a command. feasibility.Impossible says why no correct
-// bank meets a row, or returns "".
+// For example, the row `1,outcome,"(1, 2, 5)",committed` has the target (1, 2, 5), and follows an edit of that transfer
+// to (1, 2, 6). A row with the target line:12 follows its command to line 14 if two lines were added above it.
 
 // maxShift is by how many lines a set is searched for above and below its old place.
 const maxShift = 1000
@@ -25,9 +20,9 @@ const maxShift = 1000
 // namesLine reports whether a row names its command by its line, as in line:12.
 func namesLine(row *fileRow) bool { return strings.HasPrefix(row.written.Target, "line:") }
 
-// become gives a row of the expected file the target and the value of a predicted result. The row is then no longer
-// stale, and the result is marked as having a row.
-func (row *fileRow) become(result *predictedResult) {
+// adopt gives a row the target and the value of a predicted result, which is the row that `paxbank expect` would write
+// for a command. The row is then no longer stale, and the result is marked as having a row.
+func (row *fileRow) adopt(result *predictedResult) {
 	row.whyStale = ""
 	row.newTarget = result.target
 	row.newExpected = result.expected
@@ -40,7 +35,8 @@ func (s *predictedSet) followShiftedLines(allRows []*fileRow) {
 	rows := lists.Filtered(allRows, namesLine)
 	someRowIsStale := slices.ContainsFunc(rows, func(row *fileRow) bool { return row.whyStale != "" })
 
-	// A single wrong row proves no shift, because it would also fit some other line by chance.
+	// A row is wrong if no correct bank meets it. A single wrong row proves no shift, because it would also fit some
+	// other line by chance.
 	isWrong := func(row *fileRow) bool { return s.feasibility.Impossible(&row.written) != "" }
 	wrongAmongSeveral := len(rows) > 1 && slices.ContainsFunc(rows, isWrong)
 	if !someRowIsStale && !wrongAmongSeveral {
@@ -53,7 +49,7 @@ func (s *predictedSet) followShiftedLines(allRows []*fileRow) {
 				continue
 			}
 			for _, row := range rows {
-				row.become(s.resultAfterShift(row, shift))
+				row.adopt(s.resultAfterShift(row, shift))
 			}
 			return
 		}
@@ -78,35 +74,52 @@ const (
 	receiverPosition = 1
 )
 
-// followEditedCommands gives each row whose command is gone to an edited form of that command which has no row. It
-// prefers a transfer between the same items, then a command with the same sender, then one with the same receiver.
-//
-// A row such as line:12 does not say what its command was. Such rows take the remaining commands in order, but only if
-// there are exactly as many.
+// likenesses lists which numbers of an edited command may have stayed the same, the closest likeness first.
+var likenesses = [][]int{
+	{senderPosition, receiverPosition},
+	{senderPosition},
+	{receiverPosition},
+}
+
+// followEditedCommands gives each row whose command is gone to an edited form of that command which has no row.
 func (s *predictedSet) followEditedCommands(rows []*fileRow) {
 	for _, check := range []string{testset.CheckOutcome, testset.CheckValue} {
-		isFree := func(result *predictedResult) bool { return result.check == check && !result.listed }
-		lacksCommand := func(row *fileRow) bool { return row.written.Check == check && row.whyStale != "" }
-
-		for _, samePositions := range [][]int{{senderPosition, receiverPosition}, {senderPosition},
-			{receiverPosition}} {
-			for _, row := range lists.Filtered(rows, lacksCommand) {
-				isEditedForm := func(result *predictedResult) bool {
-					return isFree(result) && agreeAt(samePositions, row.written.Target, result.target)
-				}
-				if found := slices.IndexFunc(s.results, isEditedForm); found >= 0 {
-					row.become(s.results[found])
-				}
-			}
+		for _, samePositions := range likenesses {
+			followSimilarCommands(staleRows(rows, check), s.unlistedOf(check), samePositions)
 		}
 
-		rowsByLine := lists.Filtered(lists.Filtered(rows, lacksCommand), namesLine)
-		if free := lists.Filtered(s.results, isFree); len(free) == len(rowsByLine) {
+		// A row such as line:12 does not say what its command was. Such rows take the remaining commands in order, but
+		// only if there are exactly as many.
+		rowsByLine := lists.Filtered(staleRows(rows, check), namesLine)
+		if remaining := s.unlistedOf(check); len(remaining) == len(rowsByLine) {
 			for i, row := range rowsByLine {
-				row.become(free[i])
+				row.adopt(remaining[i])
 			}
 		}
 	}
+}
+
+// followSimilarCommands gives each row to the first result that has no row yet, and whose command has the same numbers
+// at some positions as the row's command had.
+func followSimilarCommands(rows []*fileRow, results []*predictedResult, samePositions []int) {
+	for _, row := range rows {
+		isEditedForm := func(result *predictedResult) bool {
+			return !result.listed && agreeAt(samePositions, row.written.Target, result.target)
+		}
+		if found := slices.IndexFunc(results, isEditedForm); found >= 0 {
+			row.adopt(results[found])
+		}
+	}
+}
+
+// staleRows returns the rows of one check that are still without a command.
+func staleRows(rows []*fileRow, check string) []*fileRow {
+	return lists.Filtered(rows, func(row *fileRow) bool { return row.written.Check == check && row.whyStale != "" })
+}
+
+// unlistedOf returns the predicted results of one check that have no row.
+func (s *predictedSet) unlistedOf(check string) []*predictedResult {
+	return lists.Filtered(s.unlisted(), func(result *predictedResult) bool { return result.check == check })
 }
 
 // agreeAt reports whether two targets such as (1, 2, 3)#2 have equally many numbers in their brackets, and the same

@@ -25,7 +25,7 @@ type forecast struct {
 
 	previous         *oracle.Expectation // nil if the set before was not predicted
 	previousTopology *topology.Topology
-	// givenUp is true if the next set will not be predicted.
+	// givenUp is true if no further set is predicted.
 	givenUp bool
 }
 
@@ -48,8 +48,9 @@ func newForecast(p *plan.Plan, order, semantics string) *forecast {
 // from, cannot be predicted.
 func (f *forecast) next(set *plan.Set) *judge.Feasibility {
 	options := f.newBank
-	continuesBank := f.plan.KeepState && f.previousTopology != nil && f.previousTopology.Hash() == set.Topology.Hash()
-	if continuesBank {
+	runsOnSameNodes := f.previousTopology != nil && f.previousTopology.Hash() == set.Topology.Hash()
+	if continuesBank := f.plan.KeepState && runsOnSameNodes; continuesBank {
+		// The set starts from the final balances of the set before, so these have to be predicted and certain.
 		f.givenUp = f.previous == nil || f.mayCommitLate(f.previous)
 		if !f.givenUp {
 			options = optionsAfter(f.previous)

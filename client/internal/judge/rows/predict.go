@@ -19,11 +19,8 @@ import (
 // Unpredictable says why the results of the set at a position of a plan cannot be predicted, or returns "". That is so
 // for a mid-flight set. If balances are kept, it is also so for every later set.
 func Unpredictable(p *plan.Plan, position int) string {
-	first := position // the first set whose timing matters
-	if p.KeepState {
-		first = slices.IndexFunc(p.Sets[:position+1], func(set plan.Set) bool { return set.Midflight() })
-	}
-	if first < 0 || !p.Sets[first].Midflight() {
+	first := firstMidflightSetAffecting(p, position)
+	if first < 0 {
 		return ""
 	}
 
@@ -44,12 +41,24 @@ func Unpredictable(p *plan.Plan, position int) string {
 		place, command.Text)
 }
 
+// firstMidflightSetAffecting returns the position of the first mid-flight set on which the results of the set at a
+// position depend, or -1. That can be the set itself.
+func firstMidflightSetAffecting(p *plan.Plan, position int) int {
+	switch {
+	case p.KeepState:
+		return slices.IndexFunc(p.Sets[:position+1], func(set plan.Set) bool { return set.Midflight() })
+	case p.Sets[position].Midflight():
+		return position
+	}
+	return -1
+}
+
 // Predict calls use with the position and the prediction of each set of a plan that can be predicted. It stops at the
 // first error. `paxbank expect` writes its rows from these predictions.
 func Predict(p *plan.Plan, order, semantics string, use func(position int, predicted *oracle.Expectation) error) error {
 	newBank := oracle.Options{Order: order, Semantics: semantics, NoLockAborts: p.Rules.NoLockAborts}
 
-	options := newBank
+	options := newBank // if balances are kept, each set hands its end on to the next
 	for position := range p.Sets {
 		set := &p.Sets[position]
 		if set.Midflight() && p.KeepState {

@@ -12,22 +12,18 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file warns of rows that would fail a correct bank. An expected file is a CSV file whose rows say which results a
-// test set must give. A row has a set number, a check such as outcome or balance, a target such as the command (1, 2,
-// 5), and the expected result.
-//
-// A correct bank follows the strict rules (oracle.Strict) or the lenient ones (oracle.Course), which allow more
-// results. The reference server is paxbank's own bank. A row that expects 8 where every correct bank gives 7 is wrong.
-// A row that expects 7 where a correct bank gives 7 or 10 is only uncertain.
+// This file warns of rows of an expected file that would fail a correct bank. For example, the row `1,balance,3,8`
+// expects item (account) 3 to end set 1 with 8. If every correct bank gives 7, the row is wrong. If a correct bank
+// gives 8 or 10, the row is only uncertain.
 
-// Warnings returns a warning for each expected row of a plan that the reference server misses, or may miss. order is
-// the order in which the run sends its commands, or "" for the plan's own. It also sets the field Impossible of the
-// plan's rows.
+// Warnings returns a warning for each expected row of a plan that the reference server, paxbank's own bank, misses or
+// may miss. order is the order in which the run sends its commands, or "" for the plan's own. Warnings also sets the
+// field Impossible of the plan's rows.
 func Warnings(p *plan.Plan, order string) (warnings []string) {
 	order = cmp.Or(order, p.Order)
 
-	// Unless the plan names its rules, the reference server follows the strict ones, and other banks may follow the
-	// lenient.
+	// Unless the plan names its rules, the reference server follows the strict ones. Other banks may follow the lenient
+	// rules (oracle.Course), which allow more results.
 	forReference := findDoubts(p, order, cmp.Or(p.Semantics, oracle.Strict))
 	if len(forReference) == 0 {
 		return nil
@@ -39,22 +35,23 @@ func Warnings(p *plan.Plan, order string) (warnings []string) {
 	}
 
 	for _, line := range slices.Sorted(maps.Keys(forReference)) {
-		doubt, claim := forReference[line], "a correct bank may give another result"
-		if forAnyBank[line].impossible {
-			claim = "this row is wrong"
-
-			// Prefer the reason under the strict rules: it names the one right result, where the lenient may list
-			// several.
-			if !doubt.impossible {
-				doubt = forAnyBank[line]
-			}
-		}
-
 		place := fmt.Sprintf("%s:%d", filepath.Base(p.ExpectedPath), line)
-		warnings = append(warnings, fmt.Sprintf("%s: warning: in set %d, %s: %s", place, doubt.set, claim,
-			doubt.reason))
+		warnings = append(warnings, place+": warning: "+describeDoubt(forReference[line], forAnyBank[line]))
 	}
 	return warnings
+}
+
+// describeDoubt says what speaks against a row, given the doubts about it for the reference server and for any bank.
+func describeDoubt(forReference, forAnyBank doubt) string {
+	say := func(claim string, d doubt) string { return fmt.Sprintf("in set %d, %s: %s", d.set, claim, d.reason) }
+
+	switch {
+	case !forAnyBank.impossible:
+		return say("a correct bank may give another result", forReference)
+	case forReference.impossible: // prefer this reason: it names the one right result, and the other may list several
+		return say("this row is wrong", forReference)
+	}
+	return say("this row is wrong", forAnyBank)
 }
 
 // doubt is what speaks against a row, in the first set in which anything does.
@@ -95,7 +92,8 @@ func findDoubts(p *plan.Plan, order, semantics string) map[int]doubt {
 			row := written.Under(&set.Set, set.Topology, nil) // with nodes in place of roles
 			whyImpossible := feasibility.Impossible(&row)
 			if reason := cmp.Or(whyImpossible, feasibility.Uncertain(&row)); reason != "" {
-				doubts[row.Line] = cmp.Or(doubts[row.Line], doubt{set.Number, reason, whyImpossible != ""})
+				inThisSet := doubt{set: set.Number, reason: reason, impossible: whyImpossible != ""}
+				doubts[row.Line] = cmp.Or(doubts[row.Line], inThisSet) // a doubt from an earlier set stays
 			}
 		}
 	}

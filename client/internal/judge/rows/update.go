@@ -17,12 +17,10 @@ import (
 )
 
 // This file brings an expected file up to date after its test set was edited. An expected file is a CSV file whose rows
-// say which results a test set must give. A row has a set number, a check such as outcome or balance, a target such as
-// the command (1, 2, 5), and the expected result.
+// say which results a test set must give, as in `1,outcome,"(1, 2, 5)",committed`: set, check, target and result.
 //
 // The file is edited in place, so that the user's points, comments and layout stay. A row that no correct bank meets
-// gets the predicted result. A row that is stale, because it no longer fits the test set, is removed. A predicted
-// result without a row is called unlisted.
+// gets the predicted result. A row that is stale, because it no longer fits the test set, is removed.
 
 // Header is the first line of a new expected file.
 const Header = "Set Number,Check,Target,Expected,Points\n"
@@ -143,7 +141,8 @@ func (u *Updater) updateRowForAllSets(row *fileRow) {
 		}
 	}
 
-	if isWrong && len(u.sets) == len(u.Plan.File.Sets) {
+	allSetsPredicted := len(u.sets) == len(u.Plan.File.Sets)
+	if isWrong && allSetsPredicted {
 		slices.Sort(results)
 		row.newExpected = strings.Join(slices.Compact(results), "|")
 	}
@@ -165,17 +164,11 @@ func (u *Updater) rewriteRows(editor *table.Editor, layout table.Layout, rows []
 			continue
 		}
 
-		texts := map[table.Column]string{}
+		texts := row.changedCells(layout)
 		if number == "" && inheritedNumber != "" {
 			texts[layout.Set] = inheritedNumber
 		}
 		inheritedNumber = ""
-		if row.newTarget != written.Target {
-			texts[layout.Target] = row.newTarget
-		}
-		if row.newExpected != written.Expected {
-			texts[layout.Expected] = row.newExpected
-		}
 
 		editor.Replace(row.cells, texts)
 		if after := editor.Text(row.cells); after != before {
@@ -184,6 +177,18 @@ func (u *Updater) rewriteRows(editor *table.Editor, layout table.Layout, rows []
 		}
 	}
 	return changes
+}
+
+// changedCells returns the new texts of those cells of a row that differ from the old file.
+func (row *fileRow) changedCells(layout table.Layout) map[table.Column]string {
+	texts := map[table.Column]string{}
+	if row.newTarget != row.written.Target {
+		texts[layout.Target] = row.newTarget
+	}
+	if row.newExpected != row.written.Expected {
+		texts[layout.Expected] = row.newExpected
+	}
+	return texts
 }
 
 // isSelected reports whether a row belongs to a set of the plan. The flag --sets may have left its set out.
