@@ -11,15 +11,13 @@ import (
 	"paxbank/client/record"
 )
 
-// This file checks that the replicas of a cluster end a test set in the same state. It compares only current nodes. A
-// node is current if it must have applied all that its cluster has committed. The reference, ev.MostAdvanced, is the
-// current node that has applied most log entries. It is nil if the cluster has no quorum or no current node.
-//
-// A node can differ from the reference in three ways: an item (an account) has another balance, the node has not
-// applied all transfers, or it has applied as much and reports another checksum of its state.
+// This file checks that the replicas of a cluster end a test set in the same state. For example, it fails a bank in
+// which n1 and n2 end with 7 for item (account) 1, and n3 with 10, although n3 was live and had time to catch up.
 
-// checkReplicasAgree checks that all current nodes of a cluster with a quorum have the same state.
+// checkReplicasAgree checks that the current nodes of each cluster have the same state. A node is current if it must
+// have applied all that its cluster has committed.
 func checkReplicasAgree(ev *Evidence) (findings []finding.Finding) {
+	// The reference is the current node that has applied most. A cluster without a quorum or such a node has none.
 	for cluster, reference := range ev.MostAdvanced {
 		id := ev.Index.ClusterID(cluster)
 
@@ -74,9 +72,8 @@ func differingItems(ev *Evidence, a, b *record.Node) []int64 {
 	return slices.Compact(items)
 }
 
-// mayHaveAppliedTransfersAfter reports whether a node has applied transfers at log indexes above index, or may have
-// because its log no longer shows these entries. Other entries do not count, because they may have been written between
-// the queries of two nodes.
+// mayHaveAppliedTransfersAfter reports whether a node has applied transfers at log indexes above index, or may have.
+// Entries that are no transfers do not count: an idle cluster may write some between the queries of two nodes.
 func mayHaveAppliedTransfersAfter(node *record.Node, index uint64) bool {
 	for i := range node.Log {
 		entry := &node.Log[i]

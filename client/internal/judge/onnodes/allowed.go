@@ -1,21 +1,16 @@
 package onnodes
 
 import (
-	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
-// This file compares single calls with a prediction. A command is a request as the test set writes it, and its call is
-// the record of the bank's answer. A command is given by its position, and must have a call. The oracle predicts, from
-// the commands of a test set alone, which results a correct bank may give. ev.PredictedWithoutTimeouts is the
-// prediction for a run in which every command ends before its deadline.
+// This file says whether the bank's answer to one command is acceptable. The oracle predicts, from the commands of a
+// test set alone, which results a correct bank may give. For example, if item (account) 1 has 10, it allows only
+// "committed" for the transfer (1, 2, 5). But if the cluster of that item has no quorum, the bank need not answer.
 //
-// An outcome is definite if the client has learned it. A transfer is blocked if it is stuck in two-phase commit because
-// its clusters cannot work together. It may then keep an item (an account) locked, so that a later command on that item
-// times out through no fault of the bank.
+// A command is given by its position in the set. It must have a call, which is the record of the bank's answer.
 
 // Allows reports whether a prediction allows the outcome of a command, and for a read also its value.
 func (ev *Evidence) Allows(predicted *oracle.Expectation, command int) bool {
@@ -39,8 +34,8 @@ func hasExpectedOutcome(ev *Evidence, call *record.Call, expected *oracle.Expect
 	return ev.Index.Lenient() && actual == outcome.Aborted && expected.Allows(outcome.Failed, 0)
 }
 
-// wasLate reports whether the outcome of a command may be due to its deadline, or to the lock of a blocked transfer.
-// A commit is never due to these if the clusters had no quorum from then on.
+// wasLate reports whether the outcome of a command may be due to its deadline, or to waiting for a lock that a transfer
+// may keep because its two clusters cannot reach each other.
 func wasLate(ev *Evidence, command int) bool {
 	call := ev.Index.CallOfCommand[command]
 	if ev.MayHaveMetLock(call) {
@@ -49,11 +44,14 @@ func wasLate(ev *Evidence, command int) bool {
 	if !ev.Index.TimedOut(call) {
 		return false
 	}
-	return call.Outcome != outcome.Committed || ev.PredictedWithoutTimeouts.MayCommit(command)
+
+	// Slowness does not explain a commit that no correct bank can make, for example because a quorum never came back.
+	isImpossibleCommit := call.Outcome == outcome.Committed && !ev.PredictedWithoutTimeouts.MayCommit(command)
+	return !isImpossibleCommit
 }
 
-// NoBankCouldFinish reports whether no bank could have finished a command in time. It needed a cluster without a
-// quorum, or an item that a blocked transfer keeps locked. "Unknown" is then an honest answer, and passes.
+// NoBankCouldFinish reports whether no bank could have finished a command in time. The command needed a cluster
+// without a quorum, or an item that a blocked two-phase commit keeps locked. "Unknown" is then an honest answer.
 func (ev *Evidence) NoBankCouldFinish(command int) bool {
 	call := ev.Index.CallOfCommand[command]
 
@@ -63,26 +61,4 @@ func (ev *Evidence) NoBankCouldFinish(command int) bool {
 		return true
 	}
 	return ev.MayHaveMetLock(call) || receiverMayKeepCredit(ev, call)
-}
-
-// Contention returns three counts of the transfers that had a majority: how many committed, how many were given up and
-// may have met a lock, and how many of the given-up ones certainly had the money. All are 0 without a prediction.
-func (ev *Evidence) Contention() (counts onboth.Contention) {
-	if ev.Predicted == nil {
-		return counts
-	}
-
-	for command, call := range ev.Index.Calls {
-		switch {
-		case call.Command.Kind != testset.Transfer || ev.PredictedWithoutTimeouts.LacksQuorum(command):
-		case call.Outcome == outcome.Committed:
-			counts.Committed++
-		case call.Outcome.GivenUp() && ev.PredictedWithoutTimeouts.MayBeLocked(command):
-			counts.Locked++
-			if mayLackMoney := ev.PredictedWithoutTimeouts.Commands[command].Allows(outcome.InsufficientFunds, 0); !mayLackMoney {
-				counts.CertainlyLocked++
-			}
-		}
-	}
-	return counts
 }

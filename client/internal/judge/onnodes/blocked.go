@@ -20,10 +20,8 @@ import (
 // prepared (1, 3001, 5), and then the coordinator loses its majority. The participant cannot learn the decision, so it
 // may keep item (account) 3001 locked, and a read of that item may go unanswered.
 //
-// Package blocking has the rule. Its Allowance says whether a cluster may keep the transfer as Prepared, whether its
-// Balance may include the transfer, and whether it MustDecide by itself. ev.unfinished() has the transfers that the
-// bank has had no chance to finish. ev.PredictedWithoutTimeouts is the prediction for a run in which every command ends
-// before its deadline. It is nil for a set without a prediction.
+// Package blocking has the rule. This file applies it to ev.unfinished(), the transfers that the bank has had no chance
+// to finish.
 
 // MayKeep returns what a cluster may still hold of a call at the end of the set, such as a lock.
 func (ev *Evidence) MayKeep(cluster int, call *record.Call) blocking.Allowance {
@@ -67,8 +65,8 @@ func (ev *Evidence) MustDecide(cluster int) []*record.Call {
 	})
 }
 
-// ExcusedByBlocking counts, as not judged, what a set passes with only because two-phase commit may block: transfers
-// that their coordinator has left undecided, and commands that may have waited for their locks.
+// ExcusedByBlocking counts what a set leaves unjudged because two-phase commit may block: transfers that their
+// coordinator has left undecided, and commands that may have waited for the locks of blocked transfers.
 func (ev *Evidence) ExcusedByBlocking() (gaps finding.Results) {
 	undecided := lists.Count(ev.UnknownTransfers, func(call *record.Call) bool {
 		coordinator, _ := ev.Index.OwnerAtEnd(call.Command.From)
@@ -77,8 +75,10 @@ func (ev *Evidence) ExcusedByBlocking() (gaps finding.Results) {
 	gaps.NotJudged(gap.BlockedCoordinator, undecided)
 
 	heldUp := 0
+	predicted := ev.PredictedWithoutTimeouts // nil if the set cannot be predicted
 	for command, call := range ev.Index.Calls {
-		if ev.PredictedWithoutTimeouts != nil && ev.MayHaveMetLock(call) && !ev.PredictedWithoutTimeouts.LacksQuorum(command) {
+		hadQuorum := predicted != nil && !predicted.LacksQuorum(command)
+		if hadQuorum && ev.MayHaveMetLock(call) {
 			heldUp++
 		}
 	}
@@ -100,8 +100,8 @@ func mayKeepUnlistedTransfers(ev *Evidence, cluster int) bool {
 	return hasUnlisted && !reachesAllClusters(ev, cluster)
 }
 
-// receiverMayKeepCredit reports whether the receiver of an aborted transfer seems to still have the money, and may
-// keep it because its cluster cannot learn of the abort. Only the lenient rules allow that.
+// receiverMayKeepCredit reports whether the receiver of an aborted transfer seems to still have the money, and is
+// allowed to, because the receiver's cluster cannot learn of the abort. Only the lenient rules allow that.
 func receiverMayKeepCredit(ev *Evidence, call *record.Call) bool {
 	if !ev.Index.Lenient() || !call.Outcome.GivenUp() {
 		return false
@@ -127,7 +127,7 @@ func mayAwaitDecision(ev *Evidence, cluster int, call *record.Call) bool {
 	if ev.Set.Set.SafetyOnly && slices.ContainsFunc(ev.Set.Audit, showsLock) {
 		return true
 	}
-	return ev.MayKeep(cluster, call).Balance
+	return ev.MayKeep(cluster, call).Balance // the balance may include the transfer, although it has not committed
 }
 
 // balanceMayBeUndecided reports whether an item's balance in a cluster may include a transfer that is not decided.

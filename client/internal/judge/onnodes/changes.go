@@ -14,16 +14,11 @@ import (
 )
 
 // This file compares the final balances of the items (accounts) with the transfers that the bank has answered as
-// committed. Where they differ, it asks whether transfers without a known outcome explain that. The most advanced node
-// of a cluster is the one that has applied most log entries, among those that must be up to date. It stands for its
-// cluster here.
+// committed. Where they differ, it asks whether transfers without a known outcome explain that.
 //
 // For example, items 1 and 2 start with 10. The transfer (1, 2, 3) is answered as committed, and (1, 2, 4) times out.
 // Final balances of 7 and 13 show that the second transfer has not happened, and 3 and 17 show that it has. Balances of
 // 3 and 13 fail, because no outcome gives them.
-//
-// ev.prepared has, by cluster, the cross-shard transfers that the log of the most advanced node shows as prepared and
-// undecided.
 
 // balanceChanges compares how the balances have changed during a set with how the committed transfers change them.
 // Transfers that are only prepared are left out of both.
@@ -41,9 +36,8 @@ type balanceChanges struct {
 	whyUnknown string
 }
 
-// compareChanges returns, by item, the change that the committed transfers give and the change on the most advanced
-// node of its cluster. If they differ, it also searches whether transfers with an unknown outcome or still undecided
-// explain that, and returns the verdict.
+// compareChanges compares the change of each item with the change that the committed transfers give. A cluster is
+// represented by its most advanced node: of the nodes that must be up to date, the one that has applied most entries.
 func compareChanges(ev *Evidence) balanceChanges {
 	changes := balanceChanges{wanted: map[int64]int64{}, actual: map[int64]int64{}, verdict: result.Pass}
 	changes.items = lists.Filtered(replicas.Items(ev.Set), func(item int64) bool {
@@ -103,20 +97,16 @@ func explainDifferences(
 	progression := ev.progression()
 
 	// Describe each node for the search: its balances, and which transfers it must and can have.
-	var shown []states.Node
+	var nodes []states.Node
 	for _, node := range ev.MostAdvanced {
 		if node != nil {
-			// A standing says what may be demanded of a node. This one must have all decided transfers, but
-			// it keeps the allowance that it gets if the runner's wait for it has timed out.
-			standing := currentStanding(ev, node)
-
-			standing.HadTimeToCatchUp = standingOf(ev, node).HadTimeToCatchUp
-			shown = append(shown, progression.ChangesOf(node, standing).Parts...)
+			nodes = append(nodes, progression.ChangesOf(node, demandsOnCurrentNode(ev, node)).Parts...)
 		}
 	}
-	execution := states.Explain(progression.Transfers, shown)
+	execution := states.Explain(progression.Transfers, nodes)
 	committed = lists.Map(execution.Committed, progression.Call)
 
+	// A node may count prepared transfers that its log does not show. These may be the reason for any difference.
 	logIsIncomplete := func(item int64) bool {
 		cluster, _ := ev.Index.OwnerAtEnd(item)
 		return !ev.prepared[cluster].allLogged
@@ -125,7 +115,7 @@ func explainDifferences(
 	switch {
 	case execution.Verdict == states.Possible:
 		return result.Pass, committed, ""
-	case execution.Verdict == states.TooMany:
+	case execution.Verdict == states.Unknown:
 		unknown := len(ev.UnknownTransfers) + len(ev.Set.Carried)
 		return result.Unknown, committed,
 			fmt.Sprintf("the outcomes of %d transfers are unknown, too many to try all combinations", unknown)
@@ -146,57 +136,25 @@ func inferOutcomes(ev *Evidence) map[*record.Call]outcome.Outcome {
 		return inferred
 	}
 
+	committed := map[*record.Call]bool{}
+	for _, call := range ev.changes.alsoCommitted {
+		committed[call] = true
+	}
+
 	for _, call := range ev.UnknownTransfers {
-		// If the runner has seen the coordinator stuck on a transfer, it has no outcome yet, whatever the balances are.
 		stuckOnCall := func(p record.Problem) bool {
 			return p.Reason == outcome.NoDecision && p.Line == call.Command.Line
 		}
-		if !slices.ContainsFunc(ev.Set.Problems, stuckOnCall) {
+
+		switch {
+		case slices.ContainsFunc(ev.Set.Problems, stuckOnCall):
+			// The runner has seen the coordinator stuck on this transfer. It has no outcome yet, whatever the balances
+			// are.
+		case committed[call]:
+			inferred[call] = outcome.Committed
+		default:
 			inferred[call] = outcome.Failed
 		}
 	}
-
-	for _, call := range ev.changes.alsoCommitted {
-		if _, ok := inferred[call]; ok { // the others are from earlier sets, or stuck
-			inferred[call] = outcome.Committed
-		}
-	}
 	return inferred
-}
-
-// possibleChange returns the lowest and the highest change of an item during the set, if any of the transfers without
-// a known outcome may have committed.
-func possibleChange(ev *Evidence, item int64) (lowest, highest int64) {
-	lowest, highest = ev.changes.wanted[item], ev.changes.wanted[item]
-	widen := func(change int64) {
-		lowest += min(change, 0)
-		highest += max(change, 0)
-	}
-
-	for _, call := range ev.UnknownTransfers {
-		effect := map[int64]int64{}
-		addTransfer(ev, effect, call)
-		widen(effect[item])
-	}
-	for _, carried := range carriedChanges(ev.Set) {
-		if carried.item == item {
-			widen(carried.amount)
-		}
-	}
-	return lowest, highest
-}
-
-// itemChange is a change of one item's balance. The amount is negative for a debit.
-type itemChange struct{ item, amount int64 }
-
-// carriedChanges returns the changes that undecided transfers of earlier sets may still make in this set. Each side of
-// such a transfer may be applied or undone, so (1, 2, 5) may change each of its two items by +5 and by -5.
-func carriedChanges(set *record.Set) (changes []itemChange) {
-	for i := range set.Carried {
-		transfer := &set.Carried[i].Command
-		for _, item := range transfer.Items() {
-			changes = append(changes, itemChange{item, transfer.Amount}, itemChange{item, -transfer.Amount})
-		}
-	}
-	return changes
 }

@@ -43,8 +43,8 @@ func Check(set *record.Set, historySteps int) (*Evidence, finding.Results) {
 // checkOrdinarySet checks a set whose faults happen between requests. The oracle can predict such a set. The evidence
 // that is returned has the prediction.
 func checkOrdinarySet(ev *Evidence, historySteps int) (*Evidence, []finding.Finding) {
-	// The serial order is checked first where possible, so that a large set does not need the memory of the search and
-	// of the prediction at once.
+	// In a large set, the search for a serial order and the prediction each need much memory. To avoid holding both at
+	// once, search first, unless the search needs the prediction.
 	var serialOrder []finding.Finding
 	orderNeedsPrediction := hasUnclearOutcomes(ev)
 	if !orderNeedsPrediction {
@@ -68,9 +68,7 @@ func checkOrdinarySet(ev *Evidence, historySteps int) (*Evidence, []finding.Find
 	return ev, findings
 }
 
-// checkInvariants runs the checks that need no prediction: problems of the run, crashes, protocol violations,
-// replication before answers, known outcomes, balances against commits, moves, equal replicas, overdrafts, leftover
-// locks, final reads and counters. It does not search for a serial order.
+// checkInvariants runs the checks that hold in every run, except the search for a serial order.
 func checkInvariants(ev *Evidence) []finding.Finding {
 	return slices.Concat(
 		onboth.CheckProblems(ev.Set),

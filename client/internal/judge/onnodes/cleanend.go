@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 
-	"paxbank/client/internal/judge/blocking"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/sentence"
@@ -12,16 +11,15 @@ import (
 	"paxbank/client/record"
 )
 
-// This file checks that the bank has cleaned up at the end of a test set. It looks at current nodes. A node is current
-// if it must have applied all that its cluster has committed.
+// This file checks that the bank has cleaned up at the end of a test set: no node has a lock, an undo record, a
+// prepared transfer, or a decision that the other cluster has not acknowledged.
 //
-// A leftover is a lock, an undo record, a prepared transfer, or a decision that the other cluster has not acknowledged.
-// Normally none may stay. The exception is a blocked two-phase commit, whose other cluster is out of reach. For
-// example, a cluster that has prepared the credit of (1, 3001, 5) and cannot reach the coordinator may keep that
-// transfer prepared, with its lock on item (account) 3001.
+// The exception is a two-phase commit that is blocked because its other cluster is out of reach. For example, a cluster
+// that has prepared the credit of (1, 3001, 5) and cannot reach the coordinator may keep that transfer prepared, with
+// its lock on item (account) 3001.
 
-// checkNothingLeftOpen checks that the current nodes of clusters with a quorum have no locks, undo records or open
-// transfers at the end. They may keep only what a blocked two-phase commit needs.
+// checkNothingLeftOpen checks that nodes keep nothing at the end but what a blocked two-phase commit needs. It looks
+// only at the nodes that must be up to date, in clusters with a quorum.
 func checkNothingLeftOpen(ev *Evidence) (findings []finding.Finding) {
 	for cluster, hasQuorum := range ev.HasQuorum {
 		if !hasQuorum {
@@ -58,41 +56,58 @@ func checkLeftoversOn(ev *Evidence, cluster int, node *record.Node) (findings []
 // leftoversOn returns how many undo records, prepared transfers, unacknowledged decisions and locks a node reports at
 // the end, each with the highest count that blocked two-phase commits allow.
 func leftoversOn(ev *Evidence, cluster int, node *record.Node) []leftover {
-	limits := ev.unfinished().limits(cluster)
-
-	// If the node names its locks, the names decide: a lock that may stay on item 1 does not excuse one on item 2.
-	allowedLocks := len(limits.Locked)
-	if namesAllLocks := len(node.LockTable) == node.Locks; namesAllLocks {
-		allowedLocks = lists.Count(node.LockTable, func(lock record.Lock) bool { return limits.Locked[lock.Item] })
-	}
-
 	prepared := preparedOn(node)
 	blocked := lists.Count(prepared.entries, func(entry record.LogRow) bool {
 		return ev.MayStayPrepared(cluster, entry)
 	})
+	logShowsAllPrepared := prepared.allLogged && len(node.Log) > 0
 
-	if mayKeepUnlistedTransfers(ev, cluster) {
+	var allowed leftoverLimits
+	switch {
+	case !mayKeepUnlistedTransfers(ev, cluster):
+		allowed = limitsFromCalls(ev, cluster, node)
+	case logShowsAllPrepared && !ev.Index.Lenient():
 		// Two-phase commits of earlier sets or of moved items may be blocked too, so this set's calls give no limit.
-		limits = blocking.Limits{Prepared: math.MaxInt, UndoRecords: math.MaxInt, Decided: math.MaxInt}
-		allowedLocks = math.MaxInt
-
-		// But under the strict rules only a prepared transfer keeps a lock, so a log that shows all prepared transfers
-		// gives a limit again.
-		if !ev.Index.Lenient() && prepared.allLogged && len(node.Log) > 0 {
-			limits.UndoRecords = blocked
-			allowedLocks = blocked
-		}
+		// The log does, because under the strict rules only a prepared transfer keeps a lock and an undo record.
+		allowed = leftoverLimits{undoRecords: blocked, prepared: blocked, decided: noLimit, locks: blocked}
+	default: // neither the calls nor the log give a limit
+		allowed = leftoverLimits{undoRecords: noLimit, prepared: noLimit, decided: noLimit, locks: noLimit}
 	}
+
+	// If the log names each prepared transfer, a blocked one does not excuse another that could have finished.
 	if prepared.allLogged {
-		limits.Prepared = min(limits.Prepared, blocked)
+		allowed.prepared = min(allowed.prepared, blocked)
 	}
 
 	return []leftover{
-		{leftUndoRecords, node.UndoRecords, limits.UndoRecords},
-		{leftPrepared, node.Prepared, limits.Prepared},
-		{leftDecided, node.Decided, limits.Decided},
-		{LeftLocks, node.Locks, allowedLocks},
+		{leftUndoRecords, node.UndoRecords, allowed.undoRecords},
+		{leftPrepared, node.Prepared, allowed.prepared},
+		{leftDecided, node.Decided, allowed.decided},
+		{LeftLocks, node.Locks, allowed.locks},
 	}
+}
+
+// leftoverLimits are the highest counts that a node may report at the end.
+type leftoverLimits struct{ undoRecords, prepared, decided, locks int }
+
+const noLimit = math.MaxInt
+
+// limitsFromCalls returns what a node may keep for the blocked transfers that the record of the set lists.
+func limitsFromCalls(ev *Evidence, cluster int, node *record.Node) leftoverLimits {
+	limits := ev.unfinished().limits(cluster)
+	return leftoverLimits{
+		undoRecords: limits.UndoRecords, prepared: limits.Prepared, decided: limits.Decided,
+		locks: allowedLocks(node, limits.Locked),
+	}
+}
+
+// allowedLocks returns how many locks a node may report, given the items that may stay locked.
+func allowedLocks(node *record.Node, mayStayLocked map[int64]bool) int {
+	// If the node names its locks, the names decide: a lock that may stay on item 1 does not excuse one on item 2.
+	if namesAllLocks := len(node.LockTable) == node.Locks; namesAllLocks {
+		return lists.Count(node.LockTable, func(lock record.Lock) bool { return mayStayLocked[lock.Item] })
+	}
+	return len(mayStayLocked)
 }
 
 // checkLeftover checks that one count which a node reports at the end, such as its locks or undo records, is within the
@@ -123,9 +138,9 @@ func checkLeftover(node *record.Node, left leftover) finding.Finding {
 // checkSendersPaidBack fails for each sender that still lacks the money of a transfer which cannot have committed. That
 // shows a coordinator that has not aborted, even if its nodes report no counts.
 func checkSendersPaidBack(ev *Evidence) (findings []finding.Finding) {
-	// Only the oracle's prediction, ev.PredictedWithoutTimeouts, tells that a transfer cannot commit. A set that
-	// injects faults while requests are under way has none: there, the participant may have voted before it failed.
-	if hasPrediction := ev.PredictedWithoutTimeouts != nil; !hasPrediction {
+	// Only the oracle's prediction tells that a transfer cannot commit. A set that injects faults while requests are
+	// under way has no prediction: there, the participant may have voted before it failed.
+	if ev.PredictedWithoutTimeouts == nil {
 		return nil
 	}
 

@@ -38,9 +38,8 @@ func checkPerformanceCounters(ev *Evidence) (remarks []finding.Finding) {
 	return append(remarks, checkLongestTime(ev.Set, "lock hold", time.Duration(longestLock))...)
 }
 
-// countersMustMatch reports whether the nodes' performance counters can be compared with the calls of a set. The bank
-// must be new, the set must have no faults, moves, crashes or problems, all nodes must report counters, and these must
-// not all be 0.
+// countersMustMatch reports whether the counters of the nodes can be compared with the calls of this set. That needs a
+// new bank that keeps counters, and a run in which nothing can have reset them.
 func countersMustMatch(set *record.Set, nodes []*record.Node) bool {
 	wasReset := set.StartBalances == nil
 	ranSmoothly := len(set.Crashed) == 0 && len(set.Problems) == 0
@@ -137,7 +136,8 @@ const clockSlack = 100 * time.Millisecond
 // checkLongestTime returns a remark if the longest time that a node reports for something is longer than the whole set.
 func checkLongestTime(set *record.Set, what string, longest time.Duration) []finding.Finding {
 	duration := set.Ended - set.Started
-	if duration <= 0 || longest <= duration+duration/10+clockSlack {
+	longestPlausible := duration + duration/10 + clockSlack
+	if duration <= 0 || longest <= longestPlausible {
 		return nil
 	}
 

@@ -8,9 +8,8 @@ import (
 	"paxbank/client/record"
 )
 
-// When the replicas of a cluster end with different states, their logs may show where they parted. This file finds the
-// first log index at which they have different transfers, for the message of that failure. It compares only current
-// nodes. A node is current if it must have applied all that its cluster has committed.
+// When the replicas of a cluster end with different states, their logs may show where they parted. This file finds that
+// place, for the message of the failure. For example, n1 and n2 have the transfer (1, 2, 5) at index 7, and n3 has not.
 
 // divergence is the first index at which the logs of a cluster's replicas have different entries.
 type divergence struct {
@@ -18,8 +17,8 @@ type divergence struct {
 	text  string   // such as "n3, log index 7: want (1, 2, 5) (seq 7), got nothing"
 }
 
-// FirstDivergence compares the logs of a cluster's current nodes, as far as all of them have applied. found is false if
-// the logs agree, or if a log is missing.
+// FirstDivergence compares the logs of those nodes of a cluster that must be up to date, as far as all of them have
+// applied. found is false if the logs agree, or if a log is missing.
 func (ev *Evidence) FirstDivergence(cluster int) (d divergence, found bool) {
 	nodes := ev.CurrentNodes(cluster)
 	lacksLog := func(node *record.Node) bool { return node.LogErr != "" || len(node.Log) == 0 }
@@ -56,17 +55,19 @@ func entriesByIndex(node *record.Node) map[uint64]*record.LogRow {
 func divergenceAt(index uint64, nodes, entries []string) divergence {
 	equalEntries := lists.GroupBy(entries, func(entry string) string { return entry })
 	largest := slices.MaxFunc(equalEntries, func(a, b []string) int { return len(a) - len(b) })
-	usual := largest[0]
-	odd := slices.IndexFunc(entries, func(entry string) bool { return entry != usual })
+	usualEntry := largest[0]
+	usualNode := nodes[slices.Index(entries, usualEntry)]
+
+	odd := slices.IndexFunc(entries, func(entry string) bool { return entry != usualEntry })
+	oddNode, oddEntry := nodes[odd], entries[odd]
 
 	if hasMajority := 2*len(largest) > len(nodes); hasMajority {
-		text := fmt.Sprintf("%s, log index %d: want %s, got %s", nodes[odd], index, usual, entries[odd])
-		return divergence{nodes: []string{nodes[odd]}, text: text}
+		text := fmt.Sprintf("%s, log index %d: want %s, got %s", oddNode, index, usualEntry, oddEntry)
+		return divergence{nodes: []string{oddNode}, text: text}
 	}
 
-	other := nodes[slices.Index(entries, usual)]
-	text := fmt.Sprintf("log index %d: %s has %s, but %s has %s", index, nodes[odd], entries[odd], other, usual)
-	return divergence{nodes: []string{nodes[odd], other}, text: text}
+	text := fmt.Sprintf("log index %d: %s has %s, but %s has %s", index, oddNode, oddEntry, usualNode, usualEntry)
+	return divergence{nodes: []string{oddNode, usualNode}, text: text}
 }
 
 // describeEntry returns a text for a log entry that is the same on all replicas that agree, such as

@@ -16,10 +16,7 @@ import (
 
 // This file derives, once, the facts that several checks need from the record of a test set. The record has the set's
 // commands, the bank's answer to each request (a call), and the state that each node has reported at the end.
-//
-// An item is an account. A node is current if it must have applied all that its cluster has committed. A batch is the
-// commands between two faults. The oracle predicts, from the commands of a test set alone, which results a correct bank
-// may give.
+// From it follows, for example, which node stands for each cluster, and whether a transfer that timed out has happened.
 
 // Evidence is what follows from the record of a set that ran on nodes. Checks read it, and never change it.
 type Evidence struct {
@@ -33,8 +30,8 @@ type Evidence struct {
 	majorityAnswered []bool
 	// MayLag names the live nodes that need not have caught up with their cluster. See nodesThatMayLag.
 	MayLag []string
-	// MostAdvanced has, by cluster, the current node that has applied most log entries. It stands for its cluster in
-	// most checks. It is nil if the cluster has no quorum or no current node.
+	// MostAdvanced has, by cluster, the node that has applied most log entries among the CurrentNodes, which must be up
+	// to date. It stands for its cluster in most checks. It is nil if the cluster has no quorum or no current node.
 	MostAdvanced []*record.Node
 	// prepared has, by cluster, the transfers that the most advanced node has prepared and not decided.
 	prepared []preparedTransfers
@@ -46,12 +43,12 @@ type Evidence struct {
 	// changes compares how the balances have changed with how the committed transfers change them.
 	changes balanceChanges
 
-	// PredictedWithoutTimeouts is the oracle's prediction for a run in which every command ends before its deadline.
-	// Predicted also allows for the commands that did not. Only Check fills these in, and only for a set that can be
-	// predicted.
+	// The oracle predicts, from the commands of a test set alone, which results a correct bank may give. Predicted also
+	// allows for the commands that have timed out in this run. Gather leaves both nil, and Check fills them in if the
+	// set can be predicted.
 	PredictedWithoutTimeouts *oracle.Expectation
 	Predicted                *Prediction
-	// commits tells the oracle in which batches each cluster has committed. It is nil if no prediction depends on that.
+	// commits tells the oracle between which faults each cluster has committed. It is nil if no prediction needs that.
 	commits oracle.Commits
 
 	// These are computed on first use, because many sets do not need them.
@@ -148,16 +145,16 @@ func transfersWithoutOutcome(set *record.Set) (calls []*record.Call) {
 	return calls
 }
 
-// locateMovedItems tells the index where the items are whose move has no known outcome. If the current nodes of only
-// one cluster list such an item, that cluster has it.
+// locateMovedItems tells the index where the items (accounts) are whose move to another cluster has no known outcome.
+// If the current nodes of only one cluster list such an item, that cluster has it.
 func locateMovedItems(ev *Evidence) {
 	owners := ev.Index.Owners
 	for _, item := range owners.Moved() {
-		listing := lists.Filtered(owners.AtEnd(item), func(cluster int) bool {
+		listingClusters := lists.Filtered(owners.AtEnd(item), func(cluster int) bool {
 			return len(nodesThatList(ev.CurrentNodes(cluster), item)) > 0
 		})
-		if len(listing) == 1 {
-			owners.Seen(item, listing[0])
+		if len(listingClusters) == 1 {
+			owners.Seen(item, listingClusters[0])
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
@@ -17,9 +18,6 @@ import (
 //
 // For example, the nodes report 7 for an item (an account), and the read returns 10. The committed transfers then
 // decide who is blamed: if they give 7, the read is wrong, and if they give 10, the report is.
-//
-// A node is current if it must have applied all that its cluster has committed. ev.MostAdvanced has, by cluster, the
-// current node that has applied most, or nil if the cluster has no quorum or no such node.
 
 const ruleServesWhatItApplied = "a replica serves what it has applied"
 
@@ -35,7 +33,7 @@ func checkFinalReads(ev *Evidence) (findings []finding.Finding) {
 		}
 
 		switch {
-		case ev.MostAdvanced[cluster] == nil:
+		case ev.MostAdvanced[cluster] == nil: // no node of the cluster has to be up to date
 			findings = append(findings, compareReadWithItsNode(ev, read)...)
 		case read.Outcome == outcome.Value:
 			compared++
@@ -46,11 +44,7 @@ func checkFinalReads(ev *Evidence) (findings []finding.Finding) {
 	}
 
 	if len(unanswered) > 0 {
-		f := finding.Unknown(KindAuditUnanswered).Want("answered").Got("no answer").Titled("reads")
-		f.Explain("reads without an answer at the end of the set, although their clusters have a quorum: %d; "+
-			"the first is of item %d: %s", len(unanswered), unanswered[0].Item,
-			sentence.ReasonOr(unanswered[0].Message))
-		findings = append(findings, f)
+		findings = append(findings, unansweredReads(unanswered))
 	}
 
 	if len(findings) == 0 && compared > 0 {
@@ -58,6 +52,14 @@ func checkFinalReads(ev *Evidence) (findings []finding.Finding) {
 		return []finding.Finding{pass.Titled("nodes")}
 	}
 	return finding.Limit(findings, "items where reads differ from the reported balance")
+}
+
+// unansweredReads returns the unknown finding for reads at the end of the set that should have been answered.
+func unansweredReads(reads []*record.AuditRead) finding.Finding {
+	f := finding.Unknown(KindAuditUnanswered).Want("answered").Got("no answer").Titled("reads")
+	f.Explain("reads without an answer at the end of the set, although their clusters have a quorum: %d; "+
+		"the first is of item %d: %s", len(reads), reads[0].Item, sentence.ReasonOr(reads[0].Message))
+	return f
 }
 
 // compareReadWithItsNode checks a read in a cluster whose nodes may all lag. The read is wrong if the node that
@@ -96,19 +98,20 @@ func wrongRead(read *record.AuditRead, want int64) finding.Finding {
 	return f
 }
 
-// compareReadWithReplicas compares a read with the balances that the current nodes of its cluster report. The result
-// is empty if they agree. Otherwise it has one finding, and the committed transfers decide which side it blames.
+// compareReadWithReplicas compares a read with the balances that the up-to-date nodes of its cluster report. The
+// result is empty if they agree. Otherwise it has one finding, and the committed transfers decide which side it blames.
 func compareReadWithReplicas(ev *Evidence, cluster int, read *record.AuditRead) []finding.Finding {
 	if !ev.prepared[cluster].allLogged {
 		return nil // the balances may include undecided transfers that are not known
 	}
 
 	// Replicas that are behind, or that have a third balance, are left to checkReplicasAgree.
+	isAsFar := func(node *record.Node) bool { return node.AppliedIndex == ev.MostAdvanced[cluster].AppliedIndex }
+
 	var agreeing, differing []string
 	var reported int64 // on the differing nodes
-	for _, node := range ev.CurrentNodes(cluster) {
+	for _, node := range lists.Filtered(ev.CurrentNodes(cluster), isAsFar) {
 		switch balance := decidedBalance(ev, cluster, node, read.Item); {
-		case node.AppliedIndex != ev.MostAdvanced[cluster].AppliedIndex: // it is behind
 		case balance == read.Value:
 			agreeing = append(agreeing, node.ID)
 		case len(differing) == 0 || balance == reported:
@@ -138,26 +141,33 @@ func compareReadWithReplicas(ev *Evidence, cluster int, read *record.AuditRead) 
 func readContradictsNodes(read *record.AuditRead, nodes []string, reported, committed int64) finding.Finding {
 	nodeList := strings.Join(nodes, ",")
 
-	f := finding.Fail(KindAuditRead).Want("%d", committed).Got("%d", reported).OnItem(read.Item)
-	f.Nodes = nodes
-	f.Rule = ruleServesWhatItApplied
-
+	var f finding.Finding
 	var conclusion string
 	switch committed {
-	case read.Value:
-		conclusion = fmt.Sprintf("the balance reported by %s is wrong", nodeList)
-		f.Difference = finding.Say("%s, item %d: want %d as read, got %d", nodes[0], read.Item, read.Value, reported)
 	case reported:
+		f = wrongRead(read, committed)
 		conclusion = fmt.Sprintf("the read answered by %s is wrong", read.Node)
-		f = wrongRead(read, reported)
+	case read.Value:
+		f = wrongReport(read.Item, nodes, committed, reported)
+		f.Difference = finding.Say("%s, item %d: want %d as read, got %d", nodes[0], read.Item, read.Value, reported)
+		conclusion = fmt.Sprintf("the balance reported by %s is wrong", nodeList)
 	default:
-		conclusion = "both are wrong"
+		f = wrongReport(read.Item, nodes, committed, reported)
 		f.Difference = finding.Say("%s, item %d: want %d, got %d, and %s read %d",
 			nodes[0], read.Item, committed, reported, read.Node, read.Value)
+		conclusion = "both are wrong"
 	}
 
 	f.Explain("item %d: a read answered by %s returned %d, but the balance on %s is %d, "+
 		"and committed transfers give %d: %s",
 		read.Item, read.Node, read.Value, nodeList, reported, committed, conclusion)
+	return f
+}
+
+// wrongReport returns a failed finding that blames nodes for the balance that they report. The caller adds the message.
+func wrongReport(item int64, nodes []string, want, got int64) finding.Finding {
+	f := finding.Fail(KindAuditRead).Want("%d", want).Got("%d", got).OnItem(item)
+	f.Nodes = nodes
+	f.Rule = ruleServesWhatItApplied
 	return f
 }

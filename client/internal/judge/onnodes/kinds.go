@@ -11,7 +11,7 @@ import (
 // This file lists the kinds of finding that the checks of nodes report. A finding is the result of one check, and its
 // kind says which rule was checked. Name is what the report calls the check, and several kinds may share one. Source
 // says whether the rule is an invariant, which holds in every run, or comes from the oracle's prediction for the test
-// set. An item is an account. A mid-flight set injects faults while requests are under way.
+// set.
 
 // The invariants that only nodes can show.
 var (
@@ -23,7 +23,7 @@ var (
 	kindReachable = &finding.Kind{Source: result.SourceInvariant, Name: "reachable"}
 	// kindResolved: every transfer has a known outcome at the end.
 	kindResolved = &finding.Kind{Source: result.SourceInvariant, Name: "resolved"}
-	// KindCommittedBalance: an item's balance matches the committed transfers.
+	// KindCommittedBalance: the balance of an item (an account) matches the committed transfers.
 	KindCommittedBalance = &finding.Kind{Source: result.SourceInvariant, Name: "balance"}
 	// KindAgreement: the live replicas of a cluster have the same state.
 	KindAgreement = &finding.Kind{Source: result.SourceInvariant, Name: "agreement"}
@@ -50,7 +50,7 @@ var (
 	}
 )
 
-// The checks of mid-flight sets.
+// The checks of mid-flight sets, which inject faults while requests are under way.
 var (
 	// KindSituation: the set has reached the situation that it was written for. It never fails.
 	KindSituation = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckSituation}

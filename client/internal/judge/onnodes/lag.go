@@ -16,37 +16,44 @@ import (
 // rules, it must then fetch what it has missed. Under the lenient rules, it may wait until its cluster commits
 // something again, so it may end the set behind.
 //
-// Lag excuses only balances that the cluster has really had at some time. A batch is the commands between two faults. A
-// mid-flight set injects faults while requests are under way. The oracle predicts, from the commands of a test set
-// alone, which results a correct bank may give.
+// Lag excuses only balances that the cluster has really had at some time.
 
 // nodesThatMayLag returns the live nodes that need not have caught up with their cluster at the end of the set.
-//
-// Under the lenient rules, a node that has missed messages may wait for the next transfer before it catches up. Under
-// any rules, a node may lag if a busy machine has disturbed the wait for it. The set is then unknown.
 func nodesThatMayLag(ev *Evidence) []string {
-	var awaitingTransfer []string
-	switch {
-	case ev.commits != nil: // an ordinary set under the lenient rules, in which a node comes back
-		// These nodes are back, and need not have caught up.
-		returned := oracle.LateNodes(&ev.Set.Set, ev.Set.Topology, ev.OracleOptions())
-		awaitingTransfer = slices.DeleteFunc(returned, func(id string) bool { return caughtUpWrongly(ev, id) })
-	case ev.Set.Midflight != nil && ev.Index.Lenient():
-		awaitingTransfer = ev.Index.NodesWhere(func(node *record.Node) bool {
+	return append(nodesAwaitingTransfer(ev), nodesSlowedByMachine(ev)...)
+}
+
+// nodesAwaitingTransfer returns the nodes that have missed messages, and that the lenient rules allow to wait for the
+// next transfer before they catch up.
+func nodesAwaitingTransfer(ev *Evidence) []string {
+	// If faults come between requests, the oracle works out from the commands which nodes came back too late.
+	if ev.commits != nil {
+		cameBackLate := oracle.LateNodes(&ev.Set.Set, ev.Set.Topology, ev.OracleOptions())
+		return slices.DeleteFunc(cameBackLate, func(id string) bool { return caughtUpWrongly(ev, id) })
+	}
+
+	// If faults come while requests are under way, the runner has noted these nodes in the record.
+	if ev.Set.Midflight != nil && ev.Index.Lenient() {
+		return ev.Index.NodesWhere(func(node *record.Node) bool {
 			return slices.Contains(ev.Set.Midflight.Lagging, node.ID) && onlyLags(ev, node)
 		})
 	}
+	return nil
+}
 
-	disturbed := ev.Index.NodesWhere(func(node *record.Node) bool {
+// nodesSlowedByMachine returns the nodes that lag after a busy machine has disturbed the wait for them. That excuses
+// them under any rules, and makes the verdict of the set unknown.
+func nodesSlowedByMachine(ev *Evidence) []string {
+	return ev.Index.NodesWhere(func(node *record.Node) bool {
 		disturbsNode := func(p record.Problem) bool { return p.Disturbed && slices.Contains(p.Nodes, node.ID) }
 		return slices.ContainsFunc(ev.Set.Problems, disturbsNode) && onlyLags(ev, node)
 	})
-	return append(awaitingTransfer, disturbed...)
 }
 
-// commitsByBatch returns in which batches each cluster has committed a transfer. That decides, under the lenient
-// rules, whether a node that came back had to catch up. The result is nil for a set in which the question does not
-// arise, and for a mid-flight set.
+// commitsByBatch returns in which batches each cluster has committed a transfer. A batch is the commands between two
+// faults. Under the lenient rules, a commit obliges a node that came back before it to catch up. The result is nil if
+// that rule does not apply to the set, or if the oracle, which predicts the results of a correct bank, cannot follow
+// it.
 //
 // A transfer that had to commit counts even if the bank has refused it. Otherwise a bank that refuses everything would
 // never have to catch up.
@@ -72,7 +79,8 @@ func commitsByBatch(ev *Evidence) oracle.Commits {
 
 		required, _ := predicted.Commands[command].Must()
 		must = answer == outcome.Committed || required == outcome.Committed
-		return must || !answer.Definite(), must
+		may = must || !answer.Definite()
+		return may, must
 	})
 }
 
@@ -104,8 +112,7 @@ func (ev *Evidence) HasPastState(node *record.Node) bool {
 		return true
 	}
 
-	// Let the node have stopped anywhere in the log, and search the earlier sets (Former) and this one (Possible).
-	progression, standing := ev.progression(), laggingStanding(node)
-	inEarlierSet := progression.AsStateOfEarlierSet(node, standing) != states.Impossible
-	return inEarlierSet || progression.Possible(progression.ChangesOf(node, standing))
+	progression, demands := ev.progression(), weakestDemandsOn(node)
+	mayBeFromEarlierSet := progression.AsStateOfEarlierSet(node, demands) != states.Impossible
+	return mayBeFromEarlierSet || progression.CanExplain(progression.ChangesOf(node, demands))
 }

@@ -21,9 +21,6 @@ import (
 // For example, an item (an account) has 10, a transfer of 3 from it is answered at 2 s, and an eventual read at 5 s
 // returns 10. As a linearizable read, that would be wrong. With its start moved back to the beginning of its batch,
 // which is the commands since the last fault, it can be ordered before a transfer of that batch.
-//
-// An operation of the search lasts from its Call to its Return, and has the position of its call in the record as its
-// ID.
 
 // levelsByStrength lists the consistency levels of reads, the strongest first.
 var levelsByStrength = []testset.Level{testset.Linearizable, testset.Quorum, testset.Session, testset.Eventual}
@@ -81,7 +78,7 @@ func unexplainedReads(set *record.Set, item int64, search history.Result) findin
 		return f
 	}
 
-	// Blame the weakest level among these reads, since the others would be right without it.
+	// Name the rule of the weakest level among these reads. The IDs in search.Ops are positions of calls.
 	weakest := 0
 	for _, position := range search.Ops {
 		weakest = max(weakest, slices.Index(levelsByStrength, set.Calls[position].Command.Level))
@@ -124,9 +121,11 @@ func batchStarts(set *record.Set) map[int]time.Duration {
 	return starts
 }
 
-// transfersOfItem returns operations for those calls that have changed an item, or may have. Other items constrain
-// nothing here, so each transfer gets an artificial partner with a negative number and enough money. startBalances has
-// the item and these partners.
+// transfersOfItem returns operations of the search for those calls that have changed an item, or may have. An operation
+// lasts from its Call to its Return.
+//
+// Only this item is checked. So the other side of each transfer is replaced by an artificial partner, which has a
+// negative number and enough money. startBalances has the item and these partners.
 func transfersOfItem(ev *Evidence, item int64, calls []int) (ops []history.Op, startBalances map[int64]int64) {
 	startBalances = map[int64]int64{item: ev.Set.StartBalance(item)}
 	for _, position := range calls {
@@ -136,7 +135,7 @@ func transfersOfItem(ev *Evidence, item int64, calls []int) (ops []history.Op, s
 			continue
 		}
 
-		partner := -int64(position) - 1
+		partner := artificialItem(position)
 		op := history.Op{
 			ID: position, From: item, To: partner, Amount: call.Command.Amount,
 			Call: call.Start, Return: max(call.End, call.ResolvedAt), Outcome: history.Committed,
@@ -166,22 +165,28 @@ func readsOfItem(
 			continue
 		}
 
-		earliest := call.Start
-		switch level := call.Command.Level; {
-		case level == testset.Quorum:
-			earliest = afterLastCommit(transfers, call.Start)
-		case level == testset.Eventual && mayReachLaggingNode(ev, position):
-			earliest = 0
-		case level == testset.Eventual:
-			earliest = batchStart[call.Batch]
-		}
-
 		ops = append(ops, history.Op{
-			ID: position, Read: true, Item: call.Command.Item, Call: earliest, Return: call.End,
-			Outcome: history.Value, Value: call.Value,
+			ID: position, Read: true, Item: call.Command.Item, Outcome: history.Value, Value: call.Value,
+			Call: oldestMomentToRead(ev, position, transfers, batchStart), Return: call.End,
 		})
 	}
 	return ops
+}
+
+// oldestMomentToRead returns the oldest moment whose balance the read at a position may return.
+func oldestMomentToRead(
+	ev *Evidence, position int, transfers []history.Op, batchStart map[int]time.Duration,
+) time.Duration {
+	read := &ev.Set.Calls[position]
+	switch level := read.Command.Level; {
+	case level == testset.Quorum: // it must reflect the transfers that were acknowledged before it
+		return afterLastCommit(transfers, read.Start)
+	case level == testset.Eventual && mayReachLaggingNode(ev, position): // that node may have any old balance
+		return 0
+	case level == testset.Eventual: // before a fault command, the runner has waited for the nodes to catch up
+		return batchStart[read.Batch]
+	}
+	return read.Start
 }
 
 // afterLastCommit returns the moment just after the last of the transfers that was answered as committed before a time.

@@ -45,6 +45,12 @@ func isAppliedTransfer(node *record.Node, entry *record.LogRow) bool {
 	return executed && movesMoney(entry) && changesState(entry)
 }
 
+// appliesAmount reports whether an entry is the one at which a node has added a transfer's amount to its balances. For
+// a cross-shard transfer, that is the prepare, and not the decision.
+func appliesAmount(node *record.Node, entry *record.LogRow) bool {
+	return isAppliedTransfer(node, entry) && !isDecision(entry)
+}
+
 // requestOfEntry returns the identity of the transfer in a log entry.
 func requestOfEntry(entry *record.LogRow) indexed.Request {
 	return indexed.Request{Client: entry.ClientID, Timestamp: entry.Timestamp}
@@ -68,19 +74,29 @@ func (change *LoggedChange) Times() int {
 	return change.times
 }
 
-// LoggedChanges returns the changes of an item that a node's log has applied and not undone, by transfer.
-func LoggedChanges(node *record.Node, item int64) map[indexed.Request]*LoggedChange {
-	aborted, committed := map[uint64]bool{}, map[uint64]bool{} // by the sequence number of the prepare
+// appliedDecisions returns the sequence numbers of the prepares that a node's log has committed, and of those that it
+// has aborted.
+func appliedDecisions(node *record.Node) (committed, aborted map[uint64]bool) {
+	committed, aborted = map[uint64]bool{}, map[uint64]bool{}
 	for i := range node.Log {
 		entry := &node.Log[i]
-		switch {
-		case !isAppliedTransfer(node, entry):
-		case entry.Phase == phaseAbort:
-			aborted[entry.Seq] = true
-		case entry.Phase == phaseCommit:
+		if !isAppliedTransfer(node, entry) {
+			continue
+		}
+
+		switch entry.Phase {
+		case phaseCommit:
 			committed[entry.Seq] = true
+		case phaseAbort:
+			aborted[entry.Seq] = true
 		}
 	}
+	return committed, aborted
+}
+
+// LoggedChanges returns the changes of an item that a node's log has applied and not undone, by transfer.
+func LoggedChanges(node *record.Node, item int64) map[indexed.Request]*LoggedChange {
+	committed, aborted := appliedDecisions(node)
 
 	changes := map[indexed.Request]*LoggedChange{}
 	for i := range node.Log {
@@ -89,7 +105,7 @@ func LoggedChanges(node *record.Node, item int64) map[indexed.Request]*LoggedCha
 		creditsItem := entry.To == item && entry.Role != roleCoordinator
 		changesItem := debitsItem || creditsItem
 		undone := entry.Phase == phasePrepare && aborted[entry.Seq]
-		if !changesItem || !isAppliedTransfer(node, entry) || isDecision(entry) || undone {
+		if !changesItem || !appliesAmount(node, entry) || undone {
 			continue
 		}
 

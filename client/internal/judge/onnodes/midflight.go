@@ -16,9 +16,7 @@ import (
 // bring about one situation, such as a leader that is killed between the two phases of a commit, and timing may make it
 // miss that.
 //
-// Safety is always demanded: the invariants must hold. Progress is demanded only of the calls (the requests) that no
-// fault has hindered, which the record lists as Midflight.Due. A set that is SafetyOnly does not demand even that once
-// its faults have begun. A remark is a finding that is shown but passes.
+// The invariants must always hold. Progress is demanded only of the requests that no fault has hindered.
 
 // checkMidflightSet checks a set that injects faults while requests are under way. Any request may fail during such a
 // fault, so nothing is predicted. The invariants must hold, and the commands that no fault hinders must be executed.
@@ -31,7 +29,7 @@ func checkMidflightSet(ev *Evidence, historySteps int) []finding.Finding {
 	)
 
 	excuseSlowClusters(ev, findings)
-	if ev.Set.Set.SafetyOnly {
+	if ev.Set.Set.SafetyOnly { // once the faults have begun, the set demands no progress at all
 		excuseLackOfProgress(ev, findings)
 	}
 	return append(findings, checkSituationReached(ev.Set)...)
@@ -102,7 +100,7 @@ func notExecuted(ev *Evidence, call *record.Call) finding.Finding {
 }
 
 // excuseLackOfProgress turns the findings that only show a hanging bank, such as leftover locks or unanswered commands,
-// into remarks that pass. It is for a course that demands only safety after faults that hit requests under way.
+// into remarks, which are shown but pass.
 func excuseLackOfProgress(ev *Evidence, findings []finding.Finding) {
 	for i := range findings {
 		if f := &findings[i]; f.Verdict != result.Pass && needsProgress(ev, f) {

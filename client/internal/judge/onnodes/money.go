@@ -8,26 +8,24 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 )
 
 // This file checks that no money has appeared or vanished: each item (each account) has changed by exactly the
-// committed transfers, and so have the sums. The most advanced node of a cluster is the one that has applied most log
-// entries, among those that must be up to date. It stands for its cluster here.
+// committed transfers. It turns the comparison in ev.changes into findings.
 //
-// The comparison itself is in ev.changes. It has, by item, the wanted change from the transfers that were answered as
-// committed, and the actual change. If an item starts with 10, has paid 3 and ends with 3, these are -3 and -7. That
-// still passes if a transfer of 4 without a known outcome explains the difference on both its sides;
-// ev.changes.alsoCommitted then lists that transfer.
+// For example, an item starts with 10, has paid 3 in a committed transfer, and ends with 3. Its wanted change is -3,
+// and its actual change -7. That fails, unless a transfer of 4 without a known outcome explains the difference, and its
+// receiver has the money.
 
 // checkBalancesMatchCommits checks that each item, the sum of each cluster and the total of the bank have changed by
-// exactly the committed transfers. It looks at the most advanced node of each cluster.
+// exactly the committed transfers. Of each cluster, it looks at the up-to-date node that has applied most.
 func checkBalancesMatchCommits(ev *Evidence) []finding.Finding {
 	changes := &ev.changes
 
+	// Count the transfers without an answer too, as far as the balances show that they have committed.
 	wanted := maps.Clone(changes.wanted)
 	for _, call := range changes.alsoCommitted {
 		addTransfer(ev, wanted, call)
@@ -99,7 +97,8 @@ func wrongItem(ev *Evidence, item int64) finding.Finding {
 
 // linesOfTransfers returns the lines of all transfers that name one of the items, which must be ascending.
 func linesOfTransfers(ev *Evidence, items []int64) []int {
-	return linesOfCalls(ev.Set, ev.Index.TransfersOf(items, 0))
+	const firstCall = 0
+	return linesOfCalls(ev.Set, ev.Index.TransfersOf(items, firstCall))
 }
 
 // balancesByNode lists the balances of an item on the current nodes of a cluster, as in "n1,n2: 9; n3: 7".
@@ -111,94 +110,4 @@ func balancesByNode(ev *Evidence, cluster int, item int64) string {
 		parts = append(parts, fmt.Sprintf("%s: %d", strings.Join(idsOf(nodes), ","), balanceOn(nodes[0])))
 	}
 	return strings.Join(parts, "; ")
-}
-
-// checkSums checks the sum of each cluster's balances, and the total of the bank. wanted has, by item, the change that
-// the transfers give.
-func checkSums(ev *Evidence, wanted map[int64]int64) (findings []finding.Finding) {
-	start := sumsAtStart(ev)
-	wantedChange, actualChange := sumByCluster(ev, wanted), sumByCluster(ev, ev.changes.actual)
-
-	var wantTotal, gotTotal int64
-	for cluster, node := range ev.MostAdvanced {
-		if node == nil {
-			continue
-		}
-
-		want, got := start[cluster]+wantedChange[cluster], start[cluster]+actualChange[cluster]
-		wantTotal += want
-		gotTotal += got
-
-		id := ev.Index.ClusterID(cluster)
-		findings = append(findings, checkSum(ev, want, got, "the items of "+id, " on "+node.ID).OnCluster(id))
-	}
-
-	allClustersAnswered := !slices.Contains(ev.MostAdvanced, nil)
-	if allClustersAnswered && len(ev.MostAdvanced) > 1 {
-		findings = append(findings, checkSum(ev, wantTotal, gotTotal, "all balances", "").Titled("total"))
-	}
-	return findings
-}
-
-// checkSum compares one sum of balances with the wanted sum. The message begins "<what> add up to <got><where>".
-func checkSum(ev *Evidence, want, got int64, what, where string) finding.Finding {
-	f := finding.Pass(onboth.KindTotal).Want("%d", want).Got("%d", got)
-	undecidable := ev.changes.verdict == result.Unknown
-	if want == got {
-		if undecidable {
-			f.MakeUnknown("%s", ev.changes.whyUnknown)
-		}
-		return f
-	}
-
-	f.Verdict = result.Fail
-	f.Explain("%s add up to %d%s, want %d (%+d): invariant money, "+
-		"balances with every committed transfer counted on both sides add up to the initial total",
-		what, got, where, want, got-want)
-	if undecidable {
-		f.Verdict = result.Unknown
-		f.Add("; %s", ev.changes.whyUnknown)
-	}
-	return f
-}
-
-// sumByCluster adds up amounts by the cluster that has their item at the end of the set.
-func sumByCluster(ev *Evidence, amounts map[int64]int64) []int64 {
-	sums := make([]int64, len(ev.Set.Topology.Clusters))
-	for item, amount := range amounts {
-		if cluster, exists := ev.Index.OwnerAtEnd(item); exists {
-			sums[cluster] += amount
-		}
-	}
-	return sums
-}
-
-// sumsAtStart returns, by cluster, how much money its items had at the start of the set. An item that has moved counts
-// for the cluster that has it at the end.
-func sumsAtStart(ev *Evidence) []int64 {
-	bank := ev.Set.Topology
-
-	// A bank can have millions of items, so give each the usual balance, and add only the differences from it.
-	extra := map[int64]int64{}
-	for item, balance := range bank.Balances {
-		extra[item] = balance - bank.InitialBalance
-	}
-	for item, balance := range ev.Set.StartBalances {
-		extra[item] = balance - bank.InitialBalance
-	}
-
-	sums := sumByCluster(ev, extra)
-	for _, items := range bank.Items.Ranges {
-		sums[items.Cluster] += bank.InitialBalance * (items.Last - items.First + 1)
-	}
-	for _, item := range ev.Index.Owners.Moved() {
-		firstOwner, _ := bank.Items.Cluster(item)
-		lastOwner, _ := ev.Index.OwnerAtEnd(item)
-		sums[firstOwner] -= bank.InitialBalance
-		sums[lastOwner] += bank.InitialBalance
-	}
-	for cluster := range sums {
-		sums[cluster] += ev.Set.OmittedGain[cluster] // of the items that an abridged record leaves out
-	}
-	return sums
 }

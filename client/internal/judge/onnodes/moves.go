@@ -13,8 +13,7 @@ import (
 
 // An item (an account) can move to another cluster: by a command of the test set, or by the plan that the bank makes
 // for the command PrintReshard. This file checks that the cluster which has given an item away no longer lists it.
-// Otherwise its money would exist twice. Only current nodes are asked. A node is current if it must have applied all
-// that its cluster has committed.
+// Otherwise its money would exist twice.
 
 // checkMoves checks that an item which has moved is only in its new cluster, and that the plans of PrintReshard are
 // sound. It returns nothing for a set that moves and plans nothing.
@@ -44,8 +43,8 @@ func checkMoves(ev *Evidence) (findings []finding.Finding) {
 	return findings
 }
 
-// checkOldOwnersForgot returns a finding for each cluster that has given an item away, and whose current nodes still
-// list it.
+// checkOldOwnersForgot returns a finding for each cluster that has given an item away, but still lists the item
+// on nodes that must be up to date.
 func checkOldOwnersForgot(ev *Evidence, item int64) (findings []finding.Finding) {
 	possibleOwners := ev.Index.Owners.AtEnd(item) // several if a move has no known outcome
 	if len(possibleOwners) != 1 {

@@ -1,7 +1,6 @@
 package onnodes
 
 import (
-	"slices"
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
@@ -10,17 +9,15 @@ import (
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
-// This file compares each answer of the bank with the prediction. A command is a request as the test set writes it, and
-// its call is the record of the bank's answer. Commands are named by their position. The oracle predicts, from the
-// commands of a test set alone, which results a correct bank may give. ev.Predicted also allows for the timeouts of
-// this run: it leaves late commands open, which means that they may have any outcome.
+// This file compares each answer of the bank with the prediction of the oracle, which works out from the commands of a
+// test set alone which results a correct bank may give.
 //
 // For example, item (account) 1 has 10, and the command is (1, 2, 50). The answer insufficient_funds passes, and
-// committed fails. If there is no answer in time, the finding is unknown, because a slow machine can cause that. An
-// outcome is definite if the client has learned it.
+// committed fails. If there is no answer in time, the finding is unknown, because a slow machine can cause that.
+//
+// A command is named by its position in the set, and its call is the record of the bank's answer.
 
 // maxListedCommands is the size of a set up to which each command that passes gets a finding of its own.
 const maxListedCommands = 50
@@ -54,8 +51,9 @@ func outcomePasses(ev *Evidence, command int) bool {
 	return asPredicted || ev.NoBankCouldFinish(command)
 }
 
-// compareOutcome returns a passed finding with the predicted and the actual result of the command at a position.
-func compareOutcome(ev *Evidence, command int) finding.Finding {
+// describeOutcome returns a finding with the predicted and the actual result of a command. It compares nothing: the
+// verdict is pass until the caller changes it.
+func describeOutcome(ev *Evidence, command int) finding.Finding {
 	call := ev.Index.CallOfCommand[command]
 	expected := &ev.Predicted.Oracle.Commands[command]
 	f := finding.Pass(onboth.KindOutcome).OnCommand(&call.Command).GotOutcome(call.Outcome)
@@ -83,10 +81,10 @@ func compareOutcome(ev *Evidence, command int) finding.Finding {
 	return f.Want("%s", strings.Join(wanted, " or "))
 }
 
-// expectedOutcome returns the passed finding for the outcome of a command. If the command had no definite answer, the
-// message says what the final balances show of it, or that nobody could know.
+// expectedOutcome returns the passed finding for the outcome of a command. If the client has not learned that outcome,
+// the message says what the final balances show, or that nobody could know.
 func expectedOutcome(ev *Evidence, command int) finding.Finding {
-	f := compareOutcome(ev, command)
+	f := describeOutcome(ev, command)
 
 	switch call := ev.Index.CallOfCommand[command]; {
 	case call.Outcome.Definite(): // the answer needs no explanation
@@ -107,7 +105,7 @@ func expectedOutcome(ev *Evidence, command int) finding.Finding {
 func unexpectedOutcome(ev *Evidence, command int) finding.Finding {
 	call := ev.Index.CallOfCommand[command]
 
-	f := compareOutcome(ev, command)
+	f := describeOutcome(ev, command)
 	f.Difference = finding.Say("want %s, got %s", f.Wanted, f.Seen)
 	if call.Node != "" {
 		f.Nodes = []string{call.Node}
@@ -160,7 +158,7 @@ func asTimeout(f finding.Finding, ev *Evidence, command int) finding.Finding {
 	f.MakeUnknown("line %d %s: %s, because %s; its outcome and everything that depends on it are not checked%s%s",
 		call.Command.Line, call.Command.Text, f.Seen, reason, sentence.InBrackets(call.Message), advice)
 
-	// The prediction allows an open command any outcome, so its list of outcomes would tell the reader nothing.
+	// The prediction allows a late command any outcome, so the list of its outcomes would tell the student nothing.
 	if call.Outcome.Definite() && ev.Allows(ev.Predicted.Oracle, command) {
 		f = f.Want("a result in time")
 		f.Difference = finding.Say("%s, because %s", f.Seen, reason)
@@ -181,67 +179,4 @@ func failedClusterBehindRefusal(ev *Evidence, call *record.Call) string {
 		}
 	}
 	return ""
-}
-
-// brokenRule returns the rule of the protocol that a call's outcome breaks, given the outcomes that were allowed. It
-// returns "" if no single rule says it.
-func brokenRule(call *record.Call, allowed []outcome.Outcome) string {
-	switch actual := call.Outcome; {
-	case actual == outcome.Committed && slices.Contains(allowed, outcome.InsufficientFunds):
-		return "a transfer is committed only if the sender has the money at its place in the log"
-	case actual == outcome.Committed && slices.Contains(allowed, outcome.Invalid):
-		return "an invalid command is never executed"
-	case actual == outcome.Value && slices.Contains(allowed, outcome.Value):
-		return ruleOfLevel[call.Command.Level]
-	case actual == outcome.Aborted && slices.Contains(allowed, outcome.Committed):
-		return "two-phase commit aborts only if the receiver's cluster is unreachable or a lock is not granted in time"
-	case actual == outcome.Unavailable && call.Command.Level == testset.Eventual:
-		return "any live node answers an eventual read, also without a majority"
-	}
-	return ruleOfOutcome[call.Outcome]
-}
-
-// ruleOfOutcome says when a bank may give each outcome.
-var ruleOfOutcome = map[outcome.Outcome]string{
-	outcome.Committed: "a transfer commits only with a majority in every cluster involved",
-	outcome.Value:     "a read is answered only by a leader that is in contact with a quorum",
-	outcome.InsufficientFunds: "insufficient_funds requires that the balance is too low at the " +
-		"transfer's place in the log",
-	outcome.Failed:      "a transfer fails only if the sender lacks the money or a cluster has no majority",
-	outcome.Unavailable: "unavailable is returned only if a cluster has no leader with a majority",
-	outcome.Invalid:     "invalid is returned only for invalid commands",
-}
-
-// FirstWrongLines returns, for each item that a wrong outcome may have affected, the line of the first such command. A
-// wrong outcome affects its own items, and spreads to other items along later transfers. The evidence must have the
-// prediction Predicted.
-//
-// For example, if (1, 2, 5) on line 3 is wrongly refused, and (2, 4, 1) follows, then items 1, 2 and 4 all map to 3.
-func (ev *Evidence) FirstWrongLines() map[int64]int {
-	firstWrong := map[int64]int{}
-	mark := func(item int64, line int) {
-		if _, marked := firstWrong[item]; !marked {
-			firstWrong[item] = line
-		}
-	}
-
-	for position, call := range ev.Index.Calls {
-		command := &call.Command
-		switch passes := outcomePasses(ev, position); {
-		case passes && command.Kind == testset.Transfer:
-			// With a wrong sender, even a refused transfer affects the receiver: it may have had to commit.
-			if line, affected := firstWrong[command.From]; affected {
-				mark(command.To, line)
-			}
-			if line, affected := firstWrong[command.To]; affected && call.Outcome == outcome.Committed {
-				mark(command.From, line)
-			}
-
-		case !passes && call.Kind != "read" && finding.Fails(unexpectedOutcome(ev, position)):
-			for _, item := range command.Items() {
-				mark(item, command.Line)
-			}
-		}
-	}
-	return firstWrong
 }

@@ -27,20 +27,24 @@ func checkNoOverdraft(ev *Evidence) (findings []finding.Finding) {
 	return findings
 }
 
-// overdrawnItems returns the items that have become negative, or more negative, on a node during a set, ascending.
+// overdrawnItems returns the items (accounts) that have become negative, or more negative, on a node during a set,
+// ascending.
 func overdrawnItems(set *record.Set, node *record.Node) (items []int64) {
 	for item, balance := range node.Balances {
-		// If balances are kept from set to set, a node that lagged began with a balance of its own for the item
-		// (account).
-		atStart, nodeLagged := set.Outdated[node.ID][item]
-		if !nodeLagged {
-			atStart = set.StartBalance(item)
-		}
-		if balance < min(atStart, 0) {
+		if balance < min(startBalanceOn(set, node, item), 0) {
 			items = append(items, item)
 		}
 	}
 
 	slices.Sort(items)
 	return items
+}
+
+// startBalanceOn returns the balance with which an item began a set on one node. If balances are kept from set to set,
+// a node that lagged began with another balance than its cluster.
+func startBalanceOn(set *record.Set, node *record.Node, item int64) int64 {
+	if balance, lagged := set.Outdated[node.ID][item]; lagged {
+		return balance
+	}
+	return set.StartBalance(item)
 }

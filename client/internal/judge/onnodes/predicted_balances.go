@@ -73,15 +73,8 @@ func compareWithPrediction(
 ) (wrong []onboth.WrongBalance, compared int) {
 	for _, node := range ev.Index.NodesOfCluster[cluster] {
 		allowed, isPredicted := predicted.Balance(node.ID, item)
-		if hasReportedState := node.Complete(); !isPredicted || !hasReportedState {
-			continue
-		}
-
-		// If balances are kept, a node may have had this item wrong since an earlier set, which has failed for it.
-		// Under the lenient rules, such errors were taken out of the record by comparing with other replicas. That
-		// cannot work for a node that may lag, since no other replica shows what it should have. So skip it.
-		_, hadError := ev.Set.Deviations[node.ID][item]
-		if hadError && ev.Index.Lenient() && !standingOf(ev, node).Current {
+		hasReportedState := node.Complete()
+		if !isPredicted || !hasReportedState || hasUncorrectedOldError(ev, node, item) {
 			continue
 		}
 
@@ -93,8 +86,20 @@ func compareWithPrediction(
 	return wrong, compared
 }
 
-// unpredictedItem returns the finding for an item that has wrong balances on some nodes. It is unknown if problems of
-// the run may be the reason on all these nodes, and fails otherwise.
+// hasUncorrectedOldError reports whether a node's balance of an item may still include an error from an earlier set.
+//
+// If balances are kept from set to set, only the set in which an error happened should fail. Under the lenient rules,
+// old errors are therefore taken out of the record, by comparing the node with other replicas. That cannot work for a
+// node that may lag, because no other replica shows which balance the node should have.
+func hasUncorrectedOldError(ev *Evidence, node *record.Node, item int64) bool {
+	_, beganWithError := ev.Set.Deviations[node.ID][item]
+	return beganWithError && ev.Index.Lenient() && !demandsOn(ev, node).Current
+}
+
+// unpredictedItem returns the finding for an item that has wrong balances on some nodes. The finding fails, except in
+// two cases in which it is unknown:
+//   - The cluster has lost its majority, because nodes have failed that no command has stopped.
+//   - For each of the wrong nodes, a problem of the run may be the reason.
 func unpredictedItem(
 	ev *Evidence, predicted *oracle.Expectation, cluster int, item int64, wrong []onboth.WrongBalance,
 ) finding.Finding {

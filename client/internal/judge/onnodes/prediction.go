@@ -13,17 +13,17 @@ import (
 	"paxbank/client/record"
 )
 
-// The oracle predicts a set from its commands alone. But a run has timeouts, and a command that has timed out may take
-// effect later or never. This file finds the prediction that allows for the timeouts of one run.
+// The oracle predicts the results of a test set from its commands alone. But a run has timeouts, and a command that has
+// timed out may take effect later or never. This file finds the prediction that allows for the timeouts of one run.
 //
-// For example, item (account) 1 has 10, and sends 8 twice. The timely prediction, which assumes no timeouts, is that
-// the first transfer commits and the second lacks the money. If the first times out without effect, the second rightly
-// commits. So the first is left open: the oracle allows it any outcome, and then allows both results for the second.
+// For example, item (account) 1 has 10, and sends 8 twice. Without timeouts, the first transfer commits and the second
+// lacks the money. If the first times out without effect, the second rightly commits. So the first is marked as late:
+// the oracle allows it any outcome, and then allows both results for the second.
 //
-// Every open command weakens the checks. So commands are opened only if the run does not fit otherwise. A command is
-// named by its position in the set, and its call is the record of the bank's answer.
+// Every command that is marked as late weakens the checks. So commands are marked only if the run does not fit
+// otherwise.
 
-// Prediction is the oracle's prediction for a set, with the outcomes of some commands left open.
+// Prediction is the oracle's prediction for a set, which allows for the timeouts of one run.
 type Prediction struct {
 	Oracle *oracle.Expectation
 	// LateCommands has the positions of the commands that were late. The oracle allows them any outcome.
@@ -51,15 +51,15 @@ func withPrediction(gathered *Evidence) (*Evidence, error) {
 		return ev, fmt.Errorf("%d commands of the set were not run, the first on line %d", notRun, first.Line)
 	}
 
-	timely, err := oracle.Expect(&set.Set, set.Topology, ev.OracleOptions())
+	withoutTimeouts, err := oracle.Expect(&set.Set, set.Topology, ev.OracleOptions())
 	if err != nil {
 		return ev, fmt.Errorf("the oracle cannot evaluate the set: %w", err)
 	}
-	ev.PredictedWithoutTimeouts = timely
+	ev.PredictedWithoutTimeouts = withoutTimeouts
 	ev.InferredOutcomes = trustworthyInferences(ev)
 
-	predicted := openLateCommands(ev, Prediction{Oracle: timely, LateCommands: map[int]bool{}})
-	predicted = openUncertainTransfersIfBetter(ev, predicted)
+	predicted := markLateCommands(ev, Prediction{Oracle: withoutTimeouts, LateCommands: map[int]bool{}})
+	predicted = markUncertainTransfersIfBetter(ev, predicted)
 	if err := compareLiveNodes(set, predicted.Oracle); err != nil {
 		return ev, err
 	}
@@ -69,46 +69,45 @@ func withPrediction(gathered *Evidence) (*Evidence, error) {
 }
 
 // PredictWithLateCommands returns the oracle's prediction in which the commands at some positions may have any outcome.
-// The evidence must have the prediction PredictedWithoutTimeouts.
-func (ev *Evidence) PredictWithLateCommands(open map[int]bool) Prediction {
+// ev.PredictedWithoutTimeouts must not be nil.
+func (ev *Evidence) PredictWithLateCommands(late map[int]bool) Prediction {
 	options := ev.OracleOptions()
-	options.Open = open
+	options.Open = late
 	predicted, _ := oracle.Expect(&ev.Set.Set, ev.Set.Topology, options) // the oracle has accepted the set before
-	return Prediction{Oracle: predicted, LateCommands: open}
+	return Prediction{Oracle: predicted, LateCommands: late}
 }
 
-// openLateCommands returns a prediction that also leaves open every late command whose outcome was not allowed. That
-// changes what other commands may return, so it repeats until nothing changes.
-func openLateCommands(ev *Evidence, predicted Prediction) Prediction {
+// markLateCommands widens a prediction until it allows the outcome of every command that was late. Marking one command
+// changes what others may return, so that can take several rounds.
+func markLateCommands(ev *Evidence, predicted Prediction) Prediction {
 	for {
-		var late, unexpected []int
+		var unmarked []int
 		for command := range ev.Index.Calls {
-			if predicted.LateCommands[command] || !wasLate(ev, command) {
-				continue
-			}
-			late = append(late, command)
-			if !ev.Allows(predicted.Oracle, command) {
-				unexpected = append(unexpected, command)
+			if !predicted.LateCommands[command] && wasLate(ev, command) {
+				unmarked = append(unmarked, command)
 			}
 		}
+
+		unexpected := lists.Filtered(unmarked, func(command int) bool { return !ev.Allows(predicted.Oracle, command) })
 		if len(unexpected) == 0 {
 			return predicted
 		}
 
-		// Each round costs a whole prediction. So if one round was not enough, open all late commands at once.
-		if len(predicted.LateCommands) > 0 {
-			unexpected = late
+		// Each round costs a whole prediction. So only the first round marks as few commands as it can.
+		if isFirstRound := len(predicted.LateCommands) == 0; isFirstRound {
+			predicted = withLateCommands(ev, predicted, unexpected)
+		} else {
+			predicted = withLateCommands(ev, predicted, unmarked)
 		}
-		predicted = ev.PredictWithLateCommands(withCommands(predicted.LateCommands, unexpected))
 	}
 }
 
-// openUncertainTransfersIfBetter tries a prediction that also leaves open the transfers whose time of effect is
+// markUncertainTransfersIfBetter tries a prediction that also marks as late the transfers whose time of effect is
 // uncertain. It returns that prediction if it explains more of the run, and otherwise the one that it was given.
 //
 // A transfer without an answer may have taken effect later than its place in the set. And a receiver may still show an
 // aborted transfer, if its cluster cannot learn of the abort.
-func openUncertainTransfersIfBetter(ev *Evidence, predicted Prediction) Prediction {
+func markUncertainTransfersIfBetter(ev *Evidence, predicted Prediction) Prediction {
 	var uncertain []int
 	for command, call := range ev.Index.Calls {
 		if call.Kind == "read" || predicted.LateCommands[command] {
@@ -127,23 +126,24 @@ func openUncertainTransfersIfBetter(ev *Evidence, predicted Prediction) Predicti
 		return predicted
 	}
 
-	wider := openLateCommands(ev, ev.PredictWithLateCommands(withCommands(predicted.LateCommands, uncertain)))
+	wider := markLateCommands(ev, withLateCommands(ev, predicted, uncertain))
 	if countUnexplained(ev, wider.Oracle) < unexplained {
 		return wider
 	}
 	return predicted
 }
 
-// withCommands returns a copy of a set of positions, with further positions added.
-func withCommands(open map[int]bool, commands []int) map[int]bool {
-	open = maps.Clone(open)
+// withLateCommands returns a new prediction in which the commands at some further positions are marked as late.
+func withLateCommands(ev *Evidence, predicted Prediction, commands []int) Prediction {
+	late := maps.Clone(predicted.LateCommands)
 	for _, command := range commands {
-		open[command] = true
+		late[command] = true
 	}
-	return open
+	return ev.PredictWithLateCommands(late)
 }
 
-// countUnexplained returns how many timely outcomes and final balances of the run a prediction does not allow.
+// countUnexplained returns how many outcomes and final balances of the run a prediction does not allow. It leaves out
+// the commands that were late.
 func countUnexplained(ev *Evidence, predicted *oracle.Expectation) (count int) {
 	for command := range ev.Index.Calls {
 		if !wasLate(ev, command) && !ev.Allows(predicted, command) {
@@ -164,18 +164,22 @@ func trustworthyInferences(ev *Evidence) map[*record.Call]outcome.Outcome {
 	unanswered := map[string][]*record.Call{} // by the kind of call, such as cross-shard
 	answered := map[string]int{}
 	for command, call := range ev.Index.Calls {
-		switch {
-		case call.Kind == "read" || ev.PredictedWithoutTimeouts.LacksQuorum(command) || ev.MayHaveMetLock(call): // not counted
-		case call.Outcome.Definite():
+		hasExcuse := ev.PredictedWithoutTimeouts.LacksQuorum(command) || ev.MayHaveMetLock(call)
+		if call.Kind == "read" || hasExcuse {
+			continue
+		}
+
+		if call.Outcome.Definite() {
 			answered[call.Kind]++
-		default:
+		} else {
 			unanswered[call.Kind] = append(unanswered[call.Kind], call)
 		}
 	}
 
 	inferred := maps.Clone(ev.InferredOutcomes)
 	for kind, calls := range unanswered {
-		if len(calls) > max(answered[kind], 1) {
+		const toleratedMisses = 1 // even if no other transfer of the kind was answered
+		if len(calls) > max(answered[kind], toleratedMisses) {
 			for _, call := range calls {
 				delete(inferred, call)
 			}

@@ -12,9 +12,8 @@ import (
 // but a crash at the wrong moment would lose a commit.
 //
 // The runner, which sends the test set to the bank, also sees the traffic between the nodes. For each committed
-// transfer it records in Call.Reached how many nodes of the sender's cluster can have known of it when it was answered,
-// or 0 if that was not observed. In a cluster of three, 1 is too few. Set.Unseen says why nodes may have had traffic
-// that the runner could not see, or is "".
+// transfer it records in Call.Reached how many nodes of the sender's cluster can have known of the transfer when it was
+// answered. In a cluster of three, 1 is too few.
 
 // checkReplicatedBeforeAnswer fails a bank that answers transfers before a majority of the sender's cluster can have
 // known of them. The runner derives that from the times at which any bytes passed between the nodes. So the check
@@ -31,6 +30,7 @@ func checkReplicatedBeforeAnswer(ev *Evidence) []finding.Finding {
 		"%d of %d committed transfers were answered before a majority of the sender's cluster can have known of them",
 		len(tooEarly), observed)
 
+	// Nodes may have had traffic that the runner could not see. The record then says why.
 	var f finding.Finding
 	switch whyUnseen := ev.Set.Unseen; {
 	case strings.HasPrefix(whyUnseen, systemHidesConnections):
@@ -60,7 +60,7 @@ func answersBeforeMajority(ev *Evidence) (calls []int, observed int) {
 	for i := range ev.Set.Calls {
 		call := &ev.Set.Calls[i]
 		cluster, exists := ev.Index.OwnerAtCall(call.Command.From, i)
-		if call.Reached == 0 || !exists {
+		if wasObserved := call.Reached != 0; !wasObserved || !exists {
 			continue
 		}
 

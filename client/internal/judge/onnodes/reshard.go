@@ -17,18 +17,9 @@ import (
 // which sends the test set to the bank, then makes these moves. In this file, position is the place of that command in
 // the set.
 
-// checkReshard checks one PrintReshard: its plan is valid and useful, and its moves were executed.
-func checkReshard(ev *Evidence, reshard *record.Reshard, position int) (findings []finding.Finding) {
-	if reshard.Failed {
-		findings = []finding.Finding{noPlan(reshard)}
-	} else {
-		var destinations map[int64]int
-		destinations, findings = checkPlanIsValid(ev, reshard, position)
-		if len(findings) == 0 {
-			findings = checkPlanIsUseful(ev, reshard, position, destinations)
-		}
-		findings = append(findings, checkPlanWasExecuted(ev, reshard, position)...)
-	}
+// checkReshard checks one PrintReshard, and attributes the findings to that command and to the node that was asked.
+func checkReshard(ev *Evidence, reshard *record.Reshard, position int) []finding.Finding {
+	findings := checkPlan(ev, reshard, position)
 
 	command := &ev.Index.Commands[position]
 	for i, f := range findings {
@@ -40,6 +31,20 @@ func checkReshard(ev *Evidence, reshard *record.Reshard, position int) (findings
 		findings[i] = f.OnCommand(command)
 	}
 	return findings
+}
+
+// checkPlan checks that the bank has made a plan, that the plan is valid and useful, and that its moves were executed.
+func checkPlan(ev *Evidence, reshard *record.Reshard, position int) []finding.Finding {
+	if reshard.Failed {
+		return []finding.Finding{noPlan(reshard)}
+	}
+
+	failedMoves := checkPlanWasExecuted(ev, reshard, position)
+	destinations, invalidMoves := checkPlanIsValid(ev, reshard, position)
+	if len(invalidMoves) > 0 {
+		return append(invalidMoves, failedMoves...)
+	}
+	return append(checkPlanIsUseful(ev, reshard, position, destinations), failedMoves...)
 }
 
 // noPlan returns the finding for a PrintReshard that got no plan. It fails if the bank has refused to make one.
@@ -95,17 +100,18 @@ func checkPlanIsUseful(
 	ev *Evidence, reshard *record.Reshard, position int, destinations map[int64]int,
 ) (findings []finding.Finding) {
 	problem := planningProblem(ev, reshard, position)
-	before, after := problem.Cross(nil), problem.Cross(destinations) // numbers of cross-shard transfers
+	var noMoves map[int64]int
+	withoutPlan, withPlan := problem.Cross(noMoves), problem.Cross(destinations) // numbers of cross-shard transfers
 
-	if after > before {
-		f := finding.Fail(kindPlanWorth).Want("at most %d cross-shard", before).Got("%d", after).Titled("transfers")
+	if withPlan > withoutPlan {
+		f := finding.Fail(kindPlanWorth).Want("at most %d cross-shard", withoutPlan).Got("%d", withPlan)
 		f.Explain("%d of the %d transfers before it were cross-shard, and would be %d with the plan of %s",
-			before, len(problem.Transfers), after, reshard.Node)
-		findings = append(findings, f)
+			withoutPlan, len(problem.Transfers), withPlan, reshard.Node)
+		findings = append(findings, f.Titled("transfers"))
 	}
 
 	findings = append(findings, checkClusterSizes(ev, problem, destinations, reshard.Node)...)
-	if after < before || before == 0 {
+	if withPlan < withoutPlan || withoutPlan == 0 {
 		return findings
 	}
 
@@ -114,11 +120,12 @@ func checkPlanIsUseful(
 	for _, move := range planner.Make(problem).Moves {
 		ownPlan[move.Item] = move.To
 	}
-	if saved := before - problem.Cross(ownPlan); saved*5 >= before {
-		f := finding.Remark(kindPlanWorth).Want("%d cross-shard", before-saved).Got("%d", after).Titled("transfers")
+	withOwnPlan := problem.Cross(ownPlan)
+	if saved := withoutPlan - withOwnPlan; saved*5 >= withoutPlan {
+		f := finding.Remark(kindPlanWorth).Want("%d cross-shard", withOwnPlan).Got("%d", withPlan)
 		f.Explain("the plan of %s saves none of %d cross-shard transfers; moving %d items would save %d",
-			reshard.Node, before, len(ownPlan), saved)
-		findings = append(findings, f)
+			reshard.Node, withoutPlan, len(ownPlan), saved)
+		findings = append(findings, f.Titled("transfers"))
 	}
 	return findings
 }
@@ -131,9 +138,9 @@ func planningProblem(ev *Evidence, reshard *record.Reshard, position int) *plann
 		return owner
 	}}
 
-	// Each of these transfers begins with its sender and its receiver.
 	for _, transfer := range record.History(bank, ev.Index.Commands, position, reshard.Earlier) {
-		problem.Transfers = append(problem.Transfers, [2]int64{transfer[0], transfer[1]})
+		sender, receiver := transfer[0], transfer[1]
+		problem.Transfers = append(problem.Transfers, [2]int64{sender, receiver})
 	}
 
 	// problem.Items is the number of items in each cluster: the initial sizes, adjusted for the moves so far.
@@ -163,7 +170,7 @@ func checkClusterSizes(
 
 	total, clusters := int(ev.Set.Topology.ItemCount()), len(sizes)
 	average := total / clusters
-	tenPercentAbove := (total*110 + 100*clusters - 1) / (100 * clusters)
+	tenPercentAbove := divideRoundingUp(total*110, clusters*100)
 	limit := max(tenPercentAbove, average+1, slices.Max(problem.Items))
 
 	for cluster, size := range sizes {
@@ -176,6 +183,8 @@ func checkClusterSizes(
 	}
 	return findings
 }
+
+func divideRoundingUp(dividend, divisor int) int { return (dividend + divisor - 1) / divisor }
 
 // checkPlanWasExecuted returns a finding for each move of a plan whose outcome the prediction does not allow.
 func checkPlanWasExecuted(ev *Evidence, reshard *record.Reshard, position int) (findings []finding.Finding) {

@@ -3,6 +3,7 @@ package onnodes
 import (
 	"slices"
 	"strconv"
+	"time"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/lists"
@@ -19,10 +20,6 @@ import (
 //
 // For example, item (account) 1 has 10, and a transfer of 3 from it is answered as committed at 2 s. A read that began
 // at 1 s may return 10 or 7. A read that began at 3 s must return 7.
-//
-// An operation lasts from its Call to its Return. An Indeterminate one is a transfer without a known outcome, which may
-// have taken effect or not. The oracle predicts, from the commands of a test set alone, which results a correct bank
-// may give. That is needed only for a call that has failed without giving a reason.
 
 // checkSerialOrder checks strict serialisability: one serial order of the calls that respects real time explains all
 // answers. Reads of weaker levels are left to checkWeakReads. The result has one finding, or none if maxSteps is 0.
@@ -33,8 +30,8 @@ func checkSerialOrder(ev *Evidence, maxSteps int) []finding.Finding {
 
 	ops := make([]history.Op, 0, len(ev.Set.Calls))
 	for position := range ev.Set.Calls {
-		if op, constrainsOrder := operationOf(ev, position); constrainsOrder {
-			ops = append(ops, op)
+		if ending, constrainsOrder := outcomeInHistory(ev, position); constrainsOrder {
+			ops = append(ops, operationOf(ev, position, ending))
 		}
 	}
 	ops = append(ops, readsOfFinalBalances(ev, ops)...)
@@ -62,7 +59,7 @@ func checkSerialOrder(ev *Evidence, maxSteps int) []finding.Finding {
 }
 
 // hasUnclearOutcomes reports whether a transfer has no outcome, or a call has failed without a reason. What these
-// calls mean for the serial order depends on the prediction.
+// calls mean for the serial order depends on the oracle's prediction of what a correct bank may do.
 func hasUnclearOutcomes(ev *Evidence) bool {
 	for i := range ev.Set.Calls {
 		if ev.Set.Calls[i].Outcome == outcome.Failed {
@@ -75,49 +72,57 @@ func hasUnclearOutcomes(ev *Evidence) bool {
 // noCall is the ID of an operation that stands for no call of the set.
 const noCall = -1
 
-// operationOf returns the call at a position as an operation of a history. constrainsOrder is false for a call that
-// has neither changed nor observed a balance.
-func operationOf(ev *Evidence, position int) (op history.Op, constrainsOrder bool) {
+// outcomeInHistory returns how the call at a position has ended, in the terms of the search. constrainsOrder is false
+// for a call that the search leaves out, such as one that has neither changed nor observed a balance.
+func outcomeInHistory(ev *Evidence, position int) (ending history.Outcome, constrainsOrder bool) {
 	call := &ev.Set.Calls[position]
-	command := &call.Command
 	if call.Kind == "move" {
-		return op, false
-	}
-
-	op = history.Op{ID: position, From: command.From, To: command.To, Amount: command.Amount}
-	op.Call = call.Start
-	op.Return = call.End
-	op.Hint, op.Likely = claimedPlace(ev, call) // only says which order to try first
-	if call.Resolved {                          // the client learned the outcome only by asking again
-		op.Return = max(call.End, call.ResolvedAt)
+		return ending, false
 	}
 
 	switch call.Outcome {
 	case outcome.Committed:
-		op.Outcome = history.Committed
-		return op, true
+		return history.Committed, true
 	case outcome.InsufficientFunds:
-		op.Outcome = history.InsufficientFunds
-		return op, true
+		return history.InsufficientFunds, true
 	case outcome.Failed: // refused without a reason
-		op.Outcome = history.InsufficientFunds
-		return op, onlyMoneyExplainsFailure(ev, position)
+		return history.InsufficientFunds, onlyMoneyExplainsFailure(ev, position)
 	case outcome.Value:
-		op.Outcome = history.Value
-		op.Read = true
-		op.Item = command.Item
-		op.Value = call.Value
-		return op, command.Level == testset.Linearizable
+		return history.Value, call.Command.Level == testset.Linearizable
 	case outcome.Aborted, outcome.Unavailable, outcome.Invalid:
-		return op, false
+		return ending, false
 	}
 
-	op.Outcome = history.Indeterminate
-	return op, call.Kind != "read"
+	// The call has no answer. A transfer may then have taken effect or not, and a read shows nothing.
+	return history.Indeterminate, call.Kind != "read"
 }
 
-// onlyMoneyExplainsFailure reports whether the call at a position, which has failed without a reason, is right if its
-// sender lacked the money, and in no other case.
+// operationOf returns the call at a position as an operation of the search, which lasts from its Call to its Return.
+func operationOf(ev *Evidence, position int, ending history.Outcome) history.Op {
+	call := &ev.Set.Calls[position]
+	op := history.Op{ID: position, Call: call.Start, Return: outcomeLearnedAt(call), Outcome: ending}
+
+	if ending == history.Value {
+		op.Read = true
+		op.Item, op.Value = call.Command.Item, call.Value
+		return op
+	}
+
+	op.From, op.To, op.Amount = call.Command.From, call.Command.To, call.Command.Amount
+	op.Hint, op.Likely = claimedPlace(ev, call) // only says which order to try first
+	return op
+}
+
+// outcomeLearnedAt returns when the client has learned the outcome of a call, or has given up.
+func outcomeLearnedAt(call *record.Call) time.Duration {
+	if call.Resolved { // the client had to ask again
+		return max(call.End, call.ResolvedAt)
+	}
+	return call.End
+}
+
+// onlyMoneyExplainsFailure reports whether a lack of money is the only good reason for the failure of the call at a
+// position. The failure then counts as insufficient_funds, although the bank has given no reason.
 func onlyMoneyExplainsFailure(ev *Evidence, position int) bool {
 	hasCommand := position < len(ev.Index.CommandOfCall)
 	if ev.Predicted == nil || !hasCommand || ev.Index.TimedOut(&ev.Set.Calls[position]) {
@@ -125,8 +130,10 @@ func onlyMoneyExplainsFailure(ev *Evidence, position int) bool {
 	}
 
 	command := ev.Index.CommandOfCall[position]
-	hasOtherReason := slices.ContainsFunc(ev.PredictedWithoutTimeouts.Commands[command].Outcomes, outcome.Outcome.Refused)
-	return ev.Allows(ev.Predicted.Oracle, command) && !ev.PredictedWithoutTimeouts.LacksQuorum(command) && !hasOtherReason
+	predicted := ev.PredictedWithoutTimeouts
+	mayBeRefusedAnyway := slices.ContainsFunc(predicted.Commands[command].Outcomes, outcome.Outcome.Refused)
+	hasOtherReason := mayBeRefusedAnyway || predicted.LacksQuorum(command)
+	return ev.Allows(ev.Predicted.Oracle, command) && !hasOtherReason
 }
 
 // readsOfFinalBalances returns artificial reads that happen after all operations, and return the final balances. There
@@ -163,18 +170,18 @@ func readsOfFinalBalances(ev *Evidence, ops []history.Op) (reads []history.Op) {
 }
 
 // carriedOperations returns operations for the changes that undecided transfers of earlier sets may make in this set,
-// at any time or never. Each moves money between an item and an artificial item of its own, which has a negative
-// number. startBalance returns the balance of a real or artificial item at the start of the set.
+// at any time or never. Each moves money between an item and an artificial item of its own.
+// startBalance returns the balance of a real or artificial item at the start of the set.
 func carriedOperations(set *record.Set) (ops []history.Op, startBalance func(item int64) int64) {
 	artificial := map[int64]int64{}
 	for i, change := range carriedChanges(set) {
-		partner := -int64(i) - 1
-		op := history.Op{From: partner, To: change.item, Amount: change.amount}
-		if change.amount < 0 {
-			op = history.Op{From: change.item, To: partner, Amount: -change.amount}
+		partner := artificialItem(i)
+		op := history.Op{ID: noCall, Outcome: history.Indeterminate}
+		if isDebit := change.amount < 0; isDebit {
+			op.From, op.To, op.Amount = change.item, partner, -change.amount
+		} else {
+			op.From, op.To, op.Amount = partner, change.item, change.amount
 		}
-		op.ID = noCall
-		op.Outcome = history.Indeterminate
 
 		artificial[partner] = op.Amount
 		ops = append(ops, op)
@@ -187,6 +194,9 @@ func carriedOperations(set *record.Set) (ops []history.Op, startBalance func(ite
 		return set.StartBalance(item)
 	}
 }
+
+// artificialItem returns the item -1 for 0, the item -2 for 1, and so on. No real item has a negative number.
+func artificialItem(n int) int64 { return -int64(n) - 1 }
 
 // linesOfCalls returns the lines of the test set that the calls at some positions come from. It skips noCall.
 func linesOfCalls(set *record.Set, positions []int) (lines []int) {

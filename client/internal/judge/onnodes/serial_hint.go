@@ -10,12 +10,11 @@ import (
 	"paxbank/internal/history"
 )
 
-// The search for a serial order is fast if it knows which order to try first. This file takes that order from what the
-// bank claims. Package history verifies the claims, so a false one costs only time.
+// The search for a serial order, which is one sequence of all requests that explains all answers, is fast if it knows
+// which order to try first. This file takes that order from what the bank claims. For example, if the log has the
+// transfer (2, 3, 1) at index 4 and (1, 2, 5) at index 5, the search tries them in that order.
 //
-// A serial order is one sequence of all requests that explains all answers. For example, if the log has (2, 3, 1) at
-// index 4 and (1, 2, 5) at index 5, the search tries them in that order. An item is an account. The most advanced node
-// of a cluster is the one that has applied most log entries, among those that must be up to date.
+// Package history verifies the claims, so a false one costs only time.
 
 // claimedPlace returns the log indexes at which the bank says that it has executed a transfer, in the sender's and in
 // the receiver's cluster. An index is 0 if it is not known. seemsCommitted is true for a transfer without an answer
@@ -34,7 +33,7 @@ func claimedPlace(ev *Evidence, call *record.Call) (place history.Hint, seemsCom
 		place.To = place.From
 	}
 
-	// An item that has moved is in two logs, and their indexes cannot be compared.
+	// An item (an account) that has moved is in two logs, and their indexes cannot be compared.
 	if movedDuringSet(ev, call.Command.From) {
 		place.From = 0
 	}
@@ -50,8 +49,9 @@ func movedDuringSet(ev *Evidence, item int64) bool {
 	return lastMove > owners.Before // lastMove is the position of a command, unless the move was before the set
 }
 
-// findLogIndexes returns, by transfer, the log indexes at which the most advanced nodes have applied its debit and its
-// credit. If a transfer was attempted several times, the last attempt counts.
+// findLogIndexes returns, by transfer, the log indexes at which its debit and its credit were applied. Of each cluster,
+// it reads the log of the up-to-date node that has applied most. Of several attempts at a transfer, the last one
+// counts.
 func findLogIndexes(ev *Evidence) map[indexed.Request]history.Hint {
 	places := map[indexed.Request]history.Hint{}
 	for cluster, node := range ev.MostAdvanced {
@@ -65,7 +65,8 @@ func findLogIndexes(ev *Evidence) map[indexed.Request]history.Hint {
 
 		for i := range node.Log {
 			entry := &node.Log[i]
-			if !isAppliedTransfer(node, entry) || isDecision(entry) || entry.ClientID == 0 {
+			namesRequest := entry.ClientID != 0 // without that, the entry cannot be matched with a call
+			if !appliesAmount(node, entry) || !namesRequest {
 				continue
 			}
 

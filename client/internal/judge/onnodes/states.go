@@ -10,7 +10,6 @@ import (
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
-	"paxbank/client/internal/judge/replicas"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/record"
@@ -20,10 +19,8 @@ import (
 // have every transfer, but it cannot have just any balances. For example, item (account) 1 starts with 10, and pays 3
 // and afterwards 5. A node that lags may show 10, 7 or 2. It may not show 5, which would skip a log entry.
 //
-// Package states does the search, and says Possible, Impossible, or TooMany if it gives up. ev.progression() knows
-// which transfers each node must and can have. Its method ChangesOf describes a node for the search, given a standing,
-// which is what can be demanded of that node. Its method AsStateOfEarlierSet says whether the node shows a state of an
-// earlier test set. A node is current if it must have applied all that its cluster has committed.
+// Package replicas works out which transfers each node must and can have. Package states then searches for an execution
+// that gives all nodes their balances.
 
 // checkStatesOfAllNodes checks that one execution of the set explains the balances of all nodes, including the nodes
 // that are down or lag. Each node must show a state that it could have reached in that execution.
@@ -33,9 +30,9 @@ import (
 func checkStatesOfAllNodes(ev *Evidence) (results finding.Results) {
 	progression := ev.progression()
 
-	// CommittedWithoutMajority are the commits without a majority. Where the oracle has predicted the set, they are
-	// judged already.
-	if ev.Predicted == nil && len(progression.CommittedWithoutMajority) > 0 && progression.FaultsExecuted() {
+	// No execution has a commit without a majority. In a set with a prediction, the check of outcomes reports that.
+	committedWithoutMajority := len(progression.CommittedWithoutMajority) > 0 && progression.FaultsExecuted()
+	if committedWithoutMajority && ev.Predicted == nil {
 		command := &progression.CommittedWithoutMajority[0].Command
 		f := onboth.NoWitness(onboth.WithoutMajority).OnCommand(command)
 		f.Explain("line %d %s is committed, but one of its clusters had no majority", command.Line, command.Text)
@@ -51,11 +48,11 @@ func checkStatesOfAllNodes(ev *Evidence) (results finding.Results) {
 	switch execution := states.Explain(progression.Transfers, observed.toExplain); execution.Verdict {
 	case states.Impossible:
 		results.Add(impossibleState(ev, execution.Nodes))
-	case states.TooMany:
-		observed.undecidedNodes += observed.searchedNodes
+	case states.Unknown: // the search has given up
+		observed.unjudgedNodes += observed.searchedNodes
 	}
 
-	results.NotJudged(gap.States, observed.undecidedNodes)
+	results.NotJudged(gap.States, observed.unjudgedNodes)
 	results.NotJudged(gap.Foreign, observed.foreignBalances)
 	results.Disputed = observed.disputedItems
 	return results
@@ -65,40 +62,45 @@ func checkStatesOfAllNodes(ev *Evidence) (results finding.Results) {
 type observedStates struct {
 	toExplain       []states.Node
 	searchedNodes   int     // the nodes that have balances in toExplain
-	undecidedNodes  int     // the nodes whose state cannot be judged
+	unjudgedNodes   int     // the nodes whose state cannot be judged
 	foreignBalances int     // the balances that nodes list for items of other clusters
 	disputedItems   []int64 // the items that an earlier set has already failed for
 }
 
-// addCluster collects the final balances of one cluster's nodes that a search still has to explain. It skips an
-// up-to-date node that equals the one before, and a node that rightly shows an earlier set's state. It counts the nodes
+// addCluster collects the final balances of one cluster's nodes that the search has to explain, and counts the nodes
 // and balances that cannot be judged.
 func (o *observedStates) addCluster(ev *Evidence, nodes []*record.Node) {
 	progression := ev.progression()
 
-	var lastCurrent *record.Node
+	var lastCurrent *record.Node // the last node so far that must have all that the cluster has decided
 	for _, node := range nodes {
 		if !node.Complete() {
-			o.undecidedNodes += min(len(node.Balances), 1) // it counts only if it has shown something
+			o.unjudgedNodes += min(len(node.Balances), 1) // it counts only if it has reported some balance
 			continue
 		}
 
-		standing := standingOf(ev, node)
-		shown := progression.ChangesOf(node, standing)
-		o.foreignBalances += shown.ForeignItems
-		o.disputedItems = lists.Merged(o.disputedItems, shown.Disputed)
+		demands := demandsOn(ev, node)
+		changes := progression.ChangesOf(node, demands)
+		o.foreignBalances += changes.ForeignItems
+		o.disputedItems = lists.Merged(o.disputedItems, changes.Disputed)
 
-		isDuplicate := standing.Current && lastCurrent != nil && maps.Equal(node.Balances, lastCurrent.Balances)
-		if standing.Current {
+		// Current nodes are usually equal, and the search needs only one of them.
+		isDuplicate := demands.Current && lastCurrent != nil && maps.Equal(node.Balances, lastCurrent.Balances)
+		if demands.Current {
 			lastCurrent = node
 		}
 
-		switch fromEarlierSet := progression.AsStateOfEarlierSet(node, standing); {
-		case isDuplicate, fromEarlierSet == states.Possible: // it is explained already
-		case fromEarlierSet == states.TooMany && !progression.Possible(shown):
-			o.undecidedNodes++
-		case len(shown.Parts) > 0:
-			o.toExplain = append(o.toExplain, shown.Parts...)
+		// If balances are kept from set to set, a node that lags may rightly show a state of an earlier set.
+		fromEarlierSet := progression.AsStateOfEarlierSet(node, demands)
+		if isDuplicate || fromEarlierSet == states.Possible {
+			continue
+		}
+
+		switch {
+		case fromEarlierSet == states.Unknown && !progression.CanExplain(changes):
+			o.unjudgedNodes++
+		case len(changes.Parts) > 0:
+			o.toExplain = append(o.toExplain, changes.Parts...)
 			o.searchedNodes++
 		}
 	}
@@ -126,42 +128,4 @@ func impossibleState(ev *Evidence, nodes []states.Node) finding.Finding {
 	f.Lines = lists.First(linesOfTransfers(ev, allItems), finding.MaxListed)
 	f.Explain("%s; no execution with these answers and faults gives that", strings.Join(descriptions, "; "))
 	return f.Titled("%s", strings.Join(f.Nodes, ","))
-}
-
-// standingOf returns what a node's final balances must meet. The node must have all that its cluster has decided if the
-// cluster has a quorum, the node had to catch up, and no problem of the run got in its way. Otherwise it may lag.
-func standingOf(ev *Evidence, node *record.Node) replicas.Demands {
-	cluster := ev.Index.ClusterOfNode[node.ID]
-	hadEnoughTime := ev.ExcusingProblem(cluster, node) == nil
-
-	standing := laggingStanding(node)
-	if hadEnoughTime && ev.HasQuorum[cluster] && ev.mustBeCurrent(node) {
-		standing = currentStanding(ev, node)
-	}
-
-	standing.FaultsWereExecuted = ev.progression().FaultsExecuted() // it has nothing that was sent while it was away
-	standing.HadTimeToCatchUp = hadEnoughTime                       // it has all that was finished while it was reachable
-	return standing
-}
-
-// laggingStanding returns the demands on a node that may have stopped anywhere in its cluster's log. It may lack any
-// transfer, and may have any as only prepared, unless its status and log rule that out.
-func laggingStanding(node *record.Node) replicas.Demands {
-	mayBePrepared := lists.Lazy(func() bool { return mayHavePrepared(node) })
-	return replicas.Demands{Undecided: func(int) bool { return mayBePrepared() }}
-}
-
-// currentStanding returns the demands on a node that must have all that its cluster has decided. It may also have a
-// transfer as only prepared, if it reports prepared transfers or its cluster may still await that decision.
-func currentStanding(ev *Evidence, node *record.Node) replicas.Demands {
-	cluster := ev.Index.ClusterOfNode[node.ID]
-	mayBePrepared := lists.Lazy(func() bool { return mayHavePrepared(node) })
-
-	mayBeUndecided := func(transfer int) bool {
-		if node.Prepared > 0 {
-			return true
-		}
-		return mayAwaitDecision(ev, cluster, ev.progression().Call(transfer)) && mayBePrepared()
-	}
-	return replicas.Demands{Current: true, Undecided: mayBeUndecided}
 }

@@ -15,10 +15,9 @@ import (
 // what such a transfer may leave behind: a lock, a prepared entry, a decision that is not acknowledged. This file finds
 // these transfers in a record.
 //
-// It goes through the test set batch by batch. A batch is the calls (the requests) between two fault commands. For
-// example, (1, 3001, 5) is sent while the receiver's cluster has no majority, so it is unfinished. If that cluster has
-// a majority again in a later batch that ends with a fault, the bank had its chance, and the transfer is dropped from
-// the list. What may stay of the others depends on the situation at the end. An item is an account.
+// For example, (1, 3001, 5) is sent while the receiver's cluster has no majority, so the transfer is unfinished. If
+// that cluster gets its majority back, and the runner then waits for the bank to be idle, the bank has had its chance.
+// The transfer is no longer excused.
 
 // unfinishedTransfers are the cross-shard transfers that the bank has had no chance to finish.
 type unfinishedTransfers struct {
@@ -29,19 +28,23 @@ type unfinishedTransfers struct {
 	mayHaveWaited map[*record.Call]bool
 }
 
-// findUnfinished follows a set batch by batch, and returns the transfers that are still unfinished at its end.
-// majorityAnswered says, by cluster, whether a majority has answered at the end.
+// findUnfinished returns the transfers that are still unfinished at the end of a set. It follows the set batch by
+// batch. A batch is the calls (the requests) between two fault commands. majorityAnswered says, by cluster, whether a
+// majority has answered at the end.
 func findUnfinished(index *indexed.Index, majorityAnswered []bool) *unfinishedTransfers {
 	set := index.Set
 	u := &unfinishedTransfers{transfers: map[*record.Call]blocking.Transfer{}, mayHaveWaited: map[*record.Call]bool{}}
 	for i := range set.Carried { // the transfers that earlier sets have left unfinished
-		u.transfers[&set.Carried[i]] = asBlockingTransfer(index, &set.Carried[i], 0)
+		const firstCall = 0 // take the clusters that their items (accounts) have when the set begins
+		u.transfers[&set.Carried[i]] = asBlockingTransfer(index, &set.Carried[i], firstCall)
 	}
 
 	state := faults.AtStart(&set.Set)
 	events := set.Executed()
-	allAnswer := slices.Repeat([]bool{true}, len(majorityAnswered))
-	waitsBeforeFaults := !set.Set.Midflight() // a mid-flight set counts as one batch
+	allAnswer := slices.Repeat([]bool{true}, len(majorityAnswered)) // who has answered is known only at the end
+
+	// A mid-flight set injects its faults while requests are under way, so it counts as one batch.
+	waitsBeforeFaults := !set.Set.Midflight()
 
 	begin, end := 0, 0 // the calls of the present batch
 	for i := range index.Commands {
@@ -60,7 +63,9 @@ func findUnfinished(index *indexed.Index, majorityAnswered []bool) *unfinishedTr
 			})
 			begin = end
 		}
-		state.Apply(&index.Commands[i], cmp.Or(events[i], &record.Event{}).Nodes)
+
+		executed := cmp.Or(events[i], &record.Event{}) // names the nodes that the command has acted on
+		state.Apply(&index.Commands[i], executed.Nodes)
 	}
 
 	u.atEnd = situationIn(index, state, majorityAnswered)
@@ -89,8 +94,8 @@ func situationIn(index *indexed.Index, state *faults.State, majorityAnswers []bo
 	}
 }
 
-// asBlockingTransfer returns the items, the coordinating and the participating cluster, the outcome and the number of
-// attempts of the call at a position. For a call that is no valid transfer, it returns the zero value.
+// asBlockingTransfer describes a call for package blocking, with the clusters that had its items at a position among
+// the calls. For a call that is no valid transfer, it returns the zero value.
 func asBlockingTransfer(index *indexed.Index, call *record.Call, position int) blocking.Transfer {
 	command := &call.Command
 	if !command.ValidTransfer(index.Topology) {
@@ -116,24 +121,30 @@ func (u *unfinishedTransfers) addBatch(index *indexed.Index, situation blocking.
 		}
 	}
 
-	lockHolders := map[int64][]*record.Call{} // by item
-	for call, transfer := range u.transfers {
-		for _, item := range call.Command.Items() {
-			if situation.MayLock(transfer, item) {
-				lockHolders[item] = append(lockHolders[item], call)
-			}
-		}
-	}
+	lockHolders := u.lockHolders(situation)
 	if len(lockHolders) == 0 {
 		return
 	}
 
 	for i := begin; i < end; i++ {
 		call := &calls[i]
-		cameFirst := func(holder *record.Call) bool { return holder != call && holder.Start < call.End }
-		isLocked := func(item int64) bool { return slices.ContainsFunc(lockHolders[item], cameFirst) }
+		beganBeforeCallEnded := func(holder *record.Call) bool { return holder != call && holder.Start < call.End }
+		isLocked := func(item int64) bool { return slices.ContainsFunc(lockHolders[item], beganBeforeCallEnded) }
 		u.mayHaveWaited[call] = slices.ContainsFunc(call.Command.Items(), isLocked)
 	}
+}
+
+// lockHolders returns, by item, the unfinished transfers that may keep the item locked in a situation.
+func (u *unfinishedTransfers) lockHolders(situation blocking.Situation) map[int64][]*record.Call {
+	holders := map[int64][]*record.Call{}
+	for call, transfer := range u.transfers {
+		for _, item := range call.Command.Items() {
+			if situation.MayLock(transfer, item) {
+				holders[item] = append(holders[item], call)
+			}
+		}
+	}
+	return holders
 }
 
 // limits returns the most locks, undo records and open transfers that a node of a cluster may report at the end.

@@ -10,25 +10,18 @@ import (
 	"paxbank/client/internal/judge/states"
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
-	"paxbank/client/partition"
 	"paxbank/client/record"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
 // This file replays the requests and faults of a test set, to find two bounds for each node: which transfers it must
 // have applied at the end, and which it can have. Both are counted in requests, in the order of sending.
 //
-// The runner, which sends the requests, waits until the bank is idle before each ordinary fault command and at the end
-// of the set. Such a point is a barrier, and the requests between two barriers are a batch. A mid-flight fault is
-// injected without that wait. A transfer is settled once all its clusters have certainly finished it.
-//
 // For example, a set sends three transfers, stops n3, and sends two more. If n3 keeps its memory, it must have the
 // first three, and cannot have the others: both its bounds are 3. For the nodes that stay in the majority, both are 5.
 
-// Progression says how far each node must and can have come in a set. Progress is measured in positions of Transfers.
-// It holds for every order of sending and for all kinds of fault. It also holds under both rule books that a bank can
-// be judged by: the strict one, and the lenient one, which also allows what course projects commonly do.
+// Progression says how far each node must and can have come in a set, in positions of Transfers. These bounds hold for
+// every order of sending and every kind of fault, under the strict rules and under the lenient ones.
 type Progression struct {
 	// Transfers begins with the undecided transfers of earlier sets. Then it has one entry for each call of this set.
 	Transfers []states.Transfer
@@ -42,32 +35,55 @@ type Progression struct {
 	moved   map[int64]bool     // the items that may have changed their cluster
 	bounds  map[string]*bounds // by node
 
-	// These describe the point that Follow has reached, and afterwards the end of the set.
+	// These describe the point that Follow has reached, and afterwards the end of the set. A barrier is a point at
+	// which the runner, which sends the requests, has waited until the bank was idle.
 	state          *faults.State // which nodes are live, and which links are cut
 	lastMajority   []int         // by cluster: how many transfers had been sent when it last had a majority
 	batchStart     int           // how many transfers had been sent at the last barrier
-	midflightFault bool          // a fault has happened since the last barrier
+	midflightFault bool          // since the last barrier, a fault was injected without such a wait
 }
 
 // bounds say how far one node has come.
 type bounds struct {
-	// mustHave is a number of transfers, counted from the first. The node has each of them that was settled by
-	// then.
+	// Of the first mustHave transfers, the node has each one that all its clusters had finished by then.
 	mustHave int
-	// canHave is such a number too. The node has no later transfer.
+	// The node has nothing after the first canHave transfers.
 	canHave int
-	// restarted is true if the node may have begun to rebuild its state from its log, last after restartedAt transfers.
+	// restarted is true if the node may have lost its memory, and begun to rebuild its state from its log. restartedAt
+	// is how many transfers had been sent when that last happened.
 	restarted   bool
 	restartedAt int
 	// missedEntries is true if the node may have missed log entries, and may get them only with the next transfer.
 	missedEntries bool
-	// inherited is true if the node may still show a state of an earlier set.
-	inherited bool
+	// mayShowEarlierSet is true if the node may still show a state of an earlier set.
+	mayShowEarlierSet bool
 }
 
 // Follow replays the commands and faults of a set. It returns the set's transfers, and for each node which of them it
 // must have applied at the end and which it can have.
 func Follow(index *indexed.Index) *Progression {
+	p := progressionAtStart(index)
+	p.passBarrier()
+
+	events := index.Set.Executed()
+	for i := range index.Commands {
+		if call := index.CallOfCommand[i]; call != nil {
+			p.Transfers = append(p.Transfers, asTransfer(call))
+			continue
+		}
+
+		// The event names the nodes that the runner has acted on. Without one, take those that the command names.
+		command := &index.Commands[i]
+		event := cmp.Or(events[i], &record.Event{Nodes: faults.Named(command)})
+		p.applyFault(command, event.Nodes)
+	}
+
+	p.passBarrier()
+	return p
+}
+
+// progressionAtStart returns the progression before the first command of a set, with what earlier sets have left.
+func progressionAtStart(index *indexed.Index) *Progression {
 	set := index.Set
 	p := &Progression{
 		Transfers:    make([]states.Transfer, 0, len(set.Calls)),
@@ -79,7 +95,7 @@ func Follow(index *indexed.Index) *Progression {
 		lastMajority: make([]int, len(index.NodesOfCluster)),
 	}
 	// The lenient rules are the weaker ones, so bounds under them also hold under the strict rules.
-	p.state.Cuts = p.state.Cuts.Lenient() // what the strict rules demand beyond that is up to the prediction
+	p.state.Cuts = p.state.Cuts.Lenient()
 
 	for _, item := range index.Owners.Moved() {
 		p.moved[item] = true
@@ -87,28 +103,15 @@ func Follow(index *indexed.Index) *Progression {
 	for i := range set.Carried {
 		p.addCarried(&set.Carried[i])
 	}
+	p.batchStart = len(p.carried)
+
+	balancesAreKept := set.StartBalances != nil
 	for node := range index.ClusterOfNode {
 		_, laggedAtStart := set.Outdated[node] // it lacked something of the earlier sets
 		p.bounds[node] = &bounds{
-			canHave: len(p.carried), missedEntries: laggedAtStart, inherited: set.StartBalances != nil,
+			canHave: len(p.carried), missedEntries: laggedAtStart, mayShowEarlierSet: balancesAreKept,
 		}
 	}
-	p.batchStart = len(p.carried)
-	p.passBarrier()
-
-	events := set.Executed()
-	for i := range index.Commands {
-		if call := index.CallOfCommand[i]; call != nil {
-			p.Transfers = append(p.Transfers, asTransfer(call))
-			continue
-		}
-
-		command := &index.Commands[i]
-		event := cmp.Or(events[i], &record.Event{Nodes: faults.Named(command)})
-		p.applyFault(command, event.Nodes)
-	}
-
-	p.passBarrier()
 	return p
 }
 
@@ -123,7 +126,7 @@ func (p *Progression) Call(transfer int) *record.Call {
 // Clusters returns the clusters that had the sender and the receiver of the transfer at a position.
 func (p *Progression) Clusters(transfer int) (sender, receiver int) {
 	command := &p.Call(transfer).Command
-	call := max(0, transfer-len(p.carried))
+	call := max(0, transfer-len(p.carried)) // a transfer of an earlier set counts as the first call
 	sender, _ = p.index.OwnerAtCall(command.From, call)
 	receiver, _ = p.index.OwnerAtCall(command.To, call)
 	return sender, receiver
@@ -173,120 +176,23 @@ func (p *Progression) addCarried(call *record.Call) {
 	p.carried = append(p.carried, slices.Repeat([]*record.Call{call}, len(transfers))...)
 }
 
-// applyFault updates which nodes are live or cut off after a fault command, having first noted how far each node has
-// come. A node that loses its memory by it no longer has to have any transfer. targets are the nodes that the command
-// has acted on.
+// applyFault executes a fault command on its target nodes. It first notes how far each node has come before the fault.
 func (p *Progression) applyFault(command *testset.Command, targets []string) {
-	if command.EndsFaults() {
+	if runnerWaitsFirst := command.EndsFaults(); runnerWaitsFirst {
 		p.passBarrier()
 	} else {
-		p.raiseUpperBounds()
+		p.raiseUpperBounds(p.views())
 		p.midflightFault = true
 	}
 
+	// A node that loses its memory may rebuild its state from the beginning, so it no longer has to have any transfer.
 	losesMemory := faults.Does(command.Kind, faults.Starts) || p.index.Set.Fault == record.FaultKill
 	for _, node := range p.state.Apply(command, targets) {
 		if b, known := p.bounds[node]; known && losesMemory {
 			*b = bounds{
 				canHave: b.canHave, restarted: true, restartedAt: len(p.Transfers),
-				missedEntries: true, inherited: p.index.Set.StartBalances != nil,
+				missedEntries: true, mayShowEarlierSet: p.index.Set.StartBalances != nil,
 			}
 		}
 	}
-}
-
-// raiseUpperBounds notes what each node can have by now. A node in contact with a majority can have all that was sent.
-// The other live nodes execute nothing new, but may learn from each other. It returns, by cluster, who reaches whom.
-func (p *Progression) raiseUpperBounds() (views []partition.View) {
-	sent := len(p.Transfers)
-	for cluster := range p.index.Topology.Clusters {
-		view := p.state.View(&p.index.Topology.Clusters[cluster])
-		views = append(views, view)
-
-		var cutOff []*bounds
-		furthestCutOff := 0
-		for i, node := range topology.IDs(p.index.Topology.Clusters[cluster].Nodes) {
-			switch b := p.bounds[node]; {
-			case view.Roles[i] != partition.Apart: // some path of links leads to a node that reaches a majority
-				b.canHave = sent
-				p.lastMajority[cluster] = sent
-			case p.state.Live(node):
-				cutOff = append(cutOff, b)
-				furthestCutOff = max(furthestCutOff, b.canHave)
-			}
-		}
-
-		for _, b := range cutOff {
-			b.canHave = furthestCutOff
-		}
-	}
-	return views
-}
-
-// passBarrier ends a batch at a point where the runner has waited for the bank to be idle. A node in contact with its
-// majority must then have all finished transfers so far, unless it has missed entries and its cluster has committed
-// nothing since.
-func (p *Progression) passBarrier() {
-	views := p.raiseUpperBounds()
-	hasCommitted := p.settleBatch(views)
-
-	for cluster, view := range views {
-		for i, node := range p.index.Topology.Clusters[cluster].Nodes {
-			b := p.bounds[node.ID]
-			// If n3 is cut off from n1 and n2, the split is clean, and n1 and n2 hear from any leader. If
-			// only the link
-			// between n1 and n3 is cut, it is not clean, and nothing is demanded of any node.
-			isCleanSplit := view.Whole
-			hearsEveryLeader := view.Roles[i] == partition.Member
-			wasReached := !p.midflightFault && isCleanSplit && hearsEveryLeader
-
-			stillAwaitsTransfer := b.missedEntries && !hasCommitted[cluster]
-
-			b.missedEntries = !wasReached || stillAwaitsTransfer
-			if !b.missedEntries {
-				b.mustHave = len(p.Transfers)
-				b.inherited = false
-			}
-		}
-	}
-
-	p.batchStart = len(p.Transfers)
-	p.midflightFault = false
-}
-
-// settleBatch marks the transfers of the present batch that both sides have certainly finished, and notes commits that
-// had no majority. It returns, by cluster, whether the cluster has committed a transfer after which its lagging nodes
-// had to catch up.
-func (p *Progression) settleBatch(views []partition.View) (hasCommitted []bool) {
-	set := p.index.Set
-	hasCommitted = make([]bool, len(views))
-	undisturbed := !p.midflightFault && p.state.Cuts.None() && len(set.Problems) == 0
-
-	for i := p.batchStart; i < len(p.Transfers); i++ {
-		transfer := &p.Transfers[i]
-		// An outcome that is unknown, or was found out only by asking later, says nothing about this barrier.
-		if transfer.Fate == states.Open || p.Call(i).Resolved {
-			continue
-		}
-
-		sender, receiver := p.Clusters(i)
-		bothHaveQuorum := len(views[sender].Hubs) > 0 && len(views[receiver].Hubs) > 0 // a hub reaches a majority
-		decisionDelivered := undisturbed && bothHaveQuorum
-		if decisionDelivered || !transfer.Cross {
-			transfer.Settled = len(p.Transfers)
-		}
-		if transfer.Fate != states.Committed {
-			continue
-		}
-
-		if sentAfterLastMajority := i >= min(p.lastMajority[sender], p.lastMajority[receiver]); sentAfterLastMajority {
-			p.CommittedWithoutMajority = append(p.CommittedWithoutMajority, p.Call(i))
-		}
-		// In a mid-flight set, the runner waits for lagging nodes only after a transfer that no fault has hindered.
-		if set.Midflight == nil || slices.Contains(set.Midflight.Due, i-len(p.carried)) {
-			hasCommitted[sender] = true
-			hasCommitted[receiver] = true
-		}
-	}
-	return hasCommitted
 }

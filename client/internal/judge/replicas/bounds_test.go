@@ -65,7 +65,7 @@ func summary(p *Progression) string {
 	var words []string
 	for _, id := range []string{"n1", "n2", "n3"} {
 		b := p.bounds[id]
-		words = append(words, fmt.Sprintf("%s%d-%d", map[bool]string{true: "~"}[b.inherited], b.mustHave, b.canHave))
+		words = append(words, fmt.Sprintf("%s%d-%d", map[bool]string{true: "~"}[b.mayShowEarlierSet], b.mustHave, b.canHave))
 	}
 	words = append(words, "|")
 	for i, t := range p.Transfers {

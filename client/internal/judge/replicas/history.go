@@ -59,7 +59,7 @@ func (n *nodeAfterSet) mayRebuildIn(next *Progression, name string) bool {
 // set.
 func (h *History) End(set *record.Set) {
 	if set.StartBalances != nil {
-		set.Former = h.findFormerStates(set)
+		set.Former = h.findStatesOfEarlierSets(set)
 	}
 	h.last = new(*set)
 }
@@ -69,21 +69,22 @@ func (h *History) End(set *record.Set) {
 // set.Carried must have the requests whose outcome was unknown after that set, with what was found out since. finished
 // reports whether the clusters of a request have had the time and the majorities to finish it.
 func (h *History) Begin(set *record.Set, finished func(*testset.Command) bool) {
-	h.takeOver(h.last) // fills in h from the results of that set
+	h.takeOver(h.last) // fills in h from the results of the set before
 
+	// Add the transfers of unknown outcome that have turned out to be committed.
 	for i := range set.Carried {
 		if call := &set.Carried[i]; h.provedCommitted[indexed.RequestOf(call)] {
 			call.Outcome = outcome.Committed
 			call.Resolved = true
 		}
 	}
-	addCommits(set, h.balances, set.Carried, +1)
+	addCommits(set, h.balances, set.Carried)
 
-	// Until here, set.Carried had the requests of unknown outcome. From here on, it has the transfers that are still
-	// unfinished. They may take effect during this set, so their commits are taken out of the start balances again.
+	// set.Carried now changes its meaning: from the requests of unknown outcome to all transfers that are still
+	// unfinished. A cluster may apply these only during this set, so the start balances must not include them.
 	isUnfinished := func(call record.Call) bool { return !call.Outcome.Definite() || !finished(&call.Command) }
 	set.Carried = lists.Filtered(slices.Concat(set.Carried, h.undecided), isUnfinished)
-	addCommits(set, h.balances, set.Carried, -1)
+	subtractCommits(set, h.balances, set.Carried)
 
 	set.StartBalances = h.balances
 	set.Former = map[string]map[int64]int64{} // End fills it in
@@ -91,8 +92,18 @@ func (h *History) Begin(set *record.Set, finished func(*testset.Command) bool) {
 	h.describeNodes(set)
 }
 
-// addCommits adds the committed transfers among some calls to balances. With the sign -1, it takes them out.
-func addCommits(set *record.Set, balances map[int64]int64, calls []record.Call, sign int64) {
+// addCommits applies the committed transfers among some calls to balances.
+func addCommits(set *record.Set, balances map[int64]int64, calls []record.Call) {
+	bookCommits(set, balances, calls, +1)
+}
+
+// subtractCommits undoes addCommits.
+func subtractCommits(set *record.Set, balances map[int64]int64, calls []record.Call) {
+	bookCommits(set, balances, calls, -1)
+}
+
+// bookCommits applies the committed transfers among some calls to balances, with each amount multiplied by sign.
+func bookCommits(set *record.Set, balances map[int64]int64, calls []record.Call, sign int64) {
 	for i := range calls {
 		if command := &calls[i].Command; command.Kind == testset.Transfer && calls[i].Outcome == outcome.Committed {
 			balances[command.From] = set.BalanceIn(balances, command.From) - sign*command.Amount
@@ -134,8 +145,9 @@ func (h *History) differingBalances(index *indexed.Index, node string, listed ma
 	differing := map[int64]int64{}
 	for item, right := range h.balances {
 		owner, _ := index.OwnerAtEnd(item)
-		if shown := index.Set.BalanceIn(listed, item); owner == index.ClusterOfNode[node] && shown != right {
-			differing[item] = shown
+		onNode := index.Set.BalanceIn(listed, item)
+		if owner == index.ClusterOfNode[node] && onNode != right {
+			differing[item] = onNode
 		}
 	}
 	return differing

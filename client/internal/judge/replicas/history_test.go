@@ -30,7 +30,7 @@ func (s step) collect(set *record.Set) {
 			set.LiveAtEnd = append(set.LiveAtEnd, n.ID)
 		}
 	}
-	for c, view := range p.raiseUpperBounds() {
+	for c, view := range p.views() {
 		if len(view.Hubs) > 0 {
 			set.QuorumAtEnd = append(set.QuorumAtEnd, set.Topology.Clusters[c].ID)
 		}

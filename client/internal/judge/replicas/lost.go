@@ -56,15 +56,16 @@ func (p *Progression) FindLostCommit(cluster int) *Loss {
 		return nil
 	}
 
-	// A commit is served if an answer proves that a node has applied it. Put the node first that has served most: it
-	// should be furthest ahead, so what it lacks shows the loss, and not mere lag.
+	// A node has served a commit if one of its answers proves that it has applied the commit. The node that has served
+	// most should be furthest ahead. Put it first, because what that node lacks shows the loss, and not mere lag.
 	served := findServed(p, cluster)
 	slices.SortStableFunc(nodes, func(a, b *record.Node) int {
 		return len(served.byNode[b.ID]) - len(served.byNode[a.ID])
 	})
 
-	holders := lists.Filtered(nodes, func(node *record.Node) bool { return canInclude(p, node, served.bySomeNode) })
-	if len(holders) == 0 {
+	hasAll := func(node *record.Node) bool { return canInclude(p, node, served.bySomeNode) }
+	nodesWithAll := lists.Filtered(nodes, hasAll)
+	if len(nodesWithAll) == 0 {
 		return describeLoss(p, Acknowledged, served.bySomeNode, nodes...)
 	}
 
@@ -72,40 +73,42 @@ func (p *Progression) FindLostCommit(cluster int) *Loss {
 		if !canInclude(p, node, served.byNode[node.ID]) {
 			return describeLoss(p, Served, served.byNode[node.ID], node)
 		}
-		if !slices.Contains(holders, node) && claimsToBeAsFar(p, node, holders) {
+		if !slices.Contains(nodesWithAll, node) && claimsToBeAsFar(p, node, nodesWithAll) {
 			return describeLoss(p, Applied, served.bySomeNode, node)
 		}
 	}
 	return nil
 }
 
-// hidesProgress reports whether a problem of the run leaves open that nodes were still applying what they had answered,
-// or were not stopped when the record says so. Records of early releases have problems without a kind.
+// hidesProgress reports whether a problem of the run makes it uncertain how far the nodes have come: they may still
+// have been applying what they had answered, or a fault command may not have stopped them. Records of early releases
+// have problems without a kind.
 func hidesProgress(problem record.Problem) bool {
 	kinds := []record.ProblemKind{"", record.NotIdle, record.NotIdleAtEnd, record.NotExecuted, record.Stopped}
 	return slices.Contains(kinds, problem.Kind)
 }
 
 // claimsToBeAsFar reports whether a node was live and up to date throughout the set, and has by its own report applied
-// at least as many log entries as each of the others. An applied index of 0 gives nothing to compare with.
+// at least as many log entries as each of the others.
 func claimsToBeAsFar(p *Progression, node *record.Node, others []*record.Node) bool {
 	liveThroughout := p.state.Live(node.ID) && !p.bounds[node.ID].restarted
 	_, laggedAtStart := p.index.Set.Outdated[node.ID]
 	isNotAhead := func(other *record.Node) bool {
-		return 0 < other.AppliedIndex && other.AppliedIndex <= node.AppliedIndex
+		reportsIndex := other.AppliedIndex > 0
+		return reportsIndex && other.AppliedIndex <= node.AppliedIndex
 	}
 	return liveThroughout && !laggedAtStart && lists.All(others, isNotAhead)
 }
 
 // canInclude reports whether the balances of a node can include some commits. In doubt, it says yes.
 func canInclude(p *Progression, node *record.Node, commits commitSet) bool {
-	return len(commits) == 0 || states.Decide(p.Transfers, showWith(p, node, commits)) != states.Impossible
+	return len(commits) == 0 || states.Decide(p.Transfers, describeWithCommits(p, node, commits)) != states.Impossible
 }
 
-// showWith returns what a node shows at the end of the set, as input for package states: how its balances have changed,
-// in parts that have each followed one log. The node may lag in any way, but must have the given commits. Cross-shard
-// commits are exempt while the node reports an unfinished two-phase commit, which may be one of them.
-func showWith(p *Progression, node *record.Node, commits commitSet) []states.Node {
+// describeWithCommits describes a node for package states: its balances, and the demand that it has some commits. The
+// node may lag in any other way.
+func describeWithCommits(p *Progression, node *record.Node, commits commitSet) []states.Node {
+	// While a node reports an unfinished two-phase commit, any cross-shard commit may be that one, and is not demanded.
 	isInTwoPhaseCommit := node.Prepared+node.Locks+node.Decided > 0
 	mustHave := func(transfer int) bool {
 		mayBeUnfinished := isInTwoPhaseCommit && p.Transfers[transfer].Cross
@@ -113,7 +116,7 @@ func showWith(p *Progression, node *record.Node, commits commitSet) []states.Nod
 	}
 
 	// Demand only these commits. Any cross-shard transfer may be in the balances as prepared and undecided.
-	demands := Demands{Undecided: anyTransfer, Has: mustHave}
+	demands := Demands{MayBePrepared: anyTransfer, KnownToHave: mustHave}
 	return p.ChangesOf(node, demands).Parts
 }
 
@@ -123,7 +126,7 @@ const maxLossSteps = 1 << 24
 // describeLoss returns the loss of some commits on some nodes. It looks for one item that shows the loss on the first
 // node.
 func describeLoss(p *Progression, reason Reason, commits commitSet, nodes ...*record.Node) *Loss {
-	for _, part := range showWith(p, nodes[0], commits) {
+	for _, part := range describeWithCommits(p, nodes[0], commits) {
 		items := slices.Sorted(maps.Keys(part.Changes))
 		for _, item := range lists.First(items, maxLossSteps/len(p.Transfers)) {
 			alone := part

@@ -14,10 +14,6 @@ import (
 //
 // For example, item 1 goes from 10 to 7 in set 1, and from 7 to 2 in set 2. If n3 was down throughout and shows 10, the
 // transfers of set 2 cannot explain that, but the start of set 1 does. A 9 would be a state that the cluster never had.
-//
-// A verdict of package states is Possible, Impossible, or TooMany if its search has given up. What a node shows is
-// split into parts, each with the items that have followed one log, and with how their balances have changed in the
-// set.
 
 // pastSets are the earlier sets of a run. A node that lags may still show a state that its cluster had during one of
 // them.
@@ -36,8 +32,8 @@ type pastSet struct {
 	gained map[int64]int64
 }
 
-// add appends the transfers of the set that p has replayed to the history. It also merges the items that have moved in
-// earlier sets into p.moved, and keeps that map.
+// add appends the set that p has replayed. Afterwards, p.moved and past.moved are one map, which has the items that
+// have moved in that set or in any earlier one.
 func (past *pastSets) add(p *Progression) {
 	maps.Copy(p.moved, past.moved)
 	past.moved = p.moved
@@ -55,46 +51,50 @@ func (past *pastSets) noteGains(last, next *record.Set) {
 	}
 }
 
-// findFormerStates returns the nodes that end a set with a state from before it, with the balances that differ from the
-// set's start. The balances are nil if the earlier sets cannot tell. Whether a node may lag that far is up to the
-// judge.
-func (h *History) findFormerStates(set *record.Set) map[string]map[int64]int64 {
+// findStatesOfEarlierSets returns the nodes that end a set with a state from before it. For each, it has the balances
+// that differ from the start of the set, or nil if the earlier sets cannot tell whether the cluster had that state.
+// Whether a node may lag that far is up to the judge.
+func (h *History) findStatesOfEarlierSets(set *record.Set) map[string]map[int64]int64 {
 	p := Follow(indexed.New(set))
-	withEarlierMoves := Follow(indexed.New(set)) // an item that has ever moved has followed another log
+	// An item that has ever moved has followed the logs of two clusters, so the search of earlier sets takes it alone.
+	withEarlierMoves := Follow(indexed.New(set))
 	maps.Copy(withEarlierMoves.moved, h.past.moved)
 	// Demand little of a node: only that it has nothing which was sent while it was really away.
-	lagging := Demands{FaultsWereExecuted: p.FaultsExecuted(), Undecided: anyTransfer}
+	lagging := Demands{FaultsWereExecuted: p.FaultsExecuted(), MayBePrepared: anyTransfer}
 
-	former := map[string]map[int64]int64{}
+	oldStates := map[string]map[int64]int64{}
 	for _, name := range p.index.NodesWhere((*record.Node).Complete) {
-		node, before := p.index.Node(name), h.nodes[name].balances
-		shown := p.ChangesOf(node, lagging)
-		changed := changedBalances(set, shown)
-
-		var verdict states.Verdict
-		switch {
-		case len(changed) == 0:
+		node := p.index.Node(name)
+		changes := p.ChangesOf(node, lagging)
+		differing := changedBalances(set, changes)
+		if len(differing) == 0 { // the node shows the start of this set
 			continue
-		case before != nil && showsBalances(set, shown, before): // it has not moved on since the set before
-			verdict = states.Possible
-		case p.Possible(shown): // this set explains it
-			continue
-		default:
-			verdict = h.searchPastSets(withEarlierMoves, name, withEarlierMoves.ChangesOf(node, lagging))
 		}
 
-		if verdict == states.Possible {
-			former[name] = changed
-		} else if verdict == states.TooMany || slices.Contains(h.past.unexplained, p.index.ClusterOfNode[name]) {
-			former[name] = nil
+		afterLastSet := h.nodes[name].balances
+		if hasNotMovedOn := afterLastSet != nil && showsBalances(set, changes, afterLastSet); hasNotMovedOn {
+			oldStates[name] = differing
+			continue
+		}
+		if p.CanExplain(changes) { // the node shows a state of this set
+			continue
+		}
+
+		verdict := h.searchPastSets(withEarlierMoves, name, withEarlierMoves.ChangesOf(node, lagging))
+		pastIsUnexplained := slices.Contains(h.past.unexplained, p.index.ClusterOfNode[name])
+		switch {
+		case verdict == states.Possible:
+			oldStates[name] = differing
+		case verdict == states.Unknown || pastIsUnexplained:
+			oldStates[name] = nil
 		}
 	}
-	return former
+	return oldStates
 }
 
 // showsBalances reports whether a node shows the listed balances, and the bank's initial balance for all other items.
-func showsBalances(set *record.Set, shown NodeChanges, listed map[int64]int64) bool {
-	for _, part := range shown.Parts {
+func showsBalances(set *record.Set, changes NodeChanges, listed map[int64]int64) bool {
+	for _, part := range changes.Parts {
 		for item, change := range part.Changes {
 			if set.StartBalance(item)+change != set.BalanceIn(listed, item) {
 				return false
@@ -105,27 +105,29 @@ func showsBalances(set *record.Set, shown NodeChanges, listed map[int64]int64) b
 }
 
 // searchPastSets says whether a node's cluster has had the balances that the node shows, at a time to which the node
-// can have fallen back. p is the progression of the present set.
-func (h *History) searchPastSets(p *Progression, name string, shown NodeChanges) states.Verdict {
+// can have fallen back. p is the progression of the present set. The verdict is Unknown if a search has given up.
+func (h *History) searchPastSets(p *Progression, name string, changes NodeChanges) states.Verdict {
 	earliest := h.nodes[name].earliestSet
 	if h.nodes[name].mayRebuildIn(p, name) {
 		earliest = 0
 	}
-	if earliest == 0 && showsBalances(p.index.Set, shown, nil) {
+	var initialState map[int64]int64 // a new node lists no balances
+	if earliest == 0 && showsBalances(p.index.Set, changes, initialState) {
 		return states.Possible // the initial state is the usual case, and the search would find it last
 	}
 
+	// Each part has the items that have followed one log. This set or an earlier one has to explain each part.
 	verdict := states.Possible
-	for _, part := range shown.Parts {
-		if p.Possible(NodeChanges{Parts: []states.Node{part}}) {
+	for _, part := range changes.Parts {
+		if p.CanExplain(NodeChanges{Parts: []states.Node{part}}) {
 			continue
 		}
 
 		switch occursIn(h.past.sets[earliest:], part) {
 		case states.Impossible:
 			return states.Impossible
-		case states.TooMany:
-			verdict = states.TooMany
+		case states.Unknown:
+			verdict = states.Unknown
 		}
 	}
 	return verdict
@@ -135,20 +137,20 @@ func (h *History) searchPastSets(p *Progression, name string, shown NodeChanges)
 // end of the last of these sets.
 func occursIn(sets []pastSet, node states.Node) states.Verdict {
 	node.Changes = maps.Clone(node.Changes)
-	node.Repeated = anyTransfer // any transfer may have been prepared a second time
+	node.MayBeSecondAttempt = anyTransfer // any transfer may have been prepared a second time
 
 	verdict := states.Impossible
 	for _, set := range slices.Backward(sets) {
 		for item := range node.Changes {
 			node.Changes[item] += set.gained[item] // now they count from the start of this set
 		}
-		node.Until = len(set.transfers)
+		node.AtMost = len(set.transfers)
 
 		switch states.Decide(set.transfers, []states.Node{node}) {
 		case states.Possible:
 			return states.Possible
-		case states.TooMany:
-			verdict = states.TooMany
+		case states.Unknown:
+			verdict = states.Unknown
 		}
 	}
 	return verdict

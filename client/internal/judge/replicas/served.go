@@ -20,9 +20,7 @@ import (
 //   - A local read, which a node answers from its own state. If item 1 starts with 10, its only transfer takes 3, and
 //     n2 answers a read with 7, then n2 has applied that transfer.
 //
-// Requests are named by their position in Progression.Transfers. In spite of its name, that list also has the reads and
-// moves, as transfers that change nothing. It begins with the unfinished transfers that are carried over from earlier
-// sets.
+// A request of any kind is named by its position in Progression.Transfers.
 
 // commitSet has committed transfers, by their position in Progression.Transfers.
 type commitSet map[int]bool
@@ -39,9 +37,7 @@ type servedCommits struct {
 	isLeader map[string]bool
 }
 
-// findServed returns the committed transfers that nodes of a cluster must have applied, by node and for the cluster as
-// a whole. The proof is that a node has answered the transfer, a final read of its items, or a local read that shows
-// it.
+// findServed returns the committed transfers that answers prove to be applied in a cluster.
 func findServed(p *Progression, cluster int) *servedCommits {
 	served := &servedCommits{
 		bySomeNode: commitSet{}, byNode: map[string]commitSet{},
@@ -77,9 +73,9 @@ func ledThroughout(index *indexed.Index, node *record.Node) bool {
 	return slices.Contains(index.Set.Leaders, node.ID) && !slices.ContainsFunc(peers, namesOtherLeader)
 }
 
-// showsAllSince reports whether a node's final state has all that the node has executed from a position of Transfers
+// keptAllSince reports whether a node's final state has all that the node has executed from a position of Transfers
 // on. That is so if it has not restarted since, or if it was down and has executed nothing.
-func showsAllSince(p *Progression, node *record.Node, position int) bool {
+func keptAllSince(p *Progression, node *record.Node, position int) bool {
 	bounds := p.bounds[node.ID]
 	hasNothingFromThen := bounds.canHave <= position
 	executedNothing := !p.state.Live(node.ID) && hasNothingFromThen
@@ -88,17 +84,18 @@ func showsAllSince(p *Progression, node *record.Node, position int) bool {
 	return executedNothing || keptItsState
 }
 
-// add notes that a transfer had been applied when the node answerer answered the request at a position. A leader must
-// then have it itself. Another node may have forwarded the request, which proves only that some node has it.
-func (s *servedCommits) add(transfer int, answerer string, position int) {
+// addProof notes that the node answerer has answered the request at a position, and that this proves a transfer to be
+// applied. If answerer is a leader, it must have the transfer itself. Another node may have forwarded the request,
+// which proves only that some node has the transfer.
+func (s *servedCommits) addProof(transfer int, answerer string, position int) {
 	p := s.progression
-	showsIt := func(node *record.Node) bool { return showsAllSince(p, node, position) }
+	hasKeptIt := func(node *record.Node) bool { return keptAllSince(p, node, position) }
 
 	switch {
-	case s.isLeader[answerer] && showsIt(p.index.Node(answerer)):
+	case s.isLeader[answerer] && hasKeptIt(p.index.Node(answerer)):
 		s.byNode[answerer][transfer] = true
 		s.bySomeNode[transfer] = true
-	case lists.All(p.index.NodesOfCluster[s.cluster], showsIt): // whichever node has executed it
+	case lists.All(p.index.NodesOfCluster[s.cluster], hasKeptIt): // whichever node has executed it
 		s.bySomeNode[transfer] = true
 	}
 }
@@ -113,7 +110,8 @@ func (s *servedCommits) addAnswerTo(transfer int) {
 	// under way can prevent that.
 	mayBeInterrupted := p.Transfers[transfer].Cross && p.index.Set.Midflight != nil
 	if senderCluster == s.cluster && isOfThisSet && !mayBeInterrupted {
-		s.add(transfer, p.Call(transfer).Node, transfer)
+		request := transfer // the proof is the answer to the transfer itself
+		s.addProof(transfer, p.Call(transfer).Node, request)
 	}
 }
 
@@ -125,7 +123,7 @@ func (s *servedCommits) addAnswerTo(transfer int) {
 func nodesThatAnsweredFinalReads(p *Progression) map[int64]string {
 	set := p.index.Set
 	anyRestarted := slices.ContainsFunc(set.Nodes, func(node record.Node) bool {
-		return !showsAllSince(p, &node, len(p.carried))
+		return !keptAllSince(p, &node, len(p.carried))
 	})
 
 	answerers := map[int64]string{}
@@ -142,14 +140,16 @@ func nodesThatAnsweredFinalReads(p *Progression) map[int64]string {
 // pass. answerers has the node that has answered the read of each item.
 func (s *servedCommits) addFinalReadsOf(transfer int, answerers map[int64]string) {
 	p := s.progression
-	ofSender, ofReceiver := answerers[p.Transfers[transfer].From], answerers[p.Transfers[transfer].To]
-	if ofSender == "" || ofReceiver == "" || p.index.Cuts.Severed(ofSender, ofReceiver) {
+	senderNode, receiverNode := answerers[p.Transfers[transfer].From], answerers[p.Transfers[transfer].To]
+	bothWereRead := senderNode != "" && receiverNode != ""
+	if !bothWereRead || p.index.Cuts.Severed(senderNode, receiverNode) {
 		return
 	}
 
-	for _, answerer := range []string{ofSender, ofReceiver} {
+	endOfSet := len(p.Transfers)
+	for _, answerer := range []string{senderNode, receiverNode} {
 		if p.index.ClusterOfNode[answerer] == s.cluster {
-			s.add(transfer, answerer, len(p.Transfers))
+			s.addProof(transfer, answerer, endOfSet)
 		}
 	}
 }
@@ -172,7 +172,7 @@ func (s *servedCommits) addLocalReads() {
 		node := p.index.Node(call.Node)
 		_, mayBeFromEarlierSet := p.index.Set.Outdated[node.ID] // the node lagged when the set began
 		stillShowsValue := p.index.Balance(node, call.Command.Item) == call.Value
-		if mayBeFromEarlierSet || stillShowsValue || !showsAllSince(p, node, position) {
+		if mayBeFromEarlierSet || stillShowsValue || !keptAllSince(p, node, position) {
 			continue
 		}
 
@@ -190,9 +190,9 @@ func commitProvedByRead(p *Progression, read int) (transfer int, isProved bool) 
 	item := call.Command.Item
 	// Describe the read as a node that shows only this item, may have any of the transfers, and has none as prepared.
 	valueRead := states.Node{
-		Changes:   map[int64]int64{item: call.Value - p.index.Set.StartBalance(item)},
-		Until:     len(p.Transfers),
-		Undecided: func(int) bool { return false },
+		Changes:       map[int64]int64{item: call.Value - p.index.Set.StartBalance(item)},
+		AtMost:        len(p.Transfers),
+		MayBePrepared: func(int) bool { return false },
 	}
 
 	for position, earlier := range slices.Backward(p.Transfers[:read]) {

@@ -17,11 +17,11 @@ func always(int) bool { return true }
 func never(int) bool  { return false }
 
 func TestPreparedTransfersAndBarriers(t *testing.T) {
-	lagging := func(c changes) Node { return Node{Changes: c, Undecided: always, Repeated: never} }
-	since := func(since int, n Node) Node { n.Since = since; return n }
-	decided := func(n Node) Node { n.Undecided = never; return n }
+	lagging := func(c changes) Node { return Node{Changes: c, MayBePrepared: always, MayBeSecondAttempt: never} }
+	since := func(since int, n Node) Node { n.AtLeast = since; return n }
+	decided := func(n Node) Node { n.MayBePrepared = never; return n }
 	current := func(n Node) Node { n.Current = true; return n }
-	repeating := func(n Node) Node { n.Repeated = always; return n }
+	repeating := func(n Node) Node { n.MayBeSecondAttempt = always; return n }
 	refused := []Transfer{sent(0, 1, 11, 1, Refused, Never), sent(2, 1, 11, 2, Refused, Never), sent(4, 11, 2, 4, Refused, Never)}
 	committed := []Transfer{sent(0, 1, 11, 1, Committed, Never), sent(2, 2, 3, 2, Committed, Never), sent(4, 1, 3, 4, Committed, Never)}
 	open := []Transfer{sent(0, 1, 11, 1, Open, Never)}
@@ -55,10 +55,10 @@ func TestPreparedTransfersAndBarriers(t *testing.T) {
 		{"loose sides", LooseSides(open[0]), []Node{current(lagging(changes{1: 1})), lagging(changes{1: -1}), lagging(changes{11: 1})}, Possible},
 		{"each once", LooseSides(open[0]), []Node{lagging(changes{1: 2})}, Impossible},
 		{"the largest amount", []Transfer{sent(0, 1, 2, maxAmount, Open, Never)}, []Node{lagging(changes{1: 0})}, Possible},
-		{"one that could overflow", []Transfer{sent(0, 1, 2, maxAmount+1, Open, Never)}, []Node{lagging(changes{1: 0})}, TooMany},
+		{"one that could overflow", []Transfer{sent(0, 1, 2, maxAmount+1, Open, Never)}, []Node{lagging(changes{1: 0})}, Unknown},
 	} {
 		for i := range c.nodes {
-			c.nodes[i].Until = len(c.transfers)
+			c.nodes[i].AtMost = len(c.transfers)
 		}
 		if got := Explain(c.transfers, c.nodes).Verdict; got != c.want {
 			t.Errorf("%s: verdict %d, want %d", c.why, got, c.want)
@@ -68,7 +68,7 @@ func TestPreparedTransfersAndBarriers(t *testing.T) {
 
 func TestAResultNamesItsTransfersOrItsItems(t *testing.T) {
 	transfers := []Transfer{sent(0, 1, 2, 1, Open, Never), sent(0, 1, 2, 2, Open, Never), sent(0, 3, 4, 4, Committed, Never), sent(0, 1, 2, 8, Open, Never)}
-	n := Node{Changes: changes{1: -9, 2: 9, 3: -4, 4: 4}, Until: len(transfers)}
+	n := Node{Changes: changes{1: -9, 2: 9, 3: -4, 4: 4}, AtMost: len(transfers)}
 	if got := Explain(transfers, []Node{n}); !slices.Equal(got.Committed, []int{0, 3}) {
 		t.Errorf("%+v", got)
 	}
@@ -82,7 +82,7 @@ func TestAResultNamesItsTransfersOrItsItems(t *testing.T) {
 func TestManyOpenTransfersBetweenTwoClusters(t *testing.T) {
 	const pairs = 200
 	var transfers []Transfer
-	senders := Node{Changes: changes{}, Until: 2 * pairs, Current: true, Undecided: never}
+	senders := Node{Changes: changes{}, AtMost: 2 * pairs, Current: true, MayBePrepared: never}
 	receivers := senders
 	receivers.Changes = changes{}
 	for i := range int64(pairs) {
@@ -99,7 +99,7 @@ func TestManyOpenTransfersBetweenTwoClusters(t *testing.T) {
 func TestTheSearchPaysForEachOrderThatItTests(t *testing.T) {
 	transfers := slices.Repeat([]Transfer{sent(0, 1, 2, 1, Open, Never)}, 10)
 	steps := 100
-	solve(transfers, []Node{{Changes: changes{1: 0}, Until: len(transfers)}}, &steps)
+	solve(transfers, []Node{{Changes: changes{1: 0}, AtMost: len(transfers)}}, &steps)
 	if used := 100 - steps; used != 2*len(transfers)+1 {
 		t.Errorf("%d steps", used)
 	}
@@ -108,7 +108,7 @@ func TestTheSearchPaysForEachOrderThatItTests(t *testing.T) {
 func TestTheSearchForASmallPartIsBounded(t *testing.T) {
 	const groups = 2000
 	var transfers []Transfer
-	n := Node{Changes: changes{}, Until: groups}
+	n := Node{Changes: changes{}, AtMost: groups}
 	for item := range int64(groups) {
 		transfers, n.Changes[1+item] = append(transfers, Transfer{From: 1 + item, To: -1 - item}), 0
 	}

@@ -6,22 +6,14 @@ import (
 	"time"
 )
 
-// This file decides whether one execution of some transfers can give several nodes the balances that they show. A node
-// may lag, so it need not have applied every committed transfer. A transfer is named by its position in the order of
-// sending. Its fate is Committed, Refused, or Open if the client has never learned the outcome. A fourth
-// fate, loose, is for a debit or credit that is left from an earlier set, and that each node may have or not.
-
+// This file searches for one execution of some transfers that gives several nodes the balances that they show. A node
+// may lag, so it need not have applied every committed transfer.
 //
-// For example, item (account) 1 has lost 3 on a node, and has sent 3 and then 5, which both committed. That is
-// possible: the node has the first transfer and lacks the second. A loss of 5 is impossible if the first transfer had
-// ended before the second began, because the node would have skipped a log entry.
+// For example, item (account) 1 has sent 3 and then 5, and both transfers have committed. A node on which the item has
+// lost 3 is possible: it has the first transfer and lacks the second. A loss of 5 is impossible if the first transfer
+// had ended before the second began, because the node would have skipped a log entry.
 //
-// Three more things bound what a node has:
-//   - A transfer is settled once all its clusters have certainly finished it. Transfer.Settled is how many requests had
-//     been sent by then. A node knows the outcome of all that was settled within its first Node.Since requests, and has
-//     nothing after the first Node.Until.
-//   - A current node has all that its cluster has decided.
-//   - A balance may include one side of a cross-shard transfer that is prepared and still undecided.
+// A transfer is named by its position in the order of sending.
 
 // search is a depth-first search that decides, for each node and each transfer, whether the node has the transfer. It
 // takes a node's transfers from the latest to the earliest, because a node that has a later one must have the earlier
@@ -41,8 +33,8 @@ type replica struct {
 	items map[int64]*account
 	total account      // treats all its items as one, and so also tracks how far the whole node has come
 	taken map[int]bool // by transfer: it was decided that the node has committed it
-	// turn says when the node's options are decided. All current nodes have the turn 0, so that both sides of an open
-	// transfer are decided together.
+	// turn says when the node's options are decided. All nodes that must be up to date have the turn 0, so that both
+	// sides of a transfer of unknown outcome are decided together.
 	turn int
 }
 
@@ -52,15 +44,14 @@ type account struct {
 	// between lowest and highest.
 	unexplained, lowest, highest int64
 	// latestStart and lastPosition are the highest start time and the highest position among the transfers so far. In
-	// a node's total, lastPosition begins at Node.Since, because the node is known to have come that far.
+	// a node's total, lastPosition begins at Node.AtLeast, because the node is known to have come that far.
 	latestStart  time.Duration
 	lastPosition int
 	// prepares counts the undecided transfers in the balance. The item's lock allows only one.
 	prepares int
 }
 
-// isExplainable reports whether the part of a balance change that is not explained yet lies between the lowest and the
-// highest sum that the transfers still to be decided can give.
+// isExplainable reports whether the unexplained change is within the range that the options which are left can give.
 func (a *account) isExplainable() bool {
 	return a.lowest <= a.unexplained && a.unexplained <= a.highest
 }
@@ -74,7 +65,7 @@ type effect struct {
 // maxEffects is how many accounts a transfer can change: its sender, its receiver and the node's total.
 const maxEffects = 3
 
-// option is a transfer that a node may or may not have.
+// option is a transfer that a node may or may not have. Those that the node must have are applied before the search.
 type option struct {
 	replica  *replica
 	transfer int
@@ -93,8 +84,9 @@ func solve(transfers []Transfer, nodes []Node, stepsLeft *int) Result {
 		s.addNode(&nodes[i])
 	}
 
-	if slices.ContainsFunc(s.options, func(o option) bool { return transfers[o.transfer].Amount > maxAmount }) {
-		return Result{Verdict: TooMany}
+	mayOverflow := func(o option) bool { return transfers[o.transfer].Amount > maxAmount }
+	if slices.ContainsFunc(s.options, mayOverflow) {
+		return Result{Verdict: Unknown}
 	}
 	for _, r := range s.replicas {
 		for _, item := range r.items {
@@ -112,7 +104,8 @@ func solve(transfers []Transfer, nodes []Node, stepsLeft *int) Result {
 	return Result{Verdict: verdict, Committed: s.openTransfersThatCommit()}
 }
 
-// openTransfersThatCommit returns the positions of the open transfers that the decisions let commit, ascending.
+// openTransfersThatCommit returns the positions of the transfers of unknown outcome that the decisions let commit,
+// ascending.
 func (s *search) openTransfersThatCommit() (positions []int) {
 	for position, fate := range s.fates {
 		if fate == Committed && s.transfers[position].Fate == Open {
@@ -121,90 +114,6 @@ func (s *search) openTransfersThatCommit() (positions []int) {
 	}
 	slices.Sort(positions)
 	return positions
-}
-
-// addNode sets up the search for one node's balance changes. It books the transfers that the node must have, and adds a
-// yes-or-no decision for each transfer that it may have, as committed or as only prepared.
-func (s *search) addNode(node *Node) {
-	r := &replica{node: node, items: map[int64]*account{}, taken: map[int]bool{}}
-	r.total.lastPosition = node.Since
-	for item, change := range node.Changes {
-		r.items[item] = &account{unexplained: change}
-		r.total.unexplained += change
-	}
-	if !node.Current {
-		r.turn = 1 + len(s.replicas)
-	}
-
-	var buffer [maxEffects]effect // most transfers become no option, so they need no memory of their own
-	for position := range s.transfers[:node.Until] {
-		transfer := &s.transfers[position]
-		o := option{replica: r, transfer: position, effects: r.appendEffects(buffer[:0], transfer)}
-		if touchesNoItem := len(o.effects) == 1; touchesNoItem {
-			continue
-		}
-
-		if s.mustHave(node, position) {
-			s.apply(&o)
-		} else if transfer.Fate != Refused {
-			s.addOption(o)
-		}
-		if s.mayBeUndecided(node, position) {
-			o.asPrepared = true
-			s.addOption(o)
-		}
-	}
-	s.replicas = append(s.replicas, r)
-}
-
-// appendEffects appends what a transfer does to the node's items, and then what it does to the node's total.
-func (r *replica) appendEffects(effects []effect, transfer *Transfer) []effect {
-	onTotal := effect{account: &r.total}
-	debit, credit := effect{r.items[transfer.From], -transfer.Amount}, effect{r.items[transfer.To], transfer.Amount}
-	for _, onItem := range [...]effect{debit, credit} {
-		if onItem.account != nil {
-			effects = append(effects, onItem)
-			onTotal.change += onItem.change
-		}
-	}
-	return append(effects, onTotal)
-}
-
-// isKnownToHave reports whether the caller has said that a node has the transfer at a position.
-func isKnownToHave(node *Node, position int) bool { return node.Has != nil && node.Has(position) }
-
-// mayBeUndecided reports whether a node may have prepared the transfer at a position, and not know its outcome.
-func (s *search) mayBeUndecided(node *Node, position int) bool {
-	transfer := &s.transfers[position]
-	if !transfer.Cross || transfer.Settled <= node.Since {
-		return false
-	}
-	// A node that has committed the transfer can have it prepared as well only if the transfer was attempted twice.
-
-	committedForGood := isKnownToHave(node, position) && !node.Repeated(position)
-	return !committedForGood && node.Undecided(position)
-}
-
-// knowsOutcome reports whether a node has the transfer at a position exactly if the transfer has committed.
-func (s *search) knowsOutcome(node *Node, position int) bool {
-	if s.transfers[position].Settled <= node.Since {
-		return true
-	}
-	return node.Current && !s.mayBeUndecided(node, position)
-}
-
-// mustHave reports whether a node has the transfer at a position in every execution.
-func (s *search) mustHave(node *Node, position int) bool {
-	knowsOfCommit := s.transfers[position].Fate == Committed && s.knowsOutcome(node, position)
-	return knowsOfCommit || isKnownToHave(node, position)
-}
-
-// addOption appends a transfer that a node may or may not have to the decisions of the search. It widens the range of
-// changes that the node's affected balances can still get.
-func (s *search) addOption(o option) {
-	o.effects = slices.Clone(o.effects)
-	o.addToBounds(+1)
-	s.options = append(s.options, o)
 }
 
 // addToBounds adds the debit or credit of an optional transfer to the lowest or highest change that each affected
@@ -226,50 +135,68 @@ func (s *search) apply(o *option) {
 	}
 }
 
-// decideFrom decides by backtracking, for each optional transfer from a position on, whether its node has it. It
-// returns Possible if some decisions explain all balances with one log order, TooMany if the steps run out, and
-// Impossible otherwise.
-func (s *search) decideFrom(position int) Verdict {
+// decideFrom decides s.options[next:] by backtracking. It returns Possible if some decisions explain all balances,
+// Impossible if none do, and Unknown if the steps run out.
+func (s *search) decideFrom(next int) Verdict {
 	*s.stepsLeft--
 	if *s.stepsLeft < 0 {
-		return TooMany
+		return Unknown
 	}
-	if position == len(s.options) {
+	if next == len(s.options) {
 		return s.checkOneOrder()
 	}
 
-	if verdict := s.try(position, s.leaveOut); verdict != Impossible {
+	if verdict := s.try(next, s.leaveOut); verdict != Impossible {
 		return verdict
 	}
-	return s.try(position, s.take)
+	return s.try(next, s.take)
 }
 
-// try makes one decision for the option at a position, and searches on. It undoes the decision unless that has led to
-// an execution. decide reports whether the decision is consistent with the earlier ones.
-func (s *search) try(position int, decide func(*option) bool) Verdict {
-	o := &s.options[position]
+// try makes one decision for s.options[next], and searches on. It undoes the decision unless that has led to an
+// execution. decide reports whether the decision is consistent with the earlier ones.
+func (s *search) try(next int, decide func(*option) bool) Verdict {
+	o := &s.options[next]
+	saved := s.save(o)
 
-	var savedAccounts [maxEffects]account
-	for i, e := range o.effects {
-		savedAccounts[i] = *e.account
-	}
-	savedFate, savedTaken := s.fateOf(o.transfer), o.replica.taken[o.transfer]
-
-	verdict := Impossible
-	o.addToBounds(-1)
-	if decide(o) && !slices.ContainsFunc(o.effects, func(e effect) bool { return !e.account.isExplainable() }) {
-		verdict = s.decideFrom(position + 1)
-	}
-	if verdict == Possible {
-		return verdict
+	o.addToBounds(-1) // the option is no longer among those that are left
+	if !decide(o) || !o.leavesAccountsExplainable() {
+		s.restore(o, &saved)
+		return Impossible
 	}
 
-	s.fates[o.transfer] = savedFate
-	o.replica.taken[o.transfer] = savedTaken
-	for i, e := range o.effects {
-		*e.account = savedAccounts[i]
+	verdict := s.decideFrom(next + 1)
+	if verdict != Possible {
+		s.restore(o, &saved)
 	}
 	return verdict
+}
+
+// leavesAccountsExplainable reports whether the options that are left can still explain the accounts that o affects.
+func (o *option) leavesAccountsExplainable() bool {
+	return !slices.ContainsFunc(o.effects, func(e effect) bool { return !e.account.isExplainable() })
+}
+
+// snapshot has all that the decision for one option can change.
+type snapshot struct {
+	accounts [maxEffects]account
+	fate     Fate
+	taken    bool
+}
+
+func (s *search) save(o *option) snapshot {
+	saved := snapshot{fate: s.fateOf(o.transfer), taken: o.replica.taken[o.transfer]}
+	for i, e := range o.effects {
+		saved.accounts[i] = *e.account
+	}
+	return saved
+}
+
+func (s *search) restore(o *option, saved *snapshot) {
+	s.fates[o.transfer] = saved.fate
+	o.replica.taken[o.transfer] = saved.taken
+	for i, e := range o.effects {
+		*e.account = saved.accounts[i]
+	}
 }
 
 // fateOf returns whether the transfer at a position is committed, refused or still open: as the search has decided so
@@ -284,9 +211,9 @@ func (s *search) fateOf(position int) Fate {
 // setFate records that the transfer at a position is committed or refused. It reports whether that agrees with what was
 // known or decided before. A loose debit or credit, which each node may have or not, always agrees.
 func (s *search) setFate(position int, fate Fate) bool {
-	before := s.fateOf(position)
+	known := s.fateOf(position)
 	s.fates[position] = fate
-	return before == Open || before == fate || s.transfers[position].Fate == loose
+	return known == Open || known == fate || s.transfers[position].Fate == loose
 }
 
 // take decides that the node has the transfer of an option. It reports whether that is possible.
@@ -299,8 +226,9 @@ func (s *search) take(o *option) bool {
 
 	item := o.effects[0].account // the side of the cross-shard transfer that this node has
 	item.prepares++
-	wouldCountTwice := o.replica.taken[o.transfer] && !o.replica.node.Repeated(o.transfer)
-	return item.prepares == 1 && !s.hasPassedSettlement(o) && !wouldCountTwice
+	holdsLockAlone := item.prepares == 1
+	wouldCountTwice := o.replica.taken[o.transfer] && !o.replica.node.MayBeSecondAttempt(o.transfer)
+	return holdsLockAlone && !s.hasPassedSettlement(o) && !wouldCountTwice
 }
 
 // leaveOut decides that the node does not have the transfer of an option. It reports whether that is possible.
@@ -319,15 +247,16 @@ func (s *search) leaveOut(o *option) bool {
 	}
 	hasLaterTransfer := transfer.Fate == Committed && transfer.End < latestStart
 
-	wouldHaveIt := hasLaterTransfer || s.hasPassedSettlement(o) || s.knowsOutcome(o.replica.node, o.transfer)
-	// If the node would have the transfer had it committed, then lacking it means that it was refused. For a
-	// transfer that is known to have committed, that is a contradiction, and setFate returns false.
-
-	return !wouldHaveIt || s.setFate(o.transfer, Refused)
+	wouldHaveItIfCommitted := hasLaterTransfer || s.hasPassedSettlement(o) || s.knowsOutcome(o.replica.node, o.transfer)
+	if !wouldHaveItIfCommitted {
+		return true // the node may simply lag
+	}
+	// So the transfer was refused. That is a contradiction if it is known to have committed.
+	return s.setFate(o.transfer, Refused)
 }
 
-// hasPassedSettlement reports whether the node of o is known to have come as far as the point at which o's transfer was
-// finished in all its clusters, for example because it has a transfer that was sent later.
+// hasPassedSettlement reports whether the node of o is known to have come as far as the point at which all clusters had
+// finished the transfer of o. The node then knows its outcome.
 func (s *search) hasPassedSettlement(o *option) bool {
 	return s.transfers[o.transfer].Settled <= o.replica.total.lastPosition
 }
@@ -337,22 +266,23 @@ func (s *search) hasPassedSettlement(o *option) bool {
 func (s *search) checkOneOrder() Verdict {
 	*s.stepsLeft -= len(s.options)
 
-	// seen has a pair once its first node is found to have a transfer that its second lacks.
+	// A node is ahead of another if it has a transfer that the other lacks.
 	type pair struct{ ahead, behind *replica }
-	seen := map[pair]bool{}
+	found := map[pair]bool{}
 	for _, o := range s.options {
 		if s.transfers[o.transfer].Cross || o.replica.taken[o.transfer] {
 			continue
 		}
 
-		for _, other := range s.replicas {
-			if !other.taken[o.transfer] {
+		behind := o.replica
+		for _, ahead := range s.replicas {
+			if !ahead.taken[o.transfer] {
 				continue
 			}
-			if seen[pair{ahead: o.replica, behind: other}] {
+			if isAlsoReversed := found[pair{ahead: behind, behind: ahead}]; isAlsoReversed {
 				return Impossible
 			}
-			seen[pair{ahead: other, behind: o.replica}] = true
+			found[pair{ahead: ahead, behind: behind}] = true
 		}
 	}
 	return Possible

@@ -30,7 +30,8 @@ const (
 	Committed
 	// Open means that the transfer may take effect at any time after its start, or never.
 	Open
-	// loose means that each node may have the transfer or not, whatever the other nodes have.
+	// loose is for a debit or credit that is left from an earlier set. Each node may have it or not, whatever the other
+	// nodes have.
 	loose
 )
 
@@ -67,16 +68,19 @@ type Node struct {
 	ID string
 	// Changes has every item that is judged, with the change of its balance during the set.
 	Changes map[int64]int64
-	// The node has all that was settled within the first Since requests, and nothing after the first Until requests.
-	Since, Until int
+	// AtLeast and AtMost say how far the node has come, in requests. It knows the outcome of every transfer that was
+	// settled within the first AtLeast requests, and has nothing after the first AtMost requests.
+	AtLeast, AtMost int
 	// Current is true if the node has to have all that its cluster has decided.
 	Current bool
-	// Has reports whether the node is known to have a committed transfer, however far it lags otherwise. It may be nil.
-	Has func(transfer int) bool
-	// Undecided reports whether the node may have prepared a cross-shard transfer without knowing its outcome.
-	Undecided func(transfer int) bool
-	// Repeated reports whether such a prepare may be a second attempt at a transfer that the node has committed.
-	Repeated func(transfer int) bool
+	// KnownToHave reports whether the node is known to have a committed transfer, however far it lags otherwise. It may
+	// be nil.
+	KnownToHave func(transfer int) bool
+	// MayBePrepared reports whether the node may have prepared a cross-shard transfer without knowing its outcome.
+	MayBePrepared func(transfer int) bool
+	// MayBeSecondAttempt reports whether such a prepare may be a second attempt at a transfer that the node has
+	// committed.
+	MayBeSecondAttempt func(transfer int) bool
 }
 
 // Verdict says whether an execution exists.
@@ -86,7 +90,7 @@ type Verdict int
 const (
 	Possible Verdict = iota
 	Impossible
-	TooMany // there are too many combinations to try
+	Unknown // the search has given up, because there are too many combinations to try
 )
 
 // Result is the outcome of a search for an execution.
@@ -114,9 +118,11 @@ func Explain(transfers []Transfer, nodes []Node) Result {
 		return whole
 	}
 
-	// A small part is easier to read, and may be refuted where the whole has too many combinations.
+	// A small part is easier to read, and may be refuted where the whole has too many combinations. Try the groups of
+	// items on each node first, and then whole nodes. All these searches share one budget.
+	parts := append(splitByConnectedItems(transfers, nodes), nodes...)
 	stepsLeft := 4 * maxSteps
-	for _, part := range append(splitByConnectedItems(transfers, nodes), nodes...) {
+	for _, part := range parts {
 		stepsLeft -= len(transfers) // for setting up the search
 		if stepsLeft > 0 && solve(transfers, []Node{part}, &stepsLeft).Verdict == Impossible {
 			return Result{Verdict: Impossible, Nodes: []Node{part}}
@@ -125,7 +131,8 @@ func Explain(transfers []Transfer, nodes []Node) Result {
 	return Result{Verdict: whole.Verdict, Nodes: nodes}
 }
 
-// splitByConnectedItems returns a copy of each node for each group of its items that transfers connect.
+// splitByConnectedItems splits each node into parts, so that no transfer connects the items of two parts. With the
+// transfers (1, 2, 5) and (3, 4, 1), one part has the items 1 and 2, and another has 3 and 4.
 func splitByConnectedItems(transfers []Transfer, nodes []Node) (parts []Node) {
 	groups := disjoint.Sets{}
 	for i := range transfers {

@@ -56,22 +56,22 @@ func TestTheSearchAgreesWithAnEnumerationOfAllLogs(t *testing.T) {
 		nodes := make([]Node, 1+rng.IntN(3))
 		for i := range nodes {
 			has := rng.Perm(len(transfers))[:rng.IntN(len(transfers)+1)]
-			nodes[i] = Node{Changes: changesBy(transfers, has), Until: len(transfers), Current: rng.IntN(4) == 0}
+			nodes[i] = Node{Changes: changesBy(transfers, has), AtMost: len(transfers), Current: rng.IntN(4) == 0}
 		}
 		got := Explain(transfers, nodes).Verdict
 		if seen[got]++; (got == Possible) != enumerate(transfers, nodes, nil) {
 			t.Fatalf("verdict %d for %+v\n%+v", got, transfers, nodes)
 		}
 	}
-	if seen[Possible] < 1000 || seen[Impossible] < 1000 || seen[TooMany] > 0 {
+	if seen[Possible] < 1000 || seen[Impossible] < 1000 || seen[Unknown] > 0 {
 		t.Errorf("verdicts: %v", seen)
 	}
 }
 
 func TestASearchThatReachesItsLimitSaysSo(t *testing.T) {
 	transfers := slices.Repeat([]Transfer{{From: 1, To: 2, Amount: 2, Fate: Open, Settled: Never}}, 60)
-	odd := Node{Changes: map[int64]int64{1: -61, 2: 61}, Until: len(transfers)}
-	if got := Explain(transfers, []Node{odd}).Verdict; got != TooMany {
+	odd := Node{Changes: map[int64]int64{1: -61, 2: 61}, AtMost: len(transfers)}
+	if got := Explain(transfers, []Node{odd}).Verdict; got != Unknown {
 		t.Errorf("verdict %d", got)
 	}
 }

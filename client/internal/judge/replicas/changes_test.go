@@ -25,14 +25,14 @@ func TestEveryBalanceIsInAPartOrACount(t *testing.T) {
 		{Demands{FaultsWereExecuted: true, Current: true}, 0, "0-3 map[3:3], 0-3 current map[1:3 2:2 4:4], [] 2"},
 	} {
 		n.Prepared, set.Calls[1].Attempts, set.Calls[2].Attempts = c.prepared, 1, 2
-		shown, got := p.ChangesOf(n, c.Demands), ""
-		for _, part := range shown.Parts {
-			got += fmt.Sprintf("%d-%d %s%v, ", part.Since, part.Until, map[bool]string{true: "current "}[part.Current], part.Changes)
-			if part.Repeated(1) != (c.prepared > 0) || !part.Repeated(2) {
+		changes, got := p.ChangesOf(n, c.Demands), ""
+		for _, part := range changes.Parts {
+			got += fmt.Sprintf("%d-%d %s%v, ", part.AtLeast, part.AtMost, map[bool]string{true: "current "}[part.Current], part.Changes)
+			if part.MayBeSecondAttempt(1) != (c.prepared > 0) || !part.MayBeSecondAttempt(2) {
 				t.Errorf("%+v: a second attempt needs a resend, or the node's word", c)
 			}
 		}
-		if got += fmt.Sprint(shown.Disputed, shown.ForeignItems); got != c.want {
+		if got += fmt.Sprint(changes.Disputed, changes.ForeignItems); got != c.want {
 			t.Errorf("%+v: %s", c, got)
 		}
 	}
@@ -46,7 +46,7 @@ func TestWhichNodesMayShowAnEarlierSet(t *testing.T) {
 	waited := Demands{HadTimeToCatchUp: true}
 	for _, c := range []struct {
 		why, node        string
-		standing         Demands
+		demands          Demands
 		former, outdated byNode
 		want             states.Verdict
 	}{
@@ -55,16 +55,16 @@ func TestWhichNodesMayShowAnEarlierSet(t *testing.T) {
 		{"another state", "n1", waited, byNode{"n1": {1: 9}}, nil, states.Impossible},
 		{"none", "n1", waited, byNode{}, nil, states.Impossible},
 		{"the start is judged with the set", "n4", Demands{}, byNode{}, nil, states.Impossible},
-		{"the past does not tell", "n1", waited, byNode{"n1": nil}, nil, states.TooMany},
+		{"the past does not tell", "n1", waited, byNode{"n1": nil}, nil, states.Unknown},
 		{"a current node", "n1", Demands{Current: true}, byNode{"n1": {1: 10}}, nil, states.Impossible},
 		{"one that has caught up", "n2", waited, byNode{"n2": {1: 10}}, nil, states.Impossible},
 		{"unless a wait has timed out", "n2", Demands{}, byNode{"n2": {1: 10}}, nil, states.Possible},
 		{"an earlier release saw that state", "n1", waited, nil, byNode{"n1": {1: 10}}, states.Possible},
-		{"or another", "n1", waited, nil, byNode{"n1": {1: 9}}, states.TooMany},
+		{"or another", "n1", waited, nil, byNode{"n1": {1: 9}}, states.Unknown},
 	} {
 		set := played(t, "(1,2,1)", "n1")
 		set.StartBalances, set.Disputed, set.Former, set.Outdated = map[int64]int64{1: 7}, []int64{3}, c.former, c.outdated
-		if got := Follow(indexed.New(set)).AsStateOfEarlierSet(&record.Node{ID: c.node}, c.standing); got != c.want {
+		if got := Follow(indexed.New(set)).AsStateOfEarlierSet(&record.Node{ID: c.node}, c.demands); got != c.want {
 			t.Errorf("%s: verdict %d, want %d", c.why, got, c.want)
 		}
 	}
