@@ -8,11 +8,9 @@ import (
 	"paxbank/client/internal/nodes/turns"
 )
 
-// This file lets several sets run at the same time, each on its own copy of the bank. One goroutine, the main loop,
-// owns all shared state, and hands the slow work to jobs.
-
-// A job does slow work in a goroutine of its own, such as starting nodes or executing a set. It changes no shared
-// state itself. It returns a function that does so, which is called in the main loop. So that state needs no lock.
+// A job is slow work that runs in a goroutine of its own, such as starting nodes or executing a set. A job changes no
+// shared state. It returns a function that makes the changes, and the goroutine of the main loop calls that function.
+// So the shared state needs no lock.
 type job func(ctx context.Context) (applyResult func())
 
 // jobRunner runs jobs in the background. Only the main loop may call its methods.
@@ -30,10 +28,10 @@ type jobRunner struct {
 }
 
 // start runs work in a new goroutine, and sends the function that work returns to r.results, for the receiver to call.
-// A panic in work is caught and passed on in the same way. Through its context, work takes turns with the other jobs
-// (cpuTurns).
+// If work panics, it sends a function that stores the panic for passOnPanic.
 func (r *jobRunner) start(ctx context.Context, work job) {
-	ctx, cancel := context.WithCancel(r.cpuTurns.Join(ctx))
+	ctx = r.cpuTurns.Join(ctx) // the job asks for its turns through the context
+	ctx, cancel := context.WithCancel(ctx)
 	r.cancels = append(r.cancels, cancel)
 	r.pending++
 

@@ -11,9 +11,9 @@ import (
 	"paxbank/client/internal/nodes/turns"
 )
 
-// This file keeps the copies of the bank on which sets run ahead: to save time, they start before their turn, while an
-// earlier set still runs. A copy is a complete group of nodes with its own directories. Sets are named by their
-// position in the plan.
+// This file keeps a pool of workers, so that a later set can start while an earlier set still runs. Each worker has
+// its own copy of the bank: a complete group of nodes with its own directories. The pool begins with one worker, and
+// adds extra workers one at a time, while the machine has idle processors.
 
 const (
 	// maxContentionToGrow is the slowdown of the machine from which no further bank is started. At 1.5, a computation
@@ -28,20 +28,19 @@ type worker struct {
 	nodes *nodeSource // starts and stops the copy's nodes, and executes sets on them
 
 	busy     bool
-	position int       // of the current or last set
+	position int       // the index in the plan of the current or last set
 	began    time.Time // when that set began; zero before the first set
 	// overlapped says that other workers were starting or running during that set.
 	overlapped bool
 }
 
-// isReadyFor reports whether the worker's nodes are running, and can take the set at a position without a restart. They
-// cannot if they are backlogged: they may still have requests of the last set in a queue.
+// isReadyFor reports whether the worker can take the set at a position without a restart. Its nodes must be running,
+// have the topology of that set, and have no requests of the last set left in their queues.
 func (w *worker) isReadyFor(position int) bool {
 	return w.nodes.hasBankFor(position) && !w.nodes.bank.backlogged
 }
 
-// workerPool has the copies of the bank on which sets run ahead. It grows while the machine has idle processors. Only
-// the goroutine that reports the sets in their order may call its methods.
+// workerPool has all workers of a run. Only the goroutine of the main loop may call its methods.
 type workerPool struct {
 	jobs *jobRunner // does slow work in the background, and has its results applied in that goroutine
 	// newExtraSource returns the source of a further worker, with nodes that are not started yet.
@@ -56,9 +55,12 @@ type workerPool struct {
 	// extraLogDirs are the log directories of all extra workers that were ever started.
 	extraLogDirs []string
 
-	growing          bool      // the machine is being measured, or a worker is being started
-	noGrowthUntil    time.Time // set when the machine was found busy
-	startsNoMoreSets bool      // no further set may start ahead, so no worker is added either
+	growing       bool      // the machine is being measured, or a worker is being started
+	noGrowthUntil time.Time // set when the machine was found busy
+
+	// disabled says that the pool gets no further set and no further worker, for the rest of the run. The sets that are
+	// already running go on.
+	disabled bool
 }
 
 // first returns the worker with the original copy of the bank, which every run has.
@@ -110,8 +112,10 @@ func (p *workerPool) progressOfEarliestSet() string {
 // growIfMachineIsIdle measures the machine in the background, and starts a further copy of the bank if processors are
 // idle. It does nothing if the pool is full or already growing, or the machine was busy a moment ago.
 func (p *workerPool) growIfMachineIsIdle(ctx context.Context) {
-	isFull := len(p.workers)-1 >= p.maxExtraWorkers
-	if p.growing || isFull || time.Now().Before(p.noGrowthUntil) {
+	extraWorkers := len(p.workers) - 1
+	isFull := extraWorkers >= p.maxExtraWorkers
+	wasJustBusy := time.Now().Before(p.noGrowthUntil)
+	if p.growing || isFull || wasJustBusy {
 		return
 	}
 
@@ -122,8 +126,8 @@ func (p *workerPool) growIfMachineIsIdle(ctx context.Context) {
 		machineIsIdle := p.measureContention() < maxContentionToGrow
 
 		return func() {
-			if machineIsIdle && !p.startsNoMoreSets {
-				p.addWorker(ctx)
+			if machineIsIdle && !p.disabled {
+				p.addWorker(ctx) // p.growing stays true until the nodes have started
 				return
 			}
 			p.growing = false
@@ -139,15 +143,18 @@ func (p *workerPool) addWorker(ctx context.Context) {
 		w.overlapped = true
 	}
 
-	nodes := p.newExtraSource(len(p.extraLogDirs) + 2) // the first nodes are number 1
-	nodes.bankOutput.hold()                            // keeps the messages of these nodes from the user
+	copiesSoFar := 1 + len(p.extraLogDirs)
+	nodes := p.newExtraSource(copiesSoFar + 1)
+	nodes.bankOutput.hold() // keeps the messages of these nodes from the user
 	logDir := nodes.launcher.dirs.logs
 	p.extraLogDirs = append(p.extraLogDirs, logDir)
 
 	p.jobs.start(ctx, func(ctx context.Context) (applyResult func()) {
 		endTurn := turns.BeginHeavyWork(ctx)
 		defer endTurn()
-		err := nodes.startBank(ctx, 0) // every set that runs ahead has the topology of the first set
+
+		const firstSet = 0 // every set in the pool has the topology of the first set
+		err := nodes.startBank(ctx, firstSet)
 
 		return func() {
 			p.growing = false
@@ -163,8 +170,9 @@ func (p *workerPool) addWorker(ctx context.Context) {
 	})
 }
 
-// shrink waits for all running sets, and then stops all workers but the first. If a job has panicked, it then panics.
-func (p *workerPool) shrink() {
+// waitAndStopExtraWorkers lets the running sets finish, and then stops all workers but the first. The pool may grow
+// again later. If a job has panicked, this function panics once the workers have stopped.
+func (p *workerPool) waitAndStopExtraWorkers() {
 	p.jobs.waitForAll()
 
 	var stopping sync.WaitGroup
@@ -178,11 +186,12 @@ func (p *workerPool) shrink() {
 	p.jobs.passOnPanic()
 }
 
-// close cancels all running sets, stops all workers but the first, and lets the pool start no further set.
-func (p *workerPool) close() {
-	p.startsNoMoreSets = true
+// cancelAndDisable cancels the running sets, stops all workers but the first, and disables the pool for the rest of the
+// run. If a job has panicked, this function panics once the workers have stopped.
+func (p *workerPool) cancelAndDisable() {
+	p.disabled = true
 	p.jobs.cancelAll()
-	p.shrink()
+	p.waitAndStopExtraWorkers()
 }
 
 // mergeLogs appends the logs of all extra workers to the logs of the first, which leaves one file for each node. All

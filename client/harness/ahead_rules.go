@@ -7,10 +7,8 @@ import (
 	"paxbank/client/record"
 )
 
-// To save time, a set can run ahead: it starts before its turn, on an additional copy of the bank, while an earlier set
-// still runs. This file decides which sets may do so, and whether to trust the results.
-//
-// An attempt is one execution of a set, with its verdict. Sets are named by their position in the plan.
+// This file decides which sets may run ahead, and whether to trust their results. A set runs ahead if it starts on an
+// additional copy of the bank while an earlier set still runs: set 4 may run while set 3 waits for an election.
 
 const (
 	// maxSetsAhead limits how far a set may be ahead of the set that is reported next.
@@ -26,7 +24,7 @@ const (
 // options must ask for that and allow repeats, the plan must have more than two sets, and paxbank must start the nodes
 // itself, without a sandbox. It is false if balances carry over, or the user is asked before each set.
 func mayRunAhead(p *plan.Plan, o *Options) bool {
-	// The first two sets always follow each other on the same nodes, which tests the reset.
+	// The first set runs alone, and then the original copy is free for the second. So only a third set can be early.
 	hasSetsToRunAhead := len(p.Sets) > 2
 	setsAreIndependent := !p.KeepState && !o.asksBeforeEachSet()
 	canStartCopies := !o.Attach && o.Sandbox == nil
@@ -35,20 +33,25 @@ func mayRunAhead(p *plan.Plan, o *Options) bool {
 	return o.Overlap && hasSetsToRunAhead && setsAreIndependent && canStartCopies && canRepeatDisturbedSets
 }
 
-// mustRunAlone reports whether the set at a position must not run at the same time as any other set. The first set must
-// not, and neither must a set with another topology or with an expected speed.
-//
-// A set of more than 100 commands runs alone too, because its throughput is shown. But if the bank has let a set wait
-// for timeouts (bankIsSlow), saving time matters more than that figure, and only far larger sets run alone.
+// mustRunAlone reports whether the set at a position of the plan must not run at the same time as any other set.
+// bankIsSlow says that some set has already had to wait for timeouts.
 func mustRunAlone(p *plan.Plan, position int, bankIsSlow bool) bool {
-	maxCommands := smallSetCommands
-	if bankIsSlow {
-		maxCommands = record.TraceLimit // larger sets are there to measure speed
-	}
-
 	set := &p.Sets[position]
-	needsOtherNodes := set.Topology != p.Sets[0].Topology
-	return position == 0 || needsOtherNodes || len(set.Commands) > maxCommands || hasExpectedSpeed(p, position)
+	isFirst := position == 0                              // shows how many copies of the bank fit on the machine
+	needsOtherNodes := set.Topology != p.Sets[0].Topology // all copies have the topology of the first set
+	speedMatters := len(set.Commands) > maxCommandsBesideOthers(bankIsSlow) || hasExpectedSpeed(p, position)
+	return isFirst || needsOtherNodes || speedMatters
+}
+
+// maxCommandsBesideOthers returns the size of the largest set that may run beside other sets. The throughput of a
+// larger set is shown to the user, and other sets would lower it.
+func maxCommandsBesideOthers(bankIsSlow bool) int {
+	// On a slow bank, saving time matters more than that figure. Only the sets that are too large to be traced still
+	// run alone, because they exist to measure speed.
+	if bankIsSlow {
+		return record.TraceLimit
+	}
+	return smallSetCommands
 }
 
 // hasExpectedSpeed reports whether the expected file demands a throughput or a latency of the set at a position.
@@ -71,25 +74,28 @@ func hasManyMidflightSets(sets []plan.Set) bool {
 	return false
 }
 
-// showsThatSetsInteract reports whether an attempt shows that a set's result depends on what its nodes ran before: the
-// bank broke down, or its reset has left old balances. Running sets on new nodes would hide that.
+// showsThatSetsInteract reports whether an execution of a set shows that one set can affect the next on the same nodes:
+// the bank broke down, or its reset has left old balances. Running sets on new nodes would hide that defect.
 func showsThatSetsInteract(a *attempt) bool {
 	return a.failure != nil || judge.NeedsSetsBefore(&a.verdict)
 }
 
-// passedWithoutItsFault reports whether a set has passed although one of its faults, such as a Kill during a transfer,
+// passedWithFaultLeftOut reports whether a set has passed although one of its faults, such as a Kill during a transfer,
 // was left out because the situation that it needs did not arise. The set has then not tested what it should.
-func passedWithoutItsFault(a *attempt) bool {
+func passedWithFaultLeftOut(a *attempt) bool {
 	midflight := a.record.Midflight
 	return a.passed() && midflight != nil && midflight.Missed != ""
 }
 
-// isUnreliableOnExtraNodes reports whether the result of a set that ran on an additional copy of the bank must not
-// count. That is so if the nodes broke down in their first set (nodesWereNew), or if it suggests that no set can pass.
+// isUnreliableOnExtraNodes reports whether the result of a set must not count because the set ran on an additional copy
+// of the bank. nodesWereNew says that it was the first set of that copy. Only a set in which the nodes broke down can
+// be unreliable.
 func isUnreliableOnExtraNodes(a *attempt, nodesWereNew bool) bool {
-	// New nodes may fail only because other copies are running, for example over a fixed port.
-	failedAtOnce := nodesWereNew && a.failure != nil
+	// The presence of the other copies may be the cause, for example if every copy wants the same fixed port.
+	brokeDownAtOnce := nodesWereNew && a.failure != nil
 
-	// Only the original copy has been through enough sets to show that none can pass.
-	return failedAtOnce || a.showsThatNoSetCanPass()
+	// This finding would end the whole run. Only the original copy has been through enough sets to justify that.
+	wouldEndRun := a.showsThatNoSetCanPass()
+
+	return brokeDownAtOnce || wouldEndRun
 }

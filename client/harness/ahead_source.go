@@ -17,41 +17,33 @@ const pollInterval = 25 * time.Millisecond
 // noMeasuredLoad is stored with an attempt that is discarded for another reason than the load on the machine.
 const noMeasuredLoad = 0
 
-// aheadSource executes sets for the main loop, which asks for them one after the other by their position in the plan.
-// It wraps a nodeSource, which executes one set at a time on one copy of the bank.
+// aheadSource saves time by running several sets at once, each on its own copy of the bank. Most sets mostly wait, for
+// an election or a timeout. While set 3 waits, sets 4 and 5 can run ahead on two additional copies. Their results are
+// kept until the main loop asks for them, so the loop still sees 3, 4, 5.
 //
-// Most sets mostly wait, for an election or a timeout. To save time, aheadSource lets later sets run ahead meanwhile:
-// they start before their turn, on additional copies of the bank. It keeps each attempt (an execution with its verdict)
-// until the loop asks for it, so the loop sees the same order as without it.
-//
-// The rules, with the details in ahead_rules.go:
-//
-//   - A set runs alone, on the wrapped source, if its speed matters, if it needs other nodes, or if it is a repetition.
-//   - An attempt is discarded if its copy of the bank did not work, or if a mid-flight fault (one that must hit a
-//     transfer in progress) came too late because of the other sets. It is stored, but does not count, and the set runs
-//     again, alone.
-//   - Running ahead ends for good once the copies disturb each other, or one set affects the next.
+// The pool of copies is only a shortcut. If it yields no trustworthy result for a set, that set runs alone, on the
+// original copy. ahead_start.go starts the sets, and ahead_rules.go has the conditions.
 type aheadSource struct {
 	plan    *plan.Plan
 	options *Options
 	results *resultStore
 	output  *userOutput
 
-	wrapped *nodeSource // has the original copy of the bank, which is also the pool's first worker
-	pool    *workerPool // has one worker for each copy
-	jobs    *jobRunner  // runs sets in the background
+	original *nodeSource // runs sets on the original copy of the bank, which is also the pool's first worker
+	pool     *workerPool // has one worker for each copy
+	jobs     *jobRunner  // runs sets in the background
 
-	// finished has the attempts that have run ahead and that the loop has not asked for yet, by position.
+	// finished has the pool's results that the loop has not asked for yet, by the set's position in the plan.
 	finished map[int]*finishedSet
 	// poolIsSized says that the first nodes have shown how many copies fit on the machine.
 	poolIsSized bool
 	// bankIsSlow says that a set has taken more than twice the deadline of a command.
 	bankIsSlow bool
-	// faultsMissEvenAlone says that a mid-flight fault has missed its moment although no other set was running.
-	faultsMissEvenAlone bool
+	// faultLeftOutEvenAlone says that a set has passed with a fault left out although no other set was running.
+	faultLeftOutEvenAlone bool
 }
 
-// finishedSet is an attempt that has run ahead, with the notices that were held back while it ran.
+// finishedSet is the result of a set that has run in the pool, with the notices that were held back while it ran.
 type finishedSet struct {
 	attempt *attempt
 	notices []string
@@ -61,14 +53,14 @@ type finishedSet struct {
 // runs. It starts nothing yet.
 func newAheadSource(parts *sharedParts) *aheadSource {
 	scratch := parts.options.Scratch
-	wrapped := newNodeSource(parts, firstBankDirs(scratch))
+	original := newNodeSource(parts, firstBankDirs(scratch))
 	jobs := &jobRunner{cpuTurns: parts.cpuTurns, results: make(chan func())}
 	newExtraSource := func(number int) *nodeSource { return newNodeSource(parts, extraNodesDirs(scratch, number)) }
 	pool := &workerPool{
 		jobs:              jobs,
 		newExtraSource:    newExtraSource,
 		measureContention: parts.options.contention,
-		workers:           []*worker{{nodes: wrapped}},
+		workers:           []*worker{{nodes: original}},
 	}
 
 	return &aheadSource{
@@ -76,62 +68,60 @@ func newAheadSource(parts *sharedParts) *aheadSource {
 		options:  parts.options,
 		results:  parts.results,
 		output:   parts.output,
-		wrapped:  wrapped,
+		original: original,
 		pool:     pool,
 		jobs:     jobs,
 		finished: map[int]*finishedSet{},
 	}
 }
 
-// executeAndJudge returns the judged result of the set at a position. Where it can, it runs that set and later ones
-// side by side on copies of the bank. Otherwise it waits for the other sets, and runs this one alone. It also reruns
-// the set alone if it passed beside others with a fault left out, which their load may have caused.
+// executeAndJudge returns the record and the verdict of the set at a position. It runs that set in the pool, side by
+// side with later sets, if it can. Otherwise it runs the set alone.
 func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
 	s.sizePoolOnce()
 
-	if set := s.waitForSet(ctx, position); set != nil {
-		s.output.clearProgress()
+	set := s.runInPool(ctx, position)
+	if set == nil {
+		return s.runAlone(ctx, position)
+	}
+	s.output.clearProgress()
 
-		a := set.attempt
-
-		// A mid-flight set can pass only because its fault missed the intended moment. If the load of other sets may be
-		// the reason, the set deserves a run alone.
-		needsRunAlone := a.overlapped && passedWithoutItsFault(a) && !s.faultsMissEvenAlone
-		if !needsRunAlone {
-			for _, text := range set.notices {
-				s.output.noticeOnce(text) // every copy of the bank gives the same notices
-			}
-			return a, nil
-		}
-		s.results.discard(a, discardedForMissedFault, noMeasuredLoad)
+	if s.faultMayBeLostToLoad(set.attempt) {
+		s.results.discard(set.attempt, discardedForMissedFault, noMeasuredLoad)
+		return s.runAlone(ctx, position)
 	}
 
-	s.pool.shrink() // waits for the other sets, and stops their nodes
-	return s.wrapped.executeAndJudge(ctx, position)
-}
-
-// sizePoolOnce finds out how many additional copies of the bank fit on the machine. It does so once, and not before the
-// original copy is running. If none fits, the sets run one after the other.
-func (s *aheadSource) sizePoolOnce() {
-	if s.poolIsSized || s.pool.startsNoMoreSets || s.wrapped.bank == nil {
-		return
+	for _, text := range set.notices {
+		s.output.noticeOnce(text) // every copy of the bank gives the same notices
 	}
-
-	s.poolIsSized = true
-	s.pool.maxExtraWorkers = s.options.copies(s.wrapped.bank.processes)
-	s.pool.startsNoMoreSets = s.pool.maxExtraWorkers == 0
+	return set.attempt, nil
 }
 
-// waitForSet waits until the set at a position has finished on some copy of the bank, and returns its result. Meanwhile
-// it starts that set and later ones on idle copies, and shows their progress. It returns nil if the set has not run and
-// nothing is running any more.
-func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet {
+// runAlone lets the running sets finish, and then executes and judges the set at a position on the original copy.
+func (s *aheadSource) runAlone(ctx context.Context, position int) (*attempt, error) {
+	s.pool.waitAndStopExtraWorkers()
+	return s.original.executeAndJudge(ctx, position)
+}
+
+// faultMayBeLostToLoad reports whether a set has passed without one of its faults, and the load of other sets may be
+// the reason. For example, a Kill must hit a transfer in progress, and is left out if the transfer has already ended.
+// A bank that would not survive the Kill then passes.
+func (s *aheadSource) faultMayBeLostToLoad(a *attempt) bool {
+	return a.overlapped && passedWithFaultLeftOut(a) && !s.faultLeftOutEvenAlone
+}
+
+// runInPool starts the set at a position and later sets on idle copies of the bank, shows their progress, and returns
+// when that set has finished. The later sets go on. It returns nil if the pool has become idle without a result for the
+// set, for example because the set must run alone.
+func (s *aheadSource) runInPool(ctx context.Context, position int) *finishedSet {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
 
 	shownProgress := ""
 	for {
+		s.noteIfBankIsSlow()
 		s.startSetsFrom(ctx, position)
+
 		if set := s.finished[position]; set != nil {
 			delete(s.finished, position)
 			return set
@@ -144,7 +134,7 @@ func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet
 		case applyResult := <-s.jobs.results:
 			applyResult()
 			if s.jobs.hasPanicked() {
-				s.pool.close() // passes the panic on, once the other nodes have stopped
+				s.pool.cancelAndDisable() // passes the panic on, once the other nodes have stopped
 			}
 		case <-ticker.C:
 			if progress := s.pool.progressOfEarliestSet(); progress != shownProgress {
@@ -155,148 +145,76 @@ func (s *aheadSource) waitForSet(ctx context.Context, position int) *finishedSet
 	}
 }
 
-// startSetsFrom starts the sets from the position next on, in the order of the plan, on idle copies of the bank, and
-// may start a further copy. It does nothing if the number of copies is not decided yet, sets may no longer overlap, or
-// next is the second set and must run alone.
-func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
-	// The second set is the first one that begins on used nodes, so it shows whether the bank can be reset at all. If
-	// it has to run alone, no later set starts before it.
-	const secondSet = 1
-	const assumeSlowBank = false
-	waitsForSecondSet := next == secondSet && mustRunAlone(s.plan, secondSet, assumeSlowBank)
-	if s.pool.startsNoMoreSets || !s.poolIsSized || waitsForSecondSet || ctx.Err() != nil {
-		return
-	}
-	if s.pool.hasSetLongerThan(2 * s.options.commandDeadline()) {
-		s.bankIsSlow = true
-	}
-
-	end := min(next+maxSetsAhead, len(s.plan.Sets))
-	for position := next; position < end; position++ {
-		laterSetsMayStart := s.startSetIfPossible(ctx, position)
-		if !laterSetsMayStart {
-			return
-		}
-	}
-}
-
-// startSetIfPossible starts the set at a position on an idle copy of the bank, unless it has started already or must
-// run alone. If no copy is idle, it may start a further one. It returns true if the set has started, now or earlier, or
-// if it must run alone and other sets are still running.
-func (s *aheadSource) startSetIfPossible(ctx context.Context, position int) (laterSetsMayStart bool) {
-	if s.finished[position] != nil || s.pool.isExecuting(position) {
-		return true
-	}
-
-	running := len(s.pool.busyWorkers())
-	if mustRunAlone(s.plan, position, s.bankIsSlow) {
-		// While this set has to wait for running sets anyway, later sets may overtake it. Once none runs, it is its
-		// turn.
-		mustWaitForOthers := running > 0
-		return mustWaitForOthers
-	}
-	if s.plan.Sets[position].Midflight() && running >= maxRunningWithMidflight {
-		return false
-	}
-
-	w := s.pool.idleWorker()
-	if w == nil {
-		// New nodes pay off if a set takes longer than their start, or if many sets will wait for elections.
-		if hasManyMidflightSets(s.plan.Sets[position:]) || s.pool.hasSetLongerThanStartup() {
-			s.pool.growIfMachineIsIdle(ctx)
-		}
-		return false
-	}
-	if !w.isReadyFor(position) {
-		return false // the set will run alone, on new nodes
-	}
-
-	s.startSet(ctx, w, position)
-	return true
-}
-
-// startSet executes and judges the set at a position on an idle worker, in the background.
-func (s *aheadSource) startSet(ctx context.Context, w *worker, position int) {
-	nodesAreNew := w.began.IsZero()
-	w.busy = true
-	w.position = position
-	w.began = time.Now()
-	w.overlapped = s.pool.growing || len(s.pool.workers) > 1
-	w.nodes.bankOutput.hold() // its notices are shown when the loop asks for the set
-
-	s.jobs.start(ctx, func(ctx context.Context) (applyResult func()) {
-		a := w.nodes.attemptOnce(ctx, position)
-		return func() { s.collect(ctx, w, a, nodesAreNew) }
-	})
-}
-
-// collect takes the attempt that a copy of the bank has just finished, and marks that copy as idle. It keeps the
-// attempt for the main loop, unless the copy itself may have spoiled it. nodesWereNew says that this was the copy's
+// collect takes the result of the set that a worker has just finished, and marks the worker as idle. It keeps the
+// result for the main loop, unless the worker's nodes may have spoiled it. nodesWereNew says that this was the worker's
 // first set.
 func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesWereNew bool) {
 	w.busy = false
 	a.overlapped = w.overlapped
 	notices := w.nodes.bankOutput.release()
 
-	if isError[*damagedBankError](a.failure) {
-		w.nodes.stopBank() // the set has not begun, and will get other nodes
+	// The set before has damaged these nodes, so this set could not even begin. It will get other nodes.
+	if isError[*earlierDamageError](a.failure) {
+		w.nodes.stopBank()
 		return
 	}
 
-	// A set whose attempt is not kept will run again.
 	ranOnOriginalCopy := w == s.pool.first()
-	if ranOnOriginalCopy || !isUnreliableOnExtraNodes(a, nodesWereNew) {
+	isReliable := ranOnOriginalCopy || !isUnreliableOnExtraNodes(a, nodesWereNew)
+	if isReliable {
 		s.finished[w.position] = &finishedSet{attempt: a, notices: notices}
 	} else if ctx.Err() == nil {
 		s.results.discard(a, discardedWithItsNodes, noMeasuredLoad)
 	}
 
+	// This includes every set that was discarded above. With the pool disabled, such a set runs again alone.
 	if showsThatSetsInteract(a) {
-		s.pool.startsNoMoreSets = true // new nodes would hide what one set leaves to the next
+		s.pool.disabled = true
 	}
-	if a.failure != nil { // the nodes have broken down
+
+	brokeDownInThisSet := a.failure != nil
+	if brokeDownInThisSet {
 		w.nodes.stopBank()
 	}
 }
 
 // waitForOtherSets lets all running sets finish, and then stops all copies of the bank but the original one.
-func (s *aheadSource) waitForOtherSets() { s.pool.shrink() }
+func (s *aheadSource) waitForOtherSets() { s.pool.waitAndStopExtraWorkers() }
 
 // repeat executes and judges a set again, on the original copy of the bank. If its failure was put down to sets that
 // ran at the same time, and it passes now, all further sets run one after the other.
 func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error) {
-	a, err := s.wrapped.repeat(ctx, r)
+	a, err := s.original.repeat(ctx, r)
 	if err != nil {
 		return nil, err
 	}
 
 	if r.blamesOtherSets && a.passed() {
-		s.pool.startsNoMoreSets = true
+		s.pool.disabled = true // the copies of this bank disturb each other
 	}
 	return a, nil
 }
 
-// noteCounted checks the execution that gives a set its verdict. If the bank broke down in it, or its reset left old
-// balances, the later sets that were started early are cancelled or discarded, and will run in order. It also notes if
-// a fault was left out although the set ran alone, so that later sets are not rerun for that reason.
+// noteCounted takes the execution that gives a set its verdict, and draws the conclusions for later sets. If it shows
+// that one set can affect the next, the results of later sets are discarded, and all of them will run in order.
 func (s *aheadSource) noteCounted(a *attempt) {
 	if showsThatSetsInteract(a) {
-		s.stopRunningAhead(discardedWithItsNodes)
+		s.discardSetsAhead(discardedWithItsNodes)
 	}
-	if passedWithoutItsFault(a) && !a.overlapped {
-		s.faultsMissEvenAlone = true
+	if passedWithFaultLeftOut(a) && !a.overlapped {
+		s.faultLeftOutEvenAlone = true // so it is no use to run later sets again for that reason
 	}
-	s.wrapped.noteCounted(a)
+	s.original.noteCounted(a)
 }
 
 // abandonRemainingSets cancels the sets that were started before their turn, and stores the finished ones as results
 // that do not count.
-func (s *aheadSource) abandonRemainingSets() { s.stopRunningAhead(discardedAtEarlyEnd) }
+func (s *aheadSource) abandonRemainingSets() { s.discardSetsAhead(discardedAtEarlyEnd) }
 
-// stopRunningAhead cancels the sets that were started before their turn, and stores the finished ones as results that
-// do not count, with a reason. It stops the additional copies of the bank, and no further set starts early.
-func (s *aheadSource) stopRunningAhead(reason discardReason) {
-	s.pool.close()
+// discardSetsAhead cancels the sets that are running in the pool, and stores the finished ones as results that do not
+// count, with a reason. The pool stays disabled for the rest of the run.
+func (s *aheadSource) discardSetsAhead(reason discardReason) {
+	s.pool.cancelAndDisable()
 
 	for _, position := range slices.Sorted(maps.Keys(s.finished)) {
 		// A cancelled set has no verdict that is worth storing.
@@ -309,23 +227,23 @@ func (s *aheadSource) stopRunningAhead(reason discardReason) {
 
 // canExecute reports whether the bank supports all commands of a set. It passes the question to the original copy of
 // the bank.
-func (s *aheadSource) canExecute(set *plan.Set) bool { return s.wrapped.canExecute(set) }
+func (s *aheadSource) canExecute(set *plan.Set) bool { return s.original.canExecute(set) }
 
 // runnerForHooks returns nil. The caller's callbacks must not query the nodes, which may already be running
 // another set.
 func (s *aheadSource) runnerForHooks() *runner.Runner { return nil }
 
-// recoverFrom returns an error if the run must end after a set has left the nodes unusable, because paxbank cannot
-// replace them or new nodes have not helped. It leaves that decision to the original copy of the bank.
-func (s *aheadSource) recoverFrom(failure error, position int, quitting bool) error {
-	return s.wrapped.recoverFrom(failure, position, quitting)
+// handleBreakdown returns an error if the run must end after a set has left the nodes unusable. It passes the question
+// to the original copy of the bank.
+func (s *aheadSource) handleBreakdown(failure error, position int, runEndsAnyway bool) error {
+	return s.original.handleBreakdown(failure, position, runEndsAnyway)
 }
 
 // close stops all copies of the bank, and merges their logs into one file for each node.
 func (s *aheadSource) close() (err error) {
-	// This is deferred because closing the pool passes on the panic of a job.
-	defer func() { err = errors.Join(s.wrapped.close(), s.pool.mergeLogs()) }()
+	// This is deferred because cancelAndDisable passes on the panic of a job.
+	defer func() { err = errors.Join(s.original.close(), s.pool.mergeLogs()) }()
 
-	s.pool.close()
+	s.pool.cancelAndDisable()
 	return nil
 }

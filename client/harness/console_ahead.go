@@ -8,19 +8,13 @@ import (
 
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
-	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 )
 
 // consoleAhead saves time when sets are run through a console, which is the client program of a student's project.
-// While the current set runs on the first copy of the project, later sets run ahead: each starts before its turn, on an
-// extra copy with its own network and files. consoleAhead chooses these sets, and cleans up after the ones whose
-// results are never used.
-//
-// An operator types into the console, and learns during the run how to do so: for example, that the console needs a
-// pause after its start. Its method Known returns what it has learned. Sets that ran ahead without that are outdated.
+// While set 1 runs on the first copy of the project, sets 2 and 3 can run ahead, each on an extra copy with its own
+// network and files. consoleAhead chooses these sets, and cleans up after the ones whose results are never used.
 //
 // Only the goroutine that reports the sets in their order may call its methods.
 type consoleAhead struct {
@@ -61,7 +55,8 @@ func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operato
 
 	var positions []int
 	for later := position + 1; later < len(a.plan.Sets); later++ {
-		if !a.plan.Sets[later].Midflight() && !consoleMeasuresSpeed(a.plan, a.description, later) {
+		consoleCanRunIt := !a.plan.Sets[later].Midflight()
+		if consoleCanRunIt && !consoleMeasuresSpeed(a.plan, a.description, later) {
 			positions = append(positions, later)
 		}
 	}
@@ -70,10 +65,16 @@ func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operato
 	a.queue = startAheadQueue(ctx, positions, a.copies, opSnapshot, a.setJudge)
 }
 
-// isOutdated reports whether sets have begun to run ahead, and op has since discovered something that changes how a
-// set must be run, such as a pause that the console needs after its start. Each such discovery changes Version.
+// isOutdated reports whether the sets that run ahead were started in a way that is now known to be wrong. op, which
+// types into the console, learns during the run how to do so: for example, that the console needs a pause after its
+// start. Sets that were started before such a discovery must run again.
 func (a *consoleAhead) isOutdated(op *operator.Operator) bool {
-	return a.queue.wasStarted() && a.queue.operator.Known().Version != op.Known().Version
+	if !a.queue.wasStarted() {
+		return false
+	}
+
+	versionAtStart := a.queue.operator.Known().Version // each discovery changes the version
+	return op.Known().Version != versionAtStart
 }
 
 // dropOutdatedSets stops all sets that run ahead, and empties the queue, after isOutdated has returned true. For each
@@ -119,34 +120,4 @@ func (a *consoleAhead) isWorthStoring(set *aheadSet) bool {
 func (a *consoleAhead) hasRunSince(moment time.Time) bool {
 	earlierQueueHasRun := a.lastDropped.After(moment) // its sets may have run until they were dropped
 	return a.queue.hasRunSince(moment) || earlierQueueHasRun
-}
-
-// isolationOfCopies says how copies of a student's project that run sets at the same time are kept apart: by sandboxes
-// (Sandboxed), or by a network and files of their own (TryingSeparate). It returns InTurn, one set after the other, if
-// neither is possible, the options forbid overlaps or repeats, or the sets depend on each other.
-func isolationOfCopies(p *plan.Plan, o *Options) trust.Copies {
-	wanted := o.Overlap && len(p.Sets) > 1 && !o.asksBeforeEachSet()
-	setsAreIndependent := o.Console.RestartEachSet && o.Console.TakesTestSet() && !p.KeepState
-
-	// Copies compete for the processors. A set that fails for that reason must be noticed, and run again.
-	canRepeatSlowedSets := !o.Once && load.Measurable()
-	if !wanted || !setsAreIndependent || !canRepeatSlowedSets {
-		return trust.InTurn
-	}
-
-	sandboxed := o.Sandbox != nil && o.Sandbox.Mode != sandbox.None
-	switch {
-	case sandboxed && o.Sandbox.HasOwnFiles():
-		return trust.Sandboxed
-	case !sandboxed && operator.CanSeparate() == nil: // no error: the system has the namespaces for it
-		return trust.TryingSeparate // each copy gets its own network and files, unless the project then fails
-	default:
-		return trust.InTurn
-	}
-}
-
-// consoleMeasuresSpeed reports whether the speed of the set at a position is checked or shown. Such a set runs alone.
-func consoleMeasuresSpeed(p *plan.Plan, description *transcript.Console, position int) bool {
-	speedIsShown := description.ShowsSpeed() && len(p.Sets[position].Commands) > smallSetCommands
-	return speedIsShown || hasExpectedSpeed(p, position)
 }

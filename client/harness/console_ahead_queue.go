@@ -15,12 +15,12 @@ import (
 // maxConsoleCopies limits how many copies of a project run ahead at a time.
 const maxConsoleCopies = 10
 
-// aheadQueue saves time when sets are run through a console, which is the client program of a student's project. It
-// lets sets run ahead: each starts before its turn, on a new copy of the project, as far as the machine has room. The
-// main loop, which reports the sets in their order, takes each result when that set's turn has come.
+// aheadQueue runs later sets before their turn, each on a new copy of a student's project, as far as the machine has
+// room. The main loop, which reports the sets in their order, takes each result when that set's turn has come. A set
+// moves from waiting to started, and is removed by take.
 //
-// A set is held up if it has to wait for processors because other sets or runs use them all. If that may be why it did
-// not pass, it is queued once more, and fewer copies run from then on.
+// If a set does not pass and had to wait for processors, there may be too many copies. The set is then queued once
+// more, and fewer copies run from then on.
 //
 // Sets are named by their position in the plan. The queue is safe for concurrent use. The zero value is an empty queue
 // that was never started.
@@ -35,7 +35,7 @@ type aheadQueue struct {
 	mu       sync.Mutex
 	waiting  []int               // positions of the sets that are still to be started, ascending
 	started  map[int][]*aheadSet // the executions that the loop has not taken yet, by position
-	requeued map[int]bool        // positions of the sets that were held up, and queued a second time
+	requeued map[int]bool        // positions of the sets that were queued a second time
 
 	running    int
 	maxRunning int
@@ -76,13 +76,18 @@ func startAheadQueue(
 		maxRunning: maxConsoleCopies,
 	}
 
-	// Admit waits until the machine has room for another copy.
-	q.goroutines.Go(func() {
-		for q.waitUntil(ctx, q.mayStartSetLocked) && copies.machine.Admit(ctx) == nil {
-			q.startNextSet(ctx)
-		}
-	})
+	q.goroutines.Go(func() { q.keepStartingSets(ctx) })
 	return q
+}
+
+// keepStartingSets starts a waiting set whenever the queue and the machine have room for it, until ctx ends.
+func (q *aheadQueue) keepStartingSets(ctx context.Context) {
+	for q.waitUntil(ctx, q.mayStartSetLocked) {
+		if err := q.copies.machine.Admit(ctx); err != nil { // waits for free processors and memory
+			return
+		}
+		q.startNextSet(ctx)
+	}
 }
 
 // wasStarted reports whether the queue was ever set going, and is not the zero value.
@@ -103,15 +108,14 @@ func (q *aheadQueue) waitUntil(ctx context.Context, condition func() bool) bool 
 	return false
 }
 
-// mayStartSetLocked reports whether a further set may start on a new copy of the project. A set must be waiting, the
-// queue must not be paused, the number of copies must be below its limit, no copy may need the whole machine, and all
-// copies in use must have started their processes. q.mu must be held.
+// mayStartSetLocked reports whether a set is waiting, and may start on a new copy of the project now. q.mu must be
+// held.
 func (q *aheadQueue) mayStartSetLocked() bool {
 	// While a copy is being set up or removed, the processors only seem to be free. So a further set waits until the
 	// processes of all copies are running.
 	copiesInUse := q.running
 	if !q.loopIsWaiting {
-		copiesInUse++ // the loop's own
+		copiesInUse++ // the first copy, on which the main loop runs a set itself
 	}
 	loadIsVisible := int(q.copies.launched.Load()) >= copiesInUse
 
@@ -149,12 +153,12 @@ func (q *aheadQueue) startNextSet(ctx context.Context) {
 // the result, or a panic, in execution, and marks that as ended. If a lack of processors may have kept the set from
 // passing, the set is queued once more.
 func (q *aheadQueue) execute(ctx context.Context, execution *aheadSet, observer *consoleObserver) {
-	willNotCount := false
+	spoiledByLoad := false
 	defer func() {
 		if value := recover(); value != nil {
 			execution.panicText = describePanic(value)
 		}
-		q.noteEnd(execution, willNotCount)
+		q.noteEnd(execution, spoiledByLoad)
 	}()
 
 	set := observer.startObserveAndStop(ctx, execution.position)
@@ -165,26 +169,26 @@ func (q *aheadQueue) execute(ctx context.Context, execution *aheadSet, observer 
 	execution.set = set
 	execution.complete = ctx.Err() == nil
 
-	// Void says that the set did not pass, and that a right bank could have fared the same under load.
-	willNotCount = set.interference == wasHeldUp && q.setJudge.previewWithExpected(&set.record).Void
+	spoiledByLoad = set.interference == wasHeldUp && loadCouldExplain(q.setJudge.previewWithExpected(&set.record))
 }
 
-// noteEnd marks the execution of a set as ended. willNotCount says that the set did not pass, perhaps only because
+// noteEnd marks the execution of a set as ended. spoiledByLoad says that the set did not pass, perhaps only because
 // other copies of the project took its processors. The limit on running copies is then lowered, and the set is put back
 // into the queue, at most once.
-func (q *aheadQueue) noteEnd(execution *aheadSet, willNotCount bool) {
+func (q *aheadQueue) noteEnd(execution *aheadSet, spoiledByLoad bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
 	execution.ended = true
 	q.lastEnded = time.Now()
 	q.running--
-	if !willNotCount {
+	if !spoiledByLoad {
 		return
 	}
 
-	// If 4 copies were too many, at most 3 may run. Each further set that is held up lowers the limit again.
-	q.maxRunning = max(1, min(q.maxRunning-1, q.running))
+	// If 4 copies were too many, the limit becomes the 3 that still run. Each further spoiled set lowers it again.
+	lowered := min(q.running, q.maxRunning-1)
+	q.maxRunning = max(lowered, 1)
 
 	if !q.requeued[execution.position] {
 		q.requeued[execution.position] = true
@@ -197,17 +201,7 @@ func (q *aheadQueue) noteEnd(execution *aheadSet, willNotCount bool) {
 // execution's progress to showProgress. It returns nil if the set has not been started or its program did not start,
 // and the caller must then run the set itself.
 func (q *aheadQueue) take(position int, showProgress func(string)) *aheadSet {
-	shown := ""
-	execution, progress := q.poll(position)
-	for progress != "" {
-		if progress != shown {
-			shown = progress
-			showProgress(progress)
-		}
-		time.Sleep(pollInterval)
-		execution, progress = q.poll(position)
-	}
-
+	execution := q.waitForOldest(position, showProgress)
 	switch {
 	case execution == nil:
 		return nil
@@ -221,8 +215,28 @@ func (q *aheadQueue) take(position int, showProgress func(string)) *aheadSet {
 	}
 }
 
-// poll looks at the oldest execution of the set at a position. If that has ended, poll removes and returns it. If it is
-// running, poll returns its progress message. If there is none, the set is taken off the waiting list.
+// waitForOldest waits until the oldest execution of the set at a position has ended, and removes and returns it. It
+// returns nil if the set has not been started. It passes each new progress message to showProgress.
+func (q *aheadQueue) waitForOldest(position int, showProgress func(string)) *aheadSet {
+	shown := ""
+	for {
+		ended, progress := q.poll(position)
+		if isRunning := progress != ""; !isRunning {
+			return ended
+		}
+
+		if progress != shown {
+			shown = progress
+			showProgress(progress)
+		}
+		time.Sleep(pollInterval)
+	}
+}
+
+// poll looks once at the oldest execution of the set at a position:
+//   - If there is none, poll returns nothing. It takes the set off the waiting list, since the caller will run it.
+//   - If it is running, poll returns its progress message, which is never empty.
+//   - If it has ended, poll removes and returns it.
 func (q *aheadQueue) poll(position int) (ended *aheadSet, progress string) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

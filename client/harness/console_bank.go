@@ -5,9 +5,10 @@ import (
 
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/rest"
-	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
+	"paxbank/client/testset"
 	"paxbank/client/transcript"
+	"paxbank/internal/topology"
 )
 
 // consoleBank is what paxbank remembers from set to set about the bank behind a console, which is a student's own
@@ -21,21 +22,24 @@ type consoleBank struct {
 	// freshReader is the reader as it was before the first set.
 	freshReader transcript.Bank
 
-	// unchangedSince is the number of the first set that has run on this bank, or 0 before that. If no balance has
-	// changed since that set, paxbank may be typing the wrong command to run a set.
-	unchangedSince int
+	// firstSetWithoutEffect is the number of the first set that the program seems to have ignored, or noSet. No
+	// balance had changed by its end, so paxbank may be typing the wrong command to run a set.
+	firstSetWithoutEffect int
 	// failedSets has the final state of each set that did not pass, by its index in the plan. It is filled only if the
 	// bank keeps its balances.
 	failedSets map[int]*failedSetEnd
 }
+
+// noSet stands for no set, where the number of a set is expected.
+const noSet = 0
 
 // failedSetEnd is the state in which a set that did not pass has ended. A replay of that set waits for this state, and
 // not for the right balances, which will never come.
 type failedSetEnd struct {
 	// balances is a set. Each entry is the balance of one item on one node.
 	balances map[rest.Balance]bool
-	// lastChange is the time from when paxbank first asked for the balances until they last changed.
-	lastChange time.Duration
+	// timeToSettle is the time from when paxbank first asked for the balances until they last changed.
+	timeToSettle time.Duration
 }
 
 // newConsoleBank returns the tracker of the balances that a student's client program should have at the start of each
@@ -43,6 +47,12 @@ type failedSetEnd struct {
 func newConsoleBank(p *plan.Plan, o *Options) *consoleBank {
 	reader := transcript.Bank{Order: o.Order, Semantics: o.Semantics, Keep: p.KeepState, Rules: p.Rules}
 	return &consoleBank{reader: reader, freshReader: reader, failedSets: map[int]*failedSetEnd{}}
+}
+
+// startBalances returns the balances that the earlier sets have left to the next set, by item.
+func (b *consoleBank) startBalances(description *transcript.Console, t *topology.Topology) map[int64]int64 {
+	// The reader shows them only in records, so let it make the record of a set without commands or output.
+	return b.reader.Record(description, &testset.Set{}, t, nil).StartBalances
 }
 
 // noteEndOf remembers the final balances of a set that has ended, as the start of the next set. If balances carry over
@@ -55,9 +65,9 @@ func (b *consoleBank) noteEndOf(set *consoleSet) {
 	}
 
 	delete(b.failedSets, set.position) // the set may have failed before, and have been tried again
-	if set.assessment().Verdict != judge.Pass {
+	if !set.passesSoFar() {
 		balances := operator.Balances(set.record.Console.Balances)
-		b.failedSets[set.position] = &failedSetEnd{balances: balances, lastChange: set.run.Changed}
+		b.failedSets[set.position] = &failedSetEnd{balances: balances, timeToSettle: set.run.Changed}
 	}
 }
 
@@ -65,5 +75,5 @@ func (b *consoleBank) noteEndOf(set *consoleSet) {
 // the final balances of the failed sets, which show when their reruns are complete.
 func (b *consoleBank) forgetBalances() {
 	b.reader = b.freshReader
-	b.unchangedSince = 0
+	b.firstSetWithoutEffect = noSet
 }

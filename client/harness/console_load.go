@@ -6,9 +6,8 @@ import (
 	"paxbank/client/internal/support/load"
 )
 
-// This file tells whether a set that runs through a student's client program (a console) was held up: its processes had
-// to wait for processors because other sets or runs used them all. A right bank can fail in that case, so such a set
-// may get another attempt, which is one more execution.
+// This file tells whether a set that runs through a student's client program was held up: its processes had to wait for
+// processors because other sets or runs used them all. A right bank can fail in that case, so the set may be repeated.
 
 // attemptMode says why a console is executing its current set.
 type attemptMode int

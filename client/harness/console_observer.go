@@ -6,20 +6,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"time"
 
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
-	"paxbank/client/testset"
 )
 
 // consoleObserver runs sets on one copy of a student's project, by typing into the project's client program (its
-// console). It makes the record of each set from what the program prints. It does not decide whether a set counts.
-//
-// The project's description (Options.Console) says what to type, how to read the output, and how long a set may take. A
-// run is graded (Options.Graded) if its results give a student points.
+// console). It gives the program a set, asks for the balances until they are final, and makes the set's record from
+// what the program has printed. It does not decide whether that record counts.
 type consoleObserver struct {
 	plan       *plan.Plan
 	options    *Options
@@ -37,9 +33,8 @@ type consoleObserver struct {
 }
 
 // observe runs the set at a position on the running program, and returns it with its record. It also adds the set to
-// the merged log, and keeps the project's log files if it did not pass. isReplay says that the set already has its
-// verdict, and only runs to rebuild the balances for a later set.
-func (o *consoleObserver) observe(ctx context.Context, position int, isReplay bool) *consoleSet {
+// the merged log, and keeps the project's log files if the set did not pass.
+func (o *consoleObserver) observe(ctx context.Context, position int, purpose executionPurpose) *consoleSet {
 	set := &consoleSet{
 		plan:        o.plan,
 		description: o.options.Console,
@@ -48,17 +43,17 @@ func (o *consoleObserver) observe(ctx context.Context, position int, isReplay bo
 		bank:        o.bank,
 		position:    position,
 		planned:     &o.plan.Sets[position],
-		isReplay:    isReplay,
+		isReplay:    purpose == forReplay,
 	}
 	step := fmt.Sprintf("set %d", set.planned.Number)
-	if isReplay {
+	if set.isReplay {
 		step = "replaying " + step
 	}
 	o.program.progress.beginStep(step)
 
 	began := time.Since(o.runStarted)
 	set.failure = o.runAndRead(ctx, set)
-	if o.options.Graded {
+	if o.options.Graded { // the results give a student points
 		o.recordHangOrExit(set)
 	}
 	set.record.Started = began
@@ -71,205 +66,103 @@ func (o *consoleObserver) observe(ctx context.Context, position int, isReplay bo
 	o.load.beginPeriod()
 
 	// A set that runs before its turn gets its final verdict much later, so the log goes by a preliminary one.
-	o.mergedLog.addSet(o.program.nodeLogs, &set.record, &judge.SetVerdict{Verdict: set.assessment().Verdict})
+	o.mergedLog.addSet(o.program.nodeLogs, &set.record, &judge.SetVerdict{Verdict: set.preview().Verdict})
 	o.keepProjectLogs(set)
 	return set
 }
 
 // runAndRead gives the program a set, waits for the final balances, and makes the set's record. The error says why the
 // program cannot go on.
-//
-// A set has the deadline of the description. It can get more time for two reasons: later sets need its balances
-// (session.Grace), or the run is graded and the program is still busy (session.Extension).
 func (o *consoleObserver) runAndRead(ctx context.Context, set *consoleSet) error {
-	description := o.options.Console
+	// Both add to the deadline of the set. See console_deadline.go.
 	session := o.program.session
-	wait := o.newBalanceWait(set)
-
-	// A client may wait forever for a cluster that has no majority. That is allowed if paxbank can get the balances
-	// from the servers, and no later set needs this client. Extra time would then be wasted.
-	clientMayHang := !description.AsksClient() && !o.plan.KeepState
 	session.Grace = o.graceForKeptBalances()
-	session.Extension = nil
-	if !clientMayHang {
-		o.allowExtraTimeIfGraded(ctx)
-	}
-
+	session.Extension = o.extensionForRunningSet(ctx)
 	err := o.giveSet(ctx, set)
-	wait.clientHangs = isError[*operator.TimeoutError](err)
 
-	// Asking for the balances gets the extra time in any case, also if running the set did not.
-	o.allowExtraTimeIfGraded(ctx)
-
-	switch {
-	case err == nil:
-		err = wait.untilSettled(ctx)
-	case wait.clientHangs && clientMayHang:
-		// If the servers show a result that more time cannot change, the set counts. The next set gets a new program.
-		balancesHaveSettled := wait.untilSettled(ctx) == nil
-		if balancesHaveSettled && !set.assessment().Mendable { // Mendable: more time could change the verdict
-			o.keepProjectLogs(set) // stopping the program removes its files
-			return o.program.stop()
-		}
-
-		// Otherwise a graded run gives the hanging client another chance to finish the set.
-		readsSetFromFile := description.Type == nil // the description has no command for typing a transfer
-		if o.options.Graded && readsSetFromFile {
-			err = wait.forClientAgain(ctx)
-		}
+	session.Extension = o.extensionIfGraded(ctx) // for all further waits of this set
+	timedOut := isError[*operator.TimeoutError](err)
+	if timedOut && o.canDoWithoutClient() {
+		return o.finishWithHangingClient(ctx, set, err)
 	}
+	return o.finishSet(ctx, set, err)
+}
 
+// finishSet waits for the final balances of a set, and leaves them in its record. runErr says why the program did not
+// get to the end of the set, or is nil. After that error or one from asking, the record says that the set broke off,
+// and finishSet returns the error.
+func (o *consoleObserver) finishSet(ctx context.Context, set *consoleSet, runErr error) error {
+	err := runErr
+	if err == nil {
+		err = o.newBalanceWait(set).untilSettled(ctx)
+	}
 	if err != nil {
-		set.readWithoutBalances()
-		if ctx.Err() == nil {
-			set.recordFailure(err)
-		}
+		set.breakOff(ctx, err)
 	}
 	return err
+}
+
+// canDoWithoutClient reports whether a set can be judged even if the client hangs in it, as a right client may while a
+// cluster has no majority. That needs servers which show the balances themselves, and later sets that start afresh.
+func (o *consoleObserver) canDoWithoutClient() bool {
+	serversShowBalances := !o.options.Console.AsksClient()
+	return serversShowBalances && !o.plan.KeepState
+}
+
+// finishWithHangingClient makes the record of a set that the client has not ended by its deadline, by asking the
+// servers. timeout is the error from that deadline. There are three outcomes:
+//   - The servers show balances that more time cannot put right. They count, and the program is stopped.
+//   - Otherwise a graded run waits for the client once more, if the client can finish the set by itself.
+//   - Otherwise the set has broken off, and timeout is returned.
+func (o *consoleObserver) finishWithHangingClient(ctx context.Context, set *consoleSet, timeout error) error {
+	wait := o.newBalanceWait(set)
+	wait.clientHangs = true
+	serversAnswered := wait.untilSettled(ctx) == nil // if not, the hanging client stays the error to report
+
+	if serversAnswered && !set.mayStillTurnRight() {
+		o.keepProjectLogs(set)  // stopping the program removes its files
+		return o.program.stop() // the next set gets a new program
+	}
+
+	// A client that reads its file has the whole set. If paxbank types the set, it has stopped typing at the timeout.
+	clientHasWholeSet := o.options.Console.Type == nil
+	if o.options.Graded && clientHasWholeSet {
+		secondWaitErr := set.run.AwaitAgain(ctx)
+		return o.finishSet(ctx, set, secondWaitErr)
+	}
+
+	set.breakOff(ctx, timeout)
+	return timeout
 }
 
 // giveSet types a set into the program, or tells the program to run it from its file. It returns when the program has
 // shown that the set has ended. It always fills in set.run.
 func (o *consoleObserver) giveSet(ctx context.Context, set *consoleSet) (err error) {
-	program := o.program
-
-	// The program reads a copy of the test set, in which the selected sets may have other numbers.
-	numbersInFile := program.numbersInFile()
-	place := operator.Position{
-		First: set.position == program.firstPosition,
-		Last:  set.position == program.lastPosition,
-		Among: numbersInFile, // all sets that the program was given
-	}
-
-	// A set that the caller has added since the start is not in the program's file, and keeps its number.
-	given := set.planned.Set
-	if i := slices.Index(program.givenNumbers, given.Number); i >= 0 {
-		given.Number = numbersInFile[i]
-	}
-
+	session := o.program.session
+	numbered := o.program.withNumberInFile(set.planned.Set)
+	place := o.program.placeInFile(set.position)
 	topology := set.planned.Topology
+
 	if !o.typesTransfersInOrder(set.position) {
-		set.run, err = program.session.Give(ctx, &given, topology, place)
+		set.run, err = session.Give(ctx, &numbered, topology, place)
 		return err
 	}
 
-	// The record of an empty set has the balances that the earlier sets have left.
-	balances := o.bank.reader.Record(o.options.Console, &testset.Set{}, topology, nil).StartBalances
-
-	// If each transfer was seen to end before the next one on its items began, none can have met a lock.
-	set.run, set.noLockConflicts, err = operator.GiveInTurn(ctx, program.session, &given, topology, place, balances)
+	// GiveInTurn watches the balances to see when a transfer has ended, so it needs the ones at the start.
+	balances := o.bank.startBalances(o.options.Console, topology)
+	set.run, set.noLockConflicts, err = operator.GiveInTurn(ctx, session, &numbered, topology, place, balances)
 	return err
 }
 
 // typesTransfersInOrder reports whether paxbank types each transfer of the set at a position only after the earlier
-// transfers on the same items have ended.
+// transfers on the same items have ended. If all are typed at once, a lock can excuse nearly any abort.
 func (o *consoleObserver) typesTransfersInOrder(position int) bool {
 	paxbankTypes := o.options.Console.Type != nil
 	wantsFullSpeed := o.freeOrderRequested || hasExpectedSpeed(o.plan, position)
+
+	// Some courses let a transfer execute on the sender's server alone. The others show it only much later.
 	balancesShowWhenTransferEnds := !o.plan.Rules.LocalExecution
 	return paxbankTypes && !wantsFullSpeed && balancesShowWhenTransferEnds
-}
-
-// newBalanceWait returns the object that asks a student's client program for the balances again and again after a set,
-// until they are final. It asks nothing yet.
-func (o *consoleObserver) newBalanceWait(set *consoleSet) *balanceWait {
-	wait := &balanceWait{
-		set:           set,
-		load:          o.load,
-		mayBeRepeated: !set.isReplay && !o.options.Once && !o.options.asksBeforeEachSet(),
-	}
-	if set.isReplay {
-		wait.earlierEnd = o.bank.failedSets[set.position] // if the set has failed, its wrong balances are the goal
-	}
-	return wait
-}
-
-const (
-	// maxExtraDeadlines is how many further deadlines a slow set gets at most, in a graded run or if later sets need
-	// its balances.
-	maxExtraDeadlines = 9
-	// maxExtraTimeIfGraded limits that time in a graded run, unless the deadline itself is long.
-	maxExtraTimeIfGraded = 3 * time.Minute
-)
-
-// graceForKeptBalances returns how long paxbank waits for a set beyond its deadline because the later sets need its
-// balances. It is 0 if each set begins with a reset, or paxbank has proved unable to operate the program.
-func (o *consoleObserver) graceForKeptBalances() time.Duration {
-	deadline := o.options.Console.Deadline
-	if !o.plan.KeepState || descriptionIsUnfit(o.program.operator) {
-		return 0
-	}
-	if o.options.Limit == 0 {
-		return maxExtraDeadlines * deadline
-	}
-
-	// A fifth of the run's limit is left, so that a program that hangs still gets its results. With a limit of 10
-	// minutes and a deadline of 1, a set that begins after 2 minutes gets 8 - 2 - 1 = 5 more.
-	remaining := o.options.Limit*4/5 - time.Since(o.runStarted) - deadline
-	return max(remaining, 0).Round(time.Second)
-}
-
-// allowExtraTimeIfGraded lets a program that is still busy at its deadline go on for longer, if the run is graded. That
-// is fairer than running the set again, which would give a rare deadlock a second chance.
-func (o *consoleObserver) allowExtraTimeIfGraded(ctx context.Context) {
-	if !o.options.Graded {
-		return
-	}
-
-	// A deadline of 10 s gets 90 s more, one of 1 minute gets 3 minutes, and one of 5 minutes gets 10.
-	deadline := o.options.Console.Deadline
-	extraTime := max(2*deadline, min(maxExtraDeadlines*deadline, maxExtraTimeIfGraded))
-	o.program.session.Extension = func() (time.Duration, func()) {
-		// Like a repetition, the extra time is not charged to the project, so the later sets lose none of theirs.
-		const alone = false
-		return extraTime, o.machine.Repeat(ctx, alone)
-	}
-}
-
-// recordHangOrExit notes in the record of a set if the student's program hung, or exited before it had shown the
-// balances. A grader needs this to tell a bank that hangs from one that paxbank has operated in the wrong way.
-func (o *consoleObserver) recordHangOrExit(set *consoleSet) {
-	console := set.record.Console
-	if console.Exit != "" {
-		return // a crash, which the record already has
-	}
-
-	timeout, timedOut := errors.AsType[*operator.TimeoutError](set.failure)
-	if timedOut && set.run.Hung() {
-		console.Unanswered = timeout.Reason()
-		return
-	}
-
-	exitedDuringSet := isError[*operator.EndedError](set.failure)
-	noBalanceWasRead := console.Read == 0
-	exitedWithoutBalances := noBalanceWasRead && o.program.session != nil && set.run.Ended()
-	exitedBeforeNextSet := exitedWithoutBalances && o.program.hasSpareSetAfter(set.position)
-	if exitedDuringSet || exitedBeforeNextSet {
-		console.Unanswered = "it ended before it had shown the balances"
-		console.Quit = true
-	}
-}
-
-// projectLogsDir is a directory in the run directory. It has a folder for each set that did not pass.
-const projectLogsDir = "project-logs"
-
-// keepProjectLogs copies the log files that the project has written to the run directory, if a set did not pass. They
-// replace the files of an earlier attempt. A failure to keep them changes no verdict, so it only gives a notice.
-func (o *consoleObserver) keepProjectLogs(set *consoleSet) {
-	alreadyStopped := o.program.session == nil // its files were kept before that
-	if set.isReplay || alreadyStopped || o.options.Dir == "" {
-		return
-	}
-
-	number := set.planned.Number
-	dir := filepath.Join(o.options.Dir, projectLogsDir, fmt.Sprintf("set-%d", number))
-	err := os.RemoveAll(dir)
-	if err == nil && set.assessment().Verdict != judge.Pass {
-		err = o.program.session.KeepProjectLogs(dir)
-	}
-	if err != nil {
-		o.notice(fmt.Sprintf("the project's log files of set %d could not be kept: %v", number, err))
-	}
 }
 
 // startObserveAndStop starts the program, runs the set at a position, and stops the program again. It returns nil if
@@ -286,13 +179,14 @@ func (o *consoleObserver) startObserveAndStop(ctx context.Context, position int)
 	if err := o.program.startWithoutRetry(ctx); err != nil {
 		return nil
 	}
-	return o.observe(ctx, position, false)
+	return o.observe(ctx, position, forVerdict)
 }
 
 // adopt takes over a set that has run on another copy of the project, as if it had just run on this one. It moves that
 // copy's logs from logDir to the end of its own, and parses the set's output again with the patterns for balances that
 // are known by now.
 func (o *consoleObserver) adopt(set *consoleSet, logDir string) *consoleSet {
+	// The output refers to lines of the logs, which the move gives other numbers.
 	shiftLineNumbers, moveErr := operator.MoveLogs(logDir, o.program.dirs.logs)
 	shiftLineNumbers(set.run.Log)
 	shiftLineNumbers(set.run.Answers)
@@ -302,4 +196,26 @@ func (o *consoleObserver) adopt(set *consoleSet, logDir string) *consoleSet {
 	set.bank = o.bank
 	set.readOutputAgain()
 	return set
+}
+
+// projectLogsDir is a directory in the run directory. It has a folder for each set that did not pass.
+const projectLogsDir = "project-logs"
+
+// keepProjectLogs copies the log files that the project has written to the run directory, if a set did not pass. They
+// replace the files of an earlier attempt. A failure to keep them changes no verdict, so it only gives a notice.
+func (o *consoleObserver) keepProjectLogs(set *consoleSet) {
+	alreadyStopped := o.program.session == nil // its files were kept before that
+	if set.isReplay || alreadyStopped || o.options.Dir == "" {
+		return
+	}
+
+	number := set.planned.Number
+	dir := filepath.Join(o.options.Dir, projectLogsDir, fmt.Sprintf("set-%d", number))
+	err := os.RemoveAll(dir)
+	if err == nil && !set.passesSoFar() {
+		err = o.program.session.KeepProjectLogs(dir)
+	}
+	if err != nil {
+		o.notice(fmt.Sprintf("the project's log files of set %d could not be kept: %v", number, err))
+	}
 }

@@ -34,9 +34,10 @@ func ConsoleOptions(p *plan.Plan, c *transcript.Console, dir string) console.Opt
 		o.Name = stem + ".csv"
 	}
 
+	// GivenInput wins over the original test set, whichever comes first among the inputs.
 	for _, input := range p.Inputs {
-		isOriginal := input.Name == plan.TestSetInput && o.TestSet == nil
-		if isOriginal || input.Name == GivenInput {
+		isOriginalWithoutReplacement := input.Name == plan.TestSetInput && o.TestSet == nil
+		if input.Name == GivenInput || isOriginalWithoutReplacement {
 			o.TestSet = handout.Mend(p.File, input.Data)
 		}
 	}

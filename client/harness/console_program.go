@@ -3,7 +3,6 @@ package harness
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
@@ -13,12 +12,8 @@ import (
 )
 
 // consoleProgram starts and stops one copy of a student's project, which paxbank operates through its client program (a
-// console). Most consoles read their sets from a file, so each start gets a file with the sets that it is to run: the
-// given sets.
-//
-// The position of a set is its index in the plan. Its number is what a test set file calls it. Say that the plan has
-// the sets 3, 4 and 7, and the program is started at position 1. The given sets are then 4 and 7. Its file usually
-// calls them 1 and 2, and ends with a spare set 3, which is never run.
+// console). Most consoles read their sets from a file. So before each start, chooseSetsFrom decides which sets the
+// program is to run, and the start gives it a file with just those (console_file.go).
 type consoleProgram struct {
 	plan        *plan.Plan
 	description *transcript.Console // says how the program is started, and how it takes its sets
@@ -35,10 +30,10 @@ type consoleProgram struct {
 	// afterStop, unless nil, is called once when the program next stops.
 	afterStop func()
 
-	// The current start is for the sets from firstPosition to lastPosition. givenNumbers has the numbers of the ones
-	// that are in its file.
+	// The sets chosen for the current start have the indexes firstPosition to lastPosition in the plan.
 	firstPosition, lastPosition int
-	givenNumbers                []int
+	// originalNumbers has the numbers, as in the test set, of the chosen sets that are in the program's file.
+	originalNumbers []int
 }
 
 // canContinueWith reports whether the program is running, and can take the set at a position without a restart.
@@ -94,79 +89,8 @@ func (p *consoleProgram) prepareStart(o *operator.Options) error {
 		o.Ports = trust.Ports{} // the ports that the operator has learned belong to other nodes
 	}
 
-	p.givenNumbers = nil
-	for _, set := range p.plan.Sets[p.firstPosition : p.lastPosition+1] {
-		if !set.Midflight() { // the program could not read such a set
-			p.givenNumbers = append(p.givenNumbers, set.Number)
-		}
-	}
-	return p.narrowTestSet(o)
-}
-
-// narrowTestSet replaces the whole test set in o with a file that has only the given sets. It returns an
-// operator.LimitError, which blames paxbank and not the project, if the program cannot be started with such a file.
-func (p *consoleProgram) narrowTestSet(o *operator.Options) (err error) {
-	wholeFile := o.TestSet
-	firstNumber := p.givenNumbers[0]
-	if p.renumbersSets() {
-		o.TestSet = transcript.Renumbered(p.plan.File, wholeFile, p.givenNumbers)
-		o.Note = fmt.Sprintf("paxbank: started for set %d, which is set 1 in the program's file", firstNumber)
-	}
-
-	isGiven := func(number int) bool { return slices.Contains(p.givenNumbers, number) }
-	o.TestSet, err = p.plan.File.Cut(o.TestSet, isGiven)
-	if err != nil {
-		return &operator.LimitError{Err: fmt.Errorf("%s: %w", p.plan.Path, err)}
-	}
-	// The rest applies only if each start gets a fresh copy of the working directory.
-	if !p.description.RunsInCopy() {
-		return nil
-	}
-
-	// A program that paxbank cannot give a file always begins with the first set of its own.
-	if !p.description.TakesTestSet() && firstNumber != p.plan.File.Sets[0].Number {
-		reason := operator.Uncalibrated(p.description) // what the description lacks
-		return &operator.LimitError{Err: fmt.Errorf("the program cannot be started at set %d; %s", firstNumber, reason)}
-	}
-
-	// Many programs exit after their last set, before paxbank can ask for the balances. A spare set keeps them alive.
-	if !p.description.RunsWholeFile() {
-		spareNumber := slices.Max(p.numbersInFile()) + 1
-		o.TestSet = transcript.Padded(p.plan.File, wholeFile, o.TestSet, spareNumber, o.Topology)
-	}
-	return nil
-}
-
-// renumbersSets reports whether the given sets are numbered from 1 in the program's file. They are if the program runs
-// in a copy of the project and gets only a part of the test set.
-func (p *consoleProgram) renumbersSets() bool {
-	chosen := p.lastPosition - p.firstPosition + 1
-	return p.description.RunsInCopy() && chosen < len(p.plan.File.Sets)
-}
-
-// numbersInFile returns the numbers that the given sets have in the program's file. For the sets 4, 5 and 7 these are
-// 1, 2 and 3 if they were renumbered.
-func (p *consoleProgram) numbersInFile() []int {
-	numbers := slices.Clone(p.givenNumbers)
-	if p.renumbersSets() {
-		for i := range numbers {
-			numbers[i] = i + 1
-		}
-	}
-	return numbers
-}
-
-// hasSpareSetAfter reports whether the test set file that the student's program was given has a spare set after
-// the set at a position. That is so only if the program is restarted for each set, was started for this one, and pauses
-// between sets. Only then is it a mistake if the program exits after the set.
-func (p *consoleProgram) hasSpareSetAfter(position int) bool {
-	wholeFile := p.operator.TestSet
-	spareNumber := len(p.plan.File.Sets) + 1
-	padded := transcript.Padded(p.plan.File, wholeFile, wholeFile, spareNumber, p.plan.Sets[position].Topology)
-	canAddSet := len(padded) > len(wholeFile) // Padded returns the file unchanged if it cannot add one
-
-	startedForThisSet := position == p.firstPosition && p.description.RestartEachSet
-	return canAddSet && startedForThisSet && !p.description.RunsWholeFile()
+	p.originalNumbers = p.numbersOfReadableSets()
+	return p.replaceTestSet(o)
 }
 
 // stop ends the program if it is running, and adds its last output to the merged log.

@@ -11,14 +11,12 @@ import (
 	"paxbank/client/record"
 )
 
-// This file handles the sets of a student's client program (a console) that do not end well. It repeats a set that load
-// on the machine may have spoiled, and decides whether the run goes on after the program has broken down.
-//
-// An attempt is one execution of a set. It is held up if its processes had to wait for processors because other sets or
-// runs used them all.
+// This file handles the sets of a student's client program that do not end well. It repeats a set that was held up,
+// which means that other sets or runs took its processors. It also decides whether the run goes on after the program
+// has broken down.
 
-// heldUpLimit is the number of attempts that others may hold up before a set runs alone. Running alone leaves the
-// machine idle for long, and the load has usually passed by the second attempt.
+// heldUpLimit is how often a set may be held up before it runs alone. Running alone leaves the machine idle for long,
+// and the load has usually passed by the second execution.
 const heldUpLimit = 2
 
 // repeat starts the program anew, and executes and judges a set again from the same starting state.
@@ -31,7 +29,8 @@ func (s *consoleSource) repeat(ctx context.Context, r repetition) (*attempt, err
 	}
 
 	if r.timesHeldUp > 0 {
-		done := s.beginRepetition(ctx, r.timesHeldUp >= heldUpLimit)
+		alone := r.timesHeldUp >= heldUpLimit
+		done := s.beginRepetition(ctx, alone)
 		defer done()
 	}
 	if err := restoreStartingState(ctx, s.plan, s, r.position); err != nil {
@@ -44,11 +43,14 @@ func (s *consoleSource) repeat(ctx context.Context, r repetition) (*attempt, err
 // scheduler, and marks the work as a repetition until done is called. With alone, it also waits until no other set or
 // run is in progress, and none starts before done.
 func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done func()) {
-	s.bank.unchangedSince = 0 // load may be why no balance has changed, so that must not shorten the next wait
+	// Load may be why no balance has changed so far, so that observation must not shorten the next wait.
+	s.bank.firstSetWithoutEffect = noSet
 
+	// Repetitions can be nested: a calibration may be repeated while a set is. The inner one keeps a stricter mode.
 	previousMode := s.load.mode
-	mustWait := alone && previousMode != repeatingAlone
 	s.load.mode = max(previousMode, repeating)
+	alreadyAlone := previousMode == repeatingAlone
+	mustWait := alone && !alreadyAlone
 
 	resumeOtherSets := func() {}
 	if mustWait {
@@ -56,7 +58,7 @@ func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done f
 		s.output.progress("waiting until nothing else runs")
 		resumeOtherSets = s.ahead.queue.pause(ctx)
 	}
-	resumeOtherRuns := s.machine.Repeat(ctx, mustWait)
+	resumeOtherRuns := s.machine.Repeat(ctx, mustWait) // only announces the work to the scheduler
 
 	return func() {
 		s.load.mode = previousMode
@@ -69,48 +71,50 @@ func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done f
 // not survived.
 func (s *consoleSource) noteCounted(a *attempt) { s.failures.update(a) }
 
-// recoverFrom stops a program that has failed in the set at a position, so that the next set starts a new one. It
-// returns an error if the remaining sets cannot run, or are not worth the time. quitting says that the run ends anyway.
-func (s *consoleSource) recoverFrom(failure error, position int, quitting bool) error {
+// handleBreakdown stops a program that has failed in the set at a position, so that the next set starts a new one. It
+// returns an error if the remaining sets cannot run, or are not worth the time. runEndsAnyway says that the caller will
+// run no further set in any case.
+func (s *consoleSource) handleBreakdown(failure error, position int, runEndsAnyway bool) error {
 	if err := s.program.stop(); err != nil {
 		return err
 	}
 
-	remaining := len(s.plan.Sets) - position - 1
+	isLastSet := position == len(s.plan.Sets)-1
 	switch {
-	case quitting || remaining == 0:
+	case runEndsAnyway || isLastSet:
 		return nil
-	case s.plan.KeepState:
-		// The remaining sets need the balances that were lost with the program.
-	case s.isHopeless(failure):
-		failure = &operator.LimitError{Err: failure} // leaving them out is paxbank's choice, to save time
+	case s.plan.KeepState: // the remaining sets need the balances that were lost with the program
+		return s.setsNotRunError(position, failure)
+	case s.isHopeless(failure): // a LimitError says that leaving them out is paxbank's choice, to save time
+		return s.setsNotRunError(position, &operator.LimitError{Err: failure})
 	default:
 		return nil
 	}
+}
 
-	sets := format.Count(remaining, "set")
+// setsNotRunError returns the error that ends a run because the program has stopped in the set at a position.
+func (s *consoleSource) setsNotRunError(position int, cause error) error {
+	remaining := format.Count(len(s.plan.Sets)-position-1, "set")
 	number := s.plan.Sets[position].Number
-	return &NodesError{fmt.Errorf("%s did not run, since the program stopped in set %d: %w", sets, number, failure)}
+	return &NodesError{fmt.Errorf("%s did not run, since the program stopped in set %d: %w", remaining, number, cause)}
 }
 
 // isHopeless reports whether the run should stop because the student's program has broken down in several sets in a
-// row, and nothing shows that paxbank can operate it at all. failure is why it stopped in the last set.
-//
-// paxbank operates the program by a description: a file that says what to type, and how to read the output. A set that
-// is marked as Worked shows for certain that the description is right. A passed set suggests it, and so does a mere
-// timeout under a description that has worked before. These two do not count if the description has failed a trial set
-// (descriptionIsUnfit).
+// row, and nothing shows that paxbank's description of how to operate it is right. failure is why the program stopped
+// in the last set.
 func (s *consoleSource) isHopeless(failure error) bool {
 	if s.failures < maxFailureStreak {
 		return false
 	}
 
+	// Certain evidence: a set of a graded run has shown that the description works.
 	result := s.results.result
 	worked := func(set record.Set) bool { return set.Console != nil && set.Console.Worked }
 	if slices.ContainsFunc(result.Run.Sets, worked) {
 		return false
 	}
 
+	// Weaker evidence, which a failed calibration overrules.
 	anyPassed := slices.ContainsFunc(result.Verdicts, func(v judge.SetVerdict) bool { return v.Verdict == judge.Pass })
 	merelySlow := isError[*operator.TimeoutError](failure) && descriptionIsProven(s.operator)
 	seemsToWork := anyPassed || merelySlow

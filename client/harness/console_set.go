@@ -2,8 +2,6 @@ package harness
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"slices"
 	"sync"
 
@@ -12,16 +10,13 @@ import (
 	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/record"
-	"paxbank/client/sandbox"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
 )
 
 // consoleSet is one execution of a set on a console, which is a student's own client program. It has what the program
-// printed, and makes the record from that.
-//
-// paxbank finds balances in the output by patterns, such as "n1: 10". A balance is suspect if nothing has proven yet
-// that its pattern shows balances and not other numbers. A suspect balance must not decide a verdict.
+// printed, and makes the record from that: a line such as "n1: 10" becomes a balance of node n1. The record is made
+// anew whenever there is more output, or paxbank has learned more about which lines show balances.
 type consoleSet struct {
 	plan        *plan.Plan
 	description *transcript.Console // what to type and how to read the output, as the user gave it
@@ -42,12 +37,33 @@ type consoleSet struct {
 	// reading is the latest interpretation of the output, with the pattern of each balance. record is made from it.
 	reading *transcript.Reading
 	record  record.Set
-	// assessment returns the record's preliminary verdict, and whether more time can change it. It is computed once.
-	assessment func() judge.Reading
+	// preview returns the record's preliminary verdict, and whether more time can change it. It is computed once for
+	// each record, because judging takes long.
+	preview func() judge.Reading
 
 	interference interference // whether other sets or runs have slowed the set down
 	failure      error        // why the program cannot go on, or nil
 }
+
+// executionPurpose says why a set is executed.
+type executionPurpose int
+
+const (
+	forVerdict executionPurpose = iota
+	// forReplay is for a set that already has its verdict, and only runs to rebuild the balances for a later set.
+	forReplay
+)
+
+// passesSoFar reports whether the balances that were read last pass the set.
+func (s *consoleSet) passesSoFar() bool { return s.preview().Verdict == judge.Pass }
+
+// mayStillTurnRight reports whether the balances that were read last do not pass the set, but transfers or messages
+// under way could still make them right.
+func (s *consoleSet) mayStillTurnRight() bool { return s.preview().Mendable }
+
+// loadCouldExplain reports whether a preliminary verdict is not pass, and a right bank could have got the same verdict
+// if other programs had taken its processors.
+func loadCouldExplain(preview judge.Reading) bool { return preview.Void }
 
 // readOutput parses what the student's program has printed so far, and replaces the set's record with the result.
 func (s *consoleSet) readOutput() {
@@ -57,14 +73,6 @@ func (s *consoleSet) readOutput() {
 
 	s.reading = reader.Read(s.operator.Console, &s.planned.Set, s.planned.Topology, s.run.Parts())
 	s.setRecord(s.reading.Record)
-}
-
-// readWithoutBalances makes the record of a set that has broken off. It leaves out the balances, which prove nothing
-// unless they have settled, and adds the last lines of the output.
-func (s *consoleSet) readWithoutBalances() {
-	s.run.Answers = []transcript.Part{{Asked: true}} // one empty answer
-	s.readOutput()
-	s.record.Console.End = s.run.LastLines()
 }
 
 // readOutputAgain parses the output of a finished set again, with the patterns for balances that are known by now, and
@@ -80,7 +88,7 @@ func (s *consoleSet) readOutputAgain() {
 // use.
 func (s *consoleSet) setRecord(r record.Set) {
 	s.record = r
-	s.assessment = sync.OnceValue(func() judge.Reading { return s.setJudge.previewWithoutExpected(&r) })
+	s.preview = sync.OnceValue(func() judge.Reading { return s.setJudge.previewWithoutExpected(&r) })
 }
 
 // copyObservations copies the fields that parsing a program's output cannot restore from one record of a set to
@@ -107,6 +115,8 @@ func copyObservations(to, from *record.Set) {
 // and the items of earlier transfers that may still commit.
 func (s *consoleSet) relevantItems() []int64 {
 	commands := slices.Concat(s.planned.Commands, s.bank.reader.Pending())
+
+	// transcript.Items collects the items of commands, so each expected balance is added as a read of its item.
 	for i := range s.plan.Expected {
 		expected := &s.plan.Expected[i]
 		if expected.Check == testset.CheckBalance && expected.Applies(s.planned.Number) {
@@ -114,50 +124,6 @@ func (s *consoleSet) relevantItems() []int64 {
 		}
 	}
 	return transcript.Items(&testset.Set{Commands: commands}, s.planned.Topology)
-}
-
-// recordFailure notes in the record why the set broke off: a resource limit, a crash, an exit, a missing prompt, or a
-// reason that is not the program's fault.
-func (s *consoleSet) recordFailure(err error) {
-	console := s.record.Console
-
-	// A resource limit kills all processes, so the one whose end was seen first is not to blame.
-	if operator.Exited(err) {
-		console.Exit = string(operator.EndAtLimit(s.run.Session))
-		if console.Exit != "" {
-			return
-		}
-	}
-
-	crash, serverCrashed := errors.AsType[*operator.CrashError](err)
-	exit, clientExited := errors.AsType[*operator.EndedError](err)
-	noPrompt, promptIsMissing := errors.AsType[missingPromptError](err)
-	switch {
-	case serverCrashed:
-		console.Crashed = crash.Process
-		console.Exit = string(crash.How)
-		console.End = crash.End
-	case clientExited && exit.How != sandbox.Success:
-		console.Exit = string(exit.How)
-	case promptIsMissing:
-		text := noPrompt.Reason()
-		if s.run.Outlasted() {
-			text = "it outlasted `deadline`: " + text
-		}
-		s.record.Problems = []record.Problem{{Kind: record.NoPrompt, Text: text}}
-	default:
-		// This is not held against the program. Untested says that paxbank could not type the set, or met a limit of
-		// its own.
-		console.Doubt = err.Error()
-		console.Untested = isError[*operator.UntypedError](err) || isError[*operator.LimitError](err)
-	}
-}
-
-// missingPromptError is an error of the operator for a prompt that never came, because of a timeout or an exit.
-type missingPromptError interface {
-	error
-	// Reason returns the message without the text on the screen.
-	Reason() string
 }
 
 // summaryForOperator returns the facts from which paxbank decides whether to accept a set's output or run the set
@@ -177,55 +143,12 @@ func (s *consoleSet) summaryForOperator(isFirstAfterStart bool) trust.Set {
 		Failed:     preview.Verdict == judge.Fail,
 		Mendable:   preview.Mendable, // more time could change the verdict
 		Crashed:    r.Console.Crashed != "",
-		ShowsItRan: transcript.ShowsItRan(r),
+		ShowsItRan: transcript.ShowsItRan(r), // the output proves by itself that the set was run
 		Read:       r.Console.Read > 0,
 		Unchanged:  s.bank.reader.Unchanged(r),
 		First:      isFirstAfterStart,
-		Announced:  s.description.Announces(s.run.Log, r.Set.Number),
+		Announced:  s.description.Announces(s.run.Log, r.Set.Number), // the program has printed the set's number
 		Suspects:   nodesMayBeMixedUp || s.decisiveSuspects() != nil,
-	}
-}
-
-// decisiveSuspects returns the numbers in the program's output that were read as balances but may be something else, if
-// the set passes or fails with them and would get another verdict without them. Otherwise, or if the set broke off, it
-// returns nil.
-func (s *consoleSet) decisiveSuspects() []record.Printed {
-	suspects := s.reading.WithForms(s.operator.Console.Forms).Suspects()
-	if suspects == nil || s.failure != nil {
-		return nil
-	}
-
-	verdictWith := s.setJudge.previewWithExpected(&s.record).Verdict
-	verdictWithout := s.setJudge.previewWithExpected(&s.reading.Without(suspects).Record).Verdict
-	if verdictWith == verdictWithout || verdictWith == judge.Unknown {
-		return nil
-	}
-	return suspects
-}
-
-// verifySuspectBalances checks numbers in the output that may not be balances, if they decide the verdict. It runs a
-// small trial set to test the patterns that matched them, and updates the record. If they are still in doubt, the
-// record says so, and they cost no points.
-func (s *consoleSet) verifySuspectBalances(ctx context.Context) {
-	suspects := s.decisiveSuspects()
-	if suspects == nil {
-		return
-	}
-
-	// A program may print other things while nodes are down, so the trial set takes the same nodes down.
-	var downNodes []string
-	for _, node := range s.record.Nodes {
-		if !node.Live {
-			downNodes = append(downNodes, node.ID)
-		}
-	}
-	s.operator.TestForms(ctx, suspects, downNodes)
-	s.readOutputAgain()
-
-	if stillSuspect := s.decisiveSuspects(); stillSuspect != nil {
-		previous := s.record
-		s.setRecord(s.reading.Doubted(stillSuspect))
-		copyObservations(&s.record, &previous)
 	}
 }
 

@@ -15,16 +15,15 @@ import (
 // consoleSource executes sets on a student's project that does not serve paxbank's gRPC calls. paxbank types into the
 // project's own client program, its console, and reads what that prints. It implements the interface source.
 //
-//   - The description is a file that says what to type, and how to read the balances from the output. It may be wrong,
-//     and that must not cost the student points.
-//   - The operator (package operator) does the typing and reading, and tracks how far the description can be trusted.
-//   - A calibration is a small trial set with known results. The operator runs it to test the description.
-//   - A copy is one running instance of the project. Sets run on the first copy in their turn. To save time, later sets
-//     may run ahead: they start before their turn, each on a further copy.
+// A set goes through three steps:
 //
-// A set goes through these steps: prepareBank starts the program if necessary. executeUntilTrusted runs the set, and
-// runs it again if the operator has learned something new (console_trust.go). judge gives it its verdict.
-// console_repeat.go handles a set that must be repeated, and a program that breaks down.
+//  1. prepareBank starts the program if necessary. To save time, it also starts later sets on further copies of the
+//     project.
+//  2. executeUntilTrusted runs the set, and runs it again if paxbank turns out to have operated the program in the
+//     wrong way (console_trust.go).
+//  3. judge gives the set its verdict.
+//
+// console_repeat.go handles a set that load has spoiled, and a program that breaks down.
 type consoleSource struct {
 	plan         *plan.Plan
 	options      *Options
@@ -33,7 +32,7 @@ type consoleSource struct {
 	keptBalances *keptBalances
 	output       *userOutput
 
-	operator *operator.Operator // starts the program, and learns how far its description can be trusted
+	operator *operator.Operator // starts the program, types into it, and learns how to read its output
 	program  *consoleProgram    // the copy of the project on which sets run in their turn
 	observer *consoleObserver   // runs sets on that copy
 	bank     *consoleBank       // what that copy has shown in earlier sets
@@ -43,7 +42,8 @@ type consoleSource struct {
 
 	// ranAhead is the current set if it has already run on a further copy, and otherwise nil.
 	ranAhead *aheadSet
-	// calibrationStopErr is the error from stopping the program for a calibration. It is returned with the next set.
+	// calibrationStopErr is the error from stopping the program for a calibration, a small trial set that tests how
+	// paxbank operates it. The error is reported with the next set that ends.
 	calibrationStopErr error
 	failures           failureStreak
 }
@@ -83,15 +83,15 @@ func newConsoleSource(parts *sharedParts) *consoleSource {
 // output, set up from the run's plan and options. That object calls countLaunch whenever it starts the processes of a
 // copy.
 func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator.Operator {
-	session := ConsoleOptions(s.plan, s.options.Console, s.options.Scratch)
-	session.Project = s.options.WorkDir
-	session.Sandbox = s.options.Sandbox
-	session.Host = s.options.ConsoleHost
-	session.StartDeadline = s.options.StartDeadline
-	session.Follow = s.load.watch.Follow // measures whether the started processes have to wait for a processor
-	session.Progress = s.program.progress.showDetail
+	startOptions := ConsoleOptions(s.plan, s.options.Console, s.options.Scratch)
+	startOptions.Project = s.options.WorkDir
+	startOptions.Sandbox = s.options.Sandbox
+	startOptions.Host = s.options.ConsoleHost
+	startOptions.StartDeadline = s.options.StartDeadline
+	startOptions.Follow = s.load.watch.Follow // measures whether the started processes have to wait for a processor
+	startOptions.Progress = s.program.progress.showDetail
 
-	return operator.New(session, operator.Setting{
+	return operator.New(startOptions, operator.Setting{
 		Kept:       keepsBalancesAcrossSets(s.plan),
 		Copies:     isolationOfCopies(s.plan, s.options), // how copies that run at the same time are kept apart
 		CrossShard: operator.HasCrossShard(s.plan),
@@ -100,13 +100,16 @@ func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator
 		Notice:     s.output.notice,
 		Launched:   countLaunch,
 		Calibration: func() (*transcript.Calibration, error) {
-			return transcript.NewCalibration(s.plan.File, session.TestSet, session.Topology, s.plan.KeepState)
+			return transcript.NewCalibration(s.plan.File, startOptions.TestSet, startOptions.Topology, s.plan.KeepState)
 		},
 
 		// A calibration needs the program stopped. It is repeated, alone, if the load of others may have spoiled it.
 		Stop:   func() { s.calibrationStopErr = errors.Join(s.calibrationStopErr, s.program.stop()) },
 		HeldUp: func(since time.Time) bool { return s.load.interferenceSince(since, load.LongDelay) == wasHeldUp },
-		Alone:  func(ctx context.Context) (done func()) { return s.beginRepetition(ctx, true) },
+		Alone: func(ctx context.Context) (done func()) {
+			const alone = true
+			return s.beginRepetition(ctx, alone)
+		},
 	})
 }
 
@@ -129,13 +132,18 @@ func (s *consoleSource) executeAndJudge(ctx context.Context, position int) (*att
 	return s.attemptOnce(ctx, position), nil
 }
 
-// prepareBank makes sure that the set at a position can be executed. Unless the running program can go on with it, it
-// stops the program and starts later sets on other copies. It then waits for the set's result if another copy has begun
-// it, and otherwise starts the program anew.
+// prepareBank makes sure that the set at a position can be executed, in the first of these ways that works:
+//   - The running program goes on with the set.
+//   - Another copy of the project has begun the set. prepareBank waits for the result, and puts it in s.ranAhead.
+//   - The program is started anew.
+//
+// In the last two cases, it also starts later sets on other copies.
 func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
-	if err := operator.CannotKeep(s.options.Console); err != nil && keepsBalancesAcrossSets(s.plan) {
-		return &NodesError{err}
+	whyBalancesCannotBeKept := operator.CannotKeep(s.options.Console)
+	if whyBalancesCannotBeKept != nil && keepsBalancesAcrossSets(s.plan) {
+		return &NodesError{whyBalancesCannotBeKept}
 	}
+
 	if s.program.canContinueWith(position) {
 		return nil
 	}
@@ -143,18 +151,21 @@ func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
 		return err
 	}
 
-	// Prepare runs a calibration if one is due. Later sets can already start during it. If it changes how sets are run,
-	// they start anew.
-	s.runLaterSetsAhead(ctx, position)
-	s.operator.Prepare(ctx)
-	s.runLaterSetsAhead(ctx, position)
+	s.runLaterSetsAhead(ctx, position) // they need not wait for a calibration
+	s.operator.Prepare(ctx)            // runs a calibration if one is due
+	s.runLaterSetsAhead(ctx, position) // starts them anew if the calibration has changed how sets are run
 
 	s.program.chooseSetsFrom(position)
 	s.ranAhead = s.ahead.queue.take(position, s.output.progress) // waits if another copy is running this set
 	if s.ranAhead != nil {
 		return nil
 	}
+	return s.startProgram(ctx, position)
+}
 
+// startProgram starts the first copy of the project for the set at a position. If the speed of that set matters, it
+// first waits until the other copies have finished their sets.
+func (s *consoleSource) startProgram(ctx context.Context, position int) error {
 	if consoleMeasuresSpeed(s.plan, s.options.Console, position) {
 		// The other copies pause until this program has been stopped again.
 		resume := s.ahead.queue.pause(ctx)
@@ -183,14 +194,14 @@ func (s *consoleSource) runLaterSetsAhead(ctx context.Context, position int) {
 func (s *consoleSource) attemptOnce(ctx context.Context, position int) *attempt {
 	defer s.output.clearProgress()
 
-	set := s.executeUntilTrusted(ctx, position, false)
+	set := s.executeUntilTrusted(ctx, position, forVerdict)
 	s.setJudge.markIfInterrupted(ctx, &set.record)
 	return s.judge(set)
 }
 
 // replay executes the set at a position only to rebuild its balances. The error says why the program cannot go on.
 func (s *consoleSource) replay(ctx context.Context, position int) error {
-	return s.executeUntilTrusted(ctx, position, true).failure
+	return s.executeUntilTrusted(ctx, position, forReplay).failure
 }
 
 // judge judges a copy of the record of a set that ran through a student's client program. It returns that copy with its

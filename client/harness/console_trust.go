@@ -8,54 +8,61 @@ import (
 
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/judge"
 	"paxbank/client/record"
 )
 
-// This file decides after each set whether paxbank has operated a student's client program (a console) correctly, so
-// that the set's result can count. A mistake of paxbank must not cost the student points.
-//
-//   - The description is a file that says what to type into the program, and how to read the balances. It may be wrong.
-//   - The operator (s.operator) types and reads by the description, and tracks how far it can be trusted.
-//   - A calibration is a small set with known results. The operator runs it to test the description if the output of a
-//     real set is doubtful.
+// This file decides after each set whether paxbank has operated a student's client program correctly. paxbank types and
+// reads by a description of the program, and that may be wrong: if it names the wrong command to run a set, no balance
+// changes, and a right bank seems to fail. That must not cost the student points. So after a doubtful set, s.operator
+// runs a calibration, a small set with known results, to test the description.
 
-// executeUntilTrusted runs the set at a position through the student's client program. Whenever the result shows that
-// paxbank must start or read the program in another way, it stores the result as one that does not count, restarts the
-// program, and runs the set again. It returns the last execution. isReplay says that the set only runs to rebuild
-// balances.
-func (s *consoleSource) executeUntilTrusted(ctx context.Context, position int, isReplay bool) *consoleSet {
+// executeUntilTrusted runs the set at a position through the student's client program, and returns the last execution.
+// Whenever the output shows that paxbank must start or read the program in another way, it stores that execution as one
+// that does not count, restarts the program, and runs the set again.
+func (s *consoleSource) executeUntilTrusted(ctx context.Context, position int, purpose executionPurpose) *consoleSet {
 	for {
-		set := s.observeOrAdopt(ctx, position, isReplay)
-
-		// If the description lacks a command that this set needs, the bank is as it was, and can take the next set.
-		nothingWasTyped := isError[*operator.UntypedError](set.failure)
-		if nothingWasTyped {
-			s.keptBalances.noteDeviation(fmt.Sprintf("set %d was not run", set.planned.Number))
-			set.failure = nil
-			set.ignoreLoad() // a repetition could not be typed either
+		set := s.observeOrAdopt(ctx, position, purpose)
+		if isError[*operator.UntypedError](set.failure) {
+			s.passOverUntypedSet(set)
 			return set
 		}
 
 		decision := s.askOperator(ctx, set)
 		if decision != trust.RunAgain {
 			s.completeRecord(ctx, set, decision)
-
-			// To run a calibration, the operator stops the program. An error from that is reported with this set.
-			set.failure = errors.Join(set.failure, s.calibrationStopErr)
-			s.calibrationStopErr = nil
+			set.failure = errors.Join(set.failure, s.takeCalibrationStopErr())
 			return set
 		}
 
 		s.storeUncounted(set, discardedBeforeCalibration)
-		stopErr := s.program.stop()
-		startErr := s.prepareBank(ctx, position)
-		if err := cmp.Or(stopErr, startErr); err != nil {
+		if err := s.restartFor(ctx, position); err != nil {
 			set.record.Console.Doubt = err.Error() // why the output must not be judged
 			set.failure = err
 			return set
 		}
 	}
+}
+
+// passOverUntypedSet lets the run go on after a set that needs a command which the description lacks. Nothing of the
+// set was typed, so the bank is as it was, and can take the next set.
+func (s *consoleSource) passOverUntypedSet(set *consoleSet) {
+	s.keptBalances.noteDeviation(fmt.Sprintf("set %d was not run", set.planned.Number))
+	set.failure = nil
+	set.ignoreLoad() // a repetition could not be typed either
+}
+
+// takeCalibrationStopErr returns any error from stopping the program for a calibration, and forgets that error.
+func (s *consoleSource) takeCalibrationStopErr() error {
+	err := s.calibrationStopErr
+	s.calibrationStopErr = nil
+	return err
+}
+
+// restartFor stops the program, and prepares a new one for the set at a position. It returns the first error.
+func (s *consoleSource) restartFor(ctx context.Context, position int) error {
+	stopErr := s.program.stop()
+	startErr := s.prepareBank(ctx, position)
+	return cmp.Or(stopErr, startErr)
 }
 
 // ignoreLoad prevents a repetition of the set. A set may be repeated if other sets or runs have taken its processors
@@ -64,19 +71,21 @@ func (s *consoleSet) ignoreLoad() { s.interference = ranUnhindered }
 
 // observeOrAdopt runs the set at a position, and returns that execution. If the set has already run before its turn, on
 // another copy of the project (s.ranAhead), it takes over that execution instead.
-func (s *consoleSource) observeOrAdopt(ctx context.Context, position int, isReplay bool) *consoleSet {
+func (s *consoleSource) observeOrAdopt(ctx context.Context, position int, purpose executionPurpose) *consoleSet {
 	ranAhead := s.ranAhead
 	if ranAhead == nil {
-		return s.observer.observe(ctx, position, isReplay)
+		return s.observer.observe(ctx, position, purpose)
 	}
 
 	s.ranAhead = nil
 	return s.observer.adopt(ranAhead.set, ranAhead.logDir)
 }
 
-// askOperator decides from a set's output whether paxbank has operated the student's program correctly. It returns
-// Accept if the result counts, RunAgain if the set must be run in another way, and Withhold if it gets no verdict
-// because the calibration has failed too. After an interrupt it returns Accept.
+// askOperator decides from a set's output whether paxbank has operated the student's program correctly, and may run a
+// calibration to find out. It returns:
+//   - Accept if the result counts, and also after an interrupt;
+//   - RunAgain if the set must be run in another way;
+//   - Withhold if the set gets no verdict, because the calibration has failed too.
 func (s *consoleSource) askOperator(ctx context.Context, set *consoleSet) trust.Action {
 	if ctx.Err() != nil {
 		return trust.Accept
@@ -95,11 +104,7 @@ func (s *consoleSource) askOperator(ctx context.Context, set *consoleSet) trust.
 // also tells the user about timeouts, and remembers the final balances.
 func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, decision trust.Action) {
 	if decision == trust.Withhold {
-		whyFailed := s.operator.Fault().String()
-		set.record.Console.Doubt = "not judged, since the description fails its calibration; " + whyFailed
-		if set.interference == wasHeldUp {
-			set.ignoreLoad() // a repetition would not be judged either
-		}
+		s.withholdVerdict(set)
 	} else if s.mayNotHaveRun(set) {
 		s.recordNoEffect(set)
 	}
@@ -117,6 +122,15 @@ func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, dec
 	s.bank.noteEndOf(set)
 }
 
+// withholdVerdict notes in the record of a set that it must not be judged, because the calibration has failed.
+func (s *consoleSource) withholdVerdict(set *consoleSet) {
+	whyFailed := s.operator.Fault().String()
+	set.record.Console.Doubt = "not judged, since the description fails its calibration; " + whyFailed
+	if set.interference == wasHeldUp {
+		set.ignoreLoad() // a repetition would not be judged either
+	}
+}
+
 // mayNotHaveRun reports whether the student's program may have ignored the command that should have run a set: no
 // balance has changed so far, and no calibration has shown whether that command works. It is false for a set that the
 // program runs by itself when it starts.
@@ -130,14 +144,14 @@ func (s *consoleSource) mayNotHaveRun(set *consoleSet) bool {
 // recordNoEffect notes in the record of a set what was typed to run it and what the program answered, since no balance
 // has changed.
 func (s *consoleSource) recordNoEffect(set *consoleSet) {
-	s.bank.unchangedSince = cmp.Or(s.bank.unchangedSince, set.record.Set.Number)
+	s.bank.firstSetWithoutEffect = cmp.Or(s.bank.firstSetWithoutEffect, set.record.Set.Number) // an earlier one stays
 
 	description := s.options.Console
 	firstOutput := set.run.Log[:min(1, len(set.run.Log))]
 	set.record.Console.NoEffect = &record.NoEffect{
 		Typed:  description.Next, // the command that runs the next set
 		Answer: description.Answer(firstOutput),
-		Since:  s.bank.unchangedSince, // the number of the first set that changed nothing
+		Since:  s.bank.firstSetWithoutEffect,
 	}
 }
 
@@ -148,7 +162,7 @@ func (s *consoleSource) tellAboutTimeouts(set *consoleSet) {
 		s.output.notice(fmt.Sprintf("set %d took longer than `deadline` (%s): "+
 			"if it is only slow, raise that field of the description", number, deadline))
 	}
-	if set.run.TimedOut() && set.assessment().Verdict != judge.Pass {
+	if set.run.TimedOut() && !set.passesSoFar() {
 		s.output.notice(fmt.Sprintf("set %d did not end, so `on_timeout` was typed: "+
 			"what the program then skipped counts as not executed", number))
 	}

@@ -112,7 +112,7 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 		return false, nil
 	}
 	if counted.leftBankUnusable() {
-		if err := l.source.recoverFrom(counted.failure, position, quit); err != nil {
+		if err := l.source.handleBreakdown(counted.failure, position, quit); err != nil {
 			return false, err
 		}
 	}

@@ -15,10 +15,17 @@ type Machine interface {
 	Admit(ctx context.Context) error
 	// Shared reports whether another run has been in progress at any time since a moment.
 	Shared(since time.Time) bool
-	// Repeat is called before paxbank repeats work that other sets or runs have slowed down, and done is called after
-	// that work. The time in between is not charged to the submission. With alone, Repeat waits until no other run is
+	// Repeat announces work whose time is not charged to the submission, such as repeating a set that other runs have
+	// slowed down. The caller does that work, and then calls done. With alone, Repeat waits until no other run is
 	// in progress, and no run starts before done.
 	Repeat(ctx context.Context, alone bool) (done func())
+}
+
+// stopSubmissionClock keeps the time until resume is called from counting against the time limit of the submission.
+// Other runs go on meanwhile.
+func stopSubmissionClock(ctx context.Context, m Machine) (resume func()) {
+	const alone = false
+	return m.Repeat(ctx, alone)
 }
 
 // unsharedMachine is the Machine of a run that knows of no other runs.

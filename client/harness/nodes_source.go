@@ -67,7 +67,7 @@ func (s *nodeSource) attemptOnUsableBank(ctx context.Context, position int) (*at
 	defer s.userOutput.clearProgress()
 
 	a := s.attemptOnce(ctx, position)
-	if !isError[*damagedBankError](a.failure) || ctx.Err() != nil {
+	if !isError[*earlierDamageError](a.failure) || ctx.Err() != nil {
 		return a, nil
 	}
 
@@ -116,7 +116,7 @@ func (s *nodeSource) execute(ctx context.Context, position int) (record.Set, err
 	// If the set before has damaged the nodes and they cannot be reset, this set is not to blame.
 	couldNotBegin := isError[*runner.NodesError](failure)
 	if couldNotBegin && s.bank.damaged && !s.plan.KeepState {
-		return set, &damagedBankError{failure}
+		return set, &earlierDamageError{failure}
 	}
 	s.bank.noteConditionAfter(&set)
 	return set, failure
@@ -157,15 +157,15 @@ func whyUnfinished(set *record.Set, failure error) string {
 	return failure.Error()
 }
 
-// damagedBankError reports that a set could not begin because of what the set before has left behind, such as a disk
+// earlierDamageError reports that a set could not begin because of what the set before has left behind, such as a disk
 // from which a node cannot start. That is not held against the set.
-type damagedBankError struct{ cause error }
+type earlierDamageError struct{ cause error }
 
 // Error returns the message of the runner's error.
-func (e *damagedBankError) Error() string { return e.cause.Error() }
+func (e *earlierDamageError) Error() string { return e.cause.Error() }
 
 // Unwrap returns the runner's error.
-func (e *damagedBankError) Unwrap() error { return e.cause }
+func (e *earlierDamageError) Unwrap() error { return e.cause }
 
 // waitForOtherSets returns at once, since this source runs one set at a time.
 func (s *nodeSource) waitForOtherSets() {}
@@ -209,9 +209,9 @@ func (s *nodeSource) runnerForHooks() *runner.Runner {
 	return realRunner
 }
 
-// recoverFrom returns an error if the run must end after a set has left the nodes unusable. It must if paxbank cannot
+// handleBreakdown returns an error if the run must end after a set has left the nodes unusable. It must if paxbank cannot
 // replace the nodes, or new nodes have not helped. Otherwise prepareBank replaces them before the next set.
-func (s *nodeSource) recoverFrom(failure error, _ int, _ bool) error {
+func (s *nodeSource) handleBreakdown(failure error, _ int, _ bool) error {
 	if s.options.Attach || s.failures >= maxFailureStreak {
 		return &NodesError{failure}
 	}

@@ -30,9 +30,10 @@ type source interface {
 	// runnerForHooks returns the runner through which a hook (a callback of the caller) can query the nodes, or nil if
 	// that is not possible.
 	runnerForHooks() *runner.Runner
-	// recoverFrom is called when the attempt that counts has left the bank unusable. It returns an error if the run
-	// must end. quitting says that a hook ends the run anyway.
-	recoverFrom(failure error, position int, quitting bool) error
+	// handleBreakdown is called when the attempt that counts has left the bank unusable. It returns an error if the run
+	// must end. Otherwise the source goes on with the next set, on a new bank where it can start one. runEndsAnyway
+	// says that a hook has asked to quit.
+	handleBreakdown(failure error, position int, runEndsAnyway bool) error
 
 	// abandonRemainingSets is called when the loop has ended. It ends any work on sets that will not be reported.
 	abandonRemainingSets()
