@@ -97,15 +97,17 @@ func (i *Implementation) Title() string {
 func commandTitle(command []string, sourceFile string) string {
 	var kept []string
 	for _, word := range Unplaced(command) {
-		if hasPlaceholder := strings.Contains(word, "{"); !hasPlaceholder {
+		hasPlaceholder := strings.Contains(word, "{")
+		if !hasPlaceholder {
 			kept = append(kept, word)
 			continue
 		}
 
-		// In "--id {id}", the flag goes with its value.
+		// The word is dropped. In "--id {id}" the flag before it is dropped too, but not in "--fast --id={id}".
 		last := len(kept) - 1
 		followsFlag := last > 0 && strings.HasPrefix(kept[last], "-")
-		if followsFlag && !strings.HasPrefix(word, "-") {
+		isFlagItself := strings.HasPrefix(word, "-")
+		if followsFlag && !isFlagItself {
 			kept = kept[:last]
 		}
 	}

@@ -97,7 +97,7 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 	// Even after an error there is an attempt that counts. It is reported before the error ends the run.
 	counted, repeatErr := l.repeater.repeatIfLoadMayBeTheCause(ctx, position, first)
 	l.count(counted)
-	l.source.noteCounted(counted) // only now does its diagnosis take the earlier sets into account
+	l.source.noteCounted(counted) // after count, which has revised the explanation in the light of the earlier sets
 
 	// A full disk may show in two places: when a discarded attempt was written, and when this one is.
 	storeErr := l.results.errorFromWritingDiscarded()
@@ -106,7 +106,7 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 		return false, err
 	}
 
-	// Decide whether the next set is worth running.
+	// Decide whether the next set is worth running. It is not if the nodes lack something that every set needs.
 	if counted.showsThatNoSetCanPass() && ctx.Err() == nil {
 		l.stopAfter(position)
 		return false, nil
@@ -133,7 +133,9 @@ func (l *setLoop) goOnUnlessQuit(position int, quit bool) (goOn bool) {
 func (l *setLoop) reportUnsupportedSet(ctx context.Context, position int) (goOn bool, err error) {
 	set := &l.plan.Sets[position]
 	l.keptBalances.noteDeviation(fmt.Sprintf("set %d was not run", set.Number))
-	l.count(l.setJudge.judgeUnexecuted(set, "")) // the judge knows the reason
+
+	const reasonFromCommands = "" // the judge derives the reason from the commands of the set
+	l.count(l.setJudge.judgeUnexecuted(set, reasonFromCommands))
 
 	quit, err := l.reportLastSet(ctx)
 	if err != nil {
@@ -168,7 +170,9 @@ func (l *setLoop) reportLastSet(ctx context.Context) (quit bool, err error) {
 		if userSentCommands {
 			l.keptBalances.noteDeviation(fmt.Sprintf("commands were typed after set %d", set.Set.Number))
 		}
-		quit = answer == Quit && ctx.Err() == nil
+
+		interrupted := ctx.Err() != nil // the hook then answers Quit only to pass the interrupt on
+		quit = answer == Quit && !interrupted
 	}
 
 	return quit, l.results.write()

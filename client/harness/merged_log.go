@@ -33,12 +33,15 @@ func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdic
 	defer endTurn()
 
 	// If the nodes have printed too much, the output near the commands that went wrong is kept.
+	passed := verdict.Verdict == judge.Pass
+	maxBytes := l.writer.Budget(passed)
+	blamedCommands := mergedlog.Blamed(verdict) // their line numbers in the test set
+	keepNear := mergedlog.Moments(set, blamedCommands)
+
 	began := l.runStarted.Add(set.Started)
-	maxBytes := l.writer.Budget(verdict.Verdict == judge.Pass)
-	blamedLines := mergedlog.Blamed(verdict) // lines of the test set
-	lines := nodeLogs.Take(began, maxBytes, mergedlog.Moments(set, blamedLines))
+	lines := nodeLogs.Take(began, maxBytes, keepNear)
 	if logHasRoom := maxBytes > 0; logHasRoom {
-		ownActions := mergedlog.Marks(set, blamedLines)
+		ownActions := mergedlog.Marks(set, blamedCommands)
 		lines = append(ownActions, lines...)
 	}
 

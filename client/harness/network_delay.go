@@ -44,13 +44,14 @@ func delayMayBeTheCause(a *attempt) bool {
 // showsTimeouts reports whether an attempt has signs of expired timeouts: a wait of the runner that ran out, or a
 // command that the bank refused or did not answer in time.
 func showsTimeouts(a *attempt) bool {
-	failedBesidesSpeed := slices.ContainsFunc(a.verdict.Checks, func(c judge.Check) bool {
+	// A check of throughput or latency can fail without any timeout. The other checks are about correctness.
+	failedCorrectnessCheck := slices.ContainsFunc(a.verdict.Checks, func(c judge.Check) bool {
 		return c.Verdict != judge.Pass && !testset.Measured(c.Check)
 	})
 
 	problems := a.record.Problems
 	waitRanOut := len(problems) > 0 && problems[0].Kind != record.Stopped
-	if failedBesidesSpeed && waitRanOut {
+	if failedCorrectnessCheck && waitRanOut {
 		return true
 	}
 
@@ -59,7 +60,8 @@ func showsTimeouts(a *attempt) bool {
 		unserved := call.Outcome.Refused() || !call.Outcome.Definite() || answeredLate
 
 		// If only a measurement has failed, commands that met a fault of the test set say nothing about the delay.
-		excusedByFault := call.Hindered && !failedBesidesSpeed
+		metFault := call.Hindered
+		excusedByFault := metFault && !failedCorrectnessCheck
 		return unserved && !excusedByFault
 	})
 }

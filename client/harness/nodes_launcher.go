@@ -3,14 +3,11 @@ package harness
 import (
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	"paxbank/client/internal/nodes/control"
-	"paxbank/client/internal/reading/faults"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/launch"
-	"paxbank/client/links"
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -23,7 +20,7 @@ import (
 )
 
 // bankLauncher starts and stops banks of nodes. A start has three steps: start the processes or attach to running
-// nodes, put the proxy between the nodes, and create the runner.
+// nodes, put the proxy between the nodes (nodes_proxy.go), and create the runner, which executes sets on them.
 type bankLauncher struct {
 	plan         *plan.Plan
 	options      *Options
@@ -56,7 +53,7 @@ func (l *bankLauncher) start(ctx context.Context, t *topology.Topology) (*bank, 
 
 	switch {
 	case l.options.startScripted != nil:
-		return l.startStandIns(ctx, t)
+		return l.startFakes(ctx, t)
 	case l.options.Attach:
 		return l.attach(ctx, t)
 	default:
@@ -114,15 +111,15 @@ func (l *bankLauncher) attach(ctx context.Context, t *topology.Topology) (*bank,
 	return b, l.connect(b, access, processControl)
 }
 
-// startStandIns returns a bank whose processes and runner are fakes that a test has supplied.
-func (l *bankLauncher) startStandIns(ctx context.Context, t *topology.Topology) (*bank, error) {
+// startFakes returns a bank whose processes and runner are fakes that a test has supplied.
+func (l *bankLauncher) startFakes(ctx context.Context, t *topology.Topology) (*bank, error) {
 	began := time.Now()
-	processes, standIn, err := l.options.startScripted(ctx, l.runnerOptions())
+	processes, fake, err := l.options.startScripted(ctx, l.runnerOptions())
 	if err != nil {
 		return nil, &NodesError{err}
 	}
 
-	b := &bank{plannedTopology: t, topology: t, processes: processes, runner: standIn, startupTime: time.Since(began)}
+	b := &bank{plannedTopology: t, topology: t, processes: processes, runner: fake, startupTime: time.Since(began)}
 	return b, nil
 }
 
@@ -168,47 +165,6 @@ func (l *bankLauncher) connect(b *bank, access *auth.Access, processControl runn
 	return nil
 }
 
-// startProxy starts the proxy through which the nodes of a bank will talk to each other. It returns nil if the run
-// does not want one, or can do without one that is not possible.
-func (l *bankLauncher) startProxy(b *bank, delaysMessages bool) (*links.Links, error) {
-	// A proxy is not possible if the nodes may be on other machines, for example.
-	if whyImpossible := links.Possible(b.topology); whyImpossible != nil {
-		if l.cutsLinks() {
-			return nil, &NodesError{fmt.Errorf("the links between the nodes cannot be cut: %w", whyImpossible)}
-		}
-		return nil, nil
-	}
-
-	if !l.wantsProxy(delaysMessages) {
-		return nil, nil
-	}
-
-	tracesMessages := l.options.TraceLimit > 0
-	return links.New(b.topology, links.Options{Listen: b.listenForProxy, Messages: tracesMessages})
-}
-
-// wantsProxy reports whether the nodes should talk to each other through paxbank's proxy. They should if the options
-// ask for it, or messages are to be delayed, held or cut. A student's nodes also use it otherwise, unless
-// Options.Direct is set.
-func (l *bankLauncher) wantsProxy(delaysMessages bool) bool {
-	// Mid-flight commands, such as Hold and Kill, act while a transfer is in progress.
-	holdsMessages := slices.ContainsFunc(l.plan.Sets, func(s plan.Set) bool { return s.Midflight() })
-	if l.options.Links || delaysMessages || holdsMessages || l.cutsLinks() {
-		return true // only the proxy can delay, hold or cut messages
-	}
-
-	// The proxy also shows whether a student's nodes replicate at all.
-	return !l.options.isReferenceServer() && !l.options.Direct
-}
-
-// cutsLinks reports whether any set of the run cuts links between nodes.
-func (l *bankLauncher) cutsLinks() bool {
-	if l.options.Fault == record.FaultPartition {
-		return true
-	}
-	return slices.ContainsFunc(l.plan.Sets, func(s plan.Set) bool { return faults.Cuts.In(&s.Set) })
-}
-
 // runnerOptions returns the options for a runner, without the ones that depend on a particular bank.
 func (l *bankLauncher) runnerOptions() runner.Options {
 	o := l.options
@@ -233,7 +189,9 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 
 		// How patient the runner is with a bank that makes no progress.
 		StuckAfter: time.Duration(l.plan.Rules.StuckAfterSeconds) * time.Second,
-		Hasty:      o.Hasty,
+		Hasty:      o.Hasty, // all waits are cut to a few seconds
+
+		// What earlier sets have shown. These are functions, because the answers change while the runner lives.
 		StaysStuck: l.knownDefects.failedAndNeverIdle.Load,
 		KnownWrong: l.knownDefects.failedRegardlessOfSpeed.Load,
 		FoundStuck: func() bool { return o.FoundStuck || l.knownDefects.madeNoProgress.Load() },

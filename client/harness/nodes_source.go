@@ -67,7 +67,8 @@ func (s *nodeSource) attemptOnUsableBank(ctx context.Context, position int) (*at
 	defer s.userOutput.clearProgress()
 
 	a := s.attemptOnce(ctx, position)
-	if !isError[*earlierDamageError](a.failure) || ctx.Err() != nil {
+	couldBegin := !isError[*earlierDamageError](a.failure)
+	if couldBegin || ctx.Err() != nil {
 		return a, nil
 	}
 
@@ -96,29 +97,37 @@ func (s *nodeSource) attemptOnce(ctx context.Context, position int) *attempt {
 // execute has the runner run the set at a position, and returns its record. The error says why the nodes cannot take
 // the next set as they are.
 func (s *nodeSource) execute(ctx context.Context, position int) (record.Set, error) {
-	planned := &s.plan.Sets[position]
 	if s.options.ProcessIDs != nil && s.bank.startedByPaxbank() {
 		s.options.ProcessIDs(s.bank.listProcessIDs())
 	}
 
-	// With kept balances the logs of the nodes only grow, so a record can leave out what earlier records have.
-	mayOmitLogs := s.keptBalances.mayOmitEarlierData(position)
-	if !mayOmitLogs {
-		s.bank.runner.OmitLogs(nil) // this record gets the whole logs
-	}
-	set, failure := s.runWithinTimeLimit(ctx, planned)
-	if mayOmitLogs {
-		s.bank.runner.OmitLogs(set.SettledLogs()) // the next record skips the entries that can no longer change
-	}
-
+	set, failure := s.runWithoutRepeatingLogs(ctx, position)
 	set.Unfinished = cmp.Or(set.Unfinished, whyUnfinished(&set, failure))
 
-	// If the set before has damaged the nodes and they cannot be reset, this set is not to blame.
+	// If the set before has damaged the nodes and they cannot be reset, this set is not to blame. With kept balances
+	// that is no help, because new nodes would lack the balances.
 	couldNotBegin := isError[*runner.NodesError](failure)
 	if couldNotBegin && s.bank.damaged && !s.plan.KeepState {
 		return set, &earlierDamageError{failure}
 	}
+
 	s.bank.noteConditionAfter(&set)
+	return set, failure
+}
+
+// runWithoutRepeatingLogs has the runner run the set at a position. With kept balances the logs of the nodes only grow,
+// so where that is allowed, the record leaves out the log entries that earlier records have.
+func (s *nodeSource) runWithoutRepeatingLogs(ctx context.Context, position int) (record.Set, error) {
+	planned := &s.plan.Sets[position]
+	needsWholeLogs := !s.keptBalances.mayOmitEarlierData(position)
+	if needsWholeLogs {
+		s.bank.runner.OmitLogs(nil) // omit nothing
+		return s.runWithinTimeLimit(ctx, planned)
+	}
+
+	// The runner still knows from the set before what to omit in this one.
+	set, failure := s.runWithinTimeLimit(ctx, planned)
+	s.bank.runner.OmitLogs(set.SettledLogs()) // the next record skips the entries that can no longer change
 	return set, failure
 }
 
@@ -181,13 +190,6 @@ func (s *nodeSource) repeat(ctx context.Context, r repetition) (*attempt, error)
 	return s.attemptOnUsableBank(ctx, r.position)
 }
 
-// repetitionNeedsNewNodes reports whether the running nodes must be replaced before a set is repeated. They must if
-// they are damaged, or if balances carry over between sets, so that no reset clears them.
-func (s *nodeSource) repetitionNeedsNewNodes() bool {
-	damaged := s.bank != nil && s.bank.damaged
-	return s.plan.KeepState || damaged
-}
-
 // replay executes the set at a position only to rebuild its balances. The error says why the nodes cannot go on.
 func (s *nodeSource) replay(ctx context.Context, position int) error {
 	_, failure := s.execute(ctx, position)
@@ -209,15 +211,6 @@ func (s *nodeSource) runnerForHooks() *runner.Runner {
 	return realRunner
 }
 
-// handleBreakdown returns an error if the run must end after a set has left the nodes unusable. It must if paxbank cannot
-// replace the nodes, or new nodes have not helped. Otherwise prepareBank replaces them before the next set.
-func (s *nodeSource) handleBreakdown(failure error, _ int, _ bool) error {
-	if s.options.Attach || s.failures >= maxFailureStreak {
-		return &NodesError{failure}
-	}
-	return nil
-}
-
 // abandonRemainingSets does nothing, since this source begins no set before its turn.
 func (s *nodeSource) abandonRemainingSets() {}
 
@@ -225,41 +218,4 @@ func (s *nodeSource) abandonRemainingSets() {}
 func (s *nodeSource) close() error {
 	s.stopBank()
 	return nil
-}
-
-// prepareBank starts nodes for the set at a position, unless the running nodes can take it.
-func (s *nodeSource) prepareBank(ctx context.Context, position int) error {
-	if s.hasBankFor(position) && !s.mustReplaceProcesses() {
-		return nil
-	}
-
-	s.stopBank()
-	return s.startBank(ctx, position)
-}
-
-// hasBankFor reports whether nodes are running that have the topology of the set at a position.
-func (s *nodeSource) hasBankFor(position int) bool {
-	return s.bank != nil && s.bank.plannedTopology == s.plan.Sets[position].Topology
-}
-
-// mustReplaceProcesses reports whether the last set has left the running nodes unusable or with queued requests, and
-// paxbank can replace them. It can only if it has started them, and balances do not carry over between sets.
-func (s *nodeSource) mustReplaceProcesses() bool {
-	replaceable := s.bank.startedByPaxbank() && !s.plan.KeepState
-	impaired := s.failures > 0 || s.bank.backlogged
-	return replaceable && impaired
-}
-
-// startBank starts or attaches to nodes with the topology of the set at a position. No nodes may be running.
-func (s *nodeSource) startBank(ctx context.Context, position int) (err error) {
-	s.bank, err = s.launcher.start(ctx, s.plan.Sets[position].Topology)
-	return err
-}
-
-// stopBank stops or detaches from the running nodes, if there are any.
-func (s *nodeSource) stopBank() {
-	if running := s.bank; running != nil {
-		s.bank = nil
-		s.launcher.stop(running)
-	}
 }

@@ -42,16 +42,15 @@ func newRepeater(parts *sharedParts, source source) *repeater {
 // repeatIfLoadMayBeTheCause takes the first execution of the set at a position, and repeats the set for as long as load
 // on the machine may explain why it did not pass. It stores the earlier executions as ones that do not count. It
 // returns the one that counts, also with an error.
-func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, latest *attempt) (*attempt, error) {
-	next := repetition{position: position} // what the source is asked to do
+func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, first *attempt) (*attempt, error) {
+	latest := first
 	var discarded []record.Try
+	timesHeldUp := 0
 
-	// Measuring the machine takes time, so first see whether even the worst load would explain the verdict.
-	const worstLoad = judge.OwnLoad
-	for ctx.Err() == nil && r.canRepeat(latest) && loadExplains(latest, worstLoad) {
+	for ctx.Err() == nil && r.canRepeat(latest) && someLoadCouldExplain(latest) {
 		contention := r.options.contention() // how many times slower than usual the machine is now
-		next.blamesOtherSets = r.otherSetsMayBeTheCause(latest)
-		actualLoad := classifyLoad(latest.interference, next.blamesOtherSets, contention)
+		blamesOtherSets := r.otherSetsMayBeTheCause(latest)
+		actualLoad := classifyLoad(latest.interference, blamesOtherSets, contention)
 		if !loadExplains(latest, actualLoad) {
 			break
 		}
@@ -63,13 +62,14 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 
 		discarded = append(discarded, r.results.discard(latest, discardedUnderLoad, contention))
 		if err := r.results.discardErr; err != nil {
-			return r.withoutVerdict(position, err), nil // the loop ends the run with this error
+			return r.withoutVerdict(position, err), nil // the main loop finds this error in the store, and ends the run
 		}
 
 		if latest.interference == wasHeldUp {
-			next.timesHeldUp++
+			timesHeldUp++
 		}
-		repeated, err := r.source.repeat(ctx, next)
+		request := repetition{position: position, timesHeldUp: timesHeldUp, blamesOtherSets: blamesOtherSets}
+		repeated, err := r.source.repeat(ctx, request)
 		if err != nil {
 			return r.giveUp(position, err)
 		}
@@ -80,15 +80,20 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 	return latest, nil
 }
 
+// someLoadCouldExplain reports whether an execution of a set did not pass, and the worst kind of load would explain
+// that. If not, there is no need to measure the actual load, which takes time.
+func someLoadCouldExplain(a *attempt) bool {
+	const worstLoad = judge.OwnLoad // paxbank's own sets or runs have taken the processors
+	return loadExplains(a, worstLoad)
+}
+
 // loadExplains reports whether an execution of a set did not pass, and a right bank could have fared the same under the
 // given kind of load. If other programs cause the load, it is false once the set has used up its repetitions.
 func loadExplains(a *attempt, load judge.Hindrance) bool {
 	return judge.Void(&a.record, &a.verdict, load)
 }
 
-// canRepeat reports whether a set may be executed again, and that could give another result. It is false if the options
-// forbid repeats, typed commands may have changed balances that carry over, the nodes bypass the proxy, or the bank
-// broke down in a way that load cannot cause.
+// canRepeat reports whether a set may be executed again, and whether that could give another result than a.
 func (r *repeater) canRepeat(a *attempt) bool {
 	if r.options.Once {
 		return false
@@ -105,10 +110,10 @@ func (r *repeater) canRepeat(a *attempt) bool {
 		return false
 	}
 
-	// a.failure says that the bank broke down. Load explains that only if a prompt was late, or the attempt was held
-	// up.
+	// Load can explain a breakdown of the bank only if a prompt was late, or the attempt was held up.
+	bankSurvived := a.failure == nil
 	promptCameLate := hasProblem(&a.record, record.NoPrompt) // in a student's own client program
-	return a.failure == nil || promptCameLate || a.interference == wasHeldUp
+	return bankSurvived || promptCameLate || a.interference == wasHeldUp
 }
 
 // otherSetsMayBeTheCause reports whether a set ran at the same time as other sets, and went wrong in a new way. It is
@@ -120,9 +125,12 @@ func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
 	return a.overlapped && !sameMistakesAsBefore && !neverIdleAsBefore
 }
 
-// classifyLoad says what has slowed down one execution of a set. It returns OwnLoad if paxbank's other sets or runs
-// took its processors, or blamesOtherSets is true. It returns BusyMachine if the set ran alone and contention is high,
-// and otherwise Unhindered. contention is how many times longer than usual a test computation took right after the set.
+// classifyLoad says what has slowed down one execution of a set:
+//   - OwnLoad: paxbank's other sets or runs. That was measured, or blamesOtherSets says so.
+//   - BusyMachine: other programs, while the set ran alone.
+//   - Unhindered: nothing.
+//
+// contention is how many times longer than usual a test computation took right after the set.
 func classifyLoad(measured interference, blamesOtherSets bool, contention float64) judge.Hindrance {
 	switch {
 	case measured == wasHeldUp || blamesOtherSets:

@@ -13,10 +13,7 @@ import (
 	"paxbank/client/report"
 )
 
-// An attempt is one execution of a set, with its verdict. One attempt of each set counts. The others are discarded:
-// they are stored and shown, but give no points. Package record calls a discarded attempt a Try.
-
-// discardReason says why an attempt does not count. Its text is stored as record.Try.Reason, and shown to the user.
+// discardReason says why an execution of a set does not count. Its text is stored, and shown to the user.
 type discardReason = string
 
 const (
@@ -27,8 +24,9 @@ const (
 	discardedAtEarlyEnd        discardReason = "ahead of its turn, in a run that ended early"
 )
 
-// resultStore collects all attempts of a run, and writes them to the run directory. Only the goroutine that reports the
-// sets in their order may use it.
+// resultStore collects the results of a run, and writes them to the run directory. A set may have been executed several
+// times. One of these attempts counts. The others are discarded: they are stored and shown as a record.Try, but give no
+// points. Only the goroutine that reports the sets in their order may use the store.
 type resultStore struct {
 	output   *userOutput
 	cpuTurns *turns.Machine
@@ -133,13 +131,15 @@ func (s *resultStore) discard(a *attempt, reason discardReason, contention float
 	summary.Overlapped = a.overlapped || a.interference == wasHeldUp
 	s.discarded[number] = append(s.discarded[number], summary)
 
-	if !a.passed() && reason != discardedAtEarlyEnd {
+	willRunAgain := reason != discardedAtEarlyEnd
+	if willRunAgain && !a.passed() {
 		s.output.notice(fmt.Sprintf("set %d %s", number, report.Tried(&summary, "runs again")))
 	}
 
 	// Attempt n goes to the directory tries/n, which needs tries/n-1. So nothing more is written after an error.
 	if s.discardErr == nil {
-		s.discardErr = s.recorder.Try(&s.result.Run, len(s.discarded[number]), &set, &a.verdict)
+		attemptNumber := len(s.discarded[number])
+		s.discardErr = s.recorder.Try(&s.result.Run, attemptNumber, &set, &a.verdict)
 	}
 	return summary
 }
@@ -199,6 +199,6 @@ func (s *resultStore) recordSetsNotReached() {
 		run.NotRun = append(run.NotRun, record.NotRun{Set: planned.Set, MaxScore: planned.Max})
 	}
 	if len(s.discarded) > 0 {
-		run.Ahead = s.discarded
+		run.Ahead = s.discarded // only results of sets that were not reached are left
 	}
 }

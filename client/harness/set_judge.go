@@ -42,8 +42,8 @@ func (j *setJudge) judgeExecuted(position int, executed *record.Set, failure err
 	executed.Departure = j.keptBalances.deviationBefore(position) // why it began with unplanned balances, or ""
 	set := *j.withOriginalItemsAndHistory(executed)
 
-	// Judging is heavy work, so it waits while commands of other sets are being timed. It must not hold its turn
-	// during Options.Restore above: that is the caller's code, and may block.
+	// Judging is heavy work, so it waits for a turn in which no other set is timing a command. The turn begins only
+	// here, because the line above calls Options.Restore. That is the caller's code, and may block.
 	endTurn := j.cpuTurns.BeginHeavyWork()
 	defer endTurn()
 

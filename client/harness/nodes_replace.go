@@ -1,0 +1,65 @@
+package harness
+
+import (
+	"context"
+)
+
+// This file decides when a nodeSource replaces its nodes. Sets normally follow each other on the same processes, with a
+// reset in between, because that is quick and tests the reset. New processes are for a set with another topology, and
+// for nodes that an earlier set has left in a bad state.
+
+// prepareBank starts nodes for the set at a position, unless the running nodes can take it.
+func (s *nodeSource) prepareBank(ctx context.Context, position int) error {
+	if s.hasBankFor(position) && !s.mustReplaceProcesses() {
+		return nil
+	}
+
+	s.stopBank()
+	return s.startBank(ctx, position)
+}
+
+// hasBankFor reports whether nodes are running that have the topology of the set at a position.
+func (s *nodeSource) hasBankFor(position int) bool {
+	return s.bank != nil && s.bank.plannedTopology == s.plan.Sets[position].Topology
+}
+
+// mustReplaceProcesses reports whether the last set has left the running nodes unusable or with queued requests, and
+// paxbank can replace them. It can only if it has started them, and balances do not carry over between sets.
+func (s *nodeSource) mustReplaceProcesses() bool {
+	replaceable := s.bank.startedByPaxbank() && !s.plan.KeepState
+	lastSetBrokeDown := s.failures > 0
+	impaired := lastSetBrokeDown || s.bank.backlogged
+	return replaceable && impaired
+}
+
+// startBank starts or attaches to nodes with the topology of the set at a position. No nodes may be running.
+func (s *nodeSource) startBank(ctx context.Context, position int) (err error) {
+	s.bank, err = s.launcher.start(ctx, s.plan.Sets[position].Topology)
+	return err
+}
+
+// stopBank stops or detaches from the running nodes, if there are any.
+func (s *nodeSource) stopBank() {
+	if running := s.bank; running != nil {
+		s.bank = nil
+		s.launcher.stop(running)
+	}
+}
+
+// repetitionNeedsNewNodes reports whether the running nodes must be replaced before a set is repeated. They must if
+// they are damaged, or if balances carry over between sets, so that no reset clears them.
+func (s *nodeSource) repetitionNeedsNewNodes() bool {
+	damaged := s.bank != nil && s.bank.damaged
+	return s.plan.KeepState || damaged
+}
+
+// handleBreakdown returns an error if the run must end after a set has left the nodes unusable: paxbank has not started
+// the nodes, or they have broken down in several sets in a row. Otherwise it leaves them to prepareBank, which replaces
+// them before the next set unless balances carry over.
+func (s *nodeSource) handleBreakdown(failure error, _ int, _ bool) error {
+	cannotReplaceNodes := s.options.Attach
+	if cannotReplaceNodes || s.failures >= maxFailureStreak {
+		return &NodesError{failure}
+	}
+	return nil
+}
