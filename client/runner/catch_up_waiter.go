@@ -16,10 +16,14 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
+// promptsBeforeGivingUp is the number of reads after which the runner gives up on a recovered node that does not catch
+// up. Only a bank that is allowed to wait for the next transfer gets such reads.
+const promptsBeforeGivingUp = 2
+
 // catchUpWaiter waits until a node that was away has applied the entries that it missed.
 //
-// Under the lenient rules, a bank may put that off until a request arrives. The waiter then sends reads, which are
-// called prompts. If these do not help, the node may catch up with the next transfer.
+// The lenient rules (Options.Nudge) let a bank put that off until a request arrives. The waiter then sends reads, which
+// are called prompts. If two prompts do not help, it gives up, because the node may catch up with the next transfer.
 type catchUpWaiter struct {
 	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
 	items      *itemLocations    // which cluster has each item
@@ -46,29 +50,32 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 	timeout := w.limits.timeout(catchUpTimeout, w.record.hasProblems())
 	result := w.poller.pollUntil(ctx, timeout, w.newPoll(id))
 
-	// The poll also ends without a timeout if it stops waiting for the node, as the lenient rules allow.
-	failure := result.timeout
-	if w.nodes.mayBeBehind[id].notAwaited {
-		failure = fmt.Sprintf("node %s did not catch up when %s was read, so it may do so with the next transfer",
+	if w.nodes.mayBeBehind.gaveUpOn(id) {
+		text := fmt.Sprintf("node %s did not catch up when %s was read, so it may do so with the next transfer",
 			id, w.nodes.clusterID(cluster))
+		return append(result.problems, w.noteNotCaughtUp(id, text))
 	}
-	if failure == "" {
-		w.record.note(noLine, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
-		return result.problems
+	if result.timedOut() {
+		return append(result.problems, w.noteNotCaughtUp(id, result.timeoutText))
 	}
 
-	w.limits.addToHistory(timeouts.NotSeenReady, cluster)
-	return append(result.problems, record.Problem{
-		Kind:     record.NotCaughtUp,
-		Clusters: w.nodes.clusterIDs(cluster),
-		Nodes:    []string{id},
-		Text:     failure,
-	})
+	w.record.note(noLine, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
+	return result.problems
+}
+
+// noteNotCaughtUp notes that the cluster of a node that has not caught up may not be ready for requests. It returns the
+// problem for the record, with the given text.
+func (w *catchUpWaiter) noteNotCaughtUp(id, text string) record.Problem {
+	cluster := w.nodes.clusterOf[id]
+	w.limits.retryRefusalsIn(cluster)
+
+	clusters := w.nodes.clusterIDs(cluster)
+	return record.Problem{Kind: record.NotCaughtUp, Clusters: clusters, Nodes: []string{id}, Text: text}
 }
 
 // newPoll returns a function that checks once whether a node has caught up with its leader. If the bank may put off
-// catching up until a request comes, the function also sends reads. If two of them bring the node no further, it marks
-// the node as not worth waiting for, and reports that it is done.
+// catching up until a request comes, the function also sends reads. If two of them bring the node no further, it gives
+// up on the node, and reports that it is done.
 func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 	cluster := w.nodes.clusterOf[id]
 	possibleLeaders := w.nodes.possibleLeaders(cluster)
@@ -77,7 +84,7 @@ func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 	var lastApplied uint64
 	promptsWithoutProgress := 0
 
-	return func(ctx context.Context) (done bool, missing string) {
+	return func(ctx context.Context) (done bool, waitingFor string) {
 		statuses := w.control.statuses(ctx, w.responsive.inCluster(cluster))
 		node, leader := findNodeAndLeader(statuses, id, possibleLeaders)
 		if leader != nil && waiting.CaughtUp(node, leader, statuses) {
@@ -99,7 +106,7 @@ func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 			promptsWithoutProgress = 0
 		}
 		if promptsWithoutProgress >= promptsBeforeGivingUp {
-			w.nodes.mayBeBehind.stopWaitingFor(id, lastApplied)
+			w.nodes.mayBeBehind.giveUpOn(id, lastApplied)
 			return true, ""
 		}
 
@@ -126,8 +133,8 @@ func findNodeAndLeader(statuses []*pb.StatusReply, id string, possibleLeaders []
 // for requests. It also takes their nodes off the list of recovered nodes that may still lack log entries.
 func (w *catchUpWaiter) noteCommittedTransfers(calls []record.Call) {
 	for i := range calls {
-		leftToClear := len(w.nodes.mayBeBehind) + len(w.limits.history().ClustersNotKnownReady())
-		if leftToClear == 0 {
+		doubtfulNodesAndClusters := len(w.nodes.mayBeBehind) + len(w.limits.history().ClustersNotKnownReady())
+		if doubtfulNodesAndClusters == 0 {
 			return // this saves a pass over a large batch
 		}
 

@@ -78,7 +78,7 @@ func TestTimeoutNamesPreviousCondition(t *testing.T) {
 			return false, "node n4 to become idle"
 		}
 		return false, statusOfNode + "n4"
-	}).timeout
+	}).timeoutText
 	if !strings.HasSuffix(text, "waiting for the status of node n4, and before that for node n4 to become idle") {
 		t.Errorf("got %q", text)
 	}

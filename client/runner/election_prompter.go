@@ -8,7 +8,6 @@ import (
 
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/failover"
-	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/session"
 	"paxbank/client/testset"
@@ -166,7 +165,7 @@ func (p *electionPrompter) readUntilLeaderAppears(
 // that a transfer can trigger an election. It announces the choice to the adapters, the translating programs in front
 // of the nodes. It also notes that the clusters may not be ready.
 func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) error {
-	p.limits.addToHistory(timeouts.NotSeenReady, clusters...) // so a transfer that they refuse is tried again
+	p.limits.retryRefusalsIn(clusters...)
 
 	var standIns []string
 	for _, cluster := range filter(clusters, p.nodes.hasMajority) {

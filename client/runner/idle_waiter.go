@@ -10,22 +10,6 @@ import (
 	"paxbank/client/record"
 )
 
-// idleMoment says at which point of a set the runner waits for idle nodes.
-type idleMoment struct {
-	isEndOfSet bool
-	// blockedAfter matters if a cluster has no majority, so that transfers in other clusters cannot finish. The wait
-	// ends once these have not changed for so long.
-	blockedAfter time.Duration
-}
-
-// The moments at which the runner waits for idle nodes.
-var (
-	betweenCommands = idleMoment{blockedAfter: 500 * time.Millisecond}
-	atEndOfSet      = idleMoment{isEndOfSet: true, blockedAfter: 2 * time.Second}
-	// afterAudit follows atEndOfSet, which has already given the blocked transfers their time.
-	afterAudit = idleMoment{isEndOfSet: true}
-)
-
 // idleWaiter waits until the nodes are idle. That means, in each cluster with a majority:
 //
 //   - There is a leader.
@@ -52,90 +36,117 @@ type idleWaiter struct {
 	replicas   *replicaStuckChecker // gives lagging nodes and held locks a further 45 s
 }
 
+// idleWaitKind has what differs between the waits for idle nodes at different points of a set.
+type idleWaitKind struct {
+	isEndOfSet bool
+	// blockedAfter matters if a cluster has no majority, so that transfers in other clusters cannot finish. The wait
+	// ends once these transfers have not changed for so long.
+	blockedAfter time.Duration
+}
+
+// The points of a set at which the runner waits for idle nodes.
+var (
+	betweenCommands = idleWaitKind{blockedAfter: 500 * time.Millisecond}
+	atEndOfSet      = idleWaitKind{isEndOfSet: true, blockedAfter: 2 * time.Second}
+	// afterAudit follows atEndOfSet, which has already given the blocked transfers their time.
+	afterAudit = idleWaitKind{isEndOfSet: true}
+)
+
 // waitUntilIdle waits until coordinators have decided the transfers that they must abort, and the nodes are idle. If
 // that times out, it checks whether the bank is stuck or only slow, and waits once more for a slow one. It returns the
 // problems that these waits have found.
-func (w *idleWaiter) waitUntilIdle(ctx context.Context, moment idleMoment) []record.Problem {
-	// A stuck check is a further 45 s of tries after a timeout. To save time, a set makes no more of them after the
-	// first that has seen no progress. That check may have ended without blaming the bank, because its transfer was
-	// rightly waiting for a lock. It must then not keep this wait from making its own.
+func (w *idleWaiter) waitUntilIdle(ctx context.Context, kind idleWaitKind) []record.Problem {
+	// A stuck check takes 45 s, so a set normally makes no more of them after one has seen no progress. But that
+	// earlier check may have blamed nobody, because its transfer was rightly waiting for a lock. A bank that gets
+	// stuck now must still be found.
 	if !w.record.saysBankIsStuck() {
 		w.limits.addToHistory(timeouts.AllowAnotherStuckCheck)
 	}
-	w.nodes.markCutOffNodesAsBehind()
+	w.nodes.markNodesOutOfReachAsBehind()
 
-	undecided := w.decisions.waitForDecisions(ctx)
-	setHasProblems := w.record.hasProblems() || len(undecided) > 0
+	decisionProblems := w.decisions.waitForDecisions(ctx)
+	setHasProblems := w.record.hasProblems() || len(decisionProblems) > 0
 
-	notIdle := w.pollUntilIdle(ctx, moment, setHasProblems)
-	wasOnlySlow, stuck := w.replicas.checkAllClusters(ctx)
-	if wasOnlySlow {
-		// The timeout above does not count against the bank then. Wait once more for whatever else it had left to do.
-		w.retryUnresponsiveNodes(ctx)
-		notIdle = w.pollUntilIdle(ctx, moment, setHasProblems)
+	firstWaitProblems := w.pollUntilIdle(ctx, kind, setHasProblems)
+	wasOnlySlow, stuckProblems := w.replicas.checkAllClusters(ctx) // does nothing unless the wait has timed out
+	if !wasOnlySlow {
+		return slices.Concat(decisionProblems, firstWaitProblems, stuckProblems)
 	}
-	return slices.Concat(undecided, notIdle, stuck)
+
+	// The first timeout does not count against a slow bank. Wait once more for whatever else the bank had left to do.
+	w.retryUnresponsiveNodes(ctx)
+	secondWaitProblems := w.pollUntilIdle(ctx, kind, setHasProblems)
+	return slices.Concat(decisionProblems, secondWaitProblems, stuckProblems)
 }
 
 // pollUntilIdle polls the nodes until they are idle, or have made no progress for 10 s. It notes the result for later
 // waits, and returns a problem after a timeout. It does not find out whether the bank is stuck or only slow.
-func (w *idleWaiter) pollUntilIdle(ctx context.Context, moment idleMoment, setHasProblems bool) []record.Problem {
+func (w *idleWaiter) pollUntilIdle(ctx context.Context, kind idleWaitKind, setHasProblems bool) []record.Problem {
 	if ctx.Err() != nil {
 		return nil
 	}
 	w.exits.recordCrashes()
 
-	polls := w.newIdlePolls(moment)
+	polls := w.newIdlePolls(kind)
 	timeout := w.limits.timeout(timeouts.Idle, setHasProblems) + w.roundTrip
 	result := w.poller.pollUntil(ctx, timeout, polls.poll)
-	if result.timeout == "" {
+	if !result.timedOut() {
 		w.limits.addToHistory(timeouts.BecameIdle)
 		w.unfinished.noteBankIsIdle()
 		return result.problems
 	}
 
-	busyClusters := polls.latest.busyClusters
+	w.noteTimeout(polls)
+	return append(result.problems, w.timeoutProblem(polls, result.timeoutText))
+}
+
+// noteTimeout notes for the later waits and commands of the set that a wait for idle nodes has timed out, which
+// clusters were still busy, and which node gave no status.
+func (w *idleWaiter) noteTimeout(polls *idlePolls) {
 	w.limits.addToHistory(timeouts.IdleTimedOut)
-	w.limits.addToHistory(timeouts.NotSeenReady, busyClusters...) // a command that they refuse is tried again
-	if polls.unresponsiveNode != "" {
-		event := timeouts.Event{Kind: timeouts.NodeUnresponsive, Nodes: []string{polls.unresponsiveNode}}
-		w.limits.addEventsToHistory(event)
+	w.limits.retryRefusalsIn(polls.busyClusters...)
+
+	if id := polls.observer.unresponsiveNode; id != "" {
+		w.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.NodeUnresponsive, Nodes: []string{id}})
 	}
+}
+
+// timeoutProblem returns the problem, with the given text, for a wait for idle nodes that has timed out.
+func (w *idleWaiter) timeoutProblem(polls *idlePolls, text string) record.Problem {
+	// 10 s are too short to tell a wrong bank from a slow one, unless the bank has shown another bug. A run that only
+	// searches for a smaller failing set (Shrinking) needs no certainty.
+	timeoutSuffices := w.checker.bankHasOtherBug() || w.limits.settings.Shrinking
 
 	problem := record.Problem{
 		Kind:   record.NotIdle,
-		Reason: polls.reason,
-		// No cluster is named if only two-phase commits were missing, because those concern several clusters.
-		Clusters: w.nodes.clusterIDs(busyClusters...),
-		// This wait is too short to tell a wrong bank from a slow one, unless the bank has shown another bug. A run
-		// that only searches for a smaller failing set (Shrinking) needs no certainty.
-		Inconclusive: !w.checker.bankHasOtherBug() && !w.limits.settings.Shrinking,
-		Text:         result.timeout,
+		Reason: polls.timeoutReason,
+		// No cluster is named if only two-phase commits were left, because those concern several clusters.
+		Clusters:     w.nodes.clusterIDs(polls.busyClusters...),
+		Inconclusive: !timeoutSuffices,
+		Text:         text,
 	}
-	if moment.isEndOfSet {
+	if polls.isEndOfSet {
 		problem.Kind = record.NotIdleAtEnd
 	}
-	return append(result.problems, problem)
+	return problem
 }
 
 // newIdlePolls returns the state of one wait for idle nodes, before its first poll.
-func (w *idleWaiter) newIdlePolls(moment idleMoment) *idlePolls {
+func (w *idleWaiter) newIdlePolls(kind idleWaitKind) *idlePolls {
+	observer := &workObserver{
+		allowance:    w.unfinished.whatMayStayOpen(),
+		tracker:      control.IdleTracker{NodesReportIdleness: w.traits.nodesReportIdleness},
+		appliedIndex: map[string]uint64{},
+
+		traits: w.traits, nodes: w.nodes, control: w.control, exits: w.exits, responsive: w.responsive,
+	}
 	return &idlePolls{
-		moment:    moment,
-		roundTrip: w.roundTrip,
-		allowance: w.unfinished.whatMayStayOpen(),
-
-		traits:     w.traits,
-		nodes:      w.nodes,
-		control:    w.control,
-		limits:     w.limits,
-		exits:      w.exits,
-		responsive: w.responsive,
-		prompter:   w.prompter,
-
-		logs:           control.IdleTracker{NodesReportIdleness: w.traits.statusHasQuietField},
-		appliedIndex:   map[string]uint64{},
+		isEndOfSet:     kind.isEndOfSet,
+		blockedAfter:   kind.blockedAfter,
+		roundTrip:      w.roundTrip,
 		promptSchedule: control.NewPromptSchedule(control.FirstPromptDelay),
+
+		nodes: w.nodes, limits: w.limits, prompter: w.prompter, observer: observer,
 	}
 }
 

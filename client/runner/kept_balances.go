@@ -44,11 +44,11 @@ func (k *keptBalances) beginSet(set *record.Set, nodes *nodeStates, items *itemL
 	k.history.Begin(set, canExecute)
 
 	// set.Outdated maps each node that lacks some of the starting balances to the balances that it has instead. A
-	// recovered node that the runner has stopped waiting for belongs there, even if it has missed no transfer. It may
+	// recovered node that the runner has given up on belongs there, even if it has missed no transfer. It may
 	// still be rebuilding its balances from its log.
 	for id, node := range nodes.mayBeBehind {
 		_, isListed := set.Outdated[id]
-		if node.notAwaited && !isListed {
+		if node.gaveUp && !isListed {
 			set.Outdated[id] = nil // outdated, with unknown balances
 		}
 	}

@@ -44,19 +44,22 @@ func (r electionResult) leaderIDs(nodes *nodeStates) []string {
 	return nodes.where(func(id string) bool { return r.leaders[nodes.clusterOf[id]] == id })
 }
 
+// noPurpose is for a wait for leaders whose timeout needs no explanation.
+const noPurpose = ""
+
 // waitForLeaders waits until each of some clusters has a leader that is ready for requests, and sends reads to trigger
-// elections where that is allowed. After a timeout, the result has a problem. purpose is added to its message, and may
-// be "".
+// elections where that is allowed. After a timeout, the result has a problem. purpose ends the text of that problem, as
+// in ", which LF in line 3 is to fail".
 func (w *leaderWaiter) waitForLeaders(
 	ctx context.Context, clusters []int, timeout time.Duration, purpose string,
 ) electionResult {
 	w.prompter.waitForRunningPrompts()
 
 	var problems []record.Problem
-	pollUntil := func(ctx context.Context, timeout time.Duration, poll waiting.Poll) (timedOut string) {
+	pollUntil := func(ctx context.Context, timeout time.Duration, poll waiting.Poll) (timeoutText string) {
 		result := w.poller.pollUntil(ctx, timeout, poll)
 		problems = append(problems, result.problems...)
-		return result.timeout
+		return result.timeoutText
 	}
 
 	began := time.Now()
@@ -68,8 +71,8 @@ func (w *leaderWaiter) waitForLeaders(
 		w.prompter.promptIfDue(ctx, promptSchedule, withoutLeader)
 	}
 
-	// If the wait times out behind adapters, it names stand-ins (nodes that take transfers without leading), and goes
-	// on.
+	// Some banks elect only when a transfer arrives, and pass a transfer on only to a node that leads. If the wait
+	// times out on such a bank, NameStandIns lets one node take transfers without leading, and the wait goes on.
 	elected := w.control.bank.AwaitLeaders(ctx, control.Election{
 		Clusters:        clusters,
 		Timeout:         timeout,
@@ -83,7 +86,7 @@ func (w *leaderWaiter) waitForLeaders(
 	withoutLeader := w.nodes.clusterIDs(elected.Missing...)
 	w.display.countdown.noteLeaderless(withoutLeader)
 	if elected.Timeout != "" {
-		w.limits.addToHistory(timeouts.NotSeenReady, elected.Missing...) // a command that they refuse is tried again
+		w.limits.retryRefusalsIn(elected.Missing...)
 		problem := record.Problem{Kind: record.NoLeader, Clusters: withoutLeader, Text: elected.Timeout}
 		problems = append(problems, problem)
 	}
@@ -110,10 +113,11 @@ func (w *leaderWaiter) waitForLeadersAfterFault(ctx context.Context) []record.Pr
 
 	clusters := w.nodes.clustersWhere(w.canExpectLeader)
 	timeout := w.limits.timeout(timeouts.Election, w.record.hasProblems())
-	election := w.waitForLeaders(ctx, clusters, timeout, "")
+	election := w.waitForLeaders(ctx, clusters, timeout, noPurpose)
 
 	for cluster, leader := range election.leaders {
-		if leader == "" && ctx.Err() == nil {
+		timedOut := leader == "" && ctx.Err() == nil // an interrupt is not held against the cluster
+		if timedOut {
 			w.limits.addToHistory(timeouts.ElectionTimedOut, cluster)
 		} else {
 			w.limits.addToHistory(timeouts.LeaderElected, cluster)
@@ -146,20 +150,21 @@ func (w *leaderWaiter) waitForStepDown(ctx context.Context) []record.Problem {
 	defer stopPrompting()
 
 	timeout := w.limits.current().StepDown(w.traits.missedStepDown)
-	result := w.poller.pollUntil(ctx, timeout, func(ctx context.Context) (done bool, missing string) {
+	result := w.poller.pollUntil(ctx, timeout, func(ctx context.Context) (done bool, waitingFor string) {
 		return w.pollStepDown(ctx, nodes)
 	})
-	if result.timeout == "" {
+	if !result.timedOut() {
 		return result.problems
 	}
 
 	w.traits.missedStepDown = true
 	w.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.StepDownTimedOut, Nodes: nodes})
-	return append(result.problems, record.Problem{Kind: record.NoStepDown, Nodes: nodes, Text: result.timeout})
+	return append(result.problems, record.Problem{Kind: record.NoStepDown, Nodes: nodes, Text: result.timeoutText})
 }
 
-// pollStepDown asks nodes once whether they have noticed that they have no leader. If one has not, missing names it.
-func (w *leaderWaiter) pollStepDown(ctx context.Context, ids []string) (done bool, missing string) {
+// pollStepDown asks nodes once whether they have noticed that they have no leader. If one has not, waitingFor names
+// that node.
+func (w *leaderWaiter) pollStepDown(ctx context.Context, ids []string) (done bool, waitingFor string) {
 	for i, status := range w.control.statuses(ctx, ids) {
 		if status == nil {
 			return false, statusOfNode + ids[i]

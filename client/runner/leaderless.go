@@ -8,24 +8,25 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// leaderlessClusters finds the clusters for which waiting is a waste of time. All of this holds for such a cluster:
+// leaderlessClusters finds the clusters on whose election the runner has given up. If a student's election never ends,
+// every wait and every request of every later set would otherwise run into its full time limit. The runner gives up on
+// a cluster while all of this holds:
 //
 //   - The bank has already failed another set, so no verdict depends on a longer wait.
 //   - The cluster has a majority, but has elected no leader during a whole wait.
-//   - It has executed no command since, and still has no leader.
+//   - The cluster has executed no command since, and still has no leader.
 //
-// Waits and requests that need such a cluster are cut short. They get their full time again as soon as it has a leader.
-// The methods may be called concurrently.
+// Waits and requests that need such a cluster are cut short. They get their full time again as soon as the cluster has
+// a leader. The methods may be called concurrently.
 type leaderlessClusters struct {
 	nodes   *nodeStates  // which nodes are live, and which clusters have a majority
 	control *nodeControl // configures, connects and queries the nodes
 	limits  *waitLimits  // how long waits may last, given how earlier ones have ended
 }
 
-// includeAny reports whether paxbank has given up on the election in one of the given clusters. That is so if the bank
-// has already failed another set, and the cluster has a majority, has let a wait for its leader time out, and still has
-// no leader when its nodes are asked now.
-func (l *leaderlessClusters) includeAny(ctx context.Context, clusters ...int) bool {
+// gaveUpOnAnyOf reports whether the runner has given up on the election in one of the given clusters. It asks the nodes
+// of such a cluster for their status, because a leader may have appeared meanwhile.
+func (l *leaderlessClusters) gaveUpOnAnyOf(ctx context.Context, clusters ...int) bool {
 	return slices.ContainsFunc(clusters, func(cluster int) bool {
 		if !l.limits.current().GivesUpOnElection(cluster) || !l.nodes.hasMajority(cluster) {
 			return false
@@ -39,11 +40,10 @@ func (l *leaderlessClusters) includeAny(ctx context.Context, clusters ...int) bo
 	})
 }
 
-// exist reports whether paxbank has given up on the election in any cluster. That is so if the bank has already failed
-// another set, and a cluster with a majority has let a wait for its leader time out, and still has no leader when its
-// nodes are asked now.
-func (l *leaderlessClusters) exist(ctx context.Context) bool {
-	return l.includeAny(ctx, l.nodes.clustersWithMajority()...)
+// gaveUpOnAnyCluster reports whether the runner has given up on the election in some cluster. It asks the nodes of such
+// a cluster for their status, because a leader may have appeared meanwhile.
+func (l *leaderlessClusters) gaveUpOnAnyCluster(ctx context.Context) bool {
+	return l.gaveUpOnAnyOf(ctx, l.nodes.clustersWithMajority()...)
 }
 
 // isReadyLeader reports whether a node says that it leads its cluster and takes requests. status may be nil.

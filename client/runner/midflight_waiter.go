@@ -136,7 +136,7 @@ func (w *midflightWaiter) waitForHeldMessage(
 	}
 
 	limit = cmp.Or(limit, max(heldMessageTimeout, w.deadline/2))
-	result := waiting.Until(ctx, fixedLimit(limit), func(context.Context) (done bool, missing string) {
+	result := waiting.Until(ctx, fixedLimit(limit), func(context.Context) (done bool, waitingFor string) {
 		return slices.ContainsFunc(links, hasMessage), "a message"
 	})
 	if result.TimedOut() {
@@ -209,7 +209,7 @@ func (w *midflightWaiter) pollForSuccessors(
 		return slices.Contains(candidates, id) && slices.Contains(electing, w.nodes.clusterOf[id])
 	}
 
-	result := waiting.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, missing string) {
+	result := waiting.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, waitingFor string) {
 		w.exits.recordCrashes()
 
 		for _, status := range w.control.statuses(ctx, filter(w.responsive.notFrozen(), mayWin)) {
@@ -237,7 +237,7 @@ func (w *midflightWaiter) waitForRejoin(ctx context.Context, restarted []string,
 	})
 	knowsNoLeader := func(status *pb.StatusReply) bool { return status.GetLeader() == "" }
 
-	waiting.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, missing string) {
+	waiting.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, waitingFor string) {
 		return !slices.ContainsFunc(w.control.statuses(ctx, ids), knowsNoLeader), "restarted nodes to know a leader"
 	})
 }

@@ -121,7 +121,7 @@ func (s *nodeStates) changeAddress(id, address string) {
 
 // healAllLinks forgets all cuts. The nodes that were cut off are live again, and may lack entries.
 func (s *nodeStates) healAllLinks() {
-	s.markCutOffNodesAsBehind()
+	s.markNodesOutOfReachAsBehind()
 	s.cuts = partition.Cuts{}
 
 	for id := range s.cutOff {
@@ -131,10 +131,10 @@ func (s *nodeStates) healAllLinks() {
 	clear(s.cutOff)
 }
 
-// markCutOffNodesAsBehind adds the live nodes that cut links may keep from their leader to mayBeBehind. They miss
+// markNodesOutOfReachAsBehind adds the live nodes that cut links may keep from their leader to mayBeBehind. They miss
 // entries now, and can come within reach at any time: by the command H (heal), or because another node becomes the
 // leader.
-func (s *nodeStates) markCutOffNodesAsBehind() {
+func (s *nodeStates) markNodesOutOfReachAsBehind() {
 	if !s.cuts.None() {
 		s.mayBeBehind.add(s.where(s.isLiveButOutOfReach)...)
 	}

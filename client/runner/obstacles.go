@@ -189,7 +189,7 @@ func (o *obstacleFinder) showsSignOfLife(ctx context.Context, cluster int) bool 
 
 // anyReadSucceeds tries reads in every cluster with a majority for a second, and reports whether one returns a balance.
 func (o *obstacleFinder) anyReadSucceeds(ctx context.Context) bool {
-	result := waiting.Until(ctx, fixedLimit(lastChanceTimeout), func(ctx context.Context) (done bool, missing string) {
+	result := waiting.Until(ctx, fixedLimit(lastChanceTimeout), func(ctx context.Context) (done bool, waitingFor string) {
 		return o.probe.readIn(ctx, o.nodes.clustersWhere(o.responsive.formMajorityIn)...), "a read"
 	})
 	return result.Answer == progress.Done

@@ -26,63 +26,72 @@ type poller struct {
 
 // pollResult says how a wait has ended. It is empty if the condition was met, or the run was interrupted.
 type pollResult struct {
-	// timeout is a sentence such as "timed out after 10s waiting for a leader in c1", or "".
-	timeout string
+	// timeoutText is a sentence such as "timed out after 10s waiting for a leader in c1", or "".
+	timeoutText string
 	// problems has an entry if the wait reached its total limit while the bank still made progress. The caller adds its
 	// own problem for the timeout.
 	problems []record.Problem
 }
 
-// pollUntil calls poll until that reports success. It gives up when the bank has made no progress for the given time.
+// timedOut reports whether the wait was given up.
+func (r pollResult) timedOut() bool { return r.timeoutText != "" }
+
+// pollUntil calls poll until poll reports success. It gives up when the bank has made no progress for the given time.
 // It gives up within a second if the bank is known to be wrong, and a cluster whose election has timed out still has no
 // leader.
 func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll waiting.Poll) pollResult {
-	var short pollResult
-	if p.leaderless.exist(ctx) {
-		shortTimeout := p.limits.current().WhileLeaderless().Round(10 * time.Millisecond)
-		short = p.pollFor(ctx, min(timeout, shortTimeout), poll)
-		if short.timeout == "" || p.leaderless.exist(ctx) {
-			return short
-		}
-		// The cluster has found a leader after all, so the bank gets its full time.
+	if !p.leaderless.gaveUpOnAnyCluster(ctx) {
+		return p.pollFor(ctx, timeout, poll)
 	}
 
-	full := p.pollFor(ctx, timeout, poll)
-	full.problems = append(short.problems, full.problems...)
-	return full
+	shortTimeout := p.limits.current().WhileLeaderless().Round(10 * time.Millisecond)
+	shortWait := p.pollFor(ctx, min(timeout, shortTimeout), poll)
+	if !shortWait.timedOut() || p.leaderless.gaveUpOnAnyCluster(ctx) {
+		return shortWait
+	}
+
+	// The cluster has found a leader after all, so the bank gets its full time.
+	fullWait := p.pollFor(ctx, timeout, poll)
+	fullWait.problems = append(shortWait.problems, fullWait.problems...)
+	return fullWait
 }
 
-// pollFor calls poll until that reports success, or the bank has made no progress for the whole given time.
+// pollFor calls poll until poll reports success, or the bank has made no progress for the whole given time. During a
+// long wait, it shows the user what the runner is waiting for.
 func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waiting.Poll) pollResult {
 	began := p.clock.now()
 	limits := p.limits.current().ExtendedByProgress(timeout)
 
-	// If a node stops answering, "the status of node n4" hides what the wait was really about. This keeps that.
-	lastCondition := ""
+	// If a node stops answering, the wait ends with "waiting for the status of node n4". The message should also say
+	// what the wait was about while all nodes still answered.
+	waitedForWhileAllAnswered := ""
 
-	wait := waiting.Until(ctx, limits, func(ctx context.Context) (done bool, missing string) {
-		done, missing = poll(ctx)
-		if !strings.HasPrefix(missing, statusOfNode) && !rpc.CutShort(ctx) {
-			lastCondition = missing
+	wait := waiting.Until(ctx, limits, func(ctx context.Context) (done bool, waitingFor string) {
+		done, waitingFor = poll(ctx)
+
+		missedAnswers := strings.HasPrefix(waitingFor, statusOfNode) || rpc.CutShort(ctx)
+		if !missedAnswers {
+			waitedForWhileAllAnswered = waitingFor
 		}
 		if !done {
-			p.display.showWait(missing, began, limits)
+			p.display.showWait(waitingFor, began, limits)
 		}
-		return done, missing
+		return done, waitingFor
 	})
 	if !wait.TimedOut() {
 		return pollResult{}
 	}
 
-	result := pollResult{timeout: wait.Timeout()}
+	result := pollResult{timeoutText: wait.Timeout()}
 	if wait.ReachedTotalLimit {
 		p.limits.addToHistory(timeouts.TotalLimitReached)
-		// Even this long wait cannot tell whether the bank is wrong or only slow. The mark Disturbed tells the judge
-		// so.
+		// The bank still made progress, so it may only be slow. The mark Disturbed tells the judge so.
 		result.problems = []record.Problem{{Kind: record.NotIdle, Disturbed: true, Text: wait.Timeout()}}
 	}
-	if lastCondition != "" && lastCondition != wait.Missing {
-		result.timeout += ", and before that for " + lastCondition
+
+	waitedForAtEnd := wait.Missing
+	if waitedForWhileAllAnswered != "" && waitedForWhileAllAnswered != waitedForAtEnd {
+		result.timeoutText += ", and before that for " + waitedForWhileAllAnswered
 	}
 	return result
 }

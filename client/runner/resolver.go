@@ -34,7 +34,7 @@ type resolver struct {
 // timeout is noted for later waits.
 func (r *resolver) resolve(ctx context.Context, unknown *unknownCall, call *record.Call, timeout time.Duration) bool {
 	home, exists := r.nodes.topology.Items.Cluster(unknown.request.From)
-	if exists && r.leaderless.includeAny(ctx, home) {
+	if exists && r.leaderless.gaveUpOnAnyOf(ctx, home) {
 		timeout = min(timeout, r.limits.current().WhileLeaderless())
 	}
 

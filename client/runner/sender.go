@@ -107,7 +107,7 @@ func (s *sender) needsLeaderlessCluster(ctx context.Context, call *record.Call) 
 	if !s.limits.history().HasWaitedOnLeaderlessCluster() {
 		return false
 	}
-	return s.leaderless.includeAny(ctx, s.items.routeOf(&call.Command).clusters...)
+	return s.leaderless.gaveUpOnAnyOf(ctx, s.items.routeOf(&call.Command).clusters...)
 }
 
 // sendUpToMaxTries sends a command, and sends it again while it runs into the deadline without any effect, usually up

@@ -117,7 +117,7 @@ func (s *setRun) collectResults(ctx context.Context, started bool) {
 
 	s.proxy.recordObservations(set, s.isFirstSet)
 	s.exits.recordCrashes()
-	set.IdleReported = s.traits.statusHasQuietField // whether the nodes can say by themselves that they are idle
+	set.IdleReported = s.traits.nodesReportIdleness // whether the nodes can say by themselves that they are idle
 	s.record.recordLiveNodes()
 
 	collectCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), collectTimeout)

@@ -72,7 +72,7 @@ func TestASlowElectionCostsNoTransferBehindAStandIn(t *testing.T) {
 		set := underWay(t, r).record.set
 		r.options.Deadline = time.Minute
 		s := r.newParts(set)
-		s.limits.addToHistory(timeouts.NotSeenReady, standIns...)
+		s.limits.retryRefusalsIn(standIns...)
 		s.batches.run(t.Context(), 1, []testset.Command{transfer(2, 3, 53, 1)})
 		if got := s.record.set.Calls[0].Outcome; got != want || len(s.limits.history().ClustersNotKnownReady()) > 0 {
 			t.Errorf("%s, want %s; stand-ins are left in %v", got, want, s.limits.history().ClustersNotKnownReady())

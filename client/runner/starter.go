@@ -157,7 +157,7 @@ func (s *starter) someClusterHasVoted() bool {
 // and tells the session about them.
 func (s *starter) waitForFirstLeaders(ctx context.Context, timeout time.Duration) electionResult {
 	s.display.show("waiting for leaders")
-	election := s.leaderWaiter.waitForLeaders(ctx, s.nodes.clustersWithMajority(), timeout, "")
+	election := s.leaderWaiter.waitForLeaders(ctx, s.nodes.clustersWithMajority(), timeout, noPurpose)
 
 	s.record.set.Leaders = election.leaderIDs(s.nodes)
 	for _, leader := range s.record.set.Leaders {

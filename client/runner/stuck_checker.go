@@ -140,7 +140,7 @@ func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progres
 	began := c.clock.now()
 	commitsBefore := c.commits.Load()
 
-	return func(ctx context.Context) (done bool, missing string) {
+	return func(ctx context.Context) (done bool, waitingFor string) {
 		statuses := c.control.statuses(ctx, ids)
 		waiting.Executed(ctx, c.commits.Load()-commitsBefore)
 

@@ -132,9 +132,10 @@ func (c *replicaStuckChecker) checkTwoPhaseCommits(
 ) (progress.Answer, []record.Problem) {
 	allowance := c.unfinished.whatMayStayOpen() // what transfers that are rightly blocked may keep
 	ids := c.nodes.nodesWithMajority(cluster)
-	// A recovered node that the runner has stopped waiting for (notAwaited) may still show old locks.
+
+	// A recovered node may still show old locks if the runner has given up on waiting for it to catch up.
 	keepsTooMuch := func(status *pb.StatusReply) bool {
-		return allowance.isExceededBy(cluster, status) && !c.nodes.mayBeBehind[status.GetNodeId()].notAwaited
+		return allowance.isExceededBy(cluster, status) && !c.nodes.mayBeBehind.gaveUpOn(status.GetNodeId())
 	}
 
 	if c.limits.settings.Shrinking || !slices.ContainsFunc(c.control.statuses(ctx, ids), keepsTooMuch) {

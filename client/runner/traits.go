@@ -22,8 +22,8 @@ type bankTraits struct {
 	// calls. An adapter answers reads by itself, from its node's stored balances. It shows itself by asking for the
 	// list of live nodes, in its answer to SetLive.
 	behindAdapter *atomic.Bool
-	// statusHasQuietField says that the nodes fill the optional field "quiet" of their status.
-	statusHasQuietField bool
+	// nodesReportIdleness says that some node has reported itself as idle, in the optional field "quiet" of its status.
+	nodesReportIdleness bool
 	// electsAnyNode says that further resets did not make the first live node of each cluster its leader.
 	electsAnyNode bool
 	// missedStepDown says that nodes have once failed to notice in time that their cluster has no majority.

@@ -39,6 +39,12 @@ func (l *waitLimits) addEventsToHistory(events ...timeouts.Event) {
 	}
 }
 
+// retryRefusalsIn notes that a wait has ended without seeing some clusters ready for requests. These clusters may then
+// refuse a command only because they are slow, so such a command is tried again.
+func (l *waitLimits) retryRefusalsIn(clusters ...int) {
+	l.addToHistory(timeouts.NotSeenReady, clusters...)
+}
+
 // history returns a summary of the events of this set so far.
 func (l *waitLimits) history() timeouts.History {
 	l.mu.Lock()
