@@ -54,7 +54,8 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 
 		// A second round would only time out again if a cluster has no leader or the bank is stuck. It is not worth its
 		// time in a run that only searches for a smaller failing set (Shrinking).
-		if a.leaderless.gaveUpOnAnyCluster(ctx) || a.limits.history().MidflightSetIsStuck() || a.limits.settings.Shrinking {
+		wouldTimeOutAgain := a.leaderless.gaveUpOnAnyCluster(ctx) || a.limits.history().MidflightSetIsStuck()
+		if wouldTimeOutAgain || a.limits.settings.Shrinking {
 			break
 		}
 	}

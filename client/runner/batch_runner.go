@@ -18,15 +18,15 @@ type batchRunner struct {
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int
 
-	items   *itemLocations   // which cluster has each item
-	set     *record.Set      // the record of the set
-	display *progressDisplay // the progress line on the user's screen
-	rules   *retryRules      // decides whether a command deserves another try
-	sender  *sender          // sends one command
-	unknown *unknownCalls    // the transfers whose outcome is still unknown
-	timer   *failoverTimer   // measures how long clusters are without a leader
-	latency *failoverLatency // adds waiting for a leader to the latency of commands
-	catchUp *catchUpWaiter   // waits for recovered nodes to catch up
+	items      *itemLocations   // which cluster has each item
+	set        *record.Set      // the record of the set
+	display    *progressDisplay // the progress line on the user's screen
+	retryRules *retryRules      // decides whether a command deserves another try
+	sender     *sender          // sends one command
+	unknown    *unknownCalls    // the transfers whose outcome is still unknown
+	timer      *failoverTimer   // measures how long clusters are without a leader
+	latency    *failoverLatency // adds waiting for a leader to the latency of commands
+	catchUp    *catchUpWaiter   // waits for recovered nodes to catch up
 }
 
 // run runs commands concurrently, as far as the order allows, and returns when all have ended. It adds one call for
@@ -41,11 +41,11 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 	}
 	calls := b.set.Calls[firstCall:]
 
-	b.rules.beginBatch(commands)
+	b.retryRules.beginBatch(commands)
 	order := newBatchOrder(b.order, commands)
 
-	// A client that waits for nothing would have sent the batch when the fault command before it began. The runner may
-	// have waited for an election since, and that time counts towards the latency.
+	// A real client would have sent the batch when the fault command before it began. If the runner has waited for an
+	// election since, the bank was not healthy, and that wait is added to the latency of the commands below.
 	batchDue := b.latency.intendedSendTime
 	wasHealthy := b.latency.bankIsHealthy()
 
@@ -59,12 +59,11 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 
 	b.latency.startLatencyOfNextCommand()
 	if !wasHealthy {
-		// The time from batchDue to the end of such an election counts towards the latency of the commands.
 		b.latency.recordForBatch(calls, order.dependents, batchDue)
 	}
 
-	b.timer.noteSentCalls(firstCall)
-	b.catchUp.noteCommittedTransfers(calls)
+	b.timer.noteSentCalls(firstCall)        // to tell later which of them a fault has hindered
+	b.catchUp.noteCommittedTransfers(calls) // after a commit, a recovered node has no excuse to lag
 }
 
 // runInOrder calls runCommand once for each position of a batch, from a pool of workers. A position has its turn when

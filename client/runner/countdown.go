@@ -67,21 +67,33 @@ func (c *countdown) stop() {
 	c.leaderless = nil
 }
 
-// describe returns a sentence that says what a wait is waiting for, and for how much longer at most.
-func (c *countdown) describe(wait runningWait) string {
+// startAndDescribe starts the countdown with a wait, unless the countdown is running already. It returns a sentence
+// that says what the wait is waiting for, and for how much longer at most.
+func (c *countdown) startAndDescribe(wait runningWait) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
+	c.startUnlessRunning(wait)
+	return c.describe(wait)
+}
+
+// startUnlessRunning starts the countdown at the beginning of a wait. A running countdown goes on, unless the bank has
+// committed a command since it began. The caller holds the lock.
+func (c *countdown) startUnlessRunning(wait runningWait) {
 	bankWorksAgain := c.running && wait.commits != c.commitsAtBegin
 	if bankWorksAgain {
 		c.stop()
 	}
+
 	if !c.running {
 		c.running = true
 		c.began = wait.began
 		c.commitsAtBegin = wait.commits
 	}
+}
 
+// describe returns the sentence about a wait for the progress line. The caller holds the lock.
+func (c *countdown) describe(wait runningWait) string {
 	end := max(c.began+wait.allWaits, wait.began+wait.limits.WithoutProgress)
 	if end <= wait.now {
 		end = wait.began + wait.limits.Total // the wait was extended, because the bank makes progress

@@ -11,7 +11,7 @@ func TestLongWaitsShareOneCountdown(t *testing.T) {
 		t.Helper()
 		w := runningWait{waitingFor: "an answer", began: began * time.Second, now: now * time.Second, commits: commits}
 		w.limits.WithoutProgress, w.limits.Total, w.allWaits = 10*time.Second, 180*time.Second, 75*time.Second
-		if got := teller.describe(w); got != want {
+		if got := teller.startAndDescribe(w); got != want {
 			t.Errorf("at %d s: got %q, want %q", now, got, want)
 		}
 	}

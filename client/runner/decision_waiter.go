@@ -48,7 +48,7 @@ func (w *decisionWaiter) waitForDecisions(ctx context.Context) (problems []recor
 	for cluster := range w.nodes.topology.Clusters {
 		undecided := w.undecidedIn(cluster)
 		// The long wait is skipped if the user wants a quick run, or if the bank has already shown another bug.
-		if len(undecided) == 0 || !w.checker.checksTimeouts() || !w.checker.isUseful() {
+		if len(undecided) == 0 || !w.checker.checksTimeouts() || !w.checker.couldFindNewBug() {
 			continue
 		}
 

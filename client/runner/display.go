@@ -50,7 +50,7 @@ func (d *progressDisplay) showWait(waitingFor string, began time.Duration, limit
 	current := d.limits.current()
 	allWaits := timeouts.Election + current.Settings.Deadline + timeouts.Resolve + current.StuckCheck() + timeouts.Idle
 
-	text := d.countdown.describe(runningWait{
+	text := d.countdown.startAndDescribe(runningWait{
 		waitingFor: waitingFor,
 		began:      began,
 		now:        now,

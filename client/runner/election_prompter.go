@@ -24,10 +24,6 @@ import (
 //	promptAfterLeaderLoss  once, right after a fault command has taken a cluster's leader
 //	promptIfDue            now and then, while the runner waits for a leader or a lagging node (or promptInBackground)
 //	promptDuringPause      all the time, while the runner itself holds the next command back
-//
-// Some nodes have an adapter in front: a program that translates paxbank's calls. An adapter answers reads by itself,
-// so a read never reaches its node. It passes a transfer on only if its node leads. To start an election in such a
-// bank, nameStandIns tells one adapter to pass transfers on all the same.
 type electionPrompter struct {
 	traits  *bankTraits      // what is known about the kind of bank
 	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
@@ -159,25 +155,4 @@ func (p *electionPrompter) readUntilLeaderAppears(
 		_, _ = p.control.connections.Bank(candidates[0]).Read(readCtx, read) // the answer does not matter
 		cancel()
 	}
-}
-
-// nameStandIns picks one node in each given cluster with a majority to take transfers although it does not lead, so
-// that a transfer can trigger an election. It announces the choice to the adapters, the translating programs in front
-// of the nodes. It also notes that the clusters may not be ready.
-func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) error {
-	p.limits.retryRefusalsIn(clusters...)
-
-	var standIns []string
-	for _, cluster := range filter(clusters, p.nodes.hasMajority) {
-		candidates := p.nodes.nodesWithMajority(cluster)
-
-		// If the test set names a node that clients contact, that node is the stand-in. Otherwise the first one is.
-		contactPosition := slices.Index(candidates, p.roster.contactIn(cluster))
-		standIn := candidates[max(contactPosition, 0)]
-
-		standIns = append(standIns, standIn)
-		p.record.note(noLine, "%s has no leader: requests go to %s first, and may start an election",
-			p.nodes.clusterID(cluster), standIn)
-	}
-	return p.roster.send(ctx, &pb.Roster{StandIns: standIns})
 }

@@ -34,47 +34,49 @@ type failoverLatency struct {
 
 // startLatencyOfNextCommand notes that the next command is due now, so that its latency counts from here. It returns
 // that time.
-func (h *failoverLatency) startLatencyOfNextCommand() time.Duration {
-	h.intendedSendTime = h.clock.now()
-	return h.intendedSendTime
+func (l *failoverLatency) startLatencyOfNextCommand() time.Duration {
+	l.intendedSendTime = l.clock.now()
+	return l.intendedSendTime
 }
 
 // bankIsHealthy reports whether no link is cut, and every cluster has had its leader since before the next command was
 // due to be sent. If so, no failover can have delayed that command.
-func (h *failoverLatency) bankIsHealthy() bool {
+func (l *failoverLatency) bankIsHealthy() bool {
 	var electedLate []int
-	h.control.bank.WithFailoverLog(func(log *failover.Log) {
-		electedLate = h.nodes.clustersWhere(func(cluster int) bool {
-			return log.HasLeaderSince(cluster) > h.intendedSendTime
+	l.control.bank.WithFailoverLog(func(log *failover.Log) {
+		electedLate = l.nodes.clustersWhere(func(cluster int) bool {
+			electedAt := log.HasLeaderSince(cluster) // later than any time if there is no leader yet
+			return electedAt > l.intendedSendTime
 		})
 	})
-	return electedLate == nil && h.nodes.cuts.None()
+	return electedLate == nil && l.nodes.cuts.None()
 }
 
 // canBeServedNow reports whether the clusters of a call have their leaders, and no cut link is in its way.
-func (h *failoverLatency) canBeServedNow(call *record.Call) bool {
-	route := h.items.routeOf(&call.Command)
+func (l *failoverLatency) canBeServedNow(call *record.Call) bool {
+	route := l.items.routeOf(&call.Command)
 
 	inFailover := false
-	h.control.bank.WithFailoverLog(func(log *failover.Log) {
+	l.control.bank.WithFailoverLog(func(log *failover.Log) {
 		lacksLeader := func(cluster int) bool { return log.HasLeaderSince(cluster) == failover.Never }
 		inFailover = slices.ContainsFunc(route.clusters, lacksLeader)
 	})
-	return !inFailover && !h.timer.takesDetour(route)
+	return !inFailover && !l.timer.takesDetour(route)
 }
 
 // recordForBatch sets Call.Held, the time for which a failover delayed the sending, for the calls of a batch that has
 // ended. A call's delay counts from batchDue, or from when the calls that it waited for would have ended. dependents[i]
 // are the calls that had to wait for call i.
-func (h *failoverLatency) recordForBatch(calls []record.Call, dependents []dependents, batchDue time.Duration) {
+func (l *failoverLatency) recordForBatch(calls []record.Call, dependents []dependents, batchDue time.Duration) {
 	due := slices.Repeat([]time.Duration{batchDue}, len(calls))
 
 	// While maxOutstanding commands are held, no further one would have been sent. So the later ones are not held.
 	heldCalls := 0
-	for i := 0; i < len(calls) && heldCalls < h.maxOutstanding; i++ {
+	for i := 0; i < len(calls) && heldCalls < l.maxOutstanding; i++ {
 		call := &calls[i]
-		wouldHaveEnded := h.recordHeld(call, due[i]) + call.Latency()
-		h.noteAnswered(call)
+		couldBeSentAt := l.recordHeld(call, due[i])
+		wouldHaveEnded := couldBeSentAt + call.Latency()
+		l.noteAnswered(call)
 
 		for _, dependent := range dependents[i] {
 			due[dependent] = max(due[dependent], wouldHaveEnded)
@@ -87,17 +89,19 @@ func (h *failoverLatency) recordForBatch(calls []record.Call, dependents []depen
 
 // recordForSingleCall sets Call.Held to the time for which failovers delayed the sending of a call, in a set whose
 // commands run one after the other. It also works out when the next command is due.
-func (h *failoverLatency) recordForSingleCall(call *record.Call) {
+func (l *failoverLatency) recordForSingleCall(call *record.Call) {
+	couldBeSentAt := l.recordHeld(call, l.intendedSendTime)
+
 	// A call that is still under way has no end yet, and so a negative latency. It holds up no other.
-	h.intendedSendTime = h.recordHeld(call, h.intendedSendTime) + max(0, call.Latency())
+	l.intendedSendTime = couldBeSentAt + max(0, call.Latency())
 }
 
 // recordHeld sets Call.Held to the time for which failovers delayed the sending of a call, which should have been sent
 // at due. It returns the time at which these failovers were over.
-func (h *failoverLatency) recordHeld(call *record.Call, due time.Duration) (couldBeSentAt time.Duration) {
-	clusters := h.items.routeOf(&call.Command).clusters
+func (l *failoverLatency) recordHeld(call *record.Call, due time.Duration) (couldBeSentAt time.Duration) {
+	clusters := l.items.routeOf(&call.Command).clusters
 
-	h.control.bank.WithFailoverLog(func(log *failover.Log) {
+	l.control.bank.WithFailoverLog(func(log *failover.Log) {
 		for _, cluster := range clusters {
 			held, until := log.TimeHeldByFailover(cluster, due, call.Start)
 			call.Held = max(call.Held, held)
@@ -110,10 +114,10 @@ func (h *failoverLatency) recordHeld(call *record.Call, due time.Duration) (coul
 // noteAnswered tells the log of failovers about the answer to a call. If the call was executed, the failover of its
 // clusters had ended by then, so it has not delayed later calls. A call that names an item or cluster which does not
 // exist is ignored.
-func (h *failoverLatency) noteAnswered(call *record.Call) {
-	route := h.items.routeOf(&call.Command)
+func (l *failoverLatency) noteAnswered(call *record.Call) {
+	route := l.items.routeOf(&call.Command)
 	if route.exists {
-		request := h.timer.asRequest(call, route.first(), route.last())
-		h.control.bank.WithFailoverLog(func(log *failover.Log) { log.NoteAnswer(request) })
+		request := l.timer.asRequest(call, route.first(), route.last())
+		l.control.bank.WithFailoverLog(func(log *failover.Log) { log.NoteAnswer(request) })
 	}
 }

@@ -9,12 +9,12 @@ import (
 	"paxbank/client/record"
 )
 
-// failoverTimer measures the failovers of a set, and marks the commands that a failover or a cut has hindered. A
-// failover is the time in which a cluster has a majority but no working leader. Reports leave hindered commands out of
-// the figures for a healthy bank.
+// failoverTimer measures the failovers of a set. A failover is the time in which a cluster has a majority but no
+// working leader. If F(n1) fails the leader at 1 s, and n2 serves requests from 3 s on, the record gets a failover of 2
+// s.
 //
-// A cut is a link between nodes on which the test set has blocked all messages. A deposed leader is one that a cut has
-// separated from its majority. Clients are sent to it on purpose, to test that it serves nothing.
+// The timer also marks the commands that a failover or a cut link has hindered. Reports leave these commands out of the
+// figures for a healthy bank.
 type failoverTimer struct {
 	clock   runClock       // the time since the start of the run
 	traits  *bankTraits    // what is known about the kind of bank
@@ -28,7 +28,7 @@ type failoverTimer struct {
 	// sentCalls has an entry for each valid command so far.
 	sentCalls []sentCall
 	// askingDeposedLeader lists the clusters whose clients first ask a leader that a cut has separated from its
-	// majority. That lasts until the next fault command.
+	// majority, to test that this leader serves nothing. That lasts until the next fault command.
 	askingDeposedLeader []int
 }
 
@@ -118,12 +118,14 @@ func (t *failoverTimer) stopAndRecord() {
 	requests := make([]failover.Request, len(t.sentCalls))
 	for i, sent := range t.sentCalls {
 		requests[i] = t.asRequest(&t.set.Calls[sent.index], sent.from, sent.to)
+
+		// Excused says that the duration of a request tells nothing about a leader.
 		requests[i].Excused = requests[i].Excused || sent.crossedCut || t.wasTimedBySet(sent)
 	}
 	service := t.control.bank.StopTiming(requests)
 
 	for _, span := range service.Failovers {
-		line := max(span.Cause, 0) // 0 if no fault command caused it
+		line := max(span.Cause, noLine) // noLine if no fault command caused it
 		t.set.AddFailover(t.nodes.clusterID(span.Cluster), line, span.Start, span.End, span.Unfinished)
 
 		// Idle is the part of the failover in which a node already claimed to lead, and no request was waiting.
@@ -138,7 +140,8 @@ func (t *failoverTimer) stopAndRecord() {
 	for i, sent := range t.sentCalls {
 		call := &t.set.Calls[sent.index]
 		waitedForElection := call.Held > 0
-		metFault := waitedForElection || sent.tookDetour || !service.Healthy(&requests[i])
+		metFailover := !service.Healthy(&requests[i])
+		metFault := waitedForElection || sent.tookDetour || metFailover
 		knownToBeHindered := metFault && t.set.HealthKnown
 		call.Hindered = knownToBeHindered || isMidflightSet
 	}

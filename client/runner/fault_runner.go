@@ -50,9 +50,11 @@ type faultRunner struct {
 	resharder    *resharder     // executes PrintReshard
 }
 
-// execute executes the fault command or PrintReshard at a position of the set, after all earlier commands have ended.
-// After a fault it waits until clusters without a majority have noticed that, and for new leaders if the bank may elect
-// only on a request. A command that would change nothing is only recorded.
+// execute executes the fault command or PrintReshard at a position of the set. The caller has waited for all earlier
+// commands to end. A command that would change nothing, such as F for a node that is down, is only recorded.
+//
+// After a fault, execute waits until the nodes of a cluster that has lost its majority have noticed the loss. It also
+// waits for new leaders, if the bank may elect only on a request.
 func (f *faultRunner) execute(ctx context.Context, position int) {
 	command := f.record.set.Set.Commands[position]
 
@@ -69,14 +71,15 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 		return
 	}
 
-	leadersBeforeCut := f.apply(ctx, command)
-	f.announceLiveNodes(ctx, command.Line)
+	leadersBeforeCut := f.apply(ctx, command) // nil unless the command has cut links
+	f.timeFailoversAndSendRoster(ctx, command.Line)
 	f.record.addProblems(f.leaderWaiter.waitForStepDown(ctx))
 
-	// Under the strict rules, a bank must elect by itself, so the next command is sent at once. The lenient rules let
-	// it wait for a request, so the runner prompts the election and waits for it. It also does so for a bank that has
-	// been seen to elect only when a transfer arrives.
-	if f.traits.lenientRules || f.control.bank.ElectsOnlyOnTransfer {
+	// Under the strict rules, a bank must elect a leader by itself, so the next command is sent at once. Under the
+	// lenient rules (Options.Nudge), the bank may wait for a request, so the runner triggers the election and waits for
+	// the leader. The same goes for a bank that has been seen to elect only when a transfer arrives.
+	electsOnRequest := f.traits.lenientRules || f.control.bank.ElectsOnlyOnTransfer
+	if electsOnRequest {
 		f.record.addProblems(f.leaderWaiter.waitForLeadersAfterFault(ctx))
 	}
 
@@ -116,10 +119,10 @@ func (f *faultRunner) apply(ctx context.Context, command testset.Command) (leade
 	return nil
 }
 
-// announceLiveNodes follows up on the fault command in a line of the test set. It starts to time the failovers, sends
-// reads to trigger elections where that is allowed, and sends the list of live nodes to a bank that has asked for it.
-// It is safe to repeat: a cluster whose state has not changed starts no new failover.
-func (f *faultRunner) announceLiveNodes(ctx context.Context, line int) {
+// timeFailoversAndSendRoster follows up on the fault command in a line of the test set. It starts to time the
+// failovers, sends reads to trigger elections where that is allowed, and sends the list of live nodes (the roster) to a
+// bank that has asked for it. It is safe to repeat: a cluster whose state has not changed starts no new failover.
+func (f *faultRunner) timeFailoversAndSendRoster(ctx context.Context, line int) {
 	lostLeader := f.timer.startTimingAfterFault(line)
 	f.prompter.promptAfterLeaderLoss(ctx, lostLeader)
 	f.roster.sendAfterFault(ctx, line)
@@ -145,15 +148,19 @@ func (f *faultRunner) failLeaders(ctx context.Context, command testset.Command) 
 	return f.switcher.fail(ctx, command, leaders)
 }
 
-// recoverNode executes R: it connects the node again, and waits until the node has caught up.
+// recoverNode executes R: it connects the node again, and waits until the node has caught up. It then lets the bank
+// finish the transfers that were blocked while the node was away.
 func (f *faultRunner) recoverNode(ctx context.Context, command testset.Command) {
 	if err := f.switcher.reconnect(ctx, command); err != nil {
 		f.record.addNotExecuted(command, []string{command.Node}, err)
 		return
 	}
 
-	f.announceLiveNodes(ctx, command.Line) // the cluster may have its majority again
+	f.timeFailoversAndSendRoster(ctx, command.Line) // the cluster may have its majority again
+
+	// Waits ignore a node that has stopped answering. If that node leads, the wait below has to see it.
 	f.idleWaiter.retryUnresponsiveNodes(ctx)
+
 	f.waitForReturnedNode(ctx, command.Node)
 	f.finishBlockedWork(ctx)
 }
@@ -192,7 +199,7 @@ func (f *faultRunner) healLinks(ctx context.Context, command testset.Command) {
 	f.proxy.links.Heal(cutByPartition, onlyAt...)
 	f.noteChangedCuts(command)
 
-	f.announceLiveNodes(ctx, command.Line)
+	f.timeFailoversAndSendRoster(ctx, command.Line)
 	f.record.noteExecuted(command, onlyAt, "links healed")
 
 	for _, id := range filter(wereOutOfReach, f.nodes.isInReachOfLeader) {
@@ -210,8 +217,8 @@ func (f *faultRunner) noteChangedCuts(command testset.Command) {
 // waitForReturnedNode notes that a node is within reach of its cluster again, and waits until the node has caught up.
 func (f *faultRunner) waitForReturnedNode(ctx context.Context, id string) {
 	cluster := f.nodes.clusterOf[id]
-	f.session.AskFirst(cluster, noNode) // reads no longer go first to a leader that was cut off
-	f.limits.addToHistory(timeouts.NodeReturned, cluster)
+	f.session.AskFirst(cluster, noNode)                   // reads no longer go first to a leader that was cut off
+	f.limits.addToHistory(timeouts.NodeReturned, cluster) // an election that has timed out gets another chance
 	f.nodes.mayBeBehind.add(id)
 
 	f.record.addProblems(f.catchUp.waitForCatchUp(ctx, id))
@@ -236,8 +243,8 @@ func (f *faultRunner) sendClientsToDeposedLeaders(leadersBeforeCut []string) {
 			continue
 		}
 
-		f.session.SetLeader(cluster, leader)
-		f.session.AskFirst(cluster, leader)
+		f.session.SetLeader(cluster, leader) // for the next request, until an answer names another leader
+		f.session.AskFirst(cluster, leader)  // for all reads, as long as this node answers them with a balance
 		f.timer.askingDeposedLeader = append(f.timer.askingDeposedLeader, cluster)
 		f.record.note(noLine, "clients ask %s first, which led %s", leader, f.nodes.clusterID(cluster))
 	}

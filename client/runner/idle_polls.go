@@ -58,14 +58,16 @@ func (p *idlePolls) poll(ctx context.Context) (done bool, waitingFor string) {
 		waiting.Shorten(ctx, timeouts.ShortWait)
 	}
 
-	switch {
-	case hasBusyCluster:
+	if hasBusyCluster {
 		p.handleBusyClusters(ctx, work)
 		return false, work.firstBusyClusterNeeds
-	case hasOpenTransactions:
+	}
+	if hasOpenTransactions {
 		return p.checkOpenTransactions(work)
-	case p.observer.unchangedFor() < p.roundTrip:
-		// All nodes can look idle while the proxy still delays a message that will give one of them work.
+	}
+
+	// All nodes can look idle while the proxy still delays a message that will give one of them work.
+	if p.observer.unchangedFor() < p.roundTrip {
 		return false, "the delayed messages to arrive"
 	}
 	return true, ""

@@ -42,14 +42,16 @@ type idleWaitKind struct {
 	// blockedAfter matters if a cluster has no majority, so that transfers in other clusters cannot finish. The wait
 	// ends once these transfers have not changed for so long.
 	blockedAfter time.Duration
+	// problemKind is the kind of problem that the wait returns if it times out.
+	problemKind record.ProblemKind
 }
 
 // The points of a set at which the runner waits for idle nodes.
 var (
-	betweenCommands = idleWaitKind{blockedAfter: 500 * time.Millisecond}
-	atEndOfSet      = idleWaitKind{isEndOfSet: true, blockedAfter: 2 * time.Second}
+	betweenCommands = idleWaitKind{blockedAfter: 500 * time.Millisecond, problemKind: record.NotIdle}
+	atEndOfSet      = idleWaitKind{isEndOfSet: true, blockedAfter: 2 * time.Second, problemKind: record.NotIdleAtEnd}
 	// afterAudit follows atEndOfSet, which has already given the blocked transfers their time.
-	afterAudit = idleWaitKind{isEndOfSet: true}
+	afterAudit = idleWaitKind{isEndOfSet: true, problemKind: record.NotIdleAtEnd}
 )
 
 // waitUntilIdle waits until coordinators have decided the transfers that they must abort, and the nodes are idle. If
@@ -97,7 +99,7 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, kind idleWaitKind, setHa
 	}
 
 	w.noteTimeout(polls)
-	return append(result.problems, w.timeoutProblem(polls, result.timeoutText))
+	return append(result.problems, w.timeoutProblem(kind, polls, result.timeoutText))
 }
 
 // noteTimeout notes for the later waits and commands of the set that a wait for idle nodes has timed out, which
@@ -112,23 +114,19 @@ func (w *idleWaiter) noteTimeout(polls *idlePolls) {
 }
 
 // timeoutProblem returns the problem, with the given text, for a wait for idle nodes that has timed out.
-func (w *idleWaiter) timeoutProblem(polls *idlePolls, text string) record.Problem {
+func (w *idleWaiter) timeoutProblem(kind idleWaitKind, polls *idlePolls, text string) record.Problem {
 	// 10 s are too short to tell a wrong bank from a slow one, unless the bank has shown another bug. A run that only
 	// searches for a smaller failing set (Shrinking) needs no certainty.
 	timeoutSuffices := w.checker.bankHasOtherBug() || w.limits.settings.Shrinking
 
-	problem := record.Problem{
-		Kind:   record.NotIdle,
+	return record.Problem{
+		Kind:   kind.problemKind,
 		Reason: polls.timeoutReason,
 		// No cluster is named if only two-phase commits were left, because those concern several clusters.
 		Clusters:     w.nodes.clusterIDs(polls.busyClusters...),
 		Inconclusive: !timeoutSuffices,
 		Text:         text,
 	}
-	if polls.isEndOfSet {
-		problem.Kind = record.NotIdleAtEnd
-	}
-	return problem
 }
 
 // newIdlePolls returns the state of one wait for idle nodes, before its first poll.

@@ -47,7 +47,7 @@ func (r *Runner) repeatAfterLatePort(ctx context.Context, runOnce setAttempt) (r
 			return r.endSetAfterLatePort(ctx, result, err)
 		}
 
-		r.hasRunSet = hadRunSet
+		r.hasRunSet = hadRunSet      // the run that is thrown away does not count
 		r.proxy.provedToWork = false // so that the next reset looks for new ports, and forwards them
 	}
 }

@@ -46,7 +46,8 @@ func (f *faultInjector) applyToLinks(kind testset.Kind, selection linkSelection)
 
 	links := selection.links()
 	isSelected := func(l link) bool {
-		isNamed := selection.from == nil || slices.Contains(links, l)
+		meansAllLinks := selection.from == nil // as a plain Release does
+		isNamed := meansAllLinks || slices.Contains(links, l)
 		return isNamed && !l.isFrozenNode()
 	}
 
@@ -135,7 +136,7 @@ func (f *faultInjector) restart(ctx context.Context, line int, ids []string) err
 	}
 
 	// A failover begins with the kill, and not only with the restart.
-	f.timer.startTimingAfterMidflightFault(line, f.holds.leaveMajorityTo)
+	f.timer.startTimingAfterMidflightFault(line, f.holds.reachesMajority)
 
 	if err := f.restarter.restartIfKilled(ctx, ids...); err != nil {
 		return err

@@ -1,49 +1,10 @@
 package runner
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	"paxbank/client/record"
 )
-
-// link is the way of messages from one node to another. The way back is another link.
-type link struct{ from, to string }
-
-// linkSelection is the links that a command names: "c1 > c2" in one direction, or "c1 | c2" in both.
-type linkSelection struct {
-	// from is nil if the command names no nodes, as in a plain Release. It then means all links.
-	from, to []string
-	bothWays bool
-}
-
-// links returns each link from a node on one side of the selection to another node on the other side.
-func (s linkSelection) links() (links []link) {
-	for _, from := range s.from {
-		for _, to := range filter(s.to, func(id string) bool { return id != from }) {
-			links = append(links, link{from: from, to: to})
-			if s.bothWays {
-				links = append(links, link{from: to, to: from})
-			}
-		}
-	}
-	return links
-}
-
-// String describes the selection for a sentence, as in "from n1 to n2 n3".
-func (s linkSelection) String() string {
-	if s.from == nil {
-		return "on all links"
-	}
-
-	from := strings.Join(s.from, " ")
-	to := strings.Join(s.to, " ")
-	if s.bothWays {
-		return fmt.Sprintf("between %s and %s", from, to)
-	}
-	return fmt.Sprintf("from %s to %s", from, to)
-}
 
 // frozenNode returns the entry of heldLinks that stands for a frozen node.
 func frozenNode(id string) link { return link{from: id} }
@@ -135,9 +96,9 @@ func (h *heldLinks) end(matches func(link) bool, endInProxy func(link)) {
 	}
 }
 
-// leaveMajorityTo reports whether a node runs, and the holds still let it exchange messages with a majority of its
+// reachesMajority reports whether a node runs, and the holds still let it exchange messages with a majority of its
 // cluster. If not, the node cannot lead, whatever it believes.
-func (h *heldLinks) leaveMajorityTo(id string) bool {
+func (h *heldLinks) reachesMajority(id string) bool {
 	running := h.responsive.notFrozen()
 	members := h.nodes.membersOf(h.nodes.clusterOf[id])
 

@@ -20,10 +20,11 @@ type request struct {
 	// sends are the sends since the faults last ended, as they do at Wait(idle).
 	sends []*send
 
-	// isRecorded says that the outcome of the request has been written into the record.
-	isRecorded bool
-	// isFinal says that this outcome must also hold for all later sends.
-	isFinal bool
+	// outcomeIsRecorded says that the answers to the sends have been combined into an outcome in the record. That
+	// happens when the faults end, as they do at Wait(idle).
+	outcomeIsRecorded bool
+	// outcomeIsFinal says that the recorded outcome must also hold for all later sends.
+	outcomeIsFinal bool
 	// isAdapterReadDuringFault marks a read that says nothing about the bank. An adapter (a program in front of a node
 	// that translates paxbank's calls) answers it from its node's stored balance, and during a fault that may be a
 	// balance which a right bank is going to undo.

@@ -16,17 +16,16 @@ import (
 // resender sends transfers of a mid-flight set again under their old client id and timestamp, as a client does that has
 // lost an answer. It also checks the answers: the bank must answer a resend, and must not change a final outcome.
 //
-// A mid-flight set injects faults while transfers are under way. A phase is a stretch of the set up to the next command
-// that ends its faults, such as Wait(idle). When a phase ends, the answers to all sends of each request are combined
-// into its recorded outcome.
+// For example, Start(1, 51, 5) commits, but Kill(c1.leader) loses the answer. Resend then reaches the new leader, which
+// must answer "committed", and must not move the money a second time.
 type resender struct {
-	traits  *bankTraits          // what is known about the kind of bank
-	nodes   *nodeStates          // which nodes are live, and which clusters have a majority
-	items   *itemLocations       // which cluster has each item
-	record  *recorder            // the record of the set
-	rules   *retryRules          // decides whether a command deserves another try
-	stuck   *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
-	unknown *unknownCalls        // the transfers whose outcome is still unknown
+	traits     *bankTraits          // what is known about the kind of bank
+	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
+	items      *itemLocations       // which cluster has each item
+	record     *recorder            // the record of the set
+	retryRules *retryRules          // decides whether a command deserves another try
+	stuck      *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
+	unknown    *unknownCalls        // the transfers whose outcome is still unknown
 
 	phase  *midflightPhase  // what has happened since the last Wait(idle)
 	holds  *heldLinks       // the links whose messages are held back, and the frozen nodes
@@ -43,7 +42,7 @@ func (s *resender) resendLatest(
 	ctx context.Context, step *testset.Step, receivers []string,
 ) (whatHappened string, err error) {
 	for _, r := range slices.Backward(s.sender.requests) {
-		if r.transfer != nil && !r.isRecorded {
+		if r.transfer != nil && !r.outcomeIsRecorded {
 			whatHappened = fmt.Sprintf("the transfer of line %d is sent again", s.callOf(r).Command.Line)
 			return whatHappened, s.resend(ctx, r, step, receivers)
 		}
@@ -51,22 +50,17 @@ func (s *resender) resendLatest(
 	return "", situationMissedError("no transfer was sent")
 }
 
-// resendAll executes Resend(c1): it sends every transfer of the set again whose sender is in the cluster of one of the
-// named nodes. It skips a transfer whose recorded outcome a resend could still change. If receivers has a node, only
-// that node gets them.
+// resendAll executes Resend(c1), for which named has the nodes of c1. It sends every transfer of the set again whose
+// sender is in such a cluster, except those that a resend could make the record wrong about. If receivers has a node,
+// only that node gets the transfers.
 func (s *resender) resendAll(
 	ctx context.Context, step *testset.Step, receivers, named []string,
 ) (whatHappened string, err error) {
 	count := 0
 	for _, r := range s.sender.requests {
-		call := s.callOf(r)
-		cluster, _ := s.items.clusterOf(call.Command.From)
-		isNamed := slices.ContainsFunc(named, func(id string) bool { return s.nodes.clusterOf[id] == cluster })
-
-		// The outcome of a transfer from an earlier phase is in the record. Unless it is final, a resend could change
-		// it.
-		mayBeResent := !r.isRecorded || r.isFinal || call.Resolved
-		if r.transfer == nil || !isNamed || !mayBeResent {
+		cluster, _ := s.items.clusterOf(s.callOf(r).Command.From)
+		isInNamedCluster := slices.ContainsFunc(named, func(id string) bool { return s.nodes.clusterOf[id] == cluster })
+		if r.transfer == nil || !isInNamedCluster || s.resendCouldFalsifyRecord(r) {
 			continue
 		}
 
@@ -78,6 +72,18 @@ func (s *resender) resendAll(
 	return fmt.Sprintf("paxbank sends %s again", sentence.Counted(count, "transfer")), nil
 }
 
+// resendCouldFalsifyRecord reports whether the record already has an outcome for a transfer, and a right bank could
+// still change that outcome if it got the transfer again.
+//
+// Say that a cluster without a leader refused a transfer before the last Wait(idle). The record says that the transfer
+// had no effect, but a resend would now commit it. That cannot happen if the bank has executed the transfer, has marked
+// its refusal as final, or has told the outcome through the call Resolve.
+func (s *resender) resendCouldFalsifyRecord(r *request) bool {
+	wasToldByResolve := s.callOf(r).Resolved
+	bankMustKeepOutcome := r.outcomeIsFinal || wasToldByResolve
+	return r.outcomeIsRecorded && !bankMustKeepOutcome
+}
+
 // resend sends one transfer again for the command Resend, and does not wait for the answer.
 func (s *resender) resend(ctx context.Context, r *request, step *testset.Step, receivers []string) error {
 	if err := s.sender.checkReceiver(&s.callOf(r).Command, receivers); err != nil {
@@ -87,7 +93,7 @@ func (s *resender) resend(ctx context.Context, r *request, step *testset.Step, r
 	s.phase.hasFaults = true
 	s.noteResent(r)
 
-	sent := s.sender.sendInBackground(ctx, r, cmp.Or(receivers...), step.Duration())
+	sent := s.sender.sendInBackground(ctx, r, firstOrNoNode(receivers), step.Duration())
 	sent.mustBeAnswered = s.holds.isEmpty()
 	s.phase.latestSend = sent
 	return nil
@@ -106,7 +112,7 @@ func (s *resender) noteResent(r *request) {
 func (s *resender) finishRequests(ctx context.Context) {
 	for _, r := range s.sender.requests {
 		s.checkIgnoredResend(ctx, r)
-		if !r.isRecorded {
+		if !r.outcomeIsRecorded {
 			s.sender.recordOutcome(r)
 		}
 		s.checkAnswersAgree(r)
@@ -124,10 +130,10 @@ func (s *resender) checkIgnoredResend(ctx context.Context, r *request) {
 
 	// The check works on a copy, because the recorded outcome must not change.
 	call := *s.callOf(r)
-	call.Command.Text += ", sent again,"
+	call.Command.Text += ", sent again," // for the text of the problem
 
 	s.stuck.checkAfterTimeout(ctx, &call, func(deadline time.Duration) bool {
-		sent := s.sender.sendInBackground(ctx, r, "", deadline.Truncate(time.Millisecond))
+		sent := s.sender.sendInBackground(ctx, r, noNode, deadline.Truncate(time.Millisecond))
 		timedOut := s.hasTimedOut(sent)
 
 		call.Outcome = sent.answer.Outcome
@@ -142,7 +148,7 @@ func (s *resender) checkIgnoredResend(ctx context.Context, r *request) {
 func (s *resender) hasTimedOut(sent *send) bool {
 	<-sent.done
 	hasNoResult := sent.answer.Outcome == outcome.Unknown || sent.answer.Outcome == outcome.Unavailable
-	return hasNoResult && s.rules.usedUpDeadline(sent.end-sent.start)
+	return hasNoResult && s.retryRules.usedUpDeadline(sent.end-sent.start)
 }
 
 // checkAnswersAgree waits for the sends of a request, and records a violation for each answer that contradicts the
@@ -203,6 +209,7 @@ func (s *resender) resendUnknownTraffic(ctx context.Context) {
 		<-sent.done
 
 		if s.traits.isFinal(&sent.answer) {
+			// recordOutcome replaces the recorded answer, so what the earlier sends have left there is carried over.
 			call := s.callOf(r)
 			sent.answer.Attempts += call.Attempts
 			sent.answer.Asked = cmp.Or(call.Asked, call.Node)

@@ -2,12 +2,10 @@ package runner
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -31,10 +29,6 @@ import (
 //	phase ends   Wait(idle), a move, and ordinary faults such as F(n1)           endPhaseAndExecute
 //
 // A phase is the commands from one phase end to the next. Its holds and freezes end with it.
-//
-// A step can fail in two ways. Either paxbank cannot execute it, which is a problem of the set. Or the bank never comes
-// to the situation that the step needs, as when no message is held. That is no mistake of the bank. In both cases the
-// further steps are left out. Only a set with its own time limits skips just the step that has missed its situation.
 type midflightRunner struct {
 	// skipsMissedSteps says that the set has a wait with its own time limit ("within"). Such a set goes on after a step
 	// that does not find its situation. Any other set leaves out all its further faults.
@@ -85,23 +79,9 @@ type midflightPhase struct {
 	failedElections []int
 }
 
-// situationMissedError reports that the bank has not come to the situation that a mid-flight command needs. That is no
-// mistake of the bank: a right bank with another protocol may never come there.
-type situationMissedError string
-
-// Error says what did not happen.
-func (e situationMissedError) Error() string { return string(e) }
-
 // isMidflightCommand reports whether a command is one of those that set up a fault while a transfer is under way:
 // Start, Resend, Wait, Hold, Kill and the like.
 func isMidflightCommand(command testset.Command) bool { return command.Step != nil }
-
-// isSituationMissed reports whether err says that the situation which a command needs did not arise, such as a held
-// message or a node with some role.
-func isSituationMissed(err error) bool {
-	_, isMissed := errors.AsType[situationMissedError](err)
-	return isMissed
-}
 
 // runCommands runs the commands of a set that injects faults while transfers are under way. Before the first command
 // such as Start or Hold, it inserts a few transfers that make the clusters connect to each other. After an interrupt it
@@ -112,7 +92,8 @@ func (m *midflightRunner) runCommands(ctx context.Context) {
 	forgetOutcomes := m.sender.clients.keepOutcomesOfMainClient()
 	defer forgetOutcomes()
 
-	// The warm-up inserts commands into the record's list. This loop goes over the list as it was before.
+	// The warm-up inserts commands into the record's list, which moves the later ones. This loop goes over the list as
+	// it was before.
 	for position, command := range set.Set.Commands {
 		m.exits.recordCrashes()
 		if m.obstacles.skipsRestOfSet() {
@@ -126,7 +107,9 @@ func (m *midflightRunner) runCommands(ctx context.Context) {
 			m.warmUp.run(ctx, position)
 			m.sender.window.open() // from here on, a slow bank gets fewer generated requests at a time
 		}
-		m.runCommand(ctx, command, position+m.warmUp.addedCommands)
+
+		positionInRecord := position + m.warmUp.addedCommands
+		m.runCommand(ctx, command, positionInRecord)
 	}
 
 	m.endPhase(ctx)
@@ -144,7 +127,7 @@ func (m *midflightRunner) runCommand(ctx context.Context, command testset.Comman
 	switch {
 	case !isRequest(command) && ctx.Err() != nil:
 		// After an interrupt, only the requests are still recorded.
-	case command.EndsFaults():
+	case command.EndsFaults(): // Wait(idle), a move, or an ordinary fault such as F(n1)
 		m.endPhaseAndExecute(ctx, command, position)
 	case isRequest(command):
 		m.runRequest(ctx, command)
@@ -186,7 +169,7 @@ func (m *midflightRunner) receiverOf(ctx context.Context, start testset.Command)
 	if err == nil {
 		err = m.sender.checkReceiver(&start, receivers)
 	}
-	if err != nil && !m.skipsOnly(err) {
+	if err != nil && !m.skipsOnlyThisStep(err) {
 		m.leaveOutFurtherFaults(start, err)
 	}
 	return receivers
@@ -221,7 +204,7 @@ func (m *midflightRunner) endPhaseAndExecute(ctx context.Context, command testse
 // Killed nodes stay down.
 func (m *midflightRunner) endPhase(ctx context.Context) {
 	m.holds.releaseAll()
-	m.timer.startTimingAfterMidflightFault(m.record.set.Set.Line, m.holds.leaveMajorityTo)
+	m.timer.startTimingAfterMidflightFault(m.record.set.Set.Line, m.holds.reachesMajority)
 	m.resender.finishRequests(ctx)
 
 	canGoOn := ctx.Err() == nil && !m.limits.history().MidflightSetIsStuck()
@@ -231,115 +214,9 @@ func (m *midflightRunner) endPhase(ctx context.Context) {
 	*m.phase = midflightPhase{}
 }
 
-// runStep executes a command such as Hold, Kill, Resend or Wait(held …), and records what it did. If the command fails,
-// the set either skips it or gives up all further faults. Once they are given up, a command is only recorded as left
-// out.
-func (m *midflightRunner) runStep(ctx context.Context, command testset.Command) {
-	if m.leavesOutFaults {
-		m.record.noteExecuted(command, nil, faults.LeftOut)
-		return
-	}
-
-	set := m.record.set
-	holdsBefore := len(set.Midflight.Holds)
-
-	nodes, whatHappened, err := m.executeStep(ctx, command)
-	switch {
-	case err == nil:
-		m.record.noteExecuted(command, nodes, whatHappened)
-	case m.skipsOnly(err):
-		m.noteSkipped(command, err)
-		m.record.noteExecuted(command, nil, "skipped: "+err.Error())
-	default:
-		m.leaveOutFurtherFaults(command, err)
-		m.record.noteExecuted(command, nil, err.Error())
-	}
-
-	// A new hold gets exactly the time of its command's event, so that the judge sees it in force at that event.
-	executedAt := record.Duration(set.Events[len(set.Events)-1].At)
-	for i := holdsBefore; i < len(set.Midflight.Holds); i++ {
-		set.Midflight.Holds[i].Start = executedAt
-	}
-
-	m.timer.startTimingAfterMidflightFault(command.Line, m.holds.leaveMajorityTo)
-	changesLiveNodes := faults.Does(command.Kind, faults.Switches) // Kill and Restart do
-	if err == nil && changesLiveNodes {
-		m.roster.sendAfterFault(ctx, command.Line)
-	}
-}
-
-// executeStep does what a Wait, a Resend, or a fault such as Hold or Kill says. It returns the nodes on which it has
-// acted, and a few words about what has happened, such as "n1 killed".
-func (m *midflightRunner) executeStep(
-	ctx context.Context, command testset.Command,
-) (nodes []string, whatHappened string, err error) {
-	step := command.Step
-	nodes, err = m.roles.nodesFor(ctx, step.Nodes)
-	if err != nil {
-		return nil, "", err
-	}
-	otherNodes, err := m.roles.nodesFor(ctx, step.To)
-	if err != nil {
-		return nil, "", err
-	}
-	selection := linkSelection{from: nodes, to: otherNodes, bothWays: step.Both}
-
-	switch {
-	case command.Kind == testset.Wait:
-		whatHappened, err = m.waiter.wait(ctx, step, selection)
-		return nil, whatHappened, err
-	case command.Kind == testset.Resend && otherNodes != nil: // as in Resend(c1), for all transfers of a cluster
-		whatHappened, err = m.resender.resendAll(ctx, step, nodes, otherNodes)
-	case command.Kind == testset.Resend: // a plain Resend, for the latest transfer
-		whatHappened, err = m.resender.resendLatest(ctx, step, nodes)
-	case command.Kind.NeedsLinks():
-		whatHappened, err = m.injector.applyToLinks(command.Kind, selection)
-	default:
-		whatHappened, err = m.injector.applyToNodes(ctx, command, nodes)
-	}
-	return nodes, whatHappened, err
-}
-
-// skipsOnly reports whether err makes the set skip only the command that met it, and not all further faults. That is so
-// if the situation that the command needs did not arise, and the set has a Wait with its own time limit.
-func (m *midflightRunner) skipsOnly(err error) bool {
-	return m.skipsMissedSteps && isSituationMissed(err)
-}
-
-// noteSkipped records the line of a skipped command and the reason err, if the command is a fault such as Kill, or a
-// Wait(held …). Skipping these changes what the set tests. Only the first such command of a set is recorded.
-func (m *midflightRunner) noteSkipped(command testset.Command, err error) {
-	details := m.record.set.Midflight
-	changesTest := faults.Does(command.Kind, faults.Disturbs) || command.Step.Until == testset.UntilHeld
-	if changesTest && details.Skipped == "" {
-		details.Skipped = m.explainMiss(command, err)
-		details.SkippedLine = command.Line
-	}
-}
-
-// leaveOutFurtherFaults makes the set skip all its remaining faults after a command has failed with err, and records
-// why. It also releases all held messages and frozen nodes.
-func (m *midflightRunner) leaveOutFurtherFaults(command testset.Command, err error) {
-	if isSituationMissed(err) {
-		m.record.set.Midflight.Missed = m.explainMiss(command, err)
-		m.record.set.Midflight.MissedLine = command.Line
-	} else {
-		m.record.addNotExecuted(command, nil, err)
-	}
-
-	m.leavesOutFaults = true
-	m.holds.releaseAll()
-}
-
-// explainMiss returns the text of a command and its error, for a command whose intended situation did not arise. It
-// appends advice for the author of the set, if there is any.
-func (m *midflightRunner) explainMiss(command testset.Command, err error) string {
-	return clipText(command.Text+": "+err.Error()) + m.warmUp.advice
-}
-
-// checkThatHoldsHadEffect records a problem if the set has a Hold command, but the nodes talk to each other directly
-// and not through paxbank's proxy, so that no message could be held. It then also removes the record's note that a
-// command did not find the situation it needs, such as a held message, because the problem explains that.
+// checkThatHoldsHadEffect records a problem if the set has a Hold command that could hold no message, because the nodes
+// talk to each other directly and not through paxbank's proxy. The problem then replaces the record's note that a step
+// has missed its situation.
 func (m *midflightRunner) checkThatHoldsHadEffect() {
 	set := m.record.set
 	firstHold := slices.IndexFunc(set.Set.Commands, func(c testset.Command) bool { return c.Kind == testset.Hold })

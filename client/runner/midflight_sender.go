@@ -16,23 +16,23 @@ import (
 // midflightSender sends the transfers and reads of a mid-flight set, and writes their outcomes into the record.
 //
 // A mid-flight set injects faults while transfers are under way. Its command Start sends a request without waiting for
-// the answer, and Resend sends it again. So one request can have several sends. A phase is a stretch of the set up to
-// the next command that ends its faults, such as Wait(idle).
+// the answer, and Resend sends the request again. So one request can have several sends. Their answers are combined
+// into one outcome when the faults end, as they do at Wait(idle).
 type midflightSender struct {
 	deadline time.Duration
 	// skipsMissedSteps says that the set goes on after a wait that does not find its situation.
 	skipsMissedSteps bool
 
-	traits  *bankTraits          // what is known about the kind of bank
-	nodes   *nodeStates          // which nodes are live, and which clusters have a majority
-	items   *itemLocations       // which cluster has each item
-	session *session.Session     // the client that sends requests to the bank
-	record  *recorder            // the record of the set
-	limits  *waitLimits          // how long waits may last, given how earlier ones have ended
-	rules   *retryRules          // decides whether a command deserves another try
-	stuck   *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
-	catchUp *catchUpWaiter       // waits for recovered nodes to catch up
-	unknown *unknownCalls        // the transfers whose outcome is still unknown
+	traits     *bankTraits          // what is known about the kind of bank
+	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
+	items      *itemLocations       // which cluster has each item
+	session    *session.Session     // the client that sends requests to the bank
+	record     *recorder            // the record of the set
+	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
+	retryRules *retryRules          // decides whether a command deserves another try
+	stuck      *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
+	catchUp    *catchUpWaiter       // waits for recovered nodes to catch up
+	unknown    *unknownCalls        // the transfers whose outcome is still unknown
 
 	phase   *midflightPhase   // what has happened since the last Wait(idle)
 	holds   *heldLinks        // the links whose messages are held back, and the frozen nodes
@@ -49,7 +49,7 @@ type midflightSender struct {
 // gets the request.
 func (s *midflightSender) start(ctx context.Context, command testset.Command, receivers []string) {
 	r := s.addRequest(command)
-	s.phase.latestSend = s.sendInBackground(ctx, r, cmp.Or(receivers...), command.Step.Duration())
+	s.phase.latestSend = s.sendInBackground(ctx, r, firstOrNoNode(receivers), command.Step.Duration())
 }
 
 // sendAndWait adds a request to the record, sends it, and waits for its answer. If the bank does not execute the
@@ -64,15 +64,15 @@ func (s *midflightSender) sendAndWait(ctx context.Context, command testset.Comma
 		set.Midflight.Due = append(set.Midflight.Due, r.callIndex) // tells the judge so
 	}
 
-	took := s.tryOnce(ctx, r, s.firstDeadline(call))
+	firstTryTook := s.tryOnce(ctx, r, s.firstDeadline(call))
 	retry := func(deadline time.Duration) bool {
 		took := s.tryOnce(ctx, r, deadline)
-		return !s.isOverdue(ctx, call, took)
+		return !s.needsAnotherTry(ctx, call, took)
 	}
 
-	if s.mayCheckTimeout() && s.isOverdue(ctx, call, took) {
+	if s.mayCheckTimeout() && s.needsAnotherTry(ctx, call, firstTryTook) {
 		s.stuck.checkAfterTimeout(ctx, call, retry)
-	} else if mustBeExecuted && s.rules.isStillOwed(ctx, call) {
+	} else if mustBeExecuted && s.retryRules.isStillOwed(ctx, call) {
 		s.stuck.checkAfterRefusal(ctx, call, retry)
 	}
 
@@ -138,20 +138,22 @@ func (s *midflightSender) firstDeadline(call *record.Call) time.Duration {
 	return s.deadline
 }
 
-// isOverdue reports whether a call needs another try after one that took the given time. It does if that try ran into
-// the deadline or found no leader, and had no effect or an unknown outcome. It also does if a transfer between clusters
-// was refused without a reason while a link is cut.
-func (s *midflightSender) isOverdue(ctx context.Context, call *record.Call, took time.Duration) bool {
+// needsAnotherTry reports whether a call is to be sent again, after a try that took the given time. There are two
+// cases:
+//
+//   - The try ran into the deadline or found no leader, and it had no effect or its outcome is unknown.
+//   - A valid transfer between clusters was refused while a link is cut, and no other fault is in progress.
+func (s *midflightSender) needsAnotherTry(ctx context.Context, call *record.Call, took time.Duration) bool {
 	// If all nodes say that they have no leader, the session gives up after half of the deadline.
 	foundNoLeader := call.Outcome == outcome.Unavailable && took >= s.deadline/2
-	if s.rules.usedUpDeadline(took) || foundNoLeader {
-		return s.rules.canSendAgain(call) || call.Outcome == outcome.Unknown
+	if s.retryRules.usedUpDeadline(took) || foundNoLeader {
+		return s.retryRules.canSendAgain(call) || call.Outcome == outcome.Unknown
 	}
 
 	// Under a cut, a right coordinator may abort at once while it looks for the other leader, but only until it has
 	// found it.
 	crossesClustersUnderCut := call.Kind == crossClusterCall && !s.nodes.cuts.None()
-	return crossesClustersUnderCut && !s.phase.hasFaults && s.rules.isStillOwed(ctx, call)
+	return crossesClustersUnderCut && !s.phase.hasFaults && s.retryRules.isStillOwed(ctx, call)
 }
 
 // tryOnce sends a request, waits for the answer, writes it into the request's call, and returns the time that this
@@ -177,8 +179,8 @@ func (s *midflightSender) tryOnce(ctx context.Context, r *request, deadline time
 	return s.record.clock.now() - began
 }
 
-// certainlyHadNoEffect reports whether a transfer has been refused, and none of its sends can still be executed. That
-// is so if every send has its answer, or if one refusal was final.
+// certainlyHadNoEffect reports, for a transfer that the bank has not executed, whether none of its sends can still be
+// executed. That is so if every send has its answer, or if one refusal was final. It is false before the first send.
 func (s *midflightSender) certainlyHadNoEffect(r *request, call *record.Call) bool {
 	isUnknown := func(sent *send) bool { return sent.answer.Outcome == outcome.Unknown }
 	isFinal := func(sent *send) bool { return s.traits.isFinal(&sent.answer) }
@@ -200,7 +202,7 @@ func (s *midflightSender) checkReceiver(command *testset.Command, receivers []st
 }
 
 // sendInBackground sends a request once, and returns without waiting for the answer. node is the only node to ask, or
-// "" for the leader. A deadline of 0 means the usual one. It first waits if the cluster has too many requests under
+// noNode for the leader. A deadline of 0 means the usual one. It first waits if the cluster has too many requests under
 // way. If the bank has proved to be stuck, nothing is sent, and the answer is "unavailable".
 func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node string, deadline time.Duration) *send {
 	deadline = cmp.Or(deadline, s.deadline)
@@ -247,6 +249,8 @@ func (s *midflightSender) recordOutcome(r *request) {
 	call.ClientID = decisive.answer.Client
 	call.Timestamp = decisive.answer.Timestamp
 	call.Attempts = attempts
+
+	// Asked names the node that got the request first, also if the answer to a later send decides the outcome.
 	if first := r.sends[0]; first != decisive {
 		call.Asked = cmp.Or(first.answer.Asked, first.answer.Node, decisive.answer.Asked)
 	}
@@ -258,8 +262,8 @@ func (s *midflightSender) recordOutcome(r *request) {
 		call.Value = 0
 	}
 
-	r.isRecorded = true
-	r.isFinal = s.traits.isFinal(&decisive.answer)
+	r.outcomeIsRecorded = true
+	r.outcomeIsFinal = s.traits.isFinal(&decisive.answer)
 	if r.transfer == nil {
 		return
 	}

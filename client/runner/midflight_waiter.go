@@ -5,12 +5,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
-	"paxbank/client/internal/nodes/control"
-
-	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/session"
 	"paxbank/client/testset"
@@ -50,15 +46,16 @@ type midflightWaiter struct {
 	holds      *heldLinks        // the links whose messages are held back, and the frozen nodes
 	quiet      *quietWaiter      // waits until the logs stand still
 
-	// isStillQuiet says that the bank was quiet after a Wait(held …), and that only other such waits have followed.
+	// isStillQuiet says that the nodes' logs and locks stood still after a Wait(held …), and that only other such waits
+	// have followed.
 	isStillQuiet bool
 	// waitedOnUnusedLink says that a Wait(held …) has timed out between nodes that have never connected through the
 	// proxy.
 	waitedOnUnusedLink bool
 }
 
-// noteNextCommand clears the flag which says that the nodes' logs and locks have stopped changing, unless the next
-// command is Wait(held …). Any other command may give the bank new work.
+// noteNextCommand forgets that the bank was quiet, unless the next command is Wait(held …). Any other command may give
+// the bank new work.
 func (w *midflightWaiter) noteNextCommand(command testset.Command) {
 	isWaitForHeld := command.Step != nil && command.Step.Until == testset.UntilHeld
 	w.isStillQuiet = w.isStillQuiet && isWaitForHeld
@@ -148,82 +145,6 @@ func (w *midflightWaiter) waitForHeldMessage(
 	w.quiet.waitUntilQuiet(ctx)
 	w.isStillQuiet = true
 	return success, nil
-}
-
-// waitForLeaderAmong waits until one of the candidates leads, in each of their clusters. That node gets the role
-// "successor", and requests go to it from then on. If a cluster elects none within the limit, it notes that and returns
-// an error. A limit of 0 means the usual one.
-func (w *midflightWaiter) waitForLeaderAmong(
-	ctx context.Context, candidates []string, limit time.Duration,
-) (whatHappened string, err error) {
-	if limit == 0 {
-		limit = max(timeouts.Election, w.deadline)
-	} else {
-		// A set with its own limits may have skipped earlier steps, so that some candidates cannot win.
-		candidates = filter(candidates, w.holds.leaveMajorityTo)
-		if len(candidates) == 0 {
-			return "", situationMissedError("none of them reaches a majority")
-		}
-	}
-
-	var clusters []int
-	for _, id := range candidates {
-		if cluster := w.nodes.clusterOf[id]; !slices.Contains(clusters, cluster) {
-			clusters = append(clusters, cluster)
-			w.session.SetLeader(cluster, id) // so that a read which is to trigger the election goes to a candidate
-		}
-	}
-
-	if w.traits.lenientRules { // the strict rules want this election without any request
-		stopPrompting := w.prompter.promptDuringPause(ctx, candidates)
-		defer stopPrompting()
-	}
-	successors, failed, timeout := w.pollForSuccessors(ctx, candidates, clusters, limit)
-
-	for _, id := range successors {
-		w.phase.roles.Successors[w.nodes.clusterOf[id]] = id
-		w.session.SetLeader(w.nodes.clusterOf[id], id)
-	}
-
-	isOtherCluster := func(cluster int) bool { return !slices.Contains(clusters, cluster) }
-	failedBefore := filter(w.phase.failedElections, isOtherCluster)
-	w.phase.failedElections = append(failedBefore, failed...)
-
-	if len(failed) > 0 {
-		return "", situationMissedError(cmp.Or(timeout, "no leader was elected"))
-	}
-	return strings.Join(successors, " leads, ") + " leads", nil
-}
-
-// pollForSuccessors polls the candidates until one of them leads in each of the clusters, or for the limit. It returns
-// these leaders, the clusters that are still without one, and a sentence if the wait has timed out.
-func (w *midflightWaiter) pollForSuccessors(
-	ctx context.Context, candidates []string, clusters []int, limit time.Duration,
-) (successors []string, electing []int, timeout string) {
-	// Most banks elect by themselves, so the first read to trigger an election comes only after a second.
-	stopPrompting := w.prompter.promptInBackground(ctx, control.NewPromptSchedule(probeReadTimeout), clusters)
-	defer stopPrompting()
-
-	electing = slices.Clone(clusters)
-	mayWin := func(id string) bool {
-		return slices.Contains(candidates, id) && slices.Contains(electing, w.nodes.clusterOf[id])
-	}
-
-	result := waiting.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, waitingFor string) {
-		w.exits.recordCrashes()
-
-		for _, status := range w.control.statuses(ctx, filter(w.responsive.notFrozen(), mayWin)) {
-			id := status.GetNodeId()
-			if isReadyLeader(status) && mayWin(id) { // mayWin is false for a second leader of the same cluster
-				successors = append(successors, id)
-				electing = filter(electing, func(cluster int) bool { return cluster != w.nodes.clusterOf[id] })
-			}
-		}
-
-		canStillElect := slices.ContainsFunc(electing, w.responsive.formMajorityIn)
-		return !canStillElect, "a leader among " + strings.Join(candidates, " ")
-	})
-	return successors, electing, result.Timeout()
 }
 
 // waitForRejoin waits until some restarted nodes know a leader, or for the limit.

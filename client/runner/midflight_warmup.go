@@ -37,7 +37,7 @@ type warmUp struct {
 	items      *itemLocations   // which cluster has each item
 	record     *recorder        // the record of the set
 	limits     *waitLimits      // how long waits may last, given how earlier ones have ended
-	rules      *retryRules      // decides whether a command deserves another try
+	retryRules *retryRules      // decides whether a command deserves another try
 	resolver   *resolver        // asks the bank for outcomes that a timeout has left unknown
 	idleWaiter *idleWaiter      // waits until the nodes are idle
 	sender     *midflightSender // sends the transfers and reads of a mid-flight set
@@ -45,8 +45,8 @@ type warmUp struct {
 	unknown      *unknownCalls // the transfers whose outcome is still unknown
 	keptBalances *keptBalances // the balances of earlier sets, in a run without resets
 
-	// nextCommand is the position of the first mid-flight command in the set, without the added commands.
-	nextCommand int
+	// firstMidflightCommand is the position of the first mid-flight command in the set, without the added commands.
+	firstMidflightCommand int
 	// addedCommands counts the transfers that the warm-up has inserted into the record's list of commands.
 	addedCommands int
 	// advice tells the author of the set which rows to add, if some warm-up was not possible. Otherwise it is "".
@@ -57,13 +57,13 @@ type warmUp struct {
 // transfer from the given position on, it sends an amount of 1 there and back between unused items. It then waits until
 // the nodes are idle. It sends nothing if that would change the plan of a PrintReshard.
 func (w *warmUp) run(ctx context.Context, position int) {
-	w.nextCommand = position
+	w.firstMidflightCommand = position
 
 	// A bank plans PrintReshard from the transfers that it has seen, so extra transfers would change the plan.
 	wouldChangePlan := slices.ContainsFunc(w.commandsWithSameBalances(), isReshard)
 
 	for _, transfer := range w.firstTransferOfEachPair(w.record.set.Set.Commands[position:]) {
-		succeeded := !wouldChangePlan && w.sendThereAndBack(ctx, &transfer)
+		succeeded := !wouldChangePlan && w.sendThereAndBack(ctx, w.items.routeOf(&transfer))
 		if !succeeded {
 			there := dialect.Transfer(w.nodes.topology, transfer.From, transfer.To, 1)
 			back := dialect.Transfer(w.nodes.topology, transfer.To, transfer.From, 1)
@@ -107,12 +107,10 @@ func (w *warmUp) firstTransferOfEachPair(commands []testset.Command) (transfers 
 	return transfers
 }
 
-// sendThereAndBack sends an amount of 1 from the sender's cluster of the transfer like to its receiver's cluster and
-// back, between two items that no command names. It reports whether both transfers have committed, and sends nothing if
-// the clusters cannot work together or lack such items. If the balances may have changed, it notes the old ones for
-// later sets.
-func (w *warmUp) sendThereAndBack(ctx context.Context, like *testset.Command) bool {
-	route := w.items.routeOf(like)
+// sendThereAndBack sends an amount of 1 from the first cluster of a route to the second and back, between two items
+// that no command names. It reports whether both transfers have committed. It sends nothing if the clusters cannot work
+// together or lack such items. If the balances may have changed, it notes the old ones for later sets.
+func (w *warmUp) sendThereAndBack(ctx context.Context, route route) bool {
 	if !w.nodes.mustExecute(route) {
 		return false
 	}
@@ -129,7 +127,8 @@ func (w *warmUp) sendThereAndBack(ctx context.Context, like *testset.Command) bo
 
 	// If the two balances may not be what they were, later sets have to know the old ones.
 	hasUnknownOutcome := len(w.unknown.calls) > unknownBefore
-	if wasLent != wasReturned || hasUnknownOutcome {
+	isStillLent := wasLent != wasReturned
+	if isStillLent || hasUnknownOutcome {
 		w.keptBalances.borrowed[lender] = w.record.set.StartBalance(lender)
 		w.keptBalances.borrowed[borrower] = w.record.set.StartBalance(borrower)
 	}
@@ -198,7 +197,7 @@ func (w *warmUp) sendTransfer(ctx context.Context, from, to int64) (committed, w
 	}
 
 	set := w.record.set
-	position := w.nextCommand + w.addedCommands
+	position := w.firstMidflightCommand + w.addedCommands
 	transfer := dialect.WarmUp(w.nodes.topology, set.Set.Commands[position].Line, from, to)
 	set.Set.Commands = slices.Insert(slices.Clone(set.Set.Commands), position, transfer)
 	w.addedCommands++
@@ -209,5 +208,5 @@ func (w *warmUp) sendTransfer(ctx context.Context, from, to int64) (committed, w
 	w.resolver.resolveAll(ctx)
 
 	call := &set.Calls[r.callIndex]
-	return call.Outcome == outcome.Committed, w.rules.canSendAgain(call)
+	return call.Outcome == outcome.Committed, w.retryRules.canSendAgain(call)
 }

@@ -43,7 +43,8 @@ func (r *nodeReader) emptyReport(id string) nodeReport {
 }
 
 // read asks a node for its status, balances, log, locks, views and counters. The balances include the given items, even
-// if they have not changed. An error of a call is stored in the report.
+// if they have not changed. The report keeps the first error of a required call: Status, Database or Balance.
+// After an error of Status, no further call is made. If an optional call fails, the report lacks only that part.
 func (r *nodeReader) read(ctx context.Context, id string, items []int64) nodeReport {
 	report := r.emptyReport(id)
 	state := &report.state

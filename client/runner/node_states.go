@@ -1,14 +1,18 @@
 package runner
 
 import (
+	"cmp"
 	"slices"
 
 	"paxbank/client/partition"
 	"paxbank/internal/topology"
 )
 
-// noNode stands in the place of a node's id.
+// noNode takes the place of a node's id where no particular node is meant.
 const noNode = ""
+
+// firstOrNoNode returns the first of some ids, or noNode if there are none.
+func firstOrNoNode(ids []string) string { return cmp.Or(ids...) }
 
 // nodeStates knows what the runner has done to each node: which ones are live, killed, frozen or cut off. It makes no
 // calls. majorities.go derives from it what each cluster can still do.

@@ -43,14 +43,14 @@ func (s *nodeSwitcher) fail(ctx context.Context, command testset.Command, ids []
 	return nil
 }
 
-// pause fails nodes with SetLive(false), and checks that they obey.
+// pause fails nodes with SetLive(false), blocks their messages in the proxy, and checks that the nodes obey.
 func (s *nodeSwitcher) pause(ctx context.Context, command testset.Command, ids []string) {
 	s.proxy.blockMessagesOf(ids)
 	err := s.control.disconnect(ctx, ids...)
 
 	s.record.noteExecuted(command, ids, strings.Join(ids, " ")+" disconnected")
 	s.recordError(command, ids, err)
-	s.noteFailed(ctx, command, ids)
+	s.markFailedAndTimeFailover(ctx, command, ids)
 
 	if err == nil {
 		s.disconnected.checkAfterSetLive(ctx, command, ids)
@@ -61,25 +61,21 @@ func (s *nodeSwitcher) pause(ctx context.Context, command testset.Command, ids [
 // the balances on their disks can be read at the end of the set.
 func (s *nodeSwitcher) killAndRestart(ctx context.Context, command testset.Command, ids []string) {
 	s.proxy.blockMessagesOf(ids)
-	err := s.restarter.kill(ctx, ids)
-	allSucceeded := err == nil
+	killErr := s.restarter.kill(ctx, ids)
+	allSucceeded := killErr == nil
 
 	s.record.noteExecuted(command, ids, strings.Join(ids, " ")+" killed")
-	s.recordError(command, ids, err)
-	s.noteFailed(ctx, command, ids)
+	s.recordError(command, ids, killErr)
+	s.markFailedAndTimeFailover(ctx, command, ids)
 
 	// A restart takes processor time, so it waits while the commands of a set on other nodes are being timed.
 	endTurn := turns.BeginHeavyWork(ctx)
 	defer endTurn()
 
 	for _, id := range ids {
-		err := s.restarter.restart(ctx, id)
-		if err == nil {
-			err = readableError(s.control.configureAgain(ctx, id))
-		}
-
-		s.recordError(command, []string{id}, err)
-		allSucceeded = allSucceeded && err == nil
+		restartErr := s.restartDisconnected(ctx, id)
+		s.recordError(command, []string{id}, restartErr)
+		allSucceeded = allSucceeded && restartErr == nil
 	}
 	s.tracer.startRecordingEvents(ctx, ids)
 
@@ -88,8 +84,18 @@ func (s *nodeSwitcher) killAndRestart(ctx context.Context, command testset.Comma
 	}
 }
 
-// noteFailed marks nodes that were just paused or killed as not live, and starts to time the failovers that follow.
-func (s *nodeSwitcher) noteFailed(ctx context.Context, command testset.Command, ids []string) {
+// restartDisconnected starts the process of a killed node again, and configures it. The node stays disconnected.
+func (s *nodeSwitcher) restartDisconnected(ctx context.Context, id string) error {
+	if err := s.restarter.restart(ctx, id); err != nil {
+		return err
+	}
+	return readableError(s.control.configureAgain(ctx, id))
+}
+
+// markFailedAndTimeFailover marks nodes that were just paused or killed as not live, and renews the connections to
+// them. If one of them may have led, it starts to time the failover, and sends a read to trigger the election where
+// that is allowed.
+func (s *nodeSwitcher) markFailedAndTimeFailover(ctx context.Context, command testset.Command, ids []string) {
 	for _, id := range ids {
 		s.control.markLive(id, false)
 		s.renewConnection(command, id)
@@ -136,8 +142,9 @@ func (s *nodeSwitcher) cutOff(ctx context.Context, command testset.Command, ids 
 // cutAllLinksOf cuts the links between one node and all others, in both directions.
 func (s *nodeSwitcher) cutAllLinksOf(id string) {
 	allLinks := linkSelection{from: []string{id}, to: s.nodes.ids, bothWays: true}
+	reason := id // so that R heals only the cuts of this node
 	for _, link := range allLinks.links() {
-		s.proxy.links.Cut(link.from, link.to, id)
+		s.proxy.links.Cut(link.from, link.to, reason)
 	}
 	s.nodes.cutOff[id] = true
 }
@@ -165,7 +172,8 @@ func (s *nodeSwitcher) reconnect(ctx context.Context, command testset.Command) e
 
 // healLinksOf heals the links that F has cut at a node. Links that P has cut stay cut.
 func (s *nodeSwitcher) healLinksOf(id string) {
-	s.proxy.links.Heal(id)
+	reason := id // as cutAllLinksOf has stored it
+	s.proxy.links.Heal(reason)
 	delete(s.nodes.cutOff, id)
 }
 

@@ -1,9 +1,9 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -81,6 +81,8 @@ func (o *obstacleFinder) checkRequiredCalls(ctx context.Context) {
 
 	for _, call := range requiredCalls {
 		o.checkRequiredCall(ctx, call)
+
+		// The record names the obstacle only if it cuts the set short.
 		if o.skipsRestOfSet() {
 			o.record.set.Obstacle = o.obstacle
 		}
@@ -125,7 +127,7 @@ func (o *obstacleFinder) checkRequiredCall(ctx context.Context, call requiredCal
 // The caller calls stop after the batch. It returns ctx itself if such checks are disabled, or a transfer has already
 // been answered.
 func (o *obstacleFinder) cancelOnObstacle(ctx context.Context) (batchCtx context.Context, stop func()) {
-	hasAnsweredTransfer := o.control.connections.Support("Submit", nil).Answered
+	hasAnsweredTransfer := o.control.connections.Support("Submit", o.nodes.ids).Answered
 	if o.disabled || hasAnsweredTransfer {
 		return ctx, func() {}
 	}
@@ -178,21 +180,23 @@ func (o *obstacleFinder) showsSignOfLife(ctx context.Context, cluster int) bool 
 	}
 
 	item, _ := o.probe.itemToRead(cluster)
-	answer := o.sender.retryRead(ctx, item, outcome.Reply{})
+	var noEarlierAnswer outcome.Reply
+	answer := o.sender.retryRead(ctx, item, noEarlierAnswer)
 	if answer.Outcome == outcome.Value || ctx.Err() != nil {
 		return true // after an interrupt, nothing is known against the bank
 	}
 
-	anyLeader := cmp.Or(o.control.currentLeaders(ctx)...)
-	return anyLeader != ""
+	isLeader := func(id string) bool { return id != noNode }
+	return slices.ContainsFunc(o.control.currentLeaders(ctx), isLeader)
 }
 
 // anyReadSucceeds tries reads in every cluster with a majority for a second, and reports whether one returns a balance.
 func (o *obstacleFinder) anyReadSucceeds(ctx context.Context) bool {
-	result := waiting.Until(ctx, fixedLimit(lastChanceTimeout), func(ctx context.Context) (done bool, waitingFor string) {
-		return o.probe.readIn(ctx, o.nodes.clustersWhere(o.responsive.formMajorityIn)...), "a read"
-	})
-	return result.Answer == progress.Done
+	tryReads := func(ctx context.Context) (done bool, waitingFor string) {
+		clusters := o.nodes.clustersWhere(o.responsive.formMajorityIn)
+		return o.probe.readIn(ctx, clusters...), "a read"
+	}
+	return waiting.Until(ctx, fixedLimit(lastChanceTimeout), tryReads).Answer == progress.Done
 }
 
 // nodesThatShouldWork returns the live nodes of the clusters that have a majority. Other nodes may refuse everything.

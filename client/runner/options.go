@@ -94,8 +94,9 @@ type Options struct {
 	// FoundStuck reports whether the bank has been stuck for that long in another set. A few seconds are enough then.
 	// It may be nil, and is called concurrently.
 	FoundStuck func() bool
-	// Hasty shortens all deadlines and waits to a few seconds. It is for runs that look for a smaller set on which a
-	// stuck bank is still stuck. A failure in such a run proves nothing.
+	// Hasty is for runs that look for a smaller set on which a stuck bank is still stuck. It cuts Deadline to two
+	// fifths (2 s by default), sets StuckAfter to that time, and shortens the other waits. A failure in such a run
+	// proves nothing.
 	Hasty bool
 
 	// TraceLimit is the most commands that a set may have to get a trace for the report. With 0, no set gets one.
@@ -109,7 +110,8 @@ type Options struct {
 	Notice func(string)
 }
 
-// withDefaults returns the options with a default in place of each value that was left out.
+// withDefaults returns the options with a default in place of each value that was left out. With Hasty, it also
+// shortens Deadline and StuckAfter.
 func (o Options) withDefaults() Options {
 	o.Order = cmp.Or(o.Order, record.OrderConflict)
 	o.Fault = cmp.Or(o.Fault, record.FaultPause)

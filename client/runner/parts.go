@@ -51,7 +51,7 @@ type setParts struct {
 	idleWaiter   *idleWaiter
 	finalChecker *finalStuckChecker
 
-	rules          *retryRules
+	retryRules     *retryRules
 	commandChecker *commandStuckChecker
 	sender         *sender
 	batches        *batchRunner
@@ -72,7 +72,7 @@ type setParts struct {
 // to each other. Each of the calls below uses what the calls before it have created.
 func (r *Runner) newParts(set *record.Set) *setParts {
 	p := &setParts{}
-	p.addRecording(r, set)
+	p.addRecordingAndLimits(r, set)
 	p.addElectionsAndTiming(r, set)
 	p.addWaits(r, set)
 	p.addSending(r, set)
@@ -82,8 +82,9 @@ func (r *Runner) newParts(set *record.Set) *setParts {
 	return p
 }
 
-// addRecording creates the parts that keep the record and the limits, and that show the progress.
-func (p *setParts) addRecording(r *Runner, set *record.Set) {
+// addRecordingAndLimits creates the parts that write the record and the trace, notice crashes, count commits, choose
+// the time limits of waits, and show the progress.
+func (p *setParts) addRecordingAndLimits(r *Runner, set *record.Set) {
 	o := &r.options
 	p.commits = new(atomic.Int64)
 
@@ -179,25 +180,26 @@ func (p *setParts) addWaits(r *Runner, set *record.Set) {
 func (p *setParts) addSending(r *Runner, set *record.Set) {
 	o := &r.options
 
-	p.rules = &retryRules{
+	p.retryRules = &retryRules{
 		deadline: o.Deadline, freeOrder: o.Order == record.OrderFree,
 		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
 	}
-	p.rules.beginBatch(nil)
+	p.retryRules.beginBatch(nil)
 
 	p.commandChecker = &commandStuckChecker{
 		nodes: r.nodes, items: r.items, control: r.control, record: p.record, limits: p.limits,
-		checker: p.checker, rules: p.rules, unfinished: p.unfinished, oneAtATime: semaphore.NewWeighted(1),
+		checker: p.checker, retryRules: p.retryRules, unfinished: p.unfinished, oneAtATime: semaphore.NewWeighted(1),
 	}
 	p.sender = &sender{
 		deadline: o.Deadline, silenceLimit: r.silenceLimit,
 		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
-		leaderless: p.leaderless, rules: p.rules, resolver: p.resolver, stuck: p.commandChecker, commits: p.commits,
+		leaderless: p.leaderless, retryRules: p.retryRules, resolver: p.resolver, stuck: p.commandChecker,
+		commits: p.commits,
 	}
 	p.batches = &batchRunner{
 		order: o.Order, maxOutstanding: o.Outstanding,
-		items: r.items, set: set, display: p.display, rules: p.rules, sender: p.sender, unknown: r.unknownCalls,
-		timer: p.timer, latency: p.latency, catchUp: p.catchUp,
+		items: r.items, set: set, display: p.display, retryRules: p.retryRules, sender: p.sender,
+		unknown: r.unknownCalls, timer: p.timer, latency: p.latency, catchUp: p.catchUp,
 	}
 	p.obstacles = &obstacleFinder{
 		disabled: o.KeepGoing,
@@ -306,19 +308,20 @@ func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 	sender := &midflightSender{
 		deadline: deadline, skipsMissedSteps: skipsMissedSteps, batchNumber: 1,
 		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, record: p.record, limits: p.limits,
-		rules: p.rules, stuck: p.commandChecker, catchUp: p.catchUp, unknown: r.unknownCalls,
+		retryRules: p.retryRules, stuck: p.commandChecker, catchUp: p.catchUp, unknown: r.unknownCalls,
 		phase: phase, holds: holds,
 		clients: newMidflightClients(r.session, r.control, p.record),
 		window:  &trafficWindow{items: r.items, set: set},
 	}
 	resender := &resender{
-		traits: r.traits, nodes: r.nodes, items: r.items, record: p.record, rules: p.rules, stuck: p.commandChecker,
-		unknown: r.unknownCalls, phase: phase, holds: holds, sender: sender,
+		traits: r.traits, nodes: r.nodes, items: r.items, record: p.record, retryRules: p.retryRules,
+		stuck: p.commandChecker, unknown: r.unknownCalls, phase: phase, holds: holds, sender: sender,
 	}
 	warmUp := &warmUp{
 		deadline: deadline, keptSets: r.options.KeptSets,
-		nodes: r.nodes, items: r.items, record: p.record, limits: p.limits, rules: p.rules, resolver: p.resolver,
-		idleWaiter: p.idleWaiter, sender: sender, unknown: r.unknownCalls, keptBalances: r.keptBalances,
+		nodes: r.nodes, items: r.items, record: p.record, limits: p.limits, retryRules: p.retryRules,
+		resolver: p.resolver, idleWaiter: p.idleWaiter, sender: sender,
+		unknown: r.unknownCalls, keptBalances: r.keptBalances,
 	}
 
 	p.midflight = &midflightRunner{

@@ -24,12 +24,13 @@ type recorder struct {
 // noLine stands for the line of an event that no command of the test set has caused.
 const noLine = 0
 
-// note adds an event that is only for the reader's information. line is the line of the test set, or 0.
+// note adds an event that is only for the user's information. line is the line of the test set, or noLine.
 func (r *recorder) note(line int, format string, args ...any) {
 	r.addEvent(record.Event{Line: line, Kind: record.Noted, Text: fmt.Sprintf(format, args...)})
 }
 
-// noteExecuted adds an event that says what a fault command did, and to which nodes.
+// noteExecuted adds an event that says what a fault command did, and to which nodes. It also begins the countdown on
+// the progress line anew, because the command may have freed a stuck bank.
 func (r *recorder) noteExecuted(command testset.Command, nodes []string, whatHappened string) {
 	r.addEvent(record.Event{
 		Line:  command.Line,
@@ -82,7 +83,9 @@ func (r *recorder) hasProblems() bool { return len(r.set.Problems) > 0 }
 // saysBankIsStuck reports whether the record has a problem for which paxbank has kept trying after a timeout, and has
 // so confirmed that the bank is stuck and not only slow.
 func (r *recorder) saysBankIsStuck() bool {
-	return slices.ContainsFunc(r.set.Problems, func(problem record.Problem) bool { return problem.Watched > 0 })
+	// Watched is the time for which a stuck check saw no progress. Only a check that has found the bank stuck sets it.
+	comesFromStuckCheck := func(problem record.Problem) bool { return problem.Watched > 0 }
+	return slices.ContainsFunc(r.set.Problems, comesFromStuckCheck)
 }
 
 // hasCrashes reports whether the process of any node has ended by itself during the set.

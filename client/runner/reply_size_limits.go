@@ -33,40 +33,40 @@ type replySizeLimits struct {
 
 // allowRepliesFor sets, for every node, how many bytes paxbank accepts in its replies. The limit is a base amount, plus
 // an amount for each item of the node's cluster and for each command that its log may hold after the given commands.
-func (q *replySizeLimits) allowRepliesFor(commands []testset.Command, items *itemLocations) {
-	if !q.keepsLogs || q.loggedCommands == nil {
-		q.loggedCommands = map[int]int64{}
+func (l *replySizeLimits) allowRepliesFor(commands []testset.Command, items *itemLocations) {
+	if !l.keepsLogs || l.loggedCommands == nil {
+		l.loggedCommands = map[int]int64{}
 	}
 	itemsMove := len(items.movedItems()) > 0 || movesItems(commands)
-	q.countCommands(commands, itemsMove)
+	l.countCommands(commands, itemsMove)
 
-	itemCounts := q.nodes.topology.ClusterSizes()
-	perNode := min(bytesPerNode, maxBytesOfAllNodes/int64(len(q.nodes.ids)))
+	itemCounts := l.nodes.topology.ClusterSizes()
+	perNode := min(bytesPerNode, maxBytesOfAllNodes/int64(len(l.nodes.ids)))
 
-	for _, id := range q.nodes.ids {
-		cluster := q.nodes.clusterOf[id]
-		forCommands := q.loggedCommands[cluster] * bytesPerCommand
+	for _, id := range l.nodes.ids {
+		cluster := l.nodes.clusterOf[id]
+		forCommands := l.loggedCommands[cluster] * bytesPerCommand
 		forItems := min(itemCounts[cluster], maxCountedItems) * bytesPerItem
-		q.connections.Grant(id, perNode+forCommands+forItems)
+		l.connections.Grant(id, perNode+forCommands+forItems)
 	}
 }
 
 // countCommands adds to each cluster's count of commands that its log may hold, which sets the size limit for its
 // replies. A command counts in each cluster that has one of its items at the start. If items move, any cluster may get
 // any command, so every cluster also counts all commands twice.
-func (q *replySizeLimits) countCommands(commands []testset.Command, itemsMove bool) {
+func (l *replySizeLimits) countCommands(commands []testset.Command, itemsMove bool) {
 	if itemsMove {
-		for cluster := range q.nodes.topology.Clusters {
-			q.loggedCommands[cluster] += int64(2 * len(commands))
+		for cluster := range l.nodes.topology.Clusters {
+			l.loggedCommands[cluster] += int64(2 * len(commands))
 		}
 	}
 
 	for i := range commands {
 		countedCluster := -1 // a transfer within one cluster counts once
 		for _, item := range commands[i].Items() {
-			cluster, exists := q.nodes.topology.Items.Cluster(item)
+			cluster, exists := l.nodes.topology.Items.Cluster(item)
 			if exists && cluster != countedCluster {
-				q.loggedCommands[cluster]++
+				l.loggedCommands[cluster]++
 				countedCluster = cluster
 			}
 		}

@@ -43,8 +43,13 @@ func (r *resetter) resetAndSetUpProxy(ctx context.Context) error {
 	if err != nil || !r.proxy.isUsedButUnproven() {
 		return err
 	}
+	return r.forwardFurtherPorts(ctx)
+}
 
-	// The nodes may have opened further ports when they were configured.
+// forwardFurtherPorts makes the proxy forward the ports that the nodes have opened when they were configured. If that
+// changes the proxy's addresses, it resets the bank again. If the ports cannot be forwarded, it removes the proxy and
+// resets the bank, unless the run requires the proxy.
+func (r *resetter) forwardFurtherPorts(ctx context.Context) error {
 	addressesChanged, err := r.proxy.links.MirrorPorts()
 	if err != nil && !r.proxy.required {
 		r.removeProxy(err.Error())

@@ -81,8 +81,9 @@ func (r *resharder) reshard(ctx context.Context, position int) {
 // It writes that plan into result.
 func (r *resharder) askForPlan(ctx context.Context, transfers []record.Transferred, result *record.Reshard) error {
 	request := &pb.PlanRequest{Epoch: r.control.epoch, Topology: r.control.fingerprint, Owners: r.items.movedItems()}
-	for _, t := range transfers {
-		request.Transfers = append(request.Transfers, &pb.Transfer{From: t[0], To: t[1], Amount: t[2]})
+	for _, transfer := range transfers {
+		from, to, amount := transfer[0], transfer[1], transfer[2]
+		request.Transfers = append(request.Transfers, &pb.Transfer{From: from, To: to, Amount: amount})
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, planTimeout)

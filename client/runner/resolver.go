@@ -42,7 +42,8 @@ func (r *resolver) resolve(ctx context.Context, unknown *unknownCall, call *reco
 	answer := unknown.client.Resolve(ctx, unknown.request, timeout)
 	if answer.Outcome == outcome.Unknown {
 		// A bank that does not offer Resolve says so at once. Only a bank that uses up the time may be stuck.
-		if time.Since(began) >= timeouts.Resolve*9/10 {
+		usedUpItsTime := time.Since(began) >= timeouts.Resolve*9/10 // a node answers a little before the deadline
+		if usedUpItsTime {
 			r.limits.addToHistory(timeouts.ResolveTimedOut)
 		}
 		return false
@@ -52,7 +53,7 @@ func (r *resolver) resolve(ctx context.Context, unknown *unknownCall, call *reco
 		r.items.noteCommitted(&unknown.original.Command)
 	}
 	if call != nil {
-		call.Asked = cmp.Or(call.Asked, call.Node)
+		call.Asked = cmp.Or(call.Asked, call.Node) // keeps the node that got the request, since Node changes now
 		call.Node = answer.Node
 		call.Outcome = answer.Outcome
 		call.Resolved = true
@@ -64,7 +65,8 @@ func (r *resolver) resolve(ctx context.Context, unknown *unknownCall, call *reco
 
 // resolveAll asks for all outcomes that are still unknown, as far as their clusters have a majority.
 func (r *resolver) resolveAll(ctx context.Context) {
-	r.resolveAllWithin(ctx, r.limits.current().ResolveAll(r.record.hasProblems()))
+	timeout := r.limits.current().ResolveAll(r.record.hasProblems())
+	r.resolveAllWithin(ctx, timeout)
 }
 
 // resolveAllWithin asks for the outcomes that are still unknown in the clusters that have a majority, and gives the

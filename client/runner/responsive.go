@@ -29,5 +29,6 @@ func (r *responsiveNodes) notFrozen() []string {
 // formMajorityIn reports whether a cluster has a majority if only the nodes count that can be expected to answer.
 func (r *responsiveNodes) formMajorityIn(cluster int) bool {
 	_, view := r.nodes.viewOf(cluster, r.includes)
-	return len(view.Hubs) > 0
+	nodesWithMajority := view.Hubs
+	return len(nodesWithMajority) > 0
 }

@@ -61,10 +61,11 @@ func (r *restarter) restartIfKilled(ctx context.Context, ids ...string) error {
 	return err
 }
 
-// restart starts the processes of some nodes again, all at the same time, and dials them. It does not configure them.
+// restart starts the processes of some nodes again, all at the same time, and opens connections to them. It does not
+// configure them. Meanwhile it sends reads to the clusters that are without a leader.
 func (r *restarter) restart(ctx context.Context, ids ...string) error {
-	// Some banks elect a leader only when a request arrives. So the other nodes get reads meanwhile. Otherwise the
-	// seconds of the restart would be measured as a part of the failover.
+	// Some banks elect a leader only when a request arrives. Without reads to the other nodes, the seconds of the
+	// restart would be measured as a part of the failover.
 	others := r.nodes.where(func(id string) bool { return !slices.Contains(ids, id) })
 	stopPrompting := r.prompter.promptDuringPause(ctx, others)
 	defer stopPrompting()
@@ -78,7 +79,8 @@ func (r *restarter) restart(ctx context.Context, ids ...string) error {
 	for i, id := range ids {
 		hasStarted := addresses[i] != ""
 		if hasStarted {
-			err = cmp.Or(err, r.dialNewProcess(ctx, id, addresses[i]))
+			switchErr := r.switchToNewProcess(ctx, id, addresses[i])
+			err = cmp.Or(err, switchErr) // the first error is kept
 		} else {
 			r.noteFailedRestart(id)
 		}
@@ -97,8 +99,9 @@ func (r *restarter) noteFailedRestart(id string) {
 	}
 }
 
-// dialNewProcess forgets the old process of a node, and opens a connection to the new one at the given address.
-func (r *restarter) dialNewProcess(ctx context.Context, id, address string) error {
+// switchToNewProcess forgets the old process of a node, and opens a connection to the new one at the given address. If
+// the address has changed, it also tells the proxy or the other nodes.
+func (r *restarter) switchToNewProcess(ctx context.Context, id, address string) error {
 	r.lockHolds.forget(id)
 	delete(r.nodes.exited, id)
 	delete(r.nodes.killed, id)

@@ -22,8 +22,8 @@ func TestATryCountsUnlessOthersCommitMeanwhile(t *testing.T) {
 	} {
 		r := &Runner{options: Options{Order: tc.order, Deadline: 5 * time.Second}, nodes: &nodeStates{}}
 		s := r.newParts(&record.Set{})
-		s.sender.noteWhetherAnswered(&record.Call{End: tc.ended, Reply: outcome.Reply{Outcome: tc.other}})
-		if got := s.rules.mayHaveQueuedBehindOthers(10*time.Second, r.options.Deadline); got != tc.queued {
+		s.sender.noteEndOfCommand(&record.Call{End: tc.ended, Reply: outcome.Reply{Outcome: tc.other}})
+		if got := s.retryRules.mayHaveQueuedBehindOthers(10*time.Second, r.options.Deadline); got != tc.queued {
 			t.Errorf("%s: %v, want %v", name, got, tc.queued)
 		}
 	}

@@ -31,7 +31,7 @@ type Runner struct {
 
 	// silenceLimit is how long the bank may answer no command at all before the rest of a batch stays unsent.
 	silenceLimit time.Duration
-	// omitLogsUpTo is the argument of OmitLogs.
+	// omitLogsUpTo maps each node to the last log index that the next records leave out. OmitLogs sets it.
 	omitLogsUpTo map[string]uint64
 	// hasRunSet says that there are balances for the next set to keep.
 	hasRunSet bool
@@ -94,8 +94,9 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 
 		// 1. Reset the bank, connect the live nodes, and wait for a leader in each cluster.
 		startErr := run.starter.startSet(ctx)
+		hasStarted := startErr == nil
 
-		if startErr == nil {
+		if hasStarted {
 			// 2. Run the batches of transfers and reads, and the fault commands between them.
 			run.prepareAndRunCommands(ctx)
 
@@ -104,7 +105,7 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 		}
 
 		// 4. Collect the balances, logs and counters of every node.
-		run.collectResults(ctx, startErr == nil)
+		run.collectResults(ctx, hasStarted)
 		return r.endSet(run, set, startErr)
 	}
 
@@ -113,7 +114,8 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 	return r.repeatAfterLatePort(ctx, runOnce)
 }
 
-// beginSet creates the empty record of a set, and the parts that will run the set.
+// beginSet creates the empty record of a set, and the parts that will run the set. It also sets how large the nodes'
+// answers about their state may be after this set.
 func (r *Runner) beginSet(set testset.Set) *setRun {
 	result := &record.Set{
 		Set:      set,
@@ -129,7 +131,7 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 	r.proxy.someNodeWasDownInSet = false
 	r.replySizeLimits.allowRepliesFor(set.Commands, r.items)
 	if r.traits.startedByPaxbank {
-		// LoggedErrors returns a function that quotes an error which a node prints from now on.
+		// If the bank gets stuck, the problem quotes an error that a node has printed from now on.
 		run.stuckChecker.quoteLoggedError = r.options.Processes.(errorLogs).LoggedErrors()
 	}
 	return run

@@ -43,7 +43,7 @@ type sender struct {
 	session    *session.Session     // the client that sends requests to the bank
 	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
 	leaderless *leaderlessClusters  // the clusters that are known to elect no leader
-	rules      *retryRules          // decides whether a command deserves another try
+	retryRules *retryRules          // decides whether a command deserves another try
 	resolver   *resolver            // asks the bank for outcomes that a timeout has left unknown
 	stuck      *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
 	// commits counts the commands that the bank has committed in this set.
@@ -61,9 +61,11 @@ func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 		call.Message = reason
 		return nil
 	}
-	defer s.noteWhetherAnswered(call)
+	defer s.noteEndOfCommand(call)
 
 	unknown, timedOut := s.sendUpToMaxTries(ctx, call)
+
+	// A stuck check calls retry again and again. Each try may settle the unknown outcome, or leave a new one.
 	retry := func(deadline time.Duration) (reacted bool) {
 		unknown, reacted = s.retryOnce(ctx, call, unknown, deadline)
 		return reacted
@@ -71,10 +73,10 @@ func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 
 	if timedOut {
 		s.stuck.checkAfterTimeout(ctx, call, retry)
-	} else if s.rules.wasRefusedTooEarly(ctx, call) {
+	} else if s.retryRules.wasRefusedTooEarly(ctx, call) {
 		firstRefusalAt := call.End
 		s.stuck.checkAfterRefusal(ctx, call, retry)
-		if s.rules.canSendAgain(call) {
+		if s.retryRules.canSendAgain(call) {
 			call.End = firstRefusalAt // the refusal stands, and the record must not make it look like a timeout
 		}
 	}
@@ -118,19 +120,23 @@ func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unkno
 	for try := 1; ; try++ {
 		began := s.clock.now()
 		unknown = s.sendOnce(ctx, call, s.deadline)
+
 		quotesGRPCError := call.Errored // the message is then a node's own text, and stays as it is
 		if try > 1 && !quotesGRPCError {
 			message := fmt.Sprintf("sent %d times, since nothing had happened by its deadline; %s", try, call.Message)
 			call.Message = strings.TrimSuffix(message, "; ")
 		}
 
-		wasLate := s.rules.usedUpDeadline(max(call.End, call.ResolvedAt) - began)
-		if !wasLate || !s.rules.canSendAgain(call) || ctx.Err() != nil {
-			return unknown, wasLate && unknown != nil
+		ended := max(call.End, call.ResolvedAt) // ResolvedAt is 0 unless the outcome had to be asked for
+		wasLate := s.retryRules.usedUpDeadline(ended - began)
+		deservesAnotherTry := wasLate && s.retryRules.canSendAgain(call) && ctx.Err() == nil
+		if !deservesAnotherTry {
+			hasNoOutcome := unknown != nil
+			return unknown, wasLate && hasNoOutcome
 		}
 
 		// A try does not count if it only stood in line behind other commands. The line ends with the batch.
-		if !s.rules.mayHaveQueuedBehindOthers(began, s.deadline) {
+		if !s.retryRules.mayHaveQueuedBehindOthers(began, s.deadline) {
 			countedTries++
 		}
 		// After three tries the bank is more than slow, so no later command of the set gets a second try either.
@@ -138,7 +144,7 @@ func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unkno
 			s.limits.addToHistory(timeouts.TriesUsedUp)
 		}
 		if !s.limits.current().AllowsRetries() || s.needsLeaderlessCluster(ctx, call) {
-			return nil, true
+			return nil, true // the last try had no effect, so no outcome is unknown
 		}
 	}
 }
@@ -159,12 +165,12 @@ func (s *sender) retryOnce(
 		}
 	}
 
-	if s.rules.canSendAgain(call) {
+	if s.retryRules.canSendAgain(call) {
 		unknown = s.sendOnce(ctx, call, deadline)
 	}
 
-	isFinished := unknown == nil && !s.rules.canSendAgain(call)
-	answeredInTime := !s.rules.usedUpDeadline(s.clock.now() - began)
+	isFinished := unknown == nil && !s.retryRules.canSendAgain(call)
+	answeredInTime := !s.retryRules.usedUpDeadline(s.clock.now() - began)
 	return unknown, isFinished || answeredInTime
 }
 
@@ -241,7 +247,7 @@ func (s *sender) sendTransferOrMove(ctx context.Context, call *record.Call, dead
 		return nil
 	}
 
-	item := command.Items()[0]
+	item := command.Items()[0] // the sender of a transfer, or the item of a move
 	cluster, _ := s.items.clusterOf(item)
 	unknown := &unknownCall{
 		client:   s.session,
@@ -274,16 +280,17 @@ func (s *sender) noteWhetherClustersWork(call *record.Call) {
 	}
 }
 
-// noteWhetherAnswered notes whether a command has got a definite outcome, which paxbank uses to tell how long the bank
-// has been silent. A command whose clusters lack a majority or cannot reach each other counts as answered. It also
-// counts a commit, and notes its time.
-func (s *sender) noteWhetherAnswered(call *record.Call) {
+// noteEndOfCommand counts a command that the bank has committed. It also notes whether the bank has answered the
+// command, because the rest of a batch stays unsent after a long time without any answer.
+func (s *sender) noteEndOfCommand(call *record.Call) {
 	if call.Outcome == outcome.Committed {
 		s.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.CommandCommitted, At: call.End})
 		s.commits.Add(1)
 	}
 
-	if call.Outcome.Definite() || !s.nodes.canExecute(s.items.routeOf(&call.Command)) {
+	// Silence is not held against clusters that lack a majority, or cannot reach each other.
+	countsAsAnswered := call.Outcome.Definite() || !s.nodes.canExecute(s.items.routeOf(&call.Command))
+	if countsAsAnswered {
 		s.limits.addToHistory(timeouts.CommandAnswered)
 	} else {
 		s.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.CommandUnanswered, At: call.Start})
@@ -299,7 +306,7 @@ func (s *sender) retryRead(ctx context.Context, item int64, firstAnswer outcome.
 
 	s.stuck.checkAfterTimeout(ctx, call, func(deadline time.Duration) bool {
 		s.sendOnce(ctx, call, deadline)
-		return !s.rules.canSendAgain(call)
+		return !s.retryRules.canSendAgain(call)
 	})
 	return call.Reply
 }

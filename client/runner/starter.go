@@ -51,11 +51,7 @@ type starter struct {
 func (s *starter) startSet(ctx context.Context) error {
 	s.healAllLinks()
 
-	start := s.startWithReset
-	if s.continuesPreviousSet {
-		start = s.startWithKeptBalances
-	}
-	if err := start(ctx); err != nil {
+	if err := s.startWithResetOrKeptBalances(ctx); err != nil {
 		return err
 	}
 	s.record.addProblems(s.leaderWaiter.waitForStepDown(ctx))
@@ -64,6 +60,15 @@ func (s *starter) startSet(ctx context.Context) error {
 	set := s.record.set
 	set.Set.Commands = set.Set.CommandsUnder(s.nodes.topology, set.Leaders)
 	return nil
+}
+
+// startWithResetOrKeptBalances gives the bank the balances with which the set begins, connects the live nodes, and
+// waits for leaders.
+func (s *starter) startWithResetOrKeptBalances(ctx context.Context) error {
+	if s.continuesPreviousSet {
+		return s.startWithKeptBalances(ctx)
+	}
+	return s.startWithReset(ctx)
 }
 
 // healAllLinks undoes all cuts that the previous set has left.
@@ -120,15 +125,7 @@ func (s *starter) resetAndElect(ctx context.Context) (unexpectedLeaders []string
 		return nil, err
 	}
 
-	election := s.waitForFirstLeaders(ctx, timeouts.Election)
-	unexpectedLeaders = s.describeUnexpectedLeaders()
-
-	extraTime := s.limits.current().ExtraTimeForFirstElection()
-	if election.timedOut() && extraTime > 0 {
-		election = s.waitForFirstLeaders(ctx, extraTime)
-		unexpectedLeaders = nil // a slow bank is not reset again to get other leaders
-	}
-
+	election, unexpectedLeaders := s.waitForElectionAfterReset(ctx)
 	if election.timedOut() && ctx.Err() == nil && s.proxyMayPreventElections() {
 		s.resetter.removeProxy("they elected no leader when each had an address of its own for each other node, " +
 			"which a bug in the election could also explain")
@@ -138,6 +135,18 @@ func (s *starter) resetAndElect(ctx context.Context) (unexpectedLeaders []string
 	s.proxy.provedToWork = s.proxy.provedToWork || s.proxy.inUse
 	s.record.addProblems(election.problems)
 	return unexpectedLeaders, nil
+}
+
+// waitForElectionAfterReset waits for the first leaders, and waits once more if a slow election is allowed extra time.
+// It also describes each cluster that is not led by its first live node, unless the bank has needed the extra time.
+func (s *starter) waitForElectionAfterReset(ctx context.Context) (result electionResult, unexpectedLeaders []string) {
+	election := s.waitForFirstLeaders(ctx, timeouts.Election)
+
+	extraTime := s.limits.current().ExtraTimeForFirstElection()
+	if election.timedOut() && extraTime > 0 {
+		return s.waitForFirstLeaders(ctx, extraTime), nil // a slow bank is not reset again to get other leaders
+	}
+	return election, s.describeUnexpectedLeaders()
 }
 
 // proxyMayPreventElections reports whether the proxy could be the reason for a failed election, and can be removed.
@@ -208,8 +217,9 @@ func (s *starter) connectLiveNodes(ctx context.Context) error {
 
 	// Until the leaders are known, the session asks the first live node of each cluster.
 	for cluster := range s.nodes.topology.Clusters {
-		firstLive := cmp.Or(s.nodes.liveIn(cluster)...)
-		s.session.SetLeader(cluster, cmp.Or(firstLive, s.nodes.membersOf(cluster)[0]))
+		firstLive := firstOrNoNode(s.nodes.liveIn(cluster))
+		firstMember := s.nodes.membersOf(cluster)[0]
+		s.session.SetLeader(cluster, cmp.Or(firstLive, firstMember))
 	}
 
 	s.record.note(set.Set.Line, "live: %s", strings.Join(set.Live, " "))
@@ -230,7 +240,9 @@ func (s *starter) startWithKeptBalances(ctx context.Context) error {
 	if err := s.restartEndedNodes(ctx); err != nil {
 		return err
 	}
-	s.nodes.mayBeBehind.add(filter(set.Live, func(id string) bool { return !s.nodes.live[id] })...)
+
+	comingBack := filter(set.Live, func(id string) bool { return !s.nodes.live[id] })
+	s.nodes.mayBeBehind.add(comingBack...)
 	if err := s.connectLiveNodes(ctx); err != nil {
 		return err
 	}

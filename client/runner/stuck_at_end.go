@@ -49,11 +49,12 @@ func (c *finalStuckChecker) checkUnresponsiveNode(ctx context.Context) []record.
 	}
 
 	running := c.nodes.where(c.shouldAnswer)
-	position := slices.Index(c.control.statuses(ctx, running), nil)
-	if position < 0 {
+	statuses := c.control.statuses(ctx, running) // nil for a node that does not answer
+	firstSilent := slices.Index(statuses, nil)
+	if firstSilent < 0 {
 		return nil
 	}
-	id := running[position]
+	id := running[firstSilent]
 
 	answeringClusters := c.nodes.clustersWhere(func(cluster int) bool {
 		return !slices.Contains(c.control.statuses(ctx, c.nodes.liveIn(cluster)), nil)
@@ -136,17 +137,17 @@ func (c *finalStuckChecker) checkUnknownOutcome(ctx context.Context) []record.Pr
 // allowed and useful. It is false for nodes behind translating programs (adapters), which cannot ask for an outcome.
 func (c *finalStuckChecker) mustTellAllOutcomes() bool {
 	nothingInTheWay := c.limits.history().NodesBecameIdle() && c.nodes.allHaveMajority() && c.nodes.cuts.None()
-	mayCheck := c.checker.checksTimeouts() && c.checker.isUseful()
-	isDirectMidflightSet := c.limits.settings.Midflight && !c.traits.behindAdapter.Load()
-	return isDirectMidflightSet && nothingInTheWay && mayCheck
+	mayCheck := c.checker.checksTimeouts() && c.checker.couldFindNewBug()
+	canAskForOutcomes := !c.traits.behindAdapter.Load()
+	return c.limits.settings.Midflight && canAskForOutcomes && nothingInTheWay && mayCheck
 }
 
 // resolvesUnsentRequest tests whether the bank implements Resolve. It asks for the outcome of a transfer that resembles
 // the given one but was never sent. The right answer is "aborted".
-func resolvesUnsentRequest(ctx context.Context, like *unknownCall) bool {
-	command := &like.original.Command
-	unsent := like.client.NewTransfer(command.From, command.To, command.Amount)
+func resolvesUnsentRequest(ctx context.Context, unknown *unknownCall) bool {
+	command := &unknown.original.Command
+	unsent := unknown.client.NewTransfer(command.From, command.To, command.Amount)
 	defer unsent.Close()
 
-	return like.client.Resolve(ctx, unsent.Request, unsentResolveTimeout).Outcome == outcome.Aborted
+	return unknown.client.Resolve(ctx, unsent.Request, unsentResolveTimeout).Outcome == outcome.Aborted
 }

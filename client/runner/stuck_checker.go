@@ -51,10 +51,10 @@ func (c *stuckChecker) checksTimeouts() bool {
 	return settings.Deadline >= DefaultDeadline || settings.StuckAfter > 0
 }
 
-// isUseful reports whether retrying after a timeout could find a bug that the record does not show yet. It is false if
-// nodes lack the call Submit or Read, the bank owes no progress or has shown another bug, or such retries have already
-// failed in this set.
-func (c *stuckChecker) isUseful() bool {
+// couldFindNewBug reports whether retrying after a timeout could find a bug that the record does not show yet. It is
+// false if nodes lack the call Submit or Read, the bank owes no progress or has shown another bug, or such retries have
+// already failed in this set.
+func (c *stuckChecker) couldFindNewBug() bool {
 	submit := c.control.connections.Support("Submit", c.nodes.ids)
 	read := c.control.connections.Support("Read", c.nodes.ids)
 	callsAreImplemented := submit.Unimplemented == nil && read.Unimplemented == nil
@@ -92,6 +92,7 @@ func (c *stuckChecker) check(
 	limits := c.checkLimits()
 	poll := c.newPoll(clusters, waitingFor, limits)
 
+	// The polls run beside the attempts, and decide when the time is up.
 	var result waiting.Result
 	whilePolling, endPolling := context.WithCancel(ctx)
 	stopPolling := inBackground(ctx, func(ctx context.Context) {
@@ -129,7 +130,8 @@ func (c *stuckChecker) checkLimits() progress.Limits {
 	// Requests from before the reset may still be in the nodes' queues. The nodes refuse them without writing a log
 	// entry, so a bank that is working them off looks the same as a stuck one. The check must not call it stuck then.
 	behindOldRequests := c.traits.mayHaveBacklog && !current.Settings.KeepState
-	limits.IsStuckCheck = !behindOldRequests
+	mayAnswerStuck := !behindOldRequests
+	limits.IsStuckCheck = mayAnswerStuck
 	return limits
 }
 
@@ -142,7 +144,8 @@ func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progres
 
 	return func(ctx context.Context) (done bool, waitingFor string) {
 		statuses := c.control.statuses(ctx, ids)
-		waiting.Executed(ctx, c.commits.Load()-commitsBefore)
+		newCommits := c.commits.Load() - commitsBefore
+		waiting.Executed(ctx, newCommits) // tells the wait of this progress
 
 		c.display.countdown.noteLeaderless(c.namesWithoutLeader(clusters, statuses))
 		c.display.showWait(waitingFor, began, limits)

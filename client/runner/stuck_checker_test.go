@@ -18,7 +18,7 @@ func TestWatchEndsWithTheFirstSuccess(t *testing.T) {
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newParts(&res)
 	w := s.checker.check(t.Context(), []int{0}, "a read", func(deadline time.Duration) bool { return deadline > DefaultDeadline })
-	if w.Answer != progress.Done || !s.checker.isUseful() {
+	if w.Answer != progress.Done || !s.checker.couldFindNewBug() {
 		t.Errorf("watch: %+v", w)
 	}
 }
@@ -32,7 +32,7 @@ func TestWatchThatTimedOutIsNotRepeated(t *testing.T) {
 		t.Error("a second watch has begun")
 		return true
 	})
-	if s.checker.isUseful() || s.limits.history().StuckCheckWasInconclusive() == (w.Answer == progress.Stuck) {
+	if s.checker.couldFindNewBug() || s.limits.history().StuckCheckWasInconclusive() == (w.Answer == progress.Stuck) {
 		t.Errorf("watch: %+v", w)
 	}
 }

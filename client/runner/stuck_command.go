@@ -22,7 +22,7 @@ type commandStuckChecker struct {
 	record     *recorder            // the record of the set
 	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
 	checker    *stuckChecker        // makes stuck checks: 45 s of further tries after a timeout
-	rules      *retryRules          // decides whether a command deserves another try
+	retryRules *retryRules          // decides whether a command deserves another try
 	unfinished *unfinishedTransfers // the transfers for which the bank may still hold locks
 
 	// oneAtATime is held during a check.
@@ -38,14 +38,17 @@ func (c *commandStuckChecker) checkAfterTimeout(ctx context.Context, call *recor
 	route := c.items.routeOf(&call.Command)
 	allNodesAnswer := len(c.limits.history().UnresponsiveNodes()) == 0
 	owesProgress := allNodesAnswer && c.nodes.mustExecute(route)
-	if !c.checker.checksTimeouts() || !c.checker.isUseful() || !owesProgress {
+	if !c.checker.checksTimeouts() || !c.checker.couldFindNewBug() || !owesProgress {
 		return
 	}
 
+	// A right bank may have to let the command wait for the lock of a blocked transfer. But a cluster without a leader
+	// is checked in any case, because no lock explains that.
 	hadLeaders := c.control.allHaveLeaders(ctx, route.clusters)
 	if hadLeaders && c.unfinished.mayBlock(ctx, call) {
-		return // a right bank may have to let the command wait for a lock
+		return
 	}
+	lockIsRuledOut := hadLeaders
 
 	if !c.oneAtATime.TryAcquire(1) {
 		return
@@ -65,11 +68,10 @@ func (c *commandStuckChecker) checkAfterTimeout(ctx context.Context, call *recor
 
 		// A refusal shows that too, but only if it came from a settled leader or was the right answer.
 		keptLeaders := hadLeadersBefore && c.control.allHaveLeaders(ctx, route.clusters)
-		refusedOnPurpose := keptLeaders && !c.rules.wasRefusedTooEarly(ctx, call)
-		return refusedOnPurpose || c.rules.mustBeRefused(ctx, &call.Command)
+		refusedOnPurpose := keptLeaders && !c.retryRules.wasRefusedTooEarly(ctx, call)
+		return refusedOnPurpose || c.retryRules.mustBeRefused(ctx, &call.Command)
 	}
 
-	lockIsRuledOut := hadLeaders // mayBlock was asked above only in that case
 	c.check(ctx, call, lockIsRuledOut, attempt)
 }
 
@@ -85,22 +87,25 @@ func (c *commandStuckChecker) checkAfterRefusal(ctx context.Context, call *recor
 	defer c.oneAtATime.Release(1)
 
 	owesProgress := func() bool { return c.nodes.mustExecute(c.items.routeOf(&call.Command)) }
-	if c.checker.isUseful() && owesProgress() && !c.unfinished.mayBlock(ctx, call) {
+	if c.checker.couldFindNewBug() && owesProgress() && !c.unfinished.mayBlock(ctx, call) {
 		const lockIsRuledOut = false // another cluster may lose its leader during the check
 		c.check(ctx, call, lockIsRuledOut, func(deadline time.Duration) bool {
-			return retry(deadline) && !c.rules.isStillOwed(ctx, call)
+			return retry(deadline) && !c.retryRules.isStillOwed(ctx, call)
 		})
 	}
 
 	// On a busy machine, or under a partial cut, nothing tells a slow election from a wrong one. The refusal then does
 	// not count against the bank.
 	cannotTell := c.limits.history().StuckCheckWasInconclusive() || !owesProgress()
-	call.Disturbed = cannotTell && c.rules.canSendAgain(call)
+	call.Disturbed = cannotTell && c.retryRules.canSendAgain(call)
 }
 
-// check calls attempt, which retries a call within a deadline, until it succeeds or the call's clusters have made no
-// progress for usually 45 s. If they are stuck, it records that they have no leader or gave no answer. It leaves out
-// the latter if the call may be waiting for the lock of a blocked two-phase commit, unless lockIsRuledOut.
+// check calls attempt, which retries a call within a deadline, until an attempt succeeds or the call's clusters have
+// made no progress for usually 45 s. If the clusters are stuck, it records a problem:
+//
+//   - NoLeader, if one of the clusters has no leader.
+//   - Otherwise NoAnswer, unless the call may be waiting for the lock of a blocked two-phase commit. lockIsRuledOut
+//     says that the caller has already found that the call waits for no such lock.
 func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lockIsRuledOut bool, attempt stuckAttempt) {
 	clusters := c.items.routeOf(&call.Command).clusters
 	command := call.Command.Text
@@ -120,12 +125,7 @@ func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lock
 	if result.Answer != progress.Stuck {
 		return
 	}
-
-	// The time without an answer begins anew, so that later commands are still sent. A fault command may free the bank.
-	c.limits.addEventsToHistory(
-		timeouts.Event{Kind: timeouts.CommandAnswered},
-		timeouts.Event{Kind: timeouts.CommandUnanswered, At: c.record.clock.now()},
-	)
+	c.restartTimeWithoutAnswer()
 
 	failure := "did not execute " + command
 	if call.Outcome == outcome.Unknown {
@@ -140,4 +140,12 @@ func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lock
 		problem := record.Problem{Kind: record.NoAnswer}
 		c.record.addProblem(c.checker.confirmStuck(problem, result, clusters, "they "+failure))
 	}
+}
+
+// restartTimeWithoutAnswer makes the time for which the bank has answered no command count from now. Otherwise the 45 s
+// of a check would keep all later commands from being sent, although a fault command may free the bank.
+func (c *commandStuckChecker) restartTimeWithoutAnswer() {
+	endOfOldSilence := timeouts.Event{Kind: timeouts.CommandAnswered}
+	startOfNewSilence := timeouts.Event{Kind: timeouts.CommandUnanswered, At: c.record.clock.now()}
+	c.limits.addEventsToHistory(endOfOldSilence, startOfNewSilence)
 }

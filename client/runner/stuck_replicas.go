@@ -38,34 +38,37 @@ const nothingToCheck = progress.Waiting
 // wasOnlySlow says that there was something to check, and the bank got it all done in the end.
 func (c *replicaStuckChecker) checkAllClusters(ctx context.Context) (wasOnlySlow bool, problems []record.Problem) {
 	type clusterCheck func(ctx context.Context, cluster int) (progress.Answer, []record.Problem)
-	answered := map[progress.Answer]bool{}
+	someCheckEndedWith := map[progress.Answer]bool{}
 
 	for _, check := range []clusterCheck{c.checkFollowers, c.checkTwoPhaseCommits} {
 		for cluster := range c.nodes.topology.Clusters {
 			// No cluster owes progress if the bank has already shown another bug, or if the set tests only safety.
 			owesProgress := c.checker.progressIsRequired() && !c.nodes.isPartlyCut(cluster)
-			if owesProgress && c.limits.history().IdleTimeoutNeedsCheck() {
+			// This turns false as soon as one of these checks has failed.
+			needsCheck := c.limits.history().IdleTimeoutNeedsCheck()
+
+			if owesProgress && needsCheck {
 				answer, found := check(ctx, cluster)
-				answered[answer] = true
+				someCheckEndedWith[answer] = true
 				problems = append(problems, found...)
 			}
 		}
 	}
 
-	someCheckFailed := answered[progress.Stuck] || answered[progress.CannotTell]
-	return answered[progress.Done] && !someCheckFailed, problems
+	someCheckFailed := someCheckEndedWith[progress.Stuck] || someCheckEndedWith[progress.CannotTell]
+	return someCheckEndedWith[progress.Done] && !someCheckFailed, problems
 }
 
 // checkFollowers waits for the followers of a cluster that lack balances which their leader has, and sends reads to
 // help them catch up. It returns how the wait has ended, and a problem if they stay behind. Without such followers it
 // returns at once.
 func (c *replicaStuckChecker) checkFollowers(ctx context.Context, cluster int) (progress.Answer, []record.Problem) {
-	lagging, leaderIndex := c.laggingFollowers(ctx, cluster)
+	lagging, appliedByLeader := c.laggingFollowers(ctx, cluster)
 	if lagging == nil {
 		return nothingToCheck, nil
 	}
 
-	isBehind := func(status *pb.StatusReply) bool { return status.GetAppliedIndex() < leaderIndex }
+	isBehind := func(status *pb.StatusReply) bool { return status.GetAppliedIndex() < appliedByLeader }
 	waitingFor := strings.Join(lagging, " ") + " to catch up"
 	result := c.checker.check(ctx, []int{cluster}, waitingFor, func(time.Duration) bool {
 		// In textbook Multi-Paxos, a follower learns of a commit only with the next entry. A read may bring one.
@@ -96,32 +99,35 @@ func (c *replicaStuckChecker) checkFollowers(ctx context.Context, cluster int) (
 // A follower that lacks only entries without an effect on these balances does no harm, and is not among them. Neither
 // is one that has just come back, if the bank may put off catching up until the next transfer (lenientRules). Only a
 // sample of the items is compared. Without a leader, the result is empty.
-func (c *replicaStuckChecker) laggingFollowers(ctx context.Context, cluster int) (ids []string, leaderIndex uint64) {
+func (c *replicaStuckChecker) laggingFollowers(
+	ctx context.Context, cluster int,
+) (ids []string, appliedByLeader uint64) {
 	members := c.nodes.nodesWithMajority(cluster)
 	statuses := c.control.statuses(ctx, members)
-	leader := slices.IndexFunc(statuses, isReadyLeader)
-	if leader < 0 {
+	leaderPosition := slices.IndexFunc(statuses, isReadyLeader)
+	if leaderPosition < 0 {
 		return nil, 0
 	}
 
-	leaderIndex = statuses[leader].GetAppliedIndex()
+	leader := members[leaderPosition]
+	appliedByLeader = statuses[leaderPosition].GetAppliedIndex()
 	items := sampleItems(c.items.namedIn(c.set)[cluster], maxAuditItems)
 
 	for i, id := range members {
-		lacksEntries := statuses[i] != nil && statuses[i].GetAppliedIndex() < leaderIndex
+		lacksEntries := statuses[i] != nil && statuses[i].GetAppliedIndex() < appliedByLeader
 		mayWaitForNextTransfer := c.traits.lenientRules && c.nodes.mayBeBehind.contains(id)
 		if !lacksEntries || mayWaitForNextTransfer {
 			continue
 		}
 
 		ofFollower := c.control.storedBalances(ctx, id, items)
-		ofLeader := c.control.storedBalances(ctx, members[leader], items)
+		ofLeader := c.control.storedBalances(ctx, leader, items)
 		bothAnswered := len(ofFollower) > 0 && len(ofLeader) > 0
 		if bothAnswered && !maps.Equal(ofFollower, ofLeader) {
 			ids = append(ids, id)
 		}
 	}
-	return ids, leaderIndex
+	return ids, appliedByLeader
 }
 
 // checkTwoPhaseCommits waits for a cluster to release the locks and undo records of transfers that it could finish. It

@@ -12,18 +12,14 @@ import (
 // A time with + counts only while the bank makes no progress. As long as it does make progress, the wait goes on, for
 // up to 180 s in all. Package timeouts shortens the waits for a bank that is already known to be wrong or stuck.
 //
-// A problem is an entry of the record that says why the set did not run as written. A stuck check goes on trying after
-// a timeout, to tell a stuck bank from a slow one. The fault commands are F (fail a node), R (recover it), LF (fail the
-// leaders), P (cut links) and H (heal them), and a batch is the commands between two of them. A mid-flight set injects
-// faults while transfers are under way. The audit reads the final balances back through the bank. An adapter is a
-// translating program in front of a node, and a stand-in is a node whose adapter passes transfers on although that node
-// does not lead.
+// Most timeouts add a problem to the record, which says why the set did not run as written. Some are followed by a
+// stuck check, which goes on trying in order to tell a stuck bank from a slow one.
 //
 //	AT THE START OF A SET            AT MOST         IF IT FAILS
 //	the reset of all nodes           30 s            RunSet returns a NodesError
 //	a leader in each cluster         10 s +          a problem; the run ends if no cluster has ever had a leader
 //	  ... in a mid-flight set        then 20 s +     the same
-//	  ... after naming stand-ins     then 3 s +      the same; only behind an adapter
+//	  ... after naming stand-ins     then 3 s +      the same; only for the banks of stand_ins.go
 //
 //	FOR EACH COMMAND
 //	its answer                       5 s (deadline)  the runner asks for the outcome with Resolve
@@ -31,7 +27,7 @@ import (
 //	a command that had no effect     3 tries         a stuck check
 //	any answer in a batch            30 s            the rest of the batch is not sent
 //
-//	AROUND A FAULT COMMAND
+//	AROUND A FAULT COMMAND: F (fail a node), R (recover it), LF (fail the leaders), P (cut links), H (heal them)
 //	the coordinators' decisions      a stuck check   the set fails
 //	idle nodes, before it            10 s +          a problem, and a stuck check of lagging nodes and held locks
 //	LF: the leaders to fail          5 s +           a problem; these clusters keep all their nodes
@@ -40,7 +36,7 @@ import (
 //	R and H: a node to catch up      5 s +           a problem; the wait for idle nodes follows all the same
 //	PrintReshard: a plan             20 s            no item moves
 //
-//	IN A MID-FLIGHT SET
+//	IN A MID-FLIGHT SET, which injects faults while transfers are under way
 //	Wait(held …)                     3 s             the remaining faults are left out (with "within": only this one)
 //	Wait(leader …)                   10 s            the same
 //	Wait(quiet)                      2.5 s           nothing: the set goes on
@@ -49,7 +45,7 @@ import (
 //
 //	AT THE END OF A SET
 //	idle nodes                       10 s +          a problem, and a stuck check of lagging nodes and held locks
-//	each read of the audit           2 s, twice      a stuck check
+//	each read of a final balance     2 s, twice      a stuck check
 //	the state of all nodes           30 s            a problem for each node that has not answered
 //
 //	A STUCK CHECK

@@ -85,9 +85,13 @@ func (o *workObserver) observeCluster(ctx context.Context, cluster int, work *re
 	relevant := slices.Concat(inReach, o.nodes.possibleLeaders(cluster))
 	ids := filter(o.responsive.inCluster(cluster), func(id string) bool { return slices.Contains(relevant, id) })
 
-	statuses, silentNode := o.askForStatuses(ctx, ids)
+	statuses, silentNode := o.control.bank.PollForIdleness(ctx, &o.tracker, ids) // also updates the tracker
 	if silentNode != "" {
+		o.noteMissedPoll(ctx, silentNode)
 		return statusOfNode + silentNode
+	}
+	if slices.Contains(ids, o.unresponsiveNode) {
+		o.unresponsiveNode = "" // it has answered again
 	}
 
 	for _, status := range statuses {
@@ -114,24 +118,12 @@ func (o *workObserver) observeCluster(ctx context.Context, cluster int, work *re
 	return waitingFor
 }
 
-// askForStatuses returns the statuses of some nodes, and passes them to the tracker. If a node does not answer, it
-// returns only that node's id, remembers the node as unresponsive, and records any crash.
-func (o *workObserver) askForStatuses(
-	ctx context.Context, ids []string,
-) (statuses []*pb.StatusReply, silentNode string) {
-	statuses, silentNode = o.control.bank.PollForIdleness(ctx, &o.tracker, ids)
-	if silentNode != "" {
-		o.exits.recordCrashes()
+// noteMissedPoll remembers a node that gave no status as unresponsive, and records a crash if there was one.
+func (o *workObserver) noteMissedPoll(ctx context.Context, id string) {
+	o.exits.recordCrashes()
 
-		waitIsEnding := rpc.CutShort(ctx) // that cuts the call off, which is not the node's fault
-		if !waitIsEnding {
-			o.unresponsiveNode = silentNode
-		}
-		return nil, silentNode
+	waitIsEnding := rpc.CutShort(ctx) // the end of the wait cuts the call off, which is not the node's fault
+	if !waitIsEnding {
+		o.unresponsiveNode = id
 	}
-
-	if slices.Contains(ids, o.unresponsiveNode) {
-		o.unresponsiveNode = ""
-	}
-	return statuses, ""
 }
