@@ -2,138 +2,80 @@ package statement
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/outcome"
-	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
-// This file has the account of one item, and finds the balances of the item that are wrong. An account has an entry for
-// each debit and credit, and a sighting for each balance that a node or a read has shown.
-//
-// Say item 1 starts at 10, a debit of 3 has committed, and a credit of 2 is still under way when the item is read. Then
-// the sighting is right with 7 or 9, and wrong with any other value.
+// This file has the account of one item: its debits and credits, and the balances that nodes and reads have shown of
+// it. wrong_balances.go compares the two.
 
-const (
-	// atEnd is the time of whatever was seen after the last command.
-	atEnd = time.Duration(math.MaxInt64 - 1)
-	// beforeEnd is later than every command, and earlier than the final balances. afterEnd is later than these too.
-	beforeEnd = atEnd - 1
-	afterEnd  = atEnd + 1
-	// maxOptional is how many transfers may be undecided when a balance is checked. With more, nearly any balance is
-	// possible.
-	maxOptional = 10
-)
-
-// request is a transfer, a read or a move, with its answer.
-type request struct {
-	command *testset.Command
-	call    *record.Call
-	// position is the index in the set's commands. It is -1 for what is no command of the set, such as a transfer of an
-	// earlier set or a read after the last command.
-	position   int
-	start, end time.Duration
-	resent     bool // it was sent again after its answer
-
-	// times is how often a transfer should have been applied: 0 or 1. If it is undecided, either is right.
-	times     int64
-	undecided bool
-	// inferred says why times has its value, if the answer is not the reason: "item 3 shows that it was applied".
-	inferred string
-}
-
-// decide settles how often a transfer should have been applied, for a reason other than its answer.
-func (r *request) decide(times int64, reason string) {
-	r.times = times
-	r.undecided = false
-	r.inferred = reason
-}
-
-// entry is one side of a transfer: the debit of its sender, or the credit of its receiver.
-type entry struct {
-	transfer *request
-	change   int64 // negative for a debit
-	// mayWait means that this side may rightly be prepared and not decided at the end of the set.
-	mayWait bool
-}
-
-// optional reports whether a balance is right both with and without the entry, even at the end of the set.
-func (e entry) optional() bool { return e.transfer.undecided || e.mayWait }
-
-// mayCount reports whether a right balance can ever include the entry.
-func (e entry) mayCount() bool { return e.transfer.times > 0 || e.optional() }
-
-// due returns the time after which a sighting must include the entry of a committed transfer.
-func (e entry) due() time.Duration {
-	switch {
-	case e.optional(): // no sighting has to include it
-		return afterEnd
-	case e.transfer.call.Outcome == outcome.Unknown: // its outcome was inferred, so only final balances must have it
-		return beforeEnd
-	}
-	return e.transfer.end
-}
-
-// sighting is a balance that was seen, on nodes or in the answer to a read. It must include the transfers that were due
-// before from, and may include those that were sent by until.
-type sighting struct {
-	value       int64
+// seenBalance is a balance that nodes have reported, or that a read has returned.
+type seenBalance struct {
+	value int64
+	// The value must include the transfers that were due before from, and may include those that were sent by until.
 	from, until time.Duration
 	nodes       []string
 	read        *request // nil for the state of nodes
 	// inFailedCheck means that a check which covers this balance, perhaps among others, has failed. Only such a
-	// sighting is explained, since the rules of the set may excuse a difference in any other.
+	// balance is explained. In any other balance, the rules of the set may excuse a difference.
 	inFailedCheck bool
-	// wrong means that the entries do not give the value. findWrongSightings sets it.
+	// wrong means that the transfers do not give the value. flagWrongBalances sets it.
 	wrong bool
 }
 
-// finalSighting returns the sighting of a balance at the end of the set, without any nodes yet.
+// seenAtEnd returns a balance that was seen at the end of the set, without any nodes yet.
 // inFailedCheck says whether a check of it has failed.
-func finalSighting(balance int64, inFailedCheck bool) sighting {
-	return sighting{value: balance, from: atEnd, until: atEnd, inFailedCheck: inFailedCheck}
+func seenAtEnd(balance int64, inFailedCheck bool) seenBalance {
+	return seenBalance{value: balance, from: atEnd, until: atEnd, inFailedCheck: inFailedCheck}
 }
 
+// failedAtEnd returns a balance at the end of the set that a failed check covers, without any nodes yet.
+func failedAtEnd(balance int64) seenBalance {
+	return seenBalance{value: balance, from: atEnd, until: atEnd, inFailedCheck: true}
+}
+
+// precedes reports whether a request was sent too late to be part of the balance: after the read had returned, or after
+// the node had stopped.
+func (seen *seenBalance) precedes(r *request) bool { return r.start > seen.until }
+
 // firstNode returns the first node that shows the balance, or "" if a console names none.
-func (s *sighting) firstNode() string { return cmp.Or(s.nodes...) }
+func (seen *seenBalance) firstNode() string { return cmp.Or(seen.nodes...) }
 
 // account has what happened to one item, and the balances that were seen of it.
 type account struct {
 	item         int64
-	start        int64   // the balance with which the set should begin
-	entries      []entry // by the time at which they were sent
+	start        int64          // the balance with which the set should begin
+	sides        []transferSide // its debits and credits, by the time at which they were sent
 	reads, moves []*request
-	sightings    []*sighting // by from
-	lock         *lock       // nil unless the item is left locked
+	seenBalances []*seenBalance // by their time "from"
+	lock         *lock          // nil unless the item is left locked
 
 	// mayLag means that a node which shows the item may rightly lack some transfers.
 	mayLag bool
-	// replicasDiffer means that the nodes do not all have the same sighting.
+	// replicasDiffer means that the nodes do not all have the same balance.
 	replicasDiffer bool
-	// beforeInference is by how much the final balance was off before any outcome was inferred from it.
-	beforeInference difference
+	// differenceByAnswers is by how much the final balance was off before any outcome was inferred from it.
+	differenceByAnswers difference
 	// finalDifferences remembers the results of finalDifference, by node.
 	finalDifferences map[string]difference
 }
 
-// addNodeBalance notes that a node shows some balance of the account's item. Nodes with the same balance and times
-// share one sighting, and more than one sighting means that the replicas differ.
+// addNodeBalance notes that a node shows some balance of the account's item. Nodes with the same value and times share
+// one seenBalance. More than one means that the replicas differ.
 // REQUIRES: no read was added yet.
-func (a *account) addNodeBalance(node string, seen sighting) {
-	at := slices.IndexFunc(a.sightings, func(s *sighting) bool {
+func (a *account) addNodeBalance(node string, seen seenBalance) {
+	at := slices.IndexFunc(a.seenBalances, func(s *seenBalance) bool {
 		return s.value == seen.value && s.from == seen.from && s.until == seen.until
 	})
 	if at < 0 {
-		at = len(a.sightings)
-		a.sightings = append(a.sightings, &seen)
+		at = len(a.seenBalances)
+		a.seenBalances = append(a.seenBalances, &seen)
 	}
-	a.replicasDiffer = len(a.sightings) > 1
+	a.replicasDiffer = len(a.seenBalances) > 1
 
-	shared := a.sightings[at]
+	shared := a.seenBalances[at]
 	shared.inFailedCheck = shared.inFailedCheck || seen.inFailedCheck
 	if node != "" {
 		shared.nodes = lists.Including(shared.nodes, node)
@@ -142,22 +84,22 @@ func (a *account) addNodeBalance(node string, seen sighting) {
 
 // addReadValue adds the balance that a read has returned. inFailedCheck says whether a check of the read has failed.
 func (a *account) addReadValue(read *request, inFailedCheck bool) {
-	seen := &sighting{
+	seen := &seenBalance{
 		value: read.call.Value, from: read.start, until: read.end, read: read, inFailedCheck: inFailedCheck,
 	}
 	if read.call.Node != "" {
 		seen.nodes = []string{read.call.Node}
 	}
-	a.sightings = append(a.sightings, seen)
+	a.seenBalances = append(a.seenBalances, seen)
 }
 
-// balanceOn returns the balance of the account's item that a node has reported as its state, not in a read, or nil. If
-// a submission's console prints balances without nodes, the node "" has that balance.
-func (a *account) balanceOn(node string) *sighting {
-	for _, s := range a.sightings {
-		isOfNode := slices.Contains(s.nodes, node) || s.firstNode() == node
-		if s.read == nil && isOfNode {
-			return s
+// balanceOn returns the item's balance in the state that a node has reported, or nil. Reads do not count. For a console
+// that prints balances without naming nodes, ask for the node "".
+func (a *account) balanceOn(node string) *seenBalance {
+	for _, seen := range a.seenBalances {
+		isOfNode := slices.Contains(seen.nodes, node) || seen.firstNode() == node
+		if seen.read == nil && isOfNode {
+			return seen
 		}
 	}
 	return nil
@@ -165,91 +107,20 @@ func (a *account) balanceOn(node string) *sighting {
 
 // finalBalance returns the balance that a node has at the end of the set. If that was not seen, it returns the one that
 // most nodes have, or else nil.
-func (a *account) finalBalance(node string) *sighting {
-	var commonest *sighting
-	for _, s := range a.sightings {
-		if s.read != nil || s.from != atEnd {
+func (a *account) finalBalance(node string) *seenBalance {
+	var commonest *seenBalance
+	for _, seen := range a.seenBalances {
+		if seen.read != nil || seen.from != atEnd {
 			continue
 		}
-		if slices.Contains(s.nodes, node) {
-			return s
+		if slices.Contains(seen.nodes, node) {
+			return seen
 		}
-		if commonest == nil || len(s.nodes) > len(commonest.nodes) {
-			commonest = s
+		if commonest == nil || len(seen.nodes) > len(commonest.nodes) {
+			commonest = seen
 		}
 	}
 	return commonest
-}
-
-// expected returns the balance that an item should have had when it was observed: its start balance plus the transfers
-// that had to be applied by then. It also returns the transfers that may or may not be included, because they were
-// under way or are undecided.
-func (a *account) expected(s *sighting) (want int64, optional []entry) {
-	want = a.start
-	for _, e := range a.entries {
-		if e.due() < s.from {
-			want += e.transfer.times * e.change
-		} else if e.transfer.start <= s.until && e.mayCount() {
-			optional = append(optional, e)
-		}
-	}
-	return want, optional
-}
-
-// findWrongSightings sorts the transfers and the sightings of an item by time. It flags each sighting as
-// wrong that the finished transfers do not give, with any choice of the ones that are under way or undecided. It skips
-// a sighting with more than maxOptional of these.
-func (a *account) findWrongSightings() {
-	slices.SortStableFunc(a.entries, func(x, y entry) int { return cmp.Compare(x.transfer.start, y.transfer.start) })
-	slices.SortStableFunc(a.sightings, func(x, y *sighting) int { return cmp.Compare(x.from, y.from) })
-
-	// One sweep through time does the work of calling expected for each sighting. After the two inner loops:
-	//   - want is the start balance plus the entries that were due before s.from, and notDue has all other entries;
-	//   - unsent has the entries that were not sent before s.from, which are all in notDue too;
-	//   - underWay has the entries that were sent before s.from. The ones that are due are dropped before it is used.
-	unsent := lists.Filtered(a.entries, entry.mayCount)
-	notDue := slices.SortedFunc(slices.Values(unsent), func(x, y entry) int { return cmp.Compare(x.due(), y.due()) })
-	var underWay []entry
-	want := a.start
-	for _, s := range a.sightings {
-		for len(unsent) > 0 && unsent[0].transfer.start < s.from {
-			underWay = append(underWay, unsent[0])
-			unsent = unsent[1:]
-		}
-		for len(notDue) > 0 && notDue[0].due() < s.from {
-			want += notDue[0].change
-			notDue = notDue[1:]
-		}
-
-		// A read may also include the transfers that were sent while it was under way.
-		sentMeanwhile, _ := slices.BinarySearchFunc(unsent, s.until+1, func(e entry, t time.Duration) int {
-			return cmp.Compare(e.transfer.start, t)
-		})
-		stillUnderWay := len(notDue) - len(unsent)
-		if stillUnderWay+sentMeanwhile > maxOptional {
-			continue
-		}
-
-		underWay = slices.DeleteFunc(underWay, func(e entry) bool { return e.due() < s.from })
-		if s.value != want {
-			optional := slices.Concat(underWay, unsent[:sentMeanwhile])
-			s.wrong = !slices.Contains(subsetSums(optional), s.value-want)
-		}
-	}
-}
-
-// sightingToExplain returns the wrong sighting of an item's balance that is to be explained: the last one that nodes
-// report as their state, or else the first wrong read, or else nil. It passes over the sightings whose checks have not
-// failed.
-func (a *account) sightingToExplain() *sighting {
-	var chosen *sighting
-	for _, s := range a.sightings {
-		preferred := chosen == nil || s.read == nil
-		if s.wrong && s.inFailedCheck && preferred {
-			chosen = s
-		}
-	}
-	return chosen
 }
 
 // otherItem returns the item of a transfer that is not the item of this account.

@@ -16,12 +16,11 @@ import (
 	"paxbank/internal/topology"
 )
 
-// A statement is the report on one wrong item, with a row for each thing that happened to it. This file makes the rows
-// that are not requests: the faults that the test set has injected, such as a failed node or held messages, and the
-// changes of leader. Together they are called events.
+// This file makes the rows of a statement that show events in a cluster: the faults that the test set has injected, and
+// the changes of leader. For example, a statement shows that n1 failed while the doubled transfer was under way.
 
-// maxLasting is how many faults from before its first row a statement shows.
-const maxLasting = 6
+// maxEarlierFaults is how many faults from before its first row a statement shows.
+const maxEarlierFaults = 6
 
 // eventsByCluster returns, for each cluster, the rows of its faults and of its changes of leader. executed has the
 // event of each fault command that was executed, by its position in the set.
@@ -108,27 +107,31 @@ func leaderRows(index *indexed.Index, requests []*request) (rows []row) {
 	for _, commit := range commits {
 		id := commit.call.Node
 		cluster := index.ClusterOfNode[id]
-		if before := leaders[cluster]; before != id && before != "" {
+		if previous := leaders[cluster]; previous != id && previous != "" {
 			text := fmt.Sprintf("%s now answers as the leader of %s, instead of %s",
-				id, index.Topology.Clusters[cluster].ID, before)
+				id, index.Topology.Clusters[cluster].ID, previous)
 			justBefore := commit.end - 1 // so that the row comes before the commit that shows the new leader
-			rows = append(rows, row{kind: "leader", at: justBefore, position: -1, text: text, nodes: []string{id}})
+			rows = append(rows, row{
+				kind: "leader", at: justBefore, position: notInSet, text: text, nodes: []string{id},
+			})
 		}
 		leaders[cluster] = id
 	}
 	return rows
 }
 
-// eventsSince returns the events of a cluster from some time on, after the earlier faults that still last then.
+// eventsSince returns the events of a cluster from some time on. Before them it puts the latest earlier faults that are
+// still in effect at that time, such as a node that has failed and is not back yet.
 func eventsSince(set *testset.Set, events []row, from time.Duration) []row {
 	var lasting, later []row
 	for _, event := range events {
 		if event.at >= from {
 			later = append(later, event)
 		} else if event.kind == "fault" {
+			// This also drops the event itself if it begins no fault, as when a node recovers.
 			lasting = append(lasting, event)
 			lasting = slices.DeleteFunc(lasting, func(fault row) bool { return !outlasts(set, fault, event) })
-			lasting = lasting[max(len(lasting)-maxLasting, 0):]
+			lasting = lasting[max(len(lasting)-maxEarlierFaults, 0):]
 		}
 	}
 	return append(lasting, later...)

@@ -8,17 +8,14 @@ import (
 	"paxbank/client/internal/judge/result"
 )
 
-// A statement is the report on one wrong item, with a row for each thing that happened to it. This file shortens long
-// statements. It replaces each run of rows that it leaves out by one row, a gap: "… 12 more rows".
-//
-// A row is marked if its request is blamed, and wrong if it shows a balance that the answers do not give. The row of a
-// request stands at the time of its answer. A marked request may also have a row of the kind "sent" at its start.
+// This file shortens long statements. It replaces each run of rows that it leaves out by one row, a gap: "… 12 more
+// rows". What it keeps first are the marked rows, whose requests are blamed for the wrong item.
 
 // Excerpt shortens a statement to about limit rows, and puts a row that stands for the omitted ones into
 // each gap. It prefers the blamed requests, the first wrong balance, the beginning and the end, and then what is
 // nearest to a blamed request. A single row between two kept ones stays too.
 func Excerpt(rows []result.Row, limit int) []result.Row {
-	return withGaps(rows, mostTelling(rows, limit))
+	return withGaps(rows, mostImportant(rows, limit))
 }
 
 // Fold shortens a statement: it replaces runs of transfers and reads that are not blamed by one row each. It
@@ -42,6 +39,7 @@ func Fold(rows []result.Row) []result.Row {
 }
 
 // duringMarkedRequests reports, for each row, whether it lies between the start of a marked request and its answer.
+// The start is a row of the kind "sent", and the answer is the marked row.
 func duringMarkedRequests(rows []result.Row) []bool {
 	during := make([]bool, len(rows))
 	underWay := 0
@@ -56,10 +54,10 @@ func duringMarkedRequests(rows []result.Row) []bool {
 	return during
 }
 
-// mostTelling reports, for each row of a statement, whether to keep it: it is among the limit most important
+// mostImportant reports, for each row of a statement, whether to keep it: it is among the limit most important
 // rows, or alone between two of them. Most important are the blamed rows, the first wrong one, the beginning and the
 // end, and then the rows nearest to a blamed one.
-func mostTelling(rows []result.Row, limit int) []bool {
+func mostImportant(rows []result.Row, limit int) []bool {
 	ranks := rowRanks(rows)
 	order := make([]int, len(rows))
 	for i := range order {
@@ -75,10 +73,9 @@ func mostTelling(rows []result.Row, limit int) []bool {
 	return kept
 }
 
-// rowRanks returns a number for each row of a statement: the lower, the more important. The first blamed row is
-// lowest, then the first wrong one, the first and the last row, and the other blamed rows and final balances. The rest
-// go by their distance from a blamed request, with faults and new leaders preferred, and requests without effect put
-// back.
+// rowRanks returns a number for each row of a statement: the lower, the more important. The rows that show the failure
+// have negative ranks. The others go by their distance from a blamed request. Faults and new leaders count as nearer,
+// and requests that have changed nothing as farther.
 func rowRanks(rows []result.Row) []int {
 	const (
 		ofFirstMark  = -4

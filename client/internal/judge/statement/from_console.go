@@ -16,12 +16,10 @@ import (
 )
 
 // This file fills a ledger from a set that ran on a submission's own console, which prints balances but has no times
-// and often no answers. A ledger has an account for each item, with its debits and credits, and with its sightings: the
-// balances that were printed for it.
+// and often no answers.
 //
 // Where the console is silent, the oracle fills in, which predicts from the test set alone what a correct bank does.
-// For example, a transfer without a printed answer counts as applied once (times is 1) if every correct bank commits
-// it.
+// For example, a transfer without a printed answer counts as committed if every correct bank commits it.
 
 // consoleReader enters what a submission's own console has printed into a ledger.
 type consoleReader struct {
@@ -52,7 +50,7 @@ func consoleEvents(console *onconsole.Evidence) map[int]*record.Event {
 func (r consoleReader) enterSet() {
 	l := r.ledger
 	for _, pending := range l.set.Console.Pending {
-		l.enter(-1, &record.Call{Command: pending})
+		l.enter(notInSet, &record.Call{Command: pending})
 	}
 	for position, c := range l.set.Set.Commands {
 		if !c.Marker() {
@@ -66,7 +64,7 @@ func (r consoleReader) enterSet() {
 	})
 	for _, b := range balances {
 		if r.isCurrent(b) {
-			l.account(b.Item).addNodeBalance(b.Node, finalSighting(b.Balance, inFailedCheck[b.Item]))
+			l.account(b.Item).addNodeBalance(b.Node, seenAtEnd(b.Balance, inFailedCheck[b.Item]))
 		}
 	}
 	r.addMajorities(lists.Filtered(balances, func(b record.Printed) bool { return inFailedCheck[b.Item] }))
@@ -86,8 +84,7 @@ func (r consoleReader) enterSet() {
 }
 
 // enterCommand adds the command at a position to the accounts of its items, with the answer that the submission has
-// printed. A transfer without an answer gets the outcome that the test set requires, if there is one. A forbidden
-// commit counts as undecided, and a refused transfer that must commit counts as committed if some nodes have it.
+// printed. Where the answer to a transfer is missing or cannot be right, the test set decides whether it counts.
 func (r consoleReader) enterCommand(position int) {
 	answer := r.console.AnswerTo[position]
 	at := consoleTime(r.console, position)
@@ -102,16 +99,16 @@ func (r consoleReader) enterCommand(position int) {
 	mustCommit := required == outcome.Committed
 	mayCommit := r.console.Oracle.MayCommit(position)
 	switch {
-	case entered.times > 0 && !mayCommit:
+	case entered.rightTimes == once && !mayCommit:
 		// The answer "committed" is the mistake. A node that lacks the transfer has not lost it.
 		entered.undecided = true
-		entered.times = 0
+		entered.rightTimes = never
 	case entered.undecided && mustCommit:
-		entered.decide(1, "the test set demands a commit")
+		entered.decide(once, "the test set demands a commit")
 	case entered.undecided && !mayCommit:
-		entered.decide(0, cannotCommit)
-	case entered.times == 0 && mustCommit && r.partlyAsPredicted(entered.command):
-		entered.decide(1, "the test set demands a commit, and some nodes have it")
+		entered.decide(never, cannotCommit)
+	case entered.rightTimes == never && mustCommit && r.partlyAsPredicted(entered.command):
+		entered.decide(once, "the test set demands a commit, and some nodes have it")
 	}
 }
 
@@ -147,7 +144,7 @@ func (r consoleReader) isCurrent(b record.Printed) bool {
 	return onlyOneIsRight || keptUp
 }
 
-// addMajorities adds, for each item without a sighting so far, the final balance that a majority of its
+// addMajorities adds, for each item of which no balance was entered so far, the final balance that a majority of its
 // cluster has printed, and notes that its nodes may lag. That is needed after a leader was failed, since a submission's
 // console does not tell which node that was.
 func (r consoleReader) addMajorities(balances []record.Printed) {
@@ -155,7 +152,7 @@ func (r consoleReader) addMajorities(balances []record.Printed) {
 	type itemBalance struct{ item, balance int64 }
 	nodesWith := map[itemBalance][]string{}
 	for _, b := range balances {
-		if l.account(b.Item).sightings == nil {
+		if l.account(b.Item).seenBalances == nil {
 			key := itemBalance{b.Item, b.Balance}
 			nodesWith[key] = lists.Including(nodesWith[key], b.Node)
 		}
@@ -166,7 +163,7 @@ func (r consoleReader) addMajorities(balances []record.Printed) {
 		if exists && 2*len(nodes) > len(l.index.Topology.Clusters[cluster].Nodes) {
 			a := l.account(key.item)
 			a.mayLag = true
-			a.sightings = []*sighting{
+			a.seenBalances = []*seenBalance{
 				{value: key.balance, from: atEnd, until: atEnd, nodes: nodes, inFailedCheck: true},
 			}
 		}
@@ -185,16 +182,16 @@ func (r consoleReader) addBlamedNodes(balances []record.Printed) {
 			stopped := r.stoppedAt(b.Node)
 			a := l.account(b.Item)
 			a.mayLag = true
-			a.addNodeBalance(b.Node, sighting{value: b.Balance, from: stopped, until: stopped, inFailedCheck: true})
+			a.addNodeBalance(b.Node, seenBalance{value: b.Balance, from: stopped, until: stopped, inFailedCheck: true})
 		}
 	}
 }
 
-// sortNodes puts the nodes of each sighting into the order of the topology. A console prints them in any order.
+// sortNodes puts the nodes of each seen balance into the order of the topology. A console prints them in any order.
 func (r consoleReader) sortNodes() {
 	all := topology.IDs(r.ledger.index.Topology.Nodes())
 	for _, a := range r.ledger.accounts {
-		for _, s := range a.sightings {
+		for _, s := range a.seenBalances {
 			slices.SortFunc(s.nodes, func(x, y string) int { return slices.Index(all, x) - slices.Index(all, y) })
 		}
 	}

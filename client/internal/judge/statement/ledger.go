@@ -13,19 +13,11 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
-// A ledger is the bookkeeping of one failed set, from which the reports on its wrong items (statements) are written.
-// Each item has an account, with an entry for each debit and credit, and a sighting for each balance that a node or a
-// read has shown. This file builds the ledger, and finds the wrong sightings.
-//
-// Before that, it settles the transfers that got no answer. Say item 1 starts at 10 and has one unanswered debit of 3.
-// If the item ends at 7, the transfer counts as committed, and its receiver must then have the credit. If it ends at
-// 10, the transfer counts as failed.
-
-// cannotCommit is the reason why a transfer without a majority counts as not applied.
-const cannotCommit = "it cannot commit"
+// This file builds the ledger of a failed set, from which the statements of its wrong items are written. The ledger has
+// an account for each item. For example, the committed transfer (1, 2, 3) is entered as a debit of 3 in the account of
+// item 1, and as a credit of 3 in the account of item 2.
 
 // Ledger has an account for each item of a failed set. A nil Ledger has no statements.
 type Ledger struct {
@@ -46,12 +38,12 @@ type Ledger struct {
 	// decide.
 	trustedNodes []string
 
-	// untouchedIsWrong means that an item is wrong which no transfer names. An amount that fits is then likely a
-	// coincidence.
-	untouchedIsWrong bool
-	// someInexplicable means that the transfers of some wrong item cannot explain it. An amount that fits may then be a
-	// coincidence.
-	someInexplicable bool
+	// A transfer is blamed if its amount fits the error of a balance. These three say when that may be a coincidence.
+
+	// unusedItemIsWrong means that an item is wrong which no transfer names.
+	unusedItemIsWrong bool
+	// someItemIsInexplicable means that the transfers of some wrong item cannot explain it.
+	someItemIsInexplicable bool
 	// severalUnanswered means that several outcomes are unknown, so the balances may not tell which of these transfers
 	// have happened.
 	severalUnanswered bool
@@ -85,21 +77,6 @@ func NewLedger(j *examine.Judgement, earlier []record.Set, wrongNodes []string) 
 	return l
 }
 
-// trustedNodes returns, by cluster, its first node that is not among some wrong nodes. It has "" for a cluster without
-// wrong nodes.
-func trustedNodes(bank *topology.Topology, wrongNodes []string) []string {
-	trusted := make([]string, len(bank.Clusters))
-	for i, cluster := range bank.Clusters {
-		others := slices.DeleteFunc(topology.IDs(cluster.Nodes), func(id string) bool {
-			return slices.Contains(wrongNodes, id)
-		})
-		if len(others) < len(cluster.Nodes) {
-			trusted[i] = cmp.Or(others...)
-		}
-	}
-	return trusted
-}
-
 // account returns the account of an item, and opens it if there is none yet.
 func (l *Ledger) account(item int64) *account {
 	if l.accounts[item] == nil {
@@ -115,16 +92,16 @@ func (l *Ledger) accountsByItem() []*account {
 }
 
 // enter makes a request of a call, adds it to the accounts of its items as a read, a move, or a debit and a credit, and
-// returns it. position is its index in the set's commands, or -1 for a call that is none of them. Only the set's own
-// commands join the ledger's list of requests.
+// returns it. position is its index in the set's commands, or notInSet. Only the set's own commands join the ledger's
+// list of requests.
 func (l *Ledger) enter(position int, call *record.Call) *request {
 	c := &call.Command
 	r := &request{command: c, call: call, position: position, start: call.Start, end: max(call.End, call.ResolvedAt)}
 	r.undecided = !call.Outcome.Definite()
 	if call.Outcome == outcome.Committed {
-		r.times = 1
+		r.rightTimes = once
 	}
-	if position >= 0 {
+	if r.inSet() {
 		l.requests = append(l.requests, r)
 	}
 
@@ -137,78 +114,11 @@ func (l *Ledger) enter(position int, call *record.Call) *request {
 		a.moves = append(a.moves, r)
 	case c.Kind == testset.Transfer && c.From != c.To:
 		sender := l.account(c.From)
-		sender.entries = append(sender.entries, entry{transfer: r, change: -c.Amount})
+		sender.sides = append(sender.sides, transferSide{transfer: r, change: -c.Amount})
 		receiver := l.account(c.To)
-		receiver.entries = append(receiver.entries, entry{transfer: r, change: c.Amount})
+		receiver.sides = append(receiver.sides, transferSide{transfer: r, change: c.Amount})
 	}
 	return r
-}
-
-// findWrongBalances infers from the final balances which unanswered transfers have committed. Then it marks each
-// balance that a node or a read has shown as wrong, if the transfers do not add up to it. It sets untouchedIsWrong if
-// some wrong item is in no transfer, and someInexplicable if one is off by an amount that no mistakes in its few
-// transfers add up to.
-func (l *Ledger) findWrongBalances() {
-	accounts := l.accountsByItem()
-
-	// The sender's cluster decides a transfer, so its balance is asked first. The last pass uses what the second has
-	// decided.
-	for _, debitsOnly := range []bool{true, false, false} {
-		for _, a := range accounts {
-			l.inferOutcomes(a, debitsOnly)
-		}
-	}
-
-	for _, a := range accounts {
-		a.findWrongSightings()
-		wrong := a.sightingToExplain()
-		if wrong == nil || wrong.read != nil || a.mayLag {
-			continue
-		}
-		if a.entries == nil {
-			l.untouchedIsWrong = true
-		}
-		fewTransfers := len(a.entries) <= maxTogether // more explain nearly anything
-		if fewTransfers && !a.explainableWithout(nil, wrong) {
-			l.someInexplicable = true
-		}
-	}
-}
-
-// inferOutcomes counts an undecided transfer of an item as committed if the final balance can only be reached with it,
-// and as failed if only without it. debitsOnly limits that to the transfers that the item sends. It does nothing for an
-// item that is left locked, or has more than maxOptional undecided transfers.
-func (l *Ledger) inferOutcomes(a *account, debitsOnly bool) {
-	cluster, _ := l.index.OwnerAtEnd(a.item)
-	final := a.finalBalance(l.trustedNodes[cluster])
-	if final == nil || a.lock != nil {
-		return
-	}
-	want, optional := a.expected(final)
-	if len(optional) > maxOptional {
-		return
-	}
-
-	if isFirstPass := debitsOnly; isFirstPass && optional != nil {
-		a.beforeInference = a.difference(final)
-	}
-
-	for i, e := range optional {
-		skipped := debitsOnly && e.transfer.command.From != a.item
-		if skipped || e.mayWait || e.transfer.position < 0 {
-			continue
-		}
-
-		// Can the other undecided transfers make up the final balance without this one, and can they with it?
-		sumsOfOthers := subsetSums(slices.Concat(optional[:i], optional[i+1:]))
-		fitsWithout := slices.Contains(sumsOfOthers, final.value-want)
-		fitsWith := slices.Contains(sumsOfOthers, final.value-want-e.change)
-		if fitsWith && !fitsWithout {
-			e.transfer.decide(1, l.words.item(a.item)+" shows that it was applied")
-		} else if fitsWithout && !fitsWith {
-			e.transfer.decide(0, l.words.item(a.item)+" shows that it was not applied")
-		}
-	}
 }
 
 // hasFailed reports whether a check of one of some kinds has failed.
@@ -224,8 +134,8 @@ func (l *Ledger) unpredictedBalances() []finding.Finding {
 // failsCheck reports whether a failed check is about the answer to a request. Rows of the expected file do not count.
 func (l *Ledger) failsCheck(r *request) bool {
 	return slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
-		return f.Row == nil && f.Command != nil && f.Command.Line == r.command.Line &&
-			f.Command.Column == r.command.Column
+		isAboutAnswer := f.Row == nil && f.Command != nil
+		return isAboutAnswer && f.Command.Line == r.command.Line && f.Command.Column == r.command.Column
 	})
 }
 

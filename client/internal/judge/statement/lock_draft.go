@@ -7,24 +7,25 @@ import (
 	"paxbank/client/internal/judge/sentence"
 )
 
-// This file writes the draft for an item that is still locked at the end of a set. A draft is the unfinished report on
-// one item: a title, marks that point at the transfers to blame, and notes, which are sentences about these. locks.go
-// has found the lock, and the transfers that may hold it.
+// This file words the statement of an item that is still locked at the end of a set, such as "item 1 is still locked on
+// n1 at the end". locks.go has found the lock, and lock_holders.go the transfers that may hold it.
 
-// draftOfLock returns the draft of an item that is left locked. It marks the transfers that can hold the lock.
-func (l *Ledger) draftOfLock(a *account) *draft {
-	d := &draft{account: a, kind: "lock", title: l.lockTitle(a), nodes: a.lock.nodes}
-	for _, e := range a.lock.likelyHolders {
-		certain := e.transfer == a.lock.provenHolder || a.lock.hasNamedHolder(e)
-		d.marks = append(d.marks, mark{request: e.transfer, effect: "holds-lock", needed: certain, certain: certain})
+// draftOfLock returns the draft of an item that is left locked. It blames the transfers that can hold the lock.
+func (l *Ledger) draftOfLock(a *account) *draftStatement {
+	draft := &draftStatement{account: a, kind: "lock", title: l.lockTitle(a), nodes: a.lock.nodes}
+	for _, side := range a.lock.likelyHolders {
+		certain := side.transfer == a.lock.provenHolder || a.lock.hasNamedHolder(side)
+		draft.blames = append(draft.blames, blame{
+			request: side.transfer, effect: "holds-lock", needed: certain, certain: certain,
+		})
 	}
-	d.notes = []string{l.holderNote(d)}
+	draft.notes = []string{l.holderNote(draft)}
 
 	if final := a.finalBalance(a.lock.nodes[0]); final != nil && final.wrong {
-		d.balances = wrongFinalBalances(a)
-		d.notes = append(d.notes, l.lockedBalanceNote(a, final))
+		draft.balances = wrongFinalBalances(a)
+		draft.notes = append(draft.notes, l.lockedBalanceNote(a, final))
 	}
-	return d
+	return draft
 }
 
 // lockTitle returns the sentence that says on which nodes an item is still locked or prepared at the end. If it is not
@@ -42,37 +43,37 @@ func (l *Ledger) lockTitle(a *account) string {
 	return fmt.Sprintf("locks are left%s at the end, perhaps on %s, whose last transfer has failed", where, item)
 }
 
-// holderNote returns the sentence that says which of a draft's marked transfers holds the lock.
-func (l *Ledger) holderNote(d *draft) string {
-	if len(d.marks) == 0 {
+// holderNote returns the sentence that says which of a draft's blamed transfers holds the lock.
+func (l *Ledger) holderNote(draft *draftStatement) string {
+	if len(draft.blames) == 0 {
 		return "no transfer of the set names the item"
 	}
-	if len(d.marks) > 1 {
+	if len(draft.blames) > 1 {
 		return "the run does not show which transfer is at fault; probably one of these holds the lock: " +
-			l.words.marks(d.marks)
+			l.words.blamedLines(draft.blames)
 	}
 
-	holder := d.marks[0].request
-	side := "receiver"
-	if holder.command.From == d.account.item {
-		side = "sender"
+	holder := draft.blames[0].request
+	role := "receiver"
+	if holder.command.From == draft.account.item {
+		role = "sender"
 	}
-	doubt := sentence.If(!d.marks[0].certain, "probably ")
+	doubt := sentence.If(!draft.blames[0].certain, "probably ")
 	return fmt.Sprintf("%s %s, but %sstill holds the lock on its %s",
-		l.words.subject(holder), howItEnded(holder), doubt, side)
+		l.words.subject(holder), howItEnded(holder), doubt, role)
 }
 
 // lockedBalanceNote returns the sentence about the wrong final balance of a locked item. It says so if the holder of
 // the lock makes the difference.
-func (l *Ledger) lockedBalanceNote(a *account, final *sighting) string {
+func (l *Ledger) lockedBalanceNote(a *account, final *seenBalance) string {
 	note := l.words.mismatch(a, final)
 	if len(a.lock.likelyHolders) != 1 {
 		return note
 	}
-	for _, extra := range []int64{1, -1} { // the holder was applied once too often, or once too seldom
-		d := deviation{entry: a.lock.likelyHolders[0], extra: extra}
-		if a.difference(final).explainedBy(d.amount()) {
-			note += ": the balance " + whatBalanceHas(d)
+	for _, extraTimes := range []int64{1, -1} { // the holder was applied once too often, or once too seldom
+		mistake := transferMistake{side: a.lock.likelyHolders[0], extraTimes: extraTimes}
+		if a.difference(final).explainedBy(mistake.amount()) {
+			note += ": the balance " + whatBalanceHas(mistake)
 		}
 	}
 	return note

@@ -2,7 +2,6 @@ package statement
 
 import (
 	"slices"
-	"time"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/indexed"
@@ -12,13 +11,10 @@ import (
 	"paxbank/client/record"
 )
 
-// This file finds the items that are still locked at the end of a set, and the transfers that hold these locks. It
-// works on accounts: each has the entries (debits and credits) and the reads of one item.
+// This file finds the items that are still locked at the end of a set.
 //
-// A node may list its locks with their holders, but it may also just count them. Then both the item and the holder are
-// inferred. Say three transfers of item 1 run one after the other, with all nodes live. The first commits, the second
-// and third are refused, and their other items are not locked. Then these two have met the lock, and the first holds
-// it.
+// A node may list its locks, but it may also just count them. Then the item is inferred. Say n1 counts one lock, and
+// item 1 is the only item of its cluster whose last read has failed. Then item 1 is the locked one.
 
 // lock is what a transfer has left on an item at the end of the set.
 type lock struct {
@@ -31,14 +27,14 @@ type lock struct {
 	// namedHolder is the request that a node names. It is zero if no node names one.
 	namedHolder indexed.Request
 	// likelyHolders are the best guesses.
-	likelyHolders []entry
+	likelyHolders []transferSide
 	// provenHolder is the only transfer that can have taken the lock, or nil.
 	provenHolder *request
 }
 
-// hasNamedHolder reports whether a node names the transfer of an entry as the holder of the lock.
-func (k *lock) hasNamedHolder(e entry) bool {
-	return k.namedHolder != (indexed.Request{}) && indexed.RequestOf(e.transfer.call) == k.namedHolder
+// hasNamedHolder reports whether a node names the transfer of a debit or credit as the holder of the lock.
+func (k *lock) hasNamedHolder(side transferSide) bool {
+	return k.namedHolder != (indexed.Request{}) && indexed.RequestOf(side.transfer.call) == k.namedHolder
 }
 
 // addLocks notes which items are still locked on the nodes on which a failed check has found locks or records at the
@@ -47,18 +43,18 @@ func (r nodeReader) addLocks() {
 	l := r.ledger
 	for i := range l.set.Nodes {
 		n := &l.set.Nodes[i]
-		hasLeftovers := slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
+		failedCleanEnd := slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
 			return f.Kind == onnodes.KindCleanEnd && f.Node == n.ID
 		})
-		if hasLeftovers {
+		if failedCleanEnd {
 			r.addLocksOf(n)
 		}
 	}
 
 	for _, a := range lists.Filtered(l.accountsByItem(), (*account).isLocked) {
-		excused := slices.ContainsFunc(r.likelyHolders(a), func(e entry) bool {
-			ofEarlierSet := e.transfer.position < 0
-			return ofEarlierSet || r.mayKeep(a.item, e.transfer).Lock
+		excused := slices.ContainsFunc(r.likelyHolders(a), func(side transferSide) bool {
+			ofEarlierSet := !side.transfer.inSet()
+			return ofEarlierSet || r.mayKeep(a.item, side.transfer).Lock
 		})
 		if excused {
 			a.lock = nil
@@ -68,14 +64,6 @@ func (r nodeReader) addLocks() {
 
 // isLocked reports whether the account's item is left locked at the end of the set.
 func (a *account) isLocked() bool { return a.lock != nil }
-
-// findLockHolders notes, for each lock that is left, which transfers can hold it.
-func (r nodeReader) findLockHolders() {
-	for _, a := range lists.Filtered(r.ledger.accountsByItem(), (*account).isLocked) {
-		a.lock.likelyHolders = r.likelyHolders(a)
-		a.lock.provenHolder = r.provenHolder(a)
-	}
-}
 
 // addLocksOf adds the locks that one node has left. It takes their items from the node's lock table and log. If these
 // name fewer than the node counts, it takes the items that have stopped answering.
@@ -132,14 +120,14 @@ func (r nodeReader) stoppedAnswering(cluster int) []*account {
 	index := r.ledger.index
 	used := lists.Filtered(r.ledger.accountsByItem(), func(a *account) bool {
 		owner, exists := index.OwnerAtEnd(a.item)
-		return exists && owner == cluster && a.entries != nil
+		return exists && owner == cluster && a.sides != nil
 	})
 	if unreadable := lists.Filtered(used, (*account).unreadable); unreadable != nil {
 		return unreadable
 	}
 
 	return lists.Filtered(used, func(a *account) bool {
-		last := a.entries[len(a.entries)-1].transfer.call
+		last := a.sides[len(a.sides)-1].transfer.call
 		turnedAway := last.Outcome.Refused() || !last.Outcome.Definite()
 		return turnedAway && !index.FaultDuring(last.Start, last.End)
 	})
@@ -148,93 +136,4 @@ func (r nodeReader) stoppedAnswering(cluster int) []*account {
 // unreadable reports whether the last read of the account's item has failed.
 func (a *account) unreadable() bool {
 	return len(a.reads) > 0 && a.reads[len(a.reads)-1].call.Outcome != outcome.Value
-}
-
-// lastSeenUnlocked returns when the latest request was sent that shows that the account's item was not locked.
-func (a *account) lastSeenUnlocked() (at time.Duration) {
-	for _, e := range a.entries {
-		if e.transfer.call.Outcome == outcome.Committed {
-			at = max(at, e.transfer.start)
-		}
-	}
-	// If the last read has succeeded despite the lock, this bank lets reads pass locks, and they prove nothing.
-	if !a.unreadable() {
-		return at
-	}
-
-	for _, read := range a.reads {
-		if read.call.Outcome == outcome.Value {
-			at = max(at, read.start)
-		}
-	}
-	return at
-}
-
-// likelyHolders returns the transfers that most likely hold the lock that is left on an item. It starts with all
-// transfers of the item and narrows them down clue by clue. It passes over a clue that would
-// leave none.
-func (r nodeReader) likelyHolders(a *account) []entry {
-	off := a.difference(a.finalBalance(a.lock.nodes[0]))
-	// An unfinished transfer may leave the balance as if it had the opposite outcome: a failed debit of 3 leaves it
-	// off by -3, and a committed one by +3.
-	leftBalanceHalfway := func(e entry) bool {
-		oppositeOutcome := (1 - 2*e.transfer.times) * e.change // times is 0 if it has failed, and 1 if it has committed
-		return !off.explainedBy(0) && off.explainedBy(oppositeOutcome)
-	}
-	unlocked := a.lastSeenUnlocked()
-	endedAfterUnlocked := func(e entry) bool { return e.transfer.end >= unlocked }
-	didNotMeetLock := func(e entry) bool { return !r.metLock(a, e) }
-	wasSent := func(e entry) bool { return e.transfer.call.Attempts > 0 }
-	clues := []func(entry) bool{
-		a.lock.hasNamedHolder, // a node says so
-		leftBalanceHalfway,    // the wrong balance points to it
-		endedAfterUnlocked,    // an earlier transfer had released its lock
-		didNotMeetLock,        // a transfer that the lock has turned away does not hold it
-		wasSent,               // a transfer that no node got has locked nothing
-	}
-
-	holders := a.entries
-	for _, clue := range clues {
-		if narrowed := lists.Filtered(holders, clue); narrowed != nil {
-			holders = narrowed
-		}
-	}
-
-	// The transfers that were sent after another one had failed have met the lock already.
-	firstFailed := slices.IndexFunc(holders, func(e entry) bool { return e.transfer.times == 0 })
-	if firstFailed < 0 {
-		return holders
-	}
-	return lists.Filtered(holders, func(e entry) bool { return e.transfer.start <= holders[firstFailed].transfer.end })
-}
-
-// metLock reports whether a transfer was refused, and nothing but the lock of the account can be the reason.
-func (r nodeReader) metLock(a *account, e entry) bool {
-	l := r.ledger
-	t := e.transfer
-	if t.position < 0 || !t.call.Outcome.Refused() || l.account(a.otherItem(t)).lock != nil {
-		return false
-	}
-
-	oneAfterAnother := l.set.Midflight == nil && l.set.Order != record.OrderFree
-	quorum := r.timeline.Quorum[l.index.BatchOfCommand[t.position]]
-	hadMajorities := lists.All(clustersOf(l.index, t), func(cluster int) bool { return quorum[cluster] })
-	return oneAfterAnother && hadMajorities && !r.hasPartitions
-}
-
-// provenHolder returns the only transfer that can have locked the item of an account, or nil.
-func (r nodeReader) provenHolder(a *account) *request {
-	beganUnlocked := r.ledger.set.StartBalances == nil
-	if len(a.entries) == 1 && a.lock.state != "" && beganUnlocked {
-		return a.entries[0].transfer
-	}
-
-	// Otherwise it is the first transfer since the item was last seen unlocked, if all later ones have met its lock.
-	unlocked := a.lastSeenUnlocked()
-	since := lists.Filtered(a.entries, func(e entry) bool { return e.transfer.end >= unlocked })
-	metLock := func(e entry) bool { return r.metLock(a, e) }
-	if len(since) > 1 && !metLock(since[0]) && lists.All(since[1:], metLock) {
-		return since[0].transfer
-	}
-	return nil
 }

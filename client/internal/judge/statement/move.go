@@ -8,47 +8,36 @@ import (
 	"paxbank/client/record"
 )
 
-// This file asks whether an item has lost its balance when it moved to another cluster. Say item 1 starts at 10, has 7
-// when it moves, and no transfer follows. If it is then seen with 10, 0 or 17, the move explains that wrong sighting:
-// the new cluster has used the initial balance, no balance, or the sum of both. An item that comes back to a cluster
-// may also get the old balance that the cluster has kept of it.
+// This file asks whether an item has lost its balance when it moved to another cluster.
+//
+// Say item 1 starts at 10, has 7 when it moves, and no transfer follows. If it is then seen with 10, 0 or 17, the new
+// cluster has probably used the initial balance, no balance, or the sum of both.
 
 // lastMove is the last time that an item moved to another cluster in a set.
 type lastMove struct {
 	// request is the command M, or the PrintReshard whose plan had the item.
 	request *request
 	had     int64 // the balance before the move
-	// arrivedWith is the balance after the move that explains a wrong sighting, if explains is set.
+	// arrivedWith is the balance after the move that explains a wrong balance, if explains is set.
 	arrivedWith int64
 	explains    bool
 }
 
-// lastMoveOf returns the last move of an item before a wrong sighting, or nil. The move explains the sighting if the
-// item arrived with its initial balance, with nothing, with both its own and its initial balance, or with the balance
-// that it had at an earlier move.
-func (l *Ledger) lastMoveOf(a *account, wrong *sighting) *lastMove {
+// lastMoveOf returns the last move of an item, and says whether a common mistake in it explains a wrong balance. It
+// returns nil if the item has not moved in this set, or if its last move came after that balance was seen.
+func (l *Ledger) lastMoveOf(a *account, wrong *seenBalance) *lastMove {
 	position, moved := l.index.Owners.Last(a.item)
 	if !moved || position < 0 {
 		return nil
 	}
-
-	move := &lastMove{had: a.balanceBefore(position)}
-	if at := slices.IndexFunc(a.moves, func(r *request) bool { return r.position == position }); at >= 0 {
-		move.request = a.moves[at]
-	} else {
-		move.request = &request{command: &l.set.Set.Commands[position], call: &record.Call{}, position: position}
-	}
-	if move.request.start > wrong.until {
+	move := &lastMove{request: l.moveRequest(a, position), had: a.balanceBefore(position)}
+	if wrong.precedes(move.request) {
 		return nil
 	}
 
-	initial := l.index.Topology.Balance(a.item)
-	atEachMove := lists.Map(a.moves, func(r *request) int64 { return a.balanceBefore(r.position) })
-	wrongArrivals := append([]int64{initial, 0, move.had + initial}, atEachMove...)
-
-	off := a.difference(wrong) // it is not 0, so the last move's own balance explains nothing
-	for _, balance := range wrongArrivals {
-		if off.explainedBy(balance - move.had) {
+	diff := a.difference(wrong)
+	for _, balance := range l.wrongArrivals(a, move.had) {
+		if diff.explainedBy(balance - move.had) {
 			move.arrivedWith = balance
 			move.explains = true
 			break
@@ -57,12 +46,30 @@ func (l *Ledger) lastMoveOf(a *account, wrong *sighting) *lastMove {
 	return move
 }
 
+// moveRequest returns the request at a position of the set that has moved an item. A PrintReshard is in no account, so
+// it gets a new request without times.
+func (l *Ledger) moveRequest(a *account, position int) *request {
+	if at := slices.IndexFunc(a.moves, func(r *request) bool { return r.position == position }); at >= 0 {
+		return a.moves[at]
+	}
+	return &request{command: &l.set.Set.Commands[position], call: &record.Call{}, position: position}
+}
+
+// wrongArrivals returns the balances with which faulty banks let an item arrive, if it had some balance before.
+func (l *Ledger) wrongArrivals(a *account, had int64) []int64 {
+	initial := l.index.Topology.Balance(a.item)
+	// An item that comes back to a cluster may get the balance with which it once left. The last move adds the right
+	// balance to this list, which does no harm: it explains no wrong one.
+	atEachMove := lists.Map(a.moves, func(r *request) int64 { return a.balanceBefore(r.position) })
+	return append([]int64{initial, 0, had + initial}, atEachMove...)
+}
+
 // balanceBefore returns the balance that the item should have before the command at a position of the set.
 func (a *account) balanceBefore(position int) int64 {
 	balance := a.start
-	for _, e := range a.entries {
-		if e.transfer.position < position {
-			balance += e.transfer.times * e.change
+	for _, side := range a.sides {
+		if side.transfer.position < position {
+			balance += side.rightChange()
 		}
 	}
 	return balance

@@ -10,27 +10,26 @@ import (
 	"paxbank/client/internal/judge/sentence"
 )
 
-// This file turns a ledger, the bookkeeping of a failed set, into statements. A statement is the report on one wrong
-// item. It has:
-//   - a title, such as "item 1 is 4 on n1 n2 n3, expected 7";
-//   - rows, which list what happened to the item;
-//   - marks, which point at what is to blame, such as the transfer on line 3 with the effect "doubled";
-//   - notes, which are sentences about the marks.
+// This file turns the ledger of a failed set into statements, one for each wrong item. For example:
 //
-// The ledger has an account for each item, with its entries (debits and credits) and its sightings (the balances that
-// nodes and reads have shown).
+//	title:  item 1 is 4 on n1 n2 n3, expected 7
+//	rows:   the set begins with 10; (1, 2, 3) commits; the nodes end with 4
+//	blamed: the transfer (1, 2, 3), with the effect "doubled"
+//	notes:  sentences that give the reasons
+//
+// Each statement begins as a draft, which says what to blame. finish adds the rows.
 
 const (
 	// maxExamined wrong items are explained: the ones with the fewest transfers. The clearest maxStatements are kept.
 	maxExamined   = 200
 	maxStatements = 50
-	// maxMarks bounds the marks of a statement. Nobody would check more.
-	maxMarks = 12
+	// maxBlamed is how many requests a statement blames at most. Nobody would check more.
+	maxBlamed = 12
 	// anyCommand stands for the position of the command to blame if none is known.
 	anyCommand = -1
 )
 
-// The effects of the marks that blame no transfer.
+// The effects that a statement gives if it blames the start of the set or a move.
 const (
 	NotReset    = "not-reset"     // the set began with what an earlier set had left
 	NotCaughtUp = "not-caught-up" // a node began without transfers of earlier sets, and never got them
@@ -38,31 +37,31 @@ const (
 	LostByMove  = "lost-by-move"  // the item arrived in another cluster with another balance
 )
 
-// draft is a statement without its rows.
-type draft struct {
+// draftStatement says what is wrong with an item and what is to blame. It has no rows yet.
+type draftStatement struct {
 	account *account
 	kind    string // what is wrong: "balance", "replica", "lock", "read" or "answer"
 	title   string
 	nodes   []string
-	// wrong is the sighting that the marks explain, or nil.
-	wrong *sighting
+	// wrong is the balance that is explained, or nil.
+	wrong *seenBalance
 	// balances are the wrong balances at the end of the set.
 	balances []result.NodeBalance
-	// oldStart is the balance with which the wrong nodes have or may have begun, or nil.
-	oldStart *oldBalance
-	marks    []mark
-	notes    []string
+	// wrongStart is the balance with which the wrong nodes have or may have begun, or nil.
+	wrongStart *wrongStart
+	blames     []blame
+	notes      []string
 }
 
-// mark blames a request.
-type mark struct {
+// blame says that a request has or may have made an item wrong. It becomes a result.Mark.
+type blame struct {
 	request *request
 	effect  string // what went wrong with it, such as "lost" or "doubled"
 	// needed means that no mistakes in other requests add up to the difference.
 	needed bool
-	// certain means that the mark is needed, and that nothing in the record speaks against it.
+	// certain means that needed is true, and that nothing in the record speaks against the blame.
 	certain bool
-	// reason is the sentence about a mark that blames the start of the set or a move.
+	// reason is a sentence about the start of the set or a move, if that is blamed.
 	reason string
 }
 
@@ -72,8 +71,8 @@ func (l *Ledger) Statements() (statements []result.Statement) {
 	if l == nil {
 		return nil
 	}
-	for _, d := range l.drafts() {
-		statements = append(statements, l.finish(d))
+	for _, draft := range l.drafts() {
+		statements = append(statements, l.finish(draft))
 	}
 	slices.SortStableFunc(statements, func(a, b result.Statement) int { return a.Compare(&b) })
 	return statements[:min(len(statements), maxStatements)]
@@ -84,27 +83,31 @@ func (l *Ledger) Statements() (statements []result.Statement) {
 // REQUIRES: the transfer names the item, and Statements has a statement of the item's balance.
 func (l *Ledger) StatementBlaming(item int64, position int) result.Statement {
 	a := l.accounts[item]
-	d := l.draftOfBalance(a, position)
+	draft := l.draftOfBalance(a, position)
 
 	// The account alone may not show what is wrong with the transfer, if it has guessed some outcome wrongly.
-	if !slices.ContainsFunc(d.marks, func(m mark) bool { return m.request.position == position }) {
-		d.marks = contradicting(a.transfersWhere(func(r *request) bool { return r.position == position }))
-		d.notes = []string{"all wrong items together point to " + l.words.marks(d.marks)}
+	if !slices.ContainsFunc(draft.blames, func(b blame) bool { return b.request.position == position }) {
+		draft.blames = blameAnswers(a.transfersWhere(func(r *request) bool { return r.position == position }))
+		draft.notes = []string{"all wrong items together point to " + l.words.blamedLines(draft.blames)}
 	}
-	return l.finish(d)
+	return l.finish(draft)
 }
 
-// drafts returns a draft for up to maxExamined items that are left locked or have a wrong balance or read, the
-// ones with the fewest transfers first. For a submission's console it adds the other balances that the test set does
-// not allow. If there are no such items, it returns drafts for answers or balances that no correct execution gives.
-func (l *Ledger) drafts() (drafts []*draft) {
+// drafts returns a draft for each item that gets a statement. Wrong balances, wrong reads and locks are preferred. Only
+// if there are none does it blame answers.
+func (l *Ledger) drafts() []*draftStatement {
 	wrong := lists.Filtered(l.accountsByItem(), func(a *account) bool {
-		return a.lock != nil || a.sightingToExplain() != nil
+		return a.isLocked() || a.balanceToExplain() != nil
 	})
-	slices.SortStableFunc(wrong, func(a, b *account) int { return cmp.Compare(len(a.entries), len(b.entries)) })
+	if len(wrong) == 0 {
+		return l.draftsOfWrongAnswers()
+	}
 
+	// An item with few transfers is the easiest to follow.
+	slices.SortStableFunc(wrong, func(a, b *account) int { return cmp.Compare(len(a.sides), len(b.sides)) })
+	var drafts []*draftStatement
 	for _, a := range wrong[:min(len(wrong), maxExamined)] {
-		if a.lock != nil {
+		if a.isLocked() {
 			drafts = append(drafts, l.draftOfLock(a))
 		} else {
 			drafts = append(drafts, l.draftOfBalance(a, anyCommand))
@@ -112,47 +115,41 @@ func (l *Ledger) drafts() (drafts []*draft) {
 	}
 
 	// The headline of a console may be about any balance that the test set does not allow, so each needs a statement.
-	if l.set.Console != nil && drafts != nil {
-		isNew := func(d *draft) bool { return !slices.Contains(wrong, d.account) }
+	if l.set.Console != nil {
+		isNew := func(draft *draftStatement) bool { return !slices.Contains(wrong, draft.account) }
 		drafts = append(drafts, lists.Filtered(l.draftsOfUnpredictedBalances(), isNew)...)
-	}
-
-	fallbacks := []func() []*draft{l.draftsOfContradictions, l.draftsOfUnpredictedBalances, l.draftsOfImpossibleGroups}
-	for _, fallback := range fallbacks {
-		if drafts == nil {
-			drafts = fallback()
-		}
 	}
 	return drafts
 }
 
 // finish turns a draft into a statement. It adds the rows, quotations from logs, concurrent
-// transfers, the amounts by which the balance may be off, and up to maxMarks blamed commands. For a wrong read it notes
-// whether it is proven wrong, and whether it may be stale or dirty.
-func (l *Ledger) finish(d *draft) result.Statement {
-	d.marks = d.marks[:min(len(d.marks), maxMarks)]
-	s := result.Statement{Item: d.account.item, Kind: d.kind, Title: d.title, Nodes: d.nodes, Balances: d.balances}
-	s.Rows = l.rows(d)
-	s.Notes = slices.Concat(d.notes, l.logNotes(d), l.concurrencyNotes(d))
-
-	// Each sum that the undecided transfers may have added leaves another error.
-	diff := d.account.difference(d.wrong)
-	for _, slack := range diff.slack {
-		s.Errors = append(s.Errors, diff.off-slack)
+// transfers, the amounts by which the balance may be off, and up to maxBlamed blamed commands. For a wrong read it
+// notes whether it is proven wrong, and whether it may be stale or dirty.
+func (l *Ledger) finish(draft *draftStatement) result.Statement {
+	draft.blames = draft.blames[:min(len(draft.blames), maxBlamed)]
+	s := result.Statement{
+		Item: draft.account.item, Kind: draft.kind, Title: draft.title, Nodes: draft.nodes, Balances: draft.balances,
 	}
-	if d.kind == "read" {
-		const committed, failed = 1, 0 // how often such a transfer should have been applied
-		s.Read.Proven = !l.otherOutcomesExplain(d)
-		s.Read.Stale = l.otherOutcomesExplain(d, committed)
-		s.Read.Dirty = l.otherOutcomesExplain(d, failed)
+	s.Rows = l.rows(draft)
+	s.Notes = slices.Concat(draft.notes, l.logNotes(draft), l.concurrencyNotes(draft))
+
+	// If transfers are undecided, several balances are right, and each leaves another error.
+	diff := draft.account.difference(draft.wrong)
+	for _, sum := range diff.optionalSums {
+		s.Errors = append(s.Errors, diff.off-sum)
+	}
+	if draft.kind == "read" {
+		s.Read.Proven = !l.otherOutcomesExplain(draft, doubts{})
+		s.Read.Stale = l.otherOutcomesExplain(draft, doubts{commits: true})
+		s.Read.Dirty = l.otherOutcomesExplain(draft, doubts{failures: true})
 	}
 
-	for _, m := range d.marks {
-		r := m.request
+	for _, b := range draft.blames {
+		r := b.request
 		s.Marks = append(s.Marks, result.Mark{
 			Command: r.position, Line: r.command.Line, Text: l.words.request(r),
 			Start: l.sinceStart(r.start), End: l.sinceStart(r.end),
-			Effect: m.effect, Needed: m.needed, Certain: m.certain, Reason: m.reason,
+			Effect: b.effect, Needed: b.needed, Certain: b.certain, Reason: b.reason,
 		})
 	}
 	return s
@@ -161,21 +158,21 @@ func (l *Ledger) finish(d *draft) result.Statement {
 // wrongFinalBalances returns, node by node, the balances of an account that a failed check has found wrong at the end
 // of the set, each with the balance that the node should have.
 func wrongFinalBalances(a *account) (balances []result.NodeBalance) {
-	for _, s := range a.sightings {
-		if s.read != nil || !s.wrong || !s.inFailedCheck {
+	for _, seen := range a.seenBalances {
+		if seen.read != nil || !seen.wrong || !seen.inFailedCheck {
 			continue
 		}
-		right := a.rightBalances(s)
+		right := a.rightBalances(seen)
 		if len(right) == 0 || len(right) > sentence.MaxNamed { // the title names no balance either
 			continue
 		}
 
 		want := strings.Join(right, " or ")
-		if s.nodes == nil { // a console that names no nodes
-			balances = append(balances, result.NodeBalance{Got: s.value, Want: want})
+		if seen.nodes == nil { // a console that names no nodes
+			balances = append(balances, result.NodeBalance{Got: seen.value, Want: want})
 		}
-		for _, node := range s.nodes {
-			balances = append(balances, result.NodeBalance{Node: node, Got: s.value, Want: want})
+		for _, node := range seen.nodes {
+			balances = append(balances, result.NodeBalance{Node: node, Got: seen.value, Want: want})
 		}
 	}
 	return balances

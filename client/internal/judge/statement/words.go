@@ -12,14 +12,12 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file has the phrases of a statement, the report on one wrong item. A sighting is a balance that a node or a read
-// has shown. A deviation says that one transfer was applied too often or too seldom, and an explanation is a list of
-// deviations that add up to a wrong balance. A mark points at a request that the statement blames.
+// This file has the phrases of a statement, the report on one wrong item.
 
-// maxDescribed is how many marks get a sentence of their own.
+// maxDescribed is how many blamed requests get a sentence of their own.
 const maxDescribed = 3
 
-// wording puts items, requests and deviations into words, with the names that a set's bank gives items and clusters.
+// wording puts items, requests and mistakes into words, with the names that a set's bank gives items and clusters.
 type wording struct{ index *indexed.Index }
 
 // item returns "item 7".
@@ -61,23 +59,23 @@ func (w wording) subject(r *request) string {
 	return text
 }
 
-// marks returns "line 3 (1, 2, 3), line 5 read".
-func (w wording) marks(marks []mark) string {
-	return sentence.FirstFew(marks, sentence.MaxNamed, func(m mark) string { return w.line(m.request) })
+// blamedLines returns "line 3 (1, 2, 3), line 5 read".
+func (w wording) blamedLines(blames []blame) string {
+	return sentence.FirstFew(blames, sentence.MaxNamed, func(b blame) string { return w.line(b.request) })
 }
 
 // explanation returns "line 3 (1, 2, 3) + line 5 (1, 4, 2)".
-func (w wording) explanation(x explanation) string {
+func (w wording) explanation(group explanation) string {
 	var lines []string
-	for _, d := range x[:min(len(x), maxDescribed)] {
-		lines = append(lines, w.line(d.entry.transfer))
+	for _, mistake := range group[:min(len(group), maxDescribed)] {
+		lines = append(lines, w.line(mistake.side.transfer))
 	}
-	omitted := len(x) - len(lines)
+	omitted := len(group) - len(lines)
 	return strings.Join(lines, " + ") + sentence.If(omitted > 0, " + %d more", omitted)
 }
 
-// mismatch sets a wrong sighting against what it should be: "item 1 is 4 on n1 n2 n3, expected 7".
-func (w wording) mismatch(a *account, s *sighting) string {
+// mismatch sets a wrong balance against what it should be: "item 1 is 4 on n1 n2 n3, expected 7".
+func (w wording) mismatch(a *account, s *seenBalance) string {
 	seen := fmt.Sprintf("%s is %d%s", w.item(a.item), s.value, onNodes(s.nodes))
 	if s.read != nil {
 		seen = fmt.Sprintf("a read of %s returns %d%s", w.item(a.item), s.value, onNodes(s.nodes))
@@ -94,40 +92,48 @@ func (w wording) mismatch(a *account, s *sighting) string {
 	return seen + ", expected " + strings.Join(right, " or ")
 }
 
-// deviation returns the sentence about a deviation that a search has found: "line 3 (1, 2, 3), within c1, is lost: it
-// was committed, but item 1 lacks its debit; item 2 lacks its credit".
-func (w wording) deviation(s *search, d deviation) string {
-	transfer := d.entry.transfer
+// mistake returns the sentence about a mistake that a search has found: "line 3 (1, 2, 3), within c1, is lost: it was
+// committed, but item 1 lacks its debit; item 2 lacks its credit".
+func (w wording) mistake(s *search, mistake transferMistake) string {
+	transfer := mistake.side.transfer
 	subject := w.subject(transfer)
 	item := w.item(s.account.item)
 	if s.account.replicasDiffer {
 		item += onNodes(s.wrong.nodes)
 	}
 
-	if transfer.start > s.wrong.until {
+	if s.wrong.precedes(transfer) {
 		return fmt.Sprintf("%s came while the node was down or cut off, but has changed %s", subject, item)
 	}
 	if s.wrong.read != nil {
-		return fmt.Sprintf("%s %s, but the read %s", subject, howItEnded(transfer), whatBalanceHas(d))
+		return fmt.Sprintf("%s %s, but the read %s", subject, howItEnded(transfer), whatBalanceHas(mistake))
 	}
 
-	effect := strings.ReplaceAll(s.effectOf(d), "-", " ")
-	text := fmt.Sprintf("%s is %s: it %s, but %s %s", subject, effect, howItEnded(transfer), item, whatBalanceHas(d))
+	effect := strings.ReplaceAll(s.effectOf(mistake), "-", " ")
+	return fmt.Sprintf("%s is %s: it %s, but %s %s%s",
+		subject, effect, howItEnded(transfer), item, whatBalanceHas(mistake), w.otherItemClause(s, mistake))
+}
 
-	other := s.otherItemDifference(d)
-	otherItem := w.item(s.account.otherItem(transfer))
-	otherSide := entry{transfer: transfer, change: -d.entry.change}
+// otherItemClause says what the other item of a misapplied transfer shows: "; item 2 lacks its credit". It returns ""
+// if that item's balance tells nothing.
+func (w wording) otherItemClause(s *search, mistake transferMistake) string {
+	transfer := mistake.side.transfer
+	diff := s.otherItemDifference(mistake)
+	item := w.item(s.account.otherItem(transfer))
+	side := transferSide{transfer: transfer, change: -mistake.side.change}
+
 	switch {
-	case s.otherItemLacksError(d):
+	case s.otherItemLacksError(mistake):
 		// The item is not called right, since the answer that it agrees with may be wrong itself.
-		byTimes := []string{"has no %s", "has its %s once"}
-		text += fmt.Sprintf("; %s "+byTimes[transfer.times], otherItem, otherSide.name())
-	case s.otherItemConfirms(d):
-		text += fmt.Sprintf("; %s %s", otherItem, whatBalanceHas(deviation{entry: otherSide, extra: d.extra}))
-	case other.slack != nil && !other.explainedBy(0):
-		text += fmt.Sprintf("; %s is off by %+d", otherItem, other.off)
+		formatByTimes := []string{never: "; %s has no %s", once: "; %s has its %s once"}
+		return fmt.Sprintf(formatByTimes[transfer.rightTimes], item, side.name())
+	case s.otherItemConfirms(mistake):
+		sameMistake := transferMistake{side: side, extraTimes: mistake.extraTimes}
+		return fmt.Sprintf("; %s %s", item, whatBalanceHas(sameMistake))
+	case diff.isKnown() && !diff.isRight():
+		return fmt.Sprintf("; %s is off by %+d", item, diff.off)
 	}
-	return text
+	return ""
 }
 
 // refusal returns the sentence about a committed transfer that a node has refused for lack of money. The mistake then
@@ -137,17 +143,17 @@ func (w wording) refusal(transfer *request, node string) string {
 		w.subject(transfer), howItEnded(transfer), node, w.item(transfer.command.From), node)
 }
 
-// whatBalanceHas says what a balance with a deviation has of the transfer: "lacks its credit".
-func whatBalanceHas(d deviation) string {
+// whatBalanceHas says what a balance with a mistake has of the transfer: "lacks its credit".
+func whatBalanceHas(mistake transferMistake) string {
 	byTimes := map[int64]string{
 		-1: "has the opposite of its %s", 0: "lacks its %s", 1: "has its %s", 2: "has its %s twice",
 	}
-	return fmt.Sprintf(cmp.Or(byTimes[d.timesApplied()], "has its %s several times"), d.entry.name())
+	return fmt.Sprintf(cmp.Or(byTimes[mistake.timesApplied()], "has its %s several times"), mistake.side.name())
 }
 
 // name returns "debit" or "credit".
-func (e entry) name() string {
-	if e.change < 0 {
+func (side transferSide) name() string {
+	if side.change < 0 {
 		return "debit"
 	}
 	return "credit"

@@ -1,0 +1,95 @@
+package statement
+
+import (
+	"slices"
+)
+
+// This file describes how a bank can misapply one transfer, and asks what the transfer's other item says about that.
+//
+// Say (1, 2, 3) has committed, and item 1 is 3 too low. If item 2 is 3 too high, it confirms that the transfer was
+// doubled. If item 2 is right, only the debit was.
+
+// transferMistake says that one side of a transfer was applied more or less often than it should have been.
+type transferMistake struct {
+	side       transferSide
+	extraTimes int64 // +1 if it was applied once too often, -1 if it is missing
+	cost       int   // how unlikely the mistake is; see costOf
+}
+
+// amount returns by how much the mistake changes the balance.
+func (mistake transferMistake) amount() int64 { return mistake.extraTimes * mistake.side.change }
+
+// timesApplied returns how often the debit or credit was applied. It is negative if the opposite change was made.
+func (mistake transferMistake) timesApplied() int64 {
+	return mistake.side.transfer.rightTimes + mistake.extraTimes
+}
+
+// usualExtraTimes has the mistakes that are tried for a transfer, by how often it should have been applied.
+var usualExtraTimes = [...][]int64{
+	never: {1, -1, 2},     // applied, undone although it was never applied, applied twice
+	once:  {1, -1, 2, -2}, // applied twice, lost, applied three times, reversed
+}
+
+// explanation is a list of mistakes that add up to a difference.
+type explanation []transferMistake
+
+// amount returns by how much the mistakes change the balance together.
+func (group explanation) amount() (sum int64) {
+	for _, mistake := range group {
+		sum += mistake.amount()
+	}
+	return sum
+}
+
+// includes reports whether an explanation blames the transfer at a position of the set.
+func (group explanation) includes(position int) bool {
+	return slices.ContainsFunc(group, func(mistake transferMistake) bool {
+		return mistake.side.transfer.position == position
+	})
+}
+
+// otherItemDifference returns by how much the other item of a mistake's transfer is off at the end of the set, if
+// possible on the same node.
+func (s *search) otherItemDifference(mistake transferMistake) difference {
+	return s.accounts[s.account.otherItem(mistake.side.transfer)].finalDifference(s.wrong.firstNode())
+}
+
+// otherItemConfirms reports whether the other item of a mistake's transfer is wrong by the opposite amount.
+func (s *search) otherItemConfirms(mistake transferMistake) bool {
+	other := s.otherItemDifference(mistake)
+	return other.explainedBy(-mistake.amount()) && !other.isRight()
+}
+
+// otherItemLacksError reports whether the other item of a mistake's transfer is known not to share the error. If
+// some of that item's transfers have no answer, its balance may fit both with and without the error.
+func (s *search) otherItemLacksError(mistake transferMistake) bool {
+	other := s.otherItemDifference(mistake)
+	byAnswersAlone := s.accounts[s.account.otherItem(mistake.side.transfer)].differenceByAnswers
+	mayShareError := other.explainedBy(-mistake.amount()) || byAnswersAlone.explainedBy(-mistake.amount())
+
+	return other.isRight() && !mayShareError
+}
+
+// effectOf returns the word for what went wrong with a transfer. For a wrong read that is "unseen" or "seen". For a
+// wrong balance it is "applied-while-down", "doubled", "reversed", "half-applied" (the other item is right), "lost" or
+// "wrongly-applied".
+func (s *search) effectOf(mistake transferMistake) string {
+	ofRead := s.wrong.read != nil
+	switch {
+	case ofRead && mistake.extraTimes < 0:
+		return "unseen"
+	case ofRead:
+		return "seen"
+	case s.wrong.precedes(mistake.side.transfer):
+		return "applied-while-down"
+	case mistake.timesApplied() > 1:
+		return "doubled"
+	case mistake.timesApplied() < 0:
+		return "reversed"
+	case s.otherItemLacksError(mistake) && !s.account.replicasDiffer:
+		return "half-applied"
+	case mistake.timesApplied() == 0:
+		return "lost"
+	}
+	return "wrongly-applied"
+}
