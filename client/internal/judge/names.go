@@ -85,7 +85,7 @@ func Choose(effects []map[int64]int64, target map[int64]int64, maxSteps int) (ch
 	return lists.Choose(effects, target, maxSteps)
 }
 
-// Excerpt returns up to limit rows of a statement: the marked ones, the first and the last, and those near a mark.
+// Excerpt returns about limit rows of a statement: the marked ones, the first and the last, and those near a mark.
 func Excerpt(rows []Row, limit int) []Row { return statement.Excerpt(rows, limit) }
 
 // Fold replaces the rows of a statement that do not explain its marks by rows that count them.

@@ -98,17 +98,18 @@ func Clearest(verdicts []SetVerdict) int {
 }
 
 // isClearer reports whether a student should look at the set of verdict before the set of other. A failure comes before
-// an unknown result. With equal verdicts, the first account statement of verdict must blame a command of its own set,
-// and must sort before the first statement of other, if that has one.
+// an unknown result. With equal verdicts, the first statement of each set decides.
 func isClearer(verdict, other *SetVerdict) bool {
 	if verdict.Verdict != other.Verdict {
 		return verdict.Verdict == Fail
 	}
-	if marksCommand := len(verdict.Statements) > 0 && len(verdict.Statements[0].Marks) > 0; !marksCommand {
-		return false
+	if len(verdict.Statements) == 0 || len(verdict.Statements[0].Marks) == 0 {
+		return false // it blames nothing
 	}
-	if verdict.Statements[0].Marks[0].Effect == statement.WrongBefore {
+
+	first := &verdict.Statements[0]
+	if first.Marks[0].Effect == statement.WrongBefore {
 		return false // the earlier set shows how it went wrong
 	}
-	return len(other.Statements) == 0 || verdict.Statements[0].Compare(&other.Statements[0]) < 0
+	return len(other.Statements) == 0 || first.Compare(&other.Statements[0]) < 0
 }

@@ -32,9 +32,9 @@ const (
 	OwnLoad
 )
 
-// Void reports whether an attempt at a set should be discarded and repeated: it did not pass, something has slowed it
-// down, and a correct but slow bank could give the same result. On a busy machine, the third attempt or the second
-// failure is never discarded. set.Earlier must have the attempts that were discarded before.
+// Void reports whether a try should be discarded and repeated: it did not pass, something has slowed it down, and a
+// correct but slow bank could give the same result. On a busy machine, the third try or the second failure is never
+// discarded. set.Earlier must have the tries that were discarded before.
 func Void(set *record.Set, verdict *SetVerdict, hindrance Hindrance) bool {
 	if verdict.Verdict == Pass || hindrance == Unhindered {
 		return false
@@ -45,8 +45,8 @@ func Void(set *record.Set, verdict *SetVerdict, hindrance Hindrance) bool {
 	return delayExplains(set, verdict)
 }
 
-// isLastTry reports whether an attempt at a set on a busy machine has to count: it is the third attempt, or the second
-// one that has failed, not counting attempts that ran beside other sets. Further attempts would hide mistakes that show
+// isLastTry reports whether a try on a busy machine has to count: it is the third try, or the second
+// one that has failed, not counting tries that ran beside other sets. Further tries would hide mistakes that show
 // only in some runs.
 func isLastTry(verdict *SetVerdict, earlier []record.Try) bool {
 	ranAlone := lists.Filtered(earlier, func(try record.Try) bool { return !try.Overlapped })
@@ -55,8 +55,8 @@ func isLastTry(verdict *SetVerdict, earlier []record.Try) bool {
 	return len(ranAlone)+1 >= MaxTries || failedTwice
 }
 
-// Counts reports whether an attempt at a set on nodes is final, however busy the machine was: it has passed, slowness
-// cannot explain its verdict, or it is the third attempt or the second failure. earlier are the attempts that were
+// Counts reports whether a try on nodes is final, however busy the machine was: it has passed, slowness
+// cannot explain its verdict, or it is the third try or the second failure. earlier are the tries that were
 // discarded before it.
 func Counts(verdict *SetVerdict, earlier []record.Try) bool {
 	return !Void(&record.Set{Earlier: earlier}, verdict, BusyMachine)
@@ -79,7 +79,7 @@ func delayExplains(set *record.Set, verdict *SetVerdict) bool {
 	switch {
 	case isUnknownOnAnyMachine(verdict):
 		return false
-	case set.Console == nil:
+	case set.Console == nil: // slowness is no excuse for a bank that has stayed stuck for 30 s
 		return Slowness(verdict) && !indexed.WatchedLong(set)
 	case set.Console.Exit != "": // slowness does not make a program exit
 		return false
@@ -92,7 +92,7 @@ func delayExplains(set *record.Set, verdict *SetVerdict) bool {
 func isUnknownOnAnyMachine(verdict *SetVerdict) bool {
 	someSearchGaveUp := slices.ContainsFunc(verdict.Checks, isAbandonedSearch)
 	isPermanent := func(check Check) bool {
-		mayDependOnSearch := someSearchGaveUp && check.Source == SourceExpected
+		mayDependOnSearch := someSearchGaveUp && check.Source == SourceExpected // a row of the expected file
 		return check.Permanent || isAbandonedSearch(check) || mayDependOnSearch
 	}
 
@@ -136,9 +136,11 @@ func Slowness(verdict *SetVerdict) bool {
 	return true
 }
 
-// Known reports whether a set has diagnosed mistakes, and each of them has already appeared in an earlier set that
-// failed or had the same verdict. Answers that were merely late count only if that earlier set failed. The load on the
-// machine is then not needed to explain the set.
+// Known reports whether earlier sets have already shown all mistakes of a set, so that a busy machine is not needed to
+// explain the set. It is false for a set without diagnosed mistakes.
+//
+// An earlier set counts if it has failed, or has the same verdict as this one. Answers that were merely late count only
+// in a failed set.
 func Known(verdict *SetVerdict, earlier []SetVerdict) bool {
 	shownBefore := map[string]bool{} // by the name of a cause
 	for i := range earlier {
@@ -157,7 +159,7 @@ func Known(verdict *SetVerdict, earlier []SetVerdict) bool {
 	})
 }
 
-// TryOf summarises an attempt at a set that is discarded, for the record of the next attempt. contention is how many
+// TryOf summarises a try that is discarded, for the record of the next try. contention is how many
 // times longer than on an idle machine a computation took afterwards.
 func TryOf(set *record.Set, verdict *SetVerdict, contention float64) record.Try {
 	try := record.Try{Contention: math.Round(contention*10) / 10, Verdict: string(verdict.Verdict), Set: set}

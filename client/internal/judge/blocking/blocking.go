@@ -68,9 +68,10 @@ func (s Situation) Allowed(cluster int, t Transfer) Allowance {
 	return Allowance{}
 }
 
-// ofCoordinator returns what a coordinator may hold while it cannot reach the participant. It may always keep an
-// unacknowledged decision. If it has told no outcome, it must abort, unless the rules let it block with the sender
-// locked and debited. After an outcome other than lack of money, only lenient rules let the sender stay locked.
+// ofCoordinator returns what a coordinator may hold while it cannot reach the participant:
+//   - In any case, it may keep an unacknowledged decision.
+//   - If it has told no outcome, it must abort, unless the course lets it wait with the sender locked and debited.
+//   - If it has told an outcome, only the lenient rules let the sender stay locked.
 func (s Situation) ofCoordinator(t Transfer) Allowance {
 	decided := t.Outcome.Definite()
 	switch {
@@ -138,6 +139,7 @@ func (s Situation) MayLock(t Transfer, item int64) bool {
 	switch item {
 	case t.Sender:
 		allowed := s.Allowed(t.Coordinator, t)
+		// Under the lenient rules, the timeout after which a coordinator aborts may be longer than that deadline.
 		awaitsLongTimeout := allowed.MustDecide && s.Lenient
 		return allowed.Lock || awaitsLongTimeout
 	case t.Receiver:

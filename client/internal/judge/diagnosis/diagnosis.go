@@ -1,13 +1,11 @@
-// Package diagnosis gives a set that has not passed its one explanation:
+// Package diagnosis gives a set that has not passed its one explanation. No verdict depends on it.
 //
-//	record → evidence → findings → verdict
-//	            └→ diagnosis → headline, statement, tables, command to repeat
+// Two packages each supply a part:
+//   - statement lists what happened to each wrong item, and blames commands: "item 1 is 4, and line 3 is doubled".
+//   - causes names the mistake in the bank, such as a transfer that is executed again when it is resent.
 //
-// Package statement writes a statement for each wrong item: a report that lists what happened to the item, and marks
-// the commands that can have made it wrong. It works from a ledger, which has the debits, credits and balances of all
-// items. Package causes names the mistake, and takes items, nodes and balances from the statements. This package joins
-// the two, so that the first cause and the first statement are about the same item and the same command. No verdict
-// depends on it.
+// This package joins the two, so that the first cause and the first statement are about the same item and the same
+// command.
 package diagnosis
 
 import (
@@ -51,7 +49,8 @@ func diagnose(j *examine.Judgement, earlier []record.Set, refuted causes.Refuted
 		d.reconcile(&d.Causes[i], ledger, &j.Set.Set)
 	}
 
-	// The statements come in the order of their causes. A cause need not have one, for example a node that has exited.
+	// Moving each to the front, the last first, puts the statements into the order of their causes. A cause need not
+	// have one, for example a node that has exited.
 	for i := range slices.Backward(d.Causes) {
 		d.showFirst(d.statementOf(&d.Causes[i]))
 	}
@@ -83,9 +82,10 @@ func (d *Diagnosis) blamesOtherNodes(cause *result.Cause) bool {
 	return len(lists.Intersection(cause.Nodes, shown.Nodes)) == 0
 }
 
-// reconcile makes a cause about a wrong final balance agree with the statement of its item. It writes the statement
-// again so that it blames the cause's transfer, or clears the cause's line if that command does not name the item. It
-// clears the cause's nodes if none of them has the wrong balance.
+// reconcile makes a cause about a wrong final balance agree with the statement of its item:
+//   - If none of the cause's nodes has the wrong balance, the cause loses its nodes.
+//   - If the cause's command names the item, the statement is written again so that it blames that command.
+//   - If that command does not name the item, the cause loses its line and command.
 func (d *Diagnosis) reconcile(cause *result.Cause, ledger *statement.Ledger, set *testset.Set) {
 	if !cause.OfBalance {
 		return

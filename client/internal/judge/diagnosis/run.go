@@ -10,8 +10,10 @@ import (
 	"paxbank/client/record"
 )
 
-// Revise brings the diagnoses of a run up to date, after one more set was judged. The last set may have begun with
-// what an earlier one has left, and any set may refute a cause of another. Verdicts and points do not change.
+// Revise brings the diagnoses of a run up to date, after one more set was judged. Verdicts and points do not change.
+// There are two reasons to explain a set again:
+//   - The last set may have begun with balances that an earlier set has left.
+//   - One set may refute the cause of another, by showing that the bank does not have that mistake.
 //
 // judged returns the judgement of the set at a position. It is called only for sets that have causes.
 func Revise(sets []record.Set, judged func(position int) *examine.Judgement, verdicts []result.SetVerdict) {
@@ -19,27 +21,31 @@ func Revise(sets []record.Set, judged func(position int) *examine.Judgement, ver
 	if last < 0 {
 		return
 	}
-	if verdicts[last].Causes != nil && statement.LeftoversFit(verdicts[last].Statements, &sets[last], sets[:last]) {
-		Of(judged(last), sets[:last]).Store(&verdicts[last])
+
+	// The last set was explained without the earlier ones, so its diagnosis cannot have blamed the reset.
+	earlier := sets[:last]
+	if verdicts[last].Causes != nil && statement.LeftoversFit(verdicts[last].Statements, &sets[last], earlier) {
+		Of(judged(last), earlier).Store(&verdicts[last])
 	}
 
 	run := causes.NewRun(sets, verdicts)
-	for doubted := range sets {
-		other := last // the earlier sets have been tested against each other already
-		if doubted == last {
-			other = 0
-		}
-
+	// testCauses tests the causes of one set against the sets from a position on, and replaces the refuted ones.
+	testCauses := func(doubted, from int) {
 		refuted := causes.Refuted{}
-		for other <= last {
+		for other := from; other <= last; {
 			if run.Refute(doubted, other, refuted) {
 				diagnose(judged(doubted), sets[:doubted], refuted).Store(&verdicts[doubted])
-				other = 0 // the new causes have met no set yet
+				other = 0 // the new causes have been tested against no set yet
 			} else {
 				other++
 			}
 		}
 	}
+
+	for doubted := range earlier {
+		testCauses(doubted, last) // the earlier sets have been tested against each other already
+	}
+	testCauses(last, 0)
 }
 
 // NeedsSetsBefore reports whether a set with some causes has or may have failed because of what earlier sets have

@@ -37,7 +37,8 @@ func examineConsole(set *record.Set, rows, expected []testset.Expectation) (*onc
 }
 
 // rowsNotShown counts, as not judged, the set's rows of the expected file that a console's output cannot show. Rows
-// about views are counted apart. If the set stops a leader and no views are reported, that count is at least 1.
+// about views, which are reports of elections, are counted apart. If the set stops a leader and no views are reported,
+// that count is at least 1.
 func rowsNotShown(set *record.Set, expected []testset.Expectation) (gaps finding.Results) {
 	views, others := 0, 0
 	for i := range expected {

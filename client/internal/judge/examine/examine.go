@@ -59,15 +59,13 @@ func Set(set *record.Set, expected []testset.Expectation, historySteps int) *Jud
 		results.NotJudged(gap.NotRun, 1)
 	}
 
-	// The lenient rules, whose name in a record is "course", also allow what course projects commonly do. Two
-	// things concern only them: courses without consensus, and items that an earlier set has already left wrong. Such
-	// items are called disputed, and are not judged again.
-
 	ranToEnd := !set.Skipped && set.Unfinished == ""
-	if ranToEnd && set.Semantics == record.SemanticsCourse {
-		if set.Rules.LocalExecution {
+	lenient := set.Semantics == record.SemanticsCourse // these rules also allow what course projects commonly do
+	if ranToEnd && lenient {
+		if set.Rules.LocalExecution { // the course's servers may execute transfers without consensus
 			results = onconsole.UnderLocalExecution(results, j.Set, Predict(j.Set), j.Console)
 		}
+		// One mistake should fail one set, so the items that an earlier set has left wrong are not judged again.
 		results.Disputed = lists.Merged(results.Disputed, itemsWithEarlierErrors(j.Set, expected))
 	}
 	results.NotJudged(gap.Disputed, len(results.Disputed))

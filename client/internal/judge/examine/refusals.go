@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/record"
@@ -14,10 +15,9 @@ import (
 
 // checkReasonsOfRefusals checks that one execution gives a reason for all transfers that nodes have refused. It
 // concerns only sets that send their commands all at once, under the lenient rules.
-//
-// These rules allow a bank to abort a transfer that meets a lock, and the prediction judges each transfer alone. If the
-// transfers (1, 2, 5) and (2, 3, 5), each written as sender, receiver and amount, run at the same time, it allows each
-// to be aborted because the other has locked item 2. But in no execution are both aborted for that reason.
+// These rules allow a bank to abort a transfer that meets a lock. Say one transfer from item 1 to item 2 and one from
+// item 2 to item 3 run at the same time. The prediction judges each alone, so it allows each to be aborted because the
+// other has locked item 2. But in no execution are both aborted for that reason.
 func checkReasonsOfRefusals(evidence *onnodes.Evidence) (results finding.Results) {
 	set, index := evidence.Set, evidence.Index
 	if evidence.Predicted == nil || set.Order != record.OrderFree || !index.Lenient() {
@@ -46,15 +46,19 @@ func checkReasonsOfRefusals(evidence *onnodes.Evidence) (results finding.Results
 		return results
 	}
 
-	// The search for an execution reads a console's output. So present the answers as lines, in the order of arrival.
+	numberByArrival(answers, index)
+	unexplained := onconsole.CheckAnswersAlone(index, evidence.Predicted.Oracle, answers)
+	results.Add(finding.Limit(unexplained, "groups of items without a witness")...)
+	return results
+}
+
+// numberByArrival sorts answers by when they arrived, and numbers them as if a console had printed one in each line.
+// The search for an execution was written for consoles, and takes the order from these numbers.
+func numberByArrival(answers []record.Answer, index *indexed.Index) {
 	slices.SortStableFunc(answers, func(a, b record.Answer) int {
 		return cmp.Compare(index.CallOfCommand[a.Command].End, index.CallOfCommand[b.Command].End)
 	})
 	for i := range answers {
 		answers[i].Line = i + 1
 	}
-
-	unexplained := onconsole.CheckAnswersAlone(index, evidence.Predicted.Oracle, answers)
-	results.Add(finding.Limit(unexplained, "groups of items without a witness")...)
-	return results
 }

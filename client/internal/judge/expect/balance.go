@@ -13,12 +13,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// A row of the expected file asks for one result of a test set, and is worth some points. This file checks the rows
-// about a final balance, such as "item 3 ends with 11", for a bank whose nodes report their state. An item is an
-// account. A row may name one node, as in 3@n1. Otherwise it is about the current nodes of the item's cluster. A node
-// is current if it must have applied all that its cluster has committed.
-//
-// A finding is permanently unknown if running the set again cannot help.
+// This file checks the rows of the expected file about a final balance, such as "item 3 ends with 11", for a bank whose
+// nodes report their state. A row may name one node, as in 3@n1. Otherwise it is about the nodes of the item's cluster.
 
 // compareBalance checks a row about an item's balance on the nodes that the row is about.
 func compareBalance(ev *onnodes.Evidence, row *testset.Expectation) finding.Finding {
@@ -68,8 +64,10 @@ func compareBalance(ev *onnodes.Evidence, row *testset.Expectation) finding.Find
 	return f.Got("%s", strings.Join(balances, ", "))
 }
 
-// nodesOfRow returns the nodes that a row about a balance applies to. That is the node which the row names, or else all
-// current nodes of the item's cluster. In a cluster without a quorum, it is the nodes that have applied most.
+// nodesOfRow returns the nodes that a row about a balance applies to:
+//   - the node that the row names, if it names one;
+//   - otherwise the nodes of the item's cluster that must have applied all its commits;
+//   - or, if the cluster has no quorum or no such nodes, the nodes that have applied most.
 func nodesOfRow(ev *onnodes.Evidence, row *testset.Expectation) []*record.Node {
 	cluster, _ := ev.Index.OwnerAtEnd(row.Item)
 	members := ev.Index.NodesOfCluster[cluster]

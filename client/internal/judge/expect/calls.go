@@ -16,9 +16,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// A row of the expected file asks for one result of a test set, and is worth some points. This file checks the rows
-// about the outcome of a transfer or the value of a read. A command is a request as the test set writes it, and its
-// call is the record of the bank's answer.
+// This file checks the rows of the expected file about the outcome of a transfer or the value of a read, such as
+// "(1, 2, 5) commits". It compares them with the set's calls, which record what the bank has answered.
 //
 // A row's target names its commands by their text, such as (1, 2, 5), by their line, such as line:12, or all at once
 // with *.
@@ -62,35 +61,38 @@ func compareCalls(ev *onnodes.Evidence, row *testset.Expectation, positions []in
 		return f
 	}
 
-	var answers []string // the different ones
-	var worst *record.Call
-	verdict, misses := result.Pass, 0
+	var worst *record.Call // the first call with the most severe verdict, unless all pass
+	verdict := result.Pass
+	misses := 0
 	for _, position := range positions {
-		call := &ev.Set.Calls[position]
-		if len(answers) <= finding.MaxListed { // one more than is listed, to make room for the ellipsis
-			answers = lists.Including(answers, answerOf(row, call))
-		}
-
 		callVerdict := compareCall(ev, row, position)
 		if callVerdict != result.Pass {
 			misses++
 		}
 		if result.MoreSevere(verdict, callVerdict) != verdict {
 			verdict = callVerdict
-			worst = call
+			worst = &ev.Set.Calls[position]
 		}
 	}
 
 	if worst != nil {
 		f.About = finding.Say("%s of %s in line %d", row.Check, worst.Command.Text, worst.Command.Line)
 		miss(&f, "%s", describeMiss(row, worst, misses-1))
-		f.Verdict = verdict
+		f.Verdict = verdict // a call without an outcome makes the row only unknown
 	}
+	return f.Got("%s", strings.Join(differentAnswers(ev.Set, row, positions), ", "))
+}
 
-	if len(answers) > finding.MaxListed {
-		answers[finding.MaxListed] = "…"
+// differentAnswers lists the different answers to the calls at some positions. After finding.MaxListed answers, "…"
+// stands for the others.
+func differentAnswers(set *record.Set, row *testset.Expectation, positions []int) (answers []string) {
+	for _, position := range positions {
+		answers = lists.Including(answers, answerOf(row, &set.Calls[position]))
+		if len(answers) > finding.MaxListed {
+			return append(answers[:finding.MaxListed], "…")
+		}
 	}
-	return f.Got("%s", strings.Join(answers, ", "))
+	return answers
 }
 
 // describeMiss says what a call that has missed a row was answered, and how many other calls have missed the row too.

@@ -12,9 +12,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// A row of the expected file asks for one result of a test set, and is worth some points. This file checks the rows
-// against what a console has printed. A console is a student's own program, which runs a test set by itself. It shows
-// only the balances of items (accounts), and perhaps views, which are reports of elections.
+// This file checks the rows of the expected file against what a student's own program, a console, has printed. A
+// console shows only balances, and perhaps views, which are reports of elections.
 //
 // A set may have several right results. If a row wants 7, the console prints 10, and a correct bank may give either,
 // the row is excused and earns its points. That needs two things:
@@ -30,17 +29,21 @@ func OnConsole(ev *onconsole.Evidence, rows []testset.Expectation) (findings []f
 		row := &rows[i]
 		if row.Check == testset.CheckBalance {
 			findings = append(findings, comparePrintedBalance(ev, row, feasibility))
-			continue
+		} else {
+			findings = append(findings, comparePrintedViews(ev.Set, row))
 		}
-
-		f := compareViews(ev.Set, row)
-		if f.Verdict == result.Fail && len(ev.Set.Views) == 0 {
-			// The console may print its views in a form that paxbank does not know.
-			f.MakeUnknown("no new-view message was found, expected %s", row.Expected)
-		}
-		findings = append(findings, f)
 	}
 	return findings
+}
+
+// comparePrintedViews checks a row about the number of views against what a console has printed.
+func comparePrintedViews(set *record.Set, row *testset.Expectation) finding.Finding {
+	f := compareViews(set, row)
+	if f.Verdict == result.Fail && len(set.Views) == 0 {
+		// The console may print its views in a form that paxbank does not know.
+		f.MakeUnknown("no new-view message was found, expected %s", row.Expected)
+	}
+	return f
 }
 
 // comparePrintedBalance checks a row about an item's balance against what a console has printed.

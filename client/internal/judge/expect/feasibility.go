@@ -19,7 +19,7 @@ import (
 // This file asks whether a correct bank can meet a row of the expected file at all, without looking at what any bank
 // did. It relies on the prediction of package oracle, which knows only the commands of the test set.
 //
-// For example, item (account) 1 has 10, and its only transfer takes 3. A row that wants it to end with 8 is impossible.
+// For example, item 1 has 10, and its only transfer takes 3. A row that wants it to end with 8 is impossible.
 // A row about the balance on n1 is uncertain if the set stops a leader that may or may not be n1.
 
 // Feasibility says which rows of an expected file a correct bank can meet in a set. The judge excuses only such rows.

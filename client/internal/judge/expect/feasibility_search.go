@@ -15,7 +15,7 @@ import (
 )
 
 // This file searches for one correct execution of a set that meets a whole row of the expected file. The oracle's
-// prediction is not enough for that, since it looks at each command alone. If item (account) 1 has 10, each of the
+// prediction is not enough for that, since it looks at each command alone. If item 1 has 10, each of the
 // transfers (1, 2, 8) and (1, 3, 8) may commit, but no execution commits both.
 //
 // Package onconsole can already search for an execution that explains a program's output. Here it gets an empty output,
@@ -168,18 +168,11 @@ const stepsPerCommand = 200
 // each balance that meets the row, and then goes on with the other demands.
 func (p *Feasibility) solve(problem *witness.Problem, row *testset.Expectation, demands []demand) witness.Verdict {
 	if len(demands) == 0 {
-		p.stepsLeft -= stepsPerCommand * len(p.set.Set.Commands)
-
-		// Groups of items that share no transfer are searched apart, and each needs an execution.
-		worst := witness.Found
-		for _, group := range problem.Groups() {
-			verdict, _ := witness.Solve(group, &p.stepsLeft)
-			worst = max(worst, verdict)
-		}
-		return worst
+		return p.solveEachGroup(problem)
 	}
 
-	first, best := demands[0], witness.Refuted
+	first := demands[0]
+	best := witness.Refuted
 	for balance := first.possible.Lo; balance <= first.possible.Hi && best != witness.Found; balance++ {
 		p.stepsLeft--
 		if p.stepsLeft <= 0 {
@@ -189,11 +182,27 @@ func (p *Feasibility) solve(problem *witness.Problem, row *testset.Expectation, 
 			continue
 		}
 
+		// Pose the problem as if a console had printed this balance.
 		narrowed := *problem
 		narrowed.Observations = append(slices.Clip(problem.Observations), witness.Observation{
-			Balances: []witness.Balance{{Item: first.item, Value: balance}}, AfterPhase: first.after, UntilPhase: first.until,
+			Balances:   []witness.Balance{{Item: first.item, Value: balance}},
+			AfterPhase: first.after,
+			UntilPhase: first.until,
 		})
 		best = min(best, p.solve(&narrowed, row, demands[1:]))
 	}
 	return best
+}
+
+// solveEachGroup searches for an execution of a problem. Groups of items that share no transfer are searched apart,
+// and each needs an execution.
+func (p *Feasibility) solveEachGroup(problem *witness.Problem) witness.Verdict {
+	p.stepsLeft -= stepsPerCommand * len(p.set.Set.Commands)
+
+	worst := witness.Found
+	for _, group := range problem.Groups() {
+		verdict, _ := witness.Solve(group, &p.stepsLeft)
+		worst = max(worst, verdict)
+	}
+	return worst
 }

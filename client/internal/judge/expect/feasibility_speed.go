@@ -10,10 +10,8 @@ import (
 	"paxbank/internal/topology"
 )
 
-// A row of the expected file may set a limit on a speed, such as the latency of cross-shard transfers in a test set.
-// This file finds the rows that no bank can meet, because the set gives nothing to measure. The row's target names the
-// kind of request: "read", "intra" for transfers within a cluster, "cross" for those between clusters, or "" for all.
-// The oracle predicts, from the commands of a test set alone, which results a correct bank may give.
+// This file finds the rows of an expected file about speed that no bank can meet, because the set gives nothing to
+// measure. For example, a row limits the latency of reads, and the set has only transfers.
 
 // whyNotMeasurable returns why no bank can meet a row about speed in a set, or "" if one can. predicted may be nil.
 func whyNotMeasurable(set *record.Set, predicted *oracle.Expectation, row *testset.Expectation) string {
@@ -36,7 +34,8 @@ func whyNotMeasurable(set *record.Set, predicted *oracle.Expectation, row *tests
 	return ""
 }
 
-// mayGiveCallOfKind reports whether a command may lead to a call of a kind: "read", "intra", "cross", or "" for any.
+// mayGiveCallOfKind reports whether a command may lead to a call of a kind: "read", "intra" for a transfer within a
+// cluster, "cross" for a transfer between clusters, or "" for any.
 func mayGiveCallOfKind(bank *topology.Topology, command *testset.Command, kind string) bool {
 	switch {
 	case command.Kind == testset.Read:

@@ -10,14 +10,11 @@ import (
 	"paxbank/client/testset"
 )
 
-// A row of the expected file asks for one result of a test set, and is worth some points. This file checks the rows for
-// a bank whose nodes report their answers and state. It first takes each row literally, and then reconsiders those that
-// the bank has missed.
+// This file checks the rows of the expected file for a bank whose nodes report their answers and state. It first takes
+// each row literally, and then reconsiders the rows that the bank has missed.
 //
-// For example, item (account) 1 has 10, and two transfers of 8 from it are sent at once. A row wants the first to
-// commit, and the bank commits the second. Both results are right, so the row is excused and earns its points.
-//
-// Package oracle predicts which results are right, from the commands of the test set alone.
+// For example, item 1 has 10, and two transfers of 8 from it are sent at once. A row wants the first to commit, and the
+// bank commits the second. Both results are right, so the row is excused and earns its points.
 
 // OnNodes returns one finding for each row, for a set that ran on nodes.
 func OnNodes(ev *onnodes.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
@@ -45,11 +42,12 @@ type rowChecker struct {
 }
 
 func newRowChecker(ev *onnodes.Evidence) *rowChecker {
+	newFeasibility := func() *Feasibility { return NewFeasibility(ev.Set, ev.PredictedWithoutTimeouts) }
 	return &rowChecker{
 		ev:                  ev,
 		calls:               lists.Lazy(func() *callFinder { return newCallFinder(ev.Set) }),
 		figures:             lists.Lazy(func() speed.Figures { return speed.FiguresOf(*ev.Set) }),
-		feasibility:         lists.Lazy(func() *Feasibility { return NewFeasibility(ev.Set, ev.PredictedWithoutTimeouts) }),
+		feasibility:         lists.Lazy(newFeasibility),
 		underAssumedLeaders: lists.Lazy(func() []*Feasibility { return predictUnderAssumedLeaders(ev) }),
 		strictPrediction:    lists.Lazy(func() *oracle.Expectation { return predictWithUnavoidableTimeouts(ev) }),
 		firstWrongLines:     lists.Lazy(ev.FirstWrongLines),
@@ -70,9 +68,11 @@ func (c *rowChecker) compare(row *testset.Expectation) finding.Finding {
 	return compareSpeed(c.figures(), row)
 }
 
-// reconsider revises the finding of an expected row that the bank has missed. The row passes if the bank's result is
-// right too and a correct bank can meet the row, perhaps with other leaders. It becomes unknown if a timeout may be the
-// reason, or if the search gave up. Otherwise it notes whether the row itself is wrong.
+// reconsider revises the finding of a row that the bank has missed. The first case that applies decides:
+//   - The bank's result is right too, and a correct bank can meet the row, perhaps with other leaders: the row passes.
+//     If the search for such a bank gives up, the row is unknown.
+//   - A timeout may be the reason: the row is unknown.
+//   - No correct bank meets the row: it still fails, and the finding says that the row itself is wrong.
 func (c *rowChecker) reconsider(f *finding.Finding) {
 	row := f.Row
 	if isAboutBorrowedItem(c.ev.Set, row) {

@@ -13,13 +13,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// A row of the expected file asks for one result of a test set, and is worth some points. But a set may have several
-// right results: if an item (an account) has 10, and two transfers of 8 from it are sent at once, either may be the one
-// that commits. This file decides whether a bank that has missed a row has given one of the other right results.
-//
-// The right results come from a prediction of package oracle. The usual prediction, ev.Predicted, allows any outcome
-// for a command that has missed its deadline. That would let a slow bank earn points. So this file uses a stricter
-// prediction, which allows any outcome only for a command that no bank could have finished in time.
+// This file decides whether a bank that has missed a row of the expected file has given another right result. Say an
+// item has 10, and two transfers of 8 from it are sent at once. The row wants the first to commit, but either may.
 
 // hasOtherRightResult reports whether the bank has missed a row with a result that the oracle allows too.
 //
@@ -80,8 +75,8 @@ func (c *rowChecker) balancesAreRight(row *testset.Expectation) bool {
 }
 
 // predictWithUnavoidableTimeouts returns the prediction that allows any outcome only for the commands that no bank
-// could finish in time. It does not allow for the timeouts of a bank that is merely slow. The evidence must have a
-// prediction.
+// could finish in time. The usual prediction, ev.Predicted, allows any outcome for every late command, which would let
+// a slow bank earn points. The evidence must have a prediction.
 func predictWithUnavoidableTimeouts(ev *onnodes.Evidence) *oracle.Expectation {
 	lateCommands := ev.Predicted.LateCommands
 	unavoidable := maps.Clone(lateCommands)

@@ -12,14 +12,11 @@ import (
 	"paxbank/client/testset"
 )
 
-// A row of the expected file asks for one result of a test set, and is worth some points. An example is "item (account)
-// 3 ends with 11". This file has what the checks of all kinds of row share.
+// This file has what the checks of all rows of an expected file share. A row asks for one result of a test set, such
+// as "item 3 ends with 11", and is worth some points.
 //
 // Each row gets one finding. The bank meets the row or misses it. A missed row is excused, and earns its points after
 // all, if the bank's result is right too and a correct bank can meet the row.
-//
-// A set runs either on nodes, which report their answers and state, or on a console, which is a student's own program
-// that only prints. A view is the report of an election.
 
 // kindRow is the kind of all findings about rows. It has no name, because each row names its own check.
 var kindRow = &finding.Kind{Source: result.SourceExpected}
@@ -35,8 +32,8 @@ func RowsFor(set *record.Set, expected []testset.Expectation) (rows []testset.Ex
 	return rows
 }
 
-// CanBeChecked reports whether the record of a set can show what a row asks for. Nodes show everything. A console shows
-// only balances, and perhaps its views.
+// CanBeChecked reports whether the record of a set can show what a row asks for. Nodes show everything. A console,
+// which is a student's own program, prints only balances, and perhaps its views (reports of elections).
 func CanBeChecked(set *record.Set, row *testset.Expectation) bool {
 	if set.Console == nil || row.Check == testset.CheckBalance {
 		return true

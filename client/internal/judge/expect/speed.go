@@ -11,12 +11,10 @@ import (
 	"paxbank/client/testset"
 )
 
-// A row of the expected file may set a limit on a speed, such as "the latency is below 50 ms". This file compares such
-// a row with the figure that was measured in a test set.
+// This file checks the rows of the expected file that set a limit on a speed, such as "the latency is below 50 ms".
 //
-// A figure may be only a bound. If a command had no answer within 2 s, the highest latency is ">2s". That misses a
-// limit of 50 ms, but cannot decide a limit of 5 s, which is then unknown. A set ran without its fault if the fault
-// that it was to measure did not come about.
+// A measured figure may be only a bound. If a command had no answer within 2 s, the highest latency is ">2s". That
+// misses a limit of 50 ms, but cannot decide a limit of 5 s, which is then unknown.
 
 // compareSpeed checks a row about throughput, latency, the share of failed commands, or the time of a failover.
 func compareSpeed(figures speed.Figures, row *testset.Expectation) finding.Finding {
@@ -37,7 +35,7 @@ func compareSpeed(figures speed.Figures, row *testset.Expectation) finding.Findi
 	switch {
 	case answer == condition.Met:
 		return f
-	case figures.WithoutFault:
+	case figures.WithoutFault: // the fault that the set was to measure did not come about
 		miss(&f, "%s; the set ran without its fault", shown)
 	case figure.Mark() != "":
 		miss(&f, "%s; %s", shown, words.whyOnlyBound)
@@ -60,24 +58,30 @@ type measureWords struct {
 
 // wordsForMeasure returns the texts for one of condition.Measures.
 func wordsForMeasure(measure string) measureWords {
-	words := measureWords{ // for a latency
-		whyAbsent:    "the set has no such command, so there is nothing to measure",
-		whyOnlyBound: "some commands had no answer within the --deadline",
-		format: func(microseconds float64) string {
-			return (time.Duration(microseconds) * time.Microsecond).String()
-		},
-	}
+	const (
+		noCommand  = "the set has no such command, so there is nothing to measure"
+		noAnswer   = "some commands had no answer within the --deadline"
+		noFailover = "no failover was timed: that needs nodes that report their leaders, " +
+			"and a fault such as F(c1.leader)"
+	)
 
 	switch measure {
 	case condition.Throughput:
-		words.whyAbsent = "the set sent no command, so there is no throughput"
-		words.format = func(perSecond float64) string { return fmt.Sprintf("%.0f", perSecond) }
+		return measureWords{
+			whyAbsent: "the set sent no command, so there is no throughput", whyOnlyBound: noAnswer, format: formatRate,
+		}
 	case condition.Failed:
-		words.format = func(percent float64) string { return fmt.Sprintf("%.3g %%", percent) }
+		return measureWords{whyAbsent: noCommand, whyOnlyBound: noAnswer, format: formatPercent}
 	case condition.Failover:
-		words.whyAbsent = "no failover was timed: that needs nodes that report their leaders, " +
-			"and a fault such as F(c1.leader)"
-		words.whyOnlyBound = "a failover was cut short"
+		return measureWords{whyAbsent: noFailover, whyOnlyBound: "a failover was cut short", format: formatTime}
 	}
-	return words
+	return measureWords{whyAbsent: noCommand, whyOnlyBound: noAnswer, format: formatTime} // a latency
+}
+
+func formatRate(perSecond float64) string { return fmt.Sprintf("%.0f", perSecond) }
+
+func formatPercent(percent float64) string { return fmt.Sprintf("%.3g %%", percent) }
+
+func formatTime(microseconds float64) string {
+	return (time.Duration(microseconds) * time.Microsecond).String()
 }

@@ -8,9 +8,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// A row of the expected file asks for one result of a test set, and is worth some points. This file decides whether a
-// bank may have missed a row only because the machine was slow. For example, a row wants an item (an account) to end
-// with 7, its transfer of 3 times out without effect, and the item ends with 10.
+// This file decides whether a bank may have missed a row of the expected file only because the machine was slow. For
+// example, a row wants an item to end with 7, its transfer of 3 times out without effect, and the item ends with 10.
 //
 // It compares two predictions of what a correct bank may give:
 //
@@ -41,12 +40,18 @@ func (c *rowChecker) timeoutExplains(row *testset.Expectation) bool {
 		})
 
 	case testset.CheckViews:
-		// Whatever delays a command until its deadline also makes nodes elect leaders. It never prevents an election.
-		hadTimeouts := len(ev.Predicted.LateCommands) > 0
-		for fewer := range countViews(ev.Set, row) { // would fewer views, which count elections, have met the row?
-			if row.Holds(float64(fewer)) {
-				return hadTimeouts
-			}
+		return timeoutExplainsViews(ev, row)
+	}
+	return false
+}
+
+// timeoutExplainsViews reports whether some command was late, and fewer views (elections) would have met a row.
+// Whatever delays a command until its deadline can also cause elections. It never prevents one.
+func timeoutExplainsViews(ev *onnodes.Evidence, row *testset.Expectation) bool {
+	hadTimeouts := len(ev.Predicted.LateCommands) > 0
+	for fewer := range countViews(ev.Set, row) {
+		if row.Holds(float64(fewer)) {
+			return hadTimeouts
 		}
 	}
 	return false
@@ -64,7 +69,8 @@ func timeoutExplainsAnswer(ev *onnodes.Evidence, row *testset.Expectation, comma
 
 	// The answer is right. Either only a timeout makes it right, or the command may have met the row without one.
 	needsTimeout := !ev.Allows(ev.PredictedWithoutTimeouts, command)
-	couldHaveMetRow := len(ev.Predicted.LateCommands) > 0 && mayMeet(row, &ev.PredictedWithoutTimeouts.Commands[command])
+	hadTimeouts := len(ev.Predicted.LateCommands) > 0
+	couldHaveMetRow := hadTimeouts && mayMeet(row, &ev.PredictedWithoutTimeouts.Commands[command])
 	return needsTimeout || couldHaveMetRow
 }
 
@@ -72,7 +78,8 @@ func timeoutExplainsAnswer(ev *onnodes.Evidence, row *testset.Expectation, comma
 // the late commands or the timed-out waits of this run.
 func timeoutExplainsBalance(ev *onnodes.Evidence, node *record.Node, item int64) bool {
 	balance := ev.Index.Balance(node, item)
-	if timely, isPredicted := ev.PredictedWithoutTimeouts.Balance(node.ID, item); !isPredicted || timely.Contains(balance) {
+	withoutTimeouts, isPredicted := ev.PredictedWithoutTimeouts.Balance(node.ID, item)
+	if !isPredicted || withoutTimeouts.Contains(balance) {
 		return false
 	}
 

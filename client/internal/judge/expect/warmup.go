@@ -9,7 +9,7 @@ import (
 )
 
 // Before a mid-flight set, which injects faults while requests are under way, paxbank warms the bank up: it transfers 1
-// between two items (accounts) that the set does not use, and then back. A bank may refuse the transfer back, and a
+// between two items that the set does not use, and then back. A bank may refuse the transfer back, and a
 // node may lag between the two. The author of an expected file knows nothing of that, so rows ignore the warm-up. For
 // example, an item that began with 10 and shows 9 only because of the warm-up counts as 10. The invariants judge the
 // real balances.

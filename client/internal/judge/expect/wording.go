@@ -16,10 +16,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file puts the rows of an expected file into words for the report. A row asks for one result of a test set. Its
-// check says what kind of result, such as a balance, and its target says of what, such as "3@n1" for item (account) 3
-// on node n1. The oracle predicts, from the commands of a test set alone, which results a correct bank may give. The
-// explanation of a wrong row quotes that prediction.
+// This file puts the rows of an expected file into words for the report. For example, the row with the check "balance"
+// and the target "3@n1" is about the "balance of item 3 on n1". If no correct bank meets a row, the file also says what
+// a correct bank gives instead, and why.
 
 // commandsOfTarget puts the target of a row about speed into words.
 var commandsOfTarget = map[string]string{

@@ -18,14 +18,15 @@ type Contention struct {
 	Committed int
 	// Locked counts the transfers that did not commit, and that a lock excuses.
 	Locked int
-	// CertainlyLocked counts those among the Locked that have no other explanation.
+	// CertainlyLocked counts those among the Locked that have no other explanation. The others may have lacked
+	// the money. On a console they may have committed unseen, since (1, 2, 5) and (2, 1, 5) together change no balance.
 	CertainlyLocked int
 }
 
 // Check compares the share of committed transfers with the percentage that the course requires.
 //
 // Say that the course requires 50 %, and 3 of 10 transfers committed. If the other 7 were certainly locked, the check
-// fails. If only 5 of them certainly were, the verdict is unknown.
+// fails. If only 5 of them certainly were, the other 2 may make up the share, so the verdict is unknown.
 func (c Contention) Check(requiredPercent int) (results finding.Results) {
 	all := c.Committed + c.Locked
 	if all >= minContended && c.Locked > c.Committed {

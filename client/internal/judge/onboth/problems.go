@@ -27,20 +27,15 @@ func CheckProblems(set *record.Set) (findings []finding.Finding) {
 }
 
 // checkProblem returns the finding for something that kept a set from running as written, such as a wait that timed
-// out. It fails if the runner has seen the bank stuck, is a remark for the kinds in remarkOnly unless the nodes were
-// slow to answer or still making progress, and is unknown otherwise.
+// out:
+//   - It fails if the runner has seen the bank stuck.
+//   - It is a remark for the kinds in remarkOnly, unless the nodes were slow to answer or still making progress.
+//   - It is unknown otherwise.
 func checkProblem(problem *record.Problem) finding.Finding {
-	stuck := indexed.ShowsStuck(problem)
-
-	f := finding.Unknown(KindProblem).Want("run as written").Got("problem")
-	switch {
-	case stuck:
-		f = finding.Fail(KindStuck).Want("a leader").Got("none")
-	case slices.Contains(remarkOnly, problem.Kind) && !problem.Disturbed:
-		f.MakeRemark()
-	}
+	f := verdictOfProblem(problem)
 
 	// Say more exactly what the runner has waited for.
+	stuck := f.Kind == KindStuck
 	switch {
 	case stuck && problem.Kind == record.NotCaughtUp:
 		f = f.Want("caught up").Got("behind")
@@ -60,6 +55,18 @@ func checkProblem(problem *record.Problem) finding.Finding {
 	f.Nodes = problem.Nodes
 	f.Explain("%s", problem.Text)
 	return f.Titled("%s", strings.Join(slices.Concat(problem.Clusters, problem.Nodes), ","))
+}
+
+// verdictOfProblem returns the finding of a problem with its kind and verdict, and with general words for what was
+// wanted and seen.
+func verdictOfProblem(problem *record.Problem) finding.Finding {
+	switch {
+	case indexed.ShowsStuck(problem):
+		return finding.Fail(KindStuck).Want("a leader").Got("none")
+	case slices.Contains(remarkOnly, problem.Kind) && !problem.Disturbed:
+		return finding.Remark(KindProblem).Want("run as written").Got("problem")
+	}
+	return finding.Unknown(KindProblem).Want("run as written").Got("problem")
 }
 
 // NotComparable returns the unknown finding of a set that cannot be compared with a prediction, for the given reason.

@@ -93,12 +93,12 @@ func (s *Statement) BlamesNoTransfer() bool {
 
 // Compare orders statements with the clearest first.
 func (s *Statement) Compare(o *Statement) int {
-	return slices.Compare(s.obscurity(), o.obscurity())
+	return slices.Compare(s.penalties(), o.penalties())
 }
 
-// obscurity returns the key that sorts the clearest history of a wrong item first. It is a list of penalties, with the
-// heaviest first. The clearest history blames few commands with certainty, and is short.
-func (s *Statement) obscurity() []int {
+// penalties returns the key that sorts the clearest statement first. The heaviest penalty comes first in it. The
+// clearest statement blames few commands with certainty, and is short.
+func (s *Statement) penalties() []int {
 	const fewMarks, screenful = 3, 10
 	penaltyIf := map[bool]int{true: 1}
 

@@ -20,7 +20,6 @@ const (
 )
 
 // Where a check comes from: paxbank's own prediction, a row of the expected file, or a rule that holds in every set.
-
 const (
 	SourceOracle    = "oracle"
 	SourceExpected  = "expected"

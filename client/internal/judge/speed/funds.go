@@ -16,14 +16,7 @@ import (
 //
 // Item 3 starts with 10. If (3, 4, 6) has committed, a later (3, 5, 6) counts, and a later (3, 5, 4) does not.
 func refusedForLackOfMoney(set *record.Set) (count int) {
-	own := set.OwnCalls()
-	refusals := map[int64][]*record.Call{} // by sender
-	for i := range own {
-		call := &own[i]
-		if call.Command.Kind == testset.Transfer && call.Outcome.GivenUp() && !isUnanswered(call) {
-			refusals[call.Command.From] = append(refusals[call.Command.From], call)
-		}
-	}
+	refusals := refusalsBySender(set)
 
 	// A debit can have happened as soon as its transfer was sent. A credit is certain only once it was answered.
 	debits, credits := map[int64][]change{}, map[int64][]change{}
@@ -43,13 +36,28 @@ func refusedForLackOfMoney(set *record.Set) (count int) {
 	for sender, calls := range refusals {
 		paidBefore, receivedBefore := sumBefore(debits[sender]), sumBefore(credits[sender])
 		for _, call := range calls {
-			lowest := set.StartBalance(sender) + receivedBefore(call.Start+1) - paidBefore(call.End)
+			// The lowest balance that the sender can have had while the call was under way.
+			received := receivedBefore(call.Start + 1) // including a credit at the very start
+			lowest := set.StartBalance(sender) + received - paidBefore(call.End)
 			if lowest < call.Command.Amount {
 				count++
 			}
 		}
 	}
 	return count
+}
+
+// refusalsBySender returns the transfers of a set that the bank has refused without naming a reason, by their sender.
+func refusalsBySender(set *record.Set) map[int64][]*record.Call {
+	refusals := map[int64][]*record.Call{}
+	own := set.OwnCalls()
+	for i := range own {
+		call := &own[i]
+		if call.Command.Kind == testset.Transfer && call.Outcome.GivenUp() && !isUnanswered(call) {
+			refusals[call.Command.From] = append(refusals[call.Command.From], call)
+		}
+	}
+	return refusals
 }
 
 // change is an amount that has left or reached an item at some time.

@@ -54,13 +54,13 @@ func Busy(calls []record.Call) time.Duration {
 	return timeInFlight(calls, func(*record.Call) bool { return true })
 }
 
-// timeInFlight returns for how long any of the calls for which counts is true was in flight or held back. Time in which
-// several overlap counts once: calls from 0 to 3 ms and from 2 to 4 ms give 4 ms.
-func timeInFlight(calls []record.Call, counts func(*record.Call) bool) (total time.Duration) {
+// timeInFlight returns for how long any of the calls for which include is true was in flight or held back. Time in
+// which several overlap counts once: calls from 0 to 3 ms and from 2 to 4 ms give 4 ms.
+func timeInFlight(calls []record.Call, include func(*record.Call) bool) (total time.Duration) {
 	type interval struct{ start, end time.Duration }
 	var intervals []interval
 	for i := range calls {
-		if call := &calls[i]; call.Attempts > 0 && counts(call) {
+		if call := &calls[i]; call.Attempts > 0 && include(call) {
 			intervals = append(intervals, interval{call.Start - call.Held, call.End})
 		}
 	}

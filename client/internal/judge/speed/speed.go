@@ -36,9 +36,9 @@ func Measure(sets ...record.Set) *Speed {
 	return speed
 }
 
-// tallyCalls returns a Speed with the counts and latencies of those calls for which counts is true. It has no times
+// tallyCalls returns a Speed with the counts and latencies of those calls for which include is true. It has no times
 // yet.
-func tallyCalls(sets []record.Set, counts func(*record.Set, *record.Call) bool) *Speed {
+func tallyCalls(sets []record.Set, include func(*record.Set, *record.Call) bool) *Speed {
 	speed := &Speed{ByKind: map[string]*Tally{}, Outcomes: map[outcome.Outcome]int{}}
 	for i := range sets {
 		set := &sets[i]
@@ -46,7 +46,7 @@ func tallyCalls(sets []record.Set, counts func(*record.Set, *record.Call) bool) 
 
 		calls := set.OwnCalls()
 		for k := range calls {
-			if call := &calls[k]; counts(set, call) {
+			if call := &calls[k]; include(set, call) {
 				speed.add(set, call)
 			}
 		}
@@ -89,7 +89,7 @@ func (s *Speed) Throughput() (perSecond float64, ok bool) {
 // timeouts. The figures then say little about the bank's speed.
 func (s *Speed) MostlyWaiting() bool { return s.Waiting > s.Busy/2 }
 
-// Of returns the tally for one kind of call: "intra", "cross" or "read". For "", it returns that for all three
+// Of returns the tally for one kind of call: "intra", "cross" or "read". For "", it returns the tally of all three
 // together.
 func (s *Speed) Of(kind string) *Tally {
 	if kind == "" {
