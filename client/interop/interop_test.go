@@ -232,7 +232,7 @@ func (v *variant) try(t testing.TB, root, client string) (code int, wrong []stri
 		case set.Verdict == check.Pass || v.cause == "":
 		case n == 0 || n > cause.MaxCauses:
 			wrong = append(wrong, fmt.Sprintf("set %d has %d causes", set.Set, n))
-		case !slices.Contains(strings.Split(v.cause, "|"), set.Causes[0].Name):
+		case !v.allowsCause(&set.Causes[0]):
 			wrong = append(wrong, fmt.Sprintf("the first cause of set %d is %s (line %d, %s), want %s", set.Set, set.Causes[0].Name, set.Causes[0].Line, set.Causes[0].Evidence, v.cause))
 		}
 	}
@@ -243,6 +243,14 @@ func (v *variant) try(t testing.TB, root, client string) (code int, wrong []stri
 		wrong = append(wrong, fmt.Sprintf("no message contains %q", v.words))
 	}
 	return code, wrong, messageText
+}
+
+// allowsCause reports whether the row lists the name of a cause. If the record can fit several mistakes, the row lists
+// "suspect:NAME", and NAME must be among the suspects of the cause.
+func (v *variant) allowsCause(c *check.Cause) bool {
+	allowed := strings.Split(v.cause, "|")
+	isAllowedSuspect := func(name string) bool { return slices.Contains(allowed, "suspect:"+name) }
+	return slices.Contains(allowed, c.Name) || slices.ContainsFunc(c.Suspects, isAllowedSuspect)
 }
 
 // messagesOf returns the kinds of the checks that failed, and the messages of those that failed
