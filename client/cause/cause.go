@@ -54,13 +54,13 @@ func Weigh(sets []record.Set, expected []testset.Expectation, verdicts []check.S
 	for i := range sets {
 		findings[i] = judge.FindingsOf(&sets[i], expected, &verdicts[i])
 	}
-	judge.Weigh(sets, findings, verdicts)
+	judge.ReviseExplanations(sets, findings, verdicts)
 }
 
 // OfRun combines the causes of the sets of a run. The one that shows in most sets comes first.
 //
 // Deprecated: use the Causes of report.Summarize.
-func OfRun(verdicts []check.SetVerdict) []RunCause { return judge.OfRun(verdicts) }
+func OfRun(verdicts []check.SetVerdict) []RunCause { return judge.CausesOfRun(verdicts) }
 
 // NeedsSetsBefore reports whether a set failed because of the sets before it.
 //
@@ -70,17 +70,19 @@ func NeedsSetsBefore(v *check.SetVerdict) bool { return judge.NeedsSetsBefore(v)
 // Counts reports whether a try of a set counts, however busy the machine was.
 //
 // Deprecated: use harness.Run, which decides what to repeat.
-func Counts(v *check.SetVerdict, earlier []record.Try) bool { return judge.Counts(v, earlier) }
+func Counts(v *check.SetVerdict, earlier []record.Try) bool { return judge.IsFinalTry(v, earlier) }
 
 // Known reports whether a set shows only mistakes that earlier sets have shown.
 //
 // Deprecated: use harness.Run, which decides what to repeat.
-func Known(v *check.SetVerdict, earlier []check.SetVerdict) bool { return judge.Known(v, earlier) }
+func Known(v *check.SetVerdict, earlier []check.SetVerdict) bool {
+	return judge.MistakesSeenBefore(v, earlier)
+}
 
 // Slowness reports whether a right bank could have this verdict if it got too little of the processors.
 //
 // Deprecated: use harness.Run, which decides what to repeat.
-func Slowness(v *check.SetVerdict) bool { return judge.Slowness(v) }
+func Slowness(v *check.SetVerdict) bool { return judge.SlownessExplains(v) }
 
 // TryOf returns a try that does not count, for the record of the next one.
 //
@@ -92,7 +94,7 @@ func TryOf(set *record.Set, v *check.SetVerdict, contention float64) record.Try 
 // EndedRestless reports whether the nodes were not idle at the end of a set.
 //
 // Deprecated: use harness.Run, which decides what to repeat.
-func EndedRestless(set *record.Set) bool { return judge.EndedRestless(set) }
+func EndedRestless(set *record.Set) bool { return judge.NotIdleAtEnd(set) }
 
 // StayedStuck reports whether a set shows that waiting does not help this bank.
 //

@@ -110,7 +110,7 @@ func Prepared(n *record.Node) []record.LogRow { return judge.Prepared(n) }
 // Printed returns how many of the balances that a console showed are right, and how many are not.
 //
 // Deprecated: use [Set], whose checks have the result.
-func Printed(set *record.Set) (right, wrong int) { return judge.Printed(set) }
+func Printed(set *record.Set) (right, wrong int) { return judge.CountPrintedBalances(set) }
 
 // MayStillPass reports whether transfers that are under way could still make a console's balances right.
 //

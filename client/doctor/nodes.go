@@ -126,7 +126,7 @@ func await(ctx context.Context, stall time.Duration, poll waiting.Poll) error {
 	case progress.Done:
 		return nil
 	case progress.Waiting:
-		return fmt.Errorf("ran out of time waiting for %s: %w", w.Missing, ctx.Err())
+		return fmt.Errorf("ran out of time waiting for %s: %w", w.WaitingFor, ctx.Err())
 	default:
 		return errors.New(w.Timeout())
 	}

@@ -61,7 +61,7 @@ func (a *consoleAhead) startAfter(ctx context.Context, position int, op *operato
 		}
 	}
 
-	opSnapshot := op.Twin() // keeps what op knows now, for isOutdated to compare
+	opSnapshot := op.CopyForAnotherSet() // keeps what op knows now, for isOutdated to compare
 	a.queue = startAheadQueue(ctx, positions, a.copies, opSnapshot, a.setJudge)
 }
 

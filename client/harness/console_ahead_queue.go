@@ -169,7 +169,7 @@ func (q *aheadQueue) execute(ctx context.Context, execution *aheadSet, observer 
 	execution.set = set
 	execution.complete = ctx.Err() == nil
 
-	spoiledByLoad = set.interference == wasHeldUp && loadCouldExplain(q.setJudge.previewWithExpected(&set.record))
+	spoiledByLoad = set.interference == wasHeldUp && q.setJudge.previewWithExpected(&set.record).LoadCouldExplain
 }
 
 // noteEnd marks the execution of a set as ended. spoiledByLoad says that the set did not pass, perhaps only because

@@ -65,7 +65,7 @@ func (c *consoleCopies) newExtraCopy(op *operator.Operator, showProgress func(st
 	alwaysBesideOthers := func(time.Time) bool { return true }
 
 	observer := c.newCopy(dirs, showProgress, alwaysBesideOthers)
-	observer.program.operator = op.Twin() // a separate operator that knows what op knows
+	observer.program.operator = op.CopyForAnotherSet() // a separate operator that knows what op knows
 	return observer
 }
 

@@ -21,6 +21,7 @@ const heldUpLimit = 2
 
 // repeat starts the program anew, and executes and judges a set again from the same starting state.
 func (s *consoleSource) repeat(ctx context.Context, r repetition) (*attempt, error) {
+	// Kept balances are lost with the program. restoreStartingState rebuilds them, by running the earlier sets again.
 	if s.plan.KeepState {
 		s.bank.forgetBalances()
 	}
@@ -43,10 +44,12 @@ func (s *consoleSource) repeat(ctx context.Context, r repetition) (*attempt, err
 // scheduler, and marks the work as a repetition until done is called. With alone, it also waits until no other set or
 // run is in progress, and none starts before done.
 func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done func()) {
-	// Load may be why no balance has changed so far, so that observation must not shorten the next wait.
+	// After a set that has changed no balance, paxbank waits less for later sets. Load may have caused that, so forget
+	// it.
 	s.bank.firstSetWithoutEffect = noSet
 
-	// Repetitions can be nested: a calibration may be repeated while a set is. The inner one keeps a stricter mode.
+	// Repetitions can be nested: while a set is repeated, a trial set that tests the description may be repeated too.
+	// The inner repetition never lowers the mode, whose order is firstAttempt < repeating < repeatingAlone.
 	previousMode := s.load.mode
 	s.load.mode = max(previousMode, repeating)
 	alreadyAlone := previousMode == repeatingAlone
@@ -58,7 +61,7 @@ func (s *consoleSource) beginRepetition(ctx context.Context, alone bool) (done f
 		s.output.progress("waiting until nothing else runs")
 		resumeOtherSets = s.ahead.queue.pause(ctx)
 	}
-	resumeOtherRuns := s.machine.Repeat(ctx, mustWait) // only announces the work to the scheduler
+	resumeOtherRuns := s.machine.Repeat(ctx, mustWait) // with mustWait, it blocks until no other run is left
 
 	return func() {
 		s.load.mode = previousMode
@@ -107,14 +110,15 @@ func (s *consoleSource) isHopeless(failure error) bool {
 		return false
 	}
 
-	// Certain evidence: a set of a graded run has shown that the description works.
+	// Only grading checks each set for proof that the description works. Such proof settles it.
 	result := s.results.result
 	worked := func(set record.Set) bool { return set.Console != nil && set.Console.Worked }
 	if slices.ContainsFunc(result.Run.Sets, worked) {
 		return false
 	}
 
-	// Weaker evidence, which a failed calibration overrules.
+	// Otherwise a passed set speaks for the description, and so does a mere timeout after a passed trial set
+	// (calibration). A failed calibration overrules both.
 	anyPassed := slices.ContainsFunc(result.Verdicts, func(v judge.SetVerdict) bool { return v.Verdict == judge.Pass })
 	merelySlow := isError[*operator.TimeoutError](failure) && descriptionIsProven(s.operator)
 	seemsToWork := anyPassed || merelySlow

@@ -59,11 +59,7 @@ func (s *consoleSet) passesSoFar() bool { return s.preview().Verdict == judge.Pa
 
 // mayStillTurnRight reports whether the balances that were read last do not pass the set, but transfers or messages
 // under way could still make them right.
-func (s *consoleSet) mayStillTurnRight() bool { return s.preview().Mendable }
-
-// loadCouldExplain reports whether a preliminary verdict is not pass, and a right bank could have got the same verdict
-// if other programs had taken its processors.
-func loadCouldExplain(preview judge.Reading) bool { return preview.Void }
+func (s *consoleSet) mayStillTurnRight() bool { return s.preview().MayStillPass }
 
 // readOutput parses what the student's program has printed so far, and replaces the set's record with the result.
 func (s *consoleSet) readOutput() {
@@ -141,7 +137,7 @@ func (s *consoleSet) summaryForOperator(isFirstAfterStart bool) trust.Set {
 	return trust.Set{
 		Passed:     passed,
 		Failed:     preview.Verdict == judge.Fail,
-		Mendable:   preview.Mendable, // more time could change the verdict
+		Mendable:   preview.MayStillPass, // more time could change the verdict
 		Crashed:    r.Console.Crashed != "",
 		ShowsItRan: transcript.ShowsItRan(r), // the output proves by itself that the set was run
 		Read:       r.Console.Read > 0,

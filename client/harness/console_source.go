@@ -19,8 +19,8 @@ import (
 //
 //  1. prepareBank starts the program if necessary. To save time, it also starts later sets on further copies of the
 //     project.
-//  2. executeUntilTrusted runs the set, and runs it again if paxbank turns out to have operated the program in the
-//     wrong way (console_trust.go).
+//  2. executeUntilTrusted runs the set, or takes its result from the copy that has run it already. It runs the set
+//     again if paxbank turns out to have operated the program in the wrong way (console_trust.go).
 //  3. judge gives the set its verdict.
 //
 // console_repeat.go handles a set that load has spoiled, and a program that breaks down.
@@ -81,7 +81,7 @@ func newConsoleSource(parts *sharedParts) *consoleSource {
 
 // newOperator returns the object that starts a student's client program, types into it, and learns how to read its
 // output, set up from the run's plan and options. That object calls countLaunch whenever it starts the processes of a
-// copy.
+// copy, and ended when they have stopped.
 func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator.Operator {
 	startOptions := ConsoleOptions(s.plan, s.options.Console, s.options.Scratch)
 	startOptions.Project = s.options.WorkDir
@@ -137,7 +137,8 @@ func (s *consoleSource) executeAndJudge(ctx context.Context, position int) (*att
 //   - Another copy of the project has begun the set. prepareBank waits for the result, and puts it in s.ranAhead.
 //   - The program is started anew.
 //
-// In the last two cases, it also starts later sets on other copies.
+// In the last two cases, it also starts later sets on other copies. It returns an error if the program cannot be
+// stopped or started, or cannot keep balances although the plan needs that.
 func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
 	whyBalancesCannotBeKept := operator.CannotKeep(s.options.Console)
 	if whyBalancesCannotBeKept != nil && keepsBalancesAcrossSets(s.plan) {
@@ -151,9 +152,11 @@ func (s *consoleSource) prepareBank(ctx context.Context, position int) error {
 		return err
 	}
 
-	s.runLaterSetsAhead(ctx, position) // they need not wait for a calibration
-	s.operator.Prepare(ctx)            // runs a calibration if one is due
-	s.runLaterSetsAhead(ctx, position) // starts them anew if the calibration has changed how sets are run
+	// Prepare runs a calibration if one is due. Later sets start first, so that they run meanwhile. If the calibration
+	// changes how the program is operated, the second call discards them and starts them anew.
+	s.runLaterSetsAhead(ctx, position)
+	s.operator.Prepare(ctx)
+	s.runLaterSetsAhead(ctx, position)
 
 	s.program.chooseSetsFrom(position)
 	s.ranAhead = s.ahead.queue.take(position, s.output.progress) // waits if another copy is running this set
@@ -204,12 +207,12 @@ func (s *consoleSource) replay(ctx context.Context, position int) error {
 	return s.executeUntilTrusted(ctx, position, forReplay).failure
 }
 
-// judge judges a copy of the record of a set that ran through a student's client program. It returns that copy with its
-// verdict, and with whether other sets have slowed it. If a network delay was requested, the copy notes that none was
-// applied.
+// judge returns the record of a set that ran through a student's client program, with its verdict and with whether
+// other sets have slowed it. It does not change set.record. If a network delay was requested, the result notes that
+// none was applied.
 func (s *consoleSource) judge(set *consoleSet) *attempt {
 	raw := set.record
-	raw.Console = new(*raw.Console) // a copy, because the caller may still add to the original
+	raw.Console = new(*raw.Console) // cloned, because the caller may still add to the original
 	if delay, requested := requestedDelay(s.plan, s.options); requested {
 		raw.Delay = delay.String()
 		raw.Undelayed = "a console connects its own nodes" // why there was no delay

@@ -122,7 +122,8 @@ func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, dec
 	s.bank.noteEndOf(set)
 }
 
-// withholdVerdict notes in the record of a set that it must not be judged, because the calibration has failed.
+// withholdVerdict notes in the record of a set that it must not be judged, because the calibration has failed. The
+// set is then not repeated, even if load has slowed it down.
 func (s *consoleSource) withholdVerdict(set *consoleSet) {
 	whyFailed := s.operator.Fault().String()
 	set.record.Console.Doubt = "not judged, since the description fails its calibration; " + whyFailed

@@ -58,8 +58,7 @@ func (w *balanceWait) untilSettled(ctx context.Context) error {
 
 	// If a reading only lacks some balances of a passing one before it, Rest goes back to the earlier answers. The
 	// record still has the incomplete reading, whose gap may come from a crash. So look for that before reading anew.
-	wentBackToEarlierAnswers := end == rest.Earlier
-	if wentBackToEarlierAnswers {
+	if end == rest.UsedEarlierReading {
 		w.serverCrash = set.findServerCrash()
 		set.readOutput()
 	}
@@ -118,7 +117,7 @@ func (w *balanceWait) examineStableReading(balances map[rest.Balance]bool, waite
 // outlookOfPass says whether to keep asking after balances that pass the set. A pass may assume that some transfers
 // have not committed, for example for lack of a majority. A bank that wrongly commits one of them late must be caught.
 func (w *balanceWait) outlookOfPass(preview judge.Reading) rest.Outlook {
-	assumedUncommitted := preview.LeftOut // indexes of transfers in the set
+	assumedUncommitted := preview.AssumedUncommitted // indexes of transfers in the set
 	mayStillCommit := func(transfer int) bool { return !transcript.Refused(w.set.record.Console, transfer) }
 
 	setIsDeclaredOver := w.set.run.Concluded()
@@ -140,7 +139,7 @@ func (w *balanceWait) outlookOfFailure(preview judge.Reading, waited time.Durati
 	// took to settle then, as a margin for a slower run.
 	replayIsOverdue := w.earlierEnd != nil && waited >= 2*w.earlierEnd.timeToSettle
 	if w.setWillBeRepeated() || replayIsOverdue {
-		return rest.Doomed // wait only briefly, since this execution gives no verdict
+		return rest.PendingBriefly // wait only briefly, since this execution gives no verdict
 	}
 	return rest.Pending // wait up to the deadline
 }
@@ -149,8 +148,7 @@ func (w *balanceWait) outlookOfFailure(preview judge.Reading, waited time.Durati
 func (w *balanceWait) cannotLearnMore() bool {
 	run := w.set.run
 	cannotOperateProgram := descriptionIsUnfit(w.set.operator)
-	hasBegunNextSet := run.WentOn()
-	if cannotOperateProgram || w.clientHangs || hasBegunNextSet {
+	if cannotOperateProgram || w.clientHangs || run.BeganNextSet() {
 		return true
 	}
 
@@ -173,7 +171,7 @@ func (w *balanceWait) setWillBeRepeated() bool {
 	if !w.mayBeRepeated || w.load.mode != firstAttempt {
 		return false
 	}
-	return loadCouldExplain(w.set.preview()) && w.load.interferenceInPeriod() == wasHeldUp
+	return w.set.preview().LoadCouldExplain && w.load.interferenceInPeriod() == wasHeldUp
 }
 
 // previewWithoutSuspects returns the preliminary verdict on the balances that were read last. If they fail in a way
@@ -194,7 +192,7 @@ func (w *balanceWait) previewWithoutSuspects() judge.Reading {
 
 // isFinalFailure reports whether a preliminary verdict is a failure that no transfer under way can put right.
 func isFinalFailure(preview judge.Reading) bool {
-	return preview.Verdict == judge.Fail && !preview.Mendable
+	return preview.Verdict == judge.Fail && !preview.MayStillPass
 }
 
 // doubtAfter returns a sentence that says why the balances that were read last must not fail the set, or "" if they
@@ -203,8 +201,7 @@ func (w *balanceWait) doubtAfter(end rest.End) string {
 	set := w.set
 	deadline := set.description.Deadline
 
-	neverStoppedChanging := end == rest.Restless
-	if neverStoppedChanging {
+	if end == rest.StillChanging {
 		if isFinalFailure(w.previewWithoutSuspects()) {
 			return ""
 		}

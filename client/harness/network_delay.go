@@ -38,7 +38,7 @@ func delayMayBeTheCause(a *attempt) bool {
 	if !wasDelayed || a.passed() || a.record.CutShort() {
 		return false
 	}
-	return judge.Slowness(&a.verdict) && showsTimeouts(a)
+	return judge.SlownessExplains(&a.verdict) && showsTimeouts(a)
 }
 
 // showsTimeouts reports whether an attempt has signs of expired timeouts: a wait of the runner that ran out, or a

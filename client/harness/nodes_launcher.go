@@ -73,7 +73,7 @@ func (l *bankLauncher) startProcesses(ctx context.Context, t *topology.Topology)
 		WorkDir:  l.options.WorkDir,
 		Listen:   l.options.Listen,
 		Sandbox:  l.options.Sandbox,
-		Access:   l.options.Access,
+		Access:   l.options.Access, // the certificate and the token for the calls to the nodes
 		LogDir:   l.dirs.logs,
 		DataDir:  l.dirs.data,
 		Notice:   l.output.notice,

@@ -116,7 +116,7 @@ func (s *nodeSource) execute(ctx context.Context, position int) (record.Set, err
 }
 
 // runWithoutRepeatingLogs has the runner run the set at a position. With kept balances the logs of the nodes only grow,
-// so where that is allowed, the record leaves out the log entries that earlier records have.
+// so the record leaves out the log entries that earlier records have, unless a table of this set may need them.
 func (s *nodeSource) runWithoutRepeatingLogs(ctx context.Context, position int) (record.Set, error) {
 	planned := &s.plan.Sets[position]
 	needsWholeLogs := !s.keptBalances.mayOmitEarlierData(position)

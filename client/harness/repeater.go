@@ -90,7 +90,7 @@ func someLoadCouldExplain(a *attempt) bool {
 // loadExplains reports whether an execution of a set did not pass, and a right bank could have fared the same under the
 // given kind of load. If other programs cause the load, it is false once the set has used up its repetitions.
 func loadExplains(a *attempt, load judge.Hindrance) bool {
-	return judge.Void(&a.record, &a.verdict, load)
+	return judge.ShouldRepeatTry(&a.record, &a.verdict, load)
 }
 
 // canRepeat reports whether a set may be executed again, and whether that could give another result than a.
@@ -120,7 +120,7 @@ func (r *repeater) canRepeat(a *attempt) bool {
 // false if earlier sets show the same mistakes, or if the nodes did not become idle both in this set and in an earlier
 // failed one.
 func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
-	sameMistakesAsBefore := judge.Known(&a.verdict, r.results.result.Verdicts)
+	sameMistakesAsBefore := judge.MistakesSeenBefore(&a.verdict, r.results.result.Verdicts)
 	neverIdleAsBefore := r.knownDefects.failedAndNeverIdle.Load() && hasProblem(&a.record, record.NotIdleAtEnd)
 	return a.overlapped && !sameMistakesAsBefore && !neverIdleAsBefore
 }

@@ -93,7 +93,7 @@ func (s *resultStore) add(counted *attempt) {
 
 	// One set can explain why another has failed, for example by the balances that a missing reset has left. Verdicts
 	// and points do not change.
-	judge.Weigh(s.result.Run.Sets, s.findings, s.result.Verdicts)
+	judge.ReviseExplanations(s.result.Run.Sets, s.findings, s.result.Verdicts)
 	_, revised := s.lastSet()
 	counted.verdict = *revised
 }

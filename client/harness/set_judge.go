@@ -123,7 +123,7 @@ func (j *setJudge) examine(set record.Set) *attempt {
 // far, without comparing them with the file of expected results. The result also says whether transfers under way could
 // still change the verdict.
 func (j *setJudge) previewWithoutExpected(partial *record.Set) judge.Reading {
-	withHistory := judge.With(j.consoleHistory.Load(), partial)
+	withHistory := judge.WithConduct(j.consoleHistory.Load(), partial)
 	return judge.Read(withHistory, nil)
 }
 
@@ -138,7 +138,7 @@ func (j *setJudge) previewWithExpected(executed *record.Set) judge.Reading {
 // console, the copy also has what the console printed in earlier sets.
 func (j *setJudge) withOriginalItemsAndHistory(executed *record.Set) *record.Set {
 	restored := j.options.Restore(executed)
-	return judge.With(j.consoleHistory.Load(), &restored)
+	return judge.WithConduct(j.consoleHistory.Load(), &restored)
 }
 
 // learnFrom remembers what later sets need from the execution that gives a set its verdict: the final balances, what a

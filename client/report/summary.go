@@ -232,7 +232,7 @@ func Summarize(run *record.Run, verdicts []judge.SetVerdict) *Summary {
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
 		Setting: run.Setting(), TriesAhead: run.Ahead, Version: run.Version,
 		Bank: bankOf(run), Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
-		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: judge.OfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
+		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: judge.CausesOfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
 	if run.Topology != nil {
 		s.Topology = record.TopologyOf(run.Topology)

@@ -47,7 +47,7 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 	}
 
 	began := time.Now()
-	timeout := w.limits.timeout(catchUpTimeout, w.record.hasProblems())
+	timeout := w.limits.shortenedIfShrinking(catchUpTimeout, w.record.hasProblems())
 	result := w.poller.pollUntil(ctx, timeout, w.newPoll(id))
 
 	if w.nodes.mayBeBehind.gaveUpOn(id) {

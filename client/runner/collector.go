@@ -22,7 +22,8 @@ type collector struct {
 }
 
 // collectNodeStates records the balances, the log, the locks and the counters of every node. It records a problem for
-// each node that does not give its status or its balances. A node may leave out all the rest.
+// each node that was not killed and does not give its status or its balances. A node may leave out all the rest. It
+// also reads the balances a second way, records where the two differ, and hands them on if balances are kept.
 func (c *collector) collectNodeStates(ctx context.Context) {
 	set := c.record.set
 	itemsByCluster := c.items.namedIn(set)

@@ -129,7 +129,7 @@ func (w *decisionWaiter) checkCoordinator(ctx context.Context, cluster int, unde
 	command := undecided[position].recordIn(w.record.set).Command
 	problem := record.Problem{Kind: record.NoAnswer, Reason: outcome.NoDecision, Line: command.Line}
 	failure := fmt.Sprintf("they did not abort line %d %s", command.Line, command.Text)
-	return []record.Problem{w.checker.confirmStuck(problem, result, []int{cluster}, failure)}
+	return []record.Problem{w.checker.stuckProblem(problem, result, []int{cluster}, failure)}
 }
 
 // askForDecisions asks about several transfers at the same time. It returns those that are not decided, and what was

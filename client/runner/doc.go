@@ -11,8 +11,10 @@
 //   - A set is a list of commands: transfers, reads, moves of items, and fault commands. A row such as PrintDB between
 //     them asks for a table of the state at that point.
 //   - The fault commands are F (fail a node), R (recover it), LF (fail the leaders), P (cut links) and H (heal them).
-//     Before each one, all earlier commands have ended and the nodes are idle. So it is known which balances a failed
-//     node has stored.
+//     Before each one, all earlier commands have ended, and the runner waits until the nodes are idle. So it is known
+//     which balances a failed node has stored.
+//   - To disconnect a node is to call its SetLive(false), and to connect it is to call SetLive(true).
+//   - The record has one entry in Calls for each transfer, read and move, with its outcome.
 //   - A batch is the commands between two fault commands. They run concurrently, as far as the order allows.
 //   - A mid-flight set also has commands such as Start, Hold and Kill, which hit the bank while a transfer is under
 //     way.
@@ -20,7 +22,7 @@
 //     Two marks tell the judge that the bank may only have been slow. Inconclusive: the wait was too short to tell.
 //     Disturbed: even a long wait could not tell, because the machine was busy or the bank still made progress.
 //   - A stuck check follows a timeout. It goes on trying for 45 s, to tell a bank that is stuck from one that is slow.
-//     The manual and the record call it a watch.
+//     The record has its duration in the field Watched.
 //   - Under the strict rules, a bank must elect leaders and bring recovered nodes up to date by itself. Under the
 //     lenient rules (Options.Nudge), it may wait for the next request. The runner then sends reads as prompts.
 //   - An adapter is a program in front of a student's node that translates paxbank's calls. It gets a roster: the list

@@ -28,7 +28,7 @@ type failoverTimer struct {
 	// sentCalls has an entry for each valid command so far.
 	sentCalls []sentCall
 	// askingDeposedLeader lists the clusters whose clients first ask a leader that a cut has separated from its
-	// majority, to test that this leader serves nothing. That lasts until the next fault command.
+	// majority, to test that this leader serves nothing. That lasts until the next fault command that has an effect.
 	askingDeposedLeader []int
 }
 

@@ -58,9 +58,9 @@ var (
 // that times out, it checks whether the bank is stuck or only slow, and waits once more for a slow one. It returns the
 // problems that these waits have found.
 func (w *idleWaiter) waitUntilIdle(ctx context.Context, kind idleWaitKind) []record.Problem {
-	// A stuck check takes 45 s, so a set normally makes no more of them after one has seen no progress. But that
-	// earlier check may have blamed nobody, because its transfer was rightly waiting for a lock. A bank that gets
-	// stuck now must still be found.
+	// Allow a new stuck check, unless the bank is recorded as stuck already. A check takes 45 s, so a set normally
+	// makes only one that sees no progress. But an earlier check may have found only a transfer that rightly waited for
+	// a lock.
 	if !w.record.saysBankIsStuck() {
 		w.limits.addToHistory(timeouts.AllowAnotherStuckCheck)
 	}
@@ -90,7 +90,7 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, kind idleWaitKind, setHa
 	w.exits.recordCrashes()
 
 	polls := w.newIdlePolls(kind)
-	timeout := w.limits.timeout(timeouts.Idle, setHasProblems) + w.roundTrip
+	timeout := w.limits.shortenedIfShrinking(timeouts.Idle, setHasProblems) + w.roundTrip
 	result := w.poller.pollUntil(ctx, timeout, polls.poll)
 	if !result.timedOut() {
 		w.limits.addToHistory(timeouts.BecameIdle)

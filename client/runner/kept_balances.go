@@ -19,9 +19,9 @@ type keptBalances struct {
 
 	// history knows the balances after the earlier sets, and what each node has missed in them.
 	history replicas.History
-	// borrowed has the items that paxbank's own transfers may have left changed, with their balances before that. Ahead
-	// of a set's faults, paxbank may send an amount of 1 to another cluster and back, so that the clusters find each
-	// other. The way back can fail. The type warmUp, which sends these transfers, fills this map.
+	// Before a set injects its faults, warmUp may send an amount of 1 to another cluster and back, so that the clusters
+	// find each other. If the way back fails, two balances stay changed. borrowed maps these items to their earlier
+	// balances.
 	borrowed map[int64]int64
 }
 
@@ -38,18 +38,19 @@ func (k *keptBalances) beginSet(set *record.Set, nodes *nodeStates, items *itemL
 		set.Borrowed = maps.Clone(k.borrowed)
 	}
 
-	// The history fills in the starting balances and set.Outdated. It needs to know which transfers of earlier sets the
-	// bank has been able to finish since.
+	// The history fills in the starting balances. It also fills set.Outdated, which maps each node that lacks some of
+	// them to the balances that it has instead. A transfer that an earlier set has left open counts as finished if its
+	// clusters now have majorities that reach each other.
 	canExecute := func(command *testset.Command) bool { return nodes.canExecute(items.routeOf(command)) }
 	k.history.Begin(set, canExecute)
 
-	// set.Outdated maps each node that lacks some of the starting balances to the balances that it has instead. A
-	// recovered node that the runner has given up on belongs there, even if it has missed no transfer. It may
-	// still be rebuilding its balances from its log.
+	// A recovered node that the runner has given up on is outdated too, even if it has missed no transfer. It may still
+	// be rebuilding its balances from its log.
+	var unknownBalances map[int64]int64
 	for id, node := range nodes.mayBeBehind {
 		_, isListed := set.Outdated[id]
 		if node.gaveUp && !isListed {
-			set.Outdated[id] = nil // outdated, with unknown balances
+			set.Outdated[id] = unknownBalances
 		}
 	}
 }
@@ -68,5 +69,7 @@ func (k *keptBalances) endSet(set *record.Set) {
 	}
 
 	k.history.End(&withRules)
-	set.Former = withRules.Former // End has listed the nodes with an earlier state here
+
+	// End has listed the nodes that still have a state of an earlier set now, at the end of this one.
+	set.Former = withRules.Former
 }

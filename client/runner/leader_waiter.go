@@ -112,7 +112,7 @@ func (w *leaderWaiter) waitForLeadersAfterFault(ctx context.Context) []record.Pr
 	w.exits.recordCrashes()
 
 	clusters := w.nodes.clustersWhere(w.canExpectLeader)
-	timeout := w.limits.timeout(timeouts.Election, w.record.hasProblems())
+	timeout := w.limits.shortenedIfShrinking(timeouts.Election, w.record.hasProblems())
 	election := w.waitForLeaders(ctx, clusters, timeout, noPurpose)
 
 	for cluster, leader := range election.leaders {

@@ -9,32 +9,38 @@ import (
 
 // This file says what a cluster can still do, given its live nodes and its cut links.
 //
-// Without cut links it is simple: a cluster works if more than half of its nodes are live. With cut links, a node
-// can lead only if it has working links to a majority, itself included. A node is sure to hear what is committed only
-// if every node that can lead reaches it. A cluster is partly cut if some node reaches only a part of the majority.
+// Without cut links it is simple: a cluster works if more than half of its nodes are live. With cut links, a node "has
+// a majority" if its links to more than half of the nodes work in both directions, itself included. Any such node may
+// become the leader. So a node is sure to hear what is committed only if all of them reach it.
 //
-// The command P(a | b) cuts the links between a and b. Take the cluster n1, n2, n3, all live:
+// A cluster is partly cut if its nodes do not simply fall into groups without links between them. Textbook Multi-Paxos
+// and Raft promise no progress then.
 //
-//	cut               nodes with a majority   in reach of every leader   partly cut
-//	none              n1 n2 n3                n1 n2 n3                   no
-//	P(n1 | n2, n3)    n2 n3                   n2 n3                      no: it is as if n1 had failed
-//	P(n1 | n2)        n1 n2 n3                n3                         yes: if n1 leads, n2 hears nothing
-//	P(n1 | n2 | n3)   none                    none                       no
+// P(a | b) cuts the links between a and b, and P(a > b) only keeps a from calling b. Take the live cluster n1, n2, n3:
+//
+//	cut               nodes with a majority   reached by all of these   partly cut
+//	none              n1 n2 n3                n1 n2 n3                  no
+//	P(n1 | n2, n3)    n2 n3                   n2 n3                     no: it is as if n1 had failed
+//	P(n1 | n2)        n1 n2 n3                n3                        yes: if n1 leads, n2 hears nothing
+//	P(n1 | n2 | n3)   none                    none                      no
+//	P(n2, n3 > n1)    n2 n3                   n2 n3                     yes: n1 can still call, and may go on leading
 
-// viewOf returns the nodes of a cluster, and a view that says which of them reach a majority over the links that are
-// not cut. Only the nodes for which works is true take part. The view names each node by its position in members.
-func (s *nodeStates) viewOf(cluster int, works func(id string) bool) (members []string, view partition.View) {
+// connectivityOf returns the nodes of a cluster, and which of them reach a majority over the links that are
+// not cut. Only the nodes for which works is true take part. The result names each node by its position in members.
+func (s *nodeStates) connectivityOf(
+	cluster int, works func(id string) bool,
+) (members []string, connectivity partition.View) {
 	members = s.membersOf(cluster)
-	view = s.cuts.Look(members, func(position int) bool { return works(members[position]) })
-	return members, view
+	connectivity = s.cuts.Look(members, func(position int) bool { return works(members[position]) })
+	return members, connectivity
 }
 
 // nodesWithMajority returns the live nodes of some clusters that have working links to a majority of their own cluster,
 // themselves included.
 func (s *nodeStates) nodesWithMajority(clusters ...int) (ids []string) {
 	for _, cluster := range clusters {
-		members, view := s.viewOf(cluster, s.isLive)
-		withMajority := view.Hubs
+		members, connectivity := s.connectivityOf(cluster, s.isLive)
+		withMajority := connectivity.Hubs
 		for _, position := range withMajority {
 			ids = append(ids, members[position])
 		}
@@ -55,24 +61,25 @@ func (s *nodeStates) allHaveMajority() bool {
 	return len(s.clustersWithMajority()) == len(s.topology.Clusters)
 }
 
-// isPartlyCut reports whether some node of a cluster reaches only a part of the majority, or reaches it in only one
-// direction. Textbook Multi-Paxos and Raft promise no progress then.
+// isPartlyCut reports whether some node of a cluster reaches only some of the nodes that work together, or reaches
+// them in only one direction.
 func (s *nodeStates) isPartlyCut(cluster int) bool {
-	_, view := s.viewOf(cluster, s.isLive)
-	return !view.Whole
+	_, connectivity := s.connectivityOf(cluster, s.isLive)
+	fallsIntoSeparateGroups := connectivity.Whole
+	return !fallsIntoSeparateGroups
 }
 
-// mustMakeProgress reports whether a cluster has a majority, and no node reaches that majority only in part.
+// mustMakeProgress reports whether a cluster has a majority, and is not partly cut.
 func (s *nodeStates) mustMakeProgress(cluster int) bool {
 	return s.hasMajority(cluster) && !s.isPartlyCut(cluster)
 }
 
-// nodesInReachOfLeader returns the live nodes of a cluster that every possible leader reaches. A node reaches
+// nodesInReachOfLeader returns the live nodes of a cluster that every node with a majority reaches. A node reaches
 // itself. Each of them has to apply what the cluster commits.
 func (s *nodeStates) nodesInReachOfLeader(cluster int) []string {
-	members, view := s.viewOf(cluster, s.isLive)
+	members, connectivity := s.connectivityOf(cluster, s.isLive)
 	return filter(members, func(id string) bool {
-		isReachedByAllLeaders := view.Roles[slices.Index(members, id)] == partition.Member
+		isReachedByAllLeaders := connectivity.Roles[slices.Index(members, id)] == partition.Member
 		return s.live[id] && isReachedByAllLeaders
 	})
 }
@@ -112,13 +119,14 @@ func (s *nodeStates) canSend(node, peer string) bool {
 		return true
 	}
 
-	// A node that has never called its peer must have been sending on the peer's stream.
+	// Some banks use one stream in both directions for each pair of nodes. If a node has never called its peer, assume
+	// that it sends on the stream that the peer has opened.
 	peerCanCall := !s.cuts.Cut(peer, node)
 	return peerCanCall && s.neverCallsPeer(node, peer)
 }
 
-// areApart reports whether a link between the majorities of two clusters is cut. A cut at a node outside of the
-// majority does not count.
+// areApart reports whether a link is cut between a possible leader of one cluster and a possible leader of the other.
+// Cuts at other nodes do not count.
 func (s *nodeStates) areApart(cluster, other int) bool {
 	if s.cuts.None() {
 		return false
@@ -140,8 +148,8 @@ func (s *nodeStates) nodesThatClientsShouldAsk() []string {
 	}
 
 	return s.where(func(id string) bool {
-		members, view := s.viewOf(s.clusterOf[id], s.isLive)
-		isCutOff := view.Roles[slices.Index(members, id)] == partition.Apart
+		members, connectivity := s.connectivityOf(s.clusterOf[id], s.isLive)
+		isCutOff := connectivity.Roles[slices.Index(members, id)] == partition.Apart
 		return s.live[id] && !isCutOff
 	})
 }
@@ -156,8 +164,7 @@ func (s *nodeStates) canExecute(r route) bool {
 }
 
 // mustExecute reports whether a correct bank has to execute a command that needs the clusters of r. It has to if each
-// of them has a majority, these majorities reach each other, and no node reaches its majority only in part or only in
-// one direction.
+// of them has a majority, these majorities reach each other, and none is partly cut.
 func (s *nodeStates) mustExecute(r route) bool {
 	return s.canExecute(r) && !slices.ContainsFunc(r.clusters, s.isPartlyCut)
 }

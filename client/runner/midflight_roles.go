@@ -66,7 +66,7 @@ func (r *roleSelector) waitForCurrentLeaders(ctx context.Context) []string {
 	leaders := r.control.currentLeaders(ctx)
 	isElecting := func(cluster int) bool { return leaders[cluster] == "" && r.leaderWaiter.canExpectLeader(cluster) }
 
-	timeout := r.limits.timeout(findLeaderTimeout, r.record.hasProblems())
+	timeout := r.limits.shortenedIfShrinking(findLeaderTimeout, r.record.hasProblems())
 	waiting.Until(ctx, fixedLimit(timeout), func(ctx context.Context) (done bool, waitingFor string) {
 		for _, cluster := range r.nodes.clustersWhere(isElecting) {
 			leaders[cluster] = r.control.leaderOf(ctx, cluster)

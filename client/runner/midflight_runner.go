@@ -229,9 +229,9 @@ func (m *midflightRunner) checkThatHoldsHadEffect() {
 	if !m.proxy.hasCarriedMessages() {
 		why = proxyBypassed
 		problem.Reason = outcome.LinksBypassed
-	} else if m.waiter.waitedOnUnusedLink && m.proxy.otherConnections != nil {
+	} else if m.waiter.waitedOnUnusedLink && m.proxy.describeBypasses != nil {
 		// Other connections alone prove nothing, because they may belong to another program.
-		why = m.proxy.otherConnections()
+		why = m.proxy.describeBypasses()
 	}
 	if why == "" {
 		return

@@ -99,7 +99,7 @@ func (r *nodeReader) readStatus(ctx context.Context, state *record.Node) error {
 	state.Locks = int(status.GetLocks())
 	state.UndoRecords = int(status.GetUndoRecords())
 	state.Prepared = int(status.GetPrepared())
-	state.Decided = int(status.GetDecided())
+	state.Decided = int(status.GetDecided()) // two-phase commits whose decision is not acknowledged yet
 	return nil
 }
 

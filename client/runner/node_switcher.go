@@ -152,6 +152,7 @@ func (s *nodeSwitcher) cutAllLinksOf(id string) {
 // reconnect makes the node of an R command live again, in whichever way it was failed.
 func (s *nodeSwitcher) reconnect(ctx context.Context, command testset.Command) error {
 	id := command.Node
+	// Only the mid-flight command Kill leaves a node without a process. F has restarted any node that it killed.
 	if err := s.restarter.restartIfKilled(ctx, id); err != nil {
 		return err
 	}

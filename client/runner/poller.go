@@ -69,7 +69,8 @@ func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waitin
 	wait := waiting.Until(ctx, limits, func(ctx context.Context) (done bool, waitingFor string) {
 		done, waitingFor = poll(ctx)
 
-		missedAnswers := strings.HasPrefix(waitingFor, statusOfNode) || rpc.CutShort(ctx)
+		waitIsEnding := rpc.CutShort(ctx)
+		missedAnswers := strings.HasPrefix(waitingFor, statusOfNode) || waitIsEnding
 		if !missedAnswers {
 			waitedForWhileAllAnswered = waitingFor
 		}
@@ -89,7 +90,7 @@ func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waitin
 		result.problems = []record.Problem{{Kind: record.NotIdle, Disturbed: true, Text: wait.Timeout()}}
 	}
 
-	waitedForAtEnd := wait.Missing
+	waitedForAtEnd := wait.WaitingFor
 	if waitedForWhileAllAnswered != "" && waitedForWhileAllAnswered != waitedForAtEnd {
 		result.timeoutText += ", and before that for " + waitedForWhileAllAnswered
 	}

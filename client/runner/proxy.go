@@ -24,9 +24,9 @@ type proxy struct {
 	// required says that the run cuts or delays links, so the proxy must not be removed.
 	required  bool
 	nodeCount int
-	// otherConnections says how the nodes may have talked past the proxy, or returns "". It is nil if paxbank cannot
+	// describeBypasses says how the nodes may have talked past the proxy, or returns "". It is nil if paxbank cannot
 	// tell.
-	otherConnections func() string
+	describeBypasses func() string
 	// extraPorts returns the ports on which the nodes listen besides their main ports, as far as they are known.
 	extraPorts func() []int
 	notice     func(string)
@@ -55,7 +55,7 @@ func newProxy(options Options) *proxy {
 		links:            options.Links,
 		required:         options.Cuts,
 		nodeCount:        len(options.Nodes.Topology().Nodes()),
-		otherConnections: options.Elsewhere,
+		describeBypasses: options.Elsewhere,
 		extraPorts:       func() []int { return nil },
 		notice:           options.Notice,
 	}

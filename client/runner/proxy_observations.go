@@ -18,7 +18,8 @@ import (
 func (p *proxy) recordObservations(set *record.Set, isFirstSet bool) {
 	set.Enforcement = p.describeBlocking()
 
-	// If the nodes have opened a port that the proxy does not forward, their calls to it were refused.
+	// If the nodes have opened a port that the proxy does not forward, their calls to it were refused. The runner then
+	// forwards that port, and may repeat the set (late_ports.go).
 	p.missedPort = p.lacksPort()
 	if !p.inUse {
 		return
@@ -32,7 +33,8 @@ func (p *proxy) recordObservations(set *record.Set, isFirstSet bool) {
 			"so no messages are recorded.")
 	}
 
-	// A transfer that was answered before a majority heard of it was not replicated, unless messages were missed.
+	// The judge fails a transfer that was answered before a majority had heard of it. So if there is such a transfer,
+	// tell the judge whether the recording may lack messages.
 	messages := p.recording.Passes
 	allReachedMajority := countInformedNodes(set, messages)
 	if !allReachedMajority {
@@ -41,7 +43,8 @@ func (p *proxy) recordObservations(set *record.Set, isFirstSet bool) {
 }
 
 // countInformedNodes sets Call.Reached for the committed transfers of a set: the number of nodes that can have heard of
-// the transfer, by the recorded messages, before it was answered. It reports whether that was a majority for all.
+// the transfer, by the recorded messages, before it was answered. It skips transfers that were sent again or whose
+// outcome was learned late, and reports whether a majority had heard of each of the others.
 func countInformedNodes(set *record.Set, messages []trace.Pass) (allReachedMajority bool) {
 	allReachedMajority = true
 	flow := trace.NewFlow(messages)
@@ -74,10 +77,10 @@ func (p *proxy) whyMessagesMayBeUnseen() string {
 	if p.recording.Incomplete {
 		return "more passed between the nodes than is recorded"
 	}
-	if p.otherConnections == nil {
+	if p.describeBypasses == nil {
 		return "the nodes were not started by this program, which therefore does not know their connections"
 	}
-	return clipText(p.otherConnections())
+	return clipText(p.describeBypasses())
 }
 
 // describeBlocking says whether the proxy has really kept all messages from the failed nodes of the set, and if not,
@@ -99,14 +102,14 @@ func (p *proxy) describeBlocking() *record.Enforcement {
 			"whose messages cannot be taken out one by one")
 	case p.isBypassed():
 		return notBlocked("the nodes do not use the addresses that Configure gave them")
-	case p.otherConnections == nil:
+	case p.describeBypasses == nil: // nothing can be checked of nodes that paxbank has not started
 		return &record.Enforcement{Enforced: true}
 	}
 
 	// The links were blocked, but the nodes may have had connections past them.
-	whyNotCertain := clipText(p.otherConnections())
+	whyNotCertain := clipText(p.describeBypasses())
 	if whyNotCertain != "" {
-		return &record.Enforcement{Cut: true, Why: whyNotCertain}
+		return &record.Enforcement{Cut: true, Why: whyNotCertain} // blocked, but not certainly enforced
 	}
 	return &record.Enforcement{Enforced: true}
 }
@@ -119,6 +122,7 @@ func (r *Runner) Passes(set *record.Set, from time.Duration) ([]trace.Pass, erro
 		return nil, err
 	}
 
+	// Clusters of one node may have no reason to send any message.
 	hasReplicas := len(r.nodes.ids) > len(set.Topology.Clusters)
 	if hasReplicas && !r.proxy.hasCarriedMessages() {
 		return nil, cannotHoldError(proxyBypassed)

@@ -18,7 +18,7 @@ func TestLinks(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.proxy.links, r.proxy.otherConnections = l, elsewhere
+		r.proxy.links, r.proxy.describeBypasses = l, elsewhere
 		res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 3), transfer(2, 1, 51, 2), transfer(3, 1, 2, 50), read(4, 1)}})
 		var reached []int
 		for i := range res.Calls {

@@ -28,7 +28,7 @@ func (r *responsiveNodes) notFrozen() []string {
 
 // formMajorityIn reports whether a cluster has a majority if only the nodes count that can be expected to answer.
 func (r *responsiveNodes) formMajorityIn(cluster int) bool {
-	_, view := r.nodes.viewOf(cluster, r.includes)
-	nodesWithMajority := view.Hubs
+	_, connectivity := r.nodes.connectivityOf(cluster, r.includes)
+	nodesWithMajority := connectivity.Hubs
 	return len(nodesWithMajority) > 0
 }

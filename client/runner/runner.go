@@ -85,14 +85,14 @@ func New(opt Options) (*Runner, error) {
 
 // RunSet runs a set, and returns the record of what happened.
 //
-// The error is a *NodesError or an *ObstacleError, and the record is incomplete then. Everything else that goes wrong
-// is listed in the Problems of the record. If ctx ends, the commands that have not ended get the outcome "unknown", and
-// the state of the nodes is still collected.
+// The error is a *NodesError or an *ObstacleError, and the record may be incomplete then. Everything else that goes
+// wrong is listed in the Problems of the record. If ctx ends, the commands that have not ended get the outcome
+// "unknown", and the state of the nodes is still collected.
 func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error) {
 	runOnce := func(ctx context.Context) (record.Set, error) {
 		run := r.beginSet(set)
 
-		// 1. Reset the bank, connect the live nodes, and wait for a leader in each cluster.
+		// 1. Reset the bank, tell each node whether it is live, and wait for a leader in each cluster.
 		startErr := run.starter.startSet(ctx)
 		hasStarted := startErr == nil
 

@@ -129,7 +129,7 @@ func (c *finalStuckChecker) checkUnknownOutcome(ctx context.Context) []record.Pr
 	}
 
 	problem := record.Problem{Kind: record.NoAnswer}
-	return []record.Problem{c.checker.confirmStuck(problem, result, clusters, "Resolve did not tell "+waitingFor)}
+	return []record.Problem{c.checker.stuckProblem(problem, result, clusters, "Resolve did not tell "+waitingFor)}
 }
 
 // mustTellAllOutcomes reports whether an outcome that is still unknown may be held against the bank. The set must have

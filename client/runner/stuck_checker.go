@@ -164,10 +164,11 @@ func (c *stuckChecker) namesWithoutLeader(clusters []int, statuses []*pb.StatusR
 	return c.nodes.clusterIDs(withoutLeader...)
 }
 
-// confirmStuck completes the problem for a check that has found some clusters stuck, and returns it. failure says what
-// they did not do, as in "they did not execute line 3". A set with commands such as Start and Hold sends no further
-// requests after this.
-func (c *stuckChecker) confirmStuck(
+// stuckProblem returns the problem that says that some clusters are stuck: it adds to problem their names, for how long
+// they made no progress, the first error that their nodes have printed, and the sentence for the report. failure says
+// what they did not do, as in "they did not execute line 3". A set with commands such as Start and Hold sends no
+// further requests after this.
+func (c *stuckChecker) stuckProblem(
 	problem record.Problem, check waiting.Result, clusters []int, failure string,
 ) record.Problem {
 	if c.limits.settings.Midflight {

@@ -72,10 +72,10 @@ func TestWhichFollowersHaveToCatchUp(t *testing.T) {
 func TestOnlyHasteShortensWaits(t *testing.T) {
 	const hasProblems = true
 	limits := &waitLimits{settings: timeouts.Settings{Deadline: 2 * time.Second}}
-	usual := limits.timeout(timeouts.Idle, !hasProblems)
+	usual := limits.shortenedIfShrinking(timeouts.Idle, !hasProblems)
 	limits.settings.Shrinking = true
-	first := limits.timeout(timeouts.Idle, !hasProblems)
-	if later := limits.timeout(timeouts.Idle, hasProblems); usual != timeouts.Idle || first != 4*time.Second || later != quickTryTimeout {
+	first := limits.shortenedIfShrinking(timeouts.Idle, !hasProblems)
+	if later := limits.shortenedIfShrinking(timeouts.Idle, hasProblems); usual != timeouts.Idle || first != 4*time.Second || later != quickTryTimeout {
 		t.Errorf("%s, in haste %s and then %s", usual, first, later)
 	}
 }
@@ -125,8 +125,8 @@ func TestAStuckBankIsQuoted(t *testing.T) {
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newParts(&res)
 	s.checker.quoteLoggedError = func(id string) string { return map[string]string{"n1": "KeyError: 1", "n3": "KeyError: 3"}[id] }
-	lags := s.checker.confirmStuck(record.Problem{Kind: record.NotCaughtUp, Nodes: []string{"n3"}}, waiting.Result{}, []int{0}, "n3 lags").Logged
-	other := s.checker.confirmStuck(record.Problem{Kind: record.NoLeader}, waiting.Result{}, []int{1}, "none leads").Logged
+	lags := s.checker.stuckProblem(record.Problem{Kind: record.NotCaughtUp, Nodes: []string{"n3"}}, waiting.Result{}, []int{0}, "n3 lags").Logged
+	other := s.checker.stuckProblem(record.Problem{Kind: record.NoLeader}, waiting.Result{}, []int{1}, "none leads").Logged
 	if lags != `n3 printed "KeyError: 3"` || other != "" {
 		t.Errorf("the node that lags: %q; another cluster: %q", lags, other)
 	}

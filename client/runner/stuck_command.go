@@ -135,10 +135,10 @@ func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lock
 	if cluster, lacksLeader := c.control.firstWithoutLeader(ctx, clusters); lacksLeader {
 		problem := record.Problem{Kind: record.NoLeader}
 		failure = "they ended without a ready leader, and " + failure
-		c.record.addProblem(c.checker.confirmStuck(problem, result, []int{cluster}, failure))
+		c.record.addProblem(c.checker.stuckProblem(problem, result, []int{cluster}, failure))
 	} else if lockIsRuledOut || !c.unfinished.mayBlock(ctx, call) {
 		problem := record.Problem{Kind: record.NoAnswer}
-		c.record.addProblem(c.checker.confirmStuck(problem, result, clusters, "they "+failure))
+		c.record.addProblem(c.checker.stuckProblem(problem, result, clusters, "they "+failure))
 	}
 }
 

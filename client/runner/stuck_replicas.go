@@ -87,7 +87,7 @@ func (c *replicaStuckChecker) checkFollowers(ctx context.Context, cluster int) (
 		if stillLagging != nil {
 			problem := record.Problem{Kind: record.NotCaughtUp, Nodes: stillLagging}
 			failure := strings.Join(stillLagging, " ") + " did not catch up with the leader"
-			problems = append(problems, c.checker.confirmStuck(problem, result, []int{cluster}, failure))
+			problems = append(problems, c.checker.stuckProblem(problem, result, []int{cluster}, failure))
 		}
 	}
 	return result.Answer, problems
@@ -160,6 +160,6 @@ func (c *replicaStuckChecker) checkTwoPhaseCommits(
 	}
 
 	problem := record.Problem{Kind: record.NotIdle, Reason: outcome.OpenTransactions}
-	problem = c.checker.confirmStuck(problem, result, []int{cluster}, "they did not finish two-phase commit")
+	problem = c.checker.stuckProblem(problem, result, []int{cluster}, "they did not finish two-phase commit")
 	return progress.Stuck, []record.Problem{problem}
 }

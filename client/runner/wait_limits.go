@@ -68,8 +68,8 @@ func (l *waitLimits) current() timeouts.Limits {
 	}
 }
 
-// timeout returns the time limit of a wait, which is normally the usual one. A run that searches for a smaller failing
-// set gets at most two command deadlines, and half a second once the set has a problem.
-func (l *waitLimits) timeout(usual time.Duration, setHasProblems bool) time.Duration {
+// shortenedIfShrinking returns the time limit of a wait, which is normally the usual one. A run that searches for a
+// smaller failing set gets at most two command deadlines, and half a second once the set has a problem.
+func (l *waitLimits) shortenedIfShrinking(usual time.Duration, setHasProblems bool) time.Duration {
 	return l.current().ShortenedIfShrinking(usual, setHasProblems)
 }

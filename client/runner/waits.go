@@ -26,6 +26,7 @@ import (
 //	the answer of Resolve            5 s             the runner asks again after R or H, and at the end of the set
 //	a command that had no effect     3 tries         a stuck check
 //	any answer in a batch            30 s            the rest of the batch is not sent
+//	any read, if nodes refuse all    1 s             RunSet returns an ObstacleError
 //
 //	AROUND A FAULT COMMAND: F (fail a node), R (recover it), LF (fail the leaders), P (cut links), H (heal them)
 //	the coordinators' decisions      a stuck check   the set fails

@@ -537,7 +537,7 @@ func (l *learner) score(p *Proposal, parts [][]Part) {
 			end.predicted, p.session = reading.predicted, &end
 		}
 		r := reading.Record
-		p.Right[i], p.Wrong[i] = judge.Printed(&r)
+		p.Right[i], p.Wrong[i] = judge.CountPrintedBalances(&r)
 		p.Read[i], p.Verdicts[i] = r.Console.Read, judge.Set(&r, nil)
 		end := sessionEnd{run: l.run, set: i, predicted: reading.predicted}
 		for _, b := range r.Console.Balances {

@@ -157,7 +157,7 @@ func TestABusyMachineExcusesALateLeaderUnlessItWasWatched(t *testing.T) {
 	for watched, want := range map[record.Duration]bool{0: true, record.Duration(30 * time.Second): false} {
 		set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
 		set.Problems[0].Watched = watched
-		if v := Judge(set, nil); Void(set, &v, BusyMachine) != want {
+		if v := Judge(set, nil); ShouldRepeatTry(set, &v, BusyMachine) != want {
 			t.Errorf("watched for %v: void is not %t:%s", watched, want, shown(&v))
 		}
 	}

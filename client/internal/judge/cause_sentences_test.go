@@ -146,7 +146,7 @@ func TestATitleCountsOnlyTheSetsThatHaveIt(t *testing.T) {
 	for i, title := range []string{"after an abort", "after a commit", "after a commit"} {
 		verdicts = append(verdicts, SetVerdict{Set: i + 1, Causes: []Cause{{Name: "lock-not-released", Title: title}}})
 	}
-	if got := OfRun(verdicts); len(got) != 2 || got[0].Title != "after a commit" || !slices.Equal(got[0].Sets, []int{2, 3}) {
+	if got := CausesOfRun(verdicts); len(got) != 2 || got[0].Title != "after a commit" || !slices.Equal(got[0].Sets, []int{2, 3}) {
 		t.Errorf("%+v", got)
 	}
 }

@@ -41,7 +41,7 @@ func TestOtherEvidenceDecides(t *testing.T) {
 			}
 			sets = append(sets, *r)
 		}
-		if got := OfRun(Run(sets, nil)); len(got) != 1 || got[0].Title != c.want {
+		if got := CausesOfRun(Run(sets, nil)); len(got) != 1 || got[0].Title != c.want {
 			t.Errorf("%s on %q: %+v, want %q", c.mistake, c.text, got, c.want)
 		}
 	}

@@ -94,7 +94,7 @@ func TestCancellingTransfersMayAbort(t *testing.T) {
 }
 
 func TestWithdrawnPassEarnsNoRows(t *testing.T) {
-	set := With(&record.Conduct{Idle: true}, shownSet(t, outcome.Rules{}, "(1,2,1) (2,1,1) || 1=10 2=10"))
+	set := WithConduct(&record.Conduct{Idle: true}, shownSet(t, outcome.Rules{}, "(1,2,1) (2,1,1) || 1=10 2=10"))
 	set.Set.Number = 1
 	if v := Judge(set, rowsOf(t, "1,balance,1,10\n")); v.Verdict != Unknown || v.Score != 0 || v.MaxScore != 1 {
 		t.Errorf("%s, %g of %g points", v.Verdict, v.Score, v.MaxScore)

@@ -18,14 +18,14 @@ import (
 //	Quick     verdict and points, without the slowest check
 //	Set       verdict and points
 //	Judge     verdict, points and the explanation of a failure
-//	Examine   the same, and what Weigh needs to revise the explanation when later sets are known
-//	Run       Examine and Weigh, for all sets of a run
+//	Examine   the same, and what ReviseExplanations needs to revise the explanation when later sets are known
+//	Run       Examine and ReviseExplanations, for all sets of a run
 //	Diagnose  only the explanation
 
 // Examine returns the verdict of a set, with its points and the explanation of a failure. It does not modify the set.
 // expected has the rows of the expected file for all sets, and may be empty.
 //
-// The findings are for Weigh, which may revise the explanation once later sets are known.
+// The findings are for ReviseExplanations, which may revise the explanation once later sets are known.
 func Examine(set *record.Set, expected []testset.Expectation) (SetVerdict, Findings) {
 	judgement := examine.Set(set, expected, examine.HistorySteps)
 	verdict := judgement.Report()
@@ -70,14 +70,14 @@ func Run(sets []record.Set, expected []testset.Expectation) []SetVerdict {
 
 		verdicts = append(verdicts, verdict)
 		allFindings = append(allFindings, findings)
-		Weigh(sets[:i+1], allFindings, verdicts)
+		ReviseExplanations(sets[:i+1], allFindings, verdicts)
 	}
 	return verdicts
 }
 
-// Weigh revises the causes and statements in the verdicts of a run, by what all its sets so far show together. Call it
-// after each set is judged. The three lists are by set. Verdicts and points do not change.
-func Weigh(sets []record.Set, findings []Findings, verdicts []SetVerdict) {
+// ReviseExplanations revises the causes and statements in the verdicts of a run, by what all its sets so far show
+// together. Call it after each set is judged. The three lists are by set. Verdicts and points do not change.
+func ReviseExplanations(sets []record.Set, findings []Findings, verdicts []SetVerdict) {
 	diagnosis.Revise(sets, func(set int) *examine.Judgement { return findings[set].judgement() }, verdicts)
 }
 

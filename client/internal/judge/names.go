@@ -91,18 +91,21 @@ func Excerpt(rows []Row, limit int) []Row { return statement.Excerpt(rows, limit
 // Fold replaces the rows of a statement that do not explain its marks by rows that count them.
 func Fold(rows []Row) []Row { return statement.Fold(rows) }
 
-// With returns a copy of a set that ran on a submission's own console, with conduct attached: what the program has
-// printed in earlier sets, such as its views and leaders. It returns the set itself if conduct is nil, or if the set
-// has no console or has a conduct already.
-func With(conduct *record.Conduct, set *record.Set) *record.Set {
+// WithConduct returns a copy of a set that ran on a submission's own console, with conduct attached: what the program
+// has printed in earlier sets, such as its views and leaders. It returns the set itself if conduct is nil, or if the
+// set has no console or has a conduct already.
+func WithConduct(conduct *record.Conduct, set *record.Set) *record.Set {
 	return onconsole.WithConduct(conduct, set)
 }
 
 // MayStillPass reports whether transfers and messages that are under way could still make a console's set right.
 func MayStillPass(set *record.Set) bool { return onconsole.MayStillPass(set) }
 
-// Printed counts how many balances that a console has printed are allowed by the prediction, and how many are not.
-func Printed(set *record.Set) (right, wrong int) { return onconsole.CountPrintedBalances(set) }
+// CountPrintedBalances counts how many balances that a console has printed are allowed by the prediction, and how many
+// are not.
+func CountPrintedBalances(set *record.Set) (right, wrong int) {
+	return onconsole.CountPrintedBalances(set)
+}
 
 // LeftOut returns the positions of the transfers that do not commit in the execution which explains a console's set.
 func LeftOut(set *record.Set) (commands []int) { return onconsole.LeftOut(set) }
@@ -110,8 +113,8 @@ func LeftOut(set *record.Set) (commands []int) { return onconsole.LeftOut(set) }
 // Prepared returns the prepare entries in a node's log that are neither committed nor aborted.
 func Prepared(node *record.Node) []record.LogRow { return onnodes.PreparedEntries(node) }
 
-// EndedRestless reports whether the nodes were still busy when the wait at the end of a set timed out.
-func EndedRestless(set *record.Set) bool { return indexed.NotIdleAtEnd(set) }
+// NotIdleAtEnd reports whether the nodes were still busy when the wait at the end of a set timed out.
+func NotIdleAtEnd(set *record.Set) bool { return indexed.NotIdleAtEnd(set) }
 
 // FoundStuck reports whether the runner has confirmed that the bank was stuck at some time of a set.
 func FoundStuck(set *record.Set) bool { return indexed.FoundStuck(set) }

@@ -13,14 +13,14 @@ import (
 // Reading is the verdict on what a console has shown so far, and says whether more time can change it.
 type Reading struct {
 	Verdict Verdict
-	// Mendable is true if the set does not pass, but transfers or messages that are under way could still make it
+	// MayStillPass is true if the set does not pass, but transfers or messages that are under way could still make it
 	// right.
-	Mendable bool
-	// Void is true if the set does not pass, and the try would not count if other sets have slowed it down.
-	Void bool
-	// LeftOut are the positions of the transfers that a pass takes as not committed. The pass holds only if they never
-	// commit.
-	LeftOut []int
+	MayStillPass bool
+	// LoadCouldExplain is true if the set does not pass, and the try would not count if other sets have slowed it down.
+	LoadCouldExplain bool
+	// AssumedUncommitted are the positions of the transfers that a pass takes as not committed. The pass holds only if
+	// they never commit.
+	AssumedUncommitted []int
 }
 
 // Read judges what a submission's own console has printed for a set so far. For a pass, it also returns the transfers
@@ -29,12 +29,12 @@ type Reading struct {
 func Read(set *record.Set, expected []testset.Expectation) Reading {
 	judgement := examine.Set(set, expected, examine.HistorySteps)
 	if judgement.Verdict == Pass {
-		return Reading{Verdict: Pass, LeftOut: judgement.Console.LeftOut()}
+		return Reading{Verdict: Pass, AssumedUncommitted: judgement.Console.LeftOut()}
 	}
 
 	return Reading{
-		Verdict:  judgement.Verdict,
-		Mendable: onconsole.MayStillPass(set),
-		Void:     Void(set, &SetVerdict{Verdict: judgement.Verdict}, OwnLoad),
+		Verdict:          judgement.Verdict,
+		MayStillPass:     onconsole.MayStillPass(set),
+		LoadCouldExplain: ShouldRepeatTry(set, &SetVerdict{Verdict: judgement.Verdict}, OwnLoad),
 	}
 }

@@ -52,9 +52,9 @@ type RunCause struct {
 	Explained int `json:"explained"`
 }
 
-// OfRun combines the causes of a run's sets, so that the same mistake in several sets is one cause. The mistake that
-// shows in most sets comes first.
-func OfRun(verdicts []SetVerdict) (causes []RunCause) {
+// CausesOfRun combines the causes of a run's sets, so that the same mistake in several sets is one cause. The mistake
+// that shows in most sets comes first.
+func CausesOfRun(verdicts []SetVerdict) (causes []RunCause) {
 	positionOf := map[string]int{}
 	for i := range verdicts {
 		for _, cause := range verdicts[i].Causes {

@@ -32,10 +32,10 @@ const (
 	OwnLoad
 )
 
-// Void reports whether a try should be discarded and repeated: it did not pass, something has slowed it down, and a
-// correct but slow bank could give the same result. On a busy machine, the third try or the second failure is never
-// discarded. set.Earlier must have the tries that were discarded before.
-func Void(set *record.Set, verdict *SetVerdict, hindrance Hindrance) bool {
+// ShouldRepeatTry reports whether a try should be discarded and repeated: it did not pass, something has slowed it
+// down, and a correct but slow bank could give the same result. On a busy machine, the third try or the second failure
+// is never discarded. set.Earlier must have the tries that were discarded before.
+func ShouldRepeatTry(set *record.Set, verdict *SetVerdict, hindrance Hindrance) bool {
 	if verdict.Verdict == Pass || hindrance == Unhindered {
 		return false
 	}
@@ -55,18 +55,18 @@ func isLastTry(verdict *SetVerdict, earlier []record.Try) bool {
 	return len(ranAlone)+1 >= MaxTries || failedTwice
 }
 
-// Counts reports whether a try on nodes is final, however busy the machine was: it has passed, slowness
+// IsFinalTry reports whether a try on nodes is final, however busy the machine was: it has passed, slowness
 // cannot explain its verdict, or it is the third try or the second failure. earlier are the tries that were
 // discarded before it.
-func Counts(verdict *SetVerdict, earlier []record.Try) bool {
-	return !Void(&record.Set{Earlier: earlier}, verdict, BusyMachine)
+func IsFinalTry(verdict *SetVerdict, earlier []record.Try) bool {
+	return !ShouldRepeatTry(&record.Set{Earlier: earlier}, verdict, BusyMachine)
 }
 
 // AfterReruns returns the final verdict of a generated test that has failed and was run again. The test's own faults
 // slow the bank down, so it passes after all if slowness explains the failure and all reruns have passed.
 func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict {
 	switch {
-	case !Void(set, failed, OwnLoad) || slices.Contains(reruns, Fail):
+	case !ShouldRepeatTry(set, failed, OwnLoad) || slices.Contains(reruns, Fail):
 		return Fail
 	case len(reruns) == 0 || slices.Contains(reruns, Unknown):
 		return Unknown
@@ -80,7 +80,7 @@ func delayExplains(set *record.Set, verdict *SetVerdict) bool {
 	case isUnknownOnAnyMachine(verdict):
 		return false
 	case set.Console == nil: // slowness is no excuse for a bank that has stayed stuck for 30 s
-		return Slowness(verdict) && !indexed.WatchedLong(set)
+		return SlownessExplains(verdict) && !indexed.WatchedLong(set)
 	case set.Console.Exit != "": // slowness does not make a program exit
 		return false
 	}
@@ -107,11 +107,11 @@ func isAbandonedSearch(check Check) bool {
 	return isSearch && check.Verdict == Unknown
 }
 
-// Slowness reports whether correct nodes could get the same verdict if they had too little processor time.
+// SlownessExplains reports whether correct nodes could get the same verdict if they had too little processor time.
 //
 // Their transfers may then be aborted, refused or late, and commands may get no answer. But nothing commits without a
 // majority, and no invariant fails: no money is created, replicas are equal, and one serial order explains the answers.
-func Slowness(verdict *SetVerdict) bool {
+func SlownessExplains(verdict *SetVerdict) bool {
 	dueToTimeouts := map[int]bool{} // by the position of a check
 	for i := range verdict.Causes {
 		cause := &verdict.Causes[i]
@@ -136,12 +136,12 @@ func Slowness(verdict *SetVerdict) bool {
 	return true
 }
 
-// Known reports whether earlier sets have already shown all mistakes of a set, so that a busy machine is not needed to
-// explain the set. It is false for a set without diagnosed mistakes.
+// MistakesSeenBefore reports whether earlier sets have already shown all mistakes of a set, so that a busy machine is
+// not needed to explain the set. It is false for a set without diagnosed mistakes.
 //
 // An earlier set counts if it has failed, or has the same verdict as this one. Answers that were merely late count only
 // in a failed set.
-func Known(verdict *SetVerdict, earlier []SetVerdict) bool {
+func MistakesSeenBefore(verdict *SetVerdict, earlier []SetVerdict) bool {
 	shownBefore := map[string]bool{} // by the name of a cause
 	for i := range earlier {
 		failed := earlier[i].Verdict == Fail
@@ -173,5 +173,5 @@ func TryOf(set *record.Set, verdict *SetVerdict, contention float64) record.Try 
 // StayedStuck reports whether a set shows that waiting does not help this bank: the nodes never became idle, and the
 // set has failed in a way that slowness cannot explain.
 func StayedStuck(set *record.Set, verdict *SetVerdict) bool {
-	return indexed.NotIdleAtEnd(set) && verdict.Verdict == Fail && !Slowness(verdict)
+	return indexed.NotIdleAtEnd(set) && verdict.Verdict == Fail && !SlownessExplains(verdict)
 }

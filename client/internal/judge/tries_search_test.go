@@ -12,10 +12,10 @@ func TestASearchThatWasGivenUpVoidsNoAttempt(t *testing.T) {
 	search := Check{Source: SourceInvariant, Check: "serialisable", Verdict: Unknown}
 	timeout := Check{Source: SourceInvariant, Check: "resolved", Verdict: Unknown}
 	for _, by := range []Hindrance{BusyMachine, OwnLoad} {
-		if Void(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search}}, by) {
+		if ShouldRepeatTry(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search}}, by) {
 			t.Error("the search alone voids it")
 		}
-		if !Void(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search, timeout}}, by) {
+		if !ShouldRepeatTry(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search, timeout}}, by) {
 			t.Error("a timeout beside it does not")
 		}
 	}
@@ -27,7 +27,7 @@ func TestASetIsNotRepeatedForWhatNoMachineCanShow(t *testing.T) {
 		t.Fatal(err)
 	}
 	withoutFault := scene(t, `1,"(1, 2, 3)"`, "committed")
-	if v := Judge(withoutFault, file); v.Verdict != Unknown || Void(withoutFault, &v, BusyMachine) {
+	if v := Judge(withoutFault, file); v.Verdict != Unknown || ShouldRepeatTry(withoutFault, &v, BusyMachine) {
 		t.Errorf("a row about failover in a set without a fault: %s, or repeated", v.Verdict)
 	}
 
@@ -36,7 +36,7 @@ func TestASetIsNotRepeatedForWhatNoMachineCanShow(t *testing.T) {
 	local.Set.Live = []string{"n1", "n2", "n3", "n4"}
 	local.Set.Commands = []testset.Command{transferCommand(1, 2, 1), transferCommand(3001, 3002, 1)}
 	local.Console.Balances = []record.Printed{{Node: "n1", Item: 1, Balance: 9}}
-	if v := Judge(local, nil); v.Verdict != Unknown || Void(local, &v, BusyMachine) {
+	if v := Judge(local, nil); v.Verdict != Unknown || ShouldRepeatTry(local, &v, BusyMachine) {
 		t.Errorf("local execution: %s, or repeated", v.Verdict)
 	}
 }

@@ -67,7 +67,7 @@ func TestSlowness(t *testing.T) {
 		for _, semantics := range []string{"strict", "course"} {
 			r.Semantics = semantics
 			v := Judge(r, nil)
-			if v.Verdict == Pass || Slowness(&v) != c.want {
+			if v.Verdict == Pass || SlownessExplains(&v) != c.want {
 				t.Errorf("%s, %s: %s, a busy machine explains it: %v, want %v:%s", c.name, semantics, v.Verdict, !c.want, c.want, shown(&v))
 			}
 		}
@@ -80,7 +80,7 @@ func TestSlownessOfMistakes(t *testing.T) {
 	b := &bank{t: t, top: top, mistakes: []string{"aborted-without-reason", "commit-without-majority"}, fault: "pause"}
 	r := b.run(&file.Sets[3], nil)
 	v := Judge(r, nil)
-	if len(v.Causes) != 2 || Slowness(&v) {
+	if len(v.Causes) != 2 || SlownessExplains(&v) {
 		t.Errorf("a commit without a majority is put down to a busy machine:%s", shown(&v))
 	}
 	paths, err := filepath.Glob("testdata/*.jsonl")
@@ -94,7 +94,7 @@ func TestSlownessOfMistakes(t *testing.T) {
 			v := Judge(set, nil)
 			name, _, _ := strings.Cut(filepath.Base(path), ".")
 			want := name == "aborted-without-reason" || name == "no-leader-in-time"
-			if v.Verdict == Fail && Slowness(&v) != want {
+			if v.Verdict == Fail && SlownessExplains(&v) != want {
 				t.Errorf("%s, set %d: a busy machine explains it: %v:%s", path, set.Set.Number, !want, shown(&v))
 			}
 		}
@@ -123,7 +123,7 @@ func TestCounts(t *testing.T) {
 		{"the last try", unanswered, []record.Try{unknown, unknown}, true},
 		{"what no busy machine explains", verdict(Fail, "applied-twice"), nil, true},
 	} {
-		if got := Counts(c.v, c.earlier); got != c.want {
+		if got := IsFinalTry(c.v, c.earlier); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
 		}
 	}
@@ -139,7 +139,7 @@ func TestKnown(t *testing.T) {
 		"worse":           {showing(Unknown, "aborted-without-reason"), showing(Fail, "aborted-without-reason"), false},
 		"late again":      {showing(Unknown, "no-answer"), showing(Unknown, "no-answer"), false},
 	} {
-		if got := Known(c.now, []SetVerdict{*c.earlier}); got != c.want {
+		if got := MistakesSeenBefore(c.now, []SetVerdict{*c.earlier}); got != c.want {
 			t.Errorf("%s: %t", name, got)
 		}
 	}
@@ -147,7 +147,7 @@ func TestKnown(t *testing.T) {
 
 func TestAnOverlappedTryUsesUpNone(t *testing.T) {
 	for _, overlapped := range []bool{false, true} {
-		if Counts(showing(Fail, "aborted-without-reason"), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
+		if IsFinalTry(showing(Fail, "aborted-without-reason"), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
 			t.Errorf("after a failure with overlapped %t, the next one counts: %[1]t", overlapped)
 		}
 	}
@@ -177,15 +177,15 @@ func TestWhichReadingsADelayExplains(t *testing.T) {
 		set := shownSet(t, outcome.Rules{}, c.set)
 		v := Judge(set, nil)
 		for _, by := range []Hindrance{BusyMachine, OwnLoad} {
-			if Void(set, &v, by) != c.void || Read(set, nil).Void != c.void {
+			if ShouldRepeatTry(set, &v, by) != c.void || Read(set, nil).LoadCouldExplain != c.void {
 				t.Errorf("%s: %s, want void to be %t", name, v.Verdict, c.void)
 			}
 		}
-		if Void(set, &v, Unhindered) {
+		if ShouldRepeatTry(set, &v, Unhindered) {
 			t.Errorf("%s: void although nothing held it up", name)
 		}
 		set.Console.Exit = "exit status 2"
-		if v = Judge(set, nil); Void(set, &v, OwnLoad) {
+		if v = Judge(set, nil); ShouldRepeatTry(set, &v, OwnLoad) {
 			t.Errorf("%s: void although the program crashed", name)
 		}
 	}

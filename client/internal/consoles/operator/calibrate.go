@@ -304,7 +304,7 @@ func (r *Run) restInCalibration(ctx context.Context, c *transcript.Calibration, 
 		return rest.Reading{Balances: Balances(d.Read(parts, c.Topology).Balances), Expected: right, Outlook: func() rest.Outlook {
 			// With a node down, one cluster may have to elect a leader first.
 			ran := result.Fault == nil && set.Live == nil || result.Fault != nil && c.Shows(d, i, parts)
-			gone := r.Ended() && !d.HasProcesses() || r.WentOn()
+			gone := r.Ended() && !d.HasProcesses() || r.BeganNextSet()
 			if right || gone || ran && readings > 2 {
 				return rest.Final
 			}

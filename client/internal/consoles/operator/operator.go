@@ -109,8 +109,8 @@ func (op *Operator) Fault() *transcript.Fault {
 	return op.trial.Fault
 }
 
-// Twin returns an operator for a set that runs beside others. It may only be used for StartOnce.
-func (op *Operator) Twin() *Operator {
+// CopyForAnotherSet returns an operator for a set that runs beside others. It may only be used for StartOnce.
+func (op *Operator) CopyForAnotherSet() *Operator {
 	return &Operator{Options: op.Options, known: op.known, trial: op.trial, ports: op.ports}
 }
 

@@ -70,7 +70,7 @@ func (r *Run) Query(ctx context.Context, commands []transcript.Command, items []
 			r.note(p)
 		}
 	}
-	if r.WentOn() {
+	if r.BeganNextSet() {
 		return answers, err
 	}
 	return answers, cmp.Or(err, r.Crashed())
@@ -108,7 +108,7 @@ func (r *Run) Rest(ctx context.Context, limit time.Duration, look Look) (rest.En
 		}
 		step := wait.See(time.Since(began), reading)
 		r.Changed = wait.Changed()
-		if step.End == rest.Earlier {
+		if step.End == rest.UsedEarlierReading {
 			r.Log, r.Answers = provisional.Log, provisional.Answers
 		}
 		if step.End != rest.NotYet {

@@ -98,5 +98,5 @@ func (s *Session) awaitAmong(ctx context.Context) error {
 	return inField("next", err)
 }
 
-// WentOn reports whether the program has left the last set behind, so that its output is final.
-func (s *Session) WentOn() bool { return s.set.among != nil && s.set.among.passed }
+// BeganNextSet reports whether the program has left the last set behind, so that its output is final.
+func (s *Session) BeganNextSet() bool { return s.set.among != nil && s.set.among.passed }

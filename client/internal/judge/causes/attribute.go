@@ -142,7 +142,8 @@ func harmOf(e *evidence, c *result.Cause) (worst int) {
 }
 
 // withUnexplained returns the causes with the checks that no mistake explains added to them. Side effects go to the
-// first cause. The other checks get a cause of their own, which only says what the first of them has seen.
+// first cause. The other checks get a cause of their own, which only says what the first of them has seen. They
+// get none if they are all merely unknown and there is a cause already, and they join a cause of the same name.
 func withUnexplained(d *describer, causes []result.Cause, unexplained []int) []result.Cause {
 	e := d.evidence
 	if len(causes) > 0 {

@@ -70,7 +70,7 @@ func (w *wrongGroup) appendExecutions(executions [][]witness.Step, problem *witn
 
 // differences returns by how much some balances differ from the result of an execution.
 func (w *wrongGroup) differences(balances balanceByItem, steps []witness.Step) amountByItem {
-	changes := w.console.Replay(steps)
+	changes := w.console.BalanceChanges(steps)
 	off := amountByItem{}
 	for item, balance := range balances {
 		if amount := balance - w.console.StartBalance(item) - changes[item]; amount != 0 {

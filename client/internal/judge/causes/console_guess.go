@@ -22,8 +22,8 @@ import (
 // guess is a mistake that fits a group of items, or what several such guesses agree on.
 type guess struct {
 	mistake *mistake
-	// form is a more precise name for the mistake, such as "does not catch up" for "lacks transfers", or nil.
-	form *mistake
+	// refinement is a more precise name for the mistake, such as "does not catch up" for "lacks transfers", or nil.
+	refinement *mistake
 	// suspects are the mistakes that fit, if there are several. The field mistake then only says what was seen.
 	suspects  []*mistake
 	transfers []int    // the positions of the transfers that the mistake was made with
@@ -64,7 +64,7 @@ func guessMistakes(console *onconsole.Evidence) map[int64]*guess {
 	for _, refuted := range checked.Refuted {
 		search := console.RefutationOf(refuted, &budget)
 		group := &wrongGroup{
-			console: console, search: search, views: viewsByCluster(console, search),
+			console: console, search: search, statesByCluster: shownStatesByCluster(console, search),
 			crossShardWorksElsewhere: crossShardWorks,
 		}
 
@@ -90,7 +90,7 @@ func narrowByOtherGroups(guesses []*guess) {
 	for _, g := range guesses {
 		shownElsewhere := lists.Filtered(g.parts, func(part guess) bool {
 			return slices.ContainsFunc(guesses, func(other *guess) bool {
-				isSame := other.mistake == part.mistake || other.mistake == part.form
+				isSame := other.mistake == part.mistake || other.mistake == part.refinement
 				return other != g && other.suspects == nil && isSame
 			})
 		})
@@ -113,13 +113,13 @@ func consensus(guesses []guess, fallback *mistake) *guess {
 		agreed.suspects = lists.Including(agreed.suspects, other.mistake)
 		agreed.transfers = lists.Intersection(agreed.transfers, other.transfers)
 		agreed.nodes = lists.Intersection(agreed.nodes, other.nodes)
-		if other.form != agreed.form {
-			agreed.form = nil
+		if other.refinement != agreed.refinement {
+			agreed.refinement = nil
 		}
 	}
 
 	if len(agreed.suspects) == 1 {
-		agreed.mistake = cmp.Or(agreed.form, agreed.suspects[0])
+		agreed.mistake = cmp.Or(agreed.refinement, agreed.suspects[0])
 		agreed.suspects = nil
 	} else {
 		agreed.mistake = fallback
@@ -132,23 +132,23 @@ type wrongGroup struct {
 	console *onconsole.Evidence
 	// search has the group's transfers and balances, and looks for executions of them within a budget of steps.
 	search *onconsole.Refutation
-	// views has, for each cluster with items of the group, the different states that its up-to-date nodes show, the
-	// most frequent first.
-	views [][]view
+	// statesByCluster has, for each cluster with items of the group, the different states that its up-to-date nodes
+	// show, the most frequent first.
+	statesByCluster [][]shownState
 	// crossShardWorksElsewhere means that in another group all nodes have applied a transfer between clusters.
 	crossShardWorksElsewhere bool
 }
 
-// view is a state of a group's items that some nodes of one cluster show.
-type view struct {
+// shownState is a state of a group's items that some nodes of one cluster show.
+type shownState struct {
 	balances balanceByItem
 	nodes    []string
 }
 
-// viewsByCluster returns the different final states of a group's items that up-to-date nodes show. It has one list for
-// each cluster with such a node, with the most frequent state first.
-func viewsByCluster(console *onconsole.Evidence, search *onconsole.Refutation) [][]view {
-	byCluster := make([][]view, len(console.Index.Topology.Clusters))
+// shownStatesByCluster returns the different final states of a group's items that up-to-date nodes show. It has one
+// list for each cluster with such a node, with the most frequent state first.
+func shownStatesByCluster(console *onconsole.Evidence, search *onconsole.Refutation) [][]shownState {
+	byCluster := make([][]shownState, len(console.Index.Topology.Clusters))
 	for _, observation := range search.Group.Observations {
 		isRead := observation.ID >= 0 // the final states of nodes have negative ids
 		mayLagOrBePrepared := observation.MayIncludePrepared
@@ -164,37 +164,38 @@ func viewsByCluster(console *onconsole.Evidence, search *onconsole.Refutation) [
 		byCluster[node.Cluster] = withNode(byCluster[node.Cluster], node.ID, balances)
 	}
 
-	byCluster = lists.Filtered(byCluster, func(views []view) bool { return views != nil })
-	for _, views := range byCluster {
-		slices.SortStableFunc(views, func(a, b view) int { return cmp.Compare(len(b.nodes), len(a.nodes)) })
+	byCluster = lists.Filtered(byCluster, func(states []shownState) bool { return states != nil })
+	for _, states := range byCluster {
+		slices.SortStableFunc(states, func(a, b shownState) int { return cmp.Compare(len(b.nodes), len(a.nodes)) })
 	}
 	return byCluster
 }
 
-// withNode adds a node to the view that has the node's balances, or else to a new view, and returns the views.
-func withNode(views []view, node string, balances balanceByItem) []view {
-	at := slices.IndexFunc(views, func(v view) bool { return maps.Equal(v.balances, balances) })
+// withNode adds a node to the shownState that has the node's balances, or else to a new shownState, and returns the
+// states.
+func withNode(states []shownState, node string, balances balanceByItem) []shownState {
+	at := slices.IndexFunc(states, func(v shownState) bool { return maps.Equal(v.balances, balances) })
 	if at < 0 {
-		return append(views, view{balances: balances, nodes: []string{node}})
+		return append(states, shownState{balances: balances, nodes: []string{node}})
 	}
-	views[at].nodes = append(views[at].nodes, node)
-	return views
+	states[at].nodes = append(states[at].nodes, node)
+	return states
 }
 
-// chosenBalances returns the balances of the group's items if one view of each cluster is taken as right. choice has
-// the position of that view for each cluster.
+// chosenBalances returns the balances of the group's items if one shownState of each cluster is taken as right. choice
+// has the position of that shownState for each cluster.
 func (w *wrongGroup) chosenBalances(choice []int) balanceByItem {
 	balances := balanceByItem{}
 	for cluster, at := range choice {
-		maps.Copy(balances, w.views[cluster][at].balances)
+		maps.Copy(balances, w.statesByCluster[cluster][at].balances)
 	}
 	return balances
 }
 
 // commonestBalances returns the balances of the group that most nodes of each cluster show.
 func (w *wrongGroup) commonestBalances() balanceByItem {
-	firstViews := make([]int, len(w.views))
-	return w.chosenBalances(firstViews)
+	firstStates := make([]int, len(w.statesByCluster))
+	return w.chosenBalances(firstStates)
 }
 
 // bestGuess returns the mistake that best explains the group's balances, with the transfers that it blames. reason is
@@ -278,7 +279,7 @@ func (w *wrongGroup) laggingNodeGuess(reason *finding.Finding) *guess {
 	if reason.StateIsTooOld { // the node lacks a transfer that had committed before it failed
 		guesses = append(guesses, guess{mistake: notExecutedBeforeFailure})
 	}
-	isUpToDate := slices.ContainsFunc(slices.Concat(w.views...), func(v view) bool {
+	isUpToDate := slices.ContainsFunc(slices.Concat(w.statesByCluster...), func(v shownState) bool {
 		return maps.Equal(v.balances, balances)
 	})
 	if isUpToDate && !node.Live { // the node has gone on working while it was down

@@ -13,33 +13,34 @@ import (
 // for item 1, and n3 shows 10. Either balance may be the right one, so both are tried. If a right execution ends with
 // 7, "n3 has left out a debit of 3" is a guess. If another one ends with 10, "n1 and n2 keep an aborted debit" is too.
 //
-// An execution is a list of steps, each a transfer with its outcome. A view is the balances that some nodes agree on.
+// An execution is a list of steps, each a transfer with its outcome.
 
-// maxCombinationsOfViews bounds how many choices are tried of which replicas have the right balances.
-const maxCombinationsOfViews = 32
+// maxCombinationsOfStates bounds how many choices are tried of which replicas have the right balances.
+const maxCombinationsOfStates = 32
 
 // replicaGuesses returns the mistakes that explain why the replicas of a cluster show different balances. Up to a
 // limit, it takes each combination of the balances shown as the right one, and collects the mistakes that explain all
 // nodes with other balances.
 func (w *wrongGroup) replicaGuesses() (guesses []guess) {
-	choice := make([]int, len(w.views))
-	for range maxCombinationsOfViews {
+	// choice has, for each cluster, the position of the state that is taken as the right one.
+	choice := make([]int, len(w.statesByCluster))
+	for range maxCombinationsOfStates {
 		for _, steps := range w.rightExecutions(w.chosenBalances(choice)) {
 			guesses = append(guesses, w.guessesForAllWrongNodes(steps)...)
 		}
-		if !lists.NextCombination(choice, w.views) {
+		if !lists.NextCombination(choice, w.statesByCluster) {
 			break
 		}
 	}
 	return guesses
 }
 
-// guessesForAllWrongNodes returns the guesses whose mistake explains every node that differs from an execution. They
-// have the transfers of the first such node.
+// guessesForAllWrongNodes returns the guesses whose mistake explains every node that differs from an execution. The
+// nodes may be wrong about different transfers, and each guess lists the transfers of the first wrong node.
 func (w *wrongGroup) guessesForAllWrongNodes(steps []witness.Step) []guess {
 	var wrongNodes []string
 	var guessesByNode [][]guess
-	for _, v := range slices.Concat(w.views...) {
+	for _, v := range slices.Concat(w.statesByCluster...) {
 		if len(w.differences(v.balances, steps)) == 0 {
 			continue
 		}
@@ -52,14 +53,15 @@ func (w *wrongGroup) guessesForAllWrongNodes(steps []witness.Step) []guess {
 		return nil
 	}
 
-	// Keep a mistake if it fits all wrong nodes, and its more precise form if that does too.
+	// Keep a mistake if it fits all wrong nodes, and its refinement if that does too. For example, "does not catch up"
+	// refines "lacks transfers".
 	everyNodeHas := func(matches func(guess) bool) bool {
 		return lists.All(guessesByNode, func(own []guess) bool { return slices.ContainsFunc(own, matches) })
 	}
 	var common []guess
 	for _, g := range guessesByNode[0] {
-		if !everyNodeHas(func(other guess) bool { return other.form == g.form }) {
-			g.form = nil
+		if !everyNodeHas(func(other guess) bool { return other.refinement == g.refinement }) {
+			g.refinement = nil
 		}
 		if everyNodeHas(func(other guess) bool { return other.mistake == g.mistake }) {
 			g.nodes = wrongNodes
@@ -93,20 +95,20 @@ func preferOneSided(guesses []guess) []guess {
 func (w *wrongGroup) guessesForNode(node string, balances balanceByItem, steps []witness.Step) []guess {
 	guesses := w.fittingGuesses(replicaPatterns, steps, balances)
 	if w.lagsSinceEarlierSet(node, balances, steps) {
-		return append(guesses, guess{mistake: replicaLeftOut, form: noCatchUp})
+		return append(guesses, guess{mistake: replicaLeftOut, refinement: noCatchUp})
 	}
 
 	for i, g := range guesses {
 		if g.mistake == replicaLeftOut {
-			guesses[i].form = w.formOfLacking(g.transfers, node, balances, steps)
+			guesses[i].refinement = w.refineLacking(g.transfers, node, balances, steps)
 		}
 	}
 	return guesses
 }
 
-// formOfLacking returns a more precise mistake for a node that lacks some transfers of an execution: it has not caught
+// refineLacking returns a more precise mistake for a node that lacks some transfers of an execution: it has not caught
 // up with what it was down for, or it skips all transfers between clusters. It returns nil if neither fits.
-func (w *wrongGroup) formOfLacking(lacking []int, node string, balances balanceByItem, steps []witness.Step) *mistake {
+func (w *wrongGroup) refineLacking(lacking []int, node string, balances balanceByItem, steps []witness.Step) *mistake {
 	if lists.All(lacking, func(transfer int) bool { return w.wasDownFor(node, transfer) }) {
 		return noCatchUp
 	}
@@ -115,8 +117,10 @@ func (w *wrongGroup) formOfLacking(lacking []int, node string, balances balanceB
 	lacksOneWithinCluster := slices.ContainsFunc(withinClusters, func(s witness.Step) bool {
 		return slices.Contains(lacking, s.ID)
 	})
-	hasExactlyThoseWithin := !lacksOneWithinCluster && len(w.differences(balances, withinClusters)) == 0
-	if hasExactlyThoseWithin && !w.crossShardWorksElsewhere {
+	hasOnlyTransfersWithinCluster := !lacksOneWithinCluster && len(w.differences(balances, withinClusters)) == 0
+
+	// A bank that has applied a transfer between clusters on all nodes elsewhere in the set does not skip them all.
+	if hasOnlyTransfersWithinCluster && !w.crossShardWorksElsewhere {
 		return skipsCrossShard
 	}
 	return nil
@@ -126,11 +130,12 @@ func (w *wrongGroup) formOfLacking(lacking []int, node string, balances balanceB
 // that lag and by transfers of this set for which it was down.
 func (w *wrongGroup) lagsSinceEarlierSet(node string, balances balanceByItem, steps []witness.Step) bool {
 	// outdated has the items that the node may have begun with other balances than its cluster, each with the lowest
-	// and the highest such balance. The ones in Deviations were wrong on the node, and not merely old.
+	// and the highest such balance. It includes the items in Deviations, which were wrong and not merely old.
 	set := w.console.Set
 	outdated := set.Console.Stale[node]
 	wasDownInEarlierSet := set.Console.Missed[node] > 0
-	beganBehind := wasDownInEarlierSet || len(outdated) > len(set.Deviations[node])
+	hasMerelyOldItem := len(outdated) > len(set.Deviations[node])
+	beganBehind := wasDownInEarlierSet || hasMerelyOldItem
 	if !beganBehind {
 		return false
 	}
@@ -140,7 +145,8 @@ func (w *wrongGroup) lagsSinceEarlierSet(node string, balances balanceByItem, st
 	for item, balance := range balances {
 		bounds, isOutdated := outdated[item]
 		lowest, highest := bounds[0], bounds[1]
-		if isOutdated && lowest == highest {
+		oldStartIsKnown := isOutdated && lowest == highest
+		if oldStartIsKnown {
 			caughtUp[item] += w.console.StartBalance(item) - lowest
 		} else if w.console.MayBeStale(node, item, balance) {
 			delete(caughtUp, item)

@@ -32,7 +32,7 @@ func traceShowsCallsOnlyToFailedNode(e *evidence, calls []int) bool {
 
 		first := e.firstNodeOf(participant)
 		calledOnlyFirst := coordinator != participant && len(called) == 1 && called[first]
-		return calledOnlyFirst && e.timeline.FailedBefore(first, e.index.BatchOfCall(call))
+		return calledOnlyFirst && e.timeline.FailedBy(first, e.index.BatchOfCall(call))
 	})
 }
 
@@ -61,7 +61,7 @@ func nodesCalledFor(e *evidence, events []trace.Event, call, coordinator, partic
 func mayAskOnlyFirstNode(e *evidence, unexecuted []int, cluster int) bool {
 	failedTooEarly := slices.ContainsFunc(unexecuted, func(call int) bool {
 		goesIntoCluster := e.call(call).Kind == crossShard && e.receiverCluster(call) == cluster
-		return goesIntoCluster && !e.timeline.FailedBefore(e.firstNodeOf(cluster), e.index.BatchOfCall(call))
+		return goesIntoCluster && !e.timeline.FailedBy(e.firstNodeOf(cluster), e.index.BatchOfCall(call))
 	})
 	foundOtherNode := e.callsWhere(func(call int) bool { return committedWithoutFirstNode(e, call) }) != nil
 

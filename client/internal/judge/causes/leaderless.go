@@ -97,6 +97,6 @@ func missingLeaderMistake(e *evidence, leaderless map[clusterBatch]bool, cluster
 // lostLeaderBefore reports whether a node that had led a cluster was down or cut off at some time before a call.
 func lostLeaderBefore(e *evidence, cluster, call int) bool {
 	return slices.ContainsFunc(e.leadersBefore(call), func(id string) bool {
-		return e.clusterOf(id) == cluster && e.timeline.FailedBefore(id, e.index.BatchOfCall(call))
+		return e.clusterOf(id) == cluster && e.timeline.FailedBy(id, e.index.BatchOfCall(call))
 	})
 }

@@ -41,8 +41,8 @@ type AppliedRange struct {
 // were made before the absence began, and To the number before it ended.
 type Absence struct{ From, To int }
 
-// FailedBefore reports whether a node was down or cut off in some batch up to and including this one.
-func (t *Timeline) FailedBefore(node string, batch int) bool {
+// FailedBy reports whether a node was down or cut off in some batch up to and including this one.
+func (t *Timeline) FailedBy(node string, batch int) bool {
 	return slices.ContainsFunc(t.Live[:batch+1], func(live map[string]bool) bool { return !live[node] })
 }
 

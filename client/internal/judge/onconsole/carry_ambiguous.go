@@ -53,7 +53,7 @@ func ambiguousItems(ev *Evidence, solution *Solution) map[int64]bool {
 				continue
 			}
 
-			change := ev.Replay(execution)
+			change := ev.BalanceChanges(execution)
 			for _, item := range candidates {
 				if ev.StartBalance(item)+change[item] != solution.finalBalances[item] {
 					ambiguous[item] = true

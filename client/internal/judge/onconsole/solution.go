@@ -72,8 +72,8 @@ func (s *Solution) committed() map[int]bool {
 	return commands
 }
 
-// Replay returns, by item, how much the committed transfers among some steps change its balance.
-func (ev *Evidence) Replay(steps []witness.Step) map[int64]int64 {
+// BalanceChanges returns, by item, how much the committed transfers among some steps change its balance.
+func (ev *Evidence) BalanceChanges(steps []witness.Step) map[int64]int64 {
 	change := map[int64]int64{}
 	for i := range steps {
 		if step := &steps[i]; step.Fate == witness.Committed {

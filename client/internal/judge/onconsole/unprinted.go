@@ -32,7 +32,7 @@ func (s *Solution) addWitness(ev *Evidence, group *witness.Problem, steps []witn
 	steps = preferUnchanged(ev, group, steps, unprintedAtStart, budget)
 	s.Steps = append(s.Steps, steps...)
 
-	change := ev.Replay(steps)
+	change := ev.BalanceChanges(steps)
 	for _, item := range items {
 		s.finalBalances[item] = ev.StartBalance(item) + change[item]
 	}
@@ -48,7 +48,7 @@ func (s *Solution) addWitness(ev *Evidence, group *witness.Problem, steps []witn
 func preferUnchanged(
 	ev *Evidence, group *witness.Problem, given []witness.Step, atStart []witness.Balance, budget *int,
 ) []witness.Step {
-	change := ev.Replay(given)
+	change := ev.BalanceChanges(given)
 	isChanged := func(balance witness.Balance) bool { return change[balance.Item] != 0 }
 	if !slices.ContainsFunc(atStart, isChanged) {
 		return given

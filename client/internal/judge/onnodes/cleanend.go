@@ -60,15 +60,20 @@ func leftoversOn(ev *Evidence, cluster int, node *record.Node) []leftover {
 	blocked := lists.Count(prepared.entries, func(entry record.LogRow) bool {
 		return ev.MayStayPrepared(cluster, entry)
 	})
-	logShowsAllPrepared := prepared.allLogged && len(node.Log) > 0
+
+	// Usually the calls of this set list every transfer that may be blocked. They do not if two-phase commits of
+	// earlier sets or of moved items may be blocked too.
+	callsListAllBlocked := !mayKeepUnlistedTransfers(ev, cluster)
+	// A node without a log trivially "logs" all of its 0 prepared transfers, but that says nothing about its locks.
+	reportsLog := len(node.Log) > 0
 
 	var allowed leftoverLimits
 	switch {
-	case !mayKeepUnlistedTransfers(ev, cluster):
+	case callsListAllBlocked:
 		allowed = limitsFromCalls(ev, cluster, node)
-	case logShowsAllPrepared && !ev.Index.Lenient():
-		// Two-phase commits of earlier sets or of moved items may be blocked too, so this set's calls give no limit.
-		// The log does, because under the strict rules only a prepared transfer keeps a lock and an undo record.
+	case reportsLog && prepared.allLogged && !ev.Index.Lenient():
+		// The log gives a limit, because under the strict rules only a prepared transfer keeps a lock and an undo
+		// record.
 		allowed = leftoverLimits{undoRecords: blocked, prepared: blocked, decided: noLimit, locks: blocked}
 	default: // neither the calls nor the log give a limit
 		allowed = leftoverLimits{undoRecords: noLimit, prepared: noLimit, decided: noLimit, locks: noLimit}
@@ -145,7 +150,8 @@ func checkSendersPaidBack(ev *Evidence) (findings []finding.Finding) {
 	}
 
 	for position, call := range ev.Index.Calls {
-		// InferredOutcomes has what the final balances show of the transfers without an answer.
+		// For a transfer without an answer, InferredOutcomes says "committed" if the final balances show its change.
+		// They also show it while the transfer is only prepared.
 		senderIsDebited := ev.InferredOutcomes[call] == outcome.Committed
 		if !senderIsDebited || ev.PredictedWithoutTimeouts.MayCommit(position) {
 			continue
@@ -154,7 +160,9 @@ func checkSendersPaidBack(ev *Evidence) (findings []finding.Finding) {
 		command := &call.Command
 		coordinator, _ := ev.Index.OwnerAtEnd(command.From)
 		node := ev.MostAdvanced[coordinator]
-		if node == nil || !ev.MayKeep(coordinator, call).MustDecide {
+		// It need not have decided if it has no majority itself, or the course lets a coordinator block.
+		coordinatorHadToDecide := ev.MayKeep(coordinator, call).MustDecide
+		if node == nil || !coordinatorHadToDecide {
 			continue
 		}
 

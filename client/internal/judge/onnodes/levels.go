@@ -186,6 +186,9 @@ func oldestMomentToRead(
 	case level == testset.Eventual: // before a fault command, the runner has waited for the nodes to catch up
 		return batchStart[read.Batch]
 	}
+
+	// A session read gets no more room than a linearizable one. All commands come from one client, which has been told
+	// of every commit and has made every earlier read.
 	return read.Start
 }
 

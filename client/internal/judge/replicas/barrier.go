@@ -15,7 +15,8 @@ import (
 // For example, five transfers have been sent, and n3 was cut off after the third. At the next barrier, n1 and n2 must
 // have all five: their lower and upper bounds rise to 5. The bounds of n3 stay at 3.
 
-// passBarrier ends a batch, and raises the bounds of the nodes.
+// passBarrier ends a batch: it notes which of its transfers are finished, and for each node how many transfers it
+// must and can have applied by now.
 func (p *Progression) passBarrier() {
 	views := p.views()
 	p.raiseUpperBounds(views)

@@ -109,7 +109,8 @@ func (s *predictedSet) correctIfWrong(row *fileRow) {
 }
 
 // correct gives a row the right result, or marks it as stale if there is none. written is the row with nodes in place
-// of roles. Of the predicted results that the row has stood for, correct returns those that it still stands for.
+// of roles. results are the predicted results of the commands that the row names. Unless the row is about all
+// commands, correct narrows it to one of them, and returns only that result.
 func (s *predictedSet) correct(
 	row *fileRow, written *testset.Expectation, results []*predictedResult,
 ) []*predictedResult {

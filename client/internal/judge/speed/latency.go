@@ -18,7 +18,7 @@ type Latency struct {
 	// Unanswered is how many of the calls had no answer. They count as the slowest, with the longest time that any call
 	// was waited for.
 	Unanswered int `json:",omitempty"`
-	// P90 and P999 are 0 in the grades of earlier releases.
+	// P90 and P999 are 0 if the figures come from a histogram, or from a grade of an earlier release.
 	P90, P999 float64 `json:",omitempty"`
 }
 

@@ -16,8 +16,9 @@ import (
 	"paxbank/internal/topology"
 )
 
-// This file makes the rows of a statement that show events in a cluster: the faults that the test set has injected, and
-// the changes of leader. For example, a statement shows that n1 failed while the doubled transfer was under way.
+// A statement lists what has happened to one item, as a bank statement does. This file makes its rows for the events in
+// a cluster: the faults that the test set has injected, and the changes of leader. They show, for example, that n1
+// failed while the transfer was under way that was then applied twice.
 
 // maxEarlierFaults is how many faults from before its first row a statement shows.
 const maxEarlierFaults = 6
@@ -47,18 +48,20 @@ func faultRows(set *record.Set, executed map[int]*record.Event) (rows []row) {
 			continue
 		}
 
+		// Wait(idle) first releases the messages that were held back, and may then wait for long. Its row stands at the
+		// time of that release. If it has released none, it gets no row.
 		step := cmp.Or(c.Step, &testset.Step{})
 		at := event.At
 		endsHolds := false
-		if step.Until == testset.UntilIdle { // it ends the holds first, and may then wait for long
+		if step.Until == testset.UntilIdle {
 			at, endsHolds = endOfHold(set, previous, event.At)
 		}
 		previous = event.At
 
 		onlyWaits := c.Kind == testset.Wait && !endsHolds
-		resendsOne := c.Kind == testset.Resend && step.To == nil // the row of its transfer says so
-		wasLeftOut := strings.HasSuffix(event.Text, faults.LeftOut)
-		changesSomething := !onlyWaits && !resendsOne && !wasLeftOut
+		resendsOneTransfer := c.Kind == testset.Resend && step.To == nil // the row of its transfer says so
+		wasSkippedByRunner := strings.HasSuffix(event.Text, faults.LeftOut)
+		changesSomething := !onlyWaits && !resendsOneTransfer && !wasSkippedByRunner
 		if changesSomething {
 			text := shortEventText(set.Topology, cmp.Or(event.Text, c.Text))
 			rows = append(rows, row{kind: "fault", at: at, position: position, line: c.Line, text: text,
@@ -92,8 +95,8 @@ func shortEventText(bank *topology.Topology, text string) string {
 	return text
 }
 
-// leaderRows returns a row for each time that another node of a cluster begins to commit transfers. Every bank shows
-// that much of its leaders.
+// leaderRows returns a row for each time that a different node than before answers a cluster's transfers as committed.
+// That needs no report of elections, so it works for every bank.
 func leaderRows(index *indexed.Index, requests []*request) (rows []row) {
 	leaders := map[int]string{}
 	for _, id := range index.Set.Leaders {
@@ -128,9 +131,10 @@ func eventsSince(set *testset.Set, events []row, from time.Duration) []row {
 		if event.at >= from {
 			later = append(later, event)
 		} else if event.kind == "fault" {
-			// This also drops the event itself if it begins no fault, as when a node recovers.
-			lasting = append(lasting, event)
-			lasting = slices.DeleteFunc(lasting, func(fault row) bool { return !outlasts(set, fault, event) })
+			// Keep what is still in effect after the event. That includes the event itself only if it begins a fault,
+			// so F(n1) stays, and R(n1) removes both F(n1) and itself.
+			isOver := func(fault row) bool { return !outlasts(set, fault, event) }
+			lasting = slices.DeleteFunc(append(lasting, event), isOver)
 			lasting = lasting[max(len(lasting)-maxEarlierFaults, 0):]
 		}
 	}

@@ -135,7 +135,7 @@ func keepSingleRows(kept []bool) {
 	}
 }
 
-// withGaps returns the rows that are kept, with one gap for each run of other rows between them.
+// withGaps returns the rows that are kept, with one gap for each run of other rows that comes before a kept one.
 func withGaps(rows []result.Row, kept []bool) (shown []result.Row) {
 	next := 0
 	for i, r := range rows {

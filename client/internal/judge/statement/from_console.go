@@ -15,11 +15,11 @@ import (
 	"paxbank/internal/topology"
 )
 
-// This file fills a ledger from a set that ran on a submission's own console, which prints balances but has no times
-// and often no answers.
+// This file fills a ledger, which is the judge's table of each item's transfers and seen balances. The set ran on a
+// submission's own console, which prints balances but has no times and often no answers.
 //
-// Where the console is silent, the oracle fills in, which predicts from the test set alone what a correct bank does.
-// For example, a transfer without a printed answer counts as committed if every correct bank commits it.
+// The oracle predicts from the test set alone what a correct bank does. It fills in where the console is silent. For
+// example, a transfer without a printed answer counts as committed if every correct bank commits it.
 
 // consoleReader enters what a submission's own console has printed into a ledger.
 type consoleReader struct {
@@ -49,19 +49,37 @@ func consoleEvents(console *onconsole.Evidence) map[int]*record.Event {
 // faults of each cluster, and then flags the balances that are wrong.
 func (r consoleReader) enterSet() {
 	l := r.ledger
-	for _, pending := range l.set.Console.Pending {
-		l.enter(notInSet, &record.Call{Command: pending})
+	inFailedCheck := l.itemsOfFailedChecks()
+
+	r.enterCommands()
+	r.enterFinalBalances(inFailedCheck)
+	r.enterReads(inFailedCheck)
+
+	l.events = eventsByCluster(l.index, l.requests, consoleEvents(r.console))
+	l.findWrongBalances()
+}
+
+// enterCommands enters the transfers of earlier sets that may still commit, and then the requests of this set.
+func (r consoleReader) enterCommands() {
+	l := r.ledger
+	for _, fromEarlierSet := range l.set.Console.Pending {
+		l.enter(notInSet, &record.Call{Command: fromEarlierSet})
 	}
 	for position, c := range l.set.Set.Commands {
-		if !c.Marker() {
+		if isRequest := !c.Marker(); isRequest {
 			r.enterCommand(position)
 		}
 	}
+}
 
-	inFailedCheck := l.itemsOfFailedChecks()
+// enterFinalBalances enters the printed balances that can be compared with the transfers. inFailedCheck has the items
+// that a failed check names.
+func (r consoleReader) enterFinalBalances(inFailedCheck map[int64]bool) {
+	l := r.ledger
 	balances := lists.Filtered(l.set.Console.Balances, func(b record.Printed) bool {
 		return !r.console.UnknownStart[b.Item]
 	})
+
 	for _, b := range balances {
 		if r.isCurrent(b) {
 			l.account(b.Item).addNodeBalance(b.Node, seenAtEnd(b.Balance, inFailedCheck[b.Item]))
@@ -70,7 +88,12 @@ func (r consoleReader) enterSet() {
 	r.addMajorities(lists.Filtered(balances, func(b record.Printed) bool { return inFailedCheck[b.Item] }))
 	r.addBlamedNodes(balances)
 	r.sortNodes()
+}
 
+// enterReads enters the values that linearizable reads have returned. inFailedCheck has the items that a failed check
+// names.
+func (r consoleReader) enterReads(inFailedCheck map[int64]bool) {
+	l := r.ledger
 	for _, read := range l.requests {
 		item := read.command.Item
 		isComparable := read.command.Level == testset.Linearizable && !r.console.UnknownStart[item]
@@ -78,9 +101,6 @@ func (r consoleReader) enterSet() {
 			l.account(item).addReadValue(read, inFailedCheck[item] || l.failsCheck(read))
 		}
 	}
-
-	l.events = eventsByCluster(l.index, l.requests, consoleEvents(r.console))
-	l.findWrongBalances()
 }
 
 // enterCommand adds the command at a position to the accounts of its items, with the answer that the submission has
@@ -98,16 +118,19 @@ func (r consoleReader) enterCommand(position int) {
 	required, _ := r.console.Oracle.Commands[position].Must()
 	mustCommit := required == outcome.Committed
 	mayCommit := r.console.Oracle.MayCommit(position)
+	printedCommitted := entered.rightTimes == once
+
 	switch {
-	case entered.rightTimes == once && !mayCommit:
-		// The answer "committed" is the mistake. A node that lacks the transfer has not lost it.
+	case printedCommitted && !mayCommit:
+		// The answer is the mistake, so a balance is right both with and without the transfer. As for any undecided
+		// transfer, the running balance leaves it out.
 		entered.undecided = true
 		entered.rightTimes = never
 	case entered.undecided && mustCommit:
 		entered.decide(once, "the test set demands a commit")
 	case entered.undecided && !mayCommit:
 		entered.decide(never, cannotCommit)
-	case entered.rightTimes == never && mustCommit && r.partlyAsPredicted(entered.command):
+	case !printedCommitted && mustCommit && r.partlyAsPredicted(entered.command):
 		entered.decide(once, "the test set demands a commit, and some nodes have it")
 	}
 }
@@ -131,22 +154,25 @@ func (r consoleReader) isCurrent(b record.Printed) bool {
 
 	prediction := r.console.Oracle
 	_, beganBehind := r.ledger.set.Console.Stale[b.Node][b.Item]
-	onNode, known := prediction.Balance(b.Node, b.Item)
-	if beganBehind || !known || onNode.String() != prediction.Final(b.Item).String() {
+	allowedOnNode, isPredicted := prediction.Balance(b.Node, b.Item)
+	allowedInCluster := prediction.Final(b.Item)
+	hasOwnAllowance := allowedOnNode.String() != allowedInCluster.String() // as a node has that was stopped early
+	if beganBehind || !isPredicted || hasOwnAllowance {
 		return false
 	}
 
 	// The node is allowed the same balances as its cluster. If these are several, it may have stopped at any of them,
 	// unless it has certainly kept up.
-	_, onlyOneIsRight := onNode.Single()
+	_, onlyOneIsRight := allowedOnNode.Single()
 	live, certain := prediction.Live(b.Node)
-	keptUp := live && certain && !prediction.Late(b.Node) && !prediction.Behind(b.Node)
+	mayLackCommits := prediction.Late(b.Node) || prediction.Behind(b.Node) // it has just come back, or is cut off
+	keptUp := live && certain && !mayLackCommits
 	return onlyOneIsRight || keptUp
 }
 
 // addMajorities adds, for each item of which no balance was entered so far, the final balance that a majority of its
-// cluster has printed, and notes that its nodes may lag. That is needed after a leader was failed, since a submission's
-// console does not tell which node that was.
+// cluster has printed, and notes that its nodes may lag. If a set stops "the leader", the console need not tell which
+// node that was. No node is certainly up to date then, so isCurrent has accepted none.
 func (r consoleReader) addMajorities(balances []record.Printed) {
 	l := r.ledger
 	type itemBalance struct{ item, balance int64 }
@@ -176,7 +202,8 @@ func (r consoleReader) addBlamedNodes(balances []record.Printed) {
 	for _, b := range balances {
 		blamed := slices.ContainsFunc(l.failed, func(f finding.Finding) bool {
 			namesItem := f.Item == b.Item || slices.Contains(f.Items, b.Item)
-			return f.Row == nil && namesItem && slices.Contains(f.Nodes, b.Node)
+			isBuiltInCheck := f.Row == nil // a row of the expected file may be wrong itself
+			return isBuiltInCheck && namesItem && slices.Contains(f.Nodes, b.Node)
 		})
 		if blamed && l.account(b.Item).balanceOn(b.Node) == nil {
 			stopped := r.stoppedAt(b.Node)

@@ -29,7 +29,9 @@ func (l *Ledger) findWrongBalances() {
 }
 
 // noteIfTransfersCannotExplain notes in the ledger if the nodes report a wrong balance of an item that no mistakes in
-// the item's transfers explain. The bank then has another kind of bug, which may have hit other items too.
+// the item's transfers explain. The bank then has another kind of bug, which may have hit other items too. It notes
+// separately if the item is in no transfer at all. It passes over items whose nodes may lag or that have many
+// transfers.
 func (l *Ledger) noteIfTransfersCannotExplain(a *account) {
 	wrong := a.balanceToExplain()
 	if wrong == nil || wrong.read != nil || a.mayLag {
@@ -120,7 +122,7 @@ func (s *sweep) unsentUntil(later time.Duration) []transferSide {
 	return s.unsent[:count]
 }
 
-// countUnderWay returns how many sides are sent and not yet due.
+// countUnderWay returns how many debits and credits have been sent, but need not show in a balance yet.
 func (s *sweep) countUnderWay() int { return len(s.notDue) - len(s.unsent) }
 
 // dropDueBefore leaves in s.sent only the sides that are under way at a time. It goes through the whole list, so it is

@@ -103,7 +103,7 @@ func (t *timed) facts(stopped error) trust.Set {
 	passed := t.Verdict == judge.Pass
 	read := stopped == nil && t.record.Console.Read > 0
 	return trust.Set{
-		Passed: passed, Failed: t.Verdict == judge.Fail, Mendable: t.judged.Mendable, Crashed: stopped != nil, First: true,
+		Passed: passed, Failed: t.Verdict == judge.Fail, Mendable: t.judged.MayStillPass, Crashed: stopped != nil, First: true,
 		Read: read, Unchanged: read && t.bank.Unchanged(&t.record), ShowsItRan: read && transcript.ShowsItRan(&t.record),
 		Suspects: !passed && t.Step == pace.First,
 	}
@@ -142,7 +142,7 @@ func (t *timed) observe(ctx context.Context, s *operator.Session) (err error) {
 	switch {
 	case err != nil:
 		return err
-	case end == rest.Restless:
+	case end == rest.StillChanging:
 		return t.stillChanging()
 	case t.Verdict != judge.Pass && !t.forgiving:
 		return nil
@@ -178,7 +178,7 @@ func (t *timed) look(ctx context.Context, deadline time.Duration) (r rest.Readin
 
 func (t *timed) outlook() rest.Outlook {
 	awaited := !t.forgiving || t.now() < t.leastWait
-	if t.judged.Mendable && awaited {
+	if t.judged.MayStillPass && awaited {
 		return rest.Pending
 	}
 	return rest.Final

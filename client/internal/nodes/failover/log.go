@@ -228,9 +228,9 @@ func (l *Log) NotePrompt(cluster int, sent, ended time.Duration) {
 	}
 }
 
-// StandIn records that from now on, requests can reach a cluster that has no leader, and makes its outage count from
-// now. It is for banks that elect only when a request arrives, and so were waiting for paxbank. It does nothing if the
-// cluster has a leader.
+// StandIn records that paxbank has told one node of a leaderless cluster to take requests in place of a leader. The
+// outage then counts from now, since a bank that elects only on a request was waiting for paxbank. It does nothing if
+// the cluster has a leader.
 func (l *Log) StandIn(cluster int, now time.Duration) {
 	c := l.cluster(cluster)
 	if c.leader != "" {

@@ -36,15 +36,16 @@ type Poll func(ctx context.Context) (done bool, missing string)
 type Result struct {
 	// Answer is progress.Waiting if the context of the wait has ended first.
 	Answer progress.Answer
-	// Missing is what the last complete poll was still waiting for.
-	Missing string
-	Limits  progress.Limits
+	// WaitingFor is what the last complete poll was still waiting for.
+	WaitingFor string
+	Limits     progress.Limits
 
 	// Elapsed is the duration of the wait.
 	Elapsed time.Duration
-	// TimeAnsweringAtOnce is the time since the last progress in which all nodes answered quickly.
+	// TimeAnsweringAtOnce is for how long all nodes have answered Status quickly without making progress.
 	TimeAnsweringAtOnce time.Duration
-	// ShortStall is the limit that a poll has set with Shorten, if that has ended the wait. Otherwise it is 0.
+	// A poll can call Shorten to allow less time without progress. ShortStall is that lower limit, if it has ended the
+	// wait, and otherwise 0.
 	ShortStall time.Duration
 	// ReachedTotalLimit says that the wait has ended by its total limit, while the bank was still making progress.
 	ReachedTotalLimit bool
@@ -59,15 +60,15 @@ func (r Result) Timeout() string {
 	case !r.TimedOut():
 		return ""
 	case r.ShortStall > 0:
-		return fmt.Sprintf("gave up after another %s without progress, waiting for %s", r.ShortStall, r.Missing)
+		return fmt.Sprintf("gave up after another %s without progress, waiting for %s", r.ShortStall, r.WaitingFor)
 	case r.ReachedTotalLimit:
 		return fmt.Sprintf("reached the limit of %s waiting for %s, while the bank still made progress",
-			r.Limits.Total, r.Missing)
+			r.Limits.Total, r.WaitingFor)
 	case r.Limits.IsStuckCheck && r.Answer == progress.CannotTell:
 		return fmt.Sprintf("gave up waiting for %s; the nodes were slow to answer Status, as on a busy machine",
-			r.Missing)
+			r.WaitingFor)
 	}
-	return fmt.Sprintf("timed out after %s waiting for %s", r.Limits.WithoutProgress, r.Missing)
+	return fmt.Sprintf("timed out after %s waiting for %s", r.Limits.WithoutProgress, r.WaitingFor)
 }
 
 // Until calls poll again and again, until the condition holds, the limits are reached, or ctx ends.
@@ -84,7 +85,7 @@ func Until(ctx context.Context, limits progress.Limits, poll Poll) Result {
 		seen := runPoll(ctx, poll, previousPollEnded.Add(wait.Left()))
 		pollEnded := time.Now()
 
-		// A poll that the end of the wait has cut off fails because of that, so what it misses would be misleading.
+		// If the deadline has cut this poll off, its text only names the call that was cut. Keep the previous text.
 		if missing == "" || !seen.wasCutOff {
 			missing = seen.missing
 		}
@@ -106,7 +107,7 @@ func Until(ctx context.Context, limits progress.Limits, poll Poll) Result {
 
 	return Result{
 		Answer:              answer,
-		Missing:             missing,
+		WaitingFor:          missing,
 		Limits:              limits,
 		Elapsed:             wait.Elapsed,
 		TimeAnsweringAtOnce: wait.TimeAnsweringAtOnce,
@@ -115,7 +116,8 @@ func Until(ctx context.Context, limits progress.Limits, poll Poll) Result {
 	}
 }
 
-// runPoll calls poll once, with a deadline, and returns all that the poll has seen.
+// runPoll calls poll once, with a deadline, and returns all that the poll has seen. Status finds the
+// observation in the context, and adds the reply of each node to it.
 func runPoll(ctx context.Context, poll Poll, deadline time.Time) *observation {
 	seen := new(observation)
 	ctx, cancel := context.WithDeadline(context.WithValue(ctx, observationKey{}, seen), deadline)
@@ -139,11 +141,16 @@ func pauseAfter(wait *progress.Wait, look progress.Look, took time.Duration) tim
 		return shortestPause // the poll has called no node, so it costs the bank nothing
 	}
 
-	forQuickNodes := min(wait.Elapsed/10, usualLongestPause)
+	// Usually the pause adds at most a tenth to the wait so far.
+	usual := min(wait.Elapsed/10, usualLongestPause)
+	// A slow node should spend only a ninth of its time on polls. That may add a quarter to the wait so far.
 	forSlowNodes := min(8*took, wait.Elapsed/4, 4*usualLongestPause)
+	// At the start of the wait both are nearly 0. A slow node still gets four fifths of its time, up to a low limit.
 	forSlowNodesAtFirst := min(4*took, usualLongestPause/2)
+	pause := max(usual, forSlowNodes, forSlowNodesAtFirst)
 
-	pause := min(max(forQuickNodes, forSlowNodes, forSlowNodesAtFirst), wait.Left()/3)
+	// Leave time for further polls before the wait ends, but begin no two polls less than shortestPause apart.
+	pause = min(pause, wait.Left()/3)
 	return max(pause, shortestPause-took)
 }
 

@@ -35,8 +35,8 @@ const (
 	Incomplete
 	// Pending: a transfer under way, or a node that catches up, could still make it right.
 	Pending
-	// Doomed: it is pending, but the caller will not use it unless it turns right soon.
-	Doomed
+	// PendingBriefly: it is pending, but the caller will not use it unless it turns right soon.
+	PendingBriefly
 )
 
 // Balance is one that a node has shown.
@@ -63,15 +63,15 @@ type End int
 // The ends.
 const (
 	NotYet End = iota
-	// Rested: the last reading counts.
-	Rested
-	// Earlier: the provisional reading counts, since the last one only lacks some of its balances. More questions
+	// Settled: the last reading counts.
+	Settled
+	// UsedEarlierReading: the provisional reading counts, since the last one only lacks some of its balances. More questions
 	// must not cost a pass.
-	Earlier
+	UsedEarlierReading
 	// Abandoned: a doomed reading has not turned right.
 	Abandoned
-	// Restless: the balances were still changing well after the limit.
-	Restless
+	// StillChanging: the balances were still changing well after the limit.
+	StillChanging
 )
 
 // Step is what to do after a reading.
@@ -104,7 +104,7 @@ func (w *Wait) See(now time.Duration, r Reading) Step {
 	w.readings++
 	switch {
 	case w.provisional && onlyLacks(r.Balances, w.balances):
-		return Step{End: Earlier}
+		return Step{End: UsedEarlierReading}
 	case w.readings > 1 && maps.Equal(w.balances, r.Balances) && !r.Conclusive:
 		w.same++
 		return w.stable(now, r.Outlook())
@@ -112,9 +112,9 @@ func (w *Wait) See(now time.Duration, r Reading) Step {
 	w.balances, w.same, w.changed, w.provisional = r.Balances, 0, now, false
 	switch restless := w.late(now) && now > w.Limit+2*max(w.Settle, maxBackoff); {
 	case r.Conclusive:
-		return Step{End: Rested}
+		return Step{End: Settled}
 	case restless:
-		return Step{End: Restless}
+		return Step{End: StillChanging}
 	case r.Expected:
 		return Step{}
 	}
@@ -130,8 +130,8 @@ func (w *Wait) stable(now time.Duration, outlook Outlook) Step {
 	w.provisional = outlook == Provisional
 	switch {
 	case outlook == Final, w.late(now), outlook == Provisional && lasting, outlook == Incomplete && w.same >= maxIncomplete:
-		return Step{End: Rested}
-	case outlook == Doomed && lasting:
+		return Step{End: Settled}
+	case outlook == PendingBriefly && lasting:
 		return Step{End: Abandoned}
 	case outlook == Provisional:
 		pause := max(w.Settle, min(backoff, lastingTime-unchanged))

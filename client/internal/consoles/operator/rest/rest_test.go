@@ -14,15 +14,15 @@ func TestWait(t *testing.T) {
 		end            End
 		after          time.Duration
 	}{
-		{"two readings agree", "a", Final, Rested, time.Second},
-		{"they must agree", "a b c", Final, Rested, 3 * time.Second},
-		{"a left-out transfer is watched", "a", Provisional, Rested, 8 * time.Second},
-		{"anew after a change", "a a a b", Provisional, Rested, 11 * time.Second},
-		{"a reading that only lacks balances costs nothing", "ab ab a", Provisional, Earlier, 2 * time.Second},
-		{"a missing answer is not awaited for long", "a", Incomplete, Rested, 9 * time.Second},
-		{"a pending transfer is", "a", Pending, Rested, 64 * time.Second},
-		{"unless the set runs again anyway", "a", Doomed, Abandoned, 9 * time.Second},
-		{"balances that never rest", strings.Repeat("a b ", 50), Final, Restless, 71 * time.Second},
+		{"two readings agree", "a", Final, Settled, time.Second},
+		{"they must agree", "a b c", Final, Settled, 3 * time.Second},
+		{"a left-out transfer is watched", "a", Provisional, Settled, 8 * time.Second},
+		{"anew after a change", "a a a b", Provisional, Settled, 11 * time.Second},
+		{"a reading that only lacks balances costs nothing", "ab ab a", Provisional, UsedEarlierReading, 2 * time.Second},
+		{"a missing answer is not awaited for long", "a", Incomplete, Settled, 9 * time.Second},
+		{"a pending transfer is", "a", Pending, Settled, 64 * time.Second},
+		{"unless the set runs again anyway", "a", PendingBriefly, Abandoned, 9 * time.Second},
+		{"balances that never rest", strings.Repeat("a b ", 50), Final, StillChanging, 71 * time.Second},
 	} {
 		w, now, readings := Wait{Settle: time.Second, Limit: time.Minute}, time.Duration(0), strings.Fields(c.readings)
 		var step Step
@@ -45,7 +45,7 @@ func TestKnownBalancesNeedNoPause(t *testing.T) {
 	if step := w.See(0, Reading{Expected: true}); step.End != NotYet || step.Pause != 0 {
 		t.Errorf("expected balances: %+v", step)
 	}
-	if step := w.See(0, Reading{Conclusive: true}); step.End != Rested {
+	if step := w.See(0, Reading{Conclusive: true}); step.End != Settled {
 		t.Errorf("a conclusive reading: %+v", step)
 	}
 }
