@@ -59,7 +59,9 @@ func (w *catchUpWaiter) waitForCatchUp(ctx context.Context, id string) []record.
 		return append(result.problems, w.noteNotCaughtUp(id, result.timeoutText))
 	}
 
-	w.record.note(noLine, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
+	if wasInterrupted := ctx.Err() != nil; !wasInterrupted {
+		w.record.note(noLine, "node %s caught up after %s", id, time.Since(began).Round(time.Millisecond))
+	}
 	return result.problems
 }
 
