@@ -92,6 +92,17 @@ func TestCausesOfAModelBankAreTrue(t *testing.T) {
 	}
 }
 
+// In these records, only the state of a failed node as a whole is impossible.
+func TestAFailedNodeWithAnImpossibleStateGetsAStatement(t *testing.T) {
+	for _, seed := range []uint64{6376, 9910} {
+		m := newModel(t, seed, &modelBugs[seed%uint64(len(modelBugs))])
+		v := Judge(m.set, nil)
+		if len(v.Statements) == 0 || !slices.Contains(m.lines, v.Causes[0].Line) {
+			t.Errorf("seed %d: %+v, with %d statements%s", seed, v.Causes, len(v.Statements), m)
+		}
+	}
+}
+
 // In these records, a wrong explanation fits by a rare coincidence.
 func TestCoincidencesOfAModelBank(t *testing.T) {
 	for _, seed := range []uint64{

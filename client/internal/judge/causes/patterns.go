@@ -18,6 +18,9 @@ type pattern struct {
 	senderError, receiverError int64
 	// ofCommitted says whether the pattern is about transfers that have committed, or about transfers that have failed.
 	ofCommitted bool
+	// ofUndo says that the pattern is a mistake in undoing a prepared transfer. Only a transfer between clusters is
+	// prepared, and only if its sender has the money.
+	ofUndo bool
 }
 
 // clusterPatterns are the ways in which all replicas apply transfers wrongly, in the order in which they are preferred.
@@ -37,8 +40,8 @@ var clusterPatterns = []pattern{
 	{mistake: wrongSign, receiverError: -2, ofCommitted: true},
 	{mistake: wrongSign, senderError: 2, ofCommitted: true},
 	// An abort repeats the change of the prepare, where it should take it back.
-	{mistake: wrongSign, receiverError: 2},
-	{mistake: wrongSign, senderError: -2},
+	{mistake: wrongSign, receiverError: 2, ofUndo: true},
+	{mistake: wrongSign, senderError: -2, ofUndo: true},
 }
 
 // replicaPatterns are the ways in which one replica applies transfers wrongly. A replica has only its own side of a
@@ -63,6 +66,10 @@ var missedTransferPatterns = replicaPatterns[:1]
 // item to itself never match.
 func (p *pattern) matchesAnswer(c *record.Call) bool {
 	isTransfer := c.Kind != "read" && c.Command.From != c.Command.To
+	mayHaveBeenPrepared := c.Kind == crossShard && c.Outcome != outcome.InsufficientFunds
+	if p.ofUndo && !mayHaveBeenPrepared {
+		return false
+	}
 	return isTransfer && c.Outcome.Definite() && p.ofCommitted == (c.Outcome == outcome.Committed)
 }
 

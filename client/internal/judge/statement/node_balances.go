@@ -95,32 +95,35 @@ func (r nodeReader) mayKeep(item int64, transfer *request) blocking.Allowance {
 // addStoppedNodes adds the wrong balances of nodes that should have stopped applying transfers at some point of the
 // set, because they failed or were cut off.
 func (r nodeReader) addStoppedNodes() {
-	l := r.ledger
-	nodesInOrder := topology.IDs(l.index.Topology.Nodes())
-
-	for _, f := range l.unpredictedBalances() {
-		a := l.account(f.Item)
+	for _, f := range r.ledger.unpredictedBalances() {
 		for _, b := range f.Balances {
-			applied := r.timeline.Applied[b.Node]
-			if applied.MayHaveOldState || a.balanceOn(b.Node) != nil {
-				continue
-			}
-			if absences := r.timeline.Absences[b.Node]; absences != nil && l.index.Lenient() {
-				applied.AtLeast = min(applied.AtLeast, absences[0].From) // it need not have caught up
-			}
-
-			// A node that stopped after the item's last transfer must have the same balance as the nodes that went on.
-			seen := r.seenAfterRequests(applied, b.Got)
-			if lists.All(a.sides, func(side transferSide) bool { return side.dueAt() < seen.from }) {
-				seen = failedAtEnd(b.Got)
-			}
-			a.addNodeBalance(b.Node, seen)
-
-			// The live nodes were added first, so this one may stand in the wrong place.
-			shared := a.balanceOn(b.Node)
-			shared.nodes = lists.Intersection(nodesInOrder, shared.nodes)
+			r.addBalanceOfStoppedNode(r.ledger.account(f.Item), b.Node, b.Got)
 		}
 	}
+}
+
+// addBalanceOfStoppedNode adds a node's balance of an item, to be compared with the requests that came before the node
+// stopped. It does nothing if that balance is entered already, or may be from an earlier set.
+func (r nodeReader) addBalanceOfStoppedNode(a *account, node string, balance int64) {
+	l := r.ledger
+	applied := r.timeline.Applied[node]
+	if applied.MayHaveOldState || a.balanceOn(node) != nil {
+		return
+	}
+	if absences := r.timeline.Absences[node]; absences != nil && l.index.Lenient() {
+		applied.AtLeast = min(applied.AtLeast, absences[0].From) // it need not have caught up
+	}
+
+	// A node that stopped after the item's last transfer must have the same balance as the nodes that went on.
+	seen := r.seenAfterRequests(applied, balance)
+	if lists.All(a.sides, func(side transferSide) bool { return side.dueAt() < seen.from }) {
+		seen = failedAtEnd(balance)
+	}
+	a.addNodeBalance(node, seen)
+
+	// The live nodes were added first, so this one may stand in the wrong place.
+	shared := a.balanceOn(node)
+	shared.nodes = lists.Intersection(topology.IDs(l.index.Topology.Nodes()), shared.nodes)
 }
 
 // seenAfterRequests returns a balance as seen on a node that has applied only the first requests of the set.
@@ -139,21 +142,30 @@ func (r nodeReader) seenAfterRequests(applied indexed.AppliedRange, balance int6
 	return s
 }
 
-// addNodesWithImpossibleStates adds the balances of the live nodes that may lag, but show a state that their cluster
-// never had. Such a node does not just lag, so it is compared with the end of the set.
+// addNodesWithImpossibleStates adds the balances of the nodes that may lag, but show a state that their cluster never
+// had. Such a node does not just lag. So a live one is compared with the end of the set, and a failed one with the
+// moment at which it failed.
 func (r nodeReader) addNodesWithImpossibleStates() {
 	l := r.ledger
 	for _, f := range l.failed {
 		n := l.index.Node(cmp.Or(f.Nodes...))
-		if f.Kind != onnodes.KindState || n == nil || !l.index.LiveAndConnected(n.ID) {
+		if f.Kind != onnodes.KindState || n == nil {
 			continue
 		}
 
 		for _, a := range l.accounts {
 			cluster, exists := l.index.OwnerAtEnd(a.item)
-			if exists && cluster == l.index.ClusterOfNode[n.ID] && a.balanceOn(n.ID) == nil {
+			isInNodesCluster := exists && cluster == l.index.ClusterOfNode[n.ID]
+			if !isInNodesCluster || a.balanceOn(n.ID) != nil {
+				continue
+			}
+
+			balance := l.index.Balance(n, a.item)
+			if l.index.LiveAndConnected(n.ID) {
 				a.mayLag = true
-				a.addNodeBalance(n.ID, failedAtEnd(l.index.Balance(n, a.item)))
+				a.addNodeBalance(n.ID, failedAtEnd(balance))
+			} else {
+				r.addBalanceOfStoppedNode(a, n.ID, balance)
 			}
 		}
 	}
