@@ -74,7 +74,7 @@ func Expect(set *testset.Set, t *topology.Topology, opt Options) (*Expectation, 
 	if set.Midflight() {
 		return nil, errors.New("the results of mid-flight commands are not predicted: invariants judge them")
 	}
-	if err := cmp.Or(opt.check(), faults.Check(set)); err != nil {
+	if err := cmp.Or(opt.check(), faults.CheckEffectsAreKnown(set)); err != nil {
 		return nil, err
 	}
 	return expectWithin(set, t, opt, defaultLimits()), nil

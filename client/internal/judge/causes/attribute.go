@@ -40,7 +40,7 @@ func attribute(d *describer) (causes []result.Cause, unexplained []int) {
 		remaining := stillFailing(d, unexplained, removed)
 		if explained := without(unexplained, remaining); explained != nil {
 			cause := d.describe(expl, explained)
-			cause.Consequences = len(explained)
+			cause.Consequences = len(explained) // the checks that are proven to follow from the mistake
 			causes = append(causes, cause)
 		}
 		unexplained = remaining

@@ -77,9 +77,9 @@ func claimAnsweredWhileCutOff(e *evidence, call int) string {
 	return sentence.If(cutOff && committed, "%s answered while it was cut off from its majority", c.Node)
 }
 
-// claimFailureFollowed holds if the sender's cluster may have gone through its log again after a transfer: a node was
+// claimNodeFailedLater holds if the sender's cluster may have gone through its log again after a transfer: a node was
 // lost or came back, or another node took the lead. It needs a set with at most one round of mid-flight faults.
-func claimFailureFollowed(e *evidence, call int) string {
+func claimNodeFailedLater(e *evidence, call int) string {
 	if !hasOneRoundOfFaults(e) {
 		return ""
 	}

@@ -20,8 +20,8 @@ const maxExecutions = 64
 // consolePatterns are the ways in which all replicas of a console apply transfers wrongly. A console need not print
 // outcomes, so a wrong outcome is a pattern too.
 var consolePatterns = append([]pattern{
-	{mistake: overdraft, senderError: -1, receiverError: 1},
-	{mistake: leftOutWithoutReason, senderError: 1, receiverError: -1, ofCommitted: true},
+	{mistake: overdraft, senderFactor: -1, receiverFactor: 1},
+	{mistake: leftOutWithoutReason, senderFactor: 1, receiverFactor: -1, ofCommitted: true},
 }, clusterPatterns...)
 
 // rightExecutions returns the ways in which a correct bank can execute the transfers of a group of items and end with

@@ -79,18 +79,18 @@ func (d *describer) singlesOutOneAnswer(f *finding.Finding) bool {
 
 // mistakesByKind has the mistake that says no more than a failed finding of each kind does.
 var mistakesByKind = map[*finding.Kind]*mistake{
-	onnodes.KindContract:         brokenAnswer,
-	examine.KindUnusable:         noSetCanPass,
-	onnodes.KindSerialisable:     noSerialOrder,
-	onnodes.KindLevels:           readsContradict,
-	onnodes.KindAuditUnanswered:  readsUnanswered,
-	onboth.KindPredictedBalance:  unpredictedBalance,
-	onnodes.KindCommittedBalance: wrongBalance,
-	onboth.KindTotal:             wrongBalance,
-	onboth.KindOverdraft:         overdraft,
-	onnodes.KindAgreement:        replicasDiffer,
-	onnodes.KindLostCommit:       commitLost,
-	onnodes.KindState:            impossibleState,
+	onnodes.KindContract:            brokenAnswer,
+	examine.KindUnusable:            noSetCanPass,
+	onnodes.KindSerialisable:        noSerialOrder,
+	onnodes.KindLevels:              readsContradict,
+	onnodes.KindFinalReadUnanswered: readsUnanswered,
+	onboth.KindPredictedBalance:     unpredictedBalance,
+	onnodes.KindCommittedBalance:    wrongBalance,
+	onboth.KindTotal:                wrongBalance,
+	onboth.KindOverdraft:            overdraft,
+	onnodes.KindAgreement:           replicasDiffer,
+	onnodes.KindLostCommit:          commitLost,
+	onnodes.KindState:               impossibleState,
 }
 
 // mistakeOfFinding returns the mistake that a finding of a set shows by itself.

@@ -53,7 +53,7 @@ func nodeDiscrepancy(e *evidence, known *theory, n *record.Node) discrepancy {
 		owner, exists := e.index.OwnerAtEnd(item)
 		return exists && owner == e.clusterOf(n.ID)
 	}
-	return discrepancy{off: nodeDifferences(e, known.model, n), isKnown: isOfNode, callCount: e.mostCallsApplied(n)}
+	return discrepancy{off: nodeDifferences(e, known.replay, n), isKnown: isOfNode, callCount: e.mostCallsApplied(n)}
 }
 
 // clusterDiscrepancy returns how the balances of whole clusters differ from the model of the known mistakes. An item on
@@ -70,7 +70,7 @@ func clusterDiscrepancy(e *evidence, known *theory) discrepancy {
 		// right, the errors are the single node's own, and not its cluster's.
 		isSingleWrongNode := len(offByNode) == 1 && !mayBeRight
 		errorsAreItsOwn := isSingleWrongNode && slices.ContainsFunc(sortedItems(offByNode[0]), func(item int64) bool {
-			return someNodeHasFinalBalance(e, known.model, cluster, item)
+			return someNodeHasFinalBalance(e, known.replay, cluster, item)
 		})
 
 		for _, offOnNode := range offByNode {
@@ -148,5 +148,5 @@ func someNodeHasFinalBalance(e *evidence, m *model, cluster int, item int64) boo
 
 // countUnexplained returns how many balances of whole clusters, and how many answers, a theory leaves unexplained.
 func countUnexplained(e *evidence, known *theory) int {
-	return len(clusterDiscrepancy(e, known).off) + len(known.model.wrongAnswers)
+	return len(clusterDiscrepancy(e, known).off) + len(known.replay.wrongAnswers)
 }

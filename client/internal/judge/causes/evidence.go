@@ -74,7 +74,8 @@ func gatherEvidence(f failure, anyOrder bool) *evidence {
 	}
 	e.index = e.nodes.Index
 
-	if callsMatchCommands := len(e.index.CommandOfCall) == len(e.set.Calls); !callsMatchCommands {
+	requestsInTestSet := len(e.index.CommandOfCall)
+	if allRequestsWereSent := len(e.set.Calls) == requestsInTestSet; !allRequestsWereSent {
 		return e
 	}
 	if e.hasMidflightFaults() {
@@ -113,7 +114,7 @@ func (e *evidence) gatherItems() {
 // gatherProgress notes for each node how many calls it must and may have applied, and whether it may lag.
 func (e *evidence) gatherProgress() {
 	e.timeline = e.index.Timeline()
-	applied := e.timeline.Applied // by node: it has applied at least the first From calls, and at most the first To
+	applied := e.timeline.Applied // by node: how many of the first calls it has applied, at least and at most
 
 	// A node that may lag need not have applied any call. Its balances are examined only if a check blames the node.
 	e.mayLag = map[string]bool{}

@@ -100,7 +100,7 @@ func findWholeFits(
 		terms := slices.Clone(flips)
 		for i := range diff.callCount {
 			if mayFollowPattern(e, p, e.call(i)) {
-				wrong := newTerm(transferAt(e, i), p.senderError, p.receiverError, diff.isKnown)
+				wrong := newTerm(transferAt(e, i), p.senderFactor, p.receiverFactor, diff.isKnown)
 				terms = append(terms, slices.Repeat([]term{wrong}, maxRepeats)...)
 			}
 		}

@@ -38,7 +38,7 @@ var specialForms = []specialForm{
 	{notCredited, foreignItem, claimSenderHasReceiver, conclusive},
 	{executedAlthoughFailed, commitWithoutMajority, claimNeverHadMajority, conclusive},
 	{appliedTwice, twiceAfterResend, claimSentAgain, circumstantial},
-	{appliedTwice, twiceAfterRecovery, claimFailureFollowed, circumstantial},
+	{appliedTwice, twiceAfterRecovery, claimNodeFailedLater, circumstantial},
 	{commitLost, earlyAnswer, claimAnsweredWhileCutOff, suggestive},
 	{commitLost, earlyAnswer, ifOneRoundOfFaults(claimAnsweredEarly), conclusive},
 	{commitLost, stateLost, ifOneRoundOfFaults(claimOnlyOnDisks), circumstantial},

@@ -47,7 +47,7 @@ func generalise(e *evidence, known *theory) *theory {
 		switch {
 		case known.has(pair.general) || e.refutedByOtherSets[pair.special]:
 			replaced = append(replaced, &asGeneral)
-		case pair.hasCounterexample != nil && !pair.hasCounterexample(e, known.model, expl.calls):
+		case pair.hasCounterexample != nil && !pair.hasCounterexample(e, known.replay, expl.calls):
 			// Nothing in the set tells the two mistakes apart.
 			asGeneral.suspects = []*mistake{pair.special, pair.general}
 			replaced = append(replaced, &asGeneral)
@@ -57,7 +57,7 @@ func generalise(e *evidence, known *theory) *theory {
 	}
 
 	// Only names have changed, so the replay of the set stays the same.
-	next := &theory{evidence: e, assumedCommitted: known.assumedCommitted, model: known.model}
+	next := &theory{evidence: e, assumedCommitted: known.assumedCommitted, replay: known.replay}
 	next.setExplanations(slices.Concat(kept, replaced))
 	return next
 }

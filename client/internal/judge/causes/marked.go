@@ -101,7 +101,7 @@ func causeOutsideTransfers(f failure) (cause result.Cause, found bool) {
 var kindsOfBalances = []*finding.Kind{
 	onboth.KindPredictedBalance, onboth.KindTotal, onboth.KindOutcome, onnodes.KindCommittedBalance,
 	onnodes.KindAgreement,
-	onnodes.KindState, onnodes.KindLostCommit, onnodes.KindAuditRead, onnodes.KindSerialisable, onnodes.KindLevels,
+	onnodes.KindState, onnodes.KindLostCommit, onnodes.KindFinalRead, onnodes.KindSerialisable, onnodes.KindLevels,
 }
 
 // mayFollowFromWrongBalance reports whether a balance that went wrong outside any transfer can explain a finding. It

@@ -106,8 +106,8 @@ func (m *model) execute(call int, given answer, known *theory, removed []*mistak
 	}
 	for _, wrong := range known.errorsOfCall[call] {
 		if !slices.Contains(removed, wrong.mistake) {
-			m.add(callsDone, c.From, wrong.pattern.senderError*c.Amount)
-			m.add(callsDone, c.To, wrong.pattern.receiverError*c.Amount)
+			m.add(callsDone, c.From, wrong.pattern.senderFactor*c.Amount)
+			m.add(callsDone, c.To, wrong.pattern.receiverFactor*c.Amount)
 		}
 	}
 }

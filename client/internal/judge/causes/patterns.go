@@ -13,9 +13,9 @@ import (
 // pattern is a way in which transfers change balances wrongly.
 type pattern struct {
 	mistake *mistake
-	// senderError and receiverError are the errors in the two balances, as multiples of the amount. A transfer that was
-	// applied twice has -1 and +1.
-	senderError, receiverError int64
+	// senderFactor and receiverFactor are the errors in the two balances, as multiples of the amount. A transfer that
+	// was applied twice has -1 and +1.
+	senderFactor, receiverFactor int64
 	// ofCommitted says whether the pattern is about transfers that have committed, or about transfers that have failed.
 	ofCommitted bool
 	// ofUndo says that the pattern is a mistake in undoing a prepared transfer. Only a transfer between clusters is
@@ -25,37 +25,37 @@ type pattern struct {
 
 // clusterPatterns are the ways in which all replicas apply transfers wrongly, in the order in which they are preferred.
 var clusterPatterns = []pattern{
-	{mistake: notPaidBack, senderError: -1},
-	{mistake: creditedAlthoughFailed, receiverError: 1},
-	{mistake: executedAlthoughFailed, senderError: -1, receiverError: 1},
-	{mistake: appliedTwice, senderError: -1, receiverError: 1, ofCommitted: true},
-	{mistake: commitLost, senderError: 1, receiverError: -1, ofCommitted: true},
-	{mistake: swapped, senderError: 2, receiverError: -2, ofCommitted: true},
-	{mistake: notCredited, receiverError: -1, ofCommitted: true},
-	{mistake: notDebited, senderError: 1, ofCommitted: true},
-	{mistake: debitedTwice, senderError: -1, ofCommitted: true},
-	{mistake: creditedTwice, receiverError: 1, ofCommitted: true},
-	{mistake: undoneTwice, senderError: 1},
-	{mistake: undoneTwice, receiverError: -1},
-	{mistake: wrongSign, receiverError: -2, ofCommitted: true},
-	{mistake: wrongSign, senderError: 2, ofCommitted: true},
+	{mistake: notPaidBack, senderFactor: -1},
+	{mistake: creditedAlthoughFailed, receiverFactor: 1},
+	{mistake: executedAlthoughFailed, senderFactor: -1, receiverFactor: 1},
+	{mistake: appliedTwice, senderFactor: -1, receiverFactor: 1, ofCommitted: true},
+	{mistake: commitLost, senderFactor: 1, receiverFactor: -1, ofCommitted: true},
+	{mistake: swapped, senderFactor: 2, receiverFactor: -2, ofCommitted: true},
+	{mistake: notCredited, receiverFactor: -1, ofCommitted: true},
+	{mistake: notDebited, senderFactor: 1, ofCommitted: true},
+	{mistake: debitedTwice, senderFactor: -1, ofCommitted: true},
+	{mistake: creditedTwice, receiverFactor: 1, ofCommitted: true},
+	{mistake: undoneTwice, senderFactor: 1},
+	{mistake: undoneTwice, receiverFactor: -1},
+	{mistake: wrongSign, receiverFactor: -2, ofCommitted: true},
+	{mistake: wrongSign, senderFactor: 2, ofCommitted: true},
 	// An abort repeats the change of the prepare, where it should take it back.
-	{mistake: wrongSign, receiverError: 2, ofUndo: true},
-	{mistake: wrongSign, senderError: -2, ofUndo: true},
+	{mistake: wrongSign, receiverFactor: 2, ofUndo: true},
+	{mistake: wrongSign, senderFactor: -2, ofUndo: true},
 }
 
 // replicaPatterns are the ways in which one replica applies transfers wrongly. A replica has only its own side of a
 // transfer between clusters, so several patterns may give the same balances. Then the first counts.
 var replicaPatterns = []pattern{
-	{mistake: replicaLeftOut, senderError: 1, receiverError: -1, ofCommitted: true},
-	{mistake: replicaLeftOut, receiverError: -1, ofCommitted: true},
-	{mistake: replicaLeftOut, senderError: 1, ofCommitted: true},
-	{mistake: keepsAbortedDebit, senderError: -1},
-	{mistake: creditedAlthoughFailed, receiverError: 1},
-	{mistake: executesUncommitted, senderError: -1, receiverError: 1},
-	{mistake: appliedTwice, senderError: -1, receiverError: 1, ofCommitted: true},
-	{mistake: debitedTwice, senderError: -1, ofCommitted: true},
-	{mistake: creditedTwice, receiverError: 1, ofCommitted: true},
+	{mistake: replicaLeftOut, senderFactor: 1, receiverFactor: -1, ofCommitted: true},
+	{mistake: replicaLeftOut, receiverFactor: -1, ofCommitted: true},
+	{mistake: replicaLeftOut, senderFactor: 1, ofCommitted: true},
+	{mistake: keepsAbortedDebit, senderFactor: -1},
+	{mistake: creditedAlthoughFailed, receiverFactor: 1},
+	{mistake: executesUncommitted, senderFactor: -1, receiverFactor: 1},
+	{mistake: appliedTwice, senderFactor: -1, receiverFactor: 1, ofCommitted: true},
+	{mistake: debitedTwice, senderFactor: -1, ofCommitted: true},
+	{mistake: creditedTwice, receiverFactor: 1, ofCommitted: true},
 }
 
 // missedTransferPatterns has the one pattern of a replica that lacks whole transfers.
@@ -74,10 +74,12 @@ func (p *pattern) matchesAnswer(c *record.Call) bool {
 }
 
 // keepsTotal reports whether the pattern changes both sides alike, so that no money appears or vanishes.
-func (p *pattern) keepsTotal() bool { return p.senderError == -p.receiverError }
+func (p *pattern) keepsTotal() bool { return p.senderFactor == -p.receiverFactor }
 
 // repeats reports whether the pattern executes a committed transfer, or one side of it, once more.
-func (p *pattern) repeats() bool { return p.ofCommitted && p.senderError <= 0 && p.receiverError >= 0 }
+func (p *pattern) repeats() bool {
+	return p.ofCommitted && p.senderFactor <= 0 && p.receiverFactor >= 0
+}
 
 // isOppositeOutcome reports whether the pattern is simply the other outcome: a committed transfer has changed nothing,
 // or a failed transfer was executed in full. For a transfer without an answer, neither is a mistake.
@@ -87,5 +89,5 @@ func (p *pattern) isOppositeOutcome() bool {
 
 // errorsIn returns by how much the items of a transfer are off, if it follows the pattern.
 func (p *pattern) errorsIn(transfer *testset.Command) amountByItem {
-	return scaledEffectOf(transfer, p.senderError, p.receiverError)
+	return scaledEffectOf(transfer, p.senderFactor, p.receiverFactor)
 }

@@ -51,7 +51,7 @@ func (r *readClassifier) mistakeOfOldLocalRead(call int) *mistake {
 		return outdatedReplica
 	}
 
-	current := r.theory.model.balanceAfter(c.Command.Item, call)
+	current := r.theory.replay.balanceAfter(c.Command.Item, call)
 	hadReadCurrent := slices.ContainsFunc(r.evidence.set.Calls[:call], func(earlier record.Call) bool {
 		return earlier.Outcome == outcome.Value && earlier.Command.Item == c.Command.Item && earlier.Value == current
 	})
@@ -87,7 +87,7 @@ func (r *readClassifier) mistakeOfValue(item, value int64, callsBefore int, node
 //   - wrongRead, if the read looks both stale and dirty, or neither.
 func (r *readClassifier) classifyByHistory(item, value int64, callsBefore int, node string) *mistake {
 	e := r.evidence
-	history := r.theory.model.history[item]
+	history := r.theory.replay.history[item]
 	isStartBalance := value == e.set.StartBalance(item) && len(history) > 0
 	looksStale := isStartBalance || slices.ContainsFunc(history, func(p point) bool {
 		return p.after < callsBefore && p.balance == value
@@ -96,7 +96,7 @@ func (r *readClassifier) classifyByHistory(item, value int64, callsBefore int, n
 		return readWithoutMajority
 	}
 
-	off := value - r.theory.model.balanceAfter(item, callsBefore)
+	off := value - r.theory.replay.balanceAfter(item, callsBefore)
 	looksDirty := e.uncommittedTransfersChanging(item, off, callsBefore) != nil
 	m := staleOrDirty(looksStale, looksDirty)
 

@@ -176,5 +176,5 @@ func replayOtherSet(set *record.Set) *model {
 	if !e.replayable {
 		return nil
 	}
-	return newTheory(e).model
+	return newTheory(e).replay
 }

@@ -100,9 +100,9 @@ func titleOfReplicaMistake(m *mistake, fits []fit, isBehind bool) string {
 	switch {
 	case m == replicasDiffer && isBehind:
 		return "a replica is behind its cluster, with fewer entries applied"
-	case m == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.senderError == 0 }):
+	case m == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.senderFactor == 0 }):
 		return "a replica has only the debit of transfers"
-	case m == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.receiverError == 0 }):
+	case m == replicaLeftOut && lists.All(fits, func(f fit) bool { return f.pattern.receiverFactor == 0 }):
 		return "a replica has only the credit of transfers"
 	}
 	return ""

@@ -53,19 +53,19 @@ var recoveryMistakes = []recoveryMistake{
 func findBadRecoveries(e *evidence, known *theory) (found []explanation) {
 	wrongNodes := lists.Filtered(slices.Concat(e.index.NodesOfCluster...), func(n *record.Node) bool {
 		hasComeBack := len(e.timeline.Absences[n.ID]) > 0
-		return e.isComparable(n) && hasComeBack && differsFromSteadyNodes(e, known.model, n)
+		return e.isComparable(n) && hasComeBack && differsFromSteadyNodes(e, known.replay, n)
 	})
 
 	for _, n := range wrongNodes {
 		diff := nodeDiscrepancy(e, known, n)
-		best, explainsAll := bestRecoveryMistake(e, known.model, n, diff)
+		best, explainsAll := bestRecoveryMistake(e, known.replay, n, diff)
 		if best == nil {
 			continue
 		}
 
 		// Leave the node to later rules if something simpler fits.
 		allAlike := lists.All(wrongNodes, func(other *record.Node) bool {
-			return maps.Equal(nodeDifferences(e, known.model, other), diff.off)
+			return maps.Equal(nodeDifferences(e, known.replay, other), diff.off)
 		})
 		mayBeOneTransfer := allAlike && oneTransferExplains(e, known, diff)
 		isOnlyBehind := best != noCatchUp && e.isBehind(n)    // its balances fit a shorter log

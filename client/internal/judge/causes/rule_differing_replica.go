@@ -43,7 +43,7 @@ func findDifferingReplicas(e *evidence, known *theory) (found []explanation) {
 
 		// Errors that the whole cluster has are no mistake of this replica. The earlier rules have found no transfers
 		// for them, so they are just wrong balances.
-		own := nodeDifferences(e, known.model, n)
+		own := nodeDifferences(e, known.replay, n)
 		if slices.Contains(representatives(e, known, e.clusterOf(n.ID)), n) {
 			var shared amountByItem
 			own, shared = splitOffShared(own, clusterErrors)
@@ -88,7 +88,7 @@ func splitOffShared(nodeErrors, clusterErrors amountByItem) (own, shared amountB
 // culprit is the explanation of that mistake, or nil if there is none.
 func explainBlameless(e *evidence, known *theory, nodes []*record.Node, culprit *explanation) (found []explanation) {
 	for _, n := range nodes {
-		off := nodeDifferences(e, known.model, n)
+		off := nodeDifferences(e, known.replay, n)
 		if culprit != nil {
 			found = append(found, explanation{mistake: culprit.mistake, nodeErrors: map[string]amountByItem{n.ID: off}})
 		} else { // the node only looks right, because two errors of its own have cancelled
@@ -144,7 +144,7 @@ func explainReplica(e *evidence, known *theory, n *record.Node, off amountByItem
 
 	// A node that is down or cut off, and yet has the final balances, has gone on working.
 	hasFinalBalances := lists.All(items, func(item int64) bool {
-		return e.balanceWithoutUndecided(n, item) == known.model.balance(item)
+		return e.balanceWithoutUndecided(n, item) == known.replay.balance(item)
 	})
 	if hasFinalBalances && !e.index.LiveAndConnected(n.ID) {
 		// One misapplied transfer can give these balances by chance.

@@ -36,7 +36,7 @@ func findWrongFinalReads(e *evidence, known *theory) (found []explanation) {
 
 	for position, read := range e.set.Audit {
 		switch {
-		case hasWrongValue(e, known.model, read):
+		case hasWrongValue(e, known.replay, read):
 			found = append(found, explainWrongValue(e, known, classifier, position))
 		case lacksValue(e, read):
 			// Once a read has failed at a lock, later reads may fail for the same reason without saying so.

@@ -16,7 +16,7 @@ func init() { register(rule{name: "idle_bank", rank: rankIdleBank, find: findIdl
 // the known mistakes, which earlier rules have found, give a better reason.
 func findIdleBank(e *evidence, known *theory) (found []explanation) {
 	hasBetterReason := known.has(brokenAnswer) || known.has(nodeExits)
-	if e.hasMidflightFaults() || hasBetterReason || !isIdle(e, known.model) {
+	if e.hasMidflightFaults() || hasBetterReason || !isIdle(e, known.replay) {
 		return nil
 	}
 
@@ -27,7 +27,7 @@ func findIdleBank(e *evidence, known *theory) (found []explanation) {
 	}
 
 	for call := range e.set.Calls {
-		if recordedAnswer(e.call(call)) != known.model.rightAnswer(call) {
+		if recordedAnswer(e.call(call)) != known.replay.rightAnswer(call) {
 			found = append(found, answerExplanation(m, call))
 		}
 	}

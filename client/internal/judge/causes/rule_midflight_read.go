@@ -37,7 +37,7 @@ func findMidflightRead(e *evidence, _ *theory) []explanation {
 	isFinalRead := read.Command.Line == 0 // the runner's own reads are on no line of the test set
 	return []explanation{{
 		mistake: mistakeOfMidflightRead(e, wrong, read),
-		checks:  slices.Concat(e.failedChecks(onnodes.KindSerialisable), e.failedChecks(onnodes.KindAuditRead)),
+		checks:  slices.Concat(e.failedChecks(onnodes.KindSerialisable), e.failedChecks(onnodes.KindFinalRead)),
 		line:    read.Command.Line,
 		items:   []int64{wrong.Item},
 		text:    sentence.If(isFinalRead, "at the end, ") + wrong.Title,

@@ -42,7 +42,7 @@ func findUnexecutedCalls(e *evidence, known *theory) (found []explanation) {
 	// A bank that tests balance > amount, instead of >=, refuses exactly the transfers of a whole balance. If only such
 	// transfers have failed, that bug is as likely as the obstacles that were guessed, so both become suspects.
 	allSpendWholeBalance := lists.All(found, func(expl explanation) bool {
-		return mayBeRefusedForWholeBalance(e, known.model, expl)
+		return mayBeRefusedForWholeBalance(e, known.replay, expl)
 	})
 	if allSpendWholeBalance && !finder.traceShowsFirstNode && !e.refutedByOtherSets[refusesWholeBalance] {
 		for i := range found {

@@ -12,7 +12,7 @@ func init() {
 }
 
 // executedWithoutMajority is the pattern of a transfer that could not commit, and has changed both balances.
-var executedWithoutMajority = &pattern{mistake: commitWithoutMajority, senderError: -1, receiverError: 1}
+var executedWithoutMajority = &pattern{mistake: commitWithoutMajority, senderFactor: -1, receiverFactor: 1}
 
 // findUnansweredCommits returns an explanation for each unanswered transfer that the final balances show to have taken
 // effect. known has the mistakes that earlier rules have found.

@@ -34,7 +34,7 @@ func findWrongAnswers(e *evidence, known *theory) (found []explanation) {
 // unexplainedWrongAnswers returns the calls with a wrong answer that a theory blames on no mistake. It leaves out the
 // calls before which the runner had given up, since they show nothing of the bank.
 func unexplainedWrongAnswers(e *evidence, known *theory) []int {
-	return lists.Filtered(known.model.wrongAnswers, func(call int) bool {
+	return lists.Filtered(known.replay.wrongAnswers, func(call int) bool {
 		c := e.call(call)
 		neverSent := c.Outcome == outcome.Unknown && c.Attempts == 0 && c.Start > 0 && c.End == c.Start
 		return known.mistakeOfAnswer[call] == nil && !neverSent
@@ -49,7 +49,7 @@ func earlierMistakeBehind(e *evidence, known *theory, call int) *mistake {
 	}
 
 	c := e.call(call)
-	replay := known.model
+	replay := known.replay
 	isOverdraft := c.Outcome == outcome.Committed && !replay.isFunded(call)
 	dependsOnBalance := c.Outcome == outcome.Value || c.Outcome == outcome.InsufficientFunds || isOverdraft
 
@@ -84,7 +84,7 @@ func earlierMistakeBehind(e *evidence, known *theory, call int) *mistake {
 func mistakeOfAnswer(e *evidence, known *theory, classifier *readClassifier, call int) *mistake {
 	c := e.call(call)
 	conditions := e.preconditionsOf(call)
-	shouldSucceed := known.model.rightAnswer(call).outcome.Succeeded()
+	shouldSucceed := known.replay.rightAnswer(call).outcome.Succeeded()
 	if c.Kind == "move" && shouldSucceed {
 		return mistakeOfRefusedMove(e, call)
 	}
@@ -97,7 +97,7 @@ func mistakeOfAnswer(e *evidence, known *theory, classifier *readClassifier, cal
 	case outcome.Committed:
 		return mistakeOfCommit(known, conditions)
 	case outcome.InsufficientFunds:
-		return mistakeOfInsufficientFunds(known.model, call, conditions)
+		return mistakeOfInsufficientFunds(known.replay, call, conditions)
 	}
 
 	// What is left are refusals that do not blame the money, and calls without an answer.

@@ -44,7 +44,7 @@ func findWrongStart(e *evidence, known *theory) []explanation {
 	}
 
 	// Keep the explanation only if it leaves fewer balances and answers wrong than there are now.
-	unexplainedNow := len(diff.off) + len(known.model.wrongAnswers)
+	unexplainedNow := len(diff.off) + len(known.replay.wrongAnswers)
 	if countUnexplained(e, known.with(expl)) >= unexplainedNow {
 		return nil
 	}

@@ -35,7 +35,7 @@ func findWrongTransfers(e *evidence, known *theory) (found []explanation) {
 		if e.isHugeSet() && fits != nil { // a replay for each fit would take too long
 			fits = []fit{widestFit(fits, diff.off)}
 		}
-		unexplainedNow := len(diff.off) + len(known.model.wrongAnswers)
+		unexplainedNow := len(diff.off) + len(known.replay.wrongAnswers)
 		best := bestFits(e, known, fits, unexplainedNow)
 		if best.fits == nil {
 			break
@@ -123,9 +123,9 @@ func tryFit(e *evidence, known *theory, f fit) (tried equalFits, unexplained int
 
 	// A bank may answer "committed" to a transfer that lacks the money, and change nothing. The fit "the commit is
 	// lost" then explains the answer as well.
-	wrongAnswers := lists.Filtered(withFit.model.wrongAnswers, func(call int) bool {
+	wrongAnswers := lists.Filtered(withFit.replay.wrongAnswers, func(call int) bool {
 		isLost := f.pattern.mistake == commitLost && withFit.errorsOfCall[call] != nil
-		explainedByFit := isLost && !withFit.model.isFunded(call)
+		explainedByFit := isLost && !withFit.replay.isFunded(call)
 		return !explainedByFit
 	})
 
@@ -163,8 +163,8 @@ func isDoubtful(e *evidence, known *theory, diff discrepancy, best equalFits, af
 	}
 
 	// The fit says that only one side of a transfer went wrong. An answer that was right so far may contradict that.
-	wrongBeforeOrAfter := lists.Merged(best.wrongAnswers, known.model.wrongAnswers)
-	if spoilsRightAnswer := len(wrongBeforeOrAfter) > len(known.model.wrongAnswers); spoilsRightAnswer {
+	wrongBeforeOrAfter := lists.Merged(best.wrongAnswers, known.replay.wrongAnswers)
+	if spoilsRightAnswer := len(wrongBeforeOrAfter) > len(known.replay.wrongAnswers); spoilsRightAnswer {
 		return true
 	}
 	if e.hasMidflightFaults() {
@@ -175,7 +175,7 @@ func isDoubtful(e *evidence, known *theory, diff discrepancy, best equalFits, af
 		})
 	}
 	// A bank that pays without the money may debit only as much as there is.
-	return f.pattern.mistake == notDebited && !known.model.isFunded(f.calls[0])
+	return f.pattern.mistake == notDebited && !known.replay.isFunded(f.calls[0])
 }
 
 // explanationOfFits turns some equally good fits into one explanation, which accounts for the errors of the first fit.
@@ -196,7 +196,7 @@ func explanationOfFits(e *evidence, known *theory, diff discrepancy, fits []fit)
 	case namedEarlier != nil:
 		expl.mistake = namedEarlier
 
-	case first.pattern.mistake == executedAlthoughFailed && mayBeSecondAnswers(e, known.model, first.calls):
+	case first.pattern.mistake == executedAlthoughFailed && mayBeSecondAnswers(e, known.replay, first.calls):
 		repetition := known.firstFoundOf(twiceAfterRecovery, twiceAfterResend, appliedTwice)
 		expl.mistake = cmp.Or(repetition, executedAlthoughFailed)
 		expl.suspects = []*mistake{appliedTwice, executedAlthoughFailed}
@@ -266,7 +266,7 @@ func withRemainingErrors(e *evidence, known *theory, expl explanation) explanati
 	expl.nodeErrors = map[string]amountByItem{}
 	for cluster := range e.index.NodesOfCluster {
 		for _, n := range representatives(e, known, cluster) {
-			if off := nodeDifferences(e, known.model, n); len(off) > 0 {
+			if off := nodeDifferences(e, known.replay, n); len(off) > 0 {
 				expl.nodeErrors[n.ID] = off
 				expl.explainedNodes = append(expl.explainedNodes, n.ID)
 			}

@@ -49,7 +49,7 @@ func newTerm(t witness.Transfer, senderFactor, receiverFactor int64, isKnown fun
 // errorTerms returns the errors that some transfers make in the known items, if they follow a pattern.
 func errorTerms(p *pattern, transfers []witness.Transfer, isKnown func(item int64) bool) (terms []term) {
 	for _, t := range transfers {
-		terms = append(terms, newTerm(t, p.senderError, p.receiverError, isKnown))
+		terms = append(terms, newTerm(t, p.senderFactor, p.receiverFactor, isKnown))
 	}
 	return terms
 }

@@ -161,8 +161,8 @@ type theory struct {
 	explanations []*explanation
 	// assumedCommitted has the transfers without an answer that are assumed to have committed.
 	assumedCommitted map[int]bool
-	// model is the replay of the set with the recorded answers and with these mistakes.
-	model *model
+	// replay is the replay of the set with the recorded answers and with these mistakes.
+	replay *model
 
 	// The explanations, indexed.
 	mistakeOfAnswer map[int]*mistake      // by call
@@ -179,7 +179,7 @@ type blamedError struct {
 // newTheory returns the theory that the bank has made no mistake.
 func newTheory(e *evidence) *theory {
 	t := &theory{evidence: e, assumedCommitted: map[int]bool{}}
-	t.model = replayAsRecorded(e, t)
+	t.replay = replayAsRecorded(e, t)
 	return t
 }
 
@@ -190,7 +190,7 @@ func (t *theory) with(found ...explanation) *theory {
 		return t
 	}
 
-	next := &theory{evidence: t.evidence, assumedCommitted: maps.Clone(t.assumedCommitted), model: t.model}
+	next := &theory{evidence: t.evidence, assumedCommitted: maps.Clone(t.assumedCommitted), replay: t.replay}
 	parts := slices.Clone(t.explanations)
 	changesBalances := false
 	for i := range found {
@@ -206,7 +206,7 @@ func (t *theory) with(found ...explanation) *theory {
 
 	next.setExplanations(parts)
 	if changesBalances {
-		next.model = replayAsRecorded(t.evidence, next)
+		next.replay = replayAsRecorded(t.evidence, next)
 	}
 	return next
 }

@@ -78,7 +78,7 @@ func (d *Diagnosis) blamesOtherNodes(cause *result.Cause) bool {
 	if !cause.OfBalance || len(cause.Nodes) == 0 {
 		return false
 	}
-	shown := &d.Statements[d.statementOf(cause)]
+	shown := &d.Statements[d.statementOf(cause)] // a cause that is OfBalance quotes a statement, so there is one
 	return len(lists.Intersection(cause.Nodes, shown.Nodes)) == 0
 }
 

@@ -20,7 +20,7 @@ import (
 // HistorySteps is the usual limit for the search for a serial order of a set's calls. It takes a few seconds to reach.
 const HistorySteps = 20_000_000
 
-// Judgement is what is known of a set before any text is made.
+// Judgement has the evidence and the findings of a set. Report turns it into the verdict that is shown and stored.
 type Judgement struct {
 	// Set is the record, without the errors that earlier sets have already been failed for.
 	Set *record.Set
@@ -92,6 +92,8 @@ func itemsWithEarlierErrors(set *record.Set, expected []testset.Expectation) []i
 // that the rows were written for. A row about speed needs the set's network delay. Any other row needs the balances
 // that the earlier sets leave.
 func withdrawInapplicableRows(set *record.Set, findings []finding.Finding) {
+	whyStartDiffers := set.Departure // with kept balances, for example "set 1 was not run"
+
 	for i := range findings {
 		f := &findings[i]
 		if f.Row == nil {
@@ -103,9 +105,9 @@ func withdrawInapplicableRows(set *record.Set, findings []finding.Finding) {
 		case aboutSpeed && set.Undelayed != "":
 			f.MakePermanentlyUnknown("the row is not judged: the delay of %s could not be applied, since %s",
 				set.Delay, set.Undelayed)
-		case !aboutSpeed && set.Departure != "" && f.Verdict == result.Fail:
+		case !aboutSpeed && whyStartDiffers != "" && f.Verdict == result.Fail:
 			f.MakePermanentlyUnknown(
-				"the row is not judged: it counts on the balances that the earlier sets leave, but %s", set.Departure)
+				"the row is not judged: it counts on the balances that the earlier sets leave, but %s", whyStartDiffers)
 		}
 	}
 }

@@ -22,7 +22,8 @@ var (
 // whyNotJudgeable returns the findings of a set whose results cannot be checked at all, for example because it was
 // skipped or interrupted. It returns nil if the results can be checked.
 func whyNotJudgeable(set *record.Set) []finding.Finding {
-	unknownCommand := faults.Check(&set.Set) // in a record of a later release
+	testSet := &set.Set                                    // the commands, as the CSV file has them
+	unknownCommand := faults.CheckEffectsAreKnown(testSet) // a record of a later release may have new ones
 	stuckBeforeFirstCall := len(set.Calls) == 0 && indexed.FoundStuck(set)
 
 	var f finding.Finding

@@ -22,7 +22,7 @@ var fundamental = []*finding.Kind{
 	onnodes.KindAgreement,
 	onnodes.KindCommittedBalance,
 	onboth.KindTotal,
-	onnodes.KindAuditRead,
+	onnodes.KindFinalRead,
 }
 
 // The ranks of the findings that are not fundamental. They follow after all fundamental ones.
@@ -59,8 +59,8 @@ func rank(f *finding.Finding) int {
 	switch {
 	case kind.Name == onnodes.KindOneOwner.Name: // all checks of moves have this name
 		kind = onnodes.KindOneOwner
-	case kind == onnodes.KindAuditUnanswered:
-		kind = onnodes.KindAuditRead
+	case kind == onnodes.KindFinalReadUnanswered:
+		kind = onnodes.KindFinalRead
 	}
 
 	switch position := slices.Index(fundamental, kind); {

@@ -46,7 +46,9 @@ func compareChanges(ev *Evidence) balanceChanges {
 	})
 
 	for i := range ev.Set.Calls {
-		if call := &ev.Set.Calls[i]; call.Kind != "read" && call.Outcome == outcome.Committed {
+		call := &ev.Set.Calls[i]
+		isTransferOrMove := call.Kind != "read" // a move has the amount 0, and changes nothing here
+		if isTransferOrMove && call.Outcome == outcome.Committed {
 			addTransfer(ev, changes.wanted, call)
 		}
 	}
@@ -96,11 +98,12 @@ func explainDifferences(
 ) (_ result.Verdict, committed []*record.Call, whyUnknown string) {
 	progression := ev.progression()
 
-	// Describe each node for the search: its balances, and which transfers it must and can have.
+	// Describe each node for the search: its balances, and which transfers it must and can have. An item that has
+	// moved is described apart from the others, since it has followed another log.
 	var nodes []states.Node
 	for _, node := range ev.MostAdvanced {
 		if node != nil {
-			nodes = append(nodes, progression.ChangesOf(node, demandsOnCurrentNode(ev, node)).Parts...)
+			nodes = append(nodes, progression.ChangesOf(node, demandsOnCurrentNode(ev, node)).ItemGroups...)
 		}
 	}
 	execution := states.Explain(progression.Transfers, nodes)
@@ -116,7 +119,8 @@ func explainDifferences(
 	case execution.Verdict == states.Possible:
 		return result.Pass, committed, ""
 	case execution.Verdict == states.Unknown:
-		unknown := len(ev.UnknownTransfers) + len(ev.Set.Carried)
+		undecidedInEarlierSets := ev.Set.Carried
+		unknown := len(ev.UnknownTransfers) + len(undecidedInEarlierSets)
 		return result.Unknown, committed,
 			fmt.Sprintf("the outcomes of %d transfers are unknown, too many to try all combinations", unknown)
 	case lists.All(differing, logIsIncomplete):

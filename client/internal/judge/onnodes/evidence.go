@@ -67,7 +67,7 @@ func Gather(set *record.Set) *Evidence {
 	ev.logIndexes = lists.Lazy(func() map[indexed.Request]history.Hint { return findLogIndexes(ev) })
 
 	// Each step uses what the steps before it have found.
-	ev.commits = commitsByBatch(ev)
+	ev.commits = commitsByBatch(ev) // a batch is the commands between two faults
 	ev.MayLag = nodesThatMayLag(ev)
 	locateMovedItems(ev)
 
@@ -93,7 +93,8 @@ func Gather(set *record.Set) *Evidence {
 // CurrentNodes returns the nodes of a cluster that must have applied everything, and that have reported their state.
 func (ev *Evidence) CurrentNodes(cluster int) []*record.Node {
 	return lists.Filtered(ev.Index.NodesOfCluster[cluster], func(node *record.Node) bool {
-		return ev.mustBeCurrent(node) && node.Complete()
+		hasReportedState := node.Complete()
+		return ev.mustBeCurrent(node) && hasReportedState
 	})
 }
 

@@ -48,7 +48,7 @@ func checkFinalReads(ev *Evidence) (findings []finding.Finding) {
 	}
 
 	if len(findings) == 0 && compared > 0 {
-		pass := finding.Pass(KindAuditRead).Want("what reads return").Got("the same for %d items", compared)
+		pass := finding.Pass(KindFinalRead).Want("what reads return").Got("the same for %d items", compared)
 		return []finding.Finding{pass.Titled("nodes")}
 	}
 	return finding.Limit(findings, "items where reads differ from the reported balance")
@@ -56,7 +56,7 @@ func checkFinalReads(ev *Evidence) (findings []finding.Finding) {
 
 // unansweredReads returns the unknown finding for reads at the end of the set that should have been answered.
 func unansweredReads(reads []*record.AuditRead) finding.Finding {
-	f := finding.Unknown(KindAuditUnanswered).Want("answered").Got("no answer").Titled("reads")
+	f := finding.Unknown(KindFinalReadUnanswered).Want("answered").Got("no answer").Titled("reads")
 	f.Explain("reads without an answer at the end of the set, although their clusters have a quorum: %d; "+
 		"the first is of item %d: %s", len(reads), reads[0].Item, sentence.ReasonOr(reads[0].Message))
 	return f
@@ -91,7 +91,7 @@ func committedBalance(ev *Evidence, item int64) int64 {
 
 // wrongRead returns a failed finding that blames the node which has answered a read. The caller adds the message.
 func wrongRead(read *record.AuditRead, want int64) finding.Finding {
-	f := finding.Fail(KindAuditRead).Want("%d", want).Got("%d", read.Value).OnItem(read.Item)
+	f := finding.Fail(KindFinalRead).Want("%d", want).Got("%d", read.Value).OnItem(read.Item)
 	f.Nodes = []string{read.Node}
 	f.Rule = ruleServesWhatItApplied
 	f.Difference = finding.Say("%s, read of item %d: want %d, got %d", read.Node, read.Item, want, read.Value)
@@ -166,7 +166,7 @@ func readContradictsNodes(read *record.AuditRead, nodes []string, reported, comm
 
 // wrongReport returns a failed finding that blames nodes for the balance that they report. The caller adds the message.
 func wrongReport(item int64, nodes []string, want, got int64) finding.Finding {
-	f := finding.Fail(KindAuditRead).Want("%d", want).Got("%d", got).OnItem(item)
+	f := finding.Fail(KindFinalRead).Want("%d", want).Got("%d", got).OnItem(item)
 	f.Nodes = nodes
 	f.Rule = ruleServesWhatItApplied
 	return f

@@ -29,10 +29,10 @@ var (
 	KindAgreement = &finding.Kind{Source: result.SourceInvariant, Name: "agreement"}
 	// KindCleanEnd: no lock or undecided transfer is left at the end.
 	KindCleanEnd = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckCleanEnd}
-	// KindAuditRead: a read at the end returns the balance that the nodes report.
-	KindAuditRead = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
-	// KindAuditUnanswered: the reads at the end are answered.
-	KindAuditUnanswered = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
+	// KindFinalRead: a read at the end returns the balance that the nodes report.
+	KindFinalRead = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
+	// KindFinalReadUnanswered: the reads at the end are answered.
+	KindFinalReadUnanswered = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
 	// kindCounters: the performance counters of the nodes match what the client has seen.
 	kindCounters = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
 	// KindSerialisable: one serial order that respects real time explains all answers.

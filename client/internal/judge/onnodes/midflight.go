@@ -124,7 +124,7 @@ func needsProgress(ev *Evidence, f *finding.Finding) bool {
 		first := slices.IndexFunc(ev.Index.Commands, isMidflight)
 		return f.Lines[0] >= ev.Index.Commands[first].Line
 
-	case KindAuditRead, KindAuditUnanswered:
+	case KindFinalRead, KindFinalReadUnanswered:
 		return f.Verdict == result.Unknown
 
 	case KindCommittedBalance, onboth.KindTotal:

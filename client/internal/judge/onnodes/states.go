@@ -99,8 +99,8 @@ func (o *observedStates) addCluster(ev *Evidence, nodes []*record.Node) {
 		switch {
 		case fromEarlierSet == states.Unknown && !progression.CanExplain(changes):
 			o.unjudgedNodes++
-		case len(changes.Parts) > 0:
-			o.toExplain = append(o.toExplain, changes.Parts...)
+		case len(changes.ItemGroups) > 0:
+			o.toExplain = append(o.toExplain, changes.ItemGroups...)
 			o.searchedNodes++
 		}
 	}

@@ -47,7 +47,7 @@ func provedByBalances(p *Progression) map[indexed.Request]bool {
 	var current []states.Node
 	for i := range p.index.Set.Nodes {
 		if node := &p.index.Set.Nodes[i]; mustBeCurrent(p, node) {
-			current = append(current, p.ChangesOf(node, demandsUnderAnyRules(p, node)).Parts...)
+			current = append(current, p.ChangesOf(node, demandsUnderAnyRules(p, node)).ItemGroups...)
 		}
 	}
 

@@ -38,9 +38,9 @@ func anyTransfer(int) bool { return true }
 
 // NodeChanges has the balances of one node, sorted by whether they can be judged.
 type NodeChanges struct {
-	// Parts have the balances that package states can judge. An item that may have been in another cluster is a part of
-	// its own, because it has followed another log.
-	Parts []states.Node
+	// ItemGroups have the balances that package states can judge. An item that may have been in another cluster is a
+	// part of its own, because it has followed another log.
+	ItemGroups []states.Node
 	// Disputed are the items that are left out, because an earlier set has already failed for them.
 	Disputed []int64
 	// ForeignItems counts the changed balances of items that are not known to have been in the node's cluster.
@@ -77,14 +77,14 @@ func (p *Progression) ChangesOf(node *record.Node, demands Demands) (changes Nod
 				ID: node.ID, Changes: map[int64]int64{item: change}, AtMost: together.AtMost,
 				MayBePrepared: together.MayBePrepared, MayBeSecondAttempt: together.MayBeSecondAttempt,
 			}
-			changes.Parts = append(changes.Parts, alone)
+			changes.ItemGroups = append(changes.ItemGroups, alone)
 		case balance != set.Topology.Balance(item): // it differs from the initial balance
 			changes.ForeignItems++
 		}
 	}
 
 	if len(together.Changes) > 0 {
-		changes.Parts = append(changes.Parts, together)
+		changes.ItemGroups = append(changes.ItemGroups, together)
 	}
 	return changes
 }
@@ -131,7 +131,7 @@ func Items(set *record.Set) []int64 {
 // CanExplain reports whether the transfers of the set can give a node the balances that it shows. In doubt, it says
 // yes.
 func (p *Progression) CanExplain(changes NodeChanges) bool {
-	return states.Explain(p.Transfers, changes.Parts).Verdict != states.Impossible
+	return states.Explain(p.Transfers, changes.ItemGroups).Verdict != states.Impossible
 }
 
 // AsStateOfEarlierSet says whether a node's balances are explained as a state from an earlier set, which matters if
@@ -175,7 +175,7 @@ func recordedOldState(set *record.Set, node string) (balances map[int64]int64, m
 // changedBalances returns, by item, the balances of a node that differ from the start of a set.
 func changedBalances(set *record.Set, changes NodeChanges) map[int64]int64 {
 	balances := map[int64]int64{}
-	for _, part := range changes.Parts {
+	for _, part := range changes.ItemGroups {
 		for item, change := range part.Changes {
 			if change != 0 {
 				balances[item] = set.StartBalance(item) + change

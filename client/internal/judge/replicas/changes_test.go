@@ -26,7 +26,7 @@ func TestEveryBalanceIsInAPartOrACount(t *testing.T) {
 	} {
 		n.Prepared, set.Calls[1].Attempts, set.Calls[2].Attempts = c.prepared, 1, 2
 		changes, got := p.ChangesOf(n, c.Demands), ""
-		for _, part := range changes.Parts {
+		for _, part := range changes.ItemGroups {
 			got += fmt.Sprintf("%d-%d %s%v, ", part.AtLeast, part.AtMost, map[bool]string{true: "current "}[part.Current], part.Changes)
 			if part.MayBeSecondAttempt(1) != (c.prepared > 0) || !part.MayBeSecondAttempt(2) {
 				t.Errorf("%+v: a second attempt needs a resend, or the node's word", c)
@@ -36,7 +36,7 @@ func TestEveryBalanceIsInAPartOrACount(t *testing.T) {
 			t.Errorf("%+v: %s", c, got)
 		}
 	}
-	if parts := Follow(indexed.New(played(t, "(4,5,1)"))).ChangesOf(n, Demands{}).Parts; parts != nil {
+	if parts := Follow(indexed.New(played(t, "(4,5,1)"))).ChangesOf(n, Demands{}).ItemGroups; parts != nil {
 		t.Errorf("without items: %+v", parts)
 	}
 }

@@ -117,7 +117,7 @@ func describeWithCommits(p *Progression, node *record.Node, commits commitSet) [
 
 	// Demand only these commits. Any cross-shard transfer may be in the balances as prepared and undecided.
 	demands := Demands{MayBePrepared: anyTransfer, KnownToHave: mustHave}
-	return p.ChangesOf(node, demands).Parts
+	return p.ChangesOf(node, demands).ItemGroups
 }
 
 // maxLossSteps limits the search for an item that shows a loss. Each item takes one step for each transfer.

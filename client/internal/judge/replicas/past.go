@@ -94,7 +94,7 @@ func (h *History) findStatesOfEarlierSets(set *record.Set) map[string]map[int64]
 
 // showsBalances reports whether a node shows the listed balances, and the bank's initial balance for all other items.
 func showsBalances(set *record.Set, changes NodeChanges, listed map[int64]int64) bool {
-	for _, part := range changes.Parts {
+	for _, part := range changes.ItemGroups {
 		for item, change := range part.Changes {
 			if set.StartBalance(item)+change != set.BalanceIn(listed, item) {
 				return false
@@ -118,8 +118,8 @@ func (h *History) searchPastSets(p *Progression, name string, changes NodeChange
 
 	// Each part has the items that have followed one log. This set or an earlier one has to explain each part.
 	verdict := states.Possible
-	for _, part := range changes.Parts {
-		if p.CanExplain(NodeChanges{Parts: []states.Node{part}}) {
+	for _, part := range changes.ItemGroups {
+		if p.CanExplain(NodeChanges{ItemGroups: []states.Node{part}}) {
 			continue
 		}
 

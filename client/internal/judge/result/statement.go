@@ -25,9 +25,9 @@ type Statement struct {
 	// Balances are the wrong balances at the end of the set, each with the expected one. The printed tables of
 	// balances take their expected values from here.
 	Balances []NodeBalance `json:"balances,omitempty"`
-	// Errors are amounts of money: the seen balance minus the right one, -3 in the example. There are several if
+	// OffBy are amounts of money: the seen balance minus the right one, -3 in the example. There are several if
 	// transfers are undecided, since several balances are then right.
-	Errors []int64 `json:"-"`
+	OffBy []int64 `json:"-"`
 	// Rows are in the order of time, from the last moment at which the item was seen to be right.
 	Rows []Row `json:"rows"`
 	// Marks are the commands that explain it, the likeliest first. There may be none.

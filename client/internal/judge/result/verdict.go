@@ -101,14 +101,14 @@ type Cause struct {
 	// Title names the mistake in one sentence for a student, without items or lines:
 	// "after an abort the sender does not get its money back". It never quotes a program or a test set.
 	Title string `json:"title"`
-	// Line and Command are where it shows first; Line is 0 if it belongs to no command.
+	// Line and Command are where it shows most clearly; Line is 0 if it belongs to no command.
 	Line    int    `json:"line,omitempty"`
 	Command string `json:"command,omitempty"`
 	// Evidence is what was seen there, in one line: "aborted, but item 1001 is 6
 	// on n1 n2 n3, want 10".
 	Evidence string `json:"evidence"`
 	// Suspects are the names of the mistakes that would explain it, if the record does not show which one was
-	// made. Title then only says what was seen, and Evidence ends with their sentences.
+	// made. Title then says only what holds for all of them, and Evidence ends with their sentences.
 	Suspects []string `json:"suspects,omitempty"`
 	// Rule is what the protocol demands.
 	Rule  string   `json:"rule,omitempty"`

@@ -55,7 +55,7 @@ func (s *search) costOfGroup(group explanation, maxCharged int) int {
 	for _, mistake := range group[:min(len(group), maxCharged)] {
 		cost += mistake.cost
 
-		sameOutcome := mistake.side.transfer.rightTimes == group[0].side.transfer.rightTimes
+		sameOutcome := mistake.side.transfer.timesToApply == group[0].side.transfer.timesToApply
 		sameBug := sameOutcome && mistake.extraTimes == group[0].extraTimes
 		if !sameBug { // the bank would need two bugs
 			cost += costOfOddity

@@ -14,18 +14,18 @@ import (
 type difference struct {
 	// off is the seen balance minus the balance without any undecided transfer.
 	off int64
-	// optionalSums has all sums that the undecided transfers may add, ascending. It is nil if nothing can be said.
-	optionalSums []int64
+	// sumsOfUndecided has all sums that the undecided transfers may add, ascending. It is nil if nothing can be said.
+	sumsOfUndecided []int64
 }
 
 // explainedBy reports whether an error of some amount accounts for the difference.
 func (diff difference) explainedBy(amount int64) bool {
-	_, found := slices.BinarySearch(diff.optionalSums, diff.off-amount)
+	_, found := slices.BinarySearch(diff.sumsOfUndecided, diff.off-amount)
 	return found
 }
 
 // isKnown reports whether the balance was seen and could be compared.
-func (diff difference) isKnown() bool { return diff.optionalSums != nil }
+func (diff difference) isKnown() bool { return diff.sumsOfUndecided != nil }
 
 // isRight reports whether the balance is known to be right.
 func (diff difference) isRight() bool { return diff.explainedBy(0) }
@@ -41,7 +41,7 @@ func (a *account) difference(seen *seenBalance) difference {
 	if len(optional) > maxOptional {
 		return difference{}
 	}
-	return difference{off: seen.value - want, optionalSums: subsetSums(optional)}
+	return difference{off: seen.value - want, sumsOfUndecided: subsetSums(optional)}
 }
 
 // finalDifference returns by how much the balance at the end of the set is off, if possible on the given node.
@@ -57,7 +57,7 @@ func (a *account) finalDifference(node string) difference {
 func (a *account) rightBalances(seen *seenBalance) (balances []string) {
 	diff := a.difference(seen)
 	withoutOptional := seen.value - diff.off
-	for _, sum := range diff.optionalSums {
+	for _, sum := range diff.sumsOfUndecided {
 		if right := withoutOptional + sum; right >= 0 {
 			balances = append(balances, strconv.FormatInt(right, 10))
 		}

@@ -118,14 +118,14 @@ func (r consoleReader) enterCommand(position int) {
 	required, _ := r.console.Oracle.Commands[position].Must()
 	mustCommit := required == outcome.Committed
 	mayCommit := r.console.Oracle.MayCommit(position)
-	printedCommitted := entered.rightTimes == once
+	printedCommitted := entered.timesToApply == once
 
 	switch {
 	case printedCommitted && !mayCommit:
 		// The answer is the mistake, so a balance is right both with and without the transfer. As for any undecided
 		// transfer, the running balance leaves it out.
 		entered.undecided = true
-		entered.rightTimes = never
+		entered.timesToApply = never
 	case entered.undecided && mustCommit:
 		entered.decide(once, "the test set demands a commit")
 	case entered.undecided && !mayCommit:

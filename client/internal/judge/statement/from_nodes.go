@@ -101,7 +101,7 @@ func (r nodeReader) addReads() {
 		}
 	}
 
-	auditFailed := l.hasFailed(onnodes.KindAuditRead)
+	auditFailed := l.hasFailed(onnodes.KindFinalRead)
 	for _, audit := range l.set.Audit {
 		command := testset.Command{Kind: testset.Read, Item: audit.Item}
 		read := l.enter(notInSet, &record.Call{Command: command, Reply: audit.Reply, Start: atEnd, End: atEnd})

@@ -99,7 +99,7 @@ func (l *Ledger) enter(position int, call *record.Call) *request {
 	r := &request{command: c, call: call, position: position, start: call.Start, end: max(call.End, call.ResolvedAt)}
 	r.undecided = !call.Outcome.Definite()
 	if call.Outcome == outcome.Committed {
-		r.rightTimes = once
+		r.timesToApply = once
 	}
 	if r.inSet() {
 		l.requests = append(l.requests, r)

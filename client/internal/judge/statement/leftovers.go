@@ -26,7 +26,7 @@ func LeftoversFit(statements []result.Statement, set *record.Set, earlier []reco
 	return slices.ContainsFunc(statements, func(s result.Statement) bool {
 		return slices.ContainsFunc(states[cmp.Or(s.Nodes...)], func(old oldState) bool {
 			balance, listed := old.balances[s.Item]
-			return listed && slices.Contains(s.Errors, balance-set.StartBalance(s.Item))
+			return listed && slices.Contains(s.OffBy, balance-set.StartBalance(s.Item))
 		})
 	})
 }

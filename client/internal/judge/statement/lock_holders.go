@@ -32,7 +32,7 @@ func (r nodeReader) likelyHolders(a *account) []transferSide {
 	// off by -3, and a committed one by +3.
 	leftBalanceHalfway := func(side transferSide) bool {
 		errorByTimes := [...]int64{never: side.change, once: -side.change}
-		return !diff.isRight() && diff.explainedBy(errorByTimes[side.transfer.rightTimes])
+		return !diff.isRight() && diff.explainedBy(errorByTimes[side.transfer.timesToApply])
 	}
 	unlocked := a.lastSeenUnlocked()
 	endedAfterUnlocked := func(side transferSide) bool { return side.transfer.end >= unlocked }
@@ -54,7 +54,9 @@ func (r nodeReader) likelyHolders(a *account) []transferSide {
 	}
 
 	// The transfers that were sent after another one had failed have met the lock already.
-	firstFailed := slices.IndexFunc(holders, func(side transferSide) bool { return side.transfer.rightTimes == never })
+	firstFailed := slices.IndexFunc(holders, func(side transferSide) bool {
+		return side.transfer.timesToApply == never
+	})
 	if firstFailed < 0 {
 		return holders
 	}

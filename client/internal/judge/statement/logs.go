@@ -85,7 +85,7 @@ func (logs *nodeLogs) explain(a *account, wrong *seenBalance) (found explanation
 	sum := int64(0)
 	for _, side := range a.sides {
 		timesLogged := int64(changes[indexed.RequestOf(side.transfer.call)].Times())
-		mistake := transferMistake{side: side, extraTimes: timesLogged - side.transfer.rightTimes}
+		mistake := transferMistake{side: side, extraTimes: timesLogged - side.transfer.timesToApply}
 		if mistake.extraTimes != 0 && !side.optional() {
 			found = append(found, mistake)
 			sum += mistake.amount()
@@ -107,7 +107,7 @@ func (logs *nodeLogs) contradict(guess transferMistake, draft *draftStatement) b
 	}
 
 	transfer := guess.side.transfer
-	shouldHave := transfer.rightTimes
+	shouldHave := transfer.timesToApply
 	if draft.wrong.precedes(transfer) { // it was sent after the node had stopped
 		shouldHave = 0
 	}

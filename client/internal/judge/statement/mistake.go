@@ -21,7 +21,7 @@ func (mistake transferMistake) amount() int64 { return mistake.extraTimes * mist
 
 // timesApplied returns how often the debit or credit was applied. It is negative if the opposite change was made.
 func (mistake transferMistake) timesApplied() int64 {
-	return mistake.side.transfer.rightTimes + mistake.extraTimes
+	return mistake.side.transfer.timesToApply + mistake.extraTimes
 }
 
 // usualExtraTimes has the mistakes that are tried for a transfer, by how often it should have been applied.

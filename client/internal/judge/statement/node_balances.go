@@ -80,7 +80,7 @@ func (r nodeReader) mayWaitToCatchUp(n *record.Node) bool {
 
 	cameBack := min(absences[len(absences)-1].To, len(l.requests))
 	committedSince := slices.ContainsFunc(l.requests[cameBack:], func(t *request) bool {
-		return t.rightTimes == once && slices.Contains(clustersOf(l.index, t), l.index.ClusterOfNode[n.ID])
+		return t.timesToApply == once && slices.Contains(clustersOf(l.index, t), l.index.ClusterOfNode[n.ID])
 	})
 	return !committedSince && r.nodes.HasPastState(n)
 }

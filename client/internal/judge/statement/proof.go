@@ -43,8 +43,9 @@ func (l *Ledger) otherOutcomesExplain(draft *draftStatement, doubted doubts) boo
 		// A transfer that was under way during the read may rightly be in it or not, so it needs no doubt.
 		decidedBefore := side.dueAt() < draft.wrong.from || !side.mayCount()
 		guessed := l.severalUnanswered && transfer.inferred != ""
-		isDoubted := guessed || doubtedByTimes[transfer.rightTimes]
-		isOpposite := mistake.timesApplied() == 1-transfer.rightTimes // once instead of never, or never instead of once
+		isDoubted := guessed || doubtedByTimes[transfer.timesToApply]
+		// Once instead of never, or never instead of once.
+		isOpposite := mistake.timesApplied() == 1-transfer.timesToApply
 		return decidedBefore && isDoubted && isOpposite
 	})
 }
@@ -58,7 +59,7 @@ func (a *account) explainable(wrong *seenBalance, allowed func(transferMistake) 
 	work := 0
 	for _, side := range a.sides {
 		afterRead := wrong.read != nil && wrong.precedes(side.transfer) // a read cannot show a later transfer
-		ways := lists.Filtered(usualExtraTimes[side.transfer.rightTimes], func(extraTimes int64) bool {
+		ways := lists.Filtered(usualExtraTimes[side.transfer.timesToApply], func(extraTimes int64) bool {
 			return allowed(transferMistake{side: side, extraTimes: extraTimes})
 		})
 		if afterRead || len(ways) == 0 {

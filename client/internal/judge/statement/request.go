@@ -38,10 +38,12 @@ type request struct {
 	start, end time.Duration
 	resent     bool // it was sent again after its answer
 
-	// rightTimes is how often a transfer should have been applied: never or once. If it is undecided, either is right.
-	rightTimes int64
-	undecided  bool
-	// inferred says why rightTimes has its value, if the answer is not the reason: "item 3 shows that it was applied".
+	// timesToApply is how often a transfer should have been applied: never or once. If it is undecided, either is
+	// right.
+	timesToApply int64
+	undecided    bool
+	// inferred says why timesToApply has its value, if the answer is not the reason: "item 3 shows that it was
+	// applied".
 	inferred string
 }
 
@@ -50,7 +52,7 @@ func (r *request) inSet() bool { return r.position >= 0 }
 
 // decide settles how often a transfer should have been applied, for a reason other than its answer.
 func (r *request) decide(rightTimes int64, reason string) {
-	r.rightTimes = rightTimes
+	r.timesToApply = rightTimes
 	r.undecided = false
 	r.inferred = reason
 }
@@ -64,13 +66,15 @@ type transferSide struct {
 }
 
 // rightChange returns by how much a correct bank changes the balance: 0 if the transfer has failed.
-func (side transferSide) rightChange() int64 { return side.transfer.rightTimes * side.change }
+func (side transferSide) rightChange() int64 { return side.transfer.timesToApply * side.change }
 
 // optional reports whether a balance is right both with and without this side, even at the end of the set.
 func (side transferSide) optional() bool { return side.transfer.undecided || side.mayWait }
 
 // mayCount reports whether a right balance can ever include this side.
-func (side transferSide) mayCount() bool { return side.transfer.rightTimes == once || side.optional() }
+func (side transferSide) mayCount() bool {
+	return side.transfer.timesToApply == once || side.optional()
+}
 
 // dueAt returns the time after which a balance must include this side of a committed transfer.
 func (side transferSide) dueAt() time.Duration {

@@ -12,8 +12,8 @@ import (
 // and 2 are lost", unless the receivers of these two lack their credits. cost.go has the numbers.
 
 const (
-	// maxTogether is the size up to which all combinations of transfers are tried.
-	maxTogether = 3
+	// maxTransfersCombined is the size up to which all combinations of transfers are tried.
+	maxTransfersCombined = 3
 	// maxSteps bounds the tries for each size.
 	maxSteps = 50_000
 )
@@ -67,11 +67,11 @@ func (s *search) noteEarlierReads() {
 }
 
 // cheapestExplanations returns the likeliest groups of misapplied transfers that add up to the wrong balance, or nil.
-// It tries combinations of up to maxTogether transfers, and series of the latest transfers that all went wrong alike.
-// Only if none fits does it try one transfer that was applied again and again.
+// It tries combinations of up to maxTransfersCombined transfers, and series of the latest transfers that all went wrong
+// alike. Only if none fits does it try one transfer that was applied again and again.
 func (s *search) cheapestExplanations() []explanation {
 	candidates := s.possibleMistakes()
-	for size := 1; size <= maxTogether; size++ {
+	for size := 1; size <= maxTransfersCombined; size++ {
 		s.stepsLeft = maxSteps + len(candidates)
 		s.tryCombinations(candidates, nil, size)
 	}
@@ -98,8 +98,8 @@ func (s *search) possibleMistakes() (all []transferMistake) {
 		}
 
 		// To lack a commit that was not due yet when the balance was seen is no mistake.
-		mayBeMissing := side.transfer.rightTimes == once && side.dueAt() >= s.wrong.from
-		for _, extraTimes := range usualExtraTimes[side.transfer.rightTimes] {
+		mayBeMissing := side.transfer.timesToApply == once && side.dueAt() >= s.wrong.from
+		for _, extraTimes := range usualExtraTimes[side.transfer.timesToApply] {
 			if extraTimes == -1 && mayBeMissing {
 				continue
 			}
@@ -125,7 +125,7 @@ func (s *search) tryCombinations(candidates []transferMistake, chosen explanatio
 
 		addsUp := s.difference.explainedBy(sum + next.amount())
 		if addsUp && count == 1 {
-			s.offer(append(chosen, next), maxTogether)
+			s.offer(append(chosen, next), maxTransfersCombined)
 		} else if !addsUp && count > 1 {
 			s.tryCombinations(candidates[i+1:], append(chosen, next), count-1)
 		}
@@ -137,7 +137,7 @@ func (s *search) tryCombinations(candidates []transferMistake, chosen explanatio
 // differ, because a console prints one balance after the other while the repeats go on.
 func (s *search) tryManyRepeats() {
 	for _, side := range s.account.sides {
-		if side.transfer.rightTimes != once || side.change == 0 {
+		if side.transfer.timesToApply != once || side.change == 0 {
 			continue
 		}
 

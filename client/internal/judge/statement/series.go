@@ -19,7 +19,7 @@ type seriesKind struct {
 // all transfers, only for debits or only for credits, or only for those of them within or between clusters.
 func seriesKindsOf(mistake transferMistake) []seriesKind {
 	transfer := mistake.side.transfer
-	all := seriesKind{rightTimes: transfer.rightTimes, extraTimes: mistake.extraTimes}
+	all := seriesKind{rightTimes: transfer.timesToApply, extraTimes: mistake.extraTimes}
 
 	sameDirection := all
 	sameDirection.direction = cmp.Compare(mistake.side.change, 0)
@@ -57,12 +57,12 @@ func (s *search) trySeries(candidates []transferMistake) {
 
 // maxCharged returns how many transfers of a series add to its cost. A read or a replica that lacks the last 20 commits
 // has made one mistake, not 20: it shows an earlier state. So that series costs as much as one transfer. Any other
-// series is charged for up to maxTogether.
+// series is charged for up to maxTransfersCombined.
 func (s *search) maxCharged(kind seriesKind) int {
 	lacksLatestCommits := kind == seriesKind{rightTimes: once, extraTimes: -1}
 	mayShowEarlierState := s.wrong.read != nil || s.account.replicasDiffer
 	if lacksLatestCommits && mayShowEarlierState {
 		return 1
 	}
-	return maxTogether
+	return maxTransfersCombined
 }

@@ -135,8 +135,8 @@ func (l *Ledger) finish(draft *draftStatement) result.Statement {
 
 	// If transfers are undecided, several balances are right, and each leaves another error.
 	diff := draft.account.difference(draft.wrong)
-	for _, sum := range diff.optionalSums {
-		s.Errors = append(s.Errors, diff.off-sum)
+	for _, sum := range diff.sumsOfUndecided {
+		s.OffBy = append(s.OffBy, diff.off-sum)
 	}
 	if draft.kind == "read" {
 		s.Read.Proven = !l.otherOutcomesExplain(draft, doubts{})

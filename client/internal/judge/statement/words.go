@@ -126,7 +126,7 @@ func (w wording) otherItemClause(s *search, mistake transferMistake) string {
 	case s.otherItemLacksError(mistake):
 		// The item is not called right, since the answer that it agrees with may be wrong itself.
 		formatByTimes := []string{never: "; %s has no %s", once: "; %s has its %s once"}
-		return fmt.Sprintf(formatByTimes[transfer.rightTimes], item, side.name())
+		return fmt.Sprintf(formatByTimes[transfer.timesToApply], item, side.name())
 	case s.otherItemConfirms(mistake):
 		sameMistake := transferMistake{side: side, extraTimes: mistake.extraTimes}
 		return fmt.Sprintf("; %s %s", item, whatBalanceHas(sameMistake))

@@ -40,7 +40,7 @@ func (l *Ledger) noteIfTransfersCannotExplain(a *account) {
 	if a.sides == nil {
 		l.unusedItemIsWrong = true
 	}
-	fewTransfers := len(a.sides) <= maxTogether // more explain nearly anything
+	fewTransfers := len(a.sides) <= maxTransfersCombined // more explain nearly anything
 	if fewTransfers && !a.explainableByTransfers(wrong) {
 		l.someItemIsInexplicable = true
 	}

@@ -73,8 +73,9 @@ var effects = map[testset.Kind]Effect{
 	testset.Thaw:    Releases,
 }
 
-// Check returns an error for a command whose effect is not known. Such a set can be neither run nor judged.
-func Check(set *testset.Set) error {
+// CheckEffectsAreKnown returns an error for a command whose effect is not known. Such a set can be neither run nor
+// judged.
+func CheckEffectsAreKnown(set *testset.Set) error {
 	for i := range set.Commands {
 		c := &set.Commands[i]
 		if _, known := effects[c.Kind]; !known {

@@ -11,7 +11,7 @@ import (
 
 func TestEveryKindHasAnEffect(t *testing.T) {
 	for kind := testset.Transfer; !strings.HasPrefix(kind.String(), "Kind("); kind++ {
-		if err := Check(&testset.Set{Commands: []testset.Command{{Kind: kind}}}); err != nil {
+		if err := CheckEffectsAreKnown(&testset.Set{Commands: []testset.Command{{Kind: kind}}}); err != nil {
 			t.Error(err)
 		}
 	}
@@ -19,7 +19,7 @@ func TestEveryKindHasAnEffect(t *testing.T) {
 
 func TestAnUnknownKindIsAnErrorAndStopsNoNode(t *testing.T) {
 	set := &testset.Set{Commands: []testset.Command{{Line: 7, Kind: 99, Node: "n1"}}}
-	if err := Check(set); err == nil || !strings.Contains(err.Error(), "line 7") {
+	if err := CheckEffectsAreKnown(set); err == nil || !strings.Contains(err.Error(), "line 7") {
 		t.Errorf("error %v", err)
 	}
 	if !Ordered(set).Live("n1") || MayStop(set, "n1") {
