@@ -95,7 +95,8 @@ func (o *consoleObserver) recordHangOrExit(set *consoleSet) {
 }
 
 // exitedTooEarlyAfter reports whether the program has exited by itself after a set, with no balance shown, although its
-// file had a further set. To exit at the end of the file is no mistake.
+// file certainly had a further set. To exit at the end of the file is no mistake. That is certain only for a program
+// that is restarted for each set and pauses between sets, so it is false for all others.
 func (o *consoleObserver) exitedTooEarlyAfter(set *consoleSet) bool {
 	showedNoBalance := set.record.Console.Read == 0
 	stoppedByPaxbank := o.program.session == nil

@@ -100,8 +100,9 @@ func (p *consoleProgram) placeInFile(position int) operator.Position {
 	}
 }
 
-// hasSpareSetAfter reports whether the program's file is sure to go on after the set at a position, at least with the
-// spare set. That needs a program that is restarted for each set, was started for this one, and pauses between sets.
+// hasSpareSetAfter reports whether the program's file is sure to go on after the set at a position. paxbank appends a
+// spare set to the file, so that the program does not exit after the last real one. That needs a file that can take
+// one, and a program that is restarted for each set, was started for this one, and pauses between sets.
 func (p *consoleProgram) hasSpareSetAfter(position int) bool {
 	wholeFile := p.operator.TestSet
 	spareNumber := len(p.plan.File.Sets) + 1

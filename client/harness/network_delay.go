@@ -42,7 +42,8 @@ func delayMayBeTheCause(a *attempt) bool {
 }
 
 // showsTimeouts reports whether an attempt has signs of expired timeouts: a wait of the runner that ran out, or a
-// command that the bank refused or did not answer in time.
+// command that the bank refused or did not answer in time. If only a check of speed has failed, waits do not count, and
+// neither do commands that met a fault of the test set.
 func showsTimeouts(a *attempt) bool {
 	// A check of throughput or latency can fail without any timeout. The other checks are about correctness.
 	failedCorrectnessCheck := slices.ContainsFunc(a.verdict.Checks, func(c judge.Check) bool {

@@ -50,7 +50,16 @@ func newNodeSource(parts *sharedParts, dirs bankDirs) *nodeSource {
 func (s *nodeSource) canExecute(*plan.Set) bool { return true }
 
 // executeAndJudge runs the set at a position, on nodes that it starts if necessary, and returns the record with its
-// verdict. It returns an error if the nodes cannot be started, or ctx has ended.
+// verdict. It returns an error if the nodes cannot be started, or ctx has ended before the set begins.
+//
+// Each function on the way to the runner adds one thing:
+//
+//	executeAndJudge           starts the nodes
+//	attemptOrRetryOnNewNodes  replaces nodes that the set before has damaged
+//	attemptOnce               judges the record
+//	execute                   notes the condition of the nodes afterwards
+//	runWithoutRepeatingLogs   keeps the records small if balances are kept
+//	runWithinTimeLimit        cancels the set at its time limit
 func (s *nodeSource) executeAndJudge(ctx context.Context, position int) (*attempt, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -58,12 +67,12 @@ func (s *nodeSource) executeAndJudge(ctx context.Context, position int) (*attemp
 	if err := s.prepareBank(ctx, position); err != nil {
 		return nil, err
 	}
-	return s.attemptOnUsableBank(ctx, position)
+	return s.attemptOrRetryOnNewNodes(ctx, position)
 }
 
-// attemptOnUsableBank executes and judges the set at a position on the running nodes. If the set cannot even begin,
-// because the set before has damaged the nodes, it is executed on new nodes instead.
-func (s *nodeSource) attemptOnUsableBank(ctx context.Context, position int) (*attempt, error) {
+// attemptOrRetryOnNewNodes executes and judges the set at a position on the running nodes. If the set cannot even
+// begin, because the set before has damaged the nodes, it is executed on new nodes instead.
+func (s *nodeSource) attemptOrRetryOnNewNodes(ctx context.Context, position int) (*attempt, error) {
 	defer s.userOutput.clearProgress()
 
 	a := s.attemptOnce(ctx, position)
@@ -104,8 +113,8 @@ func (s *nodeSource) execute(ctx context.Context, position int) (record.Set, err
 	set, failure := s.runWithoutRepeatingLogs(ctx, position)
 	set.Unfinished = cmp.Or(set.Unfinished, whyUnfinished(&set, failure))
 
-	// If the set before has damaged the nodes and they cannot be reset, this set is not to blame. With kept balances
-	// that is no help, because new nodes would lack the balances.
+	// If the set before has damaged the nodes and they cannot be reset, this set is not to blame. The caller then tries
+	// it on new nodes, unless balances are kept, which new nodes would lack.
 	couldNotBegin := isError[*runner.NodesError](failure)
 	if couldNotBegin && s.bank.damaged && !s.plan.KeepState {
 		return set, &earlierDamageError{failure}
@@ -125,9 +134,10 @@ func (s *nodeSource) runWithoutRepeatingLogs(ctx context.Context, position int) 
 		return s.runWithinTimeLimit(ctx, planned)
 	}
 
-	// The runner still knows from the set before what to omit in this one.
+	// OmitLogs holds until its next call. So this set omits what the set before has named here, and it names for the
+	// next set the entries that can no longer change.
 	set, failure := s.runWithinTimeLimit(ctx, planned)
-	s.bank.runner.OmitLogs(set.SettledLogs()) // the next record skips the entries that can no longer change
+	s.bank.runner.OmitLogs(set.SettledLogs())
 	return set, failure
 }
 
@@ -184,10 +194,12 @@ func (s *nodeSource) repeat(ctx context.Context, r repetition) (*attempt, error)
 	if s.repetitionNeedsNewNodes() {
 		s.stopBank()
 	}
+
+	// This starts new nodes if none run, and replays the earlier sets if balances are kept.
 	if err := restoreStartingState(ctx, s.plan, s, r.position); err != nil {
 		return nil, err
 	}
-	return s.attemptOnUsableBank(ctx, r.position)
+	return s.attemptOrRetryOnNewNodes(ctx, r.position)
 }
 
 // replay executes the set at a position only to rebuild its balances. The error says why the nodes cannot go on.

@@ -19,7 +19,7 @@ const (
 	maxAuditItems = 200
 	// maxConcurrentAuditReads is low enough for a slow bank to answer each read in time.
 	maxConcurrentAuditReads = 64
-	// auditRounds is how often a read is sent if it gets no balance.
+	// auditRounds is the number of rounds. A round sends each read that has no balance yet.
 	auditRounds = 2
 	// deadlinesPerRound limits a round: after so many times the deadline of one read, no further read is sent.
 	deadlinesPerRound = 5
@@ -41,8 +41,8 @@ type auditor struct {
 }
 
 // readBalancesBack reads a sample of the items that the set names, in the clusters that have a majority, and records
-// the answers. It retries the reads that get no balance. It then waits until the nodes are idle again, unless the last
-// such wait has timed out.
+// the answers. Reads that get no balance get a second round, and then a stuck check. It then waits until the nodes are
+// idle again, unless the last such wait has timed out.
 func (a *auditor) readBalancesBack(ctx context.Context) {
 	if ctx.Err() != nil {
 		return
@@ -50,16 +50,16 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 	a.record.set.Audit = a.plannedReads()
 
 	for range auditRounds {
-		a.sendUnansweredReads(ctx)
+		a.sendRoundOfReads(ctx)
 
 		// A second round would only time out again if a cluster has no leader or the bank is stuck. It is not worth its
 		// time in a run that only searches for a smaller failing set (Shrinking).
-		wouldTimeOutAgain := a.leaderless.gaveUpOnAnyCluster(ctx) || a.limits.history().MidflightSetIsStuck()
+		wouldTimeOutAgain := a.leaderless.anyIsStillLeaderless(ctx) || a.limits.history().MidflightSetIsStuck()
 		if wouldTimeOutAgain || a.limits.settings.Shrinking {
 			break
 		}
 	}
-	a.checkUnansweredReads(ctx)
+	a.retryToTellStuckFromSlow(ctx)
 
 	// A bank may write reads to its log. So wait until it is idle again, unless the wait before the audit timed out.
 	if a.limits.history().NodesBecameIdle() {
@@ -70,7 +70,8 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 // plannedReads returns the reads, still without answers, that check the final balances of a set. They cover up to 200
 // of the items that the set names in each cluster with a majority, and are sorted by item.
 func (a *auditor) plannedReads() (reads []record.AuditRead) {
-	reachesBank := !a.traits.behindAdapter.Load() // a translating program in front of a node answers reads itself
+	// Behind an adapter, which is a translating program in front of a node, the adapter answers and not the bank.
+	reachesBank := !a.traits.behindAdapter.Load()
 
 	for cluster, items := range a.items.namedIn(a.record.set) {
 		if !a.responsive.formMajorityIn(cluster) {
@@ -85,12 +86,13 @@ func (a *auditor) plannedReads() (reads []record.AuditRead) {
 	return reads
 }
 
-// sendUnansweredReads sends each read of the final balances once that has no balance yet, several at a time, and
+// sendRoundOfReads makes one attempt at each final read that has no balance yet, several at a time, and
 // records the answers. If time runs out, the reads that were never sent are removed from the record.
-func (a *auditor) sendUnansweredReads(ctx context.Context) {
+func (a *auditor) sendRoundOfReads(ctx context.Context) {
 	set := a.record.set
 
-	// The usual deadline of 5 s gives 2 s. A user who raises the deadline for a slow machine raises this one too.
+	// The bank is idle now, so these reads get only 2 s where a command gets 5 s. A user who raises the deadline for a
+	// slow machine raises this one too.
 	deadline := max(auditReadTimeout, a.limits.settings.Deadline*2/5)
 	endOfRound := time.Now().Add(deadlinesPerRound * deadline)
 
@@ -117,10 +119,10 @@ func (a *auditor) sendUnansweredReads(ctx context.Context) {
 	set.Audit = slices.DeleteFunc(set.Audit, wasNeverSent)
 }
 
-// checkUnansweredReads retries the reads of the final balances that still have no answer, to tell a stuck bank from a
-// slow one. It begins no further read after 45 s, by default. If a set ends with a fault command, only these reads can
-// show that the bank has not recovered from it.
-func (a *auditor) checkUnansweredReads(ctx context.Context) {
+// retryToTellStuckFromSlow retries the reads of the final balances that still have no answer, to tell a stuck bank from
+// a slow one. It begins no further read after 45 s, by default. If a set ends with a fault command, only these reads
+// can show that the bank has not recovered from it.
+func (a *auditor) retryToTellStuckFromSlow(ctx context.Context) {
 	end := time.Now().Add(a.limits.current().StuckCheck())
 
 	for i := range a.record.set.Audit {
@@ -132,8 +134,8 @@ func (a *auditor) checkUnansweredReads(ctx context.Context) {
 }
 
 // concurrentAuditReads returns how many reads of the final balances may be under way at a time. It is a constant,
-// except after a generated set with many concurrent transfers. There it is a third of the number of requests that the
-// bank was given at a time, because these reads have a shorter deadline.
+// except after a generated set with many concurrent transfers. Such a set has found out how many requests the bank can
+// take within a deadline. These reads get only 2/5 of that deadline, so only a third as many run at a time.
 func concurrentAuditReads(set *record.Set) int {
 	if !set.Set.Traffic {
 		return maxConcurrentAuditReads

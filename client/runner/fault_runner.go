@@ -13,8 +13,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// cutByPartition is the reason that the proxy stores for a link that P has cut. A link that F has cut has the id of the
-// failed node as its reason. So H and R each heal only their own cuts.
+// cutByPartition is the reason that the proxy stores for a link that P has cut. With --fault partition, F cuts links
+// too, and their reason is the id of the failed node. So H and R each heal only their own cuts.
 const cutByPartition = "P"
 
 var errUnknownFault = errors.New("paxbank cannot execute this kind of command")
@@ -27,6 +27,8 @@ var errUnknownFault = errors.New("paxbank cannot execute this kind of command")
 //	P(n1 | n2, n3)  cuts the links between groups of nodes
 //	H               heals these links
 //	PrintReshard    moves items between clusters, by the bank's own plan
+//
+// The flag --fault says how F and LF fail a node. With --fault partition, they cut all links of the node.
 type faultRunner struct {
 	traits     *bankTraits       // what is known about the kind of bank
 	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
@@ -54,7 +56,7 @@ type faultRunner struct {
 // commands to end. A command that would change nothing, such as F for a node that is down, is only recorded.
 //
 // After a fault, execute waits until the nodes of a cluster that has lost its majority have noticed the loss. It also
-// waits for new leaders, if the bank may elect only on a request.
+// waits for new leaders, if the bank is allowed to put off its election until a request arrives.
 func (f *faultRunner) execute(ctx context.Context, position int) {
 	command := f.record.set.Set.Commands[position]
 
@@ -128,8 +130,8 @@ func (f *faultRunner) timeFailoversAndSendRoster(ctx context.Context, line int) 
 	f.roster.sendAfterFault(ctx, line)
 }
 
-// failLeaders executes LF. If a cluster is electing, it first waits for the leader. A cluster without a majority has
-// none. With --fault partition it returns the leader that each cluster had, and otherwise nil.
+// failLeaders executes LF. If a cluster is electing, it first waits for the leader. It skips clusters without a
+// majority. With --fault partition, failLeaders returns the leader that each cluster had, and otherwise nil.
 func (f *faultRunner) failLeaders(ctx context.Context, command testset.Command) (leadersBeforeCut []string) {
 	f.exits.recordCrashes()
 	clusters := f.nodes.clustersWhere(func(cluster int) bool {
@@ -158,7 +160,8 @@ func (f *faultRunner) recoverNode(ctx context.Context, command testset.Command) 
 
 	f.timeFailoversAndSendRoster(ctx, command.Line) // the cluster may have its majority again
 
-	// Waits ignore a node that has stopped answering. If that node leads, the wait below has to see it.
+	// Ask the nodes again that had stopped answering, since waits ignore them. One of them may be the leader with which
+	// the recovered node must catch up.
 	f.idleWaiter.retryUnresponsiveNodes(ctx)
 
 	f.waitForReturnedNode(ctx, command.Node)
@@ -232,7 +235,7 @@ func (f *faultRunner) finishBlockedWork(ctx context.Context) {
 }
 
 // sendClientsToDeposedLeaders makes the next requests go first to each leader that a cut has just separated from its
-// majority. Such a leader cannot know what the others commit, so a right bank must not answer from it.
+// majority. Such a leader cannot know what the others commit, so a correct bank must not let it answer.
 func (f *faultRunner) sendClientsToDeposedLeaders(leadersBeforeCut []string) {
 	f.timer.askingDeposedLeader = nil
 

@@ -40,9 +40,9 @@ func (l *leaderlessClusters) gaveUpOnAnyOf(ctx context.Context, clusters ...int)
 	})
 }
 
-// gaveUpOnAnyCluster reports whether the runner has given up on the election in some cluster. It asks the nodes of such
-// a cluster for their status, because a leader may have appeared meanwhile.
-func (l *leaderlessClusters) gaveUpOnAnyCluster(ctx context.Context) bool {
+// anyIsStillLeaderless reports whether some cluster on whose election the runner has given up still has no leader. It
+// asks the nodes of such a cluster for their status, because a leader may have appeared meanwhile.
+func (l *leaderlessClusters) anyIsStillLeaderless(ctx context.Context) bool {
 	return l.gaveUpOnAnyOf(ctx, l.nodes.clustersWithMajority()...)
 }
 

@@ -38,7 +38,7 @@ func TestWhenWaitsForAClusterAreShort(t *testing.T) {
 				t.Error("the first command does not get its deadline")
 			}
 			s.sender.noteWhetherClustersWork(&record.Call{Command: works.Command, Reply: outcome.Reply{Outcome: outcome.Unknown}})
-			if s.leaderless.gaveUpOnAnyCluster(t.Context()) != c.want || s.sender.needsLeaderlessCluster(t.Context(), &works) != c.want {
+			if s.leaderless.anyIsStillLeaderless(t.Context()) != c.want || s.sender.needsLeaderlessCluster(t.Context(), &works) != c.want {
 				t.Fatalf("want stalled to be %t", c.want)
 			}
 			never := func(context.Context) (bool, string) { return false, "nothing" }

@@ -11,19 +11,21 @@ import (
 
 // request is a transfer or a read of a mid-flight set, which injects faults while transfers are under way. The command
 // Resend can send one request several times, even concurrently.
+//
+// The command Wait(idle) ends all faults, and so does the end of the set. The answers to the sends so far are then
+// combined into one outcome in the record.
 type request struct {
 	// callIndex is the position of the request's call in the record.
 	callIndex int
 	client    *session.Session
 	// transfer has the client id and the timestamp under which every send goes out. It is nil for a read.
 	transfer *session.Repeatable
-	// sends are the sends since the faults last ended, as they do at Wait(idle).
+	// sends are the sends since the faults last ended.
 	sends []*send
 
-	// outcomeIsRecorded says that the answers to the sends have been combined into an outcome in the record. That
-	// happens when the faults end, as they do at Wait(idle).
+	// outcomeIsRecorded says that the answers to the sends have been combined into an outcome in the record.
 	outcomeIsRecorded bool
-	// outcomeIsFinal says that the recorded outcome must also hold for all later sends.
+	// outcomeIsFinal says that the bank must give every later send the recorded outcome too, as after a commit.
 	outcomeIsFinal bool
 	// isAdapterReadDuringFault marks a read that says nothing about the bank. An adapter (a program in front of a node
 	// that translates paxbank's calls) answers it from its node's stored balance, and during a fault that may be a
@@ -48,7 +50,7 @@ type send struct {
 // and how many calls to nodes the sends have made together.
 //
 // Say that one send was aborted and another was committed. Then the request is committed. If one was aborted and
-// another has no answer, the request is unknown. It is without effect only if every send was. Among equal answers, the
+// another has no answer, the request is unknown. It is aborted only if every send was refused. Among equal answers, the
 // first counts.
 func (r *request) waitForSends() (decisive *send, attempts int) {
 	for _, s := range r.sends {
@@ -65,7 +67,9 @@ func (r *request) waitForSends() (decisive *send, attempts int) {
 }
 
 // precedence ranks the outcomes that the sends of one request can have. The send with the highest rank decides the
-// outcome of the request. Refusals, which are not listed, have the lowest rank.
+// outcome of the request. From the top: committed, insufficient funds, invalid, unknown, and last the refusals such as
+// aborted, after which a request may be tried again. The first three are the bank's decision on the request, so they
+// also hold for a send without an answer.
 func precedence(o outcome.Outcome) int {
 	ascending := []outcome.Outcome{outcome.Unknown, outcome.Invalid, outcome.InsufficientFunds, outcome.Committed}
 	return slices.Index(ascending, o)

@@ -16,9 +16,9 @@ const (
 	// other. It is below the usual deadline.
 	maxTimePerWindow = 4 * time.Second
 
-	// minWindow still lets two requests meet.
+	// minWindow still lets two requests run concurrently.
 	minWindow = 2
-	// sufficientWindow lets all transfers start on time that generated traffic sends before a fault.
+	// sufficientWindow is large enough not to delay any of the transfers that generated traffic starts before a fault.
 	sufficientWindow = 16
 	maxWindow        = 48
 )
@@ -49,8 +49,7 @@ func (w *trafficWindow) open() {
 }
 
 // enter waits until the cluster of a command has room for another request, and returns at once if requests are not
-// limited. The caller calls leave when its request has ended. If a small limit holds a request back, the record says
-// so.
+// limited. The caller calls leave when its request has ended.
 func (w *trafficWindow) enter(command *testset.Command) (leave func()) {
 	if w.slots == nil {
 		return func() {}
@@ -59,7 +58,7 @@ func (w *trafficWindow) enter(command *testset.Command) (leave func()) {
 	cluster, _ := w.items.clusterOf(command.Items()[0])
 	slots := w.slots[cluster]
 
-	// The record says so if a small window has held a request back, because the bank was then tested with less traffic.
+	// Record the size of a small window if it delays a request, because the bank is then tested with less traffic.
 	isFull := len(slots) == cap(slots)
 	if isFull && cap(slots) < sufficientWindow {
 		w.set.Midflight.Window = cap(slots)
@@ -70,7 +69,8 @@ func (w *trafficWindow) enter(command *testset.Command) (leave func()) {
 }
 
 // trafficWindowFor returns how many requests a bank can be given at a time. It looks at the calls before the first
-// Start, which had the bank to themselves. A bank that needs 500 ms for a transfer gets 4 s / 500 ms = 8.
+// command Start, which sends a transfer without waiting for it. These ran one at a time. A bank that needs 500 ms for a
+// transfer gets 4 s / 500 ms = 8.
 func trafficWindowFor(calls []record.Call) int {
 	// The fastest call of each kind counts, because the others may have waited for a connection or a processor.
 	fastest := map[string]time.Duration{}
@@ -83,6 +83,7 @@ func trafficWindowFor(calls []record.Call) int {
 		fastest[call.Kind] = min(fastestSoFar, call.Latency())
 	}
 
-	perTransfer := max(fastest[intraClusterCall], fastest[crossClusterCall], maxTimePerWindow/maxWindow)
-	return max(int(maxTimePerWindow/perTransfer), minWindow)
+	perTransfer := max(fastest[intraClusterCall], fastest[crossClusterCall], time.Nanosecond) // never 0
+	fitting := min(maxTimePerWindow/perTransfer, maxWindow)
+	return max(int(fitting), minWindow)
 }

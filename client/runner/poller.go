@@ -24,12 +24,12 @@ type poller struct {
 	display    *progressDisplay    // the progress line on the user's screen
 }
 
-// pollResult says how a wait has ended. It is empty if the condition was met, or the run was interrupted.
+// pollResult says how a wait has ended. It has no timeout if the condition was met, or the run was interrupted.
 type pollResult struct {
 	// timeoutText is a sentence such as "timed out after 10s waiting for a leader in c1", or "".
 	timeoutText string
-	// problems has an entry if the wait reached its total limit while the bank still made progress. The caller adds its
-	// own problem for the timeout.
+	// problems has an entry if the wait reached its total limit: progress extends a wait, but only up to that. The
+	// caller adds its own problem for the timeout.
 	problems []record.Problem
 }
 
@@ -37,16 +37,17 @@ type pollResult struct {
 func (r pollResult) timedOut() bool { return r.timeoutText != "" }
 
 // pollUntil calls poll until poll reports success. It gives up when the bank has made no progress for the given time.
-// It gives up within a second if the bank is known to be wrong, and a cluster whose election has timed out still has no
-// leader.
+//
+// The wait is cut to at most a second while p.leaderless knows of a cluster that is not worth waiting for: the bank has
+// failed another set, the cluster's election has timed out, and it still has no leader.
 func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll waiting.Poll) pollResult {
-	if !p.leaderless.gaveUpOnAnyCluster(ctx) {
+	if !p.leaderless.anyIsStillLeaderless(ctx) {
 		return p.pollFor(ctx, timeout, poll)
 	}
 
 	shortTimeout := p.limits.current().WhileLeaderless().Round(10 * time.Millisecond)
 	shortWait := p.pollFor(ctx, min(timeout, shortTimeout), poll)
-	if !shortWait.timedOut() || p.leaderless.gaveUpOnAnyCluster(ctx) {
+	if !shortWait.timedOut() || p.leaderless.anyIsStillLeaderless(ctx) {
 		return shortWait
 	}
 
@@ -56,7 +57,8 @@ func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll wait
 	return fullWait
 }
 
-// pollFor calls poll until poll reports success, or the bank has made no progress for the whole given time. During a
+// pollFor calls poll until poll reports success, the bank has made no progress for the given time, or the wait has
+// reached its total limit. During a
 // long wait, it shows the user what the runner is waiting for.
 func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waiting.Poll) pollResult {
 	began := p.clock.now()
@@ -70,8 +72,8 @@ func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll waitin
 		done, waitingFor = poll(ctx)
 
 		waitIsEnding := rpc.CutShort(ctx)
-		missedAnswers := strings.HasPrefix(waitingFor, statusOfNode) || waitIsEnding
-		if !missedAnswers {
+		textNamesOnlyAFailedCall := strings.HasPrefix(waitingFor, statusOfNode) || waitIsEnding
+		if !textNamesOnlyAFailedCall {
 			waitedForWhileAllAnswered = waitingFor
 		}
 		if !done {

@@ -79,7 +79,7 @@ func (t *tracer) callTrace(ctx context.Context, ids []string, request *pb.TraceR
 	})
 
 	for i, id := range asked {
-		// A node that lacks the call is never asked again. After any other error, the next set tries again.
+		// A node that lacks the call is never asked again. After any other error, the next call tries again.
 		t.traits.lacksTrace[id] = status.Code(errs[i]) == codes.Unimplemented
 		if errs[i] == nil {
 			recordings = append(recordings, answers[i])

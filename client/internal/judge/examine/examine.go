@@ -90,7 +90,7 @@ func itemsWithEarlierErrors(set *record.Set, expected []testset.Expectation) []i
 
 // withdrawInapplicableRows makes the findings of expected rows unknown if the set did not run under the conditions
 // that the rows were written for. A row about speed needs the set's network delay. Any other row needs the balances
-// that the earlier sets leave.
+// that the earlier sets leave, but stays as it is if it has passed.
 func withdrawInapplicableRows(set *record.Set, findings []finding.Finding) {
 	whyStartDiffers := set.Departure // with kept balances, for example "set 1 was not run"
 

@@ -69,7 +69,7 @@ func compareCalls(ev *onnodes.Evidence, row *testset.Expectation, positions []in
 		if callVerdict != result.Pass {
 			misses++
 		}
-		if result.MoreSevere(verdict, callVerdict) != verdict {
+		if isWorstSoFar := result.Compare(callVerdict, verdict) < 0; isWorstSoFar {
 			verdict = callVerdict
 			worst = &ev.Set.Calls[position]
 		}
@@ -115,7 +115,8 @@ func answerOf(row *testset.Expectation, call *record.Call) string {
 	return string(call.Outcome)
 }
 
-// compareCall returns whether the call at a position meets a row. It is unknown if the call has no outcome.
+// compareCall returns whether the call at a position meets a row. It is unknown if the call has no outcome, and the
+// final balances do not show the wanted one either.
 func compareCall(ev *onnodes.Evidence, row *testset.Expectation, position int) result.Verdict {
 	call := &ev.Set.Calls[position]
 
@@ -139,10 +140,11 @@ func compareCall(ev *onnodes.Evidence, row *testset.Expectation, position int) r
 //
 //   - An answer that the row itself names stands only for itself.
 //   - A missing answer stands for the outcome that the final balances show.
-//   - A refusal without a reason stands for each reason that the set gives. So "failed" meets a row that wants
-//     insufficient_funds, if the sender can have lacked the money.
+//   - A refusal without a reason stands for each reason for which a correct bank could refuse the command. So
+//     "failed" meets a row that wants insufficient_funds, if the sender can have lacked the money. Under the lenient
+//     rules, "aborted" counts as a refusal without a reason too.
 //
-// A row and its negation get the same list.
+// The list does not depend on whether the row demands or forbids an outcome.
 func meaningsOfAnswer(ev *onnodes.Evidence, row *testset.Expectation, position int) []outcome.Outcome {
 	call := &ev.Set.Calls[position]
 	if slices.ContainsFunc(row.Conditions, func(c testset.Condition) bool { return c.Outcome == call.Outcome }) {
@@ -155,11 +157,17 @@ func meaningsOfAnswer(ev *onnodes.Evidence, row *testset.Expectation, position i
 	}
 
 	abortedMeansAnything := actual == outcome.Aborted && ev.Index.Lenient()
-	if lacksReason := actual == outcome.Failed || abortedMeansAnything; !lacksReason {
-		return []outcome.Outcome{actual}
+	if lacksReason := actual == outcome.Failed || abortedMeansAnything; lacksReason {
+		return rightRefusals(ev, position)
 	}
+	return []outcome.Outcome{actual}
+}
 
-	if ev.PredictedWithoutTimeouts != nil && position < len(ev.Index.CommandOfCall) {
+// rightRefusals returns the reasons for which a correct bank could refuse the call at a position, or only "failed" if
+// none is known. A timeout is no such reason, since a slow bank must earn no points by it.
+func rightRefusals(ev *onnodes.Evidence, position int) []outcome.Outcome {
+	isCommandOfSet := position < len(ev.Index.CommandOfCall)
+	if ev.PredictedWithoutTimeouts != nil && isCommandOfSet {
 		predicted := ev.PredictedWithoutTimeouts.Commands[ev.Index.CommandOfCall[position]].Outcomes
 		if reasons := lists.Filtered(predicted, outcome.Outcome.WithoutEffect); len(reasons) > 0 {
 			return reasons

@@ -137,7 +137,7 @@ func CheckAnswersAlone(index *indexed.Index, predicted *oracle.Expectation, answ
 
 	// In both of these cases, the search ran out of steps before it had proved anything.
 	unfinishedWithoutFailure := len(best.OutOfSteps) > 0 && len(best.Refuted) == 0
-	if best.hasUntriedHypotheses || unfinishedWithoutFailure {
+	if best.refutationIsInconclusive || unfinishedWithoutFailure {
 		return []finding.Finding{searchGaveUp(ev, best)}
 	}
 

@@ -24,7 +24,7 @@ func checkBalances(ev *Evidence, ranToEnd bool) []finding.Finding {
 	best := ev.Best
 	// A hypothesis says which nodes the command LF ("stop the leader") has stopped. One that was not tried might
 	// explain the refuted groups.
-	if best.hasUntriedHypotheses {
+	if best.refutationIsInconclusive {
 		return []finding.Finding{searchGaveUp(ev, best)}
 	}
 
@@ -98,7 +98,7 @@ func judgeWithNothingToCompare(ev *Evidence) finding.Finding {
 // guesses about which nodes were stopped, or one group of items has used up its steps.
 func searchGaveUp(ev *Evidence, solution *Solution) finding.Finding {
 	f := finding.Unknown(kindWitness).Want(onboth.OneExecution).Got(onboth.Unsettled)
-	if solution.hasUntriedHypotheses {
+	if solution.refutationIsInconclusive {
 		f.Explain("no witness was found, and there are too many ways in which LF can have failed nodes to try them all")
 		return f
 	}

@@ -48,8 +48,8 @@ func itemsOfBlockedTransfers(ev *Evidence, h *Hypothesis) map[int64]int {
 	return items
 }
 
-// certainlyCouldFinish reports whether the clusters of the transfer at a position have certainly worked together, in
-// the transfer's batch or in a later one. A batch is the commands between two faults.
+// certainlyCouldFinish reports whether the clusters of the transfer at a position certainly had majorities that reached
+// each other, in the transfer's batch or in a later one. A batch is the commands between two faults.
 func certainlyCouldFinish(ev *Evidence, h *Hypothesis, position int) bool {
 	for batch := ev.BatchOf(position); batch <= ev.Oracle.Batches(); batch++ {
 		if accessIn(ev, h, position, batch).Certain {

@@ -14,7 +14,8 @@ import (
 // stopped. Each of them may lag, so a printed 10 for item 1 fits both executions. The item may end with 5 or with 10.
 
 // ambiguousItems returns the items whose final balance differs between the solution's execution and another one that
-// explains the output as well. It stops looking when its steps run out. The result is empty unless the solution
+// explains the output as well. It looks only at clusters whose nodes may all lag, and passes over transfers that may
+// commit in a later set. It stops looking when its steps run out. The result is empty unless the solution
 // explains everything.
 func ambiguousItems(ev *Evidence, solution *Solution) map[int64]bool {
 	if !solution.explainsAll() {

@@ -102,7 +102,7 @@ func countStopsWithoutEffect(set *record.Set, stops []int) (count int) {
 // mayHaveWitness runs a short search for an execution that explains a console's set. In doubt, it says yes.
 func mayHaveWitness(set *record.Set) bool {
 	ev, err := gatherAndSolve(set, withSteps(probeSteps))
-	if searchIsInconclusive := err != nil || ev.Best.hasUntriedHypotheses; searchIsInconclusive {
+	if searchIsInconclusive := err != nil || ev.Best.refutationIsInconclusive; searchIsInconclusive {
 		return true
 	}
 	return len(ev.Best.Refuted)+len(ev.Best.missingOn) == 0

@@ -14,17 +14,18 @@ import (
 )
 
 // This file revises the verdict of a set for a course with local execution. In such a course, each client has a server
-// of its own. If the sender has the money, the transfer is covered, and that server executes it alone. The other
-// servers learn of it at the next consensus, and no record says when that was.
+// of its own. A transfer is called covered if its sender has the money. The sender's server executes it alone. The
+// other servers learn of it at the next consensus, and no record says when that was.
 //
 // For example, A and B start with 10, and A sends 3 to B. A's server shows A with 7, while B's server may show B with
-// 10 or with 13. So most balances cannot be judged, and only what is wrong in every bank fails.
+// 10 or with 13. So most balances cannot be judged. The set fails only for what no rules allow, such as an overdraft.
 
 // UnderLocalExecution revises the results of a set for a course with local execution. predicted may be nil, and ev is
 // nil unless the output of a console was judged.
 //
-// The set can pass in two ways. All its transfers had a majority, and all nodes know of them. Or none had a majority,
-// and each server shows its own transfers. Any other set that does not fail is unknown.
+// The set can pass in two ways, and any other set that does not fail is unknown:
+//   - Every transfer had a majority, and the ordinary checks pass.
+//   - No transfer had a majority, and each server shows the transfers of its own client.
 func UnderLocalExecution(
 	results finding.Results, set *record.Set, predicted *oracle.Expectation, ev *Evidence,
 ) finding.Results {
@@ -40,7 +41,7 @@ func UnderLocalExecution(
 	}
 
 	withMajority, withoutMajority := countTransfersByMajority(set, predicted)
-	allHadMajority := withoutMajority == 0
+	allHadMajority := withoutMajority == 0 // also without a prediction: the ordinary checks then decide
 	noneHadMajority := withoutMajority > 0 && withMajority == 0
 
 	ranLocally := false
@@ -48,12 +49,12 @@ func UnderLocalExecution(
 		ranLocally = passIfRanLocally(&results, ev)
 	}
 
-	// A failure that is left assumes a replicated bank, so it makes the set only unknown.
 	canBeJudged := allHadMajority || ranLocally
 	if canBeJudged && results.Verdict() != result.Fail {
 		return results
 	}
 
+	// Any check that still fails assumes a replicated bank, so the set is only unknown.
 	f := finding.Unknown(KindLocalExecution).Want("a replicated state").Got("local states").Titled("execution: local")
 	f.Explain("in this course a covered transfer executes on the sender's server alone, " +
 		"and the receiver learns of it at the next consensus; " +

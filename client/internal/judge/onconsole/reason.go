@@ -23,7 +23,7 @@ import (
 // nil if the search has not tried every hypothesis about which nodes were stopped, since another one might explain the
 // output.
 func findReasons(ev *Evidence, solution *Solution) map[*witness.Problem]*finding.Finding {
-	if solution.hasUntriedHypotheses {
+	if solution.refutationIsInconclusive {
 		return nil
 	}
 

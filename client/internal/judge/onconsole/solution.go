@@ -33,8 +33,8 @@ type Solution struct {
 	// assumesIdleCluster is true if a refuted group has a transfer that the hypothesis forbids to commit, because it
 	// takes the transfer's cluster to have stopped committing.
 	assumesIdleCluster bool
-	// hasUntriedHypotheses is true if groups are refuted, but the budget ran out before all hypotheses were tried.
-	hasUntriedHypotheses bool
+	// refutationIsInconclusive is true if groups are refuted, but the budget ran out before all hypotheses were tried.
+	refutationIsInconclusive bool
 }
 
 // explainsAll reports whether an execution was found for every group of connected items, and no changed balance is
@@ -42,7 +42,9 @@ type Solution struct {
 func (s *Solution) explainsAll() bool { return len(s.Refuted)+len(s.OutOfSteps)+len(s.missingOn) == 0 }
 
 // isCertainlyRefuted reports whether some group has no witness, and no other hypothesis is left to try.
-func (s *Solution) isCertainlyRefuted() bool { return len(s.Refuted) > 0 && !s.hasUntriedHypotheses }
+func (s *Solution) isCertainlyRefuted() bool {
+	return len(s.Refuted) > 0 && !s.refutationIsInconclusive
+}
 
 // badness ranks solutions. It is 0 if the solution explains the whole output. Otherwise these count, and each outweighs
 // the ones after it:

@@ -39,7 +39,8 @@ func solve(ev *Evidence, budget int) (best *Solution) {
 
 	for hypothesis := range ev.Hypotheses {
 		if hasTriedOne := best != nil; hasTriedOne && budget <= 0 {
-			best.hasUntriedHypotheses = len(best.Refuted) > 0
+			// An untried hypothesis might explain what the best one so far cannot.
+			best.refutationIsInconclusive = len(best.Refuted) > 0
 			break
 		}
 
@@ -59,27 +60,31 @@ func solve(ev *Evidence, budget int) (best *Solution) {
 	return best
 }
 
-// solveUnder searches under one hypothesis for an execution that explains the output. It searches each group of items
-// (accounts) that transfers connect by itself, and subtracts the steps that it took from budget.
+// solveUnder searches under one hypothesis for an execution that explains the output. Items (accounts) that transfers
+// link form a group, and each group is searched separately. It subtracts the steps that it took from budget.
 func solveUnder(ev *Evidence, h *Hypothesis, budget *int) *Solution {
 	solution := &Solution{
 		Hypothesis: h, comparedBalances: countComparable(ev, h),
 		finalBalances: map[int64]int64{}, missingOn: map[int64][]string{},
 	}
+
+	// A hypothesis may also say that a cluster commits nothing from some batch on. If only that refutes a group, the
+	// failure says less about the bank, so such a solution is ranked lower.
 	isSentToIdleCluster := func(transfer witness.Transfer) bool {
 		return isIdleIn(ev, h, transfer.ID, ev.BatchOf(transfer.ID))
 	}
 
+	stepsLeft := budget
 	for _, group := range ev.Problem(h).Groups() {
 		// Once a group is refuted, the hypothesis has failed, and further groups only complete the report. They get no
 		// budget, which leaves them the quick attempts that witness.Solve makes for free.
 		if len(solution.Refuted) > 0 {
-			budget = new(0)
+			stepsLeft = new(0) // the caller keeps the rest of its budget
 		}
 
-		switch verdict, execution := witness.Solve(group, budget); verdict {
+		switch verdict, execution := witness.Solve(group, stepsLeft); verdict {
 		case witness.Found:
-			solution.addWitness(ev, group, execution, budget)
+			solution.addWitness(ev, group, execution, stepsLeft)
 		case witness.OutOfSteps:
 			solution.OutOfSteps = append(solution.OutOfSteps, group)
 		case witness.Refuted:
@@ -98,8 +103,9 @@ func countComparable(ev *Evidence, h *Hypothesis) (count int) {
 	for i := range h.Replicas {
 		replica := &h.Replicas[i]
 		count += lists.Count(ev.printedBy[replica.ID], func(printed *record.Printed) bool {
-			// The node may still have the state of an earlier set, and the record does not say what that was.
-			mayShowAnything := replica.Inherited && ev.Set.Console.Stale == nil
+			mayHaveEarlierState := replica.Inherited
+			earlierStatesAreRecorded := ev.Set.Console.Stale != nil
+			mayShowAnything := mayHaveEarlierState && !earlierStatesAreRecorded
 			return !mayShowAnything && certainlyHoldsItem(ev, replica, printed.Item)
 		})
 	}

@@ -99,7 +99,8 @@ func wrongRead(read *record.AuditRead, want int64) finding.Finding {
 }
 
 // compareReadWithReplicas compares a read with the balances that the up-to-date nodes of its cluster report. The
-// result is empty if they agree. Otherwise it has one finding, and the committed transfers decide which side it blames.
+// result is empty if they agree, or if the balances may include undecided transfers that no log names. Otherwise it has
+// one finding, and the committed transfers decide which side it blames.
 func compareReadWithReplicas(ev *Evidence, cluster int, read *record.AuditRead) []finding.Finding {
 	if !ev.prepared[cluster].allLogged {
 		return nil // the balances may include undecided transfers that are not known

@@ -27,7 +27,8 @@ func nodesThatMayLag(ev *Evidence) []string {
 // next transfer before they catch up.
 func nodesAwaitingTransfer(ev *Evidence) []string {
 	// If faults come between requests, the oracle works out from the commands which nodes came back too late.
-	if ev.commits != nil {
+	// ev.commits is the result of commitsByBatch, which is nil in all other cases, and under the strict rules.
+	if catchUpFollowsCommits := ev.commits != nil; catchUpFollowsCommits {
 		cameBackLate := oracle.LateNodes(&ev.Set.Set, ev.Set.Topology, ev.OracleOptions())
 		return slices.DeleteFunc(cameBackLate, func(id string) bool { return caughtUpWrongly(ev, id) })
 	}
@@ -51,18 +52,19 @@ func nodesSlowedByMachine(ev *Evidence) []string {
 }
 
 // commitsByBatch returns in which batches each cluster has committed a transfer. A batch is the commands between two
-// faults. Under the lenient rules, a commit obliges a node that came back before it to catch up. The result is nil if
-// that rule does not apply to the set, or if the oracle, which predicts the results of a correct bank, cannot follow
-// it.
+// faults. Under the lenient rules, a commit obliges a node that came back before it to catch up. The result is nil
+// under the strict rules, if faults come while requests are under way, if no node comes back, or if the oracle cannot
+// predict the results of the set.
 //
 // A transfer that had to commit counts even if the bank has refused it. Otherwise a bank that refuses everything would
 // never have to catch up.
 func commitsByBatch(ev *Evidence) oracle.Commits {
 	set := ev.Set
-	const bringsNodeBack = faults.Starts | faults.Cuts // one partition can end another
+	const faultsThatMayReconnect = faults.Starts | faults.Cuts // one partition can end another
 	someNodeStartsBehind := len(set.Outdated) > 0
-	nodeComesBack := someNodeStartsBehind || bringsNodeBack.In(&set.Set)
-	if set.Set.Midflight() || !ev.Index.Lenient() || !nodeComesBack {
+	nodeComesBack := someNodeStartsBehind || faultsThatMayReconnect.In(&set.Set)
+	hasMidflightFaults := set.Set.Midflight()
+	if hasMidflightFaults || !ev.Index.Lenient() || !nodeComesBack {
 		return nil
 	}
 
@@ -84,11 +86,11 @@ func commitsByBatch(ev *Evidence) oracle.Commits {
 	})
 }
 
-// caughtUpWrongly reports whether a node has applied as many entries as any other, yet has balances that its cluster
-// never had. Lag does not explain such a node.
+// caughtUpWrongly reports whether a node has applied as many entries as any live node of its cluster, yet has balances
+// that its cluster never had. Lag does not explain such a node.
 func caughtUpWrongly(ev *Evidence, id string) bool {
 	node := ev.Index.Node(id)
-	if node == nil || node.AppliedIndex == 0 {
+	if node == nil || node.AppliedIndex == 0 { // a bank need not report this index
 		return false
 	}
 	return !appliedFewer(ev.Set, node) && !ev.HasPastState(node)
@@ -112,7 +114,11 @@ func (ev *Evidence) HasPastState(node *record.Node) bool {
 		return true
 	}
 
-	progression, demands := ev.progression(), weakestDemandsOn(node)
+	// The progression knows the transfers of the set in their order. These demands let the node stop at any of them.
+	progression := ev.progression()
+	demands := weakestDemandsOn(node)
+
 	mayBeFromEarlierSet := progression.AsStateOfEarlierSet(node, demands) != states.Impossible
-	return mayBeFromEarlierSet || progression.CanExplain(progression.ChangesOf(node, demands))
+	changesInThisSet := progression.ChangesOf(node, demands)
+	return mayBeFromEarlierSet || progression.CanExplain(changesInThisSet)
 }

@@ -11,6 +11,8 @@ import (
 // For example, a transfer of 5 has not committed. If its sender had only 4 at some moment of the phase, the reason is
 // lack of money. Otherwise it may have found an item (an account) locked. If neither can be, the execution is a dead
 // end.
+//
+// A search skips the states that it has seen. It recognises them by a hash, which every step keeps up to date.
 
 // endPhase goes on to the next phase. It returns false if a transfer would be left out without a reason, or an
 // observation was not made in time.
@@ -22,10 +24,11 @@ func (exec *execution) endPhase() bool {
 		return false
 	}
 
+	// Some observations may first be made at this boundary, so try them now.
 	for _, observation := range ending.observationsBeginning {
 		exec.observeIfMatching(observation)
 	}
-	wasMissed := func(observation int) bool { return exec.observed[observation] == 0 }
+	wasMissed := func(observation int) bool { return exec.observed[observation] == 0 } // it is 1 once it was made
 	if slices.ContainsFunc(ending.observationsDue, wasMissed) || !exec.canAllBeLockedOut(ending, lockedOut) {
 		return false
 	}
@@ -35,8 +38,8 @@ func (exec *execution) endPhase() bool {
 }
 
 // closeTransfers settles the transfers that cannot commit after the ending phase. It leaves out those that have not
-// committed. ok is false if one of them has no reason, or has to commit. lockedOut are those whose reason is a lock;
-// the caller must check that some transfer can have held it.
+// committed. ok is false if one of them has no reason, has to commit, or is needed for the balances. lockedOut are
+// those whose reason is a lock; the caller must check that some transfer can have held it.
 func (exec *execution) closeTransfers(ending *phase) (lockedOut []int, ok bool) {
 	for _, transfer := range ending.mayCommit {
 		t := &exec.model.transfers[transfer]
@@ -49,7 +52,10 @@ func (exec *execution) closeTransfers(ending *phase) (lockedOut []int, ok bool) 
 			exec.dropCommitFromHash(transfer)
 			continue
 		}
-		if exec.choices[transfer] == Commit || !exec.useUpSlack(transfer, LeaveOut) {
+
+		// Without this transfer, the others must still be able to give the observed balances.
+		mustCommit := exec.choices[transfer] == Commit
+		if mustCommit || !exec.useUpSlack(transfer, LeaveOut) {
 			return nil, false
 		}
 
@@ -83,6 +89,8 @@ func (exec *execution) dropCommitFromHash(transfer int) {
 // afresh.
 func (exec *execution) advancePhase() {
 	m := exec.model
+
+	// Clear the entries of the old phase, so that they leave the hash.
 	for _, transfer := range m.phases[exec.phase].mayCommit {
 		exec.setHashed(hashLowest, exec.lowestInPhase, m.transfers[transfer].item[sender], 0)
 	}
@@ -93,6 +101,7 @@ func (exec *execution) advancePhase() {
 		return
 	}
 
+	// All balances that can pay every transfer are alike here. Capping them makes more states equal.
 	for _, transfer := range m.phases[exec.phase].mayCommit {
 		from := m.transfers[transfer].item[sender]
 		exec.setHashed(hashLowest, exec.lowestInPhase, from, min(exec.balance[from], exec.largestRefusable[from]))

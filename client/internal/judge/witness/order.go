@@ -135,8 +135,8 @@ const (
 	ratingNotCloser     = -2
 )
 
-// rateBalance rates the next balance of an item. A balance is needed if an observation has it, or if it is low enough
-// to refuse a transfer that must be left out.
+// rateBalance says whether an item's next balance reaches a needed balance, comes closer to one, or does neither.
+// A balance is needed if an observation has it, or if it is low enough to refuse a transfer that must be left out.
 func (o *orderSearch) rateBalance(item int, next int64) int64 {
 	s, exec := o.search, o.execution
 	s.chargeSteps(1 + (len(o.refusalsOf[item])+len(s.model.midPhaseBalances[item]))/4)
