@@ -93,7 +93,7 @@ func (s *smallSet) justified(path []smallState) bool {
 	for i, t := range s.transfers {
 		done := now.committed>>i&1 == 1
 		poor := slices.ContainsFunc(path, func(at smallState) bool { return at.batch == t.batch && at.balances[t.from] < t.amount })
-		if t.batch == now.batch && !done && !poor && s.majorities(t, t.batch) {
+		if t.batch == now.batch && !done && !poor && s.majorities(t, t.batch) && !s.heldUp(t) {
 			losers = append(losers, t)
 		} else if t.batch == now.batch || done && !s.majorities(t, t.batch) {
 			won[t.from], won[t.to] = true, true
@@ -115,15 +115,15 @@ func (s *smallSet) justified(path []smallState) bool {
 }
 
 // states returns the balances of its two items that a node may show after an execution.
-func (s *smallSet) states(path []smallState, node int) (list [][2]int64) {
+func (s *smallSet) states(path []smallState, node int) (list [][2]int64, current bool) {
 	c, end := node/3, len(path)-1
 	barrier := slices.IndexFunc(path, func(at smallState) bool { return at.batch == 1 })
 	member := func(batch int) bool { return s.live[batch][node] && s.liveIn(batch, c) >= 2 }
 	since := slices.ContainsFunc(path[barrier:], func(at smallState) bool {
 		return [2]int64(at.balances[2*c:]) != [2]int64(path[barrier].balances[2*c:])
 	})
-	moments, batches := path[:1], 0                    // batches: those whose transfers it may have prepared
-	current := member(1) && (s.live[0][node] || since) // a node that never failed has missed nothing
+	moments, batches := path[:1], 0                   // batches: those whose transfers it may have prepared
+	current = member(1) && (s.live[0][node] || since) // a node that never failed has missed nothing
 	switch {
 	case current:
 		moments = path[end:]
@@ -134,29 +134,65 @@ func (s *smallSet) states(path []smallState, node int) (list [][2]int64) {
 	case member(0):
 		moments, batches = path[:barrier], 1
 	}
+	values := func(at smallState, item int) []int64 {
+		if current {
+			return s.onCurrentNode(at, item)
+		}
+		return s.inDoubt(at, item, batches)
+	}
 	for _, at := range moments {
-		for _, a := range s.inDoubt(at, 2*c, s.doubtedBatches(2*c, batches, current)) {
-			for _, b := range s.inDoubt(at, 2*c+1, s.doubtedBatches(2*c+1, batches, current)) {
+		for _, a := range values(at, 2*c) {
+			for _, b := range values(at, 2*c+1) {
 				list = append(list, [2]int64{a, b})
 			}
 		}
 	}
-	return list
+	return list, current
 }
 
-// doubtedBatches returns the number of batches whose transfers may be prepared in the balance of an item. That is the
-// usual number, unless the item receives a transfer whose coordinator its cluster has never been able to reach.
-func (s *smallSet) doubtedBatches(item, usual int, current bool) int {
+// blocks reports whether the receiver's cluster can have prepared a transfer, and can never reach its coordinator.
+func (s *smallSet) blocks(t smallTransfer) bool {
+	return t.from/2 != t.to/2 && !s.majorities(t, t.batch) && !s.majorities(t, 1) && s.liveIn(t.batch, t.to/2) >= 2
+}
+
+// heldUp reports whether a transfer names an item that a transfer of the batch before may keep locked.
+func (s *smallSet) heldUp(t smallTransfer) bool {
+	return slices.ContainsFunc(s.transfers, func(holder smallTransfer) bool {
+		return s.blocks(holder) && holder.batch < t.batch && (holder.to == t.from || holder.to == t.to)
+	})
+}
+
+// onCurrentNode returns the final balances of an item, with at most one blocked credit whose lock was not passed.
+func (s *smallSet) onCurrentNode(end smallState, item int) []int64 {
+	values := []int64{end.balances[item]}
 	for _, t := range s.transfers {
-		blocked := !s.majorities(t, t.batch) && !s.majorities(t, 1)
-		if current && blocked && t.to == item && s.liveIn(t.batch, item/2) >= 2 {
-			return 2
+		passed := false
+		for i, later := range s.transfers {
+			passed = passed || end.committed>>i&1 == 1 && later.batch > t.batch && (later.from == item || later.to == item)
+		}
+		if t.to == item && s.blocks(t) && !passed {
+			values = append(values, values[0]+t.amount)
 		}
 	}
-	return usual
+	return values
 }
 
-// MayIncludePrepared returns the balances of an item with at most one prepared transfer of the first batches.
+// explains reports whether all nodes may show these balances after an execution.
+func (s *smallSet) explains(path []smallState, shown [6][2]int64) bool {
+	onCurrent := map[int][2]int64{} // by cluster
+	for n := range shown {
+		states, current := s.states(path, n)
+		if other, seen := onCurrent[n/3]; !slices.Contains(states, shown[n]) || current && seen && other != shown[n] {
+			return false
+		}
+		if current {
+			onCurrent[n/3] = shown[n]
+		}
+	}
+	return true
+}
+
+// inDoubt returns the balances of an item with at most one prepared transfer of the first batches.
 func (s *smallSet) inDoubt(at smallState, item, batches int) []int64 {
 	values := []int64{at.balances[item]}
 	for i, t := range s.transfers {
@@ -231,13 +267,13 @@ func TestWitnessAgreesWithEnumeration(t *testing.T) {
 		var shown [6][2]int64
 		path := all[r.IntN(len(all))]
 		for n := range shown {
-			states := s.states(path, n)
+			states, _ := s.states(path, n)
 			shown[n] = states[r.IntN(len(states))]
 		}
 		shown = s.damage(r, shown)
 		want := Fail
 		for _, path := range all {
-			if !slices.ContainsFunc([]int{0, 1, 2, 3, 4, 5}, func(n int) bool { return !slices.Contains(s.states(path, n), shown[n]) }) {
+			if s.explains(path, shown) {
 				want = Pass
 			}
 		}

@@ -38,6 +38,9 @@ func checkAnswers(ev *Evidence) (results finding.Results) {
 		}
 
 		switch hasOwnAnswer := answer.Outcome != ""; {
+		case required == outcome.Value && answer.Outcome != outcome.Value && ev.Best.blocked.mayHoldUp(ev, position):
+			notJudged[gap.HeldUp]++
+
 		case hasOwnAnswer:
 			if required == outcome.Value && answer.Outcome != outcome.Value {
 				results.Add(wrongAnswer(ev, position, answer))
@@ -53,7 +56,7 @@ func checkAnswers(ev *Evidence) (results finding.Results) {
 		}
 	}
 
-	for _, kind := range []gap.Kind{gap.ReadPattern, gap.ReadsUnanswered, gap.ReadsUnattributed} {
+	for _, kind := range []gap.Kind{gap.ReadPattern, gap.ReadsUnanswered, gap.ReadsUnattributed, gap.HeldUp} {
 		results.NotJudged(kind, notJudged[kind])
 	}
 	results.Findings = finding.Limit(results.Findings, "commands with a wrong outcome")

@@ -29,6 +29,9 @@ type Carry struct {
 	// hadError says, by node and item, that the node had a wrong balance while it had to be up to date.
 	hadError map[string]map[int64]bool
 
+	// prepared has, by node and item, the balances of up-to-date nodes that include a blocked transfer.
+	prepared map[string]map[int64]balanceRange
+
 	pending []testset.Command // the transfers that may still commit in a later set
 	past    pastSets          // the sets that lagging nodes have missed
 }
@@ -60,6 +63,7 @@ func (c *Carry) Begin(set *record.Set) {
 	set.Console.Pending = c.pending
 	set.Console.Passed = maps.Clone(c.past.reached) // the balances that a lagging node may pass while it catches up
 
+	c.freezePrepared(set)
 	c.describeLaggingNodes(set)
 	set.Console.NeverHad = c.nodesWithStateNeverHad(set)
 

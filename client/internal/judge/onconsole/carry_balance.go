@@ -23,6 +23,8 @@ func finalBalance(ended *endedSet, item int64, votes balanceVotes) (balance int6
 	switch {
 	case hasWitness && votes.byBalance[inWitness] > 0: // a correct balance wins even against a majority
 		return inWitness, true
+	case len(ended.prepared[item]) > 0: // what the nodes show beyond it may still be undone
+		return inWitness, true
 	case len(votes.byBalance) > 0:
 		return votes.winner, true
 	case ended.asPrinted.UnknownStart[item]:

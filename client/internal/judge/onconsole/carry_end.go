@@ -26,6 +26,8 @@ type endedSet struct {
 	solution  *Solution
 	// reachable has the balances that the items of transfers can have had during the set.
 	reachable map[int64]balanceRange
+	// prepared has the blocked transfers that the up-to-date nodes show in their balances.
+	prepared blockedSides
 	// ambiguous has the items that end with another balance in another witness.
 	ambiguous map[int64]bool
 	// predicted has the final balances that the oracle is certain of.
@@ -45,9 +47,8 @@ func (c *Carry) End(set *record.Set) {
 	}
 
 	solution := solutionToCarryOn(ev)
-	if isLenient := set.Semantics == record.SemanticsCourse; isLenient {
-		c.pending = transfersThatMayStillCommit(ev, solution)
-	}
+	prepared := shownAsPrepared(ev, solution)
+	c.pending = transfersThatMayStillCommit(ev, solution, prepared)
 
 	asPrinted := NewEvidence(ev.Index, ev.Oracle, set.Console)
 	problem := asPrinted.Problem(solution.Hypothesis)
@@ -55,6 +56,7 @@ func (c *Carry) End(set *record.Set) {
 		asPrinted: asPrinted,
 		solution:  solution,
 		reachable: reachableBalances(problem),
+		prepared:  prepared,
 		ambiguous: ambiguousItems(ev, solution),
 		predicted: ev.Oracle.After().Start,
 	}
@@ -69,6 +71,7 @@ func (c *Carry) End(set *record.Set) {
 		c.noteClusterBalance(ended, item)
 		c.noteLaggingNodes(ended, item)
 	}
+	c.noteNodesWithPrepared(ended)
 
 	// Earlier sets are needed only to check the states of nodes that have missed them.
 	if c.anyNodeLags() {

@@ -2,6 +2,7 @@ package onconsole
 
 import (
 	"maps"
+	"slices"
 
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/testset"
@@ -21,8 +22,13 @@ const maxPending = 24
 
 // transfersThatMayStillCommit returns the transfers that a later set may show as committed: those that lacked a
 // majority, and those that this set has failed for leaving out. The latter are dropped if there are too many in all.
-func transfersThatMayStillCommit(ev *Evidence, solution *Solution) []testset.Command {
-	waiting, overdue := transfersWaitingForMajority(ev, solution), overdueTransfers(ev, solution)
+func transfersThatMayStillCommit(ev *Evidence, solution *Solution, prepared blockedSides) []testset.Command {
+	waiting := transfersWaitingForMajority(ev, solution, prepared)
+	if !ev.Index.Lenient() {
+		return waiting
+	}
+
+	overdue := overdueTransfers(ev, solution)
 	if len(waiting)+len(overdue) > maxPending {
 		return waiting
 	}
@@ -31,7 +37,7 @@ func transfersThatMayStillCommit(ev *Evidence, solution *Solution) []testset.Com
 
 // transfersWaitingForMajority returns the transfers that lacked a majority, and that may not have committed yet. The
 // solution's witness is only one of several, so a transfer counts as committed only if no witness does without it.
-func transfersWaitingForMajority(ev *Evidence, solution *Solution) (waiting []testset.Command) {
+func transfersWaitingForMajority(ev *Evidence, solution *Solution, prepared blockedSides) (waiting []testset.Command) {
 	committed := solution.committed()
 	stepsLeft := RefutationSteps
 
@@ -40,10 +46,7 @@ func transfersWaitingForMajority(ev *Evidence, solution *Solution) (waiting []te
 	waitingPositions := map[transferKey]map[int]bool{}
 
 	for position, command := range ev.Commands {
-		mayOutliveSet := ev.Set.Rules.LateCommits || ev.isFromEarlierSet(position)
-		isCandidate := mayOutliveSet && ev.isValidTransfer(position) &&
-			mayCommitLater(ev, solution.Hypothesis, position)
-		if !isCandidate {
+		if !ev.isValidTransfer(position) || !mayOutliveSet(ev, solution.Hypothesis, position, prepared) {
 			continue
 		}
 
@@ -60,6 +63,26 @@ func transfersWaitingForMajority(ev *Evidence, solution *Solution) (waiting []te
 		waiting = append(waiting, command)
 	}
 	return waiting
+}
+
+// mayOutliveSet reports whether the transfer at a position, if it has not committed, may do so in a later set. prepared
+// has the blocked transfers that balances show.
+func mayOutliveSet(ev *Evidence, h *Hypothesis, position int, prepared blockedSides) bool {
+	transfer := &ev.Commands[position]
+	isOwn := func(side blockedSide) bool { return side.position == position }
+
+	switch {
+	case slices.ContainsFunc(slices.Concat(prepared[transfer.From], prepared[transfer.To]), isOwn):
+		return true
+	case ev.Set.Rules.LateCommits && ev.Index.Lenient():
+		return mayCommitLater(ev, h, position)
+	case !ev.isFromEarlierSet(position):
+		return false
+	}
+
+	// Once its clusters have reached each other, they have finished a two-phase commit.
+	hasBeenFinished := accessIn(ev, h, position, 1).Cross && firstBatchToFinish(ev, h, position) <= ev.Oracle.Batches()
+	return !hasBeenFinished
 }
 
 // someMustHaveCommitted reports whether the output proves that at least one of the transfers at some positions has

@@ -94,7 +94,7 @@ func QualifyPass(results finding.Results, ev *Evidence) finding.Results {
 	notShown, doubt := checkLeaderStops(ev)
 	results.NotJudged(gap.LeaderStop, notShown)
 	results.Add(remarkOnLateCommits(ev)...)
-	results.Merge(balancesLeftUndecided(ev))
+	results.Merge(excusedByBlockedTransfers(ev))
 	if doubt != nil {
 		return withdrawPass(results, *doubt)
 	}

@@ -50,9 +50,8 @@ func observeRead(ev *Evidence, h *Hypothesis, position int) []witness.Observatio
 }
 
 // observeReplica returns the observations for the final balances that h.Replicas[number] has printed. It skips the
-// balances that cannot be judged or may be from an earlier set. blockedItems are the items of transfers that may be
-// stuck in two-phase commit.
-func observeReplica(ev *Evidence, h *Hypothesis, number int, blockedItems map[int64]int) []witness.Observation {
+// balances that cannot be judged or may be from an earlier set.
+func observeReplica(ev *Evidence, h *Hypothesis, number int, blocked blockedSides) []witness.Observation {
 	replica := &h.Replicas[number]
 	mayLag := !ev.MustBeUpToDate(replica.Replica)
 
@@ -73,10 +72,10 @@ func observeReplica(ev *Evidence, h *Hypothesis, number int, blockedItems map[in
 
 		// Even a node that is up to date may show a blocked transfer as prepared. Such an item gets an observation of
 		// its own, so that the node's other balances stay exact.
-		if _, isBlocked := blockedItems[printed.Item]; isBlocked && !mayLag {
+		if !mayLag && blocked.mayShowAtEnd(ev, h, printed.Item) {
 			single := state
 			single.Balances = []witness.Balance{balance}
-			single.MayIncludePrepared = true
+			single.MayIncludePrepared, single.OnlyBlocked = true, true
 			ofBlockedItems = append(ofBlockedItems, single)
 		} else {
 			state.Balances = append(state.Balances, balance)

@@ -24,6 +24,7 @@ import (
 // final balances of each replica. The ID of a transfer or of a read is the position of its command.
 func (ev *Evidence) Problem(h *Hypothesis) *witness.Problem {
 	problem := &witness.Problem{Start: ev.StartBalance}
+	blocked := findBlockedSides(ev, h)
 	observe := func(observations ...witness.Observation) {
 		problem.Observations = append(problem.Observations, observations...)
 	}
@@ -37,6 +38,7 @@ func (ev *Evidence) Problem(h *Hypothesis) *witness.Problem {
 		switch {
 		case ev.isValidTransfer(position):
 			transfer, canCommit := describeTransfer(ev, h, position)
+			blocked.addTo(ev, &transfer)
 			problem.Transfers = append(problem.Transfers, transfer)
 			if answer == outcome.Committed && !canCommit {
 				observe(impossibleObservation(&transfer))
@@ -48,9 +50,8 @@ func (ev *Evidence) Problem(h *Hypothesis) *witness.Problem {
 	}
 	sortByAnswers(ev, problem.Transfers)
 
-	blockedItems := itemsOfBlockedTransfers(ev, h)
 	for number := range h.Replicas {
-		observe(observeReplica(ev, h, number, blockedItems)...)
+		observe(observeReplica(ev, h, number, blocked)...)
 	}
 	observe(observeAssumedState(ev)...)
 	return problem
@@ -88,10 +89,8 @@ func describeTransfer(ev *Evidence, h *Hypothesis, position int) (transfer witne
 		CrossShard:     whenSent.Cross,
 		MayAbortAtLock: ev.inAnyOrder() && indexed.AllowsLockAborts(ev.Set),
 		// In these cases the transfer may have a reason that the search cannot see.
-		NeedsNoReason: mayBeRetried || ev.UnknownStart[command.From] || mayMeetUnmodelledLock(ev, position),
-	}
-	if whenSent.Cross {
-		transfer.MayBePreparedBy = whenSent.Quorum // a cluster needs its majority to prepare
+		NeedsNoReason:   mayBeRetried || ev.UnknownStart[command.From] || mayMeetUnmodelledLock(ev, position),
+		MayBePreparedBy: couldPrepareWhenSent(ev, h, position),
 	}
 
 	var clustersCanCommit bool

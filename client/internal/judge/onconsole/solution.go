@@ -23,6 +23,7 @@ type Solution struct {
 	// Reasons has a failed finding for each refuted group. Only Check and CheckAnswersAlone fill it in.
 	Reasons map[*witness.Problem]*finding.Finding
 
+	blocked          blockedSides
 	finalBalances    map[int64]int64    // by item, according to the witness
 	missingOn        map[int64][]string // by changed item: the nodes that have to show it, and do not
 	comparedBalances int                // how many printed balances the witness had to explain

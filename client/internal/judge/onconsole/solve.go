@@ -64,7 +64,7 @@ func solve(ev *Evidence, budget int) (best *Solution) {
 // link form a group, and each group is searched separately. It subtracts the steps that it took from budget.
 func solveUnder(ev *Evidence, h *Hypothesis, budget *int) *Solution {
 	solution := &Solution{
-		Hypothesis: h, comparedBalances: countComparable(ev, h),
+		Hypothesis: h, comparedBalances: countComparable(ev, h), blocked: findBlockedSides(ev, h),
 		finalBalances: map[int64]int64{}, missingOn: map[int64][]string{},
 	}
 

@@ -16,7 +16,7 @@ import (
 // execution explains a group of items that transfers connect, the clearest report names one item: "item 1 is 8, want
 // 7". So each balance alone is compared with the values that the oracle's prediction allows.
 //
-// The prediction is stricter than the rules in two cases, which are marked below. Nothing is reported in these cases.
+// The prediction is stricter than the rules in three cases, which are marked below. Nothing is reported in these cases.
 
 // itemsWrongByThemselves returns a failed finding for each item of a group whose balance the prediction rules out,
 // whatever the other items have.
@@ -27,7 +27,9 @@ func itemsWrongByThemselves(ev *Evidence, group *witness.Problem) (findings []fi
 	mayCommitLate := func(transfer witness.Transfer) bool {
 		return transfer.Required != witness.LeaveOut && mayCommitLater(ev, hypothesis, transfer.ID)
 	}
-	if slices.ContainsFunc(group.Transfers, mayCommitLate) {
+	// Nor that the lock of a blocked transfer may hold up others.
+	isHeldUp := func(transfer witness.Transfer) bool { return ev.Best.blocked.mayHoldUp(ev, transfer.ID) }
+	if slices.ContainsFunc(group.Transfers, mayCommitLate) || slices.ContainsFunc(group.Transfers, isHeldUp) {
 		return nil
 	}
 

@@ -78,9 +78,9 @@ func (exec *execution) closeTransfers(ending *phase) (lockedOut []int, ok bool) 
 
 // dropCommitFromHash makes the hash of the state forget that a settled transfer has committed. From now on only the
 // balances matter, so a search can skip a state that it has reached with other commits. The exception is a transfer
-// that a node may show as prepared, because that is possible only if it has not committed.
+// whose commit decides whether a node may show it or another one as prepared.
 func (exec *execution) dropCommitFromHash(transfer int) {
-	if !exec.model.transfers[transfer].mayShowAsPrepared {
+	if !exec.model.transfers[transfer].mattersAfterwards {
 		exec.hash ^= hashOf(hashCommitted, transfer, 1) ^ hashOf(hashCommitted, transfer, 0)
 	}
 }

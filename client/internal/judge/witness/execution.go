@@ -176,6 +176,17 @@ func (exec *execution) matches(observed *observedBalance) bool {
 
 	exec.search.chargeSteps(len(observed.prepared))
 	return slices.ContainsFunc(observed.prepared, func(prepared term) bool {
-		return prepared.change == difference && !exec.hasCommitted(prepared.transfer)
+		return prepared.change == difference && !exec.hasCommitted(prepared.transfer) &&
+			!exec.hasLostLock(prepared.transfer, observed.rivals)
+	})
+}
+
+// hasLostLock reports whether a rival has committed that was sent after a transfer's last chance to take their lock.
+func (exec *execution) hasLostLock(transfer int, rivals []term) bool {
+	exec.search.chargeSteps(len(rivals))
+
+	given := exec.model.problem.Transfers
+	return slices.ContainsFunc(rivals, func(rival term) bool {
+		return exec.hasCommitted(rival.transfer) && given[rival.transfer].SentIn > given[transfer].LastLockPhase
 	})
 }

@@ -40,8 +40,8 @@ type transfer struct {
 	needsNoReason         bool   // it may be left out without a reason
 	mayAbortAtLock        bool   // it may be left out because another transfer holds a lock
 	crossShard            bool
-	// mayShowAsPrepared is true if an observation may include it as prepared, even after its last phase.
-	mayShowAsPrepared bool
+	// mattersAfterwards is true if an observation depends on whether it has committed, even after its last phase.
+	mattersAfterwards bool
 }
 
 // change returns what a transfer adds to the balance of one side: minus its amount for the sender.
@@ -84,6 +84,8 @@ type observedBalance struct {
 	value int64
 	// prepared are the transfers of which one may be in the value without having committed.
 	prepared []term
+	// rivals are the transfers that need the item's lock. They are listed only if a prepared one must have kept it.
+	rivals []term
 }
 
 // midPhaseBalance is the balance that an observation demands of one item.

@@ -121,7 +121,9 @@ func (b *modelBuilder) addObservation(given *Observation) {
 	for _, balance := range given.Balances {
 		item := b.itemNumber[balance.Item]
 		observed := observedBalance{item: item, value: balance.Value}
-		if given.MayIncludePrepared {
+		if given.OnlyBlocked {
+			observed.prepared, observed.rivals = b.markPossiblyBlocked(item), b.terms[item]
+		} else if given.MayIncludePrepared {
 			observed.prepared = b.markPossiblyPrepared(item, o.untilPhase)
 		}
 		o.balances = append(o.balances, observed)
@@ -146,17 +148,29 @@ func (b *modelBuilder) addObservation(given *Observation) {
 
 // markPossiblyPrepared returns the terms that a node may show in an item's balance by the end of a phase, although
 // their transfers are only prepared. These are the transfers that were sent by then, and that the item's cluster can
-// have prepared. It sets mayShowAsPrepared on each, so that the search remembers whether it has committed.
+// have prepared. It sets mattersAfterwards on each, so that the search remembers whether it has committed.
 func (b *modelBuilder) markPossiblyPrepared(item, phase int) (prepared []term) {
 	for _, term := range b.terms[item] {
 		transfer := &b.model.transfers[term.transfer]
 		canPrepare := b.model.problem.Transfers[term.transfer].MayBePreparedBy[term.side()]
 		if canPrepare && transfer.sentIn <= phase {
-			transfer.mayShowAsPrepared = true
+			transfer.mattersAfterwards = true
 			prepared = append(prepared, term)
 		}
 	}
 	return prepared
+}
+
+// markPossiblyBlocked returns the terms of an item whose transfers may stay blocked. It sets mattersAfterwards on all
+// transfers of the item, since the commit of any of them can show that the lock was released.
+func (b *modelBuilder) markPossiblyBlocked(item int) (blocked []term) {
+	for _, term := range b.terms[item] {
+		b.model.transfers[term.transfer].mattersAfterwards = true
+		if b.model.problem.Transfers[term.transfer].MayStayBlockedIn[term.side()] {
+			blocked = append(blocked, term)
+		}
+	}
+	return blocked
 }
 
 // addEquations adds an equation for each two consecutive checkpoints of an item: the transfers that commit between them

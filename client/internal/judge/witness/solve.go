@@ -59,7 +59,7 @@ func newSolverWithoutLag(problem *Problem) *solver {
 	for i := range narrowed.Observations {
 		if observation := &narrowed.Observations[i]; mayLag(*observation) {
 			observation.AfterPhase = observation.UntilPhase
-			observation.MayIncludePrepared = false
+			observation.MayIncludePrepared, observation.OnlyBlocked = false, false
 		}
 	}
 

@@ -38,6 +38,10 @@ type Transfer struct {
 	CrossShard bool
 	// MayBePreparedBy says whether the sender's cluster and the receiver's cluster can have prepared it.
 	MayBePreparedBy [2]bool
+	// MayStayBlockedIn says whether these clusters may keep it prepared until the end, because they cannot finish it.
+	MayStayBlockedIn [2]bool
+	// LastLockPhase is the last phase in which it can take the lock that it then keeps.
+	LastLockPhase int
 }
 
 // Choice says whether a transfer commits.
@@ -65,6 +69,8 @@ type Observation struct {
 	// MayIncludePrepared is true if each balance may include one prepared transfer that has not committed at that
 	// moment.
 	MayIncludePrepared bool
+	// OnlyBlocked narrows that to a transfer that may stay blocked, and whose lock no later transfer has passed.
+	OnlyBlocked bool
 }
 
 // Verdict is the result of a search.
