@@ -29,15 +29,15 @@ const (
 // compares the answers with the balances that the nodes report about themselves. So a bank cannot pass by reporting one
 // thing and serving another.
 type auditor struct {
-	traits     *bankTraits         // what is known about the kind of bank
-	items      *itemLocations      // which cluster has each item
-	session    *session.Session    // the client that sends requests to the bank
-	record     *recorder           // the record of the set
-	limits     *waitLimits         // how long waits may last, given how earlier ones have ended
-	responsive *responsiveNodes    // the live nodes that have not crashed, and still answer
-	leaderless *leaderlessClusters // the clusters that are known to elect no leader
-	sender     *sender             // sends one command
-	idleWaiter *idleWaiter         // waits until the nodes are idle
+	traits     *bankTraits
+	items      *itemLocations
+	session    *session.Session
+	record     *recorder
+	limits     *waitLimits
+	responsive *responsiveNodes
+	leaderless *leaderlessClusters
+	sender     *sender
+	idleWaiter *idleWaiter
 }
 
 // readBalancesBack reads a sample of the items that the set names, in the clusters that have a majority, and records

@@ -18,15 +18,15 @@ type batchRunner struct {
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int
 
-	items      *itemLocations   // which cluster has each item
-	set        *record.Set      // the record of the set
-	display    *progressDisplay // the progress line on the user's screen
-	retryRules *retryRules      // decides whether a command deserves another try
-	sender     *sender          // sends one command
-	unknown    *unknownCalls    // the transfers whose outcome is still unknown
-	timer      *failoverTimer   // measures how long clusters are without a leader
-	latency    *failoverLatency // adds waiting for a leader to the latency of commands
-	catchUp    *catchUpWaiter   // waits for recovered nodes to catch up
+	items      *itemLocations
+	set        *record.Set
+	display    *progressDisplay
+	retryRules *retryRules
+	sender     *sender
+	unknown    *unknownCalls
+	timer      *failoverTimer
+	latency    *failoverLatency
+	catchUp    *catchUpWaiter
 }
 
 // run runs commands concurrently, as far as the order allows, and returns when all have ended. It adds one call for

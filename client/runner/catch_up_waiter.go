@@ -25,15 +25,15 @@ const promptsBeforeGivingUp = 2
 // The lenient rules (Options.Nudge) let a bank put that off until a request arrives. The waiter then sends reads, which
 // are called prompts. If two prompts do not help, it gives up, because the node may catch up with the next transfer.
 type catchUpWaiter struct {
-	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
-	items      *itemLocations    // which cluster has each item
-	control    *nodeControl      // configures, connects and queries the nodes
-	record     *recorder         // the record of the set
-	limits     *waitLimits       // how long waits may last, given how earlier ones have ended
-	exits      *exitMonitor      // notices crashed nodes
-	responsive *responsiveNodes  // the live nodes that have not crashed, and still answer
-	poller     *poller           // polls the nodes until a condition holds
-	prompter   *electionPrompter // sends the reads that make some banks elect a leader
+	nodes      *nodeStates
+	items      *itemLocations
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	poller     *poller
+	prompter   *electionPrompter
 }
 
 // waitForCatchUp waits until a node that has just come back has applied all entries that its cluster has committed. It

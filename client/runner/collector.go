@@ -11,14 +11,14 @@ import (
 
 // collector asks every node for its state at the end of a set, and writes the answers into the record.
 type collector struct {
-	nodes   *nodeStates    // which nodes are live, and which clusters have a majority
-	items   *itemLocations // which cluster has each item
-	control *nodeControl   // configures, connects and queries the nodes
-	record  *recorder      // the record of the set
-	reader  *nodeReader    // asks one node for its state
+	nodes   *nodeStates
+	items   *itemLocations
+	control *nodeControl
+	record  *recorder
+	reader  *nodeReader
 
-	lockHolds    *lockHolds    // how long the nodes have held locks
-	keptBalances *keptBalances // the balances of earlier sets, in a run without resets
+	lockHolds    *lockHolds
+	keptBalances *keptBalances
 }
 
 // collectNodeStates records the balances, the log, the locks and the counters of every node. It records a problem for

@@ -19,15 +19,15 @@ import (
 // has to abort. Its own timeout may be 20 s while a command's deadline is 5 s, and that is no mistake. So it gets a
 // stuck check, like any slow bank: the runner goes on asking for 45 s before it calls the bank stuck.
 type decisionWaiter struct {
-	traits     *bankTraits          // what is known about the kind of bank
-	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
-	session    *session.Session     // the client that sends requests to the bank
-	record     *recorder            // the record of the set
-	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
-	checker    *stuckChecker        // makes stuck checks: 45 s of further tries after a timeout
-	unfinished *unfinishedTransfers // the transfers for which the bank may still hold locks
-	unknown    *unknownCalls        // the transfers whose outcome is still unknown
-	resolver   *resolver            // asks the bank for outcomes that a timeout has left unknown
+	traits     *bankTraits
+	nodes      *nodeStates
+	session    *session.Session
+	record     *recorder
+	limits     *waitLimits
+	checker    *stuckChecker
+	unfinished *unfinishedTransfers
+	unknown    *unknownCalls
+	resolver   *resolver
 }
 
 // decisionAnswer is what the runner learns when it asks a coordinator for its decision.

@@ -14,9 +14,9 @@ import (
 // disconnectChecker checks that a node which was just failed behaves as the protocol demands: it says that it is not
 // live, and it answers no read. The node gets no time for that, because the protocol wants it from the first moment.
 type disconnectChecker struct {
-	nodes   *nodeStates  // which nodes are live, and which clusters have a majority
-	control *nodeControl // configures, connects and queries the nodes
-	record  *recorder    // the record of the set
+	nodes   *nodeStates
+	control *nodeControl
+	record  *recorder
 }
 
 // checkAfterSetLive records a violation for each node that still works after it has answered SetLive(false).

@@ -23,8 +23,8 @@ type progressDisplay struct {
 	setNumber int
 	// showLine and notice show the user a line that replaces the one before, and a sentence that stays.
 	showLine, notice func(string)
-	clock            runClock    // the time since the start of the run
-	limits           *waitLimits // how long waits may last, given how earlier ones have ended
+	clock            runClock
+	limits           *waitLimits
 	// commits counts the commands that the bank has committed in this set.
 	commits *atomic.Int64
 

@@ -25,23 +25,23 @@ import (
 //	promptIfDue            now and then, while the runner waits for a leader or a lagging node (or promptInBackground)
 //	promptDuringPause      all the time, while the runner itself holds the next command back
 type electionPrompter struct {
-	traits  *bankTraits      // what is known about the kind of bank
-	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
-	items   *itemLocations   // which cluster has each item
-	control *nodeControl     // configures, connects and queries the nodes
-	session *session.Session // the client that sends requests to the bank
-	record  *recorder        // the record of the set
-	limits  *waitLimits      // how long waits may last, given how earlier ones have ended
-	probe   *probeReader     // sends reads that are no commands of the set
-	roster  *roster          // tells the adapters in front of the nodes which nodes are live
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	control *nodeControl
+	session *session.Session
+	record  *recorder
+	limits  *waitLimits
+	probe   *probeReader
+	roster  *roster
 
 	// runningPrompts are the reads of promptAfterLeaderLoss that have not ended.
 	runningPrompts sync.WaitGroup
 }
 
 // promptAfterLeaderLoss starts a read in each cluster that has just lost its leader, to trigger an election, and does
-// not wait for the answers. It does nothing if the bank must elect unasked, or a translating program (an adapter)
-// answers its reads. It skips a cluster whose old leader may survive a one-way cut.
+// not wait for the answers. It does nothing if the bank must elect unasked, or an adapter answers its reads. It skips a
+// cluster whose old leader may survive a one-way cut.
 func (p *electionPrompter) promptAfterLeaderLoss(ctx context.Context, clusters []int) {
 	if !p.traits.lenientRules || p.traits.behindAdapter.Load() {
 		return
@@ -110,7 +110,7 @@ func (p *electionPrompter) promptDuringPause(ctx context.Context, allowed []stri
 
 // mayPromptDuringPause reports whether a cluster has a majority but no leader, and paxbank may send a read to trigger
 // its election. It may if the rules let the bank wait for a request, or the set is going to send the cluster one
-// anyway. It never may if a translating program (an adapter) answers the reads.
+// anyway. It never may if an adapter answers the reads.
 func (p *electionPrompter) mayPromptDuringPause(cluster int) bool {
 	if p.candidatesInFailover(cluster) == nil || p.traits.behindAdapter.Load() {
 		return false

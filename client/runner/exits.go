@@ -10,8 +10,8 @@ import (
 type exitMonitor struct {
 	// processes is nil if paxbank cannot see the processes of the nodes.
 	processes Processes
-	nodes     *nodeStates // which nodes are live, and which clusters have a majority
-	record    *recorder   // the record of the set
+	nodes     *nodeStates
+	record    *recorder
 }
 
 // recordCrashes records the nodes that have crashed since the last call. From then on, no wait waits for them.

@@ -22,11 +22,11 @@ type failoverLatency struct {
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int
 
-	clock   runClock       // the time since the start of the run
-	nodes   *nodeStates    // which nodes are live, and which clusters have a majority
-	items   *itemLocations // which cluster has each item
-	control *nodeControl   // configures, connects and queries the nodes
-	timer   *failoverTimer // measures how long clusters are without a leader
+	clock   runClock
+	nodes   *nodeStates
+	items   *itemLocations
+	control *nodeControl
+	timer   *failoverTimer
 
 	// intendedSendTime is when the next command would have been sent if the runner had waited for nothing.
 	intendedSendTime time.Duration

@@ -16,12 +16,12 @@ import (
 // The timer also marks the commands that a failover or a cut link has hindered. Reports leave these commands out of the
 // figures for a healthy bank.
 type failoverTimer struct {
-	clock   runClock       // the time since the start of the run
-	traits  *bankTraits    // what is known about the kind of bank
-	nodes   *nodeStates    // which nodes are live, and which clusters have a majority
-	items   *itemLocations // which cluster has each item
-	control *nodeControl   // configures, connects and queries the nodes
-	set     *record.Set    // the record of the set
+	clock   runClock
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	control *nodeControl
+	set     *record.Set
 	// prompter is needed only to let its reads end before the timing does.
 	prompter *electionPrompter
 

@@ -30,26 +30,26 @@ var errUnknownFault = errors.New("paxbank cannot execute this kind of command")
 //
 // The flag --fault says how F and LF fail a node. With --fault partition, they cut all links of the node.
 type faultRunner struct {
-	traits     *bankTraits       // what is known about the kind of bank
-	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
-	proxy      *proxy            // passes on the messages between the nodes
-	control    *nodeControl      // configures, connects and queries the nodes
-	session    *session.Session  // the client that sends requests to the bank
-	record     *recorder         // the record of the set
-	limits     *waitLimits       // how long waits may last, given how earlier ones have ended
-	exits      *exitMonitor      // notices crashed nodes
-	responsive *responsiveNodes  // the live nodes that have not crashed, and still answer
-	roster     *roster           // tells the adapters in front of the nodes which nodes are live
-	prompter   *electionPrompter // sends the reads that make some banks elect a leader
-	timer      *failoverTimer    // measures how long clusters are without a leader
-	latency    *failoverLatency  // adds waiting for a leader to the latency of commands
+	traits     *bankTraits
+	nodes      *nodeStates
+	proxy      *proxy
+	control    *nodeControl
+	session    *session.Session
+	record     *recorder
+	limits     *waitLimits
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	roster     *roster
+	prompter   *electionPrompter
+	timer      *failoverTimer
+	latency    *failoverLatency
 
-	leaderWaiter *leaderWaiter  // waits for leaders
-	idleWaiter   *idleWaiter    // waits until the nodes are idle
-	catchUp      *catchUpWaiter // waits for recovered nodes to catch up
-	resolver     *resolver      // asks the bank for outcomes that a timeout has left unknown
-	switcher     *nodeSwitcher  // fails and recovers nodes
-	resharder    *resharder     // executes PrintReshard
+	leaderWaiter *leaderWaiter
+	idleWaiter   *idleWaiter
+	catchUp      *catchUpWaiter
+	resolver     *resolver
+	switcher     *nodeSwitcher
+	resharder    *resharder
 }
 
 // execute executes the fault command or PrintReshard at a position of the set. The caller has waited for all earlier
@@ -122,8 +122,8 @@ func (f *faultRunner) apply(ctx context.Context, command testset.Command) (leade
 }
 
 // timeFailoversAndSendRoster follows up on the fault command in a line of the test set. It starts to time the
-// failovers, sends reads to trigger elections where that is allowed, and sends the list of live nodes (the roster) to a
-// bank that has asked for it. It is safe to repeat: a cluster whose state has not changed starts no new failover.
+// failovers, sends reads to trigger elections where that is allowed, and sends the roster to a bank that has asked for
+// it. It is safe to repeat: a cluster whose state has not changed starts no new failover.
 func (f *faultRunner) timeFailoversAndSendRoster(ctx context.Context, line int) {
 	lostLeader := f.timer.startTimingAfterFault(line)
 	f.prompter.promptAfterLeaderLoss(ctx, lostLeader)

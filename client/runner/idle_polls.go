@@ -27,10 +27,10 @@ type idlePolls struct {
 	// roundTrip is the longest time for which the proxy delays a message and its answer.
 	roundTrip time.Duration
 
-	nodes    *nodeStates       // which nodes are live, and which clusters have a majority
-	limits   *waitLimits       // how long waits may last, given how earlier ones have ended
-	prompter *electionPrompter // sends the reads that make some banks elect a leader
-	observer *workObserver     // asks the nodes what work they have left
+	nodes    *nodeStates
+	limits   *waitLimits
+	prompter *electionPrompter
+	observer *workObserver
 
 	// Some banks elect a leader, or bring a recovered node up to date, only when a request arrives. A prompt is a read
 	// that is sent for this purpose. The first is due after 300 ms, and the further ones at growing intervals.

@@ -21,19 +21,19 @@ type idleWaiter struct {
 	// roundTrip is the longest time for which the proxy delays a message and its answer.
 	roundTrip time.Duration
 
-	traits     *bankTraits          // what is known about the kind of bank
-	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
-	control    *nodeControl         // configures, connects and queries the nodes
-	record     *recorder            // the record of the set
-	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
-	exits      *exitMonitor         // notices crashed nodes
-	responsive *responsiveNodes     // the live nodes that have not crashed, and still answer
-	poller     *poller              // polls the nodes until a condition holds
-	prompter   *electionPrompter    // sends the reads that make some banks elect a leader
-	unfinished *unfinishedTransfers // the transfers for which the bank may still hold locks
-	decisions  *decisionWaiter      // waits for coordinators to abort
-	checker    *stuckChecker        // makes stuck checks: 45 s of further tries after a timeout
-	replicas   *replicaStuckChecker // gives lagging nodes and held locks a further 45 s
+	traits     *bankTraits
+	nodes      *nodeStates
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	poller     *poller
+	prompter   *electionPrompter
+	unfinished *unfinishedTransfers
+	decisions  *decisionWaiter
+	checker    *stuckChecker
+	replicas   *replicaStuckChecker
 }
 
 // idleWaitKind has what differs between the waits for idle nodes at different points of a set.

@@ -25,7 +25,6 @@ type keptBalances struct {
 	borrowed map[int64]int64
 }
 
-// newKeptBalances returns the state before the first set.
 func newKeptBalances(options Options) *keptBalances {
 	return &keptBalances{enabled: options.KeepState, lenientRules: options.Nudge, borrowed: map[int64]int64{}}
 }

@@ -16,16 +16,16 @@ import (
 // leaderWaiter waits until clusters have a leader, and until a cluster without a majority has none. Each wait returns
 // its problems, and the caller decides whether to record them.
 type leaderWaiter struct {
-	traits     *bankTraits       // what is known about the kind of bank
-	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
-	control    *nodeControl      // configures, connects and queries the nodes
-	record     *recorder         // the record of the set
-	limits     *waitLimits       // how long waits may last, given how earlier ones have ended
-	display    *progressDisplay  // the progress line on the user's screen
-	exits      *exitMonitor      // notices crashed nodes
-	responsive *responsiveNodes  // the live nodes that have not crashed, and still answer
-	poller     *poller           // polls the nodes until a condition holds
-	prompter   *electionPrompter // sends the reads that make some banks elect a leader
+	traits     *bankTraits
+	nodes      *nodeStates
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	display    *progressDisplay
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	poller     *poller
+	prompter   *electionPrompter
 }
 
 // electionResult is the result of a wait for leaders.

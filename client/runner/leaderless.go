@@ -19,9 +19,9 @@ import (
 // Waits and requests that need such a cluster are cut short. They get their full time again as soon as the cluster has
 // a leader. The methods may be called concurrently.
 type leaderlessClusters struct {
-	nodes   *nodeStates  // which nodes are live, and which clusters have a majority
-	control *nodeControl // configures, connects and queries the nodes
-	limits  *waitLimits  // how long waits may last, given how earlier ones have ended
+	nodes   *nodeStates
+	control *nodeControl
+	limits  *waitLimits
 }
 
 // gaveUpOnAnyOf reports whether the runner has given up on the election in one of the given clusters. It asks the nodes

@@ -29,8 +29,8 @@ const noSuchTransaction = "X"
 // record.Node.EarlierIndex, because the records of earlier sets have them.
 type logReader struct {
 	topology    *topology.Topology
-	connections *session.Nodes // the connections to the nodes
-	set         *record.Set    // the record of the set
+	connections *session.Nodes
+	set         *record.Set
 	// omitUpTo maps each node to the last log index that the record is to leave out, because an earlier record has it.
 	omitUpTo map[string]uint64
 }

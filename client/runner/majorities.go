@@ -56,7 +56,6 @@ func (s *nodeStates) hasMajority(cluster int) bool {
 // clustersWithMajority returns the positions of the clusters that have a majority.
 func (s *nodeStates) clustersWithMajority() []int { return s.clustersWhere(s.hasMajority) }
 
-// allHaveMajority reports whether every cluster has a majority.
 func (s *nodeStates) allHaveMajority() bool {
 	return len(s.clustersWithMajority()) == len(s.topology.Clusters)
 }

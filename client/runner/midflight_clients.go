@@ -13,8 +13,8 @@ import (
 type midflightClients struct {
 	// main sends every command that names no client.
 	main    *session.Session
-	control *nodeControl // configures, connects and queries the nodes
-	record  *recorder    // the record of the set
+	control *nodeControl
+	record  *recorder
 
 	byName map[string]*session.Session
 }

@@ -15,7 +15,7 @@ type freezer interface {
 }
 
 // faultInjector executes the mid-flight faults, which hit the bank while a transfer is under way. Unlike the ordinary
-// commands F (fail a node) and R (recover it), they act at once, and wait for nothing before or after.
+// commands F and R, they act at once, and wait for nothing before or after.
 //
 //	Hold, Release, Drop   hold back the messages on some links; deliver them; lose them
 //	Kill, Restart         end the processes of nodes; start them again from their disks
@@ -24,15 +24,15 @@ type faultInjector struct {
 	// freezer is nil if paxbank has not started the nodes.
 	freezer freezer
 
-	nodes     *nodeStates     // which nodes are live, and which clusters have a majority
-	proxy     *proxy          // passes on the messages between the nodes
-	control   *nodeControl    // configures, connects and queries the nodes
-	exits     *exitMonitor    // notices crashed nodes
-	timer     *failoverTimer  // measures how long clusters are without a leader
-	restarter *restarter      // kills and restarts processes
-	switcher  *nodeSwitcher   // fails and recovers nodes
-	phase     *midflightPhase // what has happened since the last Wait(idle)
-	holds     *heldLinks      // the links whose messages are held back, and the frozen nodes
+	nodes     *nodeStates
+	proxy     *proxy
+	control   *nodeControl
+	exits     *exitMonitor
+	timer     *failoverTimer
+	restarter *restarter
+	switcher  *nodeSwitcher
+	phase     *midflightPhase
+	holds     *heldLinks
 
 	// restarted has the nodes that Restart has started, until takeRestartedNodes is called.
 	restarted []string

@@ -18,11 +18,11 @@ type heldLinks struct {
 	// freezer is nil if paxbank cannot freeze the nodes.
 	freezer freezer
 
-	nodes      *nodeStates      // which nodes are live, and which clusters have a majority
-	proxy      *proxy           // passes on the messages between the nodes
-	record     *recorder        // the record of the set
-	responsive *responsiveNodes // the live nodes that have not crashed, and still answer
-	phase      *midflightPhase  // what has happened since the last Wait(idle)
+	nodes      *nodeStates
+	proxy      *proxy
+	record     *recorder
+	responsive *responsiveNodes
+	phase      *midflightPhase
 
 	// active maps each link that is held now to its position in the record's list of holds.
 	active map[link]int

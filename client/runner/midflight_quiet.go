@@ -23,10 +23,10 @@ const (
 // quietWaiter waits until the bank has done all that it can do without the messages that paxbank's proxy is holding
 // back for a Hold command. A quiet bank need not be idle: it may be in the middle of a transfer.
 type quietWaiter struct {
-	nodes      *nodeStates      // which nodes are live, and which clusters have a majority
-	control    *nodeControl     // configures, connects and queries the nodes
-	responsive *responsiveNodes // the live nodes that have not crashed, and still answer
-	probe      *probeReader     // sends reads that are no commands of the set
+	nodes      *nodeStates
+	control    *nodeControl
+	responsive *responsiveNodes
+	probe      *probeReader
 
 	// quietPeriod is how long the logs must stay the same.
 	quietPeriod time.Duration

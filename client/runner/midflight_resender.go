@@ -19,17 +19,17 @@ import (
 // For example, Start(1, 51, 5) commits, but Kill(c1.leader) loses the answer. Resend then reaches the new leader, which
 // must answer "committed", and must not move the money a second time.
 type resender struct {
-	traits     *bankTraits          // what is known about the kind of bank
-	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
-	items      *itemLocations       // which cluster has each item
-	record     *recorder            // the record of the set
-	retryRules *retryRules          // decides whether a command deserves another try
-	stuck      *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
-	unknown    *unknownCalls        // the transfers whose outcome is still unknown
+	traits     *bankTraits
+	nodes      *nodeStates
+	items      *itemLocations
+	record     *recorder
+	retryRules *retryRules
+	stuck      *commandStuckChecker
+	unknown    *unknownCalls
 
-	phase  *midflightPhase  // what has happened since the last Wait(idle)
-	holds  *heldLinks       // the links whose messages are held back, and the frozen nodes
-	sender *midflightSender // sends the transfers and reads of a mid-flight set
+	phase  *midflightPhase
+	holds  *heldLinks
+	sender *midflightSender
 }
 
 // callOf returns the entry of a request in the record.
@@ -121,7 +121,7 @@ func (s *resender) finishRequests(ctx context.Context) {
 
 // checkIgnoredResend goes on resending a request if a resend has timed out although no messages were held, and records
 // a problem if the bank proves to be stuck. The recorded outcome does not change. It does nothing if the nodes are
-// behind translating programs (adapters), which cannot ask for an old answer.
+// behind adapters, which cannot ask for an old answer.
 func (s *resender) checkIgnoredResend(ctx context.Context, r *request) {
 	wasIgnored := func(sent *send) bool { return sent.mustBeAnswered && s.hasTimedOut(sent) }
 	if !slices.ContainsFunc(r.sends, wasIgnored) || s.traits.behindAdapter.Load() {

@@ -15,14 +15,14 @@ import (
 // at the first mid-flight command of a phase. So in "Kill(c1.leader); Restart(c1.leader)", both commands mean the same
 // node.
 type roleSelector struct {
-	nodes        *nodeStates      // which nodes are live, and which clusters have a majority
-	control      *nodeControl     // configures, connects and queries the nodes
-	record       *recorder        // the record of the set
-	limits       *waitLimits      // how long waits may last, given how earlier ones have ended
-	responsive   *responsiveNodes // the live nodes that have not crashed, and still answer
-	leaderWaiter *leaderWaiter    // waits for leaders
-	quiet        *quietWaiter     // waits until the logs stand still
-	phase        *midflightPhase  // what has happened since the last Wait(idle)
+	nodes        *nodeStates
+	control      *nodeControl
+	record       *recorder
+	limits       *waitLimits
+	responsive   *responsiveNodes
+	leaderWaiter *leaderWaiter
+	quiet        *quietWaiter
+	phase        *midflightPhase
 }
 
 // nodesFor returns the ids of the nodes that some names stand for, each id once. A name is the id of a node, a cluster,

@@ -34,33 +34,33 @@ type midflightRunner struct {
 	// that does not find its situation. Any other set leaves out all its further faults.
 	skipsMissedSteps bool
 
-	traits    *bankTraits      // what is known about the kind of bank
-	nodes     *nodeStates      // which nodes are live, and which clusters have a majority
-	proxy     *proxy           // passes on the messages between the nodes
-	record    *recorder        // the record of the set
-	limits    *waitLimits      // how long waits may last, given how earlier ones have ended
-	display   *progressDisplay // the progress line on the user's screen
-	exits     *exitMonitor     // notices crashed nodes
-	roster    *roster          // tells the adapters in front of the nodes which nodes are live
-	timer     *failoverTimer   // measures how long clusters are without a leader
-	latency   *failoverLatency // adds waiting for a leader to the latency of commands
-	checker   *stuckChecker    // makes stuck checks: 45 s of further tries after a timeout
-	obstacles *obstacleFinder  // notices a bank on which no set can pass
+	traits    *bankTraits
+	nodes     *nodeStates
+	proxy     *proxy
+	record    *recorder
+	limits    *waitLimits
+	display   *progressDisplay
+	exits     *exitMonitor
+	roster    *roster
+	timer     *failoverTimer
+	latency   *failoverLatency
+	checker   *stuckChecker
+	obstacles *obstacleFinder
 
-	resolver       *resolver     // asks the bank for outcomes that a timeout has left unknown
-	leaderWaiter   *leaderWaiter // waits for leaders
-	idleWaiter     *idleWaiter   // waits until the nodes are idle
-	batches        *batchRunner  // runs commands concurrently
-	ordinaryFaults *faultRunner  // executes F (fail), R (recover) and the other ordinary faults
+	resolver       *resolver
+	leaderWaiter   *leaderWaiter
+	idleWaiter     *idleWaiter
+	batches        *batchRunner
+	ordinaryFaults *faultRunner
 
-	phase    *midflightPhase  // what has happened since the last Wait(idle)
-	holds    *heldLinks       // the links whose messages are held back, and the frozen nodes
-	roles    *roleSelector    // finds the nodes behind names such as c1.leader
-	injector *faultInjector   // executes Hold, Kill and the other mid-flight faults
-	waiter   *midflightWaiter // executes Wait
-	sender   *midflightSender // sends the transfers and reads of a mid-flight set
-	resender *resender        // executes Resend
-	warmUp   *warmUp          // lets the clusters find each other's leaders first
+	phase    *midflightPhase
+	holds    *heldLinks
+	roles    *roleSelector
+	injector *faultInjector
+	waiter   *midflightWaiter
+	sender   *midflightSender
+	resender *resender
+	warmUp   *warmUp
 
 	// leavesOutFaults says that the situation of the set cannot be reached any more.
 	leavesOutFaults bool

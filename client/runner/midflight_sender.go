@@ -23,21 +23,21 @@ type midflightSender struct {
 	// skipsMissedSteps says that the set goes on after a wait that does not find its situation.
 	skipsMissedSteps bool
 
-	traits     *bankTraits          // what is known about the kind of bank
-	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
-	items      *itemLocations       // which cluster has each item
-	session    *session.Session     // the client that sends requests to the bank
-	record     *recorder            // the record of the set
-	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
-	retryRules *retryRules          // decides whether a command deserves another try
-	stuck      *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
-	catchUp    *catchUpWaiter       // waits for recovered nodes to catch up
-	unknown    *unknownCalls        // the transfers whose outcome is still unknown
+	traits     *bankTraits
+	nodes      *nodeStates
+	items      *itemLocations
+	session    *session.Session
+	record     *recorder
+	limits     *waitLimits
+	retryRules *retryRules
+	stuck      *commandStuckChecker
+	catchUp    *catchUpWaiter
+	unknown    *unknownCalls
 
-	phase   *midflightPhase   // what has happened since the last Wait(idle)
-	holds   *heldLinks        // the links whose messages are held back, and the frozen nodes
-	clients *midflightClients // the clients that commands name with "by"
-	window  *trafficWindow    // limits how many generated requests a slow bank gets at once
+	phase   *midflightPhase
+	holds   *heldLinks
+	clients *midflightClients
+	window  *trafficWindow
 
 	// requests are all requests of the set so far, without the transfers that paxbank has inserted itself (see warmUp).
 	requests []*request
@@ -119,7 +119,7 @@ func (s *midflightSender) bankIsUndisturbed() bool {
 
 // mayCheckTimeout reports whether a request that times out now should be retried to see if the bank is stuck. It is
 // false while links are held or nodes frozen, and once the bank has proved to be stuck. It is also false during faults
-// if the nodes are behind translating programs (adapters), where an election may not start.
+// if the nodes are behind adapters, where an election may not start.
 func (s *midflightSender) mayCheckTimeout() bool {
 	mayLackElection := s.phase.hasFaults && s.traits.behindAdapter.Load()
 	return s.holds.isEmpty() && !mayLackElection && !s.limits.history().MidflightSetIsStuck()
@@ -239,7 +239,7 @@ func (s *midflightSender) sendInBackground(ctx context.Context, r *request, node
 
 // recordOutcome waits for all sends of a request, and writes their combined outcome into the record. A transfer with an
 // unknown outcome is listed to be asked about later; any other is closed, so that the bank may forget it. A balance
-// that a translating program (an adapter) gave during a fault is recorded as "unavailable", since it cannot be judged.
+// that an adapter gave during a fault is recorded as "unavailable", since it cannot be judged.
 func (s *midflightSender) recordOutcome(r *request) {
 	call := &s.record.set.Calls[r.callIndex]
 	decisive, attempts := r.waitForSends()

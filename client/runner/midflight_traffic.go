@@ -27,8 +27,8 @@ const (
 // mistakes, and not for the limit of the bank's speed. So a slow bank gets fewer requests at once, and does not fail by
 // being slow.
 type trafficWindow struct {
-	items *itemLocations // which cluster has each item
-	set   *record.Set    // the record of the set
+	items *itemLocations
+	set   *record.Set
 
 	// slots has one channel for each cluster, with an entry for each request that the cluster has not answered yet. It
 	// is nil if there is no limit.

@@ -33,18 +33,18 @@ type midflightWaiter struct {
 	// skipsMissedSteps says that the set goes on after a wait that does not find its situation.
 	skipsMissedSteps bool
 
-	clock      runClock          // the time since the start of the run
-	traits     *bankTraits       // what is known about the kind of bank
-	nodes      *nodeStates       // which nodes are live, and which clusters have a majority
-	proxy      *proxy            // passes on the messages between the nodes
-	control    *nodeControl      // configures, connects and queries the nodes
-	session    *session.Session  // the client that sends requests to the bank
-	exits      *exitMonitor      // notices crashed nodes
-	responsive *responsiveNodes  // the live nodes that have not crashed, and still answer
-	prompter   *electionPrompter // sends the reads that make some banks elect a leader
-	phase      *midflightPhase   // what has happened since the last Wait(idle)
-	holds      *heldLinks        // the links whose messages are held back, and the frozen nodes
-	quiet      *quietWaiter      // waits until the logs stand still
+	clock      runClock
+	traits     *bankTraits
+	nodes      *nodeStates
+	proxy      *proxy
+	control    *nodeControl
+	session    *session.Session
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	prompter   *electionPrompter
+	phase      *midflightPhase
+	holds      *heldLinks
+	quiet      *quietWaiter
 
 	// isStillQuiet says that the nodes' logs and locks stood still after a Wait(held …), and that only other such waits
 	// have followed.

@@ -33,17 +33,17 @@ type warmUp struct {
 	// keptSets are all sets that share their balances with this one.
 	keptSets []testset.Set
 
-	nodes      *nodeStates      // which nodes are live, and which clusters have a majority
-	items      *itemLocations   // which cluster has each item
-	record     *recorder        // the record of the set
-	limits     *waitLimits      // how long waits may last, given how earlier ones have ended
-	retryRules *retryRules      // decides whether a command deserves another try
-	resolver   *resolver        // asks the bank for outcomes that a timeout has left unknown
-	idleWaiter *idleWaiter      // waits until the nodes are idle
-	sender     *midflightSender // sends the transfers and reads of a mid-flight set
+	nodes      *nodeStates
+	items      *itemLocations
+	record     *recorder
+	limits     *waitLimits
+	retryRules *retryRules
+	resolver   *resolver
+	idleWaiter *idleWaiter
+	sender     *midflightSender
 
-	unknown      *unknownCalls // the transfers whose outcome is still unknown
-	keptBalances *keptBalances // the balances of earlier sets, in a run without resets
+	unknown      *unknownCalls
+	keptBalances *keptBalances
 
 	// firstMidflightCommand is the position of the first mid-flight command in the set, without the added commands.
 	firstMidflightCommand int

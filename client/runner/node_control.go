@@ -14,10 +14,10 @@ import (
 type nodeControl struct {
 	// bank has the calls that the runner shares with the commands bench and doctor.
 	bank        *control.Bank
-	connections *session.Nodes   // the connections to the nodes
-	session     *session.Session // the client that sends requests to the bank
-	nodes       *nodeStates      // which nodes are live, and which clusters have a majority
-	proxy       *proxy           // passes on the messages between the nodes
+	connections *session.Nodes
+	session     *session.Session
+	nodes       *nodeStates
+	proxy       *proxy
 
 	// epoch counts the resets of the bank. Every request carries it, so that a node can refuse one from before a reset.
 	epoch uint64

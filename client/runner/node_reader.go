@@ -16,9 +16,9 @@ import (
 
 // nodeReader asks one node for all that it has stored. Its methods may be called concurrently.
 type nodeReader struct {
-	nodes       *nodeStates    // which nodes are live, and which clusters have a majority
-	connections *session.Nodes // the connections to the nodes
-	logs        *logReader     // asks one node for its log
+	nodes       *nodeStates
+	connections *session.Nodes
+	logs        *logReader
 }
 
 // nodeReport is what one node has said about itself.

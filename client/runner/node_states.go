@@ -25,8 +25,8 @@ type nodeStates struct {
 
 	// live has the nodes that the set has not failed. A killed node is not live, but a frozen one is.
 	live map[string]bool
-	// cutOff has the nodes that the command F (fail) has failed by cutting all their links (--fault partition). They
-	// are not live.
+	// cutOff has the nodes that the command F has failed by cutting all their links (--fault partition). They are not
+	// live.
 	cutOff map[string]bool
 	// killed and frozen have the nodes that the mid-flight commands Kill and Freeze have stopped.
 	killed, frozen map[string]bool
@@ -35,7 +35,7 @@ type nodeStates struct {
 	// mayBeBehind has the live nodes that may still lack entries, because they were away.
 	mayBeBehind nodesBehind
 
-	// cuts are the links between nodes that the command P (partition) has cut.
+	// cuts are the links between nodes that the command P has cut.
 	cuts partition.Cuts
 	// neverCallsPeer reports whether a node has never called a peer, and talks to it only on a stream that the peer
 	// opened. That matters only if a link is cut in one direction.
@@ -78,7 +78,6 @@ func (s *nodeStates) membersOf(cluster int) []string {
 	return topology.IDs(s.topology.Clusters[cluster].Nodes)
 }
 
-// liveIn returns the ids of the live nodes of a cluster.
 func (s *nodeStates) liveIn(cluster int) []string {
 	return filter(s.membersOf(cluster), s.isLive)
 }
@@ -104,7 +103,6 @@ func (s *nodeStates) clusterIDs(clusters ...int) (ids []string) {
 	return ids
 }
 
-// addressOf returns the address at which a node listens.
 func (s *nodeStates) addressOf(id string) string {
 	return s.topology.Nodes()[slices.Index(s.ids, id)].Address
 }
@@ -136,8 +134,7 @@ func (s *nodeStates) healAllLinks() {
 }
 
 // markNodesOutOfReachAsBehind adds the live nodes that cut links may keep from their leader to mayBeBehind. They miss
-// entries now, and can come within reach at any time: by the command H (heal), or because another node becomes the
-// leader.
+// entries now, and can come within reach at any time: by the command H, or because another node becomes the leader.
 func (s *nodeStates) markNodesOutOfReachAsBehind() {
 	if !s.cuts.None() {
 		s.mayBeBehind.add(s.where(s.isLiveButOutOfReach)...)

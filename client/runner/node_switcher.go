@@ -18,15 +18,15 @@ type nodeSwitcher struct {
 	// fault is record.FaultPause, record.FaultKill or record.FaultPartition.
 	fault string
 
-	nodes        *nodeStates        // which nodes are live, and which clusters have a majority
-	proxy        *proxy             // passes on the messages between the nodes
-	control      *nodeControl       // configures, connects and queries the nodes
-	record       *recorder          // the record of the set
-	prompter     *electionPrompter  // sends the reads that make some banks elect a leader
-	timer        *failoverTimer     // measures how long clusters are without a leader
-	tracer       *tracer            // fetches the nodes' events for the report
-	restarter    *restarter         // kills and restarts processes
-	disconnected *disconnectChecker // checks that a failed node refuses to work
+	nodes        *nodeStates
+	proxy        *proxy
+	control      *nodeControl
+	record       *recorder
+	prompter     *electionPrompter
+	timer        *failoverTimer
+	tracer       *tracer
+	restarter    *restarter
+	disconnected *disconnectChecker
 }
 
 // fail fails some nodes, all at the same time. If it does so by cutting links, it returns the leader that each cluster

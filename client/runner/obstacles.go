@@ -36,14 +36,14 @@ type obstacleFinder struct {
 	// disabled says that the user wants every set to run to its end all the same (Options.KeepGoing).
 	disabled bool
 
-	nodes      *nodeStates      // which nodes are live, and which clusters have a majority
-	control    *nodeControl     // configures, connects and queries the nodes
-	record     *recorder        // the record of the set
-	display    *progressDisplay // the progress line on the user's screen
-	exits      *exitMonitor     // notices crashed nodes
-	responsive *responsiveNodes // the live nodes that have not crashed, and still answer
-	probe      *probeReader     // sends reads that are no commands of the set
-	sender     *sender          // sends one command
+	nodes      *nodeStates
+	control    *nodeControl
+	record     *recorder
+	display    *progressDisplay
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	probe      *probeReader
+	sender     *sender
 
 	// obstacle says why no set can pass. It is "" if nothing has been found.
 	obstacle string

@@ -15,14 +15,14 @@ import (
 //	F(n3)                   waits until the nodes are idle, and then fails n3
 //	(1, 2, 1)  (2)          batch 2
 type ordinaryRunner struct {
-	session    *session.Session // the client that sends requests to the bank
-	record     *recorder        // the record of the set
-	display    *progressDisplay // the progress line on the user's screen
-	idleWaiter *idleWaiter      // waits until the nodes are idle
-	batches    *batchRunner     // runs commands concurrently
-	faults     *faultRunner     // executes F (fail), R (recover) and the other ordinary faults
-	tables     *tablePrinter    // makes the tables for rows such as PrintDB
-	obstacles  *obstacleFinder  // notices a bank on which no set can pass
+	session    *session.Session
+	record     *recorder
+	display    *progressDisplay
+	idleWaiter *idleWaiter
+	batches    *batchRunner
+	faults     *faultRunner
+	tables     *tablePrinter
+	obstacles  *obstacleFinder
 }
 
 // runCommands runs all commands of the set. After an interrupt, it skips the fault commands, and records the remaining

@@ -18,10 +18,10 @@ const statusOfNode = control.StatusOf
 
 // poller polls the nodes until a condition holds. The waits for leaders, for idle nodes and for catching up use it.
 type poller struct {
-	clock      runClock            // the time since the start of the run
-	limits     *waitLimits         // how long waits may last, given how earlier ones have ended
-	leaderless *leaderlessClusters // the clusters that are known to elect no leader
-	display    *progressDisplay    // the progress line on the user's screen
+	clock      runClock
+	limits     *waitLimits
+	leaderless *leaderlessClusters
+	display    *progressDisplay
 }
 
 // pollResult says how a wait has ended. It has no timeout if the condition was met, or the run was interrupted.

@@ -17,11 +17,11 @@ const probeReadTimeout = control.PromptTimeout
 // probeReader sends reads that are no commands of the set, and that the record does not list. Such a read shows whether
 // a cluster works, and makes a bank do what it does only on a request.
 type probeReader struct {
-	set     *record.Set      // the record of the set
-	clock   runClock         // the time since the start of the run
-	items   *itemLocations   // which cluster has each item
-	control *nodeControl     // configures, connects and queries the nodes
-	session *session.Session // the client that sends requests to the bank
+	set     *record.Set
+	clock   runClock
+	items   *itemLocations
+	control *nodeControl
+	session *session.Session
 }
 
 // readIn reads one item in each of some clusters, all at the same time. It reports whether any read returned a balance.

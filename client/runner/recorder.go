@@ -15,10 +15,10 @@ import (
 //   - A problem says why the set did not run as written, such as a wait that timed out.
 //   - A violation says that an answer of a node broke the protocol.
 type recorder struct {
-	set     *record.Set      // the record of the set
-	clock   runClock         // the time since the start of the run
-	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
-	display *progressDisplay // the progress line on the user's screen
+	set     *record.Set
+	clock   runClock
+	nodes   *nodeStates
+	display *progressDisplay
 }
 
 // noLine stands for the line of an event that no command of the test set has caused.
@@ -77,7 +77,6 @@ func (r *recorder) addNotExecuted(command testset.Command, nodes []string, err e
 	r.addProblem(record.Problem{Kind: record.NotExecuted, Nodes: nodes, Text: text})
 }
 
-// hasProblems reports whether the record has any problem so far.
 func (r *recorder) hasProblems() bool { return len(r.set.Problems) > 0 }
 
 // saysBankIsStuck reports whether the record has a problem for which paxbank has kept trying after a timeout, and has
@@ -91,7 +90,6 @@ func (r *recorder) saysBankIsStuck() bool {
 // hasCrashes reports whether the process of any node has ended by itself during the set.
 func (r *recorder) hasCrashes() bool { return len(r.set.Crashed) > 0 }
 
-// addViolations adds violations of the protocol.
 func (r *recorder) addViolations(violations ...outcome.Violation) {
 	r.set.Violations = append(r.set.Violations, violations...)
 }

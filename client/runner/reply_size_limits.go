@@ -24,8 +24,8 @@ const (
 type replySizeLimits struct {
 	// keepsLogs says that there is no reset between sets, so the logs also have the commands of earlier sets.
 	keepsLogs   bool
-	connections *session.Nodes // the connections to the nodes
-	nodes       *nodeStates    // which nodes are live, and which clusters have a majority
+	connections *session.Nodes
+	nodes       *nodeStates
 
 	// loggedCommands counts, by cluster, the commands that the logs may hold.
 	loggedCommands map[int]int64

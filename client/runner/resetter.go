@@ -11,17 +11,17 @@ import (
 
 // resetter gives all nodes their initial balances again, and makes the runner forget what earlier sets have done.
 type resetter struct {
-	nodes     *nodeStates      // which nodes are live, and which clusters have a majority
-	items     *itemLocations   // which cluster has each item
-	proxy     *proxy           // passes on the messages between the nodes
-	control   *nodeControl     // configures, connects and queries the nodes
-	record    *recorder        // the record of the set
-	display   *progressDisplay // the progress line on the user's screen
-	restarter *restarter       // kills and restarts processes
+	nodes     *nodeStates
+	items     *itemLocations
+	proxy     *proxy
+	control   *nodeControl
+	record    *recorder
+	display   *progressDisplay
+	restarter *restarter
 
-	unknown         *unknownCalls    // the transfers whose outcome is still unknown
-	transferHistory *transferHistory // the transfers from which PrintReshard plans
-	lockHolds       *lockHolds       // how long the nodes have held locks
+	unknown         *unknownCalls
+	transferHistory *transferHistory
+	lockHolds       *lockHolds
 }
 
 // resetAndSetUpProxy resets the bank. If the nodes have not yet shown that they work with the proxy, it also makes the

@@ -32,19 +32,18 @@ func (h *transferHistory) add(t *topology.Topology, commands []testset.Command) 
 // resharder executes PrintReshard. It gives a node the transfers so far, and that node plans which items should move to
 // another cluster, so that fewer transfers cross clusters. The resharder then moves these items.
 type resharder struct {
-	nodes      *nodeStates      // which nodes are live, and which clusters have a majority
-	items      *itemLocations   // which cluster has each item
-	control    *nodeControl     // configures, connects and queries the nodes
-	record     *recorder        // the record of the set
-	display    *progressDisplay // the progress line on the user's screen
-	responsive *responsiveNodes // the live nodes that have not crashed, and still answer
-	sender     *sender          // sends one command
+	nodes      *nodeStates
+	items      *itemLocations
+	control    *nodeControl
+	record     *recorder
+	display    *progressDisplay
+	responsive *responsiveNodes
+	sender     *sender
 
-	unknown         *unknownCalls    // the transfers whose outcome is still unknown
-	transferHistory *transferHistory // the transfers from which PrintReshard plans
+	unknown         *unknownCalls
+	transferHistory *transferHistory
 }
 
-// isReshard reports whether a command is PrintReshard.
 func isReshard(command testset.Command) bool { return command.Kind == testset.Reshard }
 
 // reshard executes the PrintReshard at a position of the set, and adds the plan and its moves to the record.

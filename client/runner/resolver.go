@@ -19,14 +19,14 @@ type resolver struct {
 	// maxConcurrent is the most calls of Resolve that are under way at a time.
 	maxConcurrent int
 
-	traits     *bankTraits         // what is known about the kind of bank
-	nodes      *nodeStates         // which nodes are live, and which clusters have a majority
-	items      *itemLocations      // which cluster has each item
-	session    *session.Session    // the client that sends requests to the bank
-	record     *recorder           // the record of the set
-	limits     *waitLimits         // how long waits may last, given how earlier ones have ended
-	leaderless *leaderlessClusters // the clusters that are known to elect no leader
-	unknown    *unknownCalls       // the transfers whose outcome is still unknown
+	traits     *bankTraits
+	nodes      *nodeStates
+	items      *itemLocations
+	session    *session.Session
+	record     *recorder
+	limits     *waitLimits
+	leaderless *leaderlessClusters
+	unknown    *unknownCalls
 }
 
 // resolve asks the bank for the outcome of an unknown call, and reports whether the bank told it. It writes the outcome

@@ -5,8 +5,8 @@ import "slices"
 // responsiveNodes knows which live nodes are worth waiting for. A node is not, if its process has ended or if it has
 // given no status during a whole wait. Both are in the record already, and every further wait would only time out.
 type responsiveNodes struct {
-	nodes  *nodeStates // which nodes are live, and which clusters have a majority
-	limits *waitLimits // how long waits may last, given how earlier ones have ended
+	nodes  *nodeStates
+	limits *waitLimits
 }
 
 // includes reports whether a node is live, and can be expected to answer.

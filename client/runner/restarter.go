@@ -16,13 +16,13 @@ type restarter struct {
 	// processes is nil if paxbank cannot kill or start the nodes.
 	processes Processes
 
-	nodes     *nodeStates       // which nodes are live, and which clusters have a majority
-	proxy     *proxy            // passes on the messages between the nodes
-	control   *nodeControl      // configures, connects and queries the nodes
-	record    *recorder         // the record of the set
-	prompter  *electionPrompter // sends the reads that make some banks elect a leader
-	tracer    *tracer           // fetches the nodes' events for the report
-	lockHolds *lockHolds        // how long the nodes have held locks
+	nodes     *nodeStates
+	proxy     *proxy
+	control   *nodeControl
+	record    *recorder
+	prompter  *electionPrompter
+	tracer    *tracer
+	lockHolds *lockHolds
 }
 
 // kill kills the processes of some nodes. It first fetches the events that they have traced, which would be lost.

@@ -23,11 +23,11 @@ type retryRules struct {
 	// freeOrder says that commands which share an item may run at the same time, and so wait for each other's locks.
 	freeOrder bool
 
-	traits  *bankTraits      // what is known about the kind of bank
-	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
-	items   *itemLocations   // which cluster has each item
-	session *session.Session // the client that sends requests to the bank
-	limits  *waitLimits      // how long waits may last, given how earlier ones have ended
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	session *session.Session
+	limits  *waitLimits
 
 	// commandsByItem returns how many commands of the present batch name each item.
 	commandsByItem func() map[int64]int

@@ -15,10 +15,10 @@ import (
 // adapter, which is a program in front of a student's node that translates paxbank's calls, takes the place of that
 // driver, so it asks paxbank for them. Nodes that do not ask get no roster.
 type roster struct {
-	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
-	control *nodeControl     // configures, connects and queries the nodes
-	session *session.Session // the client that sends requests to the bank
-	record  *recorder        // the record of the set
+	nodes   *nodeStates
+	control *nodeControl
+	session *session.Session
+	record  *recorder
 }
 
 // sendAtStartOfSet tells the connected nodes that a set begins, and which nodes are live. It sends nothing unless the

@@ -13,21 +13,21 @@ import (
 // Runner runs sets on a bank, one after the other. It holds the state that lasts from one set to the next.
 type Runner struct {
 	options Options
-	clock   runClock // the time since the start of the run
+	clock   runClock
 
-	traits  *bankTraits    // what is known about the kind of bank
-	nodes   *nodeStates    // which nodes are live, and which clusters have a majority
-	items   *itemLocations // which cluster has each item
-	proxy   *proxy         // passes on the messages between the nodes
-	control *nodeControl   // configures, connects and queries the nodes
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	proxy   *proxy
+	control *nodeControl
 	// session is the client that sends the commands. It finds the leader of each cluster by itself.
 	session *session.Session
 
-	unknownCalls    *unknownCalls    // the transfers whose outcome is still unknown
-	transferHistory *transferHistory // the transfers from which PrintReshard plans
-	keptBalances    *keptBalances    // the balances of earlier sets, in a run without resets
-	lockHolds       *lockHolds       // how long the nodes have held locks
-	replySizeLimits *replySizeLimits // limits the size of the nodes' answers
+	unknownCalls    *unknownCalls
+	transferHistory *transferHistory
+	keptBalances    *keptBalances
+	lockHolds       *lockHolds
+	replySizeLimits *replySizeLimits
 
 	// silenceLimit is how long the bank may answer no command at all before the rest of a batch stays unsent.
 	silenceLimit time.Duration

@@ -36,16 +36,16 @@ type sender struct {
 	// silenceLimit is how long the bank may answer no command at all before further commands stay unsent.
 	silenceLimit time.Duration
 
-	clock      runClock             // the time since the start of the run
-	traits     *bankTraits          // what is known about the kind of bank
-	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
-	items      *itemLocations       // which cluster has each item
-	session    *session.Session     // the client that sends requests to the bank
-	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
-	leaderless *leaderlessClusters  // the clusters that are known to elect no leader
-	retryRules *retryRules          // decides whether a command deserves another try
-	resolver   *resolver            // asks the bank for outcomes that a timeout has left unknown
-	stuck      *commandStuckChecker // makes a stuck check: it tries a command for a further 45 s
+	clock      runClock
+	traits     *bankTraits
+	nodes      *nodeStates
+	items      *itemLocations
+	session    *session.Session
+	limits     *waitLimits
+	leaderless *leaderlessClusters
+	retryRules *retryRules
+	resolver   *resolver
+	stuck      *commandStuckChecker
 	// commits counts the commands that the bank has committed in this set.
 	commits *atomic.Int64
 }

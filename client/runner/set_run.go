@@ -16,28 +16,28 @@ import (
 type setRun struct {
 	isFirstSet bool
 
-	record  *recorder        // the record of the set
-	display *progressDisplay // the progress line on the user's screen
-	limits  *waitLimits      // how long waits may last, given how earlier ones have ended
-	traits  *bankTraits      // what is known about the kind of bank
-	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
-	proxy   *proxy           // passes on the messages between the nodes
-	exits   *exitMonitor     // notices crashed nodes
-	roster  *roster          // tells the adapters in front of the nodes which nodes are live
-	tracer  *tracer          // fetches the nodes' events for the report
+	record  *recorder
+	display *progressDisplay
+	limits  *waitLimits
+	traits  *bankTraits
+	nodes   *nodeStates
+	proxy   *proxy
+	exits   *exitMonitor
+	roster  *roster
+	tracer  *tracer
 
-	failoverTimer *failoverTimer     // measures how long clusters are without a leader
-	stuckChecker  *stuckChecker      // after a timeout, tries for a further 45 s to see if the bank is stuck
-	finalChecker  *finalStuckChecker // does so at the end of the set, for silent nodes and unknown outcomes
-	resolver      *resolver          // asks the bank for outcomes that a timeout has left unknown
-	idleWaiter    *idleWaiter        // waits until the nodes are idle
-	obstacles     *obstacleFinder    // notices a bank on which no set can pass
+	failoverTimer *failoverTimer
+	stuckChecker  *stuckChecker
+	finalChecker  *finalStuckChecker
+	resolver      *resolver
+	idleWaiter    *idleWaiter
+	obstacles     *obstacleFinder
 
-	starter   *starter         // prepares the bank for the set
-	ordinary  *ordinaryRunner  // runs a set of batches and fault commands
-	midflight *midflightRunner // runs a set that fails nodes in the middle of transfers
-	auditor   *auditor         // reads the balances back through the bank
-	collector *collector       // asks each node for its final state
+	starter   *starter
+	ordinary  *ordinaryRunner
+	midflight *midflightRunner
+	auditor   *auditor
+	collector *collector
 }
 
 // prepareAndRunCommands runs the commands of a set that has just started. Before that, it checks that the bank has ever

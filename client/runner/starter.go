@@ -22,28 +22,28 @@ type starter struct {
 	// continuesPreviousSet says that the set keeps the balances of the set before it, so there is no reset.
 	continuesPreviousSet bool
 
-	traits   *bankTraits       // what is known about the kind of bank
-	nodes    *nodeStates       // which nodes are live, and which clusters have a majority
-	items    *itemLocations    // which cluster has each item
-	proxy    *proxy            // passes on the messages between the nodes
-	control  *nodeControl      // configures, connects and queries the nodes
-	session  *session.Session  // the client that sends requests to the bank
-	record   *recorder         // the record of the set
-	limits   *waitLimits       // how long waits may last, given how earlier ones have ended
-	display  *progressDisplay  // the progress line on the user's screen
-	roster   *roster           // tells the adapters in front of the nodes which nodes are live
-	prompter *electionPrompter // sends the reads that make some banks elect a leader
-	timer    *failoverTimer    // measures how long clusters are without a leader
+	traits   *bankTraits
+	nodes    *nodeStates
+	items    *itemLocations
+	proxy    *proxy
+	control  *nodeControl
+	session  *session.Session
+	record   *recorder
+	limits   *waitLimits
+	display  *progressDisplay
+	roster   *roster
+	prompter *electionPrompter
+	timer    *failoverTimer
 
-	resetter     *resetter     // gives the nodes their initial balances
-	restarter    *restarter    // kills and restarts processes
-	leaderWaiter *leaderWaiter // waits for leaders
-	idleWaiter   *idleWaiter   // waits until the nodes are idle
-	resolver     *resolver     // asks the bank for outcomes that a timeout has left unknown
+	resetter     *resetter
+	restarter    *restarter
+	leaderWaiter *leaderWaiter
+	idleWaiter   *idleWaiter
+	resolver     *resolver
 
-	unknown      *unknownCalls // the transfers whose outcome is still unknown
-	keptBalances *keptBalances // the balances of earlier sets, in a run without resets
-	lockHolds    *lockHolds    // how long the nodes have held locks
+	unknown      *unknownCalls
+	keptBalances *keptBalances
+	lockHolds    *lockHolds
 }
 
 // startSet prepares the bank for the first command of the set. It returns an error if the nodes cannot be reached or

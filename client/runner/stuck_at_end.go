@@ -24,15 +24,15 @@ const unsentResolveTimeout = 2 * time.Second
 //
 // Resolve is the optional call by which a bank tells the outcome of an earlier transfer.
 type finalStuckChecker struct {
-	traits   *bankTraits   // what is known about the kind of bank
-	nodes    *nodeStates   // which nodes are live, and which clusters have a majority
-	control  *nodeControl  // configures, connects and queries the nodes
-	record   *recorder     // the record of the set
-	limits   *waitLimits   // how long waits may last, given how earlier ones have ended
-	exits    *exitMonitor  // notices crashed nodes
-	checker  *stuckChecker // makes stuck checks: 45 s of further tries after a timeout
-	unknown  *unknownCalls // the transfers whose outcome is still unknown
-	resolver *resolver     // asks the bank for outcomes that a timeout has left unknown
+	traits   *bankTraits
+	nodes    *nodeStates
+	control  *nodeControl
+	record   *recorder
+	limits   *waitLimits
+	exits    *exitMonitor
+	checker  *stuckChecker
+	unknown  *unknownCalls
+	resolver *resolver
 }
 
 // checkUnresponsiveNode looks for a deadlocked node, if the set has a problem that nothing explains yet. It takes the
@@ -134,7 +134,7 @@ func (c *finalStuckChecker) checkUnknownOutcome(ctx context.Context) []record.Pr
 
 // mustTellAllOutcomes reports whether an outcome that is still unknown may be held against the bank. The set must have
 // commands such as Start and Hold, the bank must be idle with all majorities and no cuts, and long retries must be
-// allowed and useful. It is false for nodes behind translating programs (adapters), which cannot ask for an outcome.
+// allowed and useful. It is false for nodes behind adapters, which cannot ask for an outcome.
 func (c *finalStuckChecker) mustTellAllOutcomes() bool {
 	nothingInTheWay := c.limits.history().NodesBecameIdle() && c.nodes.allHaveMajority() && c.nodes.cuts.None()
 	mayCheck := c.checker.checksTimeouts() && c.checker.couldFindNewBug()

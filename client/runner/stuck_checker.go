@@ -22,14 +22,14 @@ import (
 // progress can fail a set, the runner makes a stuck check. It tries again and again for 45 s, and polls the status of
 // the nodes meanwhile. The bank is stuck if no try succeeds although the nodes answer the polls at once.
 type stuckChecker struct {
-	clock   runClock         // the time since the start of the run
-	traits  *bankTraits      // what is known about the kind of bank
-	nodes   *nodeStates      // which nodes are live, and which clusters have a majority
-	control *nodeControl     // configures, connects and queries the nodes
-	session *session.Session // the client that sends requests to the bank
-	record  *recorder        // the record of the set
-	limits  *waitLimits      // how long waits may last, given how earlier ones have ended
-	display *progressDisplay // the progress line on the user's screen
+	clock   runClock
+	traits  *bankTraits
+	nodes   *nodeStates
+	control *nodeControl
+	session *session.Session
+	record  *recorder
+	limits  *waitLimits
+	display *progressDisplay
 	// commits counts the commands that the bank has committed in this set. Any new commit is progress.
 	commits *atomic.Int64
 

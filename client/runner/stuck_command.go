@@ -16,14 +16,14 @@ import (
 // commandStuckChecker makes the stuck check for a command that the bank has not executed: it goes on trying the command
 // for 45 s, and records a problem if the bank is stuck. The commands of a batch call it concurrently.
 type commandStuckChecker struct {
-	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
-	items      *itemLocations       // which cluster has each item
-	control    *nodeControl         // configures, connects and queries the nodes
-	record     *recorder            // the record of the set
-	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
-	checker    *stuckChecker        // makes stuck checks: 45 s of further tries after a timeout
-	retryRules *retryRules          // decides whether a command deserves another try
-	unfinished *unfinishedTransfers // the transfers for which the bank may still hold locks
+	nodes      *nodeStates
+	items      *itemLocations
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	checker    *stuckChecker
+	retryRules *retryRules
+	unfinished *unfinishedTransfers
 
 	// oneAtATime is held during a check.
 	oneAtATime *semaphore.Weighted

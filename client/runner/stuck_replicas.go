@@ -17,15 +17,15 @@ import (
 // further 45 s for the two things that would fail the set: a follower that does not catch up, and a two-phase commit
 // that does not end. That extra time is called a stuck check.
 type replicaStuckChecker struct {
-	traits     *bankTraits          // what is known about the kind of bank
-	nodes      *nodeStates          // which nodes are live, and which clusters have a majority
-	items      *itemLocations       // which cluster has each item
-	control    *nodeControl         // configures, connects and queries the nodes
-	set        *record.Set          // the record of the set
-	limits     *waitLimits          // how long waits may last, given how earlier ones have ended
-	checker    *stuckChecker        // makes stuck checks: 45 s of further tries after a timeout
-	probe      *probeReader         // sends reads that are no commands of the set
-	unfinished *unfinishedTransfers // the transfers for which the bank may still hold locks
+	traits     *bankTraits
+	nodes      *nodeStates
+	items      *itemLocations
+	control    *nodeControl
+	set        *record.Set
+	limits     *waitLimits
+	checker    *stuckChecker
+	probe      *probeReader
+	unfinished *unfinishedTransfers
 }
 
 // nothingToCheck is the answer for a cluster in which no stuck check was needed.

@@ -15,12 +15,12 @@ type tablePrinter struct {
 	// render returns the table that a row asks for, from the state at that row. If it is nil, such rows are ignored.
 	render func(now *record.Set, row testset.Print) string
 
-	nodes           *nodeStates      // which nodes are live, and which clusters have a majority
-	items           *itemLocations   // which cluster has each item
-	record          *recorder        // the record of the set
-	idleWaiter      *idleWaiter      // waits until the nodes are idle
-	reader          *nodeReader      // asks one node for its state
-	replySizeLimits *replySizeLimits // limits the size of the nodes' answers
+	nodes           *nodeStates
+	items           *itemLocations
+	record          *recorder
+	idleWaiter      *idleWaiter
+	reader          *nodeReader
+	replySizeLimits *replySizeLimits
 }
 
 // commandsBeforeNextTable returns how many commands can run, from a position of the set on, before the next row that

@@ -34,11 +34,11 @@ type tracer struct {
 	maxCommands int
 	schema      *schema.Schema
 
-	traits      *bankTraits    // what is known about the kind of bank
-	nodes       *nodeStates    // which nodes are live, and which clusters have a majority
-	proxy       *proxy         // passes on the messages between the nodes
-	connections *session.Nodes // the connections to the nodes
-	record      *recorder      // the record of the set
+	traits      *bankTraits
+	nodes       *nodeStates
+	proxy       *proxy
+	connections *session.Nodes
+	record      *recorder
 
 	// recordings has the events that the nodes have handed over so far. A node that was restarted has several.
 	recordings []trace.Recording

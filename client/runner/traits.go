@@ -56,8 +56,8 @@ func newBankTraits(options Options, behindAdapter *atomic.Bool) *bankTraits {
 }
 
 // isFinal reports whether an answer to one send of a transfer holds for all its sends: the transfer was executed, or
-// the node has marked its refusal as final. A refusal from a translating program in front of a node (an adapter) is
-// never final, since it knows only the sends that went through it.
+// the node has marked its refusal as final. A refusal from an adapter is never final, since it knows only the sends
+// that went through it.
 func (t *bankTraits) isFinal(answer *session.Result) bool {
 	wasExecuted := answer.Outcome == outcome.Committed || answer.Outcome == outcome.InsufficientFunds
 	isFinalRefusal := answer.Final && !t.behindAdapter.Load()
@@ -65,8 +65,8 @@ func (t *bankTraits) isFinal(answer *session.Result) bool {
 }
 
 // nodeForResend returns the node to which a transfer must go if it is sent again, or "" if any node of its cluster will
-// do. If each node is behind a translating program (an adapter), it is the node that was asked before, because only its
-// adapter can recognise the repetition.
+// do. If each node is behind an adapter, it is the node that was asked before, because only its adapter can recognise
+// the repetition.
 func (t *bankTraits) nodeForResend(call *record.Call) string {
 	if t.behindAdapter.Load() {
 		return call.Asked

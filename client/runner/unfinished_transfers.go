@@ -20,11 +20,11 @@ type unfinishedTransfers struct {
 	// keepsBalances says that the run has no resets, and isMidflight that the set has mid-flight commands.
 	keepsBalances, isMidflight bool
 
-	traits  *bankTraits    // what is known about the kind of bank
-	nodes   *nodeStates    // which nodes are live, and which clusters have a majority
-	items   *itemLocations // which cluster has each item
-	control *nodeControl   // configures, connects and queries the nodes
-	set     *record.Set    // the record of the set
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	control *nodeControl
+	set     *record.Set
 
 	// callsWhenLastIdle is the number of calls that the record had when the bank was last idle.
 	callsWhenLastIdle int

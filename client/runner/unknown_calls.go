@@ -65,7 +65,6 @@ func (l *unknownCalls) add(unknown *unknownCall, callIndex int, call *record.Cal
 	l.calls = append(l.calls, *unknown)
 }
 
-// removeIf removes the calls that meet a condition.
 func (l *unknownCalls) removeIf(meets func(unknownCall) bool) {
 	l.calls = slices.DeleteFunc(l.calls, meets)
 }

@@ -12,7 +12,7 @@ import (
 //
 // Package timeouts has the rules. This type gives them the clock and a lock, so its methods may be called concurrently.
 type waitLimits struct {
-	clock runClock // the time since the start of the run
+	clock runClock
 	// settings has all inputs of the rules that do not change during the set.
 	settings timeouts.Settings
 	// These three say whether the bank has failed another set, and how. Each may be nil.

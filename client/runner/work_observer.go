@@ -18,11 +18,11 @@ type workObserver struct {
 	// majority.
 	allowance openAllowance
 
-	traits     *bankTraits      // what is known about the kind of bank
-	nodes      *nodeStates      // which nodes are live, and which clusters have a majority
-	control    *nodeControl     // configures, connects and queries the nodes
-	exits      *exitMonitor     // notices crashed nodes
-	responsive *responsiveNodes // the live nodes that have not crashed, and still answer
+	traits     *bankTraits
+	nodes      *nodeStates
+	control    *nodeControl
+	exits      *exitMonitor
+	responsive *responsiveNodes
 
 	// The remaining fields last from one poll to the next.
 

@@ -10,6 +10,14 @@
 //
 // To follow a record, read [Examine], then examine.Set, and then onnodes.Check or onconsole.Check.
 //
+// # Terms
+//
+// These hold in all packages below this one.
+//
+//   - An item is an account.
+//   - A batch is the commands between two fault commands.
+//   - A witness is an execution that the rules allow, and that explains what was seen of a bank.
+//
 // # Verdicts
 //
 // A verdict is pass, fail or unknown. Unknown means that the record does not contain

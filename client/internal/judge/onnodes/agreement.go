@@ -12,7 +12,7 @@ import (
 )
 
 // This file checks that the replicas of a cluster end a test set in the same state. For example, it fails a bank in
-// which n1 and n2 end with 7 for item (account) 1, and n3 with 10, although n3 was live and had time to catch up.
+// which n1 and n2 end with 7 for item 1, and n3 with 10, although n3 was live and had time to catch up.
 
 // checkReplicasAgree checks that the current nodes of each cluster have the same state. A node is current if it must
 // have applied all that its cluster has committed.

@@ -7,8 +7,8 @@ import (
 )
 
 // This file says whether the bank's answer to one command is acceptable. The oracle predicts, from the commands of a
-// test set alone, which results a correct bank may give. For example, if item (account) 1 has 10, it allows only
-// "committed" for the transfer (1, 2, 5). But if the cluster of that item has no quorum, the bank need not answer.
+// test set alone, which results a correct bank may give. For example, if item 1 has 10, it allows only "committed" for
+// the transfer (1, 2, 5). But if the cluster of that item has no quorum, the bank need not answer.
 //
 // A command is given by its position in the set. It must have a call, which is the record of the bank's answer.
 

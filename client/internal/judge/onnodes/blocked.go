@@ -18,7 +18,7 @@ import (
 //
 // The sender's cluster is the coordinator, and the receiver's is the participant. For example, a participant has
 // prepared (1, 3001, 5), and then the coordinator loses its majority. The participant cannot learn the decision, so it
-// may keep item (account) 3001 locked, and a read of that item may go unanswered.
+// may keep item 3001 locked, and a read of that item may go unanswered.
 //
 // Package blocking has the rule. This file applies it to ev.unfinished(), the transfers that the bank has had no chance
 // to finish.

@@ -13,8 +13,8 @@ import (
 	"paxbank/client/record"
 )
 
-// This file compares the final balances of the items (accounts) with the transfers that the bank has answered as
-// committed. Where they differ, it asks whether transfers without a known outcome explain that.
+// This file compares the final balances of the items with the transfers that the bank has answered as committed. Where
+// they differ, it asks whether transfers without a known outcome explain that.
 //
 // For example, items 1 and 2 start with 10. The transfer (1, 2, 3) is answered as committed, and (1, 2, 4) times out.
 // Final balances of 7 and 13 show that the second transfer has not happened, and 3 and 17 show that it has. Balances of

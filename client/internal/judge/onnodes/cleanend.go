@@ -16,7 +16,7 @@ import (
 //
 // The exception is a two-phase commit that is blocked because its other cluster is out of reach. For example, a cluster
 // that has prepared the credit of (1, 3001, 5) and cannot reach the coordinator may keep that transfer prepared, with
-// its lock on item (account) 3001.
+// its lock on item 3001.
 
 // checkNothingLeftOpen checks that nodes keep nothing at the end but what a blocked two-phase commit needs. It looks
 // only at the nodes that must be up to date, in clusters with a quorum.

@@ -6,12 +6,12 @@ import (
 	"paxbank/client/testset"
 )
 
-// Under the lenient rules, a bank may give up a transfer because another transfer has locked one of its items
-// (accounts). This file counts how often that may have happened, for the check that a bank does not give up too much.
-// The oracle's prediction, which is made from the commands of the test set alone, says which transfers can meet a lock.
+// Under the lenient rules, a bank may give up a transfer because another transfer has locked one of its items. This
+// file counts how often that may have happened, for the check that a bank does not give up too much. The oracle's
+// prediction, which is made from the commands of the test set alone, says which transfers can meet a lock.
 
-// Contention counts how many transfers have committed, and how many the bank has given up, possibly because an item
-// (an account) was locked. It leaves out transfers without a quorum. All counts are 0 for a set without a prediction.
+// Contention counts how many transfers have committed, and how many the bank has given up, possibly because an item was
+// locked. It leaves out transfers without a quorum. All counts are 0 for a set without a prediction.
 func (ev *Evidence) Contention() (counts onboth.Contention) {
 	if ev.Predicted == nil {
 		return counts

@@ -42,7 +42,6 @@ func (ev *Evidence) FirstDivergence(cluster int) (d divergence, found bool) {
 	return divergence{}, false
 }
 
-// entriesByIndex returns the log of a node as a map.
 func entriesByIndex(node *record.Node) map[uint64]*record.LogRow {
 	entries := make(map[uint64]*record.LogRow, len(node.Log))
 	for i := range node.Log {

@@ -146,8 +146,8 @@ func transfersWithoutOutcome(set *record.Set) (calls []*record.Call) {
 	return calls
 }
 
-// locateMovedItems tells the index where the items (accounts) are whose move to another cluster has no known outcome.
-// If the current nodes of only one cluster list such an item, that cluster has it.
+// locateMovedItems tells the index where the items are whose move to another cluster has no known outcome. If the
+// current nodes of only one cluster list such an item, that cluster has it.
 func locateMovedItems(ev *Evidence) {
 	owners := ev.Index.Owners
 	for _, item := range owners.Moved() {
@@ -168,7 +168,6 @@ func nodesThatList(nodes []*record.Node, item int64) []*record.Node {
 	})
 }
 
-// idsOf returns the names of some nodes.
 func idsOf(nodes []*record.Node) []string {
 	return lists.Map(nodes, func(node *record.Node) string { return node.ID })
 }

@@ -16,8 +16,8 @@ import (
 // At the end of a set, the runner reads a sample of items like any other client. The record calls these reads the
 // audit. They catch a bank that reports one balance in its tables and serves another.
 //
-// For example, the nodes report 7 for an item (an account), and the read returns 10. The committed transfers then
-// decide who is blamed: if they give 7, the read is wrong, and if they give 10, the report is.
+// For example, the nodes report 7 for an item, and the read returns 10. The committed transfers then decide who is
+// blamed: if they give 7, the read is wrong, and if they give 10, the report is.
 
 const ruleServesWhatItApplied = "a replica serves what it has applied"
 

@@ -7,7 +7,7 @@ import (
 )
 
 // One wrong outcome leads to wrong balances, and these lead to further wrong outcomes. This file traces each affected
-// item (account) back to the first wrong command.
+// item back to the first wrong command.
 
 // FirstWrongLines returns, for each item that a wrong outcome may have affected, the line of the first such command. A
 // wrong outcome affects its own items, and spreads to other items along later transfers. ev.Predicted must not be nil.

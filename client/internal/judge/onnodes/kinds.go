@@ -8,10 +8,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file lists the kinds of finding that the checks of nodes report. A finding is the result of one check, and its
-// kind says which rule was checked. Name is what the report calls the check, and several kinds may share one. Source
-// says whether the rule is an invariant, which holds in every run, or comes from the oracle's prediction for the test
-// set.
+// This file lists the kinds of finding that the checks of nodes report. The kind of a finding says which rule was
+// checked. Name is what the report calls the check, and several kinds may share one. Source says whether the rule is an
+// invariant, which holds in every run, or comes from the oracle's prediction for the test set.
 
 // The invariants that only nodes can show.
 var (
@@ -23,7 +22,7 @@ var (
 	kindReachable = &finding.Kind{Source: result.SourceInvariant, Name: "reachable"}
 	// kindResolved: every transfer has a known outcome at the end.
 	kindResolved = &finding.Kind{Source: result.SourceInvariant, Name: "resolved"}
-	// KindCommittedBalance: the balance of an item (an account) matches the committed transfers.
+	// KindCommittedBalance: the balance of an item matches the committed transfers.
 	KindCommittedBalance = &finding.Kind{Source: result.SourceInvariant, Name: "balance"}
 	// KindAgreement: the live replicas of a cluster have the same state.
 	KindAgreement = &finding.Kind{Source: result.SourceInvariant, Name: "agreement"}

@@ -51,10 +51,9 @@ func nodesSlowedByMachine(ev *Evidence) []string {
 	})
 }
 
-// commitsByBatch returns in which batches each cluster has committed a transfer. A batch is the commands between two
-// faults. Under the lenient rules, a commit obliges a node that came back before it to catch up. The result is nil
-// under the strict rules, if faults come while requests are under way, if no node comes back, or if the oracle cannot
-// predict the results of the set.
+// commitsByBatch returns in which batches each cluster has committed a transfer. Under the lenient rules, a commit
+// obliges a node that came back before it to catch up. The result is nil under the strict rules, if faults come while
+// requests are under way, if no node comes back, or if the oracle cannot predict the results of the set.
 //
 // A transfer that had to commit counts even if the bank has refused it. Otherwise a bank that refuses everything would
 // never have to catch up.

@@ -18,9 +18,9 @@ import (
 // file checks such reads with the search for a linearizable order from package history, by moving the start of each
 // read back to the oldest moment whose balance it may return.
 //
-// For example, an item (an account) has 10, a transfer of 3 from it is answered at 2 s, and an eventual read at 5 s
-// returns 10. As a linearizable read, that would be wrong. With its start moved back to the beginning of its batch,
-// which is the commands since the last fault, it can be ordered before a transfer of that batch.
+// For example, an item has 10, a transfer of 3 from it is answered at 2 s, and an eventual read at 5 s returns 10. As a
+// linearizable read, that would be wrong. With its start moved back to the beginning of its batch, which is the
+// commands since the last fault, it can be ordered before a transfer of that batch.
 
 // levelsByStrength lists the consistency levels of reads, the strongest first.
 var levelsByStrength = []testset.Level{testset.Linearizable, testset.Quorum, testset.Session, testset.Eventual}

@@ -9,8 +9,8 @@ import (
 // help to explain the failures that other checks have found.
 //
 // A transfer within a cluster is one entry. A cross-shard transfer has two in each of its clusters, with the same
-// sequence number: a prepare, which already changes the balance of the item (the account), and a commit or an abort. An
-// abort undoes the change.
+// sequence number: a prepare, which already changes the balance of the item, and a commit or an abort. An abort undoes
+// the change.
 
 // The words in the entries of a log, as docs/reference/protocol.md defines them.
 const (
@@ -51,7 +51,6 @@ func appliesAmount(node *record.Node, entry *record.LogRow) bool {
 	return isAppliedTransfer(node, entry) && !isDecision(entry)
 }
 
-// requestOfEntry returns the identity of the transfer in a log entry.
 func requestOfEntry(entry *record.LogRow) indexed.Request {
 	return indexed.Request{Client: entry.ClientID, Timestamp: entry.Timestamp}
 }

@@ -12,8 +12,8 @@ import (
 )
 
 // This file reports the committed transfers that a cluster has lost; package replicas finds them. For example, an item
-// (an account) starts with 10, a transfer of 3 from it is answered as committed, and after a partition all nodes show
-// 10. Any one of them might rightly lag, but not all.
+// starts with 10, a transfer of 3 from it is answered as committed, and after a partition all nodes show 10. Any one of
+// them might rightly lag, but not all.
 
 // checkNoCommitLost fails for each cluster that has lost a committed transfer. Faults can excuse the lag of each single
 // node, but the node that has executed a transfer must still have it.

@@ -11,9 +11,9 @@ import (
 	"paxbank/client/testset"
 )
 
-// An item (an account) can move to another cluster: by a command of the test set, or by the plan that the bank makes
-// for the command PrintReshard. This file checks that the cluster which has given an item away no longer lists it.
-// Otherwise its money would exist twice.
+// An item can move to another cluster: by a command of the test set, or by the plan that the bank makes for the command
+// PrintReshard. This file checks that the cluster which has given an item away no longer lists it. Otherwise its money
+// would exist twice.
 
 // checkMoves checks that an item which has moved is only in its new cluster, and that the plans of PrintReshard are
 // sound. It returns nothing for a set that moves and plans nothing.

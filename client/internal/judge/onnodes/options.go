@@ -12,7 +12,7 @@ import (
 
 // The oracle predicts, from the commands of a test set alone, which results a correct bank may give. Some things are
 // not in the commands, such as which node led when the command LF stopped the leader. This file takes them from the
-// record of the run. An item is an account.
+// record of the run.
 
 // OracleOptions returns what the oracle has to know of how the set was run: the rules, the balances at the start, who
 // led, and which nodes LF has stopped. It allows for no timeouts.

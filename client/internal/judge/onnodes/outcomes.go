@@ -14,8 +14,8 @@ import (
 // This file compares each answer of the bank with the prediction of the oracle, which works out from the commands of a
 // test set alone which results a correct bank may give.
 //
-// For example, item (account) 1 has 10, and the command is (1, 2, 50). The answer insufficient_funds passes, and
-// committed fails. If there is no answer in time, the finding is unknown, because a slow machine can cause that.
+// For example, item 1 has 10, and the command is (1, 2, 50). The answer insufficient_funds passes, and committed fails.
+// If there is no answer in time, the finding is unknown, because a slow machine can cause that.
 //
 // A command is named by its position in the set, and its call is the record of the bank's answer.
 

@@ -27,8 +27,7 @@ func checkNoOverdraft(ev *Evidence) (findings []finding.Finding) {
 	return findings
 }
 
-// overdrawnItems returns the items (accounts) that have become negative, or more negative, on a node during a set,
-// ascending.
+// overdrawnItems returns the items that have become negative, or more negative, on a node during a set, ascending.
 func overdrawnItems(set *record.Set, node *record.Node) (items []int64) {
 	for item, balance := range node.Balances {
 		if balance < min(startBalanceOn(set, node, item), 0) {

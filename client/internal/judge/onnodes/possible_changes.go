@@ -4,8 +4,8 @@ import (
 	"paxbank/client/record"
 )
 
-// This file says how far the transfers without a known outcome may have changed a balance. For example, if item
-// (account) 1 has paid 3 in a committed transfer, and (1, 2, 4) has timed out, the item has changed by -7 to -3.
+// This file says how far the transfers without a known outcome may have changed a balance. For example, if item 1 has
+// paid 3 in a committed transfer, and (1, 2, 4) has timed out, the item has changed by -7 to -3.
 
 // possibleChange returns the lowest and the highest change of an item during the set, if any of the transfers without
 // a known outcome may have committed.

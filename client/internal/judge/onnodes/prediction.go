@@ -16,9 +16,9 @@ import (
 // The oracle predicts the results of a test set from its commands alone. But a run has timeouts, and a command that has
 // timed out may take effect later or never. This file finds the prediction that allows for the timeouts of one run.
 //
-// For example, item (account) 1 has 10, and sends 8 twice. Without timeouts, the first transfer commits and the second
-// lacks the money. If the first times out without effect, the second rightly commits. So the first is marked as late:
-// the oracle allows it any outcome, and then allows both results for the second.
+// For example, item 1 has 10, and sends 8 twice. Without timeouts, the first transfer commits and the second lacks the
+// money. If the first times out without effect, the second rightly commits. So the first is marked as late: the oracle
+// allows it any outcome, and then allows both results for the second.
 //
 // Every command that is marked as late weakens the checks. So commands are marked only if the run does not fit
 // otherwise.

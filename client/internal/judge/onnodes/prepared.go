@@ -10,8 +10,8 @@ import (
 // In two-phase commit, a cluster applies its side of a transfer when it prepares, and undoes it if the transfer aborts.
 // So a node's final balances may include transfers that are not decided. This file finds them in the node's log.
 //
-// For example, item (account) 1 began with 10. The coordinator's log has an executed prepare of (1, 3001, 5), and no
-// commit or abort for it. The node then shows 5, and the change -5 is only prepared.
+// For example, item 1 began with 10. The coordinator's log has an executed prepare of (1, 3001, 5), and no commit or
+// abort for it. The node then shows 5, and the change -5 is only prepared.
 
 // preparedTransfers are the cross-shard transfers that a node has prepared and not decided. They are part of the
 // node's balances, and may still be undone.

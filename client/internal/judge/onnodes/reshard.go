@@ -13,9 +13,8 @@ import (
 )
 
 // The command PrintReshard asks a node for a plan: which items should move to which cluster, so that fewer transfers
-// are cross-shard. An item is an account, and the move (7, c1, c2) takes item 7 from cluster c1 to c2. The runner,
-// which sends the test set to the bank, then makes these moves. In this file, position is the place of that command in
-// the set.
+// are cross-shard. The move (7, c1, c2) takes item 7 from cluster c1 to c2. The runner, which sends the test set to the
+// bank, then makes these moves. In this file, position is the place of that command in the set.
 
 // checkReshard checks one PrintReshard, and attributes the findings to that command and to the node that was asked.
 func checkReshard(ev *Evidence, reshard *record.Reshard, position int) []finding.Finding {

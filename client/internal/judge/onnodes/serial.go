@@ -18,8 +18,8 @@ import (
 // This file checks that the bank has behaved as if it executed one request at a time. It turns the calls, which are the
 // recorded requests with their answers and times, into operations for the search of package history.
 //
-// For example, item (account) 1 has 10, and a transfer of 3 from it is answered as committed at 2 s. A read that began
-// at 1 s may return 10 or 7. A read that began at 3 s must return 7.
+// For example, item 1 has 10, and a transfer of 3 from it is answered as committed at 2 s. A read that began at 1 s may
+// return 10 or 7. A read that began at 3 s must return 7.
 
 // checkSerialOrder checks strict serialisability: one serial order of the calls that respects real time explains all
 // answers. Reads of weaker levels are left to checkWeakReads. The result has one finding, or none if maxSteps is 0.

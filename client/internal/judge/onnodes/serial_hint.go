@@ -33,7 +33,7 @@ func claimedPlace(ev *Evidence, call *record.Call) (place history.Hint, seemsCom
 		place.To = place.From
 	}
 
-	// An item (an account) that has moved is in two logs, and their indexes cannot be compared.
+	// An item that has moved is in two logs, and their indexes cannot be compared.
 	if movedDuringSet(ev, call.Command.From) {
 		place.From = 0
 	}

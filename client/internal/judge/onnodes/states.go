@@ -16,8 +16,8 @@ import (
 )
 
 // This file checks the balances of the nodes that other checks pass over because they may lag. Such a node need not
-// have every transfer, but it cannot have just any balances. For example, item (account) 1 starts with 10, and pays 3
-// and afterwards 5. A node that lags may show 10, 7 or 2. It may not show 5, which would skip a log entry.
+// have every transfer, but it cannot have just any balances. For example, item 1 starts with 10, and pays 3 and
+// afterwards 5. A node that lags may show 10, 7 or 2. It may not show 5, which would skip a log entry.
 //
 // Package replicas works out which transfers each node must and can have. Package states then searches for an execution
 // that gives all nodes their balances.

@@ -10,7 +10,7 @@ import (
 
 // This file checks the sum of each cluster's balances, and the total of the bank. For example, two clusters start with
 // 30,000 each, and a transfer of 5 from c1 to c2 commits. They must end with 29,995 and 30,005. A bank that has lost
-// the credit fails for the sum of c2 and for the total. An item is an account.
+// the credit fails for the sum of c2 and for the total.
 
 // checkSums checks the sum of each cluster's balances, and the total of the bank. wanted has, by item, the change that
 // the transfers give.

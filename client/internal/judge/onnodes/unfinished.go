@@ -29,8 +29,7 @@ type unfinishedTransfers struct {
 }
 
 // findUnfinished returns the transfers that are still unfinished at the end of a set. It follows the set batch by
-// batch. A batch is the calls (the requests) between two fault commands. majorityAnswered says, by cluster, whether a
-// majority has answered at the end.
+// batch. majorityAnswered says, by cluster, whether a majority has answered at the end.
 func findUnfinished(index *indexed.Index, majorityAnswered []bool) *unfinishedTransfers {
 	set := index.Set
 	u := &unfinishedTransfers{transfers: map[*record.Call]blocking.Transfer{}, mayHaveWaited: map[*record.Call]bool{}}
