@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"time"
 
@@ -108,7 +107,7 @@ func (w *catchUpWaiter) newPoll(id string) waiting.Poll {
 			promptsWithoutProgress = 0
 		}
 		if promptsWithoutProgress >= promptsBeforeGivingUp {
-			w.nodes.mayBeBehind.giveUpOn(id, lastApplied)
+			w.nodes.giveUpOn(id, lastApplied)
 			return true, ""
 		}
 
@@ -147,8 +146,6 @@ func (w *catchUpWaiter) noteCommittedTransfers(calls []record.Call) {
 
 		clusters := w.items.routeOf(&call.Command).clusters
 		w.limits.addToHistory(timeouts.ProvedReady, clusters...)
-		maps.DeleteFunc(w.nodes.mayBeBehind, func(id string, _ nodeBehind) bool {
-			return slices.Contains(clusters, w.nodes.clusterOf[id])
-		})
+		w.nodes.noteCommitIn(clusters)
 	}
 }

@@ -25,7 +25,7 @@ func (m *exitMonitor) recordCrashes() {
 		if m.nodes.exited[id] {
 			continue // it was killed on purpose, or has been recorded before
 		}
-		m.nodes.exited[id] = true
+		m.nodes.markExited(id)
 
 		if m.record.set.Crashed == nil {
 			m.record.set.Crashed = map[string]string{}

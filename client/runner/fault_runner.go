@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/nodes/timeouts"
-	"paxbank/client/internal/reading/faults"
 	"paxbank/client/partition"
 	"paxbank/client/session"
 	"paxbank/client/testset"
@@ -213,7 +212,7 @@ func (f *faultRunner) healLinks(ctx context.Context, command testset.Command) {
 
 // noteChangedCuts updates the cut links after P or H, and tells the session which nodes it can ask now.
 func (f *faultRunner) noteChangedCuts(command testset.Command) {
-	f.nodes.cuts = faults.CutsAfter(f.nodes.cuts, &command)
+	f.nodes.changeCuts(&command)
 	f.session.SetLive(f.nodes.nodesThatClientsShouldAsk())
 }
 
@@ -222,7 +221,7 @@ func (f *faultRunner) waitForReturnedNode(ctx context.Context, id string) {
 	cluster := f.nodes.clusterOf[id]
 	f.session.AskFirst(cluster, noNode)                   // reads no longer go first to a leader that was cut off
 	f.limits.addToHistory(timeouts.NodeReturned, cluster) // an election that has timed out gets another chance
-	f.nodes.mayBeBehind.add(id)
+	f.nodes.markBehind(id)
 
 	f.record.addProblems(f.catchUp.waitForCatchUp(ctx, id))
 }

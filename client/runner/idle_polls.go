@@ -124,7 +124,7 @@ func (p *idlePolls) giveUpOnRecoveredNodes() {
 	for id := range behind {
 		index, wasPolled := p.observer.appliedIndex[id]
 		if wasPolled && !behind.gaveUpOn(id) {
-			behind.giveUpOn(id, index)
+			p.nodes.giveUpOn(id, index)
 			p.limits.retryRefusalsIn(p.nodes.clusterOf[id])
 		}
 	}

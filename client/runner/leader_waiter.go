@@ -99,7 +99,7 @@ func (w *leaderWaiter) announceSlowFirstElection(clusters []string, waited time.
 	if hasHadLeader || w.traits.slowFirstElectionAnnounced || waited < longWait {
 		return
 	}
-	w.traits.slowFirstElectionAnnounced = true
+	w.traits.noteSlowFirstElectionAnnounced()
 
 	limit := timeouts.Election + w.limits.current().ExtraTimeForFirstElection()
 	w.display.notice(fmt.Sprintf("no leader in %s yet: Control.Status of no live node reports ready (waiting up to %s)",
@@ -157,7 +157,7 @@ func (w *leaderWaiter) waitForStepDown(ctx context.Context) []record.Problem {
 		return result.problems
 	}
 
-	w.traits.missedStepDown = true
+	w.traits.noteMissedStepDown()
 	w.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.StepDownTimedOut, Nodes: nodes})
 	return append(result.problems, record.Problem{Kind: record.NoStepDown, Nodes: nodes, Text: result.timeoutText})
 }

@@ -104,7 +104,7 @@ func (f *faultInjector) freeze(ids []string) error {
 			return err
 		}
 
-		f.nodes.frozen[id] = true
+		f.nodes.markFrozen(id)
 		f.holds.noteHeld(frozenNode(id))
 	}
 	return nil
@@ -115,12 +115,11 @@ func (f *faultInjector) kill(ctx context.Context, ids []string) error {
 	err := f.restarter.kill(ctx, ids)
 
 	for _, id := range ids {
-		f.nodes.killed[id] = true
-		f.nodes.exited[id] = true
+		f.nodes.markKilled(id)
 		f.control.markLive(id, false)
 
 		// If this was the leader, the others may lack its last entries.
-		f.nodes.mayBeBehind.add(f.nodes.liveIn(f.nodes.clusterOf[id])...)
+		f.nodes.markBehind(f.nodes.liveIn(f.nodes.clusterOf[id])...)
 	}
 
 	f.holds.drop(func(l link) bool { return slices.Contains(ids, l.from) || slices.Contains(ids, l.to) })
@@ -147,7 +146,7 @@ func (f *faultInjector) restart(ctx context.Context, line int, ids []string) err
 			f.switcher.healLinksOf(id) // a restart also ends an F, of whichever kind
 		}
 		f.control.markLive(id, true)
-		f.nodes.mayBeBehind.add(id)
+		f.nodes.markBehind(id)
 	}
 
 	f.restarted = append(f.restarted, ids...)

@@ -52,7 +52,7 @@ func (h *heldLinks) noteHeld(links ...link) {
 		// The nodes of this cluster may now miss entries, just like nodes that have been away.
 		cluster := h.nodes.clusterOf[l.from]
 		if l.isFrozenNode() || cluster == h.nodes.clusterOf[l.to] {
-			h.nodes.mayBeBehind.add(h.nodes.liveIn(cluster)...)
+			h.nodes.markBehind(h.nodes.liveIn(cluster)...)
 		}
 	}
 }
@@ -88,7 +88,7 @@ func (h *heldLinks) end(matches func(link) bool, endInProxy func(link)) {
 		holds[i].End = now
 		delete(h.active, l)
 		if l.isFrozenNode() {
-			delete(h.nodes.frozen, l.from)
+			h.nodes.markThawed(l.from)
 			_ = h.freezer.Freeze(l.from, false) // this fails only if the process has ended
 		} else {
 			endInProxy(l)

@@ -116,10 +116,7 @@ func (c *nodeControl) callSetLive(ctx context.Context, id string, live bool) err
 
 // markLive notes that a node is now live or not live, and tells the session which nodes it can ask. It calls no node.
 func (c *nodeControl) markLive(id string, live bool) {
-	c.nodes.live[id] = live
-	if !live {
-		delete(c.nodes.mayBeBehind, id)
-	}
+	c.nodes.markLive(id, live)
 
 	// The session keeps two lists. Transfers and ordinary reads need a node that is not cut off from its majority. A
 	// read with a weaker consistency level can go to any live node.

@@ -2,9 +2,12 @@ package runner
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/partition"
+	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
@@ -120,6 +123,61 @@ func (s *nodeStates) changeAddress(id, address string) {
 
 	s.topology = &changed
 }
+
+// reset makes all nodes not live, as they are after a reset of the bank. None lacks entries then.
+func (s *nodeStates) reset() {
+	clear(s.live)
+	clear(s.mayBeBehind)
+}
+
+// markLive notes that a node is now live or not live. Only a live node counts as behind.
+func (s *nodeStates) markLive(id string, live bool) {
+	s.live[id] = live
+	if !live {
+		delete(s.mayBeBehind, id)
+	}
+}
+
+// markStartedDisconnected notes that a node has a new process, which has not been connected yet. If the node was
+// behind, it still is.
+func (s *nodeStates) markStartedDisconnected(id string) { s.live[id] = false }
+
+func (s *nodeStates) markExited(id string) { s.exited[id] = true }
+
+func (s *nodeStates) markKilled(id string) {
+	s.killed[id] = true
+	s.markExited(id)
+}
+
+// forgetExit undoes markExited and markKilled.
+func (s *nodeStates) forgetExit(id string) {
+	delete(s.exited, id)
+	delete(s.killed, id)
+}
+
+func (s *nodeStates) markFrozen(id string) { s.frozen[id] = true }
+
+func (s *nodeStates) markThawed(id string) { delete(s.frozen, id) }
+
+func (s *nodeStates) markCutOff(id string) { s.cutOff[id] = true }
+
+func (s *nodeStates) forgetCutOff(id string) { delete(s.cutOff, id) }
+
+func (s *nodeStates) markBehind(ids ...string) { s.mayBeBehind.add(ids...) }
+
+func (s *nodeStates) giveUpOn(id string, appliedIndex uint64) {
+	s.mayBeBehind.giveUpOn(id, appliedIndex)
+}
+
+// noteCommitIn notes that some clusters have committed a transfer. Their nodes no longer count as behind.
+func (s *nodeStates) noteCommitIn(clusters []int) {
+	maps.DeleteFunc(s.mayBeBehind, func(id string, _ nodeBehind) bool {
+		return slices.Contains(clusters, s.clusterOf[id])
+	})
+}
+
+// changeCuts applies a command P or H to the cut links.
+func (s *nodeStates) changeCuts(command *testset.Command) { s.cuts = faults.CutsAfter(s.cuts, command) }
 
 // healAllLinks forgets all cuts. The nodes that were cut off are live again, and may lack entries.
 func (s *nodeStates) healAllLinks() {

@@ -146,7 +146,7 @@ func (s *nodeSwitcher) cutAllLinksOf(id string) {
 	for _, link := range allLinks.links() {
 		s.proxy.links.Cut(link.from, link.to, reason)
 	}
-	s.nodes.cutOff[id] = true
+	s.nodes.markCutOff(id)
 }
 
 // reconnect makes the node of an R command live again, in whichever way it was failed.
@@ -175,7 +175,7 @@ func (s *nodeSwitcher) reconnect(ctx context.Context, command testset.Command) e
 func (s *nodeSwitcher) healLinksOf(id string) {
 	reason := id // as cutAllLinksOf has stored it
 	s.proxy.links.Heal(reason)
-	delete(s.nodes.cutOff, id)
+	s.nodes.forgetCutOff(id)
 }
 
 // recordError records a problem if a step of a fault command has ended with an error on some nodes. err may be nil.

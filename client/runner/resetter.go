@@ -102,6 +102,5 @@ func (r *resetter) forgetEarlierSets() {
 	r.unknown.calls = nil
 	r.transferHistory.transfers = nil
 	r.items.reset()
-	clear(r.nodes.live)
-	clear(r.nodes.mayBeBehind)
+	r.nodes.reset()
 }

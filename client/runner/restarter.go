@@ -94,8 +94,7 @@ func (r *restarter) noteFailedRestart(id string) {
 	// If no new process was started at all, the last exit is still the kill of the old one.
 	endedByKill := strings.HasPrefix(r.processes.Ended()[id], "signal: killed")
 	if r.nodes.killed[id] && !endedByKill {
-		delete(r.nodes.exited, id) // so exitMonitor takes the exit for a new one, and records it as a crash
-		delete(r.nodes.killed, id)
+		r.nodes.forgetExit(id) // so exitMonitor takes the exit for a new one, and records it as a crash
 	}
 }
 
@@ -103,8 +102,7 @@ func (r *restarter) noteFailedRestart(id string) {
 // the address has changed, it also tells the proxy or the other nodes.
 func (r *restarter) switchToNewProcess(ctx context.Context, id, address string) error {
 	r.lockHolds.forget(id)
-	delete(r.nodes.exited, id)
-	delete(r.nodes.killed, id)
+	r.nodes.forgetExit(id)
 
 	if err := r.control.connections.Renew(id, address); err != nil {
 		return err

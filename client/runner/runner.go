@@ -146,7 +146,7 @@ func (r *Runner) endSet(run *setRun, set testset.Set, startErr error) (record.Se
 	// If the runner stopped waiting while the bank may still have been working, unanswered requests may still be
 	// queued.
 	stoppedWaitingEarly := run.limits.history().GaveUpOnBusyBank()
-	r.traits.mayHaveBacklog = stoppedWaitingEarly && r.session.Backlog() > 0
+	r.traits.noteBacklog(stoppedWaitingEarly && r.session.Backlog() > 0)
 
 	if startErr != nil {
 		err := run.recordFailedStart(startErr)

@@ -106,7 +106,7 @@ func (s *starter) startWithReset(ctx context.Context) error {
 
 		message := "another node than the first live one leads: " + strings.Join(unexpectedLeaders, ", ")
 		if s.traits.electsAnyNode || extraResets == maxExtraResets {
-			s.traits.electsAnyNode = true
+			s.traits.noteElectsAnyNode()
 			s.record.note(set.Set.Line, "%s", message)
 			return nil
 		}
@@ -242,7 +242,7 @@ func (s *starter) startWithKeptBalances(ctx context.Context) error {
 	}
 
 	comingBack := filter(set.Live, func(id string) bool { return !s.nodes.live[id] })
-	s.nodes.mayBeBehind.add(comingBack...)
+	s.nodes.markBehind(comingBack...)
 	if err := s.connectLiveNodes(ctx); err != nil {
 		return err
 	}
@@ -271,7 +271,7 @@ func (s *starter) restartEndedNodes(ctx context.Context) error {
 		if err := s.control.configureAgain(ctx, id); err != nil {
 			return readableError(err)
 		}
-		s.nodes.live[id] = false
+		s.nodes.markStartedDisconnected(id)
 		s.record.note(s.record.set.Set.Line, "node %s restarted with the state on its disk", id)
 	}
 	return nil

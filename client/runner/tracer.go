@@ -80,7 +80,9 @@ func (t *tracer) callTrace(ctx context.Context, ids []string, request *pb.TraceR
 
 	for i, id := range asked {
 		// A node that lacks the call is never asked again. After any other error, the next call tries again.
-		t.traits.lacksTrace[id] = status.Code(errs[i]) == codes.Unimplemented
+		if status.Code(errs[i]) == codes.Unimplemented {
+			t.traits.noteLacksTrace(id)
+		}
 		if errs[i] == nil {
 			recordings = append(recordings, answers[i])
 		}

@@ -55,6 +55,18 @@ func newBankTraits(options Options, behindAdapter *atomic.Bool) *bankTraits {
 	}
 }
 
+func (t *bankTraits) noteReportsIdleness(reports bool) { t.nodesReportIdleness = reports }
+
+func (t *bankTraits) noteElectsAnyNode() { t.electsAnyNode = true }
+
+func (t *bankTraits) noteMissedStepDown() { t.missedStepDown = true }
+
+func (t *bankTraits) noteBacklog(mayHaveOne bool) { t.mayHaveBacklog = mayHaveOne }
+
+func (t *bankTraits) noteLacksTrace(id string) { t.lacksTrace[id] = true }
+
+func (t *bankTraits) noteSlowFirstElectionAnnounced() { t.slowFirstElectionAnnounced = true }
+
 // isFinal reports whether an answer to one send of a transfer holds for all its sends: the transfer was executed, or
 // the node has marked its refusal as final. A refusal from an adapter is never final, since it knows only the sends
 // that went through it.

@@ -73,7 +73,7 @@ func (o *workObserver) observeAllClusters(ctx context.Context) (work remainingWo
 	}
 
 	// Later waits then rely on the nodes' own word, and no longer take a log that stands still for an idle node.
-	o.traits.nodesReportIdleness = o.tracker.NodesReportIdleness
+	o.traits.noteReportsIdleness(o.tracker.NodesReportIdleness)
 	return work
 }
 
