@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/support/colours"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
 )
@@ -80,7 +81,7 @@ func (h *Hosts) run(ctx context.Context, id, action string) error {
 		err = fmt.Errorf("it did not end within %s", hostTimeout)
 	}
 	if err != nil {
-		return fmt.Errorf("%s: %w: %s", strings.Join(args, " "), err, escape.Text(strings.TrimSpace(string(out))))
+		return fmt.Errorf("%s: %w: %s", strings.Join(args, " "), err, escape.Text(strings.TrimSpace(colours.Shown(string(out)))))
 	}
 	return nil
 }

@@ -77,7 +77,7 @@ func runNode(mode string, args []string) {
 	}
 	switch mode {
 	case "exit":
-		fmt.Println("no, \x1b[31mthank you")
+		fmt.Println("no, \x1b[31mthank you\a")
 		os.Exit(3)
 	case "exit-once":
 		if data, _ := os.ReadFile(starts); strings.Count(string(data), "\n") == 1 {
@@ -390,13 +390,13 @@ func TestNodeThatExits(t *testing.T) {
 	if err == nil {
 		t.Fatal("no error")
 	}
-	for _, want := range []string{"node n1", "exit status 3", `no, \x1b[31mthank you`} {
+	for _, want := range []string{"node n1", "exit status 3", `no, thank you\x07`} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("error %q does not contain %q", err, want)
 		}
 	}
 	// It was started several times; only the output of the last attempt is shown.
-	if n := strings.Count(err.Error(), `no, \x1b[31mthank you`); n != 1 {
+	if n := strings.Count(err.Error(), `no, thank you\x07`); n != 1 {
 		t.Errorf("error %q repeats itself", err)
 	}
 }

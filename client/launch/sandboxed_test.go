@@ -162,7 +162,7 @@ func TestSandboxedNodeThatExits(t *testing.T) {
 	if err == nil {
 		t.Fatal("no error")
 	}
-	for _, want := range []string{"node n1", "exit status 3", `no, \x1b[31mthank you`} {
+	for _, want := range []string{"node n1", "exit status 3", `no, thank you\x07`} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("error %q does not contain %q", err, want)
 		}

@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/support/brief"
+	"paxbank/client/internal/support/colours"
 	"paxbank/client/rpc"
 )
 
@@ -29,22 +30,22 @@ func explain(err error) string {
 	}
 }
 
-// lastBytes returns up to most bytes from the end of a file, but none before offset; nil
-// when the file cannot be read.
-func lastBytes(path string, offset, most int64) []byte {
+// endOfLog returns up to most bytes from the end of a log, but none before offset, as a terminal shows them. It is ""
+// if the file cannot be read.
+func endOfLog(path string, offset, most int64) string {
 	f, err := os.Open(path)
 	if err != nil {
-		return nil
+		return ""
 	}
 	defer f.Close()
 	info, err := f.Stat()
 	if err != nil || !info.Mode().IsRegular() {
-		return nil
+		return ""
 	}
 	from := max(offset, info.Size()-most)
 	data := make([]byte, max(info.Size()-from, 0))
 	n, _ := f.ReadAt(data, from) // after an error, use what was read
-	return data[:n]
+	return colours.Shown(string(data[:n]))
 }
 
 // complaint matches lines with which programs say why they end: a panic, an exception. A recovered panic
@@ -59,7 +60,7 @@ var notOffered = regexp.MustCompile(`NotImplementedError.*Method not implemented
 // one with a panic or an exception, else the last one of all. It is "" if there is none.
 func lastWords(path string, offset int64) string {
 	last := ""
-	for l := range strings.Lines(string(lastBytes(path, offset, crashBytes))) {
+	for l := range strings.Lines(endOfLog(path, offset, crashBytes)) {
 		l = strings.TrimRight(l, " \t\r\n")
 		telling := l != "" && !notOffered.MatchString(l)
 		if telling && (complaint.MatchString(l) || !complaint.MatchString(last)) {
@@ -73,7 +74,7 @@ func lastWords(path string, offset int64) string {
 // begin with its last complaint: a stack trace may follow. The log is the output of an untrusted
 // program, so it is escaped.
 func tail(path string, offset int64) string {
-	text := strings.TrimSpace(string(lastBytes(path, offset, tailBytes)))
+	text := strings.TrimSpace(endOfLog(path, offset, tailBytes))
 	if text == "" {
 		return "; it printed nothing"
 	}

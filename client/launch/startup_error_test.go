@@ -42,7 +42,8 @@ func TestLastWords(t *testing.T) {
 			"Caused by: java.io.IOException: disk"},
 		{"node", "/bank/node.js:3\n  x.y.z\n    ^\n\nTypeError: Cannot read properties of undefined\n    at /bank/node.js:3:5\n\nNode.js v22.1.0\n",
 			"TypeError: Cannot read properties of undefined"},
-		{"escaped", "panic: \x1b[2J\n", `panic: \x1b[2J`},
+		{"coloured", "\x1b[1;35mKeyError\x1b[0m: \x1b[35m1001\x1b[0m\nbye\n", "KeyError: 1001"},
+		{"escaped", "panic: \a\x1b]0;title\n", `panic: \x07\x1b]0;title`},
 	} {
 		path := filepath.Join(t.TempDir(), "n1.log")
 		const earlier = "panic: of an earlier start\n"

@@ -1,7 +1,6 @@
 package project
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -11,6 +10,7 @@ import (
 
 	"paxbank/client/child"
 	"paxbank/client/escape"
+	"paxbank/client/internal/support/colours"
 	"paxbank/client/launch"
 )
 
@@ -80,8 +80,8 @@ func (t *tail) Write(b []byte) (int, error) {
 // text returns the output as indented lines.
 func (t *tail) text() string {
 	var b strings.Builder
-	for line := range bytes.Lines(bytes.TrimSpace(t.kept)) {
-		b.WriteString("\n    " + escape.Text(strings.TrimRight(string(line), "\r\n")))
+	for line := range strings.Lines(strings.TrimSpace(colours.Shown(string(t.kept)))) {
+		b.WriteString("\n    " + escape.Text(strings.TrimSuffix(line, "\n")))
 	}
 	return b.String()
 }

@@ -18,6 +18,7 @@ import (
 	"strconv"
 	"strings"
 
+	"paxbank/client/internal/support/colours"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -108,11 +109,8 @@ func (c *Console) newReading(t *topology.Topology) *reading {
 	}
 }
 
-// escapes are the colours, movements and titles of a terminal.
-var escapes = regexp.MustCompile(`\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[()][A-Z0-9]|[=>78cDEHM])`)
-
 // Plain returns text without the escape sequences of terminals.
-func Plain(text string) string { return escapes.ReplaceAllString(text, "") }
+func Plain(text string) string { return colours.Strip(text) }
 
 // visible returns what a terminal shows of a line.
 func visible(line string) string {

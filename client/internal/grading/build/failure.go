@@ -12,10 +12,10 @@ import (
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/support/colours"
 )
 
 var (
-	colours = regexp.MustCompile(`\x1b\[[\d;]*[A-Za-z]|\r`)
 	// boilerplate matches what build tools print around every failure.
 	boilerplate = regexp.MustCompile(`^(make(\[\d+\])?: (\*\*\* \[|Leaving)|collect2:|\[(INFO|WARNING)\]|\[ERROR\]( *$| (COMPILATION|To see|Re-run|For more|\[Help|After correcting|  +mvn))` +
 		`|FAILURE:|BUILD FAILED|> (Task|Run with|Get more)|\* (Try|What went|Where)|\d+ actionable|npm (error|ERR!) (A complete|Log files|You can rerun)|(?i:warning)|[\W_]*$)`)
@@ -28,7 +28,7 @@ var (
 )
 
 // plainOutput removes what only a terminal needs.
-func plainOutput(output string) string { return colours.ReplaceAllString(output, "") }
+func plainOutput(output string) string { return colours.Shown(output) }
 
 // KeyLines returns the first error of an output with its continuation, and the last line. It is never empty.
 func KeyLines(output string) []string {

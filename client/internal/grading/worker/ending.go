@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/support/colours"
 	"paxbank/client/record"
 	"paxbank/client/transcript"
 )
@@ -48,7 +49,7 @@ func (w *worker) endOfLog(node string) string {
 	defer log.Close()
 	_, _ = log.Seek(-endOfLog, io.SeekEnd) // a shorter one is read whole
 	text, _ := io.ReadAll(log)             // what is missing only makes the group less exact
-	return string(text)
+	return colours.Shown(string(text))
 }
 
 // exitDelay is how much later than the break of its connections the end of a node may be known.

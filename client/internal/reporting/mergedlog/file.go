@@ -14,10 +14,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/charmbracelet/x/ansi"
-
 	"paxbank/client/escape"
 	"paxbank/client/internal/support/brief"
+	"paxbank/client/internal/support/colours"
 )
 
 // File is the name of the merged log in a run directory.
@@ -48,9 +47,7 @@ func (l Line) String() string {
 }
 
 func printable(text string) string {
-	if strings.Contains(text, "\x1b[") { // colours
-		text = ansi.Strip(text)
-	}
+	text = colours.Strip(text)
 	return strings.ReplaceAll(escape.Text(brief.Text(text, maxLine)), "\n", " ")
 }
 
