@@ -168,6 +168,48 @@ func TestClass(t *testing.T) {
 	}
 }
 
+// restoringKubectl keeps the ConfigMap and the disks in files. It refuses the ConfigMap if the file "full" exists.
+const restoringKubectl = `kubectl() {
+	case $* in
+	create*--dry-run=client*) cat restored.yaml.gz ;;
+	"apply --server-side"*) [ ! -e full ] && gzip -d >configmap ;;
+	"delete pvc"*) rm disks ;;
+	"delete statefulset"* | "apply -f bank.yaml") ;;
+	*) return 1 ;;
+	esac
+}
+`
+
+// The README's commands delete the disks only once the present backup is in place, also in a second restore.
+func TestRestore(t *testing.T) {
+	testenv.NeedLinux(t)
+	_, section, _ := strings.Cut(testenv.ReadFile(t, "README.md"), "### A restored bank")
+	commands := regexp.MustCompile(`(?m)(^    .*\n)+`).FindString(section)
+	const edited = "configMap: {name: bank-restored}"
+
+	dir := t.TempDir()
+	for _, c := range []struct {
+		backup, manifest, extraFile, wantBackup string
+	}{
+		{"first", edited, "", "first"},
+		{"second", edited, "", "second"},
+		{"with the old manifest", testenv.ReadFile(t, "bank.yaml"), "", "second"},
+		{"refused", edited, "full", "second"},
+	} {
+		write(t, dir, map[string]string{"restored.yaml": c.backup, "bank.yaml": c.manifest, "disks": ""})
+		if c.extraFile != "" {
+			write(t, dir, map[string]string{c.extraFile: ""})
+		}
+		out := testenv.Run(t, dir, "bash", "-c", restoringKubectl+commands)
+
+		_, err := os.Stat(filepath.Join(dir, "disks"))
+		deleted := err != nil
+		if got := testenv.ReadFile(t, dir, "configmap"); got != c.wantBackup || deleted != (got == c.backup) {
+			t.Errorf("backup %q: the ConfigMap has %q, disks deleted: %v\n%s", c.backup, got, deleted, out)
+		}
+	}
+}
+
 // The pods of the first cluster begin a bank, and say that they are ready.
 func TestBank(t *testing.T) {
 	testenv.NeedLinux(t) // the nodes listen on 127.x.y.z
