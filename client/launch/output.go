@@ -5,9 +5,6 @@ import (
 	"os"
 	"time"
 
-	"github.com/creack/pty"
-	"golang.org/x/term"
-
 	"paxbank/client/internal/support/childlog"
 )
 
@@ -21,20 +18,17 @@ const drainTimeout = time.Second
 // first, so the lines come late, and are lost when the node is killed. That is why a node prints to a terminal, which
 // this process copies to the log.
 type output struct {
-	// file is the node's standard output and error. The caller closes it once the node has its own copy.
+	// file is the node's standard output and error.
 	file *os.File
-	// env has the variables that suit the file.
-	env []string
-	// copied is closed when all that was printed is in the log.
+	// isTerminal is false if file is the log itself.
+	isTerminal bool
+	// copied is closed when all that was printed to the terminal is in the log.
 	copied chan struct{}
 }
 
 // withoutTerminal makes Python write at once. It then writes each argument of print by itself, so the words of several
 // threads can mix. In a terminal they do not.
 var withoutTerminal = []string{"PYTHONUNBUFFERED=1"}
-
-// plainTerminal keeps colours and progress bars out of the log.
-var plainTerminal = []string{"TERM=dumb", "NO_COLOR=1"}
 
 // openOutput opens the log. The node writes to the log itself if no terminal is wanted, or if the system has none to
 // give, as on Windows.
@@ -44,17 +38,22 @@ func openOutput(path string, wantsTerminal bool) (*output, error) {
 		return nil, err
 	}
 
-	copied := make(chan struct{})
 	if wantsTerminal {
-		if screen, terminal, err := pty.Open(); err == nil {
-			_, _ = term.MakeRaw(int(terminal.Fd())) // if this fails, the lines end with \r\n
+		if screen, terminal, err := openTerminal(); err == nil {
+			copied := make(chan struct{})
 			go copyScreen(log, screen, copied)
-			return &output{file: terminal, env: plainTerminal, copied: copied}, nil
+			return &output{file: terminal, isTerminal: true, copied: copied}, nil
 		}
 	}
+	return &output{file: log}, nil
+}
 
-	close(copied)
-	return &output{file: log, env: withoutTerminal, copied: copied}, nil
+// variables returns what a node needs for this output, besides its environment env.
+func (o *output) variables(env []string) []string {
+	if o.isTerminal {
+		return terminalVariables(env)
+	}
+	return withoutTerminal
 }
 
 // copyScreen copies until no process has the terminal open any more, which Linux reports as an error.
@@ -67,8 +66,22 @@ func copyScreen(log, screen *os.File, copied chan<- struct{}) {
 	close(copied)
 }
 
-// drain waits until the last lines of a node that has ended are in its log.
-func (o *output) drain() {
+// close waits until the last lines of a node that has ended are in its log.
+//
+// On macOS, the last close of a terminal discards what has not been read (pexpect/pexpect#662). So this process has
+// the terminal open for longer than the node, and closes it only when nothing is unread.
+func (o *output) close() {
+	if !o.isTerminal {
+		o.file.Close()
+		return
+	}
+
+	deadline := time.Now().Add(drainTimeout)
+	for hasUnreadOutput(o.file) && time.Now().Before(deadline) {
+		time.Sleep(pollInterval)
+	}
+	o.file.Close()
+
 	select {
 	case <-o.copied:
 	case <-time.After(drainTimeout):

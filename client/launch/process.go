@@ -114,10 +114,9 @@ func (s *spawner) start(args []string, log string) (process, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer out.file.Close() // the child has its own copy
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Stdout, cmd.Stderr = out.file, out.file
-	cmd.Env, cmd.Dir = slices.Concat(s.env, out.env), s.dir
+	cmd.Env, cmd.Dir = slices.Concat(s.env, out.variables(s.env)), s.dir
 	// With its own process group, a node does not receive Ctrl-C from the terminal: this
 	// program does, and stops the nodes in order. Children of a node are killed with it.
 	p := &plain{cmd: cmd, all: child.New(cmd), done: make(chan struct{})}
@@ -125,15 +124,17 @@ func (s *spawner) start(args []string, log string) (process, error) {
 	select {
 	case s.work <- func() { started <- p.startBound() }:
 	case <-s.done:
+		out.close()
 		return nil, fmt.Errorf("the nodes are being stopped")
 	}
 	if err := <-started; err != nil {
+		out.close()
 		return nil, err
 	}
 	go func() {
 		p.err = cmd.Wait()
 		p.killed.Do(p.all.Kill) // what it leaves behind, as a sandbox does
-		out.drain()
+		out.close()
 		close(p.done)
 	}()
 	return p, nil
