@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
-	"paxbank/client/testset"
+	"paxbank/client/internal/reading/rowkind"
 )
 
 // Failure describes the failure that a smaller set must reproduce, so that the search
@@ -29,11 +29,8 @@ func FailureOf(v *judge.SetVerdict, text string) (Failure, judge.Check, bool) {
 			continue
 		}
 		f := Failure{Source: c.Source, Check: c.Check, Text: text}
-		if c.Source == judge.SourceExpected {
-			switch c.Check {
-			case testset.CheckBalance, testset.CheckOutcome, testset.CheckValue:
-				f.Target, f.Actual = c.Target, c.Actual
-			}
+		if c.Source == judge.SourceExpected && rowkind.IsPredicted(c.Check) {
+			f.Target, f.Actual = c.Target, c.Actual
 		}
 		return f, *c, true
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/reading/condition"
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/internal/reading/table"
 	"paxbank/client/outcome"
 	"paxbank/internal/topology"
@@ -31,7 +32,7 @@ const (
 )
 
 var (
-	checkNames = append([]string{CheckBalance, CheckOutcome, CheckValue, CheckViews}, condition.Measures...)
+	checkNames = rowkind.Names()
 	itemTarget = regexp.MustCompile(`^([0-9]+|\p{L}[\p{L}\p{N}_]*)(?:\s*@\s*(\S+))?$`)
 	nthTarget  = regexp.MustCompile(`^(.*\))\s*#\s*([1-9][0-9]{0,8})$`)
 	lineTarget = regexp.MustCompile(`^line\s*:?\s*([0-9]+)$`)
@@ -73,6 +74,12 @@ type Expectation struct {
 
 // Applies reports whether the expectation applies to the set with this number.
 func (e *Expectation) Applies(set int) bool { return e.AllSets || e.Set == set }
+
+// form returns what the target of the row is.
+func (e *Expectation) form() rowkind.Target { return rowkind.Of(e.Check).Target }
+
+// namesReads reports whether the target stands only for reads.
+func (e *Expectation) namesReads() bool { return e.form() == rowkind.Read }
 
 func (e *Expectation) results() condition.Set {
 	return condition.Set{Alternatives: e.Conditions, Negated: e.Negated}
@@ -138,8 +145,8 @@ func parseExpectation(r expectedRow, set cell, resultOptional bool, diag *diagno
 // parseTarget sets the parts of the target, or returns an error message.
 func (e *Expectation) parseTarget(s string) string {
 	e.Target = s
-	switch e.Check {
-	case CheckBalance:
+	switch e.form() {
+	case rowkind.Item:
 		s = withoutDecimals(s)
 		m := itemTarget.FindStringSubmatch(s)
 		if m == nil {
@@ -162,7 +169,7 @@ func (e *Expectation) parseTarget(s string) string {
 			e.Node = node
 			e.Target += "@" + node
 		}
-	case CheckOutcome, CheckValue:
+	case rowkind.Command, rowkind.Read:
 		if s == "*" {
 			e.TargetAll = true
 			return ""
@@ -195,11 +202,11 @@ func (e *Expectation) parseTarget(s string) string {
 			}
 			cmd = read[0]
 		}
-		if e.Check == CheckValue && cmd.Kind != Read {
+		if e.namesReads() && cmd.Kind != Read {
 			return fmt.Sprintf("%q is not a read (only reads have a value)", s)
 		}
 		e.Target = cmd.Text + nth
-	case CheckViews, condition.Failover:
+	case rowkind.Cluster:
 		if s == "" {
 			return ""
 		}
@@ -208,7 +215,7 @@ func (e *Expectation) parseTarget(s string) string {
 			return fmt.Sprintf("%q is not a cluster (write, for example, c3)", s)
 		}
 		e.Target = cluster
-	default:
+	case rowkind.Selection:
 		switch targets := condition.TargetsOf(e.Check); {
 		case s == "" || slices.Contains(targets, s):
 		case targets == nil:
@@ -236,14 +243,7 @@ func lineOf(target string) string {
 
 // parseConditions reads e.Expected.
 func (e *Expectation) parseConditions() error {
-	kind := condition.Whole
-	switch {
-	case e.Check == CheckOutcome:
-		kind = condition.Outcome
-	case Measured(e.Check):
-		kind = condition.KindOf(e.Check)
-	}
-	results, err := condition.Parse(e.Expected, kind)
+	results, err := condition.Parse(e.Expected, rowkind.Of(e.Check).Result)
 	e.Conditions, e.Negated = results.Alternatives, results.Negated
 	return err
 }
@@ -251,5 +251,5 @@ func (e *Expectation) parseConditions() error {
 // Measured reports whether a check is about speed, so that its result does not follow from the
 // test set.
 func Measured(check string) bool {
-	return slices.Contains(condition.Measures, check)
+	return rowkind.Of(check).Origin == rowkind.Measured
 }

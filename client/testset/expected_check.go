@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/reading/condition"
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/internal/topology"
 )
 
@@ -50,7 +50,7 @@ func (x *expectedIndex) resolve(e *Expectation) (at place, why string) {
 	}
 
 	at = place{Line: e.TargetRow, Column: e.TargetColumn}
-	ofCommands := e.Check == CheckOutcome || e.Check == CheckValue
+	ofCommands := e.form().NamesCommands()
 	switch {
 	case !e.AllSets && len(sets) == 0:
 		return place{Line: e.Line, Column: e.Column}, fmt.Sprintf("the test set has no set %d", e.Set)
@@ -146,7 +146,7 @@ func (s *indexedSet) matches(e *Expectation) bool {
 	switch {
 	case e.TargetAll:
 		k = s.all
-		k.read = k.read && e.Check == CheckValue
+		k.read = k.read && e.namesReads()
 	case e.TargetNth > 0:
 		places := s.places[e.commandText()]
 		if e.TargetNth > len(places) {
@@ -161,7 +161,7 @@ func (s *indexedSet) matches(e *Expectation) bool {
 	default:
 		k = s.byText[e.Target]
 	}
-	return k.read || k.transfer && e.Check != CheckValue
+	return k.read || k.transfer && !e.namesReads()
 }
 
 // checkTarget returns why no topology has the target, or "" if one has it: a row for all
@@ -191,11 +191,11 @@ func (e *Expectation) unmatched() string {
 		set = "no set has a"
 	}
 	switch {
-	case e.TargetAll && e.Check == CheckValue:
+	case e.TargetAll && e.namesReads():
 		return set + " read"
 	case e.TargetAll:
 		return set + " transfer"
-	case e.TargetLine > 0 && e.Check == CheckValue:
+	case e.TargetLine > 0 && e.namesReads():
 		return fmt.Sprintf("%s read in line %d of the test set", set, e.TargetLine)
 	case e.TargetLine > 0:
 		return fmt.Sprintf("%s transfer or read in line %d of the test set", set, e.TargetLine)
@@ -207,8 +207,8 @@ func (e *Expectation) unmatched() string {
 // if all exist. moves: any node may have any item at the end.
 func (e *Expectation) missing(items resolver, moves bool) string {
 	t := items.t
-	switch e.Check {
-	case CheckBalance:
+	switch e.form() {
+	case rowkind.Item:
 		if known, why := items.resolve(e.itemName, &e.Item); !known {
 			return why
 		}
@@ -230,7 +230,7 @@ func (e *Expectation) missing(items resolver, moves bool) string {
 		if id != e.Node {
 			e.Node, e.Target = id, e.itemText()+"@"+id
 		}
-	case CheckViews, condition.Failover:
+	case rowkind.Cluster:
 		id, ok := clusterName(e.Target, t)
 		if e.Target != "" && !ok {
 			return "unknown cluster " + e.Target + " (clusters are " + clusterList(t) + ")"
@@ -248,10 +248,10 @@ func (e *Expectation) itemText() string {
 // Matches reports whether an outcome or value expectation applies to c.
 func (e *Expectation) Matches(c Command) bool {
 	switch {
-	case c.Marker(), c.WarmUp, e.Check == CheckValue && c.Kind != Read:
+	case c.Marker(), c.WarmUp, e.namesReads() && c.Kind != Read:
 		return false
 	case e.TargetAll:
-		return e.Check == CheckValue || c.Kind == Transfer
+		return e.namesReads() || c.Kind == Transfer
 	case e.TargetNth > 0:
 		return c.Line == e.TargetLine && c.Column == e.commandColumn
 	case e.TargetLine > 0:

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/reading/condition"
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/internal/reading/table"
 )
 
@@ -181,12 +182,12 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 			set = r.Set
 		}
 		check := strings.ToLower(r.Check.Text)
-		isTime := Measured(check) && condition.KindOf(check) == condition.Latency
+		isTime := rowkind.Of(check).Result == condition.Latency
 		if unit != nil && isTime && !strings.HasSuffix(r.Expected.Text, "s") {
 			r.Expected.Text = strings.ReplaceAll(r.Expected.Text, "|", unit[1]+"|") + unit[1]
 		}
 		// --update fills in a result that follows from the test set, if the row has a cell for it.
-		fills := diag.scan != nil && !Measured(check) && check != CheckViews && int(columns.Expected) <= len(cells)
+		fills := diag.scan != nil && rowkind.IsPredicted(check) && int(columns.Expected) <= len(cells)
 		if e, ok := parseExpectation(r, set, fills, diag); ok {
 			if len(out) == cap(out) { // rows are large, and append would copy them five times over
 				out = slices.Grow(out, len(out))

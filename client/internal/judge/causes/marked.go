@@ -10,7 +10,7 @@ import (
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/statement"
-	"paxbank/client/testset"
+	"paxbank/client/internal/reading/rowkind"
 )
 
 // This file reads mistakes directly from statements, on nodes and consoles alike. A statement is the report on one
@@ -108,8 +108,7 @@ var kindsOfBalances = []*finding.Kind{
 // cannot if the finding is about something else, such as a lock, or if a statement has proven a transfer of the
 // finding's item wrong.
 func mayFollowFromWrongBalance(f *finding.Finding, all statements) bool {
-	// A row of the expected file asks for a balance or an answer, unless it is about speed or the number of views.
-	isRowOfResults := f.Row != nil && !testset.Measured(f.Row.Check) && f.Row.Check != testset.CheckViews
+	isRowOfResults := f.Row != nil && rowkind.IsPredicted(f.Row.Check)
 	isOfConsoleBalances := f.Kind.AboutWitness()
 	isOfBalances := slices.Contains(kindsOfBalances, cmp.Or(f.Kind.SameAs, f.Kind))
 	dependsOnBalances := isRowOfResults || isOfConsoleBalances || isOfBalances

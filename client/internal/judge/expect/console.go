@@ -21,25 +21,20 @@ import (
 //  1. Some correct execution explains the whole output. That search has run before, and Evidence.Best is its result.
 //  2. Some correct execution meets the row, so that a mistaken row is not excused. [Feasibility] searches for it.
 
-// OnConsole returns one finding for each row, for a set that ran on a console. The rows must be about balances or
-// views.
+// OnConsole returns one finding for each row, for a set that ran on a console. The rows must be ones that
+// [CanBeChecked].
 func OnConsole(ev *onconsole.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
 	feasibility := NewFeasibility(ev.Set, ev.Oracle)
 	for i := range rows {
-		row := &rows[i]
-		if row.Check == testset.CheckBalance {
-			findings = append(findings, comparePrintedBalance(ev, row, feasibility))
-		} else {
-			findings = append(findings, comparePrintedViews(ev.Set, row))
-		}
+		findings = append(findings, judgings[rows[i].Check].onConsole(ev, &rows[i], feasibility))
 	}
 	return findings
 }
 
 // comparePrintedViews checks a row about the number of views against what a console has printed.
-func comparePrintedViews(set *record.Set, row *testset.Expectation) finding.Finding {
-	f := compareViews(set, row)
-	if f.Verdict == result.Fail && len(set.Views) == 0 {
+func comparePrintedViews(ev *onconsole.Evidence, row *testset.Expectation, _ *Feasibility) finding.Finding {
+	f := compareViews(ev.Set, row)
+	if f.Verdict == result.Fail && len(ev.Set.Views) == 0 {
 		// The console may print its views in a form that paxbank does not know.
 		f.MakeUnknown("no new-view message was found, expected %s", row.Expected)
 	}

@@ -9,6 +9,7 @@ import (
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/witness"
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -83,12 +84,15 @@ func (p *Feasibility) Results(row *testset.Expectation) (results []string) {
 
 // Impossible returns why no correct bank meets a row. It returns "" if one does, or if that is not certain.
 func (p *Feasibility) Impossible(row *testset.Expectation) string {
-	switch {
-	case testset.Measured(row.Check):
-		return whyNotMeasurable(p.set, p.predicted, row)
-	case p.predicted == nil || row.Check == testset.CheckViews:
-		return ""
-	case p.search(row) == witness.Refuted:
+	if why := judgings[row.Check].impossible; why != nil {
+		return why(p, row)
+	}
+	return ""
+}
+
+// whyResultIsImpossible is Impossible for a kind of row that is predicted.
+func (p *Feasibility) whyResultIsImpossible(row *testset.Expectation) string {
+	if p.predicted != nil && p.search(row) == witness.Refuted {
 		return p.whyRowIsWrong(row)
 	}
 	return ""
@@ -97,15 +101,19 @@ func (p *Feasibility) Impossible(row *testset.Expectation) string {
 // Uncertain returns why a correct bank may lose the points of a row that is not impossible, or "" if it cannot. It
 // assumes a bank that holds an election only when it has to.
 func (p *Feasibility) Uncertain(row *testset.Expectation) string {
-	neverFails := row.Check == testset.CheckViews && row.Points == 0
+	if why := judgings[row.Check].uncertain; why != nil {
+		return why(p, row)
+	}
+	return ""
+}
 
+const notKnownBeforeRun = "the results of the set are not known before it runs"
+
+// whyResultIsUncertain is Uncertain for a kind of row that is predicted.
+func (p *Feasibility) whyResultIsUncertain(row *testset.Expectation) string {
 	switch {
-	case testset.Measured(row.Check), neverFails:
-		return ""
 	case p.predicted == nil:
-		return "the results of the set are not known before it runs"
-	case row.Check == testset.CheckViews:
-		return p.whyViewsAreUncertain(row)
+		return notKnownBeforeRun
 	case p.dependsOnTheRun(row) && p.mayBeMissed(row):
 		return "the result depends on who is elected, or on how an earlier set ends"
 	case p.search(row) == witness.OutOfSteps:
@@ -137,8 +145,7 @@ func (p *Feasibility) dependsOnTheRun(row *testset.Expectation) bool {
 // asks for. It does not search, because the steps of the search are kept for rows that can earn points by it.
 func (p *Feasibility) markIfRowIsWrong(f *finding.Finding) {
 	row := f.Row
-	isAboutSpeedOrViews := testset.Measured(row.Check) || row.Check == testset.CheckViews
-	isPredicted := p.predicted != nil && !isAboutSpeedOrViews
+	isPredicted := p.predicted != nil && rowkind.IsPredicted(row.Check)
 
 	// With kept balances, a right row also fails after the bank has made a mistake in an earlier set.
 	// row.Impossible says that the row was found wrong before the run, without such mistakes.

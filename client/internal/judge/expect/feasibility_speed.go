@@ -3,6 +3,7 @@ package expect
 import (
 	"slices"
 
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -21,7 +22,7 @@ func whyNotMeasurable(set *record.Set, predicted *oracle.Expectation, row *tests
 
 	isMeasured := func(command testset.Command) bool { return mayGiveCallOfKind(set.Topology, &command, row.Target) }
 	if !slices.ContainsFunc(set.Set.Commands, isMeasured) {
-		return "the set has no " + commandsOfTarget[row.Target]
+		return "the set has no " + rowkind.Selected(row.Target)
 	}
 
 	wantsThroughput := row.Check == testset.CheckThroughput && !row.Holds(0) // a throughput of 0 would miss the row

@@ -47,6 +47,10 @@ func (p *Feasibility) viewCountAlwaysMeets(row *testset.Expectation) bool {
 // whyViewsAreUncertain returns how many views a correct bank has, if that may miss a row. Otherwise it returns "".
 func (p *Feasibility) whyViewsAreUncertain(row *testset.Expectation) string {
 	switch possible := p.rightViewCounts(row); {
+	case row.Points == 0: // such a row never fails
+		return ""
+	case p.predicted == nil:
+		return notKnownBeforeRun
 	case p.viewCountAlwaysMeets(row):
 		return ""
 	case possible.Hi > possible.Lo:

@@ -25,13 +25,12 @@ import (
 // leaders than the row assumes: its own result is right, and a correct bank with other leaders meets the row. It is
 // false without a prediction, or if the bank names no leaders.
 func (c *rowChecker) assumesOtherLeaders(row *testset.Expectation) bool {
-	if c.ev.Predicted == nil || hidesItsLeaders(c.ev.Set) {
-		return false
-	}
-	if row.Check == testset.CheckViews {
-		return c.viewsAssumeOtherLeaders(row)
-	}
+	excuses := judgings[row.Check].otherLeaders
+	return excuses != nil && c.ev.Predicted != nil && !hidesItsLeaders(c.ev.Set) && excuses(c, row)
+}
 
+// resultAssumesOtherLeaders is assumesOtherLeaders for a kind of row that is predicted.
+func (c *rowChecker) resultAssumesOtherLeaders(row *testset.Expectation) bool {
 	meetsRow := func(assumed *Feasibility) bool {
 		set := assumed.set
 		withNodes := row.Under(&set.Set, set.Topology, set.Leaders) // replaces roles such as c1.leader by nodes

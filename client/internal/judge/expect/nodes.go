@@ -20,7 +20,7 @@ import (
 func OnNodes(ev *onnodes.Evidence, rows []testset.Expectation) (findings []finding.Finding) {
 	checker := newRowChecker(ev)
 	for i := range rows {
-		f := checker.compare(&rows[i])
+		f := judgings[rows[i].Check].onNodes(checker, &rows[i])
 		if f.Verdict != result.Pass {
 			checker.reconsider(&f)
 		}
@@ -52,20 +52,6 @@ func newRowChecker(ev *onnodes.Evidence) *rowChecker {
 		strictPrediction:    lists.Lazy(func() *oracle.Expectation { return predictWithUnavoidableTimeouts(ev) }),
 		firstWrongLines:     lists.Lazy(ev.FirstWrongLines),
 	}
-}
-
-// compare checks one row of the expected file, about a balance, outcomes, read values, views or speed, against what the
-// bank did. It takes the row literally, and does not ask whether another result would be right too.
-func (c *rowChecker) compare(row *testset.Expectation) finding.Finding {
-	switch row.Check {
-	case testset.CheckBalance:
-		return compareBalance(c.ev, row)
-	case testset.CheckOutcome, testset.CheckValue:
-		return compareCalls(c.ev, row, c.calls().namedBy(row))
-	case testset.CheckViews:
-		return compareViews(c.ev.Set, row)
-	}
-	return compareSpeed(c.figures(), row)
 }
 
 // reconsider revises the finding of a row that the bank has missed. The first case that applies decides:

@@ -35,10 +35,11 @@ func RowsFor(set *record.Set, expected []testset.Expectation) (rows []testset.Ex
 // CanBeChecked reports whether the record of a set can show what a row asks for. Nodes show everything. A console,
 // which is a student's own program, prints only balances, and perhaps its views (reports of elections).
 func CanBeChecked(set *record.Set, row *testset.Expectation) bool {
-	if set.Console == nil || row.Check == testset.CheckBalance {
+	if set.Console == nil {
 		return true
 	}
-	return row.Check == testset.CheckViews && !set.NoViews
+	viewsAreHidden := row.Check == testset.CheckViews && set.NoViews
+	return judgings[row.Check].onConsole != nil && !viewsAreHidden
 }
 
 // newFinding returns the finding of a row, as one that has passed.

@@ -19,37 +19,32 @@ import (
 // timeoutExplains reports whether a row has failed only because of a timeout. A correct bank can have this result if it
 // is slow, but not if every command ends in time. Such a row is unknown, and earns no points.
 func (c *rowChecker) timeoutExplains(row *testset.Expectation) bool {
+	explains := judgings[row.Check].timeout
+	return explains != nil && c.ev.Predicted != nil && explains(c, row)
+}
+
+func (c *rowChecker) timeoutExplainsAnswers(row *testset.Expectation) bool {
 	ev := c.ev
-	if ev.Predicted == nil {
-		return false
-	}
+	return lists.All(c.calls().namedBy(row), func(position int) bool {
+		if hasCommand := position < len(ev.Index.CommandOfCall); !hasCommand {
+			return false
+		}
+		fails := compareCall(ev, row, position) == result.Fail
+		return !fails || timeoutExplainsAnswer(ev, row, ev.Index.CommandOfCall[position])
+	})
+}
 
-	switch row.Check {
-	case testset.CheckOutcome, testset.CheckValue:
-		return lists.All(c.calls().namedBy(row), func(position int) bool {
-			if hasCommand := position < len(ev.Index.CommandOfCall); !hasCommand {
-				return false
-			}
-			fails := compareCall(ev, row, position) == result.Fail
-			return !fails || timeoutExplainsAnswer(ev, row, ev.Index.CommandOfCall[position])
-		})
-
-	case testset.CheckBalance:
-		return lists.All(nodesThatMiss(ev, row), func(node *record.Node) bool {
-			return timeoutExplainsBalance(ev, node, row.Item)
-		})
-
-	case testset.CheckViews:
-		return timeoutExplainsViews(ev, row)
-	}
-	return false
+func (c *rowChecker) timeoutExplainsBalances(row *testset.Expectation) bool {
+	return lists.All(nodesThatMiss(c.ev, row), func(node *record.Node) bool {
+		return timeoutExplainsBalance(c.ev, node, row.Item)
+	})
 }
 
 // timeoutExplainsViews reports whether some command was late, and fewer views (elections) would have met a row.
 // Whatever delays a command until its deadline can also cause elections. It never prevents one.
-func timeoutExplainsViews(ev *onnodes.Evidence, row *testset.Expectation) bool {
-	hadTimeouts := len(ev.Predicted.LateCommands) > 0
-	for fewer := range countViews(ev.Set, row) {
+func (c *rowChecker) timeoutExplainsViews(row *testset.Expectation) bool {
+	hadTimeouts := len(c.ev.Predicted.LateCommands) > 0
+	for fewer := range countViews(c.ev.Set, row) {
 		if row.Holds(float64(fewer)) {
 			return hadTimeouts
 		}

@@ -4,13 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/sentence"
-	"paxbank/client/internal/reading/condition"
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
@@ -20,50 +19,9 @@ import (
 // and the target "3@n1" is about the "balance of item 3 on n1". If no correct bank meets a row, the file also says what
 // a correct bank gives instead, and why.
 
-// commandsOfTarget puts the target of a row about speed into words.
-var commandsOfTarget = map[string]string{
-	"":        "transfers and reads",
-	"intra":   "transfers within a cluster",
-	"cross":   "transfers across clusters",
-	"read":    "reads",
-	"healthy": "commands whose clusters had a leader and a majority",
-}
-
 // Subject says in words what a row with this check and target is about. For "balance" and "3@n1", that is "balance of
 // item 3 on n1".
-func Subject(check, target string) string {
-	commands := cmp.Or(commandsOfTarget[target], target)
-	if command, number, isNumbered := strings.Cut(target, "#"); isNumbered { // "(1, 2, 5)#2"
-		target = "the " + ordinal(number) + " " + command
-	}
-
-	switch check {
-	case testset.CheckBalance:
-		return "balance of item " + strings.Replace(target, "@", " on ", 1)
-	case testset.CheckOutcome:
-		return "outcome of " + strings.NewReplacer("*", "every transfer", "line:", "line ").Replace(target)
-	case testset.CheckValue:
-		return "value of " + strings.NewReplacer("*", "every read", "line:", "the read in line ").Replace(target)
-	case testset.CheckViews:
-		return "number of views (elections) in " + cmp.Or(target, "all clusters")
-	case condition.Throughput:
-		return "throughput per second"
-	case condition.Failed:
-		return "share of failed " + commands
-	case condition.Failover:
-		return "longest failover in " + cmp.Or(target, "any cluster")
-	}
-	return check + " latency of " + commands
-}
-
-// ordinal returns "2nd" for "2".
-func ordinal(digits string) string {
-	n, _ := strconv.Atoi(digits) // the reader of expected files has checked them
-	if isTeen := n%100/10 == 1; isTeen {
-		return digits + "th"
-	}
-	return digits + cmp.Or(map[int]string{1: "st", 2: "nd", 3: "rd"}[n%10], "th")
-}
+func Subject(check, target string) string { return rowkind.Of(check).Subject(target) }
 
 // joinWithAnd formats a list that is not empty: "a", "a and b", "a, b and c".
 func joinWithAnd(words []string) string {

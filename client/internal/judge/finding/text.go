@@ -8,9 +8,9 @@ import (
 
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // Phrase is a text that is formatted only when a report needs it. A nil Phrase is the empty text.
@@ -146,7 +146,7 @@ func (f *Finding) Result() result.Check {
 		check.Points = row.Points
 		check.ExpectedLine = row.Line
 		check.Missed = f.missedRow()
-		if row.Check == testset.CheckBalance {
+		if rowkind.Of(row.Check).Target == rowkind.Item {
 			check.Item = row.Item
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -81,16 +82,11 @@ func (s *predictedSet) updateRows(rows []*fileRow) {
 		switch wasShifted := row.newTarget != row.written.Target; {
 		case row.whyStale != "":
 			withoutCommand = append(withoutCommand, row)
-		case !wasShifted && isPredictable(&row.written):
+		case !wasShifted && rowkind.IsPredicted(row.written.Check):
 			s.correctIfWrong(row)
 		}
 	}
 	s.followEditedCommands(withoutCommand)
-}
-
-// isPredictable reports whether the result that a row asks for follows from the test set. Speed and views do not.
-func isPredictable(row *testset.Expectation) bool {
-	return !testset.Measured(row.Check) && row.Check != testset.CheckViews
 }
 
 // correctIfWrong gives a row the right result, if it has none or no correct bank meets it. It also marks the predicted

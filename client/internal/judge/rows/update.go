@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/internal/reading/table"
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
@@ -127,7 +128,7 @@ func readRows(p *plan.Plan, name string, text []byte) (rows []*fileRow, layout t
 // updateRowForAllSets corrects a row whose set number is *, so that it allows the right results of every set. It does
 // so only if all sets of the test set were predicted.
 func (u *Updater) updateRowForAllSets(row *fileRow) {
-	if row.whyStale != "" || !isPredictable(&row.written) {
+	if row.whyStale != "" || !rowkind.IsPredicted(row.written.Check) {
 		return
 	}
 
