@@ -7,9 +7,9 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/reading/setting"
 	"paxbank/client/launch"
-	"paxbank/client/oracle"
 	"paxbank/client/sandbox"
 	"paxbank/client/schema"
 	"paxbank/client/transcript"
@@ -53,11 +53,19 @@ func (i *Implementation) isReferenceServer() bool { return i.Name == "" && !i.At
 // first, and the first one that is not empty wins. The default is oracle.Strict for the reference server, and the
 // lenient oracle.Course for every other bank.
 func SemanticsFor(i *Implementation, given ...string) string {
-	fallback := oracle.Course
-	if i.isReferenceServer() {
-		fallback = oracle.Strict
+	q := choice.Question{Program: i.program(), Flags: choice.Source{Semantics: cmp.Or(given...)}}
+	return choice.Decide(q).Semantics.Is
+}
+
+// program returns the kind of the implementation, which gives the default rules.
+func (i *Implementation) program() choice.Program {
+	switch {
+	case i.Console != nil:
+		return choice.Console
+	case i.isReferenceServer():
+		return choice.Reference
 	}
-	return cmp.Or(cmp.Or(given...), fallback)
+	return choice.Nodes
 }
 
 // OwnNetwork reports whether each sandboxed node has a network namespace of its own, with only a loopback interface.

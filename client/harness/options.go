@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -130,16 +131,10 @@ const (
 
 // withDefaults returns the options with every empty value replaced by the plan's value or by its default.
 func (o Options) withDefaults(p *plan.Plan) *Options {
-	o.Semantics = SemanticsFor(&o.Implementation, o.Semantics, p.Semantics)
+	flags := choice.Source{Order: o.Order, Semantics: o.Semantics, Fault: o.Fault}
+	rules := p.Decide(choice.Question{Program: o.program(), Flags: flags})
+	o.Order, o.Semantics, o.Fault = rules.Order.Is, rules.Semantics.Is, rules.Fault.Is
 	o.Scratch = cmp.Or(o.Scratch, o.Dir)
-	if o.Console != nil {
-		// A console decides by itself in which order it sends commands, and how it fails a node.
-		o.Order = cmp.Or(o.Order, p.Order, record.OrderFree)
-		o.Fault = cmp.Or(o.Fault, record.FaultPause)
-	} else {
-		o.Order = cmp.Or(o.Order, p.Order, record.OrderConflict)
-		o.Fault = cmp.Or(o.Fault, p.Fault, record.FaultPause)
-	}
 
 	if o.Progress == nil {
 		o.Progress = func(string) {}

@@ -14,27 +14,21 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"paxbank/client/course"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/yamlfile"
 	"paxbank/internal/topology"
 )
 
-// choices are the bank of every set and the rules of a run, with who chose them. Flags come
-// first, then the course, then a topology file beside the test set, then the built-in bank.
+// choices are the bank of every set, built from the answer of package choice.
 type choices struct {
 	course *course.Course
-	// source is the name of the course, "" if there is none.
-	source string
-	flags  course.Bank
+	// question has what the flags and the files say.
+	question choice.Question
+	answer   choice.Answer
 
 	common *topology.Topology
-	// file is the topology file of all sets, if they have one, and files those of single sets.
-	file  string
-	files map[int]*topology.Topology
-	// sets are the banks that the course gives to single sets.
-	sets map[int]*topology.Topology
-	kept bool
-	// keptFlag is the flag that decided about kept, or "".
-	keptFlag string
+	// files are the banks that --topology gives to single sets, and sets those that the course gives to them.
+	files, sets map[int]*topology.Topology
 	// traffic: the sets were generated for this bank.
 	traffic bool
 }
@@ -42,33 +36,31 @@ type choices struct {
 // of returns the topology of a set.
 func (c *choices) of(set int) *topology.Topology { return cmp.Or(c.files[set], c.sets[set], c.common) }
 
-// choices reads the course and the topology files of a test set. own is that of Blank.
+// choices reads the course and the topology files of a test set into its plan, and builds the banks. own is that of
+// Blank.
 func (s *Options) choices(p *Plan, own course.Bank) (*choices, error) {
-	c := &choices{flags: s.Bank, files: map[int]*topology.Topology{}, sets: map[int]*topology.Topology{}}
-	var err error
-	if c.course, c.source, err = s.readCourse(p); err != nil {
+	c := &choices{files: map[int]*topology.Topology{}, sets: map[int]*topology.Topology{}}
+	if err := s.readQuestion(p, c); err != nil {
 		return nil, err
 	}
-	if err := s.topologyFiles(p, c); err != nil {
-		return nil, err
-	}
-	c.kept = c.course.Sets == course.Kept
-	if s.KeepState != nil {
-		c.kept, c.keptFlag = *s.KeepState, keepFlag(*s.KeepState)
-		p.KeepStateAsked = c.kept
-	}
-	p.KeepState, p.Order, p.Semantics = c.kept, c.course.Order, c.course.Semantics
+	c.answer = choice.Decide(c.question)
+
+	p.question = c.question
+	p.KeepState, p.KeepStateAsked = c.answer.KeepState.Is, s.KeepState != nil && *s.KeepState
+	p.Order, p.Semantics = c.course.Order, c.course.Semantics
 	p.Rules, p.Fault = c.course.Rules, cmp.Or(c.course.Fault, faultBeside(p))
-	if c.file != "" {
-		c.common, err = p.readTopology(c.file, TopologyInput)
+
+	var err error
+	if c.answer.Topology != "" {
+		c.common, err = p.readTopology(c.answer.Topology, TopologyInput)
 		return c, err
 	}
-	if c.common, err = c.course.Topology(nil, c.flags.Over(own)); err != nil {
+	if c.common, err = c.course.Topology(nil, s.Bank.Over(own).Over(c.answer.Bank)); err != nil {
 		return nil, fmt.Errorf("bank (%s): %w", c.who(), err)
 	}
 	banks := []*topology.Topology{c.common}
 	for number := range c.course.Topologies {
-		t, err := c.course.Topology(&number, c.flags)
+		t, err := c.course.Topology(&number, s.Bank)
 		if err != nil {
 			return nil, fmt.Errorf("bank of set %d (%s): %w", number, c.who(), err)
 		}
@@ -80,6 +72,32 @@ func (s *Options) choices(p *Plan, own course.Bank) (*choices, error) {
 		c.sets[number] = banks[at]
 	}
 	return c, nil
+}
+
+// readQuestion finds out what the flags, the course and the files beside a test set say.
+func (s *Options) readQuestion(p *Plan, c *choices) error {
+	read, name, err := s.readCourse(p)
+	if err != nil {
+		return err
+	}
+	c.course = read
+	c.question = choice.Question{
+		Flags:  choice.Source{Bank: s.Bank, KeepState: s.KeepState},
+		Course: choice.OfCourse(name, read),
+	}
+	return s.topologyFiles(p, c)
+}
+
+// Decide returns the bank and the rules of the plan for one use of it. q has what the plan cannot know: the program,
+// the flags for the rules, and the suite.
+func (p *Plan) Decide(q choice.Question) choice.Answer {
+	read := p.question
+	q.Flags.Bank, q.Flags.Topology, q.Flags.KeepState = read.Flags.Bank, read.Flags.Topology, read.Flags.KeepState
+	q.Course, q.Beside = read.Course, read.Beside
+
+	// A program may have set these fields itself.
+	q.Course.Order, q.Course.Semantics, q.Course.Fault = p.Order, p.Semantics, p.Fault
+	return choice.Decide(q)
 }
 
 // stem returns the path of a test set without its extension.
@@ -166,6 +184,7 @@ func isSuiteOrConsole(path string) bool {
 
 // topologyFiles reads the topology files of single sets, and finds the one of all others.
 func (s *Options) topologyFiles(p *Plan, c *choices) error {
+	flags := &c.question.Flags
 	for _, arg := range s.Topology {
 		if m := setTopology.FindStringSubmatch(arg); m != nil && p.Path != "" {
 			number, err := strconv.Atoi(m[1])
@@ -180,15 +199,15 @@ func (s *Options) topologyFiles(p *Plan, c *choices) error {
 			}
 			continue
 		}
-		if c.file != "" {
-			return fmt.Errorf("--topology: %s and %s are both given for all sets; write SET=FILE for a topology of one set", c.file, arg)
+		if flags.Topology != "" {
+			return fmt.Errorf("--topology: %s and %s are both given for all sets; write SET=FILE for a topology of one set", flags.Topology, arg)
 		}
-		c.file = arg
+		flags.Topology = arg
 	}
 	switch {
-	case c.file != "" && !s.Bank.Empty():
-		return fmt.Errorf("--topology %s cannot be combined with --clusters, --nodes-per-cluster, --items or --initial-balance: the file specifies all of these", c.file)
-	case c.file != "" || !s.Bank.Empty():
+	case flags.Topology != "" && !s.Bank.Empty():
+		return fmt.Errorf("--topology %s cannot be combined with --clusters, --nodes-per-cluster, --items or --initial-balance: the file specifies all of these", flags.Topology)
+	case flags.Topology != "" || !s.Bank.Empty():
 		return nil
 	}
 	beside := topologiesBeside(p)
@@ -196,35 +215,17 @@ func (s *Options) topologyFiles(p *Plan, c *choices) error {
 	switch {
 	case len(beside) > 1:
 		return fmt.Errorf("%s and %s both describe the bank of %s: remove one of them", beside[0], beside[1], p.Path)
-	case len(beside) == 1 && c.source != "" && !onlyFault:
-		return fmt.Errorf("the course %s and the topology file %s both describe the bank of %s: remove one of them, or choose the file with --topology %s", c.source, beside[0], p.Path, beside[0])
+	case len(beside) == 1 && c.question.Course.Name != "" && !onlyFault:
+		return fmt.Errorf("the course %s and the topology file %s both describe the bank of %s: remove one of them, or choose the file with --topology %s", c.question.Course.Name, beside[0], p.Path, beside[0])
 	case len(beside) == 1:
-		c.file = beside[0]
+		c.question.Beside.Topology = beside[0]
 	}
 	return nil
 }
 
-// byDefault is what who returns if nothing has chosen a bank.
-const byDefault = "the default"
-
 // who names what the bank of all sets comes from.
 func (c *choices) who() string {
-	var from []string
-	for flag := range slices.Chunk(c.flags.Args(), 2) {
-		from = append(from, flag[0])
-	}
-	if c.keptFlag != "" {
-		from = append(from, c.keptFlag)
-	}
-	switch {
-	case c.file != "":
-		from = append(from, c.file)
-	case c.source != "":
-		from = append(from, c.source)
-	case len(from) == 0:
-		return byDefault
-	}
-	return strings.Join(from, ", ")
+	return cmp.Or(strings.Join(c.answer.BankFrom, ", "), choice.ByDefault)
 }
 
 // describe returns the banks of the sets in words.
@@ -247,7 +248,7 @@ func (k *checked) describe(c *choices) string {
 	if len(banks) > 1 {
 		separator = "; "
 	}
-	if c.kept {
+	if c.answer.KeepState.Is {
 		return text + separator + "balances kept from set to set"
 	}
 	return text + separator + "reset before each set"

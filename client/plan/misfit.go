@@ -17,10 +17,10 @@ import (
 // examine looks for signs that the test set is for another bank. It returns an error with the
 // command lines that would run it, or adds a warning.
 func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
-	if c.traffic || c.file != "" || len(c.files) > 0 || len(now.sets) == 0 || len(now.others) > 0 {
+	if c.traffic || c.answer.Topology != "" || len(c.files) > 0 || len(now.sets) == 0 || len(now.others) > 0 {
 		return nil
 	}
-	q := &course.Question{File: p.File, Course: c.course, Flags: c.flags, Kept: c.kept, On: c.of}
+	q := &course.Question{File: p.File, Course: c.course, Flags: s.Bank, Kept: p.KeepState, On: c.of}
 	for i := range now.sets {
 		q.Sets = append(q.Sets, &now.sets[i].Set)
 	}
@@ -59,7 +59,7 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 			now.rows = explained(now.rows, nil)
 		}
 		known := false
-		if c.source == "" && c.flags.Empty() && len(m.Answers[i].Topologies) == 0 {
+		if c.question.Course.Name == "" && s.Bank.Empty() && len(m.Answers[i].Topologies) == 0 {
 			for _, name := range m.Known(bank) {
 				of := *s
 				of.Course = name

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"paxbank/client/course"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -45,6 +46,8 @@ type Plan struct {
 	// Warned is the number of warnings; Warnings is limited to testset.MaxWarnings.
 	Warned int
 	Inputs []Input
+
+	question choice.Question // see Decide
 }
 
 // Input is an unchanged copy of a file that was read. Name is the name of the copy in
@@ -99,13 +102,6 @@ type Options struct {
 
 var setTopology = regexp.MustCompile(`^([0-9]+)=(.+)$`)
 
-func keepFlag(keep bool) string {
-	if keep {
-		return "--keep-state"
-	}
-	return "--no-keep-state"
-}
-
 // Args returns the options as command line arguments.
 func (s *Options) Args() []string {
 	var args []string
@@ -117,7 +113,7 @@ func (s *Options) Args() []string {
 	}
 	args = append(args, s.Bank.Args()...)
 	if s.KeepState != nil {
-		args = append(args, keepFlag(*s.KeepState))
+		args = append(args, choice.KeepFlag(*s.KeepState))
 	}
 	if s.Sheet != "" {
 		args = append(args, "--sheet", s.Sheet)
@@ -206,7 +202,7 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 		p.Warnings[i] = read.addressed(p.Warnings[i])
 	}
 	p.Bank = fmt.Sprintf("Bank (%s): %s", c.who(), checked.describe(c))
-	if c.who() == byDefault {
+	if c.who() == choice.ByDefault {
 		p.Bank = "Default bank: " + checked.describe(c)
 	}
 	return p, nil

@@ -19,7 +19,7 @@ func (p *Plan) expand(data []byte, c *choices) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", p.Path, err)
 	}
 	// What a course says about its own files does not hold here. With kept balances, a killed node would need a disk.
-	c.traffic, c.kept, p.KeepState = true, p.KeepStateAsked, p.KeepStateAsked
+	c.traffic, c.answer.KeepState.Is, p.KeepState = true, p.KeepStateAsked, p.KeepStateAsked
 	c.course.Sets, c.course.Columns = course.Fresh, nil
 	p.Generated = true
 	p.Rules.Delay = cmp.Or(p.Rules.Delay, traffic.Delay)

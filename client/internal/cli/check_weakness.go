@@ -1,11 +1,11 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"path/filepath"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -19,6 +19,7 @@ const (
 
 // weaknesses returns a warning for each set of a skimmed plan that a wrong bank passes.
 func weaknesses(p *plan.Plan) (warnings []string) {
+	rules := p.Decide(choice.Question{Program: choice.Console})
 	var kept map[int64]int64
 	left := maxTestedFile
 	for i := range p.Sets {
@@ -30,7 +31,7 @@ func weaknesses(p *plan.Plan) (warnings []string) {
 			continue
 		}
 		blank := record.Set{Set: s.Set, Topology: s.Topology, Rules: p.Rules, StartBalances: kept,
-			Order: cmp.Or(p.Order, record.OrderFree), Semantics: cmp.Or(p.Semantics, record.SemanticsCourse)}
+			Order: rules.Order.Is, Semantics: rules.Semantics.Is}
 		blank.Set.Commands = nil
 		p.File.Each(&s.Set, func(c *testset.Command) { blank.Set.Commands = append(blank.Set.Commands, *c) })
 		found, after := judge.Weaknesses(&blank)

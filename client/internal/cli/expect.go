@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"cmp"
 	"io"
 	"slices"
 	"strconv"
@@ -11,6 +10,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge/rows"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
@@ -98,7 +98,8 @@ func (c *expectCommand) predict(d *cli, selected *plan.Plan, do func(*plan.Set, 
 		wanted[selected.Sets[i].Number] = true
 	}
 
-	err = rows.Predict(p, cmp.Or(c.Order, p.Order), cmp.Or(c.Semantics, p.Semantics), func(i int, e *oracle.Expectation) error {
+	rules := p.Decide(choice.Question{Program: choice.Reference, Flags: choice.Source{Order: c.Order, Semantics: c.Semantics}})
+	err = rows.Predict(p, rules.Order.Is, rules.Semantics.Is, func(i int, e *oracle.Expectation) error {
 		if !wanted[p.Sets[i].Number] {
 			return nil
 		}

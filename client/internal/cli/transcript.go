@@ -1,13 +1,13 @@
 package cli
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
 	"paxbank/client/check"
 	"paxbank/client/internal/cli/printout"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -82,7 +82,8 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 
 // printedRun returns what a program ran that prints its balances.
 func printedRun(p *plan.Plan, order, semantics string) *transcript.Run {
-	run := &transcript.Run{Order: cmp.Or(order, p.Order, record.OrderFree), Semantics: cmp.Or(semantics, p.Semantics, record.SemanticsCourse), Keep: p.KeepState, Rules: p.Rules}
+	rules := p.Decide(choice.Question{Program: choice.Console, Flags: choice.Source{Order: order, Semantics: semantics}})
+	run := &transcript.Run{Order: rules.Order.Is, Semantics: rules.Semantics.Is, Keep: p.KeepState, Rules: p.Rules}
 	for i := range p.Sets {
 		run.Sets, run.On = append(run.Sets, &p.Sets[i].Set), append(run.On, p.Sets[i].Topology)
 	}

@@ -18,6 +18,7 @@ import (
 	"paxbank/client/internal/grading/roster"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/plan"
 	"paxbank/client/project"
 	"paxbank/client/record"
@@ -199,17 +200,22 @@ func (s *Suite) Files() []string {
 
 // DefaultOrder is that of client run. A console decides itself in which order it sends transfers.
 func (s *Suite) DefaultOrder() string {
+	return choice.Decide(choice.Question{Program: s.program()}).Order.Is
+}
+
+// program returns how submissions are run, unless they have a description of their own.
+func (s *Suite) program() choice.Program {
 	if s.Console != "" {
-		return record.OrderFree
+		return choice.Console
 	}
-	return record.OrderConflict
+	return choice.Nodes
 }
 
 // suiteReader reads a suite. Paths in it are relative to its directory.
 type suiteReader struct {
 	reader
-	course string // of the suite
-	order  string // of sections that nothing else gives one
+	course, semantics string // of the suite
+	program           choice.Program
 }
 
 func (r *suiteReader) path(p string) string {
@@ -252,7 +258,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 		r.Bad(root.Line, "the suite needs `node`, because it ignores the manifests of the submissions")
 	}
 	r.readCourse(f, &s.Course)
-	r.course, r.order = s.Course, s.DefaultOrder()
+	r.course, r.semantics, r.program = s.Course, s.Semantics, s.program()
 	r.provide(f, s)
 	r.env(f, s)
 	r.tools(f, s)
@@ -282,7 +288,6 @@ func (r *suiteReader) suite(data []byte) *Suite {
 			r.Bad(n.Line, "section %s: `explore` holds the messages between nodes, which it cannot do with a console; "+
 				"name the course's test file in its field `like`", sec.Name)
 		}
-		sec.Semantics = cmp.Or(sec.Semantics, s.Semantics, sec.Plan.Semantics, record.SemanticsCourse)
 		s.Sections = append(s.Sections, sec)
 	}
 	s.Semantics = cmp.Or(s.Semantics, record.SemanticsCourse)
@@ -429,12 +434,16 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	if s.Plan.Sets[0].Traffic && !s.limitGiven {
 		s.Limit += time.Duration(len(s.Plan.Sets)) * trafficLimit
 	}
-	s.Order = cmp.Or(s.Order, s.Plan.Order, r.order)
 	if s.Plan.Fault != "" && f["fault"] != nil && s.Fault != s.Plan.Fault {
 		r.Bad(f["fault"].Line, "section %s: its test set needs `fault: %s`", s.Name, s.Plan.Fault)
 		return s, false
 	}
-	s.Fault = cmp.Or(s.Plan.Fault, s.Fault)
+	rules := s.Plan.Decide(choice.Question{
+		Section: choice.Source{Name: "the section", Order: s.Order, Semantics: s.Semantics, Fault: cmp.Or(s.Plan.Fault, s.Fault)},
+		Suite:   choice.Source{Name: r.Name, Semantics: r.semantics},
+		Program: r.program,
+	})
+	s.Order, s.Semantics, s.Fault = rules.Order.Is, rules.Semantics.Is, rules.Fault.Is
 	if s.Randomise && s.Plan.KeepState {
 		r.Bad(n.Line, "section %s: randomise changes the order of the sets, but balances are kept from set to set (%s)", s.Name, s.Plan.Bank)
 		return s, false

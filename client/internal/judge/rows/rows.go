@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/oracle"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
 )
@@ -20,15 +20,18 @@ import (
 // may miss. order is the order in which the run sends its commands, or "" for the plan's own. Warnings also sets the
 // field Impossible of the plan's rows.
 func Warnings(p *plan.Plan, order string) (warnings []string) {
-	order = cmp.Or(order, p.Order)
+	doubtsFor := func(program choice.Program) map[int]doubt {
+		rules := p.Decide(choice.Question{Program: program, Flags: choice.Source{Order: order}})
+		return findDoubts(p, rules.Order.Is, rules.Semantics.Is)
+	}
 
 	// Unless the plan names its rules, the reference server follows the strict ones. Other banks may follow the lenient
-	// rules (oracle.Course), which allow more results.
-	forReference := findDoubts(p, order, cmp.Or(p.Semantics, oracle.Strict))
+	// rules, which allow more results.
+	forReference := doubtsFor(choice.Reference)
 	if len(forReference) == 0 {
 		return nil
 	}
-	forAnyBank := findDoubts(p, order, cmp.Or(p.Semantics, oracle.Course))
+	forAnyBank := doubtsFor(choice.Nodes)
 
 	for i := range p.Expected {
 		p.Expected[i].Impossible = forReference[p.Expected[i].Line].impossible

@@ -1,11 +1,10 @@
 package stopwatch
 
 import (
-	"cmp"
 	"fmt"
 
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/reading/setting"
-	"paxbank/client/record"
 )
 
 // Describe returns what is measured. It has no delay, since paxbank cannot apply one to the nodes of a console.
@@ -30,5 +29,5 @@ func (o *Options) load() string {
 }
 
 func (o *Options) semantics() string {
-	return cmp.Or(o.Semantics, o.Plan.Semantics, record.SemanticsCourse)
+	return o.Plan.Decide(choice.Question{Program: choice.Console, Flags: choice.Source{Semantics: o.Semantics}}).Semantics.Is
 }
