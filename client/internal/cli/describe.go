@@ -36,7 +36,7 @@ type describeCommand struct {
 
 // describing is one call of the command.
 type describing struct {
-	*cli
+	d        *cli
 	options  grade.Options
 	flags    string // the fields that they give
 	keyboard *operator.Keyboard
@@ -46,7 +46,7 @@ type describing struct {
 }
 
 func (c *describeCommand) run(d *cli) (int, error) {
-	x := &describing{cli: d, keyboard: d.keyboard()}
+	x := &describing{d: d, keyboard: d.keyboard()}
 	defer x.keyboard.Close()
 	names, err := c.prepare(x)
 	if err != nil {
@@ -89,7 +89,7 @@ func (c *describeCommand) prepare(x *describing) (names []string, err error) {
 		return nil, err
 	}
 	if sandbox.Mode(c.Sandbox) == sandbox.None {
-		x.note("without a sandbox: the submission runs with all your permissions, and can read and change all your files")
+		x.d.note("without a sandbox: the submission runs with all your permissions, and can read and change all your files")
 	}
 	self, err := os.Executable()
 	if err != nil {
@@ -97,9 +97,9 @@ func (c *describeCommand) prepare(x *describing) (names []string, err error) {
 	}
 	x.options = grade.Options{
 		Worker: []string{self, grade.WorkerCommand},
-		Suite:  suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Sandbox: sandbox.Mode(c.Sandbox), Note: x.note,
+		Suite:  suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Sandbox: sandbox.Mode(c.Sandbox), Note: x.d.note,
 		Fetch: c.Fetch, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
-		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: progressTo(x.stderr, false),
+		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: progressTo(x.d.stderr, false),
 	}
 	x.noteLimits()
 	if c.Submission != "" {
@@ -109,18 +109,18 @@ func (c *describeCommand) prepare(x *describing) (names []string, err error) {
 		return nil, fmt.Errorf("%s has no grades: grade the class first, or name a submission", harness.Shown(x.options.Dir))
 	}
 	if names = grade.Undescribed(x.options); names == nil {
-		x.note("No submission of the class waits for a description.")
+		x.d.note("No submission of the class waits for a description.")
 	}
 	return names, nil
 }
 
 // noteLimits says which sections no description will let paxbank judge in full.
 func (x *describing) noteLimits() {
-	noteCautions(x.cli, x.options.Suite)
+	noteCautions(x.d, x.options.Suite)
 	for i := range x.options.Suite.Sections {
 		section := &x.options.Suite.Sections[i]
 		if !suite.FitsConsole(section) {
-			x.note("Section %s has mid-flight faults, which a console cannot run. It leaves a described submission "+
+			x.d.note("Section %s has mid-flight faults, which a console cannot run. It leaves a described submission "+
 				"without a score.", escape.Text(section.Name))
 		}
 	}
@@ -130,14 +130,14 @@ func (x *describing) noteLimits() {
 func (x *describing) all(ctx context.Context, names []string) (code int, err error) {
 	for i, name := range names {
 		if len(names) > 1 {
-			x.note("\n== %s, %d of %d. Ctrl-D at a question skips it.", escape.Text(name), i+1, len(names))
+			x.d.note("\n== %s, %d of %d. Ctrl-D at a question skips it.", escape.Text(name), i+1, len(names))
 		}
 		own, err := x.one(ctx, name, names[i+1:])
 		if ctx.Err() != nil || len(names) == 1 {
 			return own, err
 		}
 		if err != nil && !errors.Is(err, sitting.ErrNoCommands) {
-			x.note("%s has no description yet: %v", escape.Text(name), err)
+			x.d.note("%s has no description yet: %v", escape.Text(name), err)
 		}
 		if own != check.ExitPass {
 			code = check.ExitUnknown
@@ -159,17 +159,17 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 	if w.opened.Unproven != nil && x.flags == "" {
 		return x.askForms(ctx, w.opened)
 	}
-	s, err := x.newSitting(w.opened.Plan, w.project(), x.keyboard, path, x.flags)
+	s, err := x.d.newSitting(w.opened.Plan, w.project(), x.keyboard, path, x.flags)
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	defer s.close(x.cli)
+	defer s.close(x.d)
 	if err := s.Resume(suite.HidesSets(x.options.Suite)); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
 	s.FromSaved()
 	if err := s.Hold(ctx); err != nil {
-		code, err := s.failure(ctx, x.cli, err)
+		code, err := s.failure(ctx, x.d, err)
 		if ctx.Err() == nil && !x.keyboard.Person { // its next input begins at the questions
 			err = errors.Join(err, sitting.SetAside(path))
 		}
@@ -183,14 +183,14 @@ func (x *describing) one(ctx context.Context, name string, later []string) (int,
 
 // saveConfirmed saves what a trial run confirms where the suite finds it. Anything else stays a draft.
 func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *grade.Opened) (int, error) {
-	p, confirmed := s.confirm(ctx, x.cli)
+	p, confirmed := s.confirm(ctx, x.d)
 	if ctx.Err() != nil {
-		return s.failure(ctx, x.cli, ctx.Err())
+		return s.failure(ctx, x.d, ctx.Err())
 	}
-	if _, err := reportSession(x.cli, p, confirmed); err != nil {
-		x.note("%v", err)
+	if _, err := reportSession(x.d, p, confirmed); err != nil {
+		x.d.note("%v", err)
 	}
-	fmt.Fprint(x.stdout, p.YAML(""))
+	fmt.Fprint(x.d.stdout, p.YAML(""))
 	if confirmed {
 		return x.saveAndTry(ctx, opened, p.YAML(""), sitting.DraftEnding, sitting.SessionEnding)
 	}
@@ -198,17 +198,17 @@ func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *gra
 	if err := errors.Join(s.SaveDraft(p.YAML("")), sitting.SetAside(s.Path)); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	x.note("Saved as %s, which the suite does not use. Try again, or correct it and remove .draft from its name.", harness.Shown(draft))
+	x.d.note("Saved as %s, which the suite does not use. Try again, or correct it and remove .draft from its name.", harness.Shown(draft))
 	return check.ExitUnknown, nil
 }
 
 // saveResult saves the description of a person's sitting.
 func (x *describing) saveResult(ctx context.Context, s *learning, opened *grade.Opened) (int, error) {
-	text, done, err := s.result(x.cli)
+	text, done, err := s.result(x.d)
 	if err != nil {
 		return codeOf(err), err
 	}
-	fmt.Fprint(x.stdout, text)
+	fmt.Fprint(x.d.stdout, text)
 	if _, confirmed := s.Result(); !confirmed { // the person has skipped the trial runs
 		return x.save(opened, text, done...)
 	}
@@ -220,20 +220,20 @@ func (x *describing) saveAndTry(ctx context.Context, opened *grade.Opened, text 
 	if code, err := x.save(opened, text, done...); err != nil {
 		return code, err
 	}
-	x.note("Now a trial grading, which stores no score:")
+	x.d.note("Now a trial grading, which stores no score:")
 	lines, fits, err := opened.Try(ctx)
 	switch {
 	case ctx.Err() != nil:
 		return check.ExitInterrupted, nil
 	case err != nil:
-		x.note("The trial grading has failed: %v", err)
+		x.d.note("The trial grading has failed: %v", err)
 		return check.ExitUnknown, nil
 	}
 	for _, line := range lines {
-		x.note("%s", line)
+		x.d.note("%s", line)
 	}
 	if !fits {
-		x.note("If the description is why, correct %s or describe it again.", harness.Shown(opened.Description))
+		x.d.note("If the description is why, correct %s or describe it again.", harness.Shown(opened.Description))
 		return check.ExitUnknown, nil
 	}
 	return check.ExitPass, nil
@@ -241,7 +241,7 @@ func (x *describing) saveAndTry(ctx context.Context, opened *grade.Opened, text 
 
 // askForms asks only about the lines that have left sets unknown.
 func (x *describing) askForms(ctx context.Context, opened *grade.Opened) (int, error) {
-	text, err := sitting.AskForms(ctx, x.keyboard, x.stderr, opened.ConsoleText, opened.Unproven)
+	text, err := sitting.AskForms(ctx, x.keyboard, x.d.stderr, opened.ConsoleText, opened.Unproven)
 	switch {
 	case ctx.Err() != nil:
 		return check.ExitInterrupted, nil
@@ -254,13 +254,13 @@ func (x *describing) askForms(ctx context.Context, opened *grade.Opened) (int, e
 // save writes a description where the suite finds it, and removes the files of the sitting with these endings.
 func (x *describing) save(opened *grade.Opened, text string, done ...string) (int, error) {
 	path := opened.Description
-	if err := replaceDescription(x.cli, path, text); err != nil {
+	if err := replaceDescription(x.d, path, text); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
 	if err := sitting.RemoveDraft(path, done...); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	x.note("Saved as %s.", harness.Shown(path))
+	x.d.note("Saved as %s.", harness.Shown(path))
 	for _, source := range opened.Sources {
 		if shown := harness.Shown(source); !slices.Contains(x.sources, shown) {
 			x.sources = append(x.sources, shown)

@@ -47,8 +47,8 @@ type runCommand struct {
 
 // execution is a run of one test set.
 type execution struct {
-	*runCommand
-	*cli
+	flags  *runCommand
+	d      *cli
 	plan   *plan.Plan
 	out    io.Writer // tables; discarded with --json
 	opts   report.Options
@@ -64,7 +64,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 	if c.Watch && d.parent == nil {
 		return c.watch(d)
 	}
-	r := &runOfFiles{runCommand: c, d: d, began: time.Now()}
+	r := &runOfFiles{flags: c, d: d, began: time.Now()}
 	for _, prepare := range []func() error{r.checkFlags, r.readFiles, r.selectFailed, r.chooseBank} {
 		if err := prepare(); err != nil {
 			return check.ExitUsage, err
@@ -92,7 +92,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 		return check.ExitUsage, false, &exitError{check.ExitUsage, err}
 	}
 	columns, _ := report.Size(d.stdout)
-	x := &execution{runCommand: c, cli: d, plan: p, out: report.Fit(d.stdout, columns), opts: c.options(d.stdout), began: began}
+	x := &execution{flags: c, d: d, plan: p, out: report.Fit(d.stdout, columns), opts: c.options(d.stdout), began: began}
 	if c.JSON {
 		x.out = io.Discard
 	}
@@ -133,7 +133,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	}
 	o.After = x.after
 	o.ShortWaits = !c.FullWaits
-	o.Overlap = !c.NoOverlap && !x.prints("timeline") // timelines are asked of the nodes after a set
+	o.Overlap = !c.NoOverlap && !c.prints("timeline") // timelines are asked of the nodes after a set
 	res, err := harness.Run(ctx, p, o)
 	if watch.Outdated(ctx) {
 		return check.ExitInterrupted, false, nil
@@ -170,7 +170,7 @@ func (c *runCommand) repeatArgs(p *plan.Plan, v *judge.SetVerdict) []string {
 }
 
 func (x *execution) before(ctx context.Context, set *plan.Set) harness.Answer {
-	return x.dialogue().Before(ctx, set.Number, len(set.Commands))
+	return x.d.dialogue().Before(ctx, set.Number, len(set.Commands))
 }
 
 // after prints a set that was checked and, with --step, accepts commands about it.
@@ -181,20 +181,20 @@ func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set
 	if err := x.printSet(set, v); err != nil {
 		return harness.Go, fmt.Errorf("printing: %w", err)
 	}
-	if x.prints("timeline") && r != nil {
+	if x.flags.prints("timeline") && r != nil {
 		x.printTimelines(ctx, r, set)
 	}
-	if x.Step && ctx.Err() == nil && x.dialogue().After(ctx, r, set) == harness.Quit {
+	if x.flags.Step && ctx.Err() == nil && x.d.dialogue().After(ctx, r, set) == harness.Quit {
 		return harness.Quit, nil
 	}
-	if (x.Watch || x.FailFast) && v.Verdict != judge.Pass {
+	if (x.flags.Watch || x.flags.FailFast) && v.Verdict != judge.Pass {
 		return harness.Quit, nil
 	}
 	return harness.Go, nil
 }
 
 func (x *execution) printSet(set *record.Set, v *judge.SetVerdict) error {
-	if !x.prints("all") {
+	if !x.flags.prints("all") {
 		return x.screen.Set(set, v)
 	}
 	return report.PrintSet(x.out, set, v, x.opts)
@@ -206,8 +206,8 @@ func (x *execution) end(res *harness.Result) error {
 	file := harness.Shown(filepath.Join(res.Dir, report.HTMLFile))
 	x.screen.Waited = time.Since(x.began)
 	x.screen.Shrink = x.shrinkLine
-	x.screen.Update = updateLine(x.plan.Path, &x.Options, x.Order, x.Semantics)
-	if !x.prints("all") {
+	x.screen.Update = updateLine(x.plan.Path, &x.flags.Options, x.flags.Order, x.flags.Semantics)
+	if !x.flags.prints("all") {
 		return x.screen.End(&res.Run, &verdict, x.repeatLine, file)
 	}
 
@@ -219,16 +219,16 @@ func (x *execution) end(res *harness.Result) error {
 
 // repeatLine returns the command that runs the set again.
 func (x *execution) repeatLine(v *judge.SetVerdict) string {
-	return escape.CommandLine(x.repeatArgs(x.plan, v))
+	return escape.CommandLine(x.flags.repeatArgs(x.plan, v))
 }
 
 // shrinkLine returns the command that shrinks the set, or "" if it cannot fail alone.
 func (x *execution) shrinkLine(v *judge.SetVerdict) string {
-	refused := x.Console != "" && x.Expected != ""
+	refused := x.flags.Console != "" && x.flags.Expected != ""
 	if refused || x.plan.KeepState || judge.NeedsSetsBefore(v) {
 		return ""
 	}
-	args := x.repeatArgs(x.plan, v)
+	args := x.flags.repeatArgs(x.plan, v)
 	args[1] = "shrink"
 	return escape.CommandLine(args)
 }
@@ -260,7 +260,7 @@ func (x *execution) printTimelines(ctx context.Context, r *runner.Runner, set *r
 			return
 		}
 		if err := dialogue.Timeline(ctx, r, x.out, c); err != nil {
-			x.note("%v", err)
+			x.d.note("%v", err)
 		}
 	}
 }

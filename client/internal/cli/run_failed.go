@@ -20,12 +20,12 @@ const maxEarlierRuns = 50
 // selectFailed leaves the sets that have not passed as they are now. If there are none it leaves all, since a run of
 // nothing would look like a pass.
 func (r *runOfFiles) selectFailed() error {
-	if !r.Failed {
+	if !r.flags.Failed {
 		return nil
 	}
 	var left []*plan.Plan
 	for _, p := range r.plans {
-		if sets := failedSets(p, lastVerdicts(r.Results, p, r.d.args)); len(sets) > 0 {
+		if sets := failedSets(p, lastVerdicts(r.flags.Results, p, r.d.args)); len(sets) > 0 {
 			r.d.note("--failed: running %d of %s of %s: those that failed, have changed or never ran, and any that they depend on",
 				len(sets), format.Count(len(p.Sets), "set"), p.Path)
 			p.Sets = sets

@@ -20,7 +20,7 @@ import (
 
 // runOfFiles is what the steps of the run command hand on to each other.
 type runOfFiles struct {
-	*runCommand
+	flags *runCommand
 	d     *cli
 	began time.Time
 
@@ -35,47 +35,47 @@ type runOfFiles struct {
 // checkFlags refuses flags that do not go together.
 func (r *runOfFiles) checkFlags() (err error) {
 	switch {
-	case len(r.TestSets) == 0:
+	case len(r.flags.TestSets) == 0:
 		return usage("no test set given, for example: %s %s", invoked.Command(), examples["run"][0].here())
-	case r.Step && r.JSON:
+	case r.flags.Step && r.flags.JSON:
 		return usage("--step and --json exclude each other: --json prints nothing but the summary")
-	case r.Quiet && (r.Step || len(r.Print) > 0):
+	case r.flags.Quiet && (r.flags.Step || len(r.flags.Print) > 0):
 		return usage("--quiet prints no tables: leave --step and --print out")
-	case r.JSON && len(r.TestSets) > 1:
+	case r.flags.JSON && len(r.flags.TestSets) > 1:
 		return usage("--json prints one summary: give one test set")
 	}
-	r.Console = cmp.Or(r.Console, r.ownConsole())
-	r.budget, err = r.checkRepeat()
-	return cmp.Or(r.harnessFlags.check(), r.checkConsole(r.Console, r.Step), err)
+	r.flags.Console = cmp.Or(r.flags.Console, r.flags.ownConsole())
+	r.budget, err = r.flags.checkRepeat()
+	return cmp.Or(r.flags.harnessFlags.check(), r.flags.checkConsole(r.flags.Console, r.flags.Step), err)
 }
 
 // readFiles reads and checks all test sets with their expected files, before anything starts.
 func (r *runOfFiles) readFiles() error {
-	options, err := r.expectedFlag.addTo(r.Options, r.TestSets)
+	options, err := r.flags.expectedFlag.addTo(r.flags.Options, r.flags.TestSets)
 	if err != nil {
 		return err
 	}
-	r.Options = *options
-	if r.plans, err = r.d.plans(&r.Options, r.TestSets); err != nil {
+	r.flags.Options = *options
+	if r.plans, err = r.d.plans(&r.flags.Options, r.flags.TestSets); err != nil {
 		return err
 	}
 	limitGarbage(r.plans)
 	for _, p := range r.plans {
-		if r.RepeatFailed && p.KeepState {
+		if r.flags.RepeatFailed && p.KeepState {
 			return usage("--repeat-failed: the balances of %s are kept from set to set, and a set that depends on an earlier one cannot be repeated alone", p.Path)
 		}
-		p.Warn(rows.Warnings(p, r.Order))
+		p.Warn(rows.Warnings(p, r.flags.Order))
 	}
 	return nil
 }
 
 // chooseBank finds the nodes or the console to run, and builds them.
 func (r *runOfFiles) chooseBank() (err error) {
-	r.bank, err = r.nodesOrConsole(r.d, r.Console, r.plans)
+	r.bank, err = r.flags.nodesOrConsole(r.d, r.flags.Console, r.plans)
 	if err != nil {
 		return err
 	}
-	o := r.harnessFlags.options(r.bank, r.d)
+	o := r.flags.harnessFlags.options(r.bank, r.d)
 	for _, p := range r.plans {
 		if err := o.CheckDelay(p); err != nil {
 			return usage("%w", err)
@@ -91,7 +91,7 @@ func (r *runOfFiles) beginGitHubSummary() (finish func(), err error) {
 		return func() {}, nil
 	}
 	log := r.d.stdout
-	if r.JSON {
+	if r.flags.JSON {
 		log = r.d.stderr
 	}
 	finish = func() {
@@ -129,10 +129,10 @@ func (r *runOfFiles) runEach(ctx context.Context) (int, error) {
 }
 
 func (r *runOfFiles) runOne(ctx context.Context, p *plan.Plan, since time.Time) (code int, quit bool, err error) {
-	if r.Repeat == nil {
-		return r.runPlan(ctx, r.d, p, r.bank, since, &r.grades)
+	if r.flags.Repeat == nil {
+		return r.flags.runPlan(ctx, r.d, p, r.bank, since, &r.grades)
 	}
-	code, err = r.runRepeated(ctx, r.d, p, r.bank, r.budget)
+	code, err = r.flags.runRepeated(ctx, r.d, p, r.bank, r.budget)
 	return code, false, err
 }
 
