@@ -179,3 +179,38 @@ func TestStatementsAndVersionedTrafficOpen(t *testing.T) {
 		t.Errorf("exit code %d, want 1 and the transfer that was applied twice:\n%s", code, out)
 	}
 }
+
+func TestNumberedConsolesAndRestoredBanksOpen(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "tar", "gzip")
+	t.Parallel()
+	programs, dir := testenv.Programs(t, "client", "server"), t.TempDir()
+	client, server := filepath.Join(programs, "client"), filepath.Join(programs, "server")
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.11.0.tar.gz", "-C", dir)
+
+	expect := func(program, line, want string) {
+		t.Helper()
+		if out := testenv.Run(t, dir, append([]string{program}, strings.Fields(line)...)...); !strings.Contains(out, want) {
+			t.Errorf("%s does not print %q:\n%s", line, want, out)
+		}
+	}
+
+	// Traffic of version 3 still stands for the same commands.
+	expect(client, "check third.csv --clusters 2", testenv.ReadFile(t, dir, "results/third/latest/testset.csv"))
+	expect(client, "regrade results/third/latest", "pass, 1 of 1 points")
+
+	// The console counts its servers from 0, and had new processes for each set.
+	for _, line := range []string{"grade --suite zero.yaml --again", "grade fay --suite zero.yaml --sandbox none --slow-machine-ok --again"} {
+		expect(client, line, "fay")
+		if book := testenv.ReadFile(t, dir, "results/class/zero/gradebook.csv"); !strings.Contains(book, ",graded,6,6,") {
+			t.Errorf("%s: want 6 of 6 points:\n%s", line, book)
+		}
+	}
+
+	// The expected row holds only if the bank begins with the restored balances.
+	expect(server, "--check --topology restored.yaml.gz", "3 items, whose balances add up to 30")
+	expect(client, "regrade results/restored/latest", "pass, 1 of 1 points")
+	expect(client, "run restored.csv --topology restored.yaml --course restored.course.yaml", "pass, 1 of 1 points")
+
+	expect(client, "bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --compare light/bench/latest", "light-load latency")
+}

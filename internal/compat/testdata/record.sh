@@ -121,6 +121,38 @@ END
 	--node-cmd './client adapter --id {id} --listen {listen} --data {data} python3 twice.py' >/dev/null || [ $? -eq 1 ]
 grep -q '"statements"' results/wrong/latest/summary.json
 
+# Traffic of version 3.
+printf '%s\n' 'Traffic Sets,Seed,Restarts,Version' 1,1,no,3 >third.csv
+./client run third.csv --clusters 2 --trace 0 >/dev/null
+
+# A seventh class has a console that counts its servers from 0, and gets new processes for each set.
+mkdir fay zero.consoles
+cat >fay/bank.sh <<'END'
+while printf '> '; read -r line; do
+	printf '%s\n' 'Server 0: {1: 7, 2: 13}' 'Server 1: {4: 9, 5: 11}'
+done
+END
+cat lab.consoles/c_young.yaml - <<<$'numbering: from_0\nrestart: each_set' >zero.consoles/fay.yaml
+printf '%s\n' '1,"(1, 2, 3)",' ',"(4, 5, 1)",' '2,"(4, 5, 1)",' ',"(1, 2, 3)",' >f.csv
+printf '%s\n' 'course: {bank: {clusters: 2, nodes_per_cluster: 1, items: 6}}' 'sections: [{name: Basics, testset: f.csv, points: 6}]' >zero.yaml
+./client grade fay --suite zero.yaml --sandbox none --slow-machine-ok
+grep -rq '"new_processes":true' results/class/zero
+
+# A restored bank with its compressed topology, in a course whose coordinators may block. A row names a repeated read.
+printf '%s\n' 'clusters: [{id: c1, nodes: [n1], first_item: 1, last_item: 3}]' 'restored_balances: {1: 25, 2: 0, 3: 5}' >restored.yaml
+gzip -k restored.yaml
+./server --check --topology restored.yaml.gz
+printf '%s\n' '1,(1),' ',"(1, 2, 20)",' ',(1),' >restored.csv
+echo '1,value,(1)#2,5,1' >restored.expected.csv
+echo 'coordinator: may-block' >restored.course.yaml
+./client run restored.csv --topology restored.yaml --course restored.course.yaml >/dev/null
+grep -q coordinator_may_block results/restored/latest/history.jsonl
+
+# A benchmark that ends with a light load.
+./client bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --results light >/dev/null
+grep -q light_load light/bench/latest/bench.json
+
 # No command reads the pages, and they are large.
 tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* staff.* c_young export.csv \
-	d.csv dee menu.* eve kept.* e.csv local.* long.csv traffic.csv failover.csv versioned.csv wrong.csv swept results
+	d.csv dee menu.* eve kept.* e.csv local.* long.csv traffic.csv failover.csv versioned.csv wrong.csv third.csv fay f.csv zero.* \
+	restored.* light swept results
