@@ -49,8 +49,7 @@ type finishedSet struct {
 	notices []string
 }
 
-// newAheadSource returns a source that executes later sets on additional copies of the bank while an earlier set still
-// runs. It starts nothing yet.
+// newAheadSource starts nothing yet.
 func newAheadSource(parts *sharedParts) *aheadSource {
 	scratch := parts.options.Scratch
 	original := newNodeSource(parts, firstBankDirs(scratch))

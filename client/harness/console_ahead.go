@@ -31,7 +31,6 @@ type consoleAhead struct {
 	lastDropped time.Time
 }
 
-// newConsoleAhead returns a consoleAhead that runs no set yet.
 func newConsoleAhead(parts *sharedParts, copies *consoleCopies) *consoleAhead {
 	return &consoleAhead{
 		plan:        parts.plan,

@@ -42,8 +42,6 @@ type failedSetEnd struct {
 	timeToSettle time.Duration
 }
 
-// newConsoleBank returns the tracker of the balances that a student's client program should have at the start of each
-// set. No set has changed them yet.
 func newConsoleBank(p *plan.Plan, o *Options) *consoleBank {
 	reader := transcript.Bank{Order: o.Order, Semantics: o.Semantics, Keep: p.KeepState, Rules: p.Rules}
 	return &consoleBank{reader: reader, freshReader: reader, failedSets: map[int]*failedSetEnd{}}

@@ -33,8 +33,7 @@ type consoleCopies struct {
 	tooHeavy atomic.Bool
 }
 
-// newConsoleCopies returns the part that creates copies of a student's project, and counts how many of them are
-// running. It creates no copy yet.
+// newConsoleCopies creates no copy yet.
 func newConsoleCopies(parts *sharedParts, machine Machine) *consoleCopies {
 	return &consoleCopies{
 		plan:               parts.plan,

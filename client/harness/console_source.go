@@ -48,8 +48,7 @@ type consoleSource struct {
 	failures           failureStreak
 }
 
-// newConsoleSource returns a source that runs sets through the student's own client program, which the options
-// describe. It starts nothing yet.
+// newConsoleSource starts nothing yet.
 func newConsoleSource(parts *sharedParts) *consoleSource {
 	machine := parts.options.Machine
 	if machine == nil {

@@ -35,8 +35,7 @@ type balanceWait struct {
 	serverCrash string
 }
 
-// newBalanceWait returns the object that asks a student's client program for the balances again and again after a set,
-// until they are final. It asks nothing yet.
+// newBalanceWait asks nothing yet.
 func (o *consoleObserver) newBalanceWait(set *consoleSet) *balanceWait {
 	wait := &balanceWait{
 		set:           set,

@@ -20,8 +20,6 @@ type keptBalances struct {
 	deviation string
 }
 
-// newKeptBalances returns a tracker for the balances that each set leaves to the next, in a run without resets. It
-// begins empty, because no set has changed a balance yet.
 func newKeptBalances(p *plan.Plan, o *Options) *keptBalances {
 	return &keptBalances{plan: p, userMayAskForTables: o.asksBeforeEachSet(), recorded: map[int64]int64{}}
 }

@@ -12,8 +12,7 @@ import (
 // setLoop takes the sets of a plan through their steps, one set after the other: execute, judge, repeat if load on the
 // machine may be why it did not pass, report.
 //
-// An attempt is one execution of a set, with its verdict. One attempt of each set counts. The others are discarded:
-// they are stored, but give no points. Sets are named by their position in the plan.
+// Sets are named by their position in the plan.
 type setLoop struct {
 	plan  *plan.Plan
 	hooks Hooks // the caller's callbacks, which run before and after each set
@@ -26,8 +25,6 @@ type setLoop struct {
 	output       *userOutput
 }
 
-// newSetLoop returns the part that executes each set of the plan on source, judges it, repeats it if necessary, and
-// reports it.
 func newSetLoop(parts *sharedParts, source source) *setLoop {
 	return &setLoop{
 		plan:         parts.plan,

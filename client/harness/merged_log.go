@@ -19,7 +19,6 @@ type mergedLog struct {
 	cpuTurns   *turns.Machine
 }
 
-// newMergedLog returns the merged log of the run directory dir.
 func newMergedLog(dir string, runStarted time.Time, cpuTurns *turns.Machine) *mergedLog {
 	return &mergedLog{writer: mergedlog.Writer{Dir: dir}, runStarted: runStarted, cpuTurns: cpuTurns}
 }

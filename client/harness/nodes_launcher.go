@@ -31,7 +31,6 @@ type bankLauncher struct {
 	dirs         bankDirs
 }
 
-// newBankLauncher returns a launcher whose nodes keep their files in dirs, and whose messages go to output.
 func newBankLauncher(parts *sharedParts, dirs bankDirs, output *bankOutput) *bankLauncher {
 	return &bankLauncher{
 		plan:         parts.plan,

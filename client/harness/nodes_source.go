@@ -16,7 +16,7 @@ import (
 // through an adapter (a program in front of each node that translates the calls). It uses the same nodes for as long as
 // the topology stays the same and they can be reset.
 //
-// An attempt is one execution of a set, with its verdict. Sets are named by their position in the plan.
+// Sets are named by their position in the plan.
 type nodeSource struct {
 	plan         *plan.Plan
 	options      *Options
@@ -31,7 +31,7 @@ type nodeSource struct {
 	failures failureStreak
 }
 
-// newNodeSource returns a source whose nodes keep their files in dirs. It starts the nodes when a set needs them.
+// newNodeSource starts no node: the source does that when a set needs them.
 func newNodeSource(parts *sharedParts, dirs bankDirs) *nodeSource {
 	output := &bankOutput{user: parts.output}
 	return &nodeSource{

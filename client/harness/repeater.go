@@ -15,9 +15,8 @@ import (
 // repeater runs a set again if load on the machine may be why it did not pass. A right bank that gets too little
 // processor time aborts transfers or answers late, and that must not cost points.
 //
-// An attempt is one execution of a set, with its verdict. When a set is repeated, the attempt before is discarded: it
-// is stored, but does not count. An attempt was held up if its processes had to wait for processors because paxbank's
-// other sets or runs used them all.
+// When a set is repeated, the attempt before is discarded: it is stored, but does not count. An attempt was held up if
+// its processes had to wait for processors because paxbank's other sets or runs used them all.
 type repeater struct {
 	plan         *plan.Plan
 	options      *Options
@@ -27,7 +26,6 @@ type repeater struct {
 	knownDefects *knownDefects
 }
 
-// newRepeater returns the part that executes a set again on source if load on the machine may have made it fail.
 func newRepeater(parts *sharedParts, source source) *repeater {
 	return &repeater{
 		plan:         parts.plan,

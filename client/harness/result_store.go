@@ -24,9 +24,8 @@ const (
 	discardedAtEarlyEnd        discardReason = "ahead of its turn, in a run that ended early"
 )
 
-// resultStore collects the results of a run, and writes them to the run directory. A set may have been executed several
-// times. One of these attempts counts. The others are discarded: they are stored and shown as a record.Try, but give no
-// points. Only the goroutine that reports the sets in their order may use the store.
+// resultStore collects the results of a run, and writes them to the run directory. A discarded attempt is stored as a
+// record.Try. Only the goroutine that reports the sets in their order may use the store.
 type resultStore struct {
 	output   *userOutput
 	cpuTurns *turns.Machine
@@ -44,7 +43,6 @@ type resultStore struct {
 	writeErrReturned bool
 }
 
-// newResultStore returns an empty store for the run directory dir. header describes the run.
 func newResultStore(dir string, header record.Run, output *userOutput, cpuTurns *turns.Machine) *resultStore {
 	return &resultStore{
 		output:    output,
