@@ -16,6 +16,7 @@
 //
 //   - An item is an account.
 //   - A batch is the commands between two fault commands.
+//   - A console is a student's own program, which runs a test set by itself and prints balances.
 //   - A witness is an execution that the rules allow, and that explains what was seen of a bank.
 //
 // # Verdicts

@@ -12,7 +12,7 @@ import (
 // then on every call to c1 is answered with "unavailable", c1 has not elected a new leader. If one of these calls
 // commits, c1 had a leader, and the other calls have failed for another reason.
 
-// clusterBatch is one cluster during one batch. A batch is the calls between two fault commands.
+// clusterBatch is one cluster during one batch.
 type clusterBatch struct{ cluster, batch int }
 
 // findLeaderlessBatches returns the clusters and batches that seem to have had no leader: one of the unexecuted calls

@@ -16,7 +16,6 @@ import (
 //
 // Each of these mistakes leaves errors that can be computed. They are compared with the errors that the node has.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "bad_recovery", rank: rankRecovery, find: findBadRecoveries}) }
 
 // recoveryMistake is a way in which a node comes back from a failure with wrong balances.

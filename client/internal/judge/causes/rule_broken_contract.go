@@ -13,7 +13,6 @@ import (
 // another request. The runner has already recorded each breach as a violation. What is left to do is to sort the
 // violations into mistakes, and to choose the one that a report shows.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "broken_contract", rank: rankObserved, find: findBrokenContract}) }
 
 // brokenAnswerTitles has titles that say more than "answers break the protocol". The key is the Rule of a violation, or

@@ -15,7 +15,6 @@ import (
 // The nodes are compared with the model, a replay of the set with the mistakes that earlier rules have found. This file
 // decides which nodes are to blame, and replica_fits.go looks for the transfers that such a node got wrong.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() {
 	register(rule{name: "differing_replica", rank: rankReplicas, find: findDifferingReplicas})
 }

@@ -12,7 +12,6 @@ import (
 // This file explains a set in which the process of a node has ended, for example after a panic, or was killed for
 // exceeding a limit of the sandbox. The evidence in the report is how the first such node has ended.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "exited_node", rank: rankObserved, find: findExitedNodes}) }
 
 // findExitedNodes returns one explanation for all nodes whose processes have ended unasked, or nil if there are none.

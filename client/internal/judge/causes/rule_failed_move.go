@@ -6,7 +6,6 @@ import "paxbank/client/internal/judge/sentence"
 // PrintReshard makes. Such a check says itself what went wrong, for example that an item is in two clusters, so its
 // mistake is simply looked up.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "failed_move", rank: rankObserved, find: findFailedMoves}) }
 
 // mistakesOfMoves has the mistake that each of these checks shows. The key is the check's Kind.Rule, the sentence of

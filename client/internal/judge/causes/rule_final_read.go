@@ -14,7 +14,6 @@ import (
 // Say item 1 should end at 7, the nodes have 7, and the final read returns 10. Then the balance is right and reading is
 // broken. If the nodes have 10 too, the read has only reported a wrong balance, which other rules explain.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "final_read", rank: rankFinalReads, find: findWrongFinalReads}) }
 
 // mistakesThatBlockReads are the mistakes that can leave a read without a value, the most fundamental first.

@@ -10,7 +10,6 @@ import (
 // This file explains a set at whose end a node is still running, but does not even answer Status. The usual bug is a
 // deadlock: the node holds its mutex while it calls another node, which is calling back.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "hanging_node", rank: rankObserved, find: findHangingNodes}) }
 
 // findHangingNodes returns one explanation for all nodes that hang, or nil if there are none.

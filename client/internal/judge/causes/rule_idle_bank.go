@@ -9,7 +9,6 @@ import (
 // This file explains a bank that executes nothing at all, such as one whose handlers are still empty. If all 20
 // commands of a set are refused, the report shows one mistake, and not a guess for each command.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "idle_bank", rank: rankIdleBank, find: findIdleBank}) }
 
 // findIdleBank blames all wrong answers of an idle bank on one mistake. It returns nil if the bank is not idle, or if
@@ -37,7 +36,7 @@ func findIdleBank(e *evidence, known *theory) (found []explanation) {
 // isIdle reports whether no call was executed, although a replay of the set lets a call succeed before the first fault
 // command. A bank that fails only after a fault may just be unable to cope with that fault.
 func isIdle(e *evidence, replay *model) bool {
-	const batchBeforeFaults = 1 // a batch is the calls between two fault commands
+	const batchBeforeFaults = 1
 
 	shouldHaveBegun := false
 	for call := range e.set.Calls {

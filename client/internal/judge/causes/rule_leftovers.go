@@ -12,7 +12,6 @@ import (
 // should have finished. Say a transfer from item 1 is aborted, and n1 ends the set with item 1 locked. The mistake is
 // then that a lock is never released, unless the cluster has had no leader that could release it.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "leftovers", rank: rankLeftovers, find: findLeftovers}) }
 
 // findLeftovers returns an explanation for each node with leftovers. known has the mistakes that earlier rules have

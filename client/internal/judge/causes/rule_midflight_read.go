@@ -18,7 +18,6 @@ import (
 // The requests of such a set overlap, so no replay tells what a read should have returned. Instead this file takes the
 // wrong read from the statements, the reports that package statement has made about each wrong item.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "midflight_read", rank: rankAnswers, find: findMidflightRead}) }
 
 // findMidflightRead returns one explanation for all wrong reads of a mid-flight set. The explanation shows the clearest

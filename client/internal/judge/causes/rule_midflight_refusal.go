@@ -9,7 +9,6 @@ import (
 // A mid-flight set holds messages back or kills nodes while requests are under way. Once those faults are over, the
 // bank must work again. This file explains the requests that it has still refused then.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "midflight_refusal", rank: rankAnswers, find: findMidflightRefusal}) }
 
 // findMidflightRefusal returns one explanation for all requests of a mid-flight set that were refused although no fault

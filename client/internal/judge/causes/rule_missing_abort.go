@@ -14,7 +14,6 @@ import (
 // has no majority. c1 gets no vote, so it must abort. If it keeps waiting instead, that shows in two ways: the runner's
 // wait for the decision times out, or the nodes of c1 still have locks or records (leftovers) at the end of the set.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "missing_abort", rank: rankObserved, find: findMissingAborts}) }
 
 // findMissingAborts returns one explanation for all transfers that a coordinator should have aborted and has left

@@ -5,7 +5,6 @@ import "paxbank/client/record"
 // This file explains a set that has failed because the nodes do not implement a required call yet. The runner has
 // already recorded each such call as a problem of the set, with a text that names the call.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "missing_call", rank: rankObserved, find: findMissingCalls}) }
 
 // findMissingCalls returns an explanation for each required call that the nodes have answered with "not implemented".

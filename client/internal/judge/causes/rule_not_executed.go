@@ -18,7 +18,6 @@ import (
 //  2. A cluster without a leader: after its leader has failed, every call to the cluster is "unavailable".
 //  3. A guess from the answer: "aborted" becomes "transfers are aborted although nothing prevents them".
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "not_executed", rank: rankNotExecuted, find: findUnexecutedCalls}) }
 
 // findUnexecutedCalls returns an explanation for each call that should have been executed and was not. known has the

@@ -15,7 +15,6 @@ import (
 // A wait usually times out for a reason that another rule has found. If a node hangs, the wait for a leader is no
 // second mistake. So this rule runs last, and blames a known mistake wherever one can be the reason.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "timed_out_wait", rank: rankProblems, find: findTimedOutWaits}) }
 
 // findTimedOutWaits returns an explanation for each problem of the record that is the bank's fault. known has the

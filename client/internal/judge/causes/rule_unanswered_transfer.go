@@ -6,7 +6,6 @@ import "paxbank/client/internal/judge/lists"
 // item 1 to item 2, and these items end off by -3 and +3. Then the transfer has taken effect, and its outcome is
 // flipped: from now on it counts as committed. That is a mistake only if the transfer never had a majority.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() {
 	register(rule{name: "unanswered_transfer", rank: rankUnanswered, find: findUnansweredCommits})
 }

@@ -12,7 +12,6 @@ import (
 // although its sender has 6 in the model, a replay of the set with the mistakes found so far. If the answering node is
 // known to have wrong balances, the refusal follows from that mistake. Otherwise the refusal is a mistake of its own.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_answer", rank: rankAnswers, find: findWrongAnswers}) }
 
 // findWrongAnswers returns an explanation for each answer that a right bank would not give. known has the mistakes that

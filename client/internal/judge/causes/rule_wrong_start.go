@@ -13,7 +13,6 @@ import (
 //
 // It looks only at this set. A balance that is known to be left from an earlier set is reported before any rule runs.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_start", rank: rankStart, find: findWrongStart}) }
 
 // findWrongStart returns one explanation that takes all wrong balances of whole clusters as wrong from the start, or

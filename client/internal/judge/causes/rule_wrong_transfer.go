@@ -16,7 +16,6 @@ import (
 // Often several fits add up to the same balances. The set is replayed with each, and the fits that leave the least
 // unexplained are kept. If they name different mistakes, the report lists these as suspects.
 
-// init adds the rule of this file to those that look for mistakes in a failed set.
 func init() { register(rule{name: "wrong_transfer", rank: rankTransfers, find: findWrongTransfers}) }
 
 // maxPatterns is how many patterns may explain the balances of one set together.

@@ -22,8 +22,7 @@ type Kind struct {
 	UnderAnyRules bool
 }
 
-// AboutWitness reports whether findings of this kind come from the search for a witness, which is one execution of the
-// set that explains everything that was seen.
+// AboutWitness reports whether findings of this kind come from the search for a witness.
 func (k *Kind) AboutWitness() bool { return k.Name == result.CheckWitness }
 
 // Invariant reports whether every correct bank passes this check, however slow it is. A failed invariant costs all

@@ -11,9 +11,9 @@ import (
 // If balances are kept from set to set, a replica that has made an error keeps it. Only the set in which the error
 // happened should fail for it. This file takes such errors out of the records of later sets.
 //
-// For example, n3 began a set with 12 for an item (an account) where the other replicas had 10. The set's record lists
-// that item in Disputed, and the 12 in Deviations. If the others end with 7, then a 9 on n3 is the old error, and is
-// replaced by 7. Any other wrong balance on n3 is a new error, and stays.
+// For example, n3 began a set with 12 for an item where the other replicas had 10. The set's record lists that item in
+// Disputed, and the 12 in Deviations. If the others end with 7, then a 9 on n3 is the old error, and is replaced by 7.
+// Any other wrong balance on n3 is a new error, and stays.
 
 // WithoutEarlierErrors returns a set without the errors that earlier sets have already failed for. It does not modify
 // its argument.

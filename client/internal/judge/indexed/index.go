@@ -13,8 +13,7 @@ import (
 )
 
 // This file has the lookups for the record of a test set, which holds the set's commands, the bank's answers, and the
-// final state of each node. An item is an account. It belongs to one cluster at a time, and a command may move it to
-// another.
+// final state of each node. An item belongs to one cluster at a time, and a command may move it to another.
 
 // Index has lookup tables for the record of one set.
 //

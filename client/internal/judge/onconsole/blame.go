@@ -14,8 +14,8 @@ import (
 // has printed. It drops one rule at a time, and searches again. If there is an execution then, the transfers that break
 // the rule in that execution are to blame.
 //
-// For example, item (account) 1 starts with 10, its only transfer (1, 2, 5) had a majority, and both balances are
-// unchanged. There is an execution only if that transfer may be left out without a reason, so it is blamed.
+// For example, item 1 starts with 10, its only transfer (1, 2, 5) had a majority, and both balances are unchanged.
+// There is an execution only if that transfer may be left out without a reason, so it is blamed.
 
 // explainFinalBalances returns the failed finding for final balances that no execution gives. It tries to blame, in
 // this order, transfers left out without a reason, commits without a majority, and false answers. Otherwise it names a

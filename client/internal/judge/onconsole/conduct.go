@@ -11,9 +11,8 @@ import (
 	"paxbank/client/record"
 )
 
-// This file passes the conduct of a console (a student's own program) from set to set. The conduct is what the program
-// has shown so far: how it words a commit, whether it executes anything, and who leads. It has hashes in place of the
-// program's text.
+// This file passes the conduct of a console from set to set. The conduct is what the program has shown so far: how it
+// words a commit, whether it executes anything, and who leads. It has hashes in place of the program's text.
 //
 // For example, a program prints all its views, which are reports of elections, after every set. After set 2 it prints
 // three, and the conduct has two of them from set 1. So only one election has happened in set 2.

@@ -10,8 +10,7 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file indexes what a console has printed about a set. A console is a student's own program, which runs a test set
-// by itself and prints balances of items (accounts).
+// This file indexes what a console has printed about a set.
 //
 // Commands are named by their position in the set. Time is counted in two units. A batch is the commands between two
 // fault commands, such as F(n1), which fails a node. A phase is a group of commands that may take effect in any order.

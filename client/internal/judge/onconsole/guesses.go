@@ -9,8 +9,8 @@ import (
 	"paxbank/client/oracle"
 )
 
-// This file guesses what has happened to the nodes of one cluster, where the output of a console (a student's own
-// program) does not say. Two things are open.
+// This file guesses what has happened to the nodes of one cluster, where the output of a console does not say. Two
+// things are open.
 //
 // The first is which node the command LF has stopped, since it stops whichever node leads. For example, a set has a
 // transfer, LF, and a second transfer. n2 and n3 print the same balances, and n1 prints others. The guess that LF

@@ -8,8 +8,8 @@ import (
 	"paxbank/client/oracle"
 )
 
-// This file has the hypotheses under which the output of a console (a student's own program) is judged. The command LF
-// stops whichever node leads, and the output need not say which one that was. Each possibility is a hypothesis.
+// This file has the hypotheses under which the output of a console is judged. The command LF stops whichever node
+// leads, and the output need not say which one that was. Each possibility is a hypothesis.
 //
 // For example, a set has a transfer, LF, and a second transfer. Fault commands divide a set into batches, so this one
 // has two. Under the hypothesis that LF stopped n1, that node has applied at most batch 1, while n2 and n3 must have

@@ -10,8 +10,8 @@ import (
 )
 
 // This file checks the balances of a set in which no transfer had a majority, for a course with local execution. In
-// such a course, each client has one item (an account) and a server of its own. That server executes a transfer alone
-// if the client has the money.
+// such a course, each client has one item and a server of its own. That server executes a transfer alone if the client
+// has the money.
 //
 // For example, A and B start with 10, and A sends 3 to B. A's server must show A with 7. B's server may show B with 13,
 // or with 10 if it has not learnt of the credit. The balances are those that a student's program has printed.

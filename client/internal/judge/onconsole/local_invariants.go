@@ -9,8 +9,8 @@ import (
 )
 
 // This file has the two checks that hold even in a course with local execution: no balance is overdrawn, and no money
-// is created. In such a course, each client has one item (an account) and a server of its own. That server may execute
-// the client's transfers alone, and the other servers learn of them later.
+// is created. In such a course, each client has one item and a server of its own. That server may execute the client's
+// transfers alone, and the other servers learn of them later.
 //
 // For example, A and B start with 10, and A sends 3 to B. Their own servers may show 7 and 10, because B's server has
 // not heard of the transfer. But 10 and 13 are wrong. The balances are those that a student's program has printed.

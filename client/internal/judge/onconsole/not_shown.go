@@ -10,8 +10,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file counts what a console (a student's own program) has left out of its output. It need not print every node,
-// and what it leaves out cannot be judged. The report lists these gaps, to say how much a pass has covered.
+// This file counts what a console has left out of its output. It need not print every node, and what it leaves out
+// cannot be judged. The report lists these gaps, to say how much a pass has covered.
 //
 // For example, a program prints balances only for n1. Then n2 and n3 count as two live nodes that were not judged.
 
@@ -22,7 +22,7 @@ func balancesNotShown(ev *Evidence) (gaps finding.Results) {
 		return gaps // a gap advises a better description of the console, which would not help here
 	}
 
-	isUsed := map[int]bool{} // by cluster: the set names one of its items (accounts)
+	isUsed := map[int]bool{} // by cluster: the set names one of its items
 	for _, item := range ev.Oracle.Items() {
 		cluster, _ := ev.Oracle.Cluster(item)
 		isUsed[cluster] = true

@@ -8,9 +8,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file turns what a console (a student's own program) has printed into observations, which the search for a
-// correct execution has to explain. An observation says that some items (accounts) had certain balances together, at
-// one moment of a period.
+// This file turns what a console has printed into observations, which the search for a correct execution has to
+// explain. An observation says that some items had certain balances together, at one moment of a period.
 //
 // Periods are counted in phases. The commands of one phase may take effect in any order, and phase 0 is the start. For
 // example, a read in phase 3 that returns 7 says that its item had 7 between the end of phase 2 and the end of phase 3.

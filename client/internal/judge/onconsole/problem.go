@@ -10,8 +10,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file translates a set that ran on a console (a student's own program) into a problem for package witness, which
-// searches for one correct execution that explains the output. Above all, it says when each transfer may commit.
+// This file translates a set that ran on a console into a problem for package witness, which searches for one correct
+// execution that explains the output. Above all, it says when each transfer may commit.
 //
 // Fault commands divide a set into batches. The search counts time in phases, and a batch has one or more of them. For
 // example, a transfer is sent in batch 2, while its cluster has no majority, and batch 3 restores the majority. The

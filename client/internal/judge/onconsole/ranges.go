@@ -4,8 +4,8 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// This file has ranges of balances. They stand in for the balance of an item (an account) on a node that may have
-// stopped at any moment of a test set, and has printed nothing.
+// This file has ranges of balances. They stand in for the balance of an item on a node that may have stopped at any
+// moment of a test set, and has printed nothing.
 
 // balanceRange is the lowest and the highest balance that an item may have. Records store it in this form.
 type balanceRange = [2]int64

@@ -9,12 +9,11 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file explains a failure in which a console (a student's own program) has printed possible final balances, but
-// one further observation contradicts them. That observation is the answer to a command, or the state of a node that
-// lags.
+// This file explains a failure in which a console has printed possible final balances, but one further observation
+// contradicts them. That observation is the answer to a command, or the state of a node that lags.
 //
-// For example, items (accounts) 1 and 2 start with 10, (1, 2, 3) commits, and then n3 is stopped. If n3 shows 10 and
-// 10, its state is too old. If it shows 7 and 10, that is a state which it cannot have had at any time.
+// For example, items 1 and 2 start with 10, (1, 2, 3) commits, and then n3 is stopped. If n3 shows 10 and 10, its state
+// is too old. If it shows 7 and 10, that is a state which it cannot have had at any time.
 
 // explainLastObservation returns the finding for a problem whose last observation contradicts the others.
 func (r *Refutation) explainLastObservation(problem *witness.Problem) finding.Finding {

@@ -9,9 +9,8 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// This file has the tools for examining a refuted group: some items (accounts), connected by transfers, whose printed
-// balances no correct execution explains. The tools are short searches on variants of the group's problem, which share
-// one budget.
+// This file has the tools for examining a refuted group: some items, connected by transfers, whose printed balances no
+// correct execution explains. The tools are short searches on variants of the group's problem, which share one budget.
 //
 // For example, a node has printed 40 balances that are impossible together. Searches without some of them show that two
 // balances are enough for the contradiction, so the report names only these two.

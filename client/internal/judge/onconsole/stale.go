@@ -7,11 +7,11 @@ import (
 	"paxbank/internal/topology"
 )
 
-// This file decides whether a node may rightly show a balance from an earlier set. That can be so if a console (a
-// student's own program) keeps its balances from set to set, and the node has missed transfers.
+// This file decides whether a node may rightly show a balance from an earlier set. That can be so if a console keeps
+// its balances from set to set, and the node has missed transfers.
 //
-// For example, item (account) 1 went from 10 to 7 in set 1 while n3 was down. If n3 is still down in set 2, it may show
-// 10. The record has this in Console.Stale: by node and item, the range of balances that the node may start with.
+// For example, item 1 went from 10 to 7 in set 1 while n3 was down. If n3 is still down in set 2, it may show 10. The
+// record has this in Console.Stale: by node and item, the range of balances that the node may start with.
 
 // mayBeFromEarlierSet reports whether a replica may rightly show a printed balance from before the set.
 func mayBeFromEarlierSet(ev *Evidence, replica *Replica, printed *record.Printed) bool {

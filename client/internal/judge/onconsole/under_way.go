@@ -13,8 +13,8 @@ import (
 // This file decides whether balances that look wrong may just have been printed too early. A console, which is a
 // student's own program, does not say when a set has ended, so transfers may still have been under way.
 //
-// For example, items (accounts) 1 and 2 start with 10, and the set has the transfer (1, 2, 3). For item 1, both 10 and
-// 7 are on the way, so waiting may help. An 8 is not, and no wait can make it right.
+// For example, items 1 and 2 start with 10, and the set has the transfer (1, 2, 3). For item 1, both 10 and 7 are on
+// the way, so waiting may help. An 8 is not, and no wait can make it right.
 
 // MayStillPass reports whether transfers and messages that are under way could still make a console's set right. That
 // is so if each printed balance is one that its item can have on the way, and no read has returned a wrong value.

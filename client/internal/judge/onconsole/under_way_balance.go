@@ -9,8 +9,8 @@ import (
 // This file tests each balance that a student's program has printed, taken alone: can a correct bank show it while the
 // set is still running?
 //
-// For example, item (account) 1 starts with 10, may pay 3 and may receive 5. On the way it can have 10, 7, 15 or 12. An
-// 8 is within that range, but no choice of the transfers gives it.
+// For example, item 1 starts with 10, may pay 3 and may receive 5. On the way it can have 10, 7, 15 or 12. An 8 is
+// within that range, but no choice of the transfers gives it.
 
 // eachBalanceIsOnTheWay reports whether each printed balance, taken alone, is one that a correct bank can show before
 // it has finished the set. The hypothesis says which nodes were live when. The evidence must have no answers.

@@ -9,8 +9,8 @@ import (
 	"paxbank/internal/topology"
 )
 
-// This file reads from the views of a console (a student's own program) how often a leader was replaced, and which
-// nodes have led. A view is a printed report of an election, with its cluster and its leader.
+// This file reads from the views of a console how often a leader was replaced, and which nodes have led. A view is a
+// printed report of an election, with its cluster and its leader.
 //
 // For example, a new bank prints a view with the leader n1, and then one with n2. The first is taken to be the election
 // at the start. So there was one re-election, and the leaders were n1 and n2. The command LF, which stops the leader,

@@ -9,8 +9,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file finds test sets that a wrong bank would pass on a console, which is a student's own program. Often only its
-// final balances can be judged. So this file makes up the final balances of wrong banks, and has them judged.
+// This file finds test sets that a wrong bank would pass on a console. Often only its final balances can be judged. So
+// this file makes up the final balances of wrong banks, and has them judged.
 //
 // For example, the transfers (1, 2, 5) and (2, 1, 5) leave the balances as they were, so a bank that does nothing
 // passes.

@@ -12,9 +12,9 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// This file finds single items (accounts) whose balance is wrong in the output of a student's program. If no correct
-// execution explains a group of items that transfers connect, the clearest report names one item: "item 1 is 8, want
-// 7". So each balance alone is compared with the values that the oracle's prediction allows.
+// This file finds single items whose balance is wrong in the output of a student's program. If no correct execution
+// explains a group of items that transfers connect, the clearest report names one item: "item 1 is 8, want 7". So each
+// balance alone is compared with the values that the oracle's prediction allows.
 //
 // The prediction is stricter than the rules in three cases, which are marked below. Nothing is reported in these cases.
 

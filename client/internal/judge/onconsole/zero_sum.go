@@ -10,7 +10,7 @@ import (
 
 // This file finds transfers that together change no balance, such as (1, 2, 5) and (2, 1, 5). To find the largest such
 // subset would take a search for subset sums. So it finds only two easy kinds: a whole group of connected transfers,
-// and a circle of items (accounts) that pass on the same amount.
+// and a circle of items that pass on the same amount.
 
 // findZeroSumTransfers returns the IDs of some transfers that together change no balance. It modifies its argument.
 func findZeroSumTransfers(transfers []witness.Transfer) map[int]bool {

@@ -98,7 +98,7 @@ func predictSet(set *plan.Set, options oracle.Options, keepsBalances bool) (*ora
 	}
 
 	// The judge cannot excuse a row if the leaders decide which node a role such as c1.leader names, to which cluster
-	// an item (an account) moves, or which balances a later set starts from.
+	// an item moves, or which balances a later set starts from.
 	usesRoleOrMove := func(command testset.Command) bool { return command.ByRole() || command.Kind.MovesItems() }
 	if keepsBalances || slices.ContainsFunc(set.Commands, usesRoleOrMove) {
 		return predicted.WithAnyLeaders(), nil

@@ -13,8 +13,8 @@ import (
 )
 
 // This file warns of rows of an expected file that would fail a correct bank. For example, the row `1,balance,3,8`
-// expects item (account) 3 to end set 1 with 8. If every correct bank gives 7, the row is wrong. If a correct bank
-// gives 8 or 10, the row is only uncertain.
+// expects item 3 to end set 1 with 8. If every correct bank gives 7, the row is wrong. If a correct bank gives 8 or 10,
+// the row is only uncertain.
 
 // Warnings returns a warning for each expected row of a plan that the reference server, paxbank's own bank, misses or
 // may miss. order is the order in which the run sends its commands, or "" for the plan's own. Warnings also sets the

@@ -18,7 +18,6 @@ type nodeLogs struct {
 	rows map[string]map[int64][]*record.LogRow
 }
 
-// newNodeLogs returns an empty cache for looking up the log entries of a set's nodes by item. It is filled on demand.
 func newNodeLogs(index *indexed.Index) *nodeLogs {
 	return &nodeLogs{index: index, rows: map[string]map[int64][]*record.LogRow{}}
 }

@@ -6,12 +6,12 @@ import (
 	"slices"
 )
 
-// This file searches for a witness, an execution that explains all observed balances, by simulated annealing. It
-// changes at random which transfers commit and when, and prefers changes that lower a cost.
+// This file searches for a witness by simulated annealing. It changes at random which transfers commit and when, and
+// prefers changes that lower a cost.
 //
-// For example, an item (an account) starts with 10, has transfers of 3 and of 5 from it, and was observed with 7. If
-// both commit, the item ends with 2 and misses the observation by 5, which has a cost. Leaving out the second transfer
-// removes that cost, provided that the transfer has a reason not to commit.
+// For example, an item starts with 10, has transfers of 3 and of 5 from it, and was observed with 7. If both commit,
+// the item ends with 2 and misses the observation by 5, which has a cost. Leaving out the second transfer removes that
+// cost, provided that the transfer has a reason not to commit.
 
 // annealer has an arrangement of the transfers: for each, whether it commits and at which moment. Each item has a cost,
 // which says by how much its balances miss the rules and the observations. The costs ignore locks, so an arrangement
@@ -32,8 +32,7 @@ type annealer struct {
 	history history // of the item whose cost was computed last; kept here only to reuse its memory
 }
 
-// ticksPerPhase is how many different moments a phase has. A phase is a period in which transfers may take effect in
-// any order.
+// ticksPerPhase is how many different moments a phase has.
 const ticksPerPhase = 1 << 20
 
 // newAnnealer returns an annealer that starts from the order of the file, because real executions are close to it.

@@ -6,8 +6,8 @@ import (
 )
 
 // This file computes the cost that simulated annealing tries to bring to 0. The annealer has an arrangement, which says
-// which transfers commit and when. The cost of an item (an account) says how far its balances then are from what the
-// rules and the observations demand.
+// which transfers commit and when. The cost of an item says how far its balances then are from what the rules and the
+// observations demand.
 //
 // For example, an item starts with 10, pays 3 and then 5, and was observed with 7 at the end. It ends with 2, so its
 // cost is the penalty for missing by 5. Time is a sequence of phases, and phase 0 is the start.

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// This file searches for a witness, an execution that explains all observed balances, by trying every choice of the
-// transfers that commit. For each choice that fits the balances, it looks for an order.
+// This file searches for a witness by trying every choice of the transfers that commit. For each choice that fits the
+// balances, it looks for an order.
 //
-// Equations say which choices fit. For example, an item (an account) goes from 10 to 7, and its transfers would change
-// it by -3, -5 and +2. These are the terms of its equation, and the committed ones must add up to -3. So either the
-// first transfer commits, or the other two.
+// Equations say which choices fit. For example, an item goes from 10 to 7, and its transfers would change it by -3, -5
+// and +2. These are the terms of its equation, and the committed ones must add up to -3. So either the first transfer
+// commits, or the other two.
 
 // searchAllChoices tries all choices for the undecided transfers that satisfy the equations. For each, it searches for
 // an order with at most orderSteps. It returns Refuted only if all these searches have finished without a witness.

@@ -7,9 +7,9 @@ import (
 // This file deduces, without a search, which transfers must commit and which must be left out, so that the observed
 // balances come about.
 //
-// For example, an item (an account) goes from 10 to 7, and its transfers would change it by -3, -5 and +1. These are
-// the terms of its equation, and the committed ones must add up to the sum -3. Only -3 alone does, so the first
-// transfer commits and the others are left out. That in turn decides a term in the equations of their other items.
+// For example, an item goes from 10 to 7, and its transfers would change it by -3, -5 and +1. These are the terms of
+// its equation, and the committed ones must add up to the sum -3. Only -3 alone does, so the first transfer commits and
+// the others are left out. That in turn decides a term in the equations of their other items.
 
 // deduceChoices fills in choices, by transfer, as far as they follow from the senders' money and from the observed
 // balances. It returns false if it finds that no execution can explain the observations.

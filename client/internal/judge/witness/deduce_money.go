@@ -6,8 +6,8 @@ import (
 
 // This file deduces from bounds on a sender's balance that a transfer must commit, or cannot.
 //
-// For example, item (account) 1 starts with 10, receives nothing, and has transfers of 3 and of 4 from it. Each finds
-// enough money in any order, so neither can be refused for lack of it. If the item's only transfer were one of 12, that
+// For example, item 1 starts with 10, receives nothing, and has transfers of 3 and of 4 from it. Each finds enough
+// money in any order, so neither can be refused for lack of it. If the item's only transfer were one of 12, that
 // transfer could never commit.
 //
 // Time is a sequence of phases, and the transfers of one phase may take effect in any order.

@@ -4,13 +4,11 @@ import (
 	"slices"
 )
 
-// This file ends a phase of an execution. A phase is a period in which transfers may commit in any order. When it ends,
-// each transfer that has missed its last chance needs a reason, and each observation of balances that is due must have
-// been made.
+// This file ends a phase of an execution. When it ends, each transfer that has missed its last chance needs a reason,
+// and each observation of balances that is due must have been made.
 //
 // For example, a transfer of 5 has not committed. If its sender had only 4 at some moment of the phase, the reason is
-// lack of money. Otherwise it may have found an item (an account) locked. If neither can be, the execution is a dead
-// end.
+// lack of money. Otherwise it may have found an item locked. If neither can be, the execution is a dead end.
 //
 // A search skips the states that it has seen. It recognises them by a hash, which every step keeps up to date.
 

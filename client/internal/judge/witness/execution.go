@@ -11,7 +11,7 @@ import (
 //   - A transfer commits at most once, in one of its phases, and only while its sender has the money.
 //   - A transfer that does not commit needs a reason, unless it is exempt. Either its sender had too little at some
 //     moment of its phase, or another transfer held its lock.
-//   - Each observation, which is a list of balances of items (accounts), matches at some moment of its period.
+//   - Each observation, which is a list of balances of items, matches at some moment of its period.
 
 // execution is an execution in progress. It has two moves, commit and endPhase, and these enforce the rules. Every
 // strategy builds its witness with them. Moves can be undone with rollBack.

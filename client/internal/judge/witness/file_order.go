@@ -4,12 +4,11 @@ import (
 	"slices"
 )
 
-// This file has the cheapest attempt at a witness, which is an execution that explains all observed balances. It
-// executes the transfers in the order in which the test set's file lists them. Most banks stay close to that order.
+// This file has the cheapest attempt at a witness. It executes the transfers in the order in which the test set's file
+// lists them. Most banks stay close to that order.
 //
-// For example, item (account) 1 has 10 and item 2 has 0, and the file lists (2, 3, 5) before (1, 2, 5). The first
-// transfer lacks the money. It is either refused at once, or it waits and commits after the second. It can wait only
-// within a phase, which is a period in which transfers may take effect in any order.
+// For example, item 1 has 10 and item 2 has 0, and the file lists (2, 3, 5) before (1, 2, 5). The first transfer lacks
+// the money. It is either refused at once, or it waits and commits after the second. It can wait only within a phase.
 
 // lackOfMoneyPolicy says what becomes of a transfer whose sender has too little when its turn comes.
 type lackOfMoneyPolicy int

@@ -4,9 +4,8 @@ import (
 	"slices"
 )
 
-// This file checks the excuse that a transfer was locked out: it found one of its two items (accounts) locked. Some
-// other transfer of the same phase, a period in which transfers run concurrently, must have been able to hold that
-// lock.
+// This file checks the excuse that a transfer was locked out: it found one of its two items locked. Some other transfer
+// of the same phase must have been able to hold that lock.
 //
 // For example, the transfers 1→2 and 2→3 within one cluster cannot both be locked out if there is no third, because
 // neither has ever held a lock. The transfers 1→2 and 2→1 between two clusters can: each has locked its sender, and has

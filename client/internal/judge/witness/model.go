@@ -1,13 +1,12 @@
 package witness
 
-// This file has the tables with which the strategies search for a witness: an execution of some transfers that explains
-// all observed balances. newModel fills them in from a Problem.
+// This file has the tables with which the strategies search for a witness. newModel fills them in from a Problem.
 
 // model is a problem in the form that the strategies work on. Items, phases, transfers, observations and equations are
 // all numbered from 0 without gaps, and refer to each other by these numbers.
 type model struct {
 	problem      *Problem
-	start        []int64 // by item (account): its balance at the start
+	start        []int64 // by item: its balance at the start
 	transfers    []transfer
 	observations []observation
 	phases       []phase

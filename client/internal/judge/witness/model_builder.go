@@ -10,9 +10,9 @@ import (
 // This file translates a Problem into a model: the tables with which the strategies search for an execution that
 // explains all observed balances.
 //
-// It also derives equations. For example, item (account) 1 starts with 10, pays 3 and 5 in phase 1, and is observed
-// with 7 at the end of that phase. Its equation has the terms -3 and -5, and the sum -3: the terms of the transfers
-// that commit must add up to that.
+// It also derives equations. For example, item 1 starts with 10, pays 3 and 5 in phase 1, and is observed with 7 at the
+// end of that phase. Its equation has the terms -3 and -5, and the sum -3: the terms of the transfers that commit must
+// add up to that.
 
 // checkpoint is the exact balance of an item at the end of a phase.
 type checkpoint struct {

@@ -4,11 +4,10 @@ import (
 	"math"
 )
 
-// This file searches, depth first, for the order in which transfers commit. The goal is a witness: an execution that
-// explains all observed balances.
+// This file searches, depth first, for the order in which transfers commit.
 //
-// For example, item (account) 1 has 10 and item 2 has 0. Then (2, 3, 5) can commit only after (1, 2, 5), and can be
-// refused for lack of money only before it. Time is a sequence of phases, and only the order within a phase is free.
+// For example, item 1 has 10 and item 2 has 0. Then (2, 3, 5) can commit only after (1, 2, 5), and can be refused for
+// lack of money only before it. Time is a sequence of phases, and only the order within a phase is free.
 
 // findOrder searches for a witness that follows some choices, which say for each transfer whether it commits, is left
 // out, or is undecided. It tries the order in which the transfers are listed, and then all orders with at most

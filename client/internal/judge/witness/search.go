@@ -4,8 +4,8 @@ import (
 	"math/rand/v2"
 )
 
-// This file has what the strategies share while they search for a witness, which is an execution that explains all
-// observed balances. Their budget counts steps and not time, so that a verdict does not depend on the machine.
+// This file has what the strategies share while they search for a witness. Their budget counts steps and not time, so
+// that a verdict does not depend on the machine.
 
 // search is what all strategies for one problem share.
 type search struct {

@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// This file runs the strategies that search for a witness: an execution of a problem's transfers that explains all its
-// observed balances. No strategy is best for all problems, and it is not known beforehand which one suits. So they take
-// turns, in rounds that get longer.
+// This file runs the strategies that search for a witness. No strategy is best for all problems, and it is not known
+// beforehand which one suits. So they take turns, in rounds that get longer.
 
 const (
 	// freeStepsPerEntry are granted for each transfer and each observed balance, and do not count against the budget.

@@ -5,12 +5,12 @@ import (
 	"slices"
 )
 
-// This file searches for a witness, an execution that explains all observed balances, by tabu search. It switches
-// single transfers between committed and left out until the balances fit, and then looks for an order.
+// This file searches for a witness by tabu search. It switches single transfers between committed and left out until
+// the balances fit, and then looks for an order.
 //
-// For example, an item (an account) goes from 10 to 7, and its transfers would change it by -3, -5 and +2. Its equation
-// demands that the committed ones add up to -3. All three add up to -6, so 3 is missing: that is the equation's
-// residual. Leaving out the first transfer makes the residual 0, and the equation holds.
+// For example, an item goes from 10 to 7, and its transfers would change it by -3, -5 and +2. Its equation demands that
+// the committed ones add up to -3. All three add up to -6, so 3 is missing: that is the equation's residual. Leaving
+// out the first transfer makes the residual 0, and the equation holds.
 
 // searchChoicesByTabu chooses transfers that add up to the observed balances, and searches for an order of them with at
 // most orderSteps. It repeats both until it returns Found or OutOfSteps. required has the choices that hold in every

@@ -6,12 +6,11 @@ import (
 	"slices"
 )
 
-// This file has the input and the result of a search for a witness: one execution of some transfers that explains all
-// observed balances.
+// This file has the input and the result of a search for a witness.
 //
-// For example, item (account) 1 starts with 10, and has two transfers from it, of 7 and of 6. Both are sent in phase 1,
-// and the transfers of one phase may take effect in any order. After the phase, the item is observed with 4. The
-// witness commits the transfer of 6, and leaves out the other for lack of money. An observed 5 would have no witness.
+// For example, item 1 starts with 10, and has two transfers from it, of 7 and of 6. Both are sent in phase 1, and the
+// transfers of one phase may take effect in any order. After the phase, the item is observed with 4. The witness
+// commits the transfer of 6, and leaves out the other for lack of money. An observed 5 would have no witness.
 
 // Problem is what an execution has to explain.
 type Problem struct {
