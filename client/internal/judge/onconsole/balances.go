@@ -10,12 +10,11 @@ import (
 	"paxbank/client/internal/judge/onboth"
 )
 
-// This file turns the result of the search for a witness, ev.Best, into findings about the balances that a console (a
-// student's own program) has printed. A witness is one correct execution of the set that explains the output.
+// This file turns the result of the search for a witness, ev.Best, into findings about the balances that a console has
+// printed.
 //
-// Each group of items (accounts) that transfers connect is searched by itself. A group without a witness is refuted,
-// and fails the set. A search that runs out of steps, or a changed balance that was not printed, leaves the set
-// unknown.
+// Each group of items that transfers connect is searched by itself. A group without a witness is refuted, and fails the
+// set. A search that runs out of steps, or a changed balance that was not printed, leaves the set unknown.
 
 // checkBalances returns the findings about a console's printed balances: items with a wrong balance, groups of items
 // that no execution explains, and balances that are missing. Without any, it returns a pass, or an unknown finding if

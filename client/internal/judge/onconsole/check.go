@@ -12,12 +12,11 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has the entry points for judging a set that ran on a console: a student's own program, which runs a test
-// set by itself and prints balances.
+// This file has the entry points for judging a set that ran on a console.
 //
-// Check searches for a witness, which is one correct execution of the set that explains all that was printed.
-// QualifyPass then asks whether a pass proves enough, since right balances can also come from a bank that skips work.
-// For example, a bank that does nothing has the right balances after (1, 2, 5) and (2, 1, 5).
+// Check searches for a witness. QualifyPass then asks whether a pass proves enough, since right balances can also come
+// from a bank that skips work. For example, a bank that does nothing has the right balances after (1, 2, 5) and
+// (2, 1, 5).
 
 // The checks that only consoles have.
 var (

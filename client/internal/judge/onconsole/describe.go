@@ -10,9 +10,8 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// This file describes a witness in words, for the report of a passed set. A witness is one correct execution of the set
-// that explains all that a student's program has printed. An example is "committed, in this order: line 2, 4; no money:
-// line 3".
+// This file describes a witness in words, for the report of a passed set. An example is "committed, in this order: line
+// 2, 4; no money: line 3".
 //
 // Transfers cancel each other if together they change no balance, like (1, 2, 5) and (2, 1, 5). A witness may commit
 // them, but the balances cannot show that they ran, so they are listed apart from the commits.

@@ -11,8 +11,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file looks for a trace of each LF in the output of a console (a student's own program). The command LF tells it
-// to stop the leader. That leader may be back when the set has ended, so a bank that ignores LF could pass.
+// This file looks for a trace of each LF in the output of a console. The command LF tells it to stop the leader. That
+// leader may be back when the set has ended, so a bank that ignores LF could pass.
 //
 // There are two kinds of trace. One is a new view, which is a printed report of an election. The other is output that
 // no correct execution explains without the LF, such as a node that stays behind or a transfer that is refused.
