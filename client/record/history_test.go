@@ -27,7 +27,8 @@ import (
 var same = cmp.Options{
 	cmpopts.EquateEmpty(),
 	cmpopts.IgnoreUnexported(testset.Command{}, testset.Set{}),
-	cmpopts.IgnoreFields(Set{}, "Trace"), // it has a file of its own
+	cmpopts.IgnoreFields(Set{}, "Trace"),       // it has a file of its own
+	cmpopts.IgnoreFields(Set{}, "StepDivisor"), // only tests set it
 }
 
 // runs generates runs in which any exported field has any value, so that the test

@@ -81,61 +81,62 @@ const skippedText = "skipped"
 
 // setLine begins a set.
 type setLine struct {
-	Type        string                     `json:"type"`
-	Set         int                        `json:"set"`
-	Line        int                        `json:"line,omitzero"`
-	Start       Duration                   `json:"start_us"`
-	End         Duration                   `json:"end_us,omitzero"`
-	Busy        Duration                   `json:"busy_us,omitzero"`
-	Text        string                     `json:"text,omitzero"`
-	Unfinished  string                     `json:"unfinished,omitzero"`
-	Obstacle    string                     `json:"obstacle,omitzero"`
-	Order       string                     `json:"order,omitzero"`
-	Fault       string                     `json:"fault,omitzero"`
-	Deadline    Duration                   `json:"deadline_us,omitzero"`
-	Quiet       bool                       `json:"quiet_offered,omitzero"`
-	Listed      []string                   `json:"live_listed,omitzero"`
-	ListedLine  int                        `json:"live_line,omitzero"`
-	ListedCol   int                        `json:"live_column,omitzero"`
-	Contacts    []string                   `json:"contacts,omitzero"`
-	Live        []string                   `json:"live,omitzero"`
-	Leaders     []string                   `json:"leaders,omitzero"` // at the start
-	LiveAtEnd   []string                   `json:"live_at_end,omitzero"`
-	Quorum      []string                   `json:"quorum,omitzero"` // clusters with one at the end
-	LockHold    Histogram                  `json:"lock_hold,omitzero"`
-	Topology    *storedTopology            `json:"topology,omitzero"`
-	Balances    map[int64]int64            `json:"balances,omitzero"` // at the start
-	Outdated    nodeBalances               `json:"outdated,omitzero"` // at the start
-	Down        nodeBalances               `json:"down,omitzero"`     // at the start
-	Former      nodeBalances               `json:"former,omitzero"`
-	Disputed    []int64                    `json:"disputed,omitzero"` // at the start
-	Deviations  map[string]map[int64]int64 `json:"deviations,omitzero"`
-	OmittedGain map[int]int64              `json:"omitted_gain,omitzero"`
-	Departure   string                     `json:"departure,omitzero"`
-	Borrowed    map[int64]int64            `json:"borrowed,omitzero"`
-	Overlapped  bool                       `json:"overlapped,omitzero"`
-	Delay       string                     `json:"delay,omitzero"`
-	Failovers   []failover                 `json:"failovers,omitzero"`
-	HealthKnown bool                       `json:"health_known,omitzero"`
-	Undelayed   string                     `json:"undelayed,omitzero"`
-	Carried     []callLine                 `json:"carried,omitzero"` // from earlier sets
-	Owners      map[int64]string           `json:"owners,omitzero"`  // at the start
-	Reshards    []reshardLine              `json:"reshards,omitzero"`
-	Semantics   string                     `json:"semantics,omitzero"`
-	Rules       outcome.Rules              `json:"rules,omitzero"`
-	Prints      []testset.Print            `json:"prints,omitzero"`
-	Tables      []string                   `json:"tables,omitzero"`
-	Crashed     map[string]string          `json:"crashed,omitzero"`
-	Violations  []outcome.Violation        `json:"violations,omitzero"`
-	NoViews     bool                       `json:"no_views,omitzero"`
-	Unseen      string                     `json:"unseen,omitzero"`
-	Enforcement *Enforcement               `json:"enforcement,omitzero"`
-	Console     *Console                   `json:"console,omitzero"`
-	Earlier     []Try                      `json:"earlier_tries,omitzero"`
-	Title       string                     `json:"title,omitzero"`
-	SafetyOnly  bool                       `json:"safety_only,omitzero"`
-	Traffic     bool                       `json:"traffic,omitzero"`
-	Midflight   *Midflight                 `json:"midflight,omitzero"`
+	Type         string                     `json:"type"`
+	Set          int                        `json:"set"`
+	Line         int                        `json:"line,omitzero"`
+	Start        Duration                   `json:"start_us"`
+	End          Duration                   `json:"end_us,omitzero"`
+	Busy         Duration                   `json:"busy_us,omitzero"`
+	Text         string                     `json:"text,omitzero"`
+	Unfinished   string                     `json:"unfinished,omitzero"`
+	Obstacle     string                     `json:"obstacle,omitzero"`
+	Order        string                     `json:"order,omitzero"`
+	Fault        string                     `json:"fault,omitzero"`
+	Deadline     Duration                   `json:"deadline_us,omitzero"`
+	Quiet        bool                       `json:"quiet_offered,omitzero"`
+	Listed       []string                   `json:"live_listed,omitzero"`
+	ListedLine   int                        `json:"live_line,omitzero"`
+	ListedCol    int                        `json:"live_column,omitzero"`
+	Contacts     []string                   `json:"contacts,omitzero"`
+	Live         []string                   `json:"live,omitzero"`
+	Leaders      []string                   `json:"leaders,omitzero"` // at the start
+	LiveAtEnd    []string                   `json:"live_at_end,omitzero"`
+	Quorum       []string                   `json:"quorum,omitzero"` // clusters with one at the end
+	LockHold     Histogram                  `json:"lock_hold,omitzero"`
+	Topology     *storedTopology            `json:"topology,omitzero"`
+	Balances     map[int64]int64            `json:"balances,omitzero"` // at the start
+	Outdated     nodeBalances               `json:"outdated,omitzero"` // at the start
+	Down         nodeBalances               `json:"down,omitzero"`     // at the start
+	Former       nodeBalances               `json:"former,omitzero"`
+	SearchGaveUp bool                       `json:"search_gave_up,omitzero"`
+	Disputed     []int64                    `json:"disputed,omitzero"` // at the start
+	Deviations   map[string]map[int64]int64 `json:"deviations,omitzero"`
+	OmittedGain  map[int]int64              `json:"omitted_gain,omitzero"`
+	Departure    string                     `json:"departure,omitzero"`
+	Borrowed     map[int64]int64            `json:"borrowed,omitzero"`
+	Overlapped   bool                       `json:"overlapped,omitzero"`
+	Delay        string                     `json:"delay,omitzero"`
+	Failovers    []failover                 `json:"failovers,omitzero"`
+	HealthKnown  bool                       `json:"health_known,omitzero"`
+	Undelayed    string                     `json:"undelayed,omitzero"`
+	Carried      []callLine                 `json:"carried,omitzero"` // from earlier sets
+	Owners       map[int64]string           `json:"owners,omitzero"`  // at the start
+	Reshards     []reshardLine              `json:"reshards,omitzero"`
+	Semantics    string                     `json:"semantics,omitzero"`
+	Rules        outcome.Rules              `json:"rules,omitzero"`
+	Prints       []testset.Print            `json:"prints,omitzero"`
+	Tables       []string                   `json:"tables,omitzero"`
+	Crashed      map[string]string          `json:"crashed,omitzero"`
+	Violations   []outcome.Violation        `json:"violations,omitzero"`
+	NoViews      bool                       `json:"no_views,omitzero"`
+	Unseen       string                     `json:"unseen,omitzero"`
+	Enforcement  *Enforcement               `json:"enforcement,omitzero"`
+	Console      *Console                   `json:"console,omitzero"`
+	Earlier      []Try                      `json:"earlier_tries,omitzero"`
+	Title        string                     `json:"title,omitzero"`
+	SafetyOnly   bool                       `json:"safety_only,omitzero"`
+	Traffic      bool                       `json:"traffic,omitzero"`
+	Midflight    *Midflight                 `json:"midflight,omitzero"`
 }
 
 // nodeBalances are balances by node and item.
@@ -153,6 +154,7 @@ func setLineOf(s *Set) *setLine {
 	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
 	l.Failovers, l.HealthKnown = s.Failovers, s.HealthKnown
 	l.Delay, l.Undelayed, l.Former = s.Delay, s.Undelayed, s.Former
+	l.SearchGaveUp = s.SearchGaveUp
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
 		l.Reshards = append(l.Reshards, reshardLine{*r, callLines(s.Set.Number, r.Moves)})
@@ -178,8 +180,9 @@ func (l *setLine) set() (Set, error) {
 		Midflight: l.Midflight, Failovers: l.Failovers, HealthKnown: l.HealthKnown,
 		Started: time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
 		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
-		Borrowed: l.Borrowed,
-		Former:   l.Former, OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
+		Borrowed:     l.Borrowed,
+		SearchGaveUp: l.SearchGaveUp,
+		Former:       l.Former, OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
 		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,

@@ -98,6 +98,11 @@ type Set struct {
 	// state that differ from StartBalances; nil if the earlier sets do not tell whether there was such a state. Former itself
 	// is nil for consoles, and in the records of earlier releases.
 	Former map[string]map[int64]int64
+	// SearchGaveUp says that a search through the earlier sets ran out of steps, so that a mistake in this set could pass
+	// for a state which they have left. The set then cannot pass.
+	SearchGaveUp bool
+	// StepDivisor, if above 1, divides the limits of the judge's searches, to test what follows if they run out of steps.
+	StepDivisor int
 	// Down has, with StartBalances, the nodes that are not live at the start: what they had of the items
 	// of the set's transfers, as far as that is known.
 	Down map[string]map[int64]int64

@@ -70,5 +70,5 @@ func (k *keptBalances) endSet(set *record.Set) {
 	k.history.End(&withRules)
 
 	// End has listed the nodes that still have a state of an earlier set now, at the end of this one.
-	set.Former = withRules.Former
+	set.Former, set.SearchGaveUp = withRules.Former, withRules.SearchGaveUp
 }

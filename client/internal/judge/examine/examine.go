@@ -9,6 +9,7 @@ import (
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
@@ -52,9 +53,14 @@ func Set(set *record.Set, expected []testset.Expectation, historySteps int) *Jud
 	case set.Console != nil:
 		j.Console, results = examineConsole(j.Set, j.Rows, expected)
 	default:
-		j.Nodes, results = examineNodes(j.Set, j.Rows, historySteps)
+		j.Nodes, results = examineNodes(j.Set, j.Rows, historyLimit(set, historySteps))
 	}
 
+	if set.SearchGaveUp && results.Verdict() == result.Pass {
+		f := onboth.NoWitness(onboth.Unsettled)
+		f.MakeUnknown("the search for what the earlier sets have left reached its limit of steps")
+		results.Add(f)
+	}
 	if set.Skipped {
 		results.NotJudged(gap.NotRun, 1)
 	}
@@ -120,4 +126,9 @@ func Predict(set *record.Set) *oracle.Expectation {
 		return predicted
 	}
 	return onnodes.Predict(set)
+}
+
+// historyLimit returns the steps for a set's search for a serial order. A smaller limit never leaves the check out.
+func historyLimit(set *record.Set, usual int) int {
+	return max(indexed.Steps(set, usual), min(usual, 1))
 }

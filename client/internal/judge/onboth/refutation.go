@@ -34,6 +34,7 @@ var kindOfReason = map[string]*finding.Kind{
 	WrongAnswer:     {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WrongAnswer},
 	WithoutMajority: {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutMajority},
 	WithoutReason:   {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutReason},
+	Unsettled:       {Source: result.SourceOracle, Name: result.CheckWitness}, // its finding is made unknown
 }
 
 // NoWitness returns a failed finding that says that no execution of the set explains what was seen. reason, such as

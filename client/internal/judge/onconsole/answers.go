@@ -136,7 +136,7 @@ func wrongAnswer(ev *Evidence, position int, answer record.Answer) finding.Findi
 // so it also serves for a set that ran on nodes. It returns no findings if there is such an execution.
 func CheckAnswersAlone(index *indexed.Index, predicted *oracle.Expectation, answers []record.Answer) []finding.Finding {
 	ev := NewEvidence(index, predicted, &record.Console{Answers: answers})
-	best := solve(ev, WitnessSteps)
+	best := solve(ev, indexed.Steps(ev.Set, WitnessSteps))
 
 	// In both of these cases, the search ran out of steps before it had proved anything.
 	unfinishedWithoutFailure := len(best.OutOfSteps) > 0 && len(best.Refuted) == 0

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/outcome"
 )
@@ -54,7 +55,7 @@ func findCancelling(ev *Evidence) map[int]bool {
 func dropThoseSeenToRun(ev *Evidence, cancelling map[int]bool) {
 	committed := ev.Best.committed()
 	isCancelling := func(transfer witness.Transfer) bool { return cancelling[transfer.ID] }
-	stepsLeft := RefutationSteps
+	stepsLeft := indexed.Steps(ev.Set, RefutationSteps)
 
 	for _, group := range ev.Problem(ev.Best.Hypothesis).Groups() {
 		if !slices.ContainsFunc(group.Transfers, isCancelling) {
@@ -116,7 +117,7 @@ func doubtCancellingTransfers(ev *Evidence) *finding.Finding {
 
 	withoutThem := *ev
 	withoutThem.assumedNotCommitted = cancelling
-	if solve(&withoutThem, RefutationSteps).explainsAll() {
+	if solve(&withoutThem, indexed.Steps(ev.Set, RefutationSteps)).explainsAll() {
 		return nil // a correct bank may leave them all out
 	}
 	return &f

@@ -21,6 +21,7 @@ import (
 type Carry struct {
 	start        map[int64]int64 // by item: what the next set starts from; nil until a set has ended
 	unknownStart map[int64]bool  // the items for which that balance is not known
+	unsearched   map[int64]bool  // the items that are in doubt because a search has run out of steps
 	disputed     map[int64]bool  // the items on which up-to-date nodes have disagreed
 
 	// stale has, by node and item, what the node may have instead of start. That is one balance if the node has printed
@@ -65,7 +66,8 @@ func (c *Carry) Begin(set *record.Set) {
 
 	c.freezePrepared(set)
 	c.describeLaggingNodes(set)
-	set.Console.NeverHad = c.nodesWithStateNeverHad(set)
+	neverHad, undecided := c.nodesWithStateNeverHad(set)
+	set.Console.NeverHad = neverHad
 
 	balanceAtStart := func(node string, item int64) (balance int64, known bool) {
 		if old, lags := c.stale[node][item]; lags {
@@ -74,6 +76,8 @@ func (c *Carry) Begin(set *record.Set) {
 		return set.StartBalance(item), !c.unknownStart[item]
 	}
 	set.Down = record.DownBalances(&set.Set, set.Topology, balanceAtStart) // what nodes that are down may show
+
+	set.SearchGaveUp = c.showsUnsearchedBalance(set) || mayNeedEarlierStates(set, undecided)
 }
 
 // describeLaggingNodes writes into the record of a set which nodes begin it with other balances than their clusters. It

@@ -31,8 +31,11 @@ func finalBalance(ended *endedSet, item int64, votes balanceVotes) (balance int6
 		return 0, false
 	case isExact(reachable): // no transfer can have changed it
 		return reachable[lowest], true
+	case ended.cutShort:
+		return 0, false
 	case solution.explainsAll() && solution.comparedBalances > 0: // the witness rests on some printed balances
-		return inWitness, hasWitness && !ended.ambiguous[item]
+		_, isAmbiguous := ended.ambiguous[item]
+		return inWitness, hasWitness && !isAmbiguous
 	}
 
 	balance, known = ended.predicted[item]
@@ -53,7 +56,7 @@ func countVotes(ended *endedSet, item int64) balanceVotes {
 	ev, hypothesis := ended.asPrinted, ended.solution.Hypothesis
 	votes := balanceVotes{byBalance: map[int64]int{}}
 
-	for _, replica := range upToDateReplicas(ev, hypothesis) {
+	for _, replica := range ended.upToDateReplicas() {
 		printed := ev.Printed[item][replica.ID]
 		if printed == nil || !certainlyHoldsItem(ev, &replica, item) {
 			continue

@@ -15,7 +15,7 @@ import (
 // neither lag nor have made an error.
 func (c *Carry) noteNodesWithPrepared(ended *endedSet) {
 	c.prepared = map[string]map[int64]balanceRange{}
-	for _, replica := range upToDateReplicas(ended.asPrinted, ended.solution.Hypothesis) {
+	for _, replica := range ended.upToDateReplicas() {
 		node := replica.ID
 		c.prepared[node] = map[int64]balanceRange{}
 

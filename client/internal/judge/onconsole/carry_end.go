@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/witness"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -28,8 +30,12 @@ type endedSet struct {
 	reachable map[int64]balanceRange
 	// prepared has the blocked transfers that the up-to-date nodes show in their balances.
 	prepared blockedSides
-	// ambiguous has the items that end with another balance in another witness.
-	ambiguous map[int64]bool
+	// ambiguous has the items that may end with another balance in another witness. See ambiguousItems.
+	ambiguous map[int64]witness.Verdict
+	// cutShort is true if a search ran out of steps, so that neither the solution nor its hypothesis is certain.
+	cutShort bool
+	// hypothesisIsGuess is true if the search was cut short, or has passed over balances that speak about which nodes lag.
+	hypothesisIsGuess bool
 	// predicted has the final balances that the oracle is certain of.
 	predicted map[int64]int64
 }
@@ -48,7 +54,9 @@ func (c *Carry) End(set *record.Set) {
 
 	solution := solutionToCarryOn(ev)
 	prepared := shownAsPrepared(ev, solution)
-	c.pending = transfersThatMayStillCommit(ev, solution, prepared)
+	cutShort := ev.Best.cutShort || solution.cutShort
+	pending, pendingIsProved := transfersThatMayStillCommit(ev, solution, prepared)
+	c.pending = pending
 
 	asPrinted := NewEvidence(ev.Index, ev.Oracle, set.Console)
 	problem := asPrinted.Problem(solution.Hypothesis)
@@ -57,12 +65,15 @@ func (c *Carry) End(set *record.Set) {
 		solution:  solution,
 		reachable: reachableBalances(problem),
 		prepared:  prepared,
+		cutShort:  cutShort,
 		ambiguous: ambiguousItems(ev, solution),
 		predicted: ev.Oracle.After().Start,
+
+		hypothesisIsGuess: cutShort || nodesDifferOnUnknownStart(asPrinted),
 	}
 
 	// A node that is up to date has caught up. Only its balances of disputed items stay, since they may be errors.
-	for _, replica := range upToDateReplicas(ev, solution.Hypothesis) {
+	for _, replica := range ended.upToDateReplicas() {
 		maps.DeleteFunc(c.stale[replica.ID], func(item int64, _ balanceRange) bool { return !c.disputed[item] })
 	}
 
@@ -72,10 +83,12 @@ func (c *Carry) End(set *record.Set) {
 		c.noteLaggingNodes(ended, item)
 	}
 	c.noteNodesWithPrepared(ended)
+	c.noteUnsearchedItems(ended, pendingIsProved)
 
 	// Earlier sets are needed only to check the states of nodes that have missed them.
 	if c.anyNodeLags() {
 		c.past.add(corrected, ev.Best.explainsAll(), ended.reachable)
+		c.past.cutShort = c.past.cutShort || cutShort
 	} else {
 		c.past = pastSets{}
 	}
@@ -101,6 +114,7 @@ func sortedUnion(itemLists ...[]int64) []int64 {
 func (c *Carry) initialise(bank *topology.Topology) {
 	c.start = map[int64]int64{}
 	c.unknownStart = map[int64]bool{}
+	c.unsearched = map[int64]bool{}
 	c.disputed = map[int64]bool{}
 	c.stale = map[string]map[int64]balanceRange{}
 	c.hadError = map[string]map[int64]bool{}
@@ -119,6 +133,36 @@ func (c *Carry) anyNodeLags() bool {
 		}
 	}
 	return false
+}
+
+// nodesDifferOnUnknownStart reports whether nodes have printed different balances for an item whose start is not known.
+// No search compares such balances.
+func nodesDifferOnUnknownStart(ev *Evidence) bool {
+	firstPrinted := map[int64]int64{}
+	for _, printed := range ev.Set.Console.Balances {
+		if first, seen := firstPrinted[printed.Item]; seen && first != printed.Balance {
+			return true
+		}
+		if ev.UnknownStart[printed.Item] {
+			firstPrinted[printed.Item] = printed.Balance
+		}
+	}
+	return false
+}
+
+// isUpToDate reports whether a replica must have applied the whole set. If the hypothesis is only a guess, that must
+// hold under every hypothesis.
+func (s *endedSet) isUpToDate(replica oracle.Replica) bool {
+	ev := s.asPrinted
+	if !s.hypothesisIsGuess || replica.ID == unnamedNode {
+		return ev.MustBeUpToDate(replica)
+	}
+	return ev.MustBeUpToDate(replica) && isCertainlyUpToDate(ev.Oracle, replica.ID)
+}
+
+// upToDateReplicas returns the replicas for which isUpToDate holds.
+func (s *endedSet) upToDateReplicas() []Replica {
+	return lists.Filtered(s.solution.Hypothesis.Replicas, func(r Replica) bool { return s.isUpToDate(r.Replica) })
 }
 
 // rangeOf returns the balances that an item can have had during the set.
@@ -165,10 +209,10 @@ func (c *Carry) noteLaggingNodes(ended *endedSet, item int64) {
 		switch printed := ev.Printed[item][node]; {
 		case printed != nil:
 			differsFromCluster := printed.Balance != c.start[item]
-			lagIsNoExcuse := ev.MustBeUpToDate(replica) || c.hadError[node][item]
+			lagIsNoExcuse := ended.isUpToDate(replica) || c.hadError[node][item]
 			c.hadError[node][item] = differsFromCluster && lagIsNoExcuse
 			c.setBalanceOnNode(node, item, exactly(printed.Balance))
-		case !ev.MustBeUpToDate(replica):
+		case !ended.isUpToDate(replica):
 			c.setBalanceOnNode(node, item, c.rangeOnSilentNode(ended, replica, item))
 		}
 	}

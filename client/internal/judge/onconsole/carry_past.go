@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/record"
@@ -27,6 +28,8 @@ type pastSets struct {
 	sets []*record.Set
 	// incomplete is true if they were too many to keep, or one of them has no witness. Any old state may be right then.
 	incomplete bool
+	// cutShort is true if the search for the witness of one of them ran out of steps.
+	cutShort bool
 	// reached has the balances that each item can have had during these sets.
 	reached map[int64]balanceRange
 }
@@ -58,18 +61,38 @@ func (p *pastSets) add(set *record.Set, hasWitness bool, reachable map[int64]bal
 }
 
 // nodesWithStateNeverHad returns the lagging nodes whose printed balances in a set are no state that their cluster has
-// had during the earlier sets. The record must already say which nodes lag.
-func (c *Carry) nodesWithStateNeverHad(set *record.Set) (nodes []string) {
-	if c.past.incomplete || len(c.past.sets) == 0 {
-		return nil
+// had during the earlier sets, and those for which the steps ran out before that was known. The record must already say
+// which nodes lag.
+func (c *Carry) nodesWithStateNeverHad(set *record.Set) (nodes, undecided []string) {
+	for _, node := range slices.Sorted(maps.Keys(set.Console.Stale)) {
+		switch c.searchEarlierStates(set, node) {
+		case witness.Refuted:
+			nodes = append(nodes, node)
+		case witness.OutOfSteps:
+			undecided = append(undecided, node)
+		}
 	}
-
-	laggingNodes := slices.Sorted(maps.Keys(set.Console.Stale))
-	return lists.Filtered(laggingNodes, func(node string) bool { return !c.mayShowEarlierState(set, node) })
+	return nodes, undecided
 }
 
-// mayShowEarlierState reports whether what a lagging node has printed in a set can be a state from before that set.
-func (c *Carry) mayShowEarlierState(set *record.Set, node string) bool {
+// mayNeedEarlierStates reports whether it may matter for a set that some nodes can show a state of an earlier set. It
+// does not if the set has a witness in which they show none.
+func mayNeedEarlierStates(set *record.Set, nodes []string) bool {
+	if len(nodes) == 0 {
+		return false
+	}
+
+	console := *set.Console
+	console.NeverHad = slices.Concat(console.NeverHad, nodes)
+	stricter := *set
+	stricter.Console = &console
+
+	ev, err := gatherAndSolve(indexed.WithoutEarlierErrors(&stricter, nil), withSteps(WitnessSteps))
+	return err == nil && !ev.Best.explainsAll()
+}
+
+// searchEarlierStates says whether what a lagging node has printed in a set can be a state from before that set.
+func (c *Carry) searchEarlierStates(set *record.Set, node string) witness.Verdict {
 	shown := c.knownBalancesOf(set, node)
 
 	// Two states need no search: the one with which the cluster began this set, and the one with which the node did.
@@ -81,10 +104,23 @@ func (c *Carry) mayShowEarlierState(set *record.Set, node string) bool {
 		return isAsClusterBegan(balance)
 	}
 	if lists.All(shown, isAsNodeBegan) || lists.All(shown, isAsClusterBegan) {
-		return true
+		return witness.Found
 	}
 
-	return slices.ContainsFunc(c.past.sets, func(past *record.Set) bool { return mayHaveHad(past, shown) })
+	switch {
+	case c.past.incomplete && c.past.cutShort:
+		return witness.OutOfSteps
+	case c.past.incomplete || len(c.past.sets) == 0:
+		return witness.Found
+	}
+
+	best := witness.Refuted
+	for _, past := range c.past.sets {
+		if best = min(best, searchForState(past, shown)); best == witness.Found {
+			break
+		}
+	}
+	return best
 }
 
 // knownBalancesOf returns what a node has printed in a set for the items of its own cluster whose start is known.
@@ -99,13 +135,22 @@ func (c *Carry) knownBalancesOf(set *record.Set, node string) (balances []witnes
 	return balances
 }
 
-// mayHaveHad reports whether items can have had these balances together at some moment of a set. In doubt, it says yes.
-func mayHaveHad(set *record.Set, balances []witness.Balance) bool {
+// searchForState says whether items can have had these balances together at some moment of a set.
+func searchForState(set *record.Set, balances []witness.Balance) witness.Verdict {
 	ev, err := gatherAndSolve(set, func(ev *Evidence) *Solution {
 		ev.assumedAtSomeMoment = lists.Filtered(balances, func(balance witness.Balance) bool {
 			return !ev.UnknownStart[balance.Item]
 		})
-		return solve(ev, probeSteps)
+		return solve(ev, indexed.Steps(ev.Set, RefutationSteps))
 	})
-	return err != nil || !ev.Best.isCertainlyRefuted()
+
+	switch {
+	case err != nil: // nothing speaks against them
+		return witness.Found
+	case ev.Best.isCertainlyRefuted():
+		return witness.Refuted
+	case len(ev.Best.Refuted)+len(ev.Best.OutOfSteps) > 0:
+		return witness.OutOfSteps
+	}
+	return witness.Found
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/testset"
 )
@@ -22,24 +23,30 @@ const maxPending = 24
 
 // transfersThatMayStillCommit returns the transfers that a later set may show as committed: those that lacked a
 // majority, and those that this set has failed for leaving out. The latter are dropped if there are too many in all.
-func transfersThatMayStillCommit(ev *Evidence, solution *Solution, prepared blockedSides) []testset.Command {
-	waiting := transfersWaitingForMajority(ev, solution, prepared)
+// isProved is false if one of them is included only because a search ran out of steps.
+func transfersThatMayStillCommit(
+	ev *Evidence, solution *Solution, prepared blockedSides,
+) (_ []testset.Command, isProved bool) {
+	waiting, isProved := transfersWaitingForMajority(ev, solution, prepared)
 	if !ev.Index.Lenient() {
-		return waiting
+		return waiting, isProved
 	}
 
 	overdue := overdueTransfers(ev, solution)
 	if len(waiting)+len(overdue) > maxPending {
-		return waiting
+		return waiting, isProved
 	}
-	return append(waiting, overdue...)
+	return append(waiting, overdue...), isProved
 }
 
 // transfersWaitingForMajority returns the transfers that lacked a majority, and that may not have committed yet. The
 // solution's witness is only one of several, so a transfer counts as committed only if no witness does without it.
-func transfersWaitingForMajority(ev *Evidence, solution *Solution, prepared blockedSides) (waiting []testset.Command) {
+func transfersWaitingForMajority(
+	ev *Evidence, solution *Solution, prepared blockedSides,
+) (waiting []testset.Command, isProved bool) {
+	isProved = true
 	committed := solution.committed()
-	stepsLeft := RefutationSteps
+	stepsLeft := indexed.Steps(ev.Set, RefutationSteps)
 
 	// Equal transfers can stand in for each other. If one of two has committed, a witness can do without either, but
 	// not without both. So each is tested together with the equal ones that are waiting already.
@@ -54,15 +61,18 @@ func transfersWaitingForMajority(ev *Evidence, solution *Solution, prepared bloc
 		tested := map[int]bool{position: true}
 		maps.Copy(tested, equalWaiting)
 
-		needsSearch := committed[position] || equalWaiting != nil
-		if needsSearch && stepsLeft > 0 && someMustHaveCommitted(ev, solution, tested, &stepsLeft) {
-			continue
+		if needsSearch := committed[position] || equalWaiting != nil; needsSearch {
+			verdict := solveWithoutCommits(ev, solution, tested, &stepsLeft)
+			if verdict == witness.Refuted {
+				continue
+			}
+			isProved = isProved && verdict == witness.Found
 		}
 
 		waitingPositions[keyOf(&command)] = tested
 		waiting = append(waiting, command)
 	}
-	return waiting
+	return waiting, isProved
 }
 
 // mayOutliveSet reports whether the transfer at a position, if it has not committed, may do so in a later set. prepared
@@ -85,21 +95,29 @@ func mayOutliveSet(ev *Evidence, h *Hypothesis, position int, prepared blockedSi
 	return !hasBeenFinished
 }
 
-// someMustHaveCommitted reports whether the output proves that at least one of the transfers at some positions has
-// committed: without them, more groups of items lack a witness than in solution. It subtracts its steps from budget.
-func someMustHaveCommitted(ev *Evidence, solution *Solution, positions map[int]bool, budget *int) bool {
+// solveWithoutCommits says whether the output can be explained if the transfers at some positions have not committed.
+// That is refuted if more groups of items then lack a witness than in solution. It subtracts its steps from budget.
+func solveWithoutCommits(ev *Evidence, solution *Solution, positions map[int]bool, budget *int) witness.Verdict {
+	if *budget <= 0 {
+		return witness.OutOfSteps
+	}
 	withoutThem := *ev
 	withoutThem.assumedNotCommitted = positions
 
 	*budget -= setUpStepsPerEntry * len(ev.Commands)
-	refuted := solveUnder(&withoutThem, solution.Hypothesis, budget).Refuted
-	return len(refuted) > len(solution.Refuted)
+	switch without := solveUnder(&withoutThem, solution.Hypothesis, budget); {
+	case len(without.Refuted) > len(solution.Refuted):
+		return witness.Refuted
+	case without.cutShort:
+		return witness.OutOfSteps
+	}
+	return witness.Found
 }
 
 // overdueTransfers returns the transfers that a set has failed for leaving out, unless the program has refused them. If
 // they commit in a later set, that set should not fail as well.
 func overdueTransfers(ev *Evidence, solution *Solution) (overdue []testset.Command) {
-	stepsLeft := RefutationSteps
+	stepsLeft := indexed.Steps(ev.Set, RefutationSteps)
 	for _, group := range solution.Refuted {
 		_, execution := witness.Solve(withoutNeedForReasons(group), &stepsLeft)
 

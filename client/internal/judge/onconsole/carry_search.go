@@ -19,7 +19,7 @@ import (
 // solvePreferringNoLateCommits searches for an execution that explains a console's output. It prefers one in which no
 // transfer that is left over from an earlier set commits.
 func solvePreferringNoLateCommits(ev *Evidence) *Solution {
-	unrestricted := solve(ev, WitnessSteps)
+	unrestricted := solve(ev, indexed.Steps(ev.Set, WitnessSteps))
 	firstLeftOver := len(ev.Index.Commands) // in ev.Commands, these transfers follow the set's own commands
 	if firstLeftOver >= len(ev.Commands) {
 		return unrestricted
@@ -30,20 +30,24 @@ func solvePreferringNoLateCommits(ev *Evidence) *Solution {
 	for position := firstLeftOver; position < len(ev.Commands); position++ {
 		restricted.assumedNotCommitted[position] = true
 	}
-	withoutLateCommits := solve(&restricted, RefutationSteps)
+	withoutLateCommits := solve(&restricted, indexed.Steps(ev.Set, RefutationSteps))
 
 	// A solution in which every node may lag explains almost any balances. It must not replace one that holds some node
 	// to the final state.
 	hasUpToDateNode := func(s *Solution) bool { return len(upToDateReplicas(ev, s.Hypothesis)) > 0 }
 	provesAsMuch := hasUpToDateNode(withoutLateCommits) || !hasUpToDateNode(unrestricted)
+	chosen := unrestricted
 	if withoutLateCommits.explainsAll() && provesAsMuch {
-		return withoutLateCommits
+		chosen = withoutLateCommits
 	}
-	return unrestricted
+
+	chosen.cutShort = unrestricted.cutShort || withoutLateCommits.cutShort
+	return chosen
 }
 
 // solveIgnoringSomeNodes looks for a solution of a failed set that explains the output without some nodes. It first
-// ignores one node at a time, and then all nodes of a cluster but one. It returns nil if it finds none.
+// ignores one node at a time, and then all nodes of a cluster but one. It returns nil if it finds none. It notes
+// in ev.Best if a search runs out of steps.
 //
 // This is for a bank in which some nodes catch up too late. If the next set started from the stale balances of these
 // nodes, it would fail as well when they do catch up.
@@ -91,7 +95,9 @@ func solveWithoutNodes(ev *Evidence, cluster int, ignored []string) *Solution {
 		delete(reduced.printedBy, node)
 	}
 
-	solution := solve(&reduced, probeSteps)
+	solution := solve(&reduced, indexed.Steps(ev.Set, probeSteps))
+	ev.Best.cutShort = ev.Best.cutShort || solution.cutShort
+
 	hasPrinted := func(replica Replica) bool {
 		return replica.Cluster == cluster && reduced.printedBy[replica.ID] != nil
 	}

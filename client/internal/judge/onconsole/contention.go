@@ -1,6 +1,7 @@
 package onconsole
 
 import (
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/witness"
 )
@@ -40,7 +41,7 @@ func countNeverCommitted(ev *Evidence, positions map[int]bool) (count int) {
 	const setUpSteps = 10 // for each search and each transfer of its group
 	const mustCommit = true
 
-	stepsLeft := RefutationSteps
+	stepsLeft := indexed.Steps(ev.Set, RefutationSteps)
 	for _, group := range ev.Problem(ev.Best.Hypothesis).Groups() {
 		for _, transfer := range group.Transfers {
 			if !positions[transfer.ID] || stepsLeft <= 0 {

@@ -41,10 +41,17 @@ func gatherAndSolve(set *record.Set, findBest solver) (*Evidence, error) {
 	explainsMore := restarted.Best.badness() < asWritten.Best.badness()
 	explainsAsMuch := restarted.Best.badness() == asWritten.Best.badness()
 	seemsBack := explainsAsMuch && leadersSeemBack(asWritten)
+	chosen, other := asWritten, restarted
 	if explainsMore || seemsBack {
-		return restarted, nil
+		chosen, other = restarted, asWritten
 	}
-	return asWritten, nil
+
+	// With more steps, the other reading might have explained everything.
+	chosen.Best.cutShort = chosen.Best.cutShort || other.Best.cutShort
+	if other.Best.refutationIsInconclusive {
+		chosen.Best.refutationIsInconclusive = len(chosen.Best.Refuted) > 0
+	}
+	return chosen, nil
 }
 
 // leadersMayBeBack reports whether a set stops leaders, and its rules let a console bring them back at the end.

@@ -67,9 +67,14 @@ func nodesCertainlyUpToDate(ev *Evidence, item int64) []string {
 	}
 
 	return lists.Filtered(topology.IDs(ev.Set.Topology.Clusters[cluster].Nodes), func(node string) bool {
-		live, certain := ev.Oracle.Live(node)
-		return live && certain && !ev.Oracle.Behind(node)
+		return isCertainlyUpToDate(ev.Oracle, node)
 	})
+}
+
+// isCertainlyUpToDate reports whether a node is live and has caught up, no matter which nodes were the leaders.
+func isCertainlyUpToDate(predicted *oracle.Expectation, node string) bool {
+	live, certain := predicted.Live(node)
+	return live && certain && !predicted.Behind(node)
 }
 
 // CountPrintedBalances counts how many of the balances that a console has printed are allowed by the prediction, and

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/finding"
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/witness"
@@ -28,7 +29,7 @@ func findReasons(ev *Evidence, solution *Solution) map[*witness.Problem]*finding
 	}
 
 	reasons := map[*witness.Problem]*finding.Finding{}
-	budget := RefutationSteps
+	budget := indexed.Steps(ev.Set, RefutationSteps)
 	for _, group := range solution.Refuted {
 		refutation := &Refutation{Evidence: ev, Hypothesis: solution.Hypothesis, Group: group, Budget: &budget}
 		reasons[group] = new(refutation.findReason())

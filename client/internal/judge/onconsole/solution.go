@@ -36,6 +36,8 @@ type Solution struct {
 	assumesIdleCluster bool
 	// refutationIsInconclusive is true if groups are refuted, but the budget ran out before all hypotheses were tried.
 	refutationIsInconclusive bool
+	// cutShort is true if any search on the way ran out of steps. With more, another solution might have been chosen.
+	cutShort bool
 }
 
 // explainsAll reports whether an execution was found for every group of connected items, and no changed balance is

@@ -3,6 +3,7 @@ package onconsole
 import (
 	"slices"
 
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/witness"
 	"paxbank/client/record"
@@ -37,10 +38,12 @@ const (
 func solve(ev *Evidence, budget int) (best *Solution) {
 	costOfSetUp := setUpStepsPerEntry * (len(ev.Commands) + len(ev.allPrinted))
 
+	cutShort := false
 	for hypothesis := range ev.Hypotheses {
 		if hasTriedOne := best != nil; hasTriedOne && budget <= 0 {
 			// An untried hypothesis might explain what the best one so far cannot.
 			best.refutationIsInconclusive = len(best.Refuted) > 0
+			cutShort = true
 			break
 		}
 
@@ -49,6 +52,7 @@ func solve(ev *Evidence, budget int) (best *Solution) {
 		solution := solveUnder(ev, hypothesis, &stepsLeft)
 		used := allowed - stepsLeft
 		budget -= costOfSetUp + used
+		cutShort = cutShort || solution.cutShort
 
 		if best == nil || solution.badness() < best.badness() {
 			best = solution
@@ -57,6 +61,8 @@ func solve(ev *Evidence, budget int) (best *Solution) {
 			break
 		}
 	}
+
+	best.cutShort = cutShort
 	return best
 }
 
@@ -87,6 +93,7 @@ func solveUnder(ev *Evidence, h *Hypothesis, budget *int) *Solution {
 			solution.addWitness(ev, group, execution, stepsLeft)
 		case witness.OutOfSteps:
 			solution.OutOfSteps = append(solution.OutOfSteps, group)
+			solution.cutShort = solution.cutShort || len(solution.Refuted) == 0
 		case witness.Refuted:
 			solution.Refuted = append(solution.Refuted, group)
 			if slices.ContainsFunc(group.Transfers, isSentToIdleCluster) {
@@ -117,4 +124,6 @@ type solver func(*Evidence) *Solution
 
 // withSteps returns a function that searches for an execution which explains a console's output, with at most this many
 // steps.
-func withSteps(steps int) solver { return func(ev *Evidence) *Solution { return solve(ev, steps) } }
+func withSteps(steps int) solver {
+	return func(ev *Evidence) *Solution { return solve(ev, indexed.Steps(ev.Set, steps)) }
+}

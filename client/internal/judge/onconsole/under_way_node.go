@@ -1,6 +1,7 @@
 package onconsole
 
 import (
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/witness"
 )
 
@@ -20,7 +21,7 @@ const onlyPhase = 1
 func eachNodeIsOnTheWay(ev *Evidence, h *Hypothesis) bool {
 	problem := ev.Problem(h)
 	halves := splitIntoDebitsAndCredits(problem)
-	stepsLeft := RefutationSteps
+	stepsLeft := indexed.Steps(ev.Set, RefutationSteps)
 
 	for i := range problem.Observations {
 		observation := &problem.Observations[i]

@@ -29,7 +29,7 @@ func (s *Solution) addWitness(ev *Evidence, group *witness.Problem, steps []witn
 		}
 	}
 
-	steps = preferUnchanged(ev, group, steps, unprintedAtStart, budget)
+	steps = s.preferUnchanged(ev, group, steps, unprintedAtStart, budget)
 	s.Steps = append(s.Steps, steps...)
 
 	change := ev.BalanceChanges(steps)
@@ -45,7 +45,7 @@ func (s *Solution) addWitness(ev *Evidence, group *witness.Problem, steps []witn
 
 // preferUnchanged returns a witness of a group in which some items end with the balances that they have at the start.
 // It returns the given witness if that one does so already, or if a search finds none that does.
-func preferUnchanged(
+func (s *Solution) preferUnchanged(
 	ev *Evidence, group *witness.Problem, given []witness.Step, atStart []witness.Balance, budget *int,
 ) []witness.Step {
 	change := ev.BalanceChanges(given)
@@ -56,9 +56,12 @@ func preferUnchanged(
 
 	stricter := group.Clone()
 	stricter.Observations = append(stricter.Observations, observeAtEnd(ev, atStart))
-	if verdict, better := witness.Solve(stricter, budget); verdict == witness.Found {
+	verdict, better := witness.Solve(stricter, budget)
+	if verdict == witness.Found {
 		return better
 	}
+
+	s.cutShort = s.cutShort || verdict == witness.OutOfSteps
 	return given
 }
 

@@ -106,7 +106,7 @@ func explainDifferences(
 			nodes = append(nodes, progression.ChangesOf(node, demandsOnCurrentNode(ev, node)).ItemGroups...)
 		}
 	}
-	execution := states.Explain(progression.Transfers, nodes)
+	execution := progression.Explain(nodes)
 	committed = lists.Map(execution.Committed, progression.Call)
 
 	// A node may count prepared transfers that its log does not show. These may be the reason for any difference.

@@ -45,10 +45,14 @@ func checkStatesOfAllNodes(ev *Evidence) (results finding.Results) {
 		observed.addCluster(ev, nodes)
 	}
 
-	switch execution := states.Explain(progression.Transfers, observed.toExplain); execution.Verdict {
-	case states.Impossible:
+	switch execution := progression.Explain(observed.toExplain); {
+	case execution.Verdict == states.Impossible:
 		results.Add(impossibleState(ev, execution.Nodes))
-	case states.Unknown: // the search has given up
+	case progression.SearchGaveUp(): // here or in an earlier check
+		f := onboth.NoWitness(onboth.Unsettled)
+		f.MakeUnknown("the search for an execution that gives all nodes their balances reached its limit of steps")
+		results.Add(f)
+	case execution.Verdict == states.Unknown: // an amount is too large to search with
 		observed.unjudgedNodes += observed.searchedNodes
 	}
 

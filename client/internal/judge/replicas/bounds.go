@@ -35,6 +35,8 @@ type Progression struct {
 	moved   map[int64]bool     // the items that may have changed their cluster
 	bounds  map[string]*bounds // by node
 
+	searchGaveUp bool
+
 	// These describe the point that Follow has reached, and afterwards the end of the set. A barrier is a point at
 	// which the runner, which sends the requests, has waited until the bank was idle.
 	state          *faults.State // which nodes are live, and which links are cut

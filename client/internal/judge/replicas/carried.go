@@ -53,7 +53,7 @@ func provedByBalances(p *Progression) map[indexed.Request]bool {
 
 	proved := map[indexed.Request]bool{}
 	// Only a transfer that commits in one execution can be needed in all, so those are the candidates.
-	for _, transfer := range lists.First(states.Explain(p.Transfers, current).Committed, maxProofs) {
+	for _, transfer := range lists.First(p.Explain(current).Committed, maxProofs) {
 		proved[indexed.RequestOf(p.Call(transfer))] = isImpossibleWithout(p, transfer, current)
 	}
 	return proved

@@ -131,7 +131,7 @@ func Items(set *record.Set) []int64 {
 // CanExplain reports whether the transfers of the set can give a node the balances that it shows. In doubt, it says
 // yes.
 func (p *Progression) CanExplain(changes NodeChanges) bool {
-	return states.Explain(p.Transfers, changes.ItemGroups).Verdict != states.Impossible
+	return p.Explain(changes.ItemGroups).Verdict != states.Impossible
 }
 
 // AsStateOfEarlierSet says whether a node's balances are explained as a state from an earlier set, which matters if

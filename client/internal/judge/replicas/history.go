@@ -69,7 +69,7 @@ func (h *History) End(set *record.Set) {
 // set.Carried must have the requests whose outcome was unknown after that set, with what was found out since. finished
 // reports whether the clusters of a request have had the time and the majorities to finish it.
 func (h *History) Begin(set *record.Set, finished func(*testset.Command) bool) {
-	h.takeOver(h.last) // fills in h from the results of the set before
+	set.SearchGaveUp = h.takeOver(h.last) // fills in h from the results of the set before
 
 	// Add the transfers of unknown outcome that have turned out to be committed.
 	for i := range set.Carried {

@@ -102,7 +102,7 @@ func claimsToBeAsFar(p *Progression, node *record.Node, others []*record.Node) b
 
 // canInclude reports whether the balances of a node can include some commits. In doubt, it says yes.
 func canInclude(p *Progression, node *record.Node, commits commitSet) bool {
-	return len(commits) == 0 || states.Decide(p.Transfers, describeWithCommits(p, node, commits)) != states.Impossible
+	return len(commits) == 0 || p.Decide(describeWithCommits(p, node, commits)) != states.Impossible
 }
 
 // describeWithCommits describes a node for package states: its balances, and the demand that it has some commits. The
@@ -131,7 +131,7 @@ func describeLoss(p *Progression, reason Reason, commits commitSet, nodes ...*re
 		for _, item := range lists.First(items, maxLossSteps/len(p.Transfers)) {
 			alone := part
 			alone.Changes = map[int64]int64{item: part.Changes[item]}
-			if states.Decide(p.Transfers, []states.Node{alone}) == states.Impossible {
+			if p.Decide([]states.Node{alone}) == states.Impossible {
 				return &Loss{Reason: reason, Nodes: nodes, Item: item}
 			}
 		}

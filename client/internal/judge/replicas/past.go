@@ -53,7 +53,7 @@ func (past *pastSets) noteGains(last, next *record.Set) {
 
 // findStatesOfEarlierSets returns the nodes that end a set with a state from before it. For each, it has the balances
 // that differ from the start of the set, or nil if the earlier sets cannot tell whether the cluster had that state.
-// Whether a node may lag that far is up to the judge.
+// Whether a node may lag that far is up to the judge. It notes in the record if a search has given up.
 func (h *History) findStatesOfEarlierSets(set *record.Set) map[string]map[int64]int64 {
 	p := Follow(indexed.New(set))
 	// An item that has ever moved has followed the logs of two clusters, so the search of earlier sets takes it alone.
@@ -76,7 +76,7 @@ func (h *History) findStatesOfEarlierSets(set *record.Set) map[string]map[int64]
 			oldStates[name] = differing
 			continue
 		}
-		if p.CanExplain(changes) { // the node shows a state of this set
+		if isOfThisSet := p.Explain(changes.ItemGroups).Verdict == states.Possible; isOfThisSet {
 			continue
 		}
 
@@ -89,6 +89,8 @@ func (h *History) findStatesOfEarlierSets(set *record.Set) map[string]map[int64]
 			oldStates[name] = nil
 		}
 	}
+
+	set.SearchGaveUp = set.SearchGaveUp || p.SearchGaveUp() || withEarlierMoves.SearchGaveUp()
 	return oldStates
 }
 
@@ -119,14 +121,15 @@ func (h *History) searchPastSets(p *Progression, name string, changes NodeChange
 	// Each part has the items that have followed one log. This set or an earlier one has to explain each part.
 	verdict := states.Possible
 	for _, part := range changes.ItemGroups {
-		if p.CanExplain(NodeChanges{ItemGroups: []states.Node{part}}) {
+		inThisSet := p.Explain([]states.Node{part}).Verdict
+		if inThisSet == states.Possible {
 			continue
 		}
 
-		switch occursIn(h.past.sets[earliest:], part) {
-		case states.Impossible:
+		switch earlier := occursIn(p, h.past.sets[earliest:], part); {
+		case earlier == states.Impossible && inThisSet == states.Impossible:
 			return states.Impossible
-		case states.Unknown:
+		case earlier != states.Possible:
 			verdict = states.Unknown
 		}
 	}
@@ -135,7 +138,7 @@ func (h *History) searchPastSets(p *Progression, name string, changes NodeChange
 
 // occursIn says whether one of some consecutive sets passes through a node's state. The node's changes count from the
 // end of the last of these sets.
-func occursIn(sets []pastSet, node states.Node) states.Verdict {
+func occursIn(p *Progression, sets []pastSet, node states.Node) states.Verdict {
 	node.Changes = maps.Clone(node.Changes)
 	node.MayBeSecondAttempt = anyTransfer // any transfer may have been prepared a second time
 
@@ -146,7 +149,7 @@ func occursIn(sets []pastSet, node states.Node) states.Verdict {
 		}
 		node.AtMost = len(set.transfers)
 
-		switch states.Decide(set.transfers, []states.Node{node}) {
+		switch p.search(states.Decide, set.transfers, []states.Node{node}).Verdict {
 		case states.Possible:
 			return states.Possible
 		case states.Unknown:

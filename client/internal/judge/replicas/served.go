@@ -210,7 +210,7 @@ func isImpossibleWithout(p *Progression, transfer int, nodes []states.Node) bool
 	// Change the list for a moment, because a set may have a million transfers to copy.
 	fate := p.Transfers[transfer].Fate
 	p.Transfers[transfer].Fate = states.Refused
-	verdict := states.Decide(p.Transfers, nodes)
+	verdict := p.Decide(nodes)
 	p.Transfers[transfer].Fate = fate
 	return verdict == states.Impossible
 }

@@ -18,7 +18,8 @@ import (
 // the next set starts from 7, and remembers that n3 has the item wrong.
 
 // takeOver advances the history to the end of a set: it adds the set's commits, and notes the state of each node.
-func (h *History) takeOver(set *record.Set) {
+// gaveUp is true if a search has run out of steps, so that a commit or a mistake may have been overlooked.
+func (h *History) takeOver(set *record.Set) (gaveUp bool) {
 	p := Follow(indexed.New(set))
 
 	h.balances = map[int64]int64{}
@@ -45,6 +46,7 @@ func (h *History) takeOver(set *record.Set) {
 			h.nodes[node.ID] = h.describeNode(p, node, previous[node.ID], slices.Contains(mistaken, node))
 		}
 	}
+	return p.SearchGaveUp()
 }
 
 // findMistakes returns two lists of a cluster's nodes:

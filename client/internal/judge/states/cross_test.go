@@ -60,7 +60,7 @@ func TestPreparedTransfersAndBarriers(t *testing.T) {
 		for i := range c.nodes {
 			c.nodes[i].AtMost = len(c.transfers)
 		}
-		if got := Explain(c.transfers, c.nodes).Verdict; got != c.want {
+		if got := Explain(MaxSteps, c.transfers, c.nodes).Verdict; got != c.want {
 			t.Errorf("%s: verdict %d, want %d", c.why, got, c.want)
 		}
 	}
@@ -69,11 +69,11 @@ func TestPreparedTransfersAndBarriers(t *testing.T) {
 func TestAResultNamesItsTransfersOrItsItems(t *testing.T) {
 	transfers := []Transfer{sent(0, 1, 2, 1, Open, Never), sent(0, 1, 2, 2, Open, Never), sent(0, 3, 4, 4, Committed, Never), sent(0, 1, 2, 8, Open, Never)}
 	n := Node{Changes: changes{1: -9, 2: 9, 3: -4, 4: 4}, AtMost: len(transfers)}
-	if got := Explain(transfers, []Node{n}); !slices.Equal(got.Committed, []int{0, 3}) {
+	if got := Explain(MaxSteps, transfers, []Node{n}); !slices.Equal(got.Committed, []int{0, 3}) {
 		t.Errorf("%+v", got)
 	}
 	n.Changes[4] = 0
-	if got := Explain(transfers, []Node{n}); len(got.Nodes) != 1 || len(got.Nodes[0].Changes) != 2 || got.Nodes[0].Changes[3] != -4 {
+	if got := Explain(MaxSteps, transfers, []Node{n}); len(got.Nodes) != 1 || len(got.Nodes[0].Changes) != 2 || got.Nodes[0].Changes[3] != -4 {
 		t.Errorf("%+v", got)
 	}
 }
@@ -91,7 +91,7 @@ func TestManyOpenTransfersBetweenTwoClusters(t *testing.T) {
 		}
 		senders.Changes[1+i], receivers.Changes[1000+i], receivers.Changes[2000+i] = -1, i%2, 1-i%2
 	}
-	if got := Explain(transfers, []Node{senders, receivers}); got.Verdict != Possible || len(got.Committed) != pairs {
+	if got := Explain(MaxSteps, transfers, []Node{senders, receivers}); got.Verdict != Possible || len(got.Committed) != pairs {
 		t.Errorf("verdict %d with %d commits", got.Verdict, len(got.Committed))
 	}
 }
@@ -113,7 +113,7 @@ func TestTheSearchForASmallPartIsBounded(t *testing.T) {
 		transfers, n.Changes[1+item] = append(transfers, Transfer{From: 1 + item, To: -1 - item}), 0
 	}
 	n.Changes[groups] = 1
-	if got := Explain(transfers, []Node{n}); got.Verdict != Impossible || len(got.Nodes[0].Changes) != groups {
+	if got := Explain(MaxSteps, transfers, []Node{n}); got.Verdict != Impossible || len(got.Nodes[0].Changes) != groups {
 		t.Errorf("verdict %d on %d items", got.Verdict, len(got.Nodes[0].Changes))
 	}
 }

@@ -101,7 +101,7 @@ func solve(transfers []Transfer, nodes []Node, stepsLeft *int) Result {
 		return cmp.Or(a.replica.turn-b.replica.turn, laterFirst, b.transfer-a.transfer)
 	})
 	verdict := s.decideFrom(0)
-	return Result{Verdict: verdict, Committed: s.openTransfersThatCommit()}
+	return Result{Verdict: verdict, Committed: s.openTransfersThatCommit(), OutOfSteps: verdict == Unknown}
 }
 
 // openTransfersThatCommit returns the positions of the transfers of unknown outcome that the decisions let commit,

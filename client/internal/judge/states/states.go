@@ -90,7 +90,7 @@ type Verdict int
 const (
 	Possible Verdict = iota
 	Impossible
-	Unknown // the search has given up, because there are too many combinations to try
+	Unknown // the search has given up, because there are too many combinations to try, or an amount is too large
 )
 
 // Result is the outcome of a search for an execution.
@@ -100,19 +100,21 @@ type Result struct {
 	Nodes []Node
 	// Committed are the positions of the open transfers that commit in the execution that was found, ascending.
 	Committed []int
+	// OutOfSteps is true if the verdict is Unknown, and more steps might have settled it.
+	OutOfSteps bool
 }
 
-// maxSteps limits a search to some tens of milliseconds.
-const maxSteps = 1 << 19
+// MaxSteps is the usual limit of a search, which then takes some tens of milliseconds.
+const MaxSteps = 1 << 19
 
 // Decide says whether one execution of the transfers gives all nodes their balances.
-func Decide(transfers []Transfer, nodes []Node) Verdict {
-	return solve(transfers, nodes, new(maxSteps)).Verdict
+func Decide(maxSteps int, transfers []Transfer, nodes []Node) Result {
+	return solve(transfers, nodes, new(maxSteps))
 }
 
 // Explain searches for one execution of the transfers that gives all nodes their balances. If it finds none, it looks
 // for a small part of the balances that is impossible by itself.
-func Explain(transfers []Transfer, nodes []Node) Result {
+func Explain(maxSteps int, transfers []Transfer, nodes []Node) Result {
 	whole := solve(transfers, nodes, new(maxSteps))
 	if whole.Verdict == Possible {
 		return whole
@@ -128,7 +130,7 @@ func Explain(transfers []Transfer, nodes []Node) Result {
 			return Result{Verdict: Impossible, Nodes: []Node{part}}
 		}
 	}
-	return Result{Verdict: whole.Verdict, Nodes: nodes}
+	return Result{Verdict: whole.Verdict, Nodes: nodes, OutOfSteps: whole.OutOfSteps}
 }
 
 // splitByConnectedItems splits each node into parts, so that no transfer connects the items of two parts. With the

@@ -58,7 +58,7 @@ func TestTheSearchAgreesWithAnEnumerationOfAllLogs(t *testing.T) {
 			has := rng.Perm(len(transfers))[:rng.IntN(len(transfers)+1)]
 			nodes[i] = Node{Changes: changesBy(transfers, has), AtMost: len(transfers), Current: rng.IntN(4) == 0}
 		}
-		got := Explain(transfers, nodes).Verdict
+		got := Explain(MaxSteps, transfers, nodes).Verdict
 		if seen[got]++; (got == Possible) != enumerate(transfers, nodes, nil) {
 			t.Fatalf("verdict %d for %+v\n%+v", got, transfers, nodes)
 		}
@@ -71,7 +71,7 @@ func TestTheSearchAgreesWithAnEnumerationOfAllLogs(t *testing.T) {
 func TestASearchThatReachesItsLimitSaysSo(t *testing.T) {
 	transfers := slices.Repeat([]Transfer{{From: 1, To: 2, Amount: 2, Fate: Open, Settled: Never}}, 60)
 	odd := Node{Changes: map[int64]int64{1: -61, 2: 61}, AtMost: len(transfers)}
-	if got := Explain(transfers, []Node{odd}).Verdict; got != Unknown {
+	if got := Explain(MaxSteps, transfers, []Node{odd}).Verdict; got != Unknown {
 		t.Errorf("verdict %d", got)
 	}
 }
