@@ -2,11 +2,13 @@ package harness
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/outcome"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -41,28 +43,48 @@ func delayMayBeTheCause(a *attempt) bool {
 	return judge.SlownessExplains(&a.verdict) && showsTimeouts(a)
 }
 
-// showsTimeouts reports whether an attempt has signs of expired timeouts: a wait of the runner that ran out, or a
-// command that the bank refused or did not answer in time. If only a check of speed has failed, waits do not count, and
-// neither do commands that met a fault of the test set.
+// showsTimeouts reports whether an attempt has signs of timeouts that are too short for the delay: a command that the
+// bank refused or did not answer in time, while it served none like it. If it served all commands, a wait of the runner
+// that ran out is a sign. If only a check of speed has failed, waits do not count, and neither do commands that met a
+// fault of the test set.
 func showsTimeouts(a *attempt) bool {
 	// A check of throughput or latency can fail without any timeout. The other checks are about correctness.
 	failedCorrectnessCheck := slices.ContainsFunc(a.verdict.Checks, func(c judge.Check) bool {
 		return c.Verdict != judge.Pass && !testset.Measured(c.Check)
 	})
 
-	problems := a.record.Problems
-	waitRanOut := len(problems) > 0 && problems[0].Kind != record.Stopped
-	if failedCorrectnessCheck && waitRanOut {
-		return true
+	served, unserved := map[callClass]bool{}, map[callClass]bool{}
+	for i := range a.record.Calls {
+		call := &a.record.Calls[i]
+		answeredLate := call.Resolved // paxbank learned the outcome only by asking afterwards
+		excusedByFault := call.Hindered && !failedCorrectnessCheck
+
+		switch class := classOf(call); {
+		case call.Outcome == outcome.InsufficientFunds && !answeredLate: // that needs no message to another cluster
+		case call.Outcome.Definite() && !call.Outcome.Refused() && !answeredLate:
+			served[class] = true
+		case !excusedByFault:
+			unserved[class] = true
+		}
 	}
 
-	return slices.ContainsFunc(a.record.Calls, func(call record.Call) bool {
-		answeredLate := call.Resolved // paxbank learned the outcome only by asking afterwards
-		unserved := call.Outcome.Refused() || !call.Outcome.Definite() || answeredLate
+	if len(unserved) == 0 {
+		problems := a.record.Problems
+		waitRanOut := len(problems) > 0 && problems[0].Kind != record.Stopped
+		return failedCorrectnessCheck && waitRanOut
+	}
 
-		// If only a measurement has failed, commands that met a fault of the test set say nothing about the delay.
-		metFault := call.Hindered
-		excusedByFault := metFault && !failedCorrectnessCheck
-		return unserved && !excusedByFault
-	})
+	maps.DeleteFunc(unserved, func(class callClass, _ bool) bool { return served[class] })
+	return len(unserved) > 0
+}
+
+// callClass is equal for calls that a delay slows down alike. All clusters and links have the same delays.
+type callClass struct {
+	kind     string // "intra", "cross", "read" or "move"
+	level    testset.Level
+	metFault bool // it may have had to wait for an election, which takes further messages
+}
+
+func classOf(call *record.Call) callClass {
+	return callClass{kind: call.Kind, level: call.Command.Level, metFault: call.Hindered}
 }
