@@ -176,6 +176,7 @@ func (s *scenario) run(commands string) *record.Set {
 //	rules: course                   the set is judged by the lenient rules
 //	restarted: yes                  the console was started anew for the set
 //	locked n1: 1                    n1 ends with a lock on item 1
+//	locked n1 2: 1                  the same, and it names the transfer of line 2 as the holder
 //	exits n1: signal: killed        the process of n1 ends
 //	violation n1 Submit result: 0   n1 answers a call with a wrong field
 //	problem KIND REASON n1: text    the runner notes a problem at the last request; - stands for no reason
@@ -212,7 +213,12 @@ func (s *scenario) change(set *record.Set, verb string, arguments []string, valu
 		set.Outdated = map[string]map[int64]int64{arguments[0]: s.balances(value)}
 	case "locked":
 		node(set, arguments[0]).Locks = 1
-		node(set, arguments[0]).LockTable = []record.Lock{{Item: s.number(value)}}
+		lock := record.Lock{Item: s.number(value)}
+		if len(arguments) > 1 {
+			holder := s.callOn(set, arguments[1])
+			lock.ClientID, lock.Timestamp = holder.ClientID, holder.Timestamp
+		}
+		node(set, arguments[0]).LockTable = []record.Lock{lock}
 	case "exits":
 		set.Crashed = map[string]string{arguments[0]: value}
 	case "violation":

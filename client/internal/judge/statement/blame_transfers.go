@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/sentence"
 )
 
@@ -31,6 +30,9 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 		})
 	}
 	draft.notes = l.transferNotes(draft, s, mistakes, allCertain)
+	if len(s.explanations) == 1 {
+		l.blameEarlierMistakes(draft, mistakes)
+	}
 
 	item := l.words.item(draft.account.item)
 	if s.move != nil && !s.otherItemsConfirm() {
@@ -93,7 +95,7 @@ func (l *Ledger) transferNotes(draft *draftStatement, s *suspects, mistakes []tr
 
 	transfer := mistakes[0].side.transfer
 	node := draft.wrong.firstNode()
-	if s.shownByLog && onnodes.RefusedForLackOfMoney(l.index.Node(node), transfer.call) {
+	if s.shownByLog && l.refusedForLackOfMoney(node, transfer) {
 		return []string{l.words.refusal(transfer, node)}
 	}
 	return []string{doubt + l.words.mistake(s.search, mistakes[0])}
@@ -132,20 +134,25 @@ func (l *Ledger) whyNoTransfer(draft *draftStatement) string {
 	return "no small group of lost or repeated transfers explains the difference"
 }
 
-// concurrencyNotes returns a sentence that names the transfers which used a draft's item while its first blamed request
-// was under way, since a race with them may be the reason. It returns nil if there are none, or if the draft is not
-// about a final balance on which the replicas agree.
-func (l *Ledger) concurrencyNotes(draft *draftStatement) []string {
+// concurrentTransfers returns the transfers that used a draft's item while its first blamed request was under way,
+// since a race with them may be the reason. It returns nil if the draft is not about a final balance on which the
+// replicas agree.
+func (l *Ledger) concurrentTransfers(draft *draftStatement) []transferSide {
 	hasTimes := l.set.Console == nil // a submission's console does not tell when a request was under way
 	if len(draft.blames) == 0 || draft.kind != "balance" || !hasTimes {
 		return nil
 	}
 
 	blamed := draft.blames[0].request
-	concurrent := lists.Filtered(draft.account.sides, func(side transferSide) bool {
+	return lists.Filtered(draft.account.sides, func(side transferSide) bool {
 		overlaps := side.transfer.start < blamed.end && blamed.start < side.transfer.end
 		return overlaps && side.transfer != blamed
 	})
+}
+
+// concurrencyNotes returns a sentence that names the concurrentTransfers of a draft, if it has any.
+func (l *Ledger) concurrencyNotes(draft *draftStatement) []string {
+	concurrent := l.concurrentTransfers(draft)
 	if concurrent == nil {
 		return nil
 	}
@@ -153,5 +160,5 @@ func (l *Ledger) concurrencyNotes(draft *draftStatement) []string {
 	list := sentence.FirstFew(concurrent, maxDescribed, func(side transferSide) string {
 		return l.words.subject(side.transfer) + " which " + howItEnded(side.transfer)
 	})
-	return []string{fmt.Sprintf("line %d ran at the same time as %s", blamed.command.Line, list)}
+	return []string{fmt.Sprintf("line %d ran at the same time as %s", draft.blames[0].request.command.Line, list)}
 }

@@ -26,7 +26,9 @@ const maxEarlierFaults = 6
 // eventsByCluster returns, for each cluster, the rows of its faults and of its changes of leader. executed has the
 // event of each fault command that was executed, by its position in the set.
 func eventsByCluster(index *indexed.Index, requests []*request, executed map[int]*record.Event) [][]row {
-	events := slices.Concat(faultRows(index.Set, executed), leaderRows(index, requests))
+	faultEvents, newLeaders := faultRows(index.Set, executed), leaderRows(index, requests)
+	flagStopsOfLeaders(index.Set, faultEvents, newLeaders)
+	events := slices.Concat(faultEvents, newLeaders)
 
 	byCluster := make([][]row, len(index.Topology.Clusters))
 	for cluster := range byCluster {
@@ -36,6 +38,27 @@ func eventsByCluster(index *indexed.Index, requests []*request, executed map[int
 		})
 	}
 	return byCluster
+}
+
+// flagStopsOfLeaders sets changesLeader in the rows of the faults that stop a node which has led before.
+func flagStopsOfLeaders(set *record.Set, faultEvents, newLeaders []row) {
+	ledSince := map[string]time.Duration{}
+	for _, r := range slices.Backward(newLeaders) {
+		ledSince[r.nodes[0]] = r.at
+	}
+	for _, id := range set.Leaders {
+		ledSince[id] = 0
+	}
+
+	for i := range faultEvents {
+		fault := &faultEvents[i]
+		hasLed := func(id string) bool {
+			since, leads := ledSince[id]
+			return leads && since <= fault.at
+		}
+		stopsNodes := faults.Does(set.Set.Commands[fault.position].Kind, faults.Stops)
+		fault.changesLeader = stopsNodes && slices.ContainsFunc(fault.nodes, hasLed)
+	}
 }
 
 // faultRows returns a row for each executed fault command of a set that changes something.
@@ -115,7 +138,7 @@ func leaderRows(index *indexed.Index, requests []*request) (rows []row) {
 				id, index.Topology.Clusters[cluster].ID, previous)
 			justBefore := commit.end - 1 // so that the row comes before the commit that shows the new leader
 			rows = append(rows, row{
-				kind: "leader", at: justBefore, position: notInSet, text: text, nodes: []string{id},
+				kind: "leader", at: justBefore, position: notInSet, text: text, nodes: []string{id}, changesLeader: true,
 			})
 		}
 		leaders[cluster] = id

@@ -12,15 +12,14 @@ import (
 // rows". What it keeps first are the marked rows, whose requests are blamed for the wrong item.
 
 // Excerpt shortens a statement to about limit rows, and puts a row that stands for the omitted ones into
-// each gap. It prefers the blamed requests, the first wrong balance, the beginning and the end, and then what is
-// nearest to a blamed request. A single row between two kept ones stays too.
+// each gap. See mostImportant for which rows stay.
 func Excerpt(rows []result.Row, limit int) []result.Row {
 	return withGaps(rows, mostImportant(rows, limit))
 }
 
 // Fold shortens a statement: it replaces runs of transfers and reads that are not blamed by one row each. It
-// keeps the first and the last row, the first wrong one, what ended while a blamed request was under way, and a single
-// row between two kept ones. If no row is blamed, all rows stay.
+// keeps the first and the last row, the first wrong one, the cited ones, what ended while a blamed request was under
+// way, and a single row between two kept ones. If no row is blamed, all rows stay.
 func Fold(rows []result.Row) []result.Row {
 	if !slices.ContainsFunc(rows, func(r result.Row) bool { return r.Marked }) {
 		return rows
@@ -32,7 +31,7 @@ func Fold(rows []result.Row) []result.Row {
 	for i, r := range rows {
 		isRequest := r.Kind == "transfer" || r.Kind == "read" || r.Kind == "gap"
 		isOutermost := i == 0 || i == len(rows)-1
-		kept[i] = !isRequest || isOutermost || r.Marked || duringMarked[i] || i == firstWrong
+		kept[i] = !isRequest || isOutermost || r.Marked || r.Cited || duringMarked[i] || i == firstWrong
 	}
 	keepSingleRows(kept)
 	return withGaps(rows, kept)
@@ -56,7 +55,7 @@ func duringMarkedRequests(rows []result.Row) []bool {
 
 // mostImportant reports, for each row of a statement, whether to keep it: it is among the limit most important
 // rows, or alone between two of them. Most important are the blamed rows, the first wrong one, the beginning and the
-// end, and then the rows nearest to a blamed one.
+// end, then the cited rows, and then the rows nearest to a blamed one.
 func mostImportant(rows []result.Row, limit int) []bool {
 	ranks := rowRanks(rows)
 	order := make([]int, len(rows))
@@ -82,6 +81,7 @@ func rowRanks(rows []result.Row) []int {
 		ofFirstWrong = -3
 		outermost    = -2
 		important    = -1
+		ofCited      = 0
 		// withoutEffect is added for a request that has not changed the balance.
 		withoutEffect = 4
 	)
@@ -113,6 +113,8 @@ func rowRanks(rows []result.Row) []int {
 			ranks[i] = outermost
 		case r.Marked || r.Kind == "end":
 			ranks[i] = important
+		case r.Cited:
+			ranks[i] = ofCited
 		case isEvent && duringMarked[i]:
 			ranks[i] = 1
 		case isEvent:
@@ -120,7 +122,7 @@ func rowRanks(rows []result.Row) []int {
 		case r.Balance != nil && r.Change == 0:
 			ranks[i] = distance + withoutEffect
 		default:
-			ranks[i] = distance
+			ranks[i] = max(distance, 1)
 		}
 	}
 	return ranks

@@ -28,6 +28,9 @@ func (l *Ledger) itemRows(draft *draftStatement, clusters []int) []row {
 		rows = append(rows, requestRow("move", move.end, move))
 	}
 	rows = append(rows, readRows(draft)...)
+	if draft.consequences != nil {
+		rows = append(rows, rowsOfOtherItems(draft)...)
+	}
 	slices.SortStableFunc(rows, byTime)
 
 	balance := a.start
@@ -36,6 +39,16 @@ func (l *Ledger) itemRows(draft *draftStatement, clusters []int) []row {
 		rows[i].balance = new(balance)
 	}
 	return append(rows, endRows(a, balance)...)
+}
+
+// rowsOfOtherItems returns a row for each blamed transfer of a draft that does not name its item.
+func rowsOfOtherItems(draft *draftStatement) (rows []row) {
+	for _, b := range draft.blames {
+		if c := b.request.command; c.Kind == testset.Transfer && !slices.Contains(c.Items(), draft.account.item) {
+			rows = append(rows, requestRow("transfer", b.request.end, b.request))
+		}
+	}
+	return rows
 }
 
 // startText returns the text of the first row of a draft. It names the nodes of some clusters that are down, and the

@@ -30,10 +30,7 @@ func (l *Ledger) logNotes(draft *draftStatement) (notes []string) {
 	if firstTransfer >= 0 {
 		notes = append(notes, l.loggedTransferNotes(draft.blames[firstTransfer].request)...)
 	}
-	if firstTransfer == 0 && wrongLog != nil {
-		notes = append(notes, l.logOrderNotes(wrongLog, draft.account, draft.blames[0].request)...)
-	}
-	return notes
+	return append(notes, l.logOrderNotes(draft)...)
 }
 
 // unrequestedEntryNotes names the first entry of a log that has changed an item and belongs to no request of the set.
@@ -72,14 +69,29 @@ func (l *Ledger) loggedTransferNotes(transfer *request) (notes []string) {
 	return notes
 }
 
-// logOrderNotes quotes an item's entries in a log around a transfer, if other transfers are among them. That shows an
-// entry between the prepare and the decision of another transfer.
-func (l *Ledger) logOrderNotes(n *record.Node, a *account, transfer *request) []string {
+// entriesAroundBlamed returns the entries of a draft's item in the wrong node's log around the first blamed transfer,
+// if other transfers are among them. That shows an entry between the prepare and the decision of another transfer.
+func (l *Ledger) entriesAroundBlamed(draft *draftStatement) []record.LogRow {
+	n := l.logs.ofItem(cmp.Or(draft.nodes...), draft.account.item)
+	if n == nil || len(draft.blames) == 0 || draft.blames[0].request.command.Kind != testset.Transfer {
+		return nil
+	}
+
 	const around = 4 // rows on each side
-	isOfTransfer := func(row record.LogRow) bool { return requestOf(row) == indexed.RequestOf(transfer.call) }
+	blamed := indexed.RequestOf(draft.blames[0].request.call)
+	isOfTransfer := func(row record.LogRow) bool { return requestOf(row) == blamed }
 	at := slices.IndexFunc(n.Log, isOfTransfer)
 	near := n.Log[max(at-around, 0):min(at+1+around, len(n.Log))]
 	if at < 0 || lists.All(near, isOfTransfer) {
+		return nil
+	}
+	return near
+}
+
+// logOrderNotes quotes the entriesAroundBlamed of a draft, if it has any.
+func (l *Ledger) logOrderNotes(draft *draftStatement) []string {
+	near := l.entriesAroundBlamed(draft)
+	if near == nil {
 		return nil
 	}
 
@@ -87,7 +99,7 @@ func (l *Ledger) logOrderNotes(n *record.Node, a *account, transfer *request) []
 		phase := sentence.If(row.Phase != "", "%s of ", row.Phase)
 		return phase + l.words.transfer(row.From, row.To, row.Amount) + placeOf(row)
 	})
-	return []string{fmt.Sprintf("%s in the log of %s: %s", l.words.item(a.item), n.ID, list)}
+	return []string{fmt.Sprintf("%s in the log of %s: %s", l.words.item(draft.account.item), draft.nodes[0], list)}
 }
 
 // logEntriesOf lists the entries of a transfer in a node's log: "P at index 7 (ballot 1.n1), A at index 9".

@@ -74,24 +74,32 @@ func rowsByItem(log []record.LogRow) map[int64][]*record.LogRow {
 
 // explain returns the transfers that the log of a wrong node has more or less often than their answers say. It returns
 // nil unless they account for the whole error of the wrong balance.
-func (logs *nodeLogs) explain(a *account, wrong *seenBalance) (found explanation) {
-	n := logs.ofItem(wrong.firstNode(), a.item)
-	if n == nil || wrong.read != nil || wrong.from != atEnd {
+func (logs *nodeLogs) explain(a *account, wrong *seenBalance) explanation {
+	if wrong.read != nil || wrong.from != atEnd {
+		return nil
+	}
+
+	found := logs.mistakes(wrong.firstNode(), a)
+	if !a.difference(wrong).explainedBy(found.amount()) {
+		return nil
+	}
+	return found
+}
+
+// mistakes returns the transfers of an item that the log of a node has more or less often than their answers say.
+func (logs *nodeLogs) mistakes(id string, a *account) (found explanation) {
+	n := logs.ofItem(id, a.item)
+	if n == nil {
 		return nil
 	}
 
 	changes := onnodes.LoggedChanges(n, a.item)
-	sum := int64(0)
 	for _, side := range a.sides {
 		timesLogged := int64(changes[indexed.RequestOf(side.transfer.call)].Times())
 		mistake := transferMistake{side: side, extraTimes: timesLogged - side.transfer.timesToApply}
 		if mistake.extraTimes != 0 && !side.optional() {
 			found = append(found, mistake)
-			sum += mistake.amount()
 		}
-	}
-	if !a.difference(wrong).explainedBy(sum) {
-		return nil
 	}
 	return found
 }

@@ -82,12 +82,21 @@ func (s *search) effectOf(mistake transferMistake) string {
 		return "seen"
 	case s.wrong.precedes(mistake.side.transfer):
 		return "applied-while-down"
+	case mistake.timesApplied() > 1 || mistake.timesApplied() < 0:
+		return mistake.effect()
+	case s.otherItemLacksError(mistake) && !s.account.replicasDiffer:
+		return "half-applied"
+	}
+	return mistake.effect()
+}
+
+// effect returns the word for what went wrong with one side of a transfer, whatever the other side shows.
+func (mistake transferMistake) effect() string {
+	switch {
 	case mistake.timesApplied() > 1:
 		return "doubled"
 	case mistake.timesApplied() < 0:
 		return "reversed"
-	case s.otherItemLacksError(mistake) && !s.account.replicasDiffer:
-		return "half-applied"
 	case mistake.timesApplied() == 0:
 		return "lost"
 	}

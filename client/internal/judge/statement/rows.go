@@ -39,6 +39,8 @@ type row struct {
 	request *request
 	// nodes are the nodes that a fault or a change of leader concerns.
 	nodes []string
+	// changesLeader is true for a new leader, and for a fault that stops a node which has led.
+	changesLeader bool
 }
 
 // requestRow returns a row of some kind for a request, at a time.
@@ -106,11 +108,12 @@ func withSentRows(rows []row, blames []blame) []row {
 // into each gap.
 func (l *Ledger) shownRows(draft *draftStatement, rows []row) []result.Row {
 	shown := make([]result.Row, len(rows))
+	cited := l.citedRows(draft, rows)
 	for i, r := range rows {
 		marked := r.kind != "sent" && slices.ContainsFunc(draft.blames, func(b blame) bool { return b.isOn(r) })
 		shown[i] = result.Row{
 			Kind: r.kind, Command: r.position, Line: r.line, At: l.sinceStart(r.at), Text: r.text,
-			Change: r.change, Balance: r.balance, Marked: marked, Wrong: r.wrong,
+			Change: r.change, Balance: r.balance, Marked: marked, Cited: cited[i], Wrong: r.wrong,
 		}
 	}
 
@@ -137,10 +140,7 @@ func (b blame) isOn(r row) bool {
 
 // sinceLastRightRead drops the rows before the last read that was right before anything went wrong.
 func sinceLastRightRead(draft *draftStatement, rows []row) []row {
-	firstBlamedAt := atEnd
-	for _, b := range draft.blames {
-		firstBlamedAt = min(firstBlamedAt, b.request.start)
-	}
+	firstBlamedAt := draft.firstBlamedAt()
 
 	first := 0
 	for i, r := range rows {

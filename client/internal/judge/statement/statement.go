@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
@@ -50,7 +51,23 @@ type draftStatement struct {
 	// wrongStart is the balance with which the wrong nodes have or may have begun, or nil.
 	wrongStart *wrongStart
 	blames     []blame
-	notes      []string
+	// consequences are the transfers that have gone wrong only because a blamed one had before.
+	consequences []*request
+	notes        []string
+}
+
+// isBlamed reports whether the draft blames a request.
+func (draft *draftStatement) isBlamed(r *request) bool {
+	return slices.ContainsFunc(draft.blames, func(b blame) bool { return b.request == r })
+}
+
+// firstBlamedAt returns when the earliest blamed request was sent, or atEnd if there is none.
+func (draft *draftStatement) firstBlamedAt() time.Duration {
+	first := atEnd
+	for _, b := range draft.blames {
+		first = min(first, b.request.start)
+	}
+	return first
 }
 
 // blame says that a request has or may have made an item wrong. It becomes a result.Mark.
@@ -79,15 +96,17 @@ func (l *Ledger) Statements() (statements []result.Statement) {
 }
 
 // StatementBlaming returns the statement of an item's wrong balance, written so that it blames the
-// transfer at a position of the set.
+// transfer at a position of the set, or the earlier one that has made it go wrong.
 // REQUIRES: the transfer names the item, and Statements has a statement of the item's balance.
 func (l *Ledger) StatementBlaming(item int64, position int) result.Statement {
 	a := l.accounts[item]
 	draft := l.draftOfBalance(a, position)
 
 	// The account alone may not show what is wrong with the transfer, if it has guessed some outcome wrongly.
-	if !slices.ContainsFunc(draft.blames, func(b blame) bool { return b.request.position == position }) {
-		draft.blames = blameAnswers(a.transfersWhere(func(r *request) bool { return r.position == position }))
+	required := a.transfersWhere(func(r *request) bool { return r.position == position })
+	isExplained := func(r *request) bool { return draft.isBlamed(r) || slices.Contains(draft.consequences, r) }
+	if !slices.ContainsFunc(required, isExplained) {
+		draft.blames = blameAnswers(required)
 		draft.notes = []string{"all wrong items together point to " + l.words.blamedLines(draft.blames)}
 	}
 	return l.finish(draft)
