@@ -116,7 +116,7 @@ func TestUnattended(t *testing.T) {
 		t.Fatal(err)
 	}
 	p, err := (&Options{}).Read("t.csv")
-	if err != nil || len(p.Warnings) != 1 || p.Warned != 1 || !strings.HasSuffix(p.Warnings[0], "If that is its bank: paxbank run t.csv --items 3000") {
+	if err != nil || len(p.Warnings) != 1 || p.Warned != 1 || !strings.HasSuffix(p.Warnings[0], "If that is its bank:\n    paxbank run t.csv --items 3000") {
 		t.Errorf("got %v, %v", p, err)
 	}
 	_, err = (&Options{Unattended: true}).Read("t.csv")

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
-	"paxbank/client/internal/support/invoked"
+	"paxbank/client/internal/reading/workbook"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -82,10 +82,11 @@ type rowReader func(name string, data []byte) ([]testset.Expectation, testset.Er
 // parseExpected adds the rows of an expected file to the plan, with their warnings. It returns the name of the
 // file in messages.
 func (p *Plan) parseExpected(read sheets, path string, data []byte, sheet string, parse rowReader) (label string, err error) {
-	p.ExpectedPath = path
+	p.ExpectedPath, p.inWorkbook = path, workbook.Is(data)
 	if data, label, err = read.expected(path, data, sheet); err != nil {
 		return "", err
 	}
+	p.written = stampIn(data)
 	var warnings testset.Errors
 	if p.Expected, warnings, err = parse(label, data); err != nil {
 		return "", err
@@ -119,12 +120,32 @@ func (e staleRows) Error() string { return e.rows.Error() }
 func (e staleRows) Unwrap() error { return e.rows }
 
 // withRemedy adds the command that mends stale rows to an error about them.
-func (s *Options) withRemedy(err error, testSet string) error {
+func (s *Options) withRemedy(err error, p *Plan) error {
 	if !errors.As(err, new(staleRows)) {
 		return err
 	}
-	update := escape.CommandLine(append([]string{invoked.Command(), "expect", testSet, "--update"}, s.Args()...))
-	return fmt.Errorf("%w\n  If you have edited the test set, bring its expected file up to date:\n    %s", err, update)
+	if warning := s.otherBankWarning(p); warning != "" {
+		return fmt.Errorf("%w\n%s", err, warning)
+	}
+	return fmt.Errorf("%w\n  If you have edited the test set, bring its expected file up to date:\n    %s", err, s.UpdateLine(p))
+}
+
+// InWorkbook reports whether the expected file is a workbook.
+func (p *Plan) InWorkbook() bool { return p.inWorkbook }
+
+// ExpectedText reads the expected file, whatever its rows say. It returns nothing if there is no such file. For a
+// workbook, it returns the sheet, and its text as CSV.
+func (p *Plan) ExpectedText() (text []byte, sheet *workbook.Sheet, err error) {
+	if _, err := os.Stat(p.ExpectedPath); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil, nil
+	}
+	data, err := readFile(p.ExpectedPath, "expected file", MaxExpected)
+	if err != nil {
+		return nil, nil, err
+	}
+	read := sheets{}
+	text, label, err := read.expected(p.ExpectedPath, data, p.expectedSheet)
+	return text, read[filepath.Base(label)], err
 }
 
 // isExpectedFile reports whether a table begins with the rows of an expected file.

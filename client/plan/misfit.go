@@ -31,7 +31,7 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 	base := filepath.Base(p.Path)
 	if m.Warning && (m.Hint || !s.Unattended) {
 		other := s.with(c, &m.Answers[0])
-		p.Warnings = append(p.Warnings, fmt.Sprintf("%s:%d:%d: warning: %s. If that is its bank: %s", base, m.Line, m.Column, m.Why, s.suggest(p.Path, other)))
+		p.Warnings = append(p.Warnings, fmt.Sprintf("%s:%d:%d: warning: %s. If that is its bank:\n    %s", base, m.Line, m.Column, m.Why, s.suggest(p.Path, other)))
 		return nil
 	}
 	if p.File.LikelyByzantine != nil && len(now.rows) > 0 {

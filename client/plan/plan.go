@@ -48,6 +48,11 @@ type Plan struct {
 	Inputs []Input
 
 	question choice.Question // see Decide
+	assumed  choice.Stamp    // see Stamps
+	written  *choice.Stamp
+	// expectedSheet is the sheet with the expected results, if they are in the workbook of the test set.
+	expectedSheet string
+	inWorkbook    bool
 }
 
 // Input is an unchanged copy of a file that was read. Name is the name of the copy in
@@ -79,7 +84,7 @@ type Options struct {
 	// ExpectedFile is the expected file; "" selects NAME.expected.csv beside NAME.csv,
 	// if it exists. Not every command has a flag for it.
 	ExpectedFile string `kong:"-"`
-	// SkipExpected: the expected file is not read. ExpectedPath is where it is, or where it would belong.
+	// SkipExpected: the rows of the expected file are not read. ExpectedPath is where it is, or where it would belong.
 	SkipExpected bool `kong:"-"`
 	// Unattended: a test set that is probably for another bank is refused, not only warned
 	// about.
@@ -88,6 +93,10 @@ type Options struct {
 	// that names it.
 	Default     string `kong:"-"`
 	DefaultFrom string `kong:"-"`
+	// OwnProgram is the kind of bank that the user's project names. Use is how the command runs the test set, or nil.
+	// Both are for UpdateLine.
+	OwnProgram choice.Program   `kong:"-"`
+	Use        *choice.Question `kong:"-"`
 	// Suggest returns the line that uses other options for a test set. By default it is a
 	// client run.
 	Suggest func(path string, o *Options) string `kong:"-"`
@@ -181,10 +190,15 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if len(rows) > 0 {
 		errs = slices.Insert(errs, 0, error(rows))
 	}
+	p.assumed, p.expectedSheet = c.stamp(s), own
 	if s.SkipExpected {
 		p.ExpectedPath = cmp.Or(expected, expectedBeside(path), stem(path)+".expected.csv")
+		text, sheet, _ := p.ExpectedText() // who needs the file reports what is wrong with it
+		p.written, p.inWorkbook = stampIn(text), sheet != nil
 	} else if err := p.readExpected(read, expected, own, len(errs) == 0); err != nil {
-		errs = append(errs, s.withRemedy(err, path))
+		errs = append(errs, s.withRemedy(err, p))
+	} else if warning := s.otherBankWarning(p); warning != "" {
+		p.Warnings, p.Warned = slices.Insert(p.Warnings, 0, warning), p.Warned+1
 	}
 	if len(errs) > 0 && len(read) > 0 {
 		return nil, errors.New(read.addressed(errors.Join(errs...).Error()))

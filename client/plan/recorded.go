@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"paxbank/client/course"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -53,6 +55,7 @@ func (p *Plan) ReadRecorded(dir, path string, data []byte) error {
 		return err
 	}
 	p.Warn(read.warnings())
+	p.warnOfRecordedBank()
 	return p.checkExpected(label)
 }
 
@@ -81,4 +84,18 @@ func (p *Plan) readRecordedTestSet(dir string) error {
 		}
 	}
 	return nil
+}
+
+// warnOfRecordedBank warns if the expected file is for other numbers of clusters, nodes or items than a run had. A
+// record does not say which of several banks was the common one, so such runs are not compared.
+func (p *Plan) warnOfRecordedBank() {
+	if p.written == nil || p.written.Layout != "" || len(p.Sets) == 0 || p.Sets[0].Topology == nil {
+		return
+	}
+	ran := *p.written
+	ran.Bank = numbersOf(p.Sets[0].Topology)
+	if m := choice.Compare(p.written, &ran, choice.Source{}); m != nil {
+		p.Warn([]string{fmt.Sprintf("%s: warning: this file %s. The run would need %s", filepath.Base(p.ExpectedPath), m.Summary(),
+			strings.Join(m.Flags.Bank.Args(), " "))})
+	}
 }

@@ -107,7 +107,9 @@ func (s *Screen) correctRows(v *judge.SetVerdict) {
 	if more := len(wrong) - 1; more > 0 {
 		s.printf("  %s wrong too.\n", count(more, "more row of this set is", "more rows of this set are"))
 	}
-	if s.Update != "" {
+	if s.Remedy != nil {
+		s.printf("%s\n", safe(lines(s.Remedy(), maxMessage)))
+	} else if s.Update != "" {
 		s.printf("To correct the file: %s\n", safe(oneLine(s.Update, maxMessage)))
 	}
 }

@@ -29,6 +29,8 @@ type Screen struct {
 	Shrink func(v *judge.SetVerdict) string
 	// Update is the command that corrects the expected file, or "".
 	Update string
+	// Remedy returns the lines that say how to correct the expected file, in place of Update. It may be nil.
+	Remedy func() string
 
 	printer
 	opts Options

@@ -5,6 +5,7 @@ import (
 	"context"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/mattn/go-isatty"
@@ -14,6 +15,7 @@ import (
 	"paxbank/client/course"
 	"paxbank/client/harness"
 	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/internal/support/latest"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
@@ -158,5 +160,11 @@ func (f fitting) Wrap(text string) string {
 		return text
 	}
 	columns, _ := report.Size(f.File)
-	return report.Wrap(text, columns)
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if isCommand := strings.HasPrefix(line, "    "+invoked.Command()+" "); !isCommand { // it must work when pasted
+			lines[i] = report.Wrap(line, columns)
+		}
+	}
+	return strings.Join(lines, "\n")
 }

@@ -149,7 +149,7 @@ func client(t *testing.T, args ...string) (code int, output string) {
 	return code, string(data)
 }
 
-var suggested = regexp.MustCompile(`(?m)(?:^  (.*):\n    |If that is its bank: )(\S+ check .*)$`)
+var suggested = regexp.MustCompile(`(?m)(?:^  (.*):\n    |If that is its bank:\n    )(\S+ check .*)$`)
 
 // Test sets of courses run on the bank that they are for, or the output has command lines that
 // choose it, which work.

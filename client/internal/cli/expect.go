@@ -1,17 +1,16 @@
 package cli
 
 import (
+	"cmp"
 	"io"
 	"slices"
 	"strconv"
 	"strings"
 
 	"paxbank/client/check"
-	"paxbank/client/escape"
-	"paxbank/client/harness"
+	"paxbank/client/internal/cli/updating"
 	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/reading/choice"
-	"paxbank/client/internal/support/invoked"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -22,13 +21,20 @@ import (
 type expectCommand struct {
 	TestSets     []string `arg:"" name:"testset" placeholder:"TESTSET.csv" help:"Test sets (CSV)."`
 	plan.Options `group:"Test set and bank:"`
-	Order        string `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"The commands of a set run concurrently, up to the next fault command such as F(n1). This flag says in which order they may take effect: conflict (each waits for earlier ones that share an item), free (any order) or serial (one after the other). Default: that of the course file, else conflict."`
-	Semantics    string `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes count as right. strict follows the protocol. course has lenient rules: a bank may also abort a transfer whose item is locked, and answer a read without a majority. Default: what the course file says, else strict."`
-	Why          bool   `help:"Print a table with the right outcome of every command and the reason for it."`
-	Update       bool   `help:"Write the expected file, or bring it up to date, and show what changed. It keeps your points, comments and rows about speed. If the file has rows for only some of the results, no rows are added for the others."`
-	AllRows      bool   `help:"With --update: also add a row for every result that has none."`
-	Expected     string `placeholder:"FILE" help:"With --update: the expected file to write (default: NAME.expected.csv beside NAME.csv)."`
+	Order        string   `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"The commands of a set run concurrently, up to the next fault command such as F(n1). This flag says in which order they may take effect: conflict (each waits for earlier ones that share an item), free (any order) or serial (one after the other). Default: that of the course file, else conflict."`
+	Semantics    string   `enum:"strict,course," default:"" placeholder:"strict|course" help:"Which outcomes count as right. strict follows the protocol. course has lenient rules: a bank may also abort a transfer whose item is locked, and answer a read without a majority. Default: what the course file says, else strict. In a project with a paxbank.yaml, --update also keeps the rows that only the lenient rules allow."`
+	Why          bool     `help:"Print a table with the right outcome of every command and the reason for it."`
+	Update       bool     `help:"Write the expected file, or bring it up to date, and show what changed. It keeps your points, comments and rows about speed, and a copy of the old file. If the file has rows for only some of the results, no rows are added for the others."`
+	AllRows      bool     `help:"With --update: also add a row for every result that has none."`
+	Expected     string   `placeholder:"FILE" help:"With --update: the expected file to write (default: NAME.expected.csv beside NAME.csv)."`
+	DryRun       bool     `help:"With --update: only show the changes, and write nothing."`
+	Points       *float64 `placeholder:"N" help:"With --update: spread a total of N points over the rows, in proportion to the points that they have."`
+	NewBank      bool     `help:"With --update: rewrite the file although it was written for another bank."`
+	Results      string   `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"With --update: the directory in which the old file is kept (default: results)."`
 }
+
+// maxPoints bounds --points, so that sums of fractions stay exact.
+const maxPoints = 1e6
 
 // run prints the right results of the test sets, or writes them to their expected files.
 func (c *expectCommand) run(d *cli) (int, error) {
@@ -61,11 +67,15 @@ func (c *expectCommand) run(d *cli) (int, error) {
 }
 
 func (c *expectCommand) checkFlags() error {
+	ofUpdate := cmp.Or(when(c.AllRows, "--all-rows"), when(c.Expected != "", "--expected"), when(c.DryRun, "--dry-run"),
+		when(c.Points != nil, "--points"), when(c.NewBank, "--new-bank"))
 	switch {
 	case c.Update && c.Why:
 		return usage("--why prints the reasons, and --update writes the expected file: give one of them")
-	case !c.Update && c.AllRows, !c.Update && c.Expected != "":
-		return usage("--all-rows and --expected are about the file that --update writes: add --update")
+	case !c.Update && ofUpdate != "":
+		return usage("%s is about the file that --update writes: add --update", ofUpdate)
+	case c.Points != nil && !(*c.Points >= 0.01 && *c.Points <= maxPoints): // NaN is not in the range
+		return usage("--points %v: give a number from 0.01 to %.0f", *c.Points, maxPoints)
 	}
 	if at := slices.IndexFunc(c.TestSets, isDirectory); at >= 0 {
 		return usage("%s is a directory. The right results follow from the test set, so expect needs no run.\n%s",
@@ -76,8 +86,21 @@ func (c *expectCommand) checkFlags() error {
 
 // print prints the right results of the selected sets of a plan.
 func (c *expectCommand) print(d *cli, p *plan.Plan) (int, error) {
+	if m := p.OtherBank(); m != nil && !m.Asked {
+		d.note("warning: %s %s.\n%s", p.ExpectedPath, m.Summary(), c.UseBankOfFile(p, m))
+	}
+	whole, err := c.withEarlierSets(d, p)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+
 	header := rows.Header
-	return c.predict(d, p, func(set *plan.Set, e *oracle.Expectation) error {
+	rules := p.Decide(choice.Question{Program: choice.Reference, Flags: choice.Source{Order: c.Order, Semantics: c.Semantics}})
+	err = rows.Predict(whole, rules.Order.Is, rules.Semantics.Is, func(position int, e *oracle.Expectation) error {
+		set := &whole.Sets[position]
+		if !updating.IsSelected(p, set) {
+			return nil
+		}
 		if c.Why {
 			return c.reasons(d.stdout, set, e)
 		}
@@ -85,41 +108,27 @@ func (c *expectCommand) print(d *cli, p *plan.Plan) (int, error) {
 		header = ""
 		return err
 	})
-}
-
-// predict calls do for each selected set that can be predicted, and then says what stops it in the others.
-func (c *expectCommand) predict(d *cli, selected *plan.Plan, do func(*plan.Set, *oracle.Expectation) error) (int, error) {
-	p, err := c.withEarlierSets(d, selected)
-	if err != nil {
-		return check.ExitUsage, err
-	}
-	wanted := map[int]bool{}
-	for i := range selected.Sets {
-		wanted[selected.Sets[i].Number] = true
-	}
-
-	rules := p.Decide(choice.Question{Program: choice.Reference, Flags: choice.Source{Order: c.Order, Semantics: c.Semantics}})
-	err = rows.Predict(p, rules.Order.Is, rules.Semantics.Is, func(i int, e *oracle.Expectation) error {
-		if !wanted[p.Sets[i].Number] {
-			return nil
-		}
-		return do(&p.Sets[i], e)
-	})
 	if err != nil {
 		return check.ExitInternal, err
 	}
 
+	err = noteUnpredictable(d, whole, p)
+	return codeOf(err), err
+}
+
+// noteUnpredictable says why some of the selected sets have no prediction. It is an error if none has one.
+func noteUnpredictable(d *cli, whole, selected *plan.Plan) error {
 	var obstacles []string
-	for i := range p.Sets {
-		if why := rows.Unpredictable(p, i); why != "" && wanted[p.Sets[i].Number] {
+	for i := range whole.Sets {
+		if why := rows.Unpredictable(whole, i); why != "" && updating.IsSelected(selected, &whole.Sets[i]) {
 			obstacles = append(obstacles, why)
 		}
 	}
 	d.noteEach(obstacles...)
 	if len(obstacles) == len(selected.Sets) {
-		return check.ExitUsage, usage("no set can be predicted. A run still checks that no money is lost and that the nodes agree")
+		return usage("no set can be predicted. A run still checks that no money is lost and that the nodes agree")
 	}
-	return check.ExitPass, nil
+	return nil
 }
 
 // withEarlierSets adds the sets whose kept balances the selected ones start from. So the rows of a set are the same in
@@ -170,10 +179,4 @@ func possibleOutcomes(x *oracle.Expected) string {
 		}
 	}
 	return strings.Join(outcomes, " | ")
-}
-
-// updateLine returns the command that brings the expected file of a run up to date.
-func updateLine(path string, o *plan.Options, order, semantics string) string {
-	return escape.CommandLine(slices.Concat([]string{invoked.Command(), "expect", harness.Shown(path), "--update"},
-		o.Args(), option("--order", order), option("--semantics", semantics)))
 }

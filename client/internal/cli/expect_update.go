@@ -1,126 +1,98 @@
 package cli
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/escape"
+	"paxbank/client/harness"
+	"paxbank/client/internal/cli/updating"
 	"paxbank/client/internal/judge/rows"
-	"paxbank/client/internal/reading/workbook"
-	"paxbank/client/internal/support/format"
-	"paxbank/client/oracle"
+	"paxbank/client/internal/reading/choice"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
-	"paxbank/internal/atomicfile"
 )
-
-// maxAddedShown is the number of added rows that --update prints. Changed and removed rows are all printed, since
-// their old text is nowhere else.
-const maxAddedShown = 20
 
 // update writes the expected file of a plan, or brings it up to date, and prints what has changed.
 func (c *expectCommand) update(d *cli, p *plan.Plan) (int, error) {
-	old, err := plan.ReadFile(p.ExpectedPath, plan.MaxExpected)
+	if err := c.refuseOtherBank(d, p); err != nil {
+		return check.ExitUsage, err
+	}
 	isNew := !exists(p.ExpectedPath)
-	switch {
-	case err != nil && !isNew:
-		return check.ExitUsage, usage("expected file %s cannot be read: %w", p.ExpectedPath, err)
-	case workbook.Is(old), strings.EqualFold(filepath.Ext(p.ExpectedPath), ".xlsx"):
-		return check.ExitUsage, usage("%s is a workbook, and --update writes only CSV. Without --update, expect prints "+
-			"the right rows, which you can paste into the sheet", p.ExpectedPath)
+	if isNew && strings.EqualFold(filepath.Ext(p.ExpectedPath), ".xlsx") {
+		return check.ExitUsage, usage("%s would be a workbook, and --update writes only CSV: name a .csv file", p.ExpectedPath)
+	}
+	whole, err := c.withEarlierSets(d, p)
+	if err != nil {
+		return check.ExitUsage, err
+	}
+	if err := noteUnpredictable(d, whole, p); err != nil {
+		return check.ExitUsage, err
 	}
 
 	updater := &rows.Updater{Plan: p, AllRows: c.AllRows}
-	code, err := c.predict(d, p, func(set *plan.Set, e *oracle.Expectation) error {
-		updater.Add(set, e)
+	if c.Points != nil {
+		updater.Points = *c.Points
+	}
+	question := choice.Question{Flags: choice.Source{Order: c.Order, Semantics: c.Semantics}, Program: c.OwnProgram}
+	result, err := updating.Compute(updater, whole, question)
+	if err != nil {
+		return check.ExitUsage, usage("%w\n%s was not changed", err, p.ExpectedPath)
+	}
+
+	outcome := updating.Outcome{DryRun: c.DryRun, IsNew: isNew, SpreadsPoints: c.Points != nil}
+	needsWriting := !c.DryRun && !bytes.Equal(result.Old, result.Text)
+	if needsWriting && result.Sheet == nil {
+		backup, err := updating.Save(p.ExpectedPath, result.Text, filepath.Join(c.Results, harness.Stem(p.Path)), time.Now())
+		if err != nil {
+			return check.ExitUsage, usage("%w", err)
+		}
+		outcome.Backup = harness.Shown(backup)
+	}
+
+	_, err = fmt.Fprintln(d.stdout, fitting{d.stdout}.Wrap(result.Describe(outcome)))
+	if needsWriting && result.Sheet != nil {
+		err = errors.Join(err, usage("%s is a workbook, which paxbank does not write: make these changes yourself", p.ExpectedPath))
+	}
+	return codeOf(err), err
+}
+
+// refuseOtherBank keeps a forgotten flag from turning right rows into wrong ones.
+func (c *expectCommand) refuseOtherBank(d *cli, p *plan.Plan) error {
+	m := p.OtherBank()
+	if m == nil || m.Asked || c.NewBank {
 		return nil
-	})
-	if err != nil {
-		return code, err
 	}
-	update, err := updater.Apply(p.ExpectedPath, old)
-	if err != nil {
-		return check.ExitUsage, usage("%w\n%s was not changed. Correct these rows, or delete them", err, p.ExpectedPath)
-	}
-
-	if len(update.Changes) > 0 || isNew {
-		if err := replaceFile(p.ExpectedPath, update.Text); err != nil {
-			return check.ExitUsage, usage("%s cannot be written, and was not changed: %w", p.ExpectedPath, err)
-		}
-	}
-	_, err = fmt.Fprintln(d.stdout, fitting{d.stdout}.Wrap(describeUpdate(p.ExpectedPath, update, isNew)))
-	return check.ExitPass, err
+	d.note("%s", p.Bank)
+	again := slices.Concat([]string{invoked.Command()}, d.args[:1], []string{"--new-bank"}, d.args[1:])
+	return usage("%s %s, so it was not changed.\n%s\n  To rewrite the file for this bank:\n    %s",
+		p.ExpectedPath, m.Summary(), c.UseBankOfFile(p, m), escape.CommandLine(again))
 }
 
-// replaceFile replaces the content of a user's file in one step. It keeps the permissions, and follows a link.
-func replaceFile(path string, data []byte) error {
-	target, err := filepath.EvalSymlinks(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return atomicfile.WriteBytes(path, 0o666, data)
-	}
-	if err != nil {
-		return err
+// maxCellsInAdvice is how many cells of a workbook the end of a run names.
+const maxCellsInAdvice = 3
+
+// remedyForRows says how to correct the wrong rows that a run has found. o has the flags and the rules of the run.
+func remedyForRows(p *plan.Plan, o *plan.Options) string {
+	if m := p.OtherBank(); m != nil {
+		return "The expected file " + m.Summary() + ".\n" + o.UseBankOfFile(p, m)
 	}
 
-	// A rename would also replace a file that its owner has made read-only.
-	file, err := os.OpenFile(target, os.O_WRONLY, 0)
-	if err != nil {
-		return err
+	command := o.UpdateLine(p)
+	if !p.InWorkbook() {
+		return "To correct the file: " + command
 	}
-	info, err := file.Stat()
-	if err := errors.Join(err, file.Close()); err != nil {
-		return err
-	}
-	return atomicfile.WriteBytes(target, info.Mode().Perm(), data)
-}
-
-// describeUpdate shows the changes like a diff, and sums them up.
-func describeUpdate(path string, update *rows.Update, isNew bool) string {
-	var lines, added []string
-	changed, removed := 0, 0
-	for _, c := range update.Changes {
-		place := fmt.Sprintf("%s:%d: ", filepath.Base(path), c.Line)
-		switch {
-		case c.Before == "":
-			added = append(added, "  + "+c.After)
-		case c.After == "":
-			lines, removed = append(lines, place+"removed, because "+c.About, "  - "+c.Before), removed+1
-		default:
-			lines, changed = append(lines, place+c.About, "  - "+c.Before, "  + "+c.After), changed+1
+	result, err := updating.Compute(&rows.Updater{Plan: p}, p, *o.Use)
+	if err == nil && o.Sets == "" {
+		if cells := result.CellsToChange(); len(cells) > 0 && len(cells) <= maxCellsInAdvice {
+			return fmt.Sprintf("To correct the workbook, in the sheet %q: %s.", result.Sheet.Name, strings.Join(cells, "; "))
 		}
 	}
-
-	if len(added) > 0 {
-		lines = append(append(lines, "New rows, each worth 1 point:"), added[:min(len(added), maxAddedShown)]...)
-	}
-	if more := len(added) - maxAddedShown; more > 0 {
-		lines = append(lines, fmt.Sprintf("  and %d more", more))
-	}
-	if strings.ContainsAny(strings.Join(added, ""), "@|") {
-		lines = append(lines, "3@n1 is item 3 on node n1, and 7|9 accepts either value. A role such as c1.leader or c1.follower1 "+
-			"is the node that has this role when the set begins; followers are counted in the order of the nodes.")
-	}
-
-	switch {
-	case isNew:
-		lines = append(lines, fmt.Sprintf("Wrote %s with %s.", path, format.Count(len(added), "row")))
-	case len(update.Changes) == 0:
-		lines = append(lines, path+" is up to date.")
-	default:
-		lines = append(lines, fmt.Sprintf("Updated %s: %s changed, %d removed, %d added.",
-			path, format.Count(changed, "row"), removed, len(added)))
-	}
-	if update.Unlisted > 0 {
-		lines = append(lines, fmt.Sprintf("The test set has %s that this file does not list, such as outcomes, reads and the balances on failed nodes. That is fine: "+
-			"every run checks them anyway. To list them and give them points, add --all-rows.", format.Count(update.Unlisted, "result")))
-	}
-
-	for i := range lines {
-		lines[i] = escape.Text(lines[i])
-	}
-	return strings.Join(lines, "\n")
+	return "To list the cells that need a correction: " + command
 }

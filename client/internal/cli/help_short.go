@@ -36,6 +36,7 @@ var usualFlags = map[string][]usualFlag{
 		{"--restarts", "Also restart nodes."}, {"--like FILE", "Only sets like those of the course's test file."}, courseFlag},
 	"view": {{"--export FILE", "Write the traces to a file instead."}},
 	"expect": {{"--update", "Write the expected file, or bring it up to date."}, {"--all-rows", "With --update: add the rows that the file lacks."},
+		{"--dry-run", "With --update: only show the changes."}, {"--points N", "With --update: spread N points over the rows."},
 		{"--why", "Give the reason for each result."}, setsFlag},
 	"diff":    {{"--a CMD", "Starts a node of bank A (default: reference server)."}, {"--b CMD", "Starts a node of bank B (default: as in paxbank.yaml)."}, setsFlag},
 	"adapter": {{"--id ID", "Which node of the bank this is."}, {"--listen ADDRESS", "Address to serve on."}, {"--data DIR", "Directory for the node's files."}},

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/project"
 )
 
@@ -33,6 +34,17 @@ func findProject() (*project.Project, error) {
 			return p, nil
 		}
 	}
+}
+
+// programOf returns the kind of bank that a project names. p may be nil.
+func programOf(p *project.Project) choice.Program {
+	switch {
+	case p == nil:
+		return choice.Reference
+	case p.Node == "" && p.Console != "":
+		return choice.Console
+	}
+	return choice.Nodes
 }
 
 // projectDir returns the directory of findProject, or else the working directory.

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime/debug"
 	"slices"
+	"sync"
 	"time"
 
 	"paxbank/client/check"
@@ -206,7 +207,7 @@ func (x *execution) end(res *harness.Result) error {
 	file := harness.Shown(filepath.Join(res.Dir, report.HTMLFile))
 	x.screen.Waited = time.Since(x.began)
 	x.screen.Shrink = x.shrinkLine
-	x.screen.Update = updateLine(x.plan.Path, &x.flags.Options, x.flags.Order, x.flags.Semantics)
+	x.screen.Remedy = sync.OnceValue(func() string { return remedyForRows(x.plan, &x.flags.Options) })
 	if !x.flags.prints("all") {
 		return x.screen.End(&res.Run, &verdict, x.repeatLine, file)
 	}

@@ -13,6 +13,7 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/rows"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/report"
@@ -56,6 +57,7 @@ func (r *runOfFiles) readFiles() error {
 		return err
 	}
 	r.flags.Options = *options
+	r.flags.Use = r.flags.question()
 	if r.plans, err = r.d.plans(&r.flags.Options, r.flags.TestSets); err != nil {
 		return err
 	}
@@ -67,6 +69,21 @@ func (r *runOfFiles) readFiles() error {
 		p.Warn(rows.Warnings(p, r.flags.Order))
 	}
 	return nil
+}
+
+// question returns what the command line says about the rules of the run.
+func (c *runCommand) question() *choice.Question {
+	q := &choice.Question{Flags: choice.Source{Order: c.Order, Semantics: c.Semantics}}
+	own, _ := findProject() // an error is reported when the files are read
+	switch {
+	case c.Console != "":
+		q.Program = choice.Console
+	case c.Attach || c.NodeCmd != "":
+		q.Program = choice.Nodes
+	case !c.Server && !c.EarlyRelease:
+		q.Program = programOf(own)
+	}
+	return q
 }
 
 // chooseBank finds the nodes or the console to run, and builds them.

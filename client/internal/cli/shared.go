@@ -103,9 +103,10 @@ func (d *cli) plans(o *plan.Options, paths []string) ([]*plan.Plan, error) {
 	}, paths)
 }
 
-// ownCourse sets the default course to the one that the project's paxbank.yaml names.
+// ownCourse adds what the project's paxbank.yaml says: the default course, and the kind of bank.
 func ownCourse(o *plan.Options) error {
 	p, err := findProject()
+	o.OwnProgram = programOf(p)
 	if p == nil || p.Course == "" {
 		return err
 	}

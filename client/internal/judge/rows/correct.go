@@ -3,6 +3,7 @@ package rows
 import (
 	"encoding/csv"
 	"slices"
+	"strconv"
 	"strings"
 
 	"paxbank/client/internal/judge"
@@ -23,6 +24,9 @@ import (
 type predictedSet struct {
 	set         *plan.Set
 	feasibility *judge.Feasibility // says which results a correct bank can give
+	// wider is the same under the wider rules of the user's bank, or nil.
+	wider       *judge.Feasibility
+	itemsByName map[string]int64
 	results     []*predictedResult
 	byKey       map[resultKey]*predictedResult
 	hasRows     bool // the old file has rows for this set
@@ -37,16 +41,31 @@ type predictedResult struct {
 	listed                  bool // the file has a row for it
 }
 
-func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expectation) *predictedSet {
+// mayMeet reports whether one of the alternatives of a result, such as 7|9, meets a row.
+func (result *predictedResult) mayMeet(row *testset.Expectation) bool {
+	return slices.ContainsFunc(strings.Split(result.expected, "|"), func(alternative string) bool {
+		if number, err := strconv.ParseFloat(alternative, 64); err == nil {
+			return row.Holds(number)
+		}
+		return alternative == row.Expected || row.HoldsOutcome(outcome.Outcome(alternative))
+	})
+}
+
+func feasibilityOf(set *plan.Set, rules outcome.Rules, predicted *oracle.Expectation) *judge.Feasibility {
 	options := predicted.Options()
 	// This is the record of the set before it has run: it has the commands and the rules, but no results.
 	blank := &record.Set{
 		Set: set.Set, Topology: set.Topology, StartBalances: options.Start,
 		Order: options.Order, Semantics: options.Semantics, Rules: rules,
 	}
+	return judge.NewFeasibility(blank, predicted)
+}
+
+func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expectation) *predictedSet {
 	s := &predictedSet{
 		set:         set,
-		feasibility: judge.NewFeasibility(blank, predicted),
+		feasibility: feasibilityOf(set, rules, predicted),
+		itemsByName: set.Topology.ItemsByName(),
 		byKey:       map[resultKey]*predictedResult{},
 	}
 
@@ -59,6 +78,11 @@ func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expec
 		s.byKey[resultKey{result.check, result.target}] = result
 	}
 	return s
+}
+
+// isWrong reports whether no correct bank meets a row.
+func (s *predictedSet) isWrong(row *testset.Expectation) bool {
+	return s.feasibility.Impossible(row) != "" && (s.wider == nil || s.wider.Impossible(row) != "")
 }
 
 // unlisted returns the predicted results that have no row in the file.
@@ -95,8 +119,7 @@ func (s *predictedSet) correctIfWrong(row *fileRow) {
 	written := s.withNodes(row)
 	results := s.resultsFor(written)
 
-	isWrong, hasNoResult := s.feasibility.Impossible(written) != "", written.Conditions == nil
-	if isWrong || hasNoResult {
+	if hasNoResult := written.Conditions == nil; hasNoResult || s.isWrong(written) {
 		results = s.correct(row, written, results)
 	}
 	for _, result := range results {
@@ -115,7 +138,7 @@ func (s *predictedSet) correct(
 	} else {
 		row.whyStale = "the read has no value: " + s.feasibility.Impossible(written)
 	}
-	if len(results) == 0 || written.TargetAll {
+	if len(results) == 0 || written.TargetAll || !rowkind.Of(written.Check).Target.NamesCommands() {
 		return results
 	}
 
@@ -130,7 +153,7 @@ func (s *predictedSet) correct(
 
 // resultsFor returns the predicted results that a row of the file stands for.
 func (s *predictedSet) resultsFor(row *testset.Expectation) (results []*predictedResult) {
-	if result := s.byKey[resultKey{row.Check, row.Target}]; result != nil {
+	if result := s.byKey[resultKey{row.Check, withItemNumber(row.Target, s.itemsByName)}]; result != nil {
 		return []*predictedResult{result}
 	}
 

@@ -37,7 +37,7 @@ func (s *predictedSet) followShiftedLines(allRows []*fileRow) {
 
 	// A row is wrong if no correct bank meets it. A single wrong row proves no shift, because it would also fit some
 	// other line by chance.
-	isWrong := func(row *fileRow) bool { return s.feasibility.Impossible(&row.written) != "" }
+	isWrong := func(row *fileRow) bool { return s.isWrong(&row.written) }
 	wrongAmongSeveral := len(rows) > 1 && slices.ContainsFunc(rows, isWrong)
 	if !someRowIsStale && !wrongAmongSeveral {
 		return
@@ -62,7 +62,7 @@ func (s *predictedSet) resultAfterShift(row *fileRow, shift int) *predictedResul
 	shifted := row.written
 	shifted.TargetLine += shift
 
-	if results := s.resultsFor(&shifted); len(results) == 1 && s.feasibility.Impossible(&shifted) == "" {
+	if results := s.resultsFor(&shifted); len(results) == 1 && !s.isWrong(&shifted) {
 		return results[0]
 	}
 	return nil

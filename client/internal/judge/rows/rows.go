@@ -44,6 +44,17 @@ func Warnings(p *plan.Plan, order string) (warnings []string) {
 	return warnings
 }
 
+// Wrong describes each expected row of a plan that no correct bank meets under the given rules.
+func Wrong(p *plan.Plan, order, semantics string) (descriptions []string) {
+	doubts := findDoubts(p, order, semantics)
+	for _, line := range slices.Sorted(maps.Keys(doubts)) {
+		if d := doubts[line]; d.impossible {
+			descriptions = append(descriptions, fmt.Sprintf("%s:%d: in set %d, %s", filepath.Base(p.ExpectedPath), line, d.set, d.reason))
+		}
+	}
+	return descriptions
+}
+
 // describeDoubt says what speaks against a row, given the doubts about it for the reference server and for any bank.
 func describeDoubt(forReference, forAnyBank doubt) string {
 	say := func(claim string, d doubt) string { return fmt.Sprintf("in set %d, %s: %s", d.set, claim, d.reason) }
@@ -57,7 +68,7 @@ func describeDoubt(forReference, forAnyBank doubt) string {
 	return say("this row is wrong", forAnyBank)
 }
 
-// doubt is what speaks against a row, in the first set in which anything does.
+// doubt is what speaks against a row, in the first set in which it is wrong, or else uncertain.
 type doubt struct {
 	set    int
 	reason string
@@ -96,7 +107,9 @@ func findDoubts(p *plan.Plan, order, semantics string) map[int]doubt {
 			whyImpossible := feasibility.Impossible(&row)
 			if reason := cmp.Or(whyImpossible, feasibility.Uncertain(&row)); reason != "" {
 				inThisSet := doubt{set: set.Number, reason: reason, impossible: whyImpossible != ""}
-				doubts[row.Line] = cmp.Or(doubts[row.Line], inThisSet) // a doubt from an earlier set stays
+				if earlier, exists := doubts[row.Line]; !exists || inThisSet.impossible && !earlier.impossible {
+					doubts[row.Line] = inThisSet
+				}
 			}
 		}
 	}

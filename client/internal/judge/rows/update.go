@@ -1,14 +1,16 @@
 package rows
 
 import (
-	"cmp"
+	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/internal/reading/table"
 	"paxbank/client/oracle"
@@ -20,8 +22,8 @@ import (
 // This file brings an expected file up to date after its test set was edited. An expected file is a CSV file whose rows
 // say which results a test set must give, as in `1,outcome,"(1, 2, 5)",committed`: set, check, target and result.
 //
-// The file is edited in place, so that the user's points, comments and layout stay. A row that no correct bank meets
-// gets the predicted result. A row that is stale, because it no longer fits the test set, is removed.
+// It decides what becomes of each row, and rewrite.go then edits the text. A row that no correct bank meets gets the
+// predicted result. A row that is stale, because it no longer fits the test set, is removed.
 
 // Header is the first line of a new expected file.
 const Header = "Set Number,Check,Target,Expected,Points\n"
@@ -29,16 +31,12 @@ const Header = "Set Number,Check,Target,Expected,Points\n"
 // Update is an expected file that was brought up to date.
 type Update struct {
 	Text    []byte
+	Moves   []Move
 	Changes []Change
-	// Unlisted is the number of predicted results that have no row, because the user has not chosen them.
-	Unlisted int
-}
-
-// Change is one row that was changed, removed (After is "") or added (Before is "").
-type Change struct {
-	Line          int // in the old file, or 0
-	About         string
-	Before, After string
+	// Unlisted describes the predicted results that have no row, because the user has not chosen them.
+	Unlisted []string
+	// PointsBefore and PointsAfter are what all rows are worth together.
+	PointsBefore, PointsAfter float64
 }
 
 // Updater brings an expected file up to date. Give it the prediction of each set with Add, and then call Apply.
@@ -47,13 +45,35 @@ type Updater struct {
 	Plan *plan.Plan
 	// AllRows adds a row for every predicted result that has none.
 	AllRows bool
+	// Points is the total to spread over the rows. With 0, every row keeps its points.
+	Points float64
+	// Stamp is the bank to name in the file's comment. With nil, no comment is written.
+	Stamp *choice.Stamp
 
-	sets []*predictedSet
+	sets map[int]*predictedSet // by number
 }
 
-// Add takes the prediction for one set of the plan.
+// Add takes the prediction for one set of the plan. New and corrected rows get its results.
 func (u *Updater) Add(set *plan.Set, predicted *oracle.Expectation) {
-	u.sets = append(u.sets, newPredictedSet(set, u.Plan.Rules, predicted))
+	if u.sets == nil {
+		u.sets = map[int]*predictedSet{}
+	}
+	u.sets[set.Number] = newPredictedSet(set, u.Plan.Rules, predicted)
+}
+
+// Allow takes a second prediction for a set that was added, under wider rules. A row that it allows stays too.
+func (u *Updater) Allow(set *plan.Set, predicted *oracle.Expectation) {
+	u.sets[set.Number].wider = feasibilityOf(set, u.Plan.Rules, predicted)
+}
+
+// predicted returns the sets that were added, in the order of the plan.
+func (u *Updater) predicted() (sets []*predictedSet) {
+	for i := range u.Plan.Sets {
+		if set := u.sets[u.Plan.Sets[i].Number]; set != nil {
+			sets = append(sets, set)
+		}
+	}
+	return sets
 }
 
 // Apply returns the old file with the right results. A row that a correct bank can meet stays as it is, and so do
@@ -62,34 +82,34 @@ func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 	if strings.TrimSpace(string(old)) == "" {
 		old = []byte(Header)
 	}
-	rows, layout, err := readRows(u.Plan, name, old)
+	file, err := readFile(u.Plan, name, old)
 	if err != nil {
 		return nil, err
 	}
+	update := &Update{PointsBefore: total(u.shares(file.rows))}
 
-	// First decide what becomes of each row.
-	rowsOfSet := map[int][]*fileRow{}
-	for _, row := range rows {
-		rowsOfSet[setOf(&row.written)] = append(rowsOfSet[setOf(&row.written)], row)
+	if update.Moves, err = u.followRenumberedSets(file); err != nil {
+		return nil, err
 	}
-	for _, set := range u.sets {
-		set.updateRows(rowsOfSet[set.set.Number])
-	}
-	for _, row := range rowsOfSet[everySet] {
-		u.updateRowForAllSets(row)
-	}
+	u.correctRows(file.rows)
 
-	// Then edit the text.
-	editor := table.NewEditor(old, layout.Delimiter)
-	update := &Update{Changes: u.rewriteRows(editor, layout, rows)}
-
-	wantsAllRows := u.AllRows || len(rows) == 0 || u.listsEveryResult()
-	if hasTargetColumn := layout.Target != 0; wantsAllRows && hasTargetColumn {
-		update.Changes = append(update.Changes, u.appendUnlisted(editor, layout)...)
+	listsAll := u.shouldListAll(file) && file.layout.Target != 0
+	if listsAll {
+		file.added = u.unlistedRows()
 	} else {
-		update.Unlisted = u.countUnlisted()
+		update.Unlisted = lists.Map(u.unlistedRows(), (*fileRow).describe)
 	}
-	update.Text = editor.Bytes()
+
+	staying := slices.Concat(lists.Filtered(file.rows, func(row *fileRow) bool { return !row.removed }), file.added)
+	if err := u.spreadPoints(file, staying); err != nil {
+		return nil, err
+	}
+	update.PointsAfter = total(u.shares(staying))
+
+	comment := u.comment(staying, listsAll || len(update.Unlisted) == 0 && u.hasAllSets())
+	if update.Text, update.Changes, err = file.rewrite(comment); err != nil {
+		return nil, err
+	}
 
 	// What replaces the user's file must be readable, whatever form that file had.
 	if _, err := testset.ParseExpected(name, update.Text); err != nil {
@@ -98,31 +118,113 @@ func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 	return update, nil
 }
 
-// fileRow is a row of the old file, with what becomes of it.
+// expectedFile is the old file, with the rows that it gets.
+type expectedFile struct {
+	name   string
+	text   []byte
+	layout table.Layout
+	rows   []*fileRow
+	added  []*fileRow
+
+	// comment says which bank the file is for. commentLine is 0 if it has none.
+	comment     string
+	commentLine int
+}
+
+// fileRow is a row of the old file, with what becomes of it, or a new row.
 type fileRow struct {
+	// written has the new set number, if the set was renumbered.
 	written testset.Expectation
 	cells   []table.Cell
+	// isMoved: its set was renumbered.
+	isMoved bool
 
 	// whyStale says why the row does not fit the test set any more, or is "".
 	whyStale               string
+	removed                bool
 	newTarget, newExpected string
+	newPoints              float64
 }
 
-// readRows returns the rows of an expected file, including those that no longer fit the plan, and the file's columns.
-func readRows(p *plan.Plan, name string, text []byte) (rows []*fileRow, layout table.Layout, err error) {
+// readFile reads an expected file, including the rows that no longer fit the plan.
+func readFile(p *plan.Plan, name string, text []byte) (file *expectedFile, err error) {
 	topologies := map[int]*topology.Topology{}
 	for i := range p.Sets {
 		topologies[p.Sets[i].Number] = p.Sets[i].Topology
 	}
 	topologyOfSet := func(number int) *topology.Topology { return topologies[number] }
 
+	file = &expectedFile{name: name, text: text}
+	file.comment, file.commentLine = table.FindComment(text, choice.StampPrefix)
 	addRow := func(row testset.Expectation, cells []table.Cell, whyStale string) {
-		rows = append(rows, &fileRow{
-			written: row, cells: cells, whyStale: whyStale, newTarget: row.Target, newExpected: row.Expected,
+		file.rows = append(file.rows, &fileRow{
+			written: row, cells: cells, whyStale: whyStale,
+			newTarget: row.Target, newExpected: row.Expected, newPoints: row.Points,
 		})
 	}
-	layout, err = p.File.ScanExpected(name, text, topologyOfSet, addRow)
-	return rows, layout, err
+	file.layout, err = p.File.ScanExpected(name, text, topologyOfSet, addRow)
+	return file, err
+}
+
+// followRenumberedSets gives the rows the numbers that their sets have now.
+func (u *Updater) followRenumberedSets(file *expectedFile) ([]Move, error) {
+	moves := u.findMoves(file.rows)
+	if moves == nil {
+		return nil, nil
+	}
+	if !u.hasAllSets() {
+		return nil, errors.New("the sets seem to be renumbered, and rows can follow them only if all are updated: leave --sets out")
+	}
+
+	newNumbers := map[int]int{}
+	for _, move := range moves {
+		if move.To != move.From {
+			newNumbers[move.From] = move.To
+		}
+	}
+
+	// Only the reader can look a row's target up in its new set. So it gets the text with the new numbers.
+	text, err := file.withSetNumbers(newNumbers)
+	if err != nil {
+		return nil, err
+	}
+	renumbered, err := readFile(u.Plan, file.name, text)
+	if err != nil {
+		return nil, err
+	}
+
+	for i, row := range file.rows {
+		switch number, isMoved := newNumbers[setOf(&row.written)]; {
+		case number == gone:
+			row.whyStale = fmt.Sprintf("the set that had the number %d is gone", row.written.Set)
+			row.removed = true
+		case isMoved:
+			cells := row.cells
+			*row = *renumbered.rows[i]
+			row.cells, row.isMoved = cells, true
+		}
+	}
+	return slices.DeleteFunc(moves, func(move Move) bool { return move.To == gone }), nil
+}
+
+// correctRows corrects the rows that no correct bank meets, and marks the stale ones as removed.
+func (u *Updater) correctRows(rows []*fileRow) {
+	rowsOfSet := map[int][]*fileRow{}
+	for _, row := range rows {
+		if !row.removed {
+			rowsOfSet[setOf(&row.written)] = append(rowsOfSet[setOf(&row.written)], row)
+		}
+	}
+	for _, number := range slices.Sorted(maps.Keys(u.sets)) {
+		u.sets[number].updateRows(rowsOfSet[number])
+	}
+	for _, row := range rowsOfSet[everySet] {
+		u.updateRowForAllSets(row)
+	}
+
+	for _, row := range rows {
+		row.removed = row.whyStale != "" && u.isSelected(&row.written)
+	}
 }
 
 // updateRowForAllSets corrects a row whose set number is *, so that it allows the right results of every set. It does
@@ -134,10 +236,10 @@ func (u *Updater) updateRowForAllSets(row *fileRow) {
 
 	var results []string
 	isWrong := false
-	for _, set := range u.sets {
+	for _, set := range u.predicted() {
 		inSet := set.withNodes(row)
 		if possible := set.feasibility.Results(inSet); len(possible) > 0 {
-			isWrong = isWrong || set.feasibility.Impossible(inSet) != ""
+			isWrong = isWrong || set.isWrong(inSet)
 			results = append(results, possible...)
 		}
 	}
@@ -149,92 +251,97 @@ func (u *Updater) updateRowForAllSets(row *fileRow) {
 	}
 }
 
-// rewriteRows removes the stale rows from a file, and writes the new targets and results into the others.
-func (u *Updater) rewriteRows(editor *table.Editor, layout table.Layout, rows []*fileRow) (changes []Change) {
-	// An empty set number means the number of the row above. So the number of a removed row moves down to the next row.
-	inheritedNumber := ""
+// hasAllSets reports whether the flag --sets has left no set out.
+func (u *Updater) hasAllSets() bool { return len(u.Plan.Sets) == len(u.Plan.File.Sets) }
 
-	for _, row := range rows {
-		written := &row.written
-		before, number := editor.Text(row.cells), layout.Set.Of(row.cells).Text
-
-		if row.whyStale != "" && u.isSelected(written) {
-			editor.Remove(row.cells)
-			changes = append(changes, Change{Line: written.Line, About: row.whyStale, Before: before})
-			inheritedNumber = cmp.Or(number, inheritedNumber)
-			continue
-		}
-
-		texts := row.changedCells(layout)
-		if number == "" && inheritedNumber != "" {
-			texts[layout.Set] = inheritedNumber
-		}
-		inheritedNumber = ""
-
-		editor.Replace(row.cells, texts)
-		if after := editor.Text(row.cells); after != before {
-			about := describeRow(setOf(written), written.Check, written.Target)
-			changes = append(changes, Change{Line: written.Line, About: about, Before: before, After: after})
-		}
-	}
-	return changes
-}
-
-// changedCells returns the new texts of those cells of a row that differ from the old file.
-func (row *fileRow) changedCells(layout table.Layout) map[table.Column]string {
-	texts := map[table.Column]string{}
-	if row.newTarget != row.written.Target {
-		texts[layout.Target] = row.newTarget
-	}
-	if row.newExpected != row.written.Expected {
-		texts[layout.Expected] = row.newExpected
-	}
-	return texts
-}
-
-// isSelected reports whether a row belongs to a set of the plan. The flag --sets may have left its set out.
+// isSelected reports whether a row belongs to a set of the plan.
 func (u *Updater) isSelected(row *testset.Expectation) bool {
-	hasAllSets := len(u.Plan.Sets) == len(u.Plan.File.Sets)
-	return hasAllSets || slices.ContainsFunc(u.Plan.Sets, func(set plan.Set) bool { return set.Number == setOf(row) })
+	return u.hasAllSets() || slices.ContainsFunc(u.Plan.Sets, func(set plan.Set) bool { return set.Number == setOf(row) })
 }
 
-// listsEveryResult reports whether each set that has rows has one for every predicted result. If the file lists only
-// some results, the user has chosen them, and further rows would change what the file is worth.
-func (u *Updater) listsEveryResult() bool {
-	withRows := lists.Filtered(u.sets, func(set *predictedSet) bool { return set.hasRows })
+// shouldListAll reports whether the results without a row get one. They do if the file listed every result before the
+// test set was edited. Otherwise the user has chosen its rows, and further ones would change what it is worth.
+func (u *Updater) shouldListAll(file *expectedFile) bool {
+	if u.AllRows || len(file.rows) == 0 {
+		return true
+	}
+	if stamp := choice.ParseStamp(file.comment); stamp != nil {
+		noneWasDeleted := countPredicted(file.rows) >= stamp.AllResults
+		return stamp.AllResults > 0 && noneWasDeleted
+	}
+
+	// A file without a comment shows it only by its sets that have rows.
+	withRows := lists.Filtered(u.predicted(), func(set *predictedSet) bool { return set.hasRows })
 	return len(withRows) > 0 && lists.All(withRows, func(set *predictedSet) bool { return len(set.unlisted()) == 0 })
 }
 
-// countUnlisted returns how many predicted results have no row.
-func (u *Updater) countUnlisted() (count int) {
-	for _, set := range u.sets {
-		count += len(set.unlisted())
-	}
-	return count
+func countPredicted(rows []*fileRow) int {
+	return lists.Count(rows, func(row *fileRow) bool { return rowkind.IsPredicted(row.written.Check) })
 }
 
-// appendUnlisted appends a row worth one point for each predicted result that has no row.
-func (u *Updater) appendUnlisted(editor *table.Editor, layout table.Layout) (changes []Change) {
-	for _, set := range u.sets {
-		number := set.set.Number
+// unlistedRows returns a row worth one point for each predicted result that has none.
+func (u *Updater) unlistedRows() (rows []*fileRow) {
+	for _, set := range u.predicted() {
 		for _, result := range set.unlisted() {
-			text := editor.Append(map[table.Column]string{
-				layout.Set:      strconv.Itoa(number),
-				layout.Check:    result.check,
-				layout.Target:   result.target,
-				layout.Expected: result.expected,
-				layout.Points:   "1",
+			rows = append(rows, &fileRow{
+				written:   testset.Expectation{Set: set.set.Number, Check: result.check, Target: result.target},
+				newTarget: result.target, newExpected: result.expected, newPoints: 1,
 			})
-			changes = append(changes, Change{About: describeRow(number, result.check, result.target), After: text})
 		}
 	}
-	return changes
+	return rows
 }
 
-// describeRow says in words what a row is about, such as "balance of item 3 in set 2". set may be everySet.
-func describeRow(set int, check, target string) string {
-	if set == everySet {
-		return judge.RowSubject(check, target) + " in every set"
+// shares returns the points of some rows. A row for every set earns its points in each.
+func (u *Updater) shares(rows []*fileRow) []share {
+	return lists.Map(rows, func(row *fileRow) share {
+		if row.written.AllSets {
+			return share{&row.newPoints, len(u.Plan.File.Sets)}
+		}
+		return share{&row.newPoints, 1}
+	})
+}
+
+// spreadPoints spreads u.Points over the rows of the new file.
+func (u *Updater) spreadPoints(file *expectedFile, rows []*fileRow) error {
+	if u.Points == 0 || len(rows) == 0 {
+		return nil
 	}
-	return fmt.Sprintf("%s in set %d", judge.RowSubject(check, target), set)
+	if file.layout.Points == 0 {
+		return errors.New("--points needs a column for the points: add the title Points to the header")
+	}
+
+	// A new row is worth as much as an average old one.
+	if old := rows[:len(rows)-len(file.added)]; len(old) > 0 {
+		sum := 0.0
+		for _, row := range old {
+			sum += row.newPoints
+		}
+		for _, row := range file.added {
+			row.newPoints = sum / float64(len(old))
+		}
+	}
+	spread(u.shares(rows), u.Points)
+	return nil
+}
+
+// comment returns the line that says which bank the new file is for, or "".
+func (u *Updater) comment(rows []*fileRow, listsAll bool) string {
+	if u.Stamp == nil {
+		return ""
+	}
+	stamp := *u.Stamp
+	if listsAll {
+		stamp.AllResults = countPredicted(rows)
+	}
+	return stamp.Comment()
+}
+
+// describe says in words what a row is about, such as "balance of item 3 in set 2".
+func (row *fileRow) describe() string {
+	subject := judge.RowSubject(row.written.Check, row.written.Target)
+	if row.written.AllSets {
+		return subject + " in every set"
+	}
+	return subject + " in set " + strconv.Itoa(row.written.Set)
 }

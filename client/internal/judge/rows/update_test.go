@@ -40,7 +40,7 @@ func TestUpdate(t *testing.T) {
 		"a new file": {sets: pay, want: full},
 		"points, comments, limits and the choice of rows stay": {sets: pay + "2,(3)\n",
 			old:  "# mine\n1, balance, 1, 7, 2.5 # why\n\n1,p99,,<=5s,3\n1,balance,2,>=11,1",
-			want: "# mine\n1, balance, 1, 6, 2.5 # why\n\n1,p99,,<=5s,3\n1,balance,2,>=11,1\n"},
+			want: "# mine\n1, balance, 1, 6, 2.5 # why\n\n1,p99,,<=5s,3\n1,balance,2,>=11,1"},
 		"a complete file gets the rows of a new set": {sets: pay + "2,(3)\n",
 			old: full, want: full + "2,value,(3),10,1\n2,balance,3,10,1\n"},
 		"a file of limits stays one": {sets: pay, old: "*,p99,,<=5s\n", want: "*,p99,,<=5s\n"},
@@ -70,6 +70,15 @@ func TestUpdate(t *testing.T) {
 			want: "\ufeffNotes;Expected;Set;Check;Target\r\n\"ü\r\nx\";\"6\";1;balance;1\r\n"},
 		"other sets than the selected stay": {sets: pay + "2,(1)\n", selection: "1",
 			old: "1,balance,1,0\n2,value,(7),0\n", want: "1,balance,1,6\n2,value,(7),0\n"},
+		"rows follow their sets, and limits follow their neighbours": {sets: "1,(9)\n2,\"(1, 2, 4)\"\n3,(5)\n4,(7)\n",
+			old:  "Set 1,balance,1,6,2\n,p99,,<=1s\n2,max,,<=2s\n3,value,(7),10\n",
+			want: "Set 2,balance,1,6,2\n,p99,,<=1s\n3,max,,<=2s\n4,value,(7),10\n"},
+		"the rows of a deleted set do not go to the next": {sets: "1,(7)\n",
+			old: "1,balance,1,6,2\n1,p99,,<=1s\n2,value,(7),10\n", want: "1,value,(7),10\n"},
+		"equal sets keep their order": {sets: "1,(9)\n2,(1)\n3,(1)\n",
+			old: "1,value,(1),10,2\n2,value,(1),10,3\n", want: "2,value,(1),10,2\n3,value,(1),10,3\n"},
+		"a typing mistake is no sign of another set": {sets: pay + "2,\"(1, 2, 2)\"\n",
+			old: "1,balance,1,8\n", want: "1,balance,1,6\n"},
 		"a set that is not predicted stays": {sets: pay + "2,Wait(1s)\n",
 			old: "1,balance,1,0\n2,balance,1,0\n", want: "1,balance,1,6\n2,balance,1,0\n"},
 	} {
@@ -85,6 +94,25 @@ func TestUpdate(t *testing.T) {
 				t.Errorf("a second update gives %+v, %v", again, err)
 			}
 		})
+	}
+}
+
+func TestRenumberedSetsAreNotUpdatedInPart(t *testing.T) {
+	if _, err := update(t, "1,(9)\n2,(1)\n", "1", "1,value,(1),10\n"); err == nil || !strings.Contains(err.Error(), "leave --sets out") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestPointsAreSpread(t *testing.T) {
+	p := planOf(t, t.TempDir(), draft{{"(1)"}, {"(1)"}}, nil)
+	for old, want := range map[string]string{
+		"1,p99,,<=1s,1\n1,max,,<=1s,3\n1,views,,3,0\n":            "1,p99,,<=1s,5\n1,max,,<=1s,15\n1,views,,3,0\n",
+		"1,p99,,<=1s\n1,max,,\"<=1s\"\r\n1,balance,1,10 # note\n": "1,p99,,<=1s,6.67\n1,max,,\"<=1s\",6.67\r\n1,balance,1,10,6.66 # note\n",
+		"*;p99;;<=1s;0,5\n1;max;;<=1s;3\n":                        "*;p99;;<=1s;\"2,5\"\n1;max;;<=1s;15\n",
+	} {
+		if got := string(updated(t, p, []byte(old), 20).Text); !strings.HasPrefix(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }
 

@@ -57,8 +57,10 @@ type Question struct {
 	// Course is the one that a flag or a suite names, or the one beside the test set, or that of the project.
 	Course Source
 	// Beside is the topology file beside the test set.
-	Beside  Source
-	Program Program
+	Beside Source
+	// ExpectedFile has the rules that the file was written with. Only its update asks for them.
+	ExpectedFile Source
+	Program      Program
 }
 
 // Value is a value with the name of its source.
@@ -84,7 +86,7 @@ func Decide(q Question) Answer {
 	if q.Program == Console {
 		q.Course.Fault = "" // a console decides by itself how it fails a node
 	}
-	sources := []Source{q.Flags, q.Section, q.Suite, q.Course, defaults[q.Program]}
+	sources := []Source{q.Flags, q.Section, q.Suite, q.Course, q.ExpectedFile, defaults[q.Program]}
 
 	a := Answer{
 		Order:     first(sources, "--order", func(s Source) string { return s.Order }),

@@ -15,12 +15,8 @@ import (
 // decode converts a file from a spreadsheet or editor to UTF-8. Only a byte order mark is removed, which
 // editors do not count. ok is false when data is not text.
 func decode(data []byte, diag Reporter) (text string, ok bool) {
-	switch {
-	case bytes.HasPrefix(data, []byte("\xff\xfe\x00\x00")): // UTF-32, which is refused below
-	case bytes.HasPrefix(data, []byte("\xff\xfe")), unmarkedUTF16(data, 1):
-		return decodeUTF16(data, unicodes.LittleEndian, diag)
-	case bytes.HasPrefix(data, []byte("\xfe\xff")), unmarkedUTF16(data, 0):
-		return decodeUTF16(data, unicodes.BigEndian, diag)
+	if order, isUTF16 := orderOfUTF16(data); isUTF16 {
+		return decodeUTF16(data, order, diag)
 	}
 	data = bytes.TrimPrefix(data, []byte("\xef\xbb\xbf"))
 	if i := bytes.IndexByte(data, 0); i >= 0 {
@@ -33,6 +29,17 @@ func decode(data []byte, diag Reporter) (text string, ok bool) {
 		return string(data), true
 	}
 	return decodeWindows(data, diag), true
+}
+
+// orderOfUTF16 reports whether data is UTF-16, and in which order of bytes.
+func orderOfUTF16(data []byte) (order unicodes.Endianness, isUTF16 bool) {
+	switch {
+	case bytes.HasPrefix(data, []byte("\xff\xfe\x00\x00")): // UTF-32
+		return order, false
+	case bytes.HasPrefix(data, []byte("\xff\xfe")), unmarkedUTF16(data, 1):
+		return unicodes.LittleEndian, true
+	}
+	return unicodes.BigEndian, bytes.HasPrefix(data, []byte("\xfe\xff")) || unmarkedUTF16(data, 0)
 }
 
 // unmarkedUTF16 reports whether data begins with ASCII in UTF-16, whose zero bytes are at even (0) or odd (1)

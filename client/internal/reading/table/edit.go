@@ -2,9 +2,15 @@ package table
 
 import (
 	"bytes"
+	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	unicodes "golang.org/x/text/encoding/unicode"
 )
 
 // Layout is how an expected file arranges its rows.
@@ -13,39 +19,83 @@ type Layout struct {
 	Set, Check, Target, Expected, Points Column
 }
 
-// Editor changes single cells and rows of a table. All else stays as the user wrote it: comments, blanks, further
-// columns and line ends.
+// Editor changes single cells and rows of a table. All other bytes stay as they are, in any encoding.
+//
+// A file in a code page, such as Windows-1251, is never decoded. The reader counts each byte that is not UTF-8 as one
+// character, and so does package utf8. So the positions of cells hold for the bytes of the file too.
 type Editor struct {
-	lines     []string // with their line ends
+	// lines have their line ends. A line that was removed is "", so that the others keep their numbers.
+	lines     []string
 	delimiter string
 	lineEnd   string
-	mark      string // the byte order mark to write, or ""
-}
 
-const byteOrderMark = "\xef\xbb\xbf"
+	mark       string            // the byte order mark of the file, or ""
+	utf16      encoding.Encoding // nil for any other encoding
+	inCodePage bool
+}
 
 // NewEditor returns an editor for a table that Open has read without errors.
-func NewEditor(data []byte, delimiter byte) *Editor {
-	text, _ := decode(data, &errorList{})
-	e := &Editor{delimiter: string(delimiter), lineEnd: "\n"}
+func NewEditor(data []byte, delimiter byte) (*Editor, error) {
+	e := &Editor{delimiter: string(delimiter)}
+	for _, mark := range []string{"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"} {
+		if bytes.HasPrefix(data, []byte(mark)) {
+			e.mark = mark
+		}
+	}
 
-	// The result is UTF-8. A spreadsheet that saved another encoding needs the mark to see that.
-	if !bytes.Equal(data, []byte(text)) {
-		e.mark = byteOrderMark
+	text := string(data[len(e.mark):])
+	if order, isUTF16 := orderOfUTF16(data); isUTF16 {
+		e.utf16 = unicodes.UTF16(order, unicodes.IgnoreBOM)
+		text, _ = e.utf16.NewDecoder().String(text) // what is invalid is replaced, which the check below notices
 	}
-	if strings.Contains(text, "\r\n") {
-		e.lineEnd = "\r\n"
+	e.inCodePage = !utf8.ValidString(text)
+	e.lines, e.lineEnd = splitLines(text)
+
+	if !bytes.Equal(e.Bytes(), data) {
+		return nil, errors.New("it has characters that are not valid UTF-16 (save it as CSV UTF-8)")
 	}
-	text = withLineFeeds(text)
-	if !strings.HasSuffix(text, "\n") {
-		text += e.lineEnd
-	}
-	e.lines = slices.Collect(strings.Lines(text))
-	return e
+	return e, nil
 }
 
-// Replace gives cells of one row new texts. Call it at most once for a row, since it moves the cells that follow.
+// splitLines returns the lines of a text as the scanner counts them, and the line end for new ones.
+func splitLines(text string) (lines []string, lineEnd string) {
+	start := 0
+	for line := range strings.Lines(withLineFeeds(text)) {
+		lines = append(lines, text[start:start+len(line)])
+		start += len(line)
+	}
+
+	if len(lines) > 0 && strings.HasSuffix(lines[0], "\r") && !strings.HasPrefix(text[len(lines[0]):], "\n") {
+		return lines, "\r"
+	}
+	if strings.Contains(text, "\r\n") {
+		return lines, "\r\n"
+	}
+	return lines, "\n"
+}
+
+// Replace gives cells of one row new texts. A row that is too short gets further cells. Call it at most once for a
+// row, since it moves the cells that follow.
 func (e *Editor) Replace(row []Cell, texts map[Column]string) {
+	if len(texts) == 0 {
+		return
+	}
+
+	further := ""
+	for column := Column(len(row) + 1); column <= slices.Max(slices.Collect(maps.Keys(texts))); column++ {
+		further += e.delimiter + e.quote(texts[column])
+	}
+	if further != "" {
+		last := row[len(row)-1]
+		e.editCell(last, func(before, text, after string) string {
+			end := 0
+			if last.Quoted {
+				end = closingQuote(after)
+			}
+			return before + text + after[:end] + e.encode(further) + after[end:]
+		})
+	}
+
 	for i, c := range slices.Backward(row) {
 		text, changes := texts[Column(i+1)]
 		if !changes {
@@ -54,17 +104,49 @@ func (e *Editor) Replace(row []Cell, texts map[Column]string) {
 		if !c.Quoted {
 			text = e.quote(text)
 		}
-
-		lines := e.lines[c.Line-1 : c.Line+strings.Count(c.Text, "\n")]
-		line := []rune(strings.Join(lines, ""))
-		start := min(c.Column-1, len(line))
-		if c.Text == "" && strings.HasSuffix(string(line[:start]), "\r") { // the scanner has skipped the \r as a blank
-			start--
-		}
-		end := min(start+utf8.RuneCountInString(c.Text), len(line))
-		clear(lines)
-		lines[0] = string(line[:start]) + text + string(line[end:])
+		e.editCell(c, func(before, _, after string) string { return before + e.encode(text) + after })
 	}
+}
+
+// closingQuote returns the end of the quote that follows the text of a cell, perhaps after blanks.
+func closingQuote(after string) int {
+	blanks := len(after) - len(strings.TrimLeft(after, " \t"))
+	_, size := utf8.DecodeRuneInString(after[blanks:])
+	return blanks + size
+}
+
+// editCell replaces the lines of a cell by what edit makes of the cell's text, and of what stands before and after it.
+func (e *Editor) editCell(c Cell, edit func(before, text, after string) string) {
+	lines := e.lines[c.Line-1 : c.Line+strings.Count(c.Text, "\n")]
+	joined := strings.Join(lines, "")
+
+	start := offsetOf(joined, c.Column-1)
+	if c.Text == "" && strings.HasSuffix(joined[:start], "\r") { // the scanner has skipped the \r as a blank
+		start--
+	}
+	end := start + offsetOf(joined[start:], utf8.RuneCountInString(c.Text))
+
+	clear(lines)
+	lines[0] = edit(joined[:start], joined[start:end], joined[end:])
+}
+
+// offsetOf returns the number of bytes that the first characters of a text take.
+func offsetOf(text string, characters int) int {
+	for offset := range text {
+		if characters == 0 {
+			return offset
+		}
+		characters--
+	}
+	return len(text)
+}
+
+// encode writes new text, such as the name of an item, so that the reader gets it back.
+func (e *Editor) encode(text string) string {
+	if encoded, err := charmap.Windows1252.NewEncoder().String(text); e.inCodePage && err == nil {
+		return encoded
+	}
+	return text
 }
 
 // span returns the lines of a row. A quoted cell may have line breaks.
@@ -76,9 +158,9 @@ func (e *Editor) span(row []Cell) []string {
 	return e.lines[first:last]
 }
 
-// Text returns a row as it stands now, without its line end.
+// Text returns a row as it stands now, without its line end. It is for messages: ? stands for letters of a code page.
 func (e *Editor) Text(row []Cell) string {
-	return strings.TrimRight(strings.Join(e.span(row), ""), "\r\n")
+	return strings.ToValidUTF8(strings.TrimRight(strings.Join(e.span(row), ""), "\r\n"), "?")
 }
 
 // Remove removes a row.
@@ -97,9 +179,29 @@ func (e *Editor) Append(texts map[Column]string) string {
 	}
 
 	row := strings.Join(cells, e.delimiter)
-	e.lines = append(e.lines, row+e.lineEnd)
+	e.AppendLine(row)
 	return row
 }
+
+// AppendLine adds a line at the end.
+func (e *Editor) AppendLine(text string) {
+	for i, line := range slices.Backward(e.lines) {
+		if line == "" {
+			continue
+		}
+		if !strings.HasSuffix(line, "\n") && !strings.HasSuffix(line, e.lineEnd) {
+			e.lines[i] += e.lineEnd
+		}
+		if e.lineEnd == "\r" { // after a line feed, the carriage returns would no longer count as line ends
+			e.lines[i] = strings.TrimSuffix(strings.TrimSuffix(e.lines[i], "\n"), "\r") + "\r"
+		}
+		break
+	}
+	e.lines = append(e.lines, e.encode(text)+e.lineEnd)
+}
+
+// RemoveLine removes a line by its number.
+func (e *Editor) RemoveLine(number int) { e.lines[number-1] = "" }
 
 func (e *Editor) quote(text string) string {
 	if strings.ContainsAny(text, delimiters) {
@@ -109,4 +211,24 @@ func (e *Editor) quote(text string) string {
 }
 
 // Bytes returns the table with all changes.
-func (e *Editor) Bytes() []byte { return []byte(e.mark + strings.Join(e.lines, "")) }
+func (e *Editor) Bytes() []byte {
+	text := strings.Join(e.lines, "")
+	if e.utf16 != nil {
+		text, _ = e.utf16.NewEncoder().String(text) // UTF-16 has every character
+	}
+	return []byte(e.mark + text)
+}
+
+// FindComment returns the last comment of a table that begins with a prefix, and its line. The line is 0 if there is
+// none. The quotes and the empty cells that a spreadsheet adds are left out.
+func FindComment(data []byte, prefix string) (comment string, line int) {
+	text, _ := decode(data, &errorList{})
+	number := 0
+	for candidate := range strings.Lines(withLineFeeds(text)) {
+		number++
+		if candidate = strings.Trim(candidate, "\" \r\n"+delimiters); strings.HasPrefix(candidate, prefix) {
+			comment, line = candidate, number
+		}
+	}
+	return comment, line
+}

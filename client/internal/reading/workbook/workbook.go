@@ -188,6 +188,11 @@ func (s *Sheet) Address(line, column int) string {
 	if line >= 1 && line <= len(s.starts) {
 		cell, _ = slices.BinarySearch(s.starts[line-1], int32(column+1))
 	}
-	at, _ := excelize.CoordinatesToCellName(max(cell, 1), max(line, 1))
-	return s.Name + "!" + at
+	return s.Name + "!" + s.Cell(max(line, 1), max(cell, 1))
+}
+
+// Cell returns the name of a cell, such as D2. Rows and columns count from 1.
+func (*Sheet) Cell(row, column int) string {
+	name, _ := excelize.CoordinatesToCellName(column, row) // a sheet that was read has no cell out of range
+	return name
 }

@@ -1,0 +1,196 @@
+package updating
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/escape"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/rows"
+	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/support/format"
+	"paxbank/client/plan"
+	"paxbank/client/testset"
+)
+
+const (
+	// maxShown is how many changed rows, and how many added ones, an update prints. A dry run prints all. So does every
+	// update for the rows that it removes.
+	maxShown = 20
+	// maxUnlistedShown is how many of the results without a row are named.
+	maxUnlistedShown = 3
+)
+
+// Outcome is what was done with a result.
+type Outcome struct {
+	DryRun, IsNew bool
+	// SpreadsPoints: --points was given.
+	SpreadsPoints bool
+	// Backup is the copy of the old file, if that was overwritten.
+	Backup string
+}
+
+// Describe says which bank and rules an update has used, shows its changes like a diff, and sums them up.
+func (r *Result) Describe(o Outcome) string {
+	lines := []string{r.plan.Bank, r.describeRules()}
+	lines = append(lines, r.describeMoves()...)
+	if r.Sheet != nil {
+		o.DryRun = true // nothing is written
+		lines = append(lines, r.describeSheet()...)
+	} else {
+		lines = append(lines, r.describeRows(o.DryRun)...)
+	}
+
+	lines = append(lines, r.summary(o))
+	if o.SpreadsPoints {
+		lines = append(lines, r.describeSetsWithoutRows()...)
+	}
+	if o.Backup != "" && !o.IsNew {
+		lines = append(lines, "The old file is kept as "+o.Backup)
+	}
+	lines = append(lines, r.describeUnlisted()...)
+	return strings.Join(lists.Map(lines, escape.Text), "\n")
+}
+
+func (r *Result) describeRules() string {
+	order, semantics := r.rules.Order, r.rules.Semantics
+	if order.From == semantics.From {
+		return fmt.Sprintf("Rules (%s): %s, order %s", order.From, setting.Rules(semantics.Is), order.Is)
+	}
+	return fmt.Sprintf("Rules: %s (%s), order %s (%s)", setting.Rules(semantics.Is), semantics.From, order.Is, order.From)
+}
+
+func (r *Result) describeMoves() (lines []string) {
+	for _, move := range r.Moves {
+		line := fmt.Sprintf("Set %d is now set %d, and its rows follow it.", move.From, move.To)
+		if move.Guessed {
+			line = fmt.Sprintf("The rows of set %d do not show which set they are for. They go to set %d: please check that.", move.From, move.To)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+func isAdded(c rows.Change) bool   { return c.Before == "" }
+func isRemoved(c rows.Change) bool { return c.After == "" }
+
+// describeRows shows the changes of a CSV file.
+func (r *Result) describeRows(all bool) (lines []string) {
+	var added []string
+	changed := 0
+	for _, c := range r.Changes {
+		place := fmt.Sprintf("%s:%d: ", filepath.Base(r.plan.ExpectedPath), c.Line)
+		switch {
+		case isAdded(c):
+			added = append(added, "  + "+c.After)
+		case isRemoved(c):
+			lines = append(lines, place+"removed, because "+c.About, "  - "+c.Before)
+		case !c.OnlyMoved:
+			if changed++; all || changed <= maxShown {
+				lines = append(lines, place+c.About, "  - "+c.Before, "  + "+c.After)
+			}
+		}
+	}
+	if more := changed - maxShown; more > 0 && !all {
+		lines = append(lines, "and "+format.Count(more, "more changed row"))
+	}
+	if len(added) == 0 {
+		return lines
+	}
+
+	if more := len(added) - maxShown; more > 0 && !all {
+		added = append(added[:maxShown], fmt.Sprintf("  and %d more", more))
+	}
+	lines = append(append(lines, "New rows:"), added...)
+	if strings.ContainsAny(strings.Join(added, ""), "@|") {
+		lines = append(lines, "3@n1 is item 3 on node n1, and 7|9 accepts either value. A role such as c1.leader or c1.follower1 "+
+			"is the node that has this role when the set begins; followers are counted in the order of the nodes.")
+	}
+	return lines
+}
+
+// describeSheet lists what the user has to change in a workbook.
+func (r *Result) describeSheet() []string {
+	if len(r.Changes) == 0 {
+		return nil
+	}
+	indented := lists.Map(r.CellsToChange(), func(step string) string { return "  " + step })
+	return append([]string{fmt.Sprintf("In the sheet %q of %s:", r.Sheet.Name, r.plan.ExpectedPath)}, indented...)
+}
+
+// CellsToChange returns the steps that correct a workbook, such as "set D2 to 7". Rows are deleted last and from the
+// bottom, so that the other addresses hold.
+func (r *Result) CellsToChange() []string {
+	var cells, added, deleted []string
+	for _, c := range r.Changes {
+		for _, column := range slices.Sorted(maps.Keys(c.Cells)) {
+			cells = append(cells, fmt.Sprintf("set %s to %s", r.Sheet.Cell(c.Line, int(column)), c.Cells[column]))
+		}
+		switch {
+		case isAdded(c):
+			added = append(added, "add the row "+c.After)
+		case isRemoved(c):
+			deleted = append(deleted, fmt.Sprintf("delete row %d, because %s", c.Line, c.About))
+		}
+	}
+	slices.Reverse(deleted)
+	return slices.Concat(cells, added, deleted)
+}
+
+// summary counts the changes and the points.
+func (r *Result) summary(o Outcome) string {
+	path := r.plan.ExpectedPath
+	added, removed := lists.Count(r.Changes, isAdded), lists.Count(r.Changes, isRemoved)
+	counts := fmt.Sprintf("%s changed, %d removed, %d added.", format.Count(len(r.Changes)-added-removed, "row"), removed, added)
+	points := fmt.Sprintf(" Points: %s before, %s now.", number(r.PointsBefore), number(r.PointsAfter))
+	worth := " Points: " + number(r.PointsAfter) + "."
+
+	switch isSame := bytes.Equal(r.Old, r.Text); {
+	case isSame && len(r.Unlisted) > 0:
+		return "No row of " + path + " needs a change." + worth
+	case isSame:
+		return path + " is up to date." + worth
+	case o.DryRun:
+		return fmt.Sprintf("Nothing was written. %s would have %s Points: %s before, %s after.",
+			path, counts, number(r.PointsBefore), number(r.PointsAfter))
+	case o.IsNew:
+		return fmt.Sprintf("Wrote %s with %s.%s", path, format.Count(added, "row"), worth)
+	case len(r.Changes) == 0:
+		return "Updated only the comment of " + path + " that names its bank." + worth
+	}
+	return "Updated " + path + ": " + counts + points
+}
+
+func number(points float64) string { return strconv.FormatFloat(points, 'f', -1, 64) }
+
+// describeSetsWithoutRows explains why a run counts more points than the rows have.
+func (r *Result) describeSetsWithoutRows() []string {
+	written, _ := testset.ParseExpected("", r.Text) // the updater has read it
+	hasNoRow := func(set plan.Set) bool {
+		return !slices.ContainsFunc(written, func(row testset.Expectation) bool { return row.Applies(set.Number) })
+	}
+	if n := lists.Count(r.plan.Sets, hasNoRow); n > 0 {
+		return []string{fmt.Sprintf("A set without rows is worth 1 point, so a run counts %s more.", format.Count(n, "point"))}
+	}
+	return nil
+}
+
+func (r *Result) describeUnlisted() []string {
+	if len(r.Unlisted) == 0 {
+		return nil
+	}
+	examples := r.Unlisted[:min(len(r.Unlisted), maxUnlistedShown)]
+	lines := []string{fmt.Sprintf("The file has no row for %s, which every run checks anyway. --all-rows adds them:", format.Count(len(r.Unlisted), "result"))}
+	for _, example := range examples {
+		lines = append(lines, "  "+example)
+	}
+	if more := len(r.Unlisted) - len(examples); more > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", more))
+	}
+	return lines
+}

@@ -1,0 +1,38 @@
+package updating
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+)
+
+func TestSaveKeepsTheFileItselfAndEveryOldText(t *testing.T) {
+	dir, now := t.TempDir(), time.Now()
+	path, results := filepath.Join(dir, "t.expected.csv"), filepath.Join(dir, "results")
+	if backup, err := Save(path, []byte("the first text"), results, now); backup != "" || err != nil {
+		t.Fatal(backup, err)
+	}
+	first, _ := os.Stat(path)
+
+	want := map[string]string{path: "third"}
+	for _, step := range [][2]string{{"the first text", "second"}, {"second", "third"}} {
+		backup, err := Save(path, []byte(step[1]), results, now)
+		if err != nil {
+			t.Fatal(err)
+		}
+		want[backup] = step[0]
+	}
+	if _, err := Save(path, []byte("fourth"), filepath.Join(path, "no directory"), now); err == nil {
+		t.Error("the file was written without a copy")
+	}
+
+	for file, text := range want {
+		if got, _ := os.ReadFile(file); string(got) != text || len(want) != 3 {
+			t.Errorf("%s has %q, want %q in one of 3 files", file, got, text)
+		}
+	}
+	if last, _ := os.Stat(path); !os.SameFile(first, last) {
+		t.Error("the file was replaced, which loses its group and permissions")
+	}
+}

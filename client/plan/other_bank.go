@@ -1,0 +1,125 @@
+package plan
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"paxbank/client/course"
+	"paxbank/client/escape"
+	"paxbank/client/internal/reading/choice"
+	"paxbank/client/internal/reading/table"
+	"paxbank/client/internal/support/invoked"
+	"paxbank/internal/topology"
+)
+
+// This file notices that an expected file was written for another bank, and names the commands that correct a file.
+
+// Stamps returns the bank that the plan assumes, and the one that its expected file says it is for. written is nil if
+// the file does not say.
+func (p *Plan) Stamps() (assumed choice.Stamp, written *choice.Stamp) { return p.assumed, p.written }
+
+// OtherBank returns how these two differ, or nil.
+func (p *Plan) OtherBank() *choice.Mismatch {
+	return choice.Compare(p.written, &p.assumed, p.question.Flags)
+}
+
+// stampIn returns what the text of an expected file says about its bank, or nil.
+func stampIn(text []byte) *choice.Stamp {
+	comment, _ := table.FindComment(text, choice.StampPrefix)
+	return choice.ParseStamp(comment)
+}
+
+// stamp describes the banks of all sets, selected or not.
+func (c *choices) stamp(s *Options) choice.Stamp {
+	stamp := choice.Stamp{Bank: numbersOf(c.common), KeepState: c.answer.KeepState.Is}
+
+	layout := ""
+	if stamp.Bank.Empty() {
+		layout = fmt.Sprintln(c.common.Hash())
+	}
+	ofOwnBank := slices.Concat(slices.Collect(maps.Keys(c.files)), slices.Collect(maps.Keys(c.sets)))
+	slices.Sort(ofOwnBank)
+	for _, set := range slices.Compact(ofOwnBank) {
+		if hash := c.of(set).Hash(); hash != c.common.Hash() {
+			layout += fmt.Sprintln(set, hash)
+		}
+	}
+	if layout == "" {
+		return stamp
+	}
+
+	var files []string
+	for _, path := range slices.Concat([]string{c.question.Course.Name, c.question.Beside.Topology}, s.Topology) {
+		if path != "" {
+			files = append(files, filepath.Base(path))
+		}
+	}
+	sum := sha256.Sum256([]byte(layout))
+	stamp.Layout, stamp.LayoutFrom = fmt.Sprintf("%x", sum[:4]), strings.Join(files, " and ")
+	return stamp
+}
+
+// numbersOf returns the four numbers of a bank, or none if they do not describe it.
+func numbersOf(t *topology.Topology) course.Bank {
+	clusters, nodes, items := len(t.Clusters), len(t.Clusters[0].Nodes), t.ItemCount()
+	uniform, err := topology.Uniform(clusters, nodes, items, t.InitialBalance)
+	if err != nil {
+		return course.Bank{}
+	}
+	if uniform.ItemNames = t.ItemNames; uniform.Hash() != t.Hash() {
+		return course.Bank{}
+	}
+	return course.Bank{Clusters: &clusters, NodesPerCluster: &nodes, Items: &items, InitialBalance: new(t.InitialBalance)}
+}
+
+// UseBankOfFile says how to repeat the command with the bank of the expected file, in indented lines.
+func (s *Options) UseBankOfFile(p *Plan, m *choice.Mismatch) string {
+	if m.NeedsFiles {
+		return "  To use that bank, give the --topology or --course that the file was written with."
+	}
+
+	o := *s
+	o.Bank = m.Flags.Bank.Over(s.Bank)
+	if m.Flags.KeepState != nil {
+		o.KeepState = m.Flags.KeepState
+	}
+	if byFile := choice.Decide(p.question).Topology != ""; byFile && !o.Bank.Empty() { // all numbers replace the file
+		o.Bank = p.written.Bank
+		o.Topology = slices.DeleteFunc(slices.Clone(s.Topology), func(arg string) bool { return !setTopology.MatchString(arg) })
+	}
+	return "  To use that bank:\n    " + s.suggest(p.Path, &o)
+}
+
+// otherBankWarning returns the warning about an expected file for another bank, or "".
+func (s *Options) otherBankWarning(p *Plan) string {
+	m := p.OtherBank()
+	if m == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s: warning: this file %s.\n%s\n  To rewrite the file for this bank:\n    %s --new-bank",
+		filepath.Base(p.ExpectedPath), m.Summary(), s.UseBankOfFile(p, m), s.UpdateLine(p))
+}
+
+// UpdateLine returns the command that brings the expected file of a plan up to date, under the rules of s.Use. For a
+// workbook, which paxbank does not write, the command lists the cells to change.
+func (s *Options) UpdateLine(p *Plan) string {
+	args := append([]string{invoked.Command(), "expect", p.Path, "--update"}, s.Args()...)
+	if s.Use != nil {
+		used := p.Decide(*s.Use)
+		unaided := p.Decide(choice.Question{ExpectedFile: p.written.Rules(), Program: s.OwnProgram})
+		if used.Order.Is != unaided.Order.Is {
+			args = append(args, "--order", used.Order.Is)
+		}
+		if used.Semantics.Is != unaided.Semantics.Is {
+			args = append(args, "--semantics", used.Semantics.Is)
+		}
+	}
+	if p.inWorkbook {
+		args = append(args, "--dry-run")
+	}
+	return escape.CommandLine(args)
+}
