@@ -29,6 +29,8 @@ type Screen struct {
 	Shrink func(v *judge.SetVerdict) string
 	// Update is the command that corrects the expected file, or "".
 	Update string
+	// Partial says that the run has only some sets of its file, so that its pass is not one of the file.
+	Partial bool
 	// Remedy returns the lines that say how to correct the expected file, in place of Update. It may be nil.
 	Remedy func() string
 
@@ -315,6 +317,9 @@ func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 	verdict, plain := s.opts.paint(rv.Verdict), string(rv.Verdict)
 	if run.Interrupted && rv.Verdict != judge.Fail {
 		verdict, plain = "interrupted", "interrupted"
+	}
+	if s.Partial && plain == string(judge.Pass) {
+		verdict, plain = "no failure in the sets that ran", "no failure in the sets that ran"
 	}
 	head := safe(visible(run.TestSet, "")) + ": " + verdict + ", "
 	used := widthOf(run.TestSet + ": " + plain + ", ")

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
@@ -51,7 +50,7 @@ func (c *runCommand) checkRepeat() (check.Budget, error) {
 // or nodes that cannot be started, end the series; the results so far are printed and
 // written.
 func (c *runCommand) runRepeated(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation, budget check.Budget) (int, error) {
-	dir, err := harness.RunDir(c.Results, p.Path, time.Now())
+	dir, err := newRunDir(c.Results, p.Path, &impl)
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}

@@ -40,7 +40,7 @@ type runCommand struct {
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages between nodes in sets of up to N commands, for the report's diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
 
-	Failed    bool `group:"How sets are run:" help:"Run only the sets that failed last time, have changed since they passed, or never ran, and the sets on which they depend. If there are none, run all."`
+	Failed    bool `group:"How sets are run:" help:"Run only the sets that failed last time, have changed since they passed, or never ran with this node command, and the sets on which they depend. If there are none, run all."`
 	FailFast  bool `group:"How sets are run:" help:"Stop after the first set that does not pass. The sets that are left earn no points."`
 	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/reference/protocol-run.md) or copies of a console (docs/reference/consoles.md)."`
 	FullWaits bool `group:"How sets are run:" help:"Always wait for the full timeouts, as paxbank grade does. By default, paxbank waits less once the bank has failed a set and is stuck."`
@@ -66,7 +66,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 		return c.watch(d)
 	}
 	r := &runOfFiles{flags: c, d: d, began: time.Now()}
-	for _, prepare := range []func() error{r.checkFlags, r.readFiles, r.selectFailed, r.chooseBank} {
+	for _, prepare := range []func() error{r.checkFlags, r.readFiles, r.chooseBank, r.selectFailed} {
 		if err := prepare(); err != nil {
 			return check.ExitUsage, err
 		}
@@ -80,15 +80,16 @@ func (c *runCommand) run(d *cli) (int, error) {
 	defer finishSummary()
 	code, err := r.runEach(ctx)
 	if len(r.plans) > 1 {
-		printFiles(d.stdout, r.plans, r.codes, time.Since(r.began))
+		printFiles(d.stdout, r.plans, r.codes, r.leftOut > 0, time.Since(r.began))
 	}
+	r.printLeftOut()
 	return code, err
 }
 
 // runPlan runs one test set and returns its exit code. In all cases it stops the nodes
 // that it started and writes the results so far.
 func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation, began time.Time, grades *[]*report.Grade) (code int, quit bool, err error) {
-	dir, err := harness.RunDir(c.Results, p.Path, time.Now())
+	dir, err := newRunDir(c.Results, p.Path, &impl)
 	if err != nil {
 		return check.ExitUsage, false, &exitError{check.ExitUsage, err}
 	}
@@ -99,6 +100,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	}
 	x.screen = report.NewScreen(x.out, p, x.opts)
 	x.screen.Quiet, x.screen.Reference = c.Quiet, impl.Name == "" && !impl.Attach && impl.Console == nil
+	x.screen.Partial = c.Failed && len(p.Sets) < len(p.File.Sets)
 	x.screen.LinesAreIn(harness.Shown(p.Path))
 	if p.Generated {
 		x.screen.LinesAreIn(harness.Shown(filepath.Join(dir, plan.TestSetInput)))

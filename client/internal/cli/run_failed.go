@@ -3,13 +3,16 @@ package cli
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 
+	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/support/format"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/report"
 )
@@ -24,9 +27,12 @@ func (r *runOfFiles) selectFailed() error {
 		return nil
 	}
 	var left []*plan.Plan
+	leftOut := 0
 	for _, p := range r.plans {
-		if sets := failedSets(p, lastVerdicts(r.flags.Results, p, r.d.args)); len(sets) > 0 {
-			r.d.note("--failed: running %d of %s of %s: those that failed, have changed or never ran, and any that they depend on",
+		sets := failedSets(p, lastVerdicts(r.flags.Results, p, &r.bank, r.d.args))
+		leftOut += len(p.Sets) - len(sets)
+		if len(sets) > 0 {
+			r.d.note("--failed: running %d of %s of %s: those that failed, have changed or never ran on this bank, and any that they depend on",
 				len(sets), format.Count(len(p.Sets), "set"), p.Path)
 			p.Sets = sets
 			left = append(left, p)
@@ -36,8 +42,21 @@ func (r *runOfFiles) selectFailed() error {
 		r.d.note("--failed: every set has passed as it is now, so all sets run")
 		return nil
 	}
-	r.plans = left
+	r.plans, r.leftOut = left, leftOut
 	return nil
+}
+
+// printLeftOut ends a run that has left sets out. They have passed earlier, and an edit of the bank may have broken them.
+func (r *runOfFiles) printLeftOut() {
+	if r.leftOut == 0 {
+		return
+	}
+	out := r.d.stdout
+	if r.flags.JSON {
+		out = r.d.stderr
+	}
+	all := append([]string{invoked.Command()}, invoked.Without(r.d.args, map[string]bool{"--failed": false})...)
+	fmt.Fprintf(out, "Not run again: %s that passed earlier. To run all: %s\n", format.Count(r.leftOut, "set"), escape.CommandLine(all))
 }
 
 // failedSets returns the sets whose last verdict is missing or no pass, and the earlier ones on which they depend.
@@ -54,13 +73,16 @@ func failedSets(p *plan.Plan, last map[int]*judge.SetVerdict) (sets []plan.Set) 
 	return sets
 }
 
-// lastVerdicts returns the verdict that each set of a plan got when it last ran, by its number. The verdict of a set
-// that has changed since is unknown. args are those of this run.
-func lastVerdicts(results string, p *plan.Plan, args []string) map[int]*judge.SetVerdict {
+// lastVerdicts returns the verdict that each set of a plan got when it last ran on a bank, by its number. The verdict
+// of a set that has changed since is unknown. args are those of this run.
+func lastVerdicts(results string, p *plan.Plan, bank *harness.Implementation, args []string) map[int]*judge.SetVerdict {
 	now := describeSets(p.Inputs, args, p.KeepState)
 	last := map[int]*judge.SetVerdict{}
 	runs := subdirectories(filepath.Join(results, harness.Stem(p.Path))) // their names are their times
 	for _, dir := range slices.Backward(runs[max(0, len(runs)-maxEarlierRuns):]) {
+		if !hasTested(dir, bank) {
+			continue
+		}
 		for number, v := range worstVerdicts(dir, p, now) {
 			if last[number] == nil {
 				last[number] = v

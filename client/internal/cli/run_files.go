@@ -28,6 +28,8 @@ type runOfFiles struct {
 	budget check.Budget // of --repeat
 	plans  []*plan.Plan
 	bank   harness.Implementation
+	// leftOut is the number of sets that --failed does not run again.
+	leftOut int
 	// codes are the exit codes of the files that were run, and grades their results.
 	codes  []int
 	grades []*report.Grade
@@ -154,7 +156,8 @@ func (r *runOfFiles) runOne(ctx context.Context, p *plan.Plan, since time.Time) 
 }
 
 // printFiles ends a run of several files with one verdict for all. codes are the exit codes of those that were run.
-func printFiles(out *os.File, plans []*plan.Plan, codes []int, took time.Duration) {
+// partial says that --failed has left sets out.
+func printFiles(out *os.File, plans []*plan.Plan, codes []int, partial bool, took time.Duration) {
 	verdict := judge.Pass
 	var others []string
 	for i, p := range plans {
@@ -171,6 +174,9 @@ func printFiles(out *os.File, plans []*plan.Plan, codes []int, took time.Duratio
 		verdict = judge.Unknown
 	}
 	line := fmt.Sprintf("All files: %s, %d of %d passed, %.1f s", verdict, len(plans)-len(others), len(plans), took.Seconds())
+	if partial && verdict == judge.Pass {
+		line = fmt.Sprintf("All files: no failure in the sets that ran, %.1f s", took.Seconds())
+	}
 	if others != nil {
 		line += "; not passed: " + strings.Join(others, ", ")
 	}

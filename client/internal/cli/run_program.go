@@ -1,0 +1,38 @@
+package cli
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"paxbank/client/harness"
+)
+
+// A pass says nothing about another program, so a run notes which one it has tested. The summary cannot tell: it leaves
+// out directories, and /home/ann/bank and /home/bob/bank are both "bank" there.
+
+// programFile is the file of a run directory that has the result of programID.
+const programFile = ".program"
+
+// programID returns a checksum of how a bank is started, and where. It does not cover the bank's code.
+func programID(bank *harness.Implementation) string {
+	dir, _ := filepath.Abs(bank.WorkDir) // without a working directory, no run has begun
+	return fmt.Sprintf("%x\n", sha256.Sum256(fmt.Appendf(nil, "%t %q %q %q", bank.Attach, bank.Name, bank.Command, dir)))
+}
+
+// newRunDir creates the directory for a run of a bank.
+func newRunDir(results, testSet string, bank *harness.Implementation) (string, error) {
+	dir, err := harness.RunDir(results, testSet, time.Now())
+	if err != nil {
+		return "", err
+	}
+	return dir, os.WriteFile(filepath.Join(dir, programFile), []byte(programID(bank)), 0o644)
+}
+
+// hasTested reports whether the run in a directory has tested a bank.
+func hasTested(dir string, bank *harness.Implementation) bool {
+	id, _ := os.ReadFile(filepath.Join(dir, programFile)) // a run without the file vouches for no bank
+	return string(id) == programID(bank)
+}
