@@ -95,8 +95,10 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return check.ExitPass, nil
 	}
 	noteCautions(d, suite)
+	checked := check.ExitPass
 	if c.Check {
 		noteAdvice(d, suite)
+		checked = noteWrongRows(d, suite)
 	}
 	if err := c.checkMachine(ctx, d, &o); err != nil {
 		return codeOf(err), err
@@ -110,7 +112,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	}
 	d.note("%s", estimate)
 	if c.Check {
-		return check.ExitPass, nil
+		return checked, nil
 	}
 	d.note("%d in parallel, %s", jobs, why)
 	if o.AddsJobs() {
@@ -150,6 +152,16 @@ func noteAdvice(d *cli, s *grade.Suite) {
 	for _, advice := range suite.Advice(s) {
 		d.note("%s", advice)
 	}
+}
+
+// noteWrongRows names the expected rows that no right bank can meet, and returns the exit code of --check.
+func noteWrongRows(d *cli, s *grade.Suite) int {
+	paragraphs := suite.WrongRows(s)
+	if paragraphs == nil {
+		return check.ExitPass
+	}
+	d.noteEach(paragraphs...)
+	return check.ExitUnknown
 }
 
 // share limits the options to the shard that was asked for.

@@ -54,9 +54,13 @@ func (c *Class) shown() []*score.Grade {
 }
 
 // ExitCode returns 0 if every submission has a final grade, whatever its score; 130
-// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient or a review is needed.
+// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient, a review is needed, or an
+// expected row is wrong.
 func (c *Class) ExitCode() int {
 	code := check.ExitPass
+	if suite.WrongRows(c.Suite) != nil {
+		code = check.ExitUnknown
+	}
 	for _, g := range c.shown() {
 		status := g.Status
 		if next := Unreplaced(g); next != nil && len(c.Grades) > 0 && status != score.Broken {

@@ -18,10 +18,12 @@ import (
 // fitsLineForAll reports whether `all-waiting` would give a submission a score.
 func fitsLineForAll(g *score.Grade) bool { return hasCertainPoints(g) && !g.MeetsLimit() }
 
-// limits says whom the line for all leaves waiting, and whom it has cost points before it did so.
+// limits says which expected rows cost every submission points, whom the line for all leaves waiting, and whom it has
+// cost points before it did so.
 func (c *Class) limits() []string {
 	waits := func(g *score.Grade) bool { return hasCertainPoints(g) && g.MeetsLimit() }
 	return slices.Concat(
+		suite.WrongRows(c.Suite),
 		c.naming(waits, "A limit of paxbank must cost no points, so all-waiting leaves these waiting. "+
 			"A person has to give each its score: %s"),
 		c.naming((*score.Grade).LostToLimit, "Warning: all-waiting has counted as lost what paxbank cannot judge. "+

@@ -351,7 +351,7 @@ func grouped(r *score.SectionResult) score.Review {
 	}
 	return score.Review{
 		Cause: fmt.Sprintf("%s (%s): %s", r.Review.Cause, r.Failure.Group, r.Failure.Symptom),
-		Next:  fmt.Sprintf("%s To give the whole group 0, add this line to the suite's `overrides`: `%s: {score: 0, reason: WHY}`", strings.TrimSuffix(r.Review.Next, score.SeeGroups), r.Failure.Group),
+		Next:  fmt.Sprintf("%s To give the whole group 0, add this line to the file that the suite's `overrides` names: `%s: {score: 0, reason: WHY}`", strings.TrimSuffix(r.Review.Next, score.SeeGroups), r.Failure.Group),
 	}
 }
 

@@ -16,6 +16,10 @@ import (
 )
 
 func (r *suiteReader) overrides(f yamlfile.Fields, s *Suite) {
+	if n := f["overrides"]; n != nil && n.Kind == yaml.MappingNode {
+		r.Bad(n.Line, "overrides names a file: write `overrides: scores.yaml` here, and move these lines into that file")
+		return
+	}
 	if r.Text(f, "overrides", &s.OverridesPath); s.OverridesPath == "" {
 		return
 	}

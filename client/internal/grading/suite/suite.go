@@ -114,8 +114,9 @@ type Section struct {
 	// OneTest: the section earns all of Points or none, and a run ends at its first failure.
 	OneTest bool
 
-	Plan *plan.Plan
-	line int
+	Plan  *plan.Plan
+	line  int
+	wrong *wrongRows
 	// Generated is nil unless the section has generated sets. TestSet is then only a name, or their model.
 	Generated *Generated
 	// Timed: its speed counts, for points or for the leaderboard.
@@ -389,7 +390,7 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	f := r.Mapping(n, fmt.Sprintf("section %d", number), SectionFields...)
 	s := Section{
 		Points: 1, Visibility: "visible", Commands: CommandsShown, Deadline: runner.DefaultDeadline, Limit: defaultRunLimit, Repeats: 1, Passes: score.PassesAll,
-		Fault: record.FaultPause, Course: r.course, line: n.Line,
+		Fault: record.FaultPause, Course: r.course, line: n.Line, wrong: &wrongRows{},
 	}
 	r.Text(f, "testset", &s.TestSet)
 	r.generated(f, &s)
