@@ -11,7 +11,7 @@ import (
 )
 
 // A pass says nothing about another program, so a run notes which one it has tested. The summary cannot tell: it leaves
-// out directories, and /home/ann/bank and /home/bob/bank are both "bank" there.
+// out directories, so two programs named "bank" look the same there.
 
 // programFile is the file of a run directory that has the result of programID.
 const programFile = ".program"
