@@ -2,9 +2,12 @@ package harness
 
 import (
 	"cmp"
+	"fmt"
+	"slices"
 
 	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // keptBalances follows a run in which each set continues with the balances of the set before. In other runs it has no
@@ -26,7 +29,15 @@ func newKeptBalances(p *plan.Plan, o *Options) *keptBalances {
 
 // update remembers the final balances from the record that gives a set its verdict, as the balances with which the next
 // set begins.
-func (k *keptBalances) update(counted *record.Set) { counted.Enter(k.recorded) }
+func (k *keptBalances) update(counted *record.Set) {
+	counted.Enter(k.recorded)
+
+	// Every transfer of a test set belongs to a batch.
+	isOfLockCheck := func(call record.Call) bool { return call.Batch == 0 && call.Command.Kind == testset.Transfer }
+	if slices.ContainsFunc(counted.Carried, isOfLockCheck) {
+		k.noteDeviation(fmt.Sprintf("paxbank's own transfer to check a lock did not finish in set %d", counted.Set.Number))
+	}
+}
 
 // noteDeviation remembers why later sets will not begin with the balances that the test set leads to, such as "set 2
 // was skipped". Only the first reason is kept.

@@ -185,6 +185,7 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 		// What the bank is allowed to do.
 		Nudge:               lenientRules, // it may then need a read to prompt an election or a catch-up
 		CoordinatorMayBlock: l.plan.Rules.CoordinatorMayBlock,
+		LimitsLockAborts:    l.plan.Rules.NoLockAborts || l.plan.Rules.MinCommitted > 0,
 
 		// How patient the runner is with a bank that makes no progress.
 		StuckAfter: time.Duration(l.plan.Rules.StuckAfterSeconds) * time.Second,

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"time"
 
+	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
 )
@@ -137,6 +138,10 @@ type setLine struct {
 	SafetyOnly   bool                       `json:"safety_only,omitzero"`
 	Traffic      bool                       `json:"traffic,omitzero"`
 	Midflight    *Midflight                 `json:"midflight,omitzero"`
+
+	LockHolders    []blocking.Transfer `json:"lock_holders,omitzero"` // at the start
+	NoLockReported bool                `json:"no_lock_reported,omitzero"`
+	FreeItems      []freeItem          `json:"free_items,omitzero"`
 }
 
 // nodeBalances are balances by node and item.
@@ -151,6 +156,7 @@ func setLineOf(s *Set) *setLine {
 	l.Traffic = s.Set.Traffic
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
 	l.Borrowed = s.Borrowed
+	l.LockHolders, l.NoLockReported, l.FreeItems = s.LockHolders, s.NoLockReported, s.FreeItems
 	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
 	l.Failovers, l.HealthKnown = s.Failovers, s.HealthKnown
 	l.Delay, l.Undelayed, l.Former = s.Delay, s.Undelayed, s.Former
@@ -183,6 +189,7 @@ func (l *setLine) set() (Set, error) {
 		Borrowed:     l.Borrowed,
 		SearchGaveUp: l.SearchGaveUp,
 		Former:       l.Former, OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
+		LockHolders: l.LockHolders, NoLockReported: l.NoLockReported, FreeItems: l.FreeItems,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
 		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,
@@ -231,6 +238,7 @@ type callLine struct {
 	Reached    int             `json:"reached,omitzero"`
 	Errored    bool            `json:"errored,omitzero"`
 	Disturbed  bool            `json:"disturbed,omitzero"`
+	Decided    bool            `json:"decided,omitzero"`
 	Asked      string          `json:"asked,omitzero"`
 	Index      uint64          `json:"index,omitzero"`
 	PeerIndex  uint64          `json:"peer_index,omitzero"`
@@ -242,7 +250,7 @@ type callLine struct {
 func callLineOf(set, number int, c *Call) callLine {
 	l := callLine{Type: typeCall, Set: set, Start: Duration(c.Start), End: Duration(c.End), Number: number,
 		Client: c.ClientID, Timestamp: c.Timestamp, Batch: c.Batch, Command: c.Command, Kind: c.Kind, Index: c.Index, PeerIndex: c.PeerIndex,
-		Errored: c.Errored, Disturbed: c.Disturbed, Asked: c.Asked, Held: Duration(c.Held), Hindered: c.Hindered,
+		Errored: c.Errored, Disturbed: c.Disturbed, Decided: c.Decided, Asked: c.Asked, Held: Duration(c.Held), Hindered: c.Hindered,
 		Outcome: c.Outcome, Node: c.Node, Attempts: c.Attempts, Settled: c.Resolved, Resolved: Duration(c.ResolvedAt), Reached: c.Reached, Message: c.Message, Reason: c.Reason, Unanswered: c.Unanswered}
 	if c.Outcome == outcome.Value || c.Value != 0 {
 		l.Value = &c.Value
@@ -253,7 +261,7 @@ func callLineOf(set, number int, c *Call) callLine {
 func (l *callLine) call() Call {
 	c := Call{Command: l.Command, Batch: l.Batch, Kind: l.Kind, ClientID: l.Client, Timestamp: l.Timestamp,
 		Start: time.Duration(l.Start), End: time.Duration(l.End), Reply: outcome.Reply{Outcome: l.Outcome, Attempts: l.Attempts, Node: l.Node, Message: l.Message, Reason: l.Reason, Unanswered: l.Unanswered}, Resolved: l.Settled,
-		ResolvedAt: time.Duration(l.Resolved), Reached: l.Reached, Index: l.Index, PeerIndex: l.PeerIndex, Errored: l.Errored, Disturbed: l.Disturbed, Asked: l.Asked}
+		ResolvedAt: time.Duration(l.Resolved), Reached: l.Reached, Index: l.Index, PeerIndex: l.PeerIndex, Errored: l.Errored, Disturbed: l.Disturbed, Decided: l.Decided, Asked: l.Asked}
 	c.Held, c.Hindered = time.Duration(l.Held), l.Hindered
 	if l.Value != nil {
 		c.Value = *l.Value

@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -118,6 +119,9 @@ type Set struct {
 	// know when the set began: each may have taken effect before, or in this set, on either side. Their outcome is what was
 	// found out in this set. StartBalances has none of them; if Former is nil, it may have any of their sides.
 	Carried []Call
+	// LockHolders are, with StartBalances, the transfers and moves of earlier sets that may still hold a lock when the set
+	// begins. It is nil in the records of releases up to 0.11.0, which do not know them.
+	LockHolders []blocking.Transfer
 
 	// What happened.
 	Started, Ended time.Duration
@@ -151,6 +155,10 @@ type Set struct {
 	// IdleReported: a node reported Status.quiet, so everything that was waited for
 	// before each fault command was on disk.
 	IdleReported bool
+	// NoLockReported: no node has counted a lock in its Status since the run began, so an idle bank may still hold some.
+	NoLockReported bool
+	// FreeItems are the items that paxbank has found unlocked after their lock had been excused, in the order of time.
+	FreeItems []freeItem
 	// Enforcement says whether failed nodes were really out of reach; nil if none failed.
 	Enforcement *Enforcement
 	// Unseen is why nodes may have told each other something that Call.Reached does not count.
@@ -276,7 +284,9 @@ type Call struct {
 	// Disturbed: it was refused, and the watch could not tell whether the bank is stuck.
 	Disturbed bool
 	// Errored: the outcome was unknown because nodes answered with a gRPC error, which Message quotes.
-	Errored    bool
+	Errored bool
+	// Decided: the coordinator has told no outcome, but its log shows a decision, or nothing shows that it has none.
+	Decided    bool
 	ResolvedAt time.Duration
 	// Asked is the node that got a request whose outcome was not known at once. Node may have answered only Resolve, or a
 	// later send.
@@ -342,8 +352,10 @@ type Problem struct {
 	// Disturbed: a watch or wait has ended without a result, because the nodes were slow to answer or still made progress.
 	Disturbed bool   `json:"disturbed,omitzero"`
 	Text      string `json:"text"` // for people
-	// Line is, with the reason NoDecision, the line of the transfer in the test set.
+	// Line is, with the reason NoDecision or with Answer, the line of the command in the test set.
 	Line int `json:"line,omitzero"`
+	// Answer is, with NoAnswer, the refusal that the bank gave each time. It is "" if the bank gave no answer.
+	Answer outcome.Outcome `json:"answer,omitzero"`
 	// Logged is, with Watched, a sentence with an error that one of the nodes has printed during the set.
 	Logged string `json:"logged,omitzero"`
 }

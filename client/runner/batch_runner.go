@@ -41,7 +41,7 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 	}
 	calls := b.set.Calls[firstCall:]
 
-	b.retryRules.beginBatch(commands)
+	b.retryRules.beginBatch(commands, b.sender.clock.now())
 	order := newBatchOrder(b.order, commands)
 
 	// A real client would have sent the batch when the fault command before it began. If the runner has waited for an

@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -19,6 +20,7 @@ type collector struct {
 
 	lockHolds    *lockHolds
 	keptBalances *keptBalances
+	loans        *hiddenLoans
 }
 
 // collectNodeStates records the balances, the log, the locks and the counters of every node. It records a problem for
@@ -60,7 +62,11 @@ func (c *collector) collectNodeStates(ctx context.Context) {
 	}
 
 	storeReports(set, reports, c.nodes.topology)
+	c.loans.removeFrom(set)
 	shareEqualLogs(set.Nodes)
+
+	countsLocks := func(node record.Node) bool { return node.Locks > 0 }
+	set.NoLockReported = !c.control.bank.CountsLocks.Load() && !slices.ContainsFunc(set.Nodes, countsLocks)
 	set.LockHold = c.lockHolds.ofSet(c.nodes.ids, lockHolds)
 	c.keptBalances.endSet(set)
 }

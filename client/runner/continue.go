@@ -61,6 +61,7 @@ func copyForFurtherCommands(set *record.Set, commands []testset.Command) *record
 
 	result.Calls = slices.Clone(set.Calls)
 	result.Carried = slices.Clone(set.Carried)
+	result.FreeItems = slices.Clone(set.FreeItems)
 	result.Events = slices.Clone(set.Events)
 	result.Reshards = slices.Clone(set.Reshards)
 	result.Failovers = slices.Clone(set.Failovers)

@@ -28,6 +28,7 @@ type decisionWaiter struct {
 	unfinished *unfinishedTransfers
 	unknown    *unknownCalls
 	resolver   *resolver
+	evidence   *decisionEvidence
 }
 
 // decisionAnswer is what the runner learns when it asks a coordinator for its decision.
@@ -35,18 +36,16 @@ type decisionAnswer int
 
 const (
 	decided decisionAnswer = iota
-	notDecided
-	// adapterGaveUp says that an adapter (a program in front of the node that translates paxbank's calls) ended the
-	// request with an error, so the decision cannot be seen.
+	notTold
+	// adapterGaveUp says that an adapter ended the request with an error, so the decision cannot be seen.
 	adapterGaveUp
 )
 
-// waitForDecisions waits until each coordinator has told the outcome of the transfers that it must abort because it
-// cannot reach the other cluster. It returns a problem for a coordinator that does not. It skips the wait if the user
-// has shortened the deadline, or the bank has already shown a bug.
+// waitForDecisions waits until each coordinator has shown its decision on the transfers that it must abort because it
+// cannot reach the other cluster. It returns a problem for a coordinator that does not.
 func (w *decisionWaiter) waitForDecisions(ctx context.Context) (problems []record.Problem) {
 	for cluster := range w.nodes.topology.Clusters {
-		undecided := w.undecidedIn(cluster)
+		undecided := w.stillOwed(ctx, cluster, w.notYetAwaited())
 		// The long wait is skipped if the user wants a quick run, or if the bank has already shown another bug.
 		if len(undecided) == 0 || !w.checker.checksTimeouts() || !w.checker.couldFindNewBug() {
 			continue
@@ -65,40 +64,45 @@ func (w *decisionWaiter) waitForDecisions(ctx context.Context) (problems []recor
 	return problems
 }
 
-// undecidedIn returns the transfers with an unknown outcome that a cluster must abort, because it coordinates them and
-// cannot reach the receiver's cluster. It leaves out those that were waited for already, or may be waiting for a lock.
-// It returns nil if the cluster need not make progress.
-func (w *decisionWaiter) undecidedIn(cluster int) (undecided []*unknownCall) {
-	if len(w.unknown.calls) == 0 || !w.nodes.mustMakeProgress(cluster) {
+// notYetAwaited returns the calls of the record whose outcome is unknown, and that have not had their long wait.
+func (w *decisionWaiter) notYetAwaited() (calls []*unknownCall) {
+	for i := range w.unknown.calls {
+		if unknown := &w.unknown.calls[i]; unknown.recordIn(w.record.set) != nil && !unknown.decisionAwaited {
+			calls = append(calls, unknown)
+		}
+	}
+	return calls
+}
+
+// stillOwed returns those of some calls that a cluster must abort, because it coordinates them and cannot reach the
+// receiver's cluster. A call whose decision is in the cluster's log is marked as decided, and left out. So is one that
+// may be waiting for a lock, unless the cluster shows that it has begun.
+func (w *decisionWaiter) stillOwed(ctx context.Context, cluster int, calls []*unknownCall) []*unknownCall {
+	if len(calls) == 0 || !w.nodes.mustMakeProgress(cluster) {
 		return nil
 	}
 
-	// What a cluster must decide, and which items it may keep locked, depends on the clusters that it can reach.
-	reach := w.unfinished.whoReachesWhom(w.nodes.mustMakeProgress)
-	lockedByOthers := reach.Limits(cluster, w.unfinished.transfers()).Locked // by transfers that are rightly blocked
+	situation := w.unfinished.whoReachesWhom(w.nodes.mustMakeProgress)
+	mustAbort := filter(calls, func(unknown *unknownCall) bool {
+		return situation.Allowed(cluster, w.unfinished.asTransfer(unknown.recordIn(w.record.set))).MustDecide
+	})
 
-	for i := range w.unknown.calls {
-		unknown := &w.unknown.calls[i]
-		call := unknown.recordIn(w.record.set)
-		if call == nil || unknown.decisionAwaited {
-			continue
-		}
-
-		// The cluster must abort a transfer that it coordinates, if it cannot reach the receiver's cluster.
-		mustAbort := reach.Allowed(cluster, w.unfinished.callAsTransfer(call)).MustDecide
-
-		// But if another transfer may keep the sender locked, this one may not even have begun.
-		mayWaitForLock := lockedByOthers[call.Command.From]
-		if mustAbort && !mayWaitForLock {
-			undecided = append(undecided, unknown)
+	signs := w.evidence.gather(ctx, cluster, mustAbort)
+	for unknown, sign := range signs {
+		if sign == showsDecision {
+			unknown.markDecided(w.record.set)
 		}
 	}
-	return undecided
+
+	return filter(mustAbort, func(unknown *unknownCall) bool {
+		mayNotHaveBegun := w.unfinished.mayWaitBehindOthers(unknown.recordIn(w.record.set), situation)
+		return signs[unknown] == showsNoDecision || signs[unknown] == showsNothing && !mayNotHaveBegun
+	})
 }
 
 // checkCoordinator asks a coordinator for its decisions on some transfers until it has made them all, or has made no
-// progress for a long time. It returns a problem if the coordinator is stuck, or the machine was too busy to tell. The
-// transfers are marked so that they are not waited for again.
+// progress for a long time. It returns a problem if the coordinator is stuck, or that cannot be told. The transfers are
+// marked so that they are not waited for again.
 func (w *decisionWaiter) checkCoordinator(ctx context.Context, cluster int, undecided []*unknownCall) []record.Problem {
 	for _, unknown := range undecided {
 		unknown.decisionAwaited = true
@@ -107,36 +111,51 @@ func (w *decisionWaiter) checkCoordinator(ctx context.Context, cluster int, unde
 	first := undecided[0].recordIn(w.record.set).Command
 	waitingFor := fmt.Sprintf("%s to abort line %d %s", w.nodes.clusterID(cluster), first.Line, first.Text)
 
-	var answers []decisionAnswer // one for each transfer that is still undecided
+	var behindAdapter bool
 	result := w.checker.check(ctx, []int{cluster}, waitingFor, func(time.Duration) bool {
-		undecided, answers = w.askForDecisions(ctx, undecided)
+		undecided, behindAdapter = w.askForDecisions(ctx, undecided)
+		undecided = w.stillOwed(ctx, cluster, undecided)
 		return len(undecided) == 0
 	})
 
+	problem := record.Problem{Kind: record.NotIdle, Clusters: w.nodes.clusterIDs(cluster)}
 	if result.Answer == progress.CannotTell {
 		// The machine was too busy to tell. The mark Disturbed keeps the judge from blaming the bank.
-		clusters := w.nodes.clusterIDs(cluster)
-		return []record.Problem{{Kind: record.NotIdle, Clusters: clusters, Disturbed: true, Text: result.Timeout()}}
+		problem.Disturbed, problem.Text = true, result.Timeout()
+		return []record.Problem{problem}
 	}
 
 	// An adapter may give up although the bank behind it has aborted. In that case the balances decide the verdict.
-	position := slices.Index(answers, notDecided)
-	onlyAdapterGaveUp := position < 0
-	if result.Answer != progress.Stuck || onlyAdapterGaveUp {
+	if result.Answer != progress.Stuck || behindAdapter {
 		return nil
 	}
 
-	command := undecided[position].recordIn(w.record.set).Command
-	problem := record.Problem{Kind: record.NoAnswer, Reason: outcome.NoDecision, Line: command.Line}
-	failure := fmt.Sprintf("they did not abort line %d %s", command.Line, command.Text)
-	return []record.Problem{w.checker.stuckProblem(problem, result, []int{cluster}, failure)}
+	signs := w.evidence.gather(ctx, cluster, undecided)
+	for _, unknown := range undecided {
+		if command := unknown.recordIn(w.record.set).Command; signs[unknown] == showsNoDecision {
+			problem := record.Problem{Kind: record.NoAnswer, Reason: outcome.NoDecision, Line: command.Line}
+			failure := fmt.Sprintf("they did not abort line %d %s", command.Line, command.Text)
+			return []record.Problem{w.checker.stuckProblem(problem, result, []int{cluster}, failure)}
+		}
+	}
+
+	// A coordinator may answer its client only after the acknowledgement, so a right bank can look like this.
+	for _, unknown := range undecided {
+		unknown.markDecided(w.record.set)
+	}
+	first = undecided[0].recordIn(w.record.set).Command
+	problem.Kind = record.NoAnswer
+	problem.Text = fmt.Sprintf("%s told no outcome for line %d %s in %.0f s, and nothing shows whether it has aborted; "+
+		"the optional call Inspect.Log would show that",
+		w.nodes.clusterID(cluster), first.Line, first.Text, result.Limits.WithoutProgress.Seconds())
+	return []record.Problem{problem}
 }
 
-// askForDecisions asks about several transfers at the same time. It returns those that are not decided, and what was
-// learned about each of them.
+// askForDecisions asks about several transfers at the same time, and returns those whose decision was not told.
+// onlyAdapterGaveUp says that the bank itself has not been heard on any of these.
 func (w *decisionWaiter) askForDecisions(
 	ctx context.Context, asked []*unknownCall,
-) (undecided []*unknownCall, why []decisionAnswer) {
+) (undecided []*unknownCall, onlyAdapterGaveUp bool) {
 	answers := make([]decisionAnswer, len(asked))
 	inParallel(len(asked), w.resolver.maxConcurrent, func(i int) {
 		answers[i] = w.askForDecision(ctx, asked[i])
@@ -145,10 +164,9 @@ func (w *decisionWaiter) askForDecisions(
 	for i, answer := range answers {
 		if answer != decided {
 			undecided = append(undecided, asked[i])
-			why = append(why, answer)
 		}
 	}
-	return undecided, why
+	return undecided, !slices.Contains(answers, notTold)
 }
 
 // askForDecision finds out whether the coordinator has decided one transfer. It tries three ways, one after the other:
@@ -170,7 +188,7 @@ func (w *decisionWaiter) askForDecision(ctx context.Context, unknown *unknownCal
 	// waiting.
 	offersResolve := time.Since(began) >= timeouts.Resolve/2
 	if offersResolve {
-		return notDecided
+		return notTold
 	}
 
 	// A resend may begin the coordinator's timeout anew, so it gets the whole time of the stuck check.
@@ -181,13 +199,13 @@ func (w *decisionWaiter) askForDecision(ctx context.Context, unknown *unknownCal
 	case answer.Errored && w.traits.behindAdapter.Load():
 		return adapterGaveUp
 	case !answer.Outcome.Refused():
-		return notDecided
+		return notTold
 	}
 
 	// The bank has refused the resend, perhaps only because the first send still holds the sender's lock. If the sender
 	// can be read, that lock is gone.
 	if w.session.Read(ctx, call.Command.From, deadline).Outcome != outcome.Value {
-		return notDecided
+		return notTold
 	}
 	return decided
 }

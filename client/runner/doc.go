@@ -45,6 +45,8 @@
 //	bankTraits      what is known about the kind of bank: lenient rules, behind an adapter, started by paxbank
 //	nodeStates      which nodes are live, killed, frozen or cut off, and which clusters have a majority
 //	itemLocations   which cluster has each item
+//	lockAccount     which transfers may still hold a lock
+//	hiddenLoans     paxbank's own transfers that the records leave out
 //	proxy           whether the nodes talk to each other through paxbank's proxy
 //	nodeControl     the calls that configure, connect and query the nodes
 //
@@ -62,6 +64,7 @@
 //	resolver          learns the outcomes that a timeout has left unknown
 //	sender            sends one command, and sends it again if it had no effect
 //	idleWaiter        waits until the nodes are idle, and until a recovered node has caught up
+//	lockChecker       shows that the locks which were excused are gone
 //	batchRunner       runs a batch
 //	faultRunner       executes the fault commands
 //	starter           resets the bank for a set, and waits for its leaders

@@ -94,7 +94,7 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, kind idleWaitKind, setHa
 	result := w.poller.pollUntil(ctx, timeout, polls.poll)
 	if !result.timedOut() {
 		w.limits.addToHistory(timeouts.BecameIdle)
-		w.unfinished.noteBankIsIdle()
+		w.unfinished.noteBankIsIdle(kind.isEndOfSet)
 		return result.problems
 	}
 

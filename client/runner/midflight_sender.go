@@ -30,6 +30,7 @@ type midflightSender struct {
 	record     *recorder
 	limits     *waitLimits
 	retryRules *retryRules
+	locks      *lockAccount
 	stuck      *commandStuckChecker
 	catchUp    *catchUpWaiter
 	unknown    *unknownCalls
@@ -268,6 +269,7 @@ func (s *midflightSender) recordOutcome(r *request) {
 		return
 	}
 
+	s.locks.add(call, s.items.routeOf(&call.Command))
 	if call.Outcome == outcome.Unknown {
 		cluster, _ := s.items.clusterOf(call.Command.From)
 		s.unknown.add(&unknownCall{client: r.client, request: r.transfer.Request, cluster: cluster}, r.callIndex, call)

@@ -9,7 +9,6 @@ import (
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/outcome"
-	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
@@ -30,8 +29,6 @@ const (
 // Only the rows of an expected file ignore them.
 type warmUp struct {
 	deadline time.Duration
-	// keptSets are all sets that share their balances with this one.
-	keptSets []testset.Set
 
 	nodes      *nodeStates
 	items      *itemLocations
@@ -41,6 +38,7 @@ type warmUp struct {
 	resolver   *resolver
 	idleWaiter *idleWaiter
 	sender     *midflightSender
+	spares     *spareFinder
 
 	unknown      *unknownCalls
 	keptBalances *keptBalances
@@ -55,16 +53,12 @@ type warmUp struct {
 
 // run makes clusters connect to each other before faults begin. For each pair of clusters between which the set has a
 // transfer from the given position on, it sends an amount of 1 there and back between unused items. It then waits until
-// the nodes are idle. It sends nothing if that would change the plan of a PrintReshard.
+// the nodes are idle.
 func (w *warmUp) run(ctx context.Context, position int) {
 	w.firstMidflightCommand = position
 
-	// A bank plans PrintReshard from the transfers that it has seen, so extra transfers would change the plan.
-	wouldChangePlan := slices.ContainsFunc(w.commandsWithSameBalances(), isReshard)
-
 	for _, transfer := range w.firstTransferOfEachPair(w.record.set.Set.Commands[position:]) {
-		succeeded := !wouldChangePlan && w.sendThereAndBack(ctx, w.items.routeOf(&transfer))
-		if !succeeded {
+		if !w.sendThereAndBack(ctx, w.items.routeOf(&transfer)) {
 			there := dialect.Transfer(w.nodes.topology, transfer.From, transfer.To, 1)
 			back := dialect.Transfer(w.nodes.topology, transfer.To, transfer.From, 1)
 			w.advice = fmt.Sprintf("; the clusters may not have found each other: "+
@@ -75,16 +69,6 @@ func (w *warmUp) run(ctx context.Context, position int) {
 	if w.addedCommands > 0 && !w.record.hasCrashes() {
 		w.record.addProblems(w.idleWaiter.waitUntilIdle(ctx, betweenCommands))
 	}
-}
-
-// commandsWithSameBalances returns the commands of this set, and of all sets that share their balances with it. The
-// extra transfers that paxbank inserts must not change their results.
-func (w *warmUp) commandsWithSameBalances() []testset.Command {
-	commands := slices.Clone(w.record.set.Set.Commands)
-	for i := range w.keptSets {
-		commands = append(commands, w.keptSets[i].Commands...)
-	}
-	return commands
 }
 
 // firstTransferOfEachPair returns the first of the commands that is a transfer between two clusters, for each pair of
@@ -115,8 +99,8 @@ func (w *warmUp) sendThereAndBack(ctx context.Context, route route) bool {
 		return false
 	}
 
-	lender, hasLender := w.spareItemIn(route.first())
-	borrower, hasBorrower := w.spareItemIn(route.last())
+	lender, hasLender := w.spares.in(route.first(), noBorrower)
+	borrower, hasBorrower := w.spares.in(route.last(), noBorrower)
 	if !hasLender || !hasBorrower {
 		return false
 	}
@@ -162,30 +146,6 @@ func (w *warmUp) giveBack(ctx context.Context, from, to int64) bool {
 		waiting.Pause(ctx, pause)
 		pause *= 2
 	}
-}
-
-// spareItemIn returns an item of a cluster that has money, that no command names, and whose balance earlier sets have
-// not left in doubt.
-func (w *warmUp) spareItemIn(cluster int) (item int64, found bool) {
-	commandsByItem := countCommandsByItem(w.commandsWithSameBalances())
-
-	for item := range w.nodes.topology.Items.Of(cluster) {
-		clusterNow, _ := w.items.clusterOf(item)
-		isUnused := commandsByItem[item] == 0 && clusterNow == cluster
-		if isUnused && !isInDoubt(w.record.set, item) && w.record.set.StartBalance(item) > 0 {
-			return item, true
-		}
-	}
-	return 0, false
-}
-
-// isInDoubt reports whether earlier sets have left it unclear which balance an item has or will have: paxbank has
-// borrowed money from or for it without a certain return, a transfer with an unknown outcome names it, or the nodes
-// disagree about it.
-func isInDoubt(set *record.Set, item int64) bool {
-	_, wasBorrowed := set.Borrowed[item]
-	namesItem := func(call record.Call) bool { return slices.Contains(call.Command.Items(), item) }
-	return wasBorrowed || slices.ContainsFunc(set.Carried, namesItem) || slices.Contains(set.Disputed, item)
 }
 
 // sendTransfer inserts a transfer of 1 into the set's commands, before the first one such as Start or Hold, sends it

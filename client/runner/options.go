@@ -64,6 +64,8 @@ type Options struct {
 	Nudge bool
 	// CoordinatorMayBlock says that the course lets a coordinator wait for a vote without a time limit.
 	CoordinatorMayBlock bool
+	// LimitsLockAborts says that the course forbids or limits aborts at a lock. They are then not sent again.
+	LimitsLockAborts bool
 
 	// Render returns the table that a row such as PrintDB asks for, from the state at that row. It may be nil.
 	Render func(now *record.Set, p testset.Print) string

@@ -15,14 +15,15 @@ import (
 //	F(n3)                   waits until the nodes are idle, and then fails n3
 //	(1, 2, 1)  (2)          batch 2
 type ordinaryRunner struct {
-	session    *session.Session
-	record     *recorder
-	display    *progressDisplay
-	idleWaiter *idleWaiter
-	batches    *batchRunner
-	faults     *faultRunner
-	tables     *tablePrinter
-	obstacles  *obstacleFinder
+	session     *session.Session
+	record      *recorder
+	display     *progressDisplay
+	idleWaiter  *idleWaiter
+	lockChecker *lockChecker
+	batches     *batchRunner
+	faults      *faultRunner
+	tables      *tablePrinter
+	obstacles   *obstacleFinder
 }
 
 // runCommands runs all commands of the set. After an interrupt, it skips the fault commands, and records the remaining
@@ -59,13 +60,16 @@ func (r *ordinaryRunner) runCommands(ctx context.Context) {
 	}
 }
 
-// runFaultCommand waits until the nodes are idle, and then executes the fault command at a position of the set.
+// runFaultCommand waits until the nodes are idle and have released their locks, and then executes the fault command at
+// a position of the set.
 func (r *ordinaryRunner) runFaultCommand(ctx context.Context, position int) {
 	if ctx.Err() != nil {
 		return
 	}
 
 	r.record.addProblems(r.idleWaiter.waitUntilIdle(ctx, betweenCommands))
+	r.lockChecker.awaitReceivers(ctx)
+	r.lockChecker.checkExcusedLocks(ctx)
 	r.faults.execute(ctx, position)
 }
 

@@ -23,6 +23,7 @@ func (r *Runner) newSetRun(set *record.Set) *setRun {
 		exits: p.exits, roster: p.roster, tracer: p.tracer, failoverTimer: p.timer, stuckChecker: p.checker,
 		finalChecker: p.finalChecker, resolver: p.resolver, idleWaiter: p.idleWaiter, obstacles: p.obstacles,
 		starter: p.starter, ordinary: p.ordinary, midflight: p.midflight, auditor: p.auditor, collector: p.collector,
+		lockChecker: p.lockChecker,
 	}
 }
 
@@ -56,6 +57,8 @@ type setParts struct {
 	sender         *sender
 	batches        *batchRunner
 	obstacles      *obstacleFinder
+	spares         *spareFinder
+	lockChecker    *lockChecker
 
 	restarter *restarter
 	switcher  *nodeSwitcher
@@ -145,8 +148,10 @@ func (p *setParts) addWaits(r *Runner, set *record.Set) {
 		record: p.record, limits: p.limits, display: p.display, commits: p.commits,
 	}
 	p.unfinished = &unfinishedTransfers{
-		keepsBalances: r.options.KeepState, isMidflight: p.limits.settings.Midflight,
-		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, set: set,
+		isMidflight: p.limits.settings.Midflight, callsWhenLastIdle: len(set.Calls),
+		callsOverlap: p.limits.settings.Midflight || r.options.Order == record.OrderFree,
+
+		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, set: set, locks: r.locks,
 	}
 	p.resolver = &resolver{
 		maxConcurrent: r.options.Outstanding,
@@ -162,6 +167,11 @@ func (p *setParts) addWaits(r *Runner, set *record.Set) {
 	decisions := &decisionWaiter{
 		traits: r.traits, nodes: r.nodes, session: r.session, record: p.record, limits: p.limits,
 		checker: p.checker, unfinished: p.unfinished, unknown: r.unknownCalls, resolver: p.resolver,
+		evidence: &decisionEvidence{
+			nodes: r.nodes, control: r.control, items: r.items, set: set, unfinished: p.unfinished,
+			replySizeLimits: r.replySizeLimits,
+			logs:            &logReader{topology: r.nodes.topology, connections: r.options.Nodes, set: set},
+		},
 	}
 	replicas := &replicaStuckChecker{
 		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, set: set, limits: p.limits,
@@ -181,10 +191,11 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 	o := &r.options
 
 	p.retryRules = &retryRules{
-		deadline: o.Deadline, freeOrder: o.Order == record.OrderFree,
+		deadline: o.Deadline, freeOrder: o.Order == record.OrderFree, countsLockAborts: !o.Nudge || o.LimitsLockAborts,
 		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
+		unfinished: p.unfinished, locks: r.locks,
 	}
-	p.retryRules.beginBatch(nil)
+	p.retryRules.beginBatch(nil, r.clock.now())
 
 	p.commandChecker = &commandStuckChecker{
 		nodes: r.nodes, items: r.items, control: r.control, record: p.record, limits: p.limits,
@@ -194,7 +205,7 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 		deadline: o.Deadline, silenceLimit: r.silenceLimit,
 		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
 		leaderless: p.leaderless, retryRules: p.retryRules, resolver: p.resolver, stuck: p.commandChecker,
-		commits: p.commits,
+		locks: r.locks, commits: p.commits,
 	}
 	p.batches = &batchRunner{
 		order: o.Order, maxOutstanding: o.Outstanding,
@@ -206,6 +217,13 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 
 		nodes: r.nodes, control: r.control, record: p.record, display: p.display,
 		exits: p.exits, responsive: p.responsive, probe: p.probe, sender: p.sender,
+	}
+
+	p.spares = &spareFinder{keptSets: o.KeptSets, items: r.items, set: set, loans: r.loans}
+	p.lockChecker = &lockChecker{
+		nodes: r.nodes, items: r.items, control: r.control, record: p.record, limits: p.limits, checker: p.checker,
+		unfinished: p.unfinished, unknown: r.unknownCalls, sender: p.sender, idleWaiter: p.idleWaiter,
+		session: r.session, spares: p.spares, loans: r.loans,
 	}
 }
 
@@ -242,6 +260,7 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 	resetter := &resetter{
 		nodes: r.nodes, items: r.items, proxy: r.proxy, control: r.control, record: p.record, display: p.display,
 		restarter: p.restarter, unknown: r.unknownCalls, transferHistory: r.transferHistory, lockHolds: r.lockHolds,
+		locks: r.locks, loans: r.loans,
 	}
 	p.starter = &starter{
 		continuesPreviousSet: r.options.KeepState && r.hasRunSet,
@@ -250,6 +269,7 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 		record: p.record, limits: p.limits, display: p.display, roster: p.roster, prompter: p.prompter, timer: p.timer,
 		resetter: resetter, restarter: p.restarter, leaderWaiter: p.leaderWaiter, idleWaiter: p.idleWaiter,
 		resolver: p.resolver, unknown: r.unknownCalls, keptBalances: r.keptBalances, lockHolds: r.lockHolds,
+		locks: r.locks,
 	}
 
 	logs := &logReader{topology: r.nodes.topology, connections: r.options.Nodes, set: set, omitUpTo: r.omitLogsUpTo}
@@ -258,11 +278,11 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 		render: r.options.Render,
 
 		nodes: r.nodes, items: r.items, record: p.record,
-		idleWaiter: p.idleWaiter, reader: reader, replySizeLimits: r.replySizeLimits,
+		idleWaiter: p.idleWaiter, reader: reader, replySizeLimits: r.replySizeLimits, loans: r.loans,
 	}
 	p.ordinary = &ordinaryRunner{
 		session: r.session, record: p.record, display: p.display, idleWaiter: p.idleWaiter,
-		batches: p.batches, faults: p.faults, tables: tables, obstacles: p.obstacles,
+		lockChecker: p.lockChecker, batches: p.batches, faults: p.faults, tables: tables, obstacles: p.obstacles,
 	}
 
 	p.auditor = &auditor{
@@ -271,7 +291,7 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 	}
 	p.collector = &collector{
 		nodes: r.nodes, items: r.items, control: r.control, record: p.record,
-		reader: reader, lockHolds: r.lockHolds, keptBalances: r.keptBalances,
+		reader: reader, lockHolds: r.lockHolds, keptBalances: r.keptBalances, loans: r.loans,
 	}
 }
 
@@ -309,7 +329,7 @@ func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 		deadline: deadline, skipsMissedSteps: skipsMissedSteps, batchNumber: 1,
 		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, record: p.record, limits: p.limits,
 		retryRules: p.retryRules, stuck: p.commandChecker, catchUp: p.catchUp, unknown: r.unknownCalls,
-		phase: phase, holds: holds,
+		locks: r.locks, phase: phase, holds: holds,
 		clients: newMidflightClients(r.session, r.control, p.record),
 		window:  &trafficWindow{items: r.items, set: set},
 	}
@@ -318,7 +338,7 @@ func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 		stuck: p.commandChecker, unknown: r.unknownCalls, phase: phase, holds: holds, sender: sender,
 	}
 	warmUp := &warmUp{
-		deadline: deadline, keptSets: r.options.KeptSets,
+		deadline: deadline, spares: p.spares,
 		nodes: r.nodes, items: r.items, record: p.record, limits: p.limits, retryRules: p.retryRules,
 		resolver: p.resolver, idleWaiter: p.idleWaiter, sender: sender,
 		unknown: r.unknownCalls, keptBalances: r.keptBalances,

@@ -22,6 +22,8 @@ type resetter struct {
 	unknown         *unknownCalls
 	transferHistory *transferHistory
 	lockHolds       *lockHolds
+	locks           *lockAccount
+	loans           *hiddenLoans
 }
 
 // resetAndSetUpProxy resets the bank. If the nodes have not yet shown that they work with the proxy, it also makes the
@@ -95,12 +97,14 @@ func (r *resetter) reset(ctx context.Context) error {
 	return nil
 }
 
-// forgetEarlierSets clears what the runner remembers of earlier sets: how long locks were held, the unknown outcomes,
-// the transfers that resharding is based on, the moved items, and which nodes are live or lack log entries.
+// forgetEarlierSets clears what the runner remembers of earlier sets: locks and their holders, the unknown outcomes,
+// the transfers that resharding is based on, its own loans, the moved items, and which nodes are live or lack entries.
 func (r *resetter) forgetEarlierSets() {
 	*r.lockHolds = lockHolds{}
 	r.unknown.calls = nil
 	r.transferHistory.transfers = nil
+	r.locks.reset()
+	r.loans.reset()
 	r.items.reset()
 	r.nodes.reset()
 }

@@ -22,6 +22,8 @@ type retryRules struct {
 	deadline time.Duration
 	// freeOrder says that commands which share an item may run at the same time, and so wait for each other's locks.
 	freeOrder bool
+	// countsLockAborts says that the rules forbid or limit aborts at the lock of another command of the batch.
+	countsLockAborts bool
 
 	traits  *bankTraits
 	nodes   *nodeStates
@@ -29,13 +31,19 @@ type retryRules struct {
 	session *session.Session
 	limits  *waitLimits
 
+	unfinished *unfinishedTransfers
+	locks      *lockAccount
+
+	batchBegan time.Duration
 	// commandsByItem returns how many commands of the present batch name each item.
 	commandsByItem func() map[int64]int
 }
 
 // beginBatch stores the commands of a new batch, so that decisions about retries can tell whether several of them name
 // the same item.
-func (r *retryRules) beginBatch(commands []testset.Command) {
+func (r *retryRules) beginBatch(commands []testset.Command, now time.Duration) {
+	r.batchBegan = now
+
 	// Few batches ever need these counts, so they are made on the first use.
 	r.commandsByItem = sync.OnceValue(func() map[int64]int { return countCommandsByItem(commands) })
 }
@@ -79,10 +87,10 @@ func (r *retryRules) mustBeRefused(ctx context.Context, command *testset.Command
 	return lacksMoney || !command.ValidTransfer(r.nodes.topology)
 }
 
-// wasRefusedTooEarly reports whether the bank may have refused a call only because it was not ready yet. One of two
-// signs is needed: an earlier wait for one of the call's clusters has timed out, or the refusal was slow and no lock
-// explains that. It is false if the clusters cannot execute the call, or the transfer is invalid or lacks the money,
-// which it finds out with a read.
+// wasRefusedTooEarly reports whether the bank may have refused a call only because it was not ready yet. One of three
+// signs is needed: an earlier wait for one of the call's clusters has timed out, the refusal was slow and no lock
+// explains that, or an earlier transfer may not have released an item yet. It is false if the clusters cannot execute
+// the call, or the transfer is invalid or lacks the money, which it finds out with a read.
 func (r *retryRules) wasRefusedTooEarly(ctx context.Context, call *record.Call) bool {
 	if !r.canSendAgain(call) {
 		return false
@@ -93,8 +101,18 @@ func (r *retryRules) wasRefusedTooEarly(ctx context.Context, call *record.Call) 
 	afterFailedWait := slices.ContainsFunc(r.items.routeOf(&call.Command).clusters, mayNotBeReady)
 	wasSlow := call.Latency() >= slowRefusal && !r.mayHaveWaitedForLock(call)
 
-	showsSign := afterFailedWait || wasSlow
+	showsSign := afterFailedWait || wasSlow || r.followsOtherTransfer(call) && !r.unfinished.mayBlock(ctx, call)
 	return showsSign && r.isStillOwed(ctx, call)
+}
+
+// followsOtherTransfer reports whether a transfer that has its answer may still have had the lock of one of the call's
+// items. A bank may answer before it unlocks, and need not report its locks, so no wait can rule that out. The retry
+// gives such a lock the time that a reported one gets, and shows whether a lock was the reason at all.
+func (r *retryRules) followsOtherTransfer(call *record.Call) bool {
+	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
+	followsInBatch := !r.freeOrder && !r.countsLockAborts && slices.ContainsFunc(call.Command.Items(), isShared)
+	follows := followsInBatch || r.locks.hasCrossedBefore(call, r.batchBegan)
+	return follows && call.Reason != outcome.NotImplemented
 }
 
 // mayHaveWaitedForLock reports whether a failed call may only have timed out waiting for a lock, which a bank may do

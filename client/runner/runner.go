@@ -27,6 +27,8 @@ type Runner struct {
 	transferHistory *transferHistory
 	keptBalances    *keptBalances
 	lockHolds       *lockHolds
+	locks           *lockAccount
+	loans           *hiddenLoans
 	replySizeLimits *replySizeLimits
 
 	// silenceLimit is how long the bank may answer no command at all before the rest of a batch stays unsent.
@@ -77,6 +79,8 @@ func New(opt Options) (*Runner, error) {
 		transferHistory: &transferHistory{},
 		keptBalances:    newKeptBalances(options),
 		lockHolds:       &lockHolds{},
+		locks:           &lockAccount{},
+		loans:           &hiddenLoans{},
 		replySizeLimits: &replySizeLimits{keepsLogs: options.KeepState, connections: options.Nodes, nodes: nodes},
 
 		silenceLimit: max(minSilenceLimit, deadlinesOfSilence*options.Deadline),
@@ -141,6 +145,7 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 // that kept the set from starting, or nil.
 func (r *Runner) endSet(run *setRun, set testset.Set, startErr error) (record.Set, error) {
 	r.hasRunSet = true
+	r.locks.revise(run.record.set)
 	r.transferHistory.add(r.nodes.topology, set.Commands)
 
 	// If the runner stopped waiting while the bank may still have been working, unanswered requests may still be

@@ -46,6 +46,7 @@ type sender struct {
 	retryRules *retryRules
 	resolver   *resolver
 	stuck      *commandStuckChecker
+	locks      *lockAccount
 	// commits counts the commands that the bank has committed in this set.
 	commits *atomic.Int64
 }
@@ -62,6 +63,7 @@ func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 		return nil
 	}
 	defer s.noteEndOfCommand(call)
+	defer s.locks.add(call, s.items.routeOf(&call.Command))
 
 	unknown, timedOut := s.sendUpToMaxTries(ctx, call)
 

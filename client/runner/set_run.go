@@ -31,6 +31,7 @@ type setRun struct {
 	finalChecker  *finalStuckChecker
 	resolver      *resolver
 	idleWaiter    *idleWaiter
+	lockChecker   *lockChecker
 	obstacles     *obstacleFinder
 
 	starter   *starter
@@ -76,6 +77,7 @@ func (s *setRun) waitUntilIdleAndAudit(ctx context.Context) {
 	s.display.show("waiting until the nodes are idle")
 	s.finishOpenWork(ctx)
 	s.tracer.stopRecordingEvents(ctx, s.nodes.ids)
+	s.lockChecker.checkExcusedLocks(ctx)
 	s.auditor.readBalancesBack(ctx)
 
 	// A node that gave no status in time is stuck or slow. If it answers after all, wait until it is idle too.

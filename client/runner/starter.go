@@ -44,6 +44,7 @@ type starter struct {
 	unknown      *unknownCalls
 	keptBalances *keptBalances
 	lockHolds    *lockHolds
+	locks        *lockAccount
 }
 
 // startSet prepares the bank for the first command of the set. It returns an error if the nodes cannot be reached or
@@ -278,8 +279,12 @@ func (s *starter) restartEndedNodes(ctx context.Context) error {
 }
 
 // recordStartingPoint records what a set inherits if it begins without a reset: the balances, the places of moved
-// items, and the transfers whose outcome is still unknown.
+// items, and the transfers whose outcome is still unknown or that may hold a lock.
 func (s *starter) recordStartingPoint() {
-	s.keptBalances.beginSet(s.record.set, s.nodes, s.items)
-	s.unknown.dropSettled(s.record.set)
+	set := s.record.set
+	s.locks.revise(set)
+	set.LockHolders = s.locks.holdersFor(set.Set.Commands)
+
+	s.keptBalances.beginSet(set, s.nodes, s.items)
+	s.unknown.dropSettled(set)
 }

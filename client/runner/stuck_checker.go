@@ -142,7 +142,7 @@ func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progres
 	began := c.clock.now()
 	commitsBefore := c.commits.Load()
 
-	return func(ctx context.Context) (done bool, waitingFor string) {
+	return func(ctx context.Context) (bool, string) {
 		statuses := c.control.statuses(ctx, ids)
 		newCommits := c.commits.Load() - commitsBefore
 		waiting.Executed(ctx, newCommits) // tells the wait of this progress

@@ -9,8 +9,15 @@ import (
 
 	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/internal/nodes/timeouts"
+	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
+)
+
+// The pauses before the tries of a refused command double, up to this share of the time of a stuck check.
+const (
+	firstRefusalPause     = 50 * time.Millisecond
+	refusalPausesPerCheck = 8
 )
 
 // commandStuckChecker makes the stuck check for a command that the bank has not executed: it goes on trying the command
@@ -89,7 +96,13 @@ func (c *commandStuckChecker) checkAfterRefusal(ctx context.Context, call *recor
 	owesProgress := func() bool { return c.nodes.mustExecute(c.items.routeOf(&call.Command)) }
 	if c.checker.couldFindNewBug() && owesProgress() && !c.unfinished.mayBlock(ctx, call) {
 		const lockIsRuledOut = false // another cluster may lose its leader during the check
+		longestPause := c.limits.current().StuckCheck() / refusalPausesPerCheck
+
+		// An aborted try may keep its own locks for a while. So the pauses grow, or each try could meet the one before.
+		var pause time.Duration
 		c.check(ctx, call, lockIsRuledOut, func(deadline time.Duration) bool {
+			waiting.Pause(ctx, pause)
+			pause = min(2*pause+firstRefusalPause, longestPause)
 			return retry(deadline) && !c.retryRules.isStillOwed(ctx, call)
 		})
 	}
@@ -127,17 +140,22 @@ func (c *commandStuckChecker) check(ctx context.Context, call *record.Call, lock
 	}
 	c.restartTimeWithoutAnswer()
 
+	// An abort that only Resolve has brought about is no answer of the bank's own.
+	problem := record.Problem{Kind: record.NoAnswer}
 	failure := "did not execute " + command
-	if call.Outcome == outcome.Unknown {
+	switch {
+	case call.Outcome == outcome.Unknown:
 		failure = "gave no result for " + command // they may have executed it
+	case call.Outcome.GivenUp() && !call.Resolved:
+		problem.Answer, problem.Line = call.Outcome, call.Command.Line
+		failure = fmt.Sprintf("only answered %s to %s", call.Outcome, command)
 	}
 
 	if cluster, lacksLeader := c.control.firstWithoutLeader(ctx, clusters); lacksLeader {
-		problem := record.Problem{Kind: record.NoLeader}
+		problem = record.Problem{Kind: record.NoLeader}
 		failure = "they ended without a ready leader, and " + failure
 		c.record.addProblem(c.checker.stuckProblem(problem, result, []int{cluster}, failure))
 	} else if lockIsRuledOut || !c.unfinished.mayBlock(ctx, call) {
-		problem := record.Problem{Kind: record.NoAnswer}
 		c.record.addProblem(c.checker.stuckProblem(problem, result, clusters, "they "+failure))
 	}
 }

@@ -109,22 +109,20 @@ func TestALateReadOfTheAuditGetsItsBalance(t *testing.T) {
 
 func TestWhenACommandMayWaitForALock(t *testing.T) {
 	cross, within := transfer(1, 1, 51, 1), transfer(1, 1, 2, 1)
-	move := testset.Command{Kind: testset.Move, Item: 51, Cluster: "c2"}
+	move := testset.Command{Kind: testset.Move, Item: 51, Cluster: "c1"}
 	for name, tc := range map[string]struct {
-		earlier          testset.Command
-		lost, kept, want bool
+		earlier    testset.Command
+		lost, want bool
 	}{
 		"the coordinator is lost":       {earlier: cross, lost: true, want: true},
-		"an item has come from there":   {earlier: move, lost: true, want: true},
-		"an earlier set may have":       {earlier: within, lost: true, kept: true, want: true},
-		"the coordinator works":         {earlier: cross, kept: true},
+		"an item is on its way there":   {earlier: move, lost: true, want: true},
+		"the coordinator works":         {earlier: cross},
 		"nothing has crossed":           {earlier: within, lost: true},
 		"only another item has to wait": {earlier: transfer(1, 1, 53, 1), lost: true},
 	} {
 		b, r := bank(t, Options{})
 		s := underWay(t, r)
-		s.record.set.Set.Commands, s.record.set.Calls = []testset.Command{tc.earlier}, []record.Call{{Command: tc.earlier}}
-		s.unfinished.keepsBalances = tc.kept
+		r.locks.add(&record.Call{Command: tc.earlier}, r.items.routeOf(&tc.earlier))
 		b.SetElecting(tc.lost, "n1", "n2", "n3")
 		if got := s.unfinished.mayBlock(t.Context(), &record.Call{Command: transfer(2, 52, 51, 1)}); got != tc.want {
 			t.Errorf("%s: %t", name, got)
@@ -243,7 +241,8 @@ func TestOnlyALostCoordinatorExcusesAPreparedTransfer(t *testing.T) {
 	prepared := &pb.StatusReply{Prepared: 1, Locks: 1}
 	_, r := bank(t, Options{})
 	s := underWay(t, r)
-	s.record.set.Calls = []record.Call{{Command: transfer(2, 1, 51, 1), Kind: "cross", Reply: outcome.Reply{Attempts: 1}}}
+	call := &record.Call{Command: transfer(2, 1, 51, 1), Kind: "cross", Reply: outcome.Reply{Attempts: 1}}
+	r.locks.add(call, r.items.routeOf(&call.Command))
 
 	r.nodes.cuts = r.nodes.cuts.After(&testset.Command{Kind: testset.Partition, Groups: [][]string{{"n3"}, {"n1", "n2"}}})
 	if !s.unfinished.whatMayStayOpen().isExceededBy(c2, prepared) {
@@ -256,12 +255,12 @@ func TestOnlyALostCoordinatorExcusesAPreparedTransfer(t *testing.T) {
 	}
 
 	r.nodes.live["n1"], r.nodes.live["n2"], r.nodes.live["n4"] = false, false, true
-	if s.unfinished.noteBankIsIdle(); s.unfinished.whatMayStayOpen().isExceededBy(c2, prepared) {
+	if s.unfinished.noteBankIsIdle(false); s.unfinished.whatMayStayOpen().isExceededBy(c2, prepared) {
 		t.Error("a lost coordinator does not excuse the participant")
 	}
 
 	r.nodes.live["n1"] = true
-	s.unfinished.noteBankIsIdle()
+	s.unfinished.noteBankIsIdle(false)
 	r.nodes.live["n1"] = false
 	if !s.unfinished.whatMayStayOpen().isExceededBy(c2, prepared) {
 		t.Error("a coordinator that is lost after the transfer excuses the participant")

@@ -21,6 +21,7 @@ type tablePrinter struct {
 	idleWaiter      *idleWaiter
 	reader          *nodeReader
 	replySizeLimits *replySizeLimits
+	loans           *hiddenLoans
 }
 
 // commandsBeforeNextTable returns how many commands can run, from a position of the set on, before the next row that
@@ -66,6 +67,7 @@ func (p *tablePrinter) snapshot(ctx context.Context) *record.Set {
 		return nil // the table shows which nodes did not answer
 	})
 	storeReports(&snapshot, reports, p.nodes.topology)
+	p.loans.removeFrom(&snapshot)
 
 	// These answers have used up a part of each node's size limit. Set it anew for the answers at the end of the set.
 	p.replySizeLimits.allowRepliesFor(snapshot.Set.Commands, p.items)

@@ -3,8 +3,9 @@ package runner
 import (
 	"context"
 	"slices"
+	"time"
 
-	"paxbank/client/internal/judge/blocking"
+	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	pb "paxbank/proto/paxbank/v1"
@@ -17,19 +18,20 @@ import (
 // locked until c1 is back. The runner must not wait for such a lock, and it must wait for every other one. Package
 // blocking has the rule, which the judge uses too.
 type unfinishedTransfers struct {
-	// keepsBalances says that the run has no resets, and isMidflight that the set has mid-flight commands.
-	keepsBalances, isMidflight bool
+	// isMidflight says that the set has mid-flight commands.
+	isMidflight bool
+	// callsOverlap says that calls which share an item can be under way at the same time.
+	callsOverlap bool
 
 	traits  *bankTraits
 	nodes   *nodeStates
 	items   *itemLocations
 	control *nodeControl
 	set     *record.Set
+	locks   *lockAccount
 
 	// callsWhenLastIdle is the number of calls that the record had when the bank was last idle.
 	callsWhenLastIdle int
-	// blockedCalls has the positions of the transfers among these calls that the bank could not finish then.
-	blockedCalls []int
 }
 
 // whoReachesWhom returns the facts that decide which two-phase commits may stay blocked: which cluster reaches which,
@@ -54,133 +56,123 @@ func (u *unfinishedTransfers) whoReachesWhom(works func(cluster int) bool) block
 	}
 }
 
-// commandAsTransfer returns the sender, the receiver, the coordinating cluster and the participating cluster of a
-// transfer command. It returns the zero value for a read, a move, or a transfer with an item that does not exist.
-func (u *unfinishedTransfers) commandAsTransfer(command *testset.Command) blocking.Transfer {
-	route := u.items.routeOf(command)
-	if command.Kind != testset.Transfer || !route.exists {
+// asTransfer describes a call for package blocking, with the clusters that have its items now. It returns the zero
+// value unless the call is a transfer between items that exist.
+func (u *unfinishedTransfers) asTransfer(call *record.Call) blocking.Transfer {
+	route := u.items.routeOf(&call.Command)
+	if call.Command.Kind != testset.Transfer || !route.exists {
 		return blocking.Transfer{}
 	}
-
-	return blocking.Transfer{
-		Sender:      command.From,
-		Receiver:    command.To,
-		Coordinator: route.first(),
-		Participant: route.last(),
-	}
+	return call.Between(route.first(), route.last())
 }
 
-// callAsTransfer returns the sender, the receiver, the two clusters and the outcome of a call that has ended, in the
-// form that is used to work out which locks may stay held.
-func (u *unfinishedTransfers) callAsTransfer(call *record.Call) blocking.Transfer {
-	transfer := u.commandAsTransfer(&call.Command)
-	transfer.Outcome = call.Outcome
-	transfer.Sends = call.Attempts
-	return transfer
-}
-
-// calls returns the calls that the bank has not been seen to finish: those that earlier sets have left open, those that
-// were blocked when the bank was last idle, and all calls since then.
-func (u *unfinishedTransfers) calls() (calls []*record.Call) {
-	for i := range u.set.Carried {
-		calls = append(calls, &u.set.Carried[i])
-	}
-	for _, i := range u.blockedCalls {
-		calls = append(calls, &u.set.Calls[i])
-	}
-	for i := u.callsWhenLastIdle; i < len(u.set.Calls); i++ {
-		calls = append(calls, &u.set.Calls[i])
-	}
-	return calls
-}
-
-// transfers returns the transfers across clusters that the bank has not been seen to finish. No batch may be running.
-func (u *unfinishedTransfers) transfers() (transfers []blocking.Transfer) {
-	for _, call := range u.calls() {
-		if call.Kind == crossClusterCall {
-			transfers = append(transfers, u.callAsTransfer(call))
-		}
-	}
-	return transfers
-}
-
-// noteBankIsIdle forgets the unfinished transfers whose two clusters can work together, because an idle bank has
-// finished those. It does nothing in a set with commands such as Hold and Drop, where a bank may only look idle.
-func (u *unfinishedTransfers) noteBankIsIdle() {
-	if u.isMidflight {
-		return // a message may have been dropped, and a bank that does not report its locks looks idle all the same
-	}
-
-	for i := u.callsWhenLastIdle; i < len(u.set.Calls); i++ {
-		if u.set.Calls[i].Kind == crossClusterCall {
-			u.blockedCalls = append(u.blockedCalls, i)
-		}
+// noteBankIsIdle tells the account that the bank has had its time for the transfers that it can finish. Among
+// commands such as Hold and Drop a bank may only look idle, so such a set counts only its start and its end.
+func (u *unfinishedTransfers) noteBankIsIdle(isEndOfSet bool) {
+	if u.isMidflight && !isEndOfSet && len(u.set.Calls) > 0 {
+		return
 	}
 	u.callsWhenLastIdle = len(u.set.Calls)
 
 	situation := u.whoReachesWhom(u.nodes.mustMakeProgress)
-	isFinished := func(i int) bool { return situation.CanFinish(u.callAsTransfer(&u.set.Calls[i])) }
-	u.blockedCalls = slices.DeleteFunc(u.blockedCalls, isFinished)
+	countsLocks := u.control.bank.CountsLocks.Load()
+	u.locks.revise(u.set)
+	u.locks.use(func(account *blocking.Account) { account.NoteIdle(situation, countsLocks) })
 }
 
-// mayHoldUnlistedLocks reports whether a cluster may hold locks that no transfer of this set explains. That is so if it
-// cannot reach some other cluster, and either the set moves items or balances carry over from earlier sets.
-func (u *unfinishedTransfers) mayHoldUnlistedLocks(situation blocking.Situation, cluster int) bool {
-	if situation.ReachesAll(cluster, len(u.nodes.topology.Clusters)) {
-		return false
-	}
-	return u.keepsBalances || movesItems(u.set.Set.Commands)
+// uncheckedItems returns the items whose lock was excused and must be gone now, although nothing has shown that.
+func (u *unfinishedTransfers) uncheckedItems() (items []int64) {
+	situation := u.whoReachesWhom(u.nodes.mustMakeProgress)
+	u.locks.use(func(account *blocking.Account) { items = account.Unchecked(situation) })
+	return items
 }
 
-// openAllowance says, by cluster, how many locks, undo records and open two-phase commits a node may report. A cluster
-// without an entry may report any number.
+// noteFree tells the account and the record that an item has been found unlocked.
+func (u *unfinishedTransfers) noteFree(item int64, at time.Duration) {
+	u.set.AddFreeItem(item, at)
+	u.locks.use(func(account *blocking.Account) { account.NoteCommit(item, blocking.Span{Start: at, End: at}) })
+}
+
+// mayWaitBehindOthers reports whether a transfer may not even have begun, because a transfer that was sent before its
+// deadline ended may rightly keep the sender locked. No batch may be running.
+func (u *unfinishedTransfers) mayWaitBehindOthers(call *record.Call, situation blocking.Situation) bool {
+	sender := call.Command.From
+	cluster, _ := u.items.clusterOf(sender)
+
+	var others []blocking.Transfer
+	u.locks.revise(u.set)
+	u.locks.use(func(account *blocking.Account) { others = account.During(call.Span(), sender, nil) })
+	return situation.Limits(cluster, others).Locked[sender]
+}
+
+// openAllowance says, by cluster, how many locks, undo records and open two-phase commits a node may report.
 type openAllowance map[int]blocking.Limits
 
 // whatMayStayOpen returns the locks and two-phase commit records that each cluster may rightly keep, given the
-// unfinished transfers and which clusters reach each other now. A cluster for which no limit is known is left out.
+// unfinished transfers and which clusters reach each other now.
 func (u *unfinishedTransfers) whatMayStayOpen() openAllowance {
 	situation := u.whoReachesWhom(u.nodes.mustMakeProgress)
-	transfers := u.transfers()
+	u.locks.revise(u.set)
 
 	allowance := openAllowance{}
-	for cluster := range u.nodes.topology.Clusters {
-		if !u.mayHoldUnlistedLocks(situation, cluster) {
-			allowance[cluster] = situation.Limits(cluster, transfers)
+	u.locks.use(func(account *blocking.Account) {
+		for cluster := range u.nodes.topology.Clusters {
+			allowance[cluster] = account.Limits(situation, cluster)
 		}
-	}
+	})
 	return allowance
 }
 
 // isExceededBy reports whether a node's status shows more locks, undo records, prepared transactions or decided
-// transactions than a allows for the node's cluster. It is false if a has no limits for that cluster.
+// transactions than a allows for the node's cluster.
 func (a openAllowance) isExceededBy(cluster int, status *pb.StatusReply) bool {
-	limit, isLimited := a[cluster]
+	limit := a[cluster]
 	excess := max(
 		int(status.GetLocks())-len(limit.Locked),
 		int(status.GetUndoRecords())-limit.UndoRecords,
 		int(status.GetPrepared())-limit.Prepared,
 		int(status.GetDecided())-limit.Decided,
 	)
-	return isLimited && excess > 0
+	return excess > 0
 }
 
 // mayBlock reports whether a command may have to wait for a lock that only a cluster which is out of reach, or has no
 // leader, can release. It may be called while a batch is running.
 func (u *unfinishedTransfers) mayBlock(ctx context.Context, call *record.Call) bool {
+	items := call.Command.Items()
+	others := u.mayBeUnderWayBeside(call)
+	u.locks.use(func(account *blocking.Account) {
+		for _, item := range items {
+			others = append(others, account.During(blocking.Always, item, nil)...)
+		}
+	})
+	if len(others) == 0 {
+		return false
+	}
+
 	situation := u.whoReachesWhom(func(cluster int) bool {
 		return u.nodes.mustMakeProgress(cluster) && u.control.leaderOf(ctx, cluster) != ""
 	})
+	return slices.ContainsFunc(others, func(other blocking.Transfer) bool {
+		return slices.ContainsFunc(items, func(item int64) bool { return situation.MayLock(other, item) })
+	})
+}
 
-	mayHoldAnyLock := func(cluster int) bool { return u.mayHoldUnlistedLocks(situation, cluster) }
-	if slices.ContainsFunc(u.items.routeOf(&call.Command).clusters, mayHoldAnyLock) {
-		return true
+// mayBeUnderWayBeside returns the other transfers that may be running at the same time as a call, and name one of its
+// items. The account has only those that have ended.
+func (u *unfinishedTransfers) mayBeUnderWayBeside(call *record.Call) (others []blocking.Transfer) {
+	if !u.callsOverlap {
+		return nil
 	}
 
-	neededItems := call.Command.Items()
-	return slices.ContainsFunc(u.calls(), func(other *record.Call) bool {
-		// The other call may still be running in the same batch, so only its command is read, and not its outcome.
-		transfer := u.commandAsTransfer(&other.Command)
-		isLocked := func(item int64) bool { return situation.MayLock(transfer, item) }
-		return other != call && slices.ContainsFunc(neededItems, isLocked)
-	})
+	items := call.Command.Items()
+	for i := u.callsWhenLastIdle; i < len(u.set.Calls); i++ {
+		other := &u.set.Calls[i]
+		sharesItem := slices.Contains(items, other.Command.From) || slices.Contains(items, other.Command.To)
+		if other != call && sharesItem {
+			// Its outcome may be written at this moment, so only its command is read.
+			others = append(others, u.asTransfer(&record.Call{Command: other.Command}))
+		}
+	}
+	return others
 }

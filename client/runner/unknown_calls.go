@@ -46,6 +46,12 @@ func (u *unknownCall) recordIn(set *record.Set) *record.Call {
 	return nil
 }
 
+// markDecided notes that the coordinator is taken to have decided the call, although it has told no outcome.
+func (u *unknownCall) markDecided(set *record.Set) {
+	u.original.Decided = true
+	u.recordIn(set).Decided = true
+}
+
 // unknownCalls lists the calls whose outcome the runner still has to learn. If balances are kept, the list lasts from
 // one set to the next.
 type unknownCalls struct {
@@ -63,6 +69,20 @@ func (l *unknownCalls) add(unknown *unknownCall, callIndex int, call *record.Cal
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.calls = append(l.calls, *unknown)
+}
+
+// addCarried adds a call that is no command of a set, and lists it among the calls that the set carries over.
+func (l *unknownCalls) addCarried(unknown *unknownCall, call *record.Call, set *record.Set) {
+	l.add(unknown, notInRecord, call)
+	l.calls[len(l.calls)-1].carriedIndex = len(set.Carried)
+	set.Carried = append(set.Carried, *call)
+}
+
+// names reports whether a call that the bank may still execute names an item.
+func (l *unknownCalls) names(item int64) bool {
+	return slices.ContainsFunc(l.calls, func(unknown unknownCall) bool {
+		return slices.Contains(unknown.original.Command.Items(), item)
+	})
 }
 
 func (l *unknownCalls) removeIf(meets func(unknownCall) bool) {

@@ -54,7 +54,7 @@ var pure = map[string]purity{
 	"client/internal/judge/indexed":              {durations: true, distant: true},
 	"client/internal/judge/finding":              {durations: true, distant: true},
 	"client/internal/judge/sentence":             {},
-	"client/internal/judge/blocking":             {},
+	"client/internal/reading/blocking":           {durations: true},
 	"client/internal/judge/gap":                  {},
 	"client/internal/judge/result":               {distant: true},
 	"client/internal/judge/onboth":               {distant: true},
@@ -101,7 +101,7 @@ var notReached = []string{"net/...", "google.golang.org/grpc/...", "github.com/c
 // offline are packages that read a recorded run and connect to nothing: they link
 // no gRPC, not even indirectly.
 var offline = []string{
-	"client/outcome", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/owners", "client/partition", "client/internal/reading/faults", "client/plan", "client/oracle", "client/record", "client/internal/judge", "client/check", "client/cause", "client/report",
+	"client/outcome", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/owners", "client/partition", "client/internal/reading/faults", "client/internal/reading/blocking", "client/plan", "client/oracle", "client/record", "client/internal/judge", "client/check", "client/cause", "client/report",
 	"client/regrade", "client/diff", "client/shrink",
 }
 
@@ -250,7 +250,7 @@ var arrows = []arrow{
 		why: "a dialect follows from the text of a test set"},
 	{from: "client/internal/searching/form", never: []string{"client/harness", "client/runner"}, direct: true,
 		why: "generated sets are the same for every submission"},
-	{from: "client/transcript", only: []string{"client/internal/reading/setting", "client/internal/reading/dialect", "client/internal/support/brief", "client/internal/support/colours", "client/internal/judge", "client/check", "client/oracle", "client/owners", "client/partition", "client/internal/reading/faults", "client/record", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/internal/reading/rowkind", "client/outcome", "client/yamlfile", "internal/topology", "client/internal/judge/...", "internal/disjoint", "internal/history", "internal/planner", "internal/trace"},
+	{from: "client/transcript", only: []string{"client/internal/reading/setting", "client/internal/reading/dialect", "client/internal/support/brief", "client/internal/support/colours", "client/internal/judge", "client/check", "client/oracle", "client/owners", "client/partition", "client/internal/reading/faults", "client/internal/reading/blocking", "client/record", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/internal/reading/rowkind", "client/outcome", "client/yamlfile", "internal/topology", "client/internal/judge/...", "internal/disjoint", "internal/history", "internal/planner", "internal/trace"},
 		why: "what a console printed is read without running it"},
 	{from: "client/internal/consoles/operator/supervisor", only: []string{"client/internal/support/sockets", "client/internal/support/childlog", "client/sandbox", "client/internal/support/denied", "client/internal/support/incident", "client/child", "client/netns", "client/procgroup"},
 		why: "processes share a sandbox without knowing what they are for"},
@@ -286,9 +286,9 @@ var arrows = []arrow{
 		why: "a bank client knows neither test sets nor processes"},
 	{from: "client/runner", never: []string{"client/internal/judge/result", "client/check"},
 		why: "running, checking and rendering are separate"},
-	{from: "client/record", only: []string{"client/internal/reading/setting", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/internal/reading/rowkind", "client/owners", "client/partition", "client/internal/reading/faults", "client/outcome", "internal/topology", "internal/trace"},
+	{from: "client/record", only: []string{"client/internal/reading/setting", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/internal/reading/rowkind", "client/owners", "client/partition", "client/internal/reading/faults", "client/internal/reading/blocking", "client/outcome", "internal/topology", "internal/trace"},
 		why: "the record of a run holds facts; checking and rendering them is for others"},
-	{from: "client/internal/judge", only: []string{"client/internal/reading/setting", "client/record", "client/outcome", "client/oracle", "client/owners", "client/partition", "client/internal/reading/faults", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/internal/reading/rowkind", "internal/topology", "client/internal/judge/...", "internal/disjoint", "internal/history", "internal/planner", "internal/trace"},
+	{from: "client/internal/judge", only: []string{"client/internal/reading/setting", "client/record", "client/outcome", "client/oracle", "client/owners", "client/partition", "client/internal/reading/faults", "client/internal/reading/blocking", "client/testset", "client/internal/reading/table", "client/internal/reading/condition", "client/internal/reading/rowkind", "internal/topology", "client/internal/judge/...", "internal/disjoint", "internal/history", "internal/planner", "internal/trace"},
 		why: "a verdict is a function of the record and the expected results"},
 	{from: "client/internal/judge/examine", never: []string{"client/internal/judge/causes", "client/internal/judge/diagnosis"},
 		why: "no verdict depends on a cause"},

@@ -137,6 +137,7 @@ func (d *Variant) Restore(r *record.Set) record.Set {
 	perm.calls(&out, set)
 	out.StartBalances, out.StartOwners = renameKeys(r.StartBalances, perm.inverse), renameKeys(r.StartOwners, perm.inverse)
 	out.Borrowed = renameKeys(r.Borrowed, perm.inverse)
+	perm.unfinished(&out)
 	if r.Console != nil {
 		out.Console = perm.console(r.Console)
 	}
@@ -217,6 +218,25 @@ func (p *permutation) calls(out *record.Set, set *plan.Set) {
 	}
 	for i := range out.Calls {
 		restore(&out.Calls[i].Command)
+	}
+}
+
+// unfinished restores the items in what a record says of transfers that are not among its calls, and of locks.
+func (p *permutation) unfinished(out *record.Set) {
+	out.Carried, out.LockHolders = slices.Clone(out.Carried), slices.Clone(out.LockHolders)
+	out.FreeItems = slices.Clone(out.FreeItems)
+
+	for i := range out.Carried {
+		c := &out.Carried[i].Command
+		c.From, c.To, c.Item = rename(p.inverse, c.From), rename(p.inverse, c.To), rename(p.inverse, c.Item)
+		c.Text = p.text(c.Text, out.Topology)
+	}
+	for i := range out.LockHolders {
+		holder := &out.LockHolders[i]
+		holder.Sender, holder.Receiver = rename(p.inverse, holder.Sender), rename(p.inverse, holder.Receiver)
+	}
+	for i := range out.FreeItems {
+		out.FreeItems[i].Item = rename(p.inverse, out.FreeItems[i].Item)
 	}
 }
 

@@ -24,8 +24,8 @@ func init() { register(rule{name: "not_executed", rank: rankNotExecuted, find: f
 // mistakes that earlier rules have found.
 func findUnexecutedCalls(e *evidence, known *theory) (found []explanation) {
 	// findWrongAnswers has explained all other wrong answers, so only refusals and missing answers are left.
-	unexecuted := unexplainedWrongAnswers(e, known)
-	if unexecuted == nil {
+	unexecuted := lists.Merged(unexplainedWrongAnswers(e, known), refusedAgainAndAgain(e, known))
+	if len(unexecuted) == 0 {
 		return nil
 	}
 
@@ -50,6 +50,20 @@ func findUnexecutedCalls(e *evidence, known *theory) (found []explanation) {
 		}
 	}
 	return found
+}
+
+// refusedAgainAndAgain returns the unexplained calls that the bank has refused throughout a stuck check. Their answer
+// alone need not be wrong, because a lock can excuse one refusal.
+func refusedAgainAndAgain(e *evidence, known *theory) (calls []int) {
+	for call := range e.set.Calls {
+		isNamed := func(problem record.Problem) bool {
+			return problem.Answer == e.call(call).Outcome && problem.Answer != "" && problem.Line == e.call(call).Command.Line
+		}
+		if slices.ContainsFunc(e.set.Problems, isNamed) && known.mistakeOfAnswer[call] == nil {
+			calls = append(calls, call)
+		}
+	}
+	return calls
 }
 
 // mayBeRefusedForWholeBalance reports whether the call of an explanation may have failed only because it transfers all
@@ -166,10 +180,12 @@ func (f *obstacleFinder) guessObstacle(call int) *mistake {
 			return abortedWithoutReason
 		}
 		return asksOnlyFirstNode
-	case e.index.TimedOut(c):
+	case c.Resolved: // only paxbank's question has brought the abort about
 		return noAnswer
 	case c.Outcome == outcome.Aborted || transferFailed:
 		return abortedWithoutReason
+	case e.index.TimedOut(c):
+		return noAnswer
 	}
 	return unavailableWithMajority
 }

@@ -65,6 +65,8 @@ const (
 	BlockedCoordinator Kind = "coordinator-blocks"
 	BlockedParticipant Kind = "participant-blocks"
 	HeldUp             Kind = "held-up-by-lock"
+	ExcusedLocks       Kind = "locks-that-may-wait"
+	UnseenLocks        Kind = "locks-not-shown"
 )
 
 // Count returns a gap that says that n things of this kind were not judged.

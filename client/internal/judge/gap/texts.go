@@ -117,7 +117,16 @@ var gapTexts = map[Kind]gapText{
 	HeldUp: {
 		one: "command", many: "commands",
 		reason: "an item may have been locked by a transfer that waits for a cluster out of reach",
-		staff:  "let that cluster recover in the set, and the lock must be released",
+		staff:  "once the set lets that cluster recover, paxbank demands that the lock is released",
+	},
+	ExcusedLocks: {
+		one: "lock", many: "locks",
+		reason: "at the end of the set, a transfer that waits for a cluster out of reach may have held it",
+		staff:  "once the set lets that cluster recover, paxbank demands that the lock is released",
+	},
+	UnseenLocks: {
+		one: "release of a lock", many: "releases of locks",
+		reason: "the nodes report no locks; the optional Status.locks or Inspect.Locks would show them",
 	},
 	Foreign: {
 		one: "balance", many: "balances",

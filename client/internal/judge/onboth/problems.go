@@ -46,6 +46,9 @@ func checkProblem(problem *record.Problem) finding.Finding {
 	case problem.Reason == outcome.NoDecision:
 		f = f.Want("an abort")
 		f.Rule = sentence.RuleAbort
+	case problem.Answer != "":
+		f = f.Want("executed").GotOutcome(problem.Answer)
+		f.Rule = sentence.WorkRule
 	case problem.Kind == record.NoAnswer:
 		f = f.Want("an answer")
 		f.Rule = sentence.WorkRule

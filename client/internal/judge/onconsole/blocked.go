@@ -3,11 +3,11 @@ package onconsole
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/blocking"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/witness"
+	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/testset"
 )
 

@@ -1,16 +1,16 @@
 package onnodes
 
 import (
+	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge/blocking"
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // This file says what a cluster may keep at the end of a set, because two-phase commit is blocked: the other cluster of
@@ -25,8 +25,7 @@ import (
 
 // MayKeep returns what a cluster may still hold of a call at the end of the set, such as a lock.
 func (ev *Evidence) MayKeep(cluster int, call *record.Call) blocking.Allowance {
-	unfinished := ev.unfinished()
-	return unfinished.atEnd.Allowed(cluster, unfinished.transfers[call])
+	return ev.unfinished().allowed(cluster, call)
 }
 
 // MayStayLocked reports whether an item may keep a lock that only an unreachable cluster can release. A read of such
@@ -53,7 +52,7 @@ func (ev *Evidence) MayStayPrepared(cluster int, entry record.LogRow) bool {
 // MayHaveMetLock reports whether a call was refused or not answered, and may have waited for a lock that a blocked
 // transfer was allowed to keep.
 func (ev *Evidence) MayHaveMetLock(call *record.Call) bool {
-	notExecuted := call.Outcome.Refused() || !call.Outcome.Definite()
+	notExecuted := call.Outcome.Refused() || !call.Outcome.Definite() // asked first, since most sets need no account
 	return notExecuted && ev.unfinished().mayHaveWaited[call]
 }
 
@@ -83,7 +82,55 @@ func (ev *Evidence) ExcusedByBlocking() (gaps finding.Results) {
 		}
 	}
 	gaps.NotJudged(gap.HeldUp, heldUp)
+
+	gaps.NotJudged(gap.ExcusedLocks, ev.locksAtEnd())
+	gaps.NotJudged(gap.UnseenLocks, ev.unseenLocks())
 	return gaps
+}
+
+// locksAtEnd counts the locks that the clusters with a quorum report at the end. A bank may keep them on its leaders only.
+func (ev *Evidence) locksAtEnd() (count int) {
+	for cluster, hasQuorum := range ev.HasQuorum {
+		most := 0
+		for _, node := range ev.CurrentNodes(cluster) {
+			most = max(most, node.Locks)
+		}
+		if hasQuorum {
+			count += most
+		}
+	}
+	return count
+}
+
+// unseenLocks counts the items that may have stayed locked without paxbank seeing it. If the bank reports none of its
+// work, these are all items of transfers that two-phase commit or a refusal may have left locked. Otherwise they are
+// only those whose lock was excused, and could not be checked afterwards.
+func (ev *Evidence) unseenLocks() int {
+	listsLocks := slices.ContainsFunc(ev.Set.Nodes, func(node record.Node) bool {
+		return node.Complete() && !node.NoLockTable
+	})
+	if !ev.Set.NoLockReported || listsLocks || len(ev.Set.Topology.Clusters) == 1 {
+		return 0
+	}
+
+	unfinished := ev.unfinished()
+	if ev.Set.IdleReported {
+		return len(unfinished.account.Unchecked(unfinished.atEnd))
+	}
+
+	mayBeLocked := map[int64]bool{}
+	for i := range ev.Set.Calls {
+		call := &ev.Set.Calls[i]
+		isPlainCommit := call.Outcome == outcome.Committed && unfinished.holderOf[call] == nil
+		if call.Command.ValidTransfer(ev.Set.Topology) {
+			mayBeLocked[call.Command.From] = !isPlainCommit
+			mayBeLocked[call.Command.To] = !isPlainCommit || mayBeLocked[call.Command.To]
+		}
+	}
+	for _, free := range ev.Set.FreeItems {
+		delete(mayBeLocked, free.Item)
+	}
+	return lists.Count(slices.Collect(maps.Values(mayBeLocked)), func(may bool) bool { return may })
 }
 
 // reachesAllClusters reports whether a cluster can work with every other cluster at the end of the set.
@@ -91,12 +138,10 @@ func reachesAllClusters(ev *Evidence, cluster int) bool {
 	return ev.unfinished().atEnd.ReachesAll(cluster, len(ev.Set.Topology.Clusters))
 }
 
-// mayKeepUnlistedTransfers reports whether a cluster may be blocked in two-phase commits that are not transfers of
-// this set. They can be left from earlier sets if balances are kept, or belong to moves of items.
+// mayKeepUnlistedTransfers reports whether a cluster may be blocked in two-phase commits that the record does not
+// list. Releases up to 0.11.0 did not record those of earlier sets.
 func mayKeepUnlistedTransfers(ev *Evidence, cluster int) bool {
-	movesItems := slices.ContainsFunc(ev.Index.Commands, func(c testset.Command) bool { return c.Kind.MovesItems() })
-	balancesAreKept := ev.Set.StartBalances != nil
-	hasUnlisted := balancesAreKept || movesItems
+	hasUnlisted := ev.Set.StartBalances != nil && ev.Set.LockHolders == nil
 	return hasUnlisted && !reachesAllClusters(ev, cluster)
 }
 

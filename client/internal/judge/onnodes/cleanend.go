@@ -61,8 +61,6 @@ func leftoversOn(ev *Evidence, cluster int, node *record.Node) []leftover {
 		return ev.MayStayPrepared(cluster, entry)
 	})
 
-	// Usually the calls of this set list every transfer that may be blocked. They do not if two-phase commits of
-	// earlier sets or of moved items may be blocked too.
 	callsListAllBlocked := !mayKeepUnlistedTransfers(ev, cluster)
 	// A node without a log trivially "logs" all of its 0 prepared transfers, but that says nothing about its locks.
 	reportsLog := len(node.Log) > 0
@@ -161,7 +159,8 @@ func checkSendersPaidBack(ev *Evidence) (findings []finding.Finding) {
 		coordinator, _ := ev.Index.OwnerAtEnd(command.From)
 		node := ev.MostAdvanced[coordinator]
 		// It need not have decided if it has no majority itself, or the course lets a coordinator block.
-		coordinatorHadToDecide := ev.MayKeep(coordinator, call).MustDecide
+		allowed := ev.MayKeep(coordinator, call)
+		coordinatorHadToDecide := allowed.Decision && !allowed.Balance
 		if node == nil || !coordinatorHadToDecide {
 			continue
 		}

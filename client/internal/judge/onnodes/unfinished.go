@@ -2,29 +2,39 @@ package onnodes
 
 import (
 	"cmp"
-	"maps"
 	"slices"
+	"time"
 
-	"paxbank/client/internal/judge/blocking"
 	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/internal/reading/faults"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // A cross-shard transfer cannot finish while its two clusters cannot work together. Package blocking has the rule for
-// what such a transfer may leave behind: a lock, a prepared entry, a decision that is not acknowledged. This file finds
-// these transfers in a record.
+// what such a transfer may leave behind: a lock, a prepared entry, a decision that is not acknowledged. This file keeps
+// that package's account from a record, as the runner has kept it during the set.
 //
 // For example, (1, 3001, 5) is sent while the receiver's cluster has no majority, so the transfer is unfinished. If
 // that cluster gets its majority back, and the runner then waits for the bank to be idle, the bank has had its chance.
 // The transfer is no longer excused.
 
-// unfinishedTransfers are the cross-shard transfers that the bank has had no chance to finish.
+// unfinishedTransfers are the cross-shard transfers and moves that the bank has not been seen to finish.
 type unfinishedTransfers struct {
-	transfers map[*record.Call]blocking.Transfer
+	index   *indexed.Index
+	account blocking.Account
+	// holderOf has the entries of the set's calls, and of the calls that it has carried over.
+	holderOf map[*record.Call]*blocking.Holder
+	// freeItemsSeen and reshardsSeen count what the account has taken in of Set.FreeItems and Set.Reshards.
+	freeItemsSeen, reshardsSeen int
+
 	// atEnd says which clusters can work together at the end of the set.
 	atEnd blocking.Situation
-	// mayHaveWaited is true for a call that names an item which an unfinished transfer could keep locked at that time.
+	// mayHaveWaited is true for a call that was not executed, and names an item which an unfinished transfer could keep
+	// locked at that time.
 	mayHaveWaited map[*record.Call]bool
 }
 
@@ -32,11 +42,10 @@ type unfinishedTransfers struct {
 // batch. majorityAnswered says, by cluster, whether a majority has answered at the end.
 func findUnfinished(index *indexed.Index, majorityAnswered []bool) *unfinishedTransfers {
 	set := index.Set
-	u := &unfinishedTransfers{transfers: map[*record.Call]blocking.Transfer{}, mayHaveWaited: map[*record.Call]bool{}}
-	for i := range set.Carried { // the transfers that earlier sets have left unfinished
-		const firstCall = 0 // take the clusters that their items (accounts) have when the set begins
-		u.transfers[&set.Carried[i]] = asBlockingTransfer(index, &set.Carried[i], firstCall)
+	u := &unfinishedTransfers{
+		index: index, holderOf: map[*record.Call]*blocking.Holder{}, mayHaveWaited: map[*record.Call]bool{},
 	}
+	u.addEarlierSets()
 
 	state := faults.AtStart(&set.Set)
 	events := set.Executed()
@@ -52,24 +61,43 @@ func findUnfinished(index *indexed.Index, majorityAnswered []bool) *unfinishedTr
 			continue
 		}
 
+		executed := cmp.Or(events[i], &record.Event{}) // names the nodes that the command has acted on
 		if waitsBeforeFaults {
-			situation := situationIn(index, state, allAnswer)
-			u.addBatch(index, situation, begin, end)
-
-			// Before a fault command, the runner has waited until the bank finished what it could.
-			maps.DeleteFunc(u.transfers, func(_ *record.Call, t blocking.Transfer) bool {
-				return situation.CanFinish(t)
-			})
+			u.addBatch(situationIn(index, state, allAnswer), begin, end, executed.At)
 			begin = end
 		}
-
-		executed := cmp.Or(events[i], &record.Event{}) // names the nodes that the command has acted on
+		if executed.Kind == record.Resharded {
+			u.addReshard(i)
+		}
 		state.Apply(&index.Commands[i], executed.Nodes)
 	}
 
 	u.atEnd = situationIn(index, state, majorityAnswered)
-	u.addBatch(index, u.atEnd, begin, end)
+	u.addBatch(u.atEnd, begin, end, blocking.Always.End)
 	return u
+}
+
+// addEarlierSets enters the transfers that earlier sets have left unfinished.
+func (u *unfinishedTransfers) addEarlierSets() {
+	set := u.index.Set
+	for _, transfer := range set.LockHolders {
+		u.account.Add(transfer, blocking.Span{})
+	}
+
+	for i := range set.Carried {
+		call := &set.Carried[i]
+		if set.LockHolders == nil { // the record knows no other transfers of earlier sets
+			const firstCommand = 0
+			u.add(call, firstCommand)
+			continue
+		}
+
+		for _, holder := range u.account.Holders() {
+			if call.Revise(&holder.Transfer) {
+				u.holderOf[call] = holder
+			}
+		}
+	}
 }
 
 // situationIn returns which clusters can work together in a state of the faults. majorityAnswers is by cluster.
@@ -93,60 +121,80 @@ func situationIn(index *indexed.Index, state *faults.State, majorityAnswers []bo
 	}
 }
 
-// asBlockingTransfer describes a call for package blocking, with the clusters that had its items at a position among
-// the calls. For a call that is no valid transfer, it returns the zero value.
-func asBlockingTransfer(index *indexed.Index, call *record.Call, position int) blocking.Transfer {
-	command := &call.Command
-	if !command.ValidTransfer(index.Topology) {
-		return blocking.Transfer{}
-	}
-
-	coordinator, _ := index.OwnerAtCall(command.From, position)
-	participant, _ := index.OwnerAtCall(command.To, position)
-	return blocking.Transfer{
-		Sender: command.From, Receiver: command.To,
-		Coordinator: coordinator, Participant: participant,
-		Outcome: call.Outcome, Sends: call.Attempts,
-	}
-}
-
-// addBatch takes in the calls from position begin up to end. It notes the transfers that cannot finish in the
-// situation, and the calls that may have waited for a lock of such a transfer.
-func (u *unfinishedTransfers) addBatch(index *indexed.Index, situation blocking.Situation, begin, end int) {
-	calls := index.Set.Calls
+// addBatch takes in the calls from position begin up to end, and notes those that may have waited for a lock. After
+// them the runner has waited until the bank was idle, and has checked locks until the given time.
+func (u *unfinishedTransfers) addBatch(situation blocking.Situation, begin, end int, checkedUntil time.Duration) {
+	set := u.index.Set
 	for i := begin; i < end; i++ {
-		if transfer := asBlockingTransfer(index, &calls[i], i); !situation.CanFinish(transfer) {
-			u.transfers[&calls[i]] = transfer
-		}
-	}
-
-	lockHolders := u.lockHolders(situation)
-	if len(lockHolders) == 0 {
-		return
+		u.add(&set.Calls[i], u.index.CommandOfCall[i])
 	}
 
 	for i := begin; i < end; i++ {
-		call := &calls[i]
-		beganBeforeCallEnded := func(holder *record.Call) bool { return holder != call && holder.Start < call.End }
-		isLocked := func(item int64) bool { return slices.ContainsFunc(lockHolders[item], beganBeforeCallEnded) }
-		u.mayHaveWaited[call] = slices.ContainsFunc(call.Command.Items(), isLocked)
+		call := &set.Calls[i]
+		if notExecuted := call.Outcome.Refused() || !call.Outcome.Definite(); notExecuted {
+			u.mayHaveWaited[call] = u.mayHaveMetLock(situation, call)
+		}
+	}
+
+	u.account.NoteIdle(situation, !set.NoLockReported)
+	for _, free := range set.FreeItems[u.freeItemsSeen:] {
+		if at := time.Duration(free.At); at <= checkedUntil {
+			u.account.NoteCommit(free.Item, blocking.Span{Start: at, End: at})
+			u.freeItemsSeen++
+		}
 	}
 }
 
-// lockHolders returns, by item, the unfinished transfers that may keep the item locked in a situation.
-func (u *unfinishedTransfers) lockHolders(situation blocking.Situation) map[int64][]*record.Call {
-	holders := map[int64][]*record.Call{}
-	for call, transfer := range u.transfers {
-		for _, item := range call.Command.Items() {
-			if situation.MayLock(transfer, item) {
-				holders[item] = append(holders[item], call)
-			}
+// addReshard enters the moves of the next PrintReshard, which stands at a position among the commands.
+func (u *unfinishedTransfers) addReshard(position int) {
+	for _, reshard := range lists.First(u.index.Set.Reshards[u.reshardsSeen:], 1) {
+		u.reshardsSeen++
+		for i := range reshard.Moves {
+			u.add(&reshard.Moves[i], position)
 		}
 	}
-	return holders
+}
+
+// add takes in a call, with the clusters that had its items before a position among the commands.
+func (u *unfinishedTransfers) add(call *record.Call, position int) {
+	command, owners := &call.Command, u.index.Owners
+
+	var coordinator, participant int
+	switch {
+	case command.ValidTransfer(u.index.Topology):
+		coordinator, _ = owners.At(command.From, position)
+		participant, _ = owners.At(command.To, position)
+		if call.Outcome == outcome.Committed {
+			u.account.NoteCommit(command.From, call.Span())
+		}
+	case command.Kind == testset.Move && u.index.Topology.ClusterIndex(command.Cluster) >= 0:
+		coordinator, _ = owners.At(command.Item, position)
+		participant = u.index.Topology.ClusterIndex(command.Cluster)
+	}
+
+	if coordinator != participant {
+		u.holderOf[call] = u.account.Add(call.Between(coordinator, participant), call.Span())
+	}
+}
+
+// mayHaveMetLock reports whether another transfer may have kept an item of a call locked while the call was under way.
+func (u *unfinishedTransfers) mayHaveMetLock(situation blocking.Situation, call *record.Call) bool {
+	return slices.ContainsFunc(call.Command.Items(), func(item int64) bool {
+		others := u.account.During(call.Span(), item, u.holderOf[call])
+		return slices.ContainsFunc(others, func(other blocking.Transfer) bool { return situation.MayLock(other, item) })
+	})
+}
+
+// allowed returns what a cluster may still hold of a call at the end.
+func (u *unfinishedTransfers) allowed(cluster int, call *record.Call) blocking.Allowance {
+	holder := u.holderOf[call]
+	if holder == nil || holder.Transfer.Overdue {
+		return blocking.Allowance{}
+	}
+	return u.atEnd.Allowed(cluster, holder.Transfer)
 }
 
 // limits returns the most locks, undo records and open transfers that a node of a cluster may report at the end.
 func (u *unfinishedTransfers) limits(cluster int) blocking.Limits {
-	return u.atEnd.Limits(cluster, slices.Collect(maps.Values(u.transfers)))
+	return u.account.Limits(u.atEnd, cluster)
 }

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"slices"
 
-	"paxbank/client/internal/judge/blocking"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )

@@ -49,6 +49,8 @@ type Bank struct {
 	BehindAdapter atomic.Bool
 	// HadLeader is set once some cluster has had a leader.
 	HadLeader atomic.Bool
+	// CountsLocks is set once a node has reported a lock in its status. That count is optional.
+	CountsLocks atomic.Bool
 	// ElectsOnlyOnTransfer is set once the bank has turned out to elect a leader only when a transfer arrives.
 	ElectsOnlyOnTransfer bool
 
@@ -79,6 +81,7 @@ func (b *Bank) Statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 			reply.NodeId = id // a node need not report it
 		}
 		replies[i] = reply
+		b.CountsLocks.CompareAndSwap(false, reply.GetLocks() > 0)
 
 		// A node that cannot be reached does not lead. One that is merely too slow for this call may.
 		if !rpc.CutShort(ctx) {

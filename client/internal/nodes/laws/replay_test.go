@@ -198,7 +198,7 @@ func (x *replay) play(t *testing.T, show func(lines []transcriptLine, set *recor
 }
 
 // requestNames matches the fields of a record that differ from run to run; see arguments.
-var requestNames = regexp.MustCompile(`"(ClientID|Timestamp)": [^,\n]*`)
+var requestNames = regexp.MustCompile(`"(ClientID|Timestamp|client|timestamp)": [^,\n]*`)
 
 func asJSON(t *testing.T, set *record.Set) string {
 	shown := *set

@@ -8,20 +8,51 @@
 //   - c2 has lost its majority. c1 must abort, and item 1 gets its 5 back.
 //   - c1 has lost its majority after it asked c2 to prepare. c2 may keep item 3001 locked, with the 5 added or not.
 //
-// The rule reads what the set did and what the bank answered. It never reads the counts in a node's Status, which are
-// optional. The runner asks the rule what it must wait for, and the judge asks it what a node may still hold.
+// The rule reads what the set did and what the bank answered. It needs none of the counts in a node's Status, which are
+// optional. The runner asks the rule what it must wait for, and the judge asks it what a node may still hold. Both
+// follow the transfers of a run in an Account.
 package blocking
 
-import "paxbank/client/outcome"
+import (
+	"slices"
 
-// Transfer is a transfer across clusters. Clusters are given by their position in the topology.
+	"paxbank/client/outcome"
+)
+
+// Transfer is a transfer across clusters, or the move of an item to another cluster. A move has its item as the sender
+// and as the receiver. Clusters are given by their position in the topology. The JSON names are those of a history.
 type Transfer struct {
-	Sender, Receiver         int64
-	Coordinator, Participant int
+	Sender      int64 `json:"from"`
+	Receiver    int64 `json:"to"`
+	Coordinator int   `json:"coordinator"`
+	Participant int   `json:"participant"`
+
+	// Client and Timestamp name the request.
+	Client    outcome.ClientID `json:"client,omitzero"`
+	Timestamp uint64           `json:"timestamp,omitzero"`
 	// Outcome is what the bank has answered. The zero value means that no answer is known.
-	Outcome outcome.Outcome
+	Outcome outcome.Outcome `json:"outcome,omitzero"`
+	// Decided: the coordinator has told no outcome, but is taken to have decided.
+	Decided bool `json:"decided,omitzero"`
 	// Sends is how often the request was sent. Each send can begin a two-phase commit of its own.
-	Sends int
+	Sends int `json:"attempts,omitzero"`
+
+	// WasBlocked: the bank has been idle while the two clusters could not work together.
+	WasBlocked bool `json:"was_blocked,omitzero"`
+	// Overdue: the bank has been idle while they could. Only a lock that it does not report may be left.
+	Overdue bool `json:"overdue,omitzero"`
+	// SenderFree and ReceiverFree: a later transfer from that item has committed, so this one holds no lock on it.
+	SenderFree   bool `json:"sender_free,omitzero"`
+	ReceiverFree bool `json:"receiver_free,omitzero"`
+}
+
+func (t *Transfer) isMove() bool { return t.Sender == t.Receiver }
+
+func (t *Transfer) items() []int64 { return slices.Compact([]int64{t.Sender, t.Receiver}) }
+
+// isFree reports whether the transfer has been shown to hold no lock on one of its items.
+func (t *Transfer) isFree(item int64) bool {
+	return item == t.Sender && t.SenderFree || item == t.Receiver && t.ReceiverFree
 }
 
 // Situation is the state of the bank at one moment, and the rules by which the bank is judged.
@@ -55,6 +86,16 @@ type Allowance struct {
 // cluster: a lock, a prepared entry, a changed balance or an unacknowledged decision. It allows nothing if the other
 // cluster is reachable. The cluster itself must have a majority.
 func (s Situation) Allowed(cluster int, t Transfer) Allowance {
+	allowed := s.allowedByRole(cluster, t)
+	allowed.Lock = allowed.Lock && !t.isFree(allowed.Item)
+	if t.Overdue {
+		return Allowance{Item: allowed.Item, Lock: allowed.Lock}
+	}
+	return allowed
+}
+
+// allowedByRole is Allowed for a transfer of which nothing but its outcome is known.
+func (s Situation) allowedByRole(cluster int, t Transfer) Allowance {
 	switch {
 	case t.Coordinator == t.Participant, t.Outcome == outcome.Invalid:
 		return Allowance{}
@@ -73,9 +114,9 @@ func (s Situation) Allowed(cluster int, t Transfer) Allowance {
 //   - If it has told no outcome, it must abort, unless the course lets it wait with the sender locked and debited.
 //   - If it has told an outcome, only the lenient rules let the sender stay locked.
 func (s Situation) ofCoordinator(t Transfer) Allowance {
-	decided := t.Outcome.Definite()
+	decided := t.Outcome.Definite() || t.Decided || t.Overdue
 	switch {
-	case !decided && s.CoordinatorMayBlock:
+	case t.isMove(), !decided && s.CoordinatorMayBlock: // the contract does not say when a move is given up
 		return Allowance{Item: t.Sender, Lock: true, Prepared: true, Balance: true, Decision: true}
 	case !decided:
 		// It may have aborted without telling its client, so it may have a decision to deliver.
@@ -136,14 +177,11 @@ func (s Situation) Limits(cluster int, transfers []Transfer) Limits {
 
 // MayLock reports whether another command may find an item locked by a transfer, for longer than its own deadline.
 func (s Situation) MayLock(t Transfer, item int64) bool {
-	switch item {
-	case t.Sender:
-		allowed := s.Allowed(t.Coordinator, t)
-		// Under the lenient rules, the timeout after which a coordinator aborts may be longer than that deadline.
-		awaitsLongTimeout := allowed.MustDecide && s.Lenient
-		return allowed.Lock || awaitsLongTimeout
-	case t.Receiver:
-		return s.Allowed(t.Participant, t).Lock
-	}
-	return false
+	ofCoordinator := s.Allowed(t.Coordinator, t)
+	// Under the lenient rules, the timeout after which a coordinator aborts may be longer than that deadline.
+	awaitsLongTimeout := ofCoordinator.MustDecide && s.Lenient
+
+	locksSender := item == t.Sender && (ofCoordinator.Lock || awaitsLongTimeout)
+	locksReceiver := item == t.Receiver && s.Allowed(t.Participant, t).Lock
+	return locksSender || locksReceiver
 }
