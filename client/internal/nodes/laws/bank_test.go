@@ -47,12 +47,15 @@ type habits struct {
 	resolves, plans bool
 	// losesPort: a node that is restarted finds its port taken, and listens at another address.
 	losesPort bool
+	// locking is nil for a bank in which a transfer is one step.
+	locking *locking
 }
 
 // modelBank is a right bank in memory, for virtual time. It elects any node, and offers only the required calls and Move.
 type modelBank struct {
 	pace
 	habits
+	lockState
 	mu       sync.Mutex
 	seed     uint64
 	top      *topology.Topology
@@ -120,6 +123,7 @@ func startModelBank(top *topology.Topology, p pace, h habits, seed uint64, log *
 
 func (b *modelBank) reset(epoch uint64) {
 	b.epoch, b.results = epoch, map[[2]uint64]pb.Result{}
+	b.lockState = lockState{locks: map[int64]*attempt{}, entries: map[*modelCluster][]*pb.LogEntry{}}
 	for at, c := range b.clusters {
 		initial := map[int64]int64{}
 		for item := range b.top.Items.Of(at) {
@@ -190,6 +194,9 @@ func (b *modelBank) enter() (leave func()) {
 		for _, n := range c.nodes {
 			n.follow()
 		}
+	}
+	for _, a := range b.attempts {
+		b.advance(a)
 	}
 	return b.mu.Unlock
 }

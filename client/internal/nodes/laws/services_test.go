@@ -58,6 +58,9 @@ func (n *modelNode) Status(context.Context, *pb.StatusRequest) (*pb.StatusReply,
 	if b.lateLock > 0 && index > 0 && time.Since(n.cluster.firstUsed) > b.lateLock {
 		st.Locks = 1
 	}
+	if b.locking != nil {
+		n.addOptionalFields(st)
+	}
 	leave()
 	if heldUp {
 		time.Sleep(b.status)
@@ -107,6 +110,9 @@ type operation struct {
 }
 
 func (n *modelNode) Submit(_ context.Context, q *pb.TransactionRequest) (*pb.TransactionReply, error) {
+	if n.bank.locking != nil {
+		return n.serveWithLocks(q)
+	}
 	t := q.Transfer
 	return n.serve(&operation{
 		name: [2]uint64{q.ClientId, q.Timestamp}, deadlineMs: q.DeadlineMs, version: q.ItemVersion, item: t.From, cost: t.Amount,
@@ -200,6 +206,9 @@ func (n *modelNode) logRead() {
 }
 
 func (n *modelNode) Read(_ context.Context, q *pb.ReadRequest) (*pb.ReadReply, error) {
+	if n.bank.locking != nil {
+		return n.readWithLocks(q)
+	}
 	if err := n.awaitTurn(); err != nil {
 		return nil, err
 	}
@@ -220,6 +229,9 @@ func (n *modelNode) Read(_ context.Context, q *pb.ReadRequest) (*pb.ReadReply, e
 
 // Resolve tells the outcome of a transfer, and aborts it if it has none yet.
 func (n *modelNode) Resolve(ctx context.Context, q *pb.ResolveRequest) (*pb.ResolveReply, error) {
+	if locking := n.bank.locking; locking != nil && locking.offers.resolve {
+		return n.resolveWithLocks(q)
+	}
 	if !n.bank.resolves {
 		return n.UnimplementedBankServer.Resolve(ctx, q)
 	}

@@ -66,7 +66,11 @@ func (x *trial) csv() (text string) {
 }
 
 func (x *trial) plan(t *testing.T) *plan.Plan {
-	top, err := topology.Uniform(2, 3, 6, 10)
+	items := int64(6)
+	if x.locking != nil {
+		items = itemsWithLocks
+	}
+	top, err := topology.Uniform(2, 3, items, 10)
 	must(t, err)
 	file, err := testset.Parse("t.csv", []byte(x.csv()))
 	must(t, err)

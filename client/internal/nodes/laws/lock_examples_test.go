@@ -1,0 +1,121 @@
+package laws
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"paxbank/client/internal/judge"
+	"paxbank/client/record"
+)
+
+// withLocks returns a trial under the lenient rules. In each set, c2 has a majority only while n5 is live.
+func withLocks(bank locking, sets ...[]string) *trial {
+	bank.voteTimeout = cmp.Or(bank.voteTimeout, time.Second)
+	x := &trial{rules: record.SemanticsCourse, kept: len(sets) > 1, habits: habits{locking: &bank}}
+
+	live := []string{"n1", "n2", "n3", "n4", "n5"}
+	for _, commands := range sets {
+		x.sets = append(x.sets, drawnSet{live, commands})
+		live = liveAfter(live, commands)
+	}
+	return x
+}
+
+func TestVerdictsOnLocksAndAborts(t *testing.T) {
+	blocked := []string{"F(n5)", "(1, 13, 4)"}
+	then := func(commands ...string) []string { return slices.Concat(blocked, commands) }
+	answersLate := locking{unlocksAfterAck: true, answersAfterAck: true}
+	logsAndAnswersLate := answersLate
+	logsAndAnswersLate.offers.log = true
+
+	for name, tc := range map[string]struct {
+		*trial
+		verdict      judge.Verdict
+		cause, words string
+	}{
+		"a second transfer hides no missing abort": {
+			withLocks(locking{mistake: neverAborts, abortsAtLock: true}, then("(1, 14, 3)")),
+			judge.Fail, "coordinator-does-not-abort", "did not abort line 2",
+		},
+		"a lock may wait for a rare resend": {
+			withLocks(locking{unlocksAfterAck: true, abortsAtLock: true, resend: 8 * time.Second}, then("R(n5)", "(1, 13, 3)")),
+			judge.Pass, "", "",
+		},
+		"a lock that no command meets must be released": {
+			withLocks(locking{mistake: keepsLockAfterAbort, readsSkipLocks: true}, then("R(n5)")),
+			judge.Fail, "lock-not-released", "did not release the lock of item 1",
+		},
+		"also in the next set": {
+			withLocks(locking{mistake: keepsLockAfterAbort, readsSkipLocks: true}, blocked, []string{"R(n5)"}),
+			judge.Fail, "lock-not-released", "did not release the lock of item 1",
+		},
+		"but not without a recovery": {
+			withLocks(locking{mistake: keepsLockAfterAbort, readsSkipLocks: true}, blocked), judge.Pass, "", "not judged",
+		},
+		"a lock of an earlier set excuses a refusal": {
+			withLocks(locking{unlocksAfterAck: true, abortsAtLock: true}, blocked, []string{"(1, 2, 1)"}), judge.Pass, "", "",
+		},
+		"kept balances excuse no other lock": {
+			withLocks(locking{mistake: keepsLockWithoutFunds, offers: optional{counts: true}}, blocked[:1], []string{"(2, 3, 50)"}),
+			judge.Fail, "lock-not-released", "",
+		},
+		"a logged abort needs no answer": {withLocks(logsAndAnswersLate, blocked), judge.Pass, "", ""},
+		"an abort that cannot be seen":   {withLocks(answersLate, blocked), judge.Unknown, "", "Inspect.Log"},
+		"an earlier transfer excuses no lasting refusal": {
+			withLocks(locking{mistake: votesNo}, []string{"(14, 2, 1)", "(2, 13, 4)"}),
+			judge.Fail, "aborted-without-reason", "only answered aborted to line 2",
+		},
+		"a participant may apply a commit late": {
+			withLocks(locking{changesAtCommit: true, ackDelay: 2 * time.Second}, []string{"(13, 1, 4)", "F(n5)"}), judge.Pass, "", "",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			verdict := tc.verdictOfRun(t)
+			hasCause := tc.cause == "" || firstCause(verdict) == tc.cause
+			if text := tc.describe(verdict); verdict.Verdict != tc.verdict || !hasCause || !strings.Contains(text, tc.words) {
+				t.Error(text)
+			}
+		})
+	}
+}
+
+func TestTheCheckOfALockLeavesNoTrace(t *testing.T) {
+	bank := locking{offers: optional{log: true}}
+	records := withLocks(bank, []string{"F(n5)", "(1, 13, 4)", "R(n5)"}, []string{"(1, 2, 10)"}).run(t)
+	if len(records[0].FreeItems) != 2 {
+		t.Fatalf("checked: %v", records[0].FreeItems)
+	}
+
+	for _, set := range records {
+		if verdict := judge.Judge(&set, nil); verdict.Verdict != judge.Pass {
+			t.Errorf("set %d: %+v", set.Set.Number, verdict.Checks)
+		}
+		for _, node := range set.Nodes {
+			if at := slices.IndexFunc(node.Log, func(row record.LogRow) bool { return row.Amount == 1 }); at >= 0 {
+				t.Errorf("set %d, %s: %+v", set.Set.Number, node.ID, node.Log[at])
+			}
+		}
+	}
+	if changed := slices.Collect(maps.Values(records[1].StartBalances)); slices.Min(changed) != slices.Max(changed) {
+		t.Errorf("set 2 starts with %v", records[1].StartBalances)
+	}
+}
+
+// A bank may lock only the sender of a transfer within a cluster. It then takes the loan, and cannot give it back.
+func TestALoanThatIsNotRepaidMakesNoBalanceWrong(t *testing.T) {
+	bank := locking{mistake: keepsLockAfterAbort, readsSkipLocks: true, abortsAtLock: true, locksOnlySender: true}
+	x := withLocks(bank, []string{"F(n5)", "(1, 13, 4)", "R(n5)", "F(n3)", "(1)"}, []string{"(2, 14, 1)", "(1)"})
+	records := x.run(t)
+
+	for _, set := range records {
+		verdict := judge.Judge(&set, nil)
+		failsOtherCheck := func(check judge.Check) bool { return check.Verdict == judge.Fail && check.Check != "progress" }
+		if firstCause(verdict) != "lock-not-released" || slices.ContainsFunc(verdict.Checks, failsOtherCheck) {
+			t.Error(x.describe(verdict))
+		}
+	}
+}
