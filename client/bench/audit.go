@@ -134,9 +134,9 @@ func (e *engine) auditCluster(ctx context.Context, a *audit, cluster int, live [
 		first = got
 		a.note(&a.replicas, true, "")
 		wrong := 0
-		for ordinal := range e.layout.total {
-			item, home := e.layout.at(ordinal)
-			if at, _ := e.places.of(ordinal, home); at != cluster {
+		for ordinal := range e.layout.Total {
+			item, home := e.layout.At(ordinal)
+			if at, _ := e.places.Of(ordinal, home); at != cluster {
 				continue
 			}
 			balance := e.balance(got, item)

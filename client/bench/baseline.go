@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/support/stamp"
 	"paxbank/internal/topology"
 )
@@ -55,7 +56,7 @@ func (f *Baseline) compare(r *Run, l *load) {
 	if l.unary {
 		best = f.UnaryPerS
 	}
-	if r.CommittedPerS != nil && best > 0 && !l.mix.reads() {
+	if r.CommittedPerS != nil && best > 0 && !l.mix.HasReads() {
 		f.Share = new(*r.CommittedPerS / best)
 	}
 	if r.FsyncsPerS != nil && f.FilesFsyncsPerS > 0 {
@@ -86,7 +87,7 @@ func syncFiles(ctx context.Context, dir string, n int, each time.Duration) (late
 	for _, r := range records[1:] {
 		all.merge(r)
 	}
-	return percentiles(all.latency[intra]), float64(all.latency[intra].TotalCount()) / took.Seconds(), nil
+	return percentiles(all.latency[workload.Intra]), float64(all.latency[workload.Intra].TotalCount()) / took.Seconds(), nil
 }
 
 func syncFile(ctx context.Context, path string, r *recorder) error {
@@ -104,7 +105,7 @@ func syncFile(ctx context.Context, path string, r *recorder) error {
 		if err := syncData(file); err != nil {
 			return err
 		}
-		_ = r.latency[intra].RecordValue(latencyOf(0, int64(stamp.Since(began)))) // in range
+		_ = r.latency[workload.Intra].RecordValue(latencyOf(0, int64(stamp.Since(began)))) // in range
 	}
 	return nil
 }

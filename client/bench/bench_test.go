@@ -16,6 +16,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/fakebank"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
@@ -347,11 +348,11 @@ func TestCallersTakeTurns(t *testing.T) {
 	defer b.close()
 	e := newEngine(load{clients: 2, inflight: 2, unary: true, transactions: 10, seed: 1}, b)
 	e.finish, e.base = 1<<62, time.Now()
-	if _, ok := e.callers[0].next(&op{client: 0}, e.staging()); !ok {
+	if _, ok := e.callers[0].next(&workload.Op{Client: 0}, e.staging()); !ok {
 		t.Error("the queue is empty, but the caller does not continue with its client")
 	}
-	e.calls <- op{client: 1}
-	if _, ok := e.callers[0].next(&op{client: 0}, e.staging()); ok || len(e.calls) != 2 {
+	e.calls <- workload.Op{Client: 1}
+	if _, ok := e.callers[0].next(&workload.Op{Client: 0}, e.staging()); ok || len(e.calls) != 2 {
 		t.Errorf("the caller continued with its client (%t) although another one waited; %d wait now, want 2", ok, len(e.calls))
 	}
 }

@@ -3,6 +3,8 @@ package bench
 import (
 	mathrand "math/rand/v2"
 	"sync"
+
+	"paxbank/client/internal/measuring/workload"
 )
 
 // client is one logical client: a source of operations.
@@ -14,24 +16,24 @@ type client struct {
 
 // next returns the next operation of the client, with its intended start; false when there
 // are no more.
-func (c *client) next(e *engine, number int32, start int64) (o op, ok bool) {
+func (c *client) next(e *engine, number int32, start int64) (o workload.Op, ok bool) {
 	if start >= e.finish || e.stopping.Load() {
-		return op{}, false
+		return workload.Op{}, false
 	}
-	o = op{start: start, client: number, measured: start >= e.warmEnd}
+	o = workload.Op{Start: start, Client: number, Measured: start >= e.warmEnd}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	rng := c.warm
-	if o.measured {
+	if o.Measured {
 		if c.left == 0 {
-			return op{}, false
+			return workload.Op{}, false
 		}
 		if c.left > 0 {
 			c.left--
 		}
 		rng = c.rng
 	}
-	e.workload.draw(rng, &o)
+	e.workload.Draw(rng, &o)
 	return o, true
 }
 
@@ -39,26 +41,28 @@ func (c *client) next(e *engine, number int32, start int64) (o op, ok bool) {
 // has its own.
 type staging struct {
 	engine *engine
-	ops    [][]op // by position in engine.senders
-	turn   int    // counts the reads
+	ops    [][]workload.Op // by position in engine.senders
+	turn   int             // counts the reads
 }
 
-func (e *engine) staging() *staging { return &staging{engine: e, ops: make([][]op, len(e.senders))} }
+func (e *engine) staging() *staging {
+	return &staging{engine: e, ops: make([][]workload.Op, len(e.senders))}
+}
 
 // byCall reports whether an operation is a unary call instead of a message on a stream.
-func (l *load) byCall(o *op) bool {
-	return l.unary || o.kind == read && l.unaryReads
+func (l *load) byCall(o *workload.Op) bool {
+	return l.unary || o.Kind == workload.Read && l.unaryReads
 }
 
-func (s *staging) add(o *op) {
+func (s *staging) add(o *workload.Op) {
 	switch {
 	case s.engine.load.byCall(o):
 		s.engine.calls <- *o // has capacity for all slots
-	case o.kind == read:
-		at := len(s.engine.workers) + s.reader(o.cluster)
+	case o.Kind == workload.Read:
+		at := len(s.engine.workers) + s.reader(o.Cluster)
 		s.ops[at] = append(s.ops[at], *o)
 	default:
-		s.ops[o.cluster] = append(s.ops[o.cluster], *o)
+		s.ops[o.Cluster] = append(s.ops[o.Cluster], *o)
 	}
 }
 

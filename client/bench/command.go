@@ -453,7 +453,7 @@ func (s *setup) chooseStreams(ctx context.Context, l *load) error {
 	if !submits {
 		l.unary, s.plan.settings.Submission = true, none
 	}
-	if !l.mix.reads() {
+	if !l.mix.HasReads() {
 		return nil
 	}
 	reads, err := s.bank.supports(ctx, pb.Bank_ReadStream_FullMethodName)

@@ -13,6 +13,8 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/gocarina/gocsv"
+
+	"paxbank/client/internal/measuring/workload"
 )
 
 // comparison is a benchmark with an earlier one.
@@ -112,7 +114,7 @@ func (r *Result) readHistograms(dir string) error {
 			return err
 		}
 		for i, run := range r.Runs {
-			for k, name := range kindNames {
+			for k, name := range workload.KindNames {
 				if h.Tag() == histogramTag(i, name) {
 					run.record.latency[k].Merge(h)
 				}

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/internal/nodes/waiting"
@@ -147,11 +148,11 @@ func (b *bank) awaitLeaders(ctx context.Context) error {
 // unreadable reads an item at the live nodes of some clusters, and returns the clusters that give no balance. Some banks
 // elect a leader, or catch up, only with such a request.
 func (b *bank) unreadable(ctx context.Context, clusters []int) []int {
-	items := newLayout(b.topology)
+	items := workload.NewLayout(b.topology)
 	return slices.DeleteFunc(slices.Clone(clusters), func(c int) bool {
 		ctx, cancel := context.WithTimeout(ctx, control.PromptTimeout)
 		defer cancel()
-		q := &pb.ReadRequest{Epoch: b.epoch, Topology: b.hash, Item: items.clusters[c].item(0), DeadlineMs: uint32(control.PromptTimeout.Milliseconds())}
+		q := &pb.ReadRequest{Epoch: b.epoch, Topology: b.hash, Item: items.Clusters[c].Item(0), DeadlineMs: uint32(control.PromptTimeout.Milliseconds())}
 		return slices.ContainsFunc(b.liveIn(c), func(p *peer) bool {
 			reply, _ := pb.NewBankClient(p.connection()).Read(ctx, q) // nil with an error
 			return reply.GetResult() == pb.Result_RESULT_COMMITTED

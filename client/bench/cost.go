@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/measuring/cost"
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/support/stamp"
 )
@@ -51,7 +52,9 @@ func (c *Command) checkCost(env *Env) (*plan, error) {
 }
 
 // transferKinds returns the kinds of transfers that the bank has.
-func (p *plan) transferKinds() []kind { return []kind{intra, cross}[:min(2, len(p.topology.Clusters))] }
+func (p *plan) transferKinds() []workload.Kind {
+	return []workload.Kind{workload.Intra, workload.Cross}[:min(2, len(p.topology.Clusters))]
+}
 
 // cost runs the preset cost, and returns the exit code.
 func (c *Command) cost(ctx context.Context, env Env, p *plan) (int, error) {
@@ -128,33 +131,33 @@ func (p *costProbe) pause(ctx context.Context, d time.Duration) {
 }
 
 // transfer returns the latency of one transfer. Each has other items, so that it meets no lock of the one before.
-func (p *costProbe) transfer(ctx context.Context, k kind) (latency time.Duration, ok bool) {
+func (p *costProbe) transfer(ctx context.Context, k workload.Kind) (latency time.Duration, ok bool) {
 	if p.err != nil {
 		return 0, false
 	}
 	e := p.engine
-	o := op{kind: k, amount: 1, measured: true, start: e.now()}
-	if k == cross {
-		o.peer = 1
+	o := workload.Op{Kind: k, Amount: 1, Measured: true, Start: e.now()}
+	if k == workload.Cross {
+		o.Peer = 1
 	}
-	from, to := &e.layout.clusters[0], &e.layout.clusters[o.peer]
-	o.from, o.to = from.item(2*p.sent%from.n), to.item((2*p.sent+1)%to.n)
+	from, to := &e.layout.Clusters[0], &e.layout.Clusters[o.Peer]
+	o.From, o.To = from.Item(2*p.sent%from.N), to.Item((2*p.sent+1)%to.N)
 	p.sent++
 	switch out := e.callers[0].execute(ctx, &o); {
 	case out == committed:
-		return time.Duration(e.now() - o.start), true
+		return time.Duration(e.now() - o.Start), true
 	case out == insufficientFunds:
 		p.err = errors.New("a transfer lacked funds: raise --initial-balance")
 	case p.delay == 0:
-		p.err = fmt.Errorf("a transfer %s did not commit, even without a delay: check the bank with paxbank doctor", kindLabels[kindNames[k]])
+		p.err = fmt.Errorf("a transfer %s did not commit, even without a delay: check the bank with paxbank doctor", kindLabels[workload.KindNames[k]])
 	default:
-		p.err = fmt.Errorf("a transfer %s did not commit. %s", kindLabels[kindNames[k]], netdelay.LikelyCause(p.delay.String()))
+		p.err = fmt.Errorf("a transfer %s did not commit. %s", kindLabels[workload.KindNames[k]], netdelay.LikelyCause(p.delay.String()))
 	}
 	return 0, false
 }
 
 // watch returns what the nodes send each other during n transfers of a kind, and a pause after them.
-func (p *costProbe) watch(ctx context.Context, n int, k kind, pause time.Duration) cost.Window {
+func (p *costProbe) watch(ctx context.Context, n int, k workload.Kind, pause time.Duration) cost.Window {
 	began := stamp.Now()
 	p.bank.proxy.Record(began)
 	var starts []time.Duration
@@ -175,18 +178,18 @@ func (p *costProbe) countMessages(ctx context.Context, delay time.Duration) {
 		p.watch(ctx, 2, k, settleTime) // leaders find each other, and open their connections
 	}
 	p.setDelay(delay)
-	idleBefore := p.watch(ctx, 0, intra, idleWindow)
+	idleBefore := p.watch(ctx, 0, workload.Intra, idleWindow)
 	var busy []cost.Window
 	for _, k := range p.plan.transferKinds() {
 		busy = append(busy, p.watch(ctx, countedTransfers, k, settleTime))
 	}
-	idleAfter := p.watch(ctx, 0, intra, idleWindow)
+	idleAfter := p.watch(ctx, 0, workload.Intra, idleWindow)
 	if p.err != nil {
 		return
 	}
 	p.result.Idle = idleAfter.PerSecond()
 	for k, window := range busy {
-		p.result.Transfers[k].Bank = p.recount(ctx, kind(k), window, idleBefore, idleAfter)
+		p.result.Transfers[k].Bank = p.recount(ctx, workload.Kind(k), window, idleBefore, idleAfter)
 	}
 }
 
@@ -194,7 +197,7 @@ func (p *costProbe) countMessages(ctx context.Context, delay time.Duration) {
 const recounts = 2
 
 // recount returns the traffic of a window, or of a further one that leaves less doubt.
-func (p *costProbe) recount(ctx context.Context, k kind, first cost.Window, idle ...cost.Window) cost.Figures {
+func (p *costProbe) recount(ctx context.Context, k workload.Kind, first cost.Window, idle ...cost.Window) cost.Figures {
 	best := cost.Traffic(first, countedTransfers, idle...)
 	for i := 0; i < recounts && best.Bytes.Width() > 0; i++ {
 		again := cost.Traffic(p.watch(ctx, countedTransfers, k, settleTime), countedTransfers, idle...)
@@ -208,7 +211,7 @@ func (p *costProbe) recount(ctx context.Context, k kind, first cost.Window, idle
 // timeTransfers measures latencies in rounds over several delays, so that a busy moment spoils no delay alone.
 // A kind is done when its number of delays is certain.
 func (p *costProbe) timeTransfers(ctx context.Context, longest time.Duration, began time.Time) {
-	latencies := []cost.Latencies{intra: {}, cross: {}}
+	latencies := []cost.Latencies{workload.Intra: {}, workload.Cross: {}}
 	open := p.plan.transferKinds()
 	budget := costBudget * max(1, longest/costDelay)
 	for round := 1; len(open) > 0 && p.err == nil && (round <= cost.MinSamples || stamp.Since(began) < budget); round++ {
@@ -217,7 +220,7 @@ func (p *costProbe) timeTransfers(ctx context.Context, longest time.Duration, be
 			p.timeRound(ctx, k, cost.Round(round, longest), latencies[k])
 			p.result.Transfers[k].setLatencies(latencies[k])
 		}
-		open = slices.DeleteFunc(open, func(k kind) bool {
+		open = slices.DeleteFunc(open, func(k workload.Kind) bool {
 			found := p.result.Transfers[k].Bank.Delays
 			return found != nil && found.Certain()
 		})
@@ -225,7 +228,7 @@ func (p *costProbe) timeTransfers(ctx context.Context, longest time.Duration, be
 }
 
 // timeRound adds the latency of one transfer at each delay.
-func (p *costProbe) timeRound(ctx context.Context, k kind, delays []time.Duration, latencies cost.Latencies) {
+func (p *costProbe) timeRound(ctx context.Context, k workload.Kind, delays []time.Duration, latencies cost.Latencies) {
 	for _, d := range delays {
 		p.setDelay(d)
 		latency, ok := p.transfer(ctx, k)

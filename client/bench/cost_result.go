@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/measuring/cost"
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/internal/reading/setting"
 )
@@ -52,9 +53,9 @@ func newCostResult(p *plan) *costResult {
 	r.Setting.Details = nil                                                // they are those of a load
 	var specified [2]cost.Figures
 	size := len(p.topology.Clusters[0].Nodes)
-	specified[intra], specified[cross] = cost.Specified(size)
+	specified[workload.Intra], specified[workload.Cross] = cost.Specified(size)
 	for receiver, k := range p.transferKinds() {
-		t := transferCost{Kind: kindNames[k]}
+		t := transferCost{Kind: workload.KindNames[k]}
 		if len(p.topology.Clusters[receiver].Nodes) == size { // the counts are for clusters of one size
 			t.Specified = specified[k]
 		}
@@ -93,19 +94,19 @@ func (r *costResult) conclude(a *audit, bypass, stopped error) {
 // costLimit is a threshold such as "delays cross <=10".
 type costLimit struct {
 	text, figure string
-	kind         kind
+	kind         workload.Kind
 	allowed      condition.Set
 }
 
 var costLimitForm = regexp.MustCompile(`^\s*(delays|messages|bytes)[\s,]*(intra|cross|)[\s,]*(.*)$`)
 
-func parseCostLimits(texts []string, measured []kind) (all []costLimit, err error) {
+func parseCostLimits(texts []string, measured []workload.Kind) (all []costLimit, err error) {
 	for _, text := range texts {
 		parts := costLimitForm.FindStringSubmatch(strings.ToLower(text))
 		if parts == nil || parts[2] == "" {
 			return nil, fmt.Errorf("--threshold %q: with the preset cost, write delays, messages or bytes, then intra or cross, as in 'delays cross <=10'", text)
 		}
-		l := costLimit{text: strings.Join(parts[1:], " "), figure: parts[1], kind: kind(slices.Index(kindNames[:], parts[2]))}
+		l := costLimit{text: strings.Join(parts[1:], " "), figure: parts[1], kind: workload.Kind(slices.Index(workload.KindNames[:], parts[2]))}
 		if !slices.Contains(measured, l.kind) {
 			return nil, fmt.Errorf("--threshold %q: the bank has only one cluster", text)
 		}

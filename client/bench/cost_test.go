@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/measuring/cost"
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/testenv"
 )
 
@@ -24,7 +25,7 @@ func TestCostOfTheReferenceServer(t *testing.T) {
 	if err := json.Unmarshal([]byte(out.String()), &r); err != nil {
 		t.Fatal(err)
 	}
-	for k, want := range []float64{intra: 2, cross: 10} {
+	for k, want := range []float64{workload.Intra: 2, workload.Cross: 10} {
 		got := r.Transfers[k]
 		if got.Specified.Delays.Low != want || got.Bank.Delays.Low > want || got.Bank.Delays.High < want || got.Bank.Messages.Low < want {
 			t.Errorf("want %g delays, and at least as many messages, in %s", want, &out)
@@ -54,8 +55,8 @@ func TestCostThresholds(t *testing.T) {
 			t.Fatal(err)
 		}
 		r := newCostResult(p)
-		r.Transfers[intra].Bank.Delays = &cost.Range{Low: 2, High: 2}
-		r.Transfers[cross].Bank.Delays = &cost.Range{Low: 9, High: 11}
+		r.Transfers[workload.Intra].Bank.Delays = &cost.Range{Low: 2, High: 2}
+		r.Transfers[workload.Cross].Bank.Delays = &cost.Range{Low: 9, High: 11}
 		r.conclude(c.audit, c.bypass, nil)
 		r.check(p.limits)
 		if r.Verdict != c.verdict || r.Thresholds[0].Got != c.got {
@@ -86,7 +87,7 @@ func TestDelayThatCannotBeUsed(t *testing.T) {
 }
 
 func TestResultsNameTheDelay(t *testing.T) {
-	before, now := resultOf(answered(intra, 1, 1)), resultOf(answered(intra, 1, 1))
+	before, now := resultOf(answered(workload.Intra, 1, 1)), resultOf(answered(workload.Intra, 1, 1))
 	now.Settings.Delay = "20ms"
 	for i, write := range []func(io.Writer) error{now.print, now.json, now.csv, now.goBench} {
 		var out strings.Builder

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/links"
@@ -36,7 +37,7 @@ func (c *Command) checkDelay(env *Env, p *plan) (err error) {
 	if env.Name != "" {
 		return nil
 	}
-	longest, crossShard := p.delay, p.load.mix.has(kindNames[cross])
+	longest, crossShard := p.delay, p.load.mix.Has(workload.KindNames[workload.Cross])
 	if c.Preset == costPreset { // it goes up to twice the delay
 		longest = netdelay.Delay{Within: 2 * p.delay.Within, Between: 2 * p.delay.Between}
 		crossShard = len(p.topology.Clusters) > 1
@@ -84,7 +85,7 @@ func (s *setup) undelayed(all *recorder) error {
 	if s.bank.proxy == nil {
 		return nil
 	}
-	unused := s.bank.proxy.Bypassed(slices.Max(all.commits) > 0, all.counts[cross][committed] > 0)
+	unused := s.bank.proxy.Bypassed(slices.Max(all.commits) > 0, all.counts[workload.Cross][committed] > 0)
 	if why := cmp.Or(unused, s.processes.DirectConnection()); why != "" {
 		return fmt.Errorf("the delay cannot be applied, since the nodes bypass paxbank's proxy: %s", why)
 	}

@@ -9,13 +9,14 @@ import (
 	"sync/atomic"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/support/stamp"
 	pb "paxbank/proto/paxbank/v1"
 )
 
 // load specifies a workload and how it is run.
 type load struct {
-	mix               mix
+	mix               workload.Mix
 	clients, inflight int
 	// rate of an open loop in operations per second; 0 is a closed loop, in which a client
 	// starts an operation when one of its inflight operations has ended.
@@ -39,9 +40,8 @@ func (l *load) slots() int { return l.clients * l.inflight }
 // Streams of random numbers that are derived from one seed. Each client has its own, so
 // that its operations depend on the seed only, and not on the timing of the bank.
 const (
-	clientStream  = 1 << 32
-	warmupStream  = 2 << 32
-	arrivalStream = 3 << 32
+	clientStream = 1 << 32
+	warmupStream = 2 << 32
 )
 
 // Limits and intervals of the engine.
@@ -67,8 +67,8 @@ const (
 type engine struct {
 	load     load
 	bank     *bank
-	layout   *layout
-	workload *workload
+	layout   *workload.Layout
+	workload *workload.Generator
 	clients  []client
 	workers  []*worker // by cluster
 	// readWorkers send reads; none when reads are unary calls. readers are their positions by
@@ -79,7 +79,7 @@ type engine struct {
 	// senders are those of workers, followed by those of readWorkers.
 	senders   []*sender
 	recorders []lockedRecorder // all of them
-	calls     chan op          // for the callers
+	calls     chan workload.Op // for the callers
 	unsent    lockedRecorder   // of an open loop: operations that expire while they wait for a slot
 	callers   []*caller
 	resolver  *resolver
@@ -95,7 +95,7 @@ type engine struct {
 	active          atomic.Int64 // operations in flight, plus 1 for the schedule of an open loop
 	drained         chan struct{}
 	free            chan struct{} // open loop: free slots
-	places          placement
+	places          workload.Placement
 	delta           []atomic.Int64 // by ordinal: change of each balance by committed transfers
 	due             atomic.Int64   // open loop: the intended start of the latest operation
 	notStarted      int64          // operations of an open loop that the bank was too slow for
@@ -103,13 +103,13 @@ type engine struct {
 
 // newEngine prepares a load. REQUIRES: l.mix.check is nil.
 func newEngine(l load, b *bank) *engine {
-	e := &engine{load: l, bank: b, layout: newLayout(b.topology), drained: make(chan struct{}), heard: newHeard(&l, len(b.clusters))}
-	e.workload = newWorkload(l.mix, e.layout, l.seed)
+	e := &engine{load: l, bank: b, layout: workload.NewLayout(b.topology), drained: make(chan struct{}), heard: newHeard(&l, len(b.clusters))}
+	e.workload = workload.NewGenerator(l.mix, e.layout, l.seed)
 	if l.reshard > 0 {
-		e.places = make(placement, e.layout.total)
-		e.workload.places = e.places
+		e.places = make(workload.Placement, e.layout.Total)
+		e.workload.Places = e.places
 	}
-	e.delta = make([]atomic.Int64, e.layout.total)
+	e.delta = make([]atomic.Int64, e.layout.Total)
 	e.clients = make([]client, l.clients)
 	for i := range e.clients {
 		c := &e.clients[i]
@@ -129,17 +129,17 @@ func newEngine(l load, b *bank) *engine {
 		e.workers = append(e.workers, newWorker(e, c, first+uint64(c*l.clients)))
 	}
 	e.reads = &readCheck{topology: b.topology, active: l.mix.Reads == 1}
-	if l.mix.reads() && !l.unary && !l.unaryReads {
+	if l.mix.HasReads() && !l.unary && !l.unaryReads {
 		e.startReaders()
 	}
 	callers := 0
 	switch {
 	case l.unary:
 		callers = l.slots()
-	case l.mix.reads():
+	case l.mix.HasReads():
 		callers = min(l.slots(), maxReaders)
 	}
-	e.calls = make(chan op, l.slots()) // never blocks
+	e.calls = make(chan workload.Op, l.slots()) // never blocks
 	var records []lockedRecorder
 	for range min(callers, callRecorders) {
 		records = append(records, lockedRecorder{new(sync.Mutex), newRecorder(len(b.clusters))})
@@ -162,29 +162,29 @@ func newEngine(l load, b *bank) *engine {
 func (e *engine) now() int64 { return int64(stamp.Since(e.base)) }
 
 // deadlineOf returns the time after which an operation is not sent any more.
-func (e *engine) deadlineOf(o *op) int64 { return o.start + int64(e.load.deadline) }
+func (e *engine) deadlineOf(o *workload.Op) int64 { return o.Start + int64(e.load.deadline) }
 
 // millisLeft returns the deadline as a request names it.
-func (e *engine) millisLeft(o *op, now int64) uint32 {
+func (e *engine) millisLeft(o *workload.Op, now int64) uint32 {
 	return uint32(max((e.deadlineOf(o)-now)/int64(time.Millisecond), 1))
 }
 
 // inWindow reports whether an operation that ends now ends in the measured window.
-func (e *engine) inWindow(o *op, now int64) bool {
+func (e *engine) inWindow(o *workload.Op, now int64) bool {
 	if e.load.transactions > 0 {
-		return o.measured
+		return o.Measured
 	}
 	return now >= e.warmEnd && now < e.finish
 }
 
 // recordEffect records how a committed transfer changes the balances.
-func (e *engine) recordEffect(o *op) {
+func (e *engine) recordEffect(o *workload.Op) {
 	if e.places != nil {
-		e.delta[e.layout.ordinalOf(o.from)].Add(-o.amount)
-		e.delta[e.layout.ordinalOf(o.to)].Add(o.amount)
+		e.delta[e.layout.OrdinalOf(o.From)].Add(-o.Amount)
+		e.delta[e.layout.OrdinalOf(o.To)].Add(o.Amount)
 	} else {
-		e.delta[e.layout.clusters[o.cluster].ordinal(o.from)].Add(-o.amount)
-		e.delta[e.layout.clusters[o.peer].ordinal(o.to)].Add(o.amount)
+		e.delta[e.layout.Clusters[o.Cluster].Ordinal(o.From)].Add(-o.Amount)
+		e.delta[e.layout.Clusters[o.Peer].Ordinal(o.To)].Add(o.Amount)
 	}
 }
 

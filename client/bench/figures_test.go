@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -17,7 +18,7 @@ func TestScreenExitCodeAndJSONAgree(t *testing.T) {
 		"failover c1 <=600ms": Pass, "failover c1 <=599ms": Fail, "failover <=9s": Unknown, "failover <=599ms": Fail,
 		"failover c2 <=4ms": Fail, "failover c2 <=5ms": Unknown, "healthy <=2ms": Pass, "p50 healthy <1ms": Fail, "failover c3 <=1s": Unknown,
 	} {
-		run := answered(intra, 990, time.Millisecond)
+		run := answered(workload.Intra, 990, time.Millisecond)
 		run.Counts.Aborted, run.Counts.InsufficientFunds, run.Due = 5, 5, 1000
 		run.Faults = []FaultResult{
 			{cluster: "c1", FailoverMillis: ptr(600.0)}, {cluster: "c1", FailoverMillis: ptr(20.0)},
@@ -48,17 +49,17 @@ func TestScreenExitCodeAndJSONAgree(t *testing.T) {
 func TestOnlyAQueueIsBehindTheSchedule(t *testing.T) {
 	const ms = time.Millisecond
 	for name, c := range map[string]struct {
-		latency func(i time.Duration) (kind, time.Duration)
+		latency func(i time.Duration) (workload.Kind, time.Duration)
 		want    bool
 	}{
-		"a slow kind":   {func(i time.Duration) (kind, time.Duration) { return kind(i % 2), 100*ms + i%2*900*ms }, false},
-		"one straggler": {func(i time.Duration) (kind, time.Duration) { return intra, ms + i/199*time.Second }, false},
-		"a queue":       {func(i time.Duration) (kind, time.Duration) { return kind(i % 2), ms + i*5*ms }, true},
+		"a slow kind":   {func(i time.Duration) (workload.Kind, time.Duration) { return workload.Kind(i % 2), 100*ms + i%2*900*ms }, false},
+		"one straggler": {func(i time.Duration) (workload.Kind, time.Duration) { return workload.Intra, ms + i/199*time.Second }, false},
+		"a queue":       {func(i time.Duration) (workload.Kind, time.Duration) { return workload.Kind(i % 2), ms + i*5*ms }, true},
 	} {
 		r := &Run{Seconds: 5, Counts: Counts{Committed: 200}, record: newRecorder(1)}
 		for i := range time.Duration(200) {
 			k, latency := c.latency(i)
-			r.record.end(&op{kind: k, measured: true}, committed, int64(latency), true)
+			r.record.end(&workload.Op{Kind: k, Measured: true}, committed, int64(latency), true)
 		}
 		if got := r.behind(4*time.Second, 0); got != c.want {
 			t.Errorf("%s: behind is %t", name, got)
@@ -69,7 +70,7 @@ func TestOnlyAQueueIsBehindTheSchedule(t *testing.T) {
 func TestTheFilesOfASweepGiveEachLoad(t *testing.T) {
 	s := &sweep{Flag: "cross", Values: []float64{0, 100}}
 	for i, settings := range []Settings{{Clients: 16, Inflight: 256}, {Clients: 16, Inflight: 1, LoweredFrom: 4096}} {
-		r := resultOf(answered(intra, 1000, time.Millisecond))
+		r := resultOf(answered(workload.Intra, 1000, time.Millisecond))
 		r.Settings = settings
 		s.Points = append(s.Points, sweepPoint{s.Values[i], r})
 	}

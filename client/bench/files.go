@@ -13,6 +13,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/gocarina/gocsv"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/atomicfile"
 )
 
@@ -138,7 +139,7 @@ func (r *Result) csv(w io.Writer) error {
 		if run.Baseline != nil {
 			all.BaselineShare = number(run.Baseline.Share)
 		}
-		for _, kind := range kindNames {
+		for _, kind := range workload.KindNames {
 			if c, ok := run.CountsByKind[kind]; ok {
 				add(kind, &c, run.LatencyMicrosByKind[kind])
 			}
@@ -220,7 +221,7 @@ func (r *Result) histograms(w io.Writer) error {
 				continue
 			}
 			tagged := h.Clone()
-			tagged.SetTag(histogramTag(i, kindNames[k]))
+			tagged.SetTag(histogramTag(i, workload.KindNames[k]))
 			tagged.SetStartTimeMs(run.begun.UnixMilli())
 			tagged.SetEndTimeMs(run.begun.Add(time.Duration(run.Seconds * float64(time.Second))).UnixMilli())
 			if err := log.OutputIntervalHistogram(tagged); err != nil {

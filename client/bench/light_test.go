@@ -5,14 +5,15 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
 
 // withLightLoad returns a run of 2,000 transfers that took loaded, and 100 single ones that took light.
 func withLightLoad(loaded, light time.Duration) *Result {
-	run := answered(intra, 2000, loaded)
-	run.LightLoad = &lightLoad{Seconds: 2, LatencyMicros: answered(intra, 100, light).LatencyMicros}
+	run := answered(workload.Intra, 2000, loaded)
+	run.LightLoad = &lightLoad{Seconds: 2, LatencyMicros: answered(workload.Intra, 100, light).LatencyMicros}
 	r := resultOf(run)
 	r.Settings = Settings{Mix: "transfers", Clients: 16, Inflight: 256, DurationSeconds: 1, Submission: "stream"}
 	return r
@@ -47,7 +48,7 @@ func TestEmptyPercentileHasAReason(t *testing.T) {
 	for n, want := range map[int64]string{
 		10: "p50 needs 20, p95 needs 200, p99 needs 1,000.", 999: ": p99 needs 1,000.", 1000: "",
 	} {
-		table := resultOf(answered(intra, n, time.Millisecond)).latencySection(screenPercentiles)
+		table := resultOf(answered(workload.Intra, n, time.Millisecond)).latencySection(screenPercentiles)
 		mean := table.Rows[0][2]
 		if !strings.HasSuffix(table.Remark, want) || hasEmptyCell(table.Rows) != (table.Remark != "") || mean != "1.00 ms" {
 			t.Errorf("%d operations: %v with the remark %q, want %q", n, table.Rows, table.Remark, want)

@@ -82,7 +82,7 @@ func (c *Command) setOperations(l *load) error {
 	setShare(&l.mix.Cross, c.Cross)
 	l.level = readLevels[c.ReadLevel]
 	switch {
-	case l.level != 0 && !l.mix.reads():
+	case l.level != 0 && !l.mix.HasReads():
 		return errors.New("--read-level: there are no reads; add --read 100 or another share")
 	case l.mix.SmallBank && c.Read != nil:
 		return errors.New("--read cannot be combined with the preset smallbank, which has a fixed share of reads")
@@ -123,7 +123,7 @@ func (c *Command) setResharding(l *load) error {
 	l.reshard = c.Reshard
 	switch {
 	case l.reshard == 0:
-	case l.unary || l.mix.reads() || l.transactions > 0:
+	case l.unary || l.mix.HasReads() || l.transactions > 0:
 		return errors.New("--reshard needs a workload of transfers only, sent on streams for a --duration: leave --unary, --read, --transactions and presets with reads out")
 	case l.reshard < 0 || l.reshard >= l.duration:
 		return fmt.Errorf("--reshard %s is not within the run, which takes %s", l.reshard, l.duration)

@@ -19,7 +19,7 @@ func (c *Command) choosesLoad() bool {
 // lostShare returns the share of a run's operations that a lower load might have saved.
 func (r *Run) lostShare(l *load) float64 {
 	lost := r.Counts.Unavailable + r.Counts.Unknown
-	if l.mix.uniform() { // other workloads are meant to have conflicts
+	if l.mix.Uniform() { // other workloads are meant to have conflicts
 		lost += r.Counts.Aborted
 	}
 	return float64(lost) / float64(max(r.Due, 1))

@@ -4,6 +4,8 @@ import (
 	"context"
 	"testing"
 	"time"
+
+	"paxbank/client/internal/measuring/workload"
 )
 
 // TestAuditFindsWhatIsWrong: wrong balances, missing commits, a wrong total and unresolved
@@ -72,7 +74,7 @@ func TestFloor(t *testing.T) {
 		t.Errorf("shares %g and %g, want 0.25 and 0.5", *f.Share, *f.FsyncShare)
 	}
 	f.Share = nil
-	if f.compare(r, &load{mix: mix{Reads: 0.5}}); f.Share != nil {
+	if f.compare(r, &load{mix: workload.Mix{Reads: 0.5}}); f.Share != nil {
 		t.Errorf("share %g for a load with reads, want none", *f.Share)
 	}
 }

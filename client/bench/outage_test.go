@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
@@ -142,8 +143,8 @@ func dueOf(l *load) (due int64) {
 	if l.transactions > 0 {
 		return l.transactions
 	}
-	a := newArrivals(l.rate, !l.constant, l.seed)
-	for at := time.Duration(a.next()); at < l.warmup+l.duration; at = time.Duration(a.next()) {
+	a := workload.NewArrivals(l.rate, !l.constant, l.seed)
+	for at := time.Duration(a.Next()); at < l.warmup+l.duration; at = time.Duration(a.Next()) {
 		if at >= l.warmup {
 			due++
 		}
@@ -165,7 +166,7 @@ func countUnderOutage(t *testing.T, seed int) {
 	rng := rand.New(rand.NewPCG(uint64(seed), 0))
 	upTo := func(d time.Duration) time.Duration { return time.Duration(rng.Int64N(int64(d))) }
 	l := load{
-		mix: mix{Reads: float64(rng.IntN(2)) / 3}, clients: 2, inflight: 1 << (2 * rng.IntN(4)), unary: seed%2 == 0, seed: uint64(seed),
+		mix: workload.Mix{Reads: float64(rng.IntN(2)) / 3}, clients: 2, inflight: 1 << (2 * rng.IntN(4)), unary: seed%2 == 0, seed: uint64(seed),
 		rate: 20, warmup: upTo(time.Second), duration: 2 * time.Second, deadline: 100*time.Millisecond + upTo(time.Second),
 	}
 	if rng.IntN(3) == 0 { // a number of transactions, in an open or a closed loop
@@ -179,7 +180,7 @@ func countUnderOutage(t *testing.T, seed int) {
 		t.Errorf("%+v: %v", l, err)
 	}
 	all, counted := e.result(), e.notStarted
-	for k := range kinds {
+	for k := range workload.Kinds {
 		c := countsOf(&all.counts[k])
 		counted += c.definite() + c.Unknown
 	}

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/failover"
 )
 
@@ -22,7 +23,7 @@ type outages struct {
 }
 
 type endedOp struct {
-	op
+	workload.Op
 	out      outcome
 	end      int64
 	inWindow bool
@@ -68,8 +69,8 @@ func (u *outages) trouble(cluster int) {
 	u.calm[cluster].Store(math.MaxInt64)
 }
 
-func (u *outages) mayHaveMet(o *op) bool {
-	return u != nil && o.start < max(u.calm[o.cluster].Load(), u.calm[o.peer].Load())
+func (u *outages) mayHaveMet(o *workload.Op) bool {
+	return u != nil && o.Start < max(u.calm[o.Cluster].Load(), u.calm[o.Peer].Load())
 }
 
 func (u *outages) keep(o endedOp) {
@@ -80,8 +81,8 @@ func (u *outages) keep(o endedOp) {
 	}
 	// A load of reads alone may have no operation that needs a leader.
 	served := u.request(&o).Executed || u.engine.load.mix.Reads == 1
-	if served && o.start >= u.troubled[o.cluster] {
-		calm := &u.calm[o.cluster]
+	if served && o.Start >= u.troubled[o.Cluster] {
+		calm := &u.calm[o.Cluster]
 		calm.Store(min(calm.Load(), o.end))
 	}
 }
@@ -89,10 +90,10 @@ func (u *outages) keep(o endedOp) {
 func (u *outages) request(o *endedOp) failover.Request {
 	// Any node may answer a read that is not linearizable, and an adapter answers all reads itself.
 	readsSkipLeader := u.engine.load.level != 0 || u.engine.bank.control.BehindAdapter.Load()
-	needsNoLeader := o.kind == read && readsSkipLeader
+	needsNoLeader := o.Kind == workload.Read && readsSkipLeader
 
 	return failover.Request{
-		From: int(o.cluster), To: int(o.peer), Sent: time.Duration(o.start), End: time.Duration(o.end),
+		From: int(o.Cluster), To: int(o.Peer), Sent: time.Duration(o.Start), End: time.Duration(o.end),
 		Executed: (o.out == committed || o.out == insufficientFunds) && !needsNoLeader, Excused: needsNoLeader,
 		Unfunded: o.out == insufficientFunds,
 	}
@@ -109,7 +110,7 @@ func (u *outages) settle(all *recorder, firstCommits []failover.Request) *failov
 	service := bank.StopTiming(append(requests, firstCommits...))
 	for i, o := range u.kept {
 		if service.Healthy(&requests[i]) {
-			all.endHealthy(&o.op, o.out, o.end, o.inWindow)
+			all.endHealthy(&o.Op, o.out, o.end, o.inWindow)
 		}
 	}
 	if !bank.HadLeader.Load() {

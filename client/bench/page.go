@@ -14,6 +14,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/viewer"
 )
 
@@ -202,7 +203,7 @@ func (r *Run) distribution() []viewer.Distribution {
 	add("all", r.record.joint())
 	for k, h := range r.record.latency {
 		if h.TotalCount() > 0 && h.TotalCount() < r.record.joint().TotalCount() {
-			add(kindLabels[kindNames[k]], h)
+			add(kindLabels[workload.KindNames[k]], h)
 		}
 	}
 	return all

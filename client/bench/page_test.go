@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/viewer/browser"
 )
 
@@ -34,8 +35,8 @@ func drawn(runs int, speed float64) *Result {
 			run.series = append(run.series, s)
 		}
 		for i := range int64(20_000) {
-			_ = run.record.latency[intra].RecordValue(int64(float64(1000+i) / speed)) // in range
-			_ = run.record.latency[cross].RecordValue(5000 + i)                       // in range
+			_ = run.record.latency[workload.Intra].RecordValue(int64(float64(1000+i) / speed)) // in range
+			_ = run.record.latency[workload.Cross].RecordValue(5000 + i)                       // in range
 		}
 		r.Runs = append(r.Runs, &run)
 	}

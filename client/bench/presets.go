@@ -5,13 +5,14 @@ import (
 	"strings"
 	"unicode"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/topology"
 )
 
 // preset is a named workload. Flags override it.
 type preset struct {
 	name, what   string
-	mix          mix
+	mix          workload.Mix
 	transactions int64    // 0: by duration
 	clusters     int      // of the bank, unless the user chose one; 0: the default
 	nodes        int      // in a cluster
@@ -30,24 +31,24 @@ var ycsbMapping = []string{
 // presets in the order in which they are listed.
 var presets = []preset{
 	{name: "course-200", what: "200 transactions, 80 % writes, 20 % of them cross-shard, uniform",
-		mix: mix{Reads: 0.2, Cross: 0.2}, transactions: 200},
+		mix: workload.Mix{Reads: 0.2, Cross: 0.2}, transactions: 200},
 	{name: "course-2000", what: "2,000 transactions, 90 % writes, 20 % of them cross-shard, strongly skewed",
-		mix: mix{Reads: 0.1, Cross: 0.2, Theta: 0.99}, transactions: 2000},
+		mix: workload.Mix{Reads: 0.1, Cross: 0.2, Theta: 0.99}, transactions: 2000},
 	{name: "course-30000", what: "30,000 writes, intra-shard, uniform", transactions: 30_000},
 	{name: "course-5x5", what: "2,000 transactions on 5 clusters of 5, 80 % writes, 20 % of them cross-shard, uniform",
-		mix: mix{Reads: 0.2, Cross: 0.2}, transactions: 2000, clusters: 5, nodes: 5},
+		mix: workload.Mix{Reads: 0.2, Cross: 0.2}, transactions: 2000, clusters: 5, nodes: 5},
 	{name: costPreset, what: "the message delays, messages and bytes of one transfer"},
 	{name: "smallbank", what: "the six operations of SmallBank, 20 % of those with two customers cross-shard",
-		mix: mix{Cross: 0.2, SmallBank: true}, mapping: smallBankMapping()},
-	{name: "ycsb-a", what: "50 % reads, 50 % updates, zipf 0.99", mix: mix{Reads: 0.5, Theta: 0.99}, mapping: ycsbMapping},
-	{name: "ycsb-b", what: "95 % reads, 5 % updates, zipf 0.99", mix: mix{Reads: 0.95, Theta: 0.99}, mapping: ycsbMapping},
-	{name: "ycsb-c", what: "reads only, zipf 0.99", mix: mix{Reads: 1, Theta: 0.99}, mapping: ycsbMapping},
+		mix: workload.Mix{Cross: 0.2, SmallBank: true}, mapping: smallBankMapping()},
+	{name: "ycsb-a", what: "50 % reads, 50 % updates, zipf 0.99", mix: workload.Mix{Reads: 0.5, Theta: 0.99}, mapping: ycsbMapping},
+	{name: "ycsb-b", what: "95 % reads, 5 % updates, zipf 0.99", mix: workload.Mix{Reads: 0.95, Theta: 0.99}, mapping: ycsbMapping},
+	{name: "ycsb-c", what: "reads only, zipf 0.99", mix: workload.Mix{Reads: 1, Theta: 0.99}, mapping: ycsbMapping},
 }
 
 func smallBankMapping() []string {
 	lines := []string{"customer: two neighbouring items of a cluster, savings and checking; teller: the cluster's first item"}
-	for _, o := range smallBank {
-		lines = append(lines, fmt.Sprintf("%s, %d %%: %s", o.name, o.weight, o.becomes))
+	for _, o := range workload.SmallBank {
+		lines = append(lines, fmt.Sprintf("%s, %d %%: %s", o.Name, o.Weight, o.Becomes))
 	}
 	return lines
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/google/go-cmp/cmp"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/testenv"
 )
 
@@ -45,9 +46,9 @@ func golden(t *testing.T, name string, write func(io.Writer) error) {
 func sample() *Result {
 	record := newRecorder(3)
 	for i := range int64(1000) {
-		_ = record.latency[intra].RecordValue(500 + i) // in range
+		_ = record.latency[workload.Intra].RecordValue(500 + i) // in range
 	}
-	latency := percentiles(record.latency[intra])
+	latency := percentiles(record.latency[workload.Intra])
 	good := &Run{
 		Verdict: Pass, Seconds: 10, CommittedPerS: ptr(123456.7), GoodputPerS: ptr(123456.7), ThroughputPerS: ptr(123460.0), AbortedPerS: ptr(3.3),
 		OfferedPerS: ptr(123461.0), Counts: Counts{Committed: 1_234_567, Aborted: 33, InsufficientFunds: 2, Unavailable: 1, Unknown: 4}, Unknown: 4,

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 
+	"paxbank/client/internal/measuring/wire"
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/replies"
 	named "paxbank/client/outcome"
 	pb "paxbank/proto/paxbank/v1"
@@ -33,7 +35,7 @@ const _ = uint(1<<slotBits - maxSlots)
 
 // readSlot is a read in flight.
 type readSlot struct {
-	op
+	workload.Op
 	number uint64 // on the stream; while the slot is free, that of its last read
 	stream int32  // number of the stream; 0 if the slot is free
 }
@@ -91,12 +93,12 @@ func (w *readWorker) nextMessage(s *stream, b []byte) []byte {
 	}
 	e := w.engine
 	now := e.now()
-	n := min(len(w.outbox)-w.head, maxBatch)
-	b = appendReadBatch(b, e.bank.epoch, e.bank.hash, e.load.level)
+	n := min(len(w.outbox)-w.head, wire.MaxBatch)
+	b = wire.AppendReadBatch(b, e.bank.epoch, e.bank.hash, e.load.level)
 	for i := range w.outbox[w.head : w.head+n] {
 		slot := w.acquire()
-		slot.op, slot.stream = w.outbox[w.head+i], s.number
-		b = appendRead(b, slot.number, slot.from, e.millisLeft(&slot.op, now), e.heard.after(slot.client, w.cluster))
+		slot.Op, slot.stream = w.outbox[w.head+i], s.number
+		b = wire.AppendRead(b, slot.number, slot.From, e.millisLeft(&slot.Op, now), e.heard.after(slot.Client, w.cluster))
 	}
 	if w.head += n; w.head == len(w.outbox) {
 		w.outbox, w.head = w.outbox[:0], 0
@@ -126,13 +128,13 @@ func (w *readWorker) release(slot *readSlot) {
 
 // handOver passes a read to the callers. REQUIRES: w.mu is held.
 func (w *readWorker) handOver(slot *readSlot) {
-	w.engine.calls <- slot.op // has capacity for all slots
+	w.engine.calls <- slot.Op // has capacity for all slots
 	w.release(slot)
 }
 
 // handleReplies processes one message and appends the clients whose reads ended to freed.
 func (w *readWorker) handleReplies(s *stream, batch []byte, freed []int32) ([]int32, int64, error) {
-	var r readReply
+	var r wire.ReadReply
 	e := w.engine
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -140,35 +142,35 @@ func (w *readWorker) handleReplies(s *stream, batch []byte, freed []int32) ([]in
 	s.lastReply = now
 	completed := int64(0)
 	for {
-		rest, ok, err := nextReadReply(batch, &r)
+		rest, ok, err := wire.NextReadReply(batch, &r)
 		if err != nil || !ok {
 			e.completed.Add(completed)
 			return freed, now, err
 		}
 		batch = rest
 		s.open--
-		at := r.number & (1<<slotBits - 1)
+		at := r.Number & (1<<slotBits - 1)
 		if at >= uint64(len(w.slots)) {
 			continue
 		}
 		slot := &w.slots[at]
-		if slot.number != r.number || slot.stream != s.number {
+		if slot.number != r.Number || slot.stream != s.number {
 			continue // already expired or handed over
 		}
-		switch replies.Of(replies.Read, r.result, false).Outcome {
+		switch replies.Of(replies.Read, r.Result, false).Outcome {
 		case named.Value:
-			e.reads.check(slot.from, r.balance)
-			e.heard.add(slot.client, w.cluster, r.index)
+			e.reads.check(slot.From, r.Balance)
+			e.heard.add(slot.Client, w.cluster, r.Index)
 			if completed++; w.node == anyLeader {
 				w.record.ledBy(w.cluster, s.peer)
 			}
-			w.record.end(&slot.op, committed, now, e.inWindow(&slot.op, now))
-			freed = append(freed, slot.client)
+			w.record.end(&slot.Op, committed, now, e.inWindow(&slot.Op, now))
+			freed = append(freed, slot.Client)
 			w.release(slot)
 			continue
 		case named.Unavailable:
 			if s == w.stream {
-				w.tryNext(s.peer, string(r.leader))
+				w.tryNext(s.peer, string(r.Leader))
 			}
 		}
 		w.handOver(slot)
@@ -193,9 +195,9 @@ func (w *readWorker) endPauses(int64) {
 func (w *readWorker) expireOverdue(now int64) (freed []int32) {
 	for i := range w.slots {
 		slot := &w.slots[i]
-		if slot.stream != 0 && now > w.engine.deadlineOf(&slot.op)+int64(deadlineGrace) {
-			w.record.end(&slot.op, unavailable, now, w.engine.inWindow(&slot.op, now))
-			freed = append(freed, slot.client)
+		if slot.stream != 0 && now > w.engine.deadlineOf(&slot.Op)+int64(deadlineGrace) {
+			w.record.end(&slot.Op, unavailable, now, w.engine.inWindow(&slot.Op, now))
+			freed = append(freed, slot.Client)
 			w.release(slot)
 		}
 	}

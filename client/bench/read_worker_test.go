@@ -11,7 +11,9 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+	"google.golang.org/protobuf/proto"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -108,7 +110,7 @@ func readBank(t *testing.T, nodes ...pb.BankServer) *bank {
 // readAll runs a load of reads on b and returns the counts by outcome.
 func readAll(t *testing.T, b *bank, change func(*load)) (*engine, [outcomes]int64) {
 	t.Helper()
-	l := load{mix: mix{Reads: 1}, clients: 4, inflight: 8, transactions: 500, deadline: time.Minute, seed: 1}
+	l := load{mix: workload.Mix{Reads: 1}, clients: 4, inflight: 8, transactions: 500, deadline: time.Minute, seed: 1}
 	if change != nil {
 		change(&l)
 	}
@@ -119,7 +121,7 @@ func readAll(t *testing.T, b *bank, change func(*load)) (*engine, [outcomes]int6
 	if err := e.run(ctx, hooks{begin: nothing, end: nothing}); err != nil {
 		t.Fatal(err)
 	}
-	return e, e.result().counts[read]
+	return e, e.result().counts[workload.Read]
 }
 
 // All nodes share the reads that any node can answer, and each client names what it has heard.
@@ -240,13 +242,13 @@ func TestReadsOfAnUnresponsiveNode(t *testing.T) {
 // same slot.
 func TestLateAnswersAreNoneOfTheNextRead(t *testing.T) {
 	b := readBank(t, &readNode{})
-	e := newEngine(load{mix: mix{Reads: 1}, clients: 1, inflight: 1, deadline: time.Second, transactions: 1}, b)
+	e := newEngine(load{mix: workload.Mix{Reads: 1}, clients: 1, inflight: 1, deadline: time.Second, transactions: 1}, b)
 	e.base = time.Now()
 	l := e.readWorkers[0]
 	s := &stream{number: 1}
 	l.stream = s
 	send := func() uint64 {
-		l.enqueue([]op{{kind: read, from: 1}})
+		l.enqueue([]workload.Op{{Kind: workload.Read, From: 1}})
 		l.nextMessage(s, nil)
 		return l.slots[0].number
 	}
@@ -315,7 +317,7 @@ func TestChooseStreams(t *testing.T) {
 		{streamless{reads: true}, true, true, none, none},
 	} {
 		s := &setup{bank: readBank(t, c.node), plan: &plan{settings: Settings{Submission: "stream", Reads: "stream"}}}
-		l := load{mix: mix{Reads: 0.5}}
+		l := load{mix: workload.Mix{Reads: 0.5}}
 		if err := s.chooseStreams(t.Context(), &l); err != nil {
 			t.Fatal(err)
 		}
@@ -324,8 +326,17 @@ func TestChooseStreams(t *testing.T) {
 				c.unary, c.unaryReads, c.submission, c.reads)
 		}
 	}
-	l := load{unary: true, mix: mix{Reads: 0.5}}
+	l := load{unary: true, mix: workload.Mix{Reads: 0.5}}
 	if err := (&setup{}).chooseStreams(t.Context(), &l); err != nil || l.unaryReads {
 		t.Errorf("a unary load asks for streams: %v", err)
 	}
+}
+
+func readAnswer(t *testing.T, number uint64, reply *pb.ReadReply) []byte {
+	t.Helper()
+	data, err := proto.Marshal(&pb.ReadReplyBatch{Replies: []*pb.NumberedReadReply{{Number: number, Reply: reply}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return data
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/replies"
 	named "paxbank/client/outcome"
 )
@@ -50,16 +51,16 @@ const (
 // share no memory while the load runs; merge combines them at the end.
 type recorder struct {
 	// latency of measured operations that committed, by kind, in microseconds.
-	latency [kinds]*hdrhistogram.Histogram
+	latency [workload.Kinds]*hdrhistogram.Histogram
 	// failed has the other measured operations.
-	failed [kinds]*waits
+	failed [workload.Kinds]*waits
 	// healthy has the measured operations that met no outage, and healthyInWindow counts such commits in the window.
 	healthy         *waits
 	healthyInWindow int64
 	// outages keeps the operations that may have met one. It is nil outside of an engine.
 	outages *outages
 	// counts of measured operations.
-	counts [kinds][outcomes]int64
+	counts [workload.Kinds][outcomes]int64
 	// Operations that ended in the measured window, whenever they started: those with a
 	// definite outcome, and the committed ones.
 	definiteInWindow, committedInWindow int64
@@ -86,11 +87,11 @@ func latencyOf(start, now int64) int64 {
 
 // end records the end of an operation. inWindow reports whether now is in the measured
 // window.
-func (r *recorder) end(o *op, out outcome, now int64, inWindow bool) {
+func (r *recorder) end(o *workload.Op, out outcome, now int64, inWindow bool) {
 	r.recent.counts[out]++
 	if out == committed {
-		_ = r.recent.latency.RecordValue(latencyOf(o.start, now)) // in range
-		if o.kind == cross {
+		_ = r.recent.latency.RecordValue(latencyOf(o.Start, now)) // in range
+		if o.Kind == workload.Cross {
 			r.recent.cross++
 		}
 	}
@@ -100,12 +101,12 @@ func (r *recorder) end(o *op, out outcome, now int64, inWindow bool) {
 			r.committedInWindow++
 		}
 	}
-	if o.measured {
-		r.counts[o.kind][out]++
+	if o.Measured {
+		r.counts[o.Kind][out]++
 		if out == committed {
-			_ = r.latency[o.kind].RecordValue(latencyOf(o.start, now)) // in range
+			_ = r.latency[o.Kind].RecordValue(latencyOf(o.Start, now)) // in range
 		} else {
-			r.failed[o.kind].add(out, latencyOf(o.start, now))
+			r.failed[o.Kind].add(out, latencyOf(o.Start, now))
 		}
 	}
 	if out == committed {
@@ -118,9 +119,9 @@ func (r *recorder) end(o *op, out outcome, now int64, inWindow bool) {
 	}
 }
 
-func (r *recorder) endHealthy(o *op, out outcome, now int64, inWindow bool) {
-	if o.measured {
-		r.healthy.add(out, latencyOf(o.start, now))
+func (r *recorder) endHealthy(o *workload.Op, out outcome, now int64, inWindow bool) {
+	if o.Measured {
+		r.healthy.add(out, latencyOf(o.Start, now))
 	}
 	if inWindow && out == committed {
 		r.healthyInWindow++
@@ -132,13 +133,13 @@ func (r *recorder) ledBy(cluster, position int) { r.recent.leaders[cluster] = in
 
 // commit counts a committed transfer for each cluster that took part. With hidden groups it is the
 // sender's only: the receiver may have moved there in the meantime.
-func (r *recorder) commit(o *op) {
-	if o.kind == read {
+func (r *recorder) commit(o *workload.Op) {
+	if o.Kind == workload.Read {
 		return
 	}
-	r.commits[o.cluster]++
-	if o.peer != o.cluster && o.version == 0 {
-		r.commits[o.peer]++
+	r.commits[o.Cluster]++
+	if o.Peer != o.Cluster && o.Version == 0 {
+		r.commits[o.Peer]++
 	}
 }
 
@@ -156,7 +157,7 @@ func (r *recorder) latencyByKind() map[string]*Percentiles {
 	byKind := map[string]*Percentiles{}
 	for k, h := range r.latency {
 		if p := percentiles(h); p != nil {
-			byKind[kindNames[k]] = p
+			byKind[workload.KindNames[k]] = p
 		}
 	}
 	return byKind

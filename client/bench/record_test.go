@@ -3,6 +3,8 @@ package bench
 import (
 	"math"
 	"testing"
+
+	"paxbank/client/internal/measuring/workload"
 )
 
 func TestSupportedPercentiles(t *testing.T) {
@@ -19,14 +21,14 @@ func TestSupportedPercentiles(t *testing.T) {
 
 func TestPercentilesAreLeftOut(t *testing.T) {
 	r := newRecorder(1)
-	if percentiles(r.latency[intra]) != nil {
+	if percentiles(r.latency[workload.Intra]) != nil {
 		t.Error("percentiles of nothing")
 	}
 	for i := range int64(200) {
-		o := op{kind: intra, measured: true}
+		o := workload.Op{Kind: workload.Intra, Measured: true}
 		r.end(&o, committed, (i+1)*1000, true)
 	}
-	p := percentiles(r.latency[intra])
+	p := percentiles(r.latency[workload.Intra])
 	if p.P50 == nil || p.P90 == nil || p.P95 == nil || p.P99 != nil || p.P99_9 != nil {
 		t.Fatalf("200 samples: %+v, want p50, p90 and p95 only", p)
 	}
@@ -39,15 +41,15 @@ func TestPercentilesAreLeftOut(t *testing.T) {
 
 func TestRecorderKeepsOutcomesApart(t *testing.T) {
 	a, b := newRecorder(2), newRecorder(2)
-	measured := op{kind: cross, cluster: 0, peer: 1, measured: true}
-	warm := op{kind: cross, cluster: 0, peer: 1}
+	measured := workload.Op{Kind: workload.Cross, Cluster: 0, Peer: 1, Measured: true}
+	warm := workload.Op{Kind: workload.Cross, Cluster: 0, Peer: 1}
 	a.end(&warm, committed, 1000, false)
 	a.end(&measured, committed, 1000, true)
 	b.end(&measured, unknown, 1000, true)
 	b.end(&measured, aborted, 1000, false)
-	b.end(&op{kind: read, measured: true}, committed, 1000, true)
+	b.end(&workload.Op{Kind: workload.Read, Measured: true}, committed, 1000, true)
 	a.merge(b)
-	if got, want := countsOf(&a.counts[cross]), (Counts{Committed: 1, Aborted: 1, Unknown: 1}); got != want {
+	if got, want := countsOf(&a.counts[workload.Cross]), (Counts{Committed: 1, Aborted: 1, Unknown: 1}); got != want {
 		t.Errorf("counts %+v, want %+v", got, want)
 	}
 	if a.committedInWindow != 2 || a.definiteInWindow != 2 {
@@ -56,7 +58,7 @@ func TestRecorderKeepsOutcomesApart(t *testing.T) {
 	if a.commits[0] != 2 || a.commits[1] != 2 {
 		t.Errorf("commits by cluster %v, want [2 2]: the warm-up's count too, reads do not", a.commits)
 	}
-	if n := a.latency[cross].TotalCount(); n != 1 {
+	if n := a.latency[workload.Cross].TotalCount(); n != 1 {
 		t.Errorf("%d latencies, want 1: neither the warm-up's nor those of failures", n)
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/client/internal/measuring/workload"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -86,9 +87,9 @@ func (e *engine) history() []*pb.Transfer {
 	for i := range e.clients {
 		rng := mathrand.New(mathrand.NewPCG(e.load.seed, stream+uint64(i)))
 		for range each {
-			var o op
-			e.workload.draw(rng, &o)
-			all = append(all, &pb.Transfer{From: o.from, To: o.to, Amount: o.amount})
+			var o workload.Op
+			e.workload.Draw(rng, &o)
+			all = append(all, &pb.Transfer{From: o.From, To: o.To, Amount: o.Amount})
 		}
 	}
 	return all
@@ -160,7 +161,7 @@ func (r *resharding) moveOne(ctx context.Context, m *pb.PlannedMove) error {
 		at := b.leader(cluster)
 		reply, err := pb.NewShardsClient(b.clusters[cluster][at].connection()).Move(ctx, q)
 		if err == nil && reply.GetResult() == pb.Result_RESULT_COMMITTED {
-			e.places.learn(e.layout.ordinalOf(m.GetItem()), to, max(q.GetItemVersion(), 1)+1)
+			e.places.Learn(e.layout.OrdinalOf(m.GetItem()), to, max(q.GetItemVersion(), 1)+1)
 			return nil
 		}
 		if err == nil {

@@ -8,6 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/replies"
 	named "paxbank/client/outcome"
 	"paxbank/client/rpc"
@@ -29,7 +30,7 @@ const (
 
 // unresolved is a transfer that expired without an outcome.
 type unresolved struct {
-	op
+	workload.Op
 	client, timestamp, doneBelow uint64
 	done                         func() // called once it is resolved
 }
@@ -42,7 +43,7 @@ type resolver struct {
 
 	mu        sync.Mutex
 	queue     []unresolved
-	committed []op
+	committed []workload.Op
 	ended     int // resolved as not committed
 }
 
@@ -86,13 +87,13 @@ func (s *resolver) round(ctx context.Context) {
 	_ = calls.Wait() // none fails
 
 	var remaining []unresolved
-	var committed []op
+	var committed []workload.Op
 	for i, u := range batch {
 		meaning := replies.Of(replies.Resolve, results[i], true)
 		switch {
 		case meaning.Outcome == named.Committed:
-			s.engine.recordEffect(&u.op)
-			committed = append(committed, u.op)
+			s.engine.recordEffect(&u.Op)
+			committed = append(committed, u.Op)
 			u.done()
 		case meaning.Kind == replies.Settled, meaning.Kind == replies.Moved:
 			u.done()
@@ -111,13 +112,13 @@ func (s *resolver) round(ctx context.Context) {
 // leader.
 func (s *resolver) resolve(ctx context.Context, u *unresolved) pb.Result {
 	b := s.engine.bank
-	cluster := int(u.cluster)
+	cluster := int(u.Cluster)
 	for range 2 * len(b.clusters[cluster]) {
 		at := b.leader(cluster)
 		callCtx, cancel := context.WithTimeout(ctx, resolveTimeout)
 		r, err := pb.NewBankClient(b.clusters[cluster][at].connection()).Resolve(callCtx, &pb.ResolveRequest{
 			Epoch: b.epoch, Topology: b.hash, ClientId: u.client, Timestamp: u.timestamp, DoneBelow: u.doneBelow,
-			From: u.from, ItemVersion: u.version, DeadlineMs: uint32(resolveTimeout / time.Millisecond),
+			From: u.From, ItemVersion: u.Version, DeadlineMs: uint32(resolveTimeout / time.Millisecond),
 		})
 		cancel()
 		if err == nil && r.GetResult() != pb.Result_RESULT_NOT_LEADER {

@@ -1,5 +1,7 @@
 package bench
 
+import "paxbank/client/internal/measuring/workload"
+
 // The states of an entry.
 const (
 	entryDone    uint8 = iota // has a final outcome, or is unused
@@ -10,7 +12,7 @@ const (
 
 // entry is a transfer of a client in one cluster.
 type entry struct {
-	op
+	workload.Op
 	sent   int64 // time of the last attempt
 	stream int32 // number of the stream of the last attempt
 	state  uint8
@@ -42,7 +44,7 @@ func (r *ring) holds(timestamp uint64) bool { return r.low <= timestamp && times
 func (r *ring) full() bool { return r.next-r.low == ringSize }
 
 // open adds a transfer. REQUIRES: the ring is not full.
-func (r *ring) open(o *op) (timestamp uint64, e *entry) {
+func (r *ring) open(o *workload.Op) (timestamp uint64, e *entry) {
 	// Rings grow on demand, because there are many of them.
 	if n := uint64(len(r.entries)); r.next-r.low == n {
 		grown := make([]entry, max(2*n, 16))
@@ -54,7 +56,7 @@ func (r *ring) open(o *op) (timestamp uint64, e *entry) {
 	timestamp = r.next
 	r.next++
 	e = r.at(timestamp)
-	*e = entry{op: *o, state: entryWaiting}
+	*e = entry{Op: *o, state: entryWaiting}
 	return timestamp, e
 }
 

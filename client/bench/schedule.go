@@ -3,6 +3,8 @@ package bench
 import (
 	"context"
 	"time"
+
+	"paxbank/client/internal/measuring/workload"
 )
 
 // schedule starts the operations of an open loop when they are due, or as soon as a slot is free after that.
@@ -11,10 +13,10 @@ func (e *engine) schedule(ctx context.Context) {
 	defer e.retire(1)
 	s := e.staging()
 	defer s.flush()
-	a := newArrivals(e.load.rate, !e.load.constant, e.load.seed)
+	a := workload.NewArrivals(e.load.rate, !e.load.constant, e.load.seed)
 	closing := e.finish + int64(lateGrace)
 	for n := 0; ctx.Err() == nil; n++ {
-		at, number := a.next(), int32(n%len(e.clients))
+		at, number := a.Next(), int32(n%len(e.clients))
 		o, ok := e.clients[number].next(e, number, at)
 		if !ok { // the next one is due after the window, or all transactions have started
 			s.flush()
@@ -66,8 +68,8 @@ func (e *engine) takeSlot(ctx context.Context, until int64, s *staging) bool {
 }
 
 // countNotStarted counts the operations of the window that are due from a time on.
-func (e *engine) countNotStarted(from int64, a *arrivals) {
-	for at := from; at < e.finish; at = a.next() {
+func (e *engine) countNotStarted(from int64, a *workload.Arrivals) {
+	for at := from; at < e.finish; at = a.Next() {
 		if at >= e.warmEnd {
 			e.notStarted++
 		}

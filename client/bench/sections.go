@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"paxbank/client/internal/measuring/workload"
 )
 
 // section is a table of the result, with a title and a remark below it, which may be empty.
@@ -119,7 +121,7 @@ func kindRows(all *Percentiles, byKind map[string]*Percentiles) (rows []latencyR
 	if len(byKind) != 1 {
 		rows = append(rows, latencyRow{"all", all})
 	}
-	for _, kind := range kindNames {
+	for _, kind := range workload.KindNames {
 		rows = append(rows, latencyRow{kindLabels[kind], byKind[kind]})
 	}
 	return rows

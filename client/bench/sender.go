@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sync"
 
+	"paxbank/client/internal/measuring/wire"
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/grpcopts"
 )
 
@@ -17,7 +19,7 @@ type sender struct {
 	wake    chan struct{} // has a token when there may be something to send
 
 	mu     sync.Mutex // also guards the fields of the worker
-	outbox []op
+	outbox []workload.Op
 	head   int // of outbox
 	record *recorder
 
@@ -36,7 +38,7 @@ func (w *sender) join(e *engine, cluster int, own messageSource) {
 }
 
 // enqueue adds operations to the outbox.
-func (w *sender) enqueue(ops []op) {
+func (w *sender) enqueue(ops []workload.Op) {
 	w.mu.Lock()
 	w.outbox = append(w.outbox, ops...)
 	w.mu.Unlock()
@@ -76,13 +78,13 @@ func (w *sender) run(ctx context.Context, wg *sync.WaitGroup) {
 			if s == nil {
 				break
 			}
-			buffer := sendPool.Get(maxBatch * maxRequestBytes)
+			buffer := wire.SendPool.Get(wire.MaxBatch * wire.MaxRequestBytes)
 			*buffer = w.own.nextMessage(s, (*buffer)[:0])
 			if len(*buffer) == 0 {
-				sendPool.Put(buffer)
+				wire.SendPool.Put(buffer)
 				break
 			}
-			if s.client.SendMsg(grpcopts.Out{Bytes: buffer, Pool: &sendPool}) != nil {
+			if s.client.SendMsg(grpcopts.Out{Bytes: buffer, Pool: &wire.SendPool}) != nil {
 				break // the receiver gets the error
 			}
 		}
@@ -174,7 +176,7 @@ func (w *sender) checkTimeouts() (freed []int32, now int64) {
 
 // expireUnsent ends those of the operations that have reached their deadline without being sent. It returns
 // the others, and the clients of the ended ones. REQUIRES: w.mu is held.
-func (w *sender) expireUnsent(ops []op, now int64) (waiting []op, freed []int32) {
+func (w *sender) expireUnsent(ops []workload.Op, now int64) (waiting []workload.Op, freed []int32) {
 	waiting = ops[:0]
 	for i := range ops {
 		o := &ops[i]
@@ -183,7 +185,7 @@ func (w *sender) expireUnsent(ops []op, now int64) (waiting []op, freed []int32)
 			continue
 		}
 		w.record.end(o, unavailable, now, w.engine.inWindow(o, now))
-		freed = append(freed, o.client)
+		freed = append(freed, o.Client)
 	}
 	return waiting, freed
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/gocarina/gocsv"
 	"github.com/google/go-cmp/cmp"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/testenv"
 )
 
@@ -63,7 +64,7 @@ func TestSampleHasWhatEndedSinceTheLast(t *testing.T) {
 	e := idle(t, load{warmup: time.Second, duration: 3 * time.Minute})
 	end := func(cluster int, out outcome, latency int64) {
 		w := e.workers[cluster]
-		w.record.end(&op{kind: intra, cluster: int32(cluster), peer: int32(cluster)}, out, latency, false)
+		w.record.end(&workload.Op{Kind: workload.Intra, Cluster: int32(cluster), Peer: int32(cluster)}, out, latency, false)
 		if out == committed {
 			w.record.ledBy(cluster, 1)
 		}

@@ -18,6 +18,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/waiting"
 )
 
@@ -76,7 +77,7 @@ func serve(ctx context.Context, p *point) (exitCode int, err error) {
 
 // printAccess prints what a client needs: the addresses, the epoch, and two calls to begin with.
 func (s *setup) printAccess(ctx context.Context) error {
-	b, t, items := s.bank, s.bank.topology, newLayout(s.bank.topology)
+	b, t, items := s.bank, s.bank.topology, workload.NewLayout(s.bank.topology)
 	grpcurl, err := s.grpcurl(ctx)
 	if err != nil {
 		return err
@@ -84,8 +85,8 @@ func (s *setup) printAccess(ctx context.Context) error {
 	var rows [][]string
 	for c, cluster := range t.Clusters {
 		var spans []string
-		for _, span := range items.clusters[c].spans {
-			spans = append(spans, fmt.Sprintf("%d-%d", span.first, span.last))
+		for _, span := range items.Clusters[c].Spans {
+			spans = append(spans, fmt.Sprintf("%d-%d", span.First, span.Last))
 		}
 		for i, n := range cluster.Nodes {
 			rows = append(rows, []string{cluster.ID, strings.Join(spans, ", "), n.ID, n.Address, ""})
@@ -96,8 +97,8 @@ func (s *setup) printAccess(ctx context.Context) error {
 	}
 	p := &printer{w: s.env.Stdout}
 	p.table("", []string{"Cluster", "Items", "Node", "Address", "Role"}, rows)
-	from, cluster := items.at(0)
-	to, _ := items.at(items.total - 1)
+	from, cluster := items.At(0)
+	to, _ := items.At(items.Total - 1)
 	leader := t.Clusters[cluster].Nodes[b.leader(cluster)].Address
 	call := func(method, request string) {
 		// Not through the printer: a wrapped command cannot be copied.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/reading/setting"
 	"paxbank/client/testset"
@@ -61,8 +62,8 @@ func (c *Command) plan(env *Env) (*plan, error) {
 	if p.load, err = c.load(chosen); err != nil {
 		return nil, err
 	}
-	items := newLayout(p.topology)
-	if err := p.load.mix.check(items); err != nil {
+	items := workload.NewLayout(p.topology)
+	if err := p.load.mix.Check(items); err != nil {
 		return nil, err
 	}
 	if p.events, err = parseEvents(c.Fail, c.Recover, p.topology); err != nil {
@@ -115,14 +116,14 @@ func (c *Command) checkProfile(env *Env, p *plan) error {
 	return nil
 }
 
-func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Settings {
+func (c *Command) settings(env *Env, p *plan, chosen *preset, items *workload.Layout) Settings {
 	l := &p.load
 	s := Settings{
-		Preset: c.Preset, Mix: l.mix.describe(), Mapping: chosen.mapping,
+		Preset: c.Preset, Mix: l.mix.Describe(), Mapping: chosen.mapping,
 		ReadPercent: round(100 * l.mix.Reads), CrossPercent: round(100 * l.mix.Cross), Skew: l.mix.Theta, Hot: c.Hot, Seed: l.seed,
 		Clients: l.clients, Inflight: l.inflight, Loop: "closed", TargetPerS: l.rate, Submission: "stream",
 		Transactions: l.transactions, DurationSeconds: l.duration.Seconds(), WarmupSeconds: l.warmup.Seconds(), DeadlineSeconds: l.deadline.Seconds(),
-		Clusters: len(p.topology.Clusters), Nodes: len(p.topology.Nodes()), Items: items.total, InitialBalance: p.topology.InitialBalance,
+		Clusters: len(p.topology.Clusters), Nodes: len(p.topology.Nodes()), Items: items.Total, InitialBalance: p.topology.InitialBalance,
 		Version: version.Number,
 		Repeat:  c.Repeat, Commit: env.Commit, Host: env.Host, NodeCommand: env.Name, Profiled: c.Profile != "", Fsync: "not reported by the nodes",
 		Program: env.Program, Course: env.Course,
@@ -135,7 +136,7 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *layout) Set
 	if l.unary {
 		s.Submission = "unary"
 	}
-	if l.mix.reads() {
+	if l.mix.HasReads() {
 		s.Reads = s.Submission
 		if l.level != 0 {
 			s.ReadLevel = c.ReadLevel
@@ -188,21 +189,4 @@ func (s *Settings) setting() setting.Setting {
 func round(percent float64) float64 {
 	v, _ := strconv.ParseFloat(strconv.FormatFloat(percent, 'g', 10, 64), 64) // a formatted number is valid
 	return v
-}
-
-// describe returns a description of the operations.
-func (m *mix) describe() string {
-	if m.SmallBank {
-		return "smallbank"
-	}
-	if m.Groups > 0 {
-		return fmt.Sprintf("transfers, %g %% of them within one of %d hidden groups", 100*groupShare, m.Groups)
-	}
-	switch m.Reads {
-	case 0:
-		return "transfers"
-	case 1:
-		return "reads"
-	}
-	return fmt.Sprintf("%g %% reads, %g %% transfers", round(100*m.Reads), round(100*(1-m.Reads)))
 }

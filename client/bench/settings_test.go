@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/topology"
 )
 
@@ -18,16 +19,16 @@ func TestPresetsAndFlags(t *testing.T) {
 		what   string
 	}{
 		{func(*Command) {}, func(p *plan) bool {
-			return p.load.duration == defaultDuration && p.load.warmup == defaultWarmup && p.topology.InitialBalance == 1_000_000 && p.load.mix == mix{}
+			return p.load.duration == defaultDuration && p.load.warmup == defaultWarmup && p.topology.InitialBalance == 1_000_000 && p.load.mix == workload.Mix{}
 		}, "ten seconds of intra-shard transfers, uniform, initial balance 1,000,000"},
 		{func(c *Command) { c.Preset = "course-200" }, func(p *plan) bool {
-			return p.load.transactions == 200 && p.load.mix == mix{Reads: 0.2, Cross: 0.2} && p.load.warmup == 0
+			return p.load.transactions == 200 && p.load.mix == workload.Mix{Reads: 0.2, Cross: 0.2} && p.load.warmup == 0
 		}, "200 transactions, 80 % writes, 20 % cross-shard"},
 		{func(c *Command) { c.Preset = "course-2000" }, func(p *plan) bool {
-			return p.load.transactions == 2000 && p.load.mix == mix{Reads: 0.1, Cross: 0.2, Theta: 0.99}
+			return p.load.transactions == 2000 && p.load.mix == workload.Mix{Reads: 0.1, Cross: 0.2, Theta: 0.99}
 		}, "2,000 transactions, 90/20, strongly skewed"},
 		{func(c *Command) { c.Preset = "course-30000" }, func(p *plan) bool {
-			return p.load.transactions == 30_000 && p.load.mix == mix{}
+			return p.load.transactions == 30_000 && p.load.mix == workload.Mix{}
 		}, "30,000 writes, intra-shard, uniform"},
 		{func(c *Command) { c.Preset = "course-5x5" }, func(p *plan) bool {
 			return len(p.topology.Clusters) == 5 && len(p.topology.Nodes()) == 25
@@ -36,13 +37,13 @@ func TestPresetsAndFlags(t *testing.T) {
 			return p.load.mix.Cross == 0.5 && p.load.mix.Reads == 0.2 && p.load.duration == 3*time.Second && p.load.transactions == 0
 		}, "flags override the preset"},
 		{func(c *Command) { c.Preset, c.Hot = "ycsb-a", "80:20" }, func(p *plan) bool {
-			return p.load.mix == mix{Reads: 0.5, HotAccess: 0.8, HotItems: 0.2} && len(p.settings.Mapping) > 0
+			return p.load.mix == workload.Mix{Reads: 0.5, HotAccess: 0.8, HotItems: 0.2} && len(p.settings.Mapping) > 0
 		}, "--hot takes the place of a preset's skew"},
 		{func(c *Command) { c.Rate, c.Clients = 100, ptr(4) }, func(p *plan) bool {
 			return p.load.slots() == defaultOpen && p.settings.Loop == "open (poisson)"
 		}, "an open loop has many slots"},
 		{func(c *Command) { c.Reshard = 10 * time.Second }, func(p *plan) bool {
-			return p.load.mix == mix{Groups: defaultGroups} && p.load.duration == 30*time.Second
+			return p.load.mix == workload.Mix{Groups: defaultGroups} && p.load.duration == 30*time.Second
 		}, "--reshard has hidden groups, and as long again before and after"},
 	} {
 		command := &Command{Arrivals: "poisson", Fault: faultPause, Deadline: time.Second, Repeat: 1}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"math/rand/v2"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/topology"
 )
 
@@ -35,14 +36,14 @@ func (c *Command) Shares(t *topology.Topology) (Shares, error) {
 
 // Drawer returns a function that draws operations on a bank. A read has the receiver 0.
 func (s Shares) Drawer(t *topology.Topology) (func(*rand.Rand) (from, to int64), error) {
-	m, items := mix{Reads: s.Reads, Cross: s.Cross, Theta: s.Skew, HotAccess: s.HotAccess, HotItems: s.HotItems}, newLayout(t)
-	if err := m.check(items); err != nil {
+	m, items := workload.Mix{Reads: s.Reads, Cross: s.Cross, Theta: s.Skew, HotAccess: s.HotAccess, HotItems: s.HotItems}, workload.NewLayout(t)
+	if err := m.Check(items); err != nil {
 		return nil, err
 	}
-	w := newWorkload(m, items, 0)
+	w := workload.NewGenerator(m, items, 0)
 	return func(random *rand.Rand) (from, to int64) {
-		var o op
-		w.draw(random, &o)
-		return o.from, o.to
+		var o workload.Op
+		w.Draw(random, &o)
+		return o.From, o.To
 	}, nil
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/topology"
 )
 
@@ -145,7 +146,7 @@ func (p *point) resized(flag string, n int) (*topology.Topology, error) {
 	if err != nil {
 		return nil, err
 	}
-	size := map[string]int{"clusters": len(t.Clusters), "nodes-per-cluster": len(t.Clusters[0].Nodes), "items": int(newLayout(t).total)}
+	size := map[string]int{"clusters": len(t.Clusters), "nodes-per-cluster": len(t.Clusters[0].Nodes), "items": int(workload.NewLayout(t).Total)}
 	size[flag] = n
 	p.env.ShapedByCourse = false
 	return topology.Uniform(size["clusters"], size["nodes-per-cluster"], int64(size["items"]), t.InitialBalance)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/client/internal/measuring/workload"
 )
 
 func TestSweepSetsItsFlag(t *testing.T) {
@@ -47,7 +49,7 @@ func TestWrongSweep(t *testing.T) {
 
 func TestSweepFiles(t *testing.T) {
 	s := &sweep{Flag: "rate", Values: []float64{1000, 2000, 4000, 8000, 9000}}
-	for i, run := range []*Run{answered(intra, 1000, 900*time.Microsecond), answered(intra, 2000, 2*time.Millisecond), answered(intra, 2500, 300*time.Millisecond),
+	for i, run := range []*Run{answered(workload.Intra, 1000, 900*time.Microsecond), answered(workload.Intra, 2000, 2*time.Millisecond), answered(workload.Intra, 2500, 300*time.Millisecond),
 		{Verdict: Void, Problems: []string{"void: 9 % got no answer in time."}}} {
 		run.Behind = i >= 2
 		r := resultOf(run)

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/testset"
 )
@@ -48,7 +49,7 @@ func (c *Command) addThresholds(points []*point) error {
 		}
 		applies := false
 		for _, p := range points {
-			if p.plan.load.mix.has(e.Target) {
+			if p.plan.load.mix.Has(e.Target) {
 				p.plan.thresholds, applies = append(p.plan.thresholds, e), true
 			}
 		}
@@ -68,19 +69,6 @@ func (p *plan) checkFailover(cluster string) error {
 		return fmt.Errorf("there is no cluster %s", cluster)
 	}
 	return nil
-}
-
-// has reports whether a workload has operations of a kind; "" is any kind.
-func (m *mix) has(kind string) bool {
-	switch kind {
-	case kindNames[read]:
-		return m.reads()
-	case kindNames[cross]:
-		return m.Reads < 1 && (m.Cross > 0 || m.Groups > 0)
-	case kindNames[intra]:
-		return m.Reads < 1 && (m.Cross < 1 || m.SmallBank)
-	}
-	return true
 }
 
 var showFigure = map[condition.Kind]func(float64) string{
@@ -159,7 +147,7 @@ func (r *Result) latency(statistic, target string) condition.Figure {
 			all.merge(run.record.healthy)
 		}
 		started := float64(max(run.Counts.definite()+run.Counts.Unknown, 1))
-		for k, name := range kindNames {
+		for k, name := range workload.KindNames {
 			if cmp.Or(target, name) != name {
 				continue
 			}

@@ -5,13 +5,18 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/testset"
 )
 
 func TestThresholds(t *testing.T) {
-	lose := func(r *Run) { r.record.end(&op{kind: cross, measured: true}, unknown, int64(5*time.Second), true) }
+	lose := func(r *Run) {
+		r.record.end(&workload.Op{Kind: workload.Cross, Measured: true}, unknown, int64(5*time.Second), true)
+	}
 	missFault := func(r *Run) { r.MissedFaults = []string{"--fail n1@9s"} }
-	refuseLate := func(r *Run) { r.record.end(&op{kind: intra, measured: true}, aborted, int64(2*time.Second), true) }
+	refuseLate := func(r *Run) {
+		r.record.end(&workload.Op{Kind: workload.Intra, Measured: true}, aborted, int64(2*time.Second), true)
+	}
 	for _, c := range []struct {
 		threshold string
 		change    func(*Run)
@@ -44,7 +49,7 @@ func TestThresholds(t *testing.T) {
 		if err := e.ParseSpeed(c.threshold); err != nil {
 			t.Fatal(err)
 		}
-		run := answered(intra, 100, time.Millisecond)
+		run := answered(workload.Intra, 100, time.Millisecond)
 		run.Due = 100
 		if c.change != nil {
 			c.change(run)

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/replies"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
@@ -39,23 +40,23 @@ func (c *caller) run(ctx context.Context) {
 
 // next returns the next operation of the client of o, if this caller can execute it at
 // once. Otherwise it queues the operation.
-func (c *caller) next(o *op, s *staging) (next op, ok bool) {
+func (c *caller) next(o *workload.Op, s *staging) (next workload.Op, ok bool) {
 	e, now := c.engine, c.engine.now()
 	if e.load.rate > 0 {
-		e.refill([]int32{o.client}, now, s)
-		return op{}, false
+		e.refill([]int32{o.Client}, now, s)
+		return workload.Op{}, false
 	}
-	next, ok = e.clients[o.client].next(e, o.client, now)
+	next, ok = e.clients[o.Client].next(e, o.Client, now)
 	switch {
 	case !ok:
 		e.retire(1)
-		return op{}, false
+		return workload.Op{}, false
 	case len(e.calls) == 0 && e.load.byCall(&next):
 		return next, true
 	}
 	s.add(&next) // for a stream, or at the end of the queue for callers
 	s.flush()
-	return op{}, false
+	return workload.Op{}, false
 }
 
 // answer is the answer of a node to a unary call. A call that has failed has no result, and so is unclear.
@@ -69,7 +70,7 @@ type answer struct {
 }
 
 // execute executes an operation and records its outcome.
-func (c *caller) execute(ctx context.Context, o *op) outcome {
+func (c *caller) execute(ctx context.Context, o *workload.Op) outcome {
 	e := c.engine
 	c.timestamp++
 	p := unaryCall{caller: c, op: o}
@@ -78,11 +79,11 @@ func (c *caller) execute(ctx context.Context, o *op) outcome {
 	c.record.Lock()
 	c.record.end(o, out, now, e.inWindow(o, now))
 	if out == committed {
-		c.record.ledBy(int(o.cluster), p.asked)
+		c.record.ledBy(int(o.Cluster), p.asked)
 	}
 	c.record.Unlock()
 	if out == unknown {
-		e.resolver.add(unresolved{op: *o, client: c.id, timestamp: c.timestamp, doneBelow: c.timestamp, done: func() {}})
+		e.resolver.add(unresolved{Op: *o, client: c.id, timestamp: c.timestamp, doneBelow: c.timestamp, done: func() {}})
 		// Continue with a new client_id: with the old one, done_below could not advance
 		// until the transfer is resolved.
 		c.id, c.timestamp = e.resolver.newID(), 0
@@ -93,7 +94,7 @@ func (c *caller) execute(ctx context.Context, o *op) outcome {
 // unaryCall is one operation with its attempts.
 type unaryCall struct {
 	*caller
-	op       *op
+	op       *workload.Op
 	sent     int64
 	asked    int // position of the node in its cluster
 	unclear  bool
@@ -106,23 +107,23 @@ func (p *unaryCall) sendWithRetry(ctx context.Context) outcome {
 	e := p.engine
 	until := e.deadlineOf(p.op)
 	for p.sent = e.now(); p.sent < until && ctx.Err() == nil; p.sent = e.now() {
-		at := e.bank.leader(int(p.op.cluster))
-		if p.attempts++; p.attempts == 1 && p.op.kind == read && e.load.localReads() {
-			at = (p.number + int(p.timestamp)) % len(e.bank.clusters[p.op.cluster])
+		at := e.bank.leader(int(p.op.Cluster))
+		if p.attempts++; p.attempts == 1 && p.op.Kind == workload.Read && e.load.localReads() {
+			at = (p.number + int(p.timestamp)) % len(e.bank.clusters[p.op.Cluster])
 		}
 		p.asked = at
-		a := p.send(ctx, e.bank.clusters[p.op.cluster][at], time.Duration(until-p.sent))
+		a := p.send(ctx, e.bank.clusters[p.op.Cluster][at], time.Duration(until-p.sent))
 		if a.Decides(p.unclear) {
 			return p.conclude(&a)
 		}
 		_, refused := rpc.Refused(a.err)
 		p.unclear = p.unclear || a.MayTakeEffect() && !refused
-		e.outages.unserved(int(p.op.cluster), at, p.sent)
-		if !e.bank.redirect(int(p.op.cluster), at, a.leader) {
+		e.outages.unserved(int(p.op.Cluster), at, p.sent)
+		if !e.bank.redirect(int(p.op.Cluster), at, a.leader) {
 			e.sleepUntil(ctx, min(e.now()+int64(p.pause()), until), nil)
 		}
 	}
-	if p.unclear && p.op.kind != read {
+	if p.unclear && p.op.Kind != workload.Read {
 		return unknown
 	}
 	return unavailable
@@ -145,14 +146,14 @@ func (p *unaryCall) conclude(a *answer) outcome {
 	}
 	e, o := p.engine, p.op
 	e.completed.Add(1)
-	e.heard.add(o.client, int(o.cluster), a.index)
-	e.heard.add(o.client, int(o.peer), a.peerIndex)
-	if o.kind == read {
-		e.reads.check(o.from, a.balance)
+	e.heard.add(o.Client, int(o.Cluster), a.index)
+	e.heard.add(o.Client, int(o.Peer), a.peerIndex)
+	if o.Kind == workload.Read {
+		e.reads.check(o.From, a.balance)
 		return committed
 	}
 	e.recordEffect(o)
-	w := e.workers[o.cluster]
+	w := e.workers[o.Cluster]
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.recordCommit(p.sent, e.now())
@@ -168,14 +169,14 @@ func (p *unaryCall) send(ctx context.Context, to *peer, left time.Duration) answ
 	millis := uint32(max(left.Milliseconds(), 1))
 	bank := pb.NewBankClient(to.connectionFor(p.number))
 	var a answer
-	if p.op.kind == read {
-		r, err := bank.Read(callCtx, &pb.ReadRequest{Epoch: e.bank.epoch, Topology: e.bank.hash, Item: p.op.from, DeadlineMs: millis,
-			Level: e.load.level, ClientId: p.id, After: e.heard.after(p.op.client, int(p.op.cluster))})
+	if p.op.Kind == workload.Read {
+		r, err := bank.Read(callCtx, &pb.ReadRequest{Epoch: e.bank.epoch, Topology: e.bank.hash, Item: p.op.From, DeadlineMs: millis,
+			Level: e.load.level, ClientId: p.id, After: e.heard.after(p.op.Client, int(p.op.Cluster))})
 		a = answer{Meaning: replies.Of(replies.Read, r.GetResult(), false), balance: r.GetBalance(), leader: r.GetLeader(), err: err, index: r.GetIndex()}
 	} else {
 		r, err := bank.Submit(callCtx, &pb.TransactionRequest{
 			Epoch: e.bank.epoch, Topology: e.bank.hash, ClientId: p.id, Timestamp: p.timestamp, DoneBelow: p.timestamp,
-			Transfer: &pb.Transfer{From: p.op.from, To: p.op.to, Amount: p.op.amount}, DeadlineMs: millis,
+			Transfer: &pb.Transfer{From: p.op.From, To: p.op.To, Amount: p.op.Amount}, DeadlineMs: millis,
 		})
 		a = answer{Meaning: replies.Of(replies.Transfer, r.GetResult(), r.GetFinal()),
 			leader: r.GetLeader(), err: err, index: r.GetIndex(), peerIndex: r.GetPeerIndex()}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/condition"
 )
 
@@ -33,12 +34,12 @@ func (m *measurement) result(all *recorder, a *audit) *Run {
 		CountsByKind: map[string]Counts{}, LatencyMicrosByKind: all.latencyByKind()}
 	service := m.nemesis.report(r)
 	var sum [outcomes]int64
-	for k := range kinds {
+	for k := range workload.Kinds {
 		counts := countsOf(&all.counts[k])
 		if counts.definite()+counts.Unknown == 0 {
 			continue
 		}
-		r.CountsByKind[kindNames[k]] = counts
+		r.CountsByKind[workload.KindNames[k]] = counts
 		for o, n := range all.counts[k] {
 			sum[o] += n
 		}
@@ -65,7 +66,7 @@ func (m *measurement) result(all *recorder, a *audit) *Run {
 	if m.env.Attach {
 		a.cutOff = e.bank.cutOff()
 	}
-	r.setVerdict(a, e.load.mix.uniform())
+	r.setVerdict(a, e.load.mix.Uniform())
 	if r.Verdict == Pass {
 		r.setRates(e)
 		r.setHealthy(e, service)
@@ -112,7 +113,7 @@ func (m *measurement) killed() bool { return m.nemesis.killer != nil && len(m.ne
 
 func (r *Run) setVerdict(a *audit, uniform bool) {
 	all := r.Counts.definite() + r.Counts.Unknown
-	reads := r.CountsByKind[kindNames[read]]
+	reads := r.CountsByKind[workload.KindNames[workload.Read]]
 	transfers := all - reads.definite()
 	// Reads that were answered do not make up for transfers of which none committed.
 	committedNothing := r.Counts.Committed == 0 || transfers > 0 && r.Counts.Committed == reads.Committed
@@ -142,7 +143,7 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 
 // refused reports whether the bank has executed next to none of the transfers of a run that has a rate.
 func (r *Run) refused() bool {
-	reads := r.CountsByKind[kindNames[read]]
+	reads := r.CountsByKind[workload.KindNames[workload.Read]]
 	executed := r.Counts.Committed + r.Counts.InsufficientFunds - reads.Committed
 	return r.Verdict == Pass && condition.MostlyRefused(executed, r.Counts.definite()+r.Counts.Unknown-reads.definite())
 }

@@ -4,14 +4,16 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/client/internal/measuring/workload"
 )
 
 // answered returns a passed run of one second, with n transfers of a kind that each took latency.
-func answered(k kind, n int64, latency time.Duration) *Run {
+func answered(k workload.Kind, n int64, latency time.Duration) *Run {
 	r := &Run{Verdict: Pass, Seconds: 1, CommittedPerS: ptr(float64(n)), record: newRecorder(1),
-		Counts: Counts{Committed: n}, CountsByKind: map[string]Counts{kindNames[k]: {Committed: n}}}
+		Counts: Counts{Committed: n}, CountsByKind: map[string]Counts{workload.KindNames[k]: {Committed: n}}}
 	for range n {
-		r.record.end(&op{kind: k, measured: true}, committed, int64(latency), true)
+		r.record.end(&workload.Op{Kind: k, Measured: true}, committed, int64(latency), true)
 	}
 	r.LatencyMicros = percentiles(r.record.joint())
 	return r
@@ -37,7 +39,7 @@ func TestBehindTheSchedule(t *testing.T) {
 		"a queue from the warm-up":    {100, 15, 2000 * ms, 200 * ms, true},
 		"one of few is in flight":     {3, 2, ms, 0, false},
 	} {
-		r := answered(intra, c.due, c.shortest)
+		r := answered(workload.Intra, c.due, c.shortest)
 		r.record.definiteInWindow = c.inWindow
 		if got := r.behind(time.Second, c.warmup); got != c.want {
 			t.Errorf("%s: behind is %t", name, got)
@@ -46,7 +48,7 @@ func TestBehindTheSchedule(t *testing.T) {
 }
 
 func TestCautionsStandBesideTheFigures(t *testing.T) {
-	run := answered(intra, 42, time.Millisecond)
+	run := answered(workload.Intra, 42, time.Millisecond)
 	if got := resultOf(run).closing(); got != "pass: throughput 42 committed/s,\n  mean latency 1.00 ms (p50 1.00 ms)" {
 		t.Errorf("an ordinary run ends with %q", got)
 	}
@@ -86,18 +88,18 @@ func TestRareOperationsEndWithTheWindow(t *testing.T) {
 
 func TestRunWithoutACommitIsVoid(t *testing.T) {
 	ok := &audit{money: ptr(true), replicas: ptr(true), balances: ptr(true), commits: ptr(true)}
-	late := answered(intra, 5, time.Minute)
+	late := answered(workload.Intra, 5, time.Minute)
 	late.record.committedInWindow = 0
 	for name, c := range map[string]struct {
 		run     *Run
 		refused int64
 		want    string
 	}{
-		"all refused":              {answered(intra, 0, 0), 50, Void},
-		"only the reads succeed":   {answered(read, 50, 1), 50, Void},
+		"all refused":              {answered(workload.Intra, 0, 0), 50, Void},
+		"only the reads succeed":   {answered(workload.Read, 50, 1), 50, Void},
 		"commits after the end":    {late, 0, Void},
-		"a workload of reads":      {answered(read, 50, 1), 0, Pass},
-		"hot items lack the money": {answered(intra, 50, 1), 50, Pass},
+		"a workload of reads":      {answered(workload.Read, 50, 1), 0, Pass},
+		"hot items lack the money": {answered(workload.Intra, 50, 1), 50, Pass},
 	} {
 		c.run.Counts.InsufficientFunds = c.refused
 		if c.run.setVerdict(ok, false); c.run.Verdict != c.want {
@@ -112,9 +114,9 @@ func TestTheLastLineSaysWhatWasNotTested(t *testing.T) {
 		"pass (the bank refused most transfers): ":         func(r *Run) { r.Counts.Aborted = 1000 },
 		"pass: ": func(r *Run) { r.Counts.Aborted, r.Counts.InsufficientFunds = 100, 1000 },
 	} {
-		second := answered(intra, 42, time.Millisecond)
+		second := answered(workload.Intra, 42, time.Millisecond)
 		change(second)
-		if got := resultOf(answered(intra, 42, time.Millisecond), second).closing(); !strings.HasPrefix(got, want) {
+		if got := resultOf(answered(workload.Intra, 42, time.Millisecond), second).closing(); !strings.HasPrefix(got, want) {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

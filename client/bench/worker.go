@@ -8,15 +8,14 @@ import (
 
 	"google.golang.org/grpc"
 
+	"paxbank/client/internal/measuring/wire"
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/internal/grpcopts"
 	pb "paxbank/proto/paxbank/v1"
 )
 
 // Limits and timeouts of a worker.
 const (
-	// maxBatch is the maximum number of transfers in a message. Larger messages would only
-	// delay their first transfers.
-	maxBatch = 1024
 	// retryPause is the time before the next node is tried when a node knows no leader.
 	retryPause = 10 * time.Millisecond
 	// unresponsiveTimeout is the time without any answer after which the next node is
@@ -39,11 +38,11 @@ type worker struct {
 	// messages is the number of received messages.
 	messages atomic.Int64
 
-	rings   []ring // by client
-	first   uint64 // client_id of client 0
-	blocked []op   // wait for an older transfer of their client, or to be counted as overdue
-	retry   []ref  // to be sent again
-	delayed []ref  // to be sent again after a pause
+	rings   []ring        // by client
+	first   uint64        // client_id of client 0
+	blocked []workload.Op // wait for an older transfer of their client, or to be counted as overdue
+	retry   []ref         // to be sent again
+	delayed []ref         // to be sent again after a pause
 	faults  []*fault
 
 	leader        int // position in peers
@@ -61,9 +60,9 @@ type ref struct {
 type stream struct {
 	number    int32
 	peer      int
-	open      int   // requests without an answer
-	lastReply int64 // time of the last message, or of the first unanswered request
-	moved     []op  // transfers of the last message whose sender is in another cluster now
+	open      int           // requests without an answer
+	lastReply int64         // time of the last message, or of the first unanswered request
+	moved     []workload.Op // transfers of the last message whose sender is in another cluster now
 	client    grpc.ClientStream
 	cancel    context.CancelFunc
 }
@@ -119,7 +118,7 @@ func (w *worker) nextMessage(s *stream, b []byte) []byte {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now := w.engine.now()
-	limit := maxBatch
+	limit := wire.MaxBatch
 	if w.probing {
 		limit = 1
 	}
@@ -136,7 +135,7 @@ func (w *worker) nextMessage(s *stream, b []byte) []byte {
 		if !ring.holds(r.timestamp) {
 			continue
 		}
-		if e := ring.at(r.timestamp); e.state == entryWaiting && now < w.engine.deadlineOf(&e.op) {
+		if e := ring.at(r.timestamp); e.state == entryWaiting && now < w.engine.deadlineOf(&e.Op) {
 			b = w.appendTransfer(b, s, ring, r.timestamp, e, now)
 			n++
 		}
@@ -144,7 +143,7 @@ func (w *worker) nextMessage(s *stream, b []byte) []byte {
 	w.retry = append(w.retry[:0], w.retry[done:]...)
 	for ; w.head < len(w.outbox) && n < limit; w.head++ {
 		o := &w.outbox[w.head]
-		ring := &w.rings[o.client]
+		ring := &w.rings[o.Client]
 		if ring.full() || now >= w.engine.deadlineOf(o) {
 			w.blocked = append(w.blocked, *o)
 			continue
@@ -164,11 +163,11 @@ func (w *worker) nextMessage(s *stream, b []byte) []byte {
 func (w *worker) appendTransfer(b []byte, s *stream, ring *ring, timestamp uint64, e *entry, now int64) []byte {
 	e.sent, e.stream, e.state = now, s.number, entrySent
 	s.sent(1, now)
-	return appendRequest(b, &request{
-		epoch: w.engine.bank.epoch, topology: w.engine.bank.hash,
-		client: ring.client, timestamp: timestamp, doneBelow: ring.low,
-		from: e.from, to: e.to, amount: e.amount, version: e.version,
-		deadlineMillis: w.engine.millisLeft(&e.op, now),
+	return wire.AppendRequest(b, &wire.Request{
+		Epoch: w.engine.bank.epoch, Topology: w.engine.bank.hash,
+		Client: ring.client, Timestamp: timestamp, DoneBelow: ring.low,
+		From: e.From, To: e.To, Amount: e.Amount, Version: e.Version,
+		DeadlineMillis: w.engine.millisLeft(&e.Op, now),
 	})
 }
 

@@ -1,6 +1,8 @@
 package bench
 
 import (
+	"paxbank/client/internal/measuring/wire"
+	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/replies"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
@@ -9,7 +11,7 @@ import (
 // handleReplies processes one message and appends the clients whose operations ended to
 // freed.
 func (w *worker) handleReplies(s *stream, batch []byte, freed []int32) ([]int32, int64, error) {
-	var r reply
+	var r wire.Reply
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	now := w.engine.now()
@@ -17,7 +19,7 @@ func (w *worker) handleReplies(s *stream, batch []byte, freed []int32) ([]int32,
 	w.messages.Add(1)
 	completed := int64(0)
 	for {
-		rest, ok, err := nextReply(batch, &r)
+		rest, ok, err := wire.NextReply(batch, &r)
 		if err != nil || !ok {
 			w.engine.completed.Add(completed)
 			if s == w.stream && s.open == 0 {
@@ -28,33 +30,33 @@ func (w *worker) handleReplies(s *stream, batch []byte, freed []int32) ([]int32,
 		}
 		batch = rest
 		s.open--
-		client := r.client - w.first
-		if client >= uint64(len(w.rings)) || !w.rings[client].holds(r.timestamp) {
+		client := r.Client - w.first
+		if client >= uint64(len(w.rings)) || !w.rings[client].holds(r.Timestamp) {
 			continue // already resolved
 		}
 		ring := &w.rings[client]
-		e := ring.at(r.timestamp)
+		e := ring.at(r.Timestamp)
 		if e.state != entrySent && e.state != entryWaiting {
 			continue
 		}
-		if r.result == pb.Result_RESULT_MOVED && w.engine.places != nil && r.asked == max(e.version, 1) {
+		if r.Result == pb.Result_RESULT_MOVED && w.engine.places != nil && r.Asked == max(e.Version, 1) {
 			w.hand(s, ring, e, &r)
 			continue
 		}
-		out, final := w.classify(s, ref{int32(client), r.timestamp}, e, &r)
+		out, final := w.classify(s, ref{int32(client), r.Timestamp}, e, &r)
 		if !final {
 			continue
 		}
 		if out == committed {
 			completed++
-			w.engine.recordEffect(&e.op)
-			w.engine.heard.add(e.client, w.cluster, r.index)
-			w.engine.heard.add(e.client, int(e.peer), r.peerIndex)
+			w.engine.recordEffect(&e.Op)
+			w.engine.heard.add(e.Client, w.cluster, r.Index)
+			w.engine.heard.add(e.Client, int(e.Peer), r.PeerIndex)
 			w.recordCommit(e.sent, now)
 			w.record.ledBy(w.cluster, s.peer)
 		}
-		w.record.end(&e.op, out, now, w.engine.inWindow(&e.op, now))
-		freed = append(freed, e.client)
+		w.record.end(&e.Op, out, now, w.engine.inWindow(&e.Op, now))
+		freed = append(freed, e.Client)
 		w.close(ring, e)
 	}
 }
@@ -71,15 +73,15 @@ func (w *worker) close(ring *ring, e *entry) {
 
 // hand ends a transfer whose sender has moved. It was not executed, and never will be, so it
 // begins anew at the cluster that has the item. REQUIRES: w.mu is held.
-func (w *worker) hand(s *stream, ring *ring, e *entry, r *reply) {
-	to := w.engine.bank.topology.ClusterIndex(string(r.cluster))
-	if to < 0 || r.version <= r.asked {
+func (w *worker) hand(s *stream, ring *ring, e *entry, r *wire.Reply) {
+	to := w.engine.bank.topology.ClusterIndex(string(r.Cluster))
+	if to < 0 || r.Version <= r.Asked {
 		return // not as the contract says: it ends at its deadline
 	}
-	w.engine.places.learn(w.engine.layout.ordinalOf(e.from), to, r.version)
-	o := e.op
-	if o.cluster, o.version, o.kind = int32(to), r.version, intra; o.cluster != o.peer {
-		o.kind = cross
+	w.engine.places.Learn(w.engine.layout.OrdinalOf(e.From), to, r.Version)
+	o := e.Op
+	if o.Cluster, o.Version, o.Kind = int32(to), r.Version, workload.Intra; o.Cluster != o.Peer {
+		o.Kind = workload.Cross
 	}
 	s.moved = append(s.moved, o)
 	w.close(ring, e)
@@ -87,9 +89,9 @@ func (w *worker) hand(s *stream, ring *ring, e *entry, r *reply) {
 
 // classify returns the outcome of a transfer from a reply. final is false when the
 // transfer has to be sent again. REQUIRES: w.mu is held.
-func (w *worker) classify(s *stream, at ref, e *entry, r *reply) (out outcome, final bool) {
+func (w *worker) classify(s *stream, at ref, e *entry, r *wire.Reply) (out outcome, final bool) {
 	current := s == w.stream
-	meaning := replies.Of(replies.Transfer, r.result, r.final)
+	meaning := replies.Of(replies.Transfer, r.Result, r.Final)
 	final = meaning.Decides(e.unclear || e.stream != s.number)
 	if leads := meaning.Decides(false); leads && current && w.probing {
 		w.probing, w.probeInFlight = false, false
@@ -103,11 +105,11 @@ func (w *worker) classify(s *stream, at ref, e *entry, r *reply) (out outcome, f
 	}
 	e.state = entryWaiting
 	e.unclear = e.unclear || meaning.MayTakeEffect()
-	switch r.result {
+	switch r.Result {
 	case pb.Result_RESULT_NOT_LEADER:
 		w.retry = append(w.retry, at)
 		if current {
-			w.tryNext(s.peer, string(r.leader))
+			w.tryNext(s.peer, string(r.Leader))
 		}
 		w.signal()
 	case pb.Result_RESULT_UNAVAILABLE:

@@ -21,7 +21,7 @@ func (w *worker) expireOverdue(now int64) (freed []int32) {
 }
 
 func (w *worker) overdue(e *entry, now int64) bool {
-	late := now - w.engine.deadlineOf(&e.op)
+	late := now - w.engine.deadlineOf(&e.Op)
 	switch e.state {
 	case entryWaiting:
 		return late > 0
@@ -35,16 +35,16 @@ func (w *worker) overdue(e *entry, now int64) bool {
 // unknown: it stays open, and the client's low-water mark with it, until it is resolved.
 // REQUIRES: w.mu is held.
 func (w *worker) expire(ring *ring, timestamp uint64, e *entry, now int64) (client int32) {
-	inWindow := w.engine.inWindow(&e.op, now)
-	client = e.client
+	inWindow := w.engine.inWindow(&e.Op, now)
+	client = e.Client
 	if e.state == entryWaiting && !e.unclear {
-		w.record.end(&e.op, unavailable, now, inWindow)
+		w.record.end(&e.Op, unavailable, now, inWindow)
 		w.close(ring, e)
 		return client
 	}
-	w.record.end(&e.op, unknown, now, inWindow)
+	w.record.end(&e.Op, unknown, now, inWindow)
 	e.state = entryUnknown
-	w.engine.resolver.add(unresolved{op: e.op, client: ring.client, timestamp: timestamp, doneBelow: ring.low, done: func() {
+	w.engine.resolver.add(unresolved{Op: e.Op, client: ring.client, timestamp: timestamp, doneBelow: ring.low, done: func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.close(ring, ring.at(timestamp))

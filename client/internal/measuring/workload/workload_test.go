@@ -1,4 +1,4 @@
-package bench
+package workload
 
 import (
 	"math"
@@ -28,27 +28,27 @@ func uneven(t *testing.T) *topology.Topology {
 
 func TestLayout(t *testing.T) {
 	top := uneven(t)
-	l := newLayout(top)
+	l := NewLayout(top)
 	seen := map[int64]bool{}
-	for c := range l.clusters {
-		for i := range l.clusters[c].n {
-			item := l.clusters[c].item(i)
+	for c := range l.Clusters {
+		for i := range l.Clusters[c].N {
+			item := l.Clusters[c].Item(i)
 			if owner, ok := top.Items.Cluster(item); !ok || owner != c {
 				t.Fatalf("number %d of cluster %d is item %d, which belongs to %d (%t)", i, c, item, owner, ok)
 			}
-			seen[l.clusters[c].ordinal(item)] = true
+			seen[l.Clusters[c].Ordinal(item)] = true
 		}
 	}
-	if int64(len(seen)) != l.total || l.total != 300 {
-		t.Errorf("%d ordinals for %d items, want 300 each", len(seen), l.total)
+	if int64(len(seen)) != l.Total || l.Total != 300 {
+		t.Errorf("%d ordinals for %d items, want 300 each", len(seen), l.Total)
 	}
 }
 
-func draws(w *workload, seed uint64, n int) []op {
-	rng := rand.New(rand.NewPCG(seed, clientStream))
-	ops := make([]op, n)
+func draws(w *Generator, seed uint64, n int) []Op {
+	rng := rand.New(rand.NewPCG(seed, 0))
+	ops := make([]Op, n)
 	for i := range ops {
-		w.draw(rng, &ops[i])
+		w.Draw(rng, &ops[i])
 	}
 	return ops
 }
@@ -56,27 +56,27 @@ func draws(w *workload, seed uint64, n int) []op {
 func TestDrawsAreWhatTheMixSays(t *testing.T) {
 	top := uneven(t)
 	const n = 20_000
-	for name, m := range map[string]mix{
+	for name, m := range map[string]Mix{
 		"uniform": {Reads: 0.3, Cross: 0.25}, "skewed": {Reads: 0.3, Cross: 0.25, Theta: 0.99}, "hot": {Cross: 0.5, HotAccess: 0.9, HotItems: 0.1},
 		"smallbank": {Cross: 0.4, SmallBank: true},
 	} {
-		w := newWorkload(m, newLayout(top), 1)
-		var count [kinds]float64
+		w := NewGenerator(m, NewLayout(top), 1)
+		var count [Kinds]float64
 		hot := 0.0
 		for _, o := range draws(w, 1, n) {
-			count[o.kind]++
-			from, ok := top.Items.Cluster(o.from)
-			if !ok || int32(from) != o.cluster {
-				t.Fatalf("%s: item %d belongs to cluster %d, not %d", name, o.from, from, o.cluster)
+			count[o.Kind]++
+			from, ok := top.Items.Cluster(o.From)
+			if !ok || int32(from) != o.Cluster {
+				t.Fatalf("%s: item %d belongs to cluster %d, not %d", name, o.From, from, o.Cluster)
 			}
-			if slices.Index([]int64{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 71, 72, 73, 74, 75, 76, 77, 78, 79, 80, 301, 302, 303, 304, 305, 306, 307, 308, 309, 310}, o.from) >= 0 {
+			if slices.Index([]int64{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 71, 72, 73, 74, 75, 76, 77, 78, 79, 80, 301, 302, 303, 304, 305, 306, 307, 308, 309, 310}, o.From) >= 0 {
 				hot++
 			}
-			if o.kind == read {
+			if o.Kind == Read {
 				continue
 			}
-			to, ok := top.Items.Cluster(o.to)
-			if !ok || int32(to) != o.peer || (o.kind == cross) != (from != to) || o.from == o.to || o.amount < 1 || o.amount > maxAmount {
+			to, ok := top.Items.Cluster(o.To)
+			if !ok || int32(to) != o.Peer || (o.Kind == Cross) != (from != to) || o.From == o.To || o.Amount < 1 || o.Amount > maxAmount {
 				t.Fatalf("%s: %+v goes from cluster %d to %d", name, o, from, to)
 			}
 		}
@@ -89,8 +89,8 @@ func TestDrawsAreWhatTheMixSays(t *testing.T) {
 				t.Errorf("%s: %g of %g are %s, want about %g", name, got, of, what, of*p)
 			}
 		}
-		near("reads", count[read], n, reads)
-		near("cross-shard", count[cross], n-count[read], crossing)
+		near("reads", count[Read], n, reads)
+		near("cross-shard", count[Cross], n-count[Read], crossing)
 		if m.HotItems > 0 {
 			near("from hot items", hot, n, m.HotAccess)
 		}
@@ -100,17 +100,17 @@ func TestDrawsAreWhatTheMixSays(t *testing.T) {
 // An item with all of the probability is part of every transfer and the sender of half of
 // them, and all other items are equally likely.
 func TestOneHotItem(t *testing.T) {
-	w := newWorkload(mix{HotAccess: 1, HotItems: 0.0001}, newLayout(topology.Default()), 1)
+	w := NewGenerator(Mix{HotAccess: 1, HotItems: 0.0001}, NewLayout(topology.Default()), 1)
 	const n = 6000
 	pays, partners := 0, map[int64]int{}
 	for _, o := range draws(w, 1, n) {
-		hot := w.layout.clusters[o.cluster].item(0)
+		hot := w.layout.Clusters[o.Cluster].Item(0)
 		switch hot {
-		case o.from:
+		case o.From:
 			pays++
-			partners[o.to]++
-		case o.to:
-			partners[o.from]++
+			partners[o.To]++
+		case o.To:
+			partners[o.From]++
 		default:
 			t.Fatalf("%+v leaves the hot item %d out", o, hot)
 		}
@@ -127,17 +127,17 @@ func TestOneHotItem(t *testing.T) {
 // the items that move.
 func TestGroups(t *testing.T) {
 	top := uneven(t)
-	w := newWorkload(mix{Groups: 10}, newLayout(top), 1)
+	w := NewGenerator(Mix{Groups: 10}, NewLayout(top), 1)
 	const n = 5000
 	share := func() (inside, between float64) {
 		for _, o := range draws(w, 1, n) {
-			if o.from == o.to || (o.kind == cross) != (o.cluster != o.peer) {
+			if o.From == o.To || (o.Kind == Cross) != (o.Cluster != o.Peer) {
 				t.Fatalf("%+v", o)
 			}
-			if o.kind == cross {
+			if o.Kind == Cross {
 				between++
 			}
-			if w.groups.group[w.layout.ordinalOf(o.from)] == w.groups.group[w.layout.ordinalOf(o.to)] {
+			if w.groups.group[w.layout.OrdinalOf(o.From)] == w.groups.group[w.layout.OrdinalOf(o.To)] {
 				inside++
 			}
 		}
@@ -146,10 +146,10 @@ func TestGroups(t *testing.T) {
 	if inside, between := share(); inside < 0.88 || inside > 0.94 || between < 0.6 || between > 0.72 {
 		t.Errorf("%g of the transfers stay in a group, %g are between clusters; want about 0.91 and 2/3", inside, between)
 	}
-	w.places = make(placement, w.layout.total)
+	w.Places = make(Placement, w.layout.Total)
 	for ordinal, group := range w.groups.group {
-		w.places.learn(int64(ordinal), int(group)%3, 2)
-		w.places.learn(int64(ordinal), 0, 1) // an older place changes nothing
+		w.Places.Learn(int64(ordinal), int(group)%3, 2)
+		w.Places.Learn(int64(ordinal), 0, 1) // an older place changes nothing
 	}
 	if inside, between := share(); inside < 0.88 || between > 0.1 {
 		t.Errorf("with each group in one cluster, %g stay in a group and %g are between clusters", inside, between)
@@ -157,7 +157,7 @@ func TestGroups(t *testing.T) {
 }
 
 func TestSeedRepeatsDraws(t *testing.T) {
-	w := newWorkload(mix{Reads: 0.1, Cross: 0.2, Theta: 0.9}, newLayout(topology.Default()), 1)
+	w := NewGenerator(Mix{Reads: 0.1, Cross: 0.2, Theta: 0.9}, NewLayout(topology.Default()), 1)
 	if !slices.Equal(draws(w, 3, 500), draws(w, 3, 500)) {
 		t.Error("one seed gave two sequences")
 	}
@@ -166,66 +166,29 @@ func TestSeedRepeatsDraws(t *testing.T) {
 	}
 }
 
-// TestClientsDrawTheSameWhateverTheOrder: the operations of a client depend only on the
-// seed and its number.
-func TestClientsDrawTheSameWhateverTheOrder(t *testing.T) {
-	sequence := func(order []int32) map[int32][]op {
-		b, err := connect(withAddresses(t, topology.Default()), nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer b.close()
-		e := newEngine(load{mix: mix{Cross: 0.2}, clients: 2, inflight: 1, transactions: 5, seed: 9}, b)
-		e.finish = 1
-		got := map[int32][]op{}
-		for _, c := range order {
-			if o, ok := e.clients[c].next(e, c, 0); ok {
-				got[c] = append(got[c], o)
-			}
-		}
-		return got
-	}
-	a, b := sequence([]int32{0, 0, 0, 0, 1, 1, 1, 1}), sequence([]int32{1, 0, 1, 0, 1, 0, 0, 0})
-	for c, want := range map[int32]int{0: 3, 1: 2} { // five transactions for two clients
-		if len(a[c]) != want || !slices.Equal(a[c], b[c]) {
-			t.Errorf("client %d: %d and %d operations, want %d equal ones", c, len(a[c]), len(b[c]), want)
-		}
-	}
-}
-
-func withAddresses(t *testing.T, top *topology.Topology) *topology.Topology {
-	t.Helper()
-	for c := range top.Clusters {
-		for i := range top.Clusters[c].Nodes {
-			top.Clusters[c].Nodes[i].Address = "127.0.0.1:1"
-		}
-	}
-	return top
-}
-
 func TestMixErrors(t *testing.T) {
 	one, err := topology.Uniform(1, 1, 4, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, c := range []struct {
-		mix  mix
+		mix  Mix
 		want string
 	}{
-		{mix{Cross: 0.5}, "two clusters"},
-		{mix{SmallBank: true}, "needs 5"},
-		{mix{Theta: 1.5}, "between 0 and 1"},
-		{mix{Theta: math.NaN()}, "between 0 and 1"},
-		{mix{Theta: 0.5, HotAccess: 0.5, HotItems: 0.5}, "exclude each other"},
-		{mix{Reads: 1.1}, "--read must be"},
-		{mix{Cross: -1}, "--cross must be"},
-		{mix{HotAccess: 2, HotItems: 0.5}, "--hot"},
+		{Mix{Cross: 0.5}, "two clusters"},
+		{Mix{SmallBank: true}, "needs 5"},
+		{Mix{Theta: 1.5}, "between 0 and 1"},
+		{Mix{Theta: math.NaN()}, "between 0 and 1"},
+		{Mix{Theta: 0.5, HotAccess: 0.5, HotItems: 0.5}, "exclude each other"},
+		{Mix{Reads: 1.1}, "--read must be"},
+		{Mix{Cross: -1}, "--cross must be"},
+		{Mix{HotAccess: 2, HotItems: 0.5}, "--hot"},
 	} {
-		if err := c.mix.check(newLayout(one)); err == nil || !strings.Contains(err.Error(), c.want) {
+		if err := c.mix.Check(NewLayout(one)); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%+v: %v, want an error with %q", c.mix, err, c.want)
 		}
 	}
-	if err := (&mix{Reads: 1}).check(newLayout(one)); err != nil {
+	if err := (&Mix{Reads: 1}).Check(NewLayout(one)); err != nil {
 		t.Error(err)
 	}
 }

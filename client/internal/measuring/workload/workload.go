@@ -1,4 +1,6 @@
-package bench
+// Package workload draws the operations of a benchmark from a seed: their kinds, their items and their amounts, and
+// the times at which an open loop starts them.
+package workload
 
 import (
 	"errors"
@@ -6,33 +8,33 @@ import (
 	"math/rand/v2"
 )
 
-// kind is the kind of an operation.
-type kind uint8
+// Kind is the kind of an operation.
+type Kind uint8
 
 // The kinds.
 const (
-	intra kind = iota // transfer inside one cluster
-	cross             // transfer between two clusters
-	read
-	kinds
+	Intra Kind = iota // transfer inside one cluster
+	Cross             // transfer between two clusters
+	Read
+	Kinds
 )
 
-var kindNames = [kinds]string{"intra", "cross", "read"}
+var KindNames = [Kinds]string{"intra", "cross", "read"}
 
-// op is one operation of a logical client.
-type op struct {
-	// start is the intended start, in nanoseconds of the engine's clock.
-	start            int64
-	from, to, amount int64 // a read has only from
-	client           int32
-	cluster, peer    int32  // of from, and of to
-	version          uint32 // of from in its cluster; 0 means 1
-	kind             kind
-	measured         bool // not in the warm-up
+// Op is one operation of a logical client.
+type Op struct {
+	// Start is the intended start, in nanoseconds of the engine's clock.
+	Start            int64
+	From, To, Amount int64 // a read has only from
+	Client           int32
+	Cluster, Peer    int32  // of from, and of to
+	Version          uint32 // of from in its cluster; 0 means 1
+	Kind             Kind
+	Measured         bool // not in the warm-up
 }
 
-// mix specifies the operations of a workload. Shares are fractions of 1.
-type mix struct {
+// Mix specifies the operations of a workload. Shares are fractions of 1.
+type Mix struct {
 	Reads float64 // of all operations
 	Cross float64 // of the transfers
 	Theta float64 // zipf exponent of the choice of items; 0: uniform
@@ -46,22 +48,22 @@ type mix struct {
 	SmallBank bool
 }
 
-// uniform reports whether all items have the same probability.
-func (m *mix) uniform() bool { return m.Theta == 0 && m.HotItems == 0 && !m.SmallBank }
+// Uniform reports whether all items have the same probability.
+func (m *Mix) Uniform() bool { return m.Theta == 0 && m.HotItems == 0 && !m.SmallBank }
 
-// reads reports whether the workload has reads.
-func (m *mix) reads() bool { return m.Reads > 0 || m.SmallBank }
+// HasReads reports whether the workload has reads.
+func (m *Mix) HasReads() bool { return m.Reads > 0 || m.SmallBank }
 
 // maxAmount is the largest amount of a transfer. Amounts are uniform from 1 on.
 const maxAmount = 10
 
-// smallBank contains the operations of SmallBank with their weights in percent, as in
+// SmallBank contains the operations of SmallBank with their weights in percent, as in
 // H-Store and BenchBase, and the corresponding transfer or read. A customer has two
 // neighbouring items, savings and checking. The first item of every cluster is the teller,
 // the other side of deposits and withdrawals.
-var smallBank = []struct {
-	name, becomes string
-	weight        int
+var SmallBank = []struct {
+	Name, Becomes string
+	Weight        int
 }{
 	{"amalgamate", "transfer savings of A to checking of B", 15},
 	{"balance", "read of checking", 15},
@@ -74,8 +76,8 @@ var smallBank = []struct {
 // smallBankItems is the minimum number of items in a cluster: a teller and two customers.
 const smallBankItems = 5
 
-// check returns an error if the mix is invalid or cannot run on these items.
-func (m *mix) check(l *layout) error {
+// Check returns an error if the mix is invalid or cannot run on these items.
+func (m *Mix) Check(l *Layout) error {
 	share := func(v float64, flag string) error {
 		if !(v >= 0 && v <= 1) {
 			return fmt.Errorf("%s must be between 0 and 100 %%", flag)
@@ -92,32 +94,32 @@ func (m *mix) check(l *layout) error {
 		return errors.New("--skew and --hot exclude each other: both specify the distribution of the items")
 	case m.HotItems < 0 || m.HotItems > 1 || m.HotAccess < 0 || m.HotAccess > 1:
 		return errors.New("--hot: both shares must be between 0 and 100 %")
-	case m.Cross > 0 && len(l.clusters) < 2:
+	case m.Cross > 0 && len(l.Clusters) < 2:
 		return errors.New("--cross needs a bank of at least two clusters; use --cross 0")
 	}
 	least := int64(2)
 	if m.SmallBank {
 		least = smallBankItems
 	}
-	if m.Groups < 0 || int64(m.Groups) > l.total/2 {
-		return fmt.Errorf("--groups %d: %d items make up to %d groups, since a group needs two items", m.Groups, l.total, l.total/2)
+	if m.Groups < 0 || int64(m.Groups) > l.Total/2 {
+		return fmt.Errorf("--groups %d: %d items make up to %d groups, since a group needs two items", m.Groups, l.Total, l.Total/2)
 	}
-	for c := range l.clusters {
-		if l.clusters[c].n < least {
-			return fmt.Errorf("cluster %d has %d items; this workload needs %d in every cluster", c+1, l.clusters[c].n, least)
+	for c := range l.Clusters {
+		if l.Clusters[c].N < least {
+			return fmt.Errorf("cluster %d has %d items; this workload needs %d in every cluster", c+1, l.Clusters[c].N, least)
 		}
 	}
 	return nil
 }
 
-// workload draws operations. It is immutable, and all clients share it.
-type workload struct {
-	mix    mix
-	layout *layout
+// Generator draws operations. It is immutable, and all clients share it.
+type Generator struct {
+	mix    Mix
+	layout *Layout
 	// drawers choose an item of each cluster by number (SmallBank: a customer).
 	drawers []drawer
 	groups  *groups   // nil without hidden groups
-	places  placement // nil if no item moves
+	Places  Placement // nil if no item moves
 }
 
 // drawer draws a number below n.
@@ -150,11 +152,11 @@ func (d *drawer) drawOther(rng *rand.Rand, taken int64) (other int64, alone bool
 	return (taken + 1 + rng.Int64N(d.n-1)) % d.n, true
 }
 
-// newWorkload REQUIRES: m.check(l) is nil.
-func newWorkload(m mix, l *layout, seed uint64) *workload {
-	w := &workload{mix: m, layout: l}
-	for c := range l.clusters {
-		d := drawer{n: l.clusters[c].n, hotAccess: m.HotAccess}
+// NewGenerator REQUIRES: m.check(l) is nil.
+func NewGenerator(m Mix, l *Layout, seed uint64) *Generator {
+	w := &Generator{mix: m, layout: l}
+	for c := range l.Clusters {
+		d := drawer{n: l.Clusters[c].N, hotAccess: m.HotAccess}
 		if m.SmallBank {
 			d.n = (d.n - 1) / 2
 		}
@@ -168,83 +170,113 @@ func newWorkload(m mix, l *layout, seed uint64) *workload {
 		w.drawers = append(w.drawers, d)
 	}
 	if m.Groups > 0 {
-		w.groups = newGroups(m.Groups, l.total, seed)
+		w.groups = newGroups(m.Groups, l.Total, seed)
 	}
 	return w
 }
 
-// draw draws the kind, the items and the amount of o. The probability of a cluster is its
+// Draw draws the kind, the items and the amount of o. The probability of a cluster is its
 // share of the items, so that skew affects every cluster equally.
-func (w *workload) draw(rng *rand.Rand, o *op) {
+func (w *Generator) Draw(rng *rand.Rand, o *Op) {
 	if w.groups != nil {
 		w.drawGrouped(rng, o)
 		return
 	}
-	a := w.layout.cluster(rng.Int64N(w.layout.total))
-	o.cluster, o.peer = int32(a), int32(a)
+	a := w.layout.cluster(rng.Int64N(w.layout.Total))
+	o.Cluster, o.Peer = int32(a), int32(a)
 	if w.mix.SmallBank {
 		w.drawSmallBank(rng, o, a)
 		return
 	}
 	i := w.drawers[a].draw(rng)
-	o.from = w.layout.clusters[a].item(i)
+	o.From = w.layout.Clusters[a].Item(i)
 	if w.mix.Reads > 0 && rng.Float64() < w.mix.Reads {
-		o.kind, o.to, o.amount = read, 0, 0
+		o.Kind, o.To, o.Amount = Read, 0, 0
 		return
 	}
-	o.amount = 1 + rng.Int64N(maxAmount)
+	o.Amount = 1 + rng.Int64N(maxAmount)
 	b, j, alone := w.receiver(rng, o, a, i)
-	o.to = w.layout.clusters[b].item(j)
+	o.To = w.layout.Clusters[b].Item(j)
 	if alone && rng.IntN(2) == 0 {
 		// Let an item that is part of every transfer be the receiver of half of them:
 		// otherwise its balance would soon be 0.
-		o.from, o.to = o.to, o.from
+		o.From, o.To = o.To, o.From
 	}
 }
 
 // receiver draws the receiver of a transfer from number i of cluster a, and sets the kind.
 // For alone see drawOther.
-func (w *workload) receiver(rng *rand.Rand, o *op, a int, i int64) (cluster int, number int64, alone bool) {
+func (w *Generator) receiver(rng *rand.Rand, o *Op, a int, i int64) (cluster int, number int64, alone bool) {
 	if w.mix.Cross == 0 || rng.Float64() >= w.mix.Cross {
-		o.kind = intra
+		o.Kind = Intra
 		number, alone = w.drawers[a].drawOther(rng, i)
 		return a, number, alone
 	}
-	o.kind = cross
+	o.Kind = Cross
 	b := rng.IntN(len(w.drawers) - 1)
 	if b >= a {
 		b++
 	}
-	o.peer = int32(b)
+	o.Peer = int32(b)
 	return b, w.drawers[b].draw(rng), false
 }
 
 // drawSmallBank draws an operation of SmallBank.
-func (w *workload) drawSmallBank(rng *rand.Rand, o *op, a int) {
-	savings := func(c int, customer int64) int64 { return w.layout.clusters[c].item(1 + 2*customer) }
-	checking := func(c int, customer int64) int64 { return w.layout.clusters[c].item(2 + 2*customer) }
-	teller := w.layout.clusters[a].item(0)
+func (w *Generator) drawSmallBank(rng *rand.Rand, o *Op, a int) {
+	savings := func(c int, customer int64) int64 { return w.layout.Clusters[c].Item(1 + 2*customer) }
+	checking := func(c int, customer int64) int64 { return w.layout.Clusters[c].Item(2 + 2*customer) }
+	teller := w.layout.Clusters[a].Item(0)
 	i := w.drawers[a].draw(rng)
-	o.kind, o.amount = intra, 1+rng.Int64N(maxAmount)
+	o.Kind, o.Amount = Intra, 1+rng.Int64N(maxAmount)
 	at, n := 0, rng.IntN(100)
-	for n >= smallBank[at].weight {
-		n -= smallBank[at].weight
+	for n >= SmallBank[at].Weight {
+		n -= SmallBank[at].Weight
 		at++
 	}
-	switch smallBank[at].name {
+	switch SmallBank[at].Name {
 	case "amalgamate":
 		b, j, _ := w.receiver(rng, o, a, i)
-		o.from, o.to = savings(a, i), checking(b, j)
+		o.From, o.To = savings(a, i), checking(b, j)
 	case "send payment":
 		b, j, _ := w.receiver(rng, o, a, i)
-		o.from, o.to = checking(a, i), checking(b, j)
+		o.From, o.To = checking(a, i), checking(b, j)
 	case "balance":
-		o.kind, o.from, o.to, o.amount = read, checking(a, i), 0, 0
+		o.Kind, o.From, o.To, o.Amount = Read, checking(a, i), 0, 0
 	case "deposit checking":
-		o.from, o.to = teller, checking(a, i)
+		o.From, o.To = teller, checking(a, i)
 	case "transact savings":
-		o.from, o.to = teller, savings(a, i)
+		o.From, o.To = teller, savings(a, i)
 	default: // write check
-		o.from, o.to = checking(a, i), teller
+		o.From, o.To = checking(a, i), teller
 	}
+}
+
+// Describe returns a description of the operations.
+func (m *Mix) Describe() string {
+	if m.SmallBank {
+		return "smallbank"
+	}
+	if m.Groups > 0 {
+		return fmt.Sprintf("transfers, %g %% of them within one of %d hidden groups", 100*groupShare, m.Groups)
+	}
+	switch m.Reads {
+	case 0:
+		return "transfers"
+	case 1:
+		return "reads"
+	}
+	return fmt.Sprintf("%.10g %% reads, %.10g %% transfers", 100*m.Reads, 100*(1-m.Reads))
+}
+
+// Has reports whether a workload has operations of a kind; "" is any kind.
+func (m *Mix) Has(kind string) bool {
+	switch kind {
+	case KindNames[Read]:
+		return m.HasReads()
+	case KindNames[Cross]:
+		return m.Reads < 1 && (m.Cross > 0 || m.Groups > 0)
+	case KindNames[Intra]:
+		return m.Reads < 1 && (m.Cross < 1 || m.SmallBank)
+	}
+	return true
 }

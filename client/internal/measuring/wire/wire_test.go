@@ -1,4 +1,4 @@
-package bench
+package wire
 
 import (
 	"math"
@@ -12,9 +12,9 @@ import (
 )
 
 func TestRequestsAreThoseOfProtobuf(t *testing.T) {
-	requests := []request{
-		{epoch: 1, topology: 2, client: 3, timestamp: 4, doneBelow: 4, from: 5, to: 6, amount: 7, deadlineMillis: 8},
-		{epoch: 1, topology: 2, client: 3, timestamp: 5, doneBelow: 4, from: 5, to: 6, amount: 7, deadlineMillis: 8, version: 2},
+	requests := []Request{
+		{Epoch: 1, Topology: 2, Client: 3, Timestamp: 4, DoneBelow: 4, From: 5, To: 6, Amount: 7, DeadlineMillis: 8},
+		{Epoch: 1, Topology: 2, Client: 3, Timestamp: 5, DoneBelow: 4, From: 5, To: 6, Amount: 7, DeadlineMillis: 8, Version: 2},
 		{math.MaxUint64, math.MaxUint64, math.MaxUint64, math.MaxUint64, math.MaxUint64, math.MaxInt64, math.MaxInt64, math.MaxInt64, math.MaxUint32, math.MaxUint32},
 	}
 	var got []byte
@@ -22,13 +22,13 @@ func TestRequestsAreThoseOfProtobuf(t *testing.T) {
 	for i := range requests {
 		r := &requests[i]
 		before := len(got)
-		got = appendRequest(got, r)
-		if n := len(got) - before; n > maxRequestBytes {
-			t.Errorf("request of %d bytes, more than %d", n, maxRequestBytes)
+		got = AppendRequest(got, r)
+		if n := len(got) - before; n > MaxRequestBytes {
+			t.Errorf("request of %d bytes, more than %d", n, MaxRequestBytes)
 		}
 		want.Requests = append(want.Requests, &pb.TransactionRequest{
-			Epoch: r.epoch, Topology: r.topology, ClientId: r.client, Timestamp: r.timestamp, DoneBelow: r.doneBelow,
-			Transfer: &pb.Transfer{From: r.from, To: r.to, Amount: r.amount}, DeadlineMs: r.deadlineMillis, ItemVersion: r.version,
+			Epoch: r.Epoch, Topology: r.Topology, ClientId: r.Client, Timestamp: r.Timestamp, DoneBelow: r.DoneBelow,
+			Transfer: &pb.Transfer{From: r.From, To: r.To, Amount: r.Amount}, DeadlineMs: r.DeadlineMillis, ItemVersion: r.Version,
 		})
 	}
 	read := &pb.TransactionRequestBatch{}
@@ -57,18 +57,18 @@ func TestRepliesAreThoseOfProtobuf(t *testing.T) {
 	}
 	rest := in.Bytes
 	for _, want := range batch.GetReplies() {
-		var r reply
+		var r Reply
 		var ok bool
-		if rest, ok, err = nextReply(rest, &r); err != nil || !ok {
+		if rest, ok, err = NextReply(rest, &r); err != nil || !ok {
 			t.Fatalf("no reply left (%v), want %v", err, want)
 		}
-		if r.client != want.GetClientId() || r.timestamp != want.GetTimestamp() || r.result != want.GetResult() ||
-			r.final != want.GetFinal() || string(r.leader) != want.GetLeader() ||
-			string(r.cluster) != want.GetCluster() || r.version != want.GetItemVersion() || r.asked != want.GetAskedVersion() {
+		if r.Client != want.GetClientId() || r.Timestamp != want.GetTimestamp() || r.Result != want.GetResult() ||
+			r.Final != want.GetFinal() || string(r.Leader) != want.GetLeader() ||
+			string(r.Cluster) != want.GetCluster() || r.Version != want.GetItemVersion() || r.Asked != want.GetAskedVersion() {
 			t.Errorf("got %+v, want %v", r, want)
 		}
 	}
-	if _, ok, err := nextReply(rest, &reply{}); ok || err != nil {
+	if _, ok, err := NextReply(rest, &Reply{}); ok || err != nil {
 		t.Errorf("one reply too many, or %v", err)
 	}
 }
@@ -87,10 +87,10 @@ func FuzzNextReply(f *testing.F) {
 		known := proto.Unmarshal(data, want) == nil
 		rest, n := data, 0
 		for {
-			var r reply
+			var r Reply
 			var ok bool
 			var err error
-			if rest, ok, err = nextReply(rest, &r); err != nil {
+			if rest, ok, err = NextReply(rest, &r); err != nil {
 				if known {
 					t.Fatalf("refused (%v), but protobuf reads %v", err, want)
 				}
@@ -101,7 +101,7 @@ func FuzzNextReply(f *testing.F) {
 			}
 			if known {
 				w := want.GetReplies()[n]
-				if r.client != w.GetClientId() || r.timestamp != w.GetTimestamp() || r.result != w.GetResult() || string(r.leader) != w.GetLeader() {
+				if r.Client != w.GetClientId() || r.Timestamp != w.GetTimestamp() || r.Result != w.GetResult() || string(r.Leader) != w.GetLeader() {
 					t.Fatalf("reply %d: %+v, protobuf reads %v", n, r, w)
 				}
 			}
@@ -126,13 +126,13 @@ func TestReadsAreThoseOfProtobuf(t *testing.T) {
 	want := &pb.ReadRequestBatch{Epoch: math.MaxUint64, Topology: math.MaxUint64, Level: pb.ReadLevel_READ_LEVEL_SESSION, Reads: []*pb.NumberedRead{
 		{Number: 1, Item: 2, DeadlineMs: 3}, {Number: math.MaxUint64, Item: math.MaxInt64, DeadlineMs: math.MaxUint32, After: math.MaxUint64},
 	}}
-	got := appendReadBatch(nil, want.GetEpoch(), want.GetTopology(), want.GetLevel())
+	got := AppendReadBatch(nil, want.GetEpoch(), want.GetTopology(), want.GetLevel())
 	if len(got) > readBatchBytes {
 		t.Errorf("the head of the batch takes %d bytes, more than %d", len(got), readBatchBytes)
 	}
 	for _, q := range want.GetReads() {
 		before := len(got)
-		got = appendRead(got, q.GetNumber(), q.GetItem(), q.GetDeadlineMs(), q.GetAfter())
+		got = AppendRead(got, q.GetNumber(), q.GetItem(), q.GetDeadlineMs(), q.GetAfter())
 		if n := len(got) - before; n > maxReadBytes {
 			t.Errorf("read of %d bytes, more than %d", n, maxReadBytes)
 		}
@@ -164,10 +164,10 @@ func FuzzNextReadReply(f *testing.F) {
 		known := proto.Unmarshal(data, want) == nil
 		rest, n := data, 0
 		for {
-			var r readReply
+			var r ReadReply
 			var ok bool
 			var err error
-			if rest, ok, err = nextReadReply(rest, &r); err != nil {
+			if rest, ok, err = NextReadReply(rest, &r); err != nil {
 				if known {
 					t.Fatalf("refused (%v), but protobuf reads %v", err, want)
 				}
@@ -178,7 +178,7 @@ func FuzzNextReadReply(f *testing.F) {
 			}
 			if known {
 				w := want.GetReplies()[n]
-				if r.number != w.GetNumber() || r.result != w.GetReply().GetResult() || r.balance != w.GetReply().GetBalance() || r.index != w.GetReply().GetIndex() || string(r.leader) != w.GetReply().GetLeader() {
+				if r.Number != w.GetNumber() || r.Result != w.GetReply().GetResult() || r.Balance != w.GetReply().GetBalance() || r.Index != w.GetReply().GetIndex() || string(r.Leader) != w.GetReply().GetLeader() {
 					t.Fatalf("reply %d: %+v, protobuf reads %v", n, r, w)
 				}
 			}

@@ -1,4 +1,4 @@
-package bench
+package wire
 
 import (
 	"google.golang.org/protobuf/encoding/protowire"
@@ -15,7 +15,7 @@ const (
 )
 
 // Compile-time check that a batch of reads fits into a buffer of sendPool.
-const _ = uint(maxBatch*(maxRequestBytes-maxReadBytes) - readBatchBytes)
+const _ = uint(MaxBatch*(MaxRequestBytes-maxReadBytes) - readBatchBytes)
 
 // The tags of ReadRequestBatch and NumberedRead.
 var (
@@ -29,8 +29,8 @@ var (
 	tagReadAfter     = tag(4, protowire.VarintType)
 )
 
-// appendReadBatch begins a ReadRequestBatch.
-func appendReadBatch(b []byte, epoch, topology uint64, level pb.ReadLevel) []byte {
+// AppendReadBatch begins a ReadRequestBatch.
+func AppendReadBatch(b []byte, epoch, topology uint64, level pb.ReadLevel) []byte {
 	b = protowire.AppendVarint(append(b, tagBatchEpoch), epoch)
 	b = protowire.AppendFixed64(append(b, tagBatchTopology), topology)
 	if level != 0 {
@@ -39,8 +39,8 @@ func appendReadBatch(b []byte, epoch, topology uint64, level pb.ReadLevel) []byt
 	return b
 }
 
-// appendRead adds a read to a ReadRequestBatch. Only after may be zero.
-func appendRead(b []byte, number uint64, item int64, deadlineMillis uint32, after uint64) []byte {
+// AppendRead adds a read to a ReadRequestBatch. Only after may be zero.
+func AppendRead(b []byte, number uint64, item int64, deadlineMillis uint32, after uint64) []byte {
 	b = append(b, tagRead, 0)
 	at := len(b)
 	b = protowire.AppendVarint(append(b, tagReadNumber), number)
@@ -53,24 +53,24 @@ func appendRead(b []byte, number uint64, item int64, deadlineMillis uint32, afte
 	return b
 }
 
-// readReply has the fields of an element of a ReadReplyBatch that the load generator needs.
+// ReadReply has the fields of an element of a ReadReplyBatch that the load generator needs.
 // leader points into the message.
-type readReply struct {
-	number  uint64
-	result  pb.Result
-	balance int64
-	leader  []byte
-	index   uint64
+type ReadReply struct {
+	Number  uint64
+	Result  pb.Result
+	Balance int64
+	Leader  []byte
+	Index   uint64
 }
 
-// nextReadReply decodes the first reply of a ReadReplyBatch and returns the rest; ok is
+// NextReadReply decodes the first reply of a ReadReplyBatch and returns the rest; ok is
 // false at the end.
-func nextReadReply(batch []byte, r *readReply) (rest []byte, ok bool, err error) {
+func NextReadReply(batch []byte, r *ReadReply) (rest []byte, ok bool, err error) {
 	body, rest, ok, err := nextElement(batch)
 	if err != nil || !ok {
 		return nil, false, err
 	}
-	*r = readReply{}
+	*r = ReadReply{}
 	var f wirefield.Field
 	for len(body) > 0 {
 		if body, err = f.Read(body); err != nil {
@@ -78,7 +78,7 @@ func nextReadReply(batch []byte, r *readReply) (rest []byte, ok bool, err error)
 		}
 		switch {
 		case f.Is(1, protowire.VarintType):
-			r.number = f.Value
+			r.Number = f.Value
 		case f.Is(2, protowire.BytesType):
 			if err := parseBalance(f.Bytes, r); err != nil {
 				return nil, false, err
@@ -89,7 +89,7 @@ func nextReadReply(batch []byte, r *readReply) (rest []byte, ok bool, err error)
 }
 
 // parseBalance decodes a ReadReply.
-func parseBalance(b []byte, r *readReply) (err error) {
+func parseBalance(b []byte, r *ReadReply) (err error) {
 	var f wirefield.Field
 	for len(b) > 0 {
 		if b, err = f.Read(b); err != nil {
@@ -97,13 +97,13 @@ func parseBalance(b []byte, r *readReply) (err error) {
 		}
 		switch {
 		case f.Is(1, protowire.VarintType):
-			r.result = pb.Result(f.Value)
+			r.Result = pb.Result(f.Value)
 		case f.Is(2, protowire.VarintType):
-			r.balance = int64(f.Value)
+			r.Balance = int64(f.Value)
 		case f.Is(4, protowire.BytesType):
-			r.leader = f.Bytes
+			r.Leader = f.Bytes
 		case f.Is(8, protowire.VarintType):
-			r.index = f.Value
+			r.Index = f.Value
 		}
 	}
 	return nil

@@ -1,4 +1,4 @@
-package bench
+package workload
 
 import (
 	"math"
@@ -7,9 +7,9 @@ import (
 )
 
 func TestConstantArrivals(t *testing.T) {
-	a := newArrivals(1000, false, 1)
+	a := NewArrivals(1000, false, 1)
 	for i := 1; i <= 5; i++ {
-		if got, want := a.next(), int64(i)*int64(time.Millisecond); got != want {
+		if got, want := a.Next(), int64(i)*int64(time.Millisecond); got != want {
 			t.Errorf("arrival %d at %d ns, want %d", i, got, want)
 		}
 	}
@@ -19,11 +19,11 @@ func TestConstantArrivals(t *testing.T) {
 // distribution, and depend on the seed only.
 func TestPoissonArrivals(t *testing.T) {
 	const n, gap = 50_000, 1e6
-	a, b := newArrivals(1000, true, 5), newArrivals(1000, true, 5)
+	a, b := NewArrivals(1000, true, 5), NewArrivals(1000, true, 5)
 	last, sum, squares := int64(0), 0.0, 0.0
 	for range n {
-		at := a.next()
-		if again := b.next(); again != at {
+		at := a.Next()
+		if again := b.Next(); again != at {
 			t.Fatalf("one seed gave arrivals at %d and %d", at, again)
 		}
 		g := float64(at - last)

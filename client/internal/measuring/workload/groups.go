@@ -1,4 +1,4 @@
-package bench
+package workload
 
 import (
 	"math/rand/v2"
@@ -49,12 +49,12 @@ func (g *groups) other(rng *rand.Rand, ordinal int64) int64 {
 	}
 }
 
-// placement is where the items are, by ordinal, while they move: cluster<<32 | version, or 0 for
+// Placement is where the items are, by ordinal, while they move: cluster<<32 | version, or 0 for
 // those that never moved.
-type placement []atomic.Uint64
+type Placement []atomic.Uint64
 
-// of returns the cluster that has an item, and its version there. home is its first cluster.
-func (p placement) of(ordinal int64, home int) (cluster int, version uint32) {
+// Of returns the cluster that has an item, and its version there. home is its first cluster.
+func (p Placement) Of(ordinal int64, home int) (cluster int, version uint32) {
 	if p != nil {
 		if v := p[ordinal].Load(); v != 0 {
 			return int(v >> 32), uint32(v)
@@ -63,8 +63,8 @@ func (p placement) of(ordinal int64, home int) (cluster int, version uint32) {
 	return home, 1
 }
 
-// learn records where an item is, unless a later version is known.
-func (p placement) learn(ordinal int64, cluster int, version uint32) {
+// Learn records where an item is, unless a later version is known.
+func (p Placement) Learn(ordinal int64, cluster int, version uint32) {
 	for {
 		old := p[ordinal].Load()
 		if uint32(old) >= version || p[ordinal].CompareAndSwap(old, uint64(cluster)<<32|uint64(version)) {
@@ -74,17 +74,17 @@ func (p placement) learn(ordinal int64, cluster int, version uint32) {
 }
 
 // drawGrouped draws a transfer of a workload with hidden groups.
-func (w *workload) drawGrouped(rng *rand.Rand, o *op) {
-	from := rng.Int64N(w.layout.total)
+func (w *Generator) drawGrouped(rng *rand.Rand, o *Op) {
+	from := rng.Int64N(w.layout.Total)
 	to := w.groups.other(rng, from)
-	o.amount = 1 + rng.Int64N(maxAmount)
+	o.Amount = 1 + rng.Int64N(maxAmount)
 	var home int
-	o.from, home = w.layout.at(from)
-	cluster, version := w.places.of(from, home)
-	o.to, home = w.layout.at(to)
-	peer, _ := w.places.of(to, home)
-	o.cluster, o.version, o.peer, o.kind = int32(cluster), version, int32(peer), intra
+	o.From, home = w.layout.At(from)
+	cluster, version := w.Places.Of(from, home)
+	o.To, home = w.layout.At(to)
+	peer, _ := w.Places.Of(to, home)
+	o.Cluster, o.Version, o.Peer, o.Kind = int32(cluster), version, int32(peer), Intra
 	if cluster != peer {
-		o.kind = cross
+		o.Kind = Cross
 	}
 }
