@@ -15,6 +15,7 @@ import (
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/support/figure"
 )
 
 // comparison is a benchmark with an earlier one.
@@ -170,7 +171,7 @@ func (c *comparison) section() section {
 	for _, q := range repeated {
 		add(q)
 	}
-	add(quantity{title: "baseline (--floor), transfers/s", show: rate, of: func(r *Run) *float64 {
+	add(quantity{title: "baseline (--floor), transfers/s", show: figure.Rate, of: func(r *Run) *float64 {
 		if r.Baseline == nil {
 			return nil
 		}

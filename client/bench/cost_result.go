@@ -14,6 +14,7 @@ import (
 	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/support/figure"
 )
 
 // costResult is the result of the preset cost, and the content of cost.json.
@@ -141,9 +142,9 @@ func rangeText(r *cost.Range) string {
 	case r == nil:
 		return "not known"
 	case r.Certain():
-		return number(r.Low)
+		return figure.Number(r.Low)
 	}
-	return number(r.Low) + " to " + number(r.High)
+	return figure.Number(r.Low) + " to " + figure.Number(r.High)
 }
 
 func (r *costResult) json(w io.Writer) error { return writeJSON(w, r) }
@@ -160,7 +161,7 @@ func (r *costResult) print(w io.Writer) error {
 				continue
 			}
 			delay := time.Duration(at.DelayMicros) * time.Microsecond
-			timings = append(timings, []string{kindLabels[t.Kind], delay.String(), count(int64(at.Transfers)), duration(float64(at.FastestMicros))})
+			timings = append(timings, []string{kindLabels[t.Kind], delay.String(), figure.Count(int64(at.Transfers)), duration(float64(at.FastestMicros))})
 		}
 	}
 	p := &printer{w: w}

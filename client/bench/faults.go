@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/failover"
+	"paxbank/client/internal/support/figure"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -230,7 +231,7 @@ func (f *FaultResult) failoverText() string {
 	case f.FailoverMillis == nil:
 		return noValue
 	case f.FailoverUnfinished:
-		return ">" + latencyText(*f.FailoverMillis*1000)
+		return ">" + figure.Latency(*f.FailoverMillis*1000)
 	}
-	return latencyText(*f.FailoverMillis * 1000)
+	return figure.Latency(*f.FailoverMillis * 1000)
 }

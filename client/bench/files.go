@@ -14,6 +14,7 @@ import (
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/support/figure"
 	"paxbank/internal/atomicfile"
 )
 
@@ -110,7 +111,7 @@ type csvRow struct {
 // csv writes performance.csv.
 func (r *Result) csv(w io.Writer) error {
 	s := &r.Settings
-	number := func(v *float64) string { return optional(v, exact) }
+	number := func(v *float64) string { return optional(v, figure.Exact) }
 	rows := []csvRow{}
 	for i, run := range r.Runs {
 		add := func(kind string, c *Counts, p *Percentiles) *csvRow {
@@ -171,7 +172,7 @@ func (r *Result) goBench(w io.Writer) error {
 	p.line("goos: %s\ngoarch: %s\npkg: paxbank/client/bench", runtime.GOOS, runtime.GOARCH)
 	// benchstat keeps results apart whose configuration lines differ.
 	p.line("mix: %s\nhot: %s\nread-level: %s\nfaults: %s", s.Mix, cmp.Or(s.Hot, "none"), cmp.Or(s.ReadLevel, "linearizable"), cmp.Or(s.FaultsBy, "none"))
-	p.line("rate: %s\nclients: %d\ninflight: %d", exact(s.TargetPerS), s.Clients, s.Inflight)
+	p.line("rate: %s\nclients: %d\ninflight: %d", figure.Exact(s.TargetPerS), s.Clients, s.Inflight)
 	p.line("clusters: %d\nnodes: %d\nitems: %d\ninitial-balance: %d", s.Clusters, s.Nodes, s.Items, s.InitialBalance)
 	if s.Delay != "" { // so that results without one still compare with those of earlier releases
 		p.line("delay: %s", s.Delay)

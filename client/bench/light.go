@@ -49,39 +49,25 @@ func (l load) lightened(seconds float64) load {
 	return l
 }
 
-// measureLightLoad runs the light load on the bank that a run has left idle, and checks the bank again. If the light
+// measureLightLoad runs a light load on the bank that a run has left idle, and checks the bank again. If the light
 // load cannot be measured, the run before it still stands.
-func (s *setup) measureLightLoad(ctx context.Context, after *engine, seconds float64, title string) (*lightLoad, *audit) {
-	e := newEngine(after.load.lightened(seconds), s.bank)
-	e.delta = after.delta // the bank is not reset, so the balances continue from that run
-	light := &lightLoad{Seconds: e.load.duration.Seconds()}
-	applied, err := s.bank.applied(ctx)
-	if err != nil {
-		light.Problems = []string{err.Error()}
+func (s *setup) measureLightLoad(ctx context.Context, l load, title string) (*lightLoad, *audit) {
+	light := &lightLoad{Seconds: l.duration.Seconds()}
+	m := s.newMeasurement(l)
+	if err := m.take(ctx, title); err != nil {
+		light.Problems = []string{cmp.Or(when(ctx.Err() != nil, "interrupted"), err.Error())}
 		return light, &audit{}
 	}
 
-	m := &measurement{setup: s, engine: e, nemesis: &nemesis{engine: e}, resharding: &resharding{engine: e}}
-	runErr := m.run(ctx, title+", light load")
-	all := e.result()
-	checks := e.audit(ctx, applied, all.commits)
-	if ctx.Err() != nil { // the checks were cut short
-		light.Problems = []string{"interrupted"}
-		return light, &audit{}
-	}
-
-	latency := percentiles(all.joint())
-	switch {
-	case runErr != nil:
-		light.Problems = []string{runErr.Error()}
-	case !checks.passed():
-		light.Problems = checks.problems
+	switch latency := percentiles(m.record.joint()); {
+	case !m.checks.passed():
+		light.Problems = m.checks.problems
 	case latency == nil:
 		light.Problems = []string{"no operation committed"}
 	default:
-		light.LatencyMicros, light.LatencyMicrosByKind = latency, all.latencyByKind()
+		light.LatencyMicros, light.LatencyMicrosByKind = latency, m.record.latencyByKind()
 	}
-	return light, checks
+	return light, m.checks
 }
 
 // lightLatency returns the latencies of a kind, or of "all", under the light load. They are empty if there are none.

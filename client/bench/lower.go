@@ -3,6 +3,8 @@ package bench
 import (
 	"cmp"
 	"fmt"
+
+	"paxbank/client/internal/support/figure"
 )
 
 // The default load finds the peak of a fast bank, and drowns an ordinary one. So where the user has named no load,
@@ -56,6 +58,6 @@ func (p *point) lowerLoad(run *Run) bool {
 	s.Clients, s.Inflight, s.LoweredFrom = l.clients, l.inflight, cmp.Or(s.LoweredFrom, before)
 	p.env.Progress("")
 	fmt.Fprintf(p.env.Stderr, "%s operations in flight overloaded the bank: only %s committed in time.\nMeasuring again with %s in flight.\n",
-		count(int64(before)), count(run.Counts.Committed), count(int64(l.slots())))
+		figure.Count(int64(before)), figure.Count(run.Counts.Committed), figure.Count(int64(l.slots())))
 	return true
 }

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	machineload "paxbank/client/internal/support/load"
+
+	"paxbank/client/internal/support/figure"
 )
 
-// measurement is one run in progress.
+// measurement is one load on the bank, and the audit that follows it.
 type measurement struct {
 	*setup
 	engine        *engine
@@ -21,6 +23,47 @@ type measurement struct {
 	before, after usage
 	begun         time.Time
 	others        machineload.Others
+
+	// What take has found.
+	record *recorder
+	checks *audit
+}
+
+// newMeasurement prepares a load without faults, which continues with the balances that the last one has left.
+func (s *setup) newMeasurement(l load) *measurement {
+	e := newEngine(l, s.bank)
+	if s.delta == nil {
+		s.delta = e.delta
+	}
+	e.delta = s.delta
+	return &measurement{setup: s, engine: e, nemesis: &nemesis{engine: e}, resharding: &resharding{engine: e, at: l.reshard}}
+}
+
+// take runs the load, and audits the bank. With an error there is nothing to report.
+func (m *measurement) take(ctx context.Context, title string) error {
+	applied, err := m.bank.applied(ctx)
+	if err != nil {
+		return err
+	}
+	runErr := m.run(ctx, title)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+
+	m.env.Progress("checking balances and replicas")
+	m.record = m.engine.result()
+	m.checks = m.engine.audit(ctx, applied, m.record.commits)
+	if ctx.Err() != nil { // the checks were cut short
+		return ctx.Err()
+	}
+	if runErr != nil {
+		m.checks.problems = append(m.checks.problems, runErr.Error())
+	}
+
+	if m.checks.failed() {
+		return nil
+	}
+	return m.undelayed(m.record) // its figures would claim a delay that it did not have
 }
 
 func (m *measurement) pids() []int {
@@ -76,8 +119,8 @@ func (m *measurement) show(ctx context.Context, title string) {
 			phase += ", warm-up"
 		}
 		m.env.Progress(fmt.Sprintf("%s: %s, %s committed, %s/s, %d in flight", phase,
-			time.Duration(m.engine.now()).Round(100*time.Millisecond), count(n),
-			count(int64(float64(n-last)/now.Sub(lastAt).Seconds())), m.engine.active.Load()))
+			time.Duration(m.engine.now()).Round(100*time.Millisecond), figure.Count(n),
+			figure.Count(int64(float64(n-last)/now.Sub(lastAt).Seconds())), m.engine.active.Load()))
 		last, lastAt = n, now
 	})
 }

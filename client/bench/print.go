@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/support/figure"
 )
 
 // print writes the settings and the result as tables.
@@ -108,13 +109,13 @@ func (s *Settings) load() string {
 func (s *Settings) pressure() string {
 	switch {
 	case s.TargetPerS > 0:
-		return number(s.TargetPerS) + " operations/s"
+		return figure.Number(s.TargetPerS) + " operations/s"
 	case s.Clients*s.Inflight == 1:
 		return "1 operation in flight"
 	case s.Transactions > 1 && s.Transactions < int64(s.Clients*s.Inflight):
-		return "all " + count(s.Transactions) + " operations sent at once"
+		return "all " + figure.Count(s.Transactions) + " operations sent at once"
 	}
-	return count(int64(s.Clients*s.Inflight)) + " operations in flight"
+	return figure.Count(int64(s.Clients*s.Inflight)) + " operations in flight"
 }
 
 func orUnknown(s string) string { return cmp.Or(s, "not known") }
@@ -130,33 +131,6 @@ func optional(v *float64, show func(float64) string) string {
 func tenths(v float64) string  { return strconv.FormatFloat(v, 'f', 1, 64) }
 func percent(v float64) string { return fmt.Sprintf("%.1f %%", 100*v) }
 
-// rate formats a rate, with a decimal below ten.
-func rate(v float64) string {
-	if v < 10 {
-		return tenths(v)
-	}
-	return count(int64(v + 0.5))
-}
-
-// number formats a setting exactly.
-func number(v float64) string {
-	if v == math.Trunc(v) {
-		return count(int64(v))
-	}
-	return exact(v)
-}
-
-func exact(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
-
-// count formats a number with groups of thousands.
-func count(n int64) string {
-	s := strconv.FormatInt(n, 10)
-	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
-		s = s[:i] + "," + s[i:]
-	}
-	return s
-}
-
 // duration formats microseconds with a suitable unit.
 func duration(us float64) string {
 	switch {
@@ -168,19 +142,6 @@ func duration(us float64) string {
 		return fmt.Sprintf("%.2f ms", us/1000)
 	}
 	return fmt.Sprintf("%.2f s", us/1_000_000)
-}
-
-// latencyText is duration with three digits. Further digits of a latency are noise, and widen the tables.
-func latencyText(us float64) string {
-	switch {
-	case us >= 999.5 && us < 1000:
-		return duration(1000)
-	case us >= 9_995 && us < 99_950:
-		return fmt.Sprintf("%.1f ms", us/1000)
-	case us >= 99_950 && us < 1_000_000:
-		return fmt.Sprintf("%.0f ms", us/1000)
-	}
-	return duration(us)
 }
 
 // capitalized returns a text of ours, which is ASCII at its start, as the beginning of a sentence.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/internal/support/figure"
 )
 
 // remarks returns what the run has used, what the checks found, and what limits the result.
@@ -40,7 +41,7 @@ func (r *Result) remarks() []string {
 	}
 	if r.behindRuns() > 0 {
 		all = append(all, fmt.Sprintf("The bank did not keep up with %s operations/s%s, so the latencies are mostly time "+
-			"in a growing queue. Lower --rate.", number(r.Settings.TargetPerS), r.inRuns(r.behindRuns())))
+			"in a growing queue. Lower --rate.", figure.Number(r.Settings.TargetPerS), r.inRuns(r.behindRuns())))
 	}
 	if runs, most := r.busyRuns(); runs > 0 {
 		all = append(all, busyRemark(r.inRuns(runs), most))
@@ -52,14 +53,14 @@ func (r *Result) remarks() []string {
 func (r *Result) usageRemarks() (all []string) {
 	if cpu := r.CPUMicrosPerCommit; cpu != nil {
 		all = append(all, fmt.Sprintf("CPU time per committed operation: %s, of which paxbank itself used %s.",
-			latencyText(*cpu), cell(r.DriverCPUMicrosPerCommit, latencyText)))
+			figure.Latency(*cpu), cell(r.DriverCPUMicrosPerCommit, figure.Latency)))
 	}
 	if r.FsyncsPerS != nil {
-		all = append(all, "Disk syncs of all nodes together: "+rate(*r.FsyncsPerS)+" a second.")
+		all = append(all, "Disk syncs of all nodes together: "+figure.Rate(*r.FsyncsPerS)+" a second.")
 	}
 	if held := r.LockHoldMicros; held != nil {
-		median := optional(held.P50, func(us float64) string { return latencyText(us) + " at the median and " })
-		all = append(all, "An item stayed locked for "+median+latencyText(held.Max)+" at most.")
+		median := optional(held.P50, func(us float64) string { return figure.Latency(us) + " at the median and " })
+		all = append(all, "An item stayed locked for "+median+figure.Latency(held.Max)+" at most.")
 	}
 	return all
 }
@@ -143,7 +144,7 @@ func (r *Result) cautions() (all []string) {
 		all = append(all, "the bank refused most transfers")
 	}
 	if s := &r.Settings; s.LoweredFrom > 0 {
-		all = append(all, "load lowered to "+count(int64(s.Clients*s.Inflight))+" operations in flight")
+		all = append(all, "load lowered to "+figure.Count(int64(s.Clients*s.Inflight))+" operations in flight")
 	}
 	if r.behindRuns() > 0 {
 		all = append(all, "the bank did not keep up")
@@ -165,7 +166,7 @@ func (r *Result) figures() []string {
 		return []string{"no throughput, because " + strings.TrimPrefix(strings.Join(r.Problems, " "), voidPrefix)}
 	}
 
-	throughput := r.throughputName() + " " + cell(r.typical((*Run).committedPerS), rate) + " committed/s" +
+	throughput := r.throughputName() + " " + cell(r.typical((*Run).committedPerS), figure.Rate) + " committed/s" +
 		when(len(r.Runs) > 1, fmt.Sprintf(" (median of %d runs)", len(r.Runs)))
 	switch {
 	case r.lightMean() != nil:
@@ -186,10 +187,10 @@ func (r *Result) latencyFigures(mean, p50, p99 func(*Run) *float64) string {
 	var known []string
 	for i, of := range []func(*Run) *float64{p50, p99} {
 		if us := r.typical(of); us != nil {
-			known = append(known, []string{"p50 ", "p99 "}[i]+latencyText(*us))
+			known = append(known, []string{"p50 ", "p99 "}[i]+figure.Latency(*us))
 		}
 	}
-	return cell(r.typical(mean), latencyText) + when(known != nil, " ("+strings.Join(known, ", ")+")")
+	return cell(r.typical(mean), figure.Latency) + when(known != nil, " ("+strings.Join(known, ", ")+")")
 }
 
 // cautionedVerdict returns the verdict, with what a reader of the figures has to know.

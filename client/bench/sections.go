@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/support/figure"
 )
 
 // section is a table of the result, with a title and a remark below it, which may be empty.
@@ -75,7 +76,7 @@ var outcomeColumns = []struct {
 func (r *Result) runsSection() section {
 	s := section{Title: "Operations (transfers and reads) by outcome", Header: []string{">Run", "Verdict", ">Committed/s"}}
 	for i, run := range r.Runs {
-		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), run.Verdict, cell(run.CommittedPerS, rate)})
+		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), run.Verdict, cell(run.CommittedPerS, figure.Rate)})
 	}
 
 	notes := []string{
@@ -88,7 +89,7 @@ func (r *Result) runsSection() section {
 		}
 		s.Header = append(s.Header, ">"+column.name)
 		for i, run := range r.Runs {
-			s.Rows[i] = append(s.Rows[i], count(column.of(run)))
+			s.Rows[i] = append(s.Rows[i], figure.Count(column.of(run)))
 		}
 		notes = append(notes, when(column.meaning != "", column.name+": "+column.meaning+"."))
 	}
@@ -138,13 +139,13 @@ func latencyTable(title string, rows []latencyRow, percentiles []string) section
 		if row.latency == nil {
 			continue
 		}
-		cells := []string{row.name, count(row.latency.Count), cell(row.latency.Mean, latencyText)}
+		cells := []string{row.name, figure.Count(row.latency.Count), cell(row.latency.Mean, figure.Latency)}
 		for _, f := range row.latency.fields() {
 			if slices.Contains(percentiles, f.name) {
-				cells = append(cells, cell(*f.value, latencyText))
+				cells = append(cells, cell(*f.value, figure.Latency))
 			}
 		}
-		s.Rows = append(s.Rows, append(cells, latencyText(row.latency.Max)))
+		s.Rows = append(s.Rows, append(cells, figure.Latency(row.latency.Max)))
 	}
 	s.Remark = s.tooFewRemark()
 	return s
@@ -157,7 +158,7 @@ func (s *section) tooFewRemark() string {
 		column := slices.Index(s.Header, ">"+f.name)
 		if column >= 0 && slices.ContainsFunc(s.Rows, func(row []string) bool { return row[column] == noValue }) {
 			samples := math.Round(100 * minSamplesBeyond / (100 - f.percentile))
-			needs = append(needs, f.name+" needs "+number(samples))
+			needs = append(needs, f.name+" needs "+figure.Number(samples))
 		}
 	}
 	return when(needs != nil, `"-" means too few committed operations: `+strings.Join(needs, ", ")+".")
@@ -202,10 +203,10 @@ func (r *Result) overTimeSection() section {
 	for _, period := range r.OverTime {
 		l, longest := cmp.Or(period.LatencyMicros, &Percentiles{}), noValue
 		if l.Count > 0 {
-			longest = latencyText(l.Max)
+			longest = figure.Latency(l.Max)
 		}
-		s.Rows = append(s.Rows, []string{fmt.Sprintf("%g s", period.FromSeconds), rate(period.CommittedPerS),
-			cell(l.P50, latencyText), cell(l.P99, latencyText), cell(l.P99_9, latencyText), longest})
+		s.Rows = append(s.Rows, []string{fmt.Sprintf("%g s", period.FromSeconds), figure.Rate(period.CommittedPerS),
+			cell(l.P50, figure.Latency), cell(l.P99, figure.Latency), cell(l.P99_9, figure.Latency), longest})
 	}
 	s.Remark = s.tooFewRemark()
 	return s
@@ -215,7 +216,7 @@ func (r *Result) faultsSection() section {
 	s := section{Title: "Faults" + r.ofShownRun(), Header: []string{"Fault", "Node", ">At", ">Failover", ">Next commit after"}}
 	notes := map[string]bool{"Failover is the time without a working leader.": true}
 	for _, f := range slices.Concat(r.Faults, r.LostLeaders) {
-		next := cell(f.FirstCommitMillis, func(ms float64) string { return latencyText(ms * 1000) })
+		next := cell(f.FirstCommitMillis, func(ms float64) string { return figure.Latency(ms * 1000) })
 		s.Rows = append(s.Rows, []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), f.failoverText(), next})
 
 		notes[when(f.FailoverUnfinished, `Failover with ">": at least this long, since no new leader worked in time.`)] = true
@@ -233,7 +234,7 @@ func (r *Result) reshardingSection() section {
 	}
 
 	phase := func(name string, from, to float64, p Phase) []string {
-		return []string{name, fmt.Sprintf("%.1f s", from), fmt.Sprintf("%.1f s", to), rate(p.CommittedPerS), tenths(p.CrossPercent) + " %"}
+		return []string{name, fmt.Sprintf("%.1f s", from), fmt.Sprintf("%.1f s", to), figure.Rate(p.CommittedPerS), tenths(p.CrossPercent) + " %"}
 	}
 	return section{
 		Title:  "Resharding" + r.ofShownRun(),
@@ -244,7 +245,7 @@ func (r *Result) reshardingSection() section {
 			phase("after", m.UntilSeconds, r.Seconds, m.After),
 		},
 		Remark: when(m.Planned > 0, fmt.Sprintf("The bank planned to move %s items, and moved %s. It says of its plan: %s.",
-			count(int64(m.Planned)), count(int64(m.Moved)), m.Message)),
+			figure.Count(int64(m.Planned)), figure.Count(int64(m.Moved)), m.Message)),
 	}
 }
 
@@ -261,15 +262,15 @@ func (r *Result) baselineSection() section {
 		Title:  "Baseline: the best that this machine can do, measured before the run",
 		Header: []string{"Work without a bank", ">Rate", ">The bank reached"},
 		Rows: [][]string{
-			{"disk syncs, one file", rate(b.FsyncsPerS) + "/s", noValue},
-			{fmt.Sprintf("disk syncs, %d files", b.Files), rate(b.FilesFsyncsPerS) + "/s", cell(b.FsyncShare, percent)},
-			{"single gRPC calls", rate(b.UnaryPerS) + "/s", shareIf("unary")},
-			{"messages on a gRPC stream", rate(b.StreamMessagesPerS) + "/s", noValue},
-			{"transfers in those messages", rate(b.StreamTransfersPerS) + "/s", shareIf("stream")},
+			{"disk syncs, one file", figure.Rate(b.FsyncsPerS) + "/s", noValue},
+			{fmt.Sprintf("disk syncs, %d files", b.Files), figure.Rate(b.FilesFsyncsPerS) + "/s", cell(b.FsyncShare, percent)},
+			{"single gRPC calls", figure.Rate(b.UnaryPerS) + "/s", shareIf("unary")},
+			{"messages on a gRPC stream", figure.Rate(b.StreamMessagesPerS) + "/s", noValue},
+			{"transfers in those messages", figure.Rate(b.StreamTransfersPerS) + "/s", shareIf("stream")},
 		},
 		Remark: paragraphs(`"-" means that the run has no figure to compare with that row.`,
 			optional(b.FsyncMicros.P50, func(us float64) string {
-				return "One disk sync (fsync) of 4 KiB takes " + latencyText(us) + " at the median."
+				return "One disk sync (fsync) of 4 KiB takes " + figure.Latency(us) + " at the median."
 			})),
 	}
 }

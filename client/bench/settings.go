@@ -12,6 +12,7 @@ import (
 	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/support/figure"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/version"
@@ -154,7 +155,7 @@ func (s *Settings) setting() setting.Setting {
 		if v == 0 {
 			return ""
 		}
-		return number(v) + unit
+		return figure.Number(v) + unit
 	}
 	return setting.Setting{
 		Program: setting.Program(cmp.Or(s.Program, s.NodeCommand), s.EarlyRelease),

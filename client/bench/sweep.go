@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/support/figure"
 	"paxbank/internal/topology"
 )
 
@@ -125,11 +126,13 @@ var sweptUnits = map[string]string{"delay": "ms"}
 
 // label returns a value as it is shown.
 func (s *sweep) label(value float64) string {
-	return number(value) + sweptUnits[s.Flag] + when(s.Flag == "cross" || s.Flag == "read", " %")
+	return figure.Number(value) + sweptUnits[s.Flag] + when(s.Flag == "cross" || s.Flag == "read", " %")
 }
 
 // dirOf returns the subdirectory with the files of a value.
-func (s *sweep) dirOf(value float64) string { return s.Flag + "-" + exact(value) + sweptUnits[s.Flag] }
+func (s *sweep) dirOf(value float64) string {
+	return s.Flag + "-" + figure.Exact(value) + sweptUnits[s.Flag]
+}
 
 // Sweeps reports whether --sweep can vary a flag, which is named without its dashes.
 func (*Command) Sweeps(flag string) bool {

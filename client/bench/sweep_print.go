@@ -12,6 +12,7 @@ import (
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/support/figure"
 )
 
 // conditions says in three lines which bank ran, what load all points have in common, and how each was measured.
@@ -22,7 +23,7 @@ func (s *sweep) conditions() []string {
 		runs = fmt.Sprintf("the median of %d runs", t.Repeat)
 	}
 	if t.Transactions > 0 {
-		length = count(t.Transactions) + " operations"
+		length = figure.Count(t.Transactions) + " operations"
 	}
 	return []string{
 		s.common().String(),
@@ -47,11 +48,11 @@ func (s *sweep) workload() string {
 	case t.TargetPerS > 0:
 		add("rate", t.pressure())
 	case s.loweredFrom() > 0: // each row says to what
-		add("", "up to "+count(int64(s.loweredFrom()))+" operations in flight")
+		add("", "up to "+figure.Count(int64(s.loweredFrom()))+" operations in flight")
 	case s.Flag == "clients":
-		add("", "operations in flight per client: "+count(int64(t.Inflight)))
+		add("", "operations in flight per client: "+figure.Count(int64(t.Inflight)))
 	case s.Flag == "inflight":
-		add("", "clients: "+count(int64(t.Clients)))
+		add("", "clients: "+figure.Count(int64(t.Clients)))
 	default:
 		add("", t.pressure())
 	}
@@ -112,7 +113,7 @@ func (s *sweep) sections() []section {
 // medianCells returns the medians of some latencies.
 func (r *Result) medianCells(latencies ...func(*Run) *float64) (cells []string) {
 	for _, of := range latencies {
-		cells = append(cells, cell(r.median(of), latencyText))
+		cells = append(cells, cell(r.median(of), figure.Latency))
 	}
 	return cells
 }
@@ -123,7 +124,7 @@ func (s *sweep) loadSection(title string) section {
 		r := p.Result
 		latencies := r.medianCells((*Run).mean, (*Run).p50, (*Run).p99)
 		latencies[0] = when(s.queued(p), "* ") + latencies[0]
-		row := append([]string{s.label(p.Value), cell(r.median((*Run).committedPerS), rate)}, latencies...)
+		row := append([]string{s.label(p.Value), cell(r.median((*Run).committedPerS), figure.Rate)}, latencies...)
 		t.Rows = append(t.Rows, append(row, r.cautionedVerdict()))
 	}
 
@@ -217,7 +218,7 @@ func (s *sweep) csv(w io.Writer) error {
 		r, t := p.Result, &p.Result.Settings
 		busy, _ := r.busyRuns()
 		rows = append(rows, slices.Concat(
-			[]string{exact(p.Value), r.verdict(), strconv.Itoa(len(r.Runs)), strconv.Itoa(r.behindRuns()), strconv.Itoa(busy)},
+			[]string{figure.Exact(p.Value), r.verdict(), strconv.Itoa(len(r.Runs)), strconv.Itoa(r.behindRuns()), strconv.Itoa(busy)},
 			r.intervalCells(first),
 			[]string{strconv.Itoa(t.Clients * t.Inflight), strconv.Itoa(t.LoweredFrom), t.setting().String()},
 			r.intervalCells(last)))

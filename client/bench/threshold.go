@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/condition"
+	"paxbank/client/internal/support/figure"
 	"paxbank/client/testset"
 )
 
@@ -72,7 +73,7 @@ func (p *plan) checkFailover(cluster string) error {
 }
 
 var showFigure = map[condition.Kind]func(float64) string{
-	condition.Rate:    func(v float64) string { return rate(v) + "/s" },
+	condition.Rate:    func(v float64) string { return figure.Rate(v) + "/s" },
 	condition.Percent: func(v float64) string { return fmt.Sprintf("%.3g %%", v) },
 	condition.Latency: duration,
 }
@@ -82,14 +83,14 @@ var showFigure = map[condition.Kind]func(float64) string{
 func (r *Result) checkThresholds(all []testset.Expectation) {
 	for _, e := range all {
 		t := threshold{Threshold: strings.Join(strings.Fields(e.Check+" "+e.Target+" "+e.Expected), " "), Got: "nothing measured"}
-		figure := r.figure(condition.Expand(e.Check, e.Target))
-		if figure.Measured {
-			t.Got = figure.Mark() + showFigure[condition.KindOf(e.Check)](figure.Value)
+		got := r.figure(condition.Expand(e.Check, e.Target))
+		if got.Measured {
+			t.Got = got.Mark() + showFigure[condition.KindOf(e.Check)](got.Value)
 		}
 		if r.Verdict != Pass || r.withoutFault() {
-			figure = figure.OrWorse(e.Check)
+			got = got.OrWorse(e.Check)
 		}
-		t.Verdict = verdictOf[e.Decide(figure)]
+		t.Verdict = verdictOf[e.Decide(got)]
 		r.Thresholds = append(r.Thresholds, t)
 	}
 }

@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -26,8 +25,8 @@ const (
 )
 
 // result builds the result of a run, with its verdict.
-func (m *measurement) result(all *recorder, a *audit) *Run {
-	e := m.engine
+func (m *measurement) result(a *audit) *Run {
+	e, all := m.engine, m.record
 	r := &Run{record: all, series: e.series.samples, begun: m.begun, NotStarted: e.notStarted, Problems: a.problems,
 		SettledCommitted: len(e.resolver.committed), SettledAborted: e.resolver.ended, Unsettled: e.resolver.left(),
 		MoneyOK: a.money, ReplicasEqual: a.replicas, BalancesOK: a.balances, CommitsOK: a.commits,
@@ -179,62 +178,6 @@ func (r *Run) setRates(e *engine) {
 	r.OverTime = e.series.overTime()
 }
 
-// quantity is a property of a run.
-type quantity struct {
-	name, title string // in JSON, and for people
-	show        func(float64) string
-	of          func(*Run) *float64
-}
-
-var (
-	throughputQuantity = quantity{"committed_per_s", "committed/s", rate, (*Run).committedPerS}
-	meanQuantity       = quantity{"latency_mean_us", "latency, mean", latencyText, (*Run).mean}
-	percentileFigures  = []quantity{
-		{"latency_p50_us", "latency, p50", latencyText, (*Run).p50},
-		{"latency_p99_us", "latency, p99", latencyText, (*Run).p99},
-	}
-	lightFigures = []quantity{
-		{"light_latency_mean_us", "light-load latency, mean", latencyText, (*Run).lightMean},
-		{"light_latency_p50_us", "light-load latency, p50", latencyText, (*Run).lightP50},
-		{"light_latency_p99_us", "light-load latency, p99", latencyText, (*Run).lightP99},
-	}
-	usageFigures = []quantity{
-		{"cpu_us_per_commit", "CPU time per commit", latencyText, func(r *Run) *float64 { return r.CPUMicrosPerCommit }},
-		{"fsyncs_per_s", "disk syncs/s", rate, func(r *Run) *float64 { return r.FsyncsPerS }},
-	}
-)
-
-// repeated are the quantities that are reported over all runs.
-var repeated = slices.Concat([]quantity{throughputQuantity, meanQuantity}, percentileFigures, lightFigures, usageFigures)
-
-func (r *Run) committedPerS() *float64 { return r.CommittedPerS }
-func (r *Run) healthyPerS() *float64   { return r.HealthyPerS }
-func (r *Run) mean() *float64          { return cmp.Or(r.LatencyMicros, &Percentiles{}).Mean }
-func (r *Run) p50() *float64           { return cmp.Or(r.LatencyMicros, &Percentiles{}).P50 }
-func (r *Run) p99() *float64           { return cmp.Or(r.LatencyMicros, &Percentiles{}).P99 }
-
-// summarise chooses the run at the top level of the result, and computes medians over all
-// runs. REQUIRES: there is a run.
-func (r *Result) summarise() {
-	failed := slices.IndexFunc(r.Runs, func(run *Run) bool { return run.Verdict != Pass })
-	if failed >= 0 {
-		r.Run = r.Runs[failed]
-		return
-	}
-	byRate := slices.Clone(r.Runs)
-	slices.SortStableFunc(byRate, func(a, b *Run) int { return cmp.Compare(*a.CommittedPerS, *b.CommittedPerS) })
-	r.Run = byRate[(len(byRate)-1)/2]
-	if len(r.Runs) < 2 {
-		return
-	}
-	r.Repeated = map[string]Repetition{}
-	for _, q := range repeated {
-		if values := r.values(q.of); len(values) == len(r.Runs) {
-			r.Repeated[q.name] = repetition(values)
-		}
-	}
-}
-
 // severity orders the verdicts.
 var severity = []string{Pass, Void, Unknown, Fail}
 
@@ -262,12 +205,3 @@ func (r *Result) verdict() string {
 var exitCodes = map[string]int{Pass: exitPass, Fail: exitFail, Unknown: exitUnknown, Void: exitUnknown}
 
 func (r *Result) exitCode() int { return exitCodes[r.verdict()] }
-
-// median returns the median of a quantity over all runs, or nil unless all have passed and have it.
-func (r *Result) median(of func(*Run) *float64) *float64 {
-	values := r.values(of)
-	if r.Verdict != Pass || len(values) < len(r.Runs) {
-		return nil
-	}
-	return new(repetition(values).Median)
-}
