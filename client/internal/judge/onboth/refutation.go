@@ -5,8 +5,8 @@ import (
 	"paxbank/client/internal/judge/result"
 )
 
-// A witness is one execution of a set that explains everything that was seen. Items that share no transfer are
-// independent, so each group of connected items has a witness of its own, or lacks one.
+// Items that share no transfer are independent, so each group of connected items has a witness of its own, or lacks
+// one.
 
 // OneExecution is what a check for a witness wants, in the words of a report.
 const OneExecution = "one execution that explains all"

@@ -13,12 +13,12 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file checks the answers that a console (a student's own program) has printed to single commands. The oracle says
-// which outcome each command must have, if only one is right.
+// This file checks the answers that a console has printed to single commands. The oracle says which outcome each
+// command must have, if only one is right.
 //
-// An answer cannot always be matched to its command. If a set reads item (account) 3 twice, a line such as "balance of
-// 3: 7" may belong to either read. Such an answer is unattributed. What cannot be judged is counted as a gap, which the
-// report lists.
+// An answer cannot always be matched to its command. If a set reads item 3 twice, a line such as "balance of 3: 7" may
+// belong to either read. Such an answer is unattributed. What cannot be judged is counted as a gap, which the report
+// lists.
 
 // checkAnswers returns findings for two kinds of command: reads that had to return a value and were refused or not
 // answered, and invalid transfers that are reported as committed. It counts the other reads without an answer of their

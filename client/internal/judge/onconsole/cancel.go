@@ -12,11 +12,11 @@ import (
 )
 
 // This file deals with transfers that cancel each other, such as (1, 2, 5) and (2, 1, 5). They leave the balances of
-// the items (accounts) as they were, so a student's program that executes nothing prints the same as a correct one. A
-// pass must not claim that they ran.
+// the items as they were, so a student's program that executes nothing prints the same as a correct one. A pass must
+// not claim that they ran.
 //
-// The witness, ev.Best, is one correct execution of the set that explains the output. This file finds the cancelling
-// transfers among its commits, and weighs the other evidence of whether they ran.
+// This file finds the cancelling transfers among the commits of the witness, ev.Best, and weighs the other evidence of
+// whether they ran.
 
 // maxSearchedForCancelling is the number of transfers up to which a set is searched for some that cancel each other. In
 // a larger set that would take as long as the witness, so it is searched only if no balance has changed at all.

@@ -8,8 +8,7 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file says what each set starts from if a console (a student's own program) keeps the balances of its items
-// (accounts) from set to set.
+// This file says what each set starts from if a console keeps the balances of its items from set to set.
 //
 // For example, item 1 goes from 10 to 7 in a set while n3 is down throughout. The next set starts from 7, and n3 may
 // still have the stale 10. If instead n3 had to be up to date and printed 9, the item is disputed, and the 9 is

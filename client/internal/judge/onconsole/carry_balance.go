@@ -6,12 +6,12 @@ import (
 	"paxbank/client/record"
 )
 
-// This file chooses the balance with which an item (an account) starts the next set, if a console (a student's own
-// program) keeps its balances. The nodes that must be up to date vote with what they have printed. So a wrong balance
-// that they all show fails one set, and is the start of the next.
+// This file chooses the balance with which an item starts the next set, if a console keeps its balances. The nodes that
+// must be up to date vote with what they have printed. So a wrong balance that they all show fails one set, and is the
+// start of the next.
 //
 // For example, n1 and n2 print 7 for item 1, and n3 prints 9. The next set starts from 7. If no such node has printed
-// the item, the balance is taken from the witness: one correct execution of the set that explains the output.
+// the item, the balance is taken from the witness.
 
 // finalBalance returns the balance that an item has in its cluster after a set. It prefers what up-to-date nodes have
 // printed, then what the witness gives, then what the oracle predicts.

@@ -13,9 +13,8 @@ import (
 	"paxbank/internal/topology"
 )
 
-// This file notes what a finished set leaves to the next one, if a console (a student's own program) keeps the balances
-// of its items (accounts) from set to set. It goes by the printed balances, and by the witness: one correct execution
-// of the set that explains the output.
+// This file notes what a finished set leaves to the next one, if a console keeps the balances of its items from set to
+// set. It goes by the printed balances, and by the witness.
 //
 // For example, item 1 starts with 10 and pays 3, and n3 is stopped at some time of the set. The cluster starts the next
 // set with 7. If n3 has printed 10, it is noted as lagging with 10. If it has printed nothing, it is noted with the

@@ -15,10 +15,9 @@ import (
 // moment.
 //
 // For example, a node was stopped at some time of a set whose only transfer was (1, 2, 5), within one cluster. Both
-// items (accounts) began with 10. The node may have 5 for item 1, and it may have 10 for item 2, but not both.
+// items began with 10. The node may have 5 for item 1, and it may have 10 for item 2, but not both.
 //
-// So each earlier set is searched for a witness, a correct execution that explains its output, which also passes
-// through the node's balances.
+// So each earlier set is searched for a witness which also passes through the node's balances.
 
 // maxPastSets is how many earlier sets are searched for an old state.
 const maxPastSets = 12

@@ -9,13 +9,10 @@ import (
 	"paxbank/client/testset"
 )
 
-// This file finds the transfers that may still commit in a later set, if a console (a student's own program) keeps its
-// balances from set to set.
+// This file finds the transfers that may still commit in a later set, if a console keeps its balances from set to set.
 //
 // For example, (1, 2, 5) is sent in set 1 while its cluster has no majority. Set 2 restores the majority, and a new
 // leader finds the transfer. So set 2 may show it as committed, although the transfer is none of its own commands.
-//
-// A witness is one correct execution of a set that explains the output.
 
 // maxPending limits the transfers that later sets have to consider. A bank that leaves out more has stopped executing
 // them.

@@ -9,9 +9,8 @@ import (
 	"paxbank/internal/topology"
 )
 
-// This file chooses the witness whose balances the next set starts from, if a console (a student's own program) keeps
-// its balances. A witness is one correct execution of a set that explains the output. For a verdict any witness will
-// do, but a badly chosen one can make the next set fail.
+// This file chooses the witness whose balances the next set starts from, if a console keeps its balances. For a verdict
+// any witness will do, but a badly chosen one can make the next set fail.
 //
 // For example, a transfer of set 1 had no majority, and may commit in a later set. If the output of set 2 has a witness
 // with that commit and one without, the one without is chosen. The transfer can then still commit in set 3.

@@ -6,9 +6,9 @@ import (
 	"paxbank/client/internal/judge/witness"
 )
 
-// This file counts the transfers that a student's own console program has aborted because an item (an account) was
-// locked. The lenient rules allow such aborts, so a bank that aborts nearly everything would pass. Against that, a
-// course can demand that Rules.MinCommitted percent of the transfers commit.
+// This file counts the transfers that a student's own console program has aborted because an item was locked. The
+// lenient rules allow such aborts, so a bank that aborts nearly everything would pass. Against that, a course can
+// demand that Rules.MinCommitted percent of the transfers commit.
 //
 // The program may print only final balances, so the counts come from ev.Best, one execution that explains the output.
 // Another such execution may commit other transfers. So a transfer is certainly locked out only if it commits in none.

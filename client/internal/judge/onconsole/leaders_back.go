@@ -10,9 +10,9 @@ import (
 	"paxbank/internal/topology"
 )
 
-// This file decides whether a console (a student's own program) has restarted the leaders that a set has stopped with
-// the command LF. Under the lenient rules (record.SemanticsCourse), it may do so when the set has ended, before it
-// prints the balances. The record does not say whether it does, so both are tried.
+// This file decides whether a console has restarted the leaders that a set has stopped with the command LF. Under the
+// lenient rules (record.SemanticsCourse), it may do so when the set has ended, before it prints the balances. The
+// record does not say whether it does, so both are tried.
 //
 // For example, a set has LF and then a transfer, and all three nodes print the new balances. As written, the stopped
 // node cannot have the transfer. With a recovery appended to the set, it can.

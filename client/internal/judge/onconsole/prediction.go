@@ -10,7 +10,7 @@ import (
 )
 
 // This file compares single balances with the prediction of the oracle, which says what a correct bank may show. The
-// balances are those that a console, a student's own program, has printed for items (accounts).
+// balances are those that a console has printed for items.
 //
 // For example, item 1 starts with 10 and pays 3. A node that is up to date must show 7, and one that was stopped on the
 // way may show 7 or 10. Whether several balances fit together is not checked here.

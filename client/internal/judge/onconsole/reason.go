@@ -14,8 +14,8 @@ import (
 	"paxbank/client/record"
 )
 
-// This file chooses the reason to report when no correct execution explains what a console (a student's own program)
-// has printed. It works on one group of items (accounts) that transfers connect, and prefers the simplest reason.
+// This file chooses the reason to report when no correct execution explains what a console has printed. It works on one
+// group of items that transfers connect, and prefers the simplest reason.
 //
 // For example, items 1 and 2 start with 10, and their only transfer is (1, 2, 3). If they end with 7 and 10, the reason
 // is the total. If they end with 7 and 13 but a read has returned 8, the reason is that read.

@@ -7,9 +7,8 @@ import (
 	"paxbank/client/record"
 )
 
-// This file has the result of the search for a witness: one correct execution of a set that explains all that a console
-// (a student's own program) has printed. Items (accounts) that no transfers connect are independent, so each group of
-// connected items has a result of its own.
+// This file has the result of the search for a witness. Items that no transfers connect are independent, so each group
+// of connected items has a result of its own.
 
 // Solution is the result of the search for a witness under one hypothesis about which nodes were stopped.
 type Solution struct {

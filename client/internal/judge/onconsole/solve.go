@@ -9,9 +9,8 @@ import (
 	"paxbank/client/record"
 )
 
-// This file runs the search for a witness: one correct execution of a set that explains all that a console (a student's
-// own program) has printed. The output need not say which node was the leader when the set stopped it. So the search
-// tries one hypothesis about that after the other, and the set passes if any of them has a witness.
+// This file runs the search for a witness. The output need not say which node was the leader when the set stopped it.
+// So the search tries one hypothesis about that after the other, and the set passes if any of them has a witness.
 //
 // For example, a set stops the leader and then commits a transfer, and n1 alone lacks it. The hypothesis that n2 was
 // stopped fails, because n1 would have to have the transfer. The hypothesis that n1 was stopped explains the output.
@@ -66,8 +65,8 @@ func solve(ev *Evidence, budget int) (best *Solution) {
 	return best
 }
 
-// solveUnder searches under one hypothesis for an execution that explains the output. Items (accounts) that transfers
-// link form a group, and each group is searched separately. It subtracts the steps that it took from budget.
+// solveUnder searches under one hypothesis for an execution that explains the output. Items that transfers link form a
+// group, and each group is searched separately. It subtracts the steps that it took from budget.
 func solveUnder(ev *Evidence, h *Hypothesis, budget *int) *Solution {
 	solution := &Solution{
 		Hypothesis: h, comparedBalances: countComparable(ev, h), blocked: findBlockedSides(ev, h),

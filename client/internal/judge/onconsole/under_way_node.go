@@ -8,8 +8,8 @@ import (
 // This file tests the balances that a student's program has printed for one node, taken together: can a correct node
 // have them all at once while the set is still running? The node may be in the middle of a transfer.
 //
-// For example, items (accounts) 1 and 2 of one cluster start with 10, and the set has the transfer (1, 2, 3). The node
-// may show 7 and 10, with the debit but not yet the credit. It may not show 10 and 13.
+// For example, items 1 and 2 of one cluster start with 10, and the set has the transfer (1, 2, 3). The node may show 7
+// and 10, with the debit but not yet the credit. It may not show 10 and 13.
 //
 // The test is a search for an execution in which the debit and the credit of each transfer are separate steps.
 

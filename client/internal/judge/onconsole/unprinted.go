@@ -8,9 +8,8 @@ import (
 	"paxbank/client/record"
 )
 
-// This file deals with the items (accounts) whose balance a console has not printed. A console is a student's own
-// program, and many print only the balances that have changed. So a witness, a correct execution that explains the
-// output, should leave the unprinted items as they were.
+// This file deals with the items whose balance a console has not printed. Many consoles print only the balances that
+// have changed. So a witness should leave the unprinted items as they were.
 //
 // For example, (1, 2, 5) may have been aborted at a lock, and neither item is printed. A witness that aborts the
 // transfer is preferred. If every witness commits it, the balances of items 1 and 2 count as missing.

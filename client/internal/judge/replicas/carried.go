@@ -14,7 +14,7 @@ import (
 // out what the next set has to know of such transfers. There are two kinds:
 //   - (1, 3001, 5) was answered as committed, and then the link between its clusters was cut. The receiver's cluster
 //     may still have the transfer as only prepared.
-//   - (1, 2, 3) got no answer, but item (account) 1 has gone from 10 to 7. The balances prove that it has committed.
+//   - (1, 2, 3) got no answer, but item 1 has gone from 10 to 7. The balances prove that it has committed.
 
 // possiblyUndecided returns the cross-shard transfers that have an outcome, and may still be only prepared in one of
 // their clusters. A fault that comes while the bank is idle leaves no such transfer behind, unless it cuts links.

@@ -9,8 +9,8 @@ import (
 )
 
 // This file turns the balances that a node reports at the end of a test set into input for package states, which
-// searches for an execution of the set's transfers that gives them. The input has the change of each item (account),
-// and bounds for the transfers that the node has, by their positions in the order of sending.
+// searches for an execution of the set's transfers that gives them. The input has the change of each item, and bounds
+// for the transfers that the node has, by their positions in the order of sending.
 //
 // For example, item 1 starts with 10, and n3 shows 7. If n3 was stopped after three of five transfers, the input says
 // that the item has changed by -3, and that n3 has nothing after the third transfer.

@@ -10,8 +10,8 @@ import (
 	"paxbank/client/testset"
 )
 
-// A run consists of test sets, and may keep the balances of the items (accounts) from one set to the next. This file
-// works out what each set then starts from, and writes that into the set's record.
+// A run consists of test sets, and may keep the balances of the items from one set to the next. This file works out
+// what each set then starts from, and writes that into the set's record.
 //
 // For example, item 1 starts with 10, and set 1 commits a transfer of 3 from it while n3 is down. Set 2 then starts
 // with 7 for that item, and its record notes that n3 is outdated and still has 10.

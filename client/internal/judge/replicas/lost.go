@@ -13,9 +13,9 @@ import (
 // This file looks for a committed transfer that a fault has made a cluster lose. After faults, any single node may
 // rightly lag, so checking each node alone would miss that.
 //
-// For example, item (account) 1 starts with 10. The bank answers a transfer of 3 from it as committed, and then a link
-// is cut. No node restarts. At the end, all three nodes of the cluster show 10. Each of them might be the one that
-// lags, but the node that executed the transfer must show 7. So the commit is lost.
+// For example, item 1 starts with 10. The bank answers a transfer of 3 from it as committed, and then a link is cut. No
+// node restarts. At the end, all three nodes of the cluster show 10. Each of them might be the one that lags, but the
+// node that executed the transfer must show 7. So the commit is lost.
 //
 // Nodes report balances, and not transfers. A node therefore lacks a commit if package states finds no execution in
 // which the node has applied that commit and ends with its balances.

@@ -9,8 +9,8 @@ import (
 	"paxbank/client/record"
 )
 
-// A run consists of test sets, and may keep the balances of the items (accounts) from one set to the next. A node that
-// lags may then end a set with balances from an earlier one. This file decides whether its cluster has really had them.
+// A run consists of test sets, and may keep the balances of the items from one set to the next. A node that lags may
+// then end a set with balances from an earlier one. This file decides whether its cluster has really had them.
 //
 // For example, item 1 goes from 10 to 7 in set 1, and from 7 to 2 in set 2. If n3 was down throughout and shows 10, the
 // transfers of set 2 cannot explain that, but the start of set 1 does. A 9 would be a state that the cluster never had.

@@ -15,8 +15,8 @@ import (
 // whatever faults there were. A node that has executed a transfer keeps it until it restarts. Three kinds of answer
 // prove that a node has executed one:
 //   - The answer to the transfer. The sender's cluster answers "committed" only after a node has applied it.
-//   - The reads of its two items (accounts) at the end of the set. They come after the transfer, so the nodes that
-//     execute them must have applied it, unless a cut link keeps the decision from one of them.
+//   - The reads of its two items at the end of the set. They come after the transfer, so the nodes that execute them
+//     must have applied it, unless a cut link keeps the decision from one of them.
 //   - A local read, which a node answers from its own state. If item 1 starts with 10, its only transfer takes 3, and
 //     n2 answers a read with 7, then n2 has applied that transfer.
 //

@@ -10,8 +10,8 @@ import (
 	"paxbank/client/record"
 )
 
-// A run consists of test sets, and may keep the balances of the items (accounts) from one set to the next. This file
-// takes the results of a finished set over into the History, from which the next set starts.
+// A run consists of test sets, and may keep the balances of the items from one set to the next. This file takes the
+// results of a finished set over into the History, from which the next set starts.
 //
 // Normally the next set starts from what the committed transfers give. But a mistake should fail only one set. Suppose
 // that item 1 should end with 7, and all three nodes show 4. The next set then starts from 4. If only n3 shows 4,

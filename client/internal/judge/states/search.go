@@ -9,9 +9,9 @@ import (
 // This file searches for one execution of some transfers that gives several nodes the balances that they show. A node
 // may lag, so it need not have applied every committed transfer.
 //
-// For example, item (account) 1 has sent 3 and then 5, and both transfers have committed. A node on which the item has
-// lost 3 is possible: it has the first transfer and lacks the second. A loss of 5 is impossible if the first transfer
-// had ended before the second began, because the node would have skipped a log entry.
+// For example, item 1 has sent 3 and then 5, and both transfers have committed. A node on which the item has lost 3 is
+// possible: it has the first transfer and lacks the second. A loss of 5 is impossible if the first transfer had ended
+// before the second began, because the node would have skipped a log entry.
 //
 // A transfer is named by its position in the order of sending.
 

@@ -5,8 +5,8 @@
 // its transfers that respects real time. A node has applied a prefix of that order. On top of it, each item may hold
 // one side of a prepared transfer that is undecided.
 //
-// For example, an item (an account) has sent 3, and after the answer 5 more, and both transfers have committed. A node
-// that lags may show a change of 0, -3 or -8, but not -5.
+// For example, an item has sent 3, and after the answer 5 more, and both transfers have committed. A node that lags may
+// show a change of 0, -3 or -8, but not -5.
 //
 // The package knows nothing of orders of sending, rules or kinds of fault. They only decide the bounds of each Node.
 package states
