@@ -117,7 +117,7 @@ func TestNoLeader(t *testing.T) {
 	if !strings.HasPrefix(s.obstacles.obstacle, "No leader in c1, c2: Control.Status of all 6 nodes did not report ready in time, so the run ends.") || !s.obstacles.skipsRestOfSet() {
 		t.Errorf("obstacle %q", s.obstacles.obstacle)
 	}
-	wantWatched(t, s, "without a ready leader")
+	wantStuck(t, s, "without a ready leader")
 	// One that is elected by the first request, or is only late, is enough.
 	s = start()
 	b.SetElecting(false, "n4", "n5", "n6")

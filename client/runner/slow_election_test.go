@@ -91,7 +91,7 @@ func TestASlowElectionCostsNoMidflightTransfer(t *testing.T) {
 	}
 }
 
-func TestWhichRefusalsAreWatchedToTheEnd(t *testing.T) {
+func TestWhichRefusalsGetAWholeStuckCheck(t *testing.T) {
 	for name, tc := range map[string]struct {
 		command testset.Command
 		watched bool
@@ -128,7 +128,7 @@ func TestACourseCanAllowASlowFirstElection(t *testing.T) {
 	}
 }
 
-func TestOnlyADisturbedWatchExcusesLaterRefusals(t *testing.T) {
+func TestOnlyADisturbedStuckCheckExcusesLaterRefusals(t *testing.T) {
 	for _, starved := range []bool{false, true} {
 		s := overdueElection(t, Options{StuckAfter: time.Hour}, 1000)
 		s.limits.addToHistory(map[bool]timeouts.EventKind{false: timeouts.CheckFoundStuck, true: timeouts.CheckInconclusive}[starved])
@@ -139,7 +139,7 @@ func TestOnlyADisturbedWatchExcusesLaterRefusals(t *testing.T) {
 	}
 }
 
-func TestARefusalWaitsForTheWatchOfATimeout(t *testing.T) {
+func TestARefusalWaitsForTheStuckCheckOfATimeout(t *testing.T) {
 	s := overdueElection(t, Options{StuckAfter: time.Hour}, 1000)
 	timedOut := record.Call{Command: transfer(2, 3, 53, 1), Kind: "cross"}
 	refused := timedOut

@@ -11,7 +11,7 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-func TestWhichUnsettledOutcomesAreWatched(t *testing.T) {
+func TestWhichUnsettledOutcomesGetAStuckCheck(t *testing.T) {
 	forgotten := &pb.ResolveReply{Result: pb.Result_RESULT_UNKNOWN, Final: true}
 	underWay := &pb.ResolveReply{Result: pb.Result_RESULT_UNKNOWN}
 	for name, tc := range map[string]struct {

@@ -13,7 +13,7 @@ import (
 	"paxbank/client/testset"
 )
 
-func TestWatchEndsWithTheFirstSuccess(t *testing.T) {
+func TestAStuckCheckEndsWithTheFirstSuccess(t *testing.T) {
 	_, r := bank(t, Options{StuckAfter: time.Hour})
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newParts(&res)
@@ -23,7 +23,7 @@ func TestWatchEndsWithTheFirstSuccess(t *testing.T) {
 	}
 }
 
-func TestWatchThatTimedOutIsNotRepeated(t *testing.T) {
+func TestAStuckCheckThatTimedOutIsNotRepeated(t *testing.T) {
 	_, r := bank(t, Options{StuckAfter: time.Millisecond})
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newParts(&res)
@@ -69,7 +69,7 @@ func TestWhichFollowersHaveToCatchUp(t *testing.T) {
 	}
 }
 
-func TestOnlyHasteShortensWaits(t *testing.T) {
+func TestOnlyShrinkingShortensWaits(t *testing.T) {
 	const hasProblems = true
 	limits := &waitLimits{settings: timeouts.Settings{Deadline: 2 * time.Second}}
 	usual := limits.shortenedIfShrinking(timeouts.Idle, !hasProblems)
@@ -80,7 +80,7 @@ func TestOnlyHasteShortensWaits(t *testing.T) {
 	}
 }
 
-func TestOnlyHasteLeavesAStuckBankUnread(t *testing.T) {
+func TestOnlyShrinkingLeavesAStuckBankUnread(t *testing.T) {
 	_, r := bank(t, Options{})
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	for _, c := range []struct{ hasty, stuck, read bool }{{true, true, false}, {true, false, true}, {false, true, true}} {

@@ -26,8 +26,8 @@ func underWay(t *testing.T, r *Runner) *setParts {
 	return r.newParts(&res)
 }
 
-// wantWatched demands that a watch has timed out. Unless the machine has disturbed it, its problem must contain a text.
-func wantWatched(t *testing.T, s *setParts, text string) {
+// wantStuck demands that a watch has timed out. Unless the machine has disturbed it, its problem must contain a text.
+func wantStuck(t *testing.T, s *setParts, text string) {
 	t.Helper()
 	said := ""
 	for _, p := range s.record.set.Problems {
@@ -40,7 +40,7 @@ func wantWatched(t *testing.T, s *setParts, text string) {
 	}
 }
 
-func TestATransferWithoutAResultIsWatched(t *testing.T) {
+func TestATransferWithoutAResultGetsAStuckCheck(t *testing.T) {
 	for name, plant := range map[string]func(*fakebank.Bank){
 		"silence": func(b *fakebank.Bank) {
 			b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate { return fakebank.Swallow }
@@ -57,7 +57,7 @@ func TestATransferWithoutAResultIsWatched(t *testing.T) {
 			plant(b)
 			s := underWay(t, r)
 			s.batches.run(t.Context(), 1, []testset.Command{transfer(2, 1, 2, 1)})
-			wantWatched(t, s, "line 2 (1, 2, 1)")
+			wantStuck(t, s, "line 2 (1, 2, 1)")
 		})
 	}
 }
@@ -92,12 +92,12 @@ func TestOnlyAFinalAnswerSettlesATransferThatIsAskedAgain(t *testing.T) {
 	}
 }
 
-func TestAReadThatFindsNoLeaderIsWatched(t *testing.T) {
+func TestAReadThatFindsNoLeaderGetsAStuckCheck(t *testing.T) {
 	b, r := bank(t, Options{StuckAfter: time.Millisecond})
 	s := underWay(t, r)
 	b.SetElecting(true, "n1", "n2", "n3")
 	s.batches.run(t.Context(), 1, []testset.Command{read(2, 1)})
-	wantWatched(t, s, "without a ready leader")
+	wantStuck(t, s, "without a ready leader")
 }
 
 func TestALateReadOfTheAuditGetsItsBalance(t *testing.T) {
@@ -130,7 +130,7 @@ func TestWhenACommandMayWaitForALock(t *testing.T) {
 	}
 }
 
-func TestASlowLeaderGetsTheWholeWatchForOneAnswer(t *testing.T) {
+func TestASlowLeaderGetsTheWholeStuckCheckForOneAnswer(t *testing.T) {
 	_, r := bank(t, Options{StuckAfter: time.Hour})
 	var deadlines []time.Duration
 	underWay(t, r).commandChecker.checkAfterTimeout(t.Context(), &record.Call{Command: read(2, 1)}, func(deadline time.Duration) bool {
@@ -160,7 +160,7 @@ func ended(o outcome.Outcome) *send {
 	return s
 }
 
-func TestAResendThatTimedOutIsWatched(t *testing.T) {
+func TestAResendThatTimedOutGetsAStuckCheck(t *testing.T) {
 	b, r := bank(t, Options{StuckAfter: time.Millisecond})
 	b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate { return fakebank.Swallow }
 	f := underWay(t, r)
@@ -171,7 +171,7 @@ func TestAResendThatTimedOutIsWatched(t *testing.T) {
 	}
 	q.sends[0].mustBeAnswered = true
 	f.midflight.resender.checkIgnoredResend(t.Context(), q)
-	wantWatched(t, f, "gave no result for line 2 (1, 2, 1), sent again,")
+	wantStuck(t, f, "gave no result for line 2 (1, 2, 1), sent again,")
 }
 
 func TestOnlyAFinalAbortContradictsACommit(t *testing.T) {
@@ -204,7 +204,7 @@ func TestOnlyAFinalAbortIsSentAgainAfterABarrier(t *testing.T) {
 	}
 }
 
-func TestANodeWithoutAStatusIsWatched(t *testing.T) {
+func TestANodeWithoutAStatusGetsAStuckCheck(t *testing.T) {
 	b, r := bank(t, Options{StuckAfter: time.Millisecond})
 	var deadlocked atomic.Bool
 	b.Reject = func(node, _ string) error {
@@ -221,7 +221,7 @@ func TestANodeWithoutAStatusIsWatched(t *testing.T) {
 	}
 	r.traits.startedByPaxbank = true
 	s.record.addProblems(s.finalChecker.checkUnresponsiveNode(t.Context()))
-	wantWatched(t, s, "the process of n3 was running, but gave no status")
+	wantStuck(t, s, "the process of n3 was running, but gave no status")
 }
 
 func TestATransferWithAFinalAbortIsSentAsANewRequest(t *testing.T) {
