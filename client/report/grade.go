@@ -413,9 +413,29 @@ func (s *Section) text(tables bool) string {
 	return lines(strings.Join(nonEmpty(parts...), "\n\n"), maxOutput+min(again, maxAgain))
 }
 
-// headline returns the heading of a set within its section: "Set 3: fail, 0 of 2 points".
+// title says what the set tests, or is "". It comes from the record, which the view of a hidden set lacks.
+func (s *GradedSet) title() string {
+	if s.Result == nil {
+		return ""
+	}
+	return oneLine(s.Result.Set.Title, maxName)
+}
+
+// titledName returns the name of the section. That of a single set is followed by its title.
+func (s *Section) titledName() string {
+	if len(s.Sets) == 1 && strings.HasSuffix(s.Name, fmt.Sprintf("Set %d", s.Sets[0].Set)) {
+		return strings.Join(nonEmpty(s.Name, s.Sets[0].title()), ": ")
+	}
+	return s.Name
+}
+
+// headline returns the heading of a set within its section: "Set 3 (a leader fails): fail, 0 of 2 points".
 func (s *GradedSet) headline() string {
-	text := fmt.Sprintf("Set %d: %s, %s of %s points", s.Set, s.Verdict, points(s.Score), points(s.MaxScore))
+	text := fmt.Sprintf("Set %d", s.Set)
+	if title := s.title(); title != "" {
+		text += " (" + title + ")"
+	}
+	text += fmt.Sprintf(": %s, %s of %s points", s.Verdict, points(s.Score), points(s.MaxScore))
 	if s.Repeat > 0 {
 		text += fmt.Sprintf(" in run %d", s.Repeat)
 	}

@@ -78,7 +78,7 @@ func Gradescope(w io.Writer, g *Grade) error {
 	for i := range g.Sections {
 		s := &g.Sections[i]
 		t := gradescopeTest{
-			Score: s.Score, MaxScore: s.Max, Status: "failed", Name: oneLine(s.Name, maxName), NameFormat: "text", Number: g.number(i),
+			Score: s.Score, MaxScore: s.Max, Status: "failed", Name: oneLine(s.titledName(), maxName), NameFormat: "text", Number: g.number(i),
 			Output: s.text(true), OutputFormat: "text", Visibility: cmp.Or(s.Visibility, Visible),
 			Tags: names(s.Tags), ExtraData: gradescopeVerdict{s.Verdict, oneLine(s.Setting, maxMessage)},
 		}

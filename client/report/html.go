@@ -213,8 +213,8 @@ func htmlSetOf(s *GradedSet) htmlSet {
 
 func (s *GradedSet) row() htmlRow {
 	var about []string
-	if s.Result != nil && s.Result.Set.Title != "" {
-		about = append(about, oneLine(s.Result.Set.Title, maxName))
+	if title := s.title(); title != "" {
+		about = append(about, title)
 	} else if s.Result != nil {
 		about = append(about, count(ownCommands(s.Result), "command", "commands"))
 	}

@@ -78,7 +78,7 @@ func JUnit(w io.Writer, g *Grade) error {
 
 func (g *Grade) junitSuite(i int) junitSuite {
 	s := &g.Sections[i]
-	out := junitSuite{Name: oneLine(s.Name, maxName), Time: seconds(s.Duration)}
+	out := junitSuite{Name: oneLine(s.titledName(), maxName), Time: seconds(s.Duration)}
 	if !g.Started.IsZero() {
 		out.Timestamp = g.Started.UTC().Format("2006-01-02T15:04:05")
 	}
@@ -90,7 +90,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 	if measured := cmp.Or(s.Setting, g.Setting); measured != "" {
 		out.Properties = append(out.Properties, junitProperty{"setting", oneLine(measured, maxMessage)})
 	}
-	class := out.Name
+	class := oneLine(s.Name, maxName)               // without the title, so that a test keeps its history when that changes
 	if g.Submission == "" && s.TestSet == g.Suite { // every test set has a "Set 1", and readers keep one test of a class and name
 		class = oneLine(s.TestSet, maxName) + ": " + class
 	}
@@ -119,6 +119,9 @@ func (g *Grade) junitSuite(i int) junitSuite {
 		if set.Skipped { // it has no check to report
 			continue
 		}
+		if title := set.title(); title != "" && set.Repeat <= 1 {
+			out.Properties = append(out.Properties, junitProperty{fmt.Sprintf("title of set %d", set.Set), title})
+		}
 		prefix := ""
 		if len(s.Sets) > 1 {
 			prefix = fmt.Sprintf("set %d ", set.Set)
@@ -145,7 +148,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 	// If no check explains the verdict of the section (not run, not built, too slow), add a
 	// test case for the section itself. Otherwise the section would appear to have passed.
 	if !explained {
-		add(out.Name, &junitDefect{Message: oneLine(firstLine(s.Note, s.Output, string(s.Verdict)), maxName), Type: string(s.Verdict), Text: s.text(false)}, s.Verdict)
+		add(s.Name, &junitDefect{Message: oneLine(firstLine(s.Note, s.Output, string(s.Verdict)), maxName), Type: string(s.Verdict), Text: s.text(false)}, s.Verdict)
 	}
 	return out
 }

@@ -22,7 +22,7 @@ func Markdown(w io.Writer, g *Grade) error {
 	}
 	for i := range g.Sections {
 		s := &g.Sections[i]
-		m.heading(2, s.Name)
+		m.heading(2, s.titledName())
 		m.paragraph("**" + s.result() + "**, " + s.points() + " points")
 		if s.Output != "" {
 			m.fence(lines(s.Output, maxOutput))
@@ -99,7 +99,7 @@ func (m *markdown) head(g *Grade) {
 	t := newTable(">#", "Section", "Verdict", ">Points", "Test set", "Note")
 	for i := range g.Sections {
 		s := &g.Sections[i]
-		t.add(g.number(i), s.Name, s.result(), s.points(), s.TestSet, s.brief())
+		t.add(g.number(i), s.titledName(), s.result(), s.points(), s.TestSet, s.brief())
 	}
 	m.table(t)
 	if list := g.measured(); len(list) > 0 {

@@ -25,6 +25,7 @@ func PrintSet(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) e
 		live = "live " + strings.Join(set.Set.Live, " ")
 	}
 	p.printf("\n=== Set %d (line %d): %s ===\n", set.Set.Number, set.Set.Line, live)
+	p.setTitle(set)
 	if set.Skipped {
 		p.printf("skipped\n")
 		return p.err
@@ -63,6 +64,13 @@ func PrintSet(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) e
 	}
 	p.call(func() error { return PrintChecks(w, set, v, opts) })
 	return p.err
+}
+
+// setTitle prints what a set tests, if its file says so.
+func (p *printer) setTitle(set *record.Set) {
+	if set.Set.Title != "" {
+		p.text("Title: ", 7, 7, oneLine(set.Set.Title, maxMessage))
+	}
 }
 
 // optional prints the logs, statuses and locks that opts selects.

@@ -16,6 +16,8 @@ type columnsFound struct {
 	rest  []int
 	roles []role
 	width int // the number of columns with a role; 0: they are recognised by their content
+	// titles is the column with the titles of the sets, or 0.
+	titles table.Column
 	// unnumbered: there is no column for set numbers.
 	unnumbered bool
 }
@@ -26,7 +28,8 @@ func (p *parser) open(data []byte) *table.Scanner {
 	commented := s.CommentedHeader(plainlyHeader)
 	s.Comment = p.comment
 	header, titles := s.Header(headerScore)
-	if header == nil && commented != nil {
+	isRow := header != nil
+	if !isRow && commented != nil {
 		header = commented
 		if !slices.IsSortedFunc(rolesOf(header), byUsualPlace) || slices.Contains(rolesOf(header), failedColumn) {
 			p.diag.Warn(header[0].Place(), "this comment is read as the header")
@@ -42,6 +45,9 @@ func (p *parser) open(data []byte) *table.Scanner {
 		}
 	}
 	p.bind(roles, header, s)
+	if isRow && p.width > 0 {
+		p.bindTitles(roles)
+	}
 	for _, title := range titles {
 		p.skipTitle(title)
 	}

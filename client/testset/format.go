@@ -16,17 +16,23 @@ func (f *File) Format(w io.Writer) error {
 	if slices.ContainsFunc(f.Sets, func(s Set) bool { return s.Contacts != nil }) {
 		header = append(header, "Contact Nodes")
 	}
+	titleColumn := f.needsTitleColumn()
+	if titleColumn {
+		header = append(header, "Title")
+	}
 	out := csv.NewWriter(w)
 	_ = out.Write(header) // Error returns the errors of all writes
 	for i := range f.Sets {
 		s := &f.Sets[i]
-		row := []string{strconv.Itoa(s.Number), "", formatNodes(s.Live), formatNodes(s.Contacts)}
+		row := []string{strconv.Itoa(s.Number), "", formatNodes(s.Live), formatNodes(s.Contacts), ""}
 		add := func(command string) {
 			row[1] = command
 			_ = out.Write(row[:len(header)])
 			clear(row) // only the first row of a set has the other cells
 		}
-		if s.Title != "" {
+		if titleColumn {
+			row[len(header)-1] = s.Title
+		} else if s.Title != "" {
 			add("Title(" + s.Title + ")")
 		}
 		var named *commandChecker // resolves the nodes of commands that each parses again

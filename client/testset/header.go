@@ -158,7 +158,7 @@ func (p *parser) splitTransfer(r []cell) []cell {
 // columns assigns the cells after the command by the roles of their columns.
 func (p *parser) columns(r []cell) row {
 	following := r[len(r)-1].Following()
-	live, failed, contacts := following, following, following
+	live, failed, contacts, title := following, following, following, following
 	for i := 2; i < len(r); i++ {
 		c := r[i]
 		if c.Text == "" || c.IsUnreadable() {
@@ -187,10 +187,14 @@ func (p *parser) columns(r []cell) row {
 				p.diag.Warn(c.Place(), "%s is read as contact nodes, as no header names this column", c.Text)
 			}
 		case noteColumn, unknownColumn:
+			if p.hasTitles(i) && r[0].Text != "" { // in later rows of a set it is a note
+				title = c
+				continue
+			}
 			p.note(i, c, filled(r) == 1 || r[1].Text == "" && isCommand(c.Text))
 		}
 	}
-	return row{r[0], r[1], live, failed, contacts}
+	return row{r[0], r[1], live, failed, contacts, title}
 }
 
 // roleFor returns the role of a column in the header.

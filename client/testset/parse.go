@@ -16,7 +16,7 @@ import (
 const MaxCommands = 5_000_000
 
 // row is a row of a test set.
-type row struct{ Set, Command, Live, Failed, Contacts cell }
+type row struct{ Set, Command, Live, Failed, Contacts, Title cell }
 
 // MaxSets limits the sets of a file for the same reason.
 const MaxSets = 20_000
@@ -104,6 +104,8 @@ type parser struct {
 	firstOrphan   place // of the first command before the first set
 	numbered      bool  // there is a set number
 	gaps          bool  // blank rows separate commands
+	// titledByColumn: the title of the current set is not from a Title(…).
+	titledByColumn bool
 	// lastFault has the latest F or R of each node in the set, and lists those of the row that they must explain.
 	lastFault map[string]Kind
 	lists     []laterList
@@ -180,6 +182,7 @@ func (p *parser) row(r row) {
 	if r.Contacts.Text != "" {
 		p.contactCell(r.Contacts)
 	}
+	p.titleCell(r.Title)
 	p.acceptLists() // a list may show the nodes before the commands of its row, or after them
 	if r.Command.Text != "" && !r.Command.IsUnreadable() {
 		p.commandCell(r.Command)
@@ -347,11 +350,7 @@ func (p piece) commands() iter.Seq[piece] {
 
 func (p *parser) add(cmd Command) {
 	if cmd.Kind == titleKind {
-		if set := p.current(); set != nil && set.Title != "" {
-			p.cellDiag.Error(place{Line: cmd.Line, Column: cmd.Column}, "set %d has a title already", set.Number)
-		} else if set != nil {
-			set.Title = cmd.Text
-		}
+		p.titleCommand(&cmd)
 		return
 	}
 	p.commands++

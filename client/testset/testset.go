@@ -130,7 +130,7 @@ type Set struct {
 	// the start. nil means none.
 	Contacts []string
 	Commands []Command
-	// Title says what the set is about; "" if it has no Title(…).
+	// Title says what the set is about; it comes from a column of titles or from Title(…), and may be "".
 	Title string
 	// SafetyOnly: the course lets transfers stay blocked after mid-flight faults.
 	SafetyOnly bool
@@ -179,6 +179,9 @@ type File struct {
 
 	// HeaderLine is the line of the header, or 0 if there is none.
 	HeaderLine int
+	// TitleColumn is the column with the titles of the sets, from 1, or 0 if there is none. TitleHeading is its name.
+	TitleColumn  int
+	TitleHeading string
 
 	// TooLarge: reading ended at a limit, and the error says so.
 	TooLarge bool

@@ -49,13 +49,13 @@ func transfer(c, k int) (from, to, amount int) {
 
 func write(w io.Writer) error {
 	b := bufio.NewWriter(w)
-	fmt.Fprintln(b, "Set Number,Transactions,Live Nodes")
-	set, live := "1", `"[n1, n2, n3, n4, n5, n6, n7, n8, n9]"`
+	fmt.Fprintln(b, "Set Number,Transactions,Live Nodes,Title")
+	set, live, title := "1", `"[n1, n2, n3, n4, n5, n6, n7, n8, n9]"`, "30000 transfers within clusters"
 	for k := range perCluster {
 		for c := range clusters {
 			from, to, amount := transfer(c, k)
-			fmt.Fprintf(b, "%s,\"(%d, %d, %d)\",%s\n", set, from, to, amount, live)
-			set, live = "", ""
+			fmt.Fprintf(b, "%s,\"(%d, %d, %d)\",%s,%s\n", set, from, to, amount, live, title)
+			set, live, title = "", "", ""
 		}
 	}
 	return b.Flush()

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"unicode/utf16"
 
+	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/testset"
 )
 
@@ -100,6 +101,34 @@ func TestConventionsStayAndOddOnesAreNamed(t *testing.T) {
 	}
 }
 
+func TestAConsoleGetsNoTitles(t *testing.T) {
+	last := replacing("Nodes\n", "Nodes,Title\n", "n2]\"\n", "n2]\",\"a \"\"long\"\" one, é\"\n", "n3]\"\n", "n3]\",short\n", ",\n", ",,\n")(plain)
+	inColumn := []string{
+		last,
+		inUTF16(last),
+		replacing(",,\n", ",\n")(last),
+		replacing("Number,", "Number,Name,", "\n1,", "\n1,é,", "\n2,", "\n2,\"b, c\",", "\n,", "\n,,")(plain),
+		replacing("Set Number", "Description,Set Number", "\n1,", "\na,1,", "\n2,", "\nb,2,", "\n,", "\n,,")(plain),
+	}
+	for _, text := range inColumn {
+		file := parsed(t, text)
+		once := dialect.WithoutTitleColumn(file, []byte(text))
+		if got := string(dialect.WithoutTitleColumn(file, once)); got != plain || string(once) != plain {
+			t.Errorf("%q became %q", text, got)
+		}
+	}
+
+	for _, text := range append(inColumn,
+		replacing("short", "\"two\nlines\"")(last),
+		replacing(",F(n2),", ",Title(a follower),\n,F(n2),")(plain),
+		replacing(`2,"(21, 22, 4)","[n1, n3]"`, "2,Title(a read),\"[n1, n3]\"\n,\"(21, 22, 4)\",")(plain),
+	) {
+		if got := string(Compact(Mend(parsed(t, text), []byte(text)))); got != plain {
+			t.Errorf("%q became %q", text, got)
+		}
+	}
+}
+
 func TestDifferencesInForm(t *testing.T) {
 	_, headless, _ := strings.Cut(plain, "\n")
 	for own, want := range map[string][]string{
@@ -126,6 +155,10 @@ func FuzzMend(f *testing.F) {
 		mended := Mend(file, []byte(text))
 		Oddities(file, mended)
 		var before, after strings.Builder
+		file.TitleColumn = 0
+		for i := range file.Sets {
+			file.Sets[i].Title = ""
+		}
 		_ = file.Format(&before)
 		_ = parsed(t, string(Compact(mended))).Format(&after)
 		if before.String() != after.String() {

@@ -11,17 +11,19 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/internal/reading/table"
 	"paxbank/client/testset"
 )
 
 // Mend returns the text of a parsed test set in UTF-8, with one kind of line end, rows of equal length, even blanks, and
-// nothing but its header and its sets. Every row stays on its line, so what is dropped leaves an empty one; see Compact. A
-// file that is no CSV even then stays as it is.
+// nothing but its header and its sets, without titles. Every row stays on its line, so what is dropped leaves an empty
+// one; see Compact. A file that is no CSV even then stays as it is.
 func Mend(file *testset.File, data []byte) []byte {
-	scanner := table.Open(data, unheard{}, func([]table.Cell) bool { return true })
+	data = dialect.WithoutTitleColumn(file, data)
+	scanner := table.Open(data, table.Unheard{}, func([]table.Cell) bool { return true })
 	lines := strings.Split(strings.ReplaceAll(scanner.Text(), "\r\n", "\n"), "\n")
-	rows := rowsOf(file, scanner)
+	rows := withoutTitleRows(rowsOf(file, scanner))
 	if rows == nil {
 		return data
 	}
@@ -101,9 +103,3 @@ func written(row []table.Cell, width int, delimiter byte) string {
 	}
 	return strings.Join(cells[:width], string(delimiter))
 }
-
-// unheard drops the messages about a file, which were given when it was parsed.
-type unheard struct{}
-
-func (unheard) Error(table.Place, string, ...any) {}
-func (unheard) Warn(table.Place, string, ...any)  {}

@@ -15,7 +15,7 @@ var role = regexp.MustCompile(`(?i)[\w-]+\.(leader|follower\d*s?)\b`)
 func nameNodes(file *testset.File, lines []string) {
 	for i := range file.Sets {
 		for _, c := range file.Sets[i].Commands {
-			if c.Role && c.Node != "" {
+			if c.Role && c.Node != "" && role.MatchString(lines[c.Line-1]) {
 				line := &lines[c.Line-1]
 				*line = strings.Replace(*line, role.FindString(*line), c.Node, 1)
 			}

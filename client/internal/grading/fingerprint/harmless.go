@@ -61,7 +61,7 @@ func (f Fingerprint) asRun(r *score.SectionResult) *Fingerprint {
 }
 
 // Adopt prepares a stored result for comparisons. It records what release 0.6.0 has not, as long as that is
-// unchanged, and it takes over files of the test set that differ only in their comments.
+// unchanged, and it takes over files of the test set that differ only in their comments or titles.
 func (s Suite) Adopt(r *score.SectionResult, sec *suite.Section) {
 	if r == nil || r.Fingerprint == nil {
 		return

@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/plan"
 )
 
@@ -18,7 +19,7 @@ import (
 // expected file: the runs do not depend on it.
 func HashInputs(p *plan.Plan) string { return hashInputs(p, false) }
 
-// hashInputs leaves out the comments and the layout of the YAML files if only their gist is wanted.
+// hashInputs leaves out a column of titles, and the comments and the layout of the YAML files, if only the gist is wanted.
 func hashInputs(p *plan.Plan, gist bool) string {
 	sum := sha256.New()
 	for _, in := range p.Inputs {
@@ -27,6 +28,9 @@ func hashInputs(p *plan.Plan, gist bool) string {
 		}
 		if gist && strings.HasSuffix(in.Name, ".yaml") {
 			in.Data = []byte(Gist(string(in.Data), ""))
+		}
+		if gist && in.Name == plan.TestSetInput {
+			in.Data = dialect.WithoutTitleColumn(p.File, in.Data)
 		}
 		fmt.Fprintf(sum, "%q %d\n", in.Name, len(in.Data))
 		sum.Write(in.Data)

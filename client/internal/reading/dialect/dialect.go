@@ -38,8 +38,9 @@ var (
 // place stands for the item or the number of the node in a template.
 const place = "{}"
 
-// Of returns the dialect of a file, which was parsed from text.
+// Of returns the dialect of a file, which was parsed from text. Its titles would be wrong for other sets, and are left out.
 func Of(file *testset.File, text string) Dialect {
+	text = string(WithoutTitleColumn(file, []byte(text)))
 	d := Dialect{newline: "\n", Own: true, faults: map[testset.Kind]string{}}
 	if strings.Contains(text, "\r\n") {
 		d.newline = "\r\n"

@@ -1,0 +1,77 @@
+package testset
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/reading/table"
+)
+
+// titleHeadings name a column with the titles of the sets. If a file has several, the first of this list counts.
+var titleHeadings = []*regexp.Regexp{
+	regexp.MustCompile(`^(?:set |test |case )*title$`),
+	regexp.MustCompile(`^(?:set |test |case )*name$`),
+	regexp.MustCompile(`^(?:set |test |case )*description$`),
+}
+
+// bindTitles finds the column that has the titles of the sets. It must have no other role.
+func (p *parser) bindTitles(roles []role) {
+	for _, heading := range titleHeadings {
+		for i, c := range p.header {
+			isFree := roles[i] == byContent || roles[i] == noteColumn
+			if isFree && heading.MatchString(table.Words(c.Text)) {
+				p.titles = table.Column(i + 1)
+				p.file.TitleColumn, p.file.TitleHeading = i+1, c.Text
+				return
+			}
+		}
+	}
+}
+
+// hasTitles reports whether position i of a row in the usual order is the column of the titles.
+func (p *parser) hasTitles(i int) bool {
+	const before = 2 // the set number and the command
+	return i-before < len(p.rest) && table.Column(p.rest[i-before]+1) == p.titles
+}
+
+// titleCell gives the current set its title, unless it has one. A description may be long, so it is cut and not refused.
+func (p *parser) titleCell(c cell) {
+	set := p.current()
+	if c.Text == "" || set == nil || set.Title != "" {
+		return
+	}
+
+	set.Title, p.titledByColumn = strings.Join(strings.Fields(c.Text), " "), true
+	if len(set.Title) > maxTitle {
+		set.Title = strings.ToValidUTF8(set.Title[:maxTitle-len("…")], "") + "…"
+	}
+}
+
+// titleCommand gives the current set the title of a Title(…), which wins over that of a column.
+func (p *parser) titleCommand(cmd *Command) {
+	switch set := p.current(); {
+	case set == nil:
+	case set.Title != "" && !p.titledByColumn:
+		p.cellDiag.Error(place{Line: cmd.Line, Column: cmd.Column}, "set %d has a title already", set.Number)
+	default:
+		set.Title, p.titledByColumn = cmd.Text, false
+	}
+}
+
+// needsTitleColumn reports whether Format writes the titles into a column. Title(…) cannot hold every text.
+func (f *File) needsTitleColumn() bool {
+	breaksCommand := func(s Set) bool { return !fitsCommand(s.Title) }
+	return f.TitleColumn > 0 || slices.ContainsFunc(f.Sets, breaksCommand)
+}
+
+// fitsCommand reports whether Title(…) gives a title back as it is.
+func fitsCommand(title string) bool {
+	if title == "" {
+		return true
+	}
+	p := newParser("", Layout{})
+	p.file.Sets = []Set{{}}
+	p.commandCell(cell{Line: 1, Column: 1, Text: "Title(" + title + ")"})
+	return p.file.Sets[0].Title == title
+}
