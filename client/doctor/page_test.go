@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -116,6 +117,28 @@ func TestVerdicts(t *testing.T) {
 		}
 		if r.Sound() != c.sound || first != c.advice {
 			t.Errorf("%s: sound %t, advice %q", c.name, r.Sound(), r.Advice)
+		}
+	}
+}
+
+func TestTheReportEndsWithTheNextThingToBuild(t *testing.T) {
+	for want, findings := range map[string]map[id]Result{
+		"Nothing is left to build. The command explore searches for rarer mistakes.\n":              nil,
+		"All that a run needs is there. If you want more, build Inspect.Locks.\n":                   {locks: Missing},
+		"Next, find out why some checks were not tried; the reasons are above.\n":                   {resets: NotTried},
+		"Next is step 1: build Inspect.Database.\nThen test it: paxbank run steps/1-one-node.csv\n": {database: Missing},
+		"forgets nothing.\nThen test it: paxbank run steps/3-restart.csv --fault kill\n":            {crosses: Wrong, restarts: Wrong},
+	} {
+		s := &suite{findings: map[id]*Finding{}, Options: Options{Steps: "steps"}}
+		for _, p := range probes {
+			s.findings[p.id] = &Finding{Result: cmp.Or(findings[p.id], OK)}
+		}
+		var out strings.Builder
+		if err := s.report().Print(&out); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.ReplaceAll(out.String(), "\n  ", " "); !strings.HasSuffix(got, want) {
+			t.Errorf("the report does not end with %q:\n%s", want, got)
 		}
 	}
 }

@@ -16,9 +16,6 @@ import (
 	"paxbank/docs"
 )
 
-// shownAdvice is the number of steps that are printed.
-const shownAdvice = 5
-
 // Print writes one result: a line, and for a wrong one what was wanted and found. It is
 // called for each as soon as it is final, since the whole takes a while. Probes that were
 // not tried, and optional calls that are missing, are left to the end: Report.Print.
@@ -29,10 +26,10 @@ func (f *Finding) Print(w io.Writer) error {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%-10s  %s, %s\n", f.Result, f.Call, f.Probe)
 	if f.Result != OK {
-		detail := func(name, text string) { fmt.Fprintf(&b, "%12s%-5s %s\n", "", name, hanging(text, 18)) }
+		detail := func(name, text string) { fmt.Fprintf(&b, "%12s%-6s %s\n", "", name, hanging(text, 19)) }
 		detail("want", f.Want)
 		detail("got", f.Got)
-		detail("cost", f.Cost)
+		detail("effect", f.Cost)
 		if f.Whose != "" {
 			detail("whose", f.Whose)
 		}
@@ -59,15 +56,6 @@ func hanging(text string, indent int) string {
 		lines = append(lines, filled)
 	}
 	return strings.Join(lines, "\n"+strings.Repeat(" ", indent))
-}
-
-// levelNames say what the calls of each level are for.
-var levelNames = map[int]string{0: "Transfers and reads", 1: "Failures and balances", 2: "Optional calls"}
-
-// explained returns the verdict with the purpose of the level in the place of its short name.
-func (l Level) explained() string {
-	state := strings.TrimLeft(strings.TrimPrefix(l.Verdict, fmt.Sprintf("L%d", l.Level)), ": ")
-	return fmt.Sprintf("%s (level %d): %s", levelNames[l.Level], l.Level, state)
 }
 
 // rest lists the results that Finding.Print leaves out: by reason, since most have the same.
@@ -101,23 +89,31 @@ func (r *Report) rest(b *strings.Builder) {
 	}
 }
 
-// Print writes what is left after all results, the levels and the next steps.
+// tally counts the checks that were made: "24 of 29 checks passed."
+func (r *Report) tally() string {
+	passed, made := 0, 0
+	for i := range r.Findings {
+		switch f := &r.Findings[i]; {
+		case f.Result == OK:
+			passed++
+			made++
+		case f.Result != NotHere && !f.notGraded():
+			made++
+		}
+	}
+	return fmt.Sprintf("%d of %d checks passed.", passed, made)
+}
+
+// Print writes what is left after all results, their number, and the next thing to build.
 func (r *Report) Print(w io.Writer) error {
 	var b strings.Builder
 	r.rest(&b)
-	b.WriteString("\n")
-	for _, l := range r.Levels {
-		b.WriteString(hanging(l.explained(), 2) + "\n")
+	fmt.Fprintf(&b, "\n%s\n", r.tally())
+	if r.next.sentence != "" {
+		b.WriteString(hanging(r.next.sentence, 2) + "\n")
 	}
-	if len(r.Advice) > 0 {
-		b.WriteString("\nBuild next:\n")
-		for i, a := range r.Advice {
-			if i == shownAdvice {
-				fmt.Fprintf(&b, " … and %d more\n", len(r.Advice)-i)
-				break
-			}
-			fmt.Fprintf(&b, " %d. %s\n", i+1, hanging(a, 4))
-		}
+	if r.next.command != "" { // not wrapped, so that it can be pasted
+		fmt.Fprintf(&b, "Then test it: %s\n", r.next.command)
 	}
 	_, err := io.WriteString(w, b.String())
 	return err

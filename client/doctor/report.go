@@ -51,6 +51,8 @@ type Report struct {
 	Levels   []Level   `json:"levels"`
 	// Advice lists the next steps, the most important one first.
 	Advice []string `json:"advice"`
+
+	next nextThing
 }
 
 // Sound reports whether all calls of L0 and L1 behave as specified.
@@ -174,8 +176,14 @@ func (r *Report) advise(bank *topology.Topology, o *Options) {
 		items := bank.Items.Ranges
 		r.Advice = append(r.Advice, fmt.Sprintf("describe your bank, which seems to have other items than this one (%d clusters, items %d to %d): --course, or --clusters, --nodes-per-cluster and --items",
 			len(bank.Clusters), items[0].First, items[len(items)-1].Last))
+		r.next = nextThing{sentence: "Next, " + r.Advice[0] + "."}
 	}
-	for _, t := range r.tasks() {
+
+	tasks := r.tasks()
+	if len(r.Advice) == 0 {
+		r.next = r.nextOf(tasks, o)
+	}
+	for _, t := range tasks {
 		r.Advice = append(r.Advice, t.advice(o))
 	}
 }

@@ -100,11 +100,12 @@ var consoleStages = map[string]string{
 	"with a wrong": `while printf 'bank> ' && read line; do echo "n1: 77 $(tell)"; done`,
 }
 
-// hiddenSet returns a test set, and the numbers that only it has.
+// hiddenSet returns a test set, and the numbers that only it has. Its titles have some of them too.
 func hiddenSet(r *rand.Rand) (text string, items []string) {
+	text = "Set Number,Transactions,Live Nodes,Title\n"
 	for set := 1; set <= 2; set++ {
 		from, to := strconv.Itoa(700_000+r.IntN(99_999)), strconv.Itoa(800_000+r.IntN(99_999))
-		text += fmt.Sprintf("%d,\"(%s, %s, %d)\",\n", set, from, to, 1+r.IntN(5))
+		text += fmt.Sprintf("%d,\"(%s, %s, %d)\",,from %[2]s\n", set, from, to, 1+r.IntN(5))
 		items = append(items, from, to)
 	}
 	return text, items

@@ -40,6 +40,7 @@ func (s *Screen) Advise(run *record.Run, rv *judge.RunVerdict, repeat func(v *ju
 		draft := *s
 		draft.w = Fit(&text, columns)
 		draft.firstMistake(run, rv, repeat, size)
+		draft.explore(run, rv)
 		draft.printf("Report: %s\n", file)
 
 		if linesOnScreen(text.String(), columns) <= adviceLines {
@@ -64,14 +65,11 @@ func linesOnScreen(text string, columns int) int {
 
 // firstMistake prints the set to begin with: its first cause, the history of a wrong item, and the next commands.
 func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, size statementSize) {
-	i := judge.Clearest(rv.Sets)
+	i := setToBeginWith(run, rv)
 	if i < 0 {
 		return
 	}
 	set, v := &run.Sets[i], &rv.Sets[i]
-	if run.Interrupted && v.Verdict != judge.Fail {
-		return
-	}
 	if onlyRowsAreWrong(v) {
 		s.correctRows(v)
 		return
@@ -91,7 +89,11 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 	} else {
 		s.causeTitle(v)
 	}
+	s.deadlineHint(set, v)
 	s.clearestStatement(v, size)
+	if mistakes := mistakesOf(rv.Sets, i); mistakes != nil {
+		s.alsoIn(mistakes[0])
+	}
 
 	s.printf("Run this set again: %s\n", safe(oneLine(repeat(v), maxMessage)))
 	if s.Shrink == nil || !breaksRules(v) || len(set.Set.Commands) < longSet {
@@ -99,6 +101,14 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 	}
 	if command := s.Shrink(v); command != "" {
 		s.printf("Find a smaller set that fails: %s\n", safe(oneLine(command, maxMessage)))
+	}
+}
+
+// explore tells a bank that has passed how to look for the mistakes that its sets do not show.
+func (s *Screen) explore(run *record.Run, rv *judge.RunVerdict) {
+	passedAll := rv.Verdict == judge.Pass && !run.Interrupted
+	if s.Explore != "" && passedAll && !s.Quiet {
+		s.printf("These few sets can miss a mistake. To try random ones:\n  %s\n", safe(oneLine(s.Explore, maxMessage)))
 	}
 }
 

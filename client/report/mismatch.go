@@ -18,34 +18,22 @@ func isMismatch(c judge.Check) bool {
 	return c.Source == judge.SourceExpected && c.Verdict != judge.Pass
 }
 
-// furtherMismatches leaves out the rows that the causes of their sets have quoted.
-func (p *printer) furtherMismatches(file string, sets []judge.SetVerdict) {
-	title, rest := "Missed rows", rowTable(untold(sets), isMismatch)
-	if len(rest.rows) < len(rowTable(sets, isMismatch).rows) {
-		title = "Further missed rows"
-	}
-	p.titled(title+" of "+file, rest)
-}
+// untold returns the verdicts without the checks that some mistakes quote.
+func untold(sets []judge.SetVerdict, mistakes []*told) []judge.SetVerdict {
+	rest := slices.Clone(sets)
+	for _, m := range mistakes {
+		v := &sets[m.set]
+		evidence := Findings(v)[m.cause].Evidence
+		rows := rowsOfCause(v, m.cause)
+		inFull := rows[:min(len(rows), maxMissedRows)]
 
-// untold returns the verdicts without the checks that a Screen has printed below their sets.
-func untold(sets []judge.SetVerdict) []judge.SetVerdict {
-	sets = slices.Clone(sets)
-	for i := range sets {
-		findings := Findings(&sets[i])
-		printed := findings[:min(len(findings), maxCauses)]
-		var inFull []*judge.Check
-		for k := range printed {
-			rows := rowsOfCause(&sets[i], k)
-			inFull = append(inFull, rows[:min(len(rows), maxMissedRows)]...)
-		}
-
-		sets[i].Checks = slices.DeleteFunc(slices.Clone(sets[i].Checks), func(c judge.Check) bool {
-			quotes := func(f Finding) bool { return c.Message != "" && strings.Contains(f.Evidence, c.Message) }
+		rest[m.set].Checks = slices.DeleteFunc(slices.Clone(rest[m.set].Checks), func(c judge.Check) bool {
+			isQuoted := c.Message != "" && strings.Contains(evidence, c.Message)
 			same := func(row *judge.Check) bool { return row.ExpectedLine == c.ExpectedLine }
-			return slices.ContainsFunc(printed, quotes) || slices.ContainsFunc(inFull, same)
+			return isQuoted || slices.ContainsFunc(inFull, same)
 		})
 	}
-	return sets
+	return rest
 }
 
 func isExcused(c judge.Check) bool { return c.Excused }

@@ -72,7 +72,7 @@ func (p *printer) missedRows(v *judge.SetVerdict, i int) bool {
 		p.missedRow(c)
 	}
 	if more := len(rows) - maxMissedRows; more > 0 {
-		p.printf("  %s missed too.\n", count(more, "more row was", "more rows were"))
+		p.printf("  %s not match.\n", count(more, "more row does", "more rows do"))
 	}
 	return len(rows) > 0
 }
@@ -101,12 +101,7 @@ func (p *printer) missedRow(c *judge.Check) {
 
 // correctRows ends a run whose first set to look at has only wrong rows. Running that set again would not help.
 func (s *Screen) correctRows(v *judge.SetVerdict) {
-	s.text("", 0, 2, fmt.Sprintf("In set %d the bank is right, and the expected file is wrong:", v.Set))
-	wrong := notPassed(v.Checks)
-	s.missedRow(wrong[0])
-	if more := len(wrong) - 1; more > 0 {
-		s.printf("  %s wrong too.\n", count(more, "more row of this set is", "more rows of this set are"))
-	}
+	s.cause(v, 0)
 	if s.Remedy != nil {
 		s.printf("%s\n", safe(lines(s.Remedy(), maxMessage)))
 	} else if s.Update != "" {

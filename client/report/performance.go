@@ -18,7 +18,7 @@ import (
 const mostlyWaiting = "mostly measures the wait for a failed node or a timeout, not the bank's speed"
 
 // overlapped is said of figures that other copies of the bank have influenced.
-const overlapped = "some sets ran at the same time, on extra nodes; --no-overlap measures each set alone"
+const overlapped = "some sets ran in parallel on copies of the bank; --no-overlap measures each set alone"
 
 // widePerformance is the width from which the tables have the column p95. It is fixed, so that the
 // column does not come and go with the figures.
@@ -91,20 +91,12 @@ func (p *printer) performance(run *record.Run, group int) {
 	marked := slices.ContainsFunc(rows, func(r speedRow) bool { return r.measured.MostlyWaiting() })
 	unanswered := whole.All.Latency().Unanswered
 	others := otherOutcomes(whole.Outcomes)
-	p.footnote(others != "", "Did not succeed, and not counted in the throughput: "+others+
-		". That need not be a mistake of the bank")
+	p.footnote(partlyHealthy, `"healthy" counts only the commands that met no outage`)
+	p.footnote(others != "", `"Succeeded" and "Throughput" leave out `+others)
 	p.footnote(marked, "* Mostly time spent waiting for a failed node or a timeout")
 	p.footnote(unanswered > 0, "> At least this long: "+count(unanswered, "command had", "commands had")+" no answer")
 	p.footnote(whole.Shared, sentence(overlapped))
 	p.failovers(speed.Failovers("", run.Sets...).Latency())
-
-	switch {
-	case partlyHealthy:
-		p.footnote(true, `For the speed of this run, quote the row "healthy". It counts only the commands `+
-			"whose clusters had a leader and a majority all the time. The command bench measures the peak throughput")
-	case len(rows) > 1 && !whole.MostlyWaiting():
-		p.footnote(true, `For the speed of this run, quote the row "all". The command bench measures the peak throughput`)
-	}
 }
 
 // setRows returns a row for each group of sets that sent commands. whole is the speed of all sets.
@@ -172,7 +164,7 @@ func (p *printer) failovers(times speed.Latency) {
 	if times.Count > 1 {
 		text = fmt.Sprintf("%d times, %s on average, longest %s", times.Count, micros(times.Mean), micros(times.Max))
 	}
-	p.footnote(times.Count > 0, "Failover (time without a working leader): "+text)
+	p.footnote(times.Count > 0, "Failover (time without a leader or a majority): "+text)
 	p.footnote(times.Unanswered > 0, "The true time is longer: paxbank stopped timing before a new leader worked")
 }
 

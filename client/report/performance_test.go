@@ -71,7 +71,7 @@ func TestPerformanceHasNoRowThatRepeatsAnother(t *testing.T) {
 		for _, row := range regexp.MustCompile(`(?m)^ *(.*?) +\| +\d+/\d+ `).FindAllStringSubmatch(out.String(), -1) {
 			names = append(names, row[1])
 		}
-		advised := strings.Contains(out.String(), `quote the row "healthy"`)
+		advised := strings.Contains(out.String(), `"healthy" counts only`)
 		if strings.Join(names, ", ") != want || advised != slices.Contains(names, "healthy") {
 			t.Errorf("want the rows %s, got\n%s", want, &out)
 		}
@@ -172,7 +172,7 @@ func TestOverlappedSetsAreMarkedEverywhere(t *testing.T) {
 		run, verdicts := sampleRun(t)
 		run.Sets[0].Overlapped = beside
 		for _, f := range files("", run, verdicts, nil) {
-			mark, shows := map[string]string{"summary.txt": "ran at the same time", HTMLFile: "ran at the same time", SummaryFile: `"overlapped"`, "performance.csv": ",2,true"}[f.name]
+			mark, shows := map[string]string{"summary.txt": "ran in parallel", HTMLFile: "ran in parallel", SummaryFile: `"overlapped"`, "performance.csv": ",2,true"}[f.name]
 			var out strings.Builder
 			if err := f.write(&out); err != nil || shows && strings.Contains(out.String(), mark) != beside {
 				t.Errorf("overlapped %t: %s is wrong about %s (%v)", beside, f.name, mark, err)

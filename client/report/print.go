@@ -272,7 +272,9 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 	if len(bad) > 0 {
 		p.title("Checks that did not pass")
 	}
+	sources := map[string]bool{}
 	for _, c := range bad {
+		sources[c.Source] = true
 		p.printf("%-7s  %s %s", opts.paint(c.Verdict), c.Source, c.Check)
 		if c.Target != "" {
 			p.printf(" %s", c.Target)
@@ -287,8 +289,7 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 		p.printf("\n")
 		p.message(c.Message)
 	}
-	p.footnote(len(bad) > 0, "The second word is the source of a check. oracle: what the commands of the test set must give. "+
-		"invariant: a rule that holds in every run. expected: a row of the expected file")
+	p.explain("The second word is the source of a check", sourceTerms, sources)
 	printRemarks(p, v)
 	if len(v.NotJudged) > 0 {
 		p.title("Not judged")
@@ -379,7 +380,9 @@ func PrintRun(w io.Writer, run *record.Run, rv *judge.RunVerdict, opts Options) 
 	if len(run.Sets) > 0 {
 		p.table(t)
 	}
-	p.performance(run, 1)
+	if len(run.Sets) > 1 { // PrintSet has that of a single set
+		p.performance(run, 1)
+	}
 	p.mismatches("the expected file", rv.Sets)
 	p.excused(rv.Sets)
 	if run.NodesFailed != "" {

@@ -16,8 +16,8 @@ import (
 	"paxbank/client/record"
 )
 
-// Screen prints a run while it is in progress: a line for each set, below it why a set did not
-// pass, and after the last set the tables of one set, the performance of all, and the verdict.
+// Screen prints a run while it is in progress: a line for each set, and after the last set the
+// tables of one set, the performance of all, the mistakes and the verdict.
 type Screen struct {
 	// Waited is the time for the last line, which End prints. If it is 0, that is the time up to the end of the last set.
 	Waited time.Duration
@@ -27,6 +27,8 @@ type Screen struct {
 	Reference bool
 	// Shrink returns the command that shrinks a set, or "" if there is none. It may be nil.
 	Shrink func(v *judge.SetVerdict) string
+	// Explore is the command that runs random sets like those of the run, or "".
+	Explore string
 	// Update is the command that corrects the expected file, or "".
 	Update string
 	// Partial says that the run has only some sets of its file, so that its pass is not one of the file.
@@ -41,9 +43,9 @@ type Screen struct {
 	// too. passed are those that were not printed yet.
 	group  int
 	passed []line
-	label  int               // width of the first column
-	said   map[int][]Finding // by number of a set that has ended
-	headed bool              // the names of the columns were printed
+	label  int  // width of the first column
+	ended  int  // sets so far
+	headed bool // the names of the columns were printed
 }
 
 // line is what Screen prints about a set.
@@ -62,12 +64,9 @@ type line struct {
 // screenSets is the number of sets above which passing sets share lines.
 const screenSets = 30
 
-// maxCauses is the number of causes that are printed for a set.
-const maxCauses = 3
-
 // NewScreen returns a Screen for a run of p. w should be a writer of Fit.
 func NewScreen(w io.Writer, p *plan.Plan, opts Options) *Screen {
-	s := &Screen{said: map[int][]Finding{}, printer: printer{w: w}, opts: opts, plan: p, group: 1}
+	s := &Screen{printer: printer{w: w}, opts: opts, plan: p, group: 1}
 	last, untitled := 0, 0 // a set with a title never shares its line
 	for i := range p.Sets {
 		if last = max(last, p.Sets[i].Number); p.Sets[i].Title == "" {
@@ -94,27 +93,28 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 	if s.Quiet {
 		return nil
 	}
-	least, most := 0, 0
+	least, most, hasLocks := 0, 0, false
 	for i := range s.plan.Sets {
 		n := len(s.plan.Sets[i].Topology.Nodes())
 		if i == 0 || n < least {
 			least = n
 		}
 		most = max(most, n)
+		hasLocks = hasLocks || len(s.plan.Sets[i].Topology.Clusters) > 1
 	}
 	nodes := count(most, "node", "nodes")
 	if least < most {
 		nodes = fmt.Sprintf("%d to %s", least, nodes)
 	}
 	text := fmt.Sprintf("%s: %s on %s, %s", testset, count(len(s.plan.Sets), "set", "sets"), nodes, implementation)
-	if semantics == oracle.Course {
+	if semantics == oracle.Course && hasLocks {
 		text += ", lenient rules (a lock may abort a transfer; see --semantics)"
 	}
 	s.text("", 0, 2, text)
 	return s.err
 }
 
-// Set prints a set that has ended, and the tables that opts selects.
+// Set prints a set that has ended, and the tables that opts selects. End prints its mistakes.
 func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 	l := line{set: set.Set.Number, score: v.Score, max: v.MaxScore, commands: ownCommands(set), verdict: v.Verdict, tries: len(set.Earlier)}
 	for _, c := range faultCommands(set) {
@@ -122,9 +122,9 @@ func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 	}
 	l.title = set.Set.Title
 	l.missed = passedWithoutFault(v)
-	s.said[v.Set] = Findings(v)
+	s.ended++
 	if v.Verdict == judge.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && !l.missed {
-		if s.passed = append(s.passed, l); len(s.said)%s.group == 0 {
+		if s.passed = append(s.passed, l); s.ended%s.group == 0 {
 			s.flush()
 		}
 		return s.err
@@ -134,7 +134,6 @@ func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 	for _, remark := range faultRemarks(set) {
 		s.text("", 0, 2, fmt.Sprintf("Set %d %s", v.Set, remark))
 	}
-	s.causes(set, v, maxCauses)
 	if !s.Quiet {
 		s.asked(set)
 	}
@@ -206,7 +205,7 @@ func shortenList(list []string, n int) string {
 	return s
 }
 
-// Cause prints the first mistake of a set that has failed, as Set does.
+// Cause prints the first mistake of a set that has not passed.
 func (s *Screen) Cause(v *judge.SetVerdict) error {
 	first := judge.SetVerdict{Set: v.Set, Verdict: v.Verdict, Checks: v.Checks, Causes: v.Causes[:min(1, len(v.Causes))]}
 	s.causes(&record.Set{}, &first, 1)
@@ -257,10 +256,7 @@ func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
 		return
 	}
 
-	if v.Verdict == judge.Unknown && late(set) {
-		p.text("  ", 2, 4, "unknown, not fail: commands reached their deadline, but a correct bank can be that slow; "+
-			"--deadline gives them more time")
-	}
+	p.deadlineHint(set, v)
 	if more := all - limit; more > 0 {
 		p.printf("  %s in the report\n", count(more, "more cause is", "more causes are"))
 	}
@@ -287,22 +283,14 @@ func late(set *record.Set) bool {
 }
 
 // End prints the tables of the set to begin with, or of the last one if all passed, and then
-// the verdict. repeat returns the command that runs a set again, and file the path of the report.
+// the mistakes and the verdict. repeat returns the command that runs a set again, and file the path of the report.
 func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, file string) error {
 	s.flush()
-	for i := range rv.Sets {
-		if said := s.said[rv.Sets[i].Set]; said != nil && !slices.Equal(said, Findings(&rv.Sets[i])) {
-			s.printf("Later sets have shown a better explanation for set %d:\n", rv.Sets[i].Set)
-			s.causes(&run.Sets[i], &rv.Sets[i], maxCauses)
-		}
-	}
 	if !run.Interrupted && !s.Quiet {
 		s.tables(run, rv, file)
 		s.performance(run, s.group)
 	}
-	if !s.Quiet {
-		s.furtherMismatches(cmp.Or(s.plan.ExpectedPath, "the expected file"), rv.Sets)
-	}
+	s.otherMistakes(run, rv, cmp.Or(s.plan.ExpectedPath, "the expected file"))
 	s.closing(run, rv)
 	return s.Advise(run, rv, repeat, file)
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -81,6 +82,9 @@ func (p *printer) balanceLines(set *record.Set, wrong wrongItems) {
 		head := fmt.Sprintf("PrintBalance(%s)  ", oneLine(set.Topology.ItemName(item), maxName))
 		p.text(safe(head), widthOf(head), 2, balanceText(set, item)+balanceRemark(set, item, wrong.expected[item]))
 	}
+
+	ofBothCalls := func(v outcome.Violation) bool { return v.Call == "Balance, Database" }
+	p.footnote(slices.ContainsFunc(set.Violations, ofBothCalls), "These are the answers of Inspect.Database; Inspect.Balance gave others")
 }
 
 // balancesOf chooses the items for PrintBalance, and describes them.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -111,7 +112,7 @@ func TestScreenOfManySets(t *testing.T) {
 	got := onScreen(t, 80, run, verdicts, Options{})
 	sets, _, _ := strings.Cut(got, "\n=== ")
 	for _, want := range []string{"\n   1-10  pass         10/10  60 commands", "\n  51-56  pass           6/6  ", "\n     57  FAIL           0/1  ",
-		"\nSet 58: a lock is never released\n  item 3 on n1\n", "\n  59-60  pass           2/2  ", "\n291-300  pass         10/10  "} {
+		"\n     58  FAIL           0/1  ", "\n  59-60  pass           2/2  ", "\n291-300  pass         10/10  "} {
 		if !strings.Contains(sets, want) {
 			t.Errorf("%q is missing in\n%s", want, sets)
 		}
@@ -246,21 +247,60 @@ func TestShortenList(t *testing.T) {
 	}
 }
 
-func TestTheScreenCorrectsACause(t *testing.T) {
-	run := &record.Run{Sets: []record.Set{{Topology: topology.Default()}}}
-	for title, corrected := range map[string]bool{"a new leader loses it": false, "it is always lost": true} {
+// Later sets may show a better explanation, so only the final one is told: once, after the tables.
+func TestAMistakeIsToldOnceAtTheEnd(t *testing.T) {
+	sample, _ := sampleRun(t)
+	run := &record.Run{TestSet: "t.csv", Topology: sample.Topology}
+	var verdicts []check.SetVerdict
+	for i, title := range []string{"a credit is lost", "a lock stays", "a credit is lost", "a lock stays", "a lock stays"} {
+		set := sample.Sets[0]
+		set.Set.Number = i + 1
+		cause := check.Cause{Name: title, Title: title, Evidence: fmt.Sprint("item ", i)}
+		run.Sets = append(run.Sets, set)
+		verdicts = append(verdicts, check.SetVerdict{Set: i + 1, Verdict: check.Fail, Causes: []check.Cause{cause}})
+	}
+
+	tables, end, _ := strings.Cut(onScreen(t, 80, run, verdicts, Options{}), "\nOther mistakes\n")
+	for title, others := range map[string]string{"a credit is lost": "The same in set 3.", "a lock stays": "The same in sets 4, 5."} {
+		if strings.Contains(tables, title) || strings.Count(end, title) != 1 || !strings.Contains(end, others) {
+			t.Errorf("%q is not told once, with %q:\n%s%s", title, others, tables, end)
+		}
+	}
+	if strings.Contains(end, "Performance") {
+		t.Errorf("a table stands between the mistakes:\n%s", end)
+	}
+}
+
+func TestOnlyABankThatPassedIsToldOfExplore(t *testing.T) {
+	for _, verdict := range []judge.Verdict{check.Pass, check.Fail, check.Unknown} {
 		got := printed(t, func(w io.Writer) error {
 			s := NewScreen(w, &plan.Plan{}, Options{})
-			v := check.SetVerdict{Set: 7, Verdict: check.Fail, Causes: []check.Cause{{Title: "a new leader loses it"}}}
-			if err := s.Set(&run.Sets[0], &v); err != nil {
-				return err
-			}
-			v.Causes[0].Title = title
-			rv := check.Combine([]check.SetVerdict{v})
-			return s.End(run, &rv, func(*check.SetVerdict) string { return "" }, "")
+			s.Explore = "paxbank explore"
+			return s.Advise(&record.Run{}, &judge.RunVerdict{Verdict: verdict}, nil, "report.html")
 		})
-		if strings.Contains(got, "Later sets have shown a better explanation for set 7:\nSet 7: "+title) != corrected {
-			t.Errorf("%s:\n%s", title, got)
+		if strings.Contains(got, "paxbank explore") != (verdict == check.Pass) {
+			t.Errorf("%s:\n%s", verdict, got)
 		}
+	}
+}
+
+func TestEqualLogsArePrintedOnce(t *testing.T) {
+	executed := []record.LogRow{{Index: 2, Seq: 2, Kind: "transfer", From: 1, To: 2, Amount: 3, Status: "E"}}
+	accepted := slices.Clone(executed)
+	accepted[0].Status = "A"
+	set := &record.Set{Topology: topology.Default(), LiveAtEnd: []string{"n1", "n2", "n3", "n4"}, Nodes: []record.Node{
+		{ID: "n1", Cluster: "c1", Reachable: true, Log: executed},
+		{ID: "n2", Cluster: "c1", Reachable: true, Log: accepted},
+		{ID: "n3", Cluster: "c1", Reachable: true, Log: executed},
+		{ID: "n4", Cluster: "c2", Reachable: true, Log: executed},
+	}}
+
+	got := printed(t, func(w io.Writer) error { return PrintLog(w, set, "") })
+	titles := regexp.MustCompile(`PrintLog.*`).FindAllString(got, -1)
+	if want := []string{"PrintLog(n1, n3)", "PrintLog(n2)", "PrintLog(n4)"}; !slices.Equal(titles, want) {
+		t.Errorf("got %q, want %q", titles, want)
+	}
+	if legend := "\n" + seqLegend + ".\nStatus: A accepted, E executed.\n"; !strings.HasSuffix(got, legend) {
+		t.Errorf("the legend is not %q:\n%s", legend, got)
 	}
 }

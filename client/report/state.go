@@ -256,7 +256,7 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 	p := &printer{w: w}
 	p.title("PrintView")
 	if len(set.Views) == 0 {
-		p.none("no new-view message was sent or received", !set.NoViews)
+		p.printf("%s\n", withoutViews(set))
 		return p.err
 	}
 	t := newTable("Cluster", "Ballot", "Leader", ">First index", ">Commit index", ">Entries", "Seen by", ">Index", ">Seq", "Phase", "Entry", "Accepted", "Origin")
@@ -285,27 +285,22 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 	if more > 0 {
 		p.printf("%s in summary.txt, beside the report.\n", count(more, "more row is", "more rows are"))
 	}
-	p.footnote(true, viewLegend)
-	p.footnote(set.Console == nil && (columnsOf(w) == 0 || t.width() <= columnsOf(w)), wideViewLegend)
+	p.viewLegend(set.Views, set.Console == nil && (columnsOf(w) == 0 || t.width() <= columnsOf(w)))
 	failed := failedLeaders(set)
 	p.footnote(failed != "", failed)
 	return p.err
 }
 
-// The legends of the tables that have the protocol's abbreviations.
-const (
-	viewLegend = `A row is an election that a node won. A ballot such as 2.n2 is the election's round and its winner. ` +
-		`"Seen by" lists the nodes that heard of the new leader. The last column has the first entries that the new ` +
-		`leader proposed; one that "marks the new leader" is a no-op`
-	wideViewLegend = `The new leader proposes its entries from "First index" on, and knows that those up to "Commit index" ` +
-		`are committed. "Accepted" is the ballot in which an entry was last accepted, and "Origin" the ballot in which it ` +
-		`was first proposed`
-	phaseLegend  = "Phase of a transfer across clusters: P prepare, C commit, A abort"
-	statusLegend = "A accepted, C committed, E executed"
-	logLegend    = "Index is the position in the log. Seq is the transfer's number in this cluster, and Peer seq is its " +
-		"number in the other cluster. " + phaseLegend + ". Status: " + statusLegend +
-		". Effect is the node's own word for what the entry did; an abort that was applied has undone its prepare"
-)
+// withoutViews says why PrintView has no rows.
+func withoutViews(set *record.Set) string {
+	switch {
+	case !set.NoViews:
+		return "no new-view message was sent or received"
+	case set.Console != nil:
+		return notReported
+	}
+	return notReported + ": it needs the optional call Inspect.Views"
+}
 
 // maxFailedLeaders is the number of fault commands that PrintView names.
 const maxFailedLeaders = 3
@@ -369,7 +364,7 @@ var phaseNames = map[string]string{"P": "prepare", "C": "commit", "A": "abort"}
 func entryInWords(e *record.LogRow) string {
 	text := logText(e)
 	if text == "view" {
-		return "marks the new leader"
+		return "no-op"
 	}
 	return strings.TrimSpace(cmp.Or(phaseNames[e.Phase], e.Phase) + " " + text)
 }
@@ -382,69 +377,11 @@ func uintText(v uint64) string {
 	return strconv.FormatUint(v, 10)
 }
 
-// PrintLog prints the log of one node, or of every node if node is empty. NO-OP, VIEW and END
-// entries are omitted.
-func PrintLog(w io.Writer, set *record.Set, node string) error {
-	p := &printer{w: w}
-	found, hasRows := false, false
-	for i := range set.Nodes {
-		n := &set.Nodes[i]
-		if node != "" && n.ID != node {
-			continue
-		}
-		found = true
-		p.title("PrintLog(%s)", label(set, n))
-		if n.EarlierIndex > n.CheckpointIndex {
-			p.printf("entries up to index %d are listed with the earlier sets\n", n.EarlierIndex)
-		} else if n.CheckpointIndex > 0 {
-			p.printf("entries up to index %d are in a checkpoint\n", n.CheckpointIndex)
-		}
-		switch {
-		case n.LogErr != "":
-			p.printf("the log could not be read: %s\n", n.LogErr)
-			continue
-		case !n.Reachable:
-			p.printf("the node could not be reached: %s\n", orDash(n.Err))
-			continue
-		}
-		t := newTable(">Index", ">Seq", "Phase", "Role", "Transfer", "Status", "Effect", "Ballot", "Origin", ">Peer seq")
-		// The role follows from the transfer: the sender's cluster coordinates it.
-		short := newTable(">Index", ">Seq", "Phase", "Transfer", "Status", "Effect", "Ballot", ">Peer seq")
-		for j := range n.Log {
-			r := &n.Log[j]
-			if r.Kind == "no-op" || r.Kind == "view" || r.Kind == "end" {
-				continue
-			}
-			text := logText(r)
-			if !r.IsTransfer() {
-				text = strings.TrimSpace(r.Kind + " " + strings.TrimSpace(strings.TrimPrefix(text, r.Kind)))
-			}
-			t.add(uintText(r.Index), uintText(r.Seq), r.Phase, r.Role, text, r.Status, r.Effect, r.Ballot, r.Origin, uintText(r.PeerSeq))
-			ballot := r.Ballot
-			if r.Origin != r.Ballot {
-				ballot += ", first in " + orDash(r.Origin)
-			}
-			short.add(uintText(r.Index), uintText(r.Seq), r.Phase, text, r.Status, r.Effect, ballot, uintText(r.PeerSeq))
-		}
-		if len(t.rows) == 0 {
-			p.printf("empty\n")
-			continue
-		}
-		p.oneOf(t, short)
-		hasRows = true
-	}
-	p.footnote(hasRows, logLegend)
-	if !found {
-		p.printf("unknown node %s\n", node)
-	}
-	return p.err
-}
-
 // PrintStatus prints the status of transactions on every node of their cluster, by sequence
 // number: A accepted, C committed, E executed, X none. If seq is 0 it prints all transactions.
 func PrintStatus(w io.Writer, set *record.Set, seq uint64) error {
 	p := &printer{w: w}
-	hasRows := false
+	phases, statuses := map[string]bool{}, map[string]bool{}
 	for c, nodes := range nodesOf(set) {
 		if len(nodes) == 0 {
 			continue
@@ -486,15 +423,16 @@ func PrintStatus(w io.Writer, set *record.Set, seq uint64) error {
 					cell = r.Status
 					phase, text = later(phase, r.Phase), r.Text
 				}
-				row = append(row, cell)
+				row, statuses[cell] = append(row, cell), true
 			}
 			t.add(append(row, phase, text)...)
+			phases[phase] = true
 		}
 		p.table(t)
-		hasRows = true
 	}
-	p.footnote(hasRows, "Seq is the transfer's number in its cluster. On each node it is "+statusLegend+
-		", or X not known to the node; ? means that the node did not say. "+phaseLegend)
+	p.footnote(len(statuses) > 0, seqLegend)
+	p.explain("On a node", statusTerms, statuses)
+	p.explain("Phase", phaseTerms, phases)
 	return p.err
 }
 

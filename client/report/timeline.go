@@ -25,7 +25,11 @@ func PrintTimeline(w io.Writer, call *record.Call, timelines []record.Timeline) 
 		p.printf("no timeline found: nodes record them only for cross-shard transfers, and keep a limited number\n")
 		return p.err
 	}
-	for _, attempt := range attempts(timelines) {
+	all := attempts(timelines)
+	for i, attempt := range all {
+		if len(all) > 1 {
+			p.printf("attempt %d\n", i+1)
+		}
 		p.attempt(attempt)
 	}
 	return p.err
@@ -69,7 +73,6 @@ func (p *printer) attempt(attempt []*record.Timeline) {
 			start = t.Locked
 		}
 	}
-	p.printf("attempt %s (the bank's own name for it)\n", attempt[0].TxnID)
 	header := []string{"Step"}
 	for _, t := range attempt {
 		header = append(header, ">"+t.Node+" "+t.Role)

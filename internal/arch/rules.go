@@ -246,7 +246,7 @@ var arrows = []arrow{
 	{from: "docs/...", only: []string{"docs/..."}, why: "pages depend on no program"},
 	{from: "client/project", never: []string{"client/session", "client/runner", "client/internal/judge", "client/check"},
 		why: "a file that names two commands is read without knowing what they are for"},
-	{from: "client/internal/reading/dialect", only: []string{"client/testset", "internal/topology"}, direct: true,
+	{from: "client/internal/reading/dialect", only: []string{"client/internal/reading/table", "client/testset", "internal/topology"}, direct: true,
 		why: "a dialect follows from the text of a test set"},
 	{from: "client/internal/searching/form", never: []string{"client/harness", "client/runner"}, direct: true,
 		why: "generated sets are the same for every submission"},

@@ -26,6 +26,7 @@ type doctorCommand struct {
 	Console         string `group:"Console:" placeholder:"FILE" help:"Test the description of a console instead of a bank. A few simple transfers are run, and a wrong field is named (docs/reference/consoles.md)."`
 	TestSet         string `arg:"" optional:"" name:"testset" placeholder:"TESTSET.csv" help:"With --console: a test set of the course. The trial uses its bank and its format."`
 	Results         string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the nodes' logs, in DIR/doctor/TIME/nodes (default: results)."`
+	All             bool   `help:"Also list the checks that passed."`
 	JSON            bool   `name:"json" help:"Print the report as JSON."`
 }
 
@@ -41,12 +42,14 @@ func (c *doctorCommand) run(d *cli) (int, error) {
 		if o.Dir, err = harness.RunDir(c.Results, "doctor", time.Now()); err != nil {
 			return check.ExitUsage, &exitError{check.ExitUsage, err}
 		}
-		defer func() { d.note("logs in %s", filepath.Join(harness.Shown(o.Dir), "nodes")) }()
 	}
 	ctx, stop := d.interruptible()
 	defer stop()
 	if !c.JSON {
 		o.Found = func(f *doctor.Finding) {
+			if f.Result == doctor.OK && !c.All {
+				return
+			}
 			if err := f.Print(d.stdout); err != nil {
 				stop() // nobody reads the results any more
 			}
@@ -54,6 +57,9 @@ func (c *doctorCommand) run(d *cli) (int, error) {
 	}
 	report, err := doctor.Examine(ctx, o)
 	o.Progress("")
+	if !o.Attach { // before the report, which ends with the next thing to build
+		d.note("logs in %s", filepath.Join(harness.Shown(o.Dir), "nodes"))
+	}
 	switch {
 	case ctx.Err() != nil:
 		return check.ExitInterrupted, nil

@@ -73,7 +73,9 @@ func TestExploreCorrectBank(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	clientSays(t, dir, 0, strings.Fields("explore --clusters 2 --schedules 2"), "2 schedules in", "hop 1, c2 > c1", "no failure found")
-	clientSays(t, dir, 2, strings.Fields("explore --clusters 1 --nodes-per-cluster 1"), "there is nothing to hold")
+	const oneNode = "explore --clusters 1 --nodes-per-cluster 1"
+	clientSays(t, dir, 0, strings.Fields(oneNode+" --histories 3"), "3 random sets in", "no failure found")
+	clientSays(t, dir, 2, strings.Fields(oneNode+" --schedules 1"), "there is nothing to hold")
 	clientSays(t, dir, 64, strings.Fields("explore --jobs 0"), "--jobs 0")
 }
 

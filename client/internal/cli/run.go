@@ -197,10 +197,13 @@ func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set
 }
 
 func (x *execution) printSet(set *record.Set, v *judge.SetVerdict) error {
-	if !x.flags.prints("all") {
-		return x.screen.Set(set, v)
+	if x.flags.prints("all") {
+		return report.PrintSet(x.out, set, v, x.opts)
 	}
-	return report.PrintSet(x.out, set, v, x.opts)
+	if err := x.screen.Set(set, v); err != nil || !x.flags.Step {
+		return err
+	}
+	return x.screen.Cause(v) // the prompt that follows is the place to look into it
 }
 
 // end prints the verdict of the run.
@@ -208,7 +211,7 @@ func (x *execution) end(res *harness.Result) error {
 	verdict := res.Verdict()
 	file := harness.Shown(filepath.Join(res.Dir, report.HTMLFile))
 	x.screen.Waited = time.Since(x.began)
-	x.screen.Shrink = x.shrinkLine
+	x.screen.Shrink, x.screen.Explore = x.shrinkLine, x.exploreLine()
 	x.screen.Remedy = sync.OnceValue(func() string { return remedyForRows(x.plan, &x.flags.Options) })
 	if !x.flags.prints("all") {
 		return x.screen.End(&res.Run, &verdict, x.repeatLine, file)

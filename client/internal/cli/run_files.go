@@ -64,11 +64,15 @@ func (r *runOfFiles) readFiles() error {
 		return err
 	}
 	limitGarbage(r.plans)
+	warnings := rows.WarningsBeforeRun
+	if r.flags.JSON || r.flags.Repeat != nil { // their output does not end with the mistakes
+		warnings = rows.Warnings
+	}
 	for _, p := range r.plans {
 		if r.flags.RepeatFailed && p.KeepState {
 			return usage("--repeat-failed: the balances of %s are kept from set to set, and a set that depends on an earlier one cannot be repeated alone", p.Path)
 		}
-		p.Warn(rows.Warnings(p, r.flags.Order))
+		p.Warn(warnings(p, r.flags.Order))
 	}
 	return nil
 }

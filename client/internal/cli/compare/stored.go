@@ -61,7 +61,7 @@ func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
 // settingNote explains a difference in how two runs were made, such as "delay: 3ms → none".
 func settingNote(difference string) string {
 	if strings.HasPrefix(difference, "overlap:") {
-		return "In one of the runs some sets ran at the same time, on extra nodes. That affects only the speed."
+		return "In one of the runs some sets ran in parallel on copies of the bank. That affects only the speed."
 	}
 	return "The runs differ in their " + escape.Text(difference) + " (A → B)"
 }

@@ -20,6 +20,15 @@ import (
 // may miss. order is the order in which the run sends its commands, or "" for the plan's own. Warnings also sets the
 // field Impossible of the plan's rows.
 func Warnings(p *plan.Plan, order string) (warnings []string) {
+	return warningsAbout(p, order, func(doubt) bool { return true })
+}
+
+// WarningsBeforeRun is Warnings without the wrong rows, which the end of a run tells.
+func WarningsBeforeRun(p *plan.Plan, order string) (warnings []string) {
+	return warningsAbout(p, order, func(d doubt) bool { return !d.impossible })
+}
+
+func warningsAbout(p *plan.Plan, order string, wanted func(doubt) bool) (warnings []string) {
 	doubtsFor := func(program choice.Program) map[int]doubt {
 		rules := p.Decide(choice.Question{Program: program, Flags: choice.Source{Order: order}})
 		return findDoubts(p, rules.Order.Is, rules.Semantics.Is)
@@ -38,6 +47,9 @@ func Warnings(p *plan.Plan, order string) (warnings []string) {
 	}
 
 	for _, line := range slices.Sorted(maps.Keys(forReference)) {
+		if !wanted(forReference[line]) {
+			continue
+		}
 		place := fmt.Sprintf("%s:%d", filepath.Base(p.ExpectedPath), line)
 		warnings = append(warnings, place+": warning: "+describeDoubt(forReference[line], forAnyBank[line]))
 	}

@@ -100,7 +100,7 @@ func faultRow(c *testset.Command, row string) string {
 	switch {
 	case c.Kind == testset.LeaderFail && c.Cluster == "":
 		return row
-	case c.Kind.SwitchesNode() && len(lastNode.FindAllString(row, 2)) == 1:
+	case c.Kind.SwitchesNode() && !c.Role && len(lastNode.FindAllString(row, 2)) == 1:
 		return lastNode.ReplaceAllString(row, place+"${1}")
 	}
 	return ""

@@ -147,12 +147,18 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	if err != nil {
 		return err
 	}
-	if len(points) == 0 {
-		return unfitError("no message passed between the nodes during a transfer, so there is nothing to hold")
+	if len(points) == 0 && x.Schedules > 0 {
+		return unfitError("no message passed between the nodes during a transfer, so there is nothing to hold; " +
+			"without --schedules, random sets run")
 	}
+
 	x.generator = schedule.NewGenerator(points, x.Seed, x.Restarts)
 	x.coverage = newCoverage(points)
-	x.Reduce.Note("seed %d: %d points, %d situations with one fault and %d with two", x.Seed, len(points), x.generator.Situations(1), x.generator.Situations(2))
+	if len(points) == 0 {
+		x.Reduce.Note("seed %d: only random sets, since the nodes sent each other no messages", x.Seed)
+	} else {
+		x.Reduce.Note("seed %d: %d points, %d situations with one fault and %d with two", x.Seed, len(points), x.generator.Situations(1), x.generator.Situations(2))
+	}
 	if x.Jobs == 0 {
 		if x.Jobs = reduce.Jobs(copies); copies == 0 {
 			x.Reduce.Note("one bank runs at a time, since two might share a file or a port; if they do not, --jobs 3 is faster")

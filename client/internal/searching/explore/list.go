@@ -71,7 +71,7 @@ func (l List) Plan(path string, flags plan.Options) (*plan.Plan, error) {
 		return nil, err
 	}
 	points := referencePoints(bank.Sets[0].Topology)
-	if len(points) == 0 {
+	if len(points) == 0 && l.Schedules > 0 {
 		return nil, errors.New("this bank has no transfer that needs a message between nodes, so there is nothing to hold")
 	}
 	generator := schedule.NewGenerator(points, l.Seed, l.Restarts)

@@ -16,7 +16,8 @@ func (x *exploration) next() (s schedule.Schedule, ok bool) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	endless := x.Schedules == 0 && x.Histories == 0
-	mayList, mayDraw := endless || x.listed < x.Schedules, endless || x.drawn < x.Histories
+	mayList := endless && len(x.points) > 0 || x.listed < x.Schedules
+	mayDraw := endless || x.drawn < x.Histories
 	historyDue := x.drawn < historiesPerSchedule*(x.listed+1)
 	switch {
 	case mayDraw && (historyDue || !mayList):

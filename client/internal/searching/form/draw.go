@@ -93,7 +93,7 @@ func (d *drawing) chooseLive() {
 	for range d.rng.IntN(4) {
 		fewer, down := d.set, pick(d, d.nodes)
 		fewer.Live = slices.DeleteFunc(slices.Clone(fewer.Live), func(id string) bool { return id == down })
-		if len(fewer.Live) > 0 && d.admits(&fewer) {
+		if len(fewer.Live) > 0 && d.dialect.ListsNodes() && d.admits(&fewer) {
 			d.set = fewer
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"paxbank/client/report"
 	"paxbank/client/shrink"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // reproduction is the result of a search: a smaller test set that still fails.
@@ -335,11 +336,12 @@ func BankOf(bank plan.Options, path string, number int) *plan.Options {
 			topologyFlags.Course = beside
 		}
 	}
-	if topologyFlags.Course != "" || len(topologyFlags.Topology) > 0 || !topologyFlags.Bank.Empty() {
+	if bank.Course != "" || len(topologyFlags.Topology) > 0 || !topologyFlags.Bank.Empty() {
 		return &topologyFlags
 	}
 	for _, beside := range []string{stem + ".yaml", stem + ".topology.yaml"} {
-		if _, err := os.Stat(beside); err == nil {
+		data, _ := os.ReadFile(beside)
+		if _, err := topology.ParseYAML(beside, data); err == nil { // a suite or a console may have that name too
 			topologyFlags.Topology = []string{beside}
 			break
 		}

@@ -1,0 +1,33 @@
+package reduce
+
+import (
+	"path/filepath"
+	"testing"
+
+	"paxbank/client/internal/searching/form"
+	"paxbank/client/plan"
+)
+
+// A bank that has passed a step is told to explore with sets like those of the step.
+func TestTheStepsCanBeCopied(t *testing.T) {
+	const shipped = "../../../../testsets/"
+	paths, _ := filepath.Glob(shipped + "steps/*.csv")
+	for _, path := range append(paths, shipped+"course.csv") {
+		p, err := new(plan.Options).Read(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		f, err := form.Of(p, *BankOf(plan.Options{}, path, 1))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		sets, err := f.Draw(1, 1, 100)
+		if err == nil {
+			_, err = f.Write(filepath.Join(t.TempDir(), "like.csv"), sets)
+		}
+		if err != nil {
+			t.Error(err)
+		}
+	}
+}
