@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
 
 	"paxbank/client/internal/reading/table"
 )
@@ -42,7 +43,8 @@ func (p *parser) titleCell(c cell) {
 		return
 	}
 
-	set.Title, p.titledByColumn = strings.Join(strings.Fields(c.Text), " "), true
+	isBlank := func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) } // a title is printed on terminals
+	set.Title, p.titledByColumn = strings.Join(strings.FieldsFunc(c.Text, isBlank), " "), true
 	if len(set.Title) > maxTitle {
 		set.Title = strings.ToValidUTF8(set.Title[:maxTitle-len("…")], "") + "…"
 	}

@@ -27,6 +27,7 @@ func TestAColumnGivesTitles(t *testing.T) {
 		head + "Title\n1,(1),,a read\n,(2),,\n2,(1),,\n":     {"a read", ""},
 		head + "name\n1,(1),,\"a; b), c # d\"\n":             {"a; b), c # d"},
 		head + "Description\n1,(1),,\"two\n  lines\"\n":      {"two lines"},
+		head + "Title\n1,(1),,a\x1b[2Jb\n":                   {"a [2Jb"},
 		head + "Description,Title\n1,(1),,,short\n":          {"short"},
 		head + "Title\n1,(1),,first\n1,(2),,second\n":        {"first"},
 		head + "Title\n1,Title(command),,column\n,(1),,\n":   {"command"},
