@@ -42,6 +42,9 @@ func TestCorrectedExpectedFile(t *testing.T) {
 	if want := "Basics, set 1: no submission has the expected balance 2 = 14; 3 of 3 have 13."; !strings.Contains(printed.String(), want) {
 		t.Errorf("%q is missing in\n%s", want, printed.String())
 	}
+	if !strings.Contains(printed.String(), "rows that no right bank can meet") || c.ExitCode() != check.ExitUnknown {
+		t.Errorf("staff are not asked to look: exit code %d\n%s", c.ExitCode(), printed.String())
+	}
 	k.studentReport("a", "paxbank run basics-1.csv")
 
 	// regrade grades the named submissions with a worker that cannot run anything.

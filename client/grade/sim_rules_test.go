@@ -260,9 +260,9 @@ func verdictsOf(sets []SetRun) (list string) {
 	return list
 }
 
-// checkExitCode: 0 says that all has been done, and nothing else does.
+// checkExitCode: 0 says that all has been done and that no expected row is wrong, and nothing else does.
 func (w *world) checkExitCode(c command, code int) {
-	done := true
+	done := !slices.ContainsFunc(w.suite.sections, func(sec simSection) bool { return w.suite.wrongExpected[sec.file] })
 	for _, who := range c.share() {
 		g := w.stored[c.Shard][who]
 		if g == nil || g.Override != nil {

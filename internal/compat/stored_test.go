@@ -45,7 +45,7 @@ func TestStoredResultsOpen(t *testing.T) {
 				}
 			}
 			expect(0, "bench --clusters 1 --nodes-per-cluster 1 --transactions 50 --compare results/bench/latest", "before")
-			expect(0, "grade --suite suite.yaml --again")
+			expect(2, "grade --suite suite.yaml --again", "no right bank can meet")
 			scores("6")
 
 			// The corrected value can only pass if the stored histories are read.
