@@ -439,11 +439,8 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 		r.Bad(f["fault"].Line, "section %s: its test set needs `fault: %s`", s.Name, s.Plan.Fault)
 		return s, false
 	}
-	rules := s.Plan.Decide(choice.Question{
-		Section: choice.Source{Name: "the section", Order: s.Order, Semantics: s.Semantics, Fault: cmp.Or(s.Plan.Fault, s.Fault)},
-		Suite:   choice.Source{Name: r.Name, Semantics: r.semantics},
-		Program: r.program,
-	})
+	s.Fault = cmp.Or(s.Plan.Fault, s.Fault)
+	rules := s.Plan.Decide(r.question(&s))
 	s.Order, s.Semantics, s.Fault = rules.Order.Is, rules.Semantics.Is, rules.Fault.Is
 	if s.Randomise && s.Plan.KeepState {
 		r.Bad(n.Line, "section %s: randomise changes the order of the sets, but balances are kept from set to set (%s)", s.Name, s.Plan.Bank)
@@ -459,9 +456,19 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	return s, true
 }
 
+// question returns what the suite says about the rules of a section.
+func (r *suiteReader) question(s *Section) choice.Question {
+	return choice.Question{
+		Section: choice.Source{Name: "the section", Order: s.Order, Semantics: s.Semantics, Fault: s.Fault},
+		Suite:   choice.Source{Name: r.Name, Semantics: r.semantics},
+		Program: r.program,
+	}
+}
+
 // plan reads the test set of the section.
 func (r *suiteReader) plan(s *Section) *plan.Plan {
 	options := plan.Options{Topology: s.Topology, Sets: s.Sets, Course: s.Course, Unattended: true, Suggest: inSuite}
+	options.Use = new(r.question(s))
 	p, err := ReadPlan(s.TestSet, s.Generated, options)
 	if err != nil {
 		r.Bad(s.line, "section %s: the test set has errors:\n%v", s.Name, err)

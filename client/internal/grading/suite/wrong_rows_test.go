@@ -32,3 +32,13 @@ func TestWrongRowsAreNamedUnderTheRulesOfTheSuite(t *testing.T) {
 		}
 	}
 }
+
+func TestTheCommandForStaleRowsHasTheRulesOfTheSuite(t *testing.T) {
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, map[string]string{
+		"suite.yaml": "sections: [{testset: lab.csv}]\n", "lab.csv": "1,(1)\n", "lab.expected.csv": "1,value,(2),10\n",
+	})
+	if _, err := Read(filepath.Join(dir, "suite.yaml")); err == nil || !strings.Contains(err.Error(), "--update --semantics course") {
+		t.Errorf("got %v", err)
+	}
+}
