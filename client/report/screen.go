@@ -27,6 +27,8 @@ type Screen struct {
 	Reference bool
 	// Shrink returns the command that shrinks a set, or "" if there is none. It may be nil.
 	Shrink func(v *judge.SetVerdict) string
+	// Stopped says that the user has ended the run between two sets.
+	Stopped bool
 	// Explore is the command that runs random sets like those of the run, or "".
 	Explore string
 	// Update is the command that corrects the expected file, or "".
@@ -305,6 +307,9 @@ func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 	verdict, plain := s.opts.paint(rv.Verdict), string(rv.Verdict)
 	if run.Interrupted && rv.Verdict != judge.Fail {
 		verdict, plain = "interrupted", "interrupted"
+	}
+	if s.Stopped && plain == string(judge.Unknown) {
+		verdict, plain = "stopped", "stopped"
 	}
 	if s.Partial && plain == string(judge.Pass) {
 		verdict, plain = "no failure in the sets that ran", "no failure in the sets that ran"

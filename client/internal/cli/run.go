@@ -210,7 +210,7 @@ func (x *execution) printSet(set *record.Set, v *judge.SetVerdict) error {
 func (x *execution) end(res *harness.Result) error {
 	verdict := res.Verdict()
 	file := harness.Shown(filepath.Join(res.Dir, report.HTMLFile))
-	x.screen.Waited = time.Since(x.began)
+	x.screen.Waited, x.screen.Stopped = time.Since(x.began), x.flags.Step && res.Quit
 	x.screen.Shrink, x.screen.Explore = x.shrinkLine, x.exploreLine()
 	x.screen.Remedy = sync.OnceValue(func() string { return remedyForRows(x.plan, &x.flags.Options) })
 	if !x.flags.prints("all") {
