@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"paxbank/client/internal/measuring/peak"
 )
 
 // point is one benchmark: the only one of a command, or that for one value of a sweep.
@@ -11,7 +13,12 @@ type point struct {
 	command Command
 	env     Env
 	plan    *plan
-	value   float64 // in a sweep
+	values  []float64 // of the swept flags
+	origin  string    // begins a message about these values
+
+	// What the choice of the load has found so far.
+	trials   []peak.Trial
+	overload *overload // the first load, if the bank did not bear it
 }
 
 // measure starts the bank, executes the runs and writes their files. If it has to stop early, it
@@ -38,8 +45,9 @@ func (p *point) measure(ctx context.Context) (result *Result, exitCode int, err 
 	if len(result.Runs) == 0 {
 		return nil, exitCode, err
 	}
-	result.Settings = p.plan.settings
 	result.summarise()
+	p.blameLoad(result.Run)
+	result.Settings = p.plan.settings
 	result.checkThresholds(p.plan.thresholds)
 	if p.env.Dir != "" {
 		if err := result.write(p.env.Dir, p.env.Before); err != nil {
@@ -49,8 +57,18 @@ func (p *point) measure(ctx context.Context) (result *Result, exitCode int, err 
 	return result, exitCode, err
 }
 
-// runs executes the runs. It returns none if the load had to be lowered, because all must have the same.
+// runs chooses the load, and executes the runs. It returns none if it has to go on with new nodes and a lower load.
 func (p *point) runs(ctx context.Context, s *setup) (runs []*Run, err error) {
+	if p.searchesPeak() {
+		found, wrong, err := p.findPeak(ctx, s)
+		if wrong != nil {
+			return []*Run{wrong}, nil
+		}
+		if !found {
+			return nil, err
+		}
+	}
+
 	for n := range p.command.Repeat {
 		run, err := s.repetition(ctx, &p.command, n)
 		if err != nil {
@@ -82,7 +100,7 @@ func (s *setup) repetition(ctx context.Context, c *Command, n int) (*Run, error)
 	}
 	run := full.result(full.checks)
 
-	if run.Verdict == Pass && c.measuresLightLoad() && run.lowered(&l) == 0 {
+	if run.Verdict == Pass && c.measuresLightLoad() && !run.asTrial(&l).Overloaded {
 		light, checks := s.measureLightLoad(ctx, l.lightened(run.Seconds), title+", light load")
 		if checks.failed() {
 			run = full.result(checks) // a wrong bank has no rates, whichever load has shown the mistake

@@ -26,7 +26,7 @@ func (c *Command) Earlier() ([]*Result, error) {
 	if len(c.Compare) > 2 {
 		return nil, errors.New("--compare takes one directory, to compare a new benchmark with it, or is given twice, to compare two stored benchmarks")
 	}
-	if len(c.Compare) > 0 && c.Sweep != "" {
+	if len(c.Compare) > 0 && len(c.sweeps()) > 0 {
 		return nil, errors.New("--compare and --sweep exclude each other: compare two values of finished sweeps, such as results/bench/latest/rate-1000")
 	}
 	if len(c.Compare) == 2 && (c.Serve || len(c.Threshold) > 0) {

@@ -118,7 +118,9 @@ type costProbe struct {
 	result *costResult
 	delay  time.Duration // at present
 	sent   int64
-	err    error // of the first transfer that did not commit; none is sent after it
+	// borne has, by kind, the longest delay under which a transfer has committed.
+	borne [workload.Kinds]time.Duration
+	err   error // of the first transfer that did not commit; none is sent after it
 }
 
 func (p *costProbe) setDelay(d time.Duration) {
@@ -145,11 +147,14 @@ func (p *costProbe) transfer(ctx context.Context, k workload.Kind) (latency time
 	p.sent++
 	switch out := e.callers[0].execute(ctx, &o); {
 	case out == committed:
+		p.borne[k] = max(p.borne[k], p.delay)
 		return time.Duration(e.now() - o.Start), true
 	case out == insufficientFunds:
 		p.err = errors.New("a transfer lacked funds: raise --initial-balance")
 	case p.delay == 0:
 		p.err = fmt.Errorf("a transfer %s did not commit, even without a delay: check the bank with paxbank doctor", kindLabels[workload.KindNames[k]])
+	case p.delay <= p.borne[k]:
+		p.err = fmt.Errorf("a transfer %s did not commit, though an earlier one did with at least this delay", kindLabels[workload.KindNames[k]])
 	default:
 		p.err = fmt.Errorf("a transfer %s did not commit. %s", kindLabels[workload.KindNames[k]], netdelay.LikelyCause(p.delay.String()))
 	}

@@ -98,9 +98,28 @@ func TestResultsNameTheDelay(t *testing.T) {
 	if got := (&comparison{before, now}).settings(); got != "delay: none → 20ms" {
 		t.Errorf("the comparison says %q", got)
 	}
-	passed := now.strainedByDelay()
-	now.Verdict, now.Counts.Unknown = Void, 1
-	if passed || !now.strainedByDelay() {
-		t.Errorf("the delay is blamed after a pass: %t, after a timeout: %t", passed, now.strainedByDelay())
+}
+
+func TestDelayIsBlamedOnlyIfNoLikeOperationWentRight(t *testing.T) {
+	for name, c := range map[string]struct {
+		served workload.Kind
+		lost   outcome // across clusters
+		after  time.Duration
+		want   bool
+	}{
+		"no answer":            {workload.Intra, unknown, time.Second, true},
+		"aborted by a timeout": {workload.Intra, aborted, time.Second, true},
+		"aborted at once":      {workload.Intra, aborted, time.Millisecond, false},
+		"a like one commits":   {workload.Cross, unknown, time.Second, false},
+	} {
+		run := &Run{Verdict: Void, record: newRecorder(1)}
+		run.record.end(&workload.Op{Kind: c.served}, committed, int64(time.Second), true)
+		run.record.end(&workload.Op{Kind: workload.Cross, Measured: true}, c.lost, int64(c.after), true)
+		run.CountsByKind = map[string]Counts{"cross": countsOf(&run.record.counts[workload.Cross])}
+
+		r := &Result{Run: run, Settings: Settings{Delay: "20ms"}}
+		if got := r.strainedByDelay(); got != c.want {
+			t.Errorf("%s: the delay is blamed: %t", name, got)
+		}
 	}
 }

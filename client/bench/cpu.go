@@ -3,6 +3,7 @@ package bench
 import (
 	"cmp"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/prometheus/procfs"
@@ -16,4 +17,49 @@ func processCPU(pid int) (used time.Duration, ok bool) {
 	}
 	stat, err := process.Stat()
 	return time.Duration(stat.CPUTime() * float64(time.Second)), err == nil
+}
+
+// treeCPU returns the CPU time of some processes and all their descendants, such as the bank behind "npm start".
+// That includes the descendants that have ended.
+func treeCPU(roots []int) (used time.Duration, ok bool) {
+	processes, err := procfs.AllProcs()
+	if err != nil {
+		return 0, false
+	}
+	var all []procfs.ProcStat
+	for _, process := range processes {
+		if stat, err := process.Stat(); err == nil { // otherwise it has just ended
+			all = append(all, stat)
+		}
+	}
+	return sumTrees(all, roots)
+}
+
+// sumTrees is treeCPU for a list of all processes. ok is false if a root is missing, or if there is none.
+func sumTrees(all []procfs.ProcStat, roots []int) (used time.Duration, ok bool) {
+	byID := map[int]procfs.ProcStat{}
+	for _, stat := range all {
+		byID[stat.PID] = stat
+	}
+	// A process whose parent has ended is still in the group of its root.
+	inTree := func(stat procfs.ProcStat) bool {
+		for range all { // ids that were used again could form a circle
+			if slices.Contains(roots, stat.PID) || slices.Contains(roots, stat.PGRP) {
+				return true
+			}
+			if stat = byID[stat.PPID]; stat.PID == 0 {
+				break
+			}
+		}
+		return false
+	}
+
+	for _, stat := range all {
+		if inTree(stat) {
+			stat.UTime, stat.STime = stat.UTime+uint(stat.CUTime), stat.STime+uint(stat.CSTime)
+			used += time.Duration(stat.CPUTime() * float64(time.Second))
+		}
+	}
+	missing := slices.ContainsFunc(roots, func(pid int) bool { return byID[pid].PID == 0 })
+	return used, len(roots) > 0 && !missing
 }

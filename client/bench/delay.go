@@ -7,6 +7,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"time"
 
 	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/nodes/control"
@@ -100,9 +101,21 @@ func (p *plan) blameDelay(err error) error {
 	return fmt.Errorf("%w. The bank's election timeout may be too short for the delay of %s between the nodes", err, p.delay)
 }
 
-// strainedByDelay reports whether a run under a delay has lost operations that no injected fault explains.
+// strainedByDelay reports whether the delay is the likely cause of a run's lost operations. It is not if a fault was
+// injected, if the bank has served a like operation, or if it refused them before a message could arrive.
 func (r *Result) strainedByDelay() bool {
 	delay, _ := netdelay.Parse(r.Settings.Delay) // none, then
-	timedOut := r.Counts.Aborted+r.Counts.Unavailable+r.Counts.Unknown > 0
-	return delay != netdelay.Delay{} && timedOut && r.Verdict != Pass && len(r.Faults) == 0
+	if delay == (netdelay.Delay{}) || r.Verdict == Pass || len(r.Faults) > 0 {
+		return false
+	}
+
+	for k, name := range workload.KindNames {
+		c := r.CountsByKind[name]
+		longestRefusal := time.Duration(r.record.failed[k].answers.Max()) * time.Microsecond
+		timedOut := c.Unavailable+c.Unknown > 0 || c.Aborted > 0 && longestRefusal >= max(delay.Within, delay.Between)
+		if timedOut && !r.record.served[k] {
+			return true
+		}
+	}
+	return false
 }

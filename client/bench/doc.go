@@ -4,6 +4,11 @@
 //
 //	code, err := command.Run(ctx, bench.Env{Stdout: os.Stdout, Command: nodes, Dir: dir})
 //
+// benchmark.go has the steps: start the nodes (setup.go), choose the load, measure it
+// (measurement.go), audit the bank (audit.go), judge the run (verdict.go) and write the result
+// (files.go). Below client/internal/measuring, package workload draws the operations, wire
+// encodes them, peak chooses loads, and chart draws a sweep.
+//
 // # Load
 //
 // Logical clients draw their operations from a seed. In a closed loop each client has a
@@ -13,8 +18,9 @@
 // scheduled during it; leaving these out is known as coordinated omission. The deadline
 // runs from that time too, and every operation that was due ends in exactly one count.
 //
-// If the user names no load, each run is followed by a light load of one operation at a time,
-// whose latency has no queueing in it (light.go).
+// If the user names no load, short trials first find the one with the highest throughput
+// (search.go). Each run is then followed by a light load, whose latency has no queueing in it
+// (light.go).
 //
 // The load generator shares the machine with the nodes, so its own cost lowers the result.
 // One worker for each cluster sends the transfers over one stream, in batches: one

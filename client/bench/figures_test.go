@@ -72,7 +72,7 @@ func TestTheFilesOfASweepGiveEachLoad(t *testing.T) {
 	for i, settings := range []Settings{{Clients: 16, Inflight: 256}, {Clients: 16, Inflight: 1, LoweredFrom: 4096}} {
 		r := resultOf(answered(workload.Intra, 1000, time.Millisecond))
 		r.Settings = settings
-		s.Points = append(s.Points, sweepPoint{s.Values[i], r})
+		s.Points = append(s.Points, sweepPoint{Value: s.Values[i], Result: r})
 	}
 	var table, plot strings.Builder
 	if s.csv(&table) != nil || !strings.Contains(table.String(), ",4096,0,") || !strings.Contains(table.String(), ",16,4096,") {

@@ -7,6 +7,7 @@ import (
 	"io"
 	"path/filepath"
 	"runtime"
+	"strconv"
 	"strings"
 	"time"
 
@@ -172,7 +173,11 @@ func (r *Result) goBench(w io.Writer) error {
 	p.line("goos: %s\ngoarch: %s\npkg: paxbank/client/bench", runtime.GOOS, runtime.GOARCH)
 	// benchstat keeps results apart whose configuration lines differ.
 	p.line("mix: %s\nhot: %s\nread-level: %s\nfaults: %s", s.Mix, cmp.Or(s.Hot, "none"), cmp.Or(s.ReadLevel, "linearizable"), cmp.Or(s.FaultsBy, "none"))
-	p.line("rate: %s\nclients: %d\ninflight: %d", figure.Exact(s.TargetPerS), s.Clients, s.Inflight)
+	clients, inflight := strconv.Itoa(s.Clients), strconv.Itoa(s.Inflight)
+	if s.Searched { // two peaks compare, whichever load has reached them
+		clients, inflight = "searched", "searched"
+	}
+	p.line("rate: %s\nclients: %s\ninflight: %s", figure.Exact(s.TargetPerS), clients, inflight)
 	p.line("clusters: %d\nnodes: %d\nitems: %d\ninitial-balance: %d", s.Clusters, s.Nodes, s.Items, s.InitialBalance)
 	if s.Delay != "" { // so that results without one still compare with those of earlier releases
 		p.line("delay: %s", s.Delay)

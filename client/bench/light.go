@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// The default load finds the peak throughput, but its operations queue behind each other, so their latency says
+// The full load finds the peak throughput, but its operations queue behind each other, so their latency says
 // little about the bank. Each such run is therefore followed by a light load: one operation at a time.
 
 // The light load lasts a fifth as long as the run before it, within these limits.
@@ -17,18 +17,33 @@ const (
 	longestLight  = 10 * time.Second
 )
 
+// On a slow network the light load goes on until it has enough operations, with several clients if they do not queue.
+const (
+	leastLight       = 2 * minSamplesBeyond // what a p50 needs
+	toppedUpLight    = 24                   // has some to spare, for operations that do not commit
+	mostLightClients = 8
+	// unqueuedFactor is how much longer than alone an operation may take among several.
+	unqueuedFactor = 1.1
+)
+
 // lightFlags ask for a whole benchmark under the light load.
 const lightFlags = "--clients 1 --inflight 1"
 
-const longerLightAdvice = "To measure enough operations under the light load, run bench again with\n" +
-	lightFlags + " --transactions 2000, and without --duration."
+// longerLightAdvice says how to get a p99 under a light load with this mean latency, and how long that takes.
+func longerLightAdvice(meanMicros float64) string {
+	const operations = 2000
+	takes := max(time.Duration(operations*meanMicros)*time.Microsecond, time.Second).Round(time.Second)
+	return fmt.Sprintf("For more operations, run bench without --duration, and with\n%s --transactions %d. That takes about %s.",
+		lightFlags, operations, takes)
+}
 
 // queueFactor is the ratio to the latency under a light load above which a latency is mostly queueing.
 const queueFactor = 2
 
-// lightLoad is what was measured with one operation at a time. The latencies are those of committed operations.
+// lightLoad is what was measured without a queue. The latencies are those of committed operations.
 type lightLoad struct {
 	Seconds             float64                 `json:"seconds"`
+	Clients             int                     `json:"clients,omitempty"` // each with one operation at a time
 	LatencyMicros       *Percentiles            `json:"latency_us,omitempty"`
 	LatencyMicrosByKind map[string]*Percentiles `json:"latency_us_by_kind,omitempty"`
 	// Problems say why there are no latencies.
@@ -52,12 +67,48 @@ func (l load) lightened(seconds float64) load {
 // measureLightLoad runs a light load on the bank that a run has left idle, and checks the bank again. If the light
 // load cannot be measured, the run before it still stands.
 func (s *setup) measureLightLoad(ctx context.Context, l load, title string) (*lightLoad, *audit) {
-	light := &lightLoad{Seconds: l.duration.Seconds()}
+	alone, checks := s.measureLight(ctx, l, title)
+	if alone.LatencyMicros == nil || alone.LatencyMicros.Count >= leastLight {
+		return alone, checks
+	}
+
+	l.clients = lightClients(*alone.LatencyMicros.Mean, l.duration)
+	l.transactions, l.duration = toppedUpLight, 0
+	more, checks := s.measureLight(ctx, l, title)
+	if l.clients == 1 || !more.slowerThan(alone) {
+		return more, checks
+	}
+
+	l.clients = 1
+	return s.measureLight(ctx, l, title)
+}
+
+// lightClients returns how many clients end toppedUpLight operations of some latency in about some time.
+func lightClients(meanMicros float64, within time.Duration) int {
+	needed := toppedUpLight * meanMicros / float64(within.Microseconds())
+	return min(max(int(needed), 1), mostLightClients)
+}
+
+// slowerThan reports whether operations of some kind have queued, compared with those of another light load.
+func (l *lightLoad) slowerThan(alone *lightLoad) bool {
+	for kind, latency := range l.LatencyMicrosByKind {
+		if single := alone.LatencyMicrosByKind[kind]; single != nil && *latency.Mean > unqueuedFactor**single.Mean {
+			return true
+		}
+	}
+	return false
+}
+
+// measureLight measures one light load.
+func (s *setup) measureLight(ctx context.Context, l load, title string) (*lightLoad, *audit) {
+	light := &lightLoad{Seconds: l.duration.Seconds(), Clients: l.clients}
 	m := s.newMeasurement(l)
 	if err := m.take(ctx, title); err != nil {
 		light.Problems = []string{cmp.Or(when(ctx.Err() != nil, "interrupted"), err.Error())}
 		return light, &audit{}
 	}
+
+	light.Seconds = cmp.Or(light.Seconds, time.Duration(m.engine.ended).Round(100*time.Millisecond).Seconds())
 
 	switch latency := percentiles(m.record.joint()); {
 	case !m.checks.passed():
@@ -88,7 +139,7 @@ func mostlyQueueing(loaded, light *float64) bool {
 	return loaded != nil && light != nil && *loaded > queueFactor**light
 }
 
-// queueRemark says how much of the latency under the main load is queueing, or how to find that out.
+// queueRemark says how much of the latency under the full load is queueing, or how to find that out.
 func (r *Result) queueRemark() string {
 	s := &r.Settings
 	switch {
@@ -106,11 +157,3 @@ const queueAdvice = "These latencies include the time that operations queue behi
 
 // queues reports whether the load keeps several operations in flight, however slow the bank is.
 func (s *Settings) queues() bool { return s.TargetPerS == 0 && s.Clients*s.Inflight > 1 }
-
-// throughputName says "peak" if paxbank chose the load, and kept it up for a time rather than for one burst.
-func (r *Result) throughputName() string {
-	if r.LightLoad != nil && r.Settings.Transactions == 0 {
-		return "peak throughput"
-	}
-	return "throughput"
-}

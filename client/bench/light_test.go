@@ -1,11 +1,13 @@
 package bench
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/testset"
 	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -15,7 +17,7 @@ func withLightLoad(loaded, light time.Duration) *Result {
 	run := answered(workload.Intra, 2000, loaded)
 	run.LightLoad = &lightLoad{Seconds: 2, LatencyMicros: answered(workload.Intra, 100, light).LatencyMicros}
 	r := resultOf(run)
-	r.Settings = Settings{Mix: "transfers", Clients: 16, Inflight: 256, DurationSeconds: 1, Submission: "stream"}
+	r.Settings = Settings{Mix: "transfers", Clients: 16, Inflight: 256, DurationSeconds: 1, Submission: "stream", Searched: true}
 	return r
 }
 
@@ -58,9 +60,9 @@ func TestEmptyPercentileHasAReason(t *testing.T) {
 
 func TestSweepOverTheWorkloadEndsWithTheFiguresToReport(t *testing.T) {
 	s := &sweep{Flag: "cross", Values: []float64{0, 50, 100}, Points: []sweepPoint{
-		{0, withLightLoad(33*time.Millisecond, 2*time.Millisecond)},
-		{50, withLightLoad(12*time.Millisecond, 10*time.Millisecond)},
-		{100, resultOf(&Run{Verdict: Fail, Problems: []string{"<b>lost money"}})},
+		{Value: 0, Result: withLightLoad(33*time.Millisecond, 2*time.Millisecond)},
+		{Value: 50, Result: withLightLoad(12*time.Millisecond, 10*time.Millisecond)},
+		{Value: 100, Result: resultOf(&Run{Verdict: Fail, Problems: []string{"<b>lost money"}})},
 	}}
 	golden(t, "sweep-cross.txt", s.print)
 
@@ -105,4 +107,42 @@ func TestLightLoadIsMeasuredApartAndChecked(t *testing.T) {
 	}
 	_, result = benchmark(t, c, wrongLater)
 	expect(t, result, map[string]any{"verdict": Fail, "money_ok": false, "committed_per_s": nil, "counts.committed": 400.0})
+}
+
+func TestSeveralLightClientsOnlyOnASlowNetworkWithoutAQueue(t *testing.T) {
+	for mean, want := range map[float64]int{110_000: 1, 200_000: 2, 3_000_000: mostLightClients} {
+		if got := lightClients(mean, 2*time.Second); got != want {
+			t.Errorf("%d clients for a latency of %g µs, want %d", got, mean, want)
+		}
+	}
+
+	taking := func(micros float64) *lightLoad {
+		return &lightLoad{LatencyMicrosByKind: map[string]*Percentiles{"intra": {Mean: &micros}}}
+	}
+	if taking(205).slowerThan(taking(200)) || !taking(300).slowerThan(taking(200)) {
+		t.Error("want a queue at 300 µs against 200 µs, and none at 205 µs")
+	}
+}
+
+func TestAJudgedPercentileIsShown(t *testing.T) {
+	var e testset.Expectation
+	if err := e.ParseSpeed("p99 > 500ms"); err != nil {
+		t.Fatal(err)
+	}
+	r := resultOf(answered(workload.Intra, 972, time.Millisecond))
+	r.checkThresholds([]testset.Expectation{e})
+
+	if remark := r.latencySection(screenPercentiles).Remark; !strings.Contains(remark, "p99: 1.00 ms (from 972 operations)") {
+		t.Errorf("the latencies have the remark %q", remark)
+	}
+	if remark := r.thresholdSection().Remark; !strings.Contains(remark, "write <=") {
+		t.Errorf("the thresholds have the remark %q", remark)
+	}
+}
+
+func TestNoNextCommitIsClaimedAfterALostLeader(t *testing.T) {
+	r := resultOf(&Run{Verdict: Void, LostLeaders: []FaultResult{{What: "leader lost", FailoverMillis: ptr(1.0)}}})
+	if table := fmt.Sprint(r.faultsSection()); strings.Contains(table, "commit") {
+		t.Error(table)
+	}
 }

@@ -81,9 +81,9 @@ func TestFloor(t *testing.T) {
 
 func TestUsage(t *testing.T) {
 	moment := time.Unix(1000, 0)
-	before := &usage{at: moment, completed: 100, driver: time.Second, nodes: 2 * time.Second, hasCPU: true, hasCounters: true, syncs: 50,
+	before := &usage{at: moment, completed: 100, driver: time.Second, nodes: 2 * time.Second, hasCPU: true, hasNodesCPU: true, hasCounters: true, syncs: 50,
 		locks: map[uint64]uint64{100: 5}, longestLock: 90, elections: 3, hasElections: true}
-	after := &usage{at: moment.Add(2 * time.Second), completed: 1100, driver: 1500 * time.Millisecond, nodes: 4 * time.Second, hasCPU: true, hasCounters: true, syncs: 450,
+	after := &usage{at: moment.Add(2 * time.Second), completed: 1100, driver: 1500 * time.Millisecond, nodes: 4 * time.Second, hasCPU: true, hasNodesCPU: true, hasCounters: true, syncs: 450,
 		locks: map[uint64]uint64{100: 5, 200: 40}, longestLock: 190, elections: 5, hasElections: true}
 	r := &Run{}
 	r.setUsage(before, after, true)
@@ -99,6 +99,14 @@ func TestUsage(t *testing.T) {
 	r = &Run{}
 	if r.setUsage(before, after, false); r.CPUMicrosPerCommit != nil || r.FsyncsPerS != nil || r.LockHoldMicros != nil || r.Elections != nil {
 		t.Error("CPU time and counters in spite of restarted processes")
+	}
+	attached, remote := *after, *after
+	attached.hasNodesCPU, remote.nodes = false, before.nodes+10*time.Millisecond
+	for _, unseen := range []*usage{&attached, &remote} {
+		r = &Run{}
+		if r.setUsage(before, unseen, true); r.CPUMicrosPerCommit != nil || *r.DriverCPUMicrosPerCommit != 500 {
+			t.Errorf("%+v gives the CPU time of nodes that were not seen", unseen)
+		}
 	}
 	after.hasCounters, after.hasElections = false, false
 	r = &Run{}

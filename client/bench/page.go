@@ -66,7 +66,7 @@ func (s *sweep) page(w io.Writer) error {
 	}
 
 	p := page{
-		Headline: "Throughput and latency for each value of --" + s.Flag,
+		Headline: "Throughput and latency for each value of " + s.flagNames(),
 		Verdict:  s.verdict(),
 		Lead:     s.afterVerdict() + " · " + strings.Join(s.conditions(), " · ") + " · " + s.Points[0].Result.origin(),
 		Tables:   s.sections(),
@@ -77,7 +77,7 @@ func (s *sweep) page(w io.Writer) error {
 	}
 	slices.Reverse(p.Tables)
 	for _, point := range s.Points {
-		link := pageLink{Text: "--" + s.Flag + " " + s.label(point.Value), Path: s.dirOf(point.Value) + "/" + PageFile}
+		link := pageLink{Text: s.name(point), Path: s.dirOf(point) + "/" + PageFile}
 		p.Values = append(p.Values, link)
 	}
 	return pageTemplate.Execute(w, &p)

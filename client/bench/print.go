@@ -118,6 +118,12 @@ func (s *Settings) pressure() string {
 	return figure.Count(int64(s.Clients*s.Inflight)) + " operations in flight"
 }
 
+// perClient says how the operations in flight come about, where that is not plain.
+func (s *Settings) perClient() string {
+	spread := s.TargetPerS == 0 && s.Transactions == 0 && s.Clients > 1 && s.Inflight > 1
+	return when(spread, fmt.Sprintf(" (%d clients × %s)", s.Clients, figure.Count(int64(s.Inflight))))
+}
+
 func orUnknown(s string) string { return cmp.Or(s, "not known") }
 
 // optional formats a value; "" if it is missing.

@@ -67,6 +67,10 @@ type recorder struct {
 	// commits is the number of committed transfers that each cluster took part in,
 	// including the warm-up and transfers that were resolved later.
 	commits []int64
+	// served says by kind whether the bank has executed an operation, also in the warm-up.
+	served [workload.Kinds]bool
+	// reasons are the bank's own for the operations that did not commit.
+	reasons reasons
 	// recent is what ended since the last sample.
 	recent *interval
 }
@@ -89,6 +93,7 @@ func latencyOf(start, now int64) int64 {
 // window.
 func (r *recorder) end(o *workload.Op, out outcome, now int64, inWindow bool) {
 	r.recent.counts[out]++
+	r.served[o.Kind] = r.served[o.Kind] || out == committed || out == insufficientFunds
 	if out == committed {
 		_ = r.recent.latency.RecordValue(latencyOf(o.Start, now)) // in range
 		if o.Kind == workload.Cross {
@@ -167,6 +172,7 @@ func (r *recorder) merge(other *recorder) {
 	for k := range r.latency {
 		r.latency[k].Merge(other.latency[k])
 		r.failed[k].merge(other.failed[k])
+		r.served[k] = r.served[k] || other.served[k]
 		for o := range r.counts[k] {
 			r.counts[k][o] += other.counts[k][o]
 		}
@@ -174,6 +180,7 @@ func (r *recorder) merge(other *recorder) {
 	for c := range r.commits {
 		r.commits[c] += other.commits[c]
 	}
+	r.reasons.merge(&other.reasons)
 	r.healthy.merge(other.healthy)
 	r.healthyInWindow += other.healthyInWindow
 	r.definiteInWindow += other.definiteInWindow

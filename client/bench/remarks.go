@@ -26,6 +26,9 @@ func (r *Result) remarks() []string {
 		for _, flag := range run.MissedFaults {
 			say(flag + " did not happen before the run ended")
 		}
+		if run.refused() {
+			say(run.losses())
+		}
 		if inClosing := run == r.Run && run.Verdict == Void; !inClosing {
 			for _, text := range run.Problems {
 				say(text)
@@ -36,6 +39,9 @@ func (r *Result) remarks() []string {
 		}
 	}
 
+	if text := r.peakRemark(); text != "" {
+		all = append(all, text)
+	}
 	if r.strainedByDelay() {
 		all = append(all, netdelay.LikelyCause(r.Settings.Delay))
 	}
@@ -54,6 +60,8 @@ func (r *Result) usageRemarks() (all []string) {
 	if cpu := r.CPUMicrosPerCommit; cpu != nil {
 		all = append(all, fmt.Sprintf("CPU time per committed operation: %s, of which paxbank itself used %s.",
 			figure.Latency(*cpu), cell(r.DriverCPUMicrosPerCommit, figure.Latency)))
+	} else if own := r.DriverCPUMicrosPerCommit; own != nil {
+		all = append(all, "CPU time per committed operation: "+figure.Latency(*own)+" in paxbank; that of the nodes is not known.")
 	}
 	if r.FsyncsPerS != nil {
 		all = append(all, "Disk syncs of all nodes together: "+figure.Rate(*r.FsyncsPerS)+" a second.")
@@ -99,7 +107,7 @@ func checkResult(ok *bool) string {
 }
 
 func busyRemark(inRuns string, percent float64) string {
-	return fmt.Sprintf("The machine was busy%s: other programs used up to %g %% of its processors. Measure again when it is idle.", inRuns, percent)
+	return fmt.Sprintf("The machine was busy%s: other programs used up to %g %% of its processors. The figures are unreliable: measure again when it is idle.", inRuns, percent)
 }
 
 // behindRuns counts the runs in which the bank did not keep up.
@@ -166,7 +174,7 @@ func (r *Result) figures() []string {
 		return []string{"no throughput, because " + strings.TrimPrefix(strings.Join(r.Problems, " "), voidPrefix)}
 	}
 
-	throughput := r.throughputName() + " " + cell(r.typical((*Run).committedPerS), figure.Rate) + " committed/s" +
+	throughput := r.throughputName() + " " + r.throughputText(r.typical((*Run).committedPerS)) + " committed/s" +
 		when(len(r.Runs) > 1, fmt.Sprintf(" (median of %d runs)", len(r.Runs)))
 	switch {
 	case r.lightMean() != nil:

@@ -128,7 +128,7 @@ type Run struct {
 	// ends of the nodes' histogram buckets.
 	LockHoldMicros *Percentiles `json:"lock_hold_us,omitempty"`
 	// CPU time per committed operation: of all nodes and the driver, and of the driver,
-	// which is this process.
+	// which is this process. The first is omitted unless the time of all nodes is known.
 	CPUMicrosPerCommit       *float64 `json:"cpu_us_per_commit,omitempty"`
 	DriverCPUMicrosPerCommit *float64 `json:"driver_cpu_us_per_commit,omitempty"`
 	FsyncsPerS               *float64 `json:"fsyncs_per_s,omitempty"`
@@ -159,6 +159,9 @@ type Run struct {
 	begun  time.Time
 	// cutOff: the network has kept a part of the load from the bank.
 	cutOff bool
+	// oneAtATime: no operation met another one.
+	oneAtATime bool
+	reasons    reasons
 }
 
 // Baseline is the best that the machine could do right before the run.
@@ -224,6 +227,10 @@ type Settings struct {
 	Faults         []string `json:"faults,omitempty"`
 	ReshardSeconds float64  `json:"reshard_s,omitempty"`
 	TLS            bool     `json:"tls,omitempty"`
+	// Searched reports that Clients and Inflight are the result of a search for the peak. With a PeakLimit, the
+	// throughput is a lower bound of the peak: "load", "deadline", "time", "processor" or "trial".
+	Searched  bool   `json:"searched,omitempty"`
+	PeakLimit string `json:"peak_limit,omitempty"`
 }
 
 // Repetition is the median of a quantity over all runs.

@@ -38,7 +38,7 @@ func (r *Result) sections(percentiles []string) []section {
 	all := []section{
 		r.runsSection(), r.mediansSection(), r.latencySection(percentiles), r.lightSection(percentiles),
 		r.overTimeSection(), r.faultsSection(), r.reshardingSection(), r.baselineSection(),
-		{Title: "Thresholds", Header: thresholdHeader, Rows: thresholdRows(r.Thresholds)},
+		r.thresholdSection(),
 	}
 	return slices.DeleteFunc(all, func(s section) bool { return len(s.Rows) == 0 })
 }
@@ -73,6 +73,8 @@ var outcomeColumns = []struct {
 	{"Not started", "still waiting to be sent when the run ended", func(r *Run) int64 { return r.NotStarted }},
 }
 
+const readsRemark = "A read that returned a balance counts as committed."
+
 func (r *Result) runsSection() section {
 	s := section{Title: "Operations (transfers and reads) by outcome", Header: []string{">Run", "Verdict", ">Committed/s"}}
 	for i, run := range r.Runs {
@@ -80,8 +82,9 @@ func (r *Result) runsSection() section {
 	}
 
 	notes := []string{
-		when(r.Settings.Reads != "", "A read that returned a balance counts as committed."),
+		when(r.Settings.Reads != "", readsRemark),
 		when(hasEmptyCell(s.Rows), "A run that did not pass has no throughput."),
+		when(len(r.Thresholds) > 0, "This verdict is about the balances, not about the thresholds."),
 	}
 	for _, column := range outcomeColumns {
 		if !slices.ContainsFunc(r.Runs, func(run *Run) bool { return column.of(run) > 0 }) {
@@ -176,11 +179,11 @@ func (r *Result) latencySection(percentiles []string) section {
 		rows = append(rows, latencyRow{"healthy", r.HealthyLatencyMicros})
 	}
 
-	s := latencyTable("Latency with "+r.Settings.pressure()+r.ofShownRun(), rows, percentiles)
+	s := latencyTable("Latency with "+r.Settings.pressure()+r.Settings.perClient()+r.ofShownRun(), rows, percentiles)
 	s.Remark = paragraphs(r.queueRemark(),
 		when(r.Settings.TargetPerS > 0, "Latency counts from the time at which --rate scheduled an operation."),
 		when(hadOutage, "healthy: the operations whose clusters had a leader and a majority all the time."),
-		s.Remark)
+		s.Remark, when(hasEmptyCell(s.Rows), r.judgedPercentiles()))
 	return s
 }
 
@@ -189,9 +192,10 @@ func (r *Result) lightSection(percentiles []string) section {
 	if light == nil {
 		return section{}
 	}
-	title := fmt.Sprintf("Latency under a light load (one operation at a time, for %g s)", light.Seconds)
+	operations := cmp.Or(when(light.Clients > 1, fmt.Sprintf("%d operations", light.Clients)), "one operation")
+	title := fmt.Sprintf("Latency under a light load (%s at a time, for %g s)", operations, light.Seconds)
 	s := latencyTable(title+r.ofShownRun(), kindRows(light.LatencyMicros, light.LatencyMicrosByKind), percentiles)
-	s.Remark = paragraphs(s.Remark, when(hasEmptyCell(s.Rows), longerLightAdvice))
+	s.Remark = paragraphs(s.Remark, when(hasEmptyCell(s.Rows), optional(r.lightMean(), longerLightAdvice)))
 	return s
 }
 
@@ -213,11 +217,20 @@ func (r *Result) overTimeSection() section {
 }
 
 func (r *Result) faultsSection() section {
-	s := section{Title: "Faults" + r.ofShownRun(), Header: []string{"Fault", "Node", ">At", ">Failover", ">Next commit after"}}
+	s := section{Title: "Faults" + r.ofShownRun(), Header: []string{"Fault", "Node", ">At", ">Failover"}}
+	injected := len(r.Faults) > 0 // the next commit is timed only after these
+	if injected {
+		s.Header = append(s.Header, ">Next commit after")
+	}
+
 	notes := map[string]bool{"Failover is the time without a working leader.": true}
-	for _, f := range slices.Concat(r.Faults, r.LostLeaders) {
+	for i, f := range slices.Concat(r.Faults, r.LostLeaders) {
 		next := cell(f.FirstCommitMillis, func(ms float64) string { return figure.Latency(ms * 1000) })
-		s.Rows = append(s.Rows, []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), f.failoverText(), next})
+		if i >= len(r.Faults) {
+			next = "not timed"
+		}
+		row := []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), f.failoverText(), next}
+		s.Rows = append(s.Rows, row[:len(s.Header)])
 
 		notes[when(f.FailoverUnfinished, `Failover with ">": at least this long, since no new leader worked in time.`)] = true
 		notes[when(f.FailoverMillis == nil, `Failover with "-": the fault did not start a failover.`)] = true

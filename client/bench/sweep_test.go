@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/measuring/peak"
 	"paxbank/client/internal/measuring/workload"
 )
 
@@ -54,7 +55,7 @@ func TestSweepFiles(t *testing.T) {
 		run.Behind = i >= 2
 		r := resultOf(run)
 		r.Settings = Settings{Mix: "transfers", TargetPerS: s.Values[i], DurationSeconds: 1, Clusters: 3, Nodes: 9, Items: 90, InitialBalance: 10, Repeat: 1, Host: "<test>"}
-		s.Points = append(s.Points, sweepPoint{s.Values[i], r})
+		s.Points = append(s.Points, sweepPoint{Value: s.Values[i], Result: r})
 	}
 	golden(t, "sweep.txt", s.print)
 	golden(t, "sweep.csv", s.csv)
@@ -118,13 +119,37 @@ func TestServeRefusesALoadAndARunningBank(t *testing.T) {
 	}
 }
 
-func TestSecondSweepIsRefused(t *testing.T) {
+func TestTwoSweeps(t *testing.T) {
 	c := small()
-	c.Sweep = "read=10,90"
-	if err := c.Check(Env{Flags: []string{"--json", "--sweep"}}); err != nil {
-		t.Error(err)
+	c.Swept = []string{"read=50,0", "delay=10ms,0"}
+	points, err := c.points(Env{})
+	if err != nil {
+		t.Fatal(err)
 	}
-	if err := c.Check(Env{Flags: []string{"--sweep", "--json", "--sweep"}}); err == nil || !strings.Contains(err.Error(), "twice") {
-		t.Errorf("two sweeps: %v", err)
+
+	s := newSweep(c.sweptFlags(), points)
+	var dirs []string
+	for i, p := range points {
+		at := p.inSweep()
+		at.Result = withLightLoad(time.Duration(i+1)*50*time.Millisecond, time.Millisecond)
+		if p.plan.settings.ReadPercent != at.Value || p.plan.delay.Within != time.Duration(*at.SecondValue)*time.Millisecond {
+			t.Errorf("%s has the settings %+v", s.name(at), p.plan.settings)
+		}
+		s.Points, dirs = append(s.Points, at), append(dirs, s.dirOf(at))
+	}
+	if got := strings.Join(dirs, " "); got != "read-0_delay-0ms read-50_delay-0ms read-0_delay-10ms read-50_delay-10ms" {
+		t.Errorf("the directories are %s", got)
+	}
+
+	s.Points[3].Result.Settings.PeakLimit = string(peak.Time)
+	golden(t, "sweep-two.txt", s.print)
+	golden(t, "sweep-two.csv", s.csv)
+	golden(t, "sweep-two.svg", s.plot)
+
+	for want, sweeps := range map[string][]string{"twice": {"read=1", "read=2"}, "third": {"read=1", "cross=1", "skew=1"}} {
+		c.Swept = sweeps
+		if err := c.Check(Env{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%v: %v", sweeps, err)
+		}
 	}
 }

@@ -19,6 +19,12 @@ type threshold struct {
 	Threshold string `json:"threshold"`
 	Got       string `json:"got"`
 	Verdict   string `json:"verdict"` // Pass, Fail or Unknown
+	// Operations is the number of operations from which a latency comes.
+	Operations int64 `json:"operations,omitempty"`
+
+	measure string
+	// inverted: it demands a long latency, which is mostly a mistake.
+	inverted bool
 }
 
 var verdictOf = map[condition.Answer]string{condition.Met: Pass, condition.NotKnown: Unknown, condition.Missed: Fail}
@@ -29,9 +35,33 @@ var thresholdHeader = []string{"Threshold", ">Got", "Result"}
 
 func thresholdRows(all []threshold) (rows [][]string) {
 	for _, t := range all {
-		rows = append(rows, []string{t.Threshold, t.Got, thresholdWords[t.Verdict]})
+		rows = append(rows, []string{t.Threshold, t.gotText(), thresholdWords[t.Verdict]})
 	}
 	return rows
+}
+
+// gotText returns the figure, and for a latency the number of its operations.
+func (t *threshold) gotText() string {
+	return t.Got + when(t.Operations > 0, " (from "+figure.Count(t.Operations)+" operations)")
+}
+
+func (r *Result) thresholdSection() section {
+	inverted := slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.inverted && t.Verdict == Fail })
+	return section{Title: "Thresholds", Header: thresholdHeader, Rows: thresholdRows(r.Thresholds),
+		Remark: when(inverted, "A threshold says what must hold. To limit a latency, write <=, as in 'p99 <=500ms'.")}
+}
+
+// judgedPercentiles gives the percentiles that thresholds judge, though there are too few operations for the table.
+func (r *Result) judgedPercentiles() string {
+	var lines []string
+	for _, t := range r.Thresholds {
+		for _, f := range (&Percentiles{}).fields() {
+			if f.name == t.measure && t.Operations > 0 && !supported(t.Operations, f.percentile) {
+				lines = append(lines, fmt.Sprintf("The threshold %s judges a rough %s: %s.", t.Threshold, f.name, t.gotText()))
+			}
+		}
+	}
+	return paragraphs(lines...)
 }
 
 // addThresholds gives each point the thresholds about operations that it has.
@@ -83,7 +113,12 @@ var showFigure = map[condition.Kind]func(float64) string{
 func (r *Result) checkThresholds(all []testset.Expectation) {
 	for _, e := range all {
 		t := threshold{Threshold: strings.Join(strings.Fields(e.Check+" "+e.Target+" "+e.Expected), " "), Got: "nothing measured"}
-		got := r.figure(condition.Expand(e.Check, e.Target))
+		measure, target := condition.Expand(e.Check, e.Target)
+		got := r.figure(measure, target)
+		if slices.Contains(condition.Latencies, measure) {
+			t.measure, t.Operations = measure, r.waits(target).count()
+			t.inverted = strings.HasPrefix(strings.TrimSpace(e.Expected), ">")
+		}
 		if got.Measured {
 			t.Got = got.Mark() + showFigure[condition.KindOf(e.Check)](got.Value)
 		}
@@ -105,7 +140,7 @@ func (r *Result) figure(measure, target string) condition.Figure {
 	case condition.Failed:
 		return condition.Exactly(r.failedPercent())
 	}
-	return r.latency(measure, target)
+	return r.waits(target).figure(measure)
 }
 
 func (r *Result) throughput(target string) condition.Figure {
@@ -140,8 +175,8 @@ func (r *Result) longestFailover(cluster string) (longest condition.Figure) {
 	return longest
 }
 
-// latency returns a statistic of the operations that a target selects.
-func (r *Result) latency(statistic, target string) condition.Figure {
+// waits returns the latencies of the operations that a target selects.
+func (r *Result) waits(target string) *waits {
 	all := newWaits()
 	for _, run := range r.Runs {
 		if target == condition.Healthy {
@@ -160,5 +195,5 @@ func (r *Result) latency(statistic, target string) condition.Figure {
 			all.unanswered += int64(math.Ceil(notStarted))
 		}
 	}
-	return all.figure(statistic)
+	return all
 }

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"time"
@@ -64,6 +65,7 @@ type answer struct {
 	replies.Meaning
 	balance int64 // of a read
 	leader  string
+	message string
 	err     error
 	// Places in the logs of the clusters, as in the messages.
 	index, peerIndex uint64
@@ -77,6 +79,7 @@ func (c *caller) execute(ctx context.Context, o *workload.Op) outcome {
 	out := p.sendWithRetry(ctx)
 	now := e.now()
 	c.record.Lock()
+	c.record.reasons.add(out, []byte(p.message))
 	c.record.end(o, out, now, e.inWindow(o, now))
 	if out == committed {
 		c.record.ledBy(int(o.Cluster), p.asked)
@@ -99,6 +102,7 @@ type unaryCall struct {
 	asked    int // position of the node in its cluster
 	unclear  bool
 	attempts int
+	message  string // the last that an answer had
 }
 
 // sendWithRetry sends the operation to the presumed leader until it has an outcome or its
@@ -114,8 +118,10 @@ func (p *unaryCall) sendWithRetry(ctx context.Context) outcome {
 		p.asked = at
 		a := p.send(ctx, e.bank.clusters[p.op.Cluster][at], time.Duration(until-p.sent))
 		if a.Decides(p.unclear) {
+			p.message = a.message
 			return p.conclude(&a)
 		}
+		p.message = cmp.Or(a.message, p.message)
 		_, refused := rpc.Refused(a.err)
 		p.unclear = p.unclear || a.MayTakeEffect() && !refused
 		e.outages.unserved(int(p.op.Cluster), at, p.sent)
@@ -172,14 +178,14 @@ func (p *unaryCall) send(ctx context.Context, to *peer, left time.Duration) answ
 	if p.op.Kind == workload.Read {
 		r, err := bank.Read(callCtx, &pb.ReadRequest{Epoch: e.bank.epoch, Topology: e.bank.hash, Item: p.op.From, DeadlineMs: millis,
 			Level: e.load.level, ClientId: p.id, After: e.heard.after(p.op.Client, int(p.op.Cluster))})
-		a = answer{Meaning: replies.Of(replies.Read, r.GetResult(), false), balance: r.GetBalance(), leader: r.GetLeader(), err: err, index: r.GetIndex()}
+		a = answer{Meaning: replies.Of(replies.Read, r.GetResult(), false), balance: r.GetBalance(), leader: r.GetLeader(), message: r.GetMessage(), err: err, index: r.GetIndex()}
 	} else {
 		r, err := bank.Submit(callCtx, &pb.TransactionRequest{
 			Epoch: e.bank.epoch, Topology: e.bank.hash, ClientId: p.id, Timestamp: p.timestamp, DoneBelow: p.timestamp,
 			Transfer: &pb.Transfer{From: p.op.From, To: p.op.To, Amount: p.op.Amount}, DeadlineMs: millis,
 		})
 		a = answer{Meaning: replies.Of(replies.Transfer, r.GetResult(), r.GetFinal()),
-			leader: r.GetLeader(), err: err, index: r.GetIndex(), peerIndex: r.GetPeerIndex()}
+			leader: r.GetLeader(), message: r.GetMessage(), err: err, index: r.GetIndex(), peerIndex: r.GetPeerIndex()}
 	}
 	return a
 }

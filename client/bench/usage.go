@@ -12,9 +12,9 @@ import (
 type usage struct {
 	at        time.Time
 	completed int64 // committed operations of the engine
-	// CPU time of this process and of the nodes; hasCPU is false where it is unknown.
-	driver, nodes time.Duration
-	hasCPU        bool
+	// CPU time of this process and of the nodes; hasCPU and hasNodesCPU are false where it is unknown.
+	driver, nodes       time.Duration
+	hasCPU, hasNodesCPU bool
 	// Syncs and lock hold times of all nodes; hasCounters is false when a node does not
 	// return its counters.
 	syncs       uint64
@@ -44,11 +44,7 @@ func (e *engine) measureUsage(ctx context.Context, pids []int) usage {
 	}
 	u.at = time.Now()
 	u.driver, u.hasCPU = processCPU(0)
-	for _, pid := range pids {
-		t, ok := processCPU(pid)
-		u.nodes += t
-		u.hasCPU = u.hasCPU && ok
-	}
+	u.nodes, u.hasNodesCPU = treeCPU(pids)
 	wg.Wait()
 	for _, r := range states {
 		u.elections += r.GetElections()
@@ -69,14 +65,20 @@ func (e *engine) measureUsage(ctx context.Context, pids []int) usage {
 // hundredths of a second.
 const minCPU = 500 * time.Millisecond
 
+// No bank answers with less than a tenth of the CPU time that it takes to ask. Nodes that seem to do so work
+// outside of their processes, as behind "docker run" or ssh.
+const leastNodesFraction = 10
+
 // setUsage sets the resources that were used between two measurements. whole reports that
 // no process ended in between, which would lose its counters.
 func (r *Run) setUsage(before, after *usage, whole bool) {
 	commits := float64(after.completed - before.completed)
 	driver, nodes := after.driver-before.driver, after.nodes-before.nodes
 	if before.hasCPU && after.hasCPU && whole && commits > 0 && driver+nodes >= minCPU {
-		r.CPUMicrosPerCommit = new(float64((driver + nodes).Microseconds()) / commits)
 		r.DriverCPUMicrosPerCommit = new(float64(driver.Microseconds()) / commits)
+		if before.hasNodesCPU && after.hasNodesCPU && nodes >= driver/leastNodesFraction {
+			r.CPUMicrosPerCommit = new(float64((driver + nodes).Microseconds()) / commits)
+		}
 	}
 	// There was at least one election, so 0 means that elections are not counted.
 	if before.hasElections && after.hasElections && whole && before.elections > 0 {

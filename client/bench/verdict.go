@@ -31,6 +31,7 @@ func (m *measurement) result(a *audit) *Run {
 		SettledCommitted: len(e.resolver.committed), SettledAborted: e.resolver.ended, Unsettled: e.resolver.left(),
 		MoneyOK: a.money, ReplicasEqual: a.replicas, BalancesOK: a.balances, CommitsOK: a.commits,
 		CountsByKind: map[string]Counts{}, LatencyMicrosByKind: all.latencyByKind()}
+	r.oneAtATime, r.reasons = e.load.slots() == 1, all.reasons
 	service := m.nemesis.report(r)
 	var sum [outcomes]int64
 	for k := range workload.Kinds {
@@ -131,7 +132,7 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 		r.Problems = append(r.Problems, voidPrefix+"no operation ended in the measured time. Raise --duration or --rate.")
 	case committedNothing || tooFew:
 		r.Verdict = Void
-		r.Problems = append(r.Problems, voidPrefix+r.Counts.shortfall())
+		r.Problems = append(r.Problems, voidPrefix+r.losses()+" "+r.lossAdvice())
 	case r.record.committedInWindow == 0:
 		r.Verdict = Void
 		r.Problems = append(r.Problems, voidPrefix+"no operation committed before the measured time ended. Raise --duration.")
@@ -149,24 +150,6 @@ func (r *Run) refused() bool {
 
 // voidPrefix begins the problem that makes a run void.
 const voidPrefix = "void: "
-
-// shortfall says what became of most operations that did not commit, and what to do about it.
-func (c *Counts) shortfall() string {
-	unanswered := c.Unavailable + c.Unknown
-	most := max(c.InsufficientFunds, c.Aborted, c.Invalid, unanswered)
-	var what string
-	switch most {
-	case c.InsufficientFunds:
-		what = "lacked funds. Raise --initial-balance, or initial_balance in a topology file."
-	case c.Aborted:
-		what = "were aborted, in a conflict or at their deadline. Lower --inflight or --rate, or raise --items or --deadline."
-	case unanswered:
-		what = "got no answer in time. Lower --inflight or --rate, or raise --deadline."
-	default:
-		what = "were refused as invalid. Check the bank with paxbank doctor."
-	}
-	return percent(float64(most)/float64(c.definite()+c.Unknown)) + " of the operations " + what
-}
 
 func (r *Run) setRates(e *engine) {
 	rate := func(n int64) *float64 { return new(float64(n) / r.Seconds) }

@@ -67,7 +67,7 @@ func TestVoidRunSaysWhatToDo(t *testing.T) {
 	ok := &audit{money: ptr(true), replicas: ptr(true), balances: ptr(true), commits: ptr(true)}
 	for counts, want := range map[Counts]string{
 		{Committed: 60, InsufficientFunds: 38, Aborted: 2}: "38.0 % of the operations lacked funds. Raise --initial-balance",
-		{Committed: 60, Aborted: 40}:                       "raise --items",
+		{Committed: 60, Aborted: 40}:                       "whether the load is the cause",
 		{Committed: 60, Unknown: 20, Unavailable: 20}:      "40.0 % of the operations got no answer in time",
 		{}: "Raise --duration",
 	} {

@@ -25,6 +25,8 @@ func (w *waits) add(out outcome, latency int64) {
 	_ = w.answers.RecordValue(latency) // in range
 }
 
+func (w *waits) count() int64 { return w.answers.TotalCount() + w.unanswered }
+
 func (w *waits) merge(other *waits) {
 	w.answers.Merge(other.answers)
 	w.unanswered += other.unanswered

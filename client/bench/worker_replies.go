@@ -55,6 +55,7 @@ func (w *worker) handleReplies(s *stream, batch []byte, freed []int32) ([]int32,
 			w.recordCommit(e.sent, now)
 			w.record.ledBy(w.cluster, s.peer)
 		}
+		w.record.reasons.add(out, r.Message)
 		w.record.end(&e.Op, out, now, w.engine.inWindow(&e.Op, now))
 		freed = append(freed, e.Client)
 		w.close(ring, e)
@@ -104,6 +105,9 @@ func (w *worker) classify(s *stream, at ref, e *entry, r *wire.Reply) (out outco
 		return 0, false // a later attempt is in flight or queued
 	}
 	e.state = entryWaiting
+	if r.Result == pb.Result_RESULT_UNAVAILABLE {
+		w.record.reasons.add(unavailable, r.Message) // it may stay so until the deadline
+	}
 	e.unclear = e.unclear || meaning.MayTakeEffect()
 	switch r.Result {
 	case pb.Result_RESULT_NOT_LEADER:

@@ -73,6 +73,7 @@ var pure = map[string]purity{
 	"client/internal/reading/faults":             {distant: true},
 	"client/internal/reading/traffic":            {distant: true},
 	"client/internal/reading/netdelay":           {durations: true},
+	"client/internal/measuring/peak":             {durations: true},
 	"client/internal/measuring/pace":             {durations: true, distant: true},
 	"client/internal/consoles/handout":           {distant: true},
 	"client/internal/consoles/operator/screen":   {distant: true},

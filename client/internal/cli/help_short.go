@@ -53,10 +53,11 @@ var usualFlags = map[string][]usualFlag{
 	"bench": {{"--duration 10s", "How long to measure."},
 		{"--cross 20", "Percentage of transfers across clusters (cross-shard)."},
 		{"--read 20", "Percentage of operations that are reads."},
-		{"--rate N", "Start N operations a second (default: a full load)."},
-		{"--inflight N", "Operations at a time per client (default 256)."},
+		{"--rate N", "Start N operations a second (default: find the peak)."},
+		{"--delay 10ms", "Delay each message between nodes."},
+		{"--threshold 'p99 <=1s'", "Exit with 1 unless this holds."},
 		{"--repeat N", "Measure N times, and print the median."}, nodeFlag,
-		{"--sweep cross=0,50", "Measure once for each value of a flag."}},
+		{"--sweep cross=0,50", "Measure each value of a flag, or of two flags."}},
 }
 
 // shortNotes follow the examples of a command in -h.

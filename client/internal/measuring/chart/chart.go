@@ -61,9 +61,10 @@ func (ch Chart) Write(w io.Writer) error {
 
 // The legend is a row above the plot.
 const (
-	legendY      = plotTop - 22
-	legendStep   = 90 // for a short name
-	legendSample = 32 // the piece of line before a name
+	legendY          = plotTop - 22
+	legendStep       = 90 // for a short name
+	legendSample     = 32 // the piece of line before a name
+	curvesBesideHint = 3
 )
 
 // plot draws the axes, the curves with their legend, and the labels.
@@ -75,16 +76,20 @@ func (c *canvas) plot(curves []Curve, hint string) {
 	c.fit(points)
 	c.axes()
 
-	legendX := plotLeft
+	legendX, step := plotLeft, min(legendStep, (plotRight-plotLeft)/len(curves))
 	for _, curve := range curves {
 		c.curve(curve, legendX)
-		legendX += legendStep
+		legendX += step
 	}
 	if slices.ContainsFunc(points, func(p Point) bool { return p.Behind }) {
 		c.dot(image.Pt(legendX+5, legendY), "#444", true)
 		c.text(legendX+16, legendY+4, "", "did not keep up")
 	}
-	c.text(plotRight, legendY+4, `text-anchor="end" fill="#444"`, hint)
+	hintY := legendY + 4
+	if len(curves) > curvesBesideHint {
+		hintY += noteHeight
+	}
+	c.text(plotRight, hintY, `text-anchor="end" fill="#444"`, hint)
 
 	for _, p := range points {
 		if p.Label != "" {

@@ -75,12 +75,13 @@ func AppendRequest(b []byte, r *Request) []byte {
 }
 
 // Reply has the fields of an element of a TransactionReplyBatch that the load generator
-// needs. leader and cluster point into the message.
+// needs. Leader, Message and Cluster point into the message.
 type Reply struct {
 	Client, Timestamp uint64
 	Result            pb.Result
 	Final             bool
 	Leader            []byte
+	Message           []byte
 	// With RESULT_MOVED: the cluster that has the sender's item, its version there, and the
 	// version that was asked.
 	Cluster          []byte
@@ -125,6 +126,8 @@ func NextReply(batch []byte, r *Reply) (rest []byte, ok bool, err error) {
 			r.Result = pb.Result(f.Value)
 		case f.Is(5, protowire.VarintType):
 			r.Final = f.Value != 0
+		case f.Is(6, protowire.BytesType):
+			r.Message = f.Bytes
 		case f.Is(7, protowire.BytesType):
 			r.Leader = f.Bytes
 		case f.Is(9, protowire.BytesType):

@@ -1,0 +1,98 @@
+package bench
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"paxbank/internal/fakebank"
+	"paxbank/internal/testenv"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+func TestLoadIsLowered(t *testing.T) {
+	drowned := Counts{Committed: 50, Unknown: 50}
+	for name, c := range map[string]struct {
+		command Command
+		verdict string
+		counts  Counts
+		want    int // in flight afterwards; 0: as before
+	}{
+		"borne":                {Command{}, Pass, Counts{Committed: 100}, 0},
+		"drowned":              {Command{}, Unknown, drowned, 256},
+		"a little too much":    {Command{}, Void, Counts{Committed: 95, Unavailable: 5}, 1024},
+		"conflicts":            {Command{}, Void, Counts{Committed: 50, Aborted: 50}, 256},
+		"conflicts on purpose": {Command{Skew: ptr(1.0)}, Pass, Counts{Committed: 50, Aborted: 50}, 0},
+		"no money":             {Command{}, Void, Counts{InsufficientFunds: 100}, 0},
+		"few transactions":     {Command{Preset: "course-200"}, Void, drowned, 12},
+		"no lower load":        {Command{Transactions: ptr(int64(1))}, Void, drowned, 0},
+		"a wrong bank":         {Command{}, Fail, drowned, 0},
+		"named clients":        {Command{Clients: ptr(16)}, Void, drowned, 0},
+		"named in flight":      {Command{Inflight: ptr(256)}, Void, drowned, 0},
+		"named rate":           {Command{Rate: 100}, Void, drowned, 0},
+		"an outage":            {Command{Fail: []string{"n1@1s"}}, Void, drowned, 0},
+	} {
+		var said strings.Builder
+		c.command.Deadline = time.Second
+		points, err := c.command.points(Env{Stderr: &said, Progress: func(string) {}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		got, s := 0, &points[0].plan.settings
+		if points[0].lowerLoad(&Run{Verdict: c.verdict, Counts: c.counts, Due: 100}) {
+			got = s.Clients * s.Inflight
+		}
+		if points[0].blameLoad(&Run{Verdict: Void}); said.Len() > 0 {
+			t.Errorf("%s: less load has not helped, and it says %q", name, said.String())
+		}
+		points[0].blameLoad(&Run{Verdict: Pass})
+		told := strings.Contains(said.String(), "operations in flight overloaded") && s.LoweredFrom > got
+		if got != c.want || told != (c.want > 0) {
+			t.Errorf("%s: lowered to %d, want %d; it says %q", name, got, c.want, said.String())
+		}
+	}
+}
+
+// plain returns a short benchmark whose load is left to paxbank.
+func plain() *Command {
+	c := small()
+	c.Clients, c.Inflight, c.Transactions = nil, nil, nil
+	c.Duration, c.Warmup = ptr(100*time.Millisecond), ptr(time.Duration(0))
+	return c
+}
+
+func TestRefusalsUnderAnyLoadAreNotBlamedOnIt(t *testing.T) {
+	testenv.Long(t)
+	b := fake(t)
+	b.Decide = func(string, *pb.TransactionRequest) fakebank.Fate { return fakebank.Abort }
+	_, result := benchmark(t, plain(), b)
+	expect(t, result, map[string]any{"verdict": Void, "settings.clients": 1.0, "settings.inflight": 1.0, "settings.lowered_from": nil})
+	if problems := fmt.Sprint(result["problems"]); !strings.Contains(problems, "less load cannot help") {
+		t.Errorf("the problems are %s", problems)
+	}
+}
+
+func TestAMistakeDuringTheSearchCounts(t *testing.T) {
+	b, credits := fake(t), 0
+	b.Credit = func(q *pb.TransactionRequest, _ uint64, _ int) int64 {
+		if credits++; credits == 1 {
+			return 0
+		}
+		return q.GetTransfer().GetAmount()
+	}
+	_, result := benchmark(t, plain(), b)
+	expect(t, result, map[string]any{"verdict": Fail, "money_ok": false, "committed_per_s": nil})
+}
+
+func TestTheBanksReasonIsQuoted(t *testing.T) {
+	run, other := &Run{Counts: Counts{Aborted: 4}}, new(reasons)
+	run.reasons.add(aborted, []byte("locked"))
+	for range 3 {
+		other.add(aborted, []byte("not \x1bbuilt"))
+	}
+	run.reasons.merge(other)
+	if got := run.losses(); got != `100.0 % of the operations were aborted. The bank says: "not \x1bbuilt".` {
+		t.Error(got)
+	}
+}
