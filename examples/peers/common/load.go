@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 )
 
@@ -26,7 +25,7 @@ type load struct {
 func (l load) run(leaders []string) (float64, error) {
 	var connections []*grpc.ClientConn
 	for _, address := range leaders {
-		connection, err := grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()))
+		connection, err := grpc.NewClient(address, dialOptions()...)
 		if err != nil {
 			return 0, err
 		}

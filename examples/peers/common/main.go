@@ -37,8 +37,10 @@ func Main(start StartEngine) {
 
 	var err error
 	if *process >= 0 {
+		tuneNode()
 		err = runNode(start, *process, *dir, flag.Args())
 	} else {
+		tuneCollector(loadGCPercent, loadMemory)
 		err = measureBank(l, *dir)
 	}
 	if err != nil {

@@ -57,7 +57,7 @@ func runNode(start StartEngine, process int, dir string, addresses []string) err
 	if err != nil {
 		return err
 	}
-	server := grpc.NewServer()
+	server := grpc.NewServer(serverOptions()...)
 	server.RegisterService(service(engine, process), nil)
 	go func() { _ = server.Serve(listener) }() // if it stops, the clients get errors
 	go spreadLeaders(engine, process)
