@@ -242,7 +242,7 @@ func (g *Grade) measure(run *record.Run) {
 	if measured.MostlyWaiting() {
 		g.LeaderboardNote = "The throughput " + mostlyWaiting + ". "
 	}
-	if measured.Shared {
+	if measured.Overlapped {
 		g.LeaderboardNote += sentence(overlapped) + ". "
 	}
 	if _, atLeast := l.Statistic(testset.CheckP99); atLeast {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge/speed"
+	"paxbank/client/internal/support/figure"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -50,15 +51,15 @@ func PrintPerformance(w io.Writer, set *record.Set) error {
 		return p.err
 	}
 
-	p.performance(&record.Run{Sets: []record.Set{*set}}, 1)
-	locks := speed.HistogramLatency(&set.LockHold)
-	p.footnote(locks.Count > 0, fmt.Sprintf("Items were locked %s, for %s on average and %s at most",
-		count(locks.Count, "time", "times"), micros(locks.Mean), micros(locks.Max)))
+	p.performance(&record.Run{Sets: []record.Set{*set}}, 1, lockNote(speed.HistogramLatency(&set.LockHold)))
 	return p.err
 }
 
 // sentCommands is false for a set that did not run, and for a console, whose commands are not seen.
 func sentCommands(set record.Set) bool { return len(set.OwnCalls()) > 0 }
+
+// healthyRow has the commands that met no outage.
+const healthyRow = "healthy"
 
 // speedRow is a row of the table of sets.
 type speedRow struct {
@@ -68,7 +69,7 @@ type speedRow struct {
 
 // performance prints the Performance of a run: a table with a row for each group of so many sets, a table with a row
 // for each kind of command, and notes that say how to read them. A row that would repeat another is left out.
-func (p *printer) performance(run *record.Run, group int) {
+func (p *printer) performance(run *record.Run, group int, moreNotes ...string) {
 	whole := speed.Measure(run.Sets...)
 	if len(whole.ByKind) == 0 {
 		return
@@ -81,22 +82,16 @@ func (p *printer) performance(run *record.Run, group int) {
 	healthy := speed.Healthy(run.Sets...)
 	partlyHealthy := healthy.All.Calls > 0 && healthy.All.Calls < whole.All.Calls
 	if partlyHealthy {
-		rows = append(rows, speedRow{"healthy", healthy})
+		rows = append(rows, speedRow{healthyRow, healthy})
 	}
 
 	p.title("Performance")
 	p.setTable(rows)
 	p.kindTable(whole)
 
-	marked := slices.ContainsFunc(rows, func(r speedRow) bool { return r.measured.MostlyWaiting() })
-	unanswered := whole.All.Latency().Unanswered
-	others := otherOutcomes(whole.Outcomes)
-	p.footnote(partlyHealthy, `"healthy" counts only the commands that met no outage`)
-	p.footnote(others != "", `"Succeeded" and "Throughput" leave out `+others)
-	p.footnote(marked, "* Mostly time spent waiting for a failed node or a timeout")
-	p.footnote(unanswered > 0, "> At least this long: "+count(unanswered, "command had", "commands had")+" no answer")
-	p.footnote(whole.Shared, sentence(overlapped))
-	p.failovers(speed.Failovers("", run.Sets...).Latency())
+	p.performanceNotes(slices.Concat(
+		[]string{quoteNote(rows[len(rows)-1]), marksNote(rows, whole), failoverNote(speed.Failovers("", run.Sets...).Latency())},
+		moreNotes, []string{leftOutNote(whole)}))
 }
 
 // setRows returns a row for each group of sets that sent commands. whole is the speed of all sets.
@@ -158,16 +153,6 @@ func (p *printer) latencyColumns() (header, statistics []string) {
 		[]string{testset.CheckMean, testset.CheckP50, testset.CheckP95, testset.CheckP99, testset.CheckMax}
 }
 
-// failovers says how long clusters had no leader.
-func (p *printer) failovers(times speed.Latency) {
-	text := micros(times.Max)
-	if times.Count > 1 {
-		text = fmt.Sprintf("%d times, %s on average, longest %s", times.Count, micros(times.Mean), micros(times.Max))
-	}
-	p.footnote(times.Count > 0, "Failover (time without a leader or a majority): "+text)
-	p.footnote(times.Unanswered > 0, "The true time is longer: paxbank stopped timing before a new leader worked")
-}
-
 // succeeded returns a cell such as 3/4: the transfers that committed and the reads that returned a balance.
 func succeeded(calls *speed.Tally) string {
 	return fmt.Sprintf("%d/%d", calls.Committed+calls.Read, calls.Calls)
@@ -196,9 +181,9 @@ func throughputCell(measured *speed.Speed) string {
 	case !ok:
 		return "-"
 	case measured.MostlyWaiting():
-		return "* " + rate(tps) + "/s"
+		return "* " + figure.Rate(tps) + "/s"
 	}
-	return rate(tps) + "/s"
+	return figure.Rate(tps) + "/s"
 }
 
 // latencyCells formats some statistics. Those that depend on a call without an answer begin with ">".
@@ -208,18 +193,15 @@ func latencyCells(l speed.Latency, statistics []string) (cells []string) {
 		case l.Count == 0:
 			cells = append(cells, "-")
 		case atLeast:
-			cells = append(cells, ">"+micros(us))
+			cells = append(cells, ">"+figure.Latency(us))
 		default:
-			cells = append(cells, micros(us))
+			cells = append(cells, figure.Latency(us))
 		}
 	}
 	return cells
 }
 
-// rate formats a throughput, with a decimal place if it is low.
-func rate(perSecond float64) string { return strconv.FormatFloat(rounded(perSecond), 'f', -1, 64) }
-
-// rounded returns a throughput as precisely as people are shown it.
+// rounded returns a throughput for a leaderboard, without digits that are noise.
 func rounded(perSecond float64) float64 {
 	if perSecond < 100 {
 		return math.Round(perSecond*10) / 10

@@ -38,7 +38,7 @@ func TestOneThroughput(t *testing.T) {
 		SummaryFile:    `(?s)"throughput_tps": 2.4,.*"mostly_waiting": true.*"sets"`,
 		GradescopeFile: `(?s)mostly measures.*"value": 2.4\n`,
 		MarkdownFile:   `(?s)\| 2.4 \|.*The throughput mostly measures`,
-		HTMLFile:       `(?s)>\* 2.4/s<.*\* Mostly time spent waiting`,
+		HTMLFile:       `(?s)>\* 2.4/s<.*\* Mostly waiting`,
 		JUnitFile:      `classname="sample.csv: Set 1"`,
 	} {
 		if text := testenv.ReadFile(t, dir, name); !regexp.MustCompile(want).MatchString(text) || !strings.Contains(text, run.Bank) {
@@ -71,7 +71,7 @@ func TestPerformanceHasNoRowThatRepeatsAnother(t *testing.T) {
 		for _, row := range regexp.MustCompile(`(?m)^ *(.*?) +\| +\d+/\d+ `).FindAllStringSubmatch(out.String(), -1) {
 			names = append(names, row[1])
 		}
-		advised := strings.Contains(out.String(), `"healthy" counts only`)
+		advised := strings.Contains(out.String(), `"healthy": met no outage`)
 		if strings.Join(names, ", ") != want || advised != slices.Contains(names, "healthy") {
 			t.Errorf("want the rows %s, got\n%s", want, &out)
 		}

@@ -373,7 +373,6 @@ func performanceOf(sets ...record.Set) Performance {
 	p := performanceAt(speed.Measure(sets...))
 	if healthy := speed.Healthy(sets...); healthy.All.Calls > 0 {
 		p.Healthy = new(performanceAt(healthy))
-		p.Healthy.Overlapped = false // they have taken turns
 	}
 	p.Failover = Latency(speed.Failovers("", sets...).Latency())
 	if len(sets) == 1 {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/support/figure"
 	"paxbank/client/internal/support/grid"
 )
 
@@ -176,26 +177,4 @@ func (p *printer) title(format string, args ...any) {
 	p.printf("\n"+format+"\n", args...)
 }
 
-// micros formats a number of microseconds with a suitable unit.
-func micros(us float64) string {
-	switch {
-	case us < 999.5:
-		return fmt.Sprintf("%.0f µs", us)
-	case us < 999_500:
-		return threeDigits(us/1000) + " ms"
-	}
-	return threeDigits(us/1_000_000) + " s"
-}
-
-// threeDigits formats a number of 1 or more. Further digits of a latency are noise, and widen the tables.
-func threeDigits(v float64) string {
-	switch {
-	case v < 9.995:
-		return fmt.Sprintf("%.2f", v)
-	case v < 99.95:
-		return fmt.Sprintf("%.1f", v)
-	}
-	return fmt.Sprintf("%.0f", v)
-}
-
-func span(d time.Duration) string { return micros(float64(d) / float64(time.Microsecond)) }
+func span(d time.Duration) string { return figure.Latency(float64(d) / float64(time.Microsecond)) }

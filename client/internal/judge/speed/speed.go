@@ -20,9 +20,6 @@ type Speed struct {
 	Busy, Waiting time.Duration
 	// Overlapped is true if a set ran beside other copies of the bank.
 	Overlapped bool
-	// Shared is true if those copies may have slowed a command down. They cannot slow a healthy command, because the
-	// copies take turns for these.
-	Shared bool
 }
 
 // Measure returns the speed of all commands of some sets together.
@@ -47,7 +44,7 @@ func tallyCalls(sets []record.Set, include func(*record.Set, *record.Call) bool)
 		calls := set.OwnCalls()
 		for k := range calls {
 			if call := &calls[k]; include(set, call) {
-				speed.add(set, call)
+				speed.add(call)
 			}
 		}
 	}
@@ -60,11 +57,8 @@ func tallyCalls(sets []record.Set, include func(*record.Set, *record.Call) bool)
 	return speed
 }
 
-// add counts one call of a set under its kind and its outcome.
-func (s *Speed) add(set *record.Set, call *record.Call) {
-	if set.Overlapped && !isHealthy(set, call) {
-		s.Shared = true
-	}
+// add counts one call under its kind and its outcome.
+func (s *Speed) add(call *record.Call) {
 	s.Outcomes[call.Outcome]++
 
 	tally := s.ByKind[call.Kind]

@@ -37,8 +37,8 @@ func TestWaitingAndHealthyComeFromTheRecord(t *testing.T) {
 		if all.MostlyWaiting() != c.waiting || healthy.All.Calls != c.healthy {
 			t.Errorf("%s: waited for %s of a second, %d healthy", name, all.Waiting, healthy.All.Calls)
 		}
-		if healthy.Shared || all.Shared != (c.healthy < len(c.calls)) {
-			t.Errorf("%s: shared are all: %t, the healthy: %t", name, all.Shared, healthy.Shared)
+		if !healthy.Overlapped || !all.Overlapped {
+			t.Errorf("%s: overlapped are all: %t, the healthy: %t", name, all.Overlapped, healthy.Overlapped)
 		}
 		if set.HealthKnown = false; Healthy(set).All.Calls > 0 {
 			t.Errorf("%s: healthy without a record of it", name)

@@ -1,0 +1,88 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"paxbank/client/internal/judge/speed"
+	"paxbank/client/internal/support/figure"
+)
+
+const (
+	// maxPerformanceNotes are shown as text. Each fits a line of 80 columns. The pages have all.
+	maxPerformanceNotes = 3
+	// leastToQuote is the number of successful commands below which a throughput is mostly chance.
+	leastToQuote = 100
+)
+
+// performanceNotes prints the notes that are not empty. The most important come first.
+func (p *printer) performanceNotes(notes []string) {
+	notes = slices.DeleteFunc(notes, func(note string) bool { return note == "" })
+	if _, isPage := p.w.(*blocks); !isPage {
+		notes = notes[:min(len(notes), maxPerformanceNotes)]
+	}
+	for _, note := range notes {
+		p.text("", 0, 2, note+".")
+	}
+}
+
+// quoteNote gives the figures of the row that sums up a run, if they were measured fairly.
+func quoteNote(total speedRow) string {
+	m := total.measured
+	perSecond, ok := m.Throughput()
+	switch {
+	case m.Overlapped:
+		return "No throughput to quote: sets ran in parallel. --no-overlap runs each alone"
+	case !ok || m.MostlyWaiting() || m.All.Committed+m.All.Read < leastToQuote:
+		return ""
+	}
+	return fmt.Sprintf("To quote (row %s): %s commands/s, with a mean latency of %s",
+		total.name, figure.Rate(perSecond), figure.Latency(m.All.Latency().Mean))
+}
+
+// marksNote explains the marks that the tables have.
+func marksNote(rows []speedRow, whole *speed.Speed) string {
+	var marks []string
+	if slices.ContainsFunc(rows, func(r speedRow) bool { return r.measured.MostlyWaiting() }) {
+		marks = append(marks, "* Mostly waiting for a fault or timeout")
+	}
+	if whole.All.Latency().Unanswered > 0 {
+		marks = append(marks, "> At least")
+	}
+	if rows[len(rows)-1].name == healthyRow {
+		marks = append(marks, `"healthy": met no outage`)
+	}
+	return strings.Join(marks, ". ")
+}
+
+// failoverNote says how long clusters had no leader.
+func failoverNote(times speed.Latency) string {
+	longest := figure.Latency(times.Max)
+	if times.Unanswered > 0 { // paxbank stopped timing before a new leader worked
+		longest = "over " + longest
+	}
+
+	switch times.Count {
+	case 0:
+		return ""
+	case 1:
+		return "Failover (time without a leader or a majority): " + longest
+	}
+	return fmt.Sprintf("Failover (no leader or majority): %d times, mean %s, longest %s", times.Count, figure.Latency(times.Mean), longest)
+}
+
+func lockNote(held speed.Latency) string {
+	if held.Count == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Items were locked %s, for %s on average and %s at most",
+		count(held.Count, "time", "times"), figure.Latency(held.Mean), figure.Latency(held.Max))
+}
+
+func leftOutNote(whole *speed.Speed) string {
+	if others := otherOutcomes(whole.Outcomes); others != "" {
+		return `"Succeeded" and "Throughput" leave out ` + others
+	}
+	return ""
+}
