@@ -18,7 +18,8 @@ type point struct {
 
 	// What the choice of the load has found so far.
 	trials   []peak.Trial
-	overload *overload // the first load, if the bank did not bear it
+	tried    []triedLoad // also those that a run has overruled
+	overload *overload   // the first load, if the bank did not bear it
 }
 
 // measure starts the bank, executes the runs and writes their files. If it has to stop early, it
@@ -47,7 +48,7 @@ func (p *point) measure(ctx context.Context) (result *Result, exitCode int, err 
 	}
 	result.summarise()
 	p.blameLoad(result.Run)
-	result.Settings = p.plan.settings
+	result.Settings, result.Trials = p.plan.settings, p.tried
 	result.checkThresholds(p.plan.thresholds)
 	if p.env.Dir != "" {
 		if err := result.write(p.env.Dir, p.env.Before); err != nil {

@@ -253,6 +253,8 @@ type Result struct {
 	Repeated map[string]Repetition `json:"repeated,omitempty"`
 	// Runs are fewer than Settings.Repeat if the benchmark was stopped early.
 	Runs []*Run `json:"runs"`
+	// Trials are the loads that paxbank tried before it chose that of the runs.
+	Trials []triedLoad `json:"trials,omitempty"`
 	// Thresholds decide the exit code together with the verdicts of the runs.
 	Thresholds []threshold `json:"thresholds,omitempty"`
 }

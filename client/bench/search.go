@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"runtime"
 	"slices"
 	"time"
@@ -151,6 +152,13 @@ type overload struct {
 	what  string
 }
 
+// triedLoad is a trial as bench.json has it.
+type triedLoad struct {
+	InFlight   int     `json:"in_flight"`
+	PerSecond  float64 `json:"per_s,omitempty"`
+	Overloaded bool    `json:"overloaded,omitempty"`
+}
+
 // note adds the trial of a run.
 func (p *point) note(t peak.Trial, run *Run) {
 	noneBorne := !slices.ContainsFunc(p.trials, func(t peak.Trial) bool { return !t.Overloaded })
@@ -158,6 +166,7 @@ func (p *point) note(t peak.Trial, run *Run) {
 		p.overload = &overload{t.Load, run.losses()}
 	}
 	p.trials = append(p.trials, t)
+	p.tried = append(p.tried, triedLoad{t.Load, math.Round(t.PerSecond), t.Overloaded})
 }
 
 // lowerLoad reports whether a run has to be measured again, since the bank has not borne a load that paxbank chose.
