@@ -82,7 +82,7 @@ func TestUnansweredLatenciesAreMarked(t *testing.T) {
 	set := sampleResult(t).Sets[0]
 	set.Calls[3].Outcome = outcome.Unknown
 	got := Table(&set, testset.Print{Table: testset.Performance})
-	if !regexp.MustCompile(`1 .* >481 ms \| +812 µs \| +>2.40 s`).MatchString(got) || !strings.Contains(got, "1 command had no answer") {
+	if !regexp.MustCompile(`1 .* >481 ms \| +812 µs \| +>2.40 s`).MatchString(got) || !strings.Contains(got, "> At least") {
 		t.Errorf("got\n%s", got)
 	}
 }

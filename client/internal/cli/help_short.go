@@ -55,8 +55,7 @@ var usualFlags = map[string][]usualFlag{
 		{"--read 20", "Percentage of operations that are reads."},
 		{"--rate N", "Start N operations a second (default: find the peak)."},
 		{"--delay 10ms", "Delay each message between nodes."},
-		{"--threshold 'p99 <=1s'", "Exit with 1 unless this holds."},
-		{"--repeat N", "Measure N times, and print the median."}, nodeFlag,
+		{"--threshold LIMIT", "Exit with 1 unless it holds, as in 'p99 <=20ms'."}, nodeFlag,
 		{"--sweep cross=0,50", "Measure each value of a flag, or of two flags."}},
 }
 
