@@ -53,6 +53,7 @@ func joinsUnderLoad(t *testing.T, duration time.Duration) bool {
 	defer b.processes.StopNow()
 	warmup := time.Duration(0)
 	load := &bench.Command{Duration: &duration, Warmup: &warmup, Arrivals: "poisson", Fault: "pause", Deadline: commitDeadline, Repeat: 1, Seed: seedOf(t)}
+	load.Inflight = new(256) // a search for the peak would reset the bank when it ends
 	var out bytes.Buffer
 	ended := make(chan error, 1)
 	var code int
