@@ -223,7 +223,7 @@ func (v *variant) try(t testing.TB, root, client string) (code int, wrong []stri
 	if code != v.exit {
 		wrong = append(wrong, fmt.Sprintf("exit code %d, want %d", code, v.exit))
 	}
-	if all := summary.Score == summary.MaxScore; all != (v.exit == check.ExitPass) {
+	if all := summary.Score == summary.MaxScore; all != (v.exit == check.ExitPass) && v.exit != check.ExitUnknown {
 		wrong = append(wrong, fmt.Sprintf("%g of %g points", summary.Score, summary.MaxScore))
 	}
 	for i := range summary.Sets {

@@ -354,6 +354,8 @@ type Problem struct {
 	Text      string `json:"text"` // for people
 	// Line is, with the reason NoDecision or with Answer, the line of the command in the test set.
 	Line int `json:"line,omitzero"`
+	// Hidden is, with the reason NoDecision, true if nothing shows whether the coordinator has decided.
+	Hidden bool `json:"hidden,omitzero"`
 	// Answer is, with NoAnswer, the refusal that the bank gave each time. It is "" if the bank gave no answer.
 	Answer outcome.Outcome `json:"answer,omitzero"`
 	// Logged is, with Watched, a sentence with an error that one of the nodes has printed during the set.

@@ -278,10 +278,10 @@ func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
 	}
 }
 
-// late reports whether commands of a set reached their deadline although the nodes implement them.
+// late reports whether commands of a set reached their deadline, and no call that the nodes lack is the reason.
 func late(set *record.Set) bool {
 	return set.Deadline > 0 && slices.ContainsFunc(set.Calls, func(c record.Call) bool { return c.Latency() >= set.Deadline && !c.Errored }) &&
-		!slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.Unimplemented })
+		!slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.Unimplemented || p.Hidden })
 }
 
 // End prints the tables of the set to begin with, or of the last one if all passed, and then

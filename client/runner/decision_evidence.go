@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -79,8 +80,10 @@ func signInLog(log []record.LogRow, call *record.Call) (sign decisionSign) {
 	return sign
 }
 
-// senderLacksMoney reports whether a node stores less for the sender of a transfer than the committed transfers give,
-// and no other transfer can be the reason.
+// maxPossibleBalances limits the combinations of transfers without an outcome that are tried for one item.
+const maxPossibleBalances = 1024
+
+// senderLacksMoney reports whether a node stores less for the sender of a transfer than the other transfers can give.
 func (e *decisionEvidence) senderLacksMoney(ctx context.Context, node string, unknown *unknownCall) bool {
 	sender := unknown.original.Command.From
 	namesSender := func(call record.Call) bool { return slices.Contains(call.Command.Items(), sender) }
@@ -90,19 +93,26 @@ func (e *decisionEvidence) senderLacksMoney(ctx context.Context, node string, un
 
 	// Any undecided transfer from the sender to a cluster that is out of reach shows the same mistake.
 	situation := e.unfinished.whoReachesWhom(e.nodes.mustMakeProgress)
-	lowest := e.set.StartBalance(sender)
+	possible := []int64{e.set.StartBalance(sender)} // ascending
 	for _, call := range filter(e.set.Calls, namesSender) {
-		transfer := e.unfinished.asTransfer(&call)
-		isCommitted := call.Outcome == outcome.Committed
-		mayCommit := !call.Outcome.Definite() && !situation.Allowed(transfer.Coordinator, transfer).MustDecide
+		change := call.Command.Amount
+		if call.Command.From == sender {
+			change = -change
+		}
 
-		if call.Command.From == sender && (isCommitted || mayCommit) {
-			lowest -= call.Command.Amount
-		} else if call.Command.To == sender && isCommitted {
-			lowest += call.Command.Amount
+		transfer := e.unfinished.asTransfer(&call)
+		mayCommit := !call.Outcome.Definite() && !situation.Allowed(transfer.Coordinator, transfer).MustDecide
+		changed := lists.Map(possible, func(balance int64) int64 { return balance + change })
+		if call.Outcome == outcome.Committed {
+			possible = changed
+		} else if mayCommit {
+			possible = lists.Merged(possible, changed)
+		}
+		if len(possible) > maxPossibleBalances {
+			return false
 		}
 	}
 
 	stored, isListed := e.control.storedBalances(ctx, node, []int64{sender})[sender]
-	return isListed && stored < lowest
+	return isListed && stored < slices.Max(possible) && !slices.Contains(possible, stored)
 }

@@ -144,7 +144,7 @@ func (w *decisionWaiter) checkCoordinator(ctx context.Context, cluster int, unde
 		unknown.markDecided(w.record.set)
 	}
 	first = undecided[0].recordIn(w.record.set).Command
-	problem.Kind = record.NoAnswer
+	problem.Kind, problem.Reason, problem.Line, problem.Hidden = record.NoAnswer, outcome.NoDecision, first.Line, true
 	problem.Text = fmt.Sprintf("%s told no outcome for line %d %s in %.0f s, and nothing shows whether it has aborted; "+
 		"the optional call Inspect.Log would show that",
 		w.nodes.clusterID(cluster), first.Line, first.Text, result.Limits.WithoutProgress.Seconds())

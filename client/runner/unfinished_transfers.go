@@ -102,6 +102,9 @@ func (u *unfinishedTransfers) mayWaitBehindOthers(call *record.Call, situation b
 	var others []blocking.Transfer
 	u.locks.revise(u.set)
 	u.locks.use(func(account *blocking.Account) { others = account.During(call.Span(), sender, nil) })
+
+	// A lock that only may have been overlooked is too unlikely to let a coordinator pass without any decision.
+	others = filter(others, func(other blocking.Transfer) bool { return !other.Overdue })
 	return situation.Limits(cluster, others).Locked[sender]
 }
 

@@ -222,6 +222,11 @@ var (
 		title:       "the coordinator does not abort a transfer that gets no vote",
 		requirement: sentence.RuleAbort,
 	}
+	abortNotShown = &mistake{
+		name:        "abort-not-shown",
+		title:       "paxbank cannot see whether the coordinator has aborted",
+		requirement: sentence.RuleAbort,
+	}
 	notPaidBack = &mistake{
 		name:        "not-paid-back",
 		title:       "after an abort the sender does not get its money back",

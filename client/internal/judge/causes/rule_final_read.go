@@ -18,7 +18,8 @@ func init() { register(rule{name: "final_read", rank: rankFinalReads, find: find
 
 // mistakesThatBlockReads are the mistakes that can leave a read without a value, the most fundamental first.
 var mistakesThatBlockReads = []*mistake{
-	notImplemented, brokenAnswer, nodeExits, nodeHangs, noAbort, lockNotReleased, noNewLeader, noLeader, noAnswer,
+	notImplemented, brokenAnswer, nodeExits, nodeHangs, noAbort, abortNotShown, lockNotReleased,
+	noNewLeader, noLeader, noAnswer,
 }
 
 // findWrongFinalReads returns an explanation for each final read with a wrong or missing value, if it can name the

@@ -17,15 +17,19 @@ import (
 func init() { register(rule{name: "missing_abort", rank: rankObserved, find: findMissingAborts}) }
 
 // findMissingAborts returns one explanation for all transfers that a coordinator should have aborted and has left
-// undecided. It returns nil if there are none.
-func findMissingAborts(e *evidence, _ *theory) []explanation {
+// undecided, and one for each coordinator of which that cannot be told.
+func findMissingAborts(e *evidence, _ *theory) (found []explanation) {
 	expl := explanation{mistake: noAbort}
 	var lines []int // of the undecided transfers in the test set
 
 	// First the waits that have timed out. They need not come with leftovers, since a later command may have brought
 	// the participant back.
 	for i, problem := range e.set.Problems {
-		if problem.Reason == outcome.NoDecision {
+		if problem.Hidden {
+			hidden := withUndecidedTransfer(e, explanation{mistake: abortNotShown, problems: []int{i}}, problem.Line)
+			hidden.text = "it told no outcome, and the optional call Inspect.Log would show its decision"
+			found = append(found, hidden)
+		} else if problem.Reason == outcome.NoDecision {
 			expl.problems = append(expl.problems, i)
 			lines = append(lines, problem.Line)
 		}
@@ -51,9 +55,9 @@ func findMissingAborts(e *evidence, _ *theory) []explanation {
 		}
 	}
 	if lines == nil {
-		return nil
+		return found
 	}
-	return []explanation{withUndecidedTransfer(e, expl, lines[0])}
+	return append(found, withUndecidedTransfer(e, expl, lines[0]))
 }
 
 // withUndecidedTransfer returns a copy of an explanation that shows the undecided transfer on a line of the test set.

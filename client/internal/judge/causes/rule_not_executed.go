@@ -132,7 +132,7 @@ func (f *obstacleFinder) provenObstacle(call int) *mistake {
 	// The call has run into a lock. A coordinator that never aborts keeps its locks, which is then no second mistake.
 	isLocked := func(item int64) bool { return mayBeLeftLocked(e, item) }
 	if slices.ContainsFunc(c.Command.Items(), isLocked) || mentionsLock(c.Message) || e.nodes.MayHaveMetLock(c) {
-		return cmp.Or(f.theory.firstFoundOf(noAbort), lockNotReleased)
+		return cmp.Or(f.theory.firstFoundOf(noAbort, abortNotShown), lockNotReleased)
 	}
 
 	// A node has answered with an error instead of an outcome.

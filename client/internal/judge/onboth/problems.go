@@ -55,6 +55,7 @@ func checkProblem(problem *record.Problem) finding.Finding {
 	}
 
 	f.Problem = problem
+	f.Permanent = problem.Hidden
 	f.Nodes = problem.Nodes
 	f.Explain("%s", problem.Text)
 	return f.Titled("%s", strings.Join(slices.Concat(problem.Clusters, problem.Nodes), ","))

@@ -147,7 +147,7 @@ func inferOutcomes(ev *Evidence) map[*record.Call]outcome.Outcome {
 
 	for _, call := range ev.UnknownTransfers {
 		stuckOnCall := func(p record.Problem) bool {
-			return p.Reason == outcome.NoDecision && p.Line == call.Command.Line
+			return p.Reason == outcome.NoDecision && p.Line == call.Command.Line && !p.Hidden
 		}
 
 		switch {

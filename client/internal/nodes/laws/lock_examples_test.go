@@ -41,6 +41,10 @@ func TestVerdictsOnLocksAndAborts(t *testing.T) {
 			withLocks(locking{mistake: neverAborts, abortsAtLock: true}, then("(1, 14, 3)")),
 			judge.Fail, "coordinator-does-not-abort", "did not abort line 2",
 		},
+		"nor does an earlier one that has finished": {
+			withLocks(locking{mistake: neverAborts, changesAtCommit: true}, slices.Concat([]string{"(1, 14, 1)"}, blocked)),
+			judge.Unknown, "abort-not-shown", "Inspect.Log",
+		},
 		"a lock may wait for a rare resend": {
 			withLocks(locking{unlocksAfterAck: true, abortsAtLock: true, resend: 8 * time.Second}, then("R(n5)", "(1, 13, 3)")),
 			judge.Pass, "", "",
@@ -64,7 +68,7 @@ func TestVerdictsOnLocksAndAborts(t *testing.T) {
 			judge.Fail, "lock-not-released", "",
 		},
 		"a logged abort needs no answer": {withLocks(logsAndAnswersLate, blocked), judge.Pass, "", ""},
-		"an abort that cannot be seen":   {withLocks(answersLate, blocked), judge.Unknown, "", "Inspect.Log"},
+		"an abort that cannot be seen":   {withLocks(answersLate, blocked), judge.Unknown, "abort-not-shown", "Inspect.Log"},
 		"an earlier transfer excuses no lasting refusal": {
 			withLocks(locking{mistake: votesNo}, []string{"(14, 2, 1)", "(2, 13, 4)"}),
 			judge.Fail, "aborted-without-reason", "only answered aborted to line 2",
