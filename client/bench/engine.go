@@ -101,7 +101,7 @@ type engine struct {
 	notStarted      int64          // operations of an open loop that the bank was too slow for
 }
 
-// newEngine prepares a load. REQUIRES: l.mix.check is nil.
+// newEngine prepares a load. REQUIRES: l.mix.Check is nil.
 func newEngine(l load, b *bank) *engine {
 	e := &engine{load: l, bank: b, layout: workload.NewLayout(b.topology), drained: make(chan struct{}), heard: newHeard(&l, len(b.clusters))}
 	e.workload = workload.NewGenerator(l.mix, e.layout, l.seed)

@@ -20,10 +20,11 @@ const (
 	// drownedShare is the share of lost operations from which on a bank is far beyond its limit.
 	drownedShare = 0.1
 
-	// A trial lasts a tenth as long as a run, within these limits. All trials together may last as long as a run.
+	// A trial lasts a tenth as long as a run, within these limits. All trials together take less time than a run.
 	trialFraction  = 10
 	shortestTrial  = 250 * time.Millisecond
 	longestTrial   = 3 * time.Second
+	searchPercent  = 80
 	shortestSearch = 5 * time.Second
 
 	// The load of the first trial, on streams and with unary calls.
@@ -47,7 +48,9 @@ func (p *point) searchesPeak() bool {
 
 // search returns the bounds of the search for a load on so many clusters.
 func (l *load) search(clusters int) peak.Search {
-	s := peak.Search{First: firstStreamLoad, Most: leaderLoad, Deadline: l.deadline, Budget: max(l.duration, shortestSearch)}
+	s := peak.Search{First: firstStreamLoad, Most: leaderLoad, Budget: max(l.duration*searchPercent/100, shortestSearch)}
+	s.Deadline = min(l.deadline, l.duration) // a run cannot measure a queue that is longer than itself
+
 	switch {
 	case l.unary:
 		s.First, s.Most = firstUnaryLoad, connections*callersPerConnection
@@ -172,6 +175,11 @@ func (p *point) note(t peak.Trial, run *Run) {
 // lowerLoad reports whether a run has to be measured again, since the bank has not borne a load that paxbank chose.
 func (p *point) lowerLoad(run *Run) bool {
 	t := run.asTrial(&p.plan.load)
+	// The search may have chosen a queue that outlasts a short run.
+	lessWasBorne := slices.ContainsFunc(p.trials, func(less peak.Trial) bool { return less.Load < t.Load && !less.Overloaded })
+	if lessWasBorne && run.Verdict == Void && run.record.committedInWindow == 0 {
+		t.Overloaded = !run.cutOff
+	}
 	if !t.Overloaded || t.Load == 1 || !p.command.choosesLoad() {
 		return false
 	}
@@ -197,7 +205,7 @@ func (p *point) blameLoad(run *Run) {
 // peakLimits say why a bank may be faster than its figure.
 var peakLimits = map[peak.Limit]string{
 	peak.MostLoad: "the throughput still grew at the highest load that the search tries. Try a higher --inflight.",
-	peak.Deadline: "a higher load might have queued operations until their deadline. Raise --deadline.",
+	peak.Deadline: "a higher load might have queued operations for too long. Raise --deadline and --duration.",
 	peak.Time:     "the search for the best load ran out of time. Raise --duration.",
 	peak.OwnCPU:   "paxbank itself used half or more of the processor time that it can use.",
 	peak.Unusable: "the search for the best load ended at a trial that could not be checked. Measure again.",

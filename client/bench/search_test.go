@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/internal/measuring/peak"
 	"paxbank/internal/fakebank"
 	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
@@ -94,5 +95,20 @@ func TestTheBanksReasonIsQuoted(t *testing.T) {
 	run.reasons.merge(other)
 	if got := run.losses(); got != `100.0 % of the operations were aborted. The bank says: "not \x1bbuilt".` {
 		t.Error(got)
+	}
+}
+
+func TestAQueueThatOutlastsTheRunIsShortened(t *testing.T) {
+	points, err := plain().points(Env{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := points[0]
+	late := &Run{Verdict: Void, Counts: Counts{Committed: 100}, Due: 100, record: newRecorder(1)}
+	if p.lowerLoad(late) {
+		t.Error("the load is lowered, though no lower one is known to do better")
+	}
+	if p.trials = []peak.Trial{{Load: 1024, PerSecond: 1000}}; !p.lowerLoad(late) {
+		t.Error("the load is not lowered")
 	}
 }

@@ -53,7 +53,7 @@ const (
 type Search struct {
 	First, Most int           // loads
 	Deadline    time.Duration // of one operation
-	// Budget is the time after which no trial begins. It counts from the first load that the bank has borne.
+	// Budget is the time after which the search ends. It counts from the first load that the bank has borne.
 	Budget time.Duration
 }
 
@@ -82,6 +82,11 @@ func (s Search) Next(trials []Trial) Step {
 	untried := s.neighbours(best, trials)
 	if len(untried) > 0 && spent(trials) < s.Budget {
 		return Step{Load: untried[0]}
+	}
+	// A run under a long queue may fail, which costs more time than a further trial.
+	lower := max(best.Load/4, 1)
+	if slices.Contains(untried, lower) && s.tooSlow(best.Load, best) {
+		return Step{Load: lower}
 	}
 	return Step{Load: best.Load, Done: true, Limit: s.limit(best, trials, len(untried) > 0)}
 }
@@ -116,11 +121,15 @@ func (s Search) neighbours(best Trial, trials []Trial) []int {
 		known := slices.ContainsFunc(trials, func(t Trial) bool {
 			return t.Load == load || t.Overloaded && best.Load < t.Load && t.Load < load
 		})
-		// If the throughput does not grow, the latency grows with the load.
-		worstLatency := float64(load) / best.PerSecond
-		risky := load > best.Load && worstLatency > s.Deadline.Seconds()/2 && !hasRoom(best, trials)
+		risky := load > best.Load && s.tooSlow(load, best) && !hasRoom(best, trials)
 		return known || risky
 	})
+}
+
+// tooSlow reports whether operations come near their deadline under a load, if the throughput stays that of a trial.
+func (s Search) tooSlow(load int, t Trial) bool {
+	latency := float64(load) / t.PerSecond
+	return latency > s.Deadline.Seconds()/2
 }
 
 // hasRoom reports whether the throughput has grown in proportion to the load, up to that of a trial.

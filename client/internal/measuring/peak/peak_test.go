@@ -112,6 +112,11 @@ func TestBudget(t *testing.T) {
 		t.Errorf("a bank that drowned: %+v after %+v", step, trials)
 	}
 
+	short.Budget = time.Second
+	if step, _ := run(t, short, saturating(0.05, 250)); step.Load != 256 {
+		t.Errorf("a queue of four seconds: %+v", step)
+	}
+
 	short.Budget = 3 * time.Second
 	if step, _ := run(t, short, saturating(0.01, 300_000)); step != (Step{4096, true, None}) {
 		t.Errorf("a peak between two trials: %+v", step)

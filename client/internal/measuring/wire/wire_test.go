@@ -113,15 +113,6 @@ func FuzzNextReply(f *testing.F) {
 	})
 }
 
-func readAnswer(t *testing.T, number uint64, reply *pb.ReadReply) []byte {
-	t.Helper()
-	data, err := proto.Marshal(&pb.ReadReplyBatch{Replies: []*pb.NumberedReadReply{{Number: number, Reply: reply}}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return data
-}
-
 func TestReadsAreThoseOfProtobuf(t *testing.T) {
 	want := &pb.ReadRequestBatch{Epoch: math.MaxUint64, Topology: math.MaxUint64, Level: pb.ReadLevel_READ_LEVEL_SESSION, Reads: []*pb.NumberedRead{
 		{Number: 1, Item: 2, DeadlineMs: 3}, {Number: math.MaxUint64, Item: math.MaxInt64, DeadlineMs: math.MaxUint32, After: math.MaxUint64},

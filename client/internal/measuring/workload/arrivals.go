@@ -19,6 +19,7 @@ type Arrivals struct {
 	at      float64
 }
 
+// NewArrivals returns a schedule of so many operations a second.
 func NewArrivals(perSecond float64, poisson bool, seed uint64) *Arrivals {
 	return &Arrivals{gap: float64(time.Second) / perSecond, poisson: poisson, rng: rand.New(rand.NewPCG(seed, arrivalStream))}
 }

@@ -19,6 +19,7 @@ type clusterItems struct {
 // and to the ordinals from ordinal on.
 type ordinalSpan struct{ First, Last, number, ordinal int64 }
 
+// NewLayout numbers the items of a bank.
 func NewLayout(t *topology.Topology) *Layout {
 	l := &Layout{Clusters: make([]clusterItems, len(t.Clusters))}
 	for _, r := range t.Items.Ranges {

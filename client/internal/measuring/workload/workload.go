@@ -19,6 +19,7 @@ const (
 	Kinds
 )
 
+// KindNames name the kinds in flags and files.
 var KindNames = [Kinds]string{"intra", "cross", "read"}
 
 // Op is one operation of a logical client.
@@ -152,7 +153,7 @@ func (d *drawer) drawOther(rng *rand.Rand, taken int64) (other int64, alone bool
 	return (taken + 1 + rng.Int64N(d.n-1)) % d.n, true
 }
 
-// NewGenerator REQUIRES: m.check(l) is nil.
+// NewGenerator returns the generator of a mix. REQUIRES: m.Check(l) is nil.
 func NewGenerator(m Mix, l *Layout, seed uint64) *Generator {
 	w := &Generator{mix: m, layout: l}
 	for c := range l.Clusters {
