@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="testsets/walkthrough.csv" time="3.024" tests="109" failures="0" errors="0">
- <testsuite name="Set 1: a transfer across clusters commits" tests="33" failures="0" errors="0" skipped="0" time="0.767" timestamp="2027-01-04T09:06:05">
+<testsuites name="testsets/walkthrough.csv" time="2.395" tests="109" failures="0" errors="0">
+ <testsuite name="Set 1: a transfer across clusters" tests="33" failures="0" errors="0" skipped="0" time="0.462" timestamp="2027-01-04T09:22:23">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -9,7 +9,7 @@
    <property name="containment" value="none: the nodes had the rights of the user who ran them"></property>
    <property name="bank" value="reference server (bin/server)"></property>
    <property name="setting" value="9 nodes in 3 clusters, 9000 items with a balance of 10; reference server (bin/server); strict rules; order conflict, fault pause"></property>
-   <property name="title of set 1" value="a transfer across clusters commits"></property>
+   <property name="title of set 1" value="a transfer across clusters"></property>
   </properties>
   <testcase name="invariant balance every item" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="invariant money c1" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
@@ -45,7 +45,7 @@
   <testcase name="expected views c2" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="expected views c3" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 2: the receiver&#39;s cluster has no majority" tests="36" failures="0" errors="0" skipped="0" time="0.881" timestamp="2027-01-04T09:06:05">
+ <testsuite name="Set 2: the receiver&#39;s cluster has no majority" tests="36" failures="0" errors="0" skipped="0" time="0.929" timestamp="2027-01-04T09:22:23">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -93,7 +93,7 @@
   <testcase name="expected views c1" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="expected views c3" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 3: transfers that lack the money" tests="40" failures="0" errors="0" skipped="0" time="0.415" timestamp="2027-01-04T09:06:05">
+ <testsuite name="Set 3: transfers that lack the money" tests="40" failures="0" errors="0" skipped="0" time="0.386" timestamp="2027-01-04T09:22:23">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
