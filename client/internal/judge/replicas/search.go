@@ -24,9 +24,13 @@ func (p *Progression) SearchGaveUp() bool { return p.searchGaveUp }
 // searchFunc is states.Decide or states.Explain.
 type searchFunc func(maxSteps int, transfers []states.Transfer, nodes []states.Node) states.Result
 
+// stepsPerTransfer raises the limit for a very large set, in which even a search that never turns back takes many steps.
+const stepsPerTransfer = 16
+
 // search runs a search within the set's limit of steps. The transfers may be those of an earlier set.
 func (p *Progression) search(run searchFunc, transfers []states.Transfer, nodes []states.Node) states.Result {
-	result := run(indexed.Steps(p.index.Set, states.MaxSteps), transfers, nodes)
+	limit := max(states.MaxSteps, stepsPerTransfer*len(transfers))
+	result := run(indexed.Steps(p.index.Set, limit), transfers, nodes)
 	p.searchGaveUp = p.searchGaveUp || result.OutOfSteps
 	return result
 }

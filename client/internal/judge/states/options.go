@@ -14,7 +14,7 @@ import (
 // each transfer that the node may have, as committed or as only prepared.
 func (s *search) addNode(node *Node) {
 	r := &replica{node: node, items: map[int64]*account{}, taken: map[int]bool{}}
-	r.total.lastPosition = node.AtLeast
+	r.total.reached.position = node.AtLeast
 	for item, change := range node.Changes {
 		r.items[item] = &account{unexplained: change}
 		r.total.unexplained += change

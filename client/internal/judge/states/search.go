@@ -43,12 +43,21 @@ type account struct {
 	// unexplained is the part of the change that the transfers so far do not give. The options that are left can give
 	// between lowest and highest.
 	unexplained, lowest, highest int64
-	// latestStart and lastPosition are the highest start time and the highest position among the transfers so far. In
-	// a node's total, lastPosition begins at Node.AtLeast, because the node is known to have come that far.
-	latestStart  time.Duration
-	lastPosition int
+	// reached is how far the transfers so far go. In a node's total, it begins at Node.AtLeast, because the node is
+	// known to have come that far.
+	reached progress
 	// prepares counts the undecided transfers in the balance. The item's lock allows only one.
 	prepares int
+}
+
+// progress is the highest start time and the highest position among some transfers.
+type progress struct {
+	start    time.Duration
+	position int
+}
+
+func furthest(a, b progress) progress {
+	return progress{start: max(a.start, b.start), position: max(a.position, b.position)}
 }
 
 // isExplainable reports whether the unexplained change is within the range that the options which are left can give.
@@ -72,6 +81,8 @@ type option struct {
 	effects  []effect // on one or two items of the node, and last on its total
 	// asPrepared is true if the node would have the transfer as an undecided prepare, and not as a commit.
 	asPrepared bool
+	// isLikely makes the search try first that the node has the transfer.
+	isLikely bool
 }
 
 // maxAmount keeps the sum of all options within an int64.
@@ -79,10 +90,7 @@ const maxAmount = 1 << 40
 
 // solve searches for one execution that gives all nodes their balances. It subtracts its steps from stepsLeft.
 func solve(transfers []Transfer, nodes []Node, stepsLeft *int) Result {
-	s := &search{transfers: transfers, fates: map[int]Fate{}, stepsLeft: stepsLeft}
-	for i := range nodes {
-		s.addNode(&nodes[i])
-	}
+	s := newSearch(transfers, nodes, stepsLeft)
 
 	mayOverflow := func(o option) bool { return transfers[o.transfer].Amount > maxAmount }
 	if slices.ContainsFunc(s.options, mayOverflow) {
@@ -96,12 +104,26 @@ func solve(transfers []Transfer, nodes []Node, stepsLeft *int) Result {
 		}
 	}
 
+	verdict, isSettled := s.decideByParts(nodes)
+	if !isSettled {
+		s = newSearch(transfers, nodes, stepsLeft)
+		verdict = s.decideAll(s.options, s.checkOneOrder)
+	}
+	return Result{Verdict: verdict, Committed: s.openTransfersThatCommit(), OutOfSteps: verdict == Unknown}
+}
+
+// newSearch returns a search in which no option is decided yet.
+func newSearch(transfers []Transfer, nodes []Node, stepsLeft *int) *search {
+	s := &search{transfers: transfers, fates: map[int]Fate{}, stepsLeft: stepsLeft}
+	for i := range nodes {
+		s.addNode(&nodes[i])
+	}
+
 	slices.SortStableFunc(s.options, func(a, b option) int {
 		laterFirst := cmp.Compare(transfers[b.transfer].Start, transfers[a.transfer].Start)
 		return cmp.Or(a.replica.turn-b.replica.turn, laterFirst, b.transfer-a.transfer)
 	})
-	verdict := s.decideFrom(0)
-	return Result{Verdict: verdict, Committed: s.openTransfersThatCommit(), OutOfSteps: verdict == Unknown}
+	return s
 }
 
 // openTransfersThatCommit returns the positions of the transfers of unknown outcome that the decisions let commit,
@@ -130,32 +152,35 @@ func (o *option) addToBounds(sign int64) {
 func (s *search) apply(o *option) {
 	for _, e := range o.effects {
 		e.account.unexplained -= e.change
-		e.account.latestStart = max(e.account.latestStart, s.transfers[o.transfer].Start)
-		e.account.lastPosition = max(e.account.lastPosition, o.transfer)
+		e.account.reached = furthest(e.account.reached, progress{s.transfers[o.transfer].Start, o.transfer})
 	}
 }
 
-// decideFrom decides s.options[next:] by backtracking. It returns Possible if some decisions explain all balances,
-// Impossible if none do, and Unknown if the steps run out.
-func (s *search) decideFrom(next int) Verdict {
+// decideAll decides some options by backtracking. It returns Possible if some decisions explain their balances and pass
+// finalCheck, Impossible if none do, and Unknown if the steps run out.
+func (s *search) decideAll(options []option, finalCheck func() Verdict) Verdict {
 	*s.stepsLeft--
 	if *s.stepsLeft < 0 {
 		return Unknown
 	}
-	if next == len(s.options) {
-		return s.checkOneOrder()
+	if len(options) == 0 {
+		return finalCheck()
 	}
 
-	if verdict := s.try(next, s.leaveOut); verdict != Impossible {
+	first, second := s.leaveOut, s.take
+	if options[0].isLikely {
+		first, second = second, first
+	}
+	if verdict := s.try(options, first, finalCheck); verdict != Impossible {
 		return verdict
 	}
-	return s.try(next, s.take)
+	return s.try(options, second, finalCheck)
 }
 
-// try makes one decision for s.options[next], and searches on. It undoes the decision unless that has led to an
-// execution. decide reports whether the decision is consistent with the earlier ones.
-func (s *search) try(next int, decide func(*option) bool) Verdict {
-	o := &s.options[next]
+// try makes one decision for the first of some options, and searches on. It undoes the decision unless that has led to
+// an execution. decide reports whether the decision is consistent with the earlier ones.
+func (s *search) try(options []option, decide func(*option) bool, finalCheck func() Verdict) Verdict {
+	o := &options[0]
 	saved := s.save(o)
 
 	o.addToBounds(-1) // the option is no longer among those that are left
@@ -164,7 +189,7 @@ func (s *search) try(next int, decide func(*option) bool) Verdict {
 		return Impossible
 	}
 
-	verdict := s.decideFrom(next + 1)
+	verdict := s.decideAll(options[1:], finalCheck)
 	if verdict != Possible {
 		s.restore(o, &saved)
 	}
@@ -241,9 +266,9 @@ func (s *search) leaveOut(o *option) bool {
 	// may be applied after its answer, but it holds its item until then. So for it, only transfers of the same item
 	// count.
 	transfer := &s.transfers[o.transfer]
-	latestStart := o.replica.total.latestStart
+	latestStart := o.replica.total.reached.start
 	if transfer.Cross {
-		latestStart = o.effects[0].account.latestStart
+		latestStart = o.effects[0].account.reached.start
 	}
 	hasLaterTransfer := transfer.Fate == Committed && transfer.End < latestStart
 
@@ -258,7 +283,7 @@ func (s *search) leaveOut(o *option) bool {
 // hasPassedSettlement reports whether the node of o is known to have come as far as the point at which all clusters had
 // finished the transfer of o. The node then knows its outcome.
 func (s *search) hasPassedSettlement(o *option) bool {
-	return s.transfers[o.transfer].Settled <= o.replica.total.lastPosition
+	return s.transfers[o.transfer].Settled <= o.replica.total.reached.position
 }
 
 // checkOneOrder checks that the nodes have prefixes of one log: no two nodes each have a transfer that the other lacks.
