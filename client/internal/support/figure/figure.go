@@ -35,8 +35,6 @@ func Count(n int64) string {
 	return s
 }
 
-
-
 // Latency formats microseconds with a suitable unit and three digits. Further digits of a latency are noise, and
 // widen the tables.
 func Latency(us float64) string {
@@ -61,4 +59,3 @@ func threeDigits(v float64) string {
 	}
 	return fmt.Sprintf("%.0f", v)
 }
-
