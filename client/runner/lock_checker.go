@@ -48,7 +48,7 @@ type lockChecker struct {
 func (c *lockChecker) awaitReceivers(ctx context.Context) {
 	calls := c.record.set.Calls[c.callsAwaited:]
 	c.callsAwaited += len(calls)
-	if c.control.bank.CountsLocks.Load() || !c.isWorthAsking() {
+	if c.control.bank.CountsLocks.Load() || !c.limits.history().NodesBecameIdle() {
 		return
 	}
 
@@ -73,16 +73,11 @@ func (c *lockChecker) awaitReceivers(ctx context.Context) {
 	}
 }
 
-// isWorthAsking reports whether the bank is idle, and owes answers that could still change the verdict.
-func (c *lockChecker) isWorthAsking() bool {
-	return c.checker.couldFindNewBug() && c.limits.history().NodesBecameIdle()
-}
-
 // checkExcusedLocks checks the items whose locks must be gone by now, and records a problem for the first that stays
 // locked. The nodes must be idle, and are idle again afterwards.
 func (c *lockChecker) checkExcusedLocks(ctx context.Context) {
 	items := filter(c.unfinished.uncheckedItems(), func(item int64) bool { return !c.unknown.names(item) })
-	if len(items) == 0 || !c.isWorthAsking() {
+	if len(items) == 0 || !c.limits.history().NodesBecameIdle() || !c.checker.couldFindNewBug() {
 		return
 	}
 

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
@@ -77,7 +78,7 @@ func firstOnLines(e *evidence, explanations []*explanation, lines []int) *explan
 func byChecksExplained(d *describer) []*explanation {
 	e := d.evidence
 	ranked := slices.Clone(d.theory.explanations)
-	if len(ranked) == 1 {
+	if len(ranked) <= 1 {
 		return ranked
 	}
 
@@ -99,6 +100,14 @@ func byChecksExplained(d *describer) []*explanation {
 	slices.SortStableFunc(ranked, func(a, b *explanation) int {
 		return cmp.Or(cmp.Compare(explained[b], explained[a]), cmp.Compare(firstLine[a], firstLine[b]))
 	})
+
+	// Once the bank has been stuck at a refusal, the runner waits less. What follows may come from that alone.
+	earliest := slices.MinFunc(ranked, func(a, b *explanation) int { return cmp.Compare(firstLine[a], firstLine[b]) })
+	stuckThere := func(problem record.Problem) bool { return problem.Answer != "" && problem.Line == firstLine[earliest] }
+	if slices.ContainsFunc(e.set.Problems, stuckThere) {
+		others := slices.DeleteFunc(ranked, func(expl *explanation) bool { return expl == earliest })
+		return slices.Insert(others, 0, earliest)
+	}
 	return ranked
 }
 

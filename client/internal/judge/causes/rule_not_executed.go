@@ -130,7 +130,7 @@ func (f *obstacleFinder) provenObstacle(call int) *mistake {
 	}
 
 	// The call has run into a lock. A coordinator that never aborts keeps its locks, which is then no second mistake.
-	isLocked := func(item int64) bool { return mayBeLeftLocked(e, item) }
+	isLocked := func(item int64) bool { return mayBeLeftLocked(e, item, c) }
 	if slices.ContainsFunc(c.Command.Items(), isLocked) || mentionsLock(c.Message) || e.nodes.MayHaveMetLock(c) {
 		return cmp.Or(f.theory.firstFoundOf(noAbort, abortNotShown), lockNotReleased)
 	}
@@ -150,18 +150,25 @@ var lockWord = regexp.MustCompile(`(?i)\block(s|ed)?\b`)
 func mentionsLock(message string) bool { return lockWord.MatchString(message) }
 
 // mayBeLeftLocked reports whether an up-to-date node lists a lock on an item at the end of the set. If a node reports
-// only how many locks it has, any item of a transfer between clusters may be locked.
-func mayBeLeftLocked(e *evidence, item int64) bool {
+// only how many locks it has, any item of a transfer between clusters may be locked. The lock of a transfer that began
+// after a refused call does not count.
+func mayBeLeftLocked(e *evidence, item int64, refused *record.Call) bool {
+	beganLater := func(lock record.Lock) bool {
+		return slices.ContainsFunc(e.set.Calls, func(c record.Call) bool {
+			return c.ClientID == lock.ClientID && c.Timestamp == lock.Timestamp && c.Start > refused.End
+		})
+	}
+
 	cluster, exists := e.index.OwnerAtEnd(item)
 	return exists && slices.ContainsFunc(e.index.NodesOfCluster[cluster], func(n *record.Node) bool {
 		if !e.mustBeUpToDate(n) || n.Locks == 0 {
 			return false
 		}
 		if len(n.LockTable) > 0 {
-			return slices.ContainsFunc(n.LockTable, func(l record.Lock) bool { return l.Item == item })
+			return slices.ContainsFunc(n.LockTable, func(l record.Lock) bool { return l.Item == item && !beganLater(l) })
 		}
 		return slices.ContainsFunc(e.set.Calls, func(c record.Call) bool {
-			return c.Kind == crossShard && indexed.NamesItem(&c.Command, item)
+			return c.Kind == crossShard && indexed.NamesItem(&c.Command, item) && c.Start <= refused.End
 		})
 	})
 }
