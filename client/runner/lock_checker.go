@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/outcome"
@@ -61,7 +62,12 @@ func (c *lockChecker) awaitReceivers(ctx context.Context) {
 		}
 	}
 
-	receivers = c.notListedAsFree(ctx, receivers)
+	if len(receivers) == 0 {
+		return
+	}
+
+	tables := c.lockTables(ctx)
+	receivers = filter(receivers, func(item int64) bool { return c.mayBeLocked(item, tables) })
 	inParallel(len(receivers), maxLockChecks, func(i int) {
 		answer := c.session.Read(ctx, receivers[i], c.limits.settings.Deadline)
 		if answer.Outcome != outcome.Value {
@@ -76,15 +82,19 @@ func (c *lockChecker) awaitReceivers(ctx context.Context) {
 // checkExcusedLocks checks the items whose locks must be gone by now, and records a problem for the first that stays
 // locked. The nodes must be idle, and are idle again afterwards.
 func (c *lockChecker) checkExcusedLocks(ctx context.Context) {
-	items := filter(c.unfinished.uncheckedItems(), func(item int64) bool { return !c.unknown.names(item) })
-	if len(items) == 0 || !c.limits.history().NodesBecameIdle() || !c.checker.couldFindNewBug() {
+	isWorthAsking := c.limits.history().NodesBecameIdle() && c.checker.couldFindNewBug()
+	hasOneCluster := len(c.nodes.topology.Clusters) == 1
+	if c.control.bank.CountsLocks.Load() || hasOneCluster || !isWorthAsking {
 		return
 	}
 
-	inDoubt := c.notListedAsFree(ctx, items)
+	tables := c.lockTables(ctx)
+	items := lists.Merged(c.unfinished.uncheckedItems(), c.listedWithoutExcuse(tables))
+	items = filter(items, func(item int64) bool { return !c.unknown.names(item) })
+
 	sent := 0
 	for _, item := range items {
-		if slices.Contains(inDoubt, item) {
+		if c.mayBeLocked(item, tables) {
 			spare, hasSpare := c.spares.forLoanTo(item)
 			if !hasSpare || sent == maxLockChecks {
 				continue
@@ -103,32 +113,42 @@ func (c *lockChecker) checkExcusedLocks(ctx context.Context) {
 	}
 }
 
-// notListedAsFree returns those of some items that may be locked, as far as the optional call Locks tells. If the
-// leader of their cluster does not offer it, that is all of them.
-func (c *lockChecker) notListedAsFree(ctx context.Context, items []int64) []int64 {
+// lockTables returns, by cluster, the items that its leader lists as locked. A cluster has no entry if it need not make
+// progress, or does not offer the optional call Locks.
+func (c *lockChecker) lockTables(ctx context.Context) map[int][]int64 {
+	tables := map[int][]int64{}
 	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 
-	tables := map[int]*pb.LocksReply{} // by cluster; nil if there is none
-	return filter(items, func(item int64) bool {
-		cluster, _ := c.items.clusterOf(item)
-		if _, wasAsked := tables[cluster]; !wasAsked {
-			tables[cluster] = c.lockTableOf(ctx, cluster)
+	for _, cluster := range c.nodes.clustersWhere(c.nodes.mustMakeProgress) {
+		leader := c.control.leaderOf(ctx, cluster)
+		if leader == "" {
+			continue
 		}
-
-		isOnItem := func(lock *pb.LocksReply_Lock) bool { return lock.GetItem() == item }
-		return tables[cluster] == nil || slices.ContainsFunc(tables[cluster].GetLocks(), isOnItem)
-	})
+		if reply, err := c.control.connections.Inspect(leader).Locks(ctx, &pb.LocksRequest{}); err == nil {
+			tables[cluster] = lists.Map(reply.GetLocks(), (*pb.LocksReply_Lock).GetItem)
+		}
+	}
+	return tables
 }
 
-// lockTableOf returns the locks that the leader of a cluster lists, or nil if it does not tell.
-func (c *lockChecker) lockTableOf(ctx context.Context, cluster int) *pb.LocksReply {
-	leader := c.control.leaderOf(ctx, cluster)
-	if leader == "" {
-		return nil
+// mayBeLocked reports whether an item is listed as locked, or its cluster has no table.
+func (c *lockChecker) mayBeLocked(item int64, tables map[int][]int64) bool {
+	cluster, _ := c.items.clusterOf(item)
+	locked, hasTable := tables[cluster]
+	return !hasTable || slices.Contains(locked, item)
+}
+
+// listedWithoutExcuse returns the items that their cluster lists as locked, although no blocked transfer may hold them.
+func (c *lockChecker) listedWithoutExcuse(tables map[int][]int64) (items []int64) {
+	allowance := c.unfinished.whatMayStayOpen()
+	for cluster, locked := range tables {
+		items = append(items, filter(locked, func(item int64) bool {
+			owner, exists := c.items.clusterOf(item)
+			return exists && owner == cluster && !allowance[cluster].Locked[item]
+		})...)
 	}
-	table, _ := c.control.connections.Inspect(leader).Locks(ctx, &pb.LocksRequest{})
-	return table
+	return items
 }
 
 // lendAndTakeBack sends an amount of 1 from a spare item to an item and back, and reports whether both transfers have
@@ -181,7 +201,7 @@ func (c *lockChecker) sendUntilCommitted(ctx context.Context, call *record.Call,
 	case progress.Stuck:
 		failure := fmt.Sprintf("they did not release the lock of %s", name)
 		problem = c.checker.stuckProblem(problem, result, []int{cluster}, failure)
-		problem.Text += fmt.Sprintf("; its transfer could finish, and paxbank's own transfer %s got the result %s",
+		problem.Text += fmt.Sprintf("; paxbank's own transfer %s got the result %s",
 			call.Command.Text, call.Outcome)
 		c.record.addProblem(problem)
 	default:

@@ -101,9 +101,9 @@ func byChecksExplained(d *describer) []*explanation {
 		return cmp.Or(cmp.Compare(explained[b], explained[a]), cmp.Compare(firstLine[a], firstLine[b]))
 	})
 
-	// Once the bank has been stuck at a refusal, the runner waits less. What follows may come from that alone.
+	// Once the bank has been stuck at a command, the runner waits less. What follows may come from that alone.
 	earliest := slices.MinFunc(ranked, func(a, b *explanation) int { return cmp.Compare(firstLine[a], firstLine[b]) })
-	stuckThere := func(problem record.Problem) bool { return problem.Answer != "" && problem.Line == firstLine[earliest] }
+	stuckThere := func(problem record.Problem) bool { return problem.Watched > 0 && problem.Line == firstLine[earliest] }
 	if slices.ContainsFunc(e.set.Problems, stuckThere) {
 		others := slices.DeleteFunc(ranked, func(expl *explanation) bool { return expl == earliest })
 		return slices.Insert(others, 0, earliest)

@@ -154,9 +154,7 @@ func mentionsLock(message string) bool { return lockWord.MatchString(message) }
 // after a refused call does not count.
 func mayBeLeftLocked(e *evidence, item int64, refused *record.Call) bool {
 	beganLater := func(lock record.Lock) bool {
-		return slices.ContainsFunc(e.set.Calls, func(c record.Call) bool {
-			return c.ClientID == lock.ClientID && c.Timestamp == lock.Timestamp && c.Start > refused.End
-		})
+		return lock.ClientID == refused.ClientID && lock.Timestamp > refused.Timestamp
 	}
 
 	cluster, exists := e.index.OwnerAtEnd(item)

@@ -1,8 +1,8 @@
 package onnodes
 
 import (
-	"maps"
 	"slices"
+	"time"
 
 	"paxbank/client/internal/judge/finding"
 	"paxbank/client/internal/judge/gap"
@@ -118,19 +118,29 @@ func (ev *Evidence) unseenLocks() int {
 		return len(unfinished.account.Unchecked(unfinished.atEnd))
 	}
 
+	foundFreeAt := map[int64]time.Duration{}
+	for _, free := range ev.Set.FreeItems {
+		foundFreeAt[free.Item] = time.Duration(free.At)
+	}
+
 	mayBeLocked := map[int64]bool{}
 	for i := range ev.Set.Calls {
 		call := &ev.Set.Calls[i]
-		isPlainCommit := call.Outcome == outcome.Committed && unfinished.holderOf[call] == nil
-		if call.Command.ValidTransfer(ev.Set.Topology) {
-			mayBeLocked[call.Command.From] = !isPlainCommit
-			mayBeLocked[call.Command.To] = !isPlainCommit || mayBeLocked[call.Command.To]
+		if !call.Command.ValidTransfer(ev.Set.Topology) {
+			continue
+		}
+
+		if isPlainCommit := call.Outcome == outcome.Committed && unfinished.holderOf[call] == nil; isPlainCommit {
+			delete(mayBeLocked, call.Command.From)
+			continue
+		}
+		for _, item := range call.Command.Items() {
+			if foundFreeAt[item] < call.End {
+				mayBeLocked[item] = true
+			}
 		}
 	}
-	for _, free := range ev.Set.FreeItems {
-		delete(mayBeLocked, free.Item)
-	}
-	return lists.Count(slices.Collect(maps.Values(mayBeLocked)), func(may bool) bool { return may })
+	return len(mayBeLocked)
 }
 
 // reachesAllClusters reports whether a cluster can work with every other cluster at the end of the set.

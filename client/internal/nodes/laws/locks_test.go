@@ -56,7 +56,7 @@ func optionalPartsCostNothing(t *testing.T, x *trial, _ *dice, verdict judge.Set
 	if x.locking.mistake == "" && ofFull.Verdict != judge.Pass {
 		t.Error("law 1: a right bank with all optional parts does not pass:", full.describe(ofFull))
 	}
-	if ofFull.Verdict == judge.Fail && passesInSilence(verdict) {
+	if ofFull.Verdict == judge.Fail && x.passesInSilence(verdict) {
 		t.Error("law 1:", x.describe(verdict), "\nbut", full.describe(ofFull))
 	}
 }
@@ -73,7 +73,7 @@ func aCutChangesNothing(t *testing.T, x *trial, d *dice, verdict judge.SetVerdic
 	ofCut := cut.verdictOfRun(t)
 
 	cutFailsRightBank := x.locking.mistake == "" && ofCut.Verdict != judge.Pass && !hidesDecision(cut, ofCut)
-	if cutFailsRightBank || differ(verdict, ofCut) {
+	if cutFailsRightBank || x.differ(verdict, ofCut) {
 		t.Error("law 2:", x.describe(verdict), "\nbut", cut.describe(ofCut))
 	}
 }
@@ -88,7 +88,7 @@ func aFurtherTransferExcusesNothing(t *testing.T, x *trial, d *dice, verdict jud
 	})
 
 	ofLonger := longer.verdictOfRun(t)
-	isExcused := passesInSilence(ofLonger) || x.locking.mistake == neverAborts && ofLonger.Verdict == judge.Pass
+	isExcused := x.passesInSilence(ofLonger) || x.locking.mistake == neverAborts && ofLonger.Verdict == judge.Pass
 	if isExcused {
 		t.Error("law 3:", x.describe(verdict), "\nbut", longer.describe(ofLonger))
 	}
@@ -115,14 +115,19 @@ func hidesDecision(x *trial, verdict judge.SetVerdict) bool {
 	return x.locking.answersAfterAck && !x.locking.offers.log && verdict.Verdict == judge.Unknown && namesTheCall
 }
 
-// passesInSilence reports whether a set passes without a word on locks that were not judged.
-func passesInSilence(verdict judge.SetVerdict) bool {
+// passesInSilence reports whether a set passes without a word on locks that were not judged. A bank that
+// reports quiet and none of its locks gets no such word, since it looks like one whose locks have always been gone.
+func (x *trial) passesInSilence(verdict judge.SetVerdict) bool {
+	if offers := x.locking.offers; offers.quiet && !offers.counts && !offers.lockTable {
+		return false
+	}
+
 	isAboutLocks := func(gap judge.Gap) bool { return strings.Contains(gap.Kind, "lock") }
 	return verdict.Verdict == judge.Pass && !slices.ContainsFunc(verdict.NotJudged, isAboutLocks)
 }
 
-func differ(a, b judge.SetVerdict) bool {
-	return a.Verdict == judge.Fail && passesInSilence(b) || b.Verdict == judge.Fail && passesInSilence(a)
+func (x *trial) differ(a, b judge.SetVerdict) bool {
+	return a.Verdict == judge.Fail && x.passesInSilence(b) || b.Verdict == judge.Fail && x.passesInSilence(a)
 }
 
 func firstCause(verdict judge.SetVerdict) string {
