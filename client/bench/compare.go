@@ -15,6 +15,7 @@ import (
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/support/figure"
 )
 
@@ -154,19 +155,21 @@ func (c *comparison) section() section {
 			return
 		}
 		a, b := repetition(before), repetition(now)
+		beforeOpen, nowOpen := c.before.isLowerBound(q), c.now.isLowerBound(q)
 		noise := "no"
 		switch {
 		case a.Low == nil || b.Low == nil:
 			few, noise = true, "not known"
+		case beforeOpen || nowOpen:
+			noise = "not known"
 		case *a.Low > *b.High || *b.Low > *a.High:
 			beyond++
 			noise = "yes"
 		}
-		difference := noValue
-		if a.Median > 0 {
-			difference = fmt.Sprintf("%+.1f %%", 100*(b.Median/a.Median-1))
-		}
-		rows = append(rows, []string{q.title, q.show(a.Median), q.show(b.Median), difference, noise})
+		rows = append(rows, []string{
+			q.title, when(beforeOpen, "at least ") + q.show(a.Median), when(nowOpen, "at least ") + q.show(b.Median),
+			difference(a.Median, b.Median, beforeOpen, nowOpen), noise,
+		})
 	}
 	for _, q := range repeated {
 		add(q)
@@ -181,6 +184,22 @@ func (c *comparison) section() section {
 		Remark: strings.Join(c.remarks(few, beyond, len(rows)), "\n")}
 }
 
+// isLowerBound reports whether the true value of a quantity may be higher than the measured one.
+func (r *Result) isLowerBound(q quantity) bool {
+	return q.name == throughputQuantity.name && r.peakRemark() != ""
+}
+
+// difference returns the change between two figures in percent. An open figure is a lower bound.
+func difference(before, now float64, beforeOpen, nowOpen bool) string {
+	switch {
+	case before <= 0:
+		return noValue
+	case beforeOpen && nowOpen:
+		return "not known"
+	}
+	return when(nowOpen, "at least ") + when(beforeOpen, "at most ") + fmt.Sprintf("%+.1f %%", 100*(now/before-1))
+}
+
 // remarks say what the differences are worth.
 func (c *comparison) remarks(few bool, beyond, rows int) []string {
 	var all []string
@@ -189,6 +208,12 @@ func (c *comparison) remarks(few bool, beyond, rows int) []string {
 	}
 	if rows == 0 {
 		return append(all, "There is nothing to compare.")
+	}
+	if text := c.before.peakRemark(); text != "" {
+		all = append(all, "Before: "+text)
+	}
+	if text := c.now.peakRemark(); text != "" {
+		all = append(all, "Now: "+text)
 	}
 	if few {
 		all = append(all, fmt.Sprintf("Even runs of the same bank differ (noise), and %s cannot show by how much.", runsOf(len(c.before.Runs), len(c.now.Runs))),
@@ -218,6 +243,11 @@ func (c *comparison) settings() string {
 	before, now := c.before.Settings, c.now.Settings
 	if before.Program == "" { // older versions stored only the command of the nodes
 		now.Program = ""
+	}
+	for _, s := range []*Settings{&before, &now} {
+		if s.Delay == (netdelay.Delay{}).String() { // unlike none, it costs the time of the proxy
+			s.Delay = "none, but messages pass through paxbank's proxy"
+		}
 	}
 	return strings.Join(before.setting().Differences(now.setting()), "; ")
 }

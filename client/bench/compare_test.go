@@ -4,9 +4,12 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/client/internal/measuring/peak"
 )
 
 // measured returns a benchmark with the given rates.
@@ -108,5 +111,32 @@ func TestCompareRefusesWhatIsNoBenchmark(t *testing.T) {
 		if _, err := (&Command{Compare: c.dirs}).Earlier(); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%v, want %q", err, c.want)
 		}
+	}
+}
+
+func TestComparisonKeepsALowerBound(t *testing.T) {
+	open := func(rate float64) *Result {
+		r := measured(slices.Repeat([]float64{rate}, minRepetitions)...)
+		r.Settings.PeakLimit = string(peak.Time)
+		return r
+	}
+	exact := func(rate float64) *Result { return measured(slices.Repeat([]float64{rate}, minRepetitions)...) }
+	for want, c := range map[string]comparison{
+		"100|at least 150|at least +50.0 %|not known":   {exact(100), open(150)},
+		"at least 100|150|at most +50.0 %|not known":    {open(100), exact(150)},
+		"at least 100|at least 150|not known|not known": {open(100), open(150)},
+	} {
+		s := c.section()
+		if got := strings.Join(s.Rows[0][1:], "|"); got != want || !strings.Contains(s.Remark, "The peak may be higher") {
+			t.Errorf("%s, want %s, with the remark %q", got, want, s.Remark)
+		}
+	}
+}
+
+func TestComparisonSaysHowADelayOfZeroDiffersFromNone(t *testing.T) {
+	proxied := measured(100)
+	proxied.Settings.Delay = "0s"
+	if got := (&comparison{measured(100), proxied}).settings(); !strings.HasSuffix(got, "paxbank's proxy") {
+		t.Error(got)
 	}
 }

@@ -1,4 +1,4 @@
-// Package bench measures the throughput and latency of a bank: `client bench`. It runs a
+// Package bench measures the throughput and latency of a bank: `paxbank bench`. It runs a
 // workload, checks the state of the nodes afterwards, and reports the results with all
 // settings that they depend on.
 //

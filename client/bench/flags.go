@@ -14,7 +14,7 @@ const (
 	faultKill  = "kill"
 )
 
-// Command is `client bench`, filled in by the command line.
+// Command is `paxbank bench`, filled in by the command line.
 type Command struct {
 	Preset       string         `arg:"" optional:"" placeholder:"PRESET" help:"A named workload: course-200, course-2000, course-30000, course-5x5, smallbank, ycsb-a, ycsb-b or ycsb-c. Flags override its settings. The preset cost runs no load, and counts the message delays, messages and bytes of one transfer. Default: transfers between random items of one cluster."`
 	Transactions *int64         `placeholder:"N" help:"Measure N operations (transfers and reads), instead of for a --duration."`

@@ -29,12 +29,21 @@ const (
 // lightFlags ask for a whole benchmark under the light load.
 const lightFlags = "--clients 1 --inflight 1"
 
-// longerLightAdvice says how to get a p99 under a light load with this mean latency, and how long that takes.
-func longerLightAdvice(meanMicros float64) string {
+// longerLightAdvice says how to get a p99 under a light load, and how long that takes. sumOfMeans adds up the
+// mean latencies, in microseconds, of all runs that would be repeated.
+func longerLightAdvice(sumOfMeans float64) string {
 	const operations = 2000
-	takes := max(time.Duration(operations*meanMicros)*time.Microsecond, time.Second).Round(time.Second)
+	takes := max(time.Duration(operations*sumOfMeans)*time.Microsecond, time.Second).Round(time.Second)
 	return fmt.Sprintf("For more operations, run bench without --duration, and with\n%s --transactions %d. That takes about %s.",
 		lightFlags, operations, takes)
+}
+
+// sumOfLightMeans adds up the mean latencies under the light load of all runs, in microseconds.
+func (r *Result) sumOfLightMeans() (sum float64) {
+	for _, mean := range r.values((*Run).lightMean) {
+		sum += mean
+	}
+	return sum
 }
 
 // queueFactor is the ratio to the latency under a light load above which a latency is mostly queueing.

@@ -146,3 +146,22 @@ func TestNoNextCommitIsClaimedAfterALostLeader(t *testing.T) {
 		t.Error(table)
 	}
 }
+
+func TestRandomArrivalsExplainAMissedThroughput(t *testing.T) {
+	var e testset.Expectation
+	if err := e.ParseSpeed("throughput >=200"); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		loop      string
+		due       int64
+		explained bool
+	}{{"open (poisson)", 195, true}, {"open (poisson)", 200, false}, {"closed", 195, false}} {
+		r := resultOf(answered(workload.Intra, 195, time.Millisecond))
+		r.Settings.Loop, r.Due = c.loop, c.due
+		r.checkThresholds([]testset.Expectation{e})
+		if remark := r.thresholdSection().Remark; strings.Contains(remark, "at random") != c.explained {
+			t.Errorf("%+v: %q", c, remark)
+		}
+	}
+}

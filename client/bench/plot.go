@@ -10,22 +10,37 @@ import (
 	"paxbank/client/internal/support/figure"
 )
 
-// plot draws latency against throughput.
+// plottedLatency is a latency that a plot draws.
+type plottedLatency struct {
+	name string
+	of   func(*Run) *float64
+}
+
+// plotsLightLoad reports whether the plot has the table "Figures to report", and not that of the full load.
+func (s *sweep) plotsLightLoad() bool {
+	return slices.ContainsFunc(s.Points, func(p sweepPoint) bool { return p.Result.median((*Run).lightMean) != nil })
+}
+
+// plot draws latency against throughput: two latencies for one swept flag, and the first of them for two flags.
 func (s *sweep) plot(w io.Writer) error {
-	// A point without a rate, or with too few operations for a median, has no place.
-	points := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.median((*Run).p50) == nil })
+	subject, latencies := "Latency", []plottedLatency{{"p50", (*Run).p50}, {"p99", (*Run).p99}}
+	if s.plotsLightLoad() {
+		subject, latencies = "Light-load latency", []plottedLatency{{"mean", (*Run).lightMean}, {"p50", (*Run).lightP50}}
+	}
+	// A point without a rate, or with too few operations for the first latency, has no place.
+	first := latencies[0]
+	points := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.median(first.of) == nil })
 
 	picture := chart.Chart{
-		Title:  "Latency against throughput, by " + s.flagNames(),
 		Hint:   "each point is a value of --" + s.Flag,
-		Curves: s.percentileCurves(points),
+		Curves: s.latencyCurves(points, latencies),
 		Notes:  s.caption(points),
 	}
 	if s.SecondFlag != "" {
-		picture.Title = "Latency (p50) against throughput, by " + s.flagNames()
-		picture.Curves = s.secondFlagCurves(points)
-		picture.Notes = append([]string{"Each curve is a value of --" + s.SecondFlag + "."}, picture.Notes...)
+		subject += " (" + first.name + ")"
+		picture.Legend, picture.Curves = "--"+s.SecondFlag+":", s.secondFlagCurves(points, first)
 	}
+	picture.Title = subject + " against throughput, by " + s.flagNames()
 	return picture.Write(w)
 }
 
@@ -40,13 +55,13 @@ func newCurve(position int, name string) chart.Curve {
 	return chart.Curve{Name: name, Colour: curveColours[position%len(curveColours)], Dashes: curveDashes[position%len(curveDashes)]}
 }
 
-// secondFlagCurves returns a curve of the p50 for each value of the second flag.
-func (s *sweep) secondFlagCurves(points []sweepPoint) (all []chart.Curve) {
+// secondFlagCurves returns a curve of one latency for each value of the second flag.
+func (s *sweep) secondFlagCurves(points []sweepPoint, latency plottedLatency) (all []chart.Curve) {
 	for i, value := range s.SecondValues {
 		curve := newCurve(i, valueLabel(s.SecondFlag, value))
 		for _, p := range points {
 			if *p.SecondValue == value {
-				curve.Points = append(curve.Points, s.medianDot(p))
+				curve.Points = append(curve.Points, s.dot(p, latency))
 			}
 		}
 		all = append(all, curve)
@@ -54,29 +69,35 @@ func (s *sweep) secondFlagCurves(points []sweepPoint) (all []chart.Curve) {
 	return all
 }
 
-// percentileCurves returns the curves of p50 and p99.
-func (s *sweep) percentileCurves(points []sweepPoint) []chart.Curve {
-	p50, p99 := newCurve(0, "p50"), newCurve(1, "p99")
-	for _, p := range points {
-		dot := s.medianDot(p)
-		p50.Points = append(p50.Points, dot)
-		if us := p.Result.median((*Run).p99); us != nil {
-			dot.Micros, dot.Label = *us, ""
-			p99.Points = append(p99.Points, dot)
+// latencyCurves returns a curve for each latency. Only the first has labels.
+func (s *sweep) latencyCurves(points []sweepPoint, latencies []plottedLatency) (all []chart.Curve) {
+	for i, latency := range latencies {
+		curve := newCurve(i, latency.name)
+		for _, p := range points {
+			if p.Result.median(latency.of) != nil {
+				dot := s.dot(p, latency)
+				dot.Label = when(i == 0, dot.Label)
+				curve.Points = append(curve.Points, dot)
+			}
 		}
+		all = append(all, curve)
 	}
-	return []chart.Curve{p50, p99}
+	return all
 }
 
-// medianDot returns the throughput and the p50 of a point, labelled with its value.
-func (s *sweep) medianDot(p sweepPoint) chart.Point {
+// dot returns the throughput and a latency of a point, labelled with its value and marked as in the table.
+func (s *sweep) dot(p sweepPoint, latency plottedLatency) chart.Point {
 	return chart.Point{
 		PerSecond: *p.Result.median((*Run).committedPerS),
-		Micros:    *p.Result.median((*Run).p50),
-		Label:     figure.Number(p.Value) + sweptUnits[s.Flag],
+		Micros:    *p.Result.median(latency.of),
+		Label:     figure.Number(p.Value) + sweptUnits[s.Flag] + when(s.plotsQueue(p), " *"),
 		Behind:    p.Result.behindRuns() > 0,
+		AtLeast:   p.Result.isLowerBound(throughputQuantity),
 	}
 }
+
+// plotsQueue reports whether the latency that is drawn for a point is mostly queueing.
+func (s *sweep) plotsQueue(p sweepPoint) bool { return !s.plotsLightLoad() && s.queued(p) }
 
 // caption returns the lines below the plot of some points.
 func (s *sweep) caption(points []sweepPoint) []string {
@@ -89,8 +110,14 @@ func (s *sweep) caption(points []sweepPoint) []string {
 		}
 		notes = append(notes, "Operations in flight: "+strings.Join(loads, "; "))
 	}
-	if slices.ContainsFunc(points, func(p sweepPoint) bool { return p.Result.LightLoad != nil && s.queued(p) }) {
-		notes = append(notes, "These latencies are mostly time in a queue. sweep.txt also has the latencies under a light load.")
+	if s.plotsLightLoad() {
+		notes = append(notes, "The throughput is that under the full load, and the latency that under a light load, in which no operation queues.")
+	}
+	if slices.ContainsFunc(points, s.plotsQueue) {
+		notes = append(notes, queueFootnote)
+	}
+	if slices.ContainsFunc(points, func(p sweepPoint) bool { return p.Result.isLowerBound(throughputQuantity) }) {
+		notes = append(notes, "An arrow means that the peak throughput is at least this high. sweep.txt says why.")
 	}
 	remarks := []string{"Machine: " + orUnknown(s.Points[0].Result.Settings.Host)}
 	if slices.ContainsFunc(points, func(p sweepPoint) bool { runs, _ := p.Result.busyRuns(); return runs > 0 }) {

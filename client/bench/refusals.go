@@ -1,6 +1,9 @@
 package bench
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // maxReason limits the characters of a reason that a bank gives.
 const maxReason = 200
@@ -76,7 +79,7 @@ func (r *Run) losses() string {
 func (r *Run) lossAdvice() string {
 	switch out, _ := r.Counts.mostLost(); {
 	case out == insufficientFunds:
-		return "Raise --initial-balance, or initial_balance in a topology file."
+		return "Raise " + balanceSetting(r.fromTopologyFile) + "."
 	case out == invalid:
 		return "Check the bank with paxbank doctor."
 	case !r.oneAtATime:
@@ -86,3 +89,13 @@ func (r *Run) lossAdvice() string {
 	}
 	return "They were sent one at a time, so less load cannot help."
 }
+
+// balanceSetting names what sets the initial balance. The flag is refused beside a topology file.
+func balanceSetting(fromTopologyFile bool) string {
+	if fromTopologyFile {
+		return "initial_balance in the topology file"
+	}
+	return "--initial-balance"
+}
+
+func (e *Env) hasTopologyFile() bool { return slices.Contains(e.Flags, "--topology") }

@@ -160,8 +160,9 @@ type Run struct {
 	// cutOff: the network has kept a part of the load from the bank.
 	cutOff bool
 	// oneAtATime: no operation met another one.
-	oneAtATime bool
-	reasons    reasons
+	oneAtATime       bool
+	fromTopologyFile bool // the bank, and so its initial balance
+	reasons          reasons
 }
 
 // Baseline is the best that the machine could do right before the run.

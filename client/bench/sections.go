@@ -195,7 +195,7 @@ func (r *Result) lightSection(percentiles []string) section {
 	operations := cmp.Or(when(light.Clients > 1, fmt.Sprintf("%d operations", light.Clients)), "one operation")
 	title := fmt.Sprintf("Latency under a light load (%s at a time, for %g s)", operations, light.Seconds)
 	s := latencyTable(title+r.ofShownRun(), kindRows(light.LatencyMicros, light.LatencyMicrosByKind), percentiles)
-	s.Remark = paragraphs(s.Remark, when(hasEmptyCell(s.Rows), optional(r.lightMean(), longerLightAdvice)))
+	s.Remark = paragraphs(s.Remark, when(hasEmptyCell(s.Rows), longerLightAdvice(r.sumOfLightMeans())))
 	return s
 }
 

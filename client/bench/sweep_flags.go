@@ -78,7 +78,7 @@ func (c *Command) checkSweep(sweep string, env *Env) error {
 		return fmt.Errorf("--sweep %s: write a flag and its values, as in rate=1000,2000,4000; the flags are %s", sweep, strings.Join(known, ", "))
 	case slices.Contains(env.Flags, "--"+flag):
 		return fmt.Errorf("--sweep sets --%s: leave --%[1]s out", flag)
-	case slices.Contains(sweptSizes, flag) && (env.Attach || slices.Contains(env.Flags, "--topology")):
+	case slices.Contains(sweptSizes, flag) && (env.Attach || env.hasTopologyFile()):
 		return fmt.Errorf("--sweep %s changes the bank: leave --topology and --attach out", flag)
 	case c.Profile != "":
 		return errors.New("--profile is for one run: leave --sweep out")

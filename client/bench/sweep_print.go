@@ -34,33 +34,35 @@ func (s *sweep) conditions() []string {
 // workload describes the load, without what the sweep varies.
 func (s *sweep) workload() string {
 	t := &s.Points[0].Result.Settings
-	parts := []string{cmp.Or(when(s.varies("read"), "reads and transfers"), t.Preset, t.Mix)}
-	add := func(flag, text string) {
-		if !s.varies(flag) && text != "" {
-			parts = append(parts, text)
-		}
+	parts := []string{
+		cmp.Or(when(s.varies("read"), "reads and transfers"), t.Preset, t.Mix),
+		when(!s.varies("cross"), fmt.Sprintf("%g %% across clusters", t.CrossPercent)),
+		when(!s.varies("skew"), strings.TrimPrefix(setting.Skew(t.Skew, t.Hot), ", ")),
+		s.pressure(),
+		when(t.Submission != "stream", "one gRPC call per operation"),
+		when(t.FaultsBy != "", "with faults"),
 	}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", ")
+}
 
-	add("cross", fmt.Sprintf("%g %% across clusters", t.CrossPercent))
-	add("skew", strings.TrimPrefix(setting.Skew(t.Skew, t.Hot), ", "))
+// pressure says how hard all points drive the bank. It is "" if the swept flags say that in each row.
+func (s *sweep) pressure() string {
+	t := &s.Points[0].Result.Settings
 	switch {
+	case s.varies("rate"), t.TargetPerS == 0 && s.varies("clients") && s.varies("inflight"):
+		return ""
 	case t.TargetPerS > 0:
-		add("rate", t.pressure())
+		return t.pressure()
 	case s.searched():
-		add("", "with the operations in flight that gave the highest throughput")
-	case s.varies("clients") && s.varies("inflight"):
-	case s.loweredFrom() > 0: // each row says to what
-		add("", "up to "+figure.Count(int64(s.loweredFrom()))+" operations in flight")
+		return "with the operations in flight that gave the highest throughput"
+	case s.loweredFrom() > 0: // a note under the table says to what
+		return "up to " + figure.Count(int64(s.loweredFrom())) + " operations in flight"
 	case s.varies("clients"):
-		add("", "operations in flight per client: "+figure.Count(int64(t.Inflight)))
+		return "operations in flight per client: " + figure.Count(int64(t.Inflight))
 	case s.varies("inflight"):
-		add("", "clients: "+figure.Count(int64(t.Clients)))
-	default:
-		add("", t.pressure())
+		return "clients: " + figure.Count(int64(t.Clients))
 	}
-	add("", when(t.Submission != "stream", "one gRPC call per operation"))
-	add("", when(t.FaultsBy != "", "with faults"))
-	return strings.Join(parts, ", ")
+	return t.pressure()
 }
 
 // common returns the setting without the load, and without what the sweep varies.
@@ -110,11 +112,42 @@ func (s *sweep) print(w io.Writer) error {
 	return p.err
 }
 
-// afterVerdict continues the verdict with how much was measured, and whether the machine was busy.
+// afterVerdict continues the verdict with the cautions of all points, and with how much was measured.
 func (s *sweep) afterVerdict() string {
-	busy := slices.ContainsFunc(s.Points, func(p sweepPoint) bool { runs, _ := p.Result.busyRuns(); return runs > 0 })
+	cautions := s.cautions()
 	measured := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.Verdict != Pass })
-	return fmt.Sprintf("%s: %d of %d values measured", when(busy, " (machine busy)"), len(measured), s.size())
+	return when(cautions != nil, " ("+strings.Join(cautions, ", ")+")") +
+		fmt.Sprintf(": %d of %d values measured", len(measured), s.size())
+}
+
+// cautions returns the cautions of all points, each once.
+func (s *sweep) cautions() (all []string) {
+	for _, p := range s.Points {
+		for _, caution := range p.Result.cautions() {
+			if !slices.Contains(all, caution) {
+				all = append(all, caution)
+			}
+		}
+	}
+	return all
+}
+
+// cautionsRemark has a line for each caution, with the rows that it is about. In the table they would be too wide.
+func (s *sweep) cautionsRemark() string {
+	var lines []string
+	for _, caution := range s.cautions() {
+		var names []string
+		for _, p := range s.Points {
+			if slices.Contains(p.Result.cautions(), caution) {
+				names = append(names, s.name(p))
+			}
+		}
+		if len(names) == len(s.Points) {
+			names = []string{"all rows"}
+		}
+		lines = append(lines, capitalized(caution)+": "+strings.Join(names, "; ")+".")
+	}
+	return paragraphs(lines...)
 }
 
 // sections returns the table of the full load, and then the figures to report if there was a light load too.
@@ -123,7 +156,7 @@ func (s *sweep) sections() []section {
 	if at < 0 {
 		return []section{s.loadSection("Throughput and latency")}
 	}
-	return []section{s.loadSection("Under the full load"), s.reportSection(s.Points[at].Result.throughputName())}
+	return []section{s.loadSection("Throughput and latency under the full load"), s.reportSection(s.Points[at].Result.throughputName())}
 }
 
 // medianCells returns the medians of some latencies.
@@ -135,35 +168,48 @@ func (r *Result) medianCells(latencies ...func(*Run) *float64) (cells []string) 
 }
 
 func (s *sweep) loadSection(title string) section {
-	t := section{Title: title, Header: s.header(">Committed/s", ">Latency: mean", ">p50", ">p99", "Verdict")}
+	t := section{Title: title, Header: s.header(">Committed/s", ">Mean", ">p50", ">p99", "Verdict")}
 	for _, p := range s.Points {
 		r := p.Result
 		latencies := r.medianCells((*Run).mean, (*Run).p50, (*Run).p99)
 		latencies[0] = when(s.queued(p), "* ") + latencies[0]
 		row := slices.Concat(s.each(p, valueLabel), []string{cell(r.median((*Run).committedPerS), figure.Rate)}, latencies)
-		t.Rows = append(t.Rows, append(row, r.cautionedVerdict()))
+		t.Rows = append(t.Rows, append(row, r.verdict()))
 	}
 
 	unknownQueue := func(p sweepPoint) bool { return p.Result.lightMean() == nil && p.Result.Settings.queues() }
+	passed := func(p sweepPoint) bool { return p.Result.verdict() == Pass }
 	t.Remark = paragraphs(
-		when(slices.ContainsFunc(s.Points, s.queued), "* Mostly time in a queue, not the time that one operation alone takes."),
+		s.cautionsRemark(),
+		when(slices.ContainsFunc(s.Points, s.queued), queueFootnote),
 		when(unknownQueue(s.Points[0]), queueAdvice),
-		s.emptyCellsRemark(t),
+		s.emptyCellsRemark(t, (*Run).mean),
 		when(slices.ContainsFunc(s.Points, func(p sweepPoint) bool { return p.Result.Settings.Reads != "" }), readsRemark),
-		`"pass" means that paxbank checked the balances afterwards, and they were right.`)
+		when(slices.ContainsFunc(s.Points, passed), `"pass" means that paxbank checked the balances afterwards, and they were right.`))
 	return t
 }
 
-// queued reports whether the latency of a point is mostly queueing. Where the sweep varies how hard the bank is
-// driven, the first point of a curve stands in for the light load.
+const queueFootnote = "* Mostly time in a queue, not the time that one operation alone takes."
+
+// queued reports whether the latency of a point is mostly queueing.
 func (s *sweep) queued(p sweepPoint) bool {
 	light := p.Result.median((*Run).lightMean)
-	if s.Flag == "rate" || slices.Contains(sweptCounts, s.Flag) {
-		sameCurve := func(q sweepPoint) bool { return p.SecondValue == nil || *q.SecondValue == *p.SecondValue }
-		light = s.Points[slices.IndexFunc(s.Points, sameCurve)].Result.median((*Run).mean)
+	if slices.ContainsFunc(s.flags(), setsPressure) {
+		light = s.lightestLike(p).Result.median((*Run).mean)
 	}
 	behind := p.Result.Verdict == Pass && p.Result.behindRuns() > 0
 	return behind || mostlyQueueing(p.Result.median((*Run).mean), light)
+}
+
+// setsPressure reports whether a flag says how hard the bank is driven, and not what the bank or its work is.
+func setsPressure(flag string) bool { return flag == "rate" || slices.Contains(sweptCounts, flag) }
+
+// lightestLike returns the point that drives the bank least among those with the same bank and work as p. That is the
+// first of them, since the points are in the order of their values.
+func (s *sweep) lightestLike(p sweepPoint) sweepPoint {
+	unlessPressure := func(flag string, value float64) string { return when(!setsPressure(flag), figure.Exact(value)) }
+	alike := func(q sweepPoint) bool { return slices.Equal(s.each(q, unlessPressure), s.each(p, unlessPressure)) }
+	return s.Points[slices.IndexFunc(s.Points, alike)]
 }
 
 func (s *sweep) reportSection(throughputName string) section {
@@ -171,30 +217,37 @@ func (s *sweep) reportSection(throughputName string) section {
 		Title:  "Figures to report",
 		Header: s.header(">"+capitalized(throughputName), ">Light-load mean", ">p50", ">p99"),
 	}
-	slowest := 0.0
+	sumOfMeans := 0.0
 	for _, p := range s.Points {
 		perSecond := p.Result.median((*Run).committedPerS)
 		throughput := p.Result.throughputText(perSecond) + when(perSecond != nil, "/s")
 		latencies := p.Result.medianCells((*Run).lightMean, (*Run).lightP50, (*Run).lightP99)
 		t.Rows = append(t.Rows, slices.Concat(s.each(p, valueLabel), []string{throughput}, latencies))
-		slowest = max(slowest, *cmp.Or(p.Result.lightMean(), new(0.0)))
+		sumOfMeans += p.Result.sumOfLightMeans()
 	}
+
+	tooFew := s.rowsWith(t, (*Run).lightMean).tooFewRemark() != ""
 	t.Remark = paragraphs("The latencies are those under a light load, in which no operation queues.",
-		s.emptyCellsRemark(t), when(t.measuredRows(len(s.flags())).tooFewRemark() != "", longerLightAdvice(slowest)))
+		s.emptyCellsRemark(t, (*Run).lightMean), when(tooFew, longerLightAdvice(sumOfMeans)))
 	return t
 }
 
-// emptyCellsRemark says why cells of a table with a row for each point are empty.
-func (s *sweep) emptyCellsRemark(t section) string {
-	measured := t.measuredRows(len(s.flags()))
+// emptyCellsRemark says why cells are empty in a table that has a row for each point, and shows this mean.
+func (s *sweep) emptyCellsRemark(t section, mean func(*Run) *float64) string {
+	measured := s.rowsWith(t, mean)
 	return paragraphs(measured.tooFewRemark(),
 		when(len(measured.Rows) < len(t.Rows), "A row without figures has its reason below."))
 }
 
-// measuredRows returns the table without the rows that lack a mean. That follows the flags and the throughput.
-func (s section) measuredRows(flags int) *section {
-	s.Rows = slices.DeleteFunc(slices.Clone(s.Rows), func(row []string) bool { return row[flags+1] == noValue })
-	return &s
+// rowsWith returns those rows of a table whose points have a figure.
+func (s *sweep) rowsWith(t section, of func(*Run) *float64) *section {
+	kept := &section{Header: t.Header}
+	for i, p := range s.Points {
+		if p.Result.median(of) != nil {
+			kept.Rows = append(kept.Rows, t.Rows[i])
+		}
+	}
+	return kept
 }
 
 // remarks say what went wrong at each point, and what limits the figures.
@@ -221,6 +274,9 @@ func (s *sweep) remarks() (all []string) {
 			if t.Verdict != Pass {
 				say(fmt.Sprintf("threshold %s: %s, got %s", t.Threshold, thresholdWords[t.Verdict], t.gotText()))
 			}
+		}
+		if text := r.arrivalsRemark(); text != "" {
+			say(text)
 		}
 		_, percent := r.busyRuns()
 		busy = max(busy, percent)

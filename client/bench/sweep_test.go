@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/xml"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -150,6 +151,92 @@ func TestTwoSweeps(t *testing.T) {
 		c.Swept = sweeps
 		if err := c.Check(Env{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: %v", sweeps, err)
+		}
+	}
+}
+
+// sweepOf returns a sweep of some flags, whose results come from the settings of each point.
+func sweepOf(t *testing.T, measure func(*Settings) *Result, sweeps ...string) *sweep {
+	t.Helper()
+	c := small()
+	c.Swept = sweeps
+	points, err := c.points(Env{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newSweep(c.sweptFlags(), points)
+	for _, p := range points {
+		at := p.inSweep()
+		at.Result = measure(&p.plan.settings)
+		at.Result.Settings = p.plan.settings
+		s.Points = append(s.Points, at)
+	}
+	return s
+}
+
+func written(t *testing.T, write func(io.Writer) error) string {
+	t.Helper()
+	var text strings.Builder
+	if err := write(&text); err != nil {
+		t.Fatal(err)
+	}
+	return text.String()
+}
+
+func TestQueueingIsMarkedAlikeInAnyOrderOfTheFlagsAndInThePlot(t *testing.T) {
+	measure := func(s *Settings) *Result { // reads are slow, but do not queue
+		latency := time.Duration(s.Inflight*(1+int(s.ReadPercent))) * time.Millisecond
+		return resultOf(answered(workload.Intra, 2000, latency))
+	}
+	for _, sweeps := range [][]string{{"inflight=1,8", "read=0,50"}, {"read=0,50", "inflight=8,1"}} {
+		s := sweepOf(t, measure, sweeps...)
+		for _, p := range s.Points {
+			want := p.Result.Settings.Inflight == 8
+			dot := s.dot(p, plottedLatency{of: (*Run).p50})
+			if s.queued(p) != want || strings.HasSuffix(dot.Label, "*") != want {
+				t.Errorf("%v: %s is queued: %t, with the label %q", sweeps, s.name(p), s.queued(p), dot.Label)
+			}
+		}
+	}
+}
+
+func TestPlotHasTheFiguresToReport(t *testing.T) {
+	s := sweepOf(t, func(*Settings) *Result { return withLightLoad(time.Second, time.Millisecond) }, "read=0,50", "clusters=1,2")
+	s.Points[0].Result.Settings.PeakLimit = string(peak.Time)
+
+	plot := written(t, s.plot)
+	for text, want := range map[string]int{`class="at-least"`: 1, ">--clusters:<": 1, "Light-load latency (mean)": 2, "time in a queue": 0, `"end">1,000<`: 0} {
+		if got := strings.Count(plot, text); got != want {
+			t.Errorf("the plot has %s %d times, want %d", text, got, want)
+		}
+	}
+}
+
+func TestAdviceTellsTheTimeOfAllRuns(t *testing.T) {
+	twice := func(*Settings) *Result {
+		r := withLightLoad(time.Second, 5*time.Millisecond)
+		r.Runs = append(r.Runs, r.Run)
+		return r
+	}
+	if text := written(t, sweepOf(t, twice, "read=0,50,90").print); !strings.Contains(text, "That takes about 1m0s.") {
+		t.Errorf("want 3 rows of 2 runs of 2,000 operations of 5 ms:\n%s", text)
+	}
+}
+
+func TestSweepNamesAMissedThresholdInNarrowTables(t *testing.T) {
+	s := sweepOf(t, func(*Settings) *Result {
+		r := resultOf(answered(workload.Intra, 2000, 50*time.Millisecond))
+		r.Busy, r.OtherCPUPercent, r.Thresholds = true, ptr(80.0), []threshold{{Verdict: Fail}}
+		return r
+	}, "inflight=1,1024", "clusters=1,2")
+
+	text := written(t, s.print)
+	if !strings.HasSuffix(text, "fail (threshold missed, machine busy): 4 of 4 values measured\n") || strings.Contains(text, `"pass"`) {
+		t.Error(text)
+	}
+	for line := range strings.SplitSeq(text, "\n") {
+		if strings.Contains(line, "-+-") && len(line) > 80 {
+			t.Errorf("a table has %d columns", len(line))
 		}
 	}
 }

@@ -48,7 +48,17 @@ func (t *threshold) gotText() string {
 func (r *Result) thresholdSection() section {
 	inverted := slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.inverted && t.Verdict == Fail })
 	return section{Title: "Thresholds", Header: thresholdHeader, Rows: thresholdRows(r.Thresholds),
-		Remark: when(inverted, "A threshold says what must hold. To limit a latency, write <=, as in 'p99 <=500ms'.")}
+		Remark: paragraphs(r.arrivalsRemark(),
+			when(inverted, "A threshold says what must hold. To limit a latency, write <=, as in 'p99 <=500ms'."))}
+}
+
+// arrivalsRemark explains a missed throughput that is not the bank's fault: it did all that random arrivals asked of it.
+func (r *Result) arrivalsRemark() string {
+	missed := slices.ContainsFunc(r.Thresholds, func(t threshold) bool { return t.measure == condition.Throughput && t.Verdict == Fail })
+	keptUp := r.Verdict == Pass && r.behindRuns() == 0 && r.failedPercent() == 0
+	return when(missed && keptUp && r.Settings.Loop == "open (poisson)",
+		"The bank kept up. Operations arrive at random, so a run may have fewer than --rate. "+
+			"Set the threshold below the rate, or raise --rate.")
 }
 
 // judgedPercentiles gives the percentiles that thresholds judge, though there are too few operations for the table.
@@ -115,8 +125,9 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 		t := threshold{Threshold: strings.Join(strings.Fields(e.Check+" "+e.Target+" "+e.Expected), " "), Got: "nothing measured"}
 		measure, target := condition.Expand(e.Check, e.Target)
 		got := r.figure(measure, target)
+		t.measure = measure
 		if slices.Contains(condition.Latencies, measure) {
-			t.measure, t.Operations = measure, r.waits(target).count()
+			t.Operations = r.waits(target).count()
 			t.inverted = strings.HasPrefix(strings.TrimSpace(e.Expected), ">")
 		}
 		if got.Measured {

@@ -32,6 +32,7 @@ func (m *measurement) result(a *audit) *Run {
 		MoneyOK: a.money, ReplicasEqual: a.replicas, BalancesOK: a.balances, CommitsOK: a.commits,
 		CountsByKind: map[string]Counts{}, LatencyMicrosByKind: all.latencyByKind()}
 	r.oneAtATime, r.reasons = e.load.slots() == 1, all.reasons
+	r.fromTopologyFile = m.env.hasTopologyFile()
 	service := m.nemesis.report(r)
 	var sum [outcomes]int64
 	for k := range workload.Kinds {

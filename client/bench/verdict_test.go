@@ -121,3 +121,10 @@ func TestTheLastLineSaysWhatWasNotTested(t *testing.T) {
 		}
 	}
 }
+
+func TestAdviceOnFundsFitsATopologyFile(t *testing.T) {
+	run := &Run{Counts: Counts{InsufficientFunds: 9}, fromTopologyFile: true}
+	if got := run.lossAdvice(); got != "Raise initial_balance in the topology file." {
+		t.Error(got)
+	}
+}

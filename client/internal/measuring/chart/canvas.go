@@ -43,6 +43,12 @@ func (c *canvas) dot(at image.Point, colour string, hollow bool) {
 	c.taken = append(c.taken, image.Rect(at.X-5, at.Y-5, at.X+5, at.Y+5))
 }
 
+// arrow points from a dot to the right.
+func (c *canvas) arrow(from image.Point, colour string) {
+	c.line(`<path class="at-least" d="M%d %dh18m-5 -4l5 4l-5 4" stroke="%s" stroke-width="2" fill="none"/>`, from.X, from.Y, colour)
+	c.taken = append(c.taken, image.Rect(from.X, from.Y-5, from.X+20, from.Y+5))
+}
+
 // label writes a text at the first free place around a dot. Where there is none, the table has the value.
 func (c *canvas) label(at image.Point, text string) {
 	const letterWidth, height, gap = 7, 12, 8

@@ -16,6 +16,7 @@ import (
 type Chart struct {
 	Title  string
 	Hint   string // says what the labels of the points are
+	Legend string // says what the names of the curves are; may be empty
 	Curves []Curve
 	Notes  []string // below the plot
 }
@@ -31,6 +32,7 @@ type Point struct {
 	PerSecond, Micros float64
 	Label             string // may be empty
 	Behind            bool   // the bank did not keep up
+	AtLeast           bool   // the throughput is a lower bound
 }
 
 // Write writes the picture. Curves without points are left out.
@@ -48,7 +50,7 @@ func (ch Chart) Write(w io.Writer) error {
 	c.line(`<title>%s</title>`+"\n"+`<rect width="100%%" height="100%%" fill="#fff"/>`, html.EscapeString(ch.Title))
 	c.text(plotLeft, 30, `font-size="17"`, ch.Title)
 	if len(curves) > 0 {
-		c.plot(curves, ch.Hint)
+		c.plot(curves, ch.Legend, ch.Hint)
 	}
 	for i, note := range notes {
 		c.text(16, notesTop+noteHeight*i, `font-size="11" fill="#444"`, note)
@@ -61,14 +63,14 @@ func (ch Chart) Write(w io.Writer) error {
 
 // The legend is a row above the plot.
 const (
-	legendY          = plotTop - 22
-	legendStep       = 90 // for a short name
-	legendSample     = 32 // the piece of line before a name
-	curvesBesideHint = 3
+	legendY      = plotTop - 22
+	legendStep   = 90 // for a short name
+	legendSample = 32 // the piece of line before a name
+	legendLetter = 7  // the width of a letter
 )
 
 // plot draws the axes, the curves with their legend, and the labels.
-func (c *canvas) plot(curves []Curve, hint string) {
+func (c *canvas) plot(curves []Curve, legend, hint string) {
 	var points []Point
 	for _, curve := range curves {
 		points = append(points, curve.Points...)
@@ -76,17 +78,24 @@ func (c *canvas) plot(curves []Curve, hint string) {
 	c.fit(points)
 	c.axes()
 
-	legendX, step := plotLeft, min(legendStep, (plotRight-plotLeft)/len(curves))
+	legendX := plotLeft
+	if legend != "" {
+		c.text(legendX, legendY+4, "", legend)
+		legendX += legendLetter * (len(legend) + 1)
+	}
+	step := min(legendStep, (plotRight-legendX)/len(curves))
 	for _, curve := range curves {
 		c.curve(curve, legendX)
 		legendX += step
 	}
 	if slices.ContainsFunc(points, func(p Point) bool { return p.Behind }) {
 		c.dot(image.Pt(legendX+5, legendY), "#444", true)
-		c.text(legendX+16, legendY+4, "", "did not keep up")
+		const meaning = "did not keep up"
+		c.text(legendX+16, legendY+4, "", meaning)
+		legendX += 16 + legendLetter*len(meaning)
 	}
 	hintY := legendY + 4
-	if len(curves) > curvesBesideHint {
+	if fitsBeside := legendX+legendLetter*len(hint) <= plotRight; !fitsBeside {
 		hintY += noteHeight
 	}
 	c.text(plotRight, hintY, `text-anchor="end" fill="#444"`, hint)
@@ -120,5 +129,8 @@ func (c *canvas) curve(curve Curve, legendX int) {
 	c.text(legendX+legendSample, legendY+4, "", curve.Name)
 	for _, p := range curve.Points {
 		c.dot(c.place(p), curve.Colour, p.Behind)
+		if p.AtLeast {
+			c.arrow(c.place(p), curve.Colour)
+		}
 	}
 }
