@@ -150,7 +150,7 @@ func (p *costProbe) transfer(ctx context.Context, k workload.Kind) (latency time
 		p.borne[k] = max(p.borne[k], p.delay)
 		return time.Duration(e.now() - o.Start), true
 	case out == insufficientFunds:
-		p.err = errors.New("a transfer lacked funds: raise --initial-balance")
+		p.err = errors.New("a transfer lacked funds: raise --initial-balance, or with --topology its initial_balance")
 	case p.delay == 0:
 		p.err = fmt.Errorf("a transfer %s did not commit, even without a delay: check the bank with paxbank doctor", kindLabels[workload.KindNames[k]])
 	case p.delay <= p.borne[k]:

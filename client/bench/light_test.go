@@ -165,3 +165,12 @@ func TestRandomArrivalsExplainAMissedThroughput(t *testing.T) {
 		}
 	}
 }
+
+func TestALeaderLostAfterTheMeasuredTimeIsExplained(t *testing.T) {
+	for at, want := range map[float64]bool{1.5: false, 2.5: true} {
+		r := resultOf(&Run{Verdict: Void, Seconds: 2, LostLeaders: []FaultResult{{What: "leader lost", AtSeconds: at}}})
+		if remark := r.faultsSection().Remark; strings.Contains(remark, lateFaultNote) != want {
+			t.Errorf("at %g s: %q", at, remark)
+		}
+	}
+}

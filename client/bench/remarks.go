@@ -21,7 +21,7 @@ func (r *Result) remarks() []string {
 	for i, run := range r.Runs {
 		say := func(text string) { all = append(all, fmt.Sprintf("run %d: %s", i+1, text)) }
 		if run.Elections != nil && *run.Elections > 0 {
-			say(fmt.Sprintf("leader elections during the measurement: %d", *run.Elections))
+			say(fmt.Sprintf("leader elections during the run: %d", *run.Elections))
 		}
 		for _, flag := range run.MissedFaults {
 			say(flag + " did not happen before the run ended")

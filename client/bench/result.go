@@ -132,7 +132,7 @@ type Run struct {
 	CPUMicrosPerCommit       *float64 `json:"cpu_us_per_commit,omitempty"`
 	DriverCPUMicrosPerCommit *float64 `json:"driver_cpu_us_per_commit,omitempty"`
 	FsyncsPerS               *float64 `json:"fsyncs_per_s,omitempty"`
-	// Elections during the measurement; omitted if a process ended, which loses its count.
+	// Elections during the measured time, or until a busy node has answered after it; omitted if a process ended, which loses its count.
 	Elections *uint64 `json:"elections,omitempty"`
 	// The checks of the audit; omitted if they could not be determined.
 	MoneyOK       *bool         `json:"money_ok,omitempty"`

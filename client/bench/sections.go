@@ -216,6 +216,8 @@ func (r *Result) overTimeSection() section {
 	return s
 }
 
+const lateFaultNote = "A fault after the end of the measured time lowers no throughput, but delays the operations that were still in flight."
+
 func (r *Result) faultsSection() section {
 	s := section{Title: "Faults" + r.ofShownRun(), Header: []string{"Fault", "Node", ">At", ">Failover"}}
 	injected := len(r.Faults) > 0 // the next commit is timed only after these
@@ -232,6 +234,7 @@ func (r *Result) faultsSection() section {
 		row := []string{f.What, f.Node, fmt.Sprintf("%.2f s", f.AtSeconds), f.failoverText(), next}
 		s.Rows = append(s.Rows, row[:len(s.Header)])
 
+		notes[when(f.AtSeconds > r.Seconds, lateFaultNote)] = true
 		notes[when(f.FailoverUnfinished, `Failover with ">": at least this long, since no new leader worked in time.`)] = true
 		notes[when(f.FailoverMillis == nil, `Failover with "-": the fault did not start a failover.`)] = true
 		notes[when(next == noValue, `Next commit with "-": no commit of that cluster was timed after the fault.`)] = true
