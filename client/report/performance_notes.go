@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/support/figure"
+	"paxbank/client/record"
 )
 
 const (
@@ -28,7 +29,8 @@ func (p *printer) performanceNotes(notes []string) {
 }
 
 // quoteNote gives the figures of the row that sums up a run, if they were measured fairly.
-func quoteNote(total speedRow) string {
+// paxbank looks for other programs only after a set has not passed, so it never knows that the machine was idle.
+func quoteNote(total speedRow, machineBusy bool) string {
 	m := total.measured
 	perSecond, ok := m.Throughput()
 	switch {
@@ -36,9 +38,16 @@ func quoteNote(total speedRow) string {
 		return "No throughput to quote: sets ran in parallel. --no-overlap runs each alone"
 	case !ok || m.MostlyWaiting() || m.All.Committed+m.All.Read < leastToQuote:
 		return ""
+	case machineBusy:
+		return "No throughput to quote: the machine was busy. Run again when it is idle"
 	}
-	return fmt.Sprintf("To quote (row %s): %s commands/s, with a mean latency of %s",
+	return fmt.Sprintf("To quote (row %s) if the machine was idle: %s/s, mean latency %s",
 		total.name, figure.Rate(perSecond), figure.Latency(m.All.Latency().Mean))
+}
+
+// metBusyMachine reports whether a set had to run again because other programs slowed it down.
+func metBusyMachine(set record.Set) bool {
+	return slices.ContainsFunc(set.Earlier, func(try record.Try) bool { return try.Reason == "" && !try.Overlapped })
 }
 
 // marksNote explains the marks that the tables have.
