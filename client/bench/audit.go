@@ -22,14 +22,17 @@ type audit struct {
 	problems []string
 }
 
-func (a *audit) note(answer **bool, ok bool, format string, args ...any) {
-	if *answer == nil {
-		*answer = new(true)
-	}
+// note returns what a check says after one more finding: it passes while all its findings are ok. A finding that is
+// not ok becomes a problem.
+func (a *audit) note(soFar *bool, ok bool, format string, args ...any) *bool {
 	if !ok {
-		**answer = false
-		a.problems = append(a.problems, fmt.Sprintf(format, args...))
+		a.problem(format, args...)
 	}
+	return new(ok && (soFar == nil || *soFar))
+}
+
+func (a *audit) problem(format string, args ...any) {
+	a.problems = append(a.problems, fmt.Sprintf(format, args...))
 }
 
 // passed reports whether all checks could be determined and passed.
@@ -59,103 +62,118 @@ func (b *bank) applied(ctx context.Context) (map[string]uint64, error) {
 	return applied, nil
 }
 
-// audit waits until the nodes are idle and checks their state. before has the applied
-// indices at the start of the load.
+// audit waits until the nodes are idle and checks their state. before has the applied indices at the start of the
+// load, and commits the committed transfers of each cluster.
 func (e *engine) audit(ctx context.Context, before map[string]uint64, commits []int64) *audit {
 	a := &audit{}
 	e.reads.report(a)
 	if n := e.resolver.left(); n > 0 {
-		a.problems = append(a.problems, fmt.Sprintf("the outcome of %d transfers is unknown, so the balances cannot be checked", n))
+		a.problem("the outcome of %d transfers is unknown, so the balances cannot be checked", n)
 	}
 	if err := e.bank.awaitIdle(ctx); err != nil {
-		a.problems = append(a.problems, err.Error())
+		a.problem("%v", err)
 		return a
 	}
-	var total, applied int64
-	complete := true
+
+	// While items move, it is not known which cluster took part in a transfer, so only the whole bank's entries count.
+	itemsMove := e.places != nil
+	var money, entries, transfers int64
+	allSummed := true
 	for c := range e.bank.clusters {
-		live := e.bank.liveIn(c)
+		transfers += commits[c]
 		if !e.bank.quorum(c) {
-			a.problems = append(a.problems, fmt.Sprintf("cluster %s has no majority, so its balances are unknown", e.bank.topology.Clusters[c].ID))
-			complete = false
+			a.problem("cluster %s has no majority, so its balances are unknown", e.bank.topology.Clusters[c].ID)
+			allSummed = false
 			continue
 		}
+
+		live := e.bank.liveIn(c)
 		sum, ok := e.auditCluster(ctx, a, c, live)
-		total += sum
-		complete = complete && ok
+		money, allSummed = money+sum, allSummed && ok
+
 		for _, p := range live {
-			st, err := e.bank.status(ctx, p)
-			if err != nil {
-				a.problems = append(a.problems, fmt.Sprintf("node %s: Status: %v", p.id, err))
-				continue
+			applied, known := e.appliedSince(ctx, a, p, before[p.id], commits[c])
+			if itemsMove {
+				entries += applied / int64(len(live)) // each replica applies the same entries, so this adds up to their mean
+			} else if known {
+				a.commits = a.note(a.commits, applied >= commits[c],
+					"node %s applied %d log entries, but its cluster took part in %d committed transfers", p.id, applied, commits[c])
 			}
-			if st.GetAppliedIndex() == 0 && commits[c] > 0 {
-				a.problems = append(a.problems, fmt.Sprintf("node %s does not report how many entries it applied (Status.applied_index)", p.id))
-				continue
-			}
-			got := int64(st.GetAppliedIndex() - before[p.id])
-			if e.places != nil {
-				applied += got / int64(len(live)) // which cluster took part changes when items move
-				continue
-			}
-			a.note(&a.commits, got >= commits[c], "node %s applied %d log entries, but its cluster took part in %d committed transfers", p.id, got, commits[c])
 		}
 	}
-	if e.places != nil {
-		var want int64
-		for _, n := range commits {
-			want += n
-		}
-		a.note(&a.commits, applied >= want, "the clusters applied %d log entries, but %d transfers were committed", applied, want)
+
+	if itemsMove {
+		a.commits = a.note(a.commits, entries >= transfers, "the clusters applied %d log entries, but %d transfers were committed", entries, transfers)
 	}
-	if want := e.bank.topology.Total(); complete {
-		a.note(&a.money, total == want, "the balances add up to %d, expected %d", total, want)
+	if want := e.bank.topology.Total(); allSummed {
+		a.money = a.note(a.money, money == want, "the balances add up to %d, expected %d", money, want)
 	}
 	return a
 }
 
-// auditCluster compares the replicas of a cluster with each other and with the committed
-// transfers, and returns the sum of its balances.
+// appliedSince returns how many log entries a node has applied since an index. commits are those of its cluster.
+func (e *engine) appliedSince(ctx context.Context, a *audit, p *peer, index uint64, commits int64) (entries int64, known bool) {
+	st, err := e.bank.status(ctx, p)
+	switch {
+	case err != nil:
+		a.problem("node %s: Status: %v", p.id, err)
+		return 0, false
+	case st.GetAppliedIndex() == 0 && commits > 0:
+		a.problem("node %s does not report how many entries it applied (Status.applied_index)", p.id)
+		return 0, false
+	}
+	return int64(st.GetAppliedIndex() - index), true
+}
+
+// auditCluster checks the balances of a cluster's first live node, and that the others have the same. It returns the
+// sum of these balances. REQUIRES: a node is live.
 func (e *engine) auditCluster(ctx context.Context, a *audit, cluster int, live []*peer) (sum int64, ok bool) {
-	exact := e.resolver.left() == 0
-	var first map[int64]int64
-	for i, p := range live {
-		got, err := database(ctx, p)
+	first, err := database(ctx, live[0])
+	if err != nil {
+		a.problem("node %s: Database: %v", live[0].id, err)
+		return 0, false
+	}
+	sum = e.auditBalances(a, cluster, live[0].id, first)
+
+	a.replicas = a.note(a.replicas, true, "") // a single replica agrees with itself
+	for _, p := range live[1:] {
+		other, err := database(ctx, p)
 		if err != nil {
-			a.problems = append(a.problems, fmt.Sprintf("node %s: Database: %v", p.id, err))
+			a.problem("node %s: Database: %v", p.id, err)
 			return 0, false
 		}
-		if i > 0 {
-			item, same := e.firstDifference(first, got)
-			a.note(&a.replicas, same, "item %d is %d on node %s and %d on node %s", item,
-				e.balance(first, item), live[0].id, e.balance(got, item), p.id)
-			continue
-		}
-		first = got
-		a.note(&a.replicas, true, "")
-		wrong := 0
-		for ordinal := range e.layout.Total {
-			item, home := e.layout.At(ordinal)
-			if at, _ := e.places.Of(ordinal, home); at != cluster {
-				continue
-			}
-			balance := e.balance(got, item)
-			sum += balance
-			want := e.bank.topology.Balance(item) + e.delta[ordinal].Load()
-			if exact && balance != want {
-				if wrong++; wrong == 1 {
-					a.note(&a.balances, false, "item %d on node %s has the balance %d, expected %d after the committed transfers", item, p.id, balance, want)
-				}
-			}
-		}
-		if exact {
-			a.note(&a.balances, true, "")
-		}
-		if wrong > 1 {
-			a.problems = append(a.problems, fmt.Sprintf("and %d more items on node %s", wrong-1, p.id))
-		}
+		item, same := e.firstDifference(first, other)
+		a.replicas = a.note(a.replicas, same, "item %d is %d on node %s and %d on node %s",
+			item, e.balance(first, item), live[0].id, e.balance(other, item), p.id)
 	}
 	return sum, true
+}
+
+// auditBalances compares the balances of a node with the committed transfers, and returns their sum.
+func (e *engine) auditBalances(a *audit, cluster int, node string, modified map[int64]int64) (sum int64) {
+	wrong, firstWrong := 0, ""
+	for ordinal := range e.layout.Total {
+		item, home := e.layout.At(ordinal)
+		if at, _ := e.places.Of(ordinal, home); at != cluster {
+			continue
+		}
+
+		balance := e.balance(modified, item)
+		sum += balance
+		if want := e.bank.topology.Balance(item) + e.delta[ordinal].Load(); balance != want {
+			if wrong++; wrong == 1 {
+				firstWrong = fmt.Sprintf("item %d on node %s has the balance %d, expected %d after the committed transfers", item, node, balance, want)
+			}
+		}
+	}
+
+	if allOutcomesKnown := e.resolver.left() == 0; allOutcomesKnown {
+		a.balances = a.note(a.balances, wrong == 0, "%s", firstWrong)
+		if wrong > 1 {
+			a.problem("and %d more items on node %s", wrong-1, node)
+		}
+	}
+	return sum
 }
 
 // balance returns the balance of an item on a node with these modified items.

@@ -36,6 +36,6 @@ func (c *readCheck) report(a *audit) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	a.note(&a.balances, c.wrong == 0, "%d reads were wrong; the first returned %d for item %d, expected its initial balance of %d, since there were no transfers",
+	a.balances = a.note(a.balances, c.wrong == 0, "%d reads were wrong; the first returned %d for item %d, expected its initial balance of %d, since there were no transfers",
 		c.wrong, c.returned, c.item, c.topology.Balance(c.item))
 }

@@ -49,21 +49,22 @@ const (
 
 // recorder counts the operations of one worker. Every worker has its own, so that workers
 // share no memory while the load runs; merge combines them at the end.
+//
+// It counts two sets of operations. The "measured" ones were due after the warm-up, whenever they ended: they give
+// the latencies and the counts by outcome. Those "in the window" ended in the measured time, whenever they were
+// due: they give the throughput.
 type recorder struct {
-	// latency of measured operations that committed, by kind, in microseconds.
-	latency [workload.Kinds]*hdrhistogram.Histogram
-	// failed has the other measured operations.
-	failed [workload.Kinds]*waits
-	// healthy has the measured operations that met no outage, and healthyInWindow counts such commits in the window.
-	healthy         *waits
-	healthyInWindow int64
+	// The measured operations, by kind: how many had each outcome, and their latencies in microseconds.
+	counts  [workload.Kinds][outcomes]int64
+	latency [workload.Kinds]*hdrhistogram.Histogram // of those that committed
+	failed  [workload.Kinds]*waits                  // of the others, some of which never got an answer
+	healthy *waits                                  // of those that met no outage, with any kind and outcome
+
+	// The operations in the window: those with a known outcome, the commits, and the commits that met no outage.
+	definiteInWindow, committedInWindow, healthyInWindow int64
+
 	// outages keeps the operations that may have met one. It is nil outside of an engine.
 	outages *outages
-	// counts of measured operations.
-	counts [workload.Kinds][outcomes]int64
-	// Operations that ended in the measured window, whenever they started: those with a
-	// definite outcome, and the committed ones.
-	definiteInWindow, committedInWindow int64
 	// commits is the number of committed transfers that each cluster took part in,
 	// including the warm-up and transfers that were resolved later.
 	commits []int64
@@ -134,16 +135,16 @@ func (r *recorder) endHealthy(o *workload.Op, out outcome, now int64, inWindow b
 }
 
 // ledBy records which node of a cluster committed operations.
-func (r *recorder) ledBy(cluster, position int) { r.recent.leaders[cluster] = int32(position) + 1 }
+func (r *recorder) ledBy(cluster, position int) { r.recent.leaders[cluster] = position }
 
-// commit counts a committed transfer for each cluster that took part. With hidden groups it is the
-// sender's only: the receiver may have moved there in the meantime.
+// commit counts a committed transfer for each cluster that is known to have taken part.
 func (r *recorder) commit(o *workload.Op) {
 	if o.Kind == workload.Read {
 		return
 	}
 	r.commits[o.Cluster]++
-	if o.Peer != o.Cluster && o.Version == 0 {
+	// An item that can move may have come to the sender's cluster in the meantime.
+	if o.Peer != o.Cluster && !o.ItemsMayMove() {
 		r.commits[o.Peer]++
 	}
 }

@@ -3,6 +3,7 @@ package bench
 import (
 	"context"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
@@ -71,13 +72,14 @@ type interval struct {
 	latency *hdrhistogram.Histogram // of committed operations, in microseconds
 	counts  [outcomes]int64
 	cross   int64 // committed transfers between clusters
-	// leaders are the positions of the nodes that committed operations, by cluster, plus
-	// 1; 0: none did.
-	leaders []int32
+	// leaders has, by cluster, the position of the node that committed operations, or noLeader.
+	leaders []int
 }
 
+const noLeader = -1
+
 func newInterval(clusters int) *interval {
-	return &interval{latency: hdrhistogram.New(1, maxLatency, sampleDigits), leaders: make([]int32, clusters)}
+	return &interval{latency: hdrhistogram.New(1, maxLatency, sampleDigits), leaders: slices.Repeat([]int{noLeader}, clusters)}
 }
 
 func (v *interval) merge(other *interval) {
@@ -87,7 +89,7 @@ func (v *interval) merge(other *interval) {
 	}
 	v.cross += other.cross
 	for c, at := range other.leaders {
-		if at > 0 {
+		if at != noLeader {
 			v.leaders[c] = at
 		}
 	}
@@ -97,7 +99,9 @@ func (v *interval) reset() {
 	v.latency.Reset()
 	clear(v.counts[:])
 	v.cross = 0
-	clear(v.leaders)
+	for c := range v.leaders {
+		v.leaders[c] = noLeader
+	}
 }
 
 // sampler collects the series of a run. Workers add to an interval of their own, which the
@@ -178,8 +182,8 @@ func (s *sampler) take(from, now int64) {
 	}
 	for cluster, at := range s.sum.leaders {
 		name := nobody
-		if at > 0 {
-			name = e.bank.clusters[cluster][at-1].id
+		if at != noLeader {
+			name = e.bank.clusters[cluster][at].id
 		}
 		sample.Leaders = append(sample.Leaders, name)
 	}

@@ -39,23 +39,26 @@ func (c *caller) run(ctx context.Context) {
 	}
 }
 
-// next returns the next operation of the client of o, if this caller can execute it at
-// once. Otherwise it queues the operation.
-func (c *caller) next(o *workload.Op, s *staging) (next workload.Op, ok bool) {
+// next lets the client of an operation that has ended start another. To save a switch of goroutines, it returns that
+// one if this caller may execute it at once. Otherwise the operation goes the usual way, through s.
+func (c *caller) next(ended *workload.Op, s *staging) (next workload.Op, ok bool) {
 	e, now := c.engine, c.engine.now()
-	if e.load.rate > 0 {
-		e.refill([]int32{o.Client}, now, s)
+	if openLoop := e.load.rate > 0; openLoop { // the schedule starts operations, so this only frees the slot
+		e.refill([]int32{ended.Client}, now, s)
 		return workload.Op{}, false
 	}
-	next, ok = e.clients[o.Client].next(e, o.Client, now)
-	switch {
-	case !ok:
+
+	next, hasMore := e.clients[ended.Client].next(e, ended.Client, now)
+	if !hasMore {
 		e.retire(1)
 		return workload.Op{}, false
-	case len(e.calls) == 0 && e.load.byCall(&next):
+	}
+
+	overtakesNone := len(e.calls) == 0
+	if overtakesNone && e.load.byCall(&next) {
 		return next, true
 	}
-	s.add(&next) // for a stream, or at the end of the queue for callers
+	s.add(&next)
 	s.flush()
 	return workload.Op{}, false
 }
@@ -99,8 +102,8 @@ type unaryCall struct {
 	*caller
 	op       *workload.Op
 	sent     int64
-	asked    int // position of the node in its cluster
-	unclear  bool
+	asked    int  // position of the node in its cluster
+	unclear  bool // an attempt may have taken effect, though no answer says so
 	attempts int
 	message  string // the last that an answer had
 }
@@ -108,41 +111,55 @@ type unaryCall struct {
 // sendWithRetry sends the operation to the presumed leader until it has an outcome or its
 // deadline has passed.
 func (p *unaryCall) sendWithRetry(ctx context.Context) outcome {
-	e := p.engine
+	e, cluster := p.engine, int(p.op.Cluster)
 	until := e.deadlineOf(p.op)
 	for p.sent = e.now(); p.sent < until && ctx.Err() == nil; p.sent = e.now() {
-		at := e.bank.leader(int(p.op.Cluster))
-		if p.attempts++; p.attempts == 1 && p.op.Kind == workload.Read && e.load.localReads() {
-			at = (p.number + int(p.timestamp)) % len(e.bank.clusters[p.op.Cluster])
-		}
-		p.asked = at
-		a := p.send(ctx, e.bank.clusters[p.op.Cluster][at], time.Duration(until-p.sent))
+		p.attempts++
+		p.asked = p.nodeToAsk()
+		a := p.send(ctx, e.bank.clusters[cluster][p.asked], time.Duration(until-p.sent))
 		if a.Decides(p.unclear) {
 			p.message = a.message
 			return p.conclude(&a)
 		}
+
 		p.message = cmp.Or(a.message, p.message)
 		_, refused := rpc.Refused(a.err)
-		p.unclear = p.unclear || a.MayTakeEffect() && !refused
-		e.outages.unserved(int(p.op.Cluster), at, p.sent)
-		if !e.bank.redirect(int(p.op.Cluster), at, a.leader) {
+		if a.MayTakeEffect() && !refused {
+			p.unclear = true
+		}
+
+		e.outages.unserved(cluster, p.asked, p.sent)
+		if leaderNamed := e.bank.redirect(cluster, p.asked, a.leader); !leaderNamed {
 			e.sleepUntil(ctx, min(e.now()+int64(p.pause()), until), nil)
 		}
 	}
+
 	if p.unclear && p.op.Kind != workload.Read {
 		return unknown
 	}
 	return unavailable
 }
 
+// nodeToAsk returns the position of the presumed leader. Reads that any node may answer first go to the nodes in turn.
+func (p *unaryCall) nodeToAsk() int {
+	e := p.engine
+	if p.attempts == 1 && p.op.Kind == workload.Read && e.load.localReads() {
+		return (p.number + int(p.timestamp)) % len(e.bank.clusters[p.op.Cluster])
+	}
+	return e.bank.leader(int(p.op.Cluster))
+}
+
 // maxPauses is the longest pause of a call, in units of retryPause.
 const maxPauses = 30
 
-// pause grows while many calls look for a leader, since they would otherwise slow down the election that they wait for. It is
-// random, so that one of them still finds the leader soon.
+// pause returns the time before the next attempt. It is random, so that one of many calls finds a new leader soon.
 func (p *unaryCall) pause() time.Duration {
-	pauses := min(p.engine.active.Load(), int64(p.attempts*p.attempts), maxPauses)
-	return retryPause * time.Duration(1+rand.Int64N(max(pauses, 1)))
+	// Many calls that keep asking would slow down the election that they wait for. So the longest pause grows with the
+	// attempts, but not beyond the number of operations in flight: a single call never backs off.
+	backOff := int64(p.attempts * p.attempts)
+	inFlight := max(p.engine.active.Load(), 1)
+	longest := min(backOff, inFlight, maxPauses)
+	return retryPause * time.Duration(1+rand.Int64N(longest))
 }
 
 // conclude takes in the answer that has decided the operation.

@@ -7,14 +7,22 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// Maximum sizes in a ReadRequestBatch: of a read with its tag and length, and of the fields
-// before the reads.
+// The largest size of a field of each type, with its tag of one byte.
 const (
-	maxReadBytes   = 2 + 11 + 11 + 6 + 11
-	readBatchBytes = 11 + 9 + 2
+	varint64Bytes = 1 + 10
+	varint32Bytes = 1 + 5
+	fixed64Bytes  = 1 + 8
+	enumBytes     = 1 + 1
+	headerBytes   = 1 + 1 // the tag and the length of a message below 128 bytes
 )
 
-// Compile-time check that a batch of reads fits into a buffer of sendPool.
+// The largest sizes in a ReadRequestBatch.
+const (
+	maxReadBytes   = headerBytes + 3*varint64Bytes + varint32Bytes // number, item and after; deadline
+	readBatchBytes = varint64Bytes + fixed64Bytes + enumBytes      // epoch, topology and level, before the reads
+)
+
+// Compile-time check that a batch of reads fits where a batch of transfers does: a negative constant is no uint.
 const _ = uint(MaxBatch*(MaxRequestBytes-maxReadBytes) - readBatchBytes)
 
 // The tags of ReadRequestBatch and NumberedRead.
@@ -39,27 +47,24 @@ func AppendReadBatch(b []byte, epoch, topology uint64, level pb.ReadLevel) []byt
 	return b
 }
 
-// AppendRead adds a read to a ReadRequestBatch. Only after may be zero.
+// AppendRead adds a read to a ReadRequestBatch. after is the index that the node must have applied, or 0.
 func AppendRead(b []byte, number uint64, item int64, deadlineMillis uint32, after uint64) []byte {
-	b = append(b, tagRead, 0)
-	at := len(b)
+	b, start := beginMessage(b, tagRead)
 	b = protowire.AppendVarint(append(b, tagReadNumber), number)
 	b = protowire.AppendVarint(append(b, tagReadItem), uint64(item))
 	b = protowire.AppendVarint(append(b, tagReadDeadline), uint64(deadlineMillis))
 	if after != 0 {
 		b = protowire.AppendVarint(append(b, tagReadAfter), after)
 	}
-	b[at-1] = byte(len(b) - at)
-	return b
+	return endMessage(b, start)
 }
 
 // ReadReply has the fields of an element of a ReadReplyBatch that the load generator needs.
-// leader points into the message.
 type ReadReply struct {
 	Number  uint64
 	Result  pb.Result
 	Balance int64
-	Leader  []byte
+	Leader  []byte // not a copy: it is valid only as long as the bytes of the batch
 	Index   uint64
 }
 
@@ -88,7 +93,7 @@ func NextReadReply(batch []byte, r *ReadReply) (rest []byte, ok bool, err error)
 	return rest, true, nil
 }
 
-// parseBalance decodes a ReadReply.
+// parseBalance decodes the node's answer to one read, a pb.ReadReply, into r.
 func parseBalance(b []byte, r *ReadReply) (err error) {
 	var f wirefield.Field
 	for len(b) > 0 {

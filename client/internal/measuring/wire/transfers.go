@@ -23,7 +23,7 @@ var SendPool grpcopts.Pool
 
 // MaxRequestBytes is the size of the largest request in a batch, its own tag and
 // length included. It stays below 128, so that the length is one byte.
-const MaxRequestBytes = 2 + 11 + 9 + 9 + 11 + 11 + 2 + 3*11 + 6 + 6
+const MaxRequestBytes = 2*headerBytes + 6*varint64Bytes + 2*fixed64Bytes + 2*varint32Bytes
 
 // The tags of TransactionRequestBatch, TransactionRequest and Transfer.
 var (
@@ -44,6 +44,18 @@ var (
 // tag REQUIRES: the field's number is below 16, so that its tag is one byte.
 func tag(n protowire.Number, t protowire.Type) byte { return byte(protowire.EncodeTag(n, t)) }
 
+// beginMessage appends the tag of a nested message, and a byte for its length. start is where its fields begin.
+func beginMessage(b []byte, tag byte) (_ []byte, start int) {
+	b = append(b, tag, 0)
+	return b, len(b)
+}
+
+// endMessage fills in the length of the message that began at start. REQUIRES: that is below 128.
+func endMessage(b []byte, start int) []byte {
+	b[start-1] = byte(len(b) - start)
+	return b
+}
+
 // Request is an element of a TransactionRequestBatch. No field but version is zero.
 type Request struct {
 	Epoch, Topology, Client, Timestamp, DoneBelow uint64
@@ -53,25 +65,22 @@ type Request struct {
 
 // AppendRequest adds a request to a TransactionRequestBatch.
 func AppendRequest(b []byte, r *Request) []byte {
-	b = append(b, tagRequest, 0)
-	at := len(b)
+	b, request := beginMessage(b, tagRequest)
 	b = protowire.AppendVarint(append(b, tagEpoch), r.Epoch)
 	b = protowire.AppendFixed64(append(b, tagTopology), r.Topology)
 	b = protowire.AppendFixed64(append(b, tagClient), r.Client)
 	b = protowire.AppendVarint(append(b, tagTimestamp), r.Timestamp)
 	b = protowire.AppendVarint(append(b, tagDoneBelow), r.DoneBelow)
-	b = append(b, tagTransfer, 0)
-	inner := len(b)
+	b, transfer := beginMessage(b, tagTransfer)
 	b = protowire.AppendVarint(append(b, tagFrom), uint64(r.From))
 	b = protowire.AppendVarint(append(b, tagTo), uint64(r.To))
 	b = protowire.AppendVarint(append(b, tagAmount), uint64(r.Amount))
-	b[inner-1] = byte(len(b) - inner)
+	b = endMessage(b, transfer)
 	b = protowire.AppendVarint(append(b, tagDeadline), uint64(r.DeadlineMillis))
 	if r.Version > 0 {
 		b = protowire.AppendVarint(append(b, tagVersion), uint64(r.Version))
 	}
-	b[at-1] = byte(len(b) - at)
-	return b
+	return endMessage(b, request)
 }
 
 // Reply has the fields of an element of a TransactionReplyBatch that the load generator

@@ -1,9 +1,6 @@
 package workload
 
-import (
-	"math/rand/v2"
-	"sync/atomic"
-)
+import "math/rand/v2"
 
 // A workload with hidden groups: the items are divided at random, so that a group has items of
 // all clusters, and most transfers stay within a group. If its items move together, most transfers
@@ -15,11 +12,12 @@ const groupShare = 0.9
 // groupStream is the stream of random numbers that divides the items.
 const groupStream = 4 << 32
 
-// groups are the ordinals of all items, by group. Their sizes differ by at most one.
+// groups divides the items into groups whose sizes differ by at most one. It names an item by its ordinal, which is
+// its position among all items of the bank, from 0.
 type groups struct {
-	members []int
-	group   []int32 // by ordinal
-	starts  []int64 // by group, and the end
+	members []int   // all items, one group after the other
+	starts  []int64 // group k is members[starts[k]:starts[k+1]]
+	group   []int32 // of each item
 }
 
 func newGroups(n int, total int64, seed uint64) *groups {
@@ -49,40 +47,18 @@ func (g *groups) other(rng *rand.Rand, ordinal int64) int64 {
 	}
 }
 
-// Placement is where the items are, by ordinal, while they move: cluster<<32 | version, or 0 for
-// those that never moved.
-type Placement []atomic.Uint64
-
-// Of returns the cluster that has an item, and its version there. home is its first cluster.
-func (p Placement) Of(ordinal int64, home int) (cluster int, version uint32) {
-	if p != nil {
-		if v := p[ordinal].Load(); v != 0 {
-			return int(v >> 32), uint32(v)
-		}
-	}
-	return home, 1
-}
-
-// Learn records where an item is, unless a later version is known.
-func (p Placement) Learn(ordinal int64, cluster int, version uint32) {
-	for {
-		old := p[ordinal].Load()
-		if uint32(old) >= version || p[ordinal].CompareAndSwap(old, uint64(cluster)<<32|uint64(version)) {
-			return
-		}
-	}
-}
-
 // drawGrouped draws a transfer of a workload with hidden groups.
 func (w *Generator) drawGrouped(rng *rand.Rand, o *Op) {
 	from := rng.Int64N(w.layout.Total)
 	to := w.groups.other(rng, from)
 	o.Amount = 1 + rng.Int64N(maxAmount)
-	var home int
-	o.From, home = w.layout.At(from)
-	cluster, version := w.Places.Of(from, home)
-	o.To, home = w.layout.At(to)
-	peer, _ := w.Places.Of(to, home)
+
+	var fromHome, toHome int
+	o.From, fromHome = w.layout.At(from)
+	o.To, toHome = w.layout.At(to)
+	cluster, version := w.Places.Of(from, fromHome)
+	peer, _ := w.Places.Of(to, toHome)
+
 	o.Cluster, o.Version, o.Peer, o.Kind = int32(cluster), version, int32(peer), Intra
 	if cluster != peer {
 		o.Kind = Cross

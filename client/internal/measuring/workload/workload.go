@@ -29,7 +29,7 @@ type Op struct {
 	From, To, Amount int64 // a read has only from
 	Client           int32
 	Cluster, Peer    int32  // of from, and of to
-	Version          uint32 // of from in its cluster; 0 means 1
+	Version          uint32 // of from, as in Placement; 0 in a workload whose items never move
 	Kind             Kind
 	Measured         bool // not in the warm-up
 }
