@@ -2,6 +2,8 @@ package suite
 
 import (
 	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 
@@ -18,6 +20,8 @@ import (
 type wrongRows struct {
 	once sync.Once
 	rows []string
+	// afterGap are the further rows that a right bank misses because balances are kept and an earlier set is left out.
+	afterGap []string
 }
 
 // WrongRows returns a paragraph for each section that has such rows. It ends with the command that corrects them.
@@ -27,22 +31,61 @@ func WrongRows(s *Suite) (paragraphs []string) {
 		if sec.wrong == nil || len(sec.Plan.Expected) == 0 {
 			continue
 		}
-		sec.wrong.once.Do(func() { sec.wrong.rows = rows.Wrong(sec.Plan, sec.Order, sec.Semantics) })
-		if len(sec.wrong.rows) == 0 {
-			continue
-		}
+		sec.wrong.once.Do(func() { sec.wrong.find(sec) })
 
-		lines := []string{fmt.Sprintf("Section %s has expected rows that no right bank can meet, so every submission loses their points:", sec.Name)}
-		for _, row := range sec.wrong.rows {
-			lines = append(lines, "  "+escape.Text(row))
+		if len(sec.wrong.rows) > 0 {
+			heading := fmt.Sprintf("Section %s has expected rows that no right bank can meet, so every submission loses their points:", sec.Name)
+			paragraphs = append(paragraphs, paragraph(heading, sec.wrong.rows, remedy(s, sec)))
 		}
-		paragraphs = append(paragraphs, strings.Join(append(lines, remedy(sec)), "\n"))
+		if len(sec.wrong.afterGap) > 0 {
+			heading := fmt.Sprintf("Section %s keeps the balances from set to set, but leaves out earlier sets. "+
+				"So no right bank can meet these expected rows:", sec.Name)
+			paragraphs = append(paragraphs, paragraph(heading, sec.wrong.afterGap,
+				`Add the earlier sets to "sets" of the section, or give it a test set of its own.`))
+		}
 	}
 	return paragraphs
 }
 
+func (w *wrongRows) find(sec *Section) {
+	w.rows = rows.Wrong(sec.Plan, sec.Order, sec.Semantics)
+	if !slices.ContainsFunc(sec.Plan.Sets, func(set plan.Set) bool { return set.Departure != "" }) {
+		return
+	}
+
+	// A bank gets the selected sets as if the file had no others.
+	asRun := *sec.Plan
+	asRun.Sets = slices.Clone(asRun.Sets)
+	for i := range asRun.Sets {
+		asRun.Sets[i].Departure = ""
+	}
+	isNamed := func(row string) bool { return slices.Contains(w.rows, row) }
+	w.afterGap = slices.DeleteFunc(rows.Wrong(&asRun, sec.Order, sec.Semantics), isNamed)
+}
+
+func paragraph(heading string, rows []string, remedy string) string {
+	lines := []string{heading}
+	for _, row := range rows {
+		lines = append(lines, "  "+escape.Text(row))
+	}
+	return strings.Join(append(lines, remedy), "\n")
+}
+
 // remedy says how to correct the wrong rows of a section.
-func remedy(sec *Section) string {
+func remedy(s *Suite, sec *Section) string {
+	// An update for one of two banks would only make the rows wrong for the other.
+	bank, _ := sec.Plan.Stamps()
+	for i := range s.Sections {
+		other := &s.Sections[i]
+		if other.Plan == nil || other.Plan.ExpectedPath != sec.Plan.ExpectedPath {
+			continue
+		}
+		if otherBank, _ := other.Plan.Stamps(); choice.Compare(&otherBank, &bank, choice.Source{}) != nil {
+			return fmt.Sprintf("Sections %s and %s have different banks, but share %s. Give one of them its own copy of the test set and "+
+				"of the expected file, and check the suite again.", sec.Name, other.Name, escape.Text(filepath.Base(sec.Plan.ExpectedPath)))
+		}
+	}
+
 	options := plan.Options{
 		Topology: sec.Topology, Course: sec.Course, Suggest: inSuite,
 		Use: &choice.Question{Section: choice.Source{Order: sec.Order, Semantics: sec.Semantics}},

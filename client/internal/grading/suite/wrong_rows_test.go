@@ -42,3 +42,26 @@ func TestTheCommandForStaleRowsHasTheRulesOfTheSuite(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 }
+
+func TestRowsThatTheSectionsMakeWrong(t *testing.T) {
+	for sections, want := range map[string]string{
+		"{testset: lab.csv, sets: 2, course: {sets: kept}}":                              "leaves out earlier sets",
+		"{testset: lab.csv, sets: 1, course: {sets: kept}}":                              "",
+		"{testset: lab.csv, sets: 3, course: {sets: kept}}":                              "", // no earlier set touches its item
+		"{name: A, testset: lab.csv, course: {sets: kept}}, {name: B, testset: lab.csv}": "B and A have different banks, but share lab.expected.csv",
+	} {
+		dir := t.TempDir()
+		testenv.WriteFiles(t, dir, map[string]string{
+			"suite.yaml":       "sections: [" + sections + "]\n",
+			"lab.csv":          "1,\"(1, 2, 3)\"\n2,(1)\n3,(5)\n",
+			"lab.expected.csv": "1,balance,1,7\n2,value,(1),7\n3,value,(5),10\n",
+		})
+		s, err := Read(filepath.Join(dir, "suite.yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(WrongRows(s), "\n"); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%s: got %q, want %q", sections, got, want)
+		}
+	}
+}
