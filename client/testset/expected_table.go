@@ -145,8 +145,10 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 	for _, title := range titles {
 		skipExpectedTitle(title, diag)
 	}
-	if _, known := expectedNames(header); known == 0 && commented != nil {
-		header = commented
+	_, known := expectedNames(header)
+	written := header
+	if known == 0 && commented != nil {
+		header, written = commented, nil
 	}
 	columns := bindExpected(header, diag)
 	if diag.wrong > 0 {
@@ -159,7 +161,7 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 	}
 	if diag.scan != nil {
 		diag.scan.layout = table.Layout{Delimiter: s.Delimiter(), Set: columns.Set, Check: columns.Check,
-			Target: columns.Target, Expected: columns.Expected, Points: columns.Points}
+			Target: columns.Target, Expected: columns.Expected, Points: columns.Points, Header: written}
 	}
 
 	var unit []string
@@ -168,11 +170,13 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 	}
 	var out []Expectation
 	set := cell{}
+	text := slices.Concat(slices.Concat(titles...), written) // the cells that are no rows
 	for _, cells := range s.Rows() {
 		title := set.Text == "" && filled(cells) == 1 && !strings.ContainsAny(cells[0].Text, ",;\t") && !hasCheck(cells)
 		repeated := slices.EqualFunc(cells, header, func(a, b table.Cell) bool { return strings.EqualFold(a.Text, b.Text) })
 		if title {
 			skipExpectedTitle(cells, diag)
+			text = append(text, cells[0])
 		}
 		if title || repeated || !columns.fit(cells, header, diag) {
 			continue
@@ -197,6 +201,11 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 				diag.scan.cells = append(diag.scan.cells, cells)
 			}
 		}
+	}
+
+	// --update must not add rows to a file that is about something else.
+	if isOtherText := len(text) > 0 && len(out) == 0 && known < 2 && commented == nil; isOtherText && diag.scan != nil && diag.wrong == 0 {
+		diag.Error(text[0].Place(), "this is no expected file: it has text, but neither a header nor a row (name a new or empty file)")
 	}
 	return out
 }

@@ -46,7 +46,7 @@ func (r *Result) Describe(o Outcome) string {
 		lines = append(lines, r.describeRows(o.DryRun)...)
 	}
 
-	lines = append(lines, r.summary(o))
+	lines = append(lines, r.summary(o)...)
 	if o.SpreadsPoints {
 		lines = append(lines, r.describeSetsWithoutRows()...)
 	}
@@ -69,7 +69,7 @@ func (r *Result) describeMoves() (lines []string) {
 	for _, move := range r.Moves {
 		line := fmt.Sprintf("Set %d is now set %d, and its rows follow it.", move.From, move.To)
 		if move.Guessed {
-			line = fmt.Sprintf("The rows of set %d do not show which set they are for. They go to set %d: please check that.", move.From, move.To)
+			line = fmt.Sprintf("Please check: the rows of set %d go to set %d, which is a guess.", move.From, move.To)
 		}
 		lines = append(lines, line)
 	}
@@ -108,8 +108,9 @@ func (r *Result) describeRows(all bool) (lines []string) {
 	}
 	lines = append(append(lines, "New rows:"), added...)
 	if strings.ContainsAny(strings.Join(added, ""), "@|") {
-		lines = append(lines, "3@n1 is item 3 on node n1, and 7|9 accepts either value. A role such as c1.leader or c1.follower1 "+
-			"is the node that has this role when the set begins; followers are counted in the order of the nodes.")
+		lines = append(lines, "3@n1 is item 3 on node n1, and 7|9 accepts either value. A role such as",
+			"c1.leader or c1.follower1 is the node that has this role when the set begins;",
+			"followers are counted in the order of the nodes.")
 	}
 	return lines
 }
@@ -143,27 +144,27 @@ func (r *Result) CellsToChange() []string {
 }
 
 // summary counts the changes and the points.
-func (r *Result) summary(o Outcome) string {
+func (r *Result) summary(o Outcome) []string {
 	path := r.plan.ExpectedPath
 	added, removed := lists.Count(r.Changes, isAdded), lists.Count(r.Changes, isRemoved)
 	counts := fmt.Sprintf("%s changed, %d removed, %d added.", format.Count(len(r.Changes)-added-removed, "row"), removed, added)
-	points := fmt.Sprintf(" Points: %s before, %s now.", number(r.PointsBefore), number(r.PointsAfter))
-	worth := " Points: " + number(r.PointsAfter) + "."
+	before, after := number(r.PointsBefore), number(r.PointsAfter)
+	worth := " Points: " + after + "."
+	noChange := "No row of " + path + " needs a change." + worth
 
 	switch isSame := bytes.Equal(r.Old, r.Text); {
 	case isSame && len(r.Unlisted) > 0:
-		return "No row of " + path + " needs a change." + worth
-	case isSame:
-		return path + " is up to date." + worth
+		return []string{noChange}
+	case isSame, o.DryRun && len(r.Changes) == 0:
+		return []string{path + " is up to date." + worth}
 	case o.DryRun:
-		return fmt.Sprintf("Nothing was written. %s would have %s Points: %s before, %s after.",
-			path, counts, number(r.PointsBefore), number(r.PointsAfter))
+		return []string{"Nothing was written.", path + " would have " + counts, "Points: " + before + " before, " + after + " after."}
 	case o.IsNew:
-		return fmt.Sprintf("Wrote %s with %s.%s", path, format.Count(added, "row"), worth)
+		return []string{fmt.Sprintf("Wrote %s with %s.%s", path, format.Count(added, "row"), worth)}
 	case len(r.Changes) == 0:
-		return "Updated only the comment of " + path + " that names its bank." + worth
+		return []string{noChange, "Its last line now records its bank and its sets."}
 	}
-	return "Updated " + path + ": " + counts + points
+	return []string{"Updated " + path + ": " + counts, "Points: " + before + " before, " + after + " now."}
 }
 
 func number(points float64) string { return strconv.FormatFloat(points, 'f', -1, 64) }
@@ -185,7 +186,10 @@ func (r *Result) describeUnlisted() []string {
 		return nil
 	}
 	examples := r.Unlisted[:min(len(r.Unlisted), maxUnlistedShown)]
-	lines := []string{fmt.Sprintf("The file has no row for %s, which every run checks anyway. --all-rows adds them:", format.Count(len(r.Unlisted), "result"))}
+	lines := []string{
+		fmt.Sprintf("The file has no row for %s, which every run checks anyway.", format.Count(len(r.Unlisted), "result")),
+		"--all-rows adds them:",
+	}
 	for _, example := range examples {
 		lines = append(lines, "  "+example)
 	}

@@ -100,6 +100,7 @@ func (s *predictedSet) withNodes(row *fileRow) *testset.Expectation {
 func (s *predictedSet) updateRows(rows []*fileRow) {
 	s.hasRows = len(rows) > 0
 	s.followShiftedLines(rows)
+	s.followShiftedRepeats(rows)
 
 	var withoutCommand []*fileRow
 	for _, row := range rows {

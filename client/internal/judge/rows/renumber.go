@@ -2,12 +2,13 @@ package rows
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/testset"
 )
@@ -15,12 +16,13 @@ import (
 // A user puts a new set in front, and the old sets 1 and 2 become 2 and 3. This file finds the set that the rows with
 // an old number are for now, so that they keep their points and notes.
 //
-// The old test set is gone, so the rows themselves are the evidence. A row scores 1 for a set that has its command or
-// touches its item, and 2 if it also has that set's result. Rows that say nothing, such as limits on speed, move as
-// the rows of the neighbouring sets do.
+// The file's comment remembers a checksum of each set, which finds a set whose commands are the same. For any other set
+// the rows themselves are the evidence. A row scores 1 for a set that has its command or touches its item, and 2 if it
+// also has that set's result. The mapping with the highest total wins. Rows that say nothing, such as limits on speed,
+// move as the rows of the neighbouring sets do.
 
-// clearLead is by how much one score must exceed another to count as better. A single wrong result differs by 1, and
-// is more likely a typing mistake than a sign of another set.
+// clearLead is the gain in score that shows a renumbering by itself. A single wrong result differs by 1, and is more
+// likely a typing mistake than a sign of another set.
 const clearLead = 2
 
 // gone stands for the new number of a set that was deleted.
@@ -37,7 +39,12 @@ type Move struct {
 type rowGroup struct {
 	number int
 	// telling is the number of rows that name a command or an item.
-	telling int
+	rows, telling int
+	hasPoints     bool
+	// misfits: some row is stale or wrong under this number.
+	misfits bool
+	// was is what the comment remembers of the set with this number. Such a group may have no rows.
+	was choice.SetStamp
 	// scores are by set number. confirmed has the sets for which some row has scored 2.
 	scores    map[int]int
 	confirmed map[int]bool
@@ -46,41 +53,59 @@ type rowGroup struct {
 	Move
 }
 
-// bestScore returns the highest score of the group, and how many sets have it.
-func (g *rowGroup) bestScore() (best, sets int) {
-	all := slices.Collect(maps.Values(g.scores))
-	best = slices.Max(append(all, 0))
-	return best, lists.Count(all, func(score int) bool { return score == best })
-}
-
 // findMoves returns where the rows of each old set belong, or nil if the sets do not seem to be renumbered.
-func (u *Updater) findMoves(rows []*fileRow) (moves []Move) {
-	if !slices.ContainsFunc(rows, u.misfits) {
-		return nil
+func (u *Updater) findMoves(file *expectedFile) (moves []Move, err error) {
+	remembered, checksums := file.rememberedSets(), u.checksums()
+	hasChanged := func(set choice.SetStamp) bool { return checksums[set.Number] != set.Checksum }
+	if !slices.ContainsFunc(remembered, hasChanged) && !slices.ContainsFunc(file.rows, u.misfits) {
+		return nil, nil
 	}
 
-	m := &matching{groups: u.groupRows(rows), free: map[int]bool{}}
-	for i := range u.Plan.File.Sets {
-		m.free[u.Plan.File.Sets[i].Number] = true
+	m := match(u.groupRows(file.rows, remembered), checksums)
+	if slices.ContainsFunc(m.groups, m.wasRenumberedByHand) {
+		m = match(u.groupRows(file.rows, nil), checksums)
 	}
-	for _, g := range clearestFirst(m.groups) {
-		m.placeByScore(g)
-	}
-	for _, g := range m.groups {
-		m.placeByNeighbours(g)
+	if !m.isConvincing() {
+		m.keepNumbers()
 	}
 
-	gain := 0
 	for _, g := range m.groups {
-		gain += g.scores[g.To] - g.scores[g.From]
-		if g.To != g.From || g.Guessed {
+		if rival := u.rivalOf(m, g); rival != nil {
+			return nil, fmt.Errorf("the rows of sets %d and %d both fit what is now set %d.\n"+
+				"Delete the rows of the set that is gone, and update again", min(g.From, rival.From), max(g.From, rival.From), rival.To)
+		}
+		if g.rows > 0 && (g.To != g.From || g.Guessed) {
 			moves = append(moves, g.Move)
 		}
 	}
-	if gain < clearLead {
+	return moves, nil
+}
+
+// rivalOf returns, for a group that would lose its points, another group whose set may as well be its own. It returns
+// nil if there is none.
+func (u *Updater) rivalOf(m *matching, lost *rowGroup) *rowGroup {
+	if lost.To != gone || !lost.hasPoints || !u.hasAllSets() {
 		return nil
 	}
-	return moves
+
+	at := slices.Index(m.groups, lost)
+	for i, g := range m.groups {
+		staysFarAway := g.To == g.From && max(i-at, at-i) > 1
+		isKnown := m.hasSameCommands(g, g.To) && !m.hasSameCommands(lost, g.To)
+		mayFit := lost.telling == 0 || lost.confirmed[g.To]
+		if g.To == gone || g.rows == 0 || staysFarAway || isKnown || !mayFit {
+			continue
+		}
+
+		// More rows are better evidence only if they list every result.
+		set := u.sets[g.To]
+		listsAll := set != nil && g.telling >= len(set.results)
+		allRowsHold := lost.telling > 0 && lost.scores[g.To] == 2*lost.telling
+		if m.hasSameCommands(lost, g.To) || lost.scores[g.To] >= g.scores[g.To] || allRowsHold && !listsAll {
+			return g
+		}
+	}
+	return nil
 }
 
 // misfits reports whether a row is stale or wrong in the set whose number it has.
@@ -91,18 +116,28 @@ func (u *Updater) misfits(row *fileRow) bool {
 }
 
 // groupRows returns the rows by their set numbers, in ascending order, with their scores.
-func (u *Updater) groupRows(rows []*fileRow) []*rowGroup {
+func (u *Updater) groupRows(rows []*fileRow, remembered []choice.SetStamp) []*rowGroup {
 	setsNaming := u.setsByWhatTheyName()
 	itemsByName := u.Plan.Sets[0].Topology.ItemsByName()
 
 	groups := map[int]*rowGroup{}
-	for _, row := range rows {
-		number := setOf(&row.written)
+	groupOf := func(number int) *rowGroup {
 		if groups[number] == nil {
 			groups[number] = &rowGroup{number: number, scores: map[int]int{}, confirmed: map[int]bool{}}
 		}
+		return groups[number]
+	}
+	for _, set := range remembered {
+		groupOf(set.Number).was = set
+	}
+
+	for _, row := range rows {
+		g := groupOf(setOf(&row.written))
+		g.rows++
+		g.hasPoints = g.hasPoints || row.written.Points > 0
+		g.misfits = g.misfits || u.misfits(row)
 		if rowkind.IsPredicted(row.written.Check) && !row.written.TargetAll && !namesLine(row) {
-			u.score(groups[number], &row.written, withItemNumber(row.written.Target, itemsByName), setsNaming)
+			u.score(g, &row.written, withItemNumber(row.written.Target, itemsByName), setsNaming)
 		}
 	}
 	delete(groups, everySet)
@@ -149,91 +184,6 @@ func (u *Updater) score(g *rowGroup, row *testset.Expectation, target string, se
 			g.confirmed[number] = true
 		}
 	}
-}
-
-// clearestFirst orders the groups by how well they fit their best set. Among equals, one that fits only one set comes
-// first, and then one that fits its old number.
-func clearestFirst(groups []*rowGroup) []*rowGroup {
-	type clarity struct {
-		share       float64
-		rivals, gap int
-	}
-	clarities := map[*rowGroup]clarity{}
-	for _, g := range groups {
-		best, sets := g.bestScore()
-		clarities[g] = clarity{float64(best) / float64(max(g.telling, 1)), sets, min(best-g.scores[g.number], 1)}
-		if sets > 1 { // equal sets keep their order
-			clarities[g] = clarity{share: clarities[g].share, rivals: sets}
-		}
-	}
-
-	return slices.SortedStableFunc(slices.Values(groups), func(g, h *rowGroup) int {
-		a, b := clarities[g], clarities[h]
-		return cmp.Or(cmp.Compare(b.share, a.share), cmp.Compare(a.rivals, b.rivals), cmp.Compare(a.gap, b.gap))
-	})
-}
-
-// matching gives each group of rows a set of its own.
-type matching struct {
-	groups []*rowGroup
-	free   map[int]bool // the sets that have no group yet
-}
-
-func (m *matching) place(g *rowGroup, set int) {
-	g.placed, g.Move = true, Move{From: g.number, To: set}
-	delete(m.free, set)
-}
-
-// placeByScore gives a group the free set that confirms it best. Among equals, that is the nearest to its likely
-// number. The set with that number also wins unless another has a clear lead.
-func (m *matching) placeByScore(g *rowGroup) {
-	candidates := lists.Filtered(slices.Sorted(maps.Keys(g.confirmed)), func(set int) bool { return m.free[set] })
-	if len(candidates) == 0 {
-		return
-	}
-
-	likely := m.likelyNumber(g)
-	distance := func(set int) int { return max(set-likely, likely-set) }
-	best := slices.MinFunc(candidates, func(a, b int) int {
-		return cmp.Or(cmp.Compare(g.scores[b], g.scores[a]), cmp.Compare(distance(a), distance(b)))
-	})
-
-	if m.free[likely] && g.scores[best] < g.scores[likely]+clearLead {
-		best = likely
-	}
-	m.place(g, best)
-}
-
-// placeByNeighbours gives a group that no free set confirms its likely number, or else its old one.
-func (m *matching) placeByNeighbours(g *rowGroup) {
-	if g.placed {
-		return
-	}
-	for _, set := range []int{m.likelyNumber(g), g.number} {
-		if m.free[set] {
-			m.place(g, set)
-			g.Guessed = g.scores[set] == 0
-			return
-		}
-	}
-	m.place(g, gone)
-}
-
-// likelyNumber returns the number that a group has if it has moved as the nearest group before it, or else after it.
-func (m *matching) likelyNumber(g *rowGroup) int {
-	at := slices.Index(m.groups, g)
-	hasSet := func(other *rowGroup) bool { return other.placed && other.To != gone }
-
-	for _, earlier := range slices.Backward(m.groups[:at]) {
-		if hasSet(earlier) {
-			return g.number + earlier.To - earlier.From
-		}
-	}
-	if next := slices.IndexFunc(m.groups[at+1:], hasSet); next >= 0 {
-		later := m.groups[at+1+next]
-		return g.number + later.To - later.From
-	}
-	return g.number
 }
 
 // withItemNumber returns 3@n1 for the target C@n1, if C is the name of item 3. Other targets stay.

@@ -37,15 +37,13 @@ func (file *expectedFile) rewrite(comment string) (text []byte, changes []Change
 	for _, row := range file.added {
 		changes = append(changes, w.appendRow(row))
 	}
+	w.titlePoints(changes)
 
-	// The comment is the last line, so the header stays the first, and no row gets another line number by it. A file
-	// that needs no other change is not touched only to get one.
-	isOutdated := file.commentLine > 0 && (comment != file.comment || len(file.added) > 0)
-	isMissing := file.commentLine == 0 && len(changes) > 0
-	if comment != "" && isOutdated {
-		editor.RemoveLine(file.commentLine)
-	}
-	if comment != "" && (isOutdated || isMissing) {
+	// The comment is the last line, so the header stays the first, and no row gets another line number by it.
+	if isOutdated := comment != file.comment || len(file.added) > 0; comment != "" && isOutdated {
+		if file.commentLine > 0 {
+			editor.RemoveLine(file.commentLine)
+		}
 		editor.AppendLine(comment)
 	}
 	return editor.Bytes(), changes, nil
@@ -112,7 +110,7 @@ func (w *rewriter) rewriteRows(rows []*fileRow) (changes []Change) {
 
 		if len(change.Cells) > 0 {
 			w.editor.Replace(row.cells, change.Cells)
-			change.About, change.After = row.describe(), w.editor.Text(row.cells)
+			change.About, change.After = row.describe()+row.doubt, w.editor.Text(row.cells)
 			changes = append(changes, change)
 		}
 	}
@@ -132,6 +130,15 @@ func (w *rewriter) changedCells(row *fileRow) map[table.Column]string {
 		texts[w.layout.Points] = formatPoints(row.newPoints, w.decimalComma)
 	}
 	return texts
+}
+
+// titlePoints gives the column of the points a title, if it has none and the changes write into it.
+func (w *rewriter) titlePoints(changes []Change) {
+	header, column := w.layout.Header, w.layout.Points
+	writesPoints := func(c Change) bool { return c.Before == "" || c.Cells[column] != "" }
+	if header != nil && column != 0 && column.Of(header).Text == "" && slices.ContainsFunc(changes, writesPoints) {
+		w.editor.Replace(header, map[table.Column]string{column: "Points"})
+	}
 }
 
 func (w *rewriter) appendRow(row *fileRow) Change {

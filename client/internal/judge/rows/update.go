@@ -37,6 +37,9 @@ type Update struct {
 	Unlisted []string
 	// PointsBefore and PointsAfter are what all rows are worth together.
 	PointsBefore, PointsAfter float64
+	// Checked is the number of old rows whose results were compared with a prediction, and Misfits the number of these
+	// that were wrong or stale. Corrected rows have got another result for the same target.
+	Checked, Misfits, Corrected int
 }
 
 // Updater brings an expected file up to date. Give it the prediction of each set with Add, and then call Apply.
@@ -87,11 +90,14 @@ func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 		return nil, err
 	}
 	update := &Update{PointsBefore: total(u.shares(file.rows))}
+	checked := lists.Filtered(file.rows, u.isChecked)
+	update.Checked, update.Misfits = len(checked), lists.Count(checked, u.misfits)
 
 	if update.Moves, err = u.followRenumberedSets(file); err != nil {
 		return nil, err
 	}
 	u.correctRows(file.rows)
+	update.Corrected = lists.Count(checked, (*fileRow).isCorrected)
 
 	listsAll := u.shouldListAll(file) && file.layout.Target != 0
 	if listsAll {
@@ -106,7 +112,7 @@ func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 	}
 	update.PointsAfter = total(u.shares(staying))
 
-	comment := u.comment(staying, listsAll || len(update.Unlisted) == 0 && u.hasAllSets())
+	comment := u.comment(file, staying, listsAll || len(update.Unlisted) == 0 && u.hasAllSets())
 	if update.Text, update.Changes, err = file.rewrite(comment); err != nil {
 		return nil, err
 	}
@@ -144,6 +150,17 @@ type fileRow struct {
 	removed                bool
 	newTarget, newExpected string
 	newPoints              float64
+	// doubt is what the user should check about a corrected row, or "".
+	doubt string
+}
+
+// isChecked reports whether a row states a result that was predicted.
+func (u *Updater) isChecked(row *fileRow) bool {
+	return u.sets[setOf(&row.written)] != nil && rowkind.IsPredicted(row.written.Check) && row.written.Expected != ""
+}
+
+func (row *fileRow) isCorrected() bool {
+	return row.newTarget == row.written.Target && row.newExpected != row.written.Expected
 }
 
 // readFile reads an expected file, including the rows that no longer fit the plan.
@@ -168,9 +185,10 @@ func readFile(p *plan.Plan, name string, text []byte) (file *expectedFile, err e
 
 // followRenumberedSets gives the rows the numbers that their sets have now.
 func (u *Updater) followRenumberedSets(file *expectedFile) ([]Move, error) {
-	moves := u.findMoves(file.rows)
-	if moves == nil {
-		return nil, nil
+	moves, err := u.findMoves(file)
+	isGone := func(move Move) bool { return move.To == gone }
+	if moves == nil || !u.hasAllSets() && lists.All(moves, isGone) {
+		return nil, err
 	}
 	if !u.hasAllSets() {
 		return nil, errors.New("the sets seem to be renumbered, and rows can follow them only if all are updated: leave --sets out")
@@ -204,7 +222,7 @@ func (u *Updater) followRenumberedSets(file *expectedFile) ([]Move, error) {
 			row.cells, row.isMoved = cells, true
 		}
 	}
-	return slices.DeleteFunc(moves, func(move Move) bool { return move.To == gone }), nil
+	return slices.DeleteFunc(moves, isGone), nil
 }
 
 // correctRows corrects the rows that no correct bank meets, and marks the stale ones as removed.
@@ -302,8 +320,9 @@ func (u *Updater) shares(rows []*fileRow) []share {
 	})
 }
 
-// spreadPoints spreads u.Points over the rows of the new file.
+// spreadPoints spreads u.Points over the rows that the selected sets have in the new file.
 func (u *Updater) spreadPoints(file *expectedFile, rows []*fileRow) error {
+	rows = lists.Filtered(rows, func(row *fileRow) bool { return u.isSelected(&row.written) })
 	if u.Points == 0 || len(rows) == 0 {
 		return nil
 	}
@@ -326,11 +345,12 @@ func (u *Updater) spreadPoints(file *expectedFile, rows []*fileRow) error {
 }
 
 // comment returns the line that says which bank the new file is for, or "".
-func (u *Updater) comment(rows []*fileRow, listsAll bool) string {
+func (u *Updater) comment(file *expectedFile, rows []*fileRow, listsAll bool) string {
 	if u.Stamp == nil {
 		return ""
 	}
 	stamp := *u.Stamp
+	stamp.Sets = u.setsToRemember(file, rows)
 	if listsAll {
 		stamp.AllResults = countPredicted(rows)
 	}

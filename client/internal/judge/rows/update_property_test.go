@@ -16,6 +16,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 
 	"paxbank/client/course"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/reading/choice"
 	"paxbank/client/oracle"
@@ -42,7 +43,9 @@ type author struct {
 	*rand.Rand
 	// sharesItems: all sets use the same few items, as the files of some courses do.
 	sharesItems bool
-	nextItem    int
+	// sharesCommands: the sets differ in little more than their faults.
+	sharesCommands bool
+	nextItem       int
 }
 
 func (a *author) command(firstItem int) string {
@@ -57,6 +60,10 @@ func (a *author) command(firstItem int) string {
 }
 
 func (a *author) set() []string {
+	if a.sharesCommands {
+		faults := [][]string{nil, {"F(n1)"}, {"F(n2)"}, {"F(n4)", "F(n5)"}, {"(1)"}}[a.IntN(5)]
+		return append(faults, fmt.Sprintf("(1, 3001, %d)", 3+a.IntN(2)))
+	}
 	if !a.sharesItems {
 		a.nextItem += 4
 	}
@@ -149,19 +156,28 @@ func planOf(t *testing.T, dir string, sets draft, expected []byte) *plan.Plan {
 	return p
 }
 
-func updated(t *testing.T, p *plan.Plan, old []byte, points float64) *rows.Update {
-	t.Helper()
+func tryUpdate(p *plan.Plan, old []byte, points float64) (*rows.Update, error) {
 	stamp, _ := p.Stamps()
 	u := &rows.Updater{Plan: p, Stamp: &stamp, Points: points}
 	add := func(i int, e *oracle.Expectation) error { u.Add(&p.Sets[i], e); return nil }
 	if err := rows.Predict(p, "", "", add); err != nil {
-		t.Fatal(err)
+		return nil, err
 	}
-	update, err := u.Apply("t.expected.csv", old)
+	return u.Apply("t.expected.csv", old)
+}
+
+func updated(t *testing.T, p *plan.Plan, old []byte, points float64) *rows.Update {
+	t.Helper()
+	update, err := tryUpdate(p, old, points)
 	if err != nil {
 		t.Fatalf("%v\n%q", err, old)
 	}
 	return update
+}
+
+// count returns how many sets have the given commands.
+func (d draft) count(set []string) int {
+	return lists.Count(d, func(other []string) bool { return slices.Equal(set, other) })
 }
 
 func pointsOf(expected []testset.Expectation) (sum float64) {
@@ -176,7 +192,7 @@ var noteID = regexp.MustCompile(`note[0-9]+x`)
 func TestUpdatingLosesNothing(t *testing.T) {
 	dir := t.TempDir()
 	for seed := range testenv.Seeds(uint64(1000)) {
-		a := &author{Rand: rand.New(rand.NewPCG(seed, 0)), sharesItems: seed%3 == 0}
+		a := &author{Rand: rand.New(rand.NewPCG(seed, 0)), sharesItems: seed%3 != 1, sharesCommands: seed%3 == 2}
 		sets := draft{a.set(), a.set(), a.set(), a.set()}[:1+a.IntN(4)]
 		f, listsAll := a.form(), a.IntN(2) == 0
 
@@ -199,8 +215,25 @@ func TestUpdatingLosesNothing(t *testing.T) {
 		}
 		before := append([]byte(f.mark), f.encode(text+f.lineEnd[:a.IntN(2)*len(f.lineEnd)])...)
 
+		// An update of a file that is right only adds the comment.
+		remembers := listsAll || a.IntN(2) == 0
+		if remembers && !listsAll {
+			recorded := updated(t, planOf(t, dir, sets, nil), before, 0)
+			if len(recorded.Changes) > 0 || !bytes.Contains(recorded.Text, f.encode(choice.StampPrefix)) {
+				t.Fatalf("seed %d: got %q", seed, recorded.Text)
+			}
+			before = recorded.Text
+		}
+
 		edited, origins := a.edit(sets)
-		update := updated(t, planOf(t, dir, edited, nil), before, 0)
+		keepsAllSets := lists.Count(origins, func(n int) bool { return n > 0 }) == len(sets)
+		update, err := tryUpdate(planOf(t, dir, edited, nil), before, 0)
+		if err != nil {
+			if isInDoubt := a.sharesItems && !keepsAllSets; isInDoubt && strings.Contains(err.Error(), "both fit") {
+				continue
+			}
+			t.Fatalf("seed %d: %v\n%s\nbecame\n%s\n%s", seed, err, sets, edited, text)
+		}
 		fail := func(format string, args ...any) {
 			t.Helper()
 			t.Fatalf("seed %d: %s\n%s\nbecame\n%s\n%s\n%+v\n%+v", seed, fmt.Sprintf(format, args...), sets, edited, text, update.Moves, update.Changes)
@@ -213,6 +246,11 @@ func TestUpdatingLosesNothing(t *testing.T) {
 		}
 		if listsAll && len(update.Unlisted) > 0 {
 			fail("the file no longer lists %q", update.Unlisted)
+		}
+
+		// If sets were only added and moved, the rows still hold somewhere. One wrong row may pass for a typing mistake.
+		if keepsAllSets && update.Corrected > 1 {
+			fail("%d right rows were rewritten", update.Corrected)
 		}
 
 		// Rows that the changes do not name keep their bytes, and the others their notes.
@@ -240,8 +278,9 @@ func TestUpdatingLosesNothing(t *testing.T) {
 				fail("line %d has lost its note", row.Line)
 			}
 
-			// Sets with items of their own leave no doubt about where their rows belong.
-			if now := slices.Index(origins, row.Set) + 1; now > 0 && !a.sharesItems && setOfNote[note] != now {
+			// Sets with items of their own leave no doubt about where their rows belong. Nor do remembered ones without a twin.
+			isKnown := remembers && sets.count(sets[row.Set-1]) == 1 && edited.count(sets[row.Set-1]) == 1
+			if now := slices.Index(origins, row.Set) + 1; now > 0 && (isKnown || !a.sharesItems) && setOfNote[note] != now {
 				fail("line %d is in set %d, want %d", row.Line, setOfNote[note], now)
 			}
 		}

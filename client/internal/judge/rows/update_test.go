@@ -79,6 +79,14 @@ func TestUpdate(t *testing.T) {
 			old: "1,value,(1),10,2\n2,value,(1),10,3\n", want: "2,value,(1),10,2\n3,value,(1),10,3\n"},
 		"a typing mistake is no sign of another set": {sets: pay + "2,\"(1, 2, 2)\"\n",
 			old: "1,balance,1,8\n", want: "1,balance,1,6\n"},
+		"the first of three similar sets is deleted": {sets: "1,\"(1, 2, 4)\"\n2,\"(1, 2, 5)\"\n",
+			old: "1,balance,2,13,1\n2,balance,2,14,10\n3,balance,2,15,100\n", want: "1,balance,2,14,10\n2,balance,2,15,100\n"},
+		"a set in front shares the item": {sets: "1,\"(2, 9, 1)\"\n2,\"(1, 2, 3)\"\n3,\"(2, 3, 1)\"\n4,(7)\n",
+			old: "1,balance,2,13,5\n2,balance,2,9,7\n3,max,,<=7s\n", want: "2,balance,2,13,5\n3,balance,2,9,7\n4,max,,<=7s\n"},
+		"a limit gets the set that is left": {sets: "1,(7)\n2,\"(2, 3, 1)\"\n3,\"(1, 2, 3)\"\n",
+			old: "1,balance,2,13,5\n2,balance,2,9,7\n3,max,,<=7s\n", want: "3,balance,2,13,5\n2,balance,2,9,7\n1,max,,<=7s\n"},
+		"a repeated read is inserted": {sets: "1,\"(1); (1); (1, 2, 3); (1); (1, 2, 3); (1)\"\n",
+			old: "1,value,(1)#2,7,5\n1,value,(1)#3,<=4,9\n", want: "1,value,(1)#3,7,5\n1,value,(1)#4,<=4,9\n"},
 		"a set that is not predicted stays": {sets: pay + "2,Wait(1s)\n",
 			old: "1,balance,1,0\n2,balance,1,0\n", want: "1,balance,1,6\n2,balance,1,0\n"},
 	} {
@@ -103,11 +111,75 @@ func TestRenumberedSetsAreNotUpdatedInPart(t *testing.T) {
 	}
 }
 
+func TestRowsStayIfItIsUnclearWhichSetWasDeleted(t *testing.T) {
+	for _, old := range []string{"1,p99,,<=1s,2\n2,max,,<=2s,3\n", "1,balance,1,10,2\n2,value,(1),10,3\n2,balance,1,10\n1,value,(1),10\n"} {
+		if _, err := update(t, "1,(1)\n", "", old); err == nil || !strings.Contains(err.Error(), "sets 1 and 2 both fit") {
+			t.Errorf("%q: got %v", old, err)
+		}
+	}
+}
+
+func TestRememberedSets(t *testing.T) {
+	one, two, three := []string{"(1)"}, []string{"(2)"}, []string{"(3)"}
+	const limits, values = "1,p99,,<=1s\n2,max,,<=2s\n", "1,value,(1),10\n2,value,(2),10\n"
+	for name, c := range map[string]struct {
+		sets              draft
+		old, byHand, want string
+	}{
+		"swapped":          {draft{two, one}, limits, limits, "2,p99,,<=1s\n1,max,,<=2s\n"},
+		"deleted":          {draft{two}, limits, limits, "1,max,,<=2s\n"},
+		"edited":           {draft{three, two}, limits, limits, limits},
+		"deleted by hand":  {draft{two}, limits, "1,max,,<=2s\n", "1,max,,<=2s\n"},
+		"inserted by hand": {draft{three, one, two}, limits, "2,p99,,<=1s\n3,max,,<=2s\n", "2,p99,,<=1s\n3,max,,<=2s\n"},
+		"swapped by hand":  {draft{two, one}, values, "2,value,(1),10\n1,value,(2),10\n", "2,value,(1),10\n1,value,(2),10\n"},
+	} {
+		comment := updated(t, planOf(t, t.TempDir(), draft{one, two}, nil), []byte(c.old), 0).Text[len(c.old):]
+		got := updated(t, planOf(t, t.TempDir(), c.sets, nil), append([]byte(c.byHand), comment...), 0).Text
+		if !strings.HasPrefix(string(got), c.want+"#") {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+func TestASingleRepeatedRowIsNotCorrectedInSilence(t *testing.T) {
+	got, err := update(t, "1,\"(1); (1); (1, 2, 3); (1)\"\n", "", "1,value,(1)#2,7\n")
+	if err != nil || !strings.Contains(got.Changes[0].About, "(1)#3 has the old result") {
+		t.Errorf("got %+v, %v", got, err)
+	}
+}
+
+func TestPointsOfOtherSetsStay(t *testing.T) {
+	dir := t.TempDir()
+	planOf(t, dir, draft{{"(1)"}, {"(2)"}}, nil)
+	p, err := (&plan.Options{Sets: "1", SkipExpected: true}).Read(filepath.Join(dir, "t.csv"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const others = "2,p99,,<=1s,2\n*,max,,<=1s,3\n"
+	if got := string(updated(t, p, []byte("1,p99,,<=1s,1\n"+others), 20).Text); !strings.HasPrefix(got, "1,p99,,<=1s,20\n"+others) {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestUpdateRefusesOtherText(t *testing.T) {
+	for _, old := range []string{"my notes\n", "my notes\nmore of them\n", "Dear all, hello\n"} {
+		if got, err := update(t, "1,(1)\n", "", old); err == nil {
+			t.Errorf("%q became %q", old, got.Text)
+		}
+	}
+	for _, old := range []string{"# to do\n", "Lab 3\n" + rows.Header} {
+		if _, err := update(t, "1,(1)\n", "", old); err != nil {
+			t.Errorf("%q: %v", old, err)
+		}
+	}
+}
+
 func TestPointsAreSpread(t *testing.T) {
 	p := planOf(t, t.TempDir(), draft{{"(1)"}, {"(1)"}}, nil)
 	for old, want := range map[string]string{
 		"1,p99,,<=1s,1\n1,max,,<=1s,3\n1,views,,3,0\n":            "1,p99,,<=1s,5\n1,max,,<=1s,15\n1,views,,3,0\n",
 		"1,p99,,<=1s\n1,max,,\"<=1s\"\r\n1,balance,1,10 # note\n": "1,p99,,<=1s,6.67\n1,max,,\"<=1s\",6.67\r\n1,balance,1,10,6.66 # note\n",
+		"Set,Check,Target,Expected\r\n1,p99,,<=1s\r\n":            "Set,Check,Target,Expected,Points\r\n1,p99,,<=1s,20\r\n",
 		"*;p99;;<=1s;0,5\n1;max;;<=1s;3\n":                        "*;p99;;<=1s;\"2,5\"\n1;max;;<=1s;15\n",
 	} {
 		if got := string(updated(t, p, []byte(old), 20).Text); !strings.HasPrefix(got, want) {

@@ -15,7 +15,8 @@ import (
 //
 //	# For the bank: --clusters 2 --nodes-per-cluster 3 --items 9000 --initial-balance 10 --no-keep-state (all 5 results)
 //
-// The comment has no comma, so a spreadsheet keeps it in one cell.
+// It ends with a checksum of each set, as in (sets 1=3fa2c1 2~90be77), by which rows follow a renumbered set. A set
+// with ~ has no rows. The comment has no comma, so a spreadsheet keeps it in one cell.
 
 // StampPrefix begins that comment.
 const StampPrefix = "# For the bank:"
@@ -33,6 +34,24 @@ type Stamp struct {
 	Order, Semantics string
 	// AllResults is the number of predicted rows in a file that lists every result, and otherwise 0.
 	AllResults int
+	// Sets are the sets as they were at the last update.
+	Sets []SetStamp
+}
+
+// SetStamp is what the comment remembers of one set.
+type SetStamp struct {
+	Number   int
+	Checksum string // of its commands
+	HasRows  bool
+}
+
+var setInComment = regexp.MustCompile(`\b([0-9]{1,9})([=~])([0-9a-f]+)`)
+
+func (s SetStamp) String() string {
+	if s.HasRows {
+		return fmt.Sprintf("%d=%s", s.Number, s.Checksum)
+	}
+	return fmt.Sprintf("%d~%s", s.Number, s.Checksum)
 }
 
 var notInName = regexp.MustCompile(`[^\w.= -]+`)
@@ -51,6 +70,9 @@ func (s *Stamp) Comment() string {
 	}
 	if s.AllResults > 0 {
 		words = append(words, fmt.Sprintf("(all %d results)", s.AllResults))
+	}
+	if len(s.Sets) > 0 {
+		words = append(words, "(sets "+strings.Trim(fmt.Sprint(s.Sets), "[]")+")")
 	}
 	return strings.Join(words, " ")
 }
@@ -80,6 +102,9 @@ func ParseStamp(comment string) *Stamp {
 		Semantics:  find(`--semantics (course)`),
 	}
 	s.AllResults, _ = strconv.Atoi(find(`\(all ([0-9]{1,9}) results\)`)) // 0 if the comment does not say so
+	for _, match := range setInComment.FindAllStringSubmatch(find(`\(sets ([^)]*)\)`), -1) {
+		s.Sets = append(s.Sets, SetStamp{Number: *number[int](match[1]), Checksum: match[3], HasRows: match[2] == "="})
+	}
 	return s
 }
 

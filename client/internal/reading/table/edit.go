@@ -17,6 +17,8 @@ import (
 type Layout struct {
 	Delimiter                            byte
 	Set, Check, Target, Expected, Points Column
+	// Header is nil if the file has none, or only one in a comment.
+	Header []Cell
 }
 
 // Editor changes single cells and rows of a table. All other bytes stay as they are, in any encoding.
