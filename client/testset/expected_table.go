@@ -205,7 +205,7 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 
 	// --update must not add rows to a file that is about something else.
 	if isOtherText := len(text) > 0 && len(out) == 0 && known < 2 && commented == nil; isOtherText && diag.scan != nil && diag.wrong == 0 {
-		diag.Error(text[0].Place(), "this is no expected file: it has text, but neither a header nor a row (name a new or empty file)")
+		diag.Error(text[0].Place(), "this is no expected file, since it has no header and no row")
 	}
 	return out
 }

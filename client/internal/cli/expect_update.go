@@ -58,7 +58,7 @@ func (c *expectCommand) update(d *cli, p *plan.Plan) (int, error) {
 		outcome.Backup = harness.Shown(backup)
 	}
 
-	_, err = fmt.Fprintln(d.stdout, fitting{d.stdout}.Wrap(result.Describe(outcome)))
+	_, err = fmt.Fprintln(d.stdout, fitting{d.stdout}.Wrap(bankFor(d.stdout, p)+"\n"+result.Describe(outcome)))
 	if needsWriting && result.Sheet != nil {
 		err = errors.Join(err, usage("%s is a workbook, which paxbank does not write: make these changes yourself", p.ExpectedPath))
 	}
@@ -71,7 +71,7 @@ func (c *expectCommand) refuseOtherBank(d *cli, p *plan.Plan) error {
 	if m == nil || m.Asked || c.NewBank {
 		return nil
 	}
-	d.note("%s", p.Bank)
+	d.note("%s", bankFor(d.stderr, p))
 	return usage("%s %s, so it was not changed.\n%s\n%s", p.ExpectedPath, m.Summary(), c.UseBankOfFile(p, m), adviceToRewrite(d))
 }
 
@@ -84,13 +84,13 @@ func (c *expectCommand) refuseLikelyOtherBank(d *cli, p *plan.Plan, result *upda
 
 	for _, near := range updating.NearbyBanks(c.Options, assumed) {
 		if other := c.tryBank(d, p.Path, near.Options); other != nil && other.Misfits == 0 && other.Checked == result.Checked {
-			d.note("%s", p.Bank)
+			d.note("%s", bankFor(d.stderr, p))
 			return usage("%s was not changed: it seems to be for another bank.\n  All its rows are right with %s:\n    %s\n%s",
 				p.ExpectedPath, strings.Join(near.Flags, " "), commandWith(d, near.Flags...), adviceToRewrite(d))
 		}
 	}
 	if result.CorrectsMostRows() && c.InitialBalance == nil {
-		d.note("%s", p.Bank)
+		d.note("%s", bankFor(d.stderr, p))
 		return usage("%s was not changed: it seems to be for another bank.\n  %d of its %d results are wrong for this one.\n"+
 			"  Is a flag missing, such as --initial-balance, --course or --topology?\n%s",
 			p.ExpectedPath, result.Corrected, result.Checked, adviceToRewrite(d))

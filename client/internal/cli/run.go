@@ -161,10 +161,15 @@ func (d *cli) noteSandbox(impl *harness.Implementation) {
 // notes prints on which bank the test set runs, which files were found next to it, and the
 // warnings.
 func (d *cli) notes(p *plan.Plan) {
-	columns, _ := report.Size(d.stderr)
-	d.note("%s", report.Wrap(p.Bank, columns))
+	d.note("%s", bankFor(d.stderr, p))
 	d.noteEach(p.Notes...)
 	d.noteEach(p.Warnings...)
+}
+
+// bankFor says on which bank a test set runs, in lines that fit an output.
+func bankFor(output *os.File, p *plan.Plan) string {
+	columns, _ := report.Size(output)
+	return report.Wrap(escape.Text(p.Bank), columns)
 }
 
 // repeatArgs returns the command that runs the set again.

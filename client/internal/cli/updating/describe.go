@@ -35,9 +35,9 @@ type Outcome struct {
 	Backup string
 }
 
-// Describe says which bank and rules an update has used, shows its changes like a diff, and sums them up.
+// Describe says which rules an update has used, shows its changes like a diff, and sums them up.
 func (r *Result) Describe(o Outcome) string {
-	lines := []string{r.plan.Bank, r.describeRules()}
+	lines := []string{r.describeRules()}
 	lines = append(lines, r.describeMoves()...)
 	if r.Sheet != nil {
 		o.DryRun = true // nothing is written
