@@ -11,11 +11,13 @@ import (
 type freeItem struct {
 	Item int64    `json:"item"`
 	At   Duration `json:"at_us"`
+	// Lender has sent 1 to the item and got it back. It is 0 if the bank's own list of locks has shown that.
+	Lender int64 `json:"lender,omitzero"`
 }
 
 // AddFreeItem appends to FreeItems.
-func (s *Set) AddFreeItem(item int64, at time.Duration) {
-	s.FreeItems = append(s.FreeItems, freeItem{Item: item, At: Duration(at)})
+func (s *Set) AddFreeItem(item, lender int64, at time.Duration) {
+	s.FreeItems = append(s.FreeItems, freeItem{Item: item, Lender: lender, At: Duration(at)})
 }
 
 // Between returns a transfer or a move as an entry for the account of locks. The clusters are given by their positions.

@@ -11,6 +11,8 @@ import (
 // has a spare item of its own, which no command names, so that item tells its log entries from all others.
 type hiddenLoans struct {
 	bySpare map[int64]loan
+	// debtors are the items that may not have given a loan back.
+	debtors []int64
 }
 
 // loan is an amount of 1 that a spare item has lent to another item, and has got back.
@@ -20,7 +22,7 @@ type loan struct {
 	balance int64
 }
 
-func (h *hiddenLoans) reset() { h.bySpare = nil }
+func (h *hiddenLoans) reset() { *h = hiddenLoans{} }
 
 func (h *hiddenLoans) hide(spare, borrower, balance int64) {
 	if h.bySpare == nil {
@@ -29,8 +31,13 @@ func (h *hiddenLoans) hide(spare, borrower, balance int64) {
 	h.bySpare[spare] = loan{borrower: borrower, balance: balance}
 }
 
-// reveal lets the records show the transfers of a spare item from now on.
-func (h *hiddenLoans) reveal(spare int64) { delete(h.bySpare, spare) }
+// noteNotRepaid lets the records show the transfers of a spare item from now on.
+func (h *hiddenLoans) noteNotRepaid(spare int64) {
+	h.debtors = append(h.debtors, h.borrowerOf(spare))
+	delete(h.bySpare, spare)
+}
+
+func (h *hiddenLoans) isOwedBy(item int64) bool { return slices.Contains(h.debtors, item) }
 
 // borrowerOf returns the item to which an item lends, or 0 if it is no spare item of a loan.
 func (h *hiddenLoans) borrowerOf(spare int64) int64 { return h.bySpare[spare].borrower }
@@ -43,7 +50,7 @@ func (h *hiddenLoans) removeFrom(set *record.Set) {
 
 	// A user may type a command for any item.
 	for item := range countCommandsByItem(set.Set.Commands) {
-		h.reveal(item)
+		delete(h.bySpare, item)
 	}
 
 	for i := range set.Nodes {

@@ -94,18 +94,20 @@ func (c *lockChecker) checkExcusedLocks(ctx context.Context) {
 
 	sent := 0
 	for _, item := range items {
-		if c.mayBeLocked(item, tables) {
-			spare, hasSpare := c.spares.forLoanTo(item)
-			if !hasSpare || sent == maxLockChecks {
-				continue
-			}
-
-			sent++
-			if !c.lendAndTakeBack(ctx, spare, item) {
-				break
-			}
+		if !c.mayBeLocked(item, tables) {
+			c.unfinished.noteFree(item, 0, c.record.clock.now())
+			continue
 		}
-		c.unfinished.noteFree(item, c.record.clock.now())
+
+		spare, hasSpare := c.spares.forLoanTo(item)
+		if !hasSpare || sent == maxLockChecks || c.loans.isOwedBy(item) {
+			continue
+		}
+		sent++
+		if !c.lendAndTakeBack(ctx, spare, item) {
+			break
+		}
+		c.unfinished.noteFree(item, spare, c.record.clock.now())
 	}
 
 	if sent > 0 {
@@ -172,7 +174,7 @@ func (c *lockChecker) lendAndTakeBack(ctx context.Context, spare, item int64) bo
 			c.unknown.addCarried(unknown, &call, set)
 		}
 		if unknown != nil || withEffect != nil {
-			c.loans.reveal(spare)
+			c.loans.noteNotRepaid(spare)
 		}
 		return false
 	}
@@ -203,6 +205,10 @@ func (c *lockChecker) sendUntilCommitted(ctx context.Context, call *record.Call,
 		problem = c.checker.stuckProblem(problem, result, []int{cluster}, failure)
 		problem.Text += fmt.Sprintf("; paxbank's own transfer %s got the result %s",
 			call.Command.Text, call.Outcome)
+		if isRepayment := call.Command.From == item; isRepayment {
+			problem.Text += fmt.Sprintf(", so %s keeps the 1 that item %s has lent it",
+				name, c.nodes.topology.ItemName(call.Command.To))
+		}
 		c.record.addProblem(problem)
 	default:
 		problem.Clusters, problem.Disturbed, problem.Text = c.nodes.clusterIDs(cluster), true, result.Timeout()

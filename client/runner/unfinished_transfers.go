@@ -87,9 +87,9 @@ func (u *unfinishedTransfers) uncheckedItems() (items []int64) {
 	return items
 }
 
-// noteFree tells the account and the record that an item has been found unlocked.
-func (u *unfinishedTransfers) noteFree(item int64, at time.Duration) {
-	u.set.AddFreeItem(item, at)
+// noteFree tells the account and the record that an item has been found unlocked, with a loan from lender or 0.
+func (u *unfinishedTransfers) noteFree(item, lender int64, at time.Duration) {
+	u.set.AddFreeItem(item, lender, at)
 	u.locks.use(func(account *blocking.Account) { account.NoteCommit(item, blocking.Span{Start: at, End: at}) })
 }
 

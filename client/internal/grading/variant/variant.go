@@ -236,7 +236,8 @@ func (p *permutation) unfinished(out *record.Set) {
 		holder.Sender, holder.Receiver = rename(p.inverse, holder.Sender), rename(p.inverse, holder.Receiver)
 	}
 	for i := range out.FreeItems {
-		out.FreeItems[i].Item = rename(p.inverse, out.FreeItems[i].Item)
+		free := &out.FreeItems[i]
+		free.Item, free.Lender = rename(p.inverse, free.Item), rename(p.inverse, free.Lender)
 	}
 }
 

@@ -51,6 +51,10 @@ func Of(j *examine.Judgement, wrongItems []result.Statement, refuted Refuted) []
 		return []result.Cause{fewCommitted.cause(first.ShortText(), f.open)}
 	}
 
+	if cause, found := causeInOwnTransfers(f); found {
+		return []result.Cause{cause}
+	}
+
 	// A balance that went wrong at the start of the set or in a move comes first, and leaves the rest to explain.
 	var causes []result.Cause
 	if cause, found := causeOutsideTransfers(f); found {

@@ -227,6 +227,11 @@ var (
 		title:       "paxbank cannot see whether the coordinator has aborted",
 		requirement: sentence.RuleAbort,
 	}
+	ownTransferWentWrong = &mistake{
+		name:        "own-transfer-went-wrong",
+		title:       "a transfer within a cluster leaves wrong balances",
+		requirement: bothRule,
+	}
 	notPaidBack = &mistake{
 		name:        "not-paid-back",
 		title:       "after an abort the sender does not get its money back",

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -130,7 +131,7 @@ func (f *obstacleFinder) provenObstacle(call int) *mistake {
 	}
 
 	// The call has run into a lock. A coordinator that never aborts keeps its locks, which is then no second mistake.
-	isLocked := func(item int64) bool { return mayBeLeftLocked(e, item, c) }
+	isLocked := func(item int64) bool { return mayBeLeftLocked(e, item, c) || wasLeftLocked(e, item) }
 	if slices.ContainsFunc(c.Command.Items(), isLocked) || mentionsLock(c.Message) || e.nodes.MayHaveMetLock(c) {
 		return cmp.Or(f.theory.firstFoundOf(noAbort, abortNotShown), lockNotReleased)
 	}
@@ -168,6 +169,15 @@ func mayBeLeftLocked(e *evidence, item int64, refused *record.Call) bool {
 		return slices.ContainsFunc(e.set.Calls, func(c record.Call) bool {
 			return c.Kind == crossShard && indexed.NamesItem(&c.Command, item) && c.Start <= refused.End
 		})
+	})
+}
+
+// wasLeftLocked reports whether an earlier set has excused the lock of an item, and the lock has not been seen to go
+// although it had to.
+func wasLeftLocked(e *evidence, item int64) bool {
+	return slices.ContainsFunc(e.set.LockHolders, func(t blocking.Transfer) bool {
+		isUnchecked := t.Sender == item && !t.SenderFree || t.Receiver == item && !t.ReceiverFree
+		return t.WasBlocked && t.Overdue && isUnchecked
 	})
 }
 

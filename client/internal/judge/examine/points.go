@@ -56,10 +56,10 @@ func (j *Judgement) points() (score, maxScore float64) {
 	return score, maxScore
 }
 
-// costsAllPoints reports whether a finding reduces its set to 0 points: it has failed, and is about an invariant or
-// about too low a share of committed transfers. A bank that aborts nearly everything could otherwise earn points, since
-// lock conflicts may justify each single abort.
+// costsAllPoints reports whether a finding reduces its set to 0 points: it has failed, and is about an invariant, a
+// bank that is stuck, or too low a share of committed transfers. A bank that aborts nearly everything could otherwise
+// earn points, since lock conflicts may justify each single abort.
 func costsAllPoints(f finding.Finding) bool {
-	isDecisive := f.Kind.Invariant() || f.Kind == onboth.KindFewCommitted
+	isDecisive := f.Kind.Invariant() || f.Kind == onboth.KindFewCommitted || f.Kind == onboth.KindStuck
 	return isDecisive && f.Verdict == result.Fail
 }

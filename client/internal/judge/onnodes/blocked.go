@@ -1,6 +1,7 @@
 package onnodes
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -114,8 +115,9 @@ func (ev *Evidence) unseenLocks() int {
 	}
 
 	unfinished := ev.unfinished()
+	unchecked := unfinished.account.Unchecked(unfinished.atEnd)
 	if ev.Set.IdleReported {
-		return len(unfinished.account.Unchecked(unfinished.atEnd))
+		return len(unchecked)
 	}
 
 	foundFreeAt := map[int64]time.Duration{}
@@ -140,7 +142,7 @@ func (ev *Evidence) unseenLocks() int {
 			}
 		}
 	}
-	return len(mayBeLocked)
+	return len(lists.Merged(unchecked, slices.Collect(maps.Keys(mayBeLocked))))
 }
 
 // reachesAllClusters reports whether a cluster can work with every other cluster at the end of the set.

@@ -49,6 +49,11 @@ func TestVerdictsOnLocksAndAborts(t *testing.T) {
 			withLocks(locking{unlocksAfterAck: true, abortsAtLock: true, resend: 8 * time.Second}, then("R(n5)", "(1, 13, 3)")),
 			judge.Pass, "", "",
 		},
+		"a try may meet the lock of the try before": {
+			withLocks(locking{abortsAtLock: true, keepsPrepare: true, retriesPrepare: true, ackDelay: 2 * time.Second},
+				[]string{"(1, 13, 4)", "(2, 13, 2)"}),
+			judge.Pass, "", "",
+		},
 		"a lock that no command meets must be released": {
 			withLocks(locking{mistake: keepsLockAfterAbort, readsSkipLocks: true}, then("R(n5)")),
 			judge.Fail, "lock-not-released", "did not release the lock of item 1",
@@ -115,11 +120,41 @@ func TestALoanThatIsNotRepaidMakesNoBalanceWrong(t *testing.T) {
 	x := withLocks(bank, []string{"F(n5)", "(1, 13, 4)", "R(n5)", "F(n3)", "(1)"}, []string{"(2, 14, 1)", "(1)"})
 	records := x.run(t)
 
-	for _, set := range records {
-		verdict := judge.Judge(&set, nil)
-		failsOtherCheck := func(check judge.Check) bool { return check.Verdict == judge.Fail && check.Check != "progress" }
-		if firstCause(verdict) != "lock-not-released" || slices.ContainsFunc(verdict.Checks, failsOtherCheck) {
-			t.Error(x.describe(verdict))
+	first := judge.Judge(&records[0], nil)
+	failsOtherCheck := func(check judge.Check) bool { return check.Verdict == judge.Fail && check.Check != "progress" }
+	namesLoan := strings.Contains(x.describe(first), "item 1 keeps the 1 that item 3 has lent it")
+	if firstCause(first) != "lock-not-released" || slices.ContainsFunc(first.Checks, failsOtherCheck) || !namesLoan {
+		t.Error(x.describe(first))
+	}
+
+	second := judge.Judge(&records[1], nil)
+	if lent := records[1].Nodes[0].Balances[1] - 10; lent != 1 || second.Verdict != judge.Pass || x.passesInSilence(second) {
+		t.Errorf("%d is lent: %s", lent, x.describe(second))
+	}
+}
+
+func TestALockThatStaysCostsAllPointsWithOrWithoutCounts(t *testing.T) {
+	for _, counts := range []bool{false, true} {
+		bank := locking{mistake: keepsLockAfterAbort, readsSkipLocks: true, offers: optional{counts: counts}}
+		x := withLocks(bank, []string{"F(n5)", "(1, 13, 4)", "R(n5)"})
+		if verdict := judge.Judge(&x.run(t)[0], x.expected(t)); verdict.Score > 0 || verdict.MaxScore < 2 {
+			t.Errorf("counts %t: %g of %g points", counts, verdict.Score, verdict.MaxScore)
 		}
+	}
+}
+
+func TestALockThatStaysIsNamedInTheNextSet(t *testing.T) {
+	bank := locking{mistake: keepsLockAfterAbort, readsSkipLocks: true, abortsAtLock: true}
+	x := withLocks(bank, []string{"F(n5)", "(1, 13, 4)", "R(n5)"}, []string{"(4, 5, 1)", "(1, 2, 10)"})
+	if second := judge.Judge(&x.run(t)[1], nil); firstCause(second) != "lock-not-released" {
+		t.Error(x.describe(second))
+	}
+}
+
+func TestAMistakeThatOnlyTheCheckOfALockShowsNamesThatCheck(t *testing.T) {
+	x := withLocks(locking{mistake: creditsTwice}, []string{"F(n5)", "(1, 13, 4)", "R(n5)"})
+	verdict := x.verdictOfRun(t)
+	if len(verdict.Causes) != 1 || firstCause(verdict) != "own-transfer-went-wrong" {
+		t.Errorf("%+v", verdict.Causes)
 	}
 }

@@ -19,6 +19,7 @@ type locking struct {
 	answersAfterAck bool
 	changesAtCommit bool // or the balances change with the prepare
 	readsSkipLocks  bool // a read waits only for an undecided transfer
+	retriesPrepare  bool // a participant that has found a lock tries again, until it learns of the abort
 	keepsPrepare    bool // a participant without a majority executes the prepare once it has one
 
 	voteTimeout time.Duration
@@ -41,6 +42,7 @@ const (
 	keepsLockAfterAbort   lockMistake = "the coordinator keeps its lock after an abort"
 	keepsLockWithoutFunds lockMistake = "a sender without money stays locked"
 	keepsReceiverLocked   lockMistake = "the participant keeps its lock after a decision"
+	creditsTwice          lockMistake = "a transfer within a cluster is credited twice"
 	votesNo               lockMistake = "the participant votes no for its first item"
 )
 
@@ -159,6 +161,9 @@ func (b *modelBank) begin(name [2]uint64, t *pb.Transfer, isLate bool) *attempt 
 	case isLocal:
 		b.results[name] = pb.Result_RESULT_COMMITTED
 		b.write(a, a.coordinator, "", -t.Amount, t.Amount)
+		if b.locking.mistake == creditsTwice {
+			a.coordinator.balances()[t.To] += t.Amount
+		}
 	default:
 		b.locks[t.From] = a
 		b.attempts = append(b.attempts, a)
@@ -181,6 +186,7 @@ func (b *modelBank) advance(a *attempt) {
 	reachesSomeNode := coordinatorWorks && len(a.participant.where(a.coordinator.leader.reaches)) > 0
 	a.asked = a.asked && l.keepsPrepare || a.decision == 0 && reachesSomeNode
 	refuses := l.mistake == votesNo && receiver == firstItemOfC2 || l.abortsAtLock && b.locks[receiver] != nil
+	a.asked = a.asked && (l.retriesPrepare || !connected || !refuses)
 	if a.asked && participantWorks && !a.prepared && !refuses && b.locks[receiver] == nil {
 		b.locks[receiver], a.prepared = a, true
 		b.writePhase(a, a.participant, "P")

@@ -186,6 +186,9 @@ func drawWithLocks(seed uint64) (*trial, *dice) {
 		voteTimeout: oneOf(d, s/10, 2*s, 12*s), resend: oneOf(d, s/5, s, 8*s), ackDelay: oneOf(d, 0, 0, s/10, 2*s),
 		offers: oneOf(d, optional{}, optional{d.coin(), d.coin(), d.coin(), d.coin(), d.coin()}),
 	}
+	if !lenient { // the strict rules demand an abort within the deadline of a command that waits for the lock
+		x.locking.voteTimeout = min(x.locking.voteTimeout, 2*s)
+	}
 	if d.coin() {
 		x.locking.mistake = oneOf(d, neverAborts, keepsLockAfterAbort, keepsLockWithoutFunds, keepsReceiverLocked, votesNo)
 	}
