@@ -189,7 +189,7 @@ exit 0
 	}{
 		{"good", Graded, 10, ""},
 		{"attacks", Graded, 10, ""},
-		{"does not build", Failed, 0, `it did not build: exit status 2; the end of its output: \x1b]0;no compiler`},
+		{"does not build", Failed, 0, `it did not build: exit status 2; \x1b]0;no compiler`},
 		{"floods", Graded, 10, ""},
 		{"crashes", Graded, 0, "boom"},
 		{"starts another's program", Graded, 0, "cannot be started"},

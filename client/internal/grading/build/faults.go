@@ -1,7 +1,6 @@
 package build
 
 import (
-	"cmp"
 	"context"
 	"path"
 	"slices"
@@ -11,6 +10,7 @@ import (
 
 	"paxbank/client/internal/grading/deps/gate"
 	"paxbank/client/internal/grading/score"
+	"paxbank/client/internal/support/firsterror"
 	"paxbank/client/launch"
 )
 
@@ -64,7 +64,7 @@ func (c *Copy) unparsed(command string) *score.HeldError {
 // EndingFaults returns what may explain that a program has ended by itself. Equal endings have the same cause, so the
 // class page shows one missing tool behind many losses.
 func (c *Copy) EndingFaults(output string) []score.Fault {
-	line := lastError(c.plain(output))
+	line := firsterror.Last(c.plain(output))
 	ending := score.Review{
 		Cause: "a program ended with: " + failureOf(line, c.ownNames()).Symptom,
 		Next:  "If this machine lacks a tool or library, install it and grade again: these submissions then run again.",
@@ -74,17 +74,4 @@ func (c *Copy) EndingFaults(output string) []score.Fault {
 		faults = append(faults, score.NewFault(score.Mismatch, score.OtherVersion, other))
 	}
 	return faults
-}
-
-// lastError returns the last line of an output that speaks of an error, or else its last line.
-func lastError(output string) (last string) {
-	for _, line := range slices.Backward(strings.Split(output, "\n")) {
-		line = strings.TrimSpace(line)
-		isStackFrame := strings.HasPrefix(line, "at ")
-		if strings.HasPrefix(line, "panic:") || errorWords.MatchString(line) && !isStackFrame {
-			return line
-		}
-		last = cmp.Or(last, line)
-	}
-	return cmp.Or(last, "no output")
 }

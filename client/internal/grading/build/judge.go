@@ -10,6 +10,7 @@ import (
 	"paxbank/client/internal/grading/deps/gate"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/support/firsterror"
 	"paxbank/client/sandbox"
 )
 
@@ -120,25 +121,20 @@ func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 	}
 	var compiler string
 	compiler, f.settled = c.compilerOf(ctx, f.first)
-	c.Printed = KeyLines(run.output)
+	c.Printed = firsterror.In(run.output)
 	held := f.review()
 	if held == nil {
-		evidence := c.Printed[0]
-		if f.first != nil {
-			evidence = f.first.String()
-		}
 		certain := f.isOwnSyntaxError() || run.Cause == sandbox.OverLimit
-		return &score.RejectedError{Why: "it did not build: " + how + endOf(run.output, evidence), Certain: certain, Ended: !f.exceeded}
+		return &score.RejectedError{Why: "it did not build: " + how + quoted(c.Printed...), Certain: certain, Ended: !f.exceeded}
 	}
-	line := cmp.Or(held.Detail, c.Printed[0])
 	otherCause := []score.Review{dependencyReview(c.Fetch), score.SlowBuild, score.BadCommand}
 	lacksOtherTool := compilerSigns.MatchString(held.Detail)
 	if compiler != "" && !slices.Contains(otherCause, held.Review) && !lacksOtherTool {
 		how += " with " + compiler
 	}
 	return &HeldError{
-		score.HeldError{Review: held.Review, Detail: how + endOf(run.output, line)},
-		failureOf(cmp.Or(strings.TrimSpace(run.output), line, how), c.ownNames()),
+		score.HeldError{Review: held.Review, Detail: how + quoted(slices.Insert(slices.Clone(c.Printed), 0, held.Detail)...)},
+		failureOf(cmp.Or(strings.TrimSpace(run.output), held.Detail, how), c.ownNames()),
 	}
 }
 
