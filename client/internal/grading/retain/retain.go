@@ -112,7 +112,10 @@ func outlasts(old, attempt *score.SectionResult) bool {
 	case was == unfinished:
 		return false
 	case is == unfinished:
-		return true
+		// What staff have mended since, such as a missing description, is no longer why there is no score. A failed
+		// build stays, since an override of its group may give it a score.
+		mended := was == held && old.Key != attempt.Key && old.Failure == nil
+		return !mended
 	case was == held || old.Outdated != nil:
 		return false
 	case score.AwaitsRetry(attempt):
