@@ -89,7 +89,8 @@ func (p *simulatedProgram) Spawn(program supervisor.Program) (int, error) {
 func (p *simulatedProgram) Write(keys []byte) (int, error) {
 	line := strings.TrimSuffix(string(keys), enterKey)
 	p.bank.note("types %q to %s", line, p.name)
-	p.print(line + "\n")
+	p.actor.print(line + "\n")
+	time.Sleep(instant / 3) // a program that has just printed goes on at another moment
 	p.bank.change(func() { p.input = supervisor.InputIgnored })
 	p.lines <- line
 	return len(keys), nil
