@@ -45,6 +45,20 @@ func (s Values) Contains(v int64) bool {
 // Single returns the value if the set has only one.
 func (s Values) Single() (v int64, ok bool) { return s.Lo, s.Lo == s.Hi }
 
+// Plus returns the values that result if one of some amounts is added to each.
+func (s Values) Plus(amounts ...int64) Values {
+	if s.List == nil {
+		return span(add(s.Lo, slices.Min(amounts)), add(s.Hi, slices.Max(amounts)))
+	}
+	var sums []int64
+	for _, value := range s.List {
+		for _, amount := range amounts {
+			sums = append(sums, add(value, amount))
+		}
+	}
+	return listed(sums)
+}
+
 // union returns the values of both sets, or a range that includes them.
 func (s Values) union(other Values) Values {
 	switch {

@@ -65,6 +65,7 @@ func (s *GradedSet) blocks() []block {
 	}
 	b := &blocks{}
 	p := &printer{w: b}
+	p.possibleBalances(s)
 	p.call(func() error { return PrintTransactions(b, set, Options{}) })
 	p.balances(set)
 	p.call(func() error { return printDB(b, set, DefaultMaxRows, wrongItemsOf(set, &s.SetVerdict)) })

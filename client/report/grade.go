@@ -100,6 +100,8 @@ type GradedSet struct {
 	// Dir is the run directory, or "". HTML reads from its logs what a console printed around the
 	// lines that the checks quote.
 	Dir string
+	// Before are the sets that ran before Result.
+	Before []record.Set
 }
 
 // Metric is one column of a leaderboard.
@@ -168,7 +170,7 @@ func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *
 		v := verdictAt(run, verdicts, i)
 		s := section(r.Set.Number, r.Set.Line)
 		s.Verdict, s.Score, s.Max, s.Duration = v.Verdict, v.Score, v.MaxScore, r.Ended-r.Started
-		s.Sets = []GradedSet{{SetVerdict: v, Line: r.Set.Line, Result: r, Earlier: r.Earlier}}
+		s.Sets = []GradedSet{{SetVerdict: v, Line: r.Set.Line, Result: r, Earlier: r.Earlier, Before: run.Sets[:i]}}
 		if v.Verdict != judge.Pass && !r.Skipped {
 			s.Sets[0].Again = again(run, i, judge.NeedsSetsBefore(&v))
 		}

@@ -162,11 +162,14 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 		d.recorded[at] = readRun(m.Dir)
 	}
 	m.Result = setOf(d.recorded[at], m.Set)
-	// The set of today's file is not the one that failed.
-	if set.result.Verdict == judge.Pass || m.Result == nil || d.r.Inputs != d.sec.Inputs {
+	if set.result.Verdict == judge.Pass || m.Result == nil {
 		return
 	}
-	diagnosis := judge.Diagnose(m.Result, d.sec.Plan.Expected, setsBefore(d.recorded[at], m.Set))
+	m.Before = setsBefore(d.recorded[at], m.Set)
+	if d.r.Inputs != d.sec.Inputs { // the set of today's file is not the one that failed
+		return
+	}
+	diagnosis := judge.Diagnose(m.Result, d.sec.Plan.Expected, m.Before)
 	m.Statements = diagnosis.Statements
 	planned := d.sec.Set(m.Set)
 	standsAlone := suite.Midflight(d.sec.Generated) || planned.Traffic // the student has no file with the sets before it
