@@ -194,7 +194,7 @@ exit 0
 		{"crashes", Graded, 0, "boom"},
 		{"starts another's program", Graded, 0, "cannot be started"},
 		{"is large", Failed, 0, "its files are larger than 1 MiB"},
-		{"has no commands", Failed, 0, "neither its paxbank.yaml nor the suite has the command that starts a node"},
+		{"has no commands", Failed, 0, "it has no console description, and no `node` command"},
 		{"=cmd()", Failed, 0, "paxbank.yaml:1: build must be a string"},
 	} {
 		t.Run(want.name, func(t *testing.T) {

@@ -40,7 +40,7 @@ func TestMajorityOnTheClassPage(t *testing.T) {
 		}
 		top, table, _ := strings.Cut(testenv.ReadFile(t, c.Dir, ClassPageFile), `<section id="sets">`)
 		pointedOut := strings.Contains(top, ">script</a>") && strings.Contains(top, "item 1: n1: 7, n2: 7, n3: 7")
-		if !pointedOut || strings.Contains(top, ">replicated</a>") || !strings.Contains(table, "needs its majority: shown") {
+		if !pointedOut || strings.Contains(top, ">replicated</a>") || !strings.Contains(table, "stops when most servers are down") {
 			t.Errorf("%s grading: the page is\n%s%s", grading, top, table)
 		}
 		if c.ExitCode() != check.ExitPass {

@@ -64,6 +64,7 @@ func (s *submission) update(ctx context.Context) error {
 		return err
 	}
 	if was, is := score.Text(s.last.Score), score.Text(s.grade.Score); was != is {
+		s.Progress("")
 		s.Note("%s: %s of %s points by the current suite (before: %s); nothing was run",
 			escape.Text(s.grade.Submission), wording.OrNone(is), score.Format(s.grade.Max), wording.OrNone(was))
 	}

@@ -151,6 +151,7 @@ func (s *submission) recheck(i int) error {
 		r.Expected = ""
 		return err
 	case err != nil:
+		s.Progress("")
 		s.Note("%s", escape.Text(fmt.Sprintf("%s, %s: the stored runs cannot be checked again: %v", s.grade.Submission, sec.Name, err)))
 	case slices.Equal(r.Outdated, []string{expectedPart}):
 		r.Outdated = nil

@@ -298,7 +298,7 @@ func TestReplaySkipsTheWaitOfAFailedSet(t *testing.T) {
 	r := newShellRun(t, fmt.Sprintf("pay() { case $1$3 in 56) ;; 17) [ -e %s ] && move $*; touch %[1]s;; *) move $*;; esac; }", tried), "deadline: 4s", "(5, 6, 6)", "(1, 2, 7)")
 	var waits [2]atomic.Int32
 	r.Progress = func(text string) {
-		for i, step := range []string{"set 1: waiting for pending", "replaying set 1: waiting for pending"} {
+		for i, step := range []string{"set 1: waiting for pending", "set 1 again: waiting for pending"} {
 			if strings.HasPrefix(text, step) {
 				waits[i].Add(1)
 			}

@@ -47,7 +47,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, purpose exe
 	}
 	step := fmt.Sprintf("set %d", set.planned.Number)
 	if set.isReplay {
-		step = "replaying " + step
+		step += " again"
 	}
 	o.program.progress.beginStep(step)
 

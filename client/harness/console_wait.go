@@ -210,7 +210,7 @@ func (w *balanceWait) doubtAfter(end rest.End) string {
 
 	waitWasKeptShort := end == rest.Abandoned // outside a replay, that is because the set will be repeated
 	if waitWasKeptShort && !set.isReplay {
-		return "the balances were not right yet, and other programs had held up the bank"
+		return "the machine was busy: other programs had held up the bank, so its balances may have been read too early"
 	}
 
 	endedByForce := set.run.CutShort()

@@ -18,7 +18,7 @@ type discardReason = string
 
 const (
 	discardedUnderLoad         discardReason = "" // reports describe the load from the other fields of record.Try
-	discardedBeforeCalibration discardReason = "before paxbank had learned how to start and read the program"
+	discardedBeforeCalibration discardReason = "while the description of the console was still being tested"
 	discardedForMissedFault    discardReason = "without its fault while other sets ran"
 	discardedWithItsNodes      discardReason = "ahead of its turn, on nodes that were given up"
 	discardedAtEarlyEnd        discardReason = "ahead of its turn, in a run that ended early"

@@ -153,7 +153,7 @@ func distinct(list []mistake, known string) (out []mistake) {
 	}
 	for i := range out {
 		if others := places[out[i].Text] - 1; others > 0 {
-			out[i].Where += fmt.Sprintf(" and %d more", others)
+			out[i].Where += ", and " + count(others, "other place", "other places")
 		}
 	}
 	return out

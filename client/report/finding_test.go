@@ -16,7 +16,7 @@ func TestMistakesAreDistinct(t *testing.T) {
 		{Name: "Speed", Verdict: check.Fail, Max: 1, Note: "node n1 ended"},
 	}}
 	got, more := g.mistakes()
-	want := []mistake{{0, "Basics and 1 more", "node n1 ended"}, {1, "Failures", "too slow"}}
+	want := []mistake{{0, "Basics, and 1 other place", "node n1 ended"}, {1, "Failures", "too slow"}}
 	if diff := cmp.Diff(want, got); diff != "" || more != 0 {
 		t.Errorf("%d more, -want +got:\n%s", more, diff)
 	}

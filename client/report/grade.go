@@ -346,8 +346,8 @@ func (g *Grade) facts() [][2]string {
 	add("Sandbox", g.Containment)
 	add("Faults", faultsText(g.records()))
 	add("Delay", delayText(g.records()))
-	if g.MachineFactor > 0 {
-		add("Machine", fmt.Sprintf("%.2f times the time of the reference", g.MachineFactor))
+	if g.MachineFactor > 1 {
+		add("Machine", fmt.Sprintf("slower than usual, so deadlines were %.2f times as long", g.MachineFactor))
 	}
 	return out
 }

@@ -138,7 +138,7 @@ func TestFromRun(t *testing.T) {
 				Sets: []GradedSet{{SetVerdict: verdicts[0], Line: 1, Result: &run.Sets[0]}}},
 			{Name: "Set 7", Number: "7", TestSet: "sample.csv", Line: 7, Verdict: check.Unknown, Max: 1, Note: NotRun},
 		}}
-	if diff := cmp.Diff(want, g, cmpopts.IgnoreFields(GradedSet{}, "Result")); diff != "" {
+	if diff := cmp.Diff(want, g, cmpopts.IgnoreFields(GradedSet{}, "Result", "Before")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	if g.Leaderboard != nil {
@@ -372,7 +372,7 @@ func TestNotGradedIsNoScore(t *testing.T) {
 	if x := file.Tests[1]; x.Name != "Two (not graded)" || x.Output != "Not graded. This is not a result of 0 points.\n\nthe disk was full" {
 		t.Errorf("%+v", x)
 	}
-	if text := rendered(t, Markdown, g); !strings.Contains(text, "**3 of 3 points**: 1 of 2 sets passed; sections with 5 more points are not graded") || strings.Contains(text, "0 of 5") {
+	if text := rendered(t, Markdown, g); !strings.Contains(text, "**3 of 3 points**: 1 of 2 sets passed; another 5 points have no score yet") || strings.Contains(text, "0 of 5") {
 		t.Errorf("the report has\n%s", text)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/lists"
 )
 
 // heading returns what a report begins with: the score, and how its parts have ended, as in
@@ -15,9 +16,9 @@ func (g *Grade) heading() (score, tally string) {
 	case open > 0 && g.Override != nil && *g.Override == g.Score: // unless sections are hidden
 		return points(g.Score) + " of " + points(g.Max+open) + " points", "set by staff"
 	case open > 0 && g.Max == 0:
-		return notGraded, "sections with " + points(open) + " points"
+		return notGraded, "no score yet, of " + points(open) + " points"
 	case open > 0:
-		tally += "; sections with " + points(open) + " more points are not graded"
+		tally += "; another " + points(open) + " points have no score yet"
 	}
 	return score, tally
 }
@@ -28,9 +29,17 @@ func (g *Grade) tally() string {
 	if len(g.Sections) == 0 {
 		return ""
 	}
+	parts, all, noun := g.Sections, count(len(g.Sections), "section", "sections"), "set"
+	if len(parts) == 1 && !parts[0].NotGraded && len(parts[0].Sets) > 1 { // "0 of 1 section" would say little
+		parts = lists.Map(parts[0].Sets, func(set GradedSet) Section { return Section{Verdict: set.Verdict} })
+	}
+	if g.Submission == "" || len(parts) != len(g.Sections) {
+		all, noun = count(len(parts), "set", "sets"), ""
+	}
+
 	ended := map[string]int{}
-	for i := range g.Sections {
-		switch s := &g.Sections[i]; {
+	for i := range parts {
+		switch s := &parts[i]; {
 		case s.NotGraded: // heading names their points
 		case s.notRun():
 			ended["not run"]++
@@ -41,10 +50,6 @@ func (g *Grade) tally() string {
 		default:
 			ended["unknown"]++
 		}
-	}
-	all, noun := count(len(g.Sections), "section", "sections"), "set"
-	if g.Submission == "" {
-		all, noun = count(len(g.Sections), "set", "sets"), ""
 	}
 	text := fmt.Sprintf("%d of %s passed", ended["passed"], all)
 	for _, how := range []string{"failed", "unknown", "not run"} {

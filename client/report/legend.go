@@ -2,11 +2,9 @@ package report
 
 import (
 	"fmt"
+	"paxbank/client/record"
 	"slices"
 	"strings"
-
-	"paxbank/client/internal/judge"
-	"paxbank/client/record"
 )
 
 // A legend explains only what its table shows.
@@ -16,11 +14,6 @@ type sign struct{ text, meaning string }
 
 var (
 	phaseTerms  = []sign{{"P", "prepare"}, {"C", "commit"}, {"A", "abort"}}
-	sourceTerms = []sign{
-		{judge.SourceOracle, "is what the commands of the test set must give"},
-		{judge.SourceInvariant, "is a rule that holds in every run"},
-		{judge.SourceExpected, "is a row of the expected file"},
-	}
 	statusTerms = []sign{
 		{"A", "accepted"}, {"C", "committed"}, {"E", "executed"}, {"X", "not known to the node"}, {"?", "not reported"},
 	}

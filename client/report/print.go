@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -266,16 +267,23 @@ func PrintChecks(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options
 	return printChecks(w, set.Set.Number, v, opts)
 }
 
+// checksWithoutValues compare no values that a reader would know, so their message says all.
+var checksWithoutValues = []string{judge.CheckWitness, judge.CheckRules, onboth.KindProblem.Name}
+
 func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error {
 	p := &printer{w: w}
 	bad := notPassed(v.Checks)
 	if len(bad) > 0 {
 		p.title("Checks that did not pass")
 	}
-	sources := map[string]bool{}
 	for _, c := range bad {
-		sources[c.Source] = true
-		p.printf("%-7s  %s %s", opts.paint(c.Verdict), c.Source, c.Check)
+		if c.Message != "" && slices.Contains(checksWithoutValues, c.Check) {
+			p.printf("%-7s  the set as a whole\n", opts.paint(c.Verdict))
+			p.message(c.Message)
+			continue
+		}
+
+		p.printf("%-7s  %s", opts.paint(c.Verdict), c.Check)
 		if c.Target != "" {
 			p.printf(" %s", c.Target)
 		}
@@ -289,7 +297,6 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 		p.printf("\n")
 		p.message(c.Message)
 	}
-	p.explain("The second word is the source of a check", sourceTerms, sources)
 	printRemarks(p, v)
 	if len(v.NotJudged) > 0 {
 		p.title("Not judged")
@@ -337,7 +344,7 @@ func printRemarks(p *printer, v *judge.SetVerdict) {
 			p.title("Remarks")
 			first = false
 		}
-		p.printf("%s %s %s: expected %s, got %s; this does not affect the verdict\n", c.Source, c.Check, c.Target, orDash(c.Expected), orDash(c.Actual))
+		p.printf("%s %s: expected %s, got %s; this does not affect the verdict\n", c.Check, c.Target, orDash(c.Expected), orDash(c.Actual))
 		p.message(c.Message)
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"paxbank/client/grade"
 	"paxbank/client/harness"
 	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/support/format"
 	"paxbank/client/sandbox"
 )
 
@@ -110,13 +112,19 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	d.note("%s", estimate)
+	if len(submissions) == 0 {
+		d.note("each submission takes about %s", wording.Words(estimate.Likely))
+	} else {
+		d.note("%s", estimate)
+	}
 	if c.Check {
 		return checked, nil
 	}
-	d.note("%d in parallel, %s", jobs, why)
+	if len(o.Submissions) > 1 {
+		d.note("%d in parallel, %s", jobs, why)
+	}
 	if o.AddsJobs() {
-		d.note("more start while those with a console leave the processors free")
+		d.note("more projects run at once when the processors are idle")
 	}
 	class, err := grade.Run(ctx, o)
 	if class == nil {
@@ -242,7 +250,7 @@ func (c *gradeCommand) print(d *cli, class *grade.Class, err error) (int, error)
 	if class.Spent {
 		d.note("the budget of %s is used up: run the same command again to continue", c.Budget)
 	}
-	d.note("gradebook of %d submissions: %s", len(class.All()), harness.Shown(filepath.Join(class.Dir, grade.GradebookFile)))
+	d.note("gradebook of %s: %s", format.Count(len(class.All()), "submission"), harness.Shown(filepath.Join(class.Dir, grade.GradebookFile)))
 	d.note("class page: %s", harness.Shown(filepath.Join(class.Dir, grade.ClassPageFile)))
 	return class.ExitCode(), err
 }
@@ -325,7 +333,7 @@ func (c *gradeCommand) jobs() (n int, why string) {
 func (c *gradeCommand) checkSpeed(d *cli, speed grade.Speed) error {
 	factor := speed.Factor()
 	if factor > 1 {
-		d.note("this machine is %.2f times slower than the reference: %s; deadlines are extended accordingly", factor, speed)
+		d.note("this machine is %.2f times slower than usual, so deadlines are that much longer", factor)
 	}
 	switch {
 	case factor <= grade.SlowestFactor:
@@ -340,6 +348,6 @@ func (c *gradeCommand) checkSpeed(d *cli, speed grade.Speed) error {
 	if withoutDisk.Factor() <= grade.SlowestFactor { // as on a Mac, where a full sync is very slow
 		remedy = "its disk is slow to sync, so set TMPDIR to a directory in memory"
 	}
-	return &exitError{check.ExitNodes, fmt.Errorf("this machine is too slow to grade on (%.2f times slower than the reference, the limit is %d): correct submissions may fail here; %s, or set --slow-machine-ok",
+	return &exitError{check.ExitNodes, fmt.Errorf("this machine is too slow to grade on (%.2f times slower than usual, the limit is %d): correct submissions may fail here; %s, or set --slow-machine-ok",
 		factor, grade.SlowestFactor, remedy)}
 }

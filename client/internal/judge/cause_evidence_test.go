@@ -21,7 +21,7 @@ var (
 	aLine     = regexp.MustCompile(`line (\d+) (\([^)]*\))`)
 	anAnswer  = regexp.MustCompile(`^(committed|aborted|unavailable|insufficient funds|invalid|failed)(?: \(.*\))?, `)
 	onNodes   = regexp.MustCompile(`item (\d+) is (-?\d+) on ([\w ]+), (?:want|expected) (-?\d+)`)
-	overdrawn = regexp.MustCompile(`and its committed transfers take (\d+) more than it should have had`)
+	overdrawn = regexp.MustCompile(`and it has paid (\d+) more than it had`)
 	had       = regexp.MustCompile(`item (\d+) had (only )?(-?\d+)`)
 	returned  = regexp.MustCompile(`^(\w+) returned (-?\d+), (?:want|but line .* left) (-?\d+)$`)
 	atTheEnd  = regexp.MustCompile(`(\w+) returned (-?\d+) for item (\d+) at the end, want (-?\d+)$`)

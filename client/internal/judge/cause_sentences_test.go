@@ -88,7 +88,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 				return endingWith(scene(t, `1,"(1, 2, 6); (1, 2, 6)"`, "committed", "committed"), map[int64]int64{1: 4, 2: 16})
 			},
 			"a transfer that the sender cannot pay is answered as committed",
-			"item 1 is 4 on n1 n2 n3, and its committed transfers take 2 more than it should have had",
+			"item 1 is 4 on n1 n2 n3, and it has paid 2 more than it had",
 		},
 		"a refund of what was not paid": {
 			func() *record.Set { return endingWith(scene(t, `1,"(1, 11, 3)"`, "aborted"), map[int64]int64{1: 13}) },

@@ -16,6 +16,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/support/format"
 	"paxbank/client/record"
 )
 
@@ -112,7 +113,8 @@ func Note(g *score.Grade) string {
 		marks[0] += ": name the submission to grade it again"
 	}
 	if next := Unreplaced(g); next != nil {
-		marks = append(marks, "the earlier result stays (the last attempt: "+cmp.Or(wording.OneLine(next.Note), "not finished")+")")
+		why := cmp.Or(strings.TrimPrefix(wording.OneLine(next.Note), "not graded: "), "the last grading did not finish")
+		marks = append(marks, "this is the earlier result, because "+why)
 	}
 	return wording.Joined(append(marks, remark(g), outlasted(g), runAgain(g))...)
 }
@@ -159,7 +161,7 @@ func runAgain(g *score.Grade) string {
 		}
 	}
 	if others > 0 {
-		first += fmt.Sprintf(" and %d more", others)
+		first += ", and " + format.Count(others, "other set")
 	}
 	return first
 }

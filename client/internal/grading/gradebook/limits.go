@@ -24,8 +24,8 @@ func (c *Class) limits() []string {
 	waits := func(g *score.Grade) bool { return hasCertainPoints(g) && g.MeetsLimit() }
 	return slices.Concat(
 		suite.WrongRows(c.Suite),
-		c.naming(waits, "A limit of paxbank must cost no points, so all-waiting leaves these waiting. "+
-			"A person has to give each its score: %s"),
+		c.naming(waits, "You must score these by hand, because paxbank cannot judge all their sets. "+
+			"The override `all-waiting` skips them: %s"),
 		c.naming((*score.Grade).LostToLimit, "Warning: all-waiting has counted as lost what paxbank cannot judge. "+
 			"These scores stay, and are probably too low. Read the reports, and set each score in the overrides: %s"),
 		c.naming(c.lostToSharedTime, "Warning: an earlier release has counted sets as lost because other sets had used up their time. "+

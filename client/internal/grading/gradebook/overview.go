@@ -49,6 +49,9 @@ func (c *Class) Overview() *overview.Class {
 		if g.Status != score.Open || g.Note != "" || g.Review() != nil { // else it has no report yet
 			row.Report = "submissions/" + url.PathEscape(g.Submission) + "/" + feedback.StaffFile
 		}
+		if hasLogOfFailedBuild(g) {
+			row.BuildLog = "submissions/" + url.PathEscape(g.Submission) + "/" + url.PathEscape(g.Build.Log)
+		}
 		for i := range g.Sections {
 			result := overview.Result{Score: rounded(g.Sections[i].Score)}
 			for _, number := range o.Sections[i].Sets {
@@ -350,7 +353,7 @@ func grouped(r *score.SectionResult) score.Review {
 		return *r.Review
 	}
 	return score.Review{
-		Cause: fmt.Sprintf("%s (%s): %s", r.Review.Cause, r.Failure.Group, r.Failure.Symptom),
+		Cause: fmt.Sprintf("%s, in the group `%s`", r.Review.Cause, r.Failure.Group),
 		Next:  fmt.Sprintf("%s To give the whole group 0, add this line to the file that the suite's `overrides` names: `%s: {score: 0, reason: WHY}`", strings.TrimSuffix(r.Review.Next, score.SeeGroups), r.Failure.Group),
 	}
 }

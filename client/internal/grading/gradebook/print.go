@@ -4,15 +4,18 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/gradebook/overview"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/report"
 )
 
@@ -41,7 +44,7 @@ func (c *Class) Print(w io.Writer) error {
 	if err := c.printNotes(w); err != nil {
 		return err
 	}
-	for _, text := range slices.Concat(c.nextSteps(), c.limits(), c.doubtful()) {
+	for _, text := range slices.Concat(c.buildLogs(), c.nextSteps(), c.limits(), c.doubtful()) {
 		if _, err := fmt.Fprintf(w, "\n%s\n", text); err != nil {
 			return err
 		}
@@ -228,6 +231,25 @@ func printBoard(b *score.Board, w io.Writer) error {
 	}
 	_, err := fmt.Fprintf(w, "%d of %d graded submissions passed every section and are listed\n", len(b.Rows), len(b.Rows)+b.Incorrect)
 	return err
+}
+
+func hasLogOfFailedBuild(g *score.Grade) bool {
+	return g.Build != nil && !g.Build.OK && g.Build.Log != ""
+}
+
+// buildLogs says where the whole output of the failed builds is.
+func (c *Class) buildLogs() []string {
+	failed := lists.Filtered(c.shown(), hasLogOfFailedBuild)
+	if len(failed) == 0 {
+		return nil
+	}
+
+	name := "NAME"
+	if len(failed) == 1 {
+		name = failed[0].Submission
+	}
+	log := disk.Shown(filepath.Join(c.Dir, "submissions", name, failed[0].Build.Log))
+	return []string{"The whole output of a failed build is in\n  " + escape.Text(log)}
 }
 
 // nextSteps says once for each cause what staff can do.

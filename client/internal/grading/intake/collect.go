@@ -110,7 +110,7 @@ func Collect(paths []string, bulk Bulk, known Known) (submissions []Submission, 
 		switch inside, isClass := classes[p.Path]; {
 		case isClass:
 			members = append(members, inside...)
-			c.notes = append(c.notes, p.Base()+" is read as a whole class (--bulk no: as one submission)")
+			c.notes = append(c.notes, p.Base()+" is read as a whole class. If it is one student's work, add --bulk no")
 		case p.reading.Site != "": // its other files belong to it, whichever were named
 			parts = append(parts, c.folder(filepath.Dir(p.Path)).byKey[p.reading.Key]...)
 		default:

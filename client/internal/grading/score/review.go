@@ -19,7 +19,7 @@ const supplyDescription = "describe its console with `paxbank describe NAME --su
 // The reviews of a submission that cannot be read or started.
 var (
 	BadArchive     = Review{"its archive cannot be unpacked", "Unpack it into a directory with the submission's name, and grade that."}
-	NoCommands     = Review{"it is not known how to start it", "Give it one paxbank.yaml, or " + supplyDescription + "."}
+	NoCommands     = Review{"it is not known how to start it", "Add a file paxbank.yaml to it, or " + supplyDescription + "."}
 	BadDescription = Review{"its console description has errors", "Correct it: " + supplyDescription + "."}
 	BadManifest    = Review{"its manifest has errors", "Correct its paxbank.yaml and grade it again, or set a score in `overrides`."}
 	Elsewhere      = Review{"it has a link and no files", "Download the project into a directory with the submission's name, and grade that."}

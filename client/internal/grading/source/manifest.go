@@ -48,7 +48,7 @@ func CommandsOf(s *suite.Suite, dir, supplied string) (c Commands, notes []strin
 		notes = append(notes, "its console description is ignored: the suite does not accept one")
 	}
 	if c.Node == "" {
-		return c, notes, heldWithSource(dir, score.NoCommands, "neither its "+ManifestFile+" nor the suite has the command that starts a node (node)")
+		return c, notes, heldWithSource(dir, score.NoCommands, "it has no console description, and no `node` command in a "+ManifestFile+" or in the suite")
 	}
 	return c, notes, nil
 }

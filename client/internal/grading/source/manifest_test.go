@@ -22,7 +22,7 @@ func TestManifest(t *testing.T) {
 		{suite.ManifestAllowed, "./suite", "build: ./b\n" + node, Commands{Build: "./b", Node: "./mine {id} {listen} {data}"}, ""},
 		{suite.ManifestIgnored, "./suite", node, Commands{Build: "make", Node: "./suite"}, ""},
 		{suite.ManifestRequired, "./suite", "", Commands{}, "it has no paxbank.yaml"},
-		{suite.ManifestAllowed, "", "build: x", Commands{}, "has the command that starts a node"},
+		{suite.ManifestAllowed, "", "build: x", Commands{}, "no `node` command"},
 		{suite.ManifestAllowed, "./suite", "run: x", Commands{}, `paxbank.yaml:1: the file has no field "run"`},
 		{suite.ManifestAllowed, "./suite", "node: ./x {id}", Commands{}, "{listen}, {data} are missing"},
 		{suite.ManifestAllowed, "./suite", "a: b: c", Commands{}, "not YAML"},

@@ -15,11 +15,11 @@ import (
 	"paxbank/client/transcript"
 )
 
-const needsPerson = "this course needs a person: with `execution: local`, paxbank can judge only some sets. " +
-	"Most submissions get no score until you have read the balances in their reports (docs/reference/grading.md)"
+const needsPerson = "in this course a server may hold back credits (`execution: local`), so you must judge most sets yourself. " +
+	"Each report shows the balances that can be right (docs/reference/grading.md)"
 
-const untestedNumbering = "warning: these descriptions do not say how their program numbers its servers: %s. " +
-	"If a program counts from 0, its earlier grade may blame the wrong node. " +
+const untestedNumbering = "warning: these descriptions have no `numbering`, so their servers are taken to count from 1: %s. " +
+	"If a program counts from 0, its grade may blame the wrong node. " +
 	"`paxbank describe NAME` learns the numbering (docs/reference/console-output.md)"
 
 // withUntestedNumbering returns the descriptions in a directory that may read servers under wrong names. They state no

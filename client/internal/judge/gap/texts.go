@@ -30,7 +30,7 @@ var gapTexts = map[Kind]gapText{
 	Replicas: {
 		one: "replica", many: "replicas",
 		reason: "the console did not show their balances",
-		staff:  "let `ask` show each node by name",
+		staff:  "to compare replicas, `ask` in the description needs a command that prints each server's own balances",
 	},
 	ReplicasDown: {
 		one: "replica", many: "replicas",
@@ -101,7 +101,7 @@ var gapTexts = map[Kind]gapText{
 	},
 	Disputed: {
 		one: "item", many: "items",
-		reason: "its replicas differed after an earlier set, which has paid for that; mend that set first",
+		reason: "its replicas already differed after an earlier set, and that costs no more points; mend that set first",
 	},
 	BlockedCoordinator: {
 		one: "transfer", many: "transfers",

@@ -56,7 +56,7 @@ func UnderLocalExecution(
 
 	// Any check that still fails assumes a replicated bank, so the set is only unknown.
 	f := finding.Unknown(KindLocalExecution).Want("a replicated state").Got("local states").Titled("execution: local")
-	f.Explain("in this course a covered transfer executes on the sender's server alone, " +
+	f.Explain("in this course the sender's server executes a transfer alone if the sender has the money, " +
 		"and the receiver learns of it at the next consensus; " +
 		"the balances cannot be judged without knowing when that was")
 	f.Permanent = withMajority > 0 && withoutMajority > 0 // such a set passes in neither way
@@ -91,7 +91,7 @@ func passIfRanLocally(results *finding.Results, ev *Evidence) bool {
 	results.Findings = lists.Filtered(results.Findings, func(f finding.Finding) bool {
 		return f.Kind != onboth.KindPredictedBalance && !f.Kind.AboutWitness()
 	})
-	pass := finding.Pass(KindLocalExecution).Want("covered transfers, executed alone").Got("as the course says")
+	pass := finding.Pass(KindLocalExecution).Want("transfers with enough money, executed alone").Got("as the course says")
 	results.Add(pass.Titled("execution: local"))
 	results.NotJudged(gap.LocalCredits, uncredited)
 	return true

@@ -84,7 +84,7 @@ func (w wording) mismatch(a *account, s *seenBalance) string {
 	right := a.rightBalances(s)
 	if right == nil { // the answers give only negative balances
 		overdrawn := a.difference(s).off - s.value
-		return fmt.Sprintf("%s, and its committed transfers take %d more than it should have had", seen, overdrawn)
+		return fmt.Sprintf("%s, and it has paid %d more than it had", seen, overdrawn)
 	}
 	if len(right) > sentence.MaxNamed {
 		return seen + ", which is wrong whether or not its unanswered transfers committed"

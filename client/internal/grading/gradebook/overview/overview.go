@@ -26,6 +26,7 @@ type Section struct {
 type Submission struct {
 	Name, Pseudonym, Status, Note string
 	Report                        string // relative URL, or ""
+	BuildLog                      string // relative URL of the log of a failed build, or ""
 	Score                         *float64
 	Sections                      []Result
 	Notices                       []string // how its files were read and repaired
