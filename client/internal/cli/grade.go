@@ -123,7 +123,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	if len(o.Submissions) > 1 {
 		d.note("%d in parallel, %s", jobs, why)
 	}
-	if o.AddsJobs() {
+	if o.AddsJobs() && len(o.Submissions) > 1 {
 		d.note("more projects run at once when the processors are idle")
 	}
 	class, err := grade.Run(ctx, o)

@@ -104,7 +104,7 @@ func TestWitness(t *testing.T) {
 		{locks, "(1,2,6) F(n3) || 1=4/4/- 2=16/16/-; (2,1,3) | n1 n2 | 1=7/7/4 2=13/13/16", Pass, ""},
 		{oneLog, "(1,2,1) LF (1,2,1) || 1=8 2=12", Pass, ""},
 		{oneLog, "(1,2,1) F(n1) (1,2,1) || 1=8 2=12", Fail, WrongLag},
-		{local, "(1,2,1) || 1=9 2=10", Unknown, "sender's server alone"},
+		{local, "(1,2,1) || 1=9 2=10", Unknown, "executes a transfer alone"},
 		{local, "(1,2,11) || 1=-1 2=10", Fail, "item 1 is -1"},
 	} {
 		var carry Carry

@@ -14,6 +14,6 @@ var (
 	OtherVersion     = Review{"this machine has another version than the suite names", "Install that version, or correct the suite's `versions`. Then grade again."}
 	CompileError     = Review{"its source does not compile on this machine", "If it is for another version or system, install that and grade again. If not, set a score." + SeeGroups}
 	MissingModule    = Review{"it imports something that this machine lacks", "Install the library or add it to the suite's `provide`, and grade again; or set a score." + SeeGroups}
-	UnexplainedBuild = Review{"its build failed for an unknown reason", "Read build.log. If this machine lacks something, install it and grade again." + SeeGroups}
+	UnexplainedBuild = Review{"its build failed", "paxbank cannot tell whose fault that is. If this machine lacks something, install it and grade again. If not, set a score." + SeeGroups}
 	MisfitBuild      = Review{"the build command does not fit its folders", "Correct it: " + supplyDescription + "."}
 )
