@@ -57,6 +57,9 @@ func checkProblem(problem *record.Problem) finding.Finding {
 	f.Problem = problem
 	f.Permanent = problem.Hidden
 	f.Nodes = problem.Nodes
+	if problem.Line > 0 {
+		f.Lines = []int{problem.Line}
+	}
 	f.Explain("%s", problem.Text)
 	return f.Titled("%s", strings.Join(slices.Concat(problem.Clusters, problem.Nodes), ","))
 }
