@@ -29,7 +29,7 @@ func TestClassroom50(t *testing.T) {
 	testenv.WriteFiles(t, bundle, map[string]string{
 		"suite.yaml":     "course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}}\nsections: [{testset: a.csv, points: 10}]\n",
 		"a.csv":          "1,\"(1, 2, 3)\",\n2,\"(1, 2, 3)\",\n",
-		"a.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,1,7,2\n2,balance,1,8,1\n",
+		"a.expected.csv": "Set Number,Check,Target,Expected,Points\n1,balance,1,7,2\n2,max,,<1us,1\n",
 	})
 	run := func(build string) (string, int) {
 		testenv.WriteFiles(t, checkout, map[string]string{"paxbank.yaml": build + "node: ./server --id {id} --listen {listen} --data {data}\n"})
