@@ -46,13 +46,13 @@ func TestFailedBuildsNeedALook(t *testing.T) {
 	c := k.grade(t.Context(), k.options())
 	expectGrade(t, c, "sources in scripts", 1, "")
 	expectGrade(t, c, "unbalanced", 0, "yntax error")
-	expectGrade(t, c, "ann", -1, "1000 no licence after 3s")
+	expectGrade(t, c, "ann", -1, "exit status 1; no licence after 3s")
 	expectGrade(t, c, "silent", 0, "did not build")
 	expectGrade(t, c, "provided", -1, "yntax error")
 	expectGrade(t, c, "generated", -1, "yntax error")
 	expectGrade(t, c, "sources", 1, "")
 	group := find(t, c, "bob").BuildFailure().Group
-	if page := testenv.ReadFile(t, c.Dir, ClassPageFile); !strings.Contains(page, "no licence after N (3)") || !strings.Contains(page, group+": {score: 0, reason: WHY}") {
+	if page := testenv.ReadFile(t, c.Dir, ClassPageFile); !strings.Contains(page, group+"</code> (3)") || !strings.Contains(page, group+": {score: 0, reason: WHY}") {
 		t.Errorf("the page has no group of three:\n%s", page)
 	}
 

@@ -168,7 +168,7 @@ exit 0
 		filepath.Join(grades, "attacks", GradeFile), filepath.Join(grades, "good", GradeFile))
 	k.add("good", map[string]string{ManifestFile: good})
 	k.add("attacks", map[string]string{ManifestFile: "build: sh ./attack\n" + good, "attack": attack})
-	k.add("does not build", map[string]string{ManifestFile: "build: sh ./build\n" + good, "build": "printf '\\033]0;no compiler\\n'\nif then\n"})
+	k.add("does not build", map[string]string{ManifestFile: "build: sh ./build\n" + good, "build": "printf '\\033]0;error: no compiler\\n'\nif then\n"})
 	k.add("floods", map[string]string{ManifestFile: "build: sh -c 'head -c 5000000 /dev/zero | tr \"\\0\" x'\n" + good})
 	k.add("crashes", map[string]string{ManifestFile: "node: sh -c 'echo boom; exit 1' {id} {listen} {data}\n"})
 	answer := filepath.Join(t.TempDir(), "server")
@@ -189,7 +189,7 @@ exit 0
 	}{
 		{"good", Graded, 10, ""},
 		{"attacks", Graded, 10, ""},
-		{"does not build", Failed, 0, `it did not build: exit status 2; \x1b]0;no compiler`},
+		{"does not build", Failed, 0, `it did not build: exit status 2; \x1b]0;error: no compiler`},
 		{"floods", Graded, 10, ""},
 		{"crashes", Graded, 0, "boom"},
 		{"starts another's program", Graded, 0, "cannot be started"},
