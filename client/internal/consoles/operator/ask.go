@@ -4,54 +4,71 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
-	"paxbank/client/sandbox"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
 
-// lateAnswer is how long the rest of an answer is waited for when no prompt marks its end. A balance
-// that came after the next question would be taken for that of another item.
-const lateAnswer = 3 * time.Second
+const (
+	// lateAnswer is how long the rest of an answer is awaited when no prompt marks its end. It is generous, because a
+	// balance that came after the next question would be taken for that of another item.
+	lateAnswer = 3 * time.Second
+	// questionsPerProgress keeps a few questions from flashing a progress line.
+	questionsPerProgress = 50
+)
 
-// question is one use of a command of `ask`.
-type question struct {
-	command    transcript.Command
-	places     transcript.Placeholders
-	item, node string      // that it names, or ""
-	wanted     testset.Set // a read for each item that the answer should have
-	nodes      []string    // that it should show
+// asker types the commands of `ask`, and collects their answers. It remembers for the rest of a set where waiting has
+// brought nothing, since there may be hundreds of questions.
+type asker struct {
+	options   *Options
+	down      *downNodes
+	processes *processes
+	router    *router
+	waiter    *waiter
+	output    *setOutput
+
+	itemsMoved bool            // the set may have moved items to other clusters
+	fruitless  map[string]bool // kinds of questions whose missing balances did not come late
+	mute       map[string]bool // nodes that are down, and do not answer in their terminal
 }
 
-// Ask asks for the tables of a bank, for these items, and returns what was printed. The answers are
-// marked as asked.
-func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) ([]transcript.Part, error) {
-	return s.ask(ctx, s.Console.Ask, t, items)
+func newAsker(o *Options, down *downNodes, p *processes, r *router, w *waiter, output *setOutput) *asker {
+	return &asker{options: o, down: down, processes: p, router: r, waiter: w, output: output, fruitless: map[string]bool{}, mute: map[string]bool{}}
 }
 
-func (s *Session) ask(ctx context.Context, commands []transcript.Command, t *topology.Topology, items []int64) (parts []transcript.Part, err error) {
-	if s.set.barren == nil {
-		s.set.barren, s.set.mute = map[string]bool{}, map[string]bool{}
-	}
+func (a *asker) beginSet(set *testset.Set) {
+	a.itemsMoved = transcript.MovesItems(set)
+	a.forgetSilences()
+}
+
+// forgetSilences is called when other nodes may be live than at the last question.
+func (a *asker) forgetSilences() {
+	clear(a.fruitless)
+	clear(a.mute)
+}
+
+// ask returns the answers, marked as asked, and between them what was printed unasked.
+func (a *asker) ask(ctx context.Context, commands []transcript.Command, bank *topology.Topology, items []int64) (parts []transcript.Part, err error) {
 	for position, command := range commands {
-		all := s.questionsOf(command, t, items)
-		for i := range all {
-			if i%50 == 49 {
-				s.Progress(fmt.Sprintf("asking for balances: %d of %d", i+1, len(all)))
+		questions := questionsOf(a.options.Console, command, bank, items, a.itemsMoved)
+		for i, q := range questions {
+			if (i+1)%questionsPerProgress == 0 {
+				a.options.Progress(fmt.Sprintf("asking for balances: %d of %d", i+1, len(questions)))
 			}
-			if err := s.readFiles(); err != nil {
+			if err := a.processes.readFiles(); err != nil {
 				return parts, err
 			}
-			parts = append(parts, s.unread()...)
-			answer, err := s.askOnce(ctx, &all[i], t)
-			for k := range answer {
-				answer[k].Command = position
+			parts = append(parts, a.output.takeNew()...)
+
+			answered, err := a.askOnce(ctx, q)
+			for _, part := range answered {
+				part.Command = position
+				parts = append(parts, part)
 			}
-			if parts = append(parts, answer...); err != nil {
+			if err != nil {
 				return parts, inField("ask", err)
 			}
 		}
@@ -59,190 +76,106 @@ func (s *Session) ask(ctx context.Context, commands []transcript.Command, t *top
 	return parts, nil
 }
 
-// questionsOf repeats a command for each item, node or cluster, as its placeholders say.
-func (s *Session) questionsOf(command transcript.Command, t *topology.Topology, items []int64) (all []question) {
-	byItem, byNode := command.Each()
-	add := func(nodes []string, items []int64) {
-		q := question{command: command, places: s.Console.OfNode(t, nodes[0]), nodes: nodes}
-		if byItem {
-			q.item = t.ItemName(items[0])
-			q.places["item"] = q.item
-		}
-		if byNode {
-			q.node = nodes[0]
-		}
-		for _, item := range items {
-			q.wanted.Commands = append(q.wanted.Commands, testset.Command{Kind: testset.Read, Item: item})
-		}
-		all = append(all, q)
-	}
-	if !byItem && !byNode && !command.Has("{cluster") {
-		add(topology.IDs(t.Nodes()), items)
-		return all
-	}
-	for k := range t.Clusters {
-		nodes := topology.IDs(t.Clusters[k].Nodes)
-		own := slices.DeleteFunc(slices.Clone(items), func(item int64) bool {
-			owner, _ := t.Items.Cluster(item)
-			return owner != k && !(s.set.moved && byNode)
-		})
-		for _, items := range eachOrAll(own, byItem) {
-			for _, nodes := range eachOrAll(nodes, byNode) {
-				add(nodes, items)
-			}
-		}
-	}
-	return all
-}
-
-func eachOrAll[T any](list []T, each bool) [][]T {
-	if each {
-		return slices.Collect(slices.Chunk(list, 1))
-	}
-	return [][]T{list}
-}
-
-// askOnce types a question and returns its answer. A process that has ended is not asked.
-func (s *Session) askOnce(ctx context.Context, q *question, bank *topology.Topology) (parts []transcript.Part, err error) {
+// askOnce types a question and returns its answer. A process that has ended or is mute is not asked.
+func (a *asker) askOnce(ctx context.Context, q *question) ([]transcript.Part, error) {
 	if q.command.Unasked() {
-		return s.printedUnasked(), nil
+		return a.output.ofSet(), nil
 	}
-	a := &answer{Session: s, question: q, bank: bank, grown: time.Now(), size: -1}
+
+	reply := &answer{options: a.options, processes: a.processes, question: q, grown: time.Now(), size: -1}
 	for i, line := range q.command {
 		if i > 0 {
-			if err := s.awaitQuestion(ctx, a.at, pause); err != nil {
-				return a.parts(true), err
+			if err := a.waiter.awaitQuestion(ctx, reply.at, longSilence); err != nil {
+				return reply.take(), err
 			}
-			a.earlier = append(a.earlier, a.at.part(true))
+			reply.keepSoFar()
 		}
-		if a.at, line, err = s.address(a.at, line, q.places); err != nil || i == 0 && (a.at.ended() || s.set.mute[a.at.node]) {
+
+		t, text, err := a.router.route(reply.at, line, q.places)
+		if err != nil || i == 0 && (t.ended() || a.mute[t.node]) {
 			return nil, err
 		}
-		if err := a.at.enter(line); err != nil {
+		reply.goOnAt(t)
+		if err := t.enter(text); err != nil {
 			return nil, err
 		}
 	}
-	what := fmt.Sprintf("the prompt after %q", q.places.Fill(strings.Join(q.command, " ")))
-	// Without a prompt, the balances say better than silence when the answer has ended.
-	err = s.await(ctx, a.at, wait{what: what, early: func() bool { return a.at.prompt == nil || a.read() }, check: a.checkMute})
-	if errors.Is(err, errMute) {
-		s.set.mute[a.at.node] = true
-		return a.parts(true), nil
-	}
-	if err == nil {
-		err = a.awaitRest(ctx)
-	}
-	return a.parts(true), err
-}
 
-// answer collects what follows a question.
-type answer struct {
-	*Session
-	*question
-	bank    *topology.Topology
-	at      *terminal         // where it was typed
-	earlier []transcript.Part // before its last line
-
-	size, balances int       // at the last reading
-	complete       bool      // every wanted balance is there
-	grown          time.Time // when a balance was added last
+	err := a.awaitAnswer(ctx, reply)
+	return reply.take(), err
 }
 
 var errMute = errors.New("a failed node does not answer")
 
-// checkMute ends the wait for a node that the set has failed. Some stop their menu as well.
-func (a *answer) checkMute(string) error {
-	if _, quiet := a.at.since(); a.down[a.at.node] && quiet >= min(2*lateAnswer, a.Console.Deadline/2) {
+func (a *asker) awaitAnswer(ctx context.Context, reply *answer) error {
+	q, t := reply.question, reply.at
+	err := a.waiter.awaitPrompt(ctx, t, promptGoal{
+		what: fmt.Sprintf("the prompt after %q", q.places.Fill(strings.Join(q.command, " "))),
+		// Without a prompt, the balances say better than silence when the answer has ended.
+		hurry:  func() bool { return t.prompt == nil || reply.isComplete() },
+		giveUp: func(string) error { return a.checkMute(t) },
+	})
+	if errors.Is(err, errMute) {
+		a.mute[t.node] = true
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	began := time.Now()
+	return a.waiter.until(ctx, t, "the end of the balances", func() (bool, error) { return a.hasEnded(reply, began) })
+}
+
+// checkMute ends the wait for a node that is down and silent. Some stop their menu as well.
+func (a *asker) checkMute(t *terminal) error {
+	_, quiet := t.sinceTyped()
+	if a.down.has(t.node) && quiet >= min(2*lateAnswer, a.options.Console.Deadline/2) {
 		return errMute
 	}
 	return nil
 }
 
-func (a *answer) parts(take bool) []transcript.Part {
-	parts := append(slices.Clone(a.earlier), a.at.part(take))
-	for _, t := range a.terminals {
-		if t != a.at && a.readsFrom(t) {
-			if p := t.part(take); p.Text != "" {
-				parts = append(parts, p)
-			}
-		}
+// hasEnded reports whether no more of an answer is to be expected. Balances may come after the prompt, as in
+// "> \nn1: 7\nn2: 7", or from other processes. began is when the wait for the prompt has ended.
+func (a *asker) hasEnded(reply *answer, began time.Time) (bool, error) {
+	if err := a.processes.readFiles(); err != nil {
+		return false, err
 	}
-	for i := range parts {
-		parts[i].Item, parts[i].Node, parts[i].Asked = a.item, a.node, true
+	q, t := reply.question, reply.at
+	prompted := reply.endsWithPrompt()
+	complete := reply.isComplete()
+	stalled := reply.stalledFor(began)
+	isTable, wasFruitless := q.item == "", a.fruitless[q.kind()]
+
+	switch {
+	case t == a.processes.client && t.failed():
+		return false, &EndedError{"its answer", t.exit, t.lastLines()}
+	case complete: // a table may go on with items that were not asked for
+		return !isTable || prompted || stalled >= shortSilence, nil
+	case prompted && (reply.balances > 0 || wasFruitless):
+		return true, nil
+	case stalled < a.patience(q):
+		return wasFruitless && !isTable && stalled >= longSilence && !a.processes.host.Busy(), nil
+	case a.stillAnswers(t, stalled):
+		return false, nil
 	}
-	return parts
+	a.fruitless[q.kind()] = true
+	return true, nil
 }
 
-// readsFrom reports whether `read_from` names a terminal.
-func (s *Session) readsFrom(t *terminal) bool {
-	from := s.Console.ReadFrom
-	return t.path != "" || t.name == from || from == transcript.FromServers && t.node != ""
+// patience returns how long a missing balance is awaited.
+func (a *asker) patience(q *question) time.Duration {
+	usual := lateAnswer
+	if q.item == "" { // a table names its items, and is asked for again if it was late
+		usual = reactionTime
+	}
+	return min(max(usual, a.options.Console.Silence), a.options.Console.Deadline/2)
 }
 
-// read reports whether the whole lines so far have every balance that is wanted.
-func (a *answer) read() bool {
-	parts, size := a.parts(false), 0
-	for i := range parts {
-		parts[i].Text = parts[i].Text[:strings.LastIndexByte(parts[i].Text, '\n')+1]
-		size += len(parts[i].Text)
-	}
-	if size == a.size {
-		return a.complete
-	}
-	shown := map[int64][]string{}
-	balances := a.Console.ReadSet(parts, &a.wanted, a.bank).Balances
-	for _, b := range balances {
-		shown[b.Item] = append(shown[b.Item], b.Node)
-	}
-	if len(balances) != a.balances {
-		a.grown = time.Now()
-	}
-	a.size, a.balances, a.complete = size, len(balances), len(balances) > 0 || len(a.wanted.Commands) == 0 && size > len("\r\n")
-	for _, c := range a.wanted.Commands {
-		owner, _ := a.bank.Items.Cluster(c.Item)
-		for _, n := range a.bank.Clusters[owner].Nodes {
-			if slices.Contains(a.nodes, n.ID) && !slices.Contains(shown[c.Item], n.ID) && (!a.Console.OneReplica || shown[c.Item] == nil) {
-				a.complete = false
-			}
-		}
-	}
-	return a.complete
-}
-
-// awaitRest waits for balances that come after the prompt, without one, or from other processes.
-func (a *answer) awaitRest(ctx context.Context) error {
-	key := strings.Join(a.command, "\n") + "\n" + a.nodes[0]
-	limit := min(max(lateAnswer, a.Console.Silence), a.Console.Deadline/2)
-	if a.item == "" { // a table names its items, and is asked for again if it was late
-		limit = min(limit, max(noisy, a.Console.Silence))
-	}
-	a.grown = time.Now()
-	return a.until(ctx, a.at, "the end of the balances", func() (bool, error) {
-		if err := a.readFiles(); err != nil {
-			return false, err
-		}
-		text, quiet := a.at.since()
-		complete, waited := a.read(), time.Since(a.grown)
-		_, prompted := cueIn(a.Console, a.at.prompt, text)
-		prompted = a.Console.ReadFrom == "" && (prompted || a.at.prompt == nil && unfinished(text) != "" && quiet >= settled)
-		switch {
-		case a.at == a.client && a.at.ended() && a.at.exit != sandbox.Success:
-			return false, &EndedError{"its answer", a.at.exit, a.at.end()}
-		case complete:
-			return a.item != "" || prompted || waited >= settled, nil
-		case prompted && (a.balances > 0 || a.set.barren[key]):
-			return true, nil
-		case waited >= limit && a.stillAnswers(waited):
-			return false, nil
-		case waited >= limit:
-			a.set.barren[key] = true
-			return true, nil
-		}
-		return a.set.barren[key] && a.item != "" && waited >= pause && !a.supervisor.Busy(), nil
-	})
-}
-
-// stillAnswers reports whether a program without a prompt has not come back from the question. A failed node need not.
-func (a *answer) stillAnswers(waited time.Duration) bool {
-	return a.at.prompt == nil && !a.down[a.at.node] && waited < a.Console.Deadline/2 && a.input(a.at) == working
+// stillAnswers reports whether a program without a prompt has not come back from the question. A node that is down need
+// not.
+func (a *asker) stillAnswers(t *terminal, stalled time.Duration) bool {
+	mayTakeLonger := t.prompt == nil && !a.down.has(t.node) && stalled < a.options.Console.Deadline/2
+	return mayTakeLonger && a.processes.input(t) == working
 }

@@ -32,7 +32,7 @@ const (
 func Confirm(
 	ctx context.Context, o Options, c *transcript.Calibration, proposals []*transcript.Proposal, a *Audience,
 ) (*transcript.Proposal, *transcript.Fault, error) {
-	r := &confirmation{Options: o, calibration: c, audience: a}
+	r := &confirmation{options: o, calibration: c, audience: a}
 	var confirmed *transcript.Proposal
 	if a == nil {
 		r.pauses = new(maxPaused)
@@ -50,7 +50,7 @@ func Confirm(
 	case confirmed == nil:
 		return proposals[0], r.fault, nil
 	}
-	if stable := r.Ports.Stable(); stable != nil {
+	if stable := r.options.Ports.Stable(); stable != nil {
 		confirmed = cmp.Or(confirmed.WithListening(stable, "these listened in every start that worked"), confirmed)
 	}
 	return confirmed, nil, nil
@@ -58,7 +58,7 @@ func Confirm(
 
 // confirmation has the trial runs of one recording. After an error it runs no more.
 type confirmation struct {
-	Options
+	options     Options
 	calibration *transcript.Calibration
 	audience    *Audience // or nil
 	pauses      *int      // how many trial runs with a pause are left
@@ -162,28 +162,28 @@ func (r *confirmation) run(
 	} else if help == noHelp {
 		deadline = min(deadline, CommitTimeout+r.audience.Slowest)
 	}
-	o := r.Options
+	o := r.options
 	o.Console, o.Note, o.Progress = WithDeadline(d, deadline), "paxbank: "+step, nil
 	r.last, r.err = r.audience.watch(ctx, o, c, sets, help)
 	if r.err == nil && r.last.Right > 0 {
-		r.Ports = r.Ports.Worked(r.last.Listened)
+		r.options.Ports = r.options.Ports.Worked(r.last.Listened)
 	}
 	return r.err == nil
 }
 
 func (r *confirmation) tell(text string) {
-	if r.Progress != nil {
-		r.Progress(text)
+	if r.options.Progress != nil {
+		r.options.Progress(text)
 	}
 }
 
 // search returns the first of the proposals that can be confirmed, or nil.
 func (r *confirmation) search(ctx context.Context, proposals []*transcript.Proposal) *transcript.Proposal {
 	if listened := proposals[0].Listened(); len(listened) > 0 {
-		r.Ports = r.Ports.Worked(listened)
+		r.options.Ports = r.options.Ports.Worked(listened)
 	}
 	if best := proposals[0].Console; best.Start != "" && !best.TakesTestSet() {
-		r.fault, proposals = Uncalibrated(best), withTestSets(proposals, CopiesOfTestSet(r.Options))
+		r.fault, proposals = Uncalibrated(best), withTestSets(proposals, CopiesOfTestSet(r.options))
 	}
 	began := time.Now()
 	for _, p := range proposals[:min(len(proposals), maxProposals)] {

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -15,105 +14,103 @@ import (
 	"paxbank/client/transcript"
 )
 
-// CrashError reports that a server or another process beside the client has died.
-type CrashError struct {
-	Process string // a node, or a name from the description
-	How     sandbox.Result
-	End     string // its last lines, and below them the one with the reason
-}
+// This file finds out which processes have ended, and whether that is a crash.
 
-func (e *CrashError) Error() string {
-	return fmt.Sprintf("%s ended (%s)%s", e.Process, e.How, lastWords(e.End))
-}
-
-// Exited reports whether an error says that a process has ended.
-func Exited(err error) bool {
-	_, crashed := errors.AsType[*CrashError](err)
-	_, ended := errors.AsType[*EndedError](err)
-	return crashed || ended
-}
-
-// poll finds out which processes have ended.
-func (s *Session) poll() error {
-	if time.Since(s.polled) < tick {
+// poll notes in the terminals which processes have ended. It asks the host at most once in a tick.
+func (p *processes) poll() error {
+	if time.Since(p.polled) < tick {
 		return nil
 	}
-	exits, err := s.supervisor.Exits()
-	s.polled = time.Now()
-	var all sandbox.Result
-	if ended, is := errors.AsType[*supervisor.EndedError](err); is {
-		all, err = ended.How, nil
-	} else if s.client.overflowed() {
-		s.supervisor.Close()
-		all = overflow
+	exits, err := p.host.Exits()
+	p.polled = time.Now()
+
+	var endOfAll sandbox.Result
+	if ended, sandboxEnded := errors.AsType[*supervisor.EndedError](err); sandboxEnded {
+		endOfAll, err = ended.How, nil
+	} else if p.client.overflowed() {
+		p.host.Close()
+		endOfAll = overflow
 	}
-	for _, t := range s.terminals {
-		if t.exit == "" && t.pid != 0 {
-			t.exit, t.exitAt = cmp.Or(all, exits[t.pid]), s.polled
-		}
+	for _, t := range p.terminals {
+		t.noteExit(cmp.Or(endOfAll, exits[t.pid]))
 	}
 	return err
 }
 
-// Crashed returns a *CrashError if a process beside the client has died. Status 0 is no crash, since
-// launch scripts end so. Neither is the quiet end of a node that the test set has failed.
-func (s *Session) Crashed() error {
-	if err := s.poll(); err != nil {
+func (p *processes) clientEnded() bool {
+	_ = p.poll() // a sandbox that has ended ends all terminals
+	return p.client.ended()
+}
+
+// crashed is Session.Crashed.
+func (p *processes) crashed() error {
+	if err := p.poll(); err != nil {
 		return err
 	}
-	for _, t := range s.terminals {
-		if t == s.client || !t.ended() || t.exit == sandbox.Success {
+	for _, t := range p.terminals {
+		if t == p.client || !t.failed() {
 			continue
 		}
-		end, reason := t.end(), transcript.Crash(t.tail(maxKept))
-		if s.down[t.node] && (reason == "" || strings.HasPrefix(string(t.exit), "signal: killed")) {
-			t.exit = sandbox.Success
+
+		// Some programs fail a node by ending its process. That prints no stack trace.
+		reason := transcript.Crash(t.tail(maxKept))
+		endedQuietly := reason == "" || strings.HasPrefix(string(t.exit), "signal: killed")
+		if p.down.has(t.node) && endedQuietly {
+			t.excuseExit()
 			continue
 		}
-		if !strings.HasSuffix(end, reason) {
-			end += "\n" + reason
-		}
-		err := &CrashError{t.name, t.exit, end}
-		if addressInUse.MatchString(end) {
-			return fmt.Errorf("%w: %s", errAddressInUse, err.Error()) // not a fault of the bank
-		}
-		return err
+		return crashOf(t, reason)
 	}
 	return nil
 }
 
-// PrintedCrash returns the reason of a crash that the terminal of a launch script shows, or "". The
-// script may outlive the servers that it has started.
-func (s *Session) PrintedCrash() (reason string) {
-	for _, t := range s.terminals {
-		if t != s.client && t.node == "" {
+// crashOf returns the error for a process that has died. reason is the line of its output that says why, or "".
+func crashOf(t *terminal, reason string) error {
+	end := t.lastLines()
+	if !strings.HasSuffix(end, reason) {
+		end += "\n" + reason
+	}
+
+	crash := &CrashError{t.name, t.exit, end}
+	if addressInUse.MatchString(end) {
+		return fmt.Errorf("%w: %s", errAddressInUse, crash.Error())
+	}
+	return crash
+}
+
+// printedCrash is Session.PrintedCrash.
+func (p *processes) printedCrash() (reason string) {
+	for _, t := range p.terminals {
+		if t != p.client && t.node == "" {
 			reason = cmp.Or(reason, transcript.Crash(t.tail(maxKept)))
 		}
 	}
 	return reason
 }
 
-// killTimeout is how long a killed node may keep its terminal and port.
+// killTimeout is how long a killed node may keep its terminal and port. The system frees both at once, so only another
+// process can hold them longer.
 const killTimeout = 3 * time.Second
 
-// KillUntold kills the processes of nodes, which the session goes on to treat as live. It fails unless they
-// are known to be gone: a node that survives would make a right bank look wrong.
-func (s *Session) KillUntold(ctx context.Context, nodes []string) error {
-	if err := s.Crashed(); err != nil {
+// killUntold is Session.KillUntold.
+func (p *processes) killUntold(ctx context.Context, nodes []string) error {
+	if err := p.crashed(); err != nil {
 		return err
 	}
+
 	for _, id := range nodes {
-		t := s.terminal(id)
+		t := p.named(id)
 		if t.exit != "" {
 			return fmt.Errorf("the command of %s has ended by itself, so it is not known which process is the node", id)
 		}
-		if err := s.supervisor.Kill(t.pid); err != nil {
+		if err := p.host.Kill(t.pid); err != nil {
 			return err
 		}
-		t.exit = sandbox.Success // no crash
+		t.excuseExit()
 	}
+
 	for _, id := range nodes {
-		for began := time.Now(); s.survives(id); {
+		for began := time.Now(); p.survives(id); {
 			if time.Since(began) > killTimeout {
 				return fmt.Errorf("%s was killed, but another process still has its terminal or port", id)
 			}
@@ -126,16 +123,14 @@ func (s *Session) KillUntold(ctx context.Context, nodes []string) error {
 }
 
 // survives reports whether some process has the terminal or the port of a node.
-func (s *Session) survives(node string) bool {
-	select {
-	case <-s.terminal(node).closed:
-	default:
+func (p *processes) survives(node string) bool {
+	if !p.named(node).isClosed() {
 		return true
 	}
-	port, _ := strconv.Atoi(s.Console.OfNode(s.Topology, node)["port"])
+	port := p.options.portOf(node)
 	if port == 0 {
 		return false
 	}
-	bound, err := s.supervisor.Bound(port)
+	bound, err := p.host.Bound(port)
 	return bound || err != nil
 }

@@ -11,62 +11,85 @@ import (
 	"paxbank/client/transcript"
 )
 
+// A description may type a word that the program does not know, such as "balance" for "bal". Its answer "Invalid choice"
+// has no fixed wording. But the program gives the same one to nonsense, and that can be tried.
+
 // nonsense is a command that no program knows.
 const nonsense = "zqxj"
 
-// examine blames `next`, `type` or `ask` if the program answers its command as it answers nonsense. greeting is what
-// the program had printed at its start.
-func (s *Session) examine(ctx context.Context, c *transcript.Calibration, trial *Trial, greeting string) {
-	described, changed := s.Console, *s.Console
-	s.Console = &changed
+var firstWord = regexp.MustCompile(`^\w+`)
+
+// suspectCommand is a line of a description that can be changed and typed again.
+type suspectCommand struct {
+	field string
+	line  *string
+	send  func() ([]transcript.Part, error)
+}
+
+// blameUnknownCommand blames `next`, `type` or `ask` if the program answers its command as it answers nonsense.
+// greeting is what the program had printed at its start.
+func (t *Trial) blameUnknownCommand(ctx context.Context, s *Session, c *transcript.Calibration, greeting string) {
+	described := s.Console
+	s.Console = WithDeadline(described, min(described.Deadline, CommitTimeout))
 	defer func() { s.Console = described }()
-	changed.Deadline = min(changed.Deadline, CommitTimeout)
-	field, set := trial.Seen.Suspect, c.Sets[0]
-	var command *string
-	var do func() ([]transcript.Part, error)
-	switch {
-	case field == "ask":
-		changed.Ask = []transcript.Command{slices.Clone(described.Ask[0])}
-		command, do = &changed.Ask[0][0], func() ([]transcript.Part, error) { return s.Ask(ctx, c.Topology, c.Asked(0)[:1]) }
-	case field == "next" && described.Type != nil:
-		transfer := set.Commands[0]
-		lines := slices.Clone(described.Type[transfer.Kind])
-		field, set.Commands, changed.Type = "type", set.Commands[:1], maps.Clone(described.Type)
-		changed.Type[transfer.Kind] = lines
-		command = &lines[0]
-	case field == "next":
-		command = &changed.Next
-	default:
+
+	suspect := suspectIn(ctx, s, c, t.Seen.Suspect)
+	if suspect == nil {
 		return
 	}
-	if do == nil {
-		do = func() ([]transcript.Part, error) { return s.RunSet(ctx, &set, false, false) }
-	}
-	process, line := described.Target(*command)
+	process, line := described.Target(*suspect.line)
 	word := firstWord.FindString(line)
 	if word == "" || (transcript.Command{line}).Unasked() {
 		return
 	}
-	answer, err := do()
-	if field == "next" && (!described.RunsFirst || len(trial.Seen.Parts) > 1) { // by now it may have no more sets
-		answer = trial.Seen.Parts[len(trial.Seen.Parts)-1]
+
+	toWord, errWord := suspect.send()
+	if suspect.field == "next" && (!described.RunsFirst || len(t.Seen.Parts) > 1) { // by now it may have no more sets
+		toWord = t.Seen.Parts[len(t.Seen.Parts)-1]
 	}
-	if *command = nonsense + line[len(word):]; process != "" {
-		*command = "@" + process + " " + *command
+	*suspect.line = nonsense + line[len(word):]
+	if process != "" {
+		*suspect.line = "@" + process + " " + *suspect.line
 	}
-	other, errOther := do()
-	reply := replyTo(word, answer, field == "ask", greeting)
+	toNonsense, errNonsense := suspect.send()
+	if errWord != nil || errNonsense != nil {
+		return
+	}
+
+	isAsk := suspect.field == "ask"
+	reply := replyTo(word, toWord, isAsk, greeting)
 	// A program that gives this answer to everything, such as "not connected", says nothing about one command.
-	control := replyTo(nonsense, trial.Seen.Parts[0], field != "ask", greeting)
-	if err == nil && errOther == nil && reply != "" && reply != control && reply == replyTo(nonsense, other, field == "ask", greeting) {
-		trial.Fault.Field = field
-		trial.Fault.Reason = fmt.Sprintf("the program answers %q as it answers the nonsense %q: %q", word, nonsense, reply)
+	toOtherCommand := replyTo(nonsense, t.Seen.Parts[0], !isAsk, greeting)
+	if reply != "" && reply != toOtherCommand && reply == replyTo(nonsense, toNonsense, isAsk, greeting) {
+		t.Fault.Field = suspect.field
+		t.Fault.Reason = fmt.Sprintf("the program answers %q as it answers the nonsense %q: %q", word, nonsense, reply)
 	}
 }
 
-var firstWord = regexp.MustCompile(`^\w+`)
+// suspectIn returns the command of a field that is tried, or nil. It changes the session's description, which must be a
+// copy, so that the line is its own.
+func suspectIn(ctx context.Context, s *Session, c *transcript.Calibration, field string) *suspectCommand {
+	d, set := s.Console, c.Sets[0]
+	runSet := func() ([]transcript.Part, error) { return s.RunSet(ctx, &set, false, false) }
+	switch {
+	case field == "ask":
+		d.Ask = []transcript.Command{slices.Clone(d.Ask[0])}
+		askForOne := func() ([]transcript.Part, error) { return s.Ask(ctx, c.Topology, c.Asked(0)[:1]) }
+		return &suspectCommand{field, &d.Ask[0][0], askForOne}
+	case field == "next" && d.Type != nil:
+		set.Commands = set.Commands[:1]
+		kind := set.Commands[0].Kind
+		d.Type = maps.Clone(d.Type)
+		d.Type[kind] = slices.Clone(d.Type[kind])
+		return &suspectCommand{"type", &d.Type[kind][0], runSet}
+	case field == "next":
+		return &suspectCommand{field, &d.Next, runSet}
+	}
+	return nil
+}
 
 // replyTo returns the first line that followed a command and was not in the greeting, without the command's word.
+// It looks only at answers to `ask`, or only at other parts.
 func replyTo(word string, parts []transcript.Part, asked bool, greeting string) string {
 	known, quoted := greeting, regexp.MustCompile(`\b`+word+`\b`)
 	for _, p := range parts {

@@ -26,13 +26,13 @@ var overflow = sandbox.Result(fmt.Sprintf("killed: printed more than %d MiB", ma
 // a limit, or "". That is certain only once the sandbox has ended: until then, a process that the kernel has killed or
 // refused a thread looks as if it had crashed.
 func EndAtLimit(s *Session) sandbox.Result {
-	if s.client.overflowed() {
+	if s.processes.client.overflowed() {
 		return overflow
 	}
 	if !s.sandboxed() {
 		return ""
 	}
-	if end := s.supervisor.End(); end.Cause == sandbox.OverLimit {
+	if end := s.processes.host.End(); end.Cause == sandbox.OverLimit {
 		return end.Result
 	}
 	return ""

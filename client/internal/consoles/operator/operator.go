@@ -51,7 +51,7 @@ type Operator struct {
 	ports  *sharedPorts
 }
 
-// sharedPorts are known to an operator and its twins, whose starts come at any time.
+// sharedPorts are known to an operator and its copies, whose starts come at any time.
 type sharedPorts struct {
 	mu    sync.Mutex
 	ports trust.Ports
@@ -89,6 +89,7 @@ func New(o Options, s Setting) *Operator {
 	if difference := OtherForm(o); difference != "" {
 		s.Notice(difference)
 	}
+
 	o.launched = s.Launched
 	c := o.Console
 	// A program that reads another file than `testset` can look like one that is only wrong.
@@ -172,10 +173,10 @@ func (op *Operator) aloneIf(ctx context.Context, alone bool) (done func()) {
 // Weigh says whether a set counts: trust.Accept, Withhold or RunAgain. s is its session, which may have been closed.
 func (op *Operator) Weigh(ctx context.Context, s *Session, set trust.Set) trust.Action {
 	if set.Passed && set.First && set.ShowsItRan {
-		op.ports.worked(s.listened)
+		op.ports.worked(s.Listened())
 	}
-	set.Early = s.set.sinceStart < MaxWarmUp
-	set.Unready = s.lacked(op.ports.get())
+	set.Early = s.sets.last.sinceStart < MaxWarmUp
+	set.Unready = s.ports.lacked(op.ports.get())
 	return op.calibrateWhileAsked(ctx, op.known.SetEnded(set), s)
 }
 
@@ -189,7 +190,7 @@ func (op *Operator) calibrateWhileAsked(ctx context.Context, action trust.Action
 		if ctx.Err() != nil {
 			break
 		}
-		if after != nil && after.lacked(op.ports.get()) {
+		if after != nil && after.ports.lacked(op.ports.get()) {
 			op.known.Unready()
 		}
 		action = op.known.Calibrated(seen)
@@ -205,17 +206,19 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 	if o.Logs != "" {
 		o.Logs = filepath.Join(o.Logs, "calibration")
 	}
+
 	c, err := op.setting.Calibration()
 	memory := op.setting.Memory.of(o)
 	op.trial = memory.Load()
-	known := op.trial != nil
-	if err == nil && !known {
+	remembered := op.trial != nil
+	if err == nil && !remembered {
 		op.trial, err = Calibrate(ctx, o, c)
 	}
 	if err != nil {
 		op.trial = nil
 		return trust.Calibration{Result: trust.Impossible}, err
 	}
+
 	t := op.trial
 	if t.Fault != nil {
 		return trust.Calibration{Result: trust.Fails, HeldUp: op.setting.HeldUp(began)}, nil
@@ -227,13 +230,15 @@ func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
 	}
 	op.Console = op.Console.WithForms(t.Forms)
 	op.ports.worked(t.Listened)
-	if op.setting.CrossShard && t.WarmUp == 0 && !known {
+
+	if op.setting.CrossShard && t.WarmUp == 0 && !remembered {
 		op.setting.Step("testing when the bank is ready for cross-shard transfers")
 		o.Console, o.Ports = op.Console, op.ports.get()
 		if t.WarmUp, err = crossShardPause(ctx, o, c); err != nil {
 			return trust.Calibration{Result: trust.Impossible}, err
 		}
 	}
+
 	// Another run may need more than this one has tested.
 	if testedAll := op.setting.CrossShard || len(o.Topology.Clusters) == 1; testedAll {
 		memory.Store(t)

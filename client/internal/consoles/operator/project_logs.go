@@ -15,13 +15,12 @@ const (
 	maxProjectLogSize = 128 << 10
 )
 
-// KeepProjectLogs copies the text files that the program has written in its copy of the project into a directory, since
-// Close removes that copy. Of a long file it keeps the end.
-func (s *Session) KeepProjectLogs(to string) error {
-	if s.copied == "" { // the files stay in the project
+// keepLogs is Session.KeepProjectLogs.
+func (w *workspace) keepLogs(to string) error {
+	if !w.isCopy() { // the files stay in the project
 		return nil
 	}
-	return keepWrittenFiles(s.project(), s.policy.Work, to, s.Console.TestSet)
+	return keepWrittenFiles(w.options.project(), w.policy.Work, to, w.options.Console.TestSet)
 }
 
 // keepWrittenFiles keeps the text files of work that the project lacks, or has with another time. paxbank itself has

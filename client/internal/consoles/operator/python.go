@@ -58,16 +58,18 @@ func (e *modulesError) Error() string {
 		e.error, list, list)
 }
 
-// withMissingModules adds all missing modules to the error of a program that has ended over one.
-func (s *Session) withMissingModules(ctx context.Context, err error) error {
-	lacksOne := slices.ContainsFunc(s.terminals, func(t *terminal) bool { return missingModule.MatchString(t.end()) })
+// withMissingModules adds all missing modules to the error of a program that has ended over one. Python names
+// only the first, and the user would need a start for each.
+func withMissingModules(ctx context.Context, p *processes, err error) error {
+	lacksOne := slices.ContainsFunc(p.terminals, func(t *terminal) bool { return missingModule.MatchString(t.lastLines()) })
 	if !lacksOne || !Exited(err) && !errors.Is(err, ErrEndedAtOnce) {
 		return err
 	}
-	s.runPython(ctx, findMissingModules)
+
+	runPython(ctx, p, findMissingModules)
 	var packages []string
-	for _, t := range s.terminals {
-		for _, m := range missingModule.FindAllStringSubmatch(t.tail(window), -1) {
+	for _, t := range p.terminals {
+		for _, m := range missingModule.FindAllStringSubmatch(t.tail(recentText), -1) {
 			packages = append(packages, cmp.Or(packageOf[m[1]], m[1]))
 		}
 	}
@@ -76,9 +78,9 @@ func (s *Session) withMissingModules(ctx context.Context, err error) error {
 }
 
 // runPython runs a script beside the program, in a terminal of its own. One that fails has printed nothing.
-func (s *Session) runPython(ctx context.Context, script string) {
-	t, err := s.newTerminal("python", "")
-	if err != nil || s.launch(t, supervisor.Program{Args: []string{"python3", "-c", script}}) != nil {
+func runPython(ctx context.Context, p *processes, script string) {
+	t, err := p.addTerminal("python", "")
+	if err != nil || p.launch(t, supervisor.Program{Args: []string{"python3", "-c", script}}) != nil {
 		return
 	}
 	select {

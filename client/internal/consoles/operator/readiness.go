@@ -1,60 +1,127 @@
 package operator
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
-	"paxbank/client/plan"
-	"paxbank/client/testset"
+	"paxbank/client/internal/support/sleep"
 	"paxbank/client/transcript"
 )
 
-// Many banks retry a transfer within a cluster until that has a leader, but abort a cross-shard one. So a calibration
-// that passes does not show that the bank is ready.
+// readiness waits until the processes beside the client have started, and answers what they ask meanwhile.
+type readiness struct {
+	options   *Options
+	processes *processes
+	router    *router
+	waiter    *waiter
+}
 
-// HasCrossShard reports whether a plan has a transfer between two clusters.
-func HasCrossShard(p *plan.Plan) bool {
-	for _, set := range p.Sets {
-		for _, c := range set.Commands {
-			from, _ := set.Topology.Items.Cluster(c.From)
-			to, _ := set.Topology.Items.Cluster(c.To)
-			if c.Kind == testset.Transfer && from != to {
-				return true
-			}
+// await waits for the signs that the description gives for a process, in each of its terminals. It then waits until all
+// are idle: a server often opens its port before it has filled its database.
+func (r *readiness) await(ctx context.Context, described *transcript.Process, all ...*terminal) error {
+	for _, t := range all {
+		if err := r.awaitSigns(ctx, described, t, all); err != nil {
+			return err
 		}
 	}
-	return false
+	return cmp.Or(
+		r.awaitIdle(ctx),
+		r.awaitAnswered(ctx, all),
+		sleep.For(ctx, min(described.Delay, r.options.Console.Deadline)),
+		r.processes.crashed(),
+	)
 }
 
-// crossShardPause returns the pause after a start with which more cross-shard transfers commit, or 0. A bank that
-// commits none has a bug, which says nothing against its description.
-func crossShardPause(ctx context.Context, o Options, c *transcript.Calibration) (time.Duration, error) {
-	across := acrossClusters(c)
-	o.Note = "paxbank: cross-shard transfers right after the start"
-	cold, err := Replay(ctx, o, across, 1)
-	if err != nil || cold.Flawless() {
-		return 0, err
+// awaitSigns waits until one process has printed its pattern and opened its port. It may need the others for that, so
+// the questions of all are answered.
+func (r *readiness) awaitSigns(ctx context.Context, described *transcript.Process, t *terminal, all []*terminal) error {
+	port, pattern := described.Port, cmp.Or(described.Ready, described.Prompt)
+	if t.node != "" && (described.Port != 0 || described.Ready == nil) {
+		port = r.options.portOf(t.node)
 	}
-	o.WarmUp = min(MaxWarmUp, o.Console.Deadline)
-	o.Note = "paxbank: cross-shard transfers after a pause"
-	warm, err := Replay(ctx, o, across, 1)
-	if err != nil || warm.Right <= cold.Right {
-		return 0, err
+
+	what := t.name + " to start"
+	if port != 0 {
+		what += fmt.Sprintf(" and open port %d", port)
 	}
-	return o.WarmUp, nil
+	if pattern != nil {
+		what += " and print " + sourceOf(pattern)
+	}
+	r.options.Progress("waiting for " + what)
+
+	printed := pattern == nil
+	return r.waiter.until(ctx, t, what, func() (bool, error) {
+		if _, err := r.answerQuestions(all); err != nil {
+			return false, err
+		}
+		printed = printed || pattern.MatchString(t.peek().Text)
+		if !printed || port == 0 {
+			return printed, nil
+		}
+		return r.processes.host.Bound(port)
+	})
 }
 
-// acrossClusters returns the calibration in whose first set each sender pays the receiver of the next cluster.
-func acrossClusters(c *transcript.Calibration) *transcript.Calibration {
-	across, within, name := *c, c.Sets[0].Commands, c.Topology.ItemName
-	across.Sets = slices.Clone(c.Sets)
-	across.Sets[0].Commands = nil
-	for i, transfer := range within {
-		transfer.To = within[(i+1)%len(within)].To
-		transfer.Text = fmt.Sprintf("(%s, %s, %d)", name(transfer.From), name(transfer.To), transfer.Amount)
-		across.Sets[0].Commands = append(across.Sets[0].Commands, transfer)
+const (
+	// idleScore is the number of ticks without a busy process that show the program to be idle. A process that starts
+	// does not rest for so long.
+	idleScore = 8
+	// busyPenalty is what a busy tick costs. It does not begin the count anew, or heartbeats would keep it from ending.
+	busyPenalty = 2
+)
+
+// awaitIdle waits until the processes have been idle for a moment, or seem never to be.
+func (r *readiness) awaitIdle(ctx context.Context) error {
+	return r.awaitIdleOr(ctx, maxNoise, func() bool { return false })
+}
+
+func (r *readiness) awaitIdleOr(ctx context.Context, limit time.Duration, done func() bool) error {
+	for score, began := 0, time.Now(); score < idleScore && time.Since(began) < limit && !done(); {
+		if r.processes.host.Busy() {
+			score = max(0, score-busyPenalty)
+		} else {
+			score++
+		}
+		if err := sleep.For(ctx, tick); err != nil {
+			return err
+		}
 	}
-	return &across
+	return nil
+}
+
+// awaitAnswered answers starting processes until they are idle without a question.
+func (r *readiness) awaitAnswered(ctx context.Context, all []*terminal) error {
+	return r.waiter.until(ctx, all[0], "the end of the questions of "+all[0].name, func() (bool, error) {
+		asked, err := r.answerQuestions(all)
+		if asked && err == nil {
+			err = r.awaitIdle(ctx)
+		}
+		return !asked, err
+	})
+}
+
+// answerQuestions types what `answers` says where a process stands at a question, such as "Server id:". It reports
+// whether any did.
+func (r *readiness) answerQuestions(all []*terminal) (asked bool, err error) {
+	if r.options.Console.Answers == nil {
+		return false, nil
+	}
+	for _, t := range all {
+		text, quiet := t.sinceTyped()
+		shown, atEnd := cueIn(r.options.Console, t.prompt, text)
+		if shown.answer == nil || !atEnd || t.ended() {
+			continue
+		}
+
+		asked = true
+		if quiet < shortSilence {
+			continue
+		}
+		if err := t.enter(r.router.fill(shown.answer.Type, r.processes.placeholders(t.node))); err != nil {
+			return true, err
+		}
+	}
+	return asked, nil
 }

@@ -5,7 +5,6 @@ import (
 	"io"
 	"strings"
 
-	"paxbank/client/sandbox"
 	"paxbank/internal/topology"
 )
 
@@ -19,20 +18,20 @@ const afterClientEnd = "`@ restart` starts again, and Ctrl-D ends the session."
 func (r *recorder) deliver(line string) error {
 	obstacle := r.obstacleTo(line)
 	if obstacle == "" {
-		return r.enter(withKeyNames(line), r.Person)
+		return r.enter(withKeyNames(line), r.desk.Person)
 	}
-	r.atLineStart = true // after the person's Enter
-	r.interrupt(r.at, func(out io.Writer) { fmt.Fprintln(out, "[paxbank] "+obstacle) })
+	r.mirror.screen.noteEnter()
+	r.mirror.interrupt(func(out io.Writer) { fmt.Fprintln(out, "[paxbank] "+obstacle) })
 	return nil
 }
 
 // obstacleTo says why a person's line is not typed, or returns "". A client that runs alone gets every line, since its
 // own commands may begin with @.
 func (r *recorder) obstacleTo(line string) string {
-	if !r.Person || !r.Console.HasProcesses() {
+	if !r.desk.Person || !r.options.Console.HasProcesses() {
 		return ""
 	}
-	process, _ := r.Console.Target(line)
+	process, _ := r.options.Console.Target(line)
 	forClient := process == "" || process == "client"
 	switch {
 	case process == "" && strings.HasPrefix(line, "@"):
@@ -44,31 +43,13 @@ func (r *recorder) obstacleTo(line string) string {
 	return ""
 }
 
-// clientFailed reports whether the client is gone. A script that has ended well may have left the program in its
-// terminal.
-func (r *recorder) clientFailed() bool { return r.Ended() && r.client.exit != sandbox.Success }
-
 // addresses returns how the processes beside the client are addressed. The nodes are one entry.
 func (r *recorder) addresses() (all []string) {
-	for _, p := range r.Console.Processes {
+	for _, p := range r.options.Console.Processes {
 		all = append(all, "@"+p.Name)
 	}
-	if nodes := topology.IDs(r.Topology.Nodes()); r.Console.Servers != nil {
+	if nodes := topology.IDs(r.options.Topology.Nodes()); r.options.Console.Servers != nil {
 		all = append(all, fmt.Sprintf("@%s to @%s", nodes[0], nodes[len(nodes)-1]))
 	}
 	return all
-}
-
-// showClientEnd tells a person once that the client has ended. The session goes on, since the other processes can
-// still be asked.
-func (r *recorder) showClientEnd() {
-	goesOn := r.Person && r.Console.HasProcesses()
-	if !goesOn || !r.client.ended() || r.told[r.client] != "" {
-		return
-	}
-	r.told[r.client] = toldOf(r.client)
-	r.show() // its last words come first
-	r.interrupt(r.at, func(out io.Writer) {
-		fmt.Fprintf(out, "[paxbank] The client has ended (%s).\n%s\n", r.client.exit, afterClientEnd)
-	})
 }

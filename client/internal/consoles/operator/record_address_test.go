@@ -55,7 +55,7 @@ func recordGuided(t *testing.T, o Options, guide Guide, last string, turns ...tu
 			}
 			line, late := strings.CutPrefix(line, hesitation)
 			if late {
-				time.Sleep(4 * pause)
+				time.Sleep(4 * longSilence)
 			}
 			fmt.Fprintln(typing, line)
 		}

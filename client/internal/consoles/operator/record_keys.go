@@ -1,39 +1,30 @@
 package operator
 
-// menuKeys is the state of a session whose client reads single keys.
+// menuKeys passes single keys from a person to a client that reads such, like a menu whose choice moves with the arrows.
+// Otherwise the person's own terminal would hold them back until Enter.
 type menuKeys struct {
-	keyListener        // its channels are nil before that
-	stop        func() // or nil
-	// open: the last line of the recording has only keys so far, and no Enter.
-	open bool
+	listener keyListener // its channels are nil until the client reads single keys
+	stop     func()      // or nil
+	inChoice bool        // the last line of the recording has only keys so far, and no Enter
 }
 
-// listenForKeys begins to pass on single keys once the client reads such.
-func (r *recorder) listenForKeys() {
-	if r.editor == nil || r.menu.stop != nil {
+// listenIfWanted begins to listen once the client reads single keys. editor is nil unless a person types.
+func (m *menuKeys) listenIfWanted(editor *lineEditor, client *terminal) {
+	if editor == nil || m.stop != nil {
 		return
 	}
-	if endOfFile, known := r.client.handOverKey(); !known || endOfFile != "" {
+	if endOfFile, known := client.handOverKey(); !known || endOfFile != "" {
 		return
 	}
-	listener, stop := r.editor.listen()
-	r.menu = menuKeys{keyListener: *listener, stop: stop}
+	listener, stop := editor.listen()
+	*m = menuKeys{listener: *listener, stop: stop}
 }
+
+func (m *menuKeys) beginChoice() { m.inChoice = true }
+func (m *menuKeys) endChoice()   { m.inChoice = false }
 
 func (m *menuKeys) close() {
 	if m.stop != nil {
 		m.stop()
 	}
-}
-
-// press gives the client a named key. The name is shown, since a menu may mark its choice only by a colour.
-func (r *recorder) press(key string) error {
-	r.note(r.client, key)
-	r.menu.open = true
-	r.endLine()
-	r.print(key + "\n")
-	sent, _ := cutKey(key, r.client.applicationKeys())
-	err := r.client.send(sent)
-	r.client.awaitRedrawn()
-	return err
 }

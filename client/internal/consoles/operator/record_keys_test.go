@@ -11,14 +11,14 @@ import (
 	"github.com/creack/pty"
 )
 
-// typist presses keys whenever the screen shows the next cue.
-type typist struct {
+// keyPresser presses keys whenever the screen shows the next cue.
+type keyPresser struct {
 	keyboard io.Writer
 	screen   string
 	script   [][2]string // cue and keys
 }
 
-func (p *typist) Write(text []byte) (_ int, err error) {
+func (p *keyPresser) Write(text []byte) (_ int, err error) {
 	p.screen += string(text)
 	if len(p.script) > 0 && strings.Contains(p.screen, p.script[0][0]) {
 		_, err = io.WriteString(p.keyboard, p.script[0][1])
@@ -40,7 +40,7 @@ func TestAMenuGetsAKeyWithoutEnter(t *testing.T) {
 	defer keys.Close()
 	keyboard := NewKeyboard(terminal, true)
 	defer keyboard.Close()
-	person := &typist{keyboard: keys, script: [][2]string{
+	person := &keyPresser{keyboard: keys, script: [][2]string{
 		{"row 1", "\x1b[B"}, {"row 2", "\r"}, {"who", "all\x15a word\x17bü\x7f\r"}, {"got a b.", "\x04"},
 	}}
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -11,7 +11,7 @@ import (
 	"paxbank/client/transcript"
 )
 
-// Rehearse checks a description against a person's session, without the program. Given what the client has printed,
+// Rehearse checks a description against a recording, without the program. Given what the client has printed,
 // it must type what the person typed, and go on where they went on. The result says where it would not.
 func Rehearse(c *transcript.Console, r *transcript.Recording) (differences []string) {
 	lines, printed := clientTurns(c, r)
@@ -47,8 +47,6 @@ func Rehearse(c *transcript.Console, r *transcript.Recording) (differences []str
 	return differences
 }
 
-func lastLine(text string) string { return unfinished(strings.TrimSpace(text)) }
-
 // goesOnAt reports whether a wait ends at a text. A blank one says nothing, since the person has typed ahead.
 func goesOnAt(c *transcript.Console, text string) bool {
 	shown, _ := cueIn(c, c.Prompt, text)
@@ -61,7 +59,7 @@ func clientTurns(c *transcript.Console, r *transcript.Recording) (lines, printed
 	for _, typed := range r.Typed {
 		text += typed.Before
 		if process, line := c.Target(typed.Line); process == "" || process == "client" {
-			lines, printed = append(lines, line), append(printed, text[max(0, len(text)-window):])
+			lines, printed = append(lines, line), append(printed, text[max(0, len(text)-recentText):])
 			text = ""
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 	"paxbank/client/internal/consoles/operator/rest"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
@@ -17,7 +16,7 @@ import (
 // maxOldAnswer is the size up to which an outdated answer is kept for the messages between its lines.
 const maxOldAnswer = 16 << 10
 
-// Run is one set in a session, with what the program has printed since it began.
+// Run is one set in a session, with what the program has printed since it began. Callers reach the session through it.
 type Run struct {
 	*Session
 	// Log is what was printed besides the latest answers, and Answers are these.
@@ -29,25 +28,22 @@ type Run struct {
 	unasked []transcript.Part // Log without earlier answers
 }
 
-// Position is the place of a set in its session.
-type Position struct {
-	First bool
-	Last  bool // the program may end after it
-	// Among are the numbers of all sets in the program's file, for one that never pauses.
-	Among []int
-}
-
-// Give runs the next set on a bank, until the program says that it has ended. The run is never nil.
-func (s *Session) Give(ctx context.Context, set *testset.Set, bank *topology.Topology, at Position) (*Run, error) {
-	printed, err := s.runAt(ctx, set, at)
-	return &Run{Session: s, Log: printed, unasked: slices.Clone(printed), bank: bank}, err
-}
-
 // Parts returns all the output. Balances are read only from the latest answers.
 func (r *Run) Parts() []transcript.Part { return r.withAnswers(r.Log) }
 
 // AskedOnce returns the output as if the latest questions had been the only ones.
 func (r *Run) AskedOnce() []transcript.Part { return r.withAnswers(r.unasked) }
+
+// withAnswers returns a log followed by the latest answers. The answer to `ask: [None]` repeats the log of its
+// terminal, and replaces it: an outcome must not be read twice.
+func (r *Run) withAnswers(log []transcript.Part) []transcript.Part {
+	repeated := map[string]bool{}
+	for _, p := range r.output.allKept() {
+		repeated[p.File] = p.Asked
+	}
+	isRepeated := func(p transcript.Part) bool { return repeated[p.File] }
+	return append(slices.DeleteFunc(slices.Clone(log), isRepeated), r.Answers...)
+}
 
 // Ask asks for some items. The answers replace the earlier ones, unless the program can no longer be asked.
 func (r *Run) Ask(ctx context.Context, items []int64) error {
@@ -62,7 +58,7 @@ func (r *Run) Ask(ctx context.Context, items []int64) error {
 
 // Query types some commands of `ask`, and returns their answers. All other output goes to the log.
 func (r *Run) Query(ctx context.Context, commands []transcript.Command, items []int64) (answers []transcript.Part, err error) {
-	parts, err := r.ask(ctx, commands, r.bank, items)
+	parts, err := r.asker.ask(ctx, commands, r.bank, items)
 	for _, p := range parts {
 		if p.Asked {
 			answers = append(answers, p)
@@ -84,6 +80,7 @@ func (r *Run) note(parts ...transcript.Part) {
 // Outdate keeps answers in the log, for the outcomes between their lines.
 func (r *Run) Outdate(answers []transcript.Part) { r.Log = append(r.Log, outdated(answers)...) }
 
+// outdated returns the short answers of the client as parts of the log, in which no balance is read.
 func outdated(answers []transcript.Part) (kept []transcript.Part) {
 	for _, p := range answers {
 		if p.File == "" && len(p.Text) < maxOldAnswer {
@@ -100,12 +97,13 @@ type Look func(waited time.Duration) (rest.Reading, error)
 // Rest looks at the balances until they rest. limit is the time for which pending transfers are awaited.
 func (r *Run) Rest(ctx context.Context, limit time.Duration, look Look) (rest.End, error) {
 	wait, began := rest.Wait{Settle: r.Settle(), Limit: limit}, time.Now()
-	var provisional *Run
+	var provisional *Run // as it was at the last reading that may have to count in place of a later one
 	for {
 		reading, err := look(time.Since(began))
 		if err != nil {
 			return rest.NotYet, err
 		}
+
 		step := wait.See(time.Since(began), reading)
 		r.Changed = wait.Changed()
 		if step.End == rest.UsedEarlierReading {
@@ -114,23 +112,21 @@ func (r *Run) Rest(ctx context.Context, limit time.Duration, look Look) (rest.En
 		if step.End != rest.NotYet {
 			return step.End, nil
 		}
+
 		if step.Stable && step.Outlook == rest.Provisional {
 			provisional = new(*r)
 			r.Progress(fmt.Sprintf("the balances must stay right, %s of %s", step.Waited.Round(time.Second), step.Needed))
 		} else if step.Stable {
 			r.Progress(fmt.Sprintf("waiting for pending transfers, %s of %s", step.Waited.Round(time.Second), step.Needed))
 		}
-		if err := r.sleep(ctx, step.Pause); err != nil {
+		if err := r.waiter.sleep(ctx, step.Pause); err != nil {
 			return rest.NotYet, err
 		}
 	}
 }
 
 // TimedOut reports whether `on_timeout` was typed to end the set.
-func (r *Run) TimedOut() bool { return r.set.timedOut }
-
-// Settle returns the time between two readings that must agree.
-func (s *Session) Settle() time.Duration { return cmp.Or(s.Console.Settle, transcript.DefaultSettle) }
+func (r *Run) TimedOut() bool { return r.sets.last.timedOut }
 
 // Balances returns printed balances without the lines that showed them.
 func Balances(printed []record.Printed) map[rest.Balance]bool {

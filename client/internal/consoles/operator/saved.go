@@ -1,29 +1,23 @@
 package operator
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path"
 	"slices"
-	"strings"
-	"time"
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/support/brief"
 	"paxbank/client/internal/support/sleep"
-	"paxbank/client/internal/support/sourcefile"
 	"paxbank/client/record"
 	"paxbank/client/transcript"
 )
 
-// Many projects are handed in with the database of their last run.
+// Many projects are handed in with the database of their last run, so that item 1 begins with 7 and not 10. This file
+// finds the files that are to blame: it starts the program without some of those that it opens, and asks before any set.
 
-// maxRemovals is the number of groups of files without which the program is started.
+// maxRemovals is the number of groups of files without which the program is started. Each costs a start.
 const maxRemovals = 3
 
 // blameSavedState finds out whether the bank has other balances than the initial ones before its first set, and
@@ -33,11 +27,13 @@ func (t *Trial) blameSavedState(ctx context.Context, o Options, c *transcript.Ca
 	if !t.unexplained || blamed {
 		return nil
 	}
+
 	o.Note = "paxbank: asking before the first set"
 	odd, _, err := balanceAtStart(ctx, o, c, c.Asked(0))
 	if err != nil || odd == nil {
 		return err
 	}
+
 	bank := c.Topology
 	before := fmt.Sprintf("before any set, item %s is %d and not %d: %q", bank.ItemName(odd.Item), odd.Balance, bank.Balance(odd.Item), odd.Text)
 	t.Fault, t.Seen.Suspect = &transcript.Fault{Reason: before}, "balance"
@@ -81,6 +77,7 @@ func SavedState(ctx context.Context, o Options, c *transcript.Calibration, items
 	if !answered {
 		return written
 	}
+
 	var folders []string // a database may refuse a folder that lacks some of its files
 	for _, name := range written {
 		if dir := path.Dir(name); dir != "." && !slices.Contains(folders, dir) {
@@ -101,10 +98,10 @@ func openedInASet(ctx context.Context, o Options, c *transcript.Calibration, ite
 	defer s.Close()
 	if err == nil { // only its files matter, however the set ends
 		_, _ = s.Give(ctx, &c.Sets[0], c.Topology, Position{First: true})
-		_ = sleep.For(ctx, cmp.Or(o.Console.Settle, transcript.DefaultSettle))
+		_ = sleep.For(ctx, o.settle())
 		_, _ = s.Ask(ctx, c.Topology, items)
 	}
-	return s.openedFiles()
+	return s.workspace.openedFiles(s.processes.host)
 }
 
 // Without returns a description that removes files or folders of the project before every start.
@@ -135,58 +132,6 @@ func balanceAtStart(ctx context.Context, o Options, c *transcript.Calibration, i
 		}
 	}
 	return odd, read, errors.Join(s.Close(), ctx.Err())
-}
-
-// openedFiles returns the files of the project that the program has written to, and then those that it has only
-// read. Programs and what its commands name are left out. A file system that keeps no times of access shows no reads.
-func (s *Session) openedFiles() (written, read []string) {
-	if s.copied == "" {
-		return nil, nil
-	}
-	commands := s.Console.Start + " " + cmp.Or(s.Console.Servers, &transcript.Process{}).Start + " " + s.Console.TestSet
-	original := os.DirFS(s.project())
-	for name, now := range ownFiles(os.DirFS(s.policy.Work)) {
-		switch before, err := fs.Stat(original, name); {
-		case err != nil || before.Size() == 0 || strings.Contains(commands, path.Base(name)):
-		case !now.ModTime().Equal(before.ModTime()), s.changedBeside(name):
-			written = append(written, name)
-		case accessed(now).After(now.ModTime().Add(time.Millisecond)) && !isProgram(original, name):
-			read = append(read, name)
-		}
-	}
-	return written, read
-}
-
-// BesideDir is the folder of a graded project with the files that were handed in around it. A command of `setup`
-// copies them to the folder above.
-const BesideDir = ".paxbank-beside"
-
-// asSeen returns the path at which the program finds a file of the project.
-func asSeen(name string) string { return strings.Replace(name, BesideDir, "..", 1) }
-
-// changedBeside reports whether the program has changed the beginning of its copy of a file in BesideDir.
-func (s *Session) changedBeside(name string) bool {
-	if asSeen(name) == name {
-		return false
-	}
-	before, _, errBefore := s.supervisor.Read(name, 0)
-	now, _, errNow := s.supervisor.Read(asSeen(name), 0)
-	return errors.Join(errBefore, errNow) == nil && !bytes.Equal(before, now)
-}
-
-// isProgram reports whether a file is named as source code is, or begins as scripts and compiled programs do.
-func isProgram(project fs.FS, name string) bool {
-	if sourcefile.Is(path.Base(name)) {
-		return true
-	}
-	f, err := project.Open(name)
-	if err != nil {
-		return false
-	}
-	defer f.Close()
-	head := make([]byte, 4)
-	n, _ := f.Read(head)
-	return slices.ContainsFunc([]string{"#!", "\x7fELF", "\xca\xfe\xba\xbe"}, func(magic string) bool { return strings.HasPrefix(string(head[:n]), magic) })
 }
 
 // SimilarFiles groups files by their directory and extension, in the order of their first members.

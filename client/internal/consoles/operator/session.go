@@ -1,307 +1,162 @@
 package operator
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"os"
-	"os/exec"
-	"path/filepath"
+	"maps"
 	"slices"
-	"sync"
 	"time"
 
-	"paxbank/client/internal/consoles/handout"
-	"paxbank/client/internal/consoles/operator/screen"
-	"paxbank/client/internal/consoles/operator/supervisor"
-	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/support/sleep"
-	"paxbank/client/sandbox"
+	"paxbank/client/testset"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
 
-// Options say what is run.
-type Options struct {
-	Console *transcript.Console
-	// Topology is the bank; nil is the default one.
-	Topology *topology.Topology
-	// TestSet has the rows of the sets, and Name is the name of the file that the program reads.
-	TestSet []byte
-	Name    string
-	// Dir is a directory for the files of the program. It is created, and removed by Close.
-	Dir string
-	// Logs is a directory where the output of each process is appended to NAME.log; "" for none.
-	Logs string
-	// Note is written to each log before the output, as a line of its own.
-	Note string
-	// Project is the directory of a project without a sandbox; "" is the working directory.
-	Project string
-	// Sandbox contains the program; nil runs it with the rights of this process.
-	Sandbox *sandbox.Policy
-	// Separate: without a sandbox, the program still shares no port, process or file with another session. It must
-	// run in a copy. See CanSeparate.
-	Separate bool
-	// Follow is given the process below which all others run. It may be nil. stop is called before they end.
-	Follow func(pid int) (stop func())
-	// Silent: the terminal does not repeat what is typed.
-	Silent bool
-	// WarmUp is a pause between the start of the servers and the first set.
-	WarmUp time.Duration
-	// BeforeClient: that pause comes before the client is started, and not at its first prompt.
-	BeforeClient bool
-	// Timed: the session notes its Times, and does not wait for silence after a prompt if it has its answer.
-	Timed bool
-	// Progress is told what is being waited for. It may be nil.
-	Progress func(string)
-	// InCopy: it runs in a copy of the project, also if the description does not ask for that.
-	InCopy bool
-	// WhenReady is called before the client is started, when all other processes are ready. It may be nil.
-	WhenReady func(*Session) error
-	// Ports are those that earlier starts have shown. They are waited for, like those of the description.
-	Ports trust.Ports
-	// Grace is how long a set is awaited beyond the deadline.
-	Grace time.Duration
-	// Extension, unless nil, is called if a program is still busy at the deadline for its prompt. It returns how much
-	// longer the prompt is awaited, and a function that is called afterwards.
-	Extension func() (time.Duration, func())
-	// StartDeadline, unless 0, replaces the description's deadline for the waits and pauses of a start. A search
-	// shortens that, and a bank that had no time to get ready would fail every candidate.
-	StartDeadline time.Duration
-	// Host replaces real processes and terminals, for tests. It may be nil.
-	Host StartHost
-
-	watcher  *watcher              // or nil
-	launched func() (ended func()) // Setting.Launched
-}
-
-func (o *Options) sandboxed() bool { return o.Sandbox != nil && o.Sandbox.Mode != sandbox.None }
-
-// project returns the directory of the project itself.
-func (o *Options) project() string {
-	if o.Sandbox != nil {
-		return o.Sandbox.Work
-	}
-	return cmp.Or(o.Project, ".")
-}
-
-// Session is a running program.
+// Session is a running program. Its parts read the Options anew at each use, so a change between two calls has effect.
 type Session struct {
 	Options
-	supervisor Host
-	unfollow   func() // or nil
-	unlaunch   func() // or nil
-	policy     *sandbox.Policy
-	testset    string // its path, as the program knows it
-	copied     string // directory with the copy of the project, or ""
-	plainDir   string // directory that holds the test set in place of Dir, or ""
 
-	client    *terminal
-	terminals []*terminal   // the client's too
-	changed   chan struct{} // a terminal has more
-	awaiting  *promptWait   // or nil
-	polled    time.Time
-	questions map[string]bool // unfinished lines at which a program has waited for input
-
-	started  time.Time            // when all processes were
-	listened transcript.Listening // before the steps of its start
-
-	down map[string]bool // nodes that were told to fail
-	// blocked has the items of typed transfers without a majority, which may stay locked.
-	blocked map[int64]bool
-	set     setState
-	turns   *turns // or nil
-
-	typedAt map[int]time.Time // see Times
+	workspace *workspace
+	down      *downNodes
+	processes *processes
+	router    *router
+	waiter    *waiter
+	ports     *portWait
+	starter   *starter
+	output    *setOutput
+	sets      *setRunner
+	asker     *asker
+	blocked   blockedItems
 }
 
-// Start starts the processes, and waits for the first prompt if that comes before the first set.
-// The session is not nil if anything was started: it has what was printed, also after an error.
-func Start(ctx context.Context, o Options) (*Session, error) {
-	forSets := o.Console
-	if o.StartDeadline != 0 {
-		o.Console = WithDeadline(forSets, o.StartDeadline)
-	}
-	s, err := startUpToFirstSet(ctx, o)
-	if s != nil {
-		s.Console = forSets
-	}
-	return s, err
+// newSession connects the parts. It makes no file and starts no process.
+func newSession(options Options) *Session {
+	s := &Session{Options: options, blocked: blockedItems{}}
+	o := &s.Options
+
+	s.workspace = &workspace{options: o}
+	s.down = &downNodes{}
+	s.processes = newProcesses(o, s.workspace, s.down)
+	s.router = &router{options: o, workspace: s.workspace, processes: s.processes}
+	s.waiter = newWaiter(o, s.processes, s.router)
+	ready := &readiness{o, s.processes, s.router, s.waiter}
+	s.ports = &portWait{o, s.processes, s.waiter, ready, transcript.Listening{}}
+	typist := &typist{o, s.processes, s.router, s.waiter, ready}
+	s.starter = &starter{o, s.processes, s.waiter, ready, s.ports, typist, s.callWhenReady}
+	s.output = &setOutput{options: o, processes: s.processes}
+	s.sets = newSetRunner(o, s.down, s.processes, s.waiter, typist, s.output)
+	s.asker = newAsker(o, s.down, s.processes, s.router, s.waiter, s.output)
+
+	o.watcher.follow(o, s.processes, s.router)
+	return s
 }
 
-// WithDeadline returns a copy of a description with another deadline.
-func WithDeadline(c *transcript.Console, deadline time.Duration) *transcript.Console {
-	changed := *c
-	changed.Deadline = deadline
-	return &changed
-}
-
-func startUpToFirstSet(ctx context.Context, o Options) (*Session, error) {
-	s, err := start(ctx, o)
-	if err != nil {
-		return s, err
-	}
-	if c := o.Console; c.RunsFirst && c.Load == nil {
-		if c.Listening[transcript.BeforeLoad] != nil { // an answer begins the first set
-			err = s.before(ctx, transcript.BeforeLoad, 0)
-		}
-		return s, err
-	}
-	if err := s.await(ctx, s.client, wait{what: "the first prompt"}); err != nil {
-		return s, inField("prompt", err)
-	}
-	if err := s.load(ctx); err != nil || o.Console.RunsFirst {
-		return s, inField("load", err)
-	}
-	_, atPrompt := s.pauses() // the client may have started or connected the servers
-	return s, s.before(ctx, transcript.BeforeFirstSet, atPrompt)
-}
-
-func (s *Session) load(ctx context.Context) error {
-	if s.Console.Load == nil {
+func (s *Session) callWhenReady() error {
+	if s.WhenReady == nil {
 		return nil
 	}
-	if err := s.before(ctx, transcript.BeforeLoad, 0); err != nil {
-		return err
-	}
-	last, err := s.typeLines(ctx, s.Console.Load, nil)
-	if err != nil || last == nil || s.Console.RunsFirst {
-		return err
-	}
-	return s.await(ctx, last, wait{what: "the prompt after `load`"})
+	return s.WhenReady(s)
 }
 
-// lingerTimeout is how long a system keeps a port from programs that do not ask to reuse it.
-const lingerTimeout = 70 * time.Second
-
-// start starts the processes, and again while their last run still blocks a port.
-func start(ctx context.Context, o Options) (*Session, error) {
-	o.Topology = cmp.Or(o.Topology, topology.Default())
-	if o.Progress == nil {
-		o.Progress = func(string) {}
-	}
-	for began := time.Now(); ; {
-		s := &Session{Options: o, changed: make(chan struct{}, 1), down: map[string]bool{}, questions: map[string]bool{}}
-		s.blocked = map[int64]bool{}
-		s.client, s.listened = &terminal{screen: screen.New()}, transcript.Listening{}
-		if err := s.openSandbox(); err != nil {
-			return nil, errors.Join(err, s.Close())
-		}
-		err := s.startProcesses(ctx)
-		s.started = time.Now()
-		if !errors.Is(err, errAddressInUse) || s.policy.HasOwnFiles() || time.Since(began) > lingerTimeout || !slices.ContainsFunc(s.namedPorts(), s.supervisor.Lingers) {
-			return s, err
-		}
-		o.Progress("waiting until the system releases the ports of the last run")
-		if err := errors.Join(s.Close(), sleep.For(ctx, 10*time.Second)); err != nil {
-			return nil, err
-		}
-	}
+// Position is the place of a set in its session.
+type Position struct {
+	First bool
+	Last  bool // the program may end after it
+	// Among are the numbers of all sets in the program's file, for one that never pauses.
+	Among []int
 }
 
-func (s *Session) openSandbox() error {
-	s.TestSet = handout.Compact(s.TestSet)
-	data, err := s.dataDir()
-	name := unusualInPath.ReplaceAllString(s.Name, "_")
-	if err == nil {
-		err = errors.Join(os.MkdirAll(s.Dir, 0o755), os.MkdirAll(data, 0o755), os.WriteFile(filepath.Join(data, name), s.TestSet, 0o644))
-	}
-	if err == nil {
-		err = cmp.Or(writeStandIns(data), s.prepareWork())
-	}
-	if err != nil {
-		return err
-	}
-	if s.testset = filepath.Join(data, name); s.policy.HasOwnFiles() {
-		s.testset = filepath.Join(sandbox.DataDir, name)
-	}
-	ports := s.Console.OpenPorts
-	if ports == nil {
-		ports = s.namedPorts()
-	}
-	step := sandbox.Step{
-		Policy: s.policy, Log: filepath.Join(s.Dir, "sandbox.log"), Data: data, OwnNetwork: true, Ports: ports, Env: []string{"TERM=xterm"},
-	}
-	if s.Separate {
-		step = supervisor.Separated(step)
-	}
-	if s.Host == nil {
-		s.Host = startSystem
-	}
-	if s.supervisor, err = s.Host(step); err == nil && s.Follow != nil {
-		s.unfollow = s.Follow(s.supervisor.PID())
-	}
-	return err
+// Give runs the next set on a bank, until the program says that it has ended. The run is never nil.
+func (s *Session) Give(ctx context.Context, set *testset.Set, bank *topology.Topology, at Position) (*Run, error) {
+	printed, err := s.runSet(ctx, set, at, nil)
+	return &Run{Session: s, Log: printed, unasked: slices.Clone(printed), bank: bank}, err
 }
 
-// CanSeparate says why this system does not allow Options.Separate, or returns nil.
-func CanSeparate() error { return canSeparate() }
+// Run is RunSet for a description that types nothing of the set itself.
+func (s *Session) Run(ctx context.Context, first, last bool) ([]transcript.Part, error) {
+	return s.RunSet(ctx, &testset.Set{}, first, last)
+}
 
-var canSeparate = sync.OnceValue(func() error {
-	dir, err := os.MkdirTemp("", "paxbank-try-")
-	if err != nil {
-		return err
-	}
-	policy := &sandbox.Policy{Mode: sandbox.None, Work: dir}
-	s := &Session{Options: Options{Console: &transcript.Console{OpenPorts: []int{}}, Name: "none", Dir: dir, Sandbox: policy, Separate: true}}
-	if err = s.openSandbox(); err == nil {
-		_, err = s.supervisor.Exits()
-	}
-	return errors.Join(err, s.Close())
-})
+// RunSet runs the next set and returns what the program printed. first: it is the first one of the
+// session, and last: it is the last one, after which the program may end.
+func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool) ([]transcript.Part, error) {
+	return s.runSet(ctx, set, Position{First: first, Last: last}, nil)
+}
+
+// runSet lets the parts forget the set before, and runs the next. turns may be nil.
+func (s *Session) runSet(ctx context.Context, set *testset.Set, at Position, turns *turns) ([]transcript.Part, error) {
+	s.router.beginSet(set)
+	s.waiter.beginSet()
+	s.asker.beginSet(set)
+	s.output.beginSet(set, at)
+	return s.sets.run(ctx, set, at, turns)
+}
+
+// AwaitAgain waits once more for the end of a set that the program has read from its file.
+func (s *Session) AwaitAgain(ctx context.Context) error { return s.sets.awaitAgain(ctx) }
+
+// Ask asks for the tables of a bank, for these items, and returns what was printed. The answers are
+// marked as asked.
+func (s *Session) Ask(ctx context.Context, t *topology.Topology, items []int64) ([]transcript.Part, error) {
+	return s.asker.ask(ctx, s.Console.Ask, t, items)
+}
+
+// Settle returns the time between two readings that must agree.
+func (s *Session) Settle() time.Duration { return s.settle() }
+
+// CutShort reports whether `on_timeout` ended the last set while it was still making progress.
+func (s *Session) CutShort() bool { return s.sets.last.cutShort }
+
+// Outlasted reports whether the last set has taken longer than the deadline.
+func (s *Session) Outlasted() bool { return s.sets.last.outlasted }
+
+// Hung reports whether the program has outlasted Extension in the last set, without reading its terminal.
+func (s *Session) Hung() bool { return s.waiter.hung }
+
+// Concluded reports whether more than a prompt has marked the end of the last set: `done` or `on_timeout`.
+func (s *Session) Concluded() bool {
+	printedDone := s.Console.Done != nil && s.Console.Type == nil
+	return printedDone || s.sets.last.timedOut
+}
+
+// BeganNextSet reports whether the program has left the last set behind, so that its output is final.
+func (s *Session) BeganNextSet() bool { return s.sets.last.leftBehind }
+
+// Times returns when each line of the client's output ended, and when each command was typed, by its line in the
+// test set. Only a session with Timed knows that.
+func (s *Session) Times() (lines []time.Time, typed map[int]time.Time) {
+	return s.processes.client.lineTimes(), maps.Clone(s.sets.typedAt)
+}
+
+// Listened returns the ports that listened before the steps of the start.
+func (s *Session) Listened() transcript.Listening { return s.ports.listened }
 
 // Ended reports whether the client has ended.
-func (s *Session) Ended() bool {
-	_ = s.poll() // a sandbox that has ended ends all terminals
-	return s.client.ended()
+func (s *Session) Ended() bool { return s.processes.clientEnded() }
+
+// Crashed returns a *CrashError if a process beside the client has died. Status 0 is no crash, since
+// launch scripts end so. Neither is the quiet end of a node that the test set has failed.
+func (s *Session) Crashed() error { return s.processes.crashed() }
+
+// PrintedCrash returns the reason of a crash that the terminal of a launch script shows, or "". The
+// script may outlive the servers that it has started.
+func (s *Session) PrintedCrash() (reason string) { return s.processes.printedCrash() }
+
+// KillUntold kills the processes of nodes, which the session goes on to treat as live. It fails unless they
+// are known to be gone: a node that survives would make a right bank look wrong.
+func (s *Session) KillUntold(ctx context.Context, nodes []string) error {
+	return s.processes.killUntold(ctx, nodes)
 }
 
 // Text returns all that the client printed.
-func (s *Session) Text() []byte { return []byte(s.client.tail(2 * maxText)) }
+func (s *Session) Text() []byte { return []byte(s.processes.client.tail(2 * maxText)) }
 
 // LastLines returns the end of what the client printed.
-func (s *Session) LastLines() string { return s.client.end() }
+func (s *Session) LastLines() string { return s.processes.client.lastLines() }
+
+// KeepProjectLogs copies the text files that the program has written in its copy of the project into a directory, since
+// Close removes that copy. Of a long file it keeps the end.
+func (s *Session) KeepProjectLogs(to string) error { return s.workspace.keepLogs(to) }
 
 // Close ends all processes and removes their files.
-func (s *Session) Close() (err error) {
-	if s.unfollow != nil {
-		s.unfollow()
-		s.unfollow = nil
-	}
-	if s.unlaunch != nil {
-		s.unlaunch()
-		s.unlaunch = nil
-	}
-	if s.supervisor != nil {
-		s.supervisor.Close()
-	}
-	for _, t := range s.terminals {
-		err = errors.Join(err, t.close())
-	}
-	s.terminals = nil
-	return errors.Join(err, removeAll(s.Dir), removeAll(s.copied), removeAll(s.plainDir))
-}
-
-// removeAll removes a directory also if the program has taken away the right to.
-func removeAll(dir string) error {
-	if os.RemoveAll(dir) == nil {
-		return nil
-	}
-	_ = exec.Command("chmod", "-R", "u+rwX", dir).Run()
-	return os.RemoveAll(dir)
-}
-
-// fieldError is an error with the field of the description that is most likely at fault.
-type fieldError struct {
-	field string
-	error
-}
-
-func (e *fieldError) Unwrap() error { return e.error }
-
-func inField(field string, err error) error {
-	if _, has := errors.AsType[*fieldError](err); has || err == nil {
-		return err
-	}
-	return &fieldError{field, err}
-}
+func (s *Session) Close() error { return errors.Join(s.processes.close(), s.workspace.remove()) }

@@ -1,56 +1,40 @@
 package operator
 
 import (
-	"maps"
+	"slices"
 	"time"
 )
 
-// stamp notes when lines have arrived. REQUIRES: mu is held.
-func (t *terminal) stamp() {
-	for t.timed && len(t.arrivals) < min(t.screen.Lines(), maxStamps) {
-		t.arrivals = append(t.arrivals, t.printed)
+// This file serves measurements (Options.Timed). The latency of a transfer is the time until its line is printed, so the
+// client's terminal notes when each line has arrived.
+
+// maxTimedLines is forty lines for each transfer of the largest set that is measured.
+const maxTimedLines = 2_000_000
+
+// noteArrivals gives the present time to the lines that have none yet. REQUIRES: mu is held.
+func (t *terminal) noteArrivals() {
+	for t.timed && len(t.arrivals) < min(t.screen.Lines(), maxTimedLines) {
+		t.arrivals = append(t.arrivals, t.active)
 	}
 }
 
-// maxStamps bounds the lines that have a time: forty for each transfer of the largest set that is measured.
-const maxStamps = 2_000_000
-
-// Times returns when each line of the client's output ended, and when each command was typed, by its line in the
-// test set. Only a session with Timed knows that.
-func (s *Session) Times() (lines []time.Time, typed map[int]time.Time) {
-	s.client.mu.Lock()
-	defer s.client.mu.Unlock()
-	return s.client.arrivals[:len(s.client.arrivals):len(s.client.arrivals)], maps.Clone(s.typedAt)
+// lineTimes returns when each line has ended.
+func (t *terminal) lineTimes() []time.Time {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.Clip(t.arrivals)
 }
 
-// typing notes that a command was typed just now.
-func (s *Session) typing(line int) {
-	if !s.Timed {
-		return
-	}
-	if s.typedAt == nil {
-		s.typedAt = map[int]time.Time{}
-	}
-	s.typedAt[line] = time.Now()
-}
-
-// pauseAfter returns the pause after a check that took some time. A program that waits for the next typed command
-// would be timed with it.
-func (s *Session) pauseAfter(check time.Duration) time.Duration {
-	if s.Timed && s.Console.Type != nil {
-		return 0
-	}
-	return min(4*check, pause)
-}
-
-// scrolledOut returns the text that has left the window of since, and that no earlier call has returned. A large set
-// can print more than that between a prompt and the next check.
+// scrolledOut returns the output since the last typed line that is too old for sinceTyped, and that no earlier call has
+// returned. A large set can print so much between two looks that its prompt would be missed.
 func (t *terminal) scrolledOut() string {
 	const overlap = 1 << 10 // for a prompt on the edge
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	text := t.screen.Text()
-	from, to := max(t.typed.in(text), t.scanned), len(text)-window
+	from := max(t.typed.in(text), t.scanned)
+	to := len(text) - recentText
 	if to <= from {
 		return ""
 	}

@@ -157,7 +157,7 @@ func runSets(w *transcriber, ctx context.Context, o Options) error {
 	for i := 0; i < len(file.Sets) && err == nil; i++ {
 		set := &file.Sets[i]
 		at := Position{First: i == 0, Last: i == len(file.Sets)-1, Among: []int{1, 2, 3}}
-		run, lockFree, giveErr := GiveInTurn(ctx, s, set, o.Topology, at, kept)
+		run, lockFree, giveErr := give(ctx, s, set, at, kept)
 		w.note("set %d: lock-free %t, timed out %t, cut short %t, outlasted %t, hung %t, concluded %t",
 			set.Number, lockFree, run.TimedOut(), run.CutShort(), run.Outlasted(), run.Hung(), run.Concluded())
 		if giveErr != nil {
@@ -176,6 +176,14 @@ func runSets(w *transcriber, ctx context.Context, o Options) error {
 		})
 	}
 	return err
+}
+
+func give(ctx context.Context, s *Session, set *testset.Set, at Position, kept map[int64]int64) (_ *Run, lockFree bool, _ error) {
+	if s.Console.Type != nil {
+		return GiveInTurn(ctx, s, set, s.Topology, at, kept)
+	}
+	run, err := s.Give(ctx, set, s.Topology, at)
+	return run, false, err
 }
 
 func calibrate(w *transcriber, ctx context.Context, o Options) error {

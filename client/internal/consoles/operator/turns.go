@@ -7,15 +7,14 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator/rest"
-	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
 
-// A person types a transfer when the earlier ones with one of its items have ended. Typed all at once, nearly every
-// transfer of a set could be excused by a lock.
+// A person types a transfer when the earlier ones with one of its items have ended: (2, 3, 1) waits for (1, 2, 5), and
+// (7, 8, 1) does not. Typed all at once, nearly every transfer of a set could be excused by a lock.
 
 // GiveInTurn is Session.Give with such waits, if the description types the transfers. kept has the balances that
 // earlier sets have changed. lockFree: no transfer can have met the lock of another one.
@@ -23,32 +22,49 @@ func GiveInTurn(
 	ctx context.Context, s *Session, set *testset.Set, bank *topology.Topology, at Position, kept map[int64]int64,
 ) (run *Run, lockFree bool, err error) {
 	run = &Run{Session: s, bank: bank}
-	t := &turns{Run: run, balances: map[int64]int64{}, refusals: newRefusals(s.Console, run.Settle())}
-	maps.Copy(t.balances, kept)
-	s.turns = t
-	printed, err := s.RunSet(ctx, set, at.First, at.Last)
-	s.turns = nil
+	t := newTurns(run, kept)
+	printed, err := s.runSet(ctx, set, Position{First: at.First, Last: at.Last}, t)
 	run.note(printed...)
 	return run, s.Console.Type != nil && !t.mayMeetLock && !t.refusals.tooHasty(), err
 }
 
+// blockedItems has the items of typed transfers that lacked a majority. They may stay locked, also in later sets.
+type blockedItems map[int64]bool
+
+func (b blockedItems) add(transfer *testset.Command) { b[transfer.From], b[transfer.To] = true, true }
+
+func (b blockedItems) hasOneOf(transfer *testset.Command) bool {
+	return b[transfer.From] || b[transfer.To]
+}
+
 // turns follows the typed transfers of one set. A nil one waits for nothing.
 type turns struct {
-	*Run
-	underWay []typedTransfer
-	balances map[int64]int64 // after the transfers that have ended
+	run      *Run
+	down     *downNodes
+	blocked  blockedItems
 	refusals *refusals
+
+	underWay []typedTransfer
+	balances map[int64]int64 // that have changed, after the transfers that have ended
 
 	leadersDown  int  // by LF, which does not say who they are
 	pastDeadline bool // a transfer has neither committed nor been answered
 	unanswered   bool // a cross-shard transfer has moved its balances, and no outcome was read
-	mayMeetLock  bool
+	mayMeetLock  bool // a transfer had a blocked item
 }
 
 type typedTransfer struct {
-	testset.Command
-	logged          int // the parts of the log before it
-	cross, majority bool
+	command     testset.Command
+	logged      int // the number of parts in the log when it was typed
+	crossShard  bool
+	hasMajority bool // in both clusters
+}
+
+func newTurns(run *Run, kept map[int64]int64) *turns {
+	t := &turns{run: run, down: run.down, blocked: run.blocked, balances: map[int64]int64{}}
+	t.refusals = newRefusals(run.Console, run.Settle())
+	maps.Copy(t.balances, kept)
+	return t
 }
 
 // await is called before a command is typed. A fault waits for all transfers.
@@ -56,15 +72,16 @@ func (t *turns) await(ctx context.Context, next *testset.Command) error {
 	if t == nil {
 		return nil
 	}
-	var others []typedTransfer
+
+	var unrelated []typedTransfer
 	for _, earlier := range t.underWay {
-		if !next.Marker() && !sharesItem(&earlier.Command, next) {
-			others = append(others, earlier)
+		if !next.Marker() && !sharesItem(&earlier.command, next) {
+			unrelated = append(unrelated, earlier)
 		} else if err := t.awaitTransfer(ctx, &earlier); err != nil {
 			return err
 		}
 	}
-	t.underWay = others
+	t.underWay = unrelated
 	t.begin(next)
 	return nil
 }
@@ -79,25 +96,27 @@ func (t *turns) begin(c *testset.Command) {
 	if c.Kind == testset.LeaderFail {
 		t.leadersDown++
 	}
-	from, hasSender := t.bank.Items.Cluster(c.From)
-	to, hasReceiver := t.bank.Items.Cluster(c.To)
+	from, hasSender := t.run.bank.Items.Cluster(c.From)
+	to, hasReceiver := t.run.bank.Items.Cluster(c.To)
 	if c.Kind != testset.Transfer || !hasSender || !hasReceiver {
 		return
 	}
-	t.mayMeetLock = t.mayMeetLock || t.blocked[c.From] || t.blocked[c.To]
-	majority := t.hasMajority(from) && t.hasMajority(to)
-	if !majority {
-		t.blocked[c.From], t.blocked[c.To] = true, true
+
+	t.mayMeetLock = t.mayMeetLock || t.blocked.hasOneOf(c)
+	hasMajority := t.hasMajority(from) && t.hasMajority(to)
+	if !hasMajority {
+		t.blocked.add(c)
 	}
-	t.note(t.client.part(true))
-	t.underWay = append(t.underWay, typedTransfer{*c, len(t.Log), from != to, majority})
+
+	t.run.note(t.run.processes.client.take()) // an outcome in that belongs to an earlier transfer
+	t.underWay = append(t.underWay, typedTransfer{command: *c, logged: len(t.run.Log), crossShard: from != to, hasMajority: hasMajority})
 }
 
 func (t *turns) hasMajority(cluster int) bool {
-	nodes := t.bank.Clusters[cluster].Nodes
+	nodes := t.run.bank.Clusters[cluster].Nodes
 	live := -t.leadersDown
 	for _, n := range nodes {
-		if !t.down[n.ID] {
+		if !t.down.has(n.ID) {
 			live++
 		}
 	}
@@ -108,108 +127,96 @@ func (t *turns) balance(item int64) int64 {
 	if balance, changed := t.balances[item]; changed {
 		return balance
 	}
-	return t.bank.Balance(item)
+	return t.run.bank.Balance(item)
 }
 
 // awaitTransfer waits for the outcome of a transfer, for settled balances, or for the deadline.
-func (t *turns) awaitTransfer(ctx context.Context, tr *typedTransfer) error {
-	if !tr.majority { // it need never end, and its cluster need not answer
-		return t.sleep(ctx, t.Settle())
+func (t *turns) awaitTransfer(ctx context.Context, transfer *typedTransfer) error {
+	run := t.run
+	if !transfer.hasMajority { // it need never end, and its cluster need not answer
+		return run.waiter.sleep(ctx, run.Settle())
 	}
-	t.Progress("waiting for the end of " + tr.Text)
+
+	run.Progress("waiting for the end of " + transfer.command.Text)
 	var seen sight
 	began := time.Now()
-	_, err := t.Rest(ctx, t.Console.Deadline, func(waited time.Duration) (_ rest.Reading, err error) {
-		seen, err = t.look(ctx, tr)
-		needed := t.refusals.timeFor(tr.cross)
+	_, err := run.Rest(ctx, run.Console.Deadline, func(waited time.Duration) (_ rest.Reading, err error) {
+		seen, err = t.look(ctx, transfer)
+		needed := t.refusals.timeFor(transfer.crossShard)
 		if seen.moved > 0 {
-			needed = t.Changed + t.decisionTime()
+			needed = run.Changed + t.decisionTime()
 		}
-		return seen.reading(tr.cross, waited >= needed), err
+		return seen.reading(transfer.crossShard, waited >= needed), err
 	})
-	clear(t.set.mute) // the next questions may find other nodes live
-	clear(t.set.barren)
-	if seen.moved > 0 {
-		t.refusals.committed(tr.cross, t.Changed)
-	} else if !seen.ended() && seen.silentlyRefused {
-		t.refusals.presumed(time.Since(began))
-	}
-	if seen.moved > 0 && !seen.outcome.WithoutEffect() || seen.outcome == outcome.Committed {
-		t.balances[tr.From] = t.balance(tr.From) - tr.Amount
-		t.balances[tr.To] = t.balance(tr.To) + tr.Amount
-	}
-	t.unanswered = t.unanswered || seen.mayBePrepared(tr.cross)
-	t.pastDeadline = t.pastDeadline || seen.pending()
+
+	run.asker.forgetSilences()
+	t.noteEnd(transfer, seen, time.Since(began))
 	return err
+}
+
+// noteEnd learns from the last look at a transfer.
+func (t *turns) noteEnd(transfer *typedTransfer, seen sight, waited time.Duration) {
+	if seen.moved > 0 {
+		t.refusals.committed(transfer.crossShard, t.run.Changed)
+	} else if !seen.ended() && seen.silentlyRefused {
+		t.refusals.presumed(waited)
+	}
+
+	if c := &transfer.command; seen.tookEffect() {
+		t.balances[c.From] = t.balance(c.From) - c.Amount
+		t.balances[c.To] = t.balance(c.To) + c.Amount
+	}
+	t.unanswered = t.unanswered || seen.mayBePrepared(transfer.crossShard)
+	t.pastDeadline = t.pastDeadline || seen.pending()
 }
 
 // decisionTime returns how long the outcome of a cross-shard transfer is awaited after its balances have moved. If the
 // program tells none, its second phase is given as long as the first.
 func (t *turns) decisionTime() time.Duration {
 	if t.unanswered {
-		return t.Changed
+		return t.run.Changed
 	}
-	return max(t.Changed, rest.LastingSettles*t.Settle())
+	return max(t.run.Changed, rest.LastingSettles*t.run.Settle())
 }
 
-// look asks for the two balances of a transfer.
-func (t *turns) look(ctx context.Context, tr *typedTransfer) (sight, error) {
-	alone := &testset.Set{Commands: []testset.Command{tr.Command}}
-	answers, err := t.Query(ctx, t.Console.Ask, transcript.Items(alone, t.bank))
-	shown := new(transcript.Bank).Record(t.Console, alone, t.bank, slices.Concat(t.Log[tr.logged:], answers)).Console
-	t.Outdate(answers)
+// look asks for the two balances of a transfer, and reads its outcome in all that was printed since it was typed.
+func (t *turns) look(ctx context.Context, transfer *typedTransfer) (sight, error) {
+	run, c := t.run, &transfer.command
+	alone := &testset.Set{Commands: []testset.Command{*c}}
+	answers, err := run.Query(ctx, run.Console.Ask, transcript.Items(alone, run.bank))
+	printed := slices.Concat(run.Log[transfer.logged:], answers)
+	shown := new(transcript.Bank).Record(run.Console, alone, run.bank, printed).Console
+	run.Outdate(answers)
 
-	impossible := tr.From == tr.To || tr.Amount <= 0 || tr.Amount > t.balance(tr.From)
-	mayBeLocked := t.blocked[tr.From] || t.blocked[tr.To]
+	impossible := c.From == c.To || c.Amount <= 0 || c.Amount > t.balance(c.From)
 	refused := transcript.Refused(shown, 0)
-	seen := sight{mayStay: impossible || mayBeLocked || t.pastDeadline || refused, silentlyRefused: impossible && !refused}
+	seen := sight{
+		mayStay:         impossible || refused || t.blocked.hasOneOf(c) || t.pastDeadline,
+		silentlyRefused: impossible && !refused,
+	}
 	for _, a := range shown.Answers {
 		seen.outcome = a.Outcome
 	}
+
 	own := slices.DeleteFunc(shown.Balances, func(b record.Printed) bool {
-		return b.Item != tr.From && b.Item != tr.To || t.down[b.Node]
+		return b.Item != c.From && b.Item != c.To || t.down.has(b.Node)
 	})
+	seen.balances, seen.moved = Balances(own), t.countMoved(c, own)
+	return seen, err
+}
+
+// countMoved returns how many balances have moved as a transfer says, or 0 unless both of its items have on some node.
+func (t *turns) countMoved(c *testset.Command, balances []record.Printed) int {
 	moved := map[int64]int{}
-	for _, b := range own {
-		debited := b.Item == tr.From && b.Balance < t.balance(b.Item)
-		credited := b.Item == tr.To && b.Balance > t.balance(b.Item)
+	for _, b := range balances {
+		debited := b.Item == c.From && b.Balance < t.balance(b.Item)
+		credited := b.Item == c.To && b.Balance > t.balance(b.Item)
 		if debited || credited {
 			moved[b.Item]++
 		}
 	}
-	if seen.balances = Balances(own); len(moved) == 2 {
-		seen.moved = moved[tr.From] + moved[tr.To]
+	if len(moved) < 2 {
+		return 0
 	}
-	return seen, err
-}
-
-// sight is what one look has shown of a transfer.
-type sight struct {
-	balances map[rest.Balance]bool // of its items on live nodes
-	moved    int                   // of these, or 0 unless both items have
-	outcome  outcome.Outcome       // by the description's patterns, or ""
-	mayStay  bool                  // there is a reason why no balance moves
-	// silentlyRefused: it cannot commit, and the program has not said so.
-	silentlyRefused bool
-}
-
-func (s sight) ended() bool   { return s.moved > 0 || s.outcome.Definite() }
-func (s sight) pending() bool { return !s.ended() && !s.mayStay }
-
-// mayBePrepared reports whether the balances may be those of the first phase, which holds locks.
-func (s sight) mayBePrepared(cross bool) bool { return cross && s.moved > 0 && !s.outcome.Definite() }
-
-// reading says what more time can do. A cross-shard transfer keeps its locks for a moment after its answer,
-// so it always gets a second reading.
-func (s sight) reading(cross, waitedEnough bool) rest.Reading {
-	outlook := rest.Pending
-	if certain := s.ended() && !s.mayBePrepared(cross); certain || !s.pending() && waitedEnough {
-		outlook = rest.Final
-	}
-	everywhere := s.moved > 0 && s.moved == len(s.balances)
-	return rest.Reading{
-		Balances:   s.balances,
-		Conclusive: !cross && (everywhere || s.outcome.WithoutEffect()),
-		Outlook:    func() rest.Outlook { return outlook },
-	}
+	return moved[c.From] + moved[c.To]
 }

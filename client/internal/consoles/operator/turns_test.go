@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator/rest"
-	"paxbank/client/internal/consoles/operator/screen"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
 	"paxbank/client/transcript"
@@ -43,7 +42,7 @@ func TestWhenATypedTransferHasEnded(t *testing.T) {
 func TestLaterTransfersBeginWithWhatHasCommitted(t *testing.T) {
 	const moved, unmoved = "n1: {21: 7, 22: 13}\n", "n1: {21: 10, 22: 10}\n"
 	console := described(t, `{start: bank, outcome: '(?P<from>\d+) to (?P<to>\d+) (?P<outcome>committed|aborted)'}`)
-	transfer := typedTransfer{Command: testset.Command{Kind: testset.Transfer, From: 21, To: 22, Amount: 3}, majority: true}
+	transfer := typedTransfer{command: testset.Command{Kind: testset.Transfer, From: 21, To: 22, Amount: 3}, hasMajority: true}
 	for printed, want := range map[string][2]int64{
 		moved:                            {7, 13},
 		moved + "21 to 22 aborted\n":     {10, 10}, // it will be undone
@@ -51,9 +50,10 @@ func TestLaterTransfersBeginWithWhatHasCommitted(t *testing.T) {
 		unmoved + "21 to 22 committed\n": {7, 13}, // the node lags
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			s := &Session{Options: Options{Console: console, Progress: func(string) {}}, supervisor: &stage{}, client: &terminal{screen: screen.New()}}
+			s := newSession(Options{Console: console, Progress: func(string) {}})
+			s.processes.host = &stage{}
 			run := &Run{Session: s, bank: topology.Default(), Log: []transcript.Part{{Text: printed}}}
-			typed := &turns{Run: run, balances: map[int64]int64{}, refusals: newRefusals(console, s.Settle())}
+			typed := newTurns(run, nil)
 			err := typed.awaitTransfer(t.Context(), &transfer)
 			if got := [2]int64{typed.balance(21), typed.balance(22)}; err != nil || got != want {
 				t.Errorf("after %q: balances %v (%v), want %v", printed, got, err, want)

@@ -13,42 +13,44 @@ import (
 
 // What a person does for a program that is stuck becomes a field of its description. The trial run goes on with that.
 
-// takeHelp takes a line that the person has typed while a terminal was waited for.
-func (w *watcher) takeHelp(s *Session, waiting *terminal, line string) error {
+// takeHelp takes a line that the person has typed during a wait. At a question such as "Sure?" it becomes an entry of
+// `answers`, and at the prompt a further line of a command.
+func (w *watcher) takeHelp(waiting *standstill, line string) error {
 	if line == goOn {
-		return w.learnReady(s)
+		return w.learnReady(waiting.prompt)
 	}
-	t, line, err := s.address(waiting, line, nil)
+	t, line, err := w.router.route(waiting.at, line, nil)
 	if err != nil {
 		w.say("%v", err)
 		return nil
 	}
-	text, _ := t.since()
-	question, described := patternOfLastLine(text), strings.ReplaceAll(line, s.testset, transcript.TestSetPlace)
-	if shown, _ := cueIn(s.Console, t.prompt, text); question == nil || shown.prompt {
-		return cmp.Or(w.learnToType(s, described), t.enter(line))
+
+	text, _ := t.sinceTyped()
+	question, described := patternOfLastLine(text), w.router.asDescribed(line)
+	if shown, _ := cueIn(w.options.Console, t.prompt, text); question == nil || shown.prompt {
+		return cmp.Or(w.learnToType(described), t.enter(line))
 	}
-	return cmp.Or(w.learnAnswer(s, transcript.Answer{Question: question, Type: described}), t.enter(line))
+	return cmp.Or(w.learnAnswer(transcript.Answer{Question: question, Type: described}), t.enter(line))
 }
 
 func (w *watcher) learn(f transcript.Field) error {
 	w.say("Learned %s", f.Text)
-	return w.Learn(f)
+	return w.audience.Learn(f)
 }
 
-func (w *watcher) learnAnswer(s *Session, answer transcript.Answer) error {
-	s.Console.Answers = append(slices.Clip(s.Console.Answers), answer)
+func (w *watcher) learnAnswer(answer transcript.Answer) error {
+	w.options.Console.Answers = append(slices.Clip(w.options.Console.Answers), answer)
 	var pairs []string
-	for _, a := range s.Console.Answers {
+	for _, a := range w.options.Console.Answers {
 		pairs = append(pairs, Quoted(sourceOf(a.Question))+": "+Quoted(a.Type))
 	}
 	return w.learn(transcript.Field{Text: "answers: {" + strings.Join(pairs, ", ") + "}"})
 }
 
 // learnToType adds lines that answer no question to what is typed for a set, or else after the start.
-func (w *watcher) learnToType(s *Session, lines ...string) error {
-	c := s.Console
-	if inSet := s.set.places != nil; !inSet || c.SkipNext {
+func (w *watcher) learnToType(lines ...string) error {
+	c := w.options.Console
+	if !w.router.hasBegunSet() || c.SkipNext {
 		c.Load = slices.Concat(c.Load, lines)
 		return cmp.Or(w.learn(transcript.PatternsField("load", c.Load)), ErrChanged)
 	}
@@ -60,38 +62,39 @@ func (w *watcher) learnToType(s *Session, lines ...string) error {
 // ErrChanged reports that a description has changed in a way that only a new start can test.
 var ErrChanged = errors.New("starting again")
 
-// learnReady takes the person's word that the client waits for a command.
-func (w *watcher) learnReady(s *Session) error {
-	p := s.awaiting
-	text, _ := s.client.since()
+// learnReady takes the person's word that the client waits for a command. Its last line becomes a further prompt. p is
+// nil unless a prompt is awaited.
+func (w *watcher) learnReady(p *promptWait) error {
+	text, _ := w.processes.client.sinceTyped()
 	prompt := patternOfLastLine(text)
 	switch {
-	case p == nil || p.at != s.client:
+	case p == nil || p.at != w.processes.client:
 		w.say("It is not the client that is waited for. `@ show` prints the fields, and `@ FIELD:` removes one.")
 		return nil
-	case !p.finished:
-		return cmp.Or(w.Learn(transcript.TextField("done", "")), ErrChanged)
-	case prompt == nil:
-		return cmp.Or(w.Learn(transcript.TextField("prompt", "")), ErrChanged)
-	case s.Console.Prompt != nil:
-		prompt = regexp.MustCompile(multiLine + sourceOf(prompt) + "|" + sourceOf(s.Console.Prompt))
+	case !p.printedDone: // so the program does not print `done` after every set
+		return cmp.Or(w.audience.Learn(transcript.TextField("done", "")), ErrChanged)
+	case prompt == nil: // so it does not always show a prompt
+		return cmp.Or(w.audience.Learn(transcript.TextField("prompt", "")), ErrChanged)
+	case w.options.Console.Prompt != nil:
+		prompt = regexp.MustCompile(multiLine + sourceOf(prompt) + "|" + sourceOf(w.options.Console.Prompt))
 	}
-	s.Console.Prompt, s.client.prompt = prompt, prompt
+	w.options.Console.Prompt = prompt
+	w.processes.client.setPrompt(prompt)
 	return w.learn(transcript.TextField("prompt", sourceOf(prompt)))
 }
 
-// outlasted raises the deadline after a long wait that has ended by itself.
-func (w *watcher) outlasted(s *Session, waiting *standstill) error {
+// waitEnded raises the deadline after a long wait that has ended by itself.
+func (w *watcher) waitEnded(waiting *standstill) error {
 	needed := 2 * time.Since(waiting.since)
-	if !waiting.handedOver || waiting.helped || needed <= s.Console.Deadline {
+	if !waiting.handedOver || waiting.helped || needed <= w.options.Console.Deadline {
 		return nil
 	}
-	return w.learnDeadline(s, needed)
+	return w.learnDeadline(needed)
 }
 
-func (w *watcher) learnDeadline(s *Session, needed time.Duration) error {
-	s.Console.Deadline = min(needed, time.Hour).Round(time.Second)
-	return w.learn(transcript.TextField("deadline", s.Console.Deadline.String()))
+func (w *watcher) learnDeadline(needed time.Duration) error {
+	w.options.Console.Deadline = min(needed, time.Hour).Round(time.Second)
+	return w.learn(transcript.TextField("deadline", w.options.Console.Deadline.String()))
 }
 
 // multiLine begins every pattern of a description.
@@ -108,7 +111,7 @@ func PatternOf(text string) string {
 
 // patternOfLastLine returns one for the end of a text, or nil if that is blank.
 func patternOfLastLine(text string) *regexp.Regexp {
-	const longest = 40
+	const longest = 40 // enough to tell questions apart, and short enough to read in a description
 	line := lastLine(text)
 	pattern := PatternOf(line[max(0, len(line)-longest):])
 	if pattern == "" {

@@ -35,68 +35,42 @@ func CannotKeep(c *transcript.Console) error {
 	return nil
 }
 
-// amongSets is the place of a set in a file that runs as a whole.
-type amongSets struct {
-	numbers []int // of all sets of the file
-	at      int
-	// passed: the program has gone on, so what happens to it now belongs to a later set.
-	passed bool
-}
-
-// bySet divides all that has been printed. Every set gets a part of each terminal, which may be empty.
-func (s *Session) bySet() [][]transcript.Part {
-	byHeadings := *s.Console
-	byHeadings.Prompt = nil // nothing is typed there
-	numbers := s.set.among.numbers
-	sets := make([][]transcript.Part, len(numbers))
-	for _, whole := range s.allPrinted() {
-		split := byHeadings.Split(whole.Text, numbers, s.Topology)
-		for i, number := range numbers {
-			for _, piece := range append(split[number], transcript.Part{}) {
-				part := whole
-				part.Text, part.Line = piece.Text, whole.Line+piece.Line-1
-				sets[i] = append(sets[i], part)
-			}
-		}
+// awaitInFile waits until the output of the present set is complete. That is certain when a later set shows balances.
+// An end or a hang counts for the first set that has no balances.
+func (r *setRunner) awaitInFile(ctx context.Context) error {
+	place, began := r.output.inFile, time.Now()
+	isFirst, isLast := place.index == 0, place.index == len(place.numbers)-1
+	isComplete := func() bool {
+		own, later := r.balancesShown()
+		nextIsLate := time.Since(began) > r.options.Console.Deadline/2 // it may hang, which must not cost this set
+		return later || own && (isLast || nextIsLate)
 	}
-	return sets
-}
+	goal := promptGoal{what: "the balances of the set", mayEnd: true, grace: r.options.Grace, insteadOfPrompt: isComplete}
+	err := r.waiter.awaitPrompt(ctx, r.processes.client, goal)
 
-func (s *Session) hasBalances(parts []transcript.Part) bool {
-	return len(s.Console.Read(parts, s.Topology).Balances) > 0
-}
+	own, later := r.balancesShown()
+	endedInNextSet := own && !isLast && Exited(err)
+	r.last.leftBehind = later || endedInNextSet
 
-// balancesShown reports whether the present set has shown balances, and whether a later one has.
-func (s *Session) balancesShown() (own, later bool) {
-	_ = s.readFiles() // the next question reports an error that lasts
-	s.unread()
-	sets, at := s.bySet(), s.set.among.at
-	return s.hasBalances(sets[at]), slices.ContainsFunc(sets[at+1:], s.hasBalances)
-}
-
-// awaitAmong waits until the output of the present set is complete. An end or a hang counts for the first set that
-// has no balances.
-func (s *Session) awaitAmong(ctx context.Context) error {
-	among, began := s.set.among, time.Now()
-	last := among.at == len(among.numbers)-1
-	complete := func() bool {
-		own, later := s.balancesShown()
-		nextIsLate := time.Since(began) > s.Console.Deadline/2
-		return later || own && (last || nextIsLate)
-	}
-	err := s.await(ctx, s.client, wait{what: "the balances of the set", mayEnd: true, grace: s.Grace, until: complete})
-	own, later := s.balancesShown()
-	among.passed = later || own && !last && Exited(err)
-	// Balances before a crash may be the initial ones.
-	unnamed := among.at == 0 && !own && !Exited(err) && s.hasBalances(s.allPrinted())
+	// Balances outside of all sets show that the sets have no headings. Before a crash, they may be the initial ones.
+	setsAreUnnamed := isFirst && !own && !Exited(err) && r.hasBalances(r.output.allKept())
 	switch {
-	case unnamed:
+	case setsAreUnnamed:
 		return cmp.Or[error](ctx.Err(), errSetsUnnamed)
-	case among.passed:
+	case r.last.leftBehind:
 		return ctx.Err()
 	}
 	return inField("next", err)
 }
 
-// BeganNextSet reports whether the program has left the last set behind, so that its output is final.
-func (s *Session) BeganNextSet() bool { return s.set.among != nil && s.set.among.passed }
+// balancesShown reports whether the present set has shown balances, and whether a later one has.
+func (r *setRunner) balancesShown() (own, later bool) {
+	_ = r.processes.readFiles() // the next question reports an error that lasts
+	r.output.takeNew()
+	sets, index := r.output.bySet(), r.output.inFile.index
+	return r.hasBalances(sets[index]), slices.ContainsFunc(sets[index+1:], r.hasBalances)
+}
+
+func (r *setRunner) hasBalances(parts []transcript.Part) bool {
+	return len(r.options.Console.Read(parts, r.options.Topology).Balances) > 0
+}

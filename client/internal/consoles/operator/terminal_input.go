@@ -16,9 +16,10 @@ const (
 	enterKey = "\r"
 )
 
-// enter types a line. A program that has ended shows in the wait that follows.
+// enter types a line and Enter. Named keys in it, as in "{down}{down}", are pressed one by one. A program that has
+// ended shows in the wait that follows.
 func (t *terminal) enter(line string) error {
-	inMenu := hasArrow(line) && t.awaitSingleKeys(noisy)
+	inMenu := hasArrow(line) && t.awaitSingleKeys(reactionTime)
 	for {
 		sent, rest := cutKey(line, t.applicationKeys())
 		if sent == "" {
@@ -31,11 +32,12 @@ func (t *terminal) enter(line string) error {
 		inMenu = inMenu && t.awaitSingleKeys(typeTimeout/2)
 		line = rest
 	}
+
 	sent, err := t.keysOf(line)
 	if err != nil {
 		return err
 	}
-	t.mark(line)
+	t.noteTyped(line)
 	return t.send(sent)
 }
 
@@ -52,10 +54,10 @@ func (t *terminal) awaitSingleKeys(limit time.Duration) bool {
 
 // awaitRedrawn gives a menu the time to take a key, so that its new picture is not taken for the next prompt.
 func (t *terminal) awaitRedrawn() {
-	for began := time.Now(); time.Since(began) < noisy; {
+	for began := time.Now(); time.Since(began) < reactionTime; {
 		taken := !t.hasUnreadInput()
 		time.Sleep(keyGap)
-		if _, quiet := t.since(); taken && quiet >= keyGap {
+		if _, quiet := t.sinceTyped(); taken && quiet >= keyGap {
 			return
 		}
 	}
@@ -67,18 +69,21 @@ func (t *terminal) applicationKeys() bool {
 	return t.screen.ApplicationKeys()
 }
 
-func (t *terminal) send(sent string) error {
+// send returns when the keys are written, or the program has ended.
+func (t *terminal) send(keys string) error {
 	written, timeout := make(chan struct{}), time.After(typeTimeout)
-	for queue := t.keys; ; queue = nil {
+	queue := t.keys
+	for {
 		select {
-		case queue <- keystrokes{[]byte(sent), written}:
-			continue
+		case queue <- keystrokes{[]byte(keys), written}:
+			queue = nil // they are queued only once
 		case <-written:
+			return nil
 		case <-t.closed:
+			return nil
 		case <-timeout:
-			return &TimeoutError{"the program to read its input", typeTimeout, t.end()}
+			return &TimeoutError{For: "the program to read its input", After: typeTimeout, End: t.lastLines()}
 		}
-		return nil
 	}
 }
 
