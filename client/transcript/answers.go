@@ -2,7 +2,6 @@ package transcript
 
 import (
 	"cmp"
-	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,20 +36,6 @@ func outcomeOf(text string) outcome.Outcome {
 func Refused(c *record.Console, command int) bool {
 	return slices.ContainsFunc(c.Answers, func(a record.Answer) bool { return a.Command == command && a.Outcome.WithoutEffect() }) ||
 		slices.ContainsFunc(c.Said, func(s record.Said) bool { return s.Command == command && outcomeOf(s.Text).WithoutEffect() })
-}
-
-// numbered yields the visible lines of parts, each with its part, whose Line is that of the line.
-func numbered(parts []Part) iter.Seq2[Part, string] {
-	return func(yield func(Part, string) bool) {
-		for _, p := range parts {
-			for line := range strings.Lines(Plain(p.Text)) {
-				if !yield(p, strings.ToValidUTF8(visible(line), "?")) {
-					return
-				}
-				p.Line++
-			}
-		}
-	}
 }
 
 // maxSpan is the number of lines that a pattern with a line break is given.
@@ -110,7 +95,7 @@ func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) 
 		return nil, nil
 	}
 	type key struct{ from, to, amount int64 } // a read has only from; amount is 0 if it is not printed
-	commands, found, r := map[key][]int{}, map[key][]record.Answer{}, c.newReading(t)
+	commands, found, r := map[key][]int{}, map[key][]record.Answer{}, c.names(t)
 	for i, cmd := range set.Commands {
 		for _, k := range map[testset.Kind][]key{testset.Read: {{from: cmd.Item}}, testset.Transfer: {{cmd.From, cmd.To, cmd.Amount}, {cmd.From, cmd.To, 0}}}[cmd.Kind] {
 			commands[k] = append(commands[k], i)
@@ -118,18 +103,17 @@ func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) 
 	}
 	for _, s := range passages(parts) {
 		var k key
-		r.text = s.lines[0]
-		a := record.Answer{Line: s.at.Line, Text: r.here("").Text}
+		a := record.Answer{Line: s.at.Line, Text: s.at.quote(row{text: s.lines[0]}, "").Text}
 		if m := s.groups(c.outcomes); m != nil {
-			k.from, _ = r.itemOf(m["from"])
-			k.to, _ = r.itemOf(m["to"])
+			k.from, _ = r.item(m["from"])
+			k.to, _ = r.item(m["to"])
 			k.amount, _ = whole(m["amount"])
 			a.Outcome = taughtOutcome(m)
 		}
 		// A line that looks like an outcome and has no receiver may be a read.
 		if m := s.groups(c.reads); m != nil && s.at.Item == "" && k.to == 0 {
 			k = key{}
-			k.from, _ = r.itemOf(m["item"])
+			k.from, _ = r.item(m["item"])
 			a.Outcome = outcome.Failed
 			if value, ok := whole(m["balance"]); ok {
 				a.Outcome, a.Value = outcome.Value, value
@@ -174,22 +158,4 @@ func (c *Console) selfReported(parts []Part) string {
 		}
 	}
 	return strings.Join(texts, ", ")
-}
-
-// crashLine begins what a runtime prints when a program dies.
-var crashLine = regexp.MustCompile(`(?m)(?:^|[>:] )(panic: |fatal error: |Traceback \(most recent call last\)|Exception in thread "main"|thread 'main' panicked|terminate called |Segmentation fault)`)
-
-// Crash returns the line that says why a program died, or "" if the text shows no crash.
-func Crash(text string) string {
-	text = Plain(text)
-	at := crashLine.FindStringSubmatchIndex(text)
-	if at == nil {
-		return ""
-	}
-	for line := range strings.Lines(text[at[2]:]) { // Python gives the reason after the stack
-		if !strings.HasPrefix(line, "Traceback") && !strings.HasPrefix(line, " ") {
-			return End(line[:min(len(line), maxQuoted)])
-		}
-	}
-	return text[at[2]:at[3]]
 }

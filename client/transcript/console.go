@@ -118,26 +118,26 @@ const DefaultSettle = time.Second
 // ParseConsole reads the description of a console. The error lists everything that is wrong, with
 // lines.
 func ParseConsole(name string, data []byte) (*Console, error) {
-	r, c := &consoleReader{Reader: yamlfile.Reader{Name: name}}, &Console{Deadline: DefaultDeadline}
-	root := r.Document(data)
+	r, c := &consoleReader{file: yamlfile.Reader{Name: name}}, &Console{Deadline: DefaultDeadline}
+	root := r.file.Document(data)
 	if root == nil {
-		return nil, r.Err()
+		return nil, r.file.Err()
 	}
-	r.f = r.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view",
+	r.f = r.file.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view",
 		"dir", "env", "setup", "processes", "servers", "port", "open_ports", "testset", "restart", "ready", "load", "type", "read_from",
 		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance", "listening", "forms", "confirmed", "numbering")
-	r.Text(r.f, "build", &c.Build)
-	r.Text(r.f, "start", &c.Start)
+	r.file.Text(r.f, "build", &c.Build)
+	r.file.Text(r.f, "start", &c.Start)
 	c.Prompt = r.pattern("prompt", false)
 	r.processes(c)
 	r.commands(c)
 	first, replicas, tables := "typed", "all", "all"
-	r.Choice(r.f, "tables", &tables, "all", "changed")
+	r.file.Choice(r.f, "tables", &tables, "all", "changed")
 	c.ChangedOnly = tables == "changed"
-	r.Choice(r.f, "first_set", &first, "typed", "runs")
-	r.Choice(r.f, "replicas", &replicas, "all", "one")
+	r.file.Choice(r.f, "first_set", &first, "typed", "runs")
+	r.file.Choice(r.f, "replicas", &replicas, "all", "one")
 	c.RunsFirst, c.OneReplica = c.RunsFirst || first == "runs", replicas == "one"
-	r.Choice(r.f, "numbering", (*string)(&c.numbering),
+	r.file.Choice(r.f, "numbering", (*string)(&c.numbering),
 		string(fromOne), string(fromZero), string(perClusterFromOne), string(perClusterFromZero))
 	r.ask(c)
 	r.answers(c)
@@ -145,7 +145,7 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	r.listening(c)
 	r.forms(c)
 	confirmed := "yes"
-	r.Choice(r.f, "confirmed", &confirmed, "yes", "no")
+	r.file.Choice(r.f, "confirmed", &confirmed, "yes", "no")
 	c.Unconfirmed = confirmed == "no"
 	r.duration(r.f, "deadline", &c.Deadline)
 	r.duration(r.f, "ready", &c.Ready)
@@ -153,17 +153,17 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	r.duration(r.f, "timeout", &c.Timeout)
 	r.duration(r.f, "settle", &c.Settle)
 	if c.Timeout != 0 && c.OnTimeout == nil {
-		r.Bad(r.f["timeout"].Line, "timeout needs on_timeout, which is typed then; the time that a set may take is deadline")
+		r.file.Bad(r.f["timeout"].Line, "timeout needs on_timeout, which is typed then; the time that a set may take is deadline")
 	}
 	c.Done = r.pattern("done", false)
 	c.setPart, c.itemPart, c.nodePart = r.pattern("set", true), r.pattern("item", true), r.pattern("node", true)
 	c.balance, c.view = r.pattern("balance", true), r.pattern("view", false)
 	if c.balance != nil && c.balance.SubexpIndex("balance") < 0 {
-		r.Bad(r.f["balance"].Line, "balance: name the balance, as in (?P<balance>-?[0-9]+)")
+		r.file.Bad(r.f["balance"].Line, "balance: name the balance, as in (?P<balance>-?[0-9]+)")
 	}
 	c.reads, c.performance = r.patterns("read", "item"), r.patterns("performance")
 	c.outcomes = r.patterns("outcome", "from", "to", "outcome")
-	return c, r.Err()
+	return c, r.file.Err()
 }
 
 // Missing returns what a description lacks to run a program, or "".
@@ -184,14 +184,14 @@ func (c *Console) ShowsViews() bool { return c.view != nil }
 func (c *Console) ShowsSpeed() bool { return c.performance != nil }
 
 type consoleReader struct {
-	yamlfile.Reader
-	f yamlfile.Fields
+	file yamlfile.Reader
+	f    yamlfile.Fields
 }
 
 // pattern returns a regular expression, or nil. captures: it must have a group.
 func (r *consoleReader) pattern(key string, captures bool) *regexp.Regexp {
 	text := ""
-	if r.Text(r.f, key, &text); text == "" {
+	if r.file.Text(r.f, key, &text); text == "" {
 		return nil
 	}
 	return r.compile(r.f[key].Line, key, text, captures)
@@ -201,12 +201,12 @@ func (r *consoleReader) compile(line int, key, text string, captures bool) *rege
 	p, err := regexp.Compile("(?m)" + text)
 	switch {
 	case err != nil:
-		r.Bad(line, "%s: %s", key, strings.Replace(err.Error(), "(?m)", "", 1))
+		r.file.Bad(line, "%s: %s", key, strings.Replace(err.Error(), "(?m)", "", 1))
 		return nil
 	case captures && p.NumSubexp() == 0:
-		r.Bad(line, "%s: put what is to be read in parentheses", key)
+		r.file.Bad(line, "%s: put what is to be read in parentheses", key)
 	case !captures && p.MatchString(""):
-		r.Bad(line, "%s: the pattern matches everything", key)
+		r.file.Bad(line, "%s: the pattern matches everything", key)
 	}
 	return p
 }
@@ -222,7 +222,7 @@ const none = "None"
 func (r *consoleReader) typed(n *yaml.Node, what string) string {
 	switch {
 	case n.Kind != yaml.ScalarNode || strings.ContainsAny(n.Value, "\r\n"):
-		r.Bad(n.Line, "%s must be what is typed on one line", what)
+		r.file.Bad(n.Line, "%s must be what is typed on one line", what)
 	case n.Value != enter && !yamlfile.IsNull(n):
 		return n.Value
 	}
@@ -230,7 +230,7 @@ func (r *consoleReader) typed(n *yaml.Node, what string) string {
 }
 
 func (r *consoleReader) ask(c *Console) {
-	for _, each := range r.List(r.f["ask"], "ask") {
+	for _, each := range r.file.List(r.f["ask"], "ask") {
 		c.Ask = append(c.Ask, r.command(c, each, "ask"))
 	}
 }
@@ -240,7 +240,7 @@ func (r *consoleReader) command(c *Console, n *yaml.Node, what string) (lines Co
 	for _, each := range r.oneOrMore(n, what) {
 		line := r.typed(each, what)
 		if name, _ := c.Target(line); name == "" && (strings.HasPrefix(line, "@"+NodePlace) || strings.HasPrefix(line, "@") && c.HasProcesses()) {
-			r.Bad(each.Line, "%s: %q names no process: write @{node} with `servers`, or @ and a name from `processes`", what, line)
+			r.file.Bad(each.Line, "%s: %q names no process: write @{node} with `servers`, or @ and a name from `processes`", what, line)
 		}
 		lines = append(lines, line)
 	}
@@ -249,7 +249,7 @@ func (r *consoleReader) command(c *Console, n *yaml.Node, what string) (lines Co
 
 func (r *consoleReader) oneOrMore(n *yaml.Node, what string) []*yaml.Node {
 	if n == nil || n.Kind == yaml.SequenceNode {
-		return r.List(n, what)
+		return r.file.List(n, what)
 	}
 	return []*yaml.Node{n}
 }
@@ -280,14 +280,14 @@ func (r *consoleReader) commands(c *Console) {
 	}
 	if n := r.f["type"]; n != nil {
 		names := slices.Sorted(maps.Keys(typedKinds))
-		fields := r.Mapping(n, "type", names...)
+		fields := r.file.Mapping(n, "type", names...)
 		for _, name := range names {
 			if fields[name] != nil {
 				typed[typedKinds[name]] = r.command(c, fields[name], name)
 			}
 		}
 		if t := typed[testset.Transfer]; !t.Has("{from}") || !t.Has("{to}") || !t.Has("{amount}") {
-			r.Bad(n.Line, "type needs a transfer with all its parts, such as transfer: 'pay {from} {to} {amount}'")
+			r.file.Bad(n.Line, "type needs a transfer with all its parts, such as transfer: 'pay {from} {to} {amount}'")
 		}
 	}
 	if len(next) > 0 {
@@ -303,7 +303,7 @@ func (r *consoleReader) restart(c *Console) {
 	if c.RunsInCopy() && c.TakesTestSet() {
 		restart = "each_set"
 	}
-	r.Choice(r.f, "restart", &restart, "each_set", "after_crash")
+	r.file.Choice(r.f, "restart", &restart, "each_set", "after_crash")
 	c.RestartEachSet = restart == "each_set" || c.SkipNext // nothing else would reset the bank
 }
 
@@ -311,7 +311,7 @@ func (r *consoleReader) duration(f yamlfile.Fields, key string, to *time.Duratio
 	if n := f[key]; n != nil {
 		d, err := time.ParseDuration(n.Value)
 		if err != nil || d < 100*time.Millisecond || d > time.Hour {
-			r.Bad(n.Line, "%s must be a time from 100ms to 1h, got %q", key, n.Value)
+			r.file.Bad(n.Line, "%s must be a time from 100ms to 1h, got %q", key, n.Value)
 		}
 		*to = d
 	}
@@ -326,7 +326,7 @@ func (r *consoleReader) patterns(key string, groups ...string) (all []*regexp.Re
 		}
 		for _, name := range groups {
 			if p.SubexpIndex(name) < 0 {
-				r.Bad(n.Line, `%s: the pattern needs a group (?P<%s>\w+)`, key, name)
+				r.file.Bad(n.Line, `%s: the pattern needs a group (?P<%s>\w+)`, key, name)
 			}
 		}
 		all = append(all, p)
@@ -335,7 +335,7 @@ func (r *consoleReader) patterns(key string, groups ...string) (all []*regexp.Re
 }
 
 func (r *consoleReader) answers(c *Console) {
-	r.Pairs(r.f["answers"], "answers", "a mapping of questions, as patterns, to what is typed", func(key, value *yaml.Node) {
+	r.file.Pairs(r.f["answers"], "answers", "a mapping of questions, as patterns, to what is typed", func(key, value *yaml.Node) {
 		if p := r.compile(key.Line, "answers", key.Value, false); p != nil {
 			c.Answers = append(c.Answers, Answer{p, r.typed(value, "answers")})
 		}
@@ -348,9 +348,9 @@ func (r *consoleReader) forms(c *Console) {
 		return
 	}
 	c.Forms = Forms{}
-	r.Pairs(n, "forms", "a mapping of patterns to yes or no", func(key, value *yaml.Node) {
+	r.file.Pairs(n, "forms", "a mapping of patterns to yes or no", func(key, value *yaml.Node) {
 		if value.Value != "yes" && value.Value != "no" {
-			r.Bad(key.Line, "forms: say yes if %q shows a balance, and no if it does not", key.Value)
+			r.file.Bad(key.Line, "forms: say yes if %q shows a balance, and no if it does not", key.Value)
 		}
 		c.Forms[key.Value] = value.Value == "yes"
 	})

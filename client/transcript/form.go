@@ -21,6 +21,7 @@ type lazyForm func() string
 // digitGroups are the digits of a number, with any number of groups of thousands.
 var digitGroups = regexp.MustCompile(`\d+(?:([,\p{Zs}'’])\d{3}\b)*`)
 
+// numberForm gives # for -8 and $12, #.# for 8.00, and #,# for 1,000,000.
 func numberForm(number string) string {
 	number = strings.TrimLeftFunc(number, func(r rune) bool { return !unicode.IsDigit(r) && r != '.' })
 	return digitGroups.ReplaceAllStringFunc(number, func(digits string) string {
@@ -32,52 +33,56 @@ func numberForm(number string) string {
 }
 
 // varies reports whether a token is a name or a number.
-func (r *reading) varies(t token) bool {
-	return strings.ContainsAny(t.text, "0123456789") || r.isName(t.text)
+func varies(n *names, t token) bool {
+	return strings.ContainsAny(t.text, "0123456789") || n.isName(t.text)
 }
 
-func (r *reading) wordsOf(tokens []token) (words []string) {
+// fixedWords returns the words that are neither names nor numbers.
+func fixedWords(n *names, tokens []token) (words []string) {
 	for _, t := range tokens {
-		if !r.varies(t) && word.MatchString(t.text) {
+		if !varies(n, t) && word.MatchString(t.text) {
 			words = append(words, t.key)
 		}
 	}
 	return words
 }
 
+// afterLastName returns the position after the last token that varies, or 0.
+func afterLastName(n *names, tokens []token) int {
+	end := len(tokens)
+	for end > 0 && !varies(n, tokens[end-1]) {
+		end--
+	}
+	return end
+}
+
 // formOf returns the form of a number between some tokens. lead are those before the first balance of its line.
-func (r *reading) formOf(lead, before []token, number string, after []token) string {
-	link := len(before)
-	for link > 0 && !r.varies(before[link-1]) {
-		link--
-	}
-	for len(lead) > 0 && !r.varies(lead[len(lead)-1]) {
-		lead = lead[:len(lead)-1]
-	}
-	opening := r.wordsOf(r.withoutSilentNodes(lead))
-	form := append(slices.Clone(opening), "_")
-	for _, t := range before[link:] {
-		if !isBracket(t.key) {
+func formOf(n *names, lead, before []token, number string, after []token) string {
+	lead = lead[:afterLastName(n, lead)]
+	leadWords := fixedWords(n, withoutSilentNodes(n, lead))
+
+	form := append(slices.Clone(leadWords), "_")
+	for _, t := range before[afterLastName(n, before):] {
+		if !opening[t.key] && !closing[t.key] {
 			form = append(form, t.key)
 		}
 	}
 	form = append(form, numberForm(number))
-	next := slices.IndexFunc(after, r.varies)
-	if next < 0 {
-		return strings.Join(append(form, r.wordsOf(after)...), " ")
+
+	nextEntry := slices.IndexFunc(after, func(t token) bool { return varies(n, t) })
+	if nextEntry < 0 {
+		return strings.Join(append(form, fixedWords(n, after)...), " ")
 	}
-	// The words that introduce the next entry are not about this one.
-	following := slices.DeleteFunc(r.wordsOf(after[:next]), func(w string) bool { return slices.Contains(opening, w) })
+	introducesEntry := func(w string) bool { return slices.Contains(leadWords, w) }
+	following := slices.DeleteFunc(fixedWords(n, after[:nextEntry]), introducesEntry)
 	return strings.Join(append(form, following...), " ")
 }
 
-func isBracket(key string) bool { return opening[key] || closing[key] }
-
 // withoutSilentNodes drops the entries of nodes that have no balance, as in "n1: down, n2: 8".
-func (r *reading) withoutSilentNodes(lead []token) []token {
+func withoutSilentNodes(n *names, lead []token) []token {
 	first, last := -1, -1
 	for i, t := range lead {
-		_, isNode := r.nodeOf(t.text)
+		_, isNode := n.node(t.text)
 		labelled := i > 0 && nodeLabels[lead[i-1].key]
 		if !isNode || isNumber(t.text) && !labelled {
 			continue
@@ -97,13 +102,13 @@ func (r *reading) withoutSilentNodes(lead []token) []token {
 const formContext = 120
 
 // formAt returns the form of the number between two offsets of a text. first is where its first balance begins.
-func (r *reading) formAt(text string, first, begin, end int, number string) lazyForm {
+func formAt(n *names, text string, first, begin, end int, number string) lazyForm {
 	return func() string {
 		lead, before := text[:min(first, formContext)], text[max(0, begin-formContext):begin]
 		after, _, _ := strings.Cut(text[end:min(end+formContext, len(text))], "\n")
 		after = after[len(numberTail.FindString(after)):]
 		after = after[len(continuation(after)):]
-		return r.formOf(tokens(lead), tokens(strings.TrimRight(before, "-−")), number, tokens(after))
+		return formOf(n, tokens(lead), tokens(strings.TrimRight(before, "-−")), number, tokens(after))
 	}
 }
 

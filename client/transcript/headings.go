@@ -24,6 +24,9 @@ const (
 	offer                      // Press Enter to process set 2
 )
 
+// setPattern is the built-in pattern for the lines that name a set.
+var setPattern = regexp.MustCompile(`(?i)\b(?:set|test ?case)\s*(?:number|no\.?|id)?\s*[#:=-]?\s*([0-9]+)\b`)
+
 var (
 	offerWords   = regexp.MustCompile(`(?i)\b(?:press|hit|enter|type|next|ready|continue|proceed)\b|\?`)
 	headingWords = regexp.MustCompile(`(?i)\b(?:processing|running|executing|starting)\b`)
@@ -89,11 +92,13 @@ func (s *splitting) accepted(offered mention) bool {
 	return s.at < 0 || !s.tablesLast || s.hasBalances(s.parts[s.sets[s.at]])
 }
 
-func (s *splitting) hasBalances(parts []Part) bool { return len(s.Read(parts, s.bank).Balances) > 0 }
+func (s *splitting) hasBalances(parts []Part) bool {
+	return len(s.console.Read(parts, s.bank).Balances) > 0
+}
 
 // findNames prepares beginByName.
 func (s *splitting) findNames(text string) {
-	s.named = s.mentions(text)
+	s.named = s.console.mentions(text)
 	for _, m := range slices.Backward(s.named) {
 		if m.kind != offer {
 			s.tablesLast = s.hasBalances([]Part{{Text: strings.Join(strings.SplitAfter(text, "\n")[m.line:], "")}})

@@ -117,7 +117,7 @@ func (l *learner) proposals(r *Recording, given *Proposal) []*Proposal {
 type learner struct {
 	run      *Run
 	base     *Console
-	names    *reading
+	names    *names
 	commands []step
 	shown    map[answerKey]int  // cache of nodesShown
 	own      map[answerKey]bool // cache of answersItself
@@ -127,7 +127,7 @@ type learner struct {
 
 func newLearner(run *Run, base string) *learner {
 	c := (&Proposal{base: base}).with().Console
-	return &learner{run: run, base: c, names: c.newReading(run.On[0]), shown: map[answerKey]int{}, own: map[answerKey]bool{}}
+	return &learner{run: run, base: c, names: c.names(run.On[0]), shown: map[answerKey]int{}, own: map[answerKey]bool{}}
 }
 
 // distinct returns the first use of each command, or the first at a prompt if that was typed ahead.
@@ -169,7 +169,7 @@ func (l *learner) nodesShown(ask *step, servers bool) int {
 	c.OneReplica = true
 	for i := range l.commands {
 		if s := &l.commands[i]; s.same(ask) {
-			for _, b := range c.Read(s.answer(servers), l.names.t).Balances {
+			for _, b := range c.Read(s.answer(servers), l.names.bank).Balances {
 				nodes[b.Node] = true
 			}
 		}
@@ -221,15 +221,15 @@ func (l *learner) wantedAfter(position int) map[int64]int64 {
 			all.Commands = append(all.Commands, set.Commands...)
 		}
 	}
-	return serialBalances(&all, l.names.t)
+	return serialBalances(&all, l.names.bank)
 }
 
 func (l *learner) showsBalance(parts []Part, want map[int64]int64) bool {
-	return derivePatterns(l.base, l.names.t, parts, want) != nil
+	return derivePatterns(l.base, l.names.bank, parts, want) != nil
 }
 
 func (l *learner) showsReplicas(parts []Part, want map[int64]int64) bool {
-	t := l.names.t
+	t := l.names.bank
 	return slices.ContainsFunc(derivePatterns(l.base, t, parts, want), func(found patterns) bool {
 		d, nodes := found.reading(l.base), map[string]bool{}
 		if d == nil {
@@ -274,7 +274,7 @@ func points(given bool, n int) int {
 }
 
 func (l *learner) namesTransfers(s *step) bool {
-	return slices.ContainsFunc(l.run.Sets, func(set *testset.Set) bool { return said(s.output, set, l.names.t) != nil })
+	return slices.ContainsFunc(l.run.Sets, func(set *testset.Set) bool { return said(s.output, set, l.names.bank) != nil })
 }
 
 // way is a way to run sets.
@@ -476,7 +476,7 @@ func (l *learner) partsByHeading(text string) (parts [][]Part) {
 	for _, set := range l.run.Sets {
 		numbers = append(numbers, set.Number)
 	}
-	bySet := l.base.Split(text, numbers, l.names.t)
+	bySet := l.base.Split(text, numbers, l.names.bank)
 	for _, number := range numbers {
 		for i := range bySet[number] {
 			bySet[number][i].Asked = true
@@ -507,7 +507,7 @@ func (l *learner) bestReadingOf(p *Proposal, parts [][]Part, example int) (best 
 	for _, part := range slices.Concat(parts...) {
 		size += len(part.Text)
 	}
-	for i, reading := range p.readings(l.names.t, parts[example], l.wantedAfter(example)) {
+	for i, reading := range p.readings(l.names.bank, parts[example], l.wantedAfter(example)) {
 		if reading.Console.balance != nil && i > 2 && i*size > maxScored {
 			continue
 		}

@@ -23,8 +23,8 @@ func (l *learner) excerpt(text string, size int) string {
 	}
 	named := map[string]bool{}
 	for _, set := range l.run.Sets[:min(2, len(l.run.Sets))] {
-		for _, item := range Items(set, l.names.t) {
-			named[l.names.t.ItemName(item)] = true
+		for _, item := range Items(set, l.names.bank) {
+			named[l.names.bank.ItemName(item)] = true
 		}
 	}
 	separates := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
@@ -83,8 +83,8 @@ func (l *learner) typedTo(r *Recording) (others [][]Part) {
 // following returns the parts of the files that a path names, as a run would read them.
 func (l *learner) following(path string, parts []Part) (named []Part) {
 	for _, p := range parts {
-		for _, n := range l.names.t.Nodes() {
-			if l.base.OfNode(l.names.t, n.ID).Fill(path) != p.File {
+		for _, n := range l.names.bank.Nodes() {
+			if l.base.OfNode(l.names.bank, n.ID).Fill(path) != p.File {
 				continue
 			}
 			if path != p.File {
@@ -113,7 +113,7 @@ func (l *learner) logPaths(r *Recording) (paths []string) {
 		}
 	}
 	for around, all := range numbers {
-		if nodes := len(l.names.t.Nodes()); len(all) > 1 {
+		if nodes := len(l.names.bank.Nodes()); len(all) > 1 {
 			number := NumberPlace
 			if last := slices.Max(all); last > nodes || len(all) == nodes && last != nodes {
 				number = fmt.Sprintf("{number%+d}", last-nodes)

@@ -63,20 +63,30 @@ func (p patterns) reading(c *Console) *Console {
 // derivePatterns proposes patterns from the places where the answers have a wanted balance. It looks
 // for those of receivers, which are larger than the amounts and most numbers of nodes.
 func derivePatterns(c *Console, t *topology.Topology, parts []Part, want map[int64]int64) (all []patterns) {
-	r := c.newReading(t)
+	f := newPatternFinder(c.names(t))
 	for _, item := range slices.Sorted(maps.Keys(want)) {
 		if want[item] > t.Balance(item) && len(all) < maxPatterns {
-			all = r.appendPatterns(all, parts, t.ItemName(item), want[item])
+			all = f.appendPatterns(all, parts, t.ItemName(item), want[item])
 		}
 	}
 	return all
+}
+
+// patternFinder derives patterns from a balance that is known.
+type patternFinder struct {
+	names    *names
+	outlines map[string]outline // cache of outlineOf
+}
+
+func newPatternFinder(n *names) *patternFinder {
+	return &patternFinder{names: n, outlines: map[string]outline{}}
 }
 
 // spot is a word or a number in a list of lines.
 type spot struct{ line, begin, end int }
 
 // appendPatterns adds a pattern for each way in which the answers can state the balance of an item.
-func (r *reading) appendPatterns(all []patterns, parts []Part, item string, balance int64) []patterns {
+func (f *patternFinder) appendPatterns(all []patterns, parts []Part, item string, balance int64) []patterns {
 	for _, p := range parts {
 		if !p.Asked || p.Item != "" && p.Item != item {
 			continue
@@ -86,7 +96,7 @@ func (r *reading) appendPatterns(all []patterns, parts []Part, item string, bala
 			lines = append(lines, strings.ToValidUTF8(row.text, "?"))
 		}
 		for _, value := range spotsOf(lines, balance) {
-			for _, found := range r.patternsAt(lines, value, item, p.Item != "") {
+			for _, found := range f.patternsAt(lines, value, item, p.Item != "") {
 				if len(all) == maxPatterns {
 					return all
 				}
@@ -123,9 +133,9 @@ func spotsOf(lines []string, number int64) (spots []spot) {
 }
 
 // patternsAt returns the ways in which a number can be the balance of an item. asked: the lines need not name that.
-func (r *reading) patternsAt(lines []string, value spot, item string, asked bool) (all []patterns) {
+func (f *patternFinder) patternsAt(lines []string, value spot, item string, asked bool) (all []patterns) {
 	if asked {
-		return r.withNodes(lines, map[string]spot{"balance": value}, "")
+		return f.withNodes(lines, map[string]spot{"balance": value}, "")
 	}
 	named := regexp.MustCompile(`\b` + regexp.QuoteMeta(item) + `\b`)
 	for _, i := range nearby(value.line, len(lines)) {
@@ -135,9 +145,9 @@ func (r *reading) patternsAt(lines []string, value spot, item string, asked bool
 		}
 		name := spot{i, places[0][0], places[0][1]}
 		if i < value.line {
-			all = append(all, r.withNodes(lines, map[string]spot{"balance": value}, headingPattern(lines, "item", name))...)
+			all = append(all, f.withNodes(lines, map[string]spot{"balance": value}, headingPattern(lines, "item", name))...)
 		} else {
-			all = append(all, r.withNodes(lines, map[string]spot{"balance": value, "item": name}, "")...)
+			all = append(all, f.withNodes(lines, map[string]spot{"balance": value, "item": name}, "")...)
 		}
 		if i == value.line {
 			break
@@ -156,7 +166,7 @@ func nearby(line, count int) []int {
 }
 
 // withNodes returns the patterns for some spots with each place that can name their node, and with none.
-func (r *reading) withNodes(lines []string, spots map[string]spot, itemHeading string) (all []patterns) {
+func (f *patternFinder) withNodes(lines []string, spots map[string]spot, itemHeading string) (all []patterns) {
 	line := spots["balance"].line
 	add := func(spots map[string]spot, nodeHeading string) {
 		for _, pattern := range spanPatterns(lines, spots) {
@@ -164,14 +174,14 @@ func (r *reading) withNodes(lines []string, spots map[string]spot, itemHeading s
 		}
 	}
 	addOwn := func(i int) {
-		for _, node := range r.nodeSpots(lines, i) {
+		for _, node := range f.nodeSpots(lines, i) {
 			with := maps.Clone(spots)
 			with["node"] = node
 			add(with, "")
 		}
 	}
 	addOwn(line)
-	for _, node := range r.headingsAbove(lines, line) {
+	for _, node := range f.headingsAbove(lines, line) {
 		add(spots, headingPattern(lines, "node", node))
 	}
 	for _, i := range restOfRecord(lines, line) {
@@ -201,26 +211,26 @@ type outline struct {
 	rank int
 }
 
-func (r *reading) outlineOf(line string) outline {
-	o, known := r.outlines[line]
+func (f *patternFinder) outlineOf(line string) outline {
+	o, known := f.outlines[line]
 	if known {
 		return o
 	}
 	o.shape = general(line)
-	if r.namesNode(line) {
-		o.rank = 1 + points(slices.ContainsFunc(tokens(line), func(t token) bool { return nodeLabels[t.key] || r.isName(t.text) }), 1)
+	if f.namesNode(line) {
+		o.rank = 1 + points(slices.ContainsFunc(tokens(line), func(t token) bool { return nodeLabels[t.key] || f.names.isName(t.text) }), 1)
 	}
-	r.outlines[line] = o
+	f.outlines[line] = o
 	return o
 }
 
 // headingsAbove returns the names of nodes in the nearest line of each shape. Labelled ones come first: the
 // heading of a table is followed by many rows whose small numbers can be those of nodes.
-func (r *reading) headingsAbove(lines []string, line int) (spots []spot) {
-	seen := map[string]bool{r.outlineOf(lines[line]).shape: true}
+func (f *patternFinder) headingsAbove(lines []string, line int) (spots []spot) {
+	seen := map[string]bool{f.outlineOf(lines[line]).shape: true}
 	var labelled, others []int
 	for i := line - 1; i >= 0 && len(labelled) < maxHeadings; i-- {
-		switch o := r.outlineOf(lines[i]); {
+		switch o := f.outlineOf(lines[i]); {
 		case seen[o.shape]:
 		case o.rank == 2:
 			labelled, seen[o.shape] = append(labelled, i), true
@@ -230,14 +240,14 @@ func (r *reading) headingsAbove(lines []string, line int) (spots []spot) {
 	}
 	headings := append(labelled, others...)
 	for _, i := range headings[:min(len(headings), maxHeadings)] {
-		spots = append(spots, r.nodeSpots(lines, i)...)
+		spots = append(spots, f.nodeSpots(lines, i)...)
 	}
 	return spots
 }
 
-func (r *reading) nodeSpots(lines []string, i int) (spots []spot) {
+func (f *patternFinder) nodeSpots(lines []string, i int) (spots []spot) {
 	for _, at := range outsideTimes(atom, lines[i]) {
-		if _, ok := r.nodeOrPort(lines[i][at[0]:at[1]]); ok {
+		if _, ok := f.names.nodeOrPort(lines[i][at[0]:at[1]]); ok {
 			spots = append(spots, spot{i, at[0], at[1]})
 		}
 	}
@@ -245,7 +255,7 @@ func (r *reading) nodeSpots(lines []string, i int) (spots []spot) {
 }
 
 // namesNode reports whether a line such as "Server 1: " has a node.
-func (r *reading) namesNode(line string) bool { return r.nodeSpots([]string{line}, 0) != nil }
+func (f *patternFinder) namesNode(line string) bool { return f.nodeSpots([]string{line}, 0) != nil }
 
 var (
 	// leadIn is the word before the first group of a pattern, and leadOut the signs after a heading's name.

@@ -27,10 +27,10 @@ func viewLine(line string) string {
 }
 
 // viewField returns the pattern for lines such as this one. The first node that it names is taken for the leader.
-func viewField(r *reading, line string) Field {
+func viewField(r *names, line string) Field {
 	pattern := "(?P<ballot>" + general(line) + ")"
 	for _, at := range word.FindAllStringIndex(line, -1) {
-		if _, ok := r.nodeOf(line[at[0]:at[1]]); ok && !isNumber(line[at[0]:at[1]]) {
+		if _, ok := r.node(line[at[0]:at[1]]); ok && !isNumber(line[at[0]:at[1]]) {
 			pattern = "(?P<ballot>" + general(line[:at[0]]) + `(?P<leader>\w+).*)`
 			break
 		}
@@ -39,7 +39,7 @@ func viewField(r *reading, line string) Field {
 }
 
 // reportFields returns `view` and `performance`, as far as the parts have such lines.
-func reportFields(parts []Part, names *reading) (fields []Field) {
+func reportFields(parts []Part, names *names) (fields []Field) {
 	var view string
 	var speed []string
 	for _, line := range numbered(parts) {
@@ -65,7 +65,7 @@ func reportFields(parts []Part, names *reading) (fields []Field) {
 var viewWord = regexp.MustCompile(`(?i)view`)
 
 // hasReport reports whether answers tell of speed, or of a new view.
-func hasReport(parts []Part, names *reading) bool { return reportFields(parts, names) != nil }
+func hasReport(parts []Part, names *names) bool { return reportFields(parts, names) != nil }
 
 // reports reports whether a command has printed views or speed. One that is named for views may have had none to show.
 func (l *learner) reports(c *step) bool {

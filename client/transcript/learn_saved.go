@@ -23,14 +23,14 @@ func LearnText(text string, run *Run) *Proposal { return Learn(SavedSession(text
 func SavedSession(text string, run *Run) *Recording {
 	text, _, _ = strings.Cut(decoded(text), nextStart)
 	count := map[string]int{}
-	names := (&Console{}).newReading(run.On[0])
+	names := (&Console{}).names(run.On[0])
 	lines := slices.Collect(strings.Lines(Plain(text)))
 	for i := range lines {
 		lines[i] = visible(lines[i])
 		if m := asked.FindStringSubmatch(lines[i]); m != nil {
 			word := strings.Trim(m[1], " :=>?$#")
-			_, node := names.nodeOf(word)
-			if _, item := names.itemOf(word); !node && !item {
+			_, node := names.node(word)
+			if _, item := names.item(word); !node && !item {
 				count[question(strings.TrimRight(m[1], " ")+" ")]++
 			}
 		}
@@ -50,8 +50,8 @@ func SavedSession(text string, run *Run) *Recording {
 			typed, isPrompt := strings.TrimPrefix(line+" ", shown), shown != ""
 			m := asked.FindStringSubmatch(line)
 			asksItem := false
-			if m != nil && follows && !isPrompt && !names.namesNode(m[1]) { // Account id: 21
-				item, ok := names.itemOf(m[2])
+			if m != nil && follows && !isPrompt && !newPatternFinder(names).namesNode(m[1]) { // Account id: 21
+				item, ok := names.item(m[2])
 				asksItem = ok && run.names(item)
 			}
 			switch follows = isPrompt; {

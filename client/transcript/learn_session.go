@@ -167,7 +167,7 @@ func (s *step) file() string {
 }
 
 // stepsOf returns the typed lines of a recording.
-func stepsOf(r *Recording, base *Console, names *reading) (steps []step) {
+func stepsOf(r *Recording, base *Console, names *names) (steps []step) {
 	screens := map[string]string{}
 	for i, t := range append(slices.Clone(r.Typed), Typed{Before: r.After}) {
 		parts := []Part{{Text: t.Before, Line: 1}}
@@ -184,7 +184,7 @@ func stepsOf(r *Recording, base *Console, names *reading) (steps []step) {
 		if process == "client" {
 			process = ""
 		}
-		node, _ := names.nodeNamed(process, fromOne)
+		node, _ := names.nodeIn(process, fromOne)
 		s := step{process: cmp.Or(node, process), typed: Command{fileName.ReplaceAllString(line, TestSetPlace)}}
 		s.before, screens[s.file()] = screens[s.file()], ""
 		if i < len(r.Timings) {
@@ -326,7 +326,7 @@ func (l *learner) roundTrips(steps []step) (commands []step) {
 			home[s.process] = homeOf(steps, s.process)
 		}
 		again := [2]string{s.question, s.typed[0]}
-		if item, _ := l.names.itemOf(s.typed[0]); l.run.names(item) && argumentWords.MatchString(lastLine(s.before)) {
+		if item, _ := l.names.item(s.typed[0]); l.run.names(item) && argumentWords.MatchString(lastLine(s.before)) {
 			again[1] = ItemPlace
 		}
 		switch {
@@ -350,8 +350,8 @@ func (l *learner) generalised(commands []step) []step {
 	for i := range commands {
 		s := &commands[i]
 		l.generalise(s)
-		if item, named := l.names.itemOf(s.item); named && s.node != "" && s.process == "" && s.lines.Has(number) {
-			owner, _ := l.names.t.Items.Cluster(item)
+		if item, named := l.names.item(s.item); named && s.node != "" && s.process == "" && s.lines.Has(number) {
+			owner, _ := l.names.bank.Items.Cluster(item)
 			key := s.lines.yaml()
 			notNode[key], notCluster[key] = notNode[key] || !l.names.holds(s.node, item), notCluster[key] || testset.NodeNumber(s.node) != owner+1
 		}
@@ -372,13 +372,13 @@ func (l *learner) isArgument(steps []step, i int) bool {
 	if s.setLines != nil && isShort(s.before) {
 		return true
 	}
-	if len(l.base.Read([]Part{{Text: s.before, Item: s.typed[0]}}, l.names.t).Balances) > 0 || menuWords.MatchString(shown) {
+	if len(l.base.Read([]Part{{Text: s.before, Item: s.typed[0]}}, l.names.bank).Balances) > 0 || menuWords.MatchString(shown) {
 		return false
 	}
 	if choices.MatchString(shown) && !argumentWords.MatchString(shown) { // unlike "Item (1-9000): "
 		return false
 	}
-	item, _ := l.names.itemOf(s.typed[0])
+	item, _ := l.names.item(s.typed[0])
 	short := isShort(s.before) && (s.question != "" || strings.HasSuffix(strings.TrimSpace(shown), ":"))
 	asksForOne := argumentWords.MatchString(shown) || setWords.MatchString(shown) && isNumber(s.typed[0])
 	isItem := l.run.names(item) && (item > 9 || !isNumber(s.typed[0]))
@@ -394,7 +394,7 @@ func (l *learner) generalise(s *step) {
 	if s.lines == nil {
 		s.lines = l.withNames(s)
 	}
-	if node, ok := l.names.nodeNamed(s.process, fromOne); ok {
+	if node, ok := l.names.nodeIn(s.process, fromOne); ok {
 		s.node, s.lines[0] = node, "@"+NodePlace+" "+s.lines[0]
 	} else if s.process != "" {
 		s.lines[0] = "@" + s.process + " " + s.lines[0]
@@ -416,7 +416,7 @@ func (l *learner) withNames(s *step) (lines Command) {
 		}
 		arguments := len(word.FindAllString(line, -1))
 		lines = append(lines, word.ReplaceAllStringFunc(line, func(w string) string {
-			item, namesItem := l.names.itemOf(w)
+			item, namesItem := l.names.item(w)
 			node, namesNode := l.names.nodeOrPort(w)
 			port := namesNode && isNumber(w) && len(w) > 3
 			arguments--
@@ -454,7 +454,7 @@ func (l *learner) asTransfer(s *step) Command {
 	typed := s.typed
 	text := strings.Join(typed, "\n")
 	spans := slices.DeleteFunc(word.FindAllStringIndex(text, -1), func(at []int) bool {
-		_, item := l.names.itemOf(text[at[0]:at[1]])
+		_, item := l.names.item(text[at[0]:at[1]])
 		line := min(strings.Count(text[:at[0]], "\n"), len(typed)-1)
 		return !item && !isNumber(text[at[0]:at[1]]) || s.isKey(line)
 	})
@@ -465,13 +465,13 @@ func (l *learner) asTransfer(s *step) Command {
 	for i, at := range slices.Backward(spans[len(spans)-3:]) {
 		words[i], text = text[at[0]:at[1]], text[:at[0]]+[]string{"{from}", "{to}", "{amount}"}[i]+text[at[1]:]
 	}
-	sender, from := l.names.itemOf(words[0])
-	receiver, to := l.names.itemOf(words[1])
+	sender, from := l.names.item(words[0])
+	receiver, to := l.names.item(words[1])
 	if !from || !to || !isNumber(words[2]) || spans[len(spans)-3][1] == len(typed[0]) && len(typed) > 1 {
 		return nil // the latter is a choice in a menu with two arguments
 	}
 	amount, _ := strconv.ParseInt(words[2], 10, 64) // one that is too large is refused like the largest
-	s.transfer = new(dialect.Transfer(l.names.t, sender, receiver, amount))
+	s.transfer = new(dialect.Transfer(l.names.bank, sender, receiver, amount))
 	return strings.Split(text, "\n")
 }
 

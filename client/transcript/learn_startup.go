@@ -13,7 +13,7 @@ func (l *learner) withoutStartup(steps []step) (rest []step) {
 	answers, begun := map[string][]step{}, map[string]bool{}
 	for i, s := range steps {
 		returns := slices.ContainsFunc(steps[i:], func(later step) bool { return later.process == s.process && later.asksAgain([]step{s}) })
-		shows := len(l.base.Read(s.answer(false), l.names.t).Balances) > 0
+		shows := len(l.base.Read(s.answer(false), l.names.bank).Balances) > 0
 		clientBegun := begun[""] && slices.ContainsFunc(rest, func(o step) bool { return o.process == "" && l.namesTransfers(&o) })
 		if s.process == "" || s.question == "" || begun[s.process] || returns || shows || clientBegun {
 			rest, begun[s.process] = append(rest, s), true
@@ -35,14 +35,14 @@ func (l *learner) withoutStartup(steps []step) (rest []step) {
 func (l *learner) commonAnswer(steps []step) string {
 	first := steps[0].typed[0]
 	candidates := []string{first, NodePlace, NumberPlace, "{port}", "{cluster}", "{member}"}
-	number, _ := strconv.Atoi(l.base.OfNode(l.names.t, steps[0].process)["number"])
+	number, _ := strconv.Atoi(l.base.OfNode(l.names.bank, steps[0].process)["number"])
 	if n, err := strconv.Atoi(first); err == nil {
 		candidates = append(candidates, fmt.Sprintf("{number%+d}", n-number))
 	} else {
 		candidates = append(candidates, digits.ReplaceAllLiteralString(first, NumberPlace))
 	}
 	for _, c := range candidates {
-		if !slices.ContainsFunc(steps, func(s step) bool { return l.base.OfNode(l.names.t, s.process).Fill(c) != s.typed[0] }) {
+		if !slices.ContainsFunc(steps, func(s step) bool { return l.base.OfNode(l.names.bank, s.process).Fill(c) != s.typed[0] }) {
 			return c
 		}
 	}

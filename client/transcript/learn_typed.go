@@ -27,7 +27,7 @@ func (l *learner) typedRun() *Run {
 
 		if !inRow {
 			run.Sets = append(run.Sets, &testset.Set{Number: len(run.Sets) + 1, Live: l.nodesWithout(down)})
-			run.On = append(run.On, l.names.t)
+			run.On = append(run.On, l.names.bank)
 		}
 		inRow = true
 
@@ -45,7 +45,7 @@ func (l *learner) typedRun() *Run {
 func (l *learner) noteFault(s *step, down map[string]bool) {
 	node := s.node
 	if node == "" { // the 2 of "fail 2" may have been taken for an item
-		node, _ = l.names.nodeOf(s.item)
+		node, _ = l.names.node(s.item)
 	}
 
 	switch {
@@ -61,7 +61,7 @@ func (l *learner) nodesWithout(down map[string]bool) (live []string) {
 	if len(down) == 0 {
 		return nil
 	}
-	for _, n := range l.names.t.Nodes() {
+	for _, n := range l.names.bank.Nodes() {
 		live = append(live, n.ID)
 	}
 	return slices.DeleteFunc(live, func(node string) bool { return down[node] })

@@ -49,9 +49,9 @@ func (r *consoleReader) listening(c *Console) {
 		return
 	}
 	c.Listening = Listening{}
-	r.Pairs(n, "listening", "a mapping of steps to ports", func(key, value *yaml.Node) {
+	r.file.Pairs(n, "listening", "a mapping of steps to ports", func(key, value *yaml.Node) {
 		if !slices.Contains(c.steps(), key.Value) {
-			r.Bad(key.Line, "listening: there is no step %q; there are %s", key.Value, strings.Join(c.steps(), ", "))
+			r.file.Bad(key.Line, "listening: there is no step %q; there are %s", key.Value, strings.Join(c.steps(), ", "))
 		}
 		c.Listening[key.Value] = slices.Sorted(slices.Values(r.ports(value, "listening")))
 	})

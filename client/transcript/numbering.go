@@ -52,27 +52,6 @@ func (n numbering) position(name string) int {
 	return number
 }
 
-// inCluster returns the node that a printed name means. If every cluster counts its servers anew, "server 2" has been
-// read as the second node of the first cluster. It means the second node of the cluster whose node was asked, or else of
-// the cluster at a position that the caller knows from the item or the view.
-func (r *reading) inCluster(node string, cluster int) string {
-	if !r.numbering.perCluster() {
-		return node
-	}
-	member := slices.IndexFunc(r.t.Clusters[0].Nodes, func(n topology.Node) bool { return n.ID == node })
-	if member < 0 {
-		return node
-	}
-
-	if _, own, wasAsked := r.t.Lookup(r.part.node()); wasAsked {
-		cluster = own
-	}
-	if cluster < 0 || member >= len(r.t.Clusters[cluster].Nodes) {
-		return ""
-	}
-	return r.t.Clusters[cluster].Nodes[member].ID
-}
-
 func (c *Console) withNumbering(n numbering) *Console {
 	other := *c
 	other.numbering = n
@@ -117,7 +96,7 @@ func (l *learner) withSessionNumbering(steps []step) *learner {
 	for _, n := range numberings[1:] {
 		other := *l
 		other.base = l.base.withNumbering(n)
-		other.names = other.base.newReading(l.names.t)
+		other.names = other.base.names(l.names.bank)
 
 		if count := other.replicasShown(steps); count > most {
 			best, most = &other, count
@@ -136,7 +115,7 @@ func (p *Proposal) withNumbering(n numbering) *Proposal {
 
 func (l *learner) replicasShown(steps []step) (count int) {
 	for _, command := range l.commandsOf(steps) {
-		count += l.base.changedReplicas(command.answer(false), l.names.t)
+		count += l.base.changedReplicas(command.answer(false), l.names.bank)
 	}
 	return count
 }

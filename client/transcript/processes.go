@@ -139,9 +139,9 @@ func (r *consoleReader) processes(c *Console) {
 	for _, n := range r.oneOrMore(r.f["setup"], "setup") {
 		c.Setup = append(c.Setup, r.commandLine(n, "setup"))
 	}
-	r.Pairs(r.f["env"], "env", "a mapping of variables to their values", func(key, value *yaml.Node) {
+	r.file.Pairs(r.f["env"], "env", "a mapping of variables to their values", func(key, value *yaml.Node) {
 		if value.Kind != yaml.ScalarNode {
-			r.Bad(key.Line, "env: the value of %s must be text; put it in quotes", key.Value)
+			r.file.Bad(key.Line, "env: the value of %s must be text; put it in quotes", key.Value)
 		}
 		c.Env = append(c.Env, key.Value+"="+value.Value)
 	})
@@ -154,27 +154,27 @@ func (r *consoleReader) processes(c *Console) {
 		}
 		for _, m := range placeholder.FindAllStringSubmatch(strings.ReplaceAll(p.Start, "${", ""), -1) {
 			if !slices.Contains(serverPlaceholders, m[1]) {
-				r.Bad(servers.Line, "servers: there is no placeholder %s; there are {%s}", m[0], strings.Join(serverPlaceholders, "}, {"))
+				r.file.Bad(servers.Line, "servers: there is no placeholder %s; there are {%s}", m[0], strings.Join(serverPlaceholders, "}, {"))
 			} else if strings.HasPrefix(m[1], "port") && c.Ports == nil {
-				r.Bad(servers.Line, "servers: %s needs the port of the first node, such as port: 5001", m[0])
+				r.file.Bad(servers.Line, "servers: %s needs the port of the first node, such as port: 5001", m[0])
 			}
 		}
 	}
 	if n := r.f["processes"]; n != nil {
-		r.Pairs(n, "processes", "a mapping of names to commands", func(key, value *yaml.Node) {
+		r.file.Pairs(n, "processes", "a mapping of names to commands", func(key, value *yaml.Node) {
 			if !processName.MatchString(key.Value) || testset.NodeNumber(key.Value) > 0 || slices.Contains([]string{"client", "console", "setup", FromServers}, key.Value) {
-				r.Bad(key.Line, "processes: %q cannot name a process; use a word such as database", key.Value)
+				r.file.Bad(key.Line, "processes: %q cannot name a process; use a word such as database", key.Value)
 			}
 			p := r.process(c, value, key.Value)
 			p.AfterServers = servers != nil && servers.Line < n.Line
 			c.Processes = append(c.Processes, p)
 		})
 		if len(c.Processes) > maxProcesses {
-			r.Bad(n.Line, "processes: at most %d can be started", maxProcesses)
+			r.file.Bad(n.Line, "processes: at most %d can be started", maxProcesses)
 		}
 	}
 	if c.ReadFrom == FromServers && servers == nil {
-		r.Bad(r.f["read_from"].Line, "read_from: servers needs `servers`, the command that starts a node")
+		r.file.Bad(r.f["read_from"].Line, "read_from: servers needs `servers`, the command that starts a node")
 	}
 }
 
@@ -189,12 +189,12 @@ func (r *consoleReader) process(c *Console, n *yaml.Node, name string) Process {
 	if name == FromServers {
 		known = append(known, "after", "gap")
 	}
-	f := r.Mapping(n, name, known...)
-	r.Choice(f, "after", &after, "client")
+	f := r.file.Mapping(n, name, known...)
+	r.file.Choice(f, "after", &after, "client")
 	r.duration(f, "gap", &p.Gap)
 	p.AfterClient = after != ""
-	if r.Text(f, "start", &p.Start); strings.TrimSpace(p.Start) == "" {
-		r.Bad(n.Line, "%s lacks start, the command", name)
+	if r.file.Text(f, "start", &p.Start); strings.TrimSpace(p.Start) == "" {
+		r.file.Bad(n.Line, "%s lacks start, the command", name)
 	}
 	if f["dir"] != nil {
 		p.Dir = r.localPath(f["dir"], "dir")
@@ -216,7 +216,7 @@ func (r *consoleReader) process(c *Console, n *yaml.Node, name string) Process {
 
 func (r *consoleReader) commandLine(n *yaml.Node, what string) string {
 	if n.Kind != yaml.ScalarNode || strings.TrimSpace(n.Value) == "" {
-		r.Bad(n.Line, "%s must be a command", what)
+		r.file.Bad(n.Line, "%s must be a command", what)
 	}
 	return n.Value
 }
@@ -228,7 +228,7 @@ func (r *consoleReader) localPath(n *yaml.Node, what string) string {
 	}
 	clean := path.Clean(n.Value)
 	if n.Value == "" || path.IsAbs(clean) || strings.HasPrefix(clean+"/", "../") {
-		r.Bad(n.Line, "%s must be a path inside the project, from its top directory, got %q", what, n.Value)
+		r.file.Bad(n.Line, "%s must be a path inside the project, from its top directory, got %q", what, n.Value)
 	}
 	return clean
 }
@@ -246,7 +246,7 @@ func (r *consoleReader) ports(field *yaml.Node, key string) (all []int) {
 		first, errFirst := strconv.ParseUint(from, 10, 16)
 		last, errLast := strconv.ParseUint(to, 10, 16)
 		if errFirst != nil || errLast != nil || first == 0 || last < first || len(all) > 1<<16 {
-			r.Bad(n.Line, "%s must be ports from 1 to 65535, such as 5001 or 5001-5009, got %q", key, n.Value)
+			r.file.Bad(n.Line, "%s must be ports from 1 to 65535, such as 5001 or 5001-5009, got %q", key, n.Value)
 			return nil
 		}
 		for port := first; port <= last; port++ {

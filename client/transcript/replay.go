@@ -12,9 +12,9 @@ import (
 
 // replay is a run of the calibration by a proposal.
 type replay struct {
-	*Calibration
-	of    *Proposal
-	parts [][]Part // by set
+	calibration *Calibration
+	of          *Proposal
+	parts       [][]Part // by set
 }
 
 // Confirmed returns the proposal as a replay of the calibration confirms it, or nil. parts has what
@@ -52,7 +52,7 @@ func (r *replay) confirm(state func(d *Console, command int) ownState) *Proposal
 	if sources == nil {
 		return nil
 	}
-	slices.SortStableFunc(sources, func(a, b *source) int { return a.rank(r.Keep) - b.rank(r.Keep) })
+	slices.SortStableFunc(sources, func(a, b *source) int { return a.rank(r.calibration.Keep) - b.rank(r.calibration.Keep) })
 	main := sources[len(sources)-1]
 	p, kept := main.reading, []int{main.command}
 	if !r.of.given("ask") {
@@ -88,17 +88,17 @@ func (r *replay) sources(state func(*Console, int) ownState) (all []*source) {
 		if own {
 			s.table = !slices.ContainsFunc(r.of.Console.Ask, func(c Command) bool { return c.Has(ItemPlace) })
 		}
-		for _, reading := range r.of.readings(r.Topology, answers, serialBalances(&r.Sets[0], r.Topology)) {
+		for _, reading := range r.of.readings(r.calibration.Topology, answers, serialBalances(&r.calibration.Sets[0], r.calibration.Topology)) {
 			reading = r.numbered(reading, k)
-			if right, sets := r.rightBalances(reading.Console, []int{k}); sets >= r.Needed(reading.Console) && right > most {
+			if right, sets := r.rightBalances(reading.Console, []int{k}); sets >= r.calibration.Needed(reading.Console) && right > most {
 				s.reading, most = reading, right
 			}
 		}
 		if s.reading == nil {
 			continue
 		}
-		shown := s.reading.Console.Read(answers, r.Topology).Balances
-		s.changed = s.table && r.spare != 0 && !slices.ContainsFunc(shown, func(b record.Printed) bool { return b.Item == r.spare })
+		shown := s.reading.Console.Read(answers, r.calibration.Topology).Balances
+		s.changed = s.table && r.calibration.spare != 0 && !slices.ContainsFunc(shown, func(b record.Printed) bool { return b.Item == r.calibration.spare })
 		if state != nil {
 			s.state = state(s.reading.Console, k)
 		}
@@ -111,7 +111,7 @@ func (r *replay) sources(state func(*Console, int) ownState) (all []*source) {
 // states its numbering, which tells it from one whose numbering was never tested.
 func (r *replay) numbered(reading *Proposal, command int) *Proposal {
 	d := reading.Console
-	better := d.betterNumbering(r.answers(r.parts[0], command), r.Topology)
+	better := d.betterNumbering(r.answers(r.parts[0], command), r.calibration.Topology)
 	return reading.withNumbering(cmp.Or(better, d.numbering, fromOne))
 }
 
@@ -137,7 +137,7 @@ func (r *replay) answers(parts []Part, commands ...int) []Part {
 // rightBalances returns how many balances some commands show rightly, in how many sets from the first on.
 func (r *replay) rightBalances(d *Console, commands []int) (right, sets int) {
 	for ; sets < len(r.parts); sets++ {
-		result := r.Compare(d, sets, r.answers(r.parts[sets], commands...))
+		result := r.calibration.Compare(d, sets, r.answers(r.parts[sets], commands...))
 		if result.Fault != nil {
 			break
 		}
@@ -153,8 +153,8 @@ func (r *replay) companions(main *source, sources []*source) (kept []int) {
 	for k, e := range r.of.script.ask {
 		at := slices.IndexFunc(sources, func(s *source) bool { return s.command == k })
 		// Asking for each item takes long, and adds nothing to a table that has them all.
-		redundant := at >= 0 && !sources[at].table && main.wholeTable(r.Keep) && (!main.changed || sources[at].state == sameForAll)
-		shows := len(d.Read(r.answers(r.parts[0], k), r.Topology).Balances) > 0
+		redundant := at >= 0 && !sources[at].table && main.wholeTable(r.calibration.Keep) && (!main.changed || sources[at].state == sameForAll)
+		shows := len(d.Read(r.answers(r.parts[0], k), r.calibration.Topology).Balances) > 0
 		with, passed := r.rightBalances(d, []int{main.command, k})
 		misleads := with < right || passed < sets
 		asExpected := e.purpose == unexplained || shows == (e.purpose == showsBalances || e.purpose == alsoBalances)
@@ -198,12 +198,12 @@ func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 // Resets reports whether the bank of a confirmed proposal was new for each set of the replay, where it has to be.
 func (p *Proposal) Resets() bool {
 	r := p.replay
-	if r == nil || r.Keep || p.Console.RestartEachSet || len(r.parts) < 2 {
+	if r == nil || r.calibration.Keep || p.Console.RestartEachSet || len(r.parts) < 2 {
 		return true
 	}
-	earlier := Items(&testset.Set{Commands: r.Sets[0].Commands}, r.Topology)
-	return !slices.ContainsFunc(p.Console.Read(r.parts[1], r.Topology).Balances, func(b record.Printed) bool {
-		return slices.Contains(earlier, b.Item) && b.Balance != r.Topology.Balance(b.Item)
+	earlier := Items(&testset.Set{Commands: r.calibration.Sets[0].Commands}, r.calibration.Topology)
+	return !slices.ContainsFunc(p.Console.Read(r.parts[1], r.calibration.Topology).Balances, func(b record.Printed) bool {
+		return slices.Contains(earlier, b.Item) && b.Balance != r.calibration.Topology.Balance(b.Item)
 	})
 }
 

@@ -38,7 +38,7 @@ func (c *Calibration) election(d *Console, parts [][]Part) []Field {
 	}
 	for _, line := range numbered(parts[1]) {
 		if view := viewLine(line); view != "" && !before[view] && c.Sets[1].Live != nil {
-			f := viewField(d.newReading(c.Topology), view)
+			f := viewField(d.names(c.Topology), view)
 			f.Sure, f.Why = true, "printed in a trial run when the first node was down"
 			return []Field{f}
 		}
@@ -51,7 +51,7 @@ func (p *Proposal) withoutIdleReports() *Proposal {
 	if p.Console.ShowsViews() {
 		return p
 	}
-	r, names := p.replay, p.Console.newReading(p.replay.Topology)
+	r, names := p.replay, p.Console.names(p.replay.calibration.Topology)
 	lean := p.leaving("since it showed no new view and no speed", func(e entry) bool {
 		k := slices.IndexFunc(r.of.script.ask, func(o entry) bool { return slices.Equal(o.lines, e.lines) })
 		return e.purpose == showsReport && !hasReport(slices.DeleteFunc(r.answers(r.parts[0], k), func(p Part) bool { return !p.Asked }), names)

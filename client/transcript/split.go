@@ -27,7 +27,7 @@ func (c *Console) typedSets(text string, sets []int, t *topology.Topology) bool 
 
 // split divides at what was typed, or else at the lines that name sets.
 func (c *Console) split(text string, sets []int, t *topology.Topology, typed bool) *splitting {
-	s := &splitting{Console: c, sets: sets, bank: t, parts: map[int][]Part{}, at: -1}
+	s := &splitting{console: c, sets: sets, bank: t, parts: map[int][]Part{}, at: -1}
 	if !typed {
 		s.findNames(text)
 	}
@@ -69,13 +69,13 @@ func (s *splitting) extend(at int, text string, from, line int) {
 }
 
 type splitting struct {
-	*Console
-	sets  []int
-	at    int // the position of the present set, or -1
-	bank  *topology.Topology
-	named []mention // in the lines that follow
-	found bool      // something typed was found
-	parts map[int][]Part
+	console *Console
+	sets    []int
+	at      int // the position of the present set, or -1
+	bank    *topology.Topology
+	named   []mention // in the lines that follow
+	found   bool      // something typed was found
+	parts   map[int][]Part
 	// tablesLast: the tables of the last set come after all that is said about it.
 	tablesLast bool
 	// rest are the lines of the last command that were not typed yet.
@@ -90,7 +90,7 @@ func (s *splitting) begin(at int) {
 // beginsByCommand begins the next set if a line has the command for it.
 func (s *splitting) beginsByCommand(line string) bool {
 	answer, asked := s.answer(line)
-	if !asked || answer != strings.TrimSpace(s.Next) || s.at+1 >= len(s.sets) {
+	if !asked || answer != strings.TrimSpace(s.console.Next) || s.at+1 >= len(s.sets) {
 		return false
 	}
 	s.found = true
@@ -100,11 +100,11 @@ func (s *splitting) beginsByCommand(line string) bool {
 
 // answer returns what was typed at the prompt of a line.
 func (s *splitting) answer(line string) (text string, asked bool) {
-	if s.Prompt == nil {
+	if s.console.Prompt == nil {
 		return "", false
 	}
 	// A pattern may want the blank at the end of the prompt.
-	at := s.Prompt.FindAllStringIndex(line+" ", -1)
+	at := s.console.Prompt.FindAllStringIndex(line+" ", -1)
 	if len(at) == 0 {
 		return "", false
 	}
@@ -124,7 +124,7 @@ func (s *splitting) command(line string) {
 	if !asked || answer == "" {
 		return
 	}
-	for _, c := range s.Ask {
+	for _, c := range s.console.Ask {
 		if p := (Part{Asked: true}); typedAs(c[0], answer, &p) {
 			s.parts[s.sets[s.at]], s.rest, s.found = append(parts, p), c[1:], true
 			return

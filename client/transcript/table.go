@@ -8,31 +8,37 @@ import (
 	"unicode/utf8"
 )
 
-// table is a table whose columns are nodes or items.
+// table is a table of balances. Its columns of balances are named after nodes, after items, or "Balance":
+//
+//	Item | n1 | n2      Server  21  22      Node,Account,Balance
+//	21   | 8  | 8       S1      8   12      1,21,8
 type table struct {
+	names   *names
 	columns []column
 	gap     *regexp.Regexp // between its cells
 }
 
-// column is a column of a table by its heading.
 type column struct {
-	cell
-	node string
-	item int64
-	role role // what its cells are; 0 for a column that is skipped
-	// guessed: its heading does not say so.
-	guessed bool
+	heading cell
+	role    role  // what its cells are; 0 for a column that is skipped
+	of      place // the node or the item that it is named after
+	guessed bool  // its heading does not say its role
 }
 
 type cell struct {
 	text       string
-	begin, end int // in characters
+	begin, end int // on the screen, in characters
 }
 
 var (
-	// gap separates the cells of a row, and narrowGap those of a table that is not aligned.
-	gap       = regexp.MustCompile(`\s*[|│┃║]\s*|\t+|\s{2,}`)
+	// gap separates the cells of an aligned row: a bar, a tab or several blanks.
+	gap = regexp.MustCompile(`\s*[|│┃║]\s*|\t+|\s{2,}`)
+	// narrowGap is a comma or a single blank, but not that of "Server ID".
 	narrowGap = regexp.MustCompile(`(?i:\s+id\b)?(?:\s*,\s*|\s+)`)
+	// remark ends a cell such as "n5 (down)", but not "n5(8)".
+	remark = regexp.MustCompile(`\s+\([^()]*\)$|\(\D[^()]*\)$`)
+	// columnFiller are the words of a heading that do not change its role, as in "Server name" and "Final balance".
+	columnFiller = regexp.MustCompile(`(?i)[ _](?:name|no\.?|number|address|#)$|^(?:current|final|account|client)[ _]?(balance)`)
 )
 
 func cells(line string, gap *regexp.Regexp) []cell {
@@ -53,144 +59,163 @@ func cells(line string, gap *regexp.Regexp) []cell {
 	return all
 }
 
-var remark = regexp.MustCompile(`\s+\([^()]*\)$|\(\D[^()]*\)$`) // n5 (down), but not n5(8)
-
-// byTable reads the heading or a row of a table. It reports false for other lines.
-func (r *reading) byTable() bool {
-	row := cells(r.text, gap)
-	if len(row) >= 2 {
-		if t := r.heading(row, gap); t != nil {
-			r.table = t
-			r.noteColumns(t)
-			return true
-		}
-	} else if t := r.narrowHeading(); t != nil {
-		r.table = t
-		r.noteColumns(t)
-		return true
+// tableHeadedBy returns the table whose heading a line is, or nil.
+func tableHeadedBy(line string, n *names) *table {
+	if headings := cells(line, gap); len(headings) >= 2 {
+		return newTable(headings, gap, n)
 	}
-	if r.table == nil {
-		return false
-	}
-	if r.table.gap == narrowGap {
-		if row = cells(r.text, narrowGap); !slices.EqualFunc(row, r.table.columns, func(c cell, col column) bool { return col.role != isValue || numberLike.MatchString(c.text) }) {
-			row = row[:min(1, len(row))]
-		}
-	}
-	if len(row) < 2 {
-		if len(row) == 0 || word.MatchString(row[0].text) {
-			r.table = nil
-		}
-		return false
-	}
-	node, item, isRow := r.node, r.item, len(row) == len(r.table.columns)
-	for i, c := range row {
-		switch col, text := r.table.of(c, i, len(row)), remark.ReplaceAllString(c.text, ""); {
-		case col.role == isNode:
-			node, _ = r.nodeOrPort(text)
-			clear(r.block)
-		case col.role == isItem:
-			item, _ = r.itemOf(text[strings.LastIndexByte(text, ' ')+1:])
-		case col.role == isValue && numberLike.MatchString(text):
-			if col.node != "" {
-				clear(r.block)
-			}
-			r.add(cmp.Or(col.node, node), cmp.Or(col.item, item), text, plainForm("cell", strings.ToLower(c.text)))
-			isRow = true
-		}
-	}
-	return isRow
+	return narrowTable(line, n)
 }
 
-// columnFiller are the words of a heading that do not change its role, as in "Server name".
-var columnFiller = regexp.MustCompile(`(?i)[ _](?:name|no\.?|number|address|#)$|^(?:current|final|account|client)[ _]?(balance)`)
+// narrowTable takes a heading such as "Client S1 S2 S3". Any sentence has single blanks, so every word must name a column.
+func narrowTable(line string, n *names) *table {
+	if strings.ContainsAny(line, ":=") || len(line) > maxQuoted {
+		return nil
+	}
+	headings := cells(line, narrowGap)
+	if len(headings) < 2 {
+		return nil
+	}
 
-// narrowHeading returns a table if every word of the line names a column, as in "Client S1 S2 S3".
-func (r *reading) narrowHeading() *table {
-	if strings.ContainsAny(r.text, ":=") || len(r.text) > maxQuoted {
+	t := newTable(headings, narrowGap, n)
+	isDoubtful := func(c column) bool { return c.role == 0 || c.guessed || isNumber(c.heading.text) }
+	if t == nil || slices.ContainsFunc(t.columns, isDoubtful) {
 		return nil
 	}
-	row := cells(r.text, narrowGap)
-	if len(row) < 2 {
-		return nil
-	}
-	t := r.heading(row, narrowGap)
-	if t == nil || slices.ContainsFunc(t.columns, func(c column) bool { return c.role == 0 || c.guessed }) {
-		return nil
-	}
-	if slices.ContainsFunc(t.columns, func(c column) bool { return isNumber(c.text) }) || t.columns[0].role == isNode && len(row) == 2 && t.columns[1].item != 0 {
-		return nil // "Server 1" is no heading of item 1
+	if namesOneNode := len(headings) == 2 && t.columns[0].role == isNode && t.columns[1].of.item != 0; namesOneNode {
+		return nil // "Server S1" is no heading of an item S1
 	}
 	return t
 }
 
-// heading returns a table if the row is its heading. The columns with balances are named after
-// nodes, after items, or "Balance".
-func (r *reading) heading(row []cell, gap *regexp.Regexp) *table {
-	t := &table{gap: gap}
-	// Without a column of labels, only names tell items from balances.
-	named := !slices.ContainsFunc(row, func(c cell) bool {
-		_, item := r.items[c.text]
-		_, node := r.nodeOf(c.text)
-		return !item || node
+// newTable returns nil if the cells are no headings.
+func newTable(headings []cell, gap *regexp.Regexp, n *names) *table {
+	// Without a first column of nodes, only names tell a heading "A | B" from a row "21 | 8".
+	onlyItemNames := !slices.ContainsFunc(headings, func(c cell) bool {
+		_, isItem := n.items[c.text]
+		_, isNode := n.node(c.text)
+		return !isItem || isNode
 	})
-	count := map[role]int{}
-	log := false // the table lists transfers
-	for i, c := range row {
-		col := column{cell: c}
-		name := remark.ReplaceAllString(c.text, "")
-		key := strings.TrimSuffix(keyword(columnFiller.ReplaceAllString(name, "$1")), "s")
-		item, namesItem := r.itemOf(name)
-		node, namesNode := r.nodeOf(strings.TrimSuffix(name, " Balance"))
-		if at := address.FindStringIndex(name); at != nil && at[0] == 0 && at[1] == len(name) {
-			node, namesNode = r.nodeOrPort(name)
-			name = node
-		}
-		switch {
-		case nodeLabels[key] || key == "port":
-			col.role = isNode
-		case itemLabels[key]:
-			col.role = isItem
-		case valueLabels[key]:
-			col.role = isValue
-		case namesItem && (named || i > 0 && t.columns[0].role == isNode):
-			col.role, col.item = isValue, item
-		case numberLike.MatchString(name) || strings.ContainsAny(name, ":="):
+
+	t, count := &table{names: n, gap: gap}, map[role]int{}
+	for i, heading := range headings {
+		mayNameItem := onlyItemNames || i > 0 && t.columns[0].role == isNode
+		col, ok := columnOf(heading, mayNameItem, n)
+		if !ok {
 			return nil
-		case namesNode:
-			col.role, col.node = isValue, node
 		}
-		log = log || key == "sender" || key == "receiver" || key == "from"
-		count[col.role]++
 		t.columns = append(t.columns, col)
+		count[col.role]++
 	}
-	byNode := slices.ContainsFunc(t.columns, func(c column) bool { return c.node != "" })
-	switch first := &t.columns[0]; {
-	case log:
-		return &table{make([]column, len(row)), gap}
-	case count[isValue] == 0, byNode && count[isValue] == 1 && count[isItem] == 0: // n2 | down
+
+	if slices.ContainsFunc(headings, headsTransfers) { // its rows are skipped, and so not read as lines either
+		return &table{names: n, columns: make([]column, len(headings)), gap: gap}
+	}
+	byNode := slices.ContainsFunc(t.columns, func(c column) bool { return c.of.node != "" })
+	isStatusOfNode := byNode && count[isValue] == 1 && count[isItem] == 0 // n2 | down
+	if count[isValue] == 0 || isStatusOfNode {
 		return nil
-	case count[isItem]+count[isNode] == 0 && first.role == 0:
+	}
+	if first := &t.columns[0]; count[isItem]+count[isNode] == 0 && first.role == 0 { // Name | n1 | n2
 		first.role, first.guessed = isItem, true
 	}
 	return t
 }
 
-// of returns the column of a cell: the one at the same position or, if cells are missing in the
-// row, the nearest one on the screen.
-func (t *table) of(c cell, i, cells int) *column {
-	if cells == len(t.columns) {
-		return &t.columns[i]
+// labelOf gives "server" for the heading "Servers", "Server name" or "Server (port)".
+func labelOf(heading cell) string {
+	name := remark.ReplaceAllString(heading.text, "")
+	return strings.TrimSuffix(keyword(columnFiller.ReplaceAllString(name, "$1")), "s")
+}
+
+func headsTransfers(heading cell) bool {
+	return slices.Contains([]string{"sender", "receiver", "from"}, labelOf(heading))
+}
+
+// columnOf reports false for a cell that only a row can have, such as "8" or "n1: 8".
+func columnOf(heading cell, mayNameItem bool, n *names) (col column, ok bool) {
+	name, label := remark.ReplaceAllString(heading.text, ""), labelOf(heading)
+	item, namesItem := n.item(name)
+	node, namesNode := n.node(strings.TrimSuffix(name, " Balance"))
+	if isAddress := name != "" && address.FindString(name) == name; isAddress {
+		node, namesNode = n.nodeOrPort(name)
+		name = node
 	}
-	best, least := &t.columns[0], -1
-	for k := range t.columns {
-		col := &t.columns[k]
-		distance := max(col.begin-c.end, c.begin-col.end, 0)*1000 + abs(col.begin+col.end-c.begin-c.end)
-		if least < 0 || distance < least {
-			best, least = col, distance
+
+	col.heading = heading
+	switch {
+	case nodeLabels[label] || label == "port":
+		col.role = isNode
+	case itemLabels[label]:
+		col.role = isItem
+	case valueLabels[label]:
+		col.role = isValue
+	case namesItem && mayNameItem:
+		col.role, col.of.item = isValue, item
+	case numberLike.MatchString(name) || strings.ContainsAny(name, ":="):
+		return col, false
+	case namesNode:
+		col.role, col.of.node = isValue, node
+	}
+	return col, true
+}
+
+// isOfOneNode reports whether the table has columns for items and balances, and names no node.
+func (t *table) isOfOneNode() bool {
+	has := func(role role) bool {
+		return slices.ContainsFunc(t.columns, func(c column) bool { return c.role == role && c.of.node == "" && !c.guessed })
+	}
+	return has(isItem) && has(isValue) && !has(isNode)
+}
+
+// cellsOf splits a line below the heading. Of a line that does not fit a narrow table, it returns only the first cell.
+func (t *table) cellsOf(line string) []cell {
+	all := cells(line, t.gap)
+	fits := func(c cell, col column) bool { return col.role != isValue || numberLike.MatchString(c.text) }
+	if t.gap == narrowGap && !slices.EqualFunc(all, t.columns, fits) {
+		return all[:min(1, len(all))]
+	}
+	return all
+}
+
+// readRow adds the balances in the cells of a row, and reports whether it belongs to the table.
+func (t *table) readRow(r row, cells []cell, subject place, found *findings) bool {
+	complete := len(cells) == len(t.columns)
+	belongs := complete
+	for i, c := range cells {
+		var col column
+		if complete {
+			col = t.columns[i]
+		} else {
+			col = t.nearest(c)
+		}
+
+		switch text := remark.ReplaceAllString(c.text, ""); {
+		case col.role == isNode:
+			subject.node, _ = t.names.nodeOrPort(text)
+			found.beginHeading()
+		case col.role == isItem:
+			lastWord := text[strings.LastIndexByte(text, ' ')+1:] // of "Client 21"
+			subject.item, _ = t.names.item(lastWord)
+		case col.role == isValue && numberLike.MatchString(text):
+			if col.of.node != "" {
+				found.beginHeading()
+			}
+			at := place{cmp.Or(col.of.node, subject.node), cmp.Or(col.of.item, subject.item)}
+			found.add(r, at, text, plainForm("cell", strings.ToLower(c.text)))
+			belongs = true
 		}
 	}
-	return best
+	return belongs
+}
+
+// nearest returns the column whose heading is closest to a cell on the screen. Their middles decide a tie.
+func (t *table) nearest(c cell) column {
+	between := func(h cell) int { return max(h.begin-c.end, c.begin-h.end, 0) }
+	offCentre := func(h cell) int { return abs(h.begin + h.end - c.begin - c.end) }
+	return slices.MinFunc(t.columns, func(a, b column) int {
+		return cmp.Or(between(a.heading)-between(b.heading), offCentre(a.heading)-offCentre(b.heading))
+	})
 }
 
 func abs(n int) int { return max(n, -n) }

@@ -16,15 +16,16 @@ import (
 
 // Teacher derives fields of a description from what a person points at in a session.
 type Teacher struct {
-	l *learner
-	r *Recording
+	l      *learner
+	r      *Recording
+	finder *patternFinder
 }
 
 // NewTeacher takes the arguments of Proposals.
 func NewTeacher(r *Recording, run *Run, base string) *Teacher {
 	l := newLearner(run, base)
 	l.commands = l.commandsOf(l.withoutStartup(stepsOf(r, l.base, l.names)))
-	return &Teacher{l, r}
+	return &Teacher{l, r, newPatternFinder(l.names)}
 }
 
 const taught = "from your example"
@@ -34,7 +35,7 @@ const taught = "from your example"
 func (t *Teacher) Balance(item string, balance int64, node string) ([]Field, error) {
 	want := record.Printed{Balance: balance}
 	var known bool
-	if want.Item, known = t.l.names.itemOf(item); !known {
+	if want.Item, known = t.l.names.item(item); !known {
 		return nil, fmt.Errorf("the bank has no item %s", item)
 	}
 	if want.Node, known = t.l.names.nodeOrPort(node); !known && node != "" {
@@ -42,7 +43,7 @@ func (t *Teacher) Balance(item string, balance int64, node string) ([]Field, err
 	}
 	for _, s := range slices.Backward(t.l.commands) {
 		parts := s.answer(true)
-		candidates := t.l.names.appendPatterns(nil, parts, item, balance)
+		candidates := t.finder.appendPatterns(nil, parts, item, balance)
 		if fields := t.best(parts, candidates, func(b record.Printed) bool {
 			return b.Item == want.Item && b.Balance == balance && (b.Node == want.Node || node == "")
 		}); fields != nil {
@@ -54,7 +55,7 @@ func (t *Teacher) Balance(item string, balance int64, node string) ([]Field, err
 
 // best returns the fields of the candidate that reads an example, and the most balances that the sets can give.
 func (t *Teacher) best(parts []Part, candidates []patterns, isExample func(record.Printed) bool) (fields []Field) {
-	bank, most := t.l.names.t, 0
+	bank, most := t.l.names.bank, 0
 	plain := *t.l.base
 	plain.balance, plain.nodePart, plain.itemPart, plain.Forms = nil, nil, nil, nil
 	for _, one := range []bool{false, true} {
@@ -85,7 +86,7 @@ func (t *Teacher) best(parts []Part, candidates []patterns, isExample func(recor
 
 // plausible counts the balances that are the initial ones or belong to items of the sets, less the others.
 func (t *Teacher) plausible(balances []record.Printed) (score int) {
-	bank := t.l.names.t
+	bank := t.l.names.bank
 	first := serialBalances(t.l.run.Sets[0], bank)
 	for _, b := range balances {
 		switch after, named := first[b.Item]; {
@@ -134,11 +135,11 @@ func (t *Teacher) Unread() string {
 func (t *Teacher) Reports() string {
 	all := testset.Set{Commands: slices.Concat(t.commands(testset.Transfer), t.commands(testset.Read))}
 	parts, count := t.all(), map[outcome.Outcome]int{}
-	answers, unattributed := t.l.base.answers(parts, &all, t.l.names.t)
+	answers, unattributed := t.l.base.answers(parts, &all, t.l.names.bank)
 	for _, a := range append(answers, unattributed...) {
 		count[a.Outcome]++
 	}
-	refusals, views := count[outcome.Failed]+count[outcome.InsufficientFunds], len(t.l.base.Read(parts, t.l.names.t).Views)
+	refusals, views := count[outcome.Failed]+count[outcome.InsufficientFunds], len(t.l.base.Read(parts, t.l.names.bank).Views)
 	return fmt.Sprintf("Read so far: %d committed, %d refused, %d answers to reads, %d views.", count[outcome.Committed], refusals, count[outcome.Value], views)
 }
 
@@ -203,7 +204,7 @@ func (t *Teacher) Pick(o *Offer, label int) ([]Field, error) {
 	value, _ := whole(line[at.begin:at.end])
 	var candidates []patterns
 	for _, item := range t.itemsNear(o, at) {
-		candidates = append(candidates, t.l.names.patternsAt(o.plain, at, item, o.part.Item != "")...)
+		candidates = append(candidates, t.finder.patternsAt(o.plain, at, item, o.part.Item != "")...)
 	}
 	candidates = candidates[:min(len(candidates), 4*maxPatterns)]
 	parts := t.l.commands[len(t.l.commands)-1].answer(true)
@@ -220,7 +221,7 @@ func (t *Teacher) itemsNear(o *Offer, at spot) (items []string) {
 	}
 	for _, i := range nearby(at.line, len(o.plain)) {
 		for _, name := range word.FindAllString(withoutTimes(o.plain[i]), maxAtoms) {
-			if _, isItem := t.l.names.itemOf(name); isItem && !slices.Contains(items, name) {
+			if _, isItem := t.l.names.item(name); isItem && !slices.Contains(items, name) {
 				items = append(items, name)
 			}
 		}
@@ -247,7 +248,7 @@ func (t *Teacher) Outcome(words string, committed bool) (string, error) {
 		}
 		said := capture{at, at + len(words), "(?P<outcome>(?P<" + group + ">" + loose(words) + "))"}
 		for _, c := range t.commands(testset.Transfer) {
-			for _, captures := range transferCaptures(text, c, t.l.names.t) {
+			for _, captures := range transferCaptures(text, c, t.l.names.bank) {
 				found = append(found, patternOf(text, append(captures, said)))
 			}
 		}

@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"cmp"
 	"regexp"
 	"strconv"
 	"strings"
@@ -124,48 +125,17 @@ func wordSet(words string) map[string]bool {
 	return set
 }
 
-// notePorts finds out whether the ports in an output count from 0, as in 7000 for n1.
-// It is searched only when a port first names a node, since that is slow on long logs.
-func (r *reading) notePorts() {
-	parts := r.unsearched
-	r.unsearched = nil
-	seen := map[int]bool{}
-	for _, p := range parts {
-		for _, m := range address.FindAllStringSubmatch(p.Text, -1) {
-			port, _ := strconv.Atoi(m[1])
-			seen[port] = true
-		}
-	}
-	for port := range seen {
-		r.portsFromZero = r.portsFromZero || port%10 == 0 && !seen[port-1] && seen[port+1] && !seen[port+len(r.t.Nodes())]
-	}
-}
+func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }
 
-// nodeOrPort returns the node with a name or an address. Unless the description has the ports, their
-// last digits are taken for the node's number.
-func (r *reading) nodeOrPort(name string) (string, bool) {
-	if id, ok := r.nodeOf(name); ok {
-		return id, true
-	}
-	port, err := strconv.Atoi(name[strings.LastIndexAny(name, ":@")+1:])
-	if err != nil || port < 1024 {
-		return "", false
-	}
-	nodes := r.t.Nodes()
-	number := port % 50
-	if len(nodes) < 10 {
-		number = port % 10
-	}
-	if r.Ports == nil {
-		r.notePorts()
-	}
-	if r.portsFromZero {
-		number++
-	}
-	for i, n := range nodes {
-		if r.Port(i) == port || r.Ports == nil && number == i+1 {
-			return n.ID, true
+// group returns the first group that matched.
+func group(m []string) string { return cmp.Or(m[1:]...) }
+
+func submatches(text string, at []int) []string {
+	m := make([]string, len(at)/2)
+	for i := range m {
+		if at[2*i] >= 0 {
+			m[i] = text[at[2*i]:at[2*i+1]]
 		}
 	}
-	return "", false
+	return m
 }

@@ -5,19 +5,6 @@ import (
 	"strings"
 )
 
-// row is a line of a part as the screen shows it, with its number in the output.
-type row struct {
-	text string
-	line int
-}
-
-func rowsOf(p *Part) (rows []row) {
-	for line := range strings.Lines(Plain(p.Text)) {
-		rows = append(rows, row{visible(line), p.Line + len(rows)})
-	}
-	return rows
-}
-
 var (
 	// listEntry shows that a line is a list of pairs, and not one pair of an indented object.
 	listEntry = regexp.MustCompile(`[:=>] ?-?\p{Sc}?[\d.]+, ?\S`)
