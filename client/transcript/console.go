@@ -82,7 +82,7 @@ type Console struct {
 	Listening Listening
 	// Forms are those that are known to show balances, or not to.
 	Forms Forms
-	// Unconfirmed: no replay has tested the description, so a run calibrates it before its first set.
+	// Unconfirmed: no trial run has tested the description, so a run calibrates it before its first set.
 	Unconfirmed bool
 
 	numbering                    numbering

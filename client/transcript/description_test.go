@@ -106,7 +106,7 @@ performance: ['\d+ txn/s', 'latency .*']`)
 }
 
 func TestOutcomeIsQuotedByItsRequestID(t *testing.T) {
-	lines := said([]Part{{Text: "request #90 sent: (1, 2, 3.00)\nrequest #90 refused\nrequest #91 failed\n"}}, &parseSets(t, "1,\"(1, 2, 3)\"\n").Sets[0], topology.Default())
+	lines := said([]Part{{Text: "request #90 sent: (1, 2, 3.00)\nrequest #90 refused\nrequest #91 failed\n"}}, &parseSets(t, "1,\"(1, 2, 3)\"\n").Sets[0], (&Console{}).names(topology.Default()))
 	if len(lines) != 1 || lines[0].Text != "request #90 refused" {
 		t.Error(lines)
 	}

@@ -10,7 +10,7 @@ import (
 	"paxbank/internal/topology"
 )
 
-// Glance is what a proposal reads in the last answer of its session.
+// Glance is what a proposal reads in the last answer of its recording.
 type Glance struct {
 	// Set is the number of the set that has run last, or 0 before the first.
 	Set int
@@ -29,12 +29,12 @@ type Compared struct {
 	Untouched bool
 }
 
-// Glance returns the balances of the session's last answer.
+// Glance returns the balances of the recording's last answer.
 func (p *Proposal) Glance() (g Glance) {
-	if p.session == nil || p.fitsByChance() {
+	if p.end == nil || p.fitsByChance() {
 		return g
 	}
-	run, last, at := p.session.run, p.session.last, p.session.set
+	run, last, at := p.end.run, p.end.last, p.end.set
 	t := run.On[max(at, 0)]
 	parts := last.answer(true)
 	if last.runsSet {
@@ -50,7 +50,7 @@ func (p *Proposal) Glance() (g Glance) {
 		initial := t.Balance(b.Item)
 		want, known := oracle.Values{List: []int64{initial}, Lo: initial, Hi: initial}, true
 		if !c.Untouched {
-			want, known = p.session.wanted(b)
+			want, known = p.end.wanted(b)
 		}
 		if c.Right = !known || want.Contains(b.Balance); known {
 			c.Want = want.String()
@@ -60,15 +60,15 @@ func (p *Proposal) Glance() (g Glance) {
 	return g
 }
 
-// sessionEnd is where a session stands, by one proposal.
-type sessionEnd struct {
+// recordingEnd is where a recording stands, by one proposal.
+type recordingEnd struct {
 	run       *Run
 	last      step
 	set       int // the position of the set that has run last, or -1
 	predicted *oracle.Expectation
 }
 
-func (s *sessionEnd) wanted(b record.Printed) (oracle.Values, bool) {
+func (s *recordingEnd) wanted(b record.Printed) (oracle.Values, bool) {
 	if s.predicted == nil {
 		return oracle.Values{}, false
 	}
@@ -83,7 +83,7 @@ func (s *sessionEnd) wanted(b record.Printed) (oracle.Values, bool) {
 	return want, known && (want.Contains(b.Balance) || !s.run.Rules.LocalExecution)
 }
 
-// Draft returns the proposal as it can be used before any replay. Every fresh set gets a new start, since it is not
+// Draft returns the proposal as it can be used before any trial run. Every fresh set gets a new start, since it is not
 // known whether the program resets its bank. Only ports that the system cannot have chosen are waited for.
 func (p *Proposal) Draft() *Proposal {
 	p = cmp.Or(p.withoutUnexplainedAsks(), p)
@@ -91,7 +91,7 @@ func (p *Proposal) Draft() *Proposal {
 		p = p.without("balance", "node", "item", "replicas")
 	}
 	fields := []Field{{Text: "confirmed: no", Sure: true, Why: "a run calibrates it first"}}
-	if c := p.Console; c.TakesTestSet() && !c.RestartEachSet && p.session != nil && !p.session.run.Keep {
+	if c := p.Console; c.TakesTestSet() && !c.RestartEachSet && p.end != nil && !p.end.run.Keep {
 		fields = append(fields, guess("restart", "each_set", "the program need not reset its bank"))
 	}
 	fixed := Listening{}

@@ -10,14 +10,24 @@ import (
 	"unicode"
 )
 
+// logSearch looks for the answers in the files that grew during a recording, such as node1.log to node9.log. It learns
+// again with each path in `read_from`, and keeps the path that explains most.
+type logSearch struct {
+	run   *Run
+	names *names
+}
+
 // maxLogFiles is the number of paths that are tried for `read_from`.
 const maxLogFiles = 40
 
-// Debug logs have megabytes, and a person waits. So many bytes are searched of all files, and of those of one path.
-const maxSearched, maxOfPath = 512 << 10, 128 << 10
+// Debug logs have megabytes, and a person waits. So the search reads a limited number of bytes.
+const (
+	maxSearched = 512 << 10 // of all files
+	maxOfPath   = 128 << 10 // of the files that one path names
+)
 
 // excerpt returns about so many bytes of a long text: the first lines that name an item of the first sets.
-func (l *learner) excerpt(text string, size int) string {
+func (l logSearch) excerpt(text string, size int) string {
 	if len(text) <= size {
 		return text
 	}
@@ -40,8 +50,8 @@ func (l *learner) excerpt(text string, size int) string {
 	return kept.String()
 }
 
-// fromFiles returns the proposals of a session whose answers went to a log file, or nil if no file has any.
-func (l *learner) fromFiles(r *Recording, base string) (best []*Proposal) {
+// proposals returns those of a recording whose answers went to a log file, or nil if no file has any.
+func (l logSearch) proposals(r *Recording, base string) (best []*Proposal) {
 	budget, others := maxSearched, l.typedTo(r)
 	ofClient := min(len(r.Text()), maxOfPath/4) // it is read again with each path
 	for _, path := range l.logPaths(r) {
@@ -55,6 +65,7 @@ func (l *learner) fromFiles(r *Recording, base string) (best []*Proposal) {
 			}
 			followed.Others[i] = slices.Concat(others[i], grown)
 		}
+
 		if size > budget {
 			continue
 		}
@@ -69,9 +80,9 @@ func (l *learner) fromFiles(r *Recording, base string) (best []*Proposal) {
 
 // typedTo returns Others without the processes to which nothing was typed. Their logs are long, and are not read
 // beside a file.
-func (l *learner) typedTo(r *Recording) (others [][]Part) {
+func (l logSearch) typedTo(r *Recording) (others [][]Part) {
 	typed := map[string]bool{}
-	for _, s := range stepsOf(r, l.base, l.names) {
+	for _, s := range stepsOf(r, l.names) {
 		typed[s.file()] = true
 	}
 	for _, parts := range r.Others {
@@ -81,10 +92,10 @@ func (l *learner) typedTo(r *Recording) (others [][]Part) {
 }
 
 // following returns the parts of the files that a path names, as a run would read them.
-func (l *learner) following(path string, parts []Part) (named []Part) {
+func (l logSearch) following(path string, parts []Part) (named []Part) {
 	for _, p := range parts {
 		for _, n := range l.names.bank.Nodes() {
-			if l.base.OfNode(l.names.bank, n.ID).Fill(path) != p.File {
+			if l.names.console.OfNode(l.names.bank, n.ID).Fill(path) != p.File {
 				continue
 			}
 			if path != p.File {
@@ -100,11 +111,12 @@ func (l *learner) following(path string, parts []Part) (named []Part) {
 
 // logPaths returns the paths of the files that grew: first one with a placeholder for files that differ in a number,
 // then each by itself.
-func (l *learner) logPaths(r *Recording) (paths []string) {
+func (l logSearch) logPaths(r *Recording) (paths []string) {
 	grown, numbers := map[string]bool{}, map[[2]string][]int{}
 	for _, p := range slices.Concat(r.Files...) {
 		grown[p.File] = true
 	}
+
 	for path := range grown {
 		for _, at := range digits.FindAllStringIndex(path, -1) {
 			number, _ := strconv.Atoi(path[at[0]:at[1]]) // 0 if it is too long
@@ -113,17 +125,23 @@ func (l *learner) logPaths(r *Recording) (paths []string) {
 		}
 	}
 	for around, all := range numbers {
-		if nodes := len(l.names.bank.Nodes()); len(all) > 1 {
-			number := NumberPlace
-			if last := slices.Max(all); last > nodes || len(all) == nodes && last != nodes {
-				number = fmt.Sprintf("{number%+d}", last-nodes)
-			}
-			paths = append(paths, around[0]+number+around[1])
+		if len(all) > 1 {
+			paths = append(paths, around[0]+placeholderFor(all, len(l.names.bank.Nodes()))+around[1])
 		}
 	}
+
 	slices.Sort(paths)
 	paths = append(paths, slices.Sorted(maps.Keys(grown))...)
 	valid := func(path string) bool { return (&Proposal{}).with(guess("read_from", scalar(path), "")) != nil }
 	paths = slices.DeleteFunc(paths, func(path string) bool { return !valid(path) || path == FromServers })
 	return paths[:min(len(paths), maxLogFiles)]
+}
+
+// placeholderFor gives {number} for the files 1 to 9 of nine nodes, {number-1} for 0 to 8, and {number+5000} for ports.
+func placeholderFor(numbers []int, nodes int) string {
+	last := slices.Max(numbers)
+	if last > nodes || len(numbers) == nodes && last != nodes {
+		return fmt.Sprintf("{number%+d}", last-nodes)
+	}
+	return NumberPlace
 }

@@ -342,7 +342,7 @@ func TestWhatANodePrintsIsNotTakenForALogFile(t *testing.T) {
 	for text, want := range map[string]bool{"saved\n": false, "n1: 8\n": true} {
 		r.Files = [][]Part{nil, nil, {{File: "out.txt", Text: text}}}
 		const base = "servers: ./node\nstart: ./client {testset}\n"
-		if found := newLearner(twoSetRun(t), base).fromFiles(r, base) != nil; found != want {
+		if found := (logSearch{twoSetRun(t), parse(t, base).names(topology.Default())}).proposals(r, base) != nil; found != want {
 			t.Errorf("%q: found %t", text, found)
 		}
 	}

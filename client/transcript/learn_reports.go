@@ -80,7 +80,7 @@ func (l *learner) hasReported(c *step, servers bool) bool {
 	return slices.ContainsFunc(l.commands, func(s step) bool { return s.same(c) && hasReport(s.answer(servers), l.names) })
 }
 
-// sessionPatterns returns the patterns for the views and the speed that a session has shown.
-func (l *learner) sessionPatterns(r *Recording) []Field {
+// reportPatterns returns the patterns for the views and the speed that a recording has shown.
+func (l *learner) reportPatterns(r *Recording) []Field {
 	return reportFields(append([]Part{{Text: r.Text()}}, slices.Concat(r.Others...)...), l.names)
 }

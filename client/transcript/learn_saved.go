@@ -11,7 +11,7 @@ import (
 // maxPrompts is the number of lines in a saved output that are tried as prompts.
 const maxPrompts = 12
 
-// nextStart begins the note in the log of a run where paxbank has started the program again. A session is one
+// nextStart begins the note in the log of a run where paxbank has started the program again. A recording is one
 // start: nothing was typed at the prompt before the note, and a set that follows may be a repetition.
 const nextStart = "\n[paxbank: "
 

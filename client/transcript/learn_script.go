@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// script has every command of a session, in the field of the description that would type it.
+// script has every command of a recording, in the field of the description that would type it.
 type script struct{ load, next, ask []entry }
 
 type entry struct {
@@ -26,11 +26,11 @@ const (
 	alsoBalances
 	// showsReport: it has printed views or speed.
 	showsReport
-	// unexplained: it was typed, and the session does not show what for.
+	// unexplained: it was typed, and the recording does not show what for.
 	unexplained
 )
 
-// scriptOf places the commands of a session by when they were typed. asks are those that may print balances.
+// scriptOf places the commands of a recording by when they were typed. asks are those that may print balances.
 func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 	var balances []entry
 	for _, c := range w.commands {
@@ -42,7 +42,7 @@ func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 		case l.reports(c):
 			e.purpose, e.servers = showsReport, !l.hasReported(c, false) && l.hasReported(c, true)
 			s.ask = append(s.ask, e)
-		case before > 0 && (after == 0 || w.typed) && !(w.typed && c.names()):
+		case before > 0 && (after == 0 || w.typed) && !(w.typed && c.hasArgument()):
 			s.load = append(s.load, l.preparing(c))
 		case w.typed: // it is in `type`, or a transfer that the set does not have
 		case after > 0:
@@ -70,8 +70,6 @@ func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 	s.ask = slices.Concat(s.ask, []entry{main}, balances)
 	return s
 }
-
-func (s *step) names() bool { return s.item != "" || s.node != "" && s.process == "" }
 
 // usesAround counts how often a command was typed before the first set, and between the balances of a set and the
 // next set.
@@ -192,8 +190,8 @@ func (p *Proposal) leaving(why string, out func(entry) bool) *Proposal {
 
 const sameWithout = "since a trial run shows the same without it"
 
-// Lean returns the proposal without the commands whose purpose the session does not show, or nil if it has none.
-// It is for a replay to show that they can be left out.
+// Lean returns the proposal without the commands whose purpose the recording does not show, or nil if it has none.
+// It is for a trial run to show that they can be left out.
 func (p *Proposal) Lean() *Proposal {
 	return p.leaving(sameWithout, func(e entry) bool { return e.purpose == unexplained })
 }

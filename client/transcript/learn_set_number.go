@@ -37,7 +37,7 @@ func markSetNumbers(steps []step) {
 	}
 }
 
-// allNumbers reports whether numbers were typed, and nothing else. The last question of a session has no answer.
+// allNumbers reports whether numbers were typed, and nothing else. The last question of a recording has no answer.
 func allNumbers(typed []string) bool {
 	text := strings.Join(typed, "")
 	return text != "" && isNumber(text)

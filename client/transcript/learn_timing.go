@@ -11,14 +11,14 @@ import (
 	"paxbank/client/yamlfile"
 )
 
-// sessionTimes is what the replays of a proposal need to know of its session.
-type sessionTimes struct {
+// recordedTimes is what the trial runs of a proposal need to know of its recording.
+type recordedTimes struct {
 	beforeFirst time.Duration // from the start to the first set
 	quickest    time.Duration // of the sets; 0 if none was timed
 	listened    Listening
 }
 
-func (l *learner) timesOf(r *Recording, w way) (t sessionTimes) {
+func (l *learner) timesOf(r *Recording, w way) (t recordedTimes) {
 	t.listened = l.listenedOf(r, w)
 	begun := false
 	for i := range l.commands {
@@ -46,7 +46,7 @@ const maxSilentWork = 90 * time.Second
 // deadline lengthens that.
 const slowCommit = 10 * time.Second
 
-// timingFields returns the waits that the session has shown to be needed. The calibration is too easy to show that
+// timingFields returns the waits that the recording has shown to be needed. The calibration is too easy to show that
 // a program can do without them.
 func (l *learner) timingFields(w way, ask *step) (fields []Field) {
 	slowest, silence := l.starting, time.Duration(0)
@@ -88,8 +88,8 @@ func (l *learner) timeout() Field {
 	return guess("timeout", roundUp(silence), "longer than the program was silent while it worked")
 }
 
-// ReplayDeadline returns the deadline for a replay of the calibration: the usual one, unless the user gave another or
-// the session was slow from its start.
+// ReplayDeadline returns the deadline for a trial run of the calibration: the usual one, unless the user gave another or
+// the recording was slow from its start.
 func (p *Proposal) ReplayDeadline(usual time.Duration) time.Duration {
 	if p.given("deadline") {
 		return p.Console.Deadline

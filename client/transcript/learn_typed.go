@@ -2,6 +2,7 @@ package transcript
 
 import (
 	"slices"
+	"strings"
 
 	"paxbank/client/testset"
 )
@@ -65,4 +66,24 @@ func (l *learner) nodesWithout(down map[string]bool) (live []string) {
 		live = append(live, n.ID)
 	}
 	return slices.DeleteFunc(live, func(node string) bool { return down[node] })
+}
+
+// typedFields returns `type` if transfers were typed.
+func (l *learner) typedFields(commands []*step) []Field {
+	kinds := map[string]string{}
+	for _, s := range commands {
+		lines := strings.ReplaceAll(s.lines.yaml(), ItemPlace, l.base.numbering.placeholder())
+		switch named := s.item != "" || s.node != ""; {
+		case s.lines.Has("{from}"):
+			kinds["transfer"] = "transfer: " + lines
+		case named && recoverWords.MatchString(s.label()):
+			kinds["recover"] = ", recover: " + lines
+		case named && failWords.MatchString(s.label()):
+			kinds["fail"] = ", fail: " + lines
+		}
+	}
+	if kinds["transfer"] == "" {
+		return nil
+	}
+	return []Field{guess("type", "{"+kinds["transfer"]+kinds["fail"]+kinds["recover"]+"}", "transfers were typed")}
 }

@@ -97,10 +97,10 @@ func portRanges(ports []int) string {
 	return strings.Join(ranges, ", ")
 }
 
-// Listened returns the ports that listened before the steps of the session.
+// Listened returns the ports that listened before the steps of the recording.
 func (p *Proposal) Listened() Listening { return p.times.listened }
 
-// listenedOf adds to the ports of a session's start those that listened when its first set began.
+// listenedOf adds to the ports of a recording's start those that listened when its first set began.
 func (l *learner) listenedOf(r *Recording, w way) Listening {
 	all := Listening{}
 	maps.Copy(all, r.Listened)

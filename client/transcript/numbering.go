@@ -89,9 +89,9 @@ func (c *Console) MayMisnameNodes(parts []Part, t *topology.Topology) bool {
 	return c.betterNumbering(parts, t) != ""
 }
 
-// withSessionNumbering returns the learner with the numbering that fits a session best. The numbering is learned first,
+// withBestNumbering returns the learner with the numbering that fits a recording best. The numbering is learned first,
 // because it decides which typed numbers are servers.
-func (l *learner) withSessionNumbering(steps []step) *learner {
+func (l *learner) withBestNumbering(steps []step) *learner {
 	best, most := l, l.replicasShown(steps)
 	for _, n := range numberings[1:] {
 		other := *l
@@ -114,7 +114,7 @@ func (p *Proposal) withNumbering(n numbering) *Proposal {
 }
 
 func (l *learner) replicasShown(steps []step) (count int) {
-	for _, command := range l.commandsOf(steps) {
+	for _, command := range l.commandMaker().withArguments(steps) {
 		count += l.base.changedReplicas(command.answer(false), l.names.bank)
 	}
 	return count

@@ -8,10 +8,9 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
-	"paxbank/internal/topology"
 )
 
-// Proposal is a description that was learned, and what a session shows when it is read by it.
+// Proposal is a description that was learned, and what a recording shows when it is read by it.
 type Proposal struct {
 	Console *Console
 	Fields  []Field
@@ -25,10 +24,10 @@ type Proposal struct {
 	moved     map[int64]bool // the right balances that are not the initial ones
 	local     bool           // the course has local execution
 	script    script
-	times     sessionTimes
-	leftOut   []string    // what was typed in the session and is not in the description, with the reason
-	replay    *replay     // that has confirmed it, or nil
-	session   *sessionEnd // or nil
+	times     recordedTimes
+	leftOut   []string      // what was typed in the recording and is not in the description, with the reason
+	replay    *replay       // that has confirmed it, or nil
+	end       *recordingEnd // or nil
 }
 
 // Field is a field of a description, with what speaks for it.
@@ -80,69 +79,12 @@ func typedScalar(s string) string {
 	return scalar(s)
 }
 
-// agreed returns how many balances are, and are not, what the test set gives, and in how many sets all are.
-func (p *Proposal) agreed() (right, wrong, sets int) {
-	for i := range p.Read {
-		right, wrong = right+p.Right[i], wrong+p.Wrong[i]
-		if p.Right[i] > 0 && p.Wrong[i] == 0 {
-			sets++
-		}
-	}
-	return right, wrong, sets
-}
-
-// fitsByChance reports whether the pattern for balances was made to fit one expected number, and has found no other.
-func (p *Proposal) fitsByChance() bool {
-	derived := slices.ContainsFunc(p.Fields, func(f Field) bool { return f.Key() == "balance" && !f.Sure })
-	return derived && len(p.moved) < 2
-}
-
-// Agreement says how many of the balances that were read are what the test set gives.
-func (p *Proposal) Agreement() string {
-	gives := "the test set gives"
-	if p.Console.Type != nil {
-		gives = "the typed transfers give"
-	}
-
-	switch right, wrong, _ := p.agreed(); {
-	case p.fitsByChance():
-		return "by a pattern that may fit by chance"
-	case wrong == 0 && p.moved != nil && len(p.moved) == 0:
-		return "but none has moved, so they confirm nothing"
-	case wrong == 0:
-		return "all as " + gives
-	case p.local:
-		return fmt.Sprintf("%d of them left open by local execution", wrong)
-	case right == 0:
-		return "none as " + gives
-	default:
-		return fmt.Sprintf("%d of them not as %s", wrong, gives)
-	}
-}
-
 // listed returns what is typed as an element of a list in brackets.
 func listed(s string) string {
 	if text := typedScalar(s); !strings.ContainsAny(s, ",[]{}") || text[0] == '\'' {
 		return text
 	}
 	return "'" + s + "'"
-}
-
-// compare orders proposals, the best first. Few sessions print all balances of a set, which a set needs
-// to pass, so single balances count.
-func (p *Proposal) compare(o *Proposal) int {
-	right, wrong, _ := p.agreed()
-	otherRight, otherWrong, _ := o.agreed()
-	return cmp.Or(o.explained()-p.explained(), o.plausible-p.plausible, otherRight-otherWrong-(right-wrong))
-}
-
-// explained counts the right balances beyond the wrong ones. A set that is mostly wrong does not count against the
-// others: the person may have asked before it had ended.
-func (p *Proposal) explained() (n int) {
-	for i := range p.Read {
-		n += max(0, p.Right[i]-p.Wrong[i])
-	}
-	return n
 }
 
 func guess(key, value, why string) Field { return Field{Text: key + ": " + value, Why: why} }
@@ -194,29 +136,6 @@ func (p *Proposal) WithTestSet(path string) *Proposal {
 	return p.with(guess("testset", scalar(path), "the project has the test set there"))
 }
 
-// readings returns the proposal with each way to read answers that have the wanted balances. Those
-// that check all replicas come first.
-func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]int64) []*Proposal {
-	plain := p.without("balance", "node", "item", "replicas", "tables")
-	all := []*Proposal{plain.with()}
-	if p.given("balance") {
-		want = nil
-	}
-	for _, found := range derivePatterns(p.Console, t, parts, want) {
-		if next := plain.with(found.fields("where the known balances appear")...); next != nil {
-			all = append(all, next)
-		}
-	}
-	// With local execution no receiver may be credited yet, so only the session's own pattern can read the answers.
-	if p.Console.balance != nil && want != nil {
-		all = append(all, p.without("replicas", "tables").with())
-	}
-	for _, each := range all {
-		all = append(all, each.with(guess("replicas", "one", "no item was shown on several nodes")))
-	}
-	return all
-}
-
 // yaml returns a command as one line, or as a list.
 func (c Command) yaml() string {
 	var lines []string
@@ -227,4 +146,13 @@ func (c Command) yaml() string {
 		return lines[0]
 	}
 	return "[" + strings.Join(lines, ", ") + "]"
+}
+
+func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+
+// recorded returns the proposal with what its way to run sets makes of the recording.
+func (p *Proposal) recorded(plausible int, times recordedTimes, end *recordingEnd) *Proposal {
+	next := *p
+	next.plausible, next.times, next.end = plausible, times, end
+	return &next
 }

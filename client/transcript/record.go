@@ -43,7 +43,7 @@ func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []
 		Console: &record.Console{OneReplica: c.OneReplica, End: shown.End, Performance: c.selfReported(parts)},
 	}
 	r.Console.NewProcesses = c.RestartEachSet && !b.Keep
-	r.Console.Said, r.Console.SaidOfEqual = saidOfAll(parts, set, t)
+	r.Console.Said, r.Console.SaidOfEqual = saidOfAll(parts, set, c.names(t))
 	r.Console.Answers, r.Console.Unattributed = c.answers(parts, set, t)
 	r.Console.ReadPattern = c.reads != nil && (c.Type == nil || c.Type[testset.Read] != nil)
 	named := map[int64]bool{}
@@ -205,4 +205,11 @@ func (r *Run) hasOnlyWanted(parts map[int][]Part, typed bool) bool {
 		}
 	}
 	return true
+}
+
+// names reports whether a set names an item.
+func (r *Run) names(item int64) bool {
+	return item != 0 && slices.ContainsFunc(r.Sets, func(s *testset.Set) bool {
+		return slices.ContainsFunc(s.Commands, func(c testset.Command) bool { return c.From == item || c.To == item || c.Item == item })
+	})
 }

@@ -17,7 +17,7 @@ type replay struct {
 	parts       [][]Part // by set
 }
 
-// Confirmed returns the proposal as a replay of the calibration confirms it, or nil. parts has what
+// Confirmed returns the proposal as a trial run of the calibration confirms it, or nil. parts has what
 // was printed for each set. The patterns for balances are derived again from it, and `ask` keeps the
 // commands whose answers are read rightly.
 func (p *Proposal) Confirmed(c *Calibration, parts [][]Part) *Proposal {
@@ -180,7 +180,7 @@ func (r *replay) asking(p *Proposal, kept []int) *Proposal {
 	return next.withScript(s)
 }
 
-// replayed reports whether a replay of so many sets has depended on a field.
+// replayed reports whether a trial run of so many sets has depended on a field.
 func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 	switch c := p.Console; key {
 	case "next":
@@ -195,7 +195,7 @@ func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 	return slices.Contains(strings.Fields("testset prompt first_set load ask read_from balance node item numbering"), key)
 }
 
-// Resets reports whether the bank of a confirmed proposal was new for each set of the replay, where it has to be.
+// Resets reports whether the bank of a confirmed proposal was new for each set of the trial run, where it has to be.
 func (p *Proposal) Resets() bool {
 	r := p.replay
 	if r == nil || r.calibration.Keep || p.Console.RestartEachSet || len(r.parts) < 2 {

@@ -16,7 +16,7 @@ func TestEqualTransfersShareTheirLastLine(t *testing.T) {
 	}
 	output := []Part{{Line: 1, Text: "(5, 6, 1) committed\n(1, 2, 3) committed\n(1, 2, 3) timeout\n"}}
 	want := []record.Said{{Command: 1, Line: 3, Text: "(1, 2, 3) timeout"}}
-	if _, got := saidOfAll(output, &file.Sets[0], topology.Default()); !slices.Equal(got, want) {
+	if _, got := saidOfAll(output, &file.Sets[0], (&Console{}).names(topology.Default())); !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

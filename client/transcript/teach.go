@@ -14,7 +14,7 @@ import (
 	"paxbank/client/testset"
 )
 
-// Teacher derives fields of a description from what a person points at in a session.
+// Teacher derives fields of a description from what a person points at in a recording.
 type Teacher struct {
 	l      *learner
 	r      *Recording
@@ -24,7 +24,8 @@ type Teacher struct {
 // NewTeacher takes the arguments of Proposals.
 func NewTeacher(r *Recording, run *Run, base string) *Teacher {
 	l := newLearner(run, base)
-	l.commands = l.commandsOf(l.withoutStartup(stepsOf(r, l.base, l.names)))
+	steps := l.withoutStartup(stepsOf(r, l.names))
+	l = l.withCommands(l.commandMaker().withArguments(steps))
 	return &Teacher{l, r, newPatternFinder(l.names)}
 }
 
@@ -131,7 +132,7 @@ func (t *Teacher) Unread() string {
 	return ""
 }
 
-// Reports says how many outcomes, reads and views the given patterns find in the session.
+// Reports says how many outcomes, reads and views the given patterns find in the recording.
 func (t *Teacher) Reports() string {
 	all := testset.Set{Commands: slices.Concat(t.commands(testset.Transfer), t.commands(testset.Read))}
 	parts, count := t.all(), map[outcome.Outcome]int{}
@@ -229,7 +230,7 @@ func (t *Teacher) itemsNear(o *Offer, at spot) (items []string) {
 	return items
 }
 
-// texts returns the lines of the session, the latest first, each with those after it.
+// texts returns the lines of the recording, the latest first, each with those after it.
 func (t *Teacher) texts() (all []string) {
 	for _, s := range slices.Backward(t.l.commands) {
 		all = append(all, clientTexts(s.output)...)
@@ -294,7 +295,7 @@ func PatternsField(key string, patterns []string) Field {
 	return guess(key, "["+strings.Join(all, ", ")+"]", taught)
 }
 
-// commands returns those of a kind in the first sets, which are all that a session gets to.
+// commands returns those of a kind in the first sets, which are all that a recording gets to.
 func (t *Teacher) commands(kind testset.Kind) (all []testset.Command) {
 	for _, set := range t.l.run.Sets {
 		for _, c := range set.Commands {

@@ -8,6 +8,7 @@ import (
 )
 
 var (
+	word = regexp.MustCompile(`[\pL\pN_]+`)
 	// times are the dates, times and source positions in the lines of a log.
 	times = regexp.MustCompile(`\b\d{1,4}[-/]\d{1,2}[-/]\d{1,4}(?:T[\d:.]+(?:Z|[+-][\d:]+)?)?\b|\b\d{1,2}:\d{2}:\d{2}(?:[.,]\d+)?\b|\b[A-Z]{4}\[\d{4}\]|\b\w+\.(?:go|py|java|rs|cc|cpp):\d+:?`)
 	// address finds a port, with its host or the word "port".
@@ -138,4 +139,12 @@ func submatches(text string, at []int) []string {
 		}
 	}
 	return m
+}
+
+// points returns n if a condition holds, for sums that rank guesses.
+func points(given bool, n int) int {
+	if given {
+		return n
+	}
+	return 0
 }
