@@ -22,31 +22,34 @@ var ErrNoHistory = errors.New("not a history that can be checked")
 // ErrUnfinished and ErrNoHistory. An incomplete last line belongs to a set that was
 // being written, and is ignored with it.
 func Read(r io.Reader) (*Run, error) {
-	h := historyReader{in: bufio.NewReaderSize(r, 1<<16), known: ledger{}}
+	in := bufio.NewReaderSize(r, 1<<16)
+	h := historyReader{known: ledger{}}
 	for {
-		line, err := h.in.ReadBytes('\n')
-		if err == io.EOF {
-			return h.end()
-		}
+		lines, err := nextLines(in)
 		if err != nil {
 			return nil, fmt.Errorf("reading the history: %w", err)
 		}
-		h.number++
-		if err := h.line(line); err != nil {
-			if h.run == nil {
+		if lines == nil {
+			return h.end()
+		}
+
+		for i := range lines {
+			h.number++
+			switch err := h.line(&lines[i]); {
+			case err == nil:
+			case h.run == nil:
 				return nil, err
-			}
-			if _, last := h.in.Peek(1); last == io.EOF && errors.As(err, new(*json.SyntaxError)) {
+			case lines[i].isLast && errors.As(err, new(*json.SyntaxError)):
 				return h.end()
+			default:
+				return nil, fmt.Errorf("line %d: %w", h.number, err)
 			}
-			return nil, fmt.Errorf("line %d: %w", h.number, err)
 		}
 	}
 }
 
 // historyReader is the state of reading a history.
 type historyReader struct {
-	in     *bufio.Reader
 	number int // of the line
 	run    *Run
 	known  ledger
@@ -76,21 +79,13 @@ func (h *historyReader) end() (*Run, error) {
 	return h.run, nil
 }
 
-// lineHead is what all lines begin with.
-type lineHead struct {
-	Type   string `json:"type"`
-	Set    int    `json:"set"`
-	Schema string `json:"schema"`
-}
-
-func (h *historyReader) line(data []byte) error {
-	var head lineHead
-	err := json.Unmarshal(data, &head)
+func (h *historyReader) line(line *historyLine) error {
+	head, err := line.head, line.headErr
 	if h.run == nil {
 		if err != nil || head.Type != typeRun {
 			return fmt.Errorf("it does not begin as one: %w", ErrNoHistory)
 		}
-		return h.begin(head.Schema, data)
+		return h.begin(head.Schema, line.data)
 	}
 	switch {
 	case err != nil:
@@ -98,9 +93,9 @@ func (h *historyReader) line(data []byte) error {
 	case h.over:
 		return errors.New("a line behind the end of the run")
 	case head.Type == typeSet && h.open == nil:
-		return read(data, h.beginSet)
+		return read(line, h.beginSet)
 	case head.Type == typeRunEnd && h.open == nil:
-		return read(data, h.endRun)
+		return read(line, h.endRun)
 	case h.open == nil || head.Type == typeSet || head.Type == typeRunEnd || head.Type == typeRun:
 		return fmt.Errorf("a line of type %q is out of place here", head.Type)
 	case head.Set != h.open.set.Set.Number:
@@ -108,7 +103,7 @@ func (h *historyReader) line(data []byte) error {
 	case head.Type == typeSetEnd:
 		return h.endSet()
 	}
-	return h.open.line(head.Type, data)
+	return h.open.line(line)
 }
 
 func (h *historyReader) begin(schema string, data []byte) error {

@@ -2,7 +2,6 @@ package record
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -11,48 +10,48 @@ import (
 )
 
 // line reads one line of the set.
-func (s *openSet) line(kind string, data []byte) error {
-	switch kind {
+func (s *openSet) line(line *historyLine) error {
+	switch line.head.Type {
 	case typeCommand:
-		return read(data, func(l *commandLine) error {
+		return read(line, func(l *commandLine) error {
 			s.set.Set.Commands = append(s.set.Set.Commands, l.Command)
 			return hasOp(&l.Command)
 		})
 	case typeCall:
-		return read(data, func(l *callLine) error {
+		return read(line, func(l *callLine) error {
 			s.calls = append(s.calls, numbered[Call]{l.Number, new(l.call())})
 			return hasOp(&l.Command)
 		})
 	case typeEvent:
-		return read(data, func(l *eventLine) error {
+		return read(line, func(l *eventLine) error {
 			s.events = append(s.events, numbered[Event]{l.Number, new(l.event())})
 			return nil
 		})
 	case typeProblem:
-		return read(data, func(l *problemLine) error {
+		return read(line, func(l *problemLine) error {
 			s.set.Problems = append(s.set.Problems, l.Problem)
 			return nil
 		})
 	case typeLog:
-		return read(data, func(l *logLine) error { return pool(&s.rows, l.Row, l.LogRow) })
+		return read(line, func(l *logLine) error { return pool(&s.rows, l.Row, l.LogRow) })
 	case typeStatus:
-		return read(data, func(l *statusLine) error { return pool(&s.statuses, l.Row, l.StatusRow) })
+		return read(line, func(l *statusLine) error { return pool(&s.statuses, l.Row, l.StatusRow) })
 	case typeBalances:
-		return read(data, func(l *balancesLine) error {
+		return read(line, func(l *balancesLine) error {
 			s.set.Nodes = append(s.set.Nodes, Node{ID: l.Node, Live: l.Text != downText, Balances: l.Balances, Err: l.Message})
 			return nil
 		})
 	case typeNode:
-		return read(data, s.node)
+		return read(line, s.node)
 	case typeAudit:
-		return read(data, func(l *auditLine) error {
+		return read(line, func(l *auditLine) error {
 			s.set.Audit = append(s.set.Audit, l.read())
 			return nil
 		})
 	case typeView:
-		return read(data, s.view)
+		return read(line, s.view)
 	}
-	return fmt.Errorf("lines of type %q are unknown to this program", kind)
+	return fmt.Errorf("lines of type %q are unknown to this program", line.head.Type)
 }
 
 // hasOp returns an error for a command that does not say what it is.
@@ -61,15 +60,6 @@ func hasOp(c *testset.Command) error {
 		return errors.New("a command without op")
 	}
 	return nil
-}
-
-// read decodes a line and hands it on.
-func read[L any](data []byte, use func(*L) error) error {
-	l := new(L)
-	if err := json.Unmarshal(data, l); err != nil {
-		return err
-	}
-	return use(l)
 }
 
 // numbered is a value and its place in a list, from 1. The file has calls and events in
