@@ -79,10 +79,11 @@ func (p *printer) performance(run *record.Run, group int, moreNotes ...string) {
 	if len(rows) > 1 {
 		rows = append(rows, speedRow{"all", whole})
 	}
-	healthy := speed.Healthy(run.Sets...)
-	partlyHealthy := healthy.All.Calls > 0 && healthy.All.Calls < whole.All.Calls
-	if partlyHealthy {
-		rows = append(rows, speedRow{healthyRow, healthy})
+	if !speed.AllHealthy(run.Sets...) {
+		healthy := speed.Healthy(run.Sets...)
+		if partlyHealthy := healthy.All.Calls > 0 && healthy.All.Calls < whole.All.Calls; partlyHealthy {
+			rows = append(rows, speedRow{healthyRow, healthy})
+		}
 	}
 
 	p.title("Performance")

@@ -1,7 +1,6 @@
 package speed
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -35,6 +34,19 @@ func Healthy(sets ...record.Set) *Speed {
 	return speed
 }
 
+// AllHealthy reports whether Healthy would count every command of some sets, and is much faster.
+func AllHealthy(sets ...record.Set) bool {
+	for i := range sets {
+		calls := sets[i].OwnCalls()
+		for k := range calls {
+			if !isHealthy(&sets[i], &calls[k]) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // Failovers returns how long one cluster was without a working leader, each time that happened in some sets. For the
 // cluster "", it covers all clusters. A failover that has not ended counts like a call without an answer.
 func Failovers(cluster string, sets ...record.Set) *Tally {
@@ -57,19 +69,20 @@ func Busy(calls []record.Call) time.Duration {
 // timeInFlight returns for how long any of the calls for which include is true was in flight or held back. Time in
 // which several overlap counts once: calls from 0 to 3 ms and from 2 to 4 ms give 4 ms.
 func timeInFlight(calls []record.Call, include func(*record.Call) bool) (total time.Duration) {
-	type interval struct{ start, end time.Duration }
-	var intervals []interval
+	var starts, ends []time.Duration
 	for i := range calls {
-		if call := &calls[i]; call.Attempts > 0 && include(call) {
-			intervals = append(intervals, interval{call.Start - call.Held, call.End})
+		if call := &calls[i]; call.Attempts > 0 && call.End > call.Start-call.Held && include(call) {
+			starts, ends = append(starts, call.Start-call.Held), append(ends, call.End)
 		}
 	}
-	slices.SortFunc(intervals, func(a, b interval) int { return cmp.Compare(a.start, b.start) })
+	// Which end belongs to which start does not change the time that they cover, and plain numbers sort faster.
+	slices.Sort(starts)
+	slices.Sort(ends)
 
 	var countedUntil time.Duration
-	for _, next := range intervals {
-		total += max(0, next.end-max(next.start, countedUntil))
-		countedUntil = max(countedUntil, next.end)
+	for i, end := range ends {
+		total += max(0, end-max(starts[i], countedUntil))
+		countedUntil = max(countedUntil, end)
 	}
 	return total
 }
