@@ -43,8 +43,13 @@ func (w work) files() map[string]string {
 func (w work) cost(b *testing.B, programs string) map[string]float64 {
 	dir := b.TempDir()
 	testenv.WriteFiles(b, dir, w.files())
+	return costOf(b, programs, dir, "run", "t.csv", "--no-overlap", fmt.Sprint("--keep-state=", w.kept))
+}
+
+// costOf runs paxbank in a directory that has t.csv, and returns what it took without the nodes, by unit.
+func costOf(b *testing.B, programs, dir string, args ...string) map[string]float64 {
 	var out strings.Builder
-	cmd := exec.CommandContext(b.Context(), filepath.Join(programs, "client"), "run", "t.csv", "--no-overlap", fmt.Sprint("--keep-state=", w.kept))
+	cmd := exec.CommandContext(b.Context(), filepath.Join(programs, "client"), args...)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, &out, &out
 	if err := cmd.Start(); err != nil {
 		b.Fatal(err)

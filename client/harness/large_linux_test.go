@@ -1,0 +1,76 @@
+package harness
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"paxbank/client/record"
+	"paxbank/internal/testenv"
+)
+
+// randomSet returns one set for the default bank. A tenth of its commands are reads, and a tenth of its transfers go
+// across clusters.
+func randomSet(commands int) string {
+	const clusters, perCluster = 3, 3000
+	random := rand.New(rand.NewPCG(1, 1))
+	var text strings.Builder
+	for range commands {
+		cluster, place := random.IntN(clusters), random.IntN(perCluster)
+		from := cluster*perCluster + place + 1
+		if random.IntN(10) == 0 {
+			fmt.Fprintf(&text, "1,(%d)\n", from)
+			continue
+		}
+
+		if random.IntN(10) == 0 {
+			cluster = (cluster + 1 + random.IntN(clusters-1)) % clusters
+		}
+		to := cluster*perCluster + (place+1+random.IntN(perCluster-1))%perCluster + 1
+		fmt.Fprintf(&text, "1,\"(%d, %d, %d)\"\n", from, to, 1+random.IntN(5))
+	}
+	return text.String()
+}
+
+// BenchmarkLargeSet compares the time of a whole run with the time in which its commands are under way, and then
+// regrades the run.
+func BenchmarkLargeSet(b *testing.B) {
+	programs := testenv.Programs(b, "client", "server")
+	for _, commands := range testenv.Sizes(300, 300_000, 3_000_000) {
+		b.Run(fmt.Sprint(commands), func(b *testing.B) {
+			dir := b.TempDir()
+			testenv.WriteFiles(b, dir, map[string]string{"t.csv": randomSet(commands)})
+			results := filepath.Join(dir, "results", "t", "latest")
+
+			for b.Loop() {
+				began := time.Now()
+				cost := costOf(b, programs, dir, "run", "t.csv")
+				ran := time.Now()
+				costOf(b, programs, dir, "regrade", results)
+				b.ReportMetric(time.Since(ran).Seconds(), "regrade-s")
+
+				b.ReportMetric(ran.Sub(began).Seconds(), "run-s")
+				b.ReportMetric(timeOfCommands(b, results).Seconds(), "commands-s")
+				b.ReportMetric(cost["memory-MB"], "memory-MB")
+			}
+		})
+	}
+}
+
+func timeOfCommands(b *testing.B, results string) time.Duration {
+	history, err := os.Open(filepath.Join(results, record.HistoryFile))
+	if err != nil {
+		b.Fatal(err)
+	}
+	defer history.Close()
+
+	run, err := record.Read(history)
+	if err != nil {
+		b.Fatal(err)
+	}
+	return run.Sets[0].Busy
+}
