@@ -58,55 +58,92 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 	if name, err = o.collectOne(name); err != nil {
 		return nil, err
 	}
-	if progress := o.Progress; progress != nil {
-		o.Progress = func(text string) {
-			_, step, _ := strings.Cut(text, "; ") // without the count of graded submissions
-			progress(step)
-		}
-	}
-	g := newGrader(o)
-	opened := &Opened{Name: name, Description: o.Suite.DescriptionOf(name), s: &submission{grader: g, dir: name, grade: &Grade{Submission: name}}}
+	o.Progress = withoutCount(o.Progress)
+	s := &submission{grader: newGrader(o), dir: name, grade: &Grade{Submission: name}}
+	opened := &Opened{Name: name, Description: o.Suite.DescriptionOf(name), s: s}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, opened.Close())
 		}
 	}()
-	if g.scratch, err = os.MkdirTemp("", disk.ScratchPrefix); err != nil {
+
+	if err := opened.makeScratch(); err != nil {
 		return nil, err
 	}
-	if g.hidden, err = g.hiddenPaths(); err != nil {
+	if err := opened.reserveSandbox(); err != nil {
 		return nil, err
 	}
-	g.Dir = filepath.Join(g.scratch, "class") // for the logs of the build
-	if err := cmp.Or(os.Chmod(g.scratch, 0o711), os.MkdirAll(opened.s.resultDir(), 0o755), g.policy().Check(true), g.withhold()); err != nil {
+	if err := opened.unpack(); err != nil {
 		return nil, err
 	}
-	if policy := g.policy(); policy.Alone() {
-		if opened.reserved, err = policy.Reserve(); err != nil {
-			return nil, err
-		}
-		g.Note("%s", policy.Fallback())
-	}
-	files, how, err := opened.s.read()
-	if files == nil { // other errors are about its commands, which are what is to be supplied
-		return nil, err
-	}
-	opened.s.files, opened.Build, opened.ConsoleText = files, how.Build, how.Console
-	for _, e := range files.Entries {
-		opened.Files = append(opened.Files, e.Path)
-	}
-	opened.Root = opened.s.root
-	opened.Readme = readmeOf(opened.s.root, opened.Files)
+
 	for _, part := range o.handedIn(name).Parts {
 		opened.Sources = append(opened.Sources, part.Path)
 	}
 	opened.Sources = slices.Compact(opened.Sources)
-	if opened.Console, err = transcript.ParseConsole(name, []byte(cmp.Or(how.Console, "{}"))); err != nil {
-		opened.Console = &transcript.Console{}
-	}
-	opened.Unproven = g.unprovenLines(o.Dir, name, opened.Console.Forms)
+	opened.Unproven = s.unprovenLines(o.Dir, name, opened.Console.Forms)
 	opened.Plan, err = o.Suite.ConsolePlan()
 	return opened, err
+}
+
+// withoutCount drops the count of graded submissions from each message. progress may be nil.
+func withoutCount(progress func(string)) func(string) {
+	if progress == nil {
+		return nil
+	}
+	return func(text string) {
+		_, step, _ := strings.Cut(text, "; ")
+		progress(step)
+	}
+}
+
+// makeScratch makes a temporary class, which takes the copy and the logs of its build.
+func (o *Opened) makeScratch() (err error) {
+	g := o.s.grader
+	if g.scratch, err = os.MkdirTemp("", disk.ScratchPrefix); err != nil {
+		return err
+	}
+	if g.hidden, err = g.hiddenPaths(); err != nil { // of the real class
+		return err
+	}
+	g.Dir = filepath.Join(g.scratch, "class")
+	return cmp.Or(os.Chmod(g.scratch, 0o711), os.MkdirAll(o.s.resultDir(), 0o755))
+}
+
+// reserveSandbox checks the sandbox, and takes it if only one may use it at a time.
+func (o *Opened) reserveSandbox() (err error) {
+	g := o.s.grader
+	if err := cmp.Or(g.policy().Check(true), g.withhold()); err != nil {
+		return err
+	}
+	policy := g.policy()
+	if !policy.Alone() {
+		return nil
+	}
+	if o.reserved, err = policy.Reserve(); err != nil {
+		return err
+	}
+	g.Note("%s", policy.Fallback())
+	return nil
+}
+
+// unpack reads the submission's files, and the commands that it has so far.
+func (o *Opened) unpack() error {
+	files, how, err := o.s.read()
+	if files == nil { // other errors are about its commands, which are what is to be supplied
+		return err
+	}
+	o.s.files, o.Root = files, o.s.root
+	for _, e := range files.Entries {
+		o.Files = append(o.Files, e.Path)
+	}
+	o.Readme = readmeOf(o.Root, o.Files)
+
+	o.Build, o.ConsoleText = how.Build, how.Console
+	if o.Console, err = transcript.ParseConsole(o.Name, []byte(cmp.Or(how.Console, "{}"))); err != nil {
+		o.Console = &transcript.Console{}
+	}
+	return nil
 }
 
 // maxReadme is how much is read of the README files of a submission.
@@ -235,7 +272,7 @@ func (o *Opened) Built(ctx context.Context, command, start string) (*sandbox.Pol
 	s.time = machine.NewAllowance(s.Suite.Limits.Submission, func() {})
 	defer s.time.Stop()
 	if built, err := s.build(ctx, ""); err != nil || !built {
-		return nil, cmp.Or(ctx.Err(), s.explainBuild(err))
+		return nil, cmp.Or(ctx.Err(), s.withBuildLog(err))
 	}
 	policy := s.nodePolicy()
 	policy.WorkReadOnly = false
@@ -243,19 +280,38 @@ func (o *Opened) Built(ctx context.Context, command, start string) (*sandbox.Pol
 	return policy, nil
 }
 
-// explainBuild returns the error of a build for the person who can correct its command.
-func (s *submission) explainBuild(err error) error {
-	if err == nil {
-		return nil
+// buildError is a build that has run and failed, for the person who can correct its command.
+type buildError struct {
+	error
+	output string
+}
+
+func (e *buildError) Unwrap() error { return e.error }
+
+// Output returns the whole log of the build.
+func (e *buildError) Output() string { return e.output }
+
+// Advice returns what the output does not say, or "".
+func (e *buildError) Advice() string {
+	held, isHeld := errors.AsType[*build.HeldError](e.error)
+	switch {
+	case !isHeld:
+		return "In grading: " + e.Error()
+	case held.Review == score.NotFetched:
+		return "Add --fetch, which lets the build download."
+	case held.Review == score.CompileError, held.Review == score.UnexplainedBuild:
+		return ""
 	}
-	if held, is := errors.AsType[*build.HeldError](err); is && held.Review == score.NotFetched {
-		err = fmt.Errorf("%w\nAdd --fetch, which lets the build download", err)
+	return "In grading: " + held.Error()
+}
+
+// withBuildLog adds the log to the error of a build that has printed something.
+func (s *submission) withBuildLog(err error) error {
+	output, _ := os.ReadFile(filepath.Join(s.copy.Logs, build.LogFiles[0])) // there is none if nothing started
+	if err == nil || len(output) == 0 {
+		return err
 	}
-	isCut := func(line string) bool { return !strings.Contains(err.Error(), line) }
-	if slices.ContainsFunc(s.copy.Printed, isCut) {
-		return fmt.Errorf("%w\n    %s", err, escape.Text(strings.Join(s.copy.Printed, "\n    ")))
-	}
-	return err
+	return &buildError{err, string(output)}
 }
 
 // SharesMachine reports whether other submissions can be built and run while this one is open.

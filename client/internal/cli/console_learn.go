@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/consoles/recipe"
 	"paxbank/client/internal/consoles/sitting"
 	"paxbank/client/plan"
 	"paxbank/client/project"
@@ -91,7 +92,7 @@ func (c *consoleCommand) project(d *cli) sitting.Project {
 		d.note("building: %s", command)
 		return nil, project.Build(ctx, cmp.Or(c.Console, "console.yaml"), command, ".")
 	}}
-	p.Name = "This directory"
+	p.Name, p.Source = "This directory", recipe.Read(os.DirFS("."))
 	p.Read = func(name string) (string, error) { return sitting.ReadIn(".", name) }
 	const maxFiles = 5000
 	_ = fs.WalkDir(os.DirFS("."), ".", func(name string, e fs.DirEntry, err error) error {

@@ -65,7 +65,9 @@ func (l *learning) close(d *cli) {
 		d.note("The output of the recording and of the trial runs is in %s.", l.Session.Logs)
 		return
 	}
-	os.RemoveAll(l.dir)
+	if !l.NamesLogs {
+		os.RemoveAll(l.dir)
+	}
 }
 
 // failure returns the exit code for a sitting that has ended early.

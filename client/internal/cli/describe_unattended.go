@@ -3,11 +3,14 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
+	"os"
 	"sync"
 	"sync/atomic"
 
 	"paxbank/client/escape"
 	"paxbank/client/grade"
+	"paxbank/client/internal/consoles/recipe"
 	"paxbank/client/internal/consoles/sitting"
 	"paxbank/client/internal/grading/deps"
 	"paxbank/client/sandbox"
@@ -19,6 +22,7 @@ type workshop struct {
 	options grade.Options
 	name    string
 	opened  *grade.Opened
+	source  *recipe.Project
 	// attended: the person is at this submission, so its messages are shown.
 	attended atomic.Bool
 
@@ -45,23 +49,17 @@ func openWorkshop(o grade.Options, name string, attended bool) (*workshop, error
 	if err != nil {
 		return nil, err
 	}
-	w.opened = opened
+	w.opened, w.source = opened, recipe.Read(os.DirFS(opened.Root))
 	return w, nil
 }
 
 func (w *workshop) project() sitting.Project {
 	o := w.opened
-	first := true
-	build := func(ctx context.Context, command, description string) (*sandbox.Policy, error) {
-		ahead := first && w.serves(command, description)
-		first = false
-		if ahead {
-			return w.policy, nil
-		}
-		return w.build(ctx, command, description)
-	}
 	read := func(name string) (string, error) { return sitting.ReadIn(o.Root, name) }
-	return sitting.Project{Name: o.Name, Files: o.Files, Read: read, UsualBuild: o.Build, Known: o.Console, Build: build}
+	return sitting.Project{
+		Name: o.Name, Files: o.Files, Read: read, Source: w.source, MayTry: true,
+		UsualBuild: o.Build, Known: o.Console, Build: w.build,
+	}
 }
 
 // serves reports whether the latest build is the one for a description. A start by `go run` or Gradle needs more.
@@ -74,8 +72,12 @@ func (w *workshop) serves(command, description string) bool {
 	return hasErr == nil && needsErr == nil && has == needs
 }
 
-// build builds a new copy, as grading would.
+// build builds a new copy as grading would, unless the latest serves.
 func (w *workshop) build(ctx context.Context, command, description string) (*sandbox.Policy, error) {
+	if w.serves(command, description) {
+		return w.policy, nil
+	}
+	w.policy = nil
 	if w.used {
 		w.close()
 		opened, err := grade.OpenSubmission(w.options, w.name)
@@ -87,13 +89,23 @@ func (w *workshop) build(ctx context.Context, command, description string) (*san
 	var err error
 	w.used, w.command, w.description = true, command, description
 	w.policy, err = w.opened.Built(ctx, command, description)
+	if failed, is := errors.AsType[failedBuild](err); is {
+		err = &sitting.FailedBuild{Advice: failed.Advice(), Output: failed.Output()}
+	}
 	return w.policy, err
 }
 
-// buildAhead builds with the command that the person will be offered. If that fails, it is built again in their sight.
+// failedBuild is the error of grade.Opened.Built if the build has run.
+type failedBuild interface {
+	error
+	Advice() string
+	Output() string
+}
+
+// buildAhead builds with the command that will be tried first. If that fails, it is built again in the person's sight.
 func (w *workshop) buildAhead(ctx context.Context) {
 	o := w.opened
-	if command := cmp.Or(o.Build, sitting.LikelyBuild(o.Files)); command != "" {
+	if command := cmp.Or(w.source.LikelyBuild(), o.Build); command != "" {
 		_, _ = w.build(ctx, command, transcript.WithFields(o.ConsoleText, transcript.TextField("build", "")))
 	}
 }

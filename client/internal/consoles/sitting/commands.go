@@ -5,23 +5,30 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/consoles/recipe"
 	"paxbank/client/transcript"
 )
 
-// besides says what else a person can type at a question.
-const besides = "`@ process: COMMAND` adds a process such as a relay or a database, `@ setup: COMMAND` adds a step " +
-	"before every start, and `@ cat FILE` shows a file."
+// howToAnswer and besides say what a person can type at a question.
+const (
+	howToAnswer = "Press Enter for the suggestion in brackets, or type - for no command."
+	besides     = "`@ process: COMMAND` adds a process such as a relay or a database, `@ setup: COMMAND` adds a step " +
+		"before every start, and `@ cat FILE` shows a file."
+)
 
 // ErrNoCommands reports that it is not known how the program starts.
 var ErrNoCommands = errors.New("the input ended: give the commands with --build, --servers and --start")
 
 // ErrCommand reports an answer that makes no valid description.
-var ErrCommand = errors.New("that command cannot be used")
+var ErrCommand = errors.New("that answer cannot be used")
+
+var errNoClient = errors.New("a command must start the client")
 
 // completeCommands prepares the commands of a new sitting. Those of flags are changed only for a person, who can
 // take that back.
@@ -35,102 +42,119 @@ func (s *Sitting) completeCommands(ctx context.Context) error {
 	return nil
 }
 
-// askCommands shows the project, and asks for the commands that the draft lacks.
+// askCommands asks for the commands that the draft lacks. A script that answers on a pipe cannot see a suggestion, so
+// its empty answers keep their meaning, and paxbank searches only if they leave the client without a command.
 func (s *Sitting) askCommands(ctx context.Context) error {
-	if files := s.filesWith(""); len(files) > 0 {
-		s.list(s.Out, files)
+	suggested, works := s.usual(), false
+	switch {
+	case s.Keyboard.Person && s.MayTry:
+		suggested, works = s.search(ctx)
+	case s.Keyboard.Person:
+		suggested.Build = cmp.Or(suggested.Build, s.Source.LikelyBuild())
 	}
-	if offered := s.offered(); offered != nil {
-		s.say(s.Out, "Its files have these commands. A number stands for one, as in `1 {testset}`.")
-		for i, line := range offered {
-			fmt.Fprintf(s.Out, "%3d  %s\n", i+1, escape.Text(line))
-		}
+	if ctx.Err() != nil {
+		return ctx.Err()
 	}
-	s.say(s.Out, "Enter takes what is in brackets, and - takes nothing. %s", besides)
-	if s.Keyboard.Person {
-		s.UsualBuild = cmp.Or(s.UsualBuild, LikelyBuild(s.Files))
+
+	if works {
+		s.say(s.Out, "%s", howToAnswer)
+	} else {
+		s.showProject()
+		s.say(s.Out, "%s %s", howToAnswer, besides)
 	}
 	given := s.Draft.given()
-	if err := s.ask(ctx, given.Build == "", given.Servers == nil, cmp.Or(s.Known, &transcript.Console{})); err != nil {
+	err := s.ask(ctx, given.Build == "", given.Servers == nil, suggested)
+	if errors.Is(err, errNoClient) && s.MayTry {
+		if r, works := s.search(ctx); works {
+			err = s.Draft.take(r)
+		}
+	}
+	if err != nil {
 		return err
 	}
 	return s.replaceGradleTasks()
 }
 
-const usualGradleBuild = "./gradlew build -x test"
-
-// usualBuilds are offered to a person, by the file in the top directory that such a project has.
-var usualBuilds = [][2]string{
-	{"go.mod", "go build -o bin/ ./..."},
-	{"pom.xml", "mvn -q package -DskipTests"},
-	{"gradlew", usualGradleBuild},
-	{"Cargo.toml", "cargo build --release"},
-}
-
-// LikelyBuild returns the command that a person is offered for a project with these files, or "".
-func LikelyBuild(files []string) string {
-	for _, usual := range usualBuilds {
-		if slices.Contains(files, usual[0]) {
-			return usual[1]
-		}
-	}
-	return ""
-}
-
 // correctCommands asks for all commands again.
 func (s *Sitting) correctCommands(ctx context.Context) error {
-	return s.ask(ctx, true, true, s.Draft.given())
+	current := recipeOf(s.Draft.given())
+	current.Build = s.buildCommand()
+	return s.ask(ctx, true, true, current)
 }
 
-// ask asks until the answers make a valid description. usual has what Enter takes.
-func (s *Sitting) ask(ctx context.Context, build, servers bool, usual *transcript.Console) error {
+// ask asks until the answers make a valid description. Scripts rely on the order of the questions.
+func (s *Sitting) ask(ctx context.Context, build, servers bool, suggested recipe.Recipe) error {
 	var err error
-	one := func(key, question, usual string) (answer string) {
-		for again := err == nil; again; {
-			if answer, err = s.answer(ctx, question, usual); err != nil {
-				return ""
-			}
-			err = s.setCommand(key, answer)
-			if err != nil {
-				err = fmt.Errorf("%w: %w", ErrCommand, err)
-			}
-			if again = err != nil && s.Keyboard.Person; again {
-				s.say(s.Out, "%s", escape.Text(err.Error()))
-			}
+	one := func(key, question, suggestion string) (answer string) {
+		if err == nil {
+			answer, err = s.askField(ctx, key, question, suggestion)
 		}
 		return answer
 	}
+
 	if build {
-		s.UsualBuild = one("build", "Command that builds it", cmp.Or(s.Draft.given().Build, s.UsualBuild))
+		s.UsualBuild = one("build", "Command that builds it", suggested.Build)
+	}
+	for _, command := range suggested.Processes {
+		one("process", "Command that starts a further process, before the others", command)
 	}
 	if servers {
-		one("servers", "Command that starts node {number}, unless the client does", cmp.Or(usual.Servers, &transcript.Process{}).Start)
+		one("servers", "Command that starts one server, with {number} for its number (none if the client starts them)",
+			suggested.Servers)
 	}
-	start := one("start", "Command that starts the client, with {testset} for the file", usual.Start)
+	start := one("start", "Command that starts the client, with {testset} for the test file", suggested.Start)
 	if !strings.Contains(start, transcript.TestSetPlace) && (s.Draft.given().TestSet == "" || s.built != nil) {
-		one("testset", "Path of its test set, if that is fixed", usual.TestSet)
+		one("testset", "Path from which it reads the test file, if its source has one", suggested.TestSet)
 	}
+
 	if errors.Is(err, operator.ErrInputEnded) {
 		return ErrNoCommands
 	}
 	return err
 }
 
-// answer asks one question. A line such as `@ setup: mkdir data` sets that field, and the question comes again.
-func (s *Sitting) answer(ctx context.Context, question, usual string) (string, error) {
-	prompt := fmt.Sprintf("%s [%s]: ", question, escape.Text(usual))
-	if s.Keyboard.Person { // a command needs the width of the screen
-		prompt = fmt.Sprintf("%s:\n[%s] ", question, escape.Text(usual))
+// askField sets a field. A person is asked again until the answer is valid.
+func (s *Sitting) askField(ctx context.Context, key, question, suggestion string) (string, error) {
+	for {
+		answer, err := s.answer(ctx, question, suggestion)
+		if err != nil {
+			return "", err
+		}
+		if err = s.Draft.setCommand(key, answer); err == nil {
+			return answer, nil
+		}
+		if err = fmt.Errorf("%w: %w", ErrCommand, err); !s.Keyboard.Person {
+			return "", err
+		}
+		s.say(s.Out, "%s", escape.Text(err.Error()))
 	}
-	line, err := s.Keyboard.Ask(ctx, s.Out, prompt)
+}
+
+// answer asks one question. A line such as `@ setup: mkdir data` sets that field, and the question comes again.
+func (s *Sitting) answer(ctx context.Context, question, suggestion string) (string, error) {
+	prompt := fmt.Sprintf("%s [%s]: ", question, escape.Text(suggestion))
+	if s.Keyboard.Person { // a command needs the width of the screen
+		prompt = fmt.Sprintf("%s\n[%s] ", s.Wrap(question+":"), escape.Text(suggestion))
+	}
+	line, err := s.readLine(ctx, prompt)
 	for err == nil && operator.IsForPaxbank(line) {
 		s.obeyAtQuestion(strings.TrimSpace(line[1:]))
-		line, err = s.Keyboard.Ask(ctx, s.Out, prompt)
+		line, err = s.readLine(ctx, prompt)
 	}
 	if line == "-" {
 		return "", err
 	}
-	return cmp.Or(withOffered(line, s.offered()), usual), err
+	return cmp.Or(withNumbered(line, s.numbered()), suggestion), err
+}
+
+func (s *Sitting) readLine(ctx context.Context, prompt string) (string, error) {
+	line := s.typedAhead
+	if line == nil {
+		return s.Keyboard.Ask(ctx, s.Out, prompt)
+	}
+	s.typedAhead = nil
+	fmt.Fprintln(s.Out, prompt+*line)
+	return *line, nil
 }
 
 func (s *Sitting) obeyAtQuestion(line string) {
@@ -149,9 +173,9 @@ func (s *Sitting) obeyAtQuestion(line string) {
 // changeField takes `@ key: value`, where a number may stand for a command.
 func (s *Sitting) changeField(key, value string) error {
 	if slices.Contains([]string{"build", "setup", "process", "servers", "start"}, key) {
-		value = withOffered(value, s.offered())
+		value = withNumbered(value, s.numbered())
 	}
-	err := s.Draft.changeTyped(key, value)
+	err := withoutPlace(s.Draft.changeTyped(key, value))
 	if err == nil && key == "build" {
 		s.built, s.UsualBuild = nil, value
 	}
@@ -159,14 +183,26 @@ func (s *Sitting) changeField(key, value string) error {
 }
 
 // setCommand leaves a field as it is if it has this command, since it may say more, such as when servers are ready.
-func (s *Sitting) setCommand(key, command string) error {
-	switch servers := s.Draft.given().Servers; {
+func (d *Draft) setCommand(key, command string) error {
+	switch servers := d.given().Servers; {
 	case key == "start" && command == "":
-		return errors.New("a command must start the client")
+		return errNoClient
+	case key == "process" && command != "":
+		return d.addProcess(operator.Quoted(command))
 	case key == "servers" && servers != nil && servers.Start == command:
 		return nil
-	case key == "servers" && strings.Contains(command, "{port") && s.Draft.given().Ports == nil:
+	case key == "servers" && strings.Contains(command, "{port") && d.given().Ports == nil:
 		return errors.New("for {port}, first type the port of the first node, as in `@ port: 5001`")
 	}
-	return s.Draft.set(transcript.TextField(key, command))
+	return withoutPlace(d.set(transcript.TextField(key, command)))
+}
+
+// placeInDescription begins an error of a description that is not in a file yet.
+var placeInDescription = regexp.MustCompile(`(?m)^the description(?::\d+)*: `)
+
+func withoutPlace(err error) error {
+	if err == nil {
+		return nil
+	}
+	return errors.New(placeInDescription.ReplaceAllString(err.Error(), ""))
 }

@@ -54,7 +54,7 @@ func (s *Sitting) list(out io.Writer, files []string) {
 	if len(files) > maxListedFiles {
 		files = append(files[:maxListedFiles], fmt.Sprintf("and %d more", len(files)-maxListedFiles))
 	}
-	s.say(out, "%s has: %s", escape.Text(s.Name), escape.Text(cmp.Or(strings.Join(files, ", "), "no such file")))
+	s.say(out, "%s has: %s", escape.Text(s.Name), escape.Text(strings.Join(files, ", ")))
 }
 
 // browse obeys `ls TEXT` and `cat FILE`, and reports whether the line was one of these.
@@ -68,6 +68,9 @@ func (s *Sitting) browse(out io.Writer, line string) bool {
 	switch {
 	case command != "ls" && command != "cat":
 		return false
+	case len(files) == 0:
+		s.say(out, "%s is not among the files that were handed in.", escape.Text(name))
+		return true
 	case command == "ls" || len(files) != 1:
 		s.list(out, files)
 		return true

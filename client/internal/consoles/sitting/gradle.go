@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
+	"paxbank/client/internal/consoles/recipe"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
@@ -87,23 +88,31 @@ func withoutGradle(
 
 // replaceGradleTasks changes the commands that were just given. A person who gives them again keeps them.
 func (s *Sitting) replaceGradleTasks() error {
-	direct, steps := s.gradleReplacements()
+	replaced, err := s.Draft.replaceGradleTasks(s.buildCommand(), s.Session.Topology)
+	if replaced {
+		s.say(s.Out, "Gradle would compile at every start, so paxbank starts the Java command of each task directly.")
+	}
+	return err
+}
+
+// plainGradleBuild compiles nothing that the steps for the scripts do not.
+var plainGradleBuild = regexp.MustCompile(`^(?:cd [\w./-]+ && )?(?:gradle|\./gradlew) ` + recipe.GradleBuild + `$`)
+
+func (d *Draft) replaceGradleTasks(build string, bank *topology.Topology) (replaced bool, err error) {
+	direct, steps := gradleReplacements(d.given(), cmp.Or(bank, topology.Default()))
 	if steps == nil {
-		return nil
+		return false, nil
 	}
 	script := strings.Join(strings.Fields(gradleScripts), " ")
 	steps = slices.Insert(steps, 0, `init="$PWD/.scripts.gradle"`, `printf %s '`+script+`' >"$init"`)
-	if own := s.buildCommand(); own != "" && own != usualGradleBuild {
-		steps = slices.Insert(steps, 0, "( "+own+" )")
+	if build != "" && !plainGradleBuild.MatchString(build) {
+		steps = slices.Insert(steps, 0, "( "+build+" )")
 	}
-	s.say(s.Out, "Gradle would compile at every start. "+
-		"The build writes a script for each task, which runs in its place.")
-	return cmp.Or(s.Draft.replaceValues(direct), s.setCommand("build", strings.Join(steps, " && ")))
+	return true, cmp.Or(d.replaceValues(direct), d.setCommand("build", strings.Join(steps, " && ")))
 }
 
 // gradleReplacements is withoutGradle for all processes. direct has the new commands by the old ones.
-func (s *Sitting) gradleReplacements() (direct map[string]string, steps []string) {
-	given, bank := s.Draft.given(), cmp.Or(s.Session.Topology, topology.Default())
+func gradleReplacements(given *transcript.Console, bank *topology.Topology) (direct map[string]string, steps []string) {
 	direct = map[string]string{}
 	replace := func(name string, p *transcript.Process, nodes ...transcript.Placeholders) {
 		if command, own := withoutGradle(name, p, nodes); own != nil {

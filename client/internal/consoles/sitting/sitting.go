@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/consoles/recipe"
 	"paxbank/client/plan"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
@@ -21,6 +22,9 @@ type Project struct {
 	Files []string
 	// Read returns the beginning of one of Files.
 	Read func(name string) (string, error)
+	// Source suggests its commands. MayTry lets paxbank run them without asking.
+	Source *recipe.Project
+	MayTry bool
 	// UsualBuild is the command that would build it, and Known the description that it would run by. Both may be empty.
 	UsualBuild string
 	Known      *transcript.Console
@@ -44,10 +48,15 @@ type Sitting struct {
 	// Wrap fits a message to the width of Out.
 	Wrap func(string) string
 
-	built     *string // the command, or nil
-	proposal  *transcript.Proposal
-	chosen    int                  // its position among all. What a trial run learns does not change that
-	confirmed *transcript.Proposal // by a trial run, or nil
+	// NamesLogs reports that a message has named a file in Session.Logs, which should therefore stay.
+	NamesLogs bool
+	logs      int // the number of directories that tries have there
+
+	typedAhead *string // a line that a person has typed before the first question, or nil
+	built      *string // the command, or nil
+	proposal   *transcript.Proposal
+	chosen     int                  // its position among all. What a trial run learns does not change that
+	confirmed  *transcript.Proposal // by a trial run, or nil
 }
 
 func (s *Sitting) say(out io.Writer, format string, args ...any) {
@@ -92,11 +101,14 @@ func (s *Sitting) operate(ctx context.Context) error {
 			return errors.Join(ctx.Err(), s.save())
 		case errors.Is(err, operator.ErrChanged):
 			continue
-		case err == nil || !s.Keyboard.Person:
+		case err == nil:
+			return nil
+		}
+		failure := s.pointTo(err)
+		if !s.Keyboard.Person {
 			return err
 		}
-		s.say(s.Out, "\n%s\n\nCorrect a command, or take them as they are to start again. %s",
-			escape.Text(err.Error()), besides)
+		s.say(s.Out, "\n%s\n\nChange a command, or press Enter at each to try again. %s", failure, besides)
 		if err := s.correctCommands(ctx); err != nil {
 			return err
 		}
@@ -118,12 +130,20 @@ func (s *Sitting) Build(ctx context.Context) (err error) {
 		return nil
 	}
 	s.built = nil
-	starts := transcript.WithFields(s.Draft.Base, transcript.TextField("build", ""))
-	s.Session.Sandbox, err = s.Project.Build(ctx, command, starts)
+	s.Session.Sandbox, err = s.build(ctx, command, s.Draft)
 	if err == nil {
 		s.built = &command
 	}
 	return err
+}
+
+func (s *Sitting) build(ctx context.Context, command string, d *Draft) (*sandbox.Policy, error) {
+	starts := transcript.WithFields(d.Base, transcript.TextField("build", ""))
+	policy, err := s.Project.Build(ctx, command, starts)
+	if failed, is := errors.AsType[*FailedBuild](err); is {
+		err = errors.Join(err, failed.keepLog(s.newLogs()))
+	}
+	return policy, err
 }
 
 func (s *Sitting) buildCommand() string { return cmp.Or(s.Draft.given().Build, s.UsualBuild) }
@@ -133,7 +153,8 @@ func (s *Sitting) record(ctx context.Context) error {
 	o := s.Session
 	o.Console = s.Draft.given()
 	if s.Keyboard.Person {
-		s.say(s.Out, "\nThe program gets %s. Run two sets. After each, print a few balances and the whole database. Then press Ctrl-D. "+
+		s.say(s.Out, "\nNow operate the program. Its test file is %s; if it asks for the path, type {testset}. "+
+			"Run two sets. After each, print a few balances and the whole database. Then press Ctrl-D. "+
 			"`@ help` shows what you can tell paxbank.\n", escape.Text(o.Name))
 	}
 	desk := operator.Desk{Keyboard: s.Keyboard, Out: s.Out, Guide: &guide{Sitting: s, interrupted: ctx.Done()}}
@@ -144,6 +165,11 @@ func (s *Sitting) record(ctx context.Context) error {
 	fmt.Fprintln(s.Out)
 	if err == nil {
 		s.keep(r, ctx.Err() != nil)
+	}
+
+	hasEnded := operator.Exited(err) || errors.Is(err, operator.ErrEndedAtOnce)
+	if hasEnded && (r == nil || r.Typed == nil) {
+		return s.explainStart(ctx, o, err)
 	}
 	return err
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/consoles/recipe"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -82,6 +83,9 @@ type fixture struct {
 	*testing.T
 	work, path string
 	builds     []string
+	mayTry     bool
+	// pipe has the input, if that is no person.
+	pipe string
 }
 
 func newFixture(t *testing.T) *fixture {
@@ -114,10 +118,14 @@ func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, err
 		}
 		f.builds = append(f.builds, command)
 		if command == "wrong" {
-			return nil, errors.New("no such target")
+			return nil, &FailedBuild{Output: "compiling\nbank.c:3:1: error: no such target\nmake: *** [all] Error 1\n"}
 		}
 		return &sandbox.Policy{Mode: sandbox.None, Work: f.work}, nil
 	}}
+	s.Source, s.MayTry, s.Session.Logs = recipe.Read(os.DirFS(f.work)), f.mayTry, f.TempDir()
+	if f.pipe != "" {
+		s.Keyboard = operator.NewKeyboard(strings.NewReader(f.pipe), false)
+	}
 	defer s.Keyboard.Close()
 	err := s.Hold(ctx)
 	return s, p.all.String(), err
@@ -128,9 +136,9 @@ func TestPersonCorrectsCommandsAndTeachesAForm(t *testing.T) {
 	f := newFixture(t)
 	s, seen, err := f.hold(&Draft{},
 		[2]string{"builds it", "@ cat how"},
-		[2]string{"builds it", "wrong"}, [2]string{"starts node", ""}, [2]string{"starts the client", "1 {testset}"},
-		[2]string{"builds it", "make"}, [2]string{"starts node", ""}, [2]string{"starts the client", ""},
-		[2]string{"builds it", "@ setup: mkdir data"}, [2]string{"builds it", ""}, [2]string{"starts node", ""}, [2]string{"starts the client", ""},
+		[2]string{"builds it", "wrong"}, [2]string{"starts one server", ""}, [2]string{"starts the client", "1 {testset}"},
+		[2]string{"builds it", "make"}, [2]string{"starts one server", ""}, [2]string{"starts the client", ""},
+		[2]string{"builds it", "@ setup: mkdir data"}, [2]string{"builds it", ""}, [2]string{"starts one server", ""}, [2]string{"starts the client", ""},
 		[2]string{"> ", "go"}, [2]string{"> ", "db"},
 		[2]string{"~ 10", "@ 21 is 7 on n1"}, [2]string{"want 13", endOfInput}, [2]string{"skips this", endOfInput})
 	if err != nil || !slices.Equal(f.builds, []string{"wrong", "make"}) {
@@ -144,6 +152,62 @@ func TestPersonCorrectsCommandsAndTeachesAForm(t *testing.T) {
 	c := s.Unconfirmed().Console
 	if c.Start != "sh bank.sh {testset}" || c.Next != "go" || len(c.Ask) != 1 || !c.Unconfirmed || !c.RestartEachSet {
 		t.Errorf("learned:\n%s", s.Unconfirmed().YAML(""))
+	}
+}
+
+// newProject returns one whose README has a client that fails before the one that works.
+func newProject(t *testing.T, secondClient string) *fixture {
+	f := newFixture(t)
+	f.mayTry = true
+	testenv.WriteFiles(t, f.work, map[string]string{
+		"README": "sh old_client.sh\nsh client.sh\n", "old_client.sh": "echo usage: old FILE", "client.sh": secondClient,
+	})
+	return f
+}
+
+func TestEnterTakesTheRecipeThatWorks(t *testing.T) {
+	t.Parallel()
+	s, seen, _ := newProject(t, "printf 'bank> '; read line").hold(&Draft{},
+		[2]string{"builds it", ""}, [2]string{"starts one server", ""}, [2]string{"starts the client", ""}, [2]string{"Path", ""},
+		[2]string{"bank> ", interrupt})
+	if !strings.Contains(seen, "usage: old FILE") || !strings.Contains(seen, "bank> ") || s.Draft.Base != "start: 'sh client.sh'\n" {
+		t.Errorf("%q after:\n%s", s.Draft.Base, seen)
+	}
+}
+
+func TestObstacleIsShownWithItsLog(t *testing.T) {
+	t.Parallel()
+	s, seen, err := newProject(t, "echo FATAL no database >bank.log; exit 1").hold(&Draft{}, [2]string{"builds it", endOfInput})
+	_, obstacle, _ := strings.Cut(seen, "No try has worked")
+	_, path, _ := strings.Cut(obstacle, "The whole log: ")
+	path, _, _ = strings.Cut(path, "\n")
+	if !errors.Is(err, ErrNoCommands) || !s.NamesLogs || !strings.Contains(obstacle, "FATAL no database") {
+		t.Fatalf("%v after:\n%s", err, seen)
+	}
+	if log := testenv.ReadFile(t, path); log != "FATAL no database\n" {
+		t.Errorf("the log has %q", log)
+	}
+}
+
+func TestCtrlDSkipsTheSearch(t *testing.T) {
+	t.Parallel()
+	_, seen, err := newProject(t, "sleep 600").hold(&Draft{}, [2]string{"Try 2", endOfInput}, [2]string{"builds it", endOfInput})
+	if !errors.Is(err, ErrNoCommands) || !strings.Contains(seen, "Stopped before") {
+		t.Errorf("%v after:\n%s", err, seen)
+	}
+}
+
+func TestAPipeGetsASearchOnlyWithoutAClient(t *testing.T) {
+	for pipe, searches := range map[string]bool{"\n\nsh client.sh {testset}\n": false, "\n\n\n": true} {
+		t.Run("", func(t *testing.T) {
+			t.Parallel()
+			f := newProject(t, "printf 'bank> '; read line")
+			f.pipe = pipe
+			s, seen, err := f.hold(&Draft{})
+			if err != nil || strings.Contains(seen, "Try 1") != searches || !strings.Contains(s.Draft.Base, "sh client.sh") {
+				t.Errorf("%v after:\n%s", err, seen)
+			}
+		})
 	}
 }
 
@@ -174,21 +238,6 @@ func TestDraftThatCannotBeRead(t *testing.T) {
 	}
 }
 
-func TestCommandLinesOfAReadme(t *testing.T) {
-	const readme = "# Bank\r\nsort of a bank, which runs like this:\r\n```\r\n$ ./node 1 &\r\n$ ./node 2 &\r\n```\r\n" +
-		"1. cd client && sh run.sh   # the menu\r\nType `PrintDB` or run `sh check.sh all`.\r\n"
-	if got, want := commandLines(readme), []string{"./node 1", "cd client && sh run.sh", "sh check.sh all"}; !slices.Equal(got, want) {
-		t.Errorf("got %q", got)
-	}
-}
-
-func TestWrappedProseIsNotOffered(t *testing.T) {
-	const text = "sort the items by number. Each cluster\ntest whether a node has failed, and if\nsh run.sh . Bank\nsh run.sh one two three four five\n"
-	if got, want := commandLines(text), []string{"sh run.sh . Bank", "sh run.sh one two three four five"}; !slices.Equal(got, want) {
-		t.Errorf("got %q", got)
-	}
-}
-
 func TestAnswersAboutLinesAreKept(t *testing.T) {
 	keyboard := operator.NewKeyboard(strings.NewReader("perhaps\nn\n"), false)
 	defer keyboard.Close()
@@ -199,8 +248,8 @@ func TestAnswersAboutLinesAreKept(t *testing.T) {
 	}
 }
 
-func TestOfferedCommands(t *testing.T) {
-	offered := commandLines("sh a.sh <input_file.csv>\nsh b.sh path/to/x.csv\nLOG=1 ./node $i &\npython c.py in.csv\n")
+func TestNumberedCommands(t *testing.T) {
+	offered := []string{"sh a.sh {testset}", "sh b.sh {testset}", "LOG=1 ./node {number}", "python c.py in.csv"}
 	for answer, want := range map[string]string{
 		"1":             "sh a.sh {testset}",
 		"1 {testset}":   "sh a.sh {testset}",
@@ -208,7 +257,7 @@ func TestOfferedCommands(t *testing.T) {
 		"2 && 3; 4 1":   "sh b.sh {testset} && LOG=1 ./node {number}; python c.py in.csv 1",
 		"2to3 1 && 5 2": "2to3 1 && 5 2",
 	} {
-		if got := withOffered(answer, offered); got != want {
+		if got := withNumbered(answer, offered); got != want {
 			t.Errorf("%s: got %q, want %q", answer, got, want)
 		}
 	}

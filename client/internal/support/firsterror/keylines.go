@@ -43,6 +43,9 @@ func KeyLines(output string) []string {
 	return append(lines[first:end:end], lines[len(lines)-1])
 }
 
+// Mentioned reports whether a text speaks of an error.
+func Mentioned(text string) bool { return errorWords.MatchString(text) || strings.Contains(text, "panic") }
+
 // Last returns the last line of an output that speaks of an error, or else its last line.
 func Last(output string) (last string) {
 	for _, line := range slices.Backward(strings.Split(output, "\n")) {

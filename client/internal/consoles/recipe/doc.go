@@ -1,0 +1,23 @@
+// Package recipe works out from a project's files how it may be built and started. It runs nothing: every recipe is
+// a guess until somebody has tried it.
+//
+//   - A recipe has the commands that build a project and start its processes.
+//   - The instructions are the READMEs and scripts. They are often outdated, so they count only as far as the source
+//     agrees with them.
+//   - A program is an entry point of the source, or a command of the instructions that starts something else.
+//   - A toolchain is one way to build the project, with the programs that it yields.
+//   - A part is a place in a recipe: the client, the servers, or a further process such as a relay. It has options,
+//     which differ in program, arguments and working directory.
+//
+// A Search changes only the part that has failed:
+//
+//	search := recipe.Read(os.DirFS(dir)).Search()
+//	for r, more := search.Next(); more; r, more = search.Next() {
+//		failure := try(r)
+//		if failure == nil {
+//			return r
+//		}
+//		search.Failed(*failure)
+//	}
+//	r, failure := search.Obstacle()
+package recipe

@@ -1,0 +1,131 @@
+package recipe
+
+import (
+	"slices"
+	"strings"
+)
+
+// Later guesses hardly ever work, and each costs a start.
+const (
+	maxClients = 2
+	maxOptions = 6
+)
+
+// plan is one choice of programs for the parts of a recipe. The parts are in the order in which they start.
+type plan struct {
+	toolchain
+	parts []*part
+}
+
+type role int
+
+const (
+	furtherRole role = iota
+	serverRole
+	clientRole
+)
+
+type part struct {
+	role role
+	// options are those that have not failed.
+	options []option
+	// failure is the most telling one of the others.
+	failure *attempt
+}
+
+type option struct{ build, dir, command, testSet string }
+
+// plans returns the most likely first.
+func (p *Project) plans() (all []plan) {
+	toolchains, instructions := p.toolchains(), p.instructions()
+	otherBuild := ""
+	for _, t := range first(1, toolchains) {
+		otherBuild = inDir(t.root, t.build)
+	}
+
+	for _, t := range append(toolchains, p.asWritten(otherBuild)) {
+		for _, one := range t.programs {
+			one.document(instructions)
+		}
+		clients := filter(t.programs, func(one *program) bool {
+			return (one.clientScore() > 0 || len(t.programs) == 1) && !isPerNode(one.name)
+		})
+		clients = bestFirst(clients, (*program).clientScore)
+		for _, client := range first(maxClients, clients) {
+			// A second choice may wait for input as well, and hide why the console does not start.
+			if client.clientScore()+2 >= clients[0].clientScore() {
+				all = append(all, p.plansFor(t, client)...)
+			}
+		}
+	}
+	return all
+}
+
+// plansFor never leaves out servers just because they fail: a client often shows its menu without them.
+func (p *Project) plansFor(t toolchain, client *program) []plan {
+	clientPart := func() *part {
+		return &part{role: clientRole, options: p.options(t, client, p.clientArguments(client), true)}
+	}
+	alone := plan{t, []*part{clientPart()}}
+
+	servers := filter(t.programs, func(one *program) bool { return one != client && one.isServer() && !one.isChore() })
+	servers = bestFirst(servers, func(one *program) int {
+		return points(2, isPerNode(one.name)) + points(1, one.documented) - points(2, opensWindows.MatchString(one.entry))
+	})
+	serverPart := &part{role: serverRole}
+	for _, one := range append(servers, client) {
+		if one != client || !client.isServer() {
+			serverPart.options = append(serverPart.options, p.options(t, one, p.serverArguments(one), false)...)
+		}
+	}
+	serverPart.options = first(maxOptions, serverPart.options)
+
+	together := plan{t, p.furtherParts(t, client)}
+	if len(serverPart.options) > 0 {
+		together.parts = append(together.parts, serverPart)
+	}
+	together.parts = append(together.parts, clientPart())
+
+	included := slices.IndexFunc(servers, client.includes)
+	switch {
+	case included < 0:
+		return []plan{together}
+	case servers[included].documented:
+		return []plan{together, alone}
+	}
+	return []plan{alone, together}
+}
+
+// furtherParts returns the other programs that open a port. If the instructions start the client, they must start
+// these too.
+func (p *Project) furtherParts(t toolchain, client *program) (all []*part) {
+	for _, one := range t.programs {
+		isService := one.isRelay() || listens.MatchString(one.entry) && !readsInput.MatchString(one.entry)
+		hasOtherRole := one == client || one.isServer() || one.isChore() || client.includes(one)
+		if !isService || hasOtherRole || client.documented && !one.documented {
+			continue
+		}
+		arguments := append(slices.DeleteFunc(p.documentedArguments(one, false), isPerNode), "")
+		all = append(all, &part{options: p.options(t, one, arguments, false)})
+	}
+	return all
+}
+
+// options combines arguments with working directories. A second choice of either comes before a third.
+func (p *Project) options(t toolchain, one *program, arguments []string, isClient bool) (all []option) {
+	arguments, dirs := distinct(arguments), p.workingDirs(t.root, one)
+	for rank := range len(arguments) + len(dirs) {
+		for d, dir := range dirs {
+			if d > rank || rank-d >= len(arguments) {
+				continue
+			}
+			command := strings.TrimSpace(one.command(dir) + " " + arguments[rank-d])
+			o := option{build: one.build, dir: dir, command: inDir(dir, command)}
+			if isClient && !takesTestSet(command) {
+				o.testSet = p.fixedTestSet(dir, one)
+			}
+			all = append(all, o)
+		}
+	}
+	return first(maxOptions, all)
+}

@@ -1,0 +1,290 @@
+package recipe
+
+import (
+	"errors"
+	"io/fs"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+type files map[string]string
+
+func (f files) project() *Project {
+	project := fstest.MapFS{}
+	for name, text := range f {
+		project[name] = &fstest.MapFile{Data: []byte(text)}
+	}
+	return Read(project)
+}
+
+const (
+	goClient = "package main\nfunc main() { read(os.Args[1]); fmt.Scan(&line) }\n"
+	goServer = "package main\nfunc main() { id := flag.Int(\"id\", 1, \"\"); net.Listen() }\n"
+	pyClient = "import sys\nopen(sys.argv[1])\ninput()\n"
+	pyServer = "import sys\nif __name__ == '__main__':\n    n = int(sys.argv[1])\n"
+	cClient  = "int main(int argc, char** argv) { open(argv[1]); std::cin >> line; }"
+	cServer  = "int main(int argc, char** argv) { listen(atoi(argv[1])); }"
+	jClient  = "package lab;\nclass Driver { static void main(String[] args) { open(args[0]); new Scanner(System.in); } }"
+	jServer  = "package lab;\nclass Replica { static void main(String[] args) { serve(Integer.parseInt(args[0])); } }"
+)
+
+func TestFirstRecipe(t *testing.T) {
+	for name, c := range map[string]struct {
+		files files
+		want  Recipe
+	}{
+		"Go, with a flag in a package and a tool that is left out": {
+			files{
+				"go.mod": "module lab\n", "cmd/client/main.go": goClient, "cmd/bench/main.go": goClient,
+				"cmd/node/main.go": "package main\nimport (\n\t\"lab/conf\"\n)\nfunc main() {}\n",
+				"conf/conf.go":     `var n = flag.Int("replica", 1, "")`,
+			},
+			Recipe{
+				Build:   "go build -o bin/node ./cmd/node && go build -o bin/client ./cmd/client",
+				Servers: "bin/node -replica {number}", Start: "bin/client {testset}",
+			},
+		},
+		"Go, with two programs in one folder below the top": {
+			files{"lab/go.mod": "module lab\n", "lab/client.go": goClient, "lab/server.go": goServer, "lab/types.go": ""},
+			Recipe{
+				Build:   "cd lab && go build -o bin/server server.go types.go && go build -o bin/client client.go types.go",
+				Servers: "cd lab && bin/server -id {number}", Start: "cd lab && bin/client {testset}",
+			},
+		},
+		"one program for both": {
+			files{
+				"go.mod": "module lab\n", "main.go": goClient + `var a, b = flag.String("role"), flag.Int("id")`,
+				"README.md": "`go run . -role node -id 0`\n`go run . -role node -id 1`\n`go run . sets.csv`\n",
+			},
+			Recipe{Build: "go build -o bin/main .", Servers: "bin/main -role node -id {number-1}", Start: "bin/main {testset}"},
+		},
+		"an outdated README, and one process with all servers": {
+			files{
+				"go.mod": "module lab\n", "server/main.go": "func main() { net.Listen() }",
+				"client/main.go": "func main() { fmt.Scan(&a)\n// open(\"old_test.csv\")\nopen(\"/home/ann/lab.csv\") }",
+				"README":         "go run server/main.go --id 1\ngo run server/main.go --id 2\n",
+			},
+			Recipe{
+				Build:     "go build -o bin/server ./server && go build -o bin/client ./client",
+				Processes: []string{"bin/server"}, Start: "bin/client", TestSet: "/home/ann/lab.csv",
+			},
+		},
+		"Python, with a relay and the README's arguments": {
+			files{
+				"client.py": pyClient, "server.py": pyServer, "relay.py": "s.listen(5)",
+				"README.md": "```\npython relay.py\npython server.py S1 7001\npython client.py in.csv\n```\n",
+			},
+			Recipe{
+				Processes: []string{"python3 relay.py"},
+				Servers:   "python3 server.py S{number} {number+7000}", Start: "python3 client.py {testset}",
+			},
+		},
+		"Python, whose client starts the servers, and lacks its stubs": {
+			files{"main.py": "import bank_pb2\nfrom node import Node\n" + pyClient, "node.py": pyServer, "bank.proto": ""},
+			Recipe{
+				Build: "python3 -m grpc_tools.protoc -I. --python_out=. --grpc_python_out=. bank.proto",
+				Start: "python3 main.py {testset}",
+			},
+		},
+		"a client that finds its files only from its own folder": {
+			files{"ui/console.py": "open('../sets/test.csv')\ninput()", "sets/test.csv": "", "common.py": ""},
+			Recipe{Start: "cd ui && python3 console.py", TestSet: "sets/test.csv"},
+		},
+		"a module of a package": {
+			files{"bank/cli.py": "from . import core\n" + pyClient, "bank/core.py": "", "setup.py": ""},
+			Recipe{Start: "python3 -m bank.cli {testset}"},
+		},
+		"Maven, with names from a batch file": {
+			files{
+				"pom.xml": "", "ui/pom.xml": "", "ui/src/main/java/lab/Driver.java": jClient,
+				"core/pom.xml": "", "core/src/main/java/lab/Replica.java": jServer,
+				"go.bat": "start cmd /k \"java -jar core-1.jar r1\"\nstart cmd /k \"java -jar core-1.jar r2\"\n",
+			},
+			Recipe{
+				Build:   "mvn -q package dependency:copy-dependencies -DskipTests",
+				Servers: "java -cp 'core/target/classes:core/target/dependency/*' lab.Replica r{number}",
+				Start:   "java -cp 'ui/target/classes:ui/target/dependency/*' lab.Driver {testset}",
+			},
+		},
+		"Gradle, with tasks that a loop makes": {
+			files{
+				"gradlew": "", "build.gradle": "application {\n mainClass = 'lab.Driver'\n}", "src/Driver.java": jClient,
+				"README.md": "./gradlew peer1\n./gradlew peer2\n",
+			},
+			Recipe{Build: "./gradlew build -x test", Servers: "./gradlew peer{number}", Start: `./gradlew run --args="{testset}"`},
+		},
+		"javac": {
+			files{"src/Driver.java": jClient, "lib/csv.jar": ""},
+			Recipe{
+				Build: `find . -name '*.java' ! -path '*/test/*' -exec javac -d classes -cp 'classes:lib/*' '{}' +`,
+				Start: "java -cp 'classes:lib/*' lab.Driver {testset}",
+			},
+		},
+		"make": {
+			files{
+				"ui.cpp": cClient, "srv.cpp": cServer,
+				"Makefile": "OUT = bin\nNODE = $(OUT)/node\nall: $(NODE) driver\n$(NODE): srv.o\n\tg++ -o $@ $^\ndriver: ui.cpp\n\tg++ -o $@ $^\n",
+			},
+			Recipe{Build: "make -B", Servers: "bin/node {number}", Start: "./driver {testset}"},
+		},
+		"CMake": {
+			files{
+				"client/main.cpp": cClient, "server/main.cpp": cServer,
+				"CMakeLists.txt": "add_executable(bank_node server/main.cpp)\nadd_executable(bank_cli\n client/main.cpp)\n",
+			},
+			Recipe{Build: "cmake -B built && cmake --build built -j 2", Servers: "built/bank_node {number}", Start: "built/bank_cli {testset}"},
+		},
+		"C++ without a build file": {
+			files{"client.cpp": cClient, "net.cpp": "", "inc/net.h": ""},
+			Recipe{Build: "mkdir -p bin && g++ -std=c++20 -O1 -pthread -o bin/client client.cpp net.cpp -Iinc", Start: "bin/client {testset}"},
+		},
+		"Rust": {
+			files{
+				"Cargo.toml":  "[package]\nname = \"bank\"\n[[bin]]\nname = \"replica\"\npath = \"src/r.rs\"\n",
+				"src/main.rs": "fn main() { stdin(); open(\"transactions.txt\") }", "src/r.rs": "fn main() { env::args() }",
+			},
+			Recipe{
+				Build: "cargo build --release", Servers: "target/release/replica {number}", Start: "target/release/bank",
+				TestSet: "transactions.txt",
+			},
+		},
+		"Node.js": {
+			files{
+				"package.json": "{}", "index.js": "require('./server_api'); process.stdin; process.argv[2]",
+				"server_api.js": "s.listen(1)", "server.js": "s.listen(process.argv[2])", "node_modules/x/client.js": "process.stdin",
+			},
+			Recipe{Servers: "node server.js {number}", Start: "node index.js {testset}"},
+		},
+		"another language, by its README": {
+			files{"README.md": "make\n./replica <node_id>\n./bank <test_file>\n./stop.sh\n"},
+			Recipe{Build: "make", Servers: "./replica {number}", Start: "./bank {testset}"},
+		},
+	} {
+		if got, _ := c.files.project().Search().Next(); !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s:\ngot  %#v\nwant %#v", name, got, c.want)
+		}
+	}
+}
+
+// search returns all recipes up to the first for which try has no error.
+func search(s *Search, try func(Recipe) (step int, output string)) (tried []Recipe, works bool) {
+	for r, more := s.Next(); more; r, more = s.Next() {
+		tried = append(tried, r)
+		step, output := try(r)
+		if output == "" {
+			return tried, true
+		}
+		s.Failed(Failure{step, output, errors.New(output)})
+	}
+	return tried, false
+}
+
+func TestOnlyThePartThatFailedChanges(t *testing.T) {
+	s := files{"client.py": pyClient, "server.py": pyServer}.project().Search()
+	tried, works := search(s, func(r Recipe) (int, string) {
+		switch {
+		case r.Servers != "python3 server.py n{number}":
+			return 0, "KeyError"
+		case r.Start != "python3 client.py 1":
+			return 1, "ValueError"
+		}
+		return 0, ""
+	})
+	if !works || len(tried) != 3 {
+		t.Errorf("tried %q", tried)
+	}
+}
+
+func TestServersThatFailAreTheObstacle(t *testing.T) {
+	s := files{"client.py": pyClient, "server.py": pyServer}.project().Search()
+	tried, works := search(s, func(r Recipe) (int, string) {
+		switch {
+		case len(r.Starts()) == 1:
+			return 0, ""
+		case r.Servers == "python3 server.py n{number}":
+			return 0, "port 3306: connection refused"
+		}
+		return 0, "usage: server NAME"
+	})
+	r, failure := s.Obstacle()
+	if works || r.Servers != "python3 server.py n{number}" || !strings.Contains(failure.Output, "3306") {
+		t.Errorf("the obstacle is %q of %q, after %q", failure.Output, r, tried)
+	}
+}
+
+func TestABuildFailsOnlyOnce(t *testing.T) {
+	s := files{"Makefile": "", "client.cpp": cClient, "driver.cpp": cClient}.project().Search()
+	tried, _ := search(s, func(r Recipe) (int, string) { return BuildStep, "error of " + r.Build })
+	usesMake := filter(tried, func(r Recipe) bool { return r.Build == "make -B" })
+	if _, failure := s.Obstacle(); len(usesMake) != 1 || len(tried) < 2 || failure.Output != "error of make -B" {
+		t.Errorf("the obstacle is %q, after %q", failure.Output, tried)
+	}
+}
+
+func TestTheBuildSuppliesWhatIsMissing(t *testing.T) {
+	for output, want := range map[string]string{
+		"No module named 'yaml'":                       "pip install PyYAML",
+		"No module named 'ledger'":                     "",
+		"No module named 'bank_pb2'":                   "",
+		"No such file or directory: 'state//n1.json'":  "mkdir -p state",
+		"open logs/a/1.log: no such file or directory": "mkdir -p logs/a",
+		"No such file or directory: 'lib/ledger.py'":   "",
+		"No such file or directory: 'a/../../b/c'":     "",
+		"No such file or directory: '/etc/bank/c'":     "",
+	} {
+		s := files{"client.py": pyClient, "lib/ledger.py": ""}.project().Search()
+		tried, _ := search(s, func(Recipe) (int, string) { return 0, output })
+		if sameStart := tried[1].Start == tried[0].Start; tried[1].Build != want || sameStart != (want != "") {
+			t.Errorf("%s: then %q", output, tried[1])
+		}
+	}
+}
+
+func TestKnownRecipeComesFirst(t *testing.T) {
+	known := Recipe{Build: "make", Servers: "./node {node}", Start: "./bank", TestSet: "t.csv"}
+	tried, _ := search(files{"client.py": pyClient}.project().Search(known), func(Recipe) (int, string) { return 1, "no" })
+	if !reflect.DeepEqual(tried[0], known) || tried[1].Start != "python3 client.py {testset}" {
+		t.Errorf("tried %q", tried)
+	}
+}
+
+func TestScriptsThatKillByNameAreNotTried(t *testing.T) {
+	for script, want := range map[string]bool{"exec ./bank": true, "pkill bank": false, "sh inner.sh": false} {
+		p := files{"README": "./run.sh\n", "run.sh": script, "inner.sh": "for p in $(lsof -t -i:1)\ndo kill $p; done"}.project()
+		if _, tries := p.Search().Next(); tries != want {
+			t.Errorf("%s: %t", script, tries)
+		}
+	}
+}
+
+func TestLinksAreNotRead(t *testing.T) {
+	p := Read(fstest.MapFS{
+		"client.py": {Mode: fs.ModeSymlink, Data: []byte(".secret/a")}, ".secret/a": {Data: []byte(pyClient)},
+	})
+	if r, more := p.Search().Next(); more {
+		t.Errorf("got %q", r)
+	}
+}
+
+func TestCommandsForAPerson(t *testing.T) {
+	installed := func(program string) bool { return slices.Contains([]string{"sh", "sort", "test"}, program) }
+	for readme, want := range map[string][]string{
+		"# Bank\r\nsort of a bank, which runs like this:\r\n```\r\n$ ./node 1 &\r\n$ ./node 2 &\r\n```\r\n" +
+			"1. cd client && sh run.sh   # the menu\r\nType `PrintDB` or run `sh check.sh all`.\r\n": {
+			"./node 1", "cd client && sh run.sh", "sh check.sh all",
+		},
+		"sort the items by number. Each cluster\ntest whether a node has failed, and if\nsh run.sh . Bank\nsh run.sh one two three four five\n": {
+			"sh run.sh . Bank", "sh run.sh one two three four five",
+		},
+		"sh a.sh <input_file.csv>\nsh b.sh path/to/x.csv\nLOG=1 ./node $i &\npython c.py in.csv\n": {
+			"sh a.sh {testset}", "sh b.sh {testset}", "LOG=1 ./node {number}", "python c.py in.csv",
+		},
+	} {
+		if got := (files{"README.md": readme}).project().Commands(installed); !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

@@ -1,0 +1,231 @@
+package sitting
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"paxbank/client/escape"
+	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/consoles/recipe"
+	"paxbank/client/internal/consoles/tryout"
+	"paxbank/client/transcript"
+)
+
+// searchLimit is enough for the first build of a Java project with its downloads, and a few starts.
+const searchLimit = 8 * time.Minute
+
+// search tries recipes, and returns the first that works. Otherwise it shows the obstacle, and returns the recipe
+// that has met it. It changes nothing in the draft.
+func (s *Sitting) search(ctx context.Context) (_ recipe.Recipe, works bool) {
+	search := s.Source.Search(s.known()...)
+	r, more := search.Next()
+	if !more {
+		s.say(s.Out, "paxbank has found no program in %s that it could try to start.", escape.Text(s.Name))
+		return s.usual(), false
+	}
+
+	s.say(s.Out, "paxbank tries to build and start a copy of %s, for at most %.0f minutes. Ctrl-D skips this.",
+		escape.Text(s.Name), searchLimit.Minutes())
+	ctx, stop := context.WithTimeout(ctx, searchLimit)
+	defer stop()
+	defer s.stopAtEndOfInput(ctx, stop)()
+
+	tried := 0
+	for last := (recipe.Recipe{}); more; r, more = search.Next() {
+		r = s.withGiven(r)
+		s.showTry(tried+1, r, last)
+		failure := s.try(ctx, r)
+		if ctx.Err() != nil {
+			s.say(s.Out, "   Stopped before it had a result.")
+			break
+		}
+		if failure == nil {
+			s.say(s.Out, "   This works: the client waits for input.\n")
+			return r, true
+		}
+		s.say(s.Out, "   %s", inShort(failure.Err))
+		search.Failed(*failure)
+		tried, last = tried+1, r
+	}
+
+	if tried > 0 {
+		var failure recipe.Failure
+		r, failure = search.Obstacle()
+		s.say(s.Out, "\nNo try has worked. This is the most likely obstacle.")
+		s.say(s.Out, "%s\n", s.pointTo(failure.Err))
+	}
+	return s.withGiven(r), false
+}
+
+// usual returns the commands that the suite or the project's paxbank.yaml have.
+func (s *Sitting) usual() recipe.Recipe {
+	r := recipeOf(cmp.Or(s.Known, &transcript.Console{}))
+	r.Build = s.UsualBuild
+	return r
+}
+
+func (s *Sitting) known() []recipe.Recipe {
+	if r := s.usual(); r.Start != "" {
+		return []recipe.Recipe{r}
+	}
+	return nil
+}
+
+// recipeOf leaves out further processes, which are not asked for again.
+func recipeOf(c *transcript.Console) recipe.Recipe {
+	servers := cmp.Or(c.Servers, &transcript.Process{})
+	return recipe.Recipe{Build: c.Build, Servers: servers.Start, Start: c.Start, TestSet: c.TestSet}
+}
+
+// withGiven returns a recipe in which the commands that were given replace the guesses.
+func (s *Sitting) withGiven(r recipe.Recipe) recipe.Recipe {
+	given := recipeOf(s.Draft.given())
+	r.Build, r.Servers, r.TestSet = cmp.Or(given.Build, r.Build), cmp.Or(given.Servers, r.Servers), cmp.Or(given.TestSet, r.TestSet)
+	return r
+}
+
+// stopAtEndOfInput calls stop at a person's Ctrl-D. A line that they type instead answers the first question.
+func (s *Sitting) stopAtEndOfInput(ctx context.Context, stop func()) (end func()) {
+	if !s.Keyboard.Person {
+		return stop
+	}
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		switch line, err := s.Keyboard.Ask(ctx, io.Discard, ""); {
+		case err == nil:
+			s.typedAhead = &line
+		case errors.Is(err, operator.ErrInputEnded):
+			stop()
+		}
+	}()
+	return func() {
+		stop()
+		<-ended
+	}
+}
+
+// showTry prints the commands of a recipe that differ from those of the last.
+func (s *Sitting) showTry(number int, r, last recipe.Recipe) {
+	fmt.Fprintf(s.Out, "Try %d:\n", number)
+	for _, line := range [][3]string{
+		{"build", r.Build, last.Build},
+		{"process", strings.Join(r.Processes, "; "), strings.Join(last.Processes, "; ")},
+		{"servers", r.Servers, last.Servers},
+		{"client", r.Start, last.Start},
+	} {
+		if label, command, before := line[0], line[1], line[2]; command != before {
+			fmt.Fprintf(s.Out, "   %-8s %s\n", label, escape.Text(cmp.Or(command, "none")))
+		}
+	}
+}
+
+// try returns nil if a recipe builds, and its client waits for input.
+func (s *Sitting) try(ctx context.Context, r recipe.Recipe) *recipe.Failure {
+	d := &Draft{Base: s.Draft.Base}
+	err := d.take(r)
+	if err == nil {
+		_, err = d.replaceGradleTasks(r.Build, s.Session.Topology)
+	}
+	o := s.Session
+	if o.Console = d.given(); err == nil {
+		o.Sandbox, err = s.build(ctx, o.Console.Build, d)
+	}
+	if err != nil {
+		return &recipe.Failure{Step: recipe.BuildStep, Output: err.Error(), Err: err}
+	}
+
+	if err = s.tryOut(ctx, o); err == nil {
+		return nil
+	}
+	failure := &recipe.Failure{Step: len(r.Starts()) - 1, Output: err.Error(), Err: err}
+	if f, is := errors.AsType[*tryout.Failure](err); is {
+		failure.Step = max(0, f.Command-len(s.Draft.given().Processes))
+	}
+	return failure
+}
+
+func (s *Sitting) tryOut(ctx context.Context, o operator.Options) error {
+	o.Logs = s.newLogs()
+	if o.Progress != nil {
+		o.Progress("starting")
+		defer o.Progress("")
+	}
+	return tryout.Start(ctx, o)
+}
+
+// newLogs returns the directory for the logs of one build or one start.
+func (s *Sitting) newLogs() string {
+	s.logs++
+	return filepath.Join(s.Session.Logs, fmt.Sprintf("try-%d", s.logs))
+}
+
+// take sets the commands of a recipe.
+func (d *Draft) take(r recipe.Recipe) error {
+	for _, command := range r.Processes {
+		if err := d.setCommand("process", command); err != nil {
+			return err
+		}
+	}
+	_ = d.setCommand("testset", r.TestSet) // a path that no description may have was a wrong guess
+	return cmp.Or(d.setCommand("build", r.Build), d.setCommand("servers", r.Servers), d.setCommand("start", r.Start))
+}
+
+// FailedBuild is an error of Project.Build that has the output of the build.
+type FailedBuild struct {
+	// Advice says what the output does not, such as that a download was refused. It may be "".
+	Advice, Output string
+
+	quote tryout.Quote
+}
+
+func (f *FailedBuild) Error() string {
+	return strings.TrimSpace("The build failed" + cmp.Or(f.quote.String(), ".") + "\n" + f.Advice)
+}
+
+// keepLog writes the output into a directory, since the copy that was built is soon removed.
+func (f *FailedBuild) keepLog(dir string) error {
+	path := filepath.Join(dir, "build.log")
+	f.quote = tryout.QuoteOf(f.Output, path)
+	return errors.Join(os.MkdirAll(dir, 0o755), os.WriteFile(path, []byte(f.Output), 0o644))
+}
+
+// inShort returns a failure with one line of its error.
+func inShort(err error) string {
+	reason, lines := err.Error(), []string(nil)
+	if f, is := errors.AsType[*tryout.Failure](err); is {
+		reason, lines = f.Reason, f.Quote.Lines
+	} else if f, is := errors.AsType[*FailedBuild](err); is {
+		reason, lines = "The build failed", f.quote.Lines
+	}
+
+	const maxLength = 150 // two lines of a terminal
+	text := []rune(strings.TrimSuffix(reason+": "+strings.Join(lines, " "), ": "))
+	if len(text) > maxLength {
+		text = append(text[:maxLength], '…')
+	}
+	return escape.Text(string(text))
+}
+
+// pointTo returns an error for the screen. The logs whose path it has stay after the sitting.
+func (s *Sitting) pointTo(err error) string {
+	s.NamesLogs = s.NamesLogs || s.Session.Logs != "" && strings.Contains(err.Error(), s.Session.Logs)
+	return escape.Text(err.Error())
+}
+
+// explainStart returns a better error for a program that has ended before anything was typed. It starts the program
+// once more, since the files of a recording are gone with it.
+func (s *Sitting) explainStart(ctx context.Context, o operator.Options, err error) error {
+	f, failedAgain := errors.AsType[*tryout.Failure](s.tryOut(ctx, o))
+	if !failedAgain || strings.Contains(err.Error(), "pip install") { // that names all missing packages
+		return err
+	}
+	return f
+}

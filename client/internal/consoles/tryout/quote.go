@@ -1,0 +1,105 @@
+package tryout
+
+import (
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"paxbank/client/escape"
+	"paxbank/client/internal/support/colours"
+	"paxbank/client/internal/support/firsterror"
+)
+
+// Quote has the lines of a log that say what went wrong.
+type Quote struct {
+	Lines []string
+	// File is the project's own log file that has them, or "" if they were printed.
+	File string
+	// Path is where the whole log is kept.
+	Path string
+}
+
+// QuoteOf returns the first real error of an output that is kept at a path.
+func QuoteOf(output, path string) Quote {
+	return Quote{Lines: firsterror.In(colours.Shown(output)), Path: path}
+}
+
+// maxLine is the length in runes beyond which a line is a dump of data.
+const maxLine = 300
+
+// String returns what follows a sentence without its full stop, or "" if there are no lines.
+func (q Quote) String() string {
+	if q.Lines == nil {
+		return ""
+	}
+	text := ":"
+	if q.File != "" {
+		text = ". It has just written into " + escape.Text(q.File) + ":"
+	}
+	for _, line := range q.Lines {
+		if letters := []rune(line); len(letters) > maxLine {
+			line = string(letters[:maxLine]) + "…"
+		}
+		text += "\n    " + escape.Text(line)
+	}
+	return text + "\nThe whole log: " + q.Path
+}
+
+// outputIn returns the beginning of a process's log. One that could not be started has none.
+func outputIn(path string) string {
+	const maxOutput = 256 << 10
+	f, err := os.Open(path)
+	if err != nil {
+		return ""
+	}
+	defer f.Close()
+	output, _ := io.ReadAll(io.LimitReader(f, maxOutput))
+	return string(output)
+}
+
+// explain quotes the process's output. A log file of the project takes its place if only that speaks of an error.
+func (f *Failure) explain(logs, written string) {
+	path := filepath.Join(logs, f.log)
+	f.Quote = QuoteOf(outputIn(path), path)
+
+	logged := InWrittenFiles(os.DirFS(written))
+	if logged.Lines != nil && weight(logged.Lines) > weight(f.Quote.Lines) {
+		logged.Path = filepath.Join(written, logged.Path)
+		f.Quote = logged
+	}
+}
+
+// weight is 2 for lines that speak of an error, 1 for others, and 0 for none.
+func weight(lines []string) int {
+	if firsterror.Mentioned(strings.Join(lines, "\n")) {
+		return 2
+	}
+	return min(len(lines), 1)
+}
+
+// logName tells a log from the files in which a bank keeps its state.
+var logName = regexp.MustCompile(`(?i)log|\.(?:out|err)$|error|debug`)
+
+// InWrittenFiles returns the end of the log that most likely says why a program has failed. files are those of
+// operator.Session.KeepProjectLogs: the ends of regular text files, with the ending .txt.
+func InWrittenFiles(files fs.FS) (best Quote) {
+	// A log may be from earlier runs too, so only its end counts.
+	const lastLines = 25
+	_ = fs.WalkDir(files, ".", func(path string, e fs.DirEntry, err error) error {
+		name := strings.TrimSuffix(path, ".txt")
+		if err != nil || !e.Type().IsRegular() || !logName.MatchString(name) {
+			return nil
+		}
+		text, _ := fs.ReadFile(files, path) // what cannot be read says nothing
+		lines := strings.Split(strings.TrimSpace(string(text)), "\n")
+		q := QuoteOf(strings.Join(lines[max(0, len(lines)-lastLines):], "\n"), path)
+		if q.File = name; weight(q.Lines) > weight(best.Lines) {
+			best = q
+		}
+		return nil
+	})
+	return best
+}

@@ -1,0 +1,114 @@
+package tryout
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/consoles/operator/supervisor"
+	"paxbank/client/internal/support/sleep"
+	"paxbank/client/transcript"
+	"paxbank/internal/topology"
+)
+
+// Limit is the time that each step of a start gets. Nine Java servers need half of it on two processors.
+const Limit = 90 * time.Second
+
+const poll = 250 * time.Millisecond
+
+// Start returns nil if the client waits for input, and a *Failure if the program is at fault. o.Logs must be a
+// directory of its own. It keeps the output of the processes, and the text files that they have written.
+func Start(ctx context.Context, o operator.Options) error {
+	h := &host{}
+	o.Host, o.InCopy = h.start, true
+	o.Console = operator.WithDeadline(o.Console, Limit)
+	// Without a prompt and anything to load, the session types nothing.
+	o.Console.RunsFirst, o.Console.Load = true, nil
+
+	session, err := operator.Start(ctx, o)
+	if session == nil {
+		return err
+	}
+	w := &watch{steps: stepsOf(o.Console, cmp.Or(o.Topology, topology.Default())), host: h, session: session, logs: o.Logs}
+	failure := w.await(ctx, err)
+	if failure == nil || ctx.Err() != nil {
+		return errors.Join(ctx.Err(), session.Close())
+	}
+
+	written := filepath.Join(o.Logs, "files")
+	_ = session.KeepProjectLogs(written) // the failure stands without them
+	_ = session.Close()
+	failure.explain(o.Logs, written)
+	return failure
+}
+
+// watch follows a session from its start until it has a verdict.
+type watch struct {
+	steps   []step
+	host    *host
+	session *operator.Session
+	logs    string
+
+	printed           int
+	active, notAsking time.Time
+}
+
+// await takes the error with which the start has ended.
+func (w *watch) await(ctx context.Context, startErr error) *Failure {
+	began := time.Now()
+	w.active, w.notAsking = began, began
+	for {
+		now := w.look()
+		now.startErr, now.elapsed = startErr, time.Since(began)
+		if failure, decided := judge(w.steps, now); decided || sleep.For(ctx, poll) != nil {
+			return failure
+		}
+	}
+}
+
+func (w *watch) look() state {
+	s := state{listens: len(w.host.Listening()) > 0 || !supervisor.KnowsPorts}
+	exits, err := w.host.Exits()
+	for i, pid := range w.host.started {
+		output := outputIn(filepath.Join(w.logs, w.steps[i].log()))
+		s.processes = append(s.processes, process{exits[pid], transcript.Crash(output) != ""})
+	}
+	if s.sandboxErr = err; len(s.processes) < len(w.steps) {
+		return s
+	}
+
+	text := string(w.session.Text())
+	s.end = text[max(0, len(text)-1):]
+	if len(text) != w.printed || w.host.Busy() {
+		w.printed, w.active = len(text), time.Now()
+	}
+	if w.host.Input(w.host.started[clientIn(w.steps)]) != supervisor.InputAwaited {
+		w.notAsking = time.Now()
+	}
+	s.idle, s.asking = time.Since(w.active), time.Since(w.notAsking)
+	return s
+}
+
+// Failure is why a program does not come to wait for input.
+type Failure struct {
+	// Command is the position of the process's command among the further processes, the servers and the client.
+	Command int
+	// Reason is a sentence without its full stop.
+	Reason string
+	// Quote has the error. Its Lines are nil if the program has left none.
+	Quote Quote
+
+	log string // the name of the process's log
+}
+
+func (f *Failure) Error() string {
+	return f.Reason + cmp.Or(f.Quote.String(), ".")
+}
+
+func failed(s step, format string, args ...any) *Failure {
+	return &Failure{Command: s.command, Reason: s.title + " " + fmt.Sprintf(format, args...), log: s.log()}
+}

@@ -1,0 +1,120 @@
+package tryout
+
+import (
+	"errors"
+	"os"
+	"strings"
+	"testing"
+	"testing/fstest"
+	"time"
+
+	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/sandbox"
+	"paxbank/client/transcript"
+	"paxbank/internal/testenv"
+	"paxbank/internal/topology"
+)
+
+func TestMain(m *testing.M) {
+	sandbox.Early()
+	os.Exit(m.Run())
+}
+
+func describe(t *testing.T, text string) (*transcript.Console, *topology.Topology) {
+	c, err := transcript.ParseConsole("", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	bank, _ := topology.Uniform(1, 1, 30, 10)
+	return c, bank
+}
+
+func TestVerdicts(t *testing.T) {
+	steps := stepsOf(describe(t, "setup: a\nprocesses: {relay: b}\nservers: c\nstart: d\n"))
+	const setup, relay, server, client, long = 0, 1, 2, 3, 5 * time.Second
+	const works, open = "works", "open"
+	for want, changes := range map[string][]func(*state){
+		open: {
+			func(s *state) {},
+			func(s *state) { s.asking = steady / 2 },
+			func(s *state) { s.end, s.idle = ".", long },
+			func(s *state) { s.processes[relay].exit, s.elapsed = sandbox.Success, 0 },
+		},
+		works: {
+			func(s *state) { s.asking = long },
+			func(s *state) { s.end, s.idle = ">", long },
+			func(s *state) { s.asking, s.processes[relay].exit, s.listens = long, sandbox.Success, true },
+		},
+		"The setup command failed (exit status 1)": {
+			func(s *state) { s.processes = []process{{exit: "exit status 1"}} },
+		},
+		"The process `b` ended": {func(s *state) { s.asking, s.processes[relay].exit = long, sandbox.Success }},
+		"Server n1 ended": {
+			func(s *state) { s.asking, s.processes[server].exit, s.listens = long, sandbox.Success, true },
+			func(s *state) { s.processes[server].exit, s.processes[client].exit = sandbox.Success, "exit status 1" },
+		},
+		"Server n1 crashed": {func(s *state) { s.asking, s.processes[server].crashed = long, true }},
+		"Server n1 did not start (no c)": {
+			func(s *state) { s.processes, s.startErr = s.processes[:server], errors.New("no c") },
+		},
+		"The client crashed":                           {func(s *state) { s.asking, s.processes[client].crashed = long, true }},
+		"The client ended before it asked for input":   {func(s *state) { s.processes[client].exit = sandbox.Success }},
+		"The client did not ask for input within 20 s": {func(s *state) { s.idle, s.elapsed = standstill, standstill }},
+		"The client did not ask for input within 90 s": {func(s *state) { s.elapsed = Limit }},
+	} {
+		for i, change := range changes {
+			s := state{processes: make([]process, len(steps)), elapsed: long}
+			s.processes[setup].exit = sandbox.Success
+			change(&s)
+
+			got := open
+			if failure, decided := judge(steps, s); failure != nil {
+				got = failure.Reason
+			} else if decided {
+				got = works
+			}
+			if got != want {
+				t.Errorf("%s, case %d: got %s", want, i+1, got)
+			}
+		}
+	}
+}
+
+func TestTheLogWithAnErrorIsQuoted(t *testing.T) {
+	q := InWrittenFiles(fstest.MapFS{
+		"a.log.txt":      {Data: []byte("started\n")},
+		"accounts.txt":   {Data: []byte("failed: 0\n")},
+		"logs/b.txt.txt": {Data: []byte("error of last week\n" + strings.Repeat("fine\n", 100) + "FATAL no peers\n")},
+	})
+	if q.File != "logs/b.txt" || strings.Join(q.Lines, "|") != "FATAL no peers" {
+		t.Errorf("got %+v", q)
+	}
+}
+
+func TestRealProcesses(t *testing.T) {
+	testenv.NeedLinux(t)
+	for name, c := range map[string]struct{ script, want string }{
+		"a prompt":                {"read line", ""},
+		"a log":                   {"echo starting; echo FATAL no peers >run.log; exit 1", "written into run.log:\n    FATAL no peers\nThe whole log: "},
+		"its output before a log": {"echo cannot bind; echo error later >run.log; exit 1", ":\n    cannot bind\n"},
+		"no link, pipe or binary file": {
+			`echo error outside >../outside; ln -s ../outside a.log; mkfifo b.log; printf 'error\0' >c.log; exit 3`,
+			"The client failed (exit status 3) before it asked for input.",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			o := operator.Options{Name: "t.csv", Dir: t.TempDir(), Logs: t.TempDir(), Project: t.TempDir()}
+			o.Console, o.Topology = describe(t, "start: sh bank.sh\n")
+			testenv.WriteFiles(t, o.Project, map[string]string{"bank.sh": c.script})
+
+			err := Start(t.Context(), o)
+			if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+				t.Errorf("got %v", err)
+			}
+			if files, _ := os.ReadDir(o.Project); len(files) != 1 {
+				t.Errorf("the project now has %v", files)
+			}
+		})
+	}
+}
