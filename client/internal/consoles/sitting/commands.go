@@ -18,8 +18,10 @@ import (
 // howToAnswer and besides say what a person can type at a question.
 const (
 	howToAnswer = "Press Enter for the suggestion in brackets, or type - for no command."
-	besides     = "`@ process: COMMAND` adds a process such as a relay or a database, `@ setup: COMMAND` adds a step " +
-		"before every start, and `@ cat FILE` shows a file."
+	besides     = "You can also type:\n" +
+		"  @ process: COMMAND    to add a process, such as a relay or a database\n" +
+		"  @ setup: COMMAND      to add a step before every start\n" +
+		"  @ cat FILE            to see a file of the project"
 )
 
 // ErrNoCommands reports that it is not known how the program starts.
@@ -45,29 +47,31 @@ func (s *Sitting) completeCommands(ctx context.Context) error {
 // askCommands asks for the commands that the draft lacks. A script that answers on a pipe cannot see a suggestion, so
 // its empty answers keep their meaning, and paxbank searches only if they leave the client without a command.
 func (s *Sitting) askCommands(ctx context.Context) error {
-	suggested, works := s.usual(), false
+	found := finding{recipe: s.usual()}
 	switch {
 	case s.Keyboard.Person && s.MayTry:
-		suggested, works = s.search(ctx)
+		found = s.search(ctx)
 	case s.Keyboard.Person:
-		suggested.Build = cmp.Or(suggested.Build, s.Source.LikelyBuild())
+		found.recipe.Build = cmp.Or(s.UsualBuild, s.Source.LikelyBuild())
 	}
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
 
-	if works {
+	if found.works {
 		s.say(s.Out, "%s", howToAnswer)
 	} else {
 		s.showProject()
+		s.showObstacle(found)
 		s.say(s.Out, "%s %s", howToAnswer, besides)
 	}
 	given := s.Draft.given()
-	err := s.ask(ctx, given.Build == "", given.Servers == nil, suggested)
+	err := s.ask(ctx, given.Build == "", given.Servers == nil, found.recipe)
 	if errors.Is(err, errNoClient) && s.MayTry {
-		if r, works := s.search(ctx); works {
-			err = s.Draft.take(r)
+		if found = s.search(ctx); found.works {
+			err = s.Draft.take(found.recipe)
 		}
+		s.showObstacle(found)
 	}
 	if err != nil {
 		return err

@@ -19,24 +19,26 @@ const startHelp = `Lines that begin with @ and a blank are for paxbank:
   @ ls TEXT, @ cat FILE list the project's files, or show one
   @ setup: COMMAND      add a step before every start
   @ process: COMMAND    add a process that starts before the servers
-  @ FIELD: VALUE        set a field, such as start, dir, port, testset, env or
-                        ready, a pause. Without a value it is removed`
+  @ FIELD: VALUE        set a field of the description, such as start, dir,
+                        port, testset or env. @ FIELD: alone removes the field`
 
 const help = startHelp + `
-  @ A is 9 on n1        a balance that the program has just printed
-  @ pick                label the numbers of the last answer; @ 3 picks one
-  @ committed: WORDS    how it says that a transfer has committed
-  @ refused: WORDS      how it says that one was refused
-  @ done: WORDS         how it says that a set has ended
-  @ read A is 9         the answer to a read of the set
-  @ view: WORDS         how a line about a new leader begins
-  @ restart             start again with nothing typed
-  @ show                the description so far
+  @ ready: 5s           pause this long before the first set
+  @ restart             start the program again, and forget what was typed
+  @ show                show the description so far
+To explain what the program has just printed:
+  @ A is 9 on n1        it showed this balance
+  @ pick                label its numbers; then @ 3 says that 3 is a balance
+  @ read A is 9         it gave this answer to a read of the set
+  @ committed: WORDS    these words mean that a transfer has committed
+  @ refused: WORDS      these words mean that a transfer was refused
+  @ done: WORDS         these words mean that a set has ended
+  @ view: WORDS         these words begin a line about a new leader
 While paxbank operates the program:
   @ go                  the program is ready: go on
   @ other               try the next most likely description
   @ back                operate the program yourself again
-@n1 PrintDB is typed to node n1.`
+To type into a server, begin the line with its name: @n1 PrintDB`
 
 // guide shows what is read of a session, and takes the person's corrections.
 type guide struct {
@@ -94,10 +96,10 @@ func (g *guide) obey(out io.Writer, line string, teacher *transcript.Teacher) er
 
 func (g *guide) pick(out io.Writer, teacher *transcript.Teacher) error {
 	if g.offer = teacher.Offer(); g.offer == nil {
-		return errors.New("the last answer has no number")
+		return errors.New("the program's last answer has no number to pick")
 	}
 	fmt.Fprintln(out, escape.Text(strings.Join(g.offer.Lines, "\n")))
-	g.say(out, "[paxbank] Which is a balance? Type @ and its label. One that a transfer has changed is best.")
+	g.say(out, "[paxbank] Which is a balance? Type its label, as in `@ 3`. Choose one that a transfer has changed.")
 	return nil
 }
 
@@ -176,7 +178,7 @@ func (g *guide) learnBalances(out io.Writer, fields []transcript.Field, err erro
 	if glance := g.proposal.Glance(); glance.Balances != nil {
 		g.tell(out, &glance, func() []string { return nil })
 	} else {
-		g.say(out, "[paxbank] That pattern is read from now on. Print balances again to see them.")
+		g.say(out, "[paxbank] From now on, such lines are read as balances. Print some again to check.")
 	}
 	return g.save()
 }

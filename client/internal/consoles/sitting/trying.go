@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -15,20 +16,28 @@ import (
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/recipe"
 	"paxbank/client/internal/consoles/tryout"
+	"paxbank/client/internal/support/firsterror"
 	"paxbank/client/transcript"
 )
 
 // searchLimit is enough for the first build of a Java project with its downloads, and a few starts.
 const searchLimit = 8 * time.Minute
 
-// search tries recipes, and returns the first that works. Otherwise it shows the obstacle, and returns the recipe
-// that has met it. It changes nothing in the draft.
-func (s *Sitting) search(ctx context.Context) (_ recipe.Recipe, works bool) {
+// finding is what a search has come to.
+type finding struct {
+	// recipe works, or has met the obstacle, or was not tried.
+	recipe   recipe.Recipe
+	works    bool
+	obstacle error // or nil
+}
+
+// search tries recipes until one works. It changes nothing in the draft.
+func (s *Sitting) search(ctx context.Context) finding {
 	search := s.Source.Search(s.known()...)
 	r, more := search.Next()
 	if !more {
 		s.say(s.Out, "paxbank has found no program in %s that it could try to start.", escape.Text(s.Name))
-		return s.usual(), false
+		return finding{recipe: s.usual()}
 	}
 
 	s.say(s.Out, "paxbank tries to build and start a copy of %s, for at most %.0f minutes. Ctrl-D skips this.",
@@ -40,7 +49,8 @@ func (s *Sitting) search(ctx context.Context) (_ recipe.Recipe, works bool) {
 	tried := 0
 	for last := (recipe.Recipe{}); more; r, more = search.Next() {
 		r = s.withGiven(r)
-		s.showTry(tried+1, r, last)
+		fmt.Fprintf(s.Out, "Try %d:\n", tried+1)
+		s.showRecipe(r, last)
 		failure := s.try(ctx, r)
 		if ctx.Err() != nil {
 			s.say(s.Out, "   Stopped before it had a result.")
@@ -48,20 +58,27 @@ func (s *Sitting) search(ctx context.Context) (_ recipe.Recipe, works bool) {
 		}
 		if failure == nil {
 			s.say(s.Out, "   This works: the client waits for input.\n")
-			return r, true
+			return finding{recipe: r, works: true}
 		}
 		s.say(s.Out, "   %s", inShort(failure.Err))
 		search.Failed(*failure)
 		tried, last = tried+1, r
 	}
 
-	if tried > 0 {
-		var failure recipe.Failure
-		r, failure = search.Obstacle()
-		s.say(s.Out, "\nNo try has worked. This is the most likely obstacle.")
-		s.say(s.Out, "%s\n", s.pointTo(failure.Err))
+	fmt.Fprintln(s.Out)
+	if tried == 0 {
+		return finding{recipe: r}
 	}
-	return s.withGiven(r), false
+	r, failure := search.Obstacle()
+	return finding{recipe: s.withGiven(r), obstacle: failure.Err}
+}
+
+func (s *Sitting) showObstacle(f finding) {
+	if f.obstacle != nil {
+		s.say(s.Out, "\nNo try has worked. This one most likely shows why:")
+		s.showRecipe(f.recipe, recipe.Recipe{})
+		s.say(s.Out, "%s\n", s.pointTo(f.obstacle))
+	}
 }
 
 // usual returns the commands that the suite or the project's paxbank.yaml have.
@@ -112,19 +129,17 @@ func (s *Sitting) stopAtEndOfInput(ctx context.Context, stop func()) (end func()
 	}
 }
 
-// showTry prints the commands of a recipe that differ from those of the last.
-func (s *Sitting) showTry(number int, r, last recipe.Recipe) {
-	fmt.Fprintf(s.Out, "Try %d:\n", number)
-	for _, line := range [][3]string{
-		{"build", r.Build, last.Build},
-		{"process", strings.Join(r.Processes, "; "), strings.Join(last.Processes, "; ")},
-		{"servers", r.Servers, last.Servers},
-		{"client", r.Start, last.Start},
-	} {
-		if label, command, before := line[0], line[1], line[2]; command != before {
-			fmt.Fprintf(s.Out, "   %-8s %s\n", label, escape.Text(cmp.Or(command, "none")))
+// showRecipe prints the commands of a recipe that differ from those of the last.
+func (s *Sitting) showRecipe(r, last recipe.Recipe) {
+	show := func(label string, commands, before []string) {
+		if !slices.Equal(commands, before) {
+			fmt.Fprintf(s.Out, "   %-8s %s\n", label, escape.Text(cmp.Or(strings.Join(commands, "; "), "none")))
 		}
 	}
+	show("build", []string{r.Build}, []string{last.Build})
+	show("process", r.Processes, last.Processes)
+	show("servers", []string{r.Servers}, []string{last.Servers})
+	show("client", []string{r.Start}, []string{last.Start})
 }
 
 // try returns nil if a recipe builds, and its client waits for input.
@@ -207,7 +222,10 @@ func inShort(err error) string {
 	}
 
 	const maxLength = 150 // two lines of a terminal
-	text := []rune(strings.TrimSuffix(reason+": "+strings.Join(lines, " "), ": "))
+	if len(lines) > 0 {
+		reason += ": " + lines[max(0, slices.IndexFunc(lines, firsterror.Mentioned))]
+	}
+	text := []rune(reason)
 	if len(text) > maxLength {
 		text = append(text[:maxLength], '…')
 	}

@@ -39,7 +39,7 @@ func stepsOf(c *transcript.Console, bank *topology.Topology) (all []step) {
 
 	var servers, later []step
 	for i, p := range c.Processes {
-		s := step{further, p.Name, "The process `" + p.Start + "`", i}
+		s := step{further, p.Name, "The process `" + p.Name + "`", i}
 		if p.AfterServers {
 			later = append(later, s)
 		} else {

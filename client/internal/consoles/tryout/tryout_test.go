@@ -48,7 +48,7 @@ func TestVerdicts(t *testing.T) {
 		"The setup command failed (exit status 1)": {
 			func(s *state) { s.processes = []process{{exit: "exit status 1"}} },
 		},
-		"The process `b` ended": {func(s *state) { s.asking, s.processes[relay].exit = long, sandbox.Success }},
+		"The process `relay` ended": {func(s *state) { s.asking, s.processes[relay].exit = long, sandbox.Success }},
 		"Server n1 ended": {
 			func(s *state) { s.asking, s.processes[server].exit, s.listens = long, sandbox.Success, true },
 			func(s *state) { s.processes[server].exit, s.processes[client].exit = sandbox.Success, "exit status 1" },

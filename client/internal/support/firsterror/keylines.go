@@ -44,7 +44,9 @@ func KeyLines(output string) []string {
 }
 
 // Mentioned reports whether a text speaks of an error.
-func Mentioned(text string) bool { return errorWords.MatchString(text) || strings.Contains(text, "panic") }
+func Mentioned(text string) bool {
+	return errorWords.MatchString(text) || strings.Contains(text, "panic")
+}
 
 // Last returns the last line of an output that speaks of an error, or else its last line.
 func Last(output string) (last string) {
