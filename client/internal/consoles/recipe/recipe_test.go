@@ -64,12 +64,12 @@ func TestFirstRecipe(t *testing.T) {
 		"an outdated README, and one process with all servers": {
 			files{
 				"go.mod": "module lab\n", "server/main.go": "func main() { net.Listen() }",
-				"client/main.go": "func main() { fmt.Scan(&a)\n// open(\"old_test.csv\")\nopen(\"/home/ann/lab.csv\") }",
+				"client/main.go": "func main() { fmt.Scan(&a)\n// open(\"old_test.csv\")\nopen(\"/laptop/lab.csv\") }",
 				"README":         "go run server/main.go --id 1\ngo run server/main.go --id 2\n",
 			},
 			Recipe{
 				Build:     "go build -o bin/server ./server && go build -o bin/client ./client",
-				Processes: []string{"bin/server"}, Start: "bin/client", TestSet: "/home/ann/lab.csv",
+				Processes: []string{"bin/server"}, Start: "bin/client", TestSet: "/laptop/lab.csv",
 			},
 		},
 		"Python, with a relay and the README's arguments": {

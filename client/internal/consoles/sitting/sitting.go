@@ -103,12 +103,12 @@ func (s *Sitting) operate(ctx context.Context) error {
 			continue
 		case err == nil:
 			return nil
-		}
-		failure := s.pointTo(err)
-		if !s.Keyboard.Person {
+		case !s.Keyboard.Person:
+			s.keepLogsOf(err)
 			return err
 		}
-		s.say(s.Out, "\n%s\n\nChange a command, or press Enter at each to try again. %s", failure, besides)
+		s.showFailure(err)
+		s.say(s.Out, "Change a command, or press Enter at each to try again. %s", besides)
 		if err := s.correctCommands(ctx); err != nil {
 			return err
 		}

@@ -77,7 +77,7 @@ func (s *Sitting) showObstacle(f finding) {
 	if f.obstacle != nil {
 		s.say(s.Out, "\nNo try has worked. This one most likely shows why:")
 		s.showRecipe(f.recipe, recipe.Recipe{})
-		s.say(s.Out, "%s\n", s.pointTo(f.obstacle))
+		s.showFailure(f.obstacle)
 	}
 }
 
@@ -232,10 +232,21 @@ func inShort(err error) string {
 	return escape.Text(string(text))
 }
 
-// pointTo returns an error for the screen. The logs whose path it has stay after the sitting.
-func (s *Sitting) pointTo(err error) string {
-	s.NamesLogs = s.NamesLogs || s.Session.Logs != "" && strings.Contains(err.Error(), s.Session.Logs)
-	return escape.Text(err.Error())
+// showFailure leaves quoted lines and paths whole, so that they can be copied.
+func (s *Sitting) showFailure(err error) {
+	s.keepLogsOf(err)
+	for line := range strings.SplitSeq(escape.Text(err.Error()), "\n") {
+		if !strings.HasPrefix(line, " ") && !strings.Contains(line, s.Session.Logs) {
+			line = s.Wrap(line)
+		}
+		fmt.Fprintln(s.Out, line)
+	}
+	fmt.Fprintln(s.Out)
+}
+
+// keepLogsOf lets the logs stay after the sitting if an error has the path of one.
+func (s *Sitting) keepLogsOf(err error) {
+	s.NamesLogs = s.NamesLogs || strings.Contains(err.Error(), s.Session.Logs)
 }
 
 // explainStart returns a better error for a program that has ended before anything was typed. It starts the program
