@@ -87,6 +87,8 @@ func (m *machine) Lingers(int) bool             { return false }
 func (m *machine) PID() int                     { return 0 }
 func (m *machine) End() sandbox.End             { return sandbox.End{} }
 
+func (m *machine) ProcessorTimes() map[int]time.Duration { return nil }
+
 func (m *machine) Read(path string, offset int64) ([]byte, int64, error) {
 	data, err := os.ReadFile(filepath.Join(m.work, path))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"time"
 
 	"github.com/creack/pty"
 
@@ -25,6 +26,7 @@ type Host interface {
 	Exits() (map[int]sandbox.Result, error)
 	Input(pid int) supervisor.Input
 	Busy() bool
+	ProcessorTimes() map[int]time.Duration
 
 	Bound(port int) (bool, error)
 	Lingers(port int) bool

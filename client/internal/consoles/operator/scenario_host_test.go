@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/sandbox"
@@ -21,6 +22,7 @@ type stage struct {
 	exits    map[int]sandbox.Result
 	ports    []int
 	busy     bool
+	used     time.Duration
 }
 
 // actor is a program with its terminal.
@@ -88,6 +90,16 @@ func (s *stage) Bound(port int) (bool, error) { return slices.Contains(s.Listeni
 func (s *stage) Lingers(int) bool             { return false }
 func (s *stage) PID() int                     { return 0 }
 func (s *stage) End() sandbox.End             { return sandbox.End{} }
+
+// ProcessorTimes gives the first program a whole processor while the stage is busy.
+func (s *stage) ProcessorTimes() map[int]time.Duration {
+	return locked(s, func() map[int]time.Duration {
+		if s.busy {
+			s.used += stillnessStep
+		}
+		return map[int]time.Duration{1: s.used}
+	})
+}
 
 func (s *stage) Read(_ string, offset int64) ([]byte, int64, error) { return nil, offset, nil }
 

@@ -110,7 +110,8 @@ func (s *Session) CutShort() bool { return s.sets.last.cutShort }
 // Outlasted reports whether the last set has taken longer than the deadline.
 func (s *Session) Outlasted() bool { return s.sets.last.outlasted }
 
-// Hung reports whether the program has outlasted Extension in the last set, without reading its terminal.
+// Hung reports whether the program has outlasted Extension in the last set, or has long been idle and silent, without
+// reading its terminal. It is false without Extension.
 func (s *Session) Hung() bool { return s.waiter.hung }
 
 // Concluded reports whether more than a prompt has marked the end of the last set: `done` or `on_timeout`.

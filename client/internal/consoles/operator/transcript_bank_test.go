@@ -27,7 +27,10 @@ import (
 //	runs, all   it runs the first set, or all sets, without being told
 //	hangs, spins, quits, kills
 //	            at a transfer of 7 it blocks, computes for ever, exits, or crashes the second server
-//	slow        a transfer of 7 takes 25 s
+//	slow, elects
+//	            a transfer of 7 sleeps for 25 s, or for 55 s
+//	computes, reports
+//	            it takes 80 s, in which the bank needs a processor, or prints a line now and then
 type simulatedBank struct {
 	*stage
 	random   *rand.Rand
@@ -243,6 +246,16 @@ func (p *simulatedProgram) misbehave() {
 	switch {
 	case p.has("slow"):
 		p.sleep(25 * time.Second)
+	case p.has("elects"):
+		p.sleep(55 * time.Second)
+	case p.has("computes"):
+		p.bank.change(func() { p.busy = true })
+		p.sleep(80 * time.Second)
+		p.bank.change(func() { p.busy = false })
+	case p.has("reports"):
+		for i := 0; i < 2 && p.sleep(40*time.Second); i++ {
+			p.print("retrying\n")
+		}
 	case p.has("hangs"), p.has("spins"):
 		p.bank.change(func() { p.busy = p.has("spins") })
 		select { // only `on_timeout` ends it

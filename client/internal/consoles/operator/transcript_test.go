@@ -91,6 +91,22 @@ func TestTranscripts(t *testing.T) {
 	}
 }
 
+// The bank's deadline is 5 s, and it may take 105 s.
+func TestOnlyAStillProgramLosesItsExtraTime(t *testing.T) {
+	for habit, want := range map[string]string{
+		"hangs":    "ends: waited 1m0s for the prompt after the set, and all processes were idle and silent for 1m0s",
+		"spins":    "ends: waited 1m45s for the prompt after the set;",
+		"elects":   "ends: <nil>",
+		"computes": "ends: <nil>",
+		"reports":  "ends: <nil>",
+	} {
+		got := transcribe(t, "{"+withPrompt+"start: 'bank {testset} "+habit+"', deadline: 5s, ask: [db]}", 0, runSets)
+		if hung := strings.Contains(got, "hung true"); !strings.Contains(got, want) || hung == strings.HasSuffix(want, "<nil>") {
+			t.Errorf("a bank that %s: want %q in\n%s", habit, want, got)
+		}
+	}
+}
+
 // transcriber writes one transcript.
 type transcriber struct {
 	mu       sync.Mutex

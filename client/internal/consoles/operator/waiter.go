@@ -81,25 +81,39 @@ func (w *waiter) breakAfter(check time.Duration) time.Duration {
 	return min(4*check, longSilence)
 }
 
-// awaitPrompt waits until a process wants its next command, and answers its questions on the way.
+// awaitPrompt waits until a process wants its next command, and answers its questions on the way. Beyond the deadline
+// it waits for the grace and then for the extension, but only while something happens in the program.
 func (w *waiter) awaitPrompt(ctx context.Context, t *terminal, goal promptGoal) error {
 	prompt := newPromptWait(w.options, w.processes, w.router, t, goal)
-	waitFor := func(limit time.Duration) error {
-		return w.untilLimit(ctx, newStandstill(t, goal.what, prompt), limit, prompt.isOver)
+	still, began := newStillness(w.processes), time.Now()
+	mayExtend := w.options.Extension != nil && !goal.noExtension
+	isOver := func() (bool, error) {
+		over, err := prompt.isOver()
+		hasExtraTime := goal.grace > 0 || mayExtend
+		if !over && err == nil && hasExtraTime && still.showsHang(w.options.Console.Deadline) {
+			err = &TimeoutError{For: goal.what, After: time.Since(began).Round(time.Second), End: t.lastLines(), Still: still.lasted}
+		}
+		return over, err
 	}
 
-	err := waitFor(w.options.Console.Deadline + goal.grace)
+	err := w.untilLimit(ctx, newStandstill(t, goal.what, prompt), w.options.Console.Deadline+goal.grace, isOver)
 	first, late := errors.AsType[*TimeoutError](err)
 	// A program that reads its terminal does not hang: it may ask a question that the description lacks.
-	if !late || goal.noExtension || w.options.Extension == nil || w.processes.input(t) == awaited {
+	if !late || !mayExtend || w.processes.input(t) == awaited {
+		return err
+	}
+	if first.Still > 0 {
+		w.hung = true
 		return err
 	}
 
 	extra, done := w.options.Extension()
 	defer done()
-	err = waitFor(max(extra-goal.grace, 0))
+	err = w.untilLimit(ctx, newStandstill(t, goal.what, prompt), max(extra-goal.grace, 0), isOver)
 	if second, late := errors.AsType[*TimeoutError](err); late {
-		second.After += first.After
+		if second.Still == 0 { // it counts only the extension
+			second.After += first.After
+		}
 		w.hung = w.processes.input(t) != awaited
 	}
 	return err

@@ -2,7 +2,10 @@
 
 package supervisor
 
-import "os"
+import (
+	"os"
+	"time"
+)
 
 // Without /proc, programs are found by their process groups and ports by connecting.
 
@@ -13,5 +16,7 @@ func listeners() (int64, []int)     { return 0, nil }
 func deviceOf(*os.File) uint64      { return 0 }
 func inputOf(uint64) Input          { return InputUnknown }
 func busy() bool                    { return false }
+
+func processorTimes() map[int]time.Duration { return nil }
 
 func portState(port int) (bound, lingers bool) { return accepts(port), false }

@@ -59,6 +59,7 @@ type reply struct {
 	Data   []byte
 	Exits  map[int]sandbox.Result
 	Ports  []int
+	Times  map[int]time.Duration
 }
 
 // Supervisor is a running sandbox. Its methods must not be called concurrently.
@@ -177,6 +178,13 @@ func (s *Supervisor) Input(pid int) Input {
 func (s *Supervisor) Busy() bool {
 	r, _ := s.call(request{Call: "busy"}, nil) // a sandbox that has ended is not busy
 	return r.Yes
+}
+
+// ProcessorTimes returns how much processor time each process has used so far, with that of its children that have
+// ended. It is empty where the system does not tell.
+func (s *Supervisor) ProcessorTimes() map[int]time.Duration {
+	r, _ := s.call(request{Call: "times"}, nil) // none if the sandbox has ended
+	return r.Times
 }
 
 // Read returns the next part of a file, and the offset after it. A missing file is empty, and one

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"paxbank/client/sandbox"
+	"paxbank/internal/testenv"
 )
 
 func started(t *testing.T) (s *Supervisor, dir string) {
@@ -61,6 +62,22 @@ func TestProgramRunsAndItsFileIsRead(t *testing.T) {
 	}
 	if _, err := s.Spawn(Program{Args: []string{"no-such-program"}}, os.Stderr); err == nil {
 		t.Error("a program that does not exist was started")
+	}
+}
+
+func TestOnlyAProgramThatComputesGainsProcessorTime(t *testing.T) {
+	testenv.NeedLinux(t)
+	s, dir := started(t)
+	sleeper, _ := spawn(t, s, dir, "exec sleep 60")
+	worker, _ := spawn(t, s, dir, "while :; do :; done")
+
+	const enough = 100 * time.Millisecond
+	times := s.ProcessorTimes()
+	for end := time.Now().Add(callTimeout); times[worker] < enough && time.Now().Before(end); times = s.ProcessorTimes() {
+		time.Sleep(enough)
+	}
+	if slept, known := times[sleeper]; !known || slept >= enough || times[worker] < enough {
+		t.Errorf("process %d sleeps and %d computes, and their times are %v", sleeper, worker, times)
 	}
 }
 
