@@ -134,7 +134,7 @@ func (c *Console) OfNode(t *topology.Topology, id string) Placeholders {
 
 // processes reads what is started, and where its files are.
 func (r *consoleReader) processes(c *Console) {
-	c.Dir, c.TestSet, c.ReadFrom = r.localPath(r.f["dir"], "dir"), r.localPath(r.f["testset"], "testset"), r.localPath(r.f["read_from"], "read_from")
+	c.Dir, c.TestSet, c.ReadFrom = r.localPath(r.f["dir"], "dir"), r.testSetPath(r.f["testset"]), r.localPath(r.f["read_from"], "read_from")
 	c.Ports, c.OpenPorts = r.ports(r.f["port"], "port"), r.ports(r.f["open_ports"], "open_ports")
 	for _, n := range r.oneOrMore(r.f["setup"], "setup") {
 		c.Setup = append(c.Setup, r.commandLine(n, "setup"))
@@ -219,6 +219,14 @@ func (r *consoleReader) commandLine(n *yaml.Node, what string) string {
 		r.file.Bad(n.Line, "%s must be a command", what)
 	}
 	return n.Value
+}
+
+// testSetPath reads a path inside the project, or an absolute one, which then exists only in the sandbox.
+func (r *consoleReader) testSetPath(n *yaml.Node) string {
+	if n != nil && path.IsAbs(n.Value) {
+		return path.Clean(n.Value)
+	}
+	return r.localPath(n, "testset")
 }
 
 // localPath reads a path that stays inside the project.
