@@ -69,6 +69,9 @@ func (p *Process) contain(s *Step) error {
 	if s.Sockets != "" && p.kind == ownUser {
 		return errors.New("without namespaces, nodes in a sandbox cannot listen on Unix sockets, only on TCP ports")
 	}
+	if err := s.checkFiles(); err != nil {
+		return err
+	}
 	if err := p.chooseUser(s); err != nil {
 		return err
 	}
@@ -213,6 +216,10 @@ func (p *Process) bubblewrap(s *Step) []string {
 		}
 	}
 	m.show(inWork)
+	for _, path := range slices.Sorted(maps.Keys(s.Files)) {
+		m.parent(path)
+		m.add("--bind", s.Files[path], path)
+	}
 	add(m.args...)
 	if s.Data != "" {
 		add("--bind", s.Data, DataDir)
@@ -221,6 +228,29 @@ func (p *Process) bubblewrap(s *Step) []string {
 		add("--bind", s.Sockets, s.Sockets)
 	}
 	return append(args, "--remount-ro", "/dev", "--remount-ro", "/", "--")
+}
+
+// checkFiles makes sure that each of Files lies in directories that bwrap makes for this sandbox alone. Anywhere else
+// it would have to write to this machine, perhaps through a link of the submission, or would replace a file of the system.
+func (s *Step) checkFiles() error {
+	if s.Files == nil {
+		return nil
+	}
+
+	v := s.view()
+	taken := slices.Concat(v.granted, []string{"/dev", "/etc", "/proc", "/sys", WorkDir, DataDir, cmp.Or(s.Sockets, DataDir)})
+	taken = slices.AppendSeq(taken, maps.Keys(v.links))
+	for path := range s.Files {
+		if !filepath.IsAbs(path) || path != filepath.Clean(path) {
+			return fmt.Errorf("%s is no plain absolute path", path)
+		}
+		for _, used := range taken {
+			if within(path, used) || within(used, path) {
+				return fmt.Errorf("no file can be put at %s, because the sandbox itself uses %s", path, used)
+			}
+		}
+	}
+	return nil
 }
 
 // mounts are arguments of bwrap.

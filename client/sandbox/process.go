@@ -41,6 +41,9 @@ type Step struct {
 	// Data, when set, is a directory that the program may write: DataDir in the
 	// sandbox, or its own name where there are no separate files.
 	Data string
+	// Files are files below Data that the program also finds at other absolute paths, by these paths. Nothing is made
+	// there on this machine. They need separate files.
+	Files map[string]string
 	// Sockets, when set, is a directory that programs of this policy may write, under
 	// its own name. It needs separate files.
 	Sockets string

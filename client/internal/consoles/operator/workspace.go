@@ -22,11 +22,12 @@ import (
 type workspace struct {
 	options *Options
 
-	policy      *sandbox.Policy // its Work is where the program runs
-	dataDir     string          // has the test set
-	testSetPath string          // as the program knows it
-	copyParent  string          // the temporary directory around the copy of the project, or ""
-	plainDir    string          // a temporary directory around dataDir, or "" if that is in Options.Dir
+	policy      *sandbox.Policy   // its Work is where the program runs
+	dataDir     string            // has the test set
+	testSetPath string            // as the program knows it
+	fixedFiles  map[string]string // for sandbox.Step.Files
+	copyParent  string            // the temporary directory around the copy of the project, or ""
+	plainDir    string            // a temporary directory around dataDir, or "" if that is in Options.Dir
 }
 
 // unusualInPath is what splits or ends a path that is typed, or passed on by make or Maven. Official test sets
@@ -118,11 +119,20 @@ func (w *workspace) copyProject() error {
 	return nil
 }
 
-// placeTestSet puts the test set at the fixed path of `testset`, if there is one.
+// placeTestSet puts the test set at the fixed path of `testset`, if there is one. An absolute path, such as
+// one of its author's laptop, is left to the sandbox.
 func (w *workspace) placeTestSet() error {
 	path := w.options.Console.TestSet
-	if path == "" {
+	switch {
+	case path == "":
 		return nil
+	case filepath.IsAbs(path) && w.policy.HasOwnFiles():
+		w.fixedFiles = map[string]string{path: w.testSetPath}
+		return nil
+	case filepath.IsAbs(path):
+		return inField("testset", fmt.Errorf("the test set cannot be put at %s: paxbank makes no file outside the project, "+
+			"so an absolute path needs a sandbox with its own files. Use --sandbox auto on Linux with bubblewrap, "+
+			"or let the program read a path inside the project", path))
 	}
 
 	root, err := os.OpenRoot(w.policy.Work) // no link of the submission may lead out of the copy
@@ -150,6 +160,7 @@ func (w *workspace) sandboxStep() sandbox.Step {
 		Policy:     w.policy,
 		Log:        filepath.Join(w.options.Dir, "sandbox.log"),
 		Data:       w.dataDir,
+		Files:      w.fixedFiles,
 		OwnNetwork: true,
 		Ports:      ports,
 		Env:        []string{"TERM=xterm"},
