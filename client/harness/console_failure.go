@@ -66,6 +66,12 @@ func (s *consoleSet) recordFailure(err error) {
 	}
 }
 
+// recordException notes in the record an exception that the program has printed, in this set or an earlier one.
+func (s *consoleSet) recordException() {
+	console := s.record.Console
+	console.Exception = cmp.Or(console.Exception, s.run.Exception())
+}
+
 // missingPromptError is an error of the operator for a prompt that never came, because of a timeout or an exit.
 type missingPromptError interface {
 	error

@@ -53,6 +53,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, purpose exe
 
 	began := time.Since(o.runStarted)
 	set.failure = o.runAndRead(ctx, set)
+	set.recordException()
 	if o.options.Graded { // the results give a student points
 		o.recordHangOrExit(set)
 	}
@@ -110,7 +111,8 @@ func (o *consoleObserver) canDoWithoutClient() bool {
 }
 
 // finishWithHangingClient makes the record of a set that the client has not ended by its deadline, by asking the
-// servers. timeout is the error from that deadline. There are three outcomes:
+// servers. timeout is the error from that deadline. There are four outcomes:
+//   - A server has crashed. That fails the set, whatever the client does.
 //   - The servers show balances that more time cannot put right. They count, and the program is stopped.
 //   - Otherwise a graded run waits for the client once more, if the client can finish the set by itself.
 //   - Otherwise the set has broken off, and timeout is returned.
@@ -119,8 +121,12 @@ func (o *consoleObserver) finishWithHangingClient(ctx context.Context, set *cons
 	wait.clientHangs = true
 	serversAnswered := wait.untilSettled(ctx) == nil // if not, the hanging client stays the error to report
 
+	if crash := set.run.Crashed(); !serversAnswered && operator.Exited(crash) {
+		return o.finishSet(ctx, set, crash)
+	}
 	if serversAnswered && !set.mayStillTurnRight() {
-		o.keepProjectLogs(set)  // stopping the program removes its files
+		set.recordException()   // stopping the program removes its output
+		o.keepProjectLogs(set)  // and its files
 		return o.program.stop() // the next set gets a new program
 	}
 

@@ -99,8 +99,25 @@ func (s *consoleSource) handleBreakdown(failure error, position int, runEndsAnyw
 func (s *consoleSource) setsNotRunError(position int, cause error) error {
 	remaining := format.Count(len(s.plan.Sets)-position-1, "set")
 	number := s.plan.Sets[position].Number
-	return &NodesError{fmt.Errorf("%s did not run, since the program stopped in set %d: %w", remaining, number, cause)}
+	text := fmt.Sprintf("%s did not run, since the program stopped in set %d", remaining, number)
+	switch {
+	case isError[*operator.TimeoutError](cause):
+		text = fmt.Sprintf("%s did not run, since the program did not answer in set %d", remaining, number)
+	case !operator.Exited(cause):
+		text += ": " + cause.Error()
+	}
+	return &NodesError{&briefError{text, cause}}
 }
+
+// briefError can leave out the text of its cause. The last lines of the output belong under the set that broke down,
+// and not under each later one.
+type briefError struct {
+	text  string
+	cause error
+}
+
+func (e *briefError) Error() string { return e.text }
+func (e *briefError) Unwrap() error { return e.cause }
 
 // isHopeless reports whether the run should stop because the student's program has broken down in several sets in a
 // row, and nothing shows that paxbank's description of how to operate it is right. failure is why the program stopped

@@ -98,6 +98,7 @@ func copyObservations(to, from *record.Set) {
 	to.Console.End = from.Console.End
 	to.Console.Exit = from.Console.Exit
 	to.Console.Crashed = from.Console.Crashed
+	to.Console.Exception = from.Console.Exception
 	to.Console.Outlasted = from.Console.Outlasted
 	to.Console.Unanswered = from.Console.Unanswered
 	to.Console.Quit = from.Console.Quit

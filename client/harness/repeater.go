@@ -60,7 +60,7 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 
 		discarded = append(discarded, r.results.discard(latest, discardedUnderLoad, contention))
 		if err := r.results.discardErr; err != nil {
-			return r.withoutVerdict(position, err), nil // the main loop finds this error in the store, and ends the run
+			return r.withoutVerdict(position, latest, err), nil // the main loop finds this error in the store, and ends the run
 		}
 
 		if latest.interference == wasHeldUp {
@@ -69,7 +69,7 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 		request := repetition{position: position, timesHeldUp: timesHeldUp, blamesOtherSets: blamesOtherSets}
 		repeated, err := r.source.repeat(ctx, request)
 		if err != nil {
-			return r.giveUp(position, err)
+			return r.giveUp(position, latest, err)
 		}
 
 		latest = repeated
@@ -143,8 +143,8 @@ func classifyLoad(measured interference, blamesOtherSets bool, contention float6
 // giveUp returns a result with the verdict unknown for the set at a position, which err has kept from being repeated.
 // It also returns err, to end the run, unless this is the last set and err only says that the nodes could not be
 // started or reached.
-func (r *repeater) giveUp(position int, err error) (*attempt, error) {
-	unknown := r.withoutVerdict(position, err)
+func (r *repeater) giveUp(position int, last *attempt, err error) (*attempt, error) {
+	unknown := r.withoutVerdict(position, last, err)
 
 	isLastSet := position == len(r.plan.Sets)-1
 	if isLastSet && isError[*NodesError](err) {
@@ -155,8 +155,11 @@ func (r *repeater) giveUp(position int, err error) (*attempt, error) {
 
 // withoutVerdict returns a result with the verdict unknown for the set at a position. Its reason says that the set's
 // last execution does not count, and quotes the first line of err, which kept the set from running again.
-func (r *repeater) withoutVerdict(position int, err error) *attempt {
+func (r *repeater) withoutVerdict(position int, last *attempt, err error) *attempt {
 	firstLine, _, _ := strings.Cut(err.Error(), "\n")
 	reason := "its last attempt does not count, and it could not be run again: " + firstLine
+	if exception := last.verdict.Exception; exception != "" {
+		reason += "; in that attempt, " + exception
+	}
 	return r.setJudge.judgeUnexecuted(&r.plan.Sets[position], reason)
 }

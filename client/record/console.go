@@ -51,6 +51,9 @@ type Console struct {
 	Exit string `json:"exit,omitzero"`
 	// Crashed is the process that Exit and End are about, if that is not the client.
 	Crashed string `json:"crashed,omitzero"`
+	// Exception tells of an exception that a process has printed since its start, such as "n2 printed an uncaught
+	// exception: KeyError: 7 (at bank.py:12)". It changes no verdict.
+	Exception string `json:"exception,omitzero"`
 	// Doubt says why what was read cannot be judged. The set is unknown then.
 	Doubt string `json:"doubt,omitzero"`
 	// Untested: the reason for Doubt is a limit of paxbank.

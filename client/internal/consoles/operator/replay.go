@@ -71,6 +71,9 @@ func (t *Trial) noteFault(s *Session, misread *transcript.Fault, err error) {
 	if difference := OtherForm(s.Options); difference != "" {
 		t.Fault.Reason = difference + "; " + t.Fault.Reason
 	}
+	if exception := s.Exception(); exception != "" {
+		t.Fault.Reason += "\nBefore that, " + exception + "."
+	}
 	for i, other := range unansweredProcesses(s.processes) {
 		t.Seen.Waiting = append(t.Seen.Waiting, other.tail(recentText))
 		if i == 0 {

@@ -143,6 +143,10 @@ func (s *Session) Crashed() error { return s.processes.crashed() }
 // script may outlive the servers that it has started.
 func (s *Session) PrintedCrash() (reason string) { return s.processes.printedCrash() }
 
+// Exception tells of an exception that a process has printed since the start, with its place in the source, as in
+// "n2 printed an uncaught exception: KeyError: 7 (at bank.py:12)". It returns "" if there is none, or the session is closed.
+func (s *Session) Exception() string { return s.processes.exception() }
+
 // KillUntold kills the processes of nodes, which the session goes on to treat as live. It fails unless they
 // are known to be gone: a node that survives would make a right bank look wrong.
 func (s *Session) KillUntold(ctx context.Context, nodes []string) error {

@@ -27,6 +27,7 @@ import (
 //	runs, all   it runs the first set, or all sets, without being told
 //	hangs, spins, quits, kills
 //	            at a transfer of 7 it blocks, computes for ever, exits, or crashes the second server
+//	throws      it prints the stack trace of a thread at its start
 //	slow, elects
 //	            a transfer of 7 sleeps for 25 s, or for 55 s
 //	computes, reports
@@ -152,6 +153,9 @@ func (p *simulatedProgram) run() {
 		p.load(p.words[1])
 	}
 
+	if p.has("throws") {
+		p.print("Exception in thread \"worker\" java.lang.Error: lost\n\tat Node.run(Node.java:42)\n")
+	}
 	if p.has("menu") {
 		prompt = "1. go\n2. show\n" + prompt
 	}

@@ -3,6 +3,7 @@ package score
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
@@ -13,7 +14,7 @@ import (
 // SetRunOf returns the result of a set for the grade. Text from nodes is escaped, and on
 // one line.
 func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
-	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(v), NotJudged: v.NotJudged, Reached: set.Reached()}
+	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(set, v), NotJudged: v.NotJudged, Reached: set.Reached()}
 	r.Midflight = set.Set.Midflight()
 	for _, how := range set.Crashed {
 		r.Killed = r.Killed || NamesKill(how)
@@ -25,6 +26,9 @@ func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
 		r.Killed = NamesKill(c.Exit) || NamesKill(c.Doubt)
 		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
 		r.Doubt, r.Unanswered, r.Worked = wording.OneLine(c.Doubt), wording.OneLine(c.Unanswered), c.Worked
+		if r.Unanswered != "" && c.Exception != "" {
+			r.Unanswered += "; " + wording.OneLine(c.Exception)
+		}
 		if v.Verdict == judge.Unknown {
 			r.Output, r.Reason = c.End, r.reasonOnConsole()
 		}
@@ -89,7 +93,12 @@ const (
 
 // checks returns the checks of a set: failed ones first, then unknown ones, then passed
 // ones. Text from nodes is escaped.
-func checks(v *judge.SetVerdict) []judge.Check {
+func checks(set *record.Set, v *judge.SetVerdict) []judge.Check {
+	safeMessage := wording.OneLine
+	if set.Console != nil { // its last lines may be a menu or a stack trace
+		safeMessage = safeLines
+	}
+
 	var list []judge.Check
 	bytes := 0
 	for _, verdict := range []judge.Verdict{judge.Fail, judge.Unknown, judge.Pass} {
@@ -99,13 +108,25 @@ func checks(v *judge.SetVerdict) []judge.Check {
 				continue
 			}
 			kept++
-			c.Target, c.Expected, c.Actual, c.Message = wording.OneLine(c.Target), wording.OneLine(c.Expected), wording.OneLine(c.Actual), wording.OneLine(c.Message)
+			c.Target, c.Expected, c.Actual, c.Message = wording.OneLine(c.Target), wording.OneLine(c.Expected), wording.OneLine(c.Actual), safeMessage(c.Message)
 			c.FirstDifference, c.Printed = wording.OneLine(c.FirstDifference), wording.OneLine(c.Printed)
 			bytes += len(c.Target) + len(c.Expected) + len(c.Actual) + len(c.Message) + len(c.FirstDifference) + len(c.Printed)
 			list = append(list, c)
 		}
 	}
 	return list
+}
+
+// maxMessageLines has room for a sentence and the last lines of a console.
+const maxMessageLines = 20
+
+// safeLines makes each line of an untrusted text safe to print.
+func safeLines(text string) string {
+	lines := strings.SplitN(text, "\n", maxMessageLines)
+	for i := range lines {
+		lines[i] = wording.OneLine(lines[i])
+	}
+	return strings.Join(lines, "\n    ")
 }
 
 // explain returns a mistake as a note: what is wrong, and where.

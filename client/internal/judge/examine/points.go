@@ -23,6 +23,9 @@ func (j *Judgement) Report() result.SetVerdict {
 	for i := range j.Findings {
 		verdict.Checks = append(verdict.Checks, j.Findings[i].Result())
 	}
+	if console := j.Set.Console; console != nil && j.Verdict != result.Pass {
+		verdict.Exception = console.Exception
+	}
 	if j.Console != nil {
 		verdict.Conduct = j.Console.Conduct()
 	}

@@ -89,6 +89,8 @@ type SetVerdict struct {
 	Statements []Statement `json:",omitempty"`
 	// NotJudged is what the verdict does not cover.
 	NotJudged []gap.Gap
+	// Exception is record.Console.Exception, for a set that has not passed.
+	Exception string `json:",omitempty"`
 	// Conduct is what a console has shown up to the end of this set, or nil.
 	Conduct *record.Conduct `json:"-"`
 }

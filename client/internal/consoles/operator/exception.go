@@ -1,0 +1,53 @@
+package operator
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"paxbank/client/escape"
+	"paxbank/client/internal/consoles/stacktrace"
+	"paxbank/client/sandbox"
+)
+
+// This file names the exception that may explain why a set has gone wrong. A thread can die in one set, and the program
+// hang only in the next, by when a menu has pushed the stack trace off the screen. So all output of the session counts.
+
+// exception is Session.Exception.
+func (p *processes) exception() string {
+	var ofDead, uncaught, logged string
+	for _, t := range p.terminals {
+		all := stacktrace.Find(t.tail(maxKept))
+		if all == nil {
+			continue
+		}
+
+		switch likeliest := stacktrace.Likeliest(all); {
+		case t.failed(): // it has outlived the earlier ones
+			ofDead = cmp.Or(ofDead, p.tellException(t, all[len(all)-1]))
+		case likeliest.Uncaught:
+			uncaught = cmp.Or(uncaught, p.tellException(t, likeliest))
+		default:
+			logged = cmp.Or(logged, p.tellException(t, likeliest))
+		}
+	}
+	return cmp.Or(ofDead, uncaught, logged) // the later kinds often follow from the earlier ones
+}
+
+func (p *processes) tellException(t *terminal, e stacktrace.Exception) string {
+	who := cmp.Or(t.node, t.name)
+	if t == p.client || t.path != "" && t.node == "" {
+		who = "the program"
+	}
+	what := "a stack trace"
+	if e.Uncaught {
+		what = "an uncaught exception"
+	}
+
+	// The student knows the file by its path in the project.
+	for _, dir := range []string{p.workspace.policy.Work, sandbox.WorkDir} {
+		e.Place = strings.TrimPrefix(e.Place, dir+"/")
+	}
+	e.Place = strings.TrimPrefix(e.Place, "./")
+	return escape.Text(fmt.Sprintf("%s printed %s: %s", who, what, e))
+}
