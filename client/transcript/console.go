@@ -86,6 +86,7 @@ type Console struct {
 	Unconfirmed bool
 
 	numbering                    numbering
+	accounts                     accountNames
 	setPart, itemPart, nodePart  *regexp.Regexp // nil: the built-in pattern
 	balance, view                *regexp.Regexp
 	reads, outcomes, performance []*regexp.Regexp
@@ -125,7 +126,8 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	}
 	r.f = r.file.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view",
 		"dir", "env", "setup", "processes", "servers", "port", "open_ports", "testset", "restart", "ready", "load", "type", "read_from",
-		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance", "listening", "forms", "confirmed", "numbering")
+		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance", "listening", "forms", "confirmed", "numbering",
+		"accounts")
 	r.file.Text(r.f, "build", &c.Build)
 	r.file.Text(r.f, "start", &c.Start)
 	c.Prompt = r.pattern("prompt", false)
@@ -139,6 +141,7 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	c.RunsFirst, c.OneReplica = c.RunsFirst || first == "runs", replicas == "one"
 	r.file.Choice(r.f, "numbering", (*string)(&c.numbering),
 		string(fromOne), string(fromZero), string(perClusterFromOne), string(perClusterFromZero))
+	r.accounts(c)
 	r.ask(c)
 	r.answers(c)
 	r.restart(c)

@@ -38,7 +38,7 @@ func (m commandMaker) isArgument(steps []step, i int) bool {
 		return true
 	}
 
-	wasAnswered := len(m.names.console.Read([]Part{{Text: s.before, Item: typed}}, m.names.bank).Balances) > 0
+	wasAnswered := len(m.names.console.Read([]Part{{Text: s.before, Item: m.names.console.accounts.inTestSet(typed)}}, m.names.bank).Balances) > 0
 	offersChoices := choices.MatchString(asked) && !argumentWords.MatchString(asked) // unlike "Item (1-9000): "
 	if wasAnswered || menuWords.MatchString(asked) || offersChoices {
 		return false

@@ -34,7 +34,7 @@ func (l logSearch) excerpt(text string, size int) string {
 	named := map[string]bool{}
 	for _, set := range l.run.Sets[:min(2, len(l.run.Sets))] {
 		for _, item := range Items(set, l.names.bank) {
-			named[l.names.bank.ItemName(item)] = true
+			named[l.names.nameOf(item)] = true
 		}
 	}
 	separates := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }

@@ -66,7 +66,7 @@ func derivePatterns(c *Console, t *topology.Topology, parts []Part, want map[int
 	f := newPatternFinder(c.names(t))
 	for _, item := range slices.Sorted(maps.Keys(want)) {
 		if want[item] > t.Balance(item) && len(all) < maxPatterns {
-			all = f.appendPatterns(all, parts, t.ItemName(item), want[item])
+			all = f.appendPatterns(all, parts, item, want[item])
 		}
 	}
 	return all
@@ -86,9 +86,10 @@ func newPatternFinder(n *names) *patternFinder {
 type spot struct{ line, begin, end int }
 
 // appendPatterns adds a pattern for each way in which the answers can state the balance of an item.
-func (f *patternFinder) appendPatterns(all []patterns, parts []Part, item string, balance int64) []patterns {
+func (f *patternFinder) appendPatterns(all []patterns, parts []Part, item, balance int64) []patterns {
 	for _, p := range parts {
-		if !p.Asked || p.Item != "" && p.Item != item {
+		asked, _ := f.names.ownItem(p.Item)
+		if !p.Asked || p.Item != "" && asked != item {
 			continue
 		}
 		var lines []string
@@ -96,7 +97,7 @@ func (f *patternFinder) appendPatterns(all []patterns, parts []Part, item string
 			lines = append(lines, strings.ToValidUTF8(row.text, "?"))
 		}
 		for _, value := range spotsOf(lines, balance) {
-			for _, found := range f.patternsAt(lines, value, item, p.Item != "") {
+			for _, found := range f.patternsAt(lines, value, f.names.nameOf(item), p.Item != "") {
 				if len(all) == maxPatterns {
 					return all
 				}

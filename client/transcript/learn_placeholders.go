@@ -46,7 +46,7 @@ func (m commandMaker) findClusters(commands []step) {
 	number := m.names.console.numbering.placeholder()
 	notNode, notCluster := map[string]bool{}, map[string]bool{}
 	for _, s := range commands {
-		item, namesItem := m.names.item(s.item)
+		item, namesItem := m.names.ownItem(s.item)
 		if !namesItem || s.node == "" || s.process != "" || !s.lines.Has(number) {
 			continue
 		}
@@ -105,7 +105,7 @@ func (m commandMaker) withNames(s *step) (lines Command, item, node string) {
 				node = itsNode
 				return m.nodePlaceholder(w, node)
 			case namesItem:
-				item = w
+				item = m.names.console.accounts.inTestSet(w)
 				return ItemPlace
 			}
 			return w

@@ -28,6 +28,9 @@ func (p *lineParser) nameAt(i int) cursor {
 	name := p.at(i).text
 	item, namesItem := p.names.item(name)
 	node, namesNode := p.names.node(name)
+	if isArticle := name == "a" && valueLabels[p.at(i+1).key] && p.at(i+2).key == "of"; isArticle { // b has a balance of 8
+		namesItem = false
+	}
 
 	// An address right after a node, as in "Server 1 (localhost:6000)", is only a remark.
 	isAddress := strings.HasPrefix(name, "@") && (p.count[isNode] == 0 || p.count[isValue] > 0)

@@ -19,7 +19,7 @@ func (p *lineParser) readList(found *findings) bool {
 	}
 	list := balanceList.FindStringSubmatch(p.row.text)
 	namesOthers := func(t token) bool { // as in "balance on servers [1, 2, 3]"
-		return nodeLabels[strings.TrimSuffix(t.key, "s")] || p.names.isName(t.text) && t.text != p.part.Item
+		return nodeLabels[strings.TrimSuffix(t.key, "s")] || p.names.isName(t.text) && t.text != p.names.nameOf(p.asked)
 	}
 	if list == nil || slices.ContainsFunc(p.tokens, namesOthers) {
 		return false

@@ -110,7 +110,7 @@ func (l *listingLines) belongsToTable(line listingLine) bool {
 func (l *listingLines) leftOf(line listingLine, rows int, named map[int64]bool) (left []string) {
 	read := map[string]int{}
 	for _, b := range line.found {
-		read[l.names.bank.ItemName(b.printed.Item)]++
+		read[l.names.nameOf(b.printed.Item)]++
 		read[strconv.FormatInt(b.printed.Balance, 10)]++
 	}
 

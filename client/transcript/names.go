@@ -16,8 +16,9 @@ type names struct {
 	bank    *topology.Topology
 	moved   bool // the set moves items, so any cluster may have them
 
-	items map[string]int64
-	nodes map[string]string // cache of node
+	items   map[string]int64  // by the test set's names
+	printed map[int64]string  // the program's names, as far as `accounts` has them
+	nodes   map[string]string // cache of node
 
 	portsFromZero bool
 	unsearched    []Part // the output, until searchPorts has looked at it
@@ -27,23 +28,46 @@ type names struct {
 func newNames(c *Console, t *topology.Topology, set *testset.Set, output []Part) *names {
 	return &names{
 		console: c, bank: t, moved: MovesItems(set),
-		items: t.ItemsByName(), nodes: map[string]string{}, unsearched: output,
+		items: t.ItemsByName(), printed: printedNames(c.accounts, t), nodes: map[string]string{}, unsearched: output,
 	}
 }
 
 // names returns the names as far as they depend on no set and no output.
 func (c *Console) names(t *topology.Topology) *names { return newNames(c, t, &testset.Set{}, nil) }
 
-// item returns the item with this name or number.
+// item returns the item that the program calls by this name or number.
 func (n *names) item(name string) (int64, bool) {
-	if item, ok := n.items[name]; ok {
+	own, mapped := n.console.accounts[name]
+	item, known := n.ownItem(cmp.Or(own, name))
+
+	// If the program counts the items 1 to 5 from 0, its 5 is none of them.
+	if hasOtherName := !mapped && isNumber(name) && n.printed[item] != ""; hasOtherName {
+		return 0, false
+	}
+	return item, known
+}
+
+// ownItem returns the item that the test set calls by this name or number.
+func (n *names) ownItem(name string) (int64, bool) { return itemIn(n.bank, n.items, name) }
+
+func itemIn(t *topology.Topology, byName map[string]int64, name string) (int64, bool) {
+	if item, ok := byName[name]; ok {
 		return item, true
 	}
 	item, err := strconv.ParseInt(name, 10, 64)
-	if _, owned := n.bank.Items.Cluster(item); err != nil || !owned {
+	if _, owned := t.Items.Cluster(item); err != nil || !owned {
 		return 0, false
 	}
 	return item, true
+}
+
+// nameOf returns what the program calls an item.
+func (n *names) nameOf(item int64) string { return cmp.Or(n.printed[item], n.bank.ItemName(item)) }
+
+// isItemName reports whether a word is the name of an item, as opposed to its number.
+func (n *names) isItemName(text string) bool {
+	_, named := n.items[text]
+	return named || n.console.accounts[text] != "" && !isNumber(text)
 }
 
 // node returns the node that the program calls by this name.

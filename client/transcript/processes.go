@@ -59,6 +59,9 @@ func (c *Console) Target(line string) (process, typed string) {
 	first, rest, _ := strings.Cut(line, " ")
 	name, marked := strings.CutPrefix(first, "@")
 	node := c.Servers != nil && (name == NodePlace || name == "{from}" || testset.NodeNumber(name) > 0)
+	if marked && node && name == "{from}" && c.accounts != nil {
+		return "{" + senderProcess + "}", rest
+	}
 	if marked && (node || name == "client" || slices.ContainsFunc(c.Processes, func(p Process) bool { return p.Name == name })) {
 		return name, rest
 	}
@@ -85,7 +88,7 @@ var placeholder = regexp.MustCompile(`\{([a-z_]+)([+-][0-9]{1,6})?\}`)
 func (p Placeholders) Fill(text string) string {
 	return placeholder.ReplaceAllStringFunc(text, func(all string) string {
 		m := placeholder.FindStringSubmatch(all)
-		value, known := p[m[1]]
+		value, known := p.value(m[1])
 		if known && m[2] == "" {
 			return value
 		}
@@ -112,7 +115,8 @@ func (p Placeholders) In(text string) map[string]string {
 // serverPlaceholders are those that the command of a server may have.
 var serverPlaceholders = []string{"node", "number", "port", "cluster", "member", "members", "ports", "first_item", "last_item", "items", "testset"}
 
-// OfNode returns the placeholders that describe a node, except for its items.
+// OfNode returns the placeholders that describe a node, except for its items. They also know how the program spells an
+// item that is added to them.
 func (c *Console) OfNode(t *topology.Topology, id string) Placeholders {
 	p, position := Placeholders{}, 0
 	for k, cluster := range t.Clusters {
@@ -128,6 +132,9 @@ func (c *Console) OfNode(t *topology.Topology, id string) Placeholders {
 			p["members"], p["ports"] = strings.Join(members, ","), strings.Join(ports, ",")
 			break
 		}
+	}
+	for item, name := range printedNames(c.accounts, t) {
+		p[accountKey(t.ItemName(item))] = name
 	}
 	return p
 }

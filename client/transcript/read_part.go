@@ -25,7 +25,7 @@ type partReader struct {
 
 func newPartReader(c *Console, n *names, p *Part, zeros omittedZeros, l *listings, views *viewReader) *partReader {
 	node, _ := n.nodeIn(p.node(), fromOne)
-	asked, _ := n.item(p.Item)
+	asked, _ := n.ownItem(p.Item)
 	return &partReader{
 		console: c, names: n, part: p, asked: asked, zeros: zeros, listings: l, views: views,
 		found:   &findings{console: c, names: n, part: p, asked: asked, sinceHeading: map[place]int64{}},

@@ -12,7 +12,6 @@ import (
 
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
 // learnedSpan is the number of lines that a learned pattern may span. Further ones are too likely another request's.
@@ -96,7 +95,7 @@ func (p *Proposal) readField(probe *Calibration, parts []Part) []Field {
 	after, possible := serialBalances(set, t), map[string][]string{}
 	for _, c := range set.Commands {
 		if c.Kind == testset.Read {
-			possible[t.ItemName(c.Item)] = []string{strconv.FormatInt(t.Balance(c.Item), 10), strconv.FormatInt(after[c.Item], 10)}
+			possible[p.Console.names(t).nameOf(c.Item)] = []string{strconv.FormatInt(t.Balance(c.Item), 10), strconv.FormatInt(after[c.Item], 10)}
 		}
 	}
 	var patterns []string
@@ -176,7 +175,7 @@ func (p *Proposal) outcomeField(probe *Calibration, parts []Part) []Field {
 	}
 	// right returns how many transfers some patterns answer, or 0 if they answer one wrongly.
 	right := func(patterns ...string) int {
-		d := Console{}
+		d := Console{accounts: p.Console.accounts}
 		for _, pattern := range patterns {
 			re, err := regexp.Compile("(?m)" + pattern)
 			if err != nil {
@@ -193,12 +192,12 @@ func (p *Proposal) outcomeField(probe *Calibration, parts []Part) []Field {
 		return len(answers)
 	}
 	var found []string
-	patterns := probe.outcomePatterns(parts, commits[0], func(o outcome.Outcome) bool { return o == outcome.Committed })
+	patterns := outcomePatterns(p.Console.names(t), parts, commits[0], func(o outcome.Outcome) bool { return o == outcome.Committed })
 	if at := slices.IndexFunc(patterns, func(p string) bool { return right(p) == len(commits) }); at >= 0 {
 		found = append(found, patterns[at])
 	}
 	answered := right(found...)
-	patterns = probe.outcomePatterns(parts, refusals[0], outcome.Outcome.WithoutEffect)
+	patterns = outcomePatterns(p.Console.names(t), parts, refusals[0], outcome.Outcome.WithoutEffect)
 	if at := slices.IndexFunc(patterns, func(p string) bool { return right(append([]string{p}, found...)...) == answered+len(refusals) }); at >= 0 {
 		found, answered = append([]string{patterns[at]}, found...), answered+len(refusals)
 	}
@@ -213,9 +212,9 @@ func (p *Proposal) outcomeField(probe *Calibration, parts []Part) []Field {
 }
 
 // transferCaptures returns each place where a text names a transfer.
-func transferCaptures(text string, transfer testset.Command, t *topology.Topology) (all [][]capture) {
-	for _, from := range capturesOf(text, 0, t.ItemName(transfer.From), `(?P<from>\w+)`) {
-		to := capturesOf(text, from.to, t.ItemName(transfer.To), `(?P<to>\w+)`)
+func transferCaptures(text string, transfer testset.Command, n *names) (all [][]capture) {
+	for _, from := range capturesOf(text, 0, n.nameOf(transfer.From), `(?P<from>\w+)`) {
+		to := capturesOf(text, from.to, n.nameOf(transfer.To), `(?P<to>\w+)`)
 		if to == nil {
 			continue
 		}
@@ -230,9 +229,9 @@ func transferCaptures(text string, transfer testset.Command, t *topology.Topolog
 
 // outcomePatterns returns a pattern for each place where a transfer is named beside words for a wanted outcome. The
 // last lines come first: an earlier one, such as "not the leader", may only precede the outcome.
-func (c *Calibration) outcomePatterns(parts []Part, transfer testset.Command, wanted func(outcome.Outcome) bool) (patterns []string) {
+func outcomePatterns(n *names, parts []Part, transfer testset.Command, wanted func(outcome.Outcome) bool) (patterns []string) {
 	for _, text := range slices.Backward(clientTexts(parts)) {
-		for _, captures := range transferCaptures(text, transfer, c.Topology) {
+		for _, captures := range transferCaptures(text, transfer, n) {
 			masked := variable.ReplaceAllFunc([]byte(text), func(word []byte) []byte { return bytes.Repeat([]byte("0"), len(word)) })
 			for _, at := range phrase.FindAllIndex(masked, maxAtoms) {
 				if words := text[at[0]:at[1]]; wanted(outcomeOf(words)) {

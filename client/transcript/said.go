@@ -79,7 +79,7 @@ func indexTransfers(set *testset.Set, n *names) transferIndex {
 		if c.Kind != testset.Transfer {
 			continue
 		}
-		words := [3]string{n.bank.ItemName(c.From), n.bank.ItemName(c.To), strconv.FormatInt(c.Amount, 10)}
+		words := [3]string{n.nameOf(c.From), n.nameOf(c.To), strconv.FormatInt(c.Amount, 10)}
 		if first, twice := index.first[words]; twice {
 			index.repeated[first] = true
 		} else {
@@ -93,9 +93,13 @@ func indexTransfers(set *testset.Set, n *names) transferIndex {
 func (x transferIndex) namedIn(line string) (positions []int) {
 	line = zeroFraction.ReplaceAllString(withoutTimes(line), "$1")
 	words := slices.DeleteFunc(word.FindAllString(line, -1), func(w string) bool {
-		_, isItem := x.names.items[w]
-		return !isItem && !isNumber(w)
+		return !x.names.isItemName(w) && !isNumber(w)
 	})
+	for i, w := range words { // a program with its own names may also quote the test set
+		if item, known := x.names.item(w); known && !isNumber(w) {
+			words[i] = x.names.nameOf(item)
+		}
+	}
 	for ; len(words) >= 3; words = words[1:] {
 		if i, known := x.first[[3]string(words)]; known {
 			positions = append(positions, i)

@@ -116,7 +116,7 @@ func (s *splitting) command(line string) {
 	parts := s.parts[s.sets[s.at]]
 	answer, asked := s.answer(line)
 	if !asked && len(s.rest) > 0 { // such as: Account id: 21
-		if typedAs(s.rest[0], line[strings.LastIndexAny(line, " :>?")+1:], &parts[len(parts)-1]) {
+		if s.typedAs(s.rest[0], line[strings.LastIndexAny(line, " :>?")+1:], &parts[len(parts)-1]) {
 			s.rest = s.rest[1:]
 		}
 		return
@@ -125,7 +125,7 @@ func (s *splitting) command(line string) {
 		return
 	}
 	for _, c := range s.console.Ask {
-		if p := (Part{Asked: true}); typedAs(c[0], answer, &p) {
+		if p := (Part{Asked: true}); s.typedAs(c[0], answer, &p) {
 			s.parts[s.sets[s.at]], s.rest, s.found = append(parts, p), c[1:], true
 			return
 		}
@@ -137,7 +137,7 @@ var places = strings.NewReplacer(
 	regexp.QuoteMeta(ItemPlace), `(?P<item>[\pL\pN_]+)`, regexp.QuoteMeta(NodePlace), `(?P<node>[\pL\pN_.-]+)`, regexp.QuoteMeta(NumberPlace), `(?P<node>[0-9]+)`)
 
 // typedAs reports whether text is a line of a command, and stores what it asked for.
-func typedAs(line, text string, p *Part) bool {
+func (s *splitting) typedAs(line, text string, p *Part) bool {
 	pattern, err := regexp.Compile("^" + places.Replace(regexp.QuoteMeta(line)) + "$")
 	if err != nil { // a place occurs twice
 		return false
@@ -149,7 +149,7 @@ func typedAs(line, text string, p *Part) bool {
 	for i, name := range pattern.SubexpNames() {
 		switch name {
 		case "item":
-			p.Item = m[i]
+			p.Item = s.console.accounts.inTestSet(m[i])
 		case "node":
 			p.Node = m[i]
 		}

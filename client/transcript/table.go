@@ -92,9 +92,8 @@ func narrowTable(line string, n *names) *table {
 func newTable(headings []cell, gap *regexp.Regexp, n *names) *table {
 	// Without a first column of nodes, only names tell a heading "A | B" from a row "21 | 8".
 	onlyItemNames := !slices.ContainsFunc(headings, func(c cell) bool {
-		_, isItem := n.items[c.text]
 		_, isNode := n.node(c.text)
-		return !isItem || isNode
+		return !n.isItemName(c.text) || isNode
 	})
 
 	t, count := &table{names: n, gap: gap}, map[role]int{}

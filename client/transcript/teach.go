@@ -1,7 +1,6 @@
 package transcript
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"regexp"
@@ -12,6 +11,7 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // Teacher derives fields of a description from what a person points at in a recording.
@@ -37,21 +37,26 @@ func (t *Teacher) Balance(item string, balance int64, node string) ([]Field, err
 	want := record.Printed{Balance: balance}
 	var known bool
 	if want.Item, known = t.l.names.item(item); !known {
-		return nil, fmt.Errorf("the bank has no item %s", item)
+		return nil, fmt.Errorf("%s is no known account. %s", item, accountsAdvice(t.l.names.bank, item))
 	}
 	if want.Node, known = t.l.names.nodeOrPort(node); !known && node != "" {
-		return nil, fmt.Errorf("the bank has no node %s", node)
+		return nil, fmt.Errorf("%s is no known node. The nodes are %s", node, strings.Join(topology.IDs(t.l.names.bank.Nodes()), ", "))
 	}
 	for _, s := range slices.Backward(t.l.commands) {
 		parts := s.answer(true)
-		candidates := t.finder.appendPatterns(nil, parts, item, balance)
+		candidates := t.finder.appendPatterns(nil, parts, want.Item, balance)
 		if fields := t.best(parts, candidates, func(b record.Printed) bool {
 			return b.Item == want.Item && b.Balance == balance && (b.Node == want.Node || node == "")
 		}); fields != nil {
 			return fields, nil
 		}
 	}
-	return nil, fmt.Errorf("no answer has %d beside item %s and its node: let the program print that balance first", balance, item)
+	names := t.l.names.nameOf(want.Item)
+	if node != "" {
+		names += ", " + node
+	}
+	const format = "no output has %s and %d together. Let the program print that balance first. %s"
+	return nil, fmt.Errorf(format, names, balance, accountsAdvice(t.l.names.bank, "NAME"))
 }
 
 // best returns the fields of the candidate that reads an example, and the most balances that the sets can give.
@@ -198,7 +203,7 @@ func (o *Offer) labelled(i int) string {
 // Pick returns the fields that read the number with a label of the offer as a balance.
 func (t *Teacher) Pick(o *Offer, label int) ([]Field, error) {
 	if label < 1 || label > len(o.spots) {
-		return nil, fmt.Errorf("the labels go from 1 to %d", len(o.spots))
+		return nil, fmt.Errorf("type one of the numbers in ‹ ›, from 1 to %d", len(o.spots))
 	}
 	at := o.spots[label-1]
 	line := o.plain[at.line]
@@ -212,7 +217,7 @@ func (t *Teacher) Pick(o *Offer, label int) ([]Field, error) {
 	if fields := t.best(parts, candidates, func(b record.Printed) bool { return b.Balance == value }); fields != nil {
 		return fields, nil
 	}
-	return nil, errors.New("no item stands near that number")
+	return nil, fmt.Errorf("paxbank cannot tell whose balance that is. %s", accountsAdvice(t.l.names.bank, "NAME"))
 }
 
 // itemsNear returns the names of items around a spot.
@@ -249,19 +254,22 @@ func (t *Teacher) Outcome(words string, committed bool) (string, error) {
 		}
 		said := capture{at, at + len(words), "(?P<outcome>(?P<" + group + ">" + loose(words) + "))"}
 		for _, c := range t.commands(testset.Transfer) {
-			for _, captures := range transferCaptures(text, c, t.l.names.bank) {
+			for _, captures := range transferCaptures(text, c, t.l.names) {
 				found = append(found, patternOf(text, append(captures, said)))
 			}
 		}
 	}
 	if found = shortestFirst(found); len(found) == 0 {
-		return "", fmt.Errorf("no line has %q beside the sender and the receiver of a transfer", words)
+		return "", fmt.Errorf("no output has %q together with the sender and the receiver of a transfer", words)
 	}
 	return found[0], nil
 }
 
 // Read returns a pattern for the lines that answer a read as this one was answered.
 func (t *Teacher) Read(item string, balance int64) (string, error) {
+	if known, ok := t.l.names.item(item); ok {
+		item = t.l.names.nameOf(known)
+	}
 	var found []string
 	for _, s := range slices.Backward(t.l.commands) {
 		if s.item == "" { // the others answer `ask`
@@ -269,7 +277,7 @@ func (t *Teacher) Read(item string, balance int64) (string, error) {
 		}
 	}
 	if found = shortestFirst(found); len(found) == 0 {
-		return "", fmt.Errorf("no line of a set has item %s beside %d", item, balance)
+		return "", fmt.Errorf("no output of a set has %s and %d together", item, balance)
 	}
 	return found[0], nil
 }
@@ -283,7 +291,7 @@ func (t *Teacher) View(words string) (Field, error) {
 			return f, nil
 		}
 	}
-	return Field{}, fmt.Errorf("no line has %q and then a ballot", words)
+	return Field{}, fmt.Errorf("no output has %q followed by a ballot number", words)
 }
 
 // PatternsField returns a field with a list of taught patterns.
