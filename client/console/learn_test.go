@@ -102,7 +102,7 @@ func TestLearningKeepsWhatThePersonDid(t *testing.T) {
 			typed: "exit,show 31,exit,show 21", want: []string{"only the leader is asked"},
 		},
 		"a command that resets the bank": {
-			habits: "keeps", typed: "help,exit,tables,wipe,exit,tables", want: []string{"\nnext: [wipe, '{first_set}', exit] ", "# left out: help"},
+			habits: "keeps", typed: "help,exit,tables,wipe,exit,tables", want: []string{"\nbetween_sets: wipe ", "\nnext: exit ", "# left out: help"},
 		},
 		"no command that resets the bank": {
 			habits: "keeps", typed: "exit,show 31,exit,show 21", want: []string{"\nrestart: each_set"},

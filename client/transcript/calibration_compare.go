@@ -24,9 +24,9 @@ type Fault struct {
 func (f *Fault) String() string {
 	switch {
 	case f.Field == "":
-		return "no field is known to be wrong: " + f.Reason
+		return f.Reason
 	case f.Works != "":
-		return fmt.Sprintf("check `%s`: it works with `%s`. As it is: %s", f.Field, f.Works, f.Reason)
+		return fmt.Sprintf("check `%s`: it works with `%s`. Without that change: %s", f.Field, f.Works, f.Reason)
 	}
 	return fmt.Sprintf("check `%s`: %s", f.Field, f.Reason)
 }
@@ -120,17 +120,17 @@ func (r *calibrationReading) fault() *Fault {
 
 	switch {
 	case r.read == 0:
-		return faultIn("ask", "no balance of the set is in the answer %q", r.shown.End)
+		return faultIn("ask", "%s, but found none in %q", r.console.howItAsks(), r.shown.End)
 	case mostlyWrong:
 		b := r.wrong
-		return faultIn("balance", "item %s must be %d, and %d was read from %q", bank.ItemName(b.Item), r.want[b.Item], b.Balance, b.Text)
+		return faultIn("balance", "item %s must be %d, but paxbank read %d from %q", bank.ItemName(b.Item), r.want[b.Item], b.Balance, b.Text)
 	case len(r.rightItems) == 0: // so all balances are the initial ones
 		return r.nothingChanged()
 	case r.stray != nil && namesItem(r.calibration.Sets, bank, r.stray.Item): // the program is one set ahead
-		return faultIn("first_set", "item %s of the next set has changed too", bank.ItemName(r.stray.Item))
+		return faultIn("first_set", "item %s has changed, so the program has already run the following set", bank.ItemName(r.stray.Item))
 	case r.stray != nil:
 		b := r.stray
-		return faultIn("balance", "no transfer names item %s, and %d was read for it from %q", bank.ItemName(b.Item), b.Balance, b.Text)
+		return faultIn("balance", "no transfer has changed item %s, but paxbank read %d for it from %q", bank.ItemName(b.Item), b.Balance, b.Text)
 	}
 	return r.incomplete()
 }
@@ -142,7 +142,7 @@ func faultIn(field, format string, args ...any) *Fault {
 // nothingChanged blames the servers if the client has mentioned a transfer, since the set has begun then. Otherwise it
 // blames the command that should have run the set.
 func (r *calibrationReading) nothingChanged() *Fault {
-	unchanged := r.set.Commands[0].Text + " changed no balance"
+	unchanged := r.console.howItRuns(r.set.Number) + ", but " + r.set.Commands[0].Text + " changed no balance"
 	if lines := said(r.parts, r.set, r.console.names(r.calibration.Topology)); lines != nil {
 		return faultIn("servers", "%s; the program printed %q", unchanged, lines[0].Text)
 	}
@@ -161,9 +161,9 @@ func (r *calibrationReading) incomplete() *Fault {
 		onMajority := 2*len(nodes) > len(bank.Clusters[owner].Nodes)
 		switch {
 		case nodes == nil:
-			return faultIn("ask", "no answer has item %s", bank.ItemName(item))
+			return faultIn("ask", "%s, but found none of item %s", r.console.howItAsks(), bank.ItemName(item))
 		case !onMajority && !r.console.OneReplica:
-			return faultIn("replicas", "item %s was read only on %s", bank.ItemName(item), strings.Join(nodes, " "))
+			return faultIn("replicas", "the program shows item %s only on %s; `replicas: one` accepts that", bank.ItemName(item), strings.Join(nodes, " "))
 		}
 	}
 	return nil
@@ -178,4 +178,35 @@ func (c *Calibration) Shows(d *Console, i int, parts []Part) bool {
 		return b.Balance == want[b.Item] && b.Balance != c.Topology.Balance(b.Item) && b.Balance != 0
 	}
 	return slices.ContainsFunc(one.Read(parts, c.Topology).Balances, isNew) || derivePatterns(d, c.Topology, parts, want) != nil
+}
+
+// howItRuns says what paxbank has done to run a set of the calibration, since that may be a wrong guess.
+func (c *Console) howItRuns(set int) string {
+	switch {
+	case c.Type != nil:
+		return "paxbank typed the transfers as " + c.Type[testset.Transfer].spelled()
+	case c.SkipNext || c.RunsFirst && set == 1:
+		return "paxbank expected the first set to run without a command"
+	}
+	lines := c.NextLines()
+	lines = lines[slices.Index(lines, firstSetMark)+1:]
+	return fmt.Sprintf("paxbank typed %s to run set %d", lines.spelled(), set)
+}
+
+// howItAsks says where paxbank has looked for the balances.
+func (c *Console) howItAsks() string {
+	lines := Command(slices.Concat(c.Ask...))
+	if len(lines) == 0 || lines.Unasked() {
+		return "paxbank expected the program to print balances without a command"
+	}
+	return "paxbank typed " + lines.spelled() + " to print balances"
+}
+
+// spelled returns the lines of a command for a message: `2`, `{item}`.
+func (c Command) spelled() string {
+	var lines []string
+	for _, line := range c {
+		lines = append(lines, "`"+cmp.Or(line, enter)+"`")
+	}
+	return strings.Join(lines, ", ")
 }

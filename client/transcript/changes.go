@@ -109,9 +109,6 @@ func (c *Calibration) bestThatPasses(changes []Change, parts [][]Part) (best *Ch
 	return best
 }
 
-// menuEntry matches a choice of a menu.
-var menuEntry = regexp.MustCompile(`(?m)(?:^|\s)\W?(\d{1,2}|\pL)\s*[.):\]-]\s*\pL`)
-
 // Changes returns the changes of one field that are worth a new start, those of the suspected field first.
 func (c *Calibration) Changes(d *Console, seen Observed) []Change {
 	changes := &changer{of: d}
@@ -187,10 +184,7 @@ func (c *changer) readiness(s Process) {
 
 // choices tries the other entries of the program's menu.
 func (c *changer) choices(seen Observed) {
-	var entries []string
-	for _, m := range menuEntry.FindAllStringSubmatch(Plain(seen.Screen), -1) {
-		entries = append(entries, m[1])
-	}
+	entries := keysOf(Plain(seen.Screen))
 	d := c.of
 	if suspect := seen.Suspect; suspect == "ask" || suspect == "balance" || suspect == "replicas" {
 		for _, entry := range entries {

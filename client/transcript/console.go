@@ -127,7 +127,7 @@ func ParseConsole(name string, data []byte) (*Console, error) {
 	r.f = r.file.Mapping(root, "the console", "build", "start", "prompt", "next", "first_set", "ask", "answers", "deadline", "replicas", "set", "item", "node", "balance", "view",
 		"dir", "env", "setup", "processes", "servers", "port", "open_ports", "testset", "restart", "ready", "load", "type", "read_from",
 		"done", "silence", "on_timeout", "timeout", "settle", "tables", "read", "outcome", "performance", "listening", "forms", "confirmed", "numbering",
-		"accounts")
+		"accounts", "between_sets")
 	r.file.Text(r.f, "build", &c.Build)
 	r.file.Text(r.f, "start", &c.Start)
 	c.Prompt = r.pattern("prompt", false)
@@ -299,6 +299,14 @@ func (r *consoleReader) commands(c *Console) {
 	if len(typed) > 0 {
 		c.Type, c.SkipNext = typed, next == nil
 	}
+
+	// A `next` with the mark has its own lines for that.
+	if between := r.command(c, r.f["between_sets"], "between_sets"); between != nil && !c.BeforeNext.Has(firstSetMark) {
+		if c.SkipNext {
+			r.file.Bad(r.f["between_sets"].Line, "between_sets needs `next`, the command that runs a set")
+		}
+		c.BeforeNext = slices.Concat(between, Command{firstSetMark}, c.BeforeNext)
+	}
 }
 
 func (r *consoleReader) restart(c *Console) {
@@ -404,3 +412,6 @@ func (c *Console) AsksClient() bool {
 
 // NeverPauses reports whether the program is known to go from set to set by itself.
 func (c *Console) NeverPauses() bool { return c.SkipNext && c.Type == nil }
+
+// firstSetMark is the line of `next` at which the first set of a start begins.
+const firstSetMark = "{first_set}"

@@ -90,15 +90,15 @@ func (p *Proposal) Draft() *Proposal {
 	if p.fitsByChance() { // a calibration has more numbers to derive one from
 		p = p.without("balance", "node", "item", "replicas")
 	}
-	fields := []Field{{Text: "confirmed: no", Sure: true, Why: "a run calibrates it first"}}
+	fields := []Field{{Text: "confirmed: no", Sure: true, Why: "not tested yet; the next run or grading tests it first"}}
 	if c := p.Console; c.TakesTestSet() && !c.RestartEachSet && p.end != nil && !p.end.run.Keep {
-		fields = append(fields, guess("restart", "each_set", "the program need not reset its bank"))
+		fields = append(fields, guess("restart", "each_set", "it is not known whether the program resets its balances for a new set"))
 	}
 	fixed := Listening{}
 	for step, ports := range p.Listened() {
 		fixed[step] = chosenPorts(ports)
 	}
-	return cmp.Or(p.with(fields...).WithListening(fixed, "seen in the session"), p)
+	return cmp.Or(p.with(fields...).WithListening(fixed, "these ports were open when you operated the program"), p)
 }
 
 // withoutUnexplainedAsks leaves out what was typed after the sets and showed nothing: it may change the bank.

@@ -126,9 +126,10 @@ func (l *learner) propose(r *Recording, given *Proposal, w way, ask *step, asks 
 		return nil
 	}
 	if r.LeftFiles && p.Console.TakesTestSet() && !p.Console.RunsInCopy() {
-		p = p.with(guess("restart", "each_set", "the program leaves files, so it runs in a copy"))
+		p = p.with(guess("restart", "each_set", "the program writes files, so each set gets a new copy of the project"))
 	}
 
 	parts, end := l.partsBySet(w, ask)
-	return bestReading(p.recorded(w.plausible, l.timesOf(r, w), end), l.run, parts)
+	menu := cmp.Or(w.next, ask).before
+	return bestReading(p.recorded(w.plausible, l.timesOf(r, w), end, menu), l.run, parts)
 }

@@ -13,7 +13,7 @@ import (
 func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 	prompt := l.promptOf(ask)
 	if prompt != "" {
-		fields = append(fields, guess("prompt", scalar(prompt), "shown before commands"))
+		fields = append(fields, guess("prompt", scalar(prompt), "shown when the program waits for a command"))
 	}
 
 	answers, answered := slices.Clone(l.startup), map[string]bool{}
@@ -30,7 +30,7 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 		case atPrompt:
 			commands = append(commands, s)
 		case l.interrupts(s, prompt):
-			fields = append(fields, guess("on_timeout", s.typed.yaml(), "typed without a prompt"), l.timeout())
+			fields = append(fields, guess("on_timeout", s.typed.yaml(), "you typed this while a set did not end"), l.timeout())
 		case s.question != "" && !answered[s.question]:
 			answered[s.question] = true
 			answers = withAnswer(answers, s.question, s.typedForAnySet(0))
@@ -41,7 +41,7 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 	}
 
 	if len(answers) > 0 {
-		fields = append(fields, guess("answers", "{"+strings.Join(answers, ", ")+"}", "these were asked besides"))
+		fields = append(fields, guess("answers", "{"+strings.Join(answers, ", ")+"}", "the program's other questions, and your answers"))
 	}
 	return fields, commands
 }

@@ -47,16 +47,64 @@ func isMenu(steps []step) bool {
 	return false
 }
 
-// menuEntry returns what the menu before a step says of the key that was typed, or "". For the key 2 that is "Print"
-// in "2) Print", "[2] Print" and "1. Next 2. Print".
-func (s *step) menuEntry() string {
-	key := regexp.QuoteMeta(strings.ToValidUTF8(s.typed[0], ""))
-	entry := regexp.MustCompile(`(?m)(?:^|\s)\W?` + key + `\s*[.):\]-]\s*(\pL[^\d\n]*)`)
-	all := entry.FindAllStringSubmatch(s.before, -1)
-	if all == nil || s.typed[0] == "" {
+// menuEntry returns what the menu before a step says of the key that was typed, or "".
+func (s *step) menuEntry() string { return entryOf(s.before, s.typed[0]) }
+
+// longestKey is the number of characters that a key of a menu can have, as in "12".
+const longestKey = 2
+
+var (
+	// markedEntry begins an entry such as "2) Print" or "[n] Next".
+	markedEntry = regexp.MustCompile(`(?m)(?:^|\s)\W?(\d{1,2}|\pL)\s*[.):\]-]\s*\pL`)
+	// spelledEntry begins an entry that is a sentence: "n for the next set", "'n' to go on", "n = next", "n -> next".
+	spelledEntry = regexp.MustCompile(`(?m)(?:^|[\s,;|])['"<(\[]?(\pL|\d{1,2})['">)\]]?(?: +(?:for|to) +| *[-=]+>? *)(\pL)`)
+	// initialEntry has its key as the first letter: "(n)ext", "[R]un a set".
+	initialEntry = regexp.MustCompile(`[(\[](\pL)[)\]](\p{Ll}[\pL ]*)`)
+)
+
+// entryOf returns what the last menu in a text says of a key, or "". For the key 2 that is "Print" in "2) Print",
+// "[2] Print", "1. Next 2. Print" and "2 for Print".
+func entryOf(text, key string) string {
+	if key == "" {
 		return ""
 	}
-	return all[len(all)-1][1]
+	for _, m := range slices.Backward(initialEntry.FindAllStringSubmatch(text, -1)) {
+		if strings.EqualFold(m[1], key) {
+			return m[1] + m[2]
+		}
+	}
+
+	quotedKey := regexp.QuoteMeta(strings.ToValidUTF8(key, ""))
+	marked := regexp.MustCompile(`(?m)(?:^|\s)\W?` + quotedKey + `\s*[.):\]-]\s*(\pL[^\d\n]*)`)
+	if all := marked.FindAllStringSubmatch(text, -1); all != nil {
+		entry := all[len(all)-1][1]
+		if next := markedEntry.FindStringIndex(entry); next != nil && next[0] > 0 { // "a) Print b) Next"
+			entry = entry[:next[0]]
+		}
+		return entry
+	}
+
+	end := len(text) // where the entry after the present one begins
+	for _, at := range slices.Backward(spelledEntry.FindAllStringSubmatchIndex(text, -1)) {
+		if strings.EqualFold(text[at[2]:at[3]], key) {
+			entry, _, _ := strings.Cut(text[at[4]:end], "\n")
+			return entry
+		}
+		end = at[0]
+	}
+	return ""
+}
+
+// keysOf returns the keys of the menus in a text.
+func keysOf(text string) (keys []string) {
+	for _, entry := range []*regexp.Regexp{markedEntry, spelledEntry, initialEntry} {
+		for _, m := range entry.FindAllStringSubmatch(text, -1) {
+			if !slices.Contains(keys, m[1]) {
+				keys = append(keys, m[1])
+			}
+		}
+	}
+	return keys
 }
 
 // picksEntry reports whether a step has typed the key of an entry in the menu before it. An entry that only numbers
@@ -69,7 +117,6 @@ func (s *step) picksEntry() bool {
 
 // isKey reports whether a further line of a command is a choice in a submenu.
 func (s *step) isKey(line int) bool {
-	const longestKey = 2 // characters, as in "12"
 	if line == 0 || len(s.typed[line]) > longestKey {
 		return false
 	}

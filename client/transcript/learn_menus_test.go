@@ -27,3 +27,65 @@ func TestMenusAreToldApartByWhatTheyLeadTo(t *testing.T) {
 		}
 	}
 }
+
+// The ledger lists the transfers, and is typed more often than the key for the next set.
+func TestALedgerIsNotTakenForTheNextSet(t *testing.T) {
+	for _, c := range []struct{ menu, heading string }{
+		{"b for balances\nd for the ledger\nn for the next set\n", ""},
+		{"Press 'b' to see balances, 'd' to see the ledger, 'n' to continue\n", ""},
+		{"b = balances | d = ledger | n = next\n", ""},
+		{"b -> balances\nd -> ledger\nn -> proceed\n", ""},
+		{"(b)alances, (d)atastore, (n)ext\n", ""},
+		{"[B]alances [D]atastore [N]ext\n", ""},
+		{"d) Ledger b) Balances n) Next\n", ""},
+		{"b, d or n\n", "Set 2:\n"},
+	} {
+		text := "Set 1:\nM|b 21|A!M|d|(21, 22, 2)\nM|n|" + c.heading + "M|b 31|B!M|d|(21, 22, 2), (31, 32, 3)\nM"
+		r := session(strings.ReplaceAll(text, "M", "MENU"))
+		for i := range r.Typed {
+			r.Typed[i].Before = strings.ReplaceAll(r.Typed[i].Before, "MENU", c.menu+"Key: ")
+		}
+		r.After = strings.ReplaceAll(r.After, "MENU", c.menu+"Key: ")
+
+		p := Learn(r, twoSetRun(t))
+		if !strings.Contains(p.YAML(""), "\nnext: n ") || !p.Console.RunsFirst {
+			t.Errorf("%q:\n%s", c.menu, p.YAML(""))
+		}
+	}
+}
+
+func TestOtherKeysAreTriedOnlyInDoubt(t *testing.T) {
+	for menu, want := range map[string]string{
+		"1) Next set\n2) Balance\n3) Reset\n4) Quit\n":                     "",
+		"1) Process transfers\n2) Balance\n3) Reset\n4) Next set\n":        "4 3",
+		"1) Alpha\n2) Balance\n3) Gamma\n4) Quit\n5) Print the speed\n":    "3",
+		"1 for alpha\n2 for a balance\n3 for gamma\n4 for the next set\n":  "4 3",
+		"Type a number that you remember from the manual, and no other.\n": "",
+	} {
+		r := session(strings.ReplaceAll("?|1|?|2|Item: |21|A!?|1|?|2|Item: |31|B!?", "?", menu+"Choice: "))
+		all := Proposals(r, twoSetRun(t), "")
+		var keys []string
+		for _, p := range all[0].OtherKeys(all) {
+			keys = append(keys, p.Console.Next)
+		}
+		if got := strings.Join(keys, " "); got != want || all[0].Console.Next != "1" {
+			t.Errorf("%q: got %q after %q, want %q", menu, got, all[0].Console.Next, want)
+		}
+		if given := Proposals(r, twoSetRun(t), "next: 1\n"); given[0].OtherKeys(given) != nil {
+			t.Errorf("%q: a key that the user gave is doubted", menu)
+		}
+	}
+}
+
+func TestBothWaysToWriteWhatIsTypedBetweenSets(t *testing.T) {
+	for _, text := range []string{
+		"next: [leave, '{first_set}', run]", "{between_sets: leave, next: run}", "{between_sets: other, next: [leave, '{first_set}', run]}",
+	} {
+		if got := fmt.Sprint(parse(t, text).NextLines()); got != "[leave {first_set} run]" {
+			t.Errorf("%s: got %s", text, got)
+		}
+	}
+	if _, err := ParseConsole("c", []byte("{between_sets: leave, next: None}")); err == nil {
+		t.Error("between_sets is accepted for a program that never pauses")
+	}
+}

@@ -40,10 +40,10 @@ type patterns struct{ balance, node, item string }
 func (p patterns) fields(why string) []Field {
 	fields := []Field{guess("balance", scalar(p.balance), why)}
 	if p.node != "" {
-		fields = append(fields, guess("node", scalar(p.node), "the node of the balances after it"))
+		fields = append(fields, guess("node", scalar(p.node), "names the node of the balances below it"))
 	}
 	if p.item != "" {
-		fields = append(fields, guess("item", scalar(p.item), "the item of the balances after it"))
+		fields = append(fields, guess("item", scalar(p.item), "names the account of the balances below it"))
 	}
 	return fields
 }

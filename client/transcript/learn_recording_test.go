@@ -255,16 +255,16 @@ func TestLineThatEndsASetIsLearned(t *testing.T) {
 
 func TestOnlyWhatWasSeenIsClaimed(t *testing.T) {
 	for text, want := range map[string]string{
-		"> |go|> |b 21|A!> ":                          "all as",
+		"> |go|> |b 21|A!> ":                          "all of them right",
 		"> |go|> |b 77|n1: 10, n2: 10, n3: 10\n> ":    "confirm nothing",
-		"> |go|> |b 22|took ~12~ ms\n> ":              "by chance",
-		"> |go|> |b 22|has ~12~\n> |b 21|has ~8~\n> ": "all as",
+		"> |go|> |b 22|took ~12~ ms\n> ":              "too few",
+		"> |go|> |b 22|has ~12~\n> |b 21|has ~8~\n> ": "all of them right",
 	} {
 		run := twoSetRun(t)
 		run.Order, run.Semantics = record.OrderFree, record.SemanticsCourse
 		p := Learn(session(text), run)
 		fitted := p.Glance().Balances != nil || p.Draft().Console.balance != nil
-		if !strings.Contains(p.Agreement(), want) || fitted == (want == "by chance") {
+		if !strings.Contains(p.Agreement(), want) || fitted == (want == "too few") {
 			t.Errorf("%q: %s\n%s", text, p.Agreement(), p.YAML(""))
 		}
 	}

@@ -106,7 +106,7 @@ func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]i
 		want = nil
 	}
 	for _, found := range derivePatterns(p.Console, t, parts, want) {
-		if next := plain.with(found.fields("where the known balances appear")...); next != nil {
+		if next := plain.with(found.fields("the right balances appeared in such lines")...); next != nil {
 			all = append(all, next)
 		}
 	}
@@ -115,7 +115,7 @@ func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]i
 		all = append(all, p.without("replicas", "tables").with())
 	}
 	for _, each := range all {
-		all = append(all, each.with(guess("replicas", "one", "no item was shown on several nodes")))
+		all = append(all, each.with(guess("replicas", "one", "the program prints one balance for each account")))
 	}
 	return all
 }
@@ -156,23 +156,18 @@ func (p *Proposal) explained() (n int) {
 
 // Agreement says how many of the balances that were read are what the test set gives.
 func (p *Proposal) Agreement() string {
-	gives := "the test set gives"
-	if p.Console.Type != nil {
-		gives = "the typed transfers give"
-	}
-
 	switch right, wrong, _ := p.agreed(); {
 	case p.fitsByChance():
-		return "by a pattern that may fit by chance"
+		return "but too few to be sure that these numbers are balances"
 	case wrong == 0 && p.moved != nil && len(p.moved) == 0:
-		return "but none has moved, so they confirm nothing"
+		return "but none has changed, so they confirm nothing"
 	case wrong == 0:
-		return "all as " + gives
+		return "all of them right"
 	case p.local:
-		return fmt.Sprintf("%d of them left open by local execution", wrong)
+		return fmt.Sprintf("%d of them uncertain, since a server may credit a transfer late", wrong)
 	case right == 0:
-		return "none as " + gives
+		return "none of them right"
 	default:
-		return fmt.Sprintf("%d of them not as %s", wrong, gives)
+		return fmt.Sprintf("%d of them wrong", wrong)
 	}
 }

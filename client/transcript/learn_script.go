@@ -47,7 +47,7 @@ func (l *learner) scriptOf(w way, ask *step, asks []*step) (s script) {
 		case w.typed: // it is in `type`, or a transfer that the set does not have
 		case after > 0:
 			e = l.preparing(c)
-			e.between = before == 0 && !w.runsFirst
+			e.between = before == 0 || w.runsFirst
 			s.next = append(s.next, e)
 		default:
 			s.ask = append(s.ask, e)
@@ -131,33 +131,33 @@ func concatenated(entries []entry) (all Command) {
 	return all
 }
 
-// nextLines returns the field `next`. A command that leaves a set must not be typed before the first one.
-func (s script) nextLines() Command {
+// nextFields returns `next`, and `between_sets` for the commands that lead from one set to the next.
+func (s script) nextFields() []Field {
 	between := slices.DeleteFunc(slices.Clone(s.next), func(e entry) bool { return !e.between })
 	always := slices.DeleteFunc(slices.Clone(s.next), func(e entry) bool { return e.between })
 	lines := concatenated(slices.Concat(between, always))
-	if len(between) == 0 {
-		return lines
-	}
-	return slices.Insert(lines, len(concatenated(between)), firstSetMark)
-}
+	first := len(concatenated(between))
 
-// firstSetMark is the line of `next` at which the first set of a start begins.
-const firstSetMark = "{first_set}"
+	fields := []Field{guess("next", lines[first:].yaml(), "typed to run a set")}
+	if first > 0 {
+		fields = append(fields, guess("between_sets", lines[:first].yaml(), "typed after a set, before the next one"))
+	}
+	return fields
+}
 
 // withScript returns the proposal with the fields that type a script, or nil.
 func (p *Proposal) withScript(s script) *Proposal {
 	if p == nil {
 		return nil
 	}
-	next := p.without("load", "ask", "read_from")
+	next := p.without("load", "between_sets", "ask", "read_from")
 	next.script = s
 	var fields []Field
 	if len(s.load) > 0 {
 		fields = append(fields, guess("load", concatenated(s.load).yaml(), "typed once, at the start"))
 	}
-	if len(s.next) > 0 {
-		fields = append(fields, guess("next", s.nextLines().yaml(), "explains most balances"))
+	if len(s.next) > 0 && !p.given("next") {
+		fields = append(fields, s.nextFields()...)
 	}
 	var asks []string
 	for _, e := range s.ask {
@@ -165,7 +165,7 @@ func (p *Proposal) withScript(s script) *Proposal {
 			fields = append(fields, guess("read_from", FromServers, "the nodes printed the answers"))
 		}
 	}
-	return next.with(append(fields, guess("ask", "["+strings.Join(asks, ", ")+"]", "typed after the sets"))...)
+	return next.with(append(fields, guess("ask", "["+strings.Join(asks, ", ")+"]", "typed after each set, to print its results"))...)
 }
 
 // leaving returns the proposal without some commands, or nil if it has none of them.

@@ -66,9 +66,9 @@ func (l *learner) timingFields(w way, ask *step) (fields []Field) {
 		}
 	}
 	if 2*slowest > DefaultDeadline {
-		fields = append(fields, guess("deadline", roundUp(2*slowest), "twice the longest wait of the session"))
+		fields = append(fields, guess("deadline", roundUp(2*slowest), "twice the longest time that you waited"))
 	} else if silence > slowCommit {
-		fields = append(fields, guess("deadline", roundUp(DefaultDeadline+2*silence), "its transfers end late"))
+		fields = append(fields, guess("deadline", roundUp(DefaultDeadline+2*silence), "the program's transfers take long"))
 	}
 	if !prompted && !w.typed && silence > DefaultSettle/4 {
 		fields = append(fields, guess("silence", roundUp(silence*3/2), "there is no prompt, and a set was silent for "+roundUp(silence)))

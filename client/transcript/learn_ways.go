@@ -32,7 +32,7 @@ func (w way) key() wayKey {
 // runningFirst returns the same way for a program that runs its first set unasked.
 func (w way) runningFirst() way {
 	w.runsFirst = true
-	w.fields = append(slices.Clone(w.fields), guess("first_set", "runs", "it ran before the first prompt"))
+	w.fields = append(slices.Clone(w.fields), guess("first_set", "runs", "the first set runs without a command"))
 	return w
 }
 
@@ -73,13 +73,36 @@ func (l *learner) waysToRun(ask *step) (ways []way) {
 	return append(ways, noNext)
 }
 
-// signsOfNext scores a command as the one that runs sets. Its name counts more than its output, since a ledger lists
-// transfers too. "Print next entry" is no such command, so a word for printing outweighs one for running.
+// signsOfNext scores a command as the one that runs sets. Its name, and an answer such as "Set 2:", count more
+// than transfers in its output, which a ledger lists too. "Print next entry" is no such command, so a word for printing
+// outweighs one for running.
 func (l *learner) signsOfNext(s *step) int {
 	isNamedSo := nextWords.MatchString(s.label()) || s.typed[0] == ""
-	signsFor := points(isNamedSo, 3) + points(l.namesTransfers(s), 2)
+	signsFor := points(isNamedSo, 3) + points(l.namesNewSet(s), 3) + points(l.namesTransfers(s), 2)
 	signsAgainst := points(printWords.MatchString(s.label()), 4) + points(l.nodesShown(s, true) > 0, 2)
 	return signsFor - signsAgainst
+}
+
+// namesNewSet reports whether the client has answered a command with a later set than it had named until then.
+func (l *learner) namesNewSet(command *step) bool {
+	latest := l.latestSetIn(l.commands[0].before)
+	for i := range l.commands {
+		s := &l.commands[i]
+		named := l.latestSetIn(s.clientText())
+		if s.same(command) && named > latest {
+			return true
+		}
+		latest = max(latest, named)
+	}
+	return false
+}
+
+// latestSetIn returns the highest number of a set at the beginning or the end of a text, which may be a long log.
+func (l *learner) latestSetIn(text string) (number int) {
+	for _, m := range l.base.mentions(text[:min(len(text), endBytes)] + "\n" + End(text)) {
+		number = max(number, m.set)
+	}
+	return number
 }
 
 // clearlyRunsSets reports whether the command of a way is named for that, and was typed more than once.

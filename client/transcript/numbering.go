@@ -110,7 +110,7 @@ func (p *Proposal) withNumbering(n numbering) *Proposal {
 	if n == "" {
 		return p
 	}
-	return p.with(guess("numbering", string(n), "it puts most servers into their clusters"))
+	return p.with(guess("numbering", string(n), "the numbers by which the program calls its servers"))
 }
 
 func (l *learner) replicasShown(steps []step) (count int) {
@@ -154,7 +154,7 @@ func (c *Calibration) misnamed(d *Console, set *testset.Set, parts []Part, shown
 	}
 
 	if better := d.betterNumbering(parts, t); better != "" {
-		return &Fault{Field: "numbering", Reason: fmt.Sprintf("more replicas are read with `numbering: %s`", better)}
+		return &Fault{Field: "numbering", Reason: fmt.Sprintf("the program seems to number its servers differently: more balances are read with `numbering: %s`", better)}
 	}
 	return nil
 }

@@ -173,7 +173,7 @@ func (r *Reading) Doubted(suspects []record.Printed) record.Set {
 	b := &suspects[0]
 	format := "it is not known whether %d is a balance in %s: %s"
 	if IsOmission(b.Form) {
-		format = "it is not known whether a missing item has %d, since its table was not all understood; %s: %s"
+		format = "it is not known whether a missing item has %d, since paxbank understood only a part of its table; %s: %s"
 	}
 	c.Doubt = fmt.Sprintf(format, b.Balance, b.Where(), b.Text)
 	return set

@@ -23,6 +23,7 @@ type Proposal struct {
 	plausible int            // what speaks for it besides the balances
 	moved     map[int64]bool // the right balances that are not the initial ones
 	local     bool           // the course has local execution
+	menu      string         // what the program had printed before the command for a set
 	script    script
 	times     recordedTimes
 	leftOut   []string      // what was typed in the recording and is not in the description, with the reason
@@ -39,11 +40,14 @@ type Field struct {
 
 // Line returns the field with its comment, as a line of a description.
 func (f Field) Line() string {
-	word := "guess"
+	certainty := "guess: "
 	if f.Sure {
-		word = "sure"
+		certainty = "sure: "
 	}
-	return fmt.Sprintf("%-36s # %s: %s\n", f.Text, word, f.Why)
+	if f.Key() == "confirmed" { // it is about the description, and not about the program
+		certainty = ""
+	}
+	return fmt.Sprintf("%-36s # %s%s\n", f.Text, certainty, f.Why)
 }
 
 // YAML returns the description.
@@ -99,7 +103,7 @@ func (f Field) Key() string {
 func (p *Proposal) given(key string) bool { return strings.Contains("\n"+p.base, "\n"+key+":") }
 
 // fieldOrder is that of a learned description.
-var fieldOrder = strings.Fields(`confirmed testset restart prompt answers listening ready load next first_set type
+var fieldOrder = strings.Fields(`confirmed testset restart prompt answers listening ready load between_sets next first_set type
 	done on_timeout timeout silence deadline
 	ask read_from balance node item numbering forms replicas tables read outcome view performance`)
 
@@ -151,8 +155,8 @@ func (c Command) yaml() string {
 func quoted(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 // recorded returns the proposal with what its way to run sets makes of the recording.
-func (p *Proposal) recorded(plausible int, times recordedTimes, end *recordingEnd) *Proposal {
+func (p *Proposal) recorded(plausible int, times recordedTimes, end *recordingEnd, menu string) *Proposal {
 	next := *p
-	next.plausible, next.times, next.end = plausible, times, end
+	next.plausible, next.times, next.end, next.menu = plausible, times, end, menu
 	return &next
 }

@@ -60,7 +60,7 @@ func (r *replay) confirm(state func(d *Console, command int) ownState) *Proposal
 		p = r.asking(p, kept)
 	}
 	if main.changed {
-		p = p.with(guess("tables", "changed", "they lack an item that no transfer names"))
+		p = p.with(guess("tables", "changed", "the program lists only the accounts that have changed"))
 	}
 	if p = p.with(); p == nil {
 		return nil
@@ -68,7 +68,7 @@ func (r *replay) confirm(state func(d *Console, command int) ownState) *Proposal
 	right, sets := r.rightBalances(p.Console, kept)
 	for i := range p.Fields {
 		if f := &p.Fields[i]; f.Key() == "ask" && main.state == sameForAll {
-			f.Why = "a node that was down shows a transfer too: it caught up, or only the leader is asked"
+			f.Why = "a node that was down shows a transfer too: it has caught up, or only the leader is asked"
 		} else if p.replayed(f.Key(), sets, slices.Concat(r.parts...)) {
 			f.Sure, f.Why = true, fmt.Sprintf("%d balances right in a trial run", right)
 		}
@@ -174,7 +174,7 @@ func (r *replay) asking(p *Proposal, kept []int) *Proposal {
 	}
 	for k, e := range r.of.script.ask {
 		if !slices.Contains(kept, k) {
-			next.leftOut = append(next.leftOut, e.lines.yaml()+", since a trial run reads no more with it, or reads it wrongly")
+			next.leftOut = append(next.leftOut, e.lines.yaml()+", since it showed no further right balance in a trial run")
 		}
 	}
 	return next.withScript(s)
@@ -183,6 +183,8 @@ func (r *replay) asking(p *Proposal, kept []int) *Proposal {
 // replayed reports whether a trial run of so many sets has depended on a field.
 func (p *Proposal) replayed(key string, sets int, parts []Part) bool {
 	switch c := p.Console; key {
+	case "between_sets":
+		return sets > 1
 	case "next":
 		return sets > 1 || !c.RunsFirst || c.SkipNext
 	case "type":

@@ -55,3 +55,31 @@ func TestPaxbankTakesOver(t *testing.T) {
 		})
 	}
 }
+
+// keyBank has two keys that seem to run a set. In the test set that paxbank makes, only c does.
+const keyBank = `file=$1 ran=0
+while printf 'a) Process transfers\nb) Balance\nc) Next set\nKey: '; read key item; do case $key in
+a) [ -s $file ] || ran=1;;
+c) ran=1;;
+b) (grep '^1,' $file || echo '1,(21,22,3)') |
+	awk -F '[(), "]+' -v i=$item -v ran=$ran '{ print "n1: " 10 + ran * $4 * (($3 == i) - ($2 == i)) }';;
+esac; done`
+
+func TestOtherKeysAreTriedBeforeThePersonIsAsked(t *testing.T) {
+	t.Parallel()
+	testenv.Long(t)
+	f := newFixture(t)
+	testenv.Need(t, "awk")
+	testenv.WriteFiles(t, f.work, map[string]string{"bank.sh": keyBank})
+
+	draft := &Draft{Base: "start: sh bank.sh {testset}\nsettle: 100ms\nready: 100ms\ndeadline: 2s\n"}
+	s, seen, err := f.hold(draft, [2]string{"Key: ", "a"}, [2]string{"Key: ", "b 22"}, [2]string{"want 13", endOfInput},
+		[2]string{"The keyboard is yours", endOfInput})
+	if err != nil {
+		t.Fatalf("%v:\n%s", err, seen)
+	}
+	p, confirmed := s.Result()
+	if !confirmed || p.Console.Next != "c" || !strings.Contains(seen, "paxbank typed `a` to run set 1") {
+		t.Errorf("confirmed: %v\n%s\n%s", confirmed, p.YAML(""), seen)
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 
 	"paxbank/client/transcript"
@@ -63,7 +64,7 @@ func ReadDraft(description string) (*Draft, error) {
 		_, err = parse(d.Base)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the draft %s cannot be read: %w; remove it to begin anew", path, err)
+		return nil, fmt.Errorf("the recording %s cannot be read: %w; remove it to begin anew", path, err)
 	}
 	d.stored = d.typed()
 	return d, nil
@@ -110,9 +111,12 @@ func (d *Draft) set(fields ...transcript.Field) error {
 	return d.setBase(transcript.WithFields(d.Base, fields...))
 }
 
+// placeInBase begins each error of parse. The person has never seen Base, so its lines mean nothing to them.
+var placeInBase = regexp.MustCompile(`(?m)^the description(:\d+)*: `)
+
 func (d *Draft) setBase(base string) error {
 	if _, err := parse(base); err != nil {
-		return err
+		return errors.New(placeInBase.ReplaceAllString(err.Error(), ""))
 	}
 	d.Base = base
 	return nil

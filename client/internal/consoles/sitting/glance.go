@@ -10,12 +10,15 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/transcript"
+	"paxbank/internal/topology"
 )
+
+// This file tells the person, after each answer of the program, which balances paxbank has read in it.
 
 // maxRows is the number of lines of balances that are shown of an answer.
 const maxRows = 6
 
-// Answered reads the last answer by the most likely description. That may take seconds, so it runs beside the session.
+// Answered reads the last answer by the most likely description. That may take seconds, so it runs beside the recording.
 func (g *guide) Answered(r *transcript.Recording, files func() []string) <-chan operator.Remark {
 	g.keep(r, true)
 	remark, run, base := make(chan operator.Remark, 1), g.Run, g.Draft.Base
@@ -38,8 +41,7 @@ func (g *guide) remark(out io.Writer, glance *transcript.Glance, unread string, 
 	if glance.Balances != nil {
 		g.tell(out, glance, files)
 	} else if unread != "" && g.once(unread) {
-		g.say(out, "[paxbank] No balance was read. If that shows one, say which: `@ %s is 9 on %s`, or `@ pick`.",
-			g.someItem(), g.Run.On[0].Nodes()[0].ID)
+		g.say(out, "[paxbank] paxbank saw no balance there. If there was one, type `@ pick`.")
 	}
 	if err := g.save(); err != nil && g.once("saving") {
 		g.say(out, "[paxbank] %v", err)
@@ -59,7 +61,7 @@ func (g *guide) likeliest(r *transcript.Recording) *transcript.Proposal {
 	}
 }
 
-// MayEnd tells the person once if the session does not show how the program goes on to the next set.
+// MayEnd tells the person once if the recording does not show how the program goes on to the next set.
 func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
 	if !g.once("ending") {
 		return true
@@ -78,8 +80,11 @@ func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
 	if sets >= needed {
 		return true
 	}
-	g.say(out, "[paxbank] Balances were read after %d of the %d sets that a description needs. "+
-		"Print some once the next set has ended, or press Ctrl-D again.", sets, needed)
+	lack := "paxbank has read no balance yet. Run a set"
+	if sets > 0 {
+		lack = "paxbank has read balances after only one set, and needs two. Run the next set"
+	}
+	g.say(out, "[paxbank] %s and print some balances, or press Ctrl-D again to go on without them.", lack)
 	return false
 }
 
@@ -93,28 +98,24 @@ func (g *guide) once(what string) bool {
 	return !said
 }
 
-func (g *guide) someItem() string {
-	bank := g.Run.On[0]
-	return bank.ItemName(bank.Items.Ranges[0].First)
-}
-
 // row is one balance of an item, with all nodes that show it.
 type row struct {
-	transcript.Compared
-	nodes []string
+	balance transcript.Compared
+	nodes   []string
 }
 
 // rank puts what is wrong first, and the items that no set names last.
 func (r *row) rank() int {
 	switch {
-	case !r.Right:
+	case !r.balance.Right:
 		return 0
-	case !r.Untouched:
+	case !r.balance.Untouched:
 		return 1
 	}
 	return 2
 }
 
+// rowsOf joins the balances that differ only in their node.
 func rowsOf(balances []transcript.Compared) (rows []*row) {
 	type key struct {
 		item, balance int64
@@ -124,46 +125,24 @@ func rowsOf(balances []transcript.Compared) (rows []*row) {
 	for _, b := range balances {
 		k := key{b.Item, b.Balance, b.Want}
 		if byKey[k] == nil {
-			byKey[k] = &row{Compared: b}
+			byKey[k] = &row{balance: b}
 			rows = append(rows, byKey[k])
 		}
 		if b.Node != "" {
 			byKey[k].nodes = append(byKey[k].nodes, b.Node)
 		}
 	}
-	for _, r := range rows {
+
+	for _, r := range rows { // n2 comes before n10
 		slices.SortFunc(r.nodes, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
 	}
-	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.Item, b.Item)) })
+	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.balance.Item, b.balance.Item)) })
 	return rows
 }
 
-// tell prints the balances of an answer beside those that the set gives.
+// tell prints the balances of an answer, and whether they are right.
 func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []string) {
-	wrong, foreign := 0, false
-	for _, b := range glance.Balances {
-		if !b.Right {
-			wrong++
-			foreign = foreign || b.Untouched
-		}
-	}
-	when, agreement := fmt.Sprintf("set %d gives", glance.Set), "all as"
-	if glance.Typed {
-		when = "the typed transfers give"
-	}
-	if glance.Set == 0 {
-		when = "the bank begins"
-	}
-	if wrong > 0 {
-		agreement = fmt.Sprintf("%d of them not as", wrong)
-	}
-	moved := func(b transcript.Compared) bool { return b.Want != "" && b.Balance != g.Run.On[0].Balance(b.Item) }
-	if wrong == 0 && !slices.ContainsFunc(glance.Balances, moved) {
-		g.say(out, "[paxbank] Read %d balances. They confirm nothing: print one that a set has moved.",
-			len(glance.Balances))
-	} else {
-		g.say(out, "[paxbank] Read %d balances, %s %s:", len(glance.Balances), agreement, when)
-	}
+	g.say(out, "[paxbank] %s", summaryOf(glance, g.Run.On[0]))
 	rows := rowsOf(glance.Balances)
 	for _, r := range rows[:min(len(rows), maxRows)] {
 		fmt.Fprintln(out, g.line(r))
@@ -171,26 +150,57 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []st
 	if len(rows) > maxRows {
 		fmt.Fprintf(out, "    and %d more\n", len(rows)-maxRows)
 	}
-	if wrong > 0 && g.once("wrong") {
-		g.say(out, "[paxbank] If the program has printed these, go on. If they are misread, give an example: `@ ITEM is BALANCE on NODE`.")
+
+	anyWrong := slices.ContainsFunc(glance.Balances, func(b transcript.Compared) bool { return !b.Right })
+	if anyWrong && g.once("wrong") {
+		g.say(out, "[paxbank] If the program has really printed these, go on. If paxbank has misread them, "+
+			"type a right one as `@ ACCOUNT is BALANCE on NODE`.")
 	}
-	if foreign && g.once("saved state") {
+	wrongFromStart := slices.ContainsFunc(glance.Balances, func(b transcript.Compared) bool { return !b.Right && b.Untouched })
+	if wrongFromStart && g.once("saved state") {
 		g.tellSavedState(out, files())
 	}
 }
 
+// summaryOf returns the sentences above the balances of an answer.
+func summaryOf(glance *transcript.Glance, bank *topology.Topology) string {
+	wrong, anyChanged := 0, false
+	for _, b := range glance.Balances {
+		if !b.Right {
+			wrong++
+		}
+		anyChanged = anyChanged || b.Want != "" && b.Balance != bank.Balance(b.Item)
+	}
+
+	when := fmt.Sprintf("after set %d", glance.Set)
+	if glance.Set == 0 {
+		when = "before the first set"
+	} else if glance.Typed {
+		when = "after the transfers that you typed"
+	}
+
+	read := fmt.Sprintf("Read %d balances %s.", len(glance.Balances), when)
+	switch {
+	case wrong > 0:
+		return fmt.Sprintf("%s Wrong: %d.", read, wrong)
+	case !anyChanged:
+		return read + " Also print one that a transfer has certainly changed."
+	}
+	return read + " None is wrong."
+}
+
 func (g *guide) line(r *row) string {
-	text := fmt.Sprintf("%s is %d", g.Run.On[0].ItemName(r.Item), r.Balance)
+	text := fmt.Sprintf("%s is %d", g.Run.On[0].ItemName(r.balance.Item), r.balance.Balance)
 	if r.nodes != nil {
 		text += " on " + strings.Join(r.nodes, " ")
 	}
 	switch {
-	case !r.Right:
-		return fmt.Sprintf("  ! %-44s want %s", text, r.Want)
-	case r.Want == "":
-		return fmt.Sprintf("    %-44s left open", text)
+	case !r.balance.Right:
+		return fmt.Sprintf("  ! %-44s want %s", text, r.balance.Want)
+	case r.balance.Want == "":
+		return fmt.Sprintf("    %-44s several values can be right", text)
 	}
-	return fmt.Sprintf("    %-44s want %s", text, r.Want)
+	return fmt.Sprintf("    %-44s want %s", text, r.balance.Want)
 }
 
 func (g *guide) tellSavedState(out io.Writer, written []string) {
@@ -198,7 +208,7 @@ func (g *guide) tellSavedState(out io.Writer, written []string) {
 	if groups == nil {
 		return
 	}
-	g.say(out, "[paxbank] Items that no set names have other balances than the initial ones. The bank may start from saved state: "+
-		"it has written to %s, which came with the project. To start without that:", escape.Text(operator.Listed(groups[0])))
+	g.say(out, "[paxbank] Accounts that no transfer has touched do not have their initial balances. The program may "+
+		"have loaded old ones from %s, which came with the project. To remove that before each start, type:", escape.Text(operator.Listed(groups[0])))
 	fmt.Fprintf(out, "@ setup: %s\n", escape.Text(operator.RemoveCommand(groups[0])))
 }

@@ -78,17 +78,21 @@ func (s *Sitting) Resume(hidesSets bool) error {
 		return err
 	}
 	s.Draft.Written = earlier.Written
+
 	description, _ := os.ReadFile(s.Path) // it need not exist
-	outdated := earlier.Saved != "" && (earlier.Saved != string(description) || !s.Keyboard.Person)
-	if outdated || s.Draft.Flags != "" && s.Draft.Flags != earlier.Flags {
+	// A draft that was saved unconfirmed goes on with its trial run, which needs a person and the same description.
+	cannotGoOn := earlier.Saved != "" && (earlier.Saved != string(description) || !s.Keyboard.Person)
+	otherFlags := s.Draft.Flags != "" && s.Draft.Flags != earlier.Flags
+	if cannotGoOn || otherFlags {
 		return SetAside(s.Path)
 	}
 	if hidesSets && earlier.TestSet != testSet {
 		earlier.Recording, earlier.Saved = nil, ""
 		err = SetAside(s.Path)
 	}
+
 	s.Draft, earlier.TestSet = earlier, testSet
-	s.say(s.Out, "Going on from the last recording. `@ restart` forgets what was typed.")
+	s.say(s.Out, "Going on from the last recording: paxbank types your earlier lines again. `@ restart` forgets them.")
 	return err
 }
 
@@ -123,10 +127,10 @@ func (s *Sitting) SaveDraft(text string) error {
 		err = errors.Join(s.Draft.Write(s.Path), WriteFile(s.Path+DraftEnding, text))
 	}
 	if err != nil {
-		return fmt.Errorf("the draft cannot be saved: %w", err)
+		return fmt.Errorf("your progress cannot be saved: %w", err)
 	}
 	if edited != "" {
-		s.say(s.Out, "The earlier draft is now %s.", escape.Text(edited))
+		s.say(s.Out, "The draft had been edited, so a copy of it is kept as %s.", escape.Text(edited))
 	}
 	return nil
 }

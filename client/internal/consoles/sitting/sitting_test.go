@@ -144,7 +144,7 @@ func TestPersonCorrectsCommandsAndTeachesAForm(t *testing.T) {
 	if err != nil || !slices.Equal(f.builds, []string{"wrong", "make"}) {
 		t.Fatalf("%v after the builds %q:\n%s", err, f.builds, seen)
 	}
-	for _, want := range []string{"Run it:", "no such target", "no data", "Read 2 balances, 1 of them not as set 1 gives", "! 22 is 10 on n1"} {
+	for _, want := range []string{"Run it:", "no such target", "no data", "Read 2 balances after set 1. Wrong: 1.", "! 22 is 10 on n1"} {
 		if !strings.Contains(seen, want) {
 			t.Errorf("no %q in:\n%s", want, seen)
 		}
