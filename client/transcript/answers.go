@@ -12,7 +12,10 @@ import (
 	"paxbank/internal/topology"
 )
 
-// outcomeWords classify what a program says of a transfer. The first match counts.
+// This file reads what a program reports by itself: the outcomes of transfers, the results of reads, and its speed.
+
+// outcomeWords classify what a program says of a transfer. The first match counts, so "not committed" has failed, and
+// "failed: no quorum" may still commit.
 var outcomeWords = []struct {
 	words   *regexp.Regexp
 	outcome outcome.Outcome
@@ -38,111 +41,99 @@ func Refused(c *record.Console, command int) bool {
 		slices.ContainsFunc(c.Said, func(s record.Said) bool { return s.Command == command && outcomeOf(s.Text).WithoutEffect() })
 }
 
-// maxSpan is the number of lines that a pattern with a line break is given.
-const maxSpan = 5
+// requestKey is what a line can say of the command that it answers. A read has only from, and amount is 0 if the line has none.
+type requestKey struct{ from, to, amount int64 }
 
-// passage is a line with those that follow it in the same terminal.
-type passage struct {
-	at    Part
-	lines []string
+// commandsByRequest returns the positions of a set's reads and transfers, by each way to name them.
+func commandsByRequest(set *testset.Set) map[requestKey][]int {
+	commands := map[requestKey][]int{}
+	for i, c := range set.Commands {
+		var keys []requestKey
+		switch c.Kind {
+		case testset.Read:
+			keys = []requestKey{{from: c.Item}}
+		case testset.Transfer:
+			keys = []requestKey{{c.From, c.To, c.Amount}, {c.From, c.To, 0}}
+		}
+		for _, key := range keys {
+			commands[key] = append(commands[key], i)
+		}
+	}
+	return commands
 }
 
-func passages(parts []Part) []passage {
-	var all []passage
-	var lines []string
-	for at, line := range numbered(parts) {
-		all, lines = append(all, passage{at: at}), append(lines, line)
-	}
-	for i := range all {
-		end := i + 1
-		for end < min(i+maxSpan, len(all)) && all[end].at.File == all[i].at.File {
-			end++
-		}
-		all[i].lines = lines[i:end]
-	}
-	return all
-}
-
-// groups returns the named groups of the first pattern whose match begins in the first line, or nil.
-func (s passage) groups(patterns []*regexp.Regexp) map[string]string {
-	for _, p := range patterns {
-		text := s.lines[0]
-		if strings.Contains(p.String(), `\n`) {
-			text = strings.Join(s.lines, "\n")
-		}
-		at := p.FindStringSubmatchIndex(text)
-		if at == nil || at[0] > len(s.lines[0]) {
-			continue
-		}
-		named := map[string]string{}
-		for i, name := range p.SubexpNames() {
-			if begin, end := at[2*i], at[2*i+1]; begin < end && (name == "balance" || name == "amount") {
-				named[name] = numberAround(text, begin, end)
-			} else if begin < end {
-				named[name] = text[begin:end]
-			}
-		}
-		return named
-	}
-	return nil
-}
-
-// answers returns the reads and outcomes that the description's patterns find. The last line about a
-// command counts, since programs retry. Equal commands cannot be told apart, so they get answers only
-// if there is one for each and all agree; otherwise the answers to reads are unattributed.
+// answers returns the reads and outcomes that the patterns `read` and `outcome` find. The last line about a command
+// counts, since programs retry. Equal commands cannot be told apart, so they get answers only if there is one for each
+// and all agree; otherwise the answers to reads are unattributed.
 func (c *Console) answers(parts []Part, set *testset.Set, t *topology.Topology) (all, unattributed []record.Answer) {
 	if c.reads == nil && c.outcomes == nil {
 		return nil, nil
 	}
-	type key struct{ from, to, amount int64 } // a read has only from; amount is 0 if it is not printed
-	commands, found, r := map[key][]int{}, map[key][]record.Answer{}, c.names(t)
-	for i, cmd := range set.Commands {
-		for _, k := range map[testset.Kind][]key{testset.Read: {{from: cmd.Item}}, testset.Transfer: {{cmd.From, cmd.To, cmd.Amount}, {cmd.From, cmd.To, 0}}}[cmd.Kind] {
-			commands[k] = append(commands[k], i)
-		}
-	}
+	commands, names := commandsByRequest(set), c.names(t)
+	found := map[requestKey][]record.Answer{}
 	for _, s := range passages(parts) {
-		var k key
-		a := record.Answer{Line: s.at.Line, Text: s.at.quote(row{text: s.lines[0]}, "").Text}
-		if m := s.groups(c.outcomes); m != nil {
-			k.from, _ = r.item(m["from"])
-			k.to, _ = r.item(m["to"])
-			k.amount, _ = whole(m["amount"])
-			a.Outcome = taughtOutcome(m)
-		}
-		// A line that looks like an outcome and has no receiver may be a read.
-		if m := s.groups(c.reads); m != nil && s.at.Item == "" && k.to == 0 {
-			k = key{}
-			k.from, _ = r.item(m["item"])
-			a.Outcome = outcome.Failed
-			if value, ok := whole(m["balance"]); ok {
-				a.Outcome, a.Value = outcome.Value, value
-			}
-		}
-		if commands[k] != nil {
-			found[k] = append(found[k], a)
+		if key, answer := answerIn(s, names); commands[key] != nil {
+			found[key] = append(found[key], answer)
 		}
 	}
-	for k, lines := range found {
-		if len(commands[k]) == 1 {
-			lines = lines[len(lines)-1:]
+
+	for key, answers := range found {
+		equal := commands[key]
+		if len(equal) == 1 {
+			answers = answers[len(answers)-1:]
 		}
-		if len(lines) != len(commands[k]) || slices.ContainsFunc(lines, func(a record.Answer) bool { return a.Outcome != lines[0].Outcome || a.Value != lines[0].Value }) {
-			for _, a := range lines {
-				if a.Command = commands[k][0]; set.Commands[a.Command].Kind == testset.Read {
-					unattributed = append(unattributed, a)
-				}
+		differs := func(a record.Answer) bool { return a.Outcome != answers[0].Outcome || a.Value != answers[0].Value }
+		oneForEach := len(answers) == len(equal) && !slices.ContainsFunc(answers, differs)
+
+		for i, a := range answers {
+			if oneForEach {
+				a.Command = equal[i]
+				all = append(all, a)
+			} else if set.Commands[equal[0]].Kind == testset.Read {
+				a.Command = equal[0]
+				unattributed = append(unattributed, a)
 			}
-			continue
-		}
-		for i, a := range lines {
-			a.Command = commands[k][i]
-			all = append(all, a)
 		}
 	}
+
+	// A transfer may have been answered both with and without its amount. The later line stays.
 	slices.SortFunc(all, func(a, b record.Answer) int { return cmp.Or(a.Command-b.Command, b.Line-a.Line) })
+	all = slices.CompactFunc(all, func(a, b record.Answer) bool { return a.Command == b.Command })
 	slices.SortFunc(unattributed, func(a, b record.Answer) int { return cmp.Or(a.Command-b.Command, a.Line-b.Line) })
-	return slices.CompactFunc(all, func(a, b record.Answer) bool { return a.Command == b.Command }), unattributed
+	return all, unattributed
+}
+
+// answerIn returns the answer that begins a passage. Its key is zero if there is none.
+func answerIn(s passage, n *names) (key requestKey, answer record.Answer) {
+	answer = record.Answer{Line: s.at.Line, Text: s.at.quote(row{text: s.lines[0]}, "").Text}
+	if groups := s.groups(n.console.outcomes); groups != nil {
+		key.from, _ = n.item(groups["from"])
+		key.to, _ = n.item(groups["to"])
+		key.amount, _ = whole(groups["amount"])
+		answer.Outcome = outcomeIn(groups)
+	}
+
+	// A line that looks like an outcome and has no receiver may be a read. An answer to `ask` is none.
+	if groups := s.groups(n.console.reads); groups != nil && s.at.Item == "" && key.to == 0 {
+		item, _ := n.item(groups["item"])
+		key, answer.Outcome = requestKey{from: item}, outcome.Failed
+		if value, ok := whole(groups["balance"]); ok {
+			answer.Outcome, answer.Value = outcome.Value, value
+		}
+	}
+	return key, answer
+}
+
+// outcomeIn returns what the groups of a match say of a transfer. A taught pattern has a group that says it.
+func outcomeIn(groups map[string]string) outcome.Outcome {
+	byWords := outcomeOf(groups["outcome"])
+	switch {
+	case groups["committed"] != "":
+		return outcome.Committed
+	case groups["refused"] != "" && byWords != outcome.InsufficientFunds:
+		return outcome.Failed
+	}
+	return byWords
 }
 
 // selfReported returns what a program says of its own speed: the last match of each pattern.

@@ -5,6 +5,7 @@ import (
 
 	"paxbank/client/internal/reading/dialect"
 	"paxbank/client/testset"
+	"paxbank/internal/topology"
 )
 
 // Probe returns the calibration with what makes a console show more of itself. The first set also has reads, if the
@@ -13,33 +14,48 @@ import (
 func (c *Calibration) Probe(d *Console) *Calibration {
 	probe, t := *c, c.Topology
 	probe.Sets = slices.Clone(c.Sets)
-	first := &probe.Sets[0]
-	first.Commands = slices.Clone(first.Commands)
-	owner, _ := t.Items.Cluster(c.spare)
-	free := func(item int64) bool {
-		cluster, owned := t.Items.Cluster(item)
-		return c.spare != 0 && owned && cluster == owner
+
+	// There are at least two commands of each kind, so that no pattern fits by chance.
+	transfers := slices.Clone(c.Sets[0].Commands)
+	if from := c.spare + 3; len(transfers) == 1 && c.isFree(from+1) && t.Balance(from) > 1 { // beyond the items of refusals
+		transfers = append(transfers, dialect.Transfer(t, from, from+1, 2))
 	}
-	// There are two of each kind, so that no pattern fits by chance.
-	if from := c.spare + 3; len(first.Commands) == 1 && free(from+1) && t.Balance(from) > 1 {
-		first.Commands = append(first.Commands, dialect.Transfer(t, from, from+1, 2))
-	}
-	if transfers := first.Commands; c.dialect.HasReads() {
-		for _, item := range slices.Compact([]int64{transfers[0].To, transfers[len(transfers)-1].From, transfers[len(transfers)-1].To}) {
-			first.Commands = append(first.Commands, testset.Command{Kind: testset.Read, Item: item, Text: "(" + t.ItemName(item) + ")"})
-		}
-	}
-	// The amounts are no other number of the set. No transfer is the reverse of another, or a pattern that takes the
-	// receiver for the sender would fit too.
-	if a, b := c.spare+1, c.spare+2; free(b) {
-		first.Commands = append(first.Commands, dialect.Transfer(t, a, b, t.Balance(a)+13), dialect.Transfer(t, b, c.spare, t.Balance(b)+17))
-	}
-	if len(c.Sets) > 1 && len(t.Clusters[0].Nodes) > 2 && c.canFail(d) {
-		for _, n := range t.Nodes()[1:] {
-			probe.Sets[1].Live = append(probe.Sets[1].Live, n.ID)
-		}
+	probe.Sets[0].Commands = slices.Concat(transfers, c.readsOf(transfers), c.refusals())
+
+	survivesFailure := len(t.Clusters[0].Nodes) > 2
+	if len(c.Sets) > 1 && survivesFailure && c.canFail(d) {
+		probe.Sets[1].Live = append(probe.Sets[1].Live, topology.IDs(t.Nodes())[1:]...)
 	}
 	return &probe
+}
+
+// isFree reports whether an item after the spare one is in the same cluster. No transfer of the calibration names it.
+func (c *Calibration) isFree(item int64) bool {
+	owner, _ := c.Topology.Items.Cluster(c.spare)
+	cluster, owned := c.Topology.Items.Cluster(item)
+	return c.spare != 0 && owned && cluster == owner
+}
+
+// readsOf returns reads of items that some transfers change, if the course has reads.
+func (c *Calibration) readsOf(transfers []testset.Command) (reads []testset.Command) {
+	if !c.dialect.HasReads() {
+		return nil
+	}
+	first, last := transfers[0], transfers[len(transfers)-1]
+	for _, item := range slices.Compact([]int64{first.To, last.From, last.To}) {
+		reads = append(reads, testset.Command{Kind: testset.Read, Item: item, Text: "(" + c.Topology.ItemName(item) + ")"})
+	}
+	return reads
+}
+
+// refusals returns two transfers whose senders lack the money. Their amounts are no other number of the set. Neither is
+// the reverse of the other, or a pattern that takes the receiver for the sender would fit too.
+func (c *Calibration) refusals() []testset.Command {
+	t, a, b := c.Topology, c.spare+1, c.spare+2
+	if !c.isFree(b) {
+		return nil
+	}
+	return []testset.Command{dialect.Transfer(t, a, b, t.Balance(a)+13), dialect.Transfer(t, b, c.spare, t.Balance(b)+17)}
 }
 
 // ownState is what a probe shows about the answers to a command.
@@ -58,9 +74,11 @@ func (c *Calibration) ownState(d *Console, answers []Part) ownState {
 	if len(c.Sets) < 2 || c.Sets[1].Live == nil || d.OneReplica {
 		return unproven
 	}
-	set, moved, behind := &c.Sets[1], false, false
+	set := &c.Sets[1]
 	item := set.Commands[0].To
 	want := serialBalances(set, c.Topology)[item]
+
+	moved, behind := false, false // on a live node; on the one that was down
 	for _, b := range d.ReadSet(answers, set, c.Topology).Balances {
 		switch live := set.StartsLive(b.Node); {
 		case b.Item != item:

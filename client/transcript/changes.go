@@ -7,6 +7,9 @@ import (
 	"strings"
 )
 
+// After a failed calibration, this file suggests changes of one field. Some only read the same output in another way
+// (Rereading, Derived). Others need a new start of the program (Changes).
+
 // Change is a description with another value in one field.
 type Change struct {
 	Field   string
@@ -31,7 +34,8 @@ type changer struct {
 
 func (c *changer) add(field, text string, change func(*Console)) {
 	d := *c.of
-	if change(&d); !slices.ContainsFunc(c.all, func(o Change) bool { return o.Text == text }) {
+	change(&d)
+	if !slices.ContainsFunc(c.all, func(o Change) bool { return o.Text == text }) {
 		c.all = append(c.all, Change{field, text, &d})
 	}
 }
@@ -120,7 +124,8 @@ func (c *Calibration) Changes(d *Console, seen Observed) []Change {
 		changes.readiness(*s)
 	}
 	if d.Type == nil && !d.SkipNext {
-		changes.add("first_set", map[bool]string{true: "first_set: typed", false: "first_set: runs"}[d.RunsFirst], func(d *Console) { d.RunsFirst = !d.RunsFirst })
+		opposite := map[bool]string{true: "typed", false: "runs"}[d.RunsFirst]
+		changes.add("first_set", "first_set: "+opposite, func(d *Console) { d.RunsFirst = !d.RunsFirst })
 	}
 	if d.ReadFrom != "" {
 		changes.add("read_from", "no read_from", func(d *Console) { d.ReadFrom = "" })
@@ -157,9 +162,13 @@ func (c *changer) questions(seen Observed, clusters int) {
 			}
 		}
 	}
+
+	// A server usually asks for the number of clusters or for its own, or waits for Enter.
 	for _, line := range seen.Waiting {
 		answer(question(line), strconv.Itoa(clusters), NumberPlace, "")
 	}
+
+	// The client's last line is its real prompt, or it waits for Enter, for its file or for consent.
 	pattern := question(seen.Screen)
 	prompt, err := regexp.Compile("(?m)" + pattern)
 	if known := c.of.Prompt; pattern == "" || err != nil || known == nil || known.MatchString(lastLine(seen.Screen)) {
@@ -169,7 +178,7 @@ func (c *changer) questions(seen Observed, clusters int) {
 	answer(pattern, "", TestSetPlace, "y")
 }
 
-// readiness does without each sign that the servers have started.
+// readiness adds changes that no longer wait for the servers' port, or for their text.
 func (c *changer) readiness(s Process) {
 	if c.of.Ports != nil && !strings.Contains(s.Start, "{port") {
 		portless := s

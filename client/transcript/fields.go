@@ -1,6 +1,7 @@
 package transcript
 
 import (
+	"maps"
 	"slices"
 	"strings"
 )
@@ -34,4 +35,22 @@ func WithFields(description string, fields ...Field) string {
 		lines = slices.Replace(lines, from, to, replacement...)
 	}
 	return strings.TrimLeft(strings.Join(lines, ""), "\n")
+}
+
+// FormsField returns the field `forms`.
+func FormsField(forms Forms) Field {
+	var entries []string
+	for _, form := range slices.Sorted(maps.Keys(forms)) {
+		entries = append(entries, quoted(form)+": "+map[bool]string{true: "yes", false: "no"}[forms[form]])
+	}
+	return Field{Text: "forms: {" + strings.Join(entries, ", ") + "}", Sure: true, Why: "a person said whether these show balances"}
+}
+
+// PatternsField returns a field with a list of taught patterns.
+func PatternsField(key string, patterns []string) Field {
+	var all []string
+	for _, p := range patterns {
+		all = append(all, quoted(p))
+	}
+	return guess(key, "["+strings.Join(all, ", ")+"]", taught)
 }

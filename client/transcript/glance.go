@@ -10,6 +10,8 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file has what a person is shown during a recording, and what is saved if they stop there.
+
 // Glance is what a proposal reads in the last answer of its recording.
 type Glance struct {
 	// Set is the number of the set that has run last, or 0 before the first.
@@ -37,7 +39,7 @@ func (p *Proposal) Glance() (g Glance) {
 	run, last, at := p.end.run, p.end.last, p.end.set
 	t := run.On[max(at, 0)]
 	parts := last.answer(true)
-	if last.runsSet {
+	if last.runsSet { // what a set prints is no answer
 		return g
 	}
 	g.Typed = p.Console.Type != nil
@@ -45,6 +47,7 @@ func (p *Proposal) Glance() (g Glance) {
 	if at >= 0 {
 		g.Set = run.Sets[at].Number
 	}
+
 	for _, b := range p.Console.ReadSet(parts, &testset.Set{}, t).Balances {
 		c := Compared{Printed: b, Untouched: !ran.names(b.Item)}
 		initial := t.Balance(b.Item)
@@ -68,6 +71,8 @@ type recordingEnd struct {
 	predicted *oracle.Expectation
 }
 
+// wanted returns the values that can be right for a balance, if they are known. One without a node is taken for that of
+// the first live node of its cluster.
 func (s *recordingEnd) wanted(b record.Printed) (oracle.Values, bool) {
 	if s.predicted == nil {
 		return oracle.Values{}, false

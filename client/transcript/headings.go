@@ -8,6 +8,8 @@ import (
 	"strings"
 )
 
+// This file finds where the sets of a saved output begin, from the lines that name them.
+
 // mention is a place in a saved output that names a set.
 type mention struct {
 	line, set int
@@ -34,34 +36,46 @@ var (
 	endingWords  = regexp.MustCompile(`(?i)\b(?:done|finished|completed?|end(?:ed)?|processed)\b`)
 )
 
-// mentions returns where a text names sets. What a pattern of the description finds is a heading.
+// mentions returns where a text names sets.
 func (c *Console) mentions(text string) (all []mention) {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
 		line = visible(Plain(line))
-		from := 0
+
+		from := 0 // the end of the last mention in the row
 		for _, at := range cmp.Or(c.setPart, setPattern).FindAllStringSubmatchIndex(line, -1) {
 			set, err := strconv.Atoi(group(submatches(line, at)))
-			m := mention{line: number, set: set, text: line[at[0]:at[1]]}
-			switch {
-			case err != nil:
+			if err != nil {
 				continue
-			case c.setPart != nil:
-				m.kind = heading
-			case offerWords.MatchString(line[from:at[0]]):
-				m.kind = offer
-			case endingWords.MatchString(line[from:]):
-			case headingWords.MatchString(line[from:at[0]]):
-				m.kind = heading
-			case offerWords.MatchString(line[at[1]:]):
-				m.kind = offer
 			}
-			m.ahead = m.kind == offer || aheadWords.MatchString(line[from:at[0]])
-			all, from = append(all, m), at[1]
+
+			before, name := line[from:at[0]], line[at[0]:at[1]]
+			kind := heading // if the pattern `set` has found it
+			if c.setPart == nil {
+				kind = kindOfMention(before, name, line[at[1]:])
+			}
+			ahead := kind == offer || aheadWords.MatchString(before)
+			all = append(all, mention{line: number, set: set, kind: kind, text: name, ahead: ahead})
+			from = at[1]
 		}
 	}
 	return all
+}
+
+// kindOfMention takes the name of a set with the words around it.
+func kindOfMention(before, name, after string) mentionKind {
+	switch {
+	case offerWords.MatchString(before): // Press Enter to start processing set 2
+		return offer
+	case endingWords.MatchString(before + name + after): // Finished running set 2
+		return other
+	case headingWords.MatchString(before): // Running set 2, press Ctrl-C to stop
+		return heading
+	case offerWords.MatchString(after): // Set 2 is ready
+		return offer
+	}
+	return other
 }
 
 // beginByName begins the set that a line names, if it does so. It returns that mention, or the zero value.
@@ -70,7 +84,7 @@ func (s *splitting) beginByName(line int) (begun mention) {
 		m := s.named[0]
 		s.named = s.named[1:]
 		at := slices.Index(s.sets, m.set)
-		goesBack := at >= 0 && at < s.at && begun.line == 0
+		goesBack := at >= 0 && at < s.at && begun.line == 0 // unlike the 1 of "Set 2 follows set 1"
 		if (at > s.at || goesBack) && (m.kind != offer || s.accepted(m)) {
 			s.begin(at)
 			begun = m
@@ -84,11 +98,13 @@ func (s *splitting) beginByName(line int) (begun mention) {
 func (s *splitting) accepted(offered mention) bool {
 	next := slices.IndexFunc(s.named, func(m mention) bool { return m.set == offered.set })
 	switch {
-	case next < 0:
+	case next < 0: // nothing else could begin the set
 		return true
-	case s.named[next].kind != other:
+	case s.named[next].kind != other: // a heading or another offer will begin it
 		return false
 	}
+
+	// If this program prints its tables last, and the set before has shown none yet, they are still to come.
 	return s.at < 0 || !s.tablesLast || s.hasBalances(s.parts[s.sets[s.at]])
 }
 
@@ -96,7 +112,7 @@ func (s *splitting) hasBalances(parts []Part) bool {
 	return len(s.console.Read(parts, s.bank).Balances) > 0
 }
 
-// findNames prepares beginByName.
+// findNames prepares beginByName. It tells from the last set whether the program prints its tables last.
 func (s *splitting) findNames(text string) {
 	s.named = s.console.mentions(text)
 	for _, m := range slices.Backward(s.named) {

@@ -8,7 +8,10 @@ import (
 	"paxbank/client/outcome"
 )
 
-// A program may show its prompt at once, run the set in the background, and print a line at its end.
+// A program may show its prompt at once, run the set in the background, and print a line at its end:
+//
+//	> go
+//	> Round 1 is over.    done: 'Round +\S+ +is +over\.'
 
 var setWord = regexp.MustCompile(`(?i)\b(?:set|test|batch|round|all)\b`)
 
@@ -30,6 +33,7 @@ func (l *learner) doneField(w way) []Field {
 			sets[len(sets)-1] += s.clientText()
 		}
 	}
+
 	for _, pattern := range slices.Backward(awaited) {
 		line := regexp.MustCompile(pattern)
 		notOnce := func(text string) bool { return len(line.FindAllString(text, 2)) != 1 }
@@ -51,15 +55,17 @@ func (s *step) clientText() (text string) {
 
 // closingLines returns patterns for the lines after the prompt that can mark the end of a set.
 func (l *learner) closingLines(s *step) (patterns []string) {
-	if s.question == "" || s.timing.Output < DefaultSettle/2 {
+	if cameAtOnce := s.timing.Output < DefaultSettle/2; s.question == "" || cameAtOnce { // nobody had to wait then
 		return nil
 	}
 	around := regexp.MustCompile("(?m)"+s.question).Split(s.clientText()+"\n", -1)
 	lines := strings.Split(strings.TrimSpace(strings.Join(around[1:], "")), "\n")
-	const looked = 20 // of the last lines
+
+	const looked = 20 // of the last lines; late outcomes and a menu may follow the one that is wanted
 	for i := max(0, len(lines)-looked); i < len(lines); i++ {
 		line := strings.ToValidUTF8(strings.TrimSpace(lines[i]), "")
 		endsSet := endWords.MatchString(line) && setWord.MatchString(line)
+		// The last line counts also without such words, unless it is a message of one transfer or one node.
 		plainLast := i == len(lines)-1 && outcomeOf(line) == outcome.Unknown && !placeName.MatchString(line)
 		ofTransfer := l.namesTransfers(&step{output: []Part{{Text: line + "\n"}}})
 		if (endsSet || plainLast) && !ofTransfer && phrase.MatchString(line) {

@@ -11,6 +11,14 @@ import (
 	"paxbank/internal/topology"
 )
 
+// This file derives the patterns `balance`, `node` and `item` from an answer with a known balance. It finds that number,
+// then the names of its item and its node nearby, and keeps the text between them. If item 22 must have 12:
+//
+//	machine M1        node: 'M(?P<node>\d+)'
+//	acct 22 ~ 12      balance: 'acct (?P<item>\w+) ~ (?P<balance>-?\d+(?:\.\d+)?)'
+//
+// It proposes every pattern that fits. The callers keep the one that reads the most balances rightly.
+
 var (
 	// atom is a number or a word, so that R3 is a word and a number.
 	atom   = regexp.MustCompile(`[0-9]+(?:\.0+\b)?|[\pL_]+`)
@@ -19,7 +27,8 @@ var (
 )
 
 const (
-	// maxPatterns is the number of patterns that are tried, and maxAtoms the length of their lines.
+	// maxPatterns is the number of patterns that are tried, and maxAtoms that of the words that are looked at in a line.
+	// Each pattern reads the whole output again while a person waits.
 	maxPatterns = 60
 	maxAtoms    = 200
 	// maxHeadings is the number of differing lines above a balance that may name its node.
@@ -207,9 +216,9 @@ func restOfRecord(lines []string, line int) (rest []int) {
 
 // outline is what a line is to the search for headings.
 type outline struct {
-	shape string
-	// rank is 0 if it names no node, 2 if it does so by a label or a name, and otherwise 1.
-	rank int
+	shape     string
+	namesNode bool // at least by a number
+	labelled  bool // it has a label or a name, as in "Server 1" and "n1"
 }
 
 func (f *patternFinder) outlineOf(line string) outline {
@@ -217,10 +226,9 @@ func (f *patternFinder) outlineOf(line string) outline {
 	if known {
 		return o
 	}
-	o.shape = general(line)
-	if f.namesNode(line) {
-		o.rank = 1 + points(slices.ContainsFunc(tokens(line), func(t token) bool { return nodeLabels[t.key] || f.names.isName(t.text) }), 1)
-	}
+	isLabel := func(t token) bool { return nodeLabels[t.key] || f.names.isName(t.text) }
+	o = outline{shape: general(line), namesNode: f.namesNode(line)}
+	o.labelled = o.namesNode && slices.ContainsFunc(tokens(line), isLabel)
 	f.outlines[line] = o
 	return o
 }
@@ -233,9 +241,9 @@ func (f *patternFinder) headingsAbove(lines []string, line int) (spots []spot) {
 	for i := line - 1; i >= 0 && len(labelled) < maxHeadings; i-- {
 		switch o := f.outlineOf(lines[i]); {
 		case seen[o.shape]:
-		case o.rank == 2:
+		case o.labelled:
 			labelled, seen[o.shape] = append(labelled, i), true
-		case o.rank == 1:
+		case o.namesNode:
 			others, seen[o.shape] = append(others, i), true
 		}
 	}
@@ -303,12 +311,13 @@ func spanPatterns(lines []string, spots map[string]spot) []string {
 		}
 		pattern, last = pattern+groups[name], at
 	}
+
 	switch {
-	case len(names) == 1:
+	case len(names) == 1: // a number alone would match anywhere
 		return []string{start + pattern}
-	case strings.HasPrefix(start, "^"):
+	case strings.HasPrefix(start, "^"): // there is no word before it
 		return []string{pattern}
-	case last.line != spots[names[0]].line:
+	case last.line != spots[names[0]].line: // a record of several lines is no entry of a list
 		return []string{start + pattern}
 	}
 	return []string{start + pattern, pattern}

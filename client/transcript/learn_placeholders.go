@@ -68,8 +68,9 @@ func (m commandMaker) findClusters(commands []step) {
 
 // withNames returns a command with placeholders for a set, a cluster, a node and an item, and the latter two.
 func (m commandMaker) withNames(s *step) (lines Command, item, node string) {
+	found := &arguments{run: m.run, names: m.names}
 	for i, line := range s.typed {
-		context, asked := line, lastLine(s.before) // context has the words that say what an argument is
+		context, asked := line, lastLine(s.before)
 		if i > 0 {
 			context, asked = s.asked[i-1], s.asked[i-1]
 		}
@@ -77,49 +78,66 @@ func (m commandMaker) withNames(s *step) (lines Command, item, node string) {
 		words, position := len(word.FindAllString(line, -1)), 0
 		lines = append(lines, word.ReplaceAllStringFunc(line, func(w string) string {
 			position++
-			itsItem, namesItem := m.names.item(w)
-			itsNode, namesNode := m.names.nodeOrPort(w)
-			isPort := namesNode && isNumber(w) && len(w) > 3
-			isNodeName := namesNode && !isPort
 			isBareNumber := w == line && isNumber(w)
+			if slices.Contains(s.setLines, i) || isBareNumber && setWords.MatchString(asked) {
+				return setPlace
+			}
 
 			// The first word is a command or a key, unless the prompt takes an item by itself.
-			isBareItem := isBareNumber && itsItem > maxChoice && m.run.names(itsItem)
-			isCommand := i == 0 && position == 1 && !isBareItem
-			// A small number can be a node or an item. The item usually comes last, and the sets name it.
-			meansNode := !m.run.names(itsItem) || item != "" || position < words || nodeWords.MatchString(context)
-
-			switch {
-			case slices.Contains(s.setLines, i), isBareNumber && setWords.MatchString(asked):
-				return setPlace
-			case isCommand, s.isKey(i):
-			case clusterName.MatchString(w) && !namesItem:
-				return w[:1] + "{cluster}"
-			case isNodeName && strings.Contains(strings.ToLower(context), "cluster"):
-				return strings.TrimRight(w, "0123456789") + "{cluster}"
-			case isPort && (strings.Contains(line, ":"+w) || !namesItem):
-				port, _ := strconv.Atoi(w)
-				node = itsNode
-				return fmt.Sprintf("{number+%d}", port-testset.NodeNumber(node))
-			case isNodeName && node == "" && meansNode:
-				node = itsNode
-				return m.nodePlaceholder(w, node)
-			case namesItem:
-				item = m.names.console.accounts.inTestSet(w)
-				return ItemPlace
+			number, _ := m.names.item(w)
+			isBareItem := isBareNumber && number > maxChoice && m.run.names(number)
+			if isCommand := i == 0 && position == 1 && !isBareItem; isCommand || s.isKey(i) {
+				return w
 			}
-			return w
+			return found.placeholder(w, line, context, position == words)
 		}))
 	}
-	return lines, item, node
+	return lines, found.item, found.node
 }
 
-// nodePlaceholder returns what spells every node as one was typed.
-func (m commandMaker) nodePlaceholder(typed, node string) string {
-	if typed == node {
+// arguments are the item and the node that a command has named so far.
+type arguments struct {
+	run        *Run
+	names      *names
+	item, node string
+}
+
+// placeholder returns what stands for a word of a line, which may be the word itself. context has the words that say
+// what it is: the question for it, or else its line.
+func (a *arguments) placeholder(w, line, context string, endsLine bool) string {
+	item, namesItem := a.names.item(w)
+	node, namesNode := a.names.nodeOrPort(w)
+	isPort := namesNode && isNumber(w) && len(w) > 3
+	isNodeName := namesNode && !isPort
+
+	// A small number can be a node or an item. The item usually comes last, and the sets name it.
+	meansNode := !a.run.names(item) || a.item != "" || !endsLine || nodeWords.MatchString(context)
+
+	switch {
+	case clusterName.MatchString(w) && !namesItem:
+		return w[:1] + "{cluster}"
+	case isNodeName && strings.Contains(strings.ToLower(context), "cluster"):
+		return strings.TrimRight(w, "0123456789") + "{cluster}"
+	case isPort && (strings.Contains(line, ":"+w) || !namesItem):
+		port, _ := strconv.Atoi(w)
+		a.node = node
+		return fmt.Sprintf("{number+%d}", port-testset.NodeNumber(node))
+	case isNodeName && a.node == "" && meansNode:
+		a.node = node
+		return a.nodePlaceholder(w)
+	case namesItem:
+		a.item = a.names.console.accounts.inTestSet(w)
+		return ItemPlace
+	}
+	return w
+}
+
+// nodePlaceholder returns what spells every node as this one was typed.
+func (a *arguments) nodePlaceholder(typed string) string {
+	if typed == a.node {
 		return NodePlace
 	}
-	return strings.TrimRight(typed, "0123456789") + m.names.console.numbering.placeholder()
+	return strings.TrimRight(typed, "0123456789") + a.names.console.numbering.placeholder()
 }
 
 // asTransfer returns a command with placeholders, and its transfer, if it ends with two items and an amount. The keys of

@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// This file finds what a recording shows besides balances: new views, as in "NEW-VIEW <3, n2>", and the speed that the
+// program reports, as in "Throughput: 40 a second".
+
 var (
 	newView = regexp.MustCompile(`(?i)new[ _-]?view.*`)
 	// placeName is a number that names a node or a cluster, and so is no ballot.
@@ -56,7 +59,7 @@ func reportFields(parts []Part, names *names) (fields []Field) {
 	}
 	slices.Sort(speed)
 	if speed = slices.Compact(speed); speed != nil {
-		slices.Reverse(speed)
+		slices.Reverse(speed) // throughput comes before latency
 		fields = append(fields, guess("performance", "["+strings.Join(speed, ", ")+"]", "the program reports its speed"))
 	}
 	return fields

@@ -6,17 +6,14 @@ import (
 	"strconv"
 )
 
-// withoutStartup returns the steps without the answers to what other processes asked at their start, which it
-// notes for `answers`. Such a question comes before anything else is typed there, and is not shown again.
+// withoutStartup returns the steps without the answers to what other processes asked at their start, such as a server's
+// "Your number: ". It notes these for `answers`.
 func (l *learner) withoutStartup(steps []step) (rest []step) {
 	var questions []string
-	answers, begun := map[string][]step{}, map[string]bool{}
+	answers := map[string][]step{} // by question
 	for i, s := range steps {
-		returns := slices.ContainsFunc(steps[i:], func(later step) bool { return later.process == s.process && later.asksAgain([]step{s}) })
-		shows := len(l.base.Read(s.answer(false), l.names.bank).Balances) > 0
-		clientBegun := begun[""] && slices.ContainsFunc(rest, func(o step) bool { return o.process == "" && l.namesTransfers(&o) })
-		if s.process == "" || s.question == "" || begun[s.process] || returns || shows || clientBegun {
-			rest, begun[s.process] = append(rest, s), true
+		if !l.isStartup(steps[i:], rest) {
+			rest = append(rest, s)
 			continue
 		}
 		l.starting = max(l.starting, s.timing.Output)
@@ -25,10 +22,25 @@ func (l *learner) withoutStartup(steps []step) (rest []step) {
 		}
 		answers[s.question] = append(answers[s.question], s)
 	}
+
 	for _, q := range questions {
 		l.startup = append(l.startup, quoted(q)+": "+listed(l.commonAnswer(answers[q])))
 	}
 	return rest
+}
+
+// isStartup reports whether the first of some steps answers a question that is not shown again, before its process has
+// got a command and before any set. commands are the earlier steps that do not.
+func (l *learner) isStartup(steps, commands []step) bool {
+	s := steps[0]
+	isTooLate := func(o step) bool { return o.process == s.process || o.process == "" && l.namesTransfers(&o) }
+	if s.process == "" || s.question == "" || slices.ContainsFunc(commands, isTooLate) {
+		return false
+	}
+
+	comesBack := slices.ContainsFunc(steps, func(later step) bool { return later.process == s.process && later.asksAgain(steps[:1]) })
+	showsBalances := len(l.base.Read(s.answer(false), l.names.bank).Balances) > 0
+	return !comesBack && !showsBalances
 }
 
 // commonAnswer returns the text or placeholder that gives what each process was answered, or else the first answer.
@@ -41,6 +53,7 @@ func (l *learner) commonAnswer(steps []step) string {
 	} else {
 		candidates = append(candidates, digits.ReplaceAllLiteralString(first, NumberPlace))
 	}
+
 	for _, c := range candidates {
 		if !slices.ContainsFunc(steps, func(s step) bool { return l.base.OfNode(l.names.bank, s.process).Fill(c) != s.typed[0] }) {
 			return c

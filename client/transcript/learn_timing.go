@@ -3,13 +3,10 @@ package transcript
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
-
-	"go.yaml.in/yaml/v4"
-
-	"paxbank/client/yamlfile"
 )
+
+// This file learns how long paxbank has to wait, from how long the person did.
 
 // recordedTimes is what the trial runs of a proposal need to know of its recording.
 type recordedTimes struct {
@@ -49,31 +46,47 @@ const slowCommit = 10 * time.Second
 // timingFields returns the waits that the recording has shown to be needed. The calibration is too easy to show that
 // a program can do without them.
 func (l *learner) timingFields(w way, ask *step) (fields []Field) {
-	slowest, silence := l.starting, time.Duration(0)
-	prompted := slices.ContainsFunc(w.fields, func(f Field) bool { return f.Key() == "prompt" }) || l.base.Prompt != nil
-	for i := range l.commands {
-		s := &l.commands[i]
-		if slowest = max(slowest, s.timing.Output); i == 0 && w.runsFirst {
-			slowest = max(slowest, s.timing.Before-s.timing.Idle)
-		}
-		if w.runsSet(s) { // a program may work on in silence, and only the person knew
-			if !s.timing.Blocked {
-				slowest = max(slowest, min(s.waited, maxSilentWork))
-			}
-			if kernelKnows := s.timing.Blocked && ask.process == ""; !kernelKnows {
-				silence = max(silence, s.timing.Silence)
-			}
-		}
-	}
+	slowest, silence := l.longestWaits(w, ask)
+
+	// Later sets are larger than those of the recording, so times are doubled.
 	if 2*slowest > DefaultDeadline {
 		fields = append(fields, guess("deadline", roundUp(2*slowest), "twice the longest time that you waited"))
 	} else if silence > slowCommit {
 		fields = append(fields, guess("deadline", roundUp(DefaultDeadline+2*silence), "the program's transfers take long"))
 	}
-	if !prompted && !w.typed && silence > DefaultSettle/4 {
+
+	// Without a prompt, only silence ends a set. Every set waits for it in full, so its margin is smaller.
+	prompted := slices.ContainsFunc(w.fields, func(f Field) bool { return f.Key() == "prompt" }) || l.base.Prompt != nil
+	if !prompted && !w.typed && silence > noticeableSilence {
 		fields = append(fields, guess("silence", roundUp(silence*3/2), "there is no prompt, and a set was silent for "+roundUp(silence)))
 	}
 	return fields
+}
+
+// noticeableSilence is well below the time for which paxbank watches the balances anyway.
+const noticeableSilence = DefaultSettle / 4
+
+// longestWaits returns the longest time that the program took for anything, and its longest silence within a set.
+func (l *learner) longestWaits(w way, ask *step) (slowest, silence time.Duration) {
+	slowest = l.starting
+	for i := range l.commands {
+		s := &l.commands[i]
+		slowest = max(slowest, s.timing.Output)
+		if ranAtStart := i == 0 && w.runsFirst; ranAtStart {
+			slowest = max(slowest, s.timing.Before-s.timing.Idle)
+		}
+		if !w.runsSet(s) {
+			continue
+		}
+
+		if !s.timing.Blocked { // the program may have worked on in silence, and only the person knew
+			slowest = max(slowest, min(s.waited, maxSilentWork))
+		}
+		if systemKnowsEnd := s.timing.Blocked && ask.process == ""; !systemKnowsEnd {
+			silence = max(silence, s.timing.Silence)
+		}
+	}
+	return slowest, silence
 }
 
 // typedAhead reports whether a line came too soon for the person to have given up on the program.
@@ -103,45 +116,6 @@ func (p *Proposal) Paused(least time.Duration) *Proposal {
 	if c := p.Console; p.given("ready") || c.RunsFirst && !c.HasProcesses() {
 		return nil
 	}
-	return p.with(guess("ready", roundUp(min(max(least, p.times.beforeFirst), 3*least)), "a trial run without this pause loses transfers"))
-}
-
-// pausedBeforeClient returns the proposal with a time in the `ready` of what starts last before the client, or nil.
-func (p *Proposal) pausedBeforeClient(pause time.Duration) *Proposal {
-	root := (&yamlfile.Reader{}).Document([]byte(p.base))
-	if root == nil {
-		return nil
-	}
-	var process *yaml.Node
-	for pair := range slices.Chunk(root.Content, 2) {
-		if value := pair[1]; pair[0].Value == FromServers {
-			process = value
-		} else if pair[0].Value == "processes" && len(value.Content) > 0 {
-			process = value.Content[len(value.Content)-1]
-		}
-	}
-	if process == nil {
-		return nil
-	}
-	text := func(s string) *yaml.Node { return &yaml.Node{Kind: yaml.ScalarNode, Value: s} }
-	if start := *process; start.Kind == yaml.ScalarNode {
-		*process = yaml.Node{Kind: yaml.MappingNode, Style: yaml.FlowStyle, Content: []*yaml.Node{text("start"), &start}}
-	}
-	ready := text(roundUp(pause))
-	at := slices.IndexFunc(process.Content, func(n *yaml.Node) bool { return n.Value == "ready" })
-	switch {
-	case at < 0 || at%2 == 1:
-		process.Content = append(process.Content, text("ready"), ready)
-	case process.Content[at+1].Kind == yaml.SequenceNode:
-		process.Content[at+1].Content = append(process.Content[at+1].Content, ready)
-	default:
-		process.Content[at+1] = &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle, Content: []*yaml.Node{process.Content[at+1], ready}}
-	}
-	base, err := yaml.Marshal(root)
-	if err != nil {
-		return nil
-	}
-	next := *p
-	next.base = strings.TrimSpace(string(base)) + "\n"
-	return next.with()
+	pause := min(max(least, p.times.beforeFirst), 3*least) // a person who took longer was busy with something else
+	return p.with(guess("ready", roundUp(pause), "a trial run without this pause loses transfers"))
 }

@@ -11,6 +11,10 @@ import (
 	"paxbank/client/testset"
 )
 
+// A number that looks like a wrong balance may be something else, as the 14 of "n3: 14 UNAVAILABLE" is. So a set fails only
+// by balances whose form is proven, by the set itself or by a calibration. Other wrong balances are suspects, and a set
+// whose verdict rests on them is unknown.
+
 // Forms says of some forms whether they show balances. Nothing is known of the others. It is never changed in place.
 type Forms map[string]bool
 
@@ -54,7 +58,7 @@ func (r *Reading) WithForms(more Forms) *Reading {
 	return &next
 }
 
-// possible reports whether the set can leave an item with a balance on the node, or with anywhere on another one.
+// possible reports whether the set can leave a printed balance on its node. With anywhere, any node of the cluster will do.
 func (r *Reading) possible(b *record.Printed, anywhere bool) bool {
 	if r.predicted == nil {
 		return false
@@ -64,7 +68,9 @@ func (r *Reading) possible(b *record.Printed, anywhere bool) bool {
 	for _, n := range t.Clusters[owner].Nodes {
 		allowed, known := r.predicted.Balance(n.ID, b.Item)
 		own := n.ID == b.Node
-		if known && allowed.Contains(b.Balance) && (own || anywhere || b.Node == "") || !known && own && !anywhere {
+		fits := known && allowed.Contains(b.Balance) && (own || anywhere || b.Node == "")
+		isOpen := !known && own && !anywhere
+		if fits || isOpen {
 			return true
 		}
 	}
@@ -89,7 +95,8 @@ func (r *Reading) Proves() Forms {
 			tallies[form] = &tally{values: map[int64]bool{}}
 		}
 		count, changed := tallies[form], b.Balance != t.Balance(b.Item)
-		if changed && !mistaken && !r.possible(b, true) && b.Balance != blind[b.Item] {
+		explained := !changed || mistaken || r.possible(b, true) || b.Balance == blind[b.Item] // by a right or a faulty bank
+		if !explained {
 			count.wrong++
 			continue
 		}
@@ -97,6 +104,7 @@ func (r *Reading) Proves() Forms {
 		count.values[b.Balance] = true
 		count.changed = count.changed || changed
 	}
+
 	proven := Forms{}
 	for form, count := range tallies {
 		if count.changed && len(count.values) > 1 && count.right >= count.wrong {
@@ -198,7 +206,10 @@ func (c *Calibration) Proves(d *Console, i int, parts []Part) Forms {
 			misled[shown.formOf(&b)] = true
 		}
 	}
-	maps.DeleteFunc(proven, func(form string, _ bool) bool { return misled[form] && result.Right*2 < result.Read })
+
+	// A few wrong balances are the bank's. If most are wrong, their forms have more likely been misread.
+	mostlyWrong := result.Right*2 < result.Read
+	maps.DeleteFunc(proven, func(form string, _ bool) bool { return misled[form] && mostlyWrong })
 	for _, form := range shown.omissions { // no balance was missing from these tables
 		if result.Right == result.Read || result.Mistake != "" {
 			proven[form] = true

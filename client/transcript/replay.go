@@ -10,7 +10,10 @@ import (
 	"paxbank/client/testset"
 )
 
-// replay is a run of the calibration by a proposal.
+// This file confirms a proposal by its trial run. The recording may have had several commands that show balances. The
+// trial run tells which of them are read rightly, and the best becomes the main source.
+
+// replay is a trial run of a proposal.
 type replay struct {
 	calibration *Calibration
 	of          *Proposal
@@ -36,10 +39,11 @@ type source struct {
 	state   ownState
 }
 
-// rank prefers what shows each replica's own state.
+// rank scores a source. Each reason outweighs all that follow it: showing several replicas, showing each replica's own
+// state, showing all items at once, and needing no pattern.
 func (s *source) rank(keep bool) int {
 	c := s.reading.Console
-	byState := map[ownState]int{ownReplicas: 8, unproven: 4}[s.state]
+	byState := map[ownState]int{ownReplicas: 8, unproven: 4, sameForAll: 0}[s.state]
 	return points(!c.OneReplica, 16) + byState + points(s.wholeTable(keep), 2) + points(c.balance == nil, 1)
 }
 
@@ -52,8 +56,10 @@ func (r *replay) confirm(state func(d *Console, command int) ownState) *Proposal
 	if sources == nil {
 		return nil
 	}
-	slices.SortStableFunc(sources, func(a, b *source) int { return a.rank(r.calibration.Keep) - b.rank(r.calibration.Keep) })
+	keep := r.calibration.Keep
+	slices.SortStableFunc(sources, func(a, b *source) int { return a.rank(keep) - b.rank(keep) })
 	main := sources[len(sources)-1]
+
 	p, kept := main.reading, []int{main.command}
 	if !r.of.given("ask") {
 		kept = r.companions(main, sources)
@@ -65,46 +71,73 @@ func (r *replay) confirm(state func(d *Console, command int) ownState) *Proposal
 	if p = p.with(); p == nil {
 		return nil
 	}
+
 	right, sets := r.rightBalances(p.Console, kept)
-	for i := range p.Fields {
-		if f := &p.Fields[i]; f.Key() == "ask" && main.state == sameForAll {
+	return p.confirmedBy(r, right, sets, main.state)
+}
+
+// confirmedBy returns the proposal in which those fields are sure that a trial run has depended on. It has read so many
+// right balances in so many sets.
+func (p *Proposal) confirmedBy(r *replay, right, sets int, state ownState) *Proposal {
+	next := p.without()
+	next.replay = r
+	for i := range next.Fields {
+		f := &next.Fields[i]
+		if f.Key() == "ask" && state == sameForAll {
 			f.Why = "a node that was down shows a transfer too: it has caught up, or only the leader is asked"
 		} else if p.replayed(f.Key(), sets, slices.Concat(r.parts...)) {
 			f.Sure, f.Why = true, fmt.Sprintf("%d balances right in a trial run", right)
 		}
 	}
-	p.replay = r
-	return p
+	return next
 }
 
 // sources returns the commands whose answers alone pass the calibration, each with its best reading.
 func (r *replay) sources(state func(*Console, int) ownState) (all []*source) {
-	for k, command := range r.of.Console.Ask {
-		own := r.of.given("ask")
-		if own && k > 0 || !own && r.of.script.ask[k].purpose != showsBalances && r.of.script.ask[k].purpose != alsoBalances {
+	ask, given := r.of.Console.Ask, r.of.given("ask")
+	namesItem := func(c Command) bool { return c.Has(ItemPlace) }
+	for k := range ask {
+		commands := ask[k : k+1]
+		switch {
+		case given && k == 0: // it is taken as a whole
+			commands = ask
+		case given || !r.of.script.ask[k].purpose.hasBalances():
 			continue
 		}
-		s, most, answers := &source{command: k, table: !command.Has(ItemPlace)}, 0, r.answers(r.parts[0], k)
-		if own {
-			s.table = !slices.ContainsFunc(r.of.Console.Ask, func(c Command) bool { return c.Has(ItemPlace) })
-		}
-		for _, reading := range r.of.readings(r.calibration.Topology, answers, serialBalances(&r.calibration.Sets[0], r.calibration.Topology)) {
-			reading = r.numbered(reading, k)
-			if right, sets := r.rightBalances(reading.Console, []int{k}); sets >= r.calibration.Needed(reading.Console) && right > most {
-				s.reading, most = reading, right
-			}
-		}
+
+		s := &source{command: k, reading: r.bestReading(k), table: !slices.ContainsFunc(commands, namesItem)}
 		if s.reading == nil {
 			continue
 		}
-		shown := s.reading.Console.Read(answers, r.calibration.Topology).Balances
-		s.changed = s.table && r.calibration.spare != 0 && !slices.ContainsFunc(shown, func(b record.Printed) bool { return b.Item == r.calibration.spare })
+		s.changed = s.table && r.lacksSpareItem(s.reading.Console, k)
 		if state != nil {
 			s.state = state(s.reading.Console, k)
 		}
 		all = append(all, s)
 	}
 	return all
+}
+
+// bestReading returns the proposal with the patterns that read most of a command's answers rightly, or nil if none
+// passes the calibration.
+func (r *replay) bestReading(command int) (best *Proposal) {
+	c, most := r.calibration, 0
+	answers, want := r.answers(r.parts[0], command), serialBalances(&c.Sets[0], c.Topology)
+	for _, reading := range r.of.readings(c.Topology, answers, want) {
+		reading = r.numbered(reading, command)
+		right, sets := r.rightBalances(reading.Console, []int{command})
+		if sets >= c.Needed(reading.Console) && right > most {
+			best, most = reading, right
+		}
+	}
+	return best
+}
+
+// lacksSpareItem reports whether the answer to a command omits an item that no transfer has changed.
+func (r *replay) lacksSpareItem(d *Console, command int) bool {
+	spare := r.calibration.spare
+	shown := d.Read(r.answers(r.parts[0], command), r.calibration.Topology).Balances
+	return spare != 0 && !slices.ContainsFunc(shown, func(b record.Printed) bool { return b.Item == spare })
 }
 
 // numbered returns a reading with the numbering that fits the answers to a command best. A confirmed description always
@@ -141,7 +174,7 @@ func (r *replay) rightBalances(d *Console, commands []int) (right, sets int) {
 		if result.Fault != nil {
 			break
 		}
-		right += result.Right + points(result.Mistake != "" && d.balance == nil, 1)
+		right += result.Right + points(result.Mistake != "" && d.balance == nil, 1) // a faulty bank may have none right
 	}
 	return right, sets
 }
@@ -152,12 +185,14 @@ func (r *replay) companions(main *source, sources []*source) (kept []int) {
 	right, sets := r.rightBalances(d, []int{main.command})
 	for k, e := range r.of.script.ask {
 		at := slices.IndexFunc(sources, func(s *source) bool { return s.command == k })
+
 		// Asking for each item takes long, and adds nothing to a table that has them all.
 		redundant := at >= 0 && !sources[at].table && main.wholeTable(r.calibration.Keep) && (!main.changed || sources[at].state == sameForAll)
+
 		shows := len(d.Read(r.answers(r.parts[0], k), r.calibration.Topology).Balances) > 0
 		with, passed := r.rightBalances(d, []int{main.command, k})
 		misleads := with < right || passed < sets
-		asExpected := e.purpose == unexplained || shows == (e.purpose == showsBalances || e.purpose == alsoBalances)
+		asExpected := e.purpose == unexplained || shows == e.purpose.hasBalances()
 		if k != main.command && !redundant && !misleads && asExpected {
 			kept = append(kept, k)
 		}

@@ -4,8 +4,6 @@ import (
 	"regexp"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-
 	"paxbank/internal/topology"
 )
 
@@ -34,16 +32,19 @@ func (c *Console) split(text string, sets []int, t *topology.Topology, typed boo
 	if len(sets) == 1 || typed && c.RunsFirst {
 		s.begin(0)
 	}
-	line, end := 0, 0
+
+	line, end := 0, 0 // the number of the present line, and its end in text
 	for raw := range strings.Lines(text) {
 		from, before := end, s.at
 		line, end = line+1, end+len(raw)
+
 		// A line that names its set is read like any other. But what precedes "Run set 2?" is still about set 1.
 		if name := s.beginByName(line); name.ahead && before != s.at {
 			cut := from + max(0, strings.LastIndex(raw, name.text))
 			s.extend(before, text[:cut], from, line)
 			from = cut
 		}
+
 		shown := visible(Plain(raw))
 		switch {
 		case typed && s.beginsByCommand(shown):
@@ -68,6 +69,7 @@ func (s *splitting) extend(at int, text string, from, line int) {
 	last.Text = text[from-len(last.Text):] // appending would copy the part for each line
 }
 
+// splitting is a saved output that is being divided, line by line.
 type splitting struct {
 	console *Console
 	sets    []int
@@ -155,28 +157,4 @@ func (s *splitting) typedAs(line, text string, p *Part) bool {
 		}
 	}
 	return true
-}
-
-// decoded returns a saved output as UTF-8. PowerShell redirects to UTF-16, which is recognised by
-// its byte order mark or by its zero bytes.
-func decoded(text string) string {
-	var zeros [2]int
-	head := text[:min(len(text), 256)]
-	for i := range len(head) {
-		if head[i] == 0 {
-			zeros[i%2]++
-		}
-	}
-	order := unicode.LittleEndian
-	switch {
-	case strings.HasPrefix(text, "\xff\xfe"), strings.HasPrefix(text, "\xfe\xff"), zeros[1]-zeros[0] > len(head)/4:
-	case zeros[0]-zeros[1] > len(head)/4:
-		order = unicode.BigEndian
-	case !strings.Contains(text, "\n"):
-		return strings.ReplaceAll(strings.TrimPrefix(text, "\ufeff"), "\r", "\n")
-	default:
-		return strings.TrimPrefix(text, "\ufeff")
-	}
-	text, _ = unicode.UTF16(order, unicode.UseBOM).NewDecoder().String(text) // it replaces what is invalid
-	return text
 }

@@ -3,7 +3,6 @@ package transcript
 import (
 	"cmp"
 	"regexp"
-	"strconv"
 	"strings"
 )
 
@@ -23,51 +22,12 @@ var (
 	dots       = regexp.MustCompile(`\s\.{3,}\s`)
 	// span is what a question accepts, as in "Item (1-9000): ".
 	span = regexp.MustCompile(`[(\[](?:\pL?\d+ ?(?:[-–]|to|\.\.\.?) ?\pL?\d+|\p{Lu}[-–]\p{Lu})[)\]]`)
-
-	numberLike  = regexp.MustCompile(`^[-−–+.\p{Sc}]{0,3}\d`)
-	wholeNumber = regexp.MustCompile(`^\p{Sc}?([-−–+]?)\p{Sc}?(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:\.0+|,00?)?\p{Sc}?$`)
-	// commaDigits continue a number, as in 1,000 or 8,5, unless they are the next key, as in 1:7,2:13.
-	commaDigits = regexp.MustCompile(`^((?:,\d+|\p{Zs}\d{3}\b)+(?:\.\d+)?)(\s*(?:[:=→]|->))?`)
-	numberTail  = regexp.MustCompile(`^(?:\d|[-+./_x'’]\d|[eE][+-]?\d|[kKM]\b)*`)
-	signBefore  = regexp.MustCompile(`(?:^|[\s:=(])([-−]\$?|\.)$`)
 )
 
 func withoutTimes(line string) string { return times.ReplaceAllString(line, "") }
 
 // Gist returns a line without colours and times, so that a repeated message can be recognised.
 func Gist(line string) string { return withoutTimes(visible(Plain(line))) }
-
-// whole returns the value of a number such as 8, $8, 8.00 or 1,000. A fraction has none.
-func whole(text string) (int64, bool) {
-	m := wholeNumber.FindStringSubmatch(text)
-	if m == nil {
-		return 0, false
-	}
-	n, err := strconv.ParseInt(strings.ReplaceAll(m[2], ",", ""), 10, 64)
-	if m[1] != "" && m[1] != "+" {
-		n = -n
-	}
-	return n, err == nil
-}
-
-// numberAround returns all of a number of which a pattern may have matched only a part.
-func numberAround(line string, begin, end int) string {
-	for begin > 0 && (isNumber(line[begin-1:begin]) || begin > 1 && line[begin-1] == '.' && isNumber(line[begin-2:begin-1])) {
-		begin--
-	}
-	if m := signBefore.FindStringSubmatch(line[max(0, begin-5):begin]); m != nil {
-		begin -= len(m[1])
-	}
-	end += len(numberTail.FindString(line[end:]))
-	return line[begin:end] + continuation(line[end:])
-}
-
-func continuation(rest string) string {
-	if m := commaDigits.FindStringSubmatch(rest); m != nil && m[2] == "" {
-		return m[1]
-	}
-	return ""
-}
 
 // token is a lexeme of a line.
 type token struct {
@@ -76,35 +36,48 @@ type token struct {
 	rest string // of the line
 }
 
-// tokens splits a line. An address becomes one token, @5001.
+// tokens splits a line into words, numbers and signs.
 func tokens(line string) (all []token) {
-	line = address.ReplaceAllStringFunc(span.ReplaceAllString(withoutTimes(line), ""), func(found string) string {
+	line = simplified(line)
+	for _, at := range lexeme.FindAllStringIndex(line, -1) {
+		text := line[at[0]:at[1]]
+		if name, marked := strings.CutPrefix(text, "@"); marked && !isNumber(name) { // 21@n1, unlike a port
+			text = name
+		}
+		if m := joined.FindStringSubmatch(text); m != nil {
+			all = append(all, token{text: m[1], key: keyword(m[1])})
+			text = m[2]
+		}
+
+		key := keyword(text)
+		if isArrow := text == "→" || text == "⇒" || len(text) > 1 && strings.HasSuffix(text, ">"); isArrow {
+			key = "->"
+		}
+		all = append(all, token{text: text, key: key, rest: line[at[1]:]})
+	}
+	return all
+}
+
+// simplified removes times, spans and the 's of "A's balance". An address becomes @5001, and leading dots a colon.
+func simplified(line string) string {
+	line = span.ReplaceAllString(withoutTimes(line), "")
+	line = address.ReplaceAllStringFunc(line, func(found string) string {
 		port := address.FindStringSubmatch(found)[1]
+		// Without a host, the match begins with up to two characters that are not the address's, as in "at :5001".
 		if before := strings.TrimSuffix(found, ":"+port); len(before) <= 2 {
 			return before + " @" + port
 		}
 		return " @" + port
 	})
+
+	// The tests spare most lines a slow search.
 	if strings.ContainsAny(line, "'’") {
 		line = possessive.ReplaceAllString(line, " ")
 	}
 	if strings.Contains(line, "...") {
 		line = dots.ReplaceAllString(line, " : ")
 	}
-	for _, at := range lexeme.FindAllStringIndex(line, -1) {
-		t := token{text: line[at[0]:at[1]], rest: line[at[1]:]}
-		if len(t.text) > 1 && t.text[0] == '@' && !isNumber(t.text[1:]) { // 21@n1
-			t.text = t.text[1:]
-		}
-		if m := joined.FindStringSubmatch(t.text); m != nil {
-			all, t.text = append(all, token{text: m[1], key: keyword(m[1])}), m[2]
-		}
-		if t.key = keyword(t.text); t.text == "→" || t.text == "⇒" || len(t.text) > 1 && strings.HasSuffix(t.text, ">") {
-			t.key = "->"
-		}
-		all = append(all, t)
-	}
-	return all
+	return line
 }
 
 var withoutGaps = strings.NewReplacer("_", "", " ", "")
@@ -112,7 +85,7 @@ var withoutGaps = strings.NewReplacer("_", "", " ", "")
 // keyword gives "client" for Client, clientID and client_id.
 func keyword(text string) string {
 	key := withoutGaps.Replace(strings.ToLower(text))
-	if len(key) > len("id")+2 {
+	if len(key) > len("id")+2 { // unlike "id" and "paid"
 		return strings.TrimSuffix(key, "id")
 	}
 	return key
@@ -125,8 +98,6 @@ func wordSet(words string) map[string]bool {
 	}
 	return set
 }
-
-func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }
 
 // group returns the first group that matched.
 func group(m []string) string { return cmp.Or(m[1:]...) }
