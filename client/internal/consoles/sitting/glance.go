@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/support/format"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
@@ -179,7 +180,7 @@ func summaryOf(glance *transcript.Glance, bank *topology.Topology) string {
 		when = "after the transfers that you typed"
 	}
 
-	read := fmt.Sprintf("Read %d balances %s.", len(glance.Balances), when)
+	read := fmt.Sprintf("Read %s %s.", format.Count(len(glance.Balances), "balance"), when)
 	switch {
 	case wrong > 0:
 		return fmt.Sprintf("%s Wrong: %d.", read, wrong)
