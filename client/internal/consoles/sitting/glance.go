@@ -9,7 +9,6 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/support/format"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
 )
@@ -180,7 +179,10 @@ func summaryOf(glance *transcript.Glance, bank *topology.Topology) string {
 		when = "after the transfers that you typed"
 	}
 
-	read := fmt.Sprintf("Read %s %s.", format.Count(len(glance.Balances), "balance"), when)
+	read := fmt.Sprintf("Read %d balances %s.", len(glance.Balances), when)
+	if len(glance.Balances) == 1 {
+		read = "Read 1 balance " + when + "."
+	}
 	switch {
 	case wrong > 0:
 		return fmt.Sprintf("%s Wrong: %d.", read, wrong)
