@@ -14,6 +14,9 @@ func TestExceptionOfTheStartIsNamedAfterALaterHang(t *testing.T) {
 		var got string
 		transcribe(t, "{"+withPrompt+"start: 'bank {testset} "+habits+"', deadline: 5s}", 0, func(_ *transcriber, ctx context.Context, o Options) error {
 			s, err := Start(ctx, o)
+			if err != nil {
+				return err
+			}
 			defer s.Close()
 			for first := true; err == nil; first = false {
 				_, err = s.Run(ctx, first, false)

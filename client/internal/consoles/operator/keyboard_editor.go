@@ -14,6 +14,7 @@ import (
 // A terminal hands over only whole lines, but a menu must get an arrow key at once. For such a program, paxbank turns
 // off the editing of the person's terminal and does that itself. Text still waits for Enter: it may be for paxbank.
 
+// Ctrl with a letter sends the letter's distance from @.
 const (
 	endOfInputKey = 'D' - '@'
 	// earlyEndOfInput is what Linux makes of that key if it was pressed before the editing was turned off.
@@ -74,7 +75,8 @@ func (e *lineEditor) readLine() (line []byte, _ error) {
 		if err != nil {
 			return line, err
 		}
-		l := e.listener.Load()
+
+		l := e.listener.Load() // nil while the terminal edits lines itself
 		switch {
 		case key[0] == endOfInputKey || key[0] == earlyEndOfInput:
 			if len(line) == 0 {

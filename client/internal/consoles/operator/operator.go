@@ -3,9 +3,6 @@ package operator
 import (
 	"context"
 	"errors"
-	"fmt"
-	"path/filepath"
-	"sync"
 	"time"
 
 	"paxbank/client/internal/consoles/operator/trust"
@@ -38,39 +35,8 @@ type Setting struct {
 	Launched func() (ended func())
 }
 
-// Operator starts one program again and again, and keeps what it finds out about its description.
-type Operator struct {
-	// Options are those of every session. Console gains the patterns and forms that are found.
-	Options
-	setting Setting
-
-	known  trust.Machine
-	next   trust.Action    // of a start that Prepare has begun
-	trial  *Trial          // or nil
-	tested map[string]bool // forms
-	ports  *sharedPorts
-}
-
-// sharedPorts are known to an operator and its copies, whose starts come at any time.
-type sharedPorts struct {
-	mu    sync.Mutex
-	ports trust.Ports
-}
-
-func (s *sharedPorts) get() trust.Ports {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.ports
-}
-
-func (s *sharedPorts) worked(listened transcript.Listening) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.ports = s.ports.Worked(listened)
-}
-
-// New returns an operator that knows nothing yet.
-func New(o Options, s Setting) *Operator {
+// fillDefaults replaces the missing functions that are called without a check.
+func (s *Setting) fillDefaults() {
 	if s.Stop == nil {
 		s.Stop = func() {}
 	}
@@ -86,6 +52,24 @@ func New(o Options, s Setting) *Operator {
 	if s.Alone == nil {
 		s.Alone = func(context.Context) func() { return func() {} }
 	}
+}
+
+// Operator starts one program again and again, and keeps what it finds out about its description.
+type Operator struct {
+	// Options are those of every session. Console gains the patterns and forms that are found.
+	Options
+	setting Setting
+
+	known  trust.Machine
+	next   trust.Action    // what Prepare has found that the next Start must do
+	trial  *Trial          // of the last calibration, or nil
+	tested map[string]bool // the forms that TestForms has tried
+	ports  *sharedPorts
+}
+
+// New returns an operator that knows nothing yet.
+func New(o Options, s Setting) *Operator {
+	s.fillDefaults()
 	if difference := OtherForm(o); difference != "" {
 		s.Notice(difference)
 	}
@@ -178,84 +162,4 @@ func (op *Operator) Weigh(ctx context.Context, s *Session, set trust.Set) trust.
 	set.Early = s.sets.last.sinceStart < MaxWarmUp
 	set.Unready = s.ports.lacked(op.ports.get())
 	return op.calibrateWhileAsked(ctx, op.known.SetEnded(set), s)
-}
-
-// calibrateWhileAsked returns the first action that is no calibration. after is the session of a set, or nil.
-func (op *Operator) calibrateWhileAsked(ctx context.Context, action trust.Action, after *Session) trust.Action {
-	for (action == trust.Calibrate || action == trust.CalibrateAlone) && ctx.Err() == nil {
-		op.setting.Stop()
-		done := op.aloneIf(ctx, action == trust.CalibrateAlone)
-		seen, err := op.calibrate(ctx)
-		done()
-		if ctx.Err() != nil {
-			break
-		}
-		if after != nil && after.ports.lacked(op.ports.get()) {
-			op.known.Unready()
-		}
-		action = op.known.Calibrated(seen)
-		op.tell(err)
-	}
-	return action
-}
-
-// calibrate tests the description, and keeps what that has found.
-func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
-	op.setting.Step("calibrating the description")
-	began, o := time.Now(), op.options()
-	if o.Logs != "" {
-		o.Logs = filepath.Join(o.Logs, "calibration")
-	}
-
-	c, err := op.setting.Calibration()
-	memory := op.setting.Memory.of(o)
-	op.trial = memory.Load()
-	remembered := op.trial != nil
-	if err == nil && !remembered {
-		op.trial, err = Calibrate(ctx, o, c)
-	}
-	if err != nil {
-		op.trial = nil
-		return trust.Calibration{Result: trust.Impossible}, err
-	}
-
-	t := op.trial
-	if t.Fault != nil {
-		return trust.Calibration{Result: trust.Fails, HeldUp: op.setting.HeldUp(began)}, nil
-	}
-	if t.Derived != nil {
-		derived := *t.Derived.Console
-		derived.Deadline = op.Console.Deadline // the runs of a search differ in that
-		op.Console = &derived
-	}
-	op.Console = op.Console.WithForms(t.Forms)
-	op.ports.worked(t.Listened)
-
-	if op.setting.CrossShard && t.WarmUp == 0 && !remembered {
-		op.setting.Step("testing when the bank is ready for cross-shard transfers")
-		o.Console, o.Ports = op.Console, op.ports.get()
-		if t.WarmUp, err = crossShardPause(ctx, o, c); err != nil {
-			return trust.Calibration{Result: trust.Impossible}, err
-		}
-	}
-
-	// Another run may need more than this one has tested.
-	if testedAll := op.setting.CrossShard || len(o.Topology.Clusters) == 1; testedAll {
-		memory.Store(t)
-	}
-	return trust.Calibration{Result: trust.Works, Pause: trust.Pause{For: t.WarmUp, BeforeClient: t.BeforeClient}, Patterns: t.Derived != nil}, nil
-}
-
-// tell gives the user the result of a calibration, unless that is to be repeated.
-func (op *Operator) tell(err error) {
-	switch op.known.Calibration() {
-	case trust.NotTried:
-		op.trial = nil
-	case trust.Impossible:
-		op.setting.Notice(fmt.Sprintf("the description of the console was not calibrated: %v", err))
-	case trust.Works:
-		for _, note := range op.trial.Notes() {
-			op.setting.Notice(note)
-		}
-	}
 }

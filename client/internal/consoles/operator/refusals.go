@@ -7,8 +7,9 @@ import (
 	"paxbank/client/transcript"
 )
 
-// refusals decides when a transfer has ended that moves no balance and prints no outcome. That can only be presumed
-// from the time that other transfers take, and until then the transfer may hold locks. It is pure.
+// refusals decides when a typed transfer has ended that moves no balance and prints no outcome, such as (1, 2, 50) from
+// an item with 10. That can only be presumed from the time that other transfers take, and until then the transfer may
+// hold locks. It is pure.
 type refusals struct {
 	first time.Duration // is given before any transfer has committed
 	// slowest is the longest wait for a commit, by whether it was cross-shard.
@@ -25,7 +26,7 @@ func newRefusals(c *transcript.Console, settle time.Duration) *refusals {
 	return r
 }
 
-// timeFor returns how long such a transfer is given.
+// timeFor returns how long such a transfer is given: twice the slowest commit of its kind, as a margin for a slower one.
 func (r *refusals) timeFor(cross bool) time.Duration {
 	if slowest, known := r.slowest[cross]; known {
 		return 2 * slowest
@@ -37,6 +38,7 @@ func (r *refusals) committed(cross bool, waited time.Duration) {
 	r.slowest[cross] = max(r.slowest[cross], waited)
 }
 
+// presumed notes that a transfer was taken to have ended after a wait.
 func (r *refusals) presumed(waited time.Duration) {
 	if r.hastiest == 0 || waited < r.hastiest {
 		r.hastiest = waited

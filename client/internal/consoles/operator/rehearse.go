@@ -11,36 +11,42 @@ import (
 	"paxbank/client/transcript"
 )
 
-// Rehearse checks a description against a recording, without the program. Given what the client has printed,
-// it must type what the person typed, and go on where they went on. The result says where it would not.
+// Rehearse checks a description against a recording, without the program. Given what the client has printed, it must
+// type what the person typed, and go on where they went on. The result says where it would not.
 func Rehearse(c *transcript.Console, r *transcript.Recording) (differences []string) {
+	differ := func(format string, args ...any) {
+		if text := fmt.Sprintf(format, args...); !slices.Contains(differences, text) {
+			differences = append(differences, text)
+		}
+	}
 	lines, printed := clientTurns(c, r)
 	next := toClient(c, nextLines(c, false))
 	commands := []transcript.Command{next, toClient(c, c.Load)}
 	for _, command := range slices.Concat(c.Ask, slices.Collect(maps.Values(c.Type))) {
 		commands = append(commands, toClient(c, command))
 	}
-	differ := func(format string, args ...any) {
-		if text := fmt.Sprintf(format, args...); !slices.Contains(differences, text) {
-			differences = append(differences, text)
-		}
-	}
+
 	ranSet := next == nil || c.RunsFirst
-	for i, length := 0, 0; i < len(lines); i += max(length, 1) {
-		length = longestMatch(lines[i:], commands)
-		if shown, last := cueIn(c, c.Prompt, printed[i]); shown.answer != nil && last {
-			if length = 1; !fills(lines[i], shown.answer.Type) {
+	for i := 0; i < len(lines); {
+		// The person's next lines are an answer, a command of the description, or neither (length 0).
+		length := longestMatch(lines[i:], commands)
+		if shown, atEnd := cueIn(c, c.Prompt, printed[i]); shown.answer != nil && atEnd {
+			length = 1
+			if !fills(lines[i], shown.answer.Type) {
 				differ("at %q it would type %q, and you typed %q", lastLine(printed[i]), shown.answer.Type, lines[i])
 			}
-		} else if length > 0 && length == longestMatch(lines[i:], commands[:1]) {
+		} else if length > 0 && length == longestMatch(lines[i:], []transcript.Command{next}) {
 			ranSet = true
 		}
+
 		end := i + length
 		wentOn := length > 0 && end < len(lines) && longestMatch(lines[end:], []transcript.Command{c.OnTimeout}) == 0
 		if wentOn && !goesOnAt(c, printed[end]) {
 			differ("after %q it would wait for its prompt, and you went on at %q", lines[end-1], lastLine(printed[end]))
 		}
+		i += max(length, 1)
 	}
+
 	if !ranSet {
 		differ("it would type %q for a set, which you did not type in that order", []string(next))
 	}
@@ -100,9 +106,11 @@ func withoutCommands(lines []string, commands []transcript.Command) (others []st
 	return others
 }
 
+// quotedPlaceholder matches {item} or {number+1} after regexp.QuoteMeta.
 var quotedPlaceholder = regexp.MustCompile(`\\\{[a-z_]+(?:\\?[+-]\d+)?\\\}`)
 
-// fills reports whether a line is that of a description with some values for its placeholders.
+// fills reports whether a line is that of a description with some values for its placeholders, as "show 7" is for
+// "show {item}". A named key such as {down} is no placeholder.
 func fills(line, described string) bool {
 	pattern := quotedPlaceholder.ReplaceAllStringFunc(regexp.QuoteMeta(described), func(place string) string {
 		if key, _ := cutKey(strings.ReplaceAll(place, `\`, ""), false); key != "" {

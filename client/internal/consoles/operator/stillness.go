@@ -13,13 +13,12 @@ const (
 	// as long as a graded set gets in any case.
 	stillDeadlines = 4
 	// minStillTime covers a bank that sleeps through an election timeout and a retry, however short its deadline is.
-	// Timeouts for demonstrations are up to 30 s.
 	minStillTime = time.Minute
 
 	// stillnessStep is the time between two looks at the processes.
 	stillnessStep = 5 * time.Second
 	// idleUse is the processor time that an idle process may use in a step, which is 1 %. A Java runtime that only
-	// waits uses about a fifth of that for its own timers.
+	// waits uses some for its own timers, and stays below that.
 	idleUse = stillnessStep / 100
 )
 

@@ -10,6 +10,9 @@ import (
 	"paxbank/client/transcript"
 )
 
+// A line such as "n3: 0" may be a balance, or a client's word for a node that it cannot reach. A wrong balance in a form
+// that no calibration has shown is therefore only a suspect, until this file has tested its form.
+
 // Prove notes forms that a set has shown to be those of balances.
 func (op *Operator) Prove(forms transcript.Forms) { op.Console = op.Console.WithForms(forms) }
 
@@ -28,6 +31,7 @@ func (op *Operator) TestForms(ctx context.Context, suspects []record.Printed, do
 	for _, b := range suspects {
 		op.tested[b.Form] = true
 	}
+
 	c, err := op.setting.Calibration()
 	if err != nil {
 		return
@@ -39,6 +43,7 @@ func (op *Operator) TestForms(ctx context.Context, suspects []record.Printed, do
 	if c == nil || !possible {
 		return
 	}
+
 	op.setting.Step("testing a line of the output with a node down")
 	trial, err := Replay(ctx, o, c, 1)
 	if err == nil && len(trial.Seen.Parts) > 0 {

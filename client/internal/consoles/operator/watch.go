@@ -80,7 +80,12 @@ func (w *watcher) attend(waiting *standstill) error {
 	if w == nil {
 		return nil
 	}
-	w.show(cmp.Or(waiting, &standstill{}).at)
+
+	var awaitedTerminal *terminal
+	if waiting != nil {
+		awaitedTerminal = waiting.at
+	}
+	w.show(awaitedTerminal)
 	if waiting != nil && !waiting.handedOver && w.help != noHelp && w.stuck(waiting) {
 		w.handOver(waiting)
 	}
@@ -182,16 +187,18 @@ func (w *watcher) mend(ctx context.Context, fault *transcript.Fault) (typed []st
 
 	for at := w.processes.client; w.ended == nil && w.processes.crashed() == nil && sleep.For(ctx, tick) == nil; {
 		w.show(at)
-		line, more := w.next()
-		if !more {
+		line, hasTyped := w.next()
+		if !hasTyped {
 			continue
 		}
 		if line == goOn {
 			return withoutCommands(typed, w.options.Console.Ask), true
 		}
+
 		t, text, err := w.router.route(nil, line, nil)
 		if err == nil {
-			at, typed, err = t, append(typed, line), t.enter(text)
+			at, typed = t, append(typed, line)
+			err = t.enter(text)
 		}
 		if err != nil {
 			w.say("%v", err)
