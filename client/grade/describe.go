@@ -193,7 +193,7 @@ func (g *grader) unprovenLines(class, name string, known transcript.Forms) (line
 		}
 	}
 	for _, history := range slices.Compact(slices.Sorted(maps.Values(hidden))) {
-		g.Note("Lines of a hidden section may be no balances, and are not shown here. "+
+		g.Note("In a hidden section, paxbank cannot tell whether some lines show a balance. They are not shown here. "+
 			"Staff find them as `unproven` in %s, and decide them with `forms` in the description.", history)
 	}
 	return lines
@@ -296,13 +296,13 @@ func (e *buildError) Advice() string {
 	held, isHeld := errors.AsType[*build.HeldError](e.error)
 	switch {
 	case !isHeld:
-		return "In grading: " + e.Error()
+		return "Grading would say: " + e.Error()
 	case held.Review == score.NotFetched:
 		return "Add --fetch, which lets the build download."
 	case held.Review == score.CompileError, held.Review == score.UnexplainedBuild:
 		return ""
 	}
-	return "In grading: " + held.Error()
+	return "Grading would say: " + held.Error()
 }
 
 // withBuildLog adds the log to the error of a build that has printed something.

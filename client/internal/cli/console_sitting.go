@@ -24,9 +24,9 @@ type learning struct {
 }
 
 // judgedInPart is said before a person spends time on a console of a course with local execution.
-const judgedInPart = "This course can be judged only in part, since it has `execution: local`. " +
+const judgedInPart = "This course can be judged only in part: a server may hold back credits (`execution: local`). " +
 	"A set passes only if every node shows all its transfers, or if it never had a majority. " +
-	"Most other sets stay unknown with any description (docs/reference/judging.md)."
+	"You must judge most other sets yourself, whatever the description says (docs/reference/judging.md)."
 
 func (d *cli) keyboard() *operator.Keyboard {
 	return operator.NewKeyboard(d.stdin, isatty.IsTerminal(d.stdin.Fd()))
@@ -36,7 +36,7 @@ func (d *cli) keyboard() *operator.Keyboard {
 func replaceDescription(d *cli, path, text string) error {
 	earlier, err := sitting.Replace(path, text)
 	if earlier != "" {
-		d.note("The earlier one is now %s.", harness.Shown(earlier))
+		d.note("The earlier description is now %s.", harness.Shown(earlier))
 	}
 	return err
 }
@@ -87,7 +87,7 @@ func (l *learning) failure(ctx context.Context, d *cli, err error) (int, error) 
 
 func (l *learning) noteDraft(d *cli) {
 	if _, err := os.Stat(l.Path + sitting.SessionEnding); err == nil && l.Path != "" {
-		d.note("The same command goes on from %s.", harness.Shown(l.Path+sitting.DraftEnding))
+		d.note("Your work is saved in %s. Repeat the command to go on.", harness.Shown(l.Path+sitting.DraftEnding))
 	}
 }
 
@@ -107,8 +107,7 @@ func (l *learning) result(d *cli) (text string, done []string, err error) {
 		return "", nil, err
 	}
 	d.note("paxbank has not operated the program by this description, so every run tests it first.")
-	d.note("Only a trial run learns how it prints reads and outcomes. Until then, those that you have not pointed out " +
-		"are not judged.")
+	d.note("Until a trial run, paxbank judges the answers to reads and transfers only if you have pointed them out.")
 	l.Draft.Saved = text
 	if err := l.SaveDraft(text); err != nil {
 		return "", nil, &exitError{check.ExitUsage, err}

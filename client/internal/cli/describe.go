@@ -99,7 +99,7 @@ func (c *describeCommand) prepare(x *describing) (names []string, err error) {
 		Worker: []string{self, grade.WorkerCommand},
 		Suite:  suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Sandbox: sandbox.Mode(c.Sandbox), Note: x.d.note,
 		Fetch: c.Fetch, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
-		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: progressTo(x.d.stderr, false),
+		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: ticking(progressTo(x.d.stderr, false)),
 	}
 	x.noteLimits()
 	if c.Submission != "" {
@@ -120,8 +120,8 @@ func (x *describing) noteLimits() {
 	for i := range x.options.Suite.Sections {
 		section := &x.options.Suite.Sections[i]
 		if !suite.FitsConsole(section) {
-			x.d.note("Section %s has mid-flight faults, which a console cannot run. It leaves a described submission "+
-				"without a score.", escape.Text(section.Name))
+			x.d.note("Section %s has mid-flight faults: it fails servers in the middle of a transfer. A console cannot "+
+				"run that, so a described submission gets no score.", escape.Text(section.Name))
 		}
 	}
 }
@@ -130,7 +130,7 @@ func (x *describing) noteLimits() {
 func (x *describing) all(ctx context.Context, names []string) (code int, err error) {
 	for i, name := range names {
 		if len(names) > 1 {
-			x.d.note("\n== %s, %d of %d. Ctrl-D at a question skips it.", escape.Text(name), i+1, len(names))
+			x.d.note("\n== %s, %d of %d. To skip this submission, press Ctrl-D at a question.", escape.Text(name), i+1, len(names))
 		}
 		own, err := x.one(ctx, name, names[i+1:])
 		if ctx.Err() != nil || len(names) == 1 {
@@ -198,7 +198,7 @@ func (x *describing) saveConfirmed(ctx context.Context, s *learning, opened *gra
 	if err := errors.Join(s.SaveDraft(p.YAML("")), sitting.SetAside(s.Path)); err != nil {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
-	x.d.note("Saved as %s, which the suite does not use. Try again, or correct it and remove .draft from its name.", harness.Shown(draft))
+	x.d.note("Saved as %s, which grading does not use. Try again, or correct it and remove .draft from its name.", harness.Shown(draft))
 	return check.ExitUnknown, nil
 }
 
@@ -233,7 +233,7 @@ func (x *describing) saveAndTry(ctx context.Context, opened *grade.Opened, text 
 		x.d.note("%s", line)
 	}
 	if !fits {
-		x.d.note("If the description is why, correct %s or describe it again.", harness.Shown(opened.Description))
+		x.d.note("If the description is the cause, correct %s, or describe the submission again.", harness.Shown(opened.Description))
 		return check.ExitUnknown, nil
 	}
 	return check.ExitPass, nil

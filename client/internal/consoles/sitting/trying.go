@@ -101,10 +101,12 @@ func recipeOf(c *transcript.Console) recipe.Recipe {
 	return recipe.Recipe{Build: c.Build, Servers: servers.Start, Start: c.Start, TestSet: c.TestSet}
 }
 
-// withGiven returns a recipe in which the commands that were given replace the guesses.
+// withGiven returns a recipe in which the commands that were given replace the guesses. A description without a
+// build is graded with the usual one, so it is tried with that.
 func (s *Sitting) withGiven(r recipe.Recipe) recipe.Recipe {
 	given := recipeOf(s.Draft.given())
-	r.Build, r.Servers, r.TestSet = cmp.Or(given.Build, r.Build), cmp.Or(given.Servers, r.Servers), cmp.Or(given.TestSet, r.TestSet)
+	r.Build = cmp.Or(given.Build, r.Build, s.UsualBuild)
+	r.Servers, r.TestSet = cmp.Or(given.Servers, r.Servers), cmp.Or(given.TestSet, r.TestSet)
 	return r
 }
 
