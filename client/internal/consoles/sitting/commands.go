@@ -131,6 +131,9 @@ func (s *Sitting) askField(ctx context.Context, key, question, suggestion string
 			return "", err
 		}
 		s.say(s.Out, "%s", escape.Text(err.Error()))
+		if answer == suggestion { // or Enter would never get on
+			suggestion = ""
+		}
 	}
 }
 
