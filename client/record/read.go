@@ -22,34 +22,31 @@ var ErrNoHistory = errors.New("not a history that can be checked")
 // ErrUnfinished and ErrNoHistory. An incomplete last line belongs to a set that was
 // being written, and is ignored with it.
 func Read(r io.Reader) (*Run, error) {
-	in := bufio.NewReaderSize(r, 1<<16)
-	h := historyReader{known: ledger{}}
+	h := historyReader{in: bufio.NewReaderSize(r, 1<<16), known: ledger{}}
 	for {
-		lines, err := nextLines(in)
+		line, err := h.in.ReadBytes('\n')
+		if err == io.EOF {
+			return h.end()
+		}
 		if err != nil {
 			return nil, fmt.Errorf("reading the history: %w", err)
 		}
-		if lines == nil {
-			return h.end()
-		}
-
-		for i := range lines {
-			h.number++
-			switch err := h.line(&lines[i]); {
-			case err == nil:
-			case h.run == nil:
+		h.number++
+		if err := h.line(decodeLine(line)); err != nil {
+			if h.run == nil {
 				return nil, err
-			case lines[i].isLast && errors.As(err, new(*json.SyntaxError)):
-				return h.end()
-			default:
-				return nil, fmt.Errorf("line %d: %w", h.number, err)
 			}
+			if _, last := h.in.Peek(1); last == io.EOF && errors.As(err, new(*json.SyntaxError)) {
+				return h.end()
+			}
+			return nil, fmt.Errorf("line %d: %w", h.number, err)
 		}
 	}
 }
 
 // historyReader is the state of reading a history.
 type historyReader struct {
+	in     *bufio.Reader
 	number int // of the line
 	run    *Run
 	known  ledger

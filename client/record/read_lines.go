@@ -1,18 +1,12 @@
 package record
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
-	"io"
-	"runtime"
-	"slices"
 	"strconv"
-	"sync"
 )
 
-// This file decodes the lines of a history. That is most of the time of reading one, and needs no earlier line, so all
-// processors share it.
+// This file decodes the lines of a history. That is most of the time of reading one.
 
 // lineHead is what all lines begin with.
 type lineHead struct {
@@ -23,9 +17,7 @@ type lineHead struct {
 
 // historyLine is a complete line of a history.
 type historyLine struct {
-	data   []byte
-	isLast bool
-
+	data    []byte
 	head    lineHead
 	headErr error
 	// body is the decoded line, such as a *callLine, if it was decoded ahead; or else nil.
@@ -40,49 +32,18 @@ var frequentLines = map[string]func() any{
 	typeStatus:  func() any { return new(statusLine) },
 }
 
-// batchBytes is enough for starting goroutines to cost nothing, and adds little to the memory.
-const batchBytes = 1 << 20
-
-// nextLines reads and decodes a batch of lines. It returns none at the end, where it drops an incomplete line.
-func nextLines(in *bufio.Reader) (lines []historyLine, err error) {
-	for size := 0; size < batchBytes; {
-		data, err := in.ReadBytes('\n')
-		if err == io.EOF {
-			break
-		}
-		if err != nil {
-			return nil, err
-		}
-		_, err = in.Peek(1)
-		if err != nil && err != io.EOF {
-			return nil, err
-		}
-		lines = append(lines, historyLine{data: data, isLast: err == io.EOF})
-		size += len(data)
-	}
-
-	var decoders sync.WaitGroup
-	for share := range slices.Chunk(lines, len(lines)/runtime.GOMAXPROCS(0)+1) {
-		decoders.Go(func() {
-			for i := range share {
-				share[i].decode()
-			}
-		})
-	}
-	decoders.Wait()
-	return lines, nil
-}
-
-// decode parses a frequent line once. Of any other line, or a damaged one, it parses the head.
-func (l *historyLine) decode() {
+// decodeLine parses a frequent line once. Of any other line, or a damaged one, it parses the head.
+func decodeLine(data []byte) *historyLine {
+	l := &historyLine{data: data}
 	head, asWritten := writtenHead(l.data)
 	if empty := frequentLines[head.Type]; asWritten && empty != nil {
 		if body := empty(); json.Unmarshal(l.data, body) == nil {
 			l.head, l.body = head, body
-			return
+			return l
 		}
 	}
 	l.headErr = json.Unmarshal(l.data, &l.head)
+	return l
 }
 
 // writtenHead returns the head of a line that begins as a Writer's do: {"type":"call","set":1,
