@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/possible"
 )
 
 // possibleBalances prints, for the person who has to decide a console's set, the values that can be right beside each
@@ -39,7 +39,7 @@ type possibleRow struct {
 
 // possibleRows returns the rows that do not fit first.
 func possibleRows(s *GradedSet) (rows []possibleRow) {
-	for _, b := range onconsole.PossibleBalances(s.Result, s.Before) {
+	for _, b := range possible.Balances(s.Result, s.Before) {
 		row := possibleRow{
 			item: s.Result.Topology.ItemName(b.Item), printed: strconv.FormatInt(b.Balance, 10),
 			possible: b.Values.String(), fits: "NO", nodes: []string{b.Node},

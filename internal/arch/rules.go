@@ -59,6 +59,7 @@ var pure = map[string]purity{
 	"client/internal/judge/result":               {distant: true},
 	"client/internal/judge/onboth":               {distant: true},
 	"client/internal/judge/onnodes":              {durations: true, distant: true},
+	"client/internal/judge/possible":             {durations: true, distant: true},
 	"client/internal/judge/onconsole":            {durations: true, distant: true},
 	"client/internal/judge/expect":               {durations: true, distant: true},
 	"client/internal/judge/examine":              {durations: true, distant: true},

@@ -3,10 +3,10 @@ package onconsole
 import (
 	"slices"
 
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/record"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
 // This file checks the balances of a set in which no transfer had a majority, for a course with local execution. In
@@ -71,19 +71,7 @@ func executeLocally(ev *Evidence) (paid, received map[int64]int64) {
 
 // serverIsLive reports whether the server of an item's client is live at the start of the set.
 func serverIsLive(ev *Evidence, item int64) bool {
-	return ev.Set.Set.StartsLive(serverOf(ev.Set.Topology, item))
-}
-
-// serverOf returns the server of an item's client: the first item belongs to the first node, and so on. It returns ""
-// unless the bank has one cluster, with a node for the item.
-func serverOf(bank *topology.Topology, item int64) string {
-	_, exists := bank.Items.Cluster(item)
-	nodes := bank.Clusters[0].Nodes
-	position := item - bank.Items.Ranges[0].First
-	if !exists || len(bank.Clusters) != 1 || position >= int64(len(nodes)) {
-		return ""
-	}
-	return nodes[position].ID
+	return ev.Set.Set.StartsLive(indexed.ServerOf(ev.Set.Topology, item))
 }
 
 // ownServer returns the node whose printed balance counts for an item: the server of its client, or unnamedNode if the
@@ -92,7 +80,7 @@ func ownServer(ev *Evidence, item int64) string {
 	if ev.Printed[item][unnamedNode] != nil {
 		return unnamedNode
 	}
-	return serverOf(ev.Set.Topology, item)
+	return indexed.ServerOf(ev.Set.Topology, item)
 }
 
 // startBalanceOn returns what a node showed for an item after the set before, or else what its cluster had.

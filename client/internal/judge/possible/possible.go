@@ -1,27 +1,28 @@
-package onconsole
+// Package possible does the sums for a person who has to decide a console's set: which values each printed balance can
+// have. Each balance is taken by itself, so values that are all possible may still not fit together.
+package possible
 
 import (
 	"cmp"
 	"slices"
 
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
-// This file does the sums for a person who has to decide a set: which values each printed balance can have. Each
-// balance is taken by itself, so values that are all possible may still not fit together.
-
-// Possible is a printed balance with the values that can be right for it.
-type Possible struct {
+// Balance is a printed balance with the values that can be right for it.
+type Balance struct {
 	record.Printed
 	Values oracle.Values
 }
 
-// PossibleBalances returns the printed balances of a set whose right values are known, by item. before are the sets
+// Balances returns the printed balances of a set whose right values are known, by item. before are the sets
 // that ran before it.
-func PossibleBalances(set *record.Set, before []record.Set) (list []Possible) {
-	predicted, _ := Predict(set) // nil with an error
+func Balances(set *record.Set, before []record.Set) (list []Balance) {
+	predicted, _ := onconsole.Predict(set) // nil with an error
 	history := sinceNewBank(set, before)
 
 	for _, printed := range set.Console.Balances {
@@ -32,11 +33,11 @@ func PossibleBalances(set *record.Set, before []record.Set) (list []Possible) {
 			values, known = predicted.Balance(cmp.Or(printed.Node, liveNodeOf(set, printed.Item)), printed.Item)
 		}
 		if known {
-			list = append(list, Possible{printed, values})
+			list = append(list, Balance{printed, values})
 		}
 	}
 
-	slices.SortStableFunc(list, func(a, b Possible) int { return cmp.Compare(a.Item, b.Item) })
+	slices.SortStableFunc(list, func(a, b Balance) int { return cmp.Compare(a.Item, b.Item) })
 	return list
 }
 
@@ -67,8 +68,8 @@ func liveNodeOf(set *record.Set, item int64) string {
 // For example, A and B start with 10, and A sends 3 to B. A's server shows A with 7, and B with 10 or 13.
 func possibleLocally(history []record.Set, printed record.Printed) oracle.Values {
 	bank, item := history[0].Topology, printed.Item
-	server := serverOf(bank, item)
-	onOwnServer := printed.Node == unnamedNode || printed.Node == server
+	server := indexed.ServerOf(bank, item)
+	onOwnServer := printed.Node == "" || printed.Node == server
 
 	start := history[0].StartBalance(item)
 	possible := oracle.Values{List: []int64{start}, Lo: start, Hi: start}
