@@ -34,7 +34,7 @@ func (op *Operator) calibrateWhileAsked(ctx context.Context, action trust.Action
 
 // calibrate tests the description, and keeps what that has found.
 func (op *Operator) calibrate(ctx context.Context) (trust.Calibration, error) {
-	op.setting.Step("calibrating the description")
+	op.setting.Step("testing the description")
 	began, o := time.Now(), op.options()
 	if o.Logs != "" {
 		o.Logs = filepath.Join(o.Logs, "calibration")

@@ -48,7 +48,7 @@ func Rehearse(c *transcript.Console, r *transcript.Recording) (differences []str
 	}
 
 	if !ranSet {
-		differ("it would type %q for a set, which you did not type in that order", []string(next))
+		differ("to run a set it would type %q, and you never typed that", strings.Join(next, ", "))
 	}
 	return differences
 }

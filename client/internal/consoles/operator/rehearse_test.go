@@ -29,7 +29,7 @@ func TestRehearse(t *testing.T) {
 		"next: go" + ask:                         `after "go" it would wait for its prompt, and you went on at "Sure?"`,
 		"next: go, answers: {Sure: n}" + ask:     `at "Sure?" it would type "n", and you typed "y"`,
 		"next: [go, y], ask: ['{down}']":         `after "{down}" it would wait for its prompt, and you went on at "Item:"`,
-		"next: '{up}', answers: {Sure: y}" + ask: `it would type ["{up}"] for a set, which you did not type in that order`,
+		"next: '{up}', answers: {Sure: y}" + ask: `to run a set it would type "{up}", and you never typed that`,
 	} {
 		if got := strings.Join(Rehearse(described(t, "{prompt: '^> ', "+fields+"}"), r), "; "); got != want {
 			t.Errorf("%s:\n got %s\nwant %s", fields, got, want)

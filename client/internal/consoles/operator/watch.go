@@ -181,7 +181,7 @@ func (w *watcher) mend(ctx context.Context, fault *transcript.Fault) (typed []st
 	}
 	w.show(nil)
 	w.say("%s. The keyboard is yours: type what else a set needs, or wait, and then `%s`. "+
-		"`@ ready: 30s` pauses after the start, `@ other` tries another description, and `@ back` lets you show more. "+
+		"`@ ready: 30s` pauses after the start, `@ other` tries another description, and `@ back` lets you operate the program again. "+
 		"Ctrl-D skips the trial run.", fault.Reason, goOn)
 	w.screen.repeatPrompt(w.processes.client)
 
