@@ -6,8 +6,11 @@
 //	set := bank.Record(console, &sets[0], topology, parts[1])     // bank is a *transcript.Bank
 //	verdict := check.Set(&set, nil)
 //
-// It does no I/O. Package operator runs such a program. The files testdata/*.txt show what is read and learned of
-// several hundred samples.
+// A submission is a student's bank, whose servers are called nodes. A set is one group of transfers and other commands
+// in a test file, which gets one verdict.
+//
+// The package does no I/O. Package operator runs such a program. The files testdata/*.txt show what is read and learned
+// of several hundred samples.
 //
 // # Describing
 //
@@ -32,9 +35,9 @@
 // the output around it, and a command is a step with the further lines that the program asked for. A question is what a
 // process had printed last when a line was typed; the prompt is the question at which commands begin.
 //
-// The learner (learn*.go) guesses which command prints balances, which it calls the ask, and a way to run sets. Each
-// pair of guesses gives a proposal (Proposal): a description, with a score of how well it explains the recording. The
-// base of a proposal is the fields that the person gave, which are never replaced.
+// The learner (learn*.go) guesses which command prints balances, and a way to run sets. It calls that command the ask,
+// since it becomes the field `ask`. Each pair of guesses gives a proposal (Proposal): a description, with a score of how
+// well it explains the recording. The base of a proposal is the fields that the person gave, which are never replaced.
 //
 // A calibration (Calibration) is a small test set that every working bank gets right. A trial run, or replay, operates
 // the program on it, and so confirms a proposal or finds its fault. The probe is a second trial run, with reads, refused

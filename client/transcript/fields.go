@@ -17,19 +17,23 @@ func TextField(key, text string) Field {
 // WithFields returns the text of a description with some fields replaced, added or removed. The others keep their
 // order and their comments.
 func WithFields(description string, fields ...Field) string {
+	const continuesValue = " \t-]}" // in YAML: an indented line, an entry of a list, or a closing bracket
+
 	lines := slices.Collect(strings.Lines(strings.TrimSpace(description) + "\n"))
 	for _, f := range fields {
 		var replacement []string
-		if f.Text != f.Key()+":" {
+		if hasValue := f.Text != f.Key()+":"; hasValue { // a field without one is removed
 			replacement = []string{f.Text + "\n"}
 		}
+
 		from := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, f.Key()+":") })
 		if from < 0 {
 			lines = append(lines, replacement...)
 			continue
 		}
+
 		to := from + 1
-		for to < len(lines) && strings.ContainsAny(lines[to][:1], " \t-]}") { // the rest of its value
+		for to < len(lines) && strings.ContainsAny(lines[to][:1], continuesValue) {
 			to++
 		}
 		lines = slices.Replace(lines, from, to, replacement...)
@@ -39,14 +43,15 @@ func WithFields(description string, fields ...Field) string {
 
 // FormsField returns the field `forms`.
 func FormsField(forms Forms) Field {
+	yesOrNo := map[bool]string{true: "yes", false: "no"}
 	var entries []string
 	for _, form := range slices.Sorted(maps.Keys(forms)) {
-		entries = append(entries, quoted(form)+": "+map[bool]string{true: "yes", false: "no"}[forms[form]])
+		entries = append(entries, quoted(form)+": "+yesOrNo[forms[form]])
 	}
 	return Field{Text: "forms: {" + strings.Join(entries, ", ") + "}", Sure: true, Why: "a person said whether these show balances"}
 }
 
-// PatternsField returns a field with a list of taught patterns.
+// PatternsField returns a field with a list of patterns that were made from a person's examples.
 func PatternsField(key string, patterns []string) Field {
 	var all []string
 	for _, p := range patterns {

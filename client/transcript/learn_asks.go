@@ -8,18 +8,33 @@ import (
 
 // This file finds the commands that may print balances.
 
-// asks returns them, the best first.
+// The points by which such commands are ranked.
+const (
+	pointsForBalances    = 4 // its answers have balances in a usual form
+	pointsForReplicas    = 4 // further: of several nodes at once, or of the node that it was asked for
+	pointsForItem        = 2 // it takes an item
+	pointsForOwnTerminal = 1 // it answers where it was typed, which only breaks a tie
+
+	// pointsAgainstTransfers are taken off if the output names transfers, as that of a set does. This cancels balances
+	// and an item together.
+	pointsAgainstTransfers = pointsForBalances + pointsForItem
+)
+
+// Where the answers to a command are looked for.
+const (
+	inOwnTerminal = false
+	alsoInServers = true // and in log files
+)
+
+// asks returns the commands that may print balances, the best first.
 func (l *learner) asks() []*step {
+	var all []*step
 	rank := map[*step]int{}
-	all := slices.DeleteFunc(l.distinct(), func(s *step) bool {
-		if rank[s] = l.signsOfAsk(s); rank[s] == 0 { // its answer may still have the balances, in an unusual line
-			return !l.inSomeAnswer(s, l.showsBalance)
+	for _, s := range l.distinct() {
+		if n, mayAsk := l.rankAsAsk(s); mayAsk {
+			all, rank[s] = append(all, s), n
 		}
-		// An answer in the command's own terminal breaks a tie. One that names transfers is more likely a set's output,
-		// which outweighs a node or an item.
-		rank[s] += points(!l.readsServers(s), 1) - points(l.namesTransfers(s), 6)
-		return s.lines.Has("{from}")
-	})
+	}
 
 	// While a set runs, the nodes log many numbers. They are no answers if another command prints its own.
 	printsOwn := func(s *step) bool { return !l.readsServers(s) && !l.namesTransfers(s) }
@@ -33,28 +48,37 @@ func (l *learner) asks() []*step {
 	return all[:min(most, len(all))]
 }
 
-// signsOfAsk scores a command. Showing replicas counts most: several nodes at once, or the one that it was asked for, are
-// worth 8, and a single other node 4. Taking an item adds 2.
-func (l *learner) signsOfAsk(s *step) int {
-	nodes := l.nodesShown(s, true)
+// rankAsAsk returns the points of a command, and whether it may be the ask at all.
+func (l *learner) rankAsAsk(s *step) (rank int, mayAsk bool) {
+	nodes := l.nodesShown(s, alsoInServers)
 	showsReplicas := nodes > 1 || nodes == 1 && s.node != ""
-	return points(nodes > 0, 4) + points(showsReplicas, 4) + points(s.item != "", 2)
+	rank = points(nodes > 0, pointsForBalances) + points(showsReplicas, pointsForReplicas) + points(s.item != "", pointsForItem)
+	if rank == 0 { // its answer may still have the balances, in an unusual line
+		return 0, l.inSomeAnswer(s, l.showsBalance)
+	}
+
+	rank += points(!l.readsServers(s), pointsForOwnTerminal)
+	rank -= points(l.namesTransfers(s), pointsAgainstTransfers)
+	typesTransfer := s.lines.Has("{from}")
+	return rank, !typesTransfer
 }
 
-// answerKey names the answers to a command.
+// answerKey names the answers to a command in the learner's caches. Reading them is slow, and needed many times.
 type answerKey struct {
 	lines, question string
 	servers         bool
 }
 
-// nodesShown returns for how many nodes the answers to a command have balances in a usual form.
+// nodesShown returns for how many nodes the answers to a command have balances in a usual form. servers is
+// inOwnTerminal or alsoInServers.
 func (l *learner) nodesShown(ask *step, servers bool) int {
 	key := answerKey{ask.lines.yaml(), ask.question, servers}
 	if n, known := l.shown[key]; known {
 		return n
 	}
+
 	c, nodes := *l.base, map[string]bool{}
-	c.OneReplica = true
+	c.OneReplica = true // so a balance is read also if it names no node
 	for i := range l.commands {
 		if s := &l.commands[i]; s.same(ask) {
 			for _, b := range c.Read(s.answer(servers), l.names.bank).Balances {
@@ -66,15 +90,22 @@ func (l *learner) nodesShown(ask *step, servers bool) int {
 	return len(nodes)
 }
 
-// readsServers reports whether the answers to a command are to be read from the nodes: they show more replicas there.
+// readsServers reports whether the answers to a command are to be read from the nodes. That is so if `read_from` says
+// it, or if they show more replicas than the command's own terminal, and that has too few.
 func (l *learner) readsServers(ask *step) bool {
-	return l.base.ReadFrom != "" || l.nodesShown(ask, false) < min(2, l.nodesShown(ask, true)) && !l.answersItself(ask)
+	if l.base.ReadFrom != "" {
+		return true
+	}
+
+	const enough = 2 // a terminal that shows several nodes needs no help
+	own, withServers := l.nodesShown(ask, inOwnTerminal), l.nodesShown(ask, alsoInServers)
+	return own < min(enough, withServers) && !l.answersItself(ask)
 }
 
 // answersItself reports whether a command's own terminal has a set's balances for several nodes, in a form
 // that a pattern can read. The logs of the nodes then only mention balances.
 func (l *learner) answersItself(ask *step) bool {
-	key := answerKey{ask.lines.yaml(), ask.question, false}
+	key := answerKey{ask.lines.yaml(), ask.question, inOwnTerminal}
 	if own, known := l.own[key]; known {
 		return own
 	}
@@ -82,15 +113,16 @@ func (l *learner) answersItself(ask *step) bool {
 	return l.own[key]
 }
 
-// inSomeAnswer tests the first answer to a command against the first set, and the last one against the second too.
-// The person may have asked before the first set had ended.
+// inSomeAnswer reports whether a test holds for one of two answers to a command: the first, with the balances that are
+// wanted after the first set, or the last, with those after the second set if there is one. The first alone would not do,
+// since the person may have asked before the set had ended.
 func (l *learner) inSomeAnswer(ask *step, test func(parts []Part, want map[int64]int64) bool) bool {
-	if test(ask.answer(false), l.run.wantedAfter(0)) {
+	if test(ask.answer(inOwnTerminal), l.run.wantedAfter(0)) {
 		return true
 	}
 	for i := len(l.commands) - 1; i > l.position(ask); i-- {
 		if s := &l.commands[i]; s.same(ask) {
-			return test(s.answer(false), l.run.wantedAfter(min(1, len(l.run.Sets)-1)))
+			return test(s.answer(inOwnTerminal), l.run.wantedAfter(min(1, len(l.run.Sets)-1)))
 		}
 	}
 	return false

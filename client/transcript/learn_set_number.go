@@ -22,22 +22,25 @@ func markSetNumbers(steps []step) {
 		s := &steps[i]
 		asked := lastLine(s.before)
 
+		aboutSet := mentionsSet.MatchString(asked)
+		aboutArgument := argumentWords.MatchString(asked) // such as an item, a node or a file
 		isMenu := menuWords.MatchString(asked) || menuLine.MatchString(asked)
 		namesOneSet := setPattern.MatchString(asked) // as in "Run set 2? "
-		asksForOther := argumentWords.MatchString(asked) && !mentionsSet.MatchString(asked)
-		if isMenu || namesOneSet || asksForOther || !allNumbers(answers[asked]) {
+		if isMenu || namesOneSet || aboutArgument && !aboutSet || !allNumbers(answers[asked]) {
 			continue
 		}
 
-		byWords := mentionsSet.MatchString(asked) && !argumentWords.MatchString(asked)
+		// A question with words of both kinds, or of neither, is decided by its answers alone.
+		byWords := aboutSet && !aboutArgument
 		byAnswers := countsUp(answers[asked]) && followsOneCommand(steps, asked)
 		if byWords || byAnswers {
-			s.setLines = []int{0}
+			s.setLines = []int{0} // the position of its only typed line
 		}
 	}
 }
 
-// allNumbers reports whether numbers were typed, and nothing else. The last question of a recording has no answer.
+// allNumbers reports whether numbers were typed, and nothing else. An empty line does not count against that, since
+// the last question of a recording has no answer.
 func allNumbers(typed []string) bool {
 	text := strings.Join(typed, "")
 	return text != "" && isNumber(text)

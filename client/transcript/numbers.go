@@ -13,7 +13,8 @@ var (
 	numberLike = regexp.MustCompile(`^[-−–+.\p{Sc}]{0,3}\d`)
 	// wholeNumber is a balance: 8, -8, $8, 8.00, 8,00 or 1,000. Its groups are the sign and the digits.
 	wholeNumber = regexp.MustCompile(`^\p{Sc}?([-−–+]?)\p{Sc}?(\d+|[1-9]\d{0,2}(?:,\d{3})+)(?:\.0+|,00?)?\p{Sc}?$`)
-	// commaDigits continue a number, as in 1,000 or 8,5, unless they are the next key, as in 1:7,2:13.
+	// commaDigits continue a number, as in 1,000, 1 000 or 8,5, unless they are the next key, as in 1:7,2:13. Its groups
+	// are these digits, and the colon, equals sign or arrow that makes them a key.
 	commaDigits = regexp.MustCompile(`^((?:,\d+|\p{Zs}\d{3}\b)+(?:\.\d+)?)(\s*(?:[:=→]|->))?`)
 	// numberTail is what else can follow the first digits: 8.5, 8/10, 8e3, 8k.
 	numberTail = regexp.MustCompile(`^(?:\d|[-+./_x'’]\d|[eE][+-]?\d|[kKM]\b)*`)
@@ -21,6 +22,7 @@ var (
 	signBefore = regexp.MustCompile(`(?:^|[\s:=(])([-−]\$?|\.)$`)
 )
 
+// isNumber reports whether a text has nothing but digits. That is true of "".
 func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }
 
 // whole returns the value of a number such as 8, $8, 8.00 or 1,000. A fraction has none.
@@ -36,14 +38,15 @@ func whole(text string) (int64, bool) {
 	return n, err == nil
 }
 
-// numberAround returns all of a number of which a pattern may have matched only a part.
+// numberAround returns all of a number of which a pattern may have matched only a part, line[begin:end]. It takes
+// in the digits and the sign before that part, and all that continues it.
 func numberAround(line string, begin, end int) string {
 	isDigit := func(i int) bool { return i >= 0 && isNumber(line[i:i+1]) }
 	for isDigit(begin-1) || isDigit(begin-2) && line[begin-1] == '.' {
 		begin--
 	}
 
-	const signBytes = len(" −$")
+	const signBytes = len(" −$") // the longest match of signBefore
 	if m := signBefore.FindStringSubmatch(line[max(0, begin-signBytes):begin]); m != nil {
 		begin -= len(m[1])
 	}
