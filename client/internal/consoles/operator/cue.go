@@ -37,8 +37,9 @@ func cueIn(c *transcript.Console, prompt *regexp.Regexp, text string) (latest cu
 	return latest, !latest.none() && noFurtherLine
 }
 
-// endsWithPrompt reports whether a text would end with the prompt if a line break stood before that. The message of
-// another thread may lack one: "worker ends> " does not match the prompt "^> ".
+// endsWithPrompt reports whether a text ends with the prompt, even in the middle of a line. Another thread may have
+// printed a message without a line break, and "worker ends> " does not match the prompt "^> ". So each suffix of the
+// last line is tried as a line of its own.
 func endsWithPrompt(prompt *regexp.Regexp, text string) bool {
 	const longestPrompt = 80 // a row of a usual terminal
 	if prompt == nil {

@@ -22,12 +22,14 @@
 //     of a proposal. Both go through Replay.
 //   - A cue is what a program shows when it wants a line: its prompt, or a question that `answers` lists.
 //   - A part (transcript.Part) is a piece of the output of one process. A form is the pattern of a line with balances.
-//   - An item is an account. A node is down if the test set has failed it.
+//   - An item is an account, and a node is a server of the bank. A node is down if the test set has failed it.
+//   - A set is one group of transfers and other commands in a test set, which gets one verdict.
+//   - Balances rest when they stay the same from one reading to the next. `settle` is the time between these readings.
 //   - A process is silent while it prints nothing, and idle while it needs no processor.
 //
-// # Parts of a session
+// # Components of a session
 //
-// Session only passes calls on. Each part owns its state, and uses only parts above it:
+// Session only passes calls on. Each component owns its state, and uses only those above it:
 //
 //	workspace   the directories, the copy of the project, and the sandbox's policy
 //	downNodes   which nodes are down

@@ -13,7 +13,8 @@ import (
 // This file names the exception that may explain why a set has gone wrong. A thread can die in one set, and the program
 // hang only in the next, by when a menu has pushed the stack trace off the screen. So all output of the session counts.
 
-// exception is Session.Exception.
+// exception tells of the most important exception of all processes, or returns "". That of a process that has died comes
+// first, then an uncaught one, then one that was only logged: the later kinds are often consequences of the earlier.
 func (p *processes) exception() string {
 	var ofDead, uncaught, logged string
 	for _, t := range p.terminals {
@@ -23,7 +24,7 @@ func (p *processes) exception() string {
 		}
 
 		switch likeliest := stacktrace.Likeliest(all); {
-		case t.failed(): // it has outlived the earlier ones
+		case t.failed(): // only its last exception can have ended it
 			ofDead = cmp.Or(ofDead, p.tellException(t, all[len(all)-1]))
 		case likeliest.Uncaught:
 			uncaught = cmp.Or(uncaught, p.tellException(t, likeliest))
@@ -31,12 +32,14 @@ func (p *processes) exception() string {
 			logged = cmp.Or(logged, p.tellException(t, likeliest))
 		}
 	}
-	return cmp.Or(ofDead, uncaught, logged) // the later kinds often follow from the earlier ones
+	return cmp.Or(ofDead, uncaught, logged)
 }
 
+// tellException returns a sentence that says who has printed an exception, and where it was thrown.
 func (p *processes) tellException(t *terminal, e stacktrace.Exception) string {
 	who := cmp.Or(t.node, t.name)
-	if t == p.client || t.path != "" && t.node == "" {
+	isSharedLogFile := t.path != "" && t.node == ""
+	if t == p.client || isSharedLogFile {
 		who = "the program"
 	}
 	what := "a stack trace"

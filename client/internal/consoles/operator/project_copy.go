@@ -21,9 +21,9 @@ var errTooLarge = fmt.Errorf("it has more than %d GiB or %d files: start paxbank
 
 // copier copies a project, so that what one start writes cannot reach the next.
 type copier struct {
-	skip    []string // paths that are left out
-	results string   // a directory of this run; a folder "results" around it stays empty in the copy
-	link    bool     // installed libraries are linked, which saves copying thousands of files
+	skip          []string // paths that are left out
+	runDir        string   // where paxbank keeps the files of this session
+	linkLibraries bool     // a link to installed libraries saves copying thousands of files
 
 	bytes, files int64 // copied so far
 }
@@ -56,10 +56,10 @@ func (c *copier) entry(e fs.DirEntry, from, to string) error {
 	switch {
 	case c.bytes > maxCopyBytes || c.files > maxCopyFiles:
 		return errTooLarge
-	case c.link && slices.Contains([]string{"node_modules", ".venv", "venv"}, e.Name()):
+	case c.linkLibraries && slices.Contains([]string{"node_modules", ".venv", "venv"}, e.Name()):
 		return os.Symlink(from, to)
-	case e.Name() == "results" && strings.HasPrefix(c.results, from+string(filepath.Separator)):
-		return os.Mkdir(to, 0o755)
+	case e.Name() == "results" && strings.HasPrefix(c.runDir, from+string(filepath.Separator)):
+		return os.Mkdir(to, 0o755) // left empty: paxbank keeps its runs there, which are no part of the project
 	case e.IsDir():
 		return c.dir(from, to)
 	case e.Type() == fs.ModeSymlink:

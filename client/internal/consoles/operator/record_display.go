@@ -13,26 +13,33 @@ import (
 // logs of all servers would hide the prompt, so another process is shown only when it begins to wait for input or ends.
 type mirror struct {
 	screen    display
-	person    bool // the screen is a terminal, on which a row can be drawn again
+	canRedraw bool // the screen is a terminal, on which a row can be drawn again
 	processes *processes
 
-	at       *terminal            // that got the last line
-	shown    map[*terminal]string // since that line
-	told     map[*terminal]string // the last news of each process; see newsOf
-	nextLook time.Time            // at the other processes
+	typedIn   *terminal            // got the last line
+	shown     map[*terminal]string // the output of each process since that line, as far as it is on the screen
+	announced map[*terminal]string // the last notice about each process: waits, or its exit
+	nextLook  time.Time            // when showOthers looks again
 }
 
-func newMirror(out io.Writer, person bool, p *processes) *mirror {
-	return &mirror{screen: display{out: out}, person: person, processes: p, at: p.client, shown: map[*terminal]string{}, told: map[*terminal]string{}}
+// waits is the notice about a process that waits for input.
+const waits = "waits"
+
+func newMirror(out io.Writer, canRedraw bool, p *processes) *mirror {
+	return &mirror{
+		screen: display{out: out}, canRedraw: canRedraw, processes: p,
+		typedIn: p.client, shown: map[*terminal]string{}, announced: map[*terminal]string{},
+	}
 }
 
-// beginLine shows the rest of the last line's output, which the recording is about to take.
+// beginLine is called before a line is typed. The recording then takes the output so far out of the terminals, so the
+// rest of it is shown now, and what is shown is counted from nothing again.
 func (m *mirror) beginLine() {
 	m.show()
 	clear(m.shown)
 }
 
-func (m *mirror) turnTo(t *terminal) { m.at = t }
+func (m *mirror) turnTo(t *terminal) { m.typedIn = t }
 
 // showLine shows a typed line, unless the person's terminal has echoed it.
 func (m *mirror) showLine(line string, echoed bool) {
@@ -42,11 +49,13 @@ func (m *mirror) showLine(line string, echoed bool) {
 	m.screen.noteEnter()
 }
 
-func (m *mirror) interrupt(print func(io.Writer)) { m.screen.interrupt(m.at, print) }
+// interrupt puts lines of paxbank's own between the output of the program.
+func (m *mirror) interrupt(print func(io.Writer)) { m.screen.interrupt(m.typedIn, print) }
 
-// show prints the new output.
+// show prints the new output of the client and of typedIn. If these are the same, the second pass finds only what has
+// come since the first.
 func (m *mirror) show() {
-	for _, t := range []*terminal{m.processes.client, m.at} {
+	for _, t := range []*terminal{m.processes.client, m.typedIn} {
 		text, before := t.peek().Text, m.shown[t]
 		m.shown[t] = text
 		if more, grown := strings.CutPrefix(text, before); grown {
@@ -57,7 +66,7 @@ func (m *mirror) show() {
 	}
 }
 
-// showRedrawn prints a text from the first row on that the program has drawn again.
+// showRedrawn prints a text that has changed and not only grown, beginning with the first row that differs.
 func (m *mirror) showRedrawn(text, before string) {
 	const clearRow = "\r\x1b[K"
 	same := 0
@@ -65,7 +74,7 @@ func (m *mirror) showRedrawn(text, before string) {
 		same++
 	}
 
-	if m.person {
+	if m.canRedraw {
 		m.screen.print(clearRow)
 	} else {
 		m.screen.print("\n")
@@ -80,48 +89,50 @@ func (m *mirror) showOthers() {
 	if began.Before(m.nextLook) {
 		return
 	}
-	defer func() { m.nextLook = time.Now().Add(max(longSilence, idleFactor*time.Since(began))) }()
+	defer func() { // looking at many processes is slow, and must take only a small share of the time
+		pause := max(longSilence, idleFactor*time.Since(began))
+		m.nextLook = time.Now().Add(pause)
+	}()
 
-	type look struct{ state, line string }
-	var looks []look
-	alike := map[look][]*terminal{}
+	type likeness struct{ notice, questionPattern string }
+	var order []likeness
+	alike := map[likeness][]*terminal{}
 	for _, t := range m.processes.others() {
-		l := look{m.stateOf(t), PatternOf(unfinished(t.lastLines()))}
-		if l.state == "" {
+		l := likeness{m.dueNotice(t), PatternOf(unfinished(t.lastLines()))}
+		if l.notice == "" {
 			continue
 		}
 		if alike[l] == nil {
-			looks = append(looks, l)
+			order = append(order, l)
 		}
 		alike[l] = append(alike[l], t)
-		m.told[t] = newsOf(t)
+		m.announced[t] = exitOrWaits(t)
 	}
 
-	for _, l := range looks {
-		m.interrupt(func(out io.Writer) { tellState(out, alike[l], l.state) })
+	for _, l := range order {
+		m.interrupt(func(out io.Writer) { printNotice(out, alike[l], l.notice) })
 	}
 }
 
 // showClientEnd tells a person once that the client has ended.
 func (m *mirror) showClientEnd() {
 	client := m.processes.client
-	if !client.ended() || m.told[client] != "" {
+	if !client.ended() || m.announced[client] != "" {
 		return
 	}
-	m.told[client] = newsOf(client)
+	m.announced[client] = exitOrWaits(client)
 	m.show() // its last words come first
 	m.interrupt(func(out io.Writer) {
 		fmt.Fprintf(out, "[paxbank] The client has ended (%s).\n%s\n", client.exit, afterClientEnd)
 	})
 }
 
-const waits = "waits"
-
-// stateOf returns what is new about a process beside the client: that it waits, how it has ended, or "".
-func (m *mirror) stateOf(t *terminal) string {
+// dueNotice returns what a person has yet to be told of a process beside the client: that it waits, how it has ended,
+// or "".
+func (m *mirror) dueNotice(t *terminal) string {
 	text, quiet := t.sinceTyped()
 	switch {
-	case m.told[t] == newsOf(t):
+	case m.announced[t] == exitOrWaits(t):
 		return ""
 	case t.ended():
 		return fmt.Sprintf("has ended (%s)", t.exit)
@@ -133,24 +144,27 @@ func (m *mirror) stateOf(t *terminal) string {
 	return ""
 }
 
-// newsOf returns a value that changes when a process is worth showing again.
-func newsOf(t *terminal) string {
+// exitOrWaits returns the entry of a process in announced. So it is announced at most once while it runs, and once more
+// when it has ended.
+func exitOrWaits(t *terminal) string {
 	if t.ended() {
 		return string(t.exit)
 	}
 	return waits
 }
 
-func tellState(out io.Writer, alike []*terminal, state string) {
+// printNotice prints a notice about some processes, and the last lines of the first. One that has ended well without
+// any output is not worth a notice.
+func printNotice(out io.Writer, alike []*terminal, notice string) {
 	t := alike[0]
-	heading := t.name + " " + state
+	heading := t.name + " " + notice
 	if len(alike) > 1 {
 		heading += fmt.Sprintf(", like %d more", len(alike)-1)
 	}
-	if state == waits {
+	if notice == waits {
 		heading += "; a line that begins with @" + t.name + " is typed there"
 	}
 	if end := t.lastLines(); end != "" || t.exit != sandbox.Success {
-		fmt.Fprintf(out, "[%s]\n%s\n[the client]\n", heading, end)
+		fmt.Fprintf(out, "[%s]\n%s\n[the client]\n", heading, end) // whose output goes on below
 	}
 }

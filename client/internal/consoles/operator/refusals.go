@@ -11,17 +11,20 @@ import (
 // an item with 10. That can only be presumed from the time that other transfers take, and until then the transfer may
 // hold locks. It is pure.
 type refusals struct {
-	first time.Duration // is given before any transfer has committed
-	// slowest is the longest wait for a commit, by whether it was cross-shard.
+	// defaultTime is how long such a transfer is given until one of its kind has committed.
+	defaultTime time.Duration
+	// slowest is the longest wait for a commit: at true of a cross-shard transfer, at false of one within a cluster.
 	slowest map[bool]time.Duration
 	// hastiest is the shortest wait after which an end was presumed, or 0.
 	hastiest time.Duration
 }
 
+// newRefusals begins with a time that covers the usual retries of a bank. A raised `deadline` says that the bank is
+// slow, and it then gets as long as the transfers of a calibration.
 func newRefusals(c *transcript.Console, settle time.Duration) *refusals {
-	r := &refusals{first: rest.LastingSettles * settle, slowest: map[bool]time.Duration{}}
+	r := &refusals{defaultTime: rest.LastingSettles * settle, slowest: map[bool]time.Duration{}}
 	if slowBank := c.Deadline > transcript.DefaultDeadline; slowBank {
-		r.first = max(r.first, CommitLimit(c))
+		r.defaultTime = max(r.defaultTime, CommitLimit(c))
 	}
 	return r
 }
@@ -31,7 +34,7 @@ func (r *refusals) timeFor(cross bool) time.Duration {
 	if slowest, known := r.slowest[cross]; known {
 		return 2 * slowest
 	}
-	return r.first
+	return r.defaultTime
 }
 
 func (r *refusals) committed(cross bool, waited time.Duration) {

@@ -20,32 +20,37 @@ import (
 // maxRemovals is the number of groups of files without which the program is started. Each costs a start.
 const maxRemovals = 3
 
-// blameSavedState finds out whether the bank has other balances than the initial ones before its first set, and
-// which files of the project are the reason.
+// blameSavedState looks for the reason of a trial's balances that are neither the initial nor the right ones. If the bank
+// has a wrong balance even before its first set, that becomes the trial's Fault, with the files whose removal cures it.
 func (t *Trial) blameSavedState(ctx context.Context, o Options, c *transcript.Calibration) error {
-	blamed := t.Mistake != "" || t.Fault != nil && t.Fault.Field != ""
-	if !t.unexplained || blamed {
+	causeIsKnown := t.Mistake != "" || t.Fault != nil && t.Fault.Field != ""
+	if !t.unexplained || causeIsKnown {
 		return nil
 	}
 
+	items := c.Asked(0) // those of the first set
 	o.Note = "paxbank: asking before the first set"
-	odd, _, err := balanceAtStart(ctx, o, c, c.Asked(0))
-	if err != nil || odd == nil {
+	wrong, _, err := wrongBalanceAtStart(ctx, o, c, items)
+	if err != nil || wrong == nil {
 		return err
 	}
 
 	bank := c.Topology
-	before := fmt.Sprintf("before any set, item %s is %d and not %d: %q", bank.ItemName(odd.Item), odd.Balance, bank.Balance(odd.Item), odd.Text)
-	t.Fault, t.Seen.Suspect = &transcript.Fault{Reason: before}, "balance"
-	if files := removalThatHelps(ctx, o, c, c.Asked(0), likelyState(t.opened)); files != nil {
+	before := fmt.Sprintf("before any set, item %s is %d and not %d: %q",
+		bank.ItemName(wrong.Item), wrong.Balance, bank.Balance(wrong.Item), wrong.Text)
+	t.Fault = &transcript.Fault{Reason: before}
+	t.Seen.Suspect = "balance" // the field `balance` may also have read a number that is no balance
+
+	if files := removalThatHelps(ctx, o, c, items, groupsToTry(t.opened)); files != nil {
 		reason := fmt.Sprintf("the bank starts from saved state that was handed in (%s); %s", Listed(files), before)
 		t.Fault = &transcript.Fault{Field: "setup", Works: "setup: " + RemoveCommand(files), Reason: reason}
 	}
 	return ctx.Err()
 }
 
-// likelyState returns the groups of opened files without which a start is worth its time.
-func likelyState(opened []string) [][]string {
+// groupsToTry returns the first groups of similar files. Callers list the files that were written before those that
+// were only read, so these groups most likely have the saved state.
+func groupsToTry(opened []string) [][]string {
 	groups := SimilarFiles(opened)
 	return groups[:min(len(groups), maxRemovals)]
 }
@@ -58,7 +63,8 @@ func removalThatHelps(ctx context.Context, o Options, c *transcript.Calibration,
 		}
 		changed := o
 		changed.Console, changed.Note = Without(o.Console, files), "paxbank: trying "+RemoveCommand(files)
-		if odd, read, _ := balanceAtStart(ctx, changed, c, items); read && odd == nil { // a start that fails gives no answer
+		wrong, answered, _ := wrongBalanceAtStart(ctx, changed, c, items) // a start that fails gives no answer
+		if answered && wrong == nil {
 			return files
 		}
 	}
@@ -69,8 +75,8 @@ func removalThatHelps(ctx context.Context, o Options, c *transcript.Calibration,
 // some items. It returns nil if the bank does so anyway, or if no removal helps. If the program cannot be asked before
 // its first set, it returns the files that it writes to.
 func SavedState(ctx context.Context, o Options, c *transcript.Calibration, items []int64) []string {
-	odd, answered, _ := balanceAtStart(ctx, o, c, items)
-	if answered && odd == nil {
+	wrong, answered, _ := wrongBalanceAtStart(ctx, o, c, items)
+	if answered && wrong == nil {
 		return nil
 	}
 	written, read := openedInASet(ctx, o, c, items)
@@ -84,7 +90,7 @@ func SavedState(ctx context.Context, o Options, c *transcript.Calibration, items
 			folders = append(folders, dir)
 		}
 	}
-	groups := append([][]string{written, folders}, likelyState(slices.Concat(written, read))...)
+	groups := append([][]string{written, folders}, groupsToTry(slices.Concat(written, read))...)
 	return removalThatHelps(ctx, o, c, items, groups)
 }
 
@@ -113,8 +119,11 @@ func Without(c *transcript.Console, files []string) *transcript.Console {
 	return &changed
 }
 
-// balanceAtStart returns a balance that is not the initial one, or nil. read: the program has shown balances.
-func balanceAtStart(ctx context.Context, o Options, c *transcript.Calibration, items []int64) (odd *record.Printed, read bool, err error) {
+// wrongBalanceAtStart starts the program, and asks it for some items before any set. It returns the first balance that
+// is not the initial one, or nil, and whether the program has shown any balance.
+func wrongBalanceAtStart(
+	ctx context.Context, o Options, c *transcript.Calibration, items []int64,
+) (wrong *record.Printed, answered bool, err error) {
 	if o.Console.RunsFirst && o.Console.Type == nil { // it cannot be asked before its first set
 		return nil, false, nil
 	}
@@ -125,13 +134,13 @@ func balanceAtStart(ctx context.Context, o Options, c *transcript.Calibration, i
 	if failed == nil {
 		answers, _ := s.Ask(ctx, c.Topology, items) // a program that cannot answer yet shows nothing
 		for _, b := range o.Console.Read(answers, c.Topology).Balances {
-			read = true
-			if odd == nil && b.Balance != c.Topology.Balance(b.Item) {
-				odd = &b
+			answered = true
+			if wrong == nil && b.Balance != c.Topology.Balance(b.Item) {
+				wrong = &b
 			}
 		}
 	}
-	return odd, read, errors.Join(s.Close(), ctx.Err())
+	return wrong, answered, errors.Join(s.Close(), ctx.Err())
 }
 
 // SimilarFiles groups files by their directory and extension, in the order of their first members.
@@ -147,7 +156,7 @@ func SimilarFiles(names []string) (groups [][]string) {
 	return groups
 }
 
-// RemoveCommand returns the command that removes files of the project.
+// RemoveCommand returns the command that removes files of the project, for a person to read and to put into `setup`.
 func RemoveCommand(files []string) string {
 	return escape.CommandLine(append([]string{"rm", "-f", "--"}, allAsSeen(files)...))
 }
@@ -155,6 +164,7 @@ func RemoveCommand(files []string) string {
 // Listed names the first few of some files.
 func Listed(files []string) string { return brief.List(allAsSeen(files), 3) }
 
+// allAsSeen returns the paths at which the program finds some files of the project.
 func allAsSeen(files []string) (seen []string) {
 	for _, name := range files {
 		seen = append(seen, asSeen(name))

@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// These are only known on Linux.
+// These stand in for the functions of system_linux.go, which look into terminals and at the times of files. Each says
+// that it knows or can do nothing: no end-of-file key, no unread input, no time of a last read, and no mode to restore.
 
 func handOverKey(*os.File) (key string, known bool) { return "", false }
 func hasUnreadInput(*os.File) bool                  { return false }

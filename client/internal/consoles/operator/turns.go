@@ -13,19 +13,26 @@ import (
 	"paxbank/internal/topology"
 )
 
-// A person types a transfer when the earlier ones with one of its items have ended: (2, 3, 1) waits for (1, 2, 5), and
-// (7, 8, 1) does not. Typed all at once, nearly every transfer of a set could be excused by a lock.
+// This file decides when the next command of a set is typed. A person types a transfer when the earlier ones with one of
+// its items have ended: (2, 3, 1) waits for (1, 2, 5), and (7, 8, 1) does not. A bank may abort a transfer whose item is
+// locked by another. So if all were typed at once, nearly every abort would have to be accepted as right.
+//
+// To see whether a transfer has ended, paxbank asks for its two balances again and again. Each look gives a sight
+// (sight.go). A transfer that shows nothing at all is left to refusals.
 
 // GiveInTurn is Session.Give with such waits, if the description types the transfers. kept has the balances that
-// earlier sets have changed. lockFree: no transfer can have met the lock of another one.
+// earlier sets have changed. lockFree reports that no transfer can have met the lock of another one.
 func GiveInTurn(
 	ctx context.Context, s *Session, set *testset.Set, bank *topology.Topology, at Position, kept map[int64]int64,
 ) (run *Run, lockFree bool, err error) {
 	run = &Run{Session: s, bank: bank}
 	t := newTurns(run, kept)
-	printed, err := s.runSet(ctx, set, Position{First: at.First, Last: at.Last}, t)
+	at.Among = nil // is only for a program that runs the sets of its file
+	printed, err := s.runSet(ctx, set, at, t)
 	run.note(printed...)
-	return run, s.Console.Type != nil && !t.mayMeetLock && !t.refusals.tooHasty(), err
+
+	wasTyped := s.Console.Type != nil
+	return run, wasTyped && !t.mayMeetLock && !t.refusals.tooHasty(), err
 }
 
 // blockedItems has the items of typed transfers that lacked a majority. They may stay locked, also in later sets.
@@ -44,10 +51,10 @@ type turns struct {
 	blocked  blockedItems
 	refusals *refusals
 
-	underWay []typedTransfer
+	underWay []typedTransfer // typed, and not yet awaited
 	balances map[int64]int64 // that have changed, after the transfers that have ended
 
-	leadersDown  int  // by LF, which does not say who they are
+	leadersDown  int  // by the set's commands LF (leader fails); down lacks them, since LF names no node
 	pastDeadline bool // a transfer has neither committed nor been answered
 	unanswered   bool // a cross-shard transfer has moved its balances, and no outcome was read
 	mayMeetLock  bool // a transfer had a blocked item
@@ -67,7 +74,8 @@ func newTurns(run *Run, kept map[int64]int64) *turns {
 	return t
 }
 
-// await is called before a command is typed. A fault waits for all transfers.
+// await waits until the next command may be typed, and notes it as begun. A transfer or a read waits for the transfers
+// that share an item with it. A marker, such as the failure of a node, waits for all.
 func (t *turns) await(ctx context.Context, next *testset.Command) error {
 	if t == nil {
 		return nil
@@ -108,10 +116,12 @@ func (t *turns) begin(c *testset.Command) {
 		t.blocked.add(c)
 	}
 
-	t.run.note(t.run.processes.client.take()) // an outcome in that belongs to an earlier transfer
+	// The output so far is logged first, so that an outcome in it is not taken for that of this transfer.
+	t.run.note(t.run.processes.client.take())
 	t.underWay = append(t.underWay, typedTransfer{command: *c, logged: len(t.run.Log), crossShard: from != to, hasMajority: hasMajority})
 }
 
+// hasMajority reports whether most nodes of a cluster are live. Each failed leader is counted against every cluster.
 func (t *turns) hasMajority(cluster int) bool {
 	nodes := t.run.bank.Clusters[cluster].Nodes
 	live := -t.leadersDown
@@ -123,6 +133,7 @@ func (t *turns) hasMajority(cluster int) bool {
 	return 2*live > len(nodes)
 }
 
+// balance returns what an item has after the transfers that have ended.
 func (t *turns) balance(item int64) int64 {
 	if balance, changed := t.balances[item]; changed {
 		return balance
@@ -142,19 +153,34 @@ func (t *turns) awaitTransfer(ctx context.Context, transfer *typedTransfer) erro
 	began := time.Now()
 	_, err := run.Rest(ctx, run.Console.Deadline, func(waited time.Duration) (_ rest.Reading, err error) {
 		seen, err = t.look(ctx, transfer)
-		needed := t.refusals.timeFor(transfer.crossShard)
-		if seen.moved > 0 {
-			needed = run.Changed + t.decisionTime()
-		}
-		return seen.reading(transfer.crossShard, waited >= needed), err
+		waitedEnough := waited >= t.timeWithoutOutcome(transfer, seen)
+		return seen.reading(transfer.crossShard, waitedEnough), err
 	})
 
-	run.asker.forgetSilences()
+	run.asker.forgetSilences() // a node that did not answer during this transfer may answer after it
 	t.noteEnd(transfer, seen, time.Since(began))
 	return err
 }
 
-// noteEnd learns from the last look at a transfer.
+// timeWithoutOutcome returns after how long a transfer counts as ended although the program has told no outcome.
+//
+// If no balance has moved, it may have been refused. If they have, a cross-shard transfer may be only prepared, and
+// still hold its locks. Its second phase is given as long as the first took, and at least the time for the usual
+// retries, unless an earlier transfer has shown that this program tells no outcomes.
+func (t *turns) timeWithoutOutcome(transfer *typedTransfer, seen sight) time.Duration {
+	if seen.moved == 0 {
+		return t.refusals.timeFor(transfer.crossShard)
+	}
+
+	firstPhase := t.run.Changed // until the balances last moved
+	secondPhase := firstPhase
+	if !t.unanswered {
+		secondPhase = max(firstPhase, rest.LastingSettles*t.run.Settle())
+	}
+	return firstPhase + secondPhase
+}
+
+// noteEnd learns from the last look at a transfer: how long transfers take, and which balances the next ones begin with.
 func (t *turns) noteEnd(transfer *typedTransfer, seen sight, waited time.Duration) {
 	if seen.moved > 0 {
 		t.refusals.committed(transfer.crossShard, t.run.Changed)
@@ -170,31 +196,31 @@ func (t *turns) noteEnd(transfer *typedTransfer, seen sight, waited time.Duratio
 	t.pastDeadline = t.pastDeadline || seen.pending()
 }
 
-// decisionTime returns how long the outcome of a cross-shard transfer is awaited after its balances have moved. If the
-// program tells none, its second phase is given as long as the first.
-func (t *turns) decisionTime() time.Duration {
-	if t.unanswered {
-		return t.run.Changed
-	}
-	return max(t.run.Changed, rest.LastingSettles*t.run.Settle())
-}
-
-// look asks for the two balances of a transfer, and reads its outcome in all that was printed since it was typed.
-func (t *turns) look(ctx context.Context, transfer *typedTransfer) (sight, error) {
-	run, c := t.run, &transfer.command
-	alone := &testset.Set{Commands: []testset.Command{*c}}
+// ask asks for the two balances of a transfer. It returns what the answers and all output since the transfer was typed
+// show, read as if the set had only this transfer.
+func (t *turns) ask(ctx context.Context, transfer *typedTransfer) (*record.Console, error) {
+	run := t.run
+	alone := &testset.Set{Commands: []testset.Command{transfer.command}}
 	answers, err := run.Query(ctx, run.Console.Ask, transcript.Items(alone, run.bank))
 	printed := slices.Concat(run.Log[transfer.logged:], answers)
 	shown := new(transcript.Bank).Record(run.Console, alone, run.bank, printed).Console
-	run.Outdate(answers)
 
+	run.Outdate(answers) // their balances will not count for the set, but an outcome between their lines does
+	return shown, err
+}
+
+// look asks about a transfer once, and returns what that shows of it.
+func (t *turns) look(ctx context.Context, transfer *typedTransfer) (sight, error) {
+	shown, err := t.ask(ctx, transfer)
+
+	c := &transfer.command
 	impossible := c.From == c.To || c.Amount <= 0 || c.Amount > t.balance(c.From)
-	refused := transcript.Refused(shown, 0)
+	refused := transcript.Refused(shown, 0) // the only transfer of that record
 	seen := sight{
 		mayStay:         impossible || refused || t.blocked.hasOneOf(c) || t.pastDeadline,
 		silentlyRefused: impossible && !refused,
 	}
-	for _, a := range shown.Answers {
+	for _, a := range shown.Answers { // the last one counts
 		seen.outcome = a.Outcome
 	}
 
@@ -205,7 +231,8 @@ func (t *turns) look(ctx context.Context, transfer *typedTransfer) (sight, error
 	return seen, err
 }
 
-// countMoved returns how many balances have moved as a transfer says, or 0 unless both of its items have on some node.
+// countMoved counts the balances, over all nodes, that have moved in the direction of a transfer. It returns 0 unless
+// both the sender's and the receiver's have moved on some node.
 func (t *turns) countMoved(c *testset.Command, balances []record.Printed) int {
 	moved := map[int64]int{}
 	for _, b := range balances {

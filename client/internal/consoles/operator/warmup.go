@@ -33,22 +33,25 @@ func HasCrossShard(p *plan.Plan) bool {
 // crossShardPause returns the pause after a start with which more cross-shard transfers commit, or 0. A bank that
 // commits none has a bug, which says nothing against its description.
 func crossShardPause(ctx context.Context, o Options, c *transcript.Calibration) (time.Duration, error) {
+	const sets = 1 // only the first runs right after the start
 	across := acrossClusters(c)
 	o.Note = "paxbank: cross-shard transfers right after the start"
-	cold, err := Replay(ctx, o, across, 1)
+	cold, err := Replay(ctx, o, across, sets)
 	if err != nil || cold.Flawless() {
 		return 0, err
 	}
+
 	o.WarmUp = min(MaxWarmUp, o.Console.Deadline)
 	o.Note = "paxbank: cross-shard transfers after a pause"
-	warm, err := Replay(ctx, o, across, 1)
+	warm, err := Replay(ctx, o, across, sets)
 	if err != nil || warm.Right <= cold.Right {
 		return 0, err
 	}
 	return o.WarmUp, nil
 }
 
-// acrossClusters returns the calibration in whose first set each sender pays the receiver of the next cluster.
+// acrossClusters returns the calibration in whose first set each sender pays the receiver of the next cluster. A set
+// of a calibration has one transfer within each cluster that takes part, so that is the receiver of the next transfer.
 func acrossClusters(c *transcript.Calibration) *transcript.Calibration {
 	across, within, name := *c, c.Sets[0].Commands, c.Topology.ItemName
 	across.Sets = slices.Clone(c.Sets)

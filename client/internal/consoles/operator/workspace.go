@@ -34,7 +34,8 @@ type workspace struct {
 // have blanks in their names, and so has the directory of their run.
 var unusualInPath = regexp.MustCompile(`[^\w./-]`)
 
-// create makes the files. remove has to be called also after an error.
+// create writes the test set and the stand-ins for missing commands, such as python, and prepares the project. remove
+// has to be called also after an error.
 func (w *workspace) create() error {
 	if err := w.chooseDataDir(); err != nil {
 		return err
@@ -93,10 +94,10 @@ func (w *workspace) prepareProject() error {
 	return w.placeTestSet()
 }
 
-// copyProject replaces the policy's directory by a copy without what is hidden.
+// copyProject replaces the policy's directory by a copy, without the files that the policy hides from the program.
 func (w *workspace) copyProject() error {
 	project := w.policy.Work
-	results, err := filepath.Abs(w.options.Dir)
+	runDir, err := filepath.Abs(w.options.Dir)
 	if err != nil {
 		return err
 	}
@@ -106,7 +107,8 @@ func (w *workspace) copyProject() error {
 
 	copied := filepath.Join(w.copyParent, filepath.Base(project))
 	seesAllFiles := w.policy.Mode == sandbox.None
-	c := copier{skip: append(slices.Clone(w.policy.Hidden), w.copyParent, w.plainDir, results), results: results, link: seesAllFiles}
+	ofPaxbank := []string{w.copyParent, w.plainDir, runDir} // may lie inside the project
+	c := copier{skip: slices.Concat(w.policy.Hidden, ofPaxbank), runDir: runDir, linkLibraries: seesAllFiles}
 	if err := errors.Join(os.Chmod(w.copyParent, 0o711), c.dir(project, copied)); err != nil {
 		return err
 	}
@@ -115,7 +117,9 @@ func (w *workspace) copyProject() error {
 	}
 
 	w.policy.Work = copied
-	w.policy.WorkReadOnly = w.options.Sandbox == nil // which keeps the user's HOME
+	// In a sandbox the copy is made writable, and so becomes the program's HOME. Without one nothing enforces
+	// WorkReadOnly: the program writes to the copy all the same, and has the user's HOME.
+	w.policy.WorkReadOnly = w.options.Sandbox == nil
 	return nil
 }
 
@@ -152,7 +156,7 @@ func (w *workspace) placeTestSet() error {
 // sandboxStep returns how the host is started on these files.
 func (w *workspace) sandboxStep() sandbox.Step {
 	ports := w.options.Console.OpenPorts
-	if ports == nil {
+	if ports == nil { // the description leaves them to its other fields
 		ports = w.options.namedPorts()
 	}
 
@@ -187,6 +191,7 @@ func (w *workspace) hasNewFiles() bool {
 	return false
 }
 
+// remove deletes all directories of the session, Options.Dir included.
 func (w *workspace) remove() error {
 	return errors.Join(removeAll(w.options.Dir), removeAll(w.copyParent), removeAll(w.plainDir))
 }
