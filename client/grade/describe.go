@@ -291,18 +291,21 @@ func (e *buildError) Unwrap() error { return e.error }
 // Output returns the whole log of the build.
 func (e *buildError) Output() string { return e.output }
 
-// Advice returns what the output does not say, or "".
-func (e *buildError) Advice() string {
+// Cause returns what the output does not say, or "".
+func (e *buildError) Cause() string {
+	if rejected, is := errors.AsType[*score.RejectedError](e.error); is && !rejected.Ended {
+		return rejected.Why // a limit has stopped it
+	}
 	held, isHeld := errors.AsType[*build.HeldError](e.error)
 	switch {
-	case !isHeld:
-		return "Grading would say: " + e.Error()
-	case held.Review == score.NotFetched:
-		return "Add --fetch, which lets the build download."
-	case held.Review == score.CompileError, held.Review == score.UnexplainedBuild:
+	case !isHeld, held.Review == score.CompileError, held.Review == score.UnexplainedBuild:
 		return ""
+	case held.Review == score.SlowBuild:
+		return "it took longer than the suite's `limits.build` allows"
+	case held.Review == score.NotFetched:
+		return "it needs downloads: add --fetch"
 	}
-	return "Grading would say: " + held.Error()
+	return held.Error()
 }
 
 // withBuildLog adds the log to the error of a build that has printed something.

@@ -90,7 +90,7 @@ func (w *workshop) build(ctx context.Context, command, description string) (*san
 	w.used, w.command, w.description = true, command, description
 	w.policy, err = w.opened.Built(ctx, command, description)
 	if failed, is := errors.AsType[failedBuild](err); is {
-		err = &sitting.FailedBuild{Advice: failed.Advice(), Output: failed.Output()}
+		err = &sitting.FailedBuild{Cause: failed.Cause(), Output: failed.Output()}
 	}
 	return w.policy, err
 }
@@ -98,7 +98,7 @@ func (w *workshop) build(ctx context.Context, command, description string) (*san
 // failedBuild is the error of grade.Opened.Built if the build has run.
 type failedBuild interface {
 	error
-	Advice() string
+	Cause() string
 	Output() string
 }
 

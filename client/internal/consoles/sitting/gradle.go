@@ -67,10 +67,10 @@ func withoutGradle(
 	}
 	if strings.Contains(properties, "{") {
 		scripts += "/of-" + transcript.NodePlace
-		properties += " --daemon -Dorg.gradle.daemon.idletimeout=10000" // one Java process serves all steps
 	} else if properties != "" {
 		scripts += "/of-" + name
 	}
+	properties += " --daemon -Dorg.gradle.daemon.idletimeout=10000" // one Java process serves all steps
 	step := fmt.Sprintf(`%s%s%s -PscriptsDir=%s --no-configuration-cache -I "$init" scriptsOfTasks`,
 		call.cd, call.program, properties, scripts)
 	if p.Dir != "" {

@@ -49,7 +49,11 @@ func (s *Sitting) search(ctx context.Context) finding {
 	tried := 0
 	for last := (recipe.Recipe{}); more; r, more = search.Next() {
 		r = s.withGiven(r)
-		fmt.Fprintf(s.Out, "Try %d:\n", tried+1)
+		heading := "Try 1:"
+		if tried > 0 {
+			heading = fmt.Sprintf("Try %d changes this:", tried+1)
+		}
+		fmt.Fprintln(s.Out, heading)
 		s.showRecipe(r, last)
 		failure := s.try(ctx, r)
 		if ctx.Err() != nil {
@@ -197,14 +201,21 @@ func (d *Draft) take(r recipe.Recipe) error {
 
 // FailedBuild is an error of Project.Build that has the output of the build.
 type FailedBuild struct {
-	// Advice says what the output does not, such as that a download was refused. It may be "".
-	Advice, Output string
+	// Cause is what the output does not say, such as that a download was refused or the time was up. It may be "".
+	Cause, Output string
 
 	quote tryout.Quote
 }
 
 func (f *FailedBuild) Error() string {
-	return strings.TrimSpace("The build failed" + cmp.Or(f.quote.String(), ".") + "\n" + f.Advice)
+	return f.reason() + cmp.Or(f.quote.String(), ".")
+}
+
+func (f *FailedBuild) reason() string {
+	if f.Cause == "" {
+		return "The build failed"
+	}
+	return "The build failed (" + f.Cause + ")"
 }
 
 // keepLog writes the output into a directory, since the copy that was built is soon removed.
@@ -220,7 +231,7 @@ func inShort(err error) string {
 	if f, is := errors.AsType[*tryout.Failure](err); is {
 		reason, lines = f.Reason, f.Quote.Lines
 	} else if f, is := errors.AsType[*FailedBuild](err); is {
-		reason, lines = "The build failed", f.quote.Lines
+		reason, lines = f.reason(), f.quote.Lines
 	}
 
 	const maxLength = 150 // two lines of a terminal
