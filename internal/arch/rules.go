@@ -77,6 +77,7 @@ var pure = map[string]purity{
 	"client/internal/measuring/peak":             {durations: true},
 	"client/internal/measuring/pace":             {durations: true, distant: true},
 	"client/internal/consoles/handout":           {distant: true},
+	"client/internal/consoles/recipe":            {distant: true},
 	"client/internal/consoles/stacktrace":        {},
 	"client/internal/consoles/operator/screen":   {distant: true},
 	"client/internal/consoles/operator/rest":     {durations: true},

@@ -1,7 +1,6 @@
 package recipe
 
 import (
-	"errors"
 	"io/fs"
 	"reflect"
 	"slices"
@@ -177,7 +176,7 @@ func search(s *Search, try func(Recipe) (step int, output string)) (tried []Reci
 		if output == "" {
 			return tried, true
 		}
-		s.Failed(Failure{step, output, errors.New(output)})
+		s.Failed(Failure{Step: step, Output: output, Final: output == "over the limit"})
 	}
 	return tried, false
 }
@@ -212,6 +211,13 @@ func TestServersThatFailAreTheObstacle(t *testing.T) {
 	r, failure := s.Obstacle()
 	if works || r.Servers != "python3 server.py n{number}" || !strings.Contains(failure.Output, "3306") {
 		t.Errorf("the obstacle is %q of %q, after %q", failure.Output, r, tried)
+	}
+}
+
+func TestAFinalFailureEndsTheSearch(t *testing.T) {
+	tried, _ := search(files{"client.py": pyClient}.project().Search(), func(Recipe) (int, string) { return 0, "over the limit" })
+	if len(tried) != 1 {
+		t.Errorf("tried %q", tried)
 	}
 }
 

@@ -33,6 +33,8 @@ type Failure struct {
 	Step int
 	// Output has what that command printed, and wrote to a log file.
 	Output string
+	// Final: other commands would fail in the same way.
+	Final bool
 	// Err is for the caller.
 	Err error
 }
@@ -131,6 +133,11 @@ func inTurn(steps []string) string { return strings.Join(distinct(nonEmpty(steps
 // Failed takes the failure of the recipe that Next has returned.
 func (s *Search) Failed(f Failure) {
 	s.last = &attempt{s.recipe(s.plans[0]), f}
+	if f.Final {
+		s.obstacle, s.plans = s.last, nil
+		return
+	}
+
 	parts := s.plans[0].parts
 	part := parts[min(max(f.Step, 0), len(parts)-1)] // the caller may have added commands of its own
 	if s.supplies.add(s.project, part.options[0].dir, f.Output) {

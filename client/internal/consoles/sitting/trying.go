@@ -168,7 +168,7 @@ func (s *Sitting) try(ctx context.Context, r recipe.Recipe) *recipe.Failure {
 	}
 	failure := &recipe.Failure{Step: len(r.Starts()) - 1, Output: err.Error(), Err: err}
 	if f, is := errors.AsType[*tryout.Failure](err); is {
-		failure.Step = max(0, f.Command-len(s.Draft.given().Processes))
+		failure.Step, failure.Final = max(0, f.Command-len(s.Draft.given().Processes)), f.OverLimit
 	}
 	return failure
 }

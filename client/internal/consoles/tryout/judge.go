@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 	"paxbank/internal/topology"
@@ -96,6 +97,10 @@ const (
 
 // judge decides a tryout, if it can. A process that has ended is named before the client, which ends because of that.
 func judge(steps []step, s state) (_ *Failure, decided bool) {
+	if stopped, is := errors.AsType[*supervisor.EndedError](s.sandboxErr); is {
+		reason := fmt.Sprintf("The sandbox has stopped all processes (%s). The suite's `limits` can allow more", stopped.How)
+		return &Failure{Reason: reason, OverLimit: true}, true
+	}
 	for i, p := range s.processes {
 		// A launch script ends, and leaves its servers behind. They may need a moment to listen.
 		leftServers := steps[i].kind == further && (s.listens || s.elapsed < steady)

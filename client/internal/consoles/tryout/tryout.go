@@ -38,6 +38,10 @@ func Start(ctx context.Context, o operator.Options) error {
 	if failure == nil || ctx.Err() != nil {
 		return errors.Join(ctx.Err(), session.Close())
 	}
+	if failure.OverLimit { // its logs break off at any line
+		_ = session.Close()
+		return failure
+	}
 
 	written := filepath.Join(o.Logs, "files")
 	_ = session.KeepProjectLogs(written) // the failure stands without them
@@ -97,6 +101,8 @@ func (w *watch) look() state {
 type Failure struct {
 	// Command is the position of the process's command among the further processes, the servers and the client.
 	Command int
+	// OverLimit: all processes together have needed too much, so no single command is at fault.
+	OverLimit bool
 	// Reason is a sentence without its full stop.
 	Reason string
 	// Quote has the error. Its Lines are nil if the program has left none.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 	"paxbank/internal/testenv"
@@ -52,6 +53,11 @@ func TestVerdicts(t *testing.T) {
 		"Server n1 ended": {
 			func(s *state) { s.asking, s.processes[server].exit, s.listens = long, sandbox.Success, true },
 			func(s *state) { s.processes[server].exit, s.processes[client].exit = sandbox.Success, "exit status 1" },
+		},
+		"The sandbox has stopped all processes (killed). The suite's `limits` can allow more": {
+			func(s *state) {
+				s.processes, s.sandboxErr = s.processes[:client], &supervisor.EndedError{How: "killed"}
+			},
 		},
 		"Server n1 crashed": {func(s *state) { s.asking, s.processes[server].crashed = long, true }},
 		"Server n1 did not start (no c)": {
