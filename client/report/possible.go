@@ -44,7 +44,9 @@ func possibleRows(s *GradedSet) (rows []possibleRow) {
 			item: s.Result.Topology.ItemName(b.Item), printed: strconv.FormatInt(b.Balance, 10),
 			possible: b.Values.String(), fits: "NO", nodes: []string{b.Node},
 		}
-		if b.Values.Contains(b.Balance) {
+		if b.Unread {
+			row.printed = "no whole number"
+		} else if b.Values.Contains(b.Balance) {
 			row.fits = "yes"
 		}
 

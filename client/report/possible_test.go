@@ -53,3 +53,14 @@ func TestASetThatAPersonDecidesShowsTheBalancesThatCanBeRight(t *testing.T) {
 		}
 	}
 }
+
+func TestABalanceThatCouldNotBeReadComesFirst(t *testing.T) {
+	set := undecided(t, 1, 1, 2, 3)
+	set.Console.Balances, set.Console.Unread = []record.Printed{{Item: 1, Balance: 7}}, []record.Printed{{Item: 2, Text: "12.5"}}
+
+	rows := possibleRows(&GradedSet{Result: &set})
+
+	if len(rows) != 2 || rows[0].item != "2" || rows[0].possible != "13" || rows[0].fits != "NO" {
+		t.Errorf("rows %+v", rows)
+	}
+}

@@ -17,6 +17,8 @@ import (
 type Balance struct {
 	record.Printed
 	Values oracle.Values
+	// Unread is true if the program has printed something else than a whole number, such as 2.5.
+	Unread bool
 }
 
 // Balances returns the printed balances of a set whose right values are known, by item. before are the sets
@@ -25,7 +27,7 @@ func Balances(set *record.Set, before []record.Set) (list []Balance) {
 	predicted, _ := onconsole.Predict(set) // nil with an error
 	history := sinceNewBank(set, before)
 
-	for _, printed := range set.Console.Balances {
+	for i, printed := range slices.Concat(set.Console.Balances, set.Console.Unread) {
 		values, known := oracle.Values{}, false
 		if set.Rules.LocalExecution {
 			values, known = possibleLocally(history, printed), true
@@ -33,7 +35,7 @@ func Balances(set *record.Set, before []record.Set) (list []Balance) {
 			values, known = predicted.Balance(cmp.Or(printed.Node, liveNodeOf(set, printed.Item)), printed.Item)
 		}
 		if known {
-			list = append(list, Balance{printed, values})
+			list = append(list, Balance{Printed: printed, Values: values, Unread: i >= len(set.Console.Balances)})
 		}
 	}
 
