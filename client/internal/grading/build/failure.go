@@ -64,16 +64,18 @@ func withoutMiddle(line string, length int) string {
 	return string(r[:length/3]) + "…" + string(r[len(r)-length*2/3:])
 }
 
-// quoted returns lines of an output for the end of a note, each of them once.
-func quoted(lines ...string) string {
-	var text string
+// quoted returns the end of a note: what paxbank has concluded, if anything, and lines of the output. A conclusion that
+// only repeats the message of a line is left out.
+func quoted(conclusion string, lines []string) (text string) {
+	// Programs print the place of a diagnostic in ways of their own.
+	_, message, _ := strings.Cut(strings.TrimSpace(conclusion), ": ")
+	isRepeated := strings.Contains(strings.Join(lines, "\n"), cmp.Or(message, strings.TrimSpace(conclusion)))
+	if !isRepeated {
+		text = "; " + withoutMiddle(conclusion, maxLine)
+	}
+
 	for _, line := range lines {
-		line = withoutMiddle(line, maxLine)
-		// Programs print the place of a diagnostic in ways of their own.
-		_, message, _ := strings.Cut(line, ": ")
-		if !strings.Contains(text, cmp.Or(strings.TrimPrefix(message, "error: "), line)) {
-			text += "; " + line
-		}
+		text += "; " + withoutMiddle(line, maxLine)
 	}
 	return text
 }

@@ -125,7 +125,7 @@ func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 	held := f.review()
 	if held == nil {
 		certain := f.isOwnSyntaxError() || run.Cause == sandbox.OverLimit
-		return &score.RejectedError{Why: "it did not build: " + how + quoted(c.Printed...), Certain: certain, Ended: !f.exceeded}
+		return &score.RejectedError{Why: "it did not build: " + how + quoted("", c.Printed), Certain: certain, Ended: !f.exceeded}
 	}
 	otherCause := []score.Review{dependencyReview(c.Fetch), score.SlowBuild, score.BadCommand}
 	lacksOtherTool := compilerSigns.MatchString(held.Detail)
@@ -133,7 +133,7 @@ func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 		how += " with " + compiler
 	}
 	return &HeldError{
-		score.HeldError{Review: held.Review, Detail: how + quoted(slices.Insert(slices.Clone(c.Printed), 0, held.Detail)...)},
+		score.HeldError{Review: held.Review, Detail: how + quoted(held.Detail, c.Printed)},
 		failureOf(cmp.Or(strings.TrimSpace(run.output), held.Detail, how), c.ownNames()),
 	}
 }

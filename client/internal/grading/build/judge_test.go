@@ -77,7 +77,7 @@ func TestWhichCompilersEnforceAVersion(t *testing.T) {
 func TestANoteKeepsTheEndOfALongLine(t *testing.T) {
 	line := "[ERROR] Failed to execute goal " + strings.Repeat("plugin:", 60) + " release version 87 not supported"
 	output := line + "\n" + strings.Repeat("[ERROR] Re-run Maven using the -X switch\n", 20)
-	if lines := firsterror.In(output); lines[0] != line || !strings.Contains(quoted(lines...), "version 87") {
-		t.Errorf("lines %q, note %s", lines, quoted(lines...))
+	if lines := firsterror.In(output); lines[0] != line || !strings.Contains(quoted("", lines), "version 87") {
+		t.Errorf("lines %q, note %s", lines, quoted("", lines))
 	}
 }

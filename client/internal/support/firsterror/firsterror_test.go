@@ -30,6 +30,9 @@ func TestTheFirstRealErrorIsFoundAmongTheNoise(t *testing.T) {
 		{"Java", "Exception in thread \"main\" java.net.BindException: in use\n\tat Bank.main(Bank.java:4)\n", `Exception in thread "main" java.net.BindException: in use|at Bank.main(Bank.java:4)`},
 		{"Node.js", "  throw new Error(text);\n  ^\n\nError: Cannot find module 'ws'\nNode.js v22\n", "Error: Cannot find module 'ws'"},
 		{"a log that names its places", "main.go:12: listening\npanic: no leader\n", "panic: no leader"},
+		{"a harmless line", "INFO error count: 0\nloaded with no errors\nCannot continue: nodes.json not found\n", "Cannot continue: nodes.json not found"},
+		{"only a harmless line", "INFO error count: 0\n", "INFO error count: 0"},
+		{"a missing symbol", "A.java:1: error: cannot find symbol\n  Node n;\n  ^\n  symbol:   class Node\n", "A.java:1: error: cannot find symbol|symbol:   class Node"},
 		{"an unknown tool", "reading\ncannot open x\nstopped\n", "cannot open x|stopped"},
 	} {
 		if got := strings.Join(In(c.output), "|"); got != c.want {
