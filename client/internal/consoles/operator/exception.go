@@ -3,6 +3,7 @@ package operator
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"paxbank/client/escape"
@@ -15,6 +16,7 @@ import (
 
 // exception tells of the most important exception of all processes, or returns "". That of a process that has died comes
 // first, then an uncaught one, then one that was only logged: the later kinds are often consequences of the earlier.
+// If a process has died without one, the reason may be in a log file.
 func (p *processes) exception() string {
 	var ofDead, uncaught, logged string
 	for _, t := range p.terminals {
@@ -31,6 +33,10 @@ func (p *processes) exception() string {
 		default:
 			logged = cmp.Or(logged, p.tellException(t, likeliest))
 		}
+	}
+
+	if ofDead == "" && uncaught == "" && slices.ContainsFunc(p.terminals, (*terminal).failed) {
+		return cmp.Or(p.workspace.loggedError(), logged)
 	}
 	return cmp.Or(ofDead, uncaught, logged)
 }
@@ -53,4 +59,12 @@ func (p *processes) tellException(t *terminal, e stacktrace.Exception) string {
 	}
 	e.Place = strings.TrimPrefix(e.Place, "./")
 	return escape.Text(fmt.Sprintf("%s printed %s: %s", who, what, e))
+}
+
+// withLoggedError adds to the error of a program that has ended at its start what it has written into a log file.
+func withLoggedError(err error, s *Session) error {
+	if logged := s.workspace.loggedError(); logged != "" && Exited(err) {
+		return fmt.Errorf("%w; %s", err, logged)
+	}
+	return err
 }

@@ -135,7 +135,7 @@ func (op *Operator) Start(ctx context.Context, adjust Adjust) (*Session, error) 
 		seen := trust.Started{Failed: err != nil, Exited: Exited(err), HeldUp: err != nil && op.setting.HeldUp(began)}
 		done()
 		if err != nil && s != nil {
-			err = errors.Join(err, s.Close())
+			err = errors.Join(withLoggedError(err, s), s.Close())
 		}
 		action = op.calibrateWhileAsked(ctx, op.known.Started(seen), nil)
 		switch {

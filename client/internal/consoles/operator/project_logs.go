@@ -5,14 +5,22 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"iter"
 	"os"
 	"path/filepath"
+	"strings"
+
+	"paxbank/client/escape"
+	"paxbank/client/internal/support/brief"
+	"paxbank/client/internal/support/firsterror"
 )
 
 // These limits hold for one set. docs/reference/consoles.md states them.
 const (
 	maxProjectLogs    = 40
 	maxProjectLogSize = 128 << 10
+	// maxQuotedError is in runes, and leaves room in a note for what precedes it.
+	maxQuotedError = 240
 )
 
 // keepLogs is Session.KeepProjectLogs.
@@ -26,35 +34,61 @@ func (w *workspace) keepLogs(to string) error {
 // keepWrittenFiles keeps the text files of work that the project lacks, or has with another time. paxbank itself has
 // written testSet.
 func keepWrittenFiles(project, work, to, testSet string) error {
-	root, err := os.OpenRoot(work) // no link of the project may lead out of it
-	if err != nil {
-		return err
-	}
-	defer root.Close()
-
-	kept := 0
-	for name, info := range ownFiles(root.FS()) {
+	isWritten := func(name string, info fs.FileInfo) bool {
 		original, err := os.Stat(filepath.Join(project, name))
 		unchanged := err == nil && original.ModTime().Equal(info.ModTime())
-		if unchanged || name == filepath.Clean(testSet) {
-			continue
-		}
+		return !unchanged && name != filepath.Clean(testSet)
+	}
 
-		text := endOfText(root, name, info)
-		if text == nil {
-			continue
-		}
-
+	for name, text := range endsOfFiles(work, isWritten) {
 		// The ending keeps a browser or a shell from running what a student's program has written.
 		path := filepath.Join(to, name+".txt")
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, text, 0o644)); err != nil {
+		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o644)); err != nil {
 			return err
-		}
-		if kept++; kept == maxProjectLogs {
-			break
 		}
 	}
 	return nil
+}
+
+// loggedError tells of an error at the end of a log file that the program has written, or returns "".
+func (w *workspace) loggedError() string {
+	isWritten := func(name string, info fs.FileInfo) bool {
+		isOwnLog := filepath.Dir(filepath.Join(w.policy.Work, name)) == w.options.Logs
+		return info.ModTime().After(w.opened) && !isOwnLog
+	}
+
+	log, lines := firsterror.InLogs(endsOfFiles(w.policy.Work, isWritten))
+	text := strings.Join(lines, " ")
+	if !firsterror.Mentioned(text) {
+		return ""
+	}
+	return escape.Text(fmt.Sprintf("the program has written into %s: %s", log, brief.Text(text, maxQuotedError)))
+}
+
+// endsOfFiles yields the names and the last lines of the wanted text files of work.
+func endsOfFiles(work string, wanted func(name string, info fs.FileInfo) bool) iter.Seq2[string, string] {
+	return func(yield func(string, string) bool) {
+		root, err := os.OpenRoot(work) // no link of the project may lead out of it
+		if err != nil {                // the session is closed
+			return
+		}
+		defer root.Close()
+
+		yielded := 0
+		for name, info := range ownFiles(root.FS()) {
+			if !wanted(name, info) {
+				continue
+			}
+
+			text := endOfText(root, name, info)
+			if text == nil {
+				continue
+			}
+			if yielded++; !yield(name, string(text)) || yielded == maxProjectLogs {
+				return
+			}
+		}
+	}
 }
 
 // endOfText returns the last lines of a file, or nil if the file is empty or no text.

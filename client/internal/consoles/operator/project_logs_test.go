@@ -9,6 +9,8 @@ import (
 	"testing"
 	"testing/fstest"
 	"time"
+
+	"paxbank/client/sandbox"
 )
 
 func TestOnlyTheTextThatAProjectWroteIsKept(t *testing.T) {
@@ -48,5 +50,27 @@ func TestOnlyTheTextThatAProjectWroteIsKept(t *testing.T) {
 	_, lines, _ := strings.Cut(string(text), "bytes are left out]\n")
 	if len(lines) > maxProjectLogSize || !strings.HasPrefix(lines, "an early line\n") || !strings.HasSuffix(long, lines) {
 		t.Errorf("kept %d bytes that begin with %.80q, want the last whole lines", len(text), text)
+	}
+}
+
+func TestOnlyAFreshLogExplainsAFailure(t *testing.T) {
+	work := t.TempDir()
+	files := fstest.MapFS{
+		"old.log":      {Data: []byte("FATAL of last year\n")},
+		"client_1.log": {Data: []byte("starting\nFATAL no folder\n")},
+	}
+	if err := os.CopyFS(work, files); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Chtimes(filepath.Join(work, "old.log"), time.Unix(1e9, 0), time.Unix(1e9, 0)); err != nil {
+		t.Fatal(err)
+	}
+	w := &workspace{opened: time.Unix(1e9+1, 0), options: &Options{}, policy: &sandbox.Policy{Work: work}}
+
+	if got := w.loggedError(); got != "the program has written into client_1.log: FATAL no folder" {
+		t.Errorf("got %q", got)
+	}
+	if w.opened = time.Now().Add(time.Hour); w.loggedError() != "" {
+		t.Errorf("an earlier log is quoted: %q", w.loggedError())
 	}
 }

@@ -102,7 +102,7 @@ func TestPersonIsToldThatTheClientHasEnded(t *testing.T) {
 	t.Parallel()
 	o := inProject(t, "{start: sh p.sh, processes: {relay: sh p.sh}}", echoing)
 	typed, screen := recordTurns(t, o, "got still",
-		turn{"@relay is typed there", "crash"},
+		turn{"@relay to type into relay", "crash"},
 		turn{"The client has ended (", "balance"},
 		turn{"The client has ended.", "@relay still"})
 	toldOnce := strings.Count(screen, "The client has ended (") == 1
@@ -129,7 +129,7 @@ func TestLastWordsOfACrashedClientAreNoAnswer(t *testing.T) {
 	o := inProject(t, "{start: sh p.sh, processes: {relay: sh p.sh}}", echoing)
 	guide := &listeningGuide{}
 	recordGuided(t, o, guide, "got still",
-		turn{"@relay is typed there", "crash"},
+		turn{"@relay to type into relay", "crash"},
 		turn{"The client has ended (", hesitation + "@relay still"})
 	if slices.Contains(guide.answered, "crash") {
 		t.Errorf("the guide was told of answers to %q", guide.answered)

@@ -159,10 +159,10 @@ func printNotice(out io.Writer, alike []*terminal, notice string) {
 	t := alike[0]
 	heading := t.name + " " + notice
 	if len(alike) > 1 {
-		heading += fmt.Sprintf(", like %d more", len(alike)-1)
+		heading += fmt.Sprintf(" (the same for %d more)", len(alike)-1)
 	}
 	if notice == waits {
-		heading += "; a line that begins with @" + t.name + " is typed there"
+		heading += ". Begin a line with @" + t.name + " to type into " + t.name
 	}
 	if end := t.lastLines(); end != "" || t.exit != sandbox.Success {
 		fmt.Fprintf(out, "[%s]\n%s\n[the client]\n", heading, end) // whose output goes on below

@@ -34,7 +34,7 @@ func newSession(options Options) *Session {
 	s := &Session{Options: options, blocked: blockedItems{}}
 	o := &s.Options
 
-	s.workspace = &workspace{options: o}
+	s.workspace = &workspace{options: o, opened: time.Now()}
 	s.down = &downNodes{}
 	s.processes = newProcesses(o, s.workspace, s.down)
 	s.router = &router{options: o, workspace: s.workspace, processes: s.processes}
@@ -144,7 +144,8 @@ func (s *Session) Crashed() error { return s.processes.crashed() }
 func (s *Session) PrintedCrash() (reason string) { return s.processes.printedCrash() }
 
 // Exception tells of an exception that a process has printed since the start, with its place in the source, as in
-// "n2 printed an uncaught exception: KeyError: 7 (at bank.py:12)". It returns "" if there is none, or the session is closed.
+// "n2 printed an uncaught exception: KeyError: 7 (at bank.py:12)". For a process that has died without one, it tells
+// of an error in a log file. It returns "" if there is neither, or the session is closed.
 func (s *Session) Exception() string { return s.processes.exception() }
 
 // KillUntold kills the processes of nodes, which the session goes on to treat as live. It fails unless they

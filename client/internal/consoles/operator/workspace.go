@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"time"
 
 	"paxbank/client/internal/consoles/handout"
 	"paxbank/client/internal/consoles/operator/supervisor"
@@ -20,6 +21,7 @@ import (
 // workspace has the files of a session: the test set, and the directory in which the program runs. That is a copy of the
 // project if the program may change its files.
 type workspace struct {
+	opened  time.Time // files that are newer are the program's
 	options *Options
 
 	policy      *sandbox.Policy   // its Work is where the program runs

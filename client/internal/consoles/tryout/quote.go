@@ -5,7 +5,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 
 	"paxbank/client/escape"
@@ -66,40 +65,23 @@ func (f *Failure) explain(logs, written string) {
 	f.Quote = QuoteOf(outputIn(path), path)
 
 	logged := InWrittenFiles(os.DirFS(written))
-	if logged.Lines != nil && weight(logged.Lines) > weight(f.Quote.Lines) {
+	if firsterror.Weight(logged.Lines) > firsterror.Weight(f.Quote.Lines) {
 		logged.Path = filepath.Join(written, logged.Path)
 		f.Quote = logged
 	}
 }
 
-// weight is 2 for lines that speak of an error, 1 for others, and 0 for none.
-func weight(lines []string) int {
-	if firsterror.Mentioned(strings.Join(lines, "\n")) {
-		return 2
-	}
-	return min(len(lines), 1)
-}
-
-// logName tells a log from the files in which a bank keeps its state.
-var logName = regexp.MustCompile(`(?i)log|\.(?:out|err)$|error|debug`)
-
 // InWrittenFiles returns the end of the log that most likely says why a program has failed. files are those of
 // operator.Session.KeepProjectLogs: the ends of regular text files, with the ending .txt.
-func InWrittenFiles(files fs.FS) (best Quote) {
-	// A log may be from earlier runs too, so only its end counts.
-	const lastLines = 25
-	_ = fs.WalkDir(files, ".", func(path string, e fs.DirEntry, err error) error {
-		name := strings.TrimSuffix(path, ".txt")
-		if err != nil || !e.Type().IsRegular() || !logName.MatchString(name) {
+func InWrittenFiles(files fs.FS) Quote {
+	name, lines := firsterror.InLogs(func(yield func(name, text string) bool) {
+		_ = fs.WalkDir(files, ".", func(path string, _ fs.DirEntry, _ error) error {
+			text, err := fs.ReadFile(files, path) // a folder, or what cannot be read, says nothing
+			if err == nil && !yield(strings.TrimSuffix(path, ".txt"), string(text)) {
+				return fs.SkipAll
+			}
 			return nil
-		}
-		text, _ := fs.ReadFile(files, path) // what cannot be read says nothing
-		lines := strings.Split(strings.TrimSpace(string(text)), "\n")
-		q := QuoteOf(strings.Join(lines[max(0, len(lines)-lastLines):], "\n"), path)
-		if q.File = name; weight(q.Lines) > weight(best.Lines) {
-			best = q
-		}
-		return nil
+		})
 	})
-	return best
+	return Quote{Lines: lines, File: name, Path: name + ".txt"}
 }
