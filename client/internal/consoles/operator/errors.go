@@ -27,7 +27,7 @@ func (e *TimeoutError) Error() string {
 func (e *TimeoutError) Reason() string {
 	reason := fmt.Sprintf("waited %s for %s", e.After, e.For)
 	if e.Still > 0 {
-		reason += fmt.Sprintf(", and all processes were idle and silent for %s", e.Still)
+		reason += fmt.Sprintf(", and all processes were idle and silent for %s (if the program only sleeps, raise `deadline`)", e.Still)
 	}
 	return reason
 }

@@ -6,7 +6,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"time"
 
 	"github.com/creack/pty"
 
@@ -26,7 +25,7 @@ type Host interface {
 	Exits() (map[int]sandbox.Result, error)
 	Input(pid int) supervisor.Input
 	Busy() bool
-	ProcessorTimes() map[int]time.Duration
+	Activity(pid int, dataDir string) supervisor.Activity
 
 	Bound(port int) (bool, error)
 	Lingers(port int) bool

@@ -91,13 +91,13 @@ func (s *stage) Lingers(int) bool             { return false }
 func (s *stage) PID() int                     { return 0 }
 func (s *stage) End() sandbox.End             { return sandbox.End{} }
 
-// ProcessorTimes gives the first program a whole processor while the stage is busy.
-func (s *stage) ProcessorTimes() map[int]time.Duration {
-	return locked(s, func() map[int]time.Duration {
+// Activity gives the first program a whole processor while the stage is busy.
+func (s *stage) Activity(int, string) supervisor.Activity {
+	return locked(s, func() supervisor.Activity {
 		if s.busy {
 			s.used += stillnessStep
 		}
-		return map[int]time.Duration{1: s.used}
+		return supervisor.Activity{Used: map[int]time.Duration{1: s.used}}
 	})
 }
 

@@ -1,8 +1,11 @@
 package operator
 
 import (
+	"path/filepath"
 	"slices"
 	"time"
+
+	"paxbank/client/internal/consoles/operator/supervisor"
 )
 
 // A set may get far more time than its deadline, so that a slow bank loses no points. That time is wasted on a program
@@ -25,13 +28,16 @@ const (
 // stillness measures for how long all processes have been idle and silent.
 type stillness struct {
 	processes *processes
+	awaited   *terminal
 
 	lookedAt time.Time
-	used     map[int]time.Duration // the processor times then
+	seen     supervisor.Activity // then
 	lasted   time.Duration
 }
 
-func newStillness(p *processes) *stillness { return &stillness{processes: p, lookedAt: time.Now()} }
+func newStillness(p *processes, awaited *terminal) *stillness {
+	return &stillness{processes: p, awaited: awaited, lookedAt: time.Now()}
+}
 
 // showsHang is called again and again during a wait. It is never true where the system does not tell processor times.
 func (s *stillness) showsHang(deadline time.Duration) bool {
@@ -43,16 +49,25 @@ func (s *stillness) showsHang(deadline time.Duration) bool {
 
 // look counts steps and not the time between them, so that a machine that was suspended shows no hang.
 func (s *stillness) look() {
-	used := s.processes.host.ProcessorTimes()
-	worked := len(used) == 0
-	for pid, now := range used {
-		worked = worked || now-s.used[pid] > idleUse
-	}
+	now := s.processes.host.Activity(s.awaited.pid, filepath.Dir(s.processes.workspace.testSetPath))
 	printed := slices.ContainsFunc(s.processes.terminals, func(t *terminal) bool { return t.silentFor() < time.Since(s.lookedAt) })
 
 	s.lasted += stillnessStep
-	if worked || printed {
+	if printed || showsWork(s.seen, now) {
 		s.lasted = 0
 	}
-	s.lookedAt, s.used = time.Now(), used
+	s.lookedAt, s.seen = time.Now(), now
+}
+
+// showsWork reports whether the program may have done something in a step. Messages count only if the awaited process
+// has woken up too: the heartbeats of servers go on while their client hangs.
+func showsWork(before, now supervisor.Activity) bool {
+	unknown := len(now.Used) == 0
+	computed := false
+	for pid, used := range now.Used {
+		computed = computed || used-before.Used[pid] > idleUse
+	}
+	wrote := now.Files != before.Files
+	exchanged := now.Packets != before.Packets && now.Wakeups != before.Wakeups
+	return unknown || computed || wrote || exchanged
 }

@@ -85,7 +85,7 @@ func (w *waiter) breakAfter(check time.Duration) time.Duration {
 // it waits for the grace and then for the extension, but only while something happens in the program.
 func (w *waiter) awaitPrompt(ctx context.Context, t *terminal, goal promptGoal) error {
 	prompt := newPromptWait(w.options, w.processes, w.router, t, goal)
-	still, began := newStillness(w.processes), time.Now()
+	still, began := newStillness(w.processes, t), time.Now()
 	mayExtend := w.options.Extension != nil && !goal.noExtension
 	isOver := func() (bool, error) {
 		over, err := prompt.isOver()

@@ -6,9 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strconv"
-	"strings"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -40,27 +37,6 @@ func busy() bool {
 		}
 	}
 	return false
-}
-
-// processorTimes adds the fields utime, stime, cutime and cstime of proc_pid_stat(5).
-func processorTimes() map[int]time.Duration {
-	const (
-		firstField, endField = 11, 15 // counted from the one after the name
-		clockTick            = 10 * time.Millisecond
-	)
-	times := map[int]time.Duration{}
-	for _, pid := range descendants() {
-		stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-		fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
-		if len(fields) < endField { // it has ended
-			continue
-		}
-		for _, field := range fields[firstField:endField] {
-			ticks, _ := strconv.Atoi(field) // the kernel writes numbers
-			times[pid] += time.Duration(ticks) * clockTick
-		}
-	}
-	return times
 }
 
 // listeners returns how many programs wait for connections or datagrams, and on which ports.

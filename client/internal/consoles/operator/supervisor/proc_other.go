@@ -2,10 +2,7 @@
 
 package supervisor
 
-import (
-	"os"
-	"time"
-)
+import "os"
 
 // Without /proc, programs are found by their process groups and ports by connecting.
 
@@ -17,6 +14,6 @@ func deviceOf(*os.File) uint64      { return 0 }
 func inputOf(uint64) Input          { return InputUnknown }
 func busy() bool                    { return false }
 
-func processorTimes() map[int]time.Duration { return nil }
+func activity(int, ...string) Activity { return Activity{} }
 
 func portState(port int) (bound, lingers bool) { return accepts(port), false }
