@@ -38,6 +38,8 @@ type Draft struct {
 	Saved string `json:"saved,omitzero"`
 	// Written is what the sitting has last put into the file with DraftEnding. Anything else there is a person's.
 	Written string `json:"written,omitzero"`
+	// Aside: the sitting was set aside, and has only Written.
+	Aside bool `json:"aside,omitzero"`
 	// TestSet is a hash of the test set that the recording was made with.
 	TestSet string `json:"testset,omitzero"`
 	// Removed are the learned fields that the person does not want.

@@ -48,14 +48,19 @@ func keepCopy(path, expendable string) (string, error) {
 	}
 }
 
-// SetAside makes the next sitting of a description begin anew. A recording stays, in a copy.
+// SetAside makes the next sitting of a description begin anew. A recording stays, in a copy. Of the draft only Written
+// stays, by which the next sitting tells whether a person has edited the file.
 func SetAside(description string) error {
-	if d, _ := ReadDraft(description); d == nil || d.typed() != nil { // also one that cannot be read
+	d, _ := ReadDraft(description)
+	if d == nil || d.typed() != nil { // also one that cannot be read
 		if _, err := keepCopy(description+SessionEnding, ""); err != nil {
 			return err
 		}
 	}
-	return RemoveDraft(description, SessionEnding)
+	if d == nil || d.Written == "" {
+		return RemoveDraft(description, SessionEnding)
+	}
+	return (&Draft{Written: d.Written, Aside: true}).Write(description)
 }
 
 func (s *Sitting) setAside() error {
@@ -83,7 +88,7 @@ func (s *Sitting) Resume(hidesSets bool) error {
 	// A draft that was saved unconfirmed goes on with its trial run, which needs a person and the same description.
 	cannotGoOn := earlier.Saved != "" && (earlier.Saved != string(description) || !s.Keyboard.Person)
 	otherFlags := s.Draft.Flags != "" && s.Draft.Flags != earlier.Flags
-	if cannotGoOn || otherFlags {
+	if earlier.Aside || cannotGoOn || otherFlags {
 		return SetAside(s.Path)
 	}
 	if hidesSets && earlier.TestSet != testSet {

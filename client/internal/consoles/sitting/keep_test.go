@@ -51,6 +51,22 @@ func TestNewSittingKeepsEarlierWork(t *testing.T) {
 	}
 }
 
+func TestOnlyAnEditedDraftIsCalledEdited(t *testing.T) {
+	const written = "start: bank\n"
+	for _, found := range []string{written, "start: other\n"} {
+		var out strings.Builder
+		path := filepath.Join(t.TempDir(), "ann.yaml")
+		failed := &Sitting{Draft: &Draft{Base: written}, Path: path, Out: &out, Wrap: strings.Clone}
+		next := &Sitting{Draft: &Draft{}, Path: path, Out: &out, Wrap: strings.Clone}
+		err := errors.Join(failed.save(), SetAside(path), WriteFile(path+DraftEnding, found), next.Resume(false), next.save())
+
+		saysEdited, goesOn := strings.Contains(out.String(), "edited"), strings.Contains(out.String(), "Going on")
+		if err != nil || goesOn || saysEdited != (found != written) {
+			t.Errorf("the draft has %q: %v\n%s", found, err, &out)
+		}
+	}
+}
+
 // testdata/released.yaml.session was written by 0.5.0, which left its replays to the next grading.
 func TestSittingOfTheReleaseGoesOnWithItsTry(t *testing.T) {
 	released, err := ReadDraft("testdata/released.yaml")
