@@ -60,6 +60,15 @@ func shownSet(t *testing.T, rules outcome.Rules, text string) *record.Set {
 	return set
 }
 
+func TestWitnessGivesNoReasonForATransferThatAnEarlierSetDropped(t *testing.T) {
+	oneLog := outcome.Rules{NoLockAborts: true, LateCommits: true}
+	verdicts := judgedRun(t, oneLog, "(1,2,7) || 1=10 2=10; (3,4,1) || 1=10 2=10 3=9 4=11")
+	said := fmt.Sprintf("%+v", verdicts[1])
+	if verdicts[1].Verdict != Pass || strings.Contains(said, "no majority") || !strings.Contains(said, "left from an earlier set") {
+		t.Errorf("set 2 has %s", said)
+	}
+}
+
 func TestWitness(t *testing.T) {
 	locks, oneLog, local := outcome.Rules{}, outcome.Rules{NoLockAborts: true, LateCommits: true}, outcome.Rules{LocalExecution: true}
 	for _, c := range []struct {

@@ -25,6 +25,7 @@ const (
 	labelNoMoney    = "no money"
 	labelLocked     = "locked by another transfer"
 	labelNoMajority = "no majority"
+	labelEarlier    = "left from an earlier set, and not committed in this one"
 	labelNoStart    = "left out, and the sender's balance at the start is unknown"
 	labelCancelling = "cancel each other"
 )
@@ -39,7 +40,7 @@ func describeWitness(ev *Evidence) finding.Finding {
 	}
 
 	var parts []string
-	labels := []string{labelCommitted, labelNoMoney, labelLocked, labelNoMajority, labelNoStart, labelCancelling}
+	labels := []string{labelCommitted, labelNoMoney, labelLocked, labelNoMajority, labelEarlier, labelNoStart, labelCancelling}
 	for _, label := range labels {
 		if len(lines[label]) > 0 {
 			parts = append(parts, label+": line "+sentence.FirstFew(lines[label], maxLinesInWitness, strconv.Itoa))
@@ -64,6 +65,8 @@ func labelOf(ev *Evidence, step *witness.Step) string {
 		return labelCommitted
 	case step.Fate == witness.NoMoney:
 		return labelNoMoney
+	case ev.isFromEarlierSet(step.ID): // it may have lacked a majority, or the program may have dropped it
+		return labelEarlier
 	case step.Fate == witness.WithoutReason && mayCommitLater(ev, ev.Best.Hypothesis, step.ID):
 		return labelNoMajority
 	case ev.UnknownStart[ev.Commands[step.ID].From]:
