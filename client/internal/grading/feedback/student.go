@@ -117,8 +117,10 @@ func hiddenMiss(t *score.ThresholdResult, r *score.SectionResult, sec *suite.Sec
 // hiddenEnd says why a run ended early, or returns "".
 func hiddenEnd(run *score.SectionRun) string {
 	switch {
+	case run.NodesFailed && run.Passed() > 0:
+		return "the program started, but later it ended or stopped answering"
 	case run.NodesFailed:
-		return "the program did not start, or it stopped answering"
+		return "the program did not start, or it ended or stopped answering"
 	case run.Note != "":
 		return "not finished within the time limit"
 	}
