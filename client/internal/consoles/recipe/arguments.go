@@ -172,7 +172,7 @@ func (p *Project) documentedArguments(one *program, perNode bool) (all []string)
 	}
 	for _, line := range lines {
 		isUnknown := func(flag string) bool { return !strings.Contains(one.source, flag) }
-		isIgnored := line != "" && !readsArguments.MatchString(one.entry)
+		isIgnored := line != "" && !one.usesArguments()
 		outdated := one.task == "" && (isIgnored || slices.ContainsFunc(captures(flagName, line), isUnknown))
 		if line, complete := p.withPlaceholders(strings.TrimPrefix(line, "-- ")); complete && !outdated && !otherMode.MatchString(" "+line) {
 			all = append(all, line)
@@ -208,12 +208,12 @@ func (p *Project) declaredArguments(one *program, hasPlace func(string) bool) (a
 	if usage, complete := p.withPlaceholders(capture(usageLine, one.entry)); complete {
 		all = append(all, strings.TrimSpace(usage))
 	}
-	return filter(all, func(line string) bool { return hasPlace(line) && readsArguments.MatchString(one.entry) })
+	return filter(all, func(line string) bool { return hasPlace(line) && one.usesArguments() })
 }
 
 // guessedArguments returns the usual ones, for a program that reads any.
 func guessedArguments(one *program, usual ...string) []string {
-	if !readsArguments.MatchString(one.entry) {
+	if !one.usesArguments() {
 		return []string{""}
 	}
 	return append(usual, "")

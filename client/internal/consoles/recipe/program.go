@@ -33,7 +33,9 @@ var (
 		`cmdloop|promptui|prompt_toolkit`)
 	readsArguments = regexp.MustCompile(`os\.Args|flag\.(?:Arg|Int|Uint|String)|\bargv\[|(?:sys|process)\.argv|add_argument|` +
 		`getopt|\bargs(?:\[|\.length)|\(args\)|env::args|\bclap\b|@click|cobra`)
-	listens = regexp.MustCompile(`net\.Listen|ListenAndServe|\blisten\(|\.bind\(\(|ServerSocket|ServerBuilder|` +
+	// mainParameter captures the name under which C, C++ or Java gives main its arguments.
+	mainParameter = regexp.MustCompile(`\bmain\s*\([^()]*\b(?:char|String)\b[^()]*?\b(\w+)[\s\[\]]*\)`)
+	listens       = regexp.MustCompile(`net\.Listen|ListenAndServe|\blisten\(|\.bind\(\(|ServerSocket|ServerBuilder|` +
 		`TcpListener|add_insecure_port|start_server|AddListeningPort`)
 	spawns = regexp.MustCompile(`exec\.Command|subprocess|os\.system|ProcessBuilder|Command::new|child_process|\bfork\(`)
 )
@@ -51,6 +53,19 @@ var (
 func (one *program) title() string {
 	// The placeholder {testset} is no sign of a test, and the interpreter `node` none of a server.
 	return strings.NewReplacer("{testset}", "client", "node ", "").Replace(one.name) + " " + path.Base(one.task)
+}
+
+// usesArguments also holds if the parameter of main has an unusual name, and the code mentions it again.
+func (one *program) usesArguments() bool {
+	if readsArguments.MatchString(one.entry) {
+		return true
+	}
+	found := mainParameter.FindStringSubmatch(one.entry)
+	if found == nil {
+		return false
+	}
+	_, body, _ := strings.Cut(one.entry, found[0])
+	return regexp.MustCompile(`\b` + found[1] + `\b`).MatchString(body)
 }
 
 func (one *program) isRelay() bool { return relayName.MatchString(one.title()) }

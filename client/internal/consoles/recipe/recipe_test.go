@@ -30,6 +30,21 @@ const (
 	jServer  = "package lab;\nclass Replica { static void main(String[] args) { serve(Integer.parseInt(args[0])); } }"
 )
 
+func TestArgumentsOfMainMayHaveAnyName(t *testing.T) {
+	for entry, want := range map[string]bool{
+		`int main(int c,char**v){ fopen(v[1],"r"); }`:              true,
+		"int main (int n, const char *words[]) { run(n, words); }": true,
+		"static void main(String... a) { open(a[0]); }":            true,
+		"int main(int c, char **v) { void *save; }":                false,
+		"static void main(String[] args) { run(); }":               false,
+		"int main(void) { int v[3]; }":                             false,
+	} {
+		if got := (&program{entry: entry}).usesArguments(); got != want {
+			t.Errorf("%s: got %t", entry, got)
+		}
+	}
+}
+
 func TestFirstRecipe(t *testing.T) {
 	for name, c := range map[string]struct {
 		files files
