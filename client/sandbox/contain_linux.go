@@ -69,7 +69,7 @@ func (p *Process) contain(s *Step) error {
 	if s.Sockets != "" && p.kind == ownUser {
 		return errors.New("without namespaces, nodes in a sandbox cannot listen on Unix sockets, only on TCP ports")
 	}
-	if err := s.checkFiles(); err != nil {
+	if err := s.CheckFiles(); err != nil {
 		return err
 	}
 	if err := p.chooseUser(s); err != nil {
@@ -230,9 +230,9 @@ func (p *Process) bubblewrap(s *Step) []string {
 	return append(args, "--remount-ro", "/dev", "--remount-ro", "/", "--")
 }
 
-// checkFiles makes sure that each of Files lies in directories that bwrap makes for this sandbox alone. Anywhere else
+// CheckFiles makes sure that each of Files lies in directories that bwrap makes for this sandbox alone. Anywhere else
 // it would have to write to this machine, perhaps through a link of the submission, or would replace a file of the system.
-func (s *Step) checkFiles() error {
+func (s *Step) CheckFiles() error {
 	if s.Files == nil {
 		return nil
 	}

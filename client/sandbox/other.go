@@ -33,6 +33,9 @@ func (p *Process) kill()                      { p.all.Kill() }
 func (p *Process) clear()                     { p.kill() }
 func (p *Process) release()                   {}
 
+// CheckFiles has nothing to check, since only a sandbox has Files.
+func (s *Step) CheckFiles() error { return nil }
+
 func (p *Process) begin() error {
 	p.all = child.New(p.cmd)
 	if p.terminal != nil {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"slices"
 	"sync"
@@ -76,7 +77,12 @@ func (s *Session) openSandbox() error {
 	if err := s.workspace.create(); err != nil {
 		return err
 	}
-	return s.processes.openHost(s.workspace.sandboxStep())
+
+	step := s.workspace.sandboxStep()
+	if err := step.CheckFiles(); err != nil { // from the host, it would be a fault of the machine
+		return inField("testset", fmt.Errorf("the description's `testset` must be another path: %w", err))
+	}
+	return s.processes.openHost(step)
 }
 
 // CanSeparate says why this system does not allow Options.Separate, or returns nil.

@@ -42,7 +42,10 @@ func TestAbsolutePathOfTheTestSetExistsInTheSandbox(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"/usr/bin/t.csv", sandbox.WorkDir + "/t.csv", "/etc/t.csv", "/tmp", "/"} {
-		if err := startReading(t, path, sandbox.Required); !strings.Contains(fmt.Sprint(err), "the sandbox itself uses") {
+		err := startReading(t, path, sandbox.Required)
+		_, blamesMachine := errors.AsType[*sandbox.Error](err)
+		_, blamesField := errors.AsType[*fieldError](err)
+		if blamesMachine || !blamesField || !strings.Contains(fmt.Sprint(err), "the sandbox itself uses") {
 			t.Errorf("%s: got %v", path, err)
 		}
 	}
