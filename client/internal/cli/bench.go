@@ -22,7 +22,7 @@ import (
 	"paxbank/client/report"
 )
 
-// benchCommand is `client bench`.
+// benchCommand is `paxbank bench`.
 type benchCommand struct {
 	bench.Command
 	plan.Bank         `group:"Bank:"`
@@ -35,7 +35,7 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	env := bench.Env{Stdin: d.stdin, Stdout: fitting{d.stdout}, Stderr: d.stderr, Commit: harness.Commit(), Host: harness.Host()}
 	ctx, stop := d.interruptible()
 	defer stop()
-	if c.EchoServer { // a child process of client bench, which needs no topology
+	if c.EchoServer { // a child process of paxbank bench, which needs no topology
 		return c.Command.Run(ctx, env)
 	}
 	if len(c.Compare) < 2 {

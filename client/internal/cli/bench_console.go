@@ -23,7 +23,7 @@ import (
 	"paxbank/client/transcript"
 )
 
-// benchConsoleFlags are those of `client bench --console`.
+// benchConsoleFlags are those of `paxbank bench --console`.
 type benchConsoleFlags struct {
 	Console string        `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/reference/console-speed.md). paxbank runs a small and a large set, and times each until its balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
 	TestSet string        `name:"testset" placeholder:"FILE" help:"With --console: a test set of the course. The generated sets get its format and its bank."`
@@ -44,7 +44,7 @@ const defaultConsoleBudget = 165 * time.Second
 // consoleResultFile has the result of a console's measurement, in the run directory.
 const consoleResultFile = "console.json"
 
-// measureConsole is `client bench --console`.
+// measureConsole is `paxbank bench --console`.
 func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) {
 	o, err := c.consoleOptions(d)
 	if err != nil {
