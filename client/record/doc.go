@@ -21,6 +21,8 @@
 //	reshard.go                 PrintReshard, and which cluster has an item when
 //	write.go                   writing a history
 //	read.go, read_set.go       reading a history
+//	read_lines.go              decoding one line
+//	fast_json.go               the library for the most frequent lines
 //	lines.go, lines_nodes.go   the lines of a history
 //	topology.go                a topology as JSON
 //	values.go                  durations and checksums as JSON

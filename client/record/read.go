@@ -24,7 +24,7 @@ var ErrNoHistory = errors.New("not a history that can be checked")
 func Read(r io.Reader) (*Run, error) {
 	h := historyReader{in: bufio.NewReaderSize(r, 1<<16), known: ledger{}}
 	for {
-		line, err := h.in.ReadBytes('\n')
+		line, err := nextLine(h.in)
 		if err == io.EOF {
 			return h.end()
 		}
@@ -32,7 +32,7 @@ func Read(r io.Reader) (*Run, error) {
 			return nil, fmt.Errorf("reading the history: %w", err)
 		}
 		h.number++
-		if err := h.line(decodeLine(line)); err != nil {
+		if err := h.line(new(decodeHead(line))); err != nil {
 			if h.run == nil {
 				return nil, err
 			}
@@ -59,8 +59,8 @@ type openSet struct {
 	set      Set
 	rows     []LogRow
 	statuses []StatusRow
-	calls    []numbered[Call]
-	events   []numbered[Event]
+	calls    numbered[Call]
+	events   numbered[Event]
 }
 
 // end returns the result, now that there are no more lines.

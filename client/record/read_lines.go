@@ -1,8 +1,10 @@
 package record
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strconv"
 )
 
@@ -17,53 +19,58 @@ type lineHead struct {
 
 // historyLine is a complete line of a history.
 type historyLine struct {
-	data    []byte
+	data    []byte // valid until the next line is read
 	head    lineHead
 	headErr error
-	// body is the decoded line, such as a *callLine, if it was decoded ahead; or else nil.
-	body any
 }
 
-// frequentLines make an empty value for each type of line of which a set can have millions.
-var frequentLines = map[string]func() any{
-	typeCommand: func() any { return new(commandLine) },
-	typeCall:    func() any { return new(callLine) },
-	typeLog:     func() any { return new(logLine) },
-	typeStatus:  func() any { return new(statusLine) },
-}
+// frequentTypes are the types of lines of which a set can have millions.
+var frequentTypes = []string{typeCall, typeCommand, typeLog, typeStatus}
 
-// decodeLine parses a frequent line once. Of any other line, or a damaged one, it parses the head.
-func decodeLine(data []byte) *historyLine {
-	l := &historyLine{data: data}
-	head, asWritten := writtenHead(l.data)
-	if empty := frequentLines[head.Type]; asWritten && empty != nil {
-		if body := empty(); json.Unmarshal(l.data, body) == nil {
-			l.head, l.body = head, body
-			return l
-		}
+// nextLine is in.ReadBytes('\n'), but returns a part of the reader's buffer if the line fits into that.
+func nextLine(in *bufio.Reader) ([]byte, error) {
+	line, err := in.ReadSlice('\n')
+	if err != bufio.ErrBufferFull {
+		return line, err
 	}
-	l.headErr = json.Unmarshal(l.data, &l.head)
-	return l
+
+	beginning := bytes.Clone(line)
+	rest, err := in.ReadBytes('\n')
+	return append(beginning, rest...), err
 }
 
-// writtenHead returns the head of a line that begins as a Writer's do: {"type":"call","set":1,
-func writtenHead(data []byte) (head lineHead, ok bool) {
+// decodeHead finds the head of a line. That of a frequent line needs no parser, if it begins as a Writer's lines do:
+// {"type":"call","set":1,
+func decodeHead(data []byte) historyLine {
 	rest, beginsWithType := bytes.CutPrefix(data, []byte(`{"type":"`))
 	kind, rest, _ := bytes.Cut(rest, []byte(`","set":`))
 	digits, _, _ := bytes.Cut(rest, []byte(","))
 	set, err := strconv.Atoi(string(digits))
-	return lineHead{Type: string(kind), Set: set}, beginsWithType && err == nil
-}
 
-// read hands on the body of a line.
-func read[L any](line *historyLine, use func(*L) error) error {
-	if body, decoded := line.body.(*L); decoded {
-		return use(body)
+	frequent := slices.Index(frequentTypes, string(kind))
+	if beginsWithType && err == nil && frequent >= 0 {
+		return historyLine{data: data, head: lineHead{Type: frequentTypes[frequent], Set: set}}
 	}
 
+	line := historyLine{data: data}
+	line.headErr = json.Unmarshal(data, &line.head)
+	return line
+}
+
+// read decodes the body of a line, and hands it on.
+func read[L any](line *historyLine, use func(*L) error) error {
 	body := new(L)
 	if err := json.Unmarshal(line.data, body); err != nil {
 		return err
 	}
 	return use(body)
+}
+
+// readFrequent is read for a frequent line. It leaves a damaged line to read, so that all errors have one form.
+func readFrequent[L any](line *historyLine, use func(L) error) error {
+	var body L
+	if fastUnmarshal(line.data, &body) == nil {
+		return use(body)
+	}
+	return read(line, func(body *L) error { return use(*body) })
 }

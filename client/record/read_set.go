@@ -1,7 +1,6 @@
 package record
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -13,18 +12,19 @@ import (
 func (s *openSet) line(line *historyLine) error {
 	switch line.head.Type {
 	case typeCommand:
-		return read(line, func(l *commandLine) error {
+		return readFrequent(line, func(l commandLine) error {
 			s.set.Set.Commands = append(s.set.Set.Commands, l.Command)
 			return hasOp(&l.Command)
 		})
 	case typeCall:
-		return read(line, func(l *callLine) error {
-			s.calls = append(s.calls, numbered[Call]{l.Number, new(l.call())})
+		return readFrequent(line, func(l callLine) error {
+			s.calls.expect(len(s.set.Set.Commands))
+			s.calls.add(l.Number, l.call())
 			return hasOp(&l.Command)
 		})
 	case typeEvent:
 		return read(line, func(l *eventLine) error {
-			s.events = append(s.events, numbered[Event]{l.Number, new(l.event())})
+			s.events.add(l.Number, l.event())
 			return nil
 		})
 	case typeProblem:
@@ -33,9 +33,9 @@ func (s *openSet) line(line *historyLine) error {
 			return nil
 		})
 	case typeLog:
-		return read(line, func(l *logLine) error { return pool(&s.rows, l.Row, l.LogRow) })
+		return readFrequent(line, func(l logLine) error { return pool(&s.rows, l.Row, l.LogRow) })
 	case typeStatus:
-		return read(line, func(l *statusLine) error { return pool(&s.statuses, l.Row, l.StatusRow) })
+		return readFrequent(line, func(l statusLine) error { return pool(&s.statuses, l.Row, l.StatusRow) })
 	case typeBalances:
 		return read(line, func(l *balancesLine) error {
 			s.set.Nodes = append(s.set.Nodes, Node{ID: l.Node, Live: l.Text != downText, Balances: l.Balances, Err: l.Message})
@@ -62,24 +62,38 @@ func hasOp(c *testset.Command) error {
 	return nil
 }
 
-// numbered is a value and its place in a list, from 1. The file has calls and events in
+// numbered are values and their places in a list, from 1. The file has calls and events in
 // the order of time instead.
 type numbered[V any] struct {
-	number int
-	value  *V // a call is too large to copy whenever the list grows or is sorted
+	numbers []int
+	values  []V
+}
+
+// expect makes room for so many values in all. Calls are too large to copy whenever their list grows.
+func (n *numbered[V]) expect(total int) {
+	n.values = slices.Grow(n.values, max(0, total-len(n.values)))
+}
+
+func (n *numbered[V]) add(number int, value V) {
+	n.numbers, n.values = append(n.numbers, number), append(n.values, value)
 }
 
 // ordered returns the values in the order of their numbers. No number may be missing.
-func ordered[V any](kind string, list []numbered[V]) ([]V, error) {
-	slices.SortFunc(list, func(a, b numbered[V]) int { return cmp.Compare(a.number, b.number) })
-	out := slices.Grow([]V(nil), len(list))
-	for i, n := range list {
-		if n.number != i+1 {
-			return nil, fmt.Errorf("there are %d lines of type %s, and none of them is number %d, or two are the same", len(list), kind, i+1)
+func (n *numbered[V]) ordered(kind string) ([]V, error) {
+	for i, number := range slices.Sorted(slices.Values(n.numbers)) {
+		if number != i+1 {
+			return nil, fmt.Errorf("there are %d lines of type %s, and none of them is number %d, or two are the same", len(n.values), kind, i+1)
 		}
-		out = append(out, *n.value)
 	}
-	return out, nil
+
+	// Each exchange puts one value into its place.
+	for i := range n.values {
+		for place := n.numbers[i] - 1; place != i; place = n.numbers[i] - 1 {
+			n.values[i], n.values[place] = n.values[place], n.values[i]
+			n.numbers[i], n.numbers[place] = n.numbers[place], n.numbers[i]
+		}
+	}
+	return slices.Clip(n.values), nil
 }
 
 // result returns the set, now that all its lines were read.
@@ -88,8 +102,8 @@ func (s *openSet) result() (Set, error) {
 		return s.set, errors.New("it has no topology")
 	}
 	var err error
-	if s.set.Calls, err = ordered(typeCall, s.calls); err == nil {
-		s.set.Events, err = ordered(typeEvent, s.events)
+	if s.set.Calls, err = s.calls.ordered(typeCall); err == nil {
+		s.set.Events, err = s.events.ordered(typeEvent)
 	}
 	deriveKinds(&s.set)
 	deriveReasons(&s.set)

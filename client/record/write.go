@@ -34,23 +34,34 @@ func Write(w io.Writer, run *Run) error {
 // then Set for each set, then End. After an error it writes nothing more; Err
 // returns that error.
 type Writer struct {
-	encoder *json.Encoder
-	err     error
+	standard encoder
+	fast     encoder // for the lines of frequentTypes
+	err      error
+}
+
+// encoder writes a value as one line of JSON.
+type encoder interface {
+	Encode(line any) error
+	SetEscapeHTML(on bool)
 }
 
 // NewWriter returns a Writer to w.
 func NewWriter(w io.Writer) *Writer {
-	h := &Writer{encoder: json.NewEncoder(w)}
-	h.encoder.SetEscapeHTML(false)
+	h := &Writer{standard: json.NewEncoder(w), fast: newFastEncoder(w)}
+	h.standard.SetEscapeHTML(false)
+	h.fast.SetEscapeHTML(false)
 	return h
 }
 
 // Err returns the first error of writing.
 func (h *Writer) Err() error { return h.err }
 
-func (h *Writer) line(line any) {
+func (h *Writer) line(line any)         { h.encode(h.standard, line) }
+func (h *Writer) frequentLine(line any) { h.encode(h.fast, line) }
+
+func (h *Writer) encode(with encoder, line any) {
 	if h.err == nil {
-		h.err = h.encoder.Encode(line)
+		h.err = with.Encode(line)
 	}
 }
 
@@ -70,17 +81,17 @@ func (h *Writer) Set(set *Set) {
 	h.line(setLineOf(set))
 	command := commandLine{Type: typeCommand, Set: number} // one for all, since there may be millions
 	for _, command.Command = range set.Set.Commands {
-		h.line(&command)
+		h.frequentLine(&command)
 	}
 	h.events(set)
 	for _, problem := range set.Problems {
 		h.line(&problemLine{Type: typeProblem, Set: number, At: Duration(set.Ended), Problem: problem})
 	}
 	rows := rowPool[LogRow]{write: func(n int, r LogRow) {
-		h.line(&logLine{Type: typeLog, Set: number, Row: n, LogRow: r})
+		h.frequentLine(&logLine{Type: typeLog, Set: number, Row: n, LogRow: r})
 	}}
 	statuses := rowPool[StatusRow]{write: func(n int, r StatusRow) {
-		h.line(&statusLine{Type: typeStatus, Set: number, Row: n, StatusRow: r})
+		h.frequentLine(&statusLine{Type: typeStatus, Set: number, Row: n, StatusRow: r})
 	}}
 	for i := range set.Nodes {
 		n := &set.Nodes[i]
@@ -120,7 +131,7 @@ func (h *Writer) events(set *Set) {
 			h.line(eventLineOf(set.Set.Number, i+1, &set.Events[i]))
 		} else {
 			call = callLineOf(set.Set.Number, t.position+1, &set.Calls[t.position])
-			h.line(&call)
+			h.frequentLine(&call)
 		}
 	}
 }
