@@ -86,11 +86,12 @@ func replayHints(initial func(int64) int64, ops []Op) (unexplained *Op) {
 // orderOfEnds returns the positions of ops by the time at which they ended.
 func orderOfEnds(ops []Op) []int32 {
 	order := make([]int32, len(ops))
+	ends := make([]time.Duration, len(ops)) // these fit into the processor's cache, and the operations may not
 	for i := range order {
-		order[i] = int32(i)
+		order[i], ends[i] = int32(i), ops[i].end()
 	}
 	slices.SortFunc(order, func(a, b int32) int {
-		return cmp.Or(cmp.Compare(ops[a].end(), ops[b].end()), cmp.Compare(a, b))
+		return cmp.Or(cmp.Compare(ends[a], ends[b]), cmp.Compare(a, b))
 	})
 	return order
 }

@@ -81,7 +81,9 @@ func (r *Replica) logRow(e *paxos.Entry) LogRow {
 // Log returns the stored entries from an index on, and the index of the checkpoint
 // before them. Housekeeping entries, such as NO-OP, VIEW and END, are included only with housekeeping set.
 func (r *Replica) Log(from uint64, housekeeping bool) (rows []LogRow, checkpoint uint64) {
-	for _, e := range r.px.Entries(from) {
+	entries := r.px.Entries(from)
+	rows = slices.Grow(rows, len(entries))
+	for _, e := range entries {
 		row := r.logRow(&e)
 		if housekeeping || e.Kind == paxos.KindApp && row.Entry.Kind != bank.KindEnd && row.Entry.Kind != bank.KindBounds {
 			rows = append(rows, row)

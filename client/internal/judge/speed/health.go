@@ -1,7 +1,6 @@
 package speed
 
 import (
-	"slices"
 	"time"
 
 	"paxbank/client/record"
@@ -76,8 +75,8 @@ func timeInFlight(calls []record.Call, include func(*record.Call) bool) (total t
 		}
 	}
 	// Which end belongs to which start does not change the time that they cover, and plain numbers sort faster.
-	slices.Sort(starts)
-	slices.Sort(ends)
+	sortTimes(starts)
+	sortTimes(ends)
 
 	var countedUntil time.Duration
 	for i, end := range ends {

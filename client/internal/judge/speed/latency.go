@@ -96,7 +96,7 @@ func (t *Tally) Latency() Latency {
 
 	sum := t.longest * int64(t.unanswered)
 	for _, list := range t.latencies {
-		slices.Sort(list)
+		sortTimes(list)
 		for _, latency := range list {
 			sum += latency
 		}
