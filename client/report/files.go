@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -23,6 +24,24 @@ type file struct {
 	write func(io.Writer) error
 	// rendered: all information of this file is in other files too.
 	rendered bool
+}
+
+// inMemory returns a job that renders f into memory, and the file that writes the result of that job. An error from
+// rendering appears only then, so that it does not keep other files from being written.
+func (f file) inMemory() (copied file, job func() error) {
+	var content bytes.Buffer
+	var renderErr error
+	job = func() error {
+		renderErr = f.write(&content)
+		return nil
+	}
+
+	copied = f
+	copied.write = func(w io.Writer) error {
+		_, err := content.WriteTo(w)
+		return cmp.Or(renderErr, err)
+	}
+	return copied, job
 }
 
 // Names of the files in a results directory that are rendered from a Grade.

@@ -41,14 +41,14 @@ func PrintSet(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) e
 	p.asked(set)
 	p.call(func() error { return PrintReshards(w, set, opts) })
 	p.call(func() error { return printDB(w, set, opts.maxItems(), wrongItemsOf(set, v)) })
-	read := readItems(set)
+	read, at := readItems(set), set.Owners()
 	for i, item := range read {
 		if len(read) > opts.maxRows() && i == excerptRows {
 			p.printf("\n… %d more items were read\n", len(read)-i)
 			break
 		}
 		p.title("PrintBalance(%s)", set.Topology.ItemName(item))
-		p.call(func() error { return PrintBalance(w, set, item) })
+		p.text("", 0, 2, balanceText(set, at, item))
 	}
 	p.call(func() error { return PrintViews(w, set) })
 	if set.Console == nil { // otherwise "empty" would be a claim about what it does not show

@@ -82,12 +82,14 @@ func (r *Recorder) complete(run *record.Run) bool {
 }
 
 // replace runs the jobs that record the sets, and then writes the files, so that no score is stored without
-// its record. The side files take long, so they are written beside the jobs, and only if a large set has been added.
+// its record. Meanwhile the files are rendered into memory. The side files are too large for that and have no scores,
+// so they are written beside the jobs, and only if a large set has been added.
 func (r *Recorder) replace(run *record.Run, list []file, jobs ...func() error) error {
 	var side, rest []file
 	for _, f := range list {
 		if f.name != TransactionsFile && f.name != LogFile {
-			rest = append(rest, f)
+			rendered, render := f.inMemory()
+			rest, jobs = append(rest, rendered), append(jobs, render)
 		} else if largeSets(run.Sets[r.sided:]) != nil {
 			side = append(side, f)
 		}

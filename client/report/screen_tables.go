@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/outcome"
+	"paxbank/client/owners"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -78,9 +79,10 @@ func (p *printer) balanceLines(set *record.Set, wrong wrongItems) {
 	}
 
 	p.printf("Balances of %s:\n", which)
+	at := set.Owners()
 	for _, item := range items {
 		head := fmt.Sprintf("PrintBalance(%s)  ", oneLine(set.Topology.ItemName(item), maxName))
-		p.text(safe(head), widthOf(head), 2, balanceText(set, item)+balanceRemark(set, item, wrong.expected[item]))
+		p.text(safe(head), widthOf(head), 2, balanceText(set, at, item)+balanceRemark(set, at, item, wrong.expected[item]))
 	}
 
 	ofBothCalls := func(v outcome.Violation) bool { return v.Call == "Balance, Database" }
@@ -104,13 +106,13 @@ func balancesOf(set *record.Set, wrong wrongItems) (items []int64, which string)
 }
 
 // balanceRemark explains a line of PrintBalance: " (expected 12; down: n3)". A node that is down may rightly be behind.
-func balanceRemark(set *record.Set, item int64, expected string) string {
+func balanceRemark(set *record.Set, at *owners.Map, item int64, expected string) string {
 	var remarks, down []string
 	if expected != "" {
 		remarks = append(remarks, "expected "+expected)
 	}
 
-	if owner, owned := set.Owners().End(item); owned {
+	if owner, owned := at.End(item); owned {
 		for _, n := range nodesOf(set)[owner] {
 			if isDown(set, n) {
 				down = append(down, n.ID)

@@ -230,12 +230,12 @@ func neverBegan(set *record.Set) bool {
 // PrintBalance prints one item on the nodes of its cluster: n4 : 8, n5 : 8, n6 : 10.
 func PrintBalance(w io.Writer, set *record.Set, item int64) error {
 	p := &printer{w: w}
-	p.text("", 0, 2, balanceText(set, item))
+	p.text("", 0, 2, balanceText(set, set.Owners(), item))
 	return p.err
 }
 
-func balanceText(set *record.Set, item int64) string {
-	owner, ok := set.Owners().End(item)
+func balanceText(set *record.Set, at *owners.Map, item int64) string {
+	owner, ok := at.End(item)
 	if !ok {
 		return fmt.Sprintf("no cluster owns item %d", item)
 	}
