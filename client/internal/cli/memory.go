@@ -2,11 +2,13 @@ package cli
 
 import (
 	"os"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
 
 	"paxbank/client/plan"
+	"paxbank/client/record"
 )
 
 const (
@@ -14,19 +16,39 @@ const (
 	manyCommands = 100_000
 	// What such a run needs, in bytes: for the program and the nodes' logs, and for each command.
 	baseMemory, commandMemory = 80 << 20, 770
+	// minGarbage is the least room, in bytes, that the limit leaves above the live heap.
+	minGarbage = 32 << 20
+	// historyPerCommand is about how many bytes a command takes in a history.
+	historyPerCommand = 500
 )
 
-// limitGarbage keeps a large run near the memory that it needs, unless the user has set a limit. Go's default
-// would double a heap that consists of records, which stay to the end.
-func limitGarbage(plans []*plan.Plan) {
+// limitGarbageOfRun is limitGarbage for running some plans.
+func limitGarbageOfRun(plans []*plan.Plan) {
 	commands := 0
 	for _, p := range plans {
 		for i := range p.Sets {
 			commands += len(p.Sets[i].Commands)
 		}
 	}
+	limitGarbage(int64(commands))
+}
+
+// limitGarbageOfStored is limitGarbage for reading some run directories.
+func limitGarbageOfStored(dirs []string) {
+	var size int64
+	for _, dir := range dirs {
+		if history, err := os.Stat(filepath.Join(dir, record.HistoryFile)); err == nil {
+			size += history.Size()
+		}
+	}
+	limitGarbage(size / historyPerCommand)
+}
+
+// limitGarbage keeps a large run near the memory that it needs, unless the user has set a limit. Go's default
+// would double a heap that consists of records, which stay to the end.
+func limitGarbage(commands int64) {
 	if commands >= manyCommands && os.Getenv("GOMEMLIMIT") == "" {
-		keepLimit(baseMemory + commandMemory*int64(commands))
+		keepLimit(baseMemory + commandMemory*commands)
 	}
 }
 
@@ -36,6 +58,6 @@ func keepLimit(budget int64) {
 	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(sample)
 	live := int64(sample[0].Value.Uint64())
-	debug.SetMemoryLimit(max(budget, baseMemory+live+live/16))
+	debug.SetMemoryLimit(max(budget, live+live/16+minGarbage))
 	runtime.AddCleanup(new([64]byte), keepLimit, budget)
 }

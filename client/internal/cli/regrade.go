@@ -17,6 +17,8 @@ type regradeCommand struct {
 }
 
 func (c *regradeCommand) run(d *cli) (int, error) {
+	limitGarbageOfStored(c.Runs)
+
 	var runs []*regrade.Regrade
 	var errs []error
 	for _, dir := range c.Runs {

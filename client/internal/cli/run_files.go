@@ -63,7 +63,7 @@ func (r *runOfFiles) readFiles() error {
 	if r.plans, err = r.d.plans(&r.flags.Options, r.flags.TestSets); err != nil {
 		return err
 	}
-	limitGarbage(r.plans)
+	limitGarbageOfRun(r.plans)
 	warnings := rows.WarningsBeforeRun
 	if r.flags.JSON || r.flags.Repeat != nil { // their output does not end with the mistakes
 		warnings = rows.Warnings
