@@ -116,21 +116,16 @@ func (n *Node) call(ctx context.Context, inc *incarnation, e replica.Event) (rep
 	if !inc.loop.submit(submission{w.call, w.event[:]}) {
 		return replica.Answer{Outcome: bank.OutcomeUnavailable, Message: queueFull(n.opts.ID)}, nil
 	}
-	w.timer.Reset(time.Duration(e.Deadline-n.now()) + answerGrace)
-	select {
-	case r := <-w.call:
-		w.timer.Stop()
-		if r.err != nil {
-			return replica.Answer{}, status.Error(codes.Unavailable, r.err.Error())
-		}
-		unaryWaiters.Put(w) // only after an answer is the event loop done with it
-		return r.answer, nil
-	case <-ctx.Done():
-		return replica.Answer{}, status.FromContextError(ctx.Err()).Err()
-	case <-w.timer.C:
+
+	r := n.waiters.await(ctx, w, e.Deadline+ids.Time(answerGrace), n.now)
+	if r.err == errOverdue {
 		return replica.Answer{Outcome: bank.OutcomeUnknown,
 			Message: fmt.Sprintf("timed out waiting for an answer of %s, %v after the deadline", n.opts.ID, answerGrace)}, nil
 	}
+	if _, isStatus := status.FromError(r.err); !isStatus { // nil counts as a status
+		return replica.Answer{}, status.Error(codes.Unavailable, r.err.Error())
+	}
+	return r.answer, r.err
 }
 
 // Submit implements Bank.

@@ -3,7 +3,6 @@ package service
 import (
 	"slices"
 	"sync"
-	"time"
 
 	"paxbank/internal/grpcopts"
 	"paxbank/server/ids"
@@ -48,15 +47,6 @@ func (c unaryCall) put(r result) {
 	default: // already answered
 	}
 }
-
-// unaryWaiter is the memory that a unary call needs while it waits.
-type unaryWaiter struct {
-	call  unaryCall
-	event [1]replica.Event
-	timer *time.Timer
-}
-
-var unaryWaiters = sync.Pool{New: func() any { return &unaryWaiter{call: newUnaryCall(), timer: time.NewTimer(time.Hour)} }}
 
 // replies is an unfinished TransactionReplyBatch or ReadReplyBatch.
 type replies struct {

@@ -27,6 +27,7 @@
 //	control.go          Configure, Reset, SetLive and Status
 //	inspect.go          the calls of Inspect
 //	calls.go            where answers go
+//	waiters.go          unary calls while they wait
 //	calltable.go        the calls without an answer
 //	wire.go             encoding of the streams' messages
 //	requestmemory.go    bounds of connections, calls and undecoded requests

@@ -60,6 +60,7 @@ type Node struct {
 	closing chan struct{} // closed by Close
 
 	inspections semaphore // limits large calls of Inspect
+	waiters     waiterList
 
 	mu      sync.Mutex // serialises Configure, Reset, SetLive and Close
 	closed  bool
