@@ -79,6 +79,9 @@ type sessions struct {
 	pages    [sessionPages]map[uint64]*session
 	count    int
 	outcomes int
+	// lastAdded has the newest session of each page, or nil. Most pages have only that one, and the way to it through a
+	// map misses the processor's cache twice more.
+	lastAdded [sessionPages]*session
 
 	bounds         Bounds
 	forgotten      uint64 // highest since of a forgotten session; 0: none was forgotten
@@ -87,7 +90,13 @@ type sessions struct {
 	filter         filter
 }
 
-func (c *sessions) get(client uint64) *session { return c.pages[client%sessionPages][client] }
+func (c *sessions) get(client uint64) *session {
+	page := client % sessionPages
+	if ses := c.lastAdded[page]; ses != nil && ses.client == client {
+		return ses
+	}
+	return c.pages[page][client]
+}
 
 func (c *sessions) bounded() bool { return c.bounds != Bounds{} }
 
@@ -107,6 +116,7 @@ func (c *sessions) add(ses *session) {
 		*page = map[uint64]*session{}
 	}
 	(*page)[ses.client] = ses
+	c.lastAdded[ses.client%sessionPages] = ses
 	c.count++
 }
 
@@ -223,6 +233,7 @@ func (s *State) forget(ses *session) {
 	c := &s.clients
 	c.unlink(ses)
 	delete(c.pages[ses.client%sessionPages], ses.client)
+	c.lastAdded[ses.client%sessionPages] = nil
 	s.addToFilter(ses)
 	c.count--
 	c.outcomes -= ses.outcomes.Len()
