@@ -28,8 +28,8 @@ const (
 	PingTimeout = 5 * time.Second
 	// streamWorkers goroutines serve calls one after the other; more calls get a new
 	// goroutine each. A new goroutine has to grow its stack several times in gRPC and
-	// the handler, which is 5 % of the cost of a small call.
-	streamWorkers = 128
+	// the handler, which is a tenth of what a leader spends on a small call.
+	streamWorkers = 512
 	// MaxReplies is the number of answers in one message of a SubmitStream.
 	MaxReplies = 4096
 )

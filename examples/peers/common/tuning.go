@@ -17,7 +17,7 @@ const (
 	loadGCPercent = 800
 	loadMemory    = 1 << 30
 	window        = 4 << 20
-	streamWorkers = 128
+	streamWorkers = 512
 )
 
 // tuneNode sets up the Go runtime of a node. Its process has a replica of every cluster, so it gets the memory and the
