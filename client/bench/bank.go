@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -26,12 +25,6 @@ import (
 
 // Limits for connecting to the nodes and setting up the bank.
 const (
-	// connections is the number of connections to a node. The first carries the streams
-	// and control calls; unary calls fill one after the other.
-	connections = 4
-	// callersPerConnection is well below the limit of calls of the reference server. Calls on
-	// one connection share writes and wake-ups.
-	callersPerConnection = 1024
 	// callTimeout limits a Control or Inspect call that does little work.
 	callTimeout = 5 * time.Second
 	// submitTimeout limits the time until leaders take transfers.
@@ -41,60 +34,6 @@ const (
 	// answerBytesPerItem is the memory that the balance of an item takes in an answer.
 	answerBytesPerItem = 128
 )
-
-// peer is a node and the connections to it.
-type peer struct {
-	id      string
-	cluster int
-	quota   *quota.Node
-	access  *auth.Access
-	// unreachable: an attempt to connect has failed because of the network.
-	unreachable atomic.Bool
-
-	mu    sync.Mutex
-	conns []*grpc.ClientConn
-}
-
-// connection returns the first connection.
-func (p *peer) connection() *grpc.ClientConn { return p.connectionFor(0) }
-
-// connectionFor distributes callers over the connections.
-func (p *peer) connectionFor(caller int) *grpc.ClientConn {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.conns[caller/callersPerConnection%len(p.conns)]
-}
-
-// dial connects to a node, and replaces earlier connections to another address.
-func (p *peer) dial(address string) error {
-	var conns []*grpc.ClientConn
-	for range connections {
-		c, err := rpc.Dial(p.id, address, p.quota, p.access,
-			grpc.WithDisableServiceConfig(), grpc.WithIdleTimeout(0), grpc.WithContextDialer(p.connect),
-			grpc.WithInitialWindowSize(grpcopts.Window), grpc.WithInitialConnWindowSize(grpcopts.Window),
-			grpc.WithDefaultCallOptions(grpc.MaxCallSendMsgSize(grpcopts.MaxMessageBytes)))
-		if err != nil {
-			return err
-		}
-		conns = append(conns, c)
-	}
-	p.mu.Lock()
-	old := p.conns
-	p.conns = conns
-	p.mu.Unlock()
-	for _, c := range old {
-		c.Close()
-	}
-	return nil
-}
-
-func (p *peer) close() {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	for _, c := range p.conns {
-		c.Close()
-	}
-}
 
 // bank is the bank under test.
 type bank struct {
@@ -183,7 +122,8 @@ func (b *bank) awaitSubmit(ctx context.Context) error {
 			}
 			leader := peers[b.leader(c)]
 			// Without an amount, and of another epoch, the request has no effect.
-			_, err := pb.NewBankClient(leader.connection()).Submit(ctx, &pb.TransactionRequest{Epoch: b.epoch + 1, DeadlineMs: 1000})
+			// It also opens the connection of the first callers, so that their latencies do not include that.
+			_, err := pb.NewBankClient(leader.connectionFor(0)).Submit(ctx, &pb.TransactionRequest{Epoch: b.epoch + 1, DeadlineMs: 1000})
 			reason, refused := rpc.Refused(err)
 			if status.Code(err) == codes.Unimplemented {
 				reason, refused = "not implemented", true

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -134,7 +135,7 @@ func bankInMemory(t *testing.T, n pb.BankServer) *bank {
 	if err != nil {
 		t.Fatal(err)
 	}
-	nodes := []*peer{{id: "n1", conns: []*grpc.ClientConn{conn}}}
+	nodes := []*peer{{id: "n1", conns: slices.Repeat([]*grpc.ClientConn{conn}, 1+connections)}}
 	return &bank{topology: one, nodes: nodes, clusters: [][]*peer{nodes}, leaders: make([]atomic.Int32, 1), control: new(control.Bank)}
 }
 

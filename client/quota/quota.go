@@ -217,6 +217,15 @@ func (n *Node) DialOptions() []grpc.DialOption {
 	}
 }
 
+// SmallAnswerOptions returns the options for a connection that has only unary transfers and reads. They have the limits
+// of DialOptions for such calls and cost less, but an answer above a limit is only an error of its call.
+func (n *Node) SmallAnswerOptions() []grpc.DialOption {
+	return []grpc.DialOption{
+		grpc.WithMaxHeaderListSize(headerList),
+		grpc.WithDefaultCallOptions(grpc.MaxCallRecvMsgSize(smallMessage)),
+	}
+}
+
 type stream struct {
 	grpc.ClientStream
 	call *call

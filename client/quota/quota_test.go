@@ -29,6 +29,11 @@ const allowance = 4 << 20
 // flooded connects to a node whose answers are too large, with an allowance.
 func flooded(t *testing.T, f *fakebank.Flood) (*grpc.ClientConn, *Node) {
 	t.Helper()
+	return floodedWith(t, f, (*Node).DialOptions)
+}
+
+func floodedWith(t *testing.T, f *fakebank.Flood, options func(*Node) []grpc.DialOption) (*grpc.ClientConn, *Node) {
+	t.Helper()
 	top, err := topology.Uniform(1, 1, 10, 10)
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +46,7 @@ func flooded(t *testing.T, f *fakebank.Flood) (*grpc.ClientConn, *Node) {
 	bank.Begin(1)
 	n := New(0)
 	n.Grant(allowance)
-	conn, err := grpc.NewClient("passthrough:///"+bank.Topology().Nodes()[0].Address, append(n.DialOptions(), grpc.WithTransportCredentials(insecure.NewCredentials()))...)
+	conn, err := grpc.NewClient("passthrough:///"+bank.Topology().Nodes()[0].Address, append(options(n), grpc.WithTransportCredentials(insecure.NewCredentials()))...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -159,6 +164,22 @@ func TestExhausted(t *testing.T) {
 	n.Grant(allowance)
 	if err := calls["Views"](t.Context(), conn); err != nil {
 		t.Error(err)
+	}
+}
+
+func TestSmallAnswers(t *testing.T) {
+	read := func(f fakebank.Flood) error {
+		conn, _ := floodedWith(t, &f, (*Node).SmallAnswerOptions)
+		return calls["Read"](t.Context(), conn)
+	}
+	if err := read(fakebank.Flood{}); err != nil {
+		t.Errorf("a regular answer: %v", err)
+	}
+	if err := read(fakebank.Flood{Text: 2 * smallMessage}); status.Code(err) != codes.ResourceExhausted {
+		t.Errorf("a long text: %v", err)
+	}
+	if err := read(fakebank.Flood{Error: 2 << 20}); err == nil || len(err.Error()) > 2*headerList {
+		t.Error("a long error was accepted")
 	}
 }
 

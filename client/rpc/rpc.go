@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
@@ -32,17 +31,7 @@ import (
 // calls present the credentials of access (nil: none). The connection is established by
 // the first call. options are applied last and override the defaults.
 func Dial(id, address string, q *quota.Node, access *auth.Access, options ...grpc.DialOption) (*grpc.ClientConn, error) {
-	common := []grpc.DialOption{
-		// Nodes are killed and restarted within a run. The default backoff grows to two
-		// minutes, which is too long for that.
-		grpc.WithConnectParams(grpc.ConnectParams{
-			Backoff:           backoff.Config{BaseDelay: 10 * time.Millisecond, Multiplier: 1.5, Jitter: 0.2, MaxDelay: 100 * time.Millisecond},
-			MinConnectTimeout: reach.ConnectTimeout,
-		}),
-		grpc.WithNoProxy(),
-		grpc.WithContextDialer(reach.Dial),
-		grpc.WithChainUnaryInterceptor(markAnswers),
-	}
+	common := append(reach.DialOptions(), grpc.WithChainUnaryInterceptor(markAnswers))
 	conn, err := grpc.NewClient(grpcopts.Target(address), slices.Concat(q.DialOptions(), common, access.DialOptions(id), options)...)
 	if err != nil {
 		return nil, fmt.Errorf("node %s: address %s: %w", id, address, err)

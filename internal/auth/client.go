@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/tls"
@@ -42,16 +43,20 @@ type Access struct {
 // NewToken returns a random token.
 func NewToken() string { return rand.Text() }
 
-// DialOptions returns the options of a connection to one node.
-func (a *Access) DialOptions(node string) []grpc.DialOption {
-	if a == nil {
-		a = &Access{}
-	}
+// TransportOptions returns the options of a connection to one node that has no calls of Control.
+func (a *Access) TransportOptions(node string) []grpc.DialOption {
+	a = cmp.Or(a, &Access{})
 	creds := insecure.NewCredentials()
 	if a.TLS != nil {
 		creds = a.TLS.Client(node, nil)
 	}
-	options := append([]grpc.DialOption{grpc.WithTransportCredentials(creds)}, a.Transport...)
+	return append([]grpc.DialOption{grpc.WithTransportCredentials(creds)}, a.Transport...)
+}
+
+// DialOptions returns the options of a connection to one node.
+func (a *Access) DialOptions(node string) []grpc.DialOption {
+	a = cmp.Or(a, &Access{})
+	options := a.TransportOptions(node)
 	if token := a.Token; token != "" {
 		options = append(options, grpc.WithChainUnaryInterceptor(func(ctx context.Context, method string, req, reply any, conn *grpc.ClientConn, call grpc.UnaryInvoker, opts ...grpc.CallOption) error {
 			if strings.HasPrefix(method, controlPrefix) {
