@@ -1,15 +1,15 @@
 package harness
 
 import (
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
-	"paxbank/client/record"
+	"paxbank/client/report"
 	"paxbank/internal/testenv"
 )
 
@@ -50,27 +50,25 @@ func BenchmarkLargeSet(b *testing.B) {
 				began := time.Now()
 				cost := costOf(b, programs, dir, "run", "t.csv")
 				ran := time.Now()
-				costOf(b, programs, dir, "regrade", results)
+				regradeCost := costOf(b, programs, dir, "regrade", results)
 				b.ReportMetric(time.Since(ran).Seconds(), "regrade-s")
+				b.ReportMetric(regradeCost["memory-MB"], "regrade-MB")
 
+				measured := performanceIn(b, results)
 				b.ReportMetric(ran.Sub(began).Seconds(), "run-s")
-				b.ReportMetric(timeOfCommands(b, results).Seconds(), "commands-s")
-				b.ReportMetric(cost["memory-MB"], "memory-MB")
+				b.ReportMetric(cost["memory-MB"], "run-MB")
+				b.ReportMetric(float64(measured.WallMicros)/1e6, "commands-s")
+				b.ReportMetric(measured.ThroughputTPS, "succeeded/s")
+				b.ReportMetric(measured.LatencyMicros.Mean/1e3, "latency-ms")
 			}
 		})
 	}
 }
 
-func timeOfCommands(b *testing.B, results string) time.Duration {
-	history, err := os.Open(filepath.Join(results, record.HistoryFile))
-	if err != nil {
+func performanceIn(b *testing.B, results string) report.Performance {
+	var summary report.Summary
+	if err := json.Unmarshal([]byte(testenv.ReadFile(b, results, report.SummaryFile)), &summary); err != nil {
 		b.Fatal(err)
 	}
-	defer history.Close()
-
-	run, err := record.Read(history)
-	if err != nil {
-		b.Fatal(err)
-	}
-	return run.Sets[0].Busy
+	return summary.Performance
 }

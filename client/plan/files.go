@@ -22,8 +22,12 @@ const (
 	MaxCourse = 64 << 10
 	// MaxSuite is for the suite file of a class.
 	MaxSuite = 1 << 20
-	// MaxHistory and MaxSummary are for the files of a recorded run.
-	MaxHistory, MaxSummary = 1 << 30, 256 << 20
+	// MaxSummary is for the summary of a recorded run.
+	MaxSummary = 256 << 20
+	// MaxHistory is the largest history that releases up to 0.11.0 read.
+	//
+	// Deprecated: Package regrade reads larger ones.
+	MaxHistory = 1 << 30
 )
 
 // ReadFile reads a file of at most limit bytes. Its error does not contain the path:

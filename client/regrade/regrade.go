@@ -148,14 +148,17 @@ func (r *Regrade) Write() (kept []string, err error) {
 	return report.Rewrite(r.Dir, &run, r.Verdicts, extra)
 }
 
+// maxHistory, in bytes, has room for a run of testset.MaxCommands commands, which take about 500 bytes each.
+const maxHistory int64 = 4 << 30
+
 func (r *Regrade) readHistory() error {
 	f, err := os.Open(filepath.Join(r.Dir, record.HistoryFile))
 	if err != nil {
 		return r.noHistory(err)
 	}
 	defer f.Close()
-	if info, err := f.Stat(); err == nil && info.Size() > plan.MaxHistory {
-		return fmt.Errorf("%s: the history is larger than %d MiB, which is the limit", r.Dir, plan.MaxHistory>>20)
+	if info, err := f.Stat(); err == nil && info.Size() > maxHistory {
+		return fmt.Errorf("%s: the history is larger than %d MiB, which is the limit", r.Dir, maxHistory>>20)
 	}
 	run, err := record.Read(f)
 	switch {
