@@ -175,7 +175,7 @@ func (b *bank) join(items []int64) *joint {
 		worlds := make([][]int64, 0, len(out.worlds)*len(part.worlds))
 		for _, w := range out.worlds {
 			for _, p := range part.worlds {
-				worlds = append(worlds, append(slices.Clone(w), p...))
+				worlds = append(worlds, slices.Concat(w, p))
 			}
 		}
 		out.items, out.worlds = append(out.items, part.items...), worlds
@@ -243,15 +243,11 @@ func (b *bank) widen(item int64) *interval {
 	}
 	v := b.values(item)
 	if j := b.joints[item]; j != nil {
-		rest := &joint{worlds: make([][]int64, len(j.worlds))}
-		for at, other := range j.items {
-			if other == item {
-				continue
-			}
-			rest.items = append(rest.items, other)
-			for i, w := range j.worlds {
-				rest.worlds[i] = append(rest.worlds[i], w[at])
-			}
+		at := slices.Index(j.items, item)
+		without := func(list []int64) []int64 { return slices.Concat(list[:at], list[at+1:]) }
+		rest := &joint{items: without(j.items), worlds: make([][]int64, len(j.worlds))}
+		for i, w := range j.worlds {
+			rest.worlds[i] = without(w)
 		}
 		delete(b.joints, item)
 		if len(rest.items) > 0 {
