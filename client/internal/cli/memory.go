@@ -16,8 +16,6 @@ const (
 	manyCommands = 100_000
 	// What such a run needs, in bytes: for the program and the nodes' logs, and for each command.
 	baseMemory, commandMemory = 80 << 20, 770
-	// minGarbage is the least room, in bytes, that the limit leaves above the live heap.
-	minGarbage = 32 << 20
 	// historyPerCommand is about how many bytes a command takes in a history.
 	historyPerCommand = 500
 )
@@ -52,12 +50,21 @@ func limitGarbage(commands int64) {
 	}
 }
 
-// keepLimit sets the memory limit, now and after every collection. It stays above the live heap, since the
-// collector would otherwise run all the time.
+// keepLimit sets the memory limit, now and after every collection.
 func keepLimit(budget int64) {
-	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	sample := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
 	metrics.Read(sample)
-	live := int64(sample[0].Value.Uint64())
-	debug.SetMemoryLimit(max(budget, live+live/16+minGarbage))
+	live, allocated := int64(sample[0].Value.Uint64()), int64(sample[1].Value.Uint64())
+
+	debug.SetMemoryLimit(max(budget, live+roomForGarbage(live, allocated)))
 	runtime.AddCleanup(new([64]byte), keepLimit, budget)
+}
+
+// roomForGarbage returns how far the limit stays above the live heap, given all that the program has allocated so far.
+// Some work makes far more garbage than usual, such as a search for the cause of a failure. The room grows with that,
+// since the collector would otherwise take most of the time. Go's default remains the upper bound.
+func roomForGarbage(live, allocated int64) int64 {
+	const least = 32 << 20
+	usual := 4 * live
+	return least + live/16 + max(0, allocated-usual)/28
 }
