@@ -136,7 +136,7 @@ func (v *variant) title() string {
 // canMiss reports whether the bug needs a mid-flight fault. That can miss its moment, because paxbank cannot tell a
 // heartbeat from the message that it waits for.
 func (v *variant) canMiss() bool {
-	return v.exit != check.ExitPass && slices.Contains([]string{"midflight.csv", "restarts.csv", "stuck-then-killed.csv"}, filepath.Base(v.testset))
+	return v.exit != check.ExitPass && slices.Contains([]string{"midflight.csv", "restarts.csv", "stuck-then-killed.csv", "late-commit.csv"}, filepath.Base(v.testset))
 }
 
 // maxMisses ends the runs of a set that can no longer find its bug. How often it does is no matter of a test:
