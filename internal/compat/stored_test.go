@@ -214,3 +214,35 @@ func TestNumberedConsolesAndRestoredBanksOpen(t *testing.T) {
 
 	expect(client, "bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --compare light/bench/latest", "light-load latency")
 }
+
+func TestLockHoldersAndNamedAccountsOpen(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "tar", "gzip")
+	t.Parallel()
+	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "client"), t.TempDir()
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.12.0.tar.gz", "-C", dir)
+
+	expect := func(line, want string) {
+		t.Helper()
+		if out := testenv.Run(t, dir, append([]string{client}, strings.Fields(line)...)...); !strings.Contains(out, want) {
+			t.Errorf("%s does not print %q:\n%s", line, want, out)
+		}
+	}
+
+	expect("regrade results/held/latest", "pass, 6 of 6 points")
+
+	// Only the comment of the expected file says that its bank has 20 items.
+	if out, _ := testenv.Try(t, dir, client, "check", "held.csv"); !strings.Contains(out, "--items 20") {
+		t.Errorf("check does not name the bank of the expected file:\n%s", out)
+	}
+
+	for _, line := range []string{"grade --suite named.yaml --again", "grade gus --suite named.yaml --sandbox none --slow-machine-ok --again"} {
+		expect(line, "gus")
+		if book := testenv.ReadFile(t, dir, "results/class/named/gradebook.csv"); !strings.Contains(book, ",graded,5,5,") {
+			t.Errorf("%s: want 5 of 5 points:\n%s", line, book)
+		}
+	}
+
+	// The stored benchmark has the trials of its search.
+	expect("bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --compare light/bench/latest", "Compared with")
+}

@@ -9,7 +9,7 @@ cp "$1/client" "$1/server" "$work"
 cd "$work"
 
 printf '%s\n' 'Set Number,Transactions,Live Nodes' '1,"(1, 2, 3)",' ',"(3, 11, 4)",' ',(11),' '2,F(n2),' ',"(1, 2, 11)",' ',"(1, 2, 1)",' ',R(n2),' >a.csv
-# The second row is wrong, so that a failure is stored too.
+# The second row is wrong, so that a failure is stored too. Gradings with it end with 2.
 printf '%s\n' 'Set Number,Check,Target,Expected,Points' 1,balance,11,14,3 2,balance,1,8,1 >a.expected.csv
 printf '%s\n' 'clusters:' '- {id: c1, nodes: [n1, n2, n3], first_item: 1, last_item: 10}' '- {id: c2, nodes: [n4], first_item: 11, last_item: 20}' >a.yaml
 echo 'sections: [{name: Basics, testset: a.csv, points: 8}]' >suite.yaml
@@ -20,7 +20,7 @@ echo 'build: "false"' >>bob/paxbank.yaml
 
 ./client run a.csv || [ $? -eq 1 ]
 ./client bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --rate 50
-./client grade ann bob --suite suite.yaml --sandbox none --slow-machine-ok
+./client grade ann bob --suite suite.yaml --sandbox none --slow-machine-ok || [ $? -eq 2 ]
 
 # A second class has a roster with a confirmed match, and a console with a saved description.
 echo '1,"(1, 2, 3)",' >c.csv
@@ -36,9 +36,9 @@ echo 'c_young: young' >>results/class/lab/roster-confirmed.yaml
 # A third has a score that staff have set, for files that were replaced afterwards.
 printf '%s\n' 'overrides: staff.scores.yaml' 'sections: [{name: Basics, testset: a.csv, points: 8}]' >staff.yaml
 echo 'bob: {score: 3, reason: shown in person}' >staff.scores.yaml
-./client grade bob --suite staff.yaml --sandbox none --slow-machine-ok
+./client grade bob --suite staff.yaml --sandbox none --slow-machine-ok || [ $? -eq 2 ]
 touch bob/late
-./client grade bob --suite staff.yaml --sandbox none --slow-machine-ok
+./client grade bob --suite staff.yaml --sandbox none --slow-machine-ok || [ $? -eq 2 ]
 
 # A fourth has results that no section shows, and a description with the fields for the start and for forms.
 mkdir dee menu.consoles
@@ -148,11 +148,27 @@ echo 'coordinator: may-block' >restored.course.yaml
 ./client run restored.csv --topology restored.yaml --course restored.course.yaml >/dev/null
 grep -q coordinator_may_block results/restored/latest/history.jsonl
 
-# A benchmark that ends with a light load.
+# A benchmark that searches for the peak, and ends with a light load.
 ./client bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --results light >/dev/null
 grep -q light_load light/bench/latest/bench.json
+grep -q '"trials"' light/bench/latest/bench.json
+
+# With kept balances, a transfer of set 1 may still hold a lock in set 2. The expected file names its bank.
+printf '%s\n' '1,F(n2),' ',"(1, 11, 3)",' '2,"(2, 3, 1)",[n1]' >held.csv
+bank=(--clusters 2 --nodes-per-cluster 1 --items 20 --keep-state)
+./client expect --update held.csv "${bank[@]}" >/dev/null
+grep -q '^# For the bank' held.expected.csv
+./client run held.csv "${bank[@]}" >/dev/null
+grep -q 'lock_holders":\[{' results/held/latest/history.jsonl
+
+# An eighth class has a console with its own names for the accounts.
+mkdir gus named.consoles
+echo "while printf '> '; read -r line; do echo 'n1: {a: 7, b: 13}'; done" >gus/bank.sh
+cat lab.consoles/c_young.yaml - <<<'accounts: {a: 1, b: 2}' >named.consoles/gus.yaml
+cp lab.yaml named.yaml
+./client grade gus --suite named.yaml --sandbox none --slow-machine-ok
 
 # No command reads the pages, and they are large.
 tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* staff.* c_young export.csv \
 	d.csv dee menu.* eve kept.* e.csv local.* long.csv traffic.csv failover.csv versioned.csv wrong.csv third.csv fay f.csv zero.* \
-	restored.* light swept results
+	restored.* held.* gus named.* light swept results
