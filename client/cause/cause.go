@@ -82,7 +82,7 @@ func Known(v *check.SetVerdict, earlier []check.SetVerdict) bool {
 // Slowness reports whether a right bank could have this verdict if it got too little of the processors.
 //
 // Deprecated: use harness.Run, which decides what to repeat.
-func Slowness(v *check.SetVerdict) bool { return judge.SlownessExplains(v) }
+func Slowness(v *check.SetVerdict) bool { return v.DelayExplains }
 
 // TryOf returns a try that does not count, for the record of the next one.
 //

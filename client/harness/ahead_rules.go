@@ -1,10 +1,13 @@
 package harness
 
 import (
+	"slices"
+
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // This file decides which sets may run ahead, and whether to trust their results. A set runs ahead if it starts on an
@@ -74,10 +77,22 @@ func hasManyMidflightSets(sets []plan.Set) bool {
 	return false
 }
 
-// showsThatSetsInteract reports whether an execution of a set shows that one set can affect the next on the same nodes:
-// the bank broke down, or its reset has left old balances. Running sets on new nodes would hide that defect.
-func showsThatSetsInteract(a *attempt) bool {
-	return a.failure != nil || judge.NeedsSetsBefore(&a.verdict)
+// showsThatSetsInteract reports whether an execution of a set shows that one set may affect the next on the same nodes:
+// the bank broke down, or an item of an earlier set has a wrong balance, as after a reset that has left it. Running
+// sets on new nodes would hide that defect.
+func showsThatSetsInteract(p *plan.Plan, a *attempt) bool {
+	position := slices.IndexFunc(p.Sets, func(set plan.Set) bool { return set.Number == a.setNumber() })
+	mayBeLeftOver := func(c judge.Check) bool {
+		isWrongBalance := c.Verdict == judge.Fail && c.Check == testset.CheckBalance && c.Source == judge.SourceInvariant
+		return isWrongBalance && namesItem(p.Sets[:position], c.Item)
+	}
+	return a.failure != nil || slices.ContainsFunc(a.verdict.Checks, mayBeLeftOver)
+}
+
+// namesItem reports whether a command of some sets names an item.
+func namesItem(sets []plan.Set, item int64) bool {
+	names := func(c testset.Command) bool { return slices.Contains(c.Items(), item) }
+	return slices.ContainsFunc(sets, func(set plan.Set) bool { return slices.ContainsFunc(set.Commands, names) })
 }
 
 // passedWithFaultLeftOut reports whether a set has passed although one of its faults, such as a Kill during a transfer,

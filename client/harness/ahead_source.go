@@ -167,7 +167,7 @@ func (s *aheadSource) collect(ctx context.Context, w *worker, a *attempt, nodesW
 	}
 
 	// This includes every set that was discarded above. With the pool disabled, such a set runs again alone.
-	if showsThatSetsInteract(a) {
+	if showsThatSetsInteract(s.plan, a) {
 		s.pool.disabled = true
 	}
 
@@ -197,7 +197,7 @@ func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error
 // noteCounted takes the execution that gives a set its verdict, and draws the conclusions for later sets. If it shows
 // that one set can affect the next, the results of later sets are discarded, and all of them will run in order.
 func (s *aheadSource) noteCounted(a *attempt) {
-	if showsThatSetsInteract(a) {
+	if showsThatSetsInteract(s.plan, a) {
 		s.discardSetsAhead(discardedWithItsNodes)
 	}
 	if passedWithFaultLeftOut(a) && !a.overlapped {

@@ -24,7 +24,7 @@ func (d *knownDefects) noteFailure(a *attempt) {
 	if judge.StayedStuck(&a.record, &a.verdict) {
 		d.failedAndNeverIdle.Store(true)
 	}
-	if a.verdict.Verdict == judge.Fail && !judge.SlownessExplains(&a.verdict) {
+	if judge.StayedWrong(&a.verdict) {
 		d.failedRegardlessOfSpeed.Store(true)
 	}
 }

@@ -40,7 +40,7 @@ func delayMayBeTheCause(a *attempt) bool {
 	if !wasDelayed || a.passed() || a.record.CutShort() {
 		return false
 	}
-	return judge.SlownessExplains(&a.verdict) && showsTimeouts(a)
+	return a.verdict.DelayExplains && showsTimeouts(a)
 }
 
 // showsTimeouts reports whether an attempt has signs of timeouts that are too short for the delay: a command that the

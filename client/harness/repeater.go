@@ -44,6 +44,7 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 	latest := first
 	var discarded []record.Try
 	timesHeldUp := 0
+	stayedWrong := false
 
 	for ctx.Err() == nil && r.canRepeat(latest) && someLoadCouldExplain(latest) {
 		contention := r.options.contention() // how many times slower than usual the machine is now
@@ -72,10 +73,27 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 			return r.giveUp(position, latest, err)
 		}
 
+		stayedWrong = stayedWrong || judge.StayedWrong(&latest.verdict)
 		latest = repeated
 		latest.record.Earlier = discarded // so that loadExplains can limit the number of attempts
 	}
+
+	if stayedWrong && latest.passed() {
+		r.withdrawPass(latest)
+	}
 	return latest, nil
+}
+
+// withdrawPass makes a set of a console unknown, because its balances stayed wrong until the deadline in an earlier
+// execution. Load and a rare mistake would both look like this.
+func (r *repeater) withdrawPass(a *attempt) {
+	a.record.Console.Doubt = "it passed only in a later attempt. Before, other programs had held up the bank, " +
+		"but its balances stayed wrong until the deadline although it answered. " +
+		"That may be a rare mistake: run the set on an idle machine with --repeat"
+
+	doubted := r.setJudge.examine(a.record)
+	doubted.verdict.Conduct = a.verdict.Conduct // later sets still depend on what it has printed
+	a.verdict, a.findings = doubted.verdict, doubted.findings
 }
 
 // someLoadCouldExplain reports whether an execution of a set did not pass, and the worst kind of load would explain
@@ -114,13 +132,12 @@ func (r *repeater) canRepeat(a *attempt) bool {
 	return bankSurvived || promptCameLate || a.interference == wasHeldUp
 }
 
-// otherSetsMayBeTheCause reports whether a set ran at the same time as other sets, and went wrong in a new way. It is
-// false if earlier sets show the same mistakes, or if the nodes did not become idle both in this set and in an earlier
-// failed one.
+// otherSetsMayBeTheCause reports whether a set ran at the same time as other sets. It is false if the bank was found
+// stuck, or did not become idle, both in this set and in an earlier one: running alone would only repeat those waits.
 func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
-	sameMistakesAsBefore := judge.MistakesSeenBefore(&a.verdict, r.results.result.Verdicts)
+	stuckAsBefore := r.knownDefects.madeNoProgress.Load() && judge.FoundStuck(&a.record)
 	neverIdleAsBefore := r.knownDefects.failedAndNeverIdle.Load() && hasProblem(&a.record, record.NotIdleAtEnd)
-	return a.overlapped && !sameMistakesAsBefore && !neverIdleAsBefore
+	return a.overlapped && !stuckAsBefore && !neverIdleAsBefore
 }
 
 // classifyLoad says what has slowed down one execution of a set:

@@ -102,6 +102,8 @@ func (c *scriptedConsole) obey(ctx context.Context, line string, gains map[int]i
 	case "creates money":
 		gains[item] -= amount
 		gains[to] += amount + 1
+	case "loses the credit":
+		gains[item] -= amount
 	case "crashes":
 		c.crashed.Store(true)
 	}

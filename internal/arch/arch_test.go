@@ -110,6 +110,17 @@ func TestArrowsPointOneWay(t *testing.T) {
 	report(t, checkArrows(module(t), arrows))
 }
 
+func TestNoDecisionReadsADiagnosis(t *testing.T) {
+	for _, path := range slices.Concat(deciding, passingOn) {
+		if _, err := os.Stat(filepath.Join(root, path)); err != nil {
+			t.Errorf("%v; was it renamed?", err)
+		}
+	}
+	sources(t, func(*pkg) bool { return true }, func(_ *pkg, name string, src []byte) {
+		report(t, checkNoDiagnosis(filepath.ToSlash(name), src))
+	})
+}
+
 func TestNumbersComeFromTheTopology(t *testing.T) {
 	isTopologyFree := func(p *pkg) bool { return slices.Contains(topologyFree, p.local()) }
 	sources(t, isTopologyFree, func(_ *pkg, name string, src []byte) {

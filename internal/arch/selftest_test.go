@@ -36,6 +36,18 @@ func TestCheckPureFindsWhatItShould(t *testing.T) {
 	}
 }
 
+func TestCheckNoDiagnosisFindsWhatItShould(t *testing.T) {
+	for _, c := range []struct{ file, src, want string }{
+		{"client/harness/a.go", `package p; var n = len(v.Checks)`, ""},
+		{"client/harness/a.go", `package p; var n = len(v.Causes)`, "Causes"},
+		{"client/internal/judge/tries.go", `package p; var late = causes.MerelyLate(c)`, "causes"},
+		{"client/internal/judge/tries.go", `package p; var known = MistakesSeenBefore(v)`, "MistakesSeenBefore"},
+		{"client/report/a.go", `package p; var n = len(v.Causes)`, ""},
+	} {
+		expect(t, checkNoDiagnosis(c.file, []byte(c.src)), c.want)
+	}
+}
+
 func TestCheckTopologyFreeFindsWhatItShould(t *testing.T) {
 	for _, c := range []struct{ name, src, want string }{
 		{"clean", `package p; const n, s = 3, "next"`, ""},

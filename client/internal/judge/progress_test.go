@@ -33,7 +33,7 @@ func TestWatchedClusterWithoutLeaderFails(t *testing.T) {
 		if v.Verdict != Fail || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == "no-leader" }) {
 			t.Errorf("%s: %s with %+v, want fail for a missing leader", name, v.Verdict, v.Causes)
 		}
-		if !SlownessExplains(&v) {
+		if !v.DelayExplains {
 			t.Errorf("%s: the set would not run again on a busy machine", name)
 		}
 	}
@@ -178,7 +178,7 @@ func TestWatchedRequestWithoutAnswerFails(t *testing.T) {
 	for _, set := range []*record.Set{scene(t, "1,\"(1, 2, 3)\"\n,\"(11, 12, 3)\"\n", "unknown", "committed"), interrupted(t, "n1", outcome.Unknown, 10, 10)} {
 		set.Problems = []record.Problem{{Kind: record.NoAnswer, Clusters: []string{"c1"}, Text: "they did not execute it", Watched: record.Duration(time.Minute)}}
 		v := Judge(set, nil)
-		if v.Verdict != Fail || !SlownessExplains(&v) || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == "no-answer" }) {
+		if v.Verdict != Fail || !v.DelayExplains || !slices.ContainsFunc(v.Causes, func(c Cause) bool { return c.Name == "no-answer" }) {
 			t.Errorf("%s with %+v, want fail for a missing answer", v.Verdict, v.Causes)
 		}
 	}

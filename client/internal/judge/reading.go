@@ -16,7 +16,8 @@ type Reading struct {
 	// MayStillPass is true if the set does not pass, but transfers or messages that are under way could still make it
 	// right.
 	MayStillPass bool
-	// LoadCouldExplain is true if the set does not pass, and the try would not count if other sets have slowed it down.
+	// LoadCouldExplain is true if the set does not pass, and could pass through a later try if other sets have
+	// slowed it down.
 	LoadCouldExplain bool
 	// AssumedUncommitted are the positions of the transfers that a pass takes as not committed. The pass holds only if
 	// they never commit.
@@ -32,9 +33,10 @@ func Read(set *record.Set, expected []testset.Expectation) Reading {
 		return Reading{Verdict: Pass, AssumedUncommitted: judgement.Console.LeftOut()}
 	}
 
+	verdict := &SetVerdict{Verdict: judgement.Verdict, DelayExplains: judgement.DelayExplains()}
 	return Reading{
 		Verdict:          judgement.Verdict,
 		MayStillPass:     onconsole.MayStillPass(set),
-		LoadCouldExplain: ShouldRepeatTry(set, &SetVerdict{Verdict: judgement.Verdict}, OwnLoad),
+		LoadCouldExplain: !StayedWrong(verdict) && ShouldRepeatTry(set, verdict, OwnLoad),
 	}
 }

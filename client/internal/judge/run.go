@@ -2,10 +2,13 @@ package judge
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
+	"paxbank/client/internal/judge/causes"
 	"paxbank/client/internal/judge/diagnosis"
 	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/statement"
 	"paxbank/client/record"
@@ -54,27 +57,27 @@ type RunCause struct {
 
 // CausesOfRun combines the causes of a run's sets, so that the same mistake in several sets is one cause. The mistake
 // that shows in most sets comes first.
-func CausesOfRun(verdicts []SetVerdict) (causes []RunCause) {
+func CausesOfRun(verdicts []SetVerdict) (all []RunCause) {
 	positionOf := map[string]int{}
 	for i := range verdicts {
 		for _, cause := range verdicts[i].Causes {
 			key := cause.Name + cause.Title // a title may say more than the name, and must hold for every set
 			if _, known := positionOf[key]; !known {
-				positionOf[key] = len(causes)
-				causes = append(causes, RunCause{Cause: cause})
+				positionOf[key] = len(all)
+				all = append(all, RunCause{Cause: cause})
 			}
 
-			combined := &causes[positionOf[key]]
+			combined := &all[positionOf[key]]
 			combined.Checks = nil
 			combined.Sets = append(combined.Sets, verdicts[i].Set)
 			combined.Explained += len(cause.Checks)
 		}
 	}
 
-	slices.SortStableFunc(causes, func(a, b RunCause) int {
+	slices.SortStableFunc(all, func(a, b RunCause) int {
 		return cmp.Or(cmp.Compare(len(b.Sets), len(a.Sets)), cmp.Compare(b.Explained, a.Explained))
 	})
-	return causes
+	return all
 }
 
 // NeedsSetsBefore reports whether a set has or may have failed because of what the sets before it have left.
@@ -112,4 +115,38 @@ func isClearer(verdict, other *SetVerdict) bool {
 		return false // the earlier set shows how it went wrong
 	}
 	return len(other.Statements) == 0 || first.Compare(&other.Statements[0]) < 0
+}
+
+// MistakesSeenBefore reports whether earlier sets have already shown all mistakes of a set, by their diagnoses. It is
+// false for a set without diagnosed mistakes.
+//
+// An earlier set counts if it has failed, or has the same verdict as this one. Answers that were merely late count only
+// in a failed set.
+func MistakesSeenBefore(verdict *SetVerdict, earlier []SetVerdict) bool {
+	shownBefore := map[string]bool{} // by the name of a cause
+	for i := range earlier {
+		failed := earlier[i].Verdict == Fail
+		if !failed && earlier[i].Verdict != verdict.Verdict {
+			continue
+		}
+		for _, cause := range earlier[i].Causes {
+			if failed || !causes.MerelyLate(&cause) {
+				shownBefore[cause.Name] = true
+			}
+		}
+	}
+	return len(verdict.Causes) > 0 && lists.All(verdict.Causes, func(cause Cause) bool {
+		return shownBefore[cause.Name]
+	})
+}
+
+// TryOf summarises a try that is discarded, for the record of the next try. contention is how many
+// times longer than on an idle machine a computation took afterwards.
+func TryOf(set *record.Set, verdict *SetVerdict, contention float64) record.Try {
+	try := record.Try{Contention: math.Round(contention*10) / 10, Verdict: string(verdict.Verdict), Set: set}
+	for _, cause := range verdict.Causes {
+		found := record.Found{Title: cause.Title, Line: cause.Line, Command: cause.Command, Evidence: cause.Evidence}
+		try.Found = append(try.Found, found)
+	}
+	return try
 }

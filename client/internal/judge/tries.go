@@ -1,10 +1,8 @@
 package judge
 
 import (
-	"math"
 	"slices"
 
-	"paxbank/client/internal/judge/causes"
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
@@ -14,7 +12,8 @@ import (
 
 // A try is one attempt to run a set. A correct bank can miss its deadlines on a busy machine, so a try that does not
 // pass may be void: it does not count, and the set runs again. This file has the one rule for that. A try is void only
-// if something has slowed it down, and slowness can explain all that went wrong.
+// if something has slowed it down, and slowness can explain all that went wrong. The findings say whether it can, and
+// never the diagnosis, which is a guess.
 
 // MaxTries is how often a set is run at most on a busy machine. A machine that is busy three times in a row stays busy.
 const MaxTries = 3
@@ -68,7 +67,7 @@ func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict 
 	switch {
 	case !ShouldRepeatTry(set, failed, OwnLoad) || slices.Contains(reruns, Fail):
 		return Fail
-	case len(reruns) == 0 || slices.Contains(reruns, Unknown):
+	case len(reruns) == 0 || slices.Contains(reruns, Unknown) || StayedWrong(failed):
 		return Unknown
 	}
 	return Pass
@@ -80,11 +79,11 @@ func delayExplains(set *record.Set, verdict *SetVerdict) bool {
 	case isUnknownOnAnyMachine(verdict):
 		return false
 	case set.Console == nil: // slowness is no excuse for a bank that has stayed stuck for 30 s
-		return SlownessExplains(verdict) && !indexed.WatchedLong(set)
+		return verdict.DelayExplains && !indexed.WatchedLong(set)
 	case set.Console.Exit != "": // slowness does not make a program exit
 		return false
 	}
-	return verdict.Verdict == Unknown || onconsole.DelayExplainsReading(set)
+	return verdict.Verdict == Unknown || onconsole.MayStillPass(set)
 }
 
 // isUnknownOnAnyMachine reports whether a set is unknown only for reasons that do not depend on the load. One of them
@@ -107,71 +106,13 @@ func isAbandonedSearch(check Check) bool {
 	return isSearch && check.Verdict == Unknown
 }
 
-// SlownessExplains reports whether correct nodes could get the same verdict if they had too little processor time.
-//
-// Their transfers may then be aborted, refused or late, and commands may get no answer. But nothing commits without a
-// majority, and no invariant fails: no money is created, replicas are equal, and one serial order explains the answers.
-func SlownessExplains(verdict *SetVerdict) bool {
-	dueToTimeouts := map[int]bool{} // by the position of a check
-	for i := range verdict.Causes {
-		cause := &verdict.Causes[i]
-		if causes.LacksCall(cause) {
-			return false // the nodes do not implement a call, which no further try changes
-		}
-		if causes.FromTimeouts(cause) {
-			for _, position := range cause.Checks {
-				dueToTimeouts[position] = true
-			}
-		}
-	}
-
-	for position := range verdict.Checks {
-		check := &verdict.Checks[position]
-		followsFromTimeout := dueToTimeouts[position] && check.Source != SourceInvariant
-		isRealFailure := check.Verdict == Fail && check.Check != CheckProgress && !followsFromTimeout
-		if isRealFailure || check.Check == CheckRules {
-			return false
-		}
-	}
-	return true
-}
-
-// MistakesSeenBefore reports whether earlier sets have already shown all mistakes of a set, so that a busy machine is
-// not needed to explain the set. It is false for a set without diagnosed mistakes.
-//
-// An earlier set counts if it has failed, or has the same verdict as this one. Answers that were merely late count only
-// in a failed set.
-func MistakesSeenBefore(verdict *SetVerdict, earlier []SetVerdict) bool {
-	shownBefore := map[string]bool{} // by the name of a cause
-	for i := range earlier {
-		failed := earlier[i].Verdict == Fail
-		if !failed && earlier[i].Verdict != verdict.Verdict {
-			continue
-		}
-		for _, cause := range earlier[i].Causes {
-			if failed || !causes.MerelyLate(&cause) {
-				shownBefore[cause.Name] = true
-			}
-		}
-	}
-	return len(verdict.Causes) > 0 && lists.All(verdict.Causes, func(cause Cause) bool {
-		return shownBefore[cause.Name]
-	})
-}
-
-// TryOf summarises a try that is discarded, for the record of the next try. contention is how many
-// times longer than on an idle machine a computation took afterwards.
-func TryOf(set *record.Set, verdict *SetVerdict, contention float64) record.Try {
-	try := record.Try{Contention: math.Round(contention*10) / 10, Verdict: string(verdict.Verdict), Set: set}
-	for _, cause := range verdict.Causes {
-		found := record.Found{Title: cause.Title, Line: cause.Line, Command: cause.Command, Evidence: cause.Evidence}
-		try.Found = append(try.Found, found)
-	}
-	return try
-}
+// StayedWrong reports whether a try has failed for more than commands that were given up. Of a console, such a try may
+// still be repeated: a replica that differs, or half of a transfer, looks like work under way. But paxbank has waited
+// for that work until the deadline, so the set must not pass through a later try.
+func StayedWrong(verdict *SetVerdict) bool { return verdict.Verdict == Fail && !verdict.DelayExplains }
 
 // StayedStuck reports whether a set shows that waiting does not help this bank: the nodes never became idle, and the
 // set has failed in a way that slowness cannot explain.
 func StayedStuck(set *record.Set, verdict *SetVerdict) bool {
-	return indexed.NotIdleAtEnd(set) && verdict.Verdict == Fail && !SlownessExplains(verdict)
+	return indexed.NotIdleAtEnd(set) && StayedWrong(verdict)
 }

@@ -12,10 +12,10 @@ func TestASearchThatWasGivenUpVoidsNoAttempt(t *testing.T) {
 	search := Check{Source: SourceInvariant, Check: "serialisable", Verdict: Unknown}
 	timeout := Check{Source: SourceInvariant, Check: "resolved", Verdict: Unknown}
 	for _, by := range []Hindrance{BusyMachine, OwnLoad} {
-		if ShouldRepeatTry(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search}}, by) {
+		if ShouldRepeatTry(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search}, DelayExplains: true}, by) {
 			t.Error("the search alone voids it")
 		}
-		if !ShouldRepeatTry(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search, timeout}}, by) {
+		if !ShouldRepeatTry(&record.Set{}, &SetVerdict{Verdict: Unknown, Checks: []Check{search, timeout}, DelayExplains: true}, by) {
 			t.Error("a timeout beside it does not")
 		}
 	}

@@ -67,7 +67,7 @@ func TestSlowness(t *testing.T) {
 		for _, semantics := range []string{"strict", "course"} {
 			r.Semantics = semantics
 			v := Judge(r, nil)
-			if v.Verdict == Pass || SlownessExplains(&v) != c.want {
+			if v.Verdict == Pass || v.DelayExplains != c.want {
 				t.Errorf("%s, %s: %s, a busy machine explains it: %v, want %v:%s", c.name, semantics, v.Verdict, !c.want, c.want, shown(&v))
 			}
 		}
@@ -80,7 +80,7 @@ func TestSlownessOfMistakes(t *testing.T) {
 	b := &bank{t: t, top: top, mistakes: []string{"aborted-without-reason", "commit-without-majority"}, fault: "pause"}
 	r := b.run(&file.Sets[3], nil)
 	v := Judge(r, nil)
-	if len(v.Causes) != 2 || SlownessExplains(&v) {
+	if len(v.Causes) != 2 || v.DelayExplains {
 		t.Errorf("a commit without a majority is put down to a busy machine:%s", shown(&v))
 	}
 	paths, err := filepath.Glob("testdata/*.jsonl")
@@ -93,8 +93,9 @@ func TestSlownessOfMistakes(t *testing.T) {
 			set := &run.Sets[i]
 			v := Judge(set, nil)
 			name, _, _ := strings.Cut(filepath.Base(path), ".")
-			want := name == "aborted-without-reason" || name == "no-leader-in-time"
-			if v.Verdict == Fail && SlownessExplains(&v) != want {
+			// These banks only refuse commands. What the diagnosis takes for the reason does not matter.
+			want := name == "aborted-without-reason" || name == "no-leader-in-time" || name == "first-node-asked"
+			if v.Verdict == Fail && v.DelayExplains != want {
 				t.Errorf("%s, set %d: a busy machine explains it: %v:%s", path, set.Set.Number, !want, shown(&v))
 			}
 		}
@@ -102,10 +103,7 @@ func TestSlownessOfMistakes(t *testing.T) {
 }
 
 func TestCounts(t *testing.T) {
-	verdict := func(v Verdict, cause string) *SetVerdict {
-		return &SetVerdict{Verdict: v, Checks: []Check{{Source: SourceOracle, Verdict: v}}, Causes: []Cause{{Name: cause, Checks: []int{0}}}}
-	}
-	aborted, unanswered := verdict(Fail, "aborted-without-reason"), verdict(Unknown, "no-answer")
+	aborted, unanswered := delayed(Fail), delayed(Unknown)
 	failed, unknown := record.Try{Verdict: "fail"}, record.Try{Verdict: "unknown"}
 	for _, c := range []struct {
 		name    string
@@ -121,7 +119,7 @@ func TestCounts(t *testing.T) {
 		{"no answer", unanswered, nil, false},
 		{"no answer after a failure", unanswered, []record.Try{failed}, false},
 		{"the last try", unanswered, []record.Try{unknown, unknown}, true},
-		{"what no busy machine explains", verdict(Fail, "applied-twice"), nil, true},
+		{"what no busy machine explains", &SetVerdict{Verdict: Fail}, nil, true},
 	} {
 		if got := IsFinalTry(c.v, c.earlier); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
@@ -147,7 +145,7 @@ func TestKnown(t *testing.T) {
 
 func TestAnOverlappedTryUsesUpNone(t *testing.T) {
 	for _, overlapped := range []bool{false, true} {
-		if IsFinalTry(showing(Fail, "aborted-without-reason"), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
+		if IsFinalTry(delayed(Fail), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
 			t.Errorf("after a failure with overlapped %t, the next one counts: %[1]t", overlapped)
 		}
 	}
@@ -155,31 +153,34 @@ func TestAnOverlappedTryUsesUpNone(t *testing.T) {
 
 func TestWhichReadingsADelayExplains(t *testing.T) {
 	for name, c := range map[string]struct {
-		set  string
-		void bool
+		set         string
+		void, stays bool // with stays, no later try can pass
 	}{
-		"a pending transfer":             {"(1,2,3) (4,5,1) || 1=7 2=13 4=10 5=10", true},
-		"a pending credit":               {"(1,2,3) || 1=7 2=10", true},
-		"a pending debit across":         {"(1,3001,3) || 1=10 3001=13", true},
-		"a replica catches up":           {"(1,2,3) || 1=7/7/10 2=13/13/10", true},
-		"a missing balance":              {"(1,2,3) || 1=7", true},
-		"a refused read":                 {"(1,2,1) (1) || 1=9 2=11 #1=failed", true},
-		"a pass":                         {"(1,2,3) || 1=7 2=13", false},
-		"applied twice":                  {"(1,2,3) || 1=4 2=16", false},
-		"twice on one replica":           {"(1,2,3) || 1=7/7/4 2=13/13/16", false},
-		"twice, and each item plausible": {"(1,2,1) (3,1,1) (2,4,1) || 1=9 2=11 3=9 4=11", false},
-		"a credit from nowhere":          {"(1,2,3) || 1=10 2=13", false},
-		"one too many":                   {"(1,2,3) || 1=7 2=14", false},
-		"without a majority":             {"(1,2,3) | n1 | 1=7/10/10 2=13/10/10", false},
-		"a wrong read":                   {"(1,2,1) (1) || 1=9 2=11 #1=5", false},
-		"an invalid transfer commits":    {"(1,1,1) (2,3,1) || 1=10 2=9 3=11 #0=committed", false},
+		"a pending transfer":             {"(1,2,3) (4,5,1) || 1=7 2=13 4=10 5=10", true, false},
+		"a pending credit":               {"(1,2,3) || 1=7 2=10", true, true},
+		"a pending debit across":         {"(1,3001,3) || 1=10 3001=13", true, true},
+		"a replica catches up":           {"(1,2,3) || 1=7/7/10 2=13/13/10", true, true},
+		"a missing balance":              {"(1,2,3) || 1=7", true, false},
+		"a refused read":                 {"(1,2,1) (1) || 1=9 2=11 #1=failed", true, false},
+		"a pass":                         {"(1,2,3) || 1=7 2=13", false, false},
+		"applied twice":                  {"(1,2,3) || 1=4 2=16", false, false},
+		"twice on one replica":           {"(1,2,3) || 1=7/7/4 2=13/13/16", false, false},
+		"twice, and each item plausible": {"(1,2,1) (3,1,1) (2,4,1) || 1=9 2=11 3=9 4=11", true, true},
+		"a credit from nowhere":          {"(1,2,3) || 1=10 2=13", true, true},
+		"one too many":                   {"(1,2,3) || 1=7 2=14", false, false},
+		"without a majority":             {"(1,2,3) | n1 | 1=7/10/10 2=13/10/10", false, false},
+		"a wrong read":                   {"(1,2,1) (1) || 1=9 2=11 #1=5", false, false},
+		"an invalid transfer commits":    {"(1,1,1) (2,3,1) || 1=10 2=9 3=11 #0=committed", true, true},
 	} {
 		set := shownSet(t, outcome.Rules{}, c.set)
 		v := Judge(set, nil)
 		for _, by := range []Hindrance{BusyMachine, OwnLoad} {
-			if ShouldRepeatTry(set, &v, by) != c.void || Read(set, nil).LoadCouldExplain != c.void {
+			if ShouldRepeatTry(set, &v, by) != c.void || Read(set, nil).LoadCouldExplain != (c.void && !c.stays) {
 				t.Errorf("%s: %s, want void to be %t", name, v.Verdict, c.void)
 			}
+		}
+		if c.void && StayedWrong(&v) != c.stays {
+			t.Errorf("%s: a later try can pass: %t", name, c.stays)
 		}
 		if ShouldRepeatTry(set, &v, Unhindered) {
 			t.Errorf("%s: void although nothing held it up", name)
@@ -192,7 +193,7 @@ func TestWhichReadingsADelayExplains(t *testing.T) {
 }
 
 func TestAfterReruns(t *testing.T) {
-	late := &SetVerdict{Verdict: Fail, Checks: []Check{{Source: SourceInvariant, Check: CheckProgress, Verdict: Fail}}}
+	late := &SetVerdict{Verdict: Fail, Checks: []Check{{Source: SourceInvariant, Check: CheckProgress, Verdict: Fail}}, DelayExplains: true}
 	wrong := &SetVerdict{Verdict: Fail, Checks: []Check{{Source: SourceInvariant, Check: "money", Verdict: Fail}}}
 	for _, c := range []struct {
 		first  *SetVerdict

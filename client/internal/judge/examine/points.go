@@ -18,6 +18,8 @@ func (j *Judgement) Report() result.SetVerdict {
 		Score:     result.RoundPoints(score),
 		MaxScore:  result.RoundPoints(maxScore),
 		NotJudged: slices.Clone(j.Gaps),
+
+		DelayExplains: j.DelayExplains(),
 	}
 
 	for i := range j.Findings {

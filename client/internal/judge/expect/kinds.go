@@ -57,7 +57,11 @@ var answers = judging{
 func withMeasures(kinds map[string]judging) map[string]judging {
 	for _, measure := range condition.Measures {
 		kinds[measure] = judging{
-			onNodes: func(c *rowChecker, row *testset.Expectation) finding.Finding { return compareSpeed(c.figures(), row) },
+			onNodes: func(c *rowChecker, row *testset.Expectation) finding.Finding {
+				f := compareSpeed(c.figures(), row)
+				f.Delay = finding.Delayed
+				return f
+			},
 			impossible: func(p *Feasibility, row *testset.Expectation) string {
 				return whyNotMeasurable(p.set, p.predicted, row)
 			},

@@ -19,7 +19,7 @@ import (
 // all, if the bank's result is right too and a correct bank can meet the row.
 
 // kindRow is the kind of all findings about rows. It has no name, because each row names its own check.
-var kindRow = &finding.Kind{Source: result.SourceExpected}
+var kindRow = &finding.Kind{Source: result.SourceExpected, Delay: finding.AfterDelay}
 
 // RowsFor returns the rows of an expected file that apply to a set and can be checked against its record. A role in a
 // row, such as c1.leader, is replaced by the node that had the role.

@@ -46,6 +46,8 @@ type Finding struct {
 	WrongRow bool
 	// Permanent is true if the verdict is unknown, and running the set again cannot change that.
 	Permanent bool
+	// Delay is that of the kind, unless the check knows better from what it has seen.
+	Delay Delay
 
 	Wording
 }
@@ -54,13 +56,13 @@ type Finding struct {
 type Leftover string
 
 // Pass returns a finding that has passed.
-func Pass(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Pass} }
+func Pass(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Pass, Delay: kind.Delay} }
 
 // Remark returns a finding that has passed, and whose message reports still show.
 func Remark(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Pass, Remark: true} }
 
 // Fail returns a finding that has failed.
-func Fail(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Fail} }
+func Fail(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Fail, Delay: kind.Delay} }
 
 // Unknown returns a finding of a check that the record cannot decide.
 func Unknown(kind *Kind) Finding { return Finding{Kind: kind, Verdict: result.Unknown} }

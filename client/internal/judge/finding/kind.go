@@ -20,6 +20,8 @@ type Kind struct {
 	NamesNodes bool
 	// UnderAnyRules is true if a failure counts even in a course whose servers execute transfers without consensus.
 	UnderAnyRules bool
+	// Delay says whether a right bank can fail this check if it is slowed down.
+	Delay Delay
 }
 
 // AboutWitness reports whether findings of this kind come from the search for a witness.

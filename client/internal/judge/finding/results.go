@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"cmp"
 	"slices"
 
 	"paxbank/client/internal/judge/gap"
@@ -56,6 +57,12 @@ func Limit(findings []Finding, plural string) []Finding {
 
 	omitted := findings[MaxListed:]
 	summary := Finding{Kind: omitted[0].Kind, Verdict: omitted[0].Verdict, Omitted: len(omitted)}
+	summary.Delay = slices.MinFunc(omitted, compareByHarm).Delay
 	summary.Explain("%d more %s", len(omitted), plural)
 	return append(slices.Clip(findings[:MaxListed]), summary.Got("%d", len(omitted)))
+}
+
+// compareByHarm orders findings with the most severe verdict first, and then with those that a delay excuses least.
+func compareByHarm(a, b Finding) int {
+	return cmp.Or(result.Compare(a.Verdict, b.Verdict), cmp.Compare(a.Delay, b.Delay))
 }

@@ -23,14 +23,18 @@ var (
 
 // The comparisons with the oracle's prediction that are made on nodes and on consoles.
 var (
-	// KindOutcome: a command has an outcome that the oracle allows.
+	// KindOutcome: a command has an outcome that the oracle allows. Its Delay depends on the answer.
 	KindOutcome = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckOutcome}
 	// KindPredictedBalance: an item ends with a balance that the oracle allows, on every node.
-	KindPredictedBalance = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckBalance, NamesNodes: true}
+	KindPredictedBalance = &finding.Kind{
+		Source: result.SourceOracle, Name: testset.CheckBalance, NamesNodes: true, Delay: finding.AfterDelay,
+	}
 	// KindFewCommitted: the share of transfers that committed is at least what the course requires.
-	KindFewCommitted = &finding.Kind{Source: result.SourceOracle, Name: "committed"}
+	KindFewCommitted = &finding.Kind{Source: result.SourceOracle, Name: "committed", Delay: finding.Delayed}
 	// KindStuck: the bank makes progress when nothing is in its way.
-	KindStuck = &finding.Kind{Source: result.SourceOracle, Name: result.CheckProgress, Rule: sentence.ElectionRule}
+	KindStuck = &finding.Kind{
+		Source: result.SourceOracle, Name: result.CheckProgress, Rule: sentence.ElectionRule, Delay: finding.Delayed,
+	}
 	// kindNotComparable: the set has no prediction that the record could be compared with.
 	kindNotComparable = &finding.Kind{Source: result.SourceOracle, Name: "set"}
 )

@@ -33,7 +33,7 @@ var kindOfReason = map[string]*finding.Kind{
 	WrongLag:        {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WrongLag},
 	WrongAnswer:     {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WrongAnswer},
 	WithoutMajority: {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutMajority},
-	WithoutReason:   {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutReason},
+	WithoutReason:   {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutReason, Delay: finding.Delayed},
 	Unsettled:       {Source: result.SourceOracle, Name: result.CheckWitness}, // its finding is made unknown
 }
 

@@ -124,6 +124,7 @@ func wrongAnswer(ev *Evidence, position int, answer record.Answer) finding.Findi
 	required := requiredOutcome(ev, position)
 
 	f := finding.Fail(onboth.KindOutcome).WantOutcome(required).GotOutcome(answer.Outcome).OnCommand(command)
+	f.SetDelayByAnswer(answer.Outcome, ev.Oracle.Commands[position].Outcomes)
 	if !answer.Outcome.Definite() {
 		f.Verdict = result.Unknown
 	}

@@ -1,8 +1,6 @@
 package onconsole
 
 import (
-	"slices"
-
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
@@ -18,43 +16,16 @@ import (
 
 // MayStillPass reports whether transfers and messages that are under way could still make a console's set right. That
 // is so if each printed balance is one that its item can have on the way, and no read has returned a wrong value.
-func MayStillPass(set *record.Set) bool { return readsAndBalancesPass(set, eachBalanceIsOnTheWay) }
-
-// DelayExplainsReading reports whether a correct bank that is merely slow can print what a console has printed.
-//
-// It demands more than MayStillPass: the balances of each node must also fit together. A needless wait costs only time,
-// but an attempt that is discarded for no reason hides a mistake.
-func DelayExplainsReading(set *record.Set) bool {
-	isHalfway := func(ev *Evidence, h *Hypothesis) bool {
-		return eachBalanceIsOnTheWay(ev, h) && eachNodeIsOnTheWay(ev, h)
-	}
-	return !commitsInvalidTransfer(set) && readsAndBalancesPass(set, isHalfway)
-}
-
-// commitsInvalidTransfer reports whether the program says that it has committed a transfer which no bank may accept.
-func commitsInvalidTransfer(set *record.Set) bool {
-	commands := set.Set.Commands
-	return slices.ContainsFunc(set.Console.Answers, func(answer record.Answer) bool {
-		saysCommitted := isPositionIn(commands, answer.Command) && answer.Outcome == outcome.Committed
-		return saysCommitted && !commands[answer.Command].ValidTransfer(set.Topology)
-	})
-}
-
-// balanceTest tests the printed balances under one hypothesis about which nodes the set has stopped. The output need
-// not say which node was the leader when a command stopped the leader.
-type balanceTest func(*Evidence, *Hypothesis) bool
-
-// readsAndBalancesPass reports whether no read of a set is wrong, and its balances pass a test under some hypothesis.
 // It also tries the set with its stopped leaders restarted at the end, if the rules allow that.
-func readsAndBalancesPass(set *record.Set, test balanceTest) bool {
+func MayStillPass(set *record.Set) bool {
 	set = indexed.WithoutEarlierErrors(set, nil)
 	if readsAreWrong(set) {
 		return false
 	}
-	if balancesPass(set, test) {
+	if balancesAreOnTheWay(set) {
 		return true
 	}
-	return leadersMayBeBack(set) && balancesPass(withLeadersBack(set), test)
+	return leadersMayBeBack(set) && balancesAreOnTheWay(withLeadersBack(set))
 }
 
 // readsAreWrong reports whether no execution explains the values of a set's reads, whatever the balances will be. It
@@ -82,11 +53,12 @@ func readsAreWrong(set *record.Set) bool {
 	return ev.Best.isCertainlyRefuted() && len(ev.Best.OutOfSteps) == 0
 }
 
-// maxTestedHypotheses is how many hypotheses balancesPass tests. If there are more, it assumes that one of them fits.
+// maxTestedHypotheses is how many hypotheses are tested. If there are more, one of them is assumed to fit.
 const maxTestedHypotheses = 20
 
-// balancesPass reports whether the printed balances of a set, without its answers, pass a test under some hypothesis.
-func balancesPass(set *record.Set, test balanceTest) bool {
+// balancesAreOnTheWay reports whether each printed balance of a set is on the way, under some hypothesis about which
+// nodes the set has stopped. The output need not say which node was the leader when a command stopped the leader.
+func balancesAreOnTheWay(set *record.Set) bool {
 	predicted, err := Predict(set)
 	if err != nil {
 		return false
@@ -98,7 +70,7 @@ func balancesPass(set *record.Set, test balanceTest) bool {
 
 	tested := 0
 	for hypothesis := range ev.Hypotheses {
-		if tested == maxTestedHypotheses || test(ev, hypothesis) {
+		if tested == maxTestedHypotheses || eachBalanceIsOnTheWay(ev, hypothesis) {
 			return true
 		}
 		tested++

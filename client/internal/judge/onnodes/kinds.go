@@ -54,7 +54,7 @@ var (
 	// KindSituation: the set has reached the situation that it was written for. It never fails.
 	KindSituation = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckSituation}
 	// KindProgress: the bank executes the commands that no fault hinders.
-	KindProgress = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProgress}
+	KindProgress = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckProgress, Delay: finding.Delayed}
 )
 
 // The checks of reads.

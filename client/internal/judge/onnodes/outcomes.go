@@ -132,6 +132,7 @@ func unexpectedOutcome(ev *Evidence, command int) finding.Finding {
 	}
 
 	f.Verdict = result.Fail
+	f.SetDelayByAnswer(call.Outcome, ev.Predicted.Oracle.Commands[command].Outcomes)
 	f.Rule = brokenRule(call, ev.Predicted.Oracle.Commands[command].Outcomes)
 	if f.Rule != "" {
 		f.Add(": %s", f.Rule)

@@ -93,6 +93,9 @@ type SetVerdict struct {
 	Exception string `json:",omitempty"`
 	// Conduct is what a console has shown up to the end of this set, or nil.
 	Conduct *record.Conduct `json:"-"`
+	// DelayExplains is true if a right bank that gets too little processor time can fail all the checks that have
+	// failed. It is not stored: judge the record again to get it.
+	DelayExplains bool `json:"-"`
 }
 
 // Cause is one mistake that explains checks of a set. The JSON names are those of
