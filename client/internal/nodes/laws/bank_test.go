@@ -1,6 +1,7 @@
 package laws
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -68,13 +69,16 @@ type modelBank struct {
 	// drops is a mistake: the change of these items by a transfer of droppedAmount is acknowledged and left out.
 	drops   map[int64]bool
 	results map[[2]uint64]pb.Result // by client and timestamp
+	// requests has the names of the transfers that a bank with locks has got. A reset does not clear it.
+	requests      map[[2]uint64]bool
+	firstItemOfC2 int64
 }
 
 type modelCluster struct {
 	nodes []*modelNode
 	// log has the balances of the cluster's items at first, and after each entry.
 	log                       []map[int64]int64
-	leader                    *modelNode
+	leader, firstLeader       *modelNode
 	elected, finished, queued time.Time
 	firstUsed                 time.Time
 }
@@ -102,6 +106,8 @@ func address(id string) string { return "unix:///" + id }
 
 func startModelBank(top *topology.Topology, p pace, h habits, seed uint64, log *transcript) *modelBank {
 	b := &modelBank{pace: p, habits: h, seed: seed, top: top, nodes: map[string]*modelNode{}, log: log}
+	b.requests = map[[2]uint64]bool{}
+	b.firstItemOfC2 = slices.Min(slices.Collect(top.Items.Of(1)))
 	for _, cluster := range top.Clusters {
 		c := &modelCluster{}
 		for i, member := range cluster.Nodes {
@@ -123,7 +129,7 @@ func startModelBank(top *topology.Topology, p pace, h habits, seed uint64, log *
 
 func (b *modelBank) reset(epoch uint64) {
 	b.epoch, b.results = epoch, map[[2]uint64]pb.Result{}
-	b.lockState = lockState{locks: map[int64]*attempt{}, entries: map[*modelCluster][]*pb.LogEntry{}}
+	b.lockState = newLockState()
 	for at, c := range b.clusters {
 		initial := map[int64]int64{}
 		for item := range b.top.Items.Of(at) {
@@ -198,6 +204,7 @@ func (b *modelBank) enter() (leave func()) {
 	for _, a := range b.attempts {
 		b.advance(a)
 	}
+	b.expireLocks()
 	return b.mu.Unlock
 }
 
@@ -252,6 +259,7 @@ func (b *modelBank) elect(c *modelCluster) {
 	case c.leader == nil && !time.Now().Before(c.elected):
 		c.leader = candidates[(int(b.seed)+len(c.log))%len(candidates)]
 		c.leader.applied = len(c.log) - 1
+		c.firstLeader = cmp.Or(c.firstLeader, c.leader)
 	}
 }
 

@@ -3,6 +3,7 @@ package laws
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -25,6 +26,7 @@ type locking struct {
 	voteTimeout time.Duration
 	resend      time.Duration // of a decision that was not acknowledged
 	ackDelay    time.Duration // until a decision is first sent
+	lateUnlock  time.Duration // from the answer to a transfer within a cluster until its sender is unlocked
 
 	offers  optional
 	mistake lockMistake
@@ -44,7 +46,14 @@ const (
 	keepsReceiverLocked   lockMistake = "the participant keeps its lock after a decision"
 	creditsTwice          lockMistake = "a transfer within a cluster is credited twice"
 	votesNo               lockMistake = "the participant votes no for its first item"
+	asksStaleLeader       lockMistake = "the prepare goes only to the leader that the coordinator remembers"
+	refusesFirstTry       lockMistake = "a transfer of an odd amount is aborted the first time"
+	lockOnlyExpires       lockMistake = "the coordinator's lock is not released, but expires"
+	hiddenLockOnlyExpires lockMistake = "the coordinator's lock is no longer reported, but only expires"
 )
+
+// lockLifetime is for how long a lock that only expires outlasts its transfer.
+const lockLifetime = 3 * time.Second
 
 // attempt is one execution of a transfer.
 type attempt struct {
@@ -56,6 +65,10 @@ type attempt struct {
 	// asked: a node of the participant has got the prepare. prepared: the participant has executed it.
 	asked, prepared, acknowledged bool
 	seq                           uint64
+	// misdirected: the prepare went to a node that does not lead.
+	misdirected bool
+	// expires is when the sender's lock ends by itself, if it does.
+	expires time.Time
 }
 
 // lockState is what a bank with locks stores beside its balances. It survives a change of leader.
@@ -63,6 +76,24 @@ type lockState struct {
 	locks    map[int64]*attempt
 	attempts []*attempt
 	entries  map[*modelCluster][]*pb.LogEntry
+	// remembered has, for a coordinator and a participant, the node that has acknowledged the last decision.
+	remembered map[[2]*modelCluster]*modelNode
+	// tried has the sender, the receiver and the amount of all transfers so far.
+	tried map[[3]int64]bool
+}
+
+func newLockState() lockState {
+	return lockState{
+		locks: map[int64]*attempt{}, entries: map[*modelCluster][]*pb.LogEntry{},
+		remembered: map[[2]*modelCluster]*modelNode{}, tried: map[[3]int64]bool{},
+	}
+}
+
+// expireLocks ends the locks whose time has come.
+func (b *modelBank) expireLocks() {
+	maps.DeleteFunc(b.locks, func(item int64, a *attempt) bool {
+		return item == a.transfer.From && !a.expires.IsZero() && !time.Now().Before(a.expires)
+	})
 }
 
 // serveWithLocks executes a transfer, and waits for its result until the deadline.
@@ -70,6 +101,7 @@ func (n *modelNode) serveWithLocks(q *pb.TransactionRequest) (*pb.TransactionRep
 	name := [2]uint64{q.ClientId, q.Timestamp}
 	reply := &pb.TransactionReply{ClientId: q.ClientId, Timestamp: q.Timestamp}
 	err := n.pollUntilDeadline(q.DeadlineMs, func(isLate bool) (err error) {
+		n.bank.requests[name] = true
 		reply.Epoch, reply.Leader = n.bank.epoch, n.leader()
 		if reply.Result, err = n.admit(); reply.Result != 0 && n.bank.attemptOf(name) != nil {
 			reply.Result = pb.Result_RESULT_UNKNOWN
@@ -148,7 +180,13 @@ func (b *modelBank) begin(name [2]uint64, t *pb.Transfer, isLate bool) *attempt 
 	isLocal := a.coordinator == a.participant
 	isLocked := b.locks[t.From] != nil || isLocal && b.locks[t.To] != nil && !b.locking.locksOnlySender
 
+	fields := [3]int64{t.From, t.To, t.Amount}
+	isFirstTry := !b.tried[fields]
+	b.tried[fields] = true
+
 	switch {
+	case b.locking.mistake == refusesFirstTry && isFirstTry && t.Amount%2 == 1:
+		b.results[name] = pb.Result_RESULT_ABORTED
 	case isLocked || !b.works(a.coordinator):
 		if isLate || isLocked && b.locking.abortsAtLock {
 			b.results[name] = pb.Result_RESULT_ABORTED
@@ -164,7 +202,12 @@ func (b *modelBank) begin(name [2]uint64, t *pb.Transfer, isLate bool) *attempt 
 		if b.locking.mistake == creditsTwice {
 			a.coordinator.balances()[t.To] += t.Amount
 		}
+		if b.locking.lateUnlock > 0 {
+			b.locks[t.From], a.expires = a, time.Now().Add(b.locking.lateUnlock)
+		}
 	default:
+		remembered := cmp.Or(b.remembered[a.route()], a.participant.firstLeader)
+		a.misdirected = b.locking.mistake == asksStaleLeader && remembered != a.participant.leader
 		b.locks[t.From] = a
 		b.attempts = append(b.attempts, a)
 		b.writePhase(a, a.coordinator, "P")
@@ -183,9 +226,9 @@ func (b *modelBank) advance(a *attempt) {
 	coordinatorWorks, participantWorks := b.works(a.coordinator), b.works(a.participant)
 	connected := coordinatorWorks && participantWorks && a.coordinator.leader.reaches(a.participant.leader)
 
-	reachesSomeNode := coordinatorWorks && len(a.participant.where(a.coordinator.leader.reaches)) > 0
+	reachesSomeNode := coordinatorWorks && !a.misdirected && len(a.participant.where(a.coordinator.leader.reaches)) > 0
 	a.asked = a.asked && l.keepsPrepare || a.decision == 0 && reachesSomeNode
-	refuses := l.mistake == votesNo && receiver == firstItemOfC2 || l.abortsAtLock && b.locks[receiver] != nil
+	refuses := l.mistake == votesNo && receiver == b.firstItemOfC2 || l.abortsAtLock && b.locks[receiver] != nil
 	a.asked = a.asked && (l.retriesPrepare || !connected || !refuses)
 	if a.asked && participantWorks && !a.prepared && !refuses && b.locks[receiver] == nil {
 		b.locks[receiver], a.prepared = a, true
@@ -221,6 +264,7 @@ func (b *modelBank) decide(a *attempt, decision pb.Result) {
 
 func (b *modelBank) deliver(a *attempt) {
 	a.acknowledged = true
+	b.remembered[a.route()] = a.participant.leader
 	if a.prepared {
 		b.writePhase(a, a.participant, a.phase())
 	}
@@ -231,11 +275,18 @@ func (b *modelBank) deliver(a *attempt) {
 }
 
 func (b *modelBank) unlockSender(a *attempt) {
+	if b.locking.mistake == lockOnlyExpires || b.locking.mistake == hiddenLockOnlyExpires {
+		a.expires = cmp.Or(a.expires, time.Now().Add(lockLifetime))
+		return
+	}
+
 	forgets := b.locking.mistake == keepsLockAfterAbort && a.decision == pb.Result_RESULT_ABORTED
 	if b.locks[a.transfer.From] == a && !forgets {
 		delete(b.locks, a.transfer.From)
 	}
 }
+
+func (a *attempt) route() [2]*modelCluster { return [2]*modelCluster{a.coordinator, a.participant} }
 
 func (a *attempt) phase() string {
 	if a.decision == pb.Result_RESULT_COMMITTED {
@@ -322,7 +373,8 @@ func (n *modelNode) resolveWithLocks(q *pb.ResolveRequest) (*pb.ResolveReply, er
 // heldLocks returns the locks of a node's cluster. Only the leader knows them.
 func (n *modelNode) heldLocks() (held []*pb.LocksReply_Lock) {
 	for item, a := range n.bank.locks {
-		if n.bank.owner(item) == n.cluster && n.cluster.leader == n {
+		isHidden := n.bank.locking.mistake == hiddenLockOnlyExpires && !a.expires.IsZero()
+		if n.bank.owner(item) == n.cluster && n.cluster.leader == n && !isHidden {
 			held = append(held, &pb.LocksReply_Lock{Item: item, ClientId: a.name[0], Timestamp: a.name[1]})
 		}
 	}

@@ -3,6 +3,7 @@ package laws
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -29,7 +30,8 @@ type trial struct {
 	order, rules, fault string
 	kept                bool
 	sets                []drawnSet
-	skipped             int // the number of a set that is not selected, or 0
+	shipped             string // the name of a file in testsets, which is played in the place of sets
+	skipped             int    // the number of a set that is not selected, or 0
 	pace
 	slow bool // the pace may exceed the usual waits
 	habits
@@ -52,6 +54,9 @@ func must(t *testing.T, err error) {
 }
 
 func (x *trial) csv() (text string) {
+	if x.shipped != "" {
+		return string(shippedFile(x.shipped + ".csv"))
+	}
 	for i, s := range x.sets {
 		live := ""
 		if s.live != nil {
@@ -65,12 +70,23 @@ func (x *trial) csv() (text string) {
 	return text
 }
 
+func shippedFile(name string) []byte {
+	text, err := os.ReadFile("../../../../testsets/" + name)
+	if err != nil {
+		panic(err)
+	}
+	return text
+}
+
 func (x *trial) plan(t *testing.T) *plan.Plan {
-	items := int64(6)
-	if x.locking != nil {
+	clusters, items := 2, int64(6)
+	switch {
+	case x.shipped != "":
+		clusters, items = 3, 9000
+	case x.locking != nil:
 		items = itemsWithLocks
 	}
-	top, err := topology.Uniform(2, 3, items, 10)
+	top, err := topology.Uniform(clusters, 3, items, 10)
 	must(t, err)
 	file, err := testset.Parse("t.csv", []byte(x.csv()))
 	must(t, err)
