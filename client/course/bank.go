@@ -34,6 +34,11 @@ const (
 	defaultItems                  = 9000
 )
 
+// OrBuiltIn returns b with the numbers of the built-in bank where b has none.
+func (b Bank) OrBuiltIn() Bank {
+	return b.Over(Bank{new(defaultClusters), new(defaultNodes), new(int64(defaultItems)), new(int64(topology.DefaultBalance))})
+}
+
 // topology returns the bank, with the built-in numbers where nothing was said. If items have
 // names, there are as many items as names.
 func (b Bank) topology(names []string) (*topology.Topology, error) {

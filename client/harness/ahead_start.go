@@ -22,7 +22,7 @@ func (s *aheadSource) sizePoolOnce() {
 
 // noteIfBankIsSlow sets bankIsSlow if a running set has taken so long that it seems to be waiting for timeouts.
 func (s *aheadSource) noteIfBankIsSlow() {
-	if s.pool.hasSetLongerThan(2 * s.options.commandDeadline()) {
+	if s.pool.hasSetLongerThan(2 * s.options.Deadline) {
 		s.bankIsSlow = true
 	}
 }

@@ -53,8 +53,7 @@ func (i *Implementation) isReferenceServer() bool { return i.Name == "" && !i.At
 // first, and the first one that is not empty wins. The default is oracle.Strict for the reference server, and the
 // lenient oracle.Course for every other bank.
 func SemanticsFor(i *Implementation, given ...string) string {
-	q := choice.Question{Program: i.program(), Flags: choice.Source{Semantics: cmp.Or(given...)}}
-	return choice.Decide(q).Semantics.Is
+	return choice.Decide(choice.Question{Program: i.program(), Flags: choice.Rules{Semantics: cmp.Or(given...)}}).Semantics
 }
 
 // program returns the kind of the implementation, which gives the default rules.

@@ -28,9 +28,10 @@ func (o *Options) CheckDelay(p *plan.Plan) error {
 		return nil
 	}
 
-	delay, _ := requestedDelay(p, o)
+	rules := o.Decide(p)
+	delay, _ := netdelay.Parse(rules.Delay) // it was checked when it was read
 	hasSeveralClusters := len(p.Sets[0].Topology.Clusters) > 1
-	return control.CheckReference(delay, o.commandDeadline(), hasSeveralClusters)
+	return control.CheckReference(delay, rules.Deadline, hasSeveralClusters)
 }
 
 // delayMayBeTheCause reports whether a set that ran with an added network delay did not pass, and the delay can explain

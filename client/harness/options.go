@@ -92,6 +92,11 @@ type Options struct {
 	Progress func(string)
 	Hooks
 
+	// rules also has those that have no field above; see SetRules.
+	rules choice.Rules
+	// setting is the bank and the rules that the run has. It is set by withDefaults.
+	setting choice.Answer
+
 	// Tests replace the following functions.
 
 	// contention measures how many times longer a computation takes now than on an idle machine.
@@ -129,11 +134,25 @@ const (
 	Quit               // end the run
 )
 
+// SetRules sets all rules at once.
+func (o *Options) SetRules(r choice.Rules) {
+	o.rules = r
+	o.Order, o.Fault, o.Semantics = r.Order, r.Fault, r.Semantics
+	o.Deadline, o.NetworkDelay, o.KeepGoing = r.Deadline, r.Delay, r.KeepGoing
+}
+
+// Decide returns the bank and the rules with which these options run a plan.
+func (o *Options) Decide(p *plan.Plan) choice.Answer {
+	r := o.rules
+	r.Order, r.Fault, r.Semantics = o.Order, o.Fault, o.Semantics
+	r.Deadline, r.Delay, r.KeepGoing = o.Deadline, o.NetworkDelay, o.KeepGoing
+	return p.Decide(choice.Question{Program: o.program(), Flags: r})
+}
+
 // withDefaults returns the options with every empty value replaced by the plan's value or by its default.
 func (o Options) withDefaults(p *plan.Plan) *Options {
-	flags := choice.Source{Order: o.Order, Semantics: o.Semantics, Fault: o.Fault}
-	rules := p.Decide(choice.Question{Program: o.program(), Flags: flags})
-	o.Order, o.Semantics, o.Fault = rules.Order.Is, rules.Semantics.Is, rules.Fault.Is
+	o.setting = o.Decide(p)
+	o.SetRules(o.setting.Rules)
 	o.Scratch = cmp.Or(o.Scratch, o.Dir)
 
 	if o.Progress == nil {
@@ -157,9 +176,6 @@ func (o Options) withDefaults(p *plan.Plan) *Options {
 	}
 	return &o
 }
-
-// commandDeadline returns how long one command on nodes may take.
-func (o *Options) commandDeadline() time.Duration { return cmp.Or(o.Deadline, runner.DefaultDeadline) }
 
 // asksBeforeEachSet reports whether the caller decides before each set whether it runs, as with --step. A user may
 // then also type commands between the sets.

@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -78,7 +77,7 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 		plan:               p,
 		options:            options,
 		started:            started,
-		freeOrderRequested: cmp.Or(given.Order, p.Order) == record.OrderFree,
+		freeOrderRequested: options.setting.Chosen.Order == record.OrderFree,
 		output:             output,
 		setJudge:           setJudge,
 		results:            newResultStore(options.Dir, header, output, cpuTurns),

@@ -25,6 +25,8 @@ func describeRun(p *plan.Plan, o *Options, started time.Time, t *topology.Topolo
 		Containment: o.Containment(),
 		Order:       o.Order,
 		Fault:       o.Fault,
+		Parts:       o.setting.Record(),
+		TLS:         o.Access != nil && o.Access.TLS != nil,
 		Args:        Unplaced(o.Args),
 		Started:     started,
 		Host:        Host(),

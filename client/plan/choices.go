@@ -22,9 +22,9 @@ import (
 // choices are the bank of every set, built from the answer of package choice.
 type choices struct {
 	course *course.Course
-	// question has what the flags and the files say.
-	question choice.Question
-	answer   choice.Answer
+	// said has what the flags and the files say.
+	said   choice.Files
+	answer choice.Answer
 
 	common *topology.Topology
 	// files are the banks that --topology gives to single sets, and sets those that the course gives to them.
@@ -39,30 +39,54 @@ func (c *choices) of(set int) *topology.Topology { return cmp.Or(c.files[set], c
 // choices reads the course and the topology files of a test set into its plan, and builds the banks. own is that of
 // Blank.
 func (s *Options) choices(p *Plan, own course.Bank) (*choices, error) {
-	c := &choices{files: map[int]*topology.Topology{}, sets: map[int]*topology.Topology{}}
-	if err := s.readQuestion(p, c); err != nil {
+	c, err := s.readChoices(p)
+	if err != nil {
 		return nil, err
 	}
-	c.answer = choice.Decide(c.question)
+	return c, s.buildBanks(p, c, own)
+}
 
-	p.question = c.question
-	p.KeepState, p.KeepStateAsked = c.answer.KeepState.Is, s.KeepState != nil && *s.KeepState
+// readChoices finds out what the flags, the course and the files beside a test set say.
+func (s *Options) readChoices(p *Plan) (*choices, error) {
+	read, name, err := s.readCourse(p)
+	if err != nil {
+		return nil, err
+	}
+	c := &choices{course: read, files: map[int]*topology.Topology{}, sets: map[int]*topology.Topology{}}
+	c.said = choice.Files{BankFlags: s.bankFlags(), Course: choice.OfCourse(name, read)}
+	return c, s.topologyFiles(p, c)
+}
+
+// namesBank reports whether a topology file or the course describes the bank.
+func (c *choices) namesBank() bool {
+	return c.said.Topology != "" || !c.course.Bank.Empty() || c.course.ItemNames != nil || c.course.Topologies != nil
+}
+
+// buildBanks decides the setting of a plan, and builds the bank of each set.
+func (s *Options) buildBanks(p *Plan, c *choices, own course.Bank) error {
+	if p.written != nil && !s.ReplacesBank && !c.namesBank() {
+		c.said.Recorded = choice.Source{Name: filepath.Base(p.ExpectedPath), Setting: p.written.OfBank()}
+	}
+	c.answer = choice.Decide(choice.Question{Files: c.said})
+
+	p.said = c.said
+	p.KeepState, p.KeepStateAsked = c.answer.Kept(), c.said.BankFlags.Kept()
 	p.Order, p.Semantics = c.course.Order, c.course.Semantics
 	p.Rules, p.Fault = c.course.Rules, cmp.Or(c.course.Fault, faultBeside(p))
 
 	var err error
-	if c.answer.Topology != "" {
-		c.common, err = p.readTopology(c.answer.Topology, TopologyInput)
-		return c, err
+	if c.said.Topology != "" {
+		c.common, err = p.readTopology(c.said.Topology, TopologyInput)
+		return err
 	}
 	if c.common, err = c.course.Topology(nil, s.Bank.Over(own).Over(c.answer.Bank)); err != nil {
-		return nil, fmt.Errorf("bank (%s): %w", c.who(), err)
+		return fmt.Errorf("bank (%s): %w", c.who(), err)
 	}
 	banks := []*topology.Topology{c.common}
 	for number := range c.course.Topologies {
 		t, err := c.course.Topology(&number, s.Bank)
 		if err != nil {
-			return nil, fmt.Errorf("bank of set %d (%s): %w", number, c.who(), err)
+			return fmt.Errorf("bank of set %d (%s): %w", number, c.who(), err)
 		}
 		// Sets with the same bank run on the same nodes.
 		at := slices.IndexFunc(banks, func(other *topology.Topology) bool { return other.Hash() == t.Hash() })
@@ -71,33 +95,57 @@ func (s *Options) choices(p *Plan, own course.Bank) (*choices, error) {
 		}
 		c.sets[number] = banks[at]
 	}
-	return c, nil
+	return nil
 }
 
-// readQuestion finds out what the flags, the course and the files beside a test set say.
-func (s *Options) readQuestion(p *Plan, c *choices) error {
-	read, name, err := s.readCourse(p)
-	if err != nil {
-		return err
-	}
-	c.course = read
-	c.question = choice.Question{
-		Flags:  choice.Source{Bank: s.Bank, KeepState: s.KeepState},
-		Course: choice.OfCourse(name, read),
-	}
-	return s.topologyFiles(p, c)
-}
-
-// Decide returns the bank and the rules of the plan for one use of it. q has what the plan cannot know: the program,
-// the flags for the rules, and the suite.
+// Decide returns the setting of the plan for one use of it. q has what the plan cannot know: the program, the flags for
+// the rules, and the suite.
 func (p *Plan) Decide(q choice.Question) choice.Answer {
-	read := p.question
-	q.Flags.Bank, q.Flags.Topology, q.Flags.KeepState = read.Flags.Bank, read.Flags.Topology, read.Flags.KeepState
-	q.Course, q.Beside = read.Course, read.Beside
-
-	// A program may have set these fields itself.
-	q.Course.Order, q.Course.Semantics, q.Course.Fault = p.Order, p.Semantics, p.Fault
+	q.Files = p.said
+	q.Course = p.OfCourse()
 	return choice.Decide(q)
+}
+
+// OfCourse returns what the course says, with the rules that the test set itself needs.
+func (p *Plan) OfCourse() choice.Source {
+	said := p.said.Course
+	// A program may have set these fields itself.
+	said.Order, said.Semantics, said.Fault, said.Delay = p.Order, p.Semantics, p.Fault, p.Rules.Delay
+	return said
+}
+
+// RecordedBank returns what the plan has taken from the bank of its expected file.
+func (p *Plan) RecordedBank() choice.Setting { return p.Decide(choice.Question{}).Recorded }
+
+// BankFlags returns the flags for the bank that the plan needs besides its course and its topology files.
+func (p *Plan) BankFlags() choice.Setting { return p.said.BankFlags.Over(p.RecordedBank()) }
+
+func (s *Options) bankFlags() choice.Setting {
+	return choice.Setting{Bank: s.Bank, KeepState: s.KeepState}
+}
+
+// withBank returns the options with other values for some flags of the bank.
+func (s Options) withBank(flags choice.Setting) *Options {
+	flags = flags.Over(s.bankFlags())
+	s.Bank, s.KeepState = flags.Bank, flags.KeepState
+	return &s
+}
+
+// Elsewhere returns the options that give a file in another directory the bank that a set of p has. p was read with s.
+func (s *Options) Elsewhere(p *Plan, set int) *Options {
+	if file := p.topologyOfSet[set]; file != "" {
+		return &Options{Topology: []string{file}}
+	}
+
+	o := s.withBank(p.RecordedBank())
+	o.Sets, o.Sheet, o.Topology = "", "", nil
+	if p.Course != s.Default {
+		o.Course = p.Course
+	}
+	if p.said.Topology != "" {
+		o.Topology = []string{p.said.Topology}
+	}
+	return o
 }
 
 // stem returns the path of a test set without its extension.
@@ -184,7 +232,7 @@ func isSuiteOrConsole(path string) bool {
 
 // topologyFiles reads the topology files of single sets, and finds the one of all others.
 func (s *Options) topologyFiles(p *Plan, c *choices) error {
-	flags := &c.question.Flags
+	p.topologyOfSet = map[int]string{}
 	for _, arg := range s.Topology {
 		if m := setTopology.FindStringSubmatch(arg); m != nil && p.Path != "" {
 			number, err := strconv.Atoi(m[1])
@@ -197,17 +245,18 @@ func (s *Options) topologyFiles(p *Plan, c *choices) error {
 			if c.files[number], err = p.readTopology(m[2], fmt.Sprintf("topology-%d.yaml", number)); err != nil {
 				return err
 			}
+			p.topologyOfSet[number] = m[2]
 			continue
 		}
-		if flags.Topology != "" {
-			return fmt.Errorf("--topology: %s and %s are both given for all sets; write SET=FILE for a topology of one set", flags.Topology, arg)
+		if c.said.Topology != "" {
+			return fmt.Errorf("--topology: %s and %s are both given for all sets; write SET=FILE for a topology of one set", c.said.Topology, arg)
 		}
-		flags.Topology = arg
+		c.said.Topology, p.topologyAsked = arg, true
 	}
 	switch {
-	case flags.Topology != "" && !s.Bank.Empty():
-		return fmt.Errorf("--topology %s cannot be combined with --clusters, --nodes-per-cluster, --items or --initial-balance: the file specifies all of these", flags.Topology)
-	case flags.Topology != "" || !s.Bank.Empty():
+	case c.said.Topology != "" && !s.Bank.Empty():
+		return fmt.Errorf("--topology %s cannot be combined with --clusters, --nodes-per-cluster, --items or --initial-balance: the file specifies all of these", c.said.Topology)
+	case c.said.Topology != "" || !s.Bank.Empty():
 		return nil
 	}
 	beside := topologiesBeside(p)
@@ -215,10 +264,10 @@ func (s *Options) topologyFiles(p *Plan, c *choices) error {
 	switch {
 	case len(beside) > 1:
 		return fmt.Errorf("%s and %s both describe the bank of %s: remove one of them", beside[0], beside[1], p.Path)
-	case len(beside) == 1 && c.question.Course.Name != "" && !onlyFault:
-		return fmt.Errorf("the course %s and the topology file %s both describe the bank of %s: remove one of them, or choose the file with --topology %s", c.question.Course.Name, beside[0], p.Path, beside[0])
+	case len(beside) == 1 && c.said.Course.Name != "" && !onlyFault:
+		return fmt.Errorf("the course %s and the topology file %s both describe the bank of %s: remove one of them, or choose the file with --topology %s", c.said.Course.Name, beside[0], p.Path, beside[0])
 	case len(beside) == 1:
-		c.question.Beside.Topology = beside[0]
+		c.said.Topology = beside[0]
 	}
 	return nil
 }
@@ -248,7 +297,7 @@ func (k *checked) describe(c *choices) string {
 	if len(banks) > 1 {
 		separator = "; "
 	}
-	if c.answer.KeepState.Is {
+	if c.answer.Kept() {
 		return text + separator + "balances kept from set to set"
 	}
 	return text + separator + "reset before each set"

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"maps"
 	"os"
 	"strings"
@@ -149,5 +150,59 @@ func TestFaultBesideTheTestSet(t *testing.T) {
 		if err != nil || p.Fault != c.want {
 			t.Errorf("%+v: got %v, %v", c, p, err)
 		}
+	}
+}
+
+func TestTheBankOfTheExpectedFile(t *testing.T) {
+	const (
+		comment  = "# For the bank: --clusters 4 --nodes-per-cluster 3 --items 2000 --initial-balance 100 --keep-state\n"
+		usual    = "# For the bank: --clusters 3 --nodes-per-cluster 3 --items 9000 --initial-balance 10 --no-keep-state\n"
+		recorded = "4 clusters of 3 nodes, items 1–2000 with a balance of 100, "
+	)
+	overdrafts := "1,\"(1, 2, 11)\",\n" + strings.Repeat(",\"(3, 3001, 20)\",\n", 5)
+	for name, c := range map[string]struct {
+		sets, comment string
+		o             Options
+		want, warning string // want is the bank, or the whole error
+	}{
+		"nothing else": {sets: "1,F(c4.leader),\n", want: "Bank (t.expected.csv): " + recorded + "balances kept from set to set"},
+		"for expect":   {o: Options{SkipExpected: true}, want: "Bank (t.expected.csv): " + recorded + "balances kept from set to set"},
+		"a course without a bank": {o: Options{Course: "{order: serial}"},
+			want: "Bank (--course, t.expected.csv): " + recorded + "balances kept from set to set"},
+		"a flag": {o: Options{KeepState: new(false)}, warning: "(--keep-state, not --no-keep-state)",
+			want: "Bank (--no-keep-state, t.expected.csv): " + recorded + "reset before each set"},
+		"a course with a bank": {o: Options{Course: "{bank: {clusters: 4}, sets: kept}"}, warning: "(--items 2000 --initial-balance 100, not --items 9000 --initial-balance 10)",
+			want: "Bank (--course): 4 clusters of 3 nodes, items 1–9000 with a balance of 10, balances kept from set to set"},
+		"a new bank": {o: Options{SkipExpected: true, ReplacesBank: true},
+			want: "Default bank: 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
+		"no guess against it": {sets: overdrafts, comment: usual, o: Options{Unattended: true},
+			want: "Bank (t.expected.csv): 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
+		"an item beyond it": {sets: "1,(2500),\n",
+			want: "t.csv:1:4: (2500): unknown item 2500 (items are 1 to 2000)\nthe bank (t.expected.csv) has " + recorded + "balances kept from set to set"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Chdir(t.TempDir())
+			testenv.WriteFiles(t, ".", map[string]string{
+				"t.csv": cmp.Or(c.sets, "1,(1),\n"), "t.expected.csv": "1,balance,9,10,1\n" + cmp.Or(c.comment, comment),
+			})
+			p, err := c.o.Read("t.csv")
+			if err != nil {
+				if err.Error() != c.want {
+					t.Errorf("got %v\nwant %s", err, c.want)
+				}
+				return
+			}
+			warnings := strings.Join(p.Warnings, "\n")
+			if p.Bank != c.want || !strings.Contains(warnings, c.warning) || (warnings == "") != (c.warning == "") {
+				t.Errorf("got %s, with the warnings %q\nwant %s, with %q", p.Bank, warnings, c.want, c.warning)
+			}
+
+			// A reduced or generated set has no expected file beside it.
+			testenv.WriteFiles(t, ".", map[string]string{"other.csv": cmp.Or(c.sets, "1,(1),\n")})
+			other, err := c.o.Elsewhere(p, 1).Read("other.csv")
+			if err != nil || other.Sets[0].Topology.Hash() != p.Sets[0].Topology.Hash() || other.KeepState != p.KeepState {
+				t.Errorf("another file gets %v, %v", other, err)
+			}
+		})
 	}
 }

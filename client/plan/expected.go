@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,28 +19,69 @@ import (
 	"paxbank/internal/topology"
 )
 
-// readExpected reads the named expected file, or the one beside the test set if it
-// exists. sheet is optional. valid reports that the test set and its topologies have no errors.
-func (p *Plan) readExpected(read sheets, named, sheet string, valid bool) error {
-	path := cmp.Or(named, expectedBeside(p.Path))
-	if named == "" || named == p.Path { // the user has not chosen one
-		p.Warn(overlooked(p.Path, path))
+// expectedFile is an expected file that was opened, and whose rows are not yet parsed.
+type expectedFile struct {
+	text   []byte // as CSV
+	label  string // its name in messages
+	sheets sheets // empty unless it is a workbook
+	err    error
+}
+
+// openExpected opens the named expected file, or else the sheet of the test set's workbook, or else the file beside the
+// test set. sheet is "" if the workbook has none with expected results.
+func (s *Options) openExpected(p *Plan, sheet string) expectedFile {
+	path := s.ExpectedFile
+	if sheet != "" && cmp.Or(path, p.Path) == p.Path {
+		path, p.expectedSheet = p.Path, sheet
 	}
-	if path == "" {
+	p.ExpectedPath = cmp.Or(path, expectedBeside(p.Path))
+	if s.SkipExpected {
+		p.ExpectedPath = cmp.Or(p.ExpectedPath, stem(p.Path)+".expected.csv")
+	}
+
+	data, err := readFile(p.ExpectedPath, "expected file", MaxExpected)
+	if err != nil {
+		return expectedFile{err: err}
+	}
+	return p.decodeExpected(data)
+}
+
+// decodeExpected returns the expected file with this content, and notes the bank that it records.
+func (p *Plan) decodeExpected(data []byte) expectedFile {
+	f := expectedFile{sheets: sheets{}}
+	f.text, f.label, f.err = f.sheets.expected(p.ExpectedPath, data, p.expectedSheet)
+	p.inWorkbook, p.written = workbook.Is(data), stampIn(f.text)
+	return f
+}
+
+// addExpected adds the rows of the expected file to a plan, if it has one, and the file's sheet to read. valid reports
+// that the test set and its topologies have no errors.
+func (s *Options) addExpected(p *Plan, f expectedFile, read sheets, valid bool) []error {
+	if cmp.Or(s.ExpectedFile, p.Path) == p.Path { // the user has not chosen one
+		p.Warn(overlooked(p.Path, p.ExpectedPath))
+	}
+	if p.ExpectedPath == "" {
 		return nil
 	}
-	data, err := readFile(path, "expected file", MaxExpected)
-	if err != nil {
-		return err
+	maps.Copy(read, f.sheets)
+	if err := p.parseExpected(f, testset.ReadExpected); err != nil {
+		return []error{err}
 	}
-	label, err := p.parseExpected(read, path, data, sheet, testset.ReadExpected)
-	if err != nil || !valid { // compared with an invalid test set, a correct row would be reported as wrong
-		return err
+	if s.ExpectedFile == "" && p.expectedSheet == "" {
+		p.Notes = append(p.Notes, "Expected results: "+f.label)
 	}
-	if named == "" {
-		p.Notes = append(p.Notes, "Expected results: "+label)
+	if !valid { // compared with an invalid test set, a correct row would be reported as wrong
+		return nil
 	}
-	return p.checkExpected(label)
+
+	switch stale := p.checkExpected(f.label); {
+	case stale == nil:
+		return nil
+	case p.OtherBank() != nil: // the warning about that has the remedy
+		return []error{stale}
+	default:
+		return []error{fmt.Errorf("%w\n  If you have edited the test set, bring its expected file up to date:\n    %s", stale, s.UpdateLine(p))}
+	}
 }
 
 // expectedBeside returns the expected file that belongs to a test set by its name, or "".
@@ -79,26 +121,23 @@ func overlooked(testSet, used string) (warnings []string) {
 // rowReader is testset.ReadExpected, or its form for stored runs.
 type rowReader func(name string, data []byte) ([]testset.Expectation, testset.Errors, error)
 
-// parseExpected adds the rows of an expected file to the plan, with their warnings. It returns the name of the
-// file in messages.
-func (p *Plan) parseExpected(read sheets, path string, data []byte, sheet string, parse rowReader) (label string, err error) {
-	p.ExpectedPath, p.inWorkbook = path, workbook.Is(data)
-	if data, label, err = read.expected(path, data, sheet); err != nil {
-		return "", err
+// parseExpected adds the rows of an expected file to the plan, with their warnings.
+func (p *Plan) parseExpected(f expectedFile, parse rowReader) (err error) {
+	if f.err != nil {
+		return f.err
 	}
-	p.written = stampIn(data)
 	var warnings testset.Errors
-	if p.Expected, warnings, err = parse(label, data); err != nil {
-		return "", err
+	if p.Expected, warnings, err = parse(f.label, f.text); err != nil {
+		return err
 	}
 	for _, w := range warnings {
-		p.Warnings, p.Warned = append(p.Warnings, read.addressed(w.Error())), p.Warned+max(w.More, 1)
+		p.Warnings, p.Warned = append(p.Warnings, f.sheets.addressed(w.Error())), p.Warned+max(w.More, 1)
 	}
 	if len(p.Expected) == 0 {
-		p.Warn([]string{filepath.Base(label) + ":1:1: warning: the expected file has no rows, so each set is worth one point"})
+		p.Warn([]string{filepath.Base(f.label) + ":1:1: warning: the expected file has no rows, so each set is worth one point"})
 	}
-	p.Inputs = append(p.Inputs, Input{ExpectedInput, data})
-	return label, nil
+	p.Inputs = append(p.Inputs, Input{ExpectedInput, f.text})
+	return nil
 }
 
 // checkExpected compares the rows with the sets, and resolves their names.
@@ -108,26 +147,9 @@ func (p *Plan) checkExpected(label string) error {
 		banks[p.Sets[i].Number] = p.Sets[i].Topology
 	}
 	if errs := p.File.CheckExpected(label, p.Expected, func(set int) *topology.Topology { return banks[set] }); len(errs) > 0 {
-		return staleRows{errs}
+		return testset.Errors(errs)
 	}
 	return nil
-}
-
-// staleRows are rows of an expected file whose targets the test set does not have.
-type staleRows struct{ rows testset.Errors }
-
-func (e staleRows) Error() string { return e.rows.Error() }
-func (e staleRows) Unwrap() error { return e.rows }
-
-// withRemedy adds the command that mends stale rows to an error about them.
-func (s *Options) withRemedy(err error, p *Plan) error {
-	if !errors.As(err, new(staleRows)) {
-		return err
-	}
-	if warning := s.otherBankWarning(p); warning != "" {
-		return fmt.Errorf("%w\n%s", err, warning)
-	}
-	return fmt.Errorf("%w\n  If you have edited the test set, bring its expected file up to date:\n    %s", err, s.UpdateLine(p))
 }
 
 // InWorkbook reports whether the expected file is a workbook.

@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/course"
 	"paxbank/client/escape"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -17,9 +18,10 @@ import (
 // examine looks for signs that the test set is for another bank. It returns an error with the
 // command lines that would run it, or adds a warning.
 func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
-	if c.traffic || c.answer.Topology != "" || len(c.files) > 0 || len(now.sets) == 0 || len(now.others) > 0 {
+	if c.traffic || c.said.Topology != "" || len(c.files) > 0 || len(now.sets) == 0 || len(now.others) > 0 {
 		return nil
 	}
+	s = s.withBank(c.answer.Recorded)
 	q := &course.Question{File: p.File, Course: c.course, Flags: s.Bank, Kept: p.KeepState, On: c.of}
 	for i := range now.sets {
 		q.Sets = append(q.Sets, &now.sets[i].Set)
@@ -29,6 +31,11 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 		return nil
 	}
 	base := filepath.Base(p.Path)
+	// No guess stands against the bank of the expected file. That file does not record the names of items, though.
+	lacksNames := slices.ContainsFunc(m.Answers, func(answer course.Course) bool { return answer.ItemNames != nil })
+	if p.written != nil && !s.ReplacesBank && !lacksNames {
+		return bankOfErrors(c, now)
+	}
 	if m.Warning && (m.Hint || !s.Unattended) {
 		other := s.with(c, &m.Answers[0])
 		p.Warnings = append(p.Warnings, fmt.Sprintf("%s:%d:%d: warning: %s. If that is its bank:\n    %s", base, m.Line, m.Column, m.Why, s.suggest(p.Path, other)))
@@ -59,7 +66,7 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 			now.rows = explained(now.rows, nil)
 		}
 		known := false
-		if c.question.Course.Name == "" && s.Bank.Empty() && len(m.Answers[i].Topologies) == 0 {
+		if c.said.Course.Name == "" && s.Bank.Empty() && len(m.Answers[i].Topologies) == 0 {
 			for _, name := range m.Known(bank) {
 				of := *s
 				of.Course = name
@@ -86,11 +93,18 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 		lines[at] = fmt.Sprintf("if %s is right, it is for another bank than this one (%s). Choose:", base, c.who())
 	}
 	if m.Warning {
-		meant := *s
-		meant.Bank = m.Meant.Over(s.Bank)
-		lines = append(lines, "  this bank, if it is meant:", "    "+s.suggest(p.Path, &meant))
+		meant := s.withBank(choice.Setting{Bank: m.Meant})
+		lines = append(lines, "  this bank, if it is meant:", "    "+s.suggest(p.Path, meant))
 	}
 	return []error{errors.New(strings.Join(lines, "\n"))}
+}
+
+// bankOfErrors says which bank lacks the nodes or the items that the errors of a test set name.
+func bankOfErrors(c *choices, now *checked) []error {
+	if len(now.rows) == 0 {
+		return nil
+	}
+	return []error{fmt.Errorf("the bank (%s) has %s", c.who(), now.describe(c))}
 }
 
 // suggest returns the line that runs the test set with other options.
@@ -134,7 +148,7 @@ func (s *Options) Inline() string {
 		}
 	}
 	all.Bank = s.Bank.Over(all.Bank)
-	if s.KeepState != nil && *s.KeepState {
+	if s.bankFlags().Kept() {
 		all.Sets = course.Kept
 	}
 	return all.Inline()

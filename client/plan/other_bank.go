@@ -24,7 +24,11 @@ func (p *Plan) Stamps() (assumed choice.Stamp, written *choice.Stamp) { return p
 
 // OtherBank returns how these two differ, or nil.
 func (p *Plan) OtherBank() *choice.Mismatch {
-	return choice.Compare(p.written, &p.assumed, p.question.Flags)
+	asked := p.said.BankFlags
+	if p.topologyAsked {
+		asked.Bank = p.assumed.Bank
+	}
+	return choice.Compare(p.written, &p.assumed, asked)
 }
 
 // stampIn returns what the text of an expected file says about its bank, or nil.
@@ -35,7 +39,7 @@ func stampIn(text []byte) *choice.Stamp {
 
 // stamp describes the banks of all sets, selected or not.
 func (c *choices) stamp(s *Options) choice.Stamp {
-	stamp := choice.Stamp{Bank: numbersOf(c.common), KeepState: c.answer.KeepState.Is}
+	stamp := choice.Stamp{Setting: choice.Setting{Bank: numbersOf(c.common), KeepState: new(c.answer.Kept())}}
 
 	layout := ""
 	if stamp.Bank.Empty() {
@@ -53,7 +57,7 @@ func (c *choices) stamp(s *Options) choice.Stamp {
 	}
 
 	var files []string
-	for _, path := range slices.Concat([]string{c.question.Course.Name, c.question.Beside.Topology}, s.Topology) {
+	for _, path := range slices.Compact(append([]string{c.said.Course.Name, c.said.Topology}, s.Topology...)) {
 		if path != "" {
 			files = append(files, filepath.Base(path))
 		}
@@ -82,26 +86,31 @@ func (s *Options) UseBankOfFile(p *Plan, m *choice.Mismatch) string {
 		return "  To use that bank, give the --topology or --course that the file was written with."
 	}
 
-	o := *s
-	o.Bank = m.Flags.Bank.Over(s.Bank)
-	if m.Flags.KeepState != nil {
-		o.KeepState = m.Flags.KeepState
-	}
-	if byFile := choice.Decide(p.question).Topology != ""; byFile && !o.Bank.Empty() { // all numbers replace the file
+	o := s.withBank(m.Flags)
+	if p.said.Topology != "" && !o.Bank.Empty() { // all numbers replace the file
 		o.Bank = p.written.Bank
 		o.Topology = slices.DeleteFunc(slices.Clone(s.Topology), func(arg string) bool { return !setTopology.MatchString(arg) })
 	}
-	return "  To use that bank:\n    " + s.suggest(p.Path, &o)
+	return "  To use that bank:\n    " + s.suggest(p.Path, o)
 }
 
-// otherBankWarning returns the warning about an expected file for another bank, or "".
+// otherBankWarning returns the warning about an expected file for another bank, or "". A command that does not read the
+// rows needs none if its flags ask for the difference.
 func (s *Options) otherBankWarning(p *Plan) string {
 	m := p.OtherBank()
-	if m == nil {
+	if m == nil || s.ReplacesBank {
 		return ""
 	}
-	return fmt.Sprintf("%s: warning: this file %s.\n%s\n  To rewrite the file for this bank:\n    %s --new-bank",
-		filepath.Base(p.ExpectedPath), m.Summary(), s.UseBankOfFile(p, m), s.UpdateLine(p))
+	if s.SkipExpected && m.Asked {
+		return ""
+	}
+	return fmt.Sprintf("%s: warning: this file %s", filepath.Base(p.ExpectedPath), s.ExplainOtherBank(p, m))
+}
+
+// ExplainOtherBank continues a sentence about an expected file with how its bank differs, and adds both remedies.
+func (s *Options) ExplainOtherBank(p *Plan, m *choice.Mismatch) string {
+	return fmt.Sprintf("%s.\n%s\n  To rewrite the file for this bank:\n    %s --new-bank",
+		m.Summary(), s.UseBankOfFile(p, m), s.withBank(p.RecordedBank()).UpdateLine(p))
 }
 
 // UpdateLine returns the command that brings the expected file of a plan up to date, under the rules of s.Use. For a
@@ -110,13 +119,9 @@ func (s *Options) UpdateLine(p *Plan) string {
 	args := append([]string{invoked.Command(), "expect", p.Path, "--update"}, s.Args()...)
 	if s.Use != nil {
 		used := p.Decide(*s.Use)
-		unaided := p.Decide(choice.Question{ExpectedFile: p.written.Rules(), Program: s.OwnProgram})
-		if used.Order.Is != unaided.Order.Is {
-			args = append(args, "--order", used.Order.Is)
-		}
-		if used.Semantics.Is != unaided.Semantics.Is {
-			args = append(args, "--semantics", used.Semantics.Is)
-		}
+		ofExpect := choice.Setting{Rules: choice.Rules{Order: used.Order, Semantics: used.Semantics}}
+		unaided := p.Decide(choice.Question{ExpectedFile: p.written.Remembered(), Program: s.OwnProgram})
+		args = append(args, ofExpect.Without(unaided.Setting).Args()...)
 	}
 	if p.inWorkbook {
 		args = append(args, "--dry-run")

@@ -47,9 +47,11 @@ type Plan struct {
 	Warned int
 	Inputs []Input
 
-	question choice.Question // see Decide
-	assumed  choice.Stamp    // see Stamps
-	written  *choice.Stamp
+	said          choice.Files   // see Decide
+	topologyOfSet map[int]string // the files of --topology SET=FILE
+	topologyAsked bool           // --topology gives the bank of all sets
+	assumed       choice.Stamp   // see Stamps
+	written       *choice.Stamp
 	// expectedSheet is the sheet with the expected results, if they are in the workbook of the test set.
 	expectedSheet string
 	inWorkbook    bool
@@ -86,6 +88,8 @@ type Options struct {
 	ExpectedFile string `kong:"-"`
 	// SkipExpected: the rows of the expected file are not read. ExpectedPath is where it is, or where it would belong.
 	SkipExpected bool `kong:"-"`
+	// ReplacesBank: the bank that the expected file records is neither used nor missed.
+	ReplacesBank bool `kong:"-"`
 	// Unattended: a test set that is probably for another bank is refused, not only warned
 	// about.
 	Unattended bool `kong:"-"`
@@ -120,10 +124,7 @@ func (s *Options) Args() []string {
 	for _, t := range s.Topology {
 		args = append(args, "--topology", t)
 	}
-	args = append(args, s.Bank.Args()...)
-	if s.KeepState != nil {
-		args = append(args, choice.KeepFlag(*s.KeepState))
-	}
+	args = append(args, s.bankFlags().Args()...)
 	if s.Sheet != "" {
 		args = append(args, "--sheet", s.Sheet)
 	}
@@ -148,24 +149,26 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 		return nil, err
 	}
 	p := &Plan{Path: path, Inputs: []Input{{TestSetInput, data}}}
-	c, err := s.choices(p, course.Bank{})
+	c, err := s.readChoices(p)
 	if err != nil {
 		return nil, err
 	}
-	read, expected := sheets{}, s.ExpectedFile
+	read := sheets{}
 	data, own, err := read.testSet(path, data, cmp.Or(s.Sheet, c.course.Sheet), c.course.Layout())
 	if err != nil {
 		return nil, err
 	}
-	data, err = p.expand(data, c)
-	if err != nil {
+
+	// The expected file may name the bank, so it is opened before the sets are looked at.
+	expected := s.openExpected(p, own)
+	if err := s.buildBanks(p, c, course.Bank{}); err != nil {
 		return nil, err
 	}
-	if p.Inputs[0].Data = data; own != "" && expected == "" {
-		expected = path
-	} else if expected != path {
-		own = ""
+	if data, err = p.expand(data, c); err != nil {
+		return nil, err
 	}
+	p.Inputs[0].Data, p.assumed = data, c.stamp(s)
+
 	var errs []error
 	var rows testset.Errors // errors in rows of the test set
 	p.File, err = parse(c.course.Layout(), path, data)
@@ -190,14 +193,12 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	if len(rows) > 0 {
 		errs = slices.Insert(errs, 0, error(rows))
 	}
-	p.assumed, p.expectedSheet = c.stamp(s), own
-	if s.SkipExpected {
-		p.ExpectedPath = cmp.Or(expected, expectedBeside(path), stem(path)+".expected.csv")
-		text, sheet, _ := p.ExpectedText() // who needs the file reports what is wrong with it
-		p.written, p.inWorkbook = stampIn(text), sheet != nil
-	} else if err := p.readExpected(read, expected, own, len(errs) == 0); err != nil {
-		errs = append(errs, s.withRemedy(err, p))
-	} else if warning := s.otherBankWarning(p); warning != "" {
+	if !s.SkipExpected {
+		errs = append(errs, s.addExpected(p, expected, read, len(errs) == 0)...)
+	}
+	if warning := s.otherBankWarning(p); warning != "" && len(errs) > 0 {
+		errs = append(errs, errors.New(warning))
+	} else if warning != "" {
 		p.Warnings, p.Warned = slices.Insert(p.Warnings, 0, warning), p.Warned+1
 	}
 	if len(errs) > 0 && len(read) > 0 {

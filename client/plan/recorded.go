@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"paxbank/client/course"
 	"paxbank/client/internal/reading/choice"
@@ -46,17 +45,18 @@ func (p *Plan) ReadRecorded(dir, path string, data []byte) error {
 	if err := p.readRecordedTestSet(dir); err != nil {
 		return err
 	}
-	read, parse := sheets{}, testset.ReadExpected
+	parse := testset.ReadExpected
 	if path == filepath.Join(dir, ExpectedInput) {
 		parse = p.File.ReadStoredExpected
 	}
-	label, err := p.parseExpected(read, path, data, "", parse)
-	if err != nil {
+	p.ExpectedPath = path
+	f := p.decodeExpected(data)
+	if err := p.parseExpected(f, parse); err != nil {
 		return err
 	}
-	p.Warn(read.warnings())
+	p.Warn(f.sheets.warnings())
 	p.warnOfRecordedBank()
-	return p.checkExpected(label)
+	return p.checkExpected(f.label)
 }
 
 // readRecordedTestSet reads the whole file of a run, since rows may name sets that did not run.
@@ -94,8 +94,7 @@ func (p *Plan) warnOfRecordedBank() {
 	}
 	ran := *p.written
 	ran.Bank = numbersOf(p.Sets[0].Topology)
-	if m := choice.Compare(p.written, &ran, choice.Source{}); m != nil {
-		p.Warn([]string{fmt.Sprintf("%s: warning: this file %s. The run would need %s", filepath.Base(p.ExpectedPath), m.Summary(),
-			strings.Join(m.Flags.Bank.Args(), " "))})
+	if m := choice.Compare(p.written, &ran, choice.Setting{}); m != nil {
+		p.Warn([]string{fmt.Sprintf("%s: warning: this file %s", filepath.Base(p.ExpectedPath), m.Summary())})
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"paxbank/client/course"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/reading/traffic"
 )
 
@@ -19,7 +20,9 @@ func (p *Plan) expand(data []byte, c *choices) ([]byte, error) {
 		return nil, fmt.Errorf("%s: %w", p.Path, err)
 	}
 	// What a course says about its own files does not hold here. With kept balances, a killed node would need a disk.
-	c.traffic, c.answer.KeepState.Is, p.KeepState = true, p.KeepStateAsked, p.KeepStateAsked
+	c.said.Course.KeepState = nil
+	c.traffic, c.answer, p.said = true, choice.Decide(choice.Question{Files: c.said}), c.said
+	p.KeepState = c.answer.Kept()
 	c.course.Sets, c.course.Columns = course.Fresh, nil
 	p.Generated = true
 	p.Rules.Delay = cmp.Or(p.Rules.Delay, traffic.Delay)

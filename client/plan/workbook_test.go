@@ -87,3 +87,25 @@ func TestNothingVanishesFromAWorkbook(t *testing.T) {
 		}
 	}
 }
+
+func TestTheBankThatAWorkbookRecords(t *testing.T) {
+	t.Chdir(t.TempDir())
+	tests := rawSheet{name: "Tests", state: "visible", rows: []string{"Set|Transactions|Live Nodes", "1|F(c4.leader)"}}
+	expected := rawSheet{name: "Expected", state: "visible", rows: []string{
+		"Set Number|Check|Target|Expected|Points", "1|balance|2000|100|1",
+		"# For the bank: --clusters 4 --nodes-per-cluster 3 --items 2000 --initial-balance 100 --no-keep-state",
+	}}
+	testenv.WriteFiles(t, ".", map[string]string{
+		"both.xlsx": string(rawBook(t, "", tests, expected)), "t.csv": "1,F(c4.leader),\n", "t.expected.xlsx": string(rawBook(t, "", expected)),
+	})
+
+	for path, from := range map[string]string{"both.xlsx": "both.xlsx", "t.csv": "t.expected.xlsx"} {
+		p, err := new(Options).Read(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if want := "Bank (" + from + "): 4 clusters of 3 nodes, items 1–2000 with a balance of 100, reset before each set"; p.Bank != want {
+			t.Errorf("got %s\nwant %s", p.Bank, want)
+		}
+	}
+}

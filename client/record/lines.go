@@ -35,26 +35,29 @@ const (
 
 // runLine is the first line.
 type runLine struct {
-	Type      string          `json:"type"`
-	Schema    string          `json:"schema"`
-	TestSet   string          `json:"testset"`
-	Started   string          `json:"text"` // RFC 3339, UTC
-	Order     string          `json:"order,omitzero"`
-	Fault     string          `json:"fault,omitzero"`
-	Bank      string          `json:"bank,omitzero"`
-	Course    string          `json:"course,omitzero"`
-	NodeCmd   string          `json:"node_cmd,omitzero"`
-	Args      []string        `json:"args,omitzero"`
-	Host      string          `json:"host,omitzero"`
-	Commit    string          `json:"commit,omitzero"`
-	Version   string          `json:"version,omitzero"`
-	Contained string          `json:"containment,omitzero"`
-	Topology  *storedTopology `json:"topology,omitzero"`
+	Type      string            `json:"type"`
+	Schema    string            `json:"schema"`
+	TestSet   string            `json:"testset"`
+	Started   string            `json:"text"` // RFC 3339, UTC
+	Order     string            `json:"order,omitzero"`
+	Fault     string            `json:"fault,omitzero"`
+	Parts     map[string]string `json:"parts,omitzero"`
+	TLS       bool              `json:"tls,omitzero"`
+	Bank      string            `json:"bank,omitzero"`
+	Course    string            `json:"course,omitzero"`
+	NodeCmd   string            `json:"node_cmd,omitzero"`
+	Args      []string          `json:"args,omitzero"`
+	Host      string            `json:"host,omitzero"`
+	Commit    string            `json:"commit,omitzero"`
+	Version   string            `json:"version,omitzero"`
+	Contained string            `json:"containment,omitzero"`
+	Topology  *storedTopology   `json:"topology,omitzero"`
 }
 
 func runLineOf(run *Run) *runLine {
 	return &runLine{Type: typeRun, Schema: HistorySchema, TestSet: run.TestSet, Started: run.Started.UTC().Format(time.RFC3339Nano),
 		Order: run.Order, Fault: run.Fault, Bank: run.Bank, NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit,
+		Parts: run.Parts, TLS: run.TLS,
 		Version: run.Version, Course: run.Course, Contained: run.Containment, Topology: storedTopologyOf(run.Topology)}
 }
 
@@ -65,6 +68,7 @@ func (l *runLine) run() (*Run, error) {
 	}
 	t, err := l.Topology.topology()
 	return &Run{TestSet: l.TestSet, Started: started, Order: l.Order, Fault: l.Fault, Bank: l.Bank, NodeCmd: l.NodeCmd,
+		Parts: l.Parts, TLS: l.TLS,
 		Args: l.Args, Host: l.Host, Commit: l.Commit, Version: l.Version, Course: l.Course, Containment: l.Contained, Topology: t}, err
 }
 

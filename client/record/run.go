@@ -38,6 +38,11 @@ type Run struct {
 	Topology *topology.Topology // of the first set
 	// Order and Fault are how the sets were run; "" is the runner's default.
 	Order, Fault string
+	// Parts has the value of each flag for the bank and the rules that can change a result, also if a file or a default
+	// has chosen it. It is nil in the records of releases up to 0.12.0.
+	Parts map[string]string
+	// TLS says that the nodes were called with mutual TLS. Those releases have that only in Args.
+	TLS bool
 	// Bank names what was run, for people: "./my-node (paxbank.yaml)".
 	Bank string
 	// Course is the name or the file of the course, or "".

@@ -3,11 +3,18 @@ package record
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
 	"paxbank/client/internal/reading/setting"
 )
+
+// partsInWords are the Parts that Setting takes from the sets, in the words in which earlier releases have stored them.
+// Any other part is one of its details.
+var partsInWords = []string{
+	"clusters", "nodes_per_cluster", "items", "initial_balance", "keep_state", "order", "fault", "semantics", "delay", "deadline",
+}
 
 // Setting returns what the run has measured. Where its sets differ, a part names each value once.
 func (r *Run) Setting() setting.Setting {
@@ -22,7 +29,7 @@ func (r *Run) Setting() setting.Setting {
 		return strings.TrimPrefix(strings.Join(slices.Compact(values), " or "), " or ")
 	}
 	s := setting.Setting{
-		Program: setting.Program(cmp.Or(r.Bank, r.NodeCmd), r.given(setting.EarlyRelease)),
+		Program: setting.Program(cmp.Or(r.Bank, r.NodeCmd), r.formerlyGiven(setting.EarlyRelease)),
 		Bank:    cmp.Or(ofSets((*Set).bankText), "no set was run"),
 		Course:  r.Course,
 		Rules:   ofSets(func(set *Set) string { return setting.Rules(set.Semantics) }),
@@ -32,19 +39,24 @@ func (r *Run) Setting() setting.Setting {
 			"deadline": ofSets(func(set *Set) string { return set.Deadline.String() }),
 			"host":     r.Host,
 			"sandbox":  r.Containment,
-			"tls":      setting.Yes(r.given("--tls")),
+			"tls":      setting.Yes(r.TLS || r.formerlyGiven("--tls")),
 			"overlap":  setting.Yes(slices.ContainsFunc(r.Sets, func(set Set) bool { return set.Overlapped })),
 		}),
 	}
 	if slices.ContainsFunc(r.Sets, func(set Set) bool { return set.StartBalances != nil }) {
 		s.Load += ", balances kept"
 	}
+
+	further := maps.Clone(r.Parts)
+	maps.DeleteFunc(further, func(name, _ string) bool { return slices.Contains(partsInWords, name) })
+	maps.Copy(s.Details, further)
 	return s
 }
 
-// given reports whether the command line of the run had a flag.
-func (r *Run) given(flag string) bool {
-	return slices.ContainsFunc(r.Args, func(arg string) bool { return strings.HasPrefix(arg+"=", flag+"=") && arg != flag+"=false" })
+// formerlyGiven reports whether a run without Parts had a flag in its command line.
+func (r *Run) formerlyGiven(flag string) bool {
+	isFlag := func(arg string) bool { return strings.HasPrefix(arg+"=", flag+"=") && arg != flag+"=false" }
+	return r.Parts == nil && slices.ContainsFunc(r.Args, isFlag)
 }
 
 func (s *Set) bankText() string {

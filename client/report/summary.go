@@ -46,6 +46,8 @@ type Summary struct {
 	Host     string        `json:"host,omitempty"`
 	Commit   string        `json:"commit,omitempty"`
 	Version  string        `json:"version,omitempty"`
+	// Parts has the value of each flag for the bank and the rules that can change a result.
+	Parts map[string]string `json:"parts,omitempty"`
 	// Setting is what was measured.
 	Setting setting.Setting `json:"setting"`
 	// Containment describes the sandbox of the nodes, or that there was none.
@@ -230,7 +232,7 @@ func Summarize(run *record.Run, verdicts []judge.SetVerdict) *Summary {
 	s := &Summary{
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
-		Setting: run.Setting(), TriesAhead: run.Ahead, Version: run.Version,
+		Parts: run.Parts, Setting: run.Setting(), TriesAhead: run.Ahead, Version: run.Version,
 		Bank: bankOf(run), Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
 		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: judge.CausesOfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}

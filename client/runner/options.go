@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/links"
 	"paxbank/client/record"
 	"paxbank/client/schema"
@@ -18,7 +19,7 @@ import (
 
 const (
 	// DefaultDeadline is the time that the bank gets to answer one command, unless Options.Deadline is set.
-	DefaultDeadline = 5 * time.Second
+	DefaultDeadline = choice.DefaultDeadline
 	// DefaultOutstanding is the most commands in flight at a time, unless Options.Outstanding is set.
 	DefaultOutstanding = 3000
 )

@@ -49,7 +49,7 @@ var pure = map[string]purity{
 	"client/internal/reading/dialect":            {distant: true},
 	"client/internal/searching/explore/schedule": {},
 	"client/internal/reading/rowkind":            {distant: true},
-	"client/internal/reading/choice":             {distant: true},
+	"client/internal/reading/choice":             {durations: true, distant: true},
 	"client/internal/reading/condition":          {distant: true},
 	"client/internal/judge/indexed":              {durations: true, distant: true},
 	"client/internal/judge/finding":              {durations: true, distant: true},

@@ -31,7 +31,7 @@ func weaknesses(p *plan.Plan) (warnings []string) {
 			continue
 		}
 		blank := record.Set{Set: s.Set, Topology: s.Topology, Rules: p.Rules, StartBalances: kept,
-			Order: rules.Order.Is, Semantics: rules.Semantics.Is}
+			Order: rules.Order, Semantics: rules.Semantics}
 		blank.Set.Commands = nil
 		p.File.Each(&s.Set, func(c *testset.Command) { blank.Set.Commands = append(blank.Set.Commands, *c) })
 		found, after := judge.Weaknesses(&blank)

@@ -6,10 +6,9 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
-	"paxbank/client/record"
-	"paxbank/client/runner"
 	"paxbank/client/transcript"
 )
 
@@ -46,9 +45,10 @@ func (d *cli) modelPlan(path, dir string, description *transcript.Console, cours
 
 // checkConsole reports flags that have no meaning for a submission's own console.
 func (f *harnessFlags) checkConsole(file string, step bool) error {
+	rules := f.given().Without(choice.Usual)
+	forNodesOnly := rules.Without(rules.For(choice.Console)).Args()
 	other := cmp.Or(when(f.Attach, "--attach"), when(f.NodeCmd != "", "--node-cmd"), when(f.Server, "--server"), when(f.TLS != "", "--tls"),
-		when(step, "--step"), when(f.Listen == launch.ListenUnix, "--listen"), when(f.Fault != "" && f.Fault != record.FaultPause, "--fault"),
-		when(f.Deadline != runner.DefaultDeadline, "--deadline"))
+		when(step, "--step"), when(f.Listen == launch.ListenUnix, "--listen"), cmp.Or(forNodesOnly...))
 	if file != "" && other != "" {
 		return usage("--console and %s exclude each other: the program runs the test set and its nodes itself", other)
 	}

@@ -67,8 +67,8 @@ func (c *diffCommand) twoBanks(d *cli) (int, error) {
 	if _, err := os.Stat(project.File); c.A == "" && c.B == "" && err != nil {
 		return check.ExitUsage, usage("there is nothing to compare with: no stored run, no --b and no %s.\n%s", project.File, diffForms())
 	}
-	if err := c.runFlags.check(); err != nil {
-		return check.ExitUsage, err
+	if err := c.Rules.Check(); err != nil {
+		return check.ExitUsage, usage("%w", err)
 	}
 	sides := [2]*compare.Side{{Flag: "--a", Spec: c.A}, {Flag: "--b", Spec: c.B}}
 	for _, s := range sides {
@@ -138,8 +138,8 @@ func (c *diffCommand) againstStored(d *cli) (int, error) {
 	if c.A != "" {
 		return check.ExitUsage, usage("the stored run is A: leave --a out, and name the bank that runs now with --b")
 	}
-	if err := c.runFlags.check(); err != nil {
-		return check.ExitUsage, err
+	if err := c.Rules.Check(); err != nil {
+		return check.ExitUsage, usage("%w", err)
 	}
 	stored, err := openRun(c.Second)
 	if err != nil {

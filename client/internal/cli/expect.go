@@ -29,7 +29,7 @@ type expectCommand struct {
 	Expected     string   `placeholder:"FILE" help:"With --update: the expected file to write (default: NAME.expected.csv beside NAME.csv)."`
 	DryRun       bool     `help:"With --update: only show the changes, and write nothing."`
 	Points       *float64 `placeholder:"N" help:"With --update: spread a total of N points over the rows, in proportion to the points that they have."`
-	NewBank      bool     `help:"With --update: rewrite the file although it was written for another bank."`
+	NewBank      bool     `help:"With --update: ignore the bank that the file was written for, and rewrite it for that of this command."`
 	Results      string   `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"With --update: the directory in which the old file is kept (default: results)."`
 }
 
@@ -47,7 +47,7 @@ func (c *expectCommand) run(d *cli) (int, error) {
 	}
 
 	// The results follow from the test set alone, and are needed most when the old expected file is wrong.
-	c.Options, c.SkipExpected = *options, true
+	c.Options, c.SkipExpected, c.ReplacesBank = *options, true, c.NewBank
 	plans, err := d.plans(&c.Options, c.TestSets)
 	if err != nil {
 		return check.ExitUsage, err
@@ -58,7 +58,6 @@ func (c *expectCommand) run(d *cli) (int, error) {
 		step = c.update
 	}
 	for _, p := range plans {
-		d.noteEach(p.Warnings...)
 		if code, err := step(d, p); err != nil {
 			return code, err
 		}
@@ -86,17 +85,15 @@ func (c *expectCommand) checkFlags() error {
 
 // print prints the right results of the selected sets of a plan.
 func (c *expectCommand) print(d *cli, p *plan.Plan) (int, error) {
-	if m := p.OtherBank(); m != nil && !m.Asked {
-		d.note("warning: %s %s.\n%s", p.ExpectedPath, m.Summary(), c.UseBankOfFile(p, m))
-	}
+	d.briefNotes(p)
 	whole, err := c.withEarlierSets(d, p)
 	if err != nil {
 		return check.ExitUsage, err
 	}
 
 	header := rows.Header
-	rules := p.Decide(choice.Question{Program: choice.Reference, Flags: choice.Source{Order: c.Order, Semantics: c.Semantics}})
-	err = rows.Predict(whole, rules.Order.Is, rules.Semantics.Is, func(position int, e *oracle.Expectation) error {
+	rules := p.Decide(choice.Question{Program: choice.Reference, Flags: choice.Rules{Order: c.Order, Semantics: c.Semantics}})
+	err = rows.Predict(whole, rules.Order, rules.Semantics, func(position int, e *oracle.Expectation) error {
 		set := &whole.Sets[position]
 		if !updating.IsSelected(p, set) {
 			return nil

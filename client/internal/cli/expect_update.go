@@ -21,9 +21,11 @@ import (
 
 // update writes the expected file of a plan, or brings it up to date, and prints what has changed.
 func (c *expectCommand) update(d *cli, p *plan.Plan) (int, error) {
-	if err := c.refuseOtherBank(d, p); err != nil {
-		return check.ExitUsage, err
+	if m := p.OtherBank(); m != nil && !m.Asked && !c.NewBank { // an oversight must not turn right rows into wrong ones
+		d.notes(p)
+		return check.ExitUsage, usage("%s was not changed, since it is for another bank", p.ExpectedPath)
 	}
+	d.noteEach(p.Warnings...)
 	isNew := !exists(p.ExpectedPath)
 	if isNew && strings.EqualFold(filepath.Ext(p.ExpectedPath), ".xlsx") {
 		return check.ExitUsage, usage("%s would be a workbook, and --update writes only CSV: name a .csv file", p.ExpectedPath)
@@ -65,17 +67,7 @@ func (c *expectCommand) update(d *cli, p *plan.Plan) (int, error) {
 	return codeOf(err), err
 }
 
-// refuseOtherBank keeps a forgotten flag from turning right rows into wrong ones.
-func (c *expectCommand) refuseOtherBank(d *cli, p *plan.Plan) error {
-	m := p.OtherBank()
-	if m == nil || m.Asked || c.NewBank {
-		return nil
-	}
-	d.note("%s", bankFor(d.stderr, p))
-	return usage("%s %s, so it was not changed.\n%s\n%s", p.ExpectedPath, m.Summary(), c.UseBankOfFile(p, m), adviceToRewrite(d))
-}
-
-// refuseLikelyOtherBank does the same for a file that does not name its bank. Only its rows can tell.
+// refuseLikelyOtherBank notices a forgotten flag if a file does not name its bank. Only its rows can tell.
 func (c *expectCommand) refuseLikelyOtherBank(d *cli, p *plan.Plan, result *updating.Result) error {
 	assumed, written := p.Stamps()
 	if written != nil || c.NewBank || result.Misfits == 0 {
@@ -118,7 +110,7 @@ func (c *expectCommand) tryBank(d *cli, path string, options plan.Options) *upda
 }
 
 func (c *expectCommand) question() choice.Question {
-	return choice.Question{Flags: choice.Source{Order: c.Order, Semantics: c.Semantics}, Program: c.OwnProgram}
+	return choice.Question{Flags: choice.Rules{Order: c.Order, Semantics: c.Semantics}, Program: c.OwnProgram}
 }
 
 func adviceToRewrite(d *cli) string {

@@ -77,7 +77,7 @@ func (c *exploreCommand) course(d *cli) (*plan.Plan, *form.Form, error) {
 		return nil, nil, err
 	}
 	p := plans[0]
-	c.Options = *reduce.BankOf(c.Options, p.Path, p.Sets[0].Number)
+	c.Options = *c.Elsewhere(p, p.Sets[0].Number)
 	like, err := form.Of(p, c.Options)
 	if err != nil {
 		return nil, nil, usage("--like %w", err)

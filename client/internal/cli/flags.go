@@ -7,17 +7,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
-	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
-	"paxbank/client/runner"
 	"paxbank/client/schema"
 	"paxbank/internal/auth"
 )
@@ -69,13 +67,8 @@ type harnessFlags struct {
 
 // runFlags determine how test sets are run. All commands that run test sets have them.
 type runFlags struct {
-	Order     string        `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands between two faults start: conflict (each waits for earlier ones that share an item), free (all at once) or serial (one after the other). Default: the order of the course, else conflict. With --console it is free, because the program decides."`
-	Fault     string        `enum:"pause,kill,partition," default:"" placeholder:"pause|kill|partition" help:"How the fault commands F and LF fail a node: pause (disconnect), kill (kill -9, later restarted from its disk) or partition (cut it off from the other nodes, while clients still reach it). Default: kill if the course of the test set says so, else pause."`
-	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"The rules by which outcomes are judged. With strict, only the outcomes that the protocol gives pass. With course, the rules are lenient: the bank may also do what course projects commonly do, such as abort a transfer whose item is locked. Default: what the course file says, else strict for the reference server and course for any other bank."`
-	KeepGoing bool          `help:"Run the remaining sets even when none can pass, because the nodes lack a necessary call or never elect a leader."`
-	Deadline  time.Duration `default:"5s" help:"Time limit of each transfer or read, including retries."`
-	Delay     string        `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters (docs/reference/delay.md). Default: the delay of the course, else none."`
-	Results   string        `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
+	choice.Rules
+	Results string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
 }
 
 // expectedFlag selects the expected file.
@@ -95,8 +88,8 @@ func (f *expectedFlag) addTo(topologyFlags plan.Options, paths []string) (*plan.
 
 // check reports flags that contradict each other.
 func (f *harnessFlags) check() error {
-	if err := cmp.Or(f.runFlags.check(), f.nodeFlags.check()); err != nil {
-		return err
+	if err := cmp.Or(f.Rules.Check(), f.nodeFlags.check()); err != nil {
+		return usage("%w", err)
 	}
 	switch {
 	case f.Attach && (f.contained() || f.Listen == launch.ListenUnix):
@@ -119,16 +112,6 @@ func (f *nodeFlags) check() error {
 		return usage("--server excludes --node-cmd and --attach: it selects the reference server")
 	case f.EarlyRelease && (f.Attach || f.NodeCmd != ""):
 		return usage("--early-release excludes --node-cmd and --attach: add it to the command that starts the nodes")
-	}
-	return nil
-}
-
-func (f *runFlags) check() error {
-	if f.Deadline < time.Millisecond {
-		return usage("--deadline %s is too short", f.Deadline)
-	}
-	if _, err := netdelay.Parse(f.Delay); err != nil {
-		return usage("--delay: %w", err)
 	}
 	return nil
 }
@@ -227,11 +210,12 @@ func (f *harnessFlags) checkFault(d *cli, plans []*plan.Plan) error {
 
 // options returns the options of a run.
 func (f *runFlags) options(impl harness.Implementation, d *cli) harness.Options {
-	return harness.Options{
-		Implementation: impl, Order: f.Order, Fault: f.Fault, Deadline: f.Deadline, KeepGoing: f.KeepGoing, Semantics: f.Semantics, Args: d.args,
-		NetworkDelay: f.Delay,
-		Hooks:        harness.Hooks{Processes: d.setProcesses, Notice: func(text string) { d.note("%s", text) }},
+	o := harness.Options{
+		Implementation: impl, Args: d.args,
+		Hooks: harness.Hooks{Processes: d.setProcesses, Notice: func(text string) { d.note("%s", text) }},
 	}
+	o.SetRules(f.Rules)
+	return o
 }
 
 // args returns the flags as command line arguments, without defaults and without the
@@ -267,15 +251,15 @@ func when(given bool, flag string) string {
 	return ""
 }
 
-func (f *runFlags) args() []string {
-	args := slices.Concat(option("--order", f.Order), option("--fault", f.Fault), option("--semantics", f.Semantics), option("--delay", f.Delay))
-	if f.KeepGoing {
-		args = append(args, "--keep-going")
-	}
-	if f.Deadline != runner.DefaultDeadline {
-		args = append(args, "--deadline", f.Deadline.String())
-	}
-	return args
+// given returns the rules that the command line has chosen. The parser fills in the deadline if it has not.
+func (f *runFlags) given() choice.Setting {
+	parsersDefault := choice.Setting{Rules: choice.Rules{Deadline: choice.DefaultDeadline}}
+	return choice.Setting{Rules: f.Rules}.Without(parsersDefault)
+}
+
+// args returns the flags as command line arguments, without the results directory.
+func (f *harnessFlags) args() []string {
+	return slices.Concat(f.given().Args(), f.sandboxFlags.args(), f.nodeFlags.args())
 }
 
 // repeatArgs returns the command that runs one set of a plan again; see
@@ -299,5 +283,5 @@ func repeatArgs(p *plan.Plan, v *judge.SetVerdict, topologyFlags *plan.Options, 
 // runArgs returns the arguments of a client run; sets may be empty.
 func runArgs(path, sets string, topologyFlags *plan.Options, f *harnessFlags) []string {
 	args := []string{invoked.Command(), "run", harness.Shown(path)}
-	return slices.Concat(args, option("--sets", sets), topologyFlags.Args(), f.runFlags.args(), f.sandboxFlags.args(), f.nodeFlags.args())
+	return slices.Concat(args, option("--sets", sets), topologyFlags.Args(), f.args())
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"paxbank/client/check"
+	"paxbank/client/escape"
 	"paxbank/client/grade"
 	"paxbank/client/harness"
 	"paxbank/client/internal/grading/suite"
@@ -60,6 +61,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, &exitError{check.ExitUsage, err}
 	}
 	submissions, suite := o.Submissions, o.Suite
+	noteRecordedBanks(d, suite)
 	jobs, why := c.jobs()
 	if err := c.checkFlags(jobs, len(submissions), o.Fetch); err != nil {
 		return check.ExitUsage, err
@@ -131,6 +133,15 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return check.ExitUsage, errors.Join(startError(err), c.pending(suite, notGraded+"the grader cannot start"))
 	}
 	return c.print(d, class, err)
+}
+
+// noteRecordedBanks names the banks that sections take from their expected files.
+func noteRecordedBanks(d *cli, s *grade.Suite) {
+	for i := range s.Sections {
+		if sec := &s.Sections[i]; !sec.Plan.RecordedBank().IsBuiltInBank() {
+			d.note("Section %s: %s", sec.Name, escape.Text(sec.Plan.Bank))
+		}
+	}
 }
 
 // checkFlags refuses flags that do not fit each other, or the number of submissions.

@@ -15,6 +15,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/cli/repeat"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -76,7 +77,7 @@ func create(t *testing.T, path string) *os.File {
 func attached(results string) harnessFlags {
 	return harnessFlags{
 		nodeFlags: nodeFlags{Attach: true},
-		runFlags:  runFlags{Deadline: runner.DefaultDeadline, Results: results},
+		runFlags:  runFlags{Rules: choice.Rules{Deadline: runner.DefaultDeadline}, Results: results},
 	}
 }
 

@@ -120,11 +120,11 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	o.Progress = ticking(longProgress(d))
 	if c.Quiet {
 		o.Progress = ticking(progressTo(d.stderr, false))
-		d.noteEach(p.Warnings...)
+		d.briefNotes(p)
 	} else {
 		d.notes(p)
 	}
-	if err := x.screen.Begin(filepath.Base(p.Path), impl.Title(), harness.SemanticsFor(&impl, o.Semantics, p.Semantics)); err != nil {
+	if err := x.screen.Begin(filepath.Base(p.Path), impl.Title(), o.Decide(p).Semantics); err != nil {
 		return check.ExitInternal, false, fmt.Errorf("printing: %w", err)
 	}
 	d.noteSandbox(&impl)
@@ -163,6 +163,15 @@ func (d *cli) noteSandbox(impl *harness.Implementation) {
 func (d *cli) notes(p *plan.Plan) {
 	d.note("%s", bankFor(d.stderr, p))
 	d.noteEach(p.Notes...)
+	d.noteEach(p.Warnings...)
+}
+
+// briefNotes prints the warnings. Before them it names the bank if that comes from the expected file, where a user may
+// not look for it.
+func (d *cli) briefNotes(p *plan.Plan) {
+	if !p.RecordedBank().IsBuiltInBank() {
+		d.note("%s", bankFor(d.stderr, p))
+	}
 	d.noteEach(p.Warnings...)
 }
 

@@ -4,7 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"io"
-	"maps"
 	"slices"
 	"strings"
 
@@ -14,14 +13,10 @@ import (
 	"paxbank/internal/topology"
 )
 
-// ruleFlags change the bank of a set or what it must do, with whether a value follows.
-var ruleFlags = map[string]bool{"--clusters": true, "--nodes-per-cluster": true, "--items": true, "--initial-balance": true,
-	"--order": true, "--fault": true, "--semantics": true, "--delay": true, "--keep-state": false, "--no-keep-state": false}
-
 // describeSets returns a fingerprint of each set, by its number. It changes with the commands, the live nodes, the
 // expected rows, the bank and the rules, but not with comments, points or line numbers. With kept balances it also
-// covers the earlier sets. The result is empty if the inputs cannot be read.
-func describeSets(inputs []plan.Input, args []string, kept bool) map[int]string {
+// covers the earlier sets. parts is the setting as a run stores it. The result is empty if the inputs cannot be read.
+func describeSets(inputs []plan.Input, parts map[string]string, kept bool) map[int]string {
 	files := map[string][]byte{}
 	for _, in := range inputs {
 		files[in.Name] = in.Data
@@ -46,7 +41,7 @@ func describeSets(inputs []plan.Input, args []string, kept bool) map[int]string 
 		}
 	}
 
-	prints, start := map[int]string{}, describeBank(files, args)
+	prints, start := map[int]string{}, describeBank(files, parts)
 	for i := range file.Sets {
 		set, sum := &file.Sets[i], sha256.New()
 		fmt.Fprintln(sum, start)
@@ -72,28 +67,16 @@ func describeCommands(w io.Writer, set *testset.Set) {
 	}
 }
 
-// describeBank returns the course, the topologies without their addresses, and the flags that change either.
-func describeBank(files map[string][]byte, args []string) string {
-	parts := []string{string(files[plan.CourseInput])}
-	for _, name := range slices.Sorted(maps.Keys(files)) {
+// describeBank returns the setting, the course, and the topologies without their addresses.
+func describeBank(files map[string][]byte, parts map[string]string) string {
+	hashes := map[string]any{}
+	for name, data := range files {
 		if !strings.HasPrefix(name, "topology") {
 			continue
 		}
-		if t, err := topology.ParseYAML(name, files[name]); err == nil {
-			parts = append(parts, fmt.Sprint(name, t.Hash()))
+		if t, err := topology.ParseYAML(name, data); err == nil {
+			hashes[name] = t.Hash()
 		}
 	}
-
-	for i, word := range args {
-		flag, value, attached := strings.Cut(word, "=")
-		takesValue, matters := ruleFlags[flag]
-		if takesValue && !attached && i+1 < len(args) {
-			value = args[i+1]
-		}
-		if matters {
-			parts = append(parts, flag+"="+value)
-		}
-	}
-	slices.Sort(parts)
-	return strings.Join(parts, "\n")
+	return fmt.Sprintln(parts, string(files[plan.CourseInput]), hashes) // maps are printed in the order of their keys
 }

@@ -25,5 +25,5 @@ func (x *execution) exploreLine() string {
 	if !slices.ContainsFunc(p.Sets, func(s plan.Set) bool { return s.Midflight() }) { // --like takes no such file
 		args = append(args, "--like", harness.Shown(p.Path))
 	}
-	return escape.CommandLine(slices.Concat(args, f.Options.Args(), f.runFlags.args(), f.sandboxFlags.args(), f.nodeFlags.args()))
+	return escape.CommandLine(slices.Concat(args, f.Options.Args(), f.harnessFlags.args()))
 }

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
@@ -29,7 +30,7 @@ func (r *runOfFiles) selectFailed() error {
 	var left []*plan.Plan
 	leftOut := 0
 	for _, p := range r.plans {
-		sets := failedSets(p, lastVerdicts(r.flags.Results, p, &r.bank, r.d.args))
+		sets := failedSets(p, r.lastVerdicts(p))
 		leftOut += len(p.Sets) - len(sets)
 		if len(sets) > 0 {
 			r.d.note("--failed: running %d of %s of %s: those that failed, have changed or never ran on this bank, and any that they depend on",
@@ -73,17 +74,17 @@ func failedSets(p *plan.Plan, last map[int]*judge.SetVerdict) (sets []plan.Set) 
 	return sets
 }
 
-// lastVerdicts returns the verdict that each set of a plan got when it last ran on a bank, by its number. The verdict
-// of a set that has changed since is unknown. args are those of this run.
-func lastVerdicts(results string, p *plan.Plan, bank *harness.Implementation, args []string) map[int]*judge.SetVerdict {
-	now := describeSets(p.Inputs, args, p.KeepState)
+// lastVerdicts returns the verdict that each set of a plan got when it last ran on this bank, by its number. The verdict
+// of a set that has changed since is unknown.
+func (r *runOfFiles) lastVerdicts(p *plan.Plan) map[int]*judge.SetVerdict {
+	now := describeSets(p.Inputs, p.Decide(*r.flags.Use).Record(), p.KeepState)
 	last := map[int]*judge.SetVerdict{}
-	runs := subdirectories(filepath.Join(results, harness.Stem(p.Path))) // their names are their times
+	runs := subdirectories(filepath.Join(r.flags.Results, harness.Stem(p.Path))) // their names are their times
 	for _, dir := range slices.Backward(runs[max(0, len(runs)-maxEarlierRuns):]) {
-		if !hasTested(dir, bank) {
+		if !hasTested(dir, &r.bank) {
 			continue
 		}
-		for number, v := range worstVerdicts(dir, p, now) {
+		for number, v := range r.worstVerdicts(dir, p, now) {
 			if last[number] == nil {
 				last[number] = v
 			}
@@ -97,7 +98,7 @@ func lastVerdicts(results string, p *plan.Plan, bank *harness.Implementation, ar
 
 // worstVerdicts returns the verdicts of a run directory. After --repeat, a set has passed only if it always has. now
 // is the result of describeSets for the plan.
-func worstVerdicts(dir string, p *plan.Plan, now map[int]string) map[int]*judge.SetVerdict {
+func (r *runOfFiles) worstVerdicts(dir string, p *plan.Plan, now map[int]string) map[int]*judge.SetVerdict {
 	runs := []string{dir}
 	if exists(filepath.Join(dir, "repeat.json")) {
 		runs = subdirectories(dir)
@@ -109,7 +110,10 @@ func worstVerdicts(dir string, p *plan.Plan, now map[int]string) map[int]*judge.
 		if len(summary.Sets) == 0 {
 			continue
 		}
-		then := describeSets(storedInputs(run), summary.Args, p.KeepState)
+		if summary.Parts == nil {
+			summary.Parts = formerParts(p, summary.Args, r.flags.Use.Program)
+		}
+		then := describeSets(storedInputs(run), summary.Parts, p.KeepState)
 		for _, s := range summary.Sets {
 			if then[s.Set] == "" || then[s.Set] != now[s.Set] {
 				s.Verdict = judge.Unknown
@@ -120,6 +124,14 @@ func worstVerdicts(dir string, p *plan.Plan, now map[int]string) map[int]*judge.
 		}
 	}
 	return worst
+}
+
+// formerParts returns the setting of a run by a release up to 0.12.0, which stored only its command line. It assumes the
+// course of p, since no set counts as passed under another.
+func formerParts(p *plan.Plan, args []string, program choice.Program) map[string]string {
+	flags := choice.ParseArgs(args)
+	files := choice.Files{BankFlags: flags.OfBank(), Course: p.OfCourse()}
+	return choice.Decide(choice.Question{Flags: flags.Rules, Files: files, Program: program}).Record()
 }
 
 // storedInputs returns the copies of the files that a run has read.
@@ -147,6 +159,7 @@ type storedSet struct {
 type storedSummary struct {
 	TestSet string
 	Args    []string
+	Parts   map[string]string
 	Sets    []storedSet
 }
 

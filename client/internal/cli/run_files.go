@@ -79,7 +79,7 @@ func (r *runOfFiles) readFiles() error {
 
 // question returns what the command line says about the rules of the run.
 func (c *runCommand) question() *choice.Question {
-	q := &choice.Question{Flags: choice.Source{Order: c.Order, Semantics: c.Semantics}}
+	q := &choice.Question{Flags: c.Rules}
 	own, _ := findProject() // an error is reported when the files are read
 	switch {
 	case c.Console != "":

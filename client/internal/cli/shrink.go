@@ -115,7 +115,9 @@ func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, like *
 	o := c.harnessFlags.options(impl, d)
 	o.Notice = onceEach(o.Notice)
 	o.Dir, o.Progress = dir, longProgress(d)
-	c.Fault = cmp.Or(c.Fault, p.Fault) // the reduced set has no course beside it, so its command needs the flag
+	// The reduced set is an ordinary file with no course beside it, so its command needs flags for what this one brings.
+	used := o.Decide(p).Chosen
+	c.Fault, c.Delay = used.Fault, used.Delay
 	columns, _ := report.Size(d.stdout)
 	res, err := reduce.Run(ctx, p, reduce.Options{
 		Harness: o, Bank: c.Options, Check: c.Check, Attempts: c.Attempts, Budget: c.Budget, Output: c.Output,

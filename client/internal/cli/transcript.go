@@ -82,8 +82,8 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 
 // printedRun returns what a program ran that prints its balances.
 func printedRun(p *plan.Plan, order, semantics string) *transcript.Run {
-	rules := p.Decide(choice.Question{Program: choice.Console, Flags: choice.Source{Order: order, Semantics: semantics}})
-	run := &transcript.Run{Order: rules.Order.Is, Semantics: rules.Semantics.Is, Keep: p.KeepState, Rules: p.Rules}
+	rules := p.Decide(choice.Question{Program: choice.Console, Flags: choice.Rules{Order: order, Semantics: semantics}})
+	run := &transcript.Run{Order: rules.Order, Semantics: rules.Semantics, Keep: p.KeepState, Rules: p.Rules}
 	for i := range p.Sets {
 		run.Sets, run.On = append(run.Sets, &p.Sets[i].Set), append(run.On, p.Sets[i].Topology)
 	}

@@ -13,7 +13,6 @@ import (
 
 	"paxbank/client/diff"
 	"paxbank/client/harness"
-	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -63,8 +62,7 @@ func orReference(spec string) string { return cmp.Or(spec, "reference server") }
 
 // compare compares the results of both sides, set by set.
 func compare(sides [2]*Side, o *harness.Options) *Comparison {
-	rules := sides[0].Plan.Decide(choice.Question{Flags: choice.Source{Order: o.Order}})
-	x := newComparison(harness.Relative(sides[0].Plan.Path), rules.Order.Is, o.Fault)
+	x := newComparison(harness.Relative(sides[0].Plan.Path), o.Decide(sides[0].Plan).Order, o.Fault)
 	for i, to := range []*comparedSide{&x.A, &x.B} {
 		to.Name = strings.Join(harness.Unplaced([]string{orReference(sides[i].Spec)}), " ")
 		if res := sides[i].res; res != nil {

@@ -12,7 +12,6 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
-	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 )
@@ -33,7 +32,7 @@ type Options struct {
 func Run(ctx context.Context, p *plan.Plan, o Options) (k *Campaign, err error) {
 	k = &Campaign{
 		Schema: campaignSchema, TestSet: harness.Relative(p.Path), Requested: o.Runs, FlakeBudget: o.Budget.String(), RepeatFailed: o.OnlyFailed,
-		Confidence: 0.95, Started: time.Now().UTC(), Order: p.Decide(choice.Question{Flags: choice.Source{Order: o.Harness.Order}}).Order.Is, Fault: o.Harness.Fault,
+		Confidence: 0.95, Started: time.Now().UTC(), Order: o.Harness.Decide(p).Order, Fault: o.Harness.Fault,
 		budget: o.Budget, dir: o.Harness.Dir,
 	}
 	for i := range p.Sets {

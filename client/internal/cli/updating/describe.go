@@ -54,15 +54,17 @@ func (r *Result) Describe(o Outcome) string {
 		lines = append(lines, "The old file is kept as "+o.Backup)
 	}
 	lines = append(lines, r.describeUnlisted()...)
+	lines = append(lines, r.describeMissingBank()...)
 	return strings.Join(lists.Map(lines, escape.Text), "\n")
 }
 
 func (r *Result) describeRules() string {
-	order, semantics := r.rules.Order, r.rules.Semantics
-	if order.From == semantics.From {
-		return fmt.Sprintf("Rules (%s): %s, order %s", order.From, setting.Rules(semantics.Is), order.Is)
+	order, semantics := r.rules.Order, setting.Rules(r.rules.Semantics)
+	orderFrom, semanticsFrom := r.rules.From["--order"], r.rules.From["--semantics"]
+	if orderFrom == semanticsFrom {
+		return fmt.Sprintf("Rules (%s): %s, order %s", orderFrom, semantics, order)
 	}
-	return fmt.Sprintf("Rules: %s (%s), order %s (%s)", setting.Rules(semantics.Is), semantics.From, order.Is, order.From)
+	return fmt.Sprintf("Rules: %s (%s), order %s (%s)", semantics, semanticsFrom, order, orderFrom)
 }
 
 func (r *Result) describeMoves() (lines []string) {
@@ -122,6 +124,16 @@ func (r *Result) describeSheet() []string {
 	}
 	indented := lists.Map(r.CellsToChange(), func(step string) string { return "  " + step })
 	return append([]string{fmt.Sprintf("In the sheet %q of %s:", r.Sheet.Name, r.plan.ExpectedPath)}, indented...)
+}
+
+// describeMissingBank gives the comment by which a workbook would record its bank, unless it has that.
+func (r *Result) describeMissingBank() []string {
+	assumed, written := r.plan.Stamps()
+	isRecorded := written != nil && r.plan.OtherBank() == nil
+	if r.Sheet == nil || isRecorded {
+		return nil
+	}
+	return []string{fmt.Sprintf("To record the bank, end the sheet %q with a row that has only this cell:", r.Sheet.Name), "  " + assumed.Comment()}
 }
 
 // CellsToChange returns the steps that correct a workbook, such as "set D2 to 7". Rows are deleted last and from the

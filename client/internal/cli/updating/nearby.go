@@ -18,8 +18,8 @@ type Nearby struct {
 func NearbyBanks(given plan.Options, assumed choice.Stamp) (banks []Nearby) {
 	if given.KeepState == nil {
 		options := given
-		options.KeepState = new(!assumed.KeepState)
-		banks = append(banks, Nearby{options, []string{choice.KeepFlag(!assumed.KeepState)}})
+		options.KeepState = new(!assumed.Kept())
+		banks = append(banks, Nearby{options, choice.Setting{KeepState: options.KeepState}.Args()})
 	}
 
 	add := func(change course.Bank) {

@@ -31,7 +31,7 @@ type Result struct {
 func Compute(u *rows.Updater, whole *plan.Plan, q choice.Question) (*Result, error) {
 	p := u.Plan
 	assumed, written := p.Stamps()
-	q.ExpectedFile = written.Rules()
+	q.ExpectedFile = written.Remembered()
 	forUser := p.Decide(q)
 	q.Program = choice.Reference
 	forReference := p.Decide(q)
@@ -47,7 +47,7 @@ func Compute(u *rows.Updater, whole *plan.Plan, q choice.Question) (*Result, err
 	if err := predict(whole, p, forReference, u.Add); err != nil {
 		return nil, err
 	}
-	if forUser.Order.Is != forReference.Order.Is || forUser.Semantics.Is != forReference.Semantics.Is {
+	if forUser.Rules != forReference.Rules {
 		if err := predict(whole, p, forUser, u.Allow); err != nil {
 			return nil, err
 		}
@@ -59,7 +59,7 @@ func Compute(u *rows.Updater, whole *plan.Plan, q choice.Question) (*Result, err
 
 // predict calls use for each selected set that can be predicted. whole also has the sets before these.
 func predict(whole, selected *plan.Plan, rules choice.Answer, use func(*plan.Set, *oracle.Expectation)) error {
-	return rows.Predict(whole, rules.Order.Is, rules.Semantics.Is, func(position int, predicted *oracle.Expectation) error {
+	return rows.Predict(whole, rules.Order, rules.Semantics, func(position int, predicted *oracle.Expectation) error {
 		if set := &whole.Sets[position]; IsSelected(selected, set) {
 			use(set, predicted)
 		}

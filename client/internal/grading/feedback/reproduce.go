@@ -13,8 +13,6 @@ import (
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/plan"
-	"paxbank/client/record"
-	"paxbank/client/runner"
 	"paxbank/client/shrink"
 	"paxbank/client/testset"
 )
@@ -57,20 +55,8 @@ func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetSc
 		args = []string{suite.StudentsProgram, "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
 		args = append(args, pasteBank(&b, sec, name)...)
 	}
-	if order := sec.OrderFor(s.Console != ""); order != s.DefaultOrder() || suite.TypesAtOnce(sec, s.Console) {
-		args = append(args, "--order", order)
-	}
-	if sec.Fault != record.FaultPause && s.Console == "" {
-		args = append(args, "--fault", sec.Fault)
-	}
-	if sec.Semantics != record.SemanticsCourse {
-		args = append(args, "--semantics", sec.Semantics)
-	}
-	if sec.Deadline != runner.DefaultDeadline && s.Console == "" {
-		args = append(args, "--deadline", sec.Deadline.String())
-	}
-	if set.Traffic { // its rows are an ordinary file, which brings no delay
-		args = append(args, "--delay", sec.Plan.Rules.Delay)
+	args = append(args, s.Flags(sec)...)
+	if set.Traffic {
 		b.WriteString(aboutTraffic)
 	}
 	if score.Passed > 0 && score.Passed < runs {

@@ -13,6 +13,7 @@ import (
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
+	"paxbank/client/internal/reading/choice"
 )
 
 // Fingerprint is all that the runs of one section of one submission depend on. Points and the expected file are no
@@ -31,17 +32,14 @@ type Fingerprint struct {
 	Building       suite.Building `part:"the rules for builds"`
 	Limits         suite.Limits   `part:"limits"`
 
-	Inputs    string           `part:"the test set"` // hash of the selected sets, their course and their topologies
-	Generated *suite.Generated `part:"explore"`
-	Deadline  time.Duration    `part:"deadline"`
-	Limit     time.Duration    `part:"limit"`
-	Repeats   int              `part:"repeats"`
-	Order     string           `part:"order"`
-	Fault     string           `part:"fault"`
-	Semantics string           `part:"semantics"`
-	Randomise bool             `part:"randomise"`
-	OneTest   bool             `part:"one_test"`
-	AtOnce    bool             `part:"whether transfers are typed at once"`
+	Inputs       string           `part:"the test set"` // hash of the selected sets, their course and their topologies
+	Generated    *suite.Generated `part:"explore"`
+	choice.Rules                  // each is a part with the name that choice.Parts gives it
+	Limit        time.Duration    `part:"limit"`
+	Repeats      int              `part:"repeats"`
+	Randomise    bool             `part:"randomise"`
+	OneTest      bool             `part:"one_test"`
+	AtOnce       bool             `part:"whether transfers are typed at once"`
 	// Timed runs have the machine to themselves, and record no messages.
 	Timed bool `part:"whether speed counts"`
 	// Alone: they are not Timed, but rows of the expected file are about speed.
@@ -77,8 +75,8 @@ func (s Suite) Of(sec *suite.Section, content string, how source.Commands) Finge
 		Content: content, Commands: how,
 		Provided: s.provided, Env: s.suite.Env, PythonPackages: s.suite.PythonPackages,
 		Building: s.suite.Building, Limits: s.suite.Limits,
-		Inputs: sec.Inputs, Generated: sec.Generated, Deadline: sec.Deadline, Limit: sec.LimitFor(console),
-		Repeats: sec.Repeats, Order: sec.OrderFor(console), Fault: sec.Fault, Semantics: sec.Semantics,
+		Inputs: sec.Inputs, Generated: sec.Generated, Limit: sec.LimitFor(console),
+		Repeats: sec.Repeats, Rules: sec.RulesFor(console),
 		Randomise: sec.Randomise, Timed: s.suite.Measures(sec), AtOnce: suite.TypesAtOnce(sec, how.Console),
 	}
 	f.OneTest = sec.OneTest
@@ -95,8 +93,13 @@ const hashDigits = 24
 // parts returns a hash of each field that is not empty.
 func (f *Fingerprint) parts() map[string]string {
 	parts := map[string]string{}
+	rules := choice.Setting{Rules: f.Rules}
+	for _, part := range rules.Only(choice.ChangesResult).Said() {
+		parts[part.Record] = store.Hash(part.Value(rules))[:hashDigits]
+	}
+
 	for field, value := range reflect.ValueOf(*f).Fields() {
-		if value.IsZero() {
+		if field.Anonymous || value.IsZero() {
 			continue
 		}
 		hash := store.Hash(value.Interface())

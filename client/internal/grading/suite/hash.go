@@ -38,6 +38,9 @@ func hashInputs(p *plan.Plan, gist bool) string {
 	for i := range p.Sets {
 		fmt.Fprintf(sum, "set %d on %x\n", p.Sets[i].Number, p.Sets[i].Topology.Hash())
 	}
+	if p.BankFlags().Kept() { // no file above says so
+		fmt.Fprintln(sum, "balances are kept")
+	}
 	return hex.EncodeToString(sum.Sum(nil))
 }
 

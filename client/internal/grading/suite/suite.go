@@ -22,7 +22,6 @@ import (
 	"paxbank/client/plan"
 	"paxbank/client/project"
 	"paxbank/client/record"
-	"paxbank/client/runner"
 	"paxbank/client/yamlfile"
 )
 
@@ -121,6 +120,8 @@ type Section struct {
 	Generated *Generated
 	// Timed: its speed counts, for points or for the leaderboard.
 	Timed bool
+	// decided has all rules, also those without a field above; see RulesFor.
+	decided choice.Rules
 	// orderGiven and limitGiven: the values are no defaults, which differ for a console.
 	orderGiven, limitGiven bool
 	// Inputs and Expected are hashes of the test set with its topologies, and of the
@@ -201,7 +202,7 @@ func (s *Suite) Files() []string {
 
 // DefaultOrder is that of client run. A console decides itself in which order it sends transfers.
 func (s *Suite) DefaultOrder() string {
-	return choice.Decide(choice.Question{Program: s.program()}).Order.Is
+	return choice.Decide(choice.Question{Program: s.program()}).Order
 }
 
 // program returns how submissions are run, unless they have a description of their own.
@@ -232,10 +233,9 @@ var (
 		[]string{"name", "build", "node", "console", "consoles", "own_console", "overrides", "attempts", "manifest"},
 		[]string{"scale_to", "provide", "env", "tools"}, buildingFields,
 		[]string{"limits", "course", "semantics", "sections", "leaderboard"})
-	SectionFields = []string{
-		"name", "testset", "explore", "sets", "course", "topology", "points", "visibility", "commands",
-		"deadline", "limit", "repeats", "passes", "order", "fault", "semantics", "randomise", "one_test", "performance",
-	}
+	SectionFields = slices.Concat(
+		[]string{"name", "testset", "explore", "sets", "course", "topology", "points", "visibility", "commands"}, ruleFields(),
+		[]string{"limit", "repeats", "passes", "randomise", "one_test", "performance"})
 )
 
 func (r *suiteReader) suite(data []byte) *Suite {
@@ -389,8 +389,8 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	before := r.Errors()
 	f := r.Mapping(n, fmt.Sprintf("section %d", number), SectionFields...)
 	s := Section{
-		Points: 1, Visibility: "visible", Commands: CommandsShown, Deadline: runner.DefaultDeadline, Limit: defaultRunLimit, Repeats: 1, Passes: score.PassesAll,
-		Fault: record.FaultPause, Course: r.course, line: n.Line, wrong: &wrongRows{},
+		Points: 1, Visibility: "visible", Commands: CommandsShown, Limit: defaultRunLimit, Repeats: 1, Passes: score.PassesAll,
+		Course: r.course, line: n.Line, wrong: &wrongRows{},
 	}
 	r.Text(f, "testset", &s.TestSet)
 	r.generated(f, &s)
@@ -412,13 +412,10 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	r.points(f, "points", &s.Points)
 	r.Choice(f, "visibility", &s.Visibility, "visible", "hidden", "after_due_date", "after_published")
 	r.Choice(f, "commands", &s.Commands, CommandsShown, CommandsHidden)
-	r.duration(f, "deadline", &s.Deadline, time.Millisecond, 10*time.Minute)
 	r.duration(f, "limit", &s.Limit, time.Second, maxLimit)
 	r.Number(f, "repeats", &s.Repeats, 1, maxRepeats)
 	r.Choice(f, "passes", &s.Passes, score.PassesAll, score.PassesAny, score.PassesMajority)
-	r.Choice(f, "order", &s.Order, record.OrderConflict, record.OrderFree, record.OrderSerial)
-	r.Choice(f, "fault", &s.Fault, record.FaultPause, record.FaultKill)
-	r.Choice(f, "semantics", &s.Semantics, record.SemanticsStrict, record.SemanticsCourse)
+	question := choice.Question{Section: r.rules(f), Suite: choice.Rules{Semantics: r.semantics}, Program: r.program}
 	r.boolean(f, "randomise", &s.Randomise)
 	r.boolean(f, "one_test", &s.OneTest)
 	for _, t := range r.List(f["performance"], "performance") {
@@ -428,20 +425,19 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 		return s, false
 	}
 	s.TestSet = r.path(s.TestSet)
-	if s.Plan = r.plan(&s); s.Plan == nil {
+	if s.Plan = r.plan(&s, question); s.Plan == nil {
 		return s, false
 	}
-	s.orderGiven, s.limitGiven = s.Order != "" || s.Plan.Order != "", f["limit"] != nil
+	s.limitGiven = f["limit"] != nil
 	if s.Plan.Sets[0].Traffic && !s.limitGiven {
 		s.Limit += time.Duration(len(s.Plan.Sets)) * trafficLimit
 	}
-	if s.Plan.Fault != "" && f["fault"] != nil && s.Fault != s.Plan.Fault {
+	question.Section.Fault = cmp.Or(question.Section.Fault, s.Plan.Fault) // also for a console, since a submission may have nodes
+	if s.Plan.Fault != "" && question.Section.Fault != s.Plan.Fault {
 		r.Bad(f["fault"].Line, "section %s: its test set needs `fault: %s`", s.Name, s.Plan.Fault)
 		return s, false
 	}
-	s.Fault = cmp.Or(s.Plan.Fault, s.Fault)
-	rules := s.Plan.Decide(r.question(&s))
-	s.Order, s.Semantics, s.Fault = rules.Order.Is, rules.Semantics.Is, rules.Fault.Is
+	s.setRules(s.Plan.Decide(question))
 	if s.Randomise && s.Plan.KeepState {
 		r.Bad(n.Line, "section %s: randomise changes the order of the sets, but balances are kept from set to set (%s)", s.Name, s.Plan.Bank)
 		return s, false
@@ -456,19 +452,9 @@ func (r *suiteReader) section(n *yaml.Node, number int) (Section, bool) {
 	return s, true
 }
 
-// question returns what the suite says about the rules of a section.
-func (r *suiteReader) question(s *Section) choice.Question {
-	return choice.Question{
-		Section: choice.Source{Name: "the section", Order: s.Order, Semantics: s.Semantics, Fault: s.Fault},
-		Suite:   choice.Source{Name: r.Name, Semantics: r.semantics},
-		Program: r.program,
-	}
-}
-
 // plan reads the test set of the section.
-func (r *suiteReader) plan(s *Section) *plan.Plan {
-	options := plan.Options{Topology: s.Topology, Sets: s.Sets, Course: s.Course, Unattended: true, Suggest: inSuite}
-	options.Use = new(r.question(s))
+func (r *suiteReader) plan(s *Section, use choice.Question) *plan.Plan {
+	options := plan.Options{Topology: s.Topology, Sets: s.Sets, Course: s.Course, Unattended: true, Suggest: inSuite, Use: &use}
 	p, err := ReadPlan(s.TestSet, s.Generated, options)
 	if err != nil {
 		r.Bad(s.line, "section %s: the test set has errors:\n%v", s.Name, err)

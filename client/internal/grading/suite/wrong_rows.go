@@ -80,7 +80,7 @@ func remedy(s *Suite, sec *Section) string {
 		if other.Plan == nil || other.Plan.ExpectedPath != sec.Plan.ExpectedPath {
 			continue
 		}
-		if otherBank, _ := other.Plan.Stamps(); choice.Compare(&otherBank, &bank, choice.Source{}) != nil {
+		if otherBank, _ := other.Plan.Stamps(); choice.Compare(&otherBank, &bank, choice.Setting{}) != nil {
 			return fmt.Sprintf("Sections %s and %s have different banks, but share %s. Give one of them its own copy of the test set and "+
 				"of the expected file, and check the suite again.", sec.Name, other.Name, escape.Text(filepath.Base(sec.Plan.ExpectedPath)))
 		}
@@ -88,11 +88,10 @@ func remedy(s *Suite, sec *Section) string {
 
 	options := plan.Options{
 		Topology: sec.Topology, Course: sec.Course, Suggest: inSuite,
-		Use: &choice.Question{Section: choice.Source{Order: sec.Order, Semantics: sec.Semantics}},
+		Use: &choice.Question{Section: sec.RulesFor(false)},
 	}
 	if m := sec.Plan.OtherBank(); m != nil {
-		return fmt.Sprintf("The expected file %s.\n%s\n  To rewrite the file for the bank of the suite:\n    %s --new-bank",
-			m.Summary(), options.UseBankOfFile(sec.Plan, m), options.UpdateLine(sec.Plan))
+		return "The expected file " + options.ExplainOtherBank(sec.Plan, m)
 	}
 	return "Correct them before you publish a score:\n    " + options.UpdateLine(sec.Plan)
 }

@@ -360,9 +360,10 @@ func (w *worker) options() harness.Options {
 	if w.Timed { // recording takes time
 		traceLimit = 0
 	}
-	order := w.Order
-	if w.console != nil && w.console.Type != nil && order == record.OrderFree && !w.AtOnce {
-		order = "" // it is only the default
+	rules := w.Rules
+	rules.Deadline, rules.KeepGoing = machine.Scaled(w.Deadline, w.Factor), true
+	if w.console != nil && w.console.Type != nil && rules.Order == record.OrderFree && !w.AtOnce {
+		rules.Order = "" // it is only the default
 	}
 	var setLimit func(*plan.Set) time.Duration
 	if w.EachSet {
@@ -370,10 +371,9 @@ func (w *worker) options() harness.Options {
 			return machine.Scaled(suite.SetLimit(w.plan, set, w.Deadline), w.Factor)
 		}
 	}
-	return harness.Options{
+	o := harness.Options{
 		Implementation: w.implementation(), Overlap: w.Overlap, Machine: shared, Graded: true,
-		Order: order, Fault: w.Fault, Semantics: w.Semantics, TraceLimit: traceLimit, KeepGoing: true,
-		Deadline: machine.Scaled(w.Deadline, w.Factor), Limit: machine.Scaled(w.Limit, w.Factor),
+		TraceLimit: traceLimit, Limit: machine.Scaled(w.Limit, w.Factor),
 		SetLimit: setLimit, LimitName: w.LimitName,
 		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.Restore,
 		Progress: func(text string) { w.send(Event{Progress: text}) },
@@ -397,6 +397,8 @@ func (w *worker) options() harness.Options {
 			},
 		},
 	}
+	o.SetRules(rules)
+	return o
 }
 
 // afterVerdict ends a section that is one test at its first failure. That of a generated test counts only once its

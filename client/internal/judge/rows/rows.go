@@ -30,8 +30,8 @@ func WarningsBeforeRun(p *plan.Plan, order string) (warnings []string) {
 
 func warningsAbout(p *plan.Plan, order string, wanted func(doubt) bool) (warnings []string) {
 	doubtsFor := func(program choice.Program) map[int]doubt {
-		rules := p.Decide(choice.Question{Program: program, Flags: choice.Source{Order: order}})
-		return findDoubts(p, rules.Order.Is, rules.Semantics.Is)
+		rules := p.Decide(choice.Question{Program: program, Flags: choice.Rules{Order: order}})
+		return findDoubts(p, rules.Order, rules.Semantics)
 	}
 
 	// Unless the plan names its rules, the reference server follows the strict ones. Other banks may follow the lenient

@@ -29,5 +29,5 @@ func (o *Options) load() string {
 }
 
 func (o *Options) semantics() string {
-	return o.Plan.Decide(choice.Question{Program: choice.Console, Flags: choice.Source{Semantics: o.Semantics}}).Semantics.Is
+	return o.Plan.Decide(choice.Question{Program: choice.Console, Flags: choice.Rules{Semantics: o.Semantics}}).Semantics
 }

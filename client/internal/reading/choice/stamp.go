@@ -4,14 +4,11 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
-
-	"paxbank/client/course"
 )
 
-// The results of a test set depend on its bank. So `expect --update` says in a comment which bank a file is for:
+// The results of a test set depend on its bank. So `expect --update` records it in a comment:
 //
 //	# For the bank: --clusters 2 --nodes-per-cluster 3 --items 9000 --initial-balance 10 --no-keep-state (all 5 results)
 //
@@ -23,15 +20,13 @@ const StampPrefix = "# For the bank:"
 
 // Stamp is what the comment says.
 type Stamp struct {
-	// Bank is empty if the clusters differ in size, or in other ways that four numbers cannot say.
-	Bank course.Bank
-	// Layout is a checksum of what Bank does not say, including the banks of single sets, or "". LayoutFrom names the
-	// files that describe it.
+	// Setting has no numbers if the clusters differ in size, or in other ways that four numbers cannot say. It has rules
+	// only if flags have chosen ones that allow more results than the usual ones.
+	Setting
+	// Layout is a checksum of what the numbers do not say, including the banks of single sets, or "". LayoutFrom names
+	// the files that describe it.
 	Layout, LayoutFrom string
-	KeepState          bool
 
-	// Order and Semantics are set if flags have chosen rules that allow more results than the usual ones.
-	Order, Semantics string
 	// AllResults is the number of predicted rows in a file that lists every result, and otherwise 0.
 	AllResults int
 	// Sets are the sets as they were at the last update.
@@ -58,13 +53,7 @@ var notInName = regexp.MustCompile(`[^\w.= -]+`)
 
 // Comment returns the line for the file.
 func (s *Stamp) Comment() string {
-	words := slices.Concat([]string{StampPrefix}, s.Bank.Args(), []string{KeepFlag(s.KeepState)})
-	if s.Order != "" {
-		words = append(words, "--order", s.Order)
-	}
-	if s.Semantics != "" {
-		words = append(words, "--semantics", s.Semantics)
-	}
+	words := append([]string{StampPrefix}, s.Args()...)
 	if s.Layout != "" {
 		words = append(words, fmt.Sprintf("(layout %s of %s)", s.Layout, notInName.ReplaceAllString(s.LayoutFrom, "_")))
 	}
@@ -89,121 +78,89 @@ func ParseStamp(comment string) *Stamp {
 		return ""
 	}
 
-	const count = `[ =]([0-9]{1,18})\b`
 	s := &Stamp{
-		Bank: course.Bank{
-			Clusters: number[int](find(`--clusters` + count)), NodesPerCluster: number[int](find(`--nodes-per-cluster` + count)),
-			Items: number[int64](find(`--items` + count)), InitialBalance: number[int64](find(`--initial-balance` + count)),
-		},
+		Setting:    ParseArgs(strings.Fields(comment)).Over(Setting{KeepState: new(false)}),
 		Layout:     find(`\(layout ([0-9a-f]+) of`),
 		LayoutFrom: find(`\(layout [0-9a-f]+ of ([\w.= -]*)\)`),
-		KeepState:  find(`(--keep-state)`) != "",
-		Order:      find(`--order (free)`),
-		Semantics:  find(`--semantics (course)`),
 	}
+	s.Rules = s.Rules.onlyWider()
 	s.AllResults, _ = strconv.Atoi(find(`\(all ([0-9]{1,9}) results\)`)) // 0 if the comment does not say so
 	for _, match := range setInComment.FindAllStringSubmatch(find(`\(sets ([^)]*)\)`), -1) {
-		s.Sets = append(s.Sets, SetStamp{Number: *number[int](match[1]), Checksum: match[3], HasRows: match[2] == "="})
+		number, _ := strconv.Atoi(match[1]) // nine digits always fit
+		s.Sets = append(s.Sets, SetStamp{Number: number, Checksum: match[3], HasRows: match[2] == "="})
 	}
 	return s
 }
 
-func number[T int | int64](digits string) *T {
-	n, err := strconv.ParseInt(digits, 10, 64)
-	if err != nil {
-		return nil
-	}
-	return new(T(n))
+// onlyWider returns those of the rules that allow more results than the usual ones.
+func (r Rules) onlyWider() Rules {
+	given, wider := Setting{Rules: r}, Setting{Rules: Rules{Order: Free, Semantics: Lenient}}
+	return wider.Only(func(p Part) bool { return p.Value(given) == p.Value(wider) }).Rules
 }
 
-// Rules returns what a stamp says about the rules. s may be nil.
-func (s *Stamp) Rules() Source {
+// Remembered returns what a stamp says about the rules. s may be nil.
+func (s *Stamp) Remembered() Rules {
 	if s == nil {
-		return Source{}
+		return Rules{}
 	}
-	return Source{Name: byExpectedFile, Order: s.Order, Semantics: s.Semantics}
+	return s.Rules
 }
+
+// OfBank returns the setting without its rules.
+func (s Setting) OfBank() Setting { return Setting{Bank: s.Bank, KeepState: s.KeepState} }
 
 const byExpectedFile = "the expected file"
 
 // WithRules returns the stamp with those rules that the next update must not forget: the wider ones, if no course or
 // project will name them again.
 func (s Stamp) WithRules(a Answer) *Stamp {
-	if a.Order == (Value[string]{Free, "--order"}) || a.Order.From == byExpectedFile {
-		s.Order = Free
-	}
-	if a.Semantics == (Value[string]{Lenient, "--semantics"}) || a.Semantics.From == byExpectedFile {
-		s.Semantics = Lenient
-	}
+	wouldBeLost := func(p Part) bool { return a.From[p.Flag] == p.Flag || a.From[p.Flag] == byExpectedFile }
+	s.Rules = a.Only(wouldBeLost).onlyWider()
 	return &s
 }
 
 // Mismatch is how the bank of an expected file differs from the one that a command assumes.
 type Mismatch struct {
-	// Differences are in words, such as "clusters: 2, not 3". The file's value comes first.
-	Differences []string
 	// Flags choose the bank of the file, unless NeedsFiles is set: then only its topology or course does.
-	Flags      Source
+	Flags      Setting
 	NeedsFiles bool
-	// Asked is true if the command line names every value that differs, so that none is a forgotten flag.
+	// Asked is true if the command line names every value that differs, so that none is an oversight.
 	Asked bool
+
+	written, assumed []string // the differences
 }
 
-// Compare returns how the bank of an expected file differs from the assumed one, or nil if it does not. flags are
-// those of the command.
-func Compare(written, assumed *Stamp, flags Source) *Mismatch {
+// Compare returns how the bank of an expected file differs from the assumed one, or nil if it does not. asked has the
+// parts that the command line names.
+func Compare(written, assumed *Stamp, asked Setting) *Mismatch {
 	if written == nil {
 		return nil
 	}
-	m := &Mismatch{Asked: true}
-	was, now, given := written.Bank, assumed.Bank, flags.Bank
+	// A bank that numbers do not describe differs in its layout.
+	was := written.OfBank().Without(assumed.Setting).Only(func(p Part) bool { return p.IsSet(assumed.Setting) })
+	now := assumed.Only(func(p Part) bool { return p.IsSet(was) })
+	m := &Mismatch{Flags: was, NeedsFiles: written.Layout != assumed.Layout}
+	m.written, m.assumed = was.Args(), now.Args()
 
-	byFile := flags.Topology != ""
-	m.Flags.Bank = course.Bank{
-		Clusters:        compare(m, "clusters", was.Clusters, now.Clusters, byFile || given.Clusters != nil),
-		NodesPerCluster: compare(m, "nodes in a cluster", was.NodesPerCluster, now.NodesPerCluster, byFile || given.NodesPerCluster != nil),
-		Items:           compare(m, "items", was.Items, now.Items, byFile || given.Items != nil),
-		InitialBalance:  compare(m, "initial balance", was.InitialBalance, now.InitialBalance, byFile || given.InitialBalance != nil),
-	}
-
-	if written.KeepState != assumed.KeepState {
-		words := map[bool]string{true: "kept", false: "reset"}
-		m.add(fmt.Sprintf("balances between sets: %s, not %s", words[written.KeepState], words[assumed.KeepState]), flags.KeepState != nil)
-		m.Flags.KeepState = &written.KeepState
-	}
-	if written.Layout != assumed.Layout {
-		m.add("layout: "+describeLayout(written)+", not "+describeLayout(assumed), false)
-		m.NeedsFiles = true
-	}
-
-	if m.Differences == nil {
+	switch {
+	case m.NeedsFiles:
+		m.written, m.assumed = append(m.written, describeLayout(written)), append(m.assumed, describeLayout(assumed))
+	case was == Setting{}:
 		return nil
+	default:
+		m.Asked = now.Without(asked) == Setting{}
 	}
 	return m
-}
-
-// compare adds the difference in one number. It returns the number of the file if there is a difference.
-func compare[T int | int64](m *Mismatch, what string, written, assumed *T, asked bool) *T {
-	if written == nil || assumed == nil || *written == *assumed {
-		return nil
-	}
-	m.add(fmt.Sprintf("%s: %d, not %d", what, *written, *assumed), asked)
-	return written
-}
-
-func (m *Mismatch) add(difference string, asked bool) {
-	m.Differences = append(m.Differences, difference)
-	m.Asked = m.Asked && asked
 }
 
 func describeLayout(s *Stamp) string {
 	if s.Layout == "" {
 		return "equal clusters in all sets"
 	}
-	return s.Layout + " of " + cmp.Or(s.LayoutFrom, "another file")
+	return "layout " + s.Layout + " of " + cmp.Or(s.LayoutFrom, "another file")
 }
 
 // Summary says the differences in one sentence, without its subject.
 func (m *Mismatch) Summary() string {
-	return "is for another bank (" + strings.Join(m.Differences, "; ") + ")"
+	return fmt.Sprintf("is for another bank (%s, not %s)", strings.Join(m.written, " "), strings.Join(m.assumed, " "))
 }

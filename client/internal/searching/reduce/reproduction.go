@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -22,7 +21,6 @@ import (
 	"paxbank/client/report"
 	"paxbank/client/shrink"
 	"paxbank/client/testset"
-	"paxbank/internal/topology"
 )
 
 // reproduction is the result of a search: a smaller test set that still fails.
@@ -296,55 +294,15 @@ func (r *reproduction) print(files *shrink.Files) error {
 }
 
 // args returns the command that runs the result.
-func (r *reproduction) args() []string {
-	args := r.Command(r.path, r.topologyFlags())
-	if r.set.Traffic && r.Harness.NetworkDelay == "" { // the result is an ordinary file, which brings no delay
-		args = append(args, "--delay", r.plan.Rules.Delay)
-	}
-	return args
-}
-
-var ofOneSet = regexp.MustCompile(`^([0-9]+)=(.+)$`)
+func (r *reproduction) args() []string { return r.Command(r.path, r.topologyFlags()) }
 
 // topologyFlags returns the topology flags for the new file, which has one set and
 // another directory.
 func (r *reproduction) topologyFlags() *plan.Options {
-	return BankOf(r.Bank, r.plan.Path, r.sets()[len(r.before)].Number)
+	return r.Bank.Elsewhere(r.plan, r.sets()[len(r.before)].Number)
 }
 
 // FormOf returns the form of a plan that was read with some flags.
 func FormOf(p *plan.Plan, flags plan.Options) (*form.Form, error) {
-	return form.Of(p, *BankOf(flags, p.Path, p.Sets[0].Number))
-}
-
-// BankOf returns the flags that give any file the bank that a set has in the file at path.
-func BankOf(bank plan.Options, path string, number int) *plan.Options {
-	topologyFlags := bank
-	topologyFlags.Sets, topologyFlags.Sheet, topologyFlags.Topology = "", "", nil
-	for _, t := range bank.Topology {
-		m := ofOneSet.FindStringSubmatch(t)
-		switch {
-		case m == nil:
-			topologyFlags.Topology = append(topologyFlags.Topology, t)
-		case m[1] == fmt.Sprint(number):
-			return &plan.Options{Topology: []string{m[2]}}
-		}
-	}
-	stem := strings.TrimSuffix(path, filepath.Ext(path))
-	if beside := stem + ".course.yaml"; topologyFlags.Course == "" {
-		if _, err := os.Stat(beside); err == nil {
-			topologyFlags.Course = beside
-		}
-	}
-	if bank.Course != "" || len(topologyFlags.Topology) > 0 || !topologyFlags.Bank.Empty() {
-		return &topologyFlags
-	}
-	for _, beside := range []string{stem + ".yaml", stem + ".topology.yaml"} {
-		data, _ := os.ReadFile(beside)
-		if _, err := topology.ParseYAML(beside, data); err == nil { // a suite or a console may have that name too
-			topologyFlags.Topology = []string{beside}
-			break
-		}
-	}
-	return &topologyFlags
+	return form.Of(p, *flags.Elsewhere(p, p.Sets[0].Number))
 }

@@ -4,7 +4,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"paxbank/client/internal/searching/form"
 	"paxbank/client/plan"
 )
 
@@ -17,7 +16,7 @@ func TestTheStepsCanBeCopied(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		f, err := form.Of(p, *BankOf(plan.Options{}, path, 1))
+		f, err := FormOf(p, plan.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

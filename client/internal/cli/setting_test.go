@@ -1,0 +1,251 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"paxbank/client/harness"
+	"paxbank/client/internal/grading/fingerprint"
+	"paxbank/client/internal/grading/source"
+	"paxbank/client/internal/grading/suite"
+	"paxbank/client/internal/reading/choice"
+	"paxbank/client/plan"
+	"paxbank/client/record"
+	"paxbank/client/regrade"
+	"paxbank/internal/testenv"
+)
+
+// These tests find the fields of a setting by reflection, so they also cover a field that the table lacks.
+
+// withoutEffect are the fields that cannot change a verdict.
+var withoutEffect = []string{"KeepGoing"}
+
+const settingSeeds = 20
+
+// settingField is a field of a setting, or of a struct in it.
+type settingField struct{ reflect.StructField }
+
+func settingFields(of reflect.Type, path ...int) (all []settingField) {
+	for field := range of.Fields() {
+		field.Index = slices.Concat(path, field.Index)
+		if field.Type.Kind() == reflect.Struct {
+			all = append(all, settingFields(field.Type, field.Index...)...)
+		} else {
+			all = append(all, settingField{field})
+		}
+	}
+	return all
+}
+
+var allSettingFields = settingFields(reflect.TypeFor[choice.Setting]())
+
+func (f settingField) in(s *choice.Setting) reflect.Value {
+	return reflect.ValueOf(s).Elem().FieldByIndex(f.Index)
+}
+
+// part returns the row of the field in the table.
+func (f settingField) part(t *testing.T) choice.Part {
+	t.Helper()
+	var s choice.Setting
+	at := slices.IndexFunc(choice.Parts, func(p choice.Part) bool { return p.Field(&s) == f.in(&s).Addr().Interface() })
+	if at < 0 {
+		t.Fatalf("the field %s has no row in choice.Parts", f.Name)
+	}
+	return choice.Parts[at]
+}
+
+// draw gives the field a random value that both its flag and a suite take.
+func (f settingField) draw(t *testing.T, random *rand.Rand, s *choice.Setting) {
+	t.Helper()
+	part := f.part(t)
+	switch to := f.in(s).Addr().Interface().(type) {
+	case **int:
+		*to = new(1 + random.IntN(5))
+	case **int64:
+		*to = new(10 + random.Int64N(1000))
+	case **bool:
+		*to = new(random.IntN(2) == 0)
+	case *bool:
+		*to = random.IntN(2) == 0
+	case *int:
+		*to = int(part.Least + random.Int64N(max(part.Most-part.Least, 5)+1))
+	case *time.Duration:
+		*to = time.Duration(part.Least + random.Int64N(max(part.Most-part.Least, int64(time.Second))+1))
+	case *string:
+		*to = fmt.Sprintf("%dms", 1+random.IntN(50))
+		if part.Words != nil {
+			*to = part.Words[random.IntN(len(part.Words))]
+		}
+	default:
+		t.Fatalf("the field %s has the type %s, of which this test cannot draw a value", f.Name, f.Type)
+	}
+}
+
+// randomSetting leaves out a third of the parts.
+func randomSetting(t *testing.T, random *rand.Rand) choice.Setting {
+	s := choice.Setting{Rules: choice.Rules{Deadline: choice.DefaultDeadline}}
+	for _, field := range allSettingFields {
+		if random.IntN(3) > 0 {
+			field.draw(t, random, &s)
+		}
+	}
+	return s
+}
+
+// varied returns two settings that differ from s only in a field, and in that from each other.
+func (f settingField) varied(t *testing.T, random *rand.Rand, s choice.Setting) (a, b choice.Setting) {
+	for a, b = s, s; reflect.DeepEqual(a, b); {
+		f.draw(t, random, &a)
+		f.draw(t, random, &b)
+	}
+	return a, b
+}
+
+// parseRun returns the flags of a command line, and the test set as they read it.
+func parseRun(t *testing.T, args []string) (*runCommand, *plan.Plan) {
+	t.Helper()
+	var line commandLine
+	parser, err := newParser(&line, "paxbank", io.Discard, io.Discard, func() {})
+	if err == nil {
+		_, err = parser.Parse(args)
+	}
+	if err != nil {
+		t.Fatalf("%v: %v", args, err)
+	}
+	p, err := line.Run.Read("t.csv")
+	if err != nil {
+		t.Fatalf("%v: %v", args, err)
+	}
+	return &line.Run, p
+}
+
+// repeated returns what the command that repeats a run with a setting is parsed to.
+func repeated(t *testing.T, s choice.Setting) (*runCommand, *plan.Plan) {
+	t.Helper()
+	bank, flags := plan.Options{Bank: s.Bank, KeepState: s.KeepState}, harnessFlags{runFlags: runFlags{Rules: s.Rules}}
+	return parseRun(t, runArgs("t.csv", "", &bank, &flags)[1:])
+}
+
+// stored returns the record of a run that ends before it starts a node.
+func stored(t *testing.T, c *runCommand, p *plan.Plan) *record.Run {
+	t.Helper()
+	o := c.harnessFlags.options(harness.Implementation{}, &cli{})
+	o.Dir = t.TempDir()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if _, err := harness.Run(ctx, p, o); err != nil {
+		t.Fatal(err)
+	}
+	run, err := regrade.Load(o.Dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return run.Run
+}
+
+func inFolderWithTestSet(t *testing.T) {
+	t.Chdir(t.TempDir())
+	testenv.WriteFiles(t, ".", map[string]string{"t.csv": "1,(1),\n"})
+}
+
+func TestASettingSurvivesItsCommandAndItsRecord(t *testing.T) {
+	inFolderWithTestSet(t)
+	for seed := range uint64(settingSeeds) {
+		s := randomSetting(t, rand.New(rand.NewPCG(seed, 0)))
+		c, p := repeated(t, s)
+		if back := (choice.Setting{Bank: c.Bank, KeepState: c.KeepState, Rules: c.Rules}); !reflect.DeepEqual(back, s) {
+			t.Fatalf("seed %d: the command for %v gives %v", seed, s.Args(), back.Args())
+		}
+
+		run := stored(t, c, p)
+		var flags []string
+		for _, part := range choice.Parts {
+			if value, ok := run.Parts[part.Record]; ok {
+				flags = append(flags, part.Flag+"="+value)
+			}
+		}
+		back := choice.ParseArgs(flags)
+		for _, field := range allSettingFields {
+			mustBeStored := !field.in(&s).IsZero() && !slices.Contains(withoutEffect, field.Name)
+			if mustBeStored && !reflect.DeepEqual(field.in(&back).Interface(), field.in(&s).Interface()) {
+				t.Errorf("seed %d: a run with %v has stored %v, without its %s", seed, s.Args(), run.Parts, field.Name)
+			}
+		}
+	}
+}
+
+func TestEveryPartWithAnEffectOutdatesAPass(t *testing.T) {
+	inFolderWithTestSet(t)
+	fingerprintsOf := func(s choice.Setting) map[int]string {
+		c, p := repeated(t, s)
+		return describeSets(p.Inputs, p.Decide(*c.question()).Record(), false)
+	}
+
+	random := rand.New(rand.NewPCG(1, 0))
+	for _, field := range allSettingFields {
+		a, b := field.varied(t, random, randomSetting(t, random))
+		isTrusted := maps.Equal(fingerprintsOf(a), fingerprintsOf(b))
+		if isTrusted != slices.Contains(withoutEffect, field.Name) {
+			t.Errorf("%s: a pass with %v holds for %v: %t. Mend ChangesResult in choice.Parts, or the list withoutEffect",
+				field.Name, a.Args(), b.Args(), isTrusted)
+		}
+	}
+}
+
+// suiteWith returns a suite whose section has those parts of a setting that a suite can have.
+func suiteWith(t *testing.T, s choice.Setting, course string) *suite.Suite {
+	t.Helper()
+	fields := []string{"testset: t.csv", "course: " + course}
+	for _, part := range s.Said() {
+		if part.Suite != "" {
+			fields = append(fields, fmt.Sprintf("%s: %v", part.Suite, part.Value(s)))
+		}
+	}
+	testenv.WriteFiles(t, ".", map[string]string{"suite.yaml": "sections: [{" + strings.Join(fields, ", ") + "}]"})
+	read, err := suite.Read("suite.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return read
+}
+
+func TestEveryPartOfASuiteIsInItsFingerprintAndItsCommand(t *testing.T) {
+	inFolderWithTestSet(t)
+	const course = "{order: serial, semantics: strict}"
+	keyOf := func(s choice.Setting) string {
+		read := suiteWith(t, s, course)
+		prints, err := fingerprint.Read(read)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return new(prints.Of(&read.Sections[0], "", source.Commands{})).Key()
+	}
+
+	random := rand.New(rand.NewPCG(2, 0))
+	for _, field := range allSettingFields {
+		if field.part(t).Suite == "" {
+			continue
+		}
+		a, b := field.varied(t, random, randomSetting(t, random))
+		if isCurrent := keyOf(a) == keyOf(b); isCurrent != slices.Contains(withoutEffect, field.Name) {
+			t.Errorf("%s: a grade with %v holds for %v: %t", field.Name, a.Args(), b.Args(), isCurrent)
+		}
+
+		// The student may have the course file, or not.
+		read := suiteWith(t, a, course)
+		for _, own := range []string{course, "{}"} {
+			c, p := parseRun(t, append([]string{"run", "t.csv", "--node-cmd", "./bank", "--course", own}, read.Flags(&read.Sections[0])...))
+			if got, graded := p.Decide(*c.question()).Rules, read.Sections[0].RulesFor(false); got != graded {
+				t.Errorf("with the course %s, the student runs by %+v, and was graded by %+v", own, got, graded)
+			}
+		}
+	}
+}
