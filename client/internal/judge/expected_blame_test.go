@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -48,5 +49,28 @@ func TestAMissedRowSaysWhoseMistakeItIs(t *testing.T) {
 				t.Errorf("the cause is %q", v.Causes[0].Title)
 			}
 		})
+	}
+}
+
+// The bank cannot move items. So item 1 stays in c1, and pays although c2 has no majority.
+func TestARowIsNotBlamedForAMoveThatFailed(t *testing.T) {
+	set := scene(t, "1,\"M(1, c2)\"\n,\"(1, 2, 3)\"\n", "failed", "committed")
+	set.Calls[0].Kind, set.Calls[0].Value = "move", 0
+	losingAt(set, 1, "c2")
+
+	for row, isWrong := range map[string]bool{`1,outcome,"(1, 2, 3)",unavailable`: false, "1,balance,2,10": false, "1,balance,2,11": true} {
+		rows, err := testset.ParseExpected("t.expected.csv", []byte(row+"\n"))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		checks := Judge(set, rows).Checks
+		at := slices.IndexFunc(checks, func(c Check) bool { return c.Missed != nil })
+		if at < 0 || checks[at].Verdict != Fail {
+			t.Fatalf("%s does not fail: %+v", row, checks)
+		}
+		if why := checks[at].Missed.Wrong; (why != "") != isWrong {
+			t.Errorf("%s is called wrong with %q, want that: %t", row, why, isWrong)
+		}
 	}
 }

@@ -66,7 +66,9 @@ func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, fea
 	searchGaveUp := len(ev.Best.OutOfSteps) > 0
 	switch {
 	case f.Verdict == result.Fail:
-		feasibility.markIfRowIsWrong(&f)
+		if feasibility.rulesOut(row) {
+			feasibility.markRowAsWrong(&f)
+		}
 	case len(printed) == 0:
 		f.MakeUnknown("no balance of item %s was found", item)
 	case len(silentNodes) > 0:

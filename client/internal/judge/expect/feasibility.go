@@ -141,19 +141,21 @@ func (p *Feasibility) dependsOnTheRun(row *testset.Expectation) bool {
 	return startIsUncertain || nodeMayLag || lfMayStopAnyone
 }
 
-// markIfRowIsWrong notes in a failed finding that the row itself is wrong, if the prediction rules out what the row
-// asks for. It does not search, because the steps of the search are kept for rows that can earn points by it.
-func (p *Feasibility) markIfRowIsWrong(f *finding.Finding) {
-	row := f.Row
+// rulesOut reports whether the prediction rules out what a row asks for. It does not search, because the steps of the
+// search are kept for rows that can earn points by it.
+func (p *Feasibility) rulesOut(row *testset.Expectation) bool {
 	isPredicted := p.predicted != nil && rowkind.IsPredicted(row.Check)
 
 	// With kept balances, a right row also fails after the bank has made a mistake in an earlier set.
 	// row.Impossible says that the row was found wrong before the run, without such mistakes.
-	earlierSetMayExplain := len(p.set.StartBalances) > 0 && !row.Impossible
-	if isPredicted && !earlierSetMayExplain && p.contradiction(row, p.predicted) != "" {
-		f.WrongRow = true
-		f.WhyWrong = finding.Say("%s", p.whyRowIsWrong(row))
-	}
+	earlierSetMayExplain := p.set.StartBalances != nil && !row.Impossible
+	return isPredicted && !earlierSetMayExplain && p.contradiction(row, p.predicted) != ""
+}
+
+// markRowAsWrong notes in a failed finding that the row itself is wrong, and why.
+func (p *Feasibility) markRowAsWrong(f *finding.Finding) {
+	f.WrongRow = true
+	f.WhyWrong = finding.Say("%s", p.whyRowIsWrong(f.Row))
 }
 
 // contradiction returns what a prediction says against a row, such as "item 3 ends with 9". It returns "" if the

@@ -71,7 +71,7 @@ func hidesItsLeaders(set *record.Set) bool {
 // predictUnderAssumedLeaders predicts the set again for each choice of initial leaders that the author of an expected
 // file can have assumed. A new bank has one choice, its first live nodes. A bank that continues from an earlier set can
 // have any leaders. The evidence must have a prediction.
-func predictUnderAssumedLeaders(ev *onnodes.Evidence) (byChoice []*Feasibility) {
+func predictUnderAssumedLeaders(ev *onnodes.Evidence, options oracle.Options) (byChoice []*Feasibility) {
 	testSet := &ev.Set.Set
 
 	// Each choice has one leader for each cluster.
@@ -86,7 +86,6 @@ func predictUnderAssumedLeaders(ev *onnodes.Evidence) (byChoice []*Feasibility) 
 		set.Set.Commands = testSet.Reelected(set.Topology, ev.Set.Leaders, leaders)
 		set.Leaders = leaders
 
-		options := ev.OracleOptions()
 		options.Leaders = leaders
 
 		// The nodes that failed and the transfers that committed in the real run say nothing about this imagined one.
@@ -97,6 +96,16 @@ func predictUnderAssumedLeaders(ev *onnodes.Evidence) (byChoice []*Feasibility) 
 		byChoice = append(byChoice, NewFeasibility(&set, predicted))
 	}
 	return byChoice
+}
+
+// predictBeforeRun is predictUnderAssumedLeaders for a bank that moves items as the set tells it to.
+func predictBeforeRun(ev *onnodes.Evidence) []*Feasibility {
+	start := record.Set{Topology: ev.Set.Topology, StartOwners: ev.Set.StartOwners}
+
+	options := ev.OracleOptions()
+	options.Owners = start.Owners()
+	options.Ran = false
+	return predictUnderAssumedLeaders(ev, options)
 }
 
 // describeLeaders says which leaders a bank has had, as in "n2 n4 n7 led at the start, LF in line 5 stopped n2".

@@ -37,6 +37,7 @@ type rowChecker struct {
 	figures             func() speed.Figures
 	feasibility         func() *Feasibility        // what correct banks can make of the set
 	underAssumedLeaders func() []*Feasibility      // the same under the leaders that an expected file may assume
+	beforeRun           func() []*Feasibility      // the same again, without knowing how the moves have come out
 	strictPrediction    func() *oracle.Expectation // see predictWithUnavoidableTimeouts
 	firstWrongLines     func() map[int64]int       // by item: the first wrong outcome that may have affected it
 }
@@ -48,7 +49,8 @@ func newRowChecker(ev *onnodes.Evidence) *rowChecker {
 		calls:               lists.Lazy(func() *callFinder { return newCallFinder(ev.Set) }),
 		figures:             lists.Lazy(func() speed.Figures { return speed.FiguresOf(*ev.Set) }),
 		feasibility:         lists.Lazy(newFeasibility),
-		underAssumedLeaders: lists.Lazy(func() []*Feasibility { return predictUnderAssumedLeaders(ev) }),
+		underAssumedLeaders: lists.Lazy(func() []*Feasibility { return predictUnderAssumedLeaders(ev, ev.OracleOptions()) }),
+		beforeRun:           lists.Lazy(func() []*Feasibility { return predictBeforeRun(ev) }),
 		strictPrediction:    lists.Lazy(func() *oracle.Expectation { return predictWithUnavoidableTimeouts(ev) }),
 		firstWrongLines:     lists.Lazy(ev.FirstWrongLines),
 	}
@@ -78,7 +80,17 @@ func (c *rowChecker) reconsider(f *finding.Finding) {
 	case c.timeoutExplains(row):
 		f.Verdict = result.Unknown
 		f.Add("; but a command reached its deadline or a wait timed out, so a slow machine may be the reason")
-	default:
-		c.feasibility().markIfRowIsWrong(f)
+	case c.noRightBankMeets(row):
+		c.feasibility().markRowAsWrong(f)
 	}
+}
+
+// noRightBankMeets reports whether a row is ruled out, and not only by whom this bank has elected or how its moves have
+// come out.
+func (c *rowChecker) noRightBankMeets(row *testset.Expectation) bool {
+	rulesOut := func(other *Feasibility) bool {
+		withNodes := row.Under(&other.set.Set, other.set.Topology, other.set.Leaders)
+		return other.rulesOut(&withNodes)
+	}
+	return c.feasibility().rulesOut(row) && lists.All(c.beforeRun(), rulesOut)
 }
