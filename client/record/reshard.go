@@ -87,6 +87,11 @@ func (s *Set) Owners() *owners.Map {
 			m.MayMove(at, c.Command.Item, to)
 		}
 	}
+	for i := range s.Carried {
+		if open := &s.Carried[i]; !open.Outcome.Definite() { // add ignores a transfer, which names no cluster
+			add(owners.Before, open)
+		}
+	}
 	calls, reshards := 0, 0
 	for i := range s.Set.Commands {
 		switch c := &s.Set.Commands[i]; {

@@ -77,3 +77,36 @@ func TestCarriedIsSeenByReads(t *testing.T) {
 		}
 	}
 }
+
+// A move that an earlier set has left open changes no balance. The item may arrive in its new cluster at any time.
+func TestCarriedMove(t *testing.T) {
+	for _, c := range []struct {
+		name, commands string
+		arrives        bool
+		gain           int64 // of item 1, on all nodes that have it
+		want           Verdict
+	}{
+		{name: "other items are used", commands: "(21, 22, 1)", want: Pass},
+		{name: "it arrives while other items are used", commands: "(21, 22, 1)", arrives: true, want: Pass},
+		{name: "it stays, and pays", commands: "(1, 2, 1)", want: Pass},
+		{name: "it arrives, and pays", commands: "(1, 2, 1)", arrives: true, want: Pass},
+		{name: "it stays, and gains money", commands: "(1, 2, 1)", gain: 2, want: Fail},
+		{name: "it arrives with more money", commands: "(1, 2, 1)", arrives: true, gain: 2, want: Fail},
+	} {
+		set := scene(t, "1,\""+c.commands+"\"\n", "committed")
+		set.StartBalances, set.Former = map[int64]int64{1: 10}, map[string]map[int64]int64{}
+		move := testset.Command{Line: 9, Kind: testset.Move, Item: 1, Cluster: "c2", Text: "M(1, c2)"}
+		set.Carried = []record.Call{{Command: move, Kind: "move", ClientID: 1, Timestamp: 99, Reply: outcome.Reply{Outcome: outcome.Unknown}}}
+		for _, name := range []string{"n1", "n2", "n3"} {
+			balances := node(set, name).Balances
+			balances[1] = set.BalanceIn(balances, 1) + c.gain
+		}
+		if c.arrives {
+			relocate(set, 1, "c1", "c2")
+		}
+
+		if v := Judge(set, nil); v.Verdict != c.want {
+			t.Errorf("%s: %s, want %s: %q", c.name, v.Verdict, c.want, bad(v))
+		}
+	}
+}

@@ -1,7 +1,9 @@
 package onnodes
 
 import (
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // This file says how far the transfers without a known outcome may have changed a balance. For example, if item 1 has
@@ -35,8 +37,9 @@ type itemChange struct{ item, amount int64 }
 // carriedChanges returns the changes that undecided transfers of earlier sets may still make in this set. Each side of
 // such a transfer may be applied or undone, so (1, 2, 5) may change each of its two items by +5 and by -5.
 func carriedChanges(set *record.Set) (changes []itemChange) {
-	for i := range set.Carried {
-		transfer := &set.Carried[i].Command
+	isTransfer := func(call record.Call) bool { return call.Command.Kind == testset.Transfer } // a move changes no balance
+	for _, call := range lists.Filtered(set.Carried, isTransfer) {
+		transfer := &call.Command
 		for _, item := range transfer.Items() {
 			changes = append(changes, itemChange{item, transfer.Amount}, itemChange{item, -transfer.Amount})
 		}
