@@ -185,7 +185,7 @@ func Start(ctx context.Context, cfg Config) (*Processes, error) {
 		return nil, err
 	}
 	token := auth.NewToken()
-	env := append(environment(os.Environ(), len(cfg.Topology.Clusters), memoryLimit(cfg.Command, cfg.Topology)), auth.TokenVariable+"="+token)
+	env := append(os.Environ(), nodeVariables(os.Environ(), &cfg, token)...)
 	if cfg.contention == nil {
 		cfg.contention = Contention
 	}

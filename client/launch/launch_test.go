@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -69,7 +70,7 @@ func (c control) Status(context.Context, *pb.StatusRequest) (*pb.StatusReply, er
 // other (serves gRPC, but not Control), hog (uses too much memory).
 func runNode(mode string, args []string) {
 	id, listen, data := args[0], args[1], args[2]
-	fmt.Printf("node %s, GOGC=%s\n", id, os.Getenv("GOGC"))
+	fmt.Printf("node %s, GOGC=%s, TERM=%s, PAGER=%s\n", id, os.Getenv("GOGC"), os.Getenv("TERM"), os.Getenv("PAGER"))
 	starts := filepath.Join(data, "starts")
 	if f, err := os.OpenFile(starts, os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600); err == nil {
 		fmt.Fprintln(f, listen)
@@ -551,19 +552,33 @@ func TestParseCommand(t *testing.T) {
 	}
 }
 
-func TestEnvironment(t *testing.T) {
+func TestNodeVariables(t *testing.T) {
+	t.Setenv("GOGC", "50")
+	t.Setenv("GOMEMLIMIT", "")
+	t.Setenv("GOMAXPROCS", "")
+	t.Setenv("GRADLE_OPTS", "-Dpassword=secret") // which a sandbox does not inherit
 	for _, c := range []struct {
-		leaders int
-		memory  int64
-		want    string
+		clusters  int
+		inherited []string
+		want      []string
 	}{
-		{1, otherMemory, fmt.Sprint("GOMEMLIMIT=512MiB GOMAXPROCS=", runtime.NumCPU())},
-		{10 * runtime.NumCPU(), otherMemory, "GOMEMLIMIT=512MiB GOMAXPROCS=1"},
-		{10 * runtime.NumCPU(), ownServerMemory, "GOMEMLIMIT=112MiB GOMAXPROCS=1"},
+		{1, nil, []string{
+			"GOGC=50", "GOMEMLIMIT=512MiB", fmt.Sprint("GOMAXPROCS=", runtime.NumCPU()), "TERM=xterm",
+			"PYTHONIOENCODING=utf-8:backslashreplace", "GRADLE_OPTS=-Dorg.gradle.console=plain",
+		}},
+		{runtime.NumCPU() + 1, nil, []string{"GOMAXPROCS=1"}},
+		{1, []string{"GOMEMLIMIT=96MiB", "TERM=dumb"}, []string{"GOMEMLIMIT=96MiB", "TERM=xterm"}},
 	} {
-		got := strings.Join(environment([]string{"A=1", "GOGC=50"}, c.leaders, c.memory), " ")
-		if want := "A=1 GOGC=50 PYTHONIOENCODING=utf-8:backslashreplace " + c.want; got != want {
-			t.Errorf("environment for %d leaders is %q, want %q", c.leaders, got, want)
+		bank, err := topology.Uniform(c.clusters, 1, 1000, 1)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		got := nodeVariables(c.inherited, &Config{Command: []string{"./node"}, Topology: bank}, "token")
+		for _, want := range c.want {
+			if !slices.Contains(got, want) {
+				t.Errorf("%d clusters, with %q: %q lack %s", c.clusters, c.inherited, got, want)
+			}
 		}
 	}
 }

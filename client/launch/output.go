@@ -48,10 +48,10 @@ func openOutput(path string, wantsTerminal bool) (*output, error) {
 	return &output{file: log}, nil
 }
 
-// variables returns what a node needs for this output, besides its environment env.
-func (o *output) variables(env []string) []string {
+// variables returns what a node needs for this output.
+func (o *output) variables() []string {
 	if o.isTerminal {
-		return terminalVariables(env)
+		return nil
 	}
 	return withoutTerminal
 }

@@ -41,7 +41,7 @@ func TestOrdinaryProgramsWorkOnANodesTerminal(t *testing.T) {
 	for _, c := range []struct {
 		name, needs, variable, script, want string
 	}{
-		{"the user's terminal", "sh", "TERM=vt100", `echo "on $TERM"`, "on vt100"},
+		{"a terminal that the system does not know", "tput", "TERM=xterm-of-my-own", "tput setaf 2 && echo green", "green"},
 		{"tput", "tput", "TERM=xterm", "tput setaf 2 && echo green && tput sgr0", "green"},
 		{"tput in an editor", "tput", "TERM=dumb", "tput setaf 2 && echo green", "green"},
 		{"tput without a type", "tput", "TERM=", "tput setaf 2 && echo green", "green"},
@@ -54,7 +54,8 @@ func TestOrdinaryProgramsWorkOnANodesTerminal(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			testenv.Need(t, c.needs)
-			s := newSpawner([]string{"PATH=" + os.Getenv("PATH"), c.variable})
+			user := []string{"PATH=" + os.Getenv("PATH"), c.variable}
+			s := newSpawner(append(user, nodeVariables(user, new(config("", "")), "token")...))
 			defer s.close()
 			s.dir = t.TempDir()
 

@@ -5,8 +5,6 @@ import (
 	"os/exec"
 	"runtime"
 	"slices"
-	"strconv"
-	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -15,24 +13,8 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"paxbank/client/child"
-	"paxbank/client/internal/support/noproxy"
 	"paxbank/internal/topology"
 )
-
-// nodeVariables returns the environment variables that tune programs, for nodes that
-// share a machine with this program. leaders is the number of nodes that are busy at the
-// same time, one for each cluster. The garbage collector runs less often, but the heap is
-// bounded. GOMAXPROCS is each leader's share of the processors: with more threads, every
-// message would wake one that finds no work. Python would print in the system's code page, and
-// raise an error for a character such as → that the code page lacks.
-func nodeVariables(leaders int, memory int64) [][2]string {
-	return [][2]string{
-		{"GOGC", "400"},
-		{"PYTHONIOENCODING", "utf-8:backslashreplace"},
-		{"GOMEMLIMIT", fmt.Sprintf("%dMiB", memory>>20)},
-		{"GOMAXPROCS", strconv.Itoa(max(1, runtime.NumCPU()/leaders))},
-	}
-}
 
 // The memory that a node may use before Go collects garbage more often. Our own server
 // uses less than half of ownServerMemory under full load, and ownServerItemMemory for
@@ -116,7 +98,7 @@ func (s *spawner) start(args []string, log string) (process, error) {
 	}
 	cmd := exec.Command(args[0], args[1:]...)
 	cmd.Stdout, cmd.Stderr = out.file, out.file
-	cmd.Env, cmd.Dir = slices.Concat(s.env, out.variables(s.env)), s.dir
+	cmd.Env, cmd.Dir = slices.Concat(s.env, out.variables()), s.dir
 	// With its own process group, a node does not receive Ctrl-C from the terminal: this
 	// program does, and stops the nodes in order. Children of a node are killed with it.
 	p := &plain{cmd: cmd, all: child.New(cmd), done: make(chan struct{})}
@@ -138,32 +120,6 @@ func (s *spawner) start(args []string, log string) (process, error) {
 		close(p.done)
 	}()
 	return p, nil
-}
-
-// environment returns env with the variables that nodes need.
-func environment(env []string, leaders int, memory int64) []string {
-	for _, e := range nodeEnvironment(env, leaders, memory) {
-		if !slices.Contains(env, e) {
-			env = append(env, e)
-		}
-	}
-	return append(env, noproxy.Variables(env)...)
-}
-
-// nodeEnvironment returns the variables that nodes need, with the value from env if the
-// user set one.
-func nodeEnvironment(env []string, leaders int, memory int64) []string {
-	variables := nodeVariables(leaders, memory)
-	needs := make([]string, len(variables))
-	for i, kv := range variables {
-		needs[i] = kv[0] + "=" + kv[1]
-		for _, e := range env {
-			if strings.HasPrefix(e, kv[0]+"=") {
-				needs[i] = e
-			}
-		}
-	}
-	return needs
 }
 
 func (p *plain) pid() int { return p.cmd.Process.Pid }

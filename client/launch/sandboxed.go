@@ -7,7 +7,6 @@ import (
 	"syscall"
 
 	"paxbank/client/sandbox"
-	"paxbank/internal/auth"
 	"paxbank/internal/topology"
 )
 
@@ -59,10 +58,9 @@ func (f *Processes) startSandboxed(id, address, data, log string) (process, erro
 	for i := range args {
 		args[i] = f.cfg.Sandbox.Inside(args[i])
 	}
-	env := nodeEnvironment(os.Environ(), len(f.cfg.Topology.Clusters), memoryLimit(f.cfg.Command, f.cfg.Topology))
 	p, err := sandbox.Start(sandbox.Step{
 		Policy: f.cfg.Sandbox, Args: args, Log: log, Data: data, Sockets: f.sockets,
-		Env:        slices.Concat(env, withoutTerminal, []string{auth.TokenVariable + "=" + f.token}),
+		Env:        slices.Concat(nodeVariables(f.cfg.Sandbox.Env, &f.cfg, f.token), withoutTerminal),
 		OwnNetwork: f.cfg.Listen == ListenUnix,
 	})
 	if err != nil {

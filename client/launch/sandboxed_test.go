@@ -94,7 +94,7 @@ func TestSandboxedKillAndRestart(t *testing.T) {
 			t.Errorf("n2's data directory contains %q (%v), want two starts", starts, err)
 		}
 		log, err := os.ReadFile(filepath.Join(cfg.LogDir, "n2.log"))
-		if err != nil || !bytes.Contains(log, []byte("node n2, GOGC=400")) {
+		if err != nil || !bytes.Contains(log, []byte("node n2, GOGC=400, TERM=xterm, PAGER=cat")) {
 			t.Errorf("log of n2: %q, %v", log, err)
 		}
 		f.Stop()

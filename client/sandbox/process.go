@@ -190,7 +190,9 @@ func (p *Process) prepare(s *Step) (err error) {
 	if s.Policy.Work != "" && !s.Policy.WorkReadOnly {
 		p.written, home = append(p.written, s.Policy.Work), work
 	}
-	env := slices.Concat([]string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "LANG=C.UTF-8", "TMPDIR=" + temp}, s.Policy.Env, s.Env)
+	// Scripts use tput, which fails without TERM.
+	usual := []string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "LANG=C.UTF-8", "TERM=xterm", "TMPDIR=" + temp}
+	env := slices.Concat(usual, s.Policy.Env, s.Env)
 	for i, v := range env {
 		env[i] = strings.ReplaceAll(v, WorkPlace, work)
 	}

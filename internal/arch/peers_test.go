@@ -19,7 +19,7 @@ func TestPeersAreTunedLikeTheReferenceServer(t *testing.T) {
 	}
 
 	for _, c := range []struct{ peers, file, ours string }{
-		{"nodeGCPercent", "client/launch/process.go", `"GOGC", "`},
+		{"nodeGCPercent", "client/launch/environment.go", `"GOGC", "`},
 		{"replicaMemory", "client/launch/process.go", "ownServerMemory += "},
 		{"loadGCPercent", "client/bench/command.go", "gcPercent += "},
 		{"loadMemory", "client/bench/command.go", "memoryLimit += "},
