@@ -40,15 +40,12 @@ func newSetLoop(parts *sharedParts, source source) *setLoop {
 
 // run goes through the plan until its last set, an error, an interrupt, or a hook's wish to quit.
 func (l *setLoop) run(ctx context.Context) error {
-	// The length is read anew each time, because the hook After may append sets.
-	for position := 0; position < len(l.plan.Sets); position++ {
-		if err := l.results.registerNewSets(l.plan, l.setJudge.maxScore); err != nil {
-			return err
-		}
-		if ctx.Err() != nil {
-			return nil
-		}
+	if err := l.results.registerNewSets(l.plan, l.setJudge.maxScore); err != nil {
+		return err
+	}
 
+	// The length is read anew each time, because the hook After may append sets.
+	for position := 0; position < len(l.plan.Sets) && ctx.Err() == nil; position++ {
 		goOn, err := l.handleSet(ctx, position)
 		if !goOn {
 			return err
@@ -172,7 +169,9 @@ func (l *setLoop) reportLastSet(ctx context.Context) (quit bool, err error) {
 		quit = answer == Quit && !interrupted
 	}
 
-	return quit, l.results.write()
+	// The hook may have appended sets, without which the files would take the run for complete.
+	registerErr := l.results.registerNewSets(l.plan, l.setJudge.maxScore)
+	return quit, cmp.Or(registerErr, l.results.write())
 }
 
 // skip records a set as skipped. Its verdict is unknown, so a run that leaves out a set does not pass.

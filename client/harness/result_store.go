@@ -53,9 +53,9 @@ func newResultStore(dir string, header record.Run, output *userOutput, cpuTurns 
 	}
 }
 
-// registerNewSets writes a grade of zero points for the sets of a plan that the store does not know yet. That grade is
-// the result if paxbank is killed before the next set has ended. It also copies the plan's input files to the run
-// directory, so that the run can be repeated from there.
+// registerNewSets lists the sets of a plan that the store does not know yet as not run, and writes a grade of zero
+// points for them. So no file says that the run has passed if paxbank is killed before they have ended. It also copies
+// the plan's input files to the run directory, so that the run can be repeated from there.
 func (s *resultStore) registerNewSets(p *plan.Plan, maxScore func(*plan.Set) float64) error {
 	newSets := p.Sets[len(s.result.planned):]
 	if len(newSets) == 0 {
@@ -71,6 +71,7 @@ func (s *resultStore) registerNewSets(p *plan.Plan, maxScore func(*plan.Set) flo
 	for _, set := range newSets {
 		planned := report.Planned{Set: set.Number, Line: set.Line, Max: maxScore(&set)}
 		s.result.planned = append(s.result.planned, planned)
+		s.result.Run.NotRun = append(s.result.Run.NotRun, record.NotRun{Set: planned.Set, MaxScore: planned.Max})
 	}
 	if err := s.recorder.Begin(&s.result.Run, s.result.planned); err != nil {
 		return fmt.Errorf("writing results: %w", err)
@@ -86,6 +87,7 @@ func (s *resultStore) add(counted *attempt) {
 	set.Earlier = s.takeDiscarded(counted.setNumber())
 
 	s.result.Run.Sets = append(s.result.Run.Sets, set)
+	s.result.Run.MarkAsRun(counted.setNumber())
 	s.result.Verdicts = append(s.result.Verdicts, counted.verdict)
 	s.findings = append(s.findings, counted.findings)
 
@@ -163,14 +165,13 @@ func (s *resultStore) takeDiscarded(number int) []record.Try {
 	return attempts
 }
 
-// finish lists the sets that the run has not reached, and writes the final reports. It returns any error from that,
-// from writing discarded executions, or from writing the merged log (logErr). It returns nil if an error from writing
-// has already been returned earlier.
+// finish writes the final reports. It returns any error from that, from writing discarded executions, or from writing
+// the merged log (logErr). It returns nil if an error from writing has already been returned earlier.
 func (s *resultStore) finish(logErr error) error {
 	s.output.progress("writing the reports")
 	defer s.output.clearProgress()
 
-	s.recordSetsNotReached()
+	s.recordAttemptsAhead()
 	finishErr := s.recorder.Finish(&s.result.Run, s.result.Verdicts)
 
 	err := errors.Join(s.discardErr, logErr, finishErr)
@@ -180,9 +181,9 @@ func (s *resultStore) finish(logErr error) error {
 	return fmt.Errorf("the results cannot be written: %w", err)
 }
 
-// recordSetsNotReached lists in the result the planned sets that the run has not reached. Some of them may have been
-// executed before their turn, on another copy of the bank. It stores these results too, as ones that do not count.
-func (s *resultStore) recordSetsNotReached() {
+// recordAttemptsAhead adds to the result the attempts that sets which the run has not reached have had before their
+// turn, on another copy of the bank. They do not count.
+func (s *resultStore) recordAttemptsAhead() {
 	run := &s.result.Run
 
 	// If the caller has ended the run early, the remaining sets were added as skipped before their attempts were
@@ -192,10 +193,6 @@ func (s *resultStore) recordSetsNotReached() {
 		set.Earlier = append(set.Earlier, s.takeDiscarded(set.Set.Number)...)
 	}
 
-	reached := min(len(run.Sets), len(s.result.planned))
-	for _, planned := range s.result.planned[reached:] {
-		run.NotRun = append(run.NotRun, record.NotRun{Set: planned.Set, MaxScore: planned.Max})
-	}
 	if len(s.discarded) > 0 {
 		run.Ahead = s.discarded // only results of sets that were not reached are left
 	}

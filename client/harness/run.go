@@ -20,6 +20,9 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	source := newSource(parts)
 	loop := newSetLoop(parts, source)
 
+	ctx, stopWatching := parts.disk.start(ctx)
+	defer stopWatching()
+
 	// Stopping the bank and writing the final files are deferred, so that they also follow a panic. The bank is
 	// stopped first, because the files include its last output.
 	defer func() { err = errors.Join(err, parts.results.finish(parts.mergedLog.err())) }()
@@ -29,6 +32,13 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	source.abandonRemainingSets()
 
 	res = parts.results.result
+	if err != nil {
+		parts.disk.check() // a full disk may be why the nodes did not start
+	}
+	if full, ok := errors.AsType[*fullDiskError](context.Cause(ctx)); ok {
+		parts.results.writeErrReturned = true // the final files may not fit either
+		return res, full
+	}
 	if ctx.Err() != nil {
 		res.Run.Interrupted = true
 		return res, nil
@@ -53,6 +63,7 @@ type sharedParts struct {
 	mergedLog    *mergedLog     // collects what the bank prints
 	keptBalances *keptBalances  // follows the balances from set to set
 	knownDefects *knownDefects  // what earlier sets have shown to be wrong with the bank
+	disk         *diskWatch     // ends the run when its disk is full
 	cpuTurns     *turns.Machine // if sets run on several copies of the bank, keeps one's judging from slowing another
 }
 
@@ -65,9 +76,11 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	kept := newKeptBalances(p, options)
 	defects := &knownDefects{}
 	cpuTurns := &turns.Machine{}
+	disk := &diskWatch{dir: options.Dir, probe: options.probeDisk}
 
 	setJudge := &setJudge{
 		plan: p, options: options, output: output, keptBalances: kept, knownDefects: defects, cpuTurns: cpuTurns,
+		disk: disk,
 	}
 
 	topology := setJudge.topologyWithOriginalNames(&p.Sets[0])
@@ -84,6 +97,7 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 		mergedLog:          newMergedLog(options.Dir, started, cpuTurns),
 		keptBalances:       kept,
 		knownDefects:       defects,
+		disk:               disk,
 		cpuTurns:           cpuTurns,
 	}
 }

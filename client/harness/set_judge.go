@@ -27,6 +27,7 @@ type setJudge struct {
 	keptBalances *keptBalances
 	knownDefects *knownDefects
 	cpuTurns     *turns.Machine
+	disk         *diskWatch
 
 	// consoleHistory is what a console has printed in the sets that count so far, as far as later verdicts depend on
 	// it: the leaders that it has listed in PrintView, for example. Package judge calls this its conduct. It stays nil
@@ -60,16 +61,19 @@ func (j *setJudge) judgeExecuted(position int, executed *record.Set, failure err
 	return a
 }
 
-// markIfInterrupted notes in a record that the set was cut short, if ctx has been cancelled. If the caller has set
-// a time limit for the whole run, the record names that limit as the reason, and otherwise the user.
+// markIfInterrupted notes in a record that the set was cut short, if the disk is full or ctx has been cancelled. For a
+// cancellation, the record names the caller's time limit for the whole run if there is one, and otherwise the user.
 func (j *setJudge) markIfInterrupted(ctx context.Context, set *record.Set) {
-	if ctx.Err() == nil {
-		return
-	}
+	j.disk.check() // a node may have died of it a moment ago
 
-	set.Unfinished = record.Interrupted
-	if j.options.LimitName != "" {
+	switch {
+	case ctx.Err() == nil:
+	case isError[*fullDiskError](context.Cause(ctx)):
+		set.Unfinished = record.DiskFull
+	case j.options.LimitName != "":
 		set.EndAtLimit(j.options.LimitName)
+	default:
+		set.Unfinished = record.Interrupted
 	}
 }
 

@@ -92,6 +92,7 @@ func TestHistoryComesBack(t *testing.T) {
 	g := runs(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		run := g.Draw(rt, "run")
+		run.CutOff = false // its place in the file is the lack of the last line
 		var b bytes.Buffer
 		if err := Write(&b, &run); err != nil {
 			rt.Fatal(err)

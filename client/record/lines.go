@@ -52,13 +52,15 @@ type runLine struct {
 	Version   string            `json:"version,omitzero"`
 	Contained string            `json:"containment,omitzero"`
 	Topology  *storedTopology   `json:"topology,omitzero"`
+	// NotRun are the sets that had yet to run when the line was written. They count if the last line is missing.
+	NotRun []NotRun `json:"not_run,omitzero"`
 }
 
 func runLineOf(run *Run) *runLine {
 	return &runLine{Type: typeRun, Schema: HistorySchema, TestSet: run.TestSet, Started: run.Started.UTC().Format(time.RFC3339Nano),
 		Order: run.Order, Fault: run.Fault, Bank: run.Bank, NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit,
 		Parts: run.Parts, TLS: run.TLS,
-		Version: run.Version, Course: run.Course, Contained: run.Containment, Topology: storedTopologyOf(run.Topology)}
+		Version: run.Version, Course: run.Course, Contained: run.Containment, Topology: storedTopologyOf(run.Topology), NotRun: run.NotRun}
 }
 
 func (l *runLine) run() (*Run, error) {
@@ -69,7 +71,8 @@ func (l *runLine) run() (*Run, error) {
 	t, err := l.Topology.topology()
 	return &Run{TestSet: l.TestSet, Started: started, Order: l.Order, Fault: l.Fault, Bank: l.Bank, NodeCmd: l.NodeCmd,
 		Parts: l.Parts, TLS: l.TLS,
-		Args: l.Args, Host: l.Host, Commit: l.Commit, Version: l.Version, Course: l.Course, Containment: l.Contained, Topology: t}, err
+		Args: l.Args, Host: l.Host, Commit: l.Commit, Version: l.Version, Course: l.Course, Containment: l.Contained, Topology: t,
+		NotRun: l.NotRun, CutOff: true}, err
 }
 
 // runEndLine is the last line of a run that ended, however it ended.

@@ -47,11 +47,10 @@ func Read(r io.Reader) (*Run, error) {
 // historyReader is the state of reading a history.
 type historyReader struct {
 	in     *bufio.Reader
-	number int // of the line
-	run    *Run
+	number int  // of the line
+	run    *Run // it is cut off until its last line has been read
 	known  ledger
 	open   *openSet // nil between sets
-	over   bool     // the run's last line was read
 }
 
 // openSet is a set of which not all lines were read yet.
@@ -70,7 +69,7 @@ func (h *historyReader) end() (*Run, error) {
 		return nil, fmt.Errorf("it is empty: %w", ErrNoHistory)
 	case h.open != nil:
 		return h.run, fmt.Errorf("%w, in set %d (line %d)", ErrUnfinished, h.open.set.Set.Number, h.number)
-	case !h.over:
+	case h.run.CutOff:
 		return h.run, fmt.Errorf("%w, after %d sets (line %d)", ErrUnfinished, len(h.run.Sets), h.number)
 	}
 	return h.run, nil
@@ -87,7 +86,7 @@ func (h *historyReader) line(line *historyLine) error {
 	switch {
 	case err != nil:
 		return err
-	case h.over:
+	case !h.run.CutOff:
 		return errors.New("a line behind the end of the run")
 	case head.Type == typeSet && h.open == nil:
 		return read(line, h.beginSet)
@@ -151,12 +150,13 @@ func (h *historyReader) endSet() error {
 	set.complete(h.known)
 	set.Enter(h.known)
 	h.run.Sets = append(h.run.Sets, set)
+	h.run.MarkAsRun(set.Set.Number)
 	h.open = nil
 	return nil
 }
 
 func (h *historyReader) endRun(l *runEndLine) error {
-	h.run.Interrupted, h.run.NodesFailed, h.run.NotRun, h.over = l.Interrupted, l.NodesFailed, l.NotRun, true
+	h.run.Interrupted, h.run.NodesFailed, h.run.NotRun, h.run.CutOff = l.Interrupted, l.NodesFailed, l.NotRun, false
 	h.run.Ahead = l.Ahead
 	return nil
 }

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -57,8 +58,10 @@ type Run struct {
 	// is not known.
 	Containment string
 	Sets        []Set
-	// NotRun are the planned sets that the run did not get to.
+	// NotRun are the planned sets that the run did not get to, or not yet.
 	NotRun []NotRun
+	// CutOff says that the history stops before the end of the run, so that more sets may be missing than NotRun has.
+	CutOff bool
 	// Interrupted: by the user.
 	Interrupted bool
 	// NodesFailed is the reason when nodes could not be started or reached.
@@ -71,6 +74,12 @@ type Run struct {
 type NotRun struct {
 	Set      int     `json:"set"`
 	MaxScore float64 `json:"max_score"`
+}
+
+// MarkAsRun takes the set with some number out of NotRun.
+func (r *Run) MarkAsRun(set int) {
+	others := slices.DeleteFunc(slices.Clone(r.NotRun), func(planned NotRun) bool { return planned.Set == set })
+	r.NotRun = append([]NotRun(nil), others...) // nil if none is left
 }
 
 // Set is one executed set. Times are offsets from the start of the run.
@@ -258,15 +267,18 @@ type Found struct {
 // Interrupted is Set.Unfinished after Ctrl-C.
 const Interrupted = "the user interrupted it"
 
+// DiskFull is Set.Unfinished if the disk under the nodes had no room left.
+const DiskFull = "the disk was full"
+
 // atLimit begins Set.Unfinished after a time limit.
 const atLimit = "it was ended by "
 
 // EndAtLimit notes that a time limit has ended the set. limit names it, as in "the section's limit of 3m0s".
 func (s *Set) EndAtLimit(limit string) { s.Unfinished = atLimit + limit }
 
-// CutShort reports whether the user or a time limit has ended the set.
+// CutShort reports whether the user, a time limit or a full disk has ended the set.
 func (s *Set) CutShort() bool {
-	return s.Unfinished == Interrupted || strings.HasPrefix(s.Unfinished, atLimit)
+	return s.Unfinished == Interrupted || s.Unfinished == DiskFull || strings.HasPrefix(s.Unfinished, atLimit)
 }
 
 // Call is one command and what the bank answered.

@@ -201,6 +201,29 @@ func TestRunsThatWereCutShort(t *testing.T) {
 	}
 }
 
+// The history of a run that was killed lacks its last lines. Releases up to 0.12.0 did not say which sets were to come.
+func TestHistoryThatIsCutOffDoesNotPass(t *testing.T) {
+	for wantMax, toCome := range map[float64][]record.NotRun{2: {{Set: 2, MaxScore: 1}}, 1: nil} {
+		run := open(t, directory(t, unchanged), "").Run
+		run.NotRun = toCome
+
+		var history strings.Builder
+		w := record.NewWriter(&history)
+		w.Begin(run)
+		w.Set(&run.Sets[0])
+		dir := t.TempDir()
+		write(t, dir, record.HistoryFile, history.String())
+
+		r := open(t, dir, "")
+		if total := r.Verdict(); r.Verdicts[0].Verdict != check.Pass || total.Verdict != check.Unknown || total.MaxScore != wantMax {
+			t.Errorf("set 1 is %s, in a run that is %s with at most %g points", r.Verdicts[0].Verdict, total.Verdict, total.MaxScore)
+		}
+		if grade := report.FromRun(r.Run, r.Verdicts); grade.Verdict != check.Unknown || grade.Max != wantMax {
+			t.Errorf("the reports say %s, with at most %g points", grade.Verdict, grade.Max)
+		}
+	}
+}
+
 // A set that did not run to its end stays unknown.
 func TestUnfinishedSetStaysUnknown(t *testing.T) {
 	r := open(t, directory(t, func(run *record.Run, v []check.SetVerdict) {

@@ -115,6 +115,9 @@ type Metric struct {
 // NotRun is the note of a section that has not been started. It has no points until then.
 const NotRun = "not run yet"
 
+// cutOff is the note for a run whose history has no end.
+const cutOff = "the run was cut off, so sets may be missing"
+
 // Planned is a set that will be run, with its points.
 type Planned struct {
 	Set, Line int
@@ -188,13 +191,20 @@ func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *
 	case run.Interrupted:
 		g.Note, missing = "interrupted", "not run: interrupted"
 	}
+	for _, p := range run.NotRun { // a stored run has no plan
+		planned = append(slices.Clip(planned), Planned{Set: p.Set, Max: p.MaxScore})
+	}
 	for _, p := range planned {
 		if !done[p.Set] {
 			s := section(p.Set, p.Line)
 			s.Max, s.Note = p.Max, missing
 			s.Output = strings.Join(triedTexts(run.Ahead[p.Set]), "\n")
 			g.Sections = append(g.Sections, s)
+			done[p.Set] = true
 		}
+	}
+	if run.CutOff { // formats such as JUnit have no verdict but those of their sections
+		g.Sections = append(g.Sections, Section{Name: "End of the run", TestSet: run.TestSet, Verdict: judge.Unknown, Note: cutOff})
 	}
 	g.Total()
 	if g.Verdict == judge.Pass {

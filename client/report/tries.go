@@ -41,7 +41,7 @@ func (r *Recorder) Try(run *record.Run, number int, set *record.Set, v *judge.Se
 	t := r.tries[number-1]
 	sets := append(t.run.Sets, *set)
 	t.run, t.verdicts = *run, append(t.verdicts, *v)
-	t.run.Sets = sets
+	t.run.Sets, t.run.NotRun = sets, nil
 	return t.Write(&t.run, t.verdicts)
 }
 

@@ -116,7 +116,7 @@ const exitCodeSection = `
 | 2 | something is unknown |
 | 64 | bad usage or input; nothing was started |
 | 69 | nodes could not be built, started, reached or sandboxed |
-| 70 | an error of paxbank itself |
+| 70 | an error of paxbank itself, or a full disk |
 | 130 | interrupted. The first Ctrl-C stops the nodes and writes the results so far; the second one exits immediately |
 `
 

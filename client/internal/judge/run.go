@@ -33,7 +33,7 @@ func Combine(sets []SetVerdict) RunVerdict {
 }
 
 // Total returns the verdict of a run, allowing for the sets that the run did not get to. These are unknown, and their
-// points count in the maximum. sets are the verdicts of the sets that did run.
+// points count in the maximum. sets are the verdicts of the sets that did run. A run that was cut off does not pass.
 func Total(run *record.Run, sets []SetVerdict) RunVerdict {
 	all := slices.Clip(sets)
 	for _, notRun := range run.NotRun {
@@ -43,6 +43,9 @@ func Total(run *record.Run, sets []SetVerdict) RunVerdict {
 
 	total := Combine(all)
 	total.Sets = sets
+	if run.CutOff {
+		total.Verdict = result.MoreSevere(total.Verdict, Unknown)
+	}
 	return total
 }
 

@@ -1,0 +1,8 @@
+//go:build !windows
+
+package harness
+
+import "syscall"
+
+// errDiskFull is the error of a write to a full disk.
+const errDiskFull = syscall.ENOSPC
