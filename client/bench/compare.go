@@ -2,6 +2,7 @@ package bench
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -70,9 +71,6 @@ func readResult(dir string) (*Result, error) {
 	if r.Schema != Schema || len(r.Runs) == 0 {
 		return nil, fmt.Errorf("--compare %s: bench.json has the format %q and %d runs; expected the format %q and at least one run", dir, r.Schema, len(r.Runs), Schema)
 	}
-	for _, run := range r.Runs {
-		run.record = newRecorder(0)
-	}
 	if err := r.readSeries(dir); err != nil {
 		return nil, fmt.Errorf("--compare %s: %w", dir, err)
 	}
@@ -110,17 +108,21 @@ func (r *Result) readHistograms(dir string) error {
 	if err != nil {
 		return err
 	}
+	byTag := map[string]*hdrhistogram.Histogram{}
+	for i, run := range r.Runs {
+		run.record = newRecorder(0)
+		for k, name := range workload.KindNames {
+			byTag[histogramTag(i, name)] = run.record.latency[k]
+		}
+	}
+
 	for log := hdrhistogram.NewHistogramLogReader(bytes.NewReader(data)); ; {
 		h, err := log.NextIntervalHistogram()
 		if err != nil || h == nil {
 			return err
 		}
-		for i, run := range r.Runs {
-			for k, name := range workload.KindNames {
-				if h.Tag() == histogramTag(i, name) {
-					run.record.latency[k].Merge(h)
-				}
-			}
+		if into := byTag[h.Tag()]; into != nil {
+			into.Merge(h)
 		}
 	}
 }
@@ -134,59 +136,43 @@ func (r *Result) name() string {
 	return name
 }
 
-// values returns a quantity of all runs that have it.
-func (r *Result) values(of func(*Run) *float64) []float64 {
-	var values []float64
-	for _, run := range r.Runs {
-		if v := of(run); v != nil {
-			values = append(values, *v)
-		}
-	}
-	return values
-}
-
 // section returns the table of the differences, with what they are worth.
 func (c *comparison) section() section {
-	var rows [][]string
-	few, beyond := false, 0
-	add := func(q quantity) {
-		before, now := c.before.values(q.of), c.now.values(q.of)
-		if len(before) == 0 || len(now) == 0 {
-			return
+	s := section{Title: "Compared with " + c.before.name(), Header: []string{"Figure", ">Before", ">Now", ">Difference", "Beyond noise"}}
+	for _, q := range compared {
+		before, now := c.before.values(q), c.now.values(q)
+		if len(before) > 0 && len(now) > 0 && q.under(c.before).comparable(q.under(c.now)) {
+			s.Rows = append(s.Rows, c.row(q, repetition(before), repetition(now)))
 		}
-		a, b := repetition(before), repetition(now)
-		beforeOpen, nowOpen := c.before.isLowerBound(q), c.now.isLowerBound(q)
-		noise := "no"
-		switch {
-		case a.Low == nil || b.Low == nil:
-			few, noise = true, "not known"
-		case beforeOpen || nowOpen:
-			noise = "not known"
-		case *a.Low > *b.High || *b.Low > *a.High:
-			beyond++
-			noise = "yes"
-		}
-		rows = append(rows, []string{
-			q.title, when(beforeOpen, "at least ") + q.show(a.Median), when(nowOpen, "at least ") + q.show(b.Median),
-			difference(a.Median, b.Median, beforeOpen, nowOpen), noise,
-		})
 	}
-	for _, q := range repeated {
-		add(q)
+
+	s.Remark = paragraphs(
+		when(c.before.Verdict != Pass || c.now.Verdict != Pass,
+			fmt.Sprintf("A run that did not pass has no throughput. Verdicts: before %s, now %s.", c.before.Verdict, c.now.Verdict)),
+		c.loadRemark(),
+		cmp.Or(when(s.Rows == nil, "There is nothing to compare."), c.worthRemark()))
+	return s
+}
+
+// row compares the medians of a figure.
+func (c *comparison) row(q quantity, before, now Repetition) []string {
+	beforeOpen, nowOpen := c.before.isLowerBound(q), c.now.isLowerBound(q)
+	beyondNoise := "no"
+	switch {
+	case before.Low == nil, now.Low == nil, beforeOpen, nowOpen:
+		beyondNoise = "not known"
+	case *before.Low > *now.High, *now.Low > *before.High:
+		beyondNoise = "yes"
 	}
-	add(quantity{title: "baseline (--floor), transfers/s", show: figure.Rate, of: func(r *Run) *float64 {
-		if r.Baseline == nil {
-			return nil
-		}
-		return &r.Baseline.StreamTransfersPerS
-	}})
-	return section{Title: "Compared with " + c.before.name(), Header: []string{"Figure", ">Before", ">Now", ">Difference", "Beyond noise"}, Rows: rows,
-		Remark: strings.Join(c.remarks(few, beyond, len(rows)), "\n")}
+	return []string{
+		q.title, when(beforeOpen, "at least ") + q.show(before.Median), when(nowOpen, "at least ") + q.show(now.Median),
+		difference(before.Median, now.Median, beforeOpen, nowOpen), beyondNoise,
+	}
 }
 
 // isLowerBound reports whether the true value of a quantity may be higher than the measured one.
 func (r *Result) isLowerBound(q quantity) bool {
-	return q.name == throughputQuantity.name && r.peakRemark() != ""
+	return q.name == throughputFigure.name && r.peakRemark() != ""
 }
 
 // difference returns the change between two figures in percent. An open figure is a lower bound.
@@ -200,42 +186,32 @@ func difference(before, now float64, beforeOpen, nowOpen bool) string {
 	return when(nowOpen, "at least ") + when(beforeOpen, "at most ") + fmt.Sprintf("%+.1f %%", 100*(now/before-1))
 }
 
-// remarks say what the differences are worth.
-func (c *comparison) remarks(few bool, beyond, rows int) []string {
-	var all []string
-	if c.before.Verdict != Pass || c.now.Verdict != Pass {
-		all = append(all, fmt.Sprintf("A run that did not pass has no throughput. Verdicts: before %s, now %s.", c.before.Verdict, c.now.Verdict))
-	}
-	if rows == 0 {
-		return append(all, "There is nothing to compare.")
-	}
-	if text := c.before.peakRemark(); text != "" {
-		all = append(all, "Before: "+text)
-	}
-	if text := c.now.peakRemark(); text != "" {
-		all = append(all, "Now: "+text)
-	}
-	if few {
-		all = append(all, fmt.Sprintf("Even runs of the same bank differ (noise), and %s cannot show by how much.", runsOf(len(c.before.Runs), len(c.now.Runs))),
-			fmt.Sprintf("To tell a real difference from noise, measure both with --repeat %d or more.", minRepetitions))
-	} else {
-		all = append(all, "A difference is beyond noise if the 95 % intervals of the two medians do not overlap.")
-		if beyond < rows {
-			all = append(all, `"no" does not prove that nothing changed: the runs may be too few to show it.`)
-		}
-	}
-	if different := c.settings(); different != "" {
-		all = append(all, "The settings differ (before → now): "+different+".")
-	}
-	return append(all, "The speed of the machine may have changed between the two benchmarks. "+
-		"Before you rely on a difference, repeat the earlier benchmark.")
+// loadRemark says which figures are left out because paxbank chose another load, and how to get them.
+func (c *comparison) loadRemark() string {
+	before, now, earlier := c.before.fullLoad(), c.now.fullLoad(), &c.before.Settings
+	flags := fmt.Sprintf("--clients %d --inflight %d", earlier.Clients, earlier.Inflight)
+	flags = cmp.Or(when(earlier.TargetPerS > 0, "--rate "+figure.Exact(earlier.TargetPerS)), flags)
+	return when(!before.comparable(now), fmt.Sprintf("Figures that depend on the load are left out, because paxbank chose the load: "+
+		"%s before, %s now. To compare them, measure again with %s.", before.text, now.text, flags))
 }
 
-func runsOf(before, now int) string {
-	if before == 1 && now == 1 {
-		return "one run of each"
+// worthRemark says what the differences are worth.
+func (c *comparison) worthRemark() string {
+	noise := "A difference is beyond noise if the 95 % intervals of the two medians do not overlap.\n" +
+		`"no" does not prove that nothing changed: the runs may be too few to show it.`
+	if before, now := len(c.before.Runs), len(c.now.Runs); min(before, now) < minRepetitions {
+		runs := cmp.Or(when(before+now == 2, "one run of each"), fmt.Sprintf("%d and %d runs", before, now))
+		noise = fmt.Sprintf("Even runs of the same bank differ (noise), and %s cannot show by how much.\n"+
+			"To tell a real difference from noise, measure both with --repeat %d or more.", runs, minRepetitions)
 	}
-	return fmt.Sprintf("%d and %d runs", before, now)
+
+	return paragraphs(
+		enclosed("Before: ", c.before.peakRemark(), ""),
+		enclosed("Now: ", c.now.peakRemark(), ""),
+		noise,
+		enclosed("The settings differ (before → now): ", c.settings(), "."),
+		"The speed of the machine may have changed between the two benchmarks. "+
+			"Before you rely on a difference, repeat the earlier benchmark.")
 }
 
 // settings lists the settings that differ.
@@ -243,6 +219,9 @@ func (c *comparison) settings() string {
 	before, now := c.before.Settings, c.now.Settings
 	if before.Program == "" { // older versions stored only the command of the nodes
 		now.Program = ""
+	}
+	if c.before.fullLoad().chosen && c.now.fullLoad().chosen { // the user has asked for the same
+		now.Clients, now.Inflight = before.Clients, before.Inflight
 	}
 	for _, s := range []*Settings{&before, &now} {
 		if s.Delay == (netdelay.Delay{}).String() { // unlike none, it costs the time of the proxy

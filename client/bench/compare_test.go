@@ -2,6 +2,7 @@ package bench
 
 import (
 	"bytes"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -58,6 +59,59 @@ func TestComparisonIsHonest(t *testing.T) {
 	}
 	if got := (&comparison{measured(100), measured(150)}).section().Rows[0][3]; got != "+50.0 %" {
 		t.Errorf("from 100 to 150: %s", got)
+	}
+}
+
+// A bank is unchanged, but its latency and its disk syncs grow with the load.
+func TestNoFigureIsComparedUnderLoadsThatPaxbankChose(t *testing.T) {
+	under := func(inflight int, change func(*Settings)) *Result {
+		r := withLightLoad(time.Duration(inflight)*time.Millisecond, time.Millisecond)
+		r.FsyncsPerS, r.Settings.Inflight = ptr(float64(inflight)), inflight
+		change(&r.Settings)
+		return r
+	}
+	searched := func(*Settings) {}
+	named := func(s *Settings) { s.Searched = false }
+	lowered := func(s *Settings) { s.Searched, s.LoweredFrom = false, 65_536 }
+
+	const light = "light-load latency, mean|light-load latency, p50"
+	const all = "committed/s|latency, mean|latency, p50|latency, p99|" + light + "|disk syncs/s"
+	for name, c := range map[string]struct {
+		before, now *Result
+		rows        string
+		differ      bool // the settings
+	}{
+		"two searches":              {under(256, searched), under(1024, searched), "committed/s|" + light, false},
+		"two searches, one load":    {under(256, searched), under(256, searched), all, false},
+		"a search, then its load":   {under(256, searched), under(256, named), all, false},
+		"a search and another load": {under(256, searched), under(1024, named), light, true},
+		"lowered to two loads":      {under(256, lowered), under(64, lowered), light, false},
+		"two loads of the user":     {under(256, named), under(1024, named), all, true},
+	} {
+		s := (&comparison{c.before, c.now}).section()
+		var rows []string
+		for _, row := range s.Rows {
+			rows = append(rows, row[0])
+		}
+		if got := strings.Join(rows, "|"); got != c.rows {
+			t.Errorf("%s: the rows are %s, want %s", name, got, c.rows)
+		}
+
+		leftOut := !strings.Contains(c.rows, "disk syncs")
+		if strings.Contains(s.Remark, "--clients 16 --inflight 256") != leftOut || strings.Contains(s.Remark, "settings differ") != c.differ {
+			t.Errorf("%s: %s", name, s.Remark)
+		}
+		page := written(t, func(w io.Writer) error { return c.now.page(w, c.before) })
+		if strings.Contains(page, `"percentiles":[]`) != leftOut {
+			t.Errorf("%s: the page draws the earlier latencies: %t", name, leftOut)
+		}
+	}
+}
+
+func TestBenchstatGetsNoLatencyUnderASearchedLoad(t *testing.T) {
+	text := written(t, withLightLoad(50*time.Millisecond, time.Millisecond).goBench)
+	if !strings.HasSuffix(text, "2000.0 committed/s\t1000.0 light-mean-µs\t1000.0 light-p50-µs\n") {
+		t.Error(text)
 	}
 }
 

@@ -227,11 +227,7 @@ func (r *Result) withoutFault() bool {
 }
 
 func (f *FaultResult) failoverText() string {
-	switch {
-	case f.FailoverMillis == nil:
-		return noValue
-	case f.FailoverUnfinished:
-		return ">" + figure.Latency(*f.FailoverMillis*1000)
-	}
-	return figure.Latency(*f.FailoverMillis * 1000)
+	return when(f.FailoverUnfinished, ">") + cell(f.FailoverMillis, showMillis)
 }
+
+func showMillis(ms float64) string { return figure.Latency(ms * 1000) }

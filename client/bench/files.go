@@ -115,7 +115,7 @@ func (r *Result) csv(w io.Writer) error {
 	number := func(v *float64) string { return optional(v, figure.Exact) }
 	rows := []csvRow{}
 	for i, run := range r.Runs {
-		add := func(kind string, c *Counts, p *Percentiles) *csvRow {
+		add := func(kind string, c *Counts, p, light *Percentiles) *csvRow {
 			row := csvRow{Run: i + 1, Verdict: run.Verdict, Kind: kind, Mix: s.Mix, CrossPercent: fmt.Sprint(s.CrossPercent), Skew: fmt.Sprint(s.Skew),
 				Seed: s.Seed, Clients: s.Clients, Inflight: s.Inflight, Loop: s.Loop, TargetPerS: fmt.Sprint(s.TargetPerS),
 				WarmupSeconds: fmt.Sprint(s.WarmupSeconds), Commit: s.Commit, Host: s.Host, Fsync: s.Fsync,
@@ -129,12 +129,11 @@ func (r *Result) csv(w io.Writer) error {
 				row.Count, row.Mean, row.Max = fmt.Sprint(p.Count), number(p.Mean), number(&p.Max)
 				row.P50, row.P90, row.P95, row.P99, row.P99_9 = number(p.P50), number(p.P90), number(p.P95), number(p.P99), number(p.P99_9)
 			}
-			light := run.lightLatency(kind)
-			row.LightMean, row.LightP50, row.LightP99 = number(light.Mean), number(light.P50), number(light.P99)
+			row.LightMean, row.LightP50, row.LightP99 = number(statMean.of(light)), number(statP50.of(light)), number(statP99.of(light))
 			rows = append(rows, row)
 			return &rows[len(rows)-1]
 		}
-		all := add("all", &run.Counts, run.LatencyMicros)
+		all := add("all", &run.Counts, run.LatencyMicros, run.light().LatencyMicros)
 		all.CommittedPerS, all.ThroughputPerS, all.AbortedPerS = number(run.CommittedPerS), number(run.ThroughputPerS), number(run.AbortedPerS)
 		all.FsyncsPerS, all.CPUPerCommit, all.DriverPerCommit = number(run.FsyncsPerS), number(run.CPUMicrosPerCommit), number(run.DriverCPUMicrosPerCommit)
 		all.NotStarted, all.Due = fmt.Sprint(run.NotStarted), fmt.Sprint(run.Due)
@@ -143,11 +142,11 @@ func (r *Result) csv(w io.Writer) error {
 		}
 		for _, kind := range workload.KindNames {
 			if c, ok := run.CountsByKind[kind]; ok {
-				add(kind, &c, run.LatencyMicrosByKind[kind])
+				add(kind, &c, run.LatencyMicrosByKind[kind], run.light().LatencyMicrosByKind[kind])
 			}
 		}
 		if run.LockHoldMicros != nil {
-			add("lock hold", nil, run.LockHoldMicros)
+			add("lock hold", nil, run.LockHoldMicros, nil)
 		}
 	}
 	return gocsv.Marshal(rows, w)
@@ -174,8 +173,9 @@ func (r *Result) goBench(w io.Writer) error {
 	// benchstat keeps results apart whose configuration lines differ.
 	p.line("mix: %s\nhot: %s\nread-level: %s\nfaults: %s", s.Mix, cmp.Or(s.Hot, "none"), cmp.Or(s.ReadLevel, "linearizable"), cmp.Or(s.FaultsBy, "none"))
 	clients, inflight := strconv.Itoa(s.Clients), strconv.Itoa(s.Inflight)
-	if s.Searched { // two peaks compare, whichever load has reached them
-		clients, inflight = "searched", "searched"
+	metrics := fullLoadMetrics
+	if s.Searched { // two peaks compare, whichever load has reached them, but no other figure under that load does
+		clients, inflight, metrics = "searched", "searched", peakMetrics
 	}
 	p.line("rate: %s\nclients: %s\ninflight: %s", figure.Exact(s.TargetPerS), clients, inflight)
 	p.line("clusters: %d\nnodes: %d\nitems: %d\ninitial-balance: %d", s.Clusters, s.Nodes, s.Items, s.InitialBalance)
@@ -187,27 +187,18 @@ func (r *Result) goBench(w io.Writer) error {
 	name = fmt.Sprintf("Benchmark%s%s/cross=%g/skew=%g/loop=%s/%s", strings.ToUpper(name[:1]), name[1:], s.CrossPercent, s.Skew,
 		word.Replace(s.Loop), word.Replace(s.Submission))
 	for _, run := range r.Runs {
-		if run.CommittedPerS != nil && *run.CommittedPerS != 0 {
-			p.line("%s", goBenchLine(name, run))
+		if run.CommittedPerS != nil {
+			p.line("%s", goBenchLine(name, run, metrics))
 		}
 	}
 	return p.err
 }
 
-func goBenchLine(name string, run *Run) string {
-	line := fmt.Sprintf("%s\t%d\t%.1f ns/op\t%.1f committed/s", name, run.Counts.Committed, 1e9 / *run.CommittedPerS, *run.CommittedPerS)
-	metric := func(v *float64, unit string) {
-		if v != nil {
-			line += fmt.Sprintf("\t%.1f %s", *v, unit)
-		}
+func goBenchLine(name string, run *Run, metrics []quantity) string {
+	line := fmt.Sprintf("%s\t%d\t%.1f ns/op", name, run.Counts.Committed, 1e9 / *run.CommittedPerS)
+	for _, q := range metrics {
+		line += optional(q.of(run), func(v float64) string { return fmt.Sprintf("\t%.1f %s", v, q.unit) })
 	}
-	if run.LatencyMicros != nil {
-		for _, f := range run.LatencyMicros.fields() {
-			metric(*f.value, f.name+"-µs")
-		}
-	}
-	metric(run.CPUMicrosPerCommit, "cpu-µs/op")
-	metric(run.FsyncsPerS, "fsyncs/s")
 	return line
 }
 

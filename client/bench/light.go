@@ -17,33 +17,28 @@ const (
 	longestLight  = 10 * time.Second
 )
 
-// On a slow network the light load goes on until it has enough operations, with several clients if they do not queue.
+// On a slow network the light load goes on until it has enough operations.
 const (
-	leastLight       = 2 * minSamplesBeyond // what a p50 needs
-	toppedUpLight    = 24                   // has some to spare, for operations that do not commit
-	mostLightClients = 8
-	// unqueuedFactor is how much longer than alone an operation may take among several.
-	unqueuedFactor = 1.1
+	leastLight    = 2 * minSamplesBeyond // what a p50 needs
+	toppedUpLight = 24                   // has some to spare, for operations that do not commit
 )
 
 // lightFlags ask for a whole benchmark under the light load.
 const lightFlags = "--clients 1 --inflight 1"
 
-// longerLightAdvice says how to get a p99 under a light load, and how long that takes. sumOfMeans adds up the
-// mean latencies, in microseconds, of all runs that would be repeated.
-func longerLightAdvice(sumOfMeans float64) string {
+// longerLightAdvice says how to get a p99 under a light load, and how long that takes for all runs of some results.
+func longerLightAdvice(results ...*Result) string {
 	const operations = 2000
+	sumOfMeans := 0.0
+	for _, r := range results {
+		for _, mean := range r.values(lightMean) {
+			sumOfMeans += mean
+		}
+	}
+
 	takes := max(time.Duration(operations*sumOfMeans)*time.Microsecond, time.Second).Round(time.Second)
 	return fmt.Sprintf("For more operations, run bench without --duration, and with\n%s --transactions %d. That takes about %s.",
 		lightFlags, operations, takes)
-}
-
-// sumOfLightMeans adds up the mean latencies under the light load of all runs, in microseconds.
-func (r *Result) sumOfLightMeans() (sum float64) {
-	for _, mean := range r.values((*Run).lightMean) {
-		sum += mean
-	}
-	return sum
 }
 
 // queueFactor is the ratio to the latency under a light load above which a latency is mostly queueing.
@@ -76,36 +71,13 @@ func (l load) lightened(seconds float64) load {
 // measureLightLoad runs a light load on the bank that a run has left idle, and checks the bank again. If the light
 // load cannot be measured, the run before it still stands.
 func (s *setup) measureLightLoad(ctx context.Context, l load, title string) (*lightLoad, *audit) {
-	alone, checks := s.measureLight(ctx, l, title)
-	if alone.LatencyMicros == nil || alone.LatencyMicros.Count >= leastLight {
-		return alone, checks
+	light, checks := s.measureLight(ctx, l, title)
+	if light.LatencyMicros == nil || light.LatencyMicros.Count >= leastLight {
+		return light, checks
 	}
 
-	l.clients = lightClients(*alone.LatencyMicros.Mean, l.duration)
 	l.transactions, l.duration = toppedUpLight, 0
-	more, checks := s.measureLight(ctx, l, title)
-	if l.clients == 1 || !more.slowerThan(alone) {
-		return more, checks
-	}
-
-	l.clients = 1
 	return s.measureLight(ctx, l, title)
-}
-
-// lightClients returns how many clients end toppedUpLight operations of some latency in about some time.
-func lightClients(meanMicros float64, within time.Duration) int {
-	needed := toppedUpLight * meanMicros / float64(within.Microseconds())
-	return min(max(int(needed), 1), mostLightClients)
-}
-
-// slowerThan reports whether operations of some kind have queued, compared with those of another light load.
-func (l *lightLoad) slowerThan(alone *lightLoad) bool {
-	for kind, latency := range l.LatencyMicrosByKind {
-		if single := alone.LatencyMicrosByKind[kind]; single != nil && *latency.Mean > unqueuedFactor**single.Mean {
-			return true
-		}
-	}
-	return false
 }
 
 // measureLight measures one light load.
@@ -130,18 +102,8 @@ func (s *setup) measureLight(ctx context.Context, l load, title string) (*lightL
 	return light, m.checks
 }
 
-// lightLatency returns the latencies of a kind, or of "all", under the light load. They are empty if there are none.
-func (r *Run) lightLatency(kind string) *Percentiles {
-	light := cmp.Or(r.LightLoad, &lightLoad{})
-	if kind == "all" {
-		return cmp.Or(light.LatencyMicros, &Percentiles{})
-	}
-	return cmp.Or(light.LatencyMicrosByKind[kind], &Percentiles{})
-}
-
-func (r *Run) lightMean() *float64 { return r.lightLatency("all").Mean }
-func (r *Run) lightP50() *float64  { return r.lightLatency("all").P50 }
-func (r *Run) lightP99() *float64  { return r.lightLatency("all").P99 }
+// light returns the light load of a run, which is empty if there was none.
+func (r *Run) light() *lightLoad { return cmp.Or(r.LightLoad, &lightLoad{}) }
 
 // mostlyQueueing reports whether a latency is known to be far above the latency under a light load.
 func mostlyQueueing(loaded, light *float64) bool {
@@ -150,15 +112,11 @@ func mostlyQueueing(loaded, light *float64) bool {
 
 // queueRemark says how much of the latency under the full load is queueing, or how to find that out.
 func (r *Result) queueRemark() string {
-	s := &r.Settings
-	switch {
-	case mostlyQueueing(r.mean(), r.lightMean()):
-		return fmt.Sprintf("This is mostly time in a queue: the mean is %.0f times the mean under a light load.",
-			*r.mean() / *r.lightMean())
-	case r.lightMean() == nil && s.queues():
-		return queueAdvice
+	loaded, light := fullMean.of(r.Run), lightMean.of(r.Run)
+	if mostlyQueueing(loaded, light) {
+		return fmt.Sprintf("This is mostly time in a queue: the mean is %.0f times the mean under a light load.", *loaded / *light)
 	}
-	return ""
+	return when(light == nil && r.Settings.queues(), queueAdvice)
 }
 
 const queueAdvice = "These latencies include the time that operations queue behind each other. " +

@@ -50,7 +50,7 @@ func TestEmptyPercentileHasAReason(t *testing.T) {
 	for n, want := range map[int64]string{
 		10: "p50 needs 20, p95 needs 200, p99 needs 1,000.", 999: ": p99 needs 1,000.", 1000: "",
 	} {
-		table := resultOf(answered(workload.Intra, n, time.Millisecond)).latencySection(screenPercentiles)
+		table := resultOf(answered(workload.Intra, n, time.Millisecond)).latencySection(screenStatistics)
 		mean := table.Rows[0][2]
 		if !strings.HasSuffix(table.Remark, want) || hasEmptyCell(table.Rows) != (table.Remark != "") || mean != "1.00 ms" {
 			t.Errorf("%d operations: %v with the remark %q, want %q", n, table.Rows, table.Remark, want)
@@ -64,6 +64,8 @@ func TestSweepOverTheWorkloadEndsWithTheFiguresToReport(t *testing.T) {
 		{Value: 50, Result: withLightLoad(12*time.Millisecond, 10*time.Millisecond)},
 		{Value: 100, Result: resultOf(&Run{Verdict: Fail, Problems: []string{"<b>lost money"}})},
 	}}
+	s.Points[1].Result.Settings.Inflight = 16
+	s.Points[2].Result.Settings = s.Points[0].Result.Settings
 	golden(t, "sweep-cross.txt", s.print)
 
 	var page strings.Builder
@@ -109,21 +111,6 @@ func TestLightLoadIsMeasuredApartAndChecked(t *testing.T) {
 	expect(t, result, map[string]any{"verdict": Fail, "money_ok": false, "committed_per_s": nil, "counts.committed": 400.0})
 }
 
-func TestSeveralLightClientsOnlyOnASlowNetworkWithoutAQueue(t *testing.T) {
-	for mean, want := range map[float64]int{110_000: 1, 200_000: 2, 3_000_000: mostLightClients} {
-		if got := lightClients(mean, 2*time.Second); got != want {
-			t.Errorf("%d clients for a latency of %g µs, want %d", got, mean, want)
-		}
-	}
-
-	taking := func(micros float64) *lightLoad {
-		return &lightLoad{LatencyMicrosByKind: map[string]*Percentiles{"intra": {Mean: &micros}}}
-	}
-	if taking(205).slowerThan(taking(200)) || !taking(300).slowerThan(taking(200)) {
-		t.Error("want a queue at 300 µs against 200 µs, and none at 205 µs")
-	}
-}
-
 func TestAJudgedPercentileIsShown(t *testing.T) {
 	var e testset.Expectation
 	if err := e.ParseSpeed("p99 > 500ms"); err != nil {
@@ -132,7 +119,7 @@ func TestAJudgedPercentileIsShown(t *testing.T) {
 	r := resultOf(answered(workload.Intra, 972, time.Millisecond))
 	r.checkThresholds([]testset.Expectation{e})
 
-	if remark := r.latencySection(screenPercentiles).Remark; !strings.Contains(remark, "p99: 1.00 ms (from 972 operations)") {
+	if remark := r.latencySection(screenStatistics).Remark; !strings.Contains(remark, "p99: 1.00 ms (from 972 operations)") {
 		t.Errorf("the latencies have the remark %q", remark)
 	}
 	if remark := r.thresholdSection().Remark; !strings.Contains(remark, "write <=") {

@@ -58,7 +58,7 @@ func (r *Result) origin() string {
 		when(s.Commit != "", " · commit "+s.Commit)
 }
 
-// page writes the page of a sweep, with the figures to report first.
+// page writes the page of a sweep.
 func (s *sweep) page(w io.Writer) error {
 	var plot bytes.Buffer
 	if err := s.plot(&plot); err != nil {
@@ -69,13 +69,12 @@ func (s *sweep) page(w io.Writer) error {
 		Headline: "Throughput and latency for each value of " + s.flagNames(),
 		Verdict:  s.verdict(),
 		Lead:     s.afterVerdict() + " · " + strings.Join(s.conditions(), " · ") + " · " + s.Points[0].Result.origin(),
-		Tables:   s.sections(),
+		Tables:   []section{s.section()},
 		Remarks:  s.remarks(),
 		Style:    template.CSS(viewer.ChartsStyle),
 		Source:   "'none'",
 		Plot:     template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(plot.Bytes())),
 	}
-	slices.Reverse(p.Tables)
 	for _, point := range s.Points {
 		link := pageLink{Text: s.name(point), Path: s.dirOf(point) + "/" + PageFile}
 		p.Values = append(p.Values, link)
@@ -92,16 +91,16 @@ func (r *Result) page(w io.Writer, before *Result) error {
 		Subline:  capitalized(strings.Join(figures[1:], ", ")),
 		Verdict:  r.verdict(),
 		Lead:     cautions + " · " + r.Settings.setting().String() + " · " + r.origin(),
-		Tables:   append(r.sections(allPercentiles), section{Title: "Settings", Header: settingsHeader, Rows: r.Settings.rows()}),
+		Tables:   append(r.sections(allStatistics), section{Title: "Settings", Header: settingsHeader, Rows: r.Settings.rows()}),
 		Remarks:  r.remarks(),
 		Style:    template.CSS(viewer.ChartsStyle),
 		Script:   template.JS(viewer.ChartsScript),
 		Source:   viewer.SourceOf(viewer.ChartsScript),
 	}
-	charts := viewer.Charts{Loads: []viewer.Load{r.charts("now")}}
+	charts := viewer.Charts{Loads: []viewer.Load{r.charts("now", true)}}
 	if before != nil {
 		p.Comparison = new((&comparison{before, r}).section())
-		charts.Loads = append(charts.Loads, before.charts("before"))
+		charts.Loads = append(charts.Loads, before.charts("before", before.fullLoad().comparable(r.fullLoad())))
 	}
 	data, err := json.Marshal(charts)
 	if err != nil {
@@ -112,13 +111,13 @@ func (r *Result) page(w io.Writer, before *Result) error {
 }
 
 // charts returns what the page draws of a benchmark.
-func (r *Result) charts(name string) viewer.Load {
+func (r *Result) charts(name string, withLatencies bool) viewer.Load {
 	l := viewer.Load{Name: name, Shown: r.shown()}
 	for i, run := range r.Runs {
 		s := run.chart()
-		s.Name = fmt.Sprintf("run %d", i+1)
-		if run.Verdict != Pass {
-			s.Name += ", " + run.Verdict
+		s.Name = fmt.Sprintf("run %d", i+1) + when(run.Verdict != Pass, ", "+run.Verdict)
+		if !withLatencies {
+			s.Percentiles, s.Distribution = []viewer.Percentile{}, []viewer.Distribution{}
 		}
 		l.Runs = append(l.Runs, s)
 	}
@@ -128,10 +127,9 @@ func (r *Result) charts(name string) viewer.Load {
 func (r *Run) chart() viewer.Series {
 	s := viewer.Series{End: r.Seconds, Faults: r.outages(), Moving: r.moving(), Distribution: r.distribution(),
 		Times: []float64{}, Committed: []float64{}, Others: []float64{}, Leaders: []viewer.Span{}}
-	for _, f := range (&Percentiles{}).fields() {
-		s.Percentiles = append(s.Percentiles, viewer.Percentile{Name: f.name})
+	for _, p := range append(slices.Clip(allPercentiles), statMax) {
+		s.Percentiles = append(s.Percentiles, viewer.Percentile{Name: p.name})
 	}
-	s.Percentiles = append(s.Percentiles, viewer.Percentile{Name: "max"})
 	led := map[int]int{} // by cluster: position in s.Leaders
 	for _, v := range r.series {
 		length := v.To - v.From

@@ -4,44 +4,32 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"paxbank/client/internal/measuring/chart"
 	"paxbank/client/internal/support/figure"
 )
 
-// plottedLatency is a latency that a plot draws.
-type plottedLatency struct {
-	name string
-	of   func(*Run) *float64
-}
-
-// plotsLightLoad reports whether the plot has the table "Figures to report", and not that of the full load.
-func (s *sweep) plotsLightLoad() bool {
-	return slices.ContainsFunc(s.Points, func(p sweepPoint) bool { return p.Result.median((*Run).lightMean) != nil })
-}
-
 // plot draws latency against throughput: two latencies for one swept flag, and the first of them for two flags.
 func (s *sweep) plot(w io.Writer) error {
-	subject, latencies := "Latency", []plottedLatency{{"p50", (*Run).p50}, {"p99", (*Run).p99}}
-	if s.plotsLightLoad() {
-		subject, latencies = "Light-load latency", []plottedLatency{{"mean", (*Run).lightMean}, {"p50", (*Run).lightP50}}
-	}
-	// A point without a rate, or with too few operations for the first latency, has no place.
+	reported := toReport(s.results()...)
+	subject, latencies := reported.plotTitle, reported.plotted
 	first := latencies[0]
-	points := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.median(first.of) == nil })
 
-	picture := chart.Chart{
-		Hint:   "each point is a value of --" + s.Flag,
-		Curves: s.latencyCurves(points, latencies),
-		Notes:  s.caption(points),
-	}
-	if s.SecondFlag != "" {
-		subject += " (" + first.name + ")"
-		picture.Legend, picture.Curves = "--"+s.SecondFlag+":", s.secondFlagCurves(points, first)
+	picture := chart.Chart{Hint: "each point is a value of --" + s.Flag, Notes: s.caption(having(s.Points, first))}
+	if s.SecondFlag == "" {
+		second := s.curve(1, latencies[1].statistic.name, s.Points, latencies[1])
+		picture.Curves = []chart.Curve{s.curve(0, first.statistic.name, s.Points, first), withoutLabels(second)}
+	} else {
+		subject += " (" + first.statistic.name + ")"
+		picture.Legend, picture.Curves = "--"+s.SecondFlag+":", s.secondFlagCurves(first)
 	}
 	picture.Title = subject + " against throughput, by " + s.flagNames()
 	return picture.Write(w)
+}
+
+// having returns the points that have a latency. The others have no rate, or too few operations.
+func having(points []sweepPoint, latency quantity) []sweepPoint {
+	return slices.DeleteFunc(slices.Clone(points), func(p sweepPoint) bool { return p.Result.median(latency) == nil })
 }
 
 // The colours can be told apart by the colour-blind (Okabe and Ito), and the dashes in grey.
@@ -50,81 +38,54 @@ var (
 	curveDashes  = []string{"none", "6 4", "2 3", "10 3 2 3"}
 )
 
-// newCurve returns the curve at a position of the legend, without its points.
-func newCurve(position int, name string) chart.Curve {
-	return chart.Curve{Name: name, Colour: curveColours[position%len(curveColours)], Dashes: curveDashes[position%len(curveDashes)]}
+// curve returns the curve of a latency through some points, for a position of the legend.
+func (s *sweep) curve(position int, name string, points []sweepPoint, latency quantity) chart.Curve {
+	curve := chart.Curve{Name: name, Colour: curveColours[position%len(curveColours)], Dashes: curveDashes[position%len(curveDashes)]}
+	for _, p := range having(points, latency) {
+		curve.Points = append(curve.Points, s.dot(p, latency))
+	}
+	return curve
+}
+
+func withoutLabels(curve chart.Curve) chart.Curve {
+	for i := range curve.Points {
+		curve.Points[i].Label = ""
+	}
+	return curve
 }
 
 // secondFlagCurves returns a curve of one latency for each value of the second flag.
-func (s *sweep) secondFlagCurves(points []sweepPoint, latency plottedLatency) (all []chart.Curve) {
+func (s *sweep) secondFlagCurves(latency quantity) (all []chart.Curve) {
 	for i, value := range s.SecondValues {
-		curve := newCurve(i, valueLabel(s.SecondFlag, value))
-		for _, p := range points {
-			if *p.SecondValue == value {
-				curve.Points = append(curve.Points, s.dot(p, latency))
-			}
-		}
-		all = append(all, curve)
-	}
-	return all
-}
-
-// latencyCurves returns a curve for each latency. Only the first has labels.
-func (s *sweep) latencyCurves(points []sweepPoint, latencies []plottedLatency) (all []chart.Curve) {
-	for i, latency := range latencies {
-		curve := newCurve(i, latency.name)
-		for _, p := range points {
-			if p.Result.median(latency.of) != nil {
-				dot := s.dot(p, latency)
-				dot.Label = when(i == 0, dot.Label)
-				curve.Points = append(curve.Points, dot)
-			}
-		}
-		all = append(all, curve)
+		points := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return *p.SecondValue != value })
+		all = append(all, s.curve(i, valueLabel(s.SecondFlag, value), points, latency))
 	}
 	return all
 }
 
 // dot returns the throughput and a latency of a point, labelled with its value and marked as in the table.
-func (s *sweep) dot(p sweepPoint, latency plottedLatency) chart.Point {
+func (s *sweep) dot(p sweepPoint, latency quantity) chart.Point {
 	return chart.Point{
-		PerSecond: *p.Result.median((*Run).committedPerS),
-		Micros:    *p.Result.median(latency.of),
-		Label:     figure.Number(p.Value) + sweptUnits[s.Flag] + when(s.plotsQueue(p), " *"),
+		PerSecond: *p.Result.median(throughputFigure),
+		Micros:    *p.Result.median(latency),
+		Label:     figure.Number(p.Value) + sweepable[s.Flag].unit + when(s.queued(p), " *"),
 		Behind:    p.Result.behindRuns() > 0,
-		AtLeast:   p.Result.isLowerBound(throughputQuantity),
+		AtLeast:   p.Result.isLowerBound(throughputFigure),
 	}
 }
 
-// plotsQueue reports whether the latency that is drawn for a point is mostly queueing.
-func (s *sweep) plotsQueue(p sweepPoint) bool { return !s.plotsLightLoad() && s.queued(p) }
-
 // caption returns the lines below the plot of some points.
 func (s *sweep) caption(points []sweepPoint) []string {
-	notes := s.conditions()
-	if s.searched() || s.loweredFrom() > 0 {
-		var loads []string
-		for _, p := range points {
-			t := &p.Result.Settings
-			loads = append(loads, figure.Count(int64(t.Clients*t.Inflight))+" at "+strings.Join(s.each(p, valueLabel), " and "))
-		}
-		notes = append(notes, "Operations in flight: "+strings.Join(loads, "; "))
-	}
-	if s.plotsLightLoad() {
-		notes = append(notes, "The throughput is that under the full load, and the latency that under a light load, in which no operation queues.")
-	}
-	if slices.ContainsFunc(points, s.plotsQueue) {
-		notes = append(notes, queueFootnote)
-	}
-	if slices.ContainsFunc(points, func(p sweepPoint) bool { return p.Result.isLowerBound(throughputQuantity) }) {
-		notes = append(notes, "An arrow means that the peak throughput is at least this high. sweep.txt says why.")
-	}
-	remarks := []string{"Machine: " + orUnknown(s.Points[0].Result.Settings.Host)}
-	if slices.ContainsFunc(points, func(p sweepPoint) bool { runs, _ := p.Result.busyRuns(); return runs > 0 }) {
-		remarks = append(remarks, "the machine was busy")
-	}
-	if missing := s.size() - len(points); missing > 0 {
-		remarks = append(remarks, fmt.Sprintf("%d of %d values are not drawn", missing, s.size()))
-	}
-	return append(notes, strings.Join(remarks, "; "))
+	isLowerBound := func(p sweepPoint) bool { return p.Result.isLowerBound(throughputFigure) }
+	wasBusy := func(p sweepPoint) bool { runs, _ := p.Result.busyRuns(); return runs > 0 }
+	missing := s.size() - len(points)
+
+	return nonEmpty(append(s.conditions(),
+		s.chosenLoads(),
+		toReport(s.results()...).note,
+		when(slices.ContainsFunc(points, s.queued), queueFootnote),
+		when(slices.ContainsFunc(points, isLowerBound), "An arrow means that the peak throughput is at least this high. sweep.txt says why."),
+		"Machine: "+orUnknown(s.Points[0].Result.Settings.Host)+
+			when(slices.ContainsFunc(points, wasBusy), "; the machine was busy")+
+			when(missing > 0, fmt.Sprintf("; %d of %d values are not drawn", missing, s.size()))))
 }

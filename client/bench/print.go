@@ -17,7 +17,7 @@ import (
 func (r *Result) print(w io.Writer) error {
 	p := &printer{w: w}
 	p.table("", settingsHeader, r.Settings.rows())
-	r.printResult(p, nil, allPercentiles)
+	r.printResult(p, nil, allStatistics)
 	return p.err
 }
 
@@ -26,12 +26,12 @@ func (r *Result) print(w io.Writer) error {
 func (r *Result) printBrief(w io.Writer, before *Result) error {
 	p := &printer{w: w}
 	p.line("%s", r.Settings.setting())
-	r.printResult(p, before, screenPercentiles)
+	r.printResult(p, before, screenStatistics)
 	return p.err
 }
 
-func (r *Result) printResult(p *printer, before *Result, percentiles []string) {
-	for _, s := range r.sections(percentiles) {
+func (r *Result) printResult(p *printer, before *Result, columns []statistic) {
+	for _, s := range r.sections(columns) {
 		p.section(s)
 	}
 	if before != nil {

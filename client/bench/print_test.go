@@ -82,7 +82,7 @@ func TestGolden(t *testing.T) {
 	golden(t, "bench.json", r.json)
 	// Without the lines that depend on the machine.
 	golden(t, "gobench.txt", func(w io.Writer) error {
-		_, err := io.WriteString(w, goBenchLine("BenchmarkSample/cross=0", r.Run)+"\n")
+		_, err := io.WriteString(w, goBenchLine("BenchmarkSample/cross=0", r.Run, fullLoadMetrics)+"\n")
 		return err
 	})
 }

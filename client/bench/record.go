@@ -206,9 +206,9 @@ func percentiles(h *hdrhistogram.Histogram) *Percentiles {
 		return nil
 	}
 	p := &Percentiles{Count: n, Max: float64(h.Max()), Mean: new(min(math.Round(10*h.Mean())/10, float64(h.Max())))}
-	for _, f := range p.fields() {
-		if supported(n, f.percentile) {
-			*f.value = new(float64(h.ValueAtPercentile(f.percentile)))
+	for _, s := range allPercentiles {
+		if supported(n, s.percentile) {
+			*s.field(p) = new(float64(h.ValueAtPercentile(s.percentile)))
 		}
 	}
 	return p

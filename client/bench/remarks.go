@@ -1,7 +1,6 @@
 package bench
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -34,23 +33,31 @@ func (r *Result) remarks() []string {
 				say(text)
 			}
 		}
-		for _, text := range cmp.Or(run.LightLoad, &lightLoad{}).Problems {
-			say("no latency under a light load: " + text)
-		}
 	}
 
-	if text := r.peakRemark(); text != "" {
-		all = append(all, text)
-	}
-	if r.strainedByDelay() {
-		all = append(all, netdelay.LikelyCause(r.Settings.Delay))
-	}
+	all = append(all, r.limitRemarks()...)
 	if r.behindRuns() > 0 {
 		all = append(all, fmt.Sprintf("The bank did not keep up with %s operations/s%s, so the latencies are mostly time "+
 			"in a growing queue. Lower --rate.", figure.Number(r.Settings.TargetPerS), r.inRuns(r.behindRuns())))
 	}
 	if runs, most := r.busyRuns(); runs > 0 {
 		all = append(all, busyRemark(r.inRuns(runs), most))
+	}
+	return all
+}
+
+// limitRemarks say why a figure to report is missing, or only a bound.
+func (r *Result) limitRemarks() (all []string) {
+	for i, run := range r.Runs {
+		for _, text := range run.light().Problems {
+			all = append(all, fmt.Sprintf("run %d: no latency under a light load: %s", i+1, text))
+		}
+	}
+	if text := r.peakRemark(); text != "" {
+		all = append(all, text)
+	}
+	if r.strainedByDelay() {
+		all = append(all, netdelay.LikelyCause(r.Settings.Delay))
 	}
 	return all
 }
@@ -174,31 +181,22 @@ func (r *Result) figures() []string {
 		return []string{"no throughput, because " + strings.TrimPrefix(strings.Join(r.Problems, " "), voidPrefix)}
 	}
 
-	throughput := r.throughputName() + " " + r.throughputText(r.typical((*Run).committedPerS)) + " committed/s" +
+	throughput := r.throughputName() + " " + r.throughputText(r.typical(throughputFigure)) + " committed/s" +
 		when(len(r.Runs) > 1, fmt.Sprintf(" (median of %d runs)", len(r.Runs)))
-	switch {
-	case r.lightMean() != nil:
-		latency := r.latencyFigures((*Run).lightMean, (*Run).lightP50, (*Run).lightP99)
-		return []string{throughput, "mean latency under a light load " + latency}
-	case r.mean() != nil:
-		latency := r.latencyFigures((*Run).mean, (*Run).p50, (*Run).p99)
-		return []string{throughput, "mean latency " + latency + when(r.Settings.queues(), ", including queueing")}
-	}
-	return []string{throughput}
+	reported := toReport(r)
+	queueing := when(reported == &underFullLoad && r.Settings.queues(), ", including queueing")
+	return []string{throughput, "mean latency" + reported.under + " " + r.latencyFigures(reported.figures) + queueing}
 }
 
-// typical returns the median of a figure over the runs, or the figure of the shown run if some runs lack it.
-func (r *Result) typical(of func(*Run) *float64) *float64 { return cmp.Or(r.median(of), of(r.Run)) }
-
-// latencyFigures returns a mean, followed by the percentiles that are known.
-func (r *Result) latencyFigures(mean, p50, p99 func(*Run) *float64) string {
+// latencyFigures returns the first of some latencies, followed by those of the others that are known.
+func (r *Result) latencyFigures(latencies []quantity) string {
 	var known []string
-	for i, of := range []func(*Run) *float64{p50, p99} {
-		if us := r.typical(of); us != nil {
-			known = append(known, []string{"p50 ", "p99 "}[i]+figure.Latency(*us))
+	for _, q := range latencies[1:] {
+		if us := r.typical(q); us != nil {
+			known = append(known, q.statistic.name+" "+q.show(*us))
 		}
 	}
-	return cell(r.typical(mean), figure.Latency) + when(known != nil, " ("+strings.Join(known, ", ")+")")
+	return cell(r.typical(latencies[0]), figure.Latency) + when(known != nil, " ("+strings.Join(known, ", ")+")")
 }
 
 // cautionedVerdict returns the verdict, with what a reader of the figures has to know.

@@ -33,18 +33,6 @@ type Percentiles struct {
 	Mean *float64 `json:"mean,omitempty"`
 }
 
-type percentileField struct {
-	name       string
-	percentile float64
-	value      **float64
-}
-
-func (p *Percentiles) fields() []percentileField {
-	return []percentileField{
-		{"p50", 50, &p.P50}, {"p90", 90, &p.P90}, {"p95", 95, &p.P95}, {"p99", 99, &p.P99}, {"p99.9", 99.9, &p.P99_9},
-	}
-}
-
 // Counts of operations by outcome. A read that returned a balance is committed.
 type Counts struct {
 	Committed         int64 `json:"committed"`

@@ -27,16 +27,10 @@ const noValue = "-"
 // kindLabels name the kinds of operations for people.
 var kindLabels = map[string]string{"intra": "within a cluster", "cross": "across clusters", "read": "reads"}
 
-// The percentiles in the latency tables of the files, and those that fit a terminal of 80 columns.
-var (
-	allPercentiles    = []string{"p50", "p90", "p95", "p99", "p99.9"}
-	screenPercentiles = []string{"p50", "p95", "p99"}
-)
-
-// sections returns the tables that are not empty. Latency tables get the named percentiles.
-func (r *Result) sections(percentiles []string) []section {
+// sections returns the tables that are not empty. Latency tables get a column for each statistic.
+func (r *Result) sections(columns []statistic) []section {
 	all := []section{
-		r.runsSection(), r.mediansSection(), r.latencySection(percentiles), r.lightSection(percentiles),
+		r.runsSection(), r.mediansSection(), r.latencySection(columns), r.lightSection(columns),
 		r.overTimeSection(), r.faultsSection(), r.reshardingSection(), r.baselineSection(),
 		r.thresholdSection(),
 	}
@@ -47,8 +41,10 @@ func (r *Result) sections(percentiles []string) []section {
 func cell(v *float64, show func(float64) string) string { return cmp.Or(optional(v, show), noValue) }
 
 // paragraphs joins the texts that are not empty, each on a line of its own.
-func paragraphs(texts ...string) string {
-	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "\n")
+func paragraphs(texts ...string) string { return strings.Join(nonEmpty(texts), "\n") }
+
+func nonEmpty(texts []string) []string {
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
 }
 
 // when returns a text if it applies, and otherwise "".
@@ -58,6 +54,9 @@ func when(applies bool, text string) string {
 	}
 	return ""
 }
+
+// enclosed returns a text between two others, or "" if it is empty.
+func enclosed(before, text, after string) string { return when(text != "", before+text+after) }
 
 // outcomeColumns are the counts of the table of runs. A column is shown only if some run has such operations.
 var outcomeColumns = []struct {
@@ -131,37 +130,41 @@ func kindRows(all *Percentiles, byKind map[string]*Percentiles) (rows []latencyR
 	return rows
 }
 
-func latencyTable(title string, rows []latencyRow, percentiles []string) section {
-	s := section{Title: title, Header: []string{"Kind", ">Committed", ">Mean"}}
-	for _, name := range percentiles {
-		s.Header = append(s.Header, ">"+name)
-	}
-	s.Header = append(s.Header, ">Max")
-
+func latencyTable(title string, rows []latencyRow, columns []statistic) section {
+	s := section{Title: title, Header: withHeadings([]string{"Kind", ">Committed"}, columns)}
 	for _, row := range rows {
-		if row.latency == nil {
-			continue
+		if row.latency != nil {
+			s.Rows = append(s.Rows, withLatencies([]string{row.name, figure.Count(row.latency.Count)}, row.latency, columns))
 		}
-		cells := []string{row.name, figure.Count(row.latency.Count), cell(row.latency.Mean, figure.Latency)}
-		for _, f := range row.latency.fields() {
-			if slices.Contains(percentiles, f.name) {
-				cells = append(cells, cell(*f.value, figure.Latency))
-			}
-		}
-		s.Rows = append(s.Rows, append(cells, figure.Latency(row.latency.Max)))
 	}
 	s.Remark = s.tooFewRemark()
 	return s
 }
 
+// withHeadings appends the names of some statistics to a header.
+func withHeadings(header []string, columns []statistic) []string {
+	for _, s := range columns {
+		header = append(header, s.heading())
+	}
+	return header
+}
+
+// withLatencies appends some statistics of latencies to a row.
+func withLatencies(row []string, latency *Percentiles, columns []statistic) []string {
+	for _, s := range columns {
+		row = append(row, cell(s.of(latency), figure.Latency))
+	}
+	return row
+}
+
 // tooFewRemark says how many operations are needed for the percentiles that have an empty cell.
 func (s *section) tooFewRemark() string {
 	var needs []string
-	for _, f := range (&Percentiles{}).fields() {
-		column := slices.Index(s.Header, ">"+f.name)
+	for _, p := range allPercentiles {
+		column := slices.Index(s.Header, p.heading())
 		if column >= 0 && slices.ContainsFunc(s.Rows, func(row []string) bool { return row[column] == noValue }) {
-			samples := math.Round(100 * minSamplesBeyond / (100 - f.percentile))
-			needs = append(needs, f.name+" needs "+figure.Number(samples))
+			samples := math.Round(100 * minSamplesBeyond / (100 - p.percentile))
+			needs = append(needs, p.name+" needs "+figure.Number(samples))
 		}
 	}
 	return when(needs != nil, `"-" means too few committed operations: `+strings.Join(needs, ", ")+".")
@@ -172,14 +175,14 @@ func (r *Result) ofShownRun() string {
 	return when(len(r.Runs) > 1, fmt.Sprintf(", run %d", r.shown()+1))
 }
 
-func (r *Result) latencySection(percentiles []string) section {
+func (r *Result) latencySection(columns []statistic) section {
 	hadOutage := len(r.Faults)+len(r.LostLeaders) > 0 && r.HealthyLatencyMicros != nil
 	rows := kindRows(r.LatencyMicros, r.LatencyMicrosByKind)
 	if hadOutage {
 		rows = append(rows, latencyRow{"healthy", r.HealthyLatencyMicros})
 	}
 
-	s := latencyTable("Latency with "+r.Settings.pressure()+r.Settings.perClient()+r.ofShownRun(), rows, percentiles)
+	s := latencyTable("Latency with "+r.Settings.pressure()+r.Settings.perClient()+r.ofShownRun(), rows, columns)
 	s.Remark = paragraphs(r.queueRemark(),
 		when(r.Settings.TargetPerS > 0, "Latency counts from the time at which --rate scheduled an operation."),
 		when(hadOutage, "healthy: the operations whose clusters had a leader and a majority all the time."),
@@ -187,30 +190,23 @@ func (r *Result) latencySection(percentiles []string) section {
 	return s
 }
 
-func (r *Result) lightSection(percentiles []string) section {
-	light := r.LightLoad
-	if light == nil {
-		return section{}
-	}
+func (r *Result) lightSection(columns []statistic) section {
+	light := r.light()
 	operations := cmp.Or(when(light.Clients > 1, fmt.Sprintf("%d operations", light.Clients)), "one operation")
 	title := fmt.Sprintf("Latency under a light load (%s at a time, for %g s)", operations, light.Seconds)
-	s := latencyTable(title+r.ofShownRun(), kindRows(light.LatencyMicros, light.LatencyMicrosByKind), percentiles)
-	s.Remark = paragraphs(s.Remark, when(hasEmptyCell(s.Rows), longerLightAdvice(r.sumOfLightMeans())))
+	s := latencyTable(title+r.ofShownRun(), kindRows(light.LatencyMicros, light.LatencyMicrosByKind), columns)
+	s.Remark = paragraphs(s.Remark, when(hasEmptyCell(s.Rows), longerLightAdvice(r)))
 	return s
 }
 
 func (r *Result) overTimeSection() section {
 	s := section{
 		Title:  "Throughput and latency over time" + r.ofShownRun(),
-		Header: []string{">From", ">Committed/s", ">p50", ">p99", ">p99.9", ">Max"},
+		Header: withHeadings([]string{">From", ">Committed/s"}, periodStatistics),
 	}
 	for _, period := range r.OverTime {
-		l, longest := cmp.Or(period.LatencyMicros, &Percentiles{}), noValue
-		if l.Count > 0 {
-			longest = figure.Latency(l.Max)
-		}
-		s.Rows = append(s.Rows, []string{fmt.Sprintf("%g s", period.FromSeconds), figure.Rate(period.CommittedPerS),
-			cell(l.P50, figure.Latency), cell(l.P99, figure.Latency), cell(l.P99_9, figure.Latency), longest})
+		row := []string{fmt.Sprintf("%g s", period.FromSeconds), figure.Rate(period.CommittedPerS)}
+		s.Rows = append(s.Rows, withLatencies(row, period.LatencyMicros, periodStatistics))
 	}
 	s.Remark = s.tooFewRemark()
 	return s
@@ -227,7 +223,7 @@ func (r *Result) faultsSection() section {
 
 	notes := map[string]bool{"Failover is the time without a working leader.": true}
 	for i, f := range slices.Concat(r.Faults, r.LostLeaders) {
-		next := cell(f.FirstCommitMillis, func(ms float64) string { return figure.Latency(ms * 1000) })
+		next := cell(f.FirstCommitMillis, showMillis)
 		if i >= len(r.Faults) {
 			next = "not timed"
 		}

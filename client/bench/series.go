@@ -177,9 +177,9 @@ func (s *sampler) take(from, now int64) {
 	c := countsOf(&s.sum.counts)
 	sample := Sample{From: seconds(from), To: seconds(now), Committed: c.Committed, Cross: s.sum.cross, Aborted: c.Aborted, InsufficientFunds: c.InsufficientFunds,
 		Unavailable: c.Unavailable, Invalid: c.Invalid, Unknown: c.Unknown}
-	if p := percentiles(s.sum.latency); p != nil {
-		sample.P50, sample.P90, sample.P95, sample.P99, sample.P99_9, sample.Max = p.P50, p.P90, p.P95, p.P99, p.P99_9, &p.Max
-	}
+	p := percentiles(s.sum.latency)
+	sample.P50, sample.P90, sample.P95 = statP50.of(p), statP90.of(p), statP95.of(p)
+	sample.P99, sample.P99_9, sample.Max = statP99.of(p), statP99_9.of(p), statMax.of(p)
 	for cluster, at := range s.sum.leaders {
 		name := nobody
 		if at != noLeader {

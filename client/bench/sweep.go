@@ -17,12 +17,9 @@ import (
 // sweepSchema identifies the format of sweep.json, like Schema.
 const sweepSchema = "paxbank.sweep/1"
 
-// sweptUnits has the unit of a flag's values, if they have one.
-var sweptUnits = map[string]string{"delay": "ms"}
-
 // valueLabel returns a value of a flag as it is shown.
 func valueLabel(flag string, value float64) string {
-	return figure.Number(value) + sweptUnits[flag] + when(flag == "cross" || flag == "read", " %")
+	return figure.Number(value) + sweepable[flag].unit + sweepable[flag].sign
 }
 
 // flags returns the one or two flags that the sweep varies.
@@ -57,7 +54,7 @@ func (s *sweep) name(p sweepPoint) string {
 
 // dirOf returns the subdirectory with the files of a point.
 func (s *sweep) dirOf(p sweepPoint) string {
-	return strings.Join(s.each(p, func(flag string, v float64) string { return flag + "-" + figure.Exact(v) + sweptUnits[flag] }), "_")
+	return strings.Join(s.each(p, func(flag string, v float64) string { return flag + "-" + figure.Exact(v) + sweepable[flag].unit }), "_")
 }
 
 // sweep is the result of --sweep, and the content of sweep.json.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"strconv"
@@ -12,15 +13,43 @@ import (
 
 	"paxbank/client/internal/measuring/workload"
 	"paxbank/client/internal/reading/netdelay"
+	"paxbank/client/internal/support/figure"
 	"paxbank/internal/topology"
 )
 
-// The flags that can be swept: shares and rates, counts, and the size of the bank.
-var (
-	sweptNumbers = []string{"rate", "cross", "read", "skew", "delay"}
-	sweptCounts  = []string{"clients", "inflight"}
-	sweptSizes   = []string{"clusters", "nodes-per-cluster", "items"}
+// aspect is what a flag sets.
+type aspect int
+
+const (
+	theWork     aspect = iota
+	thePressure        // how hard the bank is driven
+	theBank
 )
+
+// sweptFlag is a flag that --sweep can vary.
+type sweptFlag struct {
+	sets  aspect
+	unit  string // follows a value, also in the names of files and columns
+	sign  string // follows a value for people
+	parse func(text string) (float64, error)
+	// set gives the flag a value. It is nil for a size of the bank.
+	set func(c *Command, value float64)
+}
+
+var sweepable = map[string]sweptFlag{
+	"rate":     {sets: thePressure, parse: parseRate, set: func(c *Command, v float64) { c.Rate = v }},
+	"clients":  {sets: thePressure, parse: parseCount, set: func(c *Command, v float64) { c.Clients = new(int(v)) }},
+	"inflight": {sets: thePressure, parse: parseCount, set: func(c *Command, v float64) { c.Inflight = new(int(v)) }},
+
+	"cross": {sign: " %", parse: parseNumber, set: func(c *Command, v float64) { c.Cross = &v }},
+	"read":  {sign: " %", parse: parseNumber, set: func(c *Command, v float64) { c.Read = &v }},
+	"skew":  {parse: parseNumber, set: func(c *Command, v float64) { c.Skew = &v }},
+	"delay": {unit: "ms", parse: parseDelay, set: func(c *Command, ms float64) { c.Delay = figure.Exact(ms) + "ms" }},
+
+	"clusters":          {sets: theBank, parse: parseCount},
+	"nodes-per-cluster": {sets: theBank, parse: parseCount},
+	"items":             {sets: theBank, parse: parseCount},
+}
 
 // maxSweeps is what a table and a plot can show.
 const maxSweeps = 2
@@ -72,13 +101,13 @@ func (c *Command) points(env Env) (all []*point, err error) {
 // checkSweep checks a value of --sweep against the other flags.
 func (c *Command) checkSweep(sweep string, env *Env) error {
 	flag, list, _ := strings.Cut(sweep, "=")
-	known := slices.Concat(sweptNumbers, sweptCounts, sweptSizes)
+	known := slices.Sorted(maps.Keys(sweepable))
 	switch {
 	case !c.Sweeps(flag) || list == "":
 		return fmt.Errorf("--sweep %s: write a flag and its values, as in rate=1000,2000,4000; the flags are %s", sweep, strings.Join(known, ", "))
 	case slices.Contains(env.Flags, "--"+flag):
 		return fmt.Errorf("--sweep sets --%s: leave --%[1]s out", flag)
-	case slices.Contains(sweptSizes, flag) && (env.Attach || env.hasTopologyFile()):
+	case sweepable[flag].sets == theBank && (env.Attach || env.hasTopologyFile()):
 		return fmt.Errorf("--sweep %s changes the bank: leave --topology and --attach out", flag)
 	case c.Profile != "":
 		return errors.New("--profile is for one run: leave --sweep out")
@@ -109,56 +138,62 @@ func varied(points []*point, sweep string) (all []*point, err error) {
 }
 
 // set gives a flag its value at this point.
-func (p *point) set(flag, text string) (err error) {
-	if flag == "delay" {
-		return p.setDelay(text)
+func (p *point) set(flag, text string) error {
+	swept := sweepable[flag]
+	value, err := swept.parse(text)
+	if err != nil {
+		return err
 	}
-	v, err := strconv.ParseFloat(text, 64)
-	n := int(v)
-	switch {
-	case err != nil || math.IsNaN(v):
-		return errors.New("that is not a number; write numbers without a unit, as in cross=0,50,100")
-	case len(text) > 1 && text[0] == '0' && text[1] != '.':
-		return errors.New("commas separate the values: write 1000 for 1,000")
-	case !slices.Contains(sweptNumbers, flag) && v != float64(n):
-		return errors.New("that is not a whole number")
-	case flag == "rate" && v == 0:
-		return errors.New("a rate must be above 0")
+
+	p.values = append(slices.Clone(p.values), value)
+	if swept.sets == theBank {
+		p.env.Topology, err = p.resized(flag, int(value))
+		return err
 	}
-	p.values = append(slices.Clone(p.values), v)
-	switch c := &p.command; flag {
-	case "rate":
-		c.Rate = v
-	case "cross":
-		c.Cross = &v
-	case "read":
-		c.Read = &v
-	case "skew":
-		c.Skew = &v
-	case "clients":
-		c.Clients = &n
-	case "inflight":
-		c.Inflight = &n
-	default:
-		p.env.Topology, err = p.resized(flag, n)
-	}
-	return err
+	swept.set(&p.command, value)
+	return nil
 }
 
-// setDelay is set for the delay, whose value is in milliseconds.
-func (p *point) setDelay(text string) error {
+func parseNumber(text string) (float64, error) {
+	v, err := strconv.ParseFloat(text, 64)
+	switch {
+	case err != nil || math.IsNaN(v):
+		return 0, errors.New("that is not a number; write numbers without a unit, as in cross=0,50,100")
+	case len(text) > 1 && text[0] == '0' && text[1] != '.':
+		return 0, errors.New("commas separate the values: write 1000 for 1,000")
+	}
+	return v, nil
+}
+
+func parseCount(text string) (float64, error) {
+	v, err := parseNumber(text)
+	if v != float64(int(v)) {
+		return 0, errors.New("that is not a whole number")
+	}
+	return v, err
+}
+
+func parseRate(text string) (float64, error) {
+	v, err := parseNumber(text)
+	if v == 0 {
+		return 0, cmp.Or(err, errors.New("a rate must be above 0"))
+	}
+	return v, nil
+}
+
+// parseDelay returns a delay in milliseconds.
+func parseDelay(text string) (float64, error) {
 	if text == "" {
-		return errors.New("a value is missing")
+		return 0, errors.New("a value is missing")
 	}
 	delay, err := netdelay.Parse(text)
-	p.command.Delay = text
-	p.values = append(slices.Clone(p.values), float64(delay.Within)/float64(time.Millisecond))
-	return err
+	return float64(delay.Within) / float64(time.Millisecond), err
 }
 
 // Sweeps reports whether --sweep can vary a flag, which is named without its dashes.
 func (*Command) Sweeps(flag string) bool {
-	return slices.Contains(slices.Concat(sweptNumbers, sweptCounts, sweptSizes), flag)
+	_, can := sweepable[flag]
+	return can
 }
 
 // resized returns the bank of the command line with one of its sizes changed.

@@ -9,7 +9,6 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/reading/setting"
 	"paxbank/client/internal/support/figure"
 )
@@ -42,27 +41,36 @@ func (s *sweep) workload() string {
 		when(t.Submission != "stream", "one gRPC call per operation"),
 		when(t.FaultsBy != "", "with faults"),
 	}
-	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), ", ")
+	return strings.Join(nonEmpty(parts), ", ")
 }
 
 // pressure says how hard all points drive the bank. It is "" if the swept flags say that in each row.
 func (s *sweep) pressure() string {
 	t := &s.Points[0].Result.Settings
 	switch {
-	case s.varies("rate"), t.TargetPerS == 0 && s.varies("clients") && s.varies("inflight"):
+	case s.searched():
+		return "with the operations in flight that gave the highest throughput"
+	case s.varies("rate"), s.chosenLoads() != "":
 		return ""
 	case t.TargetPerS > 0:
 		return t.pressure()
-	case s.searched():
-		return "with the operations in flight that gave the highest throughput"
-	case s.loweredFrom() > 0: // a note under the table says to what
-		return "up to " + figure.Count(int64(s.loweredFrom())) + " operations in flight"
 	case s.varies("clients"):
-		return "operations in flight per client: " + figure.Count(int64(t.Inflight))
+		return when(!s.varies("inflight"), "operations in flight per client: "+figure.Count(int64(t.Inflight)))
 	case s.varies("inflight"):
 		return "clients: " + figure.Count(int64(t.Clients))
 	}
 	return t.pressure()
+}
+
+// chosenLoads names the load of each point if paxbank has chosen some of them, and is otherwise "".
+func (s *sweep) chosenLoads() string {
+	var loads []string
+	for _, p := range s.Points {
+		t := &p.Result.Settings
+		loads = append(loads, figure.Count(int64(t.Clients*t.Inflight))+" at "+strings.Join(s.each(p, valueLabel), " and "))
+	}
+	chosen := slices.ContainsFunc(s.results(), func(r *Result) bool { return r.fullLoad().chosen })
+	return when(chosen, "Operations in flight: "+strings.Join(loads, "; "))
 }
 
 // common returns the setting without the load, and without what the sweep varies.
@@ -72,7 +80,7 @@ func (s *sweep) common() setting.Setting {
 	if s.varies("delay") {
 		common.Delay = ""
 	}
-	if slices.ContainsFunc(sweptSizes, s.varies) {
+	if slices.ContainsFunc(s.flags(), func(flag string) bool { return sweepable[flag].sets == theBank }) {
 		common.Bank += " at the first value"
 	}
 	return common
@@ -90,21 +98,11 @@ func (s *sweep) header(others ...string) (columns []string) {
 	return append(columns, others...)
 }
 
-// loweredFrom returns the load that some point did not bear, or 0.
-func (s *sweep) loweredFrom() (from int) {
-	for _, p := range s.Points {
-		from = max(from, p.Result.Settings.LoweredFrom)
-	}
-	return from
-}
-
-// print writes the tables of the sweep, and what limits their figures.
+// print writes the table of the sweep, and what limits its figures.
 func (s *sweep) print(w io.Writer) error {
 	p := &printer{w: w}
 	p.line("%s", strings.Join(s.conditions(), "\n"))
-	for _, table := range s.sections() {
-		p.section(table)
-	}
+	p.section(s.section())
 	if remarks := s.remarks(); len(remarks) > 0 {
 		p.line("\n%s", strings.Join(remarks, "\n"))
 	}
@@ -114,34 +112,32 @@ func (s *sweep) print(w io.Writer) error {
 
 // afterVerdict continues the verdict with the cautions of all points, and with how much was measured.
 func (s *sweep) afterVerdict() string {
-	cautions := s.cautions()
+	cautions, _ := s.cautions()
 	measured := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.Verdict != Pass })
 	return when(cautions != nil, " ("+strings.Join(cautions, ", ")+")") +
 		fmt.Sprintf(": %d of %d values measured", len(measured), s.size())
 }
 
-// cautions returns the cautions of all points, each once.
-func (s *sweep) cautions() (all []string) {
+// cautions returns the cautions of all points, each once, and the names of the points that have each.
+func (s *sweep) cautions() (all []string, points map[string][]string) {
+	points = map[string][]string{}
 	for _, p := range s.Points {
 		for _, caution := range p.Result.cautions() {
-			if !slices.Contains(all, caution) {
+			if points[caution] == nil {
 				all = append(all, caution)
 			}
+			points[caution] = append(points[caution], s.name(p))
 		}
 	}
-	return all
+	return all, points
 }
 
 // cautionsRemark has a line for each caution, with the rows that it is about. In the table they would be too wide.
 func (s *sweep) cautionsRemark() string {
 	var lines []string
-	for _, caution := range s.cautions() {
-		var names []string
-		for _, p := range s.Points {
-			if slices.Contains(p.Result.cautions(), caution) {
-				names = append(names, s.name(p))
-			}
-		}
+	cautions, points := s.cautions()
+	for _, caution := range cautions {
+		names := points[caution]
 		if len(names) == len(s.Points) {
 			names = []string{"all rows"}
 		}
@@ -150,104 +146,82 @@ func (s *sweep) cautionsRemark() string {
 	return paragraphs(lines...)
 }
 
-// sections returns the table of the full load, and then the figures to report if there was a light load too.
-func (s *sweep) sections() []section {
-	at := slices.IndexFunc(s.Points, func(p sweepPoint) bool { return p.Result.LightLoad != nil })
-	if at < 0 {
-		return []section{s.loadSection("Throughput and latency")}
-	}
-	return []section{s.loadSection("Throughput and latency under the full load"), s.reportSection(s.Points[at].Result.throughputName())}
-}
-
-// medianCells returns the medians of some latencies.
-func (r *Result) medianCells(latencies ...func(*Run) *float64) (cells []string) {
-	for _, of := range latencies {
-		cells = append(cells, cell(r.median(of), figure.Latency))
-	}
-	return cells
-}
-
-func (s *sweep) loadSection(title string) section {
-	t := section{Title: title, Header: s.header(">Committed/s", ">Mean", ">p50", ">p99", "Verdict")}
+func (s *sweep) results() (all []*Result) {
 	for _, p := range s.Points {
-		r := p.Result
-		latencies := r.medianCells((*Run).mean, (*Run).p50, (*Run).p99)
-		latencies[0] = when(s.queued(p), "* ") + latencies[0]
-		row := slices.Concat(s.each(p, valueLabel), []string{cell(r.median((*Run).committedPerS), figure.Rate)}, latencies)
-		t.Rows = append(t.Rows, append(row, r.verdict()))
+		all = append(all, p.Result)
+	}
+	return all
+}
+
+// section returns the table with the throughput and the latencies of each point.
+func (s *sweep) section() section {
+	results := s.results()
+	reported := toReport(results...)
+	t := section{
+		Title:  capitalized(reported.lead + when(s.searched(), "peak ") + "throughput and latency" + reported.under),
+		Header: s.header(">Committed/s"),
+	}
+	for _, q := range reported.figures {
+		t.Header = append(t.Header, q.statistic.heading())
+	}
+	t.Header = append(t.Header, "Verdict")
+	t.Rows = s.rows(s.Points, reported.figures)
+
+	measured := section{Header: t.Header, Rows: s.rows(having(s.Points, reported.figures[0]), reported.figures)}
+	tooFew := measured.tooFewRemark()
+	advice := when(results[0].Settings.queues(), queueAdvice)
+	if reported == &underLightLoad {
+		advice = when(tooFew != "", longerLightAdvice(results...))
 	}
 
-	unknownQueue := func(p sweepPoint) bool { return p.Result.lightMean() == nil && p.Result.Settings.queues() }
-	passed := func(p sweepPoint) bool { return p.Result.verdict() == Pass }
 	t.Remark = paragraphs(
+		s.chosenLoads(),
 		s.cautionsRemark(),
 		when(slices.ContainsFunc(s.Points, s.queued), queueFootnote),
-		when(unknownQueue(s.Points[0]), queueAdvice),
-		s.emptyCellsRemark(t, (*Run).mean),
-		when(slices.ContainsFunc(s.Points, func(p sweepPoint) bool { return p.Result.Settings.Reads != "" }), readsRemark),
-		when(slices.ContainsFunc(s.Points, passed), `"pass" means that paxbank checked the balances afterwards, and they were right.`))
+		reported.note,
+		tooFew,
+		advice,
+		when(len(measured.Rows) < len(t.Rows), "A row without figures has its reason below."),
+		when(slices.ContainsFunc(results, func(r *Result) bool { return r.Settings.Reads != "" }), readsRemark),
+		when(slices.ContainsFunc(results, func(r *Result) bool { return r.verdict() == Pass }), passNote))
 	return t
 }
 
-const queueFootnote = "* Mostly time in a queue, not the time that one operation alone takes."
+// rows returns for each of some points its values, its throughput, some latencies and its verdict.
+func (s *sweep) rows(points []sweepPoint, latencies []quantity) (rows [][]string) {
+	for _, p := range points {
+		r := p.Result
+		var cells []string
+		for _, q := range latencies {
+			cells = append(cells, cell(r.median(q), q.show))
+		}
+		cells[0] = when(s.queued(p), "* ") + cells[0]
+
+		throughput := r.throughputText(r.median(throughputFigure))
+		rows = append(rows, slices.Concat(s.each(p, valueLabel), []string{throughput}, cells, []string{r.verdict()}))
+	}
+	return rows
+}
+
+const (
+	queueFootnote = "* Mostly time in a queue, not the time that one operation alone takes."
+	passNote      = `"pass" means that paxbank checked the balances afterwards, and they were right.`
+)
 
 // queued reports whether the latency of a point is mostly queueing.
 func (s *sweep) queued(p sweepPoint) bool {
-	light := p.Result.median((*Run).lightMean)
-	if slices.ContainsFunc(s.flags(), setsPressure) {
-		light = s.lightestLike(p).Result.median((*Run).mean)
-	}
 	behind := p.Result.Verdict == Pass && p.Result.behindRuns() > 0
-	return behind || mostlyQueueing(p.Result.median((*Run).mean), light)
+	return behind || mostlyQueueing(p.Result.median(fullMean), s.lightestLike(p).Result.median(fullMean))
 }
-
-// setsPressure reports whether a flag says how hard the bank is driven, and not what the bank or its work is.
-func setsPressure(flag string) bool { return flag == "rate" || slices.Contains(sweptCounts, flag) }
 
 // lightestLike returns the point that drives the bank least among those with the same bank and work as p. That is the
 // first of them, since the points are in the order of their values.
 func (s *sweep) lightestLike(p sweepPoint) sweepPoint {
-	unlessPressure := func(flag string, value float64) string { return when(!setsPressure(flag), figure.Exact(value)) }
+	unlessPressure := func(flag string, value float64) string {
+		return when(sweepable[flag].sets != thePressure, figure.Exact(value))
+	}
 	alike := func(q sweepPoint) bool { return slices.Equal(s.each(q, unlessPressure), s.each(p, unlessPressure)) }
 	return s.Points[slices.IndexFunc(s.Points, alike)]
-}
-
-func (s *sweep) reportSection(throughputName string) section {
-	t := section{
-		Title:  "Figures to report",
-		Header: s.header(">"+capitalized(throughputName), ">Light-load mean", ">p50", ">p99"),
-	}
-	sumOfMeans := 0.0
-	for _, p := range s.Points {
-		perSecond := p.Result.median((*Run).committedPerS)
-		throughput := p.Result.throughputText(perSecond) + when(perSecond != nil, "/s")
-		latencies := p.Result.medianCells((*Run).lightMean, (*Run).lightP50, (*Run).lightP99)
-		t.Rows = append(t.Rows, slices.Concat(s.each(p, valueLabel), []string{throughput}, latencies))
-		sumOfMeans += p.Result.sumOfLightMeans()
-	}
-
-	tooFew := s.rowsWith(t, (*Run).lightMean).tooFewRemark() != ""
-	t.Remark = paragraphs("The latencies are those under a light load, in which no operation queues.",
-		s.emptyCellsRemark(t, (*Run).lightMean), when(tooFew, longerLightAdvice(sumOfMeans)))
-	return t
-}
-
-// emptyCellsRemark says why cells are empty in a table that has a row for each point, and shows this mean.
-func (s *sweep) emptyCellsRemark(t section, mean func(*Run) *float64) string {
-	measured := s.rowsWith(t, mean)
-	return paragraphs(measured.tooFewRemark(),
-		when(len(measured.Rows) < len(t.Rows), "A row without figures has its reason below."))
-}
-
-// rowsWith returns those rows of a table whose points have a figure.
-func (s *sweep) rowsWith(t section, of func(*Run) *float64) *section {
-	kept := &section{Header: t.Header}
-	for i, p := range s.Points {
-		if p.Result.median(of) != nil {
-			kept.Rows = append(kept.Rows, t.Rows[i])
-		}
-	}
-	return kept
 }
 
 // remarks say what went wrong at each point, and what limits the figures.
@@ -259,16 +233,8 @@ func (s *sweep) remarks() (all []string) {
 		if r.Verdict != Pass {
 			say(strings.Join(r.Problems, "; "))
 		}
-		for _, run := range r.Runs {
-			for _, text := range cmp.Or(run.LightLoad, &lightLoad{}).Problems {
-				say("no latency under a light load: " + text)
-			}
-		}
-		if text := r.peakRemark(); text != "" {
+		for _, text := range r.limitRemarks() {
 			say(text)
-		}
-		if r.strainedByDelay() {
-			all = append(all, netdelay.LikelyCause(r.Settings.Delay))
 		}
 		for _, t := range r.Thresholds {
 			if t.Verdict != Pass {
@@ -291,10 +257,10 @@ func (s *sweep) remarks() (all []string) {
 // csv writes a row for each point: the medians, each with its 95 % interval if there is one.
 func (s *sweep) csv(w io.Writer) error {
 	// The mean, the light load and a second flag come last, so that programs find the other columns in their places.
-	first := slices.Concat([]quantity{throughputQuantity}, percentileFigures, usageFigures)
-	last := append([]quantity{meanQuantity}, lightFigures...)
+	first := slices.Concat([]quantity{throughputFigure}, fullFigures[1:], usageFigures)
+	last := append([]quantity{fullMean}, lightFigures...)
 
-	column := func(flag string, _ float64) string { return strings.TrimSuffix(flag+"_"+sweptUnits[flag], "_") }
+	column := func(flag string, _ float64) string { return strings.TrimSuffix(flag+"_"+sweepable[flag].unit, "_") }
 	exact := func(_ string, value float64) string { return figure.Exact(value) }
 	flags := s.each(s.Points[0], column)
 	rows := [][]string{slices.Concat(
@@ -322,7 +288,7 @@ func intervalHeader(quantities []quantity) (names []string) {
 func (r *Result) intervalCells(quantities []quantity) (cells []string) {
 	for _, q := range quantities {
 		interval := r.Repeated[q.name]
-		cells = append(cells, optional(r.median(q.of), tenths), optional(interval.Low, tenths), optional(interval.High, tenths))
+		cells = append(cells, optional(r.median(q), tenths), optional(interval.Low, tenths), optional(interval.High, tenths))
 	}
 	return cells
 }

@@ -37,7 +37,7 @@ func TestSweepSetsItsFlag(t *testing.T) {
 
 func TestWrongSweep(t *testing.T) {
 	for sweep, want := range map[string]string{
-		"rate": "write a flag and its values", "colour=1,2": "the flags are rate", "rate=1,,2": "not a number", "rate=NaN": "not a number",
+		"rate": "write a flag and its values", "colour=1,2": "the flags are clients", "rate=1,,2": "not a number", "rate=NaN": "not a number",
 		"rate=1,000": "write 1000", "rate=5,5": "twice", "rate=0": "above 0", "clients=1.5": "whole number", "cross=0,101": "cross=101: --cross must be",
 		"read=1,2": "leave --read out", "clusters=1,2": "leave --topology",
 	} {
@@ -192,7 +192,7 @@ func TestQueueingIsMarkedAlikeInAnyOrderOfTheFlagsAndInThePlot(t *testing.T) {
 		s := sweepOf(t, measure, sweeps...)
 		for _, p := range s.Points {
 			want := p.Result.Settings.Inflight == 8
-			dot := s.dot(p, plottedLatency{of: (*Run).p50})
+			dot := s.dot(p, fullLatency(statP50))
 			if s.queued(p) != want || strings.HasSuffix(dot.Label, "*") != want {
 				t.Errorf("%v: %s is queued: %t, with the label %q", sweeps, s.name(p), s.queued(p), dot.Label)
 			}

@@ -25,6 +25,8 @@ type threshold struct {
 	measure string
 	// inverted: it demands a long latency, which is mostly a mistake.
 	inverted bool
+	// rough: it judges a percentile for which the tables have too few operations.
+	rough bool
 }
 
 var verdictOf = map[condition.Answer]string{condition.Met: Pass, condition.NotKnown: Unknown, condition.Missed: Fail}
@@ -65,10 +67,8 @@ func (r *Result) arrivalsRemark() string {
 func (r *Result) judgedPercentiles() string {
 	var lines []string
 	for _, t := range r.Thresholds {
-		for _, f := range (&Percentiles{}).fields() {
-			if f.name == t.measure && t.Operations > 0 && !supported(t.Operations, f.percentile) {
-				lines = append(lines, fmt.Sprintf("The threshold %s judges a rough %s: %s.", t.Threshold, f.name, t.gotText()))
-			}
+		if t.rough {
+			lines = append(lines, fmt.Sprintf("The threshold %s judges a rough %s: %s.", t.Threshold, t.measure, t.gotText()))
 		}
 	}
 	return paragraphs(lines...)
@@ -112,26 +112,22 @@ func (p *plan) checkFailover(cluster string) error {
 	return nil
 }
 
-var showFigure = map[condition.Kind]func(float64) string{
-	condition.Rate:    func(v float64) string { return figure.Rate(v) + "/s" },
-	condition.Percent: func(v float64) string { return fmt.Sprintf("%.3g %%", v) },
-	condition.Latency: duration,
-}
-
 // checkThresholds compares the median throughput, and the latencies of all runs together. A run that has not passed, or
 // lacked a fault, can miss a threshold, but cannot meet one. REQUIRES: summarise was called.
 func (r *Result) checkThresholds(all []testset.Expectation) {
 	for _, e := range all {
 		t := threshold{Threshold: strings.Join(strings.Fields(e.Check+" "+e.Target+" "+e.Expected), " "), Got: "nothing measured"}
 		measure, target := condition.Expand(e.Check, e.Target)
-		got := r.figure(measure, target)
+		limited := limitable[measure]
+		got := limited.of(r, target)
 		t.measure = measure
-		if slices.Contains(condition.Latencies, measure) {
+		if latency := limited.statistic; latency.name != "" {
 			t.Operations = r.waits(target).count()
 			t.inverted = strings.HasPrefix(strings.TrimSpace(e.Expected), ">")
+			t.rough = got.Measured && latency.percentile > 0 && !supported(t.Operations, latency.percentile)
 		}
 		if got.Measured {
-			t.Got = got.Mark() + showFigure[condition.KindOf(e.Check)](got.Value)
+			t.Got = got.Mark() + limited.show(got.Value)
 		}
 		if r.Verdict != Pass || r.withoutFault() {
 			got = got.OrWorse(e.Check)
@@ -141,21 +137,8 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 	}
 }
 
-// figure returns one of condition.Measures.
-func (r *Result) figure(measure, target string) condition.Figure {
-	switch measure {
-	case condition.Throughput:
-		return r.throughput(target)
-	case condition.Failover:
-		return r.longestFailover(target)
-	case condition.Failed:
-		return condition.Exactly(r.failedPercent())
-	}
-	return r.waits(target).figure(measure)
-}
-
 func (r *Result) throughput(target string) condition.Figure {
-	rates := map[string]func(*Run) *float64{"": (*Run).committedPerS, condition.Healthy: (*Run).healthyPerS}
+	rates := map[string]quantity{"": throughputFigure, condition.Healthy: healthyFigure}
 	if median := r.median(rates[target]); median != nil {
 		return condition.Exactly(*median)
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/reading/condition"
 	"paxbank/client/testset"
 )
 
@@ -75,9 +76,17 @@ func TestThresholdNeedsItsKindOfOperations(t *testing.T) {
 	}
 }
 
+func TestEveryMeasureHasARow(t *testing.T) {
+	for _, name := range condition.Measures {
+		if measure, _ := condition.Expand(name, ""); limitable[measure].of == nil {
+			t.Errorf("%s has no row in limitable", name)
+		}
+	}
+}
+
 func TestWhatCanBeLimited(t *testing.T) {
 	valid := map[string]bool{"throughput >=3,000": false, "p99 <=1.000ms": false, "p50 >=1ms|<=5ms": false, "p98 <=1s": false}
-	for _, shown := range (&Percentiles{}).fields() {
+	for _, shown := range allStatistics {
 		valid[shown.name+" <=1s"] = true
 	}
 	for text, want := range valid {

@@ -108,9 +108,9 @@ func lockHold(before, after *usage) *Percentiles {
 		p.Mean = nil // the upper ends of the buckets would overstate it
 		// Buckets are wide; no lock was held longer than the longest.
 		p.Max = min(p.Max, float64(after.longestLock))
-		for _, f := range p.fields() {
-			if *f.value != nil {
-				**f.value = min(**f.value, p.Max)
+		for _, s := range allPercentiles {
+			if v := s.of(p); v != nil {
+				*v = min(*v, p.Max)
 			}
 		}
 	}

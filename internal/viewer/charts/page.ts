@@ -118,7 +118,7 @@ export class Page {
   }
 
   private latencies(all: Series[]): Line[] {
-    const high = ['p99', 'p95', 'p90'].find(name => all.every(s => s.times.length === 0 || known(s, name)));
+    const high = ['p99', 'p95', 'p90'].find(name => all.every(s => s.times.length === 0 || s.percentiles.length === 0 || known(s, name)));
     const one = all.length === 1, lines: Line[] = [];
     all.forEach((s, i) => {
       for (const name of ['p50', high, one ? 'max' : undefined]) {
