@@ -70,6 +70,10 @@ func (e *engine) audit(ctx context.Context, before map[string]uint64, commits []
 	if n := e.resolver.left(); n > 0 {
 		a.problem("the outcome of %d transfers is unknown, so the balances cannot be checked", n)
 	}
+	if absent := e.bank.absentNodes(ctx); absent != nil {
+		a.problems = append(absent, a.problems...)
+		return a
+	}
 	if err := e.bank.awaitIdle(ctx); err != nil {
 		a.problem("%v", err)
 		return a
