@@ -88,6 +88,8 @@ type Options struct {
 	Restore func(*record.Set) record.Set
 	// Args is the command line. It is stored with the results.
 	Args []string
+	// Again are the arguments of the command that runs the test set again. Reports add --sets to them. Optional.
+	Again []string
 	// Progress is called with short progress messages, and with "" to clear the last one. Optional.
 	Progress func(string)
 	Hooks

@@ -28,6 +28,7 @@ func describeRun(p *plan.Plan, o *Options, started time.Time, t *topology.Topolo
 		Parts:       o.setting.Record(),
 		TLS:         o.Access != nil && o.Access.TLS != nil,
 		Args:        Unplaced(o.Args),
+		Again:       Unplaced(o.Again),
 		Started:     started,
 		Host:        Host(),
 		Commit:      Commit(),

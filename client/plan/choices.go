@@ -138,7 +138,7 @@ func (s *Options) Elsewhere(p *Plan, set int) *Options {
 	}
 
 	o := s.withBank(p.RecordedBank())
-	o.Sets, o.Sheet, o.Topology = "", "", nil
+	o.Sets, o.Sheet, o.ExpectedFile, o.Topology = "", "", "", nil
 	if p.Course != s.Default {
 		o.Course = p.Course
 	}

@@ -343,3 +343,15 @@ func (p *Plan) KeptSets() (sets []testset.Set) {
 	}
 	return sets
 }
+
+// SetsToRepeat returns the value of --sets that runs a set again: alone, or after the sets before it.
+func (p *Plan) SetsToRepeat(number int, withEarlier bool) string {
+	var numbers []string
+	if withEarlier {
+		at := slices.IndexFunc(p.Sets, func(set Set) bool { return set.Number == number })
+		for _, set := range p.Sets[:max(at, 0)] {
+			numbers = append(numbers, strconv.Itoa(set.Number))
+		}
+	}
+	return strings.Join(append(numbers, strconv.Itoa(number)), ",")
+}

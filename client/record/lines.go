@@ -47,6 +47,7 @@ type runLine struct {
 	Course    string            `json:"course,omitzero"`
 	NodeCmd   string            `json:"node_cmd,omitzero"`
 	Args      []string          `json:"args,omitzero"`
+	Again     []string          `json:"again,omitzero"`
 	Host      string            `json:"host,omitzero"`
 	Commit    string            `json:"commit,omitzero"`
 	Version   string            `json:"version,omitzero"`
@@ -59,7 +60,7 @@ type runLine struct {
 func runLineOf(run *Run) *runLine {
 	return &runLine{Type: typeRun, Schema: HistorySchema, TestSet: run.TestSet, Started: run.Started.UTC().Format(time.RFC3339Nano),
 		Order: run.Order, Fault: run.Fault, Bank: run.Bank, NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit,
-		Parts: run.Parts, TLS: run.TLS,
+		Again: run.Again, Parts: run.Parts, TLS: run.TLS,
 		Version: run.Version, Course: run.Course, Contained: run.Containment, Topology: storedTopologyOf(run.Topology), NotRun: run.NotRun}
 }
 
@@ -70,7 +71,7 @@ func (l *runLine) run() (*Run, error) {
 	}
 	t, err := l.Topology.topology()
 	return &Run{TestSet: l.TestSet, Started: started, Order: l.Order, Fault: l.Fault, Bank: l.Bank, NodeCmd: l.NodeCmd,
-		Parts: l.Parts, TLS: l.TLS,
+		Again: l.Again, Parts: l.Parts, TLS: l.TLS,
 		Args: l.Args, Host: l.Host, Commit: l.Commit, Version: l.Version, Course: l.Course, Containment: l.Contained, Topology: t,
 		NotRun: l.NotRun, CutOff: true}, err
 }

@@ -51,6 +51,9 @@ type Run struct {
 	// NodeCmd started the nodes; Args are the client's command line.
 	NodeCmd string
 	Args    []string
+	// Again are the arguments that run this test set again with the same program and setting, or nil. Releases up to
+	// 0.12.0 stored none.
+	Again   []string
 	Host    string // operating system and processor
 	Commit  string // of the client
 	Version string // of the client; releases up to 0.9.0 stored none

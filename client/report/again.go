@@ -20,10 +20,27 @@ var onlyOnce = map[string]bool{"--sets": true, "--results": true, "--repeat": tr
 // started by client run. It includes the sets before if the set started with
 // their balances, or if earlier.
 func again(run *record.Run, i int, earlier bool) string {
-	if len(run.Args) == 0 || run.Args[0] != "run" {
+	args := run.Again
+	if len(args) == 0 {
+		args = formerAgain(run)
+	}
+	if args == nil {
 		return ""
 	}
-	words := []string{invoked.Command(), "run"}
+
+	first := i
+	if earlier || run.Sets[i].StartBalances != nil {
+		first = 0
+	}
+	return escape.CommandLine(slices.Concat([]string{invoked.Command()}, args, []string{"--sets", selection(run.Sets[first : i+1])}))
+}
+
+// formerAgain is Run.Again for the releases up to 0.12.0, which stored only their command line.
+func formerAgain(run *record.Run) []string {
+	if len(run.Args) == 0 || run.Args[0] != "run" {
+		return nil
+	}
+	words := []string{"run"}
 	if !slices.Contains(run.Args, run.TestSet) { // it was named by PAXBANK_TESTSET
 		words = append(words, run.TestSet)
 	}
@@ -36,12 +53,7 @@ func again(run *record.Run, i int, earlier bool) string {
 		}
 		words = append(words, word)
 	}
-	earlier = earlier || run.Sets[i].StartBalances != nil
-	first := i
-	if earlier {
-		first = 0
-	}
-	return escape.CommandLine(append(words, "--sets", selection(run.Sets[first:i+1])))
+	return words
 }
 
 // selection returns the value of --sets for some sets. A long list has ranges.

@@ -145,6 +145,12 @@ func TestAgain(t *testing.T) {
 			t.Errorf("%s\ngot  %s\nwant %s", args, got, want)
 		}
 	}
+
+	// The command line counts only if the run has stored nothing else.
+	run := &record.Run{TestSet: "a.csv", Sets: sets, Args: []string{"run", "a.csv", "b.xlsx"}, Again: []string{"run", "a.csv", "--deadline", "9s"}}
+	if got := again(run, 1, false); got != "paxbank run a.csv --deadline 9s --sets 5" {
+		t.Errorf("got %s", got)
+	}
 }
 
 // A page that would be too large keeps the events of sets that failed.

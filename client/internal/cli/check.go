@@ -21,15 +21,8 @@ type checkCommand struct {
 // run parses the test sets and prints them in normal form: one command per row, nodes
 // and items by their names.
 func (c *checkCommand) run(d *cli) (int, error) {
-	topologyFlags, err := c.expectedFlag.addTo(c.Options, c.TestSets)
-	if err != nil {
-		return check.ExitUsage, err
-	}
-	topologyFlags.Suggest = d.suggest(c.TestSets)
-	if err := ownCourse(topologyFlags); err != nil {
-		return check.ExitUsage, err
-	}
-	plans, err := readPlans(topologyFlags.Skim, c.TestSets)
+	c.ExpectedFile = c.Expected
+	plans, err := d.plansBy(c.Skim, &c.Options, c.TestSets)
 	if err != nil {
 		return check.ExitUsage, err
 	}
@@ -39,7 +32,7 @@ func (c *checkCommand) run(d *cli) (int, error) {
 			p.Warn(weaknesses(p))
 		}
 		if len(p.Expected) > 0 { // predictions need the commands, which a skimmed plan does not keep
-			whole, err := topologyFlags.Read(p.Path)
+			whole, err := c.Read(p.Path)
 			if err != nil {
 				return check.ExitUsage, usage("%w", err)
 			}

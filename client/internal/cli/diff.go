@@ -38,6 +38,9 @@ type diffCommand struct {
 const attachPrefix = "attach:"
 
 func (c *diffCommand) run(d *cli) (int, error) {
+	if err := c.Rules.Check(); err != nil {
+		return check.ExitUsage, usage("%w", err)
+	}
 	switch stored := isDirectory(c.TestSet); {
 	case stored && c.Second == "":
 		return check.ExitUsage, usage("%s is a directory, and there is nothing to compare it with.\n%s", c.TestSet, diffForms())
@@ -66,9 +69,6 @@ func diffForms() string {
 func (c *diffCommand) twoBanks(d *cli) (int, error) {
 	if _, err := os.Stat(project.File); c.A == "" && c.B == "" && err != nil {
 		return check.ExitUsage, usage("there is nothing to compare with: no stored run, no --b and no %s.\n%s", project.File, diffForms())
-	}
-	if err := c.Rules.Check(); err != nil {
-		return check.ExitUsage, usage("%w", err)
 	}
 	sides := [2]*compare.Side{{Flag: "--a", Spec: c.A}, {Flag: "--b", Spec: c.B}}
 	for _, s := range sides {
@@ -137,9 +137,6 @@ func openRun(dir string) (*regrade.Regrade, error) {
 func (c *diffCommand) againstStored(d *cli) (int, error) {
 	if c.A != "" {
 		return check.ExitUsage, usage("the stored run is A: leave --a out, and name the bank that runs now with --b")
-	}
-	if err := c.Rules.Check(); err != nil {
-		return check.ExitUsage, usage("%w", err)
 	}
 	stored, err := openRun(c.Second)
 	if err != nil {

@@ -41,13 +41,9 @@ func (c *expectCommand) run(d *cli) (int, error) {
 	if err := c.checkFlags(); err != nil {
 		return check.ExitUsage, err
 	}
-	options, err := (&expectedFlag{c.Expected}).addTo(c.Options, c.TestSets)
-	if err != nil {
-		return check.ExitUsage, err
-	}
 
 	// The results follow from the test set alone, and are needed most when the old expected file is wrong.
-	c.Options, c.SkipExpected, c.ReplacesBank = *options, true, c.NewBank
+	c.ExpectedFile, c.SkipExpected, c.ReplacesBank = c.Expected, true, c.NewBank
 	plans, err := d.plans(&c.Options, c.TestSets)
 	if err != nil {
 		return check.ExitUsage, err

@@ -139,7 +139,7 @@ func (c *exploreCommand) run(d *cli) (int, error) {
 		Jobs: *cmp.Or(c.Jobs, new(int)), Restarts: c.Restarts,
 		Reduce: reduce.Options{
 			Harness: o, Bank: c.Options, Attempts: 3, Budget: c.ShrinkBudget, Output: c.Output, Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
-			Form: like, Command: c.runArgs, Columns: columns,
+			Form: like, Command: c.command, Columns: columns,
 		},
 	})
 }

@@ -5,12 +5,9 @@ import (
 	"context"
 	"os"
 	"slices"
-	"strconv"
-	"strings"
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
-	"paxbank/client/internal/judge"
 	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/launch"
@@ -74,16 +71,6 @@ type runFlags struct {
 // expectedFlag selects the expected file.
 type expectedFlag struct {
 	Expected string `placeholder:"FILE" help:"Expected file (default: NAME.expected.csv next to NAME.csv, if it exists)."`
-}
-
-// addTo returns the topology flags with the expected file. An expected file belongs to a
-// single test set.
-func (f *expectedFlag) addTo(topologyFlags plan.Options, paths []string) (*plan.Options, error) {
-	if f.Expected != "" && len(paths) > 1 {
-		return nil, usage("--expected %s belongs to a single test set: give only one", f.Expected)
-	}
-	topologyFlags.ExpectedFile = f.Expected
-	return &topologyFlags, nil
 }
 
 // check reports flags that contradict each other.
@@ -262,26 +249,9 @@ func (f *harnessFlags) args() []string {
 	return slices.Concat(f.given().Args(), f.sandboxFlags.args(), f.nodeFlags.args())
 }
 
-// repeatArgs returns the command that runs one set of a plan again; see
-// harness.CommandLine. It includes the sets before if the set depends on their balances: if
-// these are kept, or if the nodes do not reset them.
-func repeatArgs(p *plan.Plan, v *judge.SetVerdict, topologyFlags *plan.Options, f *harnessFlags) []string {
-	sets := strconv.Itoa(v.Set)
-	if p.KeepState || judge.NeedsSetsBefore(v) {
-		var all []string
-		for i := range p.Sets {
-			all = append(all, strconv.Itoa(p.Sets[i].Number))
-			if p.Sets[i].Number == v.Set {
-				break
-			}
-		}
-		sets = strings.Join(all, ",")
-	}
-	return runArgs(p.Path, sets, topologyFlags, f)
-}
-
-// runArgs returns the arguments of a client run; sets may be empty.
-func runArgs(path, sets string, topologyFlags *plan.Options, f *harnessFlags) []string {
+// runArgs returns the command that runs a test set with these flags. console is the file of --console. Both sets and
+// console may be empty.
+func (f *harnessFlags) runArgs(path, sets string, bank *plan.Options, console string) []string {
 	args := []string{invoked.Command(), "run", harness.Shown(path)}
-	return slices.Concat(args, option("--sets", sets), topologyFlags.Args(), f.args())
+	return slices.Concat(args, option("--sets", sets), bank.Args(), f.args(), option("--console", console))
 }

@@ -57,7 +57,7 @@ func (c *runCommand) runRepeated(ctx context.Context, d *cli, p *plan.Plan, impl
 	d.notes(p)
 	d.noteSandbox(&impl)
 	defer d.note("results in %s", harness.Shown(dir))
-	o := c.harnessFlags.options(impl, d)
+	o := c.harnessOptions(d, p, impl)
 	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
 	k, err := repeat.Run(ctx, p, repeat.Options{
 		Harness: o, Runs: *c.Repeat, Budget: budget, OnlyFailed: c.RepeatFailed, Note: d.note,

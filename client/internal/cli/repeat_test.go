@@ -176,7 +176,7 @@ func TestRepeatArgs(t *testing.T) {
 		c.change(&f)
 		want := escape.CommandLine([]string{invoked.Command()}) + " run 'my sets/course.csv' " + c.want
 		p.KeepState = c.topologyFlags.KeepState != nil
-		if got := escape.CommandLine(repeatArgs(p, &check.SetVerdict{Set: 4}, &c.topologyFlags, &f)); got != want {
+		if got := escape.CommandLine((&runCommand{Options: c.topologyFlags, harnessFlags: f}).repeatArgs(p, &check.SetVerdict{Set: 4})); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
@@ -184,7 +184,7 @@ func TestRepeatArgs(t *testing.T) {
 	f := attached("elsewhere")
 	p.KeepState = false
 	v := &check.SetVerdict{Set: 4, Causes: []check.Cause{{Name: "not-reset"}}}
-	if got := escape.CommandLine(repeatArgs(p, v, &plan.Options{}, &f)); !strings.Contains(got, " --sets 2,3,4") {
+	if got := escape.CommandLine((&runCommand{harnessFlags: f}).repeatArgs(p, v)); !strings.Contains(got, " --sets 2,3,4") {
 		t.Errorf("got %s", got)
 	}
 }

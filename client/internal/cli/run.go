@@ -115,7 +115,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 			d.note("results in %s", harness.Shown(dir))
 		}
 	}()
-	o := c.harnessFlags.options(impl, d)
+	o := c.harnessOptions(d, p, impl)
 	o.Dir, o.TraceLimit, o.Direct = dir, c.Trace, c.Trace == 0
 	o.Progress = ticking(longProgress(d))
 	if c.Quiet {
@@ -181,9 +181,17 @@ func bankFor(output *os.File, p *plan.Plan) string {
 	return report.Wrap(escape.Text(p.Bank), columns)
 }
 
-// repeatArgs returns the command that runs the set again.
+// repeatArgs returns the command that runs the set again. It includes the sets before if the set depends on their
+// balances: if these are kept, or if the nodes do not reset them.
 func (c *runCommand) repeatArgs(p *plan.Plan, v *judge.SetVerdict) []string {
-	return append(repeatArgs(p, v, &c.Options, &c.harnessFlags), option("--console", c.Console)...)
+	return c.runArgs(p.Path, p.SetsToRepeat(v.Set, p.KeepState || judge.NeedsSetsBefore(v)), &c.Options, c.Console)
+}
+
+// harnessOptions returns the options for a run of a plan.
+func (c *runCommand) harnessOptions(d *cli, p *plan.Plan, impl harness.Implementation) harness.Options {
+	o := c.harnessFlags.options(impl, d)
+	o.Again = c.runArgs(p.Path, "", &c.Options, c.Console)[1:]
+	return o
 }
 
 func (x *execution) before(ctx context.Context, set *plan.Set) harness.Answer {

@@ -53,13 +53,8 @@ func (r *runOfFiles) checkFlags() (err error) {
 }
 
 // readFiles reads and checks all test sets with their expected files, before anything starts.
-func (r *runOfFiles) readFiles() error {
-	options, err := r.flags.expectedFlag.addTo(r.flags.Options, r.flags.TestSets)
-	if err != nil {
-		return err
-	}
-	r.flags.Options = *options
-	r.flags.Use = r.flags.question()
+func (r *runOfFiles) readFiles() (err error) {
+	r.flags.ExpectedFile, r.flags.Use = r.flags.Expected, r.flags.question()
 	if r.plans, err = r.d.plans(&r.flags.Options, r.flags.TestSets); err != nil {
 		return err
 	}

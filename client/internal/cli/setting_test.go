@@ -131,13 +131,13 @@ func parseRun(t *testing.T, args []string) (*runCommand, *plan.Plan) {
 func repeated(t *testing.T, s choice.Setting) (*runCommand, *plan.Plan) {
 	t.Helper()
 	bank, flags := plan.Options{Bank: s.Bank, KeepState: s.KeepState}, harnessFlags{runFlags: runFlags{Rules: s.Rules}}
-	return parseRun(t, runArgs("t.csv", "", &bank, &flags)[1:])
+	return parseRun(t, flags.runArgs("t.csv", "", &bank, "")[1:])
 }
 
 // stored returns the record of a run that ends before it starts a node.
 func stored(t *testing.T, c *runCommand, p *plan.Plan) *record.Run {
 	t.Helper()
-	o := c.harnessFlags.options(harness.Implementation{}, &cli{})
+	o := c.harnessOptions(&cli{}, p, harness.Implementation{})
 	o.Dir = t.TempDir()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -166,6 +166,9 @@ func TestASettingSurvivesItsCommandAndItsRecord(t *testing.T) {
 		}
 
 		run := stored(t, c, p)
+		if again, _ := parseRun(t, run.Again); !reflect.DeepEqual(again, c) {
+			t.Errorf("seed %d: the reports of a run with %v repeat it with %v", seed, s.Args(), run.Again)
+		}
 		var flags []string
 		for _, part := range choice.Parts {
 			if value, ok := run.Parts[part.Record]; ok {

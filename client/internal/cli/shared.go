@@ -89,6 +89,14 @@ const largeFile = 1 << 20
 // plans reads and checks all test sets, so that no node is started if any of them is
 // wrong.
 func (d *cli) plans(o *plan.Options, paths []string) ([]*plan.Plan, error) {
+	return d.plansBy(o.Read, o, paths)
+}
+
+// plansBy is plans with one of the two methods by which o reads a file.
+func (d *cli) plansBy(read func(string) (*plan.Plan, error), o *plan.Options, paths []string) ([]*plan.Plan, error) {
+	if o.ExpectedFile != "" && len(paths) > 1 {
+		return nil, usage("--expected %s belongs to a single test set: give only one", o.ExpectedFile)
+	}
 	o.Suggest = d.suggest(paths)
 	if err := ownCourse(o); err != nil {
 		return nil, err
@@ -99,7 +107,7 @@ func (d *cli) plans(o *plan.Options, paths []string) ([]*plan.Plan, error) {
 		if info, err := os.Stat(path); err == nil && info.Size() > largeFile {
 			progress("reading " + path)
 		}
-		return o.Read(path)
+		return read(path)
 	}, paths)
 }
 

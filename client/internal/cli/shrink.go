@@ -35,13 +35,9 @@ func (f *searchFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implem
 	return impl, err
 }
 
-// runArgs returns the command that runs a test set on the same bank.
-func (f *searchFlags) runArgs(path string, bank *plan.Options) []string {
-	args := runArgs(path, "", bank, &f.harnessFlags)
-	if f.Console != "" {
-		args = append(args, "--console", f.Console)
-	}
-	return args
+// command returns the command that runs a test set on the same bank.
+func (f *searchFlags) command(path string, bank *plan.Options) []string {
+	return f.runArgs(path, "", bank, f.Console)
 }
 
 // shrinkCommand is `client shrink`.
@@ -68,23 +64,17 @@ func (c *shrinkCommand) run(d *cli) (int, error) {
 	case c.Budget <= 0:
 		return check.ExitUsage, usage("--budget %s is too short", c.Budget)
 	}
-	if c.Output != "" && c.Output != "-" {
-		if _, err := os.Stat(filepath.Dir(c.Output)); err != nil {
-			return check.ExitUsage, usage("--output: %w", err)
-		}
+	if _, err := os.Stat(filepath.Dir(c.Output)); err != nil {
+		return check.ExitUsage, usage("--output: %w", err)
 	}
 	if err := c.searchFlags.check(); err != nil {
 		return check.ExitUsage, err
 	}
-	topologyFlags, err := c.expectedFlag.addTo(c.Options, []string{c.TestSet})
+	c.ExpectedFile = c.Expected
+	plans, err := d.plans(&c.Options, []string{c.TestSet})
 	if err != nil {
 		return check.ExitUsage, err
 	}
-	plans, err := d.plans(topologyFlags, []string{c.TestSet})
-	if err != nil {
-		return check.ExitUsage, err
-	}
-	c.Default, c.DefaultFrom = topologyFlags.Default, topologyFlags.DefaultFrom
 	var like *form.Form
 	if c.Console != "" {
 		plans[0].Expected = nil
@@ -122,7 +112,7 @@ func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, like *
 	res, err := reduce.Run(ctx, p, reduce.Options{
 		Harness: o, Bank: c.Options, Check: c.Check, Attempts: c.Attempts, Budget: c.Budget, Output: c.Output,
 		Stdout: d.stdout, Stderr: d.stderr, Note: d.note,
-		Form: like, Command: c.runArgs, Columns: columns,
+		Form: like, Command: c.command, Columns: columns,
 	})
 	return res.ExitCode, err
 }

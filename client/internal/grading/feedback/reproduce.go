@@ -39,22 +39,10 @@ func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetSc
 	args := []string{suite.StudentsProgram, "run", name + ".csv"}
 	if sec.Generated != nil && sec.Generated.Like {
 		writeFile(&b, name+".csv", form.Text(sec.Plan))
-		args = append(args, pasteBank(&b, sec, name)...)
-	} else if earlier || !paste(s, &b, sec, set, checks, name) {
-		b.Reset()
-		var sets []string
-		for i := range sec.Plan.Sets {
-			number := sec.Plan.Sets[i].Number
-			if earlier || number == set.Number {
-				sets = append(sets, strconv.Itoa(number))
-			}
-			if number == set.Number {
-				break
-			}
-		}
-		args = []string{suite.StudentsProgram, "run", filepath.Base(sec.TestSet), "--sets", strings.Join(sets, ",")}
-		args = append(args, pasteBank(&b, sec, name)...)
+	} else if earlier || !paste(&b, sec, set, checks, name) {
+		args = []string{suite.StudentsProgram, "run", filepath.Base(sec.TestSet), "--sets", sec.Plan.SetsToRepeat(set.Number, earlier)}
 	}
+	args = append(args, pasteBank(&b, sec, name)...)
 	args = append(args, s.Flags(sec)...)
 	if set.Traffic {
 		b.WriteString(aboutTraffic)
@@ -104,7 +92,7 @@ func writeFile(b *strings.Builder, name string, data []byte) {
 
 // paste writes the commands that create the files of a set. It reports false if the set is
 // too long for that.
-func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set, checks []judge.Check, name string) bool {
+func paste(b *strings.Builder, sec *suite.Section, set *plan.Set, checks []judge.Check, name string) bool {
 	if len(set.Commands) > MaxPasted && sec.Generated == nil && !set.Traffic { // the student has no file with a generated set
 		return false
 	}
@@ -120,20 +108,9 @@ func paste(s *suite.Suite, b *strings.Builder, sec *suite.Section, set *plan.Set
 	if err != nil {
 		return false
 	}
-	write := func(name string, data []byte) { writeFile(b, name, data) }
-	write(name+".csv", files.TestSet)
+	writeFile(b, name+".csv", files.TestSet)
 	if files.Expected != nil {
-		write(name+".expected.csv", files.Expected)
-	}
-	// With a topology file, the course only says how to read the original file.
-	beside := map[string]string{plan.TopologyInput: ".yaml"}
-	if !slices.ContainsFunc(sec.Plan.Inputs, func(in plan.Input) bool { return in.Name == plan.TopologyInput }) {
-		beside = map[string]string{plan.CourseInput: ".course.yaml"}
-	}
-	for _, in := range sec.Plan.Inputs {
-		if extension := beside[in.Name]; extension != "" {
-			write(name+extension, in.Data)
-		}
+		writeFile(b, name+".expected.csv", files.Expected)
 	}
 	return true
 }

@@ -39,7 +39,7 @@ func TestAgain(t *testing.T) {
 	failed := []check.Check{{Source: check.SourceExpected, Verdict: check.Fail}}
 	text := again(s, sec, sec.Set(1), &score.SetScore{Set: 1, Passed: 2}, 3, failed, "./bank", false)
 	files := strings.Split(text, "\nEND\n")
-	if len(files) != 4 || files[3] != "paxbank run basics-1.csv --order free --fault kill --repeat 10" {
+	if len(files) != 4 || files[3] != "paxbank run basics-1.csv --topology basics-1.yaml --order free --fault kill --repeat 10" {
 		t.Fatalf("got\n%s", text)
 	}
 	csv, ok := strings.CutPrefix(files[0], "cat >basics-1.csv <<'END'\n")
@@ -55,7 +55,7 @@ func TestAgain(t *testing.T) {
 	s.Node, s.Build = "./bank {id} {listen} {data}", "make"
 	failed[0].Source = check.SourceInvariant
 	text = again(s, sec, sec.Set(1), &score.SetScore{Set: 1}, 3, failed, s.Node, false)
-	if strings.Contains(text, "expected") || !strings.HasSuffix(text, "\nmake &&\npaxbank run basics-1.csv --order free --fault kill --node-cmd './bank {id} {listen} {data}'") {
+	if strings.Contains(text, "expected") || !strings.HasSuffix(text, "\nmake &&\npaxbank run basics-1.csv --topology basics-1.yaml --order free --fault kill --node-cmd './bank {id} {listen} {data}'") {
 		t.Errorf("got\n%s", text)
 	}
 	// A set that fails because of an earlier one is run after it.
