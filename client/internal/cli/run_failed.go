@@ -79,7 +79,7 @@ func failedSets(p *plan.Plan, last map[int]*judge.SetVerdict) (sets []plan.Set) 
 func (r *runOfFiles) lastVerdicts(p *plan.Plan) map[int]*judge.SetVerdict {
 	now := describeSets(p.Inputs, p.Decide(*r.flags.Use).Record(), p.KeepState)
 	last := map[int]*judge.SetVerdict{}
-	runs := subdirectories(filepath.Join(r.flags.Results, harness.Stem(p.Path))) // their names are their times
+	runs := runsByTime(filepath.Join(r.flags.Results, harness.Stem(p.Path)))
 	for _, dir := range slices.Backward(runs[max(0, len(runs)-maxEarlierRuns):]) {
 		if !hasTested(dir, &r.bank) {
 			continue

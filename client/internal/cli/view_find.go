@@ -20,10 +20,7 @@ import (
 func newestRun(results string) (string, error) {
 	var started []string
 	for _, parent := range slices.Concat(subdirectories(results), subdirectories(filepath.Join(results, watchDir))) {
-		started = append(started, slices.DeleteFunc(subdirectories(parent), func(dir string) bool {
-			isTime, _ := filepath.Match("[0-9]*T*Z*", filepath.Base(dir)) // the pattern is valid
-			return !isTime
-		})...)
+		started = append(started, runsByTime(parent)...)
 	}
 	slices.SortStableFunc(started, func(a, b string) int { return cmp.Compare(filepath.Base(b), filepath.Base(a)) })
 	for _, dir := range started {
@@ -32,6 +29,15 @@ func newestRun(results string) (string, error) {
 		}
 	}
 	return "", fmt.Errorf("no run in %s: run a test set first, or name a run directory", results)
+}
+
+// runsByTime returns the directories in parent whose names are times, the oldest first. A copy of latest is not among
+// them.
+func runsByTime(parent string) []string {
+	return slices.DeleteFunc(subdirectories(parent), func(dir string) bool {
+		isTime, _ := filepath.Match("[0-9]*T*Z*", filepath.Base(dir)) // the pattern is valid
+		return !isTime
+	})
 }
 
 // runIn returns the run that a directory stands for, or "". shrink, explore, diff and --repeat

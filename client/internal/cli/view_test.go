@@ -33,6 +33,17 @@ func TestNewestRun(t *testing.T) {
 	}
 }
 
+// --failed would take such a copy for the newest run, since its name comes last.
+func TestACopyOfLatestIsNoRun(t *testing.T) {
+	parent := t.TempDir()
+	for _, name := range []string{"20260101T000000Z", "20260101T000000Z-2", "latest", "latest-before-20260101T000000Z-2"} {
+		testenv.WriteFiles(t, filepath.Join(parent, name), map[string]string{"history.jsonl": ""})
+	}
+	if runs := runsByTime(parent); len(runs) != 2 || filepath.Base(runs[1]) != "20260101T000000Z-2" {
+		t.Errorf("the runs are %q", runs)
+	}
+}
+
 // After shrink, view shows the last run of the reduced set that failed.
 func TestNewestRunAfterShrink(t *testing.T) {
 	results := t.TempDir()

@@ -30,7 +30,10 @@ func point(parent, run string, makers ...maker) {
 	// By renaming, there always is one.
 	path := filepath.Join(parent, name)
 	if os.Rename(draft, path) != nil { // Windows renames nothing over a link to a directory
-		os.Remove(path)
+		// This fails only for a folder with files, which zip or scp has made of the link. It may be the only copy of a run.
+		if os.Remove(path) != nil {
+			_ = os.Rename(path, path+"-before-"+run)
+		}
 		_ = os.Rename(draft, path)
 		os.Remove(draft)
 	}

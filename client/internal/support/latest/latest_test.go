@@ -46,3 +46,18 @@ func TestResolveArguments(t *testing.T) {
 		t.Errorf("%q become %q", others, got)
 	}
 }
+
+func TestAFolderIsKeptUnderAnotherName(t *testing.T) {
+	for _, link := range []maker{os.Symlink, pointerFile} {
+		twoRuns(t)
+		testenv.WriteFiles(t, "r", map[string]string{"latest/name": "a copy"})
+
+		point("r", second, link, pointerFile)
+		if read := testenv.ReadFile(t, Resolve("r/latest/name")); read != second {
+			t.Errorf("latest leads to %s", read)
+		}
+		if kept := testenv.ReadFile(t, "r", "latest-before-"+second, "name"); kept != "a copy" {
+			t.Errorf("the old folder has %q", kept)
+		}
+	}
+}
