@@ -47,6 +47,7 @@ func (p *parser) open(data []byte) *table.Scanner {
 	p.bind(roles, header, s)
 	if isRow && p.width > 0 {
 		p.bindTitles(roles)
+		s.FreeText(p.titles)
 	}
 	for _, title := range titles {
 		p.skipTitle(title)

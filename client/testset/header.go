@@ -113,6 +113,7 @@ func (p *parser) arrange(r []cell) (row, bool) {
 		p.diag.Warn(r[0].Place(), "the header is repeated here")
 		return row{}, false
 	}
+	title := p.takeTitle(r)
 	if p.contradicts(r) {
 		return row{}, false
 	}
@@ -130,7 +131,7 @@ func (p *parser) arrange(r []cell) (row, bool) {
 		r = slices.Clone(r) // live nodes before the commands
 		r[1], r[2] = r[2], r[1]
 	}
-	return p.columns(p.splitTransfer(r)), true
+	return p.columns(p.splitTransfer(r), title), true
 }
 
 // splitTransfer joins a transfer without parentheses in three columns. If there is a
@@ -156,9 +157,9 @@ func (p *parser) splitTransfer(r []cell) []cell {
 }
 
 // columns assigns the cells after the command by the roles of their columns.
-func (p *parser) columns(r []cell) row {
+func (p *parser) columns(r []cell, title cell) row {
 	following := r[len(r)-1].Following()
-	live, failed, contacts, title := following, following, following, following
+	live, failed, contacts := following, following, following
 	for i := 2; i < len(r); i++ {
 		c := r[i]
 		if c.Text == "" || c.IsUnreadable() {
@@ -187,10 +188,6 @@ func (p *parser) columns(r []cell) row {
 				p.diag.Warn(c.Place(), "%s is read as contact nodes, as no header names this column", c.Text)
 			}
 		case noteColumn, unknownColumn:
-			if p.hasTitles(i) && r[0].Text != "" { // in later rows of a set it is a note
-				title = c
-				continue
-			}
 			p.note(i, c, filled(r) == 1 || r[1].Text == "" && isCommand(c.Text))
 		}
 	}

@@ -30,10 +30,14 @@ func (p *parser) bindTitles(roles []role) {
 	}
 }
 
-// hasTitles reports whether position i of a row in the usual order is the column of the titles.
-func (p *parser) hasTitles(i int) bool {
-	const before = 2 // the set number and the command
-	return i-before < len(p.rest) && table.Column(p.rest[i-before]+1) == p.titles
+// takeTitle returns the title in a row, and empties its cell, so that no rule for commands applies to it. In a row
+// without a set number, that cell is only a note.
+func (p *parser) takeTitle(r []cell) (title cell) {
+	if title = in(r, p.titles); title.Text == "" || in(r, p.bound.Set).Text == "" {
+		return cell{}
+	}
+	r[p.titles-1].Text = ""
+	return title
 }
 
 // titleCell gives the current set its title, unless it has one. A description may be long, so it is cut and not refused.
@@ -57,7 +61,7 @@ func (p *parser) titleCommand(cmd *Command) {
 	case set.Title != "" && !p.titledByColumn:
 		p.cellDiag.Error(place{Line: cmd.Line, Column: cmd.Column}, "set %d has a title already", set.Number)
 	default:
-		set.Title, p.titledByColumn = cmd.Text, false
+		set.Title, p.titledByColumn = strings.ReplaceAll(cmd.Text, `""`, `"`), false // quotes in a cell are doubled
 	}
 }
 
@@ -72,8 +76,6 @@ func fitsCommand(title string) bool {
 	if title == "" {
 		return true
 	}
-	p := newParser("", Layout{})
-	p.file.Sets = []Set{{}}
-	p.commandCell(cell{Line: 1, Column: 1, Text: "Title(" + title + ")"})
-	return p.file.Sets[0].Title == title
+	file, _ := Parse("", []byte(`1,"Title(`+strings.ReplaceAll(title, `"`, `""`)+`)"`)) // an error leaves no title
+	return slices.ContainsFunc(file.Sets, func(s Set) bool { return s.Title == title })
 }

@@ -1,6 +1,7 @@
 package testset
 
 import (
+	"encoding/csv"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -40,15 +41,67 @@ func TestAColumnGivesTitles(t *testing.T) {
 		if !slices.Equal(got, want) || file.Warnings != nil {
 			t.Errorf("%q: titles %q, want %q; warnings %q", text, got, want, file.Warnings)
 		}
+		wantTitlesAfterFormat(t, file, want)
+	}
+}
 
-		for _, written := range []*File{file, {Sets: file.Sets}} {
-			var again strings.Builder
-			if err := written.Format(&again); err != nil {
-				t.Fatal(err)
+func TestATitleIsFreeText(t *testing.T) {
+	titles := []string{
+		"“Happy path” inside one cluster", "“Happy path”", "领导者失败，然后恢复、再次失败", "Performance", "F(n1)", "(1, 2, 3)", "[n1, n2]",
+		`A "stale" read`, `""`, "＂wide＂", "n1’s log – part 1 # of 2", "(1 of 2", "case 1) // a", "#N/A", "12", "equivocation", "a; b",
+	}
+	for _, title := range titles {
+		for _, rows := range [][][]string{
+			{{"Set Number", "Title", "Transactions"}, {"1", title, "(1, 2, 3)"}, {"", "", "(2)"}},
+			{{"Set Number", "Transactions", "Live Nodes", "Name"}, {"1", "(1, 2, 3)", "[n1]", title}, {"", "(2)", "", ""}},
+		} {
+			for _, delimiter := range ",;\t" {
+				var text strings.Builder
+				w := csv.NewWriter(&text)
+				w.Comma = delimiter
+				if err := w.WriteAll(rows); err != nil {
+					t.Fatal(err)
+				}
+
+				file, got := titlesIn(t, text.String())
+				if !slices.Equal(got, []string{title}) || len(file.Sets[0].Commands) != 2 || file.Warnings != nil {
+					t.Errorf("%q: titles %q, commands %v, warnings %q", text.String(), got, file.Sets[0].Commands, file.Warnings)
+				}
+				wantTitlesAfterFormat(t, file, got)
 			}
-			if _, got := titlesIn(t, again.String()); !slices.Equal(got, want) {
-				t.Errorf("%q has the titles %q, want %q", again.String(), got, want)
-			}
+		}
+	}
+}
+
+func TestTitlesInFilesThatWereTyped(t *testing.T) {
+	const head = "Set Number,Title,Transactions\n"
+	for text, want := range map[string]string{
+		head + "1,undo of (1, 2, 3),(1)\n":          "undo of (1, 2, 3)",
+		head + "1,“fail, recover”,(1)\n":            "“fail, recover”",
+		head + "1,a \"stale\" read,(1)\n":           `a "stale" read`,
+		"Set Number，Title，Transactions\n1，读，(1)\n":  "读",
+		"1,\"Title(a \"\"stale\"\" read)\"\n,(1)\n": `a "stale" read`,
+	} {
+		if file, got := titlesIn(t, text); !slices.Equal(got, []string{want}) || len(file.Sets[0].Commands) != 1 {
+			t.Errorf("%q: titles %q, commands %v", text, got, file.Sets[0].Commands)
+		}
+	}
+
+	// Only the first row of a set has a title.
+	if _, err := Parse("t.csv", []byte(head+"1,a read,(1)\n,(2)\n")); err == nil || !strings.Contains(err.Error(), "is not run") {
+		t.Errorf("a command in the column of the titles: %v", err)
+	}
+}
+
+func wantTitlesAfterFormat(t *testing.T, file *File, want []string) {
+	t.Helper()
+	for _, written := range []*File{file, {Sets: file.Sets}} {
+		var again strings.Builder
+		if err := written.Format(&again); err != nil {
+			t.Fatal(err)
+		}
+		if _, got := titlesIn(t, again.String()); !slices.Equal(got, want) {
+			t.Errorf("%q has the titles %q, want %q", again.String(), got, want)
 		}
 	}
 }

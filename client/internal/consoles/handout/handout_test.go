@@ -106,6 +106,7 @@ func TestAConsoleGetsNoTitles(t *testing.T) {
 	inColumn := []string{
 		last,
 		inUTF16(last),
+		replacing("Number,", "Number,Title,", "\n1,", "\n1,“a” 失败，恢复,", "\n2,", "\n2,(1 \"b\",", "\n,", "\n,,")(plain),
 		replacing(",,\n", ",\n")(last),
 		replacing("Number,", "Number,Name,", "\n1,", "\n1,é,", "\n2,", "\n2,\"b, c\",", "\n,", "\n,,")(plain),
 		replacing("Set Number", "Description,Set Number", "\n1,", "\na,1,", "\n2,", "\nb,2,", "\n,", "\n,,")(plain),

@@ -94,34 +94,33 @@ func decodeWindows(data []byte, diag Reporter) string {
 // typographic quote needs no escape inside a quoted cell.
 const Curly = '“'
 
-// plainText replaces typographic characters by their plain forms, one for one.
-func plainText(s string, diag Reporter) string {
-	for i := range len(s) {
-		if s[i] >= utf8.RuneSelf || s[i] < ' ' && s[i] != '\n' && s[i] != '\t' && s[i] != '\r' {
-			return plainRunes(s, diag)
-		}
-	}
-	return s
+// replacement is a visible typographic character, with the offset of its plain form in the plain text.
+type replacement struct {
+	offset int
+	typed  rune
 }
 
-func plainRunes(s string, diag Reporter) string {
+// plainText replaces typographic characters by their plain forms, one for one.
+func plainText(s string) (plain string, replaced []replacement) {
+	for i := range len(s) {
+		if s[i] >= utf8.RuneSelf || s[i] < ' ' && s[i] != '\n' && s[i] != '\t' && s[i] != '\r' {
+			return plainRunes(s)
+		}
+	}
+	return s, nil
+}
+
+func plainRunes(s string) (plain string, replaced []replacement) {
 	var b strings.Builder
 	b.Grow(len(s))
-	warned, lineStart := false, 0
-	for i, r := range s {
+	for _, r := range s {
 		p := plainRune(r)
+		if isTypographic := p != r || r == Curly; isTypographic && p != ' ' {
+			replaced = append(replaced, replacement{b.Len(), r})
+		}
 		b.WriteRune(p)
-		if r == '\n' {
-			lineStart = i + 1
-		}
-		if p == r && r != Curly || p == ' ' || warned || commentMarker(strings.TrimLeft(s[lineStart:i], " \t")) != "" {
-			continue
-		}
-		warned = true
-		at := placeIn(s, i)
-		diag.Warn(at, "%s", fmt.Sprintf("typographic characters such as %q are read as their plain forms, such as %q", r, plainForm(p)))
 	}
-	return b.String()
+	return b.String(), replaced
 }
 
 func plainForm(r rune) rune {
@@ -135,7 +134,7 @@ func plainRune(r rune) rune {
 	switch r {
 	case '\n', '\t', '\r':
 		return r
-	case '“', '”', '„', '‟', '«', '»', '″', '〝', '〞':
+	case '“', '”', '„', '‟', '«', '»', '″', '〝', '〞', '＂':
 		return Curly
 	case '‘', '’', '‚', '‛', '′', '`', '´':
 		return '\''

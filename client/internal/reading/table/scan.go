@@ -15,6 +15,11 @@ type Scanner struct {
 	diag      Reporter
 	i         int  // next byte
 	verbatim  bool // see Records
+	// replaced are the typographic characters of the file. warned says that one of them has been reported.
+	replaced []replacement
+	warned   bool
+	// freeText is the column whose cells are read as they were typed, or 0.
+	freeText Column
 	// Comment is called with each row that is commented out, without its marker; the row may be empty. Optional.
 	Comment func(at Place, marker string, row []Cell)
 }
@@ -117,11 +122,11 @@ func (s *Scanner) cells() []Cell {
 			s.i = s.lineEnd(s.i) + 1
 			break
 		}
-		c := s.cell()
-		if isErrorValue(c.Text) {
-			s.diag.Error(c.Place(), "%s is an error value of a spreadsheet (mend the formula, or paste its value)", c.Text)
-			c.Text = Unreadable
+		scan := (*Scanner).dataCell
+		if Column(len(row)+1) == s.freeText {
+			scan = (*Scanner).textCell
 		}
+		c := scan(s)
 		row = append(row, c)
 		filled = filled || c.Text != ""
 		if s.i >= len(s.text) || s.text[s.i] == '\n' {
@@ -134,6 +139,23 @@ func (s *Scanner) cells() []Cell {
 		return nil
 	}
 	return row
+}
+
+// dataCell is cell, and reports what is odd in the cell or in the delimiter after it.
+func (s *Scanner) dataCell() Cell {
+	start := s.i
+	c := s.cell()
+
+	if found := s.replacedIn(start, s.i+1); len(found) > 0 && !s.warned {
+		const warning = "typographic characters such as %q are read as their plain forms, such as %q"
+		s.diag.Warn(s.At(found[0].offset), warning, found[0].typed, plainForm(plainRune(found[0].typed)))
+		s.warned = true
+	}
+	if isErrorValue(c.Text) {
+		s.diag.Error(c.Place(), "%s is an error value of a spreadsheet (mend the formula, or paste its value)", c.Text)
+		c.Text = Unreadable
+	}
+	return c
 }
 
 // cell returns the next cell and stops at the delimiter or newline after it.
@@ -266,18 +288,10 @@ func (s *Scanner) step(i int) int {
 	if c := s.text[i]; c != '(' && c != '[' && c != '{' || s.verbatim || i > 0 && strings.HasPrefix(s.text[i-1:], ":("+string(s.delimiter)) {
 		return i + 1
 	}
-	depth := 0
-	end := s.wordEnd(i)
-	for j := i; j < end; j++ {
-		switch s.text[j] {
-		case '(', '[', '{':
-			depth++
-		case ')', ']', '}':
-			if depth--; depth == 0 {
-				return j + 1
-			}
-		}
+	if closed := s.bracketEnd(i); closed > 0 {
+		return closed
 	}
+	end := s.wordEnd(i)
 	// Not closed. In a note, it protects nothing. In a command or list, continue to the next cell that begins
 	// with a bracket or a quote, so that there is one error instead of one for each part.
 	if !firstElement.MatchString(s.text[i+1 : end]) {
@@ -291,6 +305,22 @@ func (s *Scanner) step(i int) int {
 		}
 	}
 	return end
+}
+
+// bracketEnd returns the position after the bracket that closes the one at i, or 0 if the line has none.
+func (s *Scanner) bracketEnd(i int) int {
+	depth := 0
+	for j, end := i, s.wordEnd(i); j < end; j++ {
+		switch s.text[j] {
+		case '(', '[', '{':
+			depth++
+		case ')', ']', '}':
+			if depth--; depth == 0 {
+				return j + 1
+			}
+		}
+	}
+	return 0
 }
 
 // cellEnd returns the position of the next delimiter or newline.

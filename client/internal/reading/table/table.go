@@ -41,10 +41,11 @@ func Open(data []byte, diag Reporter, good func([]Cell) bool) *Scanner {
 func open(data []byte, diag Reporter, good func([]Cell) bool, verbatim bool) *Scanner {
 	text, _ := decode(data, diag)
 	text = withLineFeeds(text)
+	var replaced []replacement
 	if !verbatim {
-		text = plainText(text, diag)
+		text, replaced = plainText(text)
 	}
-	s := &Scanner{Cursor: *NewCursor(text, Place{1, 1}), diag: diag, verbatim: verbatim}
+	s := &Scanner{Cursor: *NewCursor(text, Place{1, 1}), diag: diag, verbatim: verbatim, replaced: replaced}
 	if s.delimiter = s.directive(); s.delimiter == 0 {
 		s.delimiter = s.chooseDelimiter(good)
 	}
