@@ -253,6 +253,9 @@ type callLine struct {
 	Message    string          `json:"message,omitzero"`
 	Reason     outcome.Reason  `json:"reason,omitzero"`
 	Unanswered string          `json:"unanswered,omitzero"`
+
+	FirstRefusal   outcome.Outcome `json:"first_refusal,omitzero"`
+	FirstRefusalAt Duration        `json:"first_refusal_us,omitzero"`
 }
 
 func callLineOf(set, number int, c *Call) callLine {
@@ -260,6 +263,7 @@ func callLineOf(set, number int, c *Call) callLine {
 		Client: c.ClientID, Timestamp: c.Timestamp, Batch: c.Batch, Command: c.Command, Kind: c.Kind, Index: c.Index, PeerIndex: c.PeerIndex,
 		Errored: c.Errored, Disturbed: c.Disturbed, Decided: c.Decided, Asked: c.Asked, Held: Duration(c.Held), Hindered: c.Hindered,
 		Outcome: c.Outcome, Node: c.Node, Attempts: c.Attempts, Settled: c.Resolved, Resolved: Duration(c.ResolvedAt), Reached: c.Reached, Message: c.Message, Reason: c.Reason, Unanswered: c.Unanswered}
+	l.FirstRefusal, l.FirstRefusalAt = c.FirstRefusal, Duration(c.FirstRefusalAt)
 	if c.Outcome == outcome.Value || c.Value != 0 {
 		l.Value = &c.Value
 	}
@@ -271,6 +275,7 @@ func (l *callLine) call() Call {
 		Start: time.Duration(l.Start), End: time.Duration(l.End), Reply: outcome.Reply{Outcome: l.Outcome, Attempts: l.Attempts, Node: l.Node, Message: l.Message, Reason: l.Reason, Unanswered: l.Unanswered}, Resolved: l.Settled,
 		ResolvedAt: time.Duration(l.Resolved), Reached: l.Reached, Index: l.Index, PeerIndex: l.PeerIndex, Errored: l.Errored, Disturbed: l.Disturbed, Decided: l.Decided, Asked: l.Asked}
 	c.Held, c.Hindered = time.Duration(l.Held), l.Hindered
+	c.FirstRefusal, c.FirstRefusalAt = l.FirstRefusal, time.Duration(l.FirstRefusalAt)
 	if l.Value != nil {
 		c.Value = *l.Value
 	}

@@ -318,13 +318,18 @@ type Call struct {
 	// Index and PeerIndex are where the answer placed a committed transfer in the logs of the sender's
 	// and of the receiver's cluster; 0 if it did not say.
 	Index, PeerIndex uint64
+	// FirstRefusal is the refusal after which the command was sent again as a new request, or "" if it was not.
+	// FirstRefusalAt is when it came.
+	FirstRefusal   outcome.Outcome
+	FirstRefusalAt time.Duration
 }
 
 // Latency is the time from the first send to the answer.
 func (c *Call) Latency() time.Duration { return c.End - c.Start }
 
-// SinceDue is Latency with the time for which the command was held. All figures use it, and deadlines use Latency.
-func (c *Call) SinceDue() time.Duration { return c.Held + c.Latency() }
+// SinceDue is the time from when the command was due until its first result. All figures use it, and deadlines use
+// Latency.
+func (c *Call) SinceDue() time.Duration { return c.Held + c.AtFirstResult().Latency() }
 
 // Event is something that happened between transfers and reads: a fault command, a
 // reset, a process that ended.

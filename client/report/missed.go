@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	wording "paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 )
 
@@ -44,7 +45,26 @@ func faultRemarks(set *record.Set) (remarks []string) {
 	if m := set.Midflight; m != nil && m.Window > 0 {
 		remarks = append(remarks, fmt.Sprintf("had less traffic, since the bank is slow: %d requests at a time for each cluster", m.Window))
 	}
-	return remarks
+	return append(remarks, secondTries(set)...)
+}
+
+// secondTries returns a remark that names the commands which the bank refused at first and executed later, if there are
+// any.
+func secondTries(set *record.Set) []string {
+	var commands []string
+	calls := set.OwnCalls()
+	for i := range calls {
+		if call := &calls[i]; call.FirstRefusal != "" && !call.Outcome.Refused() {
+			commands = append(commands, fmt.Sprintf("line %d %s", call.Command.Line, call.Command.Text))
+		}
+	}
+	if commands == nil {
+		return nil
+	}
+
+	const mostNamed = 3
+	named := wording.FirstFew(commands, mostNamed, func(command string) string { return command })
+	return []string{"needed a second try for " + named + ", which the bank refused at first"}
 }
 
 // ownCommands counts the commands of a set without its warm-up.

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/outcome"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -48,6 +49,31 @@ func TestEveryReportSaysThatAFaultDidNotHappen(t *testing.T) {
 		for text, want := range c.counts {
 			if got := strings.Count(out.String(), text); got != want {
 				t.Errorf("%s has %q %d times, want %d", name, text, got, want)
+			}
+		}
+	}
+}
+
+func TestEveryReportNamesTheLineOfASecondTry(t *testing.T) {
+	transfer := testset.Command{Kind: testset.Transfer, From: 1, To: 2, Amount: 3, Line: 7, Text: "(1, 2, 3)"}
+	set := testset.Set{Number: 1, Commands: []testset.Command{transfer}}
+	top := topology.Default()
+	p := &plan.Plan{Sets: []plan.Set{{Set: set, Topology: top}}}
+	verdicts := []judge.SetVerdict{{Set: 1, Verdict: judge.Pass, Score: 1, MaxScore: 1}}
+
+	for firstRefusal, want := range map[outcome.Outcome]int{outcome.Aborted: 1, "": 0} {
+		call := record.Call{Command: transfer, Kind: "intra", FirstRefusal: firstRefusal}
+		call.Outcome = outcome.Committed
+		run := &record.Run{TestSet: "t.csv", Topology: top, Sets: []record.Set{{Set: set, Topology: top, Calls: []record.Call{call}}}}
+		screen := func(w io.Writer, _ *Grade) error { return NewScreen(w, p, Options{}).Set(&run.Sets[0], &verdicts[0]) }
+
+		for name, write := range map[string]func(io.Writer, *Grade) error{"screen": screen, "page": HTML, "markdown": Markdown} {
+			var out strings.Builder
+			if err := write(&out, FromRun(run, verdicts)); err != nil {
+				t.Fatal(err)
+			}
+			if got := strings.Count(out.String(), "needed a second try for line 7"); got != want {
+				t.Errorf("%s names the second try %d times, want %d", name, got, want)
 			}
 		}
 	}

@@ -220,6 +220,9 @@ func noteOf(c *record.Call) string {
 	if !c.Outcome.Succeeded() {
 		note = Clip(oneLine(c.Message, maxCell), 100)
 	}
+	if c.FirstRefusal != "" {
+		note = strings.TrimSpace(fmt.Sprintf("%s at first. %s", c.FirstRefusal, note))
+	}
 	if c.Resolved {
 		note = strings.TrimSpace("resolved after " + span(c.ResolvedAt-c.Start) + " " + note)
 	}

@@ -125,7 +125,8 @@ func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 	l.title = set.Set.Title
 	l.missed = passedWithoutFault(v)
 	s.ended++
-	if v.Verdict == judge.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && !l.missed {
+	remarks := faultRemarks(set)
+	if v.Verdict == judge.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && remarks == nil {
 		if s.passed = append(s.passed, l); s.ended%s.group == 0 {
 			s.flush()
 		}
@@ -133,7 +134,7 @@ func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 	}
 	s.flush()
 	s.line(&l)
-	for _, remark := range faultRemarks(set) {
+	for _, remark := range remarks {
 		s.text("", 0, 2, fmt.Sprintf("Set %d %s", v.Set, remark))
 	}
 	if !s.Quiet {

@@ -127,6 +127,8 @@ type Transaction struct {
 	Resolved  bool            `json:"resolved,omitempty" csv:"resolved"`
 	Node      string          `json:"node,omitempty" csv:"node"`
 	Message   string          `json:"message,omitempty" csv:"message"`
+	// FirstRefusal is the refusal after which the command was sent again. The figures count an abort, and not Outcome.
+	FirstRefusal outcome.Outcome `json:"first_refusal,omitempty" csv:"-"`
 }
 
 // LogEntry is one row of PrintLog.
@@ -331,6 +333,7 @@ func list[T any](s []T) []T { return append([]T{}, s...) }
 func transactionOf(c *record.Call) Transaction {
 	t := Transaction{Line: c.Command.Line, Batch: c.Batch, Text: c.Command.Text, Kind: c.Kind, Outcome: c.Outcome,
 		LatencyUS: c.SinceDue().Microseconds(), Attempts: c.Attempts, Resolved: c.Resolved, Node: c.Node, Message: c.Message}
+	t.FirstRefusal = c.FirstRefusal
 	if c.Command.Kind != testset.Transfer {
 		t.Item, t.Value = c.Command.Item, c.Value
 	} else {

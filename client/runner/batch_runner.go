@@ -18,15 +18,15 @@ type batchRunner struct {
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int
 
-	items      *itemLocations
-	set        *record.Set
-	display    *progressDisplay
-	retryRules *retryRules
-	sender     *sender
-	unknown    *unknownCalls
-	timer      *failoverTimer
-	latency    *failoverLatency
-	catchUp    *catchUpWaiter
+	items    *itemLocations
+	set      *record.Set
+	display  *progressDisplay
+	refusals *refusalRule
+	sender   *sender
+	unknown  *unknownCalls
+	timer    *failoverTimer
+	latency  *failoverLatency
+	catchUp  *catchUpWaiter
 }
 
 // run runs commands concurrently, as far as the order allows, and returns when all have ended. It adds one call for
@@ -41,7 +41,7 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 	}
 	calls := b.set.Calls[firstCall:]
 
-	b.retryRules.beginBatch(commands, b.sender.clock.now())
+	b.refusals.beginBatch(commands, b.sender.clock.now())
 	order := newBatchOrder(b.order, commands)
 
 	// A real client would have sent the batch when the fault command before it began. If the runner has waited for an

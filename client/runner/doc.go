@@ -62,6 +62,7 @@
 //	leaderWaiter      waits for leaders
 //	stuckChecker      confirms that a bank is stuck
 //	resolver          learns the outcomes that a timeout has left unknown
+//	refusalRule       decides whether a refused command is sent again
 //	sender            sends one command, and sends it again if it had no effect
 //	idleWaiter        waits until the nodes are idle, and until a recovered node has caught up
 //	lockChecker       shows that the locks which were excused are gone

@@ -1,7 +1,7 @@
 package runner
 
 import (
-	"slices"
+	"cmp"
 	"sync"
 	"time"
 
@@ -16,15 +16,15 @@ import (
 type lockAccount struct {
 	mu      sync.Mutex
 	account blocking.Account
-	// firstCrossing has, for each item, when the first transfer across clusters or move that names it got its answer.
-	firstCrossing map[int64]time.Duration
+	// answeredAt has, for each item, when the first transfer or move of it since the bank was last idle got its answer.
+	answeredAt map[int64]time.Duration
 }
 
 func (a *lockAccount) reset() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.account = blocking.Account{}
-	a.firstCrossing = nil
+	clear(a.answeredAt)
 }
 
 // add takes in a call that has ended. route is the one that the call had when it was sent.
@@ -38,19 +38,20 @@ func (a *lockAccount) add(call *record.Call, route route) {
 	if call.Command.Kind == testset.Transfer && call.Outcome == outcome.Committed {
 		a.account.NoteCommit(call.Command.From, call.Span())
 	}
-	if route.first() == route.last() {
-		return
-	}
-
-	a.account.Add(call.Between(route.first(), route.last()), call.Span())
-	if a.firstCrossing == nil {
-		a.firstCrossing = map[int64]time.Duration{}
+	if route.first() != route.last() {
+		a.account.Add(call.Between(route.first(), route.last()), call.Span())
 	}
 	for _, item := range call.Command.Items() {
-		if _, hasCrossed := a.firstCrossing[item]; !hasCrossed {
-			a.firstCrossing[item] = call.End
-		}
+		a.answeredAt[item] = cmp.Or(a.answeredAt[item], call.End)
 	}
+}
+
+// noteIdle notes that the bank has become idle in a situation.
+func (a *lockAccount) noteIdle(situation blocking.Situation, countsLocks bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.account.NoteIdle(situation, countsLocks)
+	clear(a.answeredAt)
 }
 
 // use calls a function that reads or changes the account.
@@ -77,15 +78,33 @@ func (a *lockAccount) revise(set *record.Set) {
 	}
 }
 
-// hasCrossedBefore reports whether a two-phase commit that had its answer before some time names an item of a call.
-func (a *lockAccount) hasCrossedBefore(call *record.Call, before time.Duration) bool {
+// earlierTransfers says which kinds of transfer may have left a lock on some items.
+type earlierTransfers struct {
+	// unfinished: one across clusters that the bank has had no idle time to finish, or that was blocked.
+	unfinished bool
+	// beforeIdle: one across clusters that the bank has had that time for. It did not show that its locks were gone.
+	beforeIdle bool
+	// sinceIdle: any transfer since the bank was last idle. A bank may answer before it unlocks.
+	sinceIdle bool
+}
+
+// earlierTransfers looks up the transfers of some items that had their answers by a given time.
+func (a *lockAccount) earlierTransfers(items []int64, answeredBy time.Duration) (earlier earlierTransfers) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	return slices.ContainsFunc(call.Command.Items(), func(item int64) bool {
-		first, hasCrossed := a.firstCrossing[item]
-		return hasCrossed && first < before
-	})
+	for _, item := range items {
+		for transfer := range a.account.MayHold(item, answeredBy) {
+			if transfer.WasBlocked || !transfer.Overdue {
+				return earlierTransfers{unfinished: true}
+			}
+			earlier.beforeIdle = true
+		}
+		if at, found := a.answeredAt[item]; found && at <= answeredBy {
+			earlier.sinceIdle = true
+		}
+	}
+	return earlier
 }
 
 // holdersFor returns the entries that the record of a set needs at its start. The result is not nil. A transfer that

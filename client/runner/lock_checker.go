@@ -12,7 +12,6 @@ import (
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/session"
-	pb "paxbank/proto/paxbank/v1"
 )
 
 // maxLockChecks is the most items that are checked after one wait. A check takes up to two transfers, in turn.
@@ -67,7 +66,7 @@ func (c *lockChecker) awaitReceivers(ctx context.Context) {
 	}
 
 	tables := c.lockTables(ctx)
-	receivers = filter(receivers, func(item int64) bool { return c.mayBeLocked(item, tables) })
+	receivers = filter(receivers, func(item int64) bool { return tables.mayList(c.items, item) })
 	inParallel(len(receivers), maxLockChecks, func(i int) {
 		answer := c.session.Read(ctx, receivers[i], c.limits.settings.Deadline)
 		if answer.Outcome != outcome.Value {
@@ -94,7 +93,7 @@ func (c *lockChecker) checkExcusedLocks(ctx context.Context) {
 
 	sent := 0
 	for _, item := range items {
-		if !c.mayBeLocked(item, tables) {
+		if !tables.mayList(c.items, item) {
 			c.unfinished.noteFree(item, 0, c.record.clock.now())
 			continue
 		}
@@ -115,34 +114,13 @@ func (c *lockChecker) checkExcusedLocks(ctx context.Context) {
 	}
 }
 
-// lockTables returns, by cluster, the items that its leader lists as locked. A cluster has no entry if it need not make
-// progress, or does not offer the optional call Locks.
-func (c *lockChecker) lockTables(ctx context.Context) map[int][]int64 {
-	tables := map[int][]int64{}
-	ctx, cancel := context.WithTimeout(ctx, statusTimeout)
-	defer cancel()
-
-	for _, cluster := range c.nodes.clustersWhere(c.nodes.mustMakeProgress) {
-		leader := c.control.leaderOf(ctx, cluster)
-		if leader == "" {
-			continue
-		}
-		if reply, err := c.control.connections.Inspect(leader).Locks(ctx, &pb.LocksRequest{}); err == nil {
-			tables[cluster] = lists.Map(reply.GetLocks(), (*pb.LocksReply_Lock).GetItem)
-		}
-	}
-	return tables
-}
-
-// mayBeLocked reports whether an item is listed as locked, or its cluster has no table.
-func (c *lockChecker) mayBeLocked(item int64, tables map[int][]int64) bool {
-	cluster, _ := c.items.clusterOf(item)
-	locked, hasTable := tables[cluster]
-	return !hasTable || slices.Contains(locked, item)
+// lockTables returns the lock tables of the clusters that must make progress.
+func (c *lockChecker) lockTables(ctx context.Context) lockTables {
+	return c.control.lockTables(ctx, c.nodes.clustersWhere(c.nodes.mustMakeProgress))
 }
 
 // listedWithoutExcuse returns the items that their cluster lists as locked, although no blocked transfer may hold them.
-func (c *lockChecker) listedWithoutExcuse(tables map[int][]int64) (items []int64) {
+func (c *lockChecker) listedWithoutExcuse(tables lockTables) (items []int64) {
 	allowance := c.unfinished.whatMayStayOpen()
 	for cluster, locked := range tables {
 		items = append(items, filter(locked, func(item int64) bool {

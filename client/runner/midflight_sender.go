@@ -30,6 +30,7 @@ type midflightSender struct {
 	record     *recorder
 	limits     *waitLimits
 	retryRules *retryRules
+	refusals   *refusalRule
 	locks      *lockAccount
 	stuck      *commandStuckChecker
 	catchUp    *catchUpWaiter
@@ -73,7 +74,7 @@ func (s *midflightSender) sendAndWait(ctx context.Context, command testset.Comma
 
 	if s.mayCheckTimeout() && s.needsAnotherTry(ctx, call, firstTryTook) {
 		s.stuck.checkAfterTimeout(ctx, call, retry)
-	} else if mustBeExecuted && s.retryRules.isStillOwed(ctx, call) {
+	} else if mustBeExecuted && s.refusals.deservesSecondTry(ctx, call) {
 		s.stuck.checkAfterRefusal(ctx, call, retry)
 	}
 
@@ -162,6 +163,7 @@ func (s *midflightSender) needsAnotherTry(ctx context.Context, call *record.Call
 func (s *midflightSender) tryOnce(ctx context.Context, r *request, deadline time.Duration) (took time.Duration) {
 	call := &s.record.set.Calls[r.callIndex]
 	began := s.record.clock.now()
+	call.NoteRefusal()
 
 	if r.transfer == nil {
 		r.sends = nil // of a read, only the last answer counts

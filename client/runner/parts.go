@@ -53,6 +53,7 @@ type setParts struct {
 	finalChecker *finalStuckChecker
 
 	retryRules     *retryRules
+	refusals       *refusalRule
 	commandChecker *commandStuckChecker
 	sender         *sender
 	batches        *batchRunner
@@ -191,25 +192,34 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 	o := &r.options
 
 	p.retryRules = &retryRules{
-		deadline: o.Deadline, freeOrder: o.Order == record.OrderFree, countsLockAborts: !o.Nudge || o.LimitsLockAborts,
-		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
-		unfinished: p.unfinished, locks: r.locks,
+		deadline: o.Deadline, freeOrder: o.Order == record.OrderFree,
+		nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
 	}
-	p.retryRules.beginBatch(nil, r.clock.now())
+
+	// A mid-flight set has no batches: only its commands say what runs at the same time.
+	lockAbortsStand := !o.Nudge || o.LimitsLockAborts || o.Order == record.OrderFree
+	p.refusals = &refusalRule{
+		lockAbortsStand: lockAbortsStand && !p.limits.settings.Midflight,
+
+		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, limits: p.limits,
+		retryRules: p.retryRules, unfinished: p.unfinished, locks: r.locks,
+	}
+	p.refusals.beginBatch(nil, r.clock.now())
 
 	p.commandChecker = &commandStuckChecker{
 		nodes: r.nodes, items: r.items, control: r.control, record: p.record, limits: p.limits,
-		checker: p.checker, retryRules: p.retryRules, unfinished: p.unfinished, oneAtATime: semaphore.NewWeighted(1),
+		checker: p.checker, retryRules: p.retryRules, refusals: p.refusals, unfinished: p.unfinished,
+		oneAtATime: semaphore.NewWeighted(1),
 	}
 	p.sender = &sender{
 		deadline: o.Deadline, silenceLimit: r.silenceLimit,
 		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
 		leaderless: p.leaderless, retryRules: p.retryRules, resolver: p.resolver, stuck: p.commandChecker,
-		locks: r.locks, commits: p.commits,
+		refusals: p.refusals, locks: r.locks, commits: p.commits,
 	}
 	p.batches = &batchRunner{
 		order: o.Order, maxOutstanding: o.Outstanding,
-		items: r.items, set: set, display: p.display, retryRules: p.retryRules, sender: p.sender,
+		items: r.items, set: set, display: p.display, refusals: p.refusals, sender: p.sender,
 		unknown: r.unknownCalls, timer: p.timer, latency: p.latency, catchUp: p.catchUp,
 	}
 	p.obstacles = &obstacleFinder{
@@ -328,7 +338,8 @@ func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 	sender := &midflightSender{
 		deadline: deadline, skipsMissedSteps: skipsMissedSteps, batchNumber: 1,
 		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, record: p.record, limits: p.limits,
-		retryRules: p.retryRules, stuck: p.commandChecker, catchUp: p.catchUp, unknown: r.unknownCalls,
+		retryRules: p.retryRules, refusals: p.refusals, stuck: p.commandChecker,
+		catchUp: p.catchUp, unknown: r.unknownCalls,
 		locks: r.locks, phase: phase, holds: holds,
 		clients: newMidflightClients(r.session, r.control, p.record),
 		window:  &trafficWindow{items: r.items, set: set},

@@ -79,7 +79,7 @@ func New(opt Options) (*Runner, error) {
 		transferHistory: &transferHistory{},
 		keptBalances:    newKeptBalances(options),
 		lockHolds:       &lockHolds{},
-		locks:           &lockAccount{},
+		locks:           &lockAccount{answeredAt: map[int64]time.Duration{}},
 		loans:           &hiddenLoans{},
 		replySizeLimits: &replySizeLimits{keepsLogs: options.KeepState, connections: options.Nodes, nodes: nodes},
 

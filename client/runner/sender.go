@@ -31,6 +31,8 @@ var weakerReadLevels = map[testset.Level]pb.ReadLevel{
 //  2. If it certainly had no effect, it is sent again as a new request. It gets three tries, not counting a try that
 //     only waited behind other commands.
 //  3. If the bank has still not executed it, a stuck check goes on trying for 45 s.
+//
+// A command that is refused before its deadline is sent again only by refusalRule.
 type sender struct {
 	deadline time.Duration
 	// silenceLimit is how long the bank may answer no command at all before further commands stay unsent.
@@ -44,6 +46,7 @@ type sender struct {
 	limits     *waitLimits
 	leaderless *leaderlessClusters
 	retryRules *retryRules
+	refusals   *refusalRule
 	resolver   *resolver
 	stuck      *commandStuckChecker
 	locks      *lockAccount
@@ -51,7 +54,7 @@ type sender struct {
 	commits *atomic.Int64
 }
 
-// run sends the command of a call, and writes the outcome into the call. It retries after a timeout or a premature
+// run sends the command of a call, and writes the outcome into the call. It retries after a timeout or an explained
 // refusal, and sends nothing after an interrupt or if the bank has stopped answering. If a sent command's outcome stays
 // unknown, it returns what is needed to ask for it later, and otherwise nil.
 func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
@@ -75,7 +78,7 @@ func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 
 	if timedOut {
 		s.stuck.checkAfterTimeout(ctx, call, retry)
-	} else if s.retryRules.wasRefusedTooEarly(ctx, call) {
+	} else if s.refusals.deservesSecondTry(ctx, call) {
 		firstRefusalAt := call.End
 		s.stuck.checkAfterRefusal(ctx, call, retry)
 		if s.retryRules.canSendAgain(call) {
@@ -204,6 +207,7 @@ func (s *sender) resolveByResend(
 // sendOnce sends the command of a call as a new request, and writes the answer into the call. It returns nil unless the
 // outcome of a transfer or a move stays unknown.
 func (s *sender) sendOnce(ctx context.Context, call *record.Call, deadline time.Duration) (unknown *unknownCall) {
+	call.NoteRefusal()
 	earlierSends := call.Reply.Attempts // the new answer will replace all of call.Reply
 	call.Resolved = false
 	call.ResolvedAt = 0

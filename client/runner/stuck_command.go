@@ -3,6 +3,7 @@ package runner
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"golang.org/x/sync/semaphore"
@@ -30,6 +31,7 @@ type commandStuckChecker struct {
 	limits     *waitLimits
 	checker    *stuckChecker
 	retryRules *retryRules
+	refusals   *refusalRule
 	unfinished *unfinishedTransfers
 
 	// oneAtATime is held during a check.
@@ -73,44 +75,91 @@ func (c *commandStuckChecker) checkAfterTimeout(ctx context.Context, call *recor
 			return true
 		}
 
-		// A refusal shows that too, but only if it came from a settled leader or was the right answer.
+		// Any other answer shows that too if it was the right one, or came from a settled leader and is no refusal.
 		keptLeaders := hadLeadersBefore && c.control.allHaveLeaders(ctx, route.clusters)
-		refusedOnPurpose := keptLeaders && !c.retryRules.wasRefusedTooEarly(ctx, call)
-		return refusedOnPurpose || c.retryRules.mustBeRefused(ctx, &call.Command)
+		needsNoFurtherTry := keptLeaders && !c.retryRules.canSendAgain(call)
+		return needsNoFurtherTry || c.retryRules.mustBeRefused(ctx, &call.Command)
 	}
 
 	c.check(ctx, call, lockIsRuledOut, attempt)
 }
 
-// checkAfterRefusal goes on trying a command that the bank has refused although it owes progress, and records a problem
-// if the bank proves to be stuck. If that cannot be told, it marks the call as Disturbed, so that the refusal does not
-// count. retry sends the command again, and reports whether the bank has reacted in time.
-//
-// Every refusal that remains would fail the set. So this command waits for any other check, and then gets its own.
+// checkAfterRefusal goes on trying a command that the bank has refused, for as long as something explains its refusals.
+// It records a problem if the bank refuses it without any explanation, or proves to be stuck. If that cannot be told,
+// it marks the call as Disturbed, so that the refusal does not count. retry sends the command again, and reports
+// whether the bank has reacted in time.
 func (c *commandStuckChecker) checkAfterRefusal(ctx context.Context, call *record.Call, retry stuckAttempt) {
-	if c.oneAtATime.Acquire(ctx, 1) != nil {
-		return // the run was interrupted
-	}
-	defer c.oneAtATime.Release(1)
-
-	owesProgress := func() bool { return c.nodes.mustExecute(c.items.routeOf(&call.Command)) }
-	if c.checker.couldFindNewBug() && owesProgress() && !c.unfinished.mayBlock(ctx, call) {
-		const lockIsRuledOut = false // another cluster may lose its leader during the check
-		longestPause := c.limits.current().StuckCheck() / refusalPausesPerCheck
-
-		// An aborted try may keep its own locks for a while. So the pauses grow, or each try could meet the one before.
-		var pause time.Duration
-		c.check(ctx, call, lockIsRuledOut, func(deadline time.Duration) bool {
-			waiting.Pause(ctx, pause)
-			pause = min(2*pause+firstRefusalPause, longestPause)
-			return retry(deadline) && !c.retryRules.isStillOwed(ctx, call)
-		})
+	owesProgress := c.nodes.mustExecute(c.items.routeOf(&call.Command))
+	if c.checker.couldFindNewBug() && owesProgress {
+		c.tryWhileExplained(ctx, call, retry)
 	}
 
 	// On a busy machine, or under a partial cut, nothing tells a slow election from a wrong one. The refusal then does
 	// not count against the bank.
-	cannotTell := c.limits.history().StuckCheckWasInconclusive() || !owesProgress()
+	cannotTell := c.limits.history().StuckCheckWasInconclusive() || !owesProgress
 	call.Disturbed = cannotTell && c.retryRules.canSendAgain(call)
+}
+
+// tryWhileExplained makes the further tries of checkAfterRefusal.
+func (c *commandStuckChecker) tryWhileExplained(ctx context.Context, call *record.Call, retry stuckAttempt) {
+	clock := c.record.clock
+	began := clock.now()
+	longestPause := c.limits.current().StuckCheck() / refusalPausesPerCheck
+
+	var pause time.Duration
+	isUnexplained := false
+	attempt := func(deadline time.Duration) (isLast bool) {
+		// An aborted try may keep its own locks for a while. So the pauses grow, or each try could meet the one before.
+		waiting.Pause(ctx, pause)
+		pause = min(2*pause+firstRefusalPause, longestPause)
+
+		sent := clock.now()
+		mayMeetLock := c.refusals.mayBeLockedNow(ctx, call)
+		if !retry(deadline) {
+			return false
+		}
+		if !c.retryRules.isStillOwed(ctx, call) {
+			return true
+		}
+		isUnexplained = !mayMeetLock && !c.refusals.explainsFurtherRefusal(ctx, call, sent)
+		return isUnexplained
+	}
+
+	// Most locks are gone soon. So for one deadline a command is tried beside all others, and waits for no stuck check.
+	hasEnded := false
+	sideBySide := min(c.retryRules.deadline, c.limits.current().StuckCheck())
+	for !hasEnded && clock.now()-began < sideBySide && ctx.Err() == nil {
+		hasEnded = attempt(c.retryRules.deadline)
+	}
+
+	// Every refusal that remains would fail the set. So this command waits for any other check, and then gets its own.
+	isSettled := hasEnded && !isUnexplained
+	if isSettled || c.oneAtATime.Acquire(ctx, 1) != nil {
+		return
+	}
+	defer c.oneAtATime.Release(1)
+
+	if !hasEnded && c.checker.couldFindNewBug() {
+		const lockIsRuledOut = false // another cluster may lose its leader during the check
+		c.check(ctx, call, lockIsRuledOut, attempt)
+	}
+	if isUnexplained && c.checker.couldFindNewBug() {
+		c.recordUnexplainedRefusal(call, clock.now()-began)
+	}
+}
+
+// recordUnexplainedRefusal records that a command was refused once more, when nothing could explain that any longer. The
+// set then fails as if the bank had gone on refusing for a whole stuck check. tried is the time since the first refusal.
+func (c *commandStuckChecker) recordUnexplainedRefusal(call *record.Call, tried time.Duration) {
+	c.limits.addToHistory(timeouts.CheckFoundStuck)
+
+	clusters := c.nodes.clusterIDs(c.items.routeOf(&call.Command).clusters...)
+	c.record.addProblem(record.Problem{
+		Kind: record.NoAnswer, Clusters: clusters, Answer: call.Outcome, Line: call.Command.Line,
+		Watched: record.Duration(max(tried, time.Microsecond)), // 0 would say that paxbank has not tried again
+		Text: fmt.Sprintf("%s was sent again and %s again, although %s had a leader and reported no lock",
+			commandWithLine(&call.Command), call.Outcome, strings.Join(clusters, " and ")),
+	})
 }
 
 // check calls attempt, which retries a call within a deadline, until an attempt succeeds or the call's clusters have

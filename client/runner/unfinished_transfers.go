@@ -77,7 +77,7 @@ func (u *unfinishedTransfers) noteBankIsIdle(isEndOfSet bool) {
 	situation := u.whoReachesWhom(u.nodes.mustMakeProgress)
 	countsLocks := u.control.bank.CountsLocks.Load()
 	u.locks.revise(u.set)
-	u.locks.use(func(account *blocking.Account) { account.NoteIdle(situation, countsLocks) })
+	u.locks.noteIdle(situation, countsLocks)
 }
 
 // uncheckedItems returns the items whose lock was excused and must be gone now, although nothing has shown that.
@@ -159,6 +159,12 @@ func (u *unfinishedTransfers) mayBlock(ctx context.Context, call *record.Call) b
 	return slices.ContainsFunc(others, func(other blocking.Transfer) bool {
 		return slices.ContainsFunc(items, func(item int64) bool { return situation.MayLock(other, item) })
 	})
+}
+
+// blocksDespiteLeaders is mayBlock for a command whose own clusters have leaders. It is false while one of them has
+// none, because no lock explains that.
+func (u *unfinishedTransfers) blocksDespiteLeaders(ctx context.Context, call *record.Call) bool {
+	return u.control.allHaveLeaders(ctx, u.items.routeOf(&call.Command).clusters) && u.mayBlock(ctx, call)
 }
 
 // mayBeUnderWayBeside returns the other transfers that may be running at the same time as a call, and name one of its

@@ -52,7 +52,7 @@ func refusalsBySender(set *record.Set) map[int64][]*record.Call {
 	refusals := map[int64][]*record.Call{}
 	own := set.OwnCalls()
 	for i := range own {
-		call := &own[i]
+		call := own[i].AtFirstResult()
 		if call.Command.Kind == testset.Transfer && call.Outcome.GivenUp() && !isUnanswered(call) {
 			refusals[call.Command.From] = append(refusals[call.Command.From], call)
 		}

@@ -70,7 +70,7 @@ func Busy(calls []record.Call) time.Duration {
 func timeInFlight(calls []record.Call, include func(*record.Call) bool) (total time.Duration) {
 	var starts, ends []time.Duration
 	for i := range calls {
-		if call := &calls[i]; call.Attempts > 0 && call.End > call.Start-call.Held && include(call) {
+		if call := calls[i].AtFirstResult(); call.Attempts > 0 && call.End > call.Start-call.Held && include(call) {
 			starts, ends = append(starts, call.Start-call.Held), append(ends, call.End)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 )
 
 // Speed is what was measured in one set, or in several together. The calls of paxbank's own warm-up do not count.
+// A command counts with its first result, whatever came of a second try.
 type Speed struct {
 	// All has the transfers and reads. ByKind has them by their kind of call, and also the moves of items.
 	All      Tally
@@ -43,7 +44,7 @@ func tallyCalls(sets []record.Set, include func(*record.Set, *record.Call) bool)
 
 		calls := set.OwnCalls()
 		for k := range calls {
-			if call := &calls[k]; include(set, call) {
+			if call := calls[k].AtFirstResult(); include(set, call) {
 				speed.add(call)
 			}
 		}

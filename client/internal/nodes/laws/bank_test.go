@@ -21,15 +21,16 @@ import (
 
 // pace says how slowly a model bank works.
 type pace struct {
-	election time.Duration // after the first one
-	catchUp  time.Duration // for each entry that a follower has missed
-	vote     time.Duration // until a coordinator gives up on the other cluster
-	finish   time.Duration // until it forgets a decided transfer
-	status   time.Duration // of one node, for a while after the first transfer. It applies nothing meanwhile
-	stall    time.Duration // in which the second cluster commits nothing after its first transfer
-	queue    time.Duration // for each request, in the order of arrival, even if its client has given up or a reset has come
-	unlock   time.Duration // in which item 5 cannot send after the first transfer of its cluster. Status shows no lock
-	lateLock time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
+	election      time.Duration // after the first one
+	catchUp       time.Duration // for each entry that a follower has missed
+	vote          time.Duration // until a coordinator gives up on the other cluster
+	finish        time.Duration // until it forgets a decided transfer
+	status        time.Duration // of one node, for a while after the first transfer. It applies nothing meanwhile
+	stall         time.Duration // in which the second cluster commits nothing after its first transfer
+	stalledStatus time.Duration // of its nodes meanwhile. A stall that shows nowhere excuses no abort
+	queue         time.Duration // for each request, in the order of arrival, even if its client has given up or a reset has come
+	unlock        time.Duration // in which item 5 cannot send after the first transfer of its cluster. Status shows no lock
+	lateLock      time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
 }
 
 // habits are those of right banks that the reference server does not have.
@@ -276,8 +277,11 @@ func (b *modelBank) works(c *modelCluster) bool {
 		n.asleep = false
 	}
 	current := c.where(func(n *modelNode) bool { return c.leader.reaches(n) && n.current() })
-	stalled := c == b.clusters[1] && time.Since(c.firstUsed) < b.stall
-	return len(current) >= 2 && !stalled
+	return len(current) >= 2 && !b.isStalled(c)
+}
+
+func (b *modelBank) isStalled(c *modelCluster) bool {
+	return c == b.clusters[1] && time.Since(c.firstUsed) < b.stall
 }
 
 // balances returns those after the last entry.

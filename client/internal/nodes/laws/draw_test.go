@@ -137,6 +137,7 @@ func draw(seed uint64) *trial {
 		x.pace = pace{
 			election: oneOf(d, 0, s, 14*s), catchUp: oneOf(d, 0, 3*s, 18*s), vote: oneOf(d, s/3, s, 4600*time.Millisecond),
 			finish: oneOf(d, 0, 0, 13*s), status: oneOf(d, 0, 0, 4*s), stall: oneOf(d, 0, 0, 7*s), queue: oneOf(d, 0, s/4),
+			stalledStatus: s / 3,
 		}
 	}
 	midflight := d.IntN(2 * setsOfTrial)

@@ -42,6 +42,7 @@ func contestants() []contestant {
 		"all":    everythingOptional,
 		"counts": {counts: true, quiet: true, resolve: true, log: true},
 		"table":  {lockTable: true, log: true},
+		"quiet":  {quiet: true, log: true},
 		"bare":   {log: true},
 	}
 	add := func(bank contestant, kinds ...string) {
@@ -60,8 +61,8 @@ func contestants() []contestant {
 	lenient("waits-at-lock", locking{ackDelay: 10 * ms}, "all", "bare")
 	lenient("changes-at-commit", locking{changesAtCommit: true, readsSkipLocks: true, ackDelay: 10 * ms}, "bare")
 	lenient("answers-after-ack", locking{unlocksAfterAck: true, answersAfterAck: true}, "counts")
-	lenient("aborts-at-lock", locking{abortsAtLock: true, ackDelay: 300 * ms}, "all", "counts", "bare")
-	lenient("unlocks-after-ack", locking{abortsAtLock: true, unlocksAfterAck: true, resend: 8 * s}, "counts", "table", "bare")
+	lenient("aborts-at-lock", locking{abortsAtLock: true, ackDelay: 300 * ms}, "all", "counts", "quiet", "bare")
+	lenient("unlocks-after-ack", locking{abortsAtLock: true, unlocksAfterAck: true, resend: 8 * s}, "counts", "table", "quiet", "bare")
 	lenient("answers-before-unlock", locking{abortsAtLock: true, lateUnlock: 20 * ms}, "counts", "bare")
 	add(contestant{name: "strict-waits", strict: true, pace: pace{election: 200 * ms}}, "all")
 	add(contestant{name: "strict-vote-timeout", strict: true, pace: electsSlowly}, "all")
@@ -111,7 +112,7 @@ func TestTableOfPoints(t *testing.T) {
 	}
 }
 
-// play runs a shipped test set on the bank, and returns a row for each set.
+// play runs a shipped test set on the bank, and returns a row for each set. A right bank must pass them all.
 func (c contestant) play(t *testing.T, name string) (rows string) {
 	x := &trial{shipped: name, rules: record.SemanticsCourse, pace: c.pace, habits: habits{locking: &c.locking}}
 	if c.strict {
@@ -127,6 +128,9 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 			set.Semantics = x.rules
 
 			verdict := judge.Judge(&set, expected)
+			if c.mistake == "" && verdict.Verdict != judge.Pass {
+				t.Errorf("a right bank does not pass %s: %s", name, x.report(verdict))
+			}
 			rows += fmt.Sprintf("%-30s %-10s %2d  %-7s %5s  failed %3.0f %%  requests %3d\n",
 				c.name, name, s.Number, verdict.Verdict, fmt.Sprintf("%g/%g", verdict.Score, verdict.MaxScore),
 				speed.FiguresOf(set).Rates[condition.Failed], bank.takeRequestCount())

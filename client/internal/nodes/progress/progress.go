@@ -37,9 +37,9 @@ const (
 	// quickAnswer is below any usual election timeout. Nodes that need longer for their status may lack the processor
 	// time for an election.
 	quickAnswer = 100 * time.Millisecond
-	// quickAnswerWithLeaders replaces it while every cluster has a leader. Nodes that manage to keep their leaders are
+	// QuickAnswerWithLeaders replaces it while every cluster has a leader. Nodes that manage to keep their leaders are
 	// evidently not short of processor time.
-	quickAnswerWithLeaders = 250 * time.Millisecond
+	QuickAnswerWithLeaders = 250 * time.Millisecond
 
 	// entriesPerRequest is the most log entries for one transfer: its prepare, its decision and its end.
 	entriesPerRequest = 3
@@ -231,7 +231,7 @@ func allAnsweredAtOnce(look Look) bool {
 
 	allowed := quickAnswer
 	if len(clustersWithLeader) == len(clusters) {
-		allowed = quickAnswerWithLeaders
+		allowed = QuickAnswerWithLeaders
 	}
 	return slowest <= allowed && look.Elapsed <= look.Paused+2*allowed
 }

@@ -124,7 +124,7 @@ func TestWhenAWaitEnds(t *testing.T) {
 		want   Answer
 		after  time.Duration
 	}{
-		"nodes that are just prompt": {watch, took(quickAnswerWithLeaders, 2*quickAnswerWithLeaders), Stuck, StuckAfter},
+		"nodes that are just prompt": {watch, took(QuickAnswerWithLeaders, 2*QuickAnswerWithLeaders), Stuck, StuckAfter},
 		"slow nodes":                 {watch, silent, CannotTell, StuckAfter},
 		"both limits at once":        {Limits{WithoutProgress: time.Second, Total: time.Second}, silent, CannotTell, time.Second},
 		"a step nearer":              {watch, func(l *Look, n uint64) { l.Executed = int64(min(n/3, 1)) }, Stuck, time.Second + StuckAfter},

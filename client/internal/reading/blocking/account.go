@@ -1,6 +1,7 @@
 package blocking
 
 import (
+	"iter"
 	"math"
 	"slices"
 	"time"
@@ -132,6 +133,18 @@ func (a *Account) During(request Span, item int64, own *Holder) (transfers []Tra
 		transfers = append(transfers, transfer)
 	}
 	return transfers
+}
+
+// MayHold yields the transfers that had ended by a given time, and have not been shown to hold no lock on an item.
+func (a *Account) MayHold(item int64, endedBy time.Duration) iter.Seq[*Transfer] {
+	return func(yield func(*Transfer) bool) {
+		for _, holder := range a.byItem[item] {
+			mayHold := holder.span.End <= endedBy && !holder.Transfer.isFree(item)
+			if mayHold && !yield(&holder.Transfer) {
+				return
+			}
+		}
+	}
 }
 
 // Unchecked returns, in ascending order, the items whose lock was excused and must be gone in a situation, although
