@@ -28,6 +28,9 @@ func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
 	if !slices.Equal(a.Notes, b.Notes) {
 		x.Notes = slices.Concat(a.Notes, b.Notes)
 	}
+	if a.Run.CutOff || b.Run.CutOff {
+		x.Notes = append(x.Notes, "A run was cut off, so sets may be missing. Only the stored sets are compared.")
+	}
 	if !a.SameRows(b) {
 		x.Notes = append(x.Notes, "The runs had different expected files. Each run is judged by its own file, and a row that only one file has is not counted as a bug.")
 	}

@@ -48,4 +48,13 @@ func TestStored(t *testing.T) {
 			}
 		}
 	}
+
+	killed, err := regrade.Open(right, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	killed.Run.CutOff = true
+	if x := Stored(killed, killed, nil); x.A.Verdict != check.Unknown || !strings.Contains(strings.Join(x.Notes, " "), "cut off") {
+		t.Errorf("a run that was cut off is %s, with the notes %q", x.A.Verdict, x.Notes)
+	}
 }
