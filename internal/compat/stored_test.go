@@ -232,9 +232,7 @@ func TestLockHoldersAndNamedAccountsOpen(t *testing.T) {
 	expect("regrade results/held/latest", "pass, 6 of 6 points")
 
 	// Only the comment of the expected file says that its bank has 20 items.
-	if out, _ := testenv.Try(t, dir, client, "check", "held.csv"); !strings.Contains(out, "--items 20") {
-		t.Errorf("check does not name the bank of the expected file:\n%s", out)
-	}
+	expect("check held.csv", "Bank (held.expected.csv): 2 clusters of 1 node, items 1–20")
 
 	for _, line := range []string{"grade --suite named.yaml --again", "grade gus --suite named.yaml --sandbox none --slow-machine-ok --again"} {
 		expect(line, "gus")
