@@ -30,6 +30,12 @@ type nodeFlags struct {
 	tlsFlag
 }
 
+// namesOwnNodes reports whether the flags select nodes other than the reference server.
+func (f *nodeFlags) namesOwnNodes() bool { return f.Attach || f.NodeCmd != "" }
+
+// namesProgram reports whether the flags select a bank, so that the one in paxbank.yaml does not count.
+func (f *nodeFlags) namesProgram() bool { return f.namesOwnNodes() || f.Server || f.EarlyRelease }
+
 // tlsFlag selects the client's certificate.
 type tlsFlag struct {
 	TLS string `group:"Running nodes and TLS:" name:"tls" placeholder:"DIR" help:"Use mutual TLS, with cert.pem, key.pem and ca.pem in DIR. Each node of the reference server finds its certificate beside DIR, under its own name. paxbank-server certificates creates them."`
@@ -95,9 +101,9 @@ func (f *nodeFlags) check() error {
 		return usage("--attach and --node-cmd exclude each other: nodes are either running or started by paxbank")
 	case f.FaultCmd != "" && !f.Attach:
 		return usage("--fault-cmd is for running nodes: add --attach, or leave it out, since paxbank kills nodes that it has started by itself")
-	case f.Server && (f.Attach || f.NodeCmd != ""):
+	case f.Server && f.namesOwnNodes():
 		return usage("--server excludes --node-cmd and --attach: it selects the reference server")
-	case f.EarlyRelease && (f.Attach || f.NodeCmd != ""):
+	case f.EarlyRelease && f.namesOwnNodes():
 		return usage("--early-release excludes --node-cmd and --attach: add it to the command that starts the nodes")
 	}
 	return nil
@@ -135,7 +141,7 @@ func (f *nodeFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implemen
 			return impl, usage("%w", err)
 		}
 	default:
-		if !f.Server && !f.EarlyRelease {
+		if !f.namesProgram() {
 			own, err := f.project(d)
 			if err != nil {
 				return impl, err

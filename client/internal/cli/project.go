@@ -105,7 +105,7 @@ func (d *cli) build(file, command, dir string) error {
 // buildFirst builds the bank before this command line is run again in a private network,
 // since a build may download libraries. It returns the flags for the second run.
 func (f *nodeFlags) buildFirst(d *cli) ([]string, error) {
-	if f.Attach || f.Server || f.NodeCmd != "" || f.NoBuild {
+	if f.namesProgram() || f.NoBuild {
 		return nil, nil
 	}
 	if p, err := f.project(d); p == nil {
@@ -117,7 +117,7 @@ func (f *nodeFlags) buildFirst(d *cli) ([]string, error) {
 // ownConsole returns the description that paxbank.yaml names in place of a node command, or "".
 func (f *nodeFlags) ownConsole() string {
 	p, _ := findProject() // an error is reported when the bank is built
-	if p == nil || p.Node != "" || p.Console == "" || f.Attach || f.Server || f.NodeCmd != "" {
+	if programOf(p) != choice.Console || f.namesProgram() {
 		return ""
 	}
 	if p.Dir != "." && (project.Misnamed(".") != "" || ownedByOther(filepath.Join(p.Dir, p.Name))) { // see project

@@ -79,9 +79,9 @@ func (c *runCommand) question() *choice.Question {
 	switch {
 	case c.Console != "":
 		q.Program = choice.Console
-	case c.Attach || c.NodeCmd != "":
+	case c.namesOwnNodes():
 		q.Program = choice.Nodes
-	case !c.Server && !c.EarlyRelease:
+	case !c.namesProgram():
 		q.Program = programOf(own)
 	}
 	return q

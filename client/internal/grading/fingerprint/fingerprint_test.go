@@ -198,7 +198,7 @@ func TestEveryFieldIsListed(t *testing.T) {
 	}
 	for _, name := range fields {
 		if !listed[name] {
-			t.Errorf("do runs depend on the field %s? Add it to the list of changes, and to Fingerprint if they do", name)
+			t.Errorf("do runs depend on the field %s? Add it to the list of changes. If they do, it also belongs in choice.Parts or in Fingerprint", name)
 		}
 	}
 }
