@@ -163,18 +163,18 @@ func (e *evidence) shapes(beyond []setEvidence) []shape {
 
 // mixed reports whether the other sets of the file fit their present bank better than the
 // shape of those that are beyond it.
-func (e *evidence) mixed(beyond []setEvidence, of shape, on func(int) *topology.Topology) bool {
+func (e *evidence) mixed(of shape, on func(int) *topology.Topology) bool {
 	now, then := 0, 0
 	for i := range e.sets {
 		s := &e.sets[i]
 		t := on(s.number)
-		if s.live == nil || slices.ContainsFunc(beyond, func(b setEvidence) bool { return b.number == s.number }) {
+		if s.node > len(t.Nodes()) {
 			continue
 		}
-		if s.quorums(shape{len(t.Clusters), len(t.Clusters[0].Nodes)}) {
+		if s.fits(shape{len(t.Clusters), len(t.Clusters[0].Nodes)}) {
 			now++
 		}
-		if s.quorums(of) {
+		if s.fits(of) {
 			then++
 		}
 	}

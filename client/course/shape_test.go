@@ -1,11 +1,12 @@
 package course
 
 import (
+	"math"
 	"slices"
 	"testing"
 )
 
-func TestSymmetricFailuresDecideTheShape(t *testing.T) {
+func TestLiveMajoritiesSuggestTheShape(t *testing.T) {
 	for _, c := range []struct {
 		live []int
 		want shape
@@ -18,5 +19,11 @@ func TestSymmetricFailuresDecideTheShape(t *testing.T) {
 		if got := shapes([]setEvidence{{live: c.live}}, slices.Max(c.live)); got[0] != c.want {
 			t.Errorf("live nodes %v: %v, want %v first", c.live, got, c.want)
 		}
+	}
+}
+
+func TestAbsurdNodeNumberTakesNoMemory(t *testing.T) {
+	if got := shapes([]setEvidence{{live: []int{1, math.MaxInt}}}, math.MaxInt); len(got) == 0 {
+		t.Error("there is no shape")
 	}
 }

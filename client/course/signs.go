@@ -84,7 +84,7 @@ func addNodes(x *examination, a *advice) {
 	beyond := x.beyond(x.q.On)
 	a.shapes = nil
 	for _, s := range x.shapes(beyond) {
-		if !x.mixed(beyond, s, x.q.On) {
+		if !x.mixed(s, x.q.On) {
 			a.shapes = append(a.shapes, s.bank())
 			continue
 		}

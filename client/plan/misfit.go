@@ -65,22 +65,16 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 		if i == 0 {
 			now.rows = explained(now.rows, nil)
 		}
-		known := false
 		if c.said.Course.Name == "" && s.Bank.Empty() && len(m.Answers[i].Topologies) == 0 {
 			for _, name := range m.Known(bank) {
 				of := *s
 				of.Course = name
 				if there, _, left, err := of.try(p); err == nil && len(left) == 0 {
-					known = true
 					lines = append(lines, fmt.Sprintf("  the course %s, %s:", name, there), "    "+s.suggest(p.Path, &of))
 				}
 			}
 		}
 		lines = append(lines, "  "+there+":", "    "+s.suggest(p.Path, o))
-		if !known && len(now.sets) > 1 && s.KeepState == nil && c.course.Sets == "" {
-			o.KeepState = new(true)
-			lines = append(lines, "  the same, and balances carry over from set to set:", "    "+s.suggest(p.Path, o))
-		}
 	}
 	if len(lines) == at+1 {
 		return nil

@@ -43,7 +43,6 @@ const (
 	builtIn       = "3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"
 	small         = "3 clusters of 3 nodes, items 1–3000 with a balance of 10, reset before each set"
 	otherProtocol = "this test set is for another protocol, in which nodes may lie"
-	again         = "the same, and balances carry over from set to set"
 )
 
 func courseFiles() []courseFile {
@@ -76,7 +75,7 @@ func courseFiles() []courseFile {
 		{name: "contacts-4x3", text: contactHeader + "1,\"(21, 700, 2)\"," + nodes("S", 1, 12) + ",\"[S1, S4, S7, S10]\"\n,\"(100, 3501, 8)\",,\n", banks: []string{"4 clusters of 3 nodes, items 1–4000 with a balance of 10, reset before each set"}},
 		{name: "contacts-3x5", text: contactHeader + "1,\"(21, 700, 2)\"," + nodes("S", 1, 15) + ",\"[S1, S6, S11]\"\n,\"(100, 2501, 8)\",,\n", banks: []string{"3 clusters of 5 nodes, items 1–3000 with a balance of 10, reset before each set"}},
 		{name: "contacts-3x4", text: contactHeader + "1,\"(21, 700, 2)\"," + nodes("S", 1, 12) + ",\"[S1, S5, S9]\"\n2,\"(100, 2501, 8)\"," + nodes("S", 1, 12) + ",\"[S1, S5, S9]\"\n",
-			banks: []string{"3 clusters of 4 nodes, items 1–3000 with a balance of 10, reset before each set", again}},
+			banks: []string{"3 clusters of 4 nodes, items 1–3000 with a balance of 10, reset before each set"}},
 
 		// More nodes.
 		{name: "5x5", text: header + "1,\"(21, 3700, 2)\"," + nodes("n", 1, 25) + "\n,F(n22),\n", banks: []string{"5 clusters of 5 nodes, items 1–9000 with a balance of 10, reset before each set"}},
@@ -84,10 +83,10 @@ func courseFiles() []courseFile {
 		// n4 and n8 are down: no cluster of 4 × 3 loses its majority, nor of 3 × 4; with n5 and n6
 		// the second cluster of 4 × 3 does.
 		{name: "12-nodes-by-quorum", text: header + "1,\"(21, 3700, 2)\",\"[n1, n2, n3, n4, n7, n8, n9, n10, n11, n12]\"\n2,\"(21, 3700, 2)\",\"[n1, n2, n3, n6, n7, n8, n9, n10, n11, n12]\"\n",
-			banks: []string{"3 clusters of 4 nodes, items 1–9000 with a balance of 10, reset before each set", again}},
+			banks: []string{"3 clusters of 4 nodes, items 1–9000 with a balance of 10, reset before each set"}},
 		{name: "only-a-fault-command", text: header + "1,\"(21, 3700, 2)\",\n,F(n15),\n", banks: []string{"5 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set", "3 clusters of 5 nodes, items 1–9000 with a balance of 10, reset before each set"}},
 		{name: "one-set-larger", text: header + "1,\"(21, 3700, 2)\"," + n9 + "\n15,\"(21, 3700, 2)\"," + nodes("n", 1, 25) + "\n",
-			banks: []string{"3 clusters of 3 nodes, items 1–9000 with a balance of 10; set 15: 5 clusters of 5 nodes, items 1–9000 with a balance of 10; reset before each set", again}},
+			banks: []string{"3 clusters of 3 nodes, items 1–9000 with a balance of 10; set 15: 5 clusters of 5 nodes, items 1–9000 with a balance of 10; reset before each set"}},
 		{name: "more-items", text: header + "1,\"(21, 11999, 2)\"," + n9 + "\n", banks: []string{"3 clusters of 3 nodes, items 1–12000 with a balance of 10, reset before each set"}},
 
 		// Nothing is between clusters.
@@ -183,9 +182,6 @@ func TestCourseFiles(t *testing.T) {
 				want := c.banks[i]
 				if m[1] != "" && m[1] != want && m[1] != "all of it is set 1" {
 					t.Errorf("%s: proposed for %q, want %q", name, m[1], want)
-				}
-				if want == again {
-					want = strings.Replace(c.banks[i-1], "reset before each set", "balances kept from set to set", 1)
 				}
 				if course, bank, ok := strings.Cut(want, ", "); ok && strings.HasPrefix(course, "the course ") {
 					want = bank
