@@ -122,81 +122,30 @@ func commandNamed(model *kong.Node, name string) *kong.Node {
 var (
 	valueMissing = regexp.MustCompile(`^(--[a-z-]+): expected .* value but got "EOL" \(<EOL>\)$`)
 	noDuration   = regexp.MustCompile(`^(--[a-z-]+): expected duration but got ("[^"]*"): .*$`)
-	noNumber     = regexp.MustCompile(`^(--[a-z-]+): expected a valid [0-9]+ bit int but got ("[^"]*")$`)
-	unknownWord  = regexp.MustCompile(`^(?:unknown flag|unexpected argument) (\S+)$`)
+	noNumber     = regexp.MustCompile(`^(--[a-z-]+): expected a valid [0-9]+ bit u?int but got ("[^"]*")$`)
+	noFloat      = regexp.MustCompile(`^(--[a-z-]+): expected a float but got ("[^"]*").*$`)
 )
 
-// plainUsage returns the text of a command line error for the user, with the command or
-// flag that comes closest to an unknown one.
+// wrongNumber matches what becomes of --cross 50%, --cross 0,50 and --cross 0 50 100.
+var wrongNumber = regexp.MustCompile(` is not a (?:whole )?number$|^unexpected argument [0-9]`)
+
+// plainUsage returns the text of a command line error for the user.
 func plainUsage(err error, model *kong.Node, args []string) string {
 	s := err.Error()
-	if args[0] == "bench" {
-		s = benchNumberAdvice(s)
-	}
 	if advice := adviceFor(s, model, args[0]); advice != "" {
 		return advice
 	}
 	s = valueMissing.ReplaceAllString(s, "$1 needs a value")
 	s = noDuration.ReplaceAllString(s, "$1: $2 is not a duration such as 5s or 500ms")
 	s = noNumber.ReplaceAllString(s, "$1: $2 is not a whole number")
-	command := commandNamed(model, args[0])
-	// kong suggests only what differs by two letters.
-	if m := unknownWord.FindStringSubmatch(s); m != nil {
-		var known []string
-		switch {
-		case command == nil:
-			for _, c := range model.Children {
-				known = append(known, c.Name)
-			}
-		case strings.HasPrefix(m[1], "--"):
-			for _, f := range command.Flags {
-				if !f.Hidden {
-					known = append(known, "--"+f.Name)
-				}
-			}
-		}
-		if near := nearest(m[1], known); near != "" {
-			s += fmt.Sprintf(", did you mean %q?", near)
-		}
+	s = noFloat.ReplaceAllString(s, "$1: $2 is not a number")
+	if args[0] == "bench" && wrongNumber.MatchString(s) {
+		return s + ". Write one plain number, as in --cross 50, or several as in --sweep cross=0,50,100"
 	}
+
 	more := "help"
-	if command != nil {
+	if command := commandNamed(model, args[0]); command != nil {
 		more = "help " + command.Name
 	}
 	return fmt.Sprintf("%s (see: %s %s)", strings.TrimSuffix(s, "."), invoked.Command(), more)
-}
-
-// nearest returns the word that needs the fewest changes to become s, or "" if more than
-// half of its letters would change.
-func nearest(s string, words []string) string {
-	s = strings.TrimPrefix(s, "--")
-	best, fewest := "", len(s)/2+1
-	for _, w := range words {
-		if n := changes(s, strings.TrimPrefix(w, "--")); n < fewest {
-			best, fewest = w, n
-		}
-	}
-	return best
-}
-
-// changes returns how many letters have to be inserted, removed or replaced to turn a into
-// b (the Levenshtein distance).
-func changes(a, b string) int {
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			replace := diagonal
-			if a[i] != b[j] {
-				replace++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(replace, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
 }

@@ -80,10 +80,14 @@ func TestFirstScreen(t *testing.T) {
 func TestPlainUsage(t *testing.T) {
 	for line, want := range map[string]string{
 		"rnu":                           `did you mean "run"?`,
-		"hlep":                          `did you mean "help"?`,
+		"hlep":                          "(see: paxbank help)",
 		"doctr --json":                  `did you mean "doctor"?`,
-		"run --nodes-command x":         `unknown flag --nodes-command, did you mean "--node-cmd"?`,
-		"run x.csv --expectation f":     `did you mean "--expected"?`,
+		"run --node-cmnd x":             `unknown flag --node-cmnd, did you mean "--node-cmd"?`,
+		"run x.csv --expectation f":     "help run)",
+		"bench --cross 50%":             `--cross: "50%" is not a number. Write one plain number`,
+		"bench --clients 1,4,16":        `"1,4,16" is not a whole number. Write one plain number`,
+		"bench --cross 0 50 100":        "--sweep cross=0,50,100",
+		"run x.csv --items 1,000":       `"1,000" is not a whole number (see:`,
 		"bench --time 3s":               "unknown flag --time",
 		"run x.csv --deadline soon":     `"soon" is not a duration`,
 		"run x.csv --sets":              "--sets needs a value",
