@@ -59,7 +59,7 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) 
 	}
 	defer d.note("Results: %s", harness.Shown(dir))
 	columns, _ := report.Size(d.stdout)
-	out, progress := report.Fit(d.stdout, columns), progressTo(d.stderr, false)
+	out, progress := report.Fit(d.stdout, columns), progressTo(d.stderr)
 	if c.JSON {
 		out = io.Discard
 	}

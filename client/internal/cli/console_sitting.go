@@ -52,7 +52,7 @@ func (d *cli) newSitting(p *plan.Plan, project sitting.Project, keyboard *operat
 		return nil, errors.Join(err, os.Remove(dir))
 	}
 	session := harness.ConsoleOptions(p, nil, dir)
-	session.Progress = progressTo(d.stderr, false)
+	session.Progress = progressTo(d.stderr)
 	s := &sitting.Sitting{
 		Project: project, Draft: draft, Path: path, Session: session, Plan: p, Run: printedRun(p, "", ""),
 		Keyboard: keyboard, Out: d.stderr, Wrap: fitting{d.stderr}.Wrap,
@@ -138,7 +138,7 @@ func (l *learning) confirm(ctx context.Context, d *cli) (best *transcript.Propos
 // stepsTo returns a progress function for steps that take many seconds each. Without a terminal, each gets a line.
 func stepsTo(d *cli) func(string) {
 	if isatty.IsTerminal(d.stderr.Fd()) {
-		return progressTo(d.stderr, false)
+		return progressTo(d.stderr)
 	}
 	return func(step string) {
 		if step != "" {

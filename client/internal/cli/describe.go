@@ -99,7 +99,7 @@ func (c *describeCommand) prepare(x *describing) (names []string, err error) {
 		Worker: []string{self, grade.WorkerCommand},
 		Suite:  suite, Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Sandbox: sandbox.Mode(c.Sandbox), Note: x.d.note,
 		Fetch: c.Fetch, Dependencies: cmp.Or(c.Dependencies, filepath.Join(c.Results, ".dependencies")),
-		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: ticking(progressTo(x.d.stderr, false)),
+		Speed: grade.Reference, Machine: grade.ReadMachine(), Progress: ticking(progressTo(x.d.stderr)),
 	}
 	x.noteLimits()
 	if c.Submission != "" {

@@ -89,7 +89,7 @@ func (c *diffCommand) twoBanks(d *cli) (int, error) {
 	ctx, stop := d.interruptible()
 	defer stop()
 	o := c.runFlags.options(harness.Implementation{}, d)
-	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
+	o.Dir, o.Progress = dir, progressTo(d.stderr)
 	x, err := compare.Run(ctx, sides, o)
 	err = errors.Join(err, c.print(d, x))
 	if ctx.Err() != nil {
@@ -160,7 +160,7 @@ func (c *diffCommand) againstStored(d *cli) (int, error) {
 	ctx, stop := d.interruptible()
 	defer stop()
 	o := c.runFlags.options(side.Implementation, d)
-	o.TraceLimit, o.Progress = record.TraceLimit, progressTo(d.stderr, false)
+	o.TraceLimit, o.Progress = record.TraceLimit, progressTo(d.stderr)
 	if o.Dir, err = harness.RunDir(c.Results, c.TestSet, time.Now()); err != nil {
 		return check.ExitUsage, usage("%w", err)
 	}
@@ -209,6 +209,7 @@ func (c *diffCommand) prepare(d *cli, s *compare.Side) error {
 		return err
 	}
 	s.Plan = plans[0]
+	d.noteRecordedBank(s.Plan)
 	if s.Implementation, err = nodes.implementation(d, plans); err != nil {
 		// The errors are those of client run, which names other flags.
 		text := strings.ReplaceAll(err.Error(), "--node-cmd", s.Flag)

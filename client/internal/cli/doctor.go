@@ -91,20 +91,13 @@ func (c *doctorCommand) options(d *cli) (o doctor.Options, err error) {
 	if err := doctor.Suits(o.Topology); err != nil {
 		return o, &exitError{check.ExitUsage, err}
 	}
-	impl, err := c.implementation(d, nil)
+	impl, err := c.implementation(d, []*plan.Plan{{Sets: []plan.Set{{Topology: o.Topology}}}})
 	if err != nil {
 		return o, err
 	}
-	if impl.Attach {
-		for _, n := range o.Topology.Nodes() {
-			if n.Address == "" {
-				return o, usage("--attach: node %s has no address in %s", n.ID, c.Topology)
-			}
-		}
-	}
 	o.Command, o.WorkDir, o.Attach, o.Access = impl.Command, impl.WorkDir, impl.Attach, impl.Access
 	o.Steps, o.Program = stepsDir(), invoked.Command()
-	o.Progress, o.Processes = progressTo(d.stderr, false), d.setProcesses
+	o.Progress, o.Processes = progressTo(d.stderr), d.setProcesses
 	o.Notice = func(text string) { d.note("%s", text) }
 	return o, nil
 }

@@ -48,7 +48,7 @@ func (c *expectCommand) update(d *cli, p *plan.Plan) (int, error) {
 		return check.ExitUsage, usage("%w\n%s was not changed", err, p.ExpectedPath)
 	}
 	if result.NeedsBank() && !c.NewBank && c.InitialBalance == nil {
-		d.note("%s", bankFor(d.stderr, p))
+		d.noteBank(p)
 		return check.ExitUsage, usage("%s was not changed.\n"+
 			"  It does not name its bank, and %d of its %d results are wrong for this one.\n"+
 			"  Is a flag missing, such as --initial-balance, --course or --topology?\n"+

@@ -161,17 +161,9 @@ func (c *gradeCommand) checkFlags(jobs, submissions int, fetches bool) error {
 	return nil
 }
 
-func noteCautions(d *cli, s *grade.Suite) {
-	for _, caution := range suite.Cautions(s) {
-		d.note("%s", caution)
-	}
-}
+func noteCautions(d *cli, s *grade.Suite) { d.noteEach(suite.Cautions(s)...) }
 
-func noteAdvice(d *cli, s *grade.Suite) {
-	for _, advice := range suite.Advice(s) {
-		d.note("%s", advice)
-	}
-}
+func noteAdvice(d *cli, s *grade.Suite) { d.noteEach(suite.Advice(s)...) }
 
 // noteWrongRows names the expected rows that no right bank can meet, and returns the exit code of --check.
 func noteWrongRows(d *cli, s *grade.Suite) int {
@@ -213,7 +205,7 @@ func (c *gradeCommand) merge(d *cli, dirs []string) (int, error) {
 	if c.Shard != "" || c.Check || c.Again || c.Gradescope != "" {
 		return check.ExitUsage, usage("grade merge takes only --suite, --results and --roster")
 	}
-	o := grade.Options{Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: progressTo(d.stderr, false), Note: d.note}
+	o := grade.Options{Dir: filepath.Join(c.Results, "class", harness.Stem(c.Suite)), Progress: progressTo(d.stderr), Note: d.note}
 	if err := c.readSuite(&o); err != nil {
 		return check.ExitUsage, err
 	}

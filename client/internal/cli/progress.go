@@ -18,9 +18,9 @@ func canRedraw(f *os.File) bool { return isatty.IsTerminal(f.Fd()) && os.Getenv(
 
 // progressTo returns a function that shows progress messages on one line of a terminal.
 // An empty message clears the line. If f is not a terminal, nothing is printed; a dumb one gets a line now and then.
-func progressTo(f *os.File, step bool) func(string) {
+func progressTo(f *os.File) func(string) {
 	switch {
-	case !isatty.IsTerminal(f.Fd()) || step:
+	case !isatty.IsTerminal(f.Fd()):
 		return func(string) {}
 	case !canRedraw(f):
 		return nowAndThen(f)
@@ -57,7 +57,7 @@ const (
 // longProgress shows the progress of work that takes minutes: on a terminal in one line that changes, elsewhere in a line now and then.
 func longProgress(d *cli) func(string) {
 	if canRedraw(d.stderr) {
-		return progressTo(d.stderr, false)
+		return progressTo(d.stderr)
 	}
 	return nowAndThen(d.stderr)
 }

@@ -58,7 +58,7 @@ func (c *runCommand) runRepeated(ctx context.Context, d *cli, p *plan.Plan, impl
 	d.noteSandbox(&impl)
 	defer d.note("results in %s", harness.Shown(dir))
 	o := c.harnessOptions(d, p, impl)
-	o.Dir, o.Progress = dir, progressTo(d.stderr, false)
+	o.Dir, o.Progress = dir, progressTo(d.stderr)
 	k, err := repeat.Run(ctx, p, repeat.Options{
 		Harness: o, Runs: *c.Repeat, Budget: budget, OnlyFailed: c.RepeatFailed, Note: d.note,
 		Command: func(v *judge.SetVerdict) []string { return c.repeatArgs(p, v) },

@@ -119,7 +119,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	o.Dir, o.TraceLimit, o.Direct = dir, c.Trace, c.Trace == 0
 	o.Progress = ticking(longProgress(d))
 	if c.Quiet {
-		o.Progress = ticking(progressTo(d.stderr, false))
+		o.Progress = ticking(progressTo(d.stderr))
 		d.briefNotes(p)
 	} else {
 		d.notes(p)
@@ -132,7 +132,7 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 		o.Links = true // the user may cut them
 		o.Before = x.before
 		o.ProcessIDs = func(ids string) { d.note("Process ids, for a debugger: %s", ids) }
-		o.Progress = progressTo(d.stderr, false) // nothing may overwrite a prompt
+		o.Progress = progressTo(d.stderr) // nothing may overwrite a prompt
 	}
 	o.After = x.after
 	o.ShortWaits = !c.FullWaits
@@ -161,18 +161,31 @@ func (d *cli) noteSandbox(impl *harness.Implementation) {
 // notes prints on which bank the test set runs, which files were found next to it, and the
 // warnings.
 func (d *cli) notes(p *plan.Plan) {
-	d.note("%s", bankFor(d.stderr, p))
+	d.noteBank(p)
 	d.noteEach(p.Notes...)
 	d.noteEach(p.Warnings...)
 }
 
-// briefNotes prints the warnings. Before them it names the bank if that comes from the expected file, where a user may
-// not look for it.
+// briefNotes prints the warnings, after a bank that comes from the expected file.
 func (d *cli) briefNotes(p *plan.Plan) {
+	d.noteRecordedBank(p)
+	d.noteEach(p.Warnings...)
+}
+
+// noteRecordedBank names the bank if that comes from the expected file, where a user may not look for it.
+func (d *cli) noteRecordedBank(p *plan.Plan) {
 	if !p.RecordedBank().IsBuiltInBank() {
+		d.noteBank(p)
+	}
+}
+
+// noteBank names the bank of a test set, unless that was done before a build.
+func (d *cli) noteBank(p *plan.Plan) {
+	named := p.Path + p.Bank
+	if d.bankNamed != named {
 		d.note("%s", bankFor(d.stderr, p))
 	}
-	d.noteEach(p.Warnings...)
+	d.bankNamed = named
 }
 
 // bankFor says on which bank a test set runs, in lines that fit an output.

@@ -89,6 +89,7 @@ func (c *runCommand) question() *choice.Question {
 
 // chooseBank finds the nodes or the console to run, and builds them.
 func (r *runOfFiles) chooseBank() (err error) {
+	r.d.noteRecordedBank(r.plans[0])
 	r.bank, err = r.flags.nodesOrConsole(r.d, r.flags.Console, r.plans)
 	if err != nil {
 		return err

@@ -30,6 +30,8 @@ type cli struct {
 	stdout, stderr *os.File
 	args           []string
 	talk           *dialogue.Dialogue // of --step; see dialogue
+	// bankNamed is the test set and the bank that were printed last; see noteBank.
+	bankNamed string
 	// parent ends a run of --watch. The signals are handled outside of it.
 	parent context.Context
 	// building is set while the build command of paxbank.yaml runs.
@@ -101,7 +103,7 @@ func (d *cli) plansBy(read func(string) (*plan.Plan, error), o *plan.Options, pa
 	if err := ownCourse(o); err != nil {
 		return nil, err
 	}
-	progress := ticking(progressTo(d.stderr, false))
+	progress := ticking(progressTo(d.stderr))
 	defer progress("")
 	return readPlans(func(path string) (*plan.Plan, error) {
 		if info, err := os.Stat(path); err == nil && info.Size() > largeFile {

@@ -46,7 +46,7 @@ func (c *runCommand) watch(d *cli) (int, error) {
 				return usage("results of the previous run: %w", err)
 			}
 		}
-		d.parent = attempt
+		d.parent, d.bankNamed = attempt, ""
 		if _, err := one.run(d); attempt.Err() == nil {
 			if err != nil {
 				printError(d.stderr, err)
