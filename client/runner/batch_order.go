@@ -16,33 +16,17 @@ import (
 //	conflict  0 and 1 start at once; 2 waits for both, because it shares an item with each
 //	free      all three start at once
 
-// dependents are the positions of the commands that wait for one command. There are at most two: the next command on
-// each of its items. An unused entry is noDependent.
-type dependents [2]int32
-
-// noDependent can be 0, because the command at position 0 waits for no other.
-const noDependent = 0
-
-// add adds a position in the batch to this list of the commands that must wait for one command to end. The list has
-// room for two positions.
-func (d *dependents) add(position int) {
-	if d[0] == noDependent {
-		d[0] = int32(position)
-	} else {
-		d[1] = int32(position)
-	}
-}
-
 // batchOrder says which commands of a batch wait for which others. Both slices have one entry for each command.
 type batchOrder struct {
-	dependents []dependents
-	// waitsFor counts the earlier commands that a command still waits for. The command can start at 0.
+	// dependents are the positions of the commands that wait for a command, once for each key that they share.
+	dependents [][]int32
+	// waitsFor counts the keys for which a command still waits. The command can start at 0.
 	waitsFor []atomic.Int32
 }
 
 // newBatchOrder works out which commands of a batch wait for which others under an order.
 func newBatchOrder(order string, commands []testset.Command) batchOrder {
-	o := batchOrder{dependents: make([]dependents, len(commands)), waitsFor: make([]atomic.Int32, len(commands))}
+	o := batchOrder{dependents: make([][]int32, len(commands)), waitsFor: make([]atomic.Int32, len(commands))}
 
 	// It is enough to wait for the latest earlier command with the same key, because that one waits for those before
 	// it.
@@ -52,9 +36,8 @@ func newBatchOrder(order string, commands []testset.Command) batchOrder {
 			earlier, found := latestByKey[key]
 			latestByKey[key] = position
 
-			// Two transfers may share both of their items. The later one still waits only once.
-			if found && !slices.Contains(o.dependents[earlier][:], int32(position)) {
-				o.dependents[earlier].add(position)
+			if found {
+				o.dependents[earlier] = append(o.dependents[earlier], int32(position))
 				o.waitsFor[position].Add(1)
 			}
 		}
@@ -90,9 +73,6 @@ func (o batchOrder) startAll(start func(position int32)) {
 // for. It may be called concurrently.
 func (o batchOrder) finish(position int32, start func(position int32)) {
 	for _, dependent := range o.dependents[position] {
-		if dependent == noDependent {
-			break
-		}
 
 		stillWaitsFor := o.waitsFor[dependent].Add(-1)
 		if stillWaitsFor == 0 {

@@ -78,7 +78,7 @@ func (w *decisionWaiter) notYetAwaited() (calls []*unknownCall) {
 // receiver's cluster. A call whose decision is in the cluster's log is marked as decided, and left out. So is one that
 // may be waiting for a lock, unless the cluster shows that it has begun.
 func (w *decisionWaiter) stillOwed(ctx context.Context, cluster int, calls []*unknownCall) []*unknownCall {
-	if len(calls) == 0 || !w.nodes.mustMakeProgress(cluster) {
+	if !w.nodes.mustMakeProgress(cluster) {
 		return nil
 	}
 

@@ -67,7 +67,7 @@ func (l *failoverLatency) canBeServedNow(call *record.Call) bool {
 // recordForBatch sets Call.Held, the time for which a failover delayed the sending, for the calls of a batch that has
 // ended. A call's delay counts from batchDue, or from when the calls that it waited for would have ended. dependents[i]
 // are the calls that had to wait for call i.
-func (l *failoverLatency) recordForBatch(calls []record.Call, dependents []dependents, batchDue time.Duration) {
+func (l *failoverLatency) recordForBatch(calls []record.Call, dependents [][]int32, batchDue time.Duration) {
 	due := slices.Repeat([]time.Duration{batchDue}, len(calls))
 
 	// While maxOutstanding commands are held, no further one would have been sent. So the later ones are not held.

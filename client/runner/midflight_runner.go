@@ -75,8 +75,6 @@ type midflightPhase struct {
 	roles *testset.Roles
 	// latestSend is the last Start or Resend, or nil.
 	latestSend *send
-	// failedElections are the clusters for which the latest Wait(leader …) has timed out.
-	failedElections []int
 }
 
 // isMidflightCommand reports whether a command is one of those that set up a fault while a transfer is under way:
@@ -122,7 +120,6 @@ func (m *midflightRunner) runCommands(ctx context.Context) {
 // After an interrupt it skips all but requests.
 func (m *midflightRunner) runCommand(ctx context.Context, command testset.Command, position int) {
 	m.leavesOutFaults = m.leavesOutFaults || m.limits.history().MidflightSetIsStuck()
-	m.waiter.noteNextCommand(command)
 
 	switch {
 	case !isRequest(command) && ctx.Err() != nil:

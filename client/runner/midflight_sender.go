@@ -20,8 +20,6 @@ import (
 // into one outcome when the faults end, as they do at Wait(idle).
 type midflightSender struct {
 	deadline time.Duration
-	// skipsMissedSteps says that the set goes on after a wait that does not find its situation.
-	skipsMissedSteps bool
 
 	traits     *bankTraits
 	nodes      *nodeStates
@@ -66,7 +64,7 @@ func (s *midflightSender) sendAndWait(ctx context.Context, command testset.Comma
 		set.Midflight.Due = append(set.Midflight.Due, r.callIndex) // tells the judge so
 	}
 
-	firstTryTook := s.tryOnce(ctx, r, s.firstDeadline(call))
+	firstTryTook := s.tryOnce(ctx, r, s.deadline)
 	retry := func(deadline time.Duration) bool {
 		took := s.tryOnce(ctx, r, deadline)
 		return !s.needsAnotherTry(ctx, call, took)
@@ -125,19 +123,6 @@ func (s *midflightSender) bankIsUndisturbed() bool {
 func (s *midflightSender) mayCheckTimeout() bool {
 	mayLackElection := s.phase.hasFaults && s.traits.behindAdapter.Load()
 	return s.holds.isEmpty() && !mayLackElection && !s.limits.history().MidflightSetIsStuck()
-}
-
-// firstDeadline returns the deadline for the first try of a call, which is normally the usual one. It is only half a
-// second if a cluster of the call has just elected no leader, links are still held, and the set has a Wait with its own
-// time limit. The holds excuse any failure then.
-func (s *midflightSender) firstDeadline(call *record.Call) time.Duration {
-	failedToElect := func(cluster int) bool { return slices.Contains(s.phase.failedElections, cluster) }
-	lacksLeader := slices.ContainsFunc(s.items.routeOf(&call.Command).clusters, failedToElect)
-
-	if lacksLeader && s.skipsMissedSteps && !s.holds.isEmpty() {
-		return min(s.deadline, quickTryTimeout)
-	}
-	return s.deadline
 }
 
 // needsAnotherTry reports whether a call is to be sent again, after a try that took the given time. There are two

@@ -16,8 +16,8 @@ import (
 // leads. That node is the successor, and later commands of the set can name it by this role.
 
 // waitForLeaderAmong waits until one of the candidates leads, in each of their clusters. That node gets the role
-// "successor", and requests go to it from then on. If a cluster elects none within the limit, it notes that and returns
-// an error. A limit of 0 means the usual one.
+// "successor", and requests go to it from then on. If a cluster elects none within the limit, it returns an error.
+// A limit of 0 means the usual one.
 func (w *midflightWaiter) waitForLeaderAmong(
 	ctx context.Context, candidates []string, limit time.Duration,
 ) (whatHappened string, err error) {
@@ -49,11 +49,6 @@ func (w *midflightWaiter) waitForLeaderAmong(
 		w.phase.roles.Successors[w.nodes.clusterOf[id]] = id
 		w.session.SetLeader(w.nodes.clusterOf[id], id)
 	}
-
-	// This wait replaces what earlier waits have found for its own clusters.
-	isOtherCluster := func(cluster int) bool { return !slices.Contains(clusters, cluster) }
-	failedInOtherClusters := filter(w.phase.failedElections, isOtherCluster)
-	w.phase.failedElections = append(failedInOtherClusters, failed...)
 
 	if len(failed) > 0 {
 		return "", situationMissedError(cmp.Or(timeoutText, "no leader was elected"))

@@ -28,19 +28,6 @@ func TestReadsOfAnAdapterDuringFaults(t *testing.T) {
 	}
 }
 
-func TestOnlyFaultsShortenTheDeadlineOfALeaderlessCluster(t *testing.T) {
-	_, r := bank(t, Options{})
-	f := r.newParts(&record.Set{}).midflight.sender
-	f.skipsMissedSteps = true
-	f.phase.failedElections = []int{1}
-	local, across := &record.Call{Command: transfer(1, 1, 2, 1)}, &record.Call{Command: transfer(2, 1, 51, 1)}
-	withoutFaults := f.firstDeadline(across)
-	f.holds.active = map[link]int{{"n4", "n5"}: 0}
-	if f.firstDeadline(across) != quickTryTimeout || f.firstDeadline(local) != DefaultDeadline || withoutFaults != DefaultDeadline {
-		t.Errorf("across: %s, local: %s, without faults: %s", f.firstDeadline(across), f.firstDeadline(local), withoutFaults)
-	}
-}
-
 // restartable lets a set restart the nodes of a fake bank.
 type restartable struct {
 	*fakebank.Bank

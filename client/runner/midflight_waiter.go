@@ -46,19 +46,9 @@ type midflightWaiter struct {
 	holds      *heldLinks
 	quiet      *quietWaiter
 
-	// isStillQuiet says that the nodes' logs and locks stood still after a Wait(held …), and that only other such waits
-	// have followed.
-	isStillQuiet bool
 	// waitedOnUnusedLink says that a Wait(held …) has timed out between nodes that have never connected through the
 	// proxy.
 	waitedOnUnusedLink bool
-}
-
-// noteNextCommand forgets that the bank was quiet, unless the next command is Wait(held …). Any other command may give
-// the bank new work.
-func (w *midflightWaiter) noteNextCommand(command testset.Command) {
-	isWaitForHeld := command.Step != nil && command.Step.Until == testset.UntilHeld
-	w.isStillQuiet = w.isStillQuiet && isWaitForHeld
 }
 
 // wait executes a Wait: for a held message, a leader, quiet logs, a fixed time, or the deadline or answer of the latest
@@ -124,13 +114,7 @@ func (w *midflightWaiter) waitForHeldMessage(
 		return "", situationMissedError("no link " + selection.String() + " is held")
 	}
 
-	success := "a message " + selection.String() + " waits"
 	hasMessage := func(l link) bool { return w.proxy.links.Queued(l.from, l.to) }
-
-	// Several transfers may advance together, each with its own Wait(held …). They need to wait for quiet only once.
-	if w.skipsMissedSteps && w.isStillQuiet && slices.ContainsFunc(links, hasMessage) {
-		return success, nil
-	}
 
 	limit = cmp.Or(limit, max(heldMessageTimeout, w.deadline/2))
 	result := waiting.Until(ctx, fixedLimit(limit), func(context.Context) (done bool, waitingFor string) {
@@ -143,8 +127,7 @@ func (w *midflightWaiter) waitForHeldMessage(
 	}
 
 	w.quiet.waitUntilQuiet(ctx)
-	w.isStillQuiet = true
-	return success, nil
+	return "a message " + selection.String() + " waits", nil
 }
 
 // waitForRejoin waits until some restarted nodes know a leader, or for the limit.

@@ -336,7 +336,7 @@ func (p *setParts) addMidflight(r *Runner, set *record.Set) {
 	}
 
 	sender := &midflightSender{
-		deadline: deadline, skipsMissedSteps: skipsMissedSteps, batchNumber: 1,
+		deadline: deadline, batchNumber: 1,
 		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, record: p.record, limits: p.limits,
 		retryRules: p.retryRules, refusals: p.refusals, stuck: p.commandChecker,
 		catchUp: p.catchUp, unknown: r.unknownCalls,

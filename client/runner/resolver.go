@@ -72,10 +72,6 @@ func (r *resolver) resolveAll(ctx context.Context) {
 // resolveAllWithin asks for the outcomes that are still unknown in the clusters that have a majority, and gives the
 // bank the timeout for each answer. It records the outcomes that it learns, and takes these calls off the list.
 func (r *resolver) resolveAllWithin(ctx context.Context, timeout time.Duration) {
-	if ctx.Err() != nil {
-		return
-	}
-
 	calls := r.unknown.calls
 	resolved := make([]bool, len(calls))
 	inParallel(len(calls), r.maxConcurrent, func(i int) {

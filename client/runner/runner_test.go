@@ -339,9 +339,7 @@ func TestOrder(t *testing.T) {
 		}
 		for i, list := range after {
 			for _, j := range list {
-				if j != 0 {
-					got[j] = append(got[j], i)
-				}
+				got[j] = append(got[j], i)
 			}
 		}
 		if d := cmp.Diff(want, got); d != "" {
