@@ -11,19 +11,14 @@ import (
 type knownDefects struct {
 	// failedRegardlessOfSpeed says that a set has failed in a way that no delay explains, such as by creating money.
 	failedRegardlessOfSpeed atomic.Bool
-	// failedAndNeverIdle says that a set has failed in such a way, and the nodes were still not idle at its end.
-	failedAndNeverIdle atomic.Bool
 	// madeNoProgress says that in the execution that gave a set its verdict, the runner has confirmed that the bank was
 	// stuck.
 	madeNoProgress atomic.Bool
 }
 
-// noteFailure remembers if an execution of a set has shown a defect of the bank: that it stayed stuck, or that it
-// failed in a way that no slowness explains. Later sets then wait less.
+// noteFailure remembers if an execution of a set has failed in a way that no slowness explains.
+// Later sets then wait less.
 func (d *knownDefects) noteFailure(a *attempt) {
-	if judge.StayedStuck(&a.record, &a.verdict) {
-		d.failedAndNeverIdle.Store(true)
-	}
 	if judge.StayedWrong(&a.verdict) {
 		d.failedRegardlessOfSpeed.Store(true)
 	}

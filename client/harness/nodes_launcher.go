@@ -192,7 +192,6 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 		Hasty:      o.Hasty, // all waits are cut to a few seconds
 
 		// What earlier sets have shown. These are functions, because the answers change while the runner lives.
-		StaysStuck: l.knownDefects.failedAndNeverIdle.Load,
 		KnownWrong: l.knownDefects.failedRegardlessOfSpeed.Load,
 		FoundStuck: func() bool { return o.FoundStuck || l.knownDefects.madeNoProgress.Load() },
 

@@ -133,11 +133,10 @@ func (r *repeater) canRepeat(a *attempt) bool {
 }
 
 // otherSetsMayBeTheCause reports whether a set ran at the same time as other sets. It is false if the bank was found
-// stuck, or did not become idle, both in this set and in an earlier one: running alone would only repeat those waits.
+// stuck both in this set and in an earlier one: running alone would only repeat those waits.
 func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
 	stuckAsBefore := r.knownDefects.madeNoProgress.Load() && judge.FoundStuck(&a.record)
-	neverIdleAsBefore := r.knownDefects.failedAndNeverIdle.Load() && hasProblem(&a.record, record.NotIdleAtEnd)
-	return a.overlapped && !stuckAsBefore && !neverIdleAsBefore
+	return a.overlapped && !stuckAsBefore
 }
 
 // classifyLoad says what has slowed down one execution of a set:

@@ -88,8 +88,8 @@ func (n *scriptedNodes) RunSet(ctx context.Context, set testset.Set) (record.Set
 	o := &n.options
 	behavior, takes := n.run.script.execution(set.Number, n.run.count(fmt.Sprint("set ", set.Number)))
 	n.run.logDetail(fmt.Sprint("nodes ", n.number),
-		"begin set %d; known of the bank: stuck %t, wrong %t, no progress %t",
-		set.Number, o.StaysStuck(), o.KnownWrong(), o.FoundStuck())
+		"begin set %d; known of the bank: wrong %t, no progress %t",
+		set.Number, o.KnownWrong(), o.FoundStuck())
 	o.Progress(fmt.Sprint("running set ", set.Number))
 
 	started := time.Since(o.Started)

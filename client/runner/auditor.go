@@ -35,7 +35,6 @@ type auditor struct {
 	record     *recorder
 	limits     *waitLimits
 	responsive *responsiveNodes
-	leaderless *leaderlessClusters
 	sender     *sender
 	idleWaiter *idleWaiter
 }
@@ -52,10 +51,9 @@ func (a *auditor) readBalancesBack(ctx context.Context) {
 	for range auditRounds {
 		a.sendRoundOfReads(ctx)
 
-		// A second round would only time out again if a cluster has no leader or the bank is stuck. It is not worth its
-		// time in a run that only searches for a smaller failing set (Shrinking).
-		wouldTimeOutAgain := a.leaderless.anyIsStillLeaderless(ctx) || a.limits.history().MidflightSetIsStuck()
-		if wouldTimeOutAgain || a.limits.settings.Shrinking {
+		// A second round would only time out again if the bank is stuck. It is not worth its time in a run that only
+		// searches for a smaller failing set (Shrinking).
+		if a.limits.history().MidflightSetIsStuck() || a.limits.settings.Shrinking {
 			break
 		}
 	}

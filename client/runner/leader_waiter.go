@@ -149,15 +149,13 @@ func (w *leaderWaiter) waitForStepDown(ctx context.Context) []record.Problem {
 	stopPrompting := w.prompter.promptDuringPause(ctx, w.responsive.notFrozen())
 	defer stopPrompting()
 
-	timeout := w.limits.current().StepDown(w.traits.missedStepDown)
-	result := w.poller.pollUntil(ctx, timeout, func(ctx context.Context) (done bool, waitingFor string) {
+	result := w.poller.pollUntil(ctx, timeouts.StepDown, func(ctx context.Context) (done bool, waitingFor string) {
 		return w.pollStepDown(ctx, nodes)
 	})
 	if !result.timedOut() {
 		return result.problems
 	}
 
-	w.traits.noteMissedStepDown()
 	w.limits.addEventsToHistory(timeouts.Event{Kind: timeouts.StepDownTimedOut, Nodes: nodes})
 	return append(result.problems, record.Problem{Kind: record.NoStepDown, Nodes: nodes, Text: result.timeoutText})
 }

@@ -6,14 +6,11 @@ import (
 	"time"
 
 	"paxbank/client/internal/nodes/timeouts"
-	"paxbank/client/outcome"
-	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
 // The first cluster has found no leader in a whole wait.
 func TestWhenWaitsForAClusterAreShort(t *testing.T) {
-	works := record.Call{Command: transfer(1, 1, 2, 1), Reply: outcome.Reply{Outcome: outcome.Committed}}
 	for name, c := range map[string]struct {
 		electing bool
 		change   func(*setParts)
@@ -21,7 +18,7 @@ func TestWhenWaitsForAClusterAreShort(t *testing.T) {
 	}{
 		"still no leader":         {true, func(*setParts) {}, true},
 		"it has one now":          {false, func(*setParts) {}, false},
-		"it works without one":    {true, func(s *setParts) { s.sender.noteWhetherClustersWork(&works) }, false},
+		"it works without one":    {true, func(s *setParts) { s.limits.addToHistory(timeouts.RequestExecuted, 0) }, false},
 		"no wait has timed out":   {true, func(s *setParts) { s.limits.addToHistory(timeouts.LeaderElected, 0) }, false},
 		"the bank may be right":   {true, func(s *setParts) { s.limits.wrongInOtherSet = func() bool { return false } }, false},
 		"all waits are asked for": {true, func(s *setParts) { s.limits.wrongInOtherSet = nil }, false},
@@ -34,11 +31,7 @@ func TestWhenWaitsForAClusterAreShort(t *testing.T) {
 			s := r.newParts(&res)
 			s.limits.addToHistory(timeouts.ElectionTimedOut, 0)
 			c.change(s)
-			if s.sender.needsLeaderlessCluster(t.Context(), &works) {
-				t.Error("the first command does not get its deadline")
-			}
-			s.sender.noteWhetherClustersWork(&record.Call{Command: works.Command, Reply: outcome.Reply{Outcome: outcome.Unknown}})
-			if s.leaderless.anyIsStillLeaderless(t.Context()) != c.want || s.sender.needsLeaderlessCluster(t.Context(), &works) != c.want {
+			if s.leaderless.anyIsStillLeaderless(t.Context()) != c.want {
 				t.Fatalf("want stalled to be %t", c.want)
 			}
 			never := func(context.Context) (bool, string) { return false, "nothing" }

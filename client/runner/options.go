@@ -86,8 +86,9 @@ type Options struct {
 	// KeepGoing runs every set to its end, even on nodes on which no set can pass. See ObstacleError.
 	KeepGoing bool
 
-	// StaysStuck reports whether the bank has failed another set because it never became idle. If this set gets stuck
-	// too, its waits are not repeated. It may be nil, and is called concurrently.
+	// StaysStuck has no effect.
+	//
+	// Deprecated: KnownWrong covers a bank that never becomes idle.
 	StaysStuck func() bool
 	// KnownWrong reports whether the bank has failed another set in a way that no delay explains. The runner then waits
 	// only once for a cluster that elects no leader. It may be nil, and is called concurrently.

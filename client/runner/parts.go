@@ -97,7 +97,7 @@ func (p *setParts) addRecordingAndLimits(r *Runner, set *record.Set) {
 			Deadline: o.Deadline, StuckAfter: o.StuckAfter, Shrinking: o.Hasty, KeepState: o.KeepState,
 			Midflight: set.Set.Midflight(),
 		},
-		clock: r.clock, neverIdleInOtherSet: o.StaysStuck, wrongInOtherSet: o.KnownWrong, stuckInOtherSet: o.FoundStuck,
+		clock: r.clock, wrongInOtherSet: o.KnownWrong, stuckInOtherSet: o.FoundStuck,
 	}
 	p.display = &progressDisplay{
 		setNumber: set.Set.Number, showLine: o.Progress, notice: o.Notice,
@@ -158,7 +158,7 @@ func (p *setParts) addWaits(r *Runner, set *record.Set) {
 		maxConcurrent: r.options.Outstanding,
 
 		traits: r.traits, nodes: r.nodes, items: r.items, session: r.session,
-		record: p.record, limits: p.limits, leaderless: p.leaderless, unknown: r.unknownCalls,
+		record: p.record, limits: p.limits, unknown: r.unknownCalls,
 	}
 	p.finalChecker = &finalStuckChecker{
 		traits: r.traits, nodes: r.nodes, control: r.control, record: p.record, limits: p.limits,
@@ -214,7 +214,7 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 	p.sender = &sender{
 		deadline: o.Deadline, silenceLimit: r.silenceLimit,
 		clock: r.clock, traits: r.traits, nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
-		leaderless: p.leaderless, retryRules: p.retryRules, resolver: p.resolver, stuck: p.commandChecker,
+		retryRules: p.retryRules, resolver: p.resolver, stuck: p.commandChecker,
 		refusals: p.refusals, locks: r.locks, commits: p.commits,
 	}
 	p.batches = &batchRunner{
@@ -297,7 +297,7 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 
 	p.auditor = &auditor{
 		traits: r.traits, items: r.items, session: r.session, record: p.record, limits: p.limits,
-		responsive: p.responsive, leaderless: p.leaderless, sender: p.sender, idleWaiter: p.idleWaiter,
+		responsive: p.responsive, sender: p.sender, idleWaiter: p.idleWaiter,
 	}
 	p.collector = &collector{
 		nodes: r.nodes, items: r.items, control: r.control, record: p.record,

@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/session"
@@ -19,33 +18,20 @@ type resolver struct {
 	// maxConcurrent is the most calls of Resolve that are under way at a time.
 	maxConcurrent int
 
-	traits     *bankTraits
-	nodes      *nodeStates
-	items      *itemLocations
-	session    *session.Session
-	record     *recorder
-	limits     *waitLimits
-	leaderless *leaderlessClusters
-	unknown    *unknownCalls
+	traits  *bankTraits
+	nodes   *nodeStates
+	items   *itemLocations
+	session *session.Session
+	record  *recorder
+	limits  *waitLimits
+	unknown *unknownCalls
 }
 
 // resolve asks the bank for the outcome of an unknown call, and reports whether the bank told it. It writes the outcome
-// into call, which is the entry in the record and may be nil. A committed move updates the item's location, and a
-// timeout is noted for later waits.
+// into call, which is the entry in the record and may be nil. A committed move updates the item's location.
 func (r *resolver) resolve(ctx context.Context, unknown *unknownCall, call *record.Call, timeout time.Duration) bool {
-	home, exists := r.nodes.topology.Items.Cluster(unknown.request.From)
-	if exists && r.leaderless.gaveUpOnAnyOf(ctx, home) {
-		timeout = min(timeout, r.limits.current().WhileLeaderless())
-	}
-
-	began := time.Now()
 	answer := unknown.client.Resolve(ctx, unknown.request, timeout)
 	if answer.Outcome == outcome.Unknown {
-		// A bank that does not offer Resolve says so at once. Only a bank that uses up the time may be stuck.
-		usedUpItsTime := time.Since(began) >= timeouts.Resolve*9/10 // a node answers a little before the deadline
-		if usedUpItsTime {
-			r.limits.addToHistory(timeouts.ResolveTimedOut)
-		}
 		return false
 	}
 

@@ -44,7 +44,6 @@ type sender struct {
 	items      *itemLocations
 	session    *session.Session
 	limits     *waitLimits
-	leaderless *leaderlessClusters
 	retryRules *retryRules
 	refusals   *refusalRule
 	resolver   *resolver
@@ -101,20 +100,7 @@ func (s *sender) whyNotToSend(ctx context.Context, call *record.Call) string {
 	}
 
 	call.Kind = s.items.kindOf(&call.Command)
-	if s.needsLeaderlessCluster(ctx, call) {
-		return "not sent: its cluster still has no leader"
-	}
 	return ""
-}
-
-// needsLeaderlessCluster reports whether a call needs a cluster whose election has timed out and that still has no
-// leader, in a bank that has already failed another set. It is false until one command has waited its whole deadline
-// for such a cluster.
-func (s *sender) needsLeaderlessCluster(ctx context.Context, call *record.Call) bool {
-	if !s.limits.history().HasWaitedOnLeaderlessCluster() {
-		return false
-	}
-	return s.leaderless.gaveUpOnAnyOf(ctx, s.items.routeOf(&call.Command).clusters...)
 }
 
 // sendUpToMaxTries sends a command, and sends it again while it runs into the deadline without any effect, usually up
@@ -148,7 +134,7 @@ func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unkno
 		if countedTries == maxTries {
 			s.limits.addToHistory(timeouts.TriesUsedUp)
 		}
-		if !s.limits.current().AllowsRetries() || s.needsLeaderlessCluster(ctx, call) {
+		if !s.limits.history().AllowsRetries() {
 			return nil, true // the last try had no effect, so no outcome is unknown
 		}
 	}
@@ -221,7 +207,9 @@ func (s *sender) sendOnce(ctx context.Context, call *record.Call, deadline time.
 	}
 
 	call.Reply.Attempts += earlierSends
-	s.noteWhetherClustersWork(call)
+	if call.Outcome.Succeeded() {
+		s.limits.addToHistory(timeouts.RequestExecuted, s.items.routeOf(&call.Command).clusters...)
+	}
 	return unknown
 }
 
@@ -272,18 +260,6 @@ func copyAnswer(call *record.Call, answer *session.Result) {
 	call.Reply = answer.Reply
 	call.Errored = answer.Errored // whether a gRPC error has left the outcome unknown
 	call.Asked = answer.Asked     // the id of the node that got the request, if its outcome was not known at once
-}
-
-// noteWhetherClustersWork notes for the clusters of a call that they have executed a request, if it succeeded, or have
-// left one unanswered, if its outcome is not definite. A refusal changes nothing. Later waits choose their time limits
-// by these notes.
-func (s *sender) noteWhetherClustersWork(call *record.Call) {
-	clusters := s.items.routeOf(&call.Command).clusters
-	if call.Outcome.Succeeded() {
-		s.limits.addToHistory(timeouts.RequestExecuted, clusters...)
-	} else if !call.Outcome.Definite() {
-		s.limits.addToHistory(timeouts.RequestUnanswered, clusters...)
-	}
 }
 
 // noteEndOfCommand counts a command that the bank has committed. It also notes whether the bank has answered the

@@ -89,17 +89,9 @@ func (s *setRun) waitUntilIdleAndAudit(ctx context.Context) {
 
 // finishOpenWork learns the outcomes that are still unknown, and waits until the nodes are idle.
 func (s *setRun) finishOpenWork(ctx context.Context) {
-	// The waits are short if this set is stuck, and the same bank has never got out of that in an earlier set.
-	waitsWereShort := s.limits.current().NotExpectedToRecover()
 
 	s.resolver.resolveAll(ctx)
 	s.record.addProblems(s.idleWaiter.waitUntilIdle(ctx, atEndOfSet))
-
-	// If the bank has recovered against expectation, it gets its full time after all. The waits of that second round
-	// are not short, so there is no third.
-	if waitsWereShort && !s.limits.current().NotExpectedToRecover() {
-		s.finishOpenWork(ctx)
-	}
 
 	s.record.addProblems(s.finalChecker.checkUnknownOutcome(ctx))
 }

@@ -26,8 +26,6 @@ type bankTraits struct {
 	nodesReportIdleness bool
 	// electsAnyNode says that further resets did not make the first live node of each cluster its leader.
 	electsAnyNode bool
-	// missedStepDown says that nodes have once failed to notice in time that their cluster has no majority.
-	missedStepDown bool
 	// mayHaveBacklog says that the nodes may still have requests of the last set in their queues.
 	mayHaveBacklog bool
 	// lacksTrace has the nodes that do not implement the optional call Trace.
@@ -58,8 +56,6 @@ func newBankTraits(options Options, behindAdapter *atomic.Bool) *bankTraits {
 func (t *bankTraits) noteReportsIdleness(reports bool) { t.nodesReportIdleness = reports }
 
 func (t *bankTraits) noteElectsAnyNode() { t.electsAnyNode = true }
-
-func (t *bankTraits) noteMissedStepDown() { t.missedStepDown = true }
 
 func (t *bankTraits) noteBacklog(mayHaveOne bool) { t.mayHaveBacklog = mayHaveOne }
 

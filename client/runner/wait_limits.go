@@ -15,8 +15,8 @@ type waitLimits struct {
 	clock runClock
 	// settings has all inputs of the rules that do not change during the set.
 	settings timeouts.Settings
-	// These three say whether the bank has failed another set, and how. Each may be nil.
-	neverIdleInOtherSet, wrongInOtherSet, stuckInOtherSet func() bool
+	// These two say whether the bank has failed another set, and how. Each may be nil.
+	wrongInOtherSet, stuckInOtherSet func() bool
 
 	mu     sync.Mutex
 	events timeouts.History
@@ -53,7 +53,7 @@ func (l *waitLimits) history() timeouts.History {
 }
 
 // current returns a snapshot from which the time limit of any wait can be computed: the settings, the events of this
-// set so far, the present time, and whether the bank was wrong, stuck or never idle in another set.
+// set so far, the present time, and whether the bank was wrong or stuck in another set.
 func (l *waitLimits) current() timeouts.Limits {
 	holds := func(condition func() bool) bool { return condition != nil && condition() }
 
@@ -62,9 +62,8 @@ func (l *waitLimits) current() timeouts.Limits {
 		History:  l.history(),
 		Now:      l.clock.now(),
 
-		NeverIdleInOtherSet: holds(l.neverIdleInOtherSet),
-		WrongInOtherSet:     holds(l.wrongInOtherSet),
-		StuckInOtherSet:     holds(l.stuckInOtherSet),
+		WrongInOtherSet: holds(l.wrongInOtherSet),
+		StuckInOtherSet: holds(l.stuckInOtherSet),
 	}
 }
 

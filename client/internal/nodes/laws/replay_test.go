@@ -33,8 +33,8 @@ var transcriptDirectory = flag.String("transcripts", "", "the directory into whi
 // replay is a trial with further options and mishaps. The laws do not hold for all of them, but the transcript repeats.
 type replay struct {
 	*trial
-	hasty, knownWrong, staysStuck, foundStuck bool
-	keepGoing, mayBlock, traffic              bool
+	hasty, knownWrong, foundStuck bool
+	keepGoing, mayBlock, traffic  bool
 	// startedHere: the nodes look like processes that paxbank has started.
 	startedHere bool
 	stuckAfter  time.Duration
@@ -83,7 +83,6 @@ func drawReplay(seed uint64) *replay {
 			pace{lateLock: s / 100, vote: s}, pace{election: 6 * s, vote: s})
 		x.slow = true
 		x.knownWrong = d.IntN(3) == 0
-		x.staysStuck = d.IntN(3) == 0
 		x.foundStuck = d.IntN(3) == 0
 		x.hasty = rarely()
 	}
@@ -155,7 +154,6 @@ func (x *replay) play(t *testing.T, show func(lines []transcriptLine, set *recor
 		o.CoordinatorMayBlock = x.mayBlock
 		o.StuckAfter = x.stuckAfter
 		o.KnownWrong = func() bool { return x.knownWrong }
-		o.StaysStuck = func() bool { return x.staysStuck }
 		o.FoundStuck = func() bool { return x.foundStuck }
 		o.TraceLimit = 6
 		if x.slow {

@@ -24,8 +24,6 @@ const (
 	BecameIdle EventKind = "became-idle"
 	// IdleTimedOut: a wait for idle nodes has timed out.
 	IdleTimedOut EventKind = "idle-timed-out"
-	// ResolveTimedOut: the bank has not told an unknown outcome in time.
-	ResolveTimedOut EventKind = "resolve-timed-out"
 	// TotalLimitReached: a wait has reached its total limit, although the bank was still making progress.
 	TotalLimitReached EventKind = "total-limit-reached"
 )
@@ -45,8 +43,6 @@ const (
 	ProvedReady EventKind = "proved-ready"
 	// RequestExecuted: they have executed a request.
 	RequestExecuted EventKind = "request-executed"
-	// RequestUnanswered: a request to them has got no definite answer.
-	RequestUnanswered EventKind = "request-unanswered"
 )
 
 // Events that concern the nodes in Event.Nodes.
@@ -97,17 +93,15 @@ type History struct {
 	hasHadFault bool
 	lastFaultAt time.Duration
 
-	// idleTimedOut and resolveTimedOut are cleared when the nodes become idle.
-	idleTimedOut, resolveTimedOut bool
-	totalLimitReached             bool
+	// idleTimedOut is cleared when the nodes become idle.
+	idleTimedOut      bool
+	totalLimitReached bool
 
 	// failedToElect are the clusters whose election has timed out, until one of their nodes returns.
 	failedToElect []int
 	// leaderless are the clusters whose election has timed out, until they have a leader or execute a request.
-	leaderless []int
-	// waitedOnLeaderless says that a request to one of these has gone unanswered.
-	waitedOnLeaderless bool
-	notKnownReady      []int
+	leaderless    []int
+	notKnownReady []int
 
 	unresponsive, failedToStepDown []string
 
@@ -129,11 +123,8 @@ func (h History) After(event Event) History {
 		h.lastFaultAt = event.At
 	case BecameIdle:
 		h.idleTimedOut = false
-		h.resolveTimedOut = false
 	case IdleTimedOut:
 		h.idleTimedOut = true
-	case ResolveTimedOut:
-		h.resolveTimedOut = true
 	case TotalLimitReached:
 		h.totalLimitReached = true
 
@@ -148,8 +139,6 @@ func (h History) After(event Event) History {
 		h.notKnownReady = with(h.notKnownReady, event.Clusters)
 	case ProvedReady:
 		h.notKnownReady = without(h.notKnownReady, event.Clusters)
-	case RequestUnanswered:
-		h.waitedOnLeaderless = h.waitedOnLeaderless || overlap(h.leaderless, event.Clusters)
 
 	case NodeUnresponsive:
 		h.unresponsive = with(h.unresponsive, event.Nodes)
@@ -188,11 +177,6 @@ func with[T comparable](list, added []T) []T { return append(without(list, added
 // without returns a copy of a list that has none of the removed values.
 func without[T comparable](list, removed []T) []T {
 	return slices.DeleteFunc(slices.Clone(list), func(value T) bool { return slices.Contains(removed, value) })
-}
-
-// overlap reports whether two lists of clusters have one in common.
-func overlap(a, b []int) bool {
-	return slices.ContainsFunc(a, func(cluster int) bool { return slices.Contains(b, cluster) })
 }
 
 // NodesBecameIdle reports whether the last wait for idle nodes has succeeded. It is also true before the first one.
@@ -235,8 +219,9 @@ func (h History) FailedToElect(cluster int) bool { return slices.Contains(h.fail
 // They may refuse a command only because it came too early.
 func (h History) ClustersNotKnownReady() []int { return h.notKnownReady }
 
-// HasWaitedOnLeaderlessCluster reports whether a request has gone unanswered by a cluster whose election had timed out.
-func (h History) HasWaitedOnLeaderlessCluster() bool { return h.waitedOnLeaderless }
+// AllowsRetries reports whether a command that had no effect by its deadline is sent again. It is not once a command of
+// the set has used up all its tries.
+func (h History) AllowsRetries() bool { return !h.triesUsedUp }
 
 // CommittedAfter reports whether the last commit came after the given time of the run.
 func (h History) CommittedAfter(at time.Duration) bool { return h.lastCommitAt > at }

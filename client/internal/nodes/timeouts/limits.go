@@ -26,8 +26,8 @@ const (
 	// ShortWait replaces the limit of a wait that repeats one which has already timed out.
 	ShortWait = time.Second
 
-	// stepDown is the time that nodes get to notice that their cluster has lost its majority.
-	stepDown = 5 * time.Second
+	// StepDown is the time that nodes get to notice that their cluster has lost its majority.
+	StepDown = 5 * time.Second
 	// midflightElection is added to the first Election of a mid-flight set, because its commands name the leaders.
 	midflightElection = 20 * time.Second
 	// repeatedStuckCheck is the length of a stuck check if the bank has been found stuck in another set.
@@ -56,7 +56,6 @@ type Settings struct {
 // cases:
 //
 //	the bank was wrong in another set           waits for a cluster whose election has timed out are short
-//	it never became idle in another set         after one timeout in this set, waits are short and nothing is retried
 //	it was found stuck in another set           a stuck check takes 5 s and not 45 s
 //	it was found stuck in this mid-flight set   only held locks are still waited for
 //	the run shrinks a failing set               a wait takes at most two deadlines of a command
@@ -66,19 +65,10 @@ type Limits struct {
 	// Now counts from the start of the run.
 	Now time.Duration
 
-	// NeverIdleInOtherSet says that the bank has failed another set because it never became idle.
-	NeverIdleInOtherSet bool
 	// WrongInOtherSet says that the bank has failed another set in a way that no delay explains.
 	WrongInOtherSet bool
 	// StuckInOtherSet says that a stuck check has confirmed in another set that the bank was stuck.
 	StuckInOtherSet bool
-}
-
-// nothingDependsOnRecovery reports whether paxbank may stop waiting early for a bank without affecting later
-// results. It is false if the next set continues with this set's balances, or if this set has commands such as Hold and
-// Kill, which may need to find a leader.
-func (l Limits) nothingDependsOnRecovery() bool {
-	return !l.Settings.KeepState && !l.Settings.Midflight
 }
 
 // leftAfterLastFault returns how much is left of a period that began with the last fault command. Of 10 s, 7 s are left
@@ -94,22 +84,8 @@ func (l Limits) leftAfterLastFault(period time.Duration) time.Duration {
 // gives up on it early. It is false if balances carry over to the next set, or this set injects faults while transfers
 // are under way.
 func (l Limits) IsWrongAndNeedNotRecover() bool {
-	return l.WrongInOtherSet && l.nothingDependsOnRecovery()
+	return l.WrongInOtherSet && !l.Settings.KeepState && !l.Settings.Midflight
 }
-
-// NotExpectedToRecover reports whether further waits may be cut short, because they would probably time out too.
-// That needs two things: a long wait has timed out in this set, and the bank has failed an earlier set by never
-// becoming idle. It is false for 10 s after each fault command, which may free the nodes, and if later sets or commands
-// depend on a recovery.
-func (l Limits) NotExpectedToRecover() bool {
-	longWaitTimedOut := l.History.idleTimedOut || l.History.resolveTimedOut
-	noRecentFault := l.leftAfterLastFault(Idle) == 0
-	return longWaitTimedOut && noRecentFault && l.NeverIdleInOtherSet && l.nothingDependsOnRecovery()
-}
-
-// AllowsRetries reports whether a command that had no effect by its deadline is sent again. It is not once a command of
-// the set has used up all its tries, or the bank is not expected to recover.
-func (l Limits) AllowsRetries() bool { return !l.History.triesUsedUp && !l.NotExpectedToRecover() }
 
 // GivesUpOnElection reports whether waits for a cluster are cut short as long as it has no leader. That is so if its
 // election has already timed out, and the bank is known to be wrong.
@@ -174,19 +150,10 @@ func (l Limits) ExtraTimeForFirstElection() time.Duration {
 	return allowedByCourse
 }
 
-// StepDown returns how long nodes get to notice that their cluster has lost its majority. missedBefore says that nodes
-// of this bank have already failed to do so in this run.
-func (l Limits) StepDown(missedBefore bool) time.Duration {
-	if missedBefore && l.IsWrongAndNeedNotRecover() {
-		return ShortWait
-	}
-	return stepDown
-}
-
 // ResolveAll returns the time that the bank gets for each answer when the runner asks for all unknown outcomes. It is
-// at most a second if the bank is stuck or not expected to recover, or the run only searches for a smaller failing set.
+// at most a second if the bank is stuck, or the run only searches for a smaller failing set.
 func (l Limits) ResolveAll(setHasProblems bool) time.Duration {
-	if l.NotExpectedToRecover() || l.History.midflightSetIsStuck || l.Settings.Shrinking {
+	if l.History.midflightSetIsStuck || l.Settings.Shrinking {
 		return l.ShortenedIfShrinking(ShortWait, setHasProblems)
 	}
 	return Resolve
@@ -200,7 +167,7 @@ type IdleWait struct {
 }
 
 // ShortensIdleWait reports whether a wait for idle nodes is given up after 1 s without progress, and not after 10 s. It
-// is if the bank is stuck or not expected to recover, or the last such wait has timed out and the set has not ended.
+// is if the bank is stuck, or the last such wait has timed out and the set has not ended.
 // While a leader is missing, only a bank that was found stuck in this mid-flight set gets the short time.
 func (l Limits) ShortensIdleWait(wait IdleWait) bool {
 	// An election shows no progress until it ends, so it gets its time unless the set has already failed.
@@ -215,5 +182,5 @@ func (l Limits) ShortensIdleWait(wait IdleWait) bool {
 	// A mid-flight set that has failed waits only for locks, which its last request may still release.
 	hasNothingToWaitFor := l.History.midflightSetIsStuck && !wait.HasOpenTransactions
 
-	return repeatsTimeout || hasNothingToWaitFor || l.NotExpectedToRecover()
+	return repeatsTimeout || hasNothingToWaitFor
 }

@@ -19,16 +19,14 @@ func answers(l Limits) []string {
 	add("wait at most", l.ExtendedByProgress(Idle).Total)
 	add("watch", l.StuckCheck())
 	add("slow election", l.ExtraTimeForFirstElection())
-	add("second step-down", l.StepDown(true))
 	add("resolve", l.ResolveAll(false))
 	add("stalled wait", l.WhileLeaderless())
 	add("short rest at a fault", l.ShortensIdleWait(IdleWait{}))
 	add("short rest at the end", l.ShortensIdleWait(IdleWait{AtEndOfSet: true}))
 	add("short rest with a lock", l.ShortensIdleWait(IdleWait{AtEndOfSet: true, HasOpenTransactions: true}))
 	add("short rest in an election", l.ShortensIdleWait(IdleWait{AtEndOfSet: true, LacksLeader: true}))
-	add("retries", l.AllowsRetries())
+	add("retries", l.History.AllowsRetries())
 	add("may stall", l.GivesUpOnElection(0))
-	add("spares requests", l.History.HasWaitedOnLeaderlessCluster())
 	add("awaits leader", !l.History.FailedToElect(0))
 	add("awaits node", !slices.Contains(l.History.UnresponsiveNodes(), "n1"))
 	add("awaits step-down", !l.History.FailedToStepDown("n1"))
@@ -54,7 +52,7 @@ func TestScenarios(t *testing.T) {
 					Settings: Settings{
 						Deadline: 2 * time.Second, Shrinking: d.HasArg("hasty"), KeepState: d.HasArg("kept"), Midflight: d.HasArg("midflight"),
 					},
-					NeverIdleInOtherSet: d.HasArg("stays-stuck"), WrongInOtherSet: d.HasArg("known-wrong"), StuckInOtherSet: d.HasArg("found-stuck"),
+					WrongInOtherSet: d.HasArg("known-wrong"), StuckInOtherSet: d.HasArg("found-stuck"),
 				}
 			case "after":
 				passed, err := time.ParseDuration(d.CmdArgs[0].Key)
