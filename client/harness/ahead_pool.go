@@ -86,11 +86,6 @@ func (p *workerPool) isExecuting(position int) bool {
 	return slices.ContainsFunc(p.busyWorkers(), func(w *worker) bool { return w.position == position })
 }
 
-// hasSetLongerThan reports whether a running set has already taken longer than a limit.
-func (p *workerPool) hasSetLongerThan(limit time.Duration) bool {
-	return slices.ContainsFunc(p.busyWorkers(), func(w *worker) bool { return time.Since(w.began) > limit })
-}
-
 // hasSetLongerThanStartup reports whether a running set has already taken longer than its nodes took to start.
 func (p *workerPool) hasSetLongerThanStartup() bool {
 	return slices.ContainsFunc(p.busyWorkers(), func(w *worker) bool {

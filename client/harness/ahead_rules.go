@@ -6,7 +6,6 @@ import (
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/plan"
-	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
@@ -37,44 +36,17 @@ func mayRunAhead(p *plan.Plan, o *Options) bool {
 }
 
 // mustRunAlone reports whether the set at a position of the plan must not run at the same time as any other set.
-// bankIsSlow says that some set has already had to wait for timeouts.
-func mustRunAlone(p *plan.Plan, position int, bankIsSlow bool) bool {
+func mustRunAlone(p *plan.Plan, position int) bool {
 	set := &p.Sets[position]
 	isFirst := position == 0                              // shows how many copies of the bank fit on the machine
 	needsOtherNodes := set.Topology != p.Sets[0].Topology // all copies have the topology of the first set
-	speedMatters := len(set.Commands) > maxCommandsBesideOthers(bankIsSlow) || hasExpectedSpeed(p, position)
+	speedMatters := len(set.Commands) > smallSetCommands || hasExpectedSpeed(p, position)
 	return isFirst || needsOtherNodes || speedMatters
-}
-
-// maxCommandsBesideOthers returns the size of the largest set that may run beside other sets. The throughput of a
-// larger set is shown to the user, and other sets would lower it.
-func maxCommandsBesideOthers(bankIsSlow bool) int {
-	// On a slow bank, saving time matters more than that figure. Only the sets that are too large to be traced still
-	// run alone, because they exist to measure speed.
-	if bankIsSlow {
-		return record.TraceLimit
-	}
-	return smallSetCommands
 }
 
 // hasExpectedSpeed reports whether the expected file demands a throughput or a latency of the set at a position.
 func hasExpectedSpeed(p *plan.Plan, position int) bool {
 	return pace.Expected(p.Expected, p.Sets[position].Number)
-}
-
-// hasManyMidflightSets reports whether more than three of the sets inject faults while transfers are under way. Such a
-// set starts only while fewer than three sets are running.
-func hasManyMidflightSets(sets []plan.Set) bool {
-	count := 0
-	for i := range sets {
-		if sets[i].Midflight() {
-			count++
-		}
-		if count > maxRunningWithMidflight {
-			return true
-		}
-	}
-	return false
 }
 
 // showsThatSetsInteract reports whether an execution of a set shows that one set may affect the next on the same nodes:

@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	"paxbank/client/plan"
-	"paxbank/client/record"
 	"paxbank/client/sandbox"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -46,21 +45,20 @@ func TestWhichSetsRunAlone(t *testing.T) {
 		return func(p *plan.Plan) { p.Sets[2].Commands = slices.Repeat(p.Sets[2].Commands, n) }
 	}
 	for name, c := range map[string]struct {
-		change         func(*plan.Plan)
-		alone, stalled bool // the latter: also on a bank that has stalled
+		change func(*plan.Plan)
+		alone  bool
 	}{
-		"small":                {commands(smallSetCommands), false, false},
-		"larger":               {commands(smallSetCommands + 1), true, false},
-		"long":                 {commands(record.TraceLimit + 1), true, true},
-		"measured":             {func(p *plan.Plan) { p.Expected = throughputOf(t, 3) }, true, true},
-		"another one measured": {func(p *plan.Plan) { p.Expected = throughputOf(t, 4) }, false, false},
-		"mid-flight":           {func(p *plan.Plan) { p.Sets[2].Commands[0] = testset.Command{Kind: testset.Hold, Step: &testset.Step{}} }, false, false},
-		"another topology":     {func(p *plan.Plan) { p.Sets[2].Topology = topology.Default() }, true, true},
+		"small":                {commands(smallSetCommands), false},
+		"larger":               {commands(smallSetCommands + 1), true},
+		"measured":             {func(p *plan.Plan) { p.Expected = throughputOf(t, 3) }, true},
+		"another one measured": {func(p *plan.Plan) { p.Expected = throughputOf(t, 4) }, false},
+		"mid-flight":           {func(p *plan.Plan) { p.Sets[2].Commands[0] = testset.Command{Kind: testset.Hold, Step: &testset.Step{}} }, false},
+		"another topology":     {func(p *plan.Plan) { p.Sets[2].Topology = topology.Default() }, true},
 	} {
 		p := fourSets(t)
 		c.change(p)
-		if alone, stalled := mustRunAlone(p, 2, false), mustRunAlone(p, 2, true); alone != c.alone || stalled != c.stalled {
-			t.Errorf("%s: %t and %t, want %t and %t", name, alone, stalled, c.alone, c.stalled)
+		if alone := mustRunAlone(p, 2); alone != c.alone {
+			t.Errorf("%s: runs alone is %t", name, alone)
 		}
 	}
 }

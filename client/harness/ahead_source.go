@@ -37,10 +37,6 @@ type aheadSource struct {
 	finished map[int]*finishedSet
 	// poolIsSized says that the first nodes have shown how many copies fit on the machine.
 	poolIsSized bool
-	// bankIsSlow says that a set has taken more than twice the deadline of a command.
-	bankIsSlow bool
-	// faultLeftOutEvenAlone says that a set has passed with a fault left out although no other set was running.
-	faultLeftOutEvenAlone bool
 }
 
 // finishedSet is the result of a set that has run in the pool, with the notices that were held back while it ran.
@@ -85,7 +81,7 @@ func (s *aheadSource) executeAndJudge(ctx context.Context, position int) (*attem
 	}
 	s.output.clearProgress()
 
-	if s.faultMayBeLostToLoad(set.attempt) {
+	if faultMayBeLostToLoad(set.attempt) {
 		s.results.discard(set.attempt, discardedForMissedFault, noMeasuredLoad)
 		return s.runAlone(ctx, position)
 	}
@@ -105,8 +101,8 @@ func (s *aheadSource) runAlone(ctx context.Context, position int) (*attempt, err
 // faultMayBeLostToLoad reports whether a set has passed without one of its faults, and the load of other sets may be
 // the reason. For example, a Kill must hit a transfer in progress, and is left out if the transfer has already ended.
 // A bank that would not survive the Kill then passes.
-func (s *aheadSource) faultMayBeLostToLoad(a *attempt) bool {
-	return a.overlapped && passedWithFaultLeftOut(a) && !s.faultLeftOutEvenAlone
+func faultMayBeLostToLoad(a *attempt) bool {
+	return a.overlapped && passedWithFaultLeftOut(a)
 }
 
 // runInPool starts the set at a position and later sets on idle copies of the bank, shows their progress, and returns
@@ -118,7 +114,6 @@ func (s *aheadSource) runInPool(ctx context.Context, position int) *finishedSet 
 
 	shownProgress := ""
 	for {
-		s.noteIfBankIsSlow()
 		s.startSetsFrom(ctx, position)
 
 		if set := s.finished[position]; set != nil {
@@ -199,9 +194,6 @@ func (s *aheadSource) repeat(ctx context.Context, r repetition) (*attempt, error
 func (s *aheadSource) noteCounted(a *attempt) {
 	if showsThatSetsInteract(s.plan, a) {
 		s.discardSetsAhead(discardedWithItsNodes)
-	}
-	if passedWithFaultLeftOut(a) && !a.overlapped {
-		s.faultLeftOutEvenAlone = true // so it is no use to run later sets again for that reason
 	}
 	s.original.noteCounted(a)
 }

@@ -20,13 +20,6 @@ func (s *aheadSource) sizePoolOnce() {
 	s.pool.disabled = s.pool.maxExtraWorkers == 0
 }
 
-// noteIfBankIsSlow sets bankIsSlow if a running set has taken so long that it seems to be waiting for timeouts.
-func (s *aheadSource) noteIfBankIsSlow() {
-	if s.pool.hasSetLongerThan(2 * s.options.Deadline) {
-		s.bankIsSlow = true
-	}
-}
-
 // startSetsFrom starts as many sets as it can on idle workers, beginning with the set that the main loop is waiting
 // for. next is the position of that set in the plan.
 func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
@@ -42,7 +35,7 @@ func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 			continue
 		}
 
-		if mustRunAlone(s.plan, position, s.bankIsSlow) {
+		if mustRunAlone(s.plan, position) {
 			if len(s.pool.busyWorkers()) == 0 {
 				return // the pool stays idle, so that this set can have the machine
 			}
@@ -61,7 +54,7 @@ func (s *aheadSource) startSetsFrom(ctx context.Context, next int) {
 // set starts. The second set is usually the first that begins on used nodes, so it shows whether the bank can be reset.
 func (s *aheadSource) secondSetGoesFirst(next int) bool {
 	const secondSet = 1
-	return next == secondSet && mustRunAlone(s.plan, secondSet, s.bankIsSlow)
+	return next == secondSet && mustRunAlone(s.plan, secondSet)
 }
 
 // findWorkerOrGrow returns the worker on which the set at a position can start now, or nil if the set has to wait. If
@@ -75,7 +68,7 @@ func (s *aheadSource) findWorkerOrGrow(ctx context.Context, position int) *worke
 
 	w := s.pool.idleWorker()
 	if w == nil {
-		if s.extraWorkerWouldPayOff(position) {
+		if s.pool.hasSetLongerThanStartup() { // so starting more nodes is likely to save time
 			s.pool.growIfMachineIsIdle(ctx)
 		}
 		return nil
@@ -86,12 +79,6 @@ func (s *aheadSource) findWorkerOrGrow(ctx context.Context, position int) *worke
 		return nil
 	}
 	return w
-}
-
-// extraWorkerWouldPayOff reports whether starting more nodes is likely to save time on the sets from a position on.
-func (s *aheadSource) extraWorkerWouldPayOff(position int) bool {
-	manyWillWaitForElections := hasManyMidflightSets(s.plan.Sets[position:])
-	return manyWillWaitForElections || s.pool.hasSetLongerThanStartup()
 }
 
 // startSet executes and judges the set at a position on an idle worker, in the background.
