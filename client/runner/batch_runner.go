@@ -51,7 +51,7 @@ func (b *batchRunner) run(ctx context.Context, number int, commands []testset.Co
 
 	b.runInOrder(ctx, order, func(position int32) {
 		call := &calls[position]
-		unknown := b.runCall(ctx, call, wasHealthy)
+		unknown := b.runCall(ctx, call)
 		if unknown != nil {
 			b.unknown.add(unknown, firstCall+int(position), call)
 		}
@@ -98,18 +98,14 @@ func (b *batchRunner) runInOrder(ctx context.Context, order batchOrder, runComma
 	stopShowing()
 }
 
-// runCall runs one command of a batch, and returns nil unless its outcome stays unknown. bankWasHealthy says that no
-// cluster was in a failover when the batch began.
+// runCall runs one command of a batch, and returns nil unless its outcome stays unknown.
 //
 // Other sets may be running on other copies of the bank at the same time. They pause while this command is timed, so
 // that they do not add to its latency. A command that is going to wait for an election does not make them pause.
-func (b *batchRunner) runCall(ctx context.Context, call *record.Call, bankWasHealthy bool) *unknownCall {
-	if turns.MachineIsShared(ctx) {
-		isWorthTiming := bankWasHealthy || b.latency.canBeServedNow(call)
-		if isWorthTiming {
-			endTurn := turns.BeginTimedCommand(ctx)
-			defer endTurn()
-		}
+func (b *batchRunner) runCall(ctx context.Context, call *record.Call) *unknownCall {
+	if turns.MachineIsShared(ctx) && b.latency.canBeServedNow(call) {
+		endTurn := turns.BeginTimedCommand(ctx)
+		defer endTurn()
 	}
 	return b.sender.run(ctx, call)
 }

@@ -116,8 +116,7 @@ func (w *leaderWaiter) waitForLeadersAfterFault(ctx context.Context) []record.Pr
 	election := w.waitForLeaders(ctx, clusters, timeout, noPurpose)
 
 	for cluster, leader := range election.leaders {
-		timedOut := leader == "" && ctx.Err() == nil // an interrupt is not held against the cluster
-		if timedOut {
+		if leader == "" {
 			w.limits.addToHistory(timeouts.ElectionTimedOut, cluster)
 		} else {
 			w.limits.addToHistory(timeouts.LeaderElected, cluster)

@@ -49,7 +49,7 @@ func (w *quietWaiter) waitUntilQuiet(ctx context.Context) {
 
 	for range maxQuietPeriods {
 		current := w.describeLogs(ctx, ids)
-		if current == previous || ctx.Err() != nil {
+		if current == previous {
 			return
 		}
 
