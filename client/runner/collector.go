@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
@@ -97,7 +98,7 @@ func (c *collector) readBalancesAgain(ctx context.Context, state *record.Node, i
 func compareBalances(
 	node string, fromDatabase map[int64]int64, fromBalance []*pb.BalanceReply_Item,
 ) []outcome.Violation {
-	differing := filter(fromBalance, func(item *pb.BalanceReply_Item) bool {
+	differing := lists.Filtered(fromBalance, func(item *pb.BalanceReply_Item) bool {
 		balance, isListed := fromDatabase[item.GetItem()]
 		return isListed && balance != item.GetBalance()
 	})

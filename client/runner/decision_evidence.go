@@ -94,7 +94,7 @@ func (e *decisionEvidence) senderLacksMoney(ctx context.Context, node string, un
 	// Any undecided transfer from the sender to a cluster that is out of reach shows the same mistake.
 	situation := e.unfinished.whoReachesWhom(e.nodes.mustMakeProgress)
 	possible := []int64{e.set.StartBalance(sender)} // ascending
-	for _, call := range filter(e.set.Calls, namesSender) {
+	for _, call := range lists.Filtered(e.set.Calls, namesSender) {
 		change := call.Command.Amount
 		if call.Command.From == sender {
 			change = -change

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/outcome"
@@ -83,7 +84,7 @@ func (w *decisionWaiter) stillOwed(ctx context.Context, cluster int, calls []*un
 	}
 
 	situation := w.unfinished.whoReachesWhom(w.nodes.mustMakeProgress)
-	mustAbort := filter(calls, func(unknown *unknownCall) bool {
+	mustAbort := lists.Filtered(calls, func(unknown *unknownCall) bool {
 		return situation.Allowed(cluster, w.unfinished.asTransfer(unknown.recordIn(w.record.set))).MustDecide
 	})
 
@@ -94,7 +95,7 @@ func (w *decisionWaiter) stillOwed(ctx context.Context, cluster int, calls []*un
 		}
 	}
 
-	return filter(mustAbort, func(unknown *unknownCall) bool {
+	return lists.Filtered(mustAbort, func(unknown *unknownCall) bool {
 		mayNotHaveBegun := w.unfinished.mayWaitBehindOthers(unknown.recordIn(w.record.set), situation)
 		return signs[unknown] == showsNoDecision || signs[unknown] == showsNothing && !mayNotHaveBegun
 	})

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/failover"
 	"paxbank/client/internal/nodes/waiting"
@@ -118,7 +119,7 @@ func (p *electionPrompter) mayPromptDuringPause(cluster int) bool {
 
 	// The record has one call for each request that has been sent so far.
 	set := p.record.set
-	requests := filter(set.Set.Commands, isRequest)
+	requests := lists.Filtered(set.Set.Commands, isRequest)
 	unsentRequests := requests[min(len(set.Calls), len(requests)):]
 	needsCluster := func(c testset.Command) bool { return slices.Contains(p.items.routeOf(&c).clusters, cluster) }
 
@@ -146,7 +147,7 @@ func (p *electionPrompter) readUntilLeaderAppears(
 	isAllowed := func(id string) bool { return slices.Contains(allowed, id) }
 
 	for waiting.Pause(ctx, failover.Resolution) {
-		candidates := filter(p.candidatesInFailover(cluster), isAllowed)
+		candidates := lists.Filtered(p.candidatesInFailover(cluster), isAllowed)
 		if len(candidates) == 0 {
 			return
 		}

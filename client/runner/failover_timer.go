@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/failover"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -49,7 +50,9 @@ type sentCall struct {
 func failoverStateOf(nodes *nodeStates, cluster int) failover.State {
 	possibleLeaders := nodes.possibleLeaders(cluster)
 	withMajority := nodes.nodesWithMajority(cluster)
-	behindOneWayCut := filter(possibleLeaders, func(id string) bool { return !slices.Contains(withMajority, id) })
+	behindOneWayCut := lists.Filtered(possibleLeaders, func(id string) bool {
+		return !slices.Contains(withMajority, id)
+	})
 	return failover.State{PossibleLeaders: possibleLeaders, BehindOneWayCut: behindOneWayCut}
 }
 
@@ -72,7 +75,7 @@ func (t *failoverTimer) startTimingAfterFault(line int) (lostLeader []int) {
 func (t *failoverTimer) startTimingAfterMidflightFault(line int, canLead func(id string) bool) {
 	for cluster := range t.nodes.topology.Clusters {
 		state := failoverStateOf(t.nodes, cluster)
-		stillAble := filter(state.PossibleLeaders, canLead)
+		stillAble := lists.Filtered(state.PossibleLeaders, canLead)
 		state.Suspended = len(stillAble) < len(state.PossibleLeaders)
 		state.PossibleLeaders = stillAble
 

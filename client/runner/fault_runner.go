@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/partition"
 	"paxbank/client/session"
@@ -204,7 +205,7 @@ func (f *faultRunner) healLinks(ctx context.Context, command testset.Command) {
 	f.timeFailoversAndSendRoster(ctx, command.Line)
 	f.record.noteExecuted(command, onlyAt, "links healed")
 
-	for _, id := range filter(wereOutOfReach, f.nodes.isInReachOfLeader) {
+	for _, id := range lists.Filtered(wereOutOfReach, f.nodes.isInReachOfLeader) {
 		f.waitForReturnedNode(ctx, id)
 	}
 	f.finishBlockedWork(ctx)

@@ -10,16 +10,6 @@ import (
 	"paxbank/client/rpc"
 )
 
-// filter returns a new slice with the elements that meet a condition, or nil if there are none.
-func filter[T any](elements []T, meets func(T) bool) (kept []T) {
-	for _, element := range elements {
-		if meets(element) {
-			kept = append(kept, element)
-		}
-	}
-	return kept
-}
-
 // inBackground runs work in a goroutine. stop cancels the context of the work, and waits until the work has returned.
 func inBackground(ctx context.Context, work func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)

@@ -3,6 +3,7 @@ package runner
 import (
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
@@ -81,7 +82,7 @@ func (h *hiddenLoans) restoreBalances(balances map[int64]int64, t *topology.Topo
 // removeEntries takes the loans out of a node's log, and out of its list of statuses.
 func (h *hiddenLoans) removeEntries(node *record.Node) {
 	hiddenSeqs := map[uint64]bool{}
-	for _, entry := range filter(node.Log, h.isOfLoan) {
+	for _, entry := range lists.Filtered(node.Log, h.isOfLoan) {
 		hiddenSeqs[entry.Seq] = true
 	}
 	delete(hiddenSeqs, 0) // a bank need not number its transactions

@@ -3,6 +3,8 @@ package runner
 import (
 	"fmt"
 	"strings"
+
+	"paxbank/client/internal/judge/lists"
 )
 
 // link is the way of messages from one node to another. The way back is another link.
@@ -18,7 +20,7 @@ type linkSelection struct {
 // links returns each link from a node on one side of the selection to another node on the other side.
 func (s linkSelection) links() (links []link) {
 	for _, from := range s.from {
-		for _, to := range filter(s.to, func(id string) bool { return id != from }) {
+		for _, to := range lists.Filtered(s.to, func(id string) bool { return id != from }) {
 			links = append(links, link{from: from, to: to})
 			if s.bothWays {
 				links = append(links, link{from: to, to: from})

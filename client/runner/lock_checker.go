@@ -66,7 +66,7 @@ func (c *lockChecker) awaitReceivers(ctx context.Context) {
 	}
 
 	tables := c.lockTables(ctx)
-	receivers = filter(receivers, func(item int64) bool { return tables.mayList(c.items, item) })
+	receivers = lists.Filtered(receivers, func(item int64) bool { return tables.mayList(c.items, item) })
 	inParallel(len(receivers), maxLockChecks, func(i int) {
 		answer := c.session.Read(ctx, receivers[i], c.limits.settings.Deadline)
 		if answer.Outcome != outcome.Value {
@@ -89,7 +89,7 @@ func (c *lockChecker) checkExcusedLocks(ctx context.Context) {
 
 	tables := c.lockTables(ctx)
 	items := lists.Merged(c.unfinished.uncheckedItems(), c.listedWithoutExcuse(tables))
-	items = filter(items, func(item int64) bool { return !c.unknown.names(item) })
+	items = lists.Filtered(items, func(item int64) bool { return !c.unknown.names(item) })
 
 	sent := 0
 	for _, item := range items {
@@ -123,7 +123,7 @@ func (c *lockChecker) lockTables(ctx context.Context) lockTables {
 func (c *lockChecker) listedWithoutExcuse(tables lockTables) (items []int64) {
 	allowance := c.unfinished.whatMayStayOpen()
 	for cluster, locked := range tables {
-		items = append(items, filter(locked, func(item int64) bool {
+		items = append(items, lists.Filtered(locked, func(item int64) bool {
 			owner, exists := c.items.clusterOf(item)
 			return exists && owner == cluster && !allowance[cluster].Locked[item]
 		})...)

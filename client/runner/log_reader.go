@@ -7,6 +7,7 @@ import (
 	"slices"
 	"unique"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/rpc"
@@ -113,7 +114,7 @@ func (r *logReader) readStatuses(
 
 	rows := reply.GetRows()
 	if wantedSeqs != nil {
-		rows = filter(rows, func(row *pb.TransactionStatusReply_Row) bool {
+		rows = lists.Filtered(rows, func(row *pb.TransactionStatusReply_Row) bool {
 			_, isWanted := slices.BinarySearch(wantedSeqs, row.GetSeq())
 			return isWanted && row.GetStatus() != noSuchTransaction
 		})

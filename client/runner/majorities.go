@@ -3,6 +3,7 @@ package runner
 import (
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/partition"
 	"paxbank/internal/topology"
 )
@@ -77,7 +78,7 @@ func (s *nodeStates) mustMakeProgress(cluster int) bool {
 // itself. Each of them has to apply what the cluster commits.
 func (s *nodeStates) nodesInReachOfLeader(cluster int) []string {
 	members, connectivity := s.connectivityOf(cluster, s.isLive)
-	return filter(members, func(id string) bool {
+	return lists.Filtered(members, func(id string) bool {
 		isReachedByAllLeaders := connectivity.Roles[slices.Index(members, id)] == partition.Member
 		return s.live[id] && isReachedByAllLeaders
 	})
@@ -105,8 +106,8 @@ func (s *nodeStates) possibleLeaders(cluster int) []string {
 
 	live := s.liveIn(cluster)
 	half := len(s.membersOf(cluster)) / 2
-	return filter(live, func(leader string) bool {
-		reached := filter(live, func(peer string) bool { return s.canSend(leader, peer) })
+	return lists.Filtered(live, func(leader string) bool {
+		reached := lists.Filtered(live, func(peer string) bool { return s.canSend(leader, peer) })
 		return len(reached) > half
 	})
 }
@@ -134,7 +135,7 @@ func (s *nodeStates) areApart(cluster, other int) bool {
 	possibleLeadersOf := func(cluster int) *topology.Cluster {
 		leaders := s.possibleLeaders(cluster)
 		mayLead := func(node topology.Node) bool { return slices.Contains(leaders, node.ID) }
-		return &topology.Cluster{Nodes: filter(s.topology.Clusters[cluster].Nodes, mayLead)}
+		return &topology.Cluster{Nodes: lists.Filtered(s.topology.Clusters[cluster].Nodes, mayLead)}
 	}
 	return s.cuts.Apart(possibleLeadersOf(cluster), possibleLeadersOf(other))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/testset"
 )
 
@@ -129,7 +130,7 @@ func (f *faultInjector) kill(ctx context.Context, ids []string) error {
 // restart starts some nodes again with what their disks have, and connects them. It first kills the ones that still
 // run. line is the line of the command in the test set.
 func (f *faultInjector) restart(ctx context.Context, line int, ids []string) error {
-	stillRunning := filter(ids, func(id string) bool { return !f.nodes.killed[id] })
+	stillRunning := lists.Filtered(ids, func(id string) bool { return !f.nodes.killed[id] })
 	if err := f.kill(ctx, stillRunning); err != nil {
 		return err
 	}

@@ -3,6 +3,7 @@ package runner
 import (
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/record"
 )
 
@@ -102,7 +103,7 @@ func (h *heldLinks) reachesMajority(id string) bool {
 	running := h.responsive.notFrozen()
 	members := h.nodes.membersOf(h.nodes.clusterOf[id])
 
-	reached := filter(members, func(peer string) bool {
+	reached := lists.Filtered(members, func(peer string) bool {
 		isHeld := h.isHeld(link{from: id, to: peer}) || h.isHeld(link{from: peer, to: id})
 		return !isHeld && slices.Contains(running, peer)
 	})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -195,7 +196,7 @@ func (s *resender) resendUnknownTraffic(ctx context.Context) {
 		return
 	}
 
-	unknown := filter(s.sender.requests, func(r *request) bool {
+	unknown := lists.Filtered(s.sender.requests, func(r *request) bool {
 		return r.transfer != nil && s.callOf(r).Outcome == outcome.Unknown
 	})
 	for _, r := range unknown {

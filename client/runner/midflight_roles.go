@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/testset"
 )
@@ -42,7 +43,7 @@ func (r *roleSelector) nodesFor(ctx context.Context, names []string) (ids []stri
 		if len(selected) == 0 {
 			return nil, situationMissedError("no node has the role " + name)
 		}
-		ids = append(ids, filter(selected, func(id string) bool { return !slices.Contains(ids, id) })...)
+		ids = append(ids, lists.Filtered(selected, func(id string) bool { return !slices.Contains(ids, id) })...)
 	}
 	return ids, nil
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
@@ -25,7 +26,7 @@ func (w *midflightWaiter) waitForLeaderAmong(
 		limit = max(timeouts.Election, w.deadline)
 	} else {
 		// A set with its own limits may have skipped earlier steps, so that some candidates cannot win.
-		candidates = filter(candidates, w.holds.reachesMajority)
+		candidates = lists.Filtered(candidates, w.holds.reachesMajority)
 		if len(candidates) == 0 {
 			return "", situationMissedError("none of them reaches a majority")
 		}
@@ -73,11 +74,11 @@ func (w *midflightWaiter) pollForSuccessors(
 	result := waiting.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, waitingFor string) {
 		w.exits.recordCrashes()
 
-		for _, status := range w.control.statuses(ctx, filter(w.responsive.notFrozen(), mayWin)) {
+		for _, status := range w.control.statuses(ctx, lists.Filtered(w.responsive.notFrozen(), mayWin)) {
 			id := status.GetNodeId()
 			if isReadyLeader(status) && mayWin(id) { // mayWin is false for a second leader of the same cluster
 				successors = append(successors, id)
-				electing = filter(electing, func(cluster int) bool { return cluster != w.nodes.clusterOf[id] })
+				electing = lists.Filtered(electing, func(cluster int) bool { return cluster != w.nodes.clusterOf[id] })
 			}
 		}
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/session"
 	"paxbank/client/testset"
@@ -136,7 +137,7 @@ func (w *midflightWaiter) waitForHeldMessage(
 // part in the next request. A timeout is no problem, because a bank without heartbeats reaches the node only with that
 // request.
 func (w *midflightWaiter) waitForRejoin(ctx context.Context, restarted []string, limit time.Duration) {
-	ids := filter(restarted, func(id string) bool {
+	ids := lists.Filtered(restarted, func(id string) bool {
 		return w.responsive.includes(id) && w.responsive.formMajorityIn(w.nodes.clusterOf[id])
 	})
 	knowsNoLeader := func(status *pb.StatusReply) bool { return status.GetLeader() == "" }

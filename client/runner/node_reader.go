@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/rpc"
@@ -112,7 +113,7 @@ func (r *nodeReader) readBalances(ctx context.Context, state *record.Node, items
 	err = rpc.Drain(stream, err, func(reply *pb.DatabaseReply) { copyBalances(state.Balances, reply.GetItems()) })
 	noteFirstError(state, "Database", err)
 
-	unlisted := filter(items, func(item int64) bool {
+	unlisted := lists.Filtered(items, func(item int64) bool {
 		_, isListed := state.Balances[item]
 		return !isListed
 	})

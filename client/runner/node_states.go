@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/partition"
 	"paxbank/client/testset"
@@ -70,7 +71,7 @@ func newNodeStates(t *topology.Topology, neverCallsPeer func(node, peer string) 
 
 // where returns the ids of the nodes that meet a condition, in the order of the topology.
 func (s *nodeStates) where(meets func(id string) bool) []string {
-	return filter(s.ids, meets)
+	return lists.Filtered(s.ids, meets)
 }
 
 // isLive reports whether the set wants a node to take part in the bank at the moment.
@@ -82,7 +83,7 @@ func (s *nodeStates) membersOf(cluster int) []string {
 }
 
 func (s *nodeStates) liveIn(cluster int) []string {
-	return filter(s.membersOf(cluster), s.isLive)
+	return lists.Filtered(s.membersOf(cluster), s.isLive)
 }
 
 // clustersWhere returns the positions of the clusters that meet a condition.

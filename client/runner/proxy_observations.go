@@ -3,6 +3,7 @@ package runner
 import (
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -129,5 +130,6 @@ func (r *Runner) Passes(set *record.Set, from time.Duration) ([]trace.Pass, erro
 	}
 
 	earliest := (from - set.Started).Microseconds()
-	return filter(r.proxy.recording.Passes, func(message trace.Pass) bool { return message.Time >= earliest }), nil
+	isWanted := func(message trace.Pass) bool { return message.Time >= earliest }
+	return lists.Filtered(r.proxy.recording.Passes, isWanted), nil
 }

@@ -1,6 +1,10 @@
 package runner
 
-import "slices"
+import (
+	"slices"
+
+	"paxbank/client/internal/judge/lists"
+)
 
 // responsiveNodes knows which live nodes are worth waiting for. A node is not, if its process has ended or if it has
 // given no status during a whole wait. Both are in the record already, and every further wait would only time out.
@@ -17,7 +21,7 @@ func (r *responsiveNodes) includes(id string) bool {
 
 // inCluster returns the live nodes of a cluster that can be expected to answer.
 func (r *responsiveNodes) inCluster(cluster int) []string {
-	return filter(r.nodes.membersOf(cluster), r.includes)
+	return lists.Filtered(r.nodes.membersOf(cluster), r.includes)
 }
 
 // notFrozen returns the live nodes of all clusters that can be expected to answer, without those that Freeze has

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/rpc"
 )
 
@@ -46,7 +47,7 @@ func (r *restarter) restartAllEnded(ctx context.Context) (ids []string, err erro
 // restartIfKilled restarts the nodes among ids that the command Kill has ended, and ignores the others. They go on with
 // the balances on their disks, and are not live yet.
 func (r *restarter) restartIfKilled(ctx context.Context, ids ...string) error {
-	killed := filter(ids, func(id string) bool { return r.nodes.killed[id] })
+	killed := lists.Filtered(ids, func(id string) bool { return r.nodes.killed[id] })
 	if len(killed) == 0 {
 		return nil
 	}

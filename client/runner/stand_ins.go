@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	pb "paxbank/proto/paxbank/v1"
+
+	"paxbank/client/internal/judge/lists"
 )
 
 // This file starts an election in a bank in which a read cannot do so.
@@ -20,7 +22,7 @@ func (p *electionPrompter) nameStandIns(ctx context.Context, clusters []int) err
 	p.limits.retryRefusalsIn(clusters...)
 
 	var standIns []string
-	for _, cluster := range filter(clusters, p.nodes.hasMajority) {
+	for _, cluster := range lists.Filtered(clusters, p.nodes.hasMajority) {
 		candidates := p.nodes.nodesWithMajority(cluster)
 
 		// If the test set names a node that clients contact, that node is the stand-in. Otherwise the first one is.

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/session"
 )
@@ -242,7 +243,7 @@ func (s *starter) startWithKeptBalances(ctx context.Context) error {
 		return err
 	}
 
-	comingBack := filter(set.Live, func(id string) bool { return !s.nodes.live[id] })
+	comingBack := lists.Filtered(set.Live, func(id string) bool { return !s.nodes.live[id] })
 	s.nodes.markBehind(comingBack...)
 	if err := s.connectLiveNodes(ctx); err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/progress"
 	"paxbank/client/internal/nodes/timeouts"
 	"paxbank/client/internal/nodes/waiting"
@@ -156,11 +157,11 @@ func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progres
 // namesWithoutLeader returns the names of the clusters for which none of the statuses comes from a ready leader.
 func (c *stuckChecker) namesWithoutLeader(clusters []int, statuses []*pb.StatusReply) []string {
 	hasLeader := map[int]bool{}
-	for _, leader := range filter(statuses, isReadyLeader) {
+	for _, leader := range lists.Filtered(statuses, isReadyLeader) {
 		hasLeader[c.nodes.clusterOf[leader.GetNodeId()]] = true
 	}
 
-	withoutLeader := filter(clusters, func(cluster int) bool { return !hasLeader[cluster] })
+	withoutLeader := lists.Filtered(clusters, func(cluster int) bool { return !hasLeader[cluster] })
 	return c.nodes.clusterIDs(withoutLeader...)
 }
 

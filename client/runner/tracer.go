@@ -9,6 +9,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/schema"
 	"paxbank/client/session"
 	"paxbank/internal/trace"
@@ -69,7 +70,7 @@ func (t *tracer) callTrace(ctx context.Context, ids []string, request *pb.TraceR
 	ctx, cancel := context.WithTimeout(ctx, traceTimeout)
 	defer cancel()
 
-	asked := filter(ids, func(id string) bool {
+	asked := lists.Filtered(ids, func(id string) bool {
 		return !t.traits.lacksTrace[id] && !t.nodes.exited[id] && !t.nodes.frozen[id]
 	})
 	answers := make([]trace.Recording, len(asked))

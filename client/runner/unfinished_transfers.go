@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/reading/blocking"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -104,7 +105,7 @@ func (u *unfinishedTransfers) mayWaitBehindOthers(call *record.Call, situation b
 	u.locks.use(func(account *blocking.Account) { others = account.During(call.Span(), sender, nil) })
 
 	// A lock that only may have been overlooked is too unlikely to let a coordinator pass without any decision.
-	others = filter(others, func(other blocking.Transfer) bool { return !other.Overdue })
+	others = lists.Filtered(others, func(other blocking.Transfer) bool { return !other.Overdue })
 	return situation.Limits(cluster, others).Locked[sender]
 }
 

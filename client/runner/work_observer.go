@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/rpc"
 	pb "paxbank/proto/paxbank/v1"
@@ -83,7 +84,7 @@ func (o *workObserver) observeCluster(ctx context.Context, cluster int, work *re
 	// Without cut links, the nodes in reach of the leader and the possible leaders are both simply the live nodes.
 	inReach := o.nodes.nodesInReachOfLeader(cluster)
 	relevant := slices.Concat(inReach, o.nodes.possibleLeaders(cluster))
-	ids := filter(o.responsive.inCluster(cluster), func(id string) bool { return slices.Contains(relevant, id) })
+	ids := lists.Filtered(o.responsive.inCluster(cluster), func(id string) bool { return slices.Contains(relevant, id) })
 
 	statuses, silentNode := o.control.bank.PollForIdleness(ctx, &o.tracker, ids) // also updates the tracker
 	if silentNode != "" {
@@ -106,7 +107,7 @@ func (o *workObserver) observeCluster(ctx context.Context, cluster int, work *re
 		return "a leader in " + o.nodes.clusterID(cluster)
 	}
 
-	mustBeEqual := filter(statuses, func(status *pb.StatusReply) bool {
+	mustBeEqual := lists.Filtered(statuses, func(status *pb.StatusReply) bool {
 		id := status.GetNodeId()
 		hearsLeader := slices.Contains(inReach, id) || isReadyLeader(status)
 		return hearsLeader && !o.nodes.mayBeBehind.gaveUpAt(id, status.GetAppliedIndex())
