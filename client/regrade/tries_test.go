@@ -1,6 +1,7 @@
 package regrade
 
 import (
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"strings"
@@ -54,4 +55,37 @@ func TestEarlierTries(t *testing.T) {
 	if len(before.Verdicts) != 1 || before.Verdicts[0].Verdict != first.Verdict || first.Verdict != check.Fail || before.Incomplete != "" {
 		t.Errorf("the first try, checked again: %+v", before)
 	}
+}
+
+func TestPassedTrySaysPassOnlyAfterTheLastSet(t *testing.T) {
+	run, _ := recorded(t)
+	dir := t.TempDir()
+	want := func(when string, verdict check.Verdict) {
+		t.Helper()
+		var summary struct{ Verdict check.Verdict }
+		text, err := os.ReadFile(filepath.Join(dir, report.TriesDir, "1", report.SummaryFile))
+		if err != nil || json.Unmarshal(text, &summary) != nil || summary.Verdict != verdict {
+			t.Errorf("%s, the summary of the tries says %q (%v), want %s", when, summary.Verdict, err, verdict)
+		}
+	}
+
+	run.Sets = run.Sets[:1]
+	verdicts := []check.SetVerdict{check.Set(&run.Sets[0], nil)}
+	recorder := report.NewRecorder(dir)
+	if err := recorder.Try(run, 1, &run.Sets[0], &verdicts[0]); err != nil {
+		t.Fatal(err)
+	}
+	want("during the run", check.Unknown)
+
+	run.NotRun = []record.NotRun{{Set: 2}}
+	if err := recorder.Finish(run, verdicts); err != nil {
+		t.Fatal(err)
+	}
+	want("after an early end", check.Unknown)
+
+	run.NotRun = nil
+	if err := recorder.Finish(run, verdicts); err != nil {
+		t.Fatal(err)
+	}
+	want("after the last set", check.Pass)
 }

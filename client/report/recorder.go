@@ -148,6 +148,7 @@ func (r *Recorder) Finish(run *record.Run, verdicts []judge.SetVerdict) error {
 	records := func() error {
 		err := errors.Join(r.history(run, true), r.appendTraces(run))
 		for _, t := range r.tries {
+			t.run.CutOff = err != nil || len(run.NotRun) > 0
 			err = cmp.Or(err, t.Finish(&t.run, t.verdicts))
 		}
 		return err

@@ -42,6 +42,7 @@ func (r *Recorder) Try(run *record.Run, number int, set *record.Set, v *judge.Se
 	sets := append(t.run.Sets, *set)
 	t.run, t.verdicts = *run, append(t.verdicts, *v)
 	t.run.Sets, t.run.NotRun = sets, nil
+	t.run.CutOff = true // a try may have passed, and no file says so of a run before its end
 	return t.Write(&t.run, t.verdicts)
 }
 

@@ -22,6 +22,9 @@ type Comparison struct {
 	Sets        []comparedSet      `json:"sets"`
 	// Notes are the messages about two stored runs and their expected files.
 	Notes []string `json:"notes,omitempty"`
+
+	// mayLackSets says that a stored run has ended before its last set.
+	mayLackSets bool
 }
 
 // comparisonSchema is the version of diff.json. Fields may be added within a version; a
@@ -48,12 +51,12 @@ type comparedSet struct {
 	SpeedB *setSpeed `json:"speed_b,omitempty"`
 }
 
-// ExitCode is 1 if there is a bug, 2 if a difference is undecidable, and 0 otherwise.
+// ExitCode is 1 if there is a bug, 2 if a difference is undecidable or sets may be missing, and 0 otherwise.
 func (x *Comparison) ExitCode() int {
 	switch {
 	case x.Classes[diff.Bug] > 0:
 		return check.ExitFail
-	case x.Classes[diff.Undecidable] > 0:
+	case x.Classes[diff.Undecidable] > 0, x.mayLackSets:
 		return check.ExitUnknown
 	}
 	return check.ExitPass

@@ -28,7 +28,8 @@ func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
 	if !slices.Equal(a.Notes, b.Notes) {
 		x.Notes = slices.Concat(a.Notes, b.Notes)
 	}
-	if a.Run.CutOff || b.Run.CutOff {
+	x.mayLackSets = a.Run.CutOff || b.Run.CutOff || len(a.Run.NotRun)+len(b.Run.NotRun) > 0
+	if x.mayLackSets {
 		x.Notes = append(x.Notes, "A run was cut off, so sets may be missing. Only the stored sets are compared.")
 	}
 	if !a.SameRows(b) {

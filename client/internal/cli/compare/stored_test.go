@@ -8,6 +8,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/support/plantest"
+	"paxbank/client/record"
 	"paxbank/client/regrade"
 )
 
@@ -49,12 +50,19 @@ func TestStored(t *testing.T) {
 		}
 	}
 
-	killed, err := regrade.Open(right, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	killed.Run.CutOff = true
-	if x := Stored(killed, killed, nil); x.A.Verdict != check.Unknown || !strings.Contains(strings.Join(x.Notes, " "), "cut off") {
-		t.Errorf("a run that was cut off is %s, with the notes %q", x.A.Verdict, x.Notes)
+	for _, cut := range []func(*record.Run){
+		func(killed *record.Run) { killed.CutOff = true },
+		func(interrupted *record.Run) { interrupted.NotRun = []record.NotRun{{Set: 3}} },
+	} {
+		stored, err := regrade.Open(right, "")
+		if err != nil {
+			t.Fatal(err)
+		}
+		cut(stored.Run)
+
+		x := Stored(stored, stored, nil)
+		if x.A.Verdict != check.Unknown || x.ExitCode() != check.ExitUnknown || !strings.Contains(strings.Join(x.Notes, " "), "cut off") {
+			t.Errorf("a run that was cut off is %s, with exit code %d and the notes %q", x.A.Verdict, x.ExitCode(), x.Notes)
+		}
 	}
 }
