@@ -20,7 +20,7 @@ const longSet = 20
 // statementSize is how much of a statement is printed. The report has all of it.
 type statementSize struct {
 	rows, notes int
-	// evidence also prints the line below the cause, which the statement mostly repeats.
+	// evidence also prints the line below the cause, which the statement mostly repeats. See also quotesBank.
 	evidence bool
 }
 
@@ -84,7 +84,7 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 	if bad > 1 {
 		s.printf("%d sets did not pass. Begin with this one:\n", bad)
 	}
-	if size.evidence || v.Statements == nil {
+	if size.evidence || v.Statements == nil || quotesBank(set, v) {
 		s.cause(v, 0)
 	} else {
 		s.causeTitle(v)
@@ -102,6 +102,14 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 	if command := s.Shrink(v); command != "" {
 		s.printf("Find a smaller set that fails: %s\n", safe(oneLine(command, maxMessage)))
 	}
+}
+
+// quotesBank reports whether the evidence of a set's mistakes quotes an error that the bank has printed or answered.
+// Such a fact is often the whole bug, so the statement has to make room for it.
+func quotesBank(set *record.Set, v *judge.SetVerdict) bool {
+	printed := slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Logged != "" })
+	answered := slices.ContainsFunc(set.Calls, func(c record.Call) bool { return c.Errored })
+	return printed || answered || v.Exception != ""
 }
 
 // explore tells a bank that has passed how to look for the mistakes that its sets do not show.

@@ -107,6 +107,22 @@ func TestTheLast24LinesAreEnough(t *testing.T) {
 	}
 }
 
+// However little room the statement leaves, the last screen keeps what a node has printed.
+func TestTheLastLinesQuoteAnException(t *testing.T) {
+	const exception = `n2 printed "AttributeError: rol"`
+	run, rv := runOfBugs(t, "server.vote-before-applied")
+	run.Sets[0].Problems = append(run.Sets[0].Problems, record.Problem{Logged: exception})
+	rv.Sets[0].Causes[0].Evidence = exception
+
+	got := printed(t, func(w io.Writer) error {
+		repeat := func(*judge.SetVerdict) string { return "run --node-cmd " + strings.Repeat("x", 600) }
+		return NewScreen(Fit(w, 80), &plan.Plan{}, Options{}).Advise(run, &rv, repeat, "report.html")
+	})
+	if !strings.Contains(strings.Join(strings.Fields(got), " "), exception) || linesOnScreen(got, 80) > adviceLines {
+		t.Errorf("want %q within %d lines:\n%s", exception, adviceLines, got)
+	}
+}
+
 func TestFilesHaveAllStatementsAsText(t *testing.T) {
 	run, rv := runOfBugs(t, "node-bank.forgets-receiver")
 	v := &rv.Sets[0]
