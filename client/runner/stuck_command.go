@@ -153,10 +153,12 @@ func (c *commandStuckChecker) tryWhileExplained(ctx context.Context, call *recor
 func (c *commandStuckChecker) recordUnexplainedRefusal(call *record.Call, tried time.Duration) {
 	c.limits.addToHistory(timeouts.CheckFoundStuck)
 
-	clusters := c.nodes.clusterIDs(c.items.routeOf(&call.Command).clusters...)
+	route := c.items.routeOf(&call.Command)
+	clusters := c.nodes.clusterIDs(route.clusters...)
 	c.record.addProblem(record.Problem{
 		Kind: record.NoAnswer, Clusters: clusters, Answer: call.Outcome, Line: call.Command.Line,
 		Watched: record.Duration(max(tried, time.Microsecond)), // 0 would say that paxbank has not tried again
+		Logged:  c.checker.quoteFirstError(c.nodes.nodesWithMajority(route.clusters...)),
 		Text: fmt.Sprintf("%s was sent again and %s again, although %s had a leader and reported no lock",
 			commandWithLine(&call.Command), call.Outcome, strings.Join(clusters, " and ")),
 	})
