@@ -106,7 +106,10 @@ func (d *drawing) addCommands() {
 	for range maxProposals {
 		longer := d.set
 		if len(d.faults) > 0 && d.rng.IntN(2) == 0 {
-			longer.Commands = append(longer.Commands, d.fault())
+			longer.Commands = append(longer.Commands, d.fault(&longer))
+			if d.needsMajorityBack(&longer) {
+				longer.Commands = append(longer.Commands, d.fault(&longer))
+			}
 		}
 		request := d.request()
 		longer.Commands = append(longer.Commands, request)
@@ -123,6 +126,12 @@ func (d *drawing) addCommands() {
 	}
 }
 
+// needsMajorityBack reports whether a set has lost a majority, and only a further fault command can follow, as in a
+// course that restarts its one node and sends nothing meanwhile.
+func (d *drawing) needsMajorityBack(set *testset.Set) bool {
+	return d.traits[faultsInARow] && !d.traits[stalledRequest] && endsStalled(set, d.bank)
+}
+
 func (d *drawing) admits(set *testset.Set) bool {
 	return d.Allows(set) && (d.stalls > 0 || !endsStalled(set, d.bank))
 }
@@ -136,13 +145,13 @@ func (d *drawing) request() testset.Command {
 	return dialect.Transfer(d.bank, from, to, model.Amount)
 }
 
-// fault fails a leader, or changes the state of a node.
-func (d *drawing) fault() testset.Command {
+// fault returns a command to follow a set, which fails a leader or changes the state of a node.
+func (d *drawing) fault(set *testset.Set) testset.Command {
 	model := pick(d, d.faults)
 	if faults.Does(model.Kind, faults.AtLeader) {
 		return model
 	}
-	state := faults.Ordered(&d.set)
+	state := faults.Ordered(set)
 	down := slices.DeleteFunc(slices.Clone(d.nodes), state.Live)
 	node := pick(d, d.nodes)
 	if len(down) > 0 && faults.Does(model.Kind, faults.Starts) {

@@ -39,6 +39,9 @@ func TestDrawnSetsKeepTheForm(t *testing.T) {
 		"contacts": {"sbu-2024-3",
 			"1,\"(1, 2001, 3)\",\"[S1, S2, S4, S5, S6, S7, S8, S9]\",\"[S1, S4, S7]\"\n,\"(1, 5, 3)\",,\n", 50,
 			`\d*,"\(\d+, \d+, 3\)",(,|"\[S1(, S\d){6,8}\]","\[S1, S4, S7\]")`, `S4, S6`},
+		"the only node restarts": {"{bank: {clusters: 1, nodes_per_cluster: 1}}",
+			"1,\"(1,2,3)\",\n,F(n1),\n,R(n1),\n,\"(2,3,3)\",\n", 50,
+			`\d*,("\(\d+,\d+,3\)"|[FR]\(n1\)),`, `F\(n1\),\n,R\(n1\),\n,"`},
 		"no numbers": {"ucsb-271-2025", "1,2,3\r1,2001,3\r", 1, `\d+,\d+,3`, `(.*\n){6}`},
 	} {
 		t.Run(name, func(t *testing.T) {

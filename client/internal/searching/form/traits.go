@@ -12,6 +12,11 @@ import (
 // trait is something that a set asks of a program.
 type trait string
 
+const (
+	faultsInARow   trait = "fault commands in a row"
+	stalledRequest trait = "a request without a majority"
+)
+
 // survey follows a set, and collects its traits.
 type survey struct {
 	bank    *topology.Topology
@@ -61,7 +66,7 @@ func surveyOf(set *testset.Set, bank *topology.Topology) *survey {
 			continue
 		}
 		s.note(i == len(set.Commands)-1, "ends with a fault command")
-		s.note(i > 0 && set.Commands[i-1].Marker(), "fault commands in a row")
+		s.note(i > 0 && set.Commands[i-1].Marker(), faultsInARow)
 		s.note(faults.Does(c.Kind, faults.Starts) && !set.StartsLive(c.Node), "a node joins that was down at the start")
 		s.fault(&c)
 	}
@@ -97,6 +102,7 @@ func (s *survey) request(c *testset.Command) {
 // serve notes in which phase a request must be served, or that it stalls.
 func (s *survey) serve(c *testset.Command, hasMajority bool) {
 	s.note(hasMajority, trait(c.Kind.String()+string(s.phase)))
+	s.note(!hasMajority, stalledRequest)
 	if !hasMajority && s.phase == unblocked {
 		s.phase = afterStall
 	}
