@@ -44,7 +44,7 @@ func findMissingAborts(e *evidence, _ *theory) (found []explanation) {
 			continue
 		}
 		undecided := e.nodes.MustDecide(cluster)
-		if len(undecided) == 0 {
+		if len(undecided) == 0 || e.nodes.LackedTimeToAbort(cluster) {
 			continue
 		}
 

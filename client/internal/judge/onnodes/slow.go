@@ -50,7 +50,7 @@ func whyMayBeSlow(ev *Evidence, cluster int) string {
 		return id + " had no steady leader when the wait at the end of the set timed out"
 	case indexed.FoundStuck(ev.Set):
 		return ""
-	case lackedTimeToAbort(ev, cluster):
+	case ev.LackedTimeToAbort(cluster):
 		return id + " may only have a long timeout, and paxbank did not wait long enough to tell: " +
 			"run the set again with the usual --deadline"
 	case waitWasInconclusive:
@@ -76,10 +76,10 @@ func lackedSteadyLeader(ev *Evidence, cluster int) bool {
 // usualWatch is how long the runner watches a bank that makes no progress, unless the course sets another time.
 const usualWatch = 45 * time.Second
 
-// lackedTimeToAbort reports whether a cluster has transfers to abort, and the set ended before a bank with a long
-// timeout would have aborted any of them. That happens with a short --deadline, and in records of releases up to
-// 0.10.0.
-func lackedTimeToAbort(ev *Evidence, cluster int) bool {
+// LackedTimeToAbort reports whether a cluster has transfers to abort, and the set ended before a bank with a long
+// timeout would have aborted any of them. That happens with a short --deadline, after another stuck check, and in
+// records of releases up to 0.10.0.
+func (ev *Evidence) LackedTimeToAbort(cluster int) bool {
 	fairTime := cmp.Or(time.Duration(ev.Set.Rules.StuckAfterSeconds)*time.Second, usualWatch)
 	disturbed := slices.ContainsFunc(ev.Set.Problems, func(p record.Problem) bool { return p.Disturbed })
 	hadTime := func(call *record.Call) bool { return ev.Set.Ended-call.Start >= fairTime && !disturbed }

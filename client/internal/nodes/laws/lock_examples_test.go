@@ -158,3 +158,14 @@ func TestAMistakeThatOnlyTheCheckOfALockShowsNamesThatCheck(t *testing.T) {
 		t.Errorf("%+v", verdict.Causes)
 	}
 }
+
+// After one stuck check paxbank makes no other, so this coordinator does not get its 30 s.
+func TestACoordinatorIsNotBlamedForAWaitThatWasCutShort(t *testing.T) {
+	bank := locking{mistake: keepsLockWithoutFunds, voteTimeout: 30 * time.Second, offers: optional{counts: true}}
+	x := withLocks(bank, []string{"(1, 2, 50)", "(1, 3, 1)", "F(n5)", "(7, 13, 4)"})
+	verdict := x.verdictOfRun(t)
+	blamesCoordinator := func(c judge.Cause) bool { return c.Name == "coordinator-does-not-abort" }
+	if firstCause(verdict) != "lock-not-released" || slices.ContainsFunc(verdict.Causes, blamesCoordinator) {
+		t.Errorf("%+v", verdict.Causes)
+	}
+}
