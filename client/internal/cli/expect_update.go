@@ -42,18 +42,12 @@ func (c *expectCommand) update(d *cli, p *plan.Plan) (int, error) {
 	if c.Points != nil {
 		updater.Points = *c.Points
 	}
-	question := choice.Question{Flags: choice.Rules{Order: c.Order, Semantics: c.Semantics}, Program: c.OwnProgram}
-	result, err := updating.Compute(updater, whole, question)
+	result, err := updating.Compute(updater, whole, c.question())
 	if err != nil {
 		return check.ExitUsage, usage("%w\n%s was not changed", err, p.ExpectedPath)
 	}
-	if result.NeedsBank() && !c.NewBank && c.InitialBalance == nil {
-		d.noteBank(p)
-		return check.ExitUsage, usage("%s was not changed.\n"+
-			"  It does not name its bank, and %d of its %d results are wrong for this one.\n"+
-			"  Is a flag missing, such as --initial-balance, --course or --topology?\n"+
-			"  To rewrite the file for this bank:\n    %s",
-			p.ExpectedPath, result.Corrected, result.Checked, commandWith(d, "--new-bank"))
+	if err := c.refuseLikelyOtherBank(d, p, result); err != nil {
+		return check.ExitUsage, err
 	}
 
 	outcome := updating.Outcome{DryRun: c.DryRun, IsNew: isNew, SpreadsPoints: c.Points != nil}
@@ -73,9 +67,59 @@ func (c *expectCommand) update(d *cli, p *plan.Plan) (int, error) {
 	return codeOf(err), err
 }
 
-// commandWith returns the user's command with a further flag.
-func commandWith(d *cli, flag string) string {
-	return escape.CommandLine(slices.Concat([]string{invoked.Command()}, d.args[:1], []string{flag}, d.args[1:]))
+// refuseLikelyOtherBank notices a forgotten flag if a file does not name its bank. Only its rows can tell.
+func (c *expectCommand) refuseLikelyOtherBank(d *cli, p *plan.Plan, result *updating.Result) error {
+	assumed, written := p.Stamps()
+	if written != nil || c.NewBank || result.Misfits == 0 {
+		return nil
+	}
+
+	for _, near := range updating.NearbyBanks(c.Options, assumed) {
+		if other := c.tryBank(d, p.Path, near.Options); other != nil && other.Misfits == 0 && other.Checked == result.Checked {
+			d.note("%s", bankFor(d.stderr, p))
+			return usage("%s was not changed: it seems to be for another bank.\n  All its rows are right with %s:\n    %s\n%s",
+				p.ExpectedPath, strings.Join(near.Flags, " "), commandWith(d, near.Flags...), adviceToRewrite(d))
+		}
+	}
+	if result.CorrectsMostRows() && c.InitialBalance == nil {
+		d.note("%s", bankFor(d.stderr, p))
+		return usage("%s was not changed: it seems to be for another bank.\n  %d of its %d results are wrong for this one.\n"+
+			"  Is a flag missing, such as --initial-balance, --course or --topology?\n%s",
+			p.ExpectedPath, result.Corrected, result.Checked, adviceToRewrite(d))
+	}
+	return nil
+}
+
+// tryBank returns the update of an expected file under other options, or nil if the test set does not fit them.
+func (c *expectCommand) tryBank(d *cli, path string, options plan.Options) *updating.Result {
+	other := *c
+	other.Options = options
+	p, err := other.Read(path)
+	if err != nil {
+		return nil
+	}
+	whole, err := other.withEarlierSets(d, p)
+	if err != nil {
+		return nil
+	}
+	result, err := updating.Compute(&rows.Updater{Plan: p}, whole, c.question())
+	if err != nil {
+		return nil
+	}
+	return result
+}
+
+func (c *expectCommand) question() choice.Question {
+	return choice.Question{Flags: choice.Rules{Order: c.Order, Semantics: c.Semantics}, Program: c.OwnProgram}
+}
+
+func adviceToRewrite(d *cli) string {
+	return "  To rewrite the file for this bank:\n    " + commandWith(d, "--new-bank")
+}
+
+// commandWith returns the user's command with further flags.
+func commandWith(d *cli, flags ...string) string {
+	return escape.CommandLine(slices.Concat([]string{invoked.Command()}, d.args[:1], flags, d.args[1:]))
 }
 
 // maxCellsInAdvice is how many cells of a workbook the end of a run names.

@@ -52,7 +52,6 @@ func (r *Result) Describe(o Outcome) string {
 	}
 	if o.Backup != "" && !o.IsNew {
 		lines = append(lines, "The old file is kept as "+o.Backup)
-		lines = append(lines, r.describeAssumedBank()...)
 	}
 	lines = append(lines, r.describeUnlisted()...)
 	lines = append(lines, r.describeMissingBank()...)
@@ -125,20 +124,6 @@ func (r *Result) describeSheet() []string {
 	}
 	indented := lists.Map(r.CellsToChange(), func(step string) string { return "  " + step })
 	return append([]string{fmt.Sprintf("In the sheet %q of %s:", r.Sheet.Name, r.plan.ExpectedPath)}, indented...)
-}
-
-// describeAssumedBank warns that rows were changed for a bank which the old file has not confirmed.
-func (r *Result) describeAssumedBank() []string {
-	_, written := r.plan.Stamps()
-	changesOldRows := lists.Count(r.Changes, isAdded) < len(r.Changes)
-	if written != nil || !changesOldRows {
-		return nil
-	}
-	return []string{
-		"Please check: the old file names no bank, so these changes are for the bank in",
-		"the first line. If it is for another one, go back to the old file, and add the",
-		"flags of that bank, such as --clusters or --keep-state.",
-	}
 }
 
 // describeMissingBank gives the comment by which a workbook would record its bank, unless it has that.

@@ -23,16 +23,6 @@ type Result struct {
 	rules choice.Answer
 }
 
-// fewRows is how many results the edit of a single transfer commonly changes.
-const fewRows = 5
-
-// NeedsBank reports whether the old file names no bank, and most of its results are wrong for the assumed one. A
-// forgotten flag does that, and an edit of the test set seldom does.
-func (r *Result) NeedsBank() bool {
-	_, written := r.plan.Stamps()
-	return written == nil && r.Corrected > fewRows && 2*r.Corrected > r.Checked
-}
-
 // Compute updates the expected file of u.Plan in memory. whole is that plan with the earlier sets whose balances it
 // needs. q has the user's flags and program.
 //

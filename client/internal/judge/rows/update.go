@@ -37,9 +37,9 @@ type Update struct {
 	Unlisted []string
 	// PointsBefore and PointsAfter are what all rows are worth together.
 	PointsBefore, PointsAfter float64
-	// Checked is the number of old rows whose results were compared with a prediction. Corrected is the number of these
-	// that have got another result for the same target.
-	Checked, Corrected int
+	// Checked is the number of old rows whose results were compared with a prediction, and Misfits the number of these
+	// that were wrong or stale. Corrected rows have got another result for the same target.
+	Checked, Misfits, Corrected int
 }
 
 // Updater brings an expected file up to date. Give it the prediction of each set with Add, and then call Apply.
@@ -91,7 +91,7 @@ func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 	}
 	update := &Update{PointsBefore: total(u.shares(file.rows))}
 	checked := lists.Filtered(file.rows, u.isChecked)
-	update.Checked = len(checked)
+	update.Checked, update.Misfits = len(checked), lists.Count(checked, u.misfits)
 
 	if update.Moves, err = u.followRenumberedSets(file); err != nil {
 		return nil, err
