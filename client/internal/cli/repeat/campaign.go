@@ -13,6 +13,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -120,7 +121,6 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *judge.SetVerdict) []s
 		s.repeat = repeat(v)
 		s.Repeat = escape.CommandLine(harness.Unplaced(s.repeat))
 	}
-	k.updateVerdicts()
 	return passed
 }
 
@@ -133,7 +133,7 @@ func decisiveCheck(v *judge.SetVerdict) judge.Check {
 	return v.Checks[i]
 }
 
-func (k *Campaign) updateVerdicts() {
+func (k *Campaign) updateVerdicts(best judge.Verdict) {
 	var verdicts []judge.SetVerdict
 	for i := range k.Sets {
 		s := &k.Sets[i]
@@ -141,7 +141,8 @@ func (k *Campaign) updateVerdicts() {
 		if rate, ok := s.Rate(); ok {
 			s.PassRate = &rate
 		}
-		s.Interval, s.Class, s.Verdict, s.Tolerated = s.Tally.Interval(), s.Tally.Class(), s.Tally.Verdict(k.budget), k.budget.Of(s.Tally.Runs())
+		s.Interval, s.Class, s.Tolerated = s.Tally.Interval(), s.Tally.Class(), k.budget.Of(s.Tally.Runs())
+		s.Verdict = result.MoreSevere(s.Tally.Verdict(k.budget), best)
 		verdicts = append(verdicts, judge.SetVerdict{Verdict: s.Verdict})
 	}
 	k.Verdict = judge.Combine(verdicts).Verdict

@@ -2,6 +2,7 @@
 package repeat
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ type Options struct {
 }
 
 // Run executes the series. An interrupt, or nodes that cannot be started, end it with the results so far.
+// Nothing passes before the last run is stored, since the process may be killed at any time.
 func Run(ctx context.Context, p *plan.Plan, o Options) (k *Campaign, err error) {
 	k = &Campaign{
 		Schema: campaignSchema, TestSet: harness.Relative(p.Path), Requested: o.Runs, FlakeBudget: o.Budget.String(), RepeatFailed: o.OnlyFailed,
@@ -50,15 +52,25 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (k *Campaign, err error) 
 		res, err = harness.Run(ctx, next, h)
 		passed := k.add(res, o.Command)
 		o.Note("%s: %d of %d sets passed", label, len(passed), len(next.Sets))
-		err = errors.Join(err, format.WriteJSON(filepath.Join(k.dir, "repeat.json"), k))
+		err = errors.Join(err, k.store(judge.Unknown))
 		if res.Stopped {
-			break
+			return k, err
 		}
 		if o.OnlyFailed && i == 1 {
 			next = without(p, passed)
 		}
 	}
-	return k, err
+
+	if cmp.Or(err, ctx.Err()) != nil {
+		return k, err
+	}
+	return k, k.store(judge.Pass)
+}
+
+// store decides the verdicts and writes repeat.json. No verdict is better than best.
+func (k *Campaign) store(best judge.Verdict) error {
+	k.updateVerdicts(best)
+	return format.WriteJSON(filepath.Join(k.dir, "repeat.json"), k)
 }
 
 // without returns the plan without the given sets.

@@ -1,6 +1,9 @@
 package repeat
 
 import (
+	"context"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -51,11 +54,47 @@ func TestPassesWithoutTheirFaultAreCounted(t *testing.T) {
 		set := record.Set{Midflight: &record.Midflight{Missed: missed, MissedLine: 4}}
 		k.add(&harness.Result{Run: record.Run{Sets: []record.Set{set}}, Verdicts: []check.SetVerdict{{Set: 1, Verdict: check.Pass}}}, nil)
 	}
+	k.updateVerdicts(check.Pass)
 	var screen strings.Builder
 	err := k.Print(&screen)
 	for _, want := range []string{"without its fault in 1 of 3 passes", "line 4: nothing was sent", "1 of 1 sets pass, 1 without the fault"} {
 		if err != nil || !strings.Contains(screen.String(), want) {
 			t.Errorf("want %q (%v):\n%s", want, err, &screen)
 		}
+	}
+}
+
+func TestNothingPassesBeforeTheLastRunIsStored(t *testing.T) {
+	for name, interruptAfter := range map[string]int{"finished": 0, "interrupted between runs": 1} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			_, p, _ := plantest.OnFakeBank(t, "1,\"(3, 4, 1)\"\n")
+			o := Options{Harness: plantest.Attached(t), Runs: 2}
+			saysPass := func() bool {
+				stored, _ := os.ReadFile(filepath.Join(o.Harness.Dir, "repeat.json")) // there is none during the first run
+				return strings.Contains(string(stored), `"verdict": "pass"`)
+			}
+
+			ctx, interrupt := context.WithCancel(t.Context())
+			defer interrupt()
+			runs := 0
+			o.Note = func(string, ...any) {
+				if runs++; runs == interruptAfter {
+					interrupt()
+				}
+				if saysPass() {
+					t.Errorf("repeat.json says pass during run %d", runs)
+				}
+			}
+
+			k, err := Run(ctx, p, o)
+			if err != nil {
+				t.Fatal(err)
+			}
+			finished := interruptAfter == 0
+			if saysPass() != finished || (k.ExitCode() == check.ExitPass) != finished {
+				t.Errorf("repeat.json says pass: %t, exit code %d", saysPass(), k.ExitCode())
+			}
+		})
 	}
 }
