@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -114,11 +115,21 @@ func (r *runOfFiles) beginGitHubSummary() (finish func(), err error) {
 		log = r.d.stderr
 	}
 	finish = func() {
-		if err := step.Finish(log, report.Join(r.grades)); err != nil {
+		if err := step.Finish(log, r.gradeOfAll()); err != nil {
 			r.d.note("%s: GitHub Actions summary: %v", invoked.Name(), err)
 		}
 	}
 	return finish, step.Begin(log)
+}
+
+// gradeOfAll joins the grades of the files. A file that was not run keeps the whole from passing.
+func (r *runOfFiles) gradeOfAll() *report.Grade {
+	grades := slices.Clone(r.grades)
+	for _, p := range r.plans[len(grades):] {
+		notRun := report.Section{Name: "All sets", TestSet: p.Path, Verdict: judge.Unknown, Note: "not run"}
+		grades = append(grades, &report.Grade{Suite: p.Path, Verdict: judge.Unknown, Sections: []report.Section{notRun}})
+	}
+	return report.Join(grades)
 }
 
 // runEach runs the files in turn, until one has an error or the user ends the run. It returns the most severe
@@ -151,6 +162,7 @@ func (r *runOfFiles) runOne(ctx context.Context, p *plan.Plan, since time.Time) 
 	if r.flags.Repeat == nil {
 		return r.flags.runPlan(ctx, r.d, p, r.bank, since, &r.grades)
 	}
+	r.grades = append(r.grades, &report.Grade{Suite: p.Path, Verdict: judge.Unknown}) // a series has no points
 	code, err = r.flags.runRepeated(ctx, r.d, p, r.bank, r.budget)
 	return code, false, err
 }
