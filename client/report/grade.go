@@ -401,7 +401,7 @@ func (s *Section) text(tables bool) string {
 	again := 0 // commands are of use only whole, so they get further room
 	for i := range s.Sets {
 		set := &s.Sets[i]
-		text := strings.Join(append([]string{set.headline()}, triedTexts(set.Earlier)...), "\n  ")
+		text := strings.Join(slices.Concat([]string{set.headline()}, set.remarks(), triedTexts(set.Earlier)), "\n  ")
 		for _, f := range set.findings() {
 			text += "\n  " + strings.Join(append([]string{f.Title}, f.details()...), "\n    ")
 		}
@@ -475,11 +475,20 @@ func (s *GradedSet) about() string {
 		default:
 			parts = append(parts, "live at the start: "+oneLine(strings.Join(live, " "), maxMessage))
 		}
-		for _, remark := range faultRemarks(s.Result) {
-			parts = append(parts, "it "+oneLine(remark, maxMessage))
-		}
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(append(parts, s.remarks()...), "; ")
+}
+
+// remarks says in what the set was easier than it is written. They come from the record, which the view of a hidden
+// set lacks.
+func (s *GradedSet) remarks() (remarks []string) {
+	if s.Result == nil {
+		return nil
+	}
+	for _, remark := range faultRemarks(s.Result) {
+		remarks = append(remarks, "it "+oneLine(remark, maxMessage))
+	}
+	return remarks
 }
 
 // isSet reports whether the section consists of this set and has its name, as in the grade

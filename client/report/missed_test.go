@@ -40,6 +40,7 @@ func TestEveryReportSaysThatAFaultDidNotHappen(t *testing.T) {
 		"screen":   {screen, map[string]int{tally: 1, remark: 1, "1/1  without its fault": 2}},
 		"page":     {HTML, map[string]int{tally: 1, remark: 1, withoutItsFault: 2}},
 		"markdown": {Markdown, map[string]int{tally: 1, remark: 1}},
+		"results":  {Gradescope, map[string]int{remark: 1}},
 		"junit":    {JUnit, map[string]int{remark: 1, `<skipped message="passed without its fault`: 2, `skipped="1"`: 2}},
 	} {
 		var out strings.Builder
@@ -67,7 +68,8 @@ func TestEveryReportNamesTheLineOfASecondTry(t *testing.T) {
 		run := &record.Run{TestSet: "t.csv", Topology: top, Sets: []record.Set{{Set: set, Topology: top, Calls: []record.Call{call}}}}
 		screen := func(w io.Writer, _ *Grade) error { return NewScreen(w, p, Options{}).Set(&run.Sets[0], &verdicts[0]) }
 
-		for name, write := range map[string]func(io.Writer, *Grade) error{"screen": screen, "page": HTML, "markdown": Markdown} {
+		reports := map[string]func(io.Writer, *Grade) error{"screen": screen, "page": HTML, "markdown": Markdown, "gradescope": Gradescope}
+		for name, write := range reports {
 			var out strings.Builder
 			if err := write(&out, FromRun(run, verdicts)); err != nil {
 				t.Fatal(err)
@@ -76,5 +78,23 @@ func TestEveryReportNamesTheLineOfASecondTry(t *testing.T) {
 				t.Errorf("%s names the second try %d times, want %d", name, got, want)
 			}
 		}
+	}
+}
+
+func TestTheTableOfSetsCountsFinalOutcomes(t *testing.T) {
+	atSecondTry := record.Call{Kind: "intra", FirstRefusal: outcome.Aborted, Reply: outcome.Reply{Outcome: outcome.Committed}}
+	refused := record.Call{Kind: "intra", Reply: outcome.Reply{Outcome: outcome.Aborted}}
+	set := record.Set{
+		Set:   testset.Set{Number: 1, Commands: make([]testset.Command, 3)},
+		Calls: []record.Call{atSecondTry, atSecondTry, refused},
+	}
+	verdict := judge.Combine([]judge.SetVerdict{{Set: 1, Verdict: judge.Pass}})
+
+	var out strings.Builder
+	if err := PrintRun(&out, &record.Run{Sets: []record.Set{set}}, &verdict, Options{}); err != nil {
+		t.Fatal(err)
+	}
+	if row := "1 | 3 | 2 | 0 | 1 aborted |"; !strings.Contains(strings.Join(strings.Fields(out.String()), " "), row) {
+		t.Errorf("want the row %q:\n%s", row, &out)
 	}
 }

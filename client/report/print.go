@@ -10,7 +10,6 @@ import (
 
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/onboth"
-	"paxbank/client/internal/judge/speed"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -379,7 +378,7 @@ func PrintRun(w io.Writer, run *record.Run, rv *judge.RunVerdict, opts Options) 
 		if set.Skipped {
 			verdict += " (skipped)"
 		}
-		outcomes := speed.Measure(*set).Outcomes
+		outcomes := finalOutcomes(set)
 		committed, reads := strconv.Itoa(outcomes[outcome.Committed]), strconv.Itoa(outcomes[outcome.Value])
 		if set.Console != nil { // its calls are not seen
 			committed, reads = "-", "-"
@@ -412,6 +411,16 @@ func PrintRun(w io.Writer, run *record.Run, rv *judge.RunVerdict, opts Options) 
 	p.printf("%s: %s, %s of %s points%s\n", run.TestSet, opts.paint(rv.Verdict), points(rv.Score), points(rv.MaxScore),
 		withoutFaults(rv.Sets, "set"))
 	return p.err
+}
+
+// finalOutcomes counts how the commands of a set have ended, after any second try.
+func finalOutcomes(set *record.Set) map[outcome.Outcome]int {
+	counts := map[outcome.Outcome]int{}
+	calls := set.OwnCalls()
+	for i := range calls {
+		counts[calls[i].Outcome]++
+	}
+	return counts
 }
 
 // nodesFailed returns in one line why the nodes failed. Their output is in the error and in
