@@ -127,7 +127,7 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 			t.rough = got.Measured && latency.percentile > 0 && !supported(t.Operations, latency.percentile)
 		}
 		if got.Measured {
-			t.Got = got.Mark() + limited.show(got.Value)
+			t.Got = e.Show(got, limited.show)
 		}
 		if r.Verdict != Pass || r.withoutFault() {
 			got = got.OrWorse(e.Check)

@@ -91,6 +91,11 @@ func (e *Expectation) Holds(number float64) bool { return e.results().Has(number
 // Decide says whether a figure meets a row about speed.
 func (e *Expectation) Decide(f condition.Figure) condition.Answer { return e.results().Decide(f) }
 
+// Show formats a figure for a row about speed, with more digits than usual if it is close to a limit.
+func (e *Expectation) Show(f condition.Figure, usual func(float64) string) string {
+	return e.results().Show(f, condition.KindOf(e.Check), usual)
+}
+
 // HoldsOutcome is Holds for an outcome. Failed stands for any outcome without effect: in a row for all of them,
 // and in a run for one that is not known, so that it meets a row if any of them does.
 func (e *Expectation) HoldsOutcome(o outcome.Outcome) bool {

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -109,5 +110,16 @@ func TestARowLimitsTheLongestFailover(t *testing.T) {
 		if got := expect.OnNodes(&onnodes.Evidence{Set: set}, rows)[0]; got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", row, got.Verdict, got.Message, want)
 		}
+	}
+}
+
+func TestAMissedThroughputIsNotRoundedToItsLimit(t *testing.T) {
+	rows, err := testset.ParseExpected("e.csv", []byte("1,throughput,,>=5,1\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	set := &record.Set{Busy: 5 * time.Second, Calls: slices.Repeat([]record.Call{timedCall(outcome.Committed, 0, 2)}, 24)}
+	if got := expect.OnNodes(&onnodes.Evidence{Set: set}, rows)[0]; got.Verdict != Fail || !strings.Contains(got.Message(), "got 4.8") {
+		t.Errorf("%s: %s", got.Verdict, got.Message())
 	}
 }

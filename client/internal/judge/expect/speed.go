@@ -27,8 +27,7 @@ func compareSpeed(figures speed.Figures, row *testset.Expectation) finding.Findi
 		return f
 	}
 
-	// The mark, such as ">", says that the figure is only a bound.
-	shown := figure.Mark() + words.format(figure.Value)
+	shown := row.Show(figure, words.format)
 	f = f.Got("%s", shown)
 
 	answer := row.Decide(figure)

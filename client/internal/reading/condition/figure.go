@@ -3,6 +3,8 @@ package condition
 import (
 	"math"
 	"slices"
+	"strconv"
+	"strings"
 )
 
 // Figure is what is known of a measure. The zero value says that nothing was measured.
@@ -72,3 +74,25 @@ func (s Set) Decide(f Figure) Answer {
 	}
 	return Missed
 }
+
+// Show formats a figure that is compared with the set. If the usual format rounds it to the same text as a limit, the
+// reader could not tell on which side it lies, so it gets more digits.
+func (s Set) Show(f Figure, kind Kind, usual func(float64) string) string {
+	text := usual(f.Value)
+	looksTheSame := func(limit Condition) bool { return usual(limit.Number) == text }
+	if slices.ContainsFunc(s.Alternatives, looksTheSame) {
+		text = precisely(f.Value, kind, text)
+	}
+	return f.Mark() + text
+}
+
+// precisely formats a value with six decimals. A rate has a unit only if its rounded text has one.
+func precisely(value float64, kind Kind, rounded string) string {
+	return map[Kind]string{
+		Rate:    sixDecimals(value) + strings.TrimLeft(rounded, "0123456789.,"),
+		Percent: sixDecimals(value) + " %",
+		Latency: sixDecimals(value/1000) + "ms",
+	}[kind]
+}
+
+func sixDecimals(v float64) string { return strconv.FormatFloat(math.Round(v*1e6)/1e6, 'f', -1, 64) }
