@@ -76,13 +76,13 @@ func (c *expectCommand) refuseLikelyOtherBank(d *cli, p *plan.Plan, result *upda
 
 	for _, near := range updating.NearbyBanks(c.Options, assumed) {
 		if other := c.tryBank(d, p.Path, near.Options); other != nil && other.Misfits == 0 && other.Checked == result.Checked {
-			d.note("%s", bankFor(d.stderr, p))
+			d.noteBank(p)
 			return usage("%s was not changed: it seems to be for another bank.\n  All its rows are right with %s:\n    %s\n%s",
 				p.ExpectedPath, strings.Join(near.Flags, " "), commandWith(d, near.Flags...), adviceToRewrite(d))
 		}
 	}
 	if result.CorrectsMostRows() && c.InitialBalance == nil {
-		d.note("%s", bankFor(d.stderr, p))
+		d.noteBank(p)
 		return usage("%s was not changed: it seems to be for another bank.\n  %d of its %d results are wrong for this one.\n"+
 			"  Is a flag missing, such as --initial-balance, --course or --topology?\n%s",
 			p.ExpectedPath, result.Corrected, result.Checked, adviceToRewrite(d))
