@@ -78,33 +78,35 @@ func (a *lockAccount) revise(set *record.Set) {
 	}
 }
 
-// earlierTransfers says which kinds of transfer may have left a lock on some items.
-type earlierTransfers struct {
-	// unfinished: one across clusters that the bank has had no idle time to finish, or that was blocked.
-	unfinished bool
-	// beforeIdle: one across clusters that the bank has had that time for. It did not show that its locks were gone.
-	beforeIdle bool
-	// sinceIdle: any transfer since the bank was last idle. A bank may answer before it unlocks.
-	sinceIdle bool
-}
+// earlierTransfer says which kind of transfer may have left a lock on an item. A higher value takes precedence.
+type earlierTransfer int
 
-// earlierTransfers looks up the transfers of some items that had their answers by a given time.
-func (a *lockAccount) earlierTransfers(items []int64, answeredBy time.Duration) (earlier earlierTransfers) {
+const (
+	noEarlierTransfer earlierTransfer = iota
+	// answeredTransfer is one within a cluster since the bank was last idle, because a bank may answer before it
+	// unlocks. It is also an older one across clusters, if the bank has not shown that its locks are gone.
+	answeredTransfer
+	// unfinishedTransfer is one across clusters since the bank was last idle.
+	unfinishedTransfer
+)
+
+// earlierTransfer looks up the transfers of some items that had their answers by a given time.
+func (a *lockAccount) earlierTransfer(items []int64, answeredBy time.Duration) (kind earlierTransfer) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
 	for _, item := range items {
 		for transfer := range a.account.MayHold(item, answeredBy) {
-			if transfer.WasBlocked || !transfer.Overdue {
-				return earlierTransfers{unfinished: true}
+			if !transfer.Overdue {
+				return unfinishedTransfer
 			}
-			earlier.beforeIdle = true
+			kind = answeredTransfer
 		}
 		if at, found := a.answeredAt[item]; found && at <= answeredBy {
-			earlier.sinceIdle = true
+			kind = answeredTransfer
 		}
 	}
-	return earlier
+	return kind
 }
 
 // holdersFor returns the entries that the record of a set needs at its start. The result is not nil. A transfer that

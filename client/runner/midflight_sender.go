@@ -70,9 +70,10 @@ func (s *midflightSender) sendAndWait(ctx context.Context, command testset.Comma
 		return !s.needsAnotherTry(ctx, call, took)
 	}
 
+	const itemsWereFree = false // paxbank does not ask, since the set controls the pace of its commands
 	if s.mayCheckTimeout() && s.needsAnotherTry(ctx, call, firstTryTook) {
 		s.stuck.checkAfterTimeout(ctx, call, retry)
-	} else if mustBeExecuted && s.refusals.deservesSecondTry(ctx, call) {
+	} else if mustBeExecuted && s.refusals.deservesSecondTry(ctx, call, itemsWereFree) {
 		s.stuck.checkAfterRefusal(ctx, call, retry)
 	}
 

@@ -13,6 +13,14 @@ import (
 	"paxbank/client/testset"
 )
 
+const (
+	// maxSmallBatch is the size up to which paxbank looks at the locks between the commands of a batch. In a larger
+	// one, that would lower the throughput, and other commands would hold some lock all the time.
+	maxSmallBatch = 100
+	// maxWatchedTransfers is the number of transfers during which paxbank tries to see the bank count a lock.
+	maxWatchedTransfers = 10
+)
+
 // refusalRule decides whether a command that the bank has refused is sent again. That happens only while something
 // that paxbank has seen can explain the refusal: a cluster of the command was not ready, or an earlier transfer may
 // still have held one of its items. How long the refusal took says nothing, since a mistake can be slow too.
@@ -32,7 +40,8 @@ type refusalRule struct {
 	unfinished *unfinishedTransfers
 	locks      *lockAccount
 
-	batchBegan time.Duration
+	batchBegan   time.Duration
+	isSmallBatch bool
 	// commandsByItem returns how many commands of the present batch name each item.
 	commandsByItem func() map[int64]int
 }
@@ -40,13 +49,32 @@ type refusalRule struct {
 // beginBatch notes the commands of a new batch, and when it begins.
 func (r *refusalRule) beginBatch(commands []testset.Command, now time.Duration) {
 	r.batchBegan = now
+	r.isSmallBatch = len(commands) <= maxSmallBatch
 
 	// Few batches ever need these counts, so they are made on the first use.
 	r.commandsByItem = sync.OnceValue(func() map[int64]int { return countCommandsByItem(commands) })
 }
 
+// seesItemsFree reports whether the bank shows that the earlier transfers of a call's items have released them. It must
+// ask before the call is sent: after a refusal, the lock that caused it may be gone.
+func (r *refusalRule) seesItemsFree(ctx context.Context, call *record.Call, now time.Duration) bool {
+	isWorthAsking := r.isSmallBatch && call.Kind != readCall && r.earlierTransfer(call, now) == answeredTransfer
+	return isWorthAsking && !r.mayBeLockedNow(ctx, call)
+}
+
+// watchLocksDuring tries to see the bank count the lock of a transfer that is about to be sent, if it is one of the
+// first in the run. The caller calls stop when the transfer has its answer.
+func (r *refusalRule) watchLocksDuring(ctx context.Context, call *record.Call) (stop func()) {
+	if !r.isSmallBatch || call.Kind == readCall || r.traits.watchedTransfers.Add(1) > maxWatchedTransfers {
+		return func() {}
+	}
+	cluster, _ := r.items.clusterOf(call.Command.Items()[0])
+	return inBackground(ctx, func(ctx context.Context) { r.control.watchForLock(ctx, cluster) })
+}
+
 // deservesSecondTry reports whether a call was refused although the bank owes it, and something explains that.
-func (r *refusalRule) deservesSecondTry(ctx context.Context, call *record.Call) bool {
+// itemsWereFree is what seesItemsFree has found, or false if it was not asked.
+func (r *refusalRule) deservesSecondTry(ctx context.Context, call *record.Call, itemsWereFree bool) bool {
 	if !r.retryRules.canSendAgain(call) || call.Reason == outcome.NotImplemented {
 		return false
 	}
@@ -55,7 +83,8 @@ func (r *refusalRule) deservesSecondTry(ctx context.Context, call *record.Call) 
 	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
 	mayStand := r.lockAbortsStand && slices.ContainsFunc(call.Command.Items(), isShared)
 	someNodeIsSlow := !mayStand && !r.pollNodes(ctx, call)
-	isExplained := someNodeIsSlow || r.wasNotReadySince(call, call.Start) || r.mayHaveMetLock(ctx, call)
+	mayHaveMetLock := !itemsWereFree && r.earlierTransfer(call, call.Start) != noEarlierTransfer
+	isExplained := someNodeIsSlow || r.wasNotReadySince(call, call.Start) || mayHaveMetLock
 
 	// The lock of a blocked transfer may stay, so the judge excuses such a refusal without a second try.
 	return isExplained && !r.unfinished.blocksDespiteLeaders(ctx, call) && r.retryRules.isStillOwed(ctx, call)
@@ -87,41 +116,28 @@ func (r *refusalRule) wasNotReadySince(call *record.Call, since time.Duration) (
 	return notReady
 }
 
-// mayHaveMetLock reports whether a transfer that had its answer before a call may still have held one of its items.
-func (r *refusalRule) mayHaveMetLock(ctx context.Context, call *record.Call) bool {
-	answeredBy := call.Start
+// earlierTransfer returns which kind of transfer may still hold an item of a call that is sent at a given time.
+func (r *refusalRule) earlierTransfer(call *record.Call, sent time.Duration) earlierTransfer {
+	answeredBy := sent
 	if r.lockAbortsStand {
 		answeredBy = r.batchBegan
 	}
-	earlier := r.locks.earlierTransfers(call.Command.Items(), answeredBy)
-
-	// A count of 0 looks like a missing one, so a bank that reports quiet is taken to count its locks.
-	countsLocks := r.control.bank.CountsLocks.Load() || r.traits.nodesReportIdleness
-	switch {
-	case earlier.unfinished:
-		return true // whatever the bank reports now, since the lock may have gone after the refusal
-	case earlier.sinceIdle, earlier.beforeIdle && !countsLocks:
-		return r.mayBeLocked(ctx, call, countsLocks)
-	}
-	return false
+	return r.locks.earlierTransfer(call.Command.Items(), answeredBy)
 }
 
-// mayBeLockedNow reports whether an item of a call may be locked now. Only a bank that has been seen to report a lock,
-// or has a lock table, can rule that out.
+// followsUnfinishedTransfer reports whether a transfer across clusters has used an item of a call since the bank was
+// last idle. The judge excuses an abort of such a call, whatever the bank has reported.
+func (r *refusalRule) followsUnfinishedTransfer(call *record.Call) bool {
+	return r.locks.earlierTransfer(call.Command.Items(), call.Start) == unfinishedTransfer
+}
+
+// mayBeLockedNow asks the bank whether an item of a call is locked. If it has no lock table, any lock that the call's
+// clusters count may be on such an item. If it has not been seen to count a lock either, the answer is always yes.
 func (r *refusalRule) mayBeLockedNow(ctx context.Context, call *record.Call) bool {
-	return r.mayBeLocked(ctx, call, r.control.bank.CountsLocks.Load())
-}
-
-// mayBeLocked asks the bank whether an item of a call is locked. If it has no lock table, any lock that its clusters
-// count may be on such an item. If it counts none either, the answer is always yes.
-func (r *refusalRule) mayBeLocked(ctx context.Context, call *record.Call, countsLocks bool) bool {
 	clusters := r.items.routeOf(&call.Command).clusters
 	tables := r.control.lockTables(ctx, clusters)
-	isListed := func(item int64) bool { return tables.mayList(r.items, item) }
-	if !slices.ContainsFunc(call.Command.Items(), isListed) {
-		return false
+	if len(tables) == 0 {
+		return !r.control.countsNoLock(ctx, clusters)
 	}
-
-	hasTables := len(tables) > 0
-	return hasTables || !countsLocks || r.control.reportsLock(ctx, r.nodes.nodesWithMajority(clusters...))
+	return slices.ContainsFunc(call.Command.Items(), func(item int64) bool { return tables.mayList(r.items, item) })
 }

@@ -57,6 +57,7 @@ type sender struct {
 // refusal, and sends nothing after an interrupt or if the bank has stopped answering. If a sent command's outcome stays
 // unknown, it returns what is needed to ask for it later, and otherwise nil.
 func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
+	itemsWereFree := s.refusals.seesItemsFree(ctx, call, s.clock.now())
 	call.Start = s.clock.now()
 	if reason := s.whyNotToSend(ctx, call); reason != "" {
 		call.End = call.Start
@@ -67,7 +68,9 @@ func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 	defer s.noteEndOfCommand(call)
 	defer s.locks.add(call, s.items.routeOf(&call.Command))
 
+	stopWatching := s.refusals.watchLocksDuring(ctx, call)
 	unknown, timedOut := s.sendUpToMaxTries(ctx, call)
+	stopWatching()
 
 	// A stuck check calls retry again and again. Each try may settle the unknown outcome, or leave a new one.
 	retry := func(deadline time.Duration) (reacted bool) {
@@ -77,7 +80,7 @@ func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 
 	if timedOut {
 		s.stuck.checkAfterTimeout(ctx, call, retry)
-	} else if s.refusals.deservesSecondTry(ctx, call) {
+	} else if s.refusals.deservesSecondTry(ctx, call, itemsWereFree) {
 		firstRefusalAt := call.End
 		s.stuck.checkAfterRefusal(ctx, call, retry)
 		if s.retryRules.canSendAgain(call) {

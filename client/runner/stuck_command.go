@@ -85,7 +85,7 @@ func (c *commandStuckChecker) checkAfterTimeout(ctx context.Context, call *recor
 }
 
 // checkAfterRefusal goes on trying a command that the bank has refused, for as long as something explains its refusals.
-// It records a problem if the bank refuses it without any explanation, or proves to be stuck. If that cannot be told,
+// It records a problem if the bank proves to be stuck, or no lock can excuse it after all. If that cannot be told,
 // it marks the call as Disturbed, so that the refusal does not count. retry sends the command again, and reports
 // whether the bank has reacted in time.
 func (c *commandStuckChecker) checkAfterRefusal(ctx context.Context, call *record.Call, retry stuckAttempt) {
@@ -143,7 +143,9 @@ func (c *commandStuckChecker) tryWhileExplained(ctx context.Context, call *recor
 		const lockIsRuledOut = false // another cluster may lose its leader during the check
 		c.check(ctx, call, lockIsRuledOut, attempt)
 	}
-	if isUnexplained && c.checker.couldFindNewBug() {
+
+	// Any other refusal that remains costs what it would have cost without a second try.
+	if isUnexplained && c.refusals.followsUnfinishedTransfer(call) && c.checker.couldFindNewBug() {
 		c.recordUnexplainedRefusal(call, clock.now()-began)
 	}
 }

@@ -24,6 +24,8 @@ type bankTraits struct {
 	behindAdapter *atomic.Bool
 	// nodesReportIdleness says that some node has reported itself as idle, in the optional field "quiet" of its status.
 	nodesReportIdleness bool
+	// watchedTransfers counts the transfers during which paxbank has tried to see the bank count a lock.
+	watchedTransfers atomic.Int64
 	// electsAnyNode says that further resets did not make the first live node of each cluster its leader.
 	electsAnyNode bool
 	// mayHaveBacklog says that the nodes may still have requests of the last set in their queues.

@@ -95,7 +95,7 @@ type callKey struct{}
 
 func (o answerObserver) TagRPC(ctx context.Context, info *stats.RPCTagInfo) context.Context {
 	switch call := info.FullMethodName[strings.LastIndexByte(info.FullMethodName, '/')+1:]; call {
-	case "Submit", "SubmitStream", "Read", "ReadStream", "Resolve", "Database":
+	case "Submit", "SubmitStream", "Read", "ReadStream", "Resolve", "Database", "Locks":
 		return context.WithValue(ctx, callKey{}, call)
 	}
 	return ctx

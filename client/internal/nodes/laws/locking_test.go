@@ -26,6 +26,7 @@ type locking struct {
 	voteTimeout time.Duration
 	resend      time.Duration // of a decision that was not acknowledged
 	ackDelay    time.Duration // until a decision is first sent
+	voteDelay   time.Duration // the least time until a commit, in which a poll can see the locks
 	lateUnlock  time.Duration // from the answer to a transfer within a cluster until its sender is unlocked
 
 	offers  optional
@@ -238,6 +239,7 @@ func (b *modelBank) advance(a *attempt) {
 	timedOut := time.Since(a.began) >= l.voteTimeout && l.mistake != neverAborts
 	switch {
 	case a.decision != 0 || !coordinatorWorks:
+	case connected && a.prepared && time.Since(a.began) < l.voteDelay:
 	case connected && a.prepared:
 		b.decide(a, pb.Result_RESULT_COMMITTED)
 	case connected && refuses, timedOut:

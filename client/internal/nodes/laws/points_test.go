@@ -115,6 +115,10 @@ func TestTableOfPoints(t *testing.T) {
 // play runs a shipped test set on the bank, and returns a row for each set. A right bank must pass them all.
 func (c contestant) play(t *testing.T, name string) (rows string) {
 	x := &trial{shipped: name, rules: record.SemanticsCourse, pace: c.pace, habits: habits{locking: &c.locking}}
+
+	// A request takes an odd time, so that it never ends at the same instant as a poll, where chance would order the two.
+	x.queue = 37 * time.Microsecond
+	c.voteDelay = 3 * time.Millisecond
 	if c.strict {
 		x.rules = record.SemanticsStrict
 	}
@@ -131,9 +135,13 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 			if c.mistake == "" && verdict.Verdict != judge.Pass {
 				t.Errorf("a right bank does not pass %s: %s", name, x.report(verdict))
 			}
-			rows += fmt.Sprintf("%-30s %-10s %2d  %-7s %5s  failed %3.0f %%  requests %3d\n",
+			requests := fmt.Sprintf("%3d", bank.takeRequestCount())
+			if judge.FoundStuck(&set) {
+				requests = "until stuck" // their number depends on which poll ends the wait
+			}
+			rows += fmt.Sprintf("%-30s %-10s %2d  %-7s %5s  failed %3.0f %%  requests %s\n",
 				c.name, name, s.Number, verdict.Verdict, fmt.Sprintf("%g/%g", verdict.Score, verdict.MaxScore),
-				speed.FiguresOf(set).Rates[condition.Failed], bank.takeRequestCount())
+				speed.FiguresOf(set).Rates[condition.Failed], requests)
 		}
 	})
 	return rows

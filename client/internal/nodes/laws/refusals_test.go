@@ -22,6 +22,9 @@ func TestARefusalNeedsAnExplanationThatWasSeen(t *testing.T) {
 	expires := func(mistake lockMistake, offers optional) locking {
 		return locking{mistake: mistake, abortsAtLock: true, readsSkipLocks: true, offers: offers}
 	}
+	lateUnlock := func(delay time.Duration, offers optional) locking {
+		return locking{abortsAtLock: true, lateUnlock: delay, offers: offers}
+	}
 
 	for name, tc := range map[string]struct {
 		bank      locking
@@ -37,9 +40,13 @@ func TestARefusalNeedsAnExplanationThatWasSeen(t *testing.T) {
 		"a lock that is listed":                {expires(lockOnlyExpires, table), sameSender, judge.Pass, true},
 		"a lock in a bank that shows none":     {expires(lockOnlyExpires, optional{}), sameSender, judge.Pass, true},
 		"a lock that the table leaves out":     {expires(hiddenLockOnlyExpires, table), sameSender, judge.Fail, true},
-		"an answer before the unlock":          {locking{abortsAtLock: true, lateUnlock: quick, offers: counts}, withinCluster, judge.Pass, true},
+		"an unlock right after the refusal":    {lateUnlock(time.Millisecond, counts), withinCluster, judge.Pass, true},
+		"quiet is no count":                    {lateUnlock(quick, optional{quiet: true}), withinCluster, judge.Pass, true},
+		"a count of 0 before the send":         {locking{mistake: refusesFirstTry, offers: counts}, []string{"(3, 13, 2)", "(1, 2, 2)", "F(n3)", "(1, 2, 4)", "(1, 3, 1)"}, judge.Fail, false},
+		"an answer before the unlock":          {lateUnlock(quick, counts), withinCluster, judge.Pass, true},
 	} {
 		t.Run(name, func(t *testing.T) {
+			tc.bank.voteDelay = 3 * time.Millisecond
 			x := withLocks(tc.bank, tc.commands)
 			x.sets[0].live = nil
 			set := x.run(t)[0]
