@@ -220,13 +220,17 @@ func (c *comparison) settings() string {
 	if before.Program == "" { // older versions stored only the command of the nodes
 		now.Program = ""
 	}
-	if c.before.fullLoad().chosen && c.now.fullLoad().chosen { // the user has asked for the same
-		now.Clients, now.Inflight = before.Clients, before.Inflight
-	}
 	for _, s := range []*Settings{&before, &now} {
 		if s.Delay == (netdelay.Delay{}).String() { // unlike none, it costs the time of the proxy
 			s.Delay = "none, but messages pass through paxbank's proxy"
 		}
 	}
-	return strings.Join(before.setting().Differences(now.setting()), "; ")
+
+	was, is := before.setting(), now.setting()
+	// How many operations are in flight is no setting if paxbank chose it both times.
+	if c.before.fullLoad().chosen && c.now.fullLoad().chosen {
+		was.Load, is.Load = before.operations(), now.operations()
+		is.Details["clients"] = was.Details["clients"]
+	}
+	return strings.Join(was.Differences(is), "; ")
 }

@@ -194,3 +194,14 @@ func TestComparisonSaysHowADelayOfZeroDiffersFromNone(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestTheSettingsThatDifferHaveNoLoadThatPaxbankChose(t *testing.T) {
+	before, now := withLightLoad(time.Second, time.Millisecond), withLightLoad(time.Second, time.Millisecond)
+	before.Settings.Inflight, now.Settings.Inflight = 512, 32
+	now.Settings.CrossPercent = 50
+
+	got := (&comparison{before, now}).settings()
+	if !strings.HasSuffix(got, "50 % of the transfers across clusters") || strings.Contains(got, "in flight") {
+		t.Errorf("the settings differ in %s", got)
+	}
+}

@@ -93,7 +93,10 @@ func (s *Settings) rows() [][]string {
 }
 
 // load returns the workload in one line.
-func (s *Settings) load() string {
+func (s *Settings) load() string { return s.operations() + ", " + s.pressure() }
+
+// operations says what the load consists of.
+func (s *Settings) operations() string {
 	text := s.Mix
 	if s.Preset != "" {
 		text = s.Preset + ": " + text
@@ -101,8 +104,7 @@ func (s *Settings) load() string {
 	if s.CrossPercent > 0 {
 		text += fmt.Sprintf(", %g %% of the transfers across clusters", s.CrossPercent)
 	}
-	text += setting.Skew(s.Skew, s.Hot)
-	return text + ", " + s.pressure()
+	return text + setting.Skew(s.Skew, s.Hot)
 }
 
 // pressure says how hard the load drives the bank.
