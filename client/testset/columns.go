@@ -48,6 +48,7 @@ func (p *parser) open(data []byte) *table.Scanner {
 	if isRow && p.width > 0 {
 		p.bindTitles(roles)
 		s.FreeText(p.titles)
+		s.IsRow = p.file.IsRow
 	}
 	for _, title := range titles {
 		p.skipTitle(title)

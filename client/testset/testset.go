@@ -182,6 +182,7 @@ type File struct {
 	// TitleColumn is the column with the titles of the sets, from 1, or 0 if there is none. TitleHeading is its name.
 	TitleColumn  int
 	TitleHeading string
+	besideTitles besideTitles
 
 	// TooLarge: reading ended at a limit, and the error says so.
 	TooLarge bool

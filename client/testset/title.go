@@ -24,10 +24,37 @@ func (p *parser) bindTitles(roles []role) {
 			if isFree && heading.MatchString(table.Words(c.Text)) {
 				p.titles = table.Column(i + 1)
 				p.file.TitleColumn, p.file.TitleHeading = i+1, c.Text
+				p.file.besideTitles = besideTitles{p.bound.Set, p.bound.Command, p.bound.Amount, len(p.header)}
 				return
 			}
 		}
 	}
+}
+
+// besideTitles are the columns by which a row with a title differs from a comment, and the width of the header.
+type besideTitles struct {
+	set, command, amount table.Column
+	width                int
+}
+
+// IsRow reports whether a line of a file with a column of titles has a command or a set number where the header says.
+// Prose with commas, such as "# see the sets 1, 2, and 3", does not.
+func (f *File) IsRow(cells []string) bool {
+	text := func(column table.Column) string {
+		if column == 0 || int(column) > len(cells) {
+			return ""
+		}
+		return cells[column-1]
+	}
+	columns := f.besideTitles
+	set, command := text(columns.set), text(columns.command)
+
+	_, isNumbered := setNumberOf(set)
+	if holdsCommand(command) || isNumber(text(columns.amount)) {
+		return isNumbered || set == ""
+	}
+	looksLikeCommand := command == "" || strings.HasPrefix(command, "(")
+	return isNumbered && looksLikeCommand && len(cells) >= columns.width
 }
 
 // takeTitle returns the title in a row, and empties its cell, so that no rule for commands applies to it. In a row

@@ -123,3 +123,24 @@ func TestEveryShippedSetHasATitle(t *testing.T) {
 		}
 	}
 }
+
+func TestATitleInTheFirstColumnMayBeginLikeAComment(t *testing.T) {
+	file, got := titlesIn(t, `Title,Set Number,Transactions,Live Nodes
+# see the sets 1, 2
+# see the sets 1, 2, and 3, too
+#1 overdraft,1,"(1, 2, 30)",[n1]
+#,,(7),
+,,(1),
+"# reads, only",2,(1),[n1]
+#3 begins below,3,,[n1]
+,,(2),
+//left out,4,(2),[n1]
+`)
+	if want := []string{"#1 overdraft", "# reads, only", "#3 begins below"}; !slices.Equal(got, want) {
+		t.Fatalf("titles %q, want %q", got, want)
+	}
+	if commands := file.Sets[0].Commands; len(commands) != 2 {
+		t.Errorf("set 1 has the commands %v", commands)
+	}
+	wantTitlesAfterFormat(t, file, got)
+}

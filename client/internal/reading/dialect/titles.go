@@ -16,6 +16,7 @@ func WithoutTitleColumn(file *testset.File, data []byte) []byte {
 
 	scanner := table.Open(data, table.Unheard{}, func([]table.Cell) bool { return true })
 	scanner.FreeText(table.Column(file.TitleColumn))
+	scanner.IsRow = file.IsRow
 	lines := strings.SplitAfter(scanner.Text(), "\n")
 	for at, row := range scanner.Rows() {
 		hasCell := at.Line >= file.HeaderLine && len(row) >= max(file.TitleColumn, 2)

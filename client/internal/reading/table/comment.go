@@ -26,6 +26,9 @@ func (s *Scanner) skipComment() bool {
 	if marker == "" || s.verbatim {
 		return false
 	}
+	if marker == "#" && s.beginsWithFreeText() {
+		return false
+	}
 	end, trial := s.lineEnd(start), s.Again(&errorList{})
 	line, _, _ := strings.Cut(rest[len(marker):], "\n")
 	first := trial.cell().Text
@@ -51,6 +54,18 @@ func (s *Scanner) skipComment() bool {
 	}
 	s.i = min(end+1, len(s.text))
 	return true
+}
+
+// beginsWithFreeText reports whether the next line is a row with free text in its first cell. A marker alone is no text.
+func (s *Scanner) beginsWithFreeText() bool {
+	if s.freeText != 1 || s.IsRow == nil {
+		return false
+	}
+	var texts []string
+	for _, c := range s.Again(&errorList{}).cells() {
+		texts = append(texts, c.Text)
+	}
+	return len(texts) > 0 && texts[0] != "#" && s.IsRow(texts)
 }
 
 // uncommented returns the cells of the n bytes at i, which follow a marker.

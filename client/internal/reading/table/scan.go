@@ -20,6 +20,8 @@ type Scanner struct {
 	warned   bool
 	// freeText is the column whose cells are read as they were typed, or 0.
 	freeText Column
+	// IsRow tells a row whose free text begins with # from a comment. Optional.
+	IsRow func(cells []string) bool
 	// Comment is called with each row that is commented out, without its marker; the row may be empty. Optional.
 	Comment func(at Place, marker string, row []Cell)
 }
