@@ -65,6 +65,9 @@ func (c *choices) namesBank() bool {
 // buildBanks decides the setting of a plan, and builds the bank of each set.
 func (s *Options) buildBanks(p *Plan, c *choices, own course.Bank) error {
 	if p.written != nil && !s.ReplacesBank && !c.namesBank() {
+		if p.written.Damaged != "" {
+			return s.damagedRecord(p)
+		}
 		c.said.Recorded = choice.Source{Name: filepath.Base(p.ExpectedPath), Setting: p.written.OfBank()}
 	}
 	c.answer = choice.Decide(choice.Question{Files: c.said})

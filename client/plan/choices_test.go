@@ -169,16 +169,18 @@ func TestTheBankOfTheExpectedFile(t *testing.T) {
 		"for expect":   {o: Options{SkipExpected: true}, want: "Bank (t.expected.csv): " + recorded + "balances kept from set to set"},
 		"a course without a bank": {o: Options{Course: "{order: serial}"},
 			want: "Bank (--course, t.expected.csv): " + recorded + "balances kept from set to set"},
-		"a flag": {o: Options{KeepState: new(false)}, warning: "(--keep-state, not --no-keep-state)",
+		"a flag": {o: Options{KeepState: new(false)}, warning: "written with --keep-state, but is now used with --no-keep-state.",
 			want: "Bank (--no-keep-state, t.expected.csv): " + recorded + "reset before each set"},
-		"a course with a bank": {o: Options{Course: "{bank: {clusters: 4}, sets: kept}"}, warning: "(--items 2000 --initial-balance 100, not --items 9000 --initial-balance 10)",
+		"a course with a bank": {o: Options{Course: "{bank: {clusters: 4}, sets: kept}"}, warning: "with --items 2000 --initial-balance 100, but is now used with --items 9000 --initial-balance 10.",
 			want: "Bank (--course): 4 clusters of 3 nodes, items 1–9000 with a balance of 10, balances kept from set to set"},
 		"a new bank": {o: Options{SkipExpected: true, ReplacesBank: true},
 			want: "Default bank: 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
 		"no guess against it": {sets: overdrafts, comment: usual, o: Options{Unattended: true},
 			want: "Bank (t.expected.csv): 3 clusters of 3 nodes, items 1–9000 with a balance of 10, reset before each set"},
 		"an item beyond it": {sets: "1,(2500),\n",
-			want: "t.csv:1:4: (2500): unknown item 2500 (items are 1 to 2000)\nthe bank (t.expected.csv) has " + recorded + "balances kept from set to set"},
+			want: "t.csv:1:4: (2500): unknown item 2500 (items are 1 to 2000)\nthe bank (t.expected.csv) has " + recorded + "balances kept from set to set.\n" +
+				"  If the test set needs another bank, rewrite its expected file with other\n  numbers for --clusters, --nodes-per-cluster or --items:\n" +
+				"    paxbank expect t.csv --update --clusters 4 --nodes-per-cluster 3 --items 2000 --initial-balance 100 --keep-state --new-bank"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
@@ -204,5 +206,45 @@ func TestTheBankOfTheExpectedFile(t *testing.T) {
 				t.Errorf("another file gets %v, %v", other, err)
 			}
 		})
+	}
+}
+
+func TestARecordThatGivesNoBank(t *testing.T) {
+	const (
+		ofAllSets = "--no-keep-state (layout 354fd2a7 of my--own.yaml)"
+		ofOneSet  = "--clusters 3 --nodes-per-cluster 3 --items 9000 --initial-balance 10 (layout 354fd2a7 of 2=my.yaml)"
+	)
+	anew := Options{SkipExpected: true, ReplacesBank: true}
+	for _, c := range []struct {
+		record  string
+		o       Options
+		refusal string // a part of the error, or "" for none
+	}{
+		{ofAllSets, Options{}, "my--own.yaml described when it was written.\n  To use that bank, give the --topology"},
+		{ofAllSets, Options{Unattended: true}, "give the section the `topology:`"},
+		{ofAllSets, Options{Sets: "1", Course: "{order: serial}"}, "my--own.yaml"},
+		{ofAllSets, Options{Topology: []string{"my.yaml"}}, ""},
+		{ofAllSets, Options{Bank: course.Bank{Clusters: new(1)}}, ""},
+		{ofAllSets, anew, ""},
+		{ofOneSet, Options{}, "2=my.yaml"},
+		{ofOneSet, Options{Sets: "1"}, ""},
+
+		{"--clusters two --items 90", Options{}, `"--clusters two" in the comment`},
+		{"--clusters 2.5", Options{}, `"--clusters 2.5" in the comment`},
+		{"--clusters --items 90", Options{SkipExpected: true}, `"--clusters" in the comment`},
+		{"--cluster 2", Options{Unattended: true}, `"--cluster 2" in the comment`},
+		{"(layout of my.yaml)", Options{}, `"(layout of my.yaml)" in the comment`},
+		{"--clusters two", anew, ""},
+		{"--clusters=2 --order free --no-keep-state,,,,", Options{}, ""},
+	} {
+		t.Chdir(t.TempDir())
+		testenv.WriteFiles(t, ".", map[string]string{
+			"t.csv": "1,(1),\n2,(2),\n", "t.expected.csv": "1,balance,9,10,1\n# For the bank: " + c.record + "\n",
+			"my.yaml": "clusters: [{nodes: [n1], first_item: 1, last_item: 9}]\n",
+		})
+		_, err := c.o.Read("t.csv")
+		if (err != nil) != (c.refusal != "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+			t.Errorf("%s with %v: got %v, want %q", c.record, c.o.Args(), err, c.refusal)
+		}
 	}
 }

@@ -21,6 +21,7 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 	if c.traffic || c.said.Topology != "" || len(c.files) > 0 || len(now.sets) == 0 || len(now.others) > 0 {
 		return nil
 	}
+	knowsBank := p.written != nil && !s.ReplacesBank && !s.lacksLayout(p, c)
 	s = s.withBank(c.answer.Recorded)
 	q := &course.Question{File: p.File, Course: c.course, Flags: s.Bank, Kept: p.KeepState, On: c.of}
 	for i := range now.sets {
@@ -33,8 +34,8 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 	base := filepath.Base(p.Path)
 	// No guess stands against the bank of the expected file. That file does not record the names of items, though.
 	lacksNames := slices.ContainsFunc(m.Answers, func(answer course.Course) bool { return answer.ItemNames != nil })
-	if p.written != nil && !s.ReplacesBank && !lacksNames {
-		return bankOfErrors(c, now)
+	if knowsBank && !lacksNames {
+		return s.bankOfErrors(p, c, now)
 	}
 	if m.Warning && (m.Hint || !s.Unattended) {
 		other := s.with(c, &m.Answers[0])
@@ -93,12 +94,15 @@ func (s *Options) examine(p *Plan, c *choices, now *checked) []error {
 	return []error{errors.New(strings.Join(lines, "\n"))}
 }
 
-// bankOfErrors says which bank lacks the nodes or the items that the errors of a test set name.
-func bankOfErrors(c *choices, now *checked) []error {
+// bankOfErrors says which bank lacks the nodes or the items that the errors of a test set name, and how to change it.
+func (s *Options) bankOfErrors(p *Plan, c *choices, now *checked) []error {
 	if len(now.rows) == 0 {
 		return nil
 	}
-	return []error{fmt.Errorf("the bank (%s) has %s", c.who(), now.describe(c))}
+	return []error{fmt.Errorf("the bank (%s) has %s.\n"+
+		"  If the test set needs another bank, rewrite its expected file with other\n"+
+		"  numbers for --clusters, --nodes-per-cluster or --items:\n    %s --new-bank",
+		c.who(), now.describe(c), s.UpdateLine(p))}
 }
 
 // suggest returns the line that runs the test set with other options.

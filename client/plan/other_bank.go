@@ -80,8 +80,37 @@ func numbersOf(t *topology.Topology) course.Bank {
 	return course.Bank{Clusters: &clusters, NodesPerCluster: &nodes, Items: &items, InitialBalance: new(t.InitialBalance)}
 }
 
+// damagedRecord is the error about a comment whose bank cannot be read.
+func (s *Options) damagedRecord(p *Plan) error {
+	return fmt.Errorf("%s: %q in the comment %q cannot be read, so the bank of this file is not known.\n"+
+		"  Correct the comment, or add the flags for the bank to this command, which rewrites the file:\n    %s --new-bank",
+		filepath.Base(p.ExpectedPath), p.written.Damaged, choice.StampPrefix, s.UpdateLine(p))
+}
+
+// lacksLayout reports whether the expected file records a bank that only another file describes, and nothing names a
+// bank in its place.
+func (s *Options) lacksLayout(p *Plan, c *choices) bool {
+	isNamed := c.namesBank() || len(c.files) > 0 || !s.Bank.Empty()
+	return p.written != nil && p.written.Layout != "" && !isNamed
+}
+
+// refuseMissingLayout returns an error if the rows would be compared with a bank that they are known not to be for.
+func (s *Options) refuseMissingLayout(p *Plan, c *choices) error {
+	if s.SkipExpected || !s.lacksLayout(p, c) {
+		return nil
+	}
+	// The recorded numbers describe all sets but some, and the comment does not say which.
+	if mayFitSelection := s.Sets != "" && !p.written.Bank.Empty(); mayFitSelection {
+		return nil
+	}
+	return fmt.Errorf("%s %s", filepath.Base(p.ExpectedPath), s.ExplainOtherBank(p, p.OtherBank()))
+}
+
 // UseBankOfFile says how to repeat the command with the bank of the expected file, in indented lines.
 func (s *Options) UseBankOfFile(p *Plan, m *choice.Mismatch) string {
+	if m.NeedsFiles && s.Unattended {
+		return "  To use that bank, give the section the `topology:` or `course:` that the file was written with."
+	}
 	if m.NeedsFiles {
 		return "  To use that bank, give the --topology or --course that the file was written with."
 	}

@@ -91,7 +91,7 @@ type Options struct {
 	// ReplacesBank: the bank that the expected file records is neither used nor missed.
 	ReplacesBank bool `kong:"-"`
 	// Unattended: a test set that is probably for another bank is refused, not only warned
-	// about.
+	// about. Suites are read so, and the advice names their fields.
 	Unattended bool `kong:"-"`
 	// Default is the course of test sets that nothing else gives a bank, "" for none. DefaultFrom is the file
 	// that names it.
@@ -168,6 +168,9 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 		return nil, err
 	}
 	p.Inputs[0].Data, p.assumed = data, c.stamp(s)
+	if err := s.refuseMissingLayout(p, c); err != nil {
+		return nil, err
+	}
 
 	var errs []error
 	var rows testset.Errors // errors in rows of the test set

@@ -33,7 +33,7 @@ func (r *runOfFiles) selectFailed() error {
 		sets := failedSets(p, r.lastVerdicts(p))
 		leftOut += len(p.Sets) - len(sets)
 		if len(sets) > 0 {
-			r.d.note("--failed: running %d of %s of %s: those that failed, have changed or never ran on this bank, and any that they depend on",
+			r.d.note("--failed: running %d of %s of %s: those that failed, have changed or have not run with this bank and these rules, and any that they depend on",
 				len(sets), format.Count(len(p.Sets), "set"), p.Path)
 			p.Sets = sets
 			left = append(left, p)

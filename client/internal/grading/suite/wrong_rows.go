@@ -87,7 +87,7 @@ func remedy(s *Suite, sec *Section) string {
 	}
 
 	options := plan.Options{
-		Topology: sec.Topology, Course: sec.Course, Suggest: inSuite,
+		Topology: sec.Topology, Course: sec.Course, Unattended: true, Suggest: inSuite,
 		Use: &choice.Question{Section: sec.RulesFor(false)},
 	}
 	if m := sec.Plan.OtherBank(); m != nil {

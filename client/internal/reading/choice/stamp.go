@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -31,6 +32,9 @@ type Stamp struct {
 	AllResults int
 	// Sets are the sets as they were at the last update.
 	Sets []SetStamp
+
+	// Damaged is a part of the comment that should describe the bank and cannot be read, or "".
+	Damaged string
 }
 
 // SetStamp is what the comment remembers of one set.
@@ -66,7 +70,7 @@ func (s *Stamp) Comment() string {
 	return strings.Join(words, " ")
 }
 
-// ParseStamp reads a comment. It passes over what it does not know, and returns nil for any other comment.
+// ParseStamp reads a comment. It returns nil for any other comment.
 func ParseStamp(comment string) *Stamp {
 	if !strings.HasPrefix(comment, StampPrefix) {
 		return nil
@@ -83,13 +87,30 @@ func ParseStamp(comment string) *Stamp {
 		Layout:     find(`\(layout ([0-9a-f]+) of`),
 		LayoutFrom: find(`\(layout [0-9a-f]+ of ([\w.= -]*)\)`),
 	}
-	s.Rules = s.Rules.onlyWider()
+	s.Rules, s.Damaged = s.Rules.onlyWider(), unreadableFlag(comment)
+	if s.Layout == "" {
+		s.Damaged = cmp.Or(s.Damaged, find(`(\(layout\b[^)]*\)?)`))
+	}
 	s.AllResults, _ = strconv.Atoi(find(`\(all ([0-9]{1,9}) results\)`)) // 0 if the comment does not say so
 	for _, match := range setInComment.FindAllStringSubmatch(find(`\(sets ([^)]*)\)`), -1) {
 		number, _ := strconv.Atoi(match[1]) // nine digits always fit
 		s.Sets = append(s.Sets, SetStamp{Number: number, Checksum: match[3], HasRows: match[2] == "="})
 	}
 	return s
+}
+
+var flagInComment = regexp.MustCompile(`--[^\s=,;"]+(?:[ =]+[^\s,;"-][^\s,;"]*)?`)
+
+// unreadableFlag returns the first flag of a comment that is not known or lacks a valid value, or "".
+func unreadableFlag(comment string) string {
+	flags, _, _ := strings.Cut(comment, "(")
+	for _, flag := range flagInComment.FindAllString(flags, -1) {
+		words := strings.Fields(strings.Replace(flag, "=", " ", 1))
+		if !slices.Equal(ParseArgs(words).Args(), words) {
+			return flag
+		}
+	}
+	return ""
 }
 
 // onlyWider returns those of the rules that allow more results than the usual ones.
@@ -127,7 +148,7 @@ type Mismatch struct {
 	// Asked is true if the command line names every value that differs, so that none is an oversight.
 	Asked bool
 
-	written, assumed []string // the differences
+	differences []string // in words
 }
 
 // Compare returns how the bank of an expected file differs from the assumed one, or nil if it does not. asked has the
@@ -140,11 +161,13 @@ func Compare(written, assumed *Stamp, asked Setting) *Mismatch {
 	was := written.OfBank().Without(assumed.Setting).Only(func(p Part) bool { return p.IsSet(assumed.Setting) })
 	now := assumed.Only(func(p Part) bool { return p.IsSet(was) })
 	m := &Mismatch{Flags: was, NeedsFiles: written.Layout != assumed.Layout}
-	m.written, m.assumed = was.Args(), now.Args()
+	if was != (Setting{}) {
+		m.differences = []string{fmt.Sprintf("it was written with %s, but is now used with %s", strings.Join(was.Args(), " "), strings.Join(now.Args(), " "))}
+	}
 
 	switch {
 	case m.NeedsFiles:
-		m.written, m.assumed = append(m.written, describeLayout(written)), append(m.assumed, describeLayout(assumed))
+		m.differences = append(m.differences, describeLayouts(written, assumed))
 	case was == Setting{}:
 		return nil
 	default:
@@ -153,14 +176,14 @@ func Compare(written, assumed *Stamp, asked Setting) *Mismatch {
 	return m
 }
 
-func describeLayout(s *Stamp) string {
-	if s.Layout == "" {
-		return "equal clusters in all sets"
+func describeLayouts(written, assumed *Stamp) string {
+	if written.Layout == "" {
+		return "it was written without the clusters that " + cmp.Or(assumed.LayoutFrom, "another file") + " describes"
 	}
-	return "layout " + s.Layout + " of " + cmp.Or(s.LayoutFrom, "another file")
+	return "it needs the clusters that " + cmp.Or(written.LayoutFrom, "another file") + " described when it was written"
 }
 
 // Summary says the differences in one sentence, without its subject.
 func (m *Mismatch) Summary() string {
-	return fmt.Sprintf("is for another bank (%s, not %s)", strings.Join(m.written, " "), strings.Join(m.assumed, " "))
+	return "is for another bank: " + strings.Join(m.differences, "; ")
 }
