@@ -11,13 +11,17 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
+// maxCollections limits how often the nodes are read, since some banks never stop writing to their logs.
+const maxCollections = 3
+
 // collector asks every node for its state at the end of a set, and writes the answers into the record.
 type collector struct {
-	nodes   *nodeStates
-	items   *itemLocations
-	control *nodeControl
-	record  *recorder
-	reader  *nodeReader
+	nodes      *nodeStates
+	items      *itemLocations
+	control    *nodeControl
+	record     *recorder
+	reader     *nodeReader
+	idleWaiter *idleWaiter
 
 	lockHolds    *lockHolds
 	keptBalances *keptBalances
@@ -29,22 +33,14 @@ type collector struct {
 // also reads the balances a second way, records where the two differ, and hands them on if balances are kept.
 func (c *collector) collectNodeStates(ctx context.Context) {
 	set := c.record.set
-	itemsByCluster := c.items.namedIn(set)
 
-	reports := make([]nodeReport, len(c.nodes.ids))
-	secondBalances := make([][]*pb.BalanceReply_Item, len(reports))
-	inParallel(len(reports), len(reports), func(i int) {
-		id := c.nodes.ids[i]
-		if c.nodes.killed[id] {
-			reports[i] = c.reader.emptyReport(id)
-			reports[i].state.Err = "killed by the test set"
-			return
-		}
-
-		items := itemsByCluster[c.nodes.clusterOf[id]]
-		reports[i] = c.reader.read(ctx, id, items)
-		secondBalances[i] = c.readBalancesAgain(ctx, &reports[i].state, sampleItems(items, maxAuditItems))
-	})
+	// A bank can look idle while a decision is on its way. If that arrives now, a follower may be read before it has
+	// applied what its leader has.
+	reports, secondBalances := c.readNodes(ctx)
+	for reads := 1; reads < maxCollections && slices.ContainsFunc(reports, c.idleWaiter.hasMovedOn); reads++ {
+		c.record.addProblems(c.idleWaiter.waitUntilIdle(ctx, afterAudit))
+		reports, secondBalances = c.readNodes(ctx)
+	}
 
 	lockHolds := make([]*pb.Histogram, len(reports))
 	for i := range reports {
@@ -70,6 +66,27 @@ func (c *collector) collectNodeStates(ctx context.Context) {
 	set.NoLockReported = !c.control.bank.CountsLocks.Load() && !slices.ContainsFunc(set.Nodes, countsLocks)
 	set.LockHold = c.lockHolds.ofSet(c.nodes.ids, lockHolds)
 	c.keptBalances.endSet(set)
+}
+
+// readNodes asks every node for its state, and for some of its balances in a second way.
+func (c *collector) readNodes(ctx context.Context) (reports []nodeReport, secondBalances [][]*pb.BalanceReply_Item) {
+	itemsByCluster := c.items.namedIn(c.record.set)
+
+	reports = make([]nodeReport, len(c.nodes.ids))
+	secondBalances = make([][]*pb.BalanceReply_Item, len(reports))
+	inParallel(len(reports), len(reports), func(i int) {
+		id := c.nodes.ids[i]
+		if c.nodes.killed[id] {
+			reports[i] = c.reader.emptyReport(id)
+			reports[i].state.Err = "killed by the test set"
+			return
+		}
+
+		items := itemsByCluster[c.nodes.clusterOf[id]]
+		reports[i] = c.reader.read(ctx, id, items)
+		secondBalances[i] = c.readBalancesAgain(ctx, &reports[i].state, sampleItems(items, maxAuditItems))
+	})
+	return reports, secondBalances
 }
 
 // readBalancesAgain asks a node with the call Balance for items that it has already reported with the call Database. It

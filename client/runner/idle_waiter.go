@@ -34,6 +34,10 @@ type idleWaiter struct {
 	decisions  *decisionWaiter
 	checker    *stuckChecker
 	replicas   *replicaStuckChecker
+
+	// finalIndex has the applied index of each node when the bank was found idle after the last command. It is nil
+	// before that, and after a timeout.
+	finalIndex map[string]uint64
 }
 
 // idleWaitKind has what differs between the waits for idle nodes at different points of a set.
@@ -92,7 +96,11 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, kind idleWaitKind, setHa
 	polls := w.newIdlePolls(kind)
 	timeout := w.limits.shortenedIfShrinking(timeouts.Idle, setHasProblems) + w.roundTrip
 	result := w.poller.pollUntil(ctx, timeout, polls.poll)
+	w.finalIndex = nil
 	if !result.timedOut() {
+		if kind.isEndOfSet {
+			w.finalIndex = polls.observer.appliedIndex
+		}
 		w.limits.addToHistory(timeouts.BecameIdle)
 		w.unfinished.noteBankIsIdle(kind.isEndOfSet)
 		return result.problems
@@ -100,6 +108,12 @@ func (w *idleWaiter) pollUntilIdle(ctx context.Context, kind idleWaitKind, setHa
 
 	w.noteTimeout(polls)
 	return append(result.problems, w.timeoutProblem(kind, polls, result.timeoutText))
+}
+
+// hasMovedOn reports whether a node has applied further entries since the bank was found idle after the last command.
+func (w *idleWaiter) hasMovedOn(report nodeReport) bool {
+	index, wasIdle := w.finalIndex[report.state.ID]
+	return wasIdle && report.state.AppliedIndex > index
 }
 
 // noteTimeout notes for the later waits and commands of the set that a wait for idle nodes has timed out, which

@@ -300,7 +300,7 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 		responsive: p.responsive, sender: p.sender, idleWaiter: p.idleWaiter,
 	}
 	p.collector = &collector{
-		nodes: r.nodes, items: r.items, control: r.control, record: p.record,
+		nodes: r.nodes, items: r.items, control: r.control, record: p.record, idleWaiter: p.idleWaiter,
 		reader: reader, lockHolds: r.lockHolds, keptBalances: r.keptBalances, loans: r.loans,
 	}
 }

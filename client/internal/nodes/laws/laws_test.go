@@ -2,6 +2,7 @@ package laws
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +10,9 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/plan"
 	"paxbank/client/record"
+	"paxbank/client/runner"
 	"paxbank/internal/testenv"
 )
 
@@ -166,6 +169,32 @@ func TestABankIsNotIdleWhileAMessageMayBeUnderWay(t *testing.T) {
 			t.Error(x.report(v))
 		}
 	}
+}
+
+// A decision that no node reports can arrive just after the bank has looked idle.
+func TestAFollowerGetsTimeForAnEntryThatArrivesAtTheEnd(t *testing.T) {
+	var bank *modelBank
+	addEntry := func(o *runner.Options) {
+		o.Progress = func(text string) {
+			if strings.Contains(text, "collecting") {
+				defer bank.enter()()
+				bank.status, bank.clusters[0].firstUsed = 10*time.Millisecond, time.Now() // n3 is slow for a moment
+				bank.clusters[0].append()
+			}
+		}
+	}
+
+	x := &trial{rules: record.SemanticsCourse, sets: oneSet("(1, 2, 1)")}
+	x.withRunner(t, nil, addEntry, func(p *plan.Plan, b *modelBank, r *runner.Runner) {
+		bank = b
+		set, err := r.RunSet(context.Background(), p.Sets[0].Set)
+		must(t, err)
+		for _, node := range set.Nodes[:3] {
+			if node.AppliedIndex != 2 {
+				t.Errorf("%s was read at index %d, want 2", node.ID, node.AppliedIndex)
+			}
+		}
+	})
 }
 
 // Its followers could elect another, but have no reason to while they hear from it.
