@@ -95,12 +95,17 @@ func (a *lockAccount) earlierTransfer(items []int64, answeredBy time.Duration) (
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
+	// The account has only transfers that have ended, so it is enough to ask which had begun.
+	moment := blocking.Span{Start: answeredBy, End: answeredBy}
 	for _, item := range items {
-		for transfer := range a.account.MayHold(item, answeredBy) {
-			if !transfer.Overdue {
+		for _, transfer := range a.account.During(moment, item, nil) {
+			switch {
+			case transfer.IsFree(item):
+			case transfer.Overdue:
+				kind = answeredTransfer
+			default:
 				return unfinishedTransfer
 			}
-			kind = answeredTransfer
 		}
 		if at, found := a.answeredAt[item]; found && at <= answeredBy {
 			kind = answeredTransfer

@@ -97,11 +97,11 @@ func (r *refusalRule) explainsFurtherRefusal(ctx context.Context, call *record.C
 }
 
 // pollNodes asks the nodes of a call's clusters for their status, which shows a new election to the log of failovers.
-// It reports whether all have answered at once. A node that does not may have held the call up as well.
+// It reports whether that was quick. A node that is slow to answer may have held the call up as well.
 func (r *refusalRule) pollNodes(ctx context.Context, call *record.Call) bool {
 	asked := time.Now()
-	statuses := r.control.statuses(ctx, r.nodes.nodesWithMajority(r.items.routeOf(&call.Command).clusters...))
-	return time.Since(asked) <= progress.QuickAnswerWithLeaders && !slices.Contains(statuses, nil)
+	r.control.statuses(ctx, r.nodes.nodesWithMajority(r.items.routeOf(&call.Command).clusters...))
+	return time.Since(asked) <= progress.QuickAnswerWithLeaders
 }
 
 // wasNotReadySince reports whether a cluster of a call has been without a leader at some time from a given one on, or

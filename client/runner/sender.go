@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -111,15 +110,9 @@ func (s *sender) whyNotToSend(ctx context.Context, call *record.Call) string {
 // given no result in time.
 func (s *sender) sendUpToMaxTries(ctx context.Context, call *record.Call) (unknown *unknownCall, timedOut bool) {
 	countedTries := 0
-	for try := 1; ; try++ {
+	for {
 		began := s.clock.now()
 		unknown = s.sendOnce(ctx, call, s.deadline)
-
-		quotesGRPCError := call.Errored // the message is then a node's own text, and stays as it is
-		if try > 1 && !quotesGRPCError {
-			message := fmt.Sprintf("sent %d times, since nothing had happened by its deadline; %s", try, call.Message)
-			call.Message = strings.TrimSuffix(message, "; ")
-		}
 
 		ended := max(call.End, call.ResolvedAt) // ResolvedAt is 0 unless the outcome had to be asked for
 		wasLate := s.retryRules.usedUpDeadline(ended - began)

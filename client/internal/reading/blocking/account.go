@@ -1,7 +1,6 @@
 package blocking
 
 import (
-	"iter"
 	"math"
 	"slices"
 	"time"
@@ -55,7 +54,7 @@ func (a *Account) index(holder *Holder) {
 
 		// Until the clusters have had time together, a late prepare may still lock the receiver.
 		canBeFreed := transfer.Overdue || item != transfer.Receiver
-		if canBeFreed && !transfer.isFree(item) {
+		if canBeFreed && !transfer.IsFree(item) {
 			a.unproven[item] = append(a.unproven[item], holder)
 		}
 	}
@@ -133,18 +132,6 @@ func (a *Account) During(request Span, item int64, own *Holder) (transfers []Tra
 		transfers = append(transfers, transfer)
 	}
 	return transfers
-}
-
-// MayHold yields the transfers that had ended by a given time, and have not been shown to hold no lock on an item.
-func (a *Account) MayHold(item int64, endedBy time.Duration) iter.Seq[*Transfer] {
-	return func(yield func(*Transfer) bool) {
-		for _, holder := range a.byItem[item] {
-			mayHold := holder.span.End <= endedBy && !holder.Transfer.isFree(item)
-			if mayHold && !yield(&holder.Transfer) {
-				return
-			}
-		}
-	}
 }
 
 // Unchecked returns, in ascending order, the items whose lock was excused and must be gone in a situation, although

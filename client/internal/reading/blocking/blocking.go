@@ -50,8 +50,8 @@ func (t *Transfer) isMove() bool { return t.Sender == t.Receiver }
 
 func (t *Transfer) items() []int64 { return slices.Compact([]int64{t.Sender, t.Receiver}) }
 
-// isFree reports whether the transfer has been shown to hold no lock on one of its items.
-func (t *Transfer) isFree(item int64) bool {
+// IsFree reports whether the transfer has been shown to hold no lock on one of its items.
+func (t *Transfer) IsFree(item int64) bool {
 	return item == t.Sender && t.SenderFree || item == t.Receiver && t.ReceiverFree
 }
 
@@ -87,7 +87,7 @@ type Allowance struct {
 // cluster is reachable. The cluster itself must have a majority.
 func (s Situation) Allowed(cluster int, t Transfer) Allowance {
 	allowed := s.allowedByRole(cluster, t)
-	allowed.Lock = allowed.Lock && !t.isFree(allowed.Item)
+	allowed.Lock = allowed.Lock && !t.IsFree(allowed.Item)
 	if t.Overdue {
 		return Allowance{Item: allowed.Item, Lock: allowed.Lock}
 	}
