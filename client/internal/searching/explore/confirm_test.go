@@ -21,6 +21,7 @@ import (
 // rerunLast reruns the last set of a plan, which has failed in a way that a delay explains. The others have passed.
 func rerunLast(t *testing.T, p *plan.Plan, flags plan.Options) (check.Verdict, Reduced, error) {
 	late := check.SetVerdict{Verdict: check.Fail, Checks: []check.Check{{Check: judge.CheckProgress, Verdict: check.Fail}}}
+	late.DelayExplains = true
 	verdicts := append(slices.Repeat([]check.SetVerdict{{Verdict: check.Pass}}, len(p.Sets)-1), late)
 	failure := Failures(p, make([]record.Set, len(p.Sets)), verdicts)[0]
 	return Rerun(t.Context(), p, failure, reduce.Options{
