@@ -4,10 +4,12 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"paxbank/client/internal/nodes/failover"
 	"paxbank/client/internal/nodes/progress"
+	"paxbank/client/internal/nodes/waiting"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -19,6 +21,8 @@ const (
 	maxSmallBatch = 100
 	// maxWatchedTransfers is the number of transfers during which paxbank tries to see the bank count a lock.
 	maxWatchedTransfers = 10
+	// maxWaitForFirstTries is short, because one of them may wait for its whole deadline.
+	maxWaitForFirstTries = time.Second
 )
 
 // refusalRule decides whether a command that the bank has refused is sent again. That happens only while something
@@ -39,6 +43,9 @@ type refusalRule struct {
 	retryRules *retryRules
 	unfinished *unfinishedTransfers
 	locks      *lockAccount
+
+	// firstTries counts the commands that are waiting for their first result.
+	firstTries atomic.Int64
 
 	batchBegan   time.Duration
 	isSmallBatch bool
@@ -62,14 +69,20 @@ func (r *refusalRule) seesItemsFree(ctx context.Context, call *record.Call, now 
 	return isWorthAsking && !r.mayBeLockedNow(ctx, call)
 }
 
-// watchLocksDuring tries to see the bank count the lock of a transfer that is about to be sent, if it is one of the
-// first in the run. The caller calls stop when the transfer has its answer.
-func (r *refusalRule) watchLocksDuring(ctx context.Context, call *record.Call) (stop func()) {
-	if !r.isSmallBatch || call.Kind == readCall || r.traits.watchedTransfers.Add(1) > maxWatchedTransfers {
-		return func() {}
+// beginFirstTry notes that a call is about to be sent. If it is one of the first transfers in the run, paxbank also tries
+// to see the bank count its lock. The caller calls end when the call has its result.
+func (r *refusalRule) beginFirstTry(ctx context.Context, call *record.Call) (end func()) {
+	r.firstTries.Add(1)
+
+	stopWatching := func() {}
+	if r.isSmallBatch && call.Kind != readCall && r.traits.watchedTransfers.Add(1) <= maxWatchedTransfers {
+		cluster, _ := r.items.clusterOf(call.Command.Items()[0])
+		stopWatching = inBackground(ctx, func(ctx context.Context) { r.control.watchForLock(ctx, cluster) })
 	}
-	cluster, _ := r.items.clusterOf(call.Command.Items()[0])
-	return inBackground(ctx, func(ctx context.Context) { r.control.watchForLock(ctx, cluster) })
+	return func() {
+		stopWatching()
+		r.firstTries.Add(-1)
+	}
 }
 
 // deservesSecondTry reports whether a call was refused although the bank owes it, and something explains that.
@@ -79,15 +92,27 @@ func (r *refusalRule) deservesSecondTry(ctx context.Context, call *record.Call, 
 		return false
 	}
 
-	// A large batch may have thousands of aborts that stand. Polls after each would slow the bank down.
+	// Polls slow down the commands that are still being timed. So there is none if a lock explains the refusal, or if
+	// the abort may stand, as thousands may in a large batch.
+	mayHaveMetLock := !itemsWereFree && r.earlierTransfer(call, call.Start) != noEarlierTransfer
 	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
 	mayStand := r.lockAbortsStand && slices.ContainsFunc(call.Command.Items(), isShared)
-	someNodeIsSlow := !mayStand && !r.pollNodes(ctx, call)
-	mayHaveMetLock := !itemsWereFree && r.earlierTransfer(call, call.Start) != noEarlierTransfer
-	isExplained := someNodeIsSlow || r.wasNotReadySince(call, call.Start) || mayHaveMetLock
+	someNodeIsSlow := func() bool { return !mayStand && !r.pollNodes(ctx, call) }
+	isExplained := mayHaveMetLock || someNodeIsSlow() || r.wasNotReadySince(call, call.Start)
+	if !isExplained {
+		return false
+	}
+	r.awaitFirstTries(ctx)
 
 	// The lock of a blocked transfer may stay, so the judge excuses such a refusal without a second try.
-	return isExplained && !r.unfinished.blocksDespiteLeaders(ctx, call) && r.retryRules.isStillOwed(ctx, call)
+	return !r.unfinished.blocksDespiteLeaders(ctx, call) && r.retryRules.isStillOwed(ctx, call)
+}
+
+// awaitFirstTries waits a moment for the commands whose first tries are under way. These are being timed, and the
+// requests of a second try would slow them down.
+func (r *refusalRule) awaitFirstTries(ctx context.Context) {
+	limits := progress.Limits{WithoutProgress: maxWaitForFirstTries, Total: maxWaitForFirstTries}
+	waiting.Until(ctx, limits, func(context.Context) (bool, string) { return r.firstTries.Load() == 0, "other commands" })
 }
 
 // explainsFurtherRefusal reports whether something explains the refusal of a further try, which was sent at a given

@@ -67,9 +67,9 @@ func (s *sender) run(ctx context.Context, call *record.Call) *unknownCall {
 	defer s.noteEndOfCommand(call)
 	defer s.locks.add(call, s.items.routeOf(&call.Command))
 
-	stopWatching := s.refusals.watchLocksDuring(ctx, call)
+	endFirstTry := s.refusals.beginFirstTry(ctx, call)
 	unknown, timedOut := s.sendUpToMaxTries(ctx, call)
-	stopWatching()
+	endFirstTry()
 
 	// A stuck check calls retry again and again. Each try may settle the unknown outcome, or leave a new one.
 	retry := func(deadline time.Duration) (reacted bool) {

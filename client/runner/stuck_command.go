@@ -106,12 +106,12 @@ func (c *commandStuckChecker) tryWhileExplained(ctx context.Context, call *recor
 	began := clock.now()
 	longestPause := c.limits.current().StuckCheck() / refusalPausesPerCheck
 
-	var pause time.Duration
+	pause := firstRefusalPause
 	isUnexplained := false
 	attempt := func(deadline time.Duration) (isLast bool) {
 		// An aborted try may keep its own locks for a while. So the pauses grow, or each try could meet the one before.
 		waiting.Pause(ctx, pause)
-		pause = min(2*pause+firstRefusalPause, longestPause)
+		pause = min(2*pause, longestPause)
 
 		sent := clock.now()
 		mayMeetLock := c.refusals.mayBeLockedNow(ctx, call)

@@ -165,7 +165,7 @@ func (u *unfinishedTransfers) mayBlock(ctx context.Context, call *record.Call) b
 // blocksDespiteLeaders is mayBlock for a command whose own clusters have leaders. It is false while one of them has
 // none, because no lock explains that.
 func (u *unfinishedTransfers) blocksDespiteLeaders(ctx context.Context, call *record.Call) bool {
-	return u.control.allHaveLeaders(ctx, u.items.routeOf(&call.Command).clusters) && u.mayBlock(ctx, call)
+	return u.mayBlock(ctx, call) && u.control.allHaveLeaders(ctx, u.items.routeOf(&call.Command).clusters)
 }
 
 // mayBeUnderWayBeside returns the other transfers that may be running at the same time as a call, and name one of its

@@ -25,6 +25,7 @@ import (
 //	its answer                       5 s (deadline)  the runner asks for the outcome with Resolve
 //	the answer of Resolve            5 s             the runner asks again after R or H, and at the end of the set
 //	a command that had no effect     3 tries         a stuck check
+//	first tries, before a second one 1 s             nothing: the refused command is sent again
 //	any answer in a batch            30 s            the rest of the batch is not sent
 //	any read, if nodes refuse all    1 s             RunSet returns an ObstacleError
 //
