@@ -197,9 +197,16 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 	}
 
 	// A mid-flight set has no batches: only its commands say what runs at the same time.
-	lockAbortsStand := !o.Nudge || o.LimitsLockAborts || o.Order == record.OrderFree
+	isLimitedOrFree := o.LimitsLockAborts || o.Order == record.OrderFree
+	allAbortsStand := isLimitedOrFree && !p.limits.settings.Midflight
+
+	// Under the strict rules a transfer waits for a lock, but a coordinator may give up on a vote that is held up by one.
+	otherAbortsStand := allAbortsStand || !o.Nudge
 	p.refusals = &refusalRule{
-		lockAbortsStand: lockAbortsStand && !p.limits.settings.Midflight,
+		lockAbortsStand: map[string]bool{
+			crossClusterCall: allAbortsStand,
+			intraClusterCall: otherAbortsStand, moveCall: otherAbortsStand, readCall: otherAbortsStand,
+		},
 
 		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, limits: p.limits,
 		retryRules: p.retryRules, unfinished: p.unfinished, locks: r.locks,

@@ -31,9 +31,10 @@ const (
 //
 // Its methods may be called concurrently during a batch.
 type refusalRule struct {
-	// lockAbortsStand says that an abort at the lock of another command of the batch is judged as it is. The rules
-	// forbid or count such aborts, or the commands run in any order, so that a second try could meet another lock.
-	lockAbortsStand bool
+	// lockAbortsStand says, by the kind of call, that an abort at the lock of another command of the batch is judged as
+	// it is. The rules forbid or count such aborts, or the commands run in any order and a second try could meet
+	// another lock.
+	lockAbortsStand map[string]bool
 
 	traits     *bankTraits
 	nodes      *nodeStates
@@ -96,7 +97,7 @@ func (r *refusalRule) deservesSecondTry(ctx context.Context, call *record.Call, 
 	// the abort may stand, as thousands may in a large batch.
 	mayHaveMetLock := !itemsWereFree && r.earlierTransfer(call, call.Start) != noEarlierTransfer
 	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
-	mayStand := r.lockAbortsStand && slices.ContainsFunc(call.Command.Items(), isShared)
+	mayStand := r.lockAbortsStand[call.Kind] && slices.ContainsFunc(call.Command.Items(), isShared)
 	someNodeIsSlow := func() bool { return !mayStand && !r.pollNodes(ctx, call) }
 	isExplained := mayHaveMetLock || someNodeIsSlow() || r.wasNotReadySince(call, call.Start)
 	if !isExplained {
@@ -144,7 +145,7 @@ func (r *refusalRule) wasNotReadySince(call *record.Call, since time.Duration) (
 // earlierTransfer returns which kind of transfer may still hold an item of a call that is sent at a given time.
 func (r *refusalRule) earlierTransfer(call *record.Call, sent time.Duration) earlierTransfer {
 	answeredBy := sent
-	if r.lockAbortsStand {
+	if r.lockAbortsStand[call.Kind] {
 		answeredBy = r.batchBegan
 	}
 	return r.locks.earlierTransfer(call.Command.Items(), answeredBy)

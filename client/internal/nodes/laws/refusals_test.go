@@ -8,6 +8,7 @@ import (
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/outcome"
+	"paxbank/client/record"
 )
 
 func TestARefusalNeedsAnExplanationThatWasSeen(t *testing.T) {
@@ -81,5 +82,16 @@ func TestFiguresCountTheFirstResult(t *testing.T) {
 	}
 	if apart := (set.Calls[3].End - set.Calls[1].End).Abs(); apart > lockHeld/2 {
 		t.Errorf("the two second tries ended %s apart, so one has waited for the other", apart)
+	}
+}
+
+func TestUnderTheStrictRulesOnlyAVoteMayTimeOutAtALock(t *testing.T) {
+	for second, want := range map[string]judge.Verdict{"(2, 13, 1)": judge.Pass, "(13, 14, 1)": judge.Fail} {
+		bank := locking{abortsAtLock: want == judge.Fail, voteTimeout: 100 * time.Millisecond, ackDelay: time.Second}
+		x := withLocks(bank, []string{"(1, 13, 1)", second})
+		x.rules, x.queue = record.SemanticsStrict, time.Millisecond
+		if verdict := x.verdictOfRun(t); verdict.Verdict != want {
+			t.Error(x.describe(verdict))
+		}
 	}
 }
