@@ -18,7 +18,7 @@ var varying = []struct {
 	with    string
 }{
 	{regexp.MustCompile(`(?m)^set \d+: .*\(Ctrl-C stops the run\)\n`), ""}, // a long wait on a busy machine
-	{regexp.MustCompile(`[\d.]+( µs| ms| s\b|/s)`), "MEASURED"},
+	{regexp.MustCompile(`\d[\d.,]*( µs| ms| s\b|/s)`), "MEASURED"},
 	{regexp.MustCompile(`\d{8}T\d{6}Z(-\d+)?`), "TIME"},
 	// If a cluster's first node is late, another one wins the first ballot, and the first node takes over from it.
 	{regexp.MustCompile(`(?m)^ c\d +\| 1\.n[235689] .*\n( c\d +\| )\d+(\.n[147] .*entry )\d+(.*\n)( +\|.*\n)*`), "${1}1${2}1${3}"},
