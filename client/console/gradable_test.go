@@ -30,7 +30,7 @@ type ledger struct {
 	heading string // where it names a set: "before" it runs, "after" that, in "each" line, or ""
 	stays   bool   // at a prompt, after its whole file
 	takes   time.Duration
-	bug     string // in the transfer from 22: "loses", "crashes" or "hangs"
+	bug     string // in the transfer from 22: "loses", "crashes", "hangs" or "sleeps"
 }
 
 func (l ledger) run(p *process) {
@@ -76,6 +76,8 @@ func (l ledger) runSet(p *process, number int, rows [][]string, change map[int]i
 			p.exit(1)
 		case "hangs":
 			p.sleep(time.Hour)
+		case "sleeps":
+			p.sleep(230 * time.Second)
 		}
 		if a[2] <= 10+change[a[0]] {
 			change[a[0]] -= a[2]
@@ -124,7 +126,7 @@ func TestWholeFileWithKeptBalances(t *testing.T) {
 			l := ledger{keeps: true, pace: "whole", unasked: true, heading: heading, bug: bug, takes: 3 * time.Second}
 			p := l.graded(t, "")
 			second := p.expect(wholeFileConsole+"ask: [None]", want).Run.Sets[1].Console
-			if hung := second.Unanswered != ""; hung != (bug == "hangs") {
+			if second.AtLimit != (bug == "hangs") {
 				t.Errorf("%+v: set 2 is %+v", l, second)
 			}
 			log := strings.Split(testenv.ReadFile(t, p.results, "nodes", "console.log"), "\n")

@@ -87,8 +87,6 @@ func (m *machine) Lingers(int) bool             { return false }
 func (m *machine) PID() int                     { return 0 }
 func (m *machine) End() sandbox.End             { return sandbox.End{} }
 
-func (m *machine) Activity(int, string) supervisor.Activity { return supervisor.Activity{} }
-
 func (m *machine) Read(path string, offset int64) ([]byte, int64, error) {
 	data, err := os.ReadFile(filepath.Join(m.work, path))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -5,34 +5,20 @@ import (
 	"time"
 )
 
-// This file decides how long paxbank waits for a student's client program beyond the deadline of a set. There are two
-// reasons to wait longer: later sets need the balances of this one (the grace), or the run gives a student points and
-// the program is still busy (the extension). If both apply, the longer one holds.
+// This file decides how long paxbank waits for a student's client program beyond the deadline of its description.
 
 const (
-	// extraDeadlines is the usual extra time, as a multiple of the deadline: a deadline of 10 s gets 90 s more.
+	// extraDeadlines is the usual extra time, as a multiple of the deadline.
 	extraDeadlines = 9
-	// usualMaxExtension limits the extension, unless the deadline itself is long.
+	// usualMaxExtension limits the extra time, unless the deadline itself is long.
 	usualMaxExtension = 3 * time.Minute
 )
 
-// graceForKeptBalances returns how long paxbank waits for a set beyond its deadline because the later sets need its
-// balances. It is 0 if each set begins with a reset, or paxbank has proved unable to operate the program.
-func (o *consoleObserver) graceForKeptBalances() time.Duration {
-	if !o.plan.KeepState || descriptionIsUnfit(o.program.operator) {
-		return 0
-	}
-
-	deadline := o.options.Console.Deadline
-	runLimit := o.options.Limit
-	if runLimit == 0 {
-		return extraDeadlines * deadline
-	}
-
-	// The set may use the run's time up to four fifths. The rest is left to report a program that hangs. With a limit
-	// of 10 minutes and a deadline of 1, a set that begins after 2 minutes gets 8 - 2 - 1 = 5 more.
-	remaining := runLimit*4/5 - time.Since(o.runStarted) - deadline
-	return max(remaining, 0).Round(time.Second)
+// extraTime returns how long a wait is extended. A deadline of 10 s gets 90 s more, one of 1 minute gets 3 minutes, and
+// one of 5 minutes gets 10.
+func extraTime(deadline time.Duration) time.Duration {
+	usual := min(extraDeadlines*deadline, usualMaxExtension)
+	return max(usual, 2*deadline)
 }
 
 // A deadlineExtension is called when a program is still busy at its deadline. It returns how much longer to wait, and a
@@ -45,23 +31,27 @@ func (o *consoleObserver) extensionForRunningSet(ctx context.Context) deadlineEx
 	if o.canDoWithoutClient() {
 		return nil
 	}
-	return o.extensionIfGraded(ctx)
+	return o.extension(ctx)
 }
 
-// extensionIfGraded returns the extension for a run that gives a student points, and nil for other runs. Waiting longer
-// is fairer than running the set again, which would give a rare deadlock a second chance.
-func (o *consoleObserver) extensionIfGraded(ctx context.Context) deadlineExtension {
-	if !o.options.Graded {
+// extension returns the extension of a wait, or nil if the run has none.
+func (o *consoleObserver) extension(ctx context.Context) deadlineExtension {
+	if !o.extendsWaits() {
 		return nil
 	}
-
-	// A deadline of 10 s gets 90 s more, one of 1 minute gets 3 minutes, and one of 5 minutes gets 10.
-	deadline := o.options.Console.Deadline
-	usualTime := min(extraDeadlines*deadline, usualMaxExtension)
-	extraTime := max(usualTime, 2*deadline)
-
 	return func() (time.Duration, func()) {
 		resumeClock := stopSubmissionClock(ctx, o.machine) // so that the later sets lose none of their time
-		return extraTime, resumeClock
+		return extraTime(o.options.Console.Deadline), resumeClock
 	}
+}
+
+// extendsWaits reports whether there is a reason to wait beyond the deadline:
+//   - Later sets need the balances of this one. That is in vain if paxbank has proved unable to operate the program.
+//   - The run gives a student points. Waiting is fairer than running the set again, which would give a rare deadlock a
+//     second chance.
+func (o *consoleObserver) extendsWaits() bool {
+	if o.plan.KeepState {
+		return !descriptionIsUnfit(o.program.operator)
+	}
+	return o.options.Graded
 }

@@ -58,12 +58,19 @@ func (s *consoleSet) recordFailure(err error) {
 			text = "it outlasted `deadline`: " + text
 		}
 		s.record.Problems = []record.Problem{{Kind: record.NoPrompt, Text: text}}
+		console.AtLimit = s.plan.KeepState && usedExtension(err)
 	default:
 		// This is not held against the program. Untested says that paxbank could not type the set, or met a limit of
 		// its own.
 		console.Doubt = err.Error()
 		console.Untested = isError[*operator.UntypedError](err) || isError[*operator.LimitError](err)
 	}
+}
+
+// usedExtension reports whether a wait has timed out although it went on after the deadline.
+func usedExtension(err error) bool {
+	timeout, timedOut := errors.AsType[*operator.TimeoutError](err)
+	return timedOut && timeout.Extended
 }
 
 // recordException notes in the record an exception that the program has printed, in this set or an earlier one.
@@ -85,6 +92,11 @@ func (o *consoleObserver) recordHangOrExit(set *consoleSet) {
 	console := set.record.Console
 	if console.Exit != "" {
 		return // a crash, which the record already has
+	}
+
+	// With kept balances a hang costs all later sets too, and nothing tells it from a slow set.
+	if mayOnlyBeSlow := console.AtLimit && !set.run.PrintedUncaught(); mayOnlyBeSlow {
+		return
 	}
 
 	timeout, timedOut := errors.AsType[*operator.TimeoutError](set.failure)

@@ -75,13 +75,12 @@ func (o *consoleObserver) observe(ctx context.Context, position int, purpose exe
 // runAndRead gives the program a set, waits for the final balances, and makes the set's record. The error says why the
 // program cannot go on.
 func (o *consoleObserver) runAndRead(ctx context.Context, set *consoleSet) error {
-	// Both add to the deadline of the set. See console_deadline.go.
 	session := o.program.session
-	session.Grace = o.graceForKeptBalances()
+	session.AwaitsEverySet = o.plan.KeepState
 	session.Extension = o.extensionForRunningSet(ctx)
 	err := o.giveSet(ctx, set)
 
-	session.Extension = o.extensionIfGraded(ctx) // for all further waits of this set
+	session.Extension = o.extension(ctx) // for all further waits of this set
 	timedOut := isError[*operator.TimeoutError](err)
 	if timedOut && o.canDoWithoutClient() {
 		return o.finishWithHangingClient(ctx, set, err)

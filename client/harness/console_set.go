@@ -100,6 +100,7 @@ func copyObservations(to, from *record.Set) {
 	to.Console.Crashed = from.Console.Crashed
 	to.Console.Exception = from.Console.Exception
 	to.Console.Outlasted = from.Console.Outlasted
+	to.Console.AtLimit = from.Console.AtLimit
 	to.Console.Unanswered = from.Console.Unanswered
 	to.Console.Quit = from.Console.Quit
 

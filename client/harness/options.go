@@ -36,10 +36,10 @@ type Options struct {
 	// TraceLimit is the largest number of commands for which the messages of a set are traced. 0 traces no set.
 	TraceLimit int
 
-	// Limit is the time after which the caller will cancel the run, or 0. With kept balances, a slow set of a console
-	// may use most of that time.
+	// Limit has no effect. It is kept for programs that set it.
 	Limit time.Duration
-	// LimitName is what the record of a cancelled set calls that limit. With "", it says that the user interrupted it.
+	// LimitName is what the record of a set calls the time limit at which the caller cancels the run. With "", it says
+	// that the user interrupted it.
 	LimitName string
 	// SetLimit returns the time after which one attempt of a set on nodes is ended. The run then goes on. Optional.
 	SetLimit func(*plan.Set) time.Duration

@@ -126,6 +126,11 @@ func (r *repeater) canRepeat(a *attempt) bool {
 		return false
 	}
 
+	// The limit of a console leaves ample room for load, and each further attempt would take as long again.
+	if console := a.record.Console; console != nil && console.AtLimit {
+		return false
+	}
+
 	// Load can explain a breakdown of the bank only if a prompt was late, or the attempt was held up.
 	bankSurvived := a.failure == nil
 	promptCameLate := hasProblem(&a.record, record.NoPrompt) // in a student's own client program

@@ -1,6 +1,7 @@
 package harness
 
 import (
+	"context"
 	"os"
 	"path/filepath"
 	"slices"
@@ -84,6 +85,17 @@ func TestEveryTryIsRestored(t *testing.T) {
 	for _, dir := range []string{res.Dir, filepath.Join(res.Dir, report.TriesDir, "1")} {
 		if got := history(t, dir).Sets[0].Calls[0].Command.Text; got != "as in the file" {
 			t.Errorf("%s has the command %s", dir, got)
+		}
+	}
+}
+
+func TestSetAtTheLimitOfAConsoleIsNotRepeated(t *testing.T) {
+	r := &repeater{plan: &plan.Plan{KeepState: true}, options: &Options{}}
+	for _, atLimit := range []bool{false, true} {
+		late := &attempt{failure: context.DeadlineExceeded, interference: wasHeldUp}
+		late.record = record.Set{Problems: []record.Problem{{Kind: record.NoPrompt}}, Console: &record.Console{AtLimit: atLimit}}
+		if r.canRepeat(late) == atLimit {
+			t.Errorf("at the limit: %t, and so is whether it can be repeated", atLimit)
 		}
 	}
 }

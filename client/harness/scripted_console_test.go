@@ -119,7 +119,6 @@ func (c *scriptedConsole) OpenTerminal(bool) (operator.Device, error) {
 	return scriptedTerminal{c}, nil
 }
 func (c *scriptedConsole) PID() int                                  { return 0 }
-func (c *scriptedConsole) Activity(int, string) supervisor.Activity  { return supervisor.Activity{} }
 func (c *scriptedConsole) Busy() bool                                { return false }
 func (c *scriptedConsole) Bound(int) (bool, error)                   { return false, nil }
 func (c *scriptedConsole) Lingers(int) bool                          { return false }

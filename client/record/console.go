@@ -65,6 +65,8 @@ type Console struct {
 	// Outlasted is the description's `deadline`, if the set took longer. With kept balances it may still
 	// have ended and be judged.
 	Outlasted time.Duration `json:"outlasted_ns,omitzero"`
+	// AtLimit: with kept balances, the program has not answered although paxbank waited as long as it ever does.
+	AtLimit bool `json:"at_limit,omitzero"`
 	// Unanswered says how a graded program has hung in the set, or has ended with status 0. Quit is set for the latter.
 	Unanswered string `json:"unanswered,omitzero"`
 	Quit       bool   `json:"quit,omitzero"`

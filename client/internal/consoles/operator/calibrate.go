@@ -104,7 +104,7 @@ func WarmedUp(o Options) Options {
 
 // Calibrating returns the options of a session that runs a calibration.
 func Calibrating(o Options, c *transcript.Calibration) Options {
-	o.TestSet, o.Topology, o.InCopy, o.Grace = c.File(o.Console), c.Topology, true, 0
+	o.TestSet, o.Topology, o.InCopy = c.File(o.Console), c.Topology, true
 	return o
 }
 

@@ -15,8 +15,8 @@ type TimeoutError struct {
 	For   string // what was waited for
 	After time.Duration
 	End   string // of the text on the screen
-	// Still, unless 0, is for how long all processes had been idle and silent, which has ended the wait early.
-	Still time.Duration
+	// Extended: the wait has used up Options.Extension too.
+	Extended bool
 }
 
 func (e *TimeoutError) Error() string {
@@ -24,13 +24,7 @@ func (e *TimeoutError) Error() string {
 }
 
 // Reason is the error without the text on the screen.
-func (e *TimeoutError) Reason() string {
-	reason := fmt.Sprintf("waited %s for %s", e.After, e.For)
-	if e.Still > 0 {
-		reason += fmt.Sprintf(", and all processes were idle and silent for %s (if the program only sleeps, raise `deadline`)", e.Still)
-	}
-	return reason
-}
+func (e *TimeoutError) Reason() string { return fmt.Sprintf("waited %s for %s", e.After, e.For) }
 
 // EndedError reports that the program ended before it was done.
 type EndedError struct {

@@ -41,6 +41,14 @@ func (p *processes) exception() string {
 	return cmp.Or(ofDead, uncaught, logged)
 }
 
+// printedUncaught is Session.PrintedUncaught.
+func (p *processes) printedUncaught() bool {
+	isUncaught := func(e stacktrace.Exception) bool { return e.Uncaught }
+	return slices.ContainsFunc(p.terminals, func(t *terminal) bool {
+		return slices.ContainsFunc(stacktrace.Find(t.tail(maxKept)), isUncaught)
+	})
+}
+
 // tellException returns a sentence that says who has printed an exception, and where it was thrown.
 func (p *processes) tellException(t *terminal, e stacktrace.Exception) string {
 	who := cmp.Or(t.node, t.name)

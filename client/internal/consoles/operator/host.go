@@ -25,7 +25,6 @@ type Host interface {
 	Exits() (map[int]sandbox.Result, error)
 	Input(pid int) supervisor.Input
 	Busy() bool
-	Activity(pid int, dataDir string) supervisor.Activity
 
 	Bound(port int) (bool, error)
 	Lingers(port int) bool

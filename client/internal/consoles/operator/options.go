@@ -51,11 +51,12 @@ type Options struct {
 	WhenReady func(*Session) error
 	// Ports are those that earlier starts have shown. They are waited for, like those of the description.
 	Ports trust.Ports
-	// Grace is how long a set is awaited beyond the deadline.
-	Grace time.Duration
 	// Extension, unless nil, is called if a program is still busy at the deadline for its prompt. It returns how much
 	// longer the prompt is awaited, and a function that is called afterwards.
 	Extension func() (time.Duration, func())
+	// AwaitsEverySet: the end of a set gets the Extension even if the program reads its terminal, as one with a thread
+	// for that always does.
+	AwaitsEverySet bool
 	// StartDeadline, unless 0, replaces the description's deadline for the waits and pauses of a start. A search
 	// shortens that, and a bank that had no time to get ready would fail every candidate.
 	StartDeadline time.Duration

@@ -14,8 +14,8 @@ type promptGoal struct {
 	done   *regexp.Regexp // must be printed as well
 	mayEnd bool           // the program may end instead
 
-	grace       time.Duration // is added to the deadline
-	noExtension bool          // Options.Extension does not apply
+	noExtension bool // Options.Extension does not apply
+	endsSet     bool // Options.AwaitsEverySet applies
 
 	// hurry reports whether the caller has all that it needs, so that the prompt counts without a silence after it.
 	hurry func() bool

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/sandbox"
@@ -22,7 +21,6 @@ type stage struct {
 	exits    map[int]sandbox.Result
 	ports    []int
 	busy     bool
-	used     time.Duration
 }
 
 // actor is a program with its terminal.
@@ -90,16 +88,6 @@ func (s *stage) Bound(port int) (bool, error) { return slices.Contains(s.Listeni
 func (s *stage) Lingers(int) bool             { return false }
 func (s *stage) PID() int                     { return 0 }
 func (s *stage) End() sandbox.End             { return sandbox.End{} }
-
-// Activity gives the first program a whole processor while the stage is busy.
-func (s *stage) Activity(int, string) supervisor.Activity {
-	return locked(s, func() supervisor.Activity {
-		if s.busy {
-			s.used += stillnessStep
-		}
-		return supervisor.Activity{Used: map[int]time.Duration{1: s.used}}
-	})
-}
 
 func (s *stage) Read(_ string, offset int64) ([]byte, int64, error) { return nil, offset, nil }
 

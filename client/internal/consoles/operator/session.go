@@ -110,8 +110,8 @@ func (s *Session) CutShort() bool { return s.sets.last.cutShort }
 // Outlasted reports whether the last set has taken longer than the deadline.
 func (s *Session) Outlasted() bool { return s.sets.last.outlasted }
 
-// Hung reports whether the program has outlasted Extension in the last set, or has long been idle and silent, without
-// reading its terminal. It is false without Extension.
+// Hung reports whether the program has outlasted Extension in the last set, without reading its terminal. It is false
+// without Extension.
 func (s *Session) Hung() bool { return s.waiter.hung }
 
 // Concluded reports whether more than a prompt has marked the end of the last set: `done` or `on_timeout`.
@@ -147,6 +147,9 @@ func (s *Session) PrintedCrash() (reason string) { return s.processes.printedCra
 // "n2 printed an uncaught exception: KeyError: 7 (at bank.py:12)". For a process that has died without one, it tells
 // of an error in a log file. It returns "" if there is neither, or the session is closed.
 func (s *Session) Exception() string { return s.processes.exception() }
+
+// PrintedUncaught reports whether the text of an exception since the start shows that nothing has handled it.
+func (s *Session) PrintedUncaught() bool { return s.processes.printedUncaught() }
 
 // KillUntold kills the processes of nodes, which the session goes on to treat as live. It fails unless they
 // are known to be gone: a node that survives would make a right bank look wrong.

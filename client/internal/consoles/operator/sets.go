@@ -113,7 +113,7 @@ func (r *setRunner) awaitEnd(ctx context.Context, t *terminal, goal promptGoal) 
 		return inField(suspect, r.awaitOrForceEnd(ctx, t, goal))
 	}
 
-	goal.grace = r.options.Grace
+	goal.endsSet = true
 	began := time.Now()
 	err := r.waiter.awaitPrompt(ctx, t, goal)
 	r.last.outlasted = r.last.outlasted || time.Since(began) > r.options.Console.Deadline

@@ -146,12 +146,6 @@ func (t *terminal) sinceTyped() (text string, quiet time.Duration) {
 	return t.withoutEcho(max(t.typed.in(all), len(all)-recentText)), time.Since(t.active)
 }
 
-func (t *terminal) silentFor() time.Duration {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return time.Since(t.active)
-}
-
 // peek returns what was printed since the last call of take.
 func (t *terminal) peek() transcript.Part {
 	t.mu.Lock()

@@ -28,10 +28,8 @@ import (
 //	hangs, spins, quits, kills
 //	            at a transfer of 7 it blocks, computes for ever, exits, or crashes the second server
 //	throws      it prints the stack trace of a thread at its start
-//	slow, elects
-//	            a transfer of 7 sleeps for 25 s, or for 55 s
-//	computes, reports
-//	            it takes 80 s, in which the bank needs a processor, or prints a line now and then
+//	slow, sleeps
+//	            a transfer of 7 sleeps for 25 s, or for 100 s
 type simulatedBank struct {
 	*stage
 	random   *rand.Rand
@@ -250,16 +248,8 @@ func (p *simulatedProgram) misbehave() {
 	switch {
 	case p.has("slow"):
 		p.sleep(25 * time.Second)
-	case p.has("elects"):
-		p.sleep(55 * time.Second)
-	case p.has("computes"):
-		p.bank.change(func() { p.busy = true })
-		p.sleep(80 * time.Second)
-		p.bank.change(func() { p.busy = false })
-	case p.has("reports"):
-		for i := 0; i < 2 && p.sleep(40*time.Second); i++ {
-			p.print("retrying\n")
-		}
+	case p.has("sleeps"):
+		p.sleep(100 * time.Second)
 	case p.has("hangs"), p.has("spins"):
 		p.bank.change(func() { p.busy = p.has("spins") })
 		select { // only `on_timeout` ends it

@@ -92,13 +92,11 @@ func TestTranscripts(t *testing.T) {
 }
 
 // The bank's deadline is 5 s, and it may take 105 s.
-func TestOnlyAStillProgramLosesItsExtraTime(t *testing.T) {
+func TestOnlyTheLimitEndsAWait(t *testing.T) {
 	for habit, want := range map[string]string{
-		"hangs":    "ends: waited 1m0s for the prompt after the set, and all processes were idle and silent for 1m0s",
-		"spins":    "ends: waited 1m45s for the prompt after the set;",
-		"elects":   "ends: <nil>",
-		"computes": "ends: <nil>",
-		"reports":  "ends: <nil>",
+		"hangs":  "ends: waited 1m45s for the prompt after the set;",
+		"spins":  "ends: waited 1m45s for the prompt after the set;",
+		"sleeps": "ends: <nil>",
 	} {
 		got := transcribe(t, "{"+withPrompt+"start: 'bank {testset} "+habit+"', deadline: 5s, ask: [db]}", 0, runSets)
 		if hung := strings.Contains(got, "hung true"); !strings.Contains(got, want) || hung == strings.HasSuffix(want, "<nil>") {
@@ -162,7 +160,7 @@ func runSets(w *transcriber, ctx context.Context, o Options) error {
 	if err != nil {
 		return err
 	}
-	o.Grace = 3 * o.Console.Deadline
+	o.AwaitsEverySet = true
 	o.Extension = func() (time.Duration, func()) { return 20 * o.Console.Deadline, func() {} }
 	s, err := Start(ctx, o)
 	if s != nil {

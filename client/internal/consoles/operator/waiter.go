@@ -43,9 +43,10 @@ func (w *waiter) untilEnded(ctx context.Context, t *terminal, what string) error
 	return w.until(ctx, t, "the end of "+what, func() (bool, error) { return t.ended(), nil })
 }
 
+// untilLimit counts the limit from the beginning of the wait, so a further call extends it.
 func (w *waiter) untilLimit(ctx context.Context, waiting *standstill, limit time.Duration, done condition) error {
 	watcher := w.options.watcher
-	for began, shown := time.Now(), time.Second; ; {
+	for began, shown := waiting.began, time.Second; ; {
 		checkBegan := time.Now()
 		if waited := checkBegan.Sub(began).Truncate(time.Second); waited > shown {
 			shown = waited
@@ -81,42 +82,34 @@ func (w *waiter) breakAfter(check time.Duration) time.Duration {
 	return min(4*check, longSilence)
 }
 
-// awaitPrompt waits until a process wants its next command, and answers its questions on the way. Beyond the deadline
-// it waits for the grace and then for the extension, but only while something happens in the program.
+// awaitPrompt waits until a process wants its next command, and answers its questions on the way. It waits for the
+// deadline, and then for the extension.
 func (w *waiter) awaitPrompt(ctx context.Context, t *terminal, goal promptGoal) error {
 	prompt := newPromptWait(w.options, w.processes, w.router, t, goal)
-	still, began := newStillness(w.processes, t), time.Now()
-	mayExtend := w.options.Extension != nil && !goal.noExtension
-	isOver := func() (bool, error) {
-		over, err := prompt.isOver()
-		hasExtraTime := goal.grace > 0 || mayExtend
-		if !over && err == nil && hasExtraTime && still.showsHang(w.options.Console.Deadline) {
-			err = &TimeoutError{For: goal.what, After: time.Since(began).Round(time.Second), End: t.lastLines(), Still: still.lasted}
-		}
-		return over, err
-	}
-
-	err := w.untilLimit(ctx, newStandstill(t, goal.what, prompt), w.options.Console.Deadline+goal.grace, isOver)
-	first, late := errors.AsType[*TimeoutError](err)
-	// A program that reads its terminal does not hang: it may ask a question that the description lacks.
-	if !late || !mayExtend || w.processes.input(t) == awaited {
-		return err
-	}
-	if first.Still > 0 {
-		w.hung = true
+	waiting, deadline := newStandstill(t, goal.what, prompt), w.options.Console.Deadline
+	err := w.untilLimit(ctx, waiting, deadline, prompt.isOver)
+	if _, late := errors.AsType[*TimeoutError](err); !late || !w.extends(t, goal) {
 		return err
 	}
 
 	extra, done := w.options.Extension()
 	defer done()
-	err = w.untilLimit(ctx, newStandstill(t, goal.what, prompt), max(extra-goal.grace, 0), isOver)
-	if second, late := errors.AsType[*TimeoutError](err); late {
-		if second.Still == 0 { // it counts only the extension
-			second.After += first.After
-		}
+	err = w.untilLimit(ctx, waiting, deadline+extra, prompt.isOver)
+	if timeout, late := errors.AsType[*TimeoutError](err); late {
+		timeout.Extended = true
 		w.hung = w.processes.input(t) != awaited
 	}
 	return err
+}
+
+// extends reports whether a wait goes on after the deadline. A program that reads its terminal may be asking a question
+// that the description lacks, and more time would not help it.
+func (w *waiter) extends(t *terminal, goal promptGoal) bool {
+	if w.options.Extension == nil || goal.noExtension {
+		return false
+	}
+	inAnyCase := goal.endsSet && w.options.AwaitsEverySet
+	return inAnyCase || w.processes.input(t) != awaited
 }
 
 // awaitQuestion waits until a program wants the next line of a command, as at "Which item:" after "show". No pattern

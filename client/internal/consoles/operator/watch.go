@@ -44,13 +44,14 @@ type standstill struct {
 	what   string
 	prompt *promptWait // nil unless it is a wait for a prompt
 
+	began      time.Time
 	since      time.Time // its beginning, or the person's last help
 	handedOver bool      // the person has the keyboard, and the deadline does not apply
 	helped     bool      // they have used it
 }
 
 func newStandstill(at *terminal, what string, prompt *promptWait) *standstill {
-	return &standstill{at: at, what: what, prompt: prompt, since: time.Now()}
+	return &standstill{at: at, what: what, prompt: prompt, began: time.Now(), since: time.Now()}
 }
 
 func (s *standstill) handOver() { s.handedOver = true }

@@ -45,7 +45,7 @@ func (r *setRunner) awaitInFile(ctx context.Context) error {
 		nextIsLate := time.Since(began) > r.options.Console.Deadline/2 // it may hang, which must not cost this set
 		return later || own && (isLast || nextIsLate)
 	}
-	goal := promptGoal{what: "the balances of the set", mayEnd: true, grace: r.options.Grace, insteadOfPrompt: isComplete}
+	goal := promptGoal{what: "the balances of the set", mayEnd: true, endsSet: true, insteadOfPrompt: isComplete}
 	err := r.waiter.awaitPrompt(ctx, r.processes.client, goal)
 
 	own, later := r.balancesShown()

@@ -28,6 +28,8 @@ var (
 	pythonLibrary = regexp.MustCompile(`/lib(?:64)?/python|-packages/|File "<`)
 	// pythonMessage wants the name of a class, so that a line of another thread is not taken for the message.
 	pythonMessage = regexp.MustCompile(`^(?:\w+\.)*_?[A-Z]\w*[a-z]\w*(?:: .*)?$`)
+	// pythonUncaught is what threading, asyncio and multiprocessing print above a trace that nothing has handled.
+	pythonUncaught = regexp.MustCompile(`Exception in thread|exception was never retrieved|Process \w*Process-[\d:]+$`)
 )
 
 // readPython reads a trace whose innermost frame and message come last:
@@ -44,9 +46,7 @@ func readPython(t trace) Exception {
 
 	places := ownPlaces(t.rest[:end], pythonFrame, pythonLibrary)
 	slices.Reverse(places)
-	uncaught := slices.ContainsFunc(t.before, func(line string) bool {
-		return strings.Contains(line, "Exception in thread") || strings.Contains(line, "exception was never retrieved")
-	})
+	uncaught := slices.ContainsFunc(t.before, pythonUncaught.MatchString)
 	return Exception{Message: t.rest[end], Place: firstOf(places), Uncaught: uncaught}
 }
 

@@ -98,18 +98,24 @@ func (c *Class) overridesFile() string {
 	return "`" + disk.Shown(c.Suite.OverridesPath) + "`"
 }
 
-// undecidedOutput returns the end of what a console has printed in its first set without a verdict, or "".
+// undecidedOutput returns the end of what a console has printed in its sets without a verdict: in the first for each
+// reason.
 func undecidedOutput(r *score.SectionResult) string {
+	var lines []string
+	shown := map[score.Reason]bool{}
 	for _, set := range r.Sets {
-		if result := r.Runs[set.Run].Set(set.Set); set.Verdict == judge.Unknown && result != nil && result.Output != "" {
-			lines := []string{fmt.Sprintf("set %d ends with:", set.Set)}
-			for line := range strings.SplitSeq(result.Output, "\n") {
-				lines = append(lines, escape.Text(line))
-			}
-			return strings.Join(lines, "\n")
+		result := r.Runs[set.Run].Set(set.Set)
+		if set.Verdict != judge.Unknown || result == nil || result.Output == "" || shown[set.Reason] {
+			continue
+		}
+
+		shown[set.Reason] = true
+		lines = append(lines, fmt.Sprintf("set %d ends with:", set.Set))
+		for line := range strings.SplitSeq(result.Output, "\n") {
+			lines = append(lines, escape.Text(line))
 		}
 	}
-	return ""
+	return strings.Join(lines, "\n")
 }
 
 func rounded(points *float64) *float64 {

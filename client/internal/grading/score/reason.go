@@ -52,6 +52,7 @@ const (
 	outOfTime       Reason = "time-limit"
 	noTimeLeft      Reason = "no-time-left"
 	endedEarly      Reason = "ended-early"
+	atWaitLimit     Reason = "wait-limit"
 )
 
 const (
@@ -89,6 +90,7 @@ var reasons = map[Reason]meaning{
 	openStart:       {OfProgram, &Review{"an earlier set left its balances open", decideByHand}},
 	outOfTime:       {OfProgram, &SlowRun},
 	endedEarly:      {OfProgram, &EndedEarly},
+	atWaitLimit:     {OfProgram, &HungOrSlow},
 }
 
 // Party returns whose the reason is.
@@ -196,7 +198,7 @@ func whyNotRun(run *SectionRun, before Reason) Reason {
 		return notTested
 	case hasWorked(run) && hasEnded(run):
 		return endedEarly
-	case before.Party() == OfDescription:
+	case before == atWaitLimit, before.Party() == OfDescription:
 		return before
 	}
 	return notStarted
@@ -235,6 +237,9 @@ func (r *SectionResult) holdUnknown(earned float64) {
 	}
 	r.Note += fmt.Sprintf("%s of %s points are certain", Text(Points(earned)), Format(r.Max))
 	r.Score, r.Review = nil, waitsFor[0].Review()
+	if numbers[atWaitLimit] != nil { // it has ended the run, so staff must decide that first
+		r.Review = atWaitLimit.Review()
+	}
 }
 
 func (r *SectionResult) waitsFor(p Party) bool {

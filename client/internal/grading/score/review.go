@@ -38,6 +38,13 @@ var (
 	UnprovenForm = Review{"it printed a line that may be a wrong balance", "Run `paxbank describe NAME --suite SUITE`: it asks whether that line shows a balance."}
 )
 
+// HungOrSlow is the review of a console that keeps its balances, and has not answered within the limit.
+var HungOrSlow = Review{
+	"it hangs or is very slow",
+	"Read what it printed last. To give it more time, raise `deadline` in its console description and grade again. " +
+		"To count these sets as failed for all that wait, add `" + AllWaiting + ": {score: certain, reason: WHY}` to `overrides`.",
+}
+
 // The reviews of the file that a console was given.
 var (
 	RefusedTestSet = Review{"it ended on the test set before it showed a balance", "Read its last words in its report. If it cannot read the file, mend that and grade again. Otherwise check its description, or set a score in `overrides`."}

@@ -32,6 +32,9 @@ func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
 		if v.Verdict == judge.Unknown {
 			r.Output, r.Reason = c.End, r.reasonOnConsole()
 		}
+		if v.Verdict == judge.Unknown && c.AtLimit {
+			r.Reason = atWaitLimit
+		}
 		if c.Untested {
 			r.Reason = notTested
 		}

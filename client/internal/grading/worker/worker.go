@@ -373,8 +373,7 @@ func (w *worker) options() harness.Options {
 	}
 	o := harness.Options{
 		Implementation: w.implementation(), Overlap: w.Overlap, Machine: shared, Graded: true,
-		TraceLimit: traceLimit, Limit: machine.Scaled(w.Limit, w.Factor),
-		SetLimit: setLimit, LimitName: w.LimitName,
+		TraceLimit: traceLimit, SetLimit: setLimit, LimitName: w.LimitName,
 		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.Restore,
 		Progress: func(text string) { w.send(Event{Progress: text}) },
 		Hooks: harness.Hooks{

@@ -14,6 +14,4 @@ func deviceOf(*os.File) uint64      { return 0 }
 func inputOf(uint64) Input          { return InputUnknown }
 func busy() bool                    { return false }
 
-func activity(int, ...string) Activity { return Activity{} }
-
 func portState(port int) (bound, lingers bool) { return accepts(port), false }

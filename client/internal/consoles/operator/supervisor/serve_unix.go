@@ -86,8 +86,6 @@ func (s *server) handle(q *request, file *os.File) (r reply) {
 		r.Number = int64(inputOf(s.terminals[int(q.Number)]))
 	case "busy":
 		r.Yes = busy()
-	case "activity":
-		r.Activity = activity(int(q.Number), ".", q.Path, os.TempDir())
 	case "read":
 		r.Data, r.Number, err = readFrom(q.Path, q.Number)
 	}

@@ -53,13 +53,12 @@ type request struct {
 }
 
 type reply struct {
-	Error    string
-	Number   int64
-	Yes      bool
-	Data     []byte
-	Exits    map[int]sandbox.Result
-	Ports    []int
-	Activity Activity
+	Error  string
+	Number int64
+	Yes    bool
+	Data   []byte
+	Exits  map[int]sandbox.Result
+	Ports  []int
 }
 
 // Supervisor is a running sandbox. Its methods must not be called concurrently.
@@ -178,24 +177,6 @@ func (s *Supervisor) Input(pid int) Input {
 func (s *Supervisor) Busy() bool {
 	r, _ := s.call(request{Call: "busy"}, nil) // a sandbox that has ended is not busy
 	return r.Yes
-}
-
-// Activity has counters that change while the programs do something. It is empty where the system does not tell.
-type Activity struct {
-	// Used is the processor time of each process, with that of its children that have ended.
-	Used map[int]time.Duration
-	// Files is a checksum of the sizes and times of the files in the project, the data and the temporary directory.
-	Files int64
-	// Packets have gone over the loopback interface.
-	Packets int64
-	// Wakeups is how often the threads of one program and its descendants have waited for something.
-	Wakeups int64
-}
-
-// Activity returns the present counters, with the Wakeups of the program that has a process id.
-func (s *Supervisor) Activity(pid int, dataDir string) Activity {
-	r, _ := s.call(request{Call: "activity", Number: int64(pid), Path: dataDir}, nil) // empty if the sandbox has ended
-	return r.Activity
 }
 
 // Read returns the next part of a file, and the offset after it. A missing file is empty, and one

@@ -6,14 +6,12 @@ import (
 	"bufio"
 	"errors"
 	"io"
-	"net"
 	"os"
 	"path/filepath"
 	"testing"
 	"time"
 
 	"paxbank/client/sandbox"
-	"paxbank/internal/testenv"
 )
 
 func started(t *testing.T) (s *Supervisor, dir string) {
@@ -63,49 +61,6 @@ func TestProgramRunsAndItsFileIsRead(t *testing.T) {
 	}
 	if _, err := s.Spawn(Program{Args: []string{"no-such-program"}}, os.Stderr); err == nil {
 		t.Error("a program that does not exist was started")
-	}
-}
-
-func TestOnlyAProgramThatComputesGainsProcessorTime(t *testing.T) {
-	testenv.NeedLinux(t)
-	s, dir := started(t)
-	sleeper, _ := spawn(t, s, dir, "exec sleep 60")
-	worker, _ := spawn(t, s, dir, "while :; do :; done")
-
-	const enough = 100 * time.Millisecond
-	times := s.Activity(worker, dir).Used
-	for end := time.Now().Add(callTimeout); times[worker] < enough && time.Now().Before(end); times = s.Activity(worker, dir).Used {
-		time.Sleep(enough)
-	}
-	if slept, known := times[sleeper]; !known || slept >= enough || times[worker] < enough {
-		t.Errorf("process %d sleeps and %d computes, and their times are %v", sleeper, worker, times)
-	}
-}
-
-func TestActivityShowsFilesPacketsAndWakeups(t *testing.T) {
-	testenv.NeedLinux(t)
-	s, dir := started(t)
-	pid, _ := spawn(t, s, dir, "while :; do echo step >>bank.log; sleep 0.01; done")
-
-	before := s.Activity(pid, dir)
-	allChanged := func(now Activity) bool {
-		return now.Files != before.Files && now.Packets != before.Packets && now.Wakeups != before.Wakeups
-	}
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer listener.Close()
-	conn, err := net.Dial("tcp", listener.Addr().String())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer conn.Close()
-
-	for end := time.Now().Add(callTimeout); !allChanged(s.Activity(pid, dir)); time.Sleep(10 * time.Millisecond) {
-		if time.Now().After(end) {
-			t.Fatalf("the counters were %+v, and are %+v", before, s.Activity(pid, dir))
-		}
 	}
 }
 
