@@ -54,6 +54,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, purpose exe
 	began := time.Since(o.runStarted)
 	set.failure = o.runAndRead(ctx, set)
 	set.recordException()
+	set.record.Console.Replies = set.run.Replies()
 	if o.options.Graded { // the results give a student points
 		o.recordHangOrExit(set)
 	}

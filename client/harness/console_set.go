@@ -99,6 +99,7 @@ func copyObservations(to, from *record.Set) {
 	to.Console.Exit = from.Console.Exit
 	to.Console.Crashed = from.Console.Crashed
 	to.Console.Exception = from.Console.Exception
+	to.Console.Replies = from.Console.Replies
 	to.Console.Outlasted = from.Console.Outlasted
 	to.Console.AtLimit = from.Console.AtLimit
 	to.Console.Unanswered = from.Console.Unanswered

@@ -54,6 +54,8 @@ type Console struct {
 	// Exception tells of an exception that a process has printed since its start, such as "n2 printed an uncaught
 	// exception: KeyError: 7 (at bank.py:12)". It changes no verdict.
 	Exception string `json:"exception,omitzero"`
+	// Replies tells what paxbank has typed at the program's questions during the set. It changes no verdict.
+	Replies string `json:"replies,omitzero"`
 	// Doubt says why what was read cannot be judged. The set is unknown then.
 	Doubt string `json:"doubt,omitzero"`
 	// Untested: the reason for Doubt is a limit of paxbank.

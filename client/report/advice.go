@@ -104,12 +104,13 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 	}
 }
 
-// quotesBank reports whether the evidence of a set's mistakes quotes an error that the bank has printed or answered.
-// Such a fact is often the whole bug, so the statement has to make room for it.
+// quotesBank reports whether the evidence of a set's mistakes quotes an error that the bank has printed or answered,
+// or what paxbank has typed at its questions. Such a fact is often the whole bug, so the statement has to make
+// room for it.
 func quotesBank(set *record.Set, v *judge.SetVerdict) bool {
 	printed := slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Logged != "" })
 	answered := slices.ContainsFunc(set.Calls, func(c record.Call) bool { return c.Errored })
-	return printed || answered || v.Exception != ""
+	return printed || answered || v.Exception != "" || v.Replies != ""
 }
 
 // explore tells a bank that has passed how to look for the mistakes that its sets do not show.

@@ -29,8 +29,8 @@ const maxEvidence = 400
 // Findings returns the mistakes of a set, the most important first, or nil if it passed or was skipped.
 func Findings(v *judge.SetVerdict) []Finding {
 	list := findingsOfChecks(v)
-	if len(list) > 0 { // an exception often explains the most important one
-		list[0].Evidence = strings.Join(nonEmpty(list[0].Evidence, v.Exception), "; ")
+	if len(list) > 0 { // an exception, or an answer that paxbank has typed, may explain the most important one
+		list[0].Evidence = strings.Join(nonEmpty(list[0].Evidence, v.Exception, v.Replies), "; ")
 	}
 	return list
 }

@@ -18,6 +18,7 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 
 	answers, answered := slices.Clone(l.startup), map[string]bool{}
 	for _, s := range l.distinct() {
+		isAnswer := l.isAnswer(s)
 		if awaitedEnter := s.question == "" && s.process == "" && s.typed[0] == "" && prompt != ""; awaitedEnter {
 			s = new(*s)
 			s.question = question(s.before) // whatever the program called that
@@ -29,9 +30,9 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 		case s.same(ask) || quits:
 		case atPrompt:
 			commands = append(commands, s)
-		case l.interrupts(s, prompt):
+		case isAnswer && l.interrupts(s, prompt):
 			fields = append(fields, guess("on_timeout", s.typed.yaml(), "you typed this while a set did not end"), l.timeout())
-		case s.question != "" && !answered[s.question]:
+		case s.question != "" && !answered[s.question] && isAnswer:
 			answered[s.question] = true
 			answers = withAnswer(answers, s.question, s.typedForAnySet(0))
 			for i, asked := range s.asked {
@@ -44,6 +45,14 @@ func (l *learner) dialogue(ask *step) (fields []Field, commands []*step) {
 		fields = append(fields, guess("answers", "{"+strings.Join(answers, ", ")+"}", "the program's other questions, and your answers"))
 	}
 	return fields, commands
+}
+
+// isAnswer reports whether some use of a command was typed while the program waited, and has led on from its question.
+// At "Which account (or 'back')?", that is `back` and no account.
+func (l *learner) isAnswer(s *step) bool {
+	return slices.ContainsFunc(l.commands, func(use step) bool {
+		return use.same(s) && !use.timing.Unawaited && !use.asksAgain([]step{use})
+	})
 }
 
 // promptOf returns the client's prompt: where balances are asked for, or else the most frequent question.

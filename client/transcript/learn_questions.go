@@ -24,7 +24,7 @@ func findQuestions(steps []step) {
 	for _, finished := range []bool{false, true} {
 		for i := range steps {
 			s := &steps[i]
-			if s.question != "" || strings.HasSuffix(s.before, "\n") != finished {
+			if s.question != "" || s.timing.Unawaited || strings.HasSuffix(s.before, "\n") != finished {
 				continue
 			}
 			if finished {
@@ -45,11 +45,14 @@ func findQuestions(steps []step) {
 		}
 	}
 
-	// A marker such as " > " stands for all questions that end with it.
+	// A marker such as " > " stands for all questions that end with it. So does any question after a line that was
+	// typed ahead, since the prompt at which the program took that line is left on the same row.
 	for _, pattern := range known {
 		end := sourceOf(pattern)
 		for i := range steps {
-			if !word.MatchString(end) && strings.HasSuffix(steps[i].question, end) {
+			followsUnawaited := i > 0 && steps[i-1].timing.Unawaited
+			standsForAll := !word.MatchString(end) || followsUnawaited
+			if standsForAll && strings.HasSuffix(steps[i].question, end) {
 				steps[i].question = end
 			}
 		}

@@ -183,6 +183,39 @@ func TestNoOutcomeIsLearnedFromAnotherRequestsLine(t *testing.T) {
 	}
 }
 
+func TestOnlyALineThatWasAwaitedIsAnAnswer(t *testing.T) {
+	const prompt = "Enter for the next set, or b and an item: "
+	for _, c := range []struct{ log, key string }{
+		{"retrying at the backup\n", ""}, {"retrying at the backup... ", ""}, {"which node leads?\n", "y"}, {"retrying\n", "skip"},
+	} {
+		for _, unawaited := range []bool{false, true} {
+			text := "P||P|b 21|A!P||" + c.log + "|" + c.key + "|PP|b 31|B!P"
+			if !unawaited {
+				text = strings.Replace(text, "PP", "P", 1)
+			}
+			r := session(strings.ReplaceAll(text, "P", prompt))
+			r.Timings = []Timing{3: {Before: time.Minute, Unawaited: unawaited}, 4: {}}
+
+			p := Learn(r, twoSetRun(t))
+			learned := p.Console.Answers != nil || p.Console.OnTimeout != nil || len(p.Console.NextLines()) > 1
+			if learned == unawaited {
+				t.Errorf("%q after %q, unawaited %t:\n%s", c.key, c.log, unawaited, p.YAML(""))
+			}
+		}
+	}
+}
+
+func TestAnswerIsTheLineThatLeavesAQuestion(t *testing.T) {
+	const trip = "|1|W|%d|%s!W|22|n1: 12, n2: 12, n3: 12\nW|back|M|3|"
+	text := "S||M" + fmt.Sprintf(trip, 21, "A") + "S||M" + fmt.Sprintf(trip, 31, "B") + "S"
+	text = strings.NewReplacer("S", "Ready. Hit Enter... ", "M", "1) balances\n3) go on\nYour pick: ", "W", "Which account? ").Replace(text)
+
+	p := Learn(session(text), twoSetRun(t))
+	if got := p.YAML(""); !strings.Contains(got, `'Which account\? ': back`) {
+		t.Error(got)
+	}
+}
+
 func TestPausesAndLinesTypedAhead(t *testing.T) {
 	for text, want := range map[string]string{
 		"> |go|> |b 21|A!> |go|working\n|b 31|B!> ":                    "^> ; []",

@@ -98,7 +98,8 @@ func (s *step) extend(next *step) {
 
 // same reports whether two steps are uses of one command. The same key in another menu of the client is another command.
 func (s *step) same(o *step) bool {
-	typedAhead := (s.question == "" || o.question == "") && s.typed[0] != "" // of a prompt that had not come yet
+	mayAnswerNothing := s.typed[0] != "" || s.timing.Unawaited || o.timing.Unawaited
+	typedAhead := (s.question == "" || o.question == "") && mayAnswerNothing // of a prompt that had not come yet
 	return slices.Equal(s.lines, o.lines) && (s.question == o.question || s.process != "" || typedAhead)
 }
 

@@ -35,6 +35,8 @@ type Timing struct {
 	Blocked bool
 	// Idle is the end of Before in which the terminal printed nothing.
 	Idle time.Duration
+	// Unawaited: the system has shown that the program was not waiting for input when the line was typed.
+	Unawaited bool `json:",omitzero"`
 }
 
 // Typed is a line that was typed, and what the program had printed since the one before.

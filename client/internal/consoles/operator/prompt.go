@@ -58,7 +58,7 @@ func (p *promptWait) isOver() (bool, error) {
 	switch {
 	case ended:
 		return p.afterEnd(text, cueAtEnd)
-	case isQuestion && p.cueIsReal(cueAtEnd, quiet):
+	case isQuestion && p.cueIsReal(cueAtEnd, quiet) && p.processes.input(p.at) != working:
 		return false, p.answerQuestion()
 	case !isQuestion && p.printedDone && p.wantsCommand(cueAtEnd, quiet):
 		return true, nil
@@ -102,9 +102,9 @@ func (p *promptWait) cueIsReal(atEnd bool, quiet time.Duration) bool {
 }
 
 func (p *promptWait) answerQuestion() error {
-	line := p.router.fill(p.cue.answer.Type, nil)
+	answer := p.cue.answer
 	p.cue, p.began = cue{}, time.Now()
-	return p.at.enter(line)
+	return p.router.reply(p.at, answer, nil)
 }
 
 func (p *promptWait) wantsCommand(cueAtEnd bool, quiet time.Duration) bool {

@@ -119,7 +119,7 @@ func (r *readiness) answerQuestions(all []*terminal) (asked bool, err error) {
 		if quiet < shortSilence {
 			continue
 		}
-		if err := t.enter(r.router.fill(shown.answer.Type, r.processes.placeholders(t.node))); err != nil {
+		if err := r.router.reply(t, shown.answer, r.processes.placeholders(t.node)); err != nil {
 			return true, err
 		}
 	}

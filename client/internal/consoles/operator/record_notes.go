@@ -19,6 +19,7 @@ type notes struct {
 	recording transcript.Recording // up to the last line
 	files     *fileWatch           // nil if the project was not copied
 	grown     []transcript.Part    // of the files since the last line
+	typedAt   []*terminal          // of each line
 }
 
 func newNotes(w *workspace, p *processes, listened transcript.Listening) *notes {
@@ -31,12 +32,16 @@ func newNotes(w *workspace, p *processes, listened transcript.Listening) *notes 
 
 func (n *notes) isEmpty() bool { return n.recording.Typed == nil }
 
-// beginLine ends the output of the last line, and adds an empty one. waited is the time since the last line, and idle
-// is how long the process has been silent.
-func (n *notes) beginLine(waited, idle time.Duration) {
+// beginLine ends the output of the last line, and adds an empty one for a terminal. waited is the time since the last
+// line, and idle is how long the process has been silent.
+func (n *notes) beginLine(at *terminal, waited, idle time.Duration) {
+	state := n.processes.input(at)
+	unawaited := state == working || state == neverSeenReading
+	n.typedAt = append(n.typedAt, at)
+
 	r := n.withOutput((*terminal).take)
 	r.Typed = append(r.Typed, transcript.Typed{Before: r.After})
-	r.Timings = append(r.Timings, transcript.Timing{Before: waited, Idle: min(idle, waited)})
+	r.Timings = append(r.Timings, transcript.Timing{Before: waited, Idle: min(idle, waited), Unawaited: unawaited})
 	r.Listening = append(r.Listening, n.processes.host.Listening())
 	n.recording, n.grown = *r, nil
 }
@@ -63,6 +68,9 @@ func (n *notes) noteTiming(output time.Duration, blocked bool) {
 func (n *notes) snapshot() *transcript.Recording {
 	r := n.withOutput((*terminal).peek)
 	r.Timings = slices.Clone(r.Timings)
+	for i, at := range n.typedAt { // nothing is known of a program that the system has never shown waiting
+		r.Timings[i].Unawaited = r.Timings[i].Unawaited && at.seenReading
+	}
 	r.Listened, r.LeftFiles = n.listened, n.workspace.hasNewFiles()
 	return r
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/consoles/operator/supervisor"
 	"paxbank/client/sandbox"
 	"paxbank/client/transcript"
 	"paxbank/internal/testenv"
@@ -97,5 +98,56 @@ func TestLinesBetweenSetsAreNotTypedBeforeTheFirst(t *testing.T) {
 	}
 	if err != nil || lastLine(string(s.Text())) != "/run/leave/run >" {
 		t.Errorf("%v\n%s", err, s.Text())
+	}
+}
+
+// withClient returns a session whose client does nothing, and of which the system says this.
+func withClient(t *testing.T, input supervisor.Input) (*Session, *actor) {
+	host := &stage{}
+	bank := &actor{stage: host, input: input}
+	host.programs = []*actor{bank}
+
+	s := newSession(Options{Console: described(t, "start: bank")})
+	s.processes.host, s.workspace.testSetPath = host, "t.csv"
+	client := s.processes.client
+	client.device, client.pid, client.closed = bank, 1, make(chan struct{})
+	close(client.closed) // so that typing returns at once
+	return s, bank
+}
+
+func TestRecordingNotesALineThatWasNotAwaited(t *testing.T) {
+	for _, readsLater := range []bool{false, true} {
+		s, bank := withClient(t, supervisor.InputIgnored)
+		client := s.processes.client
+
+		n := &notes{workspace: s.workspace, processes: s.processes}
+		n.beginLine(client, 0, 0)
+		if readsLater {
+			bank.input = supervisor.InputAwaited
+		}
+		n.beginLine(client, 0, 0)
+
+		if got := n.snapshot().Timings; got[0].Unawaited != readsLater || got[1].Unawaited {
+			t.Errorf("the system shows it reading later: %t; got %+v", readsLater, got)
+		}
+	}
+}
+
+func TestHelpIsLearnedOnlyIfTheProgramWaitsForIt(t *testing.T) {
+	for input, want := range map[supervisor.Input]string{
+		supervisor.InputAwaited: "Learned answers",
+		supervisor.InputIgnored: "not waiting for input",
+	} {
+		s, _ := withClient(t, input)
+		client := s.processes.client
+		client.add([]byte("retrying\r\n"), nil)
+
+		var out strings.Builder
+		audience := &Audience{Wrap: func(text string) string { return text }, Learn: func(transcript.Field) error { return nil }}
+		w := &watcher{audience: audience, screen: display{out: &out}}
+		w.follow(&s.Options, s.processes, s.router)
+		if err := w.takeHelp(newStandstill(client, "the prompt", nil), ""); err != nil || !strings.Contains(out.String(), want) {
+			t.Errorf("got %q, want %q: %v", out.String(), want, err)
+		}
 	}
 }

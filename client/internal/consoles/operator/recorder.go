@@ -213,7 +213,7 @@ func (r *recorder) note(t *terminal, typed string) {
 		text, idle := t.sinceTyped()
 		r.pace.learnPrompt(t, text)
 		r.mirror.beginLine()
-		r.notes.beginLine(time.Since(r.pace.typedAt), idle)
+		r.notes.beginLine(t, time.Since(r.pace.typedAt), idle)
 	}
 	r.notes.addToLine(typed)
 	r.pace.noteTyped(t)

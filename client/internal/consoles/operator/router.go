@@ -19,6 +19,7 @@ type router struct {
 	processes *processes
 
 	setPlaces transcript.Placeholders // nil before the first set
+	replies   []reply                 // in the present set
 }
 
 func (r *router) beginSet(set *testset.Set) {

@@ -85,6 +85,9 @@ func (s *Session) RunSet(ctx context.Context, set *testset.Set, first, last bool
 
 // runSet lets the parts forget the set before, and runs the next. turns may be nil.
 func (s *Session) runSet(ctx context.Context, set *testset.Set, at Position, turns *turns) ([]transcript.Part, error) {
+	if beganAtStart := at.First && s.Console.RunsFirst; !beganAtStart {
+		s.router.forgetReplies()
+	}
 	s.router.beginSet(set)
 	s.waiter.beginSet()
 	s.asker.beginSet(set)
@@ -150,6 +153,9 @@ func (s *Session) Exception() string { return s.processes.exception() }
 
 // PrintedUncaught reports whether the text of an exception since the start shows that nothing has handled it.
 func (s *Session) PrintedUncaught() bool { return s.processes.printedUncaught() }
+
+// Replies tells which entries of `answers` were typed since the last set began, or returns "".
+func (s *Session) Replies() string { return s.router.tellReplies() }
 
 // KillUntold kills the processes of nodes, which the session goes on to treat as live. It fails unless they
 // are known to be gone: a node that survives would make a right bank look wrong.

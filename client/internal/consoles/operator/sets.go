@@ -67,6 +67,7 @@ func (r *setRunner) give(ctx context.Context, set *testset.Set, at Position, tur
 	var gotNext *terminal
 	if runsByItself := at.First && description.RunsFirst; !runsByItself {
 		r.output.discard()
+		r.noteWhetherClientReads()
 		if gotNext, err = r.typist.typeCommand(ctx, nextLines(description, at.First), nil); err != nil {
 			return inField("next", err)
 		}
@@ -83,6 +84,14 @@ func (r *setRunner) give(ctx context.Context, set *testset.Set, at Position, tur
 		}
 	}
 	return inField("type", r.typeSet(ctx, set, turns))
+}
+
+// noteWhetherClientReads looks at the client while it stands at its prompt. If the system shows it waiting there, a
+// line of its log that only looks like a question gets no answer.
+func (r *setRunner) noteWhetherClientReads() {
+	if r.options.Console.Answers != nil {
+		r.processes.input(r.processes.client)
+	}
 }
 
 // nextLines returns what is typed for a set. Lines before the mark {first_set} only lead from one set to the next.

@@ -43,7 +43,8 @@ type terminal struct {
 	pid         int
 	exit        sandbox.Result // "" while it runs
 	exitAt      time.Time
-	seenReading bool // the system has shown it waiting for this terminal, so it can also show when it does not
+	seenReading bool           // the system has shown it waiting for this terminal, so it can also show when it does not
+	replied     map[string]int // how often each question of `answers` was answered since the last other line
 
 	// Of its file:
 	path   string
@@ -123,6 +124,7 @@ func (t *terminal) noteTyped(line string) {
 	defer t.mu.Unlock()
 	t.typed, t.typedLine, t.active = bookmarkAtEnd(t.screen.Text()), line, time.Now()
 	t.typedLines++
+	t.replied = map[string]int{}
 }
 
 // withoutEcho returns the text from an offset, without the terminal's echo of the line that was typed last. The line

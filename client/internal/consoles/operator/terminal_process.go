@@ -89,6 +89,8 @@ const (
 	awaited
 	// working: it has not taken what was typed, or has not come back for more.
 	working
+	// neverSeenReading: it does not wait now, but it may read in a way that the system cannot show.
+	neverSeenReading
 )
 
 func (t *terminal) input(host Host) input {
@@ -107,6 +109,7 @@ func (t *terminal) input(host Host) input {
 		if t.seenReading {
 			return working
 		}
+		return neverSeenReading
 	}
 	return unknown
 }

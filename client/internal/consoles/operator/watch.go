@@ -97,7 +97,6 @@ func (w *watcher) attend(waiting *standstill) error {
 	case !w.acceptsHelp(waiting):
 		w.say("paxbank is typing. Ctrl-D skips this.")
 	default:
-		waiting.noteHelp()
 		w.ended = w.takeHelp(waiting, line)
 	}
 	return w.ended

@@ -17,6 +17,7 @@ import (
 // `answers`, and at the prompt a further line of a command.
 func (w *watcher) takeHelp(waiting *standstill, line string) error {
 	if line == goOn {
+		waiting.noteHelp()
 		return w.learnReady(waiting.prompt)
 	}
 	t, line, err := w.router.route(waiting.at, line, nil)
@@ -26,6 +27,14 @@ func (w *watcher) takeHelp(waiting *standstill, line string) error {
 	}
 
 	text, _ := t.sinceTyped()
+	state := w.processes.input(t)
+	asksNothing := state == neverSeenReading && unfinished(text) == ""
+	if state == working || asksNothing {
+		w.say("The program is not waiting for input, so it does not get that line.")
+		return nil
+	}
+
+	waiting.noteHelp()
 	question, described := patternOfLastLine(text), w.router.asDescribed(line)
 	if shown, _ := cueIn(w.options.Console, t.prompt, text); question == nil || shown.prompt {
 		return cmp.Or(w.learnToType(described), t.enter(line))

@@ -26,8 +26,8 @@ func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
 		r.Killed = NamesKill(c.Exit) || NamesKill(c.Doubt)
 		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
 		r.Doubt, r.Unanswered, r.Worked = wording.OneLine(c.Doubt), wording.OneLine(c.Unanswered), c.Worked
-		if r.Unanswered != "" && c.Exception != "" {
-			r.Unanswered += "; " + wording.OneLine(c.Exception)
+		if r.Unanswered != "" {
+			r.Unanswered = wording.Joined(r.Unanswered, wording.OneLine(c.Exception), wording.OneLine(c.Replies))
 		}
 		if v.Verdict == judge.Unknown {
 			r.Output, r.Reason = c.End, r.reasonOnConsole()

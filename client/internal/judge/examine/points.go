@@ -26,7 +26,7 @@ func (j *Judgement) Report() result.SetVerdict {
 		verdict.Checks = append(verdict.Checks, j.Findings[i].Result())
 	}
 	if console := j.Set.Console; console != nil && j.Verdict != result.Pass {
-		verdict.Exception = console.Exception
+		verdict.Exception, verdict.Replies = console.Exception, console.Replies
 	}
 	if j.Console != nil {
 		verdict.Conduct = j.Console.Conduct()

@@ -91,6 +91,8 @@ type SetVerdict struct {
 	NotJudged []gap.Gap
 	// Exception is record.Console.Exception, for a set that has not passed.
 	Exception string `json:",omitempty"`
+	// Replies is record.Console.Replies, for a set that has not passed.
+	Replies string `json:",omitempty"`
 	// Conduct is what a console has shown up to the end of this set, or nil.
 	Conduct *record.Conduct `json:"-"`
 	// DelayExplains is true if a right bank that gets too little processor time can fail all the checks that have
