@@ -19,7 +19,7 @@ type router struct {
 	processes *processes
 
 	setPlaces transcript.Placeholders // nil before the first set
-	replies   []reply                 // in the present set
+	replies   map[string]string       // what was typed at each question in the present set, in words
 }
 
 func (r *router) beginSet(set *testset.Set) {

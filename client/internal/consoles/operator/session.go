@@ -37,7 +37,7 @@ func newSession(options Options) *Session {
 	s.workspace = &workspace{options: o, opened: time.Now()}
 	s.down = &downNodes{}
 	s.processes = newProcesses(o, s.workspace, s.down)
-	s.router = &router{options: o, workspace: s.workspace, processes: s.processes}
+	s.router = &router{options: o, workspace: s.workspace, processes: s.processes, replies: map[string]string{}}
 	s.waiter = newWaiter(o, s.processes, s.router)
 	ready := &readiness{o, s.processes, s.router, s.waiter}
 	s.ports = &portWait{o, s.processes, s.waiter, ready, transcript.Listening{}}
