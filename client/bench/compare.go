@@ -16,6 +16,7 @@ import (
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/support/figure"
 )
@@ -226,11 +227,11 @@ func (c *comparison) settings() string {
 		}
 	}
 
-	was, is := before.setting(), now.setting()
+	was, is := before.measured(), now.measured()
 	// How many operations are in flight is no setting if paxbank chose it both times.
 	if c.before.fullLoad().chosen && c.now.fullLoad().chosen {
-		was.Load, is.Load = before.operations(), now.operations()
-		is.Details["clients"] = was.Details["clients"]
+		was.Others.Load, is.Others.Load = before.operations(), now.operations()
+		is.Others.Details["clients"] = was.Others.Details["clients"]
 	}
-	return strings.Join(was.Differences(is), "; ")
+	return strings.Join(choice.Differences(was, is), "; ")
 }

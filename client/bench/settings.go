@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/internal/reading/setting"
 	"paxbank/client/internal/support/figure"
@@ -184,6 +185,19 @@ func (s *Settings) setting() setting.Setting {
 			"fsync":        s.Fsync,
 		}),
 	}
+}
+
+// measured returns what a comparison looks at. What is a part of every setting is left out of the words.
+func (s *Settings) measured() choice.Measured {
+	parts := choice.Setting{
+		Bank:  choice.Numbers(s.Clusters, s.Nodes, s.Items, s.InitialBalance),
+		Rules: choice.Rules{Fault: s.FaultsBy, Delay: s.Delay, Deadline: time.Duration(s.DeadlineSeconds * float64(time.Second))},
+	}
+	others := s.setting()
+	others.Delay = ""
+	delete(others.Details, "deadline")
+	delete(others.Details, "faults by")
+	return choice.Measured{Settings: []choice.Setting{parts}, Others: others}
 }
 
 // round removes the rounding error of binary fractions from a percentage.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/internal/reading/choice"
 	"paxbank/internal/topology"
 )
 
@@ -149,7 +150,7 @@ func TestEverySettingIsCompared(t *testing.T) {
 			sample = 2
 		}
 		reflect.ValueOf(&other).Elem().FieldByIndex(field.Index).Set(reflect.ValueOf(sample).Convert(field.Type))
-		if differ := plain.setting().Differences(other.setting()) != nil; differ == slices.Contains(exempt, field.Name) {
+		if differ := choice.Differences(plain.measured(), other.measured()) != nil; differ == slices.Contains(exempt, field.Name) {
 			t.Errorf("another %s is a difference: %t", field.Name, differ)
 		}
 	}

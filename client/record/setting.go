@@ -3,20 +3,13 @@ package record
 import (
 	"cmp"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
 	"paxbank/client/internal/reading/setting"
 )
 
-// partsInWords are the Parts that Setting takes from the sets, in the words in which earlier releases have stored them.
-// Any other part is one of its details.
-var partsInWords = []string{
-	"clusters", "nodes_per_cluster", "items", "initial_balance", "keep_state", "order", "fault", "semantics", "delay", "deadline",
-}
-
-// Setting returns what the run has measured. Where its sets differ, a part names each value once.
+// Setting returns what the run has measured, in words. Where its sets differ, a part names each value once.
 func (r *Run) Setting() setting.Setting {
 	ofSets := func(part func(*Set) string) string {
 		var values []string
@@ -43,14 +36,15 @@ func (r *Run) Setting() setting.Setting {
 			"overlap":  setting.Yes(slices.ContainsFunc(r.Sets, func(set Set) bool { return set.Overlapped })),
 		}),
 	}
-	if slices.ContainsFunc(r.Sets, func(set Set) bool { return set.StartBalances != nil }) {
+	if r.KeptBalances() {
 		s.Load += ", balances kept"
 	}
-
-	further := maps.Clone(r.Parts)
-	maps.DeleteFunc(further, func(name, _ string) bool { return slices.Contains(partsInWords, name) })
-	maps.Copy(s.Details, further)
 	return s
+}
+
+// KeptBalances reports whether a set has begun with the balances of an earlier one.
+func (r *Run) KeptBalances() bool {
+	return slices.ContainsFunc(r.Sets, func(set Set) bool { return set.StartBalances != nil })
 }
 
 // formerlyGiven reports whether a run without Parts had a flag in its command line.

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"paxbank/client/harness"
+	"paxbank/client/internal/cli/compare"
 	"paxbank/client/internal/grading/fingerprint"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/suite"
@@ -169,13 +171,7 @@ func TestASettingSurvivesItsCommandAndItsRecord(t *testing.T) {
 		if again, _ := parseRun(t, run.Again); !reflect.DeepEqual(again, c) {
 			t.Errorf("seed %d: the reports of a run with %v repeat it with %v", seed, s.Args(), run.Again)
 		}
-		var flags []string
-		for _, part := range choice.Parts {
-			if value, ok := run.Parts[part.Record]; ok {
-				flags = append(flags, part.Flag+"="+value)
-			}
-		}
-		back := choice.ParseArgs(flags)
+		back := choice.ParseRecord(run.Parts)
 		for _, field := range allSettingFields {
 			mustBeStored := !field.in(&s).IsZero() && !slices.Contains(withoutEffect, field.Name)
 			if mustBeStored && !reflect.DeepEqual(field.in(&back).Interface(), field.in(&s).Interface()) {
@@ -199,6 +195,29 @@ func TestEveryPartWithAnEffectOutdatesAPass(t *testing.T) {
 		if isTrusted != slices.Contains(withoutEffect, field.Name) {
 			t.Errorf("%s: a pass with %v holds for %v: %t. Mend ChangesResult in choice.Parts, or the list withoutEffect",
 				field.Name, a.Args(), b.Args(), isTrusted)
+		}
+	}
+}
+
+func TestEveryPartWithAnEffectIsADifferenceBetweenRuns(t *testing.T) {
+	inFolderWithTestSet(t)
+	runWith := func(s choice.Setting) *record.Run {
+		c, p := repeated(t, s)
+		return stored(t, c, p)
+	}
+
+	random := rand.New(rand.NewPCG(3, 0))
+	for _, field := range allSettingFields {
+		s := randomSetting(t, random)
+		s.Bank = s.Bank.OrBuiltIn() // a run without sets has only the numbers that were chosen
+		a, b := field.varied(t, random, s)
+
+		var want []string
+		if part := field.part(t); !slices.Contains(withoutEffect, field.Name) {
+			want = []string{fmt.Sprintf("%s: %v → %v", part.Record, cmp.Or(part.Value(a), "none"), cmp.Or(part.Value(b), "none"))}
+		}
+		if got := compare.Differences(runWith(a), runWith(b)); !slices.Equal(got, want) {
+			t.Errorf("%s: runs with %v and %v differ in %q, want %q", field.Name, a.Args(), b.Args(), got, want)
 		}
 	}
 }

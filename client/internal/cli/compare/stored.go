@@ -35,7 +35,7 @@ func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
 	if !a.SameRows(b) {
 		x.Notes = append(x.Notes, "The runs had different expected files. Each run is judged by its own file, and a row that only one file has is not counted as a bug.")
 	}
-	for _, difference := range a.Run.Setting().Differences(b.Run.Setting()) {
+	for _, difference := range Differences(a.Run, b.Run) {
 		x.Notes = append(x.Notes, settingNote(difference))
 	}
 	var numbers []int

@@ -96,6 +96,16 @@ func (s Setting) Record() map[string]string {
 	return record
 }
 
+// ParseRecord is the inverse of Record.
+func ParseRecord(record map[string]string) (s Setting) {
+	for _, part := range Parts {
+		if text, stored := record[part.Record]; stored {
+			part.parse(text, &s)
+		}
+	}
+	return s
+}
+
 // ChangesResult is a filter for Only.
 func ChangesResult(p Part) bool { return p.ChangesResult }
 
