@@ -184,6 +184,7 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 	}
 	var checked *checked
 	if parsed := err == nil; p.File != nil && !p.File.Byzantine && !p.File.TooLarge {
+		read.restoreTitles(p, c.course.Layout())
 		checked = s.check(p, c)
 		if parsed {
 			errs = append(errs, checked.others...)

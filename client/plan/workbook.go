@@ -92,6 +92,29 @@ func (read sheets) testSet(path string, data []byte, name string, layout testset
 	return sheet.CSV, expected, nil
 }
 
+// restoreTitles gives the sets of a sheet their titles as they were typed. In the text of the sheet, the rules for
+// commands have changed every cell. That text has to stay as it is, since stored fingerprints are hashes of it.
+func (read sheets) restoreTitles(p *Plan, layout testset.Layout) {
+	sheet := read[filepath.Base(p.Path)]
+	if sheet == nil || p.Generated || p.File.TitleColumn == 0 {
+		return
+	}
+	text, err := sheet.WithFreeText(p.File.TitleColumn)
+	if err != nil {
+		return
+	}
+
+	typed, _ := layout.Parse(sheet.Name, text) // its errors are those of p.File
+	titles := map[int]string{}
+	for _, set := range typed.Sets {
+		titles[set.Line] = set.Title
+	}
+	for i := range p.File.Sets {
+		set := &p.File.Sets[i]
+		set.Title = cmp.Or(titles[set.Line], set.Title)
+	}
+}
+
 // beginsSet returns whether a set begins in a line. A merged cell holds for every set beside it, but once in each.
 func beginsSet(layout testset.Layout, sheet *workbook.Sheet) func(line int) bool {
 	lines := map[int]bool{}

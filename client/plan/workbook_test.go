@@ -109,3 +109,26 @@ func TestTheBankThatAWorkbookRecords(t *testing.T) {
 		}
 	}
 }
+
+func TestATitleInAWorkbookIsFreeText(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for typed, c := range map[string]struct{ title, hashed string }{
+		"-5":                       {"-5", "(5)"},
+		"two\nlines":               {"two lines", `"two; lines"`},
+		"step 1 # first\n# second": {"step 1 # first # second", "step 1 # first"},
+	} {
+		tests := rawSheet{name: "Tests", state: "visible", rows: []string{"Set|Transactions|Title", "1|-7\n|" + typed}}
+		testenv.WriteFiles(t, ".", map[string]string{"t.xlsx": string(rawBook(t, "", tests))})
+		p, err := new(Options).Read("t.xlsx")
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if set := p.Sets[0]; set.Title != c.title || set.Commands[0].Item != 7 {
+			t.Errorf("%q: the title is %q, and the commands are %+v", typed, set.Title, set.Commands)
+		}
+		if got, want := string(p.Inputs[0].Data), "Set,Transactions,Title\n1,(7),"+c.hashed+"\n"; got != want {
+			t.Errorf("%q: fingerprints get %q, and have got %q", typed, got, want)
+		}
+	}
+}

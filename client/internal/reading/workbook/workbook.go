@@ -69,10 +69,11 @@ type Sheet struct {
 	CSV      []byte
 	Warnings []string
 
-	cells  [][]string // kept only if some are merged
-	merged []area
-	reads  bool
-	starts [][]int32 // by row: the column of the text at which each cell begins
+	cells    [][]string
+	freeText int // the column to which no rule for commands applies, from 1, or 0
+	merged   []area
+	reads    bool
+	starts   [][]int32 // by row: the column of the text at which each cell begins
 }
 
 var (
@@ -111,10 +112,15 @@ func (b *Book) Sheet(name string, reads bool) (*Sheet, error) {
 	if err := cmp.Or(rows.Error(), s.render()); err != nil {
 		return nil, err
 	}
-	if !s.HasMerged() {
-		s.cells = nil
-	}
 	return s, nil
+}
+
+// WithFreeText returns the CSV with the cells of a column as they were typed, each on one line. Columns count from 1.
+func (s *Sheet) WithFreeText(column int) ([]byte, error) {
+	other := *s
+	other.freeText = column
+	err := other.render()
+	return other.CSV, err
 }
 
 // render writes the cells as CSV.
@@ -150,13 +156,17 @@ func oneLine(text string, beginsRow bool) string {
 func (s *Sheet) add(cells []string, reads bool) bool {
 	starts, column := make([]int32, len(cells)), 1
 	for i, text := range cells {
+		isFree := i+1 == s.freeText
+		if isFree {
+			text = strings.Join(strings.Fields(text), " ")
+		}
 		if strings.Contains(text, "\n") {
 			text = oneLine(text, i == 0)
 		}
 		if strings.ContainsAny(text, ".E") && computed.MatchString(text) {
 			text = displayed(text)
 		}
-		if reads && strings.HasPrefix(text, "-") {
+		if reads && !isFree && strings.HasPrefix(text, "-") {
 			text = negative.ReplaceAllString(text, "($1)")
 		}
 		// Outside of quotes, a bracket that is not closed would take in the next cells.
