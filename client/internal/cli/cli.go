@@ -104,7 +104,7 @@ func execute(args []string, stdin *os.File, stdout, stderr *os.File) (code int) 
 		printError(stderr, errors.New(plainUsage(err, parser.Model.Node, args)))
 		return check.ExitUsage
 	}
-	d := &cli{stdin: stdin, stdout: stdout, stderr: stderr, args: args}
+	d := &cli{stdin: stdin, stdout: stdout, stderr: stderr, args: args, bankNamed: os.Getenv(bankNamedVariable)}
 	chosen := ctx.Selected().Target.Addr().Interface().(command)
 	if c, ok := chosen.(isolated); ok && c.needsPrivateNetwork() && !sandbox.Private() {
 		flags, err := c.buildFirst(d)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -58,10 +59,34 @@ type execution struct {
 	began time.Time
 }
 
-func (c *runCommand) run(d *cli) (int, error) {
+// testSets returns those of the command line, or else that of the environment.
+func (c *runCommand) testSets() []string {
 	if name := os.Getenv("PAXBANK_TESTSET"); len(c.TestSets) == 0 && name != "" {
-		c.TestSets = []string{name}
+		return []string{name}
 	}
+	return c.TestSets
+}
+
+// buildFirst names a bank that comes from the expected file, and then builds. The second run reads the test set again,
+// so a pipe is left to it, and so are errors.
+func (c *runCommand) buildFirst(d *cli) ([]string, error) {
+	if paths := c.testSets(); len(paths) > 0 && isRegular(paths[0]) && isRegular(cmp.Or(c.Expected, paths[0])) {
+		o := c.Options
+		o.ExpectedFile, o.Use = c.Expected, c.question()
+		if plans, err := d.plans(&o, paths[:1]); err == nil {
+			d.noteRecordedBank(plans[0])
+		}
+	}
+	return c.nodeFlags.buildFirst(d)
+}
+
+func isRegular(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.Mode().IsRegular()
+}
+
+func (c *runCommand) run(d *cli) (int, error) {
+	c.TestSets = c.testSets()
 	if c.Watch && d.parent == nil {
 		return c.watch(d)
 	}

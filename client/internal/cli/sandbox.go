@@ -94,6 +94,9 @@ func (f *harnessFlags) needsPrivateNetwork() bool {
 	return f.contained() && f.Listen != launch.ListenUnix && !f.Attach
 }
 
+// bankNamedVariable gives cli.bankNamed to the second run, which then does not name the bank again.
+const bankNamedVariable = "PAXBANK_BANK_NAMED"
+
 // rerun runs this command line again in a private network, with additional flags. done is
 // false if the system does not support one.
 func (d *cli) rerun(flags []string) (code int, done bool) {
@@ -102,6 +105,7 @@ func (d *cli) rerun(flags []string) (code int, done bool) {
 		cmd.Path = self
 	}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = d.stdin, d.stdout, d.stderr
+	cmd.Env = append(os.Environ(), bankNamedVariable+"="+d.bankNamed)
 	if !sandbox.Worker(cmd) {
 		return 0, false // if there is a reason, it is reported when the nodes are started
 	}
