@@ -65,10 +65,10 @@ func (d *drawing) collectModels() {
 	for i := range d.course.Sets {
 		for _, c := range d.course.Sets[i].Commands {
 			switch {
-			case c.Kind == testset.Transfer && c.Amount > 0, c.Kind == testset.Read && c.Level == testset.Linearizable:
-				d.requests = append(d.requests, c)
-			case faults.Does(c.Kind, faults.Switches) && !c.Kind.Midflight():
+			case c.Marker():
 				d.faults = append(d.faults, c)
+			case c.Kind != testset.Transfer || c.Amount > 0:
+				d.requests = append(d.requests, c)
 			}
 		}
 	}
@@ -139,16 +139,20 @@ func (d *drawing) admits(set *testset.Set) bool {
 func (d *drawing) request() testset.Command {
 	model, order := pick(d, d.requests), d.rng.Perm(len(d.items))
 	from, to := d.items[order[0]], d.items[order[1]]
-	if model.Kind == testset.Read {
-		return testset.Command{Kind: testset.Read, Item: from, Text: testset.ReadText(d.bank.ItemName(from), model.Level)}
+	switch name := d.bank.ItemName(from); model.Kind {
+	case testset.Read:
+		return testset.Command{Kind: testset.Read, Item: from, Level: model.Level, Text: testset.ReadText(name, model.Level)}
+	case testset.Move:
+		cluster := pick(d, d.bank.Clusters).ID
+		return testset.Command{Kind: testset.Move, Item: from, Cluster: cluster, Text: testset.MoveText(name, cluster)}
 	}
 	return dialect.Transfer(d.bank, from, to, model.Amount)
 }
 
-// fault returns a command to follow a set, which fails a leader or changes the state of a node.
+// fault returns a command to follow a set, which changes the state of a node or is one of the course.
 func (d *drawing) fault(set *testset.Set) testset.Command {
 	model := pick(d, d.faults)
-	if faults.Does(model.Kind, faults.AtLeader) {
+	if !model.Kind.SwitchesNode() {
 		return model
 	}
 	state := faults.Ordered(set)

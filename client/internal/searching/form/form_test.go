@@ -1,6 +1,7 @@
 package form
 
 import (
+	"fmt"
 	"maps"
 	"path/filepath"
 	"regexp"
@@ -71,6 +72,61 @@ func TestDrawnSetsKeepTheForm(t *testing.T) {
 				t.Errorf("no %s in\n%s", c.some, text)
 			}
 		})
+	}
+}
+
+// kindsIn returns the kinds of command in a plan. Each level of a read is a kind.
+func kindsIn(p *plan.Plan) []string {
+	kinds := map[string]bool{}
+	for i := range p.Sets {
+		for _, c := range p.Sets[i].Commands {
+			kinds[fmt.Sprint(c.Kind, " ", c.Level)] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(kinds))
+}
+
+func TestDrawnSetsHaveEachKindOfCommandOfTheirFile(t *testing.T) {
+	testenv.Long(t)
+	const shipped = "../../../../testsets/"
+	texts := map[string]string{}
+	for _, name := range []string{"course.csv", "levels.csv", "partitions.csv", "resharding.csv"} {
+		texts[name] = testenv.ReadFile(t, shipped+name)
+	}
+	for _, commands := range []string{
+		"(1)", "(1,quorum)", "M(1,c2)", "PrintReshard", "LF", "LF(c2)", "F(n2)", "F(c1.leader)", "F(n2) R(n2)",
+		"F(n2) F(n3) R(n2) R(n3)", "F(n1) F(n2) F(n3) R(n1) R(n2) R(n3)", "F(n2) F(n3) (1) R(n2)",
+		"P(c1|c2)", "P(n1>n2) H(n1)", "P(n1|n2|n3) H", "P(c1.leader|*) (1) H",
+	} {
+		texts[commands] = rows("1", "(1,2,1) "+commands)
+		texts[commands+" and a transfer"] = rows("1", "(1,2,1) "+commands+" (1,2,1)")
+	}
+
+	for name, text := range texts {
+		f, err := formOf(t, "", text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		// A kind that is rare in the file is rare in the sets.
+		const most = 30
+		var got []string
+		var sets []testset.Set
+		want := kindsIn(f.course)
+		for len(sets) < most && !slices.Equal(got, want) {
+			next, err := f.Draw(1, len(sets)+1, 1)
+			if err != nil {
+				t.Fatal(err)
+			}
+			sets = append(sets, next...)
+			p, err := f.Write(filepath.Join(t.TempDir(), "new.csv"), sets)
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+			got = kindsIn(p)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: the sets have %q, and the file %q", name, got, want)
+		}
 	}
 }
 

@@ -24,6 +24,7 @@ type survey struct {
 	state   *faults.State
 	deposed []int          // by cluster: leaders that LF has failed. Which nodes they are is not known
 	used    map[int64]bool // items since the last fault command
+	isCut   bool           // a P has come since the last H
 	phase   phase
 }
 
@@ -123,6 +124,12 @@ func (s *survey) fault(c *testset.Command) {
 		_, cluster, _ := s.bank.Lookup(c.Node)
 		s.note(!fails && !s.hasMajority(cluster), "a node returns to a cluster without a majority")
 		s.state.Order(c)
+	case faults.Does(c.Kind, faults.Cuts|faults.Heals):
+		cuts := faults.Does(c.Kind, faults.Cuts)
+		s.note(cuts && s.isCut, "a partition during another")
+		s.note(!cuts && !s.isCut, "a heal without a partition")
+		s.isCut = cuts
+		s.state.Order(c)
 	case faults.Does(c.Kind, faults.AtLeader):
 		for i := range s.bank.Clusters {
 			if c.Concerns(s.bank.Clusters[i].ID) {
@@ -145,7 +152,8 @@ func (s *survey) live(cluster int) (n int) {
 }
 
 func (s *survey) hasMajority(cluster int) bool {
-	return 2*s.live(cluster) > len(s.bank.Clusters[cluster].Nodes)
+	c := &s.bank.Clusters[cluster]
+	return 2*s.live(cluster) > len(c.Nodes) && s.state.HasMajority(c)
 }
 
 func (s *survey) countLive() {
