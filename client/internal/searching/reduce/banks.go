@@ -34,28 +34,21 @@ const setsPerStart = 30
 // banks run candidates side by side. They are reset between two, since a start costs more than most candidates.
 type banks struct {
 	*shrinking
-	// Both have room for a candidate of each bank.
-	waiting chan *candidate
-	ended   chan trial
-	// free gets a value, while it has room, whenever a bank waits for a candidate.
-	free   chan struct{}
-	cancel context.CancelCauseFunc
-	ctx    context.Context
-	jobs   sync.WaitGroup
-}
-
-// trial is a candidate that has run.
-type trial struct {
-	*candidate
-	verdict judge.SetVerdict
+	waiting chan *trial  // has room for a trial of each bank
+	ended   chan outcome // has room for the start and for a trial of each bank
+	cancel  context.CancelCauseFunc
+	ctx     context.Context
+	jobs    sync.WaitGroup
 }
 
 func (s *shrinking) startBanks(ctx context.Context, count int) *banks {
-	b := &banks{shrinking: s, waiting: make(chan *candidate, count), ended: make(chan trial, count)}
-	b.free = make(chan struct{}, count)
+	b := &banks{shrinking: s, waiting: make(chan *trial, count), ended: make(chan outcome, 2*count)}
 	b.ctx, b.cancel = context.WithCancelCause(ctx)
 	b.jobs.Go(func() {
 		SideBySide(b.ctx, 1, count, func(i int) {
+			if i > 0 { // the loop begins with one bank
+				b.ended <- outcome{}
+			}
 			for b.ctx.Err() == nil {
 				if err := b.serve(filepath.Join(s.dir, fmt.Sprintf("candidates-%d", i+1))); err != nil {
 					b.cancel(err)
@@ -79,36 +72,36 @@ func (b *banks) serve(dir string) error {
 	p, o := *b.plan, b.Harness
 	p.Sets = slices.Repeat([]plan.Set{b.set}, setsPerStart)
 	o.Dir, o.Progress, o.Notice, o.KeepGoing, o.Once = dir, nil, nil, true, true
-	var current *candidate
+	var current *trial
 	o.Before = func(ctx context.Context, set *plan.Set) harness.Answer {
 		select {
-		case b.free <- struct{}{}:
-		default:
-		}
-		select {
 		case current = <-b.waiting:
-			set.Set = current.Set
+			set.Set = current.set
 			return harness.Go
 		case <-ctx.Done():
 			return harness.Quit
 		}
 	}
 	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
-		b.ended <- trial{current, *v}
+		b.ended <- outcome{trial: current, verdict: new(*v)}
 		return harness.Go, nil
 	}
 	_, err := harness.Run(b.ctx, &p, o)
 	return errors.Join(err, os.RemoveAll(dir))
 }
 
-// await returns the next candidate that ends, and whether it shows the failure.
-func (b *banks) await() (*candidate, bool, error) {
+func (b *banks) start(t *trial) { b.waiting <- t }
+
+// await returns the next outcome.
+func (b *banks) await() (outcome, error) {
 	select {
-	case t := <-b.ended:
-		b.runs++
-		_, failed := b.shows(t.Set, &t.verdict)
-		return t.candidate, failed, nil
+	case o := <-b.ended:
+		if o.trial != nil {
+			b.runs++
+			_, o.failed = b.shows(o.trial.set, o.verdict)
+		}
+		return o, nil
 	case <-b.ctx.Done():
-		return nil, false, context.Cause(b.ctx)
+		return outcome{}, context.Cause(b.ctx)
 	}
 }

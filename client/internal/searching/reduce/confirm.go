@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"paxbank/client/check"
-	"paxbank/client/plan"
-	"paxbank/client/testset"
 )
 
 // Among many candidates, some fail by chance, above all on a busy machine. So the smallest is measured in runs of its
@@ -14,24 +12,10 @@ import (
 // maxMeasured bounds the sets that are measured, since that happens after the budget. The last is the whole set.
 const maxMeasured = 4
 
-// finalist is a set that has failed during the search, after the earlier sets that it had then.
-type finalist struct {
-	set    testset.Set
-	before []plan.Set
-}
-
-func (f finalist) size() int {
-	size := len(f.set.Commands)
-	for i := range f.before {
-		size += len(f.before[i].Commands)
-	}
-	return size
-}
-
 // finalists returns the sets to measure, the smallest first. failed has the whole set, and then ever smaller ones.
-func finalists(failed []finalist) []finalist {
+func finalists(failed []candidate) []candidate {
 	whole := failed[0]
-	list := []finalist{failed[len(failed)-1]}
+	list := []candidate{failed[len(failed)-1]}
 	for _, f := range slices.Backward(failed[1:]) {
 		last := list[len(list)-1]
 		// A set with only a few more commands mostly fails as rarely.

@@ -19,13 +19,13 @@ func TestWhichSetsAreMeasured(t *testing.T) {
 		"many sizes":            {failed: []int{64, 32, 16, 8, 4, 2}, want: []int{2, 4, 8, 64}},
 		"the last with a fault": {failed: []int{9, 7, 6, 5, 4}, want: []int{4, 6, 9}, faultsFrom: 6},
 	} {
-		var failed []finalist
+		var failed []candidate
 		for _, size := range c.failed {
 			commands := slices.Repeat([]testset.Command{{Kind: testset.Transfer}}, size)
 			if size >= c.faultsFrom {
 				commands[0].Kind = testset.LeaderFail
 			}
-			failed = append(failed, finalist{set: testset.Set{Commands: commands}})
+			failed = append(failed, candidate{set: testset.Set{Commands: commands}})
 		}
 		var got []int
 		for _, f := range finalists(failed) {

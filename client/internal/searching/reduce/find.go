@@ -9,7 +9,6 @@ import (
 	"paxbank/client/internal/judge"
 	"paxbank/client/plan"
 	"paxbank/client/shrink"
-	"paxbank/client/testset"
 )
 
 // find runs the test set until one of its sets fails.
@@ -97,35 +96,6 @@ func (s *shrinking) originals() (runs [][]plan.Set) {
 		return slices.Insert(runs, 1, all)
 	}
 	return append(runs, all)
-}
-
-// dropEarlier removes the earlier sets that the failure does not need.
-func (s *shrinking) dropEarlier(ctx context.Context) (err error) {
-	failsAfter := func(before []plan.Set) (bool, error) { return s.fails(ctx, before, s.best, s.passes()[0]) }
-	s.before, err = shrink.Minimise(s.before, failsAfter)
-	return err
-}
-
-// reduceEarlier removes the commands of earlier sets that the failure does not need.
-func (s *shrinking) reduceEarlier(ctx context.Context, attempts int) error {
-	for i := range s.before {
-		_, err := shrink.Minimise(s.before[i].Commands, func(commands []testset.Command) (bool, error) {
-			before := slices.Clone(s.before)
-			before[i].Commands = commands
-			if !before[i].InOrder() || s.Form != nil && !s.Form.Allows(&before[i].Set) {
-				return false, nil
-			}
-			failed, err := s.fails(ctx, before, s.best, attempts)
-			if failed {
-				s.before = before
-			}
-			return failed, err
-		})
-		if err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // tryAlone forgets the earlier sets if the set also fails without them.

@@ -1,7 +1,6 @@
 package reduce
 
 import (
-	"context"
 	"slices"
 	"strings"
 
@@ -24,27 +23,16 @@ func (s *shrinking) isWorthFocus() bool {
 	return size > longSet && size <= maxFocused && len(s.before) == 0 && !s.set.Midflight() && !s.failure.Expected()
 }
 
-// focus keeps the first of the focused candidates that fails.
-func (s *shrinking) focus(ctx context.Context, better func(testset.Set)) error {
-	whole := append(slices.Clip(s.before), plan.Set{Set: s.best, Topology: s.set.Topology})
+// focus offers the focused candidates. Once one has failed, the larger ones are in vain.
+func (s *shrinking) focus(l *loop) {
 	_, items := evidence(s.verdict)
 	if items == nil || s.Check != "" {
 		items = itemsOfCheck(&s.seen)
 	}
-	allowed := func(set *testset.Set) bool { return s.Form == nil || s.Form.Allows(set) }
-	for _, sets := range focused(whole, items, allowed) {
-		before, last := sets[:len(sets)-1], sets[len(sets)-1].Set
-		failed, err := s.fails(ctx, before, last, 1)
-		if err != nil {
-			return err
-		}
-		if failed {
-			s.before, s.best = before, last
-			better(last)
-			return nil
-		}
+	for _, sets := range focused(append(slices.Clip(s.before), s.set), items, s.allows) {
+		last := len(sets) - 1
+		l.offer(to(candidate{sets[last].Set, sets[:last]}))
 	}
-	return nil
 }
 
 // focused returns ever larger parts of some sets: the requests with one of the items, those that shared items connect

@@ -36,13 +36,13 @@ func TestTheKindOfTheStatementIsKept(t *testing.T) {
 	}
 }
 
-func TestThinningBeginsFromTheStatement(t *testing.T) {
+func TestAStreamIsCutFromItsStatement(t *testing.T) {
 	set := withRows(t, "Start(1, 2, 1)", "Start(2, 3, 1)", "Start(7, 8, 1)", "Kill(c1.leader)")
 	v := &judge.SetVerdict{
 		Causes:     []judge.Cause{{Line: 1, Items: []int64{2}}},
 		Statements: []judge.Statement{{Item: 8, Marks: []judge.Mark{{Line: 3}}}},
 	}
-	if first, _ := newThinning(set, v, topology.Default(), 1).next(); textOf(first) != "Start(7, 8, 1);Kill(c1.leader);" {
+	if first := focusedStreams(set, v, topology.Default())[0]; textOf(first) != "Start(7, 8, 1);Kill(c1.leader);" {
 		t.Error(textOf(first))
 	}
 }

@@ -1,5 +1,3 @@
-// Package reduce runs the candidates of package shrink on real nodes, and writes the smallest set that
-// still fails as a test set.
 package reduce
 
 import (
@@ -73,8 +71,8 @@ type shrinking struct {
 	runs          int               // number of candidate runs
 	verifications int               // runs of results
 	best          testset.Set
-	failed        []finalist // the whole set, and those on the way to best
-	started       time.Time  // start of the search
+	failed        []candidate // the whole set, and those on the way to best
+	started       time.Time   // start of the search
 	// original are the verdicts of the runs of the plan as it was given.
 	original []judge.Verdict
 	shown    string // see Result
@@ -167,92 +165,34 @@ func (s *shrinking) search(parent context.Context) error {
 	if s.failure.Expected() {
 		s.Note("the failed check is a row of the expected file, so amounts and items stay unchanged")
 	}
-	o := shrink.Options{
-		// Low items and equal amounts would make a console's output harder to read.
-		Simplify: !s.failure.Expected() && s.Form == nil,
-		Better: func(set testset.Set) {
-			s.best = set
-			s.failed = append(s.failed, finalist{set, s.before})
-			s.Note("%s: %s", time.Since(s.started).Round(time.Second), sizeOf(&set, &s.set))
-		},
-	}
-	s.best = s.set.Set
-	s.failed = []finalist{{s.best, s.before}}
+	whole := candidate{s.set.Set, s.before}
+	s.best, s.failed = whole.set, []candidate{whole}
 	if s.haste > 0 { // without the earlier sets, it may only have been slow
 		s.failed[0].before = s.plan.Sets[:s.position()]
 	}
-	if s.Form != nil || s.isWorthFocus() {
-		if err := s.focus(ctx, o.Better); err != nil {
-			return err
-		}
-	}
-	if err := s.dropEarlier(ctx); err != nil {
-		return err
-	}
-	if isStream(&s.best) {
-		return s.thin(ctx, o.Better)
-	}
-	if s.isLongMidflight() {
-		if err := s.reduceEarlier(ctx, 1); err != nil { // first, since they run before every candidate
-			return err
-		}
-		return s.prune(ctx, o.Better)
-	}
-	for _, attempts := range s.passes() {
-		var err error
-		s.best, err = shrink.Set(s.best, s.set.Topology, o, func(candidate testset.Set) (bool, error) {
-			if !s.inForm(&candidate) {
-				return false, nil
-			}
-			failed, err := s.fails(ctx, s.before, candidate, attempts)
-			if failed && s.set.Midflight() { // without its waits, a set may fail only by chance
-				return s.fails(ctx, s.before, candidate, 1)
-			}
-			return failed, err
-		})
-		if err == nil {
-			err = s.reduceEarlier(ctx, attempts)
-		}
-		if err != nil {
-			return err
-		}
-	}
-	return nil
-}
 
-func (s *shrinking) isLongMidflight() bool { return s.set.Midflight() && len(s.set.Commands) > longSet }
-
-// prune is search for a history.
-func (s *shrinking) prune(ctx context.Context, better func(testset.Set)) error {
-	p := &pruning{bank: s.set.Topology, width: 1, first: aroundContradiction(s.best.Commands, &s.seen, s.verdict.Causes, s.set.Topology)}
-	if _, items := evidence(s.verdict); items != nil {
-		p.first = slices.Insert(p.first, 0, otherItems(s.best.Commands, items, s.set.Topology))
+	l := newLoop(whole, s.verdict)
+	l.better = func(c candidate) {
+		s.best, s.before, s.failed = c.set, c.before, append(s.failed, c)
+		s.Note("%s: %s", time.Since(s.started).Round(time.Second), sizeOf(&c.set, &s.set))
 	}
-	p.better = better
-	if len(s.before) == 0 {
-		p.width = max(1, s.Jobs)
-		banks := s.startBanks(ctx, p.width)
+	if s.isLongMidflight() && len(s.before) == 0 {
+		banks := s.startBanks(ctx, max(1, s.Jobs))
 		defer banks.stop()
-		p.start, p.await = func(c *candidate) { banks.waiting <- c }, banks.await
+		l.start, l.await = banks.start, banks.await
 	} else {
-		var next *candidate
-		p.start = func(c *candidate) { next = c }
-		p.await = func() (*candidate, bool, error) {
-			failed, err := s.fails(ctx, s.before, next.Set, 1)
-			return next, failed, err
+		var next *trial // its verdict is not kept: only a stream follows that, and no stream needs earlier sets
+		l.start = func(t *trial) { next = t }
+		l.await = func() (outcome, error) {
+			failed, err := s.fails(ctx, next.before, next.set, 1)
+			return outcome{trial: next, failed: failed}, err
 		}
 	}
-	return p.run(s.best, s.Attempts)
+	return s.reduce(l)
 }
 
-// passes returns how often each pass of the search runs a candidate. Most candidates do not fail, so where a run
-// takes seconds, the budget goes further if the first pass tries each only once.
-func (s *shrinking) passes() []int {
-	if slow := s.set.Midflight() || s.Harness.Console != nil; slow && s.Attempts > 1 {
-		return []int{1, s.Attempts}
-	}
-	return []int{s.Attempts}
-}
+// allows reports whether a set is in the form, if there is one.
+func (s *shrinking) allows(set *testset.Set) bool { return s.Form == nil || s.Form.Allows(set) }
 
 // inForm reports whether a candidate may run. In a course's form, a further node that is down makes no set simpler.
 func (s *shrinking) inForm(candidate *testset.Set) bool {

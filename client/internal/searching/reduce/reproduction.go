@@ -40,7 +40,7 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 	var tallies []check.Tally
 	var r *reproduction
 	var verifyErr error
-	for _, f := range finalists(append(s.failed, finalist{s.best, s.before})) {
+	for _, f := range finalists(append(s.failed, candidate{s.best, s.before})) {
 		next := s.reproductionOf(f, how)
 		if _, err := next.write(); err != nil {
 			return check.Tally{}, err
@@ -70,7 +70,7 @@ func (s *shrinking) finish(ctx context.Context, how string) (check.Tally, error)
 }
 
 // reproductionOf gives a finalist a copy of the search's state, which its runs change.
-func (s *shrinking) reproductionOf(f finalist, how string) *reproduction {
+func (s *shrinking) reproductionOf(f candidate, how string) *reproduction {
 	own := *s
 	own.best, own.before = f.set, f.before
 	r := &reproduction{shrinking: &own, path: filepath.Join(s.dir, "shrunk.csv")}

@@ -2,6 +2,7 @@ package reduce
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"paxbank/client/internal/judge"
@@ -23,6 +24,14 @@ func isStream(set *testset.Set) bool {
 func isPause(c testset.Command) bool { return waitsFor(c, testset.UntilElapsed) }
 
 var beginsFault = stepThat(faults.Disturbs)
+
+func textOf(set testset.Set) string {
+	var text strings.Builder
+	for _, c := range set.Commands {
+		text.WriteString(c.Text + ";")
+	}
+	return text.String()
+}
 
 // lasting returns a pause with another length.
 func lasting(pause testset.Command, millis int64) testset.Command {
@@ -154,6 +163,18 @@ func focusedStreams(set testset.Set, v *judge.SetVerdict, bank *topology.Topolog
 	return parts
 }
 
+// withOtherTimings returns each part also with shorter and with longer pauses. Those of three parts come before the next.
+func withOtherTimings(parts []testset.Set) (all []testset.Set) {
+	for some := range slices.Chunk(parts, 3) {
+		for _, percent := range []int64{100, 65, 140} {
+			for _, part := range some {
+				all = append(all, retimed(part, percent))
+			}
+		}
+	}
+	return all
+}
+
 // retimed scales the pause before each fault. Without the other traffic, a transfer comes to the same step sooner.
 func retimed(set testset.Set, percent int64) testset.Set {
 	set.Commands = slices.Clone(set.Commands)
@@ -165,7 +186,16 @@ func retimed(set testset.Set, percent int64) testset.Set {
 	return set
 }
 
-// streamStages cut a stream without a lead.
+// blindStreams returns the parts of a stream that need no lead.
+func blindStreams(set testset.Set, bank *topology.Topology) (parts []testset.Set) {
+	for _, stage := range streamStages {
+		for _, unwanted := range stage(set.Commands, bank) {
+			parts = append(parts, unwanted.onTime(set))
+		}
+	}
+	return parts
+}
+
 var streamStages = []stage{
 	byRound, byCluster, byRequestKind, inParts(isRequest, 2), byKind, inParts(isRequest, 4), inParts(isRequest, 8),
 	inParts(allBut(isPause), fewCommands),

@@ -1,6 +1,7 @@
 package reduce
 
 import (
+	"errors"
 	"slices"
 	"strings"
 	"testing"
@@ -51,7 +52,7 @@ func between(set testset.Set, from, to int) (millis int64) {
 }
 
 // The model bank fails if a leader dies exactly as long after one transfer as it did in the whole set.
-func TestThinningBeginsFromTheFinding(t *testing.T) {
+func TestAStreamIsCutFromItsFinding(t *testing.T) {
 	bank := topology.Default()
 	for seed := range uint64(2) {
 		_, rows := traffic.Set(bank, seed, 1, false)
@@ -66,15 +67,9 @@ func TestThinningBeginsFromTheFinding(t *testing.T) {
 		age := between(set, culprit.Line, kill.Line)
 		named := &judge.SetVerdict{Causes: []judge.Cause{{Line: culprit.Line, Items: []int64{culprit.From}}}}
 		for verdict, most := range map[*judge.SetVerdict]int{named: 4, {}: 60} {
-			search, runs := newThinning(set, verdict, bank, 1), 0
-			for ; len(search.best.Commands) > readableStream; runs++ {
-				c, ok := search.next()
-				if !ok || !c.InOrder() || runs == most {
-					t.Fatalf("seed %d: %d commands are left after %d runs", seed, len(search.best.Commands), runs)
-				}
-				if between(c, culprit.Line, kill.Line) == age {
-					search.learn(c, verdict)
-				}
+			m := modelBanks{t: t, count: 1, fails: func(c testset.Set) bool { return between(c, culprit.Line, kill.Line) == age }}
+			if best, err := m.reduce(set, verdict, 1); !errors.Is(err, errReadable) || m.runs > most {
+				t.Errorf("seed %d: %d commands are left after %d runs: %v", seed, len(best.Commands), m.runs, err)
 			}
 		}
 	}
@@ -90,11 +85,14 @@ func TestOnlyTrafficIsAStream(t *testing.T) {
 }
 
 func TestAReadableStreamHasToFailThreeTimes(t *testing.T) {
-	short := withRows(t, "Start(1, 2, 1)")
-	search := newThinning(withRows(t, "Start(1, 2, 1)", "Start(3, 4, 1)"), &judge.SetVerdict{}, topology.Default(), 1)
-	for i, want := range []bool{false, false, true} {
-		if got := search.learn(short, &judge.SetVerdict{}); got != want {
-			t.Errorf("accepted after %d failures: %v", i+1, got)
-		}
+	_, rows := traffic.Set(topology.Default(), 1, 1, false)
+	seen := map[string]int{}
+	m := modelBanks{t: t, count: 1, fails: func(c testset.Set) bool {
+		seen[textOf(c)]++
+		return true
+	}}
+	best, err := m.reduce(withRows(t, rows...), &judge.SetVerdict{}, 1)
+	if !errors.Is(err, errReadable) || seen[textOf(best)] != 3 {
+		t.Errorf("%d commands are accepted after %d failures: %v", len(best.Commands), seen[textOf(best)], err)
 	}
 }

@@ -8,7 +8,9 @@ import (
 	"testing"
 
 	"paxbank/client/check"
+	"paxbank/client/internal/judge"
 	"paxbank/client/internal/searching/explore/schedule"
+	"paxbank/client/plan"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
@@ -25,7 +27,7 @@ func drawn(t *testing.T, number int) testset.Set {
 
 // A history fails if it has one of two groups of commands. So two cuts that each leave it failing may not do so
 // together. In every second history, a candidate that should fail passes now and then.
-func TestPruningLeavesWhatTheFailureNeeds(t *testing.T) {
+func TestAHistoryKeepsWhatTheFailureNeeds(t *testing.T) {
 	for number := range 20 {
 		set, rng := drawn(t, number), rand.New(rand.NewPCG(1, uint64(number)))
 		free := slices.DeleteFunc(slices.Clone(set.Commands), func(c testset.Command) bool {
@@ -36,30 +38,85 @@ func TestPruningLeavesWhatTheFailureNeeds(t *testing.T) {
 			lacks := allBut(among(s.Commands))
 			return !slices.ContainsFunc(free[:3], lacks) || !slices.ContainsFunc(free[3:6], lacks)
 		}
-		p, runs := onBanks(t, rng, func(c testset.Set) bool { return fails(c) && (number%2 == 0 || rng.IntN(4) > 0) })
-		if err := p.run(set, 3); !errors.Is(err, errReadable) || !fails(p.best) || len(p.best.Commands) > longSet || *runs > len(set.Commands) {
-			t.Errorf("history %d: %d commands are left after %d runs: %v", number, len(p.best.Commands), *runs, err)
+		m := modelBanks{t: t, count: 4, rng: rng, fails: func(c testset.Set) bool { return fails(c) && (number%2 == 0 || rng.IntN(4) > 0) }}
+		best, err := m.reduce(set, &judge.SetVerdict{}, 3)
+		if !errors.Is(err, errReadable) || !fails(best) || len(best.Commands) > longSet || m.runs > len(set.Commands) {
+			t.Errorf("history %d: %d of %d commands are left after %d runs: %v", number, len(best.Commands), len(set.Commands), m.runs, err)
 		}
 	}
 }
 
-// onBanks returns a pruning whose candidates end in a random order, and its number of runs.
-func onBanks(t *testing.T, rng *rand.Rand, fails func(testset.Set) bool) (p *pruning, runs *int) {
-	var running []*candidate
-	p, runs = &pruning{bank: topology.Default(), width: 4, better: func(testset.Set) {}}, new(int)
-	p.start = func(c *candidate) {
-		if running = append(running, c); !c.InOrder() || len(running) > p.width {
-			t.Fatalf("%d candidates, with %v", len(running), c.Commands)
+// modelBanks start one by one, and end their runs in a random order. One bank needs no rng.
+type modelBanks struct {
+	t     *testing.T
+	count int
+	rng   *rand.Rand
+	fails func(testset.Set) bool
+	runs  int
+}
+
+// reduce returns what is left of a set. All failures have the same verdict.
+func (m *modelBanks) reduce(set testset.Set, v *judge.SetVerdict, attempts int) (testset.Set, error) {
+	var running []*trial
+	started := 1
+	l := newLoop(candidate{set: set}, v)
+	l.better = func(candidate) {}
+	l.start = func(c *trial) {
+		if running = append(running, c); !c.set.InOrder() || len(running) > started {
+			m.t.Fatalf("%d candidates on %d banks, with %v", len(running), started, c.set.Commands)
 		}
 	}
-	p.await = func() (*candidate, bool, error) {
-		at := rng.IntN(len(running))
+	l.await = func() (outcome, error) {
+		if started < m.count {
+			started++
+			return outcome{}, nil
+		}
+		at := 0
+		if len(running) > 1 {
+			at = m.rng.IntN(len(running))
+		}
 		c := running[at]
 		running = slices.Delete(running, at, at+1)
-		*runs++
-		return c, fails(c.Set), nil
+		m.runs++
+		return outcome{c, v, m.fails(c.set)}, nil
 	}
-	return p, runs
+
+	s := shrinking{Options: Options{Attempts: attempts}, set: plan.Set{Set: set, Topology: topology.Default()}, verdict: v}
+	err := s.reduce(l)
+	return l.best.set, err
+}
+
+func TestTheRuleAgainstChance(t *testing.T) {
+	for _, c := range []struct {
+		set      string
+		runs     string // of the second command alone: F fails, P passes
+		attempts int
+		accepted bool
+	}{
+		{"Start(1); Start(2)", "FFF", 1, true},
+		{"Start(1); Start(2)", "FPFF", 1, true},
+		{"Start(1); Start(2)", "FFPF", 1, true},
+		{"Start(1); Start(2)", "FFPP", 1, false},
+		{"Start(1); Start(2)", "FPPF", 1, false},
+		{"Start(1); Start(2)", "P", 1, false},
+		{"Start(1); Start(2)", "PFFF", 2, true},
+		{"(1); (2)", "F", 1, true},
+		{"(1); (2)", "PPF", 3, true},
+		{"(1); (2)", "PPP", 3, false},
+	} {
+		whole, runs := withRows(t, c.set), 0
+		m := modelBanks{t: t, count: 1, fails: func(set testset.Set) bool {
+			if set.Live != nil || textOf(set) != whole.Commands[1].Text+";" {
+				return false
+			}
+			runs++
+			return runs <= len(c.runs) && c.runs[runs-1] == 'F'
+		}}
+		best, err := m.reduce(whole, &judge.SetVerdict{}, c.attempts)
+		if accepted := len(best.Commands) == 1; err != nil || accepted != c.accepted || runs != len(c.runs) {
+			t.Errorf("%+v: accepted is %v after %d runs: %v", c, accepted, runs, err)
+		}
+	}
 }
 
 func TestFirstCutsKeepTheContradiction(t *testing.T) {
@@ -83,12 +140,12 @@ func TestShortSetThatFailsByChanceIsNoResult(t *testing.T) {
 		t.Fatal(err)
 	}
 	seen := map[string]int{}
-	p, _ := onBanks(t, rand.New(rand.NewPCG(1, 1)), func(c testset.Set) bool {
-		seen[placesOf(c)]++
-		return len(c.Commands) > longSet || seen[placesOf(c)] < steadyRuns
-	})
-	if err := p.run(file.Sets[0], 1); err != nil || len(p.best.Commands) != longSet+1 {
-		t.Errorf("%d commands are left: %v", len(p.best.Commands), err)
+	m := modelBanks{t: t, count: 4, rng: rand.New(rand.NewPCG(1, 1)), fails: func(c testset.Set) bool {
+		seen[textOf(c)]++
+		return len(c.Commands) > longSet || seen[textOf(c)] < steadyFailures
+	}}
+	if best, err := m.reduce(file.Sets[0], &judge.SetVerdict{}, 1); err != nil || len(best.Commands) != longSet+1 {
+		t.Errorf("%d commands are left: %v", len(best.Commands), err)
 	}
 }
 
