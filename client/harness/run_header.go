@@ -7,14 +7,15 @@ import (
 	"time"
 
 	"paxbank/client/internal/reading/setting"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 	"paxbank/internal/version"
 )
 
-// describeRun returns the record of a run that has no sets yet: what is tested, how, and on which kind of machine. It
-// has no absolute paths, so that results can be shared.
+// describeRun returns the record of a run that has no sets yet: what is tested, how, and on which kind of machine. So
+// that results can be shared, only the command that repeats the run has absolute paths. A graded run has no such command.
 func describeRun(p *plan.Plan, o *Options, started time.Time, t *topology.Topology) record.Run {
 	return record.Run{
 		TestSet:     Relative(p.Path),
@@ -28,7 +29,7 @@ func describeRun(p *plan.Plan, o *Options, started time.Time, t *topology.Topolo
 		Parts:       o.setting.Record(),
 		TLS:         o.Access != nil && o.Access.TLS != nil,
 		Args:        Unplaced(o.Args),
-		Again:       Unplaced(o.Again),
+		Again:       invoked.FromHere(o.Again),
 		Started:     started,
 		Host:        Host(),
 		Commit:      Commit(),

@@ -15,6 +15,7 @@ import (
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -119,7 +120,7 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *judge.SetVerdict) []s
 		}
 		s.NotPassed = append(s.NotPassed, notPassed{k.Runs[len(k.Runs)-1], v.Verdict, decisiveCheck(v)})
 		s.repeat = repeat(v)
-		s.Repeat = escape.CommandLine(harness.Unplaced(s.repeat))
+		s.Repeat = escape.CommandLine(invoked.FromHere(s.repeat))
 	}
 	return passed
 }

@@ -17,6 +17,7 @@ import (
 	"paxbank/client/internal/judge"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/internal/support/format"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/report"
 	"paxbank/client/shrink"
@@ -104,10 +105,14 @@ func (r *reproduction) write() (*shrink.Files, error) {
 		}
 		return &shrink.Files{TestSet: form.Text(p)}, nil
 	}
+	command := invoked.FromHere(r.args())
+	if r.Harness.Graded { // the student must not get the paths of staff
+		command = harness.Unplaced(r.args())
+	}
 	head := []string{
 		fmt.Sprintf("set %d of %s reduced: %s", r.set.Number, harness.Relative(r.plan.Path), r.how),
 		r.rate() + ": " + format.Check(&r.seen),
-		"run it with: " + escape.CommandLine(harness.Unplaced(r.args())),
+		"run it with: " + escape.CommandLine(command),
 	}
 	expected := r.plan.Expected
 	if !r.failure.Expected() {
