@@ -65,7 +65,7 @@ func needsShell(line string) bool {
 			}
 			found = found || len(n.Assigns) > 0 || needsExpansion(n.Args)
 			// ssh passes the operators on to the shell of the other machine.
-			remote = len(n.Assigns) == 0 && slices.ContainsFunc(n.Args, func(w *syntax.Word) bool { return filepath.Base(w.Lit()) == "ssh" })
+			remote = len(n.Assigns) == 0 && callsSSH(n.Args)
 		case *syntax.BinaryCmd:
 			found = found || n.Op == syntax.AndStmt || blank(int(n.OpPos.Offset())-1)
 		case *syntax.Redirect:
@@ -78,6 +78,14 @@ func needsShell(line string) bool {
 		return true
 	})
 	return found && !remote
+}
+
+// callsSSH reports whether a call has ssh with a host and a command, also after a program such as sudo. In `cd ssh`
+// it is the name of a file.
+func callsSSH(args []*syntax.Word) bool {
+	const hostAndCommand = 2
+	before := args[:max(0, len(args)-hostAndCommand)]
+	return slices.ContainsFunc(before, func(w *syntax.Word) bool { return filepath.Base(w.Lit()) == "ssh" })
 }
 
 var (

@@ -9,14 +9,15 @@ import (
 )
 
 func TestArgv(t *testing.T) {
-	for _, line := range []string{"a && b", "a&&b", "a || b", "X=1 a", "a; b", "a | b", "a >log 2>&1", "a & b", "(cd x && a)", "for x in 1 2; do a; done"} {
+	for _, line := range []string{"a && b", "a&&b", "a || b", "X=1 a", "a; b", "a | b", "a >log 2>&1", "a & b", "(cd x && a)", "for x in 1 2; do a; done",
+		"cd ssh && make", "go build -o bin/ssh . && make"} {
 		if got, err := Argv(line); err != nil || !slices.Equal(got, []string{"sh", "-c", line}) {
 			t.Errorf("%s: %q, %v; want a shell", line, got, err)
 		}
 	}
 	for _, line := range []string{
 		"java -cp a;lib/* Main", "go test -run A|B", "make X=1", "make\n  X=1\n  all", "a $HOME * #1", "a f(1)", "a '&&' b", "a x?y=1&z=2",
-		"pip install x>=1", "find . -exec rm {} ;", "ssh host cd x && ./node", "sh -c 'a && b'",
+		"pip install x>=1", "find . -exec rm {} ;", "ssh host cd x && ./node", "sh -c 'a && b'", "timeout 5 /bin/ssh host a && b",
 	} {
 		want, _ := Split(line)
 		if got, err := Argv(line); err != nil || !slices.Equal(got, want) {
