@@ -103,7 +103,8 @@ func endOfText(root *os.Root, name string, info fs.FileInfo) []byte {
 		return text
 	}
 
-	partOfLine := bytes.IndexByte(text, '\n') + 1
+	// The first line is cut, and stays only if it is all that there is.
+	partOfLine := bytes.IndexByte(bytes.TrimRight(text, "\r\n"), '\n') + 1
 	note := fmt.Appendf(nil, "[paxbank: the first %d bytes are left out]\n", skipped+int64(partOfLine))
 	return append(note, text[partOfLine:]...)
 }

@@ -2,6 +2,7 @@ package operator
 
 import (
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -72,5 +73,19 @@ func TestOnlyAFreshLogExplainsAFailure(t *testing.T) {
 	}
 	if w.opened = time.Now().Add(time.Hour); w.loggedError() != "" {
 		t.Errorf("an earlier log is quoted: %q", w.loggedError())
+	}
+}
+
+func TestTheEndOfAVeryLongLineIsKept(t *testing.T) {
+	work := t.TempDir()
+	line := strings.Repeat("x", 2*maxProjectLogSize) + " FATAL no peers\n"
+	if err := os.WriteFile(filepath.Join(work, "n1.log"), []byte(line), 0o644); err != nil {
+		t.Fatal(err)
+	}
+
+	kept := maps.Collect(endsOfFiles(work, func(string, fs.FileInfo) bool { return true }))["n1.log"]
+
+	if !strings.HasSuffix(kept, "x FATAL no peers\n") {
+		t.Errorf("kept %.80q", kept)
 	}
 }
