@@ -69,11 +69,11 @@ func TestClassAsHandedIn(t *testing.T) {
 	expectGrade(t, c, "large", 0, "larger than 1 MiB")
 	expectGrade(t, c, "no compiler", -1, score.MissingTool.Cause)
 	expectGrade(t, c, "no runtime", -1, score.MissingTool.Cause)
-	expectGrade(t, c, "no module", -1, score.NotFetched.Cause)
+	expectGrade(t, c, "no module", -1, score.AbsentModule.Cause)
 	expectGrade(t, c, "no commands", -1, score.NoCommands.Cause)
 	expectGrade(t, c, "typo", 0, "yntax error")
 	page := testenv.ReadFile(t, c.Dir, ClassPageFile)
-	if len(c.Grades) != 8 || c.ExitCode() != check.ExitUnknown || !strings.Contains(page, "--fetch") || !strings.Contains(page, "submissions/no%20module/"+StaffFile) {
+	if len(c.Grades) != 8 || c.ExitCode() != check.ExitUnknown || !strings.Contains(page, "Ask the student for the file") || !strings.Contains(page, "submissions/no%20module/"+StaffFile) {
 		t.Errorf("%d grades, exit code %d, page:\n%s", len(c.Grades), c.ExitCode(), page)
 	}
 
@@ -90,7 +90,7 @@ func TestClassAsHandedIn(t *testing.T) {
 	fixture.Write(t, k.dir, fixture.Files{"scores.yaml": ""})
 	c = k.grade(t.Context(), k.options())
 	expectGrade(t, c, "windows", 10, "made executable")
-	expectGrade(t, c, "no module", -1, score.NotFetched.Cause)
+	expectGrade(t, c, "no module", -1, score.AbsentModule.Cause)
 }
 
 // None of these ran, but all may work on their students' machines.
@@ -171,7 +171,7 @@ func TestDescriptions(t *testing.T) {
 	expectGrade(t, c, "other folders", -1, score.MisfitBuild.Cause)
 	expectGrade(t, c, "syntax error", 0, "did not build")
 	expectGrade(t, c, "fits", 1, "")
-	expectGrade(t, c, "no module", -1, score.NotFetched.Cause)
+	expectGrade(t, c, "no module", -1, score.AbsentModule.Cause)
 	expectGrade(t, c, "wrong", 0, "")
 	expectGrade(t, c, "misfit", -1, "it stopped, or did not start")
 	expectGrade(t, c, "own", 1, "rules replace `replicas`")

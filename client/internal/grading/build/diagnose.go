@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/internal/grading/deps"
 	"paxbank/client/internal/grading/intake"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
@@ -35,9 +36,11 @@ var (
 		`(?i)(compiler|linker):?\s+\S+\s+(not found|is not a full path)`,
 		`make(\[\d+\])?: /(usr|bin)/\S+: No such file`,
 	)
-	// dependencySigns are about a module that no download was tried for, and a download that went past the gate.
+	// moduleSigns are about a module that an interpreter lacks. They do not say why.
+	moduleSigns = anyOf(`No module named`, `Cannot find (module|package) '[^./]`)
+	// dependencySigns are about a package that could not be installed, and a download that went past the gate.
 	dependencySigns = anyOf(
-		`No module named|externally-managed-environment`, `Cannot find (module|package) '[^./]`, `Could not locate the bindings file`,
+		`externally-managed-environment`, `Could not locate the bindings file`,
 		`module lookup disabled|dial tcp: lookup|reading file://`, `\b(ENOTFOUND|EAI_AGAIN|ENETUNREACH)\b`,
 		`UnknownHostException|failure in name resolution|Could not resolve host|[Nn]etwork is unreachable`,
 	)
@@ -64,8 +67,9 @@ var (
 
 func anyOf(patterns ...string) *regexp.Regexp { return regexp.MustCompile(strings.Join(patterns, "|")) }
 
-// lacking returns the review that the output of a failed build or start calls for, or nil.
-func lacking(output string, dependency score.Review) *score.HeldError {
+// lacking returns the review that the output of a failed build or start calls for, or nil. module is that for a
+// missing module, and dependency that for a failed download.
+func lacking(output string, module, dependency score.Review) *score.HeldError {
 	for line := range strings.Lines(output) {
 		switch {
 		case shellSigns.MatchString(line):
@@ -74,6 +78,8 @@ func lacking(output string, dependency score.Review) *score.HeldError {
 			return &score.HeldError{Review: score.MissingTool, Detail: line}
 		case newerLanguage.MatchString(line):
 			return &score.HeldError{Review: score.OldCompiler, Detail: line}
+		case moduleSigns.MatchString(line):
+			return &score.HeldError{Review: module, Detail: line}
 		case dependencySigns.MatchString(line):
 			return &score.HeldError{Review: dependency, Detail: line}
 		case systemSigns.MatchString(line):
@@ -112,7 +118,15 @@ func (c *Copy) diagnose(output string) *score.HeldError {
 	if sign := compilerSigns.FindString(output); sign != "" {
 		return &score.HeldError{Review: score.MissingTool, Detail: strings.Join(strings.Fields(sign), " ")}
 	}
-	return cmp.Or(lacking(output, dependencyReview(c.Fetch)), otherCase(output, c.Files.Entries))
+	return cmp.Or(lacking(output, c.moduleReview(), dependencyReview(c.Fetch)), otherCase(output, c.Files.Entries))
+}
+
+// moduleReview blames a missing module on a download only if one has failed.
+func (c *Copy) moduleReview() score.Review {
+	if deps.Lacked(c.misses) == nil && len(c.deps.Problems) == 0 {
+		return score.AbsentModule
+	}
+	return dependencyReview(c.Fetch)
 }
 
 // hintForBuild is diagnose for a build. That of a console description may not fit the submission.
@@ -201,5 +215,6 @@ func (c *Copy) diagnoseStart(output string) *score.HeldError {
 
 // FailedUnfairly recognises a zero that a release before 0.3.0 gave for something missing. All other stored zeros stay.
 func FailedUnfairly(r *score.SectionResult) bool {
-	return r.Status == score.Failed && r.Fingerprint == nil && (toolSigns.MatchString(r.Note) || dependencySigns.MatchString(r.Note) || managerSigns.MatchString(r.Note))
+	signs := []*regexp.Regexp{toolSigns, moduleSigns, dependencySigns, managerSigns}
+	return r.Status == score.Failed && r.Fingerprint == nil && slices.ContainsFunc(signs, func(sign *regexp.Regexp) bool { return sign.MatchString(r.Note) })
 }

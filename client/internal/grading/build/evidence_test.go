@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/internal/grading/deps"
+	"paxbank/client/internal/grading/deps/gate"
 	"paxbank/client/internal/grading/fixture"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/launch"
@@ -14,7 +16,7 @@ import (
 
 // syntaxErrorIn returns the error for which a build gets 0 once the version of its language is settled, or "".
 func syntaxErrorIn(output string, files ownFiles) string {
-	f := facts{first: firstError(output, files), settled: true, hint: lacking(output, score.NotFetched)}
+	f := facts{first: firstError(output, files), settled: true, hint: lacking(output, score.AbsentModule, score.NotFetched)}
 	if f.review() != nil {
 		return ""
 	}
@@ -125,7 +127,7 @@ func TestLacking(t *testing.T) {
 		"main.go:3:8: module lookup disabled by GOPROXY=off":                               score.NotFetched,
 		`Get "https://proxy.example/x/@v/v1.zip": dial tcp: lookup x`:                      score.NotFetched,
 		"npm error code EAI_AGAIN":                                                         score.NotFetched,
-		"Error: Cannot find module '@grpc/grpc-js'":                                        score.NotFetched,
+		"Error: Cannot find module '@grpc/grpc-js'":                                        score.AbsentModule,
 		"Plugin x or one of its dependencies could not be resolved":                        {},
 		"error: failed to get `tokio` as a dependency":                                     {},
 		"sh: 1: protoc: not found\nmake: *** Error 127":                                    score.MissingTool,
@@ -141,11 +143,29 @@ func TestLacking(t *testing.T) {
 		"dial tcp 127.0.0.1:5001: connection refused":                                      {},
 	} {
 		var got score.Review
-		if held := lacking(output, score.NotFetched); held != nil {
+		if held := lacking(output, score.AbsentModule, score.NotFetched); held != nil {
 			got = held.Review
 		}
 		if got != want {
 			t.Errorf("%s: %q, want %q", output, got.Cause, want.Cause)
+		}
+	}
+}
+
+func TestAMissingModuleIsAFailedDownloadOnlyAfterOne(t *testing.T) {
+	missed := func(reason gate.Reason) []gate.Miss { return []gate.Miss{{Reason: reason}} }
+	for name, c := range map[string]struct {
+		copy Copy
+		want score.Review
+	}{
+		"no download":                {Copy{}, score.AbsentModule},
+		"a file that need not exist": {Copy{misses: missed(gate.Absent)}, score.AbsentModule},
+		"a file that is not stored":  {Copy{misses: missed(gate.NotStored)}, score.NotFetched},
+		"a failed installation":      {Copy{deps: deps.Environment{Problems: []string{"pip"}}}, score.NotFetched},
+	} {
+		hint := lacking("No module named 'locks'", c.copy.moduleReview(), score.NotFetched)
+		if got := (facts{hint: hint, zeroBySuite: true}).review(); got == nil || got.Review != c.want {
+			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }

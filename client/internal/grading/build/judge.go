@@ -69,7 +69,7 @@ func (f facts) missing() *score.HeldError {
 	if miss := deps.Lacked(f.misses); miss != nil {
 		return &score.HeldError{Review: dependency, Detail: miss.Error()}
 	}
-	if f.hint != nil && (f.hint.Review == score.MissingTool || f.hint.Review == dependency) {
+	if f.hint != nil && slices.Contains([]score.Review{score.MissingTool, score.AbsentModule, dependency}, f.hint.Review) {
 		return f.hint
 	}
 	if f.problems != nil {
@@ -127,7 +127,7 @@ func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 		certain := f.isOwnSyntaxError() || run.Cause == sandbox.OverLimit
 		return &score.RejectedError{Why: "it did not build: " + how + quoted("", c.Printed), Certain: certain, Ended: !f.exceeded}
 	}
-	otherCause := []score.Review{dependencyReview(c.Fetch), score.SlowBuild, score.BadCommand}
+	otherCause := []score.Review{dependencyReview(c.Fetch), score.AbsentModule, score.SlowBuild, score.BadCommand}
 	lacksOtherTool := compilerSigns.MatchString(held.Detail)
 	if compiler != "" && !slices.Contains(otherCause, held.Review) && !lacksOtherTool {
 		how += " with " + compiler

@@ -6,6 +6,7 @@ const SeeGroups = " The class page groups equal failures."
 var (
 	NotFetched       = Review{"a dependency is missing", "Grade again with --fetch, which lets builds download."}
 	NotFetchable     = Review{"a dependency could not be provided", "fetch.log names the cause for each file, and what mends it. Then grade again with --fetch."}
+	AbsentModule     = Review{"it imports a module that is neither among its files nor in the packages that it asks for", "Ask the student for the file or the package's name, add it to a copy and grade that; or set a score in `overrides`."}
 	MissingTool      = Review{"a compiler or tool is missing", "Install it, name it in the suite's `tools` if it is in a home directory, and grade again."}
 	UnclearRoot      = Review{"it is not clear which folder is the project", "Copy the right one to a directory with the submission's name, and grade that."}
 	OtherSystem      = Review{"it depends on the student's machine", "Read its report. Then correct a copy and grade that, or set a score in `overrides`."}
