@@ -46,10 +46,10 @@ type Opened struct {
 	// Sources are the files and folders that were handed in.
 	Sources []string
 
-	// Root is the directory of the unpacked project.
-	Root     string
-	s        *submission
-	reserved io.Closer // the sandbox, if only one may use it at a time
+	// Root is the directory of the unpacked project. It is the Folder of what was handed in, which may be ".".
+	Root, Folder string
+	s            *submission
+	reserved     io.Closer // the sandbox, if only one may use it at a time
 }
 
 // OpenSubmission unpacks a submission of the class by its name, or one that is not graded yet by its path. It changes nothing in
@@ -133,7 +133,7 @@ func (o *Opened) unpack() error {
 	if files == nil { // other errors are about its commands, which are what is to be supplied
 		return err
 	}
-	o.s.files, o.Root = files, o.s.root
+	o.s.files, o.Root, o.Folder = files, o.s.root, o.s.inner
 	for _, e := range files.Entries {
 		o.Files = append(o.Files, e.Path)
 	}

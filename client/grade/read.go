@@ -42,7 +42,7 @@ func (s *submission) read() (*source.Files, source.Commands, error) {
 	}
 	how, notes, err := source.CommandsOf(s.Suite, s.root, supplied)
 	s.notice(notes...)
-	if s.nested {
+	if s.inner != "." {
 		s.beside = files.Beside(s.root, how.Build+"\n"+how.Node+"\n"+how.Console, s.Suite.Limits)
 	}
 	return files, how, err
@@ -88,8 +88,8 @@ func (s *submission) enterProject(supplied string) error {
 	case len(manifests) > 1 && !selfContained && supplied == "":
 		return &score.HeldError{Review: score.NoCommands, Detail: "it has a " + source.ManifestFile + " in each of " + strings.Join(manifests, ", ")}
 	}
+	s.root, s.inner = filepath.Join(s.root, inner), inner
 	if inner != "." {
-		s.root, s.nested = filepath.Join(s.root, inner), true
 		s.notice("the project is in the folder " + inner)
 	}
 	return nil

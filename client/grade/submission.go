@@ -30,7 +30,7 @@ type submission struct {
 	before *float64
 	// unpacked has the content of its archives, and root is the directory of its project.
 	unpacked, root string
-	nested         bool          // root is a folder within what was handed in
+	inner          string        // the folder of root within what was handed in
 	files          *source.Files // of the project
 	beside         *source.Files // that lie beside root and are used, or nil
 	besideChanged  bool          // since the last grading

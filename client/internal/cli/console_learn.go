@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 	"os"
-	"slices"
 	"strings"
 
 	"paxbank/client/check"
@@ -94,19 +92,7 @@ func (c *consoleCommand) project(d *cli) sitting.Project {
 	}}
 	p.Name, p.Source = "This directory", recipe.Read(os.DirFS("."))
 	p.Read = func(name string) (string, error) { return sitting.ReadIn(".", name) }
-	const maxFiles = 5000
-	_ = fs.WalkDir(os.DirFS("."), ".", func(name string, e fs.DirEntry, err error) error {
-		switch {
-		case err != nil: // what cannot be read is not listed
-		case len(p.Files) == maxFiles:
-			return fs.SkipAll
-		case e.Type().IsRegular():
-			p.Files = append(p.Files, name)
-		case e.IsDir() && slices.Contains([]string{".git", ".venv", "venv", "node_modules", "results"}, e.Name()):
-			return fs.SkipDir
-		}
-		return nil
-	})
+	p.Files = p.Source.Files()
 	return p
 }
 

@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"os"
+	"path/filepath"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -49,7 +51,8 @@ func openWorkshop(o grade.Options, name string, attended bool) (*workshop, error
 	if err != nil {
 		return nil, err
 	}
-	w.opened, w.source = opened, recipe.Read(os.DirFS(opened.Root))
+	handedIn := os.DirFS(strings.TrimSuffix(opened.Root, string(filepath.Separator)+opened.Folder))
+	w.opened, w.source = opened, recipe.ReadBelow(handedIn, filepath.ToSlash(opened.Folder))
 	return w, nil
 }
 

@@ -5,7 +5,8 @@
 //   - The instructions are the READMEs and scripts. They are often outdated, so they count only as far as the source
 //     agrees with them.
 //   - A program is an entry point of the source, or a command of the instructions that starts something else.
-//   - A toolchain is one way to build the project, with the programs that it yields.
+//   - A toolchain is one way to build the project, with the programs that it yields. If a build file names them, they
+//     are taken from the built copy.
 //   - A part is a place in a recipe: the client, the servers, or a further process such as a relay. It has options,
 //     which differ in program, arguments and working directory.
 //
@@ -13,11 +14,14 @@
 //
 //	search := recipe.Read(os.DirFS(dir)).Search()
 //	for r, more := search.Next(); more; r, more = search.Next() {
-//		failure := try(r)
-//		if failure == nil {
+//		switch built, failure := try(r); {
+//		case failure != nil:
+//			search.Failed(*failure)
+//		case r.Start == "":
+//			search.Built(built)
+//		default:
 //			return r
 //		}
-//		search.Failed(*failure)
 //	}
 //	r, failure := search.Obstacle()
 package recipe

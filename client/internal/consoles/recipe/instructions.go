@@ -1,6 +1,7 @@
 package recipe
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -41,7 +42,7 @@ var (
 
 	// launcher builds or starts a project on some machine.
 	launcher = regexp.MustCompile(
-		`^(?:python[\d.]*|go|javac?|mvn|gradle|cargo|node|np[mx]|c?make|g\+\+|mkdir|(?:ba)?sh)$`)
+		`^(?:python[\d.]*|go|javac?|mvn|gradle|cargo|node|np[mx]|c?make|g\+\+|mkdir|chmod|pip3?|protoc|(?:ba)?sh)$`)
 )
 
 // Commands returns the command lines of the instructions, for a person to choose from. Those that differ only in
@@ -49,9 +50,9 @@ var (
 func (p *Project) Commands(installed func(program string) bool) (all []string) {
 	var shapes []string
 	for _, name := range p.instructionFiles() {
-		for _, line := range commandsIn(p.text[name], installed) {
-			if shape := shapeOf(line); !slices.Contains(shapes, shape) {
-				all, shapes = append(all, line), append(shapes, shape)
+		for _, t := range p.commandsIn(name, p.text[name], installed) {
+			if shape := shapeOf(t.line()); !slices.Contains(shapes, shape) {
+				all, shapes = append(all, t.line()), append(shapes, shape)
 			}
 		}
 	}
@@ -60,38 +61,42 @@ func (p *Project) Commands(installed func(program string) bool) (all []string) {
 
 func shapeOf(line string) string { return number.ReplaceAllString(line, "#") }
 
+func isReadme(name string) bool { return strings.Contains(strings.ToLower(path.Base(name)), "readme") }
+
 // instructionFiles returns the READMEs first.
 func (p *Project) instructionFiles() []string {
-	isReadme := func(name string) int { return points(1, strings.Contains(strings.ToLower(name), "readme")) }
-	return bestFirst(first(maxInstructionFiles, p.matching(instructionFile)), isReadme)
+	return bestFirst(first(maxInstructionFiles, p.matching(instructionFile)), func(name string) int { return points(1, isReadme(name)) })
 }
 
 // instructions returns the commands without their redirections. They need not be in the order in which they run.
 func (p *Project) instructions() (all []string) {
-	add := func(text string) {
-		for _, line := range commandsIn(text, launcher.MatchString) {
-			all = append(all, redirection.ReplaceAllString(line, ""))
+	add := func(file, text string) {
+		for _, t := range p.commandsIn(file, text, launcher.MatchString) {
+			all = append(all, redirection.ReplaceAllString(t.command, ""))
 		}
 	}
 	for _, name := range p.instructionFiles() {
-		add(p.text[name])
+		add(name, p.text[name])
 	}
 	for _, name := range first(maxInstructionFiles, p.matching(wrapperFile)) {
 		for _, m := range wrapped.FindAllStringSubmatch(p.text[name], -1) {
-			add(m[1] + m[2])
+			add(name, m[1]+m[2])
 		}
 	}
 	return distinct(all)
 }
 
-// commandsIn returns the command lines of a text, with placeholders for the test set and the node.
-func commandsIn(text string, installed func(string) bool) (all []string) {
+// commandsIn returns the commands in a text of a file in their order, with placeholders for the test set and the node.
+func (p *Project) commandsIn(file, text string, installed func(string) bool) (all []typed) {
+	sh := p.shellIn(path.Dir(file))
 	for _, line := range codeOf(strings.ReplaceAll(text, "\\\n", " ")) {
 		line = strings.Join(strings.Fields(decoration.ReplaceAllString(line, "")), " ")
 		line = someTestSet.ReplaceAllLiteralString(line, transcript.TestSetPlace)
 		line = someNode.ReplaceAllLiteralString(line, transcript.NumberPlace)
-		if isCommand(line, installed) {
-			all = append(all, line)
+		for command := range strings.SplitSeq(line, " && ") {
+			if t := sh.take(command); isCommand(t.command, installed) {
+				all = append(all, t)
+			}
 		}
 	}
 	return all
@@ -112,14 +117,9 @@ func codeOf(text string) (all []string) {
 // isCommand reports whether a line starts a program of the project, or one that is installed.
 func isCommand(line string, installed func(string) bool) bool {
 	program, arguments, _ := strings.Cut(variables.ReplaceAllString(line, ""), " ")
-	if program == "cd" {
-		_, after, chained := strings.Cut(arguments, "&& ")
-		return chained && isCommand(after, installed)
-	}
-
-	hasFullStop := strings.HasSuffix(line, ".") && !strings.HasSuffix(line, " .") && !strings.HasSuffix(line, "...")
+	hasFullStop := strings.HasSuffix(line, ".") && !strings.HasSuffix(line, " .") && !strings.HasSuffix(line, "..")
 	isSentence := strings.HasSuffix(line, ":") || hasFullStop || prose.MatchString(line)
-	startsNothing := slices.Contains(strings.Fields("echo printf sleep kill pkill killall git ["), program)
+	startsNothing := slices.Contains(strings.Fields("cd echo printf sleep kill pkill killall git ["), program)
 	if len(line) > maxCommand || isSentence || startsNothing {
 		return false
 	}

@@ -1,25 +1,29 @@
 package recipe
 
 import (
-	"cmp"
+	"io/fs"
 	"path"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// GradleBuild is the build of a project with Gradle, after the name of that program.
-const GradleBuild = "build -x test"
+const (
+	// GradleBuild is the build of a project with Gradle, after the name of that program.
+	GradleBuild = "build -x test"
+	// GradleScripts is the folder in which the caller's build leaves a script for each task that starts Java. It has
+	// the name of the task, and once more its path.
+	GradleScripts = "gradle-tasks"
+
+	// mavenBuild does not compile the tests, which are often older than the program.
+	mavenBuild = "mvn -q package dependency:copy-dependencies -Dmaven.test.skip=true"
+)
 
 var (
 	java = language{regexp.MustCompile(`\.java$`), regexp.MustCompile(`\bvoid +main *\(`), anyWord, stem}
 
 	javaPackage = regexp.MustCompile(`(?m)^package +([\w.]+)`)
 	library     = regexp.MustCompile(`(?:^|/)libs?/.*\.jar$`)
-	gradleFile  = regexp.MustCompile(`(?:^|/)build\.gradle(?:\.kts)?$`)
-	// gradleMain finds the beginning of a task, of the block for the task `run`, and the main class of either.
-	gradleMain = regexp.MustCompile(`(?:\btask +|\bregister(?:<\w+>)?\(["'])(\w+)|\bapplication *\{|` +
-		`\bmain(?:Class|ClassName)?(?:\.set\(| *= *| +)["']([\w.]+)`)
 )
 
 func classOf(one *program) string {
@@ -42,12 +46,11 @@ func (p *Project) mavenBuilds() (all []toolchain) {
 			target := path.Join(p.nearest("pom.xml", one.file), "target")
 			one.command = withClassPath(one, target+"/classes", target+"/dependency/*")
 		}
-		all = append(all, toolchain{root, "mvn -q package dependency:copy-dependencies -DskipTests", programs, len(files)})
+		all = append(all, toolchain{root: root, build: mavenBuild, programs: programs, size: len(files)})
 	}
 	return all
 }
 
-// gradleBuilds has a program for each task that names a main class.
 func (p *Project) gradleBuilds() (all []toolchain) {
 	for _, root := range p.roots("settings.gradle", "settings.gradle.kts", "build.gradle", "build.gradle.kts") {
 		gradle := "gradle"
@@ -56,53 +59,32 @@ func (p *Project) gradleBuilds() (all []toolchain) {
 		}
 		files, entries := p.sources(java, root)
 		classes := p.programsOf(java, root, files, entries)
-
-		t := toolchain{root: root, build: gradle + " " + GradleBuild, size: len(files)}
-		for _, file := range below(root, p.matching(gradleFile)) {
-			module := strings.ReplaceAll(path.Join("/", relative(root, path.Dir(file))), "/", ":")
-			for _, task := range gradleTasks(p.code(file)) {
-				at := slices.IndexFunc(classes, func(one *program) bool { return classOf(one) == task.class })
-				if at < 0 {
-					continue
-				}
-				one := *classes[at]
-				one.task = strings.TrimPrefix(module+":"+task.name, "::")
-				one.onlyIn, one.command = root, func(string) string { return words(gradle, one.task) }
-				t.programs = append(t.programs, &one)
-			}
-		}
-		t.programs = append(t.programs, p.madeUpTasks(t, gradle)...)
-		all = append(all, t)
+		made := func(built fs.FS) []*program { return gradleTasks(built, root, gradle, classes) }
+		all = append(all, toolchain{root: root, build: gradle + " " + GradleBuild, made: made, size: len(files)})
 	}
 	return all
 }
 
-type gradleTask struct{ name, class string }
-
-func gradleTasks(buildFile string) (all []gradleTask) {
-	name := ""
-	for _, m := range gradleMain.FindAllStringSubmatch(buildFile, -1) {
-		if class := m[2]; class != "" {
-			all = append(all, gradleTask{cmp.Or(name, "run"), class})
+// gradleTasks returns a program for each task that starts a class, and one for tasks such as runNode1 to runNode9.
+func gradleTasks(built fs.FS, root, gradle string, classes []*program) (all []*program) {
+	scripts, _ := list(built, path.Join(root, GradleScripts))
+	var tasks []string
+	for _, script := range scripts {
+		task, text := path.Base(script), readText(built, script)
+		hasLongerName := slices.ContainsFunc(scripts, func(other string) bool {
+			return strings.HasSuffix(other, ":"+task) && readText(built, other) == text
+		})
+		at := slices.IndexFunc(classes, func(one *program) bool { return strings.Contains(text, `"`+classOf(one)+`"`) })
+		if at < 0 || hasLongerName {
+			continue
 		}
-		name = m[1]
+		one := *classes[at]
+		one.task, one.onlyIn, one.command = task, root, func(string) string { return words(gradle, task) }
+		all, tasks = append(all, &one), append(tasks, task)
 	}
-	return all
-}
 
-// gradleCall captures the task of a command, and what follows it.
-var gradleCall = regexp.MustCompile(`gradlew? (?:-\S+ )*([:\w][\w:{}+-]*(?: .*)?)$`)
-
-// madeUpTasks returns the servers that only the instructions name: a build file makes runNode1 to runNode9 in a loop.
-func (p *Project) madeUpTasks(t toolchain, gradle string) (all []*program) {
-	var calls []string
-	for _, line := range p.instructions() {
-		calls = append(calls, captures(gradleCall, line)...)
-	}
-	for _, call := range forEachNode(calls) {
-		if task, _, _ := strings.Cut(call, " "); isPerNode(task) {
-			all = append(all, verbatim(task, t.root, gradle+" "+call))
-		}
+	for _, task := range filter(forEachNode(tasks), isPerNode) {
+		all = append(all, verbatim(task, root, gradle+" "+task))
 	}
 	return all
 }
@@ -125,5 +107,5 @@ func (p *Project) javac() []toolchain {
 	}
 	build := `find . -name '*.java' ! -path '*/test/*' -exec ` +
 		words("javac", "-d", "classes", "-cp", strings.Join(classPath, ":")) + " '{}' +"
-	return []toolchain{{".", build, programs, len(files)}}
+	return []toolchain{{root: ".", build: build, programs: programs, size: len(files)}}
 }

@@ -35,33 +35,33 @@ type part struct {
 
 type option struct{ build, dir, command, testSet string }
 
-// plans returns the most likely first.
-func (p *Project) plans() (all []plan) {
-	toolchains, instructions := p.toolchains(), p.instructions()
-	otherBuild := ""
-	for _, t := range first(1, toolchains) {
-		otherBuild = inDir(t.root, t.build)
-	}
+// allToolchains returns the most likely first.
+func (p *Project) allToolchains() []toolchain {
+	all := p.toolchains()
+	likeliest := append(slices.Clone(all), toolchain{root: "."})[0]
+	return append(all, p.asWritten(inDir(likeliest.root, likeliest.build))...)
+}
 
-	for _, t := range append(toolchains, p.asWritten(otherBuild)) {
-		for _, one := range t.programs {
-			one.document(instructions)
-		}
-		clients := filter(t.programs, func(one *program) bool {
-			return (one.clientScore() > 0 || len(t.programs) == 1) && !isPerNode(one.name)
-		})
-		clients = bestFirst(clients, (*program).clientScore)
-		for _, client := range first(maxClients, clients) {
-			// A second choice may wait for input as well, and hide why the console does not start.
-			if client.clientScore()+2 >= clients[0].clientScore() {
-				all = append(all, p.plansFor(t, client)...)
-			}
+// plans returns those of a toolchain, the most likely first.
+func (p *Project) plans(t toolchain) (all []plan) {
+	instructions := p.instructions()
+	for _, one := range t.programs {
+		one.document(instructions)
+	}
+	clients := filter(t.programs, func(one *program) bool {
+		return (one.clientScore() > 0 || len(t.programs) == 1) && !isPerNode(one.name)
+	})
+	clients = bestFirst(clients, (*program).clientScore)
+	for _, client := range first(maxClients, clients) {
+		// A second choice may wait for input as well, and hide why the console does not start.
+		if client.clientScore()+2 >= clients[0].clientScore() {
+			all = append(all, p.plansFor(t, client)...)
 		}
 	}
 	return all
 }
 
-// plansFor never leaves out servers just because they fail: a client often shows its menu without them.
+// plansFor returns a client with its servers, and then alone, since it may start them itself.
 func (p *Project) plansFor(t toolchain, client *program) []plan {
 	clientPart := func() *part {
 		return &part{role: clientRole, options: p.options(t, client, p.clientArguments(client), true)}
@@ -86,14 +86,7 @@ func (p *Project) plansFor(t toolchain, client *program) []plan {
 	}
 	together.parts = append(together.parts, clientPart())
 
-	included := slices.IndexFunc(servers, client.includes)
-	switch {
-	case included < 0:
-		return []plan{together}
-	case servers[included].documented:
-		return []plan{together, alone}
-	}
-	return []plan{alone, together}
+	return []plan{together, alone}
 }
 
 // furtherParts returns the other programs that open a port. If the instructions start the client, they must start
@@ -101,7 +94,7 @@ func (p *Project) plansFor(t toolchain, client *program) []plan {
 func (p *Project) furtherParts(t toolchain, client *program) (all []*part) {
 	for _, one := range t.programs {
 		isService := one.isRelay() || listens.MatchString(one.entry) && !readsInput.MatchString(one.entry)
-		hasOtherRole := one == client || one.isServer() || one.isChore() || client.includes(one)
+		hasOtherRole := one == client || one.isServer() || one.isChore()
 		if !isService || hasOtherRole || client.documented && !one.documented {
 			continue
 		}

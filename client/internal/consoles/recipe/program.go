@@ -37,7 +37,6 @@ var (
 	mainParameter = regexp.MustCompile(`\bmain\s*\([^()]*\b(?:char|String)\b[^()]*?\b(\w+)[\s\[\]]*\)`)
 	listens       = regexp.MustCompile(`net\.Listen|ListenAndServe|\blisten\(|\.bind\(\(|ServerSocket|ServerBuilder|` +
 		`TcpListener|add_insecure_port|start_server|AddListeningPort`)
-	spawns = regexp.MustCompile(`exec\.Command|subprocess|os\.system|ProcessBuilder|Command::new|child_process|\bfork\(`)
 )
 
 // What the name of a program says.
@@ -88,27 +87,16 @@ func (one *program) clientScore() int {
 		points(3, one.isChore()) - points(6, one.isServer() || one.isRelay())
 }
 
-// includes reports whether a program seems to start another by itself, as a process or in a thread.
-func (one *program) includes(other *program) bool {
-	name := regexp.QuoteMeta(other.name)
-	startsProcess := spawns.MatchString(one.source) && regexp.MustCompile(`(?i)["'/.]`+name+`\b`).MatchString(one.source)
-	makesObject := regexp.MustCompile(`\bnew ` + name + `\(|\b` + name + `\.main\(`).MatchString(one.source)
-	return startsProcess || makesObject || importOf(other.name).MatchString(one.source)
-}
-
 // document gives a program the arguments with which the instructions start it.
 func (one *program) document(instructions []string) {
 	for _, line := range instructions {
 		all := strings.Fields(line)
-		if at := slices.IndexFunc(all, one.isNamedBy); at >= 0 && !buildCommand.MatchString(line) && !isChangeOfDir(all, at) {
+		if at := slices.IndexFunc(all, one.isNamedBy); at >= 0 && !buildCommand.MatchString(line) {
 			rest := slices.DeleteFunc(all[at+1:], goFile.MatchString)
 			one.documented, one.arguments = true, append(one.arguments, strings.Join(rest, " "))
 		}
 	}
 }
-
-// isChangeOfDir reports whether a word of a command is the folder of `cd client && python3 bank.py`.
-func isChangeOfDir(command []string, at int) bool { return at > 0 && command[at-1] == "cd" }
 
 // isNamedBy reports whether a word of a command stands for a program: its file, its folder, its class, its task, or
 // the jar that has its name.

@@ -23,7 +23,7 @@ const (
 var (
 	// foreignFolder has libraries, or what a build has made on the student's machine.
 	foreignFolder = regexp.MustCompile(
-		`^(\..+|node_modules|venv|site-packages|__pycache__|__MACOSX|vendor|third_party|target|CMakeFiles)$`)
+		`^(\..+|node_modules|venv|site-packages|__pycache__|__MACOSX|vendor|third_party|target|_?deps|CMakeFiles)$`)
 	// textFile has source, configuration or instructions.
 	textFile = regexp.MustCompile(`(?i)\.(go|mod|py|java|gradle|kts|xml|rs|toml|c|cc|cpp|cxx|h|hpp|[cm]?js|json|` +
 		`ya?ml|properties|conf|md|txt|rst|sh|bat)$|(^|/)(readme[^/]*|[^/.]+)$`)
@@ -33,25 +33,15 @@ var (
 
 // Project has the files of a project, as they were when it was read.
 type Project struct {
-	files []string          // those near the top first
-	text  map[string]string // of every file; "" unless it was read
+	files []string // those near the top first
+	infos map[string]fs.FileInfo
+	text  map[string]string // "" unless a file was read
 }
 
 // Read follows no links. What cannot be read suggests nothing.
 func Read(project fs.FS) *Project {
 	p := &Project{text: map[string]string{}}
-	_ = fs.WalkDir(project, ".", func(name string, e fs.DirEntry, err error) error {
-		switch {
-		case len(p.files) == maxFiles:
-			return fs.SkipAll
-		case err != nil, e.IsDir() && foreignFolder.MatchString(e.Name()):
-			return fs.SkipDir
-		case e.Type().IsRegular():
-			p.files, p.text[name] = append(p.files, name), ""
-		}
-		return nil
-	})
-	slices.SortStableFunc(p.files, func(a, b string) int { return strings.Count(a, "/") - strings.Count(b, "/") })
+	p.files, p.infos = list(project, ".")
 
 	total := 0
 	for _, name := range p.matching(textFile) {
@@ -63,23 +53,68 @@ func Read(project fs.FS) *Project {
 	return p
 }
 
-func readText(project fs.FS, name string) string {
-	f, err := project.Open(name)
+// readmeAbove is the name under which a project has the README above it.
+const readmeAbove = "README above"
+
+// ReadBelow reads the project in a folder of what was handed in. A README above that folder counts as if it were in it.
+func ReadBelow(handedIn fs.FS, folder string) *Project {
+	project, err := fs.Sub(handedIn, folder)
+	if err != nil { // its name is not UTF-8
+		return &Project{}
+	}
+	p := Read(project)
+
+	names, _ := list(handedIn, ".")
+	names = filter(names, func(name string) bool { return isReadme(name) && !isBelow(folder, name) })
+	// Each folder on the way down is optional, since a README may stand in any of them.
+	wayDown := regexp.MustCompile(`(?m)(^|[ ="\x60])(?:\./)?(?:` + strings.ReplaceAll(regexp.QuoteMeta(folder), "/", "/)?(?:") + "/)")
+	for _, name := range first(1, names) {
+		p.files = slices.Insert(p.files, 0, readmeAbove)
+		p.text[readmeAbove] = wayDown.ReplaceAllString(readText(handedIn, name), "$1./")
+	}
+	return p
+}
+
+// list returns the regular files below a folder, those near the top first.
+func list(files fs.FS, dir string) (names []string, infos map[string]fs.FileInfo) {
+	infos = map[string]fs.FileInfo{}
+	_ = fs.WalkDir(files, dir, func(name string, e fs.DirEntry, err error) error {
+		switch {
+		case len(names) == maxFiles:
+			return fs.SkipAll
+		case err != nil, e.IsDir() && foreignFolder.MatchString(e.Name()):
+			return fs.SkipDir
+		}
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {
+			names, infos[name] = append(names, name), info
+		}
+		return nil
+	})
+	return bestFirst(names, func(name string) int { return -strings.Count(name, "/") }), infos
+}
+
+func readStart(files fs.FS, name string, limit int64) []byte {
+	f, err := files.Open(name)
 	if err != nil {
-		return ""
+		return nil
 	}
 	defer f.Close()
-	text, _ := io.ReadAll(io.LimitReader(f, maxFileBytes))
+	content, _ := io.ReadAll(io.LimitReader(f, limit))
+	return content
+}
+
+func readText(files fs.FS, name string) string {
+	text := readStart(files, name, maxFileBytes)
 	if bytes.IndexByte(text, 0) >= 0 {
 		return ""
 	}
 	return strings.ReplaceAll(strings.TrimPrefix(string(text), "\ufeff"), "\r\n", "\n")
 }
 
-func (p *Project) has(name string) bool {
-	_, has := p.text[name]
-	return has
-}
+// Files leaves out the folders of libraries and of earlier builds.
+func (p *Project) Files() []string { return p.files }
+
+func (p *Project) has(name string) bool { return p.infos[name] != nil }
 
 func (p *Project) matching(name *regexp.Regexp) []string { return filter(p.files, name.MatchString) }
 

@@ -7,16 +7,33 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"time"
 )
 
 type files map[string]string
 
-func (f files) project() *Project {
+func (f files) fs() fstest.MapFS {
 	project := fstest.MapFS{}
 	for name, text := range f {
-		project[name] = &fstest.MapFile{Data: []byte(text)}
+		project[name] = &fstest.MapFile{Data: []byte(text), Mode: 0o755}
 	}
-	return Read(project)
+	return project
+}
+
+func (f files) project() *Project { return Read(f.fs()) }
+
+// firstRecipe returns the first that starts a client. A build adds the files made.
+func (f files) firstRecipe(made files) Recipe {
+	s := f.project().Search()
+	if r, more := s.Next(); more && r.Start == "" {
+		built := f.fs()
+		for name, file := range made.fs() {
+			built[name], file.ModTime = file, time.Unix(1e9, 0)
+		}
+		s.Built(built)
+	}
+	r, _ := s.Next()
+	return r
 }
 
 const (
@@ -96,11 +113,35 @@ func TestFirstRecipe(t *testing.T) {
 				Servers:   "python3 server.py S{number} {number+7000}", Start: "python3 client.py {testset}",
 			},
 		},
-		"Python, whose client starts the servers, and lacks its stubs": {
-			files{"main.py": "import bank_pb2\nfrom node import Node\n" + pyClient, "node.py": pyServer, "bank.proto": ""},
+		"Python, which lacks the stubs of a folder beside its source": {
+			files{"src/main.py": "import bank_pb2\n" + pyClient, "protos/bank.proto": ""},
 			Recipe{
-				Build: "python3 -m grpc_tools.protoc -I. --python_out=. --grpc_python_out=. bank.proto",
-				Start: "python3 main.py {testset}",
+				Build: "cd src && python3 -m grpc_tools.protoc -I../protos --python_out=. --grpc_python_out=. " +
+					"--python_out=../protos --grpc_python_out=../protos ../protos/bank.proto",
+				Start: "cd src && python3 main.py {testset}",
+			},
+		},
+		"variables of the README": {
+			files{
+				"client.py": pyClient, "server.py": pyServer,
+				"README": "BASE=7\nexport DIR=\"d$BASE\"\npython server.py 1 ${DIR}\npython server.py 2 $DIR\n",
+			},
+			Recipe{Servers: "python3 server.py {number} d7", Start: "python3 client.py {testset}"},
+		},
+		"a package that only its script starts": {
+			files{"package.json": `{"scripts": {"start": "tsx ui.ts"}}`, "ui.ts": ""},
+			Recipe{Start: "npm start"},
+		},
+		"a README in one shell": {
+			files{
+				"lab/srv/a.ml": "", "lab/ui/b.ml": "",
+				"README": "cd my-clone\ncd lab\nmkdir out && cd out\ncmake ..\ncd ../srv\nexport N=9\n./replica <node_id>\n" +
+					"In a new terminal:\ncd lab/ui\n./bank <test_file>\n",
+			},
+			Recipe{
+				Build:   "( cd lab && mkdir out ) && ( cd lab/out && cmake .. )",
+				Servers: "cd lab/srv && export N=9 && ./replica {number}",
+				Start:   "cd lab/srv && export N=9 && cd ../ui && ./bank {testset}",
 			},
 		},
 		"a client that finds its files only from its own folder": {
@@ -118,17 +159,10 @@ func TestFirstRecipe(t *testing.T) {
 				"go.bat": "start cmd /k \"java -jar core-1.jar r1\"\nstart cmd /k \"java -jar core-1.jar r2\"\n",
 			},
 			Recipe{
-				Build:   "mvn -q package dependency:copy-dependencies -DskipTests",
+				Build:   "mvn -q package dependency:copy-dependencies -Dmaven.test.skip=true",
 				Servers: "java -cp 'core/target/classes:core/target/dependency/*' lab.Replica r{number}",
 				Start:   "java -cp 'ui/target/classes:ui/target/dependency/*' lab.Driver {testset}",
 			},
-		},
-		"Gradle, with tasks that a loop makes": {
-			files{
-				"gradlew": "", "build.gradle": "application {\n mainClass = 'lab.Driver'\n}", "src/Driver.java": jClient,
-				"README.md": "./gradlew peer1\n./gradlew peer2\n",
-			},
-			Recipe{Build: "./gradlew build -x test", Servers: "./gradlew peer{number}", Start: `./gradlew run --args="{testset}"`},
 		},
 		"javac": {
 			files{"src/Driver.java": jClient, "lib/csv.jar": ""},
@@ -137,33 +171,9 @@ func TestFirstRecipe(t *testing.T) {
 				Start: "java -cp 'classes:lib/*' lab.Driver {testset}",
 			},
 		},
-		"make": {
-			files{
-				"ui.cpp": cClient, "srv.cpp": cServer,
-				"Makefile": "OUT = bin\nNODE = $(OUT)/node\nall: $(NODE) driver\n$(NODE): srv.o\n\tg++ -o $@ $^\ndriver: ui.cpp\n\tg++ -o $@ $^\n",
-			},
-			Recipe{Build: "make -B", Servers: "bin/node {number}", Start: "./driver {testset}"},
-		},
-		"CMake": {
-			files{
-				"client/main.cpp": cClient, "server/main.cpp": cServer,
-				"CMakeLists.txt": "add_executable(bank_node server/main.cpp)\nadd_executable(bank_cli\n client/main.cpp)\n",
-			},
-			Recipe{Build: "cmake -B built && cmake --build built -j 2", Servers: "built/bank_node {number}", Start: "built/bank_cli {testset}"},
-		},
 		"C++ without a build file": {
 			files{"client.cpp": cClient, "net.cpp": "", "inc/net.h": ""},
 			Recipe{Build: "mkdir -p bin && g++ -std=c++20 -O1 -pthread -o bin/client client.cpp net.cpp -Iinc", Start: "bin/client {testset}"},
-		},
-		"Rust": {
-			files{
-				"Cargo.toml":  "[package]\nname = \"bank\"\n[[bin]]\nname = \"replica\"\npath = \"src/r.rs\"\n",
-				"src/main.rs": "fn main() { stdin(); open(\"transactions.txt\") }", "src/r.rs": "fn main() { env::args() }",
-			},
-			Recipe{
-				Build: "cargo build --release", Servers: "target/release/replica {number}", Start: "target/release/bank",
-				TestSet: "transactions.txt",
-			},
 		},
 		"Node.js": {
 			files{
@@ -177,11 +187,77 @@ func TestFirstRecipe(t *testing.T) {
 			Recipe{Build: "make", Servers: "./replica {number}", Start: "./bank {testset}"},
 		},
 	} {
-		if got, _ := c.files.project().Search().Next(); !reflect.DeepEqual(got, c.want) {
+		if got := c.files.firstRecipe(nil); !reflect.DeepEqual(got, c.want) {
 			t.Errorf("%s:\ngot  %#v\nwant %#v", name, got, c.want)
 		}
 	}
 }
+
+func TestProgramsAreThoseThatTheBuildHasMade(t *testing.T) {
+	for name, c := range map[string]struct {
+		files, made files
+		want        Recipe
+	}{
+		"make, beside a program of another machine": {
+			files{"ui.cpp": cClient, "srv.cpp": cServer, "Makefile": "", "a.out": "\x00ui.cpp"},
+			files{"bin/node": "\x00srv.cpp", "driver": "\x00ui.cpp"},
+			Recipe{Build: "make -B", Servers: "bin/node {number}", Start: "./driver {testset}"},
+		},
+		"CMake, by their texts": {
+			files{"a/main.cpp": cClient + `"next set?"`, "b/main.cpp": cServer + `"now leading"`, "CMakeLists.txt": ""},
+			files{"built/bank_node": "\x00now leading", "built/ui/bank_cli": "\x00next set?", "built/CMakeFiles/a.out": "\x00next set?"},
+			Recipe{Build: "cmake -B built && cmake --build built -j 2", Servers: "built/bank_node {number}", Start: "built/ui/bank_cli {testset}"},
+		},
+		"Cargo": {
+			files{"Cargo.toml": "", "src/main.rs": "fn main() { stdin(); open(\"transactions.txt\") }", "src/r.rs": "fn main() { env::args() }"},
+			files{"target/release/replica": "\x00src/r.rs", "target/release/bank": "\x00src/main.rs", "target/release/deps/bank-1f": "\x00src/main.rs"},
+			Recipe{Build: "cargo build --release", Servers: "target/release/replica {number}", Start: "target/release/bank", TestSet: "transactions.txt"},
+		},
+		"Gradle": {
+			files{"gradlew": "", "build.gradle": "", "src/Driver.java": jClient, "src/Replica.java": jServer},
+			files{
+				"gradle-tasks/run": `"lab.Driver"`, "gradle-tasks/ui:run": `"lab.Driver"`,
+				"gradle-tasks/peer1": `"lab.Replica" "1"`, "gradle-tasks/peer2": `"lab.Replica" "2"`,
+			},
+			Recipe{Build: "./gradlew build -x test", Servers: "./gradlew peer{number}", Start: `./gradlew ui:run --args="{testset}"`},
+		},
+		"TypeScript": {
+			files{"package.json": `{"scripts": {"build": "tsc"}}`, "src/client.ts": "", "src/server.ts": ""},
+			files{"dist/client.js": "process.stdin; process.argv[2]", "dist/server.js": "s.listen(process.argv[2])"},
+			Recipe{Build: "npm install && npm run build", Servers: "node dist/server.js {number}", Start: "node dist/client.js {testset}"},
+		},
+		"none": {files{"ui.cpp": cClient, "Makefile": ""}, nil, Recipe{
+			Build: "mkdir -p bin && g++ -std=c++20 -O1 -pthread -o bin/ui ui.cpp", Start: "bin/ui {testset}",
+		}},
+	} {
+		if got := c.files.firstRecipe(c.made); !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s:\ngot  %#v\nwant %#v", name, got, c.want)
+		}
+	}
+}
+
+func TestAReadmeAboveTheProjectCounts(t *testing.T) {
+	handedIn := files{
+		"README.md":      "python3 Bank/server.py S1\ncd Bank\npython3 server.py S2\n",
+		"Bank/client.py": pyClient, "Bank/server.py": pyServer,
+	}
+	if r, _ := ReadBelow(handedIn.fs(), "Bank").Search().Next(); r.Servers != "python3 server.py S{number}" {
+		t.Errorf("got %q", r)
+	}
+}
+
+func TestTheReadmePreparesWhatTheUsualBuildLacks(t *testing.T) {
+	s := files{"main.go": goClient, "README": "- go mod init lab\n- go mod tidy\n- go run . a.csv\n"}.project().Search()
+	s.Next()
+	s.Failed(Failure{Step: BuildStep})
+	want := Recipe{Build: "go mod init lab && go mod tidy", Start: "go run . {testset}"}
+	if r, _ := s.Next(); !reflect.DeepEqual(r, want) {
+		t.Errorf("got %q", r)
+	}
+}
+
+// noServers is the output of a try whose client waits for input without its servers.
+const noServers = "too few ports"
 
 // search returns all recipes up to the first for which try has no error.
 func search(s *Search, try func(Recipe) (step int, output string)) (tried []Recipe, works bool) {
@@ -191,7 +267,7 @@ func search(s *Search, try func(Recipe) (step int, output string)) (tried []Reci
 		if output == "" {
 			return tried, true
 		}
-		s.Failed(Failure{Step: step, Output: output, Final: output == "over the limit"})
+		s.Failed(Failure{Step: step, Output: output, NoServers: output == noServers, Final: output == "over the limit"})
 	}
 	return tried, false
 }
@@ -217,7 +293,7 @@ func TestServersThatFailAreTheObstacle(t *testing.T) {
 	tried, works := search(s, func(r Recipe) (int, string) {
 		switch {
 		case len(r.Starts()) == 1:
-			return 0, ""
+			return 0, noServers
 		case r.Servers == "python3 server.py n{number}":
 			return 0, "port 3306: connection refused"
 		}
@@ -226,6 +302,37 @@ func TestServersThatFailAreTheObstacle(t *testing.T) {
 	r, failure := s.Obstacle()
 	if works || r.Servers != "python3 server.py n{number}" || !strings.Contains(failure.Output, "3306") {
 		t.Errorf("the obstacle is %q of %q, after %q", failure.Output, r, tried)
+	}
+}
+
+func TestTheSearchGoesOnUntilTheServersComeUp(t *testing.T) {
+	project := files{"client.py": pyClient, "server.py": pyServer}.project()
+	for name, want := range map[string]Recipe{
+		"other arguments":            {Servers: "python3 server.py {number-1}", Start: "python3 client.py {testset}"},
+		"the client starts them all": {Start: "python3 client.py {testset}"},
+	} {
+		tried, works := search(project.Search(), func(r Recipe) (int, string) {
+			if reflect.DeepEqual(r, want) {
+				return 0, ""
+			}
+			return 0, noServers
+		})
+		if !works {
+			t.Errorf("%s: tried %q", name, tried)
+		}
+	}
+}
+
+func TestATryThatReachesThePromptIsSuggested(t *testing.T) {
+	s := files{"client.py": pyClient, "server.py": pyServer}.project().Search()
+	search(s, func(r Recipe) (int, string) {
+		if r.Servers != "" {
+			return 0, "KeyError"
+		}
+		return 0, noServers
+	})
+	if r, failure := s.Obstacle(); !failure.NoServers || !slices.Equal(r.Processes, []string{"python3 server.py"}) {
+		t.Errorf("the obstacle is %q of %q", failure.Output, r)
 	}
 }
 
@@ -294,8 +401,8 @@ func TestCommandsForAPerson(t *testing.T) {
 	installed := func(program string) bool { return slices.Contains([]string{"sh", "sort", "test"}, program) }
 	for readme, want := range map[string][]string{
 		"# Bank\r\nsort of a bank, which runs like this:\r\n```\r\n$ ./node 1 &\r\n$ ./node 2 &\r\n```\r\n" +
-			"1. cd client && sh run.sh   # the menu\r\nType `PrintDB` or run `sh check.sh all`.\r\n": {
-			"./node 1", "cd client && sh run.sh", "sh check.sh all",
+			"Type `PrintDB` or run `sh check.sh all`.\r\n1. cd client && sh run.sh   # the menu\r\n": {
+			"./node 1", "sh check.sh all", "cd client && sh run.sh",
 		},
 		"sort the items by number. Each cluster\ntest whether a node has failed, and if\nsh run.sh . Bank\nsh run.sh one two three four five\n": {
 			"sh run.sh . Bank", "sh run.sh one two three four five",
@@ -304,7 +411,7 @@ func TestCommandsForAPerson(t *testing.T) {
 			"sh a.sh {testset}", "sh b.sh {testset}", "LOG=1 ./node {number}", "python c.py in.csv",
 		},
 	} {
-		if got := (files{"README.md": readme}).project().Commands(installed); !slices.Equal(got, want) {
+		if got := (files{"README.md": readme, "client/run.sh": ""}).project().Commands(installed); !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

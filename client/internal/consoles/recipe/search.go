@@ -2,12 +2,13 @@ package recipe
 
 import (
 	"cmp"
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
 )
 
-// Recipe has the commands of a description. All but Start may be empty.
+// Recipe has the commands of a description. One without Start is only built, to see which programs that makes.
 type Recipe struct {
 	Build string
 	// Processes start in this order, before the servers.
@@ -29,10 +30,13 @@ func nonEmpty(all []string) []string { return filter(all, func(s string) bool { 
 
 // Failure says why a recipe does not work.
 type Failure struct {
-	// Step is the position of the command among the recipe's Starts, or BuildStep.
+	// Step is the position of the command among the recipe's Starts, or BuildStep. With NoServers it is ignored.
 	Step int
 	// Output has what that command printed, and wrote to a log file.
 	Output string
+	// NoServers: the client waits for input, but of the bank's nodes only the number Seen has come up.
+	NoServers bool
+	Seen      int
 	// Final: other commands would fail in the same way.
 	Final bool
 	// Err is for the caller.
@@ -56,14 +60,24 @@ func (a *attempt) weight() int {
 	if a == nil {
 		return -1
 	}
-	isReal := a.failure.Step == BuildStep || !wrongCommand.MatchString(a.failure.Output)
-	return points(2, isReal) + points(1, a.failure.Step != BuildStep)
+	f := a.failure
+	isReal := f.Step == BuildStep || !wrongCommand.MatchString(f.Output)
+	// A try that has reached the prompt beats all others, and the more it has brought up the better.
+	progress := 4 + f.Seen + len(a.recipe.Starts())
+	return points(2, isReal) + points(1, f.Step != BuildStep) + points(progress, f.NoServers)
+}
+
+// isOfServers reports whether a process that starts before the client has failed.
+func (a *attempt) isOfServers() bool {
+	return a != nil && !a.failure.NoServers && a.failure.Step != BuildStep && a.failure.Step < len(a.recipe.Starts())-1
 }
 
 // Search yields recipes, each of which differs from the last where that has failed.
 type Search struct {
-	project      *Project
+	project *Project
+	// plans come before toolchains, which have none yet.
 	plans        []plan
+	toolchains   []toolchain
 	supplies     supplies
 	failedBuilds []string
 
@@ -78,11 +92,10 @@ func (p *Project) LikelyBuild() string {
 
 // Search begins with the recipes that the caller knows of, if any.
 func (p *Project) Search(known ...Recipe) *Search {
-	s := &Search{project: p}
+	s := &Search{project: p, toolchains: p.allToolchains()}
 	for _, r := range known {
 		s.plans = append(s.plans, planOf(r))
 	}
-	s.plans = append(s.plans, p.plans()...)
 	return s
 }
 
@@ -98,14 +111,33 @@ func planOf(r Recipe) plan {
 	return known
 }
 
-// Next returns the same recipe until Failed is called.
+// Next returns the same recipe until Built or Failed is called.
 func (s *Search) Next() (_ Recipe, more bool) {
-	for ; len(s.plans) > 0; s.plans = s.plans[1:] {
-		if r := s.recipe(s.plans[0]); !slices.Contains(s.failedBuilds, r.Build) {
+	for len(s.plans)+len(s.toolchains) > 0 {
+		if len(s.plans) == 0 {
+			s.plans, s.toolchains = s.plansOf(s.toolchains[0]), s.toolchains[1:]
+		} else if r := s.recipe(s.plans[0]); slices.Contains(s.failedBuilds, r.Build) {
+			s.plans = s.plans[1:]
+		} else {
 			return r, true
 		}
 	}
 	return Recipe{}, false
+}
+
+// plansOf returns a plan without parts if only the build can show the programs.
+func (s *Search) plansOf(t toolchain) []plan {
+	if t.made != nil {
+		return []plan{{toolchain: t}}
+	}
+	return s.project.plans(t)
+}
+
+// Built takes the copy of the project in which a recipe without Start was built.
+func (s *Search) Built(built fs.FS) {
+	t := s.plans[0].toolchain
+	t.programs = t.made(built)
+	s.plans = s.project.plans(t)
 }
 
 func (s *Search) recipe(p plan) (r Recipe) {
@@ -138,17 +170,32 @@ func (s *Search) Failed(f Failure) {
 		return
 	}
 
-	parts := s.plans[0].parts
-	part := parts[min(max(f.Step, 0), len(parts)-1)] // the caller may have added commands of its own
-	if s.supplies.add(s.project, part.options[0].dir, f.Output) {
-		return
-	}
+	current := s.plans[0]
 	if f.Step == BuildStep {
-		s.failedBuilds = append(s.failedBuilds, s.last.recipe.Build)
-		s.obstacle = weightier(s.obstacle, s.last)
+		if !s.supplies.add(s.project, current.root, f.Output) {
+			s.failedBuilds = append(s.failedBuilds, s.last.recipe.Build)
+			s.obstacle = weightier(s.obstacle, s.last)
+		}
 		return
 	}
 
+	at := min(f.Step, len(current.parts)-1) // the caller may have added commands of its own
+	if f.NoServers {
+		// A client often shows its menu without servers, which must not hide why they fail.
+		if len(current.parts) > 1 || !s.obstacle.isOfServers() {
+			s.obstacle = weightier(s.obstacle, s.last)
+		}
+		at = len(current.parts) - 2
+	}
+	if at < 0 { // other arguments would not make a client start servers
+		s.plans = s.plans[1:]
+		return
+	}
+
+	part := current.parts[at]
+	if s.supplies.add(s.project, part.options[0].dir, f.Output) {
+		return
+	}
 	part.failure, part.options = weightier(part.failure, s.last), part.options[1:]
 	if len(part.options) == 0 {
 		s.obstacle, s.plans = weightier(s.obstacle, part.failure), s.plans[1:]
@@ -163,9 +210,9 @@ func weightier(earlier, later *attempt) *attempt {
 	return earlier
 }
 
-// Obstacle returns the failure that most likely keeps the project from starting, with its recipe. Failed must have
-// been called.
+// Obstacle returns the failure that most likely keeps the project from starting, with its recipe. If nothing has
+// failed, it has no Err.
 func (s *Search) Obstacle() (Recipe, Failure) {
-	a := cmp.Or(s.obstacle, s.last)
+	a := cmp.Or(s.obstacle, s.last, &attempt{})
 	return a.recipe, a.failure
 }

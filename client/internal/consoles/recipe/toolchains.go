@@ -2,6 +2,7 @@ package recipe
 
 import (
 	"cmp"
+	"io/fs"
 	"path"
 	"regexp"
 	"slices"
@@ -13,6 +14,9 @@ type toolchain struct {
 	root     string
 	build    string
 	programs []*program
+	// made returns the programs that the build has left in a copy of the project, which replace the others. It is nil
+	// if the source says how they start.
+	made func(built fs.FS) []*program
 	// size is the number of its source files. A much smaller toolchain has helper scripts or a first attempt.
 	size int
 }
@@ -21,7 +25,7 @@ type toolchain struct {
 func (p *Project) toolchains() []toolchain {
 	all := slices.Concat(p.goModules(), p.mavenBuilds(), p.gradleBuilds(), p.javac(), p.python(),
 		p.cmakeBuilds(), p.makefiles(), p.cppCompiler(), p.cargoBuilds(), p.nodePackages())
-	all = filter(all, func(t toolchain) bool { return len(t.programs) > 0 })
+	all = filter(all, func(t toolchain) bool { return len(t.programs) > 0 || t.made != nil })
 	all = bestFirst(all, func(t toolchain) int { return t.size })
 	return filter(all, func(t toolchain) bool { return 3*t.size > all[0].size })
 }
@@ -89,39 +93,13 @@ func (p *Project) goModules() (all []toolchain) {
 	return all
 }
 
-var (
-	rust = language{regexp.MustCompile(`\.rs$`), regexp.MustCompile(`\bfn main\(\)`), anyWord, stem}
-	// cargoBinary is a table [[bin]] of Cargo.toml, up to the next table.
-	cargoBinary = regexp.MustCompile(`\[\[bin\]\]([^[]*)`)
-	cargoName   = regexp.MustCompile(`(?m)^name *= *"(.+)"`)
-)
+var rust = language{regexp.MustCompile(`\.rs$`), regexp.MustCompile(`\bfn main\(\)`), anyWord, stem}
 
 func (p *Project) cargoBuilds() (all []toolchain) {
 	for _, root := range p.roots("Cargo.toml") {
-		files, entries := p.sources(rust, root)
-		programs := p.programsOf(rust, root, files, entries)
-		for _, one := range programs {
-			one.name = p.cargoNameOf(one.file)
-			one.command = executable(path.Join(root, "target/release", one.name))
-		}
-		all = append(all, toolchain{root, "cargo build --release", programs, len(files)})
+		all = append(all, p.compiled(rust, root, "cargo build --release", "target/release"))
 	}
 	return all
-}
-
-// cargoNameOf returns the name of the program that Cargo makes of an entry point.
-func (p *Project) cargoNameOf(file string) string {
-	crate := p.nearest("Cargo.toml", file)
-	manifest, inCrate := p.text[path.Join(crate, "Cargo.toml")], relative(crate, file)
-	for _, table := range captures(cargoBinary, manifest) {
-		if strings.Contains(table, inCrate+`"`) {
-			return capture(cargoName, table)
-		}
-	}
-	if inCrate == "src/main.rs" {
-		return capture(cargoName, manifest)
-	}
-	return nameOf(crate, file)
 }
 
 var (
@@ -134,6 +112,7 @@ var (
 	nodeJS = language{regexp.MustCompile(`\.[cm]?js$`), scriptEntry, anyWord, stem}
 
 	relativeImport = regexp.MustCompile(`(?m)^from \.`)
+	typeScriptFile = regexp.MustCompile(`\.[cm]?ts$`)
 	protoFile      = regexp.MustCompile(`\.proto$`)
 )
 
@@ -176,21 +155,44 @@ func (p *Project) python() []toolchain {
 	var steps []string
 	for _, proto := range p.matching(protoFile) {
 		stubs := regexp.MustCompile(`(?:^|/)` + regexp.QuoteMeta(stem(proto)) + `_pb2\.py$`)
-		usesStubs := func(one *program) bool { return strings.Contains(one.source, stem(proto)+"_pb2") }
-		if len(p.matching(stubs)) == 0 && slices.ContainsFunc(t.programs, usesStubs) {
-			steps = append(steps, words("python3", "-m", "grpc_tools.protoc", "-I.", "--python_out=.",
-				"--grpc_python_out=.", relative(t.root, proto)))
+		users := filter(t.programs, func(one *program) bool { return strings.Contains(one.source, stem(proto)+"_pb2") })
+		if len(p.matching(stubs)) == 0 && len(users) > 0 {
+			steps = append(steps, protoc(t.root, proto, users))
 		}
 	}
 	t.build = inTurn(steps)
 	return []toolchain{t}
 }
 
+// protoc writes the generated files wherever Python looks for them: at the top, beside the .proto file, and beside the
+// programs that use them.
+func protoc(root, proto string, users []*program) string {
+	dirs := []string{root, path.Dir(proto)}
+	for _, one := range users {
+		dirs = append(dirs, path.Dir(one.file))
+	}
+
+	command := []string{"python3", "-m", "grpc_tools.protoc", "-I" + relative(root, path.Dir(proto))}
+	for _, dir := range relatives(root, distinct(dirs)) {
+		command = append(command, "--python_out="+dir, "--grpc_python_out="+dir)
+	}
+	return words(append(command, relative(root, proto))...)
+}
+
+// nodePackages uses the scripts `build` and `start` of a package. What `build` leaves is read like any other source.
 func (p *Project) nodePackages() []toolchain {
 	root := cmp.Or(append(p.roots("package.json"), ".")...)
+	scripts := p.text[path.Join(root, "package.json")]
 	t := p.scripts(nodeJS, "node", root)
-	if strings.Contains(p.text[path.Join(root, "package.json")], `"build":`) {
+	t.size += len(below(root, p.matching(typeScriptFile)))
+	if strings.Contains(scripts, `"build":`) {
 		t.build = "npm install && npm run build"
+		t.made = func(built fs.FS) []*program { return Read(built).scripts(nodeJS, "node", root).programs }
 	}
-	return []toolchain{t}
+
+	byStart := toolchain{root: root, build: t.build, size: t.size}
+	if strings.Contains(scripts, `"start":`) && !p.isUnfit("npm start") {
+		byStart.programs = []*program{verbatim("npm start", root, "npm start")}
+	}
+	return []toolchain{t, byStart}
 }

@@ -9,11 +9,11 @@ import (
 )
 
 var (
-	buildCommand = regexp.MustCompile(`^(?:cd \S+ && )?(?:make(?: -j ?\d*)?(?: all| build)?$|cmake |javac |g\+\+ |` +
-		`go build|cargo build|npm (?:install|ci|run build)|mkdir |` +
+	buildCommand = regexp.MustCompile(`^(?:make(?: -j ?\d*)?(?: all| build)?$|cmake |javac |g\+\+ |mkdir |chmod |` +
+		`go (?:build|mod|get)|cargo build|npm (?:install|ci|run build)|(?:\S+ -m )?(?:pip3? install|venv|\S*protoc) |` +
 		`\S*(?:mvn|gradle)w? .*\b(?:package|install|compile|build|assemble|installDist|\w*[jJ]ar)\b)`)
 	// chore is a command that starts no bank.
-	chore = regexp.MustCompile(`(?i)\b(?:clean|stop|kill|test|install|mod|get|venv|version|proto\w*|setup)(?:$|[ _.])`)
+	chore = regexp.MustCompile(`(?i)\b(?:clean|stop|kill|test|install|version|proto\w*|setup)(?:$|[ _.])`)
 
 	// killsByName would end other people's processes, where no sandbox hides them.
 	killsByName  = regexp.MustCompile(`\b(?:pkill|killall|taskkill|fuser|lsof|pgrep|ps (?:aux|-e))`)
@@ -23,40 +23,39 @@ var (
 	runnerOf = map[string]string{"makefile": "make ", "package.json": "npm "}
 )
 
-// asWritten returns the toolchain whose programs are the commands of the README, unchanged. It serves for what
-// no entry point explains: a script that starts everything, a jar, another language. Unless the README has a
-// build, it is that of another toolchain.
-func (p *Project) asWritten(otherBuild string) toolchain {
+// asWritten returns the toolchains whose programs are the commands of the README, in their order. They serve for what
+// no entry point explains: a script that starts everything, a jar, another language. The first has the README's
+// build. A person would go on if that fails, so the second has the build of another toolchain.
+func (p *Project) asWritten(otherBuild string) []toolchain {
 	var builds, starts []string
-	dir := "."
-	for _, readme := range first(1, p.instructionFiles()) {
-		dir = path.Dir(readme)
-		for _, command := range commandsIn(p.text[readme], launcher.MatchString) {
-			switch {
-			case p.isUnfit(command + " "):
-			case buildCommand.MatchString(command):
-				builds = append(builds, inSubshell(command))
-			case !chore.MatchString(command) && !otherMode.MatchString(command):
-				starts = append(starts, command)
-			}
+	for _, t := range p.readmeCommands() {
+		switch command, complete := p.withPlaceholders(t.command); {
+		case p.isUnfit(t.line() + " "):
+		case buildCommand.MatchString(t.command):
+			builds = append(builds, t.asStep())
+		case complete && !chore.MatchString(command) && !otherMode.MatchString(command):
+			starts = append(starts, t.before+command)
 		}
 	}
 
-	t := toolchain{root: ".", build: cmp.Or(inDir(dir, inTurn(builds)), otherBuild)}
-	for _, command := range forEachNode(starts) {
-		if command, complete := p.withPlaceholders(command); complete {
-			t.programs = append(t.programs, verbatim(command, dir, command))
-		}
+	var programs []*program
+	for _, line := range forEachNode(starts) {
+		programs = append(programs, verbatim(line, ".", line))
 	}
-	return t
+	return []toolchain{
+		{root: ".", build: cmp.Or(inTurn(builds), otherBuild), programs: programs},
+		{root: ".", build: otherBuild, programs: programs},
+	}
 }
 
-// inSubshell keeps a step of a build from changing the folder of the next.
-func inSubshell(command string) string {
-	if strings.HasPrefix(command, "cd ") {
-		return "( " + command + " )"
+// readmeCommands returns the commands of the first file of instructions that has any.
+func (p *Project) readmeCommands() []typed {
+	for _, name := range p.instructionFiles() {
+		if all := p.commandsIn(name, p.text[name], launcher.MatchString); all != nil {
+			return all
+		}
 	}
-	return command
+	return nil
 }
 
 // isUnfit reports whether a command may lead to a script that paxbank must not run by itself.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -32,13 +31,12 @@ var ErrCommand = errors.New("that answer cannot be used")
 
 var errNoClient = errors.New("a command must start the client")
 
-// completeCommands prepares the commands of a new sitting. Those of flags are changed only for a person, who can
-// take that back.
+// completeCommands prepares the commands of a new sitting.
 func (s *Sitting) completeCommands(ctx context.Context) error {
 	switch onlyFlags := s.Draft.Base == s.Draft.Flags && s.Draft.Recording == nil; {
 	case s.Draft.given().Start == "":
 		return s.askCommands(ctx)
-	case onlyFlags && s.Keyboard.Person:
+	case onlyFlags:
 		return s.replaceGradleTasks()
 	}
 	return nil
@@ -58,7 +56,7 @@ func (s *Sitting) askCommands(ctx context.Context) error {
 		return ctx.Err()
 	}
 
-	if found.works {
+	if found.prompts && found.obstacle == nil {
 		s.say(s.Out, "%s", howToAnswer)
 	} else {
 		s.showProject()
@@ -68,7 +66,7 @@ func (s *Sitting) askCommands(ctx context.Context) error {
 	given := s.Draft.given()
 	err := s.ask(ctx, given.Build == "", given.Servers == nil, found.recipe)
 	if errors.Is(err, errNoClient) && s.MayTry {
-		if found = s.search(ctx); found.works {
+		if found = s.search(ctx); found.prompts {
 			err = s.Draft.take(found.recipe)
 		}
 		s.showObstacle(found)
@@ -182,7 +180,7 @@ func (s *Sitting) changeField(key, value string) error {
 	if slices.Contains([]string{"build", "setup", "process", "servers", "start"}, key) {
 		value = withNumbered(value, s.numbered())
 	}
-	err := withoutPlace(s.Draft.changeTyped(key, value))
+	err := s.Draft.changeTyped(key, value)
 	if err == nil && key == "build" {
 		s.built, s.UsualBuild = nil, value
 	}
@@ -201,15 +199,5 @@ func (d *Draft) setCommand(key, command string) error {
 	case key == "servers" && strings.Contains(command, "{port") && d.given().Ports == nil:
 		return errors.New("for {port}, first type the port of the first node, as in `@ port: 5001`")
 	}
-	return withoutPlace(d.set(transcript.TextField(key, command)))
-}
-
-// placeInDescription begins an error of a description that is not in a file yet.
-var placeInDescription = regexp.MustCompile(`(?m)^the description(?::\d+)*: `)
-
-func withoutPlace(err error) error {
-	if err == nil {
-		return nil
-	}
-	return errors.New(placeInDescription.ReplaceAllString(err.Error(), ""))
+	return d.set(transcript.TextField(key, command))
 }

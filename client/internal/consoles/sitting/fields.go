@@ -72,7 +72,7 @@ func (d *Draft) addProcess(value string) error {
 	entry := fmt.Sprintf("{process%d: %s}", len(d.given().Processes)+1, value)
 	var earlier struct{ Processes yaml.Node }
 	var added yaml.Node
-	if _, err := parse("processes: " + entry); err != nil {
+	if err := new(Draft).setBase("processes: " + entry); err != nil {
 		return err
 	}
 	if d.given().Processes == nil {

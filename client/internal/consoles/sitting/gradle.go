@@ -61,7 +61,7 @@ func withoutGradle(
 	}
 	// The path of the test set is known only at a start.
 	properties := strings.ReplaceAll(call.properties, transcript.TestSetPlace, "/TESTSET")
-	scripts, shell := "gradle-tasks", "sh"
+	scripts, shell := recipe.GradleScripts, "sh"
 	if properties != call.properties {
 		shell = "env TESTSET=" + transcript.TestSetPlace + " sh"
 	}
@@ -96,7 +96,16 @@ func (s *Sitting) replaceGradleTasks() error {
 }
 
 // plainGradleBuild compiles nothing that the steps for the scripts do not.
-var plainGradleBuild = regexp.MustCompile(`^(?:cd [\w./-]+ && )?(?:gradle|\./gradlew) ` + recipe.GradleBuild + `$`)
+var plainGradleBuild = regexp.MustCompile(`^((?:cd [\w./-]+ && )?(?:gradle|\./gradlew)) ` + recipe.GradleBuild + `$`)
+
+// standInClient returns a command for a project whose programs are not known before its build. With any task of
+// Gradle, that build writes the scripts of all.
+func standInClient(build string) string {
+	if m := plainGradleBuild.FindStringSubmatch(build); m != nil {
+		return m[1] + " run"
+	}
+	return "true"
+}
 
 func (d *Draft) replaceGradleTasks(build string, bank *topology.Topology) (replaced bool, err error) {
 	direct, steps := gradleReplacements(d.given(), cmp.Or(bank, topology.Default()))

@@ -38,6 +38,17 @@ func TestWhichGradleCommandsAreReplaced(t *testing.T) {
 	}
 }
 
+func TestGradleIsBypassedForTheCommandsOfFlags(t *testing.T) {
+	const flags = "start: gradle run\nservers: gradle node{number}\n"
+	s := &Sitting{Draft: &Draft{Flags: flags, Base: flags}, Out: io.Discard, Wrap: strings.Clone}
+	if err := s.completeCommands(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if c := s.Draft.given(); c.Start != "sh gradle-tasks/run" || c.Servers.Start != "sh gradle-tasks/node{number}" {
+		t.Errorf("got:\n%s", s.Draft.Base)
+	}
+}
+
 func TestGradleTasksStartWithoutGradle(t *testing.T) {
 	testenv.Long(t)
 	if os.Getenv("PAXBANK_GRADLE") == "" {

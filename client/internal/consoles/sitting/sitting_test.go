@@ -3,7 +3,9 @@ package sitting
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -165,13 +167,51 @@ func newProject(t *testing.T, secondClient string) *fixture {
 	return f
 }
 
-func TestEnterTakesTheRecipeThatWorks(t *testing.T) {
+func TestEnterTakesTheRecipeThatReachesThePrompt(t *testing.T) {
 	t.Parallel()
 	s, seen, _ := newProject(t, "printf 'bank> '; read line").hold(&Draft{},
 		[2]string{"builds it", ""}, [2]string{"starts one server", ""}, [2]string{"starts the client", ""}, [2]string{"Path", ""},
 		[2]string{"bank> ", interrupt})
 	if !strings.Contains(seen, "usage: old FILE") || !strings.Contains(seen, "bank> ") || s.Draft.Base != "start: 'sh client.sh'\n" {
 		t.Errorf("%q after:\n%s", s.Draft.Base, seen)
+	}
+}
+
+func TestServersThatAreNotSeenAreNotSaidToWork(t *testing.T) {
+	t.Parallel()
+	_, seen, _ := newProject(t, "printf 'bank> '; read line").hold(&Draft{}, [2]string{"builds it", endOfInput})
+	if strings.Contains(seen, "This works") || !strings.Contains(seen, "0 ports listen") {
+		t.Error(seen)
+	}
+}
+
+func TestServersAreStartedOnlyIfTheClientDoesNot(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "python3")
+	// A second server can open this port too, and shows no error.
+	const server = `import socket, sys, time
+def serve(n): return socket.create_server(("127.0.0.1", %d + n), reuse_port=True)
+if __name__ == "__main__": port = serve(int(sys.argv[1])); time.sleep(600)`
+	for client, want := range map[string]string{
+		"input('bank> ')": "python3 server.py {number}",
+		"import server; port = server.serve(1); input('bank> ')": "",
+	} {
+		t.Run("", func(t *testing.T) {
+			t.Parallel()
+			free, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				t.Fatal(err)
+			}
+			port := free.Addr().(*net.TCPAddr).Port
+			free.Close()
+			f := newFixture(t)
+			f.mayTry, f.pipe = true, "\n\n\n"
+			testenv.WriteFiles(t, f.work, map[string]string{"client.py": client, "server.py": fmt.Sprintf(server, port-1)})
+			s, seen, _ := f.hold(&Draft{})
+			if !strings.Contains(seen, "This works") || recipeOf(s.Draft.given()).Servers != want {
+				t.Errorf("%q after:\n%s", s.Draft.Base, seen)
+			}
+		})
 	}
 }
 

@@ -27,8 +27,9 @@ const searchLimit = 8 * time.Minute
 type finding struct {
 	// recipe works, or has met the obstacle, or was not tried.
 	recipe   recipe.Recipe
-	works    bool
 	obstacle error // or nil
+	// prompts: the recipe's client waits for input. With an obstacle, its servers were not seen.
+	prompts bool
 }
 
 // search tries recipes until one works. It changes nothing in the draft.
@@ -46,43 +47,86 @@ func (s *Sitting) search(ctx context.Context) finding {
 	defer stop()
 	defer s.stopAtEndOfInput(ctx, stop)()
 
-	tried := 0
-	for last := (recipe.Recipe{}); more; r, more = search.Next() {
+	failures := map[string]*recipe.Failure{} // by the commands, which several guesses may have in common
+	last, tries := recipe.Recipe{}, 0
+	for ; more; r, more = search.Next() {
+		client := cmp.Or(r.Start, standInClient(r.Build))
 		r = s.withGiven(r)
+		commands := fmt.Sprintf("%q", r)
+		if known := failures[commands]; known != nil {
+			search.Failed(*known)
+			continue
+		}
 		heading := "Try 1:"
-		if tried > 0 {
-			heading = fmt.Sprintf("Try %d changes this:", tried+1)
+		if tries++; tries > 1 {
+			heading = fmt.Sprintf("Try %d changes this:", tries)
 		}
 		fmt.Fprintln(s.Out, heading)
 		s.showRecipe(r, last)
-		failure := s.try(ctx, r)
-		if ctx.Err() != nil {
-			s.say(s.Out, "   Stopped before it had a result.")
-			break
+		last = r
+
+		switch seen, failure := s.try(ctx, r, client); {
+		case ctx.Err() != nil:
+			s.say(s.Out, "   Stopped before it had a result.\n")
+			return s.obstacleOf(search, r)
+		case failure != nil:
+			s.say(s.Out, "   %s", inShort(failure.Err))
+			failures[commands] = failure
+			search.Failed(*failure)
+		case r.Start == "":
+			s.say(s.Out, "   It builds. paxbank looks for the programs that it has made.")
+			search.Built(os.DirFS(seen.options.Sandbox.Work))
+		default:
+			return finding{recipe: s.simplest(ctx, r, seen), prompts: true}
 		}
-		if failure == nil {
-			s.say(s.Out, "   This works: the client waits for input.\n")
-			return finding{recipe: r, works: true}
-		}
-		s.say(s.Out, "   %s", inShort(failure.Err))
-		search.Failed(*failure)
-		tried, last = tried+1, r
+	}
+	fmt.Fprintln(s.Out)
+	return s.obstacleOf(search, last)
+}
+
+// obstacleOf returns the finding of a search in which nothing has worked. last is the recipe that it came to.
+func (s *Sitting) obstacleOf(search *recipe.Search, last recipe.Recipe) finding {
+	r, failure := search.Obstacle()
+	if failure.Err == nil {
+		r = last
+	}
+	return finding{recipe: s.withGiven(r), obstacle: failure.Err, prompts: failure.NoServers}
+}
+
+// simplest returns a recipe that has worked, without its servers if the client brings up as many by itself. Both sets
+// would run side by side where servers can share a port.
+func (s *Sitting) simplest(ctx context.Context, r recipe.Recipe, with outcome) recipe.Recipe {
+	s.say(s.Out, "   This works: %s, and the client waits for input.", with.bank.Sight)
+	defer fmt.Fprintln(s.Out)
+
+	given := s.Draft.given()
+	if len(r.Starts()) == 1 || given.Servers != nil {
+		return r
+	}
+	o, alone := with.options, *with.options.Console
+	o.Console, alone.Processes, alone.Servers = &alone, given.Processes, nil
+	ctx, stop := context.WithTimeout(ctx, 2*with.took)
+	defer stop()
+	if without, err := s.tryOut(ctx, o); err != nil || without.Ports < with.bank.Ports {
+		return r
 	}
 
-	fmt.Fprintln(s.Out)
-	if tried == 0 {
-		return finding{recipe: r}
-	}
-	r, failure := search.Obstacle()
-	return finding{recipe: s.withGiven(r), obstacle: failure.Err}
+	r.Processes, r.Servers = nil, ""
+	s.say(s.Out, "   The client starts the servers by itself, so it needs no other command.")
+	return r
 }
 
 func (s *Sitting) showObstacle(f finding) {
-	if f.obstacle != nil {
-		s.say(s.Out, "\nNo try has worked. This one most likely shows why:")
-		s.showRecipe(f.recipe, recipe.Recipe{})
-		s.showFailure(f.obstacle)
+	if f.obstacle == nil {
+		return
 	}
+	heading := "No try has worked. This one most likely shows why:"
+	if f.prompts {
+		heading = "No try has shown that the servers come up. This one came furthest:"
+	}
+	s.say(s.Out, "\n%s", heading)
+	s.showRecipe(f.recipe, recipe.Recipe{})
+	s.showFailure(f.obstacle)
 }
 
 // usual returns the commands that the suite or the project's paxbank.yaml have.
@@ -148,10 +192,19 @@ func (s *Sitting) showRecipe(r, last recipe.Recipe) {
 	show("client", []string{r.Start}, []string{last.Start})
 }
 
-// try returns nil if a recipe builds, and its client waits for input.
-func (s *Sitting) try(ctx context.Context, r recipe.Recipe) *recipe.Failure {
-	d := &Draft{Base: s.Draft.Base}
-	err := d.take(r)
+// outcome is what a try has shown.
+type outcome struct {
+	options operator.Options // with the description and the built copy
+	bank    tryout.Bank
+	took    time.Duration // to start
+}
+
+// try returns no failure if a recipe builds, its servers come up, and its client waits for input. A recipe without
+// Start is only built, as it would be for the command client.
+func (s *Sitting) try(ctx context.Context, r recipe.Recipe, client string) (seen outcome, _ *recipe.Failure) {
+	d, whole := &Draft{Base: s.Draft.Base}, r
+	whole.Start = client
+	err := d.take(whole)
 	if err == nil {
 		_, err = d.replaceGradleTasks(r.Build, s.Session.Topology)
 	}
@@ -160,20 +213,26 @@ func (s *Sitting) try(ctx context.Context, r recipe.Recipe) *recipe.Failure {
 		o.Sandbox, err = s.build(ctx, o.Console.Build, d)
 	}
 	if err != nil {
-		return &recipe.Failure{Step: recipe.BuildStep, Output: err.Error(), Err: err}
+		return seen, &recipe.Failure{Step: recipe.BuildStep, Output: err.Error(), Err: err}
+	}
+	if seen.options = o; r.Start == "" {
+		return seen, nil
 	}
 
-	if err = s.tryOut(ctx, o); err == nil {
-		return nil
+	began := time.Now()
+	seen.bank, err = s.tryOut(ctx, o)
+	if seen.took = time.Since(began); err == nil {
+		return seen, nil
 	}
-	failure := &recipe.Failure{Step: len(r.Starts()) - 1, Output: err.Error(), Err: err}
+	failure := &recipe.Failure{Step: len(r.Starts()) - 1, Output: err.Error(), Seen: seen.bank.Seen, Err: err}
 	if f, is := errors.AsType[*tryout.Failure](err); is {
-		failure.Step, failure.Final = max(0, f.Command-len(s.Draft.given().Processes)), f.OverLimit
+		failure.Step = max(0, f.Command-len(s.Draft.given().Processes))
+		failure.NoServers, failure.Final = f.NoServers, f.OverLimit
 	}
-	return failure
+	return seen, failure
 }
 
-func (s *Sitting) tryOut(ctx context.Context, o operator.Options) error {
+func (s *Sitting) tryOut(ctx context.Context, o operator.Options) (tryout.Bank, error) {
 	o.Logs = s.newLogs()
 	if o.Progress != nil {
 		o.Progress("starting")
@@ -265,8 +324,9 @@ func (s *Sitting) keepLogsOf(err error) {
 // explainStart returns a better error for a program that has ended before anything was typed. It starts the program
 // once more, since the files of a recording are gone with it.
 func (s *Sitting) explainStart(ctx context.Context, o operator.Options, err error) error {
-	f, failedAgain := errors.AsType[*tryout.Failure](s.tryOut(ctx, o))
-	if !failedAgain || strings.Contains(err.Error(), "pip install") { // that names all missing packages
+	_, again := s.tryOut(ctx, o)
+	f, failedAgain := errors.AsType[*tryout.Failure](again)
+	if !failedAgain || f.NoServers || strings.Contains(err.Error(), "pip install") { // that names all missing packages
 		return err
 	}
 	return f

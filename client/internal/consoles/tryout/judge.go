@@ -72,7 +72,7 @@ type state struct {
 	processes []process
 	// startErr has ended the start, and sandboxErr the whole sandbox.
 	startErr, sandboxErr error
-	listens              bool
+	bank                 Bank
 
 	// end is the last character of the client's output, or "".
 	end string
@@ -102,9 +102,8 @@ func judge(steps []step, s state) (_ *Failure, decided bool) {
 		return &Failure{Reason: reason, OverLimit: true}, true
 	}
 	for i, p := range s.processes {
-		// A launch script ends, and leaves its servers behind. They may need a moment to listen.
-		leftServers := steps[i].kind == further && (s.listens || s.elapsed < steady)
-		endedWell := p.exit == sandbox.Success && (steps[i].kind == setup || leftServers)
+		// A launch script ends, and leaves its servers behind.
+		endedWell := p.exit == sandbox.Success && steps[i].kind != server
 		switch {
 		case steps[i].kind == client:
 		case p.exit != "" && !endedWell:
@@ -123,6 +122,7 @@ func judge(steps []step, s state) (_ *Failure, decided bool) {
 	at := clientIn(steps)
 	// Some programs look for input from time to time, and not every system tells who reads a terminal.
 	showsPrompt := s.end != "" && s.end != "\n" && s.end != "." && s.idle >= 2*steady
+	waitsForInput := s.asking >= steady || showsPrompt
 	switch console := steps[at]; {
 	case s.sandboxErr != nil:
 		return failed(console, "was stopped: %v", s.sandboxErr), true
@@ -130,8 +130,15 @@ func judge(steps []step, s state) (_ *Failure, decided bool) {
 		return failed(console, "%s before it asked for input", ended(s.processes[at].exit)), true
 	case s.processes[at].crashed:
 		return failed(console, "crashed"), true
-	case s.asking >= steady || showsPrompt:
+	case waitsForInput && s.bank.isUp():
 		return nil, true
+	case waitsForInput:
+		// Servers may listen late. A client that is alone and idle is not about to start any.
+		isAloneAndIdle := len(steps) == 1 && s.idle >= 2*steady
+		if max(s.asking, s.idle) >= standstill || isAloneAndIdle || s.elapsed >= Limit {
+			reason := fmt.Sprintf("The client waits for input, but %s, and the bank has %d nodes", s.bank.Sight, s.bank.nodes)
+			return &Failure{NoServers: true, Reason: reason}, true
+		}
 	case s.idle >= standstill || s.elapsed >= Limit:
 		return failed(console, "did not ask for input within %.0f s", s.elapsed.Seconds()), true
 	}

@@ -20,9 +20,10 @@ const Limit = 90 * time.Second
 
 const poll = 250 * time.Millisecond
 
-// Start returns nil if the client waits for input, and a *Failure if the program is at fault. o.Logs must be a
-// directory of its own. It keeps the output of the processes, and the text files that they have written.
-func Start(ctx context.Context, o operator.Options) error {
+// Start returns no error if the servers have come up and the client waits for input, and a *Failure if the program is
+// at fault. o.Logs must be a directory of its own. It keeps the output of the processes, and the text files that they
+// have written.
+func Start(ctx context.Context, o operator.Options) (Bank, error) {
 	h := &host{}
 	o.Host, o.InCopy = h.start, true
 	o.Console = operator.WithDeadline(o.Console, Limit)
@@ -31,28 +32,30 @@ func Start(ctx context.Context, o operator.Options) error {
 
 	session, err := operator.Start(ctx, o)
 	if session == nil {
-		return err
+		return Bank{}, err
 	}
-	w := &watch{steps: stepsOf(o.Console, cmp.Or(o.Topology, topology.Default())), host: h, session: session, logs: o.Logs}
-	failure := w.await(ctx, err)
+	bank := cmp.Or(o.Topology, topology.Default())
+	w := &watch{steps: stepsOf(o.Console, bank), nodes: len(bank.Nodes()), host: h, session: session, logs: o.Logs}
+	seen, failure := w.await(ctx, err)
 	if failure == nil || ctx.Err() != nil {
-		return errors.Join(ctx.Err(), session.Close())
+		return seen, errors.Join(ctx.Err(), session.Close())
 	}
-	if failure.OverLimit { // its logs break off at any line
+	if failure.log == "" { // no single process is at fault
 		_ = session.Close()
-		return failure
+		return seen, failure
 	}
 
 	written := filepath.Join(o.Logs, "files")
 	_ = session.KeepProjectLogs(written) // the failure stands without them
 	_ = session.Close()
 	failure.explain(o.Logs, written)
-	return failure
+	return seen, failure
 }
 
 // watch follows a session from its start until it has a verdict.
 type watch struct {
 	steps   []step
+	nodes   int
 	host    *host
 	session *operator.Session
 	logs    string
@@ -62,20 +65,20 @@ type watch struct {
 }
 
 // await takes the error with which the start has ended.
-func (w *watch) await(ctx context.Context, startErr error) *Failure {
+func (w *watch) await(ctx context.Context, startErr error) (Bank, *Failure) {
 	began := time.Now()
 	w.active, w.notAsking = began, began
 	for {
 		now := w.look()
 		now.startErr, now.elapsed = startErr, time.Since(began)
 		if failure, decided := judge(w.steps, now); decided || sleep.For(ctx, poll) != nil {
-			return failure
+			return now.bank, failure
 		}
 	}
 }
 
 func (w *watch) look() state {
-	s := state{listens: len(w.host.Listening()) > 0 || !supervisor.KnowsPorts}
+	var s state
 	exits, err := w.host.Exits()
 	for i, pid := range w.host.started {
 		output := outputIn(filepath.Join(w.logs, w.steps[i].log()))
@@ -85,6 +88,7 @@ func (w *watch) look() state {
 		return s
 	}
 
+	s.bank = bankOf(w.steps, w.nodes, w.endpointsOf, w.host.Endpoints(supervisor.AllPrograms))
 	text := string(w.session.Text())
 	s.end = text[max(0, len(text)-1):]
 	if len(text) != w.printed || w.host.Busy() {
@@ -97,12 +101,18 @@ func (w *watch) look() state {
 	return s
 }
 
-// Failure is why a program does not come to wait for input.
+func (w *watch) endpointsOf(step int) supervisor.Endpoints {
+	return w.host.Endpoints(w.host.started[step])
+}
+
+// Failure is why a program does not come to wait for input, with its servers.
 type Failure struct {
 	// Command is the position of the process's command among the further processes, the servers and the client.
 	Command int
 	// OverLimit: all processes together have needed too much, so no single command is at fault.
 	OverLimit bool
+	// NoServers: the client waits for input, but the servers were not seen to come up.
+	NoServers bool
 	// Reason is a sentence without its full stop.
 	Reason string
 	// Quote has the error. Its Lines are nil if the program has left none.

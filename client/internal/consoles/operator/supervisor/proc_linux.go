@@ -43,32 +43,19 @@ func busy() bool {
 func listeners() (count int64, ports []int) {
 	// A datagram socket that only sends has a port too, which the system chose from here on.
 	const firstEphemeral = 32768
-	waiting := map[string]int{}
-	all, _ := sockets.Here.IP() // without the tables nobody is seen to wait
-	for _, s := range all {
-		unconnected := s.Protocol == "udp" && s.Peer == 0
-		switch {
-		case unconnected && s.Port >= firstEphemeral:
-			waiting[s.Link()] = 0
-		case unconnected, s.Listens:
-			waiting[s.Link()] = s.Port
-		}
-	}
+	ip, _ := sockets.Here.IP() // without the tables nobody is seen to wait
+	waiting := byLink(slices.DeleteFunc(ip, func(s sockets.Socket) bool { return !isPort(s) }))
 	for _, pid := range descendants() {
-		before := len(ports)
-		files, _ := filepath.Glob(fmt.Sprintf("/proc/%d/fd/*", pid))
-		for _, path := range files {
-			target, _ := os.Readlink(path) // it may have been closed
-			if port, waits := waiting[target]; waits {
-				ports = append(ports, port)
+		own := socketsOf(pid, waiting)
+		count += int64(min(len(own), 1))
+		for _, s := range own {
+			if s.Listens || s.Port < firstEphemeral {
+				ports = append(ports, s.Port)
 			}
-		}
-		if len(ports) > before {
-			count++
 		}
 	}
 	slices.Sort(ports)
-	return count, slices.DeleteFunc(slices.Compact(ports), func(port int) bool { return port == 0 })
+	return count, slices.Compact(ports)
 }
 
 // portState asks the kernel. A trial connection would confuse servers that take each one for a peer.

@@ -10,6 +10,7 @@ func executable(path string) string { return path }
 func adoptOrphans()                 {}
 func descendants() []int            { return nil }
 func listeners() (int64, []int)     { return 0, nil }
+func endpoints(int) Endpoints       { return Endpoints{} }
 func deviceOf(*os.File) uint64      { return 0 }
 func inputOf(uint64) Input          { return InputUnknown }
 func busy() bool                    { return false }

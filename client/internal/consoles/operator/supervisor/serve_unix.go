@@ -82,6 +82,8 @@ func (s *server) handle(q *request, file *os.File) (r reply) {
 		r.Number, _ = listeners()
 	case "listening":
 		_, r.Ports = listeners()
+	case "endpoints":
+		r.Endpoints = endpoints(int(q.Number))
 	case "input":
 		r.Number = int64(inputOf(s.terminals[int(q.Number)]))
 	case "busy":

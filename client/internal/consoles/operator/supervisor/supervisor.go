@@ -53,12 +53,13 @@ type request struct {
 }
 
 type reply struct {
-	Error  string
-	Number int64
-	Yes    bool
-	Data   []byte
-	Exits  map[int]sandbox.Result
-	Ports  []int
+	Error     string
+	Number    int64
+	Yes       bool
+	Data      []byte
+	Exits     map[int]sandbox.Result
+	Ports     []int
+	Endpoints Endpoints
 }
 
 // Supervisor is a running sandbox. Its methods must not be called concurrently.
