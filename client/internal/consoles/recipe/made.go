@@ -61,5 +61,6 @@ func (one *program) likeness(file string, content []byte) int {
 	const maxTexts = 100
 	marks := append(first(maxTexts, distinct(captures(quotedText, one.entry))), one.file, path.Base(one.file))
 	found := filter(marks, func(mark string) bool { return bytes.Contains(content, []byte(mark)) })
-	return len(found) + points(2, strings.Contains(stem(file), one.name))
+	hasItsName := strings.Contains("_"+strings.ReplaceAll(stem(file), "-", "_")+"_", "_"+one.name+"_")
+	return len(found) + points(2, hasItsName)
 }

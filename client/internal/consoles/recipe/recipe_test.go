@@ -204,7 +204,7 @@ func TestProgramsAreThoseThatTheBuildHasMade(t *testing.T) {
 			Recipe{Build: "make -B", Servers: "bin/node {number}", Start: "./driver {testset}"},
 		},
 		"CMake, by their texts": {
-			files{"a/main.cpp": cClient + `"next set?"`, "b/main.cpp": cServer + `"now leading"`, "CMakeLists.txt": ""},
+			files{"no/main.cpp": cClient + `"next set?"`, "b/main.cpp": cServer + `"now leading"`, "CMakeLists.txt": ""},
 			files{"built/bank_node": "\x00now leading", "built/ui/bank_cli": "\x00next set?", "built/CMakeFiles/a.out": "\x00next set?"},
 			Recipe{Build: "cmake -B built && cmake --build built -j 2", Servers: "built/bank_node {number}", Start: "built/ui/bank_cli {testset}"},
 		},
