@@ -86,6 +86,7 @@ type fixture struct {
 	work, path string
 	builds     []string
 	mayTry     bool
+	nodes      int // of the bank, if more than one
 	// pipe has the input, if that is no person.
 	pipe string
 }
@@ -105,7 +106,7 @@ func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, err
 	defer close(p.typed)
 	const hangs = 3 * time.Minute // so that the test fails with what the person saw
 	defer time.AfterFunc(hangs, cancel).Stop()
-	top, _ := topology.Uniform(1, 1, 30, 10)
+	top, _ := topology.Uniform(1, max(1, f.nodes), 30, 10)
 	set := &testset.Set{Number: 1, Commands: []testset.Command{{Kind: testset.Transfer, From: 21, To: 22, Amount: 3}}}
 	s := &Sitting{
 		Draft: draft, Path: f.path, Keyboard: operator.NewKeyboard(p, true), Out: p, Wrap: func(text string) string { return text },
@@ -212,6 +213,22 @@ if __name__ == "__main__": port = serve(int(sys.argv[1])); time.sleep(600)`
 				t.Errorf("%q after:\n%s", s.Draft.Base, seen)
 			}
 		})
+	}
+}
+
+func TestPortsOfAClientDoNotPassForServers(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "python3")
+	t.Parallel()
+	const listen = "import socket, time\nport = socket.create_server(('127.0.0.1', 0))\n"
+	f := newFixture(t)
+	f.mayTry, f.pipe, f.nodes = true, "\n\n\n", 2
+	testenv.WriteFiles(t, f.work, map[string]string{
+		"client.py": listen + "other = socket.create_server(('127.0.0.1', 0))\ninput('bank> ')",
+		"server.py": listen + "if __name__ == '__main__': time.sleep(600)",
+	})
+	if _, seen, _ := f.hold(&Draft{}); strings.Contains(seen, "This works") || !strings.Contains(seen, "fewer ports") {
+		t.Error(seen)
 	}
 }
 

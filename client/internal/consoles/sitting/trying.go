@@ -23,6 +23,12 @@ import (
 // searchLimit is enough for the first build of a Java project with its downloads, and a few starts.
 const searchLimit = 8 * time.Minute
 
+// errOwnPorts is the failure of a client that has many ports, such as one for each account, but starts no servers.
+var errOwnPorts = &tryout.Failure{
+	NoServers: true,
+	Reason:    "The client waits for input, but alone it opens fewer ports than with the servers of an earlier try",
+}
+
 // finding is what a search has come to.
 type finding struct {
 	// recipe works, or has met the obstacle, or was not tried.
@@ -48,7 +54,7 @@ func (s *Sitting) search(ctx context.Context) finding {
 	defer s.stopAtEndOfInput(ctx, stop)()
 
 	failures := map[string]*recipe.Failure{} // by the commands, which several guesses may have in common
-	last, tries := recipe.Recipe{}, 0
+	last, tries, mostPorts := recipe.Recipe{}, 0, 0
 	for ; more; r, more = search.Next() {
 		client := cmp.Or(r.Start, standInClient(r.Build))
 		r = s.withGiven(r)
@@ -65,7 +71,14 @@ func (s *Sitting) search(ctx context.Context) finding {
 		s.showRecipe(r, last)
 		last = r
 
-		switch seen, failure := s.try(ctx, r, client); {
+		seen, failure := s.try(ctx, r, client)
+		isAlone := slices.Equal(r.Starts(), []string{r.Start})
+		if failure == nil && isAlone && seen.bank.Ports < mostPorts {
+			failure = &recipe.Failure{NoServers: true, Err: errOwnPorts}
+		}
+		mostPorts = max(mostPorts, seen.bank.Ports)
+
+		switch {
 		case ctx.Err() != nil:
 			s.say(s.Out, "   Stopped before it had a result.\n")
 			return s.obstacleOf(search, r)
