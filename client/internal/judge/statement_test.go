@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"paxbank/client/internal/judge/diagnosis"
 	"paxbank/client/internal/judge/examine"
-	"paxbank/client/internal/judge/statement"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -49,7 +49,7 @@ func TestStatementsOfAModelBankMarkItsBug(t *testing.T) {
 			continue
 		}
 		failed++
-		v := &SetVerdict{Statements: statement.NewLedger(j, nil, nil).Statements()}
+		v := &SetVerdict{Statements: diagnosis.Of(j, nil).Statements}
 		if line := falselyCertain(v, m.lines); line != 0 {
 			t.Errorf("seed %d: line %d is certain, but %s hit %v on %v%s", seed, line, m.bug.names[0], m.lines, m.culprit, m)
 		}
@@ -61,7 +61,7 @@ func TestStatementsOfAModelBankMarkItsBug(t *testing.T) {
 		if pointsAt(v, m.lines) {
 			marked++
 		}
-		if diff := cmp.Diff(v.Statements, statement.NewLedger(j, nil, nil).Statements()); diff != "" {
+		if diff := cmp.Diff(v.Statements, diagnosis.Of(j, nil).Statements); diff != "" {
 			t.Fatalf("seed %d has other statements the second time:\n%s", seed, diff)
 		}
 	}

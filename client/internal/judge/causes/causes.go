@@ -10,10 +10,9 @@ import (
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/sentence"
-	"paxbank/client/record"
 )
 
-// This file has the entry point of the package, which turns the failed checks of a set into a few causes. Say three
+// This file turns the failed checks of a set into a few causes. Say three
 // checks have failed: the balances of items 1 and 2, and a later read. The result may be a single cause, which names
 // the mistake "a transfer is applied twice", has a sentence of evidence, and lists the three checks.
 //
@@ -31,23 +30,18 @@ type failure struct {
 	refuted    Refuted    // the mistakes that other sets have ruled out
 }
 
-// Of returns up to MaxCauses causes of the findings that did not pass, the most important first, or nil if the set has
-// passed or could not be judged. wrongItems has a report on each wrong item of the set, the clearest first. No cause
-// names a mistake that other sets have refuted.
-func Of(j *examine.Judgement, wrongItems []result.Statement, refuted Refuted) []result.Cause {
-	f := failure{judgement: j, statements: wrongItems, refuted: refuted}
-	for i := range j.Findings {
-		if j.Findings[i].Verdict != result.Pass {
-			f.open = append(f.open, i)
-		}
-	}
+// Causes returns up to MaxCauses causes of the findings that did not pass, the most important first, or nil if the set
+// has passed or could not be judged. wrongItems has a report on each wrong item of the set, the clearest first.
+func (s *Search) Causes(wrongItems []result.Statement) []result.Cause {
+	f := s.failure
+	f.statements = wrongItems
 	if !f.needsCauses() {
 		return nil
 	}
 
 	// If too few transfers have committed, that is the whole story: the other checks have passed only because locks
 	// excuse the refusals.
-	if first := &j.Findings[f.open[0]]; first.Kind == onboth.KindFewCommitted && finding.Fails(*first) {
+	if first := &f.judgement.Findings[f.open[0]]; first.Kind == onboth.KindFewCommitted && finding.Fails(*first) {
 		return []result.Cause{fewCommitted.cause(first.ShortText(), f.open)}
 	}
 
@@ -64,10 +58,10 @@ func Of(j *examine.Judgement, wrongItems []result.Statement, refuted Refuted) []
 	}
 	switch {
 	case len(f.open) == 0: // nothing is left to explain
-	case j.Set.Console != nil:
-		causes = append(causes, causesOnConsole(f)...)
+	case f.judgement.Set.Console != nil:
+		causes = append(causes, causesOnConsole(f, s.guessOfItem)...)
 	default:
-		causes = append(causes, causesOnNodes(f)...)
+		causes = append(causes, causesOnNodes(f, s.ofBalances)...)
 	}
 	return atMost(causes, MaxCauses)
 }
@@ -87,16 +81,18 @@ func (f failure) needsCauses() bool {
 }
 
 // causesOnNodes returns the causes of a set that ran on nodes, not on a submission's console: the known mistakes that
-// explain its findings, and one more cause for the rest.
-func causesOnNodes(f failure) []result.Cause {
-	// If the commands may take effect in any order, first accept every answer that some order explains. Each answer may
+// explain its findings, and one more cause for the rest. ofBalances has the mistakes behind its wrong balances.
+func causesOnNodes(f failure, ofBalances *theory) []result.Cause {
+	e := *ofBalances.evidence
+	e.open = f.open
+	e.statements = f.statements
+
+	// If the commands may take effect in any order, every answer is accepted that some order explains. Each answer may
 	// then look right although no single order explains all. In that case, try again with the order of the file.
-	set := f.judgement.Set
-	anyOrder := set.Order == record.OrderFree && set.Midflight == nil
-	describer, causes, unexplained := explainOnNodes(f, anyOrder)
-	if anyOrder && len(causes) == 0 {
-		anyOrder = false
-		describer, causes, unexplained = explainOnNodes(f, anyOrder)
+	describer, causes, unexplained := explainOnNodes(&e, ofBalances)
+	if e.anyOrder && len(causes) == 0 {
+		e.anyOrder = false
+		describer, causes, unexplained = explainOnNodes(&e, ofBalances)
 	}
 
 	causes = withUnexplained(describer, causes, unexplained)
@@ -104,23 +100,21 @@ func causesOnNodes(f failure) []result.Cause {
 	return withoutUnproven(causes, f.judgement.Findings)
 }
 
-// explainOnNodes searches the record of a set for known mistakes. It returns their causes, the checks that no mistake
-// explains, and a describer that can put these checks into words. anyOrder accepts every answer that some order of the
-// commands explains.
-func explainOnNodes(f failure, anyOrder bool) (d *describer, causes []result.Cause, unexplained []int) {
-	e := gatherEvidence(f, anyOrder)
+// explainOnNodes adds the mistakes in answers and waits to those behind the balances. It returns the causes of all, the
+// checks that no mistake explains, and a describer that can put these checks into words.
+func explainOnNodes(e *evidence, ofBalances *theory) (d *describer, causes []result.Cause, unexplained []int) {
 	if e.replayable {
-		d = newDescriber(e, applyRules(e))
+		d = newDescriber(e, explainTheRest(e, ofBalances))
 		causes, unexplained = attribute(d)
 		return d, causes, unexplained
 	}
 
 	// Of a record that cannot be replayed, only the end of a process can be told.
-	d = &describer{evidence: e, theory: &theory{}}
+	d = &describer{evidence: e, theory: ofBalances}
 	if exits := findExitedNodes(e, d.theory); exits != nil {
-		return d, []result.Cause{d.describe(&exits[0], f.open)}, nil
+		return d, []result.Cause{d.describe(&exits[0], e.open)}, nil
 	}
-	return d, nil, f.open
+	return d, nil, e.open
 }
 
 // withoutUnproven drops the causes that blame the bank although none of their checks has failed. Such checks are only

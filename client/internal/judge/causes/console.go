@@ -21,10 +21,8 @@ import (
 
 // causesOnConsole returns the causes of a set that ran on a submission's own console. Findings with the same mistake
 // share a cause. A finding that is only unknown has none.
-func causesOnConsole(f failure) (causes []result.Cause) {
+func causesOnConsole(f failure, guessOfItem map[int64]*guess) (causes []result.Cause) {
 	j := f.judgement
-	guessOfItem := guessMistakes(j.Console)
-
 	failed := lists.Filtered(f.open, func(i int) bool { return finding.Fails(j.Findings[i]) })
 	slices.SortStableFunc(failed, func(a, b int) int {
 		return slices.Compare(clarityRank(&j.Findings[a], f.statements), clarityRank(&j.Findings[b], f.statements))

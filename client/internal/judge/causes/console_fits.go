@@ -125,7 +125,7 @@ func (w *wrongGroup) fittingGuesses(patterns []pattern, steps []witness.Step, sh
 		}
 		for _, s := range subsets {
 			if s.wrong != nil {
-				guesses = append(guesses, guess{mistake: p.mistake, transfers: s.wrong})
+				guesses = append(guesses, guess{mistake: p.mistake, transfers: s.wrong, pattern: p, execution: steps})
 			}
 		}
 	}

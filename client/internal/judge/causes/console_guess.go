@@ -28,6 +28,10 @@ type guess struct {
 	suspects  []*mistake
 	transfers []int    // the positions of the transfers that the mistake was made with
 	nodes     []string // the nodes that made it, unless all did
+	// pattern is the way in which the transfers were misapplied, and execution is what a right bank would have done.
+	// Both are nil if no search has found the guess.
+	pattern   *pattern
+	execution []witness.Step
 	// parts are the guesses that agree on this one.
 	parts []guess
 	// disagreement is the finding that shows differing replicas, if that is all that the guess says.
@@ -253,7 +257,7 @@ func (w *wrongGroup) cautiousConsensus(guesses []guess, fallback *mistake) *gues
 	agreed := consensus(guesses, fallback)
 	mayBeCoincidence := len(agreed.transfers) <= fewTransfers && agreed.mistake != leftOutWithoutReason
 	if w.search.GaveUp && mayBeCoincidence {
-		return &guess{mistake: fallback}
+		return &guess{mistake: fallback, parts: guesses}
 	}
 	return agreed
 }
@@ -285,9 +289,7 @@ func (w *wrongGroup) laggingNodeGuess(reason *finding.Finding) *guess {
 	if isUpToDate && !node.Live { // the node has gone on working while it was down
 		guesses = append(guesses, guess{mistake: failureIgnored})
 	}
-	if guesses == nil {
-		return &guess{mistake: impossibleState}
-	}
+	hasSimpleReason := guesses != nil
 
 	// The node may also have applied a transfer wrongly before it stopped.
 	for _, steps := range w.rightExecutions(w.commonestBalances()) {
@@ -295,9 +297,14 @@ func (w *wrongGroup) laggingNodeGuess(reason *finding.Finding) *guess {
 		for _, rival := range w.fittingGuesses(replicaPatterns, untilStop, balances) {
 			saysTheSame := reason.StateIsTooOld && rival.mistake == replicaLeftOut
 			if !saysTheSame {
+				rival.execution = steps
 				guesses = append(guesses, rival)
 			}
 		}
+	}
+
+	if !hasSimpleReason { // it is not known where the node stopped, so a fit alone names no mistake
+		return &guess{mistake: impossibleState, parts: guesses}
 	}
 	return consensus(guesses, impossibleState)
 }

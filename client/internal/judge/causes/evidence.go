@@ -22,7 +22,7 @@ import (
 // violationOfTwoBalances is the field Call of the protocol violation in which a node reports two balances for one item.
 const violationOfTwoBalances = "Balance, Database"
 
-// evidence is what the rules know about a set that ran on nodes. Nothing changes it after gatherEvidence.
+// evidence is what the rules know about a set that ran on nodes. No rule changes it.
 //
 // Calls are given by their position in the record, and clusters by their position in the topology.
 type evidence struct {
@@ -33,7 +33,7 @@ type evidence struct {
 	rows       []testset.Expectation // of the expected file
 	findings   []finding.Finding     // the results of all checks
 	open       []int                 // the positions of the findings that are to be explained
-	statements statements            // the reports on the wrong items
+	statements statements            // the reports on the wrong items; nil until the balances are explained
 	// refutedByOtherSets has the mistakes that other sets of the run have ruled out.
 	refutedByOtherSets Refuted
 	// anyOrder accepts every answer that some order of the commands explains.
@@ -57,17 +57,13 @@ type evidence struct {
 }
 
 // gatherEvidence returns the evidence of a failed set that ran on nodes. If the set cannot be replayed, the evidence
-// has only the record, the findings and the index. anyOrder accepts every answer that some order of the commands
-// explains.
-func gatherEvidence(f failure, anyOrder bool) *evidence {
+// has only the record, the findings and the index.
+func gatherEvidence(f failure) *evidence {
 	j := f.judgement
 	e := &evidence{
-		set: j.Set, nodes: j.Nodes, rows: j.Rows, findings: j.Findings,
-		open: f.open, statements: f.statements, refutedByOtherSets: f.refuted, anyOrder: anyOrder,
+		set: j.Set, nodes: j.Nodes, rows: j.Rows, findings: j.Findings, open: f.open, refutedByOtherSets: f.refuted,
 	}
-	if e.nodes == nil && e.set.Unfinished == "" { // the caller has not judged the set
-		e.nodes = onnodes.Gather(e.set)
-	}
+	e.anyOrder = e.set.Order == record.OrderFree && !e.hasMidflightFaults()
 	if e.nodes == nil { // the set has not run to its end
 		e.index = indexed.New(e.set)
 		return e

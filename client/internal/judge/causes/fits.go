@@ -30,7 +30,7 @@ const fromFirstCall = 0
 
 // blaming returns the explanation that blames a mistake for the misapplied transfers of a fit.
 func (f fit) blaming(m *mistake) explanation {
-	expl := explanation{mistake: m, calls: f.calls, flipped: f.flipped}
+	expl := explanation{mistake: m, calls: f.calls, flipped: f.flipped, fits: []fit{f}}
 	for _, call := range f.calls {
 		expl.transferErrors = append(expl.transferErrors, transferError{call, f.pattern})
 	}
@@ -56,19 +56,14 @@ func findFits(e *evidence, known *theory, diff discrepancy, patterns []pattern) 
 	// How often one transfer may go wrong in a fit.
 	const once, twice = 1, 2
 
-	// The search for all whole fits takes exponential time, so only small sets get it.
+	// The search for all whole fits takes exponential time, so only small sets get it. After mid-flight faults a
+	// request is sent again and again, and can go wrong more than once.
 	complete := true
 	if e.isSmallSet() {
 		fits, complete = findWholeFits(e, known, diff, patterns, once)
 	}
-
-	// Partial fits use only answered transfers, so they are no use after mid-flight faults. But there a request is sent
-	// again and again, and can go wrong more than once.
-	if e.hasMidflightFaults() {
-		if fits == nil && complete {
-			return findWholeFits(e, known, diff, patterns, twice)
-		}
-		return fits, complete
+	if fits == nil && complete && e.hasMidflightFaults() {
+		fits, complete = findWholeFits(e, known, diff, patterns, twice)
 	}
 	if complete && fits != nil {
 		return fits, true

@@ -1,6 +1,9 @@
 package causes
 
 import (
+	"slices"
+
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -61,6 +64,12 @@ var replicaPatterns = []pattern{
 // missedTransferPatterns has the one pattern of a replica that lacks whole transfers.
 var missedTransferPatterns = replicaPatterns[:1]
 
+// These say only that a node lacks whole transfers, or has them once too often, whatever the reason.
+var (
+	lacking = &pattern{senderFactor: 1, receiverFactor: -1}
+	surplus = &pattern{senderFactor: -1, receiverFactor: 1}
+)
+
 // matchesAnswer reports whether the answer to a call allows the pattern. A pattern of committed transfers needs the
 // answer "committed", and a pattern of failed transfers needs any other definite answer. Reads and transfers from an
 // item to itself never match.
@@ -85,6 +94,12 @@ func (p *pattern) repeats() bool {
 // or a failed transfer was executed in full. For a transfer without an answer, neither is a mistake.
 func (p *pattern) isOppositeOutcome() bool {
 	return p.mistake == commitLost || p.mistake == executedAlthoughFailed
+}
+
+// misapplying returns the fit in which the transfers at some positions of the set follow the pattern.
+func (p *pattern) misapplying(positions []int) result.Fit {
+	ascending := slices.Sorted(slices.Values(positions))
+	return result.Fit{Transfers: ascending, ExtraDebits: -p.senderFactor, ExtraCredits: p.receiverFactor}
 }
 
 // errorsIn returns by how much the items of a transfer are off, if it follows the pattern.

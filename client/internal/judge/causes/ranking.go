@@ -53,15 +53,30 @@ var rules [numberOfRanks][]rule
 // register adds a rule. Each rule's file calls it once, from its init function.
 func register(r rule) { rules[r.rank] = append(rules[r.rank], r) }
 
-// applyRules runs all rules in the order of their ranks, and returns all mistakes that they find.
-func applyRules(e *evidence) *theory {
-	known := newTheory(e)
-	for _, sameRank := range rules {
+// explainBalances runs the rules up to those that explain balances, and returns the mistakes that they find.
+func explainBalances(e *evidence) *theory {
+	if !e.replayable {
+		return &theory{evidence: e}
+	}
+	return applyRules(e, newTheory(e), rules[:rankReplicas+1])
+}
+
+// explainTheRest runs the remaining rules, and returns all mistakes. ofBalances is the result of explainBalances.
+func explainTheRest(e *evidence, ofBalances *theory) *theory {
+	known := *ofBalances
+	known.evidence = e
+	known.replay = replayAsRecorded(e, &known) // which answers are wrong depends on e.anyOrder
+	return generalise(e, applyRules(e, &known, rules[rankReplicas+1:]))
+}
+
+// applyRules runs some rules in the order of their ranks, and returns the known mistakes with those that they find.
+func applyRules(e *evidence, known *theory, byRank [][]rule) *theory {
+	for _, sameRank := range byRank {
 		var found []explanation
 		for _, r := range sameRank {
 			found = slices.Concat(found, r.find(e, known))
 		}
 		known = known.with(found...)
 	}
-	return generalise(e, known)
+	return known
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/onnodes"
 	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
@@ -167,12 +168,11 @@ func (r *Run) modelOf(position int) *model {
 
 // replayOtherSet replays a set with its recorded answers and without mistakes. It returns nil if that is not possible.
 func replayOtherSet(set *record.Set) *model {
-	if set.Console != nil || set.Skipped || set.Set.Midflight() {
+	if set.Console != nil || set.Skipped || set.Set.Midflight() || set.Unfinished != "" {
 		return nil
 	}
 
-	const anyOrder = false
-	e := gatherEvidence(failure{judgement: &examine.Judgement{Set: set}}, anyOrder)
+	e := gatherEvidence(failure{judgement: &examine.Judgement{Set: set, Nodes: onnodes.Gather(set)}})
 	if !e.replayable {
 		return nil
 	}

@@ -15,14 +15,8 @@ import (
 
 // explainByWrongTransfers explains the wrong balances of a node, diff, by transfers that the node has left out,
 // repeated or misapplied. Unless exactly one mistake fits, the explanation only says that the replicas differ.
-func explainByWrongTransfers(e *evidence, known *theory, n *record.Node, diff discrepancy) explanation {
+func explainByWrongTransfers(e *evidence, n *record.Node, diff discrepancy, fits []fit) explanation {
 	isBehind := e.isBehind(n)
-	patterns := replicaPatterns
-	if isBehind { // a shorter log can only lack whole transfers
-		patterns = missedTransferPatterns
-	}
-	fits := distinctWholeFits(e, known, diff, patterns)
-
 	suspects, proven := suspectsAndSharedCalls(fits)
 	if e.hasMidflightFaults() { // an entry of a deposed leader looks like any of these mistakes
 		suspects = nil
@@ -56,9 +50,14 @@ func explainByWrongTransfers(e *evidence, known *theory, n *record.Node, diff di
 	return expl
 }
 
-// distinctWholeFits returns the fits of some patterns that explain every wrong item of diff. Of several fits that blame
-// the same transfers, it keeps the first. It returns nil if the search may have missed a fit.
-func distinctWholeFits(e *evidence, known *theory, diff discrepancy, patterns []pattern) (fits []fit) {
+// fitsOfReplica returns the fits that explain every wrong item of a node, diff. Of several fits that blame the same
+// transfers, it keeps the first. It returns nil if the search may have missed a fit.
+func fitsOfReplica(e *evidence, known *theory, n *record.Node, diff discrepancy) (fits []fit) {
+	patterns := replicaPatterns
+	if e.isBehind(n) { // a shorter log can only lack whole transfers
+		patterns = missedTransferPatterns
+	}
+
 	all, reliable := findFits(e, known, diff, patterns)
 	for _, f := range all {
 		isNew := !slices.ContainsFunc(fits, func(earlier fit) bool { return slices.Equal(earlier.calls, f.calls) })

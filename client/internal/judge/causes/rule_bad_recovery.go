@@ -74,11 +74,13 @@ func findBadRecoveries(e *evidence, known *theory) (found []explanation) {
 		}
 
 		// If later transfers differ too, they may make up any part of the errors, so no transfer is certain.
-		var calls []int
+		hit := fitOfRecovery(e, best, n, sortedItems(diff.off))
+		var proven []int
 		if explainsAll {
-			calls = transfersHitByRecovery(e, best, n, sortedItems(diff.off))
+			proven = hit.calls
 		}
-		expl := nodeExplanation(best, n.ID, diff.off, calls)
+		expl := nodeExplanation(best, n.ID, diff.off, proven)
+		expl.fits = []fit{hit}
 		expl.explainedNodes = []string{n.ID}
 		found = append(found, expl)
 	}
@@ -136,17 +138,22 @@ func bestRecoveryMistake(e *evidence, m *model, n *record.Node, diff discrepancy
 	return best, fewestRemaining == 0
 }
 
-// transfersHitByRecovery returns the committed transfers of some items that a node lacks or has twice, because of a
+// fitOfRecovery returns the committed transfers of some items that a node lacks or has twice, because of a
 // recovery mistake. Not catching up hits the transfers for which the node was away. The other mistakes hit the
 // transfers that the node had applied before.
-func transfersHitByRecovery(e *evidence, m *mistake, n *record.Node, items []int64) []int {
+func fitOfRecovery(e *evidence, m *mistake, n *record.Node, items []int64) fit {
 	absences := e.timeline.Absences[n.ID]
 	cameBack := absences[len(absences)-1].To
 	hitsMissedTransfers := m == noCatchUp
-	return lists.Filtered(e.transfersOfAny(items), func(call int) bool {
+	calls := lists.Filtered(e.transfersOfAny(items), func(call int) bool {
 		committedBefore := e.call(call).Outcome == outcome.Committed && call < cameBack
 		return committedBefore && wasAbsent(absences, call) == hitsMissedTransfers
 	})
+
+	if m == twiceAfterRecovery {
+		return fit{pattern: surplus, calls: calls}
+	}
+	return fit{pattern: lacking, calls: calls}
 }
 
 // subtractFrom takes the errors that the mistake would leave in some items away from a node's errors, off. It assumes

@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
 
@@ -149,9 +150,23 @@ func explainReplica(e *evidence, known *theory, n *record.Node, off amountByItem
 		// One misapplied transfer can give these balances by chance.
 		if known.has(failureIgnored) || !oneTransferExplains(e, known, diff) {
 			shouldHaveMissed := e.transfersSince(items, e.mostCallsApplied(n))
-			return nodeExplanation(failureIgnored, n.ID, off, shouldHaveMissed)
+			expl := nodeExplanation(failureIgnored, n.ID, off, shouldHaveMissed)
+			hasCommitted := func(call int) bool { return e.call(call).Outcome == outcome.Committed }
+			expl.fits = []fit{{pattern: surplus, calls: lists.Filtered(shouldHaveMissed, hasCommitted)}}
+			return expl
 		}
 	}
+
+	fits := fitsOfReplica(e, known, n, diff)
+	expl := nameReplicaMistake(e, known, n, diff, fits)
+	expl.fits = fits
+	return expl
+}
+
+// nameReplicaMistake returns the explanation of a node's own errors, diff, given the fits that add up to them.
+func nameReplicaMistake(e *evidence, known *theory, n *record.Node, diff discrepancy, fits []fit) explanation {
+	off := diff.off
+	items := sortedItems(off)
 
 	// The node may be right and the others wrong, for example if a leader has committed alone. Then no node is named.
 	answeredWhileCutOff := func(call int) bool { return claimAnsweredWhileCutOff(e, call) != "" }
@@ -174,7 +189,7 @@ func explainReplica(e *evidence, known *theory, n *record.Node, off amountByItem
 		expl.title = "a replica lacks transfers, and has its initial balances"
 		return expl
 	}
-	return explainByWrongTransfers(e, known, n, diff)
+	return explainByWrongTransfers(e, n, diff, fits)
 }
 
 // hasStartBalances reports whether a node has not changed any item that the set names.

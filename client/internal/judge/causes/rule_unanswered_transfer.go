@@ -20,17 +20,12 @@ func findUnansweredCommits(e *evidence, known *theory) (found []explanation) {
 	flips := flipTerms(e, known, diff) // for each unanswered transfer, how its other outcome would change the balances
 
 	// Choose the flips that add up to the errors of their items. Errors in other items are left to later rules.
-	errors := amountByItem{}
-	for _, flip := range flips {
-		for item := range flip.change {
-			errors[item] = diff.off[item]
-		}
-	}
-	chosen, _ := lists.Choose(changesOf(flips), errors, maxSearchSteps)
-
-	for k, isChosen := range chosen {
-		if isChosen {
-			found = append(found, explainUnansweredCommit(e, flips[k].transfer))
+	for _, group := range connectedGroups(flips, diff.off) {
+		chosen, _ := lists.Choose(changesOf(group), errorsOfItems(group, diff.off), maxSearchSteps)
+		for k, isChosen := range chosen {
+			if isChosen {
+				found = append(found, explainUnansweredCommit(e, group[k].transfer))
+			}
 		}
 	}
 	return found

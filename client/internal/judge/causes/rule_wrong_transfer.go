@@ -48,6 +48,8 @@ func findWrongTransfers(e *evidence, known *theory) (found []explanation) {
 		} else {
 			expl = best.fits[0].blaming(wrongBalance)
 		}
+		expl.fits = best.fits
+
 		// A transfer that was executed should not have been answered as failed, even if a refusal was allowed.
 		if best.fits[0].pattern.mistake == executedAlthoughFailed {
 			expl.wrongAnswers = expl.calls
@@ -154,7 +156,8 @@ func isDoubtful(e *evidence, known *theory, diff discrepancy, best equalFits, af
 	// Among wrong balances that it leaves unexplained, a pattern fits a few by chance.
 	isPartial := afterOtherPattern || len(f.items) < len(diff.off)
 	explainsFew := len(f.items) <= itemsOfOneTransfer || len(f.items) < len(f.calls)
-	if isPartial && explainsFew && e.isSmallSet() {
+	mayBeChance := e.isSmallSet() || e.hasMidflightFaults()
+	if isPartial && explainsFew && mayBeChance {
 		return true
 	}
 	if f.pattern.keepsTotal() { // a whole transfer can be lost or repeated at any time, so no answer refutes it

@@ -121,8 +121,8 @@ func connectedGroups(terms []term, off amountByItem) (groups [][]term) {
 }
 
 // explainPartly chooses error terms that explain as many wrong items of off as it can. It returns the transfers of
-// these terms and the explained items, both ascending. Items that transfers connect are explained together or not at
-// all.
+// these terms and the explained items, both ascending. Items that transfers connect are explained together if
+// possible.
 func explainPartly(terms []term, off amountByItem) (transfers []int, explained []int64) {
 	// A term that changes a right item would need another term to cancel it, which is too unlikely to search for.
 	candidates := lists.Filtered(terms, func(t term) bool {
@@ -136,30 +136,72 @@ func explainPartly(terms []term, off amountByItem) (transfers []int, explained [
 
 	groups := connectedGroups(candidates, off)
 	for _, group := range groups {
-		sumOfAll := amountByItem{}
-		wanted := amountByItem{}
-		for _, t := range group {
-			for item, amount := range t.change {
-				sumOfAll[item] += amount
-				wanted[item] = off[item]
-			}
+		chosen := simplestSubset(group, errorsOfItems(group, off), stepsForGroup(len(group), len(groups)))
+		if chosen == nil {
+			chosen = soleMatches(group, off)
 		}
-
-		// Most mistakes are made every time, so try all terms first.
-		chosen := slices.Repeat([]bool{true}, len(group))
-		found := maps.Equal(sumOfAll, wanted)
-		if !found {
-			chosen, found = lists.Choose(changesOf(group), wanted, stepsForGroup(len(group), len(groups)))
-		}
-		if found {
-			transfers = append(transfers, subsetOf(group, chosen).wrong...)
-			explained = slices.AppendSeq(explained, maps.Keys(sumOfAll))
+		for _, t := range chosen {
+			transfers = append(transfers, t.transfer)
+			explained = slices.AppendSeq(explained, maps.Keys(t.change))
 		}
 	}
 
 	slices.Sort(transfers)
-	slices.Sort(explained)
-	return transfers, explained
+	return transfers, sortedUnique(explained)
+}
+
+// errorsOfItems returns by how much each item of some terms is off, which may be 0.
+func errorsOfItems(terms []term, off amountByItem) amountByItem {
+	errors := amountByItem{}
+	for _, t := range terms {
+		for item := range t.change {
+			errors[item] = off[item]
+		}
+	}
+	return errors
+}
+
+// simplestSubset chooses terms that add up to some errors: all of them if possible, since most mistakes are made every
+// time, and otherwise as few as it finds within some steps. It returns nil if it finds none.
+// It modifies errors.
+func simplestSubset(terms []term, errors amountByItem, steps int) (simplest []term) {
+	sumOfAll := amountByItem{}
+	for _, t := range terms {
+		for item, amount := range t.change {
+			sumOfAll[item] += amount
+		}
+	}
+	if maps.Equal(sumOfAll, errors) {
+		return terms
+	}
+
+	choices, _ := lists.ChooseAll(changesOf(terms), errors, steps, maxSubsets)
+	for _, choice := range choices {
+		var chosen []term
+		for k, t := range terms {
+			if choice[k] {
+				chosen = append(chosen, t)
+			}
+		}
+		if simplest == nil || len(chosen) < len(simplest) {
+			simplest = chosen
+		}
+	}
+	return simplest
+}
+
+// soleMatches returns the terms that alone make up the errors of their items, and have no rival that does so too.
+func soleMatches(terms []term, off amountByItem) []term {
+	matches := lists.Filtered(terms, func(t term) bool { return maps.Equal(t.change, errorsOfItems([]term{t}, off)) })
+	matchesOfItem := map[int64]int{}
+	for _, t := range matches {
+		for item := range t.change {
+			matchesOfItem[item]++
+		}
+	}
+	return lists.Filtered(matches, func(t term) bool {
+		return lists.All(sortedItems(t.change), func(item int64) bool { return matchesOfItem[item] == 1 })
+	})
 }
 
 // stepsForGroup returns how many steps the search may take in one group of terms, if there are groupCount groups. The

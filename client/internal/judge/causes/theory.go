@@ -35,6 +35,7 @@ type explanation struct {
 	// Where it shows.
 	calls       []int // ascending
 	provenCalls []int // the calls that went wrong in every way of explaining the record
+	fits        []fit // the ways that explain its wrong balances equally well
 	nodes       []string
 	items       []int64 // ascending
 	line        int     // if no call shows it
@@ -128,6 +129,7 @@ func (expl *explanation) mergeFacts(part *explanation) {
 	}
 	expl.calls = append(expl.calls, part.calls...)
 	expl.provenCalls = append(expl.provenCalls, part.provenCalls...)
+	expl.fits = append(expl.fits, part.fits...)
 	expl.items = append(expl.items, part.items...)
 	maps.Copy(expl.leaderless, part.leaderless)
 

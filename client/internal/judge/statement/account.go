@@ -56,8 +56,6 @@ type account struct {
 	mayLag bool
 	// replicasDiffer means that the nodes do not all have the same balance.
 	replicasDiffer bool
-	// differenceByAnswers is by how much the final balance was off before any outcome was inferred from it.
-	differenceByAnswers difference
 	// finalDifferences remembers the results of finalDifference, by node.
 	finalDifferences map[string]difference
 }

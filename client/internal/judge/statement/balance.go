@@ -18,7 +18,7 @@ import (
 
 // suspects has all that can explain one wrong balance.
 type suspects struct {
-	search *search
+	mismatch *mismatch
 	// explanations are the likeliest groups of misapplied transfers. There are several if the record does not decide.
 	explanations []explanation
 	// shownByLog means that there is one explanation, which comes from the wrong node's log and not from a guess.
@@ -28,9 +28,8 @@ type suspects struct {
 }
 
 // draftOfBalance returns the draft statement for an item's wrong balance or wrong read. It blames the likeliest of
-// the balance at the start of the set, a move of the item to another cluster, and some of its transfers. required is
-// the position of a transfer that is known to have gone wrong, or anyCommand.
-func (l *Ledger) draftOfBalance(a *account, required int) *draftStatement {
+// the balance at the start of the set, a move of the item to another cluster, and some of its transfers.
+func (l *Ledger) draftOfBalance(a *account) *draftStatement {
 	wrong := a.balanceToExplain()
 	draft := &draftStatement{
 		account: a, kind: kindOfWrongBalance(a, wrong), title: l.words.mismatch(a, wrong),
@@ -40,7 +39,7 @@ func (l *Ledger) draftOfBalance(a *account, required int) *draftStatement {
 		draft.blames = []blame{{request: wrong.read, effect: "wrong-read", needed: true, certain: true}}
 	}
 
-	s := l.findSuspects(a, wrong, required)
+	s := l.findSuspects(a, wrong)
 	if s.start != nil && s.start.state.likely && !s.shownByLog { // the first row shows it, whatever gets the blame
 		draft.wrongStart = s.start
 	}
@@ -68,13 +67,12 @@ func kindOfWrongBalance(a *account, wrong *seenBalance) string {
 
 // findSuspects returns what can explain a wrong balance of an item: an old balance at the start of the set, its last
 // move, and misapplied transfers. It takes the transfers from the node's log if that explains the difference, and
-// otherwise searches for the likeliest. The search must blame the transfer at position required, unless that is
-// anyCommand.
-func (l *Ledger) findSuspects(a *account, wrong *seenBalance, required int) *suspects {
+// otherwise from the search for the whole set.
+func (l *Ledger) findSuspects(a *account, wrong *seenBalance) *suspects {
 	s := &suspects{
-		search: newSearch(l.accounts, a, wrong, required),
-		start:  l.wrongStartOf(a, wrong),
-		move:   l.lastMoveOf(a, wrong),
+		mismatch: &mismatch{accounts: l.accounts, account: a, wrong: wrong},
+		start:    l.wrongStartOf(a, wrong),
+		move:     l.lastMoveOf(a, wrong),
 	}
 
 	_, moved := l.index.Owners.Last(a.item) // a move leaves the item's log behind
@@ -82,7 +80,7 @@ func (l *Ledger) findSuspects(a *account, wrong *seenBalance, required int) *sus
 		s.explanations = []explanation{fromLog}
 		s.shownByLog = true
 	} else if !l.unusedItemIsWrong && !a.contradictsLastRead(wrong) {
-		s.explanations = s.search.cheapestExplanations()
+		s.explanations = l.explanationsOf(a, wrong)
 	}
 	return s
 }
@@ -105,7 +103,7 @@ func (s *suspects) startIsLikeliest() bool {
 	}
 	// A bank may answer reads from a cache that its reset does not clear. Then only the read has the old balance,
 	// and the node's final balances cannot confirm it.
-	nothingElseExplainsRead := s.search.wrong.read != nil && s.explanations == nil
+	nothingElseExplainsRead := s.mismatch.wrong.read != nil && s.explanations == nil
 	return s.start.state.likely || nothingElseExplainsRead
 }
 
@@ -119,7 +117,7 @@ func (s *suspects) moveIsLikeliest() bool {
 // otherItemsConfirm reports whether misapplied transfers explain a wrong balance, and the other item of each transfer
 // in the first such explanation is wrong by the opposite amount.
 func (s *suspects) otherItemsConfirm() bool {
-	return s.explanations != nil && lists.All(s.explanations[0], s.search.otherItemConfirms)
+	return s.explanations != nil && lists.All(s.explanations[0], s.mismatch.otherItemConfirms)
 }
 
 // soleSimpleMistake returns the explanation by transfers, if there is only one, and it is that one transfer was
@@ -148,8 +146,8 @@ func (l *Ledger) blameStart(draft *draftStatement, s *suspects) {
 		return
 	}
 
-	draft.blames = append(draft.blames, blame{request: rival.side.transfer, effect: s.search.effectOf(rival)})
-	draft.notes = []string{"perhaps " + ofStart, "or perhaps " + l.words.mistake(s.search, rival)}
+	draft.blames = append(draft.blames, blame{request: rival.side.transfer, effect: s.mismatch.effectOf(rival)})
+	draft.notes = []string{"perhaps " + ofStart, "or perhaps " + l.words.mistake(s.mismatch, rival)}
 }
 
 // blameMove makes a draft blame the move of its item to another cluster, and sets its note to the balances that

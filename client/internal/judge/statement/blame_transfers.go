@@ -25,7 +25,7 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 		certain := needed && !l.logs.contradict(mistake, draft)
 		allCertain = allCertain && certain
 		draft.blames = append(draft.blames, blame{
-			request: mistake.side.transfer, effect: s.search.effectOf(mistake),
+			request: mistake.side.transfer, effect: s.mismatch.effectOf(mistake),
 			needed: needed && stateIsWrong, certain: certain && stateIsWrong,
 		})
 	}
@@ -82,7 +82,7 @@ func (l *Ledger) transferNotes(draft *draftStatement, s *suspects, mistakes []tr
 	if len(s.explanations) > 1 {
 		choices := sentence.FirstFew(s.explanations, sentence.MaxNamed, l.words.explanation)
 		summary := "the run does not show which transfer is at fault; probably one of these: " + choices
-		return append([]string{summary}, l.describeEach(s.search, mistakes, "perhaps ")...)
+		return append([]string{summary}, l.describeEach(s.mismatch, mistakes, "perhaps ")...)
 	}
 
 	doubt := l.doubtAbout(draft, mistakes, certain)
@@ -90,7 +90,7 @@ func (l *Ledger) transferNotes(draft *draftStatement, s *suspects, mistakes []tr
 		together := s.explanations[0]
 		summary := fmt.Sprintf("%s%d transfers together make the difference: %s",
 			doubt, len(together), l.words.explanation(together))
-		return append([]string{summary}, l.describeEach(s.search, mistakes, sentence.If(!certain, "perhaps "))...)
+		return append([]string{summary}, l.describeEach(s.mismatch, mistakes, sentence.If(!certain, "perhaps "))...)
 	}
 
 	transfer := mistakes[0].side.transfer
@@ -98,11 +98,11 @@ func (l *Ledger) transferNotes(draft *draftStatement, s *suspects, mistakes []tr
 	if s.shownByLog && l.refusedForLackOfMoney(node, transfer) {
 		return []string{l.words.refusal(transfer, node)}
 	}
-	return []string{doubt + l.words.mistake(s.search, mistakes[0])}
+	return []string{doubt + l.words.mistake(s.mismatch, mistakes[0])}
 }
 
 // describeEach returns a sentence for each of the first maxDescribed mistakes. Each sentence begins with prefix.
-func (l *Ledger) describeEach(s *search, mistakes []transferMistake, prefix string) (notes []string) {
+func (l *Ledger) describeEach(s *mismatch, mistakes []transferMistake, prefix string) (notes []string) {
 	for _, mistake := range mistakes[:min(len(mistakes), maxDescribed)] {
 		notes = append(notes, prefix+l.words.mistake(s, mistake))
 	}
@@ -131,7 +131,7 @@ func (l *Ledger) whyNoTransfer(draft *draftStatement) string {
 	case draft.account.contradictsLastRead(draft.wrong):
 		return "the last read of the item is right, so the node reports another balance than it has"
 	}
-	return "no small group of lost or repeated transfers explains the difference"
+	return "paxbank has found no transfers that explain the difference"
 }
 
 // concurrentTransfers returns the transfers that used a draft's item while its first blamed request was under way,

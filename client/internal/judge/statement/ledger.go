@@ -34,9 +34,9 @@ type Ledger struct {
 	// oldStates has, by node, the balances that the node may have begun with instead of the right ones.
 	oldStates map[string][]oldState
 
-	// trustedNodes has, by cluster, the node whose balances decide the unanswered transfers. With "", most nodes
-	// decide.
-	trustedNodes []string
+	// blame is what the search for the whole set has found. fitsOfItem has its fits by the items of their transfers.
+	blame      result.Blame
+	fitsOfItem map[int64][]*result.Fit
 
 	// A transfer is blamed if its amount fits the error of a balance. These three say when that may be a coincidence.
 
@@ -50,16 +50,17 @@ type Ledger struct {
 }
 
 // NewLedger returns an account for each item of a judged set, with its requests and the balances that were seen, the
-// wrong ones flagged. earlier are the sets of the run before it, and wrongNodes are nodes with wrong balances, as far
-// as either is known. It returns nil unless the set has run to its end and has failed.
-func NewLedger(j *examine.Judgement, earlier []record.Set, wrongNodes []string) *Ledger {
+// wrong ones flagged. earlier are the sets of the run before it, as far as they are known. blame has the
+// transfers to mark. It returns nil unless the set has run to its end and has failed.
+func NewLedger(j *examine.Judgement, earlier []record.Set, blame result.Blame) *Ledger {
 	hasResults := j.Nodes != nil || j.Console != nil
 	if j.Verdict != result.Fail || !hasResults {
 		return nil
 	}
 
 	l := &Ledger{set: j.Set, failed: lists.Filtered(j.Findings, finding.Fails), accounts: map[int64]*account{}}
-	l.trustedNodes = trustedNodes(j.Set.Topology, wrongNodes)
+	l.blame = blame
+	l.fitsOfItem = fitsByItem(j.Set.Set.Commands, blame.Fits)
 	if j.Console != nil {
 		l.index = j.Console.Index
 	} else {

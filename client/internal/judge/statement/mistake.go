@@ -1,9 +1,5 @@
 package statement
 
-import (
-	"slices"
-)
-
 // This file describes how a bank can misapply one transfer, and asks what the transfer's other item says about that.
 //
 // Say (1, 2, 3) has committed, and item 1 is 3 too low. If item 2 is 3 too high, it confirms that the transfer was
@@ -13,7 +9,6 @@ import (
 type transferMistake struct {
 	side       transferSide
 	extraTimes int64 // +1 if it was applied once too often, -1 if it is missing
-	cost       int   // how unlikely the mistake is; see costOf
 }
 
 // amount returns by how much the mistake changes the balance.
@@ -41,39 +36,36 @@ func (group explanation) amount() (sum int64) {
 	return sum
 }
 
-// includes reports whether an explanation blames the transfer at a position of the set.
-func (group explanation) includes(position int) bool {
-	return slices.ContainsFunc(group, func(mistake transferMistake) bool {
-		return mistake.side.transfer.position == position
-	})
+// mismatch is a wrong balance of an item.
+type mismatch struct {
+	accounts map[int64]*account // of all items
+	account  *account
+	wrong    *seenBalance
 }
 
 // otherItemDifference returns by how much the other item of a mistake's transfer is off at the end of the set, if
 // possible on the same node.
-func (s *search) otherItemDifference(mistake transferMistake) difference {
+func (s *mismatch) otherItemDifference(mistake transferMistake) difference {
 	return s.accounts[s.account.otherItem(mistake.side.transfer)].finalDifference(s.wrong.firstNode())
 }
 
 // otherItemConfirms reports whether the other item of a mistake's transfer is wrong by the opposite amount.
-func (s *search) otherItemConfirms(mistake transferMistake) bool {
+func (s *mismatch) otherItemConfirms(mistake transferMistake) bool {
 	other := s.otherItemDifference(mistake)
 	return other.explainedBy(-mistake.amount()) && !other.isRight()
 }
 
 // otherItemLacksError reports whether the other item of a mistake's transfer is known not to share the error. If
-// some of that item's transfers have no answer, its balance may fit both with and without the error.
-func (s *search) otherItemLacksError(mistake transferMistake) bool {
+// some of that item's transfers are undecided, its balance may fit both with and without the error.
+func (s *mismatch) otherItemLacksError(mistake transferMistake) bool {
 	other := s.otherItemDifference(mistake)
-	byAnswersAlone := s.accounts[s.account.otherItem(mistake.side.transfer)].differenceByAnswers
-	mayShareError := other.explainedBy(-mistake.amount()) || byAnswersAlone.explainedBy(-mistake.amount())
-
-	return other.isRight() && !mayShareError
+	return other.isRight() && !other.explainedBy(-mistake.amount())
 }
 
 // effectOf returns the word for what went wrong with a transfer. For a wrong read that is "unseen" or "seen". For a
 // wrong balance it is "applied-while-down", "doubled", "reversed", "half-applied" (the other item is right), "lost" or
 // "wrongly-applied".
-func (s *search) effectOf(mistake transferMistake) string {
+func (s *mismatch) effectOf(mistake transferMistake) string {
 	ofRead := s.wrong.read != nil
 	switch {
 	case ofRead && mistake.extraTimes < 0:

@@ -6,7 +6,7 @@ import (
 	"paxbank/client/internal/judge/lists"
 )
 
-// search.go finds the likeliest transfers to blame for a wrong balance. This file asks whether any other transfers
+// The search for the whole set finds the likeliest transfers to blame for a wrong balance. This file asks whether any other transfers
 // could be to blame, however unlikely that is.
 //
 // Say an item has committed debits of 1, 2 and 3, and is 3 too high. Most likely the debit of 3 was lost. But that is

@@ -29,6 +29,9 @@ const (
 	once  = 1
 )
 
+// cannotCommit is the reason why a transfer without a majority counts as not applied.
+const cannotCommit = "it cannot commit"
+
 // request is a transfer, a read or a move, with its answer.
 type request struct {
 	command *testset.Command

@@ -26,8 +26,6 @@ const (
 	maxStatements = 50
 	// maxBlamed is how many requests a statement blames at most. Nobody would check more.
 	maxBlamed = 12
-	// anyCommand stands for the position of the command to blame if none is known.
-	anyCommand = -1
 )
 
 // The effects that a statement gives if it blames the start of the set or a move.
@@ -51,6 +49,8 @@ type draftStatement struct {
 	// wrongStart is the balance with which the wrong nodes have or may have begun, or nil.
 	wrongStart *wrongStart
 	blames     []blame
+	// candidates are the transfers that may hold a lock, if none can be blamed.
+	candidates []*request
 	// consequences are the transfers that have gone wrong only because a blamed one had before.
 	consequences []*request
 	notes        []string
@@ -61,11 +61,14 @@ func (draft *draftStatement) isBlamed(r *request) bool {
 	return slices.ContainsFunc(draft.blames, func(b blame) bool { return b.request == r })
 }
 
-// firstBlamedAt returns when the earliest blamed request was sent, or atEnd if there is none.
+// firstBlamedAt returns when the earliest blamed request or candidate was sent, or atEnd if there is none.
 func (draft *draftStatement) firstBlamedAt() time.Duration {
 	first := atEnd
 	for _, b := range draft.blames {
 		first = min(first, b.request.start)
+	}
+	for _, r := range draft.candidates {
+		first = min(first, r.start)
 	}
 	return first
 }
@@ -95,23 +98,6 @@ func (l *Ledger) Statements() (statements []result.Statement) {
 	return statements[:min(len(statements), maxStatements)]
 }
 
-// StatementBlaming returns the statement of an item's wrong balance, written so that it blames the
-// transfer at a position of the set, or the earlier one that has made it go wrong.
-// REQUIRES: the transfer names the item, and Statements has a statement of the item's balance.
-func (l *Ledger) StatementBlaming(item int64, position int) result.Statement {
-	a := l.accounts[item]
-	draft := l.draftOfBalance(a, position)
-
-	// The account alone may not show what is wrong with the transfer, if it has guessed some outcome wrongly.
-	required := a.transfersWhere(func(r *request) bool { return r.position == position })
-	isExplained := func(r *request) bool { return draft.isBlamed(r) || slices.Contains(draft.consequences, r) }
-	if !slices.ContainsFunc(required, isExplained) {
-		draft.blames = blameAnswers(required)
-		draft.notes = []string{"all wrong items together point to " + l.words.blamedLines(draft.blames)}
-	}
-	return l.finish(draft)
-}
-
 // drafts returns a draft for each item that gets a statement. Wrong balances, wrong reads and locks are preferred. Only
 // if there are none does it blame answers.
 func (l *Ledger) drafts() []*draftStatement {
@@ -129,7 +115,7 @@ func (l *Ledger) drafts() []*draftStatement {
 		if a.isLocked() {
 			drafts = append(drafts, l.draftOfLock(a))
 		} else {
-			drafts = append(drafts, l.draftOfBalance(a, anyCommand))
+			drafts = append(drafts, l.draftOfBalance(a))
 		}
 	}
 

@@ -94,7 +94,7 @@ func (w wording) mismatch(a *account, s *seenBalance) string {
 
 // mistake returns the sentence about a mistake that a search has found: "line 3 (1, 2, 3), within c1, is lost: it was
 // committed, but item 1 lacks its debit; item 2 lacks its credit".
-func (w wording) mistake(s *search, mistake transferMistake) string {
+func (w wording) mistake(s *mismatch, mistake transferMistake) string {
 	transfer := mistake.side.transfer
 	subject := w.subject(transfer)
 	item := w.item(s.account.item)
@@ -116,7 +116,7 @@ func (w wording) mistake(s *search, mistake transferMistake) string {
 
 // otherItemClause says what the other item of a misapplied transfer shows: "; item 2 lacks its credit". It returns ""
 // if that item's balance tells nothing.
-func (w wording) otherItemClause(s *search, mistake transferMistake) string {
+func (w wording) otherItemClause(s *mismatch, mistake transferMistake) string {
 	transfer := mistake.side.transfer
 	diff := s.otherItemDifference(mistake)
 	item := w.item(s.account.otherItem(transfer))

@@ -18,11 +18,10 @@ import (
 const maxOptional = 10
 
 // findWrongBalances flags each balance that a node or a read has shown as wrong, if the transfers do not add up to it.
-// Before that, it infers from the final balances which unanswered transfers have committed.
+// Before that, it takes the outcomes of the undecided transfers from the search.
 func (l *Ledger) findWrongBalances() {
-	accounts := l.accountsByItem()
-	l.inferAllOutcomes(accounts)
-	for _, a := range accounts {
+	l.settleOutcomes()
+	for _, a := range l.accounts {
 		a.flagWrongBalances()
 		l.noteIfTransfersCannotExplain(a)
 	}
@@ -40,8 +39,8 @@ func (l *Ledger) noteIfTransfersCannotExplain(a *account) {
 	if a.sides == nil {
 		l.unusedItemIsWrong = true
 	}
-	fewTransfers := len(a.sides) <= maxTransfersCombined // more explain nearly anything
-	if fewTransfers && !a.explainableByTransfers(wrong) {
+	const fewTransfers = 3 // more explain nearly anything
+	if len(a.sides) <= fewTransfers && !a.explainableByTransfers(wrong) {
 		l.someItemIsInexplicable = true
 	}
 }
