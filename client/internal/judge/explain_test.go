@@ -69,7 +69,7 @@ func TestExplanations(t *testing.T) {
 			s.Calls[1].Outcome = outcome.Aborted
 			onAll(s, func(n *record.Node) { n.Log[3].Phase, n.Balances[1] = "A", 7 }, "n1", "n2", "n3")
 			onAll(s, func(n *record.Node) { n.Log, n.Prepared, n.UndoRecords = n.Log[:2], 1, 1 }, "n4", "n5", "n6")
-		}, "clean end", "line 2 (1, 11, 4), from c1 to c2, was aborted, but still holds the lock on its receiver", "", "n4", 0, ""},
+		}, "clean end", "line 2 (1, 11, 4), from c1 to c2, was aborted, but is still prepared on its receiver", "", "n4", 0, ""},
 		{"aborted and committed", func(s *record.Set) { s.Calls[1].Outcome = outcome.Aborted }, "balance",
 			"line 2 in the log of n1: P at index 3, C at index 4", "", "", 3, ""},
 		{"refused and applied", func(s *record.Set) { s.Calls[0].Outcome = outcome.InsufficientFunds }, "balance",

@@ -5,6 +5,7 @@ import (
 
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 )
 
@@ -43,7 +44,7 @@ func (l *Ledger) citedRows(draft *draftStatement, rows []row) []bool {
 
 // namedTransfers returns the transfers that the notes of a draft name beside the blamed ones.
 func (l *Ledger) namedTransfers(draft *draftStatement) []*request {
-	named := slices.Clone(draft.consequences)
+	named := slices.Concat(draft.consequences, lists.First(draft.candidates, sentence.MaxNamed))
 	for _, side := range lists.First(l.concurrentTransfers(draft), maxDescribed) {
 		named = append(named, side.transfer)
 	}

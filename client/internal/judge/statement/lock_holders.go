@@ -5,8 +5,9 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
-	"paxbank/client/record"
+	"paxbank/client/testset"
 )
 
 // This file finds the transfer that holds a lock which is left at the end of a set. Many nodes do not name it.
@@ -18,15 +19,14 @@ import (
 // findLockHolders notes, for each lock that is left, which transfers can hold it.
 func (r nodeReader) findLockHolders() {
 	for _, a := range lists.Filtered(r.ledger.accountsByItem(), (*account).isLocked) {
-		a.lock.likelyHolders = r.likelyHolders(a)
-		a.lock.provenHolder = r.provenHolder(a)
+		a.lock.candidates = r.possibleHolders(a)
+		a.lock.holder = r.onlyHolder(a)
 	}
 }
 
-// likelyHolders returns the transfers that most likely hold the lock that is left on an item. It starts with all
-// transfers of the item and narrows them down clue by clue. It passes over a clue that would
-// leave none.
-func (r nodeReader) likelyHolders(a *account) []transferSide {
+// possibleHolders returns the transfers that can hold the lock that is left on an item. It starts with all transfers of
+// the item and narrows them down clue by clue. It passes over a clue that would leave none.
+func (r nodeReader) possibleHolders(a *account) []transferSide {
 	diff := a.difference(a.finalBalance(a.lock.nodes[0]))
 	// An unfinished transfer may leave the balance as if it had the opposite outcome: a failed debit of 3 leaves it
 	// off by -3, and a committed one by +3.
@@ -34,14 +34,19 @@ func (r nodeReader) likelyHolders(a *account) []transferSide {
 		errorByTimes := [...]int64{never: side.change, once: -side.change}
 		return !diff.isRight() && diff.explainedBy(errorByTimes[side.transfer.timesToApply])
 	}
+	// A fault may delay a prepare until long after its transfer has ended, or let a replica miss the decision.
 	unlocked := a.lastSeenUnlocked()
-	endedAfterUnlocked := func(side transferSide) bool { return side.transfer.end >= unlocked }
+	mayHaveKeptLock := func(side transferSide) bool {
+		t := side.transfer
+		metFault := t.call.Kind == "cross" && r.ledger.index.FaultDuring(t.start, t.end)
+		return t.end >= unlocked || metFault
+	}
 	didNotMeetLock := func(side transferSide) bool { return !r.metLock(a, side) }
 	wasSent := func(side transferSide) bool { return side.transfer.call.Attempts > 0 }
 	clues := []func(transferSide) bool{
 		a.lock.hasNamedHolder, // a node says so
 		leftBalanceHalfway,    // the wrong balance points to it
-		endedAfterUnlocked,    // an earlier transfer had released its lock
+		mayHaveKeptLock,       // an earlier transfer had released its lock
 		didNotMeetLock,        // a transfer that the lock has turned away does not hold it
 		wasSent,               // a transfer that no node got has locked nothing
 	}
@@ -52,47 +57,60 @@ func (r nodeReader) likelyHolders(a *account) []transferSide {
 			holders = narrowed
 		}
 	}
+	return holders
+}
 
-	// The transfers that were sent after another one had failed have met the lock already.
-	firstFailed := slices.IndexFunc(holders, func(side transferSide) bool {
-		return side.transfer.timesToApply == never
-	})
-	if firstFailed < 0 {
-		return holders
+// onlyHolder returns the transfer that a node names as the holder of an item's lock, or else the only one that can be
+// the holder. It returns nil if there are several, or if it is only a guess that this item is locked.
+func (r nodeReader) onlyHolder(a *account) *request {
+	if len(a.lock.candidates) != 1 {
+		return nil
 	}
-	failedAt := holders[firstFailed].transfer.end
-	return lists.Filtered(holders, func(side transferSide) bool { return side.transfer.start <= failedAt })
+
+	only := a.lock.candidates[0]
+	metLock := func(side transferSide) bool { return r.metLock(a, side) }
+	hasTurnedOthersAway := !metLock(only) && slices.ContainsFunc(a.sides, metLock)
+	beganUnlocked := r.ledger.set.StartBalances == nil
+	isKnownToBeLocked := a.lock.state != guessed && beganUnlocked
+	if a.lock.hasNamedHolder(only) || hasTurnedOthersAway || isKnownToBeLocked {
+		return only.transfer
+	}
+	return nil
 }
 
 // metLock reports whether a transfer was refused, and nothing but the lock of the account can be the reason.
 func (r nodeReader) metLock(a *account, side transferSide) bool {
 	l := r.ledger
 	t := side.transfer
-	if !t.inSet() || !t.call.Outcome.Refused() || l.account(a.otherItem(t)).lock != nil {
+	other := l.account(a.otherItem(t))
+	if !t.inSet() || !t.call.Outcome.Refused() || other.isLocked() {
 		return false
 	}
 
-	oneAfterAnother := l.set.Midflight == nil && l.set.Order != record.OrderFree
 	quorum := r.timeline.Quorum[l.index.BatchOfCommand[t.position]]
 	hadMajorities := lists.All(clustersOf(l.index, t), func(cluster int) bool { return quorum[cluster] })
-	return oneAfterAnother && hadMajorities && !r.hasPartitions
+	undisturbed := hadMajorities && !r.hasPartitions && faultsHaveEnded(l.set.Set.Commands[:t.position])
+	return undisturbed && a.ranAlone(t) && other.ranAlone(t)
 }
 
-// provenHolder returns the only transfer that can have locked the item of an account, or nil.
-func (r nodeReader) provenHolder(a *account) *request {
-	beganUnlocked := r.ledger.set.StartBalances == nil
-	if len(a.sides) == 1 && a.lock.state != "" && beganUnlocked {
-		return a.sides[0].transfer
+// faultsHaveEnded reports whether no mid-flight fault is in effect after some commands.
+func faultsHaveEnded(commands []testset.Command) bool {
+	for _, c := range slices.Backward(commands) {
+		if c.EndsFaults() {
+			break
+		}
+		if faults.Does(c.Kind, faults.Holds|faults.EndsProcess) {
+			return false
+		}
 	}
+	return true
+}
 
-	// Otherwise it is the first transfer since the item was last seen unlocked, if all later ones have met its lock.
-	unlocked := a.lastSeenUnlocked()
-	since := lists.Filtered(a.sides, func(side transferSide) bool { return side.transfer.end >= unlocked })
-	metLock := func(side transferSide) bool { return r.metLock(a, side) }
-	if len(since) > 1 && !metLock(since[0]) && lists.All(since[1:], metLock) {
-		return since[0].transfer
-	}
-	return nil
+// ranAlone reports whether no other transfer of an account's item was under way together with a transfer.
+func (a *account) ranAlone(t *request) bool {
+	return !slices.ContainsFunc(a.sides, func(side transferSide) bool {
+		return side.transfer != t && side.transfer.start < t.end && t.start < side.transfer.end
+	})
 }
 
 // lastSeenUnlocked returns when the latest request was sent that shows that the account's item was not locked.

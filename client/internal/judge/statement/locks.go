@@ -1,6 +1,7 @@
 package statement
 
 import (
+	"cmp"
 	"slices"
 
 	"paxbank/client/internal/judge/finding"
@@ -18,19 +19,25 @@ import (
 
 // lock is what a transfer has left on an item at the end of the set.
 type lock struct {
-	nodes []string
-	// state is "locked" or "prepared". It is "" if the nodes only count their locks, and the item is a guess.
-	state string
-
-	// There are three kinds of knowledge about the transfer that holds the lock.
+	state lockState
+	nodes []string // on which the item is in that state
 
 	// namedHolder is the request that a node names. It is zero if no node names one.
 	namedHolder indexed.Request
-	// likelyHolders are the best guesses.
-	likelyHolders []transferSide
-	// provenHolder is the only transfer that can have taken the lock, or nil.
-	provenHolder *request
+	// candidates are the transfers that can hold the lock.
+	candidates []transferSide
+	// holder is the named transfer or the only candidate. It is nil if the record does not decide.
+	holder *request
 }
+
+// lockState says what is known to be left on an item. Each says more than the one before.
+type lockState int
+
+const (
+	guessed  lockState = iota // the nodes only count what is left, and the item is a guess
+	prepared                  // a follower may have no more than this, since many banks lock only on the leader
+	locked
+)
 
 // hasNamedHolder reports whether a node names the transfer of a debit or credit as the holder of the lock.
 func (k *lock) hasNamedHolder(side transferSide) bool {
@@ -38,7 +45,7 @@ func (k *lock) hasNamedHolder(side transferSide) bool {
 }
 
 // addLocks notes which items are still locked on the nodes on which a failed check has found locks or records at the
-// end of the set. It leaves out a lock whose likely holder is from an earlier set, or may rightly keep it.
+// end of the set. It leaves out a lock whose possible holder is from an earlier set, or may rightly keep it.
 func (r nodeReader) addLocks() {
 	l := r.ledger
 	for i := range l.set.Nodes {
@@ -52,7 +59,7 @@ func (r nodeReader) addLocks() {
 	}
 
 	for _, a := range lists.Filtered(l.accountsByItem(), (*account).isLocked) {
-		excused := slices.ContainsFunc(r.likelyHolders(a), func(side transferSide) bool {
+		excused := slices.ContainsFunc(r.possibleHolders(a), func(side transferSide) bool {
 			ofEarlierSet := !side.transfer.inSet()
 			return ofEarlierSet || r.mayKeep(a.item, side.transfer).Lock
 		})
@@ -71,18 +78,18 @@ func (r nodeReader) addLocksOf(n *record.Node) {
 	named := map[int64]bool{}
 	for _, held := range n.LockTable {
 		holder := indexed.Request{Client: held.ClientID, Timestamp: held.Timestamp}
-		r.ledger.account(held.Item).addLock(n.ID, "locked", holder)
+		r.ledger.account(held.Item).addLock(n.ID, locked, holder)
 		named[held.Item] = true
 	}
 
 	// A log that shows more prepared transfers than the node counts has decisions that were not recognised.
-	if prepared := onnodes.PreparedEntries(n); len(prepared) <= max(n.Prepared, n.UndoRecords) {
-		for _, row := range prepared {
+	if entries := onnodes.PreparedEntries(n); len(entries) <= max(n.Prepared, n.UndoRecords) {
+		for _, row := range entries {
 			item := row.To
 			if row.Role == "coordinator" {
 				item = row.From
 			}
-			r.ledger.account(item).addLock(n.ID, "prepared", requestOf(row))
+			r.ledger.account(item).addLock(n.ID, prepared, requestOf(row))
 			named[item] = true
 		}
 	}
@@ -91,27 +98,29 @@ func (r nodeReader) addLocksOf(n *record.Node) {
 	}
 
 	stopped := r.stoppedAnswering(r.ledger.index.ClusterOfNode[n.ID])
-	state := "" // a guess, unless exactly as many items are unreadable as the node counts locks
+	state := guessed // unless exactly as many items are unreadable as the node counts locks
 	if len(stopped) == n.Locks && lists.All(stopped, (*account).unreadable) {
-		state = "locked"
+		state = locked
 	}
 	for _, a := range stopped {
 		a.addLock(n.ID, state, indexed.Request{})
 	}
 }
 
-// addLock notes that a node has left a lock on the account's item. state is "locked" or "prepared", or "" if the lock
-// is only guessed; a known state replaces a guess with its nodes. holder is the request that the node names, or zero.
-// The first named holder stays.
-func (a *account) addLock(node, state string, holder indexed.Request) {
-	replacesGuess := a.lock != nil && a.lock.state == "" && state != ""
-	if a.lock == nil || replacesGuess {
-		a.lock = &lock{state: state}
+// addLock notes that a node has left the account's item in some state. A state that says more replaces the others with
+// their nodes. holder is the request that the node names, or zero. The first named holder stays.
+func (a *account) addLock(node string, state lockState, holder indexed.Request) {
+	a.lock = cmp.Or(a.lock, &lock{})
+	if state > a.lock.state {
+		a.lock.state = state
+		a.lock.nodes = nil
+	}
+	if state == a.lock.state {
+		a.lock.nodes = lists.Including(a.lock.nodes, node)
 	}
 	if a.lock.namedHolder == (indexed.Request{}) {
 		a.lock.namedHolder = holder
 	}
-	a.lock.nodes = lists.Including(a.lock.nodes, node)
 }
 
 // stoppedAnswering returns the accounts of a cluster whose items cannot be read at the end. If there are none, it
