@@ -40,7 +40,7 @@ func TestConsole(t *testing.T) {
 	const missed = "; n1, which the client asks, was down in set 1\n"
 	const money = "a transfer is committed exactly if "
 	want := []string{
-		"overdraft, line 5, 3 checks: item 23 is -1 on n1 n2 n3, want 4; the program printed: (23, 25, 5) committed" + missed + money,
+		"overdraft, line 5, 3 checks: item 23 is -1 on n1 n2 n3, expected 4; the program printed: (23, 25, 5) committed" + missed + money,
 		"left-out-without-reason, line 4, 3 checks: item 21 is 5 on n1 n2 n3, expected 19; the program printed: (22, 21, 14) aborted: 22 has only 10" + missed + "a transfer is left out only",
 	}
 	for i := range want {

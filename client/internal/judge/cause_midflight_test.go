@@ -63,11 +63,6 @@ func TestMidflight(t *testing.T) {
 			s.Midflight.Holds[i].Start = 3
 		}
 	}
-	unapplied := func(s *record.Set) {
-		for i := range s.Nodes {
-			s.Nodes[i].LastIndex = 3
-		}
-	}
 	locked := func(s *record.Set) { s.Nodes[3].Locks = 1 }
 	behind := func(s *record.Set) {
 		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances, s.Midflight.Lagging = 1, change{1: 10}, []string{s.Nodes[0].ID}
@@ -98,7 +93,6 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[0].Ready = false }, "acknowledged-and-lost"},
 		{"n7", outcome.Committed, 10, 10, nil, "acknowledged-and-lost"},
 		{"n7", outcome.Committed, 10, 10, func(s *record.Set) { s.Nodes[1].Ready = true }, "acknowledged-and-lost"},
-		{"n7", outcome.Committed, 10, 10, unapplied, "wrong-balance or acknowledged-and-lost or not-applied-yet"},
 		{"n1", outcome.Unknown, 10, 11, nil, "wrong-balance or credited-although-failed or not-debited"},
 		{"n1", outcome.Aborted, 10, 11, nil, "credited-although-failed or commit-before-decision or abort-not-undone"},
 		{"n1", outcome.Unavailable, 9, 11, nil, "executed-although-failed"},

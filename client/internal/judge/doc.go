@@ -75,9 +75,9 @@
 //
 // The explanation of a failure:
 //
-//	diagnosis        joins statements and causes into one explanation
-//	statement        the statements of the items that went wrong, with the transfers that explain them
-//	causes           the known mistakes, and which of them explain the findings
+//	diagnosis        runs the search, and makes statements and causes of its result
+//	causes           the search for the transfers behind wrong balances, and the known mistakes
+//	statement        the statements of the items that went wrong, in which these transfers are marked
 //
 // What these build on:
 //

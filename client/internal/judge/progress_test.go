@@ -60,11 +60,11 @@ func TestANodeThatHangsAtAFaultCommandIsNamed(t *testing.T) {
 	}
 }
 
-func TestABankThatOnlyDoesNotAnswerHasExecutedSomething(t *testing.T) {
+func TestABankThatExecutesInSilenceIsBlamedForItsAnswers(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 	set.Calls[0].Outcome = outcome.Unknown
 	set.Problems = []record.Problem{{Kind: record.NoAnswer, Clusters: []string{"c1"}, Text: "no result", Watched: record.Duration(time.Minute)}}
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name == "nothing-executed" {
+	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "no-answer" {
 		t.Errorf("%+v", v.Causes)
 	}
 }

@@ -140,6 +140,10 @@ func TestWhatAStatementMarks(t *testing.T) {
 			node(s, "n1").Locks = 1
 			s.Audit = []record.AuditRead{{Item: 1, Reply: outcome.Reply{Outcome: outcome.Unavailable}}}
 		}, "1 holds-lock"},
+		{"a lock with two candidates", "(11, 1, 2); (12, 1, 2) unknown", nil, func(s *record.Set) {
+			node(s, "n1").Locks, node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
+		}, ""},
+		{"a transfer that is repeated without end", "(2, 1, 1)", change{1: 17, 2: 4}, nil, "1 doubled?"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			set := endingWith(played(t, tc.commands), tc.ends)
@@ -150,6 +154,18 @@ func TestWhatAStatementMarks(t *testing.T) {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
 		})
+	}
+}
+
+func TestAFollowerThatHasOnlyPreparedHasNoLock(t *testing.T) {
+	set := played(t, "(11, 1, 2); (12, 1, 2) unknown")
+	node(set, "n1").Locks, node(set, "n1").LockTable = 1, []record.Lock{{Item: 1}}
+	node(set, "n2").Prepared = 1
+	set.Audit = []record.AuditRead{{Item: 1, Reply: outcome.Reply{Outcome: outcome.Unavailable}}}
+
+	s := Judge(set, nil).Statements[0]
+	if s.Title != "item 1 is still locked on n1 at the end" || !strings.HasSuffix(s.Notes[0], "line 1 (11, 1, 2), line 2 (12, 1, 2)") {
+		t.Errorf("%s: %q", s.Title, s.Notes)
 	}
 }
 

@@ -123,7 +123,7 @@ func explainOnNodes(e *evidence, ofBalances *theory) (d *describer, causes []res
 func withoutUnproven(causes []result.Cause, findings []finding.Finding) (kept []result.Cause) {
 	// These mistakes only say what was observed, such as a missing answer, so they are true on a slow machine too.
 	observations := slices.Concat(mistakesThatBlockReads,
-		[]*mistake{lateLeader, nothingExecuted, readsUnanswered, noShards, notStarted, stateNotReported})
+		[]*mistake{lateLeader, readsUnanswered, noShards, notStarted, stateNotReported})
 
 	var checksOfDropped []int
 	for _, c := range causes {

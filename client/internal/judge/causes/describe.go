@@ -116,17 +116,15 @@ func pointAtProof(e *evidence, cause *result.Cause, shown proof) {
 func withItemsFirst(first, items []int64) []int64 { return slices.Concat(first, without(items, first)) }
 
 // addSuspects adds to a cause the names of some mistakes that would each explain it, and appends a sentence with their
-// titles to its evidence.
+// titles to its evidence. That leaves out the cause's own title.
 func addSuspects(cause *result.Cause, suspects []*mistake) {
-	var titles []string
-	for i, m := range suspects {
-		cause.Suspects = append(cause.Suspects, m.name)
-		if m.name == cause.Name && i > 0 { // its title would only repeat the title of the cause
-			titles = append(titles, "another mistake with this effect")
-		} else {
-			titles = append(titles, m.title)
-		}
+	cause.Suspects = lists.Map(suspects, func(m *mistake) string { return m.name })
+
+	others := lists.Filtered(suspects, func(m *mistake) bool { return m.name != cause.Name })
+	titles := strings.Join(lists.Map(others, func(m *mistake) string { return m.title }), "; or ")
+	if len(others) < len(suspects) {
+		cause.Evidence += sentence.If(others != nil, ". Perhaps %s", titles)
+	} else {
+		cause.Evidence += sentence.If(others != nil, ". Each of these would explain it: %s", titles)
 	}
-	cause.Evidence += sentence.If(titles != nil, ". Each of these would explain it: %s",
-		strings.Join(titles, "; or "))
 }

@@ -128,7 +128,6 @@ func (d *describer) whyRefusalIsWrong(expl *explanation, call int) string {
 	aboutMoney := c.Outcome == outcome.InsufficientFunds && conditions.valid && conditions.ownMajority
 	mistakesOfClusters := []*mistake{noLeader, noNewLeader, lateLeader, unavailableWithMajority, eventualReadRefused}
 	aboutCluster := slices.Contains(mistakesOfClusters, expl.mistake)
-	messageIsBestHint := expl.mistake == nothingExecuted || e.index.TimedOut(c)
 
 	switch {
 	case expl.mistake == refusesWholeBalance || aboutMoney:
@@ -148,7 +147,7 @@ func (d *describer) whyRefusalIsWrong(expl *explanation, call int) string {
 	case expl.mistake == noAnswer:
 		return describeSilence(c) + noteOnOtherLatencies(e)
 
-	case messageIsBestHint && c.Message != "":
+	case e.index.TimedOut(c) && c.Message != "":
 		return answer + ": " + c.Message
 	}
 	return d.contrastWithRightAnswer(call)

@@ -1,20 +1,26 @@
-// Package causes names the known mistakes that explain the failed checks of a set. No verdict depends on it.
+// Package causes finds the transfers behind the wrong balances of a set, and names the known mistakes that explain its
+// failed checks. No verdict depends on it.
 //
-// A cause names a mistake. The item, the nodes, the balances and the line that it shows come from the set's statements
-// (package statement), which are the reports on its wrong items, so the two cannot disagree.
+// [NewSearch] runs the one search for transfers to blame (fits.go, terms.go). Package statement marks them in its
+// reports on the wrong items. [Search.Causes] then names the mistakes. A cause takes its item, balances and line from
+// these reports, so the two cannot disagree.
 //
 // If the clearest statement blames the start of the set or a move, that is the first cause (marked.go). The other
 // checks of a set that ran on nodes are explained in four steps:
 //
-//  1. The evidence is gathered from the record (evidence*.go). Nothing changes it afterwards.
+//  1. The evidence is gathered from the record (evidence*.go). No rule changes it.
 //  2. The rules, each of which looks for one kind of mistake, run in the order of their ranks (ranking.go, rule_*.go).
 //     Each returns explanations, which add up to a theory of what the bank did (theory.go). A model of the bank replays
 //     the set under that theory (model*.go), so that a refusal which is right after a wrong debit is no second mistake.
+//     The rules for balances are part of the search, and the others run after the statements are written.
 //  3. Each mistake is taken out of the record, and the record is judged again (repair.go). The checks that pass then
 //     follow from the mistake (attribute.go).
 //  4. Each mistake that explains a check becomes a cause (describe*.go, proof.go, title.go).
 //
-// A console shows too little for that, so every known mistake is tried on its balances (console*.go).
+// A console prints few outcomes, so it takes them from the executions that package witness finds, and runs the same
+// search on each (console*.go).
+//
+// A later set of the run may disprove the name of a mistake (refute.go). That changes no mark.
 //
 // # Adding a mistake
 //

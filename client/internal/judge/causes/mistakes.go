@@ -53,11 +53,6 @@ var (
 		title:       "no test set can pass on these nodes yet",
 		requirement: sentence.WorkRule,
 	}
-	nothingExecuted = &mistake{
-		name:        "nothing-executed",
-		title:       "the bank executes no command",
-		requirement: sentence.WorkRule,
-	}
 	noAnswer = &mistake{
 		name:        "no-answer",
 		title:       "commands are not answered in time",
@@ -168,11 +163,6 @@ var (
 		title:       "reads are answered without a majority",
 		requirement: "a read is answered only by a leader that is in contact with a majority",
 	}
-	notApplied = &mistake{
-		name:        "not-applied-yet",
-		title:       "the nodes have entries that they have not applied yet",
-		requirement: sentence.ReplicaRule,
-	}
 	replicaLeftOut = &mistake{
 		name:        "replica-left-out",
 		title:       "a replica lacks credits or debits of committed transfers",
@@ -235,11 +225,6 @@ var (
 	notPaidBack = &mistake{
 		name:        "not-paid-back",
 		title:       "after an abort the sender does not get its money back",
-		requirement: undoRule,
-	}
-	undoesOthers = &mistake{
-		name:        "abort-undoes-others",
-		title:       "an abort restores an outdated balance",
 		requirement: undoRule,
 	}
 	undoneTwice = &mistake{

@@ -35,7 +35,6 @@ const (
 	rankReplicas   // single nodes that still differ
 
 	// The next ranks explain the answers that are still wrong, given those balances.
-	rankIdleBank
 	rankAnswers
 	rankNotExecuted
 	rankFinalReads

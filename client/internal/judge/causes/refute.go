@@ -121,7 +121,6 @@ type commit struct {
 // counterexamples has the mistakes that claim what a bank always does. Each has a function that reports whether a
 // commit disproves that. blamed is the transfer that the claim rests on.
 var counterexamples = map[*mistake]func(c commit, blamed *record.Call) bool{
-	nothingExecuted:     func(commit, *record.Call) bool { return true }, // any commit will do
 	refusesWholeBalance: spendsWholeBalanceAlike,
 	asksOnlyFirstNode: func(c commit, _ *record.Call) bool {
 		return committedWithoutFirstNode(c.model.evidence, c.call)

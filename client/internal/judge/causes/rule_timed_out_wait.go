@@ -26,7 +26,7 @@ func findTimedOutWaits(e *evidence, known *theory) (found []explanation) {
 			continue
 		}
 
-		explainsAnyProblem := known.firstFoundOf(nodeHangs, nodeExits, notImplemented, nothingExecuted, failureIgnored)
+		explainsAnyProblem := known.firstFoundOf(nodeHangs, nodeExits, notImplemented, failureIgnored)
 		m := cmp.Or(explainsAnyProblem, mistakeOfProblem(e, known, problem))
 		expl := explanation{mistake: m, problems: []int{i}}
 

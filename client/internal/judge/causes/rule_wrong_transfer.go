@@ -6,7 +6,6 @@ import (
 
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/outcome"
-	"paxbank/client/record"
 )
 
 // This file explains balances that are wrong on all replicas of a cluster. Say a committed transfer sends 3 from item 1
@@ -44,7 +43,7 @@ func findWrongTransfers(e *evidence, known *theory) (found []explanation) {
 		var expl explanation
 		isLaterRound := round > 0
 		if reliable && !isDoubtful(e, known, diff, best, isLaterRound) {
-			expl = explanationOfFits(e, known, diff, best.fits)
+			expl = explanationOfFits(e, known, best.fits)
 		} else {
 			expl = best.fits[0].blaming(wrongBalance)
 		}
@@ -183,9 +182,9 @@ func isDoubtful(e *evidence, known *theory, diff discrepancy, best equalFits, af
 // explanationOfFits turns some equally good fits into one explanation, which accounts for the errors of the first fit.
 // If only one mistake can have led to the balances, the explanation names it as precisely as the record allows.
 // Otherwise it only says that balances are wrong, and lists the suspects.
-func explanationOfFits(e *evidence, known *theory, diff discrepancy, fits []fit) explanation {
+func explanationOfFits(e *evidence, known *theory, fits []fit) explanation {
 	first := fits[0]
-	suspects, proven := suspectsOfFits(e, known, diff, fits)
+	suspects, proven := suspectsAndSharedCalls(fits)
 	namedEarlier := mistakeWithPattern(known, first.pattern)
 
 	expl := first.blaming(first.pattern.mistake)
@@ -210,47 +209,6 @@ func explanationOfFits(e *evidence, known *theory, diff discrepancy, fits []fit)
 		expl.claims = special.claims
 	}
 	return expl
-}
-
-// suspectsOfFits returns all mistakes that give the same balances as some equally good fits, and the transfers that
-// went wrong whichever of these mistakes the bank has made.
-func suspectsOfFits(e *evidence, known *theory, diff discrepancy, fits []fit) (suspects []*mistake, proven []int) {
-	suspects, proven = suspectsAndSharedCalls(fits)
-	p := fits[0].pattern
-
-	// Two further kinds of mistake leave such balances although no transfer was misapplied. The first is that the nodes
-	// have not applied all entries of their logs.
-	var rivals []*mistake
-	if !p.repeats() && p.mistake != swapped && mayBeUnapplied(e, known, diff.off) {
-		rivals = []*mistake{notApplied}
-	}
-	// The second is that an abort or a restart has set balances back. "A commit is lost" says that already.
-	var rollbacks []*mistake
-	if e.isSmallSet() && mistakeWithPattern(known, p) == nil && p.mistake != commitLost {
-		rollbacks = possibleRollbacks(e, known, diff.off)
-	}
-
-	if len(rivals)+len(rollbacks) > 0 {
-		suspects[0] = specialise(e, suspects[0], proven).mistake
-		suspects = slices.Concat(suspects, rivals, rollbacks)
-	}
-	if rollbacks != nil { // the blamed transfers may have been right, and were only undone later
-		return suspects, nil
-	}
-	return suspects, proven
-}
-
-// mayBeUnapplied reports whether all nodes that show some wrong items also have entries that they have yet to apply.
-func mayBeUnapplied(e *evidence, known *theory, off amountByItem) bool {
-	hasPendingEntries := func(n *record.Node) bool {
-		mayBeCommitted := !n.Ready && n.LastIndex > n.AppliedIndex // a ready leader knows which entries are committed
-		pending := n.CommitIndex > n.AppliedIndex || mayBeCommitted
-		return pending && e.isSmallSet() && e.nodes.HasPastState(n)
-	}
-	return lists.All(sortedItems(off), func(item int64) bool {
-		cluster, _ := e.index.OwnerAtEnd(item)
-		return lists.All(representatives(e, known, cluster), hasPendingEntries)
-	})
 }
 
 // mayBeSecondAnswers reports whether some transfers were all refused for lack of money, although their senders could

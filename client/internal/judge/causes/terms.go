@@ -9,7 +9,7 @@ import (
 )
 
 // This file has the arithmetic of finding transfers whose errors add up to some wrong balances, which is a subset-sum
-// problem. The searches on nodes and on consoles share it.
+// problem. Nodes and consoles share it.
 //
 // Say three items are off by {1: -5, 2: +3, 3: +2}, and transfers may have been applied twice. A transfer of 3 from
 // item 1 to 2 then adds the error {1: -3, 2: +3}, and a transfer of 2 from item 1 to 3 adds {1: -2, 3: +2}. These two
