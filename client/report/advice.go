@@ -18,16 +18,11 @@ const adviceLines = defaultLines - 3
 const longSet = 20
 
 // statementSize is how much of a statement is printed. The report has all of it.
-type statementSize struct {
-	rows, notes int
-	// evidence also prints the line below the cause, which the statement mostly repeats. See also quotesBank.
-	evidence bool
-}
+type statementSize struct{ rows, notes int }
 
-// statementSizes are tried in this order, until the end of the run fits on the screen.
-var statementSizes = []statementSize{
-	{10, 4, true}, {10, 2, true}, {10, 2, false}, {8, 1, false}, {6, 1, false}, {4, 1, false}, {0, 0, true},
-}
+// statementSizes are tried in this order, until the end of the run fits on the screen. The cause above the statement
+// is never shortened: it quotes what the bank has printed or answered, which is often the whole bug.
+var statementSizes = []statementSize{{10, 4}, {10, 2}, {10, 1}, {8, 1}, {6, 1}, {4, 1}, {0, 0}}
 
 // Advise prints the last lines of a run. After a failure they say, without the lines above, what went wrong, where, and
 // what to type next. repeat returns the command that runs a set again, and file is the path of the report.
@@ -84,11 +79,7 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 	if bad > 1 {
 		s.printf("%d sets did not pass. Begin with this one:\n", bad)
 	}
-	if size.evidence || v.Statements == nil || quotesBank(set, v) {
-		s.cause(v, 0)
-	} else {
-		s.causeTitle(v)
-	}
+	s.cause(v, 0)
 	s.deadlineHint(set, v)
 	s.clearestStatement(v, size)
 	if mistakes := mistakesOf(rv.Sets, i); mistakes != nil {
@@ -102,15 +93,6 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 	if command := s.Shrink(v); command != "" {
 		s.printf("Find a smaller set that fails: %s\n", safe(oneLine(command, maxMessage)))
 	}
-}
-
-// quotesBank reports whether the evidence of a set's mistakes quotes an error that the bank has printed or answered,
-// or what paxbank has typed at its questions. Such a fact is often the whole bug, so the statement has to make
-// room for it.
-func quotesBank(set *record.Set, v *judge.SetVerdict) bool {
-	printed := slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Logged != "" })
-	answered := slices.ContainsFunc(set.Calls, func(c record.Call) bool { return c.Errored })
-	return printed || answered || v.Exception != "" || v.Replies != ""
 }
 
 // explore tells a bank that has passed how to look for the mistakes that its sets do not show.

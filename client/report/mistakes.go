@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -56,13 +57,16 @@ func (t *told) addSet(number int) {
 	}
 }
 
+// quotation finds the bank's own words in the evidence of a mistake. Other words are another fact, and are told too.
+var quotation = regexp.MustCompile(`printed ".*"`)
+
 // sameness returns a text that is equal for findings of the same mistake. f is the i-th finding of a set.
 func sameness(v *judge.SetVerdict, i int, f *Finding) string {
 	switch {
 	case rowsOfCause(v, i) != nil: // each row has to be corrected
 		return fmt.Sprint(v.Set, i)
 	case f.Name != "":
-		return string(v.Verdict) + f.Name + f.Title
+		return fmt.Sprint(v.Verdict, f.Name, f.Title, quotation.FindString(f.Evidence))
 	}
 	return string(v.Verdict) + f.Title + f.Evidence
 }

@@ -123,6 +123,24 @@ func TestTheLastLinesQuoteAnException(t *testing.T) {
 	}
 }
 
+// A mistake is told once, but not if a node has printed something else about it.
+func TestAnotherExceptionIsToldToo(t *testing.T) {
+	failed := func(set int, evidence string) judge.SetVerdict {
+		cause := judge.Cause{Name: "no-answer", Title: "no answer", Evidence: evidence}
+		return judge.SetVerdict{Set: set, Verdict: judge.Fail, Causes: []judge.Cause{cause}}
+	}
+	sets := []judge.SetVerdict{
+		failed(1, "no answer from n1"),
+		failed(2, `n2 printed "KeyError"; no answer from n2`),
+		failed(3, `n3 printed "KeyError"; no answer from n3`),
+	}
+
+	got := mistakesOf(sets, 0)
+	if len(got) != 2 || got[1].set != 1 || strings.Join(got[1].alsoIn, " ") != "3" {
+		t.Errorf("%d mistakes are told, want those of sets 1 and 2", len(got))
+	}
+}
+
 func TestFilesHaveAllStatementsAsText(t *testing.T) {
 	run, rv := runOfBugs(t, "node-bank.forgets-receiver")
 	v := &rv.Sets[0]
