@@ -132,6 +132,8 @@ func TestWhatAStatementMarks(t *testing.T) {
 		{"no answer, and only one side", "(11, 1, 2) unknown", change{1: 12}, nil, "1 half-applied?"},
 		{"an unnamed item is wrong too", "(2, 1, 2)", change{1: 14, 7: 3}, nil, ""},
 		{"a stale read", "(2, 1, 2); (1)", nil, reading(1, 10), "2 wrong-read, 1 unseen?"},
+		{"a read that two earlier balances fit", "(2, 1, 2); (1, 2, 2); (3, 1, 3); (1)", nil, reading(3, 10), "4 wrong-read, 3 unseen?"},
+		{"tripled", "(2, 1, 1); (3, 1, 5)", change{1: 18, 2: 7}, nil, "1 doubled"},
 		{"a dirty read", "(1, 11, 2) aborted; (1)", nil, reading(1, 8), "2 wrong-read, 1 seen?"},
 		{"one replica", "(2, 1, 2); (3, 1, 3)", nil, func(s *record.Set) { node(s, "n3").Balances[1] = 12 }, "2 lost"},
 		{"a wrong refusal", "(2, 1, 2); (3, 1, 3) aborted", nil, nil, "2 contradicts?"},

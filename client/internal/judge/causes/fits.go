@@ -56,13 +56,14 @@ func findFits(e *evidence, known *theory, diff discrepancy, patterns []pattern) 
 	// How often one transfer may go wrong in a fit.
 	const once, twice = 1, 2
 
-	// The search for all whole fits takes exponential time, so only small sets get it. After mid-flight faults a
-	// request is sent again and again, and can go wrong more than once.
+	// The search for all whole fits takes exponential time, so only small sets get it.
 	complete := true
 	if e.isSmallSet() {
 		fits, complete = findWholeFits(e, known, diff, patterns, once)
 	}
-	if fits == nil && complete && e.hasMidflightFaults() {
+	// A transfer goes wrong more than once if it is sent again and again, or if several leaders replay it.
+	mayTryRepeats := e.isSmallSet() || e.hasMidflightFaults()
+	if fits == nil && complete && mayTryRepeats {
 		fits, complete = findWholeFits(e, known, diff, patterns, twice)
 	}
 	if complete && fits != nil {

@@ -136,17 +136,17 @@ func (l *Ledger) onlyTransfer(a *account, wrong *seenBalance) []rival {
 }
 
 // waysToMisread returns what a wrong read of an account may have got wrong: it shows one transfer that has failed, or
-// it misses the latest commits before it. Each is one mistake, however many commits the read misses.
+// it misses the latest commits before it.
 func (a *account) waysToMisread(wrong *seenBalance) (ways []rival) {
 	var missed explanation
 	for _, side := range slices.Backward(a.sides) {
 		switch {
 		case wrong.precedes(side.transfer):
 		case !side.mayCount():
-			ways = append(ways, rival{group: explanation{{side: side, extraTimes: 1}}})
+			ways = append(ways, rival{group: explanation{{side: side, extraTimes: 1}}, size: 1})
 		case side.dueAt() < wrong.from && len(missed) < maxRows:
 			missed = slices.Concat(explanation{{side: side, extraTimes: -1}}, missed)
-			ways = append(ways, rival{group: missed})
+			ways = append(ways, rival{group: missed, size: len(missed)})
 		}
 	}
 	return ways
