@@ -12,17 +12,19 @@ package cause
 import (
 	"paxbank/client/check"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/causes"
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
 
 const (
 	// MaxCauses is the number of causes that a set has at most.
-	MaxCauses = judge.MaxCauses
+	MaxCauses = causes.MaxCauses
 	// MaxTries is how often a set is executed at most.
 	MaxTries = judge.MaxTries
 	// NotReset is the name of the cause that needs the sets before: alone such a set passes.
-	NotReset = judge.NotReset
+	NotReset = causes.NotReset
 )
 
 // RunCause is a mistake that shows in one or several sets of a run.
@@ -94,7 +96,7 @@ func TryOf(set *record.Set, v *check.SetVerdict, contention float64) record.Try 
 // EndedRestless reports whether the nodes were not idle at the end of a set.
 //
 // Deprecated: use harness.Run, which decides what to repeat.
-func EndedRestless(set *record.Set) bool { return judge.NotIdleAtEnd(set) }
+func EndedRestless(set *record.Set) bool { return indexed.NotIdleAtEnd(set) }
 
 // StayedStuck reports whether a set shows that waiting does not help this bank.
 //

@@ -4,6 +4,14 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
@@ -12,67 +20,67 @@ import (
 
 type (
 	// Verdict of a check, a set or a run.
-	Verdict = judge.Verdict
+	Verdict = result.Verdict
 	// Check is the result of one check. Its fields are those of summary.json (docs/reference/run-formats.md).
-	Check = judge.Check
+	Check = result.Check
 	// NodeBalance is a wrong balance on one node.
-	NodeBalance = judge.NodeBalance
+	NodeBalance = result.NodeBalance
 	// SetVerdict is the verdict of one set, with its points, checks and causes.
-	SetVerdict = judge.SetVerdict
+	SetVerdict = result.SetVerdict
 	// Cause is one mistake that explains checks of a set.
-	Cause = judge.Cause
+	Cause = result.Cause
 	// Gap is something that a verdict does not cover.
-	Gap = judge.Gap
+	Gap = gap.Gap
 	// RunVerdict is the verdict of a run.
-	RunVerdict = judge.RunVerdict
+	RunVerdict = result.RunVerdict
 	// Carry follows a console's bank whose balances are kept from set to set.
-	Carry = judge.Carry
+	Carry = onconsole.Carry
 	// Latency summarises latencies, in microseconds.
 	Latency = speed.Latency
 )
 
 // The verdicts.
 const (
-	Pass    = judge.Pass
-	Fail    = judge.Fail
-	Unknown = judge.Unknown
+	Pass    = result.Pass
+	Fail    = result.Fail
+	Unknown = result.Unknown
 )
 
 // Where a check comes from.
 const (
-	SourceOracle    = judge.SourceOracle
-	SourceExpected  = judge.SourceExpected
-	SourceInvariant = judge.SourceInvariant
+	SourceOracle    = result.SourceOracle
+	SourceExpected  = result.SourceExpected
+	SourceInvariant = result.SourceInvariant
 )
 
 // Names of checks.
 const (
-	CheckProgress  = judge.CheckProgress
-	CheckRules     = judge.CheckRules
-	CheckSituation = judge.CheckSituation
-	CheckWitness   = judge.CheckWitness
+	CheckProgress  = result.CheckProgress
+	CheckRules     = result.CheckRules
+	CheckSituation = result.CheckSituation
+	CheckWitness   = result.CheckWitness
 )
 
 // The field Actual of a CheckWitness that did not pass.
 const (
-	ReplicasDiffer  = judge.ReplicasDiffer
-	Unsettled       = judge.Unsettled
-	WithoutMajority = judge.WithoutMajority
-	WithoutReason   = judge.WithoutReason
-	WrongAnswer     = judge.WrongAnswer
-	WrongBalances   = judge.WrongBalances
-	WrongLag        = judge.WrongLag
-	WrongTotal      = judge.WrongTotal
+	ReplicasDiffer  = onboth.ReplicasDiffer
+	Unsettled       = onboth.Unsettled
+	WithoutMajority = onboth.WithoutMajority
+	WithoutReason   = onboth.WithoutReason
+	WrongAnswer     = onboth.WrongAnswer
+	WrongBalances   = onboth.WrongBalances
+	WrongLag        = onboth.WrongLag
+	WrongTotal      = onboth.WrongTotal
 )
 
 // The rules of moving items.
 const (
-	RuleEven     = judge.RuleEven
-	RuleMoves    = judge.RuleMoves
-	RuleOneOwner = judge.RuleOneOwner
-	RulePlan     = judge.RulePlan
-	RuleShards   = judge.RuleShards
-	RuleWorth    = judge.RuleWorth
+	RuleEven     = sentence.RuleEven
+	RuleMoves    = sentence.RuleMoves
+	RuleOneOwner = sentence.RuleOneOwner
+	RulePlan     = sentence.RulePlan
+	RuleShards   = sentence.RuleShards
+	RuleWorth    = sentence.RuleWorth
 )
 
 // HistoryBudget has no effect.
@@ -100,34 +108,34 @@ func Total(run *record.Run, sets []SetVerdict) RunVerdict { return judge.Total(r
 // Predict returns the prediction that Set compares a set with, or nil if there is none.
 //
 // Deprecated: use [oracle.Expect].
-func Predict(set *record.Set) *oracle.Expectation { return judge.Predict(set) }
+func Predict(set *record.Set) *oracle.Expectation { return examine.Predict(set) }
 
 // Prepared returns the prepare entries in the log of a node that are neither committed nor aborted.
 //
 // Deprecated: use the Log of the node, or the checks of [Set].
-func Prepared(n *record.Node) []record.LogRow { return judge.Prepared(n) }
+func Prepared(n *record.Node) []record.LogRow { return onnodes.PreparedEntries(n) }
 
 // Printed returns how many of the balances that a console showed are right, and how many are not.
 //
 // Deprecated: use [Set], whose checks have the result.
-func Printed(set *record.Set) (right, wrong int) { return judge.CountPrintedBalances(set) }
+func Printed(set *record.Set) (right, wrong int) { return onconsole.CountPrintedBalances(set) }
 
 // MayStillPass reports whether transfers that are under way could still make a console's balances right.
 //
 // Deprecated: use [Set], whose checks have the result.
-func MayStillPass(set *record.Set) bool { return judge.MayStillPass(set) }
+func MayStillPass(set *record.Set) bool { return onconsole.MayStillPass(set) }
 
 // LeftOut returns the positions of the transfers that the witness of a console's set does not commit.
 //
 // Deprecated: use [Set], whose checks have the result.
-func LeftOut(set *record.Set) (commands []int) { return judge.LeftOut(set) }
+func LeftOut(set *record.Set) (commands []int) { return onconsole.LeftOut(set) }
 
 // Choose finds a subset of effects, each a change by item, that adds up to lack for every
 // item. It gives up after most steps.
 //
 // Deprecated: use [Set], whose checks have the result.
 func Choose(effects []map[int64]int64, lack map[int64]int64, most int) (chosen []bool, ok bool) {
-	return judge.Choose(effects, lack, most)
+	return lists.Choose(effects, lack, most)
 }
 
 // Latencies summarises the calls of one kind ("intra", "cross" or "read"), or of all kinds ("").

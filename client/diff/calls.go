@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strconv"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -24,7 +24,7 @@ func (c *comparison) calls() {
 		}
 	}
 	if len(a) != len(b) {
-		unknown := finding{verdict: judge.Unknown, message: "the set is incomplete"}
+		unknown := finding{verdict: result.Unknown, message: "the set is incomplete"}
 		c.add(KindOutcome, "commands", fmt.Sprintf("%d sent", len(a)), fmt.Sprintf("%d sent", len(b)), unknown, unknown, location{}, "")
 	}
 }
@@ -38,8 +38,8 @@ func locationOfCall(call *record.Call, ja, jb finding) location {
 // ofCall returns the verdict on a call. An unknown outcome never passes.
 func (v *view) ofCall(call *record.Call) finding {
 	said := v.ofLine(call.Command.Line)
-	if said.verdict == judge.Pass && !call.Outcome.Definite() {
-		return finding{verdict: judge.Unknown, message: "the outcome is unknown"}
+	if said.verdict == result.Pass && !call.Outcome.Definite() {
+		return finding{verdict: result.Unknown, message: "the outcome is unknown"}
 	}
 	return said
 }
@@ -48,7 +48,7 @@ func (v *view) ofCall(call *record.Call) finding {
 // equal, because a check of this command did not pass.
 func worthListing(named map[int]finding, said finding, call *record.Call) bool {
 	_, known := named[call.Command.Line]
-	return said.verdict == judge.Fail || said.verdict == judge.Unknown && (known || !call.Outcome.Definite())
+	return said.verdict == result.Fail || said.verdict == result.Unknown && (known || !call.Outcome.Definite())
 }
 
 func shown(call *record.Call) string {

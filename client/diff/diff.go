@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -31,8 +31,8 @@ const (
 
 // Side is the result of one implementation for a set.
 type Side struct {
-	Result  *record.Set       // nil: the set was not run
-	Verdict *judge.SetVerdict // of Result
+	Result  *record.Set        // nil: the set was not run
+	Verdict *result.SetVerdict // of Result
 }
 
 // Difference is one difference between the sides, or an error that both have.
@@ -96,15 +96,15 @@ func Worst(list []Difference) Class {
 
 // classify derives the class of a difference from the verdicts of both sides: Pass means
 // that the result is allowed there, Fail that it is not.
-func classify(a, b judge.Verdict) (class Class, bug string) {
+func classify(a, b result.Verdict) (class Class, bug string) {
 	switch {
-	case a == judge.Fail && b == judge.Fail:
+	case a == result.Fail && b == result.Fail:
 		return Bug, "A and B"
-	case a == judge.Fail:
+	case a == result.Fail:
 		return Bug, "A"
-	case b == judge.Fail:
+	case b == result.Fail:
 		return Bug, "B"
-	case a == judge.Pass && b == judge.Pass:
+	case a == result.Pass && b == result.Pass:
 		return Freedom, ""
 	}
 	return Undecidable, ""
@@ -120,7 +120,7 @@ type comparison struct {
 // finding is the verdict of one side's checks on one thing, with the message and the
 // lines that it refers to.
 type finding struct {
-	verdict judge.Verdict
+	verdict result.Verdict
 	message string
 	lines   []int
 }
@@ -135,7 +135,7 @@ func (c *comparison) add(kind, target, a, b string, ja, jb finding, at location,
 		finding
 	}{{"A", ja}, {"B", jb}} {
 		// Unknown findings are irrelevant if the other side has a bug.
-		if side.verdict == judge.Fail || side.verdict == judge.Unknown && d.Class == Undecidable {
+		if side.verdict == result.Fail || side.verdict == result.Unknown && d.Class == Undecidable {
 			why = append(why, side.name+": "+cmp.Or(side.message, "unknown"))
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -47,9 +47,9 @@ func (c *comparison) nodes() {
 // reachability returns whether a node has answered, in words and as a finding.
 func reachability(s *record.Node) (string, finding) {
 	if s == nil {
-		return "no answer", finding{verdict: judge.Unknown, message: "the node did not report its balances"}
+		return "no answer", finding{verdict: result.Unknown, message: "the node did not report its balances"}
 	}
-	return "answers", finding{verdict: judge.Pass}
+	return "answers", finding{verdict: result.Pass}
 }
 
 // item compares one item on several nodes. Nodes with the same difference share an
@@ -57,7 +57,7 @@ func reachability(s *record.Node) (string, finding) {
 func (c *comparison) item(item int64, ids []string) {
 	type row struct {
 		a, b       int64
-		ja, jb     judge.Verdict
+		ja, jb     result.Verdict
 		whyA, whyB string
 	}
 	var rows []row
@@ -95,9 +95,9 @@ func (c *comparison) live() {
 	if slices.Equal(a, b) {
 		return
 	}
-	said := finding{verdict: judge.Unknown, message: "the test set determines which nodes fail, but the run differs"}
+	said := finding{verdict: result.Unknown, message: "the test set determines which nodes fail, but the run differs"}
 	if slices.ContainsFunc(c.a.set.Set.Commands, func(cmd testset.Command) bool { return cmd.Kind == testset.LeaderFail || cmd.Role }) {
-		said = finding{verdict: judge.Pass}
+		said = finding{verdict: result.Pass}
 	}
 	c.add(KindLive, "live at the end", strings.Join(a, " "), strings.Join(b, " "), said, said, location{}, "the set fails a leader, and A and B had elected different leaders")
 }
@@ -108,7 +108,7 @@ func (c *comparison) views() {
 	for _, cluster := range c.a.set.Topology.Clusters {
 		a, b := leaders(c.a.set, cluster.ID), leaders(c.b.set, cluster.ID)
 		if a != b {
-			c.add(KindViews, cluster.ID, a, b, finding{verdict: judge.Pass}, finding{verdict: judge.Pass}, location{},
+			c.add(KindViews, cluster.ID, a, b, finding{verdict: result.Pass}, finding{verdict: result.Pass}, location{},
 				"the test set does not determine which nodes lead or how often leaders change")
 		}
 	}

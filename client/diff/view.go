@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -43,11 +43,11 @@ func newView(s Side) *view {
 		notChecked: "the results of this set cannot be predicted"}
 	for i := range s.Verdict.Checks {
 		c := &s.Verdict.Checks[i]
-		if c.Source == judge.SourceOracle && v.addOracleCheck(c) {
+		if c.Source == result.SourceOracle && v.addOracleCheck(c) {
 			continue
 		}
 		n := name{source: c.Source, check: c.Check, target: c.Target}
-		if c.Source == judge.SourceExpected {
+		if c.Source == result.SourceExpected {
 			n.want = c.Expected
 		}
 		message := c.Message
@@ -64,7 +64,7 @@ func newView(s Side) *view {
 
 // addOracleCheck stores a check of the oracle. It returns false if the check refers
 // neither to a command nor to a balance.
-func (v *view) addOracleCheck(c *judge.Check) bool {
+func (v *view) addOracleCheck(c *result.Check) bool {
 	said := finding{c.Verdict, c.Message, c.Lines}
 	switch {
 	case c.Check == testset.CheckOutcome || c.Check == testset.CheckValue:
@@ -88,7 +88,7 @@ func (v *view) addOracleCheck(c *judge.Check) bool {
 		v.moreItems = v.moreItems || c.Target == "more"
 		return true
 	}
-	if c.Verdict != judge.Pass {
+	if c.Verdict != result.Pass {
 		v.notChecked = c.Message
 	}
 	return false
@@ -96,7 +96,7 @@ func (v *view) addOracleCheck(c *judge.Check) bool {
 
 // moreSevere returns the more severe of two findings.
 func moreSevere(a, b finding) finding {
-	rank := []judge.Verdict{"", judge.Pass, judge.Unknown, judge.Fail}
+	rank := []result.Verdict{"", result.Pass, result.Unknown, result.Fail}
 	if slices.Index(rank, a.verdict) >= slices.Index(rank, b.verdict) {
 		return a
 	}
@@ -123,11 +123,11 @@ func (v *view) ofItem(item int64, node string) finding {
 func (v *view) unlisted(incomplete bool) finding {
 	switch {
 	case v.notChecked != "":
-		return finding{verdict: judge.Unknown, message: v.notChecked}
+		return finding{verdict: result.Unknown, message: v.notChecked}
 	case incomplete:
-		return finding{verdict: judge.Unknown, message: "the set has too many failures to list each of them"}
+		return finding{verdict: result.Unknown, message: "the set has too many failures to list each of them"}
 	}
-	return finding{verdict: judge.Pass}
+	return finding{verdict: result.Pass}
 }
 
 // node returns the state of a node; nil if it did not answer.

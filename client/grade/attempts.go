@@ -9,7 +9,7 @@ import (
 	"paxbank/client/internal/grading/retain"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // An attempt is the result of a section while this grading works on it. It reaches the grade only through offer.
@@ -55,7 +55,7 @@ func (s *submission) plan(how source.Commands) error {
 
 // mayHaveLackedATool reports whether a program of a result has ended by itself, and the machine's tools have changed since.
 func (s *submission) mayHaveLackedATool(r *SectionResult) bool {
-	return r.EndedWith() != "" && r.Verdict != judge.Pass && r.EndedWith() != s.tools()
+	return r.EndedWith() != "" && r.Verdict != result.Pass && r.EndedWith() != s.tools()
 }
 
 // due reports whether a section has to run. docs/reference/grading.md lists the same reasons.

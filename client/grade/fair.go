@@ -17,7 +17,7 @@ import (
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/grading/worker"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // The disturbances of a run, besides worker.ErrCutShort.
@@ -103,7 +103,7 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 	run := events.run
 	for _, events.only = range sets {
 		for range confirmations {
-			if set := run.Set(events.only); set == nil || set.Verdict != judge.Pass {
+			if set := run.Set(events.only); set == nil || set.Verdict != result.Pass {
 				break
 			}
 			events.run, events.began = &SectionRun{Dir: nextAttemptDir(run)}, time.Now()
@@ -122,11 +122,11 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 // weighRepeat gives a set that has passed in a run the result of its repeat. Only a pass confirms it. A failure proves
 // nothing if paxbank stood still meanwhile.
 func weighRepeat(run *SectionRun, number int, repeat *SectionRun, stoodStill bool) {
-	again := *cmp.Or(repeat.Set(number), &SetRun{Verdict: judge.Unknown})
+	again := *cmp.Or(repeat.Set(number), &SetRun{Verdict: result.Unknown})
 	switch {
 	case isFailed(again) && !stoodStill:
 		carryLosses(run, []SetRun{again})
-	case again.Verdict != judge.Pass:
+	case again.Verdict != result.Pass:
 		run.Set(number).Unconfirm()
 	}
 }
@@ -159,7 +159,7 @@ func (r *runEvents) disturbance(err error) error {
 	return nil
 }
 
-func isFailed(set SetRun) bool { return set.Verdict == judge.Fail }
+func isFailed(set SetRun) bool { return set.Verdict == result.Fail }
 
 // carryLosses gives a run the sets of its other attempts that failed, where it has done better itself.
 func carryLosses(run *SectionRun, earlier []SetRun) {

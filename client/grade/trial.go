@@ -14,7 +14,7 @@ import (
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/grading/worker"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/transcript"
 )
 
@@ -116,7 +116,7 @@ func (t *trial) verdicts(r *SectionResult) (lines []string, obstacle string) {
 			lines = append(lines, fmt.Sprintf(format, name, set.Set, wording.Words(trialLimit), wording.OneLine(t.doing)))
 			break
 		}
-		waits = waits || set.Verdict == judge.Unknown
+		waits = waits || set.Verdict == result.Unknown
 		lines = append(lines, wording.Joined(fmt.Sprintf("%s, set %d: %s", name, set.Set, set.Verdict), set.Note))
 	}
 	for _, other := range run.FurtherAttempts() {

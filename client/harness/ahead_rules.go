@@ -3,7 +3,7 @@ package harness
 import (
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
@@ -54,8 +54,8 @@ func hasExpectedSpeed(p *plan.Plan, position int) bool {
 // sets on new nodes would hide that defect.
 func showsThatSetsInteract(p *plan.Plan, a *attempt) bool {
 	position := slices.IndexFunc(p.Sets, func(set plan.Set) bool { return set.Number == a.setNumber() })
-	mayBeLeftOver := func(c judge.Check) bool {
-		isWrongBalance := c.Verdict == judge.Fail && c.Check == testset.CheckBalance && c.Source == judge.SourceInvariant
+	mayBeLeftOver := func(c result.Check) bool {
+		isWrongBalance := c.Verdict == result.Fail && c.Check == testset.CheckBalance && c.Source == result.SourceInvariant
 		return isWrongBalance && namesItem(p.Sets[:position], c.Item)
 	}
 	return a.failure != nil || slices.ContainsFunc(a.verdict.Checks, mayBeLeftOver)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/runner"
 )
@@ -12,7 +13,7 @@ import (
 // attempt is one execution of a set, with its verdict.
 type attempt struct {
 	record   record.Set
-	verdict  judge.SetVerdict
+	verdict  result.SetVerdict
 	findings judge.Findings // the evidence behind the verdict
 	// failure says why the bank cannot take the next set as it is. It is nil after most sets that merely fail.
 	failure error
@@ -37,7 +38,7 @@ const (
 func (a *attempt) setNumber() int { return a.record.Set.Number }
 
 // passed reports whether the verdict is pass.
-func (a *attempt) passed() bool { return a.verdict.Verdict == judge.Pass }
+func (a *attempt) passed() bool { return a.verdict.Verdict == result.Pass }
 
 // showsThatNoSetCanPass reports whether the nodes lack something that every set needs, such as a call or an election.
 func (a *attempt) showsThatNoSetCanPass() bool { return isError[*runner.ObstacleError](a.failure) }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 )
 
@@ -68,7 +68,7 @@ func (o *consoleObserver) observe(ctx context.Context, position int, purpose exe
 	o.load.beginPeriod()
 
 	// A set that runs before its turn gets its final verdict much later, so the log goes by a preliminary one.
-	o.mergedLog.addSet(o.program.nodeLogs, &set.record, &judge.SetVerdict{Verdict: set.preview().Verdict})
+	o.mergedLog.addSet(o.program.nodeLogs, &set.record, &result.SetVerdict{Verdict: set.preview().Verdict})
 	o.keepProjectLogs(set)
 	return set
 }

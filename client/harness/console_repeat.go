@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/record"
 )
@@ -128,15 +128,15 @@ func (s *consoleSource) isHopeless(failure error) bool {
 	}
 
 	// Only grading checks each set for proof that the description works. Such proof settles it.
-	result := s.results.result
+	soFar := s.results.result
 	worked := func(set record.Set) bool { return set.Console != nil && set.Console.Worked }
-	if slices.ContainsFunc(result.Run.Sets, worked) {
+	if slices.ContainsFunc(soFar.Run.Sets, worked) {
 		return false
 	}
 
 	// Otherwise a passed set speaks for the description, and so does a mere timeout after a passed trial set
 	// (calibration). A failed calibration overrules both.
-	anyPassed := slices.ContainsFunc(result.Verdicts, func(v judge.SetVerdict) bool { return v.Verdict == judge.Pass })
+	anyPassed := slices.ContainsFunc(soFar.Verdicts, func(v result.SetVerdict) bool { return v.Verdict == result.Pass })
 	merelySlow := isError[*operator.TimeoutError](failure) && descriptionIsProven(s.operator)
 	seemsToWork := anyPassed || merelySlow
 	return descriptionIsUnfit(s.operator) || !seemsToWork

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -55,7 +56,7 @@ const (
 )
 
 // passesSoFar reports whether the balances that were read last pass the set.
-func (s *consoleSet) passesSoFar() bool { return s.preview().Verdict == judge.Pass }
+func (s *consoleSet) passesSoFar() bool { return s.preview().Verdict == result.Pass }
 
 // mayStillTurnRight reports whether the balances that were read last do not pass the set, but transfers or messages
 // under way could still make them right.
@@ -131,7 +132,7 @@ func (s *consoleSet) relevantItems() []int64 {
 func (s *consoleSet) summaryForOperator(isFirstAfterStart bool) trust.Set {
 	r := &s.record
 	preview := s.setJudge.previewWithExpected(r)
-	passed := preview.Verdict == judge.Pass
+	passed := preview.Verdict == result.Pass
 
 	// Only a trial set with known results can tell whether paxbank has mixed up the nodes, or the bank has a balance on
 	// the wrong one.
@@ -139,7 +140,7 @@ func (s *consoleSet) summaryForOperator(isFirstAfterStart bool) trust.Set {
 
 	return trust.Set{
 		Passed:     passed,
-		Failed:     preview.Verdict == judge.Fail,
+		Failed:     preview.Verdict == result.Fail,
 		Mendable:   preview.MayStillPass, // more time could change the verdict
 		Crashed:    r.Console.Crashed != "",
 		ShowsItRan: transcript.ShowsItRan(r), // the output proves by itself that the set was run
@@ -158,5 +159,5 @@ func (s *consoleSet) showsThatDescriptionWorks() bool {
 	if descriptionIsProven(s.operator) {
 		return true
 	}
-	return s.record.Console.Read > 0 && s.setJudge.previewWithExpected(&s.record).Verdict != judge.Unknown
+	return s.record.Console.Read > 0 && s.setJudge.previewWithExpected(&s.record).Verdict != result.Unknown
 }

@@ -3,7 +3,7 @@ package harness
 import (
 	"context"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -23,7 +23,7 @@ func (s *consoleSet) decisiveSuspects() []record.Printed {
 
 	verdictWith := s.setJudge.previewWithExpected(&s.record).Verdict
 	verdictWithout := s.setJudge.previewWithExpected(&s.reading.Without(suspects).Record).Verdict
-	if verdictWith == verdictWithout || verdictWith == judge.Unknown {
+	if verdictWith == verdictWithout || verdictWith == result.Unknown {
 		return nil
 	}
 	return suspects

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/rest"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/transcript"
 )
 
@@ -104,9 +105,9 @@ func (w *balanceWait) examineStableReading(balances map[rest.Balance]bool, waite
 	}
 
 	switch preview.Verdict {
-	case judge.Pass:
+	case result.Pass:
 		return w.outlookOfPass(preview)
-	case judge.Unknown:
+	case result.Unknown:
 		return rest.Incomplete // ask a few more times: an answer may be late, or a table lists only changed items
 	default:
 		return w.outlookOfFailure(preview, waited)
@@ -191,7 +192,7 @@ func (w *balanceWait) previewWithoutSuspects() judge.Reading {
 
 // isFinalFailure reports whether a preliminary verdict is a failure that no transfer under way can put right.
 func isFinalFailure(preview judge.Reading) bool {
-	return preview.Verdict == judge.Fail && !preview.MayStillPass
+	return preview.Verdict == result.Fail && !preview.MayStillPass
 }
 
 // doubtAfter returns a sentence that says why the balances that were read last must not fail the set, or "" if they
@@ -214,7 +215,7 @@ func (w *balanceWait) doubtAfter(end rest.End) string {
 	}
 
 	endedByForce := set.run.CutShort()
-	if endedByForce && set.preview().Verdict == judge.Fail && set.mayStillTurnRight() {
+	if endedByForce && set.preview().Verdict == result.Fail && set.mayStillTurnRight() {
 		const doubt = "the set was still running when `on_timeout` was typed after %s; raise `deadline`"
 		return fmt.Sprintf(doubt, deadline)
 	}

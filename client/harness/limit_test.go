@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/internal/testenv"
 )
@@ -28,7 +28,7 @@ func TestASetThatReachesItsLimitCostsOnlyItself(t *testing.T) {
 	if why := res.Run.Sets[0].Unfinished; why != "it was ended by its own time limit of 1s" || res.Run.Interrupted {
 		t.Errorf("set 1: %q; interrupted: %v", why, res.Run.Interrupted)
 	}
-	if res.Verdicts[0].Verdict != judge.Unknown || res.Verdicts[1].Verdict != judge.Pass {
+	if res.Verdicts[0].Verdict != result.Unknown || res.Verdicts[1].Verdict != result.Pass {
 		t.Errorf("verdicts %s and %s", res.Verdicts[0].Verdict, res.Verdicts[1].Verdict)
 	}
 }

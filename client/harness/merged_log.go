@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/support/stamp"
@@ -26,13 +26,13 @@ func newMergedLog(dir string, runStarted time.Time, cpuTurns *turns.Machine) *me
 // addSet appends what the nodes have printed during a set that has just ended, and what paxbank did in that set. The
 // record must name the items as the nodes know them, so if grading has renamed them, it must not have their original
 // names back yet.
-func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdict *judge.SetVerdict) {
+func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdict *result.SetVerdict) {
 	// Reading logs is heavy work, so it waits while commands of other sets are being timed.
 	endTurn := l.cpuTurns.BeginHeavyWork()
 	defer endTurn()
 
 	// If the nodes have printed too much, the output near the commands that went wrong is kept.
-	passed := verdict.Verdict == judge.Pass
+	passed := verdict.Verdict == result.Pass
 	maxBytes := l.writer.Budget(passed)
 	blamedCommands := mergedlog.Blamed(verdict) // their line numbers in the test set
 	keepNear := mergedlog.Moments(set, blamedCommands)

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/nodes/control"
 	"paxbank/client/internal/reading/netdelay"
 	"paxbank/client/outcome"
@@ -50,8 +50,8 @@ func delayMayBeTheCause(a *attempt) bool {
 // fault of the test set.
 func showsTimeouts(a *attempt) bool {
 	// A check of throughput or latency can fail without any timeout. The other checks are about correctness.
-	failedCorrectnessCheck := slices.ContainsFunc(a.verdict.Checks, func(c judge.Check) bool {
-		return c.Verdict != judge.Pass && !testset.Measured(c.Check)
+	failedCorrectnessCheck := slices.ContainsFunc(a.verdict.Checks, func(c result.Check) bool {
+		return c.Verdict != result.Pass && !testset.Measured(c.Check)
 	})
 
 	served, unserved := map[callClass]bool{}, map[callClass]bool{}

@@ -3,7 +3,7 @@ package harness
 import (
 	"testing"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 )
@@ -33,7 +33,7 @@ func TestACallThatWasServedClearsTheDelayForItsLike(t *testing.T) {
 		{"all were served, and a wait ran out", []record.Call{committed}, true, true},
 	} {
 		a := &attempt{record: record.Set{Calls: c.calls}}
-		a.verdict.Checks = []judge.Check{{Verdict: judge.Fail}}
+		a.verdict.Checks = []result.Check{{Verdict: result.Fail}}
 		if c.waitRanOut {
 			a.record.Problems = []record.Problem{{Kind: record.NotIdle}}
 		}

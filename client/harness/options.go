@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/launch"
@@ -125,7 +125,7 @@ type Hooks struct {
 	Before func(ctx context.Context, set *plan.Set) Answer
 	// After is called after a set was judged. It may query the nodes through r. Quit ends the run. On nodes without
 	// Overlap it may append sets to the plan, and update the plan's Inputs.
-	After func(ctx context.Context, r *runner.Runner, set *record.Set, v *judge.SetVerdict) (Answer, error)
+	After func(ctx context.Context, r *runner.Runner, set *record.Set, v *result.SetVerdict) (Answer, error)
 }
 
 // Answer is the reply of a hook: what to do next.

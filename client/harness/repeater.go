@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/launch"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -122,7 +124,7 @@ func (r *repeater) canRepeat(a *attempt) bool {
 
 	// Nodes that do not use paxbank's proxy would not use it the next time either.
 	isBypass := func(p record.Problem) bool { return p.Reason == outcome.LinksBypassed }
-	if a.verdict.Verdict == judge.Unknown && slices.ContainsFunc(a.record.Problems, isBypass) {
+	if a.verdict.Verdict == result.Unknown && slices.ContainsFunc(a.record.Problems, isBypass) {
 		return false
 	}
 
@@ -140,7 +142,7 @@ func (r *repeater) canRepeat(a *attempt) bool {
 // otherSetsMayBeTheCause reports whether a set ran at the same time as other sets. It is false if the bank was found
 // stuck both in this set and in an earlier one: running alone would only repeat those waits.
 func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
-	stuckAsBefore := r.knownDefects.madeNoProgress.Load() && judge.FoundStuck(&a.record)
+	stuckAsBefore := r.knownDefects.madeNoProgress.Load() && indexed.FoundStuck(&a.record)
 	return a.overlapped && !stuckAsBefore
 }
 

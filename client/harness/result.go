@@ -3,6 +3,7 @@ package harness
 import (
 	"paxbank/client/check"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -11,7 +12,7 @@ import (
 type Result struct {
 	// Run has the records of the sets, and Verdicts has their verdicts in the same order.
 	Run      record.Run
-	Verdicts []judge.SetVerdict
+	Verdicts []result.SetVerdict
 	// Dir is the run directory.
 	Dir string
 	// Quit says that a hook ended the run.
@@ -27,7 +28,7 @@ type Result struct {
 func (r *Result) Grade() *report.Grade { return report.FromRun(&r.Run, r.Verdicts, r.planned...) }
 
 // Verdict returns the verdict of the whole run.
-func (r *Result) Verdict() judge.RunVerdict { return judge.Total(&r.Run, r.Verdicts) }
+func (r *Result) Verdict() result.RunVerdict { return judge.Total(&r.Run, r.Verdicts) }
 
 // ExitCode returns the exit code of the process for this run.
 func (r *Result) ExitCode() int { return check.ExitCode(&r.Run, r.Verdict()) }

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -99,7 +100,7 @@ func (s *resultStore) add(counted *attempt) {
 }
 
 // lastSet returns the record and the verdict of the set that was added last.
-func (s *resultStore) lastSet() (*record.Set, *judge.SetVerdict) {
+func (s *resultStore) lastSet() (*record.Set, *result.SetVerdict) {
 	last := len(s.result.Run.Sets) - 1
 	return &s.result.Run.Sets[last], &s.result.Verdicts[last]
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -192,7 +192,7 @@ func (r *scriptedRun) options(t *testing.T, interrupt func()) Options {
 		r.log("paxbank", "says %q", text)
 	}
 	o.ProcessIDs = func(ids string) { r.logDetail("process ids "+ids, "are shown") }
-	o.After = func(_ context.Context, _ *runner.Runner, set *record.Set, v *judge.SetVerdict) (Answer, error) {
+	o.After = func(_ context.Context, _ *runner.Runner, set *record.Set, v *result.SetVerdict) (Answer, error) {
 		r.log("paxbank", "reports set %d: %s", set.Set.Number, v.Verdict)
 		return r.actAfter(set.Set.Number, interrupt)
 	}

@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/nodes/turns"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -127,7 +129,7 @@ func (j *setJudge) examine(set record.Set) *attempt {
 // far, without comparing them with the file of expected results. The result also says whether transfers under way could
 // still change the verdict.
 func (j *setJudge) previewWithoutExpected(partial *record.Set) judge.Reading {
-	withHistory := judge.WithConduct(j.consoleHistory.Load(), partial)
+	withHistory := onconsole.WithConduct(j.consoleHistory.Load(), partial)
 	return judge.Read(withHistory, nil)
 }
 
@@ -142,7 +144,7 @@ func (j *setJudge) previewWithExpected(executed *record.Set) judge.Reading {
 // console, the copy also has what the console printed in earlier sets.
 func (j *setJudge) withOriginalItemsAndHistory(executed *record.Set) *record.Set {
 	restored := j.options.Restore(executed)
-	return judge.WithConduct(j.consoleHistory.Load(), &restored)
+	return onconsole.WithConduct(j.consoleHistory.Load(), &restored)
 }
 
 // learnFrom remembers what later sets need from the execution that gives a set its verdict: the final balances, what a
@@ -152,7 +154,7 @@ func (j *setJudge) learnFrom(counted *attempt) {
 	if history := counted.verdict.Conduct; history != nil {
 		j.consoleHistory.Store(history)
 	}
-	if judge.FoundStuck(&counted.record) {
+	if indexed.FoundStuck(&counted.record) {
 		j.knownDefects.madeNoProgress.Store(true)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -44,7 +44,7 @@ func TestNoFileSaysPassBeforeTheLastSet(t *testing.T) {
 			if appended {
 				p.Sets = all[:1]
 			}
-			o.After = func(_ context.Context, _ *runner.Runner, set *record.Set, _ *judge.SetVerdict) (Answer, error) {
+			o.After = func(_ context.Context, _ *runner.Runner, set *record.Set, _ *result.SetVerdict) (Answer, error) {
 				p.Sets = all
 				if set.Set.Number == 2 {
 					wantOneOfTwoSets(t, o.Dir)
@@ -65,7 +65,7 @@ func wantOneOfTwoSets(t *testing.T, dir string) {
 	t.Helper()
 	var summary report.Summary
 	err := json.Unmarshal([]byte(testenv.ReadFile(t, dir, report.SummaryFile)), &summary)
-	if err != nil || summary.Verdict != judge.Unknown || summary.MaxScore != 2 {
+	if err != nil || summary.Verdict != result.Unknown || summary.MaxScore != 2 {
 		t.Errorf("the summary says %s with at most %g points (%v)", summary.Verdict, summary.MaxScore, err)
 	}
 
@@ -83,17 +83,17 @@ func TestAFullDiskIsNotHeldAgainstTheBank(t *testing.T) {
 	for _, c := range []struct {
 		name, behavior string
 		diskErr        error
-		want           judge.Verdict
+		want           result.Verdict
 	}{
-		{"the bank hangs", "gives no answer after 90s", errDiskFull, judge.Unknown},
-		{"the bank breaks at once", "creates money after 300ms", errDiskFull, judge.Unknown},
-		{"a quota", "creates money after 300ms", syscall.EDQUOT, judge.Unknown},
-		{"there is room", "creates money after 300ms", nil, judge.Fail},
-		{"another error", "creates money after 300ms", os.ErrPermission, judge.Fail},
+		{"the bank hangs", "gives no answer after 90s", errDiskFull, result.Unknown},
+		{"the bank breaks at once", "creates money after 300ms", errDiskFull, result.Unknown},
+		{"a quota", "creates money after 300ms", syscall.EDQUOT, result.Unknown},
+		{"there is room", "creates money after 300ms", nil, result.Fail},
+		{"another error", "creates money after 300ms", os.ErrPermission, result.Fail},
 	} {
 		res, took, err := runWith(t, "sets: 3\nset 2: "+c.behavior, func(_ *plan.Plan, o *Options) {
 			var filled atomic.Bool // soon after set 2 has begun
-			o.After = func(context.Context, *runner.Runner, *record.Set, *judge.SetVerdict) (Answer, error) {
+			o.After = func(context.Context, *runner.Runner, *record.Set, *result.SetVerdict) (Answer, error) {
 				time.AfterFunc(100*time.Millisecond, func() { filled.Store(true) })
 				return Go, nil
 			}
@@ -105,7 +105,7 @@ func TestAFullDiskIsNotHeldAgainstTheBank(t *testing.T) {
 			}
 		})
 
-		isFull := c.want == judge.Unknown
+		isFull := c.want == result.Unknown
 		if got := res.Verdicts[1].Verdict; got != c.want || errors.Is(err, syscall.ENOSPC) != isFull || res.Run.Interrupted {
 			t.Errorf("%s: set 2 is %s, want %s; error %v, interrupted %t", c.name, got, c.want, err, res.Run.Interrupted)
 		}

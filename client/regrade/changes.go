@@ -3,12 +3,12 @@ package regrade
 import (
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/report"
 )
 
 // Absent is the verdict of a check that does not exist in one of the two results.
-const Absent judge.Verdict = ""
+const Absent result.Verdict = ""
 
 // SetChange compares the old and the new verdict of one set.
 type SetChange struct {
@@ -22,21 +22,21 @@ type SetChange struct {
 
 // Score is a verdict and its points.
 type Score struct {
-	Verdict  judge.Verdict `json:"verdict"`
-	Score    float64       `json:"score"`
-	MaxScore float64       `json:"max_score"`
+	Verdict  result.Verdict `json:"verdict"`
+	Score    float64        `json:"score"`
+	MaxScore float64        `json:"max_score"`
 }
 
 // Change is a check whose verdict or points changed. Old or New is Absent if the check
 // exists in only one of the results.
 type Change struct {
-	Source    string        `json:"source"`
-	Check     string        `json:"check"`
-	Target    string        `json:"target"`
-	Old       judge.Verdict `json:"old"`
-	New       judge.Verdict `json:"new"`
-	OldPoints float64       `json:"old_points"`
-	NewPoints float64       `json:"new_points"`
+	Source    string         `json:"source"`
+	Check     string         `json:"check"`
+	Target    string         `json:"target"`
+	Old       result.Verdict `json:"old"`
+	New       result.Verdict `json:"new"`
+	OldPoints float64        `json:"old_points"`
+	NewPoints float64        `json:"new_points"`
 	// Message is that of the new check, or of the old one if there is no new one.
 	Message string `json:"message"`
 }
@@ -44,7 +44,7 @@ type Change struct {
 // Minor reports whether the change is only that a passing check without points was added
 // or removed.
 func (c *Change) Minor() bool {
-	return c.Old == Absent && c.New == judge.Pass && c.NewPoints == 0 || c.Old == judge.Pass && c.New == Absent && c.OldPoints == 0
+	return c.Old == Absent && c.New == result.Pass && c.NewPoints == 0 || c.Old == result.Pass && c.New == Absent && c.OldPoints == 0
 }
 
 // Changed reports whether the verdict, the points or any check changed.
@@ -77,7 +77,7 @@ func (r *Regrade) Sets() []SetChange {
 	for i := range r.Verdicts {
 		v := &r.Verdicts[i]
 		c := SetChange{Set: v.Set, New: &Score{v.Verdict, v.Score, v.MaxScore}}
-		var before []judge.Check
+		var before []result.Check
 		if j := slices.IndexFunc(old, func(s report.Set) bool { return s.Set == v.Set }); j >= 0 {
 			c.Old, before = &Score{old[j].Verdict, old[j].Score, old[j].MaxScore}, old[j].Checks
 			old = slices.Delete(old, j, j+1)
@@ -93,10 +93,10 @@ func (r *Regrade) Sets() []SetChange {
 
 // changes compares the checks of one set. Checks correspond if they have the same
 // source, name and target; if there are several of these, they correspond by position.
-func changes(before, now []judge.Check) []Change {
+func changes(before, now []result.Check) []Change {
 	type key struct{ source, check, target string }
-	keyOf := func(c *judge.Check) key { return key{c.Source, c.Check, c.Target} }
-	left := map[key][]*judge.Check{}
+	keyOf := func(c *result.Check) key { return key{c.Source, c.Check, c.Target} }
+	left := map[key][]*result.Check{}
 	for i := range before {
 		k := keyOf(&before[i])
 		left[k] = append(left[k], &before[i])

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -99,7 +100,7 @@ func TestWhatACutInOneDirectionExcuses(t *testing.T) {
 		c.change(set)
 		failures := ""
 		for _, check := range judge.Judge(set, nil).Checks {
-			if check.Verdict != judge.Pass {
+			if check.Verdict != result.Pass {
 				failures += check.Message
 			}
 		}

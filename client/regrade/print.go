@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 	"paxbank/client/report"
@@ -115,10 +115,10 @@ func (c *SetChange) rows() [][]string {
 		}
 	}
 	if more > 0 {
-		rows = append(rows, []string{"", "", "", fmt.Sprintf("(more checks: %d)", more), "-", string(judge.Pass), ""})
+		rows = append(rows, []string{"", "", "", fmt.Sprintf("(more checks: %d)", more), "-", string(result.Pass), ""})
 	}
 	if fewer > 0 {
-		rows = append(rows, []string{"", "", "", fmt.Sprintf("(fewer checks: %d)", fewer), string(judge.Pass), "-", ""})
+		rows = append(rows, []string{"", "", "", fmt.Sprintf("(fewer checks: %d)", fewer), string(result.Pass), "-", ""})
 	}
 	if len(rows) == 0 {
 		rows = [][]string{{"", "", "", "", "", "", ""}}
@@ -128,7 +128,7 @@ func (c *SetChange) rows() [][]string {
 }
 
 // verdict formats one of the two verdicts, with its points if these changed.
-func (c *Change) verdict(v judge.Verdict, points float64) string {
+func (c *Change) verdict(v result.Verdict, points float64) string {
 	switch {
 	case v == Absent:
 		return "-"

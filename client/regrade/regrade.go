@@ -23,6 +23,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/support/brief"
 	"paxbank/client/internal/support/invoked"
@@ -37,7 +38,7 @@ import (
 type Regrade struct {
 	Dir      string // as given by the caller
 	Run      *record.Run
-	Verdicts []judge.SetVerdict // the new ones, by position in Run.Sets
+	Verdicts []result.SetVerdict // the new ones, by position in Run.Sets
 	// Old is the summary in the directory, or nil if the run ended before it wrote one.
 	Old *report.Summary
 	// Incomplete is the reason why sets may be missing, or "" for a run that ended
@@ -120,7 +121,7 @@ func loadJudged(dir string) (*Regrade, error) {
 }
 
 // Verdict returns the new verdict of the run.
-func (r *Regrade) Verdict() judge.RunVerdict { return judge.Total(r.Run, r.Verdicts) }
+func (r *Regrade) Verdict() result.RunVerdict { return judge.Total(r.Run, r.Verdicts) }
 
 // ExitCode returns 0, 1 or 2 by the new verdict. A run that may lack sets does not pass.
 func (r *Regrade) ExitCode() int {
@@ -281,7 +282,7 @@ func (r *Regrade) readExpected(path string) ([]testset.Expectation, error) {
 // that file, which is the one to correct, and not to its copy in the run directory.
 func (r *Regrade) originalExpectedName() string {
 	for _, set := range cmp.Or(r.Old, &report.Summary{}).Sets {
-		if at := slices.IndexFunc(set.Checks, func(c judge.Check) bool { return c.Missed != nil }); at >= 0 {
+		if at := slices.IndexFunc(set.Checks, func(c result.Check) bool { return c.Missed != nil }); at >= 0 {
 			return set.Checks[at].Missed.File
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -23,14 +23,14 @@ func (r *Regrade) upgrade() {
 	untracked := slices.ContainsFunc(sets, func(s record.Set) bool {
 		return s.Console != nil && s.StartBalances != nil && (s.Console.Stale == nil || !replayed && lagsUnchecked(&s))
 	})
-	var carry judge.Carry
+	var carry onconsole.Carry
 	for i := range sets {
 		set := &sets[i]
 		if set.Rules = cmp.Or(set.Rules, rules); !untracked || set.Console == nil || set.Skipped {
 			continue
 		}
 		if set.StartBalances == nil {
-			carry = judge.Carry{}
+			carry = onconsole.Carry{}
 		}
 		carry.Begin(set)
 

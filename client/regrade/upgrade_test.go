@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -27,13 +29,13 @@ func TestASetThatWasNotTypedChangesNoBalance(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		last *record.Console
-		want judge.Verdict
+		want result.Verdict
 	}{
-		"right":                  {printed(6, 14), judge.Pass},
-		"as if set 2 were typed": {printed(4, 16), judge.Fail},
+		"right":                  {printed(6, 14), result.Pass},
+		"as if set 2 were typed": {printed(4, 16), result.Fail},
 	} {
 		run := &record.Run{}
-		var carry judge.Carry
+		var carry onconsole.Carry
 		for i, console := range []*record.Console{printed(9, 11), {Untested: true, Doubt: "not run"}, c.last} {
 			set := record.Set{Set: file.Sets[i], Topology: topology.Default(), Order: record.OrderSerial, Console: console}
 			carry.Begin(&set)

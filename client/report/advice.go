@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/statement"
 	"paxbank/client/record"
 )
 
@@ -26,7 +28,7 @@ var statementSizes = []statementSize{{10, 4}, {10, 2}, {10, 1}, {8, 1}, {6, 1}, 
 
 // Advise prints the last lines of a run. After a failure they say, without the lines above, what went wrong, where, and
 // what to type next. repeat returns the command that runs a set again, and file is the path of the report.
-func (s *Screen) Advise(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, file string) error {
+func (s *Screen) Advise(run *record.Run, rv *result.RunVerdict, repeat func(v *result.SetVerdict) string, file string) error {
 	columns := columnsOf(s.w)
 
 	var text strings.Builder
@@ -59,7 +61,7 @@ func linesOnScreen(text string, columns int) int {
 }
 
 // firstMistake prints the set to begin with: its first cause, the history of a wrong item, and the next commands.
-func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, size statementSize) {
+func (s *Screen) firstMistake(run *record.Run, rv *result.RunVerdict, repeat func(v *result.SetVerdict) string, size statementSize) {
 	i := setToBeginWith(run, rv)
 	if i < 0 {
 		return
@@ -72,7 +74,7 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 
 	bad := 0
 	for i := range rv.Sets {
-		if rv.Sets[i].Verdict != judge.Pass && !rv.Sets[i].Skipped {
+		if rv.Sets[i].Verdict != result.Pass && !rv.Sets[i].Skipped {
 			bad++
 		}
 	}
@@ -96,31 +98,31 @@ func (s *Screen) firstMistake(run *record.Run, rv *judge.RunVerdict, repeat func
 }
 
 // explore tells a bank that has passed how to look for the mistakes that its sets do not show.
-func (s *Screen) explore(run *record.Run, rv *judge.RunVerdict) {
-	passedAll := rv.Verdict == judge.Pass && !run.Interrupted
+func (s *Screen) explore(run *record.Run, rv *result.RunVerdict) {
+	passedAll := rv.Verdict == result.Pass && !run.Interrupted
 	if s.Explore != "" && passedAll && !s.Quiet {
 		s.printf("These few sets can miss a mistake. To try random ones:\n  %s\n", safe(oneLine(s.Explore, maxMessage)))
 	}
 }
 
 // causeTitle names the first mistake of a set.
-func (p *printer) causeTitle(v *judge.SetVerdict) {
+func (p *printer) causeTitle(v *result.SetVerdict) {
 	if found := Findings(v); found != nil {
 		p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, found[0].Title))
 	}
 }
 
 // clearestStatement prints the history of the item that shows the mistake of a set best, if there is one.
-func (p *printer) clearestStatement(v *judge.SetVerdict, size statementSize) {
+func (p *printer) clearestStatement(v *result.SetVerdict, size statementSize) {
 	if len(v.Statements) == 0 || size.rows == 0 {
 		return
 	}
 
 	folded := v.Statements[0]
-	folded.Rows = judge.Fold(folded.Rows)
+	folded.Rows = statement.Fold(folded.Rows)
 
 	// The first cause stands above. If the statement shows another one, it must not seem to explain the first.
-	isShown := func(c judge.Cause) bool { return cmp.Or(c.Items...) == folded.Item }
+	isShown := func(c result.Cause) bool { return cmp.Or(c.Items...) == folded.Item }
 	if at := slices.IndexFunc(v.Causes, isShown); at > 0 {
 		p.text("", 0, 2, "Another mistake in this set: "+v.Causes[at].Title)
 	}
@@ -132,7 +134,7 @@ func (p *printer) clearestStatement(v *judge.SetVerdict, size statementSize) {
 	} else if len(marks) > 0 {
 		legend = append(legend, "The start of the set is marked with >.")
 	}
-	if slices.ContainsFunc(folded.Rows, func(r judge.Row) bool { return r.Wrong && !r.Marked }) {
+	if slices.ContainsFunc(folded.Rows, func(r result.Row) bool { return r.Wrong && !r.Marked }) {
 		legend = append(legend, "A wrong balance is marked with !.")
 	}
 	if more := len(v.Statements) - 1; more > 0 {
@@ -144,7 +146,7 @@ func (p *printer) clearestStatement(v *judge.SetVerdict, size statementSize) {
 }
 
 // Statement prints the clearest statement of some sets, with its set and cause. Without one it prints nothing.
-func (s *Screen) Statement(sets []judge.SetVerdict) error {
+func (s *Screen) Statement(sets []result.SetVerdict) error {
 	i := judge.Clearest(sets)
 	if i < 0 || sets[i].Statements == nil {
 		return s.err

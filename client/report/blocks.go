@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -145,7 +145,7 @@ func (s *GradedSet) printed() string {
 // ofRun returns the excused rows and the table Performance of a run, and nothing for the grade of a suite.
 func (g *Grade) ofRun() []block {
 	var run record.Run
-	var verdicts []judge.SetVerdict
+	var verdicts []result.SetVerdict
 	for i := range g.Sections {
 		if s := &g.Sections[i]; len(s.Sets) == 1 && s.isSet(&s.Sets[0]) && s.Sets[0].Result != nil {
 			run.Sets = append(run.Sets, *s.Sets[0].Result)

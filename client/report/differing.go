@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -34,7 +34,7 @@ func (w *wrongBalance) isOn(node, balance string) bool {
 
 // wrongBalances returns the items of a set that have a wrong balance. A row of the expected file that is itself wrong does
 // not count.
-func wrongBalances(set *record.Set, v *judge.SetVerdict) map[int64]wrongBalance {
+func wrongBalances(set *record.Set, v *result.SetVerdict) map[int64]wrongBalance {
 	wrong := map[int64]wrongBalance{}
 	for item, c := range balanceFailures(v) {
 		if _, owned := set.Topology.Items.Cluster(item); owned && !isWrongRow(c) {
@@ -59,7 +59,7 @@ func replicasDiffer(set *record.Set, nodes []*record.Node, item int64) bool {
 // replicas disagree.
 func (s *GradedSet) differing() (tables []balanceTable) {
 	set := s.Result
-	if set == nil || set.Skipped || s.Verdict != judge.Fail {
+	if set == nil || set.Skipped || s.Verdict != result.Fail {
 		return nil
 	}
 	at, byCluster, wrong := set.Owners(), nodesOf(set), wrongBalances(set, &s.SetVerdict)

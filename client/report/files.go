@@ -14,6 +14,7 @@ import (
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/record"
 )
@@ -97,7 +98,7 @@ func writeFiles(dir string, list []file, jobs ...func() error) error {
 
 // files returns all files of a results directory except the history. The summary is the last
 // one, so that the files that it names exist when it is written.
-func files(dir string, run *record.Run, verdicts []judge.SetVerdict, planned []Planned) []file {
+func files(dir string, run *record.Run, verdicts []result.SetVerdict, planned []Planned) []file {
 	list := append(gradeFiles(FromRun(run, verdicts, planned...).ReadOutputFrom(dir)),
 		file{name: "performance.csv", write: func(w io.Writer) error { return PerformanceCSV(w, run) }},
 		file{name: "summary.txt", write: func(w io.Writer) error { return text(w, run, verdicts) }},
@@ -121,12 +122,12 @@ func largeSets(sets []record.Set) (list []*record.Set) {
 }
 
 // JSON writes the content of summary.json.
-func JSON(w io.Writer, run *record.Run, verdicts []judge.SetVerdict) error {
+func JSON(w io.Writer, run *record.Run, verdicts []result.SetVerdict) error {
 	return format.JSON(w, Summarize(run, verdicts))
 }
 
 // text writes summary.txt: the printed tables, without colour.
-func text(w io.Writer, run *record.Run, verdicts []judge.SetVerdict) error {
+func text(w io.Writer, run *record.Run, verdicts []result.SetVerdict) error {
 	p := &printer{w: w}
 	p.printf("paxbank run of %s, %s\n", run.TestSet, run.Started.UTC().Format(time.RFC3339))
 	if bank := bankOf(run); bank != "" {

@@ -6,12 +6,13 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // Finding is a mistake as readers of a report see it: a known cause or, if none was found,
 // the first check that did not pass. The JSON names are those of grade.json.
 type Finding struct {
-	Name     string `json:"name,omitempty"` // of a known cause, as in judge.Cause
+	Name     string `json:"name,omitempty"` // of a known cause, as in result.Cause
 	Title    string `json:"title"`          // one sentence
 	Line     int    `json:"line,omitempty"` // in the test set
 	Command  string `json:"command,omitempty"`
@@ -27,7 +28,7 @@ type Finding struct {
 const maxEvidence = 400
 
 // Findings returns the mistakes of a set, the most important first, or nil if it passed or was skipped.
-func Findings(v *judge.SetVerdict) []Finding {
+func Findings(v *result.SetVerdict) []Finding {
 	list := findingsOfChecks(v)
 	if len(list) > 0 { // an exception, or an answer that paxbank has typed, may explain the most important one
 		list[0].Evidence = strings.Join(nonEmpty(list[0].Evidence, v.Exception, v.Replies), "; ")
@@ -35,16 +36,16 @@ func Findings(v *judge.SetVerdict) []Finding {
 	return list
 }
 
-func findingsOfChecks(v *judge.SetVerdict) []Finding {
+func findingsOfChecks(v *result.SetVerdict) []Finding {
 	var list []Finding
 	for i := range v.Causes {
 		c := &v.Causes[i]
 		list = append(list, Finding{c.Name, c.Title, c.Line, c.Command, c.Evidence, c.Rule, max(0, len(c.Checks)-1), max(0, c.Consequences-1)})
 	}
-	if len(list) > 0 || v.Verdict == judge.Pass || v.Skipped {
+	if len(list) > 0 || v.Verdict == result.Pass || v.Skipped {
 		return list
 	}
-	first := slices.IndexFunc(v.Checks, func(c judge.Check) bool { return c.Verdict == v.Verdict })
+	first := slices.IndexFunc(v.Checks, func(c result.Check) bool { return c.Verdict == v.Verdict })
 	if first < 0 {
 		return nil
 	}
@@ -132,7 +133,7 @@ func (g *Grade) mistakes() (list []mistake, more int) {
 		before := len(list)
 		for j := range s.Sets {
 			set := &s.Sets[j]
-			if found := set.findings(); set.Verdict != judge.Pass && !s.Passed() && len(found) > 0 {
+			if found := set.findings(); set.Verdict != result.Pass && !s.Passed() && len(found) > 0 {
 				where := oneLine(s.Name, maxName)
 				if !s.isSet(set) {
 					where += fmt.Sprintf(", set %d", set.Set)
@@ -169,18 +170,18 @@ func distinct(list []mistake, known string) (out []mistake) {
 
 // notJudged returns a sentence for each kind of thing that the grade does not cover.
 func (g *Grade) notJudged() (list []string) {
-	var ofRun []judge.SetVerdict
-	add := func(prefix string, sets []judge.SetVerdict) {
-		for _, gap := range judge.Combine(sets).NotJudged {
+	var ofRun []result.SetVerdict
+	add := func(prefix string, sets []result.SetVerdict) {
+		for _, unjudged := range judge.Combine(sets).NotJudged {
 			if g.ForStudents {
-				gap = gap.ForStudents()
+				unjudged = unjudged.ForStudents()
 			}
-			list = append(list, prefix+gap.String())
+			list = append(list, prefix+unjudged.String())
 		}
 	}
 	for i := range g.Sections {
 		s := &g.Sections[i]
-		var sets []judge.SetVerdict
+		var sets []result.SetVerdict
 		for j := range s.Sets {
 			sets = append(sets, s.Sets[j].SetVerdict)
 		}

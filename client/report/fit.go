@@ -303,8 +303,8 @@ func (p *printer) oneOf(full, narrow *table) {
 	p.table(full)
 }
 
-// gap separates tables that are next to each other.
-const gap = "  "
+// tableGap separates tables that are next to each other.
+const tableGap = "  "
 
 // shortTable is the number of rows above which divide divides a table.
 const shortTable = 10
@@ -312,10 +312,10 @@ const shortTable = 10
 // divide divides the longest tables into several ones, as long as all fit next to each other.
 func divide(tables []*table, columns int) []*table {
 	parts := make([]int, len(tables))
-	left := columns + len(gap)
+	left := columns + len(tableGap)
 	for i, t := range tables {
 		parts[i] = 1
-		left -= t.width() + len(gap)
+		left -= t.width() + len(tableGap)
 	}
 	height := func(i int) int { return (len(tables[i].rows) + parts[i] - 1) / parts[i] }
 	for len(tables) > 0 {
@@ -325,7 +325,7 @@ func divide(tables []*table, columns int) []*table {
 				longest = i
 			}
 		}
-		width := tables[longest].width() + len(gap)
+		width := tables[longest].width() + len(tableGap)
 		if width > left || height(longest) <= shortTable {
 			break
 		}
@@ -387,7 +387,7 @@ func (t *table) headerLines() int {
 func together(widths []int, columns int) (lines []int) {
 	width := 0
 	for i, w := range widths {
-		if width += len(gap) + w; i == 0 || columns > 0 && width > columns {
+		if width += len(tableGap) + w; i == 0 || columns > 0 && width > columns {
 			lines, width = append(lines, 0), w
 		}
 		lines[len(lines)-1]++
@@ -414,7 +414,7 @@ func (p *printer) joined(tables []*table, widths []int) {
 			if row < len(drawn[i]) {
 				cell = drawn[i][row]
 			}
-			line += cell + strings.Repeat(" ", max(widths[i]-widthOf(cell), 0)) + gap
+			line += cell + strings.Repeat(" ", max(widths[i]-widthOf(cell), 0)) + tableGap
 		}
 		p.printf("%s\n", safe(strings.TrimRight(line, " ")))
 	}

@@ -10,7 +10,7 @@ import (
 	"os"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // GitHub is the step of GitHub Actions in which this process runs.
@@ -83,12 +83,12 @@ func Annotations(w io.Writer, g *Grade) error {
 	g = g.Public()
 	p := &printer{w: w}
 	n := 0
-	annotate := func(s *Section, line int, v judge.Verdict, title, message string) {
+	annotate := func(s *Section, line int, v result.Verdict, title, message string) {
 		if n++; n > maxAnnotations {
 			return
 		}
 		level := "warning"
-		if v == judge.Fail {
+		if v == result.Fail {
 			level = "error"
 		}
 		var at []string

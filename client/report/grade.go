@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -27,7 +28,7 @@ type Grade struct {
 	Version    string // of the paxbank that ran it, or ""
 	Started    time.Time
 	Duration   time.Duration
-	Verdict    judge.Verdict
+	Verdict    result.Verdict
 	Score, Max float64  // of all sections; computed by Total
 	Override   *float64 // the score, if staff have set it
 	Sections   []Section
@@ -69,7 +70,7 @@ type Section struct {
 	Line       int    // first line in the test set, or 0
 	Setting    string // what was measured, if the grade has no Setting for all sections
 	Visibility Visibility
-	Verdict    judge.Verdict
+	Verdict    result.Verdict
 	Score, Max float64 // points
 	// NotGraded: there is no result, for a reason that is not the implementation's fault.
 	// This is no score of 0: totals leave the section out.
@@ -85,7 +86,7 @@ type Section struct {
 
 // GradedSet is one set that was run for a section.
 type GradedSet struct {
-	judge.SetVerdict
+	result.SetVerdict
 	Line   int         // in the test set
 	Repeat int         // number of the run, from 1, if there are several; 0 otherwise
 	Result *record.Set // nil if its tables are not to be included
@@ -125,17 +126,17 @@ type Planned struct {
 }
 
 // Passed reports whether the section passed. Unknown is not a pass.
-func (s *Section) Passed() bool { return s.Verdict == judge.Pass }
+func (s *Section) Passed() bool { return s.Verdict == result.Pass }
 
 // counts returns the verdict of a check as it applies to the section, and false if the check
 // is to be ignored. A section of several runs can pass although checks failed in some of
 // them. A check is therefore never reported as more severe than the section's verdict.
-func (s *Section) counts(c *judge.Check) (v judge.Verdict, ok bool) {
+func (s *Section) counts(c *result.Check) (v result.Verdict, ok bool) {
 	switch {
-	case s.Passed() && c.Verdict != judge.Pass:
+	case s.Passed() && c.Verdict != result.Pass:
 		return "", false
-	case s.Verdict == judge.Unknown && c.Verdict == judge.Fail:
-		return judge.Unknown, true
+	case s.Verdict == result.Unknown && c.Verdict == result.Fail:
+		return result.Unknown, true
 	}
 	return c.Verdict, true
 }
@@ -144,12 +145,12 @@ func (s *Section) counts(c *judge.Check) (v judge.Verdict, ok bool) {
 // were not graded have no influence on the points, but the verdict is not pass. A grade
 // without sections is unknown.
 func (g *Grade) Total() {
-	sets := make([]judge.SetVerdict, len(g.Sections))
+	sets := make([]result.SetVerdict, len(g.Sections))
 	for i := range g.Sections {
 		s := &g.Sections[i]
-		sets[i] = judge.SetVerdict{Verdict: s.Verdict, Score: s.Score, MaxScore: s.Max}
+		sets[i] = result.SetVerdict{Verdict: s.Verdict, Score: s.Score, MaxScore: s.Max}
 		if s.NotGraded {
-			sets[i] = judge.SetVerdict{Verdict: judge.Unknown}
+			sets[i] = result.SetVerdict{Verdict: result.Unknown}
 		}
 	}
 	all := judge.Combine(sets)
@@ -158,14 +159,14 @@ func (g *Grade) Total() {
 
 // FromRun returns the grade of a run, with a section for each set. verdicts[i] is the verdict
 // of run.Sets[i]. Planned sets that have not been run are sections without points.
-func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *Grade {
+func FromRun(run *record.Run, verdicts []result.SetVerdict, planned ...Planned) *Grade {
 	g := &Grade{Suite: run.TestSet, Bank: bankOf(run), Setting: run.Setting().String(), Started: run.Started, Containment: run.Containment}
 	g.Version, g.Course = run.Version, run.Course
 	if len(run.Args) > 0 {
 		g.Command = escape.CommandLine(append([]string{"paxbank"}, run.Args...))
 	}
 	section := func(set, line int) Section {
-		return Section{Name: fmt.Sprintf("Set %d", set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: judge.Unknown}
+		return Section{Name: fmt.Sprintf("Set %d", set), Number: fmt.Sprint(set), TestSet: run.TestSet, Line: line, Verdict: result.Unknown}
 	}
 	done := map[int]bool{}
 	for i := range run.Sets {
@@ -174,7 +175,7 @@ func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *
 		s := section(r.Set.Number, r.Set.Line)
 		s.Verdict, s.Score, s.Max, s.Duration = v.Verdict, v.Score, v.MaxScore, r.Ended-r.Started
 		s.Sets = []GradedSet{{SetVerdict: v, Line: r.Set.Line, Result: r, Earlier: r.Earlier, Before: run.Sets[:i]}}
-		if v.Verdict != judge.Pass && !r.Skipped {
+		if v.Verdict != result.Pass && !r.Skipped {
 			s.Sets[0].Again = again(run, i, judge.NeedsSetsBefore(&v))
 		}
 		if r.Skipped {
@@ -204,10 +205,10 @@ func FromRun(run *record.Run, verdicts []judge.SetVerdict, planned ...Planned) *
 		}
 	}
 	if run.CutOff { // formats such as JUnit have no verdict but those of their sections
-		g.Sections = append(g.Sections, Section{Name: "End of the run", TestSet: run.TestSet, Verdict: judge.Unknown, Note: cutOff})
+		g.Sections = append(g.Sections, Section{Name: "End of the run", TestSet: run.TestSet, Verdict: result.Unknown, Note: cutOff})
 	}
 	g.Total()
-	if g.Verdict == judge.Pass {
+	if g.Verdict == result.Pass {
 		g.measure(run)
 	}
 	return g
@@ -394,7 +395,7 @@ func (s *Section) text(tables bool) string {
 	switch {
 	case s.NotGraded:
 		parts = append(parts, "Not graded. This is not a result of 0 points.")
-	case s.Verdict == judge.Unknown && s.Note == "":
+	case s.Verdict == result.Unknown && s.Note == "":
 		parts = append(parts, "The result could not be determined. There are no points for this section, but the implementation is not necessarily wrong.")
 	}
 	parts = append(parts, s.Output)
@@ -414,7 +415,7 @@ func (s *Section) text(tables bool) string {
 	parts = append(parts, s.Note)
 	for i := range s.Sets {
 		set := &s.Sets[i]
-		if set.Verdict == judge.Pass {
+		if set.Verdict == result.Pass {
 			continue
 		}
 		if tables {

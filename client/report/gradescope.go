@@ -7,7 +7,7 @@ import (
 	"math"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // gradescope is results.json in the format of Gradescope's autograders
@@ -44,8 +44,8 @@ type gradescopeTest struct {
 }
 
 type gradescopeVerdict struct {
-	Verdict judge.Verdict `json:"verdict"`
-	Setting string        `json:"setting,omitempty"`
+	Verdict result.Verdict `json:"verdict"`
+	Setting string         `json:"setting,omitempty"`
 }
 
 type gradescopeRanking struct {
@@ -55,13 +55,13 @@ type gradescopeRanking struct {
 }
 
 type gradescopeExtra struct {
-	Suite           string        `json:"suite"`
-	Verdict         judge.Verdict `json:"verdict"`
-	Bank            string        `json:"bank,omitempty"`
-	Setting         string        `json:"setting,omitempty"`
-	LeaderboardNote string        `json:"leaderboard_note,omitempty"`
-	Containment     string        `json:"containment,omitempty"`
-	MachineFactor   float64       `json:"machine_factor,omitempty"`
+	Suite           string         `json:"suite"`
+	Verdict         result.Verdict `json:"verdict"`
+	Bank            string         `json:"bank,omitempty"`
+	Setting         string         `json:"setting,omitempty"`
+	LeaderboardNote string         `json:"leaderboard_note,omitempty"`
+	Containment     string         `json:"containment,omitempty"`
+	MachineFactor   float64        `json:"machine_factor,omitempty"`
 }
 
 // Gradescope writes results.json with a test for each section and its visibility. Every test

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
 )
 
 // heading returns what a report begins with: the score, and how its parts have ended, as in
@@ -43,9 +43,9 @@ func (g *Grade) tally() string {
 		case s.NotGraded: // heading names their points
 		case s.notRun():
 			ended["not run"]++
-		case s.Verdict == judge.Pass:
+		case s.Verdict == result.Pass:
 			ended["passed"]++
-		case s.Verdict == judge.Fail:
+		case s.Verdict == result.Fail:
 			ended["failed"]++
 		default:
 			ended["unknown"]++
@@ -65,5 +65,5 @@ func (s *Section) notRun() bool {
 	if len(s.Sets) == 1 {
 		return s.Sets[0].Skipped
 	}
-	return len(s.Sets) == 0 && s.Verdict == judge.Unknown && strings.HasPrefix(s.Note, "not run")
+	return len(s.Sets) == 0 && s.Verdict == result.Unknown && strings.HasPrefix(s.Note, "not run")
 }

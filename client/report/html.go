@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/markup"
 )
 
@@ -27,7 +27,7 @@ var htmlTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 type (
 	htmlPage struct {
 		Title, Bank, Score, Tally string
-		Verdict                   judge.Verdict // of a run; "" for a graded submission, whose result is its score
+		Verdict                   result.Verdict // of a run; "" for a graded submission, whose result is its score
 		Viewer                    interactive
 		Note                      string
 		Mistakes                  []mistake
@@ -167,11 +167,11 @@ const (
 	rankNotRun
 )
 
-func rankOf(v judge.Verdict) int {
+func rankOf(v result.Verdict) int {
 	switch v {
-	case judge.Fail:
+	case result.Fail:
 		return rankFailed
-	case judge.Pass:
+	case result.Pass:
 		return rankPassed
 	}
 	return rankUnknown
@@ -194,7 +194,7 @@ func (s *Section) row() *htmlRow {
 
 func htmlSetOf(s *GradedSet) htmlSet {
 	set := htmlSet{
-		Row: s.row(), Open: s.Verdict != judge.Pass && !s.Skipped, rank: rankOf(s.Verdict),
+		Row: s.row(), Open: s.Verdict != result.Pass && !s.Skipped, rank: rankOf(s.Verdict),
 		About: s.about(), Again: lines(s.Again, maxAgain), Failures: lines(s.failures(), maxOutput),
 		Tried: triedTexts(s.Earlier), Findings: s.findings(),
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/statement"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/record"
 )
@@ -37,7 +39,7 @@ type (
 // clearest returns the set that a page opens on, which the screen names too, or nil.
 func (g *Grade) clearest() *GradedSet {
 	var sets []*GradedSet
-	var verdicts []judge.SetVerdict
+	var verdicts []result.SetVerdict
 	for i := range g.Sections {
 		for j := range g.Sections[i].Sets {
 			if set := &g.Sections[i].Sets[j]; !g.Sections[i].Passed() {
@@ -51,9 +53,9 @@ func (g *Grade) clearest() *GradedSet {
 	return nil
 }
 
-func htmlStatements(statements []judge.Statement) (list []htmlStatement) {
+func htmlStatements(statements []result.Statement) (list []htmlStatement) {
 	for _, s := range statements {
-		out := htmlStatement{Title: oneLine(s.Title, maxMessage), Rows: htmlStatementRows(judge.Excerpt(s.Rows, pageRows))}
+		out := htmlStatement{Title: oneLine(s.Title, maxMessage), Rows: htmlStatementRows(statement.Excerpt(s.Rows, pageRows))}
 		if len(out.Rows) < len(s.Rows) {
 			out.All = htmlStatementRows(s.Rows)
 		}
@@ -65,7 +67,7 @@ func htmlStatements(statements []judge.Statement) (list []htmlStatement) {
 	return list
 }
 
-func htmlStatementRows(rows []judge.Row) (list []htmlStatementRow) {
+func htmlStatementRows(rows []result.Row) (list []htmlStatementRow) {
 	for _, r := range rows {
 		row := htmlStatementRow{Class: "is-" + r.Kind, Cells: statementCells(r), Text: oneLine(r.Text, maxCell)}
 		if r.Marked || r.Wrong {

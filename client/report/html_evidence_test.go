@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -26,7 +27,7 @@ func loggedGrade(t *testing.T) *Grade {
 
 func TestPageOpensOnTheClearestEvidence(t *testing.T) {
 	g := loggedGrade(t)
-	vague := Section{Name: "Set 99", Verdict: judge.Fail, Sets: []GradedSet{{SetVerdict: judge.SetVerdict{Set: 99, Verdict: judge.Fail}}}}
+	vague := Section{Name: "Set 99", Verdict: result.Fail, Sets: []GradedSet{{SetVerdict: result.SetVerdict{Set: 99, Verdict: result.Fail}}}}
 	g.Sections = slices.Insert(g.Sections, 0, vague)
 	rest := rendered(t, HTML, g)
 	for _, want := range []string{`"name">Set 4<`, `"statement" open>`, `<tr class="blamed">`, `"log" open>`, `<span class="blamed">`,
@@ -46,7 +47,7 @@ func TestPageOpensOnTheClearestEvidence(t *testing.T) {
 
 func TestSkippedSetIsNoMistake(t *testing.T) {
 	set := record.Set{Set: testset.Set{Number: 1}, Topology: topology.Default(), Skipped: true}
-	g := FromRun(&record.Run{Sets: []record.Set{set}}, []judge.SetVerdict{judge.Judge(&set, nil)})
+	g := FromRun(&record.Run{Sets: []record.Set{set}}, []result.SetVerdict{judge.Judge(&set, nil)})
 	if list, _ := g.mistakes(); list != nil || strings.Contains(rendered(t, HTML, g), "got skipped") {
 		t.Errorf("it is shown as one: %v", list)
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // The elements of JUnit XML, as defined by Jenkins and Surefire.
@@ -95,15 +95,15 @@ func (g *Grade) junitSuite(i int) junitSuite {
 		class = oneLine(s.TestSet, maxName) + ": " + class
 	}
 	seen := map[string]int{}
-	add := func(name string, d *junitDefect, v judge.Verdict) {
+	add := func(name string, d *junitDefect, v result.Verdict) {
 		name = oneLine(name, maxName)
 		if seen[name]++; seen[name] > 1 { // readers merge tests with the same name
 			name = fmt.Sprintf("%s #%d", name, seen[name])
 		}
 		c := junitCase{Name: name, ClassName: class, Time: seconds(0)}
 		switch v {
-		case judge.Pass:
-		case judge.Fail:
+		case result.Pass:
+		case result.Fail:
 			c.Failure = d
 			out.Failures++
 		default:
@@ -130,7 +130,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 			prefix += fmt.Sprintf("run %d ", set.Repeat)
 		}
 		if passedWithoutFault(&set.SetVerdict) {
-			add(prefix+"fault", nil, judge.Pass)
+			add(prefix+"fault", nil, result.Pass)
 			why := strings.Join(nonEmpty("passed "+withoutItsFault, set.about()), ": ")
 			out.Cases[len(out.Cases)-1].Skipped = &junitSkip{oneLine(why, maxMessage)}
 			out.Skipped++
@@ -153,7 +153,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 	return out
 }
 
-func junitOf(c *judge.Check) *junitDefect {
+func junitOf(c *result.Check) *junitDefect {
 	text := c.Message
 	if c.FirstDifference != "" {
 		text += "\nfirst difference: " + c.FirstDifference

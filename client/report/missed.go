@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	wording "paxbank/client/internal/judge/sentence"
 	"paxbank/client/record"
 )
@@ -14,12 +15,12 @@ import (
 
 const withoutItsFault = "without its fault"
 
-func passedWithoutFault(v *judge.SetVerdict) bool {
-	return v.Verdict == judge.Pass && slices.ContainsFunc(v.NotJudged, judge.WithoutFault)
+func passedWithoutFault(v *result.SetVerdict) bool {
+	return v.Verdict == result.Pass && slices.ContainsFunc(v.NotJudged, judge.WithoutFault)
 }
 
 // withoutFaults continues a tally, as in ", 16 sets without their fault", or is "". noun may be "".
-func withoutFaults(sets []judge.SetVerdict, noun string) string {
+func withoutFaults(sets []result.SetVerdict, noun string) string {
 	n := 0
 	for i := range sets {
 		if passedWithoutFault(&sets[i]) {
@@ -74,7 +75,7 @@ func ownCommands(set *record.Set) int {
 }
 
 // verdicts returns those of all sets.
-func (g *Grade) verdicts() (all []judge.SetVerdict) {
+func (g *Grade) verdicts() (all []result.SetVerdict) {
 	for i := range g.Sections {
 		for j := range g.Sections[i].Sets {
 			all = append(all, g.Sections[i].Sets[j].SetVerdict)

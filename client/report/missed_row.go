@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/testset"
 )
 
@@ -12,31 +12,31 @@ import (
 const maxMissedRows = 3
 
 // isWrongRow reports whether a check is a row of the expected file that no correct bank meets.
-func isWrongRow(c *judge.Check) bool { return c.Missed != nil && c.Missed.Wrong != "" }
+func isWrongRow(c *result.Check) bool { return c.Missed != nil && c.Missed.Wrong != "" }
 
 // onlyRowsAreWrong reports whether a set has failed through the fault of its expected file alone.
-func onlyRowsAreWrong(v *judge.SetVerdict) bool {
-	againstBank := func(c *judge.Check) bool { return !isWrongRow(c) }
+func onlyRowsAreWrong(v *result.SetVerdict) bool {
+	againstBank := func(c *result.Check) bool { return !isWrongRow(c) }
 	missed := notPassed(v.Checks)
 	return len(missed) > 0 && !slices.ContainsFunc(missed, againstBank)
 }
 
 // breaksRules reports whether the bank has failed a check that does not come from the expected file.
-func breaksRules(v *judge.SetVerdict) bool {
-	return slices.ContainsFunc(v.Checks, func(c judge.Check) bool {
-		return c.Verdict == judge.Fail && c.Source != judge.SourceExpected
+func breaksRules(v *result.SetVerdict) bool {
+	return slices.ContainsFunc(v.Checks, func(c result.Check) bool {
+		return c.Verdict == result.Fail && c.Source != result.SourceExpected
 	})
 }
 
 // placeOfRow returns the file and line of a missed row, in the form that editors follow.
-func placeOfRow(c *judge.Check) string { return fmt.Sprintf("%s:%d", c.Missed.File, c.ExpectedLine) }
+func placeOfRow(c *result.Check) string { return fmt.Sprintf("%s:%d", c.Missed.File, c.ExpectedLine) }
 
 // resultOfRow returns the verdict of a row for a table, with whose mistake it is if that is known.
-func resultOfRow(c *judge.Check, bankFailed bool) string {
+func resultOfRow(c *result.Check, bankFailed bool) string {
 	switch {
 	case c.Excused:
 		return "pass: both results are right"
-	case c.Verdict != judge.Fail:
+	case c.Verdict != result.Fail:
 		return string(c.Verdict)
 	case isWrongRow(c):
 		return "fail: the row is wrong"
@@ -49,7 +49,7 @@ func resultOfRow(c *judge.Check, bankFailed bool) string {
 }
 
 // rowsOfCause returns the failed rows of the i-th cause of a set, if that cause is about rows.
-func rowsOfCause(v *judge.SetVerdict, i int) (rows []*judge.Check) {
+func rowsOfCause(v *result.SetVerdict, i int) (rows []*result.Check) {
 	if i >= len(v.Causes) {
 		return nil
 	}
@@ -57,7 +57,7 @@ func rowsOfCause(v *judge.SetVerdict, i int) (rows []*judge.Check) {
 		switch c := &v.Checks[at]; {
 		case c.Missed == nil:
 			return nil
-		case c.Verdict == judge.Fail:
+		case c.Verdict == result.Fail:
 			rows = append(rows, c)
 		}
 	}
@@ -66,7 +66,7 @@ func rowsOfCause(v *judge.SetVerdict, i int) (rows []*judge.Check) {
 
 // missedRows prints the i-th cause of a set like failed tests. It returns false, and prints nothing, if the cause is
 // not about rows of the expected file.
-func (p *printer) missedRows(v *judge.SetVerdict, i int) bool {
+func (p *printer) missedRows(v *result.SetVerdict, i int) bool {
 	rows := rowsOfCause(v, i)
 	for _, c := range rows[:min(len(rows), maxMissedRows)] {
 		p.missedRow(c)
@@ -83,7 +83,7 @@ func (p *printer) missedRows(v *judge.SetVerdict, i int) bool {
 //	  expected 65
 //	  got      15 on n4, n5 and n6
 //	  This row is wrong: item 3001 ends with 15, because ...
-func (p *printer) missedRow(c *judge.Check) {
+func (p *printer) missedRow(c *result.Check) {
 	const got = "    got      "
 	p.text("  ", 2, 6, placeOfRow(c)+": "+c.Missed.Subject)
 	p.text("    expected ", len(got), len(got), c.Expected)
@@ -100,7 +100,7 @@ func (p *printer) missedRow(c *judge.Check) {
 }
 
 // correctRows ends a run whose first set to look at has only wrong rows. Running that set again would not help.
-func (s *Screen) correctRows(v *judge.SetVerdict) {
+func (s *Screen) correctRows(v *result.SetVerdict) {
 	s.cause(v, 0)
 	if s.Remedy != nil {
 		s.printf("%s\n", safe(lines(s.Remedy(), maxMessage)))

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -16,12 +18,12 @@ import (
 
 func TestEveryReportSaysThatAFaultDidNotHappen(t *testing.T) {
 	run, p := &record.Run{TestSet: "t.csv", Topology: topology.Default()}, &plan.Plan{}
-	var verdicts []judge.SetVerdict
-	for i, gaps := range [][]judge.Gap{nil, {{Kind: "situation-not-reached", Count: 1}}, {{Kind: "fault-without-effect", Count: 1}}} {
+	var verdicts []result.SetVerdict
+	for i, gaps := range [][]gap.Gap{nil, {{Kind: "situation-not-reached", Count: 1}}, {{Kind: "fault-without-effect", Count: 1}}} {
 		set := testset.Set{Number: i + 1}
 		run.Sets = append(run.Sets, record.Set{Set: set, Topology: run.Topology})
 		p.Sets = append(p.Sets, plan.Set{Set: set, Topology: run.Topology})
-		verdicts = append(verdicts, judge.SetVerdict{Set: i + 1, Verdict: judge.Pass, Score: 1, MaxScore: 1, NotJudged: gaps})
+		verdicts = append(verdicts, result.SetVerdict{Set: i + 1, Verdict: result.Pass, Score: 1, MaxScore: 1, NotJudged: gaps})
 	}
 	run.Sets[2].Events = []record.Event{{Line: 7, Kind: record.Recovered, Text: "R(n1): no effect"}}
 	screen := func(w io.Writer, _ *Grade) (err error) {
@@ -60,7 +62,7 @@ func TestEveryReportNamesTheLineOfASecondTry(t *testing.T) {
 	set := testset.Set{Number: 1, Commands: []testset.Command{transfer}}
 	top := topology.Default()
 	p := &plan.Plan{Sets: []plan.Set{{Set: set, Topology: top}}}
-	verdicts := []judge.SetVerdict{{Set: 1, Verdict: judge.Pass, Score: 1, MaxScore: 1}}
+	verdicts := []result.SetVerdict{{Set: 1, Verdict: result.Pass, Score: 1, MaxScore: 1}}
 
 	for firstRefusal, want := range map[outcome.Outcome]int{outcome.Aborted: 1, "": 0} {
 		call := record.Call{Command: transfer, Kind: "intra", FirstRefusal: firstRefusal}
@@ -88,7 +90,7 @@ func TestTheTableOfSetsCountsFinalOutcomes(t *testing.T) {
 		Set:   testset.Set{Number: 1, Commands: make([]testset.Command, 3)},
 		Calls: []record.Call{atSecondTry, atSecondTry, refused},
 	}
-	verdict := judge.Combine([]judge.SetVerdict{{Set: 1, Verdict: judge.Pass}})
+	verdict := judge.Combine([]result.SetVerdict{{Set: 1, Verdict: result.Pass}})
 
 	var out strings.Builder
 	if err := PrintRun(&out, &record.Run{Sets: []record.Set{set}}, &verdict, Options{}); err != nil {

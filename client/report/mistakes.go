@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -23,7 +24,7 @@ type told struct {
 
 // mistakesOf returns the mistakes of a run. first is the position of the set to begin with, or -1; its first mistake
 // leads the list.
-func mistakesOf(sets []judge.SetVerdict, first int) (list []*told) {
+func mistakesOf(sets []result.SetVerdict, first int) (list []*told) {
 	earlier := map[string]*told{}
 	add := func(set int) {
 		v := &sets[set]
@@ -61,7 +62,7 @@ func (t *told) addSet(number int) {
 var quotation = regexp.MustCompile(`printed ".*"`)
 
 // sameness returns a text that is equal for findings of the same mistake. f is the i-th finding of a set.
-func sameness(v *judge.SetVerdict, i int, f *Finding) string {
+func sameness(v *result.SetVerdict, i int, f *Finding) string {
 	switch {
 	case rowsOfCause(v, i) != nil: // each row has to be corrected
 		return fmt.Sprint(v.Set, i)
@@ -72,16 +73,16 @@ func sameness(v *judge.SetVerdict, i int, f *Finding) string {
 }
 
 // setToBeginWith returns the position of the set whose first mistake Advise prints, or -1.
-func setToBeginWith(run *record.Run, rv *judge.RunVerdict) int {
+func setToBeginWith(run *record.Run, rv *result.RunVerdict) int {
 	i := judge.Clearest(rv.Sets)
-	if i >= 0 && run.Interrupted && rv.Sets[i].Verdict != judge.Fail {
+	if i >= 0 && run.Interrupted && rv.Sets[i].Verdict != result.Fail {
 		return -1
 	}
 	return i
 }
 
 // otherMistakes prints the mistakes that Advise leaves out, and then the missed rows that no mistake quotes.
-func (s *Screen) otherMistakes(run *record.Run, rv *judge.RunVerdict, expectedFile string) {
+func (s *Screen) otherMistakes(run *record.Run, rv *result.RunVerdict, expectedFile string) {
 	first := setToBeginWith(run, rv)
 	all := mistakesOf(rv.Sets, first)
 
@@ -121,8 +122,8 @@ func (p *printer) alsoIn(m *told) {
 }
 
 // deadlineHint says why a set whose commands were late has not failed.
-func (p *printer) deadlineHint(set *record.Set, v *judge.SetVerdict) {
-	if len(v.Causes) > 0 && v.Verdict == judge.Unknown && late(set) {
+func (p *printer) deadlineHint(set *record.Set, v *result.SetVerdict) {
+	if len(v.Causes) > 0 && v.Verdict == result.Unknown && late(set) {
 		p.text("  ", 2, 4, "unknown, not fail: commands reached their deadline, but a correct bank can be that slow; "+
 			"--deadline gives them more time")
 	}

@@ -6,14 +6,14 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/possible"
+	"paxbank/client/internal/judge/result"
 )
 
 // possibleBalances prints, for the person who has to decide a console's set, the values that can be right beside each
 // printed balance.
 func (p *printer) possibleBalances(s *GradedSet) {
-	if s.Verdict != judge.Unknown || s.Result.Console == nil {
+	if s.Verdict != result.Unknown || s.Result.Console == nil {
 		return
 	}
 	rows := possibleRows(s)

@@ -8,8 +8,9 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
 	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -18,7 +19,7 @@ import (
 // PrintSet prints all tables of a set: transactions, PrintDB, PrintBalance of the items that
 // were read, PrintView, performance, the checks that did not pass, and the verdict. opts
 // selects logs, statuses and locks in addition.
-func PrintSet(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) error {
+func PrintSet(w io.Writer, set *record.Set, v *result.SetVerdict, opts Options) error {
 	p := &printer{w: w}
 	live := "all nodes live"
 	if set.Set.Live != nil {
@@ -265,14 +266,14 @@ func outcomeTable(set *record.Set) *table {
 }
 
 // PrintChecks prints the checks that did not pass, and the verdict of the set.
-func PrintChecks(w io.Writer, set *record.Set, v *judge.SetVerdict, opts Options) error {
+func PrintChecks(w io.Writer, set *record.Set, v *result.SetVerdict, opts Options) error {
 	return printChecks(w, set.Set.Number, v, opts)
 }
 
 // checksWithoutValues compare no values that a reader would know, so their message says all.
-var checksWithoutValues = []string{judge.CheckWitness, judge.CheckRules, onboth.KindProblem.Name}
+var checksWithoutValues = []string{result.CheckWitness, result.CheckRules, onboth.KindProblem.Name}
 
-func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error {
+func printChecks(w io.Writer, set int, v *result.SetVerdict, opts Options) error {
 	p := &printer{w: w}
 	bad := notPassed(v.Checks)
 	if len(bad) > 0 {
@@ -293,7 +294,7 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 		if c.ExpectedLine > 0 {
 			p.printf(", line %d of the expected file", c.ExpectedLine)
 		}
-		if c.Source == judge.SourceExpected && c.Points != 1 {
+		if c.Source == result.SourceExpected && c.Points != 1 {
 			p.printf(" (%s points)", points(c.Points))
 		}
 		p.printf("\n")
@@ -305,7 +306,7 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 		p.notJudged(v.NotJudged)
 	}
 	for i := range v.Checks {
-		if c := &v.Checks[i]; c.Check == judge.CheckWitness && c.Verdict == judge.Pass {
+		if c := &v.Checks[i]; c.Check == result.CheckWitness && c.Verdict == result.Pass {
 			p.title("Witness")
 			p.footnote(true, "A witness is an order of the commands that explains all the results")
 			p.printf("%s\n", c.Actual)
@@ -318,9 +319,9 @@ func printChecks(w io.Writer, set int, v *judge.SetVerdict, opts Options) error 
 }
 
 // notPassed returns the checks that failed or are unknown.
-func notPassed(checks []judge.Check) (list []*judge.Check) {
+func notPassed(checks []result.Check) (list []*result.Check) {
 	for i := range checks {
-		if checks[i].Verdict != judge.Pass {
+		if checks[i].Verdict != result.Pass {
 			list = append(list, &checks[i])
 		}
 	}
@@ -328,18 +329,18 @@ func notPassed(checks []judge.Check) (list []*judge.Check) {
 }
 
 // notJudged prints what a verdict does not cover.
-func (p *printer) notJudged(gaps []judge.Gap) {
+func (p *printer) notJudged(gaps []gap.Gap) {
 	for _, g := range gaps {
 		p.text("", 0, 2, g.String())
 	}
 }
 
 // printRemarks prints the remarks of checks that passed.
-func printRemarks(p *printer, v *judge.SetVerdict) {
+func printRemarks(p *printer, v *result.SetVerdict) {
 	first := true
 	for i := range v.Checks {
 		c := &v.Checks[i]
-		if !c.Remark || c.Verdict != judge.Pass {
+		if !c.Remark || c.Verdict != result.Pass {
 			continue
 		}
 		if first {
@@ -367,7 +368,7 @@ func orDash(s string) string { return cmp.Or(s, "-") }
 func points(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
 // PrintRun prints a table with a row for each set, and the verdict of the run.
-func PrintRun(w io.Writer, run *record.Run, rv *judge.RunVerdict, opts Options) error {
+func PrintRun(w io.Writer, run *record.Run, rv *result.RunVerdict, opts Options) error {
 	p := &printer{w: w}
 	p.printf("\n=== %s ===\n", run.TestSet)
 	t := newTable(">Set", ">Commands", ">Committed", ">Reads", "Other outcomes", "Verdict", ">Points")

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/atomicfile"
 	"paxbank/internal/trace"
@@ -36,7 +36,7 @@ type Recorder struct {
 	// planned are the sets that are part of the grade before they have been run.
 	planned []Planned
 	// verdicts are those of the last Write.
-	verdicts []judge.SetVerdict
+	verdicts []result.SetVerdict
 	// scored is the number of sets that the files with scores have.
 	scored int
 	// paged is the time of the run up to which the pages show it.
@@ -57,7 +57,7 @@ func (r *Recorder) Begin(run *record.Run, planned []Planned) error {
 
 // Write appends the new sets of run to the history and writes the other files that are due.
 // verdicts[i] is the verdict of run.Sets[i]. Sets that have been written must not change.
-func (r *Recorder) Write(run *record.Run, verdicts []judge.SetVerdict) error {
+func (r *Recorder) Write(run *record.Run, verdicts []result.SetVerdict) error {
 	r.verdicts = verdicts
 	if r.complete(run) && largeSets(run.Sets) != nil { // Finish comes next, and writes the history beside the side files
 		return nil
@@ -127,7 +127,7 @@ func (r *Recorder) scoresDue(run *record.Run) bool {
 }
 
 // pagesDue reports whether the pages have to be written now.
-func (r *Recorder) pagesDue(run *record.Run, verdicts []judge.SetVerdict) bool {
+func (r *Recorder) pagesDue(run *record.Run, verdicts []result.SetVerdict) bool {
 	last := min(len(run.Sets), len(verdicts)) - 1
 	if r.complete(run) {
 		return false // Finish comes next
@@ -135,7 +135,7 @@ func (r *Recorder) pagesDue(run *record.Run, verdicts []judge.SetVerdict) bool {
 	if last < 1 {
 		return true
 	}
-	urgent := verdicts[last].Verdict != judge.Pass && last < fewSets
+	urgent := verdicts[last].Verdict != result.Pass && last < fewSets
 	if !urgent && !r.overdue(run) {
 		return false
 	}
@@ -144,7 +144,7 @@ func (r *Recorder) pagesDue(run *record.Run, verdicts []judge.SetVerdict) bool {
 }
 
 // Finish is Write for a run that has ended.
-func (r *Recorder) Finish(run *record.Run, verdicts []judge.SetVerdict) error {
+func (r *Recorder) Finish(run *record.Run, verdicts []result.SetVerdict) error {
 	records := func() error {
 		err := errors.Join(r.history(run, true), r.appendTraces(run))
 		for _, t := range r.tries {
@@ -243,7 +243,7 @@ func (r *Recorder) append(name string, size *int64, write func(io.Writer) error)
 }
 
 // Write writes all files of a run that has ended into dir, which must exist.
-func Write(dir string, run *record.Run, verdicts []judge.SetVerdict) error {
+func Write(dir string, run *record.Run, verdicts []result.SetVerdict) error {
 	return NewRecorder(dir).Finish(run, verdicts)
 }
 
@@ -253,7 +253,7 @@ func Write(dir string, run *record.Run, verdicts []judge.SetVerdict) error {
 // in the same way. Files that are rendered from the grade are replaced without keeping the
 // previous version, since the summary contains the same information. The history is not
 // changed.
-func Rewrite(dir string, run *record.Run, verdicts []judge.SetVerdict, extra map[string][]byte) (kept []string, err error) {
+func Rewrite(dir string, run *record.Run, verdicts []result.SetVerdict, extra map[string][]byte) (kept []string, err error) {
 	var list []file
 	for _, name := range slices.Sorted(maps.Keys(extra)) {
 		list = append(list, file{name: name, write: func(w io.Writer) error {

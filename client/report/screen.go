@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/plan"
@@ -26,7 +26,7 @@ type Screen struct {
 	// Reference says that the bank is the reference server, whose nodes are known to fail when they are asked to.
 	Reference bool
 	// Shrink returns the command that shrinks a set, or "" if there is none. It may be nil.
-	Shrink func(v *judge.SetVerdict) string
+	Shrink func(v *result.SetVerdict) string
 	// Stopped says that the user has ended the run between two sets.
 	Stopped bool
 	// Explore is the command that runs random sets like those of the run, or "".
@@ -57,7 +57,7 @@ type line struct {
 	score, max  float64
 	commands    int
 	faults      []string
-	verdict     judge.Verdict
+	verdict     result.Verdict
 	firstOfMany int  // first set of a group, or 0
 	tries       int  // that do not count
 	missed      bool // its fault did not happen
@@ -117,7 +117,7 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 }
 
 // Set prints a set that has ended, and the tables that opts selects. End prints its mistakes.
-func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
+func (s *Screen) Set(set *record.Set, v *result.SetVerdict) error {
 	l := line{set: set.Set.Number, score: v.Score, max: v.MaxScore, commands: ownCommands(set), verdict: v.Verdict, tries: len(set.Earlier)}
 	for _, c := range faultCommands(set) {
 		l.faults = append(l.faults, c.Text)
@@ -126,7 +126,7 @@ func (s *Screen) Set(set *record.Set, v *judge.SetVerdict) error {
 	l.missed = passedWithoutFault(v)
 	s.ended++
 	remarks := faultRemarks(set)
-	if v.Verdict == judge.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && remarks == nil {
+	if v.Verdict == result.Pass && s.group > 1 && l.tries == 0 && set.Set.Prints == nil && l.title == "" && remarks == nil {
 		if s.passed = append(s.passed, l); s.ended%s.group == 0 {
 			s.flush()
 		}
@@ -174,7 +174,7 @@ func (s *Screen) line(l *line) {
 		label = fmt.Sprintf("%d-%d", l.firstOfMany, l.set)
 	}
 	verdict := string(l.verdict)
-	if l.verdict == judge.Fail {
+	if l.verdict == result.Fail {
 		verdict = "FAIL"
 	}
 	head := fmt.Sprintf(layout, s.label, label, verdict, points(l.score)+"/"+points(l.max))
@@ -209,21 +209,21 @@ func shortenList(list []string, n int) string {
 }
 
 // Cause prints the first mistake of a set that has not passed.
-func (s *Screen) Cause(v *judge.SetVerdict) error {
-	first := judge.SetVerdict{Set: v.Set, Verdict: v.Verdict, Checks: v.Checks, Causes: v.Causes[:min(1, len(v.Causes))]}
+func (s *Screen) Cause(v *result.SetVerdict) error {
+	first := result.SetVerdict{Set: v.Set, Verdict: v.Verdict, Checks: v.Checks, Causes: v.Causes[:min(1, len(v.Causes))]}
 	s.causes(&record.Set{}, &first, 1)
 	return s.err
 }
 
 // cause prints the i-th mistake of a set, with the place where it shows. It returns the words on the further checks that
 // the mistake has failed, or "".
-func (p *printer) cause(v *judge.SetVerdict, i int) (further string) {
+func (p *printer) cause(v *result.SetVerdict, i int) (further string) {
 	list := Findings(v)
 	if i >= len(list) {
 		return ""
 	}
 	f := &list[i]
-	if len(v.Causes) == 0 && v.Verdict == judge.Unknown {
+	if len(v.Causes) == 0 && v.Verdict == result.Unknown {
 		p.text("", 0, 2, fmt.Sprintf("Set %d is unknown: %s", v.Set, f.Evidence))
 		return ""
 	}
@@ -248,7 +248,7 @@ func (p *printer) place(line int) string {
 }
 
 // causes prints why a set did not pass: at most limit mistakes.
-func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
+func (p *printer) causes(set *record.Set, v *result.SetVerdict, limit int) {
 	all := len(Findings(v))
 	for i := range min(all, limit) {
 		if further := p.cause(v, i); further != "" {
@@ -270,7 +270,7 @@ func (p *printer) causes(set *record.Set, v *judge.SetVerdict, limit int) {
 		}
 	}
 	for i := range v.Checks {
-		if v.Checks[i].Verdict == judge.Fail && !explained[i] {
+		if v.Checks[i].Verdict == result.Fail && !explained[i] {
 			others++
 		}
 	}
@@ -287,7 +287,7 @@ func late(set *record.Set) bool {
 
 // End prints the tables of the set to begin with, or of the last one if all passed, and then
 // the mistakes and the verdict. repeat returns the command that runs a set again, and file the path of the report.
-func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge.SetVerdict) string, file string) error {
+func (s *Screen) End(run *record.Run, rv *result.RunVerdict, repeat func(v *result.SetVerdict) string, file string) error {
 	s.flush()
 	if !run.Interrupted && !s.Quiet {
 		s.tables(run, rv, file)
@@ -300,19 +300,19 @@ func (s *Screen) End(run *record.Run, rv *judge.RunVerdict, repeat func(v *judge
 
 // closing prints the verdict, points and duration of the run. If nodes failed, the caller
 // prints the reason, with the end of their logs.
-func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
+func (s *Screen) closing(run *record.Run, rv *result.RunVerdict) {
 	s.printf("\n")
 	s.countExcused(rv.Sets)
 	s.faults(run, !s.Reference && !s.Quiet)
 	s.notJudged(rv.NotJudged)
 	verdict, plain := s.opts.paint(rv.Verdict), string(rv.Verdict)
-	if run.Interrupted && rv.Verdict != judge.Fail {
+	if run.Interrupted && rv.Verdict != result.Fail {
 		verdict, plain = "interrupted", "interrupted"
 	}
-	if s.Stopped && plain == string(judge.Unknown) {
+	if s.Stopped && plain == string(result.Unknown) {
 		verdict, plain = "stopped", "stopped"
 	}
-	if s.Partial && plain == string(judge.Pass) {
+	if s.Partial && plain == string(result.Pass) {
 		verdict, plain = "no failure in the sets that ran", "no failure in the sets that ran"
 	}
 	head := safe(visible(run.TestSet, "")) + ": " + verdict + ", "
@@ -323,7 +323,7 @@ func (s *Screen) closing(run *record.Run, rv *judge.RunVerdict) {
 		if !run.Sets[i].Skipped {
 			ran++
 		}
-		if i < len(rv.Sets) && rv.Sets[i].Verdict == judge.Pass {
+		if i < len(rv.Sets) && rv.Sets[i].Verdict == result.Pass {
 			passed++
 		}
 		took = max(took, run.Sets[i].Ended)

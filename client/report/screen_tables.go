@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/owners"
 	"paxbank/client/record"
@@ -24,7 +25,7 @@ const (
 
 // tables prints PrintBalance, PrintDB and PrintView of one set: the set to begin with, or the last one if all passed.
 // file is the path of the report.
-func (s *Screen) tables(run *record.Run, rv *judge.RunVerdict, file string) {
+func (s *Screen) tables(run *record.Run, rv *result.RunVerdict, file string) {
 	var ran []int
 	for i := range run.Sets {
 		if !run.Sets[i].Skipped {

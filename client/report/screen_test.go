@@ -13,6 +13,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -272,11 +273,11 @@ func TestAMistakeIsToldOnceAtTheEnd(t *testing.T) {
 }
 
 func TestOnlyABankThatPassedIsToldOfExplore(t *testing.T) {
-	for _, verdict := range []judge.Verdict{check.Pass, check.Fail, check.Unknown} {
+	for _, verdict := range []result.Verdict{check.Pass, check.Fail, check.Unknown} {
 		got := printed(t, func(w io.Writer) error {
 			s := NewScreen(w, &plan.Plan{}, Options{})
 			s.Explore = "paxbank explore"
-			return s.Advise(&record.Run{}, &judge.RunVerdict{Verdict: verdict}, nil, "report.html")
+			return s.Advise(&record.Run{}, &result.RunVerdict{Verdict: verdict}, nil, "report.html")
 		})
 		if strings.Contains(got, "paxbank explore") != (verdict == check.Pass) {
 			t.Errorf("%s:\n%s", verdict, got)

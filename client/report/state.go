@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/owners"
 	"paxbank/client/record"
@@ -141,7 +141,7 @@ func modifiedItems(set *record.Set) []int64 {
 
 // wantedBalance returns what a check wants of one item. If it wants another balance on every node,
 // the most frequent one comes first, and the others follow with their nodes: "8, n5: 9".
-func wantedBalance(c *judge.Check, nodes int) string {
+func wantedBalance(c *result.Check, nodes int) string {
 	if len(c.Balances) == 0 {
 		return c.Expected
 	}

@@ -7,18 +7,19 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/statement"
 )
 
 // rowWidth limits the text of a row.
 const rowWidth = 160
 
 // statement prints a statement with at most so many rows and notes.
-func (p *printer) statement(s *judge.Statement, rows, notes int) {
+func (p *printer) statement(s *result.Statement, rows, notes int) {
 	p.text("", 0, 2, capitalised(s.Title)+". Its history:")
-	shown := judge.Excerpt(s.Rows, rows)
+	shown := statement.Excerpt(s.Rows, rows)
 	for kept := rows - 1; len(shown) > rows; kept-- { // gaps take rows too
-		shown = judge.Excerpt(s.Rows, kept)
+		shown = statement.Excerpt(s.Rows, kept)
 	}
 	columns := statementColumns(shown)
 	p.printf("%s\n", safe(strings.TrimRight(columns[0], " ")))
@@ -35,7 +36,7 @@ func (p *printer) statement(s *judge.Statement, rows, notes int) {
 func capitalised(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
 // statementColumns returns the header, and what stands before the text of each row. Empty columns are left out.
-func statementColumns(rows []judge.Row) []string {
+func statementColumns(rows []result.Row) []string {
 	table := [][]string{{"", "time (s)", "line", "", "expected"}}
 	for _, r := range rows {
 		table = append(table, statementCells(r))
@@ -56,7 +57,7 @@ func statementColumns(rows []judge.Row) []string {
 	return heads
 }
 
-func statementCells(r judge.Row) []string {
+func statementCells(r result.Row) []string {
 	var sign, at, line, change, balance string
 	if r.Marked {
 		sign = ">"
@@ -83,7 +84,7 @@ const statementLegend = "Times are seconds since the start of the set. The colum
 	"follows from the bank's answers so far. > marks the command to look at, and ! marks a wrong balance."
 
 // statements prints all statements of a set in full.
-func (p *printer) statements(list []judge.Statement) {
+func (p *printer) statements(list []result.Statement) {
 	p.printf("%s\n", safe(statementLegend))
 	for i := range list {
 		p.printf("\n")

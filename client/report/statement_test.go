@@ -11,12 +11,13 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 )
 
 // runOfBugs joins the stored sets of some planted bugs.
-func runOfBugs(t *testing.T, bugs ...string) (*record.Run, judge.RunVerdict) {
+func runOfBugs(t *testing.T, bugs ...string) (*record.Run, result.RunVerdict) {
 	t.Helper()
 	all := &record.Run{TestSet: "bugs.csv"}
 	for _, bug := range bugs {
@@ -38,11 +39,11 @@ func runOfBugs(t *testing.T, bugs ...string) (*record.Run, judge.RunVerdict) {
 	return all, judge.Combine(judge.Run(all.Sets, nil))
 }
 
-func lastLines(t *testing.T, run *record.Run, rv *judge.RunVerdict) string {
+func lastLines(t *testing.T, run *record.Run, rv *result.RunVerdict) string {
 	return printed(t, func(w io.Writer) error {
 		s := NewScreen(Fit(w, 80), &plan.Plan{}, Options{})
-		s.Shrink = func(v *judge.SetVerdict) string { return fmt.Sprint("shrink --sets ", v.Set) }
-		return s.End(run, rv, func(v *judge.SetVerdict) string { return fmt.Sprint("run --sets ", v.Set) }, "report.html")
+		s.Shrink = func(v *result.SetVerdict) string { return fmt.Sprint("shrink --sets ", v.Set) }
+		return s.End(run, rv, func(v *result.SetVerdict) string { return fmt.Sprint("run --sets ", v.Set) }, "report.html")
 	})
 }
 
@@ -69,7 +70,7 @@ func TestAStatementStandsBelowItsOwnCause(t *testing.T) {
 	}
 
 	want := introduction + v.Causes[0].Title
-	v.Causes = slices.Insert(v.Causes, 0, judge.Cause{Title: "a request gets two different final outcomes"})
+	v.Causes = slices.Insert(v.Causes, 0, result.Cause{Title: "a request gets two different final outcomes"})
 	if got := lastLines(t, run, &rv); !strings.Contains(strings.Join(strings.Fields(got), " "), want) {
 		t.Errorf("want %q in:\n%s", want, got)
 	}
@@ -85,14 +86,14 @@ func TestTheLast24LinesAreEnough(t *testing.T) {
 
 	for _, file := range files {
 		run, rv := runOfBugs(t, strings.TrimSuffix(filepath.Base(file), ".jsonl.gz"))
-		if rv.Verdict != judge.Fail {
+		if rv.Verdict != result.Fail {
 			continue
 		}
 		got := printed(t, func(w io.Writer) error {
 			s := NewScreen(Fit(w, 80), &plan.Plan{}, Options{})
 			s.LinesAreIn("results/traffic/20270103T100701Z/testset.csv")
-			s.Shrink = func(*judge.SetVerdict) string { return "shrink" + flags }
-			return s.End(run, &rv, func(*judge.SetVerdict) string { return "run" + flags }, "report.html")
+			s.Shrink = func(*result.SetVerdict) string { return "shrink" + flags }
+			return s.End(run, &rv, func(*result.SetVerdict) string { return "run" + flags }, "report.html")
 		})
 
 		end := got[strings.LastIndex(got, "bugs.csv: fail"):]
@@ -115,7 +116,7 @@ func TestTheLastLinesQuoteAnException(t *testing.T) {
 	rv.Sets[0].Causes[0].Evidence = exception
 
 	got := printed(t, func(w io.Writer) error {
-		repeat := func(*judge.SetVerdict) string { return "run --node-cmd " + strings.Repeat("x", 600) }
+		repeat := func(*result.SetVerdict) string { return "run --node-cmd " + strings.Repeat("x", 600) }
 		return NewScreen(Fit(w, 80), &plan.Plan{}, Options{}).Advise(run, &rv, repeat, "report.html")
 	})
 	if !strings.Contains(strings.Join(strings.Fields(got), " "), exception) || linesOnScreen(got, 80) > adviceLines {
@@ -125,11 +126,11 @@ func TestTheLastLinesQuoteAnException(t *testing.T) {
 
 // A mistake is told once, but not if a node has printed something else about it.
 func TestAnotherExceptionIsToldToo(t *testing.T) {
-	failed := func(set int, evidence string) judge.SetVerdict {
-		cause := judge.Cause{Name: "no-answer", Title: "no answer", Evidence: evidence}
-		return judge.SetVerdict{Set: set, Verdict: judge.Fail, Causes: []judge.Cause{cause}}
+	failed := func(set int, evidence string) result.SetVerdict {
+		cause := result.Cause{Name: "no-answer", Title: "no answer", Evidence: evidence}
+		return result.SetVerdict{Set: set, Verdict: result.Fail, Causes: []result.Cause{cause}}
 	}
-	sets := []judge.SetVerdict{
+	sets := []result.SetVerdict{
 		failed(1, "no answer from n1"),
 		failed(2, `n2 printed "KeyError"; no answer from n2`),
 		failed(3, `n3 printed "KeyError"; no answer from n3`),

@@ -5,6 +5,8 @@ import (
 	"strconv"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/reading/setting"
 	"paxbank/client/outcome"
@@ -32,20 +34,20 @@ const (
 
 // Summary is summary.json: everything about a run, for other programs.
 type Summary struct {
-	Schema   string        `json:"schema"`
-	TestSet  string        `json:"testset"`
-	Verdict  judge.Verdict `json:"verdict"`
-	Score    float64       `json:"score"`
-	MaxScore float64       `json:"max_score"`
-	Started  string        `json:"started"` // RFC 3339, UTC
-	Order    string        `json:"order,omitempty"`
-	Fault    string        `json:"fault,omitempty"`
-	Bank     string        `json:"bank,omitempty"`
-	NodeCmd  string        `json:"node_cmd,omitempty"`
-	Args     []string      `json:"args,omitempty"`
-	Host     string        `json:"host,omitempty"`
-	Commit   string        `json:"commit,omitempty"`
-	Version  string        `json:"version,omitempty"`
+	Schema   string         `json:"schema"`
+	TestSet  string         `json:"testset"`
+	Verdict  result.Verdict `json:"verdict"`
+	Score    float64        `json:"score"`
+	MaxScore float64        `json:"max_score"`
+	Started  string         `json:"started"` // RFC 3339, UTC
+	Order    string         `json:"order,omitempty"`
+	Fault    string         `json:"fault,omitempty"`
+	Bank     string         `json:"bank,omitempty"`
+	NodeCmd  string         `json:"node_cmd,omitempty"`
+	Args     []string       `json:"args,omitempty"`
+	Host     string         `json:"host,omitempty"`
+	Commit   string         `json:"commit,omitempty"`
+	Version  string         `json:"version,omitempty"`
 	// Parts has the value of each flag for the bank and the rules that can change a result.
 	Parts map[string]string `json:"parts,omitempty"`
 	// Setting is what was measured.
@@ -61,7 +63,7 @@ type Summary struct {
 	// Causes are the mistakes that explain why sets did not pass.
 	Causes []judge.RunCause `json:"causes,omitempty"`
 	// NotJudged is what the verdicts do not cover.
-	NotJudged []judge.Gap `json:"not_judged,omitempty"`
+	NotJudged []gap.Gap `json:"not_judged,omitempty"`
 	// Performance is that of all sets together.
 	Performance Performance `json:"performance"`
 	Sets        []Set       `json:"sets"`
@@ -69,15 +71,15 @@ type Summary struct {
 
 // Set is one set.
 type Set struct {
-	Set       int           `json:"set"`
-	Line      int           `json:"line"`
-	Live      []string      `json:"live"`
-	LiveAtEnd []string      `json:"live_at_end"`
-	Verdict   judge.Verdict `json:"verdict"`
-	Score     float64       `json:"score"`
-	MaxScore  float64       `json:"max_score"`
-	Skipped   bool          `json:"skipped,omitempty"`
-	Problems  []string      `json:"problems,omitempty"`
+	Set       int            `json:"set"`
+	Line      int            `json:"line"`
+	Live      []string       `json:"live"`
+	LiveAtEnd []string       `json:"live_at_end"`
+	Verdict   result.Verdict `json:"verdict"`
+	Score     float64        `json:"score"`
+	MaxScore  float64        `json:"max_score"`
+	Skipped   bool           `json:"skipped,omitempty"`
+	Problems  []string       `json:"problems,omitempty"`
 	// Delay is what messages between nodes were to take. Undelayed says why they may not have.
 	Delay     string `json:"delay,omitempty"`
 	Undelayed string `json:"undelayed,omitempty"`
@@ -99,15 +101,15 @@ type Set struct {
 	Views            []View                      `json:"views"`
 	Nodes            []Node                      `json:"nodes"`
 	// LocksLeft and UndoRecordsLeft are the totals of all live nodes.
-	LocksLeft       int           `json:"locks_left"`
-	UndoRecordsLeft int           `json:"undo_records_left"`
-	Performance     Performance   `json:"performance"`
-	DurationMicros  int64         `json:"duration_us"`
-	Checks          []judge.Check `json:"checks"`
+	LocksLeft       int            `json:"locks_left"`
+	UndoRecordsLeft int            `json:"undo_records_left"`
+	Performance     Performance    `json:"performance"`
+	DurationMicros  int64          `json:"duration_us"`
+	Checks          []result.Check `json:"checks"`
 	// Causes refer to Checks by position.
-	Causes     []judge.Cause     `json:"causes,omitempty"`
-	Statements []judge.Statement `json:"statements,omitempty"`
-	NotJudged  []judge.Gap       `json:"not_judged,omitempty"`
+	Causes     []result.Cause     `json:"causes,omitempty"`
+	Statements []result.Statement `json:"statements,omitempty"`
+	NotJudged  []gap.Gap          `json:"not_judged,omitempty"`
 }
 
 // Transaction is one transfer, read or move.
@@ -229,7 +231,7 @@ type KindStats struct {
 var kinds = []string{"intra", "cross", "read", "move"}
 
 // Summarize returns the summary of a run. verdicts[i] is the verdict of run.Sets[i].
-func Summarize(run *record.Run, verdicts []judge.SetVerdict) *Summary {
+func Summarize(run *record.Run, verdicts []result.SetVerdict) *Summary {
 	rv := judge.Total(run, verdicts)
 	s := &Summary{
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
@@ -253,11 +255,11 @@ func Summarize(run *record.Run, verdicts []judge.SetVerdict) *Summary {
 }
 
 // verdictAt returns the verdict of the i-th set of a run, which is unknown until the set has been judged.
-func verdictAt(run *record.Run, verdicts []judge.SetVerdict, i int) judge.SetVerdict {
+func verdictAt(run *record.Run, verdicts []result.SetVerdict, i int) result.SetVerdict {
 	if i < len(verdicts) {
 		return verdicts[i]
 	}
-	return judge.SetVerdict{Set: run.Sets[i].Set.Number, Skipped: run.Sets[i].Skipped, Verdict: judge.Unknown}
+	return result.SetVerdict{Set: run.Sets[i].Set.Number, Skipped: run.Sets[i].Skipped, Verdict: result.Unknown}
 }
 
 // large reports whether a set's transactions and logs are written to side files. This is the
@@ -283,7 +285,7 @@ func problemsOf(set *record.Set) (texts []string) {
 	return texts
 }
 
-func summarizeSet(r *record.Set, v *judge.SetVerdict) Set {
+func summarizeSet(r *record.Set, v *result.SetVerdict) Set {
 	s := Set{
 		Set: r.Set.Number, Line: r.Set.Line, Live: list(r.Live), LiveAtEnd: list(r.LiveAtEnd),
 		Verdict: v.Verdict, Score: v.Score, MaxScore: v.MaxScore, Skipped: r.Skipped, Problems: problemsOf(r), EarlierTries: r.Earlier, Enforcement: enforcementOf(r),

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/figure"
 	"paxbank/client/internal/support/grid"
 )
@@ -63,11 +63,11 @@ func isTerminal(f *os.File) bool {
 }
 
 // paint adds a colour to a verdict. The text always contains the same information.
-func (o Options) paint(v judge.Verdict) safe { return o.paintText(v, string(v)) }
+func (o Options) paint(v result.Verdict) safe { return o.paintText(v, string(v)) }
 
 // paintText returns a text in the colour of a verdict.
-func (o Options) paintText(v judge.Verdict, text string) safe {
-	code := map[judge.Verdict]string{judge.Pass: "32", judge.Fail: "31", judge.Unknown: "33"}[v]
+func (o Options) paintText(v result.Verdict, text string) safe {
+	code := map[result.Verdict]string{result.Pass: "32", result.Fail: "31", result.Unknown: "33"}[v]
 	if !o.Color || code == "" {
 		return safe(text)
 	}

@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 )
@@ -25,12 +25,12 @@ const TriesDir = "tries"
 type tries struct {
 	*Recorder
 	run      record.Run
-	verdicts []judge.SetVerdict
+	verdicts []result.SetVerdict
 }
 
 // Try writes a try that does not count into a results directory of its own. number is 1 for the
 // first try of a set.
-func (r *Recorder) Try(run *record.Run, number int, set *record.Set, v *judge.SetVerdict) error {
+func (r *Recorder) Try(run *record.Run, number int, set *record.Set, v *result.SetVerdict) error {
 	if number > len(r.tries) {
 		name := path.Join(TriesDir, strconv.Itoa(number))
 		if err := r.newTries(name); err != nil {
@@ -75,12 +75,12 @@ func (r *Recorder) newTries(name string) error {
 	return nil
 }
 
-var verdictVerbs = map[judge.Verdict]string{judge.Pass: "passed", judge.Fail: "failed"}
+var verdictVerbs = map[result.Verdict]string{result.Pass: "passed", result.Fail: "failed"}
 
 // Tried says what a try came to that does not count, as the end of a sentence. and is what follows
 // from it, such as "runs again".
 func Tried(t *record.Try, and string) string {
-	text := cmp.Or(verdictVerbs[judge.Verdict(t.Verdict)], "had no clear result")
+	text := cmp.Or(verdictVerbs[result.Verdict(t.Verdict)], "had no clear result")
 	switch {
 	case t.Reason != "":
 		text += " " + t.Reason + ", and " + and

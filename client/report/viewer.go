@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/record"
@@ -109,7 +109,7 @@ func fitTraces(started time.Time, shown []viewer.Set, sets []*record.Set, left i
 		if shown[i].First {
 			return rankClearest
 		}
-		return rankOf(judge.Verdict(shown[i].Verdict))
+		return rankOf(result.Verdict(shown[i].Verdict))
 	}
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(rank(a), rank(b)) })
 	full := slices.Clone(traces)
@@ -165,8 +165,8 @@ func viewerSet(g *Grade, section int, set *GradedSet) viewer.Set {
 	}
 	for i := range set.Checks {
 		c := &set.Checks[i]
-		if c.Verdict == judge.Pass {
-			if c.Check == judge.CheckWitness {
+		if c.Verdict == result.Pass {
+			if c.Check == result.CheckWitness {
 				out.Note = oneLine("Witness: "+c.Actual+"; "+c.Message+".", maxMessage)
 			}
 			continue

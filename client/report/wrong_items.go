@@ -3,7 +3,7 @@ package report
 import (
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -18,8 +18,8 @@ type wrongItems struct {
 
 // wrongItemsOf returns the items that the statements, failed checks and causes of a set name. It returns none unless
 // the set has failed.
-func wrongItemsOf(set *record.Set, v *judge.SetVerdict) wrongItems {
-	if v.Verdict != judge.Fail {
+func wrongItemsOf(set *record.Set, v *result.SetVerdict) wrongItems {
+	if v.Verdict != result.Fail {
 		return wrongItems{}
 	}
 
@@ -30,11 +30,11 @@ func wrongItemsOf(set *record.Set, v *judge.SetVerdict) wrongItems {
 	missedLines := map[int]bool{}
 	for i := range v.Checks {
 		c := &v.Checks[i]
-		if c.Verdict != judge.Fail {
+		if c.Verdict != result.Fail {
 			continue
 		}
 		named = append(named, c.Item)
-		if c.Source == judge.SourceExpected && c.Item == 0 && len(c.Lines) > 0 { // a row about a transfer or a read
+		if c.Source == result.SourceExpected && c.Item == 0 && len(c.Lines) > 0 { // a row about a transfer or a read
 			missedLines[c.Lines[0]] = true
 		}
 	}
@@ -58,7 +58,7 @@ func wrongItemsOf(set *record.Set, v *judge.SetVerdict) wrongItems {
 }
 
 // expectedBalances returns the right balances of the items that have wrong ones, as the tables on the screen show them.
-func expectedBalances(set *record.Set, v *judge.SetVerdict) map[int64]string {
+func expectedBalances(set *record.Set, v *result.SetVerdict) map[int64]string {
 	expected := map[int64]string{}
 	owners := set.Owners()
 	for item, c := range balanceFailures(v) {
@@ -72,11 +72,11 @@ func expectedBalances(set *record.Set, v *judge.SetVerdict) map[int64]string {
 // balanceFailures returns, by item, which nodes have a wrong balance and what they should have. All tables take that
 // from the item's statement, so that they agree with it. An item without one gets the check against the test set, or
 // else the check of a row of the expected file.
-func balanceFailures(v *judge.SetVerdict) map[int64]*judge.Check {
-	failures := map[int64]*judge.Check{}
-	for _, source := range []string{judge.SourceExpected, judge.SourceOracle} { // the later one replaces the earlier
+func balanceFailures(v *result.SetVerdict) map[int64]*result.Check {
+	failures := map[int64]*result.Check{}
+	for _, source := range []string{result.SourceExpected, result.SourceOracle} { // the later one replaces the earlier
 		for i := range v.Checks {
-			if c := &v.Checks[i]; c.Verdict == judge.Fail && c.Check == testset.CheckBalance && c.Source == source {
+			if c := &v.Checks[i]; c.Verdict == result.Fail && c.Check == testset.CheckBalance && c.Source == source {
 				failures[c.Item] = c
 			}
 		}
@@ -86,7 +86,7 @@ func balanceFailures(v *judge.SetVerdict) map[int64]*judge.Check {
 		if s.Balances == nil {
 			continue
 		}
-		c := &judge.Check{Item: s.Item, Balances: s.Balances}
+		c := &result.Check{Item: s.Item, Balances: s.Balances}
 		for _, b := range s.Balances {
 			if b.Node != "" {
 				c.Nodes = append(c.Nodes, b.Node)

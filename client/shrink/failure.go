@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/rowkind"
 )
 
@@ -22,32 +22,32 @@ type Failure struct {
 
 // FailureOf returns the failure of the first failed check, or of the first one that
 // contains text, and the check itself. It returns false if there is none.
-func FailureOf(v *judge.SetVerdict, text string) (Failure, judge.Check, bool) {
+func FailureOf(v *result.SetVerdict, text string) (Failure, result.Check, bool) {
 	for i := range v.Checks {
 		c := &v.Checks[i]
-		if c.Verdict != judge.Fail || text != "" && !strings.Contains(textOf(c), text) {
+		if c.Verdict != result.Fail || text != "" && !strings.Contains(textOf(c), text) {
 			continue
 		}
 		f := Failure{Source: c.Source, Check: c.Check, Text: text}
-		if c.Source == judge.SourceExpected && rowkind.IsPredicted(c.Check) {
+		if c.Source == result.SourceExpected && rowkind.IsPredicted(c.Check) {
 			f.Target, f.Actual = c.Target, c.Actual
 		}
 		return f, *c, true
 	}
-	return Failure{}, judge.Check{}, false
+	return Failure{}, result.Check{}, false
 }
 
 // In returns the first check of a verdict with this failure; false if there is none.
-func (f Failure) In(v *judge.SetVerdict) (judge.Check, bool) {
+func (f Failure) In(v *result.SetVerdict) (result.Check, bool) {
 	for i := range v.Checks {
-		if c := &v.Checks[i]; c.Verdict == judge.Fail && f.is(c) {
+		if c := &v.Checks[i]; c.Verdict == result.Fail && f.is(c) {
 			return *c, true
 		}
 	}
-	return judge.Check{}, false
+	return result.Check{}, false
 }
 
-func (f Failure) is(c *judge.Check) bool {
+func (f Failure) is(c *result.Check) bool {
 	if f.Text != "" {
 		return strings.Contains(textOf(c), f.Text)
 	}
@@ -59,9 +59,9 @@ func (f Failure) is(c *judge.Check) bool {
 }
 
 // Expected reports whether a row of the expected file failed.
-func (f Failure) Expected() bool { return f.Source == judge.SourceExpected }
+func (f Failure) Expected() bool { return f.Source == result.SourceExpected }
 
 // textOf formats a check as one line, for Text.
-func textOf(c *judge.Check) string {
+func textOf(c *result.Check) string {
 	return fmt.Sprintf("%s %s %s: want %s, got %s: %s", c.Source, c.Check, c.Target, c.Expected, c.Actual, c.Message)
 }

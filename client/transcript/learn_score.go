@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
@@ -59,12 +61,12 @@ func bestReadingFrom(p *Proposal, run *Run, parts [][]Part, example int) (best *
 func (p *Proposal) score(run *Run, parts [][]Part) {
 	sets := len(parts)
 	p.Read, p.Right, p.Wrong = make([]int, sets), make([]int, sets), make([]int, sets)
-	p.Verdicts = make([]judge.SetVerdict, sets)
+	p.Verdicts = make([]result.SetVerdict, sets)
 	p.moved, p.local = map[int64]bool{}, run.Rules.LocalExecution
 
 	bank := Bank{Order: run.Order, Semantics: run.Semantics, Keep: run.Keep, Rules: run.Rules}
 	for i, set := range run.Sets {
-		p.Verdicts[i] = judge.SetVerdict{Set: set.Number, Verdict: judge.Unknown}
+		p.Verdicts[i] = result.SetVerdict{Set: set.Number, Verdict: result.Unknown}
 		hasRun := len(slices.Concat(parts[i:]...)) > 0 || p.end != nil && i <= p.end.set
 		if !hasRun {
 			continue
@@ -75,7 +77,7 @@ func (p *Proposal) score(run *Run, parts [][]Part) {
 			p.end = &recordingEnd{run: p.end.run, last: p.end.last, set: i, predicted: reading.predicted}
 		}
 		r := reading.Record
-		p.Right[i], p.Wrong[i] = judge.CountPrintedBalances(&r)
+		p.Right[i], p.Wrong[i] = onconsole.CountPrintedBalances(&r)
 		p.Read[i], p.Verdicts[i] = r.Console.Read, judge.Set(&r, nil)
 		p.noteMoved(&r, &recordingEnd{run: run, set: i, predicted: reading.predicted})
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/oracle"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -150,7 +151,7 @@ func (r *Reading) Suspects() []record.Printed {
 		}
 	}
 	// Each balance can be possible by itself, and all together not.
-	if !anyWrong && others != nil && judge.Read(&r.Record, nil).Verdict == judge.Fail {
+	if !anyWrong && others != nil && judge.Read(&r.Record, nil).Verdict == result.Fail {
 		wrong = others
 	}
 	return append(wrong, concluded...)
@@ -190,8 +191,8 @@ func (r *Reading) Doubted(suspects []record.Printed) record.Set {
 // Proves returns the forms that have shown the balances of set i, if the description has passed it.
 func (c *Calibration) Proves(d *Console, i int, parts []Part) Forms {
 	set, t := &c.Sets[i], c.Topology
-	result := c.Compare(d, i, parts)
-	if result.Fault != nil {
+	compared := c.Compare(d, i, parts)
+	if compared.Fault != nil {
 		return nil
 	}
 	want, shown := serialBalances(set, t), d.ReadSet(parts, set, t)
@@ -200,7 +201,7 @@ func (c *Calibration) Proves(d *Console, i int, parts []Part) Forms {
 		balance, wanted := want[b.Item]
 		switch changed := b.Balance != t.Balance(b.Item); {
 		case !wanted || !changed:
-		case b.Balance == balance || result.Mistake != "":
+		case b.Balance == balance || compared.Mistake != "":
 			proven[shown.formOf(&b)] = true
 		default:
 			misled[shown.formOf(&b)] = true
@@ -208,10 +209,10 @@ func (c *Calibration) Proves(d *Console, i int, parts []Part) Forms {
 	}
 
 	// A few wrong balances are the bank's. If most are wrong, their forms have more likely been misread.
-	mostlyWrong := result.Right*2 < result.Read
+	mostlyWrong := compared.Right*2 < compared.Read
 	maps.DeleteFunc(proven, func(form string, _ bool) bool { return misled[form] && mostlyWrong })
 	for _, form := range shown.omissions { // no balance was missing from these tables
-		if result.Right == result.Read || result.Mistake != "" {
+		if compared.Right == compared.Read || compared.Mistake != "" {
 			proven[form] = true
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -32,7 +33,7 @@ func (p *provenPlaces) doubt(r *Reading) record.Set {
 	suspects := slices.DeleteFunc(r.Suspects(), func(b record.Printed) bool {
 		return IsOmission(b.Form) || !p.nodes[b.Node] && !p.items[b.Item]
 	})
-	fails := func(r *Reading) bool { return judge.Read(&r.Record, nil).Verdict == judge.Fail }
+	fails := func(r *Reading) bool { return judge.Read(&r.Record, nil).Verdict == result.Fail }
 	if len(suspects) == 0 || !fails(r) || fails(r.Without(suspects)) {
 		return r.Record
 	}

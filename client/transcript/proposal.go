@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // Proposal is a description that was learned, and what a recording shows when it is read by it.
@@ -17,7 +17,7 @@ type Proposal struct {
 	// Read has, by set, the number of balances that were read. Right and Wrong are those that are, and are
 	// not, what the test set gives.
 	Read, Right, Wrong []int
-	Verdicts           []judge.SetVerdict
+	Verdicts           []result.SetVerdict
 
 	base      string         // the fields that the user gave
 	plausible int            // what speaks for it besides the balances

@@ -4,7 +4,8 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/examine"
+	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/oracle"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -25,7 +26,7 @@ type Bank struct {
 	// changed: a balance has differed from the initial one.
 	changed bool
 	missed  map[string]int // as record.Console.Missed
-	carry   judge.Carry
+	carry   onconsole.Carry
 }
 
 // Record returns the record of a set from what was printed. It can be called again when there is more.
@@ -36,7 +37,7 @@ func (b *Bank) Record(c *Console, set *testset.Set, t *topology.Topology, parts 
 // Read is Record with the forms of the balances. The result is valid until Ended is called.
 func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []Part) *Reading {
 	if !b.Keep || b.last != t { // another topology is another bank
-		b.carry, b.last, b.missed = judge.Carry{}, t, map[string]int{}
+		b.carry, b.last, b.missed = onconsole.Carry{}, t, map[string]int{}
 	}
 	shown := c.readSet(parts, set, t, b.carry.Balances())
 
@@ -59,7 +60,7 @@ func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []
 		printed.Missed = maps.Clone(b.missed)
 	}
 
-	predicted := judge.Predict(&r)
+	predicted := examine.Predict(&r)
 	addNodes(&r, predicted)
 	again := func(d *Console) *Reading { return b.Read(d, set, t, parts) }
 	return &Reading{Record: r, console: c, shown: shown, predicted: predicted, again: again}

@@ -7,7 +7,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/cli/repeat"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 )
@@ -61,7 +61,7 @@ func (c *runCommand) runRepeated(ctx context.Context, d *cli, p *plan.Plan, impl
 	o.Dir, o.Progress = dir, progressTo(d.stderr)
 	k, err := repeat.Run(ctx, p, repeat.Options{
 		Harness: o, Runs: *c.Repeat, Budget: budget, OnlyFailed: c.RepeatFailed, Note: d.note,
-		Command: func(v *judge.SetVerdict) []string { return c.repeatArgs(p, v) },
+		Command: func(v *result.SetVerdict) []string { return c.repeatArgs(p, v) },
 	})
 	if c.JSON {
 		err = errors.Join(err, format.JSON(d.stdout, k))

@@ -19,6 +19,7 @@ import (
 	"paxbank/client/internal/cli/dialogue"
 	"paxbank/client/internal/cli/watch"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -221,7 +222,7 @@ func bankFor(output *os.File, p *plan.Plan) string {
 
 // repeatArgs returns the command that runs the set again. It includes the sets before if the set depends on their
 // balances: if these are kept, or if the nodes do not reset them.
-func (c *runCommand) repeatArgs(p *plan.Plan, v *judge.SetVerdict) []string {
+func (c *runCommand) repeatArgs(p *plan.Plan, v *result.SetVerdict) []string {
 	return c.runArgs(p.Path, p.SetsToRepeat(v.Set, p.KeepState || judge.NeedsSetsBefore(v)), &c.Options, c.Console)
 }
 
@@ -237,7 +238,7 @@ func (x *execution) before(ctx context.Context, set *plan.Set) harness.Answer {
 }
 
 // after prints a set that was checked and, with --step, accepts commands about it.
-func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
+func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set, v *result.SetVerdict) (harness.Answer, error) {
 	if watch.Outdated(ctx) {
 		return harness.Quit, nil
 	}
@@ -250,13 +251,13 @@ func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set
 	if x.flags.Step && ctx.Err() == nil && x.d.dialogue().After(ctx, r, set) == harness.Quit {
 		return harness.Quit, nil
 	}
-	if (x.flags.Watch || x.flags.FailFast) && v.Verdict != judge.Pass {
+	if (x.flags.Watch || x.flags.FailFast) && v.Verdict != result.Pass {
 		return harness.Quit, nil
 	}
 	return harness.Go, nil
 }
 
-func (x *execution) printSet(set *record.Set, v *judge.SetVerdict) error {
+func (x *execution) printSet(set *record.Set, v *result.SetVerdict) error {
 	if x.flags.prints("all") {
 		return report.PrintSet(x.out, set, v, x.opts)
 	}
@@ -284,12 +285,12 @@ func (x *execution) end(res *harness.Result) error {
 }
 
 // repeatLine returns the command that runs the set again.
-func (x *execution) repeatLine(v *judge.SetVerdict) string {
+func (x *execution) repeatLine(v *result.SetVerdict) string {
 	return escape.CommandLine(x.flags.repeatArgs(x.plan, v))
 }
 
 // shrinkLine returns the command that shrinks the set, or "" if it cannot fail alone.
-func (x *execution) shrinkLine(v *judge.SetVerdict) string {
+func (x *execution) shrinkLine(v *result.SetVerdict) string {
 	refused := x.flags.Console != "" && x.flags.Expected != ""
 	if refused || x.plan.KeepState || judge.NeedsSetsBefore(v) {
 		return ""

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/internal/support/invoked"
@@ -61,11 +62,11 @@ func (r *runOfFiles) printLeftOut() {
 }
 
 // failedSets returns the sets whose last verdict is missing or no pass, and the earlier ones on which they depend.
-func failedSets(p *plan.Plan, last map[int]*judge.SetVerdict) (sets []plan.Set) {
+func failedSets(p *plan.Plan, last map[int]*result.SetVerdict) (sets []plan.Set) {
 	needed := false
 	for _, set := range slices.Backward(p.Sets) {
-		v := cmp.Or(last[set.Number], &judge.SetVerdict{Verdict: judge.Unknown})
-		if v.Verdict != judge.Pass || needed {
+		v := cmp.Or(last[set.Number], &result.SetVerdict{Verdict: result.Unknown})
+		if v.Verdict != result.Pass || needed {
 			sets = append(sets, set)
 			needed = needed || p.KeepState || judge.NeedsSetsBefore(v)
 		}
@@ -76,9 +77,9 @@ func failedSets(p *plan.Plan, last map[int]*judge.SetVerdict) (sets []plan.Set) 
 
 // lastVerdicts returns the verdict that each set of a plan got when it last ran on this bank, by its number. The verdict
 // of a set that has changed since is unknown.
-func (r *runOfFiles) lastVerdicts(p *plan.Plan) map[int]*judge.SetVerdict {
+func (r *runOfFiles) lastVerdicts(p *plan.Plan) map[int]*result.SetVerdict {
 	now := describeSets(p.Inputs, p.Decide(*r.flags.Use).Record(), p.KeepState)
-	last := map[int]*judge.SetVerdict{}
+	last := map[int]*result.SetVerdict{}
 	runs := runsByTime(filepath.Join(r.flags.Results, harness.Stem(p.Path)))
 	for _, dir := range slices.Backward(runs[max(0, len(runs)-maxEarlierRuns):]) {
 		if !hasTested(dir, &r.bank) {
@@ -98,13 +99,13 @@ func (r *runOfFiles) lastVerdicts(p *plan.Plan) map[int]*judge.SetVerdict {
 
 // worstVerdicts returns the verdicts of a run directory. After --repeat, a set has passed only if it always has. now
 // is the result of describeSets for the plan.
-func (r *runOfFiles) worstVerdicts(dir string, p *plan.Plan, now map[int]string) map[int]*judge.SetVerdict {
+func (r *runOfFiles) worstVerdicts(dir string, p *plan.Plan, now map[int]string) map[int]*result.SetVerdict {
 	runs := []string{dir}
 	if exists(filepath.Join(dir, "repeat.json")) {
 		runs = subdirectories(dir)
 	}
 
-	worst := map[int]*judge.SetVerdict{}
+	worst := map[int]*result.SetVerdict{}
 	for _, run := range runs {
 		summary := readSummary(run, p.Path)
 		if len(summary.Sets) == 0 {
@@ -116,10 +117,10 @@ func (r *runOfFiles) worstVerdicts(dir string, p *plan.Plan, now map[int]string)
 		then := describeSets(storedInputs(run), summary.Parts, p.KeepState)
 		for _, s := range summary.Sets {
 			if then[s.Set] == "" || then[s.Set] != now[s.Set] {
-				s.Verdict = judge.Unknown
+				s.Verdict = result.Unknown
 			}
-			if !s.Skipped && (worst[s.Set] == nil || s.Verdict != judge.Pass) {
-				worst[s.Set] = &judge.SetVerdict{Verdict: s.Verdict, Causes: s.Causes}
+			if !s.Skipped && (worst[s.Set] == nil || s.Verdict != result.Pass) {
+				worst[s.Set] = &result.SetVerdict{Verdict: s.Verdict, Causes: s.Causes}
 			}
 		}
 	}
@@ -150,9 +151,9 @@ func storedInputs(run string) (inputs []plan.Input) {
 // storedSet is the part of report.Set that --failed reads.
 type storedSet struct {
 	Set     int
-	Verdict judge.Verdict
+	Verdict result.Verdict
 	Skipped bool
-	Causes  []judge.Cause
+	Causes  []result.Cause
 }
 
 // storedSummary is the part of summary.json that --failed reads.

@@ -12,7 +12,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/rows"
 	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/invoked"
@@ -126,8 +126,8 @@ func (r *runOfFiles) beginGitHubSummary() (finish func(), err error) {
 func (r *runOfFiles) gradeOfAll() *report.Grade {
 	grades := slices.Clone(r.grades)
 	for _, p := range r.plans[len(grades):] {
-		notRun := report.Section{Name: "All sets", TestSet: p.Path, Verdict: judge.Unknown, Note: "not run"}
-		grades = append(grades, &report.Grade{Suite: p.Path, Verdict: judge.Unknown, Sections: []report.Section{notRun}})
+		notRun := report.Section{Name: "All sets", TestSet: p.Path, Verdict: result.Unknown, Note: "not run"}
+		grades = append(grades, &report.Grade{Suite: p.Path, Verdict: result.Unknown, Sections: []report.Section{notRun}})
 	}
 	return report.Join(grades)
 }
@@ -162,7 +162,7 @@ func (r *runOfFiles) runOne(ctx context.Context, p *plan.Plan, since time.Time) 
 	if r.flags.Repeat == nil {
 		return r.flags.runPlan(ctx, r.d, p, r.bank, since, &r.grades)
 	}
-	r.grades = append(r.grades, &report.Grade{Suite: p.Path, Verdict: judge.Unknown}) // a series has no points
+	r.grades = append(r.grades, &report.Grade{Suite: p.Path, Verdict: result.Unknown}) // a series has no points
 	code, err = r.flags.runRepeated(ctx, r.d, p, r.bank, r.budget)
 	return code, false, err
 }
@@ -170,23 +170,23 @@ func (r *runOfFiles) runOne(ctx context.Context, p *plan.Plan, since time.Time) 
 // printFiles ends a run of several files with one verdict for all. codes are the exit codes of those that were run.
 // partial says that --failed has left sets out.
 func printFiles(out *os.File, plans []*plan.Plan, codes []int, partial bool, took time.Duration) {
-	verdict := judge.Pass
+	verdict := result.Pass
 	var others []string
 	for i, p := range plans {
 		switch {
 		case i >= len(codes):
 			others = append(others, p.Path+" (not run)")
 		case codes[i] == check.ExitFail:
-			verdict, others = judge.Fail, append(others, p.Path+" (fail)")
+			verdict, others = result.Fail, append(others, p.Path+" (fail)")
 		case codes[i] != check.ExitPass:
 			others = append(others, p.Path+" (unknown)")
 		}
 	}
-	if verdict == judge.Pass && others != nil {
-		verdict = judge.Unknown
+	if verdict == result.Pass && others != nil {
+		verdict = result.Unknown
 	}
 	line := fmt.Sprintf("All files: %s, %d of %d passed, %.1f s", verdict, len(plans)-len(others), len(plans), took.Seconds())
-	if partial && verdict == judge.Pass {
+	if partial && verdict == result.Pass {
 		line = fmt.Sprintf("All files: no failure in the sets that ran, %.1f s", took.Seconds())
 	}
 	if others != nil {

@@ -4,13 +4,13 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/report"
 )
 
 func TestAFileThatWasNotRunKeepsTheStepFromPassing(t *testing.T) {
-	passed := &report.Grade{Verdict: judge.Pass, Sections: []report.Section{{Verdict: judge.Pass}}}
+	passed := &report.Grade{Verdict: result.Pass, Sections: []report.Section{{Verdict: result.Pass}}}
 	for want, grades := range map[string][]*report.Grade{"verdict=unknown": {passed}, "verdict=pass": {passed, passed}} {
 		r := &runOfFiles{plans: []*plan.Plan{{Path: "a.csv"}, {Path: "b.csv"}}, grades: grades}
 		var outputs strings.Builder

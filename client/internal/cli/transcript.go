@@ -6,7 +6,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/cli/printout"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
@@ -62,7 +62,7 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 	d.noteEach(p.Warnings...)
 	code := check.ExitPass
 	for k := range results {
-		code = maxSeverity(code, check.ExitCode(&record.Run{}, judge.RunVerdict{Verdict: results[k].Verdict}))
+		code = maxSeverity(code, check.ExitCode(&record.Run{}, result.RunVerdict{Verdict: results[k].Verdict}))
 	}
 	if console.Prompt == nil && slices.ContainsFunc(results, func(r printout.Verdict) bool { return r.Silent() != nil }) {
 		defer d.note("If an output has what was typed, --console FILE with prompt, next and ask says which set and item its balances belong to (docs/reference/console-output.md).")

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/latest"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -80,8 +80,8 @@ func writtenAt(dir string) (time.Time, bool) {
 
 func didNotPass(run string) bool {
 	data, err := os.ReadFile(filepath.Join(run, report.SummaryFile))
-	var summary struct{ Verdict judge.Verdict }
-	return err == nil && json.Unmarshal(data, &summary) == nil && summary.Verdict != judge.Pass
+	var summary struct{ Verdict result.Verdict }
+	return err == nil && json.Unmarshal(data, &summary) == nil && summary.Verdict != result.Pass
 }
 
 func exists(path string) bool {

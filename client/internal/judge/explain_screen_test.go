@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -18,7 +19,7 @@ import (
 // balance.
 func TestAFailureHasOneExplanation(t *testing.T) {
 	compared, contradictory := 0, 0
-	judge.VisitFailedSets(t, func(set *record.Set, v *judge.SetVerdict) {
+	judge.VisitFailedSets(t, func(set *record.Set, v *result.SetVerdict) {
 		if len(v.Statements) == 0 {
 			return
 		}
@@ -36,7 +37,7 @@ func TestAFailureHasOneExplanation(t *testing.T) {
 }
 
 // screenOf returns what a run with only one set prints, on a screen that is wide enough for any line.
-func screenOf(t *testing.T, set *record.Set, v *judge.SetVerdict) string {
+func screenOf(t *testing.T, set *record.Set, v *result.SetVerdict) string {
 	var text strings.Builder
 	p := &plan.Plan{Path: "t.csv", Sets: []plan.Set{{Set: set.Set, Topology: set.Topology}}}
 	screen := report.NewScreen(report.Fit(&text, 1000), p, report.Options{})
@@ -45,8 +46,8 @@ func screenOf(t *testing.T, set *record.Set, v *judge.SetVerdict) string {
 	}
 
 	run := &record.Run{TestSet: "t.csv", Sets: []record.Set{*set}}
-	verdict := judge.Combine([]judge.SetVerdict{*v})
-	if err := screen.End(run, &verdict, func(*judge.SetVerdict) string { return "again" }, "report.html"); err != nil {
+	verdict := judge.Combine([]result.SetVerdict{*v})
+	if err := screen.End(run, &verdict, func(*result.SetVerdict) string { return "again" }, "report.html"); err != nil {
 		t.Fatal(err)
 	}
 	return text.String()
@@ -63,7 +64,7 @@ var (
 )
 
 // contradictions returns the ways in which the parts of a failed set's explanation disagree. screen shows them.
-func contradictions(v *judge.SetVerdict, screen string) (found []string) {
+func contradictions(v *result.SetVerdict, screen string) (found []string) {
 	headline, shown := &v.Causes[0], &v.Statements[0]
 	complain := func(format string, args ...any) { found = append(found, fmt.Sprintf(format, args...)) }
 
@@ -92,7 +93,7 @@ func contradictions(v *judge.SetVerdict, screen string) (found []string) {
 		if len(headline.Nodes) > 0 && !slices.ContainsFunc(headline.Nodes, isWrong) {
 			complain("the headline blames %v, and the statement %v", headline.Nodes, shown.Nodes)
 		}
-		isMarked := slices.ContainsFunc(shown.Marks, func(m judge.Mark) bool { return m.Line == headline.Line })
+		isMarked := slices.ContainsFunc(shown.Marks, func(m result.Mark) bool { return m.Line == headline.Line })
 		if headline.Line > 0 && !isMarked {
 			complain("the headline blames line %d, and the statement marks %+v", headline.Line, shown.Marks)
 		}

@@ -3,6 +3,7 @@ package judge
 import (
 	"paxbank/client/internal/judge/examine"
 	"paxbank/client/internal/judge/onconsole"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -12,7 +13,7 @@ import (
 
 // Reading is the verdict on what a console has shown so far, and says whether more time can change it.
 type Reading struct {
-	Verdict Verdict
+	Verdict result.Verdict
 	// MayStillPass is true if the set does not pass, but transfers or messages that are under way could still make it
 	// right.
 	MayStillPass bool
@@ -29,11 +30,11 @@ type Reading struct {
 // whether slowness could explain the result.
 func Read(set *record.Set, expected []testset.Expectation) Reading {
 	judgement := examine.Set(set, expected, examine.HistorySteps)
-	if judgement.Verdict == Pass {
-		return Reading{Verdict: Pass, AssumedUncommitted: judgement.Console.LeftOut()}
+	if judgement.Verdict == result.Pass {
+		return Reading{Verdict: result.Pass, AssumedUncommitted: judgement.Console.LeftOut()}
 	}
 
-	verdict := &SetVerdict{Verdict: judgement.Verdict, DelayExplains: judgement.DelayExplains()}
+	verdict := &result.SetVerdict{Verdict: judgement.Verdict, DelayExplains: judgement.DelayExplains()}
 	return Reading{
 		Verdict:          judgement.Verdict,
 		MayStillPass:     onconsole.MayStillPass(set),

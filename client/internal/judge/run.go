@@ -16,10 +16,10 @@ import (
 
 // Combine returns the verdict of a run from the verdicts of its sets: the most severe verdict, and the sum of the
 // points. A run without sets is unknown.
-func Combine(sets []SetVerdict) RunVerdict {
-	run := RunVerdict{Verdict: Pass, Sets: sets, NotJudged: combineGaps(sets)}
+func Combine(sets []result.SetVerdict) result.RunVerdict {
+	run := result.RunVerdict{Verdict: result.Pass, Sets: sets, NotJudged: combineGaps(sets)}
 	if len(sets) == 0 {
-		run.Verdict = Unknown
+		run.Verdict = result.Unknown
 	}
 
 	for i := range sets {
@@ -34,17 +34,17 @@ func Combine(sets []SetVerdict) RunVerdict {
 
 // Total returns the verdict of a run, allowing for the sets that the run did not get to. These are unknown, and their
 // points count in the maximum. sets are the verdicts of the sets that did run. A run that was cut off does not pass.
-func Total(run *record.Run, sets []SetVerdict) RunVerdict {
+func Total(run *record.Run, sets []result.SetVerdict) result.RunVerdict {
 	all := slices.Clip(sets)
 	for _, notRun := range run.NotRun {
-		gaps := []Gap{gap.NotRun.Count(1)}
-		all = append(all, SetVerdict{Set: notRun.Set, Verdict: Unknown, MaxScore: notRun.MaxScore, NotJudged: gaps})
+		gaps := []gap.Gap{gap.NotRun.Count(1)}
+		all = append(all, result.SetVerdict{Set: notRun.Set, Verdict: result.Unknown, MaxScore: notRun.MaxScore, NotJudged: gaps})
 	}
 
 	total := Combine(all)
 	total.Sets = sets
 	if run.CutOff {
-		total.Verdict = result.MoreSevere(total.Verdict, Unknown)
+		total.Verdict = result.MoreSevere(total.Verdict, result.Unknown)
 	}
 	return total
 }
@@ -52,7 +52,7 @@ func Total(run *record.Run, sets []SetVerdict) RunVerdict {
 // RunCause is a mistake that shows in one or several sets of a run. The JSON names are those of summary.json.
 type RunCause struct {
 	// Cause describes the mistake as the first of these sets shows it. Its Checks are omitted.
-	Cause
+	result.Cause
 	Sets []int `json:"sets"`
 	// Explained is the number of checks of all sets that follow from it.
 	Explained int `json:"explained"`
@@ -60,7 +60,7 @@ type RunCause struct {
 
 // CausesOfRun combines the causes of a run's sets, so that the same mistake in several sets is one cause. The mistake
 // that shows in most sets comes first.
-func CausesOfRun(verdicts []SetVerdict) (all []RunCause) {
+func CausesOfRun(verdicts []result.SetVerdict) (all []RunCause) {
 	positionOf := map[string]int{}
 	for i := range verdicts {
 		for _, cause := range verdicts[i].Causes {
@@ -84,16 +84,18 @@ func CausesOfRun(verdicts []SetVerdict) (all []RunCause) {
 }
 
 // NeedsSetsBefore reports whether a set has or may have failed because of what the sets before it have left.
-func NeedsSetsBefore(verdict *SetVerdict) bool { return diagnosis.NeedsSetsBefore(verdict.Causes) }
+func NeedsSetsBefore(verdict *result.SetVerdict) bool {
+	return diagnosis.NeedsSetsBefore(verdict.Causes)
+}
 
 // Clearest returns the position of the set that a student should look at first, or -1 if no set that was run has a
 // problem. That is the failed set with the clearest statement, or else the first failed set, or else the first unknown
 // one.
-func Clearest(verdicts []SetVerdict) int {
+func Clearest(verdicts []result.SetVerdict) int {
 	best := -1
 	for i := range verdicts {
 		verdict := &verdicts[i]
-		if verdict.Verdict == Pass || verdict.Skipped {
+		if verdict.Verdict == result.Pass || verdict.Skipped {
 			continue
 		}
 		if best < 0 || isClearer(verdict, &verdicts[best]) {
@@ -105,9 +107,9 @@ func Clearest(verdicts []SetVerdict) int {
 
 // isClearer reports whether a student should look at the set of verdict before the set of other. A failure comes before
 // an unknown result. With equal verdicts, the first statement of each set decides.
-func isClearer(verdict, other *SetVerdict) bool {
+func isClearer(verdict, other *result.SetVerdict) bool {
 	if verdict.Verdict != other.Verdict {
-		return verdict.Verdict == Fail
+		return verdict.Verdict == result.Fail
 	}
 	if len(verdict.Statements) == 0 || len(verdict.Statements[0].Marks) == 0 {
 		return false // it blames nothing
@@ -125,10 +127,10 @@ func isClearer(verdict, other *SetVerdict) bool {
 //
 // An earlier set counts if it has failed, or has the same verdict as this one. Answers that were merely late count only
 // in a failed set.
-func MistakesSeenBefore(verdict *SetVerdict, earlier []SetVerdict) bool {
+func MistakesSeenBefore(verdict *result.SetVerdict, earlier []result.SetVerdict) bool {
 	shownBefore := map[string]bool{} // by the name of a cause
 	for i := range earlier {
-		failed := earlier[i].Verdict == Fail
+		failed := earlier[i].Verdict == result.Fail
 		if !failed && earlier[i].Verdict != verdict.Verdict {
 			continue
 		}
@@ -138,14 +140,14 @@ func MistakesSeenBefore(verdict *SetVerdict, earlier []SetVerdict) bool {
 			}
 		}
 	}
-	return len(verdict.Causes) > 0 && lists.All(verdict.Causes, func(cause Cause) bool {
+	return len(verdict.Causes) > 0 && lists.All(verdict.Causes, func(cause result.Cause) bool {
 		return shownBefore[cause.Name]
 	})
 }
 
 // TryOf summarises a try that is discarded, for the record of the next try. contention is how many
 // times longer than on an idle machine a computation took afterwards.
-func TryOf(set *record.Set, verdict *SetVerdict, contention float64) record.Try {
+func TryOf(set *record.Set, verdict *result.SetVerdict, contention float64) record.Try {
 	try := record.Try{Contention: math.Round(contention*10) / 10, Verdict: string(verdict.Verdict), Set: set}
 	for _, cause := range verdict.Causes {
 		found := record.Found{Title: cause.Title, Line: cause.Line, Command: cause.Command, Evidence: cause.Evidence}

@@ -5,8 +5,10 @@ import (
 
 	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/onboth"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/onnodes"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -34,8 +36,8 @@ const (
 // ShouldRepeatTry reports whether a try should be discarded and repeated: it did not pass, something has slowed it
 // down, and a correct but slow bank could give the same result. On a busy machine, the third try or the second failure
 // is never discarded. set.Earlier must have the tries that were discarded before.
-func ShouldRepeatTry(set *record.Set, verdict *SetVerdict, hindrance Hindrance) bool {
-	if verdict.Verdict == Pass || hindrance == Unhindered {
+func ShouldRepeatTry(set *record.Set, verdict *result.SetVerdict, hindrance Hindrance) bool {
+	if verdict.Verdict == result.Pass || hindrance == Unhindered {
 		return false
 	}
 	if hindrance == BusyMachine && isLastTry(verdict, set.Earlier) {
@@ -47,34 +49,34 @@ func ShouldRepeatTry(set *record.Set, verdict *SetVerdict, hindrance Hindrance) 
 // isLastTry reports whether a try on a busy machine has to count: it is the third try, or the second
 // one that has failed, not counting tries that ran beside other sets. Further tries would hide mistakes that show
 // only in some runs.
-func isLastTry(verdict *SetVerdict, earlier []record.Try) bool {
+func isLastTry(verdict *result.SetVerdict, earlier []record.Try) bool {
 	ranAlone := lists.Filtered(earlier, func(try record.Try) bool { return !try.Overlapped })
-	failedBefore := slices.ContainsFunc(ranAlone, func(try record.Try) bool { return try.Verdict == string(Fail) })
-	failedTwice := failedBefore && verdict.Verdict == Fail
+	failedBefore := slices.ContainsFunc(ranAlone, func(try record.Try) bool { return try.Verdict == string(result.Fail) })
+	failedTwice := failedBefore && verdict.Verdict == result.Fail
 	return len(ranAlone)+1 >= MaxTries || failedTwice
 }
 
 // IsFinalTry reports whether a try on nodes is final, however busy the machine was: it has passed, slowness
 // cannot explain its verdict, or it is the third try or the second failure. earlier are the tries that were
 // discarded before it.
-func IsFinalTry(verdict *SetVerdict, earlier []record.Try) bool {
+func IsFinalTry(verdict *result.SetVerdict, earlier []record.Try) bool {
 	return !ShouldRepeatTry(&record.Set{Earlier: earlier}, verdict, BusyMachine)
 }
 
 // AfterReruns returns the final verdict of a generated test that has failed and was run again. The test's own faults
 // slow the bank down, so it passes after all if slowness explains the failure and all reruns have passed.
-func AfterReruns(set *record.Set, failed *SetVerdict, reruns []Verdict) Verdict {
+func AfterReruns(set *record.Set, failed *result.SetVerdict, reruns []result.Verdict) result.Verdict {
 	switch {
-	case !ShouldRepeatTry(set, failed, OwnLoad) || slices.Contains(reruns, Fail):
-		return Fail
-	case len(reruns) == 0 || slices.Contains(reruns, Unknown) || StayedWrong(failed):
-		return Unknown
+	case !ShouldRepeatTry(set, failed, OwnLoad) || slices.Contains(reruns, result.Fail):
+		return result.Fail
+	case len(reruns) == 0 || slices.Contains(reruns, result.Unknown) || StayedWrong(failed):
+		return result.Unknown
 	}
-	return Pass
+	return result.Pass
 }
 
 // delayExplains reports whether a correct bank can produce a set's record if something slows it down.
-func delayExplains(set *record.Set, verdict *SetVerdict) bool {
+func delayExplains(set *record.Set, verdict *result.SetVerdict) bool {
 	switch {
 	case isUnknownOnAnyMachine(verdict):
 		return false
@@ -83,36 +85,38 @@ func delayExplains(set *record.Set, verdict *SetVerdict) bool {
 	case set.Console.Exit != "": // slowness does not make a program exit
 		return false
 	}
-	return verdict.Verdict == Unknown || onconsole.MayStillPass(set)
+	return verdict.Verdict == result.Unknown || onconsole.MayStillPass(set)
 }
 
 // isUnknownOnAnyMachine reports whether a set is unknown only for reasons that do not depend on the load. One of them
 // is a search that has given up, because its limit is in steps and not in time.
-func isUnknownOnAnyMachine(verdict *SetVerdict) bool {
+func isUnknownOnAnyMachine(verdict *result.SetVerdict) bool {
 	someSearchGaveUp := slices.ContainsFunc(verdict.Checks, isAbandonedSearch)
-	isPermanent := func(check Check) bool {
-		mayDependOnSearch := someSearchGaveUp && check.Source == SourceExpected // a row of the expected file
+	isPermanent := func(check result.Check) bool {
+		mayDependOnSearch := someSearchGaveUp && check.Source == result.SourceExpected // a row of the expected file
 		return check.Permanent || isAbandonedSearch(check) || mayDependOnSearch
 	}
 
-	notPassed := lists.Filtered(verdict.Checks, func(check Check) bool { return check.Verdict != Pass })
-	return verdict.Verdict == Unknown && len(notPassed) > 0 && lists.All(notPassed, isPermanent)
+	notPassed := lists.Filtered(verdict.Checks, func(check result.Check) bool { return check.Verdict != result.Pass })
+	return verdict.Verdict == result.Unknown && len(notPassed) > 0 && lists.All(notPassed, isPermanent)
 }
 
 // isAbandonedSearch reports whether a check is unknown because its search has run out of steps.
-func isAbandonedSearch(check Check) bool {
+func isAbandonedSearch(check result.Check) bool {
 	searchesForOrder := check.Check == onnodes.KindSerialisable.Name || check.Check == onnodes.KindLevels.Name
-	isSearch := searchesForOrder || check.Actual == Unsettled
-	return isSearch && check.Verdict == Unknown
+	isSearch := searchesForOrder || check.Actual == onboth.Unsettled
+	return isSearch && check.Verdict == result.Unknown
 }
 
 // StayedWrong reports whether a try has failed for more than commands that were given up. Of a console, such a try may
 // still be repeated: a replica that differs, or half of a transfer, looks like work under way. But paxbank has waited
 // for that work until the deadline, so the set must not pass through a later try.
-func StayedWrong(verdict *SetVerdict) bool { return verdict.Verdict == Fail && !verdict.DelayExplains }
+func StayedWrong(verdict *result.SetVerdict) bool {
+	return verdict.Verdict == result.Fail && !verdict.DelayExplains
+}
 
 // StayedStuck reports whether a set shows that waiting does not help this bank: the nodes never became idle, and the
 // set has failed in a way that slowness cannot explain.
-func StayedStuck(set *record.Set, verdict *SetVerdict) bool {
+func StayedStuck(set *record.Set, verdict *result.SetVerdict) bool {
 	return indexed.NotIdleAtEnd(set) && StayedWrong(verdict)
 }

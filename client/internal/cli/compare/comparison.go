@@ -3,7 +3,7 @@ package compare
 import (
 	"paxbank/client/check"
 	"paxbank/client/diff"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // Comparison is the content of diff.json: the results of two implementations for the
@@ -34,15 +34,15 @@ const comparisonSchema = "paxbank.diff/1"
 type comparedSide struct {
 	Name string `json:"name"` // the command or file as given, or "our server"
 	// Run is the run directory next to diff.json, or "" if the side did not run.
-	Run     string        `json:"run,omitempty"`
-	Verdict judge.Verdict `json:"verdict,omitempty"`
+	Run     string         `json:"run,omitempty"`
+	Verdict result.Verdict `json:"verdict,omitempty"`
 }
 
 type comparedSet struct {
 	Set int `json:"set"`
 	// A and B are the verdicts of the two sides, or "" for a set that did not run.
-	A           judge.Verdict     `json:"a,omitempty"`
-	B           judge.Verdict     `json:"b,omitempty"`
+	A           result.Verdict    `json:"a,omitempty"`
+	B           result.Verdict    `json:"b,omitempty"`
 	Commands    int               `json:"commands"`
 	Class       diff.Class        `json:"class,omitempty"` // the most severe of the differences
 	Differences []diff.Difference `json:"differences,omitempty"`

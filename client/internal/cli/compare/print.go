@@ -10,7 +10,8 @@ import (
 
 	"paxbank/client/diff"
 	"paxbank/client/escape"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/expect"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/report"
 )
@@ -95,7 +96,7 @@ func (x *Comparison) conclusion() string {
 	return tally(x.Causes)
 }
 
-func orNotRun(v judge.Verdict) string { return cmp.Or(string(v), "not run") }
+func orNotRun(v result.Verdict) string { return cmp.Or(string(v), "not run") }
 
 // lines returns the differences of a set.
 func (s *comparedSet) lines() (lines []string) {
@@ -155,9 +156,9 @@ func subject(d *diff.Difference) string {
 	}
 
 	source, check, _ := strings.Cut(d.Target, " ")
-	if source == judge.SourceExpected {
+	if source == result.SourceExpected {
 		check, target, _ := strings.Cut(check, " ")
-		return "expected row for the " + judge.RowSubject(check, target)
+		return "expected row for the " + expect.Subject(check, target)
 	}
 	return fmt.Sprintf("the check %q", check)
 }

@@ -12,6 +12,8 @@ import (
 
 	"paxbank/client/escape"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -19,21 +21,21 @@ import (
 
 // Verdict is the verdict on an output.
 type Verdict struct {
-	Output    string        `json:"output"`
-	Verdict   judge.Verdict `json:"verdict"`
-	Passed    int           `json:"passed"`
-	NotJudged []judge.Gap   `json:"not_judged,omitempty"`
-	Sets      []judgedSet   `json:"sets"`
-	verdicts  []judge.SetVerdict
+	Output    string         `json:"output"`
+	Verdict   result.Verdict `json:"verdict"`
+	Passed    int            `json:"passed"`
+	NotJudged []gap.Gap      `json:"not_judged,omitempty"`
+	Sets      []judgedSet    `json:"sets"`
+	verdicts  []result.SetVerdict
 }
 
 type judgedSet struct {
-	Set        int               `json:"set"`
-	Verdict    judge.Verdict     `json:"verdict"`
-	Checks     []judge.Check     `json:"checks"`
-	Causes     []judge.Cause     `json:"causes,omitempty"`
-	Statements []judge.Statement `json:"statements,omitempty"`
-	NotJudged  []judge.Gap       `json:"not_judged,omitempty"`
+	Set        int                `json:"set"`
+	Verdict    result.Verdict     `json:"verdict"`
+	Checks     []result.Check     `json:"checks"`
+	Causes     []result.Cause     `json:"causes,omitempty"`
+	Statements []result.Statement `json:"statements,omitempty"`
+	NotJudged  []gap.Gap          `json:"not_judged,omitempty"`
 	record     record.Set
 }
 
@@ -42,7 +44,7 @@ func Judge(path string, sets []record.Set) Verdict {
 	verdicts := judge.Run(sets, nil)
 	r := Verdict{Output: path, verdicts: verdicts}
 	for i, v := range verdicts {
-		if v.Verdict == judge.Pass {
+		if v.Verdict == result.Pass {
 			r.Passed++
 		}
 		r.Sets = append(r.Sets, judgedSet{v.Set, v.Verdict, v.Checks, v.Causes, v.Statements, v.NotJudged, sets[i]})
@@ -81,7 +83,7 @@ func (r *Verdict) Print(w io.Writer) error {
 		}
 		shown := 0
 		for k := range v.Checks {
-			if c := &v.Checks[k]; c.Verdict != judge.Pass {
+			if c := &v.Checks[k]; c.Verdict != result.Pass {
 				if shown++; shown <= maxMistakes {
 					r.mistake(&b, &v.record, c)
 				}
@@ -110,7 +112,7 @@ func (r *Verdict) Print(w io.Writer) error {
 }
 
 // mistake prints a check that did not pass: with the line of the output, if a balance is wrong.
-func (r *Verdict) mistake(b *strings.Builder, set *record.Set, c *judge.Check) {
+func (r *Verdict) mistake(b *strings.Builder, set *record.Set, c *result.Check) {
 	text, _, _ := strings.Cut(c.Message, "\n")
 	for _, p := range set.Console.Balances {
 		if len(c.Balances) > 0 && p.Item == c.Item && p.Node == c.Balances[0].Node {

@@ -22,10 +22,10 @@ import (
 
 // Campaign is a series of runs of one test set. It is also the content of repeat.json.
 type Campaign struct {
-	Schema    string        `json:"schema"` // campaignSchema
-	TestSet   string        `json:"testset"`
-	Verdict   judge.Verdict `json:"verdict"`
-	Requested int           `json:"requested"` // runs
+	Schema    string         `json:"schema"` // campaignSchema
+	TestSet   string         `json:"testset"`
+	Verdict   result.Verdict `json:"verdict"`
+	Requested int            `json:"requested"` // runs
 	// FlakeBudget is the number of failed runs of a set that are tolerated, or "P%" of
 	// its runs.
 	FlakeBudget string `json:"flake_budget"`
@@ -62,7 +62,7 @@ type repeatedSet struct {
 	PassRate *float64       `json:"pass_rate"`
 	Interval check.Interval `json:"interval"`
 	Class    check.Class    `json:"class"`
-	Verdict  judge.Verdict  `json:"verdict"`
+	Verdict  result.Verdict `json:"verdict"`
 	// Tolerated is how many runs of the set may fail.
 	Tolerated int `json:"tolerated"`
 	// WithoutFault counts the passes in which a fault did not happen, and WhyWithoutFault has the reason of the last.
@@ -79,9 +79,9 @@ type repeatedSet struct {
 }
 
 type notPassed struct {
-	Run     string        `json:"run"`
-	Verdict judge.Verdict `json:"verdict"`
-	Check   judge.Check   `json:"check"`
+	Run     string         `json:"run"`
+	Verdict result.Verdict `json:"verdict"`
+	Check   result.Check   `json:"check"`
 }
 
 // newRun creates the directory of the i-th run.
@@ -97,7 +97,7 @@ func (k *Campaign) newRun(i int) (string, error) {
 
 // add counts one run and returns the sets that passed in it. A set that the user
 // interrupted does not count.
-func (k *Campaign) add(res *harness.Result, repeat func(v *judge.SetVerdict) []string) (passed []int) {
+func (k *Campaign) add(res *harness.Result, repeat func(v *result.SetVerdict) []string) (passed []int) {
 	r := &res.Run
 	k.NodeCmd, k.Args, k.Host, k.Commit = r.NodeCmd, r.Args, r.Host, r.Commit
 	k.Version = r.Version
@@ -110,7 +110,7 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *judge.SetVerdict) []s
 		at := slices.IndexFunc(k.Sets, func(s repeatedSet) bool { return s.Set == v.Set })
 		s := &k.Sets[at]
 		s.Tally.Add(v.Verdict)
-		if v.Verdict == judge.Pass {
+		if v.Verdict == result.Pass {
 			passed = append(passed, v.Set)
 			if line, why := r.Sets[i].MissedFault(); why != "" {
 				s.WithoutFault++
@@ -126,16 +126,16 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *judge.SetVerdict) []s
 }
 
 // decisiveCheck returns the first check that explains why a set did not pass.
-func decisiveCheck(v *judge.SetVerdict) judge.Check {
-	i := slices.IndexFunc(v.Checks, func(c judge.Check) bool { return c.Verdict == v.Verdict })
+func decisiveCheck(v *result.SetVerdict) result.Check {
+	i := slices.IndexFunc(v.Checks, func(c result.Check) bool { return c.Verdict == v.Verdict })
 	if i < 0 {
-		return judge.Check{Verdict: v.Verdict}
+		return result.Check{Verdict: v.Verdict}
 	}
 	return v.Checks[i]
 }
 
-func (k *Campaign) updateVerdicts(best judge.Verdict) {
-	var verdicts []judge.SetVerdict
+func (k *Campaign) updateVerdicts(best result.Verdict) {
+	var verdicts []result.SetVerdict
 	for i := range k.Sets {
 		s := &k.Sets[i]
 		s.PassRate = nil
@@ -144,14 +144,14 @@ func (k *Campaign) updateVerdicts(best judge.Verdict) {
 		}
 		s.Interval, s.Class, s.Tolerated = s.Tally.Interval(), s.Tally.Class(), k.budget.Of(s.Tally.Runs())
 		s.Verdict = result.MoreSevere(s.Tally.Verdict(k.budget), best)
-		verdicts = append(verdicts, judge.SetVerdict{Verdict: s.Verdict})
+		verdicts = append(verdicts, result.SetVerdict{Verdict: s.Verdict})
 	}
 	k.Verdict = judge.Combine(verdicts).Verdict
 }
 
 // ExitCode returns the exit code of the process for the series.
 func (k *Campaign) ExitCode() int {
-	return check.ExitCode(&record.Run{Interrupted: k.Interrupted, NodesFailed: k.NodesFailed}, judge.RunVerdict{Verdict: k.Verdict})
+	return check.ExitCode(&record.Run{Interrupted: k.Interrupted, NodesFailed: k.NodesFailed}, result.RunVerdict{Verdict: k.Verdict})
 }
 
 // maxListed is how many runs of a set that did not pass are printed; repeat.json has
@@ -179,7 +179,7 @@ func (k *Campaign) Print(w io.Writer) error {
 	}
 	withoutFault := k.printWithoutFault(w)
 	k.printNotPassed(w)
-	passing := slices.DeleteFunc(slices.Clone(k.Sets), func(s repeatedSet) bool { return s.Verdict != judge.Pass })
+	passing := slices.DeleteFunc(slices.Clone(k.Sets), func(s repeatedSet) bool { return s.Verdict != result.Pass })
 	_, err := fmt.Fprintf(w, "\n%s: %s, %d of %d sets pass%s, flake budget %s\n", k.TestSet, k.Verdict, len(passing), len(k.Sets), withoutFault, k.FlakeBudget)
 	return err
 }

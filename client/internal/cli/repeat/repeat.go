@@ -12,7 +12,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/harness"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/plan"
 )
@@ -25,7 +25,7 @@ type Options struct {
 	// OnlyFailed repeats only the sets that did not pass in the first run.
 	OnlyFailed bool
 	// Command returns the command line that runs a set again.
-	Command func(*judge.SetVerdict) []string
+	Command func(*result.SetVerdict) []string
 	Note    func(format string, args ...any)
 }
 
@@ -52,7 +52,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (k *Campaign, err error) 
 		res, err = harness.Run(ctx, next, h)
 		passed := k.add(res, o.Command)
 		o.Note("%s: %d of %d sets passed", label, len(passed), len(next.Sets))
-		err = errors.Join(err, k.store(judge.Unknown))
+		err = errors.Join(err, k.store(result.Unknown))
 		if res.Stopped {
 			return k, err
 		}
@@ -64,11 +64,11 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (k *Campaign, err error) 
 	if cmp.Or(err, ctx.Err()) != nil {
 		return k, err
 	}
-	return k, k.store(judge.Pass)
+	return k, k.store(result.Pass)
 }
 
 // store decides the verdicts and writes repeat.json. No verdict is better than best.
-func (k *Campaign) store(best judge.Verdict) error {
+func (k *Campaign) store(best result.Verdict) error {
 	k.updateVerdicts(best)
 	return format.WriteJSON(filepath.Join(k.dir, "repeat.json"), k)
 }

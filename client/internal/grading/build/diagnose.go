@@ -16,7 +16,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/denied"
 	"paxbank/client/sandbox"
 )
@@ -156,11 +156,11 @@ const startOfLog = 16 << 10
 
 // DiagnoseRun returns what programs that have never worked in a run have lacked, by their output. dir is its run directory.
 func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) []score.Fault {
-	has := func(v judge.Verdict) bool {
+	has := func(v result.Verdict) bool {
 		return slices.ContainsFunc(run.Sets, func(set score.SetRun) bool { return set.Verdict == v })
 	}
-	worked := has(judge.Pass) || !console && !run.NodesFailed
-	if worked || run.Reference || !has(judge.Fail) && !run.TimedOut() {
+	worked := has(result.Pass) || !console && !run.NodesFailed
+	if worked || run.Reference || !has(result.Fail) && !run.TimedOut() {
 		return nil
 	}
 	outputs := append(logsOf(dir), run.Note)
@@ -170,7 +170,7 @@ func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) []sc
 			held = c.diagnoseStart(c.plain(output[:min(len(output), startOfLog)]))
 		}
 	}
-	if neverStarted := run.NodesFailed || !has(judge.Fail); neverStarted {
+	if neverStarted := run.NodesFailed || !has(result.Fail); neverStarted {
 		held = cmp.Or(c.unparsed(c.Commands.Node), held, c.deniedCall(strings.Join(outputs, "\n")))
 	}
 	if held == nil {

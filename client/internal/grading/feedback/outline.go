@@ -8,7 +8,7 @@ import (
 
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/report"
 )
 
@@ -24,9 +24,9 @@ func sectionOutline(r *score.SectionResult, sec *suite.Section) report.Section {
 	}
 	switch {
 	case r.Status == score.Failed:
-		m.Verdict = judge.Fail
+		m.Verdict = result.Fail
 	case r.Status == score.Broken || m.Verdict == "":
-		m.Verdict = judge.Unknown
+		m.Verdict = result.Unknown
 	}
 	for i := range r.Runs {
 		m.Duration += Seconds(r.Runs[i].Seconds)
@@ -67,11 +67,11 @@ func reportedSets(r *score.SectionResult, sec *suite.Section) (list []reportedSe
 	for i := range r.Sets {
 		got := &r.Sets[i]
 		set := reportedSet{score: got, result: r.Runs[got.Run].Set(got.Set)}
-		set.outline.SetVerdict = judge.SetVerdict{
+		set.outline.SetVerdict = result.SetVerdict{
 			Set: got.Set, Verdict: got.Verdict, Score: score.Round(got.Score * unit), MaxScore: score.Round(got.Max * unit),
 		}
 		switch {
-		case sec.OneTest && got.Verdict == judge.Pass && r.Verdict != judge.Pass:
+		case sec.OneTest && got.Verdict == result.Pass && r.Verdict != result.Pass:
 			set.outline.Note = "the section is one test, and earns points only if all its sets pass"
 		case len(r.Runs) > 1:
 			set.outline.Note = fmt.Sprintf("passed in %d of %d runs; this is run %d", got.Passed, len(r.Runs), got.Run+1)

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/regrade"
 	"paxbank/client/report"
@@ -125,12 +126,12 @@ type setDetails struct {
 }
 
 func (d *setDetails) of(set *reportedSet) report.GradedSet {
-	m, result := set.outline, set.result
-	if result == nil {
+	m, ran := set.outline, set.result
+	if ran == nil {
 		m.Findings = []report.Finding{{Title: set.score.Note}}
 		return m
 	}
-	m.Findings, m.Checks, m.Earlier, m.NotJudged = result.Causes, slices.Clone(result.Checks), result.Earlier, result.NotJudged
+	m.Findings, m.Checks, m.Earlier, m.NotJudged = ran.Causes, slices.Clone(ran.Checks), ran.Earlier, ran.NotJudged
 	if set.score == nil {
 		return m
 	}
@@ -139,7 +140,7 @@ func (d *setDetails) of(set *reportedSet) report.GradedSet {
 	for i := range m.Checks {
 		m.Checks[i].Points = score.Round(m.Checks[i].Points * unit)
 	}
-	if d.dir != "" && !result.Carried {
+	if d.dir != "" && !ran.Carried {
 		d.addRecord(&m, set)
 	}
 	return m
@@ -162,7 +163,7 @@ func (d *setDetails) addRecord(m *report.GradedSet, set *reportedSet) {
 		d.recorded[at] = readRun(m.Dir)
 	}
 	m.Result = setOf(d.recorded[at], m.Set)
-	if set.result.Verdict == judge.Pass || m.Result == nil {
+	if set.result.Verdict == result.Pass || m.Result == nil {
 		return
 	}
 	m.Before = setsBefore(d.recorded[at], m.Set)
@@ -193,9 +194,9 @@ func showReduced(m *report.GradedSet) {
 	}
 	reduced := &sets[0]
 	reduced.Set.Number = m.Set
-	if verdict := judge.Judge(reduced, nil); verdict.Verdict == judge.Fail {
-		result := score.SetRunOf(reduced, &verdict)
-		m.Result, m.Line, m.Findings, m.Checks = reduced, reduced.Set.Line, result.Causes, result.Checks
+	if verdict := judge.Judge(reduced, nil); verdict.Verdict == result.Fail {
+		ran := score.SetRunOf(reduced, &verdict)
+		m.Result, m.Line, m.Findings, m.Checks = reduced, reduced.Set.Line, ran.Causes, ran.Checks
 		m.Statements, m.Dir = verdict.Statements, dir
 	}
 }

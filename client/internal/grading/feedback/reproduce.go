@@ -10,7 +10,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/plan"
 	"paxbank/client/shrink"
@@ -32,7 +32,7 @@ const aboutTraffic = `# A race may not show in every run: add --repeat 10 if thi
 // submission: they write the set to a file and run it. The set has the items of the test
 // set, also if the section is randomised. node is the command that started the nodes.
 // earlier: the set fails only after those before it, so the command names all of them.
-func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetScore, runs int, checks []judge.Check, node string, earlier bool) string {
+func again(s *suite.Suite, sec *suite.Section, set *plan.Set, score *score.SetScore, runs int, checks []result.Check, node string, earlier bool) string {
 	stem := strings.TrimSuffix(filepath.Base(sec.TestSet), filepath.Ext(sec.TestSet))
 	name := fmt.Sprintf("%s-%d", strings.TrimLeft(stem, "-"), score.Set)
 	var b strings.Builder
@@ -92,7 +92,7 @@ func writeFile(b *strings.Builder, name string, data []byte) {
 
 // paste writes the commands that create the files of a set. It reports false if the set is
 // too long for that.
-func paste(b *strings.Builder, sec *suite.Section, set *plan.Set, checks []judge.Check, name string) bool {
+func paste(b *strings.Builder, sec *suite.Section, set *plan.Set, checks []result.Check, name string) bool {
 	if len(set.Commands) > MaxPasted && sec.Generated == nil && !set.Traffic { // the student has no file with a generated set
 		return false
 	}
@@ -100,7 +100,7 @@ func paste(b *strings.Builder, sec *suite.Section, set *plan.Set, checks []judge
 	// else failed.
 	expected := sec.Plan.Expected
 	for i := range checks {
-		if c := &checks[i]; c.Source != judge.SourceExpected && c.Verdict == judge.Fail {
+		if c := &checks[i]; c.Source != result.SourceExpected && c.Verdict == result.Fail {
 			expected = nil
 		}
 	}

@@ -8,7 +8,7 @@ import (
 
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -104,7 +104,7 @@ func hiddenSection(r *score.SectionResult, sec *suite.Section) report.Section {
 func hiddenMiss(t *score.ThresholdResult, r *score.SectionResult, sec *suite.Section) string {
 	at := slices.IndexFunc(sec.Performance, func(want score.Threshold) bool { return want.String() == t.Threshold })
 	switch {
-	case r.Verdict != judge.Pass:
+	case r.Verdict != result.Pass:
 		return score.OnlyIfCorrect
 	case t.Value == 0:
 		return "nothing was measured"
@@ -150,7 +150,7 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 			m.Findings = append(m.Findings, report.Finding{Name: f.Name, Title: f.Title, More: f.More})
 		}
 	}
-	if kinds := failedKinds(set.result); len(m.Findings) == 0 && m.Verdict != judge.Pass && kinds != nil {
+	if kinds := failedKinds(set.result); len(m.Findings) == 0 && m.Verdict != result.Pass && kinds != nil {
 		m.Findings = append(m.Findings, report.Finding{Title: "checks that did not pass: " + strings.Join(kinds, ", ")})
 	}
 	scored := cmp.Or(set.score, &score.SetScore{})
@@ -160,7 +160,7 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 
 func failedKinds(set *score.SetRun) (kinds []string) {
 	for _, c := range set.Checks {
-		if c.Verdict != judge.Pass && !slices.Contains(kinds, c.Check) {
+		if c.Verdict != result.Pass && !slices.Contains(kinds, c.Check) {
 			kinds = append(kinds, c.Check)
 		}
 	}

@@ -5,13 +5,13 @@ import (
 	"testing"
 
 	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 func TestAProgramThatHasPassedAHiddenSetHasStarted(t *testing.T) {
 	for want, sets := range map[string][]score.SetRun{
 		"the program did not start": nil,
-		"the program started":       {{Set: 1, Verdict: judge.Pass}, {Set: 2, Verdict: judge.Fail}},
+		"the program started":       {{Set: 1, Verdict: result.Pass}, {Set: 2, Verdict: result.Fail}},
 	} {
 		got := hiddenEnd(&score.SectionRun{NodesFailed: true, Note: "a secret", Sets: sets})
 		if !strings.HasPrefix(got, want) || strings.Contains(got, "secret") {

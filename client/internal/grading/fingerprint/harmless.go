@@ -9,7 +9,7 @@ import (
 	"paxbank/client/internal/grading/source"
 	"paxbank/client/internal/grading/store"
 	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/procgroup"
 	"paxbank/client/transcript"
 )
@@ -26,7 +26,7 @@ func describedAsRun(r *score.SectionResult, today string) string {
 	if today == r.Console || gist(today) == gist(r.Console) {
 		return r.Console
 	}
-	if r.Verdict != judge.Pass || suite.Gist(today, "deadline") != suite.Gist(r.Console, "deadline") {
+	if r.Verdict != result.Pass || suite.Gist(today, "deadline") != suite.Gist(r.Console, "deadline") {
 		return today
 	}
 	was, _ := transcript.ParseConsole("", []byte(r.Console))

@@ -15,7 +15,7 @@ import (
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/record"
 )
@@ -122,7 +122,7 @@ func Note(g *score.Grade) string {
 // outlasted names the first set that has a verdict although it took longer than the deadline of its description.
 func outlasted(g *score.Grade) string {
 	for section, set := range setsOf(g) {
-		if set.Outlasted > 0 && set.Verdict != judge.Unknown && set.Unanswered == "" {
+		if set.Outlasted > 0 && set.Verdict != result.Unknown && set.Unanswered == "" {
 			return fmt.Sprintf("%s, set %d outlasted `deadline` (%s): raise it in the console description", section, set.Set, set.Outlasted)
 		}
 	}
@@ -168,7 +168,7 @@ func runAgain(g *score.Grade) string {
 
 // firstDoubt says why the first set of a console has no verdict, or returns "".
 func firstDoubt(r *score.SectionResult) string {
-	at := slices.IndexFunc(r.Sets, func(set score.SetScore) bool { return set.Verdict == judge.Unknown })
+	at := slices.IndexFunc(r.Sets, func(set score.SetScore) bool { return set.Verdict == result.Unknown })
 	if at < 0 || r.Console == "" {
 		return ""
 	}

@@ -18,6 +18,8 @@ import (
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/invoked"
 )
 
@@ -53,11 +55,11 @@ func (c *Class) Overview() *overview.Class {
 			row.BuildLog = "submissions/" + url.PathEscape(g.Submission) + "/" + url.PathEscape(g.Build.Log)
 		}
 		for i := range g.Sections {
-			result := overview.Result{Score: rounded(g.Sections[i].Score)}
+			ran := overview.Result{Score: rounded(g.Sections[i].Score)}
 			for _, number := range o.Sections[i].Sets {
-				result.Sets = append(result.Sets, setOverview(&g.Sections[i], number))
+				ran.Sets = append(ran.Sets, setOverview(&g.Sections[i], number))
 			}
-			row.Sections, row.NotJudged = append(row.Sections, result), append(row.NotJudged, notJudged(&g.Sections[i])...)
+			row.Sections, row.NotJudged = append(row.Sections, ran), append(row.NotJudged, notJudged(&g.Sections[i])...)
 		}
 		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", slices.Concat(failedTwice(g), doubts(g), doubtfulLosses(g), notSearched(g))
 		attention := Attention(g)
@@ -104,14 +106,14 @@ func undecidedOutput(r *score.SectionResult) string {
 	var lines []string
 	shown := map[score.Reason]bool{}
 	for _, set := range r.Sets {
-		result := r.Runs[set.Run].Set(set.Set)
-		if set.Verdict != judge.Unknown || result == nil || result.Output == "" || shown[set.Reason] {
+		ran := r.Runs[set.Run].Set(set.Set)
+		if set.Verdict != result.Unknown || ran == nil || ran.Output == "" || shown[set.Reason] {
 			continue
 		}
 
 		shown[set.Reason] = true
 		lines = append(lines, fmt.Sprintf("set %d ends with:", set.Set))
-		for line := range strings.SplitSeq(result.Output, "\n") {
+		for line := range strings.SplitSeq(ran.Output, "\n") {
 			lines = append(lines, escape.Text(line))
 		}
 	}
@@ -141,7 +143,7 @@ var doubtfulPasses = []doubtfulPass{
 	{
 		score.Review{Cause: "passed, but nothing shows that `LF` stopped a leader", Next: "A bank that ignores `LF` would pass too. Read its code, or set `leader_stops: shown` in the course."},
 		func(_ *score.SectionRun, set *score.SetRun) bool {
-			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.Gap.Doubtful)
+			return set.Verdict == result.Pass && slices.ContainsFunc(set.NotJudged, gap.Gap.Doubtful)
 		},
 	},
 	{
@@ -150,7 +152,7 @@ var doubtfulPasses = []doubtfulPass{
 			Next:  "Locks excuse them all, so a bank without two-phase commit would pass too. Read its other sets or its code.",
 		},
 		func(_ *score.SectionRun, set *score.SetRun) bool {
-			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.NoCrossShardCommit)
+			return set.Verdict == result.Pass && slices.ContainsFunc(set.NotJudged, judge.NoCrossShardCommit)
 		},
 	},
 	{
@@ -159,16 +161,16 @@ var doubtfulPasses = []doubtfulPass{
 			Next:  "The fault never happened, so the points say nothing about it. Its report names the line. `traffic.csv` has faults that need no aim.",
 		},
 		func(_ *score.SectionRun, set *score.SetRun) bool {
-			return set.Verdict == judge.Pass && slices.ContainsFunc(set.NotJudged, judge.WithoutFault)
+			return set.Verdict == result.Pass && slices.ContainsFunc(set.NotJudged, judge.WithoutFault)
 		},
 	},
 }
 
 // appliesTo reports whether a set has passed, and in some run in this doubtful way.
 func (d *doubtfulPass) appliesTo(r *score.SectionResult, set *score.SetScore) bool {
-	return set.Verdict == judge.Pass && slices.ContainsFunc(r.Runs, func(run score.SectionRun) bool {
-		result := run.Set(set.Set)
-		return result != nil && d.is(&run, result)
+	return set.Verdict == result.Pass && slices.ContainsFunc(r.Runs, func(run score.SectionRun) bool {
+		ran := run.Set(set.Set)
+		return ran != nil && d.is(&run, ran)
 	})
 }
 
@@ -232,10 +234,10 @@ func doubtfulLosses(g *score.Grade) (list []overview.Doubt) {
 
 // notJudged says what the runs that count do not cover.
 func notJudged(r *score.SectionResult) (list []string) {
-	var sets []judge.SetVerdict
+	var sets []result.SetVerdict
 	for _, score := range r.Sets {
 		if set := r.Runs[score.Run].Set(score.Set); set != nil {
-			sets = append(sets, judge.SetVerdict{Set: set.Set, NotJudged: set.NotJudged})
+			sets = append(sets, result.SetVerdict{Set: set.Set, NotJudged: set.NotJudged})
 		}
 	}
 	for _, gap := range judge.Combine(sets).NotJudged {
@@ -251,8 +253,8 @@ func setOverview(r *score.SectionResult, number int) overview.Set {
 		return o
 	}
 	set := &r.Sets[at]
-	result := r.Runs[set.Run].Set(number)
-	if result == nil { // it did not run, whatever that costs
+	ran := r.Runs[set.Run].Set(number)
+	if ran == nil { // it did not run, whatever that costs
 		return o
 	}
 	o.Verdict, o.Note = string(set.Verdict), set.Note
@@ -262,11 +264,11 @@ func setOverview(r *score.SectionResult, number int) overview.Set {
 		}
 	}
 	switch {
-	case set.Verdict == judge.Pass:
+	case set.Verdict == result.Pass:
 	case set.Reason != "":
 		o.Cause = set.Reason.Review().Cause
-	case len(result.Causes) > 0:
-		o.Cause = result.Causes[0].Title
+	case len(ran.Causes) > 0:
+		o.Cause = ran.Causes[0].Title
 	default:
 		o.Cause = "the set was not run to its end"
 	}

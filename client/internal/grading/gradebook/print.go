@@ -14,8 +14,8 @@ import (
 	"paxbank/client/internal/grading/gradebook/overview"
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/judge"
 	"paxbank/client/internal/judge/lists"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/report"
 )
 
@@ -175,7 +175,7 @@ func (c *Class) doubtful() []string {
 			graded[i]++
 			for _, set := range r.Runs[0].Sets {
 				for _, x := range set.Checks {
-					if x.Source != judge.SourceExpected || x.Verdict == judge.Unknown {
+					if x.Source != result.SourceExpected || x.Verdict == result.Unknown {
 						continue
 					}
 					key := row{i, set.Set, x.Check, x.Target, x.Expected}
@@ -183,7 +183,7 @@ func (c *Class) doubtful() []string {
 						rows[key] = &tally{actual: map[string]int{}}
 						order = append(order, key)
 					}
-					rows[key].met = rows[key].met || x.Verdict == judge.Pass
+					rows[key].met = rows[key].met || x.Verdict == result.Pass
 					rows[key].actual[x.Actual]++
 				}
 			}

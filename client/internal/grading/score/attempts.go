@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -75,13 +75,13 @@ func (r *SectionRun) FailuresSetAside(set *SetRun) (failures int) {
 			}
 		}
 	}
-	if set.Carried && set.Verdict == judge.Fail { // it is one of these
+	if set.Carried && set.Verdict == result.Fail { // it is one of these
 		failures--
 	} else {
 		attempts = append(attempts, set.Earlier...)
 	}
 	for _, attempt := range attempts {
-		if attempt.Verdict == string(judge.Fail) {
+		if attempt.Verdict == string(result.Fail) {
 			failures++
 		}
 	}

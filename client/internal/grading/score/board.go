@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/measuring/pace"
 )
 
@@ -61,7 +61,7 @@ func (l *Leaderboard) Rank(grades []*Grade) *Board {
 
 // Correct reports whether every section passed.
 func (g *Grade) Correct() bool {
-	return !slices.ContainsFunc(g.Sections, func(r SectionResult) bool { return r.Status != Graded || r.Verdict != judge.Pass })
+	return !slices.ContainsFunc(g.Sections, func(r SectionResult) bool { return r.Status != Graded || r.Verdict != result.Pass })
 }
 
 // rank assigns the ranks and sorts the rows.

@@ -4,20 +4,20 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
 func TestHungSetKeepsItsExceptionAndItsLastLines(t *testing.T) {
 	const exception = "n2 printed an uncaught exception: KeyError: 7 (at bank.py:12)"
 	set := &record.Set{Console: &record.Console{Unanswered: "waited 1m0s for the prompt", Exception: exception, Worked: true}}
-	late := judge.Check{Verdict: judge.Unknown, Message: "no prompt\n    1. next\n    2. show\x1b[2J"}
+	late := result.Check{Verdict: result.Unknown, Message: "no prompt\n    1. next\n    2. show\x1b[2J"}
 
-	run := SectionRun{Sets: []SetRun{*SetRunOf(set, &judge.SetVerdict{Verdict: judge.Unknown, Checks: []judge.Check{late}})}}
+	run := SectionRun{Sets: []SetRun{*SetRunOf(set, &result.SetVerdict{Verdict: result.Unknown, Checks: []result.Check{late}})}}
 	run.CountUnanswered()
 
 	got := run.Sets[0]
-	if got.Verdict != judge.Fail || strings.Count(got.Note, exception) != 1 {
+	if got.Verdict != result.Fail || strings.Count(got.Note, exception) != 1 {
 		t.Errorf("the set is %s, with the note %q", got.Verdict, got.Note)
 	}
 	if message := got.Checks[0].Message; !strings.HasPrefix(message, "no prompt\n    1. next\n    2. show") || strings.Contains(message, "\x1b") {
@@ -26,10 +26,10 @@ func TestHungSetKeepsItsExceptionAndItsLastLines(t *testing.T) {
 }
 
 func TestLimitOfKeptBalancesCostsNoPointsByItself(t *testing.T) {
-	unknown := judge.SetVerdict{Set: 2, Verdict: judge.Unknown, MaxScore: 1}
+	unknown := result.SetVerdict{Set: 2, Verdict: result.Unknown, MaxScore: 1}
 	graded := func(second record.Console) *Grade {
 		run := SectionRun{NodesFailed: true, Sets: []SetRun{
-			{Set: 1, Verdict: judge.Pass, Score: 1, Max: 1}, *SetRunOf(&record.Set{Console: &second}, &unknown),
+			{Set: 1, Verdict: result.Pass, Score: 1, Max: 1}, *SetRunOf(&record.Set{Console: &second}, &unknown),
 		}}
 		run.CountUnanswered()
 

@@ -8,6 +8,8 @@ import (
 
 	"paxbank/client/internal/grading/wording"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -21,17 +23,17 @@ var (
 func (r *SectionRun) Settle() {
 	for i := range r.Sets {
 		set := &r.Sets[i]
-		if set.Verdict != judge.Fail {
+		if set.Verdict != result.Fail {
 			continue
 		}
 		switch r.Confirmation(set.Set).verdict() {
-		case judge.Unknown:
-			set.Verdict, set.Score = judge.Unknown, 0
+		case result.Unknown:
+			set.Verdict, set.Score = result.Unknown, 0
 			set.Note = "it failed, and could not be repeated to confirm that: " + set.Note
-		case judge.Pass:
+		case result.Pass:
 			*set = SetRun{
-				Set: set.Set, Verdict: judge.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached, Earlier: set.Earlier,
-				NotJudged: []judge.Gap{judge.NotConfirmed()},
+				Set: set.Set, Verdict: result.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached, Earlier: set.Earlier,
+				NotJudged: []gap.Gap{judge.NotConfirmed()},
 			}
 			set.Note = set.WhyNoProof()
 		default:
@@ -41,16 +43,16 @@ func (r *SectionRun) Settle() {
 }
 
 // verdict returns the verdict of a test that has failed. c is nil if nothing is known of its reruns.
-func (c *Confirmation) verdict() judge.Verdict {
+func (c *Confirmation) verdict() result.Verdict {
 	switch {
 	case c == nil:
-		return judge.Unknown
+		return result.Unknown
 	case c.Verdict != "":
 		return c.Verdict
 	case c.Reduced == "":
-		return judge.Pass
+		return result.Pass
 	}
-	return judge.Fail
+	return result.Fail
 }
 
 // Confirm records what is known of a generated test's reruns, in place of what was known before.
@@ -62,7 +64,7 @@ func (r *SectionRun) Confirm(c Confirmation) {
 // WhyNoProof says why the pass of a generated test proves nothing, or returns "".
 func (r *SetRun) WhyNoProof() string {
 	switch {
-	case r.Verdict != judge.Pass:
+	case r.Verdict != result.Pass:
 		return ""
 	case r.failedOnce():
 		return "it failed once and not again, which costs nothing"
@@ -73,12 +75,12 @@ func (r *SetRun) WhyNoProof() string {
 }
 
 func (r *SetRun) failedOnce() bool {
-	return slices.ContainsFunc(r.NotJudged, func(gap judge.Gap) bool { return gap.Kind == judge.NotConfirmed().Kind })
+	return slices.ContainsFunc(r.NotJudged, func(gap gap.Gap) bool { return gap.Kind == judge.NotConfirmed().Kind })
 }
 
 // PassedLater reports whether a set passed, but not at its first try.
 func (r *SetRun) PassedLater() bool {
-	return r.Verdict == judge.Pass && (slices.ContainsFunc(r.Earlier, record.Try.Doubtful) || r.failedOnce())
+	return r.Verdict == result.Pass && (slices.ContainsFunc(r.Earlier, record.Try.Doubtful) || r.failedOnce())
 }
 
 // holdUndecided withdraws the score of generated tests that would rest on a guess.
@@ -90,9 +92,9 @@ func (r *SectionResult) holdUndecided(earned float64) {
 		score := &r.Sets[i]
 		switch set := run.Set(score.Set); {
 		case set == nil && tested && len(run.Sets) == 0:
-		case set == nil || score.Verdict == judge.Unknown:
+		case set == nil || score.Verdict == result.Unknown:
 			undecided = append(undecided, strconv.Itoa(score.Set))
-		case score.Verdict == judge.Fail || set.Reached:
+		case score.Verdict == result.Fail || set.Reached:
 			tested = true
 		default:
 			score.Note = set.WhyNoProof()
@@ -101,7 +103,7 @@ func (r *SectionResult) holdUndecided(earned float64) {
 	switch {
 	case !tested:
 		r.Note = NoSchedules.Cause + ": no schedule reached its situation with a verdict"
-		r.Score, r.Review, r.Verdict = nil, &NoSchedules, judge.Unknown
+		r.Score, r.Review, r.Verdict = nil, &NoSchedules, result.Unknown
 	case len(undecided) > 0:
 		r.Note = fmt.Sprintf("%s: set %s; %s of %s points are certain", UndecidedSchedule.Cause, wording.OneLine(strings.Join(undecided, ", ")), Text(Points(earned)), Format(r.Max))
 		r.Score, r.Review = nil, &UndecidedSchedule

@@ -11,7 +11,8 @@ import (
 
 	"paxbank/client/console"
 	"paxbank/client/internal/grading/identity"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -121,7 +122,7 @@ type SectionResult struct {
 	// within a kind.
 	Machine string `json:"machine,omitempty"`
 	// Verdict over all runs that count, or "" if there are none.
-	Verdict judge.Verdict `json:"verdict,omitempty"`
+	Verdict result.Verdict `json:"verdict,omitempty"`
 	// Score is nil unless the status is final and no review is needed.
 	Score      *float64          `json:"score"`
 	Max        float64           `json:"max_score"`
@@ -182,12 +183,12 @@ type Conditions struct {
 
 // SetScore is the result of one set over all runs.
 type SetScore struct {
-	Set     int           `json:"set"`
-	Verdict judge.Verdict `json:"verdict"`
-	Share   float64       `json:"share"` // of the set's points, from 0 to 1
-	Score   float64       `json:"score"`
-	Max     float64       `json:"max_score"`
-	Note    string        `json:"note,omitempty"` // why points are missing
+	Set     int            `json:"set"`
+	Verdict result.Verdict `json:"verdict"`
+	Share   float64        `json:"share"` // of the set's points, from 0 to 1
+	Score   float64        `json:"score"`
+	Max     float64        `json:"max_score"`
+	Note    string         `json:"note,omitempty"` // why points are missing
 	// Run is the position of the run that a report describes, and Passed the number of
 	// runs that passed.
 	Run    int `json:"run"`
@@ -245,11 +246,11 @@ type SectionRun struct {
 
 // SetRun is the result of one set in one run.
 type SetRun struct {
-	Set     int           `json:"set"`
-	Verdict judge.Verdict `json:"verdict"`
-	Score   float64       `json:"score"` // points of the expected file, or at most 1 without one
-	Max     float64       `json:"max_score"`
-	Note    string        `json:"note,omitempty"` // the first mistake
+	Set     int            `json:"set"`
+	Verdict result.Verdict `json:"verdict"`
+	Score   float64        `json:"score"` // points of the expected file, or at most 1 without one
+	Max     float64        `json:"max_score"`
+	Note    string         `json:"note,omitempty"` // the first mistake
 	// Reason says why the set is unknown, as far as it shows that itself. Releases up to 0.7.0 stored none.
 	Reason Reason `json:"reason,omitempty"`
 	// Reached: a set with mid-flight commands came to its situation.
@@ -274,11 +275,11 @@ type SetRun struct {
 	// Causes are the mistakes, the most important first.
 	Causes []report.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.
-	NotJudged []judge.Gap `json:"not_judged,omitempty"`
+	NotJudged []gap.Gap `json:"not_judged,omitempty"`
 	// Earlier are the tries that do not count, within this attempt of the run.
 	Earlier []record.Try `json:"earlier_tries,omitempty"`
 	// Checks, failed ones first. Their number is limited; see maxChecks.
-	Checks []judge.Check `json:"checks,omitempty"`
+	Checks []result.Check `json:"checks,omitempty"`
 }
 
 // Equal reports whether two grades have the same content.
@@ -323,7 +324,7 @@ func (g *Grade) BuildFailure() *Failure {
 type Confirmation struct {
 	Set int `json:"set"`
 	// Verdict is that of the test with its reruns. Releases up to 0.4.0 stored none.
-	Verdict judge.Verdict `json:"verdict,omitempty"`
+	Verdict result.Verdict `json:"verdict,omitempty"`
 	// Reduced is the text of a smaller test set that fails in the same way, or "".
 	Reduced string `json:"reduced,omitempty"`
 }
@@ -353,7 +354,7 @@ func (g *Grade) Who() identity.Identity {
 
 // TimedOut reports whether the result of a run may be due to a timeout.
 func (r *SectionRun) TimedOut() bool {
-	return r.Note != "" || slices.ContainsFunc(r.Sets, func(set SetRun) bool { return set.Verdict == judge.Unknown })
+	return r.Note != "" || slices.ContainsFunc(r.Sets, func(set SetRun) bool { return set.Verdict == result.Unknown })
 }
 
 // Identity is what a course site's download says about a submission: its site, ids, names, attempt and lateness.
@@ -370,7 +371,7 @@ type Source struct {
 // Passed returns the number of sets that have passed.
 func (r *SectionRun) Passed() (n int) {
 	for _, set := range r.Sets {
-		if set.Verdict == judge.Pass {
+		if set.Verdict == result.Pass {
 			n++
 		}
 	}

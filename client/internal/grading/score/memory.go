@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // SharedMemory is the review of a console that was killed at a limit that staff have not chosen.
@@ -17,7 +17,7 @@ var SharedMemory = Review{
 // That default is meant for one node, and a right bank of nine Java servers can need more.
 func SharedMemoryFaults(run *SectionRun, limit string) []Fault {
 	killed := "killed: used more than " + limit + " of memory"
-	killedCheck := func(c judge.Check) bool { return c.Check == judge.CheckProcess && c.Actual == killed }
+	killedCheck := func(c result.Check) bool { return c.Check == result.CheckProcess && c.Actual == killed }
 	killedSet := func(set SetRun) bool { return slices.ContainsFunc(set.Checks, killedCheck) }
 	killedAtStart := strings.Contains(run.Note, killed)
 	if killedAtStart || slices.ContainsFunc(run.Sets, killedSet) {

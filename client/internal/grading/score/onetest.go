@@ -3,7 +3,7 @@ package score
 import (
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // A section that is one test earns all its points or none. How many of its sets show a race says little about the mistake.
@@ -19,7 +19,7 @@ func (s *Rules) setScores(r *SectionResult) []SetScore {
 	var runs [][]SetScore
 	for i := range r.Runs {
 		sets := s.setScoresOf(&SectionResult{Console: r.Console, Runs: r.Runs[i : i+1]})
-		failed := worstOf(sets) == judge.Fail
+		failed := worstOf(sets) == result.Fail
 		for k := range sets {
 			sets[k].Run = i
 			if failed && sets[k].Note == NotRun {
@@ -30,7 +30,7 @@ func (s *Rules) setScores(r *SectionResult) []SetScore {
 	}
 	slices.SortStableFunc(runs, func(a, b []SetScore) int { return severity(worstOf(a)) - severity(worstOf(b)) })
 	counting := runs[s.counting(len(runs))]
-	passed := worstOf(counting) == judge.Pass
+	passed := worstOf(counting) == result.Pass
 	for k, overAll := range s.setScoresOf(r) {
 		counting[k].Passed = overAll.Passed
 		if !passed {
@@ -47,8 +47,8 @@ func (s *Rules) setScoresOf(r *SectionResult) (sets []SetScore) {
 	return sets
 }
 
-func worstOf(sets []SetScore) judge.Verdict {
-	worst := judge.Pass
+func worstOf(sets []SetScore) result.Verdict {
+	worst := result.Pass
 	for _, set := range sets {
 		if severity(set.Verdict) > severity(worst) {
 			worst = set.Verdict

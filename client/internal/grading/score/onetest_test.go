@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // A run has a letter for each set that it got to: passed, failed, searched without a result, or hung.
@@ -12,8 +12,8 @@ func runOfLetters(letters string) SectionRun {
 	run := SectionRun{Untested: len(letters) < 3}
 	for i, letter := range letters {
 		set := map[rune]SetRun{
-			'p': {Verdict: judge.Pass, Score: 1}, 'f': {Verdict: judge.Fail, Score: 0.5},
-			's': {Verdict: judge.Unknown, Reason: searchLimit}, 'h': {Verdict: judge.Unknown, Reason: outOfTime},
+			'p': {Verdict: result.Pass, Score: 1}, 'f': {Verdict: result.Fail, Score: 0.5},
+			's': {Verdict: result.Unknown, Reason: searchLimit}, 'h': {Verdict: result.Unknown, Reason: outOfTime},
 		}[letter]
 		set.Set, set.Max = i+1, 1
 		run.Sets = append(run.Sets, set)

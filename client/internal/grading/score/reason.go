@@ -7,7 +7,8 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/onboth"
+	"paxbank/client/internal/judge/result"
 )
 
 // Party is who has to answer for a set without a verdict.
@@ -107,28 +108,28 @@ type openCheck struct{ name, text string }
 
 // reasonsOfChecks has the reason that a check gives, by what it has got or wanted, or else by its name.
 var reasonsOfChecks = map[openCheck]Reason{
-	{judge.CheckRules, ""}:                          localExecution,
-	{judge.CheckWitness, judge.Unsettled}:           searchLimit,
-	{judge.CheckWitness, "no known start"}:          openStart,
-	{judge.CheckWitness, "nothing to compare"}:      missingBalances,
-	{judge.CheckWitness, "an LF that is shown"}:     leaderStop,
-	{judge.CheckWitness, "the leader stays behind"}: leaderStop,
-	{judge.CheckWitness, ""}:                        openEvidence,
-	{"committed", ""}:                               openEvidence,
-	{"set", ""}:                                     openEvidence,
-	{"serialisable", ""}:                            searchLimit,
-	{"levels", ""}:                                  searchLimit,
-	{"balance", ""}:                                 missingBalances,
-	{"outcome", ""}:                                 missingAnswers,
-	{"views", ""}:                                   missingAnswers,
+	{result.CheckRules, ""}:                          localExecution,
+	{result.CheckWitness, onboth.Unsettled}:          searchLimit,
+	{result.CheckWitness, "no known start"}:          openStart,
+	{result.CheckWitness, "nothing to compare"}:      missingBalances,
+	{result.CheckWitness, "an LF that is shown"}:     leaderStop,
+	{result.CheckWitness, "the leader stays behind"}: leaderStop,
+	{result.CheckWitness, ""}:                        openEvidence,
+	{"committed", ""}:                                openEvidence,
+	{"set", ""}:                                      openEvidence,
+	{"serialisable", ""}:                             searchLimit,
+	{"levels", ""}:                                   searchLimit,
+	{"balance", ""}:                                  missingBalances,
+	{"outcome", ""}:                                  missingAnswers,
+	{"views", ""}:                                    missingAnswers,
 }
 
 // reasonOfChecks returns what the checks of a set say. It is a limit of paxbank only if nothing else is open.
-func reasonOfChecks(checks []judge.Check) Reason {
+func reasonOfChecks(checks []result.Check) Reason {
 	var limit Reason
 	for _, c := range checks {
-		restsOnLimit := limit != "" && c.Source == judge.SourceExpected // rows come last
-		if c.Verdict != judge.Unknown || restsOnLimit {
+		restsOnLimit := limit != "" && c.Source == result.SourceExpected // rows come last
+		if c.Verdict != result.Unknown || restsOnLimit {
 			continue
 		}
 		by := func(text string) Reason { return reasonsOfChecks[openCheck{c.Check, text}] }
@@ -217,7 +218,7 @@ func (r *SectionResult) holdUnknown(earned float64) {
 	numbers := map[Reason][]string{}
 	for i := range r.Sets {
 		set := &r.Sets[i]
-		if set.Verdict == judge.Unknown {
+		if set.Verdict == result.Unknown {
 			set.Reason = r.whyUnknown(&r.Runs[set.Run], set.Set, before)
 		}
 		set.Party, before = set.Reason.Party(), set.Reason
@@ -259,6 +260,6 @@ func (g *Grade) MeetsLimit() bool {
 
 // Unconfirm withdraws the pass of a set that was killed, since a repeat has come to no verdict.
 func (set *SetRun) Unconfirm() {
-	set.Verdict, set.Score, set.Carried = judge.Unknown, 0, true
+	set.Verdict, set.Score, set.Carried = result.Unknown, 0, true
 	set.Reason, set.Note = unconfirmed, unconfirmed.Review().Cause
 }

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // Review says why a section has no score although grading was tried: the cause may not be the student's.
@@ -77,7 +77,7 @@ func (r *SectionResult) Hold(e *HeldError) {
 
 // hasWorked reports whether a run has shown that the description fits its program.
 func hasWorked(run *SectionRun) bool {
-	return slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == judge.Pass || set.Worked })
+	return slices.ContainsFunc(run.Sets, func(set SetRun) bool { return set.Verdict == result.Pass || set.Worked })
 }
 
 // hasEnded reports whether a program has ended or hung in the last set that was run.
@@ -86,7 +86,7 @@ func hasEnded(run *SectionRun) bool {
 	return slices.ContainsFunc(last.Checks, isEnd) || last.Unanswered != ""
 }
 
-func isEnd(c judge.Check) bool { return c.Check == judge.CheckProcess && c.Verdict == judge.Fail }
+func isEnd(c result.Check) bool { return c.Check == result.CheckProcess && c.Verdict == result.Fail }
 
 // NeedsDescription reports whether the next step is to describe the submission's console.
 func (r *Review) NeedsDescription() bool {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/condition"
 )
 
@@ -61,18 +61,18 @@ func (s *Rules) Apply(r *SectionResult) {
 	share := 0.0
 	if possible > 0 {
 		share = earned / possible
-	} else if r.Verdict == judge.Pass { // all rows have 0 points
+	} else if r.Verdict == result.Pass { // all rows have 0 points
 		share = 1
 	}
 	score := s.Points * share
-	correct := r.Verdict == judge.Pass
+	correct := r.Verdict == result.Pass
 	for i := range s.Performance {
 		t := s.threshold(&s.Performance[i], r.Runs, correct, r.Factor)
 		score += t.Score
 		r.Thresholds = append(r.Thresholds, t)
 	}
 	r.Score, r.Review, r.Note = Points(score), nil, ""
-	if s.OneTest && r.Verdict == judge.Fail { // no other set can change that
+	if s.OneTest && r.Verdict == result.Fail { // no other set can change that
 		return
 	}
 	r.holdUnknown(score)
@@ -95,7 +95,7 @@ const (
 // attempt is the result of one set in one run.
 type attempt struct {
 	share   float64
-	verdict judge.Verdict
+	verdict result.Verdict
 	note    string
 	run     int // position
 }
@@ -104,21 +104,21 @@ func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
 	runs := r.Runs
 	var all []attempt
 	for i := range runs {
-		o := attempt{0, judge.Unknown, NotRun, i}
+		o := attempt{0, result.Unknown, NotRun, i}
 		if runs[i].Note != "" {
 			o.note = runs[i].Note
 		}
 		// If a console cannot go on for another reason, its description may be why.
 		lostItsBalances := s.Kept && !runs[i].Untested && hasWorked(&runs[i]) && hasEnded(&runs[i])
 		if runs[i].NodesFailed && (r.Console == "" || lostItsBalances) {
-			o.verdict = judge.Fail
+			o.verdict = result.Fail
 		}
 		if set := runs[i].Set(number); set != nil {
 			o = attempt{0, set.Verdict, set.Note, i}
 			switch {
 			case set.Max > 0:
 				o.share = set.Score / set.Max
-			case set.Verdict == judge.Pass: // its rows have 0 points
+			case set.Verdict == result.Pass: // its rows have 0 points
 				o.share = 1
 			}
 		}
@@ -131,15 +131,15 @@ func (s *Rules) setScore(r *SectionResult, number int, max float64) SetScore {
 	o := all[s.counting(len(all))]
 	score := SetScore{Set: number, Verdict: o.verdict, Share: Tidy(o.share), Score: Tidy(max * o.share), Max: max, Note: o.note, Run: o.run}
 	for _, a := range all {
-		if a.verdict == judge.Pass {
+		if a.verdict == result.Pass {
 			score.Passed++
 		}
 	}
 	if score.Passed == len(all) || len(all) == 1 {
 		return score
 	}
-	if o.verdict == judge.Pass { // describe a run that did not
-		o = all[slices.IndexFunc(all, func(a attempt) bool { return a.verdict != judge.Pass })]
+	if o.verdict == result.Pass { // describe a run that did not
+		o = all[slices.IndexFunc(all, func(a attempt) bool { return a.verdict != result.Pass })]
 		score.Run = o.run
 	}
 	score.Note = fmt.Sprintf("passed in %d of %d runs; %s", score.Passed, len(all), o.note)
@@ -179,11 +179,11 @@ func Values(runs []SectionRun, measure, kind string) []float64 {
 }
 
 // severity orders verdicts, pass first.
-func severity(v judge.Verdict) int {
+func severity(v result.Verdict) int {
 	switch v {
-	case judge.Pass:
+	case result.Pass:
 		return 0
-	case judge.Unknown:
+	case result.Unknown:
 		return 1
 	}
 	return 2

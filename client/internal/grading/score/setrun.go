@@ -6,14 +6,14 @@ import (
 	"strings"
 
 	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
 
 // SetRunOf returns the result of a set for the grade. Text from nodes is escaped, and on
 // one line.
-func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
+func SetRunOf(set *record.Set, v *result.SetVerdict) *SetRun {
 	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(set, v), NotJudged: v.NotJudged, Reached: set.Reached()}
 	r.Midflight = set.Set.Midflight()
 	for _, how := range set.Crashed {
@@ -29,16 +29,16 @@ func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
 		if r.Unanswered != "" {
 			r.Unanswered = wording.Joined(r.Unanswered, wording.OneLine(c.Exception), wording.OneLine(c.Replies))
 		}
-		if v.Verdict == judge.Unknown {
+		if v.Verdict == result.Unknown {
 			r.Output, r.Reason = c.End, r.reasonOnConsole()
 		}
-		if v.Verdict == judge.Unknown && c.AtLimit {
+		if v.Verdict == result.Unknown && c.AtLimit {
 			r.Reason = atWaitLimit
 		}
 		if c.Untested {
 			r.Reason = notTested
 		}
-	} else if v.Verdict == judge.Unknown {
+	} else if v.Verdict == result.Unknown {
 		r.Reason = r.reasonOnNodes()
 		if set.CutShort() {
 			r.Reason = outOfTime
@@ -71,11 +71,11 @@ func SetRunOf(set *record.Set, v *judge.SetVerdict) *SetRun {
 func (r *SectionRun) CountUnanswered() {
 	for i := range r.Sets {
 		set := &r.Sets[i]
-		if set.Unanswered == "" || set.Verdict != judge.Unknown || !hasWorked(r) {
+		if set.Unanswered == "" || set.Verdict != result.Unknown || !hasWorked(r) {
 			continue
 		}
 		cause := report.Finding{Name: "no-answer", Title: "the program did not answer", Evidence: set.Unanswered}
-		set.Verdict, set.Reason, set.Causes = judge.Fail, "", []report.Finding{cause}
+		set.Verdict, set.Reason, set.Causes = result.Fail, "", []report.Finding{cause}
 		set.Note = cause.Title + ": " + cause.Evidence
 	}
 }
@@ -96,15 +96,15 @@ const (
 
 // checks returns the checks of a set: failed ones first, then unknown ones, then passed
 // ones. Text from nodes is escaped.
-func checks(set *record.Set, v *judge.SetVerdict) []judge.Check {
+func checks(set *record.Set, v *result.SetVerdict) []result.Check {
 	safeMessage := wording.OneLine
 	if set.Console != nil { // its last lines may be a menu or a stack trace
 		safeMessage = safeLines
 	}
 
-	var list []judge.Check
+	var list []result.Check
 	bytes := 0
-	for _, verdict := range []judge.Verdict{judge.Fail, judge.Unknown, judge.Pass} {
+	for _, verdict := range []result.Verdict{result.Fail, result.Unknown, result.Pass} {
 		kept := 0
 		for _, c := range v.Checks {
 			if c.Verdict != verdict || kept == maxChecks || bytes > maxCheckBytes {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/condition"
 )
 
@@ -38,7 +38,7 @@ func lackedDelay(r SectionRun) bool { return r.Measured.Undelayed != "" }
 // score: the program may be fast enough. If a generated set failed, the points are lost.
 func (s *Rules) holdUnmeasured(r *SectionResult) {
 	withoutDelay := slices.IndexFunc(r.Runs, lackedDelay)
-	if r.Verdict != judge.Pass || r.Score == nil {
+	if r.Verdict != result.Pass || r.Score == nil {
 		return
 	}
 	failed := slices.IndexFunc(r.Runs, func(run SectionRun) bool { return run.Measured.Console != nil && run.Measured.Console.Failed() })

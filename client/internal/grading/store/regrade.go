@@ -9,6 +9,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/regrade"
 )
 
@@ -58,10 +59,10 @@ func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
 func countAtOnce(run *score.SectionRun, stored *regrade.Regrade) {
 	for i := range stored.Verdicts {
 		v := &stored.Verdicts[i]
-		if v.Verdict != judge.Fail || judge.AfterReruns(&stored.Run.Sets[i], v, nil) != judge.Fail {
+		if v.Verdict != result.Fail || judge.AfterReruns(&stored.Run.Sets[i], v, nil) != result.Fail {
 			continue
 		}
-		c := score.Confirmation{Set: v.Set, Verdict: judge.Fail}
+		c := score.Confirmation{Set: v.Set, Verdict: result.Fail}
 		if old := run.Confirmation(v.Set); old != nil {
 			c.Reduced = old.Reduced
 		}

@@ -11,7 +11,7 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/internal/grading/disk"
 	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -23,7 +23,7 @@ func (w *worker) sendAhead(ahead map[int][]record.Try) {
 	for _, number := range slices.Sorted(maps.Keys(ahead)) {
 		for i, try := range ahead[number] {
 			name := path.Join(report.TriesDir, fmt.Sprint(i+1))
-			set := score.SetRun{Set: number, Verdict: judge.Verdict(try.Verdict)}
+			set := score.SetRun{Set: number, Verdict: result.Verdict(try.Verdict)}
 			w.send(Event{Inner: new(score.NewOtherAttempt(name, try.Reason, []score.SetRun{set}))})
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reporting/mergedlog"
 	"paxbank/client/internal/searching/explore"
 	"paxbank/client/internal/searching/form"
@@ -25,7 +26,7 @@ import (
 const confirmAttempts = 3
 
 // confirm runs each generated test that failed again and reduces it, and tells the grader what came of it.
-func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []judge.SetVerdict, bank plan.Options) error {
+func (w *worker) confirm(ctx context.Context, sets []record.Set, verdicts []result.SetVerdict, bank plan.Options) error {
 	failures := explore.Failures(w.plan, sets, verdicts)
 	var like *form.Form
 	if w.Generated.Like { // their verdicts are final, as those of any set
@@ -76,7 +77,7 @@ func (w *worker) rerun(ctx context.Context, f explore.Failure, bank plan.Options
 		},
 	})
 	if like != nil {
-		verdict = judge.Fail
+		verdict = result.Fail
 	} else if reduced.Run != "" {
 		for _, file := range []string{record.HistoryFile, trace.File, mergedlog.File} { // for the report
 			err = errors.Join(err, disk.Duplicate(filepath.Join(reduced.Run, file), filepath.Join(w.Dir, name, file)))

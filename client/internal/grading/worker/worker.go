@@ -31,7 +31,7 @@ import (
 	"paxbank/client/internal/grading/score"
 	"paxbank/client/internal/grading/suite"
 	"paxbank/client/internal/grading/variant"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/incident"
 	"paxbank/client/internal/support/invoked"
 	"paxbank/client/launch"
@@ -165,7 +165,7 @@ type worker struct {
 	out     *json.Encoder
 	machine *remoteMachine
 	variant *variant.Variant
-	sent    [][]judge.Cause     // by set, as the grader knows them
+	sent    [][]result.Cause    // by set, as the grader knows them
 	plan    *plan.Plan          // as in the file
 	console *transcript.Console // or nil
 	nodes   *launch.Processes   // or nil
@@ -182,10 +182,10 @@ func (w *worker) send(e Event) {
 	_ = w.out.Encode(e)
 }
 
-func (w *worker) sendSet(set *record.Set, v *judge.SetVerdict) {
-	result := score.SetRunOf(set, v)
-	result.Killed = result.Killed || slices.Contains(w.killed, v.Set)
-	w.send(Event{Set: result})
+func (w *worker) sendSet(set *record.Set, v *result.SetVerdict) {
+	ran := score.SetRunOf(set, v)
+	ran.Killed = ran.Killed || slices.Contains(w.killed, v.Set)
+	w.send(Event{Set: ran})
 }
 
 func (w *worker) run(ctx context.Context) *End {
@@ -310,7 +310,7 @@ func (w *worker) followUp(ctx context.Context, res *harness.Result, e *End) (err
 	if w.console != nil && w.Without == nil && ctx.Err() == nil {
 		e.Saved = w.savedState(ctx, res.Verdicts)
 	}
-	measurable := res.Verdict().Verdict == judge.Pass && e.Measured.Undelayed == ""
+	measurable := res.Verdict().Verdict == result.Pass && e.Measured.Undelayed == ""
 	if w.Timing != nil && measurable {
 		if e.Measured, err = w.measureConsole(ctx); err != nil {
 			return err
@@ -326,10 +326,10 @@ func (w *worker) followUp(ctx context.Context, res *harness.Result, e *End) (err
 const maxAsked = 200
 
 // savedState returns End.Saved.
-func (w *worker) savedState(ctx context.Context, verdicts []judge.SetVerdict) []string {
+func (w *worker) savedState(ctx context.Context, verdicts []result.SetVerdict) []string {
 	var lost testset.Set
 	for i, set := range w.variant.Plan.Sets {
-		if i >= len(verdicts) || verdicts[i].Verdict != judge.Pass {
+		if i >= len(verdicts) || verdicts[i].Verdict != result.Pass {
 			lost.Commands = append(lost.Commands, set.Commands...)
 		}
 	}
@@ -378,7 +378,7 @@ func (w *worker) options() harness.Options {
 		Progress: func(text string) { w.send(Event{Progress: text}) },
 		Hooks: harness.Hooks{
 			Processes: func(nodes *launch.Processes) { w.nodes = nodes },
-			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
+			After: func(_ context.Context, _ *runner.Runner, set *record.Set, v *result.SetVerdict) (harness.Answer, error) {
 				if w.sent == nil {
 					w.reference = reference.Search()
 				}
@@ -388,7 +388,7 @@ func (w *worker) options() harness.Options {
 					}
 				}
 				w.sent = append(w.sent, v.Causes)
-				if v.Verdict != judge.Pass && w.nodeWasKilled(set) {
+				if v.Verdict != result.Pass && w.nodeWasKilled(set) {
 					w.killed = append(w.killed, v.Set)
 				}
 				w.sendSet(set, v)
@@ -402,8 +402,8 @@ func (w *worker) options() harness.Options {
 
 // afterVerdict ends a section that is one test at its first failure. That of a generated test counts only once its
 // reruns have confirmed it, and these follow the last set.
-func (w *worker) afterVerdict(v *judge.SetVerdict) harness.Answer {
-	if w.OneTest && v.Verdict == judge.Fail && !suite.Midflight(w.Generated) && w.Only == 0 {
+func (w *worker) afterVerdict(v *result.SetVerdict) harness.Answer {
+	if w.OneTest && v.Verdict == result.Fail && !suite.Midflight(w.Generated) && w.Only == 0 {
 		return harness.Quit
 	}
 	return harness.Go

@@ -3,7 +3,7 @@ package causes
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/statement"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
 	"paxbank/client/testset"
@@ -97,9 +97,9 @@ func (p *pattern) isOppositeOutcome() bool {
 }
 
 // misapplying returns the fit in which the transfers at some positions of the set follow the pattern.
-func (p *pattern) misapplying(positions []int) result.Fit {
+func (p *pattern) misapplying(positions []int) statement.Fit {
 	ascending := slices.Sorted(slices.Values(positions))
-	return result.Fit{Transfers: ascending, ExtraDebits: -p.senderFactor, ExtraCredits: p.receiverFactor}
+	return statement.Fit{Transfers: ascending, ExtraDebits: -p.senderFactor, ExtraCredits: p.receiverFactor}
 }
 
 // errorsIn returns by how much the items of a transfer are off, if it follows the pattern.

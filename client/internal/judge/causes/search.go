@@ -9,6 +9,7 @@ import (
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/onconsole"
 	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/statement"
 	"paxbank/client/internal/judge/witness"
 )
 
@@ -44,21 +45,21 @@ func NewSearch(j *examine.Judgement, refuted Refuted) *Search {
 }
 
 // Blame returns the transfers that the search blames, and the outcomes that it has assumed for that.
-func (s *Search) Blame() result.Blame {
+func (s *Search) Blame() statement.Blame {
 	switch {
 	case s.guessOfItem != nil:
 		return blameOnConsole(s.failure.judgement.Console, s.guessOfItem)
 	case s.ofBalances != nil && s.ofBalances.evidence.replayable:
 		return blameOnNodes(s.ofBalances)
 	}
-	return result.Blame{}
+	return statement.Blame{}
 }
 
 // blameOnNodes returns the fits of a theory. It has an outcome for each unanswered transfer whose items the theory
 // explains.
-func blameOnNodes(known *theory) result.Blame {
+func blameOnNodes(known *theory) statement.Blame {
 	e := known.evidence
-	blame := result.Blame{Committed: map[int]bool{}}
+	blame := statement.Blame{Committed: map[int]bool{}}
 	for _, expl := range known.explanations {
 		for _, f := range expl.fits {
 			positions := lists.Map(f.calls, func(call int) int { return e.index.CommandOfCall[call] })
@@ -79,8 +80,8 @@ func blameOnNodes(known *theory) result.Blame {
 
 // blameOnConsole returns the fits behind some guesses. The outcomes come from the witness for the right items, and for
 // each group of wrong items from the execution that its first fit departs from.
-func blameOnConsole(console *onconsole.Evidence, guessOfItem map[int64]*guess) result.Blame {
-	blame := result.Blame{Committed: map[int]bool{}}
+func blameOnConsole(console *onconsole.Evidence, guessOfItem map[int64]*guess) statement.Blame {
+	blame := statement.Blame{Committed: map[int]bool{}}
 	steps := slices.Clone(console.Best.Steps)
 	isListed := map[*guess]bool{}
 	for _, item := range slices.Sorted(maps.Keys(guessOfItem)) {

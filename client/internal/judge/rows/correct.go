@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/expect"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/reading/rowkind"
 	"paxbank/client/oracle"
@@ -23,9 +23,9 @@ import (
 // predictedSet is a set with its predicted results. It decides what becomes of the set's rows in an expected file.
 type predictedSet struct {
 	set         *plan.Set
-	feasibility *judge.Feasibility // says which results a correct bank can give
+	feasibility *expect.Feasibility // says which results a correct bank can give
 	// wider is the same under the wider rules of the user's bank, or nil.
-	wider       *judge.Feasibility
+	wider       *expect.Feasibility
 	itemsByName map[string]int64
 	results     []*predictedResult
 	byKey       map[resultKey]*predictedResult
@@ -51,14 +51,14 @@ func (result *predictedResult) mayMeet(row *testset.Expectation) bool {
 	})
 }
 
-func feasibilityOf(set *plan.Set, rules outcome.Rules, predicted *oracle.Expectation) *judge.Feasibility {
+func feasibilityOf(set *plan.Set, rules outcome.Rules, predicted *oracle.Expectation) *expect.Feasibility {
 	options := predicted.Options()
 	// This is the record of the set before it has run: it has the commands and the rules, but no results.
 	blank := &record.Set{
 		Set: set.Set, Topology: set.Topology, StartBalances: options.Start,
 		Order: options.Order, Semantics: options.Semantics, Rules: rules,
 	}
-	return judge.NewFeasibility(blank, predicted)
+	return expect.NewFeasibility(blank, predicted)
 }
 
 func newPredictedSet(set *plan.Set, rules outcome.Rules, predicted *oracle.Expectation) *predictedSet {

@@ -3,7 +3,7 @@ package rows
 import (
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/expect"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/oracle"
@@ -46,7 +46,7 @@ func newForecast(p *plan.Plan, order, semantics string) *forecast {
 // next predicts the next set of the plan, continuing from the previous set's balances if the plan keeps them. The
 // result says which expected rows a correct bank can meet. It has no prediction if the set, or one that it continues
 // from, cannot be predicted.
-func (f *forecast) next(set *plan.Set) *judge.Feasibility {
+func (f *forecast) next(set *plan.Set) *expect.Feasibility {
 	options := f.newBank
 	runsOnSameNodes := f.previousTopology != nil && f.previousTopology.Hash() == set.Topology.Hash()
 	if continuesBank := f.plan.KeepState && runsOnSameNodes; continuesBank {
@@ -71,7 +71,7 @@ func (f *forecast) next(set *plan.Set) *judge.Feasibility {
 		Set: set.Set, Topology: set.Topology, StartBalances: options.Start,
 		Order: f.newBank.Order, Semantics: f.newBank.Semantics, Rules: f.plan.Rules,
 	}
-	return judge.NewFeasibility(blank, predicted)
+	return expect.NewFeasibility(blank, predicted)
 }
 
 // mayCommitLate reports whether a predicted set has a command without a quorum, and the course lets such a command

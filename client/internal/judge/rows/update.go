@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/expect"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/reading/choice"
 	"paxbank/client/internal/reading/rowkind"
@@ -359,7 +359,7 @@ func (u *Updater) comment(file *expectedFile, rows []*fileRow, listsAll bool) st
 
 // describe says in words what a row is about, such as "balance of item 3 in set 2".
 func (row *fileRow) describe() string {
-	subject := judge.RowSubject(row.written.Check, row.written.Target)
+	subject := expect.Subject(row.written.Check, row.written.Target)
 	if row.written.AllSets {
 		return subject + " in every set"
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/result"
 	"paxbank/client/outcome"
 	"paxbank/client/testset"
 )
@@ -16,8 +15,8 @@ import (
 // marks line 5, if that adds up to the item's wrong balance.
 
 // fitsByItem returns, for each item, the fits that blame some of its transfers.
-func fitsByItem(commands []testset.Command, fits []result.Fit) map[int64][]*result.Fit {
-	byItem := map[int64][]*result.Fit{}
+func fitsByItem(commands []testset.Command, fits []Fit) map[int64][]*Fit {
+	byItem := map[int64][]*Fit{}
 	for i := range fits {
 		// A console's fit may have transfers of earlier sets, which come after the commands.
 		inSet := lists.Filtered(fits[i].Transfers, func(position int) bool { return position < len(commands) })
@@ -101,7 +100,7 @@ func (mistake transferMistake) oddity() int {
 }
 
 // partOf returns what a fit says about the debits and credits of an account.
-func (a *account) partOf(fit *result.Fit) rival {
+func (a *account) partOf(fit *Fit) rival {
 	part := rival{size: len(fit.Transfers)}
 	for _, side := range a.sides {
 		extraTimes := fit.ExtraCredits

@@ -35,8 +35,8 @@ type Ledger struct {
 	oldStates map[string][]oldState
 
 	// blame is what the search for the whole set has found. fitsOfItem has its fits by the items of their transfers.
-	blame      result.Blame
-	fitsOfItem map[int64][]*result.Fit
+	blame      Blame
+	fitsOfItem map[int64][]*Fit
 
 	// A transfer is blamed if its amount fits the error of a balance. These three say when that may be a coincidence.
 
@@ -52,7 +52,7 @@ type Ledger struct {
 // NewLedger returns an account for each item of a judged set, with its requests and the balances that were seen, the
 // wrong ones flagged. earlier are the sets of the run before it, as far as they are known. blame has the
 // transfers to mark. It returns nil unless the set has run to its end and has failed.
-func NewLedger(j *examine.Judgement, earlier []record.Set, blame result.Blame) *Ledger {
+func NewLedger(j *examine.Judgement, earlier []record.Set, blame Blame) *Ledger {
 	hasResults := j.Nodes != nil || j.Console != nil
 	if j.Verdict != result.Fail || !hasResults {
 		return nil

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // Rough is the best that any runs say of a throughput, where they do not give the usual figure.
@@ -30,7 +30,7 @@ func Forgiven(runs []Run) []Run {
 	runs = slices.Clone(runs)
 	for i := range runs {
 		if runs[i].timed() {
-			runs[i].Verdict = judge.Pass
+			runs[i].Verdict = result.Pass
 		}
 	}
 	return runs

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 )
 
 // Step says what a run is for.
@@ -25,9 +25,9 @@ type Run struct {
 	Step Step `json:"step"`
 	Size int  `json:"transfers"`
 	// Only a run that passes counts. Note says why another one does not.
-	Verdict   judge.Verdict `json:"verdict"`
-	Note      string        `json:"note,omitempty"`
-	Committed int           `json:"committed"`
+	Verdict   result.Verdict `json:"verdict"`
+	Note      string         `json:"note,omitempty"`
+	Committed int            `json:"committed"`
 	// Took is the time of the set, and Asking that of reading all its balances afterwards.
 	Took   time.Duration `json:"took_ns"`
 	Asking time.Duration `json:"asking_ns"`
@@ -37,7 +37,7 @@ type Run struct {
 	HeldUp bool `json:"held_up,omitzero"`
 }
 
-func (r *Run) counts() bool { return r.Verdict == judge.Pass }
+func (r *Run) counts() bool { return r.Verdict == result.Pass }
 
 const (
 	firstSize = 20

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/escape"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/pace"
 )
@@ -18,10 +18,10 @@ const Header = "Run  Set    Transfers  Committed     Time  Verdict"
 
 // Row returns a run as a line of a table. The reason why it does not count follows on another line.
 func Row(number int, r pace.Run) string {
-	if r.Verdict != judge.Pass && r.Took > 0 {
+	if r.Verdict != result.Pass && r.Took > 0 {
 		return fmt.Sprintf("%3d  %-5s  %9d  %9d  %6.2fs  %s\n     %s", number, r.Step, r.Size, r.Committed, r.Took.Seconds(), r.Verdict, escape.Text(r.Note))
 	}
-	if r.Verdict != judge.Pass {
+	if r.Verdict != result.Pass {
 		return fmt.Sprintf("%3d  %-5s  %9d  %9s  %7s  %s, not counted\n     %s", number, r.Step, r.Size, "", "", r.Verdict, escape.Text(r.Note))
 	}
 	return fmt.Sprintf("%3d  %-5s  %9d  %9d  %6.2fs  %s", number, r.Step, r.Size, r.Committed, r.Took.Seconds(), r.Verdict)

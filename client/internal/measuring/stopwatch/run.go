@@ -13,6 +13,7 @@ import (
 	"paxbank/client/internal/consoles/operator/rest"
 	"paxbank/client/internal/consoles/operator/trust"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/internal/support/brief"
 	"paxbank/client/internal/support/sleep"
@@ -81,16 +82,16 @@ func (t *timed) run(ctx context.Context, op *operator.Operator, adjust operator.
 func (t *timed) conclude(stopped error) {
 	if stopped == nil {
 		t.Committed = t.set.Committed(t.record.Console.Balances)
-		if t.Verdict == judge.Pass {
+		if t.Verdict == result.Pass {
 			t.outcomes = t.printedOutcomes()
 		} else {
 			t.Note = firstProblem(&t.record)
 		}
 		return
 	}
-	t.Verdict = judge.Unknown
+	t.Verdict = result.Unknown
 	if _, crashed := errors.AsType[*operator.CrashError](stopped); crashed {
-		t.Verdict = judge.Fail
+		t.Verdict = result.Fail
 	}
 	t.Note, _, _ = strings.Cut(stopped.Error(), "\n")
 	if late, is := errors.AsType[*operator.TimeoutError](stopped); is {
@@ -100,10 +101,10 @@ func (t *timed) conclude(stopped error) {
 
 // facts returns what the operator needs to know. Any first run that does not pass is a reason to test the description.
 func (t *timed) facts(stopped error) trust.Set {
-	passed := t.Verdict == judge.Pass
+	passed := t.Verdict == result.Pass
 	read := stopped == nil && t.record.Console.Read > 0
 	return trust.Set{
-		Passed: passed, Failed: t.Verdict == judge.Fail, Mendable: t.judged.MayStillPass, Crashed: stopped != nil, First: true,
+		Passed: passed, Failed: t.Verdict == result.Fail, Mendable: t.judged.MayStillPass, Crashed: stopped != nil, First: true,
 		Read: read, Unchanged: read && t.bank.Unchanged(&t.record), ShowsItRan: read && transcript.ShowsItRan(&t.record),
 		Suspects: !passed && t.Step == pace.First,
 	}
@@ -144,7 +145,7 @@ func (t *timed) observe(ctx context.Context, s *operator.Session) (err error) {
 		return err
 	case end == rest.StillChanging:
 		return t.stillChanging()
-	case t.Verdict != judge.Pass && !t.forgiving:
+	case t.Verdict != result.Pass && !t.forgiving:
 		return nil
 	}
 	idle, err := t.idleLook(ctx)
@@ -164,12 +165,12 @@ func (t *timed) look(ctx context.Context, deadline time.Duration) (r rest.Readin
 	}
 	t.Verdict, t.Asking = t.judged.Verdict, t.now()-read
 	r.Balances, r.Outlook = operator.Balances(t.record.Console.Balances), t.outlook
-	if t.Verdict == judge.Pass && t.set.Committed(t.record.Console.Balances) == t.Size {
+	if t.Verdict == result.Pass && t.set.Committed(t.record.Console.Balances) == t.Size {
 		r.Conclusive = true
 		return r, nil
 	}
 	t.watch.AddStragglers()
-	if t.Verdict == judge.Pass { // it is if the missing transfers stay out
+	if t.Verdict == result.Pass { // it is if the missing transfers stay out
 		err = t.follow(ctx, deadline)
 		r.Conclusive = t.watch.Changed() <= read
 	}

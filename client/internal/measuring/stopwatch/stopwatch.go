@@ -17,7 +17,7 @@ import (
 	"paxbank/client/bench"
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/measuring/pace"
 	"paxbank/client/internal/reading/setting"
@@ -77,7 +77,7 @@ type Result struct {
 
 // Failed reports whether the judge found a mistake in a run.
 func (r *Result) Failed() bool {
-	return slices.ContainsFunc(r.Runs, func(run pace.Run) bool { return run.Verdict == judge.Fail })
+	return slices.ContainsFunc(r.Runs, func(run pace.Run) bool { return run.Verdict == result.Fail })
 }
 
 // Busy reports whether other programs have held up a run.
@@ -87,7 +87,7 @@ func (r *Result) Busy() bool {
 
 // Trials returns the runs that a later measurement need not repeat.
 func (r *Result) Trials() []pace.Run {
-	return slices.DeleteFunc(slices.Clone(r.Runs), func(run pace.Run) bool { return run.Step != pace.Trial || run.Verdict != judge.Pass })
+	return slices.DeleteFunc(slices.Clone(r.Runs), func(run pace.Run) bool { return run.Step != pace.Trial || run.Verdict != result.Pass })
 }
 
 // SharesOf returns the workload with the shares of reads and of cross-shard transfers that a plan has.
@@ -167,9 +167,9 @@ func Measure(ctx context.Context, o Options) (*Result, error) {
 		if err != nil {
 			return nil, err
 		}
-		if m.operator.Known().Calibration() == trust.Fails && t.Verdict != judge.Pass {
+		if m.operator.Known().Calibration() == trust.Fails && t.Verdict != result.Pass {
 			obstacle = fmt.Errorf("the description fails its calibration; %s", m.operator.Fault())
-			t.Verdict, t.Took = judge.Unknown, 0 // the bank is not at fault
+			t.Verdict, t.Took = result.Unknown, 0 // the bank is not at fault
 		}
 		t.Spent = time.Since(began)
 		known = append(known, t.Run)
@@ -211,7 +211,7 @@ func (m *measurement) add(t *timed) {
 	if m.Runs = append(m.Runs, t.Run); m.Ran != nil {
 		m.Ran(len(m.Runs), t.Run)
 	}
-	if t.Verdict != judge.Pass {
+	if t.Verdict != result.Pass {
 		return
 	}
 	if m.first = cmp.Or(m.first, t); m.last == nil || t.Size >= m.last.Size {
@@ -244,7 +244,7 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 		case err != nil:
 			return nil, err
 		case again:
-		case m.OnlyLostLogs && t.Verdict == judge.Pass:
+		case m.OnlyLostLogs && t.Verdict == result.Pass:
 			return t, os.RemoveAll(logs)
 		default:
 			return t, nil
@@ -255,7 +255,7 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 // longestPass returns the time of the slowest set that has passed.
 func longestPass(runs []pace.Run) (longest time.Duration) {
 	for _, r := range runs {
-		if r.Verdict == judge.Pass {
+		if r.Verdict == result.Pass {
 			longest = max(longest, r.Took)
 		}
 	}
@@ -266,7 +266,7 @@ func longestPass(runs []pace.Run) (longest time.Duration) {
 func expected(runs []pace.Run, size int) (d time.Duration) {
 	largest := 0
 	for _, r := range runs {
-		if r.Verdict == judge.Pass && r.Size > largest {
+		if r.Verdict == result.Pass && r.Size > largest {
 			largest, d = r.Size, r.Took*time.Duration(size)/time.Duration(r.Size)
 		}
 	}

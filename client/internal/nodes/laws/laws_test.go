@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/record"
 	"paxbank/client/runner"
@@ -44,10 +46,10 @@ func aRightBankNeverFails(t *testing.T, x *trial, records []record.Set) {
 	for i := range records {
 		set := &records[i]
 		v := judge.Judge(set, expected)
-		if v.Verdict == judge.Fail || v.Verdict == judge.Unknown && !x.slow && set.Departure == "" {
+		if v.Verdict == result.Fail || v.Verdict == result.Unknown && !x.slow && set.Departure == "" {
 			t.Error(x.report(v))
 		}
-		if v.Verdict != judge.Pass && x.kept { // the rows count on the balances that a set leaves in time
+		if v.Verdict != result.Pass && x.kept { // the rows count on the balances that a set leaves in time
 			expected = nil
 		}
 	}
@@ -56,7 +58,7 @@ func aRightBankNeverFails(t *testing.T, x *trial, records []record.Set) {
 // Any one balance that is changed to an impossible value fails its set.
 func everyBalanceIsJudged(t *testing.T, x *trial, set *record.Set) {
 	const impossible = 777
-	foreign := func(g judge.Gap) bool { return g.Kind == "items-of-other-clusters" }
+	foreign := func(g gap.Gap) bool { return g.Kind == "items-of-other-clusters" }
 	for _, n := range set.Nodes {
 		for item, balance := range n.Balances {
 			n.Balances[item] = impossible
@@ -64,7 +66,7 @@ func everyBalanceIsJudged(t *testing.T, x *trial, set *record.Set) {
 			n.Balances[item] = balance
 			// A record does not say where an item has been between its first cluster and the start of the set.
 			covered := x.kept && strings.Contains(x.csv(), fmt.Sprint("M(", item)) && slices.ContainsFunc(v.NotJudged, foreign)
-			if v.Verdict != judge.Fail && !covered {
+			if v.Verdict != result.Fail && !covered {
 				t.Fatalf("item %d on %s is not judged in %s", item, n.ID, x.report(v))
 			}
 		}
@@ -83,7 +85,7 @@ func aMistakeCostsOnlyItsSet(t *testing.T, x trial, from int) {
 	paid := false
 	for _, set := range x.run(t) {
 		seen := set.Nodes[node].Balances[3] >= 700
-		if v := judge.Judge(&set, nil); (v.Verdict == judge.Fail) != (seen && !paid) {
+		if v := judge.Judge(&set, nil); (v.Verdict == result.Fail) != (seen && !paid) {
 			t.Errorf("n%d is wrong from set %d on; %s", node+1, from, x.report(v))
 		}
 		paid = paid || seen
@@ -121,7 +123,7 @@ func TestABankThatWorksOffItsQueueIsNotStuck(t *testing.T) {
 		x := overload(seed)
 		x.kept = seed%2 == 1
 		for _, set := range x.run(t) {
-			if v := judge.Judge(&set, nil); v.Verdict == judge.Fail {
+			if v := judge.Judge(&set, nil); v.Verdict == result.Fail {
 				t.Error(x.report(v))
 			}
 		}
@@ -139,9 +141,9 @@ func TestABankThatGetsNoNearerFails(t *testing.T) {
 	for _, p := range []pace{{}, {election: never}, {catchUp: never}, {finish: never}, {stall: never, vote: time.Second}} {
 		for _, commands := range sets {
 			x := trial{rules: record.SemanticsCourse, sets: oneSet(commands...), pace: p}
-			want := judge.Fail
+			want := result.Fail
 			if p == (pace{}) {
-				want = judge.Pass
+				want = result.Pass
 			}
 			if v := x.judged(t); v.Verdict != want {
 				t.Error(x.report(v))
@@ -157,13 +159,13 @@ func TestAWaitThatReachesItsUpperLimitLeavesTheSetUnknown(t *testing.T) {
 		commands = append(commands, "(1, 2, 2)", "(2, 1, 1)")
 	}
 	x := trial{sets: oneSet(append(commands, "R(c1.follower1)")...), pace: pace{catchUp: 30 * time.Second}}
-	if v := x.judged(t); v.Verdict != judge.Unknown || !strings.Contains(x.report(v), "still made progress") {
+	if v := x.judged(t); v.Verdict != result.Unknown || !strings.Contains(x.report(v), "still made progress") {
 		t.Error(x.report(v))
 	}
 }
 
 func TestABankIsNotIdleWhileAMessageMayBeUnderWay(t *testing.T) {
-	for late, want := range map[time.Duration]judge.Verdict{0: judge.Pass, 9 * time.Second: judge.Fail} {
+	for late, want := range map[time.Duration]result.Verdict{0: result.Pass, 9 * time.Second: result.Fail} {
 		x := trial{sets: oneSet("(1, 4, 1)"), pace: pace{lateLock: late}, latency: 10 * time.Second}
 		if v := x.judged(t); v.Verdict != want {
 			t.Error(x.report(v))

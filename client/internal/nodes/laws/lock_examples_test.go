@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 )
 
@@ -34,52 +35,52 @@ func TestVerdictsOnLocksAndAborts(t *testing.T) {
 
 	for name, tc := range map[string]struct {
 		*trial
-		verdict      judge.Verdict
+		verdict      result.Verdict
 		cause, words string
 	}{
 		"a second transfer hides no missing abort": {
 			withLocks(locking{mistake: neverAborts, abortsAtLock: true}, then("(1, 14, 3)")),
-			judge.Fail, "coordinator-does-not-abort", "did not abort line 2",
+			result.Fail, "coordinator-does-not-abort", "did not abort line 2",
 		},
 		"nor does an earlier one that has finished": {
 			withLocks(locking{mistake: neverAborts, changesAtCommit: true}, slices.Concat([]string{"(1, 14, 1)"}, blocked)),
-			judge.Unknown, "abort-not-shown", "Inspect.Log",
+			result.Unknown, "abort-not-shown", "Inspect.Log",
 		},
 		"a lock may wait for a rare resend": {
 			withLocks(locking{unlocksAfterAck: true, abortsAtLock: true, resend: 8 * time.Second}, then("R(n5)", "(1, 13, 3)")),
-			judge.Pass, "", "",
+			result.Pass, "", "",
 		},
 		"a try may meet the lock of the try before": {
 			withLocks(locking{abortsAtLock: true, keepsPrepare: true, retriesPrepare: true, ackDelay: 2 * time.Second},
 				[]string{"(1, 13, 4)", "(2, 13, 2)"}),
-			judge.Pass, "", "",
+			result.Pass, "", "",
 		},
 		"a lock that no command meets must be released": {
 			withLocks(locking{mistake: keepsLockAfterAbort, readsSkipLocks: true}, then("R(n5)")),
-			judge.Fail, "lock-not-released", "did not release the lock of item 1",
+			result.Fail, "lock-not-released", "did not release the lock of item 1",
 		},
 		"also in the next set": {
 			withLocks(locking{mistake: keepsLockAfterAbort, readsSkipLocks: true}, blocked, []string{"R(n5)"}),
-			judge.Fail, "lock-not-released", "did not release the lock of item 1",
+			result.Fail, "lock-not-released", "did not release the lock of item 1",
 		},
 		"but not without a recovery": {
-			withLocks(locking{mistake: keepsLockAfterAbort, readsSkipLocks: true}, blocked), judge.Pass, "", "not judged",
+			withLocks(locking{mistake: keepsLockAfterAbort, readsSkipLocks: true}, blocked), result.Pass, "", "not judged",
 		},
 		"a lock of an earlier set excuses a refusal": {
-			withLocks(locking{unlocksAfterAck: true, abortsAtLock: true}, blocked, []string{"(1, 2, 1)"}), judge.Pass, "", "",
+			withLocks(locking{unlocksAfterAck: true, abortsAtLock: true}, blocked, []string{"(1, 2, 1)"}), result.Pass, "", "",
 		},
 		"kept balances excuse no other lock": {
 			withLocks(locking{mistake: keepsLockWithoutFunds, offers: optional{counts: true}}, blocked[:1], []string{"(2, 3, 50)"}),
-			judge.Fail, "lock-not-released", "",
+			result.Fail, "lock-not-released", "",
 		},
-		"a logged abort needs no answer": {withLocks(logsAndAnswersLate, blocked), judge.Pass, "", ""},
-		"an abort that cannot be seen":   {withLocks(answersLate, blocked), judge.Unknown, "abort-not-shown", "Inspect.Log"},
+		"a logged abort needs no answer": {withLocks(logsAndAnswersLate, blocked), result.Pass, "", ""},
+		"an abort that cannot be seen":   {withLocks(answersLate, blocked), result.Unknown, "abort-not-shown", "Inspect.Log"},
 		"an earlier transfer excuses no lasting refusal": {
 			withLocks(locking{mistake: votesNo}, []string{"(14, 2, 1)", "(2, 13, 4)"}),
-			judge.Fail, "aborted-without-reason", "only answered aborted to line 2",
+			result.Fail, "aborted-without-reason", "only answered aborted to line 2",
 		},
 		"a participant may apply a commit late": {
-			withLocks(locking{changesAtCommit: true, ackDelay: 2 * time.Second}, []string{"(13, 1, 4)", "F(n5)"}), judge.Pass, "", "",
+			withLocks(locking{changesAtCommit: true, ackDelay: 2 * time.Second}, []string{"(13, 1, 4)", "F(n5)"}), result.Pass, "", "",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -100,7 +101,7 @@ func TestTheCheckOfALockLeavesNoTrace(t *testing.T) {
 	}
 
 	for _, set := range records {
-		if verdict := judge.Judge(&set, nil); verdict.Verdict != judge.Pass {
+		if verdict := judge.Judge(&set, nil); verdict.Verdict != result.Pass {
 			t.Errorf("set %d: %+v", set.Set.Number, verdict.Checks)
 		}
 		for _, node := range set.Nodes {
@@ -121,14 +122,14 @@ func TestALoanThatIsNotRepaidMakesNoBalanceWrong(t *testing.T) {
 	records := x.run(t)
 
 	first := judge.Judge(&records[0], nil)
-	failsOtherCheck := func(check judge.Check) bool { return check.Verdict == judge.Fail && check.Check != "progress" }
+	failsOtherCheck := func(check result.Check) bool { return check.Verdict == result.Fail && check.Check != "progress" }
 	namesLoan := strings.Contains(x.describe(first), "item 1 keeps the 1 that item 3 has lent it")
 	if firstCause(first) != "lock-not-released" || slices.ContainsFunc(first.Checks, failsOtherCheck) || !namesLoan {
 		t.Error(x.describe(first))
 	}
 
 	second := judge.Judge(&records[1], nil)
-	if lent := records[1].Nodes[0].Balances[1] - 10; lent != 1 || second.Verdict != judge.Pass || x.passesInSilence(second) {
+	if lent := records[1].Nodes[0].Balances[1] - 10; lent != 1 || second.Verdict != result.Pass || x.passesInSilence(second) {
 		t.Errorf("%d is lent: %s", lent, x.describe(second))
 	}
 }
@@ -164,7 +165,7 @@ func TestACoordinatorIsNotBlamedForAWaitThatWasCutShort(t *testing.T) {
 	bank := locking{mistake: keepsLockWithoutFunds, voteTimeout: 30 * time.Second, offers: optional{counts: true}}
 	x := withLocks(bank, []string{"(1, 2, 50)", "(1, 3, 1)", "F(n5)", "(7, 13, 4)"})
 	verdict := x.verdictOfRun(t)
-	blamesCoordinator := func(c judge.Cause) bool { return c.Name == "coordinator-does-not-abort" }
+	blamesCoordinator := func(c result.Cause) bool { return c.Name == "coordinator-does-not-abort" }
 	if firstCause(verdict) != "lock-not-released" || slices.ContainsFunc(verdict.Causes, blamesCoordinator) {
 		t.Errorf("%+v", verdict.Causes)
 	}

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/gap"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -33,11 +35,11 @@ func TestEqualBanksGetEqualVerdicts(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			x, d := drawWithLocks(seed)
 			verdict := x.verdictOfRun(t)
-			if x.locking.mistake == "" && verdict.Verdict != judge.Pass && !hidesDecision(x, verdict) {
+			if x.locking.mistake == "" && verdict.Verdict != result.Pass && !hidesDecision(x, verdict) {
 				t.Fatal("a right bank does not pass:", x.describe(verdict))
 			}
 
-			laws := []func(*testing.T, *trial, *dice, judge.SetVerdict){
+			laws := []func(*testing.T, *trial, *dice, result.SetVerdict){
 				optionalPartsCostNothing, aCutChangesNothing, aFurtherTransferExcusesNothing, slownessChangesNothing,
 			}
 			for _, law := range laws {
@@ -49,21 +51,21 @@ func TestEqualBanksGetEqualVerdicts(t *testing.T) {
 
 // Law 1. Leaving out optional fields or calls costs a right bank nothing, unless it hides a decision. If it hides a
 // mistake, the pass says what was not judged.
-func optionalPartsCostNothing(t *testing.T, x *trial, _ *dice, verdict judge.SetVerdict) {
+func optionalPartsCostNothing(t *testing.T, x *trial, _ *dice, verdict result.SetVerdict) {
 	full := x.with(func(full *trial) { full.locking.offers = everythingOptional })
 	ofFull := full.verdictOfRun(t)
 
-	if x.locking.mistake == "" && ofFull.Verdict != judge.Pass {
+	if x.locking.mistake == "" && ofFull.Verdict != result.Pass {
 		t.Error("law 1: a right bank with all optional parts does not pass:", full.describe(ofFull))
 	}
-	if ofFull.Verdict == judge.Fail && x.passesInSilence(verdict) {
+	if ofFull.Verdict == result.Fail && x.passesInSilence(verdict) {
 		t.Error("law 1:", x.describe(verdict), "\nbut", full.describe(ofFull))
 	}
 }
 
 // Law 2. With kept balances, cutting a set in two does not change whether the bank passes. The whole set may pass only
 // if it says that it has not judged some lock, since the cut adds a wait and the reads at the end of a set.
-func aCutChangesNothing(t *testing.T, x *trial, d *dice, verdict judge.SetVerdict) {
+func aCutChangesNothing(t *testing.T, x *trial, d *dice, verdict result.SetVerdict) {
 	commands := x.sets[0].commands
 	at := 1 + d.IntN(len(commands)-1)
 	cut := x.with(func(cut *trial) {
@@ -72,15 +74,15 @@ func aCutChangesNothing(t *testing.T, x *trial, d *dice, verdict judge.SetVerdic
 	})
 	ofCut := cut.verdictOfRun(t)
 
-	cutFailsRightBank := x.locking.mistake == "" && ofCut.Verdict != judge.Pass && !hidesDecision(cut, ofCut)
+	cutFailsRightBank := x.locking.mistake == "" && ofCut.Verdict != result.Pass && !hidesDecision(cut, ofCut)
 	if cutFailsRightBank || x.differ(verdict, ofCut) {
 		t.Error("law 2:", x.describe(verdict), "\nbut", cut.describe(ofCut))
 	}
 }
 
 // Law 3. A further transfer never excuses a mistake that the shorter set shows.
-func aFurtherTransferExcusesNothing(t *testing.T, x *trial, d *dice, verdict judge.SetVerdict) {
-	if verdict.Verdict != judge.Fail {
+func aFurtherTransferExcusesNothing(t *testing.T, x *trial, d *dice, verdict result.SetVerdict) {
+	if verdict.Verdict != result.Fail {
 		return
 	}
 	longer := x.with(func(longer *trial) {
@@ -88,14 +90,14 @@ func aFurtherTransferExcusesNothing(t *testing.T, x *trial, d *dice, verdict jud
 	})
 
 	ofLonger := longer.verdictOfRun(t)
-	isExcused := x.passesInSilence(ofLonger) || x.locking.mistake == neverAborts && ofLonger.Verdict == judge.Pass
+	isExcused := x.passesInSilence(ofLonger) || x.locking.mistake == neverAborts && ofLonger.Verdict == result.Pass
 	if isExcused {
 		t.Error("law 3:", x.describe(verdict), "\nbut", longer.describe(ofLonger))
 	}
 }
 
 // Law 4. A bank that is slower throughout, but within its deadlines, gets the same verdict and the same cause.
-func slownessChangesNothing(t *testing.T, x *trial, _ *dice, verdict judge.SetVerdict) {
+func slownessChangesNothing(t *testing.T, x *trial, _ *dice, verdict result.SetVerdict) {
 	slower := x.with(func(slower *trial) {
 		slower.queue = 300 * time.Millisecond
 		if slower.locking.ackDelay > 0 {
@@ -110,27 +112,27 @@ func slownessChangesNothing(t *testing.T, x *trial, _ *dice, verdict judge.SetVe
 }
 
 // hidesDecision reports whether a set is unknown only because its bank shows a decision neither in time nor in a log.
-func hidesDecision(x *trial, verdict judge.SetVerdict) bool {
+func hidesDecision(x *trial, verdict result.SetVerdict) bool {
 	namesTheCall := strings.Contains(x.report(verdict), "the optional call Inspect.Log would show")
-	return x.locking.answersAfterAck && !x.locking.offers.log && verdict.Verdict == judge.Unknown && namesTheCall
+	return x.locking.answersAfterAck && !x.locking.offers.log && verdict.Verdict == result.Unknown && namesTheCall
 }
 
 // passesInSilence reports whether a set passes without a word on locks that were not judged. A bank that
 // reports quiet and none of its locks gets no such word, since it looks like one whose locks have always been gone.
-func (x *trial) passesInSilence(verdict judge.SetVerdict) bool {
+func (x *trial) passesInSilence(verdict result.SetVerdict) bool {
 	if offers := x.locking.offers; offers.quiet && !offers.counts && !offers.lockTable {
 		return false
 	}
 
-	isAboutLocks := func(gap judge.Gap) bool { return strings.Contains(gap.Kind, "lock") }
-	return verdict.Verdict == judge.Pass && !slices.ContainsFunc(verdict.NotJudged, isAboutLocks)
+	isAboutLocks := func(gap gap.Gap) bool { return strings.Contains(gap.Kind, "lock") }
+	return verdict.Verdict == result.Pass && !slices.ContainsFunc(verdict.NotJudged, isAboutLocks)
 }
 
-func (x *trial) differ(a, b judge.SetVerdict) bool {
-	return a.Verdict == judge.Fail && x.passesInSilence(b) || b.Verdict == judge.Fail && x.passesInSilence(a)
+func (x *trial) differ(a, b result.SetVerdict) bool {
+	return a.Verdict == result.Fail && x.passesInSilence(b) || b.Verdict == result.Fail && x.passesInSilence(a)
 }
 
-func firstCause(verdict judge.SetVerdict) string {
+func firstCause(verdict result.SetVerdict) string {
 	if len(verdict.Causes) == 0 {
 		return ""
 	}
@@ -138,11 +140,11 @@ func firstCause(verdict judge.SetVerdict) string {
 }
 
 // verdictOfRun returns the verdict of the first set that does not pass, or else of the last with the gaps of all.
-func (x *trial) verdictOfRun(t *testing.T) (verdict judge.SetVerdict) {
-	var gaps []judge.Gap
+func (x *trial) verdictOfRun(t *testing.T) (verdict result.SetVerdict) {
+	var gaps []gap.Gap
 	for _, set := range x.run(t) {
 		verdict = judge.Judge(&set, nil)
-		if verdict.Verdict != judge.Pass {
+		if verdict.Verdict != result.Pass {
 			return verdict
 		}
 		gaps = append(gaps, verdict.NotJudged...)
@@ -159,11 +161,11 @@ func (x *trial) with(change func(*trial)) *trial {
 	return &changed
 }
 
-func (x *trial) describe(verdict judge.SetVerdict) string {
+func (x *trial) describe(verdict result.SetVerdict) string {
 	text := fmt.Sprintf("\nset %d: %s (%s), not judged: %v\n%s rules, order %s, %+v\n%s",
 		verdict.Set, verdict.Verdict, firstCause(verdict), verdict.NotJudged, x.rules, x.order, *x.locking, x.csv())
 	for _, check := range verdict.Checks {
-		if check.Verdict != judge.Pass {
+		if check.Verdict != result.Pass {
 			text += fmt.Sprintf("%s %s: %s\n", check.Verdict, check.Check, check.Message)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/outcome"
 	"paxbank/client/record"
@@ -110,12 +111,12 @@ func TestNoFaultExcusesALostCommit(t *testing.T) {
 
 				x.before = func(_ int, b *modelBank) { b.drops = drops }
 				wrong := asIfHeld(x.run(t))
-				if v := judge.Judge(&wrong[1], nil); (v.Verdict == judge.Fail) != (acknowledger(&wrong[1]) != "") {
+				if v := judge.Judge(&wrong[1], nil); (v.Verdict == result.Fail) != (acknowledger(&wrong[1]) != "") {
 					t.Error("a commit is dropped in ", x.report(v))
 				}
 				held := strings.Contains(text, "Hold") // the run has taken that set for one that went wrong
 				creditUnseen := drops[5]               // the participant may have seemed to wait for the decision
-				if v := judge.Judge(&wrong[2], nil); v.Verdict == judge.Fail && !held && !creditUnseen {
+				if v := judge.Judge(&wrong[2], nil); v.Verdict == result.Fail && !held && !creditUnseen {
 					t.Error("the set before has paid for ", x.report(v))
 				}
 			})
@@ -147,7 +148,7 @@ func aLeaderNeverGoesBack(t *testing.T, x *trial, set *record.Set) {
 	for item := range n.Balances {
 		n.Balances[item] = set.StartBalance(item)
 	}
-	if v := judge.Judge(set, nil); v.Verdict != judge.Fail {
+	if v := judge.Judge(set, nil); v.Verdict != result.Fail {
 		t.Errorf("%s goes back in %s", n.ID, x.report(v))
 	}
 }
@@ -155,7 +156,7 @@ func aLeaderNeverGoesBack(t *testing.T, x *trial, set *record.Set) {
 // With kept balances, a node without a majority keeps what it has shown after the set before.
 func TestANodeNeverGoesBackToAnEarlierSet(t *testing.T) {
 	alone := drawnSet{[]string{"n1", "n4", "n5", "n6"}, []string{"(4, 5, 1)"}}
-	for forgotten, want := range []judge.Verdict{judge.Pass, judge.Fail, judge.Fail} {
+	for forgotten, want := range []result.Verdict{result.Pass, result.Fail, result.Fail} {
 		x := &trial{kept: true, rules: record.SemanticsCourse, sets: append(oneSet("(1, 2, 3)", "(2, 3, 1)"), alone, alone)}
 		x.before = func(set int, b *modelBank) {
 			if set == 3 {

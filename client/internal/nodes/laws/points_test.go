@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/indexed"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/plan"
@@ -132,11 +134,11 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 			set.Semantics = x.rules
 
 			verdict := judge.Judge(&set, expected)
-			if c.mistake == "" && verdict.Verdict != judge.Pass {
+			if c.mistake == "" && verdict.Verdict != result.Pass {
 				t.Errorf("a right bank does not pass %s: %s", name, x.report(verdict))
 			}
 			requests := fmt.Sprintf("%3d", bank.takeRequestCount())
-			if judge.FoundStuck(&set) {
+			if indexed.FoundStuck(&set) {
 				requests = "until stuck" // their number depends on which poll ends the wait
 			}
 			rows += fmt.Sprintf("%-30s %-10s %2d  %-7s %5s  failed %3.0f %%  requests %s\n",

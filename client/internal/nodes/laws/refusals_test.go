@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/speed"
 	"paxbank/client/internal/reading/condition"
 	"paxbank/client/outcome"
@@ -30,21 +31,21 @@ func TestARefusalNeedsAnExplanationThatWasSeen(t *testing.T) {
 	for name, tc := range map[string]struct {
 		bank      locking
 		commands  []string
-		verdict   judge.Verdict
+		verdict   result.Verdict
 		secondTry bool
 	}{
-		"a finished transfer explains nothing": {stale(quick, counts), afterElection, judge.Fail, false},
-		"nor with a lock table":                {stale(quick, table), afterElection, judge.Fail, false},
-		"nor if the refusal is slow":           {stale(slow, counts), afterElection, judge.Fail, false},
-		"a later command explains nothing":     {locking{mistake: refusesFirstTry}, []string{"(1, 2, 1)", "(1, 3, 2)"}, judge.Fail, false},
-		"a lock that is counted":               {expires(lockOnlyExpires, counts), sameSender, judge.Pass, true},
-		"a lock that is listed":                {expires(lockOnlyExpires, table), sameSender, judge.Pass, true},
-		"a lock in a bank that shows none":     {expires(lockOnlyExpires, optional{}), sameSender, judge.Pass, true},
-		"a lock that the table leaves out":     {expires(hiddenLockOnlyExpires, table), sameSender, judge.Fail, true},
-		"an unlock right after the refusal":    {lateUnlock(time.Millisecond, counts), withinCluster, judge.Pass, true},
-		"quiet is no count":                    {lateUnlock(quick, optional{quiet: true}), withinCluster, judge.Pass, true},
-		"a count of 0 before the send":         {locking{mistake: refusesFirstTry, offers: counts}, []string{"(3, 13, 2)", "(1, 2, 2)", "F(n3)", "(1, 2, 4)", "(1, 3, 1)"}, judge.Fail, false},
-		"an answer before the unlock":          {lateUnlock(quick, counts), withinCluster, judge.Pass, true},
+		"a finished transfer explains nothing": {stale(quick, counts), afterElection, result.Fail, false},
+		"nor with a lock table":                {stale(quick, table), afterElection, result.Fail, false},
+		"nor if the refusal is slow":           {stale(slow, counts), afterElection, result.Fail, false},
+		"a later command explains nothing":     {locking{mistake: refusesFirstTry}, []string{"(1, 2, 1)", "(1, 3, 2)"}, result.Fail, false},
+		"a lock that is counted":               {expires(lockOnlyExpires, counts), sameSender, result.Pass, true},
+		"a lock that is listed":                {expires(lockOnlyExpires, table), sameSender, result.Pass, true},
+		"a lock in a bank that shows none":     {expires(lockOnlyExpires, optional{}), sameSender, result.Pass, true},
+		"a lock that the table leaves out":     {expires(hiddenLockOnlyExpires, table), sameSender, result.Fail, true},
+		"an unlock right after the refusal":    {lateUnlock(time.Millisecond, counts), withinCluster, result.Pass, true},
+		"quiet is no count":                    {lateUnlock(quick, optional{quiet: true}), withinCluster, result.Pass, true},
+		"a count of 0 before the send":         {locking{mistake: refusesFirstTry, offers: counts}, []string{"(3, 13, 2)", "(1, 2, 2)", "F(n3)", "(1, 2, 4)", "(1, 3, 1)"}, result.Fail, false},
+		"an answer before the unlock":          {lateUnlock(quick, counts), withinCluster, result.Pass, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			tc.bank.voteDelay = 3 * time.Millisecond
@@ -68,7 +69,7 @@ func TestFiguresCountTheFirstResult(t *testing.T) {
 	x := withLocks(locking{abortsAtLock: true, ackDelay: lockHeld}, []string{"(1, 13, 1)", "(13, 14, 1)", "(2, 15, 1)", "(15, 16, 1)"})
 	x.queue = time.Millisecond
 	set := x.run(t)[0]
-	if verdict := judge.Judge(&set, nil); verdict.Verdict != judge.Pass || set.Calls[3].Outcome != outcome.Committed {
+	if verdict := judge.Judge(&set, nil); verdict.Verdict != result.Pass || set.Calls[3].Outcome != outcome.Committed {
 		t.Fatal(x.describe(verdict))
 	}
 
@@ -86,8 +87,8 @@ func TestFiguresCountTheFirstResult(t *testing.T) {
 }
 
 func TestUnderTheStrictRulesOnlyAVoteMayTimeOutAtALock(t *testing.T) {
-	for second, want := range map[string]judge.Verdict{"(2, 13, 1)": judge.Pass, "(13, 14, 1)": judge.Fail} {
-		bank := locking{abortsAtLock: want == judge.Fail, voteTimeout: 100 * time.Millisecond, ackDelay: time.Second}
+	for second, want := range map[string]result.Verdict{"(2, 13, 1)": result.Pass, "(13, 14, 1)": result.Fail} {
+		bank := locking{abortsAtLock: want == result.Fail, voteTimeout: 100 * time.Millisecond, ackDelay: time.Second}
 		x := withLocks(bank, []string{"(1, 13, 1)", second})
 		x.rules, x.queue = record.SemanticsStrict, time.Millisecond
 		if verdict := x.verdictOfRun(t); verdict.Verdict != want {

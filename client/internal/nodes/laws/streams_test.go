@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -38,7 +39,7 @@ func TestARightBankWithTwoWayStreamsNeverFails(t *testing.T) {
 					v := judge.Judge(set, x.expected(t))
 					// n2 keeps one of its two streams, but the strict rules want both followers to have everything.
 					mayBeUnknown := rules == record.SemanticsStrict && set.Leaders[0] == "n2"
-					if v.Verdict == judge.Fail || v.Verdict == judge.Unknown && !mayBeUnknown {
+					if v.Verdict == result.Fail || v.Verdict == result.Unknown && !mayBeUnknown {
 						t.Error(x.report(v))
 					}
 				})

@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/judge/rows"
 	"paxbank/client/links"
 	"paxbank/client/oracle"
@@ -177,12 +178,12 @@ func (x *trial) run(t *testing.T) (records []record.Set) {
 }
 
 // judged returns the verdict of the first set.
-func (x *trial) judged(t *testing.T) judge.SetVerdict { return judge.Judge(&x.run(t)[0], nil) }
+func (x *trial) judged(t *testing.T) result.SetVerdict { return judge.Judge(&x.run(t)[0], nil) }
 
-func (x *trial) report(v judge.SetVerdict) string {
+func (x *trial) report(v result.SetVerdict) string {
 	text := fmt.Sprintf("set %d: %s with %+v", v.Set, v.Verdict, *x)
 	for _, c := range v.Checks {
-		if c.Verdict != judge.Pass || c.Remark {
+		if c.Verdict != result.Pass || c.Remark {
 			text += fmt.Sprintf("\n%s %s: %s", c.Verdict, c.Check, c.Message)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/testset"
 )
@@ -24,13 +25,13 @@ func TestTheWarmUpCostsNoRow(t *testing.T) {
 		for _, c := range []struct {
 			set  int
 			rows string
-			want judge.Verdict
+			want result.Verdict
 		}{
-			{0, "1,balance,3,10,1\n1,balance,5,10,1", judge.Pass},
-			{0, "1,balance,5,11,1", judge.Fail},
-			{1, "2,balance,2,0,1\n2,balance,3,10,1\n2,balance,5,10,1", judge.Pass},
-			{1, "2,balance,3,9,1", judge.Fail},
-			{1, "2,balance,2,1,1", judge.Fail},
+			{0, "1,balance,3,10,1\n1,balance,5,10,1", result.Pass},
+			{0, "1,balance,5,11,1", result.Fail},
+			{1, "2,balance,2,0,1\n2,balance,3,10,1\n2,balance,5,10,1", result.Pass},
+			{1, "2,balance,3,9,1", result.Fail},
+			{1, "2,balance,2,1,1", result.Fail},
 		} {
 			if v := judge.Judge(&records[c.set], rows(c.rows)); v.Verdict != c.want {
 				t.Errorf("%q: want %s in %s", c.rows, c.want, x.report(v))

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -69,12 +69,12 @@ func (b *batch) run(ctx context.Context) (err error) {
 }
 
 // after counts the result of a set, and gives the bank its next one.
-func (b *batch) after(i int, _ running, set *record.Set, v *judge.SetVerdict) error {
+func (b *batch) after(i int, _ running, set *record.Set, v *result.SetVerdict) error {
 	b.done = i + 1
 	if err := b.x.count(b.sets[i], set, v); err != nil {
 		return err
 	}
-	if v.Verdict == judge.Unknown && !b.sets[i].Again {
+	if v.Verdict == result.Unknown && !b.sets[i].Again {
 		b.sets[i].Again = true
 		b.done = i
 		return errUnknown

@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/check"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/reduce"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -20,16 +21,16 @@ import (
 type Failure struct {
 	Set     plan.Set
 	Record  *record.Set
-	Verdict *judge.SetVerdict
+	Verdict *result.SetVerdict
 	// Before are the sets that may have left the damage that it shows.
 	Before []plan.Set
 }
 
 // Failures returns the failures of a run of generated sets.
-func Failures(list *plan.Plan, records []record.Set, verdicts []judge.SetVerdict) (failures []Failure) {
+func Failures(list *plan.Plan, records []record.Set, verdicts []result.SetVerdict) (failures []Failure) {
 	passedSince := 0
 	for i := range verdicts {
-		if verdicts[i].Verdict == judge.Fail {
+		if verdicts[i].Verdict == result.Fail {
 			// What an earlier set has shown is its own mistake, and must not cost this one too.
 			first := max(passedSince, i+1-batchSize)
 			if list.KeepState { // the balances depend on all of them
@@ -37,7 +38,7 @@ func Failures(list *plan.Plan, records []record.Set, verdicts []judge.SetVerdict
 			}
 			failures = append(failures, Failure{list.Sets[i], &records[i], &verdicts[i], list.Sets[first:i:i]})
 		}
-		if verdicts[i].Verdict != judge.Pass {
+		if verdicts[i].Verdict != result.Pass {
 			passedSince = i + 1
 		}
 	}
@@ -53,7 +54,7 @@ type Reduced struct {
 // Rerun runs a set that has failed again on new processes, alone and then after the sets before it, and reduces it.
 // The verdict is that of judge.AfterReruns, whatever becomes of the reduction; it is valid also with an error. The
 // reduced set is in o.Output. If there is none, the file does not exist.
-func Rerun(ctx context.Context, list *plan.Plan, f Failure, o reduce.Options) (judge.Verdict, Reduced, error) {
+func Rerun(ctx context.Context, list *plan.Plan, f Failure, o reduce.Options) (result.Verdict, Reduced, error) {
 	again := *list
 	again.Path = filepath.Join(filepath.Dir(o.Output), plan.TestSetInput)
 	again.Sets = append(slices.Clip(f.Before), f.Set)
@@ -66,10 +67,10 @@ func Rerun(ctx context.Context, list *plan.Plan, f Failure, o reduce.Options) (j
 	res, err := reduce.Run(ctx, &again, o)
 	err = cmp.Or(ctx.Err(), err)
 	if err != nil { // the reruns may be incomplete
-		res.Original = append(res.Original, judge.Unknown)
+		res.Original = append(res.Original, result.Unknown)
 	}
 	verdict := judge.AfterReruns(f.Record, f.Verdict, res.Original)
-	shown := res.ExitCode == check.ExitPass && (verdict == judge.Fail || o.Form != nil)
+	shown := res.ExitCode == check.ExitPass && (verdict == result.Fail || o.Form != nil)
 	if err != nil || !shown {
 		return verdict, Reduced{}, errors.Join(err, os.RemoveAll(o.Output))
 	}

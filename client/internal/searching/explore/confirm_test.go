@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/reduce"
 	"paxbank/client/internal/support/plantest"
 	"paxbank/client/plan"
@@ -20,7 +20,7 @@ import (
 
 // rerunLast reruns the last set of a plan, which has failed in a way that a delay explains. The others have passed.
 func rerunLast(t *testing.T, p *plan.Plan, flags plan.Options) (check.Verdict, Reduced, error) {
-	late := check.SetVerdict{Verdict: check.Fail, Checks: []check.Check{{Check: judge.CheckProgress, Verdict: check.Fail}}}
+	late := check.SetVerdict{Verdict: check.Fail, Checks: []check.Check{{Check: result.CheckProgress, Verdict: check.Fail}}}
 	late.DelayExplains = true
 	verdicts := append(slices.Repeat([]check.SetVerdict{{Verdict: check.Pass}}, len(p.Sets)-1), late)
 	failure := Failures(p, make([]record.Set, len(p.Sets)), verdicts)[0]
@@ -114,8 +114,8 @@ func TestAFailureThatCountsSurvivesALaterError(t *testing.T) {
 		x := &exploration{}
 		x.Reduce = reduce.Options{Stdout: &out, Columns: 80, Note: t.Logf}
 		x.Reduce.Harness.Dir = filepath.Join(t.TempDir(), "gone")
-		stale := &judge.SetVerdict{Set: 3, Verdict: judge.Fail, Checks: []judge.Check{{Verdict: judge.Fail}},
-			Causes: []judge.Cause{{Title: "a read is stale", Evidence: strings.Repeat("long ", 50), Checks: []int{0}}}}
+		stale := &result.SetVerdict{Set: 3, Verdict: result.Fail, Checks: []result.Check{{Verdict: result.Fail}},
+			Causes: []result.Cause{{Title: "a read is stale", Evidence: strings.Repeat("long ", 50), Checks: []int{0}}}}
 		err := x.confirm(t.Context(), &finding{verdict: stale, certain: certain})
 		if (err == nil) != certain || x.exitCode() != want || strings.Count(out.String(), "Set 3: a read is stale\n") != 1 {
 			t.Errorf("certain %t: %v, exit code %d:\n%s", certain, err, x.exitCode(), &out)

@@ -13,7 +13,7 @@ import (
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/record"
@@ -48,16 +48,16 @@ func newCoverage(points []schedule.Point) coverage {
 	return coverage{points: points, covered: map[string]schedule.Schedule{}}
 }
 
-func (c *coverage) add(s schedule.Schedule, set *record.Set, v *judge.SetVerdict) {
+func (c *coverage) add(s schedule.Schedule, set *record.Set, v *result.SetVerdict) {
 	r := row{Situation: s.Situation, Faults: s.Faults, Kind: s.Kind, Verdict: string(v.Verdict)}
 	r.Reached = set.Reached() || !set.Set.Midflight()
 	if s.Again { // this run counts instead of the first
 		c.unknown--
-		first := slices.IndexFunc(c.rows, func(old row) bool { return old.Situation == s.Situation && old.Verdict == string(judge.Unknown) })
+		first := slices.IndexFunc(c.rows, func(old row) bool { return old.Situation == s.Situation && old.Verdict == string(result.Unknown) })
 		c.rows = slices.Delete(c.rows, first, first+1)
 	}
 	switch {
-	case v.Verdict == judge.Unknown:
+	case v.Verdict == result.Unknown:
 		c.unknown++
 	case r.Reached:
 		c.covered[s.Situation] = s
@@ -65,13 +65,13 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *judge.SetVerdict
 		c.missed++
 		r.Note = set.Midflight.Missed
 	}
-	if v.Verdict != judge.Pass {
+	if v.Verdict != result.Pass {
 		r.Note = reason(v)
 	}
 	if passedLater(set, v) {
 		c.retried++
 		r.Note = "its first attempt " + report.Tried(&set.Earlier[0], "does not count")
-	} else if s.Again && v.Verdict == judge.Pass {
+	} else if s.Again && v.Verdict == result.Pass {
 		c.retried++
 		r.Note = "its first run was unknown"
 	}
@@ -82,8 +82,8 @@ func (c *coverage) add(s schedule.Schedule, set *record.Set, v *judge.SetVerdict
 }
 
 // passedLater reports whether a set passed after a void try, which may have shown a rare mistake.
-func passedLater(set *record.Set, v *judge.SetVerdict) bool {
-	return v.Verdict == judge.Pass && slices.ContainsFunc(set.Earlier, record.Try.Doubtful)
+func passedLater(set *record.Set, v *result.SetVerdict) bool {
+	return v.Verdict == result.Pass && slices.ContainsFunc(set.Earlier, record.Try.Doubtful)
 }
 
 // tried says how many sets have run.

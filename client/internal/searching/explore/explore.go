@@ -15,7 +15,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/internal/searching/reduce"
 	"paxbank/client/plan"
@@ -55,7 +55,7 @@ type exploration struct {
 // finding is a schedule that failed. As an error it stops the search.
 type finding struct {
 	schedule.Schedule
-	verdict *judge.SetVerdict
+	verdict *result.SetVerdict
 	sets    []testset.Set // that have run on its bank, with itself
 	// certain: no delay explains the failure, so it counts whether or not it happens again.
 	certain bool
@@ -129,11 +129,11 @@ func (x *exploration) probe(ctx context.Context, bank *topology.Topology) error 
 	}
 	var points []schedule.Point
 	copies := 0
-	err = x.runPlan(ctx, "probe", p, func(i int, b running, set *record.Set, v *judge.SetVerdict) error {
+	err = x.runPlan(ctx, "probe", p, func(i int, b running, set *record.Set, v *result.SetVerdict) error {
 		switch v.Verdict {
-		case judge.Fail:
+		case result.Fail:
 			return &finding{Schedule: probes[i]}
-		case judge.Unknown:
+		case result.Unknown:
 			return unfitError(probes[i].Situation + ": " + reason(v))
 		}
 		copies = b.processes.Copies()
@@ -184,13 +184,13 @@ func (x *exploration) search(parent context.Context) error {
 }
 
 // count records the result of a schedule. An error ends the search.
-func (x *exploration) count(s schedule.Schedule, set *record.Set, v *judge.SetVerdict) error {
+func (x *exploration) count(s schedule.Schedule, set *record.Set, v *result.SetVerdict) error {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.add(s, set, v)
 	spent := x.elapsed().Round(time.Second)
 	x.Reduce.Harness.Progress(fmt.Sprintf("%s of %s: %s", spent, x.Budget, x.tried()))
-	if v.Verdict == judge.Fail {
+	if v.Verdict == result.Fail {
 		return &finding{Schedule: s}
 	}
 	// The probe has run, so a bank is unfit only if new processes cannot execute the set either.

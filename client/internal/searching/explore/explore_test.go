@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/record"
 	_ "paxbank/internal/testenv/seeded"
@@ -39,8 +39,8 @@ func begin(t rapid.TB, x *exploration) *batch {
 }
 
 // end ends the running set of a batch.
-func end(b *batch, verdict judge.Verdict) error {
-	v := &judge.SetVerdict{Verdict: verdict, Checks: []judge.Check{{Verdict: verdict}}}
+func end(b *batch, verdict result.Verdict) error {
+	v := &result.SetVerdict{Verdict: verdict, Checks: []result.Check{{Verdict: verdict}}}
 	return b.after(len(b.sets)-1, running{}, &record.Set{}, v)
 }
 
@@ -54,7 +54,7 @@ func TestFirstSetsRunFirst(t *testing.T) {
 		for i, free := range rapid.SliceOfN(rapid.IntRange(0, len(banks)-1), 1, 5).Draw(t, "free banks") {
 			if banks[free] == nil {
 				banks[free] = begin(t, x)
-			} else if err := end(banks[free], judge.Pass); err != nil {
+			} else if err := end(banks[free], result.Pass); err != nil {
 				t.Fatal(err)
 			}
 			b := banks[free]
@@ -68,18 +68,18 @@ func TestFirstSetsRunFirst(t *testing.T) {
 func TestASearchGoesOnWhereEachBankHasStopped(t *testing.T) {
 	x := searchOf(t.TempDir(), 3)
 	stopped, other := begin(t, x), begin(t, x)
-	if err := end(stopped, judge.Unknown); !errors.Is(err, errUnknown) {
+	if err := end(stopped, result.Unknown); !errors.Is(err, errUnknown) {
 		t.Fatalf("an unknown set gives %v", err)
 	}
 	x.giveBack(stopped.sets[stopped.done:])
-	if err := end(other, judge.Pass); err != nil || other.sets[1].Situation != "traffic 1" {
+	if err := end(other, result.Pass); err != nil || other.sets[1].Situation != "traffic 1" {
 		t.Fatalf("used processes get %s: %v", other.sets[1].Situation, err)
 	}
 	again := begin(t, x)
 	if again.sets[0].Situation != "history 1" {
 		t.Fatalf("new processes get %s", again.sets[0].Situation)
 	}
-	if err := end(again, judge.Unknown); err != nil || again.done != 1 || x.unknown != 1 || begin(t, x) != nil {
+	if err := end(again, result.Unknown); err != nil || again.done != 1 || x.unknown != 1 || begin(t, x) != nil {
 		t.Errorf("the second verdict does not count: %v, %d done, %d unknown", err, again.done, x.unknown)
 	}
 }
@@ -90,7 +90,7 @@ func TestAGrownBatchEqualsOneThatWasReadWhole(t *testing.T) {
 	x.generator = schedule.NewGenerator(referencePoints(x.bank), 1, false)
 	b := begin(t, x)
 	for b.done < len(b.sets) {
-		if err := end(b, judge.Pass); err != nil {
+		if err := end(b, result.Pass); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -112,7 +112,7 @@ func TestNoSetBeginsAfterTheBudget(t *testing.T) {
 	x := searchOf(t.TempDir(), 1000)
 	b := begin(t, x)
 	x.spent = x.Budget
-	if err := errors.Join(end(b, judge.Pass), x.work(t.Context())); err != nil || x.drawn != 1 {
+	if err := errors.Join(end(b, result.Pass), x.work(t.Context())); err != nil || x.drawn != 1 {
 		t.Errorf("%d sets were taken: %v", x.drawn, err)
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/plan"
@@ -47,7 +47,7 @@ func (x *exploration) runFormBatch(ctx context.Context) error {
 	if err != nil {
 		return unfitError(err.Error())
 	}
-	return x.runPlan(ctx, name, p, func(i int, _ running, set *record.Set, v *judge.SetVerdict) error {
+	return x.runPlan(ctx, name, p, func(i int, _ running, set *record.Set, v *result.SetVerdict) error {
 		x.drawn = first + i
 		s := schedule.Schedule{Situation: fmt.Sprintf("random set %d", x.drawn), Kind: schedule.HistoryKind}
 		if err := x.count(s, set, v); err != nil || x.elapsed() < x.Budget {

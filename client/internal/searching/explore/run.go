@@ -11,6 +11,7 @@ import (
 	"paxbank/client/escape"
 	"paxbank/client/harness"
 	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/internal/searching/reduce"
 	"paxbank/client/internal/support/format"
@@ -65,7 +66,7 @@ type running struct {
 }
 
 // afterSet gets the result of the set at a position.
-type afterSet func(i int, b running, set *record.Set, v *judge.SetVerdict) error
+type afterSet func(i int, b running, set *record.Set, v *result.SetVerdict) error
 
 // plan returns the schedules as the plan of a run.
 func (x *exploration) plan(name string, schedules []schedule.Schedule) (*plan.Plan, error) {
@@ -94,11 +95,11 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 	}
 	var stop error
 	keep := false
-	o.After = func(ctx context.Context, r *runner.Runner, set *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
+	o.After = func(ctx context.Context, r *runner.Runner, set *record.Set, v *result.SetVerdict) (harness.Answer, error) {
 		if ctx.Err() != nil {
 			return harness.Quit, nil
 		}
-		keep = keep || v.Verdict != judge.Pass
+		keep = keep || v.Verdict != result.Pass
 		if passedLater(set, v) {
 			keep = true
 			x.Reduce.Note("set %d of %s passed only at a later attempt", set.Set.Number, harness.Shown(o.Dir))
@@ -107,7 +108,7 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 			if found, ok := errors.AsType[*finding](stop); ok {
 				found.sets = reduce.Bare(p.Sets[:set.Set.Number])
 				found.verdict = new(*v)
-				found.certain = judge.AfterReruns(set, v, nil) == judge.Fail
+				found.certain = judge.AfterReruns(set, v, nil) == result.Fail
 				found.dir = o.Dir
 			}
 			return harness.Quit, nil
@@ -121,14 +122,14 @@ func (x *exploration) runPlan(ctx context.Context, name string, p *plan.Plan, af
 }
 
 // reason says in one line why a set did not pass.
-func reason(v *judge.SetVerdict) string {
+func reason(v *result.SetVerdict) string {
 	if len(v.Causes) > 0 {
 		return escape.Text(v.Causes[0].Title + ": " + v.Causes[0].Evidence)
 	}
 	return firstCheck(v)
 }
 
-func firstCheck(v *judge.SetVerdict) string {
-	first := slices.IndexFunc(v.Checks, func(c judge.Check) bool { return c.Verdict == v.Verdict })
+func firstCheck(v *result.SetVerdict) string {
+	first := slices.IndexFunc(v.Checks, func(c result.Check) bool { return c.Verdict == v.Verdict })
 	return escape.Text(format.Check(&v.Checks[first]))
 }

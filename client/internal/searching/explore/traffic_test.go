@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/internal/topology"
 )
 
@@ -33,7 +33,7 @@ func TestOnlyBatchesOfTrafficHaveADelay(t *testing.T) {
 	var got []string
 	for b := begin(t, x); b != nil; b = begin(t, x) {
 		for b.done < len(b.plan.Sets) {
-			if err := end(b, judge.Pass); err != nil {
+			if err := end(b, result.Pass); err != nil {
 				t.Fatal(err)
 			}
 		}

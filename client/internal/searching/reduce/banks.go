@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"paxbank/client/harness"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/support/load"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -82,7 +82,7 @@ func (b *banks) serve(dir string) error {
 			return harness.Quit
 		}
 	}
-	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
+	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *result.SetVerdict) (harness.Answer, error) {
 		b.ended <- outcome{trial: current, verdict: new(*v)}
 		return harness.Go, nil
 	}

@@ -6,7 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/plan"
 	"paxbank/client/shrink"
 )
@@ -46,7 +47,7 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 			}
 		}
 	}
-	what, last := "no set failed", judge.Unknown
+	what, last := "no set failed", result.Unknown
 	if s.Check != "" {
 		what = fmt.Sprintf("no check with %q in its line failed", s.Check)
 	}
@@ -58,25 +59,25 @@ func (s *shrinking) find(ctx context.Context) (bool, error) {
 }
 
 // choose returns the failure of a verdict that candidates have to show, and spares them the watches that it has had.
-func (s *shrinking) choose(v *judge.SetVerdict) (failure shrink.Failure, seen judge.Check, failed bool) {
+func (s *shrinking) choose(v *result.SetVerdict) (failure shrink.Failure, seen result.Check, failed bool) {
 	if failure, seen, failed = shrink.FailureOf(withEvidenceFirst(v), s.Check); !failed {
 		return failure, seen, false
 	}
-	stuck := shrink.Failure{Source: judge.SourceOracle, Check: judge.CheckProgress}
+	stuck := shrink.Failure{Source: result.SourceOracle, Check: result.CheckProgress}
 	watch, watched := stuck.In(v)
-	if lags := seen.Rule == judge.RuleCatchUp; watched && lags && s.Check == "" { // the watch shows the same
+	if lags := seen.Rule == sentence.RuleCatchUp; watched && lags && s.Check == "" { // the watch shows the same
 		failure, seen = stuck, watch
 	}
 	s.Harness.Hasty = s.isStuck(failure)
-	s.Harness.FoundStuck = (watched || failure.Check == judge.CheckCleanEnd) && !s.Harness.Hasty
+	s.Harness.FoundStuck = (watched || failure.Check == result.CheckCleanEnd) && !s.Harness.Hasty
 	return failure, seen, true
 }
 
 // isStuck reports whether a failure shows only when long waits time out. Candidates then run in haste.
 func (s *shrinking) isStuck(f shrink.Failure) bool {
 	midflight := slices.ContainsFunc(s.plan.Sets, func(set plan.Set) bool { return set.Midflight() })
-	lockIsLeft := midflight && f.Source == judge.SourceInvariant && f.Check == judge.CheckCleanEnd
-	return lockIsLeft || f.Source == judge.SourceOracle && f.Check == judge.CheckProgress
+	lockIsLeft := midflight && f.Source == result.SourceInvariant && f.Check == result.CheckCleanEnd
+	return lockIsLeft || f.Source == result.SourceOracle && f.Check == result.CheckProgress
 }
 
 // originals returns the sets of each run that looks for the failure.

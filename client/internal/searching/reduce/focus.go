@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -57,9 +57,9 @@ func focused(sets []plan.Set, items []int64, inForm func(*testset.Set) bool) (pa
 
 // aroundContradiction returns cuts of a history that leave only the items of a failure, only the first of its clusters,
 // or only the part that one cluster plays in the transfers of these.
-func aroundContradiction(all []testset.Command, seen *judge.Check, causes []judge.Cause, bank *topology.Topology) (cuts []cut) {
+func aroundContradiction(all []testset.Command, seen *result.Check, causes []result.Cause, bank *topology.Topology) (cuts []cut) {
 	items, nodes := itemsOfCheck(seen), seen.Nodes
-	if seen.Check == judge.CheckProgress { // a stuck bank has only its clusters
+	if seen.Check == result.CheckProgress { // a stuck bank has only its clusters
 		nodes = slices.Concat(strings.Split(seen.Target, ","), nodes)
 	}
 	for _, c := range causes {
@@ -75,7 +75,7 @@ func aroundContradiction(all []testset.Command, seen *judge.Check, causes []judg
 	}
 	isOther := func(cluster int) bool { return cluster != concerned[0] }
 	elsewhere := func(c testset.Command) bool { return slices.ContainsFunc(clustersOf(c, bank), isOther) }
-	if seen.Check == judge.CheckProgress {
+	if seen.Check == result.CheckProgress {
 		cuts = append(cuts, faultsAlone(all, elsewhere))
 	}
 	if slices.ContainsFunc(all, naming(items)) {
@@ -196,7 +196,7 @@ func clustersOfAll(all []testset.Command, wanted cut, bank *topology.Topology) (
 	return slices.Compact(clusters)
 }
 
-func itemsOfCheck(c *judge.Check) []int64 {
+func itemsOfCheck(c *result.Check) []int64 {
 	if c.Item != 0 {
 		return []int64{c.Item}
 	}

@@ -3,7 +3,7 @@ package reduce
 import (
 	"slices"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/shrink"
 	"paxbank/client/testset"
@@ -132,7 +132,7 @@ func (s *shrinking) cutEarlier(l *loop) {
 }
 
 // firstCuts returns the cuts that the failure of a history points to, beginning with its clearest statement.
-func firstCuts(all []testset.Command, seen *judge.Check, v *judge.SetVerdict, bank *topology.Topology) []cut {
+func firstCuts(all []testset.Command, seen *result.Check, v *result.SetVerdict, bank *topology.Topology) []cut {
 	cuts := aroundContradiction(all, seen, v.Causes, bank)
 	if _, items := evidence(v); items != nil {
 		cuts = slices.Insert(cuts, 0, otherItems(all, items, bank))

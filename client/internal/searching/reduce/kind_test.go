@@ -3,15 +3,15 @@ package reduce
 import (
 	"testing"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/internal/topology"
 )
 
-func failing(names ...string) *judge.SetVerdict {
-	v := &judge.SetVerdict{}
+func failing(names ...string) *result.SetVerdict {
+	v := &result.SetVerdict{}
 	for _, name := range names {
-		v.Checks = append(v.Checks, judge.Check{Source: judge.SourceInvariant, Check: name, Verdict: judge.Fail})
+		v.Checks = append(v.Checks, result.Check{Source: result.SourceInvariant, Check: name, Verdict: result.Fail})
 	}
 	return v
 }
@@ -19,11 +19,11 @@ func failing(names ...string) *judge.SetVerdict {
 func TestTheKindOfTheStatementIsKept(t *testing.T) {
 	faulty, plain := withRows(t, "Start(1, 2, 1); Kill(n1)"), withRows(t, "Start(1, 2, 1)")
 	for kind, lock := range map[string]bool{"lock": true, "balance": false} {
-		first := failing(judge.CheckCleanEnd, "balance")
-		first.Statements = []judge.Statement{{Kind: kind, Rows: []judge.Row{{Kind: "leader"}}}}
+		first := failing(result.CheckCleanEnd, "balance")
+		first.Statements = []result.Statement{{Kind: kind, Rows: []result.Row{{Kind: "leader"}}}}
 		s := shrinking{plan: &plan.Plan{}, set: plan.Set{Set: faulty}}
 		s.failure, s.seen, _ = s.choose(first)
-		for name, want := range map[string]bool{judge.CheckCleanEnd: lock, "agreement": !lock} {
+		for name, want := range map[string]bool{result.CheckCleanEnd: lock, "agreement": !lock} {
 			if _, got := s.shows(plain, failing(name)); got != want {
 				t.Errorf("%s shows a wrong %s: %v", name, kind, got)
 			}
@@ -38,9 +38,9 @@ func TestTheKindOfTheStatementIsKept(t *testing.T) {
 
 func TestAStreamIsCutFromItsStatement(t *testing.T) {
 	set := withRows(t, "Start(1, 2, 1)", "Start(2, 3, 1)", "Start(7, 8, 1)", "Kill(c1.leader)")
-	v := &judge.SetVerdict{
-		Causes:     []judge.Cause{{Line: 1, Items: []int64{2}}},
-		Statements: []judge.Statement{{Item: 8, Marks: []judge.Mark{{Line: 3}}}},
+	v := &result.SetVerdict{
+		Causes:     []result.Cause{{Line: 1, Items: []int64{2}}},
+		Statements: []result.Statement{{Item: 8, Marks: []result.Mark{{Line: 3}}}},
 	}
 	if first := focusedStreams(set, v, topology.Default())[0]; textOf(first) != "Start(7, 8, 1);Kill(c1.leader);" {
 		t.Error(textOf(first))

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
 )
@@ -51,13 +51,13 @@ type trial struct {
 	parent *trial // the best one when the change was applied
 
 	failures, passes int
-	verdict          *judge.SetVerdict // of its latest failure
+	verdict          *result.SetVerdict // of its latest failure
 }
 
 // outcome is the end of a run. Without a trial, it says that a further bank has started.
 type outcome struct {
 	trial   *trial
-	verdict *judge.SetVerdict
+	verdict *result.SetVerdict
 	failed  bool
 }
 
@@ -80,7 +80,7 @@ type loop struct {
 }
 
 // newLoop returns a loop for one bank, and for a candidate that has failed with a verdict.
-func newLoop(whole candidate, v *judge.SetVerdict) *loop {
+func newLoop(whole candidate, v *result.SetVerdict) *loop {
 	return &loop{best: &trial{candidate: whole, change: to(whole), verdict: v}, banks: 1, tries: map[string]int{}}
 }
 

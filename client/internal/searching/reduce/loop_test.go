@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/explore/schedule"
 	"paxbank/client/plan"
 	"paxbank/client/testset"
@@ -39,7 +39,7 @@ func TestAHistoryKeepsWhatTheFailureNeeds(t *testing.T) {
 			return !slices.ContainsFunc(free[:3], lacks) || !slices.ContainsFunc(free[3:6], lacks)
 		}
 		m := modelBanks{t: t, count: 4, rng: rng, fails: func(c testset.Set) bool { return fails(c) && (number%2 == 0 || rng.IntN(4) > 0) }}
-		best, err := m.reduce(set, &judge.SetVerdict{}, 3)
+		best, err := m.reduce(set, &result.SetVerdict{}, 3)
 		if !errors.Is(err, errReadable) || !fails(best) || len(best.Commands) > longSet || m.runs > len(set.Commands) {
 			t.Errorf("history %d: %d of %d commands are left after %d runs: %v", number, len(best.Commands), len(set.Commands), m.runs, err)
 		}
@@ -56,7 +56,7 @@ type modelBanks struct {
 }
 
 // reduce returns what is left of a set. All failures have the same verdict.
-func (m *modelBanks) reduce(set testset.Set, v *judge.SetVerdict, attempts int) (testset.Set, error) {
+func (m *modelBanks) reduce(set testset.Set, v *result.SetVerdict, attempts int) (testset.Set, error) {
 	var running []*trial
 	started := 1
 	l := newLoop(candidate{set: set}, v)
@@ -112,7 +112,7 @@ func TestTheRuleAgainstChance(t *testing.T) {
 			runs++
 			return runs <= len(c.runs) && c.runs[runs-1] == 'F'
 		}}
-		best, err := m.reduce(whole, &judge.SetVerdict{}, c.attempts)
+		best, err := m.reduce(whole, &result.SetVerdict{}, c.attempts)
 		if accepted := len(best.Commands) == 1; err != nil || accepted != c.accepted || runs != len(c.runs) {
 			t.Errorf("%+v: accepted is %v after %d runs: %v", c, accepted, runs, err)
 		}
@@ -144,7 +144,7 @@ func TestShortSetThatFailsByChanceIsNoResult(t *testing.T) {
 		seen[textOf(c)]++
 		return len(c.Commands) > longSet || seen[textOf(c)] < steadyFailures
 	}}
-	if best, err := m.reduce(file.Sets[0], &judge.SetVerdict{}, 1); err != nil || len(best.Commands) != longSet+1 {
+	if best, err := m.reduce(file.Sets[0], &result.SetVerdict{}, 1); err != nil || len(best.Commands) != longSet+1 {
 		t.Errorf("%d commands are left: %v", len(best.Commands), err)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/harness"
 	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/launch"
@@ -40,7 +40,7 @@ type Options struct {
 	// LastFailed: the sets of the plan are generated. The last is known to have failed, so it is first run alone.
 	LastFailed bool
 	// LastVerdict, if set, is that failure. Result.Original may then be empty.
-	LastVerdict *judge.SetVerdict
+	LastVerdict *result.SetVerdict
 	// Repeated, if set, is called as soon as that failure has happened again, and tells the user of it.
 	Repeated func()
 	// RanOriginal, if set, gets each run of the plan as it was given.
@@ -66,15 +66,15 @@ type shrinking struct {
 	before        []plan.Set    // the earlier ones that it needs
 	haste         time.Duration // the deadline of a console's candidates; 0: that of its description
 	failure       shrink.Failure
-	seen          judge.Check       // the last failure
-	verdict       *judge.SetVerdict // of the first failure
-	runs          int               // number of candidate runs
-	verifications int               // runs of results
+	seen          result.Check       // the last failure
+	verdict       *result.SetVerdict // of the first failure
+	runs          int                // number of candidate runs
+	verifications int                // runs of results
 	best          testset.Set
 	failed        []candidate // the whole set, and those on the way to best
 	started       time.Time   // start of the search
 	// original are the verdicts of the runs of the plan as it was given.
-	original []judge.Verdict
+	original []result.Verdict
 	shown    string // see Result
 }
 
@@ -83,7 +83,7 @@ type Result struct {
 	// ExitCode is check.ExitPass if a set was written that fails.
 	ExitCode int
 	// Original are the verdicts of the runs of the plan as it was given; with LastFailed, those of its last set.
-	Original []judge.Verdict
+	Original []result.Verdict
 	// Shown is the directory of a run in which the written set has failed, or "".
 	Shown string
 }
@@ -257,9 +257,9 @@ func (s *shrinking) fails(ctx context.Context, before []plan.Set, candidate test
 }
 
 // lastVerdict returns the verdict of a plan's last set, which is unknown if the run did not get there.
-func lastVerdict(p *plan.Plan, res *harness.Result) *judge.SetVerdict {
+func lastVerdict(p *plan.Plan, res *harness.Result) *result.SetVerdict {
 	if len(res.Verdicts) < len(p.Sets) {
-		return &judge.SetVerdict{Verdict: judge.Unknown}
+		return &result.SetVerdict{Verdict: result.Unknown}
 	}
 	return &res.Verdicts[len(p.Sets)-1]
 }
@@ -290,7 +290,7 @@ func (s *shrinking) runPlan(ctx context.Context, p *plan.Plan, name string, scra
 			s.Harness.Processes(p)
 		}
 	}
-	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *judge.SetVerdict) (harness.Answer, error) {
+	o.After = func(_ context.Context, _ *runner.Runner, _ *record.Set, v *result.SetVerdict) (harness.Answer, error) {
 		if s.Jobs == 0 && processes != nil {
 			s.Jobs = Jobs(processes.Copies())
 		}

@@ -10,7 +10,8 @@ import (
 	"time"
 
 	"paxbank/client/check"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
+	"paxbank/client/internal/judge/sentence"
 	"paxbank/client/internal/support/plantest"
 	"paxbank/client/plan"
 	"paxbank/client/shrink"
@@ -91,7 +92,7 @@ func TestOnlyMidflightSetsMayBreakAnotherInvariant(t *testing.T) {
 		step   *testset.Step
 		failed string
 		want   bool
-	}{{nil, "balance", false}, {&testset.Step{}, "balance", true}, {&testset.Step{}, judge.CheckProgress, false}} {
+	}{{nil, "balance", false}, {&testset.Step{}, "balance", true}, {&testset.Step{}, result.CheckProgress, false}} {
 		s := shrinking{failure: shrink.Failure{Source: check.SourceInvariant, Check: "contract"}}
 		s.set.Commands = []testset.Command{{Step: c.step}}
 		v := check.SetVerdict{Checks: []check.Check{{Source: check.SourceInvariant, Check: c.failed, Verdict: check.Fail}}}
@@ -144,16 +145,16 @@ func TestTheSetBeforeAHistoryIsShortened(t *testing.T) {
 }
 
 func TestWhichFailuresAreReducedInHaste(t *testing.T) {
-	stuck := check.Check{Source: check.SourceOracle, Check: judge.CheckProgress, Verdict: check.Fail}
+	stuck := check.Check{Source: check.SourceOracle, Check: result.CheckProgress, Verdict: check.Fail}
 	wrong := check.Check{Source: check.SourceInvariant, Check: "agreement", Verdict: check.Fail}
 	behind := wrong
-	behind.Rule = judge.RuleCatchUp
+	behind.Rule = sentence.RuleCatchUp
 	for name, c := range map[string]struct {
 		checks       []check.Check
 		hasty, brief bool
 	}{
 		"stuck":             {[]check.Check{stuck}, true, false},
-		"a lock is left":    {[]check.Check{{Source: check.SourceInvariant, Check: judge.CheckCleanEnd, Verdict: check.Fail}}, true, false},
+		"a lock is left":    {[]check.Check{{Source: check.SourceInvariant, Check: result.CheckCleanEnd, Verdict: check.Fail}}, true, false},
 		"watched to lag":    {[]check.Check{behind, stuck}, true, false},
 		"wrong, and stuck":  {[]check.Check{wrong, stuck}, false, true},
 		"lags, not watched": {[]check.Check{behind}, false, false},

@@ -14,7 +14,7 @@ import (
 	"paxbank/client/check"
 	"paxbank/client/escape"
 	"paxbank/client/harness"
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/searching/form"
 	"paxbank/client/internal/support/format"
 	"paxbank/client/internal/support/invoked"
@@ -220,20 +220,20 @@ func (r *reproduction) runSideBySide(ctx context.Context, p *plan.Plan) ([]*harn
 }
 
 // count adds a run of the result to the tally.
-func (r *reproduction) count(v *judge.SetVerdict, dir string) {
+func (r *reproduction) count(v *result.SetVerdict, dir string) {
 	switch seen, failed := r.shows(r.best, v); {
 	case failed && r.Harness.Hasty:
-		r.tally.Add(judge.Fail)
+		r.tally.Add(result.Fail)
 	case failed:
 		r.seen, r.shown, r.cause = seen, dir, r.causeOf(v)
-		r.tally.Add(judge.Fail)
-	case v.Verdict == judge.Unknown:
-		r.tally.Add(judge.Unknown)
-	case v.Verdict == judge.Fail:
+		r.tally.Add(result.Fail)
+	case v.Verdict == result.Unknown:
+		r.tally.Add(result.Unknown)
+	case v.Verdict == result.Fail:
 		r.otherwise++
-		r.tally.Add(judge.Pass)
+		r.tally.Add(result.Pass)
 	default:
-		r.tally.Add(judge.Pass)
+		r.tally.Add(result.Pass)
 	}
 }
 
@@ -243,19 +243,19 @@ func (r *reproduction) verified() bool {
 }
 
 // CauseOf returns why a set failed, as run prints it.
-func CauseOf(v *judge.SetVerdict, columns int) string {
+func CauseOf(v *result.SetVerdict, columns int) string {
 	var text strings.Builder
 	_ = report.NewScreen(report.Fit(&text, columns), &plan.Plan{}, report.Options{}).Cause(v) // a Builder takes all
 	return text.String()
 }
 
 // causeOf is CauseOf for the failure that the search keeps, which --check may have chosen among several.
-func (s *shrinking) causeOf(v *judge.SetVerdict) string {
+func (s *shrinking) causeOf(v *result.SetVerdict) string {
 	isKept := func(check int) bool {
-		_, _, named := shrink.FailureOf(&judge.SetVerdict{Checks: v.Checks[check : check+1]}, s.Check)
+		_, _, named := shrink.FailureOf(&result.SetVerdict{Checks: v.Checks[check : check+1]}, s.Check)
 		return named
 	}
-	at := slices.IndexFunc(v.Causes, func(c judge.Cause) bool { return slices.ContainsFunc(c.Checks, isKept) })
+	at := slices.IndexFunc(v.Causes, func(c result.Cause) bool { return slices.ContainsFunc(c.Checks, isKept) })
 	chosen := *v
 	chosen.Causes = v.Causes[max(at, 0):]
 	return CauseOf(&chosen, s.Columns)

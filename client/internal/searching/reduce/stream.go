@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/faults"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -121,7 +121,7 @@ const maxLeads = 12
 
 // leads selects the requests that each finding of a verdict is about: those of its lines, and those of its items.
 // The first two are those of its clearest statement.
-func leads(v *judge.SetVerdict) (all []cut) {
+func leads(v *result.SetVerdict) (all []cut) {
 	follow := func(lines []int, items []int64) {
 		onLine := func(c testset.Command) bool { return !c.Marker() && slices.Contains(lines, c.Line) }
 		all = append(all, onLine, func(c testset.Command) bool { return onLine(c) || naming(items)(c) })
@@ -131,7 +131,7 @@ func leads(v *judge.SetVerdict) (all []cut) {
 		follow([]int{c.Line}, c.Items[:min(2, len(c.Items))])
 	}
 	for i := range v.Checks {
-		if c := &v.Checks[i]; c.Verdict == judge.Fail && len(all) < 2*maxLeads {
+		if c := &v.Checks[i]; c.Verdict == result.Fail && len(all) < 2*maxLeads {
 			follow(c.Lines, itemsOfCheck(c))
 		}
 	}
@@ -140,7 +140,7 @@ func leads(v *judge.SetVerdict) (all []cut) {
 
 // focusedStreams returns the parts of a stream that its failure points to. Readable ones come first, and of these
 // those of the statement and then the largest, which is the likeliest to have all that the failure needs.
-func focusedStreams(set testset.Set, v *judge.SetVerdict, bank *topology.Topology) (parts []testset.Set) {
+func focusedStreams(set testset.Set, v *result.SetVerdict, bank *topology.Topology) (parts []testset.Set) {
 	ofStatement := map[string]bool{}
 	for i, wanted := range leads(v) {
 		part := around(set, wanted, bank)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/client/internal/reading/traffic"
 	"paxbank/client/testset"
 	"paxbank/internal/topology"
@@ -65,8 +65,8 @@ func TestAStreamIsCutFromItsFinding(t *testing.T) {
 			}
 		}
 		age := between(set, culprit.Line, kill.Line)
-		named := &judge.SetVerdict{Causes: []judge.Cause{{Line: culprit.Line, Items: []int64{culprit.From}}}}
-		for verdict, most := range map[*judge.SetVerdict]int{named: 4, {}: 60} {
+		named := &result.SetVerdict{Causes: []result.Cause{{Line: culprit.Line, Items: []int64{culprit.From}}}}
+		for verdict, most := range map[*result.SetVerdict]int{named: 4, {}: 60} {
 			m := modelBanks{t: t, count: 1, fails: func(c testset.Set) bool { return between(c, culprit.Line, kill.Line) == age }}
 			if best, err := m.reduce(set, verdict, 1); !errors.Is(err, errReadable) || m.runs > most {
 				t.Errorf("seed %d: %d commands are left after %d runs: %v", seed, len(best.Commands), m.runs, err)
@@ -91,7 +91,7 @@ func TestAReadableStreamHasToFailThreeTimes(t *testing.T) {
 		seen[textOf(c)]++
 		return true
 	}}
-	best, err := m.reduce(withRows(t, rows...), &judge.SetVerdict{}, 1)
+	best, err := m.reduce(withRows(t, rows...), &result.SetVerdict{}, 1)
 	if !errors.Is(err, errReadable) || seen[textOf(best)] != 3 {
 		t.Errorf("%d commands are accepted after %d failures: %v", len(best.Commands), seen[textOf(best)], err)
 	}

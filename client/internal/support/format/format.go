@@ -7,7 +7,7 @@ import (
 	"io"
 	"path/filepath"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/internal/judge/result"
 	"paxbank/internal/atomicfile"
 )
 
@@ -20,7 +20,7 @@ func JSON(w io.Writer, v any) error {
 }
 
 // Check formats a check on one line: its name, and its message or both values.
-func Check(c *judge.Check) string {
+func Check(c *result.Check) string {
 	name := c.Source + " " + c.Check
 	if c.Target != "" {
 		name += " " + c.Target

@@ -1,4 +1,4 @@
-package result
+package statement
 
 // Blame is what the search for a whole set has found behind its wrong balances. Causes name the mistake in it, and
 // statements mark its transfers. Transfers are given by their positions in the commands of the set.
