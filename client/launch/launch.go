@@ -3,7 +3,6 @@ package launch
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -16,6 +15,7 @@ import (
 	"time"
 
 	"paxbank/client/internal/support/executable"
+	"paxbank/client/internal/support/invoked"
 	"paxbank/client/sandbox"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
@@ -134,7 +134,10 @@ func DefaultCommand() ([]string, error) {
 	}
 	server, err := executable.Find("", filepath.Join(filepath.Dir(self), name))
 	if err != nil {
-		return nil, errors.New("there is no bank to test: write a paxbank.yaml in the directory of your bank, which says how it is built and how a node is started, and start paxbank there; or give --node-cmd \"./my-node --id {id} --listen {listen} --data {data}\". The reference server is not beside this program (make build)")
+		return nil, fmt.Errorf(`there is no bank to test. To begin one, run "%s init my-bank --lang go" and go into my-bank. `+
+			`If you have a bank, write a paxbank.yaml in its directory and start paxbank there, `+
+			`or give --node-cmd "./my-node --id {id} --listen {listen} --data {data}". `+
+			`The reference server is not beside this program (make build, in the repository)`, invoked.Name())
 	}
 	return []string{server, "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}, nil
 }

@@ -78,7 +78,7 @@ func TestArchive(t *testing.T) {
 	if out, code := run("check", "testsets/course.csv", "--quiet"); code != 0 {
 		t.Errorf("check: exit code %d: %s", code, out)
 	}
-	if out, code := run("run", "testsets/course.csv"); code == 0 || !strings.Contains(out, "paxbank.yaml") || !strings.Contains(out, "--node-cmd") {
+	if out, code := run("run", "testsets/course.csv"); code == 0 || !strings.Contains(out, "paxbank.yaml") || !strings.Contains(out, "paxbank init") || !strings.Contains(out, "--node-cmd") {
 		t.Errorf("run without a bank: exit code %d: %s", code, out)
 	}
 	if out, code := run("run", "testsets/walkthrough.csv", "--node-cmd", testenv.Program(t, "server")+" --id {id} --listen {listen} --data {data}"); code != 0 {
