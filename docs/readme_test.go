@@ -48,7 +48,10 @@ func TestTheFirstNodeHasToLeadButMayBeLate(t *testing.T) {
 	}
 }
 
-// TestReadme writes the blocks that are marked <!-- file NAME -->, and runs the first line of those marked
+// prompted matches a line that the reader types.
+var prompted = regexp.MustCompile(`(?m)^\$ .*\n`)
+
+// TestReadme writes the blocks that are marked <!-- file NAME -->, and runs the lines with a $ of those marked
 // <!-- run -->. Their other lines are the whole output; a line with only … stands for any lines.
 func TestReadme(t *testing.T) {
 	testenv.Long(t)
@@ -69,14 +72,18 @@ func TestReadme(t *testing.T) {
 			continue
 		}
 		runs++
-		command, shown, _ := strings.Cut(strings.TrimPrefix(text, "$ "), "\n")
-		output, _ := testenv.Try(t, dir, "sh", "-c", "COLUMNS=80 "+command)
+		command := "export COLUMNS=80\n"
+		for _, line := range prompted.FindAllString(text, -1) {
+			command += strings.TrimPrefix(line, "$ ")
+		}
+		shown := prompted.ReplaceAllString(text, "")
+		output, _ := testenv.Try(t, dir, "sh", "-c", command)
 		pattern := strings.ReplaceAll(regexp.QuoteMeta(steady(shown)), "…\n", "(?s:.*)")
 		if !regexp.MustCompile("^" + pattern + "$").MatchString(steady(output)) {
 			t.Errorf("%s (-README +real):\n%s", command, cmp.Diff(steady(shown), steady(output)))
 		}
 	}
-	if runs < 2 {
+	if runs < 3 {
 		t.Errorf("the README shows %d runs", runs)
 	}
 }
