@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -12,10 +13,10 @@ import (
 
 // fence matches a code block with the marker on the line before it:
 //
-//	<!-- exit 1 -->           the sh block's last command ends with this code
-//	<!-- not run: reason -->  the sh block is not run
-//	<!-- output -->           each line of the block occurs in the output of the last sh block; … is anything
-//	<!-- in the repository --> the page may use the directory examples
+//	<!-- exit 1 -->                  the sh block's last command ends with this code
+//	<!-- not run: reason -->         the sh block is not run
+//	<!-- output -->                  each line occurs in the output of the last sh block; … is anything
+//	<!-- finished bank: COMMAND -->  each line occurs in the output of COMMAND on the reference server
 var fence = regexp.MustCompile("(?m)^(?:<!-- (.*) -->\n+)?```(\\w*)\n((?s:.*?))^```")
 
 // step is an sh block with what is expected of it.
@@ -26,8 +27,6 @@ func stepsOf(page string) (steps []step) {
 		switch marker, language, text := m[1], m[2], m[3]; {
 		case marker == "output" && len(steps) > 0:
 			steps[len(steps)-1].output += text
-		case marker == "in the repository":
-			steps = append(steps, step{script: `ln -s "$REPOSITORY/examples" .` + "\n" + text})
 		case language != "sh" || strings.HasPrefix(marker, "not run"):
 		case strings.HasPrefix(marker, "exit "):
 			steps = append(steps, step{script: text, exit: strings.TrimPrefix(marker, "exit ")})
@@ -38,17 +37,27 @@ func stepsOf(page string) (steps []step) {
 	return steps
 }
 
-// follow runs the steps in one shell, from an empty directory, and returns the first deviation.
-func follow(t *testing.T, steps []step, bin string) error {
+// finishedStepsOf returns the outputs that a page shows of a bank that the reader has yet to build.
+func finishedStepsOf(page string) (steps []step) {
+	for _, m := range fence.FindAllStringSubmatch(page, -1) {
+		if command, ok := strings.CutPrefix(m[1], "finished bank: "); ok {
+			steps = append(steps, step{script: command + "\n", output: m[3]})
+		}
+	}
+	return steps
+}
+
+// follow runs the steps in one shell, which starts in dir and has bin in its PATH. It returns the first deviation.
+func follow(t *testing.T, steps []step, dir, bin string) error {
 	const separator = "\n=== next step\n"
-	script := `PATH="$0:$PATH" REPOSITORY=$1; export COLUMNS=80` + "\n"
+	script := `PATH="$0:$PATH"; export COLUMNS=80` + "\n"
 	for _, s := range steps {
 		if s.exit != "" {
 			s.script = "set +e\n" + s.script + "code=$?; set -e; echo exit code $code; test $code = " + s.exit + "\n"
 		}
 		script += s.script + "printf '" + separator + "'\n"
 	}
-	out, _ := testenv.Try(t, t.TempDir(), "bash", "-ec", script, bin, testenv.ModuleRoot(t))
+	out, _ := testenv.Try(t, dir, "bash", "-ec", script, bin)
 	outputs := strings.Split(out, separator)
 	for i, s := range steps {
 		if i == len(outputs)-1 {
@@ -64,26 +73,62 @@ func follow(t *testing.T, steps []step, bin string) error {
 	return nil
 }
 
+// TestGuides follows each page as a student does: in an unpacked release archive, which has no reference server.
 func TestGuides(t *testing.T) {
 	testenv.Long(t)
 	testenv.NeedLinux(t)
-	testenv.Need(t, "bwrap", "python3")
-	testenv.NeedNodeModules(t, "examples/node-bank")
-	bin := testenv.Programs(t, "client", "server")
-	testenv.Install(t, "client", filepath.Join(bin, "paxbank"))
-	testenv.Install(t, "server", filepath.Join(bin, "paxbank-server"))
+	testenv.Need(t, "bwrap", "git", "python3", "tar")
+	archive := buildArchive(t)
 	guides, _ := filepath.Glob("manual/*.md")
 	for _, guide := range guides {
 		t.Run(filepath.Base(guide), func(t *testing.T) {
 			t.Parallel()
-			steps := stepsOf(testenv.ReadFile(t, guide))
+			dir, bin := t.TempDir(), t.TempDir()
+			testenv.Run(t, dir, "tar", "-xzf", archive, "--strip-components=1")
+			testenv.Run(t, dir, "mv", "paxbank", bin)
+
+			steps := stepsOf(testenv.ReadFile(t, dir, "docs", guide))
 			if len(steps) == 0 {
 				t.Fatal("it has no sh block")
 			}
-			if err := follow(t, steps, bin); err != nil {
+			if err := follow(t, steps, dir, bin); err != nil {
 				t.Error(err)
 			}
 		})
+	}
+}
+
+// buildArchive returns the path of a new release archive for this system.
+func buildArchive(t *testing.T) string {
+	out := t.TempDir()
+	release := testenv.Program(t, "internal/gen/release")
+	testenv.Run(t, testenv.ModuleRoot(t), release, "-o", out, "-systems", runtime.GOOS+"/"+runtime.GOARCH)
+
+	archives, _ := filepath.Glob(filepath.Join(out, "*.tar.gz"))
+	if len(archives) != 1 {
+		t.Fatalf("the release has the archives %q", archives)
+	}
+	return archives[0]
+}
+
+func TestOutputsOfAFinishedBank(t *testing.T) {
+	testenv.Long(t)
+	testenv.NeedLinux(t)
+	dir := t.TempDir()
+	testenv.Install(t, "client", filepath.Join(dir, "paxbank"))
+	testenv.Install(t, "server", filepath.Join(dir, "paxbank-server"))
+	testenv.Run(t, dir, "cp", "-r", filepath.Join(testenv.ModuleRoot(t), "testsets", "steps"), ".")
+
+	var steps []step
+	guides, _ := filepath.Glob("manual/*.md")
+	for _, guide := range guides {
+		steps = append(steps, finishedStepsOf(testenv.ReadFile(t, guide))...)
+	}
+	if len(steps) == 0 {
+		t.Fatal("no page shows a finished bank")
+	}
+	if err := follow(t, steps, dir, dir); err != nil {
+		t.Error(err)
 	}
 }
 
@@ -95,7 +140,7 @@ func TestWrongGuideIsNoticed(t *testing.T) {
 		"<!-- exit 1 -->\n```sh\ntrue\n```":                    false,
 		"```sh\necho a\n```\n<!-- output -->\n```text\nb\n```": false,
 	} {
-		if err := follow(t, stepsOf(page), t.TempDir()); (err == nil) != right {
+		if err := follow(t, stepsOf(page), t.TempDir(), t.TempDir()); (err == nil) != right {
 			t.Errorf("%s: %v", page, err)
 		}
 	}
