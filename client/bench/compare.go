@@ -30,7 +30,7 @@ func (c *Command) Earlier() ([]*Result, error) {
 		return nil, errors.New("--compare takes one directory, to compare a new benchmark with it, or is given twice, to compare two stored benchmarks")
 	}
 	if len(c.Compare) > 0 && len(c.sweeps()) > 0 {
-		return nil, errors.New("--compare and --sweep exclude each other: compare two values of finished sweeps, such as results/bench/latest/rate-1000")
+		return nil, errors.New("--compare and --sweep exclude each other: a sweep stores each value in a directory of its own, so give --compare two of these")
 	}
 	if len(c.Compare) == 2 && (c.Serve || len(c.Threshold) > 0) {
 		return nil, errors.New("--compare with two directories starts no bank: leave --threshold and --serve out")
@@ -62,7 +62,7 @@ func readResult(dir string) (*Result, error) {
 	r := &Result{}
 	data, err := os.ReadFile(filepath.Join(dir, "bench.json"))
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("--compare %s: there is no bench.json in it; name the directory of a benchmark, such as results/bench/latest, or of one value of a sweep", dir)
+		return nil, fmt.Errorf("--compare %s: there is no bench.json in it; name the directory of a benchmark. A sweep has one for each of its values", dir)
 	} else if err != nil {
 		return nil, fmt.Errorf("--compare %s: %w", dir, err)
 	}
@@ -149,7 +149,8 @@ func (c *comparison) section() section {
 
 	s.Remark = paragraphs(
 		when(c.before.Verdict != Pass || c.now.Verdict != Pass,
-			fmt.Sprintf("A run that did not pass has no throughput. Verdicts: before %s, now %s.", c.before.Verdict, c.now.Verdict)),
+			fmt.Sprintf("A run that did not pass has no throughput. Verdicts: before %s, now %s.",
+				inWords(c.before.Verdict), inWords(c.now.Verdict))),
 		c.loadRemark(),
 		cmp.Or(when(s.Rows == nil, "There is nothing to compare."), c.worthRemark()))
 	return s

@@ -115,7 +115,7 @@ func (r *Result) charts(name string, withLatencies bool) viewer.Load {
 	l := viewer.Load{Name: name, Shown: r.shown()}
 	for i, run := range r.Runs {
 		s := run.chart()
-		s.Name = fmt.Sprintf("run %d", i+1) + when(run.Verdict != Pass, ", "+run.Verdict)
+		s.Name = fmt.Sprintf("run %d", i+1) + when(run.Verdict != Pass, ", "+inWords(run.Verdict))
 		if !withLatencies {
 			s.Percentiles, s.Distribution = []viewer.Percentile{}, []viewer.Distribution{}
 		}

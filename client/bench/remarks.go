@@ -30,7 +30,7 @@ func (r *Result) remarks() []string {
 		}
 		if inClosing := run == r.Run && run.Verdict == Void; !inClosing {
 			for _, text := range run.Problems {
-				say(text)
+				say(inWords(text))
 			}
 		}
 	}
@@ -199,10 +199,18 @@ func (r *Result) latencyFigures(latencies []quantity) string {
 	return cell(r.typical(latencies[0]), figure.Latency) + when(known != nil, " ("+strings.Join(known, ", ")+")")
 }
 
+// inWords replaces the stored word "void" in a verdict, or in the problem that explains it.
+func inWords(text string) string {
+	if rest, isVoid := strings.CutPrefix(text, Void); isVoid {
+		return "not measured" + rest
+	}
+	return text
+}
+
 // cautionedVerdict returns the verdict, with what a reader of the figures has to know.
 func (r *Result) cautionedVerdict() string {
 	cautions := r.cautions()
-	return r.verdict() + when(cautions != nil, " ("+strings.Join(cautions, ", ")+")")
+	return inWords(r.verdict()) + when(cautions != nil, " ("+strings.Join(cautions, ", ")+")")
 }
 
 // closing returns the verdict and the figures to report.

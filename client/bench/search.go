@@ -205,7 +205,7 @@ func (p *point) blameLoad(run *Run) {
 // peakLimits say why a bank may be faster than its figure.
 var peakLimits = map[peak.Limit]string{
 	peak.MostLoad: "the throughput still grew at the highest load that the search tries. Try a higher --inflight.",
-	peak.Deadline: "a higher load might have queued operations for too long. Raise --deadline and --duration.",
+	peak.Deadline: "more load might have missed the deadline. Raise --deadline and --duration.",
 	peak.Time:     "the search for the best load ran out of time. Raise --duration.",
 	peak.OwnCPU:   "paxbank itself used half or more of the processor time that it can use.",
 	peak.Unusable: "the search for the best load ended at a trial that could not be checked. Measure again.",

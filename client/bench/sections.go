@@ -77,7 +77,7 @@ const readsRemark = "A read that returned a balance counts as committed."
 func (r *Result) runsSection() section {
 	s := section{Title: "Operations (transfers and reads) by outcome", Header: []string{">Run", "Verdict", ">Committed/s"}}
 	for i, run := range r.Runs {
-		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), run.Verdict, cell(run.CommittedPerS, figure.Rate)})
+		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), inWords(run.Verdict), cell(run.CommittedPerS, figure.Rate)})
 	}
 
 	notes := []string{

@@ -49,7 +49,7 @@ func (s *sweep) pressure() string {
 	t := &s.Points[0].Result.Settings
 	switch {
 	case s.searched():
-		return "with the operations in flight that gave the highest throughput"
+		return "at the load with the highest throughput"
 	case s.varies("rate"), s.chosenLoads() != "":
 		return ""
 	case t.TargetPerS > 0:
@@ -106,42 +106,40 @@ func (s *sweep) print(w io.Writer) error {
 	if remarks := s.remarks(); len(remarks) > 0 {
 		p.line("\n%s", strings.Join(remarks, "\n"))
 	}
-	p.line("\n%s%s", s.verdict(), s.afterVerdict())
+	p.line("\n%s%s", inWords(s.verdict()), s.afterVerdict())
 	return p.err
 }
 
 // afterVerdict continues the verdict with the cautions of all points, and with how much was measured.
 func (s *sweep) afterVerdict() string {
-	cautions, _ := s.cautions()
+	cautions := s.cautions()
 	measured := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return p.Result.Verdict != Pass })
 	return when(cautions != nil, " ("+strings.Join(cautions, ", ")+")") +
 		fmt.Sprintf(": %d of %d values measured", len(measured), s.size())
 }
 
-// cautions returns the cautions of all points, each once, and the names of the points that have each.
-func (s *sweep) cautions() (all []string, points map[string][]string) {
-	points = map[string][]string{}
+// cautions returns the cautions of all points, each once.
+func (s *sweep) cautions() (all []string) {
 	for _, p := range s.Points {
 		for _, caution := range p.Result.cautions() {
-			if points[caution] == nil {
+			if !slices.Contains(all, caution) {
 				all = append(all, caution)
 			}
-			points[caution] = append(points[caution], s.name(p))
 		}
 	}
-	return all, points
+	return all
 }
 
-// cautionsRemark has a line for each caution, with the rows that it is about. In the table they would be too wide.
+// mark returns the footnote mark by which a row points to a caution. In the table its words would be too wide.
+func (s *sweep) mark(caution string) string {
+	return string([]rune("¹²³⁴⁵⁶⁷⁸⁹")[slices.Index(s.cautions(), caution)%9])
+}
+
+// cautionsRemark has a line for each caution.
 func (s *sweep) cautionsRemark() string {
 	var lines []string
-	cautions, points := s.cautions()
-	for _, caution := range cautions {
-		names := points[caution]
-		if len(names) == len(s.Points) {
-			names = []string{"all rows"}
-		}
-		lines = append(lines, capitalized(caution)+": "+strings.Join(names, "; ")+".")
+	for _, caution := range s.cautions() {
+		lines = append(lines, s.mark(caution)+" "+capitalized(caution)+".")
 	}
 	return paragraphs(lines...)
 }
@@ -197,8 +195,13 @@ func (s *sweep) rows(points []sweepPoint, latencies []quantity) (rows [][]string
 		}
 		cells[0] = when(s.queued(p), "* ") + cells[0]
 
+		verdict := inWords(r.verdict())
+		for _, caution := range r.cautions() {
+			verdict += s.mark(caution)
+		}
+
 		throughput := r.throughputText(r.median(throughputFigure))
-		rows = append(rows, slices.Concat(s.each(p, valueLabel), []string{throughput}, cells, []string{r.verdict()}))
+		rows = append(rows, slices.Concat(s.each(p, valueLabel), []string{throughput}, cells, []string{verdict}))
 	}
 	return rows
 }
@@ -231,7 +234,7 @@ func (s *sweep) remarks() (all []string) {
 		r := p.Result
 		say := func(text string) { all = append(all, s.name(p)+": "+text) }
 		if r.Verdict != Pass {
-			say(strings.Join(r.Problems, "; "))
+			say(inWords(strings.Join(r.Problems, "; ")))
 		}
 		for _, text := range r.limitRemarks() {
 			say(text)

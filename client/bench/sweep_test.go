@@ -231,6 +231,9 @@ func TestSweepNamesAMissedThresholdInNarrowTables(t *testing.T) {
 	}, "inflight=1,1024", "clusters=1,2")
 
 	text := written(t, s.print)
+	if !strings.Contains(text, "² Machine busy.") || strings.Count(text, "²") < 2 {
+		t.Errorf("no row points to the busy machine:\n%s", text)
+	}
 	if !strings.HasSuffix(text, "fail (threshold missed, machine busy): 4 of 4 values measured\n") || strings.Contains(text, `"pass"`) {
 		t.Error(text)
 	}

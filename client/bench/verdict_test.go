@@ -73,7 +73,7 @@ func TestVoidRunSaysWhatToDo(t *testing.T) {
 	} {
 		run := &Run{Counts: counts}
 		run.setVerdict(ok, true)
-		if got := resultOf(run).closing(); !strings.HasPrefix(got, "void: no throughput, because ") || !strings.Contains(got, want) {
+		if got := resultOf(run).closing(); !strings.HasPrefix(got, "not measured: no throughput, because ") || !strings.Contains(got, want) {
 			t.Errorf("%+v ends with %q, want %q in it", counts, got, want)
 		}
 	}

@@ -99,7 +99,7 @@ func TestLearningKeepsWhatThePersonDid(t *testing.T) {
 			habits: "two-lines", typed: "exit,tables,exit,tables", want: []string{`\n +reply +from`}, bugs: []string{"lies"},
 		},
 		"only the leader's balances": {
-			typed: "exit,show 31,exit,show 21", want: []string{"only the leader is asked"},
+			typed: "exit,show 31,exit,show 21", want: []string{"not only the leader"},
 		},
 		"a command that resets the bank": {
 			habits: "keeps", typed: "help,exit,tables,wipe,exit,tables", want: []string{"\nbetween_sets: wipe ", "\nnext: exit ", "# left out: help"},

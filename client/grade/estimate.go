@@ -141,7 +141,7 @@ func (e Estimate) String() string {
 	if e.Left == 0 {
 		return text
 	}
-	how := "estimated from the suite"
+	how := "estimated from the suite; slow or wrong banks take longer"
 	if e.Measured {
 		how = "estimated from the others"
 	}

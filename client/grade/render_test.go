@@ -83,7 +83,7 @@ func TestStudentFilesKeepSecrets(t *testing.T) {
 	if err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
-	if want := "run again on a busy machine: Open, set 1 (transfers are aborted), and 4 other sets"; !strings.HasSuffix(gradebook.Note(g), want) {
+	if want := "repeated because the machine was busy: Open, set 1 (transfers are aborted), and 4 other sets"; !strings.HasSuffix(gradebook.Note(g), want) {
 		t.Errorf("the gradebook has the note %q, want %q in it", gradebook.Note(g), want)
 	}
 	secrets := []string{"Hush", "hush.csv", "Afterwards", "afterwards.csv", "Posted", "posted.csv", "71002", "71003", "71004", "71005", "after_due_date", "after due date", "hidden", "of 35"}

@@ -85,24 +85,24 @@ func (i *Implementation) Containment() string {
 
 // Title names the implementation and where it was found, such as "./my-node (paxbank.yaml)".
 func (i *Implementation) Title() string {
+	source := " (" + cmp.Or(i.Source, "--node-cmd") + ")"
 	switch {
 	case i.Attach:
 		return "running nodes (--attach)"
 	case i.Console != nil:
-		return commandTitle(strings.Fields(i.Name), i.Source)
+		return strings.Join(withoutPlaceholders(strings.Fields(i.Name)), " ") + source // a line for a shell
 	case len(i.Command) == 0:
 		return "reference server"
 	case i.isReferenceServer():
 		title := "reference server (" + Relative(i.Command[0]) + ")"
 		return setting.Program(title, slices.Contains(i.Command, setting.EarlyRelease))
 	}
-	return commandTitle(i.Command, i.Source)
+	return escape.CommandLine(withoutPlaceholders(i.Command)) + source
 }
 
-// commandTitle returns a command without the arguments that every node gets, followed by the file that it was read
-// from. "./my-node --id {id} --fast" from no file becomes "./my-node --fast (--node-cmd)".
-func commandTitle(command []string, sourceFile string) string {
-	var kept []string
+// withoutPlaceholders returns a command without the arguments that every node gets: "./my-node --id {id} --fast"
+// becomes "./my-node --fast".
+func withoutPlaceholders(command []string) (kept []string) {
 	for _, word := range Unplaced(command) {
 		hasPlaceholder := strings.Contains(word, "{")
 		if !hasPlaceholder {
@@ -119,5 +119,5 @@ func commandTitle(command []string, sourceFile string) string {
 		}
 	}
 
-	return escape.CommandLine(kept) + " (" + cmp.Or(sourceFile, "--node-cmd") + ")"
+	return kept
 }

@@ -71,8 +71,9 @@ func splitAt(s string, columns int) (head, rest string) {
 	return s, ""
 }
 
-// oneWord matches what has blanks and is not wrapped: a transfer, or a number with its unit.
-var oneWord = regexp.MustCompile(`\([^() ]+(?:, [^() ]+)+\)|\d (?:%|(?:µs|ms|s|[KMG]i?B)\b)`)
+// oneWord matches what has blanks and is not wrapped: a transfer, a number with its unit, or a flag with a
+// short value.
+var oneWord = regexp.MustCompile(`\([^() ]+(?:, [^() ]+)+\)|\d (?:%|(?:µs|ms|s|[KMG]i?B)\b)|--[a-z-]+ [a-z0-9]{1,6}\b`)
 
 // unbroken replaces these blanks while a text is split into words.
 const unbroken = "\x00"

@@ -58,7 +58,7 @@ func PrintPerformance(w io.Writer, set *record.Set) error {
 // sentCommands is false for a set that did not run, and for a console, whose commands are not seen.
 func sentCommands(set record.Set) bool { return len(set.OwnCalls()) > 0 }
 
-// healthyRow has the commands that met no outage.
+// healthyRow has the commands that no failure delayed.
 const healthyRow = "healthy"
 
 // speedRow is a row of the table of sets.

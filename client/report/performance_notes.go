@@ -57,10 +57,10 @@ func marksNote(rows []speedRow, whole *speed.Speed) string {
 		marks = append(marks, "* Mostly waiting for a fault or timeout")
 	}
 	if whole.All.Latency().Unanswered > 0 {
-		marks = append(marks, "> At least")
+		marks = append(marks, `">" means at least`)
 	}
 	if rows[len(rows)-1].name == healthyRow {
-		marks = append(marks, `"healthy": met no outage`)
+		marks = append(marks, `"healthy": commands that no failure delayed`)
 	}
 	return strings.Join(marks, ". ")
 }

@@ -71,7 +71,7 @@ func TestPerformanceHasNoRowThatRepeatsAnother(t *testing.T) {
 		for _, row := range regexp.MustCompile(`(?m)^ *(.*?) +\| +\d+/\d+ `).FindAllStringSubmatch(out.String(), -1) {
 			names = append(names, row[1])
 		}
-		advised := strings.Contains(out.String(), `"healthy": met no outage`)
+		advised := strings.Contains(out.String(), `"healthy": commands that`)
 		if strings.Join(names, ", ") != want || advised != slices.Contains(names, "healthy") {
 			t.Errorf("want the rows %s, got\n%s", want, &out)
 		}
@@ -82,7 +82,7 @@ func TestUnansweredLatenciesAreMarked(t *testing.T) {
 	set := sampleResult(t).Sets[0]
 	set.Calls[3].Outcome = outcome.Unknown
 	got := Table(&set, testset.Print{Table: testset.Performance})
-	if !regexp.MustCompile(`1 .* >481 ms \| +812 µs \| +>2.40 s`).MatchString(got) || !strings.Contains(got, "> At least") {
+	if !regexp.MustCompile(`1 .* >481 ms \| +812 µs \| +>2.40 s`).MatchString(got) || !strings.Contains(got, `">" means at least`) {
 		t.Errorf("got\n%s", got)
 	}
 }

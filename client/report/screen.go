@@ -110,7 +110,7 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 	}
 	text := fmt.Sprintf("%s: %s on %s, %s", testset, count(len(s.plan.Sets), "set", "sets"), nodes, implementation)
 	if semantics == oracle.Course && hasLocks {
-		text += ", lenient rules (a lock may abort a transfer; see --semantics)"
+		text += ", lenient rules (your bank may abort a transfer whose item is locked)"
 	}
 	s.text("", 0, 2, text)
 	return s.err

@@ -305,7 +305,7 @@ func withoutViews(set *record.Set) string {
 // maxFailedLeaders is the number of fault commands that PrintView names.
 const maxFailedLeaders = 3
 
-// failedLeaders says which commands failed the leaders of PrintView, or returns "".
+// failedLeaders says which commands failed the leaders of PrintView without naming them, or returns "".
 func failedLeaders(set *record.Set) string {
 	kinds := []record.EventKind{record.Failed, record.LeaderFailed, record.EventOf(testset.Kill)}
 	neverLed := func(id string) bool {
@@ -315,8 +315,9 @@ func failedLeaders(set *record.Set) string {
 	var faults []string
 	for _, e := range set.Events {
 		leaders := slices.DeleteFunc(slices.Clone(e.Nodes), neverLed)
-		if slices.Contains(kinds, e.Kind) && len(leaders) > 0 && e.Line > 0 {
-			command, _, _ := strings.Cut(e.Text, ": ")
+		command, _, _ := strings.Cut(e.Text, ": ")
+		namesNode := strings.HasSuffix(command, "("+strings.Join(e.Nodes, ", ")+")")
+		if slices.Contains(kinds, e.Kind) && len(leaders) > 0 && e.Line > 0 && !namesNode {
 			faults = append(faults, fmt.Sprintf("%s in line %d failed %s", command, e.Line, strings.Join(leaders, ", ")))
 		}
 	}
@@ -326,7 +327,7 @@ func failedLeaders(set *record.Set) string {
 	return strings.Join(faults, "; ")
 }
 
-// printedViews returns what is read of the NEW-VIEW messages of a console. Their entries and indexes are not.
+// printedViews returns the NEW-VIEW messages without their entries and indexes, which are not read from a console.
 func printedViews(set *record.Set) *table {
 	t := newTable("Cluster", "Ballot", "Leader", "Seen by")
 	for _, v := range set.Views {
@@ -338,6 +339,10 @@ func printedViews(set *record.Set) *table {
 // shortViews returns the NEW-VIEW messages with fewer columns. An entry is its index, phase and
 // transfer, and the ballot in which it was accepted if that is an earlier one.
 func shortViews(set *record.Set) *table {
+	if !slices.ContainsFunc(set.Views, func(v record.View) bool { return len(v.Entries) > 0 }) {
+		return printedViews(set)
+	}
+
 	t := newTable("Cluster", "Ballot", "Leader", "Seen by", "First log entries")
 	for i := range set.Views {
 		v := &set.Views[i]

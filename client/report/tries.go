@@ -110,11 +110,11 @@ func triedTexts(earlier []record.Try) (list []string) {
 // runAgain says which sets of a section were run again, or returns "".
 func (s *Section) runAgain() string {
 	var sets []string
-	text := "run again on a busy machine"
+	text := "repeated because the machine was busy"
 	for i := range s.Sets {
 		if set := &s.Sets[i]; len(set.Earlier) > 0 {
 			if slices.ContainsFunc(set.Earlier, func(t record.Try) bool { return t.Reason != "" }) {
-				text = "run again"
+				text = "repeated"
 			}
 			if s.isSet(set) {
 				return text

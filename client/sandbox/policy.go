@@ -173,7 +173,7 @@ func (p *Policy) describe(kind kind, landlock, ownNetwork bool) string {
 	case kind == bubblewrap && ownNetwork:
 		return "bubblewrap: own files, processes and network; " + limits
 	case kind == bubblewrap:
-		return "bubblewrap: own files and processes, a network with the client alone; " + limits
+		return "bubblewrap: own files and processes, no network except to paxbank; " + limits
 	case kind == ownUser && landlock:
 		// The line is for all steps of the policy, and each can add Step.Ports.
 		return fmt.Sprintf("a user of its own, files restricted by Landlock, TCP only to ports %d to %d and those of a console description; %s", FirstPort, LastPort, limits)

@@ -172,6 +172,11 @@ func expectations(data []byte, diag *diagnostics) []Expectation {
 	set := cell{}
 	text := slices.Concat(slices.Concat(titles...), written) // the cells that are no rows
 	for _, cells := range s.Rows() {
+		if strings.HasPrefix(cells[0].Text, "<<<<<<<") {
+			diag.Error(cells[0].Place(), "a merge conflict begins here (keep one version, and delete the lines with <<<<<<<, ======= and >>>>>>>)")
+			return nil
+		}
+
 		title := set.Text == "" && filled(cells) == 1 && !strings.ContainsAny(cells[0].Text, ",;\t") && !hasCheck(cells)
 		repeated := slices.EqualFunc(cells, header, func(a, b table.Cell) bool { return strings.EqualFold(a.Text, b.Text) })
 		if title {

@@ -84,7 +84,7 @@ func (p *Proposal) confirmedBy(r *replay, right, sets int, state ownState) *Prop
 	for i := range next.Fields {
 		f := &next.Fields[i]
 		if f.Key() == "ask" && state == sameForAll {
-			f.Why = "a node that was down shows a transfer too: it has caught up, or only the leader is asked"
+			f.Why = "check that this asks each node, and not only the leader: one that was down shows the new balance too"
 		} else if p.replayed(f.Key(), sets, slices.Concat(r.parts...)) {
 			f.Sure, f.Why = true, fmt.Sprintf("%d balances right in a trial run", right)
 		}

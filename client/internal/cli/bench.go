@@ -56,6 +56,9 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	case 1:
 		env.Before = earlier[0]
 	case 2: // measure nothing
+		if c.JSON {
+			d.note("--json is ignored: a comparison is only text. Each directory has its figures in bench.json")
+		}
 		dir := c.Compare[1]
 		if err := bench.Compare(env.Stdout, dir, earlier[0], earlier[1]); err != nil {
 			return check.ExitUsage, err

@@ -335,7 +335,8 @@ func (c *gradeCommand) jobs() (n int, why string) {
 // submissions could miss their deadlines here.
 func (c *gradeCommand) checkSpeed(d *cli, speed grade.Speed) error {
 	factor := speed.Factor()
-	if factor > 1 {
+	const worthTelling = 1.05
+	if factor >= worthTelling {
 		d.note("this machine is %.2f times slower than usual, so deadlines are that much longer", factor)
 	}
 	switch {

@@ -73,7 +73,7 @@ func TestExplanations(t *testing.T) {
 		{"aborted and committed", func(s *record.Set) { s.Calls[1].Outcome = outcome.Aborted }, "balance",
 			"line 2 in the log of n1: P at index 3, C at index 4", "", "", 3, ""},
 		{"refused and applied", func(s *record.Set) { s.Calls[0].Outcome = outcome.InsufficientFunds }, "balance",
-			"line 1 (1, 2, 3), within c1, is wrongly applied: it ended as insufficient funds", "", "", 3, ""},
+			"line 1 (1, 2, 3) was executed anyway: it ended as insufficient funds", "", "", 3, ""},
 		{"an entry without a request", func(s *record.Set) {
 			onAll(s, func(n *record.Node) {
 				n.Log = append(n.Log, row(6, 6, "", "", "applied", 77, 2, 3, 1))

@@ -37,7 +37,7 @@ type Outcome struct {
 
 // Describe says which rules an update has used, shows its changes like a diff, and sums them up.
 func (r *Result) Describe(o Outcome) string {
-	lines := []string{r.describeRules()}
+	lines := r.describeRules()
 	lines = append(lines, r.describeMoves()...)
 	if r.Sheet != nil {
 		o.DryRun = true // nothing is written
@@ -58,13 +58,18 @@ func (r *Result) Describe(o Outcome) string {
 	return strings.Join(lists.Map(lines, escape.Text), "\n")
 }
 
-func (r *Result) describeRules() string {
-	order, semantics := r.rules.Order, setting.Rules(r.rules.Semantics)
-	orderFrom, semanticsFrom := r.rules.From["--order"], r.rules.From["--semantics"]
-	if orderFrom == semanticsFrom {
-		return fmt.Sprintf("Rules (%s): %s, order %s", orderFrom, semantics, order)
+// ordersInWords says what each value of --order means.
+var ordersInWords = map[string]string{
+	"conflict": "transfers that share an item run in file order",
+	"free":     "transfers may run in any order",
+	"serial":   "transfers run one after the other",
+}
+
+func (r *Result) describeRules() []string {
+	return []string{
+		fmt.Sprintf("Rules: %s (%s)", setting.Rules(r.rules.Semantics), r.rules.From["--semantics"]),
+		fmt.Sprintf("Order: %s (%s)", ordersInWords[r.rules.Order], r.rules.From["--order"]),
 	}
-	return fmt.Sprintf("Rules: %s (%s), order %s (%s)", semantics, semanticsFrom, order, orderFrom)
 }
 
 func (r *Result) describeMoves() (lines []string) {
@@ -108,13 +113,7 @@ func (r *Result) describeRows(all bool) (lines []string) {
 	if more := len(added) - maxShown; more > 0 && !all {
 		added = append(added[:maxShown], fmt.Sprintf("  and %d more", more))
 	}
-	lines = append(append(lines, "New rows:"), added...)
-	if strings.ContainsAny(strings.Join(added, ""), "@|") {
-		lines = append(lines, "3@n1 is item 3 on node n1, and 7|9 accepts either value. A role such as",
-			"c1.leader or c1.follower1 is the node that has this role when the set begins;",
-			"followers are counted in the order of the nodes.")
-	}
-	return lines
+	return append(append(lines, "New rows:"), added...)
 }
 
 // describeSheet lists what the user has to change in a workbook.

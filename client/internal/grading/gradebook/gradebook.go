@@ -154,7 +154,7 @@ func runAgain(g *score.Grade) string {
 		case first != "":
 			others++
 		default:
-			first = fmt.Sprintf("run again on a busy machine: %s, set %d", section, set.Set)
+			first = fmt.Sprintf("repeated because the machine was busy: %s, set %d", section, set.Set)
 			if found := set.Earlier[underLoad].Found; len(found) > 0 {
 				first += " (" + found[0].Title + ")"
 			}

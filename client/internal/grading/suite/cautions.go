@@ -63,7 +63,7 @@ func Cautions(s *Suite) (cautions []string) {
 		sec := &s.Sections[i]
 		odd := handout.Oddities(sec.Plan.File, harness.ConsoleOptions(sec.Plan, nil, "").TestSet)
 		if odd != nil && FitsConsole(sec) {
-			const format = "warning: a console may be unable to read %s, unless students know this form: %s. `paxbank check` prints the file as plain CSV"
+			const format = "warning: students' own clients may be unable to read %s, because of its form: %s. `paxbank check` prints the file as plain CSV"
 			cautions = append(cautions, fmt.Sprintf(format, filepath.Base(sec.TestSet), strings.Join(odd, "; ")))
 		}
 	}

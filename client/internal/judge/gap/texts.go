@@ -19,7 +19,7 @@ var gapTexts = map[Kind]gapText{
 	},
 	ReadsUnanswered: {
 		one: "read without an answer", many: "reads without an answer",
-		reason: "none was required",
+		reason: "a right bank may leave such a read unanswered",
 		staff:  "let `read` also match what the program prints when it has no balance",
 	},
 	ReadsUnattributed: {
@@ -96,8 +96,8 @@ var gapTexts = map[Kind]gapText{
 	},
 	CrossShard: {
 		one: "cross-shard transfer", many: "cross-shard transfers",
-		reason: "none committed, and only locks excuse that",
-		staff:  "add one that shares no item with another transfer",
+		reason: "none committed, but each may have met a locked item",
+		staff:  "add a cross-shard transfer whose items no other transfer uses",
 	},
 	Disputed: {
 		one: "item", many: "items",

@@ -42,7 +42,7 @@ func (l *Ledger) draftsOfContradictions() (drafts []*draftStatement) {
 		last := slices.MaxFunc(group, func(a, b *request) int { return cmp.Compare(a.end, b.end) })
 		item := last.command.Items()[0]
 		draft := &draftStatement{account: l.account(item), kind: "answer", blames: blameAnswers(group)}
-		draft.title = fmt.Sprintf("no order of the requests for %s explains their answers", l.words.item(item))
+		draft.title = fmt.Sprintf("the bank's answers for %s cannot all be right", l.words.item(item))
 		if len(group) > 1 {
 			draft.notes = []string{"one of these answers is wrong: " + l.words.blamedLines(draft.blames)}
 		} else {

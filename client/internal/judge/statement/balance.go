@@ -142,7 +142,7 @@ func (l *Ledger) blameStart(draft *draftStatement, s *suspects) {
 
 	rival, found := s.soleSimpleMistake()
 	if !found || l.logs.contradict(rival, draft) {
-		draft.notes = []string{"most likely, but not certain: " + ofStart}
+		draft.notes = []string{"probably: " + ofStart}
 		return
 	}
 
@@ -155,5 +155,5 @@ func (l *Ledger) blameStart(draft *draftStatement, s *suspects) {
 func (l *Ledger) blameMove(draft *draftStatement, move *lastMove) {
 	reason := fmt.Sprintf("it had %d before it moved, and arrived with %d", move.had, move.arrivedWith)
 	draft.blames = append(draft.blames, blame{request: move.request, effect: LostByMove, reason: reason})
-	draft.notes = []string{"most likely, but not certain: " + move.describe(l.words.item(draft.account.item))}
+	draft.notes = []string{"probably: " + move.describe(l.words.item(draft.account.item))}
 }

@@ -110,7 +110,7 @@ func (l *Ledger) describeEach(s *mismatch, mistakes []transferMistake, prefix st
 }
 
 // doubtAbout returns the words that begin a conclusion about some misapplied transfers: "" if it is certain, a warning
-// if the wrong node's log contradicts one of them, and otherwise "most likely, but not certain: ".
+// if the wrong node's log contradicts one of them, and otherwise "probably: ".
 func (l *Ledger) doubtAbout(draft *draftStatement, mistakes []transferMistake, certain bool) string {
 	if certain {
 		return ""
@@ -118,7 +118,7 @@ func (l *Ledger) doubtAbout(draft *draftStatement, mistakes []transferMistake, c
 	if slices.ContainsFunc(mistakes, func(mistake transferMistake) bool { return l.logs.contradict(mistake, draft) }) {
 		return fmt.Sprintf("the log of %s shows no mistake here, so this is only a guess: ", draft.wrong.firstNode())
 	}
-	return "most likely, but not certain: "
+	return "probably: "
 }
 
 // whyNoTransfer returns the sentence that says why no transfer is blamed for a wrong balance: some wrong items are in

@@ -89,7 +89,7 @@ func (l *Ledger) earlierLossOfMoney(refused *request, node string) *earlierMista
 		blame:       blame{request: first, effect: mistake.effect(), certain: true},
 		consequence: refused,
 		note: fmt.Sprintf("%s %s, but %s on %s %s; so %s has later refused %s for lack of money",
-			l.words.subject(first), howItEnded(first), l.words.item(item), node, whatBalanceHas(mistake),
+			l.words.subject(first), howItEnded(first), l.words.item(item), node, whatItemDid(mistake),
 			node, l.words.line(refused)),
 	}
 }

@@ -106,16 +106,18 @@ func endOfHold(set *record.Set, after, until time.Duration) (at time.Duration, f
 }
 
 // shortEventText shortens the text of a fault event. It replaces the list of all nodes of a cluster by the cluster's
-// name. If the part after the colon speaks of messages, it returns only that part.
+// name, if it has several. If the part after the colon speaks of messages, it returns only that part.
 func shortEventText(bank *topology.Topology, text string) string {
 	for _, cluster := range bank.Clusters {
 		allNodes := strings.Join(topology.IDs(cluster.Nodes), " ")
-		text = strings.ReplaceAll(text, " "+allNodes+" ", " "+cluster.ID+" ")
+		if len(cluster.Nodes) > 1 {
+			text = strings.ReplaceAll(text, " "+allNodes+" ", " "+cluster.ID+" ")
+		}
 	}
 	if _, effect, _ := strings.Cut(text, ": "); strings.Contains(effect, "messages ") {
 		return effect
 	}
-	return text
+	return strings.Replace(text, " connected", " is back", 1)
 }
 
 // leaderRows returns a row for each time that a different node than before answers a cluster's transfers as committed.

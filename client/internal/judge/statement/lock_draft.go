@@ -78,7 +78,7 @@ func (l *Ledger) lockedBalanceNote(a *account, final *seenBalance) string {
 	for _, extraTimes := range []int64{1, -1} { // the holder was applied once too often, or once too seldom
 		mistake := transferMistake{side: a.lock.candidates[0], extraTimes: extraTimes}
 		if a.difference(final).explainedBy(mistake.amount()) {
-			note += ": the balance " + whatBalanceHas(mistake)
+			note += ": it " + whatItemDid(mistake)
 		}
 	}
 	return note

@@ -29,8 +29,8 @@ const (
 	once  = 1
 )
 
-// cannotCommit is the reason why a transfer without a majority counts as not applied.
-const cannotCommit = "it cannot commit"
+// cannotCommit is the reason why a transfer without a majority or without money counts as not applied.
+const cannotCommit = "a right bank does not commit it"
 
 // request is a transfer, a read or a move, with its answer.
 type request struct {

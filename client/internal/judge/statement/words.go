@@ -45,15 +45,13 @@ func (w wording) line(r *request) string {
 	return fmt.Sprintf("line %d %s", r.command.Line, w.request(r))
 }
 
-// subject returns the beginning of a sentence about a transfer: "line 7 (1, 3001, 2), from c1 to c2,".
+// subject returns the beginning of a sentence about a transfer: "the transfer in line 7 (1, 3001, 2), from c1 to c2,".
+// It names the clusters only if there are two.
 func (w wording) subject(r *request) string {
-	text := sentence.If(r.command.WarmUp, "the warm-up before ") + w.line(r)
+	text := cmp.Or(sentence.If(r.command.WarmUp, "the warm-up before "), "the transfer in ") + w.line(r)
 
 	all := w.index.Topology.Clusters
-	switch clusters := clustersOf(w.index, r); len(clusters) {
-	case 1:
-		text += fmt.Sprintf(", within %s,", all[clusters[0]].ID)
-	case 2:
+	if clusters := clustersOf(w.index, r); len(clusters) == 2 {
 		text += fmt.Sprintf(", from %s to %s,", all[clusters[0]].ID, all[clusters[1]].ID)
 	}
 	return text
@@ -92,8 +90,8 @@ func (w wording) mismatch(a *account, s *seenBalance) string {
 	return seen + ", expected " + strings.Join(right, " or ")
 }
 
-// mistake returns the sentence about a mistake that a search has found: "line 3 (1, 2, 3), within c1, is lost: it was
-// committed, but item 1 lacks its debit; item 2 lacks its credit".
+// mistake returns the sentence about a mistake that a search has found: "the transfer in line 3 (1, 2, 3) was lost: it
+// was committed, but item 1 did not pay; item 2 was not paid".
 func (w wording) mistake(s *mismatch, mistake transferMistake) string {
 	transfer := mistake.side.transfer
 	subject := w.subject(transfer)
@@ -106,15 +104,16 @@ func (w wording) mistake(s *mismatch, mistake transferMistake) string {
 		return fmt.Sprintf("%s came while the node was down or cut off, but has changed %s", subject, item)
 	}
 	if s.wrong.read != nil {
-		return fmt.Sprintf("%s %s, but the read %s", subject, howItEnded(transfer), whatBalanceHas(mistake))
+		return fmt.Sprintf("%s %s, but the read shows that %s %s",
+			subject, howItEnded(transfer), w.item(s.account.item), whatItemDid(mistake))
 	}
 
-	effect := strings.ReplaceAll(s.effectOf(mistake), "-", " ")
-	return fmt.Sprintf("%s is %s: it %s, but %s %s%s",
-		subject, effect, howItEnded(transfer), item, whatBalanceHas(mistake), w.otherItemClause(s, mistake))
+	effect := strings.NewReplacer("wrongly-applied", "executed anyway", "-", " ").Replace(s.effectOf(mistake))
+	return fmt.Sprintf("%s was %s: it %s, but %s %s%s",
+		subject, effect, howItEnded(transfer), item, whatItemDid(mistake), w.otherItemClause(s, mistake))
 }
 
-// otherItemClause says what the other item of a misapplied transfer shows: "; item 2 lacks its credit". It returns ""
+// otherItemClause says what the other item of a misapplied transfer shows: "; item 2 was not paid". It returns ""
 // if that item's balance tells nothing.
 func (w wording) otherItemClause(s *mismatch, mistake transferMistake) string {
 	transfer := mistake.side.transfer
@@ -125,11 +124,11 @@ func (w wording) otherItemClause(s *mismatch, mistake transferMistake) string {
 	switch {
 	case s.otherItemLacksError(mistake):
 		// The item is not called right, since the answer that it agrees with may be wrong itself.
-		formatByTimes := []string{never: "; %s has no %s", once: "; %s has its %s once"}
-		return fmt.Sprintf(formatByTimes[transfer.timesToApply], item, side.name())
+		asItShould := whatItemDid(transferMistake{side: side})
+		return fmt.Sprintf("; %s %s%s", item, asItShould, sentence.If(transfer.timesToApply == once, " once"))
 	case s.otherItemConfirms(mistake):
 		sameMistake := transferMistake{side: side, extraTimes: mistake.extraTimes}
-		return fmt.Sprintf("; %s %s", item, whatBalanceHas(sameMistake))
+		return fmt.Sprintf("; %s %s", item, whatItemDid(sameMistake))
 	case diff.isKnown() && !diff.isRight():
 		return fmt.Sprintf("; %s is off by %+d", item, diff.off)
 	}
@@ -143,20 +142,14 @@ func (w wording) refusal(transfer *request, node string) string {
 		w.subject(transfer), howItEnded(transfer), node, w.item(transfer.command.From), node)
 }
 
-// whatBalanceHas says what a balance with a mistake has of the transfer: "lacks its credit".
-func whatBalanceHas(mistake transferMistake) string {
-	byTimes := map[int64]string{
-		-1: "has the opposite of its %s", 0: "lacks its %s", 1: "has its %s", 2: "has its %s twice",
+// whatItemDid says what a balance shows of one side of a transfer: "did not pay" or "was paid twice".
+func whatItemDid(mistake transferMistake) string {
+	did, didNot, opposite := "was paid", "was not paid", "paid"
+	if mistake.side.change < 0 {
+		did, didNot, opposite = "paid", "did not pay", "was paid"
 	}
-	return fmt.Sprintf(cmp.Or(byTimes[mistake.timesApplied()], "has its %s several times"), mistake.side.name())
-}
-
-// name returns "debit" or "credit".
-func (side transferSide) name() string {
-	if side.change < 0 {
-		return "debit"
-	}
-	return "credit"
+	byTimes := map[int64]string{-1: opposite + " instead", 0: didNot, 1: did, 2: did + " twice"}
+	return cmp.Or(byTimes[mistake.timesApplied()], did+" several times")
 }
 
 // onNodes returns " on n1 n2", or "" without nodes.
@@ -164,10 +157,10 @@ func onNodes(nodes []string) string {
 	return sentence.If(nodes != nil, " on %s", strings.Join(nodes, " "))
 }
 
-// answerOf returns the answer to a request: "7", "insufficient funds" or "no known outcome (item 3 shows that it was
+// answerOf returns the answer to a request: "7", "insufficient funds" or "no clear answer (item 3 shows that it was
 // applied)".
 func answerOf(r *request) string {
-	answer := "no known outcome"
+	answer := "no clear answer"
 	if r.call.Outcome == outcome.Value {
 		answer = strconv.FormatInt(r.call.Value, 10)
 	} else if r.call.Outcome.Definite() {
@@ -176,7 +169,7 @@ func answerOf(r *request) string {
 	return answer + sentence.InBrackets(r.inferred)
 }
 
-// howItEnded returns the predicate of a sentence about a transfer: "was committed" or "has no known outcome".
+// howItEnded returns the predicate of a sentence about a transfer: "was committed" or "has no clear answer".
 func howItEnded(r *request) string {
 	switch o := r.call.Outcome; {
 	case o == outcome.Committed || o == outcome.Aborted:

@@ -13,7 +13,7 @@ import (
 //
 //	# For the bank: --clusters 2 --nodes-per-cluster 3 --items 9000 --initial-balance 10 --no-keep-state (all 5 results)
 //
-// It ends with a checksum of each set, as in (sets 1=3fa2c1 2~90be77), by which rows follow a renumbered set. A set
+// Then comes a checksum of each set, as in (sets 1=3fa2c1 2~90be77), by which rows follow a renumbered set. A set
 // with ~ has no rows. The comment has no comma, so a spreadsheet keeps it in one cell.
 
 // StampPrefix begins that comment.
@@ -65,7 +65,7 @@ func (s *Stamp) Comment() string {
 		words = append(words, fmt.Sprintf("(all %d results)", s.AllResults))
 	}
 	if len(s.Sets) > 0 {
-		words = append(words, "(sets "+strings.Trim(fmt.Sprint(s.Sets), "[]")+")")
+		words = append(words, "(sets "+strings.Trim(fmt.Sprint(s.Sets), "[]")+")", "(written by paxbank: do not edit)")
 	}
 	return strings.Join(words, " ")
 }

@@ -180,7 +180,10 @@ func (x *exploration) print() error {
 			return err
 		}
 	}
-	text := fmt.Sprintf("\n%s in %s with seed %d: %d unknown\n", x.tried(), x.spent.Round(time.Second), x.Seed, x.unknown)
+	text := fmt.Sprintf("\n%s in %s with seed %d\n", x.tried(), x.spent.Round(time.Second), x.Seed)
+	if x.unknown > 0 {
+		text += fmt.Sprintf("%d got no verdict\n", x.unknown)
+	}
 	if x.missed > 0 {
 		text += fmt.Sprintf("%d missed their situation\n", x.missed)
 	}

@@ -32,7 +32,7 @@ func Of(course *plan.Plan, flags plan.Options) (*Form, error) {
 	for i := range course.Sets {
 		set := &course.Sets[i]
 		if set.Midflight() {
-			return nil, fmt.Errorf("%s: set %d has mid-flight commands, which no console can run", course.Path, set.Number)
+			return nil, fmt.Errorf("%s: set %d has mid-flight commands, but random sets can copy only the style of a file without them", course.Path, set.Number)
 		}
 		for _, t := range traitsOf(&set.Set, set.Topology) {
 			f.traits[t] = true
