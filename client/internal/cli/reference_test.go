@@ -55,19 +55,24 @@ func reference(client *kong.Node) map[string]string {
 	return pages
 }
 
-// sharedRows returns the flags that several commands have with the same text.
+// sharedRows returns the flags that several commands have with the same text. A name with several such texts is left
+// to its commands, so that a shared flag has one meaning.
 func sharedRows(client *kong.Node) (rows []string) {
-	count := map[string]int{}
+	count, sharedTexts, nameOf := map[string]int{}, map[string]int{}, map[string]string{}
 	for _, c := range client.Children {
 		for _, f := range c.Flags {
-			if r := row(f); !f.Hidden {
-				if count[r]++; count[r] == 1 {
-					rows = append(rows, r)
-				}
+			if f.Hidden {
+				continue
+			}
+			r := row(f)
+			if count[r]++; count[r] == 1 {
+				rows, nameOf[r] = append(rows, r), f.Name
+			} else if count[r] == 2 {
+				sharedTexts[f.Name]++
 			}
 		}
 	}
-	return slices.DeleteFunc(rows, func(r string) bool { return count[r] == 1 })
+	return slices.DeleteFunc(rows, func(r string) bool { return count[r] == 1 || sharedTexts[nameOf[r]] > 1 })
 }
 
 // commandSection describes a command. It only names the shared flags.
@@ -126,8 +131,8 @@ func row(f *kong.Flag) string {
 	if f.Default != "" && !strings.Contains(text, "efault") && !f.IsBool() {
 		text += " Default: " + f.Default + "."
 	}
-	if f.Short != 0 {
-		name = strings.Replace(name, fmt.Sprintf("-%c, ", f.Short), "", 1)
+	if f.Tag.Negatable != "" {
+		name += ", --no-" + f.Name
 	}
 	if f.Enum != "" {
 		name = "--" + f.Name + "=" + strings.ReplaceAll(strings.Trim(f.Enum, ","), ",", "|")
