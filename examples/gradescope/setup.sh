@@ -64,7 +64,12 @@ else
 fi
 
 # An image in which nobody would be graded must not be built.
-if ! "${grade[@]}" --check; then
+status=0
+"${grade[@]}" --check || status=$?
+if [ "$status" = 2 ]; then
+	say "an expected file has a wrong row; see above. Correct it, and pack the bundle again."
+	exit 1
+elif [ "$status" != 0 ]; then
 	say "grading would fail in this container; see above."
 	[ "$SANDBOX" = permissions ] || say "For a kernel without Landlock, pack the bundle with: make gradescope SANDBOX=permissions"
 	exit 1
