@@ -72,4 +72,18 @@
 //	auditor           reads the balances back through the bank
 //	collector         asks each node for its balances, its log and its counters
 //	midflightRunner   runs a mid-flight set, with the parts above and those in midflight_*.go
+//
+// # Locks and waits
+//
+// A transfer excuses only commands that ended after it began, and no longer its sender once a later transfer from that
+// item has committed. A count of 0 locks looks like a missing count, so the runner polls the status during the first
+// transfers of a run, until it has seen a lock. It sends no transfer of its own to test a lock if the run has a
+// PrintReshard, no item is unused, or a transfer of the item has an unknown outcome.
+//
+// The time limit of every wait starts again whenever the bank gets nearer to what is awaited:
+//
+//   - a node stores or applies an entry that its cluster had when the wait began;
+//   - a node has fewer locks and unfinished transfers than before;
+//   - the bank commits another transfer of the set;
+//   - during a stuck check, a node applies further entries that can be the backlog of requests without a result.
 package runner

@@ -3,6 +3,9 @@
 //
 // A set depends only on its arguments. Stored grades rest on the sets, so a change needs a new version, and a file
 // keeps the sets of its own.
+//
+// A transfer stays within a group of three to six items, and its amount differs, where possible, from the earlier
+// transfers of those items. So each group has a serial order of its own, and a wrong balance has few explanations.
 package traffic
 
 import (

@@ -30,4 +30,8 @@
 //
 // The best candidate is measured in runs of its own, on new processes (reproduction.go). If it fails rarely there, a
 // larger set of the search takes its place (confirm.go).
+//
+// A busy machine can act like a fault, so a candidate that has lost all its faults does not count if a leader changed
+// in it. For a stuck bank or a lock that is left, candidates wait briefly, and the result is confirmed with the full
+// wait.
 package reduce

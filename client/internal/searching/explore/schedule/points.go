@@ -5,6 +5,22 @@
 // good run is that of lineage-driven fault injection (Alvaro, Rosen, Hellerstein, SIGMOD 2015).
 //
 // That list of situations is frozen, since suites depend on it. A history is drawn at random, from no list.
+//
+// A story is a short history with one aim:
+//
+//   - Up to three times, each cluster's leader is cut off, frozen or killed, a follower is away, or all nodes lose each
+//     other. In a second kind, the first fault meets a transfer between clusters.
+//   - A transfer stays undecided while other requests want its items.
+//   - Two transfers lock each other's receiver. A lagging follower gets a read.
+//   - Two nodes are left to elect a leader, and one has an older log.
+//   - A deposed leader gets requests before it resigns.
+//   - A leader gets replies to old messages while its latest entry is held.
+//   - One node of each cluster stays cut off, while the others must execute transfers.
+//   - A follower joins late.
+//   - Nodes restart from their disks: all during a transfer, after a vote or while catching up.
+//
+// Each story is told once, short ones first, before the first two kinds are repeated. Those with restarts are then told
+// again, since their timing varies most.
 package schedule
 
 import (
