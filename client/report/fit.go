@@ -120,15 +120,19 @@ func wrap(s string, first, columns int) []string {
 	return append(out, line)
 }
 
-// Wrap breaks lines of a text that are longer than columns at words, and indents what follows.
+// Wrap breaks lines of a text that are longer than columns at words, and indents what follows. It leaves a line whole
+// that it would have to break within a path, so that the path can be copied.
 func Wrap(text string, columns int) string {
 	var out []string
 	for line := range strings.SplitSeq(text, "\n") {
-		if widthOf(line) <= columns {
+		margin := line[:len(line)-len(strings.TrimLeft(line, " "))]
+		isLongPath := func(word string) bool {
+			return strings.ContainsAny(word, `/\`) && widthOf(word) > columns-len(margin)-2
+		}
+		if widthOf(line) <= columns || slices.ContainsFunc(words(line), isLongPath) {
 			out = append(out, line)
 			continue
 		}
-		margin := line[:len(line)-len(strings.TrimLeft(line, " "))]
 		for i, part := range wrap(line, columns-len(margin), columns-len(margin)-2) {
 			if i > 0 {
 				part = "  " + part

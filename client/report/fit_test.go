@@ -33,6 +33,7 @@ func TestWrap(t *testing.T) {
 		{"sent (1001, 3008, 4) twice", 16, 16, []string{"sent", "(1001, 3008, 4)", "twice"}},
 		{"read (1001, see below)", 16, 16, []string{"read (1001, see", "below)"}},
 		{"0123456789abc x", 5, 5, []string{"01234", "56789", "abc x"}},
+		{"then add --bulk no", 16, 16, []string{"then add", "--bulk no"}},
 		{"µµµ µµµ", 3, 3, []string{"µµµ", "µµµ"}},
 	} {
 		if diff := cmp.Diff(c.want, wrap(c.text, c.first, c.columns)); diff != "" {
@@ -110,6 +111,13 @@ func TestWrapText(t *testing.T) {
 	got := Wrap("short\n\n  a longer line with (1, 2, 3) in it\nend", 20)
 	if want := "short\n\n  a longer line with\n    (1, 2, 3) in it\nend"; got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+func TestALongPathStaysWhole(t *testing.T) {
+	const line = "paxbank view results/course/20260101T120000Z"
+	if got := Wrap(line, 20); got != line {
+		t.Errorf("got\n%s", got)
 	}
 }
 
