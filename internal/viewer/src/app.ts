@@ -21,7 +21,7 @@ const icons = {
 };
 
 const key = (colour: string, text: string, dashed = false) => `<span><svg viewBox="0 0 22 10" aria-hidden="true"><path d="M0 5h15" stroke="${colour}" stroke-width="2"${dashed ? ' stroke-dasharray="4 3"' : ''}/><path d="M22 5l-8-4v8z" fill="${colour}"/></svg>${text}</span>`;
-const chip = (full: boolean, text: string) => `<span><svg class="chip" viewBox="0 0 30 17" aria-hidden="true"><rect x="1" y="1" width="28" height="15" rx="5" stroke="var(--P)" stroke-width="1.4" fill="${full ? 'var(--P)' : 'none'}"/><text x="15" y="12.5" text-anchor="middle" font-size="10.5" font-weight="650" style="fill:${full ? 'var(--bg)' : 'var(--P)'}">2 P</text></svg>${text}</span>`;
+const chip = (full: boolean, text: string) => `<span><svg class="chip" viewBox="0 0 30 17" aria-hidden="true"><rect x="1" y="1" width="28" height="15" rx="5" stroke="var(--muted)" stroke-width="1.4" fill="${full ? 'var(--muted)' : 'none'}"/><text x="15" y="12.5" text-anchor="middle" font-size="10.5" font-weight="650" style="fill:${full ? 'var(--bg)' : 'var(--muted)'}">2 P</text></svg>${text}</span>`;
 
 const holdKey = '<span><svg class="chip" viewBox="0 0 30 17" aria-hidden="true"><rect x="3" width="24" height="17" fill="var(--cut)" opacity=".2"/></svg>held or frozen</span>';
 const cutKey = '<span><svg class="chip" viewBox="0 0 30 17" aria-hidden="true"><rect x="3" width="24" height="17" fill="var(--cut)" opacity=".2"/><path d="M27 0V17" stroke="var(--cut)" stroke-width="2" stroke-dasharray="6 4"/></svg>links cut</span>';
