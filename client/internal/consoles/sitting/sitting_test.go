@@ -16,6 +16,7 @@ import (
 
 	"paxbank/client/internal/consoles/operator"
 	"paxbank/client/internal/consoles/recipe"
+	"paxbank/client/internal/consoles/tryout"
 	"paxbank/client/launch"
 	"paxbank/client/plan"
 	"paxbank/client/record"
@@ -227,8 +228,28 @@ func TestPortsOfAClientDoNotPassForServers(t *testing.T) {
 		"client.py": listen + "other = socket.create_server(('127.0.0.1', 0))\ninput('bank> ')",
 		"server.py": listen + "if __name__ == '__main__': time.sleep(600)",
 	})
-	if _, seen, _ := f.hold(&Draft{}); strings.Contains(seen, "This works") || !strings.Contains(seen, "fewer ports") {
+	if _, seen, _ := f.hold(&Draft{}); strings.Contains(seen, "This works") || !strings.Contains(seen, "seem to be its own") {
 		t.Error(seen)
+	}
+}
+
+func TestWhenPortsMayBeThoseOfAClient(t *testing.T) {
+	alone, withServers := recipe.Recipe{Start: "client"}, recipe.Recipe{Start: "client", Servers: "server {number}"}
+	inOneProcess, inThree := tryout.Bank{Ports: 3, Listeners: 1}, tryout.Bank{Ports: 3, Listeners: 3}
+	for name, c := range map[string]struct {
+		before recipe.Recipe
+		bank   tryout.Bank
+		want   bool
+	}{
+		"its servers have crashed":  {withServers, inOneProcess, true},
+		"it has started them":       {withServers, inThree, false},
+		"its nodes are its threads": {alone, inOneProcess, false},
+	} {
+		var earlier earlierTries
+		earlier.add(c.before, tryout.Bank{})
+		if got := earlier.add(alone, c.bank); got != c.want {
+			t.Errorf("%s: got %t", name, got)
+		}
 	}
 }
 

@@ -26,7 +26,26 @@ const searchLimit = 8 * time.Minute
 // errOwnPorts is the failure of a client that has many ports, such as one for each account, but starts no servers.
 var errOwnPorts = &tryout.Failure{
 	NoServers: true,
-	Reason:    "The client waits for input, but alone it opens fewer ports than with the servers of an earlier try",
+	Reason:    "The client waits for input, but the ports that listen seem to be its own, and not those of servers",
+}
+
+// earlierTries is what the tries of a search have shown of the project's servers.
+type earlierTries struct {
+	mostPorts    int
+	triedServers bool
+}
+
+// add notes a try, and reports whether its ports may be those of a client without servers. They may if the client is
+// alone, and has fewer ports than an earlier try, or has them all in one process although servers were tried before.
+func (e *earlierTries) add(r recipe.Recipe, bank tryout.Bank) (mayBeOwnPorts bool) {
+	isAlone := slices.Equal(r.Starts(), []string{r.Start})
+	hasFewerPorts := bank.Ports < e.mostPorts
+	startedNoServers := e.triedServers && bank.Listeners == 1
+	looksLikeOwnPorts := hasFewerPorts || startedNoServers
+
+	e.mostPorts = max(e.mostPorts, bank.Ports)
+	e.triedServers = e.triedServers || r.Servers != ""
+	return isAlone && looksLikeOwnPorts
 }
 
 // finding is what a search has come to.
@@ -54,7 +73,7 @@ func (s *Sitting) search(ctx context.Context) finding {
 	defer s.stopAtEndOfInput(ctx, stop)()
 
 	failures := map[string]*recipe.Failure{} // by the commands, which several guesses may have in common
-	last, tries, mostPorts := recipe.Recipe{}, 0, 0
+	last, tries, earlier := recipe.Recipe{}, 0, earlierTries{}
 	for ; more; r, more = search.Next() {
 		client := cmp.Or(r.Start, standInClient(r.Build))
 		r = s.withGiven(r)
@@ -72,11 +91,9 @@ func (s *Sitting) search(ctx context.Context) finding {
 		last = r
 
 		seen, failure := s.try(ctx, r, client)
-		isAlone := slices.Equal(r.Starts(), []string{r.Start})
-		if failure == nil && isAlone && seen.bank.Ports < mostPorts {
+		if mayBeOwnPorts := earlier.add(r, seen.bank); mayBeOwnPorts && failure == nil {
 			failure = &recipe.Failure{NoServers: true, Err: errOwnPorts}
 		}
-		mostPorts = max(mostPorts, seen.bank.Ports)
 
 		switch {
 		case ctx.Err() != nil:

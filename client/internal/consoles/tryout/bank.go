@@ -10,9 +10,9 @@ import (
 type Bank struct {
 	// Seen is the number of nodes that may have come up.
 	Seen int
-	// Ports is the number of those on which any program listens.
-	Ports int
-	nodes int
+	// Ports is the number of those on which any program listens, and Listeners the number of processes that do.
+	Ports, Listeners int
+	nodes            int
 	// Sight says what was seen, as in "1 port listens".
 	Sight string
 }
@@ -30,7 +30,7 @@ func bankOf(steps []step, nodes int, endpointsOf func(step int) supervisor.Endpo
 		}
 	}
 
-	b := Bank{Ports: all.Ports, nodes: nodes}
+	b := Bank{Ports: all.Ports, Listeners: all.Listeners, nodes: nodes}
 	switch own := endpointsOf(clientIn(steps)); {
 	case !supervisor.KnowsPorts:
 		b.Seen, b.Sight = count[server], fmt.Sprintf("%d servers run (this system shows no ports)", count[server])

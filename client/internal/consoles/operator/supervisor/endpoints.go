@@ -4,6 +4,8 @@ package supervisor
 type Endpoints struct {
 	// Ports is the number of ports and Unix sockets on which they wait for connections or datagrams.
 	Ports int
+	// Listeners is the number of processes that have such a port.
+	Listeners int
 	// Connected is the number of processes that have no such port, but a connection.
 	Connected int
 }

@@ -46,6 +46,7 @@ func endpoints(root int) (e Endpoints) {
 		for _, s := range waiting {
 			ports[strconv.Itoa(s.Port)+s.Path] = true
 		}
+		e.Listeners += min(len(waiting), 1)
 		if len(own) > 0 && len(waiting) == 0 {
 			e.Connected++
 		}
