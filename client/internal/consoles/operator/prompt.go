@@ -58,7 +58,7 @@ func (p *promptWait) isOver() (bool, error) {
 	switch {
 	case ended:
 		return p.afterEnd(text, cueAtEnd)
-	case isQuestion && p.cueIsReal(cueAtEnd, quiet) && p.processes.input(p.at) != working:
+	case isQuestion && p.cueIsReal(cueAtEnd, quiet) && p.mayBeAsking(text):
 		return false, p.answerQuestion()
 	case !isQuestion && p.printedDone && p.wantsCommand(cueAtEnd, quiet):
 		return true, nil
@@ -66,6 +66,12 @@ func (p *promptWait) isOver() (bool, error) {
 		return false, p.goal.giveUp(text)
 	}
 	return false, nil
+}
+
+// mayBeAsking reports whether the process may want an answer after a text. One that polls its terminal seems to work,
+// but it leaves its cursor behind the question, which a line of a log does not.
+func (p *promptWait) mayBeAsking(text string) bool {
+	return unfinished(text) != "" || p.processes.input(p.at) != working
 }
 
 // noteCue notes the latest cue and the pattern `done`, and reports whether the text ends with a cue.

@@ -33,9 +33,10 @@ func (r *router) reply(t *terminal, answer *transcript.Answer, places transcript
 }
 
 // mostRepeats returns how often a question may come back without a command between. A program may ask the same for each
-// row of its test set, as with "Press Enter to go on", or for each node.
+// row of its test set and each replica, as with "Press Enter to go on", or for each node.
 func (r *router) mostRepeats() int {
-	return max(bytes.Count(r.options.TestSet, []byte("\n")), len(r.options.Topology.Nodes()))
+	bank, rows := r.options.Topology, bytes.Count(r.options.TestSet, []byte("\n"))
+	return max(rows*len(bank.Clusters[0].Nodes), len(bank.Nodes()))
 }
 
 func (r *router) forgetReplies() { clear(r.replies) }
