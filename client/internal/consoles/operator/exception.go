@@ -45,7 +45,7 @@ func (p *processes) exception() string {
 func (p *processes) printedUncaught() bool {
 	isUncaught := func(e stacktrace.Exception) bool { return e.Uncaught }
 	return slices.ContainsFunc(p.terminals, func(t *terminal) bool {
-		return slices.ContainsFunc(stacktrace.Find(t.tail(maxKept)), isUncaught)
+		return slices.ContainsFunc(stacktrace.Find(t.textOfSet()), isUncaught)
 	})
 }
 

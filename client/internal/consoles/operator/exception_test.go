@@ -49,3 +49,24 @@ func TestExceptionOfADeadProcessComesFirst(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
+
+func TestAnExceptionOfAnEarlierSetDoesNotCount(t *testing.T) {
+	s := newSession(inProject(t, "start: bank", nil))
+	if err := s.workspace.create(); err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	server, _ := s.processes.addTerminal("n1", "n1") // it has no log
+	const trace = "Exception in thread Thread-1:\r\nTraceback (most recent call last):\r\n" +
+		"  File \"node.py\", line 7, in serve\r\nKeyError: 7\r\n"
+
+	server.add([]byte(trace), nil)
+	inFirstSet := s.PrintedUncaught()
+	server.beginLaterSet()
+	inSecondSet := s.PrintedUncaught()
+	server.add([]byte(trace), nil)
+
+	if !inFirstSet || inSecondSet || !s.PrintedUncaught() {
+		t.Errorf("in the first set %t, in the second %t, after another %t", inFirstSet, inSecondSet, s.PrintedUncaught())
+	}
+}

@@ -88,6 +88,11 @@ func (s *Session) runSet(ctx context.Context, set *testset.Set, at Position, tur
 	if beganAtStart := at.First && s.Console.RunsFirst; !beganAtStart {
 		s.router.forgetReplies()
 	}
+	if !at.First {
+		for _, t := range s.processes.terminals {
+			t.beginLaterSet()
+		}
+	}
 	s.router.beginSet(set)
 	s.waiter.beginSet()
 	s.asker.beginSet(set)
@@ -151,7 +156,8 @@ func (s *Session) PrintedCrash() (reason string) { return s.processes.printedCra
 // of an error in a log file. It returns "" if there is neither, or the session is closed.
 func (s *Session) Exception() string { return s.processes.exception() }
 
-// PrintedUncaught reports whether the text of an exception since the start shows that nothing has handled it.
+// PrintedUncaught reports whether the text of an exception shows that nothing has handled it. One of an earlier set
+// does not count, since the program has finished that set in spite of it.
 func (s *Session) PrintedUncaught() bool { return s.processes.printedUncaught() }
 
 // Replies tells which entries of `answers` were typed since the last set began, or returns "".

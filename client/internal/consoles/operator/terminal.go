@@ -58,6 +58,7 @@ type terminal struct {
 	taken      bookmark  // the end of the text at the last call of take
 	watched    bookmark  // the end of the text that a person has watched
 	typed      bookmark  // the end of the text when a line was typed last
+	setBegan   bookmark  // the end of the text when a set after the first began
 	typedLine  string    // that line
 	typedLines int
 	queries    bool        // the program asks the terminal questions, such as where the cursor is
@@ -116,7 +117,24 @@ func (t *terminal) add(output []byte, replies chan<- keystrokes) {
 	}
 }
 
-func (t *terminal) bookmarks() [3]*bookmark { return [...]*bookmark{&t.taken, &t.typed, &t.watched} }
+func (t *terminal) bookmarks() [4]*bookmark {
+	return [...]*bookmark{&t.taken, &t.typed, &t.watched, &t.setBegan}
+}
+
+// beginLaterSet is called before each set but the first.
+func (t *terminal) beginLaterSet() {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.setBegan = bookmarkAtEnd(t.screen.Text())
+}
+
+// textOfSet returns the text since the present set began, or since the start during the first.
+func (t *terminal) textOfSet() string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	text := t.screen.Text()
+	return string(text[max(t.setBegan.in(text), len(text)-maxKept):])
+}
 
 // noteTyped is called just before a line is typed.
 func (t *terminal) noteTyped(line string) {
