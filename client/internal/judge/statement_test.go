@@ -145,6 +145,11 @@ func TestWhatAStatementMarks(t *testing.T) {
 		{"a lock with two candidates", "(11, 1, 2); (12, 1, 2) unknown", nil, func(s *record.Set) {
 			node(s, "n1").Locks, node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
 		}, ""},
+		{"a lock that a read may hold", "(11, 1, 2); (1)", nil, func(s *record.Set) {
+			s.Calls[1].Value = 12
+			node(s, "n1").Locks, node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
+		}, ""},
+		{"an abort may have undone it", "(1, 11, 2); (1, 12, 3) aborted", change{1: 10}, nil, "1 half-applied?"},
 		{"a transfer that is repeated without end", "(2, 1, 1)", change{1: 17, 2: 4}, nil, "1 doubled?"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
@@ -161,12 +166,12 @@ func TestWhatAStatementMarks(t *testing.T) {
 
 func TestAFollowerThatHasOnlyPreparedHasNoLock(t *testing.T) {
 	set := played(t, "(11, 1, 2); (12, 1, 2) unknown")
-	node(set, "n1").Locks, node(set, "n1").LockTable = 1, []record.Lock{{Item: 1}}
+	node(set, "n1").Locks, node(set, "n1").LockTable = 1, []record.Lock{{Item: 1, TxnID: "t7"}}
 	node(set, "n2").Prepared = 1
 	set.Audit = []record.AuditRead{{Item: 1, Reply: outcome.Reply{Outcome: outcome.Unavailable}}}
 
 	s := Judge(set, nil).Statements[0]
-	if s.Title != "item 1 is still locked on n1 at the end" || !strings.HasSuffix(s.Notes[0], "line 1 (11, 1, 2), line 2 (12, 1, 2)") {
+	if s.Title != "item 1 is still locked on n1 at the end" || !strings.HasSuffix(s.Notes[0], `line 1 (11, 1, 2), line 2 (12, 1, 2); the bank calls the holder "t7"`) {
 		t.Errorf("%s: %q", s.Title, s.Notes)
 	}
 }

@@ -227,6 +227,11 @@ var (
 		title:       "after an abort the sender does not get its money back",
 		requirement: undoRule,
 	}
+	undoesOthers = &mistake{
+		name:        "abort-undoes-others",
+		title:       "an abort restores an outdated balance",
+		requirement: undoRule,
+	}
 	undoneTwice = &mistake{
 		name:        "undone-too-much",
 		title:       "more is taken back than a failed transfer has changed",

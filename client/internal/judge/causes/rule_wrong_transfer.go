@@ -43,7 +43,7 @@ func findWrongTransfers(e *evidence, known *theory) (found []explanation) {
 		var expl explanation
 		isLaterRound := round > 0
 		if reliable && !isDoubtful(e, known, diff, best, isLaterRound) {
-			expl = explanationOfFits(e, known, best.fits)
+			expl = explanationOfFits(e, known, diff, best.fits)
 		} else {
 			expl = best.fits[0].blaming(wrongBalance)
 		}
@@ -182,14 +182,22 @@ func isDoubtful(e *evidence, known *theory, diff discrepancy, best equalFits, af
 // explanationOfFits turns some equally good fits into one explanation, which accounts for the errors of the first fit.
 // If only one mistake can have led to the balances, the explanation names it as precisely as the record allows.
 // Otherwise it only says that balances are wrong, and lists the suspects.
-func explanationOfFits(e *evidence, known *theory, fits []fit) explanation {
+func explanationOfFits(e *evidence, known *theory, diff discrepancy, fits []fit) explanation {
 	first := fits[0]
 	suspects, proven := suspectsAndSharedCalls(fits)
 	namedEarlier := mistakeWithPattern(known, first.pattern)
 
 	expl := first.blaming(first.pattern.mistake)
 	expl.provenCalls = proven
+
+	// "A commit is lost" says already that the transfer may have been undone later.
+	mayNeedRival := e.isSmallSet() && namedEarlier == nil && first.pattern.mistake != commitLost
 	switch {
+	case mayNeedRival && mayBeRolledBack(e, diff.off): // the blamed transfers may have been right
+		expl.mistake = wrongBalance
+		expl.suspects = append(suspects, undoesOthers)
+		expl.provenCalls = nil
+
 	case len(suspects) > 1:
 		expl.mistake = wrongBalance
 		expl.suspects = suspects

@@ -21,7 +21,12 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 	stateIsWrong := draft.wrong.read == nil
 	allCertain := true
 	for _, mistake := range mistakes {
-		needed := l.isNeeded(mistake.side.transfer, draft, s)
+		var aborts []*request
+		if stateIsWrong && !s.shownByLog {
+			aborts = draft.account.abortsThatMayUndo(mistake)
+		}
+		needed := aborts == nil && l.isNeeded(mistake.side.transfer, draft, s)
+		draft.candidates = append(draft.candidates, lists.First(aborts, 1)...)
 		certain := needed && !l.logs.contradict(mistake, draft)
 		allCertain = allCertain && certain
 		draft.blames = append(draft.blames, blame{
@@ -35,6 +40,10 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 	}
 
 	item := l.words.item(draft.account.item)
+	if draft.candidates != nil {
+		abort := l.words.line(draft.candidates[0])
+		draft.notes = append(draft.notes, fmt.Sprintf("perhaps the abort of %s has given %s an old balance", abort, item))
+	}
 	if s.move != nil && !s.otherItemsConfirm() {
 		draft.blames = append(draft.blames, blame{request: s.move.request, effect: "moved"})
 		draft.notes = append(draft.notes, "perhaps "+s.move.describe(item))
@@ -42,6 +51,18 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 	if s.start != nil && !s.shownByLog {
 		draft.notes = append(draft.notes, "perhaps "+s.start.describe(item+onNodes(draft.nodes)))
 	}
+}
+
+// abortsThatMayUndo returns the aborted transfers between clusters that have ended after a commit which an account
+// lacks. One of them may have restored the balance from before that commit.
+func (a *account) abortsThatMayUndo(mistake transferMistake) []*request {
+	lacking := mistake.side.transfer
+	if lacking.timesToApply != once || mistake.timesApplied() != 0 {
+		return nil
+	}
+	return a.transfersWhere(func(r *request) bool {
+		return r.call.Kind == "cross" && r.call.Outcome.GivenUp() && r.end >= lacking.start
+	})
 }
 
 // oneMistakePerTransfer returns the first maxBlamed mistakes of some explanations, without those whose transfer is in

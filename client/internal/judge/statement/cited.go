@@ -31,7 +31,7 @@ func (l *Ledger) citedRows(draft *draftStatement, rows []row) []bool {
 
 	cited := make([]bool, len(rows))
 	for i, r := range rows {
-		cited[i] = r.kind == "transfer" && slices.Contains(named, r.request)
+		cited[i] = r.kind != "sent" && slices.Contains(named, r.request)
 		if !r.changesLeader || r.at < from || r.at > until {
 			continue
 		}

@@ -3,6 +3,7 @@ package statement
 import (
 	"fmt"
 
+	"paxbank/client/internal/judge/indexed"
 	"paxbank/client/internal/judge/lists"
 	"paxbank/client/internal/judge/sentence"
 )
@@ -18,8 +19,14 @@ func (l *Ledger) draftOfLock(a *account) *draftStatement {
 		draft.blames = []blame{{request: holder, effect: "holds-lock", needed: true, certain: true}}
 	} else {
 		draft.candidates = lists.Map(a.lock.candidates, func(side transferSide) *request { return side.transfer })
+		if read := a.readThatMayHold(); read != nil {
+			draft.candidates = append(draft.candidates, read)
+		}
 	}
 	draft.notes = []string{l.holderNote(draft)}
+	if id := a.lock.holderID; id != "" && a.lock.namedHolder == (indexed.Request{}) {
+		draft.notes[0] += fmt.Sprintf("; the bank calls the holder %q", sentence.Clip(id))
+	}
 
 	if final := a.finalBalance(a.lock.nodes[0]); final != nil && final.wrong {
 		draft.balances = wrongFinalBalances(a)
@@ -53,7 +60,7 @@ func (l *Ledger) holderNote(draft *draftStatement) string {
 	case len(left.candidates) == 0:
 		return "no transfer of the set names the item"
 	case left.holder == nil:
-		return "the run does not show which transfer is left open; it may be " +
+		return "the run does not show which command has left it so; it may be " +
 			sentence.FirstFew(draft.candidates, sentence.MaxNamed, l.words.line)
 	}
 

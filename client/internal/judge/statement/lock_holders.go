@@ -34,13 +34,7 @@ func (r nodeReader) possibleHolders(a *account) []transferSide {
 		errorByTimes := [...]int64{never: side.change, once: -side.change}
 		return !diff.isRight() && diff.explainedBy(errorByTimes[side.transfer.timesToApply])
 	}
-	// A fault may delay a prepare until long after its transfer has ended, or let a replica miss the decision.
-	unlocked := a.lastSeenUnlocked()
-	mayHaveKeptLock := func(side transferSide) bool {
-		t := side.transfer
-		metFault := t.call.Kind == "cross" && r.ledger.index.FaultDuring(t.start, t.end)
-		return t.end >= unlocked || metFault
-	}
+	mayHaveKeptLock := r.keepsLockTest(a)
 	didNotMeetLock := func(side transferSide) bool { return !r.metLock(a, side) }
 	wasSent := func(side transferSide) bool { return side.transfer.call.Attempts > 0 }
 	clues := []func(transferSide) bool{
@@ -60,6 +54,17 @@ func (r nodeReader) possibleHolders(a *account) []transferSide {
 	return holders
 }
 
+// keepsLockTest returns a test of whether a transfer can have left its lock on an account's item. One that had ended
+// before the item was last seen unlocked cannot, unless a fault has delayed its prepare or its decision.
+func (r nodeReader) keepsLockTest(a *account) func(transferSide) bool {
+	unlocked := a.lastSeenUnlocked()
+	return func(side transferSide) bool {
+		t := side.transfer
+		metFault := t.call.Kind == "cross" && r.ledger.index.FaultDuring(t.start, t.end)
+		return t.end >= unlocked || metFault
+	}
+}
+
 // onlyHolder returns the transfer that a node names as the holder of an item's lock, or else the only one that can be
 // the holder. It returns nil if there are several, or if it is only a guess that this item is locked.
 func (r nodeReader) onlyHolder(a *account) *request {
@@ -72,8 +77,24 @@ func (r nodeReader) onlyHolder(a *account) *request {
 	hasTurnedOthersAway := !metLock(only) && slices.ContainsFunc(a.sides, metLock)
 	beganUnlocked := r.ledger.set.StartBalances == nil
 	isKnownToBeLocked := a.lock.state != guessed && beganUnlocked
-	if a.lock.hasNamedHolder(only) || hasTurnedOthersAway || isKnownToBeLocked {
+	isProven := hasTurnedOthersAway || isKnownToBeLocked
+	if a.lock.hasNamedHolder(only) {
 		return only.transfer
+	}
+	if isProven && a.readThatMayHold() == nil && r.keepsLockTest(a)(only) {
+		return only.transfer
+	}
+	return nil
+}
+
+// readThatMayHold returns the last read of the set that has returned an account's item, if all transfers of the item had
+// ended by then. That read may have taken the lock that is left. Otherwise it returns nil.
+func (a *account) readThatMayHold() *request {
+	for _, read := range slices.Backward(a.reads) {
+		isLater := func(side transferSide) bool { return side.transfer.end > read.start }
+		if read.inSet() && read.call.Outcome == outcome.Value && !slices.ContainsFunc(a.sides, isLater) {
+			return read
+		}
 	}
 	return nil
 }

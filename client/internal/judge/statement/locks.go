@@ -24,6 +24,8 @@ type lock struct {
 
 	// namedHolder is the request that a node names. It is zero if no node names one.
 	namedHolder indexed.Request
+	// holderID is the bank's own name for the holder, or "".
+	holderID string
 	// candidates are the transfers that can hold the lock.
 	candidates []transferSide
 	// holder is the named transfer or the only candidate. It is nil if the record does not decide.
@@ -78,7 +80,9 @@ func (r nodeReader) addLocksOf(n *record.Node) {
 	named := map[int64]bool{}
 	for _, held := range n.LockTable {
 		holder := indexed.Request{Client: held.ClientID, Timestamp: held.Timestamp}
-		r.ledger.account(held.Item).addLock(n.ID, locked, holder)
+		a := r.ledger.account(held.Item)
+		a.addLock(n.ID, locked, holder)
+		a.lock.holderID = cmp.Or(a.lock.holderID, held.TxnID)
 		named[held.Item] = true
 	}
 

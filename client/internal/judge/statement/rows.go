@@ -70,6 +70,9 @@ func (l *Ledger) rows(draft *draftStatement) []result.Row {
 	for _, b := range draft.blames {
 		clusters = lists.Merged(clusters, clustersOf(l.index, b.request))
 	}
+	for _, r := range draft.candidates {
+		clusters = lists.Merged(clusters, clustersOf(l.index, r))
+	}
 
 	rows := sinceLastRightRead(draft, l.itemRows(draft, clusters))
 	from := rows[0].at

@@ -49,7 +49,7 @@ type draftStatement struct {
 	// wrongStart is the balance with which the wrong nodes have or may have begun, or nil.
 	wrongStart *wrongStart
 	blames     []blame
-	// candidates are the transfers that may hold a lock, if none can be blamed.
+	// candidates are requests that may be at fault and are not marked, such as the possible holders of a lock.
 	candidates []*request
 	// consequences are the transfers that have gone wrong only because a blamed one had before.
 	consequences []*request
