@@ -81,8 +81,11 @@ func (c *shrinkCommand) run(d *cli) (int, error) {
 		if like, err = reduce.FormOf(plans[0], c.Options); err != nil {
 			return check.ExitUsage, usage("%w", err)
 		}
-	} else if plans[0].KeepState { // as the course says
+	} else if plans[0].KeepState { // as a course file or the expected file says
 		plans[0].KeepState, c.KeepState = false, new(bool)
+		plans[0].Expected, plans[0].ExpectedPath = nil, "" // its rows are for kept balances
+		plans[0].Notes = append(plans[0].Notes, "But shrink runs each set alone, with the initial balances and no "+
+			"expected file. It cannot find a failure that needs the balances of earlier sets")
 	}
 	impl, err := c.implementation(d, plans)
 	if err != nil {
