@@ -33,7 +33,8 @@ func TestOnlyAnUncaughtExceptionMakesTheLimitAHang(t *testing.T) {
 		l := ledger{keeps: true, pace: "command", bug: "hangs"}
 		p := l.graded(t, "")
 		p.virtual["BANK"] = func(p *process) {
-			p.print(heading + pythonTrace)
+			duringSecondSet := time.AfterFunc(2*time.Minute, func() { p.print(heading + pythonTrace) })
+			defer duringSecondSet.Stop()
 			l.run(p)
 		}
 
