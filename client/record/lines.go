@@ -136,6 +136,7 @@ type setLine struct {
 	Prints       []testset.Print            `json:"prints,omitzero"`
 	Tables       []string                   `json:"tables,omitzero"`
 	Crashed      map[string]string          `json:"crashed,omitzero"`
+	Exception    string                     `json:"exception,omitzero"`
 	Violations   []outcome.Violation        `json:"violations,omitzero"`
 	NoViews      bool                       `json:"no_views,omitzero"`
 	Unseen       string                     `json:"unseen,omitzero"`
@@ -159,7 +160,7 @@ func setLineOf(s *Set) *setLine {
 	l := &setLine{Type: typeSet, Set: s.Set.Number, Line: s.Set.Line, Start: Duration(s.Started), End: Duration(s.Ended), Busy: Duration(s.Busy),
 		Unfinished: s.Unfinished, Obstacle: s.Obstacle, Order: s.Order, Fault: s.Fault, Deadline: Duration(s.Deadline), Quiet: s.IdleReported, Listed: s.Set.Live, ListedLine: s.Set.LiveLine, ListedCol: s.Set.LiveColumn, Contacts: s.Set.Contacts,
 		Live: s.Live, Leaders: s.Leaders, LiveAtEnd: s.LiveAtEnd, Quorum: s.QuorumAtEnd, LockHold: s.LockHold,
-		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Deviations: s.Deviations, Semantics: s.Semantics, Rules: s.Rules, Prints: s.Set.Prints, Tables: s.Tables, Crashed: s.Crashed, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Enforcement: s.Enforcement, Console: s.Console, Earlier: s.Earlier}
+		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Deviations: s.Deviations, Semantics: s.Semantics, Rules: s.Rules, Prints: s.Set.Prints, Tables: s.Tables, Crashed: s.Crashed, Exception: s.Exception, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Enforcement: s.Enforcement, Console: s.Console, Earlier: s.Earlier}
 	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
 	l.Traffic = s.Set.Traffic
 	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
@@ -200,7 +201,7 @@ func (l *setLine) set() (Set, error) {
 		LockHolders: l.LockHolders, NoLockReported: l.NoLockReported, FreeItems: l.FreeItems,
 		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
 		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
-		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,
+		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Exception: l.Exception, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,
 	}, err
 }
 

@@ -153,6 +153,8 @@ type Set struct {
 	Leaders []string
 	// Crashed are the nodes whose process ended by itself, with how.
 	Crashed map[string]string
+	// Exception quotes one that a node has printed during the set, as in `n2 printed "KeyError: 7"`. It is only a hint.
+	Exception string
 	// Violations are what nodes answered or did against the contract.
 	Violations []outcome.Violation
 

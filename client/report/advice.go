@@ -3,6 +3,7 @@ package report
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -20,11 +21,17 @@ const adviceLines = defaultLines - 3
 const longSet = 20
 
 // statementSize is how much of a statement is printed. The report has all of it.
-type statementSize struct{ rows, notes int }
+type statementSize struct {
+	rows, notes int
+	// evidence also prints the line below the cause if the statement repeats it.
+	evidence bool
+}
 
-// statementSizes are tried in this order, until the end of the run fits on the screen. The cause above the statement
-// is never shortened: it quotes what the bank has printed or answered, which is often the whole bug.
-var statementSizes = []statementSize{{10, 4}, {10, 2}, {10, 1}, {8, 1}, {6, 1}, {4, 1}, {0, 0}}
+// statementSizes are tried in this order, until the end of the run fits on the screen.
+var statementSizes = []statementSize{
+	{10, 4, true}, {10, 2, true}, {10, 2, false}, {10, 1, false}, {8, 1, false}, {6, 1, false}, {4, 1, false},
+	{0, 0, true},
+}
 
 // Advise prints the last lines of a run. After a failure they say, without the lines above, what went wrong, where, and
 // what to type next. repeat returns the command that runs a set again, and file is the path of the report.
@@ -81,7 +88,11 @@ func (s *Screen) firstMistake(run *record.Run, rv *result.RunVerdict, repeat fun
 	if bad > 1 {
 		s.printf("%d sets did not pass. Begin with this one:\n", bad)
 	}
-	s.cause(v, 0)
+	if size.evidence || !statementRepeatsCause(v) {
+		s.cause(v, 0)
+	} else {
+		s.heading(v, 0)
+	}
 	s.deadlineHint(set, v)
 	s.clearestStatement(v, size)
 	if mistakes := mistakesOf(rv.Sets, i); mistakes != nil {
@@ -97,18 +108,24 @@ func (s *Screen) firstMistake(run *record.Run, rv *result.RunVerdict, repeat fun
 	}
 }
 
+// banksWords finds where the evidence of a cause quotes what the bank has printed or answered.
+var banksWords = regexp.MustCompile(`printed|error from|the message|^\w+ \(`)
+
+// statementRepeatsCause reports whether the first statement of a set is about the item of its first cause, and the
+// cause does not quote the bank. A quotation is often the whole bug, so the statement has to make room for it.
+func statementRepeatsCause(v *result.SetVerdict) bool {
+	if len(v.Statements) == 0 || len(v.Causes) == 0 {
+		return false
+	}
+	cause := &v.Causes[0]
+	return cmp.Or(cause.Items...) == v.Statements[0].Item && !banksWords.MatchString(cause.Evidence)
+}
+
 // explore tells a bank that has passed how to look for the mistakes that its sets do not show.
 func (s *Screen) explore(run *record.Run, rv *result.RunVerdict) {
 	passedAll := rv.Verdict == result.Pass && !run.Interrupted
 	if s.Explore != "" && passedAll && !s.Quiet {
 		s.printf("These few sets can miss a mistake. To try random ones:\n  %s\n", safe(oneLine(s.Explore, maxMessage)))
-	}
-}
-
-// causeTitle names the first mistake of a set.
-func (p *printer) causeTitle(v *result.SetVerdict) {
-	if found := Findings(v); found != nil {
-		p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, found[0].Title))
 	}
 }
 
@@ -152,7 +169,7 @@ func (s *Screen) Statement(sets []result.SetVerdict) error {
 		return s.err
 	}
 
-	s.causeTitle(&sets[i])
+	s.heading(&sets[i], 0)
 	s.clearestStatement(&sets[i], statementSizes[0])
 	return s.err
 }

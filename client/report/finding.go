@@ -31,9 +31,17 @@ const maxEvidence = 400
 func Findings(v *result.SetVerdict) []Finding {
 	list := findingsOfChecks(v)
 	if len(list) > 0 { // an exception, or an answer that paxbank has typed, may explain the most important one
-		list[0].Evidence = strings.Join(nonEmpty(list[0].Evidence, v.Exception, v.Replies), "; ")
+		list[0].Evidence = strings.Join(nonEmpty(list[0].Evidence, untoldException(v, &list[0]), v.Replies), "; ")
 	}
 	return list
+}
+
+// untoldException returns the exception of a set, unless its first finding quotes one already.
+func untoldException(v *result.SetVerdict, first *Finding) string {
+	if quotation.MatchString(first.Evidence) {
+		return ""
+	}
+	return v.Exception
 }
 
 func findingsOfChecks(v *result.SetVerdict) []Finding {

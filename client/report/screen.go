@@ -218,22 +218,36 @@ func (s *Screen) Cause(v *result.SetVerdict) error {
 // cause prints the i-th mistake of a set, with the place where it shows. It returns the words on the further checks that
 // the mistake has failed, or "".
 func (p *printer) cause(v *result.SetVerdict, i int) (further string) {
-	list := Findings(v)
+	list := findingsOfChecks(v)
 	if i >= len(list) {
 		return ""
 	}
 	f := &list[i]
 	if len(v.Causes) == 0 && v.Verdict == result.Unknown {
-		p.text("", 0, 2, fmt.Sprintf("Set %d is unknown: %s", v.Set, f.Evidence))
+		p.text("", 0, 2, fmt.Sprintf("Set %d is unknown: %s", v.Set, Findings(v)[i].Evidence))
 		return ""
 	}
 
-	p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, f.Title))
+	p.heading(v, i)
 	if p.missedRows(v, i) {
 		return ""
 	}
 	p.text("  ", 2, 4, strings.Join(nonEmpty(p.place(f.Line), oneLine(f.Command, maxName), f.Evidence), ": "))
 	return f.Rest()
+}
+
+// heading prints the title of the i-th mistake of a set, if it has one. Below the first it prints the facts that may
+// explain all of them: an exception, and the answers that paxbank has typed. These belong to no single command.
+func (p *printer) heading(v *result.SetVerdict, i int) {
+	list := findingsOfChecks(v)
+	if i >= len(list) {
+		return
+	}
+
+	p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, list[i].Title))
+	if facts := nonEmpty(untoldException(v, &list[0]), v.Replies); i == 0 && len(facts) > 0 {
+		p.text("  ", 2, 4, strings.Join(facts, "; "))
+	}
 }
 
 // place returns "pay.csv:4" for a line of the test set, or "line 4" if the file is not known.

@@ -124,6 +124,25 @@ func TestTheLastLinesQuoteAnException(t *testing.T) {
 	}
 }
 
+// An exception is told before the evidence, whichever check has failed, and its set is the one to begin with.
+func TestAnExceptionOfANodeComesFirst(t *testing.T) {
+	const exception = `n5 printed "KeyError: 3"`
+	run, _ := runOfBugs(t, "node-bank.forgets-receiver", "server.vote-before-applied")
+	run.Sets[1].Exception = exception
+	rv := judge.Combine(judge.Run(run.Sets, nil))
+
+	got := printed(t, func(w io.Writer) error {
+		repeat := func(*result.SetVerdict) string { return "run --node-cmd " + strings.Repeat("x", 600) }
+		return NewScreen(Fit(w, 80), &plan.Plan{}, Options{}).Advise(run, &rv, repeat, "report.html")
+	})
+	if lines := strings.Split(got, "\n"); lines[2] != "  "+exception {
+		t.Errorf("want %q below the title:\n%s", exception, got)
+	}
+	if evidence := Findings(&rv.Sets[1])[0].Evidence; !strings.Contains(evidence, exception) {
+		t.Errorf("the reports say %q", evidence)
+	}
+}
+
 // A mistake is told once, but not if a node has printed something else about it.
 func TestAnotherExceptionIsToldToo(t *testing.T) {
 	failed := func(set int, evidence string) result.SetVerdict {

@@ -135,7 +135,7 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 	r.proxy.someNodeWasDownInSet = false
 	r.replySizeLimits.allowRepliesFor(set.Commands, r.items)
 	if r.traits.startedByPaxbank {
-		// If the bank gets stuck, the problem quotes an error that a node has printed from now on.
+		// The record quotes an error that a node has printed from now on.
 		run.stuckChecker.quoteLoggedError = r.options.Processes.(errorLogs).LoggedErrors()
 	}
 	return run
@@ -145,6 +145,7 @@ func (r *Runner) beginSet(set testset.Set) *setRun {
 // that kept the set from starting, or nil.
 func (r *Runner) endSet(run *setRun, set testset.Set, startErr error) (record.Set, error) {
 	r.hasRunSet = true
+	run.record.set.Exception = run.stuckChecker.quoteFirstError(r.nodes.ids)
 	r.locks.revise(run.record.set)
 	r.transferHistory.add(r.nodes.topology, set.Commands)
 

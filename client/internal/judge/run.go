@@ -106,10 +106,13 @@ func Clearest(verdicts []result.SetVerdict) int {
 }
 
 // isClearer reports whether a student should look at the set of verdict before the set of other. A failure comes before
-// an unknown result. With equal verdicts, the first statement of each set decides.
+// an unknown result, and then a set in which the bank has printed an exception. Otherwise the first statements decide.
 func isClearer(verdict, other *result.SetVerdict) bool {
 	if verdict.Verdict != other.Verdict {
 		return verdict.Verdict == result.Fail
+	}
+	if hasException := verdict.Exception != ""; hasException != (other.Exception != "") {
+		return hasException
 	}
 	if len(verdict.Statements) == 0 || len(verdict.Statements[0].Marks) == 0 {
 		return false // it blames nothing

@@ -25,6 +25,9 @@ func (j *Judgement) Report() result.SetVerdict {
 	for i := range j.Findings {
 		verdict.Checks = append(verdict.Checks, j.Findings[i].Result())
 	}
+	if j.Verdict != result.Pass {
+		verdict.Exception = j.Set.Exception
+	}
 	if console := j.Set.Console; console != nil && j.Verdict != result.Pass {
 		verdict.Exception, verdict.Replies = console.Exception, console.Replies
 	}

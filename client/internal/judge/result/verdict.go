@@ -89,7 +89,7 @@ type SetVerdict struct {
 	Statements []Statement `json:",omitempty"`
 	// NotJudged is what the verdict does not cover.
 	NotJudged []gap.Gap
-	// Exception is record.Console.Exception, for a set that has not passed.
+	// Exception is from the record or its console, for a set that has not passed.
 	Exception string `json:",omitempty"`
 	// Replies is record.Console.Replies, for a set that has not passed.
 	Replies string `json:",omitempty"`
