@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="testsets/walkthrough.csv" time="2.395" tests="109" failures="0" errors="0">
- <testsuite name="Set 1: a transfer across clusters" tests="33" failures="0" errors="0" skipped="0" time="0.462" timestamp="2027-01-04T09:22:23">
+<testsuites name="testsets/walkthrough.csv" time="1.151" tests="109" failures="0" errors="0">
+ <testsuite name="Set 1: a transfer across clusters" tests="33" failures="0" errors="0" skipped="0" time="0.248" timestamp="2027-01-05T03:26:19">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -45,7 +45,7 @@
   <testcase name="expected views c2" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
   <testcase name="expected views c3" classname="testsets/walkthrough.csv: Set 1" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 2: the receiver&#39;s cluster has no majority" tests="36" failures="0" errors="0" skipped="0" time="0.929" timestamp="2027-01-04T09:22:23">
+ <testsuite name="Set 2: the receiver&#39;s cluster has no majority" tests="36" failures="0" errors="0" skipped="0" time="0.545" timestamp="2027-01-05T03:26:19">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
@@ -93,7 +93,7 @@
   <testcase name="expected views c1" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
   <testcase name="expected views c3" classname="testsets/walkthrough.csv: Set 2" time="0.000"></testcase>
  </testsuite>
- <testsuite name="Set 3: transfers that lack the money" tests="40" failures="0" errors="0" skipped="0" time="0.386" timestamp="2027-01-04T09:22:23">
+ <testsuite name="Set 3: transfers that lack the money" tests="40" failures="0" errors="0" skipped="0" time="0.221" timestamp="2027-01-05T03:26:19">
   <properties>
    <property name="testset" value="testsets/walkthrough.csv"></property>
    <property name="verdict" value="pass"></property>
