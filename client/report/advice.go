@@ -88,10 +88,10 @@ func (s *Screen) firstMistake(run *record.Run, rv *result.RunVerdict, repeat fun
 	if bad > 1 {
 		s.printf("%d sets did not pass. Begin with this one:\n", bad)
 	}
-	if size.evidence || !statementRepeatsCause(v) {
+	if size.evidence {
 		s.cause(v, 0)
 	} else {
-		s.heading(v, 0)
+		s.causeAboveStatement(v)
 	}
 	s.deadlineHint(set, v)
 	s.clearestStatement(v, size)
@@ -105,6 +105,15 @@ func (s *Screen) firstMistake(run *record.Run, rv *result.RunVerdict, repeat fun
 	}
 	if command := s.Shrink(v); command != "" {
 		s.printf("Find a smaller set that fails: %s\n", safe(oneLine(command, maxMessage)))
+	}
+}
+
+// causeAboveStatement prints the first cause of a set, but only its heading if the statement says the rest.
+func (p *printer) causeAboveStatement(v *result.SetVerdict) {
+	if statementRepeatsCause(v) {
+		p.heading(v, 0)
+	} else {
+		p.cause(v, 0)
 	}
 }
 
@@ -169,7 +178,7 @@ func (s *Screen) Statement(sets []result.SetVerdict) error {
 		return s.err
 	}
 
-	s.heading(&sets[i], 0)
+	s.causeAboveStatement(&sets[i])
 	s.clearestStatement(&sets[i], statementSizes[0])
 	return s.err
 }

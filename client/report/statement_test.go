@@ -122,6 +122,13 @@ func TestTheLastLinesQuoteAnException(t *testing.T) {
 	if !strings.Contains(strings.Join(strings.Fields(got), " "), exception) || linesOnScreen(got, 80) > adviceLines {
 		t.Errorf("want %q within %d lines:\n%s", exception, adviceLines, got)
 	}
+
+	regraded := printed(t, func(w io.Writer) error {
+		return NewScreen(Fit(w, 80), &plan.Plan{}, Options{}).Statement(rv.Sets)
+	})
+	if !strings.Contains(strings.Join(strings.Fields(regraded), " "), exception) {
+		t.Errorf("want %q above the statement alone:\n%s", exception, regraded)
+	}
 }
 
 // An exception is told before the evidence, whichever check has failed, and its set is the one to begin with.
