@@ -13,7 +13,7 @@ const pythonTrace = "Traceback (most recent call last):\n  File \"bank.py\", lin
 
 func TestExceptionExplainsOnlySetsThatDoNotPass(t *testing.T) {
 	t.Parallel()
-	const named = "the program printed an uncaught exception: KeyError: 7 (at bank.py:12)"
+	const named = "the program printed an uncaught exception before this set: KeyError: 7 (at bank.py:12)"
 	for bug, verdicts := range map[string]string{"": "pass pass pass", "loses": "pass fail pass", "hangs": "pass unknown"} {
 		l := ledger{keeps: true, pace: "command", bug: bug}
 		p := l.graded(t, "")

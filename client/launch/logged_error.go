@@ -1,9 +1,17 @@
 package launch
 
-import "os"
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"paxbank/client/escape"
+	"paxbank/client/internal/support/stacktrace"
+)
 
 // LoggedErrors returns a function that gives the last panic or exception which a node has printed since this call,
-// or "". A thread can die of one while its process goes on.
+// or "". A thread can die of one while its process goes on. Later ones often follow from the first, so a different
+// first one stands before it: "KeyError: 7 … TimeoutError".
 func (f *Processes) LoggedErrors() func(id string) string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -14,9 +22,30 @@ func (f *Processes) LoggedErrors() func(id string) string {
 		}
 	}
 	return func(id string) string {
-		if words := lastWords(logs[id], sizes[id]); complaint.MatchString(words) {
-			return words
+		last := lastWords(logs[id], sizes[id])
+		if !complaint.MatchString(last) {
+			return ""
 		}
+
+		// Either may have been cut short. Every text contains "", which stands for no stack trace.
+		first := firstException(endOfLog(logs[id], sizes[id], crashBytes))
+		if strings.Contains(last, strings.TrimSuffix(first, "…")) {
+			return last
+		}
+		return first + " … " + last
+	}
+}
+
+// firstException returns the message of the first uncaught exception in a log, or else of the first one that has a
+// stack trace. It returns "" if there is none.
+func firstException(log string) string {
+	all := slices.DeleteFunc(stacktrace.Find(log), func(e stacktrace.Exception) bool {
+		return notOffered.MatchString(e.Message)
+	})
+	if len(all) == 0 {
 		return ""
 	}
+
+	uncaught := slices.IndexFunc(all, func(e stacktrace.Exception) bool { return e.Uncaught })
+	return escape.Text(all[max(uncaught, 0)].Message)
 }

@@ -3,6 +3,7 @@ package launch
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 )
 
@@ -27,6 +28,32 @@ func TestLoggedErrorsAreOnlyNewOnes(t *testing.T) {
 		}
 		if got := logged("n1"); got != want || logged("n2") != "" {
 			t.Errorf("%q: %q, want %q", printed, got, want)
+		}
+	}
+}
+
+func TestALaterErrorDoesNotHideTheFirst(t *testing.T) {
+	logged := func(message string) string { return "Traceback (most recent call last):\n" + message + "\n" }
+	uncaught := func(message string) string { return "Exception in thread Thread-1:\n" + logged(message) }
+	optionalCall := logged("NotImplementedError: Method not implemented!")
+	long := "KeyError: " + strings.Repeat("x", 170)
+	for _, c := range []struct{ printed, want string }{
+		{logged("NameError: a") + logged("OSError: b"), "NameError: a … OSError: b"},
+		{logged("OSError: a") + uncaught("NameError: b") + logged("OSError: c"), "NameError: b … OSError: c"},
+		{logged("NameError: a") + logged("NameError: a"), "NameError: a"},
+		{optionalCall + logged("NameError: a"), "NameError: a"},
+		{logged(long), long},
+	} {
+		log := filepath.Join(t.TempDir(), "n1.log")
+		if err := os.WriteFile(log, nil, 0o600); err != nil {
+			t.Fatal(err)
+		}
+		quote := (&Processes{nodes: map[string]*node{"n1": {log: log}}}).LoggedErrors()
+		if err := os.WriteFile(log, []byte(c.printed), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got := quote("n1"); got != c.want {
+			t.Errorf("%q: %q, want %q", c.printed, got, c.want)
 		}
 	}
 }

@@ -78,7 +78,7 @@ var pure = map[string]purity{
 	"client/internal/measuring/pace":             {durations: true, distant: true},
 	"client/internal/consoles/handout":           {distant: true},
 	"client/internal/consoles/recipe":            {distant: true},
-	"client/internal/consoles/stacktrace":        {},
+	"client/internal/support/stacktrace":         {},
 	"client/internal/consoles/operator/screen":   {distant: true},
 	"client/internal/consoles/operator/rest":     {durations: true},
 	"client/internal/consoles/operator/trust":    {durations: true},

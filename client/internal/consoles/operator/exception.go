@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"paxbank/client/escape"
-	"paxbank/client/internal/consoles/stacktrace"
+	"paxbank/client/internal/support/stacktrace"
 	"paxbank/client/sandbox"
 )
 
@@ -59,6 +59,9 @@ func (p *processes) tellException(t *terminal, e stacktrace.Exception) string {
 	what := "a stack trace"
 	if e.Uncaught {
 		what = "an uncaught exception"
+	}
+	if !slices.Contains(stacktrace.Find(t.textOfSet()), e) {
+		what += " before this set"
 	}
 
 	// The student knows the file by its path in the project.

@@ -8,7 +8,7 @@ import (
 
 func TestExceptionOfTheStartIsNamedAfterALaterHang(t *testing.T) {
 	for habits, want := range map[string]string{
-		"hangs throws": "the program printed an uncaught exception: java.lang.Error: lost (at Node.java:42)",
+		"hangs throws": "the program printed an uncaught exception before this set: java.lang.Error: lost (at Node.java:42)",
 		"hangs":        "",
 	} {
 		var got string
