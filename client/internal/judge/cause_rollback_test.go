@@ -35,3 +35,14 @@ func TestAPaymentMayHaveBeenRolledBack(t *testing.T) {
 		}
 	}
 }
+
+// The credit of line 2 is missing, and another transfer of the same kind was paid.
+func TestASuspectBesideARollbackKeepsItsPreciseName(t *testing.T) {
+	set := withControl(interrupted(t, "n1", outcome.Committed, 9, 10))
+	addTransfer(set, 3001, 3, 40, outcome.Aborted)
+
+	want := []string{"decisions-differ", "abort-undoes-others"}
+	if c := Judge(set, nil).Causes[0]; !slices.Equal(c.Suspects, want) {
+		t.Errorf("want the suspects %v: %+v", want, c)
+	}
+}

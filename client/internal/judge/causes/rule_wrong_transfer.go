@@ -195,6 +195,7 @@ func explanationOfFits(e *evidence, known *theory, diff discrepancy, fits []fit)
 	switch {
 	case mayNeedRival && mayBeRolledBack(e, diff.off): // the blamed transfers may have been right
 		expl.mistake = wrongBalance
+		suspects[0] = specialise(e, suspects[0], proven).mistake
 		expl.suspects = append(suspects, undoesOthers)
 		expl.provenCalls = nil
 
