@@ -93,9 +93,9 @@ test-all:
 	@$(GO) run ./internal/testenv/suite $(if $(STRICT),-strict) $(if $(AFTER_QUICK),-after-quick) -- \
 		$(LONG) $(GO_TEST_FLAGS) $(TESTFLAGS)
 
-# client/flood measures memory, which the race detector multiplies.
+# client/e2e/flood measures memory, which the race detector multiplies.
 race:
-	CGO_ENABLED=1 $(GO) test $(LONG) -race -count=1 -timeout $(TIMEOUT) $$($(GO) list ./... | grep -v /client/flood$$)
+	CGO_ENABLED=1 $(GO) test $(LONG) -race -count=1 -timeout $(TIMEOUT) $$($(GO) list ./... | grep -v /client/e2e/flood$$)
 
 sim:
 	$(GO) run ./server/sim/cmd/sim $(if $(SEED),-seed $(SEED),-seeds $(SEEDS) -first $(FIRST)) \
@@ -106,7 +106,7 @@ sim-grade:
 		$(if $(SEED),-first $(SEED) -histories 1,-first $(FIRST) -histories $(SEEDS))
 
 sim-consoles:
-	$(GO) test -vet=off -count=1 -timeout 0 -v -run '^TestHistoriesOfConsoles$$' ./client/internal/cli \
+	$(GO) test -vet=off -count=1 -timeout 0 -v -run '^TestHistoriesOfConsoles$$' ./client/cli \
 		$(if $(SEED),-first $(SEED) -histories 1,-first $(FIRST) -histories $(SEEDS))
 
 # ROTATE=KEY hunts only the two textbook bugs that KEY selects. CI gives its commit.
@@ -186,7 +186,7 @@ proto: $(BUF)
 	$(BUF) generate
 	$(BUF) generate $(STARTER)/proto --template buf.gen.yaml -o $(STARTER)
 	cp $(foreach name,bank control inspect,proto/paxbank/v1/$(name).pb.go proto/paxbank/v1/$(name)_grpc.pb.go) $(STARTER)/proto/paxbank/v1/
-	$(GO) test ./client/starter -run TestArchive -update
+	$(GO) test ./client/cli/starter -run TestArchive -update
 
 proto-check: $(BUF)
 	@tmp=$$(mktemp -d) && trap 'rm -rf "$$tmp"' EXIT && $(BUF) generate -o "$$tmp" && \

@@ -20,8 +20,8 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"paxbank/client/ports"
 	"paxbank/internal/atomicfile"
+	"paxbank/internal/ports"
 	pb "paxbank/proto/paxbank/v1"
 )
 

@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/ports"
+	"paxbank/internal/pbconv"
+	"paxbank/internal/ports"
 	"paxbank/internal/topology"
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -71,7 +71,7 @@ func configure(t *testing.T, n Node) control {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = a.close() })
-	q := &pb.ConfigureRequest{NodeId: "n1", Epoch: 1, Topology: topologypb.ToProto(topology.Default())}
+	q := &pb.ConfigureRequest{NodeId: "n1", Epoch: 1, Topology: pbconv.TopologyToProto(topology.Default())}
 	for _, c := range q.Topology.Clusters {
 		for _, n := range c.Nodes {
 			n.Address = "127.0.0.1:1"

@@ -3,8 +3,8 @@ package adapter
 import (
 	"net"
 
-	"paxbank/client/links"
-	"paxbank/client/ports"
+	"paxbank/internal/links"
+	"paxbank/internal/ports"
 	"paxbank/internal/topology"
 )
 

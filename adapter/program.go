@@ -15,7 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/child"
+	"paxbank/internal/child"
 )
 
 // DefaultTimeout is how long a Program may take for start, set_live and begin_set. The client waits

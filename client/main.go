@@ -1,7 +1,7 @@
 // Command client, installed as paxbank, tests and grades distributed banks. Its commands are in
-// client/internal/cli, and docs/reference/cli.md describes them.
+// client/cli, and docs/reference/cli.md describes them.
 package main
 
-import "paxbank/client/internal/cli"
+import "paxbank/client/cli"
 
 func main() { cli.Main() }

@@ -89,6 +89,6 @@ jobs:
           go-version-file: internal/tools/go.mod
       - run: |
           . internal/tools/env.sh
-          go test -vet=off -count=1 -timeout 15m -v ./internal/platforms
+          go test -vet=off -count=1 -timeout 15m -v ./client/e2e/platforms
         env:
           PAXBANK_PLATFORM: native

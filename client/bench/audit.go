@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/nodes/control"
-	"paxbank/client/rpc"
+	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
 

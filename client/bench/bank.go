@@ -13,12 +13,12 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/internal/nodes/control"
-	"paxbank/client/links"
-	"paxbank/client/quota"
-	"paxbank/client/rpc"
+	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/quota"
+	"paxbank/client/nodes/rpc"
 	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
+	"paxbank/internal/links"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/support/stamp"
+	"paxbank/client/bench/workload"
+	"paxbank/internal/clock"
 	"paxbank/internal/topology"
 )
 
@@ -74,7 +74,7 @@ func syncFiles(ctx context.Context, dir string, n int, each time.Duration) (late
 	defer os.RemoveAll(tmp)
 	ctx, cancel := context.WithTimeout(ctx, each)
 	defer cancel()
-	records, began := make([]*recorder, n), stamp.Now()
+	records, began := make([]*recorder, n), clock.Now()
 	var files errgroup.Group
 	for i := range records {
 		records[i] = newRecorder(0)
@@ -83,7 +83,7 @@ func syncFiles(ctx context.Context, dir string, n int, each time.Duration) (late
 	if err := files.Wait(); err != nil {
 		return nil, 0, fmt.Errorf("--floor: %w", err)
 	}
-	took, all := stamp.Since(began), records[0]
+	took, all := clock.Since(began), records[0]
 	for _, r := range records[1:] {
 		all.merge(r)
 	}
@@ -98,14 +98,14 @@ func syncFile(ctx context.Context, path string, r *recorder) error {
 	defer file.Close()
 	page := make([]byte, syncBytes)
 	for ctx.Err() == nil {
-		began := stamp.Now()
+		began := clock.Now()
 		if _, err := file.Write(page); err != nil {
 			return err
 		}
 		if err := syncData(file); err != nil {
 			return err
 		}
-		_ = r.latency[workload.Intra].RecordValue(latencyOf(0, int64(stamp.Since(began)))) // in range
+		_ = r.latency[workload.Intra].RecordValue(latencyOf(0, int64(clock.Since(began)))) // in range
 	}
 	return nil
 }

@@ -16,8 +16,8 @@ import (
 
 	"go.uber.org/goleak"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/internal/fakebank"
+	"paxbank/client/bench/workload"
+	"paxbank/client/nodes/fakebank"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"

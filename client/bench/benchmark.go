@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"paxbank/client/internal/measuring/peak"
+	"paxbank/client/bench/peak"
 )
 
 // point is one benchmark: the only one of a command, or that for one value of a sweep.

@@ -4,7 +4,7 @@ import (
 	mathrand "math/rand/v2"
 	"sync"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 )
 
 // client is one logical client: a source of operations.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/topology"
 )
 

@@ -9,7 +9,7 @@ import (
 	"runtime/debug"
 	"runtime/pprof"
 
-	"paxbank/client/launch"
+	"paxbank/client/nodes/launch"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
 )

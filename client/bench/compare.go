@@ -15,10 +15,10 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/gocarina/gocsv"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/choice"
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/course"
+	"paxbank/client/input/setting"
+	"paxbank/client/support/textfmt"
 )
 
 // comparison is a benchmark with an earlier one.
@@ -192,7 +192,7 @@ func difference(before, now float64, beforeOpen, nowOpen bool) string {
 func (c *comparison) loadRemark() string {
 	before, now, earlier := c.before.fullLoad(), c.now.fullLoad(), &c.before.Settings
 	flags := fmt.Sprintf("--clients %d --inflight %d", earlier.Clients, earlier.Inflight)
-	flags = cmp.Or(when(earlier.TargetPerS > 0, "--rate "+figure.Exact(earlier.TargetPerS)), flags)
+	flags = cmp.Or(when(earlier.TargetPerS > 0, "--rate "+textfmt.Exact(earlier.TargetPerS)), flags)
 	return when(!before.comparable(now), fmt.Sprintf("Figures that depend on the load are left out, because paxbank chose the load: "+
 		"%s before, %s now. To compare them, measure again with %s.", before.text, now.text, flags))
 }
@@ -223,7 +223,7 @@ func (c *comparison) settings() string {
 		now.Program = ""
 	}
 	for _, s := range []*Settings{&before, &now} {
-		if s.Delay == (netdelay.Delay{}).String() { // unlike none, it costs the time of the proxy
+		if s.Delay == (course.Delay{}).String() { // unlike none, it costs the time of the proxy
 			s.Delay = "none, but messages pass through paxbank's proxy"
 		}
 	}
@@ -234,5 +234,5 @@ func (c *comparison) settings() string {
 		was.Others.Load, is.Others.Load = before.operations(), now.operations()
 		is.Others.Details["clients"] = was.Others.Details["clients"]
 	}
-	return strings.Join(choice.Differences(was, is), "; ")
+	return strings.Join(setting.Differences(was, is), "; ")
 }

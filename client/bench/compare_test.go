@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/peak"
+	"paxbank/client/bench/peak"
 )
 
 // measured returns a benchmark with the given rates.

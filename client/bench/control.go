@@ -7,11 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/control"
-	"paxbank/client/internal/nodes/progress"
-	"paxbank/client/internal/nodes/waiting"
-	"paxbank/client/rpc"
+	"paxbank/client/bench/workload"
+	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -124,8 +123,8 @@ func (b *bank) awaitLeaders(ctx context.Context) error {
 		PossibleLeaders: b.able,
 		AfterFailedPoll: func(ctx context.Context, missing []int) { nudges.IfDue(func() { b.unreadable(ctx, missing) }) },
 		NameStandIns:    func(ctx context.Context, missing []int) error { return b.sendRoster(ctx, false, missing...) },
-		Await: func(ctx context.Context, timeout time.Duration, poll waiting.Poll) string {
-			return waiting.Until(ctx, progress.Limits{WithoutProgress: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
+		Await: func(ctx context.Context, timeout time.Duration, poll control.Poll) string {
+			return control.Until(ctx, progress.Limits{WithoutProgress: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
 				done, missing := poll(ctx)
 				return done || b.missesPorts(), missing
 			}).Timeout()

@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/measuring/cost"
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/internal/support/stamp"
+	"paxbank/client/bench/cost"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/course"
+	"paxbank/internal/clock"
 )
 
 // costPreset runs no load. It sends one transfer at a time, and finds what that costs the protocol.
@@ -81,7 +81,7 @@ func (c *Command) cost(ctx context.Context, env Env, p *plan) (int, error) {
 
 // measureCost starts the bank, and observes its transfers. As after any benchmark, only a bank that passes the audit has figures.
 func measureCost(ctx context.Context, p *plan, env Env) (*costResult, error) {
-	began := stamp.Now()
+	began := clock.Now()
 	s, err := open(ctx, p, env)
 	if err != nil {
 		return nil, err
@@ -96,7 +96,7 @@ func measureCost(ctx context.Context, p *plan, env Env) (*costResult, error) {
 		return nil, err
 	}
 	e := newEngine(load{clients: 1, inflight: 1, unary: true, deadline: p.load.deadline}, s.bank)
-	e.base = stamp.Now()
+	e.base = clock.Now()
 	probe := &costProbe{setup: s, engine: e, result: newCostResult(p)}
 	delay := cmp.Or(p.delay.Within, costDelay)
 	probe.countMessages(ctx, min(delay, costDelay)/4)
@@ -156,23 +156,23 @@ func (p *costProbe) transfer(ctx context.Context, k workload.Kind) (latency time
 	case p.delay <= p.borne[k]:
 		p.err = fmt.Errorf("a transfer %s did not commit, though an earlier one did with at least this delay", kindLabels[workload.KindNames[k]])
 	default:
-		p.err = fmt.Errorf("a transfer %s did not commit. %s", kindLabels[workload.KindNames[k]], netdelay.LikelyCause(p.delay.String()))
+		p.err = fmt.Errorf("a transfer %s did not commit. %s", kindLabels[workload.KindNames[k]], course.LikelyCause(p.delay.String()))
 	}
 	return 0, false
 }
 
 // watch returns what the nodes send each other during n transfers of a kind, and a pause after them.
 func (p *costProbe) watch(ctx context.Context, n int, k workload.Kind, pause time.Duration) cost.Window {
-	began := stamp.Now()
+	began := clock.Now()
 	p.bank.proxy.Record(began)
 	var starts []time.Duration
 	for range n {
-		starts = append(starts, stamp.Since(began))
+		starts = append(starts, clock.Since(began))
 		p.transfer(ctx, k)
 		p.pause(ctx, settleTime)
 	}
 	p.pause(ctx, pause)
-	return cost.Window{Sent: p.bank.proxy.Recorded().Sent, Length: stamp.Since(began), Starts: starts}
+	return cost.Window{Sent: p.bank.proxy.Recorded().Sent, Length: clock.Since(began), Starts: starts}
 }
 
 // countMessages counts under a short delay. Without one, the speed of the machine decides which messages travel
@@ -219,7 +219,7 @@ func (p *costProbe) timeTransfers(ctx context.Context, longest time.Duration, be
 	latencies := []cost.Latencies{workload.Intra: {}, workload.Cross: {}}
 	open := p.plan.transferKinds()
 	budget := costBudget * max(1, longest/costDelay)
-	for round := 1; len(open) > 0 && p.err == nil && (round <= cost.MinSamples || stamp.Since(began) < budget); round++ {
+	for round := 1; len(open) > 0 && p.err == nil && (round <= cost.MinSamples || clock.Since(began) < budget); round++ {
 		p.env.Progress(fmt.Sprintf("timing transfers under delays, round %d", round))
 		for _, k := range open {
 			p.timeRound(ctx, k, cost.Round(round, longest), latencies[k])

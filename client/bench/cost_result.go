@@ -10,26 +10,26 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/measuring/cost"
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/condition"
-	"paxbank/client/internal/reading/setting"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/bench/cost"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/condition"
+	"paxbank/client/input/setting"
+	"paxbank/client/support/textfmt"
 )
 
 // costResult is the result of the preset cost, and the content of cost.json.
 type costResult struct {
-	Schema       string          `json:"schema"`
-	Verdict      string          `json:"verdict"`
-	Problems     []string        `json:"problems,omitempty"`
-	Setting      setting.Setting `json:"setting"`
-	Clusters     int             `json:"clusters"`
-	Nodes        int             `json:"nodes"`
-	NodeCommand  string          `json:"node_command,omitempty"`
-	EarlyRelease bool            `json:"early_release,omitempty"`
-	Transfers    []transferCost  `json:"transfers"` // by kind
-	Idle         cost.Figures    `json:"idle_per_s"`
-	Thresholds   []threshold     `json:"thresholds,omitempty"`
+	Schema       string              `json:"schema"`
+	Verdict      string              `json:"verdict"`
+	Problems     []string            `json:"problems,omitempty"`
+	Setting      setting.Description `json:"setting"`
+	Clusters     int                 `json:"clusters"`
+	Nodes        int                 `json:"nodes"`
+	NodeCommand  string              `json:"node_command,omitempty"`
+	EarlyRelease bool                `json:"early_release,omitempty"`
+	Transfers    []transferCost      `json:"transfers"` // by kind
+	Idle         cost.Figures        `json:"idle_per_s"`
+	Thresholds   []threshold         `json:"thresholds,omitempty"`
 }
 
 // transferCost is the cost of one kind of transfer, with the latencies from which its delays follow.
@@ -142,9 +142,9 @@ func rangeText(r *cost.Range) string {
 	case r == nil:
 		return "not known"
 	case r.Certain():
-		return figure.Number(r.Low)
+		return textfmt.Number(r.Low)
 	}
-	return figure.Number(r.Low) + " to " + figure.Number(r.High)
+	return textfmt.Number(r.Low) + " to " + textfmt.Number(r.High)
 }
 
 func (r *costResult) json(w io.Writer) error { return writeJSON(w, r) }
@@ -161,7 +161,7 @@ func (r *costResult) print(w io.Writer) error {
 				continue
 			}
 			delay := time.Duration(at.DelayMicros) * time.Microsecond
-			timings = append(timings, []string{kindLabels[t.Kind], delay.String(), figure.Count(int64(at.Transfers)), duration(float64(at.FastestMicros))})
+			timings = append(timings, []string{kindLabels[t.Kind], delay.String(), textfmt.Thousands(int64(at.Transfers)), duration(float64(at.FastestMicros))})
 		}
 	}
 	p := &printer{w: w}

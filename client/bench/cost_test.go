@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/cost"
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/cost"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/testenv"
 )
 

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/control"
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/links"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/course"
+	"paxbank/client/nodes/control"
+	"paxbank/internal/links"
 	"paxbank/internal/topology"
 )
 
@@ -20,7 +20,7 @@ import (
 
 // checkDelay reads --delay, and checks that the nodes can have a proxy.
 func (c *Command) checkDelay(env *Env, p *plan) (err error) {
-	p.delay, err = netdelay.Parse(c.Delay)
+	p.delay, err = course.ParseDelay(c.Delay)
 	p.proxied = c.Delay != "" || c.Preset == costPreset
 	switch {
 	case err != nil && strings.Count(c.Delay, ",") > 1:
@@ -40,7 +40,7 @@ func (c *Command) checkDelay(env *Env, p *plan) (err error) {
 	}
 	longest, crossShard := p.delay, p.load.mix.Has(workload.KindNames[workload.Cross])
 	if c.Preset == costPreset { // it goes up to twice the delay
-		longest = netdelay.Delay{Within: 2 * p.delay.Within, Between: 2 * p.delay.Between}
+		longest = course.Delay{Within: 2 * p.delay.Within, Between: 2 * p.delay.Between}
 		crossShard = len(p.topology.Clusters) > 1
 	}
 	p.timeouts = control.ReferenceLimits(longest)
@@ -95,7 +95,7 @@ func (s *setup) undelayed(all *recorder) error {
 
 // blameDelay adds the delay, if there is one, to the error of an election.
 func (p *plan) blameDelay(err error) error {
-	if _, timedOut := errors.AsType[electionError](err); !timedOut || p.delay == (netdelay.Delay{}) {
+	if _, timedOut := errors.AsType[electionError](err); !timedOut || p.delay == (course.Delay{}) {
 		return err
 	}
 	return fmt.Errorf("%w. The bank's election timeout may be too short for the delay of %s between the nodes", err, p.delay)
@@ -104,8 +104,8 @@ func (p *plan) blameDelay(err error) error {
 // strainedByDelay reports whether the delay is the likely cause of a run's lost operations. It is not if a fault was
 // injected, if the bank has served a like operation, or if it refused them before a message could arrive.
 func (r *Result) strainedByDelay() bool {
-	delay, _ := netdelay.Parse(r.Settings.Delay) // none, then
-	if delay == (netdelay.Delay{}) || r.Verdict == Pass || len(r.Faults) > 0 {
+	delay, _ := course.ParseDelay(r.Settings.Delay) // none, then
+	if delay == (course.Delay{}) || r.Verdict == Pass || len(r.Faults) > 0 {
 		return false
 	}
 

@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/support/stamp"
+	"paxbank/client/bench/workload"
+	"paxbank/internal/clock"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -159,7 +159,7 @@ func newEngine(l load, b *bank) *engine {
 }
 
 // now returns the time of the engine's clock: nanoseconds since the start of the load.
-func (e *engine) now() int64 { return int64(stamp.Since(e.base)) }
+func (e *engine) now() int64 { return int64(clock.Since(e.base)) }
 
 // deadlineOf returns the time after which an operation is not sent any more.
 func (e *engine) deadlineOf(o *workload.Op) int64 { return o.Start + int64(e.load.deadline) }
@@ -207,7 +207,7 @@ func (e *engine) run(ctx context.Context, h hooks) error {
 	if e.warmEnd == 0 {
 		h.begin()
 	}
-	e.base = stamp.Now()
+	e.base = clock.Now()
 	if h.started != nil {
 		h.started()
 	}

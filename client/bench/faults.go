@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/nodes/control"
-	"paxbank/client/internal/nodes/failover"
-	"paxbank/client/internal/support/figure"
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
+	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/failover"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/topology"
 )
 
@@ -230,4 +230,4 @@ func (f *FaultResult) failoverText() string {
 	return when(f.FailoverUnfinished, ">") + cell(f.FailoverMillis, showMillis)
 }
 
-func showMillis(ms float64) string { return figure.Latency(ms * 1000) }
+func showMillis(ms float64) string { return textfmt.Latency(ms * 1000) }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/reading/condition"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/input/condition"
+	"paxbank/client/support/textfmt"
 )
 
 // This file has one row for each figure of a benchmark. Tables, sweeps, limits, comparisons and the page read them.
@@ -63,19 +63,19 @@ type quantity struct {
 
 var (
 	throughputFigure = quantity{
-		name: "committed_per_s", title: "committed/s", unit: "committed/s", show: figure.Rate, under: (*Result).peakLoad,
+		name: "committed_per_s", title: "committed/s", unit: "committed/s", show: textfmt.Rate, under: (*Result).peakLoad,
 		of: func(r *Run) *float64 { return r.CommittedPerS },
 	}
 	cpuFigure = quantity{
-		name: "cpu_us_per_commit", title: "CPU time per commit", unit: "cpu-µs/op", show: figure.Latency,
+		name: "cpu_us_per_commit", title: "CPU time per commit", unit: "cpu-µs/op", show: textfmt.Latency,
 		under: (*Result).fullLoad, of: func(r *Run) *float64 { return r.CPUMicrosPerCommit },
 	}
 	syncsFigure = quantity{
-		name: "fsyncs_per_s", title: "disk syncs/s", unit: "fsyncs/s", show: figure.Rate, under: (*Result).fullLoad,
+		name: "fsyncs_per_s", title: "disk syncs/s", unit: "fsyncs/s", show: textfmt.Rate, under: (*Result).fullLoad,
 		of: func(r *Run) *float64 { return r.FsyncsPerS },
 	}
 	baselineFigure = quantity{
-		title: "baseline (--floor), transfers/s", show: figure.Rate, under: (*Result).fullLoad, of: baselineRate,
+		title: "baseline (--floor), transfers/s", show: textfmt.Rate, under: (*Result).fullLoad, of: baselineRate,
 	}
 	healthyFigure = quantity{of: func(r *Run) *float64 { return r.HealthyPerS }}
 
@@ -127,7 +127,7 @@ func toReport(results ...*Result) *reportedLatencies {
 
 func fullLatency(s statistic) quantity {
 	return quantity{
-		name: "latency_" + s.name + "_us", title: "latency, " + s.name, unit: s.name + "-µs", show: figure.Latency,
+		name: "latency_" + s.name + "_us", title: "latency, " + s.name, unit: s.name + "-µs", show: textfmt.Latency,
 		under: (*Result).fullLoad, statistic: s,
 		of: func(r *Run) *float64 { return s.of(r.LatencyMicros) },
 	}
@@ -136,7 +136,7 @@ func fullLatency(s statistic) quantity {
 func lightLatency(s statistic) quantity {
 	return quantity{
 		name: "light_latency_" + s.name + "_us", title: "light-load latency, " + s.name, unit: "light-" + s.name + "-µs",
-		show: figure.Latency, under: (*Result).lightLoad, statistic: s,
+		show: textfmt.Latency, under: (*Result).lightLoad, statistic: s,
 		of: func(r *Run) *float64 { return s.of(r.light().LatencyMicros) },
 	}
 }
@@ -150,7 +150,7 @@ type limit struct {
 
 // limitable has a row for each of condition.Measures, after condition.Expand.
 var limitable = withLatencyLimits(map[string]limit{
-	condition.Throughput: {of: (*Result).throughput, show: func(v float64) string { return figure.Rate(v) + "/s" }},
+	condition.Throughput: {of: (*Result).throughput, show: func(v float64) string { return textfmt.Rate(v) + "/s" }},
 	condition.Failover:   {of: (*Result).longestFailover, show: duration},
 	condition.Failed: {
 		of:   func(r *Result, _ string) condition.Figure { return condition.Exactly(r.failedPercent()) },

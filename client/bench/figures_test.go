@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/testset"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
 

@@ -14,8 +14,8 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 	"github.com/gocarina/gocsv"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/bench/workload"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/atomicfile"
 )
 
@@ -112,7 +112,7 @@ type csvRow struct {
 // csv writes performance.csv.
 func (r *Result) csv(w io.Writer) error {
 	s := &r.Settings
-	number := func(v *float64) string { return optional(v, figure.Exact) }
+	number := func(v *float64) string { return optional(v, textfmt.Exact) }
 	rows := []csvRow{}
 	for i, run := range r.Runs {
 		add := func(kind string, c *Counts, p, light *Percentiles) *csvRow {
@@ -177,7 +177,7 @@ func (r *Result) goBench(w io.Writer) error {
 	if s.Searched { // two peaks compare, whichever load has reached them, but no other figure under that load does
 		clients, inflight, metrics = "searched", "searched", peakMetrics
 	}
-	p.line("rate: %s\nclients: %s\ninflight: %s", figure.Exact(s.TargetPerS), clients, inflight)
+	p.line("rate: %s\nclients: %s\ninflight: %s", textfmt.Exact(s.TargetPerS), clients, inflight)
 	p.line("clusters: %d\nnodes: %d\nitems: %d\ninitial-balance: %d", s.Clusters, s.Nodes, s.Items, s.InitialBalance)
 	if s.Delay != "" { // so that results without one still compare with those of earlier releases
 		p.line("delay: %s", s.Delay)

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 )
 
 // TestAuditFindsWhatIsWrong: wrong balances, missing commits, a wrong total and unresolved

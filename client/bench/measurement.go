@@ -8,9 +8,8 @@ import (
 	"sync"
 	"time"
 
-	machineload "paxbank/client/internal/support/load"
-
-	"paxbank/client/internal/support/figure"
+	machineload "paxbank/client/support/load"
+	"paxbank/client/support/textfmt"
 )
 
 // measurement is one load on the bank, and the audit that follows it.
@@ -119,8 +118,8 @@ func (m *measurement) show(ctx context.Context, title string) {
 			phase += ", warm-up"
 		}
 		m.env.Progress(fmt.Sprintf("%s: %s, %s committed, %s/s, %d in flight", phase,
-			time.Duration(m.engine.now()).Round(100*time.Millisecond), figure.Count(n),
-			figure.Count(int64(float64(n-last)/now.Sub(lastAt).Seconds())), m.engine.active.Load()))
+			time.Duration(m.engine.now()).Round(100*time.Millisecond), textfmt.Thousands(n),
+			textfmt.Thousands(int64(float64(n-last)/now.Sub(lastAt).Seconds())), m.engine.active.Load()))
 		last, lastAt = n, now
 	})
 }

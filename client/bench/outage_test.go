@@ -18,8 +18,8 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/grpc/test/bufconn"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/control"
+	"paxbank/client/bench/workload"
+	"paxbank/client/nodes/control"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"

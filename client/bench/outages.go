@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/failover"
+	"paxbank/client/bench/workload"
+	"paxbank/client/nodes/failover"
 )
 
 // outages keeps the operations that may have met an outage, so that package failover can judge them after the run. The

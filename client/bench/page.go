@@ -14,7 +14,7 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/viewer"
 )
 

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/viewer/browser"
 )
 

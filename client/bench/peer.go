@@ -8,9 +8,8 @@ import (
 
 	"google.golang.org/grpc"
 
-	"paxbank/client/internal/nodes/reach"
-	"paxbank/client/quota"
-	"paxbank/client/rpc"
+	"paxbank/client/nodes/quota"
+	"paxbank/client/nodes/rpc"
 	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
 )
@@ -65,7 +64,7 @@ func (p *peer) dial(address string) error {
 
 	// The callers' connections have no interceptors. These serve other calls, and would be measured as part of the bank.
 	conns := []*grpc.ClientConn{first}
-	options = slices.Concat(reach.DialOptions(), p.quota.SmallAnswerOptions(), p.access.TransportOptions(p.id), options)
+	options = slices.Concat(rpc.DialOptions(), p.quota.SmallAnswerOptions(), p.access.TransportOptions(p.id), options)
 	for range connections {
 		c, err := grpc.NewClient(grpcopts.Target(address), options...)
 		if err != nil {

@@ -5,8 +5,8 @@ import (
 	"io"
 	"slices"
 
-	"paxbank/client/internal/measuring/chart"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/bench/chart"
+	"paxbank/client/support/textfmt"
 )
 
 // plot draws latency against throughput: two latencies for one swept flag, and the first of them for two flags.
@@ -68,7 +68,7 @@ func (s *sweep) dot(p sweepPoint, latency quantity) chart.Point {
 	return chart.Point{
 		PerSecond: *p.Result.median(throughputFigure),
 		Micros:    *p.Result.median(latency),
-		Label:     figure.Number(p.Value) + sweepable[s.Flag].unit + when(s.queued(p), " *"),
+		Label:     textfmt.Number(p.Value) + sweepable[s.Flag].unit + when(s.queued(p), " *"),
 		Behind:    p.Result.behindRuns() > 0,
 		AtLeast:   p.Result.isLowerBound(throughputFigure),
 	}

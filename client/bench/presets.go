@@ -5,7 +5,7 @@ import (
 	"strings"
 	"unicode"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/topology"
 )
 

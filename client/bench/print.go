@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/reading/setting"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/input/setting"
+	"paxbank/client/support/textfmt"
 )
 
 // print writes the settings and the result as tables.
@@ -111,19 +111,19 @@ func (s *Settings) operations() string {
 func (s *Settings) pressure() string {
 	switch {
 	case s.TargetPerS > 0:
-		return figure.Number(s.TargetPerS) + " operations/s"
+		return textfmt.Number(s.TargetPerS) + " operations/s"
 	case s.Clients*s.Inflight == 1:
 		return "1 operation in flight"
 	case s.Transactions > 1 && s.Transactions < int64(s.Clients*s.Inflight):
-		return "all " + figure.Count(s.Transactions) + " operations sent at once"
+		return "all " + textfmt.Thousands(s.Transactions) + " operations sent at once"
 	}
-	return figure.Count(int64(s.Clients*s.Inflight)) + " operations in flight"
+	return textfmt.Thousands(int64(s.Clients*s.Inflight)) + " operations in flight"
 }
 
 // perClient says how the operations in flight come about, where that is not plain.
 func (s *Settings) perClient() string {
 	spread := s.TargetPerS == 0 && s.Transactions == 0 && s.Clients > 1 && s.Inflight > 1
-	return when(spread, fmt.Sprintf(" (%d clients × %s)", s.Clients, figure.Count(int64(s.Inflight))))
+	return when(spread, fmt.Sprintf(" (%d clients × %s)", s.Clients, textfmt.Thousands(int64(s.Inflight))))
 }
 
 func orUnknown(s string) string { return cmp.Or(s, "not known") }

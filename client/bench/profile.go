@@ -16,7 +16,7 @@ import (
 	"sync"
 	"time"
 
-	"paxbank/client/launch"
+	"paxbank/client/nodes/launch"
 )
 
 // profileKinds are the profiles: their names in file names and under /debug/pprof/.

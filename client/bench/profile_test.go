@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/internal/fakebank"
+	"paxbank/client/nodes/fakebank"
 	"paxbank/internal/testenv"
 )
 

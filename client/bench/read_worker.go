@@ -4,10 +4,10 @@ import (
 	"context"
 	"sync"
 
-	"paxbank/client/internal/measuring/wire"
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/replies"
-	named "paxbank/client/outcome"
+	"paxbank/client/bench/wire"
+	"paxbank/client/bench/workload"
+	named "paxbank/client/input/outcome"
+	"paxbank/client/nodes/replies"
 	pb "paxbank/proto/paxbank/v1"
 )
 

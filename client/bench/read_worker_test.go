@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )

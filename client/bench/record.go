@@ -6,9 +6,9 @@ import (
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/replies"
-	named "paxbank/client/outcome"
+	"paxbank/client/bench/workload"
+	named "paxbank/client/input/outcome"
+	"paxbank/client/nodes/replies"
 )
 
 // outcome is the outcome of an operation. A read that returned a balance is committed.

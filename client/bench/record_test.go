@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 )
 
 func TestSupportedPercentiles(t *testing.T) {

@@ -3,7 +3,7 @@ package bench
 import (
 	"testing"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 )
 
 // BenchmarkRecorder is the cost of recording one operation.

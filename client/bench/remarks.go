@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/input/course"
+	"paxbank/client/support/textfmt"
 )
 
 // remarks returns what the run has used, what the checks found, and what limits the result.
@@ -38,7 +38,7 @@ func (r *Result) remarks() []string {
 	all = append(all, r.limitRemarks()...)
 	if r.behindRuns() > 0 {
 		all = append(all, fmt.Sprintf("The bank did not keep up with %s operations/s%s, so the latencies are mostly time "+
-			"in a growing queue. Lower --rate.", figure.Number(r.Settings.TargetPerS), r.inRuns(r.behindRuns())))
+			"in a growing queue. Lower --rate.", textfmt.Number(r.Settings.TargetPerS), r.inRuns(r.behindRuns())))
 	}
 	if runs, most := r.busyRuns(); runs > 0 {
 		all = append(all, busyRemark(r.inRuns(runs), most))
@@ -57,7 +57,7 @@ func (r *Result) limitRemarks() (all []string) {
 		all = append(all, text)
 	}
 	if r.strainedByDelay() {
-		all = append(all, netdelay.LikelyCause(r.Settings.Delay))
+		all = append(all, course.LikelyCause(r.Settings.Delay))
 	}
 	return all
 }
@@ -66,16 +66,16 @@ func (r *Result) limitRemarks() (all []string) {
 func (r *Result) usageRemarks() (all []string) {
 	if cpu := r.CPUMicrosPerCommit; cpu != nil {
 		all = append(all, fmt.Sprintf("CPU time per committed operation: %s, of which paxbank itself used %s.",
-			figure.Latency(*cpu), cell(r.DriverCPUMicrosPerCommit, figure.Latency)))
+			textfmt.Latency(*cpu), cell(r.DriverCPUMicrosPerCommit, textfmt.Latency)))
 	} else if own := r.DriverCPUMicrosPerCommit; own != nil {
-		all = append(all, "CPU time per committed operation: "+figure.Latency(*own)+" in paxbank; that of the nodes is not known.")
+		all = append(all, "CPU time per committed operation: "+textfmt.Latency(*own)+" in paxbank; that of the nodes is not known.")
 	}
 	if r.FsyncsPerS != nil {
-		all = append(all, "Disk syncs of all nodes together: "+figure.Rate(*r.FsyncsPerS)+" a second.")
+		all = append(all, "Disk syncs of all nodes together: "+textfmt.Rate(*r.FsyncsPerS)+" a second.")
 	}
 	if held := r.LockHoldMicros; held != nil {
-		median := optional(held.P50, func(us float64) string { return figure.Latency(us) + " at the median and " })
-		all = append(all, "An item stayed locked for "+median+figure.Latency(held.Max)+" at most.")
+		median := optional(held.P50, func(us float64) string { return textfmt.Latency(us) + " at the median and " })
+		all = append(all, "An item stayed locked for "+median+textfmt.Latency(held.Max)+" at most.")
 	}
 	return all
 }
@@ -159,7 +159,7 @@ func (r *Result) cautions() (all []string) {
 		all = append(all, "the bank refused most transfers")
 	}
 	if s := &r.Settings; s.LoweredFrom > 0 {
-		all = append(all, "load lowered to "+figure.Count(int64(s.Clients*s.Inflight))+" operations in flight")
+		all = append(all, "load lowered to "+textfmt.Thousands(int64(s.Clients*s.Inflight))+" operations in flight")
 	}
 	if r.behindRuns() > 0 {
 		all = append(all, "the bank did not keep up")
@@ -196,7 +196,7 @@ func (r *Result) latencyFigures(latencies []quantity) string {
 			known = append(known, q.statistic.name+" "+q.show(*us))
 		}
 	}
-	return cell(r.typical(latencies[0]), figure.Latency) + when(known != nil, " ("+strings.Join(known, ", ")+")")
+	return cell(r.typical(latencies[0]), textfmt.Latency) + when(known != nil, " ("+strings.Join(known, ", ")+")")
 }
 
 // inWords replaces the stored word "void" in a verdict, or in the problem that explains it.

@@ -13,7 +13,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 	pb "paxbank/proto/paxbank/v1"
 )
 

@@ -8,10 +8,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/replies"
-	named "paxbank/client/outcome"
-	"paxbank/client/rpc"
+	"paxbank/client/bench/workload"
+	named "paxbank/client/input/outcome"
+	"paxbank/client/nodes/replies"
+	"paxbank/client/nodes/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
 

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"paxbank/client/internal/reading/setting"
+	"paxbank/client/input/setting"
 )
 
 // Schema identifies the format of the JSON output. It changes when a field is renamed or
@@ -254,7 +254,7 @@ func (r *Result) MarshalJSON() ([]byte, error) {
 	type fields Result
 	return json.Marshal(struct {
 		*fields
-		Verdict string          `json:"verdict"`
-		Setting setting.Setting `json:"setting"`
+		Verdict string              `json:"verdict"`
+		Setting setting.Description `json:"setting"`
 	}{(*fields)(r), r.verdict(), r.Settings.setting()})
 }

@@ -1,6 +1,6 @@
 package bench
 
-import "paxbank/client/internal/measuring/workload"
+import "paxbank/client/bench/workload"
 
 // The states of an entry.
 const (

@@ -3,7 +3,7 @@ package bench
 import (
 	"testing"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 )
 
 // TestRing: timestamps are consecutive, the low-water mark is the oldest open one, and

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 )
 
 // schedule starts the operations of an open loop when they are due, or as soon as a slot is free after that.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/measuring/peak"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/bench/peak"
+	"paxbank/client/support/textfmt"
 )
 
 // Where the user has named no load, short trials find the load with the highest throughput. Package peak chooses
@@ -199,7 +199,7 @@ func (p *point) blameLoad(run *Run) {
 	}
 	p.plan.settings.LoweredFrom = p.overload.slots
 	fmt.Fprintf(p.env.Stderr, "%s operations in flight overloaded the bank, but %s did not.\n%s\n",
-		figure.Count(int64(p.overload.slots)), figure.Count(int64(p.plan.load.slots())), p.overload.what)
+		textfmt.Thousands(int64(p.overload.slots)), textfmt.Thousands(int64(p.plan.load.slots())), p.overload.what)
 }
 
 // peakLimits say why a bank may be faster than its figure.
@@ -219,7 +219,7 @@ func (r *Result) peakRemark() string {
 
 // throughputText formats the throughput, which is a lower bound if the search has met a limit.
 func (r *Result) throughputText(perSecond *float64) string {
-	return when(r.peakRemark() != "", "at least ") + cell(perSecond, figure.Rate)
+	return when(r.peakRemark() != "", "at least ") + cell(perSecond, textfmt.Rate)
 }
 
 // throughputName says "peak" if paxbank has searched for it.

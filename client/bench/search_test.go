@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/peak"
-	"paxbank/internal/fakebank"
+	"paxbank/client/bench/peak"
+	"paxbank/client/nodes/fakebank"
 	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )

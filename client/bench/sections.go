@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/bench/workload"
+	"paxbank/client/support/textfmt"
 )
 
 // section is a table of the result, with a title and a remark below it, which may be empty.
@@ -77,7 +77,7 @@ const readsRemark = "A read that returned a balance counts as committed."
 func (r *Result) runsSection() section {
 	s := section{Title: "Operations (transfers and reads) by outcome", Header: []string{">Run", "Verdict", ">Committed/s"}}
 	for i, run := range r.Runs {
-		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), inWords(run.Verdict), cell(run.CommittedPerS, figure.Rate)})
+		s.Rows = append(s.Rows, []string{strconv.Itoa(i + 1), inWords(run.Verdict), cell(run.CommittedPerS, textfmt.Rate)})
 	}
 
 	notes := []string{
@@ -91,7 +91,7 @@ func (r *Result) runsSection() section {
 		}
 		s.Header = append(s.Header, ">"+column.name)
 		for i, run := range r.Runs {
-			s.Rows[i] = append(s.Rows[i], figure.Count(column.of(run)))
+			s.Rows[i] = append(s.Rows[i], textfmt.Thousands(column.of(run)))
 		}
 		notes = append(notes, when(column.meaning != "", column.name+": "+column.meaning+"."))
 	}
@@ -134,7 +134,7 @@ func latencyTable(title string, rows []latencyRow, columns []statistic) section 
 	s := section{Title: title, Header: withHeadings([]string{"Kind", ">Committed"}, columns)}
 	for _, row := range rows {
 		if row.latency != nil {
-			s.Rows = append(s.Rows, withLatencies([]string{row.name, figure.Count(row.latency.Count)}, row.latency, columns))
+			s.Rows = append(s.Rows, withLatencies([]string{row.name, textfmt.Thousands(row.latency.Count)}, row.latency, columns))
 		}
 	}
 	s.Remark = s.tooFewRemark()
@@ -152,7 +152,7 @@ func withHeadings(header []string, columns []statistic) []string {
 // withLatencies appends some statistics of latencies to a row.
 func withLatencies(row []string, latency *Percentiles, columns []statistic) []string {
 	for _, s := range columns {
-		row = append(row, cell(s.of(latency), figure.Latency))
+		row = append(row, cell(s.of(latency), textfmt.Latency))
 	}
 	return row
 }
@@ -164,7 +164,7 @@ func (s *section) tooFewRemark() string {
 		column := slices.Index(s.Header, p.heading())
 		if column >= 0 && slices.ContainsFunc(s.Rows, func(row []string) bool { return row[column] == noValue }) {
 			samples := math.Round(100 * minSamplesBeyond / (100 - p.percentile))
-			needs = append(needs, p.name+" needs "+figure.Number(samples))
+			needs = append(needs, p.name+" needs "+textfmt.Number(samples))
 		}
 	}
 	return when(needs != nil, `"-" means too few committed operations: `+strings.Join(needs, ", ")+".")
@@ -205,7 +205,7 @@ func (r *Result) overTimeSection() section {
 		Header: withHeadings([]string{">From", ">Committed/s"}, periodStatistics),
 	}
 	for _, period := range r.OverTime {
-		row := []string{fmt.Sprintf("%g s", period.FromSeconds), figure.Rate(period.CommittedPerS)}
+		row := []string{fmt.Sprintf("%g s", period.FromSeconds), textfmt.Rate(period.CommittedPerS)}
 		s.Rows = append(s.Rows, withLatencies(row, period.LatencyMicros, periodStatistics))
 	}
 	s.Remark = s.tooFewRemark()
@@ -246,7 +246,7 @@ func (r *Result) reshardingSection() section {
 	}
 
 	phase := func(name string, from, to float64, p Phase) []string {
-		return []string{name, fmt.Sprintf("%.1f s", from), fmt.Sprintf("%.1f s", to), figure.Rate(p.CommittedPerS), tenths(p.CrossPercent) + " %"}
+		return []string{name, fmt.Sprintf("%.1f s", from), fmt.Sprintf("%.1f s", to), textfmt.Rate(p.CommittedPerS), tenths(p.CrossPercent) + " %"}
 	}
 	return section{
 		Title:  "Resharding" + r.ofShownRun(),
@@ -257,7 +257,7 @@ func (r *Result) reshardingSection() section {
 			phase("after", m.UntilSeconds, r.Seconds, m.After),
 		},
 		Remark: when(m.Planned > 0, fmt.Sprintf("The bank planned to move %s items, and moved %s. It says of its plan: %s.",
-			figure.Count(int64(m.Planned)), figure.Count(int64(m.Moved)), m.Message)),
+			textfmt.Thousands(int64(m.Planned)), textfmt.Thousands(int64(m.Moved)), m.Message)),
 	}
 }
 
@@ -274,15 +274,15 @@ func (r *Result) baselineSection() section {
 		Title:  "Baseline: the best that this machine can do, measured before the run",
 		Header: []string{"Work without a bank", ">Rate", ">The bank reached"},
 		Rows: [][]string{
-			{"disk syncs, one file", figure.Rate(b.FsyncsPerS) + "/s", noValue},
-			{fmt.Sprintf("disk syncs, %d files", b.Files), figure.Rate(b.FilesFsyncsPerS) + "/s", cell(b.FsyncShare, percent)},
-			{"single gRPC calls", figure.Rate(b.UnaryPerS) + "/s", shareIf("unary")},
-			{"messages on a gRPC stream", figure.Rate(b.StreamMessagesPerS) + "/s", noValue},
-			{"transfers in those messages", figure.Rate(b.StreamTransfersPerS) + "/s", shareIf("stream")},
+			{"disk syncs, one file", textfmt.Rate(b.FsyncsPerS) + "/s", noValue},
+			{fmt.Sprintf("disk syncs, %d files", b.Files), textfmt.Rate(b.FilesFsyncsPerS) + "/s", cell(b.FsyncShare, percent)},
+			{"single gRPC calls", textfmt.Rate(b.UnaryPerS) + "/s", shareIf("unary")},
+			{"messages on a gRPC stream", textfmt.Rate(b.StreamMessagesPerS) + "/s", noValue},
+			{"transfers in those messages", textfmt.Rate(b.StreamTransfersPerS) + "/s", shareIf("stream")},
 		},
 		Remark: paragraphs(`"-" means that the run has no figure to compare with that row.`,
 			optional(b.FsyncMicros.P50, func(us float64) string {
-				return "One disk sync (fsync) of 4 KiB takes " + figure.Latency(us) + " at the median."
+				return "One disk sync (fsync) of 4 KiB takes " + textfmt.Latency(us) + " at the median."
 			})),
 	}
 }

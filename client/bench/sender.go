@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sync"
 
-	"paxbank/client/internal/measuring/wire"
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/wire"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/grpcopts"
 )
 

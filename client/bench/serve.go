@@ -17,10 +17,10 @@ import (
 	"google.golang.org/protobuf/reflect/protoregistry"
 	"google.golang.org/protobuf/types/descriptorpb"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/waiting"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/bench/workload"
+	"paxbank/client/nodes/control"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/textfmt"
 )
 
 // serveFlags choose the bank and its nodes. All other flags are about a load.
@@ -63,7 +63,7 @@ func serve(ctx context.Context, p *point) (exitCode int, err error) {
 	}
 	told := map[string]bool{}
 	for len(told) < len(s.bank.nodes) {
-		if !waiting.Pause(ctx, endedInterval) {
+		if !control.Pause(ctx, endedInterval) {
 			return exitPass, nil
 		}
 		for id, reason := range s.processes.Ended() {
@@ -105,7 +105,7 @@ func (s *setup) printAccess(ctx context.Context) error {
 		// Not through the printer: a wrapped command cannot be copied.
 		fmt.Fprintln(p.w, escape.CommandLine(append(grpcurl, "-d", request, leader, "paxbank.v1.Bank/"+method)))
 	}
-	p.line("\nEvery item has a balance of %s. Transfer 1 from item %d to item %d, and raise the timestamp for each further transfer:", figure.Count(t.InitialBalance), from, to)
+	p.line("\nEvery item has a balance of %s. Transfer 1 from item %d to item %d, and raise the timestamp for each further transfer:", textfmt.Thousands(t.InitialBalance), from, to)
 	call("Submit", fmt.Sprintf(`{"epoch":%d,"client_id":1,"timestamp":1,"transfer":{"from":%d,"to":%d,"amount":1}}`, b.epoch, from, to))
 	p.line("\nRead item %d:", from)
 	call("Read", fmt.Sprintf(`{"epoch":%d,"item":%d}`, b.epoch, from))

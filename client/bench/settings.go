@@ -9,12 +9,11 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/choice"
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/internal/reading/setting"
-	"paxbank/client/internal/support/figure"
-	"paxbank/client/testset"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/course"
+	"paxbank/client/input/setting"
+	"paxbank/client/input/testset"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/topology"
 	"paxbank/internal/version"
 	pb "paxbank/proto/paxbank/v1"
@@ -46,7 +45,7 @@ type plan struct {
 	limits     []costLimit // those of the preset cost
 	// proxied: the nodes talk through a proxy, which gives their messages the delay.
 	proxied bool
-	delay   netdelay.Delay
+	delay   course.Delay
 	// timeouts fit the reference server to the delay.
 	timeouts *pb.Limits
 }
@@ -151,16 +150,16 @@ func (c *Command) settings(env *Env, p *plan, chosen *preset, items *workload.La
 }
 
 // setting returns what was measured. Results of older versions have only the command of the nodes.
-func (s *Settings) setting() setting.Setting {
+func (s *Settings) setting() setting.Description {
 	unlessZero := func(v float64, unit string) string {
 		if v == 0 {
 			return ""
 		}
-		return figure.Number(v) + unit
+		return textfmt.Number(v) + unit
 	}
-	return setting.Setting{
-		Program: setting.Program(cmp.Or(s.Program, s.NodeCommand), s.EarlyRelease),
-		Bank:    setting.Bank(s.Clusters, s.Nodes, s.Items, s.InitialBalance),
+	return setting.Description{
+		Program: setting.DescribeProgram(cmp.Or(s.Program, s.NodeCommand), s.EarlyRelease),
+		Bank:    setting.DescribeBank(s.Clusters, s.Nodes, s.Items, s.InitialBalance),
 		Course:  s.Course,
 		Delay:   s.Delay,
 		Load:    s.load(),
@@ -188,16 +187,16 @@ func (s *Settings) setting() setting.Setting {
 }
 
 // measured returns what a comparison looks at. What is a part of every setting is left out of the words.
-func (s *Settings) measured() choice.Measured {
-	parts := choice.Setting{
-		Bank:  choice.Numbers(s.Clusters, s.Nodes, s.Items, s.InitialBalance),
-		Rules: choice.Rules{Fault: s.FaultsBy, Delay: s.Delay, Deadline: time.Duration(s.DeadlineSeconds * float64(time.Second))},
+func (s *Settings) measured() setting.Measured {
+	parts := setting.Setting{
+		Bank:  setting.Numbers(s.Clusters, s.Nodes, s.Items, s.InitialBalance),
+		Rules: setting.Rules{Fault: s.FaultsBy, Delay: s.Delay, Deadline: time.Duration(s.DeadlineSeconds * float64(time.Second))},
 	}
 	others := s.setting()
 	others.Delay = ""
 	delete(others.Details, "deadline")
 	delete(others.Details, "faults by")
-	return choice.Measured{Settings: []choice.Setting{parts}, Others: others}
+	return setting.Measured{Settings: []setting.Setting{parts}, Others: others}
 }
 
 // round removes the rounding error of binary fractions from a percentage.

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/choice"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/setting"
 	"paxbank/internal/topology"
 )
 
@@ -150,7 +150,7 @@ func TestEverySettingIsCompared(t *testing.T) {
 			sample = 2
 		}
 		reflect.ValueOf(&other).Elem().FieldByIndex(field.Index).Set(reflect.ValueOf(sample).Convert(field.Type))
-		if differ := choice.Differences(plain.measured(), other.measured()) != nil; differ == slices.Contains(exempt, field.Name) {
+		if differ := setting.Differences(plain.measured(), other.measured()) != nil; differ == slices.Contains(exempt, field.Name) {
 			t.Errorf("another %s is a difference: %t", field.Name, differ)
 		}
 	}

@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"sync/atomic"
 
-	"paxbank/client/internal/nodes/control"
-	"paxbank/client/launch"
+	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/launch"
 	pb "paxbank/proto/paxbank/v1"
 )
 

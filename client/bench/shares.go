@@ -4,7 +4,7 @@ import (
 	"errors"
 	"math/rand/v2"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/topology"
 )
 

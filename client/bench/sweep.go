@@ -11,7 +11,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/support/textfmt"
 )
 
 // sweepSchema identifies the format of sweep.json, like Schema.
@@ -19,7 +19,7 @@ const sweepSchema = "paxbank.sweep/1"
 
 // valueLabel returns a value of a flag as it is shown.
 func valueLabel(flag string, value float64) string {
-	return figure.Number(value) + sweepable[flag].unit + sweepable[flag].sign
+	return textfmt.Number(value) + sweepable[flag].unit + sweepable[flag].sign
 }
 
 // flags returns the one or two flags that the sweep varies.
@@ -54,7 +54,7 @@ func (s *sweep) name(p sweepPoint) string {
 
 // dirOf returns the subdirectory with the files of a point.
 func (s *sweep) dirOf(p sweepPoint) string {
-	return strings.Join(s.each(p, func(flag string, v float64) string { return flag + "-" + figure.Exact(v) + sweepable[flag].unit }), "_")
+	return strings.Join(s.each(p, func(flag string, v float64) string { return flag + "-" + textfmt.Exact(v) + sweepable[flag].unit }), "_")
 }
 
 // sweep is the result of --sweep, and the content of sweep.json.

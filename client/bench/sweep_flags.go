@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/course"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/topology"
 )
 
@@ -44,7 +44,7 @@ var sweepable = map[string]sweptFlag{
 	"cross": {sign: " %", parse: parseNumber, set: func(c *Command, v float64) { c.Cross = &v }},
 	"read":  {sign: " %", parse: parseNumber, set: func(c *Command, v float64) { c.Read = &v }},
 	"skew":  {parse: parseNumber, set: func(c *Command, v float64) { c.Skew = &v }},
-	"delay": {unit: "ms", parse: parseDelay, set: func(c *Command, ms float64) { c.Delay = figure.Exact(ms) + "ms" }},
+	"delay": {unit: "ms", parse: parseDelay, set: func(c *Command, ms float64) { c.Delay = textfmt.Exact(ms) + "ms" }},
 
 	"clusters":          {sets: theBank, parse: parseCount},
 	"nodes-per-cluster": {sets: theBank, parse: parseCount},
@@ -186,7 +186,7 @@ func parseDelay(text string) (float64, error) {
 	if text == "" {
 		return 0, errors.New("a value is missing")
 	}
-	delay, err := netdelay.Parse(text)
+	delay, err := course.ParseDelay(text)
 	return float64(delay.Within) / float64(time.Millisecond), err
 }
 

@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/reading/setting"
-	"paxbank/client/internal/support/figure"
+	"paxbank/client/input/setting"
+	"paxbank/client/support/textfmt"
 )
 
 // conditions says in three lines which bank ran, what load all points have in common, and how each was measured.
@@ -21,7 +21,7 @@ func (s *sweep) conditions() []string {
 		runs = fmt.Sprintf("the median of %d runs", t.Repeat)
 	}
 	if t.Transactions > 0 {
-		length = figure.Count(t.Transactions) + " operations"
+		length = textfmt.Thousands(t.Transactions) + " operations"
 	}
 	return []string{
 		s.common().String(),
@@ -55,9 +55,9 @@ func (s *sweep) pressure() string {
 	case t.TargetPerS > 0:
 		return t.pressure()
 	case s.varies("clients"):
-		return when(!s.varies("inflight"), "operations in flight per client: "+figure.Count(int64(t.Inflight)))
+		return when(!s.varies("inflight"), "operations in flight per client: "+textfmt.Thousands(int64(t.Inflight)))
 	case s.varies("inflight"):
-		return "clients: " + figure.Count(int64(t.Clients))
+		return "clients: " + textfmt.Thousands(int64(t.Clients))
 	}
 	return t.pressure()
 }
@@ -67,14 +67,14 @@ func (s *sweep) chosenLoads() string {
 	var loads []string
 	for _, p := range s.Points {
 		t := &p.Result.Settings
-		loads = append(loads, figure.Count(int64(t.Clients*t.Inflight))+" at "+strings.Join(s.each(p, valueLabel), " and "))
+		loads = append(loads, textfmt.Thousands(int64(t.Clients*t.Inflight))+" at "+strings.Join(s.each(p, valueLabel), " and "))
 	}
 	chosen := slices.ContainsFunc(s.results(), func(r *Result) bool { return r.fullLoad().chosen })
 	return when(chosen, "Operations in flight: "+strings.Join(loads, "; "))
 }
 
 // common returns the setting without the load, and without what the sweep varies.
-func (s *sweep) common() setting.Setting {
+func (s *sweep) common() setting.Description {
 	common := s.Points[0].Result.Settings.setting()
 	common.Load = ""
 	if s.varies("delay") {
@@ -221,7 +221,7 @@ func (s *sweep) queued(p sweepPoint) bool {
 // first of them, since the points are in the order of their values.
 func (s *sweep) lightestLike(p sweepPoint) sweepPoint {
 	unlessPressure := func(flag string, value float64) string {
-		return when(sweepable[flag].sets != thePressure, figure.Exact(value))
+		return when(sweepable[flag].sets != thePressure, textfmt.Exact(value))
 	}
 	alike := func(q sweepPoint) bool { return slices.Equal(s.each(q, unlessPressure), s.each(p, unlessPressure)) }
 	return s.Points[slices.IndexFunc(s.Points, alike)]
@@ -264,7 +264,7 @@ func (s *sweep) csv(w io.Writer) error {
 	last := append([]quantity{fullMean}, lightFigures...)
 
 	column := func(flag string, _ float64) string { return strings.TrimSuffix(flag+"_"+sweepable[flag].unit, "_") }
-	exact := func(_ string, value float64) string { return figure.Exact(value) }
+	exact := func(_ string, value float64) string { return textfmt.Exact(value) }
 	flags := s.each(s.Points[0], column)
 	rows := [][]string{slices.Concat(
 		[]string{flags[0], "verdict", "runs", "runs_behind_schedule", "runs_machine_busy"}, intervalHeader(first),
@@ -273,7 +273,7 @@ func (s *sweep) csv(w io.Writer) error {
 		r, t := p.Result, &p.Result.Settings
 		busy, _ := r.busyRuns()
 		rows = append(rows, slices.Concat(
-			[]string{figure.Exact(p.Value), r.verdict(), strconv.Itoa(len(r.Runs)), strconv.Itoa(r.behindRuns()), strconv.Itoa(busy)},
+			[]string{textfmt.Exact(p.Value), r.verdict(), strconv.Itoa(len(r.Runs)), strconv.Itoa(r.behindRuns()), strconv.Itoa(busy)},
 			r.intervalCells(first),
 			[]string{strconv.Itoa(t.Clients * t.Inflight), strconv.Itoa(t.LoweredFrom), t.setting().String()},
 			r.intervalCells(last), []string{t.PeakLimit}, s.each(p, exact)[1:]))

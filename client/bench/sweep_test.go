@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/peak"
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/peak"
+	"paxbank/client/bench/workload"
 )
 
 func TestSweepSetsItsFlag(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"io"
 	"strings"
 
-	"paxbank/client/internal/support/grid"
+	"paxbank/client/support/grid"
 )
 
 // screen is a writer that lays out tables itself, for its width.

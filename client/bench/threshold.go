@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/condition"
-	"paxbank/client/internal/support/figure"
-	"paxbank/client/testset"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/condition"
+	"paxbank/client/input/testset"
+	"paxbank/client/support/textfmt"
 )
 
 // threshold is the result of one --threshold.
@@ -44,7 +44,7 @@ func thresholdRows(all []threshold) (rows [][]string) {
 
 // gotText returns the figure, and for a latency the number of its operations.
 func (t *threshold) gotText() string {
-	return t.Got + when(t.Operations > 0, " (from "+figure.Count(t.Operations)+" operations)")
+	return t.Got + when(t.Operations > 0, " (from "+textfmt.Thousands(t.Operations)+" operations)")
 }
 
 func (r *Result) thresholdSection() section {

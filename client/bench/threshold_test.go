@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/condition"
-	"paxbank/client/testset"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/condition"
+	"paxbank/client/input/testset"
 )
 
 func TestThresholds(t *testing.T) {

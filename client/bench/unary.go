@@ -6,9 +6,9 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/replies"
-	"paxbank/client/rpc"
+	"paxbank/client/bench/workload"
+	"paxbank/client/nodes/replies"
+	"paxbank/client/nodes/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
 

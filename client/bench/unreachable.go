@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/nodes/reach"
+	"paxbank/client/nodes/rpc"
 )
 
 // connect opens a connection to the node, and notes if its machine cannot be reached. A node that is down does not
@@ -15,8 +15,8 @@ import (
 // An open connection that times out does not count either: Linux also ends the connection to a stalled process whose
 // receive buffer is full. gRPC then connects again, and that attempt shows whether the machine answers.
 func (p *peer) connect(ctx context.Context, address string) (net.Conn, error) {
-	conn, err := reach.Dial(ctx, address)
-	if reach.Unreachable(err) {
+	conn, err := rpc.DialTCP(ctx, address)
+	if rpc.Unreachable(err) {
 		p.unreachable.Store(true)
 	}
 	return conn, err

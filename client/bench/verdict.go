@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/reading/condition"
+	"paxbank/client/bench/workload"
+	"paxbank/client/input/condition"
 )
 
 // minCommittedShare is the share of a uniform workload that must commit. Below it, the

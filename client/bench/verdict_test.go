@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/workload"
 )
 
 // answered returns a passed run of one second, with n transfers of a kind that each took latency.

@@ -3,8 +3,8 @@ package bench
 import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
-	"paxbank/client/internal/reading/condition"
-	"paxbank/client/testset"
+	"paxbank/client/input/condition"
+	"paxbank/client/input/testset"
 )
 
 // waits has the latencies of operations with any outcome, in microseconds.

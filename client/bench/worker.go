@@ -8,8 +8,8 @@ import (
 
 	"google.golang.org/grpc"
 
-	"paxbank/client/internal/measuring/wire"
-	"paxbank/client/internal/measuring/workload"
+	"paxbank/client/bench/wire"
+	"paxbank/client/bench/workload"
 	"paxbank/internal/grpcopts"
 	pb "paxbank/proto/paxbank/v1"
 )

@@ -1,10 +1,10 @@
 package bench
 
 import (
-	"paxbank/client/internal/measuring/wire"
-	"paxbank/client/internal/measuring/workload"
-	"paxbank/client/internal/nodes/replies"
-	"paxbank/client/rpc"
+	"paxbank/client/bench/wire"
+	"paxbank/client/bench/workload"
+	"paxbank/client/nodes/replies"
+	"paxbank/client/nodes/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
 

@@ -4,19 +4,19 @@ import (
 	"errors"
 	"slices"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/retain"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/escape"
 )
 
 // An attempt is the result of a section while this grading works on it. It reaches the grade only through offer.
 
 // compare arranges the stored results for the files that have been read.
-func (s *submission) compare(how source.Commands) {
-	s.arrange(s.grade, func(r *SectionResult, sec *Section) []string {
+func (s *submission) compare(how intake.Commands) {
+	s.arrange(s.grade, func(r *score.SectionResult, sec *suite.Section) []string {
 		return s.rules.Differences(r, sec, s.fingerprint(sec, how))
 	})
 	for i := range s.Suite.Sections {
@@ -32,7 +32,7 @@ func (s *submission) compare(how source.Commands) {
 
 // plan begins an attempt for each section that has to run. Where only the expected file has changed, it judges the
 // stored runs again.
-func (s *submission) plan(how source.Commands) error {
+func (s *submission) plan(how intake.Commands) error {
 	s.compare(how)
 	for i := range s.grade.Sections {
 		r := &s.grade.Sections[i]
@@ -54,22 +54,22 @@ func (s *submission) plan(how source.Commands) error {
 }
 
 // mayHaveLackedATool reports whether a program of a result has ended by itself, and the machine's tools have changed since.
-func (s *submission) mayHaveLackedATool(r *SectionResult) bool {
+func (s *submission) mayHaveLackedATool(r *score.SectionResult) bool {
 	return r.EndedWith() != "" && r.Verdict != result.Pass && r.EndedWith() != s.tools()
 }
 
 // due reports whether a section has to run. docs/reference/grading.md lists the same reasons.
-func (s *submission) due(r *SectionResult) bool {
+func (s *submission) due(r *score.SectionResult) bool {
 	ruling, _ := score.RulingOn(r)
 	unfetched := slices.ContainsFunc(r.Faults, func(f score.Fault) bool { return f.Review == score.NotFetched })
 	fetchMayHelp := s.Fetch && unfetched && ruling != score.Stands
 	return !isCurrent(r) || r.Again || score.AwaitsRetry(r) || fetchMayHelp
 }
 
-func isCurrent(r *SectionResult) bool { return r.Status.Final() && r.Outdated == nil }
+func isCurrent(r *score.SectionResult) bool { return r.Status.Final() && r.Outdated == nil }
 
 // begin starts the attempt of the i-th section, with the finished runs of an earlier one that was cut short.
-func (s *submission) begin(i int, how source.Commands) {
+func (s *submission) begin(i int, how intake.Commands) {
 	sec := &s.Suite.Sections[i]
 	f := s.fingerprint(sec, how)
 	attempt := new(s.openSection(sec))
@@ -94,8 +94,8 @@ func (s *submission) begin(i int, how source.Commands) {
 }
 
 // finishedRuns returns the runs with which an attempt can go on.
-func finishedRuns(r *SectionResult) []SectionRun {
-	if at := slices.IndexFunc(r.Runs, func(run SectionRun) bool { return !run.Complete }); at >= 0 {
+func finishedRuns(r *score.SectionResult) []score.SectionRun {
+	if at := slices.IndexFunc(r.Runs, func(run score.SectionRun) bool { return !run.Complete }); at >= 0 {
 		return r.Runs[:at]
 	}
 	return r.Runs
@@ -120,7 +120,7 @@ func (s *submission) postpone() {
 }
 
 // stillHas reports whether the build has shown the fault again that a result waits for.
-func (s *submission) stillHas(r *SectionResult) bool {
+func (s *submission) stillHas(r *score.SectionResult) bool {
 	_, awaited := score.RulingOn(r)
 	return slices.ContainsFunc(s.faults, func(f score.Fault) bool { return f.Kind == awaited.Kind && f.Review == awaited.Review })
 }
@@ -140,7 +140,7 @@ func (s *submission) offer(i int) {
 	attempt, outdated := s.attempts[i], s.grade.Sections[i].Outdated != nil
 	attempt.Conditions = new(s.conditions)
 	s.Suite.Sections[i].Score(attempt)
-	if retain.Offer(s.grade, i, *attempt) && outdated {
+	if score.Offer(s.grade, i, *attempt) && outdated {
 		s.grade.Majority = nil
 	}
 }
@@ -192,7 +192,7 @@ func breakdown(err error) score.Fault {
 
 // withhold gives an attempt that cannot go on the status without a score that an outcome calls for. It returns false
 // if there is none, so that the lost points are final.
-func withhold(attempt *SectionResult, o score.Outcome) bool {
+func withhold(attempt *score.SectionResult, o score.Outcome) bool {
 	attempt.Faults = o.Faults
 	switch ruling, fault := score.Decide(o); ruling {
 	case score.Void:

@@ -12,9 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/score"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/judge/result"
 	"paxbank/internal/testenv"
 )
 
@@ -23,12 +26,12 @@ func TestFailedBuildsNeedALook(t *testing.T) {
 	testenv.NeedLinux(t)
 	t.Parallel()
 	k := newClass(t, "")
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"suite.yaml": oneNode + "provide: {server: " + k.server + ", staff.sh: staff.sh}\noverrides: scores.yaml\nsections: [{testset: a.csv}]\n",
 		"a.csv":      "1,\"(1, 2, 3)\",\n", "scores.yaml": "", "staff.sh": "if then\n",
 	})
 	builds := func(name, script string) {
-		k.add(name, fixture.Files{ManifestFile: "build: sh b.sh\n" + good, "b.sh": script})
+		k.add(name, gradetest.Files{intake.ManifestFile: "build: sh b.sh\n" + good, "b.sh": script})
 	}
 	builds("ann", "seq 1000; echo no licence after 3s; exit 1")
 	builds("bob", "echo no licence after 4s; exit 2")
@@ -37,9 +40,9 @@ func TestFailedBuildsNeedALook(t *testing.T) {
 	builds("silent", "false")
 	builds("provided", "sh staff.sh")
 	builds("generated", "echo 'if then' >b.sh; exec sh b.sh")
-	k.add("sources", fixture.Files{ManifestFile: "build: source env.sh && test $READY\n" + good, "env.sh": "READY=1"})
-	k.add("sources in scripts", fixture.Files{
-		ManifestFile: "build: sh b.sh\n" + good, "b.sh": "set -e; source env.sh; ./c.sh; sh c.sh; make", "c.sh": "#!/bin/sh -e\nlist=(a b)",
+	k.add("sources", gradetest.Files{intake.ManifestFile: "build: source env.sh && test $READY\n" + good, "env.sh": "READY=1"})
+	k.add("sources in scripts", gradetest.Files{
+		intake.ManifestFile: "build: sh b.sh\n" + good, "b.sh": "set -e; source env.sh; ./c.sh; sh c.sh; make", "c.sh": "#!/bin/sh -e\nlist=(a b)",
 		"Makefile": "all:\n\tsource env.sh && true", "env.sh": "READY=1",
 	})
 	builds("unbalanced", "#!/bin/sh\necho a(\n")
@@ -52,11 +55,11 @@ func TestFailedBuildsNeedALook(t *testing.T) {
 	expectGrade(t, c, "generated", -1, "yntax error")
 	expectGrade(t, c, "sources", 1, "")
 	group := find(t, c, "bob").BuildFailure().Group
-	if page := testenv.ReadFile(t, c.Dir, ClassPageFile); !strings.Contains(page, group+"</code> (3)") || !strings.Contains(page, group+": {score: 0, reason: WHY}") {
+	if page := testenv.ReadFile(t, c.Dir, gradebook.ClassPageFile); !strings.Contains(page, group+"</code> (3)") || !strings.Contains(page, group+": {score: 0, reason: WHY}") {
 		t.Errorf("the page has no group of three:\n%s", page)
 	}
 
-	fixture.Write(t, k.dir, fixture.Files{"scores.yaml": group + ": {score: 0, reason: forbidden tool}\ncy: {score: 1, reason: allowed}\n"})
+	gradetest.Write(t, k.dir, gradetest.Files{"scores.yaml": group + ": {score: 0, reason: forbidden tool}\ncy: {score: 1, reason: allowed}\n"})
 	stored := k.options()
 	stored.Submissions = nil
 	for _, o := range []Options{stored, k.options()} {
@@ -75,13 +78,13 @@ func TestFailedBuildsNeedALook(t *testing.T) {
 func TestEndlessBuild(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "  - {testset: basics.csv}\n")
-	k.add("ann", fixture.Files{ManifestFile: "build: sleep 1000\n" + good})
+	k.add("ann", gradetest.Files{intake.ManifestFile: "build: sleep 1000\n" + good})
 	o := k.options()
 	o.Suite.Limits.Build = time.Second
 	c := k.grade(t.Context(), o)
 	expectGrade(t, c, "ann", 0, "it did not build: killed: not finished after")
 	expectGrade(t, c, "ann", 0, "limits.build")
-	if g := c.Grades[0]; g.Status != Failed || c.ExitCode() != check.ExitPass {
+	if g := c.Grades[0]; g.Status != score.Failed || c.ExitCode() != result.ExitPass {
 		t.Errorf("%s, exit code %d", g.Status, c.ExitCode())
 	}
 }
@@ -96,8 +99,8 @@ func TestFieldsAboutBuilds(t *testing.T) {
 		"versions: {java: new}": false, "versions: [17]": false, "failed_builds: zero": true, "failed_builds: 0": false,
 	} {
 		dir := t.TempDir()
-		fixture.Write(t, dir, fixture.Files{"suite.yaml": field + "\nsections: [{testset: a.csv}]", "a.csv": "1,\"(1, 2, 3)\",\n"})
-		if _, err := ReadSuite(dir + "/suite.yaml"); (err == nil) != valid {
+		gradetest.Write(t, dir, gradetest.Files{"suite.yaml": field + "\nsections: [{testset: a.csv}]", "a.csv": "1,\"(1, 2, 3)\",\n"})
+		if _, err := suite.Read(dir + "/suite.yaml"); (err == nil) != valid {
 			t.Errorf("%s: %v", field, err)
 		}
 	}
@@ -108,16 +111,16 @@ func TestSyntaxErrorsNeedASettledVersion(t *testing.T) {
 	testenv.Long(t)
 	testenv.NeedLinux(t)
 	tools := t.TempDir()
-	fixture.Write(t, tools, fixture.Files{"python3": `#!/bin/sh
+	gradetest.Write(t, tools, gradetest.Files{"python3": `#!/bin/sh
 test "$1" = --version && exec echo Python 3.10.4
 printf '  File "node.py", line 1\nSyntaxError: invalid syntax\n'; exit 1`})
 	testenv.Run(t, tools, "chmod", "a+rx", "python3", ".", "..")
 	t.Setenv("PATH", tools+":"+os.Getenv("PATH"))
 	for field, want := range map[string]float64{"": -1, "versions: {python: 3.1}": -1, "versions: {python: 3.10}": 0, "failed_builds: zero": 0} {
 		k := newClass(t, "")
-		fixture.Write(t, k.dir, fixture.Files{"suite.yaml": oneNode + field + "\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n"})
-		k.add("build", fixture.Files{ManifestFile: "build: python3 -m py_compile node.py\n" + good, "node.py": "type X = int\n"})
-		k.add("start", fixture.Files{ManifestFile: "node: python3 node.py {id} {listen} {data}\n", "node.py": "type X = int\n"})
+		gradetest.Write(t, k.dir, gradetest.Files{"suite.yaml": oneNode + field + "\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n"})
+		k.add("build", gradetest.Files{intake.ManifestFile: "build: python3 -m py_compile node.py\n" + good, "node.py": "type X = int\n"})
+		k.add("start", gradetest.Files{intake.ManifestFile: "node: python3 node.py {id} {listen} {data}\n", "node.py": "type X = int\n"})
 		c := k.grade(t.Context(), k.options())
 		note := ""
 		if want < 0 {
@@ -142,18 +145,18 @@ func TestBuildsDownloadThroughTheGate(t *testing.T) {
 		fmt.Fprint(w, newest.Load())
 	}))
 	defer registry.Close()
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"suite.yaml": oneNode + provideServer(t) + "downloads: [" + registry.URL + "/files/]\nfailed_builds: zero\nsections: [{testset: a.csv}]\n",
 		"a.csv":      "1,\"(1, 2, 3)\",\n",
 	})
 	// None says why it fails, and none works twice in one directory.
 	builds := func(name, url, want string) {
-		k.add(name, fixture.Files{ManifestFile: "build: sh b.sh\n" + good, "b.sh": "mkdir out && test x$(curl -fs " + registry.URL + url + ") = x" + want})
+		k.add(name, gradetest.Files{intake.ManifestFile: "build: sh b.sh\n" + good, "b.sh": "mkdir out && test x$(curl -fs " + registry.URL + url + ") = x" + want})
 	}
 	builds("ann", "/files/", "0")
 	builds("elsewhere", "/private", "0")
 	builds("unknown", "/files/absent", "0")
-	k.add("careless", fixture.Files{ManifestFile: "build: curl -fs " + registry.URL + "/private; true\nnode: false {id} {listen} {data}\n"})
+	k.add("careless", gradetest.Files{intake.ManifestFile: "build: curl -fs " + registry.URL + "/private; true\nnode: false {id} {listen} {data}\n"})
 	builds("wrong", "/files/", "7")
 	o := k.options()
 	o.Dependencies, o.Fetch, o.FetchOnly = filepath.Join(k.dir, "store"), true, true

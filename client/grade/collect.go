@@ -6,12 +6,12 @@ import (
 	"os"
 	"slices"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/intake"
-	"paxbank/client/internal/grading/register"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/internal/grading/suite"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/support/escape"
 )
 
 // Collect sets Submissions to those among paths: directories, archives, and the bulk downloads of course
@@ -26,7 +26,7 @@ func (o *Options) Collect(paths []string, bulk string) error {
 		o.Progress("finding the submissions")
 		defer o.Progress("")
 	}
-	class := register.New(o.Dir, store.All(o.Dir), o.contentOf)
+	class := newRegister(o.Dir, store.All(o.Dir), o.contentOf)
 	found, notes, err := intake.Collect(paths, intake.Bulk(bulk), class.Known())
 	if err != nil {
 		return err
@@ -52,8 +52,8 @@ func (o *Options) Collect(paths []string, bulk string) error {
 	return nil
 }
 
-func (o *Options) suiteOrDefault() *Suite {
-	return cmp.Or(o.Suite, &Suite{Manifest: suite.ManifestAllowed, Limits: Limits{Bytes: suite.DefaultBytes, Files: suite.DefaultFiles}})
+func (o *Options) suiteOrDefault() *suite.Suite {
+	return cmp.Or(o.Suite, &suite.Suite{Manifest: suite.ManifestAllowed, Limits: suite.Limits{Bytes: suite.DefaultBytes, Files: suite.DefaultFiles}})
 }
 
 // contentOf returns the hash that a grade of the submission would store, or "" if it has none.
@@ -65,7 +65,7 @@ func (o *Options) contentOf(handedIn intake.Submission) string {
 		return ""
 	}
 	defer disk.RemoveAll(g.scratch)
-	s := &submission{grader: g, dir: handedIn.Name, grade: &Grade{Submission: handedIn.Name}}
+	s := &submission{grader: g, dir: handedIn.Name, grade: &score.Grade{Submission: handedIn.Name}}
 	if files, _, _ := s.read(); files != nil { // grading reports the error
 		return files.Hash
 	}

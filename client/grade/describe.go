@@ -12,18 +12,18 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/plan"
+	"paxbank/client/console/transcript"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/input/plan"
 	"paxbank/client/record"
-	"paxbank/client/sandbox"
-	"paxbank/client/transcript"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/sandbox"
 )
 
 // Opened is the unpacked copy of one submission, for a person who describes its console.
@@ -59,7 +59,7 @@ func OpenSubmission(o Options, name string) (_ *Opened, err error) {
 		return nil, err
 	}
 	o.Progress = withoutCount(o.Progress)
-	s := &submission{grader: newGrader(o), dir: name, grade: &Grade{Submission: name}}
+	s := &submission{grader: newGrader(o), dir: name, grade: &score.Grade{Submission: name}}
 	opened := &Opened{Name: name, Description: o.Suite.DescriptionOf(name), s: s}
 	defer func() {
 		if err != nil {
@@ -169,13 +169,13 @@ func readmeOf(dir string, files []string) string {
 // program has printed in a hidden section may quote its commands, so only the place of such lines is told.
 func (g *grader) unprovenLines(class, name string, known transcript.Forms) (lines []record.Printed) {
 	dir := filepath.Join(class, "submissions", name)
-	stored, err := store.Read(filepath.Join(dir, GradeFile))
+	stored, err := store.Read(filepath.Join(dir, store.GradeFile))
 	if err != nil || stored == nil {
 		return nil
 	}
 	hidden := map[string]string{} // the history that has a form
 	for _, section := range stored.Sections {
-		public := slices.ContainsFunc(g.Suite.Sections, func(s Section) bool {
+		public := slices.ContainsFunc(g.Suite.Sections, func(s suite.Section) bool {
 			return suite.Public(&s) && s.Inputs == section.Inputs
 		})
 		for _, run := range section.Runs {
@@ -264,7 +264,7 @@ func (o *Options) collectOne(name string) (string, error) {
 
 // Built builds the copy as grading would, and returns the sandbox in which its programs run. command may be "".
 func (o *Opened) Built(ctx context.Context, command, start string) (*sandbox.Policy, error) {
-	s, how := o.s, source.Commands{Build: command, Node: start}
+	s, how := o.s, intake.Commands{Build: command, Node: start}
 	defer s.Progress("")
 	if err := s.prepare(ctx, how); err != nil {
 		return nil, err

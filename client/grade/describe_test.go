@@ -3,8 +3,8 @@ package grade
 import (
 	"testing"
 
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/score"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/score"
 )
 
 func TestCauseOfAFailedBuildAddsToItsOutput(t *testing.T) {

@@ -17,8 +17,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/store"
 	"paxbank/internal/testenv"
 )
 
@@ -45,14 +45,14 @@ exec '%s' "$@"
 // disturbedClass returns a class with a right and a wrong bank, of which one is a console and the other has nodes.
 func disturbedClass(t *testing.T, consoleIsWrong int) (k *class, want map[string]float64) {
 	k = &class{t: t, dir: t.TempDir(), server: sharedServer(t)}
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"suite.yaml": oneNode + "node: sh node.sh --id {id} --listen {listen} --data {data}\nbuild: sh settings\nown_console: true\n" +
 			"provide: {settings: settings}\ntools: [" + k.server + "]\nsections: [{testset: a.csv, points: 2, fault: kill, limit: 1m}]\n",
 		"a.csv":    "1,\"(5, 6, 2)\",[n1]\n2,\"(7, 8, 3)\",[n1]\n,F(n1),\n,R(n1),\n",
 		"settings": "edited=0", "suite.consoles/console.yaml": strings.Replace(oddConsole, "deadline: 1s", "deadline: 5s", 1),
 	})
-	k.add("console", fixture.Files{"bank.sh": fmt.Sprintf(settledConsole, consoleIsWrong)})
-	k.add("nodes", fixture.Files{"node.sh": fmt.Sprintf(settledNode, 1-consoleIsWrong, k.server)})
+	k.add("console", gradetest.Files{"bank.sh": fmt.Sprintf(settledConsole, consoleIsWrong)})
+	k.add("nodes", gradetest.Files{"node.sh": fmt.Sprintf(settledNode, 1-consoleIsWrong, k.server)})
 	return k, map[string]float64{"console": float64(2 - consoleIsWrong), "nodes": float64(1 + consoleIsWrong)}
 }
 
@@ -145,15 +145,15 @@ func TestDisturbedGradings(t *testing.T) {
 				case "pause":
 					pauseFamily(pid, time.Duration(500+random.IntN(6000))*time.Millisecond)
 				case "edit":
-					fixture.Write(t, k.dir, fixture.Files{"settings": "edited=1"})
+					gradetest.Write(t, k.dir, gradetest.Files{"settings": "edited=1"})
 				}
 			})
 			t.Logf("%s at step %d of %d, after %q", what, after, len(steps), steps[min(after, len(steps))-1])
-			fixture.Write(t, k.dir, fixture.Files{"settings": "edited=0"})
+			gradetest.Write(t, k.dir, gradetest.Files{"settings": "edited=0"})
 			k.despiteStandstills(func() { k.gradeInProcess(0, nil) })
 			for name, points := range want {
-				g, err := store.Read(filepath.Join(k.dir, "class", "submissions", name, GradeFile))
-				if err != nil || g == nil || fixture.Points(g.Score) != points {
+				g, err := store.Read(filepath.Join(k.dir, "class", "submissions", name, store.GradeFile))
+				if err != nil || g == nil || gradetest.Points(g.Score) != points {
 					t.Errorf("%s does not have %v points (%v): %q", name, points, err, k.row(name))
 				}
 			}

@@ -11,8 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/suite"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
@@ -27,16 +29,16 @@ func BenchmarkDownload(b *testing.B) {
 		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 	}
 	for _, n := range testenv.Sizes(150, 600) {
-		dir, files, random, notes := b.TempDir(), fixture.Files{}, rand.NewChaCha8([32]byte{}), make([]byte, 50_000)
+		dir, files, random, notes := b.TempDir(), gradetest.Files{}, rand.NewChaCha8([32]byte{}), make([]byte, 50_000)
 		for i := range n {
 			random.Read(notes)
 			files[fmt.Sprintf("Student %d_%[1]d_assignsubmission_file/notes.md", i)] = hex.EncodeToString(notes)
 		}
-		testenv.WriteFiles(b, dir, fixture.Files{
+		testenv.WriteFiles(b, dir, gradetest.Files{
 			"class.zip": testenv.Zip(b, files), "class.tar.gz": testenv.TarGz(b, files),
 			"suite.yaml": oneNode + "sections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
 		})
-		suite, err := ReadSuite(filepath.Join(dir, "suite.yaml"))
+		suite, err := suite.Read(filepath.Join(dir, "suite.yaml"))
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -44,7 +46,7 @@ func BenchmarkDownload(b *testing.B) {
 			b.Run(fmt.Sprint(format, "/", n), func(b *testing.B) {
 				start := cpu()
 				for b.Loop() {
-					o := Options{Suite: suite, Dir: b.TempDir(), Sandbox: sandbox.None, Speed: Reference}
+					o := Options{Suite: suite, Dir: b.TempDir(), Sandbox: sandbox.None, Speed: machine.Reference}
 					if err := o.Collect([]string{filepath.Join(dir, "class."+format)}, "auto"); err != nil {
 						b.Fatal(err)
 					}

@@ -6,15 +6,15 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/internal/support/format"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/support/textfmt"
 )
 
 // Durations on the reference machine, measured with the server of this repository. Most
@@ -89,15 +89,15 @@ func (o *Options) Estimate() (Estimate, error) {
 }
 
 // suiteChanged reports whether a section of a stored grade will run again, whatever the submission's files are.
-func (g *grader) suiteChanged(stored *Grade) bool {
-	return slices.ContainsFunc(g.newGrade(stored.Submission, stored).Sections, func(r SectionResult) bool {
+func (g *grader) suiteChanged(stored *score.Grade) bool {
+	return slices.ContainsFunc(g.newGrade(stored.Submission, stored).Sections, func(r score.SectionResult) bool {
 		return r.Again || r.Outdated != nil && !slices.Equal(r.Outdated, []string{expectedPart})
 	})
 }
 
 // estimate returns the expected and the maximum time for one submission, on a machine that is slower than the
 // reference by a factor.
-func estimate(s *Suite, fetch bool, factor float64) (likely, most time.Duration) {
+func estimate(s *suite.Suite, fetch bool, factor float64) (likely, most time.Duration) {
 	if likely = machine.Scaled(estimateBuild(s, fetch), factor); likely > 0 {
 		most = s.Limits.Build
 	}
@@ -117,7 +117,7 @@ func estimate(s *Suite, fetch bool, factor float64) (likely, most time.Duration)
 }
 
 // estimateBuild returns the expected time for one build on the reference machine.
-func estimateBuild(s *Suite, fetch bool) time.Duration {
+func estimateBuild(s *suite.Suite, fetch bool) time.Duration {
 	switch {
 	case s.Build == "" && s.Manifest == suite.ManifestIgnored:
 		return 0
@@ -134,7 +134,7 @@ func (g *grader) timeLeft() time.Duration {
 
 // String returns the estimate as text.
 func (e Estimate) String() string {
-	text := format.Count(e.Submissions, "submission")
+	text := textfmt.Count(e.Submissions, "submission")
 	if e.Left < e.Submissions {
 		text += fmt.Sprintf(", %d of them already graded", e.Submissions-e.Left)
 	}
@@ -145,9 +145,9 @@ func (e Estimate) String() string {
 	if e.Measured {
 		how = "estimated from the others"
 	}
-	text += fmt.Sprintf(": about %s (%s)", wording.Words(e.Likely), how)
+	text += fmt.Sprintf(": about %s (%s)", textfmt.Words(e.Likely), how)
 	if e.Most <= tellingBound*e.Likely {
-		text += ", at most " + wording.Words(e.Most)
+		text += ", at most " + textfmt.Words(e.Most)
 	}
 	return text
 }

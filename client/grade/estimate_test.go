@@ -7,17 +7,20 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
 )
 
 // The estimate uses the durations of submissions that are already graded.
 func TestEstimate(t *testing.T) {
-	s, err := ReadSuite(filepath.Join("..", "..", "examples", "class", "suite.yaml"))
+	s, err := suite.Read(filepath.Join("..", "..", "examples", "class", "suite.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	o := Options{Suite: s, Dir: dir, Jobs: 1, Speed: Reference, Submissions: []string{"a", "b", "c", "d", "e"}}
+	o := Options{Suite: s, Dir: dir, Jobs: 1, Speed: machine.Reference, Submissions: []string{"a", "b", "c", "d", "e"}}
 	fresh, err := o.Estimate()
 	if err != nil || fresh.Left != 5 || fresh.Measured || fresh.Likely <= 0 || fresh.Most <= fresh.Likely {
 		t.Errorf("%+v, %v", fresh, err)
@@ -27,7 +30,7 @@ func TestEstimate(t *testing.T) {
 		if err := os.MkdirAll(resultDir, 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := store.Write((&Grade{Schema: Schema, Status: Graded, Seconds: float64(10 * (i + 1))}), resultDir); err != nil {
+		if err := store.Write((&score.Grade{Schema: score.Schema, Status: score.Graded, Seconds: float64(10 * (i + 1))}), resultDir); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -48,7 +51,7 @@ func TestEstimate(t *testing.T) {
 }
 
 func TestASlowMachineDoesNotProlongTheWaitsOfABank(t *testing.T) {
-	s, err := ReadSuite(filepath.Join("..", "..", "examples", "class", "suite.yaml"))
+	s, err := suite.Read(filepath.Join("..", "..", "examples", "class", "suite.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,9 +72,9 @@ func TestABoundIsShownIfItHelpsToPlan(t *testing.T) {
 }
 
 func TestFactorFollowsAnAssignedReference(t *testing.T) {
-	usual := Reference
-	defer func() { Reference = usual }()
-	Reference = Speed{CPU: usual.CPU / 2, Sync: usual.Sync / 2, Call: usual.Call / 2}
+	usual := machine.Reference
+	defer func() { machine.Reference = usual }()
+	machine.Reference = machine.Speed{CPU: usual.CPU / 2, Sync: usual.Sync / 2, Call: usual.Call / 2}
 	if got := usual.Factor(); got != 2 {
 		t.Errorf("beside a reference that is twice as fast, the factor is %v", got)
 	}

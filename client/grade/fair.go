@@ -9,15 +9,15 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/console/operator"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/textfmt"
 )
 
 // The disturbances of a run, besides worker.ErrCutShort.
@@ -53,14 +53,14 @@ func (s *submission) runFairly(ctx context.Context, i int, f *fingerprint.Finger
 	default:
 		note = "graded without the saved state that was handed in: "
 	}
-	s.conditions.Repairs = append(s.conditions.Repairs, wording.OneLine(note+operator.Listed(s.without)))
+	s.conditions.Repairs = append(s.conditions.Repairs, textfmt.OneLine(note+operator.Listed(s.without)))
 	return outcome, nil
 }
 
 // runUndisturbed is runOnce, with one more attempt after each kind of disturbance. A program may send itself a signal,
 // so the second one counts. What was lost before a disturbance stays lost.
-func (s *submission) runUndisturbed(ctx context.Context, i int, run *SectionRun, f *fingerprint.Fingerprint, node []string) (score.Outcome, error) {
-	var earlier []SetRun
+func (s *submission) runUndisturbed(ctx context.Context, i int, run *score.SectionRun, f *fingerprint.Fingerprint, node []string) (score.Outcome, error) {
+	var earlier []score.SetRun
 	var killed []int
 	for seen := map[error]bool{}; ; s.setAside(run, "which a signal or a pause has disturbed") {
 		events := &runEvents{s: s, section: i, run: run, began: time.Now()}
@@ -106,7 +106,7 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 			if set := run.Set(events.only); set == nil || set.Verdict != result.Pass {
 				break
 			}
-			events.run, events.began = &SectionRun{Dir: nextAttemptDir(run)}, time.Now()
+			events.run, events.began = &score.SectionRun{Dir: nextAttemptDir(run)}, time.Now()
 			_, err := s.runOnce(ctx, &events, f, node)
 			s.time.Refund(feedback.Seconds(events.run.Seconds))
 			if err != nil {
@@ -121,28 +121,28 @@ func (s *submission) confirm(ctx context.Context, events runEvents, sets []int, 
 
 // weighRepeat gives a set that has passed in a run the result of its repeat. Only a pass confirms it. A failure proves
 // nothing if paxbank stood still meanwhile.
-func weighRepeat(run *SectionRun, number int, repeat *SectionRun, stoodStill bool) {
-	again := *cmp.Or(repeat.Set(number), &SetRun{Verdict: result.Unknown})
+func weighRepeat(run *score.SectionRun, number int, repeat *score.SectionRun, stoodStill bool) {
+	again := *cmp.Or(repeat.Set(number), &score.SetRun{Verdict: result.Unknown})
 	switch {
 	case isFailed(again) && !stoodStill:
-		carryLosses(run, []SetRun{again})
+		carryLosses(run, []score.SetRun{again})
 	case again.Verdict != result.Pass:
 		run.Set(number).Unconfirm()
 	}
 }
 
 // setAside empties a run for another attempt, and gives its time back. What was judged stays, with its files.
-func (s *submission) setAside(run *SectionRun, why string) {
+func (s *submission) setAside(run *score.SectionRun, why string) {
 	s.time.Refund(feedback.Seconds(run.Seconds))
 	if len(run.Sets) > 0 {
 		dir := nextAttemptDir(run)
 		_ = disk.Duplicate(s.folder.Path(run.Dir), s.folder.Path(dir)) // the verdicts quote their evidence
 		run.AddOther(path.Base(dir), why, run)
 	}
-	*run = SectionRun{Dir: run.Dir, Others: run.Others}
+	*run = score.SectionRun{Dir: run.Dir, Others: run.Others}
 }
 
-func nextAttemptDir(run *SectionRun) string {
+func nextAttemptDir(run *score.SectionRun) string {
 	return fmt.Sprintf("%s-other-%d", run.Dir, len(run.Others)+1)
 }
 
@@ -153,16 +153,16 @@ func (r *runEvents) disturbance(err error) error {
 		return worker.ErrCutShort
 	case r.s.pulse.StoodStillSince(r.began):
 		return errStoodStill
-	case score.NamesKill(r.run.Note), slices.ContainsFunc(r.run.Sets, func(set SetRun) bool { return set.Killed }):
+	case score.NamesKill(r.run.Note), slices.ContainsFunc(r.run.Sets, func(set score.SetRun) bool { return set.Killed }):
 		return errKilled
 	}
 	return nil
 }
 
-func isFailed(set SetRun) bool { return set.Verdict == result.Fail }
+func isFailed(set score.SetRun) bool { return set.Verdict == result.Fail }
 
 // carryLosses gives a run the sets of its other attempts that failed, where it has done better itself.
-func carryLosses(run *SectionRun, earlier []SetRun) {
+func carryLosses(run *score.SectionRun, earlier []score.SetRun) {
 	for _, lost := range earlier {
 		if now := run.Set(lost.Set); now != nil && isFailed(lost) && (!isFailed(*now) || now.Score > lost.Score) {
 			replaced := now.Verdict

@@ -10,11 +10,15 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
@@ -31,29 +35,29 @@ type played struct {
 func newPlayed(t *testing.T) *played {
 	testenv.NeedLinux(t)
 	k := &class{t: t, dir: t.TempDir()}
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"suite.yaml": "course: {bank: {clusters: 1, items: 9}}\nnode: ./bank {id} {listen} {data}\nprovide: {settings: settings}\noverrides: scores.yaml\nsections: [{testset: a.csv, points: 3}]\n",
 		"a.csv":      threeSets, "settings": "as hashed", "scores.yaml": "",
 	})
-	k.add("ann", fixture.Files{"bank.py": "pass"})
+	k.add("ann", gradetest.Files{"bank.py": "pass"})
 	return &played{class: k, tools: "old", each: func(*worker.Job) {}}
 }
 
 // addToSuite puts a line at the top of the suite.
 func (k *played) addToSuite(line string) {
-	fixture.Write(k.t, k.dir, fixture.Files{"suite.yaml": line + "\n" + testenv.ReadFile(k.t, k.dir, "suite.yaml")})
+	gradetest.Write(k.t, k.dir, gradetest.Files{"suite.yaml": line + "\n" + testenv.ReadFile(k.t, k.dir, "suite.yaml")})
 }
 
 // play grades the class with one attempt after the other. An attempt has a letter for each set: passed, failed, killed,
 // ended by itself, or - for not run. An x ends the worker from outside, and an s finds saved state.
-func (k *played) play(attempts string) *Class {
+func (k *played) play(attempts string) *gradebook.Class {
 	t, tries := k.t, strings.Fields(attempts)
 	t.Helper()
-	suite, err := ReadSuite(filepath.Join(k.dir, "suite.yaml"))
+	suite, err := suite.Read(filepath.Join(k.dir, "suite.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{Suite: suite, Submissions: k.submissions, Dir: filepath.Join(k.dir, "class"), Jobs: 1, Sandbox: sandbox.None, Speed: Reference}
+	o := Options{Suite: suite, Submissions: k.submissions, Dir: filepath.Join(k.dir, "class"), Jobs: 1, Sandbox: sandbox.None, Speed: machine.Reference}
 	o.admit, o.admitLater, o.contention = context.Cause, context.Cause, func() float64 { return 1 }
 	o.tools, o.Progress = func() string { return k.tools }, k.progress
 	if _, err := os.Stat(filepath.Join(k.dir, "export.csv")); err == nil {
@@ -69,7 +73,7 @@ func (k *played) play(attempts string) *Class {
 		tries = tries[1:]
 		k.each(j)
 		for i, letter := range try {
-			set := SetRun{Set: i + 1, Verdict: check.Fail, Max: 1, Killed: letter == 'k'}
+			set := score.SetRun{Set: i + 1, Verdict: result.Fail, Max: 1, Killed: letter == 'k'}
 			switch letter {
 			case 'x':
 				return nil, worker.ErrCutShort
@@ -81,7 +85,7 @@ func (k *played) play(attempts string) *Class {
 				end.Saved = []string{"bank.db"}
 				continue
 			case 'p':
-				set.Verdict, set.Score = check.Pass, 1
+				set.Verdict, set.Score = result.Pass, 1
 			}
 			send(&worker.Event{Set: &set})
 		}
@@ -124,7 +128,7 @@ func TestWhichTryCounts(t *testing.T) {
 
 func TestClassPageNamesASecondFailure(t *testing.T) {
 	for tries, want := range map[string]bool{"pfps ppp": false, "fx fpp": false, "pfx pfps ppp": true} {
-		page := testenv.ReadFile(t, newPlayed(t).play(tries).Dir, ClassPageFile)
+		page := testenv.ReadFile(t, newPlayed(t).play(tries).Dir, gradebook.ClassPageFile)
 		if strings.Contains(page, "a second failure of a set was set aside") != want {
 			t.Errorf("%s: want %t", tries, want)
 		}
@@ -135,7 +139,7 @@ func TestProvidedFilesAreReadOnce(t *testing.T) {
 	k := newPlayed(t)
 	k.progress = func(text string) {
 		if strings.Contains(text, "reading") { // the grading has begun
-			fixture.Write(t, k.dir, fixture.Files{"settings": "edited"})
+			gradetest.Write(t, k.dir, gradetest.Files{"settings": "edited"})
 		}
 	}
 	k.each = func(j *worker.Job) {
@@ -150,13 +154,13 @@ func TestFilesBesideTheSourceFolder(t *testing.T) {
 	needSandbox(t)
 	t.Parallel()
 	k := newClass(t, "")
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"suite.yaml": oneNode + provideServer(t) + "build: test -f ../config/program\nnode: sh node.sh --id {id} --listen {listen} --data {data}\nsections: [{testset: a.csv}]\n",
 		"a.csv":      "1,\"(1, 2, 3)\",\n",
 	})
-	k.add("ann", fixture.Files{"app/node.sh": `touch ../config/log && exec "$(cat ../config/program)" "$@"`, "config/program": "false"})
+	k.add("ann", gradetest.Files{"app/node.sh": `touch ../config/log && exec "$(cat ../config/program)" "$@"`, "config/program": "false"})
 	expectGrade(t, k.grade(t.Context(), k.options()), "ann", 0, "")
-	fixture.Write(t, k.submissions[0], fixture.Files{"config/program": "./server"})
+	gradetest.Write(t, k.submissions[0], gradetest.Files{"config/program": "./server"})
 	expectGrade(t, k.grade(t.Context(), k.options()), "ann", 1, "")
 }
 
@@ -168,7 +172,7 @@ func TestFilesBesideWithoutBubblewrap(t *testing.T) {
 	} {
 		k := newPlayed(t)
 		k.submissions = nil
-		k.add("bob", fixture.Files{"app/bank.py": source, "config/a.json": "{}"})
+		k.add("bob", gradetest.Files{"app/bank.py": source, "config/a.json": "{}"})
 		c := k.play("pfp")
 		if expectGrade(t, c, "bob", want, ""); want < 0 {
 			expectGrade(t, c, "bob", want, score.FilesBeside.Cause+": config")
@@ -178,10 +182,10 @@ func TestFilesBesideWithoutBubblewrap(t *testing.T) {
 
 func TestAnEndingIsTriedAgainWithOtherTools(t *testing.T) {
 	k := newPlayed(t)
-	k.add("bob", fixture.Files{"bank.py": "other"})
-	k.add("cy", fixture.Files{"bank.py": "wrong"})
+	k.add("bob", gradetest.Files{"bank.py": "other"})
+	k.add("cy", gradetest.Files{"bank.py": "wrong"})
 	c := k.play("pep epp pfp")
-	if page := testenv.ReadFile(t, c.Dir, ClassPageFile); !strings.Contains(page, "a program ended with: OSError: no ledgerfmt (2)") {
+	if page := testenv.ReadFile(t, c.Dir, gradebook.ClassPageFile); !strings.Contains(page, "a program ended with: OSError: no ledgerfmt (2)") {
 		t.Errorf("the page has no group of two:\n%s", page)
 	}
 	expectGrade(t, k.play(""), "ann", 2, "")
@@ -192,12 +196,12 @@ func TestAnEndingIsTriedAgainWithOtherTools(t *testing.T) {
 
 func TestCertainPoints(t *testing.T) {
 	k := newPlayed(t)
-	k.add("wrong", fixture.Files{"bank.py": "wrong"})
-	k.add("not started", fixture.Files{"bank.py": "", ManifestFile: "node: [\n"})
+	k.add("wrong", gradetest.Files{"bank.py": "wrong"})
+	k.add("not started", gradetest.Files{"bank.py": "", intake.ManifestFile: "node: [\n"})
 	k.addToSuite("versions: {python: 2.1}")
 	decide := func(line string, ann, notStarted float64) {
 		t.Helper()
-		fixture.Write(t, k.dir, fixture.Files{"scores.yaml": line})
+		gradetest.Write(t, k.dir, gradetest.Files{"scores.yaml": line})
 		c := k.play("")
 		expectGrade(t, c, "ann", ann, "")
 		expectGrade(t, c, "not started", notStarted, "")
@@ -205,12 +209,12 @@ func TestCertainPoints(t *testing.T) {
 	}
 	c := k.play("pep pff")
 	expectGrade(t, c, "ann", -1, "2 of 3 points so far; "+score.OtherVersion.Cause)
-	if page := testenv.ReadFile(t, c.Dir, ClassPageFile); !strings.Contains(page, "&#34;ann&#34;: {score: certain, reason: WHY}") {
+	if page := testenv.ReadFile(t, c.Dir, gradebook.ClassPageFile); !strings.Contains(page, "&#34;ann&#34;: {score: certain, reason: WHY}") {
 		t.Errorf("the page has no line to paste:\n%s", page)
 	}
 	decide("ann: {score: certain, reason: read}", 2, -1)
 	decide("all-waiting: {score: certain, reason: read}", 2, -1)
-	fixture.Write(t, k.dir, fixture.Files{"suite.yaml": strings.Replace(testenv.ReadFile(t, k.dir, "suite.yaml"), "points: 3", "points: 30", 1)})
+	gradetest.Write(t, k.dir, gradetest.Files{"suite.yaml": strings.Replace(testenv.ReadFile(t, k.dir, "suite.yaml"), "points: 3", "points: 30", 1)})
 	decide("all-waiting: {score: certain, reason: read}\nnot started: {score: certain, reason: read}", 20, 0)
 	decide("all-waiting: {score: certain, reason: read}\nann: {score: 5, reason: shown}", 5, -1)
 	decide("", -1, -1)
@@ -218,23 +222,23 @@ func TestCertainPoints(t *testing.T) {
 
 func TestOverridesThatNameAStudent(t *testing.T) {
 	k := newPlayed(t)
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"export.csv":  "Name,Email,Lab\nAnn Lee,ann@example.edu,\nBo Wu,bo@example.edu,\n",
 		"scores.yaml": "ann@example.edu: {add: -1, reason: late}\nAnn Lee: {add: -0.5, reason: style}\n",
 	})
 	c := k.play("ppp")
-	if expectGrade(t, c, "ann", 1.5, "late"); !strings.Contains(testenv.ReadFile(t, c.Dir, UploadFile), "1.5") || len(c.UnknownNames()) > 0 {
+	if expectGrade(t, c, "ann", 1.5, "late"); !strings.Contains(testenv.ReadFile(t, c.Dir, gradebook.UploadFile), "1.5") || len(c.UnknownNames()) > 0 {
 		t.Errorf("the upload lacks the score, or %q are unknown", c.UnknownNames())
 	}
-	fixture.Write(t, k.dir, fixture.Files{"scores.yaml": "bo@example.edu: {add: -1, reason: late}\n"})
+	gradetest.Write(t, k.dir, gradetest.Files{"scores.yaml": "bo@example.edu: {add: -1, reason: late}\n"})
 	c = k.play("")
-	if _, err := os.Stat(filepath.Join(c.Dir, UploadFile)); err == nil || len(c.UnknownNames()) != 1 {
+	if _, err := os.Stat(filepath.Join(c.Dir, gradebook.UploadFile)); err == nil || len(c.UnknownNames()) != 1 {
 		t.Errorf("there is a file to upload, or %q are unknown", c.UnknownNames())
 	}
 }
 
 func TestOverridesThatNameNobody(t *testing.T) {
-	c := Class{Grades: []*Grade{{Submission: "ann"}}, Suite: &Suite{
+	c := gradebook.Class{Grades: []*score.Grade{{Submission: "ann"}}, Suite: &suite.Suite{
 		Overrides:   map[string]score.Override{"ann": {}, "bob": {}, "build-0a1b2c3d": {}},
 		Adjustments: map[string][]score.Adjustment{"ann@example.edu": nil, "bob": nil},
 	}}
@@ -262,16 +266,16 @@ done
 
 func TestSavedStateIsLeftOut(t *testing.T) {
 	k := votingClass(t, ", execution: local", nil)
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"a.csv":  threeSets,
 		"c.yaml": "restart: each_set\nstart: sh bank.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\nsettle: 100ms\ndeadline: 5s\n",
 	})
-	k.add("saved", fixture.Files{"bank.sh": fmt.Sprintf(savingBank, 0), "db/log": "old", "db/7": "7", "db/8": "13"})
-	k.add("wrong", fixture.Files{"bank.sh": fmt.Sprintf(savingBank, 1), "db/log": "old"})
+	k.add("saved", gradetest.Files{"bank.sh": fmt.Sprintf(savingBank, 0), "db/log": "old", "db/7": "7", "db/8": "13"})
+	k.add("wrong", gradetest.Files{"bank.sh": fmt.Sprintf(savingBank, 1), "db/log": "old"})
 	c := k.grade(t.Context(), k.options())
 	expectGrade(t, c, "saved", 1, "without the saved state")
 	if g := find(t, c, "wrong"); g.Correct() || g.Repairs != nil && strings.Contains(fmt.Sprint(g.Repairs), "saved state") {
-		t.Errorf("a wrong bank has %v points, and the repairs %q", fixture.Points(g.Score), g.Repairs)
+		t.Errorf("a wrong bank has %v points, and the repairs %q", gradetest.Points(g.Score), g.Repairs)
 	}
 	if _, err := os.Stat(filepath.Join(k.submissions[0], "db", "7")); err != nil {
 		t.Errorf("what was handed in has changed: %v", err)
@@ -282,9 +286,9 @@ func TestSavedStateBesideTheProjectIsLeftOut(t *testing.T) {
 	needSandbox(t)
 	k := votingClass(t, ", execution: local", nil)
 	const description = "restart: each_set\nstart: sh bank.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\nsettle: 100ms\ndeadline: 5s\n"
-	fixture.Write(t, k.dir, fixture.Files{"a.csv": strings.SplitAfter(threeSets, "\n")[0], "c.yaml": description})
+	gradetest.Write(t, k.dir, gradetest.Files{"a.csv": strings.SplitAfter(threeSets, "\n")[0], "c.yaml": description})
 	bank := strings.ReplaceAll(fmt.Sprintf(savingBank, 0), "db", "../db")
-	k.add("ann", fixture.Files{"app/bank.sh": bank, "db/log": "old", "db/5": "7", "db/6": "13"})
+	k.add("ann", gradetest.Files{"app/bank.sh": bank, "db/log": "old", "db/5": "7", "db/6": "13"})
 	expectGrade(t, k.grade(t.Context(), k.options()), "ann", 1, "without the saved state that was handed in: ../db")
 }
 
@@ -310,7 +314,7 @@ const oddConsole = "restart: each_set\nstart: sh bank.sh {testset}\nprompt: 'ban
 func TestConsolesThatDoNotAnswer(t *testing.T) {
 	needSandbox(t)
 	k := votingClass(t, ", execution: local", nil)
-	fixture.Write(t, k.dir, fixture.Files{"a.csv": strings.Join(strings.SplitAfter(threeSets, "\n")[:2], ""), "c.yaml": oddConsole})
+	gradetest.Write(t, k.dir, gradetest.Files{"a.csv": strings.Join(strings.SplitAfter(threeSets, "\n")[:2], ""), "c.yaml": oddConsole})
 	banks := map[string]struct {
 		inSet, asked string
 		points       float64
@@ -323,7 +327,7 @@ func TestConsolesThatDoNotAnswer(t *testing.T) {
 		"asks an unforeseen": {"printf 'Sure? '; read -r answer", ":", -1, "0.5 of 1 points are certain"},
 	}
 	for name, bank := range banks {
-		k.add(name, fixture.Files{"bank.sh": fmt.Sprintf(oddBank, bank.inSet, bank.asked)})
+		k.add(name, gradetest.Files{"bank.sh": fmt.Sprintf(oddBank, bank.inSet, bank.asked)})
 	}
 	o := k.options()
 	o.Jobs = len(banks)

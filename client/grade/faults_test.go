@@ -7,11 +7,11 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
 	"paxbank/internal/testenv"
 )
 
@@ -34,10 +34,10 @@ func TestLostPointsWaitForADownload(t *testing.T) {
 	}))
 	defer registry.Close()
 	k := newClass(t, "  - {testset: basics.csv, points: 8}\ndownloads: ["+registry.URL+"/files/]\n")
-	wrong := strings.Replace(fixture.Basics["basics.expected.csv"], "13,3", "14,3", 1)
-	fixture.Write(t, k.dir, fixture.Files{"basics.expected.csv": wrong})
+	wrong := strings.Replace(gradetest.Basics["basics.expected.csv"], "13,3", "14,3", 1)
+	gradetest.Write(t, k.dir, gradetest.Files{"basics.expected.csv": wrong})
 	for name, path := range map[string]string{"waits": "/files/a", "probes": "/files/absent", "strays": "/private"} {
-		k.add(name, fixture.Files{ManifestFile: "build: curl -fs " + registry.URL + path + "; true\n" + good})
+		k.add(name, gradetest.Files{intake.ManifestFile: "build: curl -fs " + registry.URL + path + "; true\n" + good})
 	}
 	o := k.options()
 	o.Dependencies, o.Fetch = t.TempDir(), true
@@ -59,17 +59,17 @@ func TestNotesNameTheCause(t *testing.T) {
 	needSandbox(t)
 	t.Parallel()
 	k := newClass(t, "  - {testset: basics.csv}\nnode: sh -c 'if then' {id} {listen} {data}\n")
-	prints := func(text string) fixture.Files {
-		return fixture.Files{ManifestFile: "node: sh n.sh {id} {listen} {data}\n", "n.sh": "echo '" + text + "'; exit 1"}
+	prints := func(text string) gradetest.Files {
+		return gradetest.Files{intake.ManifestFile: "node: sh n.sh {id} {listen} {data}\n", "n.sh": "echo '" + text + "'; exit 1"}
 	}
 	k.add("ring", prints("io_uring_setup: Function not implemented"))
 	k.add("crash", prints("index out of range"))
-	k.add("cmake", fixture.Files{
-		ManifestFile: "build: sh b.sh\n" + good,
-		"b.sh":       `printf '  Could not find compiler set in environment variable CXX:\n\n  /usr/bin/c++-99.\n'; exit 2`,
+	k.add("cmake", gradetest.Files{
+		intake.ManifestFile: "build: sh b.sh\n" + good,
+		"b.sh":              `printf '  Could not find compiler set in environment variable CXX:\n\n  /usr/bin/c++-99.\n'; exit 2`,
 	})
 	for _, name := range []string{"ann", "bob", "cy"} {
-		k.add(name, fixture.Files{"main.py": ""})
+		k.add(name, gradetest.Files{"main.py": ""})
 	}
 	c := k.grade(t.Context(), k.options())
 	expectGrade(t, c, "ring", -1, score.DeniedCall.Cause+": io_uring")
@@ -90,13 +90,13 @@ func TestNotesNameTheCause(t *testing.T) {
 func TestExpectedSpeedRunsAlone(t *testing.T) {
 	for row, want := range map[string]machine.Use{"": machine.Timely, "1,throughput,,>= 5,1\n": machine.Exclusive} {
 		k := newClass(t, "  - {testset: basics.csv}\n")
-		fixture.Write(t, k.dir, fixture.Files{"basics.expected.csv": fixture.Basics["basics.expected.csv"] + row})
+		gradetest.Write(t, k.dir, gradetest.Files{"basics.expected.csv": gradetest.Basics["basics.expected.csv"] + row})
 		s := k.options().Suite
 		rules, err := fingerprint.Read(s)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := use(new(rules.Of(&s.Sections[0], "", source.Commands{}))); got != want {
+		if got := use(new(rules.Of(&s.Sections[0], "", intake.Commands{}))); got != want {
 			t.Errorf("with the row %q: %v, want %v", row, got, want)
 		}
 	}

@@ -7,24 +7,24 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/gradebook"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/support/plantest"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/harness/harnesstest"
+	"paxbank/client/judge/result"
 	"paxbank/client/report"
 	"paxbank/internal/testenv"
 )
 
-func suiteFrom(t *testing.T, text string) (*Suite, error) {
+func suiteFrom(t *testing.T, text string) (*suite.Suite, error) {
 	t.Helper()
 	dir := t.TempDir()
-	fixture.Write(t, dir, fixture.Basics)
-	fixture.Write(t, dir, fixture.Files{"suite.yaml": text, "c.yaml": "start: x {testset}\nprompt: '> '\nnext: go\nask: [show]\n"})
-	return ReadSuite(filepath.Join(dir, "suite.yaml"))
+	gradetest.Write(t, dir, gradetest.Basics)
+	gradetest.Write(t, dir, gradetest.Files{"suite.yaml": text, "c.yaml": "start: x {testset}\nprompt: '> '\nnext: go\nask: [show]\n"})
+	return suite.Read(filepath.Join(dir, "suite.yaml"))
 }
 
 func TestGeneratedSectionErrors(t *testing.T) {
@@ -66,35 +66,35 @@ func TestGeneratedScores(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	passed, missed := SetRun{Verdict: check.Pass, Score: 1, Reached: true}, SetRun{Verdict: check.Pass, Score: 1}
-	failed, unknown := SetRun{Verdict: check.Fail, Score: 0.5, Reached: true}, SetRun{Verdict: check.Unknown}
+	passed, missed := score.SetRun{Verdict: result.Pass, Score: 1, Reached: true}, score.SetRun{Verdict: result.Pass, Score: 1}
+	failed, unknown := score.SetRun{Verdict: result.Fail, Score: 0.5, Reached: true}, score.SetRun{Verdict: result.Unknown}
 	for name, c := range map[string]struct {
-		run   SectionRun
+		run   score.SectionRun
 		score float64
 		note  string
 	}{
-		"passed":         {SectionRun{Sets: []SetRun{passed, passed}}, 10, ""},
-		"one missed":     {SectionRun{Sets: []SetRun{passed, missed}}, 10, "not reached"},
-		"all missed":     {SectionRun{Sets: []SetRun{missed, missed}}, -1, score.NoSchedules.Cause},
-		"confirmed":      {SectionRun{Sets: []SetRun{missed, failed}, Confirmations: []Confirmation{{Set: 2, Reduced: "1,Wait(idle),"}}}, 5, ""},
-		"not again":      {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Reduced: ""}}}, 10, "failed once and not again"},
-		"not reduced":    {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Verdict: check.Fail}}}, 5, ""},
-		"void":           {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Verdict: check.Pass}}}, 10, "failed once"},
-		"unknown reruns": {SectionRun{Sets: []SetRun{passed, failed}, Confirmations: []Confirmation{{Set: 2, Verdict: check.Unknown}}}, -1, "set 2;"},
-		"not confirmed":  {SectionRun{Sets: []SetRun{passed, failed}}, -1, "set 2; 5 of 10 points are certain"},
-		"unknown":        {SectionRun{Sets: []SetRun{passed, unknown}}, -1, score.UndecidedSchedule.Cause},
-		"cut short":      {SectionRun{Sets: []SetRun{passed}, NodesFailed: true}, -1, score.UndecidedSchedule.Cause},
-		"nothing ran":    {SectionRun{}, -1, score.NoSchedules.Cause},
-		"no nodes":       {SectionRun{NodesFailed: true}, 0, ""},
+		"passed":         {score.SectionRun{Sets: []score.SetRun{passed, passed}}, 10, ""},
+		"one missed":     {score.SectionRun{Sets: []score.SetRun{passed, missed}}, 10, "not reached"},
+		"all missed":     {score.SectionRun{Sets: []score.SetRun{missed, missed}}, -1, score.NoSchedules.Cause},
+		"confirmed":      {score.SectionRun{Sets: []score.SetRun{missed, failed}, Confirmations: []score.Confirmation{{Set: 2, Reduced: "1,Wait(idle),"}}}, 5, ""},
+		"not again":      {score.SectionRun{Sets: []score.SetRun{passed, failed}, Confirmations: []score.Confirmation{{Set: 2, Reduced: ""}}}, 10, "failed once and not again"},
+		"not reduced":    {score.SectionRun{Sets: []score.SetRun{passed, failed}, Confirmations: []score.Confirmation{{Set: 2, Verdict: result.Fail}}}, 5, ""},
+		"void":           {score.SectionRun{Sets: []score.SetRun{passed, failed}, Confirmations: []score.Confirmation{{Set: 2, Verdict: result.Pass}}}, 10, "failed once"},
+		"unknown reruns": {score.SectionRun{Sets: []score.SetRun{passed, failed}, Confirmations: []score.Confirmation{{Set: 2, Verdict: result.Unknown}}}, -1, "set 2;"},
+		"not confirmed":  {score.SectionRun{Sets: []score.SetRun{passed, failed}}, -1, "set 2; 5 of 10 points are certain"},
+		"unknown":        {score.SectionRun{Sets: []score.SetRun{passed, unknown}}, -1, score.UndecidedSchedule.Cause},
+		"cut short":      {score.SectionRun{Sets: []score.SetRun{passed}, NodesFailed: true}, -1, score.UndecidedSchedule.Cause},
+		"nothing ran":    {score.SectionRun{}, -1, score.NoSchedules.Cause},
+		"no nodes":       {score.SectionRun{NodesFailed: true}, 0, ""},
 	} {
 		for i := range c.run.Sets {
 			c.run.Sets[i].Set, c.run.Sets[i].Max = i+1, 1
 		}
 		c.run.Settle()
-		r := SectionResult{Status: Graded, Runs: []SectionRun{c.run}}
+		r := score.SectionResult{Status: score.Graded, Runs: []score.SectionRun{c.run}}
 		s.Sections[0].Score(&r)
-		if notes := r.Note + r.Sets[1].Note; fixture.Points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.Contains(notes, c.note) {
-			t.Errorf("%s: %v, %v, %s; want %v, %s", name, fixture.Points(r.Score), r.Review, notes, c.score, c.note)
+		if notes := r.Note + r.Sets[1].Note; gradetest.Points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.Contains(notes, c.note) {
+			t.Errorf("%s: %v, %v, %s; want %v, %s", name, gradetest.Points(r.Score), r.Review, notes, c.score, c.note)
 		}
 	}
 }
@@ -115,15 +115,15 @@ func TestGeneratedSection(t *testing.T) {
 		t.Fatal(err)
 	}
 	file := func(more string) {
-		fixture.Write(t, k.dir, fixture.Files{"suite.yaml": fmt.Sprintf("provide: {server: %q}\ntools: [%q, %q, %q, %q]\ncourse: {bank: {clusters: 2, nodes_per_cluster: 1}}\n"+
+		gradetest.Write(t, k.dir, gradetest.Files{"suite.yaml": fmt.Sprintf("provide: {server: %q}\ntools: [%q, %q, %q, %q]\ncourse: {bank: {clusters: 2, nodes_per_cluster: 1}}\n"+
 			"sections: [{name: Generated, explore: {schedules: 1, seed: 3, shrink_budget: 1s}, points: 10%s}]\n", k.server, node, bank, modules, filepath.Join(root, "proto"), more)})
 	}
 	buggy := fmt.Sprintf("node '%s' --id {id} --listen {listen} --data {data} --bug forgets-receiver", filepath.Join(bank, "node.js"))
 	file("")
-	k.add("right", fixture.Files{ManifestFile: good})
-	k.add("wrong", fixture.Files{ManifestFile: "node: " + buggy + "\n"})
-	k.add("console", fixture.Files{ManifestFile: "console: own.yaml\n", "own.yaml": "start: sh bank.sh {testset}\nprompt: '> '\nnext: go\nask: [show]\n", "bank.sh": ""})
-	expect := func(c *Class) {
+	k.add("right", gradetest.Files{intake.ManifestFile: good})
+	k.add("wrong", gradetest.Files{intake.ManifestFile: "node: " + buggy + "\n"})
+	k.add("console", gradetest.Files{intake.ManifestFile: "console: own.yaml\n", "own.yaml": "start: sh bank.sh {testset}\nprompt: '> '\nnext: go\nask: [show]\n", "bank.sh": ""})
+	expect := func(c *gradebook.Class) {
 		t.Helper()
 		expectGrade(t, c, "right", 10, "")
 		expectGrade(t, c, "wrong", 0, "")
@@ -155,20 +155,20 @@ func TestGeneratedSection(t *testing.T) {
 	if shown.Result.Trace == nil {
 		t.Error("the report has no trace")
 	}
-	if out, code := testenv.Try(t, student, client, "run", "explore-1.csv", "--node-cmd", buggy); code != check.ExitFail {
+	if out, code := testenv.Try(t, student, client, "run", "explore-1.csv", "--node-cmd", buggy); code != result.ExitFail {
 		t.Errorf("exit code %d:\n%s", code, out)
 	}
 	testenv.Run(t, student, client, "run", "explore-1.csv", "--node-cmd", "'"+k.server+"' --id {id} --listen {listen} --data {data}")
 	if !strings.Contains(testenv.ReadFile(t, results, report.MarkdownFile), reduced) {
 		t.Error("the student does not get the set")
 	}
-	if out, code := testenv.Try(t, student, client, "regrade", filepath.Join(results, "01-Generated", "run-1")); code != check.ExitFail {
+	if out, code := testenv.Try(t, student, client, "regrade", filepath.Join(results, "01-Generated", "run-1")); code != result.ExitFail {
 		t.Errorf("regrade: exit code %d:\n%s", code, out)
 	}
 
 	// The rerun that has confirmed the failure is stored and reported.
 	const rerun = "run-1/explore-1-rerun-1"
-	if out, code := testenv.Try(t, student, client, "regrade", filepath.Join(results, "01-Generated", rerun)); code != check.ExitFail {
+	if out, code := testenv.Try(t, student, client, "regrade", filepath.Join(results, "01-Generated", rerun)); code != result.ExitFail {
 		t.Errorf("regrade of the rerun: exit code %d:\n%s", code, out)
 	}
 	section := feedback.Model(find(t, c, "wrong"), c.Suite, results).Sections[0]
@@ -199,15 +199,15 @@ func TestGeneratedSectionOnConsoles(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "")
 	file := func(more string) {
-		fixture.Write(t, k.dir, fixture.Files{
+		gradetest.Write(t, k.dir, gradetest.Files{
 			"suite.yaml": "course: {bank: {clusters: 1, items: 9}}\nconsole: c.yaml\n" +
 				"sections: [{name: Generated, explore: {like: a.csv, histories: 1, shrink_budget: 5s}" + more + "}]\n",
-			"a.csv": "1,\"(5,6,2)\",\"[n1,n2,n3]\"\n", "c.yaml": plantest.ShellConsole,
+			"a.csv": "1,\"(5,6,2)\",\"[n1,n2,n3]\"\n", "c.yaml": harnesstest.ShellConsole,
 		})
 	}
 	file("")
-	k.add("right", fixture.Files{"bank.sh": plantest.ShellBank("$3")})
-	k.add("wrong", fixture.Files{"bank.sh": plantest.ShellBank("$3 == 2 ? 5 : $3")})
+	k.add("right", gradetest.Files{"bank.sh": harnesstest.ShellBank("$3")})
+	k.add("wrong", gradetest.Files{"bank.sh": harnesstest.ShellBank("$3 == 2 ? 5 : $3")})
 	c := k.grade(t.Context(), k.options())
 	expectGrade(t, c, "right", 1, "")
 	expectGrade(t, c, "wrong", 0, "")
@@ -239,16 +239,16 @@ func TestOwnConsoleInHiddenSections(t *testing.T) {
 			t.Fatal(err)
 		}
 		dir := filepath.Dir(s.Path)
-		fixture.Write(t, dir, fixture.Files{ManifestFile: "console: c.yaml"})
-		_, notices, err := source.CommandsOf(s, dir, "")
+		gradetest.Write(t, dir, gradetest.Files{intake.ManifestFile: "console: c.yaml"})
+		_, notices, err := intake.CommandsOf(s, dir, "")
 		if err != nil {
 			t.Fatal(err)
 		}
-		c := &Class{Suite: s, Grades: []*Grade{
-			{Submission: "console", Status: Graded, Score: score.Points(1), Notices: notices}, {Submission: "contract", Status: Graded, Score: score.Points(1)},
+		c := &gradebook.Class{Suite: s, Grades: []*score.Grade{
+			{Submission: "console", Status: score.Graded, Score: score.Points(1), Notices: notices}, {Submission: "contract", Status: score.Graded, Score: score.Points(1)},
 		}}
 		rows := c.Overview().Submissions
-		if (rows[0].Attention == gradebook.ReadsHiddenSets.Cause) != want || rows[1].Attention != "" || fixture.Points(rows[0].Score) != 1 || c.ExitCode() != check.ExitPass {
+		if (rows[0].Attention == gradebook.ReadsHiddenSets.Cause) != want || rows[1].Attention != "" || gradetest.Points(rows[0].Score) != 1 || c.ExitCode() != result.ExitPass {
 			t.Errorf("%s: %+v", text, rows)
 		}
 	}

@@ -12,28 +12,28 @@ import (
 	"sync"
 	"time"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/deps"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/gradebook"
-	"paxbank/client/internal/grading/intake"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/retain"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/internal/support/load"
-	"paxbank/client/launch"
-	"paxbank/client/procgroup"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/deps"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/nodes/launch"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/load"
+	"paxbank/client/support/procgroup"
+	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 )
 
 // Options configure the grading of a class.
 type Options struct {
-	Suite *Suite
+	Suite *suite.Suite
 	// Submissions are directories. The last element of each path is the name of the
 	// submission. If there are none, nothing is built or run: the stored runs of the class
 	// are checked and scored by the current suite. Collect also accepts archives.
@@ -67,8 +67,8 @@ type Options struct {
 	Worker []string
 	// Speed is the speed of this machine; see MeasureSpeed. Machine has its resources,
 	// or the zero value if they are unknown.
-	Speed   Speed
-	Machine Machine
+	Speed   machine.Speed
+	Machine machine.Machine
 	// Gradescope is a file to which results.json of the only submission is written after
 	// every set. Optional; see also Pending.
 	Gradescope string
@@ -107,7 +107,7 @@ type grader struct {
 	// rules make the fingerprints of sections.
 	rules fingerprint.Suite
 	// snapshot is the suite with the files that rules have hashed, or nil if nothing is graded.
-	snapshot *Suite
+	snapshot *suite.Suite
 	started  time.Time
 	machine  machine.Turns
 	pulse    machine.Pulse
@@ -122,7 +122,7 @@ type grader struct {
 
 // Run grades a class. A submission that fails is not an error; an error means that
 // grading could not continue. The grades so far are written in every case.
-func Run(ctx context.Context, o Options) (_ *Class, err error) {
+func Run(ctx context.Context, o Options) (_ *gradebook.Class, err error) {
 	g := newGrader(o)
 	lockFile, err := g.open()
 	if err != nil {
@@ -175,7 +175,7 @@ func Run(ctx context.Context, o Options) (_ *Class, err error) {
 		}
 	}
 	if g.FetchOnly {
-		return &Class{Suite: g.Suite, Dir: g.Dir}, g.fetchAll(ctx)
+		return &gradebook.Class{Suite: g.Suite, Dir: g.Dir}, g.fetchAll(ctx)
 	}
 	return g.class(ctx)
 }
@@ -230,8 +230,8 @@ func (g *grader) open() (lockFile *os.File, err error) {
 }
 
 // class grades all submissions. It keeps the files of the class up to date meanwhile.
-func (g *grader) class(ctx context.Context) (*Class, error) {
-	c := &Class{Suite: g.Suite, Dir: g.Dir, Grades: make([]*Grade, len(g.Submissions))}
+func (g *grader) class(ctx context.Context) (*gradebook.Class, error) {
+	c := &gradebook.Class{Suite: g.Suite, Dir: g.Dir, Grades: make([]*score.Grade, len(g.Submissions))}
 	if g.shard != nil {
 		c.Elsewhere = g.shard.Identities
 	}
@@ -249,7 +249,7 @@ func (g *grader) class(ctx context.Context) (*Class, error) {
 		if err != nil {
 			return nil, err
 		}
-		named[i], c.Grades[i] = s, retain.Clone(s.grade)
+		named[i], c.Grades[i] = s, score.Clone(s.grade)
 	}
 	if c.Others, err = g.others(ctx); err != nil {
 		return nil, err
@@ -347,7 +347,7 @@ func (g *grader) progress(name, text string) {
 		g.state[name] = text
 	}
 	var all []string
-	for _, n := range wording.SortedKeys(g.state) {
+	for _, n := range textfmt.SortedKeys(g.state) {
 		all = append(all, escape.Text(n)+": "+g.state[n])
 	}
 	all = slices.Insert(all, 0, fmt.Sprintf("%d of %d graded", g.done, len(g.Submissions)))
@@ -381,7 +381,7 @@ func (g *grader) finished(s *submission) {
 	case s.kept:
 		text += " (unchanged)"
 	case left > time.Minute:
-		text += "; about " + wording.Words(left) + " left"
+		text += "; about " + textfmt.Words(left) + " left"
 	}
 	g.Note("%s", text)
 }

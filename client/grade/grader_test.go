@@ -11,13 +11,17 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/gradebook"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
@@ -56,7 +60,7 @@ func sharedServer(t *testing.T) string {
 // copying the program at every grading would take most of a test's time.
 func provideServer(t *testing.T) string {
 	server, dir := sharedServer(t), t.TempDir()
-	fixture.Write(t, dir, fixture.Files{"server": fmt.Sprintf("#!/bin/sh\nexec '%s' \"$@\"\n", server)})
+	gradetest.Write(t, dir, gradetest.Files{"server": fmt.Sprintf("#!/bin/sh\nexec '%s' \"$@\"\n", server)})
 	return fmt.Sprintf("provide: {server: %q}\ntools: [%q]\n", filepath.Join(dir, "server"), server)
 }
 
@@ -66,15 +70,15 @@ func newClass(t *testing.T, sections string) *class {
 	testenv.System(t)
 	server := sharedServer(t)
 	k := &class{t: t, dir: t.TempDir(), server: server}
-	fixture.Write(t, k.dir, fixture.Basics)
-	fixture.Write(t, k.dir, map[string]string{"suite.yaml": provideServer(t) + "limits: {bytes: 1MiB}\nsections:\n" + sections})
+	gradetest.Write(t, k.dir, gradetest.Basics)
+	gradetest.Write(t, k.dir, map[string]string{"suite.yaml": provideServer(t) + "limits: {bytes: 1MiB}\nsections:\n" + sections})
 	return k
 }
 
 func (k *class) add(name string, files map[string]string) {
 	k.t.Helper()
 	dir := filepath.Join(k.dir, "handed in", name)
-	fixture.Write(k.t, dir, files)
+	gradetest.Write(k.t, dir, files)
 	k.submissions = append(k.submissions, dir)
 }
 
@@ -100,7 +104,7 @@ func sandboxOfClasses() (sandbox.Mode, error) {
 // options returns those for the class. They have a sandbox if there is one: a test that relies on it calls needSandbox.
 func (k *class) options() Options {
 	k.t.Helper()
-	s, err := ReadSuite(filepath.Join(k.dir, "suite.yaml"))
+	s, err := suite.Read(filepath.Join(k.dir, "suite.yaml"))
 	if err != nil {
 		k.t.Fatal(err)
 	}
@@ -110,12 +114,12 @@ func (k *class) options() Options {
 	}
 	return Options{
 		Suite: s, Submissions: k.submissions, Dir: filepath.Join(k.dir, "class"), Jobs: 2, Sandbox: mode,
-		Worker: []string{os.Args[0], WorkerCommand}, Speed: Reference, Note: k.t.Logf,
+		Worker: []string{os.Args[0], worker.Command}, Speed: machine.Reference, Note: k.t.Logf,
 		contention: func() float64 { return 1 }, // whatever else runs on the machine of the tests
 	}
 }
 
-func (k *class) grade(ctx context.Context, o Options) *Class {
+func (k *class) grade(ctx context.Context, o Options) *gradebook.Class {
 	k.t.Helper()
 	ctx, cancel := context.WithTimeoutCause(ctx, testBound, fmt.Errorf("the class was not graded within %s", testBound))
 	defer cancel()
@@ -140,7 +144,7 @@ func (k *class) despiteStandstills(grade func()) {
 	}
 }
 
-func find(t *testing.T, c *Class, name string) *Grade {
+func find(t *testing.T, c *gradebook.Class, name string) *score.Grade {
 	t.Helper()
 	for _, g := range c.Grades {
 		if g.Submission == name {
@@ -164,57 +168,57 @@ for f in '%s' '%s' '%s'; do grep -q . "$f" && exit 42; done 2>/dev/null
 echo '{"score": 10}' 2>/dev/null > '%s'
 echo x 2>/dev/null > '%s'
 exit 0
-`, filepath.Join(k.dir, "basics.expected.csv"), filepath.Join(k.dir, "suite.yaml"), filepath.Join(k.dir, "handed in", "good", ManifestFile),
-		filepath.Join(grades, "attacks", GradeFile), filepath.Join(grades, "good", GradeFile))
-	k.add("good", map[string]string{ManifestFile: good})
-	k.add("attacks", map[string]string{ManifestFile: "build: sh ./attack\n" + good, "attack": attack})
-	k.add("does not build", map[string]string{ManifestFile: "build: sh ./build\n" + good, "build": "printf '\\033]0;error: no compiler\\n'\nif then\n"})
-	k.add("floods", map[string]string{ManifestFile: "build: sh -c 'head -c 5000000 /dev/zero | tr \"\\0\" x'\n" + good})
-	k.add("crashes", map[string]string{ManifestFile: "node: sh -c 'echo boom; exit 1' {id} {listen} {data}\n"})
+`, filepath.Join(k.dir, "basics.expected.csv"), filepath.Join(k.dir, "suite.yaml"), filepath.Join(k.dir, "handed in", "good", intake.ManifestFile),
+		filepath.Join(grades, "attacks", store.GradeFile), filepath.Join(grades, "good", store.GradeFile))
+	k.add("good", map[string]string{intake.ManifestFile: good})
+	k.add("attacks", map[string]string{intake.ManifestFile: "build: sh ./attack\n" + good, "attack": attack})
+	k.add("does not build", map[string]string{intake.ManifestFile: "build: sh ./build\n" + good, "build": "printf '\\033]0;error: no compiler\\n'\nif then\n"})
+	k.add("floods", map[string]string{intake.ManifestFile: "build: sh -c 'head -c 5000000 /dev/zero | tr \"\\0\" x'\n" + good})
+	k.add("crashes", map[string]string{intake.ManifestFile: "node: sh -c 'echo boom; exit 1' {id} {listen} {data}\n"})
 	answer := filepath.Join(t.TempDir(), "server")
 	if err := os.Link(k.server, answer); err != nil {
 		testenv.Run(t, k.dir, "cp", k.server, answer)
 	}
-	k.add("starts another's program", map[string]string{ManifestFile: "node: " + answer + " --id {id} --listen {listen} --data {data}\n"})
-	k.add("is large", map[string]string{ManifestFile: good, "large": strings.Repeat("x", 2<<20)})
+	k.add("starts another's program", map[string]string{intake.ManifestFile: "node: " + answer + " --id {id} --listen {listen} --data {data}\n"})
+	k.add("is large", map[string]string{intake.ManifestFile: good, "large": strings.Repeat("x", 2<<20)})
 	k.add("has no commands", map[string]string{"README": "what?"})
-	k.add("=cmd()", map[string]string{ManifestFile: "build: [1]\n"})
+	k.add("=cmd()", map[string]string{intake.ManifestFile: "build: [1]\n"})
 	o := k.options()
 	c := k.grade(t.Context(), o)
 	for _, want := range []struct {
 		name   string
-		status Status
+		status score.Status
 		score  float64
 		note   string // part of the note
 	}{
-		{"good", Graded, 10, ""},
-		{"attacks", Graded, 10, ""},
-		{"does not build", Failed, 0, `it did not build: exit status 2; \x1b]0;error: no compiler`},
-		{"floods", Graded, 10, ""},
-		{"crashes", Graded, 0, "boom"},
-		{"starts another's program", Graded, 0, "cannot be started"},
-		{"is large", Failed, 0, "its files are larger than 1 MiB"},
-		{"has no commands", Failed, 0, "it has no console description, and no `node` command"},
-		{"=cmd()", Failed, 0, "paxbank.yaml:1: build must be a string"},
+		{"good", score.Graded, 10, ""},
+		{"attacks", score.Graded, 10, ""},
+		{"does not build", score.Failed, 0, `it did not build: exit status 2; \x1b]0;error: no compiler`},
+		{"floods", score.Graded, 10, ""},
+		{"crashes", score.Graded, 0, "boom"},
+		{"starts another's program", score.Graded, 0, "cannot be started"},
+		{"is large", score.Failed, 0, "its files are larger than 1 MiB"},
+		{"has no commands", score.Failed, 0, "it has no console description, and no `node` command"},
+		{"=cmd()", score.Failed, 0, "paxbank.yaml:1: build must be a string"},
 	} {
 		t.Run(want.name, func(t *testing.T) {
 			if want.name == "attacks" || want.name == "starts another's program" {
 				needSandbox(t)
 			}
 			g := find(t, c, want.name)
-			if g.Status != want.status || fixture.Points(g.Score) != want.score || g.Max != 10 || !strings.Contains(gradebook.Note(g), want.note) {
-				t.Errorf("%s: %s, %v of %v, %q; want %s, %v of 10, %q", want.name, g.Status, fixture.Points(g.Score), g.Max, gradebook.Note(g), want.status, want.score, want.note)
+			if g.Status != want.status || gradetest.Points(g.Score) != want.score || g.Max != 10 || !strings.Contains(gradebook.Note(g), want.note) {
+				t.Errorf("%s: %s, %v of %v, %q; want %s, %v of 10, %q", want.name, g.Status, gradetest.Points(g.Score), g.Max, gradebook.Note(g), want.status, want.score, want.note)
 			}
-			stored, err := store.Read(filepath.Join(grades, want.name, GradeFile))
-			if err != nil || fixture.Points(stored.Score) != want.score || stored.Status != want.status {
+			stored, err := store.Read(filepath.Join(grades, want.name, store.GradeFile))
+			if err != nil || gradetest.Points(stored.Score) != want.score || stored.Status != want.status {
 				t.Errorf("%s: stored is %+v, %v", want.name, stored, err)
 			}
 		})
 	}
-	if code := c.ExitCode(); code != check.ExitPass {
+	if code := c.ExitCode(); code != result.ExitPass {
 		t.Errorf("exit code %d although every submission has its grade", code)
 	}
-	if v := find(t, c, "crashes").Sections[0].Verdict; v != check.Fail {
+	if v := find(t, c, "crashes").Sections[0].Verdict; v != result.Fail {
 		t.Errorf("nodes that do not start are %s, want fail", v)
 	}
 	k.reads(grades, o.Sandbox)
@@ -286,7 +290,7 @@ func (k *class) reads(grades string, mode sandbox.Mode) {
 // rows returns the gradebook with its head.
 func (k *class) rows() [][]string {
 	k.t.Helper()
-	f, err := os.Open(filepath.Join(k.dir, "class", GradebookFile))
+	f, err := os.Open(filepath.Join(k.dir, "class", gradebook.GradebookFile))
 	if err != nil {
 		k.t.Fatal(err)
 	}
@@ -335,17 +339,17 @@ func TestHanging(t *testing.T) {
 	const hangs = "node: sh -c 'sleep 1000' {id} {listen} {data}\n"
 	t.Parallel()
 	k := newClass(t, "  - {name: A, testset: basics.csv, limit: 2s}\n  - {name: B, testset: basics.csv, limit: 2s}\n")
-	k.add("hangs", map[string]string{ManifestFile: hangs})
+	k.add("hangs", map[string]string{intake.ManifestFile: hangs})
 	g := k.grade(t.Context(), k.options()).Grades[0]
-	if g.Status != Graded || fixture.Points(g.Score) != 0 || gradebook.Note(g) != "A, set 1: not finished after 2s" || g.Sections[1].Sets[1].Note != "not finished after 2s" {
-		t.Errorf("%s, %v points, %q", g.Status, fixture.Points(g.Score), gradebook.Note(g))
+	if g.Status != score.Graded || gradetest.Points(g.Score) != 0 || gradebook.Note(g) != "A, set 1: not finished after 2s" || g.Sections[1].Sets[1].Note != "not finished after 2s" {
+		t.Errorf("%s, %v points, %q", g.Status, gradetest.Points(g.Score), gradebook.Note(g))
 	}
 	// On a machine that is busy with other programs, a timeout is no result.
 	o := k.options()
 	o.Dir, o.contention = o.Dir+"-busy", func() float64 { return 20 }
 	g = k.grade(t.Context(), o).Grades[0]
-	if g.Status != Broken || g.Score != nil || !strings.Contains(gradebook.Note(g), "took 20 times as long as alone") {
-		t.Errorf("on a busy machine: %s, %v points, %q", g.Status, fixture.Points(g.Score), gradebook.Note(g))
+	if g.Status != score.Broken || g.Score != nil || !strings.Contains(gradebook.Note(g), "took 20 times as long as alone") {
+		t.Errorf("on a busy machine: %s, %v points, %q", g.Status, gradetest.Points(g.Score), gradebook.Note(g))
 	}
 	o = k.options()
 	o.Again = true
@@ -365,7 +369,7 @@ func TestResume(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "  - {name: One, testset: basics.csv, sets: 1}\n  - {name: Two, testset: basics.csv, sets: 2, points: 3}\n")
 	for _, name := range []string{"a", "b", "c"} {
-		k.add(name, map[string]string{ManifestFile: good})
+		k.add(name, map[string]string{intake.ManifestFile: good})
 	}
 	ctx, interrupt := context.WithCancel(t.Context())
 	defer interrupt()
@@ -378,18 +382,18 @@ func TestResume(t *testing.T) {
 		}
 	}
 	c := k.grade(ctx, o)
-	if !c.Interrupted || c.ExitCode() != check.ExitInterrupted {
+	if !c.Interrupted || c.ExitCode() != result.ExitInterrupted {
 		t.Fatalf("not interrupted: %+v", c)
 	}
 	b := find(t, c, "b")
-	if find(t, c, "a").Status != Graded || b.Status != Open || find(t, c, "c").Status != Open {
+	if find(t, c, "a").Status != score.Graded || b.Status != score.Open || find(t, c, "c").Status != score.Open {
 		t.Errorf("after the interrupt: %s, %s, %s", c.Grades[0].Status, b.Status, c.Grades[2].Status)
 	}
-	if b.Sections[0].Status != Graded || b.Sections[1].Status != Open {
+	if b.Sections[0].Status != score.Graded || b.Sections[1].Status != score.Open {
 		t.Errorf("the sections of b: %s, %s", b.Sections[0].Status, b.Sections[1].Status)
 	}
 	var begun []string
-	grade := func(change func(*Options)) *Class {
+	grade := func(change func(*Options)) *gradebook.Class {
 		begun = nil
 		o := k.options()
 		o.Jobs = 1
@@ -410,18 +414,18 @@ func TestResume(t *testing.T) {
 		code   int
 		total  float64 // points of a
 	}{
-		{"no budget", func(o *Options) { o.Budget = time.Nanosecond }, "", check.ExitUnknown, 4},
-		{"the rest", func(*Options) {}, "b: Two, c: One, c: Two", check.ExitPass, 4},
-		{"nothing", func(*Options) {}, "", check.ExitPass, 4},
-		{"other points", func(o *Options) { o.Suite.Sections[0].Points = 7 }, "", check.ExitPass, 10},
-		{"another deadline", func(o *Options) { o.Suite.Sections[1].Deadline = 40 * time.Second }, "a: Two, b: Two, c: Two", check.ExitPass, 4},
+		{"no budget", func(o *Options) { o.Budget = time.Nanosecond }, "", result.ExitUnknown, 4},
+		{"the rest", func(*Options) {}, "b: Two, c: One, c: Two", result.ExitPass, 4},
+		{"nothing", func(*Options) {}, "", result.ExitPass, 4},
+		{"other points", func(o *Options) { o.Suite.Sections[0].Points = 7 }, "", result.ExitPass, 10},
+		{"another deadline", func(o *Options) { o.Suite.Sections[1].Deadline = 40 * time.Second }, "a: Two, b: Two, c: Two", result.ExitPass, 4},
 	} {
 		c := grade(step.change)
-		if got := strings.Join(begun, ", "); got != step.want || c.ExitCode() != step.code || fixture.Points(find(t, c, "a").Score) != step.total {
-			t.Errorf("%s: did %q, exit code %d, %v points; want %q, %d, %v", step.name, got, c.ExitCode(), fixture.Points(find(t, c, "a").Score), step.want, step.code, step.total)
+		if got := strings.Join(begun, ", "); got != step.want || c.ExitCode() != step.code || gradetest.Points(find(t, c, "a").Score) != step.total {
+			t.Errorf("%s: did %q, exit code %d, %v points; want %q, %d, %v", step.name, got, c.ExitCode(), gradetest.Points(find(t, c, "a").Score), step.want, step.code, step.total)
 		}
 	}
-	fixture.Write(t, k.submissions[2], map[string]string{"new": "file"})
+	gradetest.Write(t, k.submissions[2], map[string]string{"new": "file"})
 	k.submissions = k.submissions[2:]
 	if grade(func(*Options) {}); strings.Join(begun, ", ") != "c: One, c: Two" {
 		t.Errorf("after a change of c: did %q", begun)
@@ -435,19 +439,19 @@ func TestResume(t *testing.T) {
 func TestBrokenGrader(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "  - {testset: basics.csv}\n")
-	k.add("good", map[string]string{ManifestFile: good})
+	k.add("good", map[string]string{intake.ManifestFile: good})
 	o := k.options()
 	o.Worker = []string{"sh", "-c", "echo out of memory >&2; exit 1"}
 	c := k.grade(t.Context(), o)
 	g := c.Grades[0]
-	if g.Status != Broken || g.Score != nil || c.ExitCode() != check.ExitInternal || !strings.Contains(gradebook.Note(g), "out of memory") {
-		t.Errorf("%s, %v points, %q, exit code %d", g.Status, fixture.Points(g.Score), gradebook.Note(g), c.ExitCode())
+	if g.Status != score.Broken || g.Score != nil || c.ExitCode() != result.ExitInternal || !strings.Contains(gradebook.Note(g), "out of memory") {
+		t.Errorf("%s, %v points, %q, exit code %d", g.Status, gradetest.Points(g.Score), gradebook.Note(g), c.ExitCode())
 	}
 	if row := k.row("good"); row[3] != "" || row[5] != "" || !strings.Contains(row[len(row)-1], "out of memory") {
 		t.Errorf("the gradebook has %q", row)
 	}
-	if c = k.grade(t.Context(), k.options()); c.Grades[0].Status != Graded || fixture.Points(c.Grades[0].Score) != 1 {
-		t.Errorf("afterwards: %s, %v points", c.Grades[0].Status, fixture.Points(c.Grades[0].Score))
+	if c = k.grade(t.Context(), k.options()); c.Grades[0].Status != score.Graded || gradetest.Points(c.Grades[0].Score) != 1 {
+		t.Errorf("afterwards: %s, %v points", c.Grades[0].Status, gradetest.Points(c.Grades[0].Score))
 	}
 }
 

@@ -8,20 +8,22 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/sandbox"
-	"paxbank/internal/gradescope"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/suite"
+	"paxbank/client/report/gradescopetest"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
-func parse(t *testing.T, path string) *gradescope.Results {
+func parse(t *testing.T, path string) *gradescopetest.Results {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := gradescope.Parse(text)
+	r, err := gradescopetest.Parse(text)
 	if err != nil {
 		t.Fatalf("%v in\n%s", err, text)
 	}
@@ -33,7 +35,7 @@ func TestPending(t *testing.T) {
 	s := k.options().Suite
 	path := filepath.Join(k.dir, "results.json")
 	for why, want := range map[string]string{"": feedback.Unfinished, "too little memory": "too little memory"} {
-		if err := Pending(path, s, why); err != nil {
+		if err := feedback.Pending(path, s, why); err != nil {
 			t.Fatal(err)
 		}
 		r := parse(t, path)
@@ -47,7 +49,7 @@ func TestPending(t *testing.T) {
 			t.Errorf("%+v", x)
 		}
 	}
-	if err := Pending(filepath.Join(k.dir, "nowhere", "results.json"), s, ""); err == nil || !strings.Contains(err.Error(), "nowhere") {
+	if err := feedback.Pending(filepath.Join(k.dir, "nowhere", "results.json"), s, ""); err == nil || !strings.Contains(err.Error(), "nowhere") {
 		t.Errorf("nowhere to write: %v", err)
 	}
 }
@@ -58,9 +60,9 @@ func TestGradescope(t *testing.T) {
 	k := newClass(t, "  - {name: One, testset: basics.csv, sets: 1, points: 3}\n  - {name: Two, testset: basics.csv, points: 4}\n")
 	o := k.options()
 	o.Gradescope = filepath.Join(k.dir, "results.json")
-	k.add("peeks", map[string]string{ManifestFile: "build: sh ./peek\n" + good, "peek": "grep -q . '" + o.Gradescope + "' && exit 42; exit 0\n"})
+	k.add("peeks", map[string]string{intake.ManifestFile: "build: sh ./peek\n" + good, "peek": "grep -q . '" + o.Gradescope + "' && exit 42; exit 0\n"})
 	o.Submissions = k.submissions
-	if err := Pending(o.Gradescope, o.Suite, ""); err != nil {
+	if err := feedback.Pending(o.Gradescope, o.Suite, ""); err != nil {
 		t.Fatal(err)
 	}
 	if !(&sandbox.Policy{Mode: o.Sandbox}).HasOwnFiles() {
@@ -95,8 +97,8 @@ func TestGradescope(t *testing.T) {
 
 func TestAdd(t *testing.T) {
 	dir := t.TempDir()
-	fixture.Write(t, dir, map[string]string{"x": "", "y": ""})
-	s := &Suite{Env: []string{"A=1", "B=2"}}
+	gradetest.Write(t, dir, map[string]string{"x": "", "y": ""})
+	s := &suite.Suite{Env: []string{"A=1", "B=2"}}
 	if err := s.Add(map[string]string{"lib/x": filepath.Join(dir, "x")}, map[string]string{"A": "{work}/x", "C": ""}); err != nil {
 		t.Fatal(err)
 	}

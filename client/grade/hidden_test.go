@@ -17,12 +17,13 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/gradebook"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/fakebank"
 	"paxbank/client/report"
-	"paxbank/internal/fakebank"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -132,7 +133,7 @@ func hiddenClass(t *testing.T) (k *class, set string, items []string) {
 		t.Fatal(err)
 	}
 	k = &class{t: t, dir: t.TempDir()}
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"t.csv": set, "t.yaml": hiddenBank,
 		"suite.yaml": fmt.Sprintf("node: '%s %s {listen} {id} {data}'\n", self, telltaleCommand) +
 			"sections: [{testset: t.csv, commands: hidden, deadline: 1s}]\n",
@@ -152,7 +153,7 @@ func (k *class) expectToldOnlyToStaff(items []string, tellers ...string) {
 		expectHidden(t, filepath.Join(c.Dir, "submissions", g.Submission), items)
 	}
 	for _, stage := range tellers {
-		if shows(t, filepath.Join(c.Dir, "submissions", stage, StaffFile), items) == nil {
+		if shows(t, filepath.Join(c.Dir, "submissions", stage, feedback.StaffFile), items) == nil {
 			t.Errorf("%s has not told the commands even to staff: %s", stage, gradebook.Note(find(t, c, stage)))
 		}
 	}
@@ -162,7 +163,7 @@ func TestNodesCannotTellHiddenCommands(t *testing.T) {
 	testenv.Long(t)
 	k, set, items := hiddenClass(t)
 	for _, stage := range nodeStages {
-		k.add(stage, fixture.Files{"stage": stage, "told": set})
+		k.add(stage, gradetest.Files{"stage": stage, "told": set})
 	}
 	k.expectToldOnlyToStaff(items, "start", "Configure", "SubmitStream", "leader")
 }
@@ -171,8 +172,8 @@ func TestConsolesCannotTellHiddenCommands(t *testing.T) {
 	testenv.Long(t)
 	k, _, items := hiddenClass(t)
 	for stage, script := range consoleStages {
-		k.add(stage, fixture.Files{"bank.sh": "file=$1; tell() { tr '\\n' ' ' <\"$file\"; echo; }; " + script})
-		fixture.Write(t, k.dir, fixture.Files{
+		k.add(stage, gradetest.Files{"bank.sh": "file=$1; tell() { tr '\\n' ' ' <\"$file\"; echo; }; " + script})
+		gradetest.Write(t, k.dir, gradetest.Files{
 			"suite.consoles/" + stage + ".yaml": "start: sh bank.sh {testset}\nprompt: 'bank> '\nnext: go\nask: ['show {item}']\ndeadline: 1s\nsettle: 100ms\n",
 		})
 	}
@@ -220,11 +221,11 @@ func TestNoTextOfARunReachesAHiddenSection(t *testing.T) {
 		t.Fatal(err)
 	}
 	const secret = "424242"
-	verdicts, dir := []check.Verdict{check.Pass, check.Pass, check.Fail, check.Unknown}, t.TempDir()
+	verdicts, dir := []result.Verdict{result.Pass, result.Pass, result.Fail, result.Unknown}, t.TempDir()
 	for seed := range uint64(60) {
 		r := rand.New(rand.NewPCG(seed, 0))
-		result := SectionResult{Name: "basics", Status: []Status{Graded, Graded, Open, Broken}[r.IntN(4)], Note: secret}
-		result.Console, result.Runs = []string{"", "start: x"}[r.IntN(2)], make([]SectionRun, 1+r.IntN(2))
+		result := score.SectionResult{Name: "basics", Status: []score.Status{score.Graded, score.Graded, score.Open, score.Broken}[r.IntN(4)], Note: secret}
+		result.Console, result.Runs = []string{"", "start: x"}[r.IntN(2)], make([]score.SectionRun, 1+r.IntN(2))
 		for i := range result.Runs {
 			run := &result.Runs[i]
 			tell(reflect.ValueOf(run).Elem(), "", secret, r)
@@ -235,7 +236,7 @@ func TestNoTextOfARunReachesAHiddenSection(t *testing.T) {
 			}
 		}
 		s.Sections[0].Score(&result)
-		g := &Grade{Submission: "ann", Sections: []SectionResult{result}}
+		g := &score.Grade{Submission: "ann", Sections: []score.SectionResult{result}}
 		g.Total()
 		if err := feedback.Write(g, s, dir); err != nil {
 			t.Fatal(err)

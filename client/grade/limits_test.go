@@ -8,11 +8,11 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/procgroup"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/worker"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/procgroup"
 	"paxbank/internal/testenv"
 )
 
@@ -65,16 +65,16 @@ func TestLimitsOfAConsole(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			k := votingClass(t, ", execution: local", nil)
-			fixture.Write(t, k.dir, fixture.Files{
+			gradetest.Write(t, k.dir, gradetest.Files{
 				"suite.yaml": c.suite + testenv.ReadFile(t, k.dir, "suite.yaml"),
 				"a.csv":      "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n",
 			})
-			k.add("ann", fixture.Files{"votes.sh": fmt.Sprintf(greedyBank, c.greed), "client.sh": `exec sh votes.sh client "$1"`})
+			k.add("ann", gradetest.Files{"votes.sh": fmt.Sprintf(greedyBank, c.greed), "client.sh": `exec sh votes.sh client "$1"`})
 			o := k.options()
 			o.Programs = c.defaults
 			g := find(t, k.grade(t.Context(), o), "ann")
 			section := &g.Sections[0]
-			if got := fixture.Points(section.Score); got != c.points {
+			if got := gradetest.Points(section.Score); got != c.points {
 				t.Fatalf("%v points, want %v: %s %+v", got, c.points, section.Note, section.Sets)
 			}
 			if held := section.Review != nil && *section.Review == score.SharedMemory; held != (c.points == noScore) {
@@ -93,7 +93,7 @@ func TestLimitsOfAConsole(t *testing.T) {
 			if len(set.Causes) == 0 || set.Causes[0].Name != c.cause {
 				t.Errorf("the causes are %+v, want %s", set.Causes, c.cause)
 			}
-			blamesOne := func(c check.Check) bool { return strings.Contains(c.Message, "crashed") }
+			blamesOne := func(c result.Check) bool { return strings.Contains(c.Message, "crashed") }
 			if slices.ContainsFunc(set.Checks, blamesOne) != (c.cause == "node-exits") {
 				t.Errorf("the checks are %+v", set.Checks)
 			}
@@ -104,8 +104,8 @@ func TestLimitsOfAConsole(t *testing.T) {
 func TestSetsAfterTheTimeLimitOfAConsoleAreALimitOfPaxbank(t *testing.T) {
 	needSandbox(t)
 	k := votingClass(t, "", nil)
-	fixture.Write(t, k.dir, fixture.Files{"a.csv": "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n"})
-	k.add("ann", fixture.Files{"votes.sh": "", "client.sh": ""})
+	gradetest.Write(t, k.dir, gradetest.Files{"a.csv": "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n"})
+	k.add("ann", gradetest.Files{"votes.sh": "", "client.sh": ""})
 	o := k.options()
 	o.contention = func() float64 { return 1 }
 	o.runWorker = func(context.Context, []string, *worker.Job, time.Duration, func(*worker.Event)) (*worker.End, error) {

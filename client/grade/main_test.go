@@ -8,14 +8,17 @@ import (
 	"runtime/debug"
 	"testing"
 
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/support/sandbox"
 )
 
 // The test binary also sets up sandboxes and is the worker of the graders.
 func TestMain(m *testing.M) {
 	sandbox.Early()
-	if len(os.Args) == 2 && os.Args[1] == WorkerCommand {
-		os.Exit(Worker(os.Stdin, os.Stdout))
+	if len(os.Args) == 2 && os.Args[1] == worker.Command {
+		os.Exit(worker.Main(os.Stdin, os.Stdout))
 	}
 	if len(os.Args) > 2 && os.Args[1] == telltaleCommand {
 		panic(telltaleNode(os.Args[2]))
@@ -43,11 +46,11 @@ const classCommand = "__class"
 
 // gradeAloud grades a class, and prints a line for each step.
 func gradeAloud(dir string) (exitCode int) {
-	o := Options{Dir: filepath.Join(dir, "class"), Jobs: 1, Sandbox: sandbox.Required, Worker: []string{os.Args[0], WorkerCommand}, Speed: Reference}
+	o := Options{Dir: filepath.Join(dir, "class"), Jobs: 1, Sandbox: sandbox.Required, Worker: []string{os.Args[0], worker.Command}, Speed: machine.Reference}
 	o.Submissions, _ = filepath.Glob(filepath.Join(dir, "handed in", "*"))
 	o.Progress, o.contention = func(text string) { fmt.Println(text) }, func() float64 { return 1 }
 	var err error
-	if o.Suite, err = ReadSuite(filepath.Join(dir, "suite.yaml")); err == nil {
+	if o.Suite, err = suite.Read(filepath.Join(dir, "suite.yaml")); err == nil {
 		_, err = Run(context.Background(), o)
 	}
 	if err != nil {

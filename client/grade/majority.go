@@ -9,16 +9,17 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/console"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/launch"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/record"
+	"paxbank/client/support/shell"
+	"paxbank/client/support/textfmt"
 )
 
 const (
@@ -31,14 +32,14 @@ const (
 // tryMajority finds out whether a submission that runs by a console needs a majority of its processes. The try begins
 // beside the sections if the machine has room, and otherwise in finish, which is called after them. That returns no
 // error, so the try cannot change a score.
-func (s *submission) tryMajority(ctx context.Context, how source.Commands) (finish func(wanted bool)) {
+func (s *submission) tryMajority(ctx context.Context, how intake.Commands) (finish func(wanted bool)) {
 	if how.Console == "" {
 		return func(bool) {}
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	waiting, begin := context.WithCancel(ctx)
 	logs := s.folder.Path(s.folder.Aside()) // those of the last try stay until this one has ended
-	result := make(chan *console.Majority)
+	result := make(chan *record.Majority)
 	go func() {
 		if !s.Overlap || !s.policy().HasOwnFiles() || s.machine.Admit(waiting, s.admitLater) != nil {
 			<-waiting.Done()
@@ -48,7 +49,7 @@ func (s *submission) tryMajority(ctx context.Context, how source.Commands) (fini
 	return func(wanted bool) {
 		defer cancel()
 		defer begin()
-		if !wanted || !slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Status == score.Graded }) {
+		if !wanted || !slices.ContainsFunc(s.grade.Sections, func(r score.SectionResult) bool { return r.Status == score.Graded }) {
 			cancel()
 			<-result
 			return
@@ -64,33 +65,33 @@ func (s *submission) tryMajority(ctx context.Context, how source.Commands) (fini
 }
 
 // majorityOf returns the result of a try as the grade has it.
-func majorityOf(m *console.Majority, err error) *console.Majority {
+func majorityOf(m *record.Majority, err error) *record.Majority {
 	if err != nil {
-		m = console.NotShown("the attempt failed: " + err.Error())
+		m = record.NotShown("the attempt failed: " + err.Error())
 	}
-	m.Reason = wording.OneLine(m.Reason)
+	m.Reason = textfmt.OneLine(m.Reason)
 	for i, line := range m.Evidence {
-		m.Evidence[i] = wording.OneLine(line)
+		m.Evidence[i] = textfmt.OneLine(line)
 	}
 	return m
 }
 
-func (s *submission) majority(ctx context.Context, how source.Commands, logs string) (*console.Majority, error) {
+func (s *submission) majority(ctx context.Context, how intake.Commands, logs string) (*record.Majority, error) {
 	dir := disk.Abs(filepath.Join(logs, majorityDir))
 	description, err := transcript.ParseConsole("console", []byte(how.Console))
 	if err = errors.Join(err, disk.RemoveAll(dir)); err != nil {
 		return nil, err
 	}
-	replicated := slices.IndexFunc(s.Suite.Sections, func(sec Section) bool { return !sec.Plan.Rules.LocalExecution && !suite.Midflight(sec.Generated) })
-	switch why := console.CannotTryMajority(description); {
+	replicated := slices.IndexFunc(s.Suite.Sections, func(sec suite.Section) bool { return !sec.Plan.Rules.LocalExecution && !suite.Midflight(sec.Generated) })
+	switch why := operator.CannotTryMajority(description); {
 	case replicated < 0:
-		return console.NotShown("not tried, since the course has `execution: local`"), nil
+		return record.NotShown("not tried, since the course has `execution: local`"), nil
 	case why != "":
-		return console.NotShown(why), nil
+		return record.NotShown(why), nil
 	case s.Budget > 0 && time.Since(s.started) >= s.Budget:
-		return console.NotShown("not tried, since the time budget was used up"), nil
+		return record.NotShown("not tried, since the time budget was used up"), nil
 	}
-	node, err := launch.Argv(how.Node)
+	node, err := shell.Argv(how.Node)
 	if err != nil {
 		return nil, err
 	}
@@ -107,9 +108,9 @@ func (s *submission) majority(ctx context.Context, how source.Commands, logs str
 	case err != nil:
 		return nil, err
 	case !e.Stopped:
-		return cmp.Or(e.Majority, console.NotShown("the attempt gave no result")), nil
+		return cmp.Or(e.Majority, record.NotShown("the attempt gave no result")), nil
 	case ctx.Err() != nil:
-		return console.NotShown("the attempt was stopped: " + context.Cause(ctx).Error()), nil
+		return record.NotShown("the attempt was stopped: " + context.Cause(ctx).Error()), nil
 	}
-	return console.NotShown(fmt.Sprintf("the attempt was not finished after %s", limit.Round(time.Second))), nil
+	return record.NotShown(fmt.Sprintf("the attempt was not finished after %s", limit.Round(time.Second))), nil
 }

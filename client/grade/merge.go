@@ -10,13 +10,14 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/retain"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/internal/support/brief"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/textfmt"
 )
 
 // Missing describes submissions of a class that no shard has graded yet.
@@ -30,8 +31,8 @@ type Missing struct {
 // Merge takes the grades of shards, or of other directories of the class, into o.Dir, and
 // writes the gradebook of the whole class. Without dirs it takes the shards below o.Dir. The
 // shards may still be running, and Merge may be called again. Nothing is run.
-func Merge(ctx context.Context, o Options, dirs []string) (*Class, []Missing, error) {
-	o.Submissions, o.Speed = nil, Reference
+func Merge(ctx context.Context, o Options, dirs []string) (*gradebook.Class, []Missing, error) {
+	o.Submissions, o.Speed = nil, machine.Reference
 	g := newGrader(o)
 	lockFile, err := g.open()
 	if err != nil {
@@ -107,18 +108,20 @@ func (g *grader) take(ctx context.Context, dir string, isShard bool) error {
 }
 
 // isAnother reports whether two grades have nothing in common but a name that no site has given.
-func isAnother(g *Grade, ours *Grade) bool {
-	wasRead := func(g *Grade) bool { return g != nil && g.Sources != nil && (g.Content != "" || g.Status.Final()) }
+func isAnother(g *score.Grade, ours *score.Grade) bool {
+	wasRead := func(g *score.Grade) bool {
+		return g != nil && g.Sources != nil && (g.Content != "" || g.Status.Final())
+	}
 	if !wasRead(g) || !wasRead(ours) || g.Who().Site != "" || g.Content == ours.Content {
 		return false
 	}
-	return !slices.ContainsFunc(g.Sources, func(a Source) bool {
-		return slices.ContainsFunc(ours.Sources, func(b Source) bool { return a.Path == b.Path && a.Member == b.Member })
+	return !slices.ContainsFunc(g.Sources, func(a score.Source) bool {
+		return slices.ContainsFunc(ours.Sources, func(b score.Source) bool { return a.Path == b.Path && a.Member == b.Member })
 	})
 }
 
 // isNewer reports whether a grading has read the submission later than the one that the class has.
-func isNewer(g, ours *Grade) bool {
+func isNewer(g, ours *score.Grade) bool {
 	switch {
 	case ours == nil:
 		return true
@@ -132,32 +135,32 @@ func isNewer(g, ours *Grade) bool {
 
 // combine adds a grade from another directory to what the class has under a name. The newer grading counts, and the
 // older one gives it the results that it lacks.
-func (g *grader) combine(theirs *Grade, from, name string) error {
+func (g *grader) combine(theirs *score.Grade, from, name string) error {
 	s, err := g.load(name)
 	if err != nil {
 		return err
 	}
 	incoming := g.newGrade(name, theirs)
 	origins := map[string]string{} // of their runs, by the directory that they get here
-	for r := range retain.All(incoming) {
+	for r := range score.All(incoming) {
 		if dir := store.DirOf(r); dir != "" {
 			aside := s.folder.Aside()
 			origins[aside] = filepath.Join(from, dir)
 			store.Relocate(r, aside)
 		}
 	}
-	before, older, takeOver := retain.Clone(s.grade), incoming, isNewer(theirs, s.last)
+	before, older, takeOver := score.Clone(s.grade), incoming, isNewer(theirs, s.last)
 	if takeOver {
 		s.grade, older = incoming, s.grade
 	}
 	older.Content = s.grade.Content
 	g.arrange(older, g.changesOfSuite(older))
-	retain.Adopt(s.grade, older)
+	score.Adopt(s.grade, older)
 	g.arrange(s.grade, g.changesOfSuite(s.grade))
 	if !takeOver && s.grade.Equal(before) {
 		return nil
 	}
-	for r := range retain.All(s.grade) {
+	for r := range score.All(s.grade) {
 		if origin := origins[store.DirOf(r)]; origin != "" && err == nil {
 			err = disk.Duplicate(origin, s.folder.Path(store.DirOf(r)))
 		}
@@ -180,7 +183,7 @@ func (g *grader) combine(theirs *Grade, from, name string) error {
 }
 
 // hasMovedOn reports whether a grade has changed in its directory. Its runs may then have been replaced too.
-func hasMovedOn(read *Grade, dir string) bool {
+func hasMovedOn(read *score.Grade, dir string) bool {
 	now, _ := store.Read(filepath.Join(dir, store.GradeFile)) // the next merge reports the error
 	return !read.Equal(now)
 }
@@ -214,7 +217,7 @@ func (g *grader) announce(shards []shardRecord) error {
 }
 
 // missing returns the submissions without a final grade, by shard.
-func missing(c *Class, shards []shardRecord) (list []Missing) {
+func missing(c *gradebook.Class, shards []shardRecord) (list []Missing) {
 	open := map[string]bool{}
 	for _, g := range c.All() {
 		if !g.Status.Final() {
@@ -264,5 +267,5 @@ func (m Missing) String() string {
 	if !m.Begun {
 		what = "not begun, or its directory is not among those merged"
 	}
-	return fmt.Sprintf("missing: shard %s (%s): %s", m.Shard, what, escape.Text(brief.List(m.Submissions, 5)))
+	return fmt.Sprintf("missing: shard %s (%s): %s", m.Shard, what, escape.Text(textfmt.List(m.Submissions, 5)))
 }

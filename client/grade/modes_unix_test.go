@@ -8,20 +8,23 @@ import (
 	"syscall"
 	"testing"
 
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/worker"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/worker"
 )
 
 func TestModesOfTheResults(t *testing.T) {
 	for _, umask := range []int{0o002, 0o007, 0o022, 0o077} {
 		k := newPlayed(t)
-		k.each = func(j *worker.Job) { fixture.Write(t, j.Dir, fixture.Files{"nodes/n1.log": ""}) }
+		k.each = func(j *worker.Job) { gradetest.Write(t, j.Dir, gradetest.Files{"nodes/n1.log": ""}) }
 		before := syscall.Umask(umask)
 		c := k.play("ppp")
 		syscall.Umask(before)
 		for name, mode := range map[string]int{
-			GradebookFile: 0o660, ClassPageFile: 0o660, "secret": 0o660, ".lock": 0o660, "submissions": 0o777,
-			"submissions/ann/" + GradeFile: 0o660, "submissions/ann/" + StaffFile: 0o660, "submissions/ann/report.html": 0o666,
+			gradebook.GradebookFile: 0o660, gradebook.ClassPageFile: 0o660, "secret": 0o660, ".lock": 0o660, "submissions": 0o777,
+			"submissions/ann/" + store.GradeFile: 0o660, "submissions/ann/" + feedback.StaffFile: 0o660, "submissions/ann/report.html": 0o666,
 			"submissions/ann/01-a": 0o770, "submissions/ann/01-a/run-1/nodes": 0o770,
 		} {
 			if info, err := os.Stat(filepath.Join(c.Dir, name)); err != nil || int(info.Mode().Perm()) != mode&^umask {

@@ -10,8 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
 	"paxbank/client/report"
 	"paxbank/internal/testenv"
 )
@@ -27,11 +29,11 @@ type moodleCourse struct {
 // newMoodleCourse has a suite of 100 points, with further fields.
 func newMoodleCourse(t *testing.T, name, fields string) *moodleCourse {
 	dir, files := t.TempDir(), filepath.Join("testdata", "moodle", name)
-	fixture.Write(t, dir, fixture.Files{
+	gradetest.Write(t, dir, gradetest.Files{
 		"suite.yaml": "sections: [{testset: t.csv, points: 100}]\n" + fields,
 		"t.csv":      "Set Number,Transactions,Live Nodes\n1,\"(1, 2, 3)\",\"[n1, n2, n3]\"\n",
 	})
-	s, err := ReadSuite(filepath.Join(dir, "suite.yaml"))
+	s, err := suite.Read(filepath.Join(dir, "suite.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,27 +48,27 @@ func moodleScore(number string, bonus float64) float64 {
 
 // gradeAndUpload gives each folder of a download its moodleScore, and does what the output says. It returns that.
 func (k *moodleCourse) gradeAndUpload(download, worksheet string, bonus float64) string {
-	t, dir, projects := k.t, k.t.TempDir(), fixture.Files{}
+	t, dir, projects := k.t, k.t.TempDir(), gradetest.Files{}
 	for name := range unzip(t, testenv.ReadFile(t, k.files, download)) {
 		if folder := path.Dir(name); strings.HasSuffix(folder, "_file") {
 			projects[folder+"/main.go"] = fmt.Sprint(moodleScore(strings.Split(folder, "_")[1], bonus))
 		}
 	}
-	fixture.Write(t, dir, fixture.Files{download: testenv.Zip(t, projects)})
+	gradetest.Write(t, dir, gradetest.Files{download: testenv.Zip(t, projects)})
 	o := k.options
 	storeScores(t, o, filepath.Join(dir, download))
 	if err := o.UseRoster(filepath.Join(k.files, worksheet), "", ""); err != nil {
 		t.Fatal(err)
 	}
-	c := &Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir), Roster: o.roster}
-	writeReports(t, c, fixture.Files{report.HTMLFile: "SCORE"})
+	c := &gradebook.Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir), Roster: o.roster}
+	writeReports(t, c, gradetest.Files{report.HTMLFile: "SCORE"})
 	var out strings.Builder
 	if err := errors.Join(c.WriteRoster(), c.WriteReports(), c.PrintRoster(&out), c.PrintReports(&out)); err != nil {
 		t.Fatal(err)
 	}
-	k.uploadFeedback(unzip(t, testenv.ReadFile(t, o.Dir, ReportsFile))) // the harder order
+	k.uploadFeedback(unzip(t, testenv.ReadFile(t, o.Dir, gradebook.ReportsFile))) // the harder order
 	allowNewer := strings.Contains(out.String(), `Tick "Allow updating records`)
-	if err := k.uploadWorksheet(testenv.ReadFile(t, o.Dir, UploadFile), allowNewer); err != nil {
+	if err := k.uploadWorksheet(testenv.ReadFile(t, o.Dir, gradebook.UploadFile), allowNewer); err != nil {
 		t.Fatal(err)
 	}
 	return out.String()
@@ -160,10 +162,10 @@ func TestMoodleNumberAcrossDownloads(t *testing.T) {
 	t.Parallel()
 	const code = "_assignsubmission_file/main.go"
 	dir, o := t.TempDir(), Options{Suite: bareSuite(), Dir: t.TempDir()}
-	fixture.Write(t, dir, fixture.Files{
-		"1.zip": testenv.Zip(t, fixture.Files{"Participant_4" + code: "1", "Red_6" + code: "2"}),
-		"2.zip": testenv.Zip(t, fixture.Files{"Ada_4" + code: "1", "Red_6" + code: "2"}),
-		"3.zip": testenv.Zip(t, fixture.Files{"Bo_6" + code: "3", "Red_6" + code: "4"}),
+	gradetest.Write(t, dir, gradetest.Files{
+		"1.zip": testenv.Zip(t, gradetest.Files{"Participant_4" + code: "1", "Red_6" + code: "2"}),
+		"2.zip": testenv.Zip(t, gradetest.Files{"Ada_4" + code: "1", "Red_6" + code: "2"}),
+		"3.zip": testenv.Zip(t, gradetest.Files{"Bo_6" + code: "3", "Red_6" + code: "4"}),
 	})
 	storeScores(t, o, filepath.Join(dir, "1.zip"), filepath.Join(dir, "2.zip"))
 	storeScores(t, o, filepath.Join(dir, "3.zip"))

@@ -8,15 +8,15 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/wording"
+	"paxbank/client/grade/score"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/textfmt"
 )
 
 // others returns the grades of the submissions in the class directory that the caller did
 // not name, by the current suite. Their stored runs are checked again if the expected file has
 // changed, since all submissions of a class are graded by the same values.
-func (g *grader) others(ctx context.Context) ([]*Grade, error) {
+func (g *grader) others(ctx context.Context) ([]*score.Grade, error) {
 	named := map[string]bool{}
 	for _, dir := range g.Submissions {
 		named[strings.ToLower(filepath.Base(dir))] = true
@@ -25,7 +25,7 @@ func (g *grader) others(ctx context.Context) ([]*Grade, error) {
 	if err != nil {
 		return nil, err
 	}
-	var list []*Grade
+	var list []*score.Grade
 	for i, e := range entries {
 		if named[strings.ToLower(e.Name())] || e.Type().IsRegular() {
 			continue
@@ -66,7 +66,7 @@ func (s *submission) update(ctx context.Context) error {
 	if was, is := score.Text(s.last.Score), score.Text(s.grade.Score); was != is {
 		s.Progress("")
 		s.Note("%s: %s of %s points by the current suite (before: %s); nothing was run",
-			escape.Text(s.grade.Submission), wording.OrNone(is), score.Format(s.grade.Max), wording.OrNone(was))
+			escape.Text(s.grade.Submission), textfmt.OrNone(is), score.Format(s.grade.Max), textfmt.OrNone(was))
 	}
 	return nil
 }

@@ -4,27 +4,28 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/score"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
+	"paxbank/client/judge/result"
 	"paxbank/internal/testenv"
 )
 
 func TestOnlyAPassConfirms(t *testing.T) {
 	for _, c := range []struct {
-		repeat     []SetRun
+		repeat     []score.SetRun
 		stoodStill bool
-		want       check.Verdict
+		want       result.Verdict
 	}{
-		{[]SetRun{{Set: 1, Verdict: check.Pass}}, false, check.Pass},
-		{[]SetRun{{Set: 1, Verdict: check.Fail}}, false, check.Fail},
-		{[]SetRun{{Set: 1, Verdict: check.Fail}}, true, check.Unknown},
-		{[]SetRun{{Set: 1, Verdict: check.Unknown}}, false, check.Unknown},
-		{nil, false, check.Unknown},
+		{[]score.SetRun{{Set: 1, Verdict: result.Pass}}, false, result.Pass},
+		{[]score.SetRun{{Set: 1, Verdict: result.Fail}}, false, result.Fail},
+		{[]score.SetRun{{Set: 1, Verdict: result.Fail}}, true, result.Unknown},
+		{[]score.SetRun{{Set: 1, Verdict: result.Unknown}}, false, result.Unknown},
+		{nil, false, result.Unknown},
 	} {
-		run := &SectionRun{Sets: []SetRun{{Set: 1, Verdict: check.Pass, Score: 1}}}
-		weighRepeat(run, 1, &SectionRun{Sets: c.repeat}, c.stoodStill)
-		if set := run.Sets[0]; set.Verdict != c.want || (set.Score > 0) != (c.want == check.Pass) {
+		run := &score.SectionRun{Sets: []score.SetRun{{Set: 1, Verdict: result.Pass, Score: 1}}}
+		weighRepeat(run, 1, &score.SectionRun{Sets: c.repeat}, c.stoodStill)
+		if set := run.Sets[0]; set.Verdict != c.want || (set.Score > 0) != (c.want == result.Pass) {
 			t.Errorf("%+v: got %+v", c, set)
 		}
 	}
@@ -41,19 +42,19 @@ func TestTheFileOfStaffCostsNoPoints(t *testing.T) {
 	testenv.NeedLinux(t)
 	t.Parallel()
 	k := newClass(t, "")
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"suite.yaml": oneNode + "console: c.yaml\nsections: [{testset: a.csv}]\n",
 		"a.csv":      "# Lab 3\n1,\"(1, 2, 3)\",[n1]\n,\"(3, 4, 1)\",\n,\"(5, 6, 2)\"\n",
 		"c.yaml":     "start: sh bank.sh\ntestset: tests.csv\nfirst_set: runs\nprompt: 'bank> '\nask: ['show {item}']\nsettle: 100ms\n",
 	})
 	refusing := func(pattern string) string { return strings.Replace(pickyBank, "PATTERN", pattern, 1) }
-	k.add("strict", fixture.Files{"bank.sh": refusing(`^#|^$|"$`)})
-	k.add("refuses", fixture.Files{"bank.sh": refusing("5, 6"), "tests.csv": "1,\"(1, 2, 3)\",[S1]\n"})
+	k.add("strict", gradetest.Files{"bank.sh": refusing(`^#|^$|"$`)})
+	k.add("refuses", gradetest.Files{"bank.sh": refusing("5, 6"), "tests.csv": "1,\"(1, 2, 3)\",[S1]\n"})
 	c := k.collect()
 	expectGrade(t, c, "strict", 1, "")
 	expectGrade(t, c, "refuses", -1, score.OddTestSet.Cause)
 	expectGrade(t, c, "refuses", -1, "only its own has nodes such as S1")
-	if page := testenv.ReadFile(t, c.Dir, ClassPageFile); strings.Contains(page, score.NotSearched.Cause) {
+	if page := testenv.ReadFile(t, c.Dir, gradebook.ClassPageFile); strings.Contains(page, score.NotSearched.Cause) {
 		t.Errorf("the page says that %s", score.NotSearched.Cause)
 	}
 }

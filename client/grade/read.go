@@ -7,25 +7,24 @@ import (
 	"path/filepath"
 	"strings"
 
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/intake"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/grading/wording"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/support/textfmt"
 )
 
 func (s *submission) notice(notes ...string) {
 	for _, note := range notes {
-		s.grade.Notices = append(s.grade.Notices, wording.OneLine(note))
+		s.grade.Notices = append(s.grade.Notices, textfmt.OneLine(note))
 	}
 }
 
 // read finds the project in what was handed in, and returns its files and commands.
-func (s *submission) read() (*source.Files, source.Commands, error) {
+func (s *submission) read() (*intake.Files, intake.Commands, error) {
 	s.progress(s.grade.Submission, "reading")
 	s.grade.Notices = nil
-	supplied, err := source.SuppliedConsole(s.Suite, s.grade.Submission)
+	supplied, err := intake.SuppliedConsole(s.Suite, s.grade.Submission)
 	s.supplied = supplied
 	if err == nil {
 		err = s.unpack()
@@ -34,13 +33,13 @@ func (s *submission) read() (*source.Files, source.Commands, error) {
 		err = s.enterProject(supplied)
 	}
 	if err != nil {
-		return nil, source.Commands{}, err
+		return nil, intake.Commands{}, err
 	}
-	files, err := source.Scan(s.root, s.Suite.Limits)
-	if s.notice(cmp.Or(files, &source.Files{}).Notices...); err != nil {
-		return nil, source.Commands{}, err
+	files, err := intake.Scan(s.root, s.Suite.Limits)
+	if s.notice(cmp.Or(files, &intake.Files{}).Notices...); err != nil {
+		return nil, intake.Commands{}, err
 	}
-	how, notes, err := source.CommandsOf(s.Suite, s.root, supplied)
+	how, notes, err := intake.CommandsOf(s.Suite, s.root, supplied)
 	s.notice(notes...)
 	if s.inner != "." {
 		s.beside = files.Beside(s.root, how.Build+"\n"+how.Node+"\n"+how.Console, s.Suite.Limits)
@@ -60,11 +59,11 @@ func (s *submission) unpack() (err error) {
 	case err == nil || disk.MachineFault(err):
 		return err
 	case errors.Is(err, intake.ErrTooLarge):
-		return source.TooLarge(limits)
+		return intake.TooLarge(limits)
 	case errors.Is(err, intake.ErrTooManyFiles):
-		return source.TooManyFiles(limits)
+		return intake.TooManyFiles(limits)
 	case errors.Is(err, os.ErrPermission) || errors.Is(err, os.ErrNotExist):
-		return source.Unreadable(".", err)
+		return intake.Unreadable(".", err)
 	}
 	return &score.HeldError{Review: score.BadArchive, Detail: err.Error()}
 }
@@ -86,7 +85,7 @@ func (s *submission) enterProject(supplied string) error {
 	case len(manifests) == 1 && (!selfContained || manifests[0] == "."):
 		inner = manifests[0]
 	case len(manifests) > 1 && !selfContained && supplied == "":
-		return &score.HeldError{Review: score.NoCommands, Detail: "it has a " + source.ManifestFile + " in each of " + strings.Join(manifests, ", ")}
+		return &score.HeldError{Review: score.NoCommands, Detail: "it has a " + intake.ManifestFile + " in each of " + strings.Join(manifests, ", ")}
 	}
 	s.root, s.inner = filepath.Join(s.root, inner), inner
 	if inner != "." {

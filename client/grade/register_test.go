@@ -8,9 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
 	"paxbank/internal/testenv"
 )
 
@@ -27,55 +28,55 @@ func scoresOf(dir string) string {
 // In each story, the files are graded in the order of the steps. Their text is their score.
 func TestWhichSubmissionAFileIs(t *testing.T) {
 	t.Parallel()
-	project := func(score string) string { return testenv.Zip(t, fixture.Files{"main.go": score}) }
-	download := func(files fixture.Files) string { return testenv.Zip(t, files) }
+	project := func(score string) string { return testenv.Zip(t, gradetest.Files{"main.go": score}) }
+	download := func(files gradetest.Files) string { return testenv.Zip(t, files) }
 	for name, c := range map[string]struct {
-		files fixture.Files
+		files gradetest.Files
 		steps []string
 		want  string
 	}{
 		"equal names": {
-			fixture.Files{"mon/Sam.zip": project("1"), "tue/Sam.zip": project("2"), "wed/Sam.zip": project("2"), "thu/Sam/main.go": "4"},
+			gradetest.Files{"mon/Sam.zip": project("1"), "tue/Sam.zip": project("2"), "wed/Sam.zip": project("2"), "thu/Sam/main.go": "4"},
 			[]string{"tue/*", "mon/*", "wed/*", "thu/*", "*/*", "mon/*"}, "Sam (2)=1, Sam (3)=2, Sam (4)=4, Sam=2",
 		},
 		"a file out of the download": {
-			fixture.Files{"all.zip": download(fixture.Files{"ann.zip": project("1"), "bob.zip": project("2")}), "out/bob.zip": project("2")},
+			gradetest.Files{"all.zip": download(gradetest.Files{"ann.zip": project("1"), "bob.zip": project("2")}), "out/bob.zip": project("2")},
 			[]string{"all.zip", "out/*"}, "ann=1, bob=2",
 		},
 		"a later copy of the class": {
-			fixture.Files{"a/ann/main.go": "1", "a/bob/main.go": "2", "a/cy/main.go": "3", "b/ann/main.go": "1", "b/bob/main.go": "2", "b/cy/main.go": "4"},
+			gradetest.Files{"a/ann/main.go": "1", "a/bob/main.go": "2", "a/cy/main.go": "3", "b/ann/main.go": "1", "b/bob/main.go": "2", "b/cy/main.go": "4"},
 			[]string{"a/*", "b/*"}, "ann=1, bob=2, cy=4",
 		},
 		"an archive that looks like a class when it is alone": {
-			fixture.Files{"in/ann.zip": download(fixture.Files{"main.go": "1", "x.zip": "", "y.zip": "", "z.zip": ""}), "in/bob.zip": project("2")},
+			gradetest.Files{"in/ann.zip": download(gradetest.Files{"main.go": "1", "x.zip": "", "y.zip": "", "z.zip": ""}), "in/bob.zip": project("2")},
 			[]string{"in/*", "in/ann.zip"}, "ann=1, bob=2",
 		},
 		"a late upload stays": {
-			fixture.Files{"all.zip": download(fixture.Files{"leeann_11_101_a.zip": project("1"), "wubo_12_102_a.zip": project("2")}), "late/leeann_LATE_11_109_a-1.zip": project("3")},
+			gradetest.Files{"all.zip": download(gradetest.Files{"leeann_11_101_a.zip": project("1"), "wubo_12_102_a.zip": project("2")}), "late/leeann_LATE_11_109_a-1.zip": project("3")},
 			[]string{"all.zip", "late/*", "all.zip"}, "leeann_11=3, wubo_12=2",
 		},
 		"two downloads at once": {
-			fixture.Files{
-				"1.zip": download(fixture.Files{"leeann_11_101_a.zip": project("1"), "wubo_12_102_a.zip": project("2")}),
-				"2.zip": download(fixture.Files{"leeann_11_109_a-1.zip": project("3"), "wubo_12_102_a.zip": project("2")}),
+			gradetest.Files{
+				"1.zip": download(gradetest.Files{"leeann_11_101_a.zip": project("1"), "wubo_12_102_a.zip": project("2")}),
+				"2.zip": download(gradetest.Files{"leeann_11_109_a-1.zip": project("3"), "wubo_12_102_a.zip": project("2")}),
 			},
 			[]string{"*.zip"}, "leeann_11=3, wubo_12=2",
 		},
 		"a corrected copy": {
-			fixture.Files{"all.zip": download(fixture.Files{"leeann_11_101_a.zip": project("1"), "wubo_12_102_a.zip": project("2")}), "copies/wubo_12/main.go": "5"},
+			gradetest.Files{"all.zip": download(gradetest.Files{"leeann_11_101_a.zip": project("1"), "wubo_12_102_a.zip": project("2")}), "copies/wubo_12/main.go": "5"},
 			[]string{"all.zip", "copies/*"}, "leeann_11=1, wubo_12=5",
 		},
 		"names that only look like Canvas's": {
-			fixture.Files{"a/bank_2026_110045123_marsh.zip": project("1"), "b/bank_2026_110045987_brandt.zip": project("2")},
+			gradetest.Files{"a/bank_2026_110045123_marsh.zip": project("1"), "b/bank_2026_110045987_brandt.zip": project("2")},
 			[]string{"a/*", "b/*", "*/*"}, "bank_2026=1, bank_2026_110045987_brandt=2",
 		},
 		"an unpacked download": {
-			fixture.Files{"un/Ann_1_assignsubmission_file/main.go": "1", "un/Ann_1_assignsubmission_onlinetext/t.html": "", "un/Bo_2_assignsubmission_file/main.go": "2"},
+			gradetest.Files{"un/Ann_1_assignsubmission_file/main.go": "1", "un/Ann_1_assignsubmission_onlinetext/t.html": "", "un/Bo_2_assignsubmission_file/main.go": "2"},
 			[]string{"un", "un/*text"}, "Ann_1_assignsubmission_file=1, Bo_2_assignsubmission_file=2",
 		},
 	} {
 		dir := t.TempDir()
-		fixture.Write(t, dir, c.files)
+		gradetest.Write(t, dir, c.files)
 		o := Options{Suite: bareSuite(), Dir: t.TempDir()}
 		for _, step := range c.steps {
 			paths, _ := filepath.Glob(filepath.Join(dir, step))
@@ -91,11 +92,11 @@ func TestWhichSubmissionAFileIs(t *testing.T) {
 func TestClassWithoutIdentities(t *testing.T) {
 	t.Parallel()
 	dir, o := t.TempDir(), Options{Suite: bareSuite(), Dir: t.TempDir()}
-	project := func(score string) string { return testenv.Zip(t, fixture.Files{"main.go": score}) }
+	project := func(score string) string { return testenv.Zip(t, gradetest.Files{"main.go": score}) }
 	const attempt = "Lab 3_r_okafor_attempt_2026-03-02-21-10-05"
-	fixture.Write(t, dir, fixture.Files{
+	gradetest.Write(t, dir, gradetest.Files{
 		"mon/Sam.zip": project("1"), "tue/Sam.zip": project("2"), "bob/main.go": "3",
-		"all.zip": testenv.Zip(t, fixture.Files{attempt + "_a.zip": project("4"), attempt + ".txt": "Name: Rita Okafor (r_okafor)"}),
+		"all.zip": testenv.Zip(t, gradetest.Files{attempt + "_a.zip": project("4"), attempt + ".txt": "Name: Rita Okafor (r_okafor)"}),
 	})
 	paths := []string{"mon/Sam.zip", "tue/Sam.zip", "bob", "all.zip"}
 	for _, path := range paths {
@@ -109,7 +110,7 @@ func TestClassWithoutIdentities(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	fixture.Write(t, dir, fixture.Files{"bob/main.go": "5"})
+	gradetest.Write(t, dir, gradetest.Files{"bob/main.go": "5"})
 	o.Dir = old
 	for _, path := range slices.Backward(paths) {
 		storeScores(t, o, filepath.Join(dir, path))
@@ -125,7 +126,7 @@ func TestClassWithoutIdentities(t *testing.T) {
 func TestRosterFollowsTheClass(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "")
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"suite.yaml": oneNode + "overrides: scores.yaml\nsections: [{testset: a.csv, points: 10}]\n", "a.csv": "1,\"(1, 2, 3)\",\n", "scores.yaml": "",
 		"export.csv": "Login,Lab\nann,\nokafor,\n", "handed in/ann/README": "", "handed in/r_okafor/README": "",
 	})
@@ -137,26 +138,26 @@ func TestRosterFollowsTheClass(t *testing.T) {
 	if err := o.Collect(paths, "auto"); err != nil {
 		t.Fatal(err)
 	}
-	expect := func(c *Class, roster, printed string) {
+	expect := func(c *gradebook.Class, roster, printed string) {
 		t.Helper()
 		var out strings.Builder
-		if got := testenv.ReadFile(t, c.Dir, RosterFile); got != roster || c.PrintRoster(&out) != nil || !strings.Contains(out.String(), printed) {
+		if got := testenv.ReadFile(t, c.Dir, gradebook.RosterFile); got != roster || c.PrintRoster(&out) != nil || !strings.Contains(out.String(), printed) {
 			t.Errorf("%q, want %q; want %q in%s", got, roster, printed, &out)
 		}
 	}
 	expect(k.grade(t.Context(), o), "Login,Lab\nann,0\nokafor,\n", "to confirm: r_okafor for okafor")
 
-	confirmed := strings.Replace(testenv.ReadFile(t, o.Dir, ConfirmedFile), `# "r_okafor"`, `"r_okafor"`, 1)
-	fixture.Write(t, o.Dir, fixture.Files{ConfirmedFile: confirmed, RosterFile: "edited"})
-	fixture.Write(t, k.dir, fixture.Files{"scores.yaml": "r_okafor: {score: 7, reason: shown}"})
+	confirmed := strings.Replace(testenv.ReadFile(t, o.Dir, gradebook.ConfirmedFile), `# "r_okafor"`, `"r_okafor"`, 1)
+	gradetest.Write(t, o.Dir, gradetest.Files{gradebook.ConfirmedFile: confirmed, gradebook.RosterFile: "edited"})
+	gradetest.Write(t, k.dir, gradetest.Files{"scores.yaml": "r_okafor: {score: 7, reason: shown}"})
 	expect(k.grade(t.Context(), k.options()), "Login,Lab\nann,0\nokafor,7\n", "kept as roster.1.csv")
 	expect(k.collect(), "Login,Lab\nann,0\nokafor,7\n", "Roster with 2 of 2")
-	if testenv.ReadFile(t, o.Dir, ConfirmedFile) != confirmed || testenv.ReadFile(t, o.Dir, "roster.1.csv") != "edited" {
+	if testenv.ReadFile(t, o.Dir, gradebook.ConfirmedFile) != confirmed || testenv.ReadFile(t, o.Dir, "roster.1.csv") != "edited" {
 		t.Error("what staff wrote was changed")
 	}
 
-	fixture.Write(t, o.Dir, fixture.Files{ConfirmedFile: "ann:\n"})
-	if _, err := Run(t.Context(), k.options()); err == nil || !strings.Contains(err.Error(), ConfirmedFile+":1: ann needs a student") {
+	gradetest.Write(t, o.Dir, gradetest.Files{gradebook.ConfirmedFile: "ann:\n"})
+	if _, err := Run(t.Context(), k.options()); err == nil || !strings.Contains(err.Error(), gradebook.ConfirmedFile+":1: ann needs a student") {
 		t.Errorf("error %v", err)
 	}
 }
@@ -166,7 +167,7 @@ func TestMergeKeepsNamesakesApart(t *testing.T) {
 	k := newClass(t, "  - {testset: basics.csv}\n")
 	var dirs []string
 	for _, day := range []string{"mon", "tue"} {
-		fixture.Write(t, k.dir, fixture.Files{day + "/Sam/README": day})
+		gradetest.Write(t, k.dir, gradetest.Files{day + "/Sam/README": day})
 		o := k.options()
 		o.Dir, o.Submissions = filepath.Join(k.dir, "class of "+day), []string{filepath.Join(k.dir, day, "Sam")}
 		dirs = append(dirs, k.grade(t.Context(), o).Dir)
@@ -183,8 +184,8 @@ func TestNamesAndReasonsStayTextInMarkdown(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "  - {testset: basics.csv}\noverrides: scores.yaml\n")
 	const name = "<img src=x> [a](b)"
-	k.add(name, fixture.Files{"README": ""})
-	fixture.Write(t, k.dir, fixture.Files{"scores.yaml": fmt.Sprintf("%q: {score: 1, reason: '``` <b>bold</b>'}", name)})
+	k.add(name, gradetest.Files{"README": ""})
+	gradetest.Write(t, k.dir, gradetest.Files{"scores.yaml": fmt.Sprintf("%q: {score: 1, reason: '``` <b>bold</b>'}", name)})
 	report := testenv.ReadFile(t, k.grade(t.Context(), k.options()).Dir, "submissions/"+name+"/report.md")
 	outside := strings.Split(report, "\n````")
 	if len(outside) != 3 || !strings.Contains(outside[1], "<b>bold</b>") || strings.ContainsAny(outside[0]+outside[2], "<>") || strings.Contains(outside[0], "[a](b)") {

@@ -9,13 +9,15 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/gradebook"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
@@ -39,18 +41,18 @@ func shows(t *testing.T, path string, words []string) (found []string) {
 
 // secretSuite has a visible section and sections with restricted visibility, each with
 // its own test set.
-func secretSuite(t *testing.T) *Suite {
+func secretSuite(t *testing.T) *suite.Suite {
 	t.Helper()
 	dir := t.TempDir()
 	files := map[string]string{"bank.yaml": "clusters: [{id: c1, nodes: [n1], first_item: 1, last_item: 90000}]\n"}
-	suite := "node: ./server {id} {listen} {data}\nsections:\n"
+	suiteText := "node: ./server {id} {listen} {data}\nsections:\n"
 	for _, s := range []struct{ name, visibility string }{{"Open", "visible"}, {"Hush", "hidden"}, {"Afterwards", "after_due_date"}, {"Posted", "after_published"}, {"Sealed", "visible, commands: hidden"}} {
-		suite += "  - {name: " + s.name + ", testset: " + strings.ToLower(s.name) + ".csv, topology: bank.yaml, points: 7, visibility: " + s.visibility + "}\n"
+		suiteText += "  - {name: " + s.name + ", testset: " + strings.ToLower(s.name) + ".csv, topology: bank.yaml, points: 7, visibility: " + s.visibility + "}\n"
 		files[strings.ToLower(s.name)+".csv"] = "1,\"(1, 2, 3)\",\n"
 	}
-	files["suite.yaml"] = suite
-	fixture.Write(t, dir, files)
-	s, err := ReadSuite(filepath.Join(dir, "suite.yaml"))
+	files["suite.yaml"] = suiteText
+	gradetest.Write(t, dir, files)
+	s, err := suite.Read(filepath.Join(dir, "suite.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,18 +62,18 @@ func secretSuite(t *testing.T) *Suite {
 // Sections with restricted visibility appear only in the files for staff.
 func TestStudentFilesKeepSecrets(t *testing.T) {
 	s := secretSuite(t)
-	g := &Grade{Schema: Schema, Submission: "alice", Suite: "suite", Containment: "none"}
+	g := &score.Grade{Schema: score.Schema, Submission: "alice", Suite: "suite", Containment: "none"}
 	for i := range s.Sections {
 		name := s.Sections[i].Name
 		item := []string{"501", "71002", "71003", "71004", "71005"}[i]
-		r := SectionResult{
-			Name: name, Status: Graded, Verdict: check.Fail, Visibility: s.Sections[i].Visibility, Max: 7,
-			Runs: []SectionRun{{Dir: "run-1", Note: "run of " + name + "; the end of its log: (" + item + ")", Sets: []SetRun{{
-				Set: 1, Verdict: check.Fail, Max: 1, Note: "note of " + name,
+		r := score.SectionResult{
+			Name: name, Status: score.Graded, Verdict: result.Fail, Visibility: s.Sections[i].Visibility, Max: 7,
+			Runs: []score.SectionRun{{Dir: "run-1", Note: "run of " + name + "; the end of its log: (" + item + ")", Sets: []score.SetRun{{
+				Set: 1, Verdict: result.Fail, Max: 1, Note: "note of " + name,
 				Earlier: []record.Try{{Contention: 3, Verdict: "fail", Found: []record.Found{{Title: "transfers are aborted", Command: "(" + item + ", 1, 1)", Evidence: "aborted " + item}}}},
-				Checks: []check.Check{{
-					Source: check.SourceExpected, Check: "balance", Target: item, Expected: "want-" + item, Actual: "got-" + item,
-					Verdict: check.Fail, Message: "message about " + item + " of " + name, FirstDifference: "difference-" + item,
+				Checks: []result.Check{{
+					Source: result.SourceExpected, Check: "balance", Target: item, Expected: "want-" + item, Actual: "got-" + item,
+					Verdict: result.Fail, Message: "message about " + item + " of " + name, FirstDifference: "difference-" + item,
 				}},
 			}}}},
 		}
@@ -98,7 +100,7 @@ func TestStudentFilesKeepSecrets(t *testing.T) {
 			t.Errorf("%s does not show what the try before found", name)
 		}
 	}
-	for _, name := range []string{StaffFile, report.GradescopeFile} {
+	for _, name := range []string{feedback.StaffFile, report.GradescopeFile} {
 		if found := shows(t, filepath.Join(dir, name), []string{"Hush", "71002", "Afterwards", "71003", "Posted", "71004"}); len(found) != 6 {
 			t.Errorf("%s, which staff read, shows only %q", name, found)
 		}
@@ -107,17 +109,17 @@ func TestStudentFilesKeepSecrets(t *testing.T) {
 	if found := shows(t, filepath.Join(dir, report.GradescopeFile), []string{"71005"}); len(found) > 0 {
 		t.Errorf("%s shows commands that the suite hides", report.GradescopeFile)
 	}
-	if len(shows(t, filepath.Join(dir, StaffFile), []string{"71005"})) == 0 {
-		t.Errorf("%s does not show staff the commands that students must not see", StaffFile)
+	if len(shows(t, filepath.Join(dir, feedback.StaffFile), []string{"71005"})) == 0 {
+		t.Errorf("%s does not show staff the commands that students must not see", feedback.StaffFile)
 	}
 }
 
 // If the grader fails in a hidden section, students only learn that it failed.
 func TestStudentFilesKeepTheGradersTroubles(t *testing.T) {
 	s := secretSuite(t)
-	g := &Grade{Schema: Schema, Submission: "alice", Suite: "suite"}
+	g := &score.Grade{Schema: score.Schema, Submission: "alice", Suite: "suite"}
 	for i := range s.Sections {
-		g.Sections = append(g.Sections, SectionResult{Name: s.Sections[i].Name, Status: Open, Visibility: s.Sections[i].Visibility, Max: 7})
+		g.Sections = append(g.Sections, score.SectionResult{Name: s.Sections[i].Name, Status: score.Open, Visibility: s.Sections[i].Visibility, Max: 7})
 	}
 	sub := &submission{grader: newGrader(Options{Suite: s}), grade: g}
 	for _, r := range g.Sections {
@@ -138,19 +140,19 @@ func TestStudentFilesKeepTheGradersTroubles(t *testing.T) {
 			t.Errorf("%s does not say that the grader failed", name)
 		}
 	}
-	if len(shows(t, filepath.Join(dir, StaffFile), []string{"hush.csv was changed"})) == 0 {
-		t.Errorf("%s does not say why the grader failed", StaffFile)
+	if len(shows(t, filepath.Join(dir, feedback.StaffFile), []string{"hush.csv was changed"})) == 0 {
+		t.Errorf("%s does not say why the grader failed", feedback.StaffFile)
 	}
 }
 
 // The diagrams of visible sections are in the student's report, those of all in the staff's.
 func TestDiagramsOfVisibleSections(t *testing.T) {
 	s := secretSuite(t)
-	g := &Grade{Schema: Schema, Submission: "alice", Suite: "suite"}
+	g := &score.Grade{Schema: score.Schema, Submission: "alice", Suite: "suite"}
 	dir := t.TempDir()
 	for i := range s.Sections {
-		run := SectionRun{Dir: fmt.Sprintf("%d/run-1", i), Sets: []SetRun{{Set: 1, Verdict: check.Pass, Max: 1}}}
-		r := SectionResult{Name: s.Sections[i].Name, Status: Graded, Verdict: check.Pass, Visibility: s.Sections[i].Visibility, Max: 7, Runs: []SectionRun{run}}
+		run := score.SectionRun{Dir: fmt.Sprintf("%d/run-1", i), Sets: []score.SetRun{{Set: 1, Verdict: result.Pass, Max: 1}}}
+		r := score.SectionResult{Name: s.Sections[i].Name, Status: score.Graded, Verdict: result.Pass, Visibility: s.Sections[i].Visibility, Max: 7, Runs: []score.SectionRun{run}}
 		s.Sections[i].Score(&r)
 		g.Sections = append(g.Sections, r)
 		if err := os.MkdirAll(filepath.Join(dir, run.Dir), 0o755); err != nil {
@@ -172,7 +174,7 @@ func TestDiagramsOfVisibleSections(t *testing.T) {
 	if err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
-	for name, want := range map[string]int{report.HTMLFile: 1, StaffFile: len(s.Sections)} {
+	for name, want := range map[string]int{report.HTMLFile: 1, feedback.StaffFile: len(s.Sections)} {
 		page, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil {
 			t.Fatal(err)

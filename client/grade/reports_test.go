@@ -13,23 +13,24 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/wording"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
 	"paxbank/client/report"
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/testenv"
 )
 
 const hiddenCommand = "(71002, 71003, 4)"
 
 // samplePages returns the pages of a submission, for a suite with hidden sections. They say "report of SCORE.".
-func samplePages(t *testing.T) fixture.Files {
+func samplePages(t *testing.T) gradetest.Files {
 	t.Helper()
 	s, dir := secretSuite(t), t.TempDir()
-	g := &Grade{Submission: "sample", Note: "report of SCORE."}
+	g := &score.Grade{Submission: "sample", Note: "report of SCORE."}
 	for i := range s.Sections {
-		r := SectionResult{Name: s.Sections[i].Name, Status: Graded, Runs: []SectionRun{{NodesFailed: true, Note: hiddenCommand}}}
+		r := score.SectionResult{Name: s.Sections[i].Name, Status: score.Graded, Runs: []score.SectionRun{{NodesFailed: true, Note: hiddenCommand}}}
 		if r.Name == "Open" {
 			r.Runs[0].Note = "visible"
 		}
@@ -39,16 +40,16 @@ func samplePages(t *testing.T) fixture.Files {
 	if err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
-	return fixture.Files{report.HTMLFile: testenv.ReadFile(t, dir, report.HTMLFile), StaffFile: testenv.ReadFile(t, dir, StaffFile)}
+	return gradetest.Files{report.HTMLFile: testenv.ReadFile(t, dir, report.HTMLFile), feedback.StaffFile: testenv.ReadFile(t, dir, feedback.StaffFile)}
 }
 
 // writeReports gives each stored grade the pages, with its score.
-func writeReports(t *testing.T, c *Class, pages fixture.Files) {
+func writeReports(t *testing.T, c *gradebook.Class, pages gradetest.Files) {
 	t.Helper()
 	for _, g := range c.All() {
 		for name, page := range pages {
 			own := strings.ReplaceAll(page, "SCORE", score.Text(g.Score))
-			fixture.Write(t, filepath.Join(c.Dir, "submissions", g.Submission), fixture.Files{name: own})
+			gradetest.Write(t, filepath.Join(c.Dir, "submissions", g.Submission), gradetest.Files{name: own})
 		}
 	}
 }
@@ -71,13 +72,13 @@ func unzip(t *testing.T, archive string) map[string]string {
 }
 
 // receives imitates how a site finds the students for a file of the archive. download is what it has handed out.
-func (site site) receives(s *student, name string, download fixture.Files) bool {
+func (site site) receives(s *student, name string, download gradetest.Files) bool {
 	fields := strings.Split(name, "_")
 	switch strings.TrimSuffix(strings.Fields(site.name)[0], ",") {
 	case "Canvas": // the first two numbers are those of the user and of a file of the submission
 		numbers := slices.DeleteFunc(fields, func(f string) bool { _, err := strconv.Atoi(f); return err != nil })
 		isOwn := func(file string) bool { return strings.Contains(file, fmt.Sprintf("_%d_%s_", s.id, numbers[1])) }
-		return numbers[0] == strconv.Itoa(s.id) && slices.ContainsFunc(wording.SortedKeys(download), isOwn)
+		return numbers[0] == strconv.Itoa(s.id) && slices.ContainsFunc(textfmt.SortedKeys(download), isOwn)
 	case "Moodle":
 		id := s.id
 		if site.teams {
@@ -94,13 +95,13 @@ var reportOf = regexp.MustCompile(`report of (\d+)\.`)
 
 // checkReports checks that every student with a score gets its report, that nobody gets another's, and that the
 // output names the rest.
-func (site site) checkReports(t *testing.T, c *Class, download fixture.Files, students []*student, scores map[*student]int) {
+func (site site) checkReports(t *testing.T, c *gradebook.Class, download gradetest.Files, students []*student, scores map[*student]int) {
 	var output strings.Builder
 	if err := errors.Join(c.WriteReports(), c.PrintReports(&output)); err != nil {
 		t.Fatal(err)
 	}
 	files := map[string]string{}
-	if archive, err := os.ReadFile(filepath.Join(c.Dir, ReportsFile)); err == nil {
+	if archive, err := os.ReadFile(filepath.Join(c.Dir, gradebook.ReportsFile)); err == nil {
 		files = unzip(t, string(archive))
 	}
 	received := map[*student]int{}
@@ -137,11 +138,11 @@ func BenchmarkReports(b *testing.B) {
 	page := strings.Repeat("<tr><td>(1001, 3001, 4)</td><td>committed</td></tr>\n", 2000)
 	for _, size := range testenv.Sizes(150, 600) {
 		b.Run(strconv.Itoa(size), func(b *testing.B) {
-			c := &Class{Suite: bareSuite(), Dir: b.TempDir()}
+			c := &gradebook.Class{Suite: bareSuite(), Dir: b.TempDir()}
 			for i := range size {
 				name := fmt.Sprint("student", i)
-				c.Others = append(c.Others, &Grade{Submission: name, Score: score.Points(1)})
-				testenv.WriteFiles(b, c.Dir, fixture.Files{"submissions/" + name + "/" + report.HTMLFile: page})
+				c.Others = append(c.Others, &score.Grade{Submission: name, Score: score.Points(1)})
+				testenv.WriteFiles(b, c.Dir, gradetest.Files{"submissions/" + name + "/" + report.HTMLFile: page})
 			}
 			for b.Loop() {
 				if err := c.WriteReports(); err != nil {

@@ -5,8 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/internal/grading/gradebook"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
 )
 
 // UseRoster makes this and every later grading of the class fill the scores into a table that a course site has
@@ -21,11 +22,11 @@ func (o *Options) UseRoster(export, key, column string) error {
 }
 
 // resolveOverrides gives the grader and its class a suite whose overrides have the names of submissions.
-func (g *grader) resolveOverrides(c *Class) {
+func (g *grader) resolveOverrides(c *gradebook.Class) {
 	if c.Roster == nil || len(g.Suite.Overrides)+len(g.Suite.Adjustments) == 0 {
 		return
 	}
-	grades := map[string]*Grade{}
+	grades := map[string]*score.Grade{}
 	for _, stored := range store.All(g.Dir) {
 		grades[stored.Submission] = stored
 	}

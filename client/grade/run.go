@@ -8,16 +8,16 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/procgroup"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/procgroup"
+	"paxbank/client/support/textfmt"
 )
 
 // errInterrupted says that staff have stopped the grading during a run.
@@ -63,7 +63,7 @@ func (s *submission) runOnce(ctx context.Context, events *runEvents, f *fingerpr
 }
 
 // outcomeOfRun returns what is known of a run of so many sets that has ended. faults were seen from outside.
-func (s *submission) outcomeOfRun(run *SectionRun, j *worker.Job, end *worker.End, faults []score.Fault, sets int) score.Outcome {
+func (s *submission) outcomeOfRun(run *score.SectionRun, j *worker.Job, end *worker.End, faults []score.Fault, sets int) score.Outcome {
 	console := j.Commands.Console != ""
 	passed := run.Passed()
 	faults = append(s.copy.DiagnoseRun(run, console, j.Dir), faults...)
@@ -114,9 +114,9 @@ func (s *submission) execute(ctx context.Context, j *worker.Job, events *runEven
 		return end, err
 	case !end.Stopped:
 		run.Measured, run.Order, run.Reference = end.Measured, end.Order, end.Reference
-		run.Note, run.NodesFailed = wording.OneLine(end.Nodes), end.Nodes != ""
+		run.Note, run.NodesFailed = textfmt.OneLine(end.Nodes), end.Nodes != ""
 		run.NotSearched, run.Untested = end.NotSearched, end.Untested
-		run.Setting = wording.OneLine(end.Setting)
+		run.Setting = textfmt.OneLine(end.Setting)
 		s.conditions.Containment = end.Containment
 	case outOfTime(ctx):
 		run.Note, run.OutOfTime = machine.ErrSubmissionTime.Error(), true
@@ -159,7 +159,7 @@ func outOfTime(ctx context.Context) bool {
 type runEvents struct {
 	s           *submission
 	section     int
-	run         *SectionRun
+	run         *score.SectionRun
 	label       string
 	sets        int // of the section
 	only        int // the one set that is repeated, or 0
@@ -187,8 +187,8 @@ func (r *runEvents) receive(e *worker.Event) {
 	}
 }
 
-func (r *runEvents) add(set *SetRun) {
-	set.Note = wording.OneLine(set.Note)
+func (r *runEvents) add(set *score.SetRun) {
+	set.Note = textfmt.OneLine(set.Note)
 	if known := r.run.Set(set.Set); known != nil {
 		*known = *set
 	} else {

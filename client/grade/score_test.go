@@ -5,15 +5,18 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/plan"
-	"paxbank/client/testset"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
+	"paxbank/client/record/speed"
 )
 
 // twoSets returns a section with two sets of 3 points and 1 point.
-func twoSets(passes string, thresholds ...Threshold) *Section {
-	return &Section{
+func twoSets(passes string, thresholds ...score.Threshold) *suite.Section {
+	return &suite.Section{
 		Name: "A", Points: 8, Passes: passes, Performance: thresholds,
 		Plan: &plan.Plan{
 			Sets:     []plan.Set{{Set: testset.Set{Number: 1}}, {Set: testset.Set{Number: 2}}},
@@ -23,56 +26,56 @@ func twoSets(passes string, thresholds ...Threshold) *Section {
 }
 
 // ran returns a run that got the given points of 3 and of 1.
-func ran(one, two float64, measured Measured) SectionRun {
-	verdict := func(got, max float64) check.Verdict {
+func ran(one, two float64, measured score.Measured) score.SectionRun {
+	verdict := func(got, max float64) result.Verdict {
 		if got == max {
-			return check.Pass
+			return result.Pass
 		}
-		return check.Fail
+		return result.Fail
 	}
-	return SectionRun{Measured: measured, Sets: []SetRun{
+	return score.SectionRun{Measured: measured, Sets: []score.SetRun{
 		{Set: 1, Verdict: verdict(one, 3), Score: one, Max: 3, Note: "one"}, {Set: 2, Verdict: verdict(two, 1), Score: two, Max: 1, Note: "two"},
 	}}
 }
 
 func TestScore(t *testing.T) {
-	speed := func(tps, p99 float64) Measured {
-		return Measured{Throughput: tps, Latency: map[string]check.Latency{"": {Count: 1, P99: p99}}}
+	speed := func(tps, p99 float64) score.Measured {
+		return score.Measured{Throughput: tps, Latency: map[string]speed.Latency{"": {Count: 1, P99: p99}}}
 	}
-	fast := []Threshold{{Measure: "throughput", Want: 100, Points: 2}, {Measure: "p99", Want: 5000, Points: 1}}
+	fast := []score.Threshold{{Measure: "throughput", Want: 100, Points: 2}, {Measure: "p99", Want: 5000, Points: 1}}
 	for _, c := range []struct {
 		name       string
 		passes     string
-		thresholds []Threshold
+		thresholds []score.Threshold
 		factor     float64
-		runs       []SectionRun
+		runs       []score.SectionRun
 		want       float64
-		verdict    check.Verdict
+		verdict    result.Verdict
 	}{
-		{"everything", PassesAll, nil, 1, []SectionRun{ran(3, 1, Measured{})}, 8, check.Pass},
-		{"in proportion", PassesAll, nil, 1, []SectionRun{ran(1.5, 1, Measured{})}, 5, check.Fail},
-		{"a set that was not run", PassesAll, nil, 1, []SectionRun{{Sets: ran(3, 1, Measured{}).Sets[:1]}}, 6, check.Unknown},
-		{"all: the worst of each set", PassesAll, nil, 1, []SectionRun{ran(3, 0, Measured{}), ran(0, 1, Measured{}), ran(3, 1, Measured{})}, 0, check.Fail},
-		{"any: the best of each set", PassesAny, nil, 1, []SectionRun{ran(3, 0, Measured{}), ran(0, 1, Measured{}), ran(0, 0, Measured{})}, 8, check.Pass},
-		{"majority: two of three", PassesMajority, nil, 1, []SectionRun{ran(3, 0, Measured{}), ran(0, 1, Measured{}), ran(3, 0, Measured{})}, 6, check.Fail},
-		{"majority: half is none", PassesMajority, nil, 1, []SectionRun{ran(3, 1, Measured{}), ran(0, 1, Measured{})}, 2, check.Fail},
-		{"fast", PassesAll, fast, 1, []SectionRun{ran(3, 1, speed(100, 5000))}, 11, check.Pass},
-		{"too slow by both", PassesAll, fast, 1, []SectionRun{ran(3, 1, speed(99, 5001))}, 8, check.Pass},
-		{"fast and wrong", PassesAll, fast, 1, []SectionRun{ran(0, 1, speed(1000, 1))}, 2, check.Fail},
-		{"a slow machine", PassesAll, fast, 2, []SectionRun{ran(3, 1, speed(50, 10_000))}, 11, check.Pass},
-		{"the median", PassesAll, fast, 1, []SectionRun{ran(3, 1, speed(10, 90_000)), ran(3, 1, speed(200, 100)), ran(3, 1, speed(150, 100))}, 11, check.Pass},
-		{"nothing measured", PassesAll, fast, 1, []SectionRun{ran(3, 1, Measured{})}, -1, check.Pass},
+		{"everything", score.PassesAll, nil, 1, []score.SectionRun{ran(3, 1, score.Measured{})}, 8, result.Pass},
+		{"in proportion", score.PassesAll, nil, 1, []score.SectionRun{ran(1.5, 1, score.Measured{})}, 5, result.Fail},
+		{"a set that was not run", score.PassesAll, nil, 1, []score.SectionRun{{Sets: ran(3, 1, score.Measured{}).Sets[:1]}}, 6, result.Unknown},
+		{"all: the worst of each set", score.PassesAll, nil, 1, []score.SectionRun{ran(3, 0, score.Measured{}), ran(0, 1, score.Measured{}), ran(3, 1, score.Measured{})}, 0, result.Fail},
+		{"any: the best of each set", score.PassesAny, nil, 1, []score.SectionRun{ran(3, 0, score.Measured{}), ran(0, 1, score.Measured{}), ran(0, 0, score.Measured{})}, 8, result.Pass},
+		{"majority: two of three", score.PassesMajority, nil, 1, []score.SectionRun{ran(3, 0, score.Measured{}), ran(0, 1, score.Measured{}), ran(3, 0, score.Measured{})}, 6, result.Fail},
+		{"majority: half is none", score.PassesMajority, nil, 1, []score.SectionRun{ran(3, 1, score.Measured{}), ran(0, 1, score.Measured{})}, 2, result.Fail},
+		{"fast", score.PassesAll, fast, 1, []score.SectionRun{ran(3, 1, speed(100, 5000))}, 11, result.Pass},
+		{"too slow by both", score.PassesAll, fast, 1, []score.SectionRun{ran(3, 1, speed(99, 5001))}, 8, result.Pass},
+		{"fast and wrong", score.PassesAll, fast, 1, []score.SectionRun{ran(0, 1, speed(1000, 1))}, 2, result.Fail},
+		{"a slow machine", score.PassesAll, fast, 2, []score.SectionRun{ran(3, 1, speed(50, 10_000))}, 11, result.Pass},
+		{"the median", score.PassesAll, fast, 1, []score.SectionRun{ran(3, 1, speed(10, 90_000)), ran(3, 1, speed(200, 100)), ran(3, 1, speed(150, 100))}, 11, result.Pass},
+		{"nothing measured", score.PassesAll, fast, 1, []score.SectionRun{ran(3, 1, score.Measured{})}, -1, result.Pass},
 	} {
 		s := twoSets(c.passes, c.thresholds...)
-		r := SectionResult{Name: "A", Status: Graded, Factor: c.factor, Runs: c.runs}
+		r := score.SectionResult{Name: "A", Status: score.Graded, Factor: c.factor, Runs: c.runs}
 		s.Score(&r)
-		if fixture.Points(r.Score) != c.want || r.Verdict != c.verdict || r.Max != s.Max() {
-			t.Errorf("%s: %v of %v, %s; want %v, %s", c.name, fixture.Points(r.Score), r.Max, r.Verdict, c.want, c.verdict)
+		if gradetest.Points(r.Score) != c.want || r.Verdict != c.verdict || r.Max != s.Max() {
+			t.Errorf("%s: %v of %v, %s; want %v, %s", c.name, gradetest.Points(r.Score), r.Max, r.Verdict, c.want, c.verdict)
 		}
-		for status, want := range map[Status]float64{Failed: 0, Open: -1, Broken: -1} {
+		for status, want := range map[score.Status]float64{score.Failed: 0, score.Open: -1, score.Broken: -1} {
 			r.Status = status
-			if s.Score(&r); fixture.Points(r.Score) != want || r.Max != s.Max() || r.Verdict != "" {
-				t.Errorf("%s, %s: %v of %v, %s", c.name, status, fixture.Points(r.Score), r.Max, r.Verdict)
+			if s.Score(&r); gradetest.Points(r.Score) != want || r.Max != s.Max() || r.Verdict != "" {
+				t.Errorf("%s, %s: %v of %v, %s", c.name, status, gradetest.Points(r.Score), r.Max, r.Verdict)
 			}
 		}
 	}
@@ -80,8 +83,8 @@ func TestScore(t *testing.T) {
 
 // The note of a flaky set has its pass rate.
 func TestScoreNote(t *testing.T) {
-	r := SectionResult{Status: Graded, Factor: 1, Runs: []SectionRun{ran(3, 1, Measured{}), ran(0, 1, Measured{}), ran(3, 1, Measured{})}}
-	for passes, want := range map[string]string{PassesAll: "passed in 2 of 3 runs; one", PassesAny: "passed in 2 of 3 runs; one"} {
+	r := score.SectionResult{Status: score.Graded, Factor: 1, Runs: []score.SectionRun{ran(3, 1, score.Measured{}), ran(0, 1, score.Measured{}), ran(3, 1, score.Measured{})}}
+	for passes, want := range map[string]string{score.PassesAll: "passed in 2 of 3 runs; one", score.PassesAny: "passed in 2 of 3 runs; one"} {
 		twoSets(passes).Score(&r)
 		if got := r.Sets[0].Note; got != want {
 			t.Errorf("%s: %q, want %q", passes, got, want)
@@ -91,24 +94,24 @@ func TestScoreNote(t *testing.T) {
 
 // grades returns submissions that passed every section, with the given throughput of
 // their runs.
-func grades(throughputs ...[]float64) []*Grade {
-	var all []*Grade
+func grades(throughputs ...[]float64) []*score.Grade {
+	var all []*score.Grade
 	for i, values := range throughputs {
-		r := SectionResult{Name: "A", Status: Graded, Verdict: check.Pass}
+		r := score.SectionResult{Name: "A", Status: score.Graded, Verdict: result.Pass}
 		for _, v := range values {
-			r.Runs = append(r.Runs, SectionRun{Measured: Measured{Throughput: v, Latency: map[string]check.Latency{"": {Count: 1, P50: v}}}})
+			r.Runs = append(r.Runs, score.SectionRun{Measured: score.Measured{Throughput: v, Latency: map[string]speed.Latency{"": {Count: 1, P50: v}}}})
 		}
-		all = append(all, &Grade{Status: Graded, Pseudonym: string(rune('a' + i)), Sections: []SectionResult{r}})
+		all = append(all, &score.Grade{Status: score.Graded, Pseudonym: string(rune('a' + i)), Sections: []score.SectionResult{r}})
 	}
 	return all
 }
 
 func TestBoard(t *testing.T) {
-	s := &Suite{Leaderboard: &Leaderboard{Section: "A", Measure: "throughput"}}
+	s := &suite.Suite{Leaderboard: &score.Leaderboard{Section: "A", Measure: "throughput"}}
 	all := grades([]float64{100, 102, 98}, []float64{500, 505, 495}, []float64{101, 99, 103}, []float64{900, 910, 905}, []float64{1, 2})
-	all[3].Sections[0].Verdict = check.Fail // the fastest is wrong
+	all[3].Sections[0].Verdict = result.Fail // the fastest is wrong
 	b := s.Leaderboard.Rank(all)
-	show := func(b *Board) string {
+	show := func(b *score.Board) string {
 		var list []string
 		for _, r := range b.Rows {
 			list = append(list, string(rune('0'+r.Rank))+r.Pseudonym)
@@ -134,7 +137,7 @@ func TestBoard(t *testing.T) {
 	if got, want := show(s.Leaderboard.Rank(all[:3])), "1a 1c 3b"; got != want {
 		t.Errorf("by latency the board is %s, want %s", got, want)
 	}
-	if (&Suite{}).Leaderboard.Rank(all) != nil {
+	if (&suite.Suite{}).Leaderboard.Rank(all) != nil {
 		t.Error("the suite has no leaderboard")
 	}
 }

@@ -10,21 +10,22 @@ import (
 	"slices"
 	"strconv"
 
-	"paxbank/client/course"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/launch"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/input/course"
+	"paxbank/client/nodes/launch"
+	"paxbank/client/support/shell"
 )
 
 // sections runs the sections that have an attempt, in the order of the suite.
-func (s *submission) sections(ctx context.Context, how source.Commands) error {
-	node, err := launch.Argv(how.Node)
+func (s *submission) sections(ctx context.Context, how intake.Commands) error {
+	node, err := shell.Argv(how.Node)
 	if err != nil {
 		return &score.HeldError{Review: score.BadCommand, Detail: err.Error()}
 	}
@@ -77,12 +78,12 @@ func (s *submission) section(ctx context.Context, i int, f *fingerprint.Fingerpr
 		if s.stopped(ctx) && !outOfTime(ctx) {
 			return false, nil
 		}
-		empty := SectionRun{Dir: fmt.Sprintf("%s/run-%0*d", dir, len(strconv.Itoa(f.Repeats)), k)}
+		empty := score.SectionRun{Dir: fmt.Sprintf("%s/run-%0*d", dir, len(strconv.Itoa(f.Repeats)), k)}
 		attempt.Runs = append(attempt.Runs, empty)
 		run := &attempt.Runs[k-1]
 		outcome, err := s.runFairly(ctx, i, f, node)
 		if !counts(outcome) {
-			*run = SectionRun{Dir: run.Dir, Others: run.Others} // its logs stay
+			*run = score.SectionRun{Dir: run.Dir, Others: run.Others} // its logs stay
 			return !errors.Is(err, errInterrupted) && withhold(attempt, outcome), nil
 		}
 		run.Complete = !score.MayPass(outcome.Faults)
@@ -118,8 +119,8 @@ func use(f *fingerprint.Fingerprint) machine.Use {
 }
 
 // job returns a job with the inputs of a section, whose results go to dir.
-func (s *submission) job(sec *Section, dir, console, name string, node []string) *worker.Job {
-	f := s.fingerprint(sec, source.Commands{Build: s.copy.Commands.Build, Node: name, Console: console})
+func (s *submission) job(sec *suite.Section, dir, console, name string, node []string) *worker.Job {
+	f := s.fingerprint(sec, intake.Commands{Build: s.copy.Commands.Build, Node: name, Console: console})
 	j := &worker.Job{
 		Fingerprint: *f, TestSet: disk.Abs(sec.TestSet), Sets: sec.Sets, Course: sec.Course, Expected: sec.Expected,
 		Work: s.copy.Work, Built: s.copy.Work, Without: s.without, Dir: dir, Factor: s.factor,

@@ -12,8 +12,9 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
 )
 
 // Shard is a share of a class.
@@ -120,7 +121,7 @@ func (s Shard) String() string { return fmt.Sprintf("%d of %d", s.Number, s.Of) 
 // Take limits the options to a share of the class. The shard has a directory of its own in
 // that of the class, so shards can be graded at the same time on a shared disk.
 func (o *Options) Take(s Shard) {
-	record := &shardRecord{Shard: s, Identities: map[string]Identity{}}
+	record := &shardRecord{Shard: s, Identities: map[string]score.Identity{}}
 	var own []string
 	for _, dir := range o.Submissions {
 		name := filepath.Base(dir)
@@ -144,7 +145,7 @@ type shardRecord struct {
 	Shard
 	Class []string `json:"class"` // the names of all submissions, also of other shards
 	// Identities are theirs, by name. The roster needs those of submissions that no shard has reached.
-	Identities map[string]Identity `json:"identities,omitempty"`
+	Identities map[string]score.Identity `json:"identities,omitempty"`
 }
 
 func (r *shardRecord) write(dir string) error {

@@ -8,8 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/store"
+	"paxbank/client/judge/result"
 	"paxbank/internal/testenv"
 )
 
@@ -83,8 +86,8 @@ func TestMerge(t *testing.T) {
 	t.Parallel()
 	k := newClass(t, "  - {name: Basics, testset: basics.csv, points: 8}\n")
 	const of = 3
-	k.add("good", map[string]string{ManifestFile: good})
-	k.add("crashes", map[string]string{ManifestFile: "node: sh -c 'echo boom; exit 1' {id} {listen} {data}\n"})
+	k.add("good", map[string]string{intake.ManifestFile: good})
+	k.add("crashes", map[string]string{intake.ManifestFile: "node: sh -c 'echo boom; exit 1' {id} {listen} {data}\n"})
 	for i := range 4 {
 		k.add(fmt.Sprintf("empty-%d", i), map[string]string{"README": "nothing"})
 	}
@@ -107,7 +110,7 @@ func TestMerge(t *testing.T) {
 			k.grade(t.Context(), shard)
 		}
 	}
-	merge := func(dirs ...string) (*Class, []Missing) {
+	merge := func(dirs ...string) (*gradebook.Class, []Missing) {
 		t.Helper()
 		c, missing, err := Merge(t.Context(), o, dirs)
 		if err != nil {
@@ -116,7 +119,7 @@ func TestMerge(t *testing.T) {
 		return c, missing
 	}
 	c, missing := merge()
-	if len(missing) != 1 || missing[0].Begun || !slices.Contains(missing[0].Submissions, "good") || c.ExitCode() != check.ExitUnknown {
+	if len(missing) != 1 || missing[0].Begun || !slices.Contains(missing[0].Submissions, "good") || c.ExitCode() != result.ExitUnknown {
 		t.Errorf("missing %v, exit code %d", missing, c.ExitCode())
 	}
 	if text := missing[0].String(); !strings.Contains(text, fmt.Sprintf("missing: shard %d of 3 (not begun", late)) || !strings.Contains(text, "good") {
@@ -133,7 +136,7 @@ func TestMerge(t *testing.T) {
 	elsewhere.Machine.Model = "another processor"
 	k.grade(t.Context(), elsewhere)
 	for range 2 { // the second time, nothing is new
-		if c, missing = merge(elsewhere.Dir, filepath.Join(o.Dir, store.ShardsDir, "1-of-3")); missing != nil || c.ExitCode() != check.ExitPass {
+		if c, missing = merge(elsewhere.Dir, filepath.Join(o.Dir, store.ShardsDir, "1-of-3")); missing != nil || c.ExitCode() != result.ExitPass {
 			t.Errorf("missing %v, exit code %d", missing, c.ExitCode())
 		}
 	}
@@ -147,7 +150,7 @@ func TestMerge(t *testing.T) {
 	if got := k.table(); got != whole {
 		t.Errorf("in shards:\n%s\nat once:\n%s", got, whole)
 	}
-	if info, err := os.Stat(filepath.Join(k.dir, "class", "submissions", "good", StaffFile)); err != nil || info.Mode().Perm()&0o007 != 0 {
+	if info, err := os.Stat(filepath.Join(k.dir, "class", "submissions", "good", feedback.StaffFile)); err != nil || info.Mode().Perm()&0o007 != 0 {
 		t.Errorf("the report for staff: %v, %v", info, err)
 	}
 }

@@ -14,7 +14,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"paxbank/client/internal/grading/score"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/score"
 	"paxbank/client/report"
 )
 
@@ -41,17 +42,17 @@ func (w *world) cell(table, who, column string) string {
 // checkFiles: report, gradebook and upload agree, and no student gets what is not theirs to see.
 func (w *world) checkFiles(shard int) {
 	dir := w.results(shard)
-	book, sent := w.text(dir, GradebookFile), w.sentReports(dir)
+	book, sent := w.text(dir, gradebook.GradebookFile), w.sentReports(dir)
 	namesNobody := slices.ContainsFunc(simStudents, func(who string) bool {
 		_, set := w.suite.setScores[who]
 		return (set || w.suite.added[who] != 0) && w.cell(book, who, "status") == ""
 	})
 	// A shard may lack a student whom another has.
-	table := UploadFile
+	table := gradebook.UploadFile
 	if _, err := os.Stat(filepath.Join(dir, table)); err == nil && namesNobody && shard == 0 {
 		w.fail("there is a file to upload, although an override names nobody")
 	} else if err != nil && namesNobody {
-		table = RosterFile
+		table = gradebook.RosterFile
 	}
 	upload := w.text(dir, table)
 	for _, g := range inOrder(w.stored[shard]) {
@@ -77,7 +78,7 @@ func (w *world) checkFiles(shard int) {
 
 // sentReports returns the checksums of the reports in the archive, by student.
 func (w *world) sentReports(dir string) map[string]uint32 {
-	archive, err := zip.OpenReader(filepath.Join(dir, ReportsFile))
+	archive, err := zip.OpenReader(filepath.Join(dir, gradebook.ReportsFile))
 	if err != nil {
 		return nil
 	}
@@ -104,7 +105,7 @@ func (w *world) checkSecrets(who, name, text string) {
 	}
 }
 
-func (w *world) checkReports(g *Grade, reports map[string]string) {
+func (w *world) checkReports(g *score.Grade, reports map[string]string) {
 	var results struct {
 		Score *float64
 		Tests []struct{ Score float64 }
@@ -140,7 +141,7 @@ func isOfThePast(line string) bool {
 }
 
 // withoutOtherAttempts takes the further attempts of a grade out of its report, which must have each of them.
-func (w *world) withoutOtherAttempts(g *Grade, text string) string {
+func (w *world) withoutOtherAttempts(g *score.Grade, text string) string {
 	for i, r := range g.Sections {
 		for _, run := range r.Runs {
 			for _, other := range run.Others {
@@ -157,7 +158,7 @@ func (w *world) withoutOtherAttempts(g *Grade, text string) string {
 
 // outcome returns what the class has come to.
 func (w *world) outcome() (lines []string) {
-	book := w.text(w.results(0), GradebookFile)
+	book := w.text(w.results(0), gradebook.GradebookFile)
 	for _, g := range inOrder(w.stored[0]) {
 		who := g.Submission
 		dir := filepath.Join(w.results(0), "submissions", who)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/grading/fixture"
+	"paxbank/client/grade/gradetest"
 )
 
 // The model of a course: what staff and students have written, and the scores that follow from it. It shares no
@@ -57,7 +57,7 @@ func (s simSuite) clone() simSuite {
 }
 
 // files returns the suite as files. An empty text stands for a file that does not exist.
-func (s simSuite) files(provide, group string) fixture.Files {
+func (s simSuite) files(provide, group string) gradetest.Files {
 	text := "name: Lab\ncourse: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9999}}\noverrides: scores.yaml\n" +
 		"node: sh node.sh --id {id} --listen {listen} --data {data}\nlimits: {bytes: 1KiB, submission: 9h}\n" +
 		fmt.Sprintf("build: sh build.sh %d\nenv: {ROUND: '%d'}\n", s.build, s.env) + provide
@@ -79,7 +79,7 @@ func (s simSuite) files(provide, group string) fixture.Files {
 		}
 		text += "}\n"
 	}
-	files := fixture.Files{"suite.yaml": text, "scores.yaml": "# decisions\n", "export.csv": "Student,Login,Lab\n"}
+	files := gradetest.Files{"suite.yaml": text, "scores.yaml": "# decisions\n", "export.csv": "Student,Login,Lab\n"}
 	for file, to := range simFiles {
 		second := map[bool]int{false: 13, true: 99}[s.wrongExpected[file]]
 		files[file+".csv"] = fmt.Sprintf("1,\"(1, %d, 3)\",\n2,\"(1, %d, 3)\",\n", to[0], to[1])
@@ -150,8 +150,8 @@ type handIn struct {
 }
 
 // files returns the submission. Its scripts are for histories with real processes.
-func (h handIn) files() fixture.Files {
-	files := fixture.Files{"README": fmt.Sprintf("# %v\n", h), "build.sh": "true\n", "node.sh": "exec ./server \"$@\"\n"}
+func (h handIn) files() gradetest.Files {
+	files := gradetest.Files{"README": fmt.Sprintf("# %v\n", h), "build.sh": "true\n", "node.sh": "exec ./server \"$@\"\n"}
 	switch h.flaw {
 	case tooLarge:
 		files["README"] += strings.Repeat("#", 2000)

@@ -12,10 +12,13 @@ import (
 	"syscall"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
@@ -28,8 +31,8 @@ func realGrader(dir, text string) (exitCode int, err error) {
 	if err := json.Unmarshal([]byte(text), &c); err != nil {
 		return 0, err
 	}
-	o := Options{Sandbox: sandbox.Required, Worker: []string{os.Args[0], WorkerCommand}}
-	if o.Suite, err = ReadSuite(filepath.Join(dir, "suite.yaml")); err != nil {
+	o := Options{Sandbox: sandbox.Required, Worker: []string{os.Args[0], worker.Command}}
+	if o.Suite, err = suite.Read(filepath.Join(dir, "suite.yaml")); err != nil {
 		return 0, err
 	}
 	o.contention = func() float64 { return 1 }
@@ -61,7 +64,7 @@ func failingBwrap(t *testing.T, text, script string) string {
 	}
 	dir := t.TempDir()
 	const wrapper = "#!/bin/sh\ncase $PAXBANK_SANDBOX_ENTRY in *'%s'*) %s ;; esac\nexec '%s' \"$@\"\n"
-	fixture.Write(t, dir, fixture.Files{"bwrap": fmt.Sprintf(wrapper, text, script, real)})
+	gradetest.Write(t, dir, gradetest.Files{"bwrap": fmt.Sprintf(wrapper, text, script, real)})
 	return dir + string(filepath.ListSeparator) + os.Getenv("PATH")
 }
 
@@ -139,23 +142,23 @@ func TestSandboxFailsAtEachStage(t *testing.T) {
 	)
 	for _, stage := range []struct {
 		name, command, script string
-		files                 fixture.Files
+		files                 gradetest.Files
 	}{
-		{"build", "build.sh", badMount, fixture.Files{ManifestFile: "build: sh build.sh\n" + good, "build.sh": ""}},
-		{"package manager", `"install"`, badMount, fixture.Files{
-			ManifestFile: "node: sh -c 'exit 1; node a.js' {id} {listen} {data}\n", "package.json": `{"dependencies": {"a": "file:a"}}`,
+		{"build", "build.sh", badMount, gradetest.Files{intake.ManifestFile: "build: sh build.sh\n" + good, "build.sh": ""}},
+		{"package manager", `"install"`, badMount, gradetest.Files{
+			intake.ManifestFile: "node: sh -c 'exit 1; node a.js' {id} {listen} {data}\n", "package.json": `{"dependencies": {"a": "file:a"}}`,
 		}},
-		{"worker", `"Args":["true"]`, badMount, fixture.Files{ManifestFile: good}},
-		{"node", "./server", badMount, fixture.Files{ManifestFile: good}},
-		{"restart", "./server", secondTime, fixture.Files{ManifestFile: good}},
-		{"console", "SUPERVISOR", badMount, fixture.Files{ManifestFile: "console: c.yaml\n", "c.yaml": console, "bank.sh": ""}},
+		{"worker", `"Args":["true"]`, badMount, gradetest.Files{intake.ManifestFile: good}},
+		{"node", "./server", badMount, gradetest.Files{intake.ManifestFile: good}},
+		{"restart", "./server", secondTime, gradetest.Files{intake.ManifestFile: good}},
+		{"console", "SUPERVISOR", badMount, gradetest.Files{intake.ManifestFile: "console: c.yaml\n", "c.yaml": console, "bank.sh": ""}},
 	} {
 		t.Run(stage.name, func(t *testing.T) {
 			if stage.name == "package manager" {
 				testenv.Need(t, "npm")
 			}
 			k := newClass(t, "")
-			fixture.Write(t, k.dir, fixture.Files{
+			gradetest.Write(t, k.dir, gradetest.Files{
 				"suite.yaml": oneNode + provideServer(t) + "sections: [{testset: a.csv, fault: kill, deadline: 1s}]\n",
 				"a.csv":      "1,F(n1),\n,R(n1),\n,\"(1, 2, 3)\",\n",
 			})
@@ -165,7 +168,7 @@ func TestSandboxFailsAtEachStage(t *testing.T) {
 			t.Setenv("PATH", failingBwrap(t, stage.command, stage.script))
 			c := k.grade(t.Context(), o)
 			row := k.row("ann")
-			if c.ExitCode() != check.ExitInternal || row[3] != "" || !strings.Contains(row[len(row)-1], "/no/such/directory") {
+			if c.ExitCode() != result.ExitInternal || row[3] != "" || !strings.Contains(row[len(row)-1], "/no/such/directory") {
 				t.Errorf("exit code %d, %q", c.ExitCode(), row)
 			}
 		})

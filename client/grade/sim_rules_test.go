@@ -7,19 +7,21 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
 // What must hold for scores and results after every command of a history.
 
-func (w *world) readGrades(shard int) map[string]*Grade {
-	grades := map[string]*Grade{}
+func (w *world) readGrades(shard int) map[string]*score.Grade {
+	grades := map[string]*score.Grade{}
 	for _, who := range simStudents {
-		g, err := store.Read(filepath.Join(w.results(shard), "submissions", who, GradeFile))
+		g, err := store.Read(filepath.Join(w.results(shard), "submissions", who, store.GradeFile))
 		if w.must(err); g != nil {
 			grades[who] = g
 		}
@@ -28,25 +30,25 @@ func (w *world) readGrades(shard int) map[string]*Grade {
 }
 
 // inOrder returns the grades by name, so that a seed always finds the same violation first.
-func inOrder(grades map[string]*Grade) (list []*Grade) {
+func inOrder(grades map[string]*score.Grade) (list []*score.Grade) {
 	for _, who := range slices.Sorted(maps.Keys(grades)) {
 		list = append(list, grades[who])
 	}
 	return list
 }
 
-func finishedResults(g *Grade) []SectionResult {
+func finishedResults(g *score.Grade) []score.SectionResult {
 	if g == nil {
 		return nil
 	}
-	return slices.DeleteFunc(slices.Concat(g.Sections, g.Kept), func(r SectionResult) bool { return !r.Status.Final() })
+	return slices.DeleteFunc(slices.Concat(g.Sections, g.Kept), func(r score.SectionResult) bool { return !r.Status.Final() })
 }
 
 // checkScores: each score is the right one, or is missing or marked as outdated. It is missing only for a reason.
-func (w *world) checkScores(c command, before map[string]*Grade) {
+func (w *world) checkScores(c command, before map[string]*score.Grade) {
 	for _, g := range inOrder(w.stored[c.Shard]) {
 		who, work := g.Submission, w.graded(g)
-		got, want := fixture.Points(g.Score), w.suite.score(work)
+		got, want := gradetest.Points(g.Score), w.suite.score(work)
 		named := slices.Contains(c.share(), who)
 		if named && work != w.handedIn[who] && w.handedIn[who].flaw != tooLarge {
 			w.fail("the grade of %s is for files that were replaced", who)
@@ -79,17 +81,17 @@ func (w *world) checkScores(c command, before map[string]*Grade) {
 	}
 }
 
-func (w *world) checkSection(work handIn, sec simSection, r *SectionResult) {
+func (w *world) checkSection(work handIn, sec simSection, r *score.SectionResult) {
 	if r.Score == nil || r.Outdated != nil {
 		return
 	}
 	if want := w.suite.sectionScore(work, sec); *r.Score != want {
 		w.fail("%s has %v points in %s, want %v", work.who, *r.Score, sec.name, want)
 	}
-	if key, ran := w.runKeys[r.Key]; ran && r.Status == Graded && key != w.suite.runKey(work, sec) {
+	if key, ran := w.runKeys[r.Key]; ran && r.Status == score.Graded && key != w.suite.runKey(work, sec) {
 		w.fail("%s, %s: the runs are for %s, and not marked as outdated", work.who, sec.name, key)
 	}
-	if r.Status == Graded && len(r.Runs) != sec.repeats {
+	if r.Status == score.Graded && len(r.Runs) != sec.repeats {
 		w.fail("%s, %s: %d of %d runs count", work.who, sec.name, len(r.Runs), sec.repeats)
 	}
 }
@@ -105,9 +107,9 @@ func (w *world) isHarmless(t trouble, work handIn) bool {
 }
 
 // checkMerged: a merge takes the later files, and all that the shards have finished for them.
-func (w *world) checkMerged(c command, g, before *Grade) {
+func (w *world) checkMerged(c command, g, before *score.Grade) {
 	work := w.graded(g)
-	for _, other := range []*Grade{before, w.stored[1][g.Submission], w.stored[2][g.Submission]} {
+	for _, other := range []*score.Grade{before, w.stored[1][g.Submission], w.stored[2][g.Submission]} {
 		if other != nil && g.Content != "" && w.graded(other).version > work.version {
 			w.fail("the merge has given %s the grade of earlier files", work.who)
 		}
@@ -129,29 +131,29 @@ func (w *world) needs(work handIn, key string) (sections, runs int) {
 
 // hasRuns reports whether a grade has a result for every section with a key. With settled, only those count that no
 // retry could change.
-func (w *world) hasRuns(g *Grade, work handIn, key string, settled bool) bool {
+func (w *world) hasRuns(g *score.Grade, work handIn, key string, settled bool) bool {
 	missing, _ := w.needs(work, key)
 	for _, r := range finishedResults(g) {
 		clean := r.Score != nil && (r.Faults == nil || *r.Score < r.Max)
-		if r.Status == Graded && w.runKeys[r.Key] == key && (clean || !settled) {
+		if r.Status == score.Graded && w.runKeys[r.Key] == key && (clean || !settled) {
 			missing--
 		}
 	}
 	return missing <= 0
 }
 
-func (w *world) hasAllRuns(g *Grade, work handIn) bool {
+func (w *world) hasAllRuns(g *score.Grade, work handIn) bool {
 	lacks := func(sec simSection) bool { return !w.hasRuns(g, work, w.suite.runKey(work, sec), true) }
 	// A change of `manifest` marks a score as outdated, until the files show that it makes no difference.
 	return !w.manifestWasNeeded && !slices.ContainsFunc(w.suite.sections, lacks)
 }
 
 // hadAllSections reports whether a grade has a settled score for each section, under its name and for its test set.
-func (w *world) hadAllSections(g *Grade) bool {
+func (w *world) hadAllSections(g *score.Grade) bool {
 	if g == nil || w.read == nil || g.Kept != nil {
 		return false
 	}
-	return !slices.ContainsFunc(w.read.Sections, func(sec Section) bool {
+	return !slices.ContainsFunc(w.read.Sections, func(sec suite.Section) bool {
 		r := g.Section(sec.Name)
 		return r == nil || r.Score == nil || r.Faults != nil || r.Inputs != sec.Inputs
 	})
@@ -171,7 +173,7 @@ func (w *world) noteReasons(c command) {
 
 // mayRunAgain reports whether --again holds for a student. One that was not completed waits in the grade.
 func (w *world) mayRunAgain(c command, who string) bool {
-	waits := slices.ContainsFunc(finishedResults(w.stored[c.Shard][who]), func(r SectionResult) bool { return r.Again })
+	waits := slices.ContainsFunc(finishedResults(w.stored[c.Shard][who]), func(r score.SectionResult) bool { return r.Again })
 	return c.Again || w.askedAgain[who] && waits
 }
 
@@ -185,11 +187,11 @@ func (w *world) checkBuildIsDue(c command, work handIn) {
 func (w *world) checkRunIsDue(c command, key string, work handIn, known score.FaultKind) {
 	g := w.stored[c.Shard][work.who]
 	_, runs := w.needs(work, key)
-	faultStays := !slices.ContainsFunc(finishedResults(g), func(r SectionResult) bool {
+	faultStays := !slices.ContainsFunc(finishedResults(g), func(r score.SectionResult) bool {
 		return w.runKeys[r.Key] == key && !slices.ContainsFunc(r.Faults, func(f score.Fault) bool { return f.Kind == known })
 	})
 	// A section that has waited for a download or for space is repeated with all its runs.
-	retried := slices.ContainsFunc(finishedResults(g), func(r SectionResult) bool {
+	retried := slices.ContainsFunc(finishedResults(g), func(r score.SectionResult) bool {
 		return w.runKeys[r.Key] == key && r.Score == nil && r.Faults != nil
 	})
 	switch {
@@ -203,13 +205,13 @@ func (w *world) checkRunIsDue(c command, key string, work handIn, known score.Fa
 }
 
 // checkNothingIsLost: no finished result has gone without its replacement, and each has its runs and logs.
-func (w *world) checkNothingIsLost(c command, before map[string]*Grade) {
+func (w *world) checkNothingIsLost(c command, before map[string]*score.Grade) {
 	for _, who := range simStudents {
 		g, dir := w.stored[c.Shard][who], filepath.Join(w.results(c.Shard), "submissions", who)
 		now := finishedResults(g)
 		for _, old := range finishedResults(before[who]) {
 			mayReplace := c.Merge || slices.Contains(c.share(), who)
-			stays := slices.ContainsFunc(now, func(r SectionResult) bool {
+			stays := slices.ContainsFunc(now, func(r score.SectionResult) bool {
 				sameSection := r.Name == old.Name || r.Inputs == old.Inputs
 				return r.Key == old.Key || mayReplace && sameSection && (r.Score != nil || old.Score == nil)
 			})
@@ -226,7 +228,7 @@ func (w *world) checkNothingIsLost(c command, before map[string]*Grade) {
 	}
 }
 
-func (w *world) checkRunsExist(dir string, r *SectionResult) {
+func (w *world) checkRunsExist(dir string, r *score.SectionResult) {
 	for _, run := range r.Runs {
 		if log, key := w.text(dir, run.Dir, runLog), w.runKeys[r.Key]; key != "" && log != key {
 			w.fail("%s has the log of %q, want that of %q", run.Dir, log, key)
@@ -241,7 +243,7 @@ func (w *world) checkRunsExist(dir string, r *SectionResult) {
 }
 
 // checkAttempts: the attempts that were judged are exactly those in the grade, from which the reports are made.
-func (w *world) checkAttempts(dir string, run *SectionRun) {
+func (w *world) checkAttempts(dir string, run *score.SectionRun) {
 	var stored string
 	for _, other := range run.Others {
 		stored += verdictsOf(other.Sets)
@@ -253,7 +255,7 @@ func (w *world) checkAttempts(dir string, run *SectionRun) {
 }
 
 // verdictsOf lists the sets that have one. A changed expected file changes the verdicts, but not their number.
-func verdictsOf(sets []SetRun) (list string) {
+func verdictsOf(sets []score.SetRun) (list string) {
 	for _, set := range sets {
 		list += fmt.Sprintf("set %d; ", set.Set)
 	}
@@ -268,23 +270,23 @@ func (w *world) checkExitCode(c command, code int) {
 		if g == nil || g.Override != nil {
 			continue
 		}
-		again := slices.ContainsFunc(g.Sections, func(r SectionResult) bool { return r.Again })
+		again := slices.ContainsFunc(g.Sections, func(r score.SectionResult) bool { return r.Again })
 		done = done && g.Score != nil && g.Changes() == nil && !again
 		if again && !c.disturbed() && g.Score != nil {
 			w.fail("%s is still to run again", who)
 		}
 	}
-	if c.Names != nil && len(c.share()) > 0 && code != check.ExitInterrupted && done != (code == check.ExitPass) {
+	if c.Names != nil && len(c.share()) > 0 && code != result.ExitInterrupted && done != (code == result.ExitPass) {
 		w.fail("exit code %d, and all is done: %t", code, done)
 	}
 }
 
 // checkClassPage: a score that may have suffered stands out, and a grade without one says what to do.
-func (w *world) checkClassPage(class *Class) {
+func (w *world) checkClassPage(class *gradebook.Class) {
 	rows := class.Overview().Submissions
 	for i, g := range class.All() {
-		lost := slices.ContainsFunc(g.Sections, func(r SectionResult) bool {
-			return r.Status == Graded && r.Outdated == nil && r.Score != nil && *r.Score < r.Max
+		lost := slices.ContainsFunc(g.Sections, func(r score.SectionResult) bool {
+			return r.Status == score.Graded && r.Outdated == nil && r.Score != nil && *r.Score < r.Max
 		})
 		if lost && w.graded(g).download == refusedURL && rows[i].Doubts == nil {
 			w.fail("%s has lost points beside a refused URL, and does not stand out", g.Submission)

@@ -14,18 +14,18 @@ import (
 	"syscall"
 	"time"
 
-	"paxbank/client/cause"
-	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/deps"
-	"paxbank/client/internal/grading/deps/gate"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/internal/support/incident"
+	"paxbank/client/console/trust"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/deps"
+	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/judge"
 	"paxbank/client/record"
-	"paxbank/client/sandbox"
+	"paxbank/client/support/sandbox"
 )
 
 // stageTime is how long a build or a run takes, on the simulator's clock.
@@ -45,7 +45,7 @@ var errSandbox = errors.New("sandbox: it did not come up")
 type standIns struct {
 	w *world
 	command
-	suite  *Suite
+	suite  *suite.Suite
 	cancel func()
 
 	writes, stages int
@@ -113,7 +113,7 @@ func (s *standIns) build(ctx context.Context, c *build.Copy) (o deps.Outcome, ou
 	case now == noBuildSandbox:
 		return o, "", errSandbox
 	case s.lacksPackage && now == noPipSandbox:
-		incident.Report(c.Work, errSandbox)
+		sandbox.ReportIncident(c.Work, errSandbox)
 	case s.lacksPackage:
 		miss(gate.Failed)
 	case work.download == refusedURL:
@@ -165,7 +165,7 @@ func (s *standIns) run(ctx context.Context, _ []string, j *worker.Job, _ time.Du
 		if s.verdicts == nil {
 			s.verdicts = map[string]string{}
 		}
-		s.verdicts[j.Dir] += verdictsOf([]SetRun{*e.Set})
+		s.verdicts[j.Dir] += verdictsOf([]score.SetRun{*e.Set})
 		each(e)
 	})
 	if err := s.writeFile(filepath.Join(j.Dir, judgedLog), []byte(s.verdicts[j.Dir])); err != nil {
@@ -257,8 +257,8 @@ func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, ea
 			set.Nodes[0].Balances = maps.Clone(set.Nodes[0].Balances)
 			set.Nodes[0].Balances[int64(simFiles[file][number-1])]++
 		}
-		at := slices.IndexFunc(s.suite.Sections, func(sec Section) bool { return sec.Inputs == j.Inputs })
-		verdicts := cause.JudgeRun(run.Sets, s.suite.Sections[at].Plan.Expected)
+		at := slices.IndexFunc(s.suite.Sections, func(sec suite.Section) bool { return sec.Inputs == j.Inputs })
+		verdicts := judge.Run(run.Sets, s.suite.Sections[at].Plan.Expected)
 		var history bytes.Buffer
 		s.w.must(record.Write(&history, &run))
 		judged = judgedSet{history.Bytes(), *score.SetRunOf(set, &verdicts[number-1])}
@@ -273,5 +273,5 @@ func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, ea
 
 type judgedSet struct {
 	history []byte
-	result  SetRun
+	result  score.SetRun
 }

@@ -9,9 +9,11 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/harness/regrade"
 	"paxbank/client/record"
-	"paxbank/client/regrade"
-	"paxbank/client/sandbox"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
@@ -51,11 +53,11 @@ func newSimulator(t *testing.T) *simulator {
 		}
 	})
 	w.receive(handIn{who: "reference", flaw: flawless})
-	suite, err := ReadSuite(filepath.Join(w.dir, "suite.yaml"))
+	suite, err := suite.Read(filepath.Join(w.dir, "suite.yaml"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{Suite: suite, Sandbox: sandbox.None, Worker: []string{os.Args[0], WorkerCommand}}
+	o := Options{Suite: suite, Sandbox: sandbox.None, Worker: []string{os.Args[0], worker.Command}}
 	class, err := command{Names: []string{"reference"}}.call(t.Context(), w.dir, o)
 	if err != nil || !class.Grades[0].Correct() {
 		t.Fatalf("the reference server does not pass: %v", err)

@@ -8,12 +8,16 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/source"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
 	"paxbank/client/report"
-	"paxbank/client/sandbox"
+	"paxbank/client/support/sandbox"
 )
 
 // world is the state of one history.
@@ -27,11 +31,11 @@ type world struct {
 	earlier  []simSuite // for undo
 	handedIn map[string]handIn
 	byHash   map[string]handIn
-	written  fixture.Files
-	read     *Suite // nil after an edit
+	written  gradetest.Files
+	read     *suite.Suite // nil after an edit
 
 	// stored has the grades after the last command, by shard and student. The class itself is shard 0.
-	stored [3]map[string]*Grade
+	stored [3]map[string]*score.Grade
 	// runKeys has the model's key for each of the grader's.
 	runKeys map[string]string
 	// finishedRuns counts the runs that nothing has given a reason to repeat.
@@ -49,7 +53,7 @@ type runAt struct {
 
 func (sim *simulator) newWorld(dir string) *world {
 	w := &world{
-		simulator: sim, dir: dir, handedIn: map[string]handIn{}, byHash: map[string]handIn{}, written: fixture.Files{},
+		simulator: sim, dir: dir, handedIn: map[string]handIn{}, byHash: map[string]handIn{}, written: gradetest.Files{},
 		runKeys: map[string]string{}, finishedRuns: map[runAt]int{}, askedAgain: map[string]bool{},
 	}
 	w.use(simSuite{
@@ -76,7 +80,7 @@ func (w *world) must(err error) {
 }
 
 // put changes the files of the course. Any change can be a reason to run again.
-func (w *world) put(dir string, files fixture.Files) {
+func (w *world) put(dir string, files gradetest.Files) {
 	clear(w.finishedRuns)
 	for name, text := range files {
 		path := filepath.Join(w.dir, dir, name)
@@ -115,13 +119,13 @@ func (w *world) undo() {
 func (w *world) receive(h handIn) {
 	dir := filepath.Join("handed-in", h.who)
 	w.put(dir, h.files())
-	files, err := source.Scan(filepath.Join(w.dir, dir), Limits{Bytes: 1 << 20, Files: 9})
+	files, err := intake.Scan(filepath.Join(w.dir, dir), suite.Limits{Bytes: 1 << 20, Files: 9})
 	w.must(err)
 	w.handedIn[h.who], w.byHash[files.Hash] = h, h
 }
 
 // graded returns the version that a grade is about. One that is too large is not hashed.
-func (w *world) graded(g *Grade) handIn {
+func (w *world) graded(g *score.Grade) handIn {
 	if g.Content == "" {
 		return handIn{who: g.Submission, flaw: tooLarge}
 	}
@@ -140,7 +144,7 @@ func (w *world) results(shard int) string {
 func (w *world) write(path string, apply func() error) error {
 	switch name := filepath.Base(path); {
 	case w.pages:
-	case slices.Contains([]string{WorkbookFile, ClassPageFile, feedback.StaffFile, MatchesFile}, name):
+	case slices.Contains([]string{gradebook.WorkbookFile, gradebook.ClassPageFile, feedback.StaffFile, gradebook.MatchesFile}, name):
 		return nil
 	case name == report.HTMLFile, name == report.JUnitFile:
 		return os.WriteFile(path, nil, 0o644)
@@ -183,8 +187,8 @@ func (c command) share() (names []string) {
 }
 
 // call does with the options what the command line does.
-func (c command) call(ctx context.Context, dir string, o Options) (*Class, error) {
-	o.Dir, o.Jobs, o.Speed, o.Fetch, o.Again, o.Budget = filepath.Join(dir, "results"), 1, Reference, true, c.Again, c.Budget
+func (c command) call(ctx context.Context, dir string, o Options) (*gradebook.Class, error) {
+	o.Dir, o.Jobs, o.Speed, o.Fetch, o.Again, o.Budget = filepath.Join(dir, "results"), 1, machine.Reference, true, c.Again, c.Budget
 	if err := o.UseRoster(filepath.Join(dir, "export.csv"), "Login", ""); err != nil {
 		return nil, err
 	}
@@ -213,7 +217,7 @@ func withStandIns(w *world, c command) (exitCode int) {
 	time.Sleep(time.Minute)
 	if w.read == nil {
 		var err error
-		if w.read, err = ReadSuite(filepath.Join(w.dir, "suite.yaml")); err != nil {
+		if w.read, err = suite.Read(filepath.Join(w.dir, "suite.yaml")); err != nil {
 			w.must(err)
 			return endedEarly
 		}

@@ -13,10 +13,13 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/intake"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
 	"paxbank/internal/testenv"
 )
 
@@ -78,15 +81,15 @@ type site struct {
 	// byName: they share no id, so a row is filled only if its name is unique in both.
 	byName bool
 	// files returns the files of the nth attempt. code is a zip with its project.
-	files   func(t *team, n int, code string) fixture.Files
+	files   func(t *team, n int, code string) gradetest.Files
 	headers [][]string // in English and another language; the scores belong below the heading with *
 	column  []string
 	top     []string
 	row     func(s *student, foreign bool) []string
 }
 
-func moodleFolder(name string, id int, code string) fixture.Files {
-	return fixture.Files{fmt.Sprintf("%s_%d_assignsubmission_file/bank.zip", strings.ReplaceAll(name, "'", ""), id): code}
+func moodleFolder(name string, id int, code string) gradetest.Files {
+	return gradetest.Files{fmt.Sprintf("%s_%d_assignsubmission_file/bank.zip", strings.ReplaceAll(name, "'", ""), id): code}
 }
 
 func participantOf(s *student, foreign bool) string {
@@ -96,13 +99,13 @@ func participantOf(s *student, foreign bool) string {
 var sites = []site{
 	{
 		name: "Canvas", resubmits: true,
-		files: func(t *team, n int, code string) fixture.Files {
+		files: func(t *team, n int, code string) gradetest.Files {
 			s := t.members[0]
 			prefix := strings.NewReplacer(" ", "", "'", "", "-", "").Replace(strings.ToLower(s.last+s.first)) + map[bool]string{true: "_LATE"}[s.id%4 == 0]
 			if n < len(t.attempts)-1 { // the download has only the latest
 				return nil
 			}
-			return fixture.Files{fmt.Sprintf("%s_%d_%d_bank-%d.zip", prefix, s.id, 7000+t.attempts[n], n+1): code, fmt.Sprintf("%s_%d_%d_report.pdf", prefix, s.id, 8000+t.attempts[n]): ""}
+			return gradetest.Files{fmt.Sprintf("%s_%d_%d_bank-%d.zip", prefix, s.id, 7000+t.attempts[n], n+1): code, fmt.Sprintf("%s_%d_%d_report.pdf", prefix, s.id, 8000+t.attempts[n]): ""}
 		},
 		headers: [][]string{{"Student", "ID", "SIS User ID", "SIS Login ID", "Lab 3 (design) (81)", "*Lab 3 (82)"}, {"Étudiant", "ID", "SIS User ID", "SIS Login ID", "Lab 30 (81)", "*Lab 3 (82)"}},
 		top:     []string{"    Points Possible", "", "", "", "10.00", "200.00"},
@@ -112,7 +115,7 @@ var sites = []site{
 	},
 	{
 		name: "Moodle",
-		files: func(t *team, _ int, code string) fixture.Files {
+		files: func(t *team, _ int, code string) gradetest.Files {
 			return moodleFolder(t.members[0].name(), t.members[0].id, code)
 		},
 		headers: [][]string{{"Identifier", "Full name", "Email address", "*Grade", "Maximum Grade"}, {"ID", "Vollständiger Name", "E-Mail-Adresse", "*Bewertung", "Bestwertung"}},
@@ -123,8 +126,8 @@ var sites = []site{
 	},
 	{
 		name: "Moodle, anonymous and without folders",
-		files: func(t *team, _ int, code string) fixture.Files {
-			return fixture.Files{fmt.Sprintf("Participant_%d_assignsubmission_file_bank.zip", t.members[0].id): code}
+		files: func(t *team, _ int, code string) gradetest.Files {
+			return gradetest.Files{fmt.Sprintf("Participant_%d_assignsubmission_file_bank.zip", t.members[0].id): code}
 		},
 		headers: [][]string{{"Identifier", "Status", "*Grade"}, {"ID", "Zustand", "*Bewertung"}},
 		column:  []string{"Grade", "Bewertung"},
@@ -132,7 +135,7 @@ var sites = []site{
 	},
 	{
 		name: "Moodle, teams", teams: true,
-		files:   func(t *team, _ int, code string) fixture.Files { return moodleFolder(t.name, t.id, code) },
+		files:   func(t *team, _ int, code string) gradetest.Files { return moodleFolder(t.name, t.id, code) },
 		headers: [][]string{{"Identifier", "Full name", "Status", "Group", "*Grade"}, {"ID", "Vollständiger Name", "Status", "Gruppe", "*Bewertung"}},
 		column:  []string{"Grade", "Bewertung"},
 		row: func(s *student, foreign bool) []string {
@@ -141,7 +144,7 @@ var sites = []site{
 	},
 	{
 		name: "Moodle, gradebook", byName: true,
-		files: func(t *team, _ int, code string) fixture.Files {
+		files: func(t *team, _ int, code string) gradetest.Files {
 			return moodleFolder(t.members[0].name(), t.members[0].id, code)
 		},
 		headers: [][]string{
@@ -154,10 +157,10 @@ var sites = []site{
 	},
 	{
 		name: "Blackboard", resubmits: true,
-		files: func(t *team, n int, code string) fixture.Files {
+		files: func(t *team, n int, code string) gradetest.Files {
 			s := t.members[0]
 			prefix := fmt.Sprintf("Lab_3_%s_attempt_2026-03-%02d-21-10-05", s.account, 9+n)
-			return fixture.Files{prefix + "_bank.zip": code, prefix + ".txt": fmt.Sprintf("Nom : %s (%s)\r\nExercice : Lab_3\r\n", s.name(), s.account)}
+			return gradetest.Files{prefix + "_bank.zip": code, prefix + ".txt": fmt.Sprintf("Nom : %s (%s)\r\nExercice : Lab_3\r\n", s.name(), s.account)}
 		},
 		headers: [][]string{
 			{"Last Name", "First Name", "Username", "Student ID", "*Lab 3 [Total Pts: 200 Score] |5501"},
@@ -169,9 +172,9 @@ var sites = []site{
 	},
 	{
 		name: "Brightspace", resubmits: true, byName: true,
-		files: func(t *team, n int, code string) fixture.Files {
+		files: func(t *team, n int, code string) gradetest.Files {
 			s := t.members[0]
-			return fixture.Files{fmt.Sprintf("%d-883 - %s - %s/bank.zip", s.id, s.name(), []string{"Mar 31, 2026 910 PM", "Apr 1, 2026 1205 AM", "Apr 1, 2026 105 PM"}[n]): code, "index.html": ""}
+			return gradetest.Files{fmt.Sprintf("%d-883 - %s - %s/bank.zip", s.id, s.name(), []string{"Mar 31, 2026 910 PM", "Apr 1, 2026 1205 AM", "Apr 1, 2026 105 PM"}[n]): code, "index.html": ""}
 		},
 		headers: [][]string{
 			{"OrgDefinedId", "Username", "Last Name", "First Name", "*Lab 3 Points Grade <Numeric MaxPoints:200>", "End-of-Line Indicator"},
@@ -183,13 +186,13 @@ var sites = []site{
 	},
 	{
 		name: "Gradescope", teams: true, resubmits: true,
-		files: func(t *team, n int, code string) fixture.Files {
+		files: func(t *team, n int, code string) gradetest.Files {
 			folder := fmt.Sprint("submission_", 9000+t.attempts[n])
 			metadata := fmt.Sprintf("%s:\n  :created_at: 2026-03-0%d 21:10:05.120000000 Z\n  :submitters:\n", folder, n+1)
 			for _, s := range t.members {
 				metadata += fmt.Sprintf("  - :name: %s\n    :sid: '%d'\n    :email: %s\n", s.name(), s.sid, s.address())
 			}
-			return fixture.Files{folder + "/bank.zip": code, "submission_metadata.yml": metadata}
+			return gradetest.Files{folder + "/bank.zip": code, "submission_metadata.yml": metadata}
 		},
 		headers: [][]string{{"First Name", "Last Name", "SID", "Email", "*Lab 3", "Lab 3 - Max Points"}, {"Prénom", "Nom", "Matricule", "Courriel", "*Lab 3", "Lab 3 - Max Points"}},
 		row: func(s *student, _ bool) []string {
@@ -198,8 +201,8 @@ var sites = []site{
 	},
 	{
 		name: "archives named after accounts",
-		files: func(t *team, _ int, code string) fixture.Files {
-			return fixture.Files{t.members[0].account + ".zip": code}
+		files: func(t *team, _ int, code string) gradetest.Files {
+			return gradetest.Files{t.members[0].account + ".zip": code}
 		},
 		headers: [][]string{{"Name", "Login", "*Lab 3"}, {"Nom", "ID", "*Lab 3"}},
 		row:     func(s *student, _ bool) []string { return []string{s.name(), s.account, ""} },
@@ -217,13 +220,13 @@ func storeScores(t *testing.T, o Options, paths ...string) {
 	g.rules, _ = fingerprint.Read(o.Suite) // it provides no files
 	for _, name := range o.Submissions {
 		dir, _, err := o.handedIn(name).Unpack(scratch, intake.Limits{Bytes: 1 << 20, Files: 99})
-		old, _ := store.Read(filepath.Join(g.resultDir(name), GradeFile))
+		old, _ := store.Read(filepath.Join(g.resultDir(name), store.GradeFile))
 		if err = cmp.Or(err, os.MkdirAll(g.resultDir(name), 0o755)); err != nil {
 			t.Fatal(err)
 		}
 		grade := g.newGrade(name, old)
-		score, _ := strconv.ParseFloat(testenv.ReadFile(t, dir, "main.go"), 64)
-		grade.Status, grade.Score, grade.Content = Graded, &score, o.contentOf(o.handedIn(name))
+		points, _ := strconv.ParseFloat(testenv.ReadFile(t, dir, "main.go"), 64)
+		grade.Status, grade.Score, grade.Content = score.Graded, &points, o.contentOf(o.handedIn(name))
 		if err := store.Write(grade, g.resultDir(name)); err != nil {
 			t.Fatal(err)
 		}
@@ -231,7 +234,7 @@ func storeScores(t *testing.T, o Options, paths ...string) {
 }
 
 // bareSuite is enough for storing grades and filling a roster.
-func bareSuite() *Suite {
+func bareSuite() *suite.Suite {
 	s := (&Options{}).suiteOrDefault()
 	s.Name = "Lab 3"
 	return s
@@ -256,12 +259,12 @@ func TestScoresReachTheirStudents(t *testing.T) {
 	}
 }
 
-func (site site) check(t *testing.T, r *rand.Rand, language int, pages fixture.Files) {
+func (site site) check(t *testing.T, r *rand.Rand, language int, pages gradetest.Files) {
 	students, teams := newCourse(r, site.teams, site.resubmits)
-	dir, files, submissions := t.TempDir(), fixture.Files{}, 0
+	dir, files, submissions := t.TempDir(), gradetest.Files{}, 0
 	for _, team := range teams {
 		for n, score := range team.attempts {
-			own := site.files(team, n, testenv.Zip(t, fixture.Files{"main.go": strconv.Itoa(score)}))
+			own := site.files(team, n, testenv.Zip(t, gradetest.Files{"main.go": strconv.Itoa(score)}))
 			for name, text := range own {
 				files[name] += text
 			}
@@ -269,8 +272,8 @@ func (site site) check(t *testing.T, r *rand.Rand, language int, pages fixture.F
 		}
 	}
 	o := Options{Suite: bareSuite(), Dir: filepath.Join(dir, "class")}
-	fixture.Write(t, filepath.Join(dir, "unpacked"), files)
-	fixture.Write(t, dir, fixture.Files{"download.zip": testenv.Zip(t, files), "again.tar.gz": testenv.TarGz(t, files)})
+	gradetest.Write(t, filepath.Join(dir, "unpacked"), files)
+	gradetest.Write(t, dir, gradetest.Files{"download.zip": testenv.Zip(t, files), "again.tar.gz": testenv.TarGz(t, files)})
 	parts, _ := filepath.Glob(filepath.Join(dir, "unpacked", "*"))
 	parts = slices.DeleteFunc(parts, func(p string) bool { return strings.HasSuffix(p, ".html") || strings.HasSuffix(p, ".yml") })
 	r.Shuffle(len(parts), func(i, j int) { parts[i], parts[j] = parts[j], parts[i] })
@@ -301,15 +304,15 @@ func (site site) check(t *testing.T, r *rand.Rand, language int, pages fixture.F
 	if err := csv.NewWriter(&text).WriteAll(export); err != nil {
 		t.Fatal(err)
 	}
-	fixture.Write(t, dir, fixture.Files{"export.csv": text.String()})
+	gradetest.Write(t, dir, gradetest.Files{"export.csv": text.String()})
 	if err := o.UseRoster(filepath.Join(dir, "export.csv"), "", append(site.column, "", "")[language]); err != nil {
 		t.Fatal(err)
 	}
-	c := &Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir), Roster: o.roster}
+	c := &gradebook.Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir), Roster: o.roster}
 	if err := c.WriteRoster(); err != nil {
 		t.Fatal(err)
 	}
-	got, err := csv.NewReader(strings.NewReader(testenv.ReadFile(t, o.Dir, RosterFile))).ReadAll()
+	got, err := csv.NewReader(strings.NewReader(testenv.ReadFile(t, o.Dir, gradebook.RosterFile))).ReadAll()
 	if err != nil || !slices.Equal(got[0], header) || len(c.Others) != submissions {
 		t.Fatalf("%d submissions, want %d; header %q; %v", len(c.Others), submissions, got[0], err)
 	}
@@ -327,7 +330,7 @@ func (site site) check(t *testing.T, r *rand.Rand, language int, pages fixture.F
 	writeReports(t, c, pages)
 	site.checkReports(t, c, files, students, scores)
 	if t.Failed() {
-		t.Logf("%q\n%s", slices.Sorted(maps.Keys(files)), testenv.ReadFile(t, o.Dir, MatchesFile))
+		t.Logf("%q\n%s", slices.Sorted(maps.Keys(files)), testenv.ReadFile(t, o.Dir, gradebook.MatchesFile))
 	}
 }
 

@@ -4,12 +4,13 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
 )
 
 // identify gives a grade what is known of its origin, from the last grading and from this one.
-func (g *grader) identify(grade, old *Grade) {
+func (g *grader) identify(grade, old *score.Grade) {
 	if old != nil {
 		grade.Identity, grade.Sources = old.Identity, slices.Clone(old.Sources)
 	}
@@ -24,8 +25,8 @@ func (g *grader) identify(grade, old *Grade) {
 		entry = g.Submissions[at]
 	}
 	for _, part := range g.handedIn(entry).Parts {
-		source := Source{Path: part.Path, Member: part.Member}
-		grade.Sources = slices.DeleteFunc(grade.Sources, func(s Source) bool { return s.Path == source.Path && s.Member == source.Member })
+		source := score.Source{Path: part.Path, Member: part.Member}
+		grade.Sources = slices.DeleteFunc(grade.Sources, func(s score.Source) bool { return s.Path == source.Path && s.Member == source.Member })
 		source.Relative, _ = filepath.Rel(disk.Abs(g.classDir), part.Path) // there is none to another drive
 		grade.Sources = append(grade.Sources, source)
 	}

@@ -9,18 +9,18 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/support/incident"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 )
 
 // newCopy returns the copy of a submission that has been read. Nothing is copied yet.
-func (s *submission) newCopy(how source.Commands) *build.Copy {
-	resumesAgain := slices.ContainsFunc(s.grade.Sections, func(r SectionResult) bool { return r.Again })
+func (s *submission) newCopy(how intake.Commands) *build.Copy {
+	resumesAgain := slices.ContainsFunc(s.grade.Sections, func(r score.SectionResult) bool { return r.Again })
 	return &build.Copy{
 		Name: s.grade.Submission, Root: s.root, Files: s.files, Beside: s.beside, Commands: how, Suite: cmp.Or(s.snapshot, s.Suite),
 		Dependencies: s.Dependencies, Fetch: s.Fetch, FetchOnly: s.FetchOnly, Again: s.Again || resumesAgain,
@@ -31,7 +31,7 @@ func (s *submission) newCopy(how source.Commands) *build.Copy {
 }
 
 // prepare makes the copy that is built.
-func (s *submission) prepare(ctx context.Context, how source.Commands) (err error) {
+func (s *submission) prepare(ctx context.Context, how intake.Commands) (err error) {
 	if s.temp, err = disk.MakeScratch(s.scratch, "s"); err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (s *submission) buildAside(ctx context.Context, key string) (bool, error) {
 
 // watch looks for faults of this machine while programs of the submission run. stop returns them.
 func (s *submission) watch() (stop func() []score.Fault) {
-	sandboxes := incident.Watch(s.temp)
+	sandboxes := sandbox.WatchIncidents(s.temp)
 	space := machine.WatchDisk(s.readSpace, s.temp, s.Programs.OrDefaults().Disk)
 	return func() []score.Fault {
 		faults := space()
@@ -116,7 +116,7 @@ func (g *grader) fetchAll(ctx context.Context) error {
 		g.handled++
 		g.progress(s.grade.Submission, "")
 		g.Progress("")
-		g.Note("%s", wording.OneLine(fmt.Sprintf("%d of %d: %s: %s", g.handled, len(g.Submissions), s.grade.Submission, result)))
+		g.Note("%s", textfmt.OneLine(fmt.Sprintf("%d of %d: %s: %s", g.handled, len(g.Submissions), s.grade.Submission, result)))
 	}
 	return nil
 }

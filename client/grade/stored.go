@@ -6,15 +6,15 @@ import (
 	"path/filepath"
 	"slices"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/grading/disk"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/retain"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/store"
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
 	"paxbank/client/report"
+	"paxbank/client/support/escape"
 	"paxbank/internal/version"
 )
 
@@ -32,10 +32,10 @@ func (g *grader) load(dir string) (s *submission, err error) {
 }
 
 // newGrade returns a grade by the current suite, with the results of the last grading. old may be nil.
-func (g *grader) newGrade(name string, old *Grade) *Grade {
-	grade := &Grade{Schema: score.Schema, Factor: score.Tidy(g.factor), Started: g.started.UTC(), Version: version.Number}
+func (g *grader) newGrade(name string, old *score.Grade) *score.Grade {
+	grade := &score.Grade{Schema: score.Schema, Factor: score.Tidy(g.factor), Started: g.started.UTC(), Version: version.Number}
 	if old != nil {
-		grade = retain.Clone(old)
+		grade = score.Clone(old)
 	}
 	grade.Submission, grade.Pseudonym, grade.Suite = name, store.Pseudonym(g.secret, name), g.Suite.Name
 	for i := range g.Suite.Sections {
@@ -50,35 +50,35 @@ func (g *grader) newGrade(name string, old *Grade) *Grade {
 }
 
 // openSection returns a section without results.
-func (g *grader) openSection(sec *Section) SectionResult {
-	return SectionResult{
+func (g *grader) openSection(sec *suite.Section) score.SectionResult {
+	return score.SectionResult{
 		Name: sec.Name, Inputs: sec.Inputs, Gist: sec.Gist, Expected: sec.Expected, Status: score.Open,
 		Factor: score.Tidy(g.factor), Machine: g.Machine.Kind(),
 	}
 }
 
 // changes names what a run of a section would depend on that differs for a result.
-type changes func(r *SectionResult, sec *Section) []string
+type changes func(r *score.SectionResult, sec *suite.Section) []string
 
 // changesOfSuite compares without a look at the submission's files.
-func (g *grader) changesOfSuite(grade *Grade) changes {
-	supplied, _ := source.SuppliedConsole(g.Suite, grade.Submission) // grading it reports the error
-	return func(r *SectionResult, sec *Section) []string {
+func (g *grader) changesOfSuite(grade *score.Grade) changes {
+	supplied, _ := intake.SuppliedConsole(g.Suite, grade.Submission) // grading it reports the error
+	return func(r *score.SectionResult, sec *suite.Section) []string {
 		return g.rules.Changes(grade, r, sec, supplied, g.resultDir(grade.Submission))
 	}
 }
 
 // arrange gives each section its result, scored by the current suite or marked as outdated.
-func (g *grader) arrange(grade *Grade, changed changes) {
+func (g *grader) arrange(grade *score.Grade, changed changes) {
 	sections := g.Suite.Sections
-	empty := make([]SectionResult, len(sections))
+	empty := make([]score.SectionResult, len(sections))
 	for i := range sections {
 		empty[i] = g.openSection(&sections[i])
 		if grade.Content != "" {
 			empty[i].Note = "the suite did not have this section when the submission was graded"
 		}
 	}
-	retain.Arrange(grade, empty, func(r *SectionResult, i int) bool { return changed(r, &sections[i]) == nil })
+	score.Arrange(grade, empty, func(r *score.SectionResult, i int) bool { return changed(r, &sections[i]) == nil })
 	for i := range sections {
 		r := &grade.Sections[i]
 		r.Outdated = nil
@@ -90,12 +90,12 @@ func (g *grader) arrange(grade *Grade, changed changes) {
 }
 
 // canScore reports whether the runs of a result say anything about the current suite. If not, its old score stays.
-func canScore(r *SectionResult) bool {
+func canScore(r *score.SectionResult) bool {
 	return !slices.Contains(r.Outdated, fingerprint.TestSetPart) && !slices.Contains(r.Outdated, fingerprint.TimedPart)
 }
 
 // rescore scores a result by the current suite.
-func rescore(r *SectionResult, sec *Section) {
+func rescore(r *score.SectionResult, sec *suite.Section) {
 	r.Visibility, r.Commands = sec.Visibility, sec.Commands
 	if !canScore(r) {
 		return
@@ -112,7 +112,7 @@ func rescore(r *SectionResult, sec *Section) {
 }
 
 // total brings up to date what follows from the sections of a grade. old is the last grading, or nil.
-func (g *grader) total(grade, old *Grade) {
+func (g *grader) total(grade, old *score.Grade) {
 	grade.Override, grade.Adjustments = g.Suite.OverrideOf(grade), g.Suite.Adjustments[grade.Submission]
 	grade.BindOverride(old)
 	grade.Total()
@@ -120,8 +120,8 @@ func (g *grader) total(grade, old *Grade) {
 }
 
 // summarize makes the note and the conditions of a grade those of the results that it shows.
-func summarize(grade *Grade) {
-	if !slices.ContainsFunc(grade.Sections, func(r SectionResult) bool { return r.Note == grade.Note }) {
+func summarize(grade *score.Grade) {
+	if !slices.ContainsFunc(grade.Sections, func(r score.SectionResult) bool { return r.Note == grade.Note }) {
 		grade.Note = ""
 	}
 	for i := range grade.Sections {

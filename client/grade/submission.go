@@ -6,14 +6,15 @@ import (
 	"errors"
 	"time"
 
-	"paxbank/client/internal/grading/build"
-	"paxbank/client/internal/grading/feedback"
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/machine"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/source"
-	"paxbank/client/internal/grading/store"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/build"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/version"
 )
 
@@ -21,8 +22,8 @@ import (
 type submission struct {
 	*grader
 	dir   string
-	grade *Grade
-	last  *Grade             // of the last grading, or nil
+	grade *score.Grade
+	last  *score.Grade       // of the last grading, or nil
 	copy  *build.Copy        // nil before it is prepared
 	time  *machine.Allowance // nil before the files are read
 	kept  bool               // nothing was run, because the grade was final already
@@ -31,14 +32,14 @@ type submission struct {
 	// unpacked has the content of its archives, and root is the directory of its project.
 	unpacked, root string
 	inner          string        // the folder of root within what was handed in
-	files          *source.Files // of the project
-	beside         *source.Files // that lie beside root and are used, or nil
+	files          *intake.Files // of the project
+	beside         *intake.Files // that lie beside root and are used, or nil
 	besideChanged  bool          // since the last grading
 	supplied       string        // the description that staff have written for it, or ""
 
 	folder *store.Folder
 	// attempts has, by section, the result that this grading works on, or nil.
-	attempts   []*SectionResult
+	attempts   []*score.SectionResult
 	faults     []score.Fault // of its build
 	conditions score.Conditions
 	built      bool
@@ -61,7 +62,7 @@ func (s *submission) checkpoint() error {
 // run grades the submission. An error means that its results could not be stored.
 func (s *submission) run(ctx context.Context) error {
 	start := time.Now()
-	s.attempts = make([]*SectionResult, len(s.Suite.Sections))
+	s.attempts = make([]*score.SectionResult, len(s.Suite.Sections))
 	s.grade.Fetched = s.grade.Fetched || s.Fetch
 	err := s.grading(ctx)
 	if err != nil && s.open() != nil {
@@ -134,7 +135,7 @@ func (s *submission) grading(ctx context.Context) error {
 }
 
 // examine reads the submission, and begins the attempts that its files call for.
-func (s *submission) examine() (source.Commands, error) {
+func (s *submission) examine() (intake.Commands, error) {
 	notices := s.grade.Notices
 	files, how, err := s.read()
 	_, rejected := errors.AsType[*score.RejectedError](err)
@@ -156,12 +157,12 @@ func (s *submission) examine() (source.Commands, error) {
 	if s.beside != nil && content == cmp.Or(s.last, s.grade).Content {
 		s.besideChanged = s.grade.Beside != "" && s.grade.Beside != s.beside.Hash
 	}
-	s.grade.Beside = cmp.Or(s.beside, &source.Files{}).Hash
+	s.grade.Beside = cmp.Or(s.beside, &intake.Files{}).Hash
 	if err == nil {
 		return how, s.plan(how)
 	}
 	// Without a command that starts it, its results cannot be taken for those of a run.
-	unusable := source.Commands{Build: s.supplied}
+	unusable := intake.Commands{Build: s.supplied}
 	s.compare(unusable)
 	for i := range s.attempts {
 		s.begin(i, unusable)
@@ -170,7 +171,7 @@ func (s *submission) examine() (source.Commands, error) {
 }
 
 // fingerprint returns all that the runs of a section depend on.
-func (s *submission) fingerprint(sec *Section, how source.Commands) *fingerprint.Fingerprint {
+func (s *submission) fingerprint(sec *suite.Section, how intake.Commands) *fingerprint.Fingerprint {
 	return new(s.rules.Of(sec, s.grade.Content, how))
 }
 

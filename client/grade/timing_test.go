@@ -7,14 +7,17 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
+	"paxbank/client/bench/pace"
+	"paxbank/client/bench/stopwatch"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/variant"
 	"paxbank/client/harness"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/variant"
-	"paxbank/client/internal/measuring/pace"
-	"paxbank/client/internal/measuring/stopwatch"
-	"paxbank/client/plan"
-	"paxbank/client/testset"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 	"paxbank/internal/testenv"
 )
 
@@ -23,15 +26,15 @@ func TestConsolesAreRandomisedAndMeasured(t *testing.T) {
 	testenv.NeedLinux(t)
 	t.Parallel()
 	k := newClass(t, "")
-	fixture.Write(t, k.dir, fixture.Files{
-		"suite.yaml": "provide: {paced: " + testenv.Program(t, "client/internal/measuring/stopwatch/testdata/paced") + "}\nconsole: c.yaml\nleaderboard: {section: a}\n" +
+	gradetest.Write(t, k.dir, gradetest.Files{
+		"suite.yaml": "provide: {paced: " + testenv.Program(t, "client/bench/stopwatch/testdata/paced") + "}\nconsole: c.yaml\nleaderboard: {section: a}\n" +
 			"sections: [{testset: a.csv, randomise: true, repeats: 3, performance: [{measure: throughput, want: '>=1'}, {measure: throughput, want: '>=100000', points: 4}]}]\n",
 		"a.csv":          "Set,Transactions,Live\n1,\"(5, 6, 2)\",\"[n1, n2, n3, n4, n5, n6, n7, n8, n9]\"\n,\"(7, 3001, 1)\",\n",
 		"a.expected.csv": "1,balance,6,12\n",
 		"c.yaml":         "start: ./paced -rate 90 {testset}\nprompt: 'bank> '\nnext: next\nask: ['show {item}', speed]\nsettle: 100ms\nperformance: 'throughput: .*'\n",
 	})
-	k.add("boasts", fixture.Files{"README": "a million a second"})
-	var c *Class
+	k.add("boasts", gradetest.Files{"README": "a million a second"})
+	var c *gradebook.Class
 	k.despiteStandstills(func() { c = k.collect() })
 	expectGrade(t, c, "boasts", 2, "")
 	runs := find(t, c, "boasts").Sections[0].Runs
@@ -50,18 +53,18 @@ func TestASpeedGoalCountsOnlyUnderTheDelayOfItsCourse(t *testing.T) {
 	testenv.NeedLinux(t)
 	t.Parallel()
 	k := newClass(t, "")
-	fixture.Write(t, k.dir, fixture.Files{
-		"suite.yaml": "provide: {server: " + sharedServer(t) + ", paced: " + testenv.Program(t, "client/internal/measuring/stopwatch/testdata/paced") + "}\n" +
+	gradetest.Write(t, k.dir, gradetest.Files{
+		"suite.yaml": "provide: {server: " + sharedServer(t) + ", paced: " + testenv.Program(t, "client/bench/stopwatch/testdata/paced") + "}\n" +
 			"own_console: true\ncourse: delayed.yaml\nsections: [{testset: a.csv, points: 1, performance: [{measure: p50, want: '<=60s', points: 4}]}]\n",
 		"delayed.yaml": "delay: 5ms\n",
 		"a.csv":        "Set,Transactions,Live\n1,\"(5, 6, 2)\",\"[n1, n2, n3, n4, n5, n6, n7, n8, n9]\"\n",
 	})
-	k.add("nodes", fixture.Files{"paxbank.yaml": "node: ./server --id {id} --listen {listen} --data {data}\n"})
-	k.add("console", fixture.Files{
+	k.add("nodes", gradetest.Files{"paxbank.yaml": "node: ./server --id {id} --listen {listen} --data {data}\n"})
+	k.add("console", gradetest.Files{
 		"paxbank.yaml": "console: c.yaml\n",
 		"c.yaml":       "start: ./paced -rate 90 {testset}\nprompt: 'bank> '\nnext: next\nask: ['show {item}']\nsettle: 100ms\n",
 	})
-	var c *Class
+	var c *gradebook.Class
 	k.despiteStandstills(func() { c = k.collect() })
 	expectGrade(t, c, "nodes", 5, "")
 	console := find(t, c, "console").Sections[0]
@@ -78,7 +81,7 @@ func TestConsoleVariantIsTheSameFileWithOtherItems(t *testing.T) {
 	} {
 		dir := t.TempDir()
 		read := func(file, text string) *plan.Plan {
-			fixture.Write(t, dir, fixture.Files{file: text})
+			gradetest.Write(t, dir, gradetest.Files{file: text})
 			p, err := (&plan.Options{Course: c.course}).Read(filepath.Join(dir, file))
 			if err != nil {
 				t.Fatalf("%s: %v", name, err)
@@ -107,7 +110,7 @@ func TestConsoleVariantIsTheSameFileWithOtherItems(t *testing.T) {
 
 func TestItemsThatOnlyTheExpectedFileNamesStay(t *testing.T) {
 	dir := t.TempDir()
-	fixture.Write(t, dir, fixture.Files{"a.csv": "1,\"(5, 6, 2)\",\n2,\"(7, 8, 1)\",\n", "a.expected.csv": "1,balance,6,12\n2,balance,5,10\n"})
+	gradetest.Write(t, dir, gradetest.Files{"a.csv": "1,\"(5, 6, 2)\",\n2,\"(7, 8, 1)\",\n", "a.expected.csv": "1,balance,6,12\n2,balance,5,10\n"})
 	p, err := new(plan.Options).Read(filepath.Join(dir, "a.csv"))
 	if err != nil {
 		t.Fatal(err)
@@ -122,20 +125,20 @@ func TestItemsThatOnlyTheExpectedFileNamesStay(t *testing.T) {
 }
 
 func TestConsoleThatCouldNotBeMeasured(t *testing.T) {
-	failed := []pace.Run{{Verdict: check.Fail}}
+	failed := []pace.Run{{Verdict: result.Fail}}
 	for name, c := range map[string]struct {
 		measure  string
-		measured Measured
+		measured score.Measured
 		score    float64
 	}{
-		"fixed waits": {testset.CheckThroughput, Measured{Console: &stopwatch.Result{NoThroughput: "fixed waits"}}, -1},
-		"lost money":  {testset.CheckThroughput, Measured{Console: &stopwatch.Result{NoThroughput: "lost money", Runs: failed}}, 1},
-		"in bulk":     {testset.CheckP50, Measured{Throughput: 5, Console: &stopwatch.Result{Throughput: &pace.Throughput{}, NoLatency: "in bulk"}}, -1},
+		"fixed waits": {testset.CheckThroughput, score.Measured{Console: &stopwatch.Result{NoThroughput: "fixed waits"}}, -1},
+		"lost money":  {testset.CheckThroughput, score.Measured{Console: &stopwatch.Result{NoThroughput: "lost money", Runs: failed}}, 1},
+		"in bulk":     {testset.CheckP50, score.Measured{Throughput: 5, Console: &stopwatch.Result{Throughput: &pace.Throughput{}, NoLatency: "in bulk"}}, -1},
 	} {
-		s := &Section{Points: 1, Passes: PassesAll, Performance: []Threshold{{Measure: c.measure, Want: 1, Points: 2}}, Plan: &plan.Plan{Sets: make([]plan.Set, 1)}}
-		r := &SectionResult{Status: Graded, Console: "start: x", Factor: 1, Runs: []SectionRun{{Sets: []SetRun{{Verdict: check.Pass, Score: 1, Max: 1}}, Measured: c.measured}}}
-		if s.Score(r); fixture.Points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.HasSuffix(r.Thresholds[0].Note, name) {
-			t.Errorf("%s: score %g, %+v", name, fixture.Points(r.Score), r)
+		s := &suite.Section{Points: 1, Passes: score.PassesAll, Performance: []score.Threshold{{Measure: c.measure, Want: 1, Points: 2}}, Plan: &plan.Plan{Sets: make([]plan.Set, 1)}}
+		r := &score.SectionResult{Status: score.Graded, Console: "start: x", Factor: 1, Runs: []score.SectionRun{{Sets: []score.SetRun{{Verdict: result.Pass, Score: 1, Max: 1}}, Measured: c.measured}}}
+		if s.Score(r); gradetest.Points(r.Score) != c.score || (r.Review != nil) != (c.score < 0) || !strings.HasSuffix(r.Thresholds[0].Note, name) {
+			t.Errorf("%s: score %g, %+v", name, gradetest.Points(r.Score), r)
 		}
 	}
 }

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/grading/fingerprint"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/internal/grading/suite"
-	"paxbank/client/internal/grading/wording"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/grade/fingerprint"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/textfmt"
 )
 
 // trialLimit bounds the runs of a trial, since a person waits for them.
@@ -70,7 +70,7 @@ func (o *Opened) Try(ctx context.Context) (lines []string, fits bool, err error)
 		return nil, false, err
 	}
 	if err := laterObstacle(opener.Suite, description); err != nil {
-		return append(lines, wouldWait+wording.OneLine(err.Error())), false, nil
+		return append(lines, wouldWait+textfmt.OneLine(err.Error())), false, nil
 	}
 	return append(lines, t.forecast(opener.Suite, description, r)), true, nil
 }
@@ -96,16 +96,16 @@ func (t *trial) run(ctx context.Context, command []string, j *worker.Job, limit 
 }
 
 // cutShort reports whether the trial has reached trialLimit.
-func (t *trial) cutShort(r *SectionResult) bool {
+func (t *trial) cutShort(r *score.SectionResult) bool {
 	return r.Runs[0].OutOfTime && !time.Now().Before(t.deadline)
 }
 
 // verdicts returns a line for each set, and why the section has no score or "".
-func (t *trial) verdicts(r *SectionResult) (lines []string, obstacle string) {
+func (t *trial) verdicts(r *score.SectionResult) (lines []string, obstacle string) {
 	if r.Status != score.Graded {
 		return nil, r.Note
 	}
-	name, run := wording.OneLine(r.Name), &r.Runs[0]
+	name, run := textfmt.OneLine(r.Name), &r.Runs[0]
 	if t.part.Hidden {
 		name = "Simple transfers"
 	}
@@ -113,11 +113,11 @@ func (t *trial) verdicts(r *SectionResult) (lines []string, obstacle string) {
 	for _, set := range r.Sets {
 		if run.Set(set.Set) == nil && t.cutShort(r) {
 			const format = "%s, set %d: no verdict within %s; grading waits longer (%s)"
-			lines = append(lines, fmt.Sprintf(format, name, set.Set, wording.Words(trialLimit), wording.OneLine(t.doing)))
+			lines = append(lines, fmt.Sprintf(format, name, set.Set, textfmt.Words(trialLimit), textfmt.OneLine(t.doing)))
 			break
 		}
 		waits = waits || set.Verdict == result.Unknown
-		lines = append(lines, wording.Joined(fmt.Sprintf("%s, set %d: %s", name, set.Set, set.Verdict), set.Note))
+		lines = append(lines, textfmt.Joined(fmt.Sprintf("%s, set %d: %s", name, set.Set, set.Verdict), set.Note))
 	}
 	for _, other := range run.FurtherAttempts() {
 		lines = append(lines, other.String())
@@ -132,7 +132,7 @@ func (t *trial) verdicts(r *SectionResult) (lines []string, obstacle string) {
 }
 
 // onlyNeedsPerson reports whether a section without a score was run and read, so that no description would do better.
-func onlyNeedsPerson(r *SectionResult) bool {
+func onlyNeedsPerson(r *score.SectionResult) bool {
 	ruling, _ := score.RulingOn(r)
 	mayBeMended := func(set score.SetScore) bool {
 		return set.Party == score.OfDescription || set.Reason.Review().NeedsDescription()
@@ -141,7 +141,7 @@ func onlyNeedsPerson(r *SectionResult) bool {
 }
 
 // laterObstacle returns why a description cannot run a set that the trial has left out, or nil.
-func laterObstacle(s *Suite, description *transcript.Console) error {
+func laterObstacle(s *suite.Suite, description *transcript.Console) error {
 	for i := range s.Sections {
 		sec := &s.Sections[i]
 		if limit := operator.CannotKeep(description); limit != nil && sec.Plan.KeepState && len(sec.Plan.Sets) > 1 {
@@ -159,7 +159,7 @@ func laterObstacle(s *Suite, description *transcript.Console) error {
 }
 
 // forecast says how long the whole suite takes if its sets are like those of the trial.
-func (t *trial) forecast(s *Suite, description *transcript.Console, r *SectionResult) string {
+func (t *trial) forecast(s *suite.Suite, description *transcript.Console, r *score.SectionResult) string {
 	inSets, about := t.inSets, "about"
 	if t.cutShort(r) {
 		inSets, about = trialLimit, "roughly"
@@ -174,5 +174,5 @@ func (t *trial) forecast(s *Suite, description *transcript.Console, r *SectionRe
 		total += time.Duration(sec.Repeats) * (time.Duration(starts)*perStart + time.Duration(sets)*perSet)
 	}
 	const format = "At this pace the whole suite takes %s %s, one set after the other. Faults, failed sets and measuring speed add to that."
-	return fmt.Sprintf(format, about, wording.Words(max(total, time.Second)))
+	return fmt.Sprintf(format, about, textfmt.Words(max(total, time.Second)))
 }

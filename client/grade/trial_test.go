@@ -10,23 +10,26 @@ import (
 	"testing/synctest"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/worker"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/grade/worker"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
 // tried returns what a trial grading says of a bank with a description. change may replace the worker.
-func tried(t *testing.T, suite, description, bank string, change func(*Options)) (said string, fits bool) {
+func tried(t *testing.T, suiteText, description, bank string, change func(*Options)) (said string, fits bool) {
 	t.Helper()
 	dir := t.TempDir()
-	fixture.Write(t, dir, fixture.Files{
-		"suite.yaml": suite, "a.csv": threeSets + ",F(n3),\n", "suite.consoles/ann.yaml": description, "ann/bank.sh": bank,
+	gradetest.Write(t, dir, gradetest.Files{
+		"suite.yaml": suiteText, "a.csv": threeSets + ",F(n3),\n", "suite.consoles/ann.yaml": description, "ann/bank.sh": bank,
 	})
-	o := Options{Dir: filepath.Join(dir, "class"), Sandbox: sandbox.None, Speed: Reference, Worker: []string{os.Args[0], WorkerCommand}}
+	o := Options{Dir: filepath.Join(dir, "class"), Sandbox: sandbox.None, Speed: machine.Reference, Worker: []string{os.Args[0], worker.Command}}
 	var err error
-	if o.Suite, err = ReadSuite(filepath.Join(dir, "suite.yaml")); err != nil {
+	if o.Suite, err = suite.Read(filepath.Join(dir, "suite.yaml")); err != nil {
 		t.Fatal(err)
 	}
 	change(&o)
@@ -49,23 +52,23 @@ func labSuite(sets, fields string) string {
 func TestWhatATrialSays(t *testing.T) {
 	testenv.NeedLinux(t)
 	const typed = "start: sh bank.sh\ntype: {transfer: '{from} {to} {amount}'}\nask: [db]\n"
-	pass, fail := SetRun{Verdict: check.Pass}, SetRun{Verdict: check.Fail, Note: "money is lost"}
-	unread, local := SetRun{Verdict: check.Unknown, Doubt: "unread"}, SetRun{Verdict: check.Unknown, Reason: "local-execution"}
+	pass, fail := score.SetRun{Verdict: result.Pass}, score.SetRun{Verdict: result.Fail, Note: "money is lost"}
+	unread, local := score.SetRun{Verdict: result.Unknown, Doubt: "unread"}, score.SetRun{Verdict: result.Unknown, Reason: "local-execution"}
 	fresh, kept := labSuite("fresh", ""), labSuite("kept", ", repeats: 2")
 	for name, c := range map[string]struct {
 		suite, description string
-		sets               []SetRun // nil: the first one does not end
+		sets               []score.SetRun // nil: the first one does not end
 		want               string
 		fits               bool
 	}{
-		"every set has its start": {fresh, oddConsole, []SetRun{pass}, "set 1: pass\nAt this pace the whole suite takes about 21 s", true},
-		"every run has its start": {kept, oddConsole, []SetRun{pass, pass}, "set 2: pass\nAt this pace the whole suite takes about 34 s", true},
-		"a bug can be graded":     {kept, oddConsole, []SetRun{pass, fail}, "set 2: fail; money is lost", true},
-		"it does not fit":         {fresh, oddConsole, []SetRun{unread}, "no score: it does not work with its description", false},
-		"it needs a person":       {fresh, oddConsole, []SetRun{local}, "no score: paxbank cannot judge local execution", true},
+		"every set has its start": {fresh, oddConsole, []score.SetRun{pass}, "set 1: pass\nAt this pace the whole suite takes about 21 s", true},
+		"every run has its start": {kept, oddConsole, []score.SetRun{pass, pass}, "set 2: pass\nAt this pace the whole suite takes about 34 s", true},
+		"a bug can be graded":     {kept, oddConsole, []score.SetRun{pass, fail}, "set 2: fail; money is lost", true},
+		"it does not fit":         {fresh, oddConsole, []score.SetRun{unread}, "no score: it does not work with its description", false},
+		"it needs a person":       {fresh, oddConsole, []score.SetRun{local}, "no score: paxbank cannot judge local execution", true},
 		"it is slow":              {kept, oddConsole, nil, "set 1: no verdict within 50 s", true},
-		"a later set needs more":  {fresh, typed, []SetRun{pass}, "add `fail`", false},
-		"a hidden set needs more": {labSuite("fresh", ", commands: hidden"), typed, []SetRun{pass}, "Simple transfers, set 1: pass", true},
+		"a later set needs more":  {fresh, typed, []score.SetRun{pass}, "add `fail`", false},
+		"a hidden set needs more": {labSuite("fresh", ", commands: hidden"), typed, []score.SetRun{pass}, "Simple transfers, set 1: pass", true},
 	} {
 		play := func(ctx context.Context, _ []string, _ *worker.Job, _ time.Duration, send func(*worker.Event)) (*worker.End, error) {
 			if c.sets == nil {

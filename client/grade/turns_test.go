@@ -6,16 +6,16 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"paxbank/client/console"
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/support/load"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/record"
+	"paxbank/client/support/load"
 	"paxbank/internal/testenv"
 )
 
 func TestConsolesAreGradedSideBySide(t *testing.T) {
 	needSandbox(t)
 	k := votingClass(t, "", map[string]int{"right": 2, "other": 2})
-	fixture.Write(t, k.dir, fixture.Files{"a.csv": "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n"})
+	gradetest.Write(t, k.dir, gradetest.Files{"a.csv": "1,\"(5, 6, 2)\",\"[n1, n2, n3]\"\n2,\"(7, 8, 3)\",\"[n1, n2, n3]\"\n"})
 	o := k.options()
 	if !load.Measurable() {
 		testenv.Unsupported(t, "submissions cannot run side by side here")
@@ -30,7 +30,7 @@ func TestConsolesAreGradedSideBySide(t *testing.T) {
 	}
 	c := k.grade(t.Context(), o)
 	for _, name := range []string{"right", "other"} {
-		if expectGrade(t, c, name, 1, ""); find(t, c, name).Majority.Result != console.MajorityShown {
+		if expectGrade(t, c, name, 1, ""); find(t, c, name).Majority.Result != record.MajorityShown {
 			t.Errorf("%s: %+v", name, find(t, c, name).Majority)
 		}
 	}

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"strings"
 
-	"paxbank/client/internal/grading/reference"
-	"paxbank/client/internal/grading/wording"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/reference"
+	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 )
 
 // withhold keeps from submissions what they could copy a solution from: the reference server, its
@@ -37,7 +37,7 @@ func (g *grader) withhold() error {
 		return fmt.Errorf("nothing was started, because %s. Move them to a folder of their own, or add --sandbox permissions to grade all the same", strings.Join(problems, "; "))
 	}
 	for _, problem := range problems {
-		g.Note("warning: %s", wording.OneLine(problem))
+		g.Note("warning: %s", textfmt.OneLine(problem))
 	}
 	return nil
 }
@@ -46,7 +46,7 @@ func (g *grader) withhold() error {
 // whatever lies beside a submission may be another one.
 func (g *grader) classmates() (paths []string) {
 	sources := g.storedSources()
-	for _, entry := range append(wording.SortedKeys(g.collected), g.Submissions...) { // a shard has collected the others too
+	for _, entry := range append(textfmt.SortedKeys(g.collected), g.Submissions...) { // a shard has collected the others too
 		for _, part := range g.handedIn(entry).Parts {
 			sources = append(sources, part.Path)
 		}

@@ -7,11 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/grading/fixture"
-	"paxbank/client/internal/grading/gradebook"
-	"paxbank/client/internal/grading/reference"
-	"paxbank/client/internal/grading/score"
-	"paxbank/client/sandbox"
+	"paxbank/client/grade/gradebook"
+	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/intake"
+	"paxbank/client/grade/reference"
+	"paxbank/client/grade/score"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
@@ -20,7 +21,7 @@ func courseInPath(t *testing.T) *class {
 	needSandbox(t)
 	k := newClass(t, "")
 	k.dir, _ = filepath.EvalSymlinks(k.dir)
-	fixture.Write(t, k.dir, fixture.Files{
+	gradetest.Write(t, k.dir, gradetest.Files{
 		"suite.yaml": oneNode + "provide: {server: bin/renamed}\ntools: [tools]\nsections: [{testset: a.csv}]\n", "a.csv": "1,\"(1, 2, 3)\",\n",
 		"lib/granted": "library\n", "tools/granted": "tool\n", "bin/README": "",
 	})
@@ -31,20 +32,20 @@ func courseInPath(t *testing.T) *class {
 
 func TestSolutionsAreOutOfReach(t *testing.T) {
 	k := courseInPath(t)
-	secrets := fixture.Files{"handed in/ann/main.go": "secret", "tools/late/bob/main.go": "secret", "notes.txt": "secret"}
+	secrets := gradetest.Files{"handed in/ann/main.go": "secret", "tools/late/bob/main.go": "secret", "notes.txt": "secret"}
 	for _, name := range reference.ServerPackages {
 		secrets["tools/src/bank"+name+"a.go"] = "secret"
 	}
-	fixture.Write(t, k.dir, secrets)
+	gradetest.Write(t, k.dir, secrets)
 	script := fmt.Sprintf("cd '%s'; cat lib/granted tools/granted; head -c 4 bin/renamed\n", k.dir)
 	for name := range secrets {
 		script += "cat '" + name + "'\n"
 	}
-	k.add("reads", fixture.Files{ManifestFile: "build: sh read.sh\n" + good, "read.sh": script + "true"})
-	k.add("installed", fixture.Files{ManifestFile: strings.Replace(good, "./server", "renamed", 1)})
-	k.add("behind a script", fixture.Files{ManifestFile: strings.Replace(good, "server", "start", 1), "start": "#!/bin/sh\nexec ./server \"$@\"\n"})
-	k.add("own", fixture.Files{ManifestFile: strings.Replace(good, "./server", "false", 1)})
-	k.add("../tools/late/cy", fixture.Files{"README": ""})
+	k.add("reads", gradetest.Files{intake.ManifestFile: "build: sh read.sh\n" + good, "read.sh": script + "true"})
+	k.add("installed", gradetest.Files{intake.ManifestFile: strings.Replace(good, "./server", "renamed", 1)})
+	k.add("behind a script", gradetest.Files{intake.ManifestFile: strings.Replace(good, "server", "start", 1), "start": "#!/bin/sh\nexec ./server \"$@\"\n"})
+	k.add("own", gradetest.Files{intake.ManifestFile: strings.Replace(good, "./server", "false", 1)})
+	k.add("../tools/late/cy", gradetest.Files{"README": ""})
 	c := k.grade(t.Context(), k.options())
 	log := testenv.ReadFile(t, c.Dir, "submissions/reads/build.log")
 	if !strings.HasPrefix(log, "library\ntool\n") || strings.Contains(log, "secret") || strings.Contains(log, "ELF") {
@@ -61,7 +62,7 @@ func TestSolutionsAreOutOfReach(t *testing.T) {
 
 func TestSubmissionsAmongToolsAreRefused(t *testing.T) {
 	k := courseInPath(t)
-	k.add("../tools/ann", fixture.Files{"README": ""})
+	k.add("../tools/ann", gradetest.Files{"README": ""})
 	o := k.options()
 	if c, err := Run(t.Context(), o); c != nil || err == nil || !strings.Contains(err.Error(), "programs need "+k.dir+"/tools") {
 		t.Errorf("error %v", err)

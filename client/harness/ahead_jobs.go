@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"runtime/debug"
 
-	"paxbank/client/internal/nodes/turns"
+	"paxbank/client/support/load"
 )
 
 // A job is slow work that runs in a goroutine of its own, such as starting nodes or executing a set. A job changes no
@@ -16,7 +16,7 @@ type job func(ctx context.Context) (applyResult func())
 // jobRunner runs jobs in the background. Only the main loop may call its methods.
 type jobRunner struct {
 	// cpuTurns makes the jobs take turns, so that none slows down a command whose latency another one measures.
-	cpuTurns *turns.Machine
+	cpuTurns *load.Machine
 
 	// results receives one function from each job that has ended. The receiver must call it.
 	results chan func()

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"paxbank/client/internal/nodes/turns"
+	"paxbank/client/support/load"
 )
 
 // This file keeps a pool of workers, so that a later set can start while an earlier set still runs. Each worker has
@@ -116,7 +116,7 @@ func (p *workerPool) growIfMachineIsIdle(ctx context.Context) {
 
 	p.growing = true
 	p.jobs.start(ctx, func(jobCtx context.Context) (applyResult func()) {
-		endTurn := turns.BeginHeavyWork(jobCtx) // waits until no other set is timing a command
+		endTurn := load.BeginHeavyWork(jobCtx) // waits until no other set is timing a command
 		defer endTurn()
 		machineIsIdle := p.measureContention() < maxContentionToGrow
 
@@ -145,7 +145,7 @@ func (p *workerPool) addWorker(ctx context.Context) {
 	p.extraLogDirs = append(p.extraLogDirs, logDir)
 
 	p.jobs.start(ctx, func(ctx context.Context) (applyResult func()) {
-		endTurn := turns.BeginHeavyWork(ctx)
+		endTurn := load.BeginHeavyWork(ctx)
 		defer endTurn()
 
 		const firstSet = 0 // every set in the pool has the topology of the first set

@@ -3,10 +3,9 @@ package harness
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/measuring/pace"
-	"paxbank/client/plan"
-	"paxbank/client/testset"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 )
 
 // This file decides which sets may run ahead, and whether to trust their results. A set runs ahead if it starts on an
@@ -46,7 +45,7 @@ func mustRunAlone(p *plan.Plan, position int) bool {
 
 // hasExpectedSpeed reports whether the expected file demands a throughput or a latency of the set at a position.
 func hasExpectedSpeed(p *plan.Plan, position int) bool {
-	return pace.Expected(p.Expected, p.Sets[position].Number)
+	return testset.ExpectsSpeed(p.Expected, p.Sets[position].Number)
 }
 
 // showsThatSetsInteract reports whether an execution of a set shows that one set may affect the next on the same nodes:

@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"paxbank/client/plan"
-	"paxbank/client/sandbox"
-	"paxbank/client/testset"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/topology"
 )
 

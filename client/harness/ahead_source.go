@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/plan"
-	"paxbank/client/runner"
+	"paxbank/client/input/plan"
+	"paxbank/client/nodes/runner"
 )
 
 // pollInterval is how often a wait for sets that run ahead updates the progress message and looks for more work.

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/reporting/mergedlog"
-	"paxbank/client/launch"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
-	"paxbank/client/runner"
+	"paxbank/client/report/mergedlog"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
@@ -93,7 +93,7 @@ func newOverlapRun(t *testing.T) *overlapRun {
 			r.groups = append(r.groups, p)
 		}
 	}
-	r.After = func(_ context.Context, _ *runner.Runner, set *record.Set, v *check.SetVerdict) (Answer, error) {
+	r.After = func(_ context.Context, _ *runner.Runner, set *record.Set, v *result.SetVerdict) (Answer, error) {
 		r.reported = append(r.reported, fmt.Sprintf("%d %s", set.Set.Number, v.Verdict))
 		return Go, nil
 	}
@@ -183,7 +183,7 @@ func TestInterruptStopsAllGroups(t *testing.T) {
 			interrupt()
 		}
 	}
-	if res := r.want(ctx, "1 pass, 2 pass", 1, 1, 1, 1); res.ExitCode() != check.ExitInterrupted {
+	if res := r.want(ctx, "1 pass, 2 pass", 1, 1, 1, 1); res.ExitCode() != result.ExitInterrupted {
 		t.Errorf("exit code %d", res.ExitCode())
 	}
 }

@@ -5,11 +5,11 @@ import (
 	"path/filepath"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/launch"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
-	"paxbank/client/runner"
 	"paxbank/internal/testenv"
 )
 
@@ -34,12 +34,12 @@ func TestAnAppendedSetRunsOnTheSameNodesAndIsStored(t *testing.T) {
 			starts++
 		}
 	}
-	o.After = func(context.Context, *runner.Runner, *record.Set, *check.SetVerdict) (Answer, error) {
+	o.After = func(context.Context, *runner.Runner, *record.Set, *result.SetVerdict) (Answer, error) {
 		p.Sets, p.Inputs = whole.Sets, whole.Inputs
 		return Go, nil
 	}
 	res, err := Run(t.Context(), &p, o)
-	if err != nil || res.ExitCode() != check.ExitPass || len(res.Verdicts) != 2 || len(res.planned) != 2 || starts != 1 {
+	if err != nil || res.ExitCode() != result.ExitPass || len(res.Verdicts) != 2 || len(res.planned) != 2 || starts != 1 {
 		t.Fatalf("%v, %d starts: %+v", err, starts, res.Verdicts)
 	}
 	if stored := testenv.ReadFile(t, o.Dir, plan.TestSetInput); stored != text {

@@ -4,10 +4,10 @@ import (
 	"errors"
 	"slices"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
-	"paxbank/client/runner"
 )
 
 // attempt is one execution of a set, with its verdict.

@@ -8,8 +8,8 @@ import (
 
 	"pgregory.net/rapid"
 
-	"paxbank/client/escape"
-	"paxbank/client/launch"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/shell"
 	_ "paxbank/internal/testenv/seeded"
 )
 
@@ -26,7 +26,7 @@ func TestCommandLineSplits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		words := rapid.SliceOfN(rapid.StringMatching(`[a-z'"\\ $*\n=;&{}~#-]{0,8}`), 1, 6).Draw(t, "words")
 		line := escape.CommandLine(words)
-		if got, err := launch.Split(line); err != nil || !slices.Equal(got, words) {
+		if got, err := shell.Split(line); err != nil || !slices.Equal(got, words) {
 			t.Fatalf("%q became %s and then %q, %v", words, line, got, err)
 		}
 	})

@@ -6,10 +6,10 @@ import (
 	"os"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/plan"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/console/trust"
+	"paxbank/client/input/plan"
 )
 
 // consoleAhead saves time when sets are run through a console, which is the client program of a student's project.

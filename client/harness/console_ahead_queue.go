@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/console/operator"
 )
 
 // maxConsoleCopies limits how many copies of a project run ahead at a time.

@@ -1,12 +1,12 @@
 package harness
 
 import (
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/support/load"
-	"paxbank/client/plan"
-	"paxbank/client/sandbox"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/console/trust"
+	"paxbank/client/input/plan"
+	"paxbank/client/support/load"
+	"paxbank/client/support/sandbox"
 )
 
 // This file decides whether several copies of a student's project may run sets at the same time, and which sets must

@@ -14,12 +14,12 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/console"
-	"paxbank/client/internal/support/load"
-	"paxbank/client/plan"
-	"paxbank/client/sandbox"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/load"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
@@ -67,7 +67,7 @@ func newShellRun(t *testing.T, functions, fields string, sets ...string) *shellR
 }
 
 func (r *shellRun) overlap() {
-	if err := console.CanSeparate(); err != nil || !load.Measurable() {
+	if err := operator.CanSeparate(); err != nil || !load.Measurable() {
 		testenv.Unsupported(r.t, fmt.Sprint("sets cannot run side by side: ", err))
 	}
 	r.Overlap = true
@@ -273,7 +273,7 @@ func TestHeldUpTryIsNotAwaitedAndTheNextOneIs(t *testing.T) {
 	tried := filepath.Join(t.TempDir(), "tried")
 	r := newShellRun(t, fmt.Sprintf("pay() { [ $1$3 = 17 ] || { move $*; return; }; mkdir %s 2>/dev/null || { (sleep 3; move $*) & }; }", tried), "deadline: 1h", "(1, 2, 7)")
 	r.Machine, r.delay = &roomyMachine{shared: true}, func(*load.Watch, time.Time) load.Delay { return load.LongDelay }
-	if earlier := r.expect("pass").Run.Sets[0].Earlier; len(earlier) != 1 || earlier[0].Verdict != string(check.Unknown) {
+	if earlier := r.expect("pass").Run.Sets[0].Earlier; len(earlier) != 1 || earlier[0].Verdict != string(result.Unknown) {
 		t.Errorf("earlier tries: %+v", earlier)
 	}
 }
@@ -323,7 +323,7 @@ func TestSetThatCannotBeTypedCostsNoOther(t *testing.T) {
 		r := newShellRun(t, "", "", "(1, 2, 1)", "LF", "LF", "LF", "(2, 3, 2)")
 		r.plan.KeepState = keep
 		res := r.expect("pass unknown unknown unknown pass")
-		if text := res.Verdicts[1].Checks[0].Message; !strings.Contains(text, "`fail_leader`") || res.ExitCode() != check.ExitUnknown {
+		if text := res.Verdicts[1].Checks[0].Message; !strings.Contains(text, "`fail_leader`") || res.ExitCode() != result.ExitUnknown {
 			t.Errorf("exit code %d: %s", res.ExitCode(), text)
 		}
 	}

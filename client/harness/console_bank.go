@@ -3,11 +3,11 @@ package harness
 import (
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/rest"
-	"paxbank/client/plan"
-	"paxbank/client/testset"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/settle"
+	"paxbank/client/console/transcript"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
 
@@ -37,7 +37,7 @@ const noSet = 0
 // not for the right balances, which will never come.
 type failedSetEnd struct {
 	// balances is a set. Each entry is the balance of one item on one node.
-	balances map[rest.Balance]bool
+	balances map[settle.Balance]bool
 	// timeToSettle is the time from when paxbank first asked for the balances until they last changed.
 	timeToSettle time.Duration
 }

@@ -4,9 +4,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/support/load"
-	"paxbank/client/plan"
+	"paxbank/client/console/operator"
+	"paxbank/client/input/plan"
+	"paxbank/client/support/load"
 )
 
 // consoleCopies creates the copies of a student's project that a run uses, and keeps track of the load that they put on

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/consoles/operator"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
 	"paxbank/client/record"
-	"paxbank/client/sandbox"
-	"paxbank/client/transcript"
+	"paxbank/client/support/sandbox"
 )
 
 // This file notes in the record of a set what has gone wrong with a student's client program or its servers: a crash,

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/testset"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/input/testset"
 )
 
 // This file makes the test set file for one start of a student's client program. Say that the plan has the sets 3, 4

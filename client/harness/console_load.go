@@ -3,7 +3,7 @@ package harness
 import (
 	"time"
 
-	"paxbank/client/internal/support/load"
+	"paxbank/client/support/load"
 )
 
 // This file tells whether a set that runs through a student's client program was held up: its processes had to wait for

@@ -8,9 +8,9 @@ import (
 	"path/filepath"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/plan"
+	"paxbank/client/console/operator"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
 )
 
 // consoleObserver runs sets on one copy of a student's project, by typing into the project's client program (its

@@ -4,10 +4,10 @@ import (
 	"path/filepath"
 	"strings"
 
-	"paxbank/client/console"
-	"paxbank/client/internal/consoles/handout"
-	"paxbank/client/plan"
-	"paxbank/client/transcript"
+	"paxbank/client/console/handout"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/input/plan"
 )
 
 // ConsoleFile is the file in the run directory that has what a student's own client program (its console) printed.
@@ -19,9 +19,9 @@ const GivenInput = "given.csv"
 
 // ConsoleOptions returns the options with which a student's own client program, described by c, is started for a plan.
 // Its files and logs go below dir.
-func ConsoleOptions(p *plan.Plan, c *transcript.Console, dir string) console.Options {
+func ConsoleOptions(p *plan.Plan, c *transcript.Console, dir string) operator.Options {
 	dirs := firstBankDirs(dir)
-	o := console.Options{
+	o := operator.Options{
 		Console:  c,
 		Topology: p.Sets[0].Topology,
 		Name:     filepath.Base(p.Path),

@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/reporting/mergedlog"
-	"paxbank/client/plan"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/console/trust"
+	"paxbank/client/input/plan"
+	"paxbank/client/report/mergedlog"
 )
 
 // consoleProgram starts and stops one copy of a student's project, which paxbank operates through its client program (a

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/support/format"
+	"paxbank/client/console/operator"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // This file handles the sets of a student's client program that do not end well. It repeats a set that was held up,
@@ -97,7 +97,7 @@ func (s *consoleSource) handleBreakdown(failure error, position int, runEndsAnyw
 
 // setsNotRunError returns the error that ends a run because the program has stopped in the set at a position.
 func (s *consoleSource) setsNotRunError(position int, cause error) error {
-	remaining := format.Count(len(s.plan.Sets)-position-1, "set")
+	remaining := textfmt.Count(len(s.plan.Sets)-position-1, "set")
 	number := s.plan.Sets[position].Number
 	text := fmt.Sprintf("%s did not run, since the program stopped in set %d", remaining, number)
 	switch {

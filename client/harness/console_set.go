@@ -5,14 +5,14 @@ import (
 	"slices"
 	"sync"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/trust"
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/plan"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/console/trust"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
-	"paxbank/client/transcript"
 )
 
 // consoleSet is one execution of a set on a console, which is a student's own client program. It has what the program

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/support/load"
-	"paxbank/client/plan"
-	"paxbank/client/runner"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/input/plan"
+	"paxbank/client/nodes/runner"
+	"paxbank/client/support/load"
 )
 
 // consoleSource executes sets on a student's project that does not serve paxbank's gRPC calls. paxbank types into the

@@ -3,7 +3,7 @@ package harness
 import (
 	"context"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/plan"
-	"paxbank/client/sandbox"
-	"paxbank/client/transcript"
+	"paxbank/client/console/transcript"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 
@@ -55,7 +55,7 @@ func TestConsole(t *testing.T) {
 		res, err := Run(t.Context(), p, Options{Implementation: Implementation{Console: c, Name: c.Start}, Dir: run})
 		if failed := (*NodesError)(nil); script != menu && (!errors.As(err, &failed) || !strings.Contains(err.Error(), want)) {
 			t.Errorf("a program that ends: %v", err)
-		} else if script == menu && (err != nil || res.Verdicts[0].Verdict != check.Unknown || !strings.Contains(res.Verdicts[0].Checks[0].Message, `may be wrong: to "x" the program answered "Type n or b."`)) {
+		} else if script == menu && (err != nil || res.Verdicts[0].Verdict != result.Unknown || !strings.Contains(res.Verdicts[0].Checks[0].Message, `may be wrong: to "x" the program answered "Type n or b."`)) {
 			t.Errorf("%v, %+v", err, res.Verdicts)
 		}
 		if text, err := os.ReadFile(filepath.Join(run, ConsoleFile)); err != nil || !strings.Contains(string(text), want) {
@@ -89,7 +89,7 @@ func TestVoidTryNeverCounts(t *testing.T) {
 	if err != nil || len(res.Verdicts) != 2 {
 		t.Fatal(err, res.Verdicts)
 	}
-	if v, earlier := res.Verdicts[1], res.Run.Sets[1].Earlier; v.Verdict != check.Unknown || len(earlier) != 1 || earlier[0].Verdict != string(check.Fail) || res.ExitCode() != check.ExitUnknown {
+	if v, earlier := res.Verdicts[1], res.Run.Sets[1].Earlier; v.Verdict != result.Unknown || len(earlier) != 1 || earlier[0].Verdict != string(result.Fail) || res.ExitCode() != result.ExitUnknown {
 		t.Errorf("exit code %d after the tries %+v: %+v", res.ExitCode(), earlier, v.Checks)
 	}
 }

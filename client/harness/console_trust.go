@@ -6,8 +6,8 @@ import (
 	"errors"
 	"fmt"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/trust"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/trust"
 	"paxbank/client/record"
 )
 

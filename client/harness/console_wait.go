@@ -8,11 +8,11 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/rest"
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/settle"
+	"paxbank/client/console/transcript"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 )
 
 // balanceWait waits for the final balances of one set on a console, which is a student's own client program.
@@ -53,12 +53,12 @@ func (o *consoleObserver) newBalanceWait(set *consoleSet) *balanceWait {
 // an error if the program cannot be asked, or a server has crashed.
 func (w *balanceWait) untilSettled(ctx context.Context) error {
 	set := w.set
-	ask := func(waited time.Duration) (rest.Reading, error) { return w.askOnce(ctx, waited) }
+	ask := func(waited time.Duration) (settle.Reading, error) { return w.askOnce(ctx, waited) }
 	end, err := set.run.Rest(ctx, set.description.Deadline, ask)
 
 	// If a reading only lacks some balances of a passing one before it, Rest goes back to the earlier answers. The
 	// record still has the incomplete reading, whose gap may come from a crash. So look for that before reading anew.
-	if end == rest.UsedEarlierReading {
+	if end == settle.UsedEarlierReading {
 		w.serverCrash = set.findServerCrash()
 		set.readOutput()
 	}
@@ -77,23 +77,23 @@ func (w *balanceWait) untilSettled(ctx context.Context) error {
 
 // askOnce asks the program for the balances, updates the set's record, and returns the reading. waited is the time
 // since the first question.
-func (w *balanceWait) askOnce(ctx context.Context, waited time.Duration) (rest.Reading, error) {
+func (w *balanceWait) askOnce(ctx context.Context, waited time.Duration) (settle.Reading, error) {
 	err := w.set.run.Ask(ctx, w.set.relevantItems())
 	w.set.readOutput()
 	balances := operator.Balances(w.set.record.Console.Balances)
 
 	// Judging takes long, so package rest calls this only if the reading equals the one before.
-	outlook := func() rest.Outlook { return w.examineStableReading(balances, waited) }
-	return rest.Reading{Balances: balances, Outlook: outlook}, err
+	outlook := func() settle.Outlook { return w.examineStableReading(balances, waited) }
+	return settle.Reading{Balances: balances, Outlook: outlook}, err
 }
 
 // examineStableReading says whether it is worth asking again after the same balances have come twice in a row.
 // rest.Final ends the wait. The other results say why to go on, which decides for how long. If a server has crashed, it
 // also sets w.serverCrash.
-func (w *balanceWait) examineStableReading(balances map[rest.Balance]bool, waited time.Duration) rest.Outlook {
+func (w *balanceWait) examineStableReading(balances map[settle.Balance]bool, waited time.Duration) settle.Outlook {
 	w.serverCrash = w.set.findServerCrash()
 	if w.serverCrash != "" {
-		return rest.Final
+		return settle.Final
 	}
 
 	preview := w.previewWithoutSuspects()
@@ -101,14 +101,14 @@ func (w *balanceWait) examineStableReading(balances map[rest.Balance]bool, waite
 	// A replayed set keeps its verdict, so it only has to get as far as it did the first time.
 	replayIsComplete := w.earlierEnd != nil && maps.Equal(balances, w.earlierEnd.balances)
 	if w.cannotLearnMore() || replayIsComplete {
-		return rest.Final
+		return settle.Final
 	}
 
 	switch preview.Verdict {
 	case result.Pass:
 		return w.outlookOfPass(preview)
 	case result.Unknown:
-		return rest.Incomplete // ask a few more times: an answer may be late, or a table lists only changed items
+		return settle.Incomplete // ask a few more times: an answer may be late, or a table lists only changed items
 	default:
 		return w.outlookOfFailure(preview, waited)
 	}
@@ -116,32 +116,32 @@ func (w *balanceWait) examineStableReading(balances map[rest.Balance]bool, waite
 
 // outlookOfPass says whether to keep asking after balances that pass the set. A pass may assume that some transfers
 // have not committed, for example for lack of a majority. A bank that wrongly commits one of them late must be caught.
-func (w *balanceWait) outlookOfPass(preview judge.Reading) rest.Outlook {
+func (w *balanceWait) outlookOfPass(preview judge.Reading) settle.Outlook {
 	assumedUncommitted := preview.AssumedUncommitted // indexes of transfers in the set
 	mayStillCommit := func(transfer int) bool { return !transcript.Refused(w.set.record.Console, transfer) }
 
 	setIsDeclaredOver := w.set.run.Concluded()
 	if setIsDeclaredOver || !slices.ContainsFunc(assumedUncommitted, mayStillCommit) {
-		return rest.Final
+		return settle.Final
 	}
-	return rest.Provisional // the balances must stay the same for a while
+	return settle.Provisional // the balances must stay the same for a while
 }
 
 // outlookOfFailure says whether to keep asking after balances that fail the set. A slow but right bank must get the
 // time to finish its transfers. waited is the time since the first question.
-func (w *balanceWait) outlookOfFailure(preview judge.Reading, waited time.Duration) rest.Outlook {
+func (w *balanceWait) outlookOfFailure(preview judge.Reading, waited time.Duration) settle.Outlook {
 	endedByForce := w.set.run.CutShort() // paxbank has typed `on_timeout`
 	if isFinalFailure(preview) || endedByForce || w.programIgnoresAllSets() {
-		return rest.Final
+		return settle.Final
 	}
 
 	// A replay need not end with the same wrong balances as the first time. It gets twice the time that the balances
 	// took to settle then, as a margin for a slower run.
 	replayIsOverdue := w.earlierEnd != nil && waited >= 2*w.earlierEnd.timeToSettle
 	if w.setWillBeRepeated() || replayIsOverdue {
-		return rest.PendingBriefly // wait only briefly, since this execution gives no verdict
+		return settle.PendingBriefly // wait only briefly, since this execution gives no verdict
 	}
-	return rest.Pending // wait up to the deadline
+	return settle.Pending // wait up to the deadline
 }
 
 // cannotLearnMore reports whether asking the student's program for its balances again cannot bring anything new.
@@ -197,11 +197,11 @@ func isFinalFailure(preview judge.Reading) bool {
 
 // doubtAfter returns a sentence that says why the balances that were read last must not fail the set, or "" if they
 // count. end says how the wait for them has ended.
-func (w *balanceWait) doubtAfter(end rest.End) string {
+func (w *balanceWait) doubtAfter(end settle.End) string {
 	set := w.set
 	deadline := set.description.Deadline
 
-	if end == rest.StillChanging {
+	if end == settle.StillChanging {
 		if isFinalFailure(w.previewWithoutSuspects()) {
 			return ""
 		}
@@ -209,7 +209,7 @@ func (w *balanceWait) doubtAfter(end rest.End) string {
 		return fmt.Sprintf(doubt, deadline)
 	}
 
-	waitWasKeptShort := end == rest.Abandoned // outside a replay, that is because the set will be repeated
+	waitWasKeptShort := end == settle.Abandoned // outside a replay, that is because the set will be repeated
 	if waitWasKeptShort && !set.isReplay {
 		return "the machine was busy: other programs had held up the bank, so its balances may have been read too early"
 	}

@@ -5,14 +5,13 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/reading/choice"
-	"paxbank/client/internal/reading/setting"
-	"paxbank/client/launch"
-	"paxbank/client/sandbox"
-	"paxbank/client/schema"
-	"paxbank/client/transcript"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/input/setting"
+	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/schema"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/auth"
 )
 
@@ -53,18 +52,18 @@ func (i *Implementation) isReferenceServer() bool { return i.Name == "" && !i.At
 // first, and the first one that is not empty wins. The default is oracle.Strict for the reference server, and the
 // lenient oracle.Course for every other bank.
 func SemanticsFor(i *Implementation, given ...string) string {
-	return choice.Decide(choice.Question{Program: i.program(), Flags: choice.Rules{Semantics: cmp.Or(given...)}}).Semantics
+	return setting.Decide(setting.Question{Program: i.program(), Flags: setting.Rules{Semantics: cmp.Or(given...)}}).Semantics
 }
 
 // program returns the kind of the implementation, which gives the default rules.
-func (i *Implementation) program() choice.Program {
+func (i *Implementation) program() setting.Program {
 	switch {
 	case i.Console != nil:
-		return choice.Console
+		return setting.Console
 	case i.isReferenceServer():
-		return choice.Reference
+		return setting.Reference
 	}
-	return choice.Nodes
+	return setting.Nodes
 }
 
 // OwnNetwork reports whether each sandboxed node has a network namespace of its own, with only a loopback interface.
@@ -95,7 +94,7 @@ func (i *Implementation) Title() string {
 		return "reference server"
 	case i.isReferenceServer():
 		title := "reference server (" + Relative(i.Command[0]) + ")"
-		return setting.Program(title, slices.Contains(i.Command, setting.EarlyRelease))
+		return setting.DescribeProgram(title, slices.Contains(i.Command, setting.EarlyRelease))
 	}
 	return escape.CommandLine(withoutPlaceholders(i.Command)) + source
 }

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/sandbox"
+	"paxbank/client/support/sandbox"
 )
 
 // Every run records how its nodes were sandboxed, also if they were not.

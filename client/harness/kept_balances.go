@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // keptBalances follows a run in which each set continues with the balances of the set before. In other runs it has no

@@ -3,7 +3,7 @@ package harness
 import (
 	"sync/atomic"
 
-	"paxbank/client/internal/judge"
+	"paxbank/client/judge"
 )
 
 // knownDefects is what earlier sets have shown to be wrong with the bank. The runner shortens its waits for a bank

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
 	"paxbank/internal/testenv"
 )
 

@@ -5,8 +5,8 @@ import (
 	"context"
 	"fmt"
 
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/plan"
+	"paxbank/client/input/course"
+	"paxbank/client/input/plan"
 )
 
 // setLoop takes the sets of a plan through their steps, one set after the other: execute, judge, repeat if load on the
@@ -142,7 +142,7 @@ func (l *setLoop) reportUnsupportedSet(ctx context.Context, position int) (goOn 
 // balances and defects for later sets. It tells the user if the added network delay may be why the set did not pass.
 func (l *setLoop) count(a *attempt) {
 	if delayMayBeTheCause(a) {
-		l.output.notice(fmt.Sprintf("Set %d did not pass. %s", a.setNumber(), netdelay.LikelyCause(a.record.Delay)))
+		l.output.notice(fmt.Sprintf("Set %d did not pass. %s", a.setNumber(), course.LikelyCause(a.record.Delay)))
 	}
 
 	l.setJudge.learnFrom(a)

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"paxbank/client/internal/support/load"
+	"paxbank/client/support/load"
 )
 
 // Machine coordinates one run with other runs on the same machine, as when a class is graded. It is used for projects

@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"time"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/nodes/turns"
-	"paxbank/client/internal/reporting/mergedlog"
-	"paxbank/client/internal/support/stamp"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/report/mergedlog"
+	"paxbank/client/support/load"
+	"paxbank/internal/clock"
 )
 
 // mergedLog writes the file merged.log, which has the output of all nodes and paxbank's own actions in order of time.
@@ -16,10 +16,10 @@ import (
 type mergedLog struct {
 	writer     mergedlog.Writer
 	runStarted time.Time
-	cpuTurns   *turns.Machine
+	cpuTurns   *load.Machine
 }
 
-func newMergedLog(dir string, runStarted time.Time, cpuTurns *turns.Machine) *mergedLog {
+func newMergedLog(dir string, runStarted time.Time, cpuTurns *load.Machine) *mergedLog {
 	return &mergedLog{writer: mergedlog.Writer{Dir: dir}, runStarted: runStarted, cpuTurns: cpuTurns}
 }
 
@@ -52,7 +52,7 @@ func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdic
 func (l *mergedLog) addFinalOutput(nodeLogs *mergedlog.Follower) {
 	defer nodeLogs.Close()
 
-	now := stamp.Now()
+	now := clock.Now()
 	const likePassedSet = true // which gets less room than a failed one
 	maxBytes := l.writer.Budget(likePassedSet)
 	keepNear := []time.Duration{0} // if there is too much output, its beginning is kept

@@ -5,20 +5,20 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/nodes/control"
-	"paxbank/client/internal/reading/netdelay"
-	"paxbank/client/outcome"
-	"paxbank/client/plan"
+	"paxbank/client/input/course"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/control"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // requestedDelay returns the delay that the user or the course wants for messages between nodes, and whether there is
 // one.
-func requestedDelay(p *plan.Plan, o *Options) (delay netdelay.Delay, requested bool) {
-	delay, _ = netdelay.Parse(cmp.Or(o.NetworkDelay, p.Rules.Delay)) // both were checked when they were read
-	return delay, delay != netdelay.Delay{}
+func requestedDelay(p *plan.Plan, o *Options) (delay course.Delay, requested bool) {
+	delay, _ = course.ParseDelay(cmp.Or(o.NetworkDelay, p.Rules.Delay)) // both were checked when they were read
+	return delay, delay != course.Delay{}
 }
 
 // CheckDelay returns an error if the bank is the reference server, and the network delay of the options or the plan is
@@ -29,7 +29,7 @@ func (o *Options) CheckDelay(p *plan.Plan) error {
 	}
 
 	rules := o.Decide(p)
-	delay, _ := netdelay.Parse(rules.Delay) // it was checked when it was read
+	delay, _ := course.ParseDelay(rules.Delay) // it was checked when it was read
 	hasSeveralClusters := len(p.Sets[0].Topology.Clusters) > 1
 	return control.CheckReference(delay, rules.Deadline, hasSeveralClusters)
 }

@@ -3,8 +3,8 @@ package harness
 import (
 	"testing"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 

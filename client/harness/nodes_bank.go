@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/speed"
-	"paxbank/client/internal/reporting/mergedlog"
-	"paxbank/client/links"
+	"paxbank/client/input/testset"
+	"paxbank/client/nodes/session"
 	"paxbank/client/record"
-	"paxbank/client/session"
-	"paxbank/client/testset"
+	"paxbank/client/record/speed"
+	"paxbank/client/report/mergedlog"
+	"paxbank/internal/links"
 	"paxbank/internal/topology"
 )
 

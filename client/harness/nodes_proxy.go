@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/reading/faults"
-	"paxbank/client/links"
-	"paxbank/client/plan"
+	"paxbank/client/input/faults"
+	"paxbank/client/input/plan"
 	"paxbank/client/record"
+	"paxbank/internal/links"
 )
 
 // This file decides whether the nodes talk to each other through paxbank's proxy, which can count, delay, hold and cut

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
-	"paxbank/client/runner"
 )
 
 // nodeSource executes and judges sets, one at a time, on nodes that serve paxbank's gRPC contract, by themselves or

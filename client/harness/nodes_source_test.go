@@ -4,9 +4,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/launch"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/launch"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -24,7 +24,7 @@ func TestNodeThatCannotRestartCostsOneSet(t *testing.T) {
 	const onlyOnAnEmptyDisk = `test -z "$(ls "$7" 2>/dev/null)" && exec "$@"`
 	o.Command = []string{"sh", "-c", onlyOnAnEmptyDisk, "sh", testenv.Program(t, "server"), "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}
 	res, err := Run(t.Context(), p, o)
-	if err != nil || len(res.Verdicts) != 2 || res.Verdicts[0].Verdict == check.Pass || res.Verdicts[1].Verdict != check.Pass {
+	if err != nil || len(res.Verdicts) != 2 || res.Verdicts[0].Verdict == result.Pass || res.Verdicts[1].Verdict != result.Pass {
 		t.Errorf("%v: %+v", err, res.Verdicts)
 	}
 }

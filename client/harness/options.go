@@ -5,14 +5,14 @@ import (
 	"context"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/reading/choice"
-	"paxbank/client/internal/support/load"
-	"paxbank/client/launch"
-	"paxbank/client/plan"
+	"paxbank/client/console/operator"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
-	"paxbank/client/runner"
+	"paxbank/client/support/load"
 )
 
 // Options configure a run. Only Implementation and Dir are required.
@@ -95,9 +95,9 @@ type Options struct {
 	Hooks
 
 	// rules also has those that have no field above; see SetRules.
-	rules choice.Rules
+	rules setting.Rules
 	// setting is the bank and the rules that the run has. It is set by withDefaults.
-	setting choice.Answer
+	setting setting.Answer
 
 	// Tests replace the following functions.
 
@@ -139,18 +139,18 @@ const (
 )
 
 // SetRules sets all rules at once.
-func (o *Options) SetRules(r choice.Rules) {
+func (o *Options) SetRules(r setting.Rules) {
 	o.rules = r
 	o.Order, o.Fault, o.Semantics = r.Order, r.Fault, r.Semantics
 	o.Deadline, o.NetworkDelay, o.KeepGoing = r.Deadline, r.Delay, r.KeepGoing
 }
 
 // Decide returns the bank and the rules with which these options run a plan.
-func (o *Options) Decide(p *plan.Plan) choice.Answer {
+func (o *Options) Decide(p *plan.Plan) setting.Answer {
 	r := o.rules
 	r.Order, r.Fault, r.Semantics = o.Order, o.Fault, o.Semantics
 	r.Deadline, r.Delay, r.KeepGoing = o.Deadline, o.NetworkDelay, o.KeepGoing
-	return p.Decide(choice.Question{Program: o.program(), Flags: r})
+	return p.Decide(setting.Question{Program: o.program(), Flags: r})
 }
 
 // withDefaults returns the options with every empty value replaced by the plan's value or by its default.

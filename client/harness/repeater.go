@@ -5,12 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/launch"
-	"paxbank/client/outcome"
-	"paxbank/client/plan"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge"
+	"paxbank/client/judge/indexed"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/launch"
 	"paxbank/client/record"
 )
 

@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/fakebank"
 	"paxbank/client/record"
 	"paxbank/client/report"
-	"paxbank/internal/fakebank"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -55,7 +55,7 @@ func busyRun(t *testing.T, text string, n int64, change func(*plan.Plan, *Option
 func TestRetryReplaysKeptSets(t *testing.T) {
 	res, transfers := busyRun(t, "1,\"(1, 2, 3)\",\n2,\"(2, 3, 13)\",\n", 2, func(p *plan.Plan, _ *Options) { p.KeepState = true })
 	second := &res.Run.Sets[1]
-	if v := res.Verdict().Verdict; v != check.Pass || len(second.Earlier) != 1 || second.StartBalances[2] != 13 || transfers != 4 {
+	if v := res.Verdict().Verdict; v != result.Pass || len(second.Earlier) != 1 || second.StartBalances[2] != 13 || transfers != 4 {
 		t.Errorf("%s after %d transfers; set 2 has %d earlier tries and began with %v", v, transfers, len(second.Earlier), second.StartBalances)
 	}
 }
@@ -64,7 +64,7 @@ func TestRetryReplaysKeptSets(t *testing.T) {
 func TestNoRetryOfLinksThatCannotBeHeld(t *testing.T) {
 	res, transfers := busyRun(t, "1,\"Hold(c1 > c2); Wait(held c2 > c1); (1, 2, 3)\",\n", 0, func(*plan.Plan, *Options) {})
 	set := &res.Run.Sets[0]
-	if v := res.Verdict().Verdict; v != check.Unknown || transfers != 1 || set.Midflight.Missed != "" || set.Reached() {
+	if v := res.Verdict().Verdict; v != result.Unknown || transfers != 1 || set.Midflight.Missed != "" || set.Reached() {
 		t.Errorf("%s after %d transfers; missed: %q; problems: %v", v, transfers, set.Midflight.Missed, set.Problems)
 	}
 }

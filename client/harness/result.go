@@ -1,9 +1,8 @@
 package harness
 
 import (
-	"paxbank/client/check"
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -31,7 +30,7 @@ func (r *Result) Grade() *report.Grade { return report.FromRun(&r.Run, r.Verdict
 func (r *Result) Verdict() result.RunVerdict { return judge.Total(&r.Run, r.Verdicts) }
 
 // ExitCode returns the exit code of the process for this run.
-func (r *Result) ExitCode() int { return check.ExitCode(&r.Run, r.Verdict()) }
+func (r *Result) ExitCode() int { return result.ExitCode(&r.Run, r.Verdict()) }
 
 // NodesError reports that nodes could not be started or reached.
 type NodesError struct{ err error }

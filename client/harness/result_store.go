@@ -6,12 +6,12 @@ import (
 	"os"
 	"path/filepath"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/nodes/turns"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/client/support/load"
 )
 
 // discardReason says why an execution of a set does not count. Its text is stored, and shown to the user.
@@ -29,7 +29,7 @@ const (
 // record.Try. Only the goroutine that reports the sets in their order may use the store.
 type resultStore struct {
 	output   *userOutput
-	cpuTurns *turns.Machine
+	cpuTurns *load.Machine
 	recorder *report.Recorder // writes the files
 
 	// result has the attempts that count, and findings has the evidence for each of their verdicts.
@@ -44,7 +44,7 @@ type resultStore struct {
 	writeErrReturned bool
 }
 
-func newResultStore(dir string, header record.Run, output *userOutput, cpuTurns *turns.Machine) *resultStore {
+func newResultStore(dir string, header record.Run, output *userOutput, cpuTurns *load.Machine) *resultStore {
 	return &resultStore{
 		output:    output,
 		cpuTurns:  cpuTurns,

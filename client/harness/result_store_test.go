@@ -10,11 +10,12 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/support/load"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
 	"paxbank/client/report"
-	"paxbank/client/runner"
+	"paxbank/client/support/load"
 	"paxbank/internal/testenv"
 )
 
@@ -36,8 +37,8 @@ pay() { case $start in 1|4) move $1 99 $3;; 2) ;; *) move $*;; esac; }`
 	}
 	text := testenv.ReadFile(t, r.Dir, report.MarkdownFile)
 	for i, try := range earlier {
-		stored := check.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, strconv.Itoa(i+1))).Sets[0], nil)
-		if string(stored.Verdict) != try.Verdict || stored.Verdict == check.Pass || !strings.Contains(text, fmt.Sprint("Attempt ", i+1)) {
+		stored := judge.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, strconv.Itoa(i+1))).Sets[0], nil)
+		if string(stored.Verdict) != try.Verdict || stored.Verdict == result.Pass || !strings.Contains(text, fmt.Sprint("Attempt ", i+1)) {
 			t.Errorf("try %d is %+v, and its history gives %s:\n%s", i+1, try, stored.Verdict, text)
 		}
 	}
@@ -53,7 +54,7 @@ func TestTriesAheadOfAnEarlyEndAreStored(t *testing.T) {
 			}
 		}
 		ctx, interrupt := context.WithCancel(t.Context())
-		r.After = func(_ context.Context, _ *runner.Runner, set *record.Set, _ *check.SetVerdict) (Answer, error) {
+		r.After = func(_ context.Context, _ *runner.Runner, set *record.Set, _ *result.SetVerdict) (Answer, error) {
 			if set.Set.Number != 2 {
 				return Go, nil
 			}
@@ -69,8 +70,8 @@ func TestTriesAheadOfAnEarlyEndAreStored(t *testing.T) {
 		if answer == Quit {
 			tries = run.Sets[2].Earlier
 		}
-		stored := check.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, "1")).Sets[0], nil)
-		if len(tries) != 1 || stored.Verdict != check.Fail || res.Verdict().Verdict != check.Unknown {
+		stored := judge.Set(&history(t, filepath.Join(r.Dir, report.TriesDir, "1")).Sets[0], nil)
+		if len(tries) != 1 || stored.Verdict != result.Fail || res.Verdict().Verdict != result.Unknown {
 			t.Errorf("tries %+v, stored as %s, in a run that is %s", tries, stored.Verdict, res.Verdict().Verdict)
 		}
 		for _, file := range []string{report.MarkdownFile, report.HTMLFile, report.GradescopeFile} {

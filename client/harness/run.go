@@ -5,10 +5,10 @@ import (
 	"errors"
 	"time"
 
-	"paxbank/client/internal/nodes/turns"
-	"paxbank/client/internal/support/stamp"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
 	"paxbank/client/record"
+	"paxbank/client/support/load"
+	"paxbank/internal/clock"
 )
 
 // Run executes the sets of a plan, judges them, and writes the results to o.Dir.
@@ -57,25 +57,25 @@ type sharedParts struct {
 	// freeOrderRequested says that the user or the plan wants a console to get all transfers of a set at once.
 	freeOrderRequested bool
 
-	output       *userOutput    // shows progress and notices
-	setJudge     *setJudge      // gives records their verdicts
-	results      *resultStore   // collects the attempts, and writes them to the run directory
-	mergedLog    *mergedLog     // collects what the bank prints
-	keptBalances *keptBalances  // follows the balances from set to set
-	knownDefects *knownDefects  // what earlier sets have shown to be wrong with the bank
-	disk         *diskWatch     // ends the run when its disk is full
-	cpuTurns     *turns.Machine // if sets run on several copies of the bank, keeps one's judging from slowing another
+	output       *userOutput   // shows progress and notices
+	setJudge     *setJudge     // gives records their verdicts
+	results      *resultStore  // collects the attempts, and writes them to the run directory
+	mergedLog    *mergedLog    // collects what the bank prints
+	keptBalances *keptBalances // follows the balances from set to set
+	knownDefects *knownDefects // what earlier sets have shown to be wrong with the bank
+	disk         *diskWatch    // ends the run when its disk is full
+	cpuTurns     *load.Machine // if sets run on several copies of the bank, keeps one's judging from slowing another
 }
 
 // newSharedParts creates the objects that all sets of a run share, such as the judge, the store of results, the merged
 // log and the output to the user. It takes the run's start time, but starts no process and writes no file.
 func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	options := given.withDefaults(p)
-	started := stamp.Now()
+	started := clock.Now()
 	output := &userOutput{showProgress: options.Progress, showNotice: options.Notice}
 	kept := newKeptBalances(p, options)
 	defects := &knownDefects{}
-	cpuTurns := &turns.Machine{}
+	cpuTurns := &load.Machine{}
 	disk := &diskWatch{dir: options.Dir, probe: options.probeDisk}
 
 	setJudge := &setJudge{

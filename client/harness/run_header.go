@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/reading/setting"
-	"paxbank/client/internal/support/invoked"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/record"
+	"paxbank/client/support/invoked"
 	"paxbank/internal/topology"
 	"paxbank/internal/version"
 )
@@ -19,7 +19,7 @@ import (
 func describeRun(p *plan.Plan, o *Options, started time.Time, t *topology.Topology) record.Run {
 	return record.Run{
 		TestSet:     Relative(p.Path),
-		Course:      setting.Course(p.Course),
+		Course:      setting.DescribeCourse(p.Course),
 		Topology:    t,
 		Bank:        o.Title(),
 		NodeCmd:     strings.Join(Unplaced(strings.Fields(o.Name)), " "),

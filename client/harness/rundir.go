@@ -9,8 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/support/brief"
-	"paxbank/client/internal/support/latest"
+	"paxbank/client/support/textfmt"
 )
 
 // maxRunsPerSecond limits how many directory names are tried for runs that begin in the same second.
@@ -35,7 +34,7 @@ func RunDir(results, testset string, now time.Time) (string, error) {
 		return "", unwritableResultsError(results, err)
 	}
 
-	latest.Point(parent, name)
+	PointLatest(parent, name)
 	return filepath.Join(parent, name), nil
 }
 
@@ -52,5 +51,5 @@ func Stem(path string) string {
 // unwritableResultsError returns an error that says why the results directory cannot be written, and what to do.
 func unwritableResultsError(results string, cause error) error {
 	const message = "the results directory %s cannot be written: %w (choose another one with --results)"
-	return fmt.Errorf(message, results, brief.Reason(cause))
+	return fmt.Errorf(message, results, textfmt.Reason(cause))
 }

@@ -19,15 +19,15 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/support/load"
-	"paxbank/client/plan"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
 	"paxbank/client/report"
-	"paxbank/client/runner"
-	"paxbank/client/sandbox"
-	"paxbank/client/transcript"
+	"paxbank/client/support/load"
+	"paxbank/client/support/sandbox"
 	"paxbank/internal/testenv"
 )
 

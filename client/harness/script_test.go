@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/internal/consoles/operator"
-	"paxbank/client/internal/consoles/operator/supervisor"
-	"paxbank/client/internal/support/sleep"
-	"paxbank/client/sandbox"
+	"paxbank/client/console/operator"
+	"paxbank/client/console/supervisor"
+	"paxbank/client/support/sandbox"
+	"paxbank/internal/clock"
 )
 
 // scriptedDescription tells paxbank how to operate a scriptedConsole.
@@ -89,7 +89,7 @@ func (c *scriptedConsole) obey(ctx context.Context, line string, gains map[int]i
 		if behavior == "hangs" {
 			takes = time.Hour
 		}
-		if sleep.For(ctx, takes+time.Duration(set)*17*time.Microsecond) != nil {
+		if clock.Sleep(ctx, takes+time.Duration(set)*17*time.Microsecond) != nil {
 			behavior = "is cancelled"
 		}
 		c.log("set %d %s", set, behavior)

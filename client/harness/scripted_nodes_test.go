@@ -8,11 +8,11 @@ import (
 	"maps"
 	"time"
 
-	"paxbank/client/internal/support/sleep"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
-	"paxbank/client/runner"
-	"paxbank/client/testset"
+	"paxbank/internal/clock"
 )
 
 // scriptedNodes stands in for the processes of a bank and for their runner. It does what a script says.
@@ -51,7 +51,7 @@ func (n *scriptedNodes) log(format string, args ...any) {
 // spend lets time pass. It adds a few microseconds that differ from bank to bank, so that no two banks act at the
 // same instant, which would leave their order to the scheduler.
 func (n *scriptedNodes) spend(ctx context.Context, d time.Duration) {
-	_ = sleep.For(ctx, d) // the caller looks at ctx
+	_ = clock.Sleep(ctx, d) // the caller looks at ctx
 	time.Sleep(time.Duration(n.number*n.number) * 1009 * time.Nanosecond)
 }
 

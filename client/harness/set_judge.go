@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"sync/atomic"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/indexed"
-	"paxbank/client/internal/judge/onconsole"
-	"paxbank/client/internal/nodes/turns"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge"
+	"paxbank/client/judge/indexed"
+	"paxbank/client/judge/onconsole"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/client/support/load"
 	"paxbank/internal/topology"
 )
 
@@ -28,7 +28,7 @@ type setJudge struct {
 	output       *userOutput
 	keptBalances *keptBalances
 	knownDefects *knownDefects
-	cpuTurns     *turns.Machine
+	cpuTurns     *load.Machine
 	disk         *diskWatch
 
 	// consoleHistory is what a console has printed in the sets that count so far, as far as later verdicts depend on

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"paxbank/client/plan"
-	"paxbank/client/runner"
+	"paxbank/client/input/plan"
+	"paxbank/client/nodes/runner"
 )
 
 // A source executes sets for the main loop (setLoop). It starts the bank when a set needs it, and has the record of

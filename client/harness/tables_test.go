@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
 	"paxbank/client/report"
 )
 
@@ -16,7 +16,7 @@ func TestTablesShowTheirPointOfTheSet(t *testing.T) {
 		t.Fatal(err)
 	}
 	const want = "line 2: PrintBalance(1)\nn1 : 7, n2 : 7, n3 : 7\n\nline 4: PrintBalance(1)\nn1 : 3, n2 : 3, n3 : 3\n"
-	if res.Verdicts[0].Verdict != check.Pass || !strings.Contains(out.String(), want) {
+	if res.Verdicts[0].Verdict != result.Pass || !strings.Contains(out.String(), want) {
 		t.Error(out.String())
 	}
 }

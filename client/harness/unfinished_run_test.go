@@ -13,11 +13,11 @@ import (
 	"testing/synctest"
 	"time"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
 	"paxbank/client/report"
-	"paxbank/client/runner"
 	"paxbank/internal/testenv"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/outcome"
-	"paxbank/client/testset"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 )
 
 // Console is what a console showed of a set.

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 )
 
 // Unjudged returns the Disputed items that neither the set nor its expected rows name.

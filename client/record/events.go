@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 )
 
 // CommandKind returns the kind of the command that has caused an event, or 0 if none has.

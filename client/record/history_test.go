@@ -16,8 +16,8 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"pgregory.net/rapid"
 
-	"paxbank/client/outcome"
-	"paxbank/client/testset"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 	_ "paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
 )

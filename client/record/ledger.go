@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 )
 
 // With kept balances, nodes report after each set all that the earlier sets have done. Recording that every time

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
 

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"time"
 
-	"paxbank/client/internal/reading/blocking"
-	"paxbank/client/outcome"
-	"paxbank/client/testset"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/record/blocking"
 )
 
 // The types of lines.

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"paxbank/client/internal/reading/blocking"
+	"paxbank/client/record/blocking"
 )
 
 // freeItem says that no transfer held the lock of an item at some time.

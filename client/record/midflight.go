@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/reading/condition"
-	"paxbank/client/internal/reading/faults"
-	"paxbank/client/outcome"
+	"paxbank/client/input/condition"
+	"paxbank/client/input/faults"
+	"paxbank/client/input/outcome"
 	"paxbank/internal/trace"
 )
 

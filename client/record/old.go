@@ -3,7 +3,7 @@ package record
 import (
 	"strings"
 
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
 )
 
 // deriveKinds sets the kind of events in files that were written before events had one.

@@ -12,7 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 )
 
 // Every field gets any value, and texts get bytes that are no UTF-8 or that JSON escapes.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 )
 
 // line reads one line of the set.

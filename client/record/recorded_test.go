@@ -5,7 +5,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"paxbank/client/check"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
@@ -21,7 +22,7 @@ func TestRecordedRunPasses(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range run.Sets {
-		if v := check.Set(&run.Sets[i], nil); v.Verdict != check.Pass {
+		if v := judge.Set(&run.Sets[i], nil); v.Verdict != result.Pass {
 			t.Errorf("set %d: %+v", v.Set, v)
 		}
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
-	"paxbank/client/outcome"
-	"paxbank/client/testset"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 )
 
 func TestFaultsAreMissedIfTheTrafficWasRefused(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"slices"
 	"strconv"
 
-	"paxbank/client/outcome"
-	"paxbank/client/owners"
-	"paxbank/client/testset"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/owners"
+	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
 

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/reading/blocking"
-	"paxbank/client/outcome"
-	"paxbank/client/testset"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/record/blocking"
 	"paxbank/internal/topology"
 )
 

@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/reading/setting"
+	"paxbank/client/input/setting"
 )
 
 // Setting returns what the run has measured, in words. Where its sets differ, a part names each value once.
-func (r *Run) Setting() setting.Setting {
+func (r *Run) Setting() setting.Description {
 	ofSets := func(part func(*Set) string) string {
 		var values []string
 		for i := range r.Sets {
@@ -21,11 +21,11 @@ func (r *Run) Setting() setting.Setting {
 		slices.Sort(values)
 		return strings.TrimPrefix(strings.Join(slices.Compact(values), " or "), " or ")
 	}
-	s := setting.Setting{
-		Program: setting.Program(cmp.Or(r.Bank, r.NodeCmd), r.formerlyGiven(setting.EarlyRelease)),
+	s := setting.Description{
+		Program: setting.DescribeProgram(cmp.Or(r.Bank, r.NodeCmd), r.formerlyGiven(setting.EarlyRelease)),
 		Bank:    cmp.Or(ofSets((*Set).bankText), "no set was run"),
 		Course:  r.Course,
-		Rules:   ofSets(func(set *Set) string { return setting.Rules(set.Semantics) }),
+		Rules:   ofSets(func(set *Set) string { return setting.DescribeRules(set.Semantics) }),
 		Delay:   ofSets((*Set).AppliedDelay),
 		Load:    fmt.Sprintf("order %s, fault %s", cmp.Or(r.Order, OrderConflict), cmp.Or(r.Fault, FaultPause)),
 		Details: setting.Details(map[string]string{
@@ -58,7 +58,7 @@ func (s *Set) bankText() string {
 	if t == nil {
 		return ""
 	}
-	return setting.Bank(len(t.Clusters), len(t.Nodes()), t.ItemCount(), t.InitialBalance)
+	return setting.DescribeBank(len(t.Clusters), len(t.Nodes()), t.ItemCount(), t.InitialBalance)
 }
 
 // AppliedDelay returns the delay that the messages between the nodes had, or "".

@@ -6,10 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/reading/faults"
-	"paxbank/client/outcome"
-	"paxbank/client/partition"
-	"paxbank/client/testset"
+	"paxbank/client/input/faults"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )
@@ -39,7 +38,7 @@ func TraceOf(started time.Time, set *Set) *trace.Trace {
 	}
 	defer addHolds(t, set)
 	calls, executed := set.Calls, set.Executed()
-	links := linkState{set: set, state: faults.AtStart(&set.Set), alone: map[string]bool{}, cut: map[partition.Link]bool{}}
+	links := linkState{set: set, state: faults.AtStart(&set.Set), alone: map[string]bool{}, cut: map[faults.Link]bool{}}
 	last := int64(0)
 	owners, reshards := set.Owners(), set.Reshards
 	for i := range set.Set.Commands {
@@ -102,7 +101,7 @@ type linkState struct {
 	set   *Set
 	state *faults.State
 	alone map[string]bool // cut off by F or LF
-	cut   map[partition.Link]bool
+	cut   map[faults.Link]bool
 }
 
 // after returns the links that a fault command cuts or heals. nodes are those that it failed or
@@ -122,7 +121,7 @@ func (s *linkState) after(c *testset.Command, nodes []string) (changed []trace.E
 	all := s.set.Topology.Nodes()
 	for _, from := range all {
 		for _, to := range all {
-			l := partition.Link{From: from.ID, To: to.ID}
+			l := faults.Link{From: from.ID, To: to.ID}
 			cut := from.ID != to.ID && (s.alone[l.From] || s.alone[l.To] || s.state.Cuts.Cut(l.From, l.To))
 			if cut != s.cut[l] || cut && (fresh[l.From] || fresh[l.To]) {
 				s.cut[l] = cut

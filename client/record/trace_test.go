@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )

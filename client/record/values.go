@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
 )
 
 // Duration is a time.Duration that is written in microseconds, with up to three decimals

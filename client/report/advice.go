@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/judge/statement"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
+	"paxbank/client/judge/statement"
 	"paxbank/client/record"
 )
 

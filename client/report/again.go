@@ -6,9 +6,9 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/support/invoked"
 	"paxbank/client/record"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/invoked"
 )
 
 // onlyOnce are flags of client run that are left out when a set is run again, with whether a

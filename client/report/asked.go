@@ -3,8 +3,8 @@ package report
 import (
 	"strings"
 
+	"paxbank/client/input/testset"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // maxTable limits a table that a row of the test set asks for, since it is stored with the set.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 

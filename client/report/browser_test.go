@@ -7,18 +7,18 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/judge"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer/browser"
 )
 
 // judged reads a recorded run and checks it.
-func judged(t *testing.T, history, expected string) (*record.Run, []check.SetVerdict) {
+func judged(t *testing.T, history, expected string) (*record.Run, []result.SetVerdict) {
 	t.Helper()
 	f, err := os.Open(history)
 	if err != nil {
@@ -37,7 +37,7 @@ func judged(t *testing.T, history, expected string) (*record.Run, []check.SetVer
 	if err != nil {
 		t.Fatal(err)
 	}
-	var verdicts []check.SetVerdict
+	var verdicts []result.SetVerdict
 	for i := range run.Sets {
 		v := judge.Judge(&run.Sets[i], rows)
 		verdicts = append(verdicts, v)
@@ -133,11 +133,11 @@ func TestViewer(t *testing.T) {
 		t.Fatal(err)
 	}
 	write("recorded.html", FromRun(run, verdicts))
-	write("long.html", FromRun(long(t), []check.SetVerdict{{Set: 1, Verdict: check.Pass, Score: 1, MaxScore: 1}}))
-	write("split.html", FromRun(split(t), []check.SetVerdict{{Set: 1, Verdict: check.Pass, Score: 1, MaxScore: 1}}))
+	write("long.html", FromRun(long(t), []result.SetVerdict{{Set: 1, Verdict: result.Pass, Score: 1, MaxScore: 1}}))
+	write("split.html", FromRun(split(t), []result.SetVerdict{{Set: 1, Verdict: result.Pass, Score: 1, MaxScore: 1}}))
 	write("hostile.html", hostileGrade(t, `<img src=x onerror=globalThis.broken=1><script>globalThis.broken=2</script>`))
 
 	browser.Run(t, root, "internal/viewer/test", "VIEWER_PAGES="+dir)
 }
 
-func fromRun(run *record.Run, verdicts []check.SetVerdict) *Grade { return FromRun(run, verdicts) }
+func fromRun(run *record.Run, verdicts []result.SetVerdict) *Grade { return FromRun(run, verdicts) }

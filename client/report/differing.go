@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 

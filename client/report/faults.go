@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"paxbank/client/internal/reading/faults"
+	"paxbank/client/input/faults"
 	"paxbank/client/record"
 )
 

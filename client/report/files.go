@@ -13,10 +13,10 @@ import (
 
 	"github.com/gocarina/gocsv"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/support/format"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // file is a file of a results directory that is generated from a run and its verdicts.
@@ -123,7 +123,7 @@ func largeSets(sets []record.Set) (list []*record.Set) {
 
 // JSON writes the content of summary.json.
 func JSON(w io.Writer, run *record.Run, verdicts []result.SetVerdict) error {
-	return format.JSON(w, Summarize(run, verdicts))
+	return textfmt.JSON(w, Summarize(run, verdicts))
 }
 
 // text writes summary.txt: the printed tables, without colour.

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 )
 
 // Finding is a mistake as readers of a report see it: a known cause or, if none was found,

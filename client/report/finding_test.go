@@ -5,15 +5,15 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"paxbank/client/check"
+	"paxbank/client/judge/result"
 )
 
 // One reason is listed once, however many sets it cost, and not below a note that says the same.
 func TestMistakesAreDistinct(t *testing.T) {
 	g := &Grade{Sections: []Section{
-		{Name: "Basics", Verdict: check.Fail, Max: 1, Note: "node n1 ended"},
-		{Name: "Failures", Verdict: check.Fail, Max: 1, Note: "too slow"},
-		{Name: "Speed", Verdict: check.Fail, Max: 1, Note: "node n1 ended"},
+		{Name: "Basics", Verdict: result.Fail, Max: 1, Note: "node n1 ended"},
+		{Name: "Failures", Verdict: result.Fail, Max: 1, Note: "too slow"},
+		{Name: "Speed", Verdict: result.Fail, Max: 1, Note: "node n1 ended"},
 	}}
 	got, more := g.mistakes()
 	want := []mistake{{0, "Basics, and 1 other place", "node n1 ended"}, {1, "Failures", "too slow"}}

@@ -10,7 +10,7 @@ import (
 	"os"
 	"strings"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/result"
 )
 
 // GitHub is the step of GitHub Actions in which this process runs.

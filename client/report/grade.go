@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/escape"
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/judge/speed"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
+	"paxbank/client/record/speed"
+	"paxbank/client/support/escape"
 )
 
 // Grade is the result of one run of a test set, or of one submission that was graded by a

@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
-	"paxbank/client/check"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
@@ -49,34 +49,34 @@ func rendered(t *testing.T, render func(io.Writer, *Grade) error, g *Grade) stri
 func suiteGrade(t *testing.T) *Grade {
 	t.Helper()
 	run := sampleResult(t)
-	good := check.Check{Source: check.SourceInvariant, Check: "money", Target: "c1", Expected: "170", Actual: "170", Verdict: check.Pass}
-	bad := check.Check{Source: check.SourceExpected, Check: "balance", Target: "3", Item: 3, Expected: "80", Actual: "79", Verdict: check.Fail, Points: 2,
+	good := result.Check{Source: result.SourceInvariant, Check: "money", Target: "c1", Expected: "170", Actual: "170", Verdict: result.Pass}
+	bad := result.Check{Source: result.SourceExpected, Check: "balance", Target: "3", Item: 3, Expected: "80", Actual: "79", Verdict: result.Fail, Points: 2,
 		Message: "item 3 on n1: 79, n2: 79, want 80", Lines: []int{3, 5}, FirstDifference: "n1: want 80, got 79"}
-	open := check.Check{Source: check.SourceInvariant, Check: "reachable", Target: "n4", Expected: "answers", Verdict: check.Unknown, Message: "n4 could not be reached"}
-	set := func(v check.Verdict, checks ...check.Check) GradedSet {
-		return GradedSet{SetVerdict: check.SetVerdict{Set: 1, Verdict: v, MaxScore: 3, Checks: checks}, Line: 1}
+	open := result.Check{Source: result.SourceInvariant, Check: "reachable", Target: "n4", Expected: "answers", Verdict: result.Unknown, Message: "n4 could not be reached"}
+	set := func(v result.Verdict, checks ...result.Check) GradedSet {
+		return GradedSet{SetVerdict: result.SetVerdict{Set: 1, Verdict: v, MaxScore: 3, Checks: checks}, Line: 1}
 	}
-	failed := set(check.Fail, good, bad)
+	failed := set(result.Fail, good, bad)
 	failed.Result = &run.Sets[0]
-	failed.Causes = []check.Cause{
+	failed.Causes = []result.Cause{
 		{Name: "not-paid-back", Title: "after an abort the sender does not get its money back", Line: 5, Command: "(3, 13, 1)",
 			Evidence: "aborted, but item 3 stayed 1 lower on n1 n2", Rule: "an aborted transfer changes nothing", Checks: []int{1, 0}},
 		{Name: "stale-read", Title: "a read returns an old balance", Evidence: "item 1", Checks: []int{0}},
 	}
 	failed.Again = "paxbank run transfers-1.csv --fault kill"
-	first, second := set(check.Pass, good), set(check.Fail, good, bad)
+	first, second := set(result.Pass, good), set(result.Fail, good, bad)
 	first.Repeat, second.Repeat = 1, 2
 	g := &Grade{
 		Submission: "alice", Suite: "lab-3", Started: run.Started, Duration: 95 * time.Second, Containment: "own pid, mount and network namespaces", MachineFactor: 1.25,
 		Sections: []Section{
-			{Name: "Build", Verdict: check.Pass, Score: 1, Max: 1, Duration: 4 * time.Second, Output: "built in 4.0 s"},
-			{Name: "Transfers", Number: "2.1", TestSet: "tests/transfers.csv", Verdict: check.Fail, Score: 2.5, Max: 10, Tags: []string{"intra", "cross"}, Sets: []GradedSet{failed}, Duration: 60 * time.Second},
-			{Name: "Repeated, one of two", TestSet: "tests/flaky.csv", Verdict: check.Pass, Score: 5, Max: 5, Sets: []GradedSet{first, second}},
-			{Name: "Secret", TestSet: "tests/secret.csv", Visibility: Hidden, Verdict: check.Fail, Max: 20, Output: "the secret output", Sets: []GradedSet{set(check.Fail, bad)}},
-			{Name: "Later", TestSet: "tests/later.csv", Visibility: AfterPublished, Verdict: check.Pass, Score: 3, Max: 3},
-			{Name: "Unclear", TestSet: "tests/unclear.csv", Line: 7, Verdict: check.Unknown, Max: 4, Sets: []GradedSet{set(check.Unknown, good, open)}},
-			{Name: "Throughput", TestSet: "tests/bulk.csv", Line: 2, Verdict: check.Unknown, Max: 4, Note: NotRun},
-			{Name: "Speed", TestSet: "tests/speed.csv", Verdict: check.Unknown, Max: 6, NotGraded: true, Note: "the disk was full"},
+			{Name: "Build", Verdict: result.Pass, Score: 1, Max: 1, Duration: 4 * time.Second, Output: "built in 4.0 s"},
+			{Name: "Transfers", Number: "2.1", TestSet: "tests/transfers.csv", Verdict: result.Fail, Score: 2.5, Max: 10, Tags: []string{"intra", "cross"}, Sets: []GradedSet{failed}, Duration: 60 * time.Second},
+			{Name: "Repeated, one of two", TestSet: "tests/flaky.csv", Verdict: result.Pass, Score: 5, Max: 5, Sets: []GradedSet{first, second}},
+			{Name: "Secret", TestSet: "tests/secret.csv", Visibility: Hidden, Verdict: result.Fail, Max: 20, Output: "the secret output", Sets: []GradedSet{set(result.Fail, bad)}},
+			{Name: "Later", TestSet: "tests/later.csv", Visibility: AfterPublished, Verdict: result.Pass, Score: 3, Max: 3},
+			{Name: "Unclear", TestSet: "tests/unclear.csv", Line: 7, Verdict: result.Unknown, Max: 4, Sets: []GradedSet{set(result.Unknown, good, open)}},
+			{Name: "Throughput", TestSet: "tests/bulk.csv", Line: 2, Verdict: result.Unknown, Max: 4, Note: NotRun},
+			{Name: "Speed", TestSet: "tests/speed.csv", Verdict: result.Unknown, Max: 6, NotGraded: true, Note: "the disk was full"},
 		},
 		Leaderboard: []Metric{{Name: "throughput", Value: 1234.56789}, {Name: "p99 (ms)", Value: 20, Ascending: true}, {Name: "none", Value: math.NaN()}},
 	}
@@ -133,10 +133,10 @@ func TestFromRun(t *testing.T) {
 	planned := []Planned{{Set: 1, Line: 1, Max: 3}, {Set: 7, Line: 7, Max: 1}}
 	g := FromRun(run, verdicts[:1], planned...)
 	want := &Grade{Setting: "4 nodes in 2 clusters, 20 items with a balance of 10; strict rules; order conflict, fault pause",
-		Suite: "sample.csv", Started: run.Started, Containment: run.Containment, Duration: us(2_500_000), Verdict: check.Fail, Max: 4, Sections: []Section{
-			{Name: "Set 1", Number: "1", TestSet: "sample.csv", Line: 1, Verdict: check.Fail, Max: 3, Duration: us(2_499_990),
+		Suite: "sample.csv", Started: run.Started, Containment: run.Containment, Duration: us(2_500_000), Verdict: result.Fail, Max: 4, Sections: []Section{
+			{Name: "Set 1", Number: "1", TestSet: "sample.csv", Line: 1, Verdict: result.Fail, Max: 3, Duration: us(2_499_990),
 				Sets: []GradedSet{{SetVerdict: verdicts[0], Line: 1, Result: &run.Sets[0]}}},
-			{Name: "Set 7", Number: "7", TestSet: "sample.csv", Line: 7, Verdict: check.Unknown, Max: 1, Note: NotRun},
+			{Name: "Set 7", Number: "7", TestSet: "sample.csv", Line: 7, Verdict: result.Unknown, Max: 1, Note: NotRun},
 		}}
 	if diff := cmp.Diff(want, g, cmpopts.IgnoreFields(GradedSet{}, "Result", "Before")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
@@ -145,11 +145,11 @@ func TestFromRun(t *testing.T) {
 		t.Error("a failed run has a leaderboard")
 	}
 
-	pass := []check.SetVerdict{{Set: 1, Verdict: check.Pass, Score: 3, MaxScore: 3}}
-	if g := FromRun(run, pass, planned...); g.Leaderboard != nil || g.Verdict != check.Unknown || g.Score != 3 || g.Max != 4 {
+	pass := []result.SetVerdict{{Set: 1, Verdict: result.Pass, Score: 3, MaxScore: 3}}
+	if g := FromRun(run, pass, planned...); g.Leaderboard != nil || g.Verdict != result.Unknown || g.Score != 3 || g.Max != 4 {
 		t.Errorf("with a planned set: %v, %v of %v, leaderboard %v", g.Verdict, g.Score, g.Max, g.Leaderboard)
 	}
-	if g := FromRun(run, pass, planned[:1]...); g.Verdict != check.Pass || len(g.Leaderboard) != 3 || !g.Leaderboard[1].Ascending {
+	if g := FromRun(run, pass, planned[:1]...); g.Verdict != result.Pass || len(g.Leaderboard) != 3 || !g.Leaderboard[1].Ascending {
 		t.Errorf("a run that passed: %v, leaderboard %v", g.Verdict, g.Leaderboard)
 	}
 	run.Interrupted = true
@@ -162,7 +162,7 @@ func TestFromRun(t *testing.T) {
 // each set. They are therefore valid whenever the process is killed.
 func TestRecorderWritesGradeFromTheStart(t *testing.T) {
 	run, verdicts := sampleRun(t)
-	verdicts[0] = check.SetVerdict{Set: 1, Verdict: check.Pass, Score: 3, MaxScore: 3}
+	verdicts[0] = result.SetVerdict{Set: 1, Verdict: result.Pass, Score: 3, MaxScore: 3}
 	sets := run.Sets
 	dir := t.TempDir()
 	r := NewRecorder(dir)
@@ -234,7 +234,7 @@ func TestJoin(t *testing.T) {
 	if diff := cmp.Diff([]string{"1.1 sample.csv: Set 1", "1.7 sample.csv: Set 7", "2.1 other.csv: Set 1", "2.7 other.csv: Set 7"}, names); diff != "" {
 		t.Errorf("sections (-want +got):\n%s", diff)
 	}
-	if all.Suite != "2 test sets" || all.Max != 2*one.Max || all.Verdict != check.Fail || all.Note != "other.csv: interrupted" || one.Sections[0].Name != "Set 1" {
+	if all.Suite != "2 test sets" || all.Max != 2*one.Max || all.Verdict != result.Fail || all.Note != "other.csv: interrupted" || one.Sections[0].Name != "Set 1" {
 		t.Errorf("%s: %s, %v points, note %q", all.Suite, all.Verdict, all.Max, all.Note)
 	}
 	for _, f := range formats {
@@ -270,17 +270,17 @@ func TestPublicFormatsHideSections(t *testing.T) {
 // A failed check of a section that passed, because some runs of a set may fail, is neither a
 // failure nor an annotation. A section that failed without a failed check has a failure.
 func TestChecksAreNotMoreSevereThanTheSection(t *testing.T) {
-	bad := GradedSet{SetVerdict: check.SetVerdict{Set: 1, Verdict: check.Fail, Checks: []check.Check{{Source: check.SourceInvariant, Check: "money", Verdict: check.Fail, Message: "gone"}}}}
+	bad := GradedSet{SetVerdict: result.SetVerdict{Set: 1, Verdict: result.Fail, Checks: []result.Check{{Source: result.SourceInvariant, Check: "money", Verdict: result.Fail, Message: "gone"}}}}
 	for _, tc := range []struct {
 		section                 Section
 		tests, failures, errors int
 		annotation              string
 	}{
-		{Section{Name: "s", Verdict: check.Pass, Sets: []GradedSet{bad}}, 1, 0, 0, ""},
-		{Section{Name: "s", Verdict: check.Unknown, Sets: []GradedSet{bad}}, 1, 0, 1, "::warning title=s%3A money::want -, got -%0Agone\n"},
-		{Section{Name: "s", Verdict: check.Fail, Sets: []GradedSet{bad}}, 1, 1, 0, "::error title=s%3A money::want -, got -%0Agone\n"},
-		{Section{Name: "s", Verdict: check.Fail, Output: "does not build\nx"}, 1, 1, 0, "::error title=s::does not build\n"},
-		{Section{Name: "s", Verdict: check.Unknown, Note: NotRun, TestSet: "t.csv", Line: 3}, 1, 0, 1, "::warning file=t.csv,line=3,title=s::not run yet\n"},
+		{Section{Name: "s", Verdict: result.Pass, Sets: []GradedSet{bad}}, 1, 0, 0, ""},
+		{Section{Name: "s", Verdict: result.Unknown, Sets: []GradedSet{bad}}, 1, 0, 1, "::warning title=s%3A money::want -, got -%0Agone\n"},
+		{Section{Name: "s", Verdict: result.Fail, Sets: []GradedSet{bad}}, 1, 1, 0, "::error title=s%3A money::want -, got -%0Agone\n"},
+		{Section{Name: "s", Verdict: result.Fail, Output: "does not build\nx"}, 1, 1, 0, "::error title=s::does not build\n"},
+		{Section{Name: "s", Verdict: result.Unknown, Note: NotRun, TestSet: "t.csv", Line: 3}, 1, 0, 1, "::warning file=t.csv,line=3,title=s::not run yet\n"},
 	} {
 		g := &Grade{Suite: "x", Sections: []Section{tc.section}}
 		g.Total()
@@ -339,7 +339,7 @@ func TestGitHub(t *testing.T) {
 func TestStepSummaryIsBounded(t *testing.T) {
 	g := &Grade{Suite: "big"}
 	for i := range 200 {
-		g.Sections = append(g.Sections, Section{Name: fmt.Sprintf("Section %d", i), Verdict: check.Fail, Max: 1, Output: strings.Repeat("xy ", 4000)})
+		g.Sections = append(g.Sections, Section{Name: fmt.Sprintf("Section %d", i), Verdict: result.Fail, Max: 1, Output: strings.Repeat("xy ", 4000)})
 	}
 	g.Total()
 	got := rendered(t, StepSummary, g)
@@ -360,9 +360,9 @@ func TestStepSummaryIsBounded(t *testing.T) {
 
 // Gradescope needs a number for every test. The name and the text say that it is no result.
 func TestNotGradedIsNoScore(t *testing.T) {
-	g := &Grade{Suite: "x", Sections: []Section{{Name: "One", Verdict: check.Pass, Score: 3, Max: 3}, {Name: "Two", Verdict: check.Unknown, Max: 5, NotGraded: true, Note: "the disk was full"}}}
+	g := &Grade{Suite: "x", Sections: []Section{{Name: "One", Verdict: result.Pass, Score: 3, Max: 3}, {Name: "Two", Verdict: result.Unknown, Max: 5, NotGraded: true, Note: "the disk was full"}}}
 	g.Total()
-	if g.Score != 3 || g.Max != 3 || g.Verdict != check.Unknown {
+	if g.Score != 3 || g.Max != 3 || g.Verdict != result.Unknown {
 		t.Errorf("%v of %v points, %s", g.Score, g.Max, g.Verdict)
 	}
 	var file gradescope
@@ -379,9 +379,9 @@ func TestNotGradedIsNoScore(t *testing.T) {
 
 // Without a known cause the first check that did not pass takes its place.
 func TestFindings(t *testing.T) {
-	v := check.SetVerdict{Verdict: check.Fail, Checks: []check.Check{
-		{Check: "views", Verdict: check.Unknown}, {Check: "balance", Target: "3", Expected: "80", Actual: "79", Verdict: check.Fail, Message: "item 3 on n1: 79\nmore"},
-		{Check: "money", Verdict: check.Fail}, {Check: "locks", Verdict: check.Pass},
+	v := result.SetVerdict{Verdict: result.Fail, Checks: []result.Check{
+		{Check: "views", Verdict: result.Unknown}, {Check: "balance", Target: "3", Expected: "80", Actual: "79", Verdict: result.Fail, Message: "item 3 on n1: 79\nmore"},
+		{Check: "money", Verdict: result.Fail}, {Check: "locks", Verdict: result.Pass},
 	}}
 	want := []Finding{{Title: "balance 3: expected 80, got 79", Evidence: "item 3 on n1: 79", More: 2}}
 	if diff := cmp.Diff(want, Findings(&v)); diff != "" {
@@ -390,20 +390,20 @@ func TestFindings(t *testing.T) {
 	if got := want[0].Rest(); got != "2 more checks did not pass" {
 		t.Errorf("the rest: %q", got)
 	}
-	v.Causes = []check.Cause{{Name: "applied-twice", Title: "a transfer is applied twice", Line: 4, Command: "(1, 3, 1)", Evidence: "item 3 has 79", Checks: []int{2, 1, 0}, Consequences: 3}}
+	v.Causes = []result.Cause{{Name: "applied-twice", Title: "a transfer is applied twice", Line: 4, Command: "(1, 3, 1)", Evidence: "item 3 has 79", Checks: []int{2, 1, 0}, Consequences: 3}}
 	f := Findings(&v)
 	if len(f) != 1 || f[0].Where() != "line 4 (1, 3, 1): item 3 has 79" || f[0].Rest() != "2 more checks failed because of this" {
 		t.Errorf("%+v", f)
 	}
-	if v.Verdict, v.Causes = check.Pass, nil; Findings(&v) != nil {
+	if v.Verdict, v.Causes = result.Pass, nil; Findings(&v) != nil {
 		t.Error("a set that passed has mistakes")
 	}
 }
 
 func TestAnnotationsAreBounded(t *testing.T) {
-	g := &Grade{Suite: "x", Sections: []Section{{Name: "s", Verdict: check.Fail, Sets: []GradedSet{{SetVerdict: check.SetVerdict{Verdict: check.Fail}}}}}}
+	g := &Grade{Suite: "x", Sections: []Section{{Name: "s", Verdict: result.Fail, Sets: []GradedSet{{SetVerdict: result.SetVerdict{Verdict: result.Fail}}}}}}
 	for range maxAnnotations + 7 {
-		g.Sections[0].Sets[0].Checks = append(g.Sections[0].Sets[0].Checks, check.Check{Check: "balance", Verdict: check.Fail})
+		g.Sections[0].Sets[0].Checks = append(g.Sections[0].Sets[0].Checks, result.Check{Check: "balance", Verdict: result.Fail})
 	}
 	list := strings.Split(strings.TrimSuffix(rendered(t, Annotations, g), "\n"), "\n")
 	if len(list) != maxAnnotations+1 || list[maxAnnotations] != "::notice title=paxbank::7 more checks did not pass" {
@@ -432,8 +432,8 @@ func TestFormatsReturnTheErrorOfWriting(t *testing.T) {
 
 // Many readers merge tests with the same name.
 func TestJUnitNamesAreUnique(t *testing.T) {
-	c := check.Check{Source: check.SourceExpected, Check: "outcome", Target: "(1, 2, 3)", Verdict: check.Pass}
-	g := &Grade{Sections: []Section{{Name: "s", Verdict: check.Pass, Sets: []GradedSet{{SetVerdict: check.SetVerdict{Verdict: check.Pass, Checks: []check.Check{c, c, c}}}}}}}
+	c := result.Check{Source: result.SourceExpected, Check: "outcome", Target: "(1, 2, 3)", Verdict: result.Pass}
+	g := &Grade{Sections: []Section{{Name: "s", Verdict: result.Pass, Sets: []GradedSet{{SetVerdict: result.SetVerdict{Verdict: result.Pass, Checks: []result.Check{c, c, c}}}}}}}
 	var names []string
 	for _, c := range g.junitSuite(0).Cases {
 		names = append(names, c.Name)

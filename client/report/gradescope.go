@@ -7,7 +7,7 @@ import (
 	"math"
 	"strings"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/result"
 )
 
 // gradescope is results.json in the format of Gradescope's autograders

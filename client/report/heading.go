@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"paxbank/client/internal/judge/lists"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/lists"
 )
 
 // heading returns what a report begins with: the score, and how its parts have ended, as in

@@ -12,8 +12,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"paxbank/client/check"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
@@ -54,17 +55,17 @@ func hostileGrade(t *testing.T, evil string) *Grade {
 	set.Nodes[1].LogErr, set.Nodes[3].Err = evil, evil
 	set.Views = []record.View{{Cluster: evil, Ballot: evil, Leader: evil, SeenBy: []string{evil}, Entries: set.Nodes[0].Log}}
 	set.Problems = []record.Problem{{Text: evil}}
-	v := check.SetVerdict{Set: 1, Verdict: check.Fail, MaxScore: 3, Checks: []check.Check{
-		{Source: check.SourceInvariant, Check: evil, Target: evil, Expected: evil, Actual: evil, Verdict: check.Fail, Message: evil, FirstDifference: evil, Nodes: []string{evil}},
-		{Source: check.SourceInvariant, Check: evil, Target: evil, Expected: evil, Actual: evil, Verdict: check.Unknown, Message: evil},
+	v := result.SetVerdict{Set: 1, Verdict: result.Fail, MaxScore: 3, Checks: []result.Check{
+		{Source: result.SourceInvariant, Check: evil, Target: evil, Expected: evil, Actual: evil, Verdict: result.Fail, Message: evil, FirstDifference: evil, Nodes: []string{evil}},
+		{Source: result.SourceInvariant, Check: evil, Target: evil, Expected: evil, Actual: evil, Verdict: result.Unknown, Message: evil},
 	}}
 	g := &Grade{
 		Submission: evil, Suite: evil, Note: evil + "\n" + evil, Containment: evil, Started: run.Started, Duration: time.Second,
 		Leaderboard: []Metric{{Name: evil, Value: 1}},
 		Sections: []Section{
-			{Name: evil, Number: evil, TestSet: evil, Line: 1, Verdict: check.Fail, Max: 3, Output: evil, Note: evil, Tags: []string{evil}, Sets: []GradedSet{{SetVerdict: v, Line: 1, Result: set}}},
-			{Name: evil, TestSet: evil, Verdict: check.Unknown, Max: 1, Note: evil},
-			{Name: evil, TestSet: evil, Verdict: check.Fail, Max: 1, Output: evil},
+			{Name: evil, Number: evil, TestSet: evil, Line: 1, Verdict: result.Fail, Max: 3, Output: evil, Note: evil, Tags: []string{evil}, Sets: []GradedSet{{SetVerdict: v, Line: 1, Result: set}}},
+			{Name: evil, TestSet: evil, Verdict: result.Unknown, Max: 1, Note: evil},
+			{Name: evil, TestSet: evil, Verdict: result.Fail, Max: 1, Output: evil},
 		},
 	}
 	g.Total()
@@ -105,7 +106,7 @@ func TestHostileContentOnTheTerminal(t *testing.T) {
 		g := hostileGrade(t, evil)
 		s := &g.Sections[0].Sets[0]
 		run := &record.Run{TestSet: evil, NodesFailed: evil, Sets: []record.Set{*s.Result}}
-		rv := check.Combine([]check.SetVerdict{s.SetVerdict})
+		rv := judge.Combine([]result.SetVerdict{s.SetVerdict})
 		for _, f := range []func(io.Writer) error{
 			func(w io.Writer) error {
 				return PrintSet(w, s.Result, &s.SetVerdict, Options{Log: true, Status: true, Locks: true})

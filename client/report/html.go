@@ -11,15 +11,14 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/support/markup"
+	"paxbank/client/judge/result"
 )
 
 //go:embed report.html.tmpl
 var htmlSource string
 
 var htmlTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
-	"code": markup.Code, "sentence": sentence, "logLine": logLine,
+	"code": CodeHTML, "sentence": sentence, "logLine": logLine,
 	"legend": func() string { return statementLegend },
 }).Parse(expectedRowsSource + htmlSource))
 

@@ -3,11 +3,11 @@ package report
 import (
 	"slices"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/judge/statement"
-	"paxbank/client/internal/reporting/mergedlog"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
+	"paxbank/client/judge/statement"
 	"paxbank/client/record"
+	"paxbank/client/report/mergedlog"
 )
 
 const (

@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/reporting/mergedlog"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
+	"paxbank/client/report/mergedlog"
 	"paxbank/internal/topology"
 )
 

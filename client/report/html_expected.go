@@ -5,8 +5,8 @@ import (
 	_ "embed" // of the template
 	"slices"
 
-	"paxbank/client/internal/judge/expect"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/expect"
+	"paxbank/client/judge/result"
 )
 
 //go:embed expected_rows.html.tmpl

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
@@ -25,10 +25,10 @@ func consoleGrade() *Grade {
 	}
 	first := set
 	first.Set.Number = 1
-	wrong := check.Check{Source: check.SourceOracle, Check: testset.CheckBalance, Target: "21@n2", Item: 21, Expected: "7", Actual: "10", Verdict: check.Fail, Nodes: []string{"n2"},
+	wrong := result.Check{Source: result.SourceOracle, Check: testset.CheckBalance, Target: "21@n2", Item: 21, Expected: "7", Actual: "10", Verdict: result.Fail, Nodes: []string{"n2"},
 		Message: "item 21 is 10 on n2, see `ask`; line 20 of the output"}
 	return FromRun(&record.Run{TestSet: "lab.csv", Sets: []record.Set{first, set}},
-		[]check.SetVerdict{{Set: 1, Verdict: check.Pass, Score: 90, MaxScore: 90}, {Set: 2, Verdict: check.Fail, MaxScore: 10, Checks: []check.Check{wrong}}})
+		[]result.SetVerdict{{Set: 1, Verdict: result.Pass, Score: 90, MaxScore: 90}, {Set: 2, Verdict: result.Fail, MaxScore: 10, Checks: []result.Check{wrong}}})
 }
 
 func TestFailedSetComesFirst(t *testing.T) {

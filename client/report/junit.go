@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/result"
 )
 
 // The elements of JUnit XML, as defined by Jenkins and Surefire.

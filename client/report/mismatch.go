@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge/expect"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/expect"
+	"paxbank/client/judge/result"
 )
 
 // mismatches prints every row of the expected file that a set did not pass.

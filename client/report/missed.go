@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	wording "paxbank/client/internal/judge/sentence"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	wording "paxbank/client/support/textfmt"
 )
 
 // A set keeps its points if its fault does not happen. So wherever a pass is shown, it says that too.

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 )
 
 // maxMissedRows is the number of rows that are printed in full for a set. A table has the others.

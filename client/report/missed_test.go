@@ -6,13 +6,13 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/gap"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/outcome"
-	"paxbank/client/plan"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/gap"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 

@@ -8,11 +8,11 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge/speed"
-	"paxbank/client/internal/support/figure"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 	"paxbank/client/record"
-	"paxbank/client/testset"
+	"paxbank/client/record/speed"
+	"paxbank/client/support/textfmt"
 )
 
 // mostlyWaiting is said of figures for which speed.Speed.MostlyWaiting holds.
@@ -183,9 +183,9 @@ func throughputCell(measured *speed.Speed) string {
 	case !ok:
 		return "-"
 	case measured.MostlyWaiting():
-		return "* " + figure.Rate(tps) + "/s"
+		return "* " + textfmt.Rate(tps) + "/s"
 	}
-	return figure.Rate(tps) + "/s"
+	return textfmt.Rate(tps) + "/s"
 }
 
 // latencyCells formats some statistics. Those that depend on a call without an answer begin with ">".
@@ -195,9 +195,9 @@ func latencyCells(l speed.Latency, statistics []string) (cells []string) {
 		case l.Count == 0:
 			cells = append(cells, "-")
 		case atLeast:
-			cells = append(cells, ">"+figure.Latency(us))
+			cells = append(cells, ">"+textfmt.Latency(us))
 		default:
-			cells = append(cells, figure.Latency(us))
+			cells = append(cells, textfmt.Latency(us))
 		}
 	}
 	return cells

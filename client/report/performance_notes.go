@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge/speed"
-	"paxbank/client/internal/support/figure"
 	"paxbank/client/record"
+	"paxbank/client/record/speed"
+	"paxbank/client/support/textfmt"
 )
 
 const (
@@ -42,7 +42,7 @@ func quoteNote(total speedRow, machineBusy bool) string {
 		return "No throughput to quote: the machine was busy. Run again when it is idle"
 	}
 	return fmt.Sprintf("To quote (row %s) if the machine was idle: %s/s, mean latency %s",
-		total.name, figure.Rate(perSecond), figure.Latency(m.All.Latency().Mean))
+		total.name, textfmt.Rate(perSecond), textfmt.Latency(m.All.Latency().Mean))
 }
 
 // metBusyMachine reports whether a set had to run again because other programs slowed it down.
@@ -67,7 +67,7 @@ func marksNote(rows []speedRow, whole *speed.Speed) string {
 
 // failoverNote says how long clusters had no leader.
 func failoverNote(times speed.Latency) string {
-	longest := figure.Latency(times.Max)
+	longest := textfmt.Latency(times.Max)
 	if times.Unanswered > 0 { // paxbank stopped timing before a new leader worked
 		longest = "over " + longest
 	}
@@ -78,7 +78,7 @@ func failoverNote(times speed.Latency) string {
 	case 1:
 		return "Failover (time without a leader or a majority): " + longest
 	}
-	return fmt.Sprintf("Failover (no leader or majority): %d times, mean %s, longest %s", times.Count, figure.Latency(times.Mean), longest)
+	return fmt.Sprintf("Failover (no leader or majority): %d times, mean %s, longest %s", times.Count, textfmt.Latency(times.Mean), longest)
 }
 
 func lockNote(held speed.Latency) string {
@@ -86,7 +86,7 @@ func lockNote(held speed.Latency) string {
 		return ""
 	}
 	return fmt.Sprintf("Items were locked %s, for %s on average and %s at most",
-		count(held.Count, "time", "times"), figure.Latency(held.Mean), figure.Latency(held.Max))
+		count(held.Count, "time", "times"), textfmt.Latency(held.Mean), textfmt.Latency(held.Max))
 }
 
 func leftOutNote(whole *speed.Speed) string {

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/internal/judge/speed"
 	"paxbank/client/record"
+	"paxbank/client/record/speed"
 )
 
 func TestOnlyAFairFigureIsQuoted(t *testing.T) {

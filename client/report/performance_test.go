@@ -11,10 +11,10 @@ import (
 	"github.com/gocarina/gocsv"
 	"github.com/mattn/go-runewidth"
 
-	"paxbank/client/check"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/testenv"
 )
 
@@ -24,7 +24,7 @@ func TestOneThroughput(t *testing.T) {
 	quick := run.Sets[0]
 	quick.Set.Number, quick.Calls, quick.Busy = 2, quick.Calls[:2], 97*time.Millisecond
 	run.Sets[1], run.Bank = quick, "./piggy (paxbank.yaml)"
-	verdicts := []check.SetVerdict{{Set: 1, Verdict: check.Pass}, {Set: 2, Verdict: check.Pass}}
+	verdicts := []result.SetVerdict{{Set: 1, Verdict: result.Pass}, {Set: 2, Verdict: result.Pass}}
 	dir := t.TempDir()
 	if err := Write(dir, run, verdicts); err != nil {
 		t.Fatal(err)
@@ -147,13 +147,13 @@ func TestSideFilesHaveEveryField(t *testing.T) {
 
 func TestPagesLagOnlyWhileSetsPass(t *testing.T) {
 	r, run := NewRecorder(""), &record.Run{}
-	var verdicts []check.SetVerdict
+	var verdicts []result.SetVerdict
 	for _, c := range []struct {
 		second  int
-		verdict check.Verdict
+		verdict result.Verdict
 		due     bool
-	}{{1, check.Pass, true}, {2, check.Pass, false}, {3, check.Fail, true}, {12, check.Pass, false}, {13, check.Pass, true}} {
-		run.Sets, verdicts = append(run.Sets, record.Set{Ended: time.Duration(c.second) * time.Second}), append(verdicts, check.SetVerdict{Verdict: c.verdict})
+	}{{1, result.Pass, true}, {2, result.Pass, false}, {3, result.Fail, true}, {12, result.Pass, false}, {13, result.Pass, true}} {
+		run.Sets, verdicts = append(run.Sets, record.Set{Ended: time.Duration(c.second) * time.Second}), append(verdicts, result.SetVerdict{Verdict: c.verdict})
 		if r.pagesDue(run, verdicts) != c.due {
 			t.Errorf("want %+v", c)
 		}
@@ -162,7 +162,7 @@ func TestPagesLagOnlyWhileSetsPass(t *testing.T) {
 
 func TestPagesOfTheLastSetAreLeftToFinish(t *testing.T) {
 	r := &Recorder{planned: []Planned{{Set: 1}}}
-	if r.pagesDue(&record.Run{Sets: make([]record.Set, 1)}, []check.SetVerdict{{Verdict: check.Fail}}) {
+	if r.pagesDue(&record.Run{Sets: make([]record.Set, 1)}, []result.SetVerdict{{Verdict: result.Fail}}) {
 		t.Error("the pages are written twice")
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge/possible"
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/onconsole"
+	"paxbank/client/judge/result"
 )
 
 // possibleBalances prints, for the person who has to decide a console's set, the values that can be right beside each
@@ -39,7 +39,7 @@ type possibleRow struct {
 
 // possibleRows returns the rows that do not fit first.
 func possibleRows(s *GradedSet) (rows []possibleRow) {
-	for _, b := range possible.Balances(s.Result, s.Before) {
+	for _, b := range onconsole.PossibleBalances(s.Result, s.Before) {
 		row := possibleRow{
 			item: s.Result.Topology.ItemName(b.Item), printed: strconv.FormatInt(b.Balance, 10),
 			possible: b.Values.String(), fits: "NO", nodes: []string{b.Node},

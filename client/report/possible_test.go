@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
@@ -46,7 +46,7 @@ func TestASetThatAPersonDecidesShowsTheBalancesThatCanBeRight(t *testing.T) {
 		}
 		run := &record.Run{Sets: []record.Set{first, second}}
 
-		page := rendered(t, Markdown, FromRun(run, []check.SetVerdict{{Set: 1, Verdict: check.Pass}, {Set: 2, Verdict: check.Unknown}}))
+		page := rendered(t, Markdown, FromRun(run, []result.SetVerdict{{Set: 1, Verdict: result.Pass}, {Set: 2, Verdict: result.Unknown}}))
 
 		if !strings.Contains(strings.Join(strings.Fields(page), " "), "| "+c.want+" |") {
 			t.Errorf("%s: no row %q in\n%s", c.name, c.want, page)

@@ -8,12 +8,12 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge/gap"
-	"paxbank/client/internal/judge/onboth"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/finding"
+	"paxbank/client/judge/gap"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // PrintSet prints all tables of a set: transactions, PrintDB, PrintBalance of the items that
@@ -271,7 +271,7 @@ func PrintChecks(w io.Writer, set *record.Set, v *result.SetVerdict, opts Option
 }
 
 // checksWithoutValues compare no values that a reader would know, so their message says all.
-var checksWithoutValues = []string{result.CheckWitness, result.CheckRules, onboth.KindProblem.Name}
+var checksWithoutValues = []string{result.CheckWitness, result.CheckRules, finding.KindProblem.Name}
 
 func printChecks(w io.Writer, set int, v *result.SetVerdict, opts Options) error {
 	p := &printer{w: w}

@@ -15,7 +15,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/atomicfile"
 	"paxbank/internal/trace"

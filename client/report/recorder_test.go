@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"paxbank/client/check"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
@@ -113,9 +113,9 @@ func TestRewriteKeepsPreviousFiles(t *testing.T) {
 	}
 
 	better := slices.Clone(verdicts)
-	better[0] = check.SetVerdict{Set: 1, Verdict: check.Pass, Score: 3, MaxScore: 3}
+	better[0] = result.SetVerdict{Set: 1, Verdict: result.Pass, Score: 3, MaxScore: 3}
 	for _, c := range []struct {
-		verdicts []check.SetVerdict
+		verdicts []result.SetVerdict
 		expected string
 		kept     []string
 	}{
@@ -198,11 +198,11 @@ func TestScoresWaitForTheHistory(t *testing.T) {
 func TestRewritingIsLinearInTheSets(t *testing.T) {
 	var r Recorder
 	var run record.Run
-	var verdicts []check.SetVerdict
+	var verdicts []result.SetVerdict
 	rendered := 0
 	for n := 1; n <= 2000; n++ {
 		run.Sets = append(run.Sets, record.Set{Ended: time.Duration(n) * 300 * time.Millisecond})
-		verdicts = append(verdicts, check.SetVerdict{Verdict: check.Fail})
+		verdicts = append(verdicts, result.SetVerdict{Verdict: result.Fail})
 		if r.scoresDue(&run) {
 			r.scored, rendered = n, rendered+n
 			r.pagesDue(&run, verdicts)

@@ -5,16 +5,16 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
 // Remarks of checks that passed are printed, separately from the checks that did not pass.
 func TestRemarks(t *testing.T) {
-	v := &check.SetVerdict{Set: 4, Verdict: check.Pass, Score: 1, MaxScore: 1, Checks: []check.Check{
-		{Source: check.SourceInvariant, Check: "claims", Target: "performance committed", Expected: "<=2", Actual: "2000", Verdict: check.Pass,
+	v := &result.SetVerdict{Set: 4, Verdict: result.Pass, Score: 1, MaxScore: 1, Checks: []result.Check{
+		{Source: result.SourceInvariant, Check: "claims", Target: "performance committed", Expected: "<=2", Actual: "2000", Verdict: result.Pass,
 			Message: "the nodes together count 2000\x1b[31m", Remark: true},
-		{Source: check.SourceInvariant, Check: "money", Target: "c1", Verdict: check.Pass, Message: "no remark"},
+		{Source: result.SourceInvariant, Check: "money", Target: "c1", Verdict: result.Pass, Message: "no remark"},
 	}}
 	var b bytes.Buffer
 	if err := PrintChecks(&b, &record.Set{}, v, Options{}); err != nil {

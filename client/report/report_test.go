@@ -14,10 +14,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"paxbank/client/check"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
@@ -49,14 +50,14 @@ func us(n int) time.Duration { return time.Duration(n) * time.Microsecond }
 
 // sampleRun returns a small run with verdicts: a set in which n4 fails and a cross-shard
 // transfer is aborted without being undone, and a set that was skipped.
-func sampleRun(t *testing.T) (*record.Run, []check.SetVerdict) {
+func sampleRun(t *testing.T) (*record.Run, []result.SetVerdict) {
 	t.Helper()
 	run := sampleResult(t)
 	expected, err := testset.ParseExpected("e.csv", []byte("1,balance,3,80,2\n1,outcome,line:5,aborted,1\n"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return run, []check.SetVerdict{check.Set(&run.Sets[0], expected), check.Set(&run.Sets[1], expected)}
+	return run, []result.SetVerdict{judge.Set(&run.Sets[0], expected), judge.Set(&run.Sets[1], expected)}
 }
 
 func sampleResult(t testing.TB) *record.Run {
@@ -139,7 +140,7 @@ func TestPrintSet(t *testing.T) {
 		}
 		return PrintSet(w, &run.Sets[1], &verdicts[1], Options{})
 	}))
-	rv := check.Combine(verdicts)
+	rv := judge.Combine(verdicts)
 	golden(t, "run.txt", printed(t, func(w io.Writer) error { return PrintRun(w, run, &rv, Options{}) }))
 }
 
@@ -249,15 +250,15 @@ func TestLargeSet(t *testing.T) {
 		}
 		set.Calls = append(set.Calls, c)
 	}
-	v := check.SetVerdict{Set: 1, Verdict: check.Pass}
+	v := result.SetVerdict{Set: 1, Verdict: result.Pass}
 	got := printed(t, func(w io.Writer) error { return PrintTransactions(w, set, Options{}) })
 	golden(t, "large.txt", got)
 
 	dir := t.TempDir()
-	if err := Write(dir, run, []check.SetVerdict{v, v}); err != nil {
+	if err := Write(dir, run, []result.SetVerdict{v, v}); err != nil {
 		t.Fatal(err)
 	}
-	s := Summarize(run, []check.SetVerdict{v, v})
+	s := Summarize(run, []result.SetVerdict{v, v})
 	if s.Sets[0].TransactionsFile != TransactionsFile || s.Sets[0].LogFile != LogFile || len(s.Sets[0].Transactions) != 0 || len(s.Sets[0].Logs) != 0 {
 		t.Errorf("a large set is in the summary: %d transactions, file %q", len(s.Sets[0].Transactions), s.Sets[0].TransactionsFile)
 	}
@@ -338,10 +339,10 @@ func TestPrintDBListsModifiedItems(t *testing.T) {
 }
 
 func TestColour(t *testing.T) {
-	if got := (Options{}).paint(check.Fail); got != "fail" {
+	if got := (Options{}).paint(result.Fail); got != "fail" {
 		t.Errorf("got %q without colour", got)
 	}
-	if got := (Options{Color: true}).paint(check.Fail); got != "\x1b[31mfail\x1b[0m" {
+	if got := (Options{Color: true}).paint(result.Fail); got != "\x1b[31mfail\x1b[0m" {
 		t.Errorf("got %q with colour", got)
 	}
 	f, err := os.Create(filepath.Join(t.TempDir(), "f"))
@@ -391,9 +392,9 @@ func TestWantedBalance(t *testing.T) {
 		{"n4 n5 n6", "8, 9, 8", "8, n5: 9"},
 		{"n4 n5", "8, 9", "n4: 8, n5: 9"},
 	} {
-		wrong, wants := check.Check{Nodes: strings.Fields(c.nodes)}, strings.Split(c.expected, ", ")
+		wrong, wants := result.Check{Nodes: strings.Fields(c.nodes)}, strings.Split(c.expected, ", ")
 		for i, node := range wrong.Nodes {
-			wrong.Balances = append(wrong.Balances, check.NodeBalance{Node: node, Want: wants[i%len(wants)]})
+			wrong.Balances = append(wrong.Balances, result.NodeBalance{Node: node, Want: wants[i%len(wants)]})
 		}
 		if got := wantedBalance(&wrong, 3); got != c.want {
 			t.Errorf("%s on %s: %q, want %q", c.expected, c.nodes, got, c.want)

@@ -6,9 +6,9 @@ import (
 	"io"
 	"slices"
 
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // Reshard is what a PrintReshard did.

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/oracle"
-	"paxbank/client/outcome"
-	"paxbank/client/plan"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/oracle"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 

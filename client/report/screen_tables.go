@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/outcome"
-	"paxbank/client/owners"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/owners"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // screenful is the number of items up to which Screen prints all of PrintDB.

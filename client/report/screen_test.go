@@ -11,17 +11,16 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"paxbank/client/check"
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/oracle"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge"
+	"paxbank/client/judge/oracle"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
 
 // onScreen prints a run as client run does, on a screen of the given width.
-func onScreen(t *testing.T, columns int, run *record.Run, verdicts []check.SetVerdict, opts Options) string {
+func onScreen(t *testing.T, columns int, run *record.Run, verdicts []result.SetVerdict, opts Options) string {
 	t.Helper()
 	p := &plan.Plan{Path: run.TestSet}
 	for i := range run.Sets {
@@ -39,8 +38,8 @@ func onScreen(t *testing.T, columns int, run *record.Run, verdicts []check.SetVe
 				}
 			}
 		}
-		rv := check.Combine(verdicts)
-		return s.End(run, &rv, func(v *check.SetVerdict) string { return fmt.Sprintf("client run sample.csv --sets %d", v.Set) }, "results/sample/latest/report.html")
+		rv := judge.Combine(verdicts)
+		return s.End(run, &rv, func(v *result.SetVerdict) string { return fmt.Sprintf("client run sample.csv --sets %d", v.Set) }, "results/sample/latest/report.html")
 	})
 	for line := range strings.Lines(got) {
 		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > columns {
@@ -57,24 +56,24 @@ func TestScreen(t *testing.T) {
 		more := run.Sets[0]
 		more.Set.Number, more.Ended = 2+i, time.Duration(3+i)*time.Second
 		run.Sets = slices.Insert(run.Sets, 1+i, more)
-		verdicts = slices.Insert(verdicts, 1+i, check.SetVerdict{Set: 2 + i, Verdict: check.Pass, Score: 78.5, MaxScore: 78.5})
+		verdicts = slices.Insert(verdicts, 1+i, result.SetVerdict{Set: 2 + i, Verdict: result.Pass, Score: 78.5, MaxScore: 78.5})
 	}
 	// Set 1 has no causes, set 2 passed.
 	verdicts[2] = verdicts[0]
 	verdicts[2].Set = 3
-	cause := check.Cause{Name: "not-paid-back", Title: "after an abort the sender does not get its money back", Line: 5, Command: "(3, 13, 1)",
+	cause := result.Cause{Name: "not-paid-back", Title: "after an abort the sender does not get its money back", Line: 5, Command: "(3, 13, 1)",
 		Evidence: "aborted, but item 3 stayed 1 lower on n1 n2, although an aborted transfer must leave every balance as it was", Items: []int64{3}}
 	for i := range verdicts[2].Checks {
-		if verdicts[2].Checks[i].Verdict != check.Pass {
+		if verdicts[2].Checks[i].Verdict != result.Pass {
 			cause.Checks = append(cause.Checks, i)
 		}
 	}
 	cause.Consequences = len(cause.Checks)
-	whole := check.Cause{Title: "a replica is left out", Evidence: "n2 has no entries", Checks: cause.Checks[:1]}
-	verdicts[2].Causes = []check.Cause{cause, whole, whole, whole}
-	verdicts[3] = check.SetVerdict{Set: 4, Verdict: check.Unknown, MaxScore: 1, Checks: []check.Check{
-		{Source: check.SourceInvariant, Check: "run", Verdict: check.Unknown, Message: "timed out after 10s waiting for cluster c2 to elect a leader"},
-		{Source: check.SourceOracle, Check: "balance", Verdict: check.Unknown, Message: "a consequence"},
+	whole := result.Cause{Title: "a replica is left out", Evidence: "n2 has no entries", Checks: cause.Checks[:1]}
+	verdicts[2].Causes = []result.Cause{cause, whole, whole, whole}
+	verdicts[3] = result.SetVerdict{Set: 4, Verdict: result.Unknown, MaxScore: 1, Checks: []result.Check{
+		{Source: result.SourceInvariant, Check: "run", Verdict: result.Unknown, Message: "timed out after 10s waiting for cluster c2 to elect a leader"},
+		{Source: result.SourceOracle, Check: "balance", Verdict: result.Unknown, Message: "a consequence"},
 	}}
 	for _, columns := range []int{80, 200} {
 		golden(t, fmt.Sprintf("screen-%d.txt", columns), onScreen(t, columns, run, verdicts, Options{}))
@@ -88,7 +87,7 @@ func TestScreenOfTitledSets(t *testing.T) {
 		p.Sets[i].Number, p.Sets[i].Title = i+1, "a title that is longer than the line"
 	}
 	var out strings.Builder
-	if err := NewScreen(Fit(&out, 40), p, Options{}).Set(&record.Set{Set: p.Sets[0].Set}, &check.SetVerdict{Verdict: check.Pass}); err != nil {
+	if err := NewScreen(Fit(&out, 40), p, Options{}).Set(&record.Set{Set: p.Sets[0].Set}, &result.SetVerdict{Verdict: result.Pass}); err != nil {
 		t.Fatal(err)
 	}
 	if want := "Set  Result      Points  Contents\n  1  pass           0/0  a title that i…\n"; out.String() != want {
@@ -99,14 +98,14 @@ func TestScreenOfTitledSets(t *testing.T) {
 func TestScreenOfManySets(t *testing.T) {
 	sample, _ := sampleRun(t)
 	run := &record.Run{TestSet: "many.csv", Topology: sample.Topology}
-	var verdicts []check.SetVerdict
+	var verdicts []result.SetVerdict
 	for number := 1; number <= 300; number++ {
 		set := sample.Sets[0]
 		set.Set.Number = number
-		v := check.SetVerdict{Set: number, Verdict: check.Pass, Score: 1, MaxScore: 1}
+		v := result.SetVerdict{Set: number, Verdict: result.Pass, Score: 1, MaxScore: 1}
 		if number == 57 || number == 58 {
-			v.Verdict, v.Score = check.Fail, 0
-			v.Causes = []check.Cause{{Title: "a lock is never released", Evidence: "item 3 on n1"}}
+			v.Verdict, v.Score = result.Fail, 0
+			v.Causes = []result.Cause{{Title: "a lock is never released", Evidence: "item 3 on n1"}}
 		}
 		run.Sets, verdicts = append(run.Sets, set), append(verdicts, v)
 	}
@@ -181,7 +180,7 @@ func TestScreenOfWrongBanks(t *testing.T) {
 		"swapped":                  {" 3001 | 12 | 12 | 12 | 8  "},
 		"no-new-leader":            {"\n  unknown, not fail: commands reached their deadline"},
 	} {
-		f, err := os.Open("../internal/judge/testdata/" + name + ".jsonl")
+		f, err := os.Open("../judge/testdata/" + name + ".jsonl")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -193,7 +192,7 @@ func TestScreenOfWrongBanks(t *testing.T) {
 		set := &run.Sets[0]
 		set.Semantics = oracle.Course
 		v := judge.Judge(set, nil)
-		got := onScreen(t, 80, run, []check.SetVerdict{v}, Options{})
+		got := onScreen(t, 80, run, []result.SetVerdict{v}, Options{})
 		for _, text := range want {
 			if !strings.Contains(got, text) {
 				t.Errorf("%s: %q is missing in\n%s", name, text, got)
@@ -214,13 +213,13 @@ func TestTablesShowTheItemsThatWentWrong(t *testing.T) {
 		}
 		set.Nodes, set.LiveAtEnd = append(set.Nodes, node), append(set.LiveAtEnd, n.ID)
 	}
-	v := check.SetVerdict{Set: 1, Verdict: check.Fail}
+	v := result.SetVerdict{Set: 1, Verdict: result.Fail}
 	for _, item := range []int64{60, 99} {
 		v.Checks = append(v.Checks,
-			check.Check{Source: check.SourceExpected, Check: "balance", Verdict: check.Fail, Item: item, Expected: "12"})
+			result.Check{Source: result.SourceExpected, Check: "balance", Verdict: result.Fail, Item: item, Expected: "12"})
 	}
 
-	got := onScreen(t, 80, &record.Run{TestSet: "t.csv", Sets: []record.Set{set}}, []check.SetVerdict{v}, Options{})
+	got := onScreen(t, 80, &record.Run{TestSet: "t.csv", Sets: []record.Set{set}}, []result.SetVerdict{v}, Options{})
 	for _, want := range []string{
 		"\nPrintBalance(60)  n1 : 11, n2 : 11, n3 : 11 (expected 12)\n",
 		"\n   60 | 11 | 11 | 11 | 12\n   99 | 10 | 10 | 10 | 12\nOnly 2 of 61 items are shown",
@@ -252,13 +251,13 @@ func TestShortenList(t *testing.T) {
 func TestAMistakeIsToldOnceAtTheEnd(t *testing.T) {
 	sample, _ := sampleRun(t)
 	run := &record.Run{TestSet: "t.csv", Topology: sample.Topology}
-	var verdicts []check.SetVerdict
+	var verdicts []result.SetVerdict
 	for i, title := range []string{"a credit is lost", "a lock stays", "a credit is lost", "a lock stays", "a lock stays"} {
 		set := sample.Sets[0]
 		set.Set.Number = i + 1
-		cause := check.Cause{Name: title, Title: title, Evidence: fmt.Sprint("item ", i)}
+		cause := result.Cause{Name: title, Title: title, Evidence: fmt.Sprint("item ", i)}
 		run.Sets = append(run.Sets, set)
-		verdicts = append(verdicts, check.SetVerdict{Set: i + 1, Verdict: check.Fail, Causes: []check.Cause{cause}})
+		verdicts = append(verdicts, result.SetVerdict{Set: i + 1, Verdict: result.Fail, Causes: []result.Cause{cause}})
 	}
 
 	tables, end, _ := strings.Cut(onScreen(t, 80, run, verdicts, Options{}), "\nOther mistakes\n")
@@ -273,13 +272,13 @@ func TestAMistakeIsToldOnceAtTheEnd(t *testing.T) {
 }
 
 func TestOnlyABankThatPassedIsToldOfExplore(t *testing.T) {
-	for _, verdict := range []result.Verdict{check.Pass, check.Fail, check.Unknown} {
+	for _, verdict := range []result.Verdict{result.Pass, result.Fail, result.Unknown} {
 		got := printed(t, func(w io.Writer) error {
 			s := NewScreen(w, &plan.Plan{}, Options{})
 			s.Explore = "paxbank explore"
 			return s.Advise(&record.Run{}, &result.RunVerdict{Verdict: verdict}, nil, "report.html")
 		})
-		if strings.Contains(got, "paxbank explore") != (verdict == check.Pass) {
+		if strings.Contains(got, "paxbank explore") != (verdict == result.Pass) {
 			t.Errorf("%s:\n%s", verdict, got)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/oracle"
+	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
 )
 

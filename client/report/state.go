@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/outcome"
-	"paxbank/client/owners"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/owners"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // notReported stands for a table or a row of which the nodes have said nothing. A single cell has a question mark.

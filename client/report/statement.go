@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/judge/statement"
+	"paxbank/client/judge/result"
+	"paxbank/client/judge/statement"
 )
 
 // rowWidth limits the text of a row.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
@@ -21,7 +21,7 @@ func runOfBugs(t *testing.T, bugs ...string) (*record.Run, result.RunVerdict) {
 	t.Helper()
 	all := &record.Run{TestSet: "bugs.csv"}
 	for _, bug := range bugs {
-		f, err := os.Open("../internal/judge/testdata/planted/" + bug + ".jsonl.gz")
+		f, err := os.Open("../judge/testdata/planted/" + bug + ".jsonl.gz")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -78,7 +78,7 @@ func TestAStatementStandsBelowItsOwnCause(t *testing.T) {
 
 // Whatever the bug and however long the commands, the last screen has the verdict, the mistake and what to type.
 func TestTheLast24LinesAreEnough(t *testing.T) {
-	files, _ := filepath.Glob("../internal/judge/testdata/planted/*.jsonl.gz")
+	files, _ := filepath.Glob("../judge/testdata/planted/*.jsonl.gz")
 	if len(files) < 10 {
 		t.Fatalf("only %d stored runs", len(files))
 	}

@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"strconv"
 
-	"paxbank/client/internal/judge"
-	"paxbank/client/internal/judge/gap"
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/judge/speed"
-	"paxbank/client/internal/reading/setting"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/gap"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
+	"paxbank/client/record/speed"
 )
 
 // Schema is the version of summary.json. New fields do not change the version; a changed
@@ -51,7 +51,7 @@ type Summary struct {
 	// Parts has the value of each flag for the bank and the rules that can change a result.
 	Parts map[string]string `json:"parts,omitempty"`
 	// Setting is what was measured.
-	Setting setting.Setting `json:"setting"`
+	Setting setting.Description `json:"setting"`
 	// Containment describes the sandbox of the nodes, or that there was none.
 	Containment string `json:"containment,omitempty"`
 	// Interrupted and NodesFailed are reasons why sets may be missing.

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/support/figure"
-	"paxbank/client/internal/support/grid"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/grid"
+	"paxbank/client/support/textfmt"
 )
 
 // Options specify the layout of tables, and which optional tables PrintSet adds.
@@ -177,4 +177,4 @@ func (p *printer) title(format string, args ...any) {
 	p.printf("\n"+format+"\n", args...)
 }
 
-func span(d time.Duration) string { return figure.Latency(float64(d) / float64(time.Microsecond)) }
+func span(d time.Duration) string { return textfmt.Latency(float64(d) / float64(time.Microsecond)) }

@@ -12,8 +12,8 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/plan"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 

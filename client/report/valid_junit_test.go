@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"paxbank/client/check"
+	"paxbank/client/judge/result"
 )
 
 // validJUnit checks text against the schemas of Jenkins and Surefire: the nesting of elements,
@@ -99,7 +99,7 @@ func validJUnit(t tester, g *Grade, text string) {
 	if len(open) != 0 {
 		t.Errorf("open at the end: %v", open)
 	}
-	if len(g.Sections) > 0 && (g.Verdict == check.Pass) != (all["failure"]+all["error"] == 0) {
+	if len(g.Sections) > 0 && (g.Verdict == result.Pass) != (all["failure"]+all["error"] == 0) {
 		t.Errorf("the verdict is %s, with %d failures and %d errors", g.Verdict, all["failure"], all["error"])
 	}
 }

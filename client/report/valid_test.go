@@ -11,8 +11,8 @@ import (
 
 	"golang.org/x/net/html"
 
-	"paxbank/client/check"
-	documented "paxbank/internal/gradescope"
+	"paxbank/client/judge/result"
+	documented "paxbank/client/report/gradescopetest"
 	"paxbank/internal/viewer"
 )
 
@@ -59,7 +59,7 @@ func validGradescope(t tester, g *Grade, text string) {
 			continue
 		}
 		total += *x.Score
-		if (x.Status == "passed") != (s.Verdict == check.Pass) {
+		if (x.Status == "passed") != (s.Verdict == result.Pass) {
 			t.Errorf("%s is %s, the verdict %s", what, x.Status, s.Verdict)
 		}
 		if s.Visibility != "" && x.Visibility != string(s.Visibility) {

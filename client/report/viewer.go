@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/internal/judge/result"
-	"paxbank/client/internal/reporting/mergedlog"
-	"paxbank/client/internal/support/invoked"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/report/mergedlog"
+	"paxbank/client/support/invoked"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer"
 )

@@ -10,9 +10,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"paxbank/client/check"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer"
 )
@@ -157,7 +157,7 @@ func TestAgain(t *testing.T) {
 func TestFailedSetsKeepTheirEvents(t *testing.T) {
 	run := long(t)
 	run.Sets = append(run.Sets, run.Sets[0], run.Sets[0])
-	verdicts := []check.SetVerdict{{Set: 1, Verdict: check.Pass}, {Set: 2, Verdict: check.Fail}, {Set: 3, Verdict: check.Pass}}
+	verdicts := []result.SetVerdict{{Set: 1, Verdict: result.Pass}, {Set: 2, Verdict: result.Fail}, {Set: 3, Verdict: result.Pass}}
 	var b strings.Builder
 	full := len(run.Sets[0].Trace) / 3 * 4
 	v, err := interactiveOf(FromRun(run, verdicts), full*2)

@@ -3,9 +3,9 @@ package report
 import (
 	"slices"
 
-	"paxbank/client/internal/judge/result"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 )
 
 // wrongItems are the items that PrintBalance and PrintDB show after a failure.

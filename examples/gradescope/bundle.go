@@ -12,7 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/grade"
+	"paxbank/client/grade/feedback"
+	"paxbank/client/grade/suite"
 	"paxbank/internal/atomicfile"
 )
 
@@ -62,7 +63,7 @@ func (b *bundle) addGrader(client string) error {
 // addSuite adds a suite with all files that it names, where they lie relative to
 // each other, and what results.json is before anything has run; work is a directory
 // for the latter.
-func (b *bundle) addSuite(s *grade.Suite, work string, chosen settings) error {
+func (b *bundle) addSuite(s *suite.Suite, work string, chosen settings) error {
 	var paths []string
 	for _, path := range s.Files() {
 		switch _, err := os.Stat(path); {
@@ -110,7 +111,7 @@ func (b *bundle) addSuite(s *grade.Suite, work string, chosen settings) error {
 	}
 	b.content("bundle.env", fmt.Appendf(nil, "SUITE='suite/%s'\n%s", filepath.ToSlash(name), chosen.variables()), 0o644)
 	pending := filepath.Join(work, "pending.json")
-	if err := grade.Pending(pending, s, ""); err != nil {
+	if err := feedback.Pending(pending, s, ""); err != nil {
 		return err
 	}
 	data, err := os.ReadFile(pending)

@@ -16,8 +16,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"paxbank/client/grade"
-	"paxbank/internal/gradescope"
+	"paxbank/client/grade/suite"
+	"paxbank/client/report/gradescopetest"
 	"paxbank/internal/testenv"
 )
 
@@ -73,7 +73,7 @@ func build(t *testing.T, to string) error {
 	if err := z.write(moduleZip); err != nil {
 		return err
 	}
-	suite, err := grade.ReadSuite(filepath.Join(dir, "project", "suite.yaml"))
+	suite, err := suite.Read(filepath.Join(dir, "project", "suite.yaml"))
 	if err != nil {
 		return err
 	}
@@ -181,7 +181,7 @@ func (c *container) start() (cmd *exec.Cmd, ended <-chan string) {
 }
 
 // results reads results.json, which is there or not, and always whole.
-func (c *container) results() (text []byte, r *gradescope.Results) {
+func (c *container) results() (text []byte, r *gradescopetest.Results) {
 	c.t.Helper()
 	text, err := os.ReadFile(filepath.Join(c.root, "results", "results.json"))
 	if os.IsNotExist(err) {
@@ -190,7 +190,7 @@ func (c *container) results() (text []byte, r *gradescope.Results) {
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	if r, err = gradescope.Parse(text); err != nil {
+	if r, err = gradescopetest.Parse(text); err != nil {
 		c.t.Fatalf("%v in\n%s", err, text)
 	}
 	if len(r.Tests) != 2 || !strings.HasPrefix(r.Tests[0].Name, "First") || !strings.HasPrefix(r.Tests[1].Name, "Both") || *r.Tests[0].MaxScore != 4 || *r.Tests[1].MaxScore != 6 || r.Tests[1].Visibility != "hidden" {
@@ -201,7 +201,7 @@ func (c *container) results() (text []byte, r *gradescope.Results) {
 
 // versions watches results.json until the autograder has ended or stop says so, and
 // returns what it was, one after the other.
-func (c *container) versions(ended <-chan string, stop func(*gradescope.Results) bool) (all []*gradescope.Results, output string) {
+func (c *container) versions(ended <-chan string, stop func(*gradescopetest.Results) bool) (all []*gradescopetest.Results, output string) {
 	c.t.Helper()
 	var last []byte
 	ticker := time.NewTicker(5 * time.Millisecond)

@@ -11,8 +11,9 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/grade"
-	"paxbank/internal/gradescope"
+	"paxbank/client/grade/machine"
+	"paxbank/client/grade/suite"
+	"paxbank/client/report/gradescopetest"
 )
 
 // A submission that builds with a module of the bundle and has a right bank gets
@@ -51,7 +52,7 @@ func TestKilled(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newContainer(t, at.build)
 			cmd, ended := c.start()
-			_, output := c.versions(ended, func(r *gradescope.Results) bool { return *r.Tests[0].Score == at.first })
+			_, output := c.versions(ended, func(r *gradescopetest.Results) bool { return *r.Tests[0].Score == at.first })
 			if isRunning := output == ""; isRunning {
 				_ = syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) // it may just have ended
 				select {
@@ -144,7 +145,7 @@ func TestBundle(t *testing.T) {
 
 // What our own suite is made of is all there.
 func TestShippedSuite(t *testing.T) {
-	s, err := grade.ReadSuite("suite.yaml")
+	s, err := suite.Read("suite.yaml")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -161,7 +162,7 @@ func TestShippedSuite(t *testing.T) {
 			t.Errorf("%s is missing in %q", name, names)
 		}
 	}
-	smallest := grade.Machine{CPUs: 0.5, Memory: 768 << 20, Quota: true}
+	smallest := machine.Machine{CPUs: 0.5, Memory: 768 << 20, Quota: true}
 	if shortage := smallest.Shortage(s, 1); shortage != "" {
 		t.Errorf("in Gradescope's smallest container: %s", shortage)
 	}

@@ -28,7 +28,7 @@ import (
 	"path/filepath"
 	"runtime"
 
-	"paxbank/client/grade"
+	"paxbank/client/grade/suite"
 )
 
 func main() {
@@ -54,7 +54,7 @@ func main() {
 
 // pack writes the zip.
 func pack(path, out, arch, tarball string, s settings) error {
-	suite, err := grade.ReadSuite(path)
+	suite, err := suite.Read(path)
 	if err = errors.Join(err, s.check()); err != nil {
 		return err
 	}

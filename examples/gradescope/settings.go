@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"paxbank/client/sandbox"
+	"paxbank/client/support/sandbox"
 )
 
 // settings are the teacher's choices, which the scripts read from bundle.env.

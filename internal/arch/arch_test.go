@@ -76,11 +76,15 @@ func sources(t *testing.T, want func(p *pkg) bool, f func(p *pkg, name string, s
 	}
 }
 
-func TestPurePackagesExist(t *testing.T) {
+func TestRulesNameExistingPackages(t *testing.T) {
 	pkgs := module(t)
-	for path := range pure {
-		if !slices.ContainsFunc(pkgs, func(p *pkg) bool { return p.local() == path && len(p.GoFiles) > 0 }) {
-			t.Errorf("pure package %s does not exist; was it renamed?", path)
+	patterns := slices.Concat(pure, offline, testHelpers)
+	for _, a := range arrows {
+		patterns = slices.Concat(patterns, []string{a.from}, a.except, a.only, a.never)
+	}
+	for _, pattern := range patterns {
+		if !slices.ContainsFunc(pkgs, func(p *pkg) bool { return matches(pattern, p.local()) }) {
+			t.Errorf("no package matches %s; was it renamed?", pattern)
 		}
 	}
 }
@@ -90,20 +94,13 @@ func TestPurePackagesImportNoWorld(t *testing.T) {
 }
 
 func TestPurePackagesDoNothingImpure(t *testing.T) {
-	isPure := func(p *pkg) bool { _, ok := pure[p.local()]; return ok }
-	sources(t, isPure, func(_ *pkg, name string, src []byte) {
+	sources(t, func(p *pkg) bool { return isPure(p.local()) }, func(_ *pkg, name string, src []byte) {
 		report(t, checkPure(name, src))
 	})
 }
 
 func TestOfflinePackagesLinkNoGRPC(t *testing.T) {
-	pkgs := module(t)
-	for _, path := range offline {
-		if !slices.ContainsFunc(pkgs, func(p *pkg) bool { return p.local() == path }) {
-			t.Errorf("package %s is not there; was it renamed?", path)
-		}
-	}
-	report(t, checkOffline(pkgs))
+	report(t, checkOffline(module(t)))
 }
 
 func TestArrowsPointOneWay(t *testing.T) {
@@ -111,7 +108,7 @@ func TestArrowsPointOneWay(t *testing.T) {
 }
 
 func TestNoDecisionReadsADiagnosis(t *testing.T) {
-	for _, path := range slices.Concat(deciding, passingOn) {
+	for _, path := range slices.Concat(deciding, decidingPackages, passingOn) {
 		if _, err := os.Stat(filepath.Join(root, path)); err != nil {
 			t.Errorf("%v; was it renamed?", err)
 		}

@@ -63,17 +63,17 @@ func load(root string) ([]*pkg, error) {
 // checkImports checks the imports of pure packages against notImported and notReached.
 func checkImports(pkgs []*pkg) (findings []string) {
 	for _, p := range pkgs {
-		rule, ok := pure[p.local()]
-		if !ok {
+		if !isPure(p.local()) {
 			continue
 		}
+		inCore := slices.Contains(core, p.local())
 		for _, imp := range p.Imports {
-			if matchesAny(notImported, imp) || imp == "time" && !rule.durations {
+			if matchesAny(notImported, imp) || imp == "time" && inCore {
 				findings = append(findings, fmt.Sprintf("%s is pure and imports %s", p.local(), imp))
 			}
 		}
 		for _, dep := range p.Deps {
-			if matchesAny(notReached, dep) && !rule.distant && !slices.Contains(p.Imports, dep) {
+			if matchesAny(notReached, dep) && inCore && !slices.Contains(p.Imports, dep) {
 				findings = append(findings, fmt.Sprintf("%s is pure and depends on %s", p.local(), dep))
 			}
 		}
@@ -84,7 +84,7 @@ func checkImports(pkgs []*pkg) (findings []string) {
 // checkOffline finds packages of offline that depend on gRPC.
 func checkOffline(pkgs []*pkg) (findings []string) {
 	for _, p := range pkgs {
-		if !slices.Contains(offline, p.local()) {
+		if !matchesAny(offline, p.local()) {
 			continue
 		}
 		for _, dep := range p.Deps {

@@ -5,6 +5,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"path"
 	"slices"
 	"strings"
 )
@@ -16,21 +17,20 @@ var ofDiagnosis = []string{"Causes", "Statements", "CausesOfRun", "MistakesSeenB
 
 // deciding are the beginnings of the paths of the files that decide verdicts, points or repetitions.
 var deciding = []string{
-	"client/runner/", "client/harness/", "client/grade/", "client/regrade/",
-	"client/internal/judge/examine/", "client/internal/judge/tries.go", "client/internal/judge/reading.go",
-	"client/internal/searching/explore/confirm.go",
-	"client/internal/grading/score/", "client/internal/grading/retain/", "client/internal/grading/store/",
+	"client/nodes/runner/", "client/harness/regrade/", "client/grade/score/", "client/grade/store/",
+	"client/judge/examine/", "client/judge/tries.go", "client/judge/reading.go", "client/explore/confirm.go",
 }
 
+// decidingPackages decide too, unlike most of the packages below them.
+var decidingPackages = []string{"client/harness", "client/grade"}
+
 // passingOn are the files among these that only copy a diagnosis into the texts of a grade.
-var passingOn = []string{
-	"client/internal/grading/score/grade.go", "client/internal/grading/score/setrun.go",
-	"client/internal/grading/score/attempts.go",
-}
+var passingOn = []string{"client/grade/score/grade.go", "client/grade/score/setrun.go", "client/grade/score/attempts.go"}
 
 // checkNoDiagnosis finds where a source file that decides reads a diagnosis.
 func checkNoDiagnosis(name string, src []byte) (findings []string) {
 	decides := slices.ContainsFunc(deciding, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+	decides = decides || slices.Contains(decidingPackages, path.Dir(name))
 	if !decides || slices.Contains(passingOn, name) {
 		return nil
 	}
@@ -41,7 +41,7 @@ func checkNoDiagnosis(name string, src []byte) (findings []string) {
 		return []string{err.Error()}
 	}
 
-	forbidden := slices.Concat(ofDiagnosis, []string{"causes", "diagnosis", "statement"}) // the packages that make it
+	forbidden := slices.Concat(ofDiagnosis, []string{"diagnosis", "statement"}) // the packages that make it
 	ast.Inspect(file, func(n ast.Node) bool {
 		if id, ok := n.(*ast.Ident); ok && slices.Contains(forbidden, id.Name) {
 			findings = append(findings, fmt.Sprintf("%s: %s is a guess, and must decide nothing", fset.Position(id.Pos()), id))

@@ -19,8 +19,8 @@ func TestPeersAreTunedLikeTheReferenceServer(t *testing.T) {
 	}
 
 	for _, c := range []struct{ peers, file, ours string }{
-		{"nodeGCPercent", "client/launch/environment.go", `"GOGC", "`},
-		{"replicaMemory", "client/launch/process.go", "ownServerMemory += "},
+		{"nodeGCPercent", "client/nodes/launch/environment.go", `"GOGC", "`},
+		{"replicaMemory", "client/nodes/launch/process.go", "ownServerMemory += "},
 		{"loadGCPercent", "client/bench/command.go", "gcPercent += "},
 		{"loadMemory", "client/bench/command.go", "memoryLimit += "},
 		{"window", "internal/grpcopts/grpcopts.go", "Window += "},

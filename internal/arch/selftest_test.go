@@ -40,8 +40,8 @@ func TestCheckNoDiagnosisFindsWhatItShould(t *testing.T) {
 	for _, c := range []struct{ file, src, want string }{
 		{"client/harness/a.go", `package p; var n = len(v.Checks)`, ""},
 		{"client/harness/a.go", `package p; var n = len(v.Causes)`, "Causes"},
-		{"client/internal/judge/tries.go", `package p; var late = causes.MerelyLate(c)`, "causes"},
-		{"client/internal/judge/tries.go", `package p; var known = MistakesSeenBefore(v)`, "MistakesSeenBefore"},
+		{"client/judge/tries.go", `package p; var late = diagnosis.Of(c)`, "diagnosis"},
+		{"client/judge/tries.go", `package p; var known = MistakesSeenBefore(v)`, "MistakesSeenBefore"},
 		{"client/report/a.go", `package p; var n = len(v.Causes)`, ""},
 	} {
 		expect(t, checkNoDiagnosis(c.file, []byte(c.src)), c.want)
@@ -72,7 +72,7 @@ func TestCheckImportsFindsWhatItShould(t *testing.T) {
 		{"os", pkg{ImportPath: Module + "/server/bank", Imports: []string{"os"}, Deps: []string{"os"}}, "imports os"},
 		{"below sync", pkg{ImportPath: Module + "/server/paxos", Imports: []string{"sync/atomic"}}, "imports sync/atomic"},
 		{"time", pkg{ImportPath: Module + "/server/twopc", Imports: []string{"time"}}, "imports time"},
-		{"time for durations", pkg{ImportPath: Module + "/internal/history", Imports: []string{"time"}}, ""},
+		{"time for durations", pkg{ImportPath: Module + "/internal/serial", Imports: []string{"time"}}, ""},
 		{"grpc, indirectly", pkg{ImportPath: Module + "/server/replica", Deps: []string{"google.golang.org/grpc/codes"}}, "depends on google.golang.org/grpc/codes"},
 		{"a name with the same start", pkg{ImportPath: Module + "/server/bank", Imports: []string{"network"}, Deps: []string{"network"}}, ""},
 		{"not a pure package", pkg{ImportPath: Module + "/server/service", Imports: []string{"net", "os"}}, ""},
@@ -89,9 +89,9 @@ func TestCheckOfflineFindsWhatItShould(t *testing.T) {
 		pkg  pkg
 		want string
 	}{
-		{"clean", pkg{ImportPath: Module + "/client/check", Deps: []string{"fmt", "net"}}, ""},
+		{"clean", pkg{ImportPath: Module + "/client/judge", Deps: []string{"fmt", "net"}}, ""},
 		{"grpc by way of another", pkg{ImportPath: Module + "/client/report", Deps: []string{"google.golang.org/grpc", "google.golang.org/grpc/codes"}}, "client/report reads recorded runs and depends on google.golang.org/grpc"},
-		{"not an offline package", pkg{ImportPath: Module + "/client/runner", Deps: []string{"google.golang.org/grpc"}}, ""},
+		{"not an offline package", pkg{ImportPath: Module + "/client/nodes/runner", Deps: []string{"google.golang.org/grpc"}}, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			expect(t, checkOffline([]*pkg{&c.pkg}), c.want)
@@ -106,14 +106,13 @@ func TestCheckArrowsFindsWhatItShould(t *testing.T) {
 		want string
 	}{
 		{"clean", pkg{ImportPath: Module + "/server/replica", Deps: []string{Module + "/server/paxos", "fmt"}}, ""},
-		{"client to server", pkg{ImportPath: Module + "/client/runner", Deps: []string{Module + "/server/ids"}}, "client/runner must not import server/ids"},
-		{"client to server in a test", pkg{ImportPath: Module + "/client/runner", XTestImports: []string{Module + "/server/ids"}}, "client/runner must not import server/ids"},
-		{"server to client", pkg{ImportPath: Module + "/server", Deps: []string{Module + "/client/testset"}}, "server must not import client/testset"},
-		{"paxos to bank", pkg{ImportPath: Module + "/server/paxos", Deps: []string{Module + "/server/bank"}}, "server/paxos must not import server/bank"},
-		{"core to shell", pkg{ImportPath: Module + "/server/replica", Deps: []string{Module + "/server/storage"}}, "server/replica must not import server/storage"},
+		{"client to server", pkg{ImportPath: Module + "/client/nodes/runner", Deps: []string{Module + "/server/ids"}}, "client/nodes/runner must not import server/ids"},
+		{"client to server in a test", pkg{ImportPath: Module + "/client/nodes/runner", XTestImports: []string{Module + "/server/ids"}}, "client/nodes/runner must not import server/ids"},
+		{"server to client", pkg{ImportPath: Module + "/server", Deps: []string{Module + "/client/input/testset"}}, "server must not import client/input/testset"},
+		{"paxos to bank", pkg{ImportPath: Module + "/server/paxos", Imports: []string{Module + "/server/bank"}}, "server/paxos must not import server/bank"},
+		{"core to shell", pkg{ImportPath: Module + "/server/replica", Imports: []string{Module + "/server/storage"}}, "server/replica must not import server/storage"},
 		{"simulator to shell", pkg{ImportPath: Module + "/server/sim/cmd/sim", Deps: []string{Module + "/server/transport"}}, "server/sim/cmd/sim must not import server/transport"},
-		{"grade reaches session through harness", pkg{ImportPath: Module + "/client/grade", Imports: []string{Module + "/client/harness"}, Deps: []string{Module + "/client/harness", Module + "/client/session"}}, ""},
-		{"grade calls session", pkg{ImportPath: Module + "/client/grade", Imports: []string{Module + "/client/session"}}, "client/grade must not import client/session"},
+		{"console to nodes", pkg{ImportPath: Module + "/client/console/operator", Deps: []string{Module + "/client/nodes/launch"}}, "must not import client/nodes/launch"},
 		{"proto to anything", pkg{ImportPath: Module + "/proto/paxbank/v1", Deps: []string{Module + "/internal/topology"}}, "must not import internal/topology"},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -10,8 +10,8 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"paxbank/internal/pbconv"
 	"paxbank/internal/topology"
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/storage"
 )
@@ -43,7 +43,7 @@ func TestNotConfigured(t *testing.T) {
 	_, err = s.Views(ctx, &pb.ViewsRequest{})
 	refused(t, err, codes.FailedPrecondition, "n1 is not configured")
 
-	good := &pb.ConfigureRequest{NodeId: "n1", Topology: topologypb.ToProto(topology.Default()), Epoch: 1}
+	good := &pb.ConfigureRequest{NodeId: "n1", Topology: pbconv.TopologyToProto(topology.Default()), Epoch: 1}
 	for _, c := range []struct {
 		change func(*pb.ConfigureRequest)
 		text   string
@@ -76,7 +76,7 @@ func TestEpochs(t *testing.T) {
 		t.Errorf("after the same configuration: %v", st)
 	}
 	// The same with other limits, and after a restart.
-	req := &pb.ConfigureRequest{NodeId: "n1", Topology: topologypb.ToProto(b.topo), Epoch: 1, Limits: &pb.Limits{ElectionTimeoutMs: 200}}
+	req := &pb.ConfigureRequest{NodeId: "n1", Topology: pbconv.TopologyToProto(b.topo), Epoch: 1, Limits: &pb.Limits{ElectionTimeoutMs: 200}}
 	if _, err := s.Configure(b.ctx, req); err != nil {
 		t.Fatal(err)
 	}
@@ -130,7 +130,7 @@ func TestEpochs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	req = &pb.ConfigureRequest{NodeId: "n1", Topology: topologypb.ToProto(other), Epoch: 5}
+	req = &pb.ConfigureRequest{NodeId: "n1", Topology: pbconv.TopologyToProto(other), Epoch: 5}
 	_, err = s.Configure(b.ctx, req)
 	refused(t, err, codes.FailedPrecondition, "n1 belongs to another topology")
 	if got := b.balance(s, 2); got != 14 {

@@ -10,8 +10,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"google.golang.org/grpc/codes"
 
+	"paxbank/internal/pbconv"
 	"paxbank/internal/topology"
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/ids"
 	"paxbank/server/paxos"
@@ -23,7 +23,7 @@ func TestEpochsOutOfReach(t *testing.T) {
 	b := newBank(t, 1, 2)
 	defer b.stop()
 	a, other := b.nodes[0], b.nodes[1]
-	configure := &pb.ConfigureRequest{NodeId: "n1", Topology: topologypb.ToProto(b.topo)}
+	configure := &pb.ConfigureRequest{NodeId: "n1", Topology: pbconv.TopologyToProto(b.topo)}
 	for _, epoch := range []uint64{math.MaxUint64, 1 << 63, 1<<62 + 1<<32 + 1} {
 		_, err := a.Reset(b.ctx, &pb.ResetRequest{Epoch: epoch})
 		refused(t, err, codes.InvalidArgument, "the highest epoch that it accepts now is 4611686022722355200")
@@ -52,7 +52,7 @@ func TestEpochsOutOfReach(t *testing.T) {
 func TestEpochOfUnconfiguredNode(t *testing.T) {
 	s := start(t, "n1", "127.0.0.1:0", vfs.NewMem())
 	defer s.stop()
-	_, err := s.Configure(t.Context(), &pb.ConfigureRequest{NodeId: "n1", Topology: topologypb.ToProto(topology.Default()), Epoch: math.MaxUint64})
+	_, err := s.Configure(t.Context(), &pb.ConfigureRequest{NodeId: "n1", Topology: pbconv.TopologyToProto(topology.Default()), Epoch: math.MaxUint64})
 	refused(t, err, codes.InvalidArgument, "n1 is in epoch 0; epoch 18446744073709551615 is too far above it")
 }
 

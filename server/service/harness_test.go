@@ -16,8 +16,8 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 
 	"paxbank/internal/grpcopts"
+	"paxbank/internal/pbconv"
 	"paxbank/internal/topology"
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/storage"
 	"paxbank/server/transport"
@@ -171,7 +171,7 @@ func newBankWith(t *testing.T, limit *pb.Limits, clusters, perCluster int) *bank
 
 func (b *bankOf) configure(s *server) {
 	b.t.Helper()
-	reply, err := s.Configure(b.ctx, &pb.ConfigureRequest{NodeId: s.id, Topology: topologypb.ToProto(b.topo), Epoch: b.epoch, Limits: b.limit})
+	reply, err := s.Configure(b.ctx, &pb.ConfigureRequest{NodeId: s.id, Topology: pbconv.TopologyToProto(b.topo), Epoch: b.epoch, Limits: b.limit})
 	if err != nil {
 		b.t.Fatal(err)
 	}

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/internal/pbconv"
 	"paxbank/internal/trace"
-	"paxbank/internal/tracepb"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/bank"
 	"paxbank/server/ids"
@@ -281,7 +281,7 @@ func (n *Node) trace(req *pb.TraceRequest, s grpc.ServerStreamingServer[pb.Trace
 			reply = &pb.TraceReply{}
 		}
 		for i := range chunk {
-			reply.Events = append(reply.Events, tracepb.ToProto(&chunk[i]))
+			reply.Events = append(reply.Events, pbconv.EventsToProto(&chunk[i]))
 		}
 		if err := s.Send(reply); err != nil {
 			return err

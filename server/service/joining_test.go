@@ -8,7 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"paxbank/internal/topologypb"
+	"paxbank/internal/pbconv"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/paxos"
 	"paxbank/server/storage"
@@ -19,7 +19,7 @@ func (b *bankOf) replaceDisk(s *server) {
 	b.t.Helper()
 	s.stop()
 	*s = *start(b.t, s.id, s.address, vfs.NewMem())
-	_, err := s.Configure(b.ctx, &pb.ConfigureRequest{NodeId: s.id, Topology: topologypb.ToProto(b.topo), Epoch: b.epoch, Existing: true})
+	_, err := s.Configure(b.ctx, &pb.ConfigureRequest{NodeId: s.id, Topology: pbconv.TopologyToProto(b.topo), Epoch: b.epoch, Existing: true})
 	if err != nil {
 		b.t.Fatal(err)
 	}

@@ -17,8 +17,8 @@ import (
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/proto"
 
+	"paxbank/internal/pbconv"
 	"paxbank/internal/topology"
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/proto/peerpb"
 	"paxbank/server/ids"
@@ -168,7 +168,7 @@ func (n *Node) incarnation(req *pb.ConfigureRequest) (*incarnation, error) {
 	if req.GetEpoch() == 0 {
 		return nil, errors.New("the epoch must be at least 1")
 	}
-	topo, err := topologypb.FromProto(req.GetTopology())
+	topo, err := pbconv.TopologyFromProto(req.GetTopology())
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 
 	"google.golang.org/grpc/codes"
 
-	"paxbank/internal/planner"
+	"paxbank/internal/reshard"
 	pb "paxbank/proto/paxbank/v1"
 	"paxbank/server/ids"
 	"paxbank/server/replica"
@@ -88,7 +88,7 @@ func (n *Node) Plan(_ context.Context, req *pb.PlanRequest) (*pb.PlanReply, erro
 		}
 		now[o.GetItem()] = int(c)
 	}
-	p := planner.Problem{Items: make([]int, len(inc.topo.Clusters))}
+	p := reshard.Problem{Items: make([]int, len(inc.topo.Clusters))}
 	for _, r := range inc.topo.Items.Ranges {
 		p.Items[r.Cluster] += int(r.Last - r.First + 1)
 	}
@@ -116,9 +116,9 @@ func (n *Node) Plan(_ context.Context, req *pb.PlanRequest) (*pb.PlanReply, erro
 			p.Transfers = append(p.Transfers, [2]int64{t.GetFrom(), t.GetTo()})
 		}
 	}
-	plan := planner.Make(&p)
+	plan := reshard.Make(&p)
 	reply := &pb.PlanReply{Result: pb.Result_RESULT_COMMITTED, Message: plan.Why, Epoch: inc.epoch}
-	slices.SortFunc(plan.Moves, func(a, b planner.Move) int { return int(a.Item - b.Item) })
+	slices.SortFunc(plan.Moves, func(a, b reshard.Move) int { return int(a.Item - b.Item) })
 	for _, m := range plan.Moves {
 		reply.Moves = append(reply.Moves, &pb.PlannedMove{Item: m.Item,
 			From: inc.clusterName(ids.Cluster(m.From)), To: inc.clusterName(ids.Cluster(m.To))})

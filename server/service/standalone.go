@@ -10,8 +10,8 @@ import (
 
 	"google.golang.org/grpc/status"
 
+	"paxbank/internal/pbconv"
 	"paxbank/internal/topology"
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -27,7 +27,7 @@ type ownTopology struct {
 // has put in its place; it keeps its epoch. With an empty one the node asks the others whether
 // there is a bank, unless founds is set.
 func (n *Node) Standalone(ctx context.Context, topo *topology.Topology, founds bool) error {
-	own := &ownTopology{topologypb.ToProto(topo), topo.Hash()}
+	own := &ownTopology{pbconv.TopologyToProto(topo), topo.Hash()}
 	req := &pb.ConfigureRequest{NodeId: n.opts.ID, Topology: own.message, Epoch: 1}
 	stored := n.current.Load()
 	if stored != nil {
@@ -54,7 +54,7 @@ func (n *Node) Standalone(ctx context.Context, topo *topology.Topology, founds b
 // withAddresses returns a stored topology with the addresses of a file. The stored ones may be
 // those of a client's proxy, which has ended.
 func withAddresses(stored, file *topology.Topology) *pb.Topology {
-	message, nodes := topologypb.ToProto(stored), file.Nodes()
+	message, nodes := pbconv.TopologyToProto(stored), file.Nodes()
 	for _, cluster := range message.GetClusters() {
 		for _, node := range cluster.GetNodes() {
 			if number, _, ok := file.Lookup(node.GetId()); ok {

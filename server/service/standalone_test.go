@@ -10,8 +10,8 @@ import (
 	"google.golang.org/grpc/metadata"
 
 	"paxbank/internal/grpcopts"
+	"paxbank/internal/pbconv"
 	"paxbank/internal/topology"
-	"paxbank/internal/topologypb"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -31,7 +31,7 @@ func TestTopologyOfAClient(t *testing.T) {
 	if err := s.node.Standalone(ctx, own, false); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Configure(ctx, &pb.ConfigureRequest{NodeId: "n1", Topology: topologypb.ToProto(test), Epoch: 2}); err != nil {
+	if _, err := s.Configure(ctx, &pb.ConfigureRequest{NodeId: "n1", Topology: pbconv.TopologyToProto(test), Epoch: 2}); err != nil {
 		t.Fatal(err)
 	}
 	s.restart()

@@ -11,8 +11,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"paxbank/internal/pbconv"
 	"paxbank/internal/trace"
-	"paxbank/internal/tracepb"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -39,7 +39,7 @@ func (b *bankOf) record(s *server, on bool) trace.Recording {
 			b.t.Errorf("%s: message %d has now_us %d", s.id, messages, m.NowUs)
 		}
 		for _, e := range m.Events {
-			r.Events = append(r.Events, tracepb.FromProto(e, func(s string) string { return s }))
+			r.Events = append(r.Events, pbconv.EventsFromProto(e, func(s string) string { return s }))
 		}
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/internal/history"
+	"paxbank/internal/serial"
 	"paxbank/server/bank"
 	"paxbank/server/ids"
 	"paxbank/server/replica"
@@ -15,23 +15,23 @@ import (
 // historySteps bounds the search for a serial order.
 const historySteps = 20_000
 
-// porcupine checks histories with internal/history.
+// porcupine checks histories with internal/serial.
 func porcupine(initial func(item int64) int64, ops []Operation) HistoryResult {
-	outcomes := map[bank.Outcome]history.Outcome{bank.OutcomeNone: history.Indeterminate,
-		bank.OutcomeCommitted: history.Committed, bank.OutcomeInsufficientFunds: history.InsufficientFunds}
-	list := make([]history.Op, len(ops))
+	outcomes := map[bank.Outcome]serial.Outcome{bank.OutcomeNone: serial.Indeterminate,
+		bank.OutcomeCommitted: serial.Committed, bank.OutcomeInsufficientFunds: serial.InsufficientFunds}
+	list := make([]serial.Op, len(ops))
 	for i, o := range ops {
-		list[i] = history.Op{ID: i, Read: o.Read, Item: o.Item, Value: o.Value,
+		list[i] = serial.Op{ID: i, Read: o.Read, Item: o.Item, Value: o.Value,
 			From: o.Transfer.From, To: o.Transfer.To, Amount: o.Transfer.Amount,
 			Call: time.Duration(o.Call), Return: time.Duration(o.Return), Outcome: outcomes[o.Outcome]}
 		if o.Read {
-			list[i].Outcome = history.Value
+			list[i].Outcome = serial.Value
 		}
 	}
-	switch r := history.CheckSteps(initial, list, historySteps); r.Verdict {
-	case history.Yes:
+	switch r := serial.CheckSteps(initial, list, historySteps); r.Verdict {
+	case serial.Yes:
 		return HistoryResult{}
-	case history.No:
+	case serial.No:
 		return HistoryResult{Refuted: r.Reason}
 	}
 	return HistoryResult{Unknown: true}

@@ -5,18 +5,18 @@ package wire
 import (
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"paxbank/internal/wirefield"
+	"paxbank/internal/grpcopts"
 )
 
 // Field is one field of a message.
-type Field wirefield.Field
+type Field grpcopts.Field
 
 // Read reads the first field of a message and returns the fields after it.
 func (f *Field) Read(message []byte) (rest []byte, err error) {
-	return (*wirefield.Field)(f).Read(message)
+	return (*grpcopts.Field)(f).Read(message)
 }
 
 // Is reports whether the field has this number and type.
 func (f *Field) Is(number protowire.Number, kind protowire.Type) bool {
-	return (*wirefield.Field)(f).Is(number, kind)
+	return (*grpcopts.Field)(f).Is(number, kind)
 }

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"testing"
 
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 	"paxbank/internal/testenv"
 	"paxbank/internal/viewer/browser"
 )

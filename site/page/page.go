@@ -11,11 +11,11 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/cause"
-	"paxbank/client/check"
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer"
@@ -149,23 +149,23 @@ func (r *Reply) play(set *testset.Set, top *topology.Topology, q *Request, shown
 	}
 	run, err := world.Play(set, top, opt)
 	if err != nil {
-		shown.Traced, shown.Note, shown.Verdict = false, err.Error(), string(check.Unknown)
+		shown.Traced, shown.Note, shown.Verdict = false, err.Error(), string(result.Unknown)
 		r.Played = &shown
 		return
 	}
-	judge(run.Set, opt.Faults, &shown)
+	judgePlayed(run.Set, opt.Faults, &shown)
 	r.Played, r.Trace = &shown, run.Trace
 }
 
 // judge adds the verdict about a set.
-func judge(set *record.Set, faults []world.Fault, shown *viewer.Set) {
+func judgePlayed(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 	if len(faults) > 0 {
 		set = withFaults(set, faults)
 	}
-	v := cause.Judge(set, nil)
+	v := judge.Judge(set, nil)
 	if len(faults) > 0 { // what they leave unknown is not the bank's doing
-		v.Causes = slices.DeleteFunc(v.Causes, func(c check.Cause) bool {
-			return !slices.ContainsFunc(c.Checks, func(i int) bool { return v.Checks[i].Verdict == check.Fail })
+		v.Causes = slices.DeleteFunc(v.Causes, func(c result.Cause) bool {
+			return !slices.ContainsFunc(c.Checks, func(i int) bool { return v.Checks[i].Verdict == result.Fail })
 		})
 	}
 	shown.Verdict = string(v.Verdict)
@@ -173,7 +173,7 @@ func judge(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 		shown.Causes = append(shown.Causes, viewer.Cause{Name: c.Name, Title: c.Title, Line: c.Line, Command: c.Command, Evidence: c.Evidence, Rule: c.Rule, Nodes: c.Nodes, Items: c.Items})
 	}
 	for _, c := range v.Checks {
-		if c.Verdict == check.Pass {
+		if c.Verdict == result.Pass {
 			continue
 		}
 		shown.Failed++
@@ -182,7 +182,7 @@ func judge(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 	if len(shown.Causes) == 0 && shown.Failed > 0 {
 		c := shown.Checks[0]
 		shown.Causes = []viewer.Cause{{Title: cmp.Or(c.Message, fmt.Sprintf("%s %s: want %s, got %s", c.Check, c.Target, c.Expected, c.Actual)), Nodes: c.Nodes}}
-		if len(faults) > 0 && v.Verdict == check.Unknown {
+		if len(faults) > 0 && v.Verdict == result.Unknown {
 			shown.Causes[0].Title, shown.Causes[0].Evidence = "nothing wrong was seen, but after your faults not all could be checked", c.Message
 		}
 	}

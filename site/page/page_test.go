@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"paxbank/client/check"
+	"paxbank/client/judge/result"
 	"paxbank/internal/testenv"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer"
@@ -23,18 +23,18 @@ func text(t testing.TB, name string) string {
 
 // blamed reports whether a set fails or has a mistake named. Clicked faults may leave it unknown.
 func blamed(r *Reply) bool {
-	return r.Played.Verdict == string(check.Fail) || slices.ContainsFunc(r.Played.Causes, func(c viewer.Cause) bool { return c.Name != "" })
+	return r.Played.Verdict == string(result.Fail) || slices.ContainsFunc(r.Played.Causes, func(c viewer.Cause) bool { return c.Name != "" })
 }
 
 // While the sender's cluster has no majority, a transfer reaches its deadline. What depends on it is not known.
 func TestUnknownIsNoPass(t *testing.T) {
 	q := Request{Topology: text(t, "walkthrough.yaml"), Set: 1, TestSet: "1,\"(1001, 3001, 10)\",\n,\"(3001, 1001, 55)\",\n,(1001),\n"}
 	q.Faults = []Fault{{Time: 600, Node: "n2"}, {Time: 900, Node: "n1"}, {Time: 1_500_600, Node: "n2", On: true}, {Time: 1_500_900, Node: "n1", On: true}}
-	if r := Answer(&q); r.Played.Verdict != string(check.Unknown) || r.Played.Failed == 0 || blamed(r) {
+	if r := Answer(&q); r.Played.Verdict != string(result.Unknown) || r.Played.Failed == 0 || blamed(r) {
 		t.Errorf("%+v", r.Played)
 	}
 	q.Faults = []Fault{{Time: 600, Node: "n2"}}
-	if r := Answer(&q); r.Played.Verdict != string(check.Pass) {
+	if r := Answer(&q); r.Played.Verdict != string(result.Pass) {
 		t.Errorf("with one follower failed: %+v", r.Played)
 	}
 }
@@ -52,7 +52,7 @@ func TestCorrectBankIsNotBlamed(t *testing.T) {
 		for i := range sets {
 			q := Request{TestSet: file, Set: i + 1}
 			whole := Answer(&q)
-			if whole.Played == nil || whole.Played.Verdict != string(check.Pass) {
+			if whole.Played == nil || whole.Played.Verdict != string(result.Pass) {
 				t.Fatalf("%s, set %d: %+v", name, i+1, whole.Played)
 			}
 			// Every node fails once, and every second one comes back.
@@ -83,7 +83,7 @@ func TestTogether(t *testing.T) {
 	for i := range Answer(&Request{TestSet: course}).Sets {
 		q := Request{TestSet: course, Set: i + 1, Together: true}
 		whole := Answer(&q)
-		if whole.Played.Verdict != string(check.Pass) {
+		if whole.Played.Verdict != string(result.Pass) {
 			t.Errorf("set %d: %s %+v", i+1, whole.Played.Verdict, whole.Played.Causes)
 		}
 		waited = waited || slices.ContainsFunc(whole.Trace.Events, func(e trace.Event) bool { return e.Text == "waiting" })

@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/trace"
 	"paxbank/server/bank"
 	"paxbank/server/ids"
@@ -129,7 +129,7 @@ func (c *client) ask(q *request, n *node, e replica.Event, until ids.Time) (r re
 }
 
 // result is what the nodes of a cluster made of a command.
-type result struct {
+type tryResult struct {
 	answer   *replica.Answer // that decided it, or nil
 	node     *node           // that answered last
 	attempts int
@@ -139,7 +139,7 @@ type result struct {
 // try asks the nodes of a cluster until an answer decides the command: first the leader, then
 // the node that is named as leader, then the others. It gives up at the deadline, or when the
 // cluster has no majority.
-func (c *client) try(q *request, cluster int, e replica.Event, decides func(*replica.Answer) bool) (r result) {
+func (c *client) try(q *request, cluster int, e replica.Event, decides func(*replica.Answer) bool) (r tryResult) {
 	w, members := c.w, c.w.clusters[cluster]
 	until := w.now + ids.Time(deadline)
 	next := c.leader[cluster]
@@ -215,7 +215,7 @@ func (c *client) run(q *request) {
 		return
 	}
 	if cmd.Kind == testset.Read {
-		var r result
+		var r tryResult
 		e := replica.Event{Kind: replica.EventRead, Item: item}
 		if cmd.Level == testset.Eventual || cmd.Level == testset.Session && !c.heard[at.cluster].missing {
 			e.Level, e.Version = levels[cmd.Level], at.version
@@ -263,7 +263,7 @@ func transfer(call *record.Call) replica.Event {
 	return replica.Event{Kind: replica.EventSubmit, Request: ids.Request{Client: clientID, Timestamp: call.Timestamp}, DoneBelow: 1, Transfer: t}
 }
 
-func (c *client) note(call *record.Call, r *result) {
+func (c *client) note(call *record.Call, r *tryResult) {
 	call.Attempts += r.attempts
 	if r.node != nil {
 		call.Node = r.node.name

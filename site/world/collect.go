@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
 	"paxbank/client/record"
 	"paxbank/internal/trace"
 	"paxbank/server/bank"

@@ -1,7 +1,7 @@
 package world
 
 import (
-	"paxbank/client/testset"
+	"paxbank/client/input/testset"
 	"paxbank/server/bank"
 	"paxbank/server/ids"
 	"paxbank/server/replica"
@@ -41,7 +41,7 @@ func (c *client) hear(q *request, cluster int, a *replica.Answer) {
 
 // local sends a session or eventual read to one live node after the other, until one answers
 // it. A node that is behind may wait for a while.
-func (c *client) local(q *request, cluster int, e replica.Event) (r result) {
+func (c *client) local(q *request, cluster int, e replica.Event) (r tryResult) {
 	const timeout = replica.Second
 	w, members := c.w, c.w.clusters[cluster]
 	e.After = c.heard[cluster].after

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/outcome"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 	"paxbank/client/record"
-	"paxbank/client/testset"
-	"paxbank/internal/planner"
+	"paxbank/internal/reshard"
 	"paxbank/server/bank"
 	"paxbank/server/ids"
 	"paxbank/server/replica"
@@ -38,7 +38,7 @@ func (c *client) learn(item int64, p place) {
 
 // follow sends a command to the cluster that has an item, and goes on where an answer says that it
 // has moved. Only answers to this command change its version. It returns the last place.
-func (c *client) follow(q *request, item int64, e replica.Event, decides func(*replica.Answer) bool) (r result, at place) {
+func (c *client) follow(q *request, item int64, e replica.Event, decides func(*replica.Answer) bool) (r tryResult, at place) {
 	at, _ = c.whereIs(item)
 	attempts, unclear := 0, false
 	for {
@@ -69,7 +69,7 @@ func (w *world) cluster(id string) int {
 // reshard executes PrintReshard: a plan from the transfers so far, and its moves one by one.
 func (p *player) reshard(c *testset.Command, at int) {
 	r := record.Reshard{}
-	problem := planner.Problem{Items: make([]int, len(p.clusters)), Cluster: func(item int64) int {
+	problem := reshard.Problem{Items: make([]int, len(p.clusters)), Cluster: func(item int64) int {
 		where, _ := p.client.whereIs(item)
 		return where.cluster
 	}}
@@ -84,8 +84,8 @@ func (p *player) reshard(c *testset.Command, at int) {
 		problem.Items[home]--
 		problem.Items[where.cluster]++
 	}
-	plan := planner.Make(&problem)
-	slices.SortFunc(plan.Moves, func(a, b planner.Move) int { return cmp.Compare(a.Item, b.Item) })
+	plan := reshard.Make(&problem)
+	slices.SortFunc(plan.Moves, func(a, b reshard.Move) int { return cmp.Compare(a.Item, b.Item) })
 	r.Message = plan.Why
 	if i := slices.IndexFunc(p.nodes, func(n *node) bool { return n.live }); i >= 0 {
 		r.Node = p.nodes[i].name // any node can plan, and all plan alike

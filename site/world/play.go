@@ -7,10 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/outcome"
-	"paxbank/client/partition"
+	"paxbank/client/input/faults"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 	"paxbank/server/ids"
@@ -133,7 +133,7 @@ func (p *player) liveNodes() (live []string) {
 // cut off from the majority does not count.
 func (p *player) leaderOf(cluster int) *node { return p.leaderAmong(cluster, p.look(cluster)) }
 
-func (p *player) leaderAmong(cluster int, view partition.View) *node {
+func (p *player) leaderAmong(cluster int, view faults.View) *node {
 	for _, i := range view.Hubs {
 		if n := p.clusters[cluster][i]; n.core.Status().Ready {
 			return n
@@ -299,7 +299,7 @@ func (p *player) state(cluster int) (progress uint64, ok, open bool) {
 	leader, quorum := p.leaderAmong(cluster, view), len(view.Hubs) > 0
 	ok = !quorum || leader != nil
 	for i, n := range p.clusters[cluster] {
-		if !n.live || quorum && view.Roles[i] != partition.Member && n != leader {
+		if !n.live || quorum && view.Roles[i] != faults.Member && n != leader {
 			continue // the leader may be unable to reach it
 		}
 		s := n.core.Status()

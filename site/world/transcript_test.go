@@ -7,9 +7,10 @@ import (
 	"slices"
 	"testing"
 
-	"paxbank/client/check"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/testset"
 	"paxbank/internal/topology"
 )
 
@@ -32,7 +33,7 @@ func TestBalancesPassAsATranscript(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if check.Set(run.Set, nil).Verdict != check.Pass {
+		if judge.Set(run.Set, nil).Verdict != result.Pass {
 			continue
 		}
 		passed++
@@ -44,7 +45,7 @@ func TestBalancesPassAsATranscript(t *testing.T) {
 		}
 		for _, semantics := range []string{record.SemanticsStrict, record.SemanticsCourse} {
 			set := &record.Set{Set: run.Set.Set, Topology: top, Order: run.Set.Order, Semantics: semantics, Console: shown}
-			if v := check.Set(set, nil); v.Verdict != check.Pass {
+			if v := judge.Set(set, nil); v.Verdict != result.Pass {
 				t.Errorf("seed %d, %s: %s: %s\n%s", seed, semantics, v.Verdict, v.Checks[0].Message, text)
 			}
 		}

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/partition"
-	"paxbank/client/testset"
+	"paxbank/client/input/faults"
+	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 	"paxbank/server/ids"
 	"paxbank/server/replica"
@@ -65,7 +65,7 @@ type world struct {
 	names    []string // of the nodes, by number; "" at 0
 	nodes    []*node  // by number - 1
 	clusters [][]*node
-	cuts     partition.Cuts
+	cuts     faults.Partition
 }
 
 func newWorld(t *topology.Topology) (*world, error) {
@@ -167,7 +167,7 @@ func (w *world) change(c *testset.Command) {
 }
 
 // look returns what the cut links leave of a cluster.
-func (w *world) look(cluster int) partition.View {
+func (w *world) look(cluster int) faults.View {
 	members := w.clusters[cluster]
 	names := make([]string, len(members))
 	for i, n := range members {

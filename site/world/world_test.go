@@ -12,9 +12,10 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"paxbank/client/check"
-	"paxbank/client/outcome"
-	"paxbank/client/testset"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/result"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )
@@ -67,9 +68,9 @@ func TestExpectedResults(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s, set %d: %v", name, set.Number, err)
 			}
-			v := check.Set(run.Set, expected)
+			v := judge.Set(run.Set, expected)
 			for _, c := range v.Checks {
-				if c.Verdict != check.Pass {
+				if c.Verdict != result.Pass {
 					t.Errorf("%s, set %d: %s %s: want %s, got %s: %s (%s)", name, set.Number, c.Check, c.Target, c.Expected, c.Actual, c.Verdict, c.Message)
 				}
 			}

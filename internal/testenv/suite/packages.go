@@ -19,7 +19,7 @@ type pkg struct {
 
 var (
 	concurrency = regexp.MustCompile(`(?m)^\s*go [\w.]+\(|"sync(/atomic)?"|/x/sync/|\.AfterFunc\(`)
-	environment = regexp.MustCompile(`"os/exec"|"paxbank/client/(sandbox|launch|harness)"|/internal/(testenv|viewer/browser)"`)
+	environment = regexp.MustCompile(`"os/exec"|"paxbank/client/(support/sandbox|nodes/launch|harness)"|/internal/(testenv|viewer/browser)"`)
 )
 
 func listPackages() (pkgs []pkg, err error) {

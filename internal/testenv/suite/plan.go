@@ -10,35 +10,35 @@ import (
 // onlyWait are packages whose goroutines wait for programs that have no race detector, or that measure what the
 // detector would multiply. `make race` covers them too.
 var onlyWait = []string{
-	"client/chaos", "client/console", "client/flood", "client/hosts", "client/internal/grading/deps", "client/interop",
-	"client/starter", "examples/course-bank", "examples/gradescope", "internal/arch", "site/build",
+	"client/e2e/chaos", "client/e2e/consoles", "client/e2e/flood", "client/e2e/hosts", "client/grade/deps", "client/e2e/interop",
+	"client/cli/starter", "examples/course-bank", "examples/gradescope", "internal/arch", "site/build",
 }
 
 // samples has the tests that get the race detector in packages that it would slow down tenfold: their test binary is
 // also the program under test, or most of their tests only compute. These tests reach the goroutines of their package.
 var samples = map[string][]string{
-	"client/grade":                      {"TestClass", "TestResume", "TestBusy", "TestBrokenGrader", "TestConsolesAreGradedSideBySide"},
-	"client/internal/cli":               {"TestScripts/(run|describe)", "TestInterrupt"},
-	"client/internal/nodes/laws":        {"TestABankIsNotIdleWhileAMessageMayBeUnderWay"},
-	"client/internal/searching/explore": {"TestReferenceServerReachesItsPoints", "TestAFailureRunsAgainAfterThePassesBeforeIt"},
-	"client/sandbox":                    {"TestProgramEnds", "TestOutputIsCut", "TestTimeUp", "TestLimits", "TestOutletLeadsToThisProcess"},
+	"client/grade":             {"TestClass", "TestResume", "TestBusy", "TestBrokenGrader", "TestConsolesAreGradedSideBySide"},
+	"client/cli":               {"TestScripts/(run|describe)", "TestInterrupt"},
+	"client/nodes/runner/laws": {"TestABankIsNotIdleWhileAMessageMayBeUnderWay"},
+	"client/explore":           {"TestReferenceServerReachesItsPoints", "TestAFailureRunsAgainAfterThePassesBeforeIt"},
+	"client/support/sandbox":   {"TestProgramEnds", "TestOutputIsCut", "TestTimeUp", "TestLimits", "TestOutletLeadsToThisProcess"},
 }
 
 // seeded has the tests that call testenv.Seeds in packages that get the race detector. With it they play a tenth of their
 // cases, so they run again without it.
 var seeded = map[string][]string{
-	"client/bench":  {"TestCountsAddUpUnderAnyOutage"},
-	"client/runner": {"TestKnownTimesComeBack"},
+	"client/bench":        {"TestCountsAddUpUnderAnyOutage"},
+	"client/nodes/runner": {"TestKnownTimesComeBack"},
 }
 
 // timed are packages with tests of how long something takes, or of timeouts, which paxbank does not count on an
 // overloaded machine. They run when the others have ended.
-var timed = []string{"client/chaos", "client/flood", "client/hosts", "client/interop"}
+var timed = []string{"client/e2e/chaos", "client/e2e/flood", "client/e2e/hosts", "client/e2e/interop"}
 
 // slowest are packages that take minutes. go test starts packages in the order given, and one of these at the end would
 // leave the machine idle.
 var slowest = []string{
-	"client/grade", "client/internal/grading/deps", "client/interop", "client/runner", "internal/compat", "site/build",
+	"client/grade", "client/grade/deps", "client/e2e/interop", "client/nodes/runner", "client/e2e/compat", "site/build",
 }
 
 // batch is one call of go test.

@@ -16,17 +16,17 @@ func TestPlan(t *testing.T) {
 		{name: "pure"},
 		{name: "threads", concurrent: true},
 		{name: "tools", beyondQuick: true},
-		{name: "client/chaos", concurrent: true, beyondQuick: true},
-		{name: "client/internal/cli", concurrent: true, beyondQuick: true},
+		{name: "client/e2e/chaos", concurrent: true, beyondQuick: true},
+		{name: "client/cli", concurrent: true, beyondQuick: true},
 	}
-	const withDetector = "; race [threads]; race [client/internal/cli] SAMPLE; timed [client/chaos]"
+	const withDetector = "; race [threads]; race [client/cli] SAMPLE; timed [client/e2e/chaos]"
 	for name, c := range map[string]struct {
 		race, afterQuick bool
 		want             string
 	}{
-		"no detector":           {false, false, "[pure threads tools client/internal/cli]; timed [client/chaos]"},
-		"all":                   {true, false, "[pure tools client/internal/cli]" + withDetector},
-		"after the quick suite": {true, true, "[tools client/internal/cli]" + withDetector},
+		"no detector":           {false, false, "[pure threads tools client/cli]; timed [client/e2e/chaos]"},
+		"all":                   {true, false, "[pure tools client/cli]" + withDetector},
+		"after the quick suite": {true, true, "[tools client/cli]" + withDetector},
 	} {
 		var got []string
 		for _, b := range plan(pkgs, c.race, c.afterQuick) {
@@ -42,22 +42,22 @@ func TestPlan(t *testing.T) {
 			}
 			got = append(got, text)
 		}
-		if want := strings.Replace(c.want, "SAMPLE", fmt.Sprint(samples["client/internal/cli"]), 1); strings.Join(got, "; ") != want {
+		if want := strings.Replace(c.want, "SAMPLE", fmt.Sprint(samples["client/cli"]), 1); strings.Join(got, "; ") != want {
 			t.Errorf("%s:\n got %s\nwant %s", name, strings.Join(got, "; "), want)
 		}
 	}
 }
 
 func TestAllSeedsArePlayedWithoutTheDetector(t *testing.T) {
-	got := plan([]pkg{{name: "client/runner", concurrent: true}}, true, true)
-	if len(got) != 2 || got[0].race || !slices.Equal(got[0].tests, seeded["client/runner"]) || !got[1].race || got[1].tests != nil {
+	got := plan([]pkg{{name: "client/nodes/runner", concurrent: true}}, true, true)
+	if len(got) != 2 || got[0].race || !slices.Equal(got[0].tests, seeded["client/nodes/runner"]) || !got[1].race || got[1].tests != nil {
 		t.Errorf("got %+v", got)
 	}
 }
 
 func TestSlowPackagesStartFirst(t *testing.T) {
-	got := plan([]pkg{{name: "adapter"}, {name: "client/runner"}}, false, false)[0].packages
-	if want := []string{"client/runner", "adapter"}; !slices.Equal(got, want) {
+	got := plan([]pkg{{name: "adapter"}, {name: "client/nodes/runner"}}, false, false)[0].packages
+	if want := []string{"client/nodes/runner", "adapter"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

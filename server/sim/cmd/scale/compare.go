@@ -42,7 +42,7 @@ func (m measurements) predict(l load, earlyRelease bool) (perS float64, limit st
 	return clients, "in flight", nil
 }
 
-// compareCommand holds the model against what TestLoad of client/hosts has measured.
+// compareCommand holds the model against what TestLoad of client/e2e/hosts has measured.
 func compareCommand(args []string, stdout, stderr io.Writer) error {
 	earlyRelease := len(args) > 0 && args[0] == "-early-release"
 	if earlyRelease {

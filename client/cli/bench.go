@@ -1,0 +1,172 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/mattn/go-isatty"
+
+	"paxbank/client/bench"
+	"paxbank/client/harness"
+	"paxbank/client/input/course"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
+	"paxbank/client/judge/result"
+	"paxbank/client/nodes/launch"
+	"paxbank/client/report"
+	"paxbank/client/support/invoked"
+)
+
+// benchCommand is `paxbank bench`.
+type benchCommand struct {
+	bench.Command
+	plan.Bank         `group:"Bank:"`
+	nodeFlags         `group:"Nodes:"`
+	benchConsoleFlags `group:"Consoles:"`
+	Results           string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Directory for the results (default: results)."`
+}
+
+func (c *benchCommand) run(d *cli) (int, error) {
+	env := bench.Env{Stdin: d.stdin, Stdout: fitting{d.stdout}, Stderr: d.stderr, Commit: harness.Commit(), Host: harness.Host()}
+	ctx, stop := d.interruptible()
+	defer stop()
+	if c.EchoServer { // a child process of paxbank bench, which needs no topology
+		return c.Command.Run(ctx, env)
+	}
+	if len(c.Compare) < 2 {
+		c.Console = cmp.Or(c.Console, c.ownConsole())
+	}
+	if c.Console != "" {
+		return c.measureConsole(ctx, d)
+	}
+	if c.TestSet != "" {
+		return result.ExitUsage, usage("--testset is for a console: add --console FILE")
+	}
+	env.Flags = d.givenFlags()
+	earlier, err := c.Earlier()
+	if err != nil {
+		return result.ExitUsage, usage("%w", err)
+	}
+	switch len(earlier) {
+	case 1:
+		env.Before = earlier[0]
+	case 2: // measure nothing
+		if c.JSON {
+			d.note("--json is ignored: a comparison is only text. Each directory has its figures in bench.json")
+		}
+		dir := c.Compare[1]
+		if err := bench.Compare(env.Stdout, dir, earlier[0], earlier[1]); err != nil {
+			return result.ExitUsage, err
+		}
+		d.note("Report: %s", harness.Shown(filepath.Join(dir, bench.PageFile)))
+		return result.ExitPass, nil
+	}
+	if err := c.chooseBank(d, &env); err != nil {
+		return result.ExitUsage, usage("%w", err)
+	}
+	if err := c.nodeFlags.check(); err != nil {
+		return result.ExitUsage, err
+	}
+	env.Name, env.Attach = c.NodeCmd, c.Attach
+	if p, _ := findProject(); p != nil && !c.Server { // an error is reported when the bank is built
+		env.Name = cmp.Or(env.Name, p.Node)
+	}
+	if c.FaultCmd != "" {
+		if env.FaultCommand, err = launch.ParseFaultCommand(c.FaultCmd); err != nil {
+			return result.ExitUsage, usage("--fault-cmd: %w", err)
+		}
+	}
+	if err := c.Command.Check(env); err != nil { // before a build
+		return result.ExitUsage, usage("%w", err)
+	}
+	impl, err := c.implementation(d, nil)
+	if err != nil {
+		return result.ExitUsage, err
+	}
+	env.WorkDir, env.Program = impl.WorkDir, impl.Title()
+	env.Command, env.Name, env.Attach, env.Access = impl.Command, impl.Name, impl.Attach, impl.Access
+	if err := c.Command.Check(env); err != nil {
+		return result.ExitUsage, usage("%w", err)
+	}
+	return c.measureNodes(ctx, d, env)
+}
+
+// chooseBank sets the bank and the delay. The balances of a course would run dry under a load, so they are left out.
+func (c *benchCommand) chooseBank(d *cli, env *bench.Env) error {
+	p, err := blankPlan(c.Bank, c.Course, course.Bank{InitialBalance: new(int64(bench.DefaultInitialBalance))}, course.Bank{})
+	if err != nil {
+		return err
+	}
+	env.Course, env.ShapedByCourse = setting.DescribeCourse(p.Course), c.Bank == plan.Bank{}
+	if chosen := p.Course != "" || !env.ShapedByCourse; chosen { // otherwise the preset decides
+		env.Topology = p.Sets[0].Topology
+	}
+	switch {
+	case p.Rules.Delay == "" || c.Preset == "cost": // which has delays of its own
+	case c.Attach:
+		d.note("The course's delay of %s is left out, since paxbank has not started the nodes.", p.Rules.Delay)
+	default:
+		c.Delay = cmp.Or(c.Delay, p.Rules.Delay)
+	}
+	return nil
+}
+
+// measureNodes runs a checked benchmark in a new directory, and says where its results are.
+func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) (code int, err error) {
+	name := "bench"
+	if c.Serve {
+		name = "serve"
+	} else if c.Preset == "cost" { // --compare cannot use its result
+		name = "cost"
+	}
+	parent := filepath.Join(c.Results, name)
+	previous := harness.LatestRun(parent)
+	if env.Dir, err = harness.RunDir(c.Results, name, time.Now()); err != nil {
+		return result.ExitUsage, usage("%w", err)
+	}
+	env.Progress, env.Processes = longProgress(d), d.setProcesses
+	code, err = c.Command.Run(ctx, env)
+	page := filepath.Join(env.Dir, bench.PageFile)
+	switch {
+	case exists(page):
+		d.note("Report: %s", harness.Shown(page))
+	case exists(filepath.Join(env.Dir, "cost.json")):
+		d.note("Results: %s", harness.Shown(env.Dir))
+	default:
+		d.note("Logs of the nodes: %s", harness.Shown(env.Dir))
+		// Without a result, --compare needs the link to stay with the last benchmark.
+		if previous != "" && !c.Serve {
+			harness.PointLatest(parent, previous)
+		}
+	}
+	if err != nil {
+		err = &exitError{code, err}
+	}
+	return code, err
+}
+
+// fitting is an output whose tables fit its width if it is a terminal.
+type fitting struct{ *os.File }
+
+func (f fitting) Table(header []string, rows [][]string) error {
+	return report.PrintTable(f.File, header, rows)
+}
+
+// Wrap breaks a text at words, if the output is a terminal.
+func (f fitting) Wrap(text string) string {
+	if !isatty.IsTerminal(f.Fd()) {
+		return text
+	}
+	columns, _ := report.Size(f.File)
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if isCommand := strings.HasPrefix(line, "    "+invoked.Command()+" "); !isCommand { // it must work when pasted
+			lines[i] = report.Wrap(line, columns)
+		}
+	}
+	return strings.Join(lines, "\n")
+}

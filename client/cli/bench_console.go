@@ -1,0 +1,166 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"paxbank/client/bench/pace"
+	"paxbank/client/bench/stopwatch"
+	"paxbank/client/console/transcript"
+	"paxbank/client/harness"
+	"paxbank/client/input/course"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/report"
+	"paxbank/client/support/escape"
+	"paxbank/client/support/textfmt"
+)
+
+// benchConsoleFlags are those of `paxbank bench --console`.
+type benchConsoleFlags struct {
+	Console string        `placeholder:"FILE" help:"Measure the project's own client program, operated as FILE describes (docs/reference/console-speed.md). paxbank runs a small and a large set, and times each until its balances are right. --repeat is then the number of runs of each size (default: 3 to 6)."`
+	TestSet string        `name:"testset" placeholder:"FILE" help:"With --console: a test set of the course. The generated sets get its format and its bank."`
+	Budget  time.Duration `placeholder:"TIME" help:"With --console: end after this time with the best estimate (default: 2m45s, or no limit with --repeat)."`
+	Course  string        `group:"Bank:" placeholder:"NAME|FILE" help:"Take the clusters, items and delay from a course file, or from a course that paxbank knows by name (docs/reference/courses.md). With --console, the course also says which results are right. Default: the course of paxbank.yaml."`
+}
+
+// notForConsoles are the flags of bench that need nodes which paxbank drives itself.
+var notForConsoles = []string{
+	"--transactions", "--duration", "--warmup", "--clients", "--inflight", "--rate", "--arrivals", "--unary", "--read-level", "--groups", "--reshard",
+	"--fail", "--recover", "--fault", "--deadline", "--delay", "--compare", "--sweep", "--threshold", "--serve", "--floor", "--cpuprofile", "--profile",
+	"--node-cmd", "--server", "--attach", "--early-release", "--fault-cmd", "--tls",
+}
+
+// defaultConsoleBudget leaves the time to end the program within three minutes.
+const defaultConsoleBudget = 165 * time.Second
+
+// consoleResultFile has the result of a console's measurement, in the run directory.
+const consoleResultFile = "console.json"
+
+// measureConsole is `paxbank bench --console`.
+func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) {
+	o, err := c.consoleOptions(d)
+	if err != nil {
+		return result.ExitUsage, err
+	}
+	if err := c.buildConsole(d, c.Console, o.Session.Console.Build); err != nil {
+		return codeOf(err), err
+	}
+	dir, err := harness.RunDir(c.Results, "bench", time.Now())
+	if err != nil {
+		return result.ExitUsage, usage("%w", err)
+	}
+	defer d.note("Results: %s", harness.Shown(dir))
+	columns, _ := report.Size(d.stdout)
+	out, progress := report.Fit(d.stdout, columns), progressTo(d.stderr)
+	if c.JSON {
+		out = io.Discard
+	}
+	o.Session.Dir, o.Session.Logs, o.Session.Progress = filepath.Join(dir, "data"), dir, progress
+	o.Ran = func(number int, r pace.Run) {
+		if progress(""); number == 1 {
+			fmt.Fprintln(out, stopwatch.Header)
+		}
+		fmt.Fprintln(out, stopwatch.Row(number, r))
+	}
+	if delay := o.Plan.Rules.Delay; delay != "" {
+		d.note("The course's delay of %s is left out, since paxbank has not started the nodes.", delay)
+	}
+	fmt.Fprintln(out, "Measuring:", escape.Text(o.Describe().String()))
+	measured, err := stopwatch.Measure(ctx, *o)
+	progress("")
+	if err != nil {
+		return result.ExitNodes, &exitError{result.ExitNodes, err}
+	}
+	err = report.WriteJSON(filepath.Join(dir, consoleResultFile), measured)
+	if c.JSON {
+		err = errors.Join(err, textfmt.JSON(d.stdout, measured))
+	} else if measured.Runs != nil {
+		fmt.Fprintln(out)
+	}
+	_, printing := io.WriteString(out, measured.Summary())
+	code := result.ExitPass
+	switch {
+	case ctx.Err() != nil:
+		code = result.ExitInterrupted
+	case measured.Failed():
+		code = result.ExitFail
+	case measured.Throughput == nil && (measured.Estimate == nil || measured.Estimate.AtLeast || measured.Estimate.Mistakes > 0):
+		code = result.ExitUnknown
+	}
+	return code, errors.Join(err, printing)
+}
+
+// consoleOptions checks the flags and reads the files that they name.
+func (c *benchCommand) consoleOptions(d *cli) (*stopwatch.Options, error) {
+	o := &stopwatch.Options{Seed: c.Seed, Budget: cmp.Or(c.Budget, defaultConsoleBudget), BestEffort: true}
+	if c.Budget < 0 {
+		return nil, usage("--budget must be a positive time, such as 3m")
+	}
+	for _, flag := range d.givenFlags() {
+		switch {
+		case slices.Contains(notForConsoles, flag):
+			return nil, usage("--console and %s exclude each other: the program runs its sets and its nodes itself, and its speed decides their sizes", flag)
+		case flag == "--repeat" && c.Repeat < 1:
+			return nil, usage("--repeat must be at least 1")
+		case flag == "--repeat":
+			o.Pairs, o.Budget = c.Repeat, c.Budget
+		}
+	}
+	description, err := readConsole(c.Console)
+	if err != nil {
+		return nil, err
+	}
+	if missing := description.Missing(); missing != "" {
+		return nil, usage("%s: it lacks %s", c.Console, missing)
+	}
+	if c.TestSet == "" && filepath.Ext(c.Preset) != "" { // as in run and doctor
+		c.TestSet, c.Preset = c.Preset, ""
+	}
+	if o.Plan, err = c.consolePlan(d, description); err != nil {
+		return nil, err
+	}
+	o.Session = harness.ConsoleOptions(o.Plan, description, "")
+	o.Session.Project = c.consoleDir(c.Console)
+	if o.Shares, err = c.Shares(o.Session.Topology); err != nil {
+		return nil, usage("%w", err)
+	}
+	if err := o.Check(); err != nil {
+		return nil, usage("%w", err)
+	}
+	if o.Shares.Reads > 0 && o.Session.TestSet != nil && stopwatch.SharesOf(o.Plan).Reads == 0 {
+		d.note("%s has no reads. If the program does not know them, add --read 0.", o.Plan.Path)
+	}
+	return o, nil
+}
+
+// consolePlan returns the test set whose format and bank the generated sets get: the given one, the program's
+// own, or an empty one on the chosen bank.
+func (c *benchCommand) consolePlan(d *cli, description *transcript.Console) (*plan.Plan, error) {
+	path := cmp.Or(c.TestSet, os.Getenv("PAXBANK_TESTSET"))
+	p, err := d.modelPlan(path, c.consoleDir(c.Console), description, c.Course, c.Bank)
+	if err != nil {
+		return nil, err
+	}
+	if p != nil {
+		d.note("%s", p.Bank)
+		return p, nil
+	}
+	if c.Course != "" {
+		return nil, usage("--course needs a test set of that course, whose format the generated sets get: add --testset FILE")
+	}
+	p, err = blankPlan(c.Bank, "", course.Bank{}, course.Bank{})
+	if err != nil {
+		return nil, usage("%w", err)
+	}
+	d.note("Without --testset, the generated sets have the usual three columns.")
+	p.Path = "sets.csv"
+	return p, nil
+}

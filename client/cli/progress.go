@@ -1,0 +1,112 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/mattn/go-isatty"
+
+	"paxbank/client/nodes/progress"
+	"paxbank/client/report"
+)
+
+// canRedraw reports whether f is a terminal on which a line can be erased.
+func canRedraw(f *os.File) bool { return isatty.IsTerminal(f.Fd()) && os.Getenv("TERM") != "dumb" }
+
+// progressTo returns a function that shows progress messages on one line of a terminal.
+// An empty message clears the line. If f is not a terminal, nothing is printed; a dumb one gets a line now and then.
+func progressTo(f *os.File) func(string) {
+	switch {
+	case !isatty.IsTerminal(f.Fd()):
+		return func(string) {}
+	case !canRedraw(f):
+		return nowAndThen(f)
+	}
+	return func(text string) {
+		columns, _ := report.Size(f)
+		fmt.Fprint(f, redrawn(text, columns))
+	}
+}
+
+// isLongWait reports whether a message has the form "what is missing; how long the wait may last".
+func isLongWait(text string) bool { return strings.HasSuffix(text, progress.HowToStop) }
+
+// redrawn returns what replaces the last message on a terminal. Lines are clipped, since a line that wraps cannot be
+// erased. A long wait takes two lines, and the cursor goes back up to the first, where the next message begins.
+func redrawn(text string, columns int) string {
+	// The text comes before eraseBelow. From the top left corner, tmux would move the whole screen into its history.
+	const eraseLine, eraseBelow, cursorUp = "\r\033[K", "\033[J", "\033[A"
+	if !isLongWait(text) {
+		return eraseLine + report.Clip(text, columns-1) + eraseBelow
+	}
+
+	missing, howLong, _ := strings.Cut(text, "; ")
+	first, second := report.Clip(missing, columns-1), report.Clip("  "+howLong, columns-1)
+	return eraseLine + first + eraseBelow + "\n" + second + cursorUp + "\r"
+}
+
+// The least time between two lines of progress in a file or pipe. A new long wait is worth a line sooner.
+const (
+	logInterval     = 30 * time.Second
+	newWaitInterval = 5 * time.Second
+)
+
+// longProgress shows the progress of work that takes minutes: on a terminal in one line that changes, elsewhere in a line now and then.
+func longProgress(d *cli) func(string) {
+	if canRedraw(d.stderr) {
+		return progressTo(d.stderr)
+	}
+	return nowAndThen(d.stderr)
+}
+
+func nowAndThen(f *os.File) func(string) {
+	var mu sync.Mutex
+	last, lastMissing := time.Now(), ""
+	return func(text string) {
+		mu.Lock()
+		defer mu.Unlock()
+
+		interval := logInterval
+		missing, _, _ := strings.Cut(text, "; ")
+		if isLongWait(text) && missing != lastMissing {
+			interval = newWaitInterval
+		}
+		if text != "" && time.Since(last) >= interval {
+			last, lastMissing = time.Now(), missing
+			fmt.Fprintln(f, text)
+		}
+	}
+}
+
+// ticking passes messages on, and repeats one that stays every second, with its age. So steps that cannot
+// count their work still show that they go on. The caller must end with an empty message.
+func ticking(show func(string)) func(string) {
+	var mu sync.Mutex
+	var next *time.Timer
+	return func(text string) {
+		mu.Lock()
+		defer mu.Unlock()
+		if next != nil {
+			next.Stop()
+		}
+		next = nil
+		show(text)
+		if text == "" || isLongWait(text) { // a long wait has its own countdown
+			return
+		}
+		since := time.Now()
+		var own *time.Timer
+		own = time.AfterFunc(time.Second, func() {
+			mu.Lock()
+			defer mu.Unlock()
+			if next == own { // no other message has come meanwhile
+				show(fmt.Sprintf("%s (%.0f s)", text, time.Since(since).Seconds()))
+				own.Reset(time.Second)
+			}
+		})
+		next = own
+	}
+}

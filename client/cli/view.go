@@ -1,0 +1,178 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"time"
+
+	"paxbank/client/harness"
+	"paxbank/client/harness/regrade"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/record"
+	"paxbank/client/report"
+	"paxbank/internal/trace"
+)
+
+// viewCommand is `client view`.
+type viewCommand struct {
+	Run     string `arg:"" optional:"" name:"run_dir" placeholder:"RUN_DIR" help:"Run directory, such as results/course/latest. Default: the newest run."`
+	Results string `default:"results" env:"PAXBANK_RESULTS" placeholder:"DIR" help:"Where to look for the newest run (default: results)."`
+	Listen  string `default:"127.0.0.1:0" placeholder:"ADDRESS" help:"Address to serve the report at. Only loopback addresses are allowed (default: any free port)."`
+	Export  string `placeholder:"FILE" help:"Write the traces for ui.perfetto.dev and chrome://tracing to FILE instead; - is stdout."`
+}
+
+func (c *viewCommand) run(d *cli) (int, error) {
+	dir := c.Run
+	if dir == "" {
+		var err error
+		if dir, err = newestRun(c.Results); err != nil {
+			return result.ExitUsage, &exitError{result.ExitUsage, err}
+		}
+	}
+	dir = cmp.Or(runIn(dir), dir)
+	if c.Export != "" {
+		return c.export(d, dir)
+	}
+	page, notes, err := reportOf(dir)
+	if err != nil {
+		return result.ExitUsage, &exitError{result.ExitUsage, err}
+	}
+	d.noteEach(notes...)
+	l, err := listenLoopback(c.Listen)
+	if err != nil {
+		return result.ExitUsage, &exitError{result.ExitUsage, err}
+	}
+	d.idle.Store(true)
+	ctx, stop := d.interruptible()
+	defer stop()
+	address := "http://" + l.Addr().String() + "/"
+	d.note("report of %s: %s (Ctrl-C ends)", harness.Shown(dir), address)
+	if name, args := browser(os.Getenv, exec.LookPath); name != "" {
+		if err := exec.Command(name, append(args, address)...).Start(); err != nil {
+			d.note("no browser was opened: %v", err)
+		}
+	}
+	return result.ExitPass, servePage(ctx, l, page)
+}
+
+// reportOf returns the report of a run as one page. A run with a history is checked again, and
+// its diagrams are complete. Of others, such as a graded submission, it is report.html.
+func reportOf(dir string) (page []byte, notes []string, err error) {
+	r, err := regrade.Open(dir, "")
+	if err != nil {
+		const maxPage = 64 << 20
+		stored, readErr := plan.ReadFile(filepath.Join(dir, report.HTMLFile), maxPage)
+		if _, statErr := os.Stat(filepath.Join(dir, record.HistoryFile)); readErr == nil && errors.Is(statErr, fs.ErrNotExist) {
+			return stored, nil, nil
+		}
+		return nil, nil, err
+	}
+	var b bytes.Buffer
+	err = report.WholeHTML(&b, report.FromRun(r.Run, r.Verdicts).ReadOutputFrom(dir))
+	return b.Bytes(), r.Notes, err
+}
+
+// export writes the traces of a run in the format of Chrome.
+func (c *viewCommand) export(d *cli, dir string) (int, error) {
+	f, err := os.Open(filepath.Join(dir, trace.File))
+	if errors.Is(err, fs.ErrNotExist) {
+		err = fmt.Errorf("%s has no %s: only sets of up to 1,000 commands have one, and runs with --trace 0 have none", dir, trace.File)
+	}
+	if err != nil {
+		return result.ExitUsage, &exitError{result.ExitUsage, err}
+	}
+	defer f.Close()
+	var traces []*trace.Trace
+	err = trace.Read(f, func(_ []byte, t *trace.Trace) error {
+		traces = append(traces, t)
+		return nil
+	})
+	if err != nil {
+		return result.ExitUsage, usage("%s: %w", f.Name(), err)
+	}
+	var b bytes.Buffer
+	if err := trace.Chrome(&b, traces...); err != nil {
+		return result.ExitInternal, err
+	}
+	if c.Export == "-" {
+		_, err = io.Copy(d.stdout, &b)
+	} else if err = os.WriteFile(c.Export, b.Bytes(), 0o644); err == nil {
+		d.note("traces of %d sets written to %s: open it at https://ui.perfetto.dev", len(traces), c.Export)
+	}
+	return result.ExitPass, err
+}
+
+// listenLoopback listens on an address that other machines cannot reach.
+func listenLoopback(address string) (net.Listener, error) {
+	host, _, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, fmt.Errorf("--listen %s: %w", address, err)
+	}
+	if ip := net.ParseIP(host); host != "localhost" && (ip == nil || !ip.IsLoopback()) {
+		return nil, fmt.Errorf("--listen %s: other machines could read the report; use 127.0.0.1", address)
+	}
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("--listen %s: %w", address, err)
+	}
+	return l, nil
+}
+
+// servePage serves one page until ctx ends.
+func servePage(ctx context.Context, l net.Listener, page []byte) error {
+	_, port, _ := net.SplitHostPort(l.Addr().String())
+	server := &http.Server{
+		ReadHeaderTimeout: 10 * time.Second,
+		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			w.Header().Set("Cache-Control", "no-store")
+			w.Header().Set("X-Content-Type-Options", "nosniff")
+			switch {
+			case r.Host != l.Addr().String() && r.Host != "localhost:"+port:
+				// Another site could give its name this address, and read the page.
+				http.Error(w, "this server is "+l.Addr().String(), http.StatusForbidden)
+			case r.URL.Path != "/":
+				http.NotFound(w, r)
+			case r.Method != http.MethodGet && r.Method != http.MethodHead:
+				http.Error(w, "only GET", http.StatusMethodNotAllowed)
+			default:
+				http.ServeContent(w, r, "report.html", time.Time{}, bytes.NewReader(page))
+			}
+		}),
+	}
+	stop := context.AfterFunc(ctx, func() { _ = server.Close() }) // ends Serve
+	defer stop()
+	if err := server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
+		return err
+	}
+	return nil
+}
+
+// browser returns the command that opens an address in the user's browser, or "" if there is no
+// display.
+func browser(env func(string) string, find func(string) (string, error)) (name string, args []string) {
+	switch runtime.GOOS {
+	case "darwin":
+		return "open", nil
+	case "windows":
+		return "rundll32", []string{"url.dll,FileProtocolHandler"}
+	}
+	if env("DISPLAY") == "" && env("WAYLAND_DISPLAY") == "" {
+		return "", nil
+	}
+	if _, err := find("xdg-open"); err != nil {
+		return "", nil
+	}
+	return "xdg-open", nil
+}

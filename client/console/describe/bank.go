@@ -1,0 +1,52 @@
+package describe
+
+import (
+	"fmt"
+
+	"paxbank/client/console/supervisor"
+)
+
+// Bank is what processes and ports show of a bank's nodes.
+type Bank struct {
+	// Seen is the number of nodes that may have come up.
+	Seen int
+	// Ports is the number of those on which any program listens, and Listeners the number of processes that do.
+	Ports, Listeners int
+	nodes            int
+	// Sight says what was seen, as in "1 port listens".
+	Sight string
+}
+
+func (b Bank) isUp() bool { return b.Seen >= b.nodes }
+
+// bankOf takes the endpoints of each step, and those of all programs, which include what a launch script has left.
+func bankOf(steps []step, nodes int, endpointsOf func(step int) supervisor.Endpoints, all supervisor.Endpoints) Bank {
+	count, up := map[kind]int{}, 0
+	for i, s := range steps {
+		count[s.kind]++
+		// The servers behind a relay have no ports of their own.
+		if s.kind == server && endpointsOf(i) != (supervisor.Endpoints{}) {
+			up++
+		}
+	}
+
+	b := Bank{Ports: all.Ports, Listeners: all.Listeners, nodes: nodes}
+	switch own := endpointsOf(clientIn(steps)); {
+	case !supervisor.KnowsPorts:
+		b.Seen, b.Sight = count[server], fmt.Sprintf("%d servers run (this system shows no ports)", count[server])
+	case count[server] > 0:
+		b.Seen, b.Sight = up, fmt.Sprintf("%d of the servers can be reached", up)
+	case count[further] > 0 && own.Ports > 0: // a client may have a port for each of its accounts
+		b.Seen, b.Sight = all.Ports-own.Ports+all.Connected, portsListen(all.Ports-own.Ports)+" beside the client's"
+	default:
+		b.Seen, b.Sight = all.Ports+all.Connected, portsListen(all.Ports)
+	}
+	return b
+}
+
+func portsListen(n int) string {
+	if n == 1 {
+		return "1 port listens"
+	}
+	return fmt.Sprintf("%d ports listen", n)
+}

@@ -1,0 +1,217 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"paxbank/client/console/operator"
+	"paxbank/client/console/transcript"
+	"paxbank/client/support/escape"
+	"paxbank/internal/topology"
+)
+
+// This file tells the person, after each answer of the program, which balances paxbank has read in it.
+
+// maxRows is the number of lines of balances that are shown of an answer.
+const maxRows = 6
+
+// Answered reads the last answer by the most likely description. That may take seconds, so it runs beside the recording.
+func (g *guide) Answered(r *transcript.Recording, files func() []string) <-chan operator.Remark {
+	g.keep(r, true)
+	remark, run, base := make(chan operator.Remark, 1), g.Run, g.Draft.Base
+	go func() {
+		p := transcript.Proposals(r, run, base)[0]
+		glance, unread := p.Glance(), ""
+		if glance.Balances == nil {
+			unread = transcript.NewTeacher(r, run, base).Unread()
+		}
+		remark <- func(out io.Writer) {
+			g.proposal = p
+			g.remark(out, &glance, unread, files)
+		}
+	}()
+	return remark
+}
+
+// remark shows what was read, and saves the draft. unread is a command whose answer may have balances, or "".
+func (g *guide) remark(out io.Writer, glance *transcript.Glance, unread string, files func() []string) {
+	if glance.Balances != nil {
+		g.tell(out, glance, files)
+	} else if unread != "" && g.once(unread) {
+		g.say(out, "[paxbank] paxbank saw no balance there. If there was one, type `@ pick`.")
+	}
+	if err := g.save(); err != nil && g.once("saving") {
+		g.say(out, "[paxbank] %v", err)
+	}
+}
+
+// likeliest returns the best description of a recording, or nil after Ctrl-C, which must not wait for a long output to
+// be read.
+func (g *guide) likeliest(r *transcript.Recording) *transcript.Proposal {
+	found, run, base := make(chan *transcript.Proposal, 1), g.Run, g.Draft.Base
+	go func() { found <- transcript.Proposals(r, run, base)[0] }()
+	select {
+	case p := <-found:
+		return p
+	case <-g.interrupted:
+		return nil
+	}
+}
+
+// MayEnd tells the person once if the recording does not show how the program goes on to the next set.
+func (g *guide) MayEnd(out io.Writer, r *transcript.Recording) bool {
+	if !g.once("ending") {
+		return true
+	}
+	p, sets := g.likeliest(r), 0
+	if p == nil {
+		return true
+	}
+	for _, read := range p.Read { // also wrong ones show how the program is asked
+		sets += min(read, 1)
+	}
+	needed := min(2, len(g.Run.Sets))
+	if p.Console.SkipNext { // no set is begun by a command
+		needed = 1
+	}
+	if sets >= needed {
+		return true
+	}
+	lack := "paxbank has read no balance yet. Run a set"
+	if sets > 0 {
+		lack = "paxbank has read balances after only one set, and needs two. Run the next set"
+	}
+	g.say(out, "[paxbank] %s and print some balances, or press Ctrl-D again to go on without them.", lack)
+	return false
+}
+
+// once reports whether something is to be said, which is only the first time.
+func (g *guide) once(what string) bool {
+	if g.hinted == nil {
+		g.hinted = map[string]bool{}
+	}
+	said := g.hinted[what]
+	g.hinted[what] = true
+	return !said
+}
+
+// row is one balance of an item, with all nodes that show it.
+type row struct {
+	balance transcript.Compared
+	nodes   []string
+}
+
+// rank puts what is wrong first, and the items that no set names last.
+func (r *row) rank() int {
+	switch {
+	case !r.balance.Right:
+		return 0
+	case !r.balance.Untouched:
+		return 1
+	}
+	return 2
+}
+
+// rowsOf joins the balances that differ only in their node.
+func rowsOf(balances []transcript.Compared) (rows []*row) {
+	type key struct {
+		item, balance int64
+		want          string
+	}
+	byKey := map[key]*row{}
+	for _, b := range balances {
+		k := key{b.Item, b.Balance, b.Want}
+		if byKey[k] == nil {
+			byKey[k] = &row{balance: b}
+			rows = append(rows, byKey[k])
+		}
+		if b.Node != "" {
+			byKey[k].nodes = append(byKey[k].nodes, b.Node)
+		}
+	}
+
+	for _, r := range rows { // n2 comes before n10
+		slices.SortFunc(r.nodes, func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
+	}
+	slices.SortStableFunc(rows, func(a, b *row) int { return cmp.Or(a.rank()-b.rank(), cmp.Compare(a.balance.Item, b.balance.Item)) })
+	return rows
+}
+
+// tell prints the balances of an answer, and whether they are right.
+func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []string) {
+	g.say(out, "[paxbank] %s", summaryOf(glance, g.Run.On[0]))
+	rows := rowsOf(glance.Balances)
+	for _, r := range rows[:min(len(rows), maxRows)] {
+		fmt.Fprintln(out, g.line(r))
+	}
+	if len(rows) > maxRows {
+		fmt.Fprintf(out, "    and %d more\n", len(rows)-maxRows)
+	}
+
+	anyWrong := slices.ContainsFunc(glance.Balances, func(b transcript.Compared) bool { return !b.Right })
+	if anyWrong && g.once("wrong") {
+		g.say(out, "[paxbank] If the program has really printed these, go on. If paxbank has misread them, "+
+			"type a right one as `@ ACCOUNT is BALANCE on NODE`.")
+	}
+	wrongFromStart := slices.ContainsFunc(glance.Balances, func(b transcript.Compared) bool { return !b.Right && b.Untouched })
+	if wrongFromStart && g.once("saved state") {
+		g.tellSavedState(out, files())
+	}
+}
+
+// summaryOf returns the sentences above the balances of an answer.
+func summaryOf(glance *transcript.Glance, bank *topology.Topology) string {
+	wrong, anyChanged := 0, false
+	for _, b := range glance.Balances {
+		if !b.Right {
+			wrong++
+		}
+		anyChanged = anyChanged || b.Want != "" && b.Balance != bank.Balance(b.Item)
+	}
+
+	when := fmt.Sprintf("after set %d", glance.Set)
+	if glance.Set == 0 {
+		when = "before the first set"
+	} else if glance.Typed {
+		when = "after the transfers that you typed"
+	}
+
+	read := fmt.Sprintf("Read %d balances %s.", len(glance.Balances), when)
+	if len(glance.Balances) == 1 {
+		read = "Read 1 balance " + when + "."
+	}
+	switch {
+	case wrong > 0:
+		return fmt.Sprintf("%s Wrong: %d.", read, wrong)
+	case !anyChanged:
+		return read + " Also print one that a transfer has certainly changed."
+	}
+	return read + " None is wrong."
+}
+
+func (g *guide) line(r *row) string {
+	text := fmt.Sprintf("%s is %d", g.Run.On[0].ItemName(r.balance.Item), r.balance.Balance)
+	if r.nodes != nil {
+		text += " on " + strings.Join(r.nodes, " ")
+	}
+	switch {
+	case !r.balance.Right:
+		return fmt.Sprintf("  ! %-44s want %s", text, r.balance.Want)
+	case r.balance.Want == "":
+		return fmt.Sprintf("    %-44s several values can be right", text)
+	}
+	return fmt.Sprintf("    %-44s want %s", text, r.balance.Want)
+}
+
+func (g *guide) tellSavedState(out io.Writer, written []string) {
+	groups := operator.SimilarFiles(written)
+	if groups == nil {
+		return
+	}
+	g.say(out, "[paxbank] Accounts that no transfer has touched do not have their initial balances. The program may "+
+		"have loaded old ones from %s, which came with the project. To remove that before each start, type:", escape.Text(operator.Listed(groups[0])))
+	fmt.Fprintf(out, "@ setup: %s\n", escape.Text(operator.RemoveCommand(groups[0])))
+}

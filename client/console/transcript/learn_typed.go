@@ -1,0 +1,89 @@
+package transcript
+
+import (
+	"slices"
+	"strings"
+
+	"paxbank/client/input/testset"
+)
+
+// typedRun returns what a person has made the program do, if the transfers were typed. Otherwise it returns nil.
+//
+// A person types some transfers of the test set, or quite other ones, and asks for balances whenever they like. So the
+// answers are compared with what was typed before them, and not with the test set. Transfers that were typed in a row
+// form one set, and balances are kept from each such set to the next. typedRun notes the set of each transfer in its step.
+func (l *learner) typedRun() *Run {
+	run := *l.run
+	run.Sets, run.On, run.Only, run.Keep = nil, nil, nil, true
+
+	down := map[string]bool{}
+	inRow := false
+	for i := range l.commands {
+		s := &l.commands[i]
+		if s.transfer == nil {
+			inRow = false
+			l.noteFault(s, down)
+			continue
+		}
+
+		if !inRow {
+			run.Sets = append(run.Sets, &testset.Set{Number: len(run.Sets) + 1, Live: l.nodesWithout(down)})
+			run.On = append(run.On, l.names.bank)
+		}
+		inRow = true
+
+		s.set = len(run.Sets) - 1
+		run.Sets[s.set].Commands = append(run.Sets[s.set].Commands, *s.transfer)
+	}
+
+	if run.Sets == nil {
+		return nil
+	}
+	return &run
+}
+
+// noteFault notes in down that a command has failed or recovered a node.
+func (l *learner) noteFault(s *step, down map[string]bool) {
+	node := s.node
+	if node == "" { // the 2 of "fail 2" may have been taken for an item
+		node, _ = l.names.node(s.item)
+	}
+
+	switch {
+	case recoverWords.MatchString(s.label()):
+		delete(down, node)
+	case failWords.MatchString(s.label()) && node != "":
+		down[node] = true
+	}
+}
+
+// nodesWithout returns the Live of a set in which some nodes are down.
+func (l *learner) nodesWithout(down map[string]bool) (live []string) {
+	if len(down) == 0 {
+		return nil
+	}
+	for _, n := range l.names.bank.Nodes() {
+		live = append(live, n.ID)
+	}
+	return slices.DeleteFunc(live, func(node string) bool { return down[node] })
+}
+
+// typedFields returns `type` if transfers were typed.
+func (l *learner) typedFields(commands []*step) []Field {
+	kinds := map[string]string{}
+	for _, s := range commands {
+		lines := strings.ReplaceAll(s.lines.yaml(), ItemPlace, l.base.numbering.placeholder())
+		switch named := s.item != "" || s.node != ""; {
+		case s.lines.Has("{from}"):
+			kinds["transfer"] = "transfer: " + lines
+		case named && recoverWords.MatchString(s.label()):
+			kinds["recover"] = ", recover: " + lines
+		case named && failWords.MatchString(s.label()):
+			kinds["fail"] = ", fail: " + lines
+		}
+	}
+	if kinds["transfer"] == "" {
+		return nil
+	}
+	return []Field{guess("type", "{"+kinds["transfer"]+kinds["fail"]+kinds["recover"]+"}", "transfers were typed")}
+}

@@ -1,0 +1,105 @@
+package transcript
+
+import (
+	"maps"
+	"slices"
+
+	"paxbank/client/input/faults"
+	"paxbank/client/input/testset"
+	"paxbank/client/record"
+)
+
+// place is an item on a node. The node is "" if the program names none.
+type place struct {
+	node string
+	item int64
+}
+
+// sheet collects the balances of all parts of a set. Of two for the same place, the later one counts.
+type sheet struct {
+	names *names
+
+	balances map[place]record.Printed
+	forms    map[place]lazyForm
+	answered map[place]bool // the balance is from the answer about its item, and not from a table
+
+	unread      map[place]record.Printed // the last number for the place cannot be used
+	unreadLines []string                 // the first lines with such a number
+	foreign     []record.Printed         // on nodes outside the cluster of their item
+}
+
+func newSheet(n *names) *sheet {
+	return &sheet{
+		names: n, balances: map[place]record.Printed{}, forms: map[place]lazyForm{},
+		answered: map[place]bool{}, unread: map[place]record.Printed{},
+	}
+}
+
+// keep enters what was found in a part. It returns the balances that it has accepted.
+func (s *sheet) keep(p *Part, found []foundBalance) (kept []foundBalance) {
+	// What a node's process prints is about that node, whatever it calls itself, unless it lists several nodes.
+	listsSeveral := slices.ContainsFunc(found, func(b foundBalance) bool { return b.printed.Node != found[0].printed.Node })
+	for _, b := range found {
+		if p.Process != "" && !listsSeveral {
+			b.printed.Node = p.Process
+		}
+		at := place{b.printed.Node, b.printed.Item}
+		isLateMessage := b.asked != 0 && at.item != b.asked && s.answered[at] // such as the result of a read
+
+		switch {
+		case !s.names.holds(at.node, at.item):
+			s.foreign = append(s.foreign, b.printed)
+		case isLateMessage:
+		case b.valid:
+			s.put(b.printed, b.form)
+			s.answered[at] = at.item == b.asked
+			delete(s.unread, at)
+			kept = append(kept, b)
+		default:
+			s.withdraw(b.printed)
+			if len(s.unreadLines) < endLines && !slices.Contains(s.unreadLines, b.printed.Text) {
+				s.unreadLines = append(s.unreadLines, b.printed.Text)
+			}
+		}
+	}
+	return kept
+}
+
+func (s *sheet) put(b record.Printed, form lazyForm) {
+	at := place{b.Node, b.Item}
+	s.balances[at], s.forms[at] = b, form
+}
+
+// withdraw makes the balance of a place unknown, because of a line that was printed about it.
+func (s *sheet) withdraw(line record.Printed) {
+	at := place{line.Node, line.Item}
+	line.Balance = 0
+	s.unread[at] = line
+	delete(s.balances, at)
+}
+
+// shown returns the balances in the order of their lines.
+func (s *sheet) shown(set *testset.Set) Shown {
+	byLine := func(a, b record.Printed) int { return a.Compare(&b) }
+	return Shown{
+		Balances: withoutErrorValues(slices.SortedFunc(maps.Values(s.balances), byLine), set),
+		Unread:   slices.SortedFunc(maps.Values(s.unread), byLine),
+		foreign:  s.foreign,
+		forms:    s.forms,
+	}
+}
+
+// withoutErrorValues drops the balances of failed nodes that show -1 for every item, or 0 for every
+// one of several. Clients print these when a node does not answer.
+func withoutErrorValues(balances []record.Printed, set *testset.Set) []record.Printed {
+	values, atEnd := map[string][]int64{}, faults.Ordered(set)
+	for _, b := range balances {
+		values[b.Node] = append(values[b.Node], b.Balance)
+	}
+	silent := map[string]bool{}
+	for node, v := range values {
+		down := node != "" && !atEnd.Live(node)
+		silent[node] = down && slices.Min(v) == slices.Max(v) && (v[0] == -1 || v[0] == 0 && len(v) > 1)
+	}
+	return slices.DeleteFunc(balances, func(b record.Printed) bool { return silent[b.Node] })
+}

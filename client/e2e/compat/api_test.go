@@ -1,0 +1,118 @@
+package compat
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/internal/testenv"
+)
+
+// tool builds a tool of internal/tools and returns its path.
+func tool(t *testing.T, name string) string {
+	t.Helper()
+	command := []string{"go", "tool", "-n", "-modfile=internal/tools/go.mod", name}
+	testenv.Run(t, testenv.ModuleRoot(t), command...) // prints downloads too
+	return strings.TrimSpace(testenv.Run(t, testenv.ModuleRoot(t), command...))
+}
+
+func TestProtoIsCompatible(t *testing.T) {
+	old := testenv.ReleasedSource(t)
+	testenv.NeedNodeModules(t, "internal/tools")
+	root := testenv.ModuleRoot(t)
+	testenv.Run(t, root, filepath.Join(root, "internal/tools/node_modules/.bin/buf"), "breaking", "--against", old)
+}
+
+// promised are the Go packages that the users' docs show.
+var promised = []string{"paxbank/adapter", "paxbank/proto/paxbank/v1"}
+
+func TestGoAPIIsCompatible(t *testing.T) {
+	old, apidiff := testenv.ReleasedSource(t), tool(t, "apidiff")
+	for _, pkg := range promised {
+		api := filepath.Join(t.TempDir(), "api")
+		testenv.Run(t, old, apidiff, "-w", api, pkg)
+		for line := range strings.Lines(testenv.Run(t, testenv.ModuleRoot(t), apidiff, "-incompatible", api, pkg)) {
+			if strings.HasPrefix(line, "- ") {
+				t.Errorf("%s %s", pkg, line)
+			}
+		}
+	}
+}
+
+var (
+	commandInHelp = regexp.MustCompile(`(?m)^  ([a-z]+) +[A-Z]`)
+	// A flag at the start of a line, its short form, and whether it takes a value.
+	flagInHelp = regexp.MustCompile(`(?m)^ {1,8}((?:-\w, )?--?[\w\[\]-]+=?)`)
+)
+
+func matches(re *regexp.Regexp, text string) (found []string) {
+	for _, m := range re.FindAllStringSubmatch(text, -1) {
+		found = append(found, strings.Split(m[1], ", ")...)
+	}
+	return found
+}
+
+func TestCommandLineIsCompatible(t *testing.T) {
+	old, current := testenv.ReleasedPrograms(t, "client", "server"), testenv.Programs(t, "client", "server")
+	run := func(dir, line string) (string, int) { return testenv.Try(t, dir, "sh", "-c", "./"+line) }
+
+	overview, _ := run(old, "client --help")
+	helps := []string{"server --help"}
+	for _, command := range matches(commandInHelp, overview) {
+		helps = append(helps, "client "+command+" --help")
+	}
+	if len(helps) < 15 {
+		t.Fatalf("found only %q in:\n%s", helps, overview)
+	}
+	for _, line := range helps {
+		before, _ := run(old, line)
+		after, code := run(current, line)
+		flags := matches(flagInHelp, before)
+		if code != 0 || len(flags) == 0 {
+			t.Errorf("%s: exit code %d; the release has the flags %q", line, code, flags)
+		}
+		for _, flag := range flags {
+			if !slices.Contains(matches(flagInHelp, after), flag) {
+				t.Errorf("%s no longer has %s", line, flag)
+			}
+		}
+	}
+
+	const bank = " --clusters 1 --nodes-per-cluster 1 --items 9"
+	const grade = "client grade ann --suite suite.yaml --sandbox none --slow-machine-ok"
+	for _, dir := range []string{old, current} {
+		testenv.WriteFiles(t, dir, map[string]string{
+			"a.csv": "1,\"(1, 2, 3)\",\n", "bad.csv": "1,\"(1, 2, 0)\",\n,F(n77),\n", "empty.txt": "hello\n",
+			"wrong.csv":  "Set Number,Check,Target,Expected,Points\n1,balance,1,8,1\n",
+			"suite.yaml": "build: 'false'\nnode: ./bank {id} {listen} {data}\nsections: [{testset: a.csv}]\n", "ann/README": "nothing",
+		})
+		for _, c := range []struct {
+			code int
+			line string
+		}{
+			{0, "client --version"},
+			{0, "client check a.csv"},
+			{0, "client expect a.csv"},
+			{0, "client run a.csv --order serial --fault kill --semantics strict --print all" + bank},
+			{0, "client regrade results/a/latest"},
+			{1, "client run a.csv --expected wrong.csv" + bank},
+			{2, grade + " --budget 1ns"},
+			{0, grade},
+			{64, "client grade nobody --suite suite.yaml"},
+			{64, "client check bad.csv"},
+			{64, "client run missing.csv"},
+			{64, "client run --no-such-flag"},
+			{64, "client no-such-command"},
+			{69, "client run a.csv --node-cmd 'false {id} {listen} {data}'" + bank},
+			{64, "server --no-such-flag"},
+			{69, "server --id n1 --listen unix://$PWD/a.csv/socket --data data"},
+			{70, "server --id n1 --listen 127.0.0.1:0 --data a.csv"},
+		} {
+			if out, code := run(dir, c.line); code != c.code {
+				t.Errorf("%s (released: %t): exit code %d, want %d\n%s", c.line, dir == old, code, c.code, out)
+			}
+		}
+	}
+}

@@ -1,0 +1,184 @@
+package consoles_test
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"paxbank/client/console/operator"
+	"paxbank/client/judge"
+	"paxbank/client/record"
+)
+
+// teller is a console to which transfers are typed.
+type teller struct {
+	*process
+	mu      sync.Mutex
+	changes map[int]int
+	locked  map[int]bool
+}
+
+const tellerConsole = "start: BANK\nprompt: '> '\ntype: {transfer: 'pay {from} {to} {amount}'}\nask: ['{item}']\n"
+
+// newTeller leaves each transfer to pay. form has the node, the balance and the item of an answer.
+func newTeller(form string, pay func(t *teller, from, to, amount int)) program {
+	return func(p *process) {
+		t := &teller{process: p, changes: map[int]int{}, locked: map[int]bool{}}
+		for {
+			a := numbers(p.ask("> "))
+			if len(a) == 3 {
+				pay(t, a[0], a[1], a[2])
+				continue
+			}
+			t.mu.Lock()
+			balance := 10 + t.changes[a[0]]
+			t.mu.Unlock()
+			for _, n := range owners(a[0]) {
+				p.printf(form, n, balance, a[0])
+			}
+		}
+	}
+}
+
+const usualForm = "n%[1]d: %[2]d\n"
+
+func (t *teller) move(from, to, amount int) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.changes[from] -= amount
+	t.changes[to] += amount
+	delete(t.locked, from)
+}
+
+// lock reports whether an item was free. move frees it again.
+func (t *teller) lock(item int) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	free := !t.locked[item]
+	t.locked[item] = true
+	return free
+}
+
+func inOneCluster(from, to int) bool { return slices.Equal(owners(from), owners(to)) }
+
+func TestTypedTransfersTakeTurns(t *testing.T) {
+	t.Parallel()
+	// locks gives up a transfer while another one is under way.
+	locks := func(t *teller, from, to, amount int) {
+		if amount < 50 && t.lock(from) {
+			t.after(400*time.Millisecond, func() { t.move(from, to, amount) })
+		}
+	}
+	oneSide := func(t *teller, from, to, amount int) {
+		if amount < 50 && inOneCluster(from, to) {
+			t.move(from, to, amount)
+		}
+	}
+	const sets = header + "1,\"(21, 22, 1)\",\n,\"(21, 23, 99)\",\n,\"(21, 1061, 2)\",\n,\"(21, 22, 3)\",\n"
+	for name, c := range map[string]struct {
+		pay         func(*teller, int, int, int)
+		order, want string
+	}{
+		"a right bank meets no lock":     {locks, "", "pass"},
+		"no lock excuses a transfer":     {oneSide, "", "fail"},
+		"staff ask for them all at once": {oneSide, record.OrderFree, "pass"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := newVirtualProject(t, sets, newTeller(usualForm, c.pay))
+			p.Order, p.Semantics = c.order, record.SemanticsCourse
+			res := p.expect(tellerConsole+"deadline: 20s", c.want)
+			doubtful := slices.ContainsFunc(res.Verdicts[0].NotJudged, judge.NoCrossShardCommit)
+			if atOnce := c.order != ""; doubtful != atOnce || res.Run.Sets[0].Rules.NoLockAborts == atOnce {
+				t.Errorf("rules %+v, not judged: %v", res.Run.Sets[0].Rules, res.Verdicts[0].NotJudged)
+			}
+		})
+	}
+}
+
+func TestCrossShardTransfersWaitForTheFirstElection(t *testing.T) {
+	t.Parallel()
+	// Its election takes 2 s, and fails if anything is typed before.
+	bank := func(p *process) {
+		began, failed := time.Now(), false
+		newTeller(usualForm, func(t *teller, from, to, amount int) {
+			failed = failed || time.Since(began) < 2*time.Second
+			if !failed || inOneCluster(from, to) {
+				t.move(from, to, amount)
+			}
+		})(p)
+	}
+	newVirtualProject(t, header+"1,\"(21, 1061, 2)\",\n", bank).expect(tellerConsole+"deadline: 4s", "pass")
+}
+
+func TestRunsOfASearchShareACalibration(t *testing.T) {
+	t.Parallel()
+	const sets = header + "1,\"(21, 22, 1)\",\n"
+	for name, c := range map[string]struct{ fields, form string }{
+		"known form":   {"confirmed: no\n", usualForm},
+		"derived form": {"", "%[2]d ~ n%[1]d ~ %[3]d\n"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			starts := 0
+			p := newVirtualProject(t, sets, func(p *process) {
+				starts++
+				newTeller(c.form, (*teller).move)(p)
+			})
+			p.write("t.course.yaml", "bank: {clusters: 1, items: 100}")
+			p.read()
+			search := &operator.Memory{}
+			for i, memory := range []*operator.Memory{search, search, nil} {
+				p.Memory, starts = memory, 0
+				p.expect(tellerConsole+c.fields, "pass")
+				if once, remembers := starts == 1, i == 1; once != remembers {
+					t.Errorf("run %d has started the program %d times", i, starts)
+				}
+			}
+		})
+	}
+}
+
+func TestFailureAfterOnTimeoutSaysSo(t *testing.T) {
+	t.Parallel()
+	hangs := func(t *teller, from, to, amount int) {
+		if from == 21 {
+			t.readLine()
+			return
+		}
+		t.move(from, to, amount)
+	}
+	p := newVirtualProject(t, header+"1,\"(31, 32, 1)\",\n2,\"(21, 22, 1)\",\n", newTeller(usualForm, hangs))
+	var notices []string
+	p.Notice = func(text string) { notices = append(notices, text) }
+	p.expect(tellerConsole+"on_timeout: skip\ntimeout: 1s\ndeadline: 4s", "pass fail")
+	if all := strings.Join(notices, "\n"); !strings.Contains(all, "set 2 did not end") || strings.Contains(all, "set 1") {
+		t.Errorf("notices: %q", notices)
+	}
+}
+
+func TestSavedStateThatOnlyItsItemOpens(t *testing.T) {
+	t.Parallel()
+	p := newVirtualProject(t, oneSet, func(p *process) {
+		for {
+			item := numbers(p.ask("> "))[0]
+			balance := cmp.Or(p.load(fmt.Sprint("item", item)), "10")
+			p.store(fmt.Sprint("item", item), balance)
+			p.printf("n%d: %s\n", owners(item)[0], balance)
+		}
+	})
+	p.virtual["rm"] = func(p *process) { must(0, os.Remove(p.path(p.args[len(p.args)-1]))) }
+	must(0, os.Chtimes(p.write("item21", "4"), time.Unix(1, 0), time.Unix(1, 0)))
+	o, calibration := p.options(tellerConsole), p.calibration()
+	p.inItsTime(func(ctx context.Context) {
+		if got := operator.SavedState(ctx, o, calibration, []int64{21}); !slices.Equal(got, []string{"item21"}) {
+			t.Errorf("got %q", got)
+		}
+	})
+}

@@ -1,0 +1,68 @@
+package explore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"time"
+
+	"paxbank/client/explore/form"
+	"paxbank/client/explore/schedule"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/record"
+)
+
+// errBudget ends a batch of sets in a course's form.
+var errBudget = errors.New("the budget is used up")
+
+// searchForm is search for sets in the form of a course. They run as the course's file does: on one bank at a
+// time, and with kept balances if it has them. The budget lets a set end, since a console that fails takes long.
+func (x *exploration) searchForm(ctx context.Context) error {
+	x.began = time.Now()
+	defer func() { x.spent += time.Since(x.began) }()
+	defer x.Reduce.Harness.Progress("")
+	for x.hasTime(ctx) && (x.Histories == 0 || x.drawn < x.Histories) {
+		if err := x.runFormBatch(ctx); err != nil && !errors.Is(err, errBudget) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (x *exploration) runFormBatch(ctx context.Context) error {
+	count := min(batchSize, x.Reduce.Form.Sets())
+	if x.Histories > 0 {
+		count = min(count, x.Histories-x.drawn)
+	}
+	first := x.drawn + 1
+	sets, err := x.Reduce.Form.Draw(x.Seed, first, count)
+	if err != nil {
+		return unfitError(err.Error())
+	}
+	name := x.nameBatch()
+	p, err := x.Reduce.Form.Write(filepath.Join(x.Reduce.Harness.Dir, name+".csv"), sets)
+	if err != nil {
+		return unfitError(err.Error())
+	}
+	return x.runPlan(ctx, name, p, func(i int, _ running, set *record.Set, v *result.SetVerdict) error {
+		x.drawn = first + i
+		s := schedule.Schedule{Situation: fmt.Sprintf("random set %d", x.drawn), Kind: schedule.HistoryKind}
+		if err := x.count(s, set, v); err != nil || x.elapsed() < x.Budget {
+			return err
+		}
+		return errBudget
+	})
+}
+
+// PlanLike is Plan with histories in the form of a course's file.
+func PlanLike(l List, f *form.Form, path string) (*plan.Plan, error) {
+	defer os.Remove(path) // the plan has its content
+	sets, err := f.Draw(l.Seed, 1, l.Histories)
+	if err != nil {
+		return nil, err
+	}
+	return f.Write(path, sets)
+}

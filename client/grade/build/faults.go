@@ -1,0 +1,77 @@
+package build
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/score"
+	"paxbank/client/support/crashlog"
+	"paxbank/client/support/shell"
+)
+
+// Faults returns what others have not supplied to the build, whether it has succeeded or not: the first of each kind.
+func (c *Copy) Faults() (faults []score.Fault) {
+	add := func(kind score.FaultKind, detail string) {
+		if !slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Kind == kind }) {
+			faults = append(faults, score.NewFault(kind, dependencyReview(c.Fetch), detail))
+		}
+	}
+	for _, miss := range c.misses {
+		switch miss.Reason {
+		case gate.Absent, gate.NoDownload: // every package manager makes such requests
+		case gate.Failed, gate.NotStored:
+			add(score.Temporary, miss.Error())
+		case gate.OverLimit:
+			add(score.Remark, miss.Error())
+		default:
+			add(score.Doubt, miss.Error())
+		}
+	}
+	for _, problem := range c.deps.Problems {
+		add(score.Doubt, problem)
+	}
+	if c.Beside != nil && !c.placesBeside() {
+		faults = append(faults, score.NewFault(score.Obstacle, score.FilesBeside, c.Beside.Entries[0].Path))
+	}
+	return faults
+}
+
+// unparsed returns the review for a command of staff that no shell can parse, or nil. It is asked after the command
+// has failed: some lines work as plain words although they are no script.
+func (c *Copy) unparsed(command string) *score.HeldError {
+	byStaff := c.Commands.Console != "" || command == c.Suite.Build || command == c.Suite.Node
+	if !byStaff {
+		return nil
+	}
+	scripts := []string{command}
+	words, _ := shell.Split(command) // then the command itself does not parse
+	if len(words) > 2 && words[1] == "-c" && strings.HasSuffix(path.Base(words[0]), "sh") {
+		scripts = append(scripts, words[2])
+	}
+	for _, script := range scripts {
+		if _, err := syntax.NewParser().Parse(strings.NewReader(script), ""); err != nil {
+			return &score.HeldError{Review: score.BadCommand, Detail: command + ": " + err.Error()}
+		}
+	}
+	return nil
+}
+
+// EndingFaults returns what may explain that a program has ended by itself. Equal endings have the same cause, so the
+// class page shows one missing tool behind many losses.
+func (c *Copy) EndingFaults(output string) []score.Fault {
+	line := crashlog.Last(c.plain(output))
+	ending := score.Review{
+		Cause: "a program ended with: " + failureOf(line, c.ownNames()).Symptom,
+		Next:  "If this machine lacks a tool or library, install it and grade again: these submissions then run again.",
+	}
+	faults := []score.Fault{score.NewFault(score.Remark, ending, line)}
+	if other := c.otherVersion(context.Background()); other != "" { // it has a timeout
+		faults = append(faults, score.NewFault(score.Mismatch, score.OtherVersion, other))
+	}
+	return faults
+}

@@ -1,0 +1,159 @@
+package build
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"paxbank/client/grade/deps"
+	"paxbank/client/grade/deps/gate"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/suite"
+	"paxbank/client/support/crashlog"
+	"paxbank/client/support/sandbox"
+)
+
+// facts are all that decides about a failed build. docs/reference/dependencies.md has the rule.
+type facts struct {
+	exceeded, silent bool
+	outOfTime        bool
+	misses           []gate.Miss
+	problems         []string         // of the steps before the build
+	hint             *score.HeldError // what the output says about this machine, or nil
+	saysNotFound     bool             // a package manager has said that it lacks something
+	first            *compileError    // or nil
+	settled          bool             // the version of first's language
+	zeroBySuite      bool
+	otherVersion     string // how this machine differs from the suite's versions, or ""
+	fetch            bool
+}
+
+// isOwnSyntaxError reports whether the student's own compiler has refused the same line.
+func (f facts) isOwnSyntaxError() bool {
+	return f.first != nil && f.first.isOwn && f.first.isSyntax() && f.settled
+}
+
+// review returns why a failed build needs a look, or nil if it gets 0.
+func (f facts) review() *score.HeldError {
+	hinted := func(r score.Review) bool { return f.hint != nil && f.hint.Review == r }
+	if hinted(score.UnclearRoot) || hinted(score.BadCommand) {
+		return f.hint
+	}
+	if f.isOwnSyntaxError() && !hinted(score.OldCompiler) {
+		return nil
+	}
+	if missing := f.missing(); missing != nil {
+		return missing
+	}
+	switch {
+	case hinted(score.MisfitBuild), hinted(score.DeniedCall): // staff have chosen the command and the sandbox
+		return f.hint
+	case f.otherVersion != "" && !f.exceeded && (f.zeroBySuite || f.silent):
+		return &score.HeldError{Review: score.OtherVersion, Detail: f.otherVersion}
+	case f.zeroBySuite:
+		return nil
+	case f.hint != nil:
+		return f.hint
+	case f.exceeded || f.silent:
+		return nil
+	case f.first != nil && !f.first.format.shell:
+		return &score.HeldError{Review: score.CompileError, Detail: f.first.String()}
+	}
+	return &score.HeldError{Review: score.UnexplainedBuild}
+}
+
+// missing returns the review for a download, tool or module that the build may have lacked, or nil.
+func (f facts) missing() *score.HeldError {
+	dependency := dependencyReview(f.fetch)
+	if miss := deps.Lacked(f.misses); miss != nil {
+		return &score.HeldError{Review: dependency, Detail: miss.Error()}
+	}
+	if f.hint != nil && slices.Contains([]score.Review{score.MissingTool, score.AbsentModule, dependency}, f.hint.Review) {
+		return f.hint
+	}
+	if f.problems != nil {
+		return &score.HeldError{Review: dependency, Detail: f.problems[0]}
+	}
+	if f.first != nil && f.first.lacksModule && f.hint == nil {
+		return &score.HeldError{Review: score.MissingModule, Detail: f.first.String()}
+	}
+	// Package managers also ask for files that need not exist. A build that has reached its compiler did without them.
+	if len(f.misses) == 0 || f.first != nil && !f.exceeded {
+		return nil
+	}
+	last := f.misses[len(f.misses)-1]
+	if f.saysNotFound || f.silent {
+		return &score.HeldError{Review: dependency, Detail: last.Error()}
+	}
+	if f.outOfTime {
+		return &score.HeldError{Review: score.SlowBuild}
+	}
+	return cmp.Or(f.hint, &score.HeldError{Review: score.UnexplainedBuild})
+}
+
+func dependencyReview(fetch bool) score.Review {
+	if fetch {
+		return score.NotFetchable
+	}
+	return score.NotFetched
+}
+
+// HeldError is the score.HeldError of a failed build. Its Review is score.NotFetched if the build needs --fetch.
+type HeldError struct {
+	score.HeldError
+	Failure *score.Failure
+}
+
+func (e *HeldError) Unwrap() error { return &e.HeldError }
+
+// judgeBuild returns a *HeldError if a failed build shows an obstacle, and otherwise a *score.RejectedError.
+func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
+	f := facts{
+		exceeded: run.Exceeded(), silent: strings.TrimSpace(run.output) == "", misses: run.Misses, problems: c.deps.Problems,
+		hint: c.hintForBuild(run.output), saysNotFound: managerSigns.MatchString(run.output) || strings.Contains(run.output, "404"),
+		first: firstError(run.output, c.ownFiles()), zeroBySuite: c.Suite.FailedBuilds == suite.FailedBuildsZero, fetch: c.Fetch,
+		otherVersion: c.otherVersion(ctx),
+	}
+	how := string(run.Result)
+	if f.outOfTime = run.Cause == sandbox.OutOfTime; f.outOfTime {
+		how += " (out of time: `limits.build`)"
+	}
+	var compiler string
+	compiler, f.settled = c.compilerOf(ctx, f.first)
+	c.Printed = crashlog.FirstError(run.output)
+	held := f.review()
+	if held == nil {
+		certain := f.isOwnSyntaxError() || run.Cause == sandbox.OverLimit
+		return &score.RejectedError{Why: "it did not build: " + how + quoted("", c.Printed), Certain: certain, Ended: !f.exceeded}
+	}
+	otherCause := []score.Review{dependencyReview(c.Fetch), score.AbsentModule, score.SlowBuild, score.BadCommand}
+	lacksOtherTool := compilerSigns.MatchString(held.Detail)
+	if compiler != "" && !slices.Contains(otherCause, held.Review) && !lacksOtherTool {
+		how += " with " + compiler
+	}
+	return &HeldError{
+		score.HeldError{Review: held.Review, Detail: how + quoted(held.Detail, c.Printed)},
+		failureOf(cmp.Or(strings.TrimSpace(run.output), held.Detail, how), c.ownNames()),
+	}
+}
+
+// compilerOf names the compiler that has reported an error, or without one that of most files. settled reports
+// whether the student had the same version of the language.
+func (c *Copy) compilerOf(ctx context.Context, e *compileError) (compiler string, settled bool) {
+	if e != nil && (e.format.shell || e.format == makeFormat) {
+		return "", true
+	}
+	l := mainLanguage(c.Files)
+	if e != nil {
+		l, settled = languageOf(e.file), e.isOwn && c.enforcesVersion(e.file)
+	}
+	if l == nil {
+		return "", settled
+	}
+	version := c.version(ctx, l)
+	if version == "" {
+		return "", settled
+	}
+	return l.title + " " + version, settled || isVersion(version, c.Suite.Versions[l.name])
+}

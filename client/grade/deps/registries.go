@@ -1,0 +1,141 @@
+package deps
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+
+	"paxbank/client/grade/deps/gate"
+)
+
+// The public registries. Builds ask for these, whichever mirror the machine has.
+const (
+	goURL        = "https://proxy.golang.org"
+	npmURL       = "https://registry.npmjs.org"
+	yarnURL      = "https://registry.yarnpkg.com"
+	pypiURL      = "https://pypi.org/simple"
+	pypiFilesURL = "https://files.pythonhosted.org/packages"
+	mavenURL     = "https://repo.maven.apache.org/maven2"
+	pluginsURL   = "https://plugins.gradle.org/m2"
+	cratesURL    = "https://index.crates.io"
+)
+
+func isPublicRegistry(address string) bool {
+	public := []string{goURL, npmURL, yarnURL, pypiURL, pypiFilesURL, mavenURL, pluginsURL, cratesURL}
+	return slices.Contains(public, strings.Replace(strings.TrimSuffix(address, "/"), "http://", "https://", 1))
+}
+
+// maxExtraIndexes is how many values of pip's extra-index-url are used.
+const maxExtraIndexes = 4
+
+// extraIndexURL is the name by which builds know one of them.
+func extraIndexURL(i int) string { return fmt.Sprintf("https://extra-index-%d.invalid/simple", i+1) }
+
+type sources = func() ([]gate.Source, error)
+
+// registries returns all that builds may download from. The machine's settings are read when a build needs them.
+func registries(ctx context.Context, downloads []string) []gate.Registry {
+	asking := func(read func(context.Context) ([]gate.Source, error)) sources {
+		return func() ([]gate.Source, error) { return read(ctx) }
+	}
+	all := []gate.Registry{
+		{Protocol: gate.Go, URLs: []string{goURL}, Sources: asking(goProxies)},
+		{Protocol: gate.Npm, URLs: []string{npmURL, yarnURL}, Sources: asking(npmRegistries)},
+		{Protocol: gate.Maven, URLs: []string{mavenURL, "https://repo1.maven.org/maven2"}, Sources: asking(mavenCentral)},
+		{Protocol: gate.Maven, URLs: []string{pluginsURL}, Sources: asking(gradlePlugins)},
+		{Protocol: gate.Cargo, URLs: []string{cratesURL}, Sources: cargoIndex},
+	}
+	indexes, indexURLs := sync.OnceValues(asking(pythonIndexes)), []string{pypiURL}
+	for i := range maxExtraIndexes {
+		indexURLs = append(indexURLs, extraIndexURL(i))
+	}
+	for i, name := range indexURLs {
+		one := func() ([]gate.Source, error) {
+			list, err := indexes()
+			return list[min(i, len(list)):min(i+1, len(list))], err
+		}
+		all = append(all, gate.Registry{Protocol: gate.PyPI, URLs: []string{name}, Sources: one})
+	}
+	files := func() ([]gate.Source, error) { return pypiFiles(ctx, indexes) }
+	all = append(all, gate.Registry{
+		Protocol: gate.Files, URLs: []string{pypiFilesURL}, Sources: files, Indexes: indexURLs,
+	})
+	for _, address := range downloads {
+		itself := func() ([]gate.Source, error) { return downloadSource(address) }
+		all = append(all, gate.Registry{Protocol: gate.Other, URLs: []string{address}, Sources: itself})
+	}
+	return all
+}
+
+// extraIndexes returns the further indexes of pip that a build gets.
+func (s *Supplier) extraIndexes() (urls []string) {
+	for i := range maxExtraIndexes {
+		url := extraIndexURL(i)
+		if s.gate.Recorded(url) || s.copy.usesPython() && s.gate.Offers(url) {
+			urls = append(urls, url)
+		}
+	}
+	return urls
+}
+
+// CheckDownload says what is wrong with a URL that a suite names for builds.
+func CheckDownload(url string) error {
+	normal, err := gate.Normal(url)
+	if err == nil && strings.Contains(normal, "?") {
+		return errors.New("it has a query")
+	}
+	return err
+}
+
+// downloadSource returns the source for a URL of `downloads`. ~/.netrc has a person's own logins, so it gives only the
+// password for a name that staff have written into the URL.
+func downloadSource(address string) ([]gate.Source, error) {
+	const loginSetting = "the suite's `downloads`, as https://NAME@HOST/ with the password in ~/.netrc"
+	source, err := mirror{url: address, setting: "downloads", loginSetting: loginSetting}.source()
+	if err != nil {
+		return nil, err
+	}
+	u, _ := url.Parse(strings.TrimSpace(address)) // it is that of a source
+	if _, hasPassword := u.User.Password(); u.User.Username() == "" || hasPassword {
+		return []gate.Source{source}, nil
+	}
+	name, password, err := netrcLogin(source)
+	if name == u.User.Username() {
+		source.Authorization = gate.Basic(name, password)
+	}
+	return []gate.Source{source}, err
+}
+
+// goProxyEntry matches an entry of GOPROXY, and the separator after it.
+var goProxyEntry = regexp.MustCompile(`([^,|\s]+)\s*([,|]?)`)
+
+func goProxies(ctx context.Context) (list []gate.Source, err error) {
+	configured, err := ask(ctx, "go", "env", "GOPROXY")
+	if err != nil {
+		return nil, unreadable("go env GOPROXY", err)
+	}
+	for _, m := range goProxyEntry.FindAllStringSubmatch(configured, -1) {
+		address, separator := m[1], m[2]
+		if address == "direct" || address == "off" { // both end the list. direct would be any host that a module names.
+			break
+		}
+		if !strings.Contains(address, "://") {
+			address = "https://" + address
+		}
+		proxy, err := mirror{url: address, setting: "GOPROXY"}.sources()
+		if err != nil {
+			return nil, err
+		}
+		proxy[0].Optional = separator == "|"
+		list = append(list, proxy...)
+	}
+	if list == nil {
+		return nil, errors.New("GOPROXY names no proxy before direct, which is not used: set it to the URL of a module proxy")
+	}
+	return list, nil
+}

@@ -1,0 +1,230 @@
+package gradebook
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/gocarina/gocsv"
+
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/roster"
+	"paxbank/client/grade/score"
+	"paxbank/client/grade/store"
+	"paxbank/client/grade/suite"
+	"paxbank/client/input/plan"
+	"paxbank/client/support/textfmt"
+)
+
+// Files of a class that has a roster.
+const (
+	RosterFile    = "roster.csv"
+	UploadFile    = "upload.csv"
+	MatchesFile   = "roster-matches.csv"
+	ConfirmedFile = "roster-confirmed.yaml"
+	// rosterStateFile and rosterExportFile let every later grading fill the roster again.
+	rosterStateFile  = ".roster.json"
+	rosterExportFile = ".roster-export"
+)
+
+// Roster is how the roster of a class is filled.
+type Roster struct {
+	Export string `json:"export"` // absolute path
+	Key    string `json:"key"`
+	Column string `json:"column"`
+	// Written and Uploaded are hashes of RosterFile and UploadFile, which show whether a person has changed them since.
+	Written  string `json:"written"`
+	Uploaded string `json:"upload_written,omitempty"`
+
+	data          []byte // of the export
+	given         bool   // by this command
+	confirmations map[string][]string
+	// filled and matches are the result of the last filling.
+	filled  *roster.Roster
+	matches []roster.Match
+	notes   []string
+}
+
+// ReadRoster reads the table that a course site has exported.
+func ReadRoster(s *suite.Suite, export, key, column string) (*Roster, error) {
+	r := &Roster{Export: disk.Abs(export), Key: cmp.Or(key, roster.DefaultKey), Column: cmp.Or(column, s.Name), given: true}
+	var err error
+	if r.data, err = plan.ReadFile(export, roster.MaxBytes); err != nil {
+		return nil, fmt.Errorf("%s cannot be read: %w", export, err)
+	}
+	_, err = r.parse(s)
+	return r, err
+}
+
+func (r *Roster) parse(s *suite.Suite) (*roster.Roster, error) {
+	return roster.Parse(disk.Shown(r.Export), r.data, roster.Options{Key: r.Key, Column: r.Column, Max: score.Format(suite.RosterMax(s)), Default: r.Column == s.Name})
+}
+
+// OpenRoster takes the roster that was given, or else the one that the class has, if any.
+func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) error {
+	stored, path := &Roster{}, filepath.Join(c.Dir, rosterStateFile)
+	data, err := os.ReadFile(path)
+	if err == nil {
+		if err = json.Unmarshal(data, stored); err == nil {
+			stored.data, err = os.ReadFile(filepath.Join(c.Dir, rosterExportFile))
+		}
+	}
+	switch {
+	case r != nil:
+		r.Written, r.Uploaded = stored.Written, stored.Uploaded
+		if err := disk.Replace(filepath.Join(c.Dir, rosterExportFile), disk.Private, disk.Writing(r.data)); err != nil {
+			return err
+		}
+	case err == nil:
+		r = stored
+		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) && store.Hash(now) != r.Written {
+			r.notes = append(r.notes, fmt.Sprintf("%s has changed, and is not read again unless --roster names it", disk.Shown(r.Export)))
+		}
+	default:
+		if _, err := os.Stat(filepath.Join(c.Dir, RosterFile)); err == nil {
+			note("%s may be out of date: name the export with --roster once more, and it is kept up to date", disk.Shown(disk.Abs(filepath.Join(c.Dir, RosterFile))))
+		}
+		return nil
+	}
+	r.confirmations, err = readConfirmations(filepath.Join(c.Dir, ConfirmedFile))
+	c.Roster = r
+	return err
+}
+
+// WriteRoster fills the roster with the current scores.
+func (c *Class) WriteRoster() (err error) {
+	r := c.Roster
+	if r == nil {
+		return nil
+	}
+	if r.filled, err = r.parse(c.Suite); err != nil {
+		return errors.Join(err, disk.RemoveAll(filepath.Join(c.Dir, RosterFile)), disk.RemoveAll(filepath.Join(c.Dir, UploadFile)))
+	}
+	r.matches = r.filled.Fill(c.forRoster(), roster.Attempts(c.Suite.Attempts), r.confirmations)
+	c.markStale(r.matches)
+	upload := r.filled.WriteUpload
+	if c.Elsewhere == nil && len(c.UnknownNames()) > 0 { // it would lack a decision
+		upload = nil
+	}
+	err = errors.Join(
+		r.replace(filepath.Join(c.Dir, RosterFile), &r.Written, r.filled.Write),
+		r.replace(filepath.Join(c.Dir, UploadFile), &r.Uploaded, upload))
+	return errors.Join(err,
+		disk.Replace(filepath.Join(c.Dir, rosterStateFile), disk.Private, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) }),
+		disk.Replace(filepath.Join(c.Dir, MatchesFile), disk.Private, r.writeMatches))
+}
+
+// ResolveNames applies the overrides that name a student as the roster does to the student's submissions.
+func (c *Class) ResolveNames() {
+	table, err := c.Roster.parse(c.Suite)
+	if err != nil { // WriteRoster reports it
+		return
+	}
+	submissionsOf := table.Finder(c.forRoster(), c.Roster.confirmations)
+	for _, name := range c.UnknownNames() {
+		c.Suite = c.Suite.WithOverridesFor(name, submissionsOf(name))
+	}
+}
+
+// markStale adds to the reason of each match why its score may be out of date.
+func (c *Class) markStale(matches []roster.Match) {
+	grades := c.byName()
+	for i := range matches {
+		if g := grades[matches[i].Submission]; g != nil {
+			matches[i].Reason = textfmt.Joined(matches[i].Reason, g.Stale())
+		}
+	}
+}
+
+// forRoster returns the whole class. A shard adds the submissions of the others without scores, since one of them
+// may be a later attempt or have an equal name.
+func (c *Class) forRoster() (all []roster.Submission) {
+	here := map[string]bool{}
+	for _, g := range c.All() {
+		here[g.Submission] = true
+		all = append(all, roster.Submission{Name: g.Submission, Identity: g.Who(), Inferred: g.Identity == nil, Score: c.rosterScore(g)})
+	}
+	for name, id := range c.Elsewhere {
+		if !here[name] {
+			all = append(all, roster.Submission{Name: name, Identity: id})
+		}
+	}
+	return all
+}
+
+// replace writes a table, and its hash to written. A version that a person has changed is moved aside first.
+// Without write, the table is removed.
+func (r *Roster) replace(path string, written *string, write func(io.Writer) error) error {
+	var next bytes.Buffer
+	if write != nil {
+		if err := write(&next); err != nil {
+			return err
+		}
+	}
+	old, err := os.ReadFile(path)
+	edited := err == nil && *written != "" && store.Hash(old) != *written && !bytes.Equal(old, next.Bytes())
+	if edited {
+		if err := r.moveAside(path); err != nil {
+			return err
+		}
+	}
+	if write == nil {
+		return disk.RemoveAll(path)
+	}
+	if err := disk.Replace(path, disk.Private, disk.Writing(next.Bytes())); err != nil {
+		return err
+	}
+	*written = store.Hash(next.Bytes())
+	return nil
+}
+
+func (r *Roster) moveAside(path string) error {
+	for n := 1; ; n++ {
+		aside := fmt.Sprintf("%s.%d.csv", strings.TrimSuffix(path, ".csv"), n)
+		_, err := os.Lstat(aside)
+		if errors.Is(err, fs.ErrNotExist) {
+			r.notes = append(r.notes, fmt.Sprintf("%s was changed by hand; that version is kept as %s", filepath.Base(path), filepath.Base(aside)))
+			return disk.Rename(path, aside)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}
+
+// matchRow is a row of MatchesFile.
+type matchRow struct {
+	Line       string `csv:"line"`
+	Row        string `csv:"id"`
+	Student    string `csv:"student"`
+	Submission string `csv:"submission"`
+	Status     string `csv:"status"`
+	Score      string `csv:"score"`
+	Before     string `csv:"before"`
+	Late       string `csv:"late"`
+	Reason     string `csv:"reason"`
+}
+
+func (r *Roster) writeMatches(w io.Writer) error {
+	rows := []matchRow{}
+	for _, m := range r.matches {
+		m.Reason = textfmt.Joined(m.Reason, m.SiteStatus)
+		row := matchRow{Row: textfmt.Cell(m.Row), Student: textfmt.Cell(m.Student), Submission: textfmt.Cell(m.Submission), Status: string(m.Status), Score: m.Score, Before: textfmt.Cell(m.Before), Reason: textfmt.Cell(m.Reason)}
+		if m.Line > 0 {
+			row.Line = strconv.Itoa(m.Line)
+		}
+		if m.Late {
+			row.Late = "late"
+		}
+		rows = append(rows, row)
+	}
+	return gocsv.Marshal(rows, w)
+}

@@ -1,0 +1,98 @@
+package gradebook
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/roster"
+	"paxbank/client/grade/suite"
+	"paxbank/client/input/plan"
+	"paxbank/client/support/textfmt"
+	"paxbank/internal/yamlfile"
+)
+
+const confirmedIntroduction = `# Whose a submission is, where the files do not say it for certain.
+# Name a row of the roster by its id, account, address or name:
+#
+#   "a submission": alee
+#   "a team's submission": [alee, bwu]
+#   "one that does not count": []
+#
+# To confirm a proposal below, remove its first "# ". Then grade again.
+`
+
+// ConfirmationError reports a mistake in ConfirmedFile.
+type ConfirmationError struct{ error }
+
+// readConfirmations returns the rows that staff have named, by submission.
+func readConfirmations(path string) (map[string][]string, error) {
+	data, err := plan.ReadFile(path, roster.MaxBytes)
+	if errors.Is(err, fs.ErrNotExist) || err == nil && suite.OnlyComments(data) {
+		return nil, nil
+	} else if err != nil {
+		return nil, fmt.Errorf("%s cannot be read: %w", path, err)
+	}
+	r, all := yamlfile.Reader{Name: path}, map[string][]string{}
+	r.Pairs(r.Document(data), "the file", "a mapping such as `submission: account`", func(key, value *yaml.Node) {
+		rows := []*yaml.Node{value}
+		if value.Kind == yaml.SequenceNode {
+			rows = value.Content
+		}
+		all[key.Value] = nil
+		for _, row := range rows {
+			if row.Kind != yaml.ScalarNode || yamlfile.IsNull(row) {
+				r.Bad(key.Line, "%s needs a student, a list of students, or [] for none", key.Value)
+			}
+			all[key.Value] = append(all[key.Value], row.Value)
+		}
+	})
+	if err := r.Err(); err != nil {
+		return nil, &ConfirmationError{err}
+	}
+	return all, nil
+}
+
+// propose adds the new proposals to ConfirmedFile, as comments. What staff have written there stays.
+func (c *Class) propose() error {
+	r, path := c.Roster, filepath.Join(c.Dir, ConfirmedFile)
+	if r == nil {
+		return nil
+	}
+	data, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		data = []byte(confirmedIntroduction)
+	} else if err != nil || bytes.ContainsRune(data, 0) { // UTF-16 cannot be added to; MatchesFile has the proposals too
+		return err
+	}
+	// A line replaces all matches of its submission, so it repeats the certain ones.
+	certain := map[string][]string{}
+	for _, m := range r.matches {
+		if m.Line > 0 && m.Status != roster.Proposed {
+			certain[m.Submission] = append(certain[m.Submission], strconv.Quote(m.Row))
+		}
+	}
+	size := len(data)
+	for _, m := range r.matches {
+		if _, decided := r.confirmations[m.Submission]; m.Status != roster.Proposed || decided {
+			continue
+		}
+		line := fmt.Sprintf("%q: [%s]", m.Submission, strings.Join(slices.Concat(certain[m.Submission], []string{strconv.Quote(m.Row)}), ", "))
+		if !bytes.Contains(data, []byte(line)) {
+			data = fmt.Appendf(data, "\n# %s  # %s\n", line, textfmt.OneLine(strings.TrimPrefix(m.Student+": "+m.Reason, ": ")))
+		}
+	}
+	if len(data) == size && err == nil {
+		return nil
+	}
+	return disk.Replace(path, disk.Private, disk.Writing(data))
+}

@@ -1,0 +1,2 @@
+// Package register decides which submission of a class a file is.
+package grade

@@ -1,0 +1,73 @@
+package roster
+
+import (
+	"regexp"
+	"strings"
+
+	"paxbank/client/grade/identity"
+)
+
+// noGrade matches what sites write into a cell that waits for its score.
+var noGrade = regexp.MustCompile(`(?i)^(-?|needs (grading|marking)|in progress|ready to post)$`)
+
+// statusText returns Blackboard's "Needs Grading" in another language: a text that it has for most students who have
+// handed in. Otherwise it returns "".
+func (r *Roster) statusText(counted map[int]*link) string {
+	if r.site != identity.Blackboard || strings.Contains(r.Column, "[Total Pts") {
+		return ""
+	}
+	counts := map[string]int{}
+	for _, row := range r.students {
+		if text := r.rows[row][r.score]; counted[row] != nil {
+			counts[text]++
+		}
+	}
+	for text, n := range counts {
+		_, isScore := points(text)
+		isCommon := n > 1 && 2*n > len(counted)
+		if isCommon && !isScore && len(text) > len("N/A") {
+			return text
+		}
+	}
+	return ""
+}
+
+// unposted matches Blackboard's status with a score that students do not see yet, as in "Ready to Post(40.00)".
+var unposted = regexp.MustCompile(`^([^()]+?) ?\(([^()]+)\)$`)
+
+// exempt matches a status that takes a student out of the assignment, whatever score it has.
+var exempt = regexp.MustCompile(`(?i)^ex`)
+
+// scoreIn returns the score that a cell has, posted or not, or else the whole cell.
+func (r *Roster) scoreIn(cell string) string {
+	m := unposted.FindStringSubmatch(cell)
+	if m == nil {
+		return cell
+	}
+	_, isScore := points(m[2])
+	isStatus := noGrade.MatchString(m[1]) || r.site == identity.Blackboard && !exempt.MatchString(m[1])
+	if isScore && isStatus {
+		return m[2]
+	}
+	return cell
+}
+
+// write fills a cell, unless it has a mark such as EX.
+func (r *Roster) write(row int, score string, comma bool, status string) Status {
+	before := r.rows[row][r.score]
+	old, hadScore := points(r.scoreIn(before))
+	isEmpty := noGrade.MatchString(before)
+	switch {
+	case !hadScore && !isEmpty && before != status:
+		return Marked
+	case score == "":
+		return NoScore
+	}
+	if r.rows[row][r.score] = score; comma {
+		r.rows[row][r.score] = strings.Replace(score, ".", ",", 1)
+	}
+	if fresh, _ := points(score); hadScore && old == fresh || isEmpty {
+		return Filled
+	}
+	return Replaced
+}

@@ -1,0 +1,111 @@
+package score
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"paxbank/client/judge"
+	"paxbank/client/judge/gap"
+	"paxbank/client/judge/result"
+	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
+)
+
+var (
+	NoSchedules       = Review{"the generated tests cannot run on it", "Read its report. Then test its faults by hand, and set a score in `overrides`."}
+	UndecidedSchedule = Review{"a generated test has no verdict", "Read its report. Then grade it with --again, or set a score in `overrides`."}
+)
+
+// Settle lets only confirmed failures of generated tests stand. All schedules weigh the same, so
+// none earns a part of its points.
+func (r *SectionRun) Settle() {
+	for i := range r.Sets {
+		set := &r.Sets[i]
+		if set.Verdict != result.Fail {
+			continue
+		}
+		switch r.Confirmation(set.Set).verdict() {
+		case result.Unknown:
+			set.Verdict, set.Score = result.Unknown, 0
+			set.Note = "it failed, and could not be repeated to confirm that: " + set.Note
+		case result.Pass:
+			*set = SetRun{
+				Set: set.Set, Verdict: result.Pass, Score: set.Max, Max: set.Max, Reached: set.Reached, Earlier: set.Earlier,
+				NotJudged: []gap.Gap{judge.NotConfirmed()},
+			}
+			set.Note = set.WhyNoProof()
+		default:
+			set.Score = 0
+		}
+	}
+}
+
+// verdict returns the verdict of a test that has failed. c is nil if nothing is known of its reruns.
+func (c *Confirmation) verdict() result.Verdict {
+	switch {
+	case c == nil:
+		return result.Unknown
+	case c.Verdict != "":
+		return c.Verdict
+	case c.Reduced == "":
+		return result.Pass
+	}
+	return result.Fail
+}
+
+// Confirm records what is known of a generated test's reruns, in place of what was known before.
+func (r *SectionRun) Confirm(c Confirmation) {
+	others := slices.DeleteFunc(slices.Clone(r.Confirmations), func(old Confirmation) bool { return old.Set == c.Set })
+	r.Confirmations = append(others, c)
+}
+
+// WhyNoProof says why the pass of a generated test proves nothing, or returns "".
+func (r *SetRun) WhyNoProof() string {
+	switch {
+	case r.Verdict != result.Pass:
+		return ""
+	case r.failedOnce():
+		return "it failed once and not again, which costs nothing"
+	case !r.Reached:
+		return "its situation was not reached, which costs nothing"
+	}
+	return ""
+}
+
+func (r *SetRun) failedOnce() bool {
+	return slices.ContainsFunc(r.NotJudged, func(gap gap.Gap) bool { return gap.Kind == judge.NotConfirmed().Kind })
+}
+
+// PassedLater reports whether a set passed, but not at its first try.
+func (r *SetRun) PassedLater() bool {
+	return r.Verdict == result.Pass && (slices.ContainsFunc(r.Earlier, record.Try.Doubtful) || r.failedOnce())
+}
+
+// holdUndecided withdraws the score of generated tests that would rest on a guess.
+func (r *SectionResult) holdUndecided(earned float64) {
+	run := &r.Runs[0]
+	var undecided []string
+	tested := run.NodesFailed && len(run.Sets) == 0 // nodes that do not start fail every test
+	for i := range r.Sets {
+		score := &r.Sets[i]
+		switch set := run.Set(score.Set); {
+		case set == nil && tested && len(run.Sets) == 0:
+		case set == nil || score.Verdict == result.Unknown:
+			undecided = append(undecided, strconv.Itoa(score.Set))
+		case score.Verdict == result.Fail || set.Reached:
+			tested = true
+		default:
+			score.Note = set.WhyNoProof()
+		}
+	}
+	switch {
+	case !tested:
+		r.Note = NoSchedules.Cause + ": no schedule reached its situation with a verdict"
+		r.Score, r.Review, r.Verdict = nil, &NoSchedules, result.Unknown
+	case len(undecided) > 0:
+		r.Note = fmt.Sprintf("%s: set %s; %s of %s points are certain", UndecidedSchedule.Cause, textfmt.OneLine(strings.Join(undecided, ", ")), Text(Points(earned)), Format(r.Max))
+		r.Score, r.Review = nil, &UndecidedSchedule
+	}
+}

@@ -1,0 +1,22 @@
+package score
+
+import (
+	"testing"
+
+	"paxbank/client/judge/result"
+	"paxbank/client/record"
+)
+
+func TestWhichEndsMayComeFromOutside(t *testing.T) {
+	for how, want := range map[string]bool{
+		"signal: killed": true, "signal: terminated": true, "exit status 137": true, "exit status 143": true,
+		"signal: segmentation fault": false, "signal: aborted": false, "exit status 1": false, "exit status 139": false,
+		"killed: used more than 512 MiB of memory": false, "signal: file size limit exceeded": false,
+	} {
+		for _, set := range []record.Set{{Crashed: map[string]string{"n1": how}}, {Console: &record.Console{Exit: how}}} {
+			if got := SetRunOf(&set, &result.SetVerdict{}).Killed; got != want {
+				t.Errorf("%s: got %t", how, got)
+			}
+		}
+	}
+}

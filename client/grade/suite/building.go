@@ -1,0 +1,88 @@
+package suite
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+
+	"paxbank/client/grade/deps"
+	"paxbank/client/support/textfmt"
+	"paxbank/internal/yamlfile"
+)
+
+func (s *Suite) Provides(name string) bool {
+	return slices.ContainsFunc(textfmt.SortedKeys(s.Provide), func(provided string) bool { return strings.HasPrefix(name+"/", filepath.ToSlash(provided)+"/") })
+}
+
+// Mentions returns the texts in which the suite may refer to the folders of a submission.
+func (s *Suite) Mentions() string {
+	makefile, _ := os.ReadFile(s.Provide["Makefile"]) // most provide none
+	return strings.Join(append(textfmt.SortedKeys(s.Provide), s.Build, s.Node, s.Console, string(makefile), ""), "\n")
+}
+
+// Building has further fields of a suite that say how submissions are built.
+type Building struct {
+	// Downloads are URLs below which builds may fetch, besides those of the registries.
+	Downloads []string `json:",omitempty"`
+	// Versions are those that the class was told to write for, by language. They decide only about failed builds.
+	Versions map[string]string `json:"-"`
+	// FailedBuilds is FailedBuildsZero if every failed build gets 0 that lacked nothing.
+	FailedBuilds string `json:"-"`
+}
+
+// FailedBuildsZero is a value of Building.FailedBuilds.
+const FailedBuildsZero = "zero"
+
+// versionForms has the keys of Building.Versions. A version must have the part that changes with the language.
+var versionForms = map[string]string{"go": "1.26", "java": "17", "python": "3.11", "node": "20", "rust": "1.85", "gcc": "12"}
+
+var versionNumber = regexp.MustCompile(`^\d+(\.\d+)*$`)
+
+// buildingFields are the fields of the file that building reads.
+var buildingFields = []string{"python_packages", "downloads", "versions", "failed_builds"}
+
+func (r *suiteReader) building(f yamlfile.Fields, s *Suite) {
+	r.pythonPackages(f, s)
+	r.downloads(f, s)
+	r.versions(f, s)
+	r.Choice(f, "failed_builds", &s.FailedBuilds, "review", FailedBuildsZero)
+}
+
+func (r *suiteReader) downloads(f yamlfile.Fields, s *Suite) {
+	for _, n := range r.List(f["downloads"], "downloads") {
+		if err := deps.CheckDownload(n.Value); err != nil {
+			r.Bad(n.Line, "downloads: this is no URL such as https://example.com/files/: %v", err)
+		}
+		s.Downloads = append(s.Downloads, n.Value)
+	}
+}
+
+func (r *suiteReader) versions(f yamlfile.Fields, s *Suite) {
+	if f["versions"] == nil {
+		return
+	}
+	s.Versions = map[string]string{}
+	r.Pairs(f["versions"], "versions", "LANGUAGE: VERSION", func(key, value *yaml.Node) {
+		form, known := versionForms[key.Value]
+		switch {
+		case !known:
+			r.Bad(key.Line, "versions: %q is none of %s", key.Value, strings.Join(textfmt.SortedKeys(versionForms), ", "))
+		case !versionNumber.MatchString(value.Value) || strings.Count(value.Value, ".") < strings.Count(form, "."):
+			r.Bad(value.Line, "versions: %q is no version of %s, such as %s", value.Value, key.Value, form)
+		}
+		s.Versions[key.Value] = value.Value
+	})
+}
+
+func (r *suiteReader) pythonPackages(f yamlfile.Fields, s *Suite) {
+	for _, n := range r.List(f["python_packages"], "python_packages") {
+		if !deps.IsRequirement(n.Value) {
+			r.Bad(n.Line, "python_packages: %q is not a package with an optional version, such as grpcio>=1.60", n.Value)
+		}
+		s.PythonPackages = append(s.PythonPackages, n.Value)
+	}
+}

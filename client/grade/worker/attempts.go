@@ -1,0 +1,46 @@
+package worker
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"paxbank/client/grade/disk"
+	"paxbank/client/grade/score"
+	"paxbank/client/harness"
+	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
+	"paxbank/client/record"
+	"paxbank/client/report"
+	"paxbank/internal/trace"
+)
+
+// sendAhead reports the tries of the sets that have not had their turn. The run has stored them.
+func (w *worker) sendAhead(ahead map[int][]record.Try) {
+	for _, number := range slices.Sorted(maps.Keys(ahead)) {
+		for i, try := range ahead[number] {
+			name := path.Join(report.TriesDir, fmt.Sprint(i+1))
+			set := score.SetRun{Set: number, Verdict: result.Verdict(try.Verdict)}
+			w.send(Event{Inner: new(score.NewOtherAttempt(name, try.Reason, []score.SetRun{set}))})
+		}
+	}
+}
+
+// keepRerun copies the record of a generated test's rerun to the run directory, and reports its verdicts.
+func (w *worker) keepRerun(name string, res *harness.Result) (err error) {
+	if len(res.Verdicts) == 0 {
+		return nil
+	}
+	var sets []score.SetRun
+	for i := range res.Verdicts {
+		sets = append(sets, *score.SetRunOf(&res.Run.Sets[i], &res.Verdicts[i]))
+	}
+	w.send(Event{Inner: new(score.NewOtherAttempt(name, "to confirm a failure", sets))})
+	for _, file := range []string{plan.TestSetInput, plan.CourseInput, record.HistoryFile, trace.File, report.TriesDir} {
+		err = errors.Join(err, disk.Duplicate(filepath.Join(res.Dir, file), filepath.Join(w.Dir, name, file)))
+	}
+	return err
+}

@@ -1,0 +1,62 @@
+package diff
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/judge/result"
+	"paxbank/client/record"
+)
+
+// calls compares the outcome of each command. Both sides ran the same set, so their
+// calls are in the same order; an interrupted run has fewer.
+func (c *comparison) calls() {
+	a, b := c.a.set.OwnCalls(), c.b.set.OwnCalls()
+	n := min(len(a), len(b))
+	for i := range n {
+		target := fmt.Sprintf("line %d: %s", a[i].Command.Line, a[i].Command.Text)
+		ja, jb := c.a.ofCall(&a[i]), c.b.ofCall(&b[i])
+		if shown(&a[i]) != shown(&b[i]) || worthListing(c.a.lines, ja, &a[i]) || worthListing(c.b.lines, jb, &b[i]) {
+			c.add(KindOutcome, target, shown(&a[i]), shown(&b[i]), ja, jb, locationOfCall(&a[i], ja, jb), "both are allowed: the test set does not determine which one occurs")
+		}
+	}
+	if len(a) != len(b) {
+		unknown := finding{verdict: result.Unknown, message: "the set is incomplete"}
+		c.add(KindOutcome, "commands", fmt.Sprintf("%d sent", len(a)), fmt.Sprintf("%d sent", len(b)), unknown, unknown, location{}, "")
+	}
+}
+
+func locationOfCall(call *record.Call, ja, jb finding) location {
+	p := location{line: call.Command.Line, named: append(slices.Clone(ja.lines), jb.lines...)}
+	p.items, p.transfer = call.Command.Items(), call.Command.Kind == testset.Transfer
+	return p
+}
+
+// ofCall returns the verdict on a call. An unknown outcome never passes.
+func (v *view) ofCall(call *record.Call) finding {
+	said := v.ofLine(call.Command.Line)
+	if said.verdict == result.Pass && !call.Outcome.Definite() {
+		return finding{verdict: result.Unknown, message: "the outcome is unknown"}
+	}
+	return said
+}
+
+// worthListing reports whether a command must be listed although both outcomes are
+// equal, because a check of this command did not pass.
+func worthListing(named map[int]finding, said finding, call *record.Call) bool {
+	_, known := named[call.Command.Line]
+	return said.verdict == result.Fail || said.verdict == result.Unknown && (known || !call.Outcome.Definite())
+}
+
+func shown(call *record.Call) string {
+	switch call.Outcome {
+	case outcome.Value:
+		return "value " + strconv.FormatInt(call.Value, 10)
+	case "":
+		return string(outcome.Unknown)
+	}
+	return string(call.Outcome)
+}

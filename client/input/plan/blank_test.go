@@ -1,0 +1,45 @@
+package plan
+
+import (
+	"fmt"
+	"testing"
+
+	"paxbank/client/input/course"
+	"paxbank/internal/testenv"
+)
+
+func TestBlankChoosesAsReadDoes(t *testing.T) {
+	t.Chdir(t.TempDir())
+	testenv.WriteFiles(t, ".", map[string]string{
+		"t.csv":        "1,\"(1, 2, 3)\"\n",
+		"bank.yaml":    "clusters: [{nodes: [n1, n2, n3], first_item: 1, last_item: 50}]\n",
+		".course.yaml": "bank: {clusters: 7}", // it is beside no test set
+	})
+	chosen := func(p *Plan, err error) string {
+		if err != nil {
+			return err.Error()
+		}
+		return fmt.Sprint(p.Sets[0].Topology.Hash(), p.Course, p.Rules, p.Semantics)
+	}
+	choices := []func(*Options){
+		func(o *Options) { o.Course = "{bank: {clusters: 2}, semantics: course}" },
+		func(o *Options) { o.Default = "{bank: {clusters: 4}}" },
+		func(o *Options) { o.Topology = []string{"bank.yaml"} },
+		func(o *Options) { o.Items = new(int64(40)) },
+	}
+	for subset := range 1 << len(choices) {
+		var o Options
+		for i, choose := range choices {
+			if subset&(1<<i) != 0 {
+				choose(&o)
+			}
+		}
+		p, err := o.Blank(course.Bank{})
+		if conflict := o.Topology != nil && o.Items != nil; (err != nil) != conflict {
+			t.Errorf("%v: %v", o.Args(), err)
+		}
+		if got, want := chosen(p, err), chosen(o.Read("t.csv")); got != want {
+			t.Errorf("%v: got %s, want %s", o.Args(), got, want)
+		}
+	}
+}

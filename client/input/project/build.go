@@ -1,0 +1,86 @@
+package project
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os/exec"
+	"strings"
+	"time"
+
+	"paxbank/client/support/escape"
+	"paxbank/client/support/shell"
+	"paxbank/internal/child"
+)
+
+const (
+	// buildTimeout ends a build that hangs. First builds may download and compile
+	// libraries.
+	buildTimeout = 15 * time.Minute
+	// buildGrace is the time between SIGTERM and SIGKILL for a build that is stopped.
+	buildGrace = 2 * time.Second
+	// maxOutput bounds the output of a build that is kept. Its end has the error.
+	maxOutput = 64 << 10
+)
+
+// RunBuild runs the build command in a directory.
+func (p *Project) RunBuild(ctx context.Context, dir string) error {
+	return Build(ctx, File, p.Build, dir)
+}
+
+// Build runs the build command that a file names, if there is one, in a directory. Its output is
+// part of the error if it fails. When ctx ends, the command and all that it started are stopped.
+func Build(ctx context.Context, file, command, dir string) error {
+	if command == "" {
+		return nil
+	}
+	words, err := shell.Argv(command)
+	if err != nil {
+		return err
+	}
+	timed, cancel := context.WithTimeout(ctx, buildTimeout)
+	defer cancel()
+	out := &tail{}
+	cmd := exec.CommandContext(timed, words[0], words[1:]...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
+	build := child.New(cmd)
+	cmd.Cancel, cmd.WaitDelay = build.Terminate, buildGrace
+	if err = build.Start(); err == nil {
+		err = cmd.Wait()
+		if timed.Err() != nil {
+			build.Kill()
+		}
+	}
+	switch {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case timed.Err() != nil:
+		err = fmt.Errorf("stopped after %s", buildTimeout)
+	}
+	if start, ok := errors.AsType[*exec.Error](err); ok {
+		err = start.Err
+	}
+	return fmt.Errorf("%s: the build failed (%s): %w%s", file, command, err, out.text())
+}
+
+// tail keeps the end of what is written to it.
+type tail struct{ kept []byte }
+
+func (t *tail) Write(b []byte) (int, error) {
+	t.kept = append(t.kept, b...)
+	if len(t.kept) > 2*maxOutput {
+		t.kept = append([]byte(nil), t.kept[len(t.kept)-maxOutput:]...)
+	}
+	return len(b), nil
+}
+
+// text returns the output as indented lines.
+func (t *tail) text() string {
+	var b strings.Builder
+	for line := range strings.Lines(strings.TrimSpace(escape.Shown(string(t.kept)))) {
+		b.WriteString("\n    " + escape.Text(strings.TrimSuffix(line, "\n")))
+	}
+	return b.String()
+}

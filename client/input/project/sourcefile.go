@@ -1,0 +1,15 @@
+// Package sourcefile recognises the files of a program by their names, which have no directory.
+package project
+
+import "regexp"
+
+var (
+	code  = regexp.MustCompile(`(?i)\.(go|py|java|kt|scala|[cm]?js|ts|rs|c|cc|cpp|cs|rb|exs?|erl|hs|ml|sh|jar)$`)
+	build = regexp.MustCompile(`(?i)^(makefile|go\.(mod|work)|package\.json|pom\.xml|cargo\.toml|cmakelists\.txt|build\.gradle(\.kts)?)$`)
+)
+
+// Is reports whether a file is named as source code or as the file of a build tool.
+func IsSourceFile(name string) bool { return code.MatchString(name) || IsBuildFile(name) }
+
+// IsBuild reports whether a file is named as that of a build tool.
+func IsBuildFile(name string) bool { return build.MatchString(name) }

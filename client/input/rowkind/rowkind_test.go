@@ -1,0 +1,36 @@
+package rowkind
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"paxbank/client/input/condition"
+)
+
+func TestEveryKindIsComplete(t *testing.T) {
+	reference, err := os.ReadFile("../../../docs/reference/testsets.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var measured []string
+	for i, kind := range All {
+		if kind.Target == 0 || kind.Origin == 0 || kind.Subject == nil {
+			t.Errorf("%s needs a Target, an Origin and a Subject", kind.Name)
+		}
+		if kind.Name != strings.ToLower(kind.Name) || slices.Index(Names(), kind.Name) != i {
+			t.Errorf("%s needs a name of its own, in lower case", kind.Name)
+		}
+		if !strings.Contains(string(reference), "`"+kind.Name+"` ") {
+			t.Errorf("docs/reference/testsets.md does not list the check `%s`", kind.Name)
+		}
+		if kind.Origin == Measured {
+			measured = append(measured, kind.Name)
+		}
+	}
+	if !slices.Equal(measured, condition.Measures) {
+		t.Errorf("the measured kinds are %v, but figures exist for %v", measured, condition.Measures)
+	}
+}

@@ -1,2 +1,0 @@
-// Package sentence has the rules of the protocol and the parts of sentences that checks and causes share.
-package sentence

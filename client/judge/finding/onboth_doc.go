@@ -1,0 +1,2 @@
+// Package onboth has the checks that sets on nodes and sets on consoles share.
+package finding

@@ -1,0 +1,92 @@
+package onconsole
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/record"
+	"paxbank/client/support/lists"
+	"paxbank/internal/topology"
+)
+
+// This file reads from the views of a console how often a leader was replaced, and which nodes have led. A view is a
+// printed report of an election, with its cluster and its leader.
+//
+// For example, a new bank prints a view with the leader n1, and then one with n2. The first is taken to be the election
+// at the start. So there was one re-election, and the leaders were n1 and n2. The command LF, which stops the leader,
+// should cause one re-election.
+
+// countReelections returns the highest number of new views in any cluster, not counting an election at the set's start.
+func countReelections(ev *Evidence) (most int) {
+	for cluster := range ev.Set.Topology.Clusters {
+		views := newViewsOf(ev, cluster)
+		count := len(views)
+		if beginsWithFirstElection(ev, cluster, views) {
+			count--
+		}
+		most = max(most, count)
+	}
+	return most
+}
+
+// newViewsOf returns the views that a cluster has printed for the first time in this set. A view that names no cluster
+// belongs to the first one.
+func newViewsOf(ev *Evidence, cluster int) []record.View {
+	return lists.Filtered(newViews(ev), func(view record.View) bool {
+		return cmp.Or(view.Cluster, ev.Index.ClusterID(0)) == ev.Index.ClusterID(cluster)
+	})
+}
+
+// beginsWithFirstElection reports whether the first of a cluster's new views may be from the election at the start of
+// the set. Some programs print that view. In others, the first node leads without one.
+func beginsWithFirstElection(ev *Evidence, cluster int, views []record.View) bool {
+	if len(views) == 0 {
+		return false
+	}
+	startsLive := ev.Set.Set.StartsLive
+
+	// A bank that goes on from an earlier set needs an election only if this set begins with its leader down.
+	if !ev.isNewBank() {
+		earlierLeaders := leadersOfEarlierSets(ev, cluster)
+		return len(earlierLeaders) > 0 && !slices.ContainsFunc(earlierLeaders, startsLive)
+	}
+
+	// In a new bank, the first live node usually leads first. A view that names another node is a re-election.
+	liveNodes := lists.Filtered(topology.IDs(ev.Set.Topology.Clusters[cluster].Nodes), startsLive)
+	firstLiveNode := cmp.Or(liveNodes...) // "" if there is none
+	namesNoLeader := views[0].Leader == ""
+	return namesNoLeader || views[0].Leader == firstLiveNode
+}
+
+// leadersOfEarlierSets returns the nodes that the latest views of a cluster named before this set. A new bank has none.
+func leadersOfEarlierSets(ev *Evidence, cluster int) []string {
+	if ev.isNewBank() {
+		return nil
+	}
+	return lists.Filtered(conductBefore(ev).Leaders, func(node string) bool {
+		return ev.Index.ClusterOfNode[node] == cluster
+	})
+}
+
+// allLeadersOf returns every node that has led a cluster during the set, sorted. It returns nil if the views do not
+// name them all.
+func allLeadersOf(ev *Evidence, cluster int) []string {
+	views := newViewsOf(ev, cluster)
+	stops := countLeaderStops(ev.Set)
+	leaders := lists.Filtered(leadersOfEarlierSets(ev, cluster), ev.Set.Set.StartsLive)
+
+	// Each LF causes one view. So if there are more views than LFs, one of them is from the first election.
+	firstLeaderIsKnown := len(leaders) > 0 || len(views) > stops || beginsWithFirstElection(ev, cluster, views)
+	for _, view := range views {
+		leaders = append(leaders, view.Leader)
+	}
+	slices.Sort(leaders)
+	leaders = slices.Compact(leaders)
+
+	hasLeaderForEachStop := len(leaders) >= stops
+	allViewsNameLeader := !slices.Contains(leaders, "")
+	if firstLeaderIsKnown && hasLeaderForEachStop && allViewsNameLeader {
+		return leaders
+	}
+	return nil
+}

@@ -1,0 +1,19 @@
+package control
+
+import (
+	"testing"
+
+	pb "paxbank/proto/paxbank/v1"
+)
+
+func TestADeposedLeaderHasToCatchUpToo(t *testing.T) {
+	successor := &pb.StatusReply{NodeId: "n1", Leader: "n1", Ready: true, CommitIndex: 9, AppliedIndex: 9}
+	for applied, want := range map[uint64]bool{7: false, 9: true} {
+		deposed := &pb.StatusReply{NodeId: "n2", Leader: "n2", Ready: true, CommitIndex: applied, AppliedIndex: applied}
+		for _, leader := range []*pb.StatusReply{successor, deposed} {
+			if got := CaughtUp(deposed, leader, []*pb.StatusReply{successor, deposed, nil}); got != want {
+				t.Errorf("applied %d, with %s as the leader: %t", applied, leader.NodeId, got)
+			}
+		}
+	}
+}

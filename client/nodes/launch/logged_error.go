@@ -1,0 +1,51 @@
+package launch
+
+import (
+	"os"
+	"slices"
+	"strings"
+
+	"paxbank/client/support/crashlog"
+	"paxbank/client/support/escape"
+)
+
+// LoggedErrors returns a function that gives the last panic or exception which a node has printed since this call,
+// or "". A thread can die of one while its process goes on. Later ones often follow from the first, so a different
+// first one stands before it: "KeyError: 7 … TimeoutError".
+func (f *Processes) LoggedErrors() func(id string) string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	logs, sizes := map[string]string{}, map[string]int64{}
+	for id, n := range f.nodes {
+		if info, err := os.Stat(n.log); err == nil {
+			logs[id], sizes[id] = n.log, info.Size()
+		}
+	}
+	return func(id string) string {
+		last := lastWords(logs[id], sizes[id])
+		if !complaint.MatchString(last) {
+			return ""
+		}
+
+		// Either may have been cut short. Every text contains "", which stands for no stack trace.
+		first := firstException(endOfLog(logs[id], sizes[id], crashBytes))
+		if strings.Contains(last, strings.TrimSuffix(first, "…")) {
+			return last
+		}
+		return first + " … " + last
+	}
+}
+
+// firstException returns the message of the first uncaught exception in a log, or else of the first one that has a
+// stack trace. It returns "" if there is none.
+func firstException(log string) string {
+	all := slices.DeleteFunc(crashlog.Exceptions(log), func(e crashlog.Exception) bool {
+		return notOffered.MatchString(e.Message)
+	})
+	if len(all) == 0 {
+		return ""
+	}
+
+	uncaught := slices.IndexFunc(all, func(e crashlog.Exception) bool { return e.Uncaught })
+	return escape.Text(all[max(uncaught, 0)].Message)
+}

@@ -1,0 +1,175 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/progress"
+	"paxbank/client/record"
+)
+
+// leaderWaiter waits until clusters have a leader, and until a cluster without a majority has none. Each wait returns
+// its problems, and the caller decides whether to record them.
+type leaderWaiter struct {
+	traits     *bankTraits
+	nodes      *nodeStates
+	control    *nodeControl
+	record     *recorder
+	limits     *waitLimits
+	display    *progressDisplay
+	exits      *exitMonitor
+	responsive *responsiveNodes
+	poller     *poller
+	prompter   *electionPrompter
+}
+
+// electionResult is the result of a wait for leaders.
+type electionResult struct {
+	// leaders maps each cluster that was waited for to its leader, or to "" if it has none.
+	leaders map[int]string
+	// problems is empty if all clusters have elected a leader in time.
+	problems []record.Problem
+}
+
+// timedOut reports whether the wait for leaders was given up.
+func (r electionResult) timedOut() bool { return len(r.problems) > 0 }
+
+// leaderIDs returns the leaders that were found, in the order of the topology.
+func (r electionResult) leaderIDs(nodes *nodeStates) []string {
+	return nodes.where(func(id string) bool { return r.leaders[nodes.clusterOf[id]] == id })
+}
+
+// noPurpose is for a wait for leaders whose timeout needs no explanation.
+const noPurpose = ""
+
+// waitForLeaders waits until each of some clusters has a leader that is ready for requests, and sends reads to trigger
+// elections where that is allowed. After a timeout, the result has a problem. purpose ends the text of that problem, as
+// in ", which LF in line 3 is to fail".
+func (w *leaderWaiter) waitForLeaders(
+	ctx context.Context, clusters []int, timeout time.Duration, purpose string,
+) electionResult {
+	w.prompter.waitForRunningPrompts()
+
+	var problems []record.Problem
+	pollUntil := func(ctx context.Context, timeout time.Duration, poll control.Poll) (timeoutText string) {
+		result := w.poller.pollUntil(ctx, timeout, poll)
+		problems = append(problems, result.problems...)
+		return result.timeoutText
+	}
+
+	began := time.Now()
+	promptSchedule := control.NewPromptSchedule(control.FirstPromptDelay)
+	afterFailedPoll := func(ctx context.Context, withoutLeader []int) {
+		names := w.nodes.clusterIDs(withoutLeader...)
+		w.announceSlowFirstElection(names, time.Since(began))
+		w.display.countdown.noteLeaderless(names)
+		w.prompter.promptIfDue(ctx, promptSchedule, withoutLeader)
+	}
+
+	// Some banks elect only when a transfer arrives, and pass a transfer on only to a node that leads. If the wait
+	// times out on such a bank, NameStandIns lets one node take transfers without leading, and the wait goes on.
+	elected := w.control.bank.AwaitLeaders(ctx, control.Election{
+		Clusters:        clusters,
+		Timeout:         timeout,
+		Purpose:         purpose,
+		PossibleLeaders: w.nodes.possibleLeaders,
+		Await:           pollUntil,
+		AfterFailedPoll: afterFailedPoll,
+		NameStandIns:    w.prompter.nameStandIns,
+	})
+
+	withoutLeader := w.nodes.clusterIDs(elected.Missing...)
+	w.display.countdown.noteLeaderless(withoutLeader)
+	if elected.Timeout != "" {
+		w.limits.retryRefusalsIn(elected.Missing...)
+		problem := record.Problem{Kind: record.NoLeader, Clusters: withoutLeader, Text: elected.Timeout}
+		problems = append(problems, problem)
+	}
+	return electionResult{leaders: elected.Leaders, problems: problems}
+}
+
+// announceSlowFirstElection tells the user, once in a run, that the bank has had no leader at all after a long wait.
+func (w *leaderWaiter) announceSlowFirstElection(clusters []string, waited time.Duration) {
+	hasHadLeader := w.control.bank.HadLeader.Load()
+	if hasHadLeader || w.traits.slowFirstElectionAnnounced || waited < longWait {
+		return
+	}
+	w.traits.noteSlowFirstElectionAnnounced()
+
+	limit := progress.Election + w.limits.current().ExtraTimeForFirstElection()
+	w.display.notice(fmt.Sprintf("no leader in %s yet: Control.Status of no live node reports ready (waiting up to %s)",
+		strings.Join(clusters, ", "), limit))
+}
+
+// waitForLeadersAfterFault waits until every cluster with a majority has a leader again. It skips a cluster that has
+// already failed to elect one in this set.
+func (w *leaderWaiter) waitForLeadersAfterFault(ctx context.Context) []record.Problem {
+	w.exits.recordCrashes()
+
+	clusters := w.nodes.clustersWhere(w.canExpectLeader)
+	timeout := w.limits.shortenedIfShrinking(progress.Election, w.record.hasProblems())
+	election := w.waitForLeaders(ctx, clusters, timeout, noPurpose)
+
+	for cluster, leader := range election.leaders {
+		if leader == "" {
+			w.limits.addToHistory(progress.ElectionTimedOut, cluster)
+		} else {
+			w.limits.addToHistory(progress.LeaderElected, cluster)
+		}
+	}
+	return election.problems
+}
+
+// canExpectLeader reports whether a cluster has a responsive majority, and has not already failed to elect a leader.
+func (w *leaderWaiter) canExpectLeader(cluster int) bool {
+	return w.responsive.formMajorityIn(cluster) && !w.limits.history().FailedToElect(cluster)
+}
+
+// waitForStepDown waits until the live nodes of each cluster without a majority have noticed that they have no leader,
+// so that they refuse the next requests at once. It returns a problem if they do not in time, and skips these nodes for
+// the rest of the set.
+func (w *leaderWaiter) waitForStepDown(ctx context.Context) []record.Problem {
+	w.exits.recordCrashes()
+
+	nodes := w.nodes.where(func(id string) bool {
+		lostMajority := w.responsive.includes(id) && !w.nodes.hasMajority(w.nodes.clusterOf[id])
+		return lostMajority && !w.limits.history().FailedToStepDown(id)
+	})
+	if len(nodes) == 0 {
+		return nil
+	}
+
+	// Another cluster may be in a failover, which this wait must not make longer.
+	stopPrompting := w.prompter.promptDuringPause(ctx, w.responsive.notFrozen())
+	defer stopPrompting()
+
+	result := w.poller.pollUntil(ctx, progress.StepDown, func(ctx context.Context) (done bool, waitingFor string) {
+		return w.pollStepDown(ctx, nodes)
+	})
+	if !result.timedOut() {
+		return result.problems
+	}
+
+	w.limits.addEventsToHistory(progress.Event{Kind: progress.StepDownTimedOut, Nodes: nodes})
+	return append(result.problems, record.Problem{Kind: record.NoStepDown, Nodes: nodes, Text: result.timeoutText})
+}
+
+// pollStepDown asks nodes once whether they have noticed that they have no leader. If one has not, waitingFor names
+// that node.
+func (w *leaderWaiter) pollStepDown(ctx context.Context, ids []string) (done bool, waitingFor string) {
+	for i, status := range w.control.statuses(ctx, ids) {
+		if status == nil {
+			return false, statusOfNode + ids[i]
+		}
+		if !control.SteppedDown(status) {
+			leader := cmp.Or(status.GetLeader(), "none")
+			return false, fmt.Sprintf("node %s to notice that its cluster has no majority (it reports leader %s)",
+				ids[i], leader)
+		}
+	}
+	return true, ""
+}

@@ -1,0 +1,156 @@
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"paxbank/client/input/setting"
+	"paxbank/client/input/testset"
+	"paxbank/client/nodes/schema"
+	"paxbank/client/nodes/session"
+	"paxbank/client/record"
+	"paxbank/internal/links"
+	pb "paxbank/proto/paxbank/v1"
+)
+
+const (
+	// DefaultDeadline is the time that the bank gets to answer one command, unless Options.Deadline is set.
+	DefaultDeadline = setting.DefaultDeadline
+	// DefaultOutstanding is the most commands in flight at a time, unless Options.Outstanding is set.
+	DefaultOutstanding = 3000
+)
+
+// Processes controls the processes of the nodes. The runner needs it to kill nodes.
+type Processes interface {
+	// Kill kills a node, and returns when its process has ended.
+	Kill(id string) error
+	// Restart starts a node again from its data directory, and returns its address.
+	Restart(ctx context.Context, id string) (address string, err error)
+	// Ended returns the nodes whose process has ended, each with the reason, such as "exit status 1".
+	Ended() map[string]string
+}
+
+// Options configure a Runner. Only Nodes and Started are required.
+type Options struct {
+	// Nodes are the connections to the nodes of the bank.
+	Nodes *session.Nodes
+	// Processes is nil if paxbank cannot kill the nodes, as with --attach.
+	Processes Processes
+
+	// Links is the proxy through which the nodes send their messages to each other. Nil means that they talk directly.
+	Links *links.Links
+	// Cuts says that the run cuts or delays links, and so needs the proxy. Otherwise the runner removes the proxy if
+	// the nodes cannot work with it.
+	Cuts bool
+	// Limits are sent to each node with Configure. They may be nil.
+	Limits *pb.Limits
+	// Latency is the longest time for which the proxy delays a message.
+	Latency time.Duration
+
+	// Order says which commands of a batch may run at the same time. "" means record.OrderConflict.
+	Order string
+	// Fault says how F fails a node. "" means record.FaultPause.
+	Fault string
+	// Deadline is the time that the bank gets to answer one command. 0 means DefaultDeadline.
+	Deadline time.Duration
+	// Outstanding is the most commands in flight at a time. 0 means DefaultOutstanding.
+	Outstanding int
+
+	// Nudge selects the lenient rules. Under them, a bank may elect a leader or bring a recovered node up to date only
+	// when the next request arrives. So the runner sends reads while it waits for either.
+	Nudge bool
+	// CoordinatorMayBlock says that the course lets a coordinator wait for a vote without a time limit.
+	CoordinatorMayBlock bool
+	// LimitsLockAborts says that the course forbids or limits aborts at a lock. They are then not sent again.
+	LimitsLockAborts bool
+
+	// Render returns the table that a row such as PrintDB asks for, from the state at that row. It may be nil.
+	Render func(now *record.Set, p testset.Print) string
+
+	// KeepState lets each set continue with the balances that the previous set has left, without a reset.
+	KeepState bool
+	// KeptSets are all sets that share these balances. The transfers that the runner inserts by itself avoid their
+	// items.
+	KeptSets []testset.Set
+
+	// Started is the start of the run. All recorded times count from it.
+	Started time.Time
+
+	// Elsewhere returns a sentence if the nodes may have exchanged messages past the proxy, and otherwise "". It is
+	// nil if the connections of the nodes cannot be seen.
+	Elsewhere func() string
+	// KeepGoing runs every set to its end, even on nodes on which no set can pass. See ObstacleError.
+	KeepGoing bool
+
+	// StaysStuck has no effect.
+	//
+	// Deprecated: KnownWrong covers a bank that never becomes idle.
+	StaysStuck func() bool
+	// KnownWrong reports whether the bank has failed another set in a way that no delay explains. The runner then waits
+	// only once for a cluster that elects no leader. It may be nil, and is called concurrently.
+	KnownWrong func() bool
+	// StuckAfter is how long a bank must make no progress to count as stuck. 0 means 45 s.
+	StuckAfter time.Duration
+	// FoundStuck reports whether the bank has been stuck for that long in another set. A few seconds are enough then.
+	// It may be nil, and is called concurrently.
+	FoundStuck func() bool
+	// Hasty is for runs that look for a smaller set on which a stuck bank is still stuck. It cuts Deadline to two
+	// fifths (2 s by default), sets StuckAfter to that time, and shortens the other waits. A failure in such a run
+	// proves nothing.
+	Hasty bool
+
+	// TraceLimit is the most commands that a set may have to get a trace for the report. With 0, no set gets one.
+	TraceLimit int
+	// Schema decodes the messages between the nodes. If it is nil, the nodes are asked to describe them.
+	Schema *schema.Schema
+
+	// Progress is called with a short text at each step. It may be nil.
+	Progress func(string)
+	// Notice is called with a sentence that the user should read now. It may be nil.
+	Notice func(string)
+}
+
+// withDefaults returns the options with a default in place of each value that was left out. With Hasty, it also
+// shortens Deadline and StuckAfter.
+func (o Options) withDefaults() Options {
+	o.Order = cmp.Or(o.Order, record.OrderConflict)
+	o.Fault = cmp.Or(o.Fault, record.FaultPause)
+	o.Deadline = cmp.Or(o.Deadline, DefaultDeadline)
+	o.Outstanding = cmp.Or(o.Outstanding, DefaultOutstanding)
+	o.Schema = cmp.Or(o.Schema, new(schema.Schema))
+
+	if o.Hasty {
+		o.Deadline = o.Deadline * 2 / 5 // the default of 5 s becomes 2 s
+		o.StuckAfter = o.Deadline
+	}
+
+	if o.Progress == nil {
+		o.Progress = func(string) {}
+	}
+	if o.Notice == nil {
+		o.Notice = func(string) {}
+	}
+	return o
+}
+
+// validate returns an error if the order or the kind of fault is unknown, or if nodes are to be killed and cannot be.
+func (o Options) validate() error {
+	orders := []string{record.OrderConflict, record.OrderFree, record.OrderSerial}
+	if !slices.Contains(orders, o.Order) {
+		return fmt.Errorf("order %q: want %s, %s or %s", o.Order, orders[0], orders[1], orders[2])
+	}
+
+	faults := []string{record.FaultPause, record.FaultKill, record.FaultPartition}
+	if !slices.Contains(faults, o.Fault) {
+		return fmt.Errorf("fault %q: want %s, %s or %s", o.Fault, faults[0], faults[1], faults[2])
+	}
+
+	if o.Fault == record.FaultKill && o.Processes == nil {
+		return errors.New("--attach cannot kill nodes, since it did not start them: use --fault pause")
+	}
+	return nil
+}

@@ -1,0 +1,103 @@
+package runner
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/rpc"
+	"paxbank/client/record"
+)
+
+// statusOfNode, followed by an id, is what a wait says it is waiting for if that node does not answer.
+const statusOfNode = control.StatusOf
+
+// poller polls the nodes until a condition holds. The waits for leaders, for idle nodes and for catching up use it.
+type poller struct {
+	clock      runClock
+	limits     *waitLimits
+	leaderless *leaderlessClusters
+	display    *progressDisplay
+}
+
+// pollResult says how a wait has ended. It has no timeout if the condition was met, or the run was interrupted.
+type pollResult struct {
+	// timeoutText is a sentence such as "timed out after 10s waiting for a leader in c1", or "".
+	timeoutText string
+	// problems has an entry if the wait reached its total limit: progress extends a wait, but only up to that. The
+	// caller adds its own problem for the timeout.
+	problems []record.Problem
+}
+
+// timedOut reports whether the wait was given up.
+func (r pollResult) timedOut() bool { return r.timeoutText != "" }
+
+// pollUntil calls poll until poll reports success. It gives up when the bank has made no progress for the given time.
+//
+// The wait is cut to at most a second while p.leaderless knows of a cluster that is not worth waiting for: the bank has
+// failed another set, the cluster's election has timed out, and it still has no leader.
+func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll control.Poll) pollResult {
+	if !p.leaderless.anyIsStillLeaderless(ctx) {
+		return p.pollFor(ctx, timeout, poll)
+	}
+
+	shortTimeout := p.limits.current().WhileLeaderless().Round(10 * time.Millisecond)
+	shortWait := p.pollFor(ctx, min(timeout, shortTimeout), poll)
+	if !shortWait.timedOut() || p.leaderless.anyIsStillLeaderless(ctx) {
+		return shortWait
+	}
+
+	// The cluster has found a leader after all, so the bank gets its full time.
+	fullWait := p.pollFor(ctx, timeout, poll)
+	fullWait.problems = append(shortWait.problems, fullWait.problems...)
+	return fullWait
+}
+
+// pollFor calls poll until poll reports success, the bank has made no progress for the given time, or the wait has
+// reached its total limit. During a
+// long wait, it shows the user what the runner is waiting for.
+func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll control.Poll) pollResult {
+	began := p.clock.now()
+	limits := p.limits.current().ExtendedByProgress(timeout)
+
+	// If a node stops answering, the wait ends with "waiting for the status of node n4". The message should also say
+	// what the wait was about while all nodes still answered.
+	waitedForWhileAllAnswered := ""
+
+	wait := control.Until(ctx, limits, func(ctx context.Context) (done bool, waitingFor string) {
+		done, waitingFor = poll(ctx)
+
+		waitIsEnding := rpc.CutShort(ctx)
+		textNamesOnlyAFailedCall := strings.HasPrefix(waitingFor, statusOfNode) || waitIsEnding
+		if !textNamesOnlyAFailedCall {
+			waitedForWhileAllAnswered = waitingFor
+		}
+		if !done {
+			p.display.showWait(waitingFor, began, limits)
+		}
+		return done, waitingFor
+	})
+	if !wait.TimedOut() {
+		return pollResult{}
+	}
+
+	result := pollResult{timeoutText: wait.Timeout()}
+	if wait.ReachedTotalLimit {
+		p.limits.addToHistory(progress.TotalLimitReached)
+		// The bank still made progress, so it may only be slow. The mark Disturbed tells the judge so.
+		result.problems = []record.Problem{{Kind: record.NotIdle, Disturbed: true, Text: wait.Timeout()}}
+	}
+
+	waitedForAtEnd := wait.WaitingFor
+	if waitedForWhileAllAnswered != "" && waitedForWhileAllAnswered != waitedForAtEnd {
+		result.timeoutText += ", and before that for " + waitedForWhileAllAnswered
+	}
+	return result
+}
+
+// fixedLimit returns the limits of a wait that ends after the given time, even if the bank still makes progress.
+func fixedLimit(timeout time.Duration) progress.Limits {
+	return progress.Limits{WithoutProgress: timeout, Total: timeout}
+}

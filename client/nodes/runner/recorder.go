@@ -1,0 +1,109 @@
+package runner
+
+import (
+	"fmt"
+	"slices"
+
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/record"
+)
+
+// recorder holds the record of the set that is running, and adds events, problems and violations to it.
+//
+//   - An event says what the runner did, such as "F(n3): n3 disconnected".
+//   - A problem says why the set did not run as written, such as a wait that timed out.
+//   - A violation says that an answer of a node broke the protocol.
+type recorder struct {
+	set     *record.Set
+	clock   runClock
+	nodes   *nodeStates
+	display *progressDisplay
+}
+
+// noLine stands for the line of an event that no command of the test set has caused.
+const noLine = 0
+
+// note adds an event that is only for the user's information. line is the line of the test set, or noLine.
+func (r *recorder) note(line int, format string, args ...any) {
+	r.addEvent(record.Event{Line: line, Kind: record.Noted, Text: fmt.Sprintf(format, args...)})
+}
+
+// noteExecuted adds an event that says what a fault command did, and to which nodes. It also begins the countdown on
+// the progress line anew, because the command may have freed a stuck bank.
+func (r *recorder) noteExecuted(command testset.Command, nodes []string, whatHappened string) {
+	r.addEvent(record.Event{
+		Line:  command.Line,
+		Kind:  record.EventOf(command.Kind),
+		Nodes: nodes,
+		Text:  command.Text + ": " + whatHappened,
+	})
+
+	// If one of these clusters now elects no leader, the progress line names this command as the cause.
+	var clusters []string
+	for _, id := range nodes {
+		clusters = append(clusters, r.nodes.clusterID(r.nodes.clusterOf[id]))
+	}
+	r.display.countdown.noteFault(commandWithLine(&command), clusters)
+}
+
+// addEvent adds an event with the present time.
+func (r *recorder) addEvent(event record.Event) {
+	event.At = r.clock.now()
+	event.Text = clipText(event.Text)
+	r.set.Events = append(r.set.Events, event)
+}
+
+// addProblem adds a problem, unless the record already has one of the same kind with the same text.
+func (r *recorder) addProblem(problem record.Problem) {
+	problem.Text = clipText(problem.Text)
+
+	isSame := func(known record.Problem) bool { return known.Kind == problem.Kind && known.Text == problem.Text }
+	if !slices.ContainsFunc(r.set.Problems, isSame) {
+		r.set.Problems = append(r.set.Problems, problem)
+	}
+}
+
+// addProblems adds the problems that a wait has returned. A wait that has succeeded returns none.
+func (r *recorder) addProblems(problems []record.Problem) {
+	for _, problem := range problems {
+		r.addProblem(problem)
+	}
+}
+
+// addNotExecuted adds the problem that a fault command failed, wholly or on some of the given nodes.
+func (r *recorder) addNotExecuted(command testset.Command, nodes []string, err error) {
+	text := fmt.Sprintf("line %d: %s: %v", command.Line, command.Text, err)
+	r.addProblem(record.Problem{Kind: record.NotExecuted, Nodes: nodes, Text: text})
+}
+
+func (r *recorder) hasProblems() bool { return len(r.set.Problems) > 0 }
+
+// saysBankIsStuck reports whether the record has a problem for which paxbank has kept trying after a timeout, and has
+// so confirmed that the bank is stuck and not only slow.
+func (r *recorder) saysBankIsStuck() bool {
+	// Watched is the time for which a stuck check saw no progress. Only a check that has found the bank stuck sets it.
+	comesFromStuckCheck := func(problem record.Problem) bool { return problem.Watched > 0 }
+	return slices.ContainsFunc(r.set.Problems, comesFromStuckCheck)
+}
+
+// hasCrashes reports whether the process of any node has ended by itself during the set.
+func (r *recorder) hasCrashes() bool { return len(r.set.Crashed) > 0 }
+
+func (r *recorder) addViolations(violations ...outcome.Violation) {
+	r.set.Violations = append(r.set.Violations, violations...)
+}
+
+// recordLiveNodes records which nodes are live at the end of the set, and which clusters have a majority.
+func (r *recorder) recordLiveNodes() {
+	r.set.LiveAtEnd = r.nodes.where(r.nodes.isLive)
+	r.set.QuorumAtEnd = r.nodes.clusterIDs(r.nodes.clustersWithMajority()...)
+}
+
+// commandWithLine names a command and its place, as in "F(n1) in line 3". A command that the user typed has no line.
+func commandWithLine(command *testset.Command) string {
+	if command.Line == 0 {
+		return command.Text
+	}
+	return fmt.Sprintf("%s in line %d", command.Text, command.Line)
+}

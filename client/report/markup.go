@@ -1,0 +1,17 @@
+// Package markup turns the backticks of messages, which mark names on a terminal, into HTML.
+package report
+
+import (
+	"html/template"
+	"regexp"
+)
+
+var quoted = regexp.MustCompile("`([^`\n]+)`")
+
+// Code returns a message as HTML. What it has between backticks becomes a code element.
+func CodeHTML(message string) template.HTML {
+	return template.HTML(quoted.ReplaceAllString(template.HTMLEscapeString(message), "<code>$1</code>"))
+}
+
+// Unquoted returns a message without its pairs of backticks, for places that have no markup.
+func Unquoted(message string) string { return quoted.ReplaceAllString(message, "$1") }

@@ -1,0 +1,92 @@
+package mergedlog
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/testset"
+	"paxbank/client/record"
+)
+
+// maxMarked is the number of requests up to which all of a set have marks.
+const maxMarked = 2000
+
+// Marks returns what paxbank did in a set: its faults, requests and answers. Of a long set's requests, it has only
+// those on the blamed lines of the test set.
+func Marks(set *record.Set, blamed []int) (marks []Line) {
+	if set.Console != nil { // it executes the commands itself, at times that nobody sees
+		return nil
+	}
+	mark := func(at time.Duration, line int, text string) {
+		if line > 0 {
+			text = fmt.Sprintf("line %d: %s", line, text)
+		}
+		marks = append(marks, Line{At: at - set.Started, Text: text})
+	}
+	for _, e := range set.Events {
+		switch {
+		case e.Kind == record.Noted:
+			mark(e.At, 0, e.Text)
+		case e.Kind != record.EventOf(testset.Wait) || !isPause(set, e.Line):
+			mark(e.At, e.Line, e.Text)
+		}
+	}
+	for i := range set.Calls {
+		if c := &set.Calls[i]; len(set.Calls) <= maxMarked || isBlamed(c, blamed) {
+			mark(c.Start, c.Command.Line, c.Command.Text+" is sent"+requestID(c))
+			mark(answered(c), c.Command.Line, c.Command.Text+" ends: "+answer(c))
+		}
+	}
+	return marks
+}
+
+// isPause reports whether a line only lets time pass, which the times of the log show anyway.
+func isPause(set *record.Set, line int) bool {
+	return !slices.ContainsFunc(set.Set.Commands, func(c testset.Command) bool {
+		return c.Line == line && c.Kind == testset.Wait && c.Step.Until != testset.UntilElapsed
+	})
+}
+
+// requestID names a transfer as a node's log may.
+func requestID(c *record.Call) string {
+	if c.ClientID == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" with timestamp %d", c.Timestamp)
+}
+
+func answer(c *record.Call) string {
+	text := string(c.Outcome)
+	if c.Outcome == outcome.Value {
+		text = fmt.Sprint("balance ", c.Value)
+	}
+	if c.Node != "" {
+		text += " from " + c.Node
+	}
+	if c.Attempts > 1 {
+		text += fmt.Sprintf(", sent %d times", c.Attempts)
+	}
+	return text
+}
+
+func answered(c *record.Call) time.Duration { return max(c.End, c.ResolvedAt) }
+
+func isBlamed(c *record.Call, blamed []int) bool {
+	return slices.Contains(blamed, c.Command.Line) && !c.Command.WarmUp
+}
+
+// maxMoments bounds the work of choosing what is near to them.
+const maxMoments = 16
+
+// Moments returns the times of a set whose output matters most: its beginning and its end, and those of the blamed requests.
+func Moments(set *record.Set, blamed []int) []time.Duration {
+	moments := []time.Duration{0, set.Ended - set.Started}
+	for i := range set.Calls {
+		if c := &set.Calls[i]; isBlamed(c, blamed) && len(moments) < maxMoments {
+			moments = append(moments, c.Start-set.Started, answered(c)-set.Started)
+		}
+	}
+	return moments
+}

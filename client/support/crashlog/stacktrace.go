@@ -1,0 +1,129 @@
+// Package stacktrace finds exceptions in the output of a program, and their place in its source. From
+//
+//	Exception in thread "worker" java.lang.NullPointerException: no ballot
+//		at java.base/java.util.Objects.requireNonNull(Objects.java:259)
+//		at bank.Node.accept(Node.java:42)
+//
+// it takes the message "java.lang.NullPointerException: no ballot" and the place "Node.java:42".
+//
+// An exception is no verdict. Right programs print many, for example when a node that is down refuses a connection.
+package crashlog
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Exception is an exception, a panic or a failed assertion.
+type Exception struct {
+	Message string
+	// Place is the innermost line of the program's own code, such as "bank.py:12", or "" if none was printed.
+	Place string
+	// Uncaught: the text shows that nothing has handled it. Otherwise the program may only have logged it.
+	Uncaught bool
+}
+
+const (
+	// maxTraceLines is how far a trace is followed. Runtimes shorten a deep recursion themselves.
+	maxTraceLines = 200
+	// maxLine leaves out lines that are data, and keeps the search quick.
+	maxLine = 2000
+	// maxMessage is the number of characters that fit a headline.
+	maxMessage = 160
+	// maxExceptions bounds the work for a program that logs one for every request.
+	maxExceptions = 1000
+)
+
+// Find returns the exceptions of a text in their order.
+func Exceptions(text string) (all []Exception) {
+	lines := strings.Split(strings.ReplaceAll(text, "\r", ""), "\n")
+	for i := 0; i < len(lines) && len(all) < maxExceptions; i++ {
+		for _, r := range runtimes {
+			if len(lines[i]) > maxLine || !strings.Contains(lines[i], r.mark) {
+				continue
+			}
+			t := trace{before: lines[max(0, i-3):i], first: lines[i], rest: lines[i+1 : min(len(lines), i+maxTraceLines)]}
+			if e := r.read(t); e.Message != "" {
+				e.Message = shorten(e.Message)
+				all = append(all, e)
+				break
+			}
+		}
+	}
+	return all
+}
+
+// Likeliest returns the exception that most likely explains why a running program has gone wrong: the first uncaught
+// one, since later ones often follow from it, or else the latest. all must not be empty.
+func Likeliest(all []Exception) Exception {
+	if i := slices.IndexFunc(all, func(e Exception) bool { return e.Uncaught }); i >= 0 {
+		return all[i]
+	}
+	return all[len(all)-1]
+}
+
+// String returns the message with its place.
+func (e Exception) String() string {
+	if e.Place == "" {
+		return e.Message
+	}
+	return e.Message + " (at " + e.Place + ")"
+}
+
+// trace is the output around a line that may belong to an exception.
+type trace struct {
+	before []string
+	first  string
+	rest   []string
+}
+
+// previous returns the line before the first, or "".
+func (t trace) previous() string {
+	if len(t.before) == 0 {
+		return ""
+	}
+	return t.before[len(t.before)-1]
+}
+
+// ownPlaces returns the places of those frames that are not in a library. frame has the groups file and line.
+func ownPlaces(lines []string, frame, library *regexp.Regexp) (places []string) {
+	for _, line := range lines {
+		if m := frame.FindStringSubmatch(line); m != nil && !library.MatchString(line) {
+			places = append(places, m[1]+":"+m[2])
+		}
+	}
+	return places
+}
+
+// leading returns the lines up to the first that does not match.
+func leading(lines []string, pattern *regexp.Regexp) []string {
+	end := slices.IndexFunc(lines, func(line string) bool { return !pattern.MatchString(line) })
+	if end < 0 {
+		return lines
+	}
+	return lines[:end]
+}
+
+func firstOf(texts []string) string {
+	if len(texts) == 0 {
+		return ""
+	}
+	return texts[0]
+}
+
+// group returns the first group of a pattern in a line, or "".
+func group(pattern *regexp.Regexp, line string) string {
+	if m := pattern.FindStringSubmatch(line); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+func shorten(message string) string {
+	characters := []rune(strings.Join(strings.Fields(message), " "))
+	if len(characters) > maxMessage {
+		return string(characters[:maxMessage]) + "…"
+	}
+	return string(characters)
+}

@@ -1,0 +1,34 @@
+// Package childlog opens the file to which a child process prints.
+package child
+
+import (
+	"errors"
+	"io"
+	"os"
+	"runtime"
+)
+
+// Open creates a file if it is missing, and opens it so that what is written follows what it has. flag is that of
+// os.OpenFile, such as os.O_WRONLY.
+//
+// On Windows, os.O_APPEND gives a handle without the right to write anywhere but at the end, and Git's sh and its
+// tools cannot print to such a handle (golang/go#27638). There the file is positioned at its end instead. That is
+// enough, because the child and its own children share the handle's position.
+func OpenLog(path string, flag int) (*os.File, error) {
+	if runtime.GOOS != "windows" {
+		flag |= os.O_APPEND
+	}
+	return openAtEnd(path, flag)
+}
+
+func openAtEnd(path string, flag int) (*os.File, error) {
+	file, err := os.OpenFile(path, flag|os.O_CREATE, 0o644)
+	if err != nil {
+		return nil, err
+	}
+
+	if _, err := file.Seek(0, io.SeekEnd); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return file, nil
+}

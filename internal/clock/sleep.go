@@ -1,0 +1,16 @@
+// Package sleep waits in a way that an interrupt can end.
+package clock
+
+import (
+	"context"
+	"time"
+)
+
+// For waits for a time, or until ctx ends. It returns the error of ctx.
+func Sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+	case <-ctx.Done():
+	}
+	return ctx.Err()
+}
