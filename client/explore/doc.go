@@ -1,3 +1,3 @@
 // Package explore runs the schedules of package schedule on real nodes until one fails, and has
-// package reduce confirm and reduce it.
+// package shrink confirm and reduce it.
 package explore

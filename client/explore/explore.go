@@ -30,7 +30,7 @@ type Options struct {
 	Budget time.Duration
 	// Schedules and Histories end the search after so many of each. If both are 0, only the budget does.
 	Schedules, Histories int
-	Jobs                 int // banks that run at a time; 0: as many as the machine bears, up to reduce.Jobs
+	Jobs                 int // banks that run at a time; 0: as many as the machine bears, up to shrink.Jobs
 	Restarts             bool
 }
 

@@ -1,11 +1,11 @@
 // Package grade grades a class: it builds many submissions, runs them with a suite of test
 // sets and calculates their scores. docs/reference/grading.md describes it for users.
 //
-//	suite, err := grade.ReadSuite("suite.yaml")
-//	speed, err := grade.MeasureSpeed(ctx, os.TempDir())
+//	tests, err := suite.Read("suite.yaml")
+//	speed, err := machine.MeasureSpeed(ctx, os.TempDir())
 //	class, err := grade.Run(ctx, grade.Options{
-//		Suite: suite, Submissions: dirs, Dir: dir, Jobs: 1, Speed: speed,
-//		Worker: []string{program, grade.WorkerCommand}, // a program that calls grade.Worker
+//		Suite: tests, Submissions: dirs, Dir: dir, Jobs: 1, Speed: speed,
+//		Worker: []string{program, worker.Command}, // a program that calls worker.Main
 //	})
 //	class.Print(os.Stdout)
 //	os.Exit(class.ExitCode())
@@ -25,7 +25,7 @@
 // changed, the histories of the runs are checked again.
 //
 // A section that has to run gets an attempt (attempts.go). The stages report the faults of others, and score.Decide
-// says what the attempt is worth then. retain.Offer says whether it takes the place of the earlier result. grade.json
+// says what the attempt is worth then. score.Offer says whether it takes the place of the earlier result. grade.json
 // is stored after every set, and the reports at the end (stored.go). sim_test.go tests all this with generated histories.
 //
 // The gradebook has all submissions of the class directory. Those that the caller does not
@@ -33,20 +33,17 @@
 //
 // # Stages
 //
-// This package takes each submission through the stages, which are the packages below client/internal/grading:
+// This package takes each submission through the stages, which are the packages below it:
 //
 //	suite       reads the suite
-//	register    says which submission of the class a file is
-//	source      lists its files and finds its commands
+//	intake      unpacks a submission, lists its files and finds its commands
 //	fingerprint has all that the runs of a section depend on
 //	build       builds a copy
 //	worker      runs a section, as a variant if it is randomised
-//	score       makes points of the runs; pure
-//	retain      says which results stay; pure
+//	score       makes points of the runs, and says which results stay; pure
 //	store       keeps the grade
 //	feedback    writes the reports of a submission
-//	gradebook   writes the files of the class
-//	delivery    says who gets which report; pure
+//	gradebook   writes the files of the class, and says who gets which report
 //
 // Beside them, machine has the speed, space and sharing of the machine, and reference recognises the reference server.
 package grade

@@ -46,7 +46,7 @@ func nameFamily(name string) string {
 	return strings.ToLower(duplicateNumber.ReplaceAllString(name, ""))
 }
 
-// New returns the register of the class in dir. content returns the hash of a submission's files.
+// newRegister returns the register of the class in dir. content returns the hash of a submission's files.
 func newRegister(dir string, stored []*score.Grade, content func(intake.Submission) string) *Register {
 	r := &Register{
 		dir: dir, content: content, claims: map[*score.Grade]*candidate{}, byLastingID: map[string]*score.Grade{},

@@ -18,7 +18,7 @@ import (
 // balanceWait waits for the final balances of one set on a console, which is a student's own client program.
 //
 // Many consoles show their prompt before their transfers are done. So paxbank asks for the balances until two readings
-// agree, and beyond that for as long as more time could change the verdict. Package rest has the timing. This type
+// agree, and beyond that for as long as more time could change the verdict. Package settle has the timing. This type
 // tells it what each reading means.
 type balanceWait struct {
 	set  *consoleSet
@@ -82,13 +82,13 @@ func (w *balanceWait) askOnce(ctx context.Context, waited time.Duration) (settle
 	w.set.readOutput()
 	balances := operator.Balances(w.set.record.Console.Balances)
 
-	// Judging takes long, so package rest calls this only if the reading equals the one before.
+	// Judging takes long, so package settle calls this only if the reading equals the one before.
 	outlook := func() settle.Outlook { return w.examineStableReading(balances, waited) }
 	return settle.Reading{Balances: balances, Outlook: outlook}, err
 }
 
 // examineStableReading says whether it is worth asking again after the same balances have come twice in a row.
-// rest.Final ends the wait. The other results say why to go on, which decides for how long. If a server has crashed, it
+// settle.Final ends the wait. The other results say why to go on, which decides for how long. If a server has crashed, it
 // also sets w.serverCrash.
 func (w *balanceWait) examineStableReading(balances map[settle.Balance]bool, waited time.Duration) settle.Outlook {
 	w.serverCrash = w.set.findServerCrash()

@@ -1,5 +1,3 @@
-// Package latest keeps results/NAME/latest, which stands for the newest run beside it. It is a link if the user can
-// make one, and otherwise a file with the name of that run.
 package harness
 
 import (
@@ -9,12 +7,15 @@ import (
 	"strings"
 )
 
-const name = "latest"
+// This file keeps results/NAME/latest, which stands for the newest run beside it. It is a link if the user can
+// make one, and otherwise a file with the name of that run.
+
+const latestName = "latest"
 
 // A maker lets a new path stand for a run beside it.
 type maker func(run, path string) error
 
-// Point lets latest in parent stand for a run there. The run is of use without it, so a failure is not reported.
+// PointLatest lets latest in parent stand for a run there. The run is of use without it, so a failure is not reported.
 func PointLatest(parent, run string) { point(parent, run, os.Symlink, junction, pointerFile) }
 
 // point uses the first maker that works.
@@ -28,7 +29,7 @@ func point(parent, run string, makers ...maker) {
 		os.Remove(draft)
 	}
 	// By renaming, there always is one.
-	path := filepath.Join(parent, name)
+	path := filepath.Join(parent, latestName)
 	if os.Rename(draft, path) != nil { // Windows renames nothing over a link to a directory
 		// This fails only for a folder with files, which zip or scp has made of the link. It may be the only copy of a run.
 		if os.Remove(path) != nil {
@@ -41,9 +42,9 @@ func point(parent, run string, makers ...maker) {
 
 func pointerFile(run, path string) error { return os.WriteFile(path, []byte(run+"\n"), 0o644) }
 
-// Run returns the name of the run that latest in parent stands for, or "".
+// LatestRun returns the name of the run that latest in parent stands for, or "".
 func LatestRun(parent string) string {
-	path := filepath.Join(parent, name)
+	path := filepath.Join(parent, latestName)
 	if target, err := os.Readlink(path); err == nil {
 		return filepath.Base(target) // that of a junction is absolute
 	}
@@ -62,9 +63,9 @@ func readPointer(path string) string {
 	return runName.FindString(strings.TrimSpace(string(text)))
 }
 
-var element = regexp.MustCompile(`(?:^|[/\\])(` + name + `)(?:$|[/\\])`)
+var element = regexp.MustCompile(`(?:^|[/\\])(` + latestName + `)(?:$|[/\\])`)
 
-// Resolve follows a pointer file in a path, as the system follows a link. Any other text stays as it is.
+// ResolveLatest follows a pointer file in a path, as the system follows a link. Any other text stays as it is.
 func ResolveLatest(path string) string {
 	for _, at := range element.FindAllStringSubmatchIndex(path, -1) {
 		from, to := at[2], at[3]
@@ -77,7 +78,7 @@ func ResolveLatest(path string) string {
 
 var flagPart = regexp.MustCompile(`[^=,]+`)
 
-// ResolveArguments is Resolve for a command line, in which paths also stand as in --compare=A,B.
+// ResolveLatestInArguments is Resolve for a command line, in which paths also stand as in --compare=A,B.
 func ResolveLatestInArguments(args []string) (resolved []string) {
 	for _, arg := range args {
 		resolved = append(resolved, flagPart.ReplaceAllStringFunc(ResolveLatest(arg), ResolveLatest))

@@ -36,7 +36,7 @@ func TestResolveArguments(t *testing.T) {
 	twoRuns(t)
 	point("r", first, pointerFile)
 	for _, arg := range []string{"r/latest", "./r/latest/", "r/latest/*.csv", "--compare=r/latest/a,r/latest/b"} {
-		if got, want := ResolveLatestInArguments([]string{arg})[0], strings.ReplaceAll(arg, name, first); got != want {
+		if got, want := ResolveLatestInArguments([]string{arg})[0], strings.ReplaceAll(arg, latestName, first); got != want {
 			t.Errorf("%s becomes %s, want %s", arg, got, want)
 		}
 	}

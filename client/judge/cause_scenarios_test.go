@@ -24,7 +24,7 @@ var updateScenarios = flag.Bool("update", false, "rewrite the explanations of th
 // explanationFollows divides a scenario: its run stands before this line, and the explanation of its last set after it.
 const explanationFollows = "-- explanation --\n"
 
-// Each file in causes/testdata describes a run, with one step on each line. See scenario.step for the steps.
+// Each file in diagnosis/testdata describes a run, with one step on each line. See scenario.step for the steps.
 func TestScenarios(t *testing.T) {
 	for _, path := range scenarioFiles(t) {
 		t.Run(filepath.Base(path), func(t *testing.T) {

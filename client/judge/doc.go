@@ -68,15 +68,13 @@
 //	examine          runs the checks that apply to a set, and adds up verdict and points
 //	onnodes          the evidence and the checks of a set that ran on nodes
 //	onconsole        the evidence and the checks of a set that ran on a submission's own console
-//	onboth           the checks that nodes and consoles have in common
 //	expect           checks the rows of the expected file
-//	finding          the result of one check
+//	finding          the result of one check, and the checks that nodes and consoles have in common
 //	result, gap      verdicts as reports show them and files store them; what a verdict does not cover
 //
 // The explanation of a failure:
 //
-//	diagnosis        runs the search, and makes statements and causes of its result
-//	causes           the search for the transfers behind wrong balances, and the known mistakes
+//	diagnosis        the search for the transfers behind wrong balances, and the known mistakes
 //	statement        the statements of the items that went wrong, in which these transfers are marked
 //
 // What these build on:
@@ -85,9 +83,9 @@
 //	replicas         how far each node must and can have come; what kept balances leave to the next set
 //	states           searches for an execution that explains the final states of nodes
 //	witness          searches for an execution that explains what a console has printed
-//	blocking         the rule for what a cross-shard transfer may leave open
-//	speed            throughput and latencies
-//	sentence, lists  helpers for messages and for slices
+//	oracle           the permitted results of a set, from its commands alone
 //
-// Package rows builds on this package. It examines and updates an expected file before any bank has run.
+// Package expectfile warns of rows that a right bank misses, and updates an expected file.
+//
+// Package expectfile builds on this package. It examines and updates an expected file before any bank has run.
 package judge

@@ -253,7 +253,7 @@ type Try struct {
 	// Set is what happened. It has a run directory of its own, and is nil in a run that was read.
 	Set *Set `json:"-"`
 	// Reason says in fixed words why it does not count, as in "before its console was calibrated". With "" it did not
-	// pass while the processors were busy, and that alone can be the reason. Package internal/judge decides that.
+	// pass while the processors were busy, and that alone can be the reason. Package judge decides that.
 	Reason string `json:"reason,omitzero"`
 }
 

@@ -1,5 +1,5 @@
 // Package report renders the record of a run and its verdicts: as tables on the terminal
-// and as the files of a results directory. It does not decide anything; package internal/judge does.
+// and as the files of a results directory. It does not decide anything; package judge does.
 //
 // There are two models, from which all formats are rendered. Summary contains everything
 // about a run, for other programs. Grade contains the result of a run or of a graded

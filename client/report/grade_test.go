@@ -45,7 +45,7 @@ func rendered(t *testing.T, render func(io.Writer, *Grade) error, g *Grade) stri
 }
 
 // suiteGrade returns the grade of a submission, with sections of all kinds. The messages of
-// its checks are examples and differ from those of package check.
+// its checks are examples and differ from those of package judge.
 func suiteGrade(t *testing.T) *Grade {
 	t.Helper()
 	run := sampleResult(t)

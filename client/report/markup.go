@@ -1,4 +1,3 @@
-// Package markup turns the backticks of messages, which mark names on a terminal, into HTML.
 package report
 
 import (
@@ -8,7 +7,7 @@ import (
 
 var quoted = regexp.MustCompile("`([^`\n]+)`")
 
-// Code returns a message as HTML. What it has between backticks becomes a code element.
+// CodeHTML returns a message as HTML. What it has between backticks becomes a code element.
 func CodeHTML(message string) template.HTML {
 	return template.HTML(quoted.ReplaceAllString(template.HTMLEscapeString(message), "<code>$1</code>"))
 }

@@ -1,5 +1,7 @@
 // Package child starts programs so that they can be stopped together with all that they
 // started.
+//
+// It also finds the program of a command on every system, and opens the file to which a child prints.
 package child
 
 import (

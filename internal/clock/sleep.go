@@ -1,4 +1,3 @@
-// Package sleep waits in a way that an interrupt can end.
 package clock
 
 import (
@@ -6,7 +5,7 @@ import (
 	"time"
 )
 
-// For waits for a time, or until ctx ends. It returns the error of ctx.
+// Sleep waits for a time, or until ctx ends. It returns the error of ctx.
 func Sleep(ctx context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):

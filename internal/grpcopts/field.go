@@ -1,5 +1,3 @@
-// Package wirefield reads protobuf messages field by field, for streams with hundreds of thousands of requests a
-// second: generated code would allocate every message and every message in it.
 package grpcopts
 
 import (
@@ -7,6 +5,9 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 )
+
+// This file reads protobuf messages field by field, for streams with hundreds of thousands of requests a
+// second: generated code would allocate every message and every message in it.
 
 // Field is one field of a message.
 type Field struct {

@@ -1,4 +1,3 @@
-// Package noproxy keeps the calls within a bank away from the proxy of its machine.
 package ports
 
 import (
@@ -7,7 +6,9 @@ import (
 	"strings"
 )
 
-// Variables returns the variables that keep calls between local processes away from a proxy that env names.
+// This file keeps the calls within a bank away from the proxy of its machine.
+
+// NoProxyVariables returns the variables that keep calls between local processes away from a proxy that env names.
 // The gRPC libraries of Node.js, Python and C++ send calls to loopback through it too.
 func NoProxyVariables(env []string) (variables []string) {
 	values := map[string]string{}

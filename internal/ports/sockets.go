@@ -1,4 +1,3 @@
-// Package sockets reads the kernel's tables of sockets. Only Linux has them; elsewhere no socket is found.
 package ports
 
 import (
@@ -11,6 +10,8 @@ import (
 
 	"github.com/prometheus/procfs"
 )
+
+// This file reads the kernel's tables of sockets. Only Linux has them; elsewhere no socket is found.
 
 // States of a TCP socket.
 const stateTimeWait, stateListen = 0x06, 0x0a
@@ -30,10 +31,10 @@ func (s Socket) Link() string { return fmt.Sprintf("socket:[%d]", s.Inode) }
 // Network is the network of a process, named by its directory in /proc. A sandbox can have its own.
 type Network string
 
-// Here is the network of this process.
+// ThisNetwork is the network of this process.
 const ThisNetwork Network = "/proc"
 
-// Of returns the network of a process.
+// NetworkOf returns the network of a process.
 func NetworkOf(pid int) Network { return Network("/proc/" + strconv.Itoa(pid)) }
 
 // TCP returns the TCP sockets of all programs in the network.

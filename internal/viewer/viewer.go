@@ -71,7 +71,7 @@ type Set struct {
 
 // Cause is a mistake that explains checks. If none is known, it is the first check.
 type Cause struct {
-	Name     string   `json:"name,omitzero"` // of a known mistake, see package cause
+	Name     string   `json:"name,omitzero"` // of a known mistake, see package diagnosis
 	Title    string   `json:"title"`
 	Line     int      `json:"line,omitzero"`
 	Command  string   `json:"command,omitzero"`

@@ -157,7 +157,7 @@ func (r *Reply) play(set *testset.Set, top *topology.Topology, q *Request, shown
 	r.Played, r.Trace = &shown, run.Trace
 }
 
-// judge adds the verdict about a set.
+// judgePlayed adds the verdict about a set.
 func judgePlayed(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 	if len(faults) > 0 {
 		set = withFaults(set, faults)

@@ -128,7 +128,7 @@ func (c *client) ask(q *request, n *node, e replica.Event, until ids.Time) (r re
 	return r
 }
 
-// result is what the nodes of a cluster made of a command.
+// tryResult is what the nodes of a cluster made of a command.
 type tryResult struct {
 	answer   *replica.Answer // that decided it, or nil
 	node     *node           // that answered last

@@ -3,7 +3,7 @@
 // set always runs in the same way. With a Fault added, everything before it stays identical.
 //
 //	run, err := world.Play(set, topology, world.Options{Faults: []world.Fault{{At: 7300 * time.Microsecond, Node: "n1"}}})
-//	run.Set     // what package check judges, as after a run on real processes
+//	run.Set     // what package judge judges, as after a run on real processes
 //	run.Trace   // what the viewer draws
 //
 // The commands run one after the other, or all at once. Package runner does the same with real

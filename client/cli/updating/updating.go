@@ -1,5 +1,5 @@
 // Package updating is the work of `paxbank expect --update`. [Compute] finds the new text of an expected file, [Save]
-// writes it and keeps the old one, and [Result.Describe] tells the user. Package rows decides about each row.
+// writes it and keeps the old one, and [Result.Describe] tells the user. Package expectfile decides about each row.
 package updating
 
 import (

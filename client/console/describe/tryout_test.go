@@ -16,11 +16,6 @@ import (
 	"paxbank/internal/topology"
 )
 
-func formerTestMain(m *testing.M) {
-	sandbox.Early()
-	os.Exit(m.Run())
-}
-
 func describe(t *testing.T, text string) (*transcript.Console, *topology.Topology) {
 	c, err := transcript.ParseConsole("", []byte(text))
 	if err != nil {

@@ -150,7 +150,7 @@ func watchTransfer(ctx context.Context, o Options, c *transcript.Calibration, vi
 	return v
 }
 
-// sight reads what an output shows of the only transfer of a set.
+// majoritySight reads what an output shows of the only transfer of a set.
 func majoritySight(s *Session, set *testset.Set, parts []transcript.Part, victims []string) (v sighting) {
 	transfer, shown := set.Commands[0], new(transcript.Bank).Record(s.Console, set, s.Topology, parts).Console
 	for _, a := range shown.Answers {

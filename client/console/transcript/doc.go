@@ -1,10 +1,10 @@
 // Package transcript reads what the console of a submission has printed, and makes it the record of a set, which
-// package check judges. So a submission can be graded whose nodes do not serve the contract.
+// package judge judges. So a submission can be graded whose nodes do not serve the contract.
 //
 //	console, err := transcript.ParseConsole("console.yaml", data) // or &transcript.Console{}
 //	parts := console.Split(text, sets, topology)                  // of a saved output
 //	set := bank.Record(console, &sets[0], topology, parts[1])     // bank is a *transcript.Bank
-//	verdict := check.Set(&set, nil)
+//	verdict := judge.Set(&set, nil)
 //
 // A submission is a student's bank, whose servers are called nodes. A set is one group of transfers and other commands
 // in a test file, which gets one verdict.

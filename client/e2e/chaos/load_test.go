@@ -146,7 +146,7 @@ func (l *load) resolve(s *session.Session, r session.Result, from int64) session
 	return r
 }
 
-// inHistory translates the outcome of a transfer for package history.
+// inHistory translates the outcome of a transfer for package serial.
 func inHistory(o outcome.Outcome) serial.Outcome {
 	switch o {
 	case outcome.Committed:

@@ -78,7 +78,7 @@ type shrinking struct {
 
 // Result is what a search has found out.
 type Result struct {
-	// ExitCode is check.ExitPass if a set was written that fails.
+	// ExitCode is result.ExitPass if a set was written that fails.
 	ExitCode int
 	// Original are the verdicts of the runs of the plan as it was given; with LastFailed, those of its last set.
 	Original []result.Verdict

@@ -10,7 +10,7 @@ import (
 	"paxbank/internal/topology"
 )
 
-// parsed parses a test set with one set and checks it against the default bank.
+// parsedSet parses a test set with one set and checks it against the default bank.
 func parsedSet(t *testing.T, text string) testset.Set {
 	t.Helper()
 	file, err := testset.Parse("in.csv", []byte(text))

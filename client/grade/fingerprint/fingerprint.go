@@ -34,7 +34,7 @@ type Fingerprint struct {
 
 	Inputs        string           `part:"the test set"` // hash of the selected sets, their course and their topologies
 	Generated     *suite.Generated `part:"explore"`
-	setting.Rules                  // each is a part with the name that choice.Parts gives it
+	setting.Rules                  // each is a part with the name that setting.Parts gives it
 	Limit         time.Duration    `part:"limit"`
 	Repeats       int              `part:"repeats"`
 	Randomise     bool             `part:"randomise"`

@@ -1,4 +1,3 @@
-// Package delivery decides who gets which report, and names the files as a course site takes them back. It is pure.
 package gradebook
 
 import (
@@ -9,6 +8,8 @@ import (
 	"paxbank/client/grade/roster"
 	"paxbank/client/grade/score"
 )
+
+// This file decides who gets which report, and names the files as a course site takes them back. It is pure.
 
 // File is a report in the archive.
 type File struct {
@@ -55,7 +56,7 @@ var reasons = map[roster.Status]string{
 	roster.NoRow: noRow,
 }
 
-// New plans the archive. A report goes only to those whom the matches give its score.
+// newDelivery plans the archive. A report goes only to those whom the matches give its score.
 func newDelivery(grades map[string]*score.Grade, matches []roster.Match) Plan {
 	p := Plan{Site: siteOf(grades), Without: map[string][]string{}}
 	reached := map[string]bool{} // submissions

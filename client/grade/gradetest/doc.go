@@ -1,2 +1,2 @@
-// Package fixture has the inputs that the tests of several stages share. Only tests import it.
+// Package gradetest has the inputs that the tests of several stages share. Only tests import it.
 package gradetest

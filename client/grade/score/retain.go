@@ -1,4 +1,11 @@
-// Package retain has the rule that a finished result stays until its replacement is complete. It is pure, and the
+package score
+
+import (
+	"iter"
+	"slices"
+)
+
+// This file has the rule that a finished result stays until its replacement is complete. It is pure, and the
 // only code that takes a result out of a grade.
 //
 // A grade has its results in three places:
@@ -9,12 +16,6 @@
 //
 // Arrange moves results between Sections and Kept when the suite or the submission has changed. Offer brings in an
 // attempt, and Adopt the results of another grading. Package store removes the runs that no result names any more.
-package score
-
-import (
-	"iter"
-	"slices"
-)
 
 // worth orders results by what would be lost with them.
 type worth int

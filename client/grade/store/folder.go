@@ -126,7 +126,7 @@ func (f *Folder) Tidy(g *score.Grade, homes []string) error {
 	return f.Sweep()
 }
 
-// move gives results other directories. target gets the position of a result in retain.All, and its directory.
+// move gives results other directories. target gets the position of a result in score.All, and its directory.
 // A rename would leave a moment in which the grade names runs that are not there.
 func (f *Folder) move(g *score.Grade, target func(i int, dir string) string) error {
 	moved := false

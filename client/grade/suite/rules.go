@@ -7,7 +7,7 @@ import (
 	"paxbank/internal/yamlfile"
 )
 
-// This file has the rules of a section. The table choice.Parts says which there are.
+// This file has the rules of a section. The table setting.Parts says which there are.
 
 // ruleFields returns the fields of a section that are rules.
 func ruleFields() (names []string) {

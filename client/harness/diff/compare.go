@@ -1,5 +1,3 @@
-// Package compare runs a test set on two implementations and keeps their differences in diff.json, or
-// compares two stored runs.
 package diff
 
 import (
@@ -17,7 +15,7 @@ import (
 	"paxbank/client/report"
 )
 
-// Side is one of the two implementations.
+// Contender is one of the two implementations.
 type Contender struct {
 	Flag           string // --a or --b
 	Spec           string // its value; "" is the reference server

@@ -6,6 +6,9 @@
 //	state.Order(&c)                    // what the set orders
 //	state.Apply(&c, event.Nodes)       // what a run has observed
 //	state.View(cluster).Hubs           // who can lead
+//
+// A [Partition] says which links the commands P and H have cut. The program that cuts the links and those that say what
+// must come of it use the same one, so they agree.
 package faults
 
 import (

@@ -1,13 +1,3 @@
-// Package partition says which links between the nodes of a bank are cut by the commands P and
-// H of a test set, and what is left of a cluster then.
-//
-//	cuts = cuts.After(&command)             // P(n1 | n2, n3), H, H(n1)
-//	cuts.Cut("n1", "n2")                    // n1 cannot call n2
-//	view := cuts.Look(cluster, isLive)
-//	view.Hubs                               // who can lead
-//
-// It has no effect on any node and depends on nothing else, so that the program that cuts the
-// links and those that say what must come of it agree.
 package faults
 
 import (
@@ -20,7 +10,7 @@ import (
 // Link is one direction of the connection between two nodes.
 type Link struct{ From, To string }
 
-// Cuts are the links that do not work. The zero value has none. Values are never changed.
+// Partition are the links that do not work. The zero value has none. Values are never changed.
 type Partition struct {
 	links   []Link
 	lenient bool

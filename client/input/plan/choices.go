@@ -19,7 +19,7 @@ import (
 	"paxbank/internal/yamlfile"
 )
 
-// choices are the bank of every set, built from the answer of package choice.
+// choices are the bank of every set, built from the answer of package setting.
 type choices struct {
 	course *course.Course
 	// said has what the flags and the files say.

@@ -1,4 +1,3 @@
-// Package sourcefile recognises the files of a program by their names, which have no directory.
 package project
 
 import "regexp"
@@ -8,8 +7,8 @@ var (
 	build = regexp.MustCompile(`(?i)^(makefile|go\.(mod|work)|package\.json|pom\.xml|cargo\.toml|cmakelists\.txt|build\.gradle(\.kts)?)$`)
 )
 
-// Is reports whether a file is named as source code or as the file of a build tool.
+// IsSourceFile reports whether a file is named as source code or as the file of a build tool.
 func IsSourceFile(name string) bool { return code.MatchString(name) || IsBuildFile(name) }
 
-// IsBuild reports whether a file is named as that of a build tool.
+// IsBuildFile reports whether a file is named as that of a build tool.
 func IsBuildFile(name string) bool { return build.MatchString(name) }

@@ -1,143 +1,90 @@
-// Package setting names what a result has measured, in the same words for runs and benchmarks. It is pure.
 package setting
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
+	"time"
+
+	"paxbank/client/input/course"
 )
 
-// Setting is what has to be equal for two figures to be comparable. A part is "" if there is none.
-type Description struct {
-	Program string `json:"program,omitzero"`
-	Bank    string `json:"bank"`
-	Course  string `json:"course,omitzero"`
-	Rules   string `json:"rules,omitzero"`
-	Delay   string `json:"delay,omitzero"`
-	Load    string `json:"load,omitzero"`
-	// Details has the further parts by their names, such as "deadline". They are compared, but too many for one line.
-	Details map[string]string `json:"details,omitempty"`
+// This file lists what a setting consists of. A new rule needs a field in Rules and a row in Parts.
+
+// Setting is the bank and the rules of a run. A part with the zero value is one about which nothing was said.
+type Setting struct {
+	Bank      course.Bank
+	KeepState *bool
+	Rules
 }
 
-// EarlyRelease is the flag that changes the protocol of the reference server.
-const EarlyRelease = "--early-release"
+// Rules say how sets are run and judged. The fields are flags of all commands that run test sets, and their tags are
+// the help.
+type Rules struct {
+	Order     string        `enum:"conflict,free,serial," default:"" placeholder:"conflict|free|serial" help:"When the commands between two faults start: conflict (each waits for earlier ones that share an item), free (all at once) or serial (one after the other). Default: the order of the course, else conflict. With --console it is free, because the program decides."`
+	Fault     string        `enum:"pause,kill,partition," default:"" placeholder:"pause|kill|partition" help:"How the fault commands F and LF fail a node: pause (disconnect), kill (kill -9, later restarted from its disk) or partition (cut it off from the other nodes, while clients still reach it). Default: kill if the course of the test set says so, else pause."`
+	Semantics string        `enum:"strict,course," default:"" placeholder:"strict|course" help:"The rules by which outcomes are judged. With strict, only the outcomes that the protocol gives pass. With course, the rules are lenient: the bank may also do what course projects commonly do, such as abort a transfer whose item is locked. Default: what the course file says, else strict for the reference server and course for any other bank."`
+	KeepGoing bool          `help:"Run the remaining sets even when none can pass, because the nodes lack a necessary call or never elect a leader."`
+	Deadline  time.Duration `default:"5s" help:"Time limit of each transfer or read, including retries."`
+	Delay     string        `placeholder:"20ms" help:"Delay every message between nodes by this time, one way. With 1ms,40ms the second time is that between clusters (docs/reference/delay.md). Default: the delay of the course, else none."`
+}
 
-// Program adds the early release to the title of a program, unless the title names it.
-func DescribeProgram(title string, earlyRelease bool) string {
-	if earlyRelease && !strings.Contains(title, EarlyRelease) {
-		return strings.TrimSpace(title + " " + EarlyRelease)
+// Part is one field of a Setting, with the names that it has elsewhere.
+type Part struct {
+	Flag string
+	// Record is its name in stored runs, in the fingerprints of grades and in lists of differences. It cannot change.
+	Record string
+	// ChangesResult says that a verdict holds only for the value with which it was earned.
+	ChangesResult bool
+	// NodesOnly says that it has no meaning for a console.
+	NodesOnly bool
+
+	// Suite is its field in a section of a suite, or "". That field takes one of Words if it is a string, and a value
+	// from Least to Most if it is an int or a time.Duration.
+	Suite       string
+	Words       []string
+	Least, Most int64
+
+	// Field returns a pointer to its field.
+	Field func(*Setting) any
+}
+
+// Parts has a row for each field of a Setting, in the order of their flags in a command.
+var Parts = []Part{
+	{Flag: "--clusters", Record: "clusters", ChangesResult: true, Field: func(s *Setting) any { return &s.Bank.Clusters }},
+	{Flag: "--nodes-per-cluster", Record: "nodes_per_cluster", ChangesResult: true, Field: func(s *Setting) any { return &s.Bank.NodesPerCluster }},
+	{Flag: "--items", Record: "items", ChangesResult: true, Field: func(s *Setting) any { return &s.Bank.Items }},
+	{Flag: "--initial-balance", Record: "initial_balance", ChangesResult: true, Field: func(s *Setting) any { return &s.Bank.InitialBalance }},
+	{Flag: "--keep-state", Record: "keep_state", ChangesResult: true, Field: func(s *Setting) any { return &s.KeepState }},
+	{
+		Flag: "--order", Record: "order", ChangesResult: true,
+		Suite: "order", Words: []string{Conflict, Free, "serial"},
+		Field: func(s *Setting) any { return &s.Order },
+	},
+	{
+		Flag: "--fault", Record: "fault", ChangesResult: true, NodesOnly: true,
+		Suite: "fault", Words: []string{Pause, "kill"},
+		Field: func(s *Setting) any { return &s.Fault },
+	},
+	{
+		Flag: "--semantics", Record: "semantics", ChangesResult: true,
+		Suite: "semantics", Words: []string{Strict, Lenient},
+		Field: func(s *Setting) any { return &s.Semantics },
+	},
+	{Flag: "--delay", Record: "delay", ChangesResult: true, Field: func(s *Setting) any { return &s.Delay }},
+	{Flag: "--keep-going", Record: "keep_going", Field: func(s *Setting) any { return &s.KeepGoing }},
+	{
+		Flag: "--deadline", Record: "deadline", ChangesResult: true, NodesOnly: true,
+		Suite: "deadline", Least: int64(time.Millisecond), Most: int64(10 * time.Minute),
+		Field: func(s *Setting) any { return &s.Deadline },
+	},
+}
+
+// Check returns an error if a flag has a value that its type and its tags allow, but no run can use.
+func (r Rules) Check() error {
+	if r.Deadline < time.Millisecond {
+		return fmt.Errorf("--deadline %s is too short", r.Deadline)
 	}
-	return title
-}
-
-// Bank describes the size of a bank.
-func DescribeBank(clusters, nodes int, items, balance int64) string {
-	return fmt.Sprintf("%s in %s, %d items with a balance of %d", counted(nodes, "node"), counted(clusters, "cluster"), items, balance)
-}
-
-// Course names a course without its directory. One that is written out in braces stands for itself.
-func DescribeCourse(given string) string {
-	if strings.Contains(given, "{") {
-		return strings.Join(strings.Fields(given), " ")
+	if _, err := course.ParseDelay(r.Delay); err != nil {
+		return fmt.Errorf("--delay: %w", err)
 	}
-	return given[strings.LastIndexAny(given, `/\`)+1:]
-}
-
-// Rules names the value of --semantics as the manual does.
-func DescribeRules(semantics string) string {
-	if semantics == "course" {
-		return "lenient"
-	}
-	return "strict"
-}
-
-// Skew continues a load with how it favours some items. It returns "" for a uniform load. hot is the value of --hot.
-func Skew(zipf float64, hot string) string {
-	switch {
-	case hot != "":
-		return ", hot items " + hot
-	case zipf > 0:
-		return fmt.Sprintf(", zipf %g", zipf)
-	}
-	return ""
-}
-
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
-}
-
-type part struct{ name, format, value string }
-
-// parts begins with the bank, so that no spreadsheet takes a user's text for a formula.
-func (s Description) parts() []part {
-	return []part{
-		{"bank", "%s", s.Bank},
-		{"program", "%s", s.Program},
-		{"course", "course %s", s.Course},
-		{"rules", "%s rules", s.Rules},
-		{"delay", "delay %s", s.Delay},
-		{"load", "%s", s.Load},
-	}
-}
-
-// String returns all parts in one line.
-func (s Description) String() string {
-	var all []string
-	for _, p := range s.parts() {
-		if p.value != "" {
-			all = append(all, fmt.Sprintf(p.format, p.value))
-		}
-	}
-	return strings.Join(all, "; ")
-}
-
-// Rows returns the name and the value of each part and detail that there is.
-func (s Description) Rows() (rows [][]string) {
-	for _, p := range s.whole(s.Details) {
-		if p.value != "" {
-			rows = append(rows, []string{p.name, p.value})
-		}
-	}
-	return rows
-}
-
-// whole returns the parts, and then the details with the names of a map.
-func (s Description) whole(named map[string]string) []part {
-	all := s.parts()
-	for _, name := range slices.Sorted(maps.Keys(named)) {
-		all = append(all, part{name: name, value: s.Details[name]})
-	}
-	return all
-}
-
-// Differences names the parts and details in which another setting differs.
-func (s Description) Differences(other Description) (all []string) {
-	named := maps.Collect(maps.All(s.Details))
-	maps.Copy(named, other.Details)
-	others := other.whole(named)
-	for i, p := range s.whole(named) {
-		if p.value != others[i].value {
-			all = append(all, fmt.Sprintf("%s: %s → %s", p.name, cmp.Or(p.value, "none"), cmp.Or(others[i].value, "none")))
-		}
-	}
-	return all
-}
-
-// Details returns those of some details that have a value.
-func Details(all map[string]string) map[string]string {
-	maps.DeleteFunc(all, func(_, value string) bool { return value == "" })
-	return all
-}
-
-// Yes is the value of a detail that applies or does not.
-func Yes(applies bool) string {
-	if applies {
-		return "yes"
-	}
-	return ""
+	return nil
 }

@@ -1,4 +1,3 @@
-// Package dialect writes test sets as a course writes its own. It is pure.
 package testset
 
 import (
@@ -34,10 +33,10 @@ var (
 	listCell         = regexp.MustCompile(`"?\[[^\]]*\]"?`)
 )
 
-// place stands for the item or the number of the node in a template.
+// dialectPlace stands for the item or the number of the node in a template.
 const dialectPlace = "{}"
 
-// Of returns the dialect of a file, which was parsed from text. Its titles would be wrong for other sets, and are left out.
+// DialectOf returns the dialect of a file, which was parsed from text. Its titles would be wrong for other sets, and are left out.
 func DialectOf(file *File, text string) Dialect {
 	text = string(WithoutTitleColumn(file, []byte(text)))
 	d := Dialect{newline: "\n", Own: true, faults: map[Kind]string{}}
@@ -111,7 +110,7 @@ func (d Dialect) HasReads() bool { return d.read != "" }
 // ListsNodes reports whether a set begins with a list of live nodes.
 func (d Dialect) ListsNodes() bool { return nodeListPattern.MatchString(d.first) }
 
-// Transfer returns a transfer with its text.
+// NewTransfer returns a transfer with its text.
 func NewTransfer(t *topology.Topology, from, to, amount int64) Command {
 	text := fmt.Sprintf("(%s, %s, %d)", t.ItemName(from), t.ItemName(to), amount)
 	return Command{Kind: Transfer, From: from, To: to, Amount: amount, Text: text}

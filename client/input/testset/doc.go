@@ -54,4 +54,6 @@
 //	columns     so by the header; set number,    header; notes
 //	            commands and live nodes in any
 //	            order that the header gives
+//
+// dialect.go goes the other way: it writes test sets as a course writes its own.
 package testset

@@ -1,9 +1,3 @@
-// Package diagnosis gives a set that has not passed its one explanation. No verdict depends on it.
-//
-// One search (package causes) blames the transfers behind the wrong balances. Two things are made of its result:
-//   - A statement lists what happened to a wrong item, and marks them: "item 1 is 4, and line 3 was doubled".
-//   - A cause names the mistake in the bank, such as a transfer that is executed again when it is resent. It quotes
-//     its item, balance and line from a statement.
 package diagnosis
 
 import (

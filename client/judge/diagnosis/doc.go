@@ -1,5 +1,8 @@
-// Package causes finds the transfers behind the wrong balances of a set, and names the known mistakes that explain its
-// failed checks. No verdict depends on it.
+// Package diagnosis gives a set that has not passed its one explanation. No verdict depends on it.
+//
+// It finds the transfers behind the wrong balances, and makes two things of them:
+//   - A statement lists what happened to a wrong item, and marks them: "item 1 is 4, and line 3 was doubled".
+//   - A cause names the mistake in the bank, such as a transfer that is executed again when it is resent.
 //
 // [NewSearch] runs the one search for transfers to blame (fits.go, terms.go). Package statement marks them in its
 // reports on the wrong items. [Search.Causes] then names the mistakes. A cause takes its item, balances and line from

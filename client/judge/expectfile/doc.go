@@ -1,4 +1,4 @@
-// Package rows works on an expected file before any bank is compared with it.
+// Package expectfile works on an expected file before any bank is compared with it.
 //
 // [Warnings] finds the rows that a correct bank misses or may miss. If there is no warning, the reference server passes
 // every row that is not about speed. [Predict] gives the rows that `paxbank expect` prints, and an [Updater] brings an

@@ -6,4 +6,6 @@
 //
 // Verdicts, points and diagnoses depend only on the typed fields of a finding. Its text is formatted last, so a
 // reworded message changes none of them.
+//
+// It also has the checks that sets on nodes and sets on consoles share.
 package finding

@@ -22,7 +22,7 @@ var (
 	// KindLocalExecution: the set fits a course in which servers execute transfers without consensus.
 	KindLocalExecution = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckRules}
 	// kindWitness: one execution explains the output. A failure has the kind of its reason instead; see
-	// onboth.NoWitness.
+	// finding.NoWitness.
 	kindWitness = &finding.Kind{Source: result.SourceOracle, Name: result.CheckWitness}
 )
 

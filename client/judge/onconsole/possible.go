@@ -1,5 +1,3 @@
-// Package possible does the sums for a person who has to decide a console's set: which values each printed balance can
-// have. Each balance is taken by itself, so values that are all possible may still not fit together.
 package onconsole
 
 import (
@@ -12,7 +10,10 @@ import (
 	"paxbank/client/record"
 )
 
-// Balance is a printed balance with the values that can be right for it.
+// This file does the sums for a person who has to decide a console's set: which values each printed balance can
+// have. Each balance is taken by itself, so values that are all possible may still not fit together.
+
+// PossibleBalance is a printed balance with the values that can be right for it.
 type PossibleBalance struct {
 	record.Printed
 	Values oracle.Values
@@ -20,7 +21,7 @@ type PossibleBalance struct {
 	Unread bool
 }
 
-// Balances returns the printed balances of a set whose right values are known, by item. before are the sets
+// PossibleBalances returns the printed balances of a set whose right values are known, by item. before are the sets
 // that ran before it.
 func PossibleBalances(set *record.Set, before []record.Set) (list []PossibleBalance) {
 	predicted, _ := Predict(set) // nil with an error

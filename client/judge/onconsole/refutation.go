@@ -22,7 +22,7 @@ type Refutation struct {
 	Group *witness.Problem
 	// Budget has the steps that are left. All groups of a set share it.
 	Budget *int
-	// GaveUp is for package causes, which notes here that one of its own searches was cut short. This package neither
+	// GaveUp is for package diagnosis, which notes here that one of its own searches was cut short. This package neither
 	// sets nor reads it.
 	GaveUp bool
 }
@@ -59,7 +59,7 @@ func (r *Refutation) isRefuted(problem *witness.Problem) bool {
 }
 
 // newFinding returns a failed finding about some items of the group, with the lines of their transfers. reason is one
-// of the reasons of package onboth. The caller adds the message.
+// of the reasons of package finding. The caller adds the message.
 func (r *Refutation) newFinding(reason string, items []int64) finding.Finding {
 	f := finding.NoWitness(reason).Titled("%s", listItems(r.Evidence, items))
 	f.Items = lists.First(items, finding.MaxListed)

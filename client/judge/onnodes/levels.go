@@ -15,7 +15,7 @@ import (
 )
 
 // A read may ask for a consistency level that is weaker than linearizable, and may then return an older balance. This
-// file checks such reads with the search for a linearizable order from package history, by moving the start of each
+// file checks such reads with the search for a linearizable order from package serial, by moving the start of each
 // read back to the oldest moment whose balance it may return.
 //
 // For example, an item has 10, a transfer of 3 from it is answered at 2 s, and an eventual read at 5 s returns 10. As a

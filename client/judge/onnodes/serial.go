@@ -16,7 +16,7 @@ import (
 )
 
 // This file checks that the bank has behaved as if it executed one request at a time. It turns the calls, which are the
-// recorded requests with their answers and times, into operations for the search of package history.
+// recorded requests with their answers and times, into operations for the search of package serial.
 //
 // For example, item 1 has 10, and a transfer of 3 from it is answered as committed at 2 s. A read that began at 1 s may
 // return 10 or 7. A read that began at 3 s must return 7.

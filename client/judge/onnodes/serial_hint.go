@@ -14,7 +14,7 @@ import (
 // which order to try first. This file takes that order from what the bank claims. For example, if the log has the
 // transfer (2, 3, 1) at index 4 and (1, 2, 5) at index 5, the search tries them in that order.
 //
-// Package history verifies the claims, so a false one costs only time.
+// Package serial verifies the claims, so a false one costs only time.
 
 // claimedPlace returns the log indexes at which the bank says that it has executed a transfer, in the sender's and in
 // the receiver's cluster. An index is 0 if it is not known. seemsCommitted is true for a transfer without an answer

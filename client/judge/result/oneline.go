@@ -2,7 +2,7 @@ package result
 
 import "fmt"
 
-// Check formats a check on one line: its name, and its message or both values.
+// CheckLine formats a check on one line: its name, and its message or both values.
 func CheckLine(c *Check) string {
 	name := c.Source + " " + c.Check
 	if c.Target != "" {

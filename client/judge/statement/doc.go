@@ -1,7 +1,7 @@
 // Package statement writes, for each item that went wrong in a set, something like a bank statement: what happened to
 // the item, which balance follows from that, and the commands that are blamed for another balance.
 //
-// It does not search for the transfers behind a wrong balance: package causes has done that for the whole set. It
+// It does not search for the transfers behind a wrong balance: package diagnosis has done that for the whole set. It
 // changes no verdict.
 //
 // A statement is made in four steps:

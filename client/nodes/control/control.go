@@ -3,6 +3,7 @@
 //
 //	control.go   the calls to single nodes: status, configure, connect
 //	reset.go     returning all nodes to the initial balances
+//	wait.go      polling until a condition holds; package progress decides when to give up
 //	leaders.go   waiting until each cluster has a leader
 //	idle.go      telling when the nodes have finished their work
 //	timing.go    polling during failovers, to measure them

@@ -1,10 +1,3 @@
-// Package timeouts decides how long the runner waits during one set. It has no clock and makes no calls.
-//
-// The runner reports events, such as "the wait for a leader has timed out". A History sums them up, and Limits derives
-// the time for the next wait from it. The idea: a bank that may be right gets all its time, and a bank that is known to
-// be wrong is not waited for twice. The scenarios in testdata show how each event changes the limits.
-//
-// Package progress decides when one wait ends, given its limits.
 package progress
 
 import (
@@ -12,6 +5,14 @@ import (
 	"slices"
 	"time"
 )
+
+// This file decides how long the runner waits during one set. It has no clock and makes no calls.
+//
+// The runner reports events, such as "the wait for a leader has timed out". A History sums them up, and Limits derives
+// the time for the next wait from it. The idea: a bank that may be right gets all its time, and a bank that is known to
+// be wrong is not waited for twice. The scenarios in testdata show how each event changes the limits.
+//
+// Package progress decides when one wait ends, given its limits.
 
 // EventKind says what has happened. The comment of each kind names the fields of Event that it uses.
 type EventKind string

@@ -50,7 +50,7 @@ type Settings struct {
 	Midflight bool
 }
 
-// Limits tells how long each wait may last at one moment of a set. The waits have their usual limits, except in these
+// Timeouts tells how long each wait may last at one moment of a set. The waits have their usual limits, except in these
 // cases:
 //
 //	the bank was wrong in another set           waits for a cluster whose election has timed out are short

@@ -3,6 +3,9 @@
 // concurrently, Drain for reading a stream, Await for polling until a condition is
 // true, and Refused, FromNode and Explain for interpreting errors. Retries, leader
 // discovery and the decision which errors to tolerate are left to the callers.
+//
+// [DialTCP] tells a broken network from a node that is down: the machine of such a node refuses the connection, while a
+// broken network gives no answer at all.
 package rpc
 
 import (

@@ -1,5 +1,5 @@
 // Package runner executes the sets of a test set on the nodes of a bank, and records what happened. It does not decide
-// whether a set has passed: package internal/judge does that, from the record.
+// whether a set has passed: package judge does that, from the record.
 //
 //	r, err := runner.New(runner.Options{Nodes: nodes, …})
 //	result, err := r.RunSet(ctx, set) // result is a record.Set; an error means that the nodes cannot be used

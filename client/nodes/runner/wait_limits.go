@@ -10,7 +10,7 @@ import (
 // waitLimits tells how long each wait of a set may last. That depends on how the earlier waits have ended: a bank that
 // may be right gets its full time, and a bank that is known to be wrong is not waited for twice.
 //
-// Package timeouts has the rules. This type gives them the clock and a lock, so its methods may be called concurrently.
+// Package progress has the rules. This type gives them the clock and a lock, so its methods may be called concurrently.
 type waitLimits struct {
 	clock runClock
 	// settings has all inputs of the rules that do not change during the set.

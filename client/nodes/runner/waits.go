@@ -10,7 +10,7 @@ import (
 // None of these waits sleeps for a fixed time. Each polls, and ends as soon as its condition holds.
 //
 // A time with + counts only while the bank makes no progress. As long as it does make progress, the wait goes on, for
-// up to 180 s in all. Package timeouts shortens the waits for a bank that is already known to be wrong or stuck.
+// up to 180 s in all. Package progress shortens the waits for a bank that is already known to be wrong or stuck.
 //
 // Most timeouts add a problem to the record, which says why the set did not run as written. Some are followed by a
 // stuck check, which goes on trying in order to tell a stuck bank from a slow one.
@@ -57,7 +57,7 @@ import (
 // If a follower then still lacks balances, or a lock is still held, a stuck check of 45 s follows. If the cluster loses
 // its majority, its other nodes get up to 5 s to notice that.
 //
-// The times for leaders, idle nodes, Resolve and the stuck check are in package timeouts. The others follow.
+// The times for leaders, idle nodes, Resolve and the stuck check are in package progress. The others follow.
 const (
 	// statusTimeout limits a call that does little work, such as Status or SetLive.
 	statusTimeout = 3 * time.Second

@@ -1,4 +1,4 @@
-// Package gradescope parses results.json as Gradescope documents it
+// Package gradescopetest parses results.json as Gradescope documents it
 // (https://gradescope-autograders.readthedocs.io/en/latest/specs/). It is strict:
 // anything that the documentation does not contain is an error. Tests validate our
 // output with it.

@@ -20,7 +20,7 @@ const (
 
 var (
 	number = regexp.MustCompile(`\d+`)
-	// clock matches the date and the time that a logger adds, whose numbers are no items.
+	// clockPattern matches the date and the time that a logger adds, whose numbers are no items.
 	clockPattern = regexp.MustCompile(`\d{4}[-/]\d\d[-/]\d\d|\d\d:\d\d:\d\d([.,]\d+)?`)
 	// requestMark matches the line, the word, the arguments and the timestamp of a request in Marks. A short
 	// timestamp could be any number.

@@ -1,5 +1,3 @@
-// Package firsterror finds the lines that say why a build or a program has failed. The end of an output seldom does:
-// there, a script repeats its command, or a build tool gives advice.
 package crashlog
 
 import (
@@ -32,7 +30,7 @@ var harmless = regexp.MustCompile(`(?m)^.*(?:\b(?:INFO|DEBUG|TRACE)\b|(?i:\b(?:0
 
 func form(pattern string) *regexp.Regexp { return regexp.MustCompile("(?m)" + pattern) }
 
-// In returns the first error of an output that has no colours. If no tool has reported one for certain, it returns
+// FirstError returns the first error of an output that has no colours. If no tool has reported one for certain, it returns
 // the KeyLines of the lines that are not harmless. It returns nil for an empty output.
 func FirstError(output string) []string {
 	if strings.TrimSpace(output) == "" {

@@ -1,12 +1,3 @@
-// Package stacktrace finds exceptions in the output of a program, and their place in its source. From
-//
-//	Exception in thread "worker" java.lang.NullPointerException: no ballot
-//		at java.base/java.util.Objects.requireNonNull(Objects.java:259)
-//		at bank.Node.accept(Node.java:42)
-//
-// it takes the message "java.lang.NullPointerException: no ballot" and the place "Node.java:42".
-//
-// An exception is no verdict. Right programs print many, for example when a node that is down refuses a connection.
 package crashlog
 
 import (
@@ -35,7 +26,7 @@ const (
 	maxExceptions = 1000
 )
 
-// Find returns the exceptions of a text in their order.
+// Exceptions returns the exceptions of a text in their order.
 func Exceptions(text string) (all []Exception) {
 	lines := strings.Split(strings.ReplaceAll(text, "\r", ""), "\n")
 	for i := 0; i < len(lines) && len(all) < maxExceptions; i++ {

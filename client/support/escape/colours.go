@@ -1,5 +1,3 @@
-// Package colours removes from a program's output what only a terminal needs, so that the output can be quoted.
-// The result is not yet safe to print: that takes package escape.
 package escape
 
 import (
@@ -11,7 +9,7 @@ import (
 // ends with the character 0x0f.
 var sequence = regexp.MustCompile(`\x1b(?:\[[0-?]*[ -/]*[@-~]\x0f?|\][^\x07\x1b]*(?:\x07|\x1b\\)|[()][A-Z0-9]|[=>78cDEHM])`)
 
-// Strip returns text without the escape sequences of terminals.
+// StripColours returns text without the escape sequences of terminals.
 func StripColours(text string) string {
 	if !strings.Contains(text, "\x1b") {
 		return text

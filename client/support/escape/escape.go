@@ -1,4 +1,6 @@
 // Package escape makes the output of untrusted programs safe to print.
+//
+// [StripColours] only removes what a terminal needs, so that an output can be quoted. Its result is not yet safe to print.
 package escape
 
 import (

@@ -1,5 +1,7 @@
 // Package load tells how busy this machine is: whether it has room for another bank, and whether other
 // programs have held up one that runs. It needs Linux. Elsewhere there is never room, and nothing is held up.
+//
+// It also lets several copies of a bank take turns, so that none spoils the measurements of another (turns.go).
 package load
 
 import (

@@ -1,8 +1,3 @@
-// Package turns lets several copies of a bank share a machine without spoiling each other's measurements.
-//
-// A copy takes a turn while one of its commands is being timed. During that turn, no other copy is timed, and no heavy
-// work is done, such as starting nodes or judging a set. A copy that only waits needs no turn, and most sets wait most
-// of the time.
 package load
 
 import (
@@ -10,6 +5,12 @@ import (
 	"sync"
 	"time"
 )
+
+// Turns let several copies of a bank share a machine without spoiling each other's measurements.
+//
+// A copy takes a turn while one of its commands is being timed. During that turn, no other copy is timed, and no heavy
+// work is done, such as starting nodes or judging a set. A copy that only waits needs no turn, and most sets wait most
+// of the time.
 
 const (
 	// holdAfterCommand is how long a turn goes on after its command has ended. That covers what the nodes do after

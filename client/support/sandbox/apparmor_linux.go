@@ -6,7 +6,7 @@ import (
 )
 
 // appArmorSwitch is 1 on Ubuntu 24.04 and later. A program without a profile then has no capability in a user
-// namespace. A profile for bubblewrap does not suffice, since netns.Isolate makes such a namespace too.
+// namespace. A profile for bubblewrap does not suffice, since IsolateNetwork makes such a namespace too.
 const appArmorSwitch = "/proc/sys/kernel/apparmor_restrict_unprivileged_userns"
 
 // namespaceAdvice says how an ordinary user gets user namespaces, by the file of AppArmor's switch.

@@ -1,5 +1,3 @@
-// Package denied lists the system calls that a sandbox denies whatever their arguments are. The sandbox makes its
-// filter from the list, and the grader recognises a program that has failed at one of them.
 package sandbox
 
 import (
@@ -8,7 +6,10 @@ import (
 	"syscall"
 )
 
-// Call is a denied system call.
+// This file lists the system calls that a sandbox denies whatever their arguments are. The sandbox makes its
+// filter from the list, and the grader recognises a program that has failed at one of them.
+
+// DeniedCall is a denied system call.
 type DeniedCall struct {
 	Name   string
 	Number uint32
@@ -21,7 +22,7 @@ var notImplemented = regexp.MustCompile(`enosys|function not implemented|(errno|
 // failure matches a line that reports an error, or is a frame of Java's stack trace.
 var failure = regexp.MustCompile(`(?m)^.*(fail|error|exception|panic|not supported).*$|^\s*at \S+\..*$`)
 
-// NamedIn returns the denied call at which a program has failed by its output, or "".
+// DeniedCallIn returns the denied call at which a program has failed by its output, or "".
 func DeniedCallIn(output string) string {
 	output = strings.ToLower(output)
 	for _, call := range DeniedCalls {

@@ -24,6 +24,6 @@
 // (filter_linux.go) denies system calls, and a watcher (watch_linux.go) ends the sandbox
 // when it exceeds a limit that no cgroup keeps.
 //
-// Nodes share a private network (package netns) with the test driver that starts them. A
+// Nodes share a private network with the test driver that starts them. A
 // step with OwnNetwork has one for itself, in which an Outlet can lead back to this process.
 package sandbox

@@ -1,8 +1,3 @@
-// Package incident carries the failures of sandboxes to the grader.
-//
-// Between the two lie callers that go on after a failed start: a package manager is left out, a node stays down, a
-// calibration is skipped. Each would have to pass the error on, and one that forgot it would cost a student points.
-// So the sandbox reports here, and the grader watches.
 package sandbox
 
 import (
@@ -10,6 +5,12 @@ import (
 	"strings"
 	"sync"
 )
+
+// This file carries the failures of sandboxes to the grader.
+//
+// Between the two lie callers that go on after a failed start: a package manager is left out, a node stays down, a
+// calibration is skipped. Each would have to pass the error on, and one that forgot it would cost a student points.
+// So the sandbox reports here, and the grader watches.
 
 type watcher struct {
 	prefix string
@@ -24,7 +25,7 @@ var (
 // Anywhere is the argument of Watch for a process that serves only one submission.
 const Anywhere = ""
 
-// Watch collects the failures of sandboxes that work below a directory. stop returns the first one, or nil.
+// WatchIncidents collects the failures of sandboxes that work below a directory. stop returns the first one, or nil.
 func WatchIncidents(dir string) (stop func() error) {
 	w := &watcher{}
 	if dir != Anywhere {
@@ -41,7 +42,7 @@ func WatchIncidents(dir string) (stop func() error) {
 	}
 }
 
-// Report says that a sandbox has failed through no fault of its program. work is the program's directory.
+// ReportIncident says that a sandbox has failed through no fault of its program. work is the program's directory.
 func ReportIncident(work string, err error) {
 	mu.Lock()
 	defer mu.Unlock()

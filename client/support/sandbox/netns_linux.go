@@ -1,5 +1,3 @@
-// Package netns gives a test driver and the nodes that it starts a private network: a
-// network namespace with nothing but a loopback.
 package sandbox
 
 import (
@@ -13,13 +11,16 @@ import (
 	"kernel.org/pub/linux/libs/security/libcap/psx"
 )
 
+// This file gives a test driver and the nodes that it starts a private network: a
+// network namespace with nothing but a loopback.
+
 // variable is set for a process in a private network, to "try" for one that ends at once.
 const variable = "PAXBANK_PRIVATE_NETWORK"
 
-// Private: this process is in a private network, with nothing but what it started.
+// PrivateNetwork: this process is in a private network, with nothing but what it started.
 var PrivateNetwork bool
 
-// Early has to be called before anything else is done. It prepares the private network
+// EnterNetwork has to be called before anything else is done. It prepares the private network
 // that this process is in.
 func EnterNetwork() {
 	value := os.Getenv(variable)
@@ -37,7 +38,7 @@ func EnterNetwork() {
 	PrivateNetwork = true
 }
 
-// Try says why this program cannot be started in a private network.
+// TryNetwork says why this program cannot be started in a private network.
 func TryNetwork() error {
 	cmd := exec.Command("/proc/self/exe")
 	IsolateNetwork(cmd)
@@ -48,7 +49,7 @@ func TryNetwork() error {
 	return nil
 }
 
-// Isolate makes a command that has not been started yet, and that calls Early, run in a
+// IsolateNetwork makes a command that has not been started yet, and that calls Early, run in a
 // private network. The kernel kills it when the thread that starts it ends; so the
 // caller keeps that (runtime.LockOSThread) until the command has ended.
 func IsolateNetwork(cmd *exec.Cmd) {

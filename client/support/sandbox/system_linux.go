@@ -26,7 +26,7 @@ func Early() {
 }
 
 // Worker makes a command that has not been started yet, and that calls Early, run in a
-// private network, as netns.Isolate does. It reports whether it did: not from inside of
+// private network, as IsolateNetwork does. It reports whether it did: not from inside of
 // one, nor where there are no namespaces.
 func Worker(cmd *exec.Cmd) bool {
 	possible := !PrivateNetwork && system().kind == bubblewrap
@@ -157,7 +157,7 @@ func (p *Policy) Withhold(paths ...string) (problems []string) {
 	return problems
 }
 
-// ports that programs may connect to which share a network with others: those of nodes,
+// networkPorts that programs may connect to which share a network with others: those of nodes,
 // without what other programs listened on when this process began.
 var networkPorts = sync.OnceValue(freePorts)
 

@@ -11,7 +11,7 @@ import (
 // historySteps bounds the search for a serial order.
 const historySteps = 20_000
 
-// serialisable checks a history with package history, within a budget of steps.
+// serialisable checks a history with package serial, within a budget of steps.
 func serialisable(initial func(item int64) int64, ops []sim.Operation) sim.HistoryResult {
 	outcomes := map[bank.Outcome]serial.Outcome{bank.OutcomeNone: serial.Indeterminate,
 		bank.OutcomeCommitted: serial.Committed, bank.OutcomeInsufficientFunds: serial.InsufficientFunds}

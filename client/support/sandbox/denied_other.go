@@ -2,5 +2,5 @@
 
 package sandbox
 
-// Calls is empty, since only Linux has a sandbox.
+// DeniedCalls is empty, since only Linux has a sandbox.
 var DeniedCalls []DeniedCall

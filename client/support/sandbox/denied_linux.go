@@ -2,7 +2,7 @@ package sandbox
 
 import "golang.org/x/sys/unix"
 
-// Calls are the denied calls. newFilter of package sandbox gives the reasons.
+// DeniedCalls are the denied calls. newFilter of package sandbox gives the reasons.
 var DeniedCalls = []DeniedCall{
 	{"memfd_create", unix.SYS_MEMFD_CREATE, unix.ENOSYS},
 	{"memfd_secret", unix.SYS_MEMFD_SECRET, unix.ENOSYS},

@@ -1,8 +1,10 @@
-// Package stamp gives events their times. Verdicts take the order of events from these times, so each is later than
+// Package clock gives events their times. Verdicts take the order of events from these times, so each is later than
 // all before it, however coarse the system's clock is.
 //
 // Take all times that are compared with each other from here. On Windows, those of package time differ from them by
 // milliseconds, which is good enough only for deadlines.
+//
+// [Sleep] waits in a way that an interrupt can end.
 package clock
 
 import (

@@ -1,5 +1,3 @@
-// Package tracepb converts the events that a node records to the messages of Inspect.Trace
-// and back.
 package pbconv
 
 import (
@@ -7,7 +5,7 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// ToProto converts an event of a node.
+// EventsToProto converts an event of a node.
 func EventsToProto(e *trace.Event) *pb.TraceEvent {
 	return &pb.TraceEvent{
 		TimeUs: e.Time, Kind: string(e.Kind), Peer: e.To, Message: string(e.Message), Number: e.Number,
@@ -16,7 +14,7 @@ func EventsToProto(e *trace.Event) *pb.TraceEvent {
 	}
 }
 
-// FromProto is the inverse of ToProto. clip shortens texts, since any program can be a node.
+// EventsFromProto is the inverse of ToProto. clip shortens texts, since any program can be a node.
 func EventsFromProto(p *pb.TraceEvent, clip func(string) string) trace.Event {
 	return trace.Event{
 		Time: p.GetTimeUs(), Kind: trace.Kind(clip(p.GetKind())), To: clip(p.GetPeer()), Message: trace.Message(clip(p.GetMessage())), Number: p.GetNumber(),

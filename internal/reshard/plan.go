@@ -1,4 +1,4 @@
-// Package planner decides which items should move to other clusters, so that fewer
+// Package reshard decides which items should move to other clusters, so that fewer
 // transfers are cross-shard. It is pure and deterministic: the same problem has the same
 // plan.
 //

@@ -1,4 +1,4 @@
-// Package rest decides how long a console is asked for the balances of a set. It is pure.
+// Package settle decides how long a console is asked for the balances of a set. It is pure.
 //
 // Many consoles show their prompt before their transfers are done. So they are asked until two readings agree, and
 // beyond that while more time can change what the readings mean. The caller says what a reading means; the times are

@@ -1,4 +1,3 @@
-// Package netdelay reads the delay of messages between nodes, as --delay and course files give it.
 package course
 
 import (
@@ -8,13 +7,13 @@ import (
 	"time"
 )
 
-// Max is the longest delay. No bank elects a leader in time with more.
+// MaxDelay is the longest delay. No bank elects a leader in time with more.
 const MaxDelay = 10 * time.Second
 
 // Delay is how long a message takes, one way: within a cluster, and between two.
 type Delay struct{ Within, Between time.Duration }
 
-// Parse reads "20ms", or "1ms,40ms" with another delay between clusters. "" and "0" are no delay.
+// ParseDelay reads "20ms", or "1ms,40ms" with another delay between clusters. "" and "0" are no delay.
 func ParseDelay(text string) (Delay, error) {
 	if text == "" || text == "0" {
 		return Delay{}, nil

@@ -1,4 +1,4 @@
-// Package plantest gives tests a plan on a fake bank, which runs a set in milliseconds.
+// Package harnesstest gives tests a plan on a fake bank, which runs a set in milliseconds.
 package harnesstest
 
 import (

@@ -1,4 +1,4 @@
-// Package history decides whether a history of a bank is strictly serialisable: whether
+// Package serial decides whether a history of a bank is strictly serialisable: whether
 // all transfers and reads have one serial order that respects real time (an operation
 // that ended before another began precedes it) and in which every outcome is correct.
 // Since operations are short and name their items, this is linearisability of the whole
@@ -26,7 +26,7 @@
 //
 // # Files
 //
-//	history.go  the interface
+//	serial.go   the interface
 //	hint.go     verifying the order that the bank claims
 //	pieces.go   splitting a history into independent pieces
 //	greedy.go   likely orders

@@ -1,5 +1,3 @@
-// Package printout has the verdict on an output that a program printed earlier, and writes it for
-// the command transcript.
 package cli
 
 import (
@@ -19,7 +17,7 @@ import (
 	"paxbank/client/support/escape"
 )
 
-// Verdict is the verdict on an output.
+// printoutVerdict is the verdict on an output.
 type printoutVerdict struct {
 	Output    string         `json:"output"`
 	Verdict   result.Verdict `json:"verdict"`
@@ -39,7 +37,7 @@ type judgedSet struct {
 	record     record.Set
 }
 
-// Judge checks the balances of an output.
+// judgePrintout checks the balances of an output.
 func judgePrintout(path string, sets []record.Set) printoutVerdict {
 	verdicts := judge.Run(sets, nil)
 	r := printoutVerdict{Output: path, verdicts: verdicts}

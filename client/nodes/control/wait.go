@@ -1,10 +1,3 @@
-// Package waiting polls a bank until a condition holds. It has the clock and makes the calls. Package progress decides
-// when the wait is given up.
-//
-//	result := waiting.Until(ctx, limits, func(ctx context.Context) (done bool, missing string) {
-//		status, _ := waiting.Status(ctx, node, "n1", 0)
-//		return status.GetReady(), "n1 to lead"
-//	})
 package control
 
 import (

@@ -1,4 +1,3 @@
-// Package executable finds the program of a command, so that one command line works on every system.
 package child
 
 import (
@@ -9,7 +8,7 @@ import (
 	"runtime"
 )
 
-// Find is exec.LookPath for a command that starts in dir; "" is the working directory.
+// FindProgram is exec.LookPath for a command that starts in dir; "" is the working directory.
 func FindProgram(dir, name string) (string, error) {
 	if dir != "" && !isBare(name) && !isRooted(name) {
 		name = dir + string(filepath.Separator) + name // Join would make a bare name of ./node

@@ -1,4 +1,3 @@
-// Package childlog opens the file to which a child process prints.
 package child
 
 import (
@@ -8,7 +7,7 @@ import (
 	"runtime"
 )
 
-// Open creates a file if it is missing, and opens it so that what is written follows what it has. flag is that of
+// OpenLog creates a file if it is missing, and opens it so that what is written follows what it has. flag is that of
 // os.OpenFile, such as os.O_WRONLY.
 //
 // On Windows, os.O_APPEND gives a handle without the right to write anywhere but at the end, and Git's sh and its

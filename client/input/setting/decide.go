@@ -1,8 +1,10 @@
-// Package choice has the [Setting] of a run, which is its bank and its rules, and the table of its [Parts]. Every
+// Package setting has the [Setting] of a run, which is its bank and its rules, and the table of its [Parts]. Every
 // command asks [Decide] for the setting, so all come to the same answer. It is pure: package plan reads the files.
 //
 // For example, the course says `order: serial`, the command line has --clusters 2, and paxbank.yaml names a node. Then
 // the bank has 2 clusters (--clusters), the order is serial (the course), and the rules are lenient (the program).
+//
+// A [Description] names what a result has measured, in the same words for runs and benchmarks.
 package setting
 
 import (

@@ -1,5 +1,3 @@
-// Package reach opens paxbank's own connections to nodes. It also tells a broken network from a node that is down: the
-// machine of such a node refuses the connection, while a broken network gives no answer at all.
 package rpc
 
 import (
@@ -16,7 +14,7 @@ import (
 // ConnectTimeout limits one whole attempt to connect, including a slow name server and the handshakes of TLS and gRPC.
 const ConnectTimeout = 32 * time.Second
 
-// Dial connects to the node at an address. If the network later drops all packets, the connection fails within seconds.
+// DialTCP connects to the node at an address. If the network later drops all packets, the connection fails within seconds.
 func DialTCP(ctx context.Context, address string) (net.Conn, error) {
 	// ports.Dial marks the connection as paxbank's own, so that it is not mistaken for one between two nodes.
 	dial := func(ctx context.Context) (net.Conn, error) { return ports.Dial(ctx, address) }

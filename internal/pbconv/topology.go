@@ -1,5 +1,3 @@
-// Package topologypb converts a topology between its protobuf form, which is sent to
-// nodes and stored in their data directories, and package topology.
 package pbconv
 
 import (
@@ -10,7 +8,7 @@ import (
 	pb "paxbank/proto/paxbank/v1"
 )
 
-// ToProto returns the protobuf form of t. Equal topologies give equal messages, because
+// TopologyToProto returns the protobuf form of t. Equal topologies give equal messages, because
 // balances are sorted by item. Item names are omitted; only the client uses them.
 func TopologyToProto(t *topology.Topology) *pb.Topology {
 	p := &pb.Topology{
@@ -36,7 +34,7 @@ func TopologyToProto(t *topology.Topology) *pb.Topology {
 	return p
 }
 
-// FromProto returns the validated topology of p. The error is written for the person
+// TopologyFromProto returns the validated topology of p. The error is written for the person
 // who wrote the topology.
 func TopologyFromProto(p *pb.Topology) (*topology.Topology, error) {
 	if p == nil {

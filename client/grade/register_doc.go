@@ -1,2 +1,0 @@
-// Package register decides which submission of a class a file is.
-package grade

@@ -1,2 +1,0 @@
-// Package onboth has the checks that sets on nodes and sets on consoles share.
-package finding
