@@ -161,7 +161,7 @@ func (r *costResult) print(w io.Writer) error {
 				continue
 			}
 			delay := time.Duration(at.DelayMicros) * time.Microsecond
-			timings = append(timings, []string{kindLabels[t.Kind], delay.String(), textfmt.Thousands(int64(at.Transfers)), duration(float64(at.FastestMicros))})
+			timings = append(timings, []string{kindLabels[t.Kind], delay.String(), textfmt.Thousands(int64(at.Transfers)), textfmt.Latency(float64(at.FastestMicros))})
 		}
 	}
 	p := &printer{w: w}

@@ -151,7 +151,7 @@ type limit struct {
 // limitable has a row for each of condition.Measures, after condition.Expand.
 var limitable = withLatencyLimits(map[string]limit{
 	condition.Throughput: {of: (*Result).throughput, show: func(v float64) string { return textfmt.Rate(v) + "/s" }},
-	condition.Failover:   {of: (*Result).longestFailover, show: duration},
+	condition.Failover:   {of: (*Result).longestFailover, show: textfmt.Latency},
 	condition.Failed: {
 		of:   func(r *Result, _ string) condition.Figure { return condition.Exactly(r.failedPercent()) },
 		show: func(v float64) string { return fmt.Sprintf("%.3g %%", v) },
@@ -161,7 +161,7 @@ var limitable = withLatencyLimits(map[string]limit{
 func withLatencyLimits(limits map[string]limit) map[string]limit {
 	for _, s := range allStatistics {
 		of := func(r *Result, target string) condition.Figure { return r.waits(target).figure(s.name) }
-		limits[s.name] = limit{of, duration, s}
+		limits[s.name] = limit{of, textfmt.Latency, s}
 	}
 	return limits
 }

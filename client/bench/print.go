@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -138,19 +137,6 @@ func optional(v *float64, show func(float64) string) string {
 
 func tenths(v float64) string  { return strconv.FormatFloat(v, 'f', 1, 64) }
 func percent(v float64) string { return fmt.Sprintf("%.1f %%", 100*v) }
-
-// duration formats microseconds with a suitable unit.
-func duration(us float64) string {
-	switch {
-	case us < 100 && us != math.Trunc(us):
-		return fmt.Sprintf("%.1f µs", us)
-	case us < 1000:
-		return fmt.Sprintf("%.0f µs", us)
-	case us < 1_000_000:
-		return fmt.Sprintf("%.2f ms", us/1000)
-	}
-	return fmt.Sprintf("%.2f s", us/1_000_000)
-}
 
 // capitalized returns a text of ours, which is ASCII at its start, as the beginning of a sentence.
 func capitalized(text string) string {

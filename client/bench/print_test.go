@@ -146,7 +146,7 @@ func TestConcludeChoosesTheMedian(t *testing.T) {
 			t.Errorf("%s: shows a run that is %s, exit code %d, want %d", verdict, r.Verdict, r.exitCode(), code)
 		}
 	}
-	if !slices.Equal([]string{textfmt.Thousands(-1234567), textfmt.Thousands(999), textfmt.Rate(9.94), duration(1500)}, []string{"-1,234,567", "999", "9.9", "1.50 ms"}) {
+	if !slices.Equal([]string{textfmt.Thousands(-1234567), textfmt.Thousands(999), textfmt.Rate(9.94), textfmt.Latency(1500)}, []string{"-1,234,567", "999", "9.9", "1.50 ms"}) {
 		t.Error("numbers are shown otherwise")
 	}
 }

@@ -119,7 +119,7 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 		return result.ExitUsage, &exitError{result.ExitUsage, err}
 	}
 	if len(submissions) == 0 {
-		d.note("each submission takes about %s", textfmt.Words(estimate.Likely))
+		d.note("each submission takes about %s", textfmt.Duration(estimate.Likely))
 	} else {
 		d.note("%s", estimate)
 	}

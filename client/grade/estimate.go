@@ -145,9 +145,9 @@ func (e Estimate) String() string {
 	if e.Measured {
 		how = "estimated from the others"
 	}
-	text += fmt.Sprintf(": about %s (%s)", textfmt.Words(e.Likely), how)
+	text += fmt.Sprintf(": about %s (%s)", textfmt.Duration(e.Likely), how)
 	if e.Most <= tellingBound*e.Likely {
-		text += ", at most " + textfmt.Words(e.Most)
+		text += ", at most " + textfmt.Duration(e.Most)
 	}
 	return text
 }

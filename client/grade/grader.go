@@ -381,7 +381,7 @@ func (g *grader) finished(s *submission) {
 	case s.kept:
 		text += " (unchanged)"
 	case left > time.Minute:
-		text += "; about " + textfmt.Words(left) + " left"
+		text += "; about " + textfmt.Duration(left) + " left"
 	}
 	g.Note("%s", text)
 }

@@ -66,7 +66,7 @@ func (s *submission) update(ctx context.Context) error {
 	if was, is := score.Text(s.last.Score), score.Text(s.grade.Score); was != is {
 		s.Progress("")
 		s.Note("%s: %s of %s points by the current suite (before: %s); nothing was run",
-			escape.Text(s.grade.Submission), textfmt.OrNone(is), score.Format(s.grade.Max), textfmt.OrNone(was))
+			escape.Text(s.grade.Submission), textfmt.OrNoScore(is), score.Format(s.grade.Max), textfmt.OrNoScore(was))
 	}
 	return nil
 }

@@ -16,7 +16,6 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/worker"
 	"paxbank/client/support/escape"
-	"paxbank/client/support/procgroup"
 	"paxbank/client/support/textfmt"
 )
 
@@ -68,7 +67,7 @@ func (s *submission) outcomeOfRun(run *score.SectionRun, j *worker.Job, end *wor
 	passed := run.Passed()
 	faults = append(s.copy.DiagnoseRun(run, console, j.Dir), faults...)
 	if console && s.Suite.Limits.Memory == 0 {
-		faults = append(faults, score.SharedMemoryFaults(run, procgroup.Size(s.Programs.OrDefaults().Memory))...)
+		faults = append(faults, score.SharedMemoryFaults(run, textfmt.Size(s.Programs.OrDefaults().Memory))...)
 	}
 	if end.Ending != "" {
 		faults, run.Tools = append(faults, s.copy.EndingFaults(end.Ending)...), s.tools()

@@ -113,11 +113,11 @@ func (t *trial) verdicts(r *score.SectionResult) (lines []string, obstacle strin
 	for _, set := range r.Sets {
 		if run.Set(set.Set) == nil && t.cutShort(r) {
 			const format = "%s, set %d: no verdict within %s; grading waits longer (%s)"
-			lines = append(lines, fmt.Sprintf(format, name, set.Set, textfmt.Words(trialLimit), textfmt.OneLine(t.doing)))
+			lines = append(lines, fmt.Sprintf(format, name, set.Set, textfmt.Duration(trialLimit), textfmt.OneLine(t.doing)))
 			break
 		}
 		waits = waits || set.Verdict == result.Unknown
-		lines = append(lines, textfmt.Joined(fmt.Sprintf("%s, set %d: %s", name, set.Set, set.Verdict), set.Note))
+		lines = append(lines, textfmt.Remarks(fmt.Sprintf("%s, set %d: %s", name, set.Set, set.Verdict), set.Note))
 	}
 	for _, other := range run.FurtherAttempts() {
 		lines = append(lines, other.String())
@@ -174,5 +174,5 @@ func (t *trial) forecast(s *suite.Suite, description *transcript.Console, r *sco
 		total += time.Duration(sec.Repeats) * (time.Duration(starts)*perStart + time.Duration(sets)*perSet)
 	}
 	const format = "At this pace the whole suite takes %s %s, one set after the other. Faults, failed sets and measuring speed add to that."
-	return fmt.Sprintf(format, about, textfmt.Words(max(total, time.Second)))
+	return fmt.Sprintf(format, about, textfmt.Duration(max(total, time.Second)))
 }

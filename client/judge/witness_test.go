@@ -13,6 +13,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
+	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
@@ -264,7 +265,7 @@ func TestKeptSetsOfARightBankPass(t *testing.T) {
 		story := ""
 		for range 5 {
 			set := b.set()
-			story += fmt.Sprintln(set.Set.Live, textfmt.FirstFew(set.Set.Commands, 9, func(c testset.Command) string { return cmp.Or(c.Text, "LF") }), b.nodes, len(set.Console.Balances))
+			story += fmt.Sprintln(set.Set.Live, textfmt.List(lists.Map(set.Set.Commands, func(c testset.Command) string { return cmp.Or(c.Text, "LF") }), 9), b.nodes, len(set.Console.Balances))
 			carry.Begin(set)
 			if v := Judge(set, nil); v.Verdict != Pass {
 				t.Errorf("seed %d: %s: %s\n%s", seed, v.Verdict, v.Checks[0].Message, story)
@@ -350,7 +351,7 @@ func TestFaultsAcrossKeptSets(t *testing.T) {
 		story, undecidable := "", false
 		for range 4 {
 			set := b.set()
-			story += fmt.Sprintln(set.Set.Live, textfmt.FirstFew(set.Set.Commands, 9, func(c testset.Command) string { return c.Kind.String() + c.Node + c.Text }), b.nodes, len(set.Console.Balances))
+			story += fmt.Sprintln(set.Set.Live, textfmt.List(lists.Map(set.Set.Commands, func(c testset.Command) string { return c.Kind.String() + c.Node + c.Text }), 9), b.nodes, len(set.Console.Balances))
 			damaged, console := *set, *set.Console
 			console.Balances, damaged.Console = slices.Clone(console.Balances), &console
 			carry.Begin(set)

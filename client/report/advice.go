@@ -11,6 +11,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/judge/statement"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // adviceLines is the room for the end of a run on a terminal of 24 lines. The verdict above may take two lines, and the
@@ -164,7 +165,7 @@ func (p *printer) clearestStatement(v *result.SetVerdict, size statementSize) {
 		legend = append(legend, "A wrong balance is marked with !.")
 	}
 	if more := len(v.Statements) - 1; more > 0 {
-		legend = append(legend, fmt.Sprintf("The report has %s.", count(more, "more wrong item", "more wrong items")))
+		legend = append(legend, fmt.Sprintf("The report has %s.", textfmt.Count(more, "more wrong item")))
 	}
 	if legend != nil {
 		p.text("  ", 2, 2, strings.Join(legend, " "))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // delayText says which delay the messages between nodes had in some sets, or is "" if none was asked for.
@@ -24,6 +25,6 @@ func delayText(sets []*record.Set) string {
 		return ""
 	}
 	slices.Sort(delays)
-	in := count(len(delays), "set", "sets")
+	in := textfmt.Count(len(delays), "set")
 	return fmt.Sprintf("Messages between nodes had a delay of %s in %s.", strings.Join(slices.Compact(delays), " or "), in)
 }

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/input/faults"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // enforcementOf returns how the nodes of a set were failed, or nil if none was or that is not recorded.
@@ -56,8 +57,8 @@ func faultsText(sets []*record.Set) string {
 	case enforced+cut == 0:
 		return fmt.Sprintf("Failed nodes were %s; paxbank did not cut their links (%s).%s", how, why, remedy)
 	}
-	return fmt.Sprintf("%s in %s. In %s, paxbank did not cut their links (%s).%s", achieved, count(enforced+cut, "set", "sets"),
-		count(requested, "other set", "other sets"), why, remedy)
+	return fmt.Sprintf("%s in %s. In %s, paxbank did not cut their links (%s).%s", achieved, textfmt.Count(enforced+cut, "set"),
+		textfmt.Count(requested, "other set"), why, remedy)
 }
 
 // faults prints delayText for a run, and faultsText if the enforcement is of interest.

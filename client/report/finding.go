@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
+	"paxbank/client/support/textfmt"
 )
 
 // Finding is a mistake as readers of a report see it: a known cause or, if none was found,
@@ -103,10 +104,10 @@ func (f Finding) Where() string {
 func (f Finding) Rest() string {
 	var parts []string
 	if f.Following > 0 {
-		parts = append(parts, count(f.Following, "more check failed because of this", "more checks failed because of this"))
+		parts = append(parts, textfmt.Count(f.Following, "more check failed because of this", "more checks failed because of this"))
 	}
 	if others := f.More - f.Following; others > 0 {
-		parts = append(parts, count(others, "more check did not pass", "more checks did not pass"))
+		parts = append(parts, textfmt.Count(others, "more check did not pass", "more checks did not pass"))
 	}
 	return strings.Join(parts, "; ")
 }
@@ -170,7 +171,7 @@ func distinct(list []mistake, known string) (out []mistake) {
 	}
 	for i := range out {
 		if others := places[out[i].Text] - 1; others > 0 {
-			out[i].Where += ", and " + count(others, "other place", "other places")
+			out[i].Where += ", and " + textfmt.Count(others, "other place")
 		}
 	}
 	return out

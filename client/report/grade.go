@@ -14,6 +14,7 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/record/speed"
 	"paxbank/client/support/escape"
+	"paxbank/client/support/textfmt"
 )
 
 // Grade is the result of one run of a test set, or of one submission that was graded by a
@@ -221,7 +222,7 @@ func Join(grades []*Grade) *Grade {
 	if len(grades) == 1 {
 		return grades[0]
 	}
-	all := &Grade{Suite: count(len(grades), "test set", "test sets")}
+	all := &Grade{Suite: textfmt.Count(len(grades), "test set")}
 	var notes []string
 	for i, g := range grades {
 		if i == 0 {
@@ -259,7 +260,7 @@ func (g *Grade) measure(run *record.Run) {
 		g.LeaderboardNote += sentence(overlapped) + ". "
 	}
 	if _, atLeast := l.Statistic(testset.CheckP99); atLeast {
-		g.LeaderboardNote += "The true latencies are higher: " + count(l.Unanswered, "command", "commands") + " had no answer."
+		g.LeaderboardNote += "The true latencies are higher: " + textfmt.Count(l.Unanswered, "command") + " had no answer."
 	}
 	g.LeaderboardNote = strings.TrimSpace(g.LeaderboardNote)
 }
@@ -287,15 +288,8 @@ func (g *Grade) Public() *Grade {
 	p.Total()
 	// A rank would reveal whether the hidden sections passed.
 	p.Leaderboard, p.LeaderboardNote = nil, ""
-	p.Note = strings.TrimSpace(fmt.Sprintf("%s\n%s not shown here", g.Note, count(hidden, "section is", "sections are")))
+	p.Note = strings.TrimSpace(fmt.Sprintf("%s\n%s not shown here", g.Note, textfmt.Count(hidden, "section is", "sections are")))
 	return &p
-}
-
-func count(n int, one, many string) string {
-	if n == 1 {
-		return "1 " + one
-	}
-	return fmt.Sprintf("%d %s", n, many)
 }
 
 // title returns the name of the grade on one line.

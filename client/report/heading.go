@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/judge/result"
 	"paxbank/client/support/lists"
+	"paxbank/client/support/textfmt"
 )
 
 // heading returns what a report begins with: the score, and how its parts have ended, as in
@@ -29,12 +30,12 @@ func (g *Grade) tally() string {
 	if len(g.Sections) == 0 {
 		return ""
 	}
-	parts, all, noun := g.Sections, count(len(g.Sections), "section", "sections"), "set"
+	parts, all, noun := g.Sections, textfmt.Count(len(g.Sections), "section"), "set"
 	if len(parts) == 1 && !parts[0].NotGraded && len(parts[0].Sets) > 1 { // "0 of 1 section" would say little
 		parts = lists.Map(parts[0].Sets, func(set GradedSet) Section { return Section{Verdict: set.Verdict} })
 	}
 	if g.Submission == "" || len(parts) != len(g.Sections) {
-		all, noun = count(len(parts), "set", "sets"), ""
+		all, noun = textfmt.Count(len(parts), "set"), ""
 	}
 
 	ended := map[string]int{}

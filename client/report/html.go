@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"paxbank/client/judge/result"
+	"paxbank/client/support/textfmt"
 )
 
 //go:embed report.html.tmpl
@@ -215,7 +216,7 @@ func (s *GradedSet) row() htmlRow {
 	if title := s.title(); title != "" {
 		about = append(about, title)
 	} else if s.Result != nil {
-		about = append(about, count(ownCommands(s.Result), "command", "commands"))
+		about = append(about, textfmt.Count(ownCommands(s.Result), "command"))
 	}
 	if s.Note != "" {
 		about = append(about, oneLine(s.Note, maxMessage))

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/judge/expect"
 	"paxbank/client/judge/result"
+	"paxbank/client/support/textfmt"
 )
 
 // mismatches prints every row of the expected file that a set did not pass.
@@ -47,7 +48,7 @@ func (p *printer) excused(sets []result.SetVerdict) {
 // countExcused says how many they are.
 func (p *printer) countExcused(sets []result.SetVerdict) {
 	n := len(rowTable(sets, isExcused).rows)
-	p.footnote(n > 0, count(n, "expected row was", "expected rows were")+" excused: the bank gave another result that is also right. The report lists both")
+	p.footnote(n > 0, textfmt.Count(n, "expected row was", "expected rows were")+" excused: the bank gave another result that is also right. The report lists both")
 }
 
 // titled prints a table unless it is empty.

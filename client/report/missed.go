@@ -8,7 +8,7 @@ import (
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	wording "paxbank/client/support/textfmt"
+	"paxbank/client/support/textfmt"
 )
 
 // A set keeps its points if its fault does not happen. So wherever a pass is shown, it says that too.
@@ -64,7 +64,7 @@ func secondTries(set *record.Set) []string {
 	}
 
 	const mostNamed = 3
-	named := wording.FirstFew(commands, mostNamed, func(command string) string { return command })
+	named := textfmt.List(commands, mostNamed)
 	return []string{"needed a second try for " + named + ", which the bank refused at first"}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
+	"paxbank/client/support/textfmt"
 )
 
 // maxMissedRows is the number of rows that are printed in full for a set. A table has the others.
@@ -72,7 +73,7 @@ func (p *printer) missedRows(v *result.SetVerdict, i int) bool {
 		p.missedRow(c)
 	}
 	if more := len(rows) - maxMissedRows; more > 0 {
-		p.printf("  %s not match.\n", count(more, "more row does", "more rows do"))
+		p.printf("  %s not match.\n", textfmt.Count(more, "more row does", "more rows do"))
 	}
 	return len(rows) > 0
 }

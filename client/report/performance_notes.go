@@ -86,7 +86,7 @@ func lockNote(held speed.Latency) string {
 		return ""
 	}
 	return fmt.Sprintf("Items were locked %s, for %s on average and %s at most",
-		count(held.Count, "time", "times"), textfmt.Latency(held.Mean), textfmt.Latency(held.Max))
+		textfmt.Count(held.Count, "time"), textfmt.Latency(held.Mean), textfmt.Latency(held.Max))
 }
 
 func leftOutNote(whole *speed.Speed) string {

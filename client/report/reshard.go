@@ -9,6 +9,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // Reshard is what a PrintReshard did.
@@ -57,7 +58,7 @@ func reshardsOf(set *record.Set) (list []Reshard) {
 func (r *Reshard) lines(set *record.Set, limit int) (lines []string) {
 	for i, m := range r.Moved {
 		if i == limit {
-			return append(lines, fmt.Sprintf("… %s", count(len(r.Moved)-i, "more item", "more items")))
+			return append(lines, fmt.Sprintf("… %s", textfmt.Count(len(r.Moved)-i, "more item")))
 		}
 		lines = append(lines, fmt.Sprintf("(%s, %s, %s)", set.Topology.ItemName(m.Item), m.From, m.To))
 	}

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/judge/oracle"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // Screen prints a run while it is in progress: a line for each set, and after the last set the
@@ -104,11 +105,11 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 		most = max(most, n)
 		hasLocks = hasLocks || len(s.plan.Sets[i].Topology.Clusters) > 1
 	}
-	nodes := count(most, "node", "nodes")
+	nodes := textfmt.Count(most, "node")
 	if least < most {
 		nodes = fmt.Sprintf("%d to %s", least, nodes)
 	}
-	text := fmt.Sprintf("%s: %s on %s, %s", testset, count(len(s.plan.Sets), "set", "sets"), nodes, implementation)
+	text := fmt.Sprintf("%s: %s on %s, %s", testset, textfmt.Count(len(s.plan.Sets), "set"), nodes, implementation)
 	if semantics == oracle.Course && hasLocks {
 		text += ", lenient rules (your bank may abort a transfer whose item is locked)"
 	}
@@ -181,7 +182,7 @@ func (s *Screen) line(l *line) {
 	if l.missed { // in front, since the rest may be cut
 		head += withoutItsFault + ": "
 	}
-	text := cmp.Or(l.title, count(l.commands, "command", "commands"))
+	text := cmp.Or(l.title, textfmt.Count(l.commands, "command"))
 	if l.tries > 0 {
 		text += fmt.Sprintf(", attempt %d", l.tries+1)
 	}
@@ -275,7 +276,7 @@ func (p *printer) causes(set *record.Set, v *result.SetVerdict, limit int) {
 
 	p.deadlineHint(set, v)
 	if more := all - limit; more > 0 {
-		p.printf("  %s in the report\n", count(more, "more cause is", "more causes are"))
+		p.printf("  %s in the report\n", textfmt.Count(more, "more cause is", "more causes are"))
 	}
 	explained, others := map[int]bool{}, 0
 	for i := range v.Causes {
@@ -289,7 +290,7 @@ func (p *printer) causes(set *record.Set, v *result.SetVerdict, limit int) {
 		}
 	}
 	if others > 0 {
-		p.printf("  %s\n", count(others, "other check failed too", "other checks failed too"))
+		p.printf("  %s\n", textfmt.Count(others, "other check failed too", "other checks failed too"))
 	}
 }
 
@@ -348,7 +349,7 @@ func (s *Screen) closing(run *record.Run, rv *result.RunVerdict) {
 		return
 	}
 
-	tally := fmt.Sprintf("%d of %s passed%s", passed, count(all, "set", "sets"), withoutFaults(rv.Sets, ""))
+	tally := fmt.Sprintf("%d of %s passed%s", passed, textfmt.Count(all, "set"), withoutFaults(rv.Sets, ""))
 	if ran < all {
 		tally += fmt.Sprintf(", %d not run", all-ran)
 	}

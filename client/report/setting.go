@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // What the values of --order and --fault mean.
@@ -58,7 +59,7 @@ func settingFacts(sets []*record.Set) [][2]string {
 func sizeInWords(set *record.Set) string {
 	t := set.Topology
 	return fmt.Sprintf("%s in %s, and %d items with an initial balance of %d",
-		count(len(t.Nodes()), "node", "nodes"), count(len(t.Clusters), "cluster", "clusters"), t.ItemCount(), t.InitialBalance)
+		textfmt.Count(len(t.Nodes()), "node"), textfmt.Count(len(t.Clusters), "cluster"), t.ItemCount(), t.InitialBalance)
 }
 
 func balancesInWords(set *record.Set) string {

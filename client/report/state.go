@@ -16,6 +16,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // notReported stands for a table or a row of which the nodes have said nothing. A single cell has a question mark.
@@ -283,7 +284,7 @@ func printViews(w io.Writer, set *record.Set, limit int) error {
 	t.rows, short.rows = t.rows[:min(len(t.rows), limit)], short.rows[:min(len(short.rows), limit)]
 	p.oneOf(t, short)
 	if more > 0 {
-		p.printf("%s in summary.txt, beside the report.\n", count(more, "more row is", "more rows are"))
+		p.printf("%s in summary.txt, beside the report.\n", textfmt.Count(more, "more row is", "more rows are"))
 	}
 	p.viewLegend(set.Views, set.Console == nil && (columnsOf(w) == 0 || t.width() <= columnsOf(w)))
 	failed := failedLeaders(set)
@@ -322,7 +323,7 @@ func failedLeaders(set *record.Set) string {
 		}
 	}
 	if more := len(faults) - maxFailedLeaders; more > 0 {
-		faults = append(faults[:maxFailedLeaders], "and "+count(more, "more fault", "more faults"))
+		faults = append(faults[:maxFailedLeaders], "and "+textfmt.Count(more, "more fault"))
 	}
 	return strings.Join(faults, "; ")
 }
@@ -466,7 +467,7 @@ func PrintLocks(w io.Writer, set *record.Set) error {
 		}
 		switch {
 		case n.Locks > 0 && len(n.LockTable) == 0:
-			t.add(label(set, n), "", count(n.Locks, "lock", "locks")+", which the node does not list", "", "")
+			t.add(label(set, n), "", textfmt.Count(n.Locks, "lock")+", which the node does not list", "", "")
 		case n.Live && (!n.Reachable || n.NoLockTable):
 			t.add(label(set, n), "", notReported, "", "")
 		}

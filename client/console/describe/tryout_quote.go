@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/support/crashlog"
 	"paxbank/client/support/escape"
+	"paxbank/client/support/textfmt"
 )
 
 // Quote has the lines of a log that say what went wrong.
@@ -38,10 +39,7 @@ func (q Quote) String() string {
 		text = ". It has just written into " + escape.Text(q.File) + ":"
 	}
 	for _, line := range q.Lines {
-		if letters := []rune(line); len(letters) > maxLine {
-			line = string(letters[:maxLine]) + "…"
-		}
-		text += "\n    " + escape.Text(line)
+		text += "\n    " + escape.Text(textfmt.Cut(line, maxLine))
 	}
 	return text + "\nThe whole log: " + q.Path
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"paxbank/client/support/sandbox"
+	"paxbank/client/support/textfmt"
 )
 
 // sharedTasks is the default limit on the processes and threads of a console, whose programs share one sandbox. It is
@@ -20,7 +21,7 @@ func ForConsole(p *sandbox.Policy) *sandbox.Policy {
 }
 
 // overflow is the end of a client that has printed more than is kept.
-var overflow = sandbox.Result(fmt.Sprintf("killed: printed more than %d MiB", maxText>>20))
+var overflow = sandbox.Result(fmt.Sprintf("killed: printed more than %s", textfmt.Size(maxText)))
 
 // EndAtLimit ends a session in which a process has died. It returns how all of them were killed if they have exceeded
 // a limit, or "". That is certain only once the sandbox has ended: until then, a process that the kernel has killed or

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"paxbank/client/console/transcript"
+	"paxbank/client/support/textfmt"
 )
 
 // MoveLogs appends the logs of a closed session to those in another directory. The result changes the line
@@ -99,7 +100,7 @@ func (l *logFile) update(text []byte, changed int) {
 	}
 	l.write(text[changed:])
 	if l.size > maxText {
-		l.write(fmt.Appendf(nil, "\n[the log ends at %d MiB]\n", maxText>>20))
+		l.write(fmt.Appendf(nil, "\n[the log ends at %s]\n", textfmt.Size(maxText)))
 	}
 }
 

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"paxbank/client/support/textfmt"
 )
 
 // A directory beyond these limits is hardly one project, and is not copied for every start.
@@ -17,7 +19,7 @@ const (
 	maxCopyFiles = 100_000
 )
 
-var errTooLarge = fmt.Errorf("it has more than %d GiB or %d files: start paxbank in the directory of the project", maxCopyBytes>>30, maxCopyFiles)
+var errTooLarge = fmt.Errorf("it has more than %s or %d files: start paxbank in the directory of the project", textfmt.Size(maxCopyBytes), maxCopyFiles)
 
 // copier copies a project, so that what one start writes cannot reach the next.
 type copier struct {

@@ -43,7 +43,7 @@ func (c *Class) handIns() map[string]string {
 				text = fmt.Sprintf("one of %d attempts", len(all))
 			}
 			if len(all) > 1 {
-				texts[a.name] = textfmt.Joined(text, texts[a.name])
+				texts[a.name] = textfmt.Remarks(text, texts[a.name])
 			}
 		}
 	}

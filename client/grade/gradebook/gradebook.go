@@ -69,7 +69,7 @@ func (c *Class) writeGradebook(w io.Writer) error {
 		if several {
 			cells = append(cells, textfmt.Cell(strings.Join(machines(g), "; ")))
 		}
-		cells = append(cells, strconv.FormatFloat(g.Seconds, 'f', 1, 64), textfmt.Cell("submissions/"+g.Submission), textfmt.Cell(textfmt.Joined(Note(g), handIns[g.Submission])))
+		cells = append(cells, strconv.FormatFloat(g.Seconds, 'f', 1, 64), textfmt.Cell("submissions/"+g.Submission), textfmt.Cell(textfmt.Remarks(Note(g), handIns[g.Submission])))
 		rows = append(rows, cells)
 	}
 	return csv.NewWriter(w).WriteAll(rows)
@@ -115,7 +115,7 @@ func Note(g *score.Grade) string {
 		why := cmp.Or(strings.TrimPrefix(textfmt.OneLine(next.Note), "not graded: "), "the last grading did not finish")
 		marks = append(marks, "this is the earlier result, because "+why)
 	}
-	return textfmt.Joined(append(marks, remark(g), outlasted(g), runAgain(g))...)
+	return textfmt.Remarks(append(marks, remark(g), outlasted(g), runAgain(g))...)
 }
 
 // outlasted names the first set that has a verdict although it took longer than the deadline of its description.
@@ -192,7 +192,7 @@ func remark(g *score.Grade) string {
 		return textfmt.OneLine(g.Note)
 	}
 	if r := g.Review(); r != nil {
-		return textfmt.Joined(r.Name+": "+textfmt.OneLine(r.Note), firstDoubt(r))
+		return textfmt.Remarks(r.Name+": "+textfmt.OneLine(r.Note), firstDoubt(r))
 	}
 	for i := range g.Sections {
 		r := &g.Sections[i]

@@ -260,7 +260,7 @@ func setOverview(r *score.SectionResult, number int) overview.Set {
 	o.Verdict, o.Note = string(set.Verdict), set.Note
 	for _, d := range doubtfulPasses {
 		if d.appliesTo(r, set) {
-			o.Doubt = textfmt.Joined(o.Doubt, d.Cause)
+			o.Doubt = textfmt.Remarks(o.Doubt, d.Cause)
 		}
 	}
 	switch {

@@ -124,7 +124,7 @@ func (c *Class) notes() (list []printedNote) {
 			}
 			printed[text], text = true, ""
 		}
-		if own := textfmt.Joined(handIns[g.Submission], text); own != "" {
+		if own := textfmt.Remarks(handIns[g.Submission], text); own != "" {
 			list = append(list, printedNote{escape.Text(g.Submission), own, linesFor(g)})
 		}
 	}

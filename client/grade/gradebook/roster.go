@@ -139,7 +139,7 @@ func (c *Class) markStale(matches []roster.Match) {
 	grades := c.byName()
 	for i := range matches {
 		if g := grades[matches[i].Submission]; g != nil {
-			matches[i].Reason = textfmt.Joined(matches[i].Reason, g.Stale())
+			matches[i].Reason = textfmt.Remarks(matches[i].Reason, g.Stale())
 		}
 	}
 }
@@ -216,7 +216,7 @@ type matchRow struct {
 func (r *Roster) writeMatches(w io.Writer) error {
 	rows := []matchRow{}
 	for _, m := range r.matches {
-		m.Reason = textfmt.Joined(m.Reason, m.SiteStatus)
+		m.Reason = textfmt.Remarks(m.Reason, m.SiteStatus)
 		row := matchRow{Row: textfmt.Cell(m.Row), Student: textfmt.Cell(m.Student), Submission: textfmt.Cell(m.Submission), Status: string(m.Status), Score: m.Score, Before: textfmt.Cell(m.Before), Reason: textfmt.Cell(m.Reason)}
 		if m.Line > 0 {
 			row.Line = strconv.Itoa(m.Line)

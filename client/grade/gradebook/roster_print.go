@@ -87,7 +87,7 @@ func (r *Roster) findings() (lines []string) {
 	})
 	list(roster.Replaced, func(m roster.Match) string { return fmt.Sprintf("replaced: %s of %s by %s", m.Before, m.Row, m.Score) })
 	list(roster.Marked, func(m roster.Match) string {
-		return fmt.Sprintf("left as it was: %s of %s (the submission has %s)", m.Before, m.Row, textfmt.OrNone(m.Score))
+		return fmt.Sprintf("left as it was: %s of %s (the submission has %s)", m.Before, m.Row, textfmt.OrNoScore(m.Score))
 	})
 	list(roster.NoRow, withReason)
 	list(roster.NoScore, func(m roster.Match) string { return "no score yet: " + m.Submission })

@@ -18,6 +18,8 @@ import (
 	"time"
 
 	"golang.org/x/text/encoding/charmap"
+
+	"paxbank/client/support/textfmt"
 )
 
 // member is an entry of an archive. The content of a link is its target.
@@ -121,7 +123,7 @@ func walkTar(r io.Reader, each func(member) error) error {
 		case err != nil && !errors.Is(err, tar.ErrInsecurePath):
 			return errFormat
 		case h.Size > left-overhead:
-			return fmt.Errorf("%w: the limit is %d GiB", ErrTooLarge, maxDownloadBytes>>30)
+			return fmt.Errorf("%w: the limit is %s", ErrTooLarge, textfmt.Size(maxDownloadBytes))
 		}
 		left -= max(h.Size, 0) + overhead
 		if h.Typeflag == tar.TypeXGlobalHeader { // git archive stores the commit there

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 
 	"paxbank/client/grade/identity"
+	"paxbank/client/support/textfmt"
 )
 
 // Submission is what one student or team has handed in.
@@ -260,7 +261,7 @@ func readMetadata(dir, name string) ([]byte, error) {
 	limit := identity.MetadataLimit(name)
 	data, err := io.ReadAll(io.LimitReader(f, limit+1))
 	if int64(len(data)) > limit {
-		return nil, fmt.Errorf("it is larger than %d MiB", limit>>20)
+		return nil, fmt.Errorf("it is larger than %s", textfmt.Size(int64(limit)))
 	}
 	return data, err
 }

@@ -43,7 +43,7 @@ func ownConsole(s *suite.Suite, dir, name string) (text []byte, overruled []stri
 	}
 	defer root.Close()
 	if info, err := root.Stat(name); err != nil || !info.Mode().IsRegular() || info.Size() > plan.MaxCourse {
-		return nil, nil, &score.HeldError{Review: score.BadDescription, Detail: fmt.Sprintf("%s is not a file of the submission, or larger than %s", name, textfmt.BytesText(plan.MaxCourse))}
+		return nil, nil, &score.HeldError{Review: score.BadDescription, Detail: fmt.Sprintf("%s is not a file of the submission, or larger than %s", name, textfmt.Size(plan.MaxCourse))}
 	}
 	if text, err = root.ReadFile(name); err != nil {
 		return nil, nil, Unreadable(name, err)

@@ -14,6 +14,7 @@ import (
 
 	"paxbank/client/grade/identity"
 	"paxbank/client/input/project"
+	"paxbank/client/support/textfmt"
 )
 
 // Limits of a bulk download, far above a class of a thousand.
@@ -112,7 +113,7 @@ func (d *download) place(known []identity.Identity) identity.Place {
 		if data, ok := d.metadata[d.prefix+name]; ok {
 			return data, nil
 		}
-		return nil, fmt.Errorf("it is damaged, or larger than %d MiB", identity.MetadataLimit(name)>>20)
+		return nil, fmt.Errorf("it is damaged, or larger than %s", textfmt.Size(int64(identity.MetadataLimit(name))))
 	}}
 }
 

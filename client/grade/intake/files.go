@@ -44,7 +44,7 @@ func TooManyFiles(l suite.Limits) error {
 
 // TooLarge rejects a submission for the size of its files.
 func TooLarge(l suite.Limits) error {
-	return &score.RejectedError{Why: "its files are larger than " + textfmt.BytesText(l.Bytes)}
+	return &score.RejectedError{Why: "its files are larger than " + textfmt.Size(l.Bytes)}
 }
 
 // Unreadable returns the error for a submitted file that cannot be read. That depends on the

@@ -27,7 +27,7 @@ func SetRunOf(set *record.Set, v *result.SetVerdict) *SetRun {
 		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
 		r.Doubt, r.Unanswered, r.Worked = textfmt.OneLine(c.Doubt), textfmt.OneLine(c.Unanswered), c.Worked
 		if r.Unanswered != "" {
-			r.Unanswered = textfmt.Joined(r.Unanswered, textfmt.OneLine(c.Exception), textfmt.OneLine(c.Replies))
+			r.Unanswered = textfmt.Remarks(r.Unanswered, textfmt.OneLine(c.Exception), textfmt.OneLine(c.Replies))
 		}
 		if v.Verdict == result.Unknown {
 			r.Output, r.Reason = c.End, r.reasonOnConsole()

@@ -22,14 +22,14 @@ func Advice(s *Suite) (advice []string) {
 		needed := slowTempo.ofRun(sec)
 		total += time.Duration(sec.Repeats) * needed
 		if sec.TimeFor(false) < needed {
-			advice = append(advice, fmt.Sprintf(tooShort, "the `limit` of the section "+sec.Name, sec.Limit, textfmt.Words(needed)))
+			advice = append(advice, fmt.Sprintf(tooShort, "the `limit` of the section "+sec.Name, sec.Limit, textfmt.Duration(needed)))
 		}
 		if sets := sec.Plan.Sets; sets[0].Traffic && len(sets) > 1 && !sec.OneTest {
 			advice = append(advice, fmt.Sprintf(byLuck, sec.Name))
 		}
 	}
 	if SubmissionTime(s, false) < total {
-		advice = append(advice, fmt.Sprintf(tooShort, "`limits.submission`", s.Limits.Submission, textfmt.Words(total)))
+		advice = append(advice, fmt.Sprintf(tooShort, "`limits.submission`", s.Limits.Submission, textfmt.Duration(total)))
 	}
 	return advice
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/input/plan"
+	"paxbank/client/support/textfmt"
 )
 
 // The memory limit of a worker: enough for a small test set whose nodes send answers of
@@ -54,5 +55,5 @@ func limitMemory(limit int64) {
 
 // memoryError is the error for the exit code exitMemory.
 func memoryError(limit int64) error {
-	return fmt.Errorf("the grader's own process exceeded its limit of %d MiB, because of the answers of the submission's nodes", limit>>20)
+	return fmt.Errorf("the grader's own process exceeded its limit of %s, because of the answers of the submission's nodes", textfmt.Size(int64(limit)))
 }

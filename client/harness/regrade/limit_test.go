@@ -17,7 +17,7 @@ import (
 func TestTheHistoryOfTheLargestTestSetIsNotTooLarge(t *testing.T) {
 	for size, want := range map[int64]string{
 		600 * testset.MaxCommands: "does not begin as one",
-		maxHistory + 1:            "larger than 4096 MiB",
+		maxHistory + 1:            "larger than 4 GiB",
 	} {
 		dir := t.TempDir()
 		testenv.WriteFiles(t, dir, map[string]string{record.HistoryFile: "no history\n"})

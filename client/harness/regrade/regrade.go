@@ -158,7 +158,7 @@ func (r *Regrade) readHistory() error {
 	}
 	defer f.Close()
 	if info, err := f.Stat(); err == nil && info.Size() > maxHistory {
-		return fmt.Errorf("%s: the history is larger than %d MiB, which is the limit", r.Dir, maxHistory>>20)
+		return fmt.Errorf("%s: the history is larger than %s, which is the limit", r.Dir, textfmt.Size(maxHistory))
 	}
 	run, err := record.Read(f)
 	switch {

@@ -7,13 +7,14 @@ import (
 	"strconv"
 	"strings"
 
+	"paxbank/client/support/textfmt"
 	"paxbank/internal/topology"
 )
 
 // Describe returns a bank in words, such as "3 clusters of 3 nodes, items 1–9000 with a balance of 10".
 func Describe(t *topology.Topology) string {
 	nodes := len(t.Clusters[0].Nodes)
-	shape := counted(len(t.Clusters), "cluster") + " of " + counted(nodes, "node")
+	shape := textfmt.Count(len(t.Clusters), "cluster") + " of " + textfmt.Count(nodes, "node")
 	for _, c := range t.Clusters {
 		if len(c.Nodes) != nodes {
 			shape = fmt.Sprintf("%d nodes in %d clusters", len(t.Nodes()), len(t.Clusters))
@@ -24,13 +25,6 @@ func Describe(t *topology.Topology) string {
 		text += fmt.Sprintf(", %d of them with another balance", n)
 	}
 	return text
-}
-
-func counted(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }
 
 // items returns the first and the last item, by name if all have one.

@@ -42,11 +42,7 @@ func ReadFile(path string, limit int64) ([]byte, error) {
 	if err != nil {
 		return nil, textfmt.Reason(err)
 	}
-	most := fmt.Sprintf("%d MiB", limit>>20)
-	if limit < 1<<20 {
-		most = fmt.Sprintf("%d KiB", limit>>10)
-	}
-	tooLarge := fmt.Errorf("it is larger than %s, which is the limit (split it, or leave out what is not needed)", most)
+	tooLarge := fmt.Errorf("it is larger than %s, which is the limit (split it, or leave out what is not needed)", textfmt.Size(limit))
 	if info.Size() > limit {
 		return nil, tooLarge
 	}

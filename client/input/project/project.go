@@ -67,7 +67,7 @@ func Read(dir string) (*Project, error) {
 	case !info.Mode().IsRegular(): // reading a pipe would block
 		return nil, fmt.Errorf("%s is not a file", File)
 	case info.Size() > maxBytes:
-		return nil, fmt.Errorf("%s is larger than %d KiB", File, maxBytes>>10)
+		return nil, fmt.Errorf("%s is larger than %s", File, textfmt.Size(maxBytes))
 	}
 	var data []byte
 	if err == nil {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"unicode/utf8"
+
+	"paxbank/client/support/textfmt"
 )
 
 // Error is an error or a warning about a test set or an expected file.
@@ -82,10 +84,7 @@ func (e *Error) count(more int) {
 	if e.Warning {
 		kind = "warning"
 	}
-	if e.More > 1 {
-		kind += "s"
-	}
-	e.Text = fmt.Sprintf("and %d more %s", e.More, kind)
+	e.Text = "and " + textfmt.Count(e.More, "more "+kind)
 }
 
 // Join merges lists of errors, or of warnings, about one file in file order, and limits the

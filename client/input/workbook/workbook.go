@@ -13,6 +13,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/xuri/excelize/v2"
+
+	"paxbank/client/support/textfmt"
 )
 
 // maxUnpacked limits the unpacked size of a workbook, and the text of a sheet, in bytes.
@@ -43,7 +45,7 @@ func Open(data []byte) (*Book, error) {
 		err = b.findSheets()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("not an .xlsx workbook of at most %d MiB unpacked (save it as CSV): %w", maxUnpacked>>20, err)
+		return nil, fmt.Errorf("not an .xlsx workbook of at most %s unpacked (save it as CSV): %w", textfmt.Size(maxUnpacked), err)
 	}
 	return b, nil
 }
@@ -130,7 +132,7 @@ func (s *Sheet) render() error {
 	for _, cells := range s.cells {
 		width = max(width, len(cells)) // programs that read the text themselves expect all columns
 		if !s.add(slices.Concat(cells, make([]string, width-len(cells))), s.reads) {
-			return fmt.Errorf("sheet %s has more than %d MiB of text", s.Name, maxUnpacked>>20)
+			return fmt.Errorf("sheet %s has more than %s of text", s.Name, textfmt.Size(maxUnpacked))
 		}
 	}
 	return nil

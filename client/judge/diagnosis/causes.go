@@ -138,7 +138,7 @@ func withoutUnproven(causes []result.Cause, findings []finding.Finding) (kept []
 	}
 
 	first := &findings[checksOfDropped[0]]
-	seen := textfmt.Clip(first.Message.String() + first.Quote.String())
+	seen := textfmt.Excerpt(first.Message.String() + first.Quote.String())
 	return []result.Cause{notSettled.cause(seen, checksOfDropped)}
 }
 

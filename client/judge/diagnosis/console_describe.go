@@ -40,7 +40,7 @@ func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 		cause.OfBalance = true
 		if confirmed {
 			seen = s.Title
-			cause.Evidence = textfmt.Clip(seen + quoteOfBalance(j.Console, s))
+			cause.Evidence = textfmt.Excerpt(seen + quoteOfBalance(j.Console, s))
 		}
 		if check.Kind == finding.KindPredictedBalance && s.Item != check.Item && len(g.nodes) == 0 {
 			cause.Nodes = s.Nodes // the finding has the wrong nodes of another item
@@ -54,7 +54,7 @@ func describeGuess(f failure, g *guess, check *finding.Finding) result.Cause {
 		cause.Command = j.Console.Commands[transfer].Text
 		if g.nodes == nil {
 			if said, printed := quoteOfTransfer(j.Console, transfer); printed {
-				cause.Evidence = textfmt.Clip(seen) + said
+				cause.Evidence = textfmt.Excerpt(seen) + said
 			}
 			cause.Evidence += noteOnOutdatedContacts(j.Console, transfer)
 		}

@@ -59,11 +59,11 @@ func (d *describer) whyWrong(expl *explanation, call int) string {
 	c := d.evidence.call(call)
 	switch {
 	case c.Errored && c.Outcome != outcome.Committed: // the bank's own words come first
-		return "error from " + textfmt.Clip(c.Message)
+		return "error from " + textfmt.Excerpt(c.Message)
 	case c.Kind == "move" && c.Message != "" && c.Outcome.Definite():
-		return fmt.Sprintf("%s, with the message %q", answerInWords(c), textfmt.Clip(c.Message))
+		return fmt.Sprintf("%s, with the message %q", answerInWords(c), textfmt.Excerpt(c.Message))
 	case c.Kind == "move" && c.Message != "":
-		return answerInWords(c) + ": " + textfmt.Clip(c.Message)
+		return answerInWords(c) + ": " + textfmt.Excerpt(c.Message)
 	case c.Outcome == outcome.Value:
 		return d.whyValueIsWrong(call)
 	case c.Outcome == outcome.Committed:
@@ -155,7 +155,7 @@ func (d *describer) whyRefusalIsWrong(expl *explanation, call int) string {
 
 // answerWithMessage returns the outcome of a call, and the bank's message if there is one: "aborted (no vote)".
 func answerWithMessage(c *record.Call) string {
-	return answerInWords(c) + textfmt.InBrackets(textfmt.Clip(c.Message))
+	return answerInWords(c) + textfmt.InBrackets(textfmt.Excerpt(c.Message))
 }
 
 // contrastWithRightAnswer returns the answer to a call, and what a right bank would have done: "unavailable, expected
@@ -195,7 +195,7 @@ func wasRefusedUntilDeadline(c *record.Call) bool {
 // describeSilence says how a call has gone without a timely answer: "no answer from n1", or "unavailable after 5.0 s".
 func describeSilence(c *record.Call) string {
 	seconds := c.Latency().Seconds()
-	message := textfmt.InBrackets(textfmt.Clip(c.Message))
+	message := textfmt.InBrackets(textfmt.Excerpt(c.Message))
 	silentNode := c.Unanswered
 	switch {
 	case wasRefusedUntilDeadline(c):
@@ -223,7 +223,7 @@ func noteOnOtherLatencies(e *evidence) string {
 		longest = max(longest, e.call(call).Latency())
 	}
 	roundedUp := longest.Milliseconds() + 1
-	return fmt.Sprintf("; %s took at most %d ms", textfmt.Counted(len(inTime), "other command"), roundedUp)
+	return fmt.Sprintf("; %s took at most %d ms", textfmt.Count(len(inTime), "other command"), roundedUp)
 }
 
 // whyFirstNodeIsNoLeader says what shows that the first node of a receiver's cluster did not lead it when a transfer

@@ -185,13 +185,13 @@ func (d *describer) proveByLeftover(expl *explanation) proof {
 func countLeftovers(n *record.Node) string {
 	switch {
 	case n.Locks > 0:
-		return textfmt.Counted(n.Locks, "lock") + " left on " + n.ID + " at the end"
+		return textfmt.Count(n.Locks, "lock") + " left on " + n.ID + " at the end"
 	case n.UndoRecords > 0:
-		return textfmt.Counted(n.UndoRecords, "undo record") + " left on " + n.ID + " at the end"
+		return textfmt.Count(n.UndoRecords, "undo record") + " left on " + n.ID + " at the end"
 	case n.Prepared > 0:
-		return textfmt.Counted(n.Prepared, "transfer") + " still prepared on " + n.ID + " at the end"
+		return textfmt.Count(n.Prepared, "transfer") + " still prepared on " + n.ID + " at the end"
 	}
-	return textfmt.Counted(n.Decided, "decision") + " still to be delivered on " + n.ID
+	return textfmt.Count(n.Decided, "decision") + " still to be delivered on " + n.ID
 }
 
 // proveByFinalRead returns as evidence one of the reads with which the runner has ended the set, if possible a read
@@ -243,6 +243,6 @@ func (d *describer) proveByFinalValue(expl *explanation, audit *record.AuditRead
 
 // whyUnread says why an item could not be read at the end of the set.
 func whyUnread(audit *record.AuditRead) string {
-	return textfmt.Clip(fmt.Sprintf("item %d cannot be read at the end: %s",
+	return textfmt.Excerpt(fmt.Sprintf("item %d cannot be read at the end: %s",
 		audit.Item, cmp.Or(audit.Message, "no answer")))
 }

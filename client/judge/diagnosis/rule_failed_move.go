@@ -31,7 +31,7 @@ func findFailedMoves(e *evidence, _ *theory) (found []explanation) {
 			continue
 		}
 
-		text := textfmt.Clip(check.Message.String())
+		text := textfmt.Excerpt(check.Message.String())
 		expl := explanation{mistake: m, checks: []int{i}, nodes: check.Nodes, text: text}
 		if len(check.Lines) > 0 {
 			expl.line = check.Lines[0]

@@ -41,7 +41,7 @@ func compareBalance(ev *onnodes.Evidence, row *testset.Expectation) finding.Find
 		f.MakeUnknown("no node of %s answered", clusterID)
 		return f
 	case !nodes[0].Complete(): // only a node that the row names can be here without having reported its state
-		f.MakeUnknown("node %s did not answer: %s", row.Node, textfmt.ReasonOr(nodes[0].Err))
+		f.MakeUnknown("node %s did not answer: %s", row.Node, textfmt.OrNoReason(nodes[0].Err))
 		return f
 	}
 
@@ -55,7 +55,7 @@ func compareBalance(ev *onnodes.Evidence, row *testset.Expectation) finding.Find
 
 		allMeet = allMeet && row.Holds(float64(balance))
 		balances = append(balances, strconv.FormatInt(balance, 10))
-		details = append(details, fmt.Sprintf("%d on %s", balance, joinWithAnd(names)))
+		details = append(details, fmt.Sprintf("%d on %s", balance, textfmt.And(names)))
 	}
 
 	if !allMeet {

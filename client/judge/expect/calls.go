@@ -102,7 +102,7 @@ func describeMiss(row *testset.Expectation, call *record.Call, others int) strin
 		text += fmt.Sprintf(", and the bank said %q", call.Message)
 	}
 	if others > 0 {
-		text += fmt.Sprintf("; %s missed this row too", textfmt.Counted(others, "more command"))
+		text += fmt.Sprintf("; %s missed this row too", textfmt.Count(others, "more command"))
 	}
 	return text
 }

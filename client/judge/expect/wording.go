@@ -23,15 +23,6 @@ import (
 // item 3 on n1".
 func Subject(check, target string) string { return rowkind.Of(check).Subject(target) }
 
-// joinWithAnd formats a list that is not empty: "a", "a and b", "a, b and c".
-func joinWithAnd(words []string) string {
-	last := len(words) - 1
-	if last == 0 {
-		return words[0]
-	}
-	return strings.Join(words[:last], ", ") + " and " + words[last]
-}
-
 // verbOfOutcome continues a sentence that begins with a command.
 var verbOfOutcome = map[outcome.Outcome]string{
 	outcome.Committed:         "commits",
@@ -91,9 +82,10 @@ func (p *Feasibility) explainBalance(row *testset.Expectation) string {
 		}
 	}
 
-	transfers := textfmt.FirstFew(append(refused, committed...), maxExplainingTransfers, func(i int) string {
+	transfers := textfmt.List(lists.Map(append(refused, committed...), func(i int) string {
 		return describePrediction(&commands[i], &p.predicted.Commands[i])
-	})
+	}), maxExplainingTransfers)
+
 	transfers = strings.ReplaceAll(transfers, ", (", ", and (") // each transfer begins with its bracket
 
 	explanation := cmp.Or(transfers, "no transfer of the set names the item")

@@ -111,7 +111,7 @@ func (f Finding) Titled(format string, args ...any) Finding {
 
 // ShortText returns one short line about the finding: its first difference, or else the beginning of its message.
 func (f *Finding) ShortText() string {
-	return textfmt.Clip(cmp.Or(f.Difference.String(), f.Message.String()+f.Quote.String()))
+	return textfmt.Excerpt(cmp.Or(f.Difference.String(), f.Message.String()+f.Quote.String()))
 }
 
 // Result formats all texts of the finding, and returns it in the form that reports show and files store.

@@ -2,7 +2,6 @@ package gap
 
 import (
 	"fmt"
-	"strconv"
 
 	"paxbank/client/support/textfmt"
 )
@@ -29,7 +28,7 @@ func (g Gap) String() string {
 	if len(g.Sets) == 1 {
 		where = fmt.Sprintf(" (set %d)", g.Sets[0])
 	} else if len(g.Sets) > 1 {
-		where = fmt.Sprintf(" (sets %s)", textfmt.FirstFew(g.Sets, textfmt.MaxNamed, strconv.Itoa))
+		where = fmt.Sprintf(" (sets %s)", textfmt.List(g.Sets, textfmt.MaxNamed))
 	}
 	return fmt.Sprintf("%s not judged%s: %s", g.What, where, g.Remedy)
 }

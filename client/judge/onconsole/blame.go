@@ -146,7 +146,7 @@ func (r *Refutation) blame(
 	f.Transfers = r.certainCulprits(relaxed, listed)
 
 	commandText := func(step witness.Step) string { return commandOf(step).Text }
-	f.Explain(message, textfmt.FirstFew(suspects, textfmt.MaxNamed, commandText))
+	f.Explain(message, textfmt.List(lists.Map(suspects, commandText), textfmt.MaxNamed))
 	if someAreUncertain := len(f.Transfers) < len(listed); someAreUncertain {
 		f.Add(", unless that holds for other transfers of these items instead")
 	}

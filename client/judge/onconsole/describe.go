@@ -1,7 +1,6 @@
 package onconsole
 
 import (
-	"strconv"
 	"strings"
 
 	"paxbank/client/judge/finding"
@@ -42,7 +41,7 @@ func describeWitness(ev *Evidence) finding.Finding {
 	labels := []string{labelCommitted, labelNoMoney, labelLocked, labelNoMajority, labelEarlier, labelNoStart, labelCancelling}
 	for _, label := range labels {
 		if len(lines[label]) > 0 {
-			parts = append(parts, label+": line "+textfmt.FirstFew(lines[label], maxLinesInWitness, strconv.Itoa))
+			parts = append(parts, label+": line "+textfmt.List(lines[label], maxLinesInWitness))
 		}
 	}
 

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"paxbank/client/judge/witness"
+	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 )
 
@@ -11,17 +12,18 @@ import (
 
 // listItems returns the names of the first few items, for a sentence.
 func listItems(ev *Evidence, items []int64) string {
-	return textfmt.FirstFew(items, textfmt.MaxNamed, ev.Set.Topology.ItemName)
+	return textfmt.List(lists.Map(items, ev.Set.Topology.ItemName), textfmt.MaxNamed)
 }
 
 // listBalances returns the first few balances for a sentence: "item 1 at 7, item 2 at 13".
 func listBalances(ev *Evidence, balances []witness.Balance) string {
-	return textfmt.FirstFew(balances, textfmt.MaxNamed, func(balance witness.Balance) string {
+	return textfmt.List(lists.Map(balances, func(balance witness.Balance) string {
 		return fmt.Sprintf("item %s at %d", ev.Set.Topology.ItemName(balance.Item), balance.Value)
-	})
+	}), textfmt.MaxNamed)
+
 }
 
 // listTexts returns the first few texts, for a sentence.
 func listTexts(texts []string) string {
-	return textfmt.FirstFew(texts, textfmt.MaxNamed, func(text string) string { return text })
+	return textfmt.List(texts, textfmt.MaxNamed)
 }

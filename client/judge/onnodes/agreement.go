@@ -90,9 +90,9 @@ func mayHaveAppliedTransfersAfter(node *record.Node, index uint64) bool {
 // node.
 func balancesDiffer(ev *Evidence, cluster int, node *record.Node, items []int64) finding.Finding {
 	reference := ev.MostAdvanced[cluster]
-	examples := textfmt.FirstFew(items, textfmt.MaxNamed, func(item int64) string {
+	examples := textfmt.List(lists.Map(items, func(item int64) string {
 		return fmt.Sprintf("item %d on %s", item, balancesByNode(ev, cluster, item))
-	})
+	}), textfmt.MaxNamed)
 
 	f := finding.Fail(KindAgreement).Want("as on %s", reference.ID).Got("%d items differ", len(items)).OnNode(node.ID)
 	f.Difference = finding.Say("item %d is %d on %s, but %d on %s",

@@ -39,7 +39,7 @@ func checkLiveNodesAnswered(ev *Evidence) (findings []finding.Finding) {
 			mustAnswer := ev.Index.LiveAndConnected(node.ID) || slices.Contains(ev.MayLag, node.ID)
 			if hasReportedState := node.Complete(); mustAnswer && !hasReportedState {
 				f := finding.Unknown(kindReachable).Want("answers").Got("no answer").OnNode(node.ID)
-				f.Explain("live node %s did not answer at the end of the set: %s", node.ID, textfmt.ReasonOr(node.Err))
+				f.Explain("live node %s did not answer at the end of the set: %s", node.ID, textfmt.OrNoReason(node.Err))
 				findings = append(findings, f)
 			}
 		}
@@ -70,7 +70,7 @@ func checkOutcomesKnown(ev *Evidence) (findings []finding.Finding) {
 			Titled("%s", command.Text)
 		f.Command = command
 		f.Explain("line %d: the outcome of %s is unknown although %s has a quorum: %s",
-			command.Line, command.Text, ev.Index.ClusterID(cluster), textfmt.ReasonOr(call.Message))
+			command.Line, command.Text, ev.Index.ClusterID(cluster), textfmt.OrNoReason(call.Message))
 		findings = append(findings, f)
 	}
 	return findings

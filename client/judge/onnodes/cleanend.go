@@ -134,7 +134,7 @@ func checkLeftover(node *record.Node, left leftover) finding.Finding {
 
 	if left.what == LeftLocks && len(node.LockTable) > 0 {
 		lockedItem := func(lock record.Lock) string { return fmt.Sprint(lock.Item) }
-		f.Add(" (items %s)", textfmt.FirstFew(node.LockTable, finding.MaxListed, lockedItem))
+		f.Add(" (items %s)", textfmt.List(lists.Map(node.LockTable, lockedItem), finding.MaxListed))
 	}
 	return f
 }

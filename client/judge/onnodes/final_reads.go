@@ -58,7 +58,7 @@ func checkFinalReads(ev *Evidence) (findings []finding.Finding) {
 func unansweredReads(reads []*record.AuditRead) finding.Finding {
 	f := finding.Unknown(KindFinalReadUnanswered).Want("answered").Got("no answer").Titled("reads")
 	f.Explain("reads without an answer at the end of the set, although their clusters have a quorum: %d; "+
-		"the first is of item %d: %s", len(reads), reads[0].Item, textfmt.ReasonOr(reads[0].Message))
+		"the first is of item %d: %s", len(reads), reads[0].Item, textfmt.OrNoReason(reads[0].Message))
 	return f
 }
 

@@ -40,7 +40,7 @@ func checkBalancesMatchCommits(ev *Evidence) []finding.Finding {
 	if len(changes.alsoCommitted) > 0 {
 		commandText := func(call *record.Call) string { return call.Command.Text }
 		pass.Explain("if these transfers with unknown outcome committed: %s",
-			textfmt.FirstFew(changes.alsoCommitted, finding.MaxListed, commandText))
+			textfmt.List(lists.Map(changes.alsoCommitted, commandText), finding.MaxListed))
 	}
 
 	// An item that still differs includes one side of an undecided transfer. The sums are not final then.

@@ -204,7 +204,7 @@ func checkPlanWasExecuted(ev *Evidence, reshard *record.Reshard, position int) (
 		if ev.Index.TimedOut(move) {
 			f.Verdict = result.Unknown
 		}
-		f.Explain("%s was answered %s (%s)", move.Command.Text, move.Outcome, textfmt.ReasonOr(move.Message))
+		f.Explain("%s was answered %s (%s)", move.Command.Text, move.Outcome, textfmt.OrNoReason(move.Message))
 		findings = append(findings, f)
 	}
 	return findings

@@ -2,7 +2,6 @@ package onnodes
 
 import (
 	"slices"
-	"strconv"
 	"time"
 
 	"paxbank/client/input/outcome"
@@ -213,5 +212,5 @@ func linesInBrackets(lines []int) string {
 	if len(lines) == 0 {
 		return ""
 	}
-	return " (line " + textfmt.FirstFew(lines, textfmt.MaxNamed, strconv.Itoa) + ")"
+	return " (line " + textfmt.List(lines, textfmt.MaxNamed) + ")"
 }

@@ -117,10 +117,10 @@ func impossibleState(ev *Evidence, nodes []states.Node) finding.Finding {
 	var allItems []int64
 	for _, node := range nodes {
 		items := slices.Sorted(maps.Keys(node.Changes))
-		balances := textfmt.FirstFew(items, textfmt.MaxNamed, func(item int64) string {
+		balances := textfmt.List(lists.Map(items, func(item int64) string {
 			balance := ev.Index.Balance(ev.Index.Node(node.ID), item)
 			return fmt.Sprintf("item %s = %d", ev.Set.Topology.ItemName(item), balance)
-		})
+		}), textfmt.MaxNamed)
 
 		descriptions = append(descriptions, node.ID+" has "+balances)
 		allItems = lists.Merged(allItems, items)

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/support/textfmt"
 )
 
 // manyCommands is the number of transfers above which a common outcome is written as one
@@ -44,7 +45,7 @@ func (e *Expectation) CSV(header bool) string {
 			row(testset.CheckValue, target, x.Values.Condition())
 			continue
 		}
-		row(testset.CheckOutcome, target, join(x.Outcomes, "|", "|"))
+		row(testset.CheckOutcome, target, textfmt.Join(x.Outcomes, "|", "|"))
 	}
 	names := map[string]string{}
 	for _, n := range e.topology.Nodes() {

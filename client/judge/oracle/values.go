@@ -5,6 +5,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+
+	"paxbank/client/support/textfmt"
 )
 
 // Values is a set of balances: those in List or, if List is nil, all from Lo to Hi. It
@@ -80,7 +82,7 @@ func (s Values) String() string {
 		}
 		return fmt.Sprintf("%d to %d", s.Lo, s.Hi)
 	}
-	return join(s.List, ", ", " or ")
+	return textfmt.Join(s.List, ", ", " or ")
 }
 
 // Condition formats the set for an expected file, with | between alternatives. A range
@@ -95,7 +97,7 @@ func (s Values) Condition() string {
 			list = append(list, v)
 		}
 	}
-	return join(list, "|", "|")
+	return textfmt.Join(list, "|", "|")
 }
 
 // add adds with saturation. Only balances that cannot occur would overflow.

@@ -8,6 +8,7 @@ import (
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/support/textfmt"
 )
 
 // Why explains the possible results of command i, for messages.
@@ -209,7 +210,7 @@ func (e *Expectation) describeDown(cluster int, d downNodes) string {
 		} else {
 			lines = lines[:1]
 		}
-		parts = append(parts, e.names(cluster, failed)+" failed "+at+and(lines))
+		parts = append(parts, e.names(cluster, failed)+" failed "+at+textfmt.And(lines))
 	}
 	return strings.Join(parts, ", ")
 }
@@ -298,24 +299,5 @@ func (e *Expectation) names(cluster int, at []int) string {
 	for i, n := range at {
 		names[i] = e.topology.Clusters[cluster].Nodes[n].ID
 	}
-	return and(names)
-}
-
-// and formats a list: "a", "a and b", "a, b and c".
-func and[T any](list []T) string { return join(list, ", ", " and ") }
-
-// join formats the elements of a list with a separator, and another one before the last.
-func join[T any](list []T, separator, last string) string {
-	var out strings.Builder
-	for i, v := range list {
-		switch {
-		case i == 0:
-		case i == len(list)-1:
-			out.WriteString(last)
-		default:
-			out.WriteString(separator)
-		}
-		fmt.Fprint(&out, v)
-	}
-	return out.String()
+	return textfmt.And(names)
 }

@@ -101,7 +101,7 @@ func (l *Ledger) transferNotes(draft *draftStatement, s *suspects, mistakes []tr
 	}
 
 	if len(s.explanations) > 1 {
-		choices := textfmt.FirstFew(s.explanations, textfmt.MaxNamed, l.words.explanation)
+		choices := textfmt.List(lists.Map(s.explanations, l.words.explanation), textfmt.MaxNamed)
 		summary := "the run does not show which transfer is at fault; probably one of these: " + choices
 		return append([]string{summary}, l.describeEach(s.mismatch, mistakes, "perhaps ")...)
 	}
@@ -178,8 +178,9 @@ func (l *Ledger) concurrencyNotes(draft *draftStatement) []string {
 		return nil
 	}
 
-	list := textfmt.FirstFew(concurrent, maxDescribed, func(side transferSide) string {
+	list := textfmt.List(lists.Map(concurrent, func(side transferSide) string {
 		return l.words.subject(side.transfer) + " which " + howItEnded(side.transfer)
-	})
+	}), maxDescribed)
+
 	return []string{fmt.Sprintf("line %d ran at the same time as %s", draft.blames[0].request.command.Line, list)}
 }

@@ -25,7 +25,7 @@ func (l *Ledger) draftOfLock(a *account) *draftStatement {
 	}
 	draft.notes = []string{l.holderNote(draft)}
 	if id := a.lock.holderID; id != "" && a.lock.namedHolder == (indexed.Request{}) {
-		draft.notes[0] += fmt.Sprintf("; the bank calls the holder %q", textfmt.Clip(id))
+		draft.notes[0] += fmt.Sprintf("; the bank calls the holder %q", textfmt.Excerpt(id))
 	}
 
 	if final := a.finalBalance(a.lock.nodes[0]); final != nil && final.wrong {
@@ -61,7 +61,7 @@ func (l *Ledger) holderNote(draft *draftStatement) string {
 		return "no transfer of the set names the item"
 	case left.holder == nil:
 		return "the run does not show which command has left it so; it may be " +
-			textfmt.FirstFew(draft.candidates, textfmt.MaxNamed, l.words.line)
+			textfmt.List(lists.Map(draft.candidates, l.words.line), textfmt.MaxNamed)
 	}
 
 	role := "receiver"

@@ -95,10 +95,11 @@ func (l *Ledger) logOrderNotes(draft *draftStatement) []string {
 		return nil
 	}
 
-	list := textfmt.FirstFew(near, len(near), func(row record.LogRow) string {
+	list := textfmt.List(lists.Map(near, func(row record.LogRow) string {
 		phase := textfmt.If(row.Phase != "", "%s of ", row.Phase)
 		return phase + l.words.transfer(row.From, row.To, row.Amount) + placeOf(row)
-	})
+	}), len(near))
+
 	return []string{fmt.Sprintf("%s in the log of %s: %s", l.words.item(draft.account.item), draft.nodes[0], list)}
 }
 
@@ -107,10 +108,11 @@ func logEntriesOf(n *record.Node, transfer *request) string {
 	rows := lists.Filtered(n.Log, func(row record.LogRow) bool {
 		return requestOf(row) == indexed.RequestOf(transfer.call)
 	})
-	text := textfmt.FirstFew(rows, textfmt.MaxNamed, func(row record.LogRow) string {
+	text := textfmt.List(lists.Map(rows, func(row record.LogRow) string {
 		return cmp.Or(row.Phase, "entry") + placeOf(row) + textfmt.If(row.Ballot != "", " (ballot %s)",
 			row.Ballot)
-	})
+	}), textfmt.MaxNamed)
+
 	return cmp.Or(text, "no entry")
 }
 

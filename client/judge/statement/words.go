@@ -9,6 +9,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/indexed"
+	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 )
 
@@ -59,7 +60,7 @@ func (w wording) subject(r *request) string {
 
 // blamedLines returns "line 3 (1, 2, 3), line 5 read".
 func (w wording) blamedLines(blames []blame) string {
-	return textfmt.FirstFew(blames, textfmt.MaxNamed, func(b blame) string { return w.line(b.request) })
+	return textfmt.List(lists.Map(blames, func(b blame) string { return w.line(b.request) }), textfmt.MaxNamed)
 }
 
 // explanation returns "line 3 (1, 2, 3) + line 5 (1, 4, 2)".

@@ -14,6 +14,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
+
+	"paxbank/client/support/textfmt"
 )
 
 // Limits on the wire, in bytes.
@@ -75,7 +77,7 @@ func (n *Node) Passed() []string {
 
 // exceed records that an answer exceeded a limit, and returns the error for the caller.
 func (c *call) exceed(format string, limit int64) error {
-	text := fmt.Sprintf(format, Size(limit))
+	text := fmt.Sprintf(format, textfmt.Size(limit))
 	if slices.Contains(optional, c.method) {
 		return status.Error(codes.ResourceExhausted, text)
 	}
@@ -180,14 +182,6 @@ func (c *call) explain(err error) error {
 		return c.exceed("answered with more than the limit of %s for headers", headerList)
 	}
 	return err
-}
-
-// Size formats a number of bytes, rounded down.
-func Size(bytes int64) string {
-	if bytes >= 10<<20 {
-		return fmt.Sprintf("%d MiB", bytes>>20)
-	}
-	return fmt.Sprintf("%d KiB", bytes>>10)
 }
 
 // DialOptions returns the options that enforce the quota on a connection.

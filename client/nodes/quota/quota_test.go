@@ -104,20 +104,20 @@ func TestLimits(t *testing.T) {
 		{"regular answers", fakebank.Flood{}, map[string]string{"Status": "", "Read": "", "Views": "", "Log": "", "SubmitStream": ""}},
 		{"small answers in gzip", fakebank.Flood{Gzip: true}, map[string]string{"Status": "", "Views": "", "Log": "", "SubmitStream": ""}},
 		{"tiny entries", fakebank.Flood{Entries: 1_500_000}, map[string]string{
-			"Views": "more than the limit of 4096 KiB for one node", "Log": "more than the limit of 4096 KiB for one node",
-			"SubmitStream": "more than the limit of 4096 KiB for one message",
+			"Views": "more than the limit of 4 MiB for one node", "Log": "more than the limit of 4 MiB for one node",
+			"SubmitStream": "more than the limit of 4 MiB for one message",
 		}},
 		{"long texts", fakebank.Flood{Text: 5 << 20}, map[string]string{
 			"Status": "more than the limit of 16 KiB for one message", "Read": "more than the limit of 16 KiB for one message",
-			"Views": "more than the limit of 4096 KiB for one node",
+			"Views": "more than the limit of 4 MiB for one node",
 		}},
 		{"compressed entries", fakebank.Flood{Entries: 1_500_000, Gzip: true}, map[string]string{
-			"Views": "more than the limit of 4096 KiB for one node", "Log": "more than the limit of 4096 KiB for one node",
+			"Views": "more than the limit of 4 MiB for one node", "Log": "more than the limit of 4 MiB for one node",
 		}},
 		{"compressed text", fakebank.Flood{Text: 5 << 20, Gzip: true}, map[string]string{
-			"Status": "more than the limit of 16 KiB for one message", "Views": "more than the limit of 4096 KiB for one node",
+			"Status": "more than the limit of 16 KiB for one message", "Views": "more than the limit of 4 MiB for one node",
 		}},
-		{"a stream without end", fakebank.Flood{Entries: 100, Endless: true}, map[string]string{"Log": "more than the limit of 4096 KiB for one node"}},
+		{"a stream without end", fakebank.Flood{Entries: 100, Endless: true}, map[string]string{"Log": "more than the limit of 4 MiB for one node"}},
 	} {
 		for name, want := range tc.exceeded {
 			t.Run(tc.name+"/"+name, func(t *testing.T) {

@@ -70,7 +70,7 @@ func (s *resender) resendAll(
 		}
 		count++
 	}
-	return fmt.Sprintf("paxbank sends %s again", textfmt.Counted(count, "transfer")), nil
+	return fmt.Sprintf("paxbank sends %s again", textfmt.Count(count, "transfer")), nil
 }
 
 // resendCouldFalsifyRecord reports whether the record already has an outcome for a transfer, and a right bank could

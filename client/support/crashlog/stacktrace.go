@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/client/support/textfmt"
 )
 
 // Exception is an exception, a panic or a failed assertion.
@@ -36,7 +38,7 @@ func Exceptions(text string) (all []Exception) {
 			}
 			t := trace{before: lines[max(0, i-3):i], first: lines[i], rest: lines[i+1 : min(len(lines), i+maxTraceLines)]}
 			if e := r.read(t); e.Message != "" {
-				e.Message = shorten(e.Message)
+				e.Message = textfmt.Cut(strings.Join(strings.Fields(e.Message), " "), maxMessage)
 				all = append(all, e)
 				break
 			}
@@ -109,12 +111,4 @@ func group(pattern *regexp.Regexp, line string) string {
 		return m[1]
 	}
 	return ""
-}
-
-func shorten(message string) string {
-	characters := []rune(strings.Join(strings.Fields(message), " "))
-	if len(characters) > maxMessage {
-		return string(characters[:maxMessage]) + "…"
-	}
-	return string(characters)
 }

@@ -11,6 +11,8 @@ package procgroup
 import (
 	"cmp"
 	"fmt"
+
+	"paxbank/client/support/textfmt"
 )
 
 // Limits of a group.
@@ -37,22 +39,13 @@ func (l Limits) OrDefaults() Limits {
 }
 
 func (l Limits) String() string {
-	return fmt.Sprintf("memory %s, %d processes and threads, disk %s", Size(l.Memory), l.Tasks, Size(l.Disk))
+	return fmt.Sprintf("memory %s, %d processes and threads, disk %s", textfmt.Size(l.Memory), l.Tasks, textfmt.Size(l.Disk))
 }
 
-func (l Limits) memoryExceeded() string { return "used more than " + Size(l.Memory) + " of memory" }
+func (l Limits) memoryExceeded() string {
+	return "used more than " + textfmt.Size(l.Memory) + " of memory"
+}
 
 func (l Limits) tasksExceeded() string {
 	return fmt.Sprintf("had more than %d processes and threads", l.Tasks)
-}
-
-// Size is bytes in the largest unit that leaves a whole number or at least three digits.
-func Size(bytes int64) string {
-	switch {
-	case bytes >= gib && bytes%gib == 0:
-		return fmt.Sprintf("%d GiB", bytes/gib)
-	case bytes >= mib:
-		return fmt.Sprintf("%d MiB", bytes/mib)
-	}
-	return fmt.Sprintf("%d bytes", bytes)
 }

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"paxbank/client/support/textfmt"
 )
 
 // overBuffers returns the limit that the sockets in the group's network exceed, or "".
@@ -52,7 +54,7 @@ func (g *Group) overBuffers() string {
 	}
 	g.next = time.Now().Add(share * time.Since(start))
 	if total+local*closedBuffer() > maxBuffers {
-		return "kept more than " + Size(maxBuffers) + " in sockets"
+		return "kept more than " + textfmt.Size(maxBuffers) + " in sockets"
 	}
 	return ""
 }

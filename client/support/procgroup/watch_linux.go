@@ -15,6 +15,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"paxbank/client/support/textfmt"
 )
 
 const (
@@ -256,7 +258,7 @@ func (g *Group) overDisk(pids []int, written []string, taken int64) string {
 	case files > maxFiles:
 		return fmt.Sprintf("made more than %d files", maxFiles)
 	case used > l.Disk:
-		return "used more than " + Size(l.Disk) + " of disk"
+		return "used more than " + textfmt.Size(l.Disk) + " of disk"
 	}
 	return ""
 }

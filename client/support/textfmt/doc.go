@@ -1,2 +1,2 @@
-// Package wording makes text of grades fit for one line, a column or a cell of a spreadsheet. It is pure.
+// Package textfmt formats numbers, lists and quoted text for messages, so that all commands show them alike. It is pure.
 package textfmt

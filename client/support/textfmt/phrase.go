@@ -1,0 +1,45 @@
+package textfmt
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+)
+
+// If formats a text as fmt.Sprintf does if a condition holds, and otherwise returns "".
+func If(holds bool, format string, args ...any) string {
+	if !holds {
+		return ""
+	}
+	return fmt.Sprintf(format, args...)
+}
+
+// InBrackets returns a message in parentheses after a space, or "" if the message is empty.
+func InBrackets(message string) string { return If(message != "", " (%s)", message) }
+
+// OrNoReason returns s, or "no reason given" if s is empty.
+func OrNoReason(s string) string { return cmp.Or(s, "no reason given") }
+
+// OrNoScore puts words in the place of an empty score.
+func OrNoScore(score string) string { return cmp.Or(score, "no score") }
+
+// Reason returns the cause of a file error, without the path.
+func Reason(err error) error {
+	if pe, ok := errors.AsType[*fs.PathError](err); ok {
+		return pe.Err
+	}
+	return err
+}
+
+// Touched returns the end of a sentence that lists the lines which change an item: "; touched by lines 3, 5", or "; no
+// transfer of the set touches it".
+func Touched(lines []int) string {
+	switch len(lines) {
+	case 0:
+		return "; no transfer of the set touches it"
+	case 1:
+		return fmt.Sprintf("; touched by line %d", lines[0])
+	}
+	return "; touched by lines " + List(lines, MaxNamed)
+}
