@@ -117,7 +117,7 @@ func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 		return serve(ctx, points[0])
 	case c.Preset == costPreset:
 		return c.cost(ctx, env, points[0].plan)
-	case len(c.sweeps()) > 0:
+	case len(c.Sweep) > 0:
 		return c.sweep(ctx, env, points)
 	}
 	result, code, err := points[0].measure(ctx)

@@ -29,7 +29,7 @@ func (c *Command) Earlier() ([]*Result, error) {
 	if len(c.Compare) > 2 {
 		return nil, errors.New("--compare takes one directory, to compare a new benchmark with it, or is given twice, to compare two stored benchmarks")
 	}
-	if len(c.Compare) > 0 && len(c.sweeps()) > 0 {
+	if len(c.Compare) > 0 && len(c.Sweep) > 0 {
 		return nil, errors.New("--compare and --sweep exclude each other: a sweep stores each value in a directory of its own, so give --compare two of these")
 	}
 	if len(c.Compare) == 2 && (c.Serve || len(c.Threshold) > 0) {

@@ -71,7 +71,7 @@ func TestDelayThatCannotBeUsed(t *testing.T) {
 		Env
 	}{
 		"with its unit":           {Command{Delay: "20"}, Env{}},
-		"--sweep delay=5:":        {Command{Sweep: "delay=0,5"}, Env{}},
+		"--sweep delay=5:":        {Command{Sweep: []string{"delay=0,5"}}, Env{}},
 		"leave --attach out":      {Command{Delay: "20ms"}, Env{Attach: true, Topology: fake(t).Topology()}},
 		"leave --rate out":        {Command{Preset: costPreset}, Env{Flags: []string{"--rate"}}},
 		"--sweep delay=0,5ms,9ms": {Command{Delay: "0,5ms,9ms"}, Env{}},

@@ -54,17 +54,9 @@ var sweepable = map[string]sweptFlag{
 // maxSweeps is what a table and a plot can show.
 const maxSweeps = 2
 
-// sweeps returns the values of --sweep, such as rate=1000,2000.
-func (c *Command) sweeps() []string {
-	if c.Sweep == "" {
-		return c.Swept
-	}
-	return append([]string{c.Sweep}, c.Swept...)
-}
-
 // sweptFlags returns the flags that the sweeps vary.
 func (c *Command) sweptFlags() (flags []string) {
-	for _, sweep := range c.sweeps() {
+	for _, sweep := range c.Sweep {
 		flag, _, _ := strings.Cut(sweep, "=")
 		flags = append(flags, flag)
 	}
@@ -81,7 +73,7 @@ func (c *Command) points(env Env) (all []*point, err error) {
 	}
 
 	all = []*point{{command: *c, env: env}}
-	for _, sweep := range c.sweeps() {
+	for _, sweep := range c.Sweep {
 		if err := c.checkSweep(sweep, &env); err != nil {
 			return nil, err
 		}

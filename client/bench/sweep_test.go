@@ -27,7 +27,7 @@ func TestSweepSetsItsFlag(t *testing.T) {
 		"items":             func(s *Settings) float64 { return float64(s.Items) },
 	} {
 		c := small()
-		c.Sweep = sweep + "=9, 7"
+		c.Sweep = []string{sweep + "=9, 7"}
 		points, err := c.points(Env{})
 		if err != nil || of(&points[0].plan.settings) != 7 || of(&points[1].plan.settings) != 9 {
 			t.Errorf("%s does not give 7 and 9 (%v)", c.Sweep, err)
@@ -42,7 +42,7 @@ func TestWrongSweep(t *testing.T) {
 		"read=1,2": "leave --read out", "clusters=1,2": "leave --topology",
 	} {
 		c := small()
-		c.Sweep = sweep
+		c.Sweep = []string{sweep}
 		if err := c.Check(Env{Flags: []string{"--read", "--topology"}}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("--sweep %s: error %v, want %q in it", sweep, err, want)
 		}
@@ -72,7 +72,7 @@ func TestSweepFiles(t *testing.T) {
 
 func TestInterruptKeepsFinishedRuns(t *testing.T) {
 	b, c := fake(t), small()
-	c.Sweep, c.Repeat, c.JSON, c.Transactions = "clients=1,2,4", 2, false, ptr(int64(30))
+	c.Sweep, c.Repeat, c.JSON, c.Transactions = []string{"clients=1,2,4"}, 2, false, ptr(int64(30))
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	resets := 0
@@ -122,7 +122,7 @@ func TestServeRefusesALoadAndARunningBank(t *testing.T) {
 
 func TestTwoSweeps(t *testing.T) {
 	c := small()
-	c.Swept = []string{"read=50,0", "delay=10ms,0"}
+	c.Sweep = []string{"read=50,0", "delay=10ms,0"}
 	points, err := c.points(Env{})
 	if err != nil {
 		t.Fatal(err)
@@ -148,7 +148,7 @@ func TestTwoSweeps(t *testing.T) {
 	golden(t, "sweep-two.svg", s.plot)
 
 	for want, sweeps := range map[string][]string{"twice": {"read=1", "read=2"}, "third": {"read=1", "cross=1", "skew=1"}} {
-		c.Swept = sweeps
+		c.Sweep = sweeps
 		if err := c.Check(Env{}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v: %v", sweeps, err)
 		}
@@ -159,7 +159,7 @@ func TestTwoSweeps(t *testing.T) {
 func sweepOf(t *testing.T, measure func(*Settings) *Result, sweeps ...string) *sweep {
 	t.Helper()
 	c := small()
-	c.Swept = sweeps
+	c.Sweep = sweeps
 	points, err := c.points(Env{})
 	if err != nil {
 		t.Fatal(err)

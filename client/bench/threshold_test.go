@@ -69,7 +69,7 @@ func TestThresholdNeedsItsKindOfOperations(t *testing.T) {
 	if err := c.Check(Env{}); err == nil || !strings.Contains(err.Error(), "no operations of the kind cross") {
 		t.Errorf("without cross-shard transfers: %v", err)
 	}
-	c.Sweep = "cross=0,50"
+	c.Sweep = []string{"cross=0,50"}
 	points, err := c.points(Env{})
 	if err != nil || len(points[0].plan.thresholds) != 0 || len(points[1].plan.thresholds) != 1 {
 		t.Errorf("in a sweep, it does not apply to the second value alone (%v)", err)

@@ -13,6 +13,7 @@ import (
 
 	"paxbank/client/bench/pace"
 	"paxbank/client/bench/stopwatch"
+	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
 	"paxbank/client/harness"
 	"paxbank/client/input/course"
@@ -127,7 +128,7 @@ func (c *benchCommand) consoleOptions(d *cli) (*stopwatch.Options, error) {
 	if o.Plan, err = c.consolePlan(d, description); err != nil {
 		return nil, err
 	}
-	o.Session = harness.ConsoleOptions(o.Plan, description, "")
+	o.Session = operator.OptionsFor(o.Plan, description)
 	o.Session.Project = c.consoleDir(c.Console)
 	if o.Shares, err = c.Shares(o.Session.Topology); err != nil {
 		return nil, usage("%w", err)

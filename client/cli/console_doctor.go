@@ -73,7 +73,8 @@ func (c *doctorCommand) calibrate(d *cli, p *plan.Plan, description *transcript.
 	if err != nil {
 		return nil, &exitError{result.ExitUsage, err}
 	}
-	o := harness.ConsoleOptions(p, description, dir)
+	o := operator.OptionsFor(p, description)
+	o.Dir, o.Logs = harness.BankDirs(dir)
 	o.Project, o.Progress = c.consoleDir(c.Console), stepsTo(d)
 	calibration, err := transcript.NewCalibration(p.File, o.TestSet, o.Topology, p.KeepState)
 	if err != nil {

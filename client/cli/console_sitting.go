@@ -51,7 +51,8 @@ func (d *cli) newSitting(p *plan.Plan, project describe.Project, keyboard *opera
 	if err := os.Chmod(dir, 0o711); err != nil { // a sandbox may run the program as another user
 		return nil, errors.Join(err, os.Remove(dir))
 	}
-	session := harness.ConsoleOptions(p, nil, dir)
+	session := operator.OptionsFor(p, nil)
+	session.Dir, session.Logs = harness.BankDirs(dir)
 	session.Progress = progressTo(d.stderr)
 	s := &describe.Sitting{
 		Project: project, Draft: draft, Path: path, Session: session, Plan: p, Run: printedRun(p, "", ""),

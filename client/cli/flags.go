@@ -12,7 +12,6 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/schema"
-	"paxbank/client/record"
 	"paxbank/client/support/invoked"
 	"paxbank/internal/auth"
 )
@@ -89,7 +88,7 @@ func (f *harnessFlags) check() error {
 		return usage("--sandbox and --listen work only with nodes that paxbank starts: remove --attach")
 	case f.contained() && f.TLS != "":
 		return usage("--sandbox and --tls exclude each other: sandboxed nodes cannot read certificates. Use --listen unix to keep other processes out")
-	case f.Attach && f.Fault == record.FaultKill && f.FaultCmd == "":
+	case f.Attach && f.Fault == setting.Kill && f.FaultCmd == "":
 		return usage("--fault kill needs to know how running nodes are stopped and started: add --fault-cmd 'ssh {host} systemctl {action} paxbank', or use --fault pause")
 	}
 	return nil
@@ -203,12 +202,10 @@ func (f *harnessFlags) checkFault(d *cli, plans []*plan.Plan) error {
 
 // options returns the options of a run.
 func (f *runFlags) options(impl harness.Implementation, d *cli) harness.Options {
-	o := harness.Options{
-		Implementation: impl, Args: d.args,
+	return harness.Options{
+		Implementation: impl, Rules: f.Rules, Args: d.args,
 		Hooks: harness.Hooks{Processes: d.setProcesses, Notice: func(text string) { d.note("%s", text) }},
 	}
-	o.SetRules(f.Rules)
-	return o
 }
 
 // args returns the flags as command line arguments, without defaults and without the

@@ -19,7 +19,6 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/fakebank"
 	"paxbank/client/nodes/runner"
-	"paxbank/client/record"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
 	"paxbank/internal/testenv"
@@ -167,7 +166,7 @@ func TestRepeatArgs(t *testing.T) {
 		{plan.Options{}, func(*harnessFlags) {}, "--sets 4"},
 		{plan.Options{}, func(f *harnessFlags) { f.NodeCmd = "./my-node --id {id} --to {listen} {data}" },
 			"--sets 4 --node-cmd './my-node --id {id} --to {listen} {data}'"},
-		{plan.Options{Bank: course.Bank{Clusters: &four, Items: &items}}, func(f *harnessFlags) { f.Fault = record.FaultKill }, "--sets 4 --clusters 4 --items 100 --fault kill"},
+		{plan.Options{Bank: course.Bank{Clusters: &four, Items: &items}}, func(f *harnessFlags) { f.Fault = setting.Kill }, "--sets 4 --clusters 4 --items 100 --fault kill"},
 		{plan.Options{Topology: []string{"a.yaml", "4=b.yaml"}, Sets: "2-5", KeepState: &kept}, func(*harnessFlags) {},
 			"--sets 2,3,4 --topology a.yaml --topology 4=b.yaml --keep-state"},
 	} {

@@ -9,12 +9,12 @@ import (
 
 	"paxbank/client/bench/pace"
 	"paxbank/client/bench/stopwatch"
+	"paxbank/client/console/operator"
 	"paxbank/client/grade/gradebook"
 	"paxbank/client/grade/gradetest"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/variant"
-	"paxbank/client/harness"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
@@ -41,7 +41,7 @@ func TestConsolesAreRandomisedAndMeasured(t *testing.T) {
 	if m := runs[2].Measured.Console; m == nil || !strings.Contains(m.SelfReported, "1000000") || len(c.Board.Rows) != 1 {
 		t.Errorf("measured %+v; the leaderboard is %+v", m, c.Board)
 	}
-	given := testenv.ReadFile(t, filepath.Join(c.Dir, "submissions", "boasts", runs[0].Dir), harness.GivenInput)
+	given := testenv.ReadFile(t, filepath.Join(c.Dir, "submissions", "boasts", runs[0].Dir), plan.GivenInput)
 	if strings.Contains(given, "(5, 6, 2)") || !strings.Contains(given, ", 2)\",\"[n1, n2,") {
 		t.Errorf("the program got\n%s", given)
 	}
@@ -101,7 +101,7 @@ func TestConsoleVariantIsTheSameFileWithOtherItems(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
-		given := commands(read("given.csv", string(harness.ConsoleOptions(v.Plan, nil, "").TestSet)))
+		given := commands(read("given.csv", string(operator.OptionsFor(v.Plan, nil).TestSet)))
 		if !slices.Equal(given, commands(v.Plan)) || slices.Equal(given, commands(original)) {
 			t.Errorf("%s: the program gets\n%q, and is judged by\n%q", name, given, commands(v.Plan))
 		}

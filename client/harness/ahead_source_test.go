@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/runner"
@@ -66,7 +67,7 @@ func newOverlapRun(t *testing.T) *overlapRun {
 	arrived, arrive := context.WithCancel(t.Context())
 	released, release := context.WithCancel(t.Context())
 	r := &overlapRun{t: t, plan: fourSets(t), release: release, spoil: func(*record.Set, int) {}}
-	r.Options = Options{Dir: t.TempDir(), Overlap: true, Deadline: time.Minute, contention: func() float64 { return 1 }, copies: func(nodeProcesses) int { return 1 }}
+	r.Options = Options{Dir: t.TempDir(), Overlap: true, Rules: setting.Rules{Deadline: time.Minute}, contention: func() float64 { return 1 }, copies: func(nodeProcesses) int { return 1 }}
 	r.Command = []string{"sh", "-c", `echo born; exec "$@"`, "sh", testenv.Program(t, "server"), "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}
 	r.Restore = func(set *record.Set) record.Set {
 		if set.Skipped {

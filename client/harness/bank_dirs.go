@@ -15,6 +15,15 @@ type bankDirs struct {
 	data string // has what the processes store
 }
 
+// ConsoleFile is the file in the run directory that has what a student's own client program (its console) printed.
+const ConsoleFile = "nodes/console.log"
+
+// BankDirs returns the directories, below scratch, in which a run keeps the data and the logs of its bank.
+func BankDirs(scratch string) (data, logs string) {
+	first := firstBankDirs(scratch)
+	return first.data, first.logs
+}
+
 // firstBankDirs returns the directories, below scratch, of the copy of the bank that every run has.
 func firstBankDirs(scratch string) bankDirs {
 	return bankDirs{logs: filepath.Join(scratch, "nodes"), data: filepath.Join(scratch, "data")}

@@ -82,7 +82,8 @@ func newConsoleSource(parts *sharedParts) *consoleSource {
 // output, set up from the run's plan and options. That object calls countLaunch whenever it starts the processes of a
 // copy, and ended when they have stopped.
 func (s *consoleSource) newOperator(countLaunch func() (ended func())) *operator.Operator {
-	startOptions := ConsoleOptions(s.plan, s.options.Console, s.options.Scratch)
+	startOptions := operator.OptionsFor(s.plan, s.options.Console)
+	startOptions.Dir, startOptions.Logs = BankDirs(s.options.Scratch)
 	startOptions.Project = s.options.WorkDir
 	startOptions.Sandbox = s.options.Sandbox
 	startOptions.Host = s.options.ConsoleHost

@@ -48,13 +48,6 @@ type Implementation struct {
 // isReferenceServer reports whether the nodes are the server of this repository, started by paxbank.
 func (i *Implementation) isReferenceServer() bool { return i.Name == "" && !i.Attach }
 
-// SemanticsFor returns the rules by which an implementation is judged. given are the user's settings, the most specific
-// first, and the first one that is not empty wins. The default is oracle.Strict for the reference server, and the
-// lenient oracle.Course for every other bank.
-func SemanticsFor(i *Implementation, given ...string) string {
-	return setting.Decide(setting.Question{Program: i.program(), Flags: setting.Rules{Semantics: cmp.Or(given...)}}).Semantics
-}
-
 // program returns the kind of the implementation, which gives the default rules.
 func (i *Implementation) program() setting.Program {
 	switch {

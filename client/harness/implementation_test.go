@@ -22,22 +22,3 @@ func TestContainment(t *testing.T) {
 		}
 	}
 }
-
-func TestSemanticsFor(t *testing.T) {
-	ours, theirs, running := &Implementation{}, &Implementation{Name: "./my-node {id} {listen} {data}"}, &Implementation{Attach: true}
-	for _, c := range []struct {
-		of    *Implementation
-		given []string
-		want  string
-	}{
-		{ours, nil, "strict"},
-		{theirs, nil, "course"},
-		{running, []string{"", ""}, "course"},
-		{theirs, []string{"", "strict"}, "strict"},
-		{ours, []string{"course", "strict"}, "course"},
-	} {
-		if got := SemanticsFor(c.of, c.given...); got != c.want {
-			t.Errorf("%+v, given %q: %s, want %s", c.of, c.given, got, c.want)
-		}
-	}
-}

@@ -17,7 +17,7 @@ import (
 // requestedDelay returns the delay that the user or the course wants for messages between nodes, and whether there is
 // one.
 func requestedDelay(p *plan.Plan, o *Options) (delay course.Delay, requested bool) {
-	delay, _ = course.ParseDelay(cmp.Or(o.NetworkDelay, p.Rules.Delay)) // both were checked when they were read
+	delay, _ = course.ParseDelay(cmp.Or(o.Delay, p.Rules.Delay)) // both were checked when they were read
 	return delay, delay != course.Delay{}
 }
 

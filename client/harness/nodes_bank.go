@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
@@ -82,7 +83,7 @@ func (b *bank) noteConditionAfter(set *record.Set) {
 
 	nodeExited := len(b.processes.Ended()) > 0
 	nodeSilent := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Err != "" })
-	mayKillNodes := set.Fault == record.FaultKill || set.Set.Midflight()
+	mayKillNodes := set.Fault == setting.Kill || set.Set.Midflight()
 	restartFailed := mayKillNodes && hasProblem(set, record.NotExecuted)
 	b.damaged = nodeExited || nodeSilent || restartFailed
 }

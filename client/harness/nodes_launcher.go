@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	"paxbank/client/judge/oracle"
 	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/runner"
@@ -168,7 +168,7 @@ func (l *bankLauncher) connect(b *bank, access *auth.Access, processControl runn
 func (l *bankLauncher) runnerOptions() runner.Options {
 	o := l.options
 	delay, _ := requestedDelay(l.plan, o)
-	lenientRules := o.Semantics == oracle.Course
+	lenientRules := o.Semantics == setting.Lenient
 
 	return runner.Options{
 		Started:    l.runStarted,

@@ -6,7 +6,7 @@ import (
 
 	"paxbank/client/input/faults"
 	"paxbank/client/input/plan"
-	"paxbank/client/record"
+	"paxbank/client/input/setting"
 	"paxbank/internal/links"
 )
 
@@ -48,7 +48,7 @@ func (l *bankLauncher) wantsProxy(delaysMessages bool) bool {
 
 // cutsLinks reports whether any set of the run cuts links between nodes.
 func (l *bankLauncher) cutsLinks() bool {
-	if l.options.Fault == record.FaultPartition {
+	if l.options.Fault == setting.Partition {
 		return true
 	}
 	return slices.ContainsFunc(l.plan.Sets, func(s plan.Set) bool { return faults.Cuts.In(&s.Set) })

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
-	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
 
@@ -20,7 +20,7 @@ func TestNodeThatCannotRestartCostsOneSet(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := Options{Dir: t.TempDir(), Fault: record.FaultKill, Once: true}
+	o := Options{Dir: t.TempDir(), Rules: setting.Rules{Fault: setting.Kill}, Once: true}
 	const onlyOnAnEmptyDisk = `test -z "$(ls "$7" 2>/dev/null)" && exec "$@"`
 	o.Command = []string{"sh", "-c", onlyOnAnEmptyDisk, "sh", testenv.Program(t, "server"), "--id", "{id}", "--listen", "{listen}", "--data", "{data}"}
 	res, err := Run(t.Context(), p, o)

@@ -23,21 +23,11 @@ type Options struct {
 	// Implementation selects the bank under test.
 	Implementation
 
-	// Order says which commands of a set may be in flight together, such as record.OrderConflict. Fault says how the
-	// command F fails a node, such as record.FaultPause. "" means the value in the plan, or else the default.
-	Order, Fault string
-	// Deadline is how long one command may take. 0 means runner.DefaultDeadline.
-	Deadline time.Duration
-	// KeepGoing runs all sets, even after one has shown that no set can pass on these nodes.
-	KeepGoing bool
-	// Semantics names the rules by which the bank is judged: oracle.Strict, or the lenient oracle.Course. "" means the
-	// value in the plan, or else the default of SemanticsFor.
-	Semantics string
+	// Rules are those that the caller has chosen. An empty one takes the value of the plan, or else the default.
+	setting.Rules
 	// TraceLimit is the largest number of commands for which the messages of a set are traced. 0 traces no set.
 	TraceLimit int
 
-	// Limit has no effect. It is kept for programs that set it.
-	Limit time.Duration
 	// LimitName is what the record of a set calls the time limit at which the caller cancels the run. With "", it says
 	// that the user interrupted it.
 	LimitName string
@@ -76,8 +66,6 @@ type Options struct {
 	// need it. Links makes the reference server use the proxy too. Direct treats a student's nodes like the reference
 	// server. Nodes that may be on other machines never use the proxy.
 	Links, Direct bool
-	// NetworkDelay is a valid value of --delay. It overrides the delay of the course.
-	NetworkDelay string
 
 	// Dir is the run directory. It must exist; see RunDir. Nodes keep their data and logs in it.
 	Dir string
@@ -94,8 +82,6 @@ type Options struct {
 	Progress func(string)
 	Hooks
 
-	// rules also has those that have no field above; see SetRules.
-	rules setting.Rules
 	// setting is the bank and the rules that the run has. It is set by withDefaults.
 	setting setting.Answer
 
@@ -138,25 +124,15 @@ const (
 	Quit               // end the run
 )
 
-// SetRules sets all rules at once.
-func (o *Options) SetRules(r setting.Rules) {
-	o.rules = r
-	o.Order, o.Fault, o.Semantics = r.Order, r.Fault, r.Semantics
-	o.Deadline, o.NetworkDelay, o.KeepGoing = r.Deadline, r.Delay, r.KeepGoing
-}
-
 // Decide returns the bank and the rules with which these options run a plan.
 func (o *Options) Decide(p *plan.Plan) setting.Answer {
-	r := o.rules
-	r.Order, r.Fault, r.Semantics = o.Order, o.Fault, o.Semantics
-	r.Deadline, r.Delay, r.KeepGoing = o.Deadline, o.NetworkDelay, o.KeepGoing
-	return p.Decide(setting.Question{Program: o.program(), Flags: r})
+	return p.Decide(setting.Question{Program: o.program(), Flags: o.Rules})
 }
 
 // withDefaults returns the options with every empty value replaced by the plan's value or by its default.
 func (o Options) withDefaults(p *plan.Plan) *Options {
 	o.setting = o.Decide(p)
-	o.SetRules(o.setting.Rules)
+	o.Rules = o.setting.Rules
 	o.Scratch = cmp.Or(o.Scratch, o.Dir)
 
 	if o.Progress == nil {

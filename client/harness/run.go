@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/input/plan"
-	"paxbank/client/record"
+	"paxbank/client/input/setting"
 	"paxbank/client/support/load"
 	"paxbank/internal/clock"
 )
@@ -90,7 +90,7 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 		plan:               p,
 		options:            options,
 		started:            started,
-		freeOrderRequested: options.setting.Chosen.Order == record.OrderFree,
+		freeOrderRequested: options.setting.Chosen.Order == setting.Free,
 		output:             output,
 		setJudge:           setJudge,
 		results:            newResultStore(options.Dir, header, output, cpuTurns),

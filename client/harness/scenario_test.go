@@ -210,7 +210,7 @@ func (r *scriptedRun) options(t *testing.T, interrupt func()) Options {
 		o.SetLimit = func(*plan.Set) time.Duration { return 2 * time.Second }
 	}
 	if has("delay") {
-		o.NetworkDelay = "1ms"
+		o.Delay = "1ms"
 	}
 	if has("console") {
 		description, err := transcript.ParseConsole("c", []byte(scriptedDescription))

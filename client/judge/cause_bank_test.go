@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -283,7 +284,7 @@ func (b *bank) run(set *testset.Set, earlier map[int64]int64) *record.Set {
 	b.nodes, b.live, b.locked, b.undone = map[string]*fakeNode{}, map[string]bool{}, map[int64]bool{}, map[int64]int64{}
 	b.logs, b.leader, b.old, b.count = make([][]entry, len(b.top.Clusters)), make([]string, len(b.top.Clusters)), map[string]map[int64]int64{}, 0
 	b.places = map[int64]int{}
-	r := &record.Set{Set: *set, Topology: b.top, Order: record.OrderConflict, Fault: b.fault, Deadline: 5 * time.Second, IdleReported: true, Live: set.Live}
+	r := &record.Set{Set: *set, Topology: b.top, Order: setting.Conflict, Fault: b.fault, Deadline: 5 * time.Second, IdleReported: true, Live: set.Live}
 	for c, cl := range b.top.Clusters {
 		for _, n := range cl.Nodes {
 			b.nodes[n.ID] = &fakeNode{balances: map[int64]int64{}}

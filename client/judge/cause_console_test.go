@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
-	"paxbank/client/record"
+	"paxbank/client/input/setting"
 )
 
 // judgeKept judges sets with kept balances, and returns the verdicts.
@@ -89,7 +89,7 @@ func TestOneMistakeCostsOneSetOnNodes(t *testing.T) {
 	for second, want := range map[int64]Verdict{2: Pass, 3: Fail} {
 		set := good(t)
 		n, item := node(set, "n2"), set.Calls[0].Command.From
-		set.Semantics, set.StartBalances, set.Disputed = record.SemanticsCourse, map[int64]int64{}, []int64{item}
+		set.Semantics, set.StartBalances, set.Disputed = setting.Lenient, map[int64]int64{}, []int64{item}
 		set.Deviate(n.ID, item, set.StartBalance(item)+2)
 		n.Balances[item] += second
 		if v := Judge(set, nil); v.Verdict != want {

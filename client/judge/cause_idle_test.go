@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 )
@@ -36,7 +37,7 @@ func TestIdleBanks(t *testing.T) {
 		{"never answers", "", func(*record.Call) bool { return true }, 0, 0.6},
 		{"does not answer transfers between clusters", "", cross, 1, 0.85}, // one set has only one
 	} {
-		for _, semantics := range []string{record.SemanticsStrict, record.SemanticsCourse} {
+		for _, semantics := range []string{setting.Strict, setting.Lenient} {
 			passed, score, most := 0, 0.0, 0.0
 			for i := range file.Sets {
 				b := &bank{t: t, top: top, mistakes: []string{"all-" + string(tc.answer)}, fault: "pause"}

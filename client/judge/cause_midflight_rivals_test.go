@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 )
@@ -103,7 +104,7 @@ func TestLaggingExcusesOnlyPastStates(t *testing.T) {
 			set.Nodes[i].Balances[2], set.Nodes[i].Balances[3] = 10-by, 10+by
 		}
 		set.Nodes[0].Balances[1] = 9 // the aborted cross-shard transfer, while it was prepared
-		set.Semantics, set.Nodes[0].AppliedIndex, set.Midflight.Lagging = record.SemanticsCourse, 1, []string{"n1"}
+		set.Semantics, set.Nodes[0].AppliedIndex, set.Midflight.Lagging = setting.Lenient, 1, []string{"n1"}
 		if v := Judge(set, nil); v.Verdict != want {
 			t.Errorf("a replica that has moved %d: %s, want %s", moved, v.Verdict, want)
 		}

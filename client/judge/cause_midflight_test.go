@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -113,7 +114,7 @@ func TestMidflight(t *testing.T) {
 		{"n4", outcome.Committed, 9, 10, func(s *record.Set) { s.Set.SafetyOnly = true }, "decisions-differ or vote-before-majority or commit-without-vote or decisions-differ"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Midflight.Due = []int{1} }, "unavailable-with-majority"},
 		{"n1", outcome.Committed, 9, 11, behind, "replicas-differ"},
-		{"n1", outcome.Committed, 9, 11, func(s *record.Set) { behind(s); s.Semantics = record.SemanticsCourse }, "pass"},
+		{"n1", outcome.Committed, 9, 11, func(s *record.Set) { behind(s); s.Semantics = setting.Lenient }, "pass"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Problems = []record.Problem{{Kind: record.NotExecuted}} }, "unknown"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Console = &record.Console{} }, "unknown"},
 	} {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
@@ -94,8 +95,8 @@ func newModel(t *testing.T, seed uint64, bug *modelBug) *model {
 		t.Fatal(err)
 	}
 	m := &model{Rand: rand.New(rand.NewPCG(seed, 76)), bug: bug}
-	m.set = &record.Set{Topology: top, Order: record.OrderConflict, Fault: record.FaultPause, Deadline: time.Second, IdleReported: true}
-	m.set.Semantics = []string{record.SemanticsStrict, record.SemanticsCourse}[m.IntN(2)]
+	m.set = &record.Set{Topology: top, Order: setting.Conflict, Fault: setting.Pause, Deadline: time.Second, IdleReported: true}
+	m.set.Semantics = []string{setting.Strict, setting.Lenient}[m.IntN(2)]
 	for c, cluster := range top.Clusters {
 		for _, n := range cluster.Nodes {
 			m.nodes = append(m.nodes, &modelNode{id: n.ID, cluster: c, balances: change{}})
@@ -190,7 +191,7 @@ func (m *model) elect(cluster int) {
 	case before == nil || before.down:
 		m.leaders[cluster], m.changed[cluster] = live[m.IntN(len(live))], true
 	}
-	if m.set.Semantics == record.SemanticsStrict || m.leaders[cluster] != before {
+	if m.set.Semantics == setting.Strict || m.leaders[cluster] != before {
 		m.spread(cluster)
 	}
 }
@@ -359,7 +360,7 @@ func (m *model) finish(t *testing.T) {
 		}
 	}
 	for _, n := range m.nodes {
-		mayLag := set.Semantics == record.SemanticsCourse && slices.Contains(m.rows, "R("+n.id+")")
+		mayLag := set.Semantics == setting.Lenient && slices.Contains(m.rows, "R("+n.id+")")
 		if (m.midflight && n.down || mayLag) && m.bug != nil && m.bug.oneNode && slices.Contains(m.culprit, n.id) {
 			m.blameAnswersOf(n.id)
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -122,7 +123,7 @@ func damage(r *rand.Rand, set *record.Set) {
 	case 7:
 		set.Live = nil
 	case 8:
-		set.Order = record.OrderFree
+		set.Order = setting.Free
 	case 9:
 		set.StartBalances = map[int64]int64{1001: 7}
 	case 10:
@@ -130,7 +131,7 @@ func damage(r *rand.Rand, set *record.Set) {
 	case 11:
 		set.Crashed = map[string]string{node.ID: "signal: killed"}
 	case 12:
-		set.Fault, call.Node, call.Resolved = record.FaultKill, "n99", true
+		set.Fault, call.Node, call.Resolved = setting.Kill, "n99", true
 	}
 }
 

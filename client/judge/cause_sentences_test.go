@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -234,7 +235,7 @@ func TestWhichStatesANodeThatCameBackMayHave(t *testing.T) {
 		want             Verdict
 	}{{4, 16, 2, Pass}, {7, 13, 1, Pass}, {7, 13, 2, Pass}, {7, 16, 2, Fail}} {
 		set := rightRun(t, "(1, 2, 3); F(n1); (1, 2, 3); R(n1)")
-		set.Semantics = record.SemanticsCourse
+		set.Semantics = setting.Lenient
 		for i := range set.Nodes {
 			set.Nodes[i].AppliedIndex = 2
 		}

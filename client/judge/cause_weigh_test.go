@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -32,7 +33,7 @@ func TestOtherEvidenceDecides(t *testing.T) {
 		var sets []record.Set
 		for i := range file.Sets {
 			r := (&bank{t: t, top: topology.Default(), mistakes: []string{c.mistake}, fault: "pause"}).run(&file.Sets[i], nil)
-			if r.Semantics = record.SemanticsCourse; c.traced {
+			if r.Semantics = setting.Lenient; c.traced {
 				seen := record.TraceOf(time.Time{}, r)
 				seen.Events = []trace.Event{{Kind: trace.Send, Node: "n1", To: "n4", Commands: []int{3}}}
 				if r.Trace, err = trace.Pack(seen); err != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge/gap"
 	"paxbank/client/record"
 )
@@ -14,7 +15,7 @@ func TestAPassSaysWhenLocksExcuseMostOfASet(t *testing.T) {
 	const one, all = four + "1=9 2=11 3=10 4=10 5=10", four + "1=6 2=11 3=11 4=11 5=11"
 	answered := func(percent int, outcomes ...string) *record.Set {
 		set := scene(t, "1,\"(1,2,1)\",\n,\"(1,3,1)\",\n,\"(1,4,1)\",\n,\"(1,5,1)\",", outcomes...)
-		set.Order, set.Semantics, set.Rules.MinCommitted = record.OrderFree, record.SemanticsCourse, percent
+		set.Order, set.Semantics, set.Rules.MinCommitted = setting.Free, setting.Lenient, percent
 		for i := range set.Calls {
 			set.Calls[i].Start, set.Calls[i].End = 0, set.Calls[3].End
 		}

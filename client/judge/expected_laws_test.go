@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
@@ -113,7 +114,7 @@ func TestARowPassesIfOneExecutionMeetsIt(t *testing.T) {
 		}
 		rows := rowsOf(t, subject+[]string{"", "!="}[random.IntN(2)]+condition+"\n")
 		set := m.run(t, order, "insufficient_funds")
-		set.Order = record.OrderFree
+		set.Order = setting.Free
 		predicted, err := oracle.Expect(&set.Set, set.Topology, oracle.Options{Order: set.Order})
 		if err != nil {
 			t.Fatal(err)
@@ -141,7 +142,7 @@ func TestLocksExcuseOnlyWhatOneExecutionGives(t *testing.T) {
 		"outcome,*,aborted": Fail, "balance,1,10": Fail, "outcome,*,insufficient_funds": Fail,
 	} {
 		set := scene(t, "1,\"(1, 2, 3)\"\n,\"(1, 3, 4)\"\n,(1)\n", "committed", "committed", "value")
-		set.Order, set.Semantics = record.OrderFree, record.SemanticsCourse
+		set.Order, set.Semantics = setting.Free, setting.Lenient
 		if got := checkOfRow(set, rowsOf(t, "1,"+row+"\n")); got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", row, got.Verdict, got.Message, want)
 		}
@@ -150,7 +151,7 @@ func TestLocksExcuseOnlyWhatOneExecutionGives(t *testing.T) {
 
 func TestAFirstElectionIsAddedOnlyIfItIsMissing(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
-	set.Semantics, set.Views = record.SemanticsCourse, []record.View{{Cluster: "c1", Leader: "n1"}}
+	set.Semantics, set.Views = setting.Lenient, []record.View{{Cluster: "c1", Leader: "n1"}}
 	for row, passes := range map[string]bool{"c1,>=2": false, "c2,1": true, ",3": true, ",4": false} {
 		if got := checkOfRow(set, rowsOf(t, "1,views,"+row+"\n")); (got.Verdict == Pass) != passes || got.Excused != passes {
 			t.Errorf("%s: %+v", row, got)

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
 )
 
@@ -66,14 +66,14 @@ func TestRightInAnotherWay(t *testing.T) {
 			func(s *record.Set) { s.NoViews = true }, "1,views,c1,1,0\n1,balance,1,7\n", always},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			for _, semantics := range []string{oracle.Strict, oracle.Course} {
+			for _, semantics := range []string{setting.Strict, setting.Lenient} {
 				set := scene(t, tc.csv, tc.outcomes...)
 				set.Semantics = semantics
 				if tc.spoil != nil {
 					tc.spoil(set)
 				}
 				v := Judge(set, rowsOf(t, tc.rows))
-				passes := tc.passes == always || tc.passes == course && semantics == oracle.Course
+				passes := tc.passes == always || tc.passes == course && semantics == setting.Lenient
 				if (v.Verdict == Pass && v.Score == v.MaxScore) != passes {
 					t.Errorf("%s: %s, %g of %g points: %q", semantics, v.Verdict, v.Score, v.MaxScore, bad(v))
 				}
@@ -119,7 +119,7 @@ func TestRowsWithFreeOrder(t *testing.T) {
 	if v := Judge(set, rows); v.Verdict != Fail {
 		t.Errorf("in order: %s, %g points", v.Verdict, v.Score)
 	}
-	set.Order = oracle.Free
+	set.Order = setting.Free
 	// The history must allow it: both were in flight at the same time.
 	set.Calls[1].Start, set.Calls[1].End = set.Calls[0].Start, set.Calls[0].End
 	if v := Judge(set, rows); v.Verdict != Pass || v.Score != 4 {
@@ -228,7 +228,7 @@ func TestResolvedWithoutQuorum(t *testing.T) {
 // wrong outcome.
 func TestRefusesEverything(t *testing.T) {
 	set := scene(t, "1,\"(1, 11, 3)\"\n,\"(1, 2, 3)\"\n", "aborted", "aborted")
-	set.Semantics = oracle.Course
+	set.Semantics = setting.Lenient
 	rows := rowsOf(t, "1,outcome,line:2,committed\n1,balance,2,13\n")
 	if v := Judge(set, rows); v.Verdict != Fail || v.Score != 0 {
 		t.Errorf("a bank that refuses everything: %s, %g points: %q", v.Verdict, v.Score, bad(v))
@@ -238,13 +238,13 @@ func TestRefusesEverything(t *testing.T) {
 // Two transfers of which one has the money in any order cannot both fail for want of it.
 func TestFailedTogether(t *testing.T) {
 	set := scene(t, "1,\"(1, 2, 8)\"\n,\"(1, 3, 8)\"\n", "failed", "failed")
-	set.Order = oracle.Free
+	set.Order = setting.Free
 	set.Calls[1].Start, set.Calls[1].End = set.Calls[0].Start, set.Calls[0].End
 	if v := Judge(set, nil); v.Verdict != Fail {
 		t.Errorf("%s: %q", v.Verdict, bad(v))
 	}
 	set = scene(t, "1,\"(1, 2, 8)\"\n,\"(1, 3, 8)\"\n", "committed", "failed")
-	set.Order = oracle.Free
+	set.Order = setting.Free
 	if v := Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("one of them: %s: %q", v.Verdict, bad(v))
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/record"
 )
 
@@ -35,7 +36,7 @@ func TestLevelsInFreeOrder(t *testing.T) {
 				outcomes[1] = "value"
 			}
 			set := scene(t, strings.ReplaceAll(tc.csv, "LEVEL", tc.level), outcomes...)
-			set.Order = record.OrderFree
+			set.Order = setting.Free
 			if tc.spoil != nil {
 				tc.spoil(set)
 			}

@@ -9,9 +9,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
-	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
 )
 
@@ -149,7 +149,7 @@ func TestSemantics(t *testing.T) {
 	if v := Judge(set, nil); v.Verdict != Fail {
 		t.Errorf("strict: %s", v.Verdict)
 	}
-	if v := Judge(withSemantics(set, oracle.Course), nil); v.Verdict != Pass {
+	if v := Judge(withSemantics(set, setting.Lenient), nil); v.Verdict != Pass {
 		t.Errorf("course: %q", bad(v))
 	}
 }

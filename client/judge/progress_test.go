@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 )
@@ -152,7 +153,7 @@ func TestLockIsBlamedOnlyOnItsHolder(t *testing.T) {
 
 func TestMissingCreditIsNotBlamedOnAnAbort(t *testing.T) {
 	set := scene(t, "1,\"(15, 16, 1)\"\n,\"(1, 11, 2)\"\n,\"(11, 2, 2)\"\n", "committed", "committed", "aborted")
-	set.Semantics = record.SemanticsCourse
+	set.Semantics = setting.Lenient
 	node(set, "n5").Balances[11] = 10
 	v := Judge(set, nil)
 	if len(v.Causes) != 1 || v.Causes[0].Name != "replicas-differ" || v.Causes[0].Line != 0 || !strings.Contains(v.Causes[0].Evidence, "item 11 is 10 on n5, expected 12") {

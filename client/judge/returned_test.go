@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 )
@@ -27,7 +28,7 @@ func TestCameBack(t *testing.T) {
 		{"it has neither the old nor the new balance", "1,\"(1, 2, 3)\"\n", []string{"committed"}, func(n3 *record.Node) { n3.Balances[1] = 4 }, Fail},
 		{"it does not answer", "1,\"(1, 2, 3)\"\n", []string{"committed"}, func(n3 *record.Node) { n3.Reachable, n3.Err = false, "no answer" }, Unknown},
 	} {
-		for _, semantics := range []string{record.SemanticsCourse, record.SemanticsStrict} {
+		for _, semantics := range []string{setting.Lenient, setting.Strict} {
 			set := withSemantics(scene(t, tc.csv, tc.outcomes...), semantics)
 			commands := set.Set.Commands
 			set.Set.Commands = append([]testset.Command{{Line: 49, Kind: testset.Fail, Node: "n3", Text: "F(n3)"}, commands[0], back}, commands[1:]...)
@@ -40,7 +41,7 @@ func TestCameBack(t *testing.T) {
 				tc.spoil(n3)
 			}
 			want := tc.want
-			if semantics == record.SemanticsStrict && want == Pass {
+			if semantics == setting.Strict && want == Pass {
 				want = Fail
 			}
 			if v := Judge(set, nil); v.Verdict != want {
@@ -53,7 +54,7 @@ func TestCameBack(t *testing.T) {
 // The same for a node that came back with the list of live nodes, in a bank that is kept.
 func TestCameBackWithTheSet(t *testing.T) {
 	for own, want := range map[int64]Verdict{10: Pass, 6: Pass, 7: Fail} {
-		set := withSemantics(scene(t, "1,\"(1, 2, 99)\"\n", "insufficient_funds"), record.SemanticsCourse)
+		set := withSemantics(scene(t, "1,\"(1, 2, 99)\"\n", "insufficient_funds"), setting.Lenient)
 		set.StartBalances, set.Outdated = map[int64]int64{1: 6, 2: 14}, map[string]map[int64]int64{"n3": {1: 10, 2: 10}}
 		for _, id := range []string{"n1", "n2", "n3"} {
 			node(set, id).Balances = map[int64]int64{1: 6, 2: 14}

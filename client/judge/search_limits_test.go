@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/replicas"
 	"paxbank/client/record"
@@ -137,9 +138,9 @@ func TestSmallerLimitsOnlyMakeNodesUnknown(t *testing.T) {
 	checkSmallerLimits(t, 2000, func(r *rand.Rand, divisor int) []Verdict {
 		pick := func(choices ...string) string { return choices[r.IntN(len(choices))] }
 		b := &tinyBank{rng: r, midflight: r.IntN(2) == 0, set: &record.Set{
-			Topology: top, Fault: record.FaultPause, StepDivisor: divisor,
-			Order:     pick(record.OrderConflict, record.OrderFree, record.OrderSerial),
-			Semantics: pick(record.SemanticsStrict, record.SemanticsCourse),
+			Topology: top, Fault: setting.Pause, StepDivisor: divisor,
+			Order:     pick(setting.Conflict, setting.Free, setting.Serial),
+			Semantics: pick(setting.Strict, setting.Lenient),
 		}}
 		const cuts = false
 		b.play(cuts)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/examine"
 	"paxbank/client/record"
@@ -34,7 +35,7 @@ func overlapping(t *testing.T) *record.Set {
 		outcomes = append(outcomes, string(o))
 	}
 	set := scene(t, csv.String(), outcomes...)
-	set.Order, set.Ended = record.OrderFree, time.Minute
+	set.Order, set.Ended = setting.Free, time.Minute
 	logs := make([][]record.LogRow, 3)
 	logged := func(c *record.Call, item int64) uint64 {
 		cluster, _ := set.Topology.Items.Cluster(item)

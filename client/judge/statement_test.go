@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/diagnosis"
 	"paxbank/client/judge/examine"
@@ -258,7 +259,7 @@ func largeSet(tb testing.TB, rows, every int, items int64) *record.Set {
 		tb.Fatal(err)
 	}
 	random, balances := rand.New(rand.NewPCG(1, 1)), change{}
-	set := &record.Set{Topology: top, Order: record.OrderConflict, Live: []string{"n1"}, LiveAtEnd: []string{"n1"}, QuorumAtEnd: []string{"c1"}}
+	set := &record.Set{Topology: top, Order: setting.Conflict, Live: []string{"n1"}, LiveAtEnd: []string{"n1"}, QuorumAtEnd: []string{"c1"}}
 	for i := range rows {
 		from := 1 + random.Int64N(items)
 		c := record.Call{Kind: "intra", Batch: 1, Start: time.Duration(2 * i), End: time.Duration(2*i + 1)}

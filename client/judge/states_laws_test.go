@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
@@ -66,7 +67,7 @@ func (b *tinyBank) command(c testset.Command, affected ...string) testset.Comman
 
 func (b *tinyBank) batch() {
 	var batch []int
-	concurrent := b.set.Order == record.OrderFree
+	concurrent := b.set.Order == setting.Free
 	for range b.rng.IntN(3) {
 		items := b.rng.Perm(4)
 		c := testset.Command{Kind: testset.Transfer, From: int64(1 + items[0]), To: int64(1 + items[1]), Amount: 1 + b.rng.Int64N(9)}
@@ -200,9 +201,9 @@ func forTinyBanks(t *testing.T, test func(b *tinyBank)) {
 		t.Fatal(err)
 	}
 	rng := rand.New(rand.NewPCG(1, 1))
-	for _, order := range []string{record.OrderConflict, record.OrderFree, record.OrderSerial} {
-		for _, rules := range []string{record.SemanticsStrict, record.SemanticsCourse} {
-			for _, fault := range []string{record.FaultPause, record.FaultKill, record.FaultPartition} {
+	for _, order := range []string{setting.Conflict, setting.Free, setting.Serial} {
+		for _, rules := range []string{setting.Strict, setting.Lenient} {
+			for _, fault := range []string{setting.Pause, setting.Kill, setting.Partition} {
 				for i := range testenv.Seeds(100) {
 					b := &tinyBank{rng: rng, midflight: i%2 == 0, set: &record.Set{Topology: top, Order: order, Semantics: rules, Fault: fault}}
 					b.play(i%3 == 0)
@@ -262,7 +263,7 @@ func TestAnImpossibleAnswerNeverPasses(t *testing.T) {
 				continue
 			}
 			call.Outcome = outcome.Committed // without the money or without a majority, and no node has it
-			if right == outcome.InsufficientFunds && b.set.Order == record.OrderFree {
+			if right == outcome.InsufficientFunds && b.set.Order == setting.Free {
 				call.Outcome = right // a concurrent transfer may have brought the money
 			} else if v := Judge(b.set, nil); v.Verdict == Pass {
 				t.Fatalf("line %d passes\n%s", call.Command.Line, b)

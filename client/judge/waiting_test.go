@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge/gap"
 	"paxbank/client/record"
 )
@@ -19,7 +20,7 @@ func afterLoss(t *testing.T, cluster, csv string, outcomes ...string) *record.Se
 	for i, c := range set.Set.Commands[:2] {
 		set.Events = append(set.Events, record.Event{Line: 100 + i, Kind: record.Failed, Nodes: []string{c.Node}})
 	}
-	set.Semantics, set.Deadline, set.Ended = record.SemanticsCourse, 5*time.Second, time.Minute
+	set.Semantics, set.Deadline, set.Ended = setting.Lenient, 5*time.Second, time.Minute
 	return set
 }
 
@@ -82,12 +83,12 @@ func TestACoordinatorThatHasAbortedMayKeepOnlyItsLock(t *testing.T) {
 		semantics string
 		want      Verdict
 	}{
-		"its lock":                     {locked, record.SemanticsCourse, Pass},
-		"its lock by the strict rules": {locked, record.SemanticsStrict, Fail},
-		"the debit":                    {func(n *record.Node) { n.Locks, n.Balances[1] = 1, 6 }, record.SemanticsCourse, Fail},
-		"a prepared transfer":          {func(n *record.Node) { n.Prepared = 1 }, record.SemanticsCourse, Fail},
+		"its lock":                     {locked, setting.Lenient, Pass},
+		"its lock by the strict rules": {locked, setting.Strict, Fail},
+		"the debit":                    {func(n *record.Node) { n.Locks, n.Balances[1] = 1, 6 }, setting.Lenient, Fail},
+		"a prepared transfer":          {func(n *record.Node) { n.Prepared = 1 }, setting.Lenient, Fail},
 		"another lock": {
-			func(n *record.Node) { n.Locks, n.LockTable = 1, []record.Lock{{Item: 2}} }, record.SemanticsCourse, Fail,
+			func(n *record.Node) { n.Locks, n.LockTable = 1, []record.Lock{{Item: 2}} }, setting.Lenient, Fail,
 		},
 	} {
 		set := afterLoss(t, "c2", `1,"(1, 11, 4)"`, "aborted")
@@ -101,7 +102,7 @@ func TestACoordinatorThatHasAbortedMayKeepOnlyItsLock(t *testing.T) {
 
 func TestATransferThatWasFinishedExcusesNothing(t *testing.T) {
 	set := scene(t, `1,"(1, 11, 4)"`, "committed")
-	set.Semantics = record.SemanticsCourse
+	set.Semantics = setting.Lenient
 	losing(set, "c2")
 	node(set, "n1").Locks = 1
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
@@ -26,7 +27,7 @@ func transferCommand(from, to, amount int64) testset.Command {
 }
 
 func printedSet(rules outcome.Rules) *record.Set {
-	return &record.Set{Topology: topology.Default(), Order: record.OrderFree, Semantics: record.SemanticsCourse, Rules: rules, Console: &record.Console{}}
+	return &record.Set{Topology: topology.Default(), Order: setting.Free, Semantics: setting.Lenient, Rules: rules, Console: &record.Console{}}
 }
 
 // shownSet reads "commands | live nodes | balances". "1=9" is item 1 on all nodes of its cluster, "1=9/9/-" on

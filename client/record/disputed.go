@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 )
 
@@ -39,7 +40,7 @@ func (s *Set) Unjudged(expected []testset.Expectation) map[int64]bool {
 // Undisputed returns the set as it is to be judged. A mistake counts once, so the Unjudged items are left out.
 func (s *Set) Undisputed(expected []testset.Expectation) *Set {
 	old := s.Unjudged(expected)
-	if len(old) == 0 || s.Semantics != SemanticsCourse {
+	if len(old) == 0 || s.Semantics != setting.Lenient {
 		return s
 	}
 	out := *s

@@ -11,27 +11,6 @@ import (
 	"paxbank/internal/topology"
 )
 
-// The orders in which the commands of a batch start.
-const (
-	OrderConflict = "conflict" // once every earlier one that shares an item has ended
-	OrderFree     = "free"     // all at once
-	OrderSerial   = "serial"   // one by one
-)
-
-// The ways in which F and LF fail a node.
-const (
-	FaultPause = "pause" // disconnected with Control.SetLive
-	// FaultPartition: cut off from all other nodes, while clients still reach it.
-	FaultPartition = "partition"
-	FaultKill      = "kill" // killed, and restarted from its disk
-)
-
-// What the nodes of a set may do. Package oracle explains it.
-const (
-	SemanticsStrict = "strict"
-	SemanticsCourse = "course"
-)
-
 // Run is one run of one test set.
 type Run struct {
 	TestSet  string // file name as given

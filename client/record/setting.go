@@ -27,7 +27,7 @@ func (r *Run) Setting() setting.Description {
 		Course:  r.Course,
 		Rules:   ofSets(func(set *Set) string { return setting.DescribeRules(set.Semantics) }),
 		Delay:   ofSets((*Set).AppliedDelay),
-		Load:    fmt.Sprintf("order %s, fault %s", cmp.Or(r.Order, OrderConflict), cmp.Or(r.Fault, FaultPause)),
+		Load:    fmt.Sprintf("order %s, fault %s", cmp.Or(r.Order, setting.Conflict), cmp.Or(r.Fault, setting.Pause)),
 		Details: setting.Details(map[string]string{
 			"deadline": ofSets(func(set *Set) string { return set.Deadline.String() }),
 			"host":     r.Host,

@@ -8,6 +8,7 @@ import (
 
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
@@ -109,7 +110,7 @@ type linkState struct {
 func (s *linkState) after(c *testset.Command, nodes []string) (changed []trace.Event) {
 	fresh := map[string]bool{}
 	switched := s.state.Apply(c, nodes)
-	if s.set.Fault == FaultPartition {
+	if s.set.Fault == setting.Partition {
 		for _, id := range switched {
 			// A node without others in its cluster is disconnected instead.
 			_, cl, ok := s.set.Topology.Lookup(id)

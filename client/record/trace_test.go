@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
@@ -18,13 +19,13 @@ func TestLinksInTraces(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, c := range []struct{ fault, commands, want string }{
-		{FaultPause, "P(a | b); F(a); H", "0 a-b b-a, 2 a+b b+a"},
-		{FaultPause, "P(a > c); P(a > b); H(b)", "0 a-c, 1 a-b, 2 a+b"},
-		{FaultPartition, "F(a); R(a)", "0 a-b a-c b-a c-a, 1 a+b a+c b+a c+a"},
+		{setting.Pause, "P(a | b); F(a); H", "0 a-b b-a, 2 a+b b+a"},
+		{setting.Pause, "P(a > c); P(a > b); H(b)", "0 a-c, 1 a-b, 2 a+b"},
+		{setting.Partition, "F(a); R(a)", "0 a-b a-c b-a c-a, 1 a+b a+c b+a c+a"},
 		// What F has cut is not healed by H, and what P has cut not by R.
-		{FaultPartition, "P(a | b); F(a); H; R(a)", "0 a-b b-a, 1 a-b a-c b-a c-a, 3 a+b a+c b+a c+a"},
-		{FaultPartition, "P(a | b); F(a); R(a)", "0 a-b b-a, 1 a-b a-c b-a c-a, 2 a+c c+a"},
-		{FaultPartition, "F(c)", ""}, // the only one of its cluster: disconnected
+		{setting.Partition, "P(a | b); F(a); H; R(a)", "0 a-b b-a, 1 a-b a-c b-a c-a, 3 a+b a+c b+a c+a"},
+		{setting.Partition, "P(a | b); F(a); R(a)", "0 a-b b-a, 1 a-b a-c b-a c-a, 2 a+c c+a"},
+		{setting.Partition, "F(c)", ""}, // the only one of its cluster: disconnected
 	} {
 		list, err := testset.ParseCommands(c.commands, top)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/input/faults"
+	"paxbank/client/input/setting"
 	"paxbank/client/record"
 	"paxbank/client/support/textfmt"
 )
@@ -39,9 +40,9 @@ func faultsText(sets []*record.Set) string {
 			why = cmp.Or(why, e.Why)
 			switch {
 			case set.Console != nil:
-			case set.Fault == record.FaultKill:
+			case set.Fault == setting.Kill:
 				how = "killed, or asked to disconnect if not live at the start"
-			case set.Fault == record.FaultPause:
+			case set.Fault == setting.Pause:
 				remedy = " --fault kill ends their processes."
 			}
 		}

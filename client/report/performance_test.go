@@ -12,6 +12,7 @@ import (
 	"github.com/mattn/go-runewidth"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
@@ -183,7 +184,7 @@ func TestOverlappedSetsAreMarkedEverywhere(t *testing.T) {
 
 func TestEveryFileNamesTheSettingOfItsRun(t *testing.T) {
 	run, verdicts := sampleRun(t)
-	run.Course, run.Fault = "lab3", record.FaultKill
+	run.Course, run.Fault = "lab3", setting.Kill
 	run.Sets[0].Fault = run.Fault
 	dir := t.TempDir()
 	if err := Write(dir, run, verdicts); err != nil {

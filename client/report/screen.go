@@ -11,7 +11,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/plan"
-	"paxbank/client/judge/oracle"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/textfmt"
@@ -110,7 +110,7 @@ func (s *Screen) Begin(testset, implementation, semantics string) error {
 		nodes = fmt.Sprintf("%d to %s", least, nodes)
 	}
 	text := fmt.Sprintf("%s: %s on %s, %s", testset, textfmt.Count(len(s.plan.Sets), "set"), nodes, implementation)
-	if semantics == oracle.Course && hasLocks {
+	if semantics == setting.Lenient && hasLocks {
 		text += ", lenient rules (your bank may abort a transfer whose item is locked)"
 	}
 	s.text("", 0, 2, text)

@@ -12,8 +12,8 @@ import (
 	"unicode/utf8"
 
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
-	"paxbank/client/judge/oracle"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -28,7 +28,7 @@ func onScreen(t *testing.T, columns int, run *record.Run, verdicts []result.SetV
 	}
 	got := printed(t, func(w io.Writer) error {
 		s := NewScreen(Fit(w, columns), p, opts)
-		if err := s.Begin(run.TestSet, "./my-node (paxbank.yaml)", oracle.Course); err != nil {
+		if err := s.Begin(run.TestSet, "./my-node (paxbank.yaml)", setting.Lenient); err != nil {
 			return err
 		}
 		for i := range run.Sets {
@@ -190,7 +190,7 @@ func TestScreenOfWrongBanks(t *testing.T) {
 			t.Fatal(err)
 		}
 		set := &run.Sets[0]
-		set.Semantics = oracle.Course
+		set.Semantics = setting.Lenient
 		v := judge.Judge(set, nil)
 		got := onScreen(t, 80, run, []result.SetVerdict{v}, Options{})
 		for _, text := range want {

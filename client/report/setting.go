@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/judge/oracle"
+	"paxbank/client/input/setting"
 	"paxbank/client/record"
 	"paxbank/client/support/textfmt"
 )
@@ -14,14 +14,14 @@ import (
 // What the values of --order and --fault mean.
 var (
 	orderMeanings = map[string]string{
-		record.OrderConflict: "sent at the same time, except that a command waits for earlier ones that share an item",
-		record.OrderFree:     "all commands between two faults are sent at the same time",
-		record.OrderSerial:   "sent one after the other",
+		setting.Conflict: "sent at the same time, except that a command waits for earlier ones that share an item",
+		setting.Free:     "all commands between two faults are sent at the same time",
+		setting.Serial:   "sent one after the other",
 	}
 	faultMeanings = map[string]string{
-		record.FaultPause:     "is disconnected, and keeps its memory",
-		record.FaultKill:      "is killed, and later restarts from its disk",
-		record.FaultPartition: "is cut off from the other nodes, while clients still reach it",
+		setting.Pause:     "is disconnected, and keeps its memory",
+		setting.Kill:      "is killed, and later restarts from its disk",
+		setting.Partition: "is cut off from the other nodes, while clients still reach it",
 	}
 )
 
@@ -43,14 +43,14 @@ func settingFacts(sets []*record.Set) [][2]string {
 		{"Balances", ofSets(balancesInWords)},
 		{"Rules", ofSets(rulesInWords)},
 		{"Order of commands", ofSets(func(set *record.Set) string {
-			order := cmp.Or(set.Order, record.OrderConflict)
+			order := cmp.Or(set.Order, setting.Conflict)
 			return fmt.Sprintf("%s (--order %s)", orderMeanings[order], order)
 		})},
 		{"A failed node", ofSets(func(set *record.Set) string {
 			if set.Console != nil {
 				return "is failed by the program's own console"
 			}
-			fault := cmp.Or(set.Fault, record.FaultPause)
+			fault := cmp.Or(set.Fault, setting.Pause)
 			return fmt.Sprintf("%s (--fault %s)", faultMeanings[fault], fault)
 		})},
 	}
@@ -70,7 +70,7 @@ func balancesInWords(set *record.Set) string {
 }
 
 func rulesInWords(set *record.Set) string {
-	if set.Semantics == oracle.Course {
+	if set.Semantics == setting.Lenient {
 		return "lenient: the bank may also do what course projects commonly do, such as abort a transfer whose item is locked"
 	}
 	return "strict: only the outcomes that the protocol gives are accepted"

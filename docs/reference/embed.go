@@ -1,13 +1,9 @@
-// Package reference embeds the pages that package docs offers.
+// Package reference has the pages that everybody needs who writes a bank. The client puts them into new projects.
 package reference
 
-import (
-	"embed"
+import "embed"
 
-	"paxbank/docs/internal/shipped"
-)
-
+// Pages has the pages by name.
+//
 //go:embed protocol*.md midflight.md traffic.md explore.md testsets.md
-var pages embed.FS
-
-func init() { shipped.Pages = pages }
+var Pages embed.FS

@@ -123,9 +123,6 @@ type Effects struct {
 	Wake ids.Time
 }
 
-// Violation is an alias of ids.Violation, for package service.
-type Violation = ids.Violation
-
 // Status is the state that a replica reports of itself.
 type Status struct {
 	Live, Ready, Quorum             bool

@@ -172,7 +172,7 @@ func TestDiskFailureStops(t *testing.T) {
 func TestViolationStops(t *testing.T) {
 	c := &fakeCore{step: func(_ ids.Time, events []replica.Event, _ *replica.Effects) {
 		if len(events) > 0 && events[0].Kind == replica.EventSubmit {
-			panic(replica.Violation{Invariant: "no overdraft", Index: 7, Detail: "item 3 holds -1"})
+			panic(ids.Violation{Invariant: "no overdraft", Index: 7, Detail: "item 3 holds -1"})
 		}
 	}}
 	fatal := make(chan error, 1)

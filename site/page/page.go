@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
@@ -140,7 +141,7 @@ func Answer(q *Request) *Reply {
 func (r *Reply) play(set *testset.Set, top *topology.Topology, q *Request, shown viewer.Set) {
 	var opt world.Options
 	if q.Together {
-		opt.Order = record.OrderFree
+		opt.Order = setting.Free
 	}
 	for _, f := range q.Faults {
 		if _, _, ok := top.Lookup(f.Node); ok {
@@ -193,7 +194,7 @@ func judgePlayed(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 // after a timeout, and what nodes had applied at that moment is not known.
 func withFaults(set *record.Set, faults []world.Fault) *record.Set {
 	out := *set
-	out.Fault, out.IdleReported = record.FaultKill, false // so a failed node may have any earlier state
+	out.Fault, out.IdleReported = setting.Kill, false // so a failed node may have any earlier state
 	out.Calls, out.Set.Commands = slices.Clone(set.Calls), nil
 	out.Events, out.Problems = slices.Clone(set.Events), slices.Clone(set.Problems)
 	for i := range out.Calls {
@@ -230,7 +231,7 @@ func withFaults(set *record.Set, faults []world.Fault) *record.Set {
 			continue
 		}
 		n := 1 // commands that may be in progress at the same time
-		for set.Order != record.OrderSerial && i+n < len(commands) && !commands[i+n].Marker() {
+		for set.Order != setting.Serial && i+n < len(commands) && !commands[i+n].Marker() {
 			n++
 		}
 		insert(out.Calls[calls].Start, commands[i].Line)

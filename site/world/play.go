@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -49,7 +50,7 @@ type player struct {
 
 // Options of a run.
 type Options struct {
-	// Order is record.OrderSerial, which is the default, or record.OrderFree: all commands
+	// Order is setting.Serial, which is the default, or setting.Free: all commands
 	// between two fault commands at once.
 	Order  string
 	Faults []Fault
@@ -74,7 +75,7 @@ func Play(set *testset.Set, t *topology.Topology, opt Options) (run Run, err err
 		}
 	}()
 	p := &player{world: w, res: &record.Set{
-		Set: *set, Topology: t, Order: cmp.Or(opt.Order, record.OrderSerial), Fault: record.FaultPause, Deadline: time.Duration(deadline), IdleReported: true,
+		Set: *set, Topology: t, Order: cmp.Or(opt.Order, setting.Serial), Fault: setting.Pause, Deadline: time.Duration(deadline), IdleReported: true,
 	}}
 	p.start()
 	for _, f := range opt.Faults {
@@ -170,11 +171,11 @@ func (p *player) batch(number, at int, commands []testset.Command) {
 	var tasks []*task
 	for i := range commands {
 		tasks = append(tasks, begin(func(t *task) { p.client.run(&request{t, &p.res.Calls[base+i], at + i + 1}) }))
-		if p.res.Order == record.OrderSerial {
+		if p.res.Order == setting.Serial {
 			p.finish(tasks...)
 		}
 	}
-	if p.res.Order != record.OrderSerial {
+	if p.res.Order != setting.Serial {
 		p.finish(tasks...)
 	}
 	for i := range commands {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
@@ -29,7 +30,7 @@ func TestBalancesPassAsATranscript(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		run, err := Play(&file.Sets[0], top, Options{Order: []string{record.OrderFree, record.OrderSerial}[seed%2]})
+		run, err := Play(&file.Sets[0], top, Options{Order: []string{setting.Free, setting.Serial}[seed%2]})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -43,7 +44,7 @@ func TestBalancesPassAsATranscript(t *testing.T) {
 				shown.Balances = append(shown.Balances, record.Printed{Node: n.ID, Item: item, Balance: n.Balances[item]})
 			}
 		}
-		for _, semantics := range []string{record.SemanticsStrict, record.SemanticsCourse} {
+		for _, semantics := range []string{setting.Strict, setting.Lenient} {
 			set := &record.Set{Set: run.Set.Set, Topology: top, Order: run.Set.Order, Semantics: semantics, Console: shown}
 			if v := judge.Set(set, nil); v.Verdict != result.Pass {
 				t.Errorf("seed %d, %s: %s: %s\n%s", seed, semantics, v.Verdict, v.Checks[0].Message, text)

@@ -23,7 +23,6 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
-	"paxbank/client/record"
 	"paxbank/client/record/speed"
 	"paxbank/client/support/load"
 )
@@ -235,7 +234,7 @@ func (m *measurement) run(ctx context.Context, r pace.Run, known []pace.Run) (*t
 		o.Progress("starting")
 		return errors.Join(os.MkdirAll(logs, 0o755), os.WriteFile(filepath.Join(logs, plan.TestSetInput), o.TestSet, 0o644))
 	}
-	bank := transcript.Bank{Order: record.OrderFree, Semantics: m.semantics(), Rules: m.Plan.Rules}
+	bank := transcript.Bank{Order: setting.Free, Semantics: m.semantics(), Rules: m.Plan.Rules}
 	for {
 		t := &timed{Run: r, set: set, bank: bank, forgiving: m.BestEffort, leastWait: longestPass(known)}
 		again, err := t.run(ctx, m.operator, adjust)

@@ -20,7 +20,7 @@ import (
 	"runtime"
 	"strings"
 
-	"paxbank/docs"
+	"paxbank/docs/reference"
 )
 
 //go:embed starters.zip
@@ -143,18 +143,18 @@ func writePages(dir string) error {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return err
 	}
-	pages, err := fs.ReadDir(docs.Pages, ".")
+	pages, err := fs.ReadDir(reference.Pages, ".")
 	if err != nil {
 		return err
 	}
 	for _, p := range pages {
-		text, err := fs.ReadFile(docs.Pages, p.Name())
+		text, err := fs.ReadFile(reference.Pages, p.Name())
 		if err != nil {
 			return err
 		}
 		page := standalone(projectPaths.Replace(string(text)), func(target string) bool {
 			_, err := os.Stat(filepath.Join(dir, filepath.FromSlash(target)))
-			_, other := fs.Stat(docs.Pages, path.Clean(target))
+			_, other := fs.Stat(reference.Pages, path.Clean(target))
 			return err == nil || other == nil
 		})
 		if err := os.WriteFile(filepath.Join(dir, p.Name()), []byte(page), 0o666); err != nil {

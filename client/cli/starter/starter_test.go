@@ -73,7 +73,6 @@ func packed(t *testing.T) map[string]string {
 	for _, name := range []string{"bank", "control", "inspect", "shards"} {
 		add(path.Join(common, contract, name+".proto"), path.Join(contract, name+".proto"))
 	}
-	add(common+"/docs/protocol.md", "docs/protocol.md") // one message has this path
 	tree(common+"/steps", "testsets/steps")
 	for step, name := range testsets.LastSteps() {
 		add(path.Join(common, step), path.Join("testsets", name))

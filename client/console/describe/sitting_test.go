@@ -18,6 +18,7 @@ import (
 	"paxbank/client/console/recipe"
 	"paxbank/client/console/transcript"
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/client/support/sandbox"
@@ -112,7 +113,7 @@ func (f *fixture) hold(draft *Draft, script ...[2]string) (*Sitting, string, err
 		Draft: draft, Path: f.path, Keyboard: operator.NewKeyboard(p, true), Out: p, Wrap: func(text string) string { return text },
 		Session: operator.Options{Topology: top, Name: "t.csv", Dir: f.TempDir()},
 		Plan:    &plan.Plan{File: &testset.File{}},
-		Run:     &transcript.Run{Sets: []*testset.Set{set}, On: []*topology.Topology{top}, Order: record.OrderFree, Semantics: record.SemanticsCourse},
+		Run:     &transcript.Run{Sets: []*testset.Set{set}, On: []*topology.Topology{top}, Order: setting.Free, Semantics: setting.Lenient},
 	}
 	read := func(name string) (string, error) { return ReadIn(f.work, name) }
 	s.Project = Project{Files: []string{"bank.sh", "how_to_run.txt"}, Read: read, Build: func(_ context.Context, command, starts string) (*sandbox.Policy, error) {

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
-	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
 
@@ -16,7 +16,7 @@ func threeAccounts() *Run {
 	bank, _ := topology.Uniform(1, 3, 3, 10)
 	bank.ItemNames = map[int64]string{1: "S1", 2: "S2", 3: "S3"}
 	set := &testset.Set{Number: 1, Commands: []testset.Command{{Kind: testset.Transfer, From: 1, To: 2, Amount: 3}}}
-	return &Run{Sets: []*testset.Set{set}, On: []*topology.Topology{bank}, Order: record.OrderFree, Semantics: record.SemanticsCourse}
+	return &Run{Sets: []*testset.Set{set}, On: []*topology.Topology{bank}, Order: setting.Free, Semantics: setting.Lenient}
 }
 
 func TestOnlyARightBankPassesWithItsOwnNames(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
@@ -130,7 +131,7 @@ func (s *sample) result() string {
 }
 
 func (s *sample) run() *Run {
-	run := &Run{Order: record.OrderFree, Semantics: record.SemanticsCourse, Keep: s.sections["keep"] != nil}
+	run := &Run{Order: setting.Free, Semantics: setting.Lenient, Keep: s.sections["keep"] != nil}
 	for i := range s.file.Sets {
 		run.Sets, run.On = append(run.Sets, &s.file.Sets[i]), append(run.On, s.bank)
 	}
@@ -142,7 +143,7 @@ func (s *sample) balance(b *record.Printed) string {
 }
 
 func (s *sample) readOutput() {
-	bank := &Bank{Order: record.OrderFree, Semantics: record.SemanticsCourse}
+	bank := &Bank{Order: setting.Free, Semantics: setting.Lenient}
 	reading := bank.Read(s.console, &s.file.Sets[0], s.bank, s.sections["output"])
 	shown, console := &reading.shown, reading.Record.Console
 	for _, b := range shown.Balances {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -294,7 +295,7 @@ func TestOnlyWhatWasSeenIsClaimed(t *testing.T) {
 		"> |go|> |b 22|has ~12~\n> |b 21|has ~8~\n> ": "all of them right",
 	} {
 		run := twoSetRun(t)
-		run.Order, run.Semantics = record.OrderFree, record.SemanticsCourse
+		run.Order, run.Semantics = setting.Free, setting.Lenient
 		p := Learn(session(text), run)
 		fitted := p.Glance().Balances != nil || p.Draft().Console.balance != nil
 		if !strings.Contains(p.Agreement(), want) || fitted == (want == "too few") {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
@@ -127,7 +128,7 @@ func calibrated(t *testing.T, s style, bank *topology.Topology) *Console {
 
 // verdictOf judges as a run does: a verdict that rests on suspects is unknown.
 func verdictOf(d *Console, set *testset.Set, bank *topology.Topology, parts []Part) result.Verdict {
-	reading := (&Bank{Order: record.OrderFree, Semantics: record.SemanticsCourse}).Read(d, set, bank, parts)
+	reading := (&Bank{Order: setting.Free, Semantics: setting.Lenient}).Read(d, set, bank, parts)
 	verdict := judge.Set(&reading.Record, nil).Verdict
 	if suspects := reading.Suspects(); suspects != nil && judge.Set(&reading.Without(suspects).Record, nil).Verdict != verdict {
 		doubted := reading.Doubted(suspects)
@@ -201,7 +202,7 @@ func TestForms(t *testing.T) {
 func TestFormsOfASavedOutput(t *testing.T) {
 	bank, _ := topology.Uniform(1, 3, 30, 10)
 	set := &testset.Set{Number: 1, Live: []string{"n1", "n2"}, Commands: []testset.Command{testset.NewTransfer(bank, 21, 22, 3)}}
-	run := &Run{Sets: []*testset.Set{set}, On: []*topology.Topology{bank}, Order: record.OrderFree, Semantics: record.SemanticsCourse}
+	run := &Run{Sets: []*testset.Set{set}, On: []*topology.Topology{bank}, Order: setting.Free, Semantics: setting.Lenient}
 	for _, c := range []struct {
 		live, down string
 		want       result.Verdict

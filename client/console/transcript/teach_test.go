@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
 
@@ -14,7 +14,7 @@ import (
 func taughtSession(set, answer string) (*Recording, *Run) {
 	bank, _ := topology.Uniform(1, 2, 30, 10)
 	commands := []testset.Command{testset.NewTransfer(bank, 21, 22, 3), testset.NewTransfer(bank, 23, 24, 50), {Kind: testset.Read, Item: 25}}
-	run := &Run{Sets: []*testset.Set{{Number: 1, Commands: commands}}, On: []*topology.Topology{bank}, Order: record.OrderFree, Semantics: record.SemanticsCourse}
+	run := &Run{Sets: []*testset.Set{{Number: 1, Commands: commands}}, On: []*topology.Topology{bank}, Order: setting.Free, Semantics: setting.Lenient}
 	return &Recording{Typed: []Typed{{"> ", "go"}, {set + "> ", "db"}}, After: answer + "> "}, run
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
@@ -255,7 +256,7 @@ func TestDownNodeKeepsItsBalances(t *testing.T) {
 		t.Fatal(err)
 	}
 	top := topology.Default()
-	run := Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1], &file.Sets[2]}, On: []*topology.Topology{top, top, top}, Keep: true, Semantics: record.SemanticsCourse}
+	run := Run{Sets: []*testset.Set{&file.Sets[0], &file.Sets[1], &file.Sets[2]}, On: []*topology.Topology{top, top, top}, Keep: true, Semantics: setting.Lenient}
 	const output = `Set 1
 n1: {21: 8, 22: 12}
 n2: {21: 8, 22: 12}

@@ -118,7 +118,8 @@ func (p *project) options(description string) operator.Options {
 	if err != nil {
 		p.Fatal(err)
 	}
-	o := harness.ConsoleOptions(p.plan, c, p.TempDir())
+	o := operator.OptionsFor(p.plan, c)
+	o.Dir, o.Logs = harness.BankDirs(p.TempDir())
 	o.Sandbox = p.policy
 	if p.virtual != nil {
 		o.Host = machineWith(p.virtual)

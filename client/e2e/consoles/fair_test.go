@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"paxbank/client/console/operator"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
-	"paxbank/client/record"
 )
 
 // teller is a console to which transfers are typed.
@@ -87,12 +87,12 @@ func TestTypedTransfersTakeTurns(t *testing.T) {
 	}{
 		"a right bank meets no lock":     {locks, "", "pass"},
 		"no lock excuses a transfer":     {oneSide, "", "fail"},
-		"staff ask for them all at once": {oneSide, record.OrderFree, "pass"},
+		"staff ask for them all at once": {oneSide, setting.Free, "pass"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := newVirtualProject(t, sets, newTeller(usualForm, c.pay))
-			p.Order, p.Semantics = c.order, record.SemanticsCourse
+			p.Order, p.Semantics = c.order, setting.Lenient
 			res := p.expect(tellerConsole+"deadline: 20s", c.want)
 			doubtful := slices.ContainsFunc(res.Verdicts[0].NotJudged, judge.NoCrossShardCommit)
 			if atOnce := c.order != ""; doubtful != atOnce || res.Run.Sets[0].Rules.NoLockAborts == atOnce {

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/console/transcript"
-	"paxbank/client/record"
+	"paxbank/client/input/setting"
 	"paxbank/internal/testenv"
 )
 
@@ -42,7 +42,7 @@ func (p *project) learn(base, typed string) string {
 // tryToLearn is learn with an error for what no trial run confirms.
 func (p *project) tryToLearn(base, typed string) (description string, err error) {
 	o, calibration := p.options(base), p.calibration()
-	run := &transcript.Run{Order: record.OrderFree, Semantics: record.SemanticsCourse, Keep: p.plan.KeepState, Rules: p.plan.Rules}
+	run := &transcript.Run{Order: setting.Free, Semantics: setting.Lenient, Keep: p.plan.KeepState, Rules: p.plan.Rules}
 	for _, set := range p.plan.Sets {
 		run.Sets, run.On = append(run.Sets, &set.Set), append(run.On, set.Topology)
 	}

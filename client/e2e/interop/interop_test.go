@@ -20,10 +20,10 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/judge/diagnosis"
 	"paxbank/client/judge/result"
-	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/internal/testenv"
 )
@@ -108,7 +108,7 @@ func TestVariants(t *testing.T) {
 	var runs []variant
 	for _, v := range variants(t, root) {
 		if runs = append(runs, v); v.kind == "variation" && v.when != "usual" && mode == "all" {
-			v.fault = record.FaultKill // what is right has to be right with both kinds of fault
+			v.fault = setting.Kill // what is right has to be right with both kinds of fault
 			runs = append(runs, v)
 		}
 	}

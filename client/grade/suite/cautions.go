@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"paxbank/client/console/handout"
+	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
-	"paxbank/client/harness"
 	"paxbank/client/input/plan"
 	"paxbank/client/support/escape"
 )
@@ -61,7 +61,7 @@ func Cautions(s *Suite) (cautions []string) {
 	}
 	for i := range s.Sections {
 		sec := &s.Sections[i]
-		odd := handout.Oddities(sec.Plan.File, harness.ConsoleOptions(sec.Plan, nil, "").TestSet)
+		odd := handout.Oddities(sec.Plan.File, operator.OptionsFor(sec.Plan, nil).TestSet)
 		if odd != nil && FitsConsole(sec) {
 			const format = "warning: students' own clients may be unable to read %s, because of its form: %s. `paxbank check` prints the file as plain CSV"
 			cautions = append(cautions, fmt.Sprintf(format, filepath.Base(sec.TestSet), strings.Join(odd, "; ")))

@@ -13,7 +13,7 @@ import (
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/variant"
-	"paxbank/client/record"
+	"paxbank/client/input/setting"
 	"paxbank/internal/yamlfile"
 )
 
@@ -69,7 +69,7 @@ func (s *Suite) WithConsole(text string) *Suite {
 // OrderFor returns the order of commands. A console decides it itself, unless the suite or course says otherwise.
 func (s *Section) OrderFor(console bool) string {
 	if console && !s.orderGiven {
-		return record.OrderFree
+		return setting.Free
 	}
 	return s.Order
 }
@@ -77,7 +77,7 @@ func (s *Section) OrderFor(console bool) string {
 // TypesAtOnce reports whether staff have asked for the free order, and a description types the transfers. They do
 // not wait for each other then.
 func TypesAtOnce(s *Section, description string) bool {
-	if !s.orderGiven || s.Order != record.OrderFree || description == "" {
+	if !s.orderGiven || s.Order != setting.Free || description == "" {
 		return false
 	}
 	c, err := transcript.ParseConsole("console", []byte(description))

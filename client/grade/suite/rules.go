@@ -39,16 +39,14 @@ func (r *suiteReader) rules(f yamlfile.Fields) setting.Rules {
 
 // setRules keeps the rules that a section can have. The others come with the files of its test set.
 func (s *Section) setRules(a setting.Answer) {
-	s.decided = a.Only(func(part setting.Part) bool { return part.Suite != "" }).Rules
-	s.Order, s.Fault, s.Semantics, s.Deadline = a.Order, a.Fault, a.Semantics, a.Deadline
+	s.Rules = a.Only(func(part setting.Part) bool { return part.Suite != "" }).Rules
 	s.orderGiven = a.Chosen.Order != ""
 }
 
 // RulesFor returns the rules by which a submission with nodes, or with a console, is run.
 func (s *Section) RulesFor(console bool) setting.Rules {
-	r := s.decided
-	// A program may have set these fields itself.
-	r.Order, r.Fault, r.Semantics, r.Deadline = s.OrderFor(console), s.Fault, s.Semantics, s.Deadline
+	r := s.Rules
+	r.Order = s.OrderFor(console)
 	return r
 }
 

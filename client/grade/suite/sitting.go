@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
-	"paxbank/client/harness"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 )
@@ -59,7 +59,7 @@ func selectedOnly(p *plan.Plan) (*plan.Plan, error) {
 		numbers = append(numbers, sets[i].Number)
 		sets[i].Number = i + 1
 	}
-	whole := harness.ConsoleOptions(p, nil, "").TestSet
+	whole := operator.OptionsFor(p, nil).TestSet
 	selected := func(number int) bool { return slices.Contains(numbers, number) }
 	text, err := p.File.Cut(transcript.Renumbered(p.File, whole, numbers), selected)
 	if err != nil {
@@ -70,7 +70,7 @@ func selectedOnly(p *plan.Plan) (*plan.Plan, error) {
 
 // calibrationLike returns a calibration with the bank, the rules and the dialect of a plan.
 func calibrationLike(p *plan.Plan) (*plan.Plan, error) {
-	o := harness.ConsoleOptions(p, nil, "")
+	o := operator.OptionsFor(p, nil)
 	c, err := transcript.NewCalibration(p.File, o.TestSet, o.Topology, p.KeepState)
 	if err != nil {
 		return nil, err

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
 	"paxbank/client/grade/gradetest"
-	"paxbank/client/harness"
 )
 
 func TestSittingGetsNothingHidden(t *testing.T) {
@@ -36,7 +36,7 @@ func TestSittingGetsNothingHidden(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		o := harness.ConsoleOptions(p, nil, "")
+		o := operator.OptionsFor(p, nil)
 		all := fmt.Sprint(string(o.TestSet), p.Sets[0].Set, p.File.Sets)
 		if !strings.HasPrefix(all, want) || strings.Contains(all, "1717") || !HidesSets(s) {
 			t.Errorf("%s: the sitting gets %s", sections, all)

@@ -20,7 +20,6 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/project"
 	"paxbank/client/input/setting"
-	"paxbank/client/record"
 	"paxbank/client/support/textfmt"
 	"paxbank/internal/yamlfile"
 )
@@ -99,14 +98,13 @@ type Section struct {
 	// Commands determines what students see of the sets: shown, or hidden, which leaves
 	// verdicts, points and the kinds of mistakes.
 	Commands string
-	// Deadline is the time limit of a command, Limit that of a run of the test set.
-	Deadline, Limit time.Duration
-	Repeats         int
+	// Rules has those that a section can choose. The others come with the files of its test set.
+	setting.Rules
+	// Limit is the time limit of a run of the test set.
+	Limit   time.Duration
+	Repeats int
 	// Passes determines how several runs are combined: all, any or majority.
-	Passes       string
-	Order, Fault string
-	// Semantics are those of the suite if the section has none of its own.
-	Semantics string
+	Passes string
 	// Randomise permutes the items and the order of the sets.
 	Randomise   bool
 	Performance []score.Threshold
@@ -120,8 +118,6 @@ type Section struct {
 	Generated *Generated
 	// Timed: its speed counts, for points or for the leaderboard.
 	Timed bool
-	// decided has all rules, also those without a field above; see RulesFor.
-	decided setting.Rules
 	// orderGiven and limitGiven: the values are no defaults, which differ for a console.
 	orderGiven, limitGiven bool
 	// Inputs and Expected are hashes of the test set with its topologies, and of the
@@ -252,7 +248,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	r.Choice(f, "attempts", &s.Attempts, AttemptsLatest, AttemptsFirst, AttemptsBest)
 	r.scale(f, s)
 	r.Choice(f, "manifest", &s.Manifest, ManifestAllowed, ManifestIgnored, ManifestRequired)
-	r.Choice(f, "semantics", &s.Semantics, record.SemanticsStrict, record.SemanticsCourse)
+	r.Choice(f, "semantics", &s.Semantics, setting.Strict, setting.Lenient)
 	project.Commands(&r.Reader, f, &s.Build, &s.Node)
 	r.console(f, s)
 	if s.Node == "" && f["consoles"] == nil && s.Manifest == ManifestIgnored {
@@ -291,7 +287,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 		}
 		s.Sections = append(s.Sections, sec)
 	}
-	s.Semantics = cmp.Or(s.Semantics, record.SemanticsCourse)
+	s.Semantics = cmp.Or(s.Semantics, setting.Lenient)
 	r.leaderboard(f, s)
 	r.consoles(f, s)
 	r.overrides(f, s)

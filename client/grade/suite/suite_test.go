@@ -13,6 +13,7 @@ import (
 
 	"paxbank/client/grade/gradetest"
 	"paxbank/client/grade/score"
+	"paxbank/client/input/setting"
 	"paxbank/internal/testenv"
 )
 
@@ -64,11 +65,11 @@ leaderboard: {section: Fast, measure: p50}
 		Manifest: ManifestIgnored, Provide: map[string]string{"proto": filepath.Join(dir, "proto")}, Env: []string{"LEVEL=3"},
 		Limits: Limits{Build: 90 * time.Second, Submission: 10 * time.Minute, Bytes: 5 << 20, Files: 100, Memory: 64 << 20},
 		Sections: []Section{
-			{Name: "basics", TestSet: testset, Points: 1, Visibility: "visible", Commands: CommandsHidden, Deadline: 5 * time.Second, Limit: defaultRunLimit,
-				Repeats: 1, Passes: score.PassesAll, Order: "conflict", Fault: "pause", Semantics: "strict"},
+			{Name: "basics", TestSet: testset, Points: 1, Visibility: "visible", Commands: CommandsHidden, Limit: defaultRunLimit,
+				Repeats: 1, Passes: score.PassesAll, Rules: setting.Rules{Order: "conflict", Fault: "pause", Semantics: "strict", Deadline: 5 * time.Second}},
 			{Timed: true, orderGiven: true, limitGiven: true,
-				Name: "Fast", TestSet: testset, Sets: "2", Points: 2.5, Visibility: "after_due_date", Commands: CommandsShown, Deadline: 2 * time.Second, Limit: 40 * time.Second,
-				Repeats: 3, Passes: score.PassesMajority, Order: "serial", Fault: "kill", Semantics: "course", Randomise: true,
+				Name: "Fast", TestSet: testset, Sets: "2", Points: 2.5, Visibility: "after_due_date", Commands: CommandsShown, Limit: 40 * time.Second,
+				Repeats: 3, Passes: score.PassesMajority, Rules: setting.Rules{Order: "serial", Fault: "kill", Semantics: "course", Deadline: 2 * time.Second}, Randomise: true,
 				Performance: []score.Threshold{{Measure: "throughput", Want: 500, Points: 3}, {Measure: "p99", Kind: "intra", Want: 20_000, Points: 1}}},
 		},
 		Leaderboard: &score.Leaderboard{Section: "Fast", Measure: "p50"}, Semantics: "strict", submissionLimitGiven: true,

@@ -11,7 +11,6 @@ import (
 	"strings"
 
 	"paxbank/client/console/transcript"
-	"paxbank/client/harness"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
@@ -39,7 +38,7 @@ func ForConsole(p *plan.Plan, seed uint64) (*Variant, error) {
 			}
 		}
 	}
-	d.Plan.Inputs = append(slices.Clone(p.Inputs), plan.Input{Name: harness.GivenInput, Data: []byte(strings.Join(lines, ""))})
+	d.Plan.Inputs = append(slices.Clone(p.Inputs), plan.Input{Name: plan.GivenInput, Data: []byte(strings.Join(lines, ""))})
 	return d, nil
 }
 

@@ -8,7 +8,6 @@ import (
 	"paxbank/client/console/handout"
 	"paxbank/client/console/operator"
 	"paxbank/client/grade/score"
-	"paxbank/client/harness"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 )
@@ -32,7 +31,7 @@ func (w *worker) faultsOfConsole(all []record.Set, stopped error) []score.Fault 
 }
 
 func (w *worker) faultsOfTestSet(sets []record.Set, stopped error) (faults []score.Fault) {
-	o := harness.ConsoleOptions(w.plan, w.console, "")
+	o := operator.OptionsFor(w.plan, w.console)
 	o.Project = w.Built
 	// A program may read the whole file at its start, or when its first set begins.
 	endedFirst := operator.Exited(stopped)

@@ -11,7 +11,8 @@ import (
 
 // tryMajority is the worker's side of the try.
 func (w *worker) tryMajority(ctx context.Context) *End {
-	o := harness.ConsoleOptions(w.plan, w.console, w.Scratch)
+	o := operator.OptionsFor(w.plan, w.console)
+	o.Dir, o.Logs = harness.BankDirs(w.Scratch)
 	o.Sandbox = w.Policy
 	calibration, err := transcript.NewCalibration(w.plan.File, o.TestSet, o.Topology, false)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/bench/pace"
 	"paxbank/client/bench/stopwatch"
+	"paxbank/client/console/operator"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/client/harness"
@@ -39,9 +40,10 @@ func NextTiming(s *suite.Section, seed uint64, earlier []score.SectionRun) *timi
 // cross-shard transfers.
 func (w *worker) measureConsole(ctx context.Context) (score.Measured, error) {
 	o := stopwatch.Options{
-		Session: harness.ConsoleOptions(w.plan, w.console, w.Scratch), Plan: w.plan, Semantics: w.Semantics, Shares: stopwatch.SharesOf(w.plan),
+		Session: operator.OptionsFor(w.plan, w.console), Plan: w.plan, Semantics: w.Semantics, Shares: stopwatch.SharesOf(w.plan),
 		Seed: w.Timing.Seed, Pairs: w.Timing.Pairs, Trials: w.Timing.Trials, OnlyLostLogs: true,
 	}
+	o.Session.Dir, _ = harness.BankDirs(w.Scratch)
 	o.Session.Sandbox, o.Session.Logs = w.Policy, filepath.Join(w.Dir, suite.TimingDir)
 	o.Session.Progress = func(text string) { w.send(Event{Progress: "measuring: " + text}) }
 	r, err := stopwatch.Measure(ctx, o)

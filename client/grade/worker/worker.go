@@ -31,6 +31,7 @@ import (
 	"paxbank/client/grade/variant"
 	"paxbank/client/harness"
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
@@ -330,7 +331,8 @@ func (w *worker) savedState(ctx context.Context, verdicts []result.SetVerdict) [
 			lost.Commands = append(lost.Commands, set.Commands...)
 		}
 	}
-	o := harness.ConsoleOptions(w.plan, w.console, w.Scratch)
+	o := operator.OptionsFor(w.plan, w.console)
+	o.Dir, o.Logs = harness.BankDirs(w.Scratch)
 	o.Sandbox, o.Logs = new(*w.Policy), ""
 	o.Sandbox.Work = w.Built
 	calibration, err := transcript.NewCalibration(w.plan.File, o.TestSet, o.Topology, false)
@@ -359,7 +361,7 @@ func (w *worker) options() harness.Options {
 	}
 	rules := w.Rules
 	rules.Deadline, rules.KeepGoing = machine.Scaled(w.Deadline, w.Factor), true
-	if w.console != nil && w.console.Type != nil && rules.Order == record.OrderFree && !w.AtOnce {
+	if w.console != nil && w.console.Type != nil && rules.Order == setting.Free && !w.AtOnce {
 		rules.Order = "" // it is only the default
 	}
 	var setLimit func(*plan.Set) time.Duration
@@ -368,8 +370,8 @@ func (w *worker) options() harness.Options {
 			return machine.Scaled(suite.SetLimit(w.plan, set, w.Deadline), w.Factor)
 		}
 	}
-	o := harness.Options{
-		Implementation: w.implementation(), Overlap: w.Overlap, Machine: shared, Graded: true,
+	return harness.Options{
+		Implementation: w.implementation(), Rules: rules, Overlap: w.Overlap, Machine: shared, Graded: true,
 		TraceLimit: traceLimit, SetLimit: setLimit, LimitName: w.LimitName,
 		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.Restore,
 		Progress: func(text string) { w.send(Event{Progress: text}) },
@@ -393,8 +395,6 @@ func (w *worker) options() harness.Options {
 			},
 		},
 	}
-	o.SetRules(rules)
-	return o
 }
 
 // afterVerdict ends a section that is one test at its first failure. That of a generated test counts only once its

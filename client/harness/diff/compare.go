@@ -11,6 +11,7 @@ import (
 
 	"paxbank/client/harness"
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/record"
 	"paxbank/client/report"
 )
@@ -74,7 +75,7 @@ func compare(sides [2]*Contender, o *harness.Options) *Comparison {
 }
 
 func newComparison(testSet, order, fault string) *Comparison {
-	return &Comparison{Schema: comparisonSchema, TestSet: testSet, Order: cmp.Or(order, record.OrderConflict), Fault: fault,
+	return &Comparison{Schema: comparisonSchema, TestSet: testSet, Order: cmp.Or(order, setting.Conflict), Fault: fault,
 		Classes: map[Class]int{}, Causes: map[Class]int{}}
 }
 

@@ -3,6 +3,7 @@ package regrade
 import (
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/onconsole"
@@ -37,7 +38,7 @@ func TestASetThatWasNotTypedChangesNoBalance(t *testing.T) {
 		run := &record.Run{}
 		var carry onconsole.Carry
 		for i, console := range []*record.Console{printed(9, 11), {Untested: true, Doubt: "not run"}, c.last} {
-			set := record.Set{Set: file.Sets[i], Topology: topology.Default(), Order: record.OrderSerial, Console: console}
+			set := record.Set{Set: file.Sets[i], Topology: topology.Default(), Order: setting.Serial, Console: console}
 			carry.Begin(&set)
 			if !console.Untested {
 				carry.End(&set)

@@ -71,6 +71,8 @@ const (
 	TopologyInput = "topology.yaml"
 	ExpectedInput = "expected.csv"
 	CourseInput   = "course.yaml"
+	// GivenInput is optional. It has the test set with renamed items, and a console gets it in place of the original.
+	GivenInput = "given.csv"
 )
 
 // Set is a set and the topology it runs on.

@@ -25,11 +25,32 @@ const (
 	Console                  // a project that is operated through its own client
 )
 
-// The values of the rules, as flags and files spell them.
+// The values of --order, which says when a command of a set is sent.
 const (
-	Strict, Lenient = "strict", "course"
-	Conflict, Free  = "conflict", "free"
-	Pause           = "pause"
+	Conflict = "conflict" // once every earlier one that shares an item has ended
+	Free     = "free"     // all at once, so they take effect in any order
+	Serial   = "serial"   // one by one
+)
+
+// The values of --fault, which says how F and LF fail a node.
+const (
+	Pause     = "pause"     // disconnected with Control.SetLive
+	Partition = "partition" // cut off from all other nodes, while clients still reach it
+	Kill      = "kill"      // killed, and restarted from its disk
+)
+
+// The values of --semantics, which says what a bank may do.
+const (
+	// Strict is what docs/reference/protocol.md requires and what the reference server does.
+	Strict = "strict"
+	// Lenient allows more: a transfer may be aborted if another transfer of its batch may
+	// still lock one of its items; a transfer without sufficient funds into a cluster
+	// without a quorum may have either outcome; a node may answer a read from its own
+	// state without asking a quorum; a cluster that no command has used yet may have no
+	// leader; and a node that came back may catch up only with the next transfer that its
+	// cluster commits. Package judge also takes aborted for any outcome without effect, and
+	// leaves open whether the first election of a cluster counts as a view.
+	Lenient = "course"
 )
 
 // DefaultDeadline is the time that a bank gets for one command.

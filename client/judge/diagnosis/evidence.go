@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
 	"paxbank/client/judge/indexed"
@@ -63,7 +64,7 @@ func gatherEvidence(f failure) *evidence {
 	e := &evidence{
 		set: j.Set, nodes: j.Nodes, rows: j.Rows, findings: j.Findings, open: f.open, refutedByOtherSets: f.refuted,
 	}
-	e.anyOrder = e.set.Order == record.OrderFree && !e.hasMidflightFaults()
+	e.anyOrder = e.set.Order == setting.Free && !e.hasMidflightFaults()
 	if e.nodes == nil { // the set has not run to its end
 		e.index = indexed.New(e.set)
 		return e

@@ -5,6 +5,7 @@ import (
 
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge/examine"
 	"paxbank/client/judge/onnodes"
 	"paxbank/client/judge/result"
@@ -133,7 +134,7 @@ func spendsWholeBalanceAlike(c commit, blamed *record.Call) bool {
 	e := c.model.evidence
 	// The replay knows what the sender had only if the order of the commands is fixed. In any order, a sender that ends
 	// with 0 in a set that has passed was emptied by some transfer.
-	inKnownOrder := e.set.Order != record.OrderFree && c.model.spendsWholeBalance(c.call)
+	inKnownOrder := e.set.Order != setting.Free && c.model.spendsWholeBalance(c.call)
 	byFinalBalance := c.setPassed && c.model.balance(e.call(c.call).Command.From) == 0
 	emptiedSender := inKnownOrder || byFinalBalance
 

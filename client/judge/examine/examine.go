@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/expect"
 	"paxbank/client/judge/finding"
@@ -65,7 +66,7 @@ func Set(set *record.Set, expected []testset.Expectation, historySteps int) *Jud
 	}
 
 	ranToEnd := !set.Skipped && set.Unfinished == ""
-	lenient := set.Semantics == record.SemanticsCourse // these rules also allow what course projects commonly do
+	lenient := set.Semantics == setting.Lenient // these rules also allow what course projects commonly do
 	if ranToEnd && lenient {
 		if set.Rules.LocalExecution { // the course's servers may execute transfers without consensus
 			results = onconsole.UnderLocalExecution(results, j.Set, Predict(j.Set), j.Console)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
 	"paxbank/client/judge/gap"
@@ -20,7 +21,7 @@ import (
 // other has locked item 2. But in no execution are both aborted for that reason.
 func checkReasonsOfRefusals(evidence *onnodes.Evidence) (results finding.Results) {
 	set, index := evidence.Set, evidence.Index
-	if evidence.Predicted == nil || set.Order != record.OrderFree || !index.Lenient() {
+	if evidence.Predicted == nil || set.Order != setting.Free || !index.Lenient() {
 		return results
 	}
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/onconsole"
@@ -68,11 +69,11 @@ func (p *Feasibility) search(row *testset.Expectation) witness.Verdict {
 // without aborts at locks. predicted is the usual prediction of the set.
 func predictInFileOrder(set *record.Set, predicted *oracle.Expectation) *oracle.Expectation {
 	options := predicted.Options()
-	if options.Order != oracle.Free && options.Semantics != oracle.Course {
+	if options.Order != setting.Free && options.Semantics != setting.Lenient {
 		return predicted // without a free order or the lenient rules, it is that prediction already
 	}
 
-	options.Order = oracle.Serial
+	options.Order = setting.Serial
 	options.NoLockAborts = true
 	options.Open = nil
 	inFileOrder, _ := oracle.Expect(&set.Set, set.Topology, options) // the oracle has accepted the set before

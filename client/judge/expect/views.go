@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
 	"paxbank/client/judge/oracle"
@@ -64,9 +65,9 @@ func countViews(set *record.Set, row *testset.Expectation) int {
 }
 
 // unreportedViews returns how many of the clusters that a row is about have reported no view for their first election.
-// It returns 0 unless the set is judged by the lenient rules (SemanticsCourse), which let a bank leave that view out.
+// It returns 0 unless the set is judged by the lenient rules (setting.Lenient), which let a bank leave that view out.
 func unreportedViews(set *record.Set, row *testset.Expectation) int {
-	if set.Semantics != record.SemanticsCourse {
+	if set.Semantics != setting.Lenient {
 		return 0
 	}
 	return lists.Count(set.Topology.Clusters, func(cluster topology.Cluster) bool {

@@ -5,6 +5,7 @@ import (
 
 	"paxbank/client/input/condition"
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/expect"
 	"paxbank/client/judge/oracle"
@@ -15,7 +16,7 @@ import (
 
 // This file predicts the test sets of a plan before any bank has run them, so that the rows of the expected file, which
 // state the results that the sets must give, can be checked. The oracle computes what a correct bank does. Its
-// semantics are the strict rules, or the lenient ones (oracle.Course).
+// semantics are the strict rules, or the lenient ones (setting.Lenient).
 
 // forecast predicts the sets of a plan, one after the other. If balances are kept, each set starts from the prediction
 // for the set before it.
@@ -34,7 +35,7 @@ func newForecast(p *plan.Plan, order, semantics string) *forecast {
 	onlyLatencies := lists.All(p.Expected, func(row testset.Expectation) bool {
 		return slices.Contains(condition.Latencies, row.Check)
 	})
-	executesLocally := p.Rules.LocalExecution && semantics == oracle.Course // the oracle does not know such banks
+	executesLocally := p.Rules.LocalExecution && semantics == setting.Lenient // the oracle does not know such banks
 
 	return &forecast{
 		plan:    p,
@@ -77,7 +78,7 @@ func (f *forecast) next(set *plan.Set) *expect.Feasibility {
 // mayCommitLate reports whether a predicted set has a command without a quorum, and the course lets such a command
 // commit during a later set.
 func (f *forecast) mayCommitLate(predicted *oracle.Expectation) bool {
-	if !f.plan.Rules.LateCommits || f.newBank.Semantics != oracle.Course {
+	if !f.plan.Rules.LateCommits || f.newBank.Semantics != setting.Lenient {
 		return false
 	}
 

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 )
@@ -22,7 +23,7 @@ import (
 // a named item is corrected by the old error.
 func WithoutEarlierErrors(set *record.Set, expected []testset.Expectation) *record.Set {
 	set = set.Undisputed(expected) // leaves out the disputed items that nothing names
-	if isLenient := set.Semantics == record.SemanticsCourse; len(set.Disputed) == 0 || !isLenient {
+	if isLenient := set.Semantics == setting.Lenient; len(set.Disputed) == 0 || !isLenient {
 		return set
 	}
 

@@ -6,6 +6,7 @@ import (
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/owners"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -209,12 +210,12 @@ func (index *Index) Balance(node *record.Node, item int64) int64 {
 
 // Lenient reports whether the set is judged by the lenient rules, which records call the semantics "course".
 func (index *Index) Lenient() bool {
-	return index.Set.Semantics == record.SemanticsCourse
+	return index.Set.Semantics == setting.Lenient
 }
 
 // AllowsLockAborts reports whether the rules of a set let a bank abort a transfer because one of its items is locked.
 func AllowsLockAborts(set *record.Set) bool {
-	return set.Semantics == record.SemanticsCourse && !set.Rules.NoLockAborts
+	return set.Semantics == setting.Lenient && !set.Rules.NoLockAborts
 }
 
 // NamesItem reports whether a command reads, moves, debits or credits an item.

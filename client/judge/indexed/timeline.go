@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/faults"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
@@ -136,7 +137,7 @@ func newTimelineBuilder(set *record.Set) *timelineBuilder {
 // applyFault notes which nodes a fault command has stopped or started. targets are the nodes that the runner chose.
 func (b *timelineBuilder) applyFault(command *testset.Command, targets []string) {
 	// Unless the nodes report when they are idle, nothing shows that their writes were on disk before a kill.
-	diskMayLag := b.set.Fault == record.FaultKill && !b.set.IdleReported
+	diskMayLag := b.set.Fault == setting.Kill && !b.set.IdleReported
 
 	for _, node := range b.state.Apply(command, targets) {
 		if hasRecovered := b.state.Live(node); hasRecovered {
@@ -172,7 +173,7 @@ func (b *timelineBuilder) endBatch() {
 				// reach it.
 				_, hasFailed := b.failedAt[node]
 				live[node] = false
-				cutOff[node] = hasFailed && b.set.Fault == record.FaultPartition
+				cutOff[node] = hasFailed && b.set.Fault == setting.Partition
 			case !quorum[c]:
 				live[node] = true
 				b.noteMayHaveAdvanced(node) // nothing should change without a majority, but it may

@@ -3,6 +3,7 @@ package onconsole
 import (
 	"slices"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/oracle"
@@ -118,7 +119,7 @@ func assignPhases(commands []testset.Command, inAnyOrder bool) (phaseOf, endOfBa
 }
 
 // inAnyOrder reports whether the commands of a batch are sent all at once, and so may take effect in any order.
-func (ev *Evidence) inAnyOrder() bool { return ev.Set.Order == record.OrderFree }
+func (ev *Evidence) inAnyOrder() bool { return ev.Set.Order == setting.Free }
 
 // isNewBank reports whether the set starts from the initial balances, and not from those that an earlier set has left.
 func (ev *Evidence) isNewBank() bool { return ev.Set.StartBalances == nil }

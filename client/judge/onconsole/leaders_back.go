@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/faults"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge/witness"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
@@ -11,7 +12,7 @@ import (
 )
 
 // This file decides whether a console has restarted the leaders that a set has stopped with the command LF. Under the
-// lenient rules (record.SemanticsCourse), it may do so when the set has ended, before it prints the balances. The
+// lenient rules (setting.Lenient), it may do so when the set has ended, before it prints the balances. The
 // record does not say whether it does, so both are tried.
 //
 // For example, a set has LF and then a transfer, and all three nodes print the new balances. As written, the stopped
@@ -56,7 +57,7 @@ func gatherAndSolve(set *record.Set, findBest solver) (*Evidence, error) {
 
 // leadersMayBeBack reports whether a set stops leaders, and its rules let a console bring them back at the end.
 func leadersMayBeBack(set *record.Set) bool {
-	return set.Semantics == record.SemanticsCourse && countLeaderStops(set) > 0
+	return set.Semantics == setting.Lenient && countLeaderStops(set) > 0
 }
 
 // withLeadersBack returns a copy of a set that ends with a recovery of each node that only an LF can have stopped.

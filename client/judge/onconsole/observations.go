@@ -3,9 +3,9 @@ package onconsole
 import (
 	"slices"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/witness"
-	"paxbank/client/record"
 )
 
 // This file turns what a console has printed into observations, which the search for a correct execution has to
@@ -97,7 +97,7 @@ func splitUnlessSimultaneous(
 	ev *Evidence, observation witness.Observation, isFromOneNode bool,
 ) (parts []witness.Observation) {
 	isUpToDate := !observation.MayIncludePrepared
-	isSerial := ev.Set.Order == record.OrderSerial
+	isSerial := ev.Set.Order == setting.Serial
 	searchTriesEveryOrder := ev.inAnyOrder() && isFromOneNode
 	if isUpToDate || isSerial || searchTriesEveryOrder {
 		return []witness.Observation{observation}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/result"
@@ -49,7 +50,7 @@ func consoleSet(t *testing.T, csv string, balances map[int64]int64) *record.Set 
 	}
 
 	set := &record.Set{
-		Set: file.Sets[0], Topology: topology.Default(), Order: record.OrderFree, Semantics: record.SemanticsCourse,
+		Set: file.Sets[0], Topology: topology.Default(), Order: setting.Free, Semantics: setting.Lenient,
 		Console: &record.Console{},
 	}
 	for _, item := range slices.Sorted(maps.Keys(balances)) {

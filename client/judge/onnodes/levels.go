@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
 	"paxbank/client/judge/result"
@@ -42,7 +43,7 @@ var ruleOfLevel = map[testset.Level]string{
 // order. For each item, some order of its transfers has to explain all its reads. In other sets, the prediction already
 // says what each read may return. historySteps limits the searches; 0 leaves the check out.
 func checkWeakReads(ev *Evidence, historySteps int) (findings []finding.Finding) {
-	if ev.Set.Order != record.OrderFree || historySteps == 0 {
+	if ev.Set.Order != setting.Free || historySteps == 0 {
 		return nil
 	}
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/faults"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
 )
@@ -35,7 +36,7 @@ func (ev *Evidence) OracleOptions() oracle.Options {
 		Owners:      ev.Index.Owners,
 		Leaders:     set.Leaders,
 		FailedNodes: failedLeaders(set),
-		DiskLags:    set.Fault == record.FaultKill && !set.IdleReported, // a killed node may lose its last writes
+		DiskLags:    set.Fault == setting.Kill && !set.IdleReported, // a killed node may lose its last writes
 	}
 
 	if ev.Index.Lenient() {

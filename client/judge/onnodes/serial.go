@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
 	"paxbank/client/judge/result"
@@ -49,7 +50,7 @@ func checkSerialOrder(ev *Evidence, maxSteps int) []finding.Finding {
 			search.Reason, linesInBrackets(lines))
 	case serial.Unknown:
 		f.MakeUnknown("%s%s", search.Reason, linesInBrackets(lines))
-		if ev.Set.Order == record.OrderFree {
+		if ev.Set.Order == setting.Free {
 			f.Add("; `--order conflict` needs no search, " +
 				"and neither does a bank whose answers or logs give the true order")
 		}

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	_ "paxbank/internal/testenv/seeded"
 	"paxbank/internal/topology"
@@ -36,14 +37,14 @@ func drawSet(t *rapid.T, opt Options) (*testset.Set, *topology.Topology) {
 	batches, most := rapid.IntRange(1, 4).Draw(t, "batches"), 5
 	// More commands would take the enumeration too long.
 	switch {
-	case opt.Order == Free && opt.Semantics == Course:
+	case opt.Order == setting.Free && opt.Semantics == setting.Lenient:
 		batches, most = min(batches, 3), 3
-	case opt.Order == Free:
+	case opt.Order == setting.Free:
 		batches, most = min(batches, 3), 4
 	}
 	for k := range batches {
 		if k > 0 {
-			set.Commands = append(set.Commands, drawMarker(t, nodes, opt.Semantics != Course))
+			set.Commands = append(set.Commands, drawMarker(t, nodes, opt.Semantics != setting.Lenient))
 		}
 		for range rapid.IntRange(0, most).Draw(t, "commands") {
 			set.Commands = append(set.Commands, drawCommand(t))
@@ -120,10 +121,10 @@ func TestAgreesWithBruteForce(t *testing.T) {
 		opt  Options
 		most limits
 	}{
-		{Options{Order: Conflict}, defaultLimits()}, {Options{Order: Serial}, defaultLimits()}, {Options{Order: Free}, defaultLimits()},
-		{Options{Order: Conflict, Semantics: Course}, defaultLimits()}, {Options{Order: Free, Semantics: Course}, defaultLimits()},
+		{Options{Order: setting.Conflict}, defaultLimits()}, {Options{Order: setting.Serial}, defaultLimits()}, {Options{Order: setting.Free}, defaultLimits()},
+		{Options{Order: setting.Conflict, Semantics: setting.Lenient}, defaultLimits()}, {Options{Order: setting.Free, Semantics: setting.Lenient}, defaultLimits()},
 		// Even without exact enumeration, every possible result is allowed.
-		{Options{Order: Conflict, Semantics: Course}, tight}, {Options{Order: Free}, tight}, {Options{Order: Free, Semantics: Course}, tight},
+		{Options{Order: setting.Conflict, Semantics: setting.Lenient}, tight}, {Options{Order: setting.Free}, tight}, {Options{Order: setting.Free, Semantics: setting.Lenient}, tight},
 	} {
 		opt, sharp := tc.opt, tc.most == defaultLimits()
 		t.Run(fmt.Sprintf("%s %s %d", opt.Order, opt.Semantics, tc.most.worlds), func(t *testing.T) {
@@ -153,7 +154,7 @@ func TestAgreesWithBruteForce(t *testing.T) {
 				}
 				b.compareNodes(t, e, sharp)
 			})
-			if certain < 100 || opt.Order == Free && open < 20 {
+			if certain < 100 || opt.Order == setting.Free && open < 20 {
 				t.Errorf("one-sided: %d certain, %d open", certain, open)
 			}
 		})

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
@@ -189,7 +190,7 @@ func (b *brute) batch(w *world, begin, end int) []*world {
 }
 
 // replicate lets the nodes apply what their cluster has committed. Those that a leader may be
-// unable to reach do so or not, and so do, with Course semantics, those that came back if their cluster
+// unable to reach do so or not, and so do, with Lenient semantics, those that came back if their cluster
 // has committed nothing since.
 func (b *brute) replicate(w *world, begin, end int) []*world {
 	out := []*world{w}
@@ -210,7 +211,7 @@ func (b *brute) replicate(w *world, begin, end int) []*world {
 			continue
 		}
 		if !slices.ContainsFunc(hubs, func(h int) bool { return !b.linked(w, n, h) }) {
-			if b.opt.Semantics == Course && w.away[n] && !b.committed(w, c, begin, end) {
+			if b.opt.Semantics == setting.Lenient && w.away[n] && !b.committed(w, c, begin, end) {
 				for _, o := range out {
 					out = append(out, o.clone())
 				}
@@ -276,17 +277,17 @@ func (b *brute) share(i, j int) bool {
 // with serial order, for all earlier ones.
 func (b *brute) mayBeNext(before []int, i int) bool {
 	switch b.opt.Order {
-	case Serial:
+	case setting.Serial:
 		return len(before) == 0
-	case Free:
+	case setting.Free:
 		return true
 	}
 	return !slices.ContainsFunc(before, func(j int) bool { return b.share(i, j) })
 }
 
-// mayBeLocked implements course semantics; see Course.
+// mayBeLocked implements course semantics; see setting.Lenient.
 func (b *brute) mayBeLocked(i, begin, end int) bool {
-	if b.opt.Semantics != Course {
+	if b.opt.Semantics != setting.Lenient {
 		return false
 	}
 	for j := begin; j < end; j++ {
@@ -294,7 +295,7 @@ func (b *brute) mayBeLocked(i, begin, end int) bool {
 		if j == i || c.Kind != testset.Transfer || c.From == c.To || !b.share(i, j) {
 			continue
 		}
-		if b.opt.Order == Free || j < i && b.cluster(c.From) != b.cluster(c.To) {
+		if b.opt.Order == setting.Free || j < i && b.cluster(c.From) != b.cluster(c.To) {
 			return true
 		}
 	}
@@ -325,7 +326,7 @@ func (b *brute) command(w *world, i, begin, end int) []*world {
 			return out
 		}
 		result("unavailable")
-		if b.opt.Semantics == Course {
+		if b.opt.Semantics == setting.Lenient {
 			for n, of := range b.of {
 				if of == own && w.live[n] {
 					result(fmt.Sprintf("value %d", w.holds[n][c.Item]))
@@ -362,7 +363,7 @@ func (b *brute) command(w *world, i, begin, end int) []*world {
 	switch poor := w.money[from][c.From] < int(c.Amount); {
 	case poor:
 		result("insufficient_funds")
-		if !b.quorum(w, to) && b.opt.Semantics == Course {
+		if !b.quorum(w, to) && b.opt.Semantics == setting.Lenient {
 			result("aborted")
 		}
 	case !b.quorum(w, to) || !commits:
@@ -401,7 +402,7 @@ func (b *brute) faultCommand(w *world, c *testset.Command) []*world {
 		}
 		var next []*world
 		for _, w := range out {
-			if b.opt.Semantics == Course && !w.used[at] {
+			if b.opt.Semantics == setting.Lenient && !w.used[at] {
 				next = append(next, w)
 			}
 			for _, n := range b.leaders(w, at) {

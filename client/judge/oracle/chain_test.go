@@ -7,6 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
@@ -29,7 +30,7 @@ func within(t *rapid.T, set *testset.Set, top *topology.Topology, one, open *Exp
 				v, known := one.Balance(n.ID, item)
 				w, also := open.Balance(n.ID, item)
 				// A node that comes back has to catch up only if a commit is certain, which depends on the balances.
-				returns := open.opt.Kept && open.opt.Semantics == Course && open.clusters[c].returned
+				returns := open.opt.Kept && open.opt.Semantics == setting.Lenient && open.clusters[c].returned
 				if !also && (len(open.opt.Outdated) > 0 || returns) {
 					continue // it may have anything
 				}
@@ -55,7 +56,7 @@ func covers(w, v Values) bool {
 }
 
 func TestOpenStart(t *testing.T) {
-	for _, opt := range []Options{{Order: Conflict}, {Order: Free}, {Order: Conflict, Semantics: Course, Kept: true}} {
+	for _, opt := range []Options{{Order: setting.Conflict}, {Order: setting.Free}, {Order: setting.Conflict, Semantics: setting.Lenient, Kept: true}} {
 		t.Run(opt.Order+" "+opt.Semantics, func(t *testing.T) {
 			sure := 0
 			rapid.Check(t, func(t *rapid.T) {
@@ -84,7 +85,7 @@ func TestOpenStart(t *testing.T) {
 // applied a part of that batch has one of its two balances, and none between them.
 func TestBatchLeavesDependentItemsAlone(t *testing.T) {
 	set, top := small(t, nil, "(2, 1, 1)", "(1, 21, 11)", "P(n7, n8 > n9)", "(1)", "(11, 1, 1)")
-	for _, opt := range []Options{{Order: Free}, {Order: Free, May: map[int64]Values{11: span(1, 10)}}} {
+	for _, opt := range []Options{{Order: setting.Free}, {Order: setting.Free, May: map[int64]Values{11: span(1, 10)}}} {
 		if v, known := expect(t, set, top, opt).Balance("n9", 21); !known || v.String() != "10 or 21" {
 			t.Errorf("open balances %v: got %s (known: %t), want 10 or 21", opt.May, v, known)
 		}
@@ -93,7 +94,7 @@ func TestBatchLeavesDependentItemsAlone(t *testing.T) {
 
 // The options of After must include every final state that the enumeration finds.
 func TestAfter(t *testing.T) {
-	for _, opt := range []Options{{Order: Conflict}, {Order: Free}, {Order: Conflict, Semantics: Course}} {
+	for _, opt := range []Options{{Order: setting.Conflict}, {Order: setting.Free}, {Order: setting.Conflict, Semantics: setting.Lenient}} {
 		t.Run(opt.Order+" "+opt.Semantics, func(t *testing.T) {
 			open := 0
 			rapid.Check(t, func(t *rapid.T) {
@@ -109,7 +110,7 @@ func TestAfter(t *testing.T) {
 				for k, w := range b.worlds {
 					left := opt
 					left.Kept, left.Start = true, map[int64]int64{}
-					if opt.Semantics == Course {
+					if opt.Semantics == setting.Lenient {
 						left.Outdated = b.outdated(w)
 					}
 					for _, items := range w.money {
@@ -124,7 +125,7 @@ func TestAfter(t *testing.T) {
 					}
 				}
 			})
-			if opt.Order == Free && open == 0 {
+			if opt.Order == setting.Free && open == 0 {
 				t.Error("nothing was ever left open")
 			}
 		})

@@ -37,7 +37,7 @@
 //
 // The test set does not determine everything: which node leads after the first leader has
 // failed, and hence which nodes LF fails; the order of conflicting commands with Free
-// order; how a cluster without a quorum answers an invalid transfer; what Course semantics
+// order; how a cluster without a quorum answers an invalid transfer; what Lenient semantics
 // leaves to the implementation; and which items PrintReshard moves. A record of a run adds
 // information: Options.FailedNodes are the nodes that LF failed, Options.Owners has the items
 // that have moved, and Options.Open are the commands that reached their deadline, which may take

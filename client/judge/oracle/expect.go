@@ -9,6 +9,7 @@ import (
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/owners"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
@@ -82,7 +83,7 @@ func Expect(set *testset.Set, t *topology.Topology, opt Options) (*Expectation, 
 func expectWithin(set *testset.Set, t *topology.Topology, opt Options, most limits) *Expectation {
 	e := begin(set, t, opt, most)
 	e.predict()
-	if opt.Semantics == Course && opt.Commits == nil && slices.ContainsFunc(e.clusters, func(l *liveness) bool { return l.returned }) {
+	if opt.Semantics == setting.Lenient && opt.Commits == nil && slices.ContainsFunc(e.clusters, func(l *liveness) bool { return l.returned }) {
 		opt.Commits = e.Commits()
 		e = begin(set, t, opt, most)
 		e.predict()
@@ -206,7 +207,7 @@ func (e *Expectation) simulate(batches []batchRange, variants []variant) {
 	budget := e.limits.totalStates
 	for k, batch := range batches {
 		rules := e.rules(batch, k+1, variants, b)
-		if e.opt.Order == Free {
+		if e.opt.Order == setting.Free {
 			b.anyOrder(rules, &budget)
 		} else {
 			for r, f := range rules {

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
@@ -64,12 +65,12 @@ func TestOutcomes(t *testing.T) {
 			"c2 has no majority: n5 and n6 were not live from the start, so two-phase commit undoes the transfer"},
 		{"malformed without a quorum", Options{}, []string{"n4"}, []string{"(1, 1, 1)"}, []string{"unavailable|invalid"}, "any node may reject an invalid transfer"},
 		{"F of a failed node", Options{}, nil, []string{"F(n1)", "F(n1)", "R(n1)", "R(n1)", "F(n2)", "(1)"}, []string{"", "", "", "", "", "value 10"}, ""},
-		{"free order", Options{Order: Free}, nil, []string{"(1, 2, 8)", "(1, 3, 8)", "(4, 1, 2)", "(1)"},
+		{"free order", Options{Order: setting.Free}, nil, []string{"(1, 2, 8)", "(1, 3, 8)", "(4, 1, 2)", "(1)"},
 			[]string{"committed|insufficient_funds", "committed|insufficient_funds", "committed", "value 2, 4, 10 or 12"}, "other commands on the same items"},
-		{"free order, both have the money", Options{Order: Free}, nil, []string{"(1, 2, 8)", "(1, 3, 2)", "(2, 1, 19)"},
+		{"free order, both have the money", Options{Order: setting.Free}, nil, []string{"(1, 2, 8)", "(1, 3, 2)", "(2, 1, 19)"},
 			[]string{"committed", "committed", "insufficient_funds"}, "item 2 has 10 to 18 at that point"},
-		{"free order is one again after the batch", Options{Order: Free}, nil, []string{"(1, 2, 8)", "(2, 1, 1)", "F(n9)", "(1)"}, []string{"committed", "committed", "", "value 3"}, ""},
-		{"free order, dependent balances", Options{Order: Free}, nil, []string{"(1, 2, 8)", "(1, 3, 8)", "F(n9)", "(2)", "(2, 3, 18)", "(3, 2, 18)"},
+		{"free order is one again after the batch", Options{Order: setting.Free}, nil, []string{"(1, 2, 8)", "(2, 1, 1)", "F(n9)", "(1)"}, []string{"committed", "committed", "", "value 3"}, ""},
+		{"free order, dependent balances", Options{Order: setting.Free}, nil, []string{"(1, 2, 8)", "(1, 3, 8)", "F(n9)", "(2)", "(2, 3, 18)", "(3, 2, 18)"},
 			[]string{"committed|insufficient_funds", "committed|insufficient_funds", "", "value 0, 10, 18 or 28", "committed|insufficient_funds", "committed|insufficient_funds"}, ""},
 		{"transfer that reached its deadline", Options{Open: map[int]bool{0: true}}, nil, []string{"(1, 2, 8)", "(1, 3, 8)", "(2)", "(3, 4, 10)"},
 			[]string{"committed|insufficient_funds|aborted|unavailable|invalid|unknown", "committed|insufficient_funds", "value 10 to 18", "committed"}, ""},
@@ -81,16 +82,16 @@ func TestOutcomes(t *testing.T) {
 		{"F of a node that LF may have failed", Options{}, nil, []string{"F(n1)", "R(n1)", "LF(c1)", "F(n2)", "(1)"}, []string{"", "", "", "", "value 10|unavailable"}, "it is not known which nodes LF failed"},
 		{"F of a node that LF failed", Options{FailedNodes: map[int][]string{2: {"n2"}}}, nil, []string{"F(n1)", "R(n1)", "LF(c1)", "F(n2)", "(1)"}, []string{"", "", "", "", "value 10"}, ""},
 		{"LF without a leader", Options{FailedNodes: map[int][]string{0: nil}}, nil, []string{"LF(c1)", "F(n2)", "(1)"}, []string{"", "", "value 10"}, ""},
-		{"course: a lock outlives its answer", Options{Semantics: Course}, nil, []string{"(1, 11, 4)", "(11, 12, 1)", "(2, 3, 1)", "(1)"},
+		{"course: a lock outlives its answer", Options{Semantics: setting.Lenient}, nil, []string{"(1, 11, 4)", "(11, 12, 1)", "(2, 3, 1)", "(1)"},
 			[]string{"committed", "committed|aborted", "committed", "value 6"}, ""},
-		{"course: not across a fault command", Options{Semantics: Course}, nil, []string{"(1, 11, 4)", "R(n1)", "(11, 12, 1)"}, []string{"committed", "", "committed"}, ""},
-		{"course: consequences of a skipped transfer", Options{Semantics: Course}, nil, []string{"(1, 11, 4)", "(11, 12, 14)", "(12, 13, 24)", "(12)", "(13)"},
+		{"course: not across a fault command", Options{Semantics: setting.Lenient}, nil, []string{"(1, 11, 4)", "R(n1)", "(11, 12, 1)"}, []string{"committed", "", "committed"}, ""},
+		{"course: consequences of a skipped transfer", Options{Semantics: setting.Lenient}, nil, []string{"(1, 11, 4)", "(11, 12, 14)", "(12, 13, 24)", "(12)", "(13)"},
 			[]string{"committed", "committed|aborted", "committed|insufficient_funds", "value 0 or 10", "value 10 or 34"}, ""},
-		{"course: reads without a quorum", Options{Semantics: Course}, nil, []string{"(1, 2, 3)", "F(n2)", "F(n3)", "(1)", "(1, 2, 1)"},
+		{"course: reads without a quorum", Options{Semantics: setting.Lenient}, nil, []string{"(1, 2, 3)", "F(n2)", "F(n3)", "(1)", "(1, 2, 1)"},
 			[]string{"committed", "", "", "value 7|unavailable", "unavailable"}, ""},
-		{"course: either refusal", Options{Semantics: Course}, []string{"n1", "n2", "n4"}, []string{"(1, 11, 11)", "(1, 11, 10)"}, []string{"insufficient_funds|aborted", "aborted"}, "c2 has no majority"},
-		{"course: an unused cluster may have no leader", Options{Semantics: Course}, nil, []string{"LF(c1)", "F(n2)", "(1)"}, []string{"", "", "value 10|unavailable"}, ""},
-		{"course: a used one has", Options{Semantics: Course}, nil, []string{"(1)", "LF(c1)", "F(n2)", "(1)"}, []string{"value 10", "", "", "value 10|unavailable"}, ""},
+		{"course: either refusal", Options{Semantics: setting.Lenient}, []string{"n1", "n2", "n4"}, []string{"(1, 11, 11)", "(1, 11, 10)"}, []string{"insufficient_funds|aborted", "aborted"}, "c2 has no majority"},
+		{"course: an unused cluster may have no leader", Options{Semantics: setting.Lenient}, nil, []string{"LF(c1)", "F(n2)", "(1)"}, []string{"", "", "value 10|unavailable"}, ""},
+		{"course: a used one has", Options{Semantics: setting.Lenient}, nil, []string{"(1)", "LF(c1)", "F(n2)", "(1)"}, []string{"value 10", "", "", "value 10|unavailable"}, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			set, top := small(t, tc.live, tc.commands...)
@@ -129,14 +130,14 @@ func TestBalances(t *testing.T) {
 		{"the record names the failed nodes", Options{FailedNodes: map[int][]string{0: {"n1"}, 2: {"n3"}}}, nil, []string{"LF(c1)", "R(n1)", "LF(c1)", "(1, 2, 3)"}, map[string]string{"1@n1": "7", "1@n2": "7", "1@n3": "10"}, nil},
 		{"a killed disk may lag", Options{DiskLags: true}, nil, []string{"(1, 2, 3)", "(1, 2, 1)", "F(n3)", "(1, 2, 1)"}, map[string]string{"1@n1": "5", "1@n3": "6 to 10", "2@n3": "10 to 14"}, nil},
 		{"kept and not live", Options{Kept: true}, []string{"n1", "n2", "n4"}, []string{"(1, 2, 3)"}, map[string]string{"1@n1": "7", "1@n3": "?", "11@n4": "?"}, nil},
-		{"course: it came back, and nothing was committed since", Options{Semantics: Course}, nil, []string{"F(n3)", "(1, 2, 3)", "R(n3)", "(2, 1, 99)", "(1)", "(11, 12, 1)"}, map[string]string{"1@n3": "7 to 10", "1@n1": "7", "3@n3": "10"},
+		{"course: it came back, and nothing was committed since", Options{Semantics: setting.Lenient}, nil, []string{"F(n3)", "(1, 2, 3)", "R(n3)", "(2, 1, 99)", "(1)", "(11, 12, 1)"}, map[string]string{"1@n3": "7 to 10", "1@n1": "7", "3@n3": "10"},
 			map[string]string{"n3": "n3 came back, and c1 has committed nothing since", "n1": "it has applied everything"}},
-		{"course: something was", Options{Semantics: Course}, nil, []string{"F(n3)", "(1, 2, 3)", "R(n3)", "(11, 3, 1)"}, map[string]string{"1@n3": "7"}, nil},
-		{"course: and it failed again", Options{Semantics: Course}, nil, []string{"F(n3)", "(1, 2, 3)", "R(n3)", "F(n3)", "(1, 2, 1)"}, map[string]string{"1@n3": "7 to 10"}, nil},
-		{"course: the run says what was committed", Options{Semantics: Course, Commits: Commits{{2: true, 3: true}, {}, {}}}, nil, []string{"F(n3)", "(1, 2, 3)", "R(n3)", "(2, 1, 99)"}, map[string]string{"1@n3": "7"}, nil},
-		{"course: it missed nothing", Options{Semantics: Course}, nil, []string{"F(n3)", "(11, 12, 3)", "R(n3)"}, map[string]string{"1@n3": "10"}, map[string]string{"n3": "it has applied everything"}},
-		{"course: it came back with this set", Options{Semantics: Course, Kept: true, Start: map[int64]int64{1: 6}, Outdated: map[string]map[int64]int64{"n3": {1: 9}, "n2": nil}}, nil, []string{"(1, 2, 7)"}, map[string]string{"1@n3": "6 or 9", "1@n2": "?", "1@n1": "6"}, nil},
-		{"course: and its cluster went on", Options{Semantics: Course, Kept: true, Start: map[int64]int64{1: 6}, Outdated: map[string]map[int64]int64{"n3": {1: 9}, "n2": nil}}, nil, []string{"(1, 2, 1)"}, map[string]string{"1@n3": "5", "1@n2": "5"}, nil},
+		{"course: something was", Options{Semantics: setting.Lenient}, nil, []string{"F(n3)", "(1, 2, 3)", "R(n3)", "(11, 3, 1)"}, map[string]string{"1@n3": "7"}, nil},
+		{"course: and it failed again", Options{Semantics: setting.Lenient}, nil, []string{"F(n3)", "(1, 2, 3)", "R(n3)", "F(n3)", "(1, 2, 1)"}, map[string]string{"1@n3": "7 to 10"}, nil},
+		{"course: the run says what was committed", Options{Semantics: setting.Lenient, Commits: Commits{{2: true, 3: true}, {}, {}}}, nil, []string{"F(n3)", "(1, 2, 3)", "R(n3)", "(2, 1, 99)"}, map[string]string{"1@n3": "7"}, nil},
+		{"course: it missed nothing", Options{Semantics: setting.Lenient}, nil, []string{"F(n3)", "(11, 12, 3)", "R(n3)"}, map[string]string{"1@n3": "10"}, map[string]string{"n3": "it has applied everything"}},
+		{"course: it came back with this set", Options{Semantics: setting.Lenient, Kept: true, Start: map[int64]int64{1: 6}, Outdated: map[string]map[int64]int64{"n3": {1: 9}, "n2": nil}}, nil, []string{"(1, 2, 7)"}, map[string]string{"1@n3": "6 or 9", "1@n2": "?", "1@n1": "6"}, nil},
+		{"course: and its cluster went on", Options{Semantics: setting.Lenient, Kept: true, Start: map[int64]int64{1: 6}, Outdated: map[string]map[int64]int64{"n3": {1: 9}, "n2": nil}}, nil, []string{"(1, 2, 1)"}, map[string]string{"1@n3": "5", "1@n2": "5"}, nil},
 		{"transfer that reached its deadline", Options{Open: map[int]bool{0: true}}, nil, []string{"(1, 2, 3)", "F(n3)", "(2, 1, 1)"}, map[string]string{"1@n3": "7 to 10", "1@n1": "8 to 11", "2@n2": "9 to 12"}, nil},
 	} {
 		t.Run(tc.name, func(t *testing.T) {

@@ -3,6 +3,7 @@ package oracle
 import (
 	"testing"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
@@ -29,12 +30,12 @@ func largeSets(t testing.TB) []largeSet {
 	}
 	return []largeSet{
 		{"bulk in order", &file.Sets[0], Options{}},
-		{"bulk in any order", &file.Sets[0], Options{Order: Free}},
+		{"bulk in any order", &file.Sets[0], Options{Order: setting.Free}},
 		{"hot items in order", hot, Options{}},
-		{"hot items in any order", hot, Options{Order: Free}},
-		{"a ring, course", wide, Options{Semantics: Course}},
-		{"hot items in any order, course", hot, Options{Order: Free, Semantics: Course}},
-		{"a ring in any order", wide, Options{Order: Free}},
+		{"hot items in any order", hot, Options{Order: setting.Free}},
+		{"a ring, course", wide, Options{Semantics: setting.Lenient}},
+		{"hot items in any order, course", hot, Options{Order: setting.Free, Semantics: setting.Lenient}},
+		{"a ring in any order", wide, Options{Order: setting.Free}},
 		{"one at its deadline", hot, Options{Open: map[int]bool{0: true}}},
 	}
 }
@@ -62,7 +63,7 @@ func TestLargeSets(t *testing.T) {
 			if want := int64(len(e.Items())) * 10; certain && total != want {
 				t.Errorf("the balances add up to %d, want %d", total, want)
 			}
-			if !certain && tc.opt.Order != Free && tc.opt.Semantics != Course && tc.opt.Open == nil {
+			if !certain && tc.opt.Order != setting.Free && tc.opt.Semantics != setting.Lenient && tc.opt.Open == nil {
 				t.Error("something is open")
 			}
 		})

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/owners"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 )
 
@@ -78,7 +79,7 @@ func (f *prediction) addAt(at place, v Values) {
 func (e *Expectation) At(i int, node string) (v Values, known bool) {
 	f := &e.found[i]
 	at, cluster, ok := e.node(node)
-	if _, any := f.byNode[place{cluster, -1}]; any || e.opt.Order == Free || e.opt.Open[i] || !ok {
+	if _, any := f.byNode[place{cluster, -1}]; any || e.opt.Order == setting.Free || e.opt.Open[i] || !ok {
 		return v, false
 	}
 	v, known = f.byNode[place{cluster, at}]

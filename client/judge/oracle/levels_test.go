@@ -3,10 +3,12 @@ package oracle
 import (
 	"strings"
 	"testing"
+
+	"paxbank/client/input/setting"
 )
 
 func TestLevels(t *testing.T) {
-	course := Options{Semantics: Course}
+	course := Options{Semantics: setting.Lenient}
 	for _, tc := range []struct {
 		name     string
 		opt      Options
@@ -35,7 +37,7 @@ func TestLevels(t *testing.T) {
 			[]string{"", "committed", "", "committed", "", "value 7"}, ""},
 		{"course: levels are no excuse", course, []string{"F(n1)", "(1, 2, 3)", "F(n2)", "F(n3)", "R(n1)", "(1, quorum)", "(1, session)"},
 			[]string{"", "committed", "", "", "", "unavailable", "value 7|unavailable"}, ""},
-		{"free order", Options{Order: Free}, []string{"(1, 2, 3)", "(1, 3, 1)", "(1, eventual)", "(4, 5, 1)", "F(n9)", "(1, eventual)"},
+		{"free order", Options{Order: setting.Free}, []string{"(1, 2, 3)", "(1, 3, 1)", "(1, eventual)", "(4, 5, 1)", "F(n9)", "(1, eventual)"},
 			[]string{"committed", "committed", "value 6, 7, 9 or 10", "committed", "", "value 6"}, ""},
 		{"unknown when it took effect", Options{Open: map[int]bool{0: true}}, []string{"(1, 2, 3)", "(1, eventual)"},
 			[]string{"committed|insufficient_funds|aborted|unavailable|invalid|unknown", "value 7 to 10"}, ""},

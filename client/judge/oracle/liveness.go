@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/faults"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
@@ -126,7 +127,7 @@ func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, m
 	if l.quorum(first) == hasQuorum {
 		first.leader = anyLeader
 		elected := slices.IndexFunc(l.names, func(id string) bool { return slices.Contains(opt.Leaders, id) })
-		if (!opt.Kept || elected >= 0) && !(opt.Unsupervised && opt.Semantics == Course) {
+		if (!opt.Kept || elected >= 0) && !(opt.Unsupervised && opt.Semantics == setting.Lenient) {
 			first.leader = max(elected, slices.Index(first.live, true))
 		}
 	}
@@ -138,7 +139,7 @@ func newLiveness(set *testset.Set, t *topology.Topology, at int, opt *Options, m
 		balances, outdated := opt.Outdated[l.names[i]]
 		unknown := outdated && (balances == nil || slices.Contains(opt.Former, l.names[i]))
 		s.any = opt.Kept && (!first.live[i] || l.quorum(first) != hasQuorum || unknown)
-		s.late = opt.Kept && opt.Semantics == Course && (outdated || !first.live[i] && opt.Outdated == nil)
+		s.late = opt.Kept && opt.Semantics == setting.Lenient && (outdated || !first.live[i] && opt.Outdated == nil)
 	}
 	l.scenarios = []*scenario{first}
 	return l
@@ -154,7 +155,7 @@ func (l *liveness) look(w *scenario) faults.View {
 // links both ways. Without these, a node with links in one direction may still lead, as in the reference server.
 func (l *liveness) lookFor(w *scenario) (v faults.View, demanded bool) {
 	live := func(i int) bool { return w.live[i] }
-	if v = l.cuts.Look(l.names, live); len(v.Hubs) > 0 && l.opt.Semantics != Course {
+	if v = l.cuts.Look(l.names, live); len(v.Hubs) > 0 && l.opt.Semantics != setting.Lenient {
 		return v, true
 	}
 	v = l.cuts.Lenient().Look(l.names, live)
@@ -213,7 +214,7 @@ func (l *liveness) batch(k int, used bool) {
 			case q == hasQuorum && view.Roles[i] == faults.Member:
 				before := w.state[i]
 				w.state[i] = replicaState{lo: k, hi: k}
-				if l.opt.Semantics == Course && (before.late || before.lo < k-1 && !before.waited) {
+				if l.opt.Semantics == setting.Lenient && (before.late || before.lo < k-1 && !before.waited) {
 					l.comeBack(w, i, k, before)
 				}
 			default:
@@ -333,7 +334,7 @@ func (l *liveness) outcomes(w *scenario, at int, c *testset.Command) []*scenario
 		if faults.Does(c.Kind, faults.Heals) {
 			l.learn(w)
 		}
-		if l.opt.Semantics == Course && w.leader != noLeader {
+		if l.opt.Semantics == setting.Lenient && w.leader != noLeader {
 			w.leader = anyLeader // a node that was cut off may depose the leader when it returns
 		}
 		return []*scenario{w}
@@ -359,7 +360,7 @@ func (l *liveness) failLeader(w *scenario, at int, c *testset.Command) []*scenar
 			out = append(out, l.fail(w, i, c.Line))
 		}
 	}
-	if l.opt.Semantics == Course && !w.used || l.quorum(w) == maybeQuorum {
+	if l.opt.Semantics == setting.Lenient && !w.used || l.quorum(w) == maybeQuorum {
 		out = append(out, w)
 	}
 	return out
@@ -374,7 +375,7 @@ func (w *scenario) clone() *scenario {
 func (l *liveness) fail(w *scenario, node, line int) *scenario {
 	w = w.clone()
 	w.live[node], w.since[node], w.state[node].returned, w.state[node].waited = false, line, 0, false
-	if l.opt.DiskLags || l.opt.Unsupervised && l.opt.Semantics == Course && slices.Contains(w.live, true) {
+	if l.opt.DiskLags || l.opt.Unsupervised && l.opt.Semantics == setting.Lenient && slices.Contains(w.live, true) {
 		w.state[node].lo, w.state[node].any = 0, w.state[node].any || l.opt.Kept
 	}
 	l.elect(w)

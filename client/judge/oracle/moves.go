@@ -5,6 +5,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/owners"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
@@ -73,7 +74,7 @@ func (e *Expectation) moveBetween(own []int, to, k int, variants []variant) (may
 // places returns all clusters that may have an item when the command at position i, in the k-th
 // batch, is executed.
 func (e *Expectation) places(i, k int, item int64) []int {
-	if batch := e.batches[k-1]; e.opt.Order == Free {
+	if batch := e.batches[k-1]; e.opt.Order == setting.Free {
 		return e.owners.Possible(item, batch.begin, batch.end)
 	}
 	return e.owners.Possible(item, i, i)
@@ -109,7 +110,7 @@ func (e *Expectation) elsewhere(r *rule, f *prediction, i, k int, variants []var
 		if q != hasQuorum {
 			r.always |= unavailable
 		}
-		if r.read && q != hasQuorum && e.opt.Semantics == Course {
+		if r.read && q != hasQuorum && e.opt.Semantics == setting.Lenient {
 			stale(f, c.Item, variants[at].liveStates[k], b)
 		}
 		r.executes = r.executes || q != noQuorum

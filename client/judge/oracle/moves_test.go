@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/owners"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 )
 
@@ -31,11 +32,11 @@ func TestMoves(t *testing.T) {
 		{"there and back", Options{}, []string{"M(1, c2)", "M(1, c1)", "(1, 2, 3)"}, []string{"committed", "committed", "committed"}, []string{"1@n1 7"}, ""},
 		{"where it is already", Options{}, []string{"M(1, c1)"}, []string{"committed"}, []string{"1@n1 10"}, "item 1 is in c1"},
 		{"clusters apart", Options{}, []string{"P(c1 | c2)", "M(1, c2)", "H", "M(1, c2)"}, []string{"", "aborted", "", "committed"}, []string{"1@n4 10"}, ""},
-		{"any order", Options{Order: Free}, []string{"F(n4)", "F(n5)", "M(11, c1)", "F(n2)", "M(1, c3)", "(1, 21, 3)", "F(n3)", "(1)"},
+		{"any order", Options{Order: setting.Free}, []string{"F(n4)", "F(n5)", "M(11, c1)", "F(n2)", "M(1, c3)", "(1, 21, 3)", "F(n3)", "(1)"},
 			[]string{"", "", "unavailable", "", "committed", "committed", "", "value 7"}, nil, ""},
-		{"any order, and one of two places is down", Options{Order: Free}, []string{"F(n2)", "F(n3)", "F(n4)", "M(11, c3)", "(21, 11, 3)", "M(11, c1)"},
+		{"any order, and one of two places is down", Options{Order: setting.Free}, []string{"F(n2)", "F(n3)", "F(n4)", "M(11, c3)", "(21, 11, 3)", "M(11, c1)"},
 			[]string{"", "", "", "committed", "committed", "aborted"}, nil, ""},
-		{"course: a lock may be met", Options{Semantics: Course}, []string{"M(1, c2)", "(1, 2, 3)"}, []string{"committed", "committed|aborted"}, nil, "leave the result"},
+		{"course: a lock may be met", Options{Semantics: setting.Lenient}, []string{"M(1, c2)", "(1, 2, 3)"}, []string{"committed", "committed|aborted"}, nil, "leave the result"},
 		{"LF may have failed the quorum", Options{}, []string{"F(n1)", "LF(c1)", "R(n1)", "F(n2)", "M(1, c2)", "(1)"},
 			[]string{"", "", "", "", "committed|unavailable", "value 10|unavailable"}, []string{"1@n4 ?"}, ""},
 		{"PrintReshard moves anything", Options{}, []string{"(1, 11, 3)", "PrintReshard", "(1, 11, 3)", "(1)"},

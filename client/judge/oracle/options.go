@@ -5,27 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/owners"
-)
-
-// The orders in which the commands of a batch take effect: the values of --order.
-const (
-	Conflict = "conflict" // commands that share an item: in the order of the file
-	Free     = "free"     // in any order
-	Serial   = "serial"   // in the order of the file
-)
-
-// Semantics: what an implementation may do.
-const (
-	// Strict is what docs/reference/protocol.md requires and what the reference server does.
-	Strict = "strict"
-	// Course allows more: a transfer may be aborted if another transfer of its batch may
-	// still lock one of its items; a transfer without sufficient funds into a cluster
-	// without a quorum may have either outcome; a node may answer a read from its own
-	// state without asking a quorum; a cluster that no command has used yet may have no
-	// leader; and a node that came back may catch up only with the next transfer that its
-	// cluster commits. Package judge also takes aborted for any outcome without effect, and
-	// leaves open whether the first election of a cluster counts as a view.
-	Course = "course"
+	"paxbank/client/input/setting"
 )
 
 // Options of a prediction. The zero value means Conflict order, Strict semantics, a new
@@ -45,7 +25,7 @@ type Options struct {
 	// Kept: the set continues on the bank of an earlier one. The leaders, and the states
 	// of nodes without a quorum, are unknown at its start.
 	Kept bool
-	// Outdated are, with Kept and Course semantics, the nodes that lack something of Start: by item,
+	// Outdated are, with Kept and Lenient semantics, the nodes that lack something of Start: by item,
 	// the other balances that they have, or nil if these are not known. If Outdated itself is nil,
 	// this can be any node that is not live at the start.
 	Outdated map[string]map[int64]int64
@@ -54,7 +34,7 @@ type Options struct {
 	Former []string
 	// Down has, with Kept, what is known of the balances of nodes that are not live at the start.
 	Down map[string]map[int64]int64
-	// Commits are those of a run; nil: as predicted. Only Course semantics depends on them.
+	// Commits are those of a run; nil: as predicted. Only Lenient semantics depends on them.
 	Commits Commits
 	// DiskLags: failed nodes were killed, and they do not report when their applied
 	// entries are on disk. After a restart such a node may have applied any prefix of
@@ -63,10 +43,10 @@ type Options struct {
 	// Replaying are nodes that may rebuild their state from the log when they recover, as Raft libraries do. Until they
 	// have caught up, they may show any earlier state.
 	Replaying []string
-	// Unsupervised: the program itself ran the set. With Course semantics any node may then be the first
+	// Unsupervised: the program itself ran the set. With Lenient semantics any node may then be the first
 	// leader, and a node may fail before it has applied what was committed, since nothing waits for that.
 	Unsupervised bool
-	// NoLockAborts: with Course semantics, too, no transfer is given up because of a lock.
+	// NoLockAborts: with Lenient semantics, too, no transfer is given up because of a lock.
 	NoLockAborts bool
 	// Leaders are the nodes that led at the start of a run. Otherwise the first live node of a cluster does.
 	Leaders []string
@@ -79,11 +59,11 @@ type Options struct {
 }
 
 func (o *Options) check() error {
-	if !slices.Contains([]string{"", Conflict, Free, Serial}, o.Order) {
-		return fmt.Errorf("order %q: want %s, %s or %s", o.Order, Conflict, Free, Serial)
+	if !slices.Contains([]string{"", setting.Conflict, setting.Free, setting.Serial}, o.Order) {
+		return fmt.Errorf("order %q: want %s, %s or %s", o.Order, setting.Conflict, setting.Free, setting.Serial)
 	}
-	if !slices.Contains([]string{"", Strict, Course}, o.Semantics) {
-		return fmt.Errorf("semantics %q: want %s or %s", o.Semantics, Strict, Course)
+	if !slices.Contains([]string{"", setting.Strict, setting.Lenient}, o.Semantics) {
+		return fmt.Errorf("semantics %q: want %s or %s", o.Semantics, setting.Strict, setting.Lenient)
 	}
 	return nil
 }

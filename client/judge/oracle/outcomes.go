@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 )
 
@@ -52,7 +53,7 @@ func (e *Expectation) complete(r *rule, i int, variants []variant, b *bank, lock
 	}
 	r.executes = quorumOf != noQuorum
 	if r.read {
-		if e.opt.Semantics == Course && quorumOf != hasQuorum && c.Level == testset.Linearizable {
+		if e.opt.Semantics == setting.Lenient && quorumOf != hasQuorum && c.Level == testset.Linearizable {
 			stale(f, c.Item, variants[own].liveStates[k], b)
 		}
 		e.elsewhere(r, f, i, k, variants, b)
@@ -82,7 +83,7 @@ func (e *Expectation) fund(r *rule, f *prediction, variants []variant, own, to, 
 	}
 	if other != hasQuorum {
 		r.funded |= aborted
-		if e.opt.Semantics == Course {
+		if e.opt.Semantics == setting.Lenient {
 			r.unfunded |= aborted
 		}
 	}
@@ -136,11 +137,11 @@ func stale(f *prediction, item int64, reach []nodeState, b *bank) {
 }
 
 // locks returns a function that reports whether a transfer of the batch may find a
-// locked item under Course semantics. With Free order this is any transfer that shares
+// locked item under Lenient semantics. With Free order this is any transfer that shares
 // an item with another one. Otherwise it is a transfer that shares an item with an
 // earlier cross-shard transfer, whose locks may remain after its answer.
 func (e *Expectation) locks(batch batchRange) func(i int) bool {
-	if e.opt.Semantics != Course || e.opt.NoLockAborts {
+	if e.opt.Semantics != setting.Lenient || e.opt.NoLockAborts {
 		return func(int) bool { return false }
 	}
 	by := map[int64][]int{} // item → transfers that may lock it
@@ -154,14 +155,14 @@ func (e *Expectation) locks(batch batchRange) func(i int) bool {
 		}
 		own, _ := e.owners.At(c.From, i)
 		to, _ := e.owners.At(c.To, i)
-		if e.opt.Order == Free || own != to {
+		if e.opt.Order == setting.Free || own != to {
 			by[c.From], by[c.To] = append(by[c.From], i), append(by[c.To], i)
 		}
 	}
 	return func(i int) bool {
 		return slices.ContainsFunc(e.set.Commands[i].Items(), func(item int64) bool {
 			list := by[item]
-			return len(list) > 0 && (list[0] < i || list[len(list)-1] > i && e.opt.Order == Free)
+			return len(list) > 0 && (list[0] < i || list[len(list)-1] > i && e.opt.Order == setting.Free)
 		})
 	}
 }

@@ -6,10 +6,12 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"paxbank/client/input/setting"
 )
 
 func TestPartitions(t *testing.T) {
-	course := Options{Semantics: Course}
+	course := Options{Semantics: setting.Lenient}
 	for _, tc := range []struct {
 		name     string
 		opt      Options

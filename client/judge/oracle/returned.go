@@ -4,12 +4,13 @@ import (
 	"slices"
 
 	"paxbank/client/input/owners"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
 )
 
 // A node that comes back may catch up by itself, or only with the next entry that its cluster
-// commits. With Course semantics both are right: until then it may have what it had before.
+// commits. With Lenient semantics both are right: until then it may have what it had before.
 
 // Commits says, by cluster, in which batches (from 1) it committed a transfer: true if it certainly
 // did, false if it may have.
@@ -80,7 +81,7 @@ func LateNodes(set *testset.Set, t *topology.Topology, opt Options) (ids []strin
 
 // outdated returns the nodes that may lack something at the end, for Options.Outdated.
 func (e *Expectation) outdated() map[string]map[int64]int64 {
-	if e.opt.Semantics != Course {
+	if e.opt.Semantics != setting.Lenient {
 		return nil
 	}
 	nodes, commits := map[string]map[int64]int64{}, e.Commits()

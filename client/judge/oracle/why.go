@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/support/textfmt"
 )
@@ -100,11 +101,11 @@ func (e *Expectation) whyOpen(i int, f *prediction) string {
 		return fmt.Sprintf("since line %d nodes reach different others, and it is not known who leads", e.cutAt(f))
 	case f.cluster >= 0 && e.uncertainQuorum(f.cluster, f.batch) || f.other >= 0 && e.uncertainQuorum(f.other, f.batch):
 		return "it is not known which nodes LF failed"
-	case e.opt.Semantics == Course:
+	case e.opt.Semantics == setting.Lenient:
 		return "the lenient rules leave the result to the bank"
 	case f.cluster >= 0 && e.scattered(i):
 		return "it is not known where its items are"
-	case e.opt.Order == Free:
+	case e.opt.Order == setting.Free:
 		return "other commands on the same items may take effect before or after this one"
 	}
 	return "an earlier command has several possible results"

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/states"
@@ -188,7 +189,7 @@ func (p *Progression) applyFault(command *testset.Command, targets []string) {
 	}
 
 	// A node that loses its memory may rebuild its state from the beginning, so it no longer has to have any transfer.
-	losesMemory := faults.Does(command.Kind, faults.Starts) || p.index.Set.Fault == record.FaultKill
+	losesMemory := faults.Does(command.Kind, faults.Starts) || p.index.Set.Fault == setting.Kill
 	for _, node := range p.state.Apply(command, targets) {
 		if b, known := p.bounds[node]; known && losesMemory {
 			*b = bounds{

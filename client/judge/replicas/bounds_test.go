@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/states"
@@ -76,7 +77,7 @@ func summary(p *Progression) string {
 }
 
 var circumstances = map[string]func(*record.Set){
-	"kill":     func(s *record.Set) { s.Fault = record.FaultKill },
+	"kill":     func(s *record.Set) { s.Fault = setting.Kill },
 	"kept":     func(s *record.Set) { s.StartBalances, s.Former = map[int64]int64{}, map[string]map[int64]int64{} },
 	"outdated": func(s *record.Set) { s.Outdated = map[string]map[int64]int64{"n3": nil} },
 	"carried":  func(s *record.Set) { s.Carried = slices.Clone(s.Calls[:1]) },

@@ -16,7 +16,7 @@ const (
 	RuleWorth    = "a plan leaves no more transfers cross-shard than before"
 	RuleEven     = "a plan gives no cluster more than 110 % of the average number of items, unless one has as many already"
 	RuleMoves    = "an item moves if both clusters have a majority"
-	RuleShards   = "PrintReshard and M need the service Shards of docs/protocol.md" // exported, so the old path stays and leads on
+	RuleShards   = "PrintReshard and M need the service Shards of docs/reference/protocol.md"
 )
 
 // RuleCatchUp is the rule of a replica that differs from another which has applied more entries.

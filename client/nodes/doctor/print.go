@@ -13,7 +13,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 	"google.golang.org/protobuf/reflect/protoregistry"
 
-	"paxbank/docs"
+	"paxbank/docs/reference"
 )
 
 // Print writes one result: a line, and for a wrong one what was wanted and found. It is
@@ -147,7 +147,7 @@ func protoWith(name string) string {
 // pageWith returns the page of the contract that has a heading, or else the first page.
 func pageWith(heading string) string {
 	const run = "protocol-run.md"
-	if text, err := docs.Pages.ReadFile(run); err == nil && strings.Contains(string(text), "# "+heading+"\n") {
+	if text, err := reference.Pages.ReadFile(run); err == nil && strings.Contains(string(text), "# "+heading+"\n") {
 		return run
 	}
 	return "protocol.md"

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 )
@@ -32,7 +33,7 @@ func TestAudit(t *testing.T) {
 	if len(res.Calls) != 2 || len(res.Problems) > 0 {
 		t.Errorf("%d calls, problems %v", len(res.Calls), res.Problems)
 	}
-	if res.Order != record.OrderConflict || res.Fault != record.FaultPause || res.Deadline != DefaultDeadline {
+	if res.Order != setting.Conflict || res.Fault != setting.Pause || res.Deadline != DefaultDeadline {
 		t.Errorf("run as %q, %q, %s", res.Order, res.Fault, res.Deadline)
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"sync/atomic"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	"paxbank/client/record"
 )
 
 // The order of a run says which commands of a batch wait for earlier ones. Take this batch:
@@ -49,12 +49,12 @@ func newBatchOrder(order string, commands []testset.Command) batchOrder {
 // serial order, all commands get 0. In the conflict order, a command gets its items. In the free order, only a move
 // gets its item, and other commands get none.
 func orderingKeys(order string, command *testset.Command) []int64 {
-	if order == record.OrderSerial {
+	if order == setting.Serial {
 		return []int64{0} // all commands share this key
 	}
 
 	// Even in the free order, the moves of one item keep their order, so that it is known where the item ends up.
-	if order == record.OrderConflict || command.Kind == testset.Move {
+	if order == setting.Conflict || command.Kind == testset.Move {
 		return slices.Compact(command.Items())
 	}
 	return nil

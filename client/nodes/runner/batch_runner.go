@@ -13,7 +13,7 @@ import (
 // batchRunner runs a batch: the transfers, the reads, and the moves of items to other clusters, between two fault
 // commands.
 type batchRunner struct {
-	// order is record.OrderConflict, record.OrderFree or record.OrderSerial.
+	// order is setting.Conflict, setting.Free or setting.Serial.
 	order string
 	// maxOutstanding is the most commands in flight at a time.
 	maxOutstanding int

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
@@ -23,7 +24,7 @@ func found(res *record.Set) []string {
 
 // A correct bank has no violations, however its nodes fail.
 func TestNoViolations(t *testing.T) {
-	for _, fault := range []string{record.FaultPause, record.FaultKill} {
+	for _, fault := range []string{setting.Pause, setting.Kill} {
 		t.Run(fault, func(t *testing.T) {
 			_, r := bank(t, Options{Fault: fault})
 			res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{

@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
@@ -192,7 +193,7 @@ func TestKnownTimesComeBack(t *testing.T) {
 					return time.Duration(least+rng.IntN(most-least)) * time.Millisecond
 				}
 				b := &timedBank{service: between(1, 200), election: between(400, 4000), restart: between(0, 6000)}
-				opt := Options{Nudge: mode&1 != 0, KeepState: mode&2 != 0, Fault: []string{record.FaultPause, record.FaultKill}[rng.IntN(2)]}
+				opt := Options{Nudge: mode&1 != 0, KeepState: mode&2 != 0, Fault: []string{setting.Pause, setting.Kill}[rng.IntN(2)]}
 				if !opt.KeepState && story == "kept, and not listed" {
 					continue
 				}
@@ -298,7 +299,7 @@ func TestOurOwnWaitingIsNoFailover(t *testing.T) {
 			for _, onRequest := range []bool{false, true} {
 				synctest.Test(t, func(t *testing.T) {
 					b := &timedBank{service: time.Millisecond, election: election, restart: 1500 * time.Millisecond, onRequest: onRequest}
-					sets := b.run(t, Options{Nudge: lenient, Fault: record.FaultKill}, `1,"(1, 2, 1); `+rows+`; (3, 4, 1)",`)
+					sets := b.run(t, Options{Nudge: lenient, Fault: setting.Kill}, `1,"(1, 2, 1); `+rows+`; (3, 4, 1)",`)
 					got := speed.Failovers("c1", sets...).Latency()
 					off := time.Duration(got.Max)*time.Microsecond - election
 					if got.Count != 1 || got.Unanswered > 0 || off.Abs() > tolerance {

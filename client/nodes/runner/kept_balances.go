@@ -3,6 +3,7 @@ package runner
 import (
 	"maps"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/replicas"
 	"paxbank/client/record"
@@ -14,7 +15,7 @@ type keptBalances struct {
 	// enabled is Options.KeepState. Without it, endSet does nothing.
 	enabled bool
 	// lenientRules says that the bank may bring a recovered node up to date only with the next request. The options
-	// call these rules Nudge, and the record calls them SemanticsCourse.
+	// call these rules Nudge, and the record calls them setting.Lenient.
 	lenientRules bool
 
 	// history knows the balances after the earlier sets, and what each node has missed in them.
@@ -64,7 +65,7 @@ func (k *keptBalances) endSet(set *record.Set) {
 	// The history needs to know the rules, but the caller of RunSet writes them into the record only later.
 	withRules := *set
 	if k.lenientRules {
-		withRules.Semantics = record.SemanticsCourse
+		withRules.Semantics = setting.Lenient
 	}
 
 	k.history.End(&withRules)

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
@@ -32,7 +33,7 @@ func TestComesBackWithTheNextSet(t *testing.T) {
 	none := map[string]map[int64]int64{}
 	for i, want := range []map[string]map[int64]int64{nil, none, behind, behind, behind} {
 		res := run(t, r, sets[i])
-		res.Semantics = record.SemanticsCourse
+		res.Semantics = setting.Lenient
 		if d := cmp.Diff(want, res.Outdated); d != "" {
 			t.Errorf("set %d: outdated (-want +got):\n%s", i+1, d)
 		}
@@ -88,7 +89,7 @@ func TestDisputedItemCountsOnce(t *testing.T) {
 	first.Nodes[2].Balances[1], first.Nodes[2].Balances[3] = 77, 77
 	r.keptBalances.endSet(&first)
 	res := run(t, r, testset.Set{Number: 2, Commands: []testset.Command{transfer(3, 3, 4, 1)}})
-	res.Semantics = record.SemanticsCourse
+	res.Semantics = setting.Lenient
 	right := res.Nodes[2].Balances
 	for item, want := range map[int64]result.Verdict{1: result.Pass, 2: result.Fail, 3: result.Fail} {
 		res.Nodes[2].Balances = maps.Clone(right)

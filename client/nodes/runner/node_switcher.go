@@ -4,8 +4,8 @@ import (
 	"context"
 	"strings"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	"paxbank/client/record"
 	"paxbank/client/support/load"
 )
 
@@ -15,7 +15,7 @@ import (
 //	kill       its process is killed and restarted, and stays disconnected
 //	partition  the proxy cuts all its links to other nodes, but clients still reach it
 type nodeSwitcher struct {
-	// fault is record.FaultPause, record.FaultKill or record.FaultPartition.
+	// fault is setting.Pause, setting.Kill or setting.Partition.
 	fault string
 
 	nodes        *nodeStates
@@ -33,9 +33,9 @@ type nodeSwitcher struct {
 // had before. Otherwise it returns nil.
 func (s *nodeSwitcher) fail(ctx context.Context, command testset.Command, ids []string) (leadersBeforeCut []string) {
 	switch s.fault {
-	case record.FaultPartition:
+	case setting.Partition:
 		return s.cutOff(ctx, command, ids)
-	case record.FaultKill:
+	case setting.Kill:
 		s.killAndRestart(ctx, command, ids)
 	default:
 		s.pause(ctx, command, ids)

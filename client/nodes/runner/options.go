@@ -51,9 +51,9 @@ type Options struct {
 	// Latency is the longest time for which the proxy delays a message.
 	Latency time.Duration
 
-	// Order says which commands of a batch may run at the same time. "" means record.OrderConflict.
+	// Order says which commands of a batch may run at the same time. "" means setting.Conflict.
 	Order string
-	// Fault says how F fails a node. "" means record.FaultPause.
+	// Fault says how F fails a node. "" means setting.Pause.
 	Fault string
 	// Deadline is the time that the bank gets to answer one command. 0 means DefaultDeadline.
 	Deadline time.Duration
@@ -86,10 +86,6 @@ type Options struct {
 	// KeepGoing runs every set to its end, even on nodes on which no set can pass. See ObstacleError.
 	KeepGoing bool
 
-	// StaysStuck has no effect.
-	//
-	// Deprecated: KnownWrong covers a bank that never becomes idle.
-	StaysStuck func() bool
 	// KnownWrong reports whether the bank has failed another set in a way that no delay explains. The runner then waits
 	// only once for a cluster that elects no leader. It may be nil, and is called concurrently.
 	KnownWrong func() bool
@@ -117,8 +113,8 @@ type Options struct {
 // withDefaults returns the options with a default in place of each value that was left out. With Hasty, it also
 // shortens Deadline and StuckAfter.
 func (o Options) withDefaults() Options {
-	o.Order = cmp.Or(o.Order, record.OrderConflict)
-	o.Fault = cmp.Or(o.Fault, record.FaultPause)
+	o.Order = cmp.Or(o.Order, setting.Conflict)
+	o.Fault = cmp.Or(o.Fault, setting.Pause)
 	o.Deadline = cmp.Or(o.Deadline, DefaultDeadline)
 	o.Outstanding = cmp.Or(o.Outstanding, DefaultOutstanding)
 	o.Schema = cmp.Or(o.Schema, new(schema.Schema))
@@ -139,17 +135,17 @@ func (o Options) withDefaults() Options {
 
 // validate returns an error if the order or the kind of fault is unknown, or if nodes are to be killed and cannot be.
 func (o Options) validate() error {
-	orders := []string{record.OrderConflict, record.OrderFree, record.OrderSerial}
+	orders := []string{setting.Conflict, setting.Free, setting.Serial}
 	if !slices.Contains(orders, o.Order) {
 		return fmt.Errorf("order %q: want %s, %s or %s", o.Order, orders[0], orders[1], orders[2])
 	}
 
-	faults := []string{record.FaultPause, record.FaultKill, record.FaultPartition}
+	faults := []string{setting.Pause, setting.Kill, setting.Partition}
 	if !slices.Contains(faults, o.Fault) {
 		return fmt.Errorf("fault %q: want %s, %s or %s", o.Fault, faults[0], faults[1], faults[2])
 	}
 
-	if o.Fault == record.FaultKill && o.Processes == nil {
+	if o.Fault == setting.Kill && o.Processes == nil {
 		return errors.New("--attach cannot kill nodes, since it did not start them: use --fault pause")
 	}
 	return nil

@@ -6,6 +6,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/nodes/progress"
 	"paxbank/client/record"
 )
@@ -150,7 +151,7 @@ func (p *setParts) addWaits(r *Runner, set *record.Set) {
 	}
 	p.unfinished = &unfinishedTransfers{
 		isMidflight: p.limits.settings.Midflight, callsWhenLastIdle: len(set.Calls),
-		callsOverlap: p.limits.settings.Midflight || r.options.Order == record.OrderFree,
+		callsOverlap: p.limits.settings.Midflight || r.options.Order == setting.Free,
 
 		traits: r.traits, nodes: r.nodes, items: r.items, control: r.control, set: set, locks: r.locks,
 	}
@@ -192,12 +193,12 @@ func (p *setParts) addSending(r *Runner, set *record.Set) {
 	o := &r.options
 
 	p.retryRules = &retryRules{
-		deadline: o.Deadline, freeOrder: o.Order == record.OrderFree,
+		deadline: o.Deadline, freeOrder: o.Order == setting.Free,
 		nodes: r.nodes, items: r.items, session: r.session, limits: p.limits,
 	}
 
 	// A mid-flight set has no batches: only its commands say what runs at the same time.
-	isLimitedOrFree := o.LimitsLockAborts || o.Order == record.OrderFree
+	isLimitedOrFree := o.LimitsLockAborts || o.Order == setting.Free
 	allAbortsStand := isLimitedOrFree && !p.limits.settings.Midflight
 
 	// Under the strict rules a transfer waits for a lock, but a coordinator may give up on a vote that is held up by one.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/record"
 )
 
@@ -15,10 +16,10 @@ func TestATryCountsUnlessOthersCommitMeanwhile(t *testing.T) {
 		ended  time.Duration
 		queued bool
 	}{
-		"others commit":            {record.OrderFree, outcome.Committed, 14 * time.Second, true},
-		"only at first":            {record.OrderFree, outcome.Committed, 11 * time.Second, false},
-		"others are aborted":       {record.OrderFree, outcome.Aborted, 14 * time.Second, false},
-		"no command shares a lock": {record.OrderConflict, outcome.Committed, 14 * time.Second, false},
+		"others commit":            {setting.Free, outcome.Committed, 14 * time.Second, true},
+		"only at first":            {setting.Free, outcome.Committed, 11 * time.Second, false},
+		"others are aborted":       {setting.Free, outcome.Aborted, 14 * time.Second, false},
+		"no command shares a lock": {setting.Conflict, outcome.Committed, 14 * time.Second, false},
 	} {
 		r := &Runner{options: Options{Order: tc.order, Deadline: 5 * time.Second}, nodes: &nodeStates{}}
 		s := r.newParts(&record.Set{})

@@ -13,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/fakebank"
 	"paxbank/client/nodes/session"
@@ -42,7 +43,7 @@ func bank(t *testing.T, opt Options) (*fakebank.Bank, *Runner) {
 		t.Fatal(err)
 	}
 	opt.Started = time.Now()
-	if opt.Fault == record.FaultKill {
+	if opt.Fault == setting.Kill {
 		opt.Processes = b
 	}
 	r, err := New(opt)
@@ -102,7 +103,7 @@ func summary(res record.Set) []string {
 }
 
 func TestSet(t *testing.T) {
-	for _, fault := range []string{record.FaultPause, record.FaultKill} {
+	for _, fault := range []string{setting.Pause, setting.Kill} {
 		t.Run(fault, func(t *testing.T) {
 			_, r := bank(t, Options{Fault: fault})
 			res := run(t, r, testset.Set{Number: 1, Live: []string{"n6", "n1", "n2", "n4", "n5"}, Commands: []testset.Command{
@@ -296,7 +297,7 @@ func TestNodesCannotBeReached(t *testing.T) {
 }
 
 func TestInterruptRecordsAllCalls(t *testing.T) {
-	b, r := bank(t, Options{Order: record.OrderSerial})
+	b, r := bank(t, Options{Order: setting.Serial})
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	b.OnTransfer = func(q *pb.TransactionRequest) func() {
@@ -327,9 +328,9 @@ func TestOrder(t *testing.T) {
 		transfer(1, 1, 2, 1), transfer(2, 3, 4, 1), transfer(3, 2, 3, 1), read(4, 4), transfer(5, 1, 2, 1), read(6, 5), transfer(7, 6, 6, 1), read(8, 6),
 	}
 	for how, want := range map[string][][]int{
-		record.OrderFree:     {{}, {}, {}, {}, {}, {}, {}, {}},
-		record.OrderSerial:   {{}, {0}, {1}, {2}, {3}, {4}, {5}, {6}},
-		record.OrderConflict: {{}, {}, {0, 1}, {1}, {0, 2}, {}, {}, {6}},
+		setting.Free:     {{}, {}, {}, {}, {}, {}, {}, {}},
+		setting.Serial:   {{}, {0}, {1}, {2}, {3}, {4}, {5}, {6}},
+		setting.Conflict: {{}, {}, {0, 1}, {1}, {0, 2}, {}, {}, {6}},
 	} {
 		order := newBatchOrder(how, commands)
 		after, waits := order.dependents, order.waitsFor
@@ -360,7 +361,7 @@ func TestOrderIsKept(t *testing.T) {
 	for i := range 30 {
 		commands = append(commands, transfer(i+1, int64(1+i%3), int64(4+i%2), 1))
 	}
-	for _, how := range []string{record.OrderConflict, record.OrderFree, record.OrderSerial} {
+	for _, how := range []string{setting.Conflict, setting.Free, setting.Serial} {
 		b, r := bank(t, Options{Order: how})
 		var mu sync.Mutex
 		running := map[uint64]*pb.Transfer{}
@@ -381,7 +382,7 @@ func TestOrderIsKept(t *testing.T) {
 			n := begun
 			mu.Unlock()
 			// The first waits for a second, where one may start before it ends.
-			if how != record.OrderSerial {
+			if how != setting.Serial {
 				if n == 1 {
 					<-first
 				} else if n == 2 {
@@ -401,15 +402,15 @@ func TestOrderIsKept(t *testing.T) {
 			}
 		}
 		switch how {
-		case record.OrderSerial:
+		case setting.Serial:
 			if together != 0 {
 				t.Errorf("serial: %d transfers overlapped with another one", together)
 			}
-		case record.OrderConflict:
+		case setting.Conflict:
 			if conflicts != 0 || together == 0 {
 				t.Errorf("conflict: %d transfers overlapped, %d of them with a conflicting one", together, conflicts)
 			}
-		case record.OrderFree:
+		case setting.Free:
 			if together == 0 {
 				t.Errorf("free: no two transfers were in flight at the same time")
 			}
@@ -417,7 +418,7 @@ func TestOrderIsKept(t *testing.T) {
 		for i, c := range res.Calls {
 			for _, e := range res.Calls[:i] {
 				shares := e.Command.From == c.Command.From || e.Command.To == c.Command.To
-				if how == record.OrderConflict && shares && c.Start < e.End {
+				if how == setting.Conflict && shares && c.Start < e.End {
 					t.Fatalf("line %d started at %s, before line %d ended at %s", c.Command.Line, c.Start, e.Command.Line, e.End)
 				}
 			}

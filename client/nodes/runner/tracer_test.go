@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/trace"
@@ -27,8 +28,8 @@ func traceOf(t *testing.T, res record.Set) *trace.Trace {
 // What nodes record is read at the end of the set, and before a node is killed.
 func TestTrace(t *testing.T) {
 	for fault, want := range map[string]map[string][]bool{
-		record.FaultPause: {"n1": {true, false}, "n2": {true, false}},
-		record.FaultKill:  {"n1": {true, false}, "n2": {true, false, true, false}},
+		setting.Pause: {"n1": {true, false}, "n2": {true, false}},
+		setting.Kill:  {"n1": {true, false}, "n2": {true, false, true, false}},
 	} {
 		t.Run(fault, func(t *testing.T) {
 			b, r := bank(t, Options{Fault: fault, TraceLimit: 10})

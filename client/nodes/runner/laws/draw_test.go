@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"paxbank/client/record"
+	"paxbank/client/input/setting"
 	"paxbank/internal/testenv"
 )
 
@@ -21,9 +21,9 @@ const setsOfTrial = 4
 // features has the values of all that the laws combine.
 var features = map[string][]string{
 	"kept":       {"false", "true"},
-	"order":      {record.OrderConflict, record.OrderFree, record.OrderSerial},
-	"rules":      {record.SemanticsStrict, record.SemanticsCourse},
-	"fault":      {record.FaultPause, record.FaultKill, record.FaultPartition},
+	"order":      {setting.Conflict, setting.Free, setting.Serial},
+	"rules":      {setting.Strict, setting.Lenient},
+	"fault":      {setting.Pause, setting.Kill, setting.Partition},
 	"one-way":    {"false", "true"},
 	"both ways":  {"false", "true"},
 	"moves":      {"false", "true"},
@@ -130,7 +130,7 @@ func draw(seed uint64) *trial {
 		seed: seed, kept: d.IntN(4) > 0, skipped: oneOf(d, 0, 0, 0, 1, 2), latency: oneOf(d, 0, s/50),
 		order: oneOf(d, features["order"]...), rules: oneOf(d, features["rules"]...), fault: oneOf(d, features["fault"]...),
 	}
-	lenient := x.rules == record.SemanticsCourse
+	lenient := x.rules == setting.Lenient
 	x.habits = habits{replays: d.IntN(3) == 0, hidesIndex: d.IntN(4) > 0, logsReads: d.coin(), lazy: lenient && d.coin(), oneWay: lenient && d.IntN(4) > 0}
 	x.pace = pace{vote: s / 3, queue: oneOf(d, 0, s/50)}
 	if x.slow = d.IntN(4) == 0; x.slow {
@@ -151,7 +151,7 @@ func draw(seed uint64) *trial {
 func overload(seed uint64) *trial {
 	x := draw(seed)
 	d := &dice{Rand: rand.New(rand.NewPCG(seed, 2))}
-	x.order, x.skipped, x.slow, x.logsReads = record.OrderFree, 0, true, true
+	x.order, x.skipped, x.slow, x.logsReads = setting.Free, 0, true, true
 	x.pace = pace{queue: oneOf[time.Duration](d, 2, 3, 4) * time.Second}
 	var crowd []string
 	for range 10 + d.IntN(10) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
@@ -27,7 +28,7 @@ func TestLaws(t *testing.T) {
 			for i := range records {
 				everyBalanceIsJudged(t, x, &records[i])
 			}
-			if x.kept && x.rules == record.SemanticsCourse && !x.slow {
+			if x.kept && x.rules == setting.Lenient && !x.slow {
 				aMistakeCostsOnlyItsSet(t, *x, records[1].Set.Number)
 			}
 			if x.slow && !testenv.Quick() {
@@ -100,18 +101,18 @@ func TestWhereTwoFeaturesMeet(t *testing.T) {
 		"a stale node is live alone": {kept: true, habits: habits{hidesIndex: true}, sets: []drawnSet{
 			{live("n2", "n3"), []string{"(1, 2, 3)"}}, {live("n1"), []string{"(3, 2, 1)"}}, {nil, []string{"(3, 1, 1)"}},
 		}},
-		"a node replays its log in the next set": {kept: true, fault: record.FaultKill, habits: habits{replays: true, lazy: true}, sets: []drawnSet{
+		"a node replays its log in the next set": {kept: true, fault: setting.Kill, habits: habits{replays: true, lazy: true}, sets: []drawnSet{
 			{nil, []string{"(1, 2, 3)", "F(n1)", "F(n2)", "F(n3)"}}, {nil, []string{"(1)"}}, {nil, []string{"(3, 1, 1)"}},
 		}},
 		"a leader cannot be called":         {habits: habits{oneWay: true}, sets: oneWay},
-		"under the strict rules":            {rules: record.SemanticsStrict, habits: habits{oneWay: true}, sets: oneWay},
+		"under the strict rules":            {rules: setting.Strict, habits: habits{oneWay: true}, sets: oneWay},
 		"a leader needs both directions":    {sets: oneWay},
 		"another node has a role":           {sets: oneSet("(1, 2, 3)", "F(c1.leader)", "(2, 3, 5)")},
-		"a node restarts that is cut off":   {fault: record.FaultPartition, sets: oneSet("F(n3)", "Restart(n3)", "Wait(idle)", "(1, 2, 3)")},
+		"a node restarts that is cut off":   {fault: setting.Partition, sets: oneSet("F(n3)", "Restart(n3)", "Wait(idle)", "(1, 2, 3)")},
 		"a failure ends a partial cut":      {habits: habits{lazy: true}, seed: 2, sets: oneSet("(1, 2, 1)", "P(n1 | n2)", "(1, 2, 3)", "F(n1)")},
 		"a slow commit under a partial cut": {pace: pace{finish: 5 * time.Second}, sets: oneSet("P(c1.follower1 | c1.follower2)", "(4, 1, 3)")},
 	} {
-		x.rules = cmp.Or(x.rules, record.SemanticsCourse)
+		x.rules = cmp.Or(x.rules, setting.Lenient)
 		t.Run(name, func(t *testing.T) { aRightBankNeverFails(t, x, x.run(t)) })
 	}
 }
@@ -140,7 +141,7 @@ func TestABankThatGetsNoNearerFails(t *testing.T) {
 	}
 	for _, p := range []pace{{}, {election: never}, {catchUp: never}, {finish: never}, {stall: never, vote: time.Second}} {
 		for _, commands := range sets {
-			x := trial{rules: record.SemanticsCourse, sets: oneSet(commands...), pace: p}
+			x := trial{rules: setting.Lenient, sets: oneSet(commands...), pace: p}
 			want := result.Fail
 			if p == (pace{}) {
 				want = result.Pass
@@ -186,7 +187,7 @@ func TestAFollowerGetsTimeForAnEntryThatArrivesAtTheEnd(t *testing.T) {
 		}
 	}
 
-	x := &trial{rules: record.SemanticsCourse, sets: oneSet("(1, 2, 1)")}
+	x := &trial{rules: setting.Lenient, sets: oneSet("(1, 2, 1)")}
 	x.withRunner(t, nil, addEntry, func(p *plan.Plan, b *modelBank, r *runner.Runner) {
 		bank = b
 		set, err := r.RunSet(context.Background(), p.Sets[0].Set)
@@ -201,7 +202,7 @@ func TestAFollowerGetsTimeForAnEntryThatArrivesAtTheEnd(t *testing.T) {
 
 // Its followers could elect another, but have no reason to while they hear from it.
 func TestALeaderThatCannotBeCalledIsNotWaitedFor(t *testing.T) {
-	for _, rules := range []string{record.SemanticsCourse, record.SemanticsStrict} {
+	for _, rules := range []string{setting.Lenient, setting.Strict} {
 		for _, callers := range []string{"c1.followers", "*"} {
 			sets := oneSet("(1, 2, 1)", "P("+callers+" > c1.leader)", "(1, 2, 3)", "(4, 3, 1)")
 			x := &trial{rules: rules, habits: habits{oneWay: true}, sets: sets}
@@ -216,7 +217,7 @@ func TestALeaderThatCannotBeCalledIsNotWaitedFor(t *testing.T) {
 
 func TestTheFailoverIsTimedIfALeaderThatCannotBeCalledResigns(t *testing.T) {
 	const election, poll = time.Second, 60 * time.Millisecond
-	for _, rules := range []string{record.SemanticsCourse, record.SemanticsStrict} {
+	for _, rules := range []string{setting.Lenient, setting.Strict} {
 		sets := oneSet("(1, 2, 1)", "P(c1.followers > c1.leader)", "(1, 2, 3)")
 		x := &trial{rules: rules, pace: pace{election: election}, sets: sets}
 		records := x.run(t)

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
@@ -16,7 +17,7 @@ import (
 // withLocks returns a trial under the lenient rules. In each set, c2 has a majority only while n5 is live.
 func withLocks(bank locking, sets ...[]string) *trial {
 	bank.voteTimeout = cmp.Or(bank.voteTimeout, time.Second)
-	x := &trial{rules: record.SemanticsCourse, kept: len(sets) > 1, habits: habits{locking: &bank}}
+	x := &trial{rules: setting.Lenient, kept: len(sets) > 1, habits: habits{locking: &bank}}
 
 	live := []string{"n1", "n2", "n3", "n4", "n5"}
 	for _, commands := range sets {

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
-	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
 
@@ -177,11 +177,11 @@ func drawWithLocks(seed uint64) (*trial, *dice) {
 	const s = time.Second
 	d := &dice{Rand: rand.New(rand.NewPCG(seed, 3))}
 	x := &trial{
-		seed: seed, rules: oneOf(d, record.SemanticsCourse, record.SemanticsCourse, record.SemanticsStrict),
-		order: oneOf(d, record.OrderConflict, record.OrderConflict, record.OrderSerial),
+		seed: seed, rules: oneOf(d, setting.Lenient, setting.Lenient, setting.Strict),
+		order: oneOf(d, setting.Conflict, setting.Conflict, setting.Serial),
 	}
 
-	lenient := x.rules == record.SemanticsCourse
+	lenient := x.rules == setting.Lenient
 	x.locking = &locking{
 		abortsAtLock: lenient && d.coin(), unlocksAfterAck: lenient && d.coin(), answersAfterAck: d.IntN(4) == 0,
 		changesAtCommit: d.coin(), readsSkipLocks: d.coin(), keepsPrepare: d.coin(),

@@ -10,6 +10,7 @@ import (
 
 	"paxbank/client/input/faults"
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
@@ -73,8 +74,8 @@ func TestTheSituationsHaveEveryKindOfFault(t *testing.T) {
 func inSituation(text string, seed uint64) (x *trial, drops map[int64]bool) {
 	d := &dice{Rand: rand.New(rand.NewPCG(seed, 3))}
 	x = &trial{seed: seed, kept: seed%2 == 1, fault: oneOf(d, features["fault"]...), order: oneOf(d, features["order"]...)}
-	x.rules = oneOf(d, record.SemanticsCourse, record.SemanticsCourse, record.SemanticsStrict)
-	lenient := x.rules == record.SemanticsCourse
+	x.rules = oneOf(d, setting.Lenient, setting.Lenient, setting.Strict)
+	lenient := x.rules == setting.Lenient
 	x.habits = habits{replays: d.coin(), hidesIndex: d.coin(), logsReads: d.coin(), lazy: lenient && d.coin(), oneWay: d.coin()}
 	x.vote, x.latency = time.Second/3, oneOf(d, 0, time.Second/50)
 	receiver := oneOf[int64](d, 2, 2, 5)
@@ -157,7 +158,7 @@ func aLeaderNeverGoesBack(t *testing.T, x *trial, set *record.Set) {
 func TestANodeNeverGoesBackToAnEarlierSet(t *testing.T) {
 	alone := drawnSet{[]string{"n1", "n4", "n5", "n6"}, []string{"(4, 5, 1)"}}
 	for forgotten, want := range []result.Verdict{result.Pass, result.Fail, result.Fail} {
-		x := &trial{kept: true, rules: record.SemanticsCourse, sets: append(oneSet("(1, 2, 3)", "(2, 3, 1)"), alone, alone)}
+		x := &trial{kept: true, rules: setting.Lenient, sets: append(oneSet("(1, 2, 3)", "(2, 3, 1)"), alone, alone)}
 		x.before = func(set int, b *modelBank) {
 			if set == 3 {
 				defer b.enter()()

@@ -12,12 +12,12 @@ import (
 
 	"paxbank/client/input/condition"
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/runner"
-	"paxbank/client/record"
 	"paxbank/client/record/speed"
 	"paxbank/internal/testenv"
 )
@@ -116,13 +116,13 @@ func TestTableOfPoints(t *testing.T) {
 
 // play runs a shipped test set on the bank, and returns a row for each set. A right bank must pass them all.
 func (c contestant) play(t *testing.T, name string) (rows string) {
-	x := &trial{shipped: name, rules: record.SemanticsCourse, pace: c.pace, habits: habits{locking: &c.locking}}
+	x := &trial{shipped: name, rules: setting.Lenient, pace: c.pace, habits: habits{locking: &c.locking}}
 
 	// A request takes an odd time, so that it never ends at the same instant as a poll, where chance would order the two.
 	x.queue = 37 * time.Microsecond
 	c.voteDelay = 3 * time.Millisecond
 	if c.strict {
-		x.rules = record.SemanticsStrict
+		x.rules = setting.Strict
 	}
 	expected, err := testset.ParseExpected(name+".expected.csv", shippedFile(name+".expected.csv"))
 	must(t, err)

@@ -6,9 +6,9 @@ import (
 
 	"paxbank/client/input/condition"
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
-	"paxbank/client/record"
 	"paxbank/client/record/speed"
 )
 
@@ -90,7 +90,7 @@ func TestUnderTheStrictRulesOnlyAVoteMayTimeOutAtALock(t *testing.T) {
 	for second, want := range map[string]result.Verdict{"(2, 13, 1)": result.Pass, "(13, 14, 1)": result.Fail} {
 		bank := locking{abortsAtLock: want == result.Fail, voteTimeout: 100 * time.Millisecond, ackDelay: time.Second}
 		x := withLocks(bank, []string{"(1, 13, 1)", second})
-		x.rules, x.queue = record.SemanticsStrict, time.Millisecond
+		x.rules, x.queue = setting.Strict, time.Millisecond
 		if verdict := x.verdictOfRun(t); verdict.Verdict != want {
 			t.Error(x.describe(verdict))
 		}

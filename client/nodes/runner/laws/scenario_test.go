@@ -11,6 +11,7 @@ import (
 	"google.golang.org/grpc/codes"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/record"
 )
@@ -37,7 +38,7 @@ func TestScenarios(t *testing.T) {
 // scenarioOf reads the arguments and the commands of a scenario. The line "next set" separates two sets.
 func scenarioOf(t *testing.T, d *datadriven.TestData) *replay {
 	const firstNodesLead = 2 // a seed
-	x := &replay{trial: &trial{seed: firstNodesLead, rules: record.SemanticsStrict}}
+	x := &replay{trial: &trial{seed: firstNodesLead, rules: setting.Strict}}
 	for commands := range strings.SplitSeq(d.Input, "\nnext set\n") {
 		x.sets = append(x.sets, drawnSet{commands: strings.Split(commands, "\n")})
 	}
@@ -49,7 +50,7 @@ func scenarioOf(t *testing.T, d *datadriven.TestData) *replay {
 	x.losesPort = d.HasArg("port-is-taken")
 	x.knownWrong = d.HasArg("wrong-in-earlier-set")
 	if d.HasArg("lenient") {
-		x.rules = record.SemanticsCourse
+		x.rules = setting.Lenient
 	}
 	d.MaybeScanArgs(t, "fault", &x.fault)
 	if d.MaybeScanArgs(t, "unimplemented", &x.rejectedCall) {

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
-	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
 
@@ -26,7 +26,7 @@ func TestARightBankWithTwoWayStreamsNeverFails(t *testing.T) {
 		{"P(c1.leader > c1.followers)", "P(c1.followers | c2)"},
 		{"F(c1.follower2)", "P(c1.leader > c1.follower1)"},
 	}
-	for _, rules := range []string{record.SemanticsCourse, record.SemanticsStrict} {
+	for _, rules := range []string{setting.Lenient, setting.Strict} {
 		for _, fault := range faults {
 			for seed := range uint64(3) { // each node leads once
 				t.Run(fmt.Sprint(rules, fault, seed), func(t *testing.T) {
@@ -38,7 +38,7 @@ func TestARightBankWithTwoWayStreamsNeverFails(t *testing.T) {
 					set := &x.run(t)[0]
 					v := judge.Judge(set, x.expected(t))
 					// n2 keeps one of its two streams, but the strict rules want both followers to have everything.
-					mayBeUnknown := rules == record.SemanticsStrict && set.Leaders[0] == "n2"
+					mayBeUnknown := rules == setting.Strict && set.Leaders[0] == "n2"
 					if v.Verdict == result.Fail || v.Verdict == result.Unknown && !mayBeUnknown {
 						t.Error(x.report(v))
 					}

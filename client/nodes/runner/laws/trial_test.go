@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc"
 
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/expectfile"
@@ -134,7 +135,7 @@ func (x *trial) withRunner(t *testing.T, log *transcript, adjust func(*runner.Op
 		must(t, err)
 		defer nodes.Close()
 
-		cuts := x.fault == record.FaultPartition || strings.Contains(x.csv(), "P(") || strings.Contains(x.csv(), `"H`)
+		cuts := x.fault == setting.Partition || strings.Contains(x.csv(), "P(") || strings.Contains(x.csv(), `"H`)
 		if cuts {
 			bank.links, err = links.New(top, links.Options{Only: func(string, string) bool { return false }})
 			must(t, err)
@@ -143,7 +144,7 @@ func (x *trial) withRunner(t *testing.T, log *transcript, adjust func(*runner.Op
 
 		options := runner.Options{
 			Nodes: nodes, Processes: bank, Started: time.Now(), Order: x.order, Deadline: x.deadline, Latency: x.latency,
-			Fault: x.fault, Nudge: x.rules == record.SemanticsCourse, KeepState: x.kept, Links: bank.links, Cuts: cuts,
+			Fault: x.fault, Nudge: x.rules == setting.Lenient, KeepState: x.kept, Links: bank.links, Cuts: cuts,
 			KeptSets: p.KeptSets(),
 		}
 		if adjust != nil {

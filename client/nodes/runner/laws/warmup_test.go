@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
-	"paxbank/client/record"
 )
 
 // The warm-up sends a unit from item 3 to item 5, which the bank does not let back for some time. The next set needs all
@@ -19,7 +19,7 @@ func TestTheWarmUpCostsNoRow(t *testing.T) {
 		return expected
 	}
 	for _, unlock := range []time.Duration{0, 3 * time.Second, time.Hour} {
-		x := &trial{kept: true, rules: record.SemanticsCourse, pace: pace{unlock: unlock}}
+		x := &trial{kept: true, rules: setting.Lenient, pace: pace{unlock: unlock}}
 		x.sets = append(oneSet("Start(1, 4, 2)", "Wait(answer)", "Kill(c1.follower1)"), oneSet("(2, 1, 10)")...)
 		records := x.run(t)
 		for _, c := range []struct {

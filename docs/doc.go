@@ -1,0 +1,2 @@
+// Package docs has the tests that run the examples of the manual.
+package docs
