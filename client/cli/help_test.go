@@ -155,7 +155,7 @@ func TestShortHelp(t *testing.T) {
 // In a project of init, the examples name its own test sets.
 func TestExamplesInAProject(t *testing.T) {
 	dir := t.TempDir()
-	if err := starter.Languages[0].Create(dir); err != nil {
+	if err := starter.Languages[0].CreateFor(dir, "paxbank"); err != nil {
 		t.Fatal(err)
 	}
 	t.Chdir(dir)

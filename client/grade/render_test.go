@@ -17,6 +17,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/record/recordtest"
 	"paxbank/client/report"
 	"paxbank/internal/topology"
 )
@@ -163,7 +164,7 @@ func TestDiagramsOfVisibleSections(t *testing.T) {
 			t.Fatal(err)
 		}
 		command := testset.Command{Line: 2, Kind: testset.Read, Item: int64(500 + i), Text: fmt.Sprintf("(%d)", 500+i)}
-		err = record.Write(f, &record.Run{Topology: topology.Default(), Sets: []record.Set{{
+		err = recordtest.Write(f, &record.Run{Topology: topology.Default(), Sets: []record.Set{{
 			Set: testset.Set{Number: 1, Commands: []testset.Command{command}}, Topology: topology.Default(), Calls: []record.Call{{Command: command, Kind: "read"}},
 		}}})
 		if err := errors.Join(err, f.Close()); err != nil {

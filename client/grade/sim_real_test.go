@@ -12,7 +12,6 @@ import (
 	"syscall"
 	"testing"
 
-	"paxbank/client/grade/disk"
 	"paxbank/client/grade/gradetest"
 	"paxbank/client/grade/intake"
 	"paxbank/client/grade/suite"
@@ -39,7 +38,7 @@ func realGrader(dir, text string) (exitCode int, err error) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	var writes atomic.Int64
-	disk.Intercept(filepath.Join(dir, "results"), func(_ string, apply func() error) error {
+	gradetest.Intercept(filepath.Join(dir, "results"), func(_ string, apply func() error) error {
 		if writes.Add(1) == int64(c.StopAt) {
 			if c.Stop == killed {
 				_ = testenv.Signal(os.Getpid(), syscall.SIGKILL)

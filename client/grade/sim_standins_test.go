@@ -25,6 +25,7 @@ import (
 	"paxbank/client/grade/worker"
 	"paxbank/client/judge"
 	"paxbank/client/record"
+	"paxbank/client/record/recordtest"
 	"paxbank/client/support/sandbox"
 )
 
@@ -260,7 +261,7 @@ func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, ea
 		at := slices.IndexFunc(s.suite.Sections, func(sec suite.Section) bool { return sec.Inputs == j.Inputs })
 		verdicts := judge.Run(run.Sets, s.suite.Sections[at].Plan.Expected)
 		var history bytes.Buffer
-		s.w.must(record.Write(&history, &run))
+		s.w.must(recordtest.Write(&history, &run))
 		judged = judgedSet{history.Bytes(), *score.SetRunOf(set, &verdicts[number-1])}
 		s.w.judged[name] = judged
 	}

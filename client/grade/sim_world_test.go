@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/grade/disk"
 	"paxbank/client/grade/feedback"
 	"paxbank/client/grade/gradebook"
 	"paxbank/client/grade/gradetest"
@@ -225,7 +224,7 @@ func withStandIns(w *world, c command) (exitCode int) {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	s := &standIns{w: w, command: c, suite: w.read, cancel: cancel}
-	defer disk.Intercept(w.results(0), s.write)()
+	defer gradetest.Intercept(w.results(0), s.write)()
 	class, err := c.call(ctx, w.dir, Options{
 		Suite: w.read, Sandbox: sandbox.None, admit: context.Cause, admitLater: context.Cause,
 		standInBuild: s.build, runWorker: s.run, readSpace: s.space, contention: s.contention,

@@ -1,22 +1,17 @@
 package judge
 
 import (
-	"slices"
-
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/diagnosis"
 	"paxbank/client/judge/examine"
 	"paxbank/client/judge/onconsole"
-	"paxbank/client/judge/onnodes"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/support/lists"
 )
 
 // Every record is judged by examine.Set, whether it comes from nodes, an adapter, a console, a saved output or a stored
 // run. The functions of this file differ in how much they do with it:
 //
-//	Quick     verdict and points, without the slowest check
 //	Set       verdict and points
 //	Judge     verdict, points and the explanation of a failure
 //	Examine   the same, and what ReviseExplanations needs to revise the explanation when later sets are known
@@ -55,12 +50,6 @@ func Set(set *record.Set, expected []testset.Expectation) result.SetVerdict {
 // noSerialSearch is a limit of steps that leaves out the search for a serial order of the calls.
 const noSerialSearch = 0
 
-// Quick returns the verdict and the points of a set, without explaining a failure. It also leaves out the search for a
-// serial order of the calls, which can take long. It finds all other failures.
-func Quick(set *record.Set, expected []testset.Expectation) result.SetVerdict {
-	return examine.Set(set, expected, noSerialSearch).Report()
-}
-
 // Run returns the verdicts of all sets of a run that has ended. Each explanation takes the other sets into account.
 func Run(sets []record.Set, expected []testset.Expectation) []result.SetVerdict {
 	var verdicts []result.SetVerdict
@@ -88,21 +77,6 @@ func Diagnose(set *record.Set, expected []testset.Expectation, earlier []record.
 	diagnosis.Of(examine.Set(set, expected, examine.HistorySteps), earlier).Store(&explanation)
 	return explanation
 }
-
-// FindingsOf returns the findings behind a verdict, for a caller that has kept only the verdict. The set is examined
-// again when they are first needed.
-func FindingsOf(set *record.Set, expected []testset.Expectation, verdict *result.SetVerdict) Findings {
-	return Findings{judgement: lists.Lazy(func() *examine.Judgement {
-		isSerialOrder := func(check result.Check) bool { return check.Check == onnodes.KindSerialisable.Name }
-		if madeByQuick := !slices.ContainsFunc(verdict.Checks, isSerialOrder); madeByQuick {
-			return examine.Set(set, expected, noSerialSearch)
-		}
-		return examine.Set(set, expected, examine.HistorySteps)
-	})}
-}
-
-// Causes returns the mistakes that explain the findings which did not pass. The findings must come from FindingsOf.
-func (f Findings) Causes() []result.Cause { return diagnosis.Of(f.judgement(), nil).Causes }
 
 // Weaknesses tests whether a set is too easy for a console, which shows only final balances. It returns the kinds of
 // wrong bank that pass the set, and the balances that a correct bank has after it. blank is the set's record without

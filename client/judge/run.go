@@ -10,7 +10,6 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/judge/statement"
 	"paxbank/client/record"
-	"paxbank/client/support/lists"
 )
 
 // Combine returns the verdict of a run from the verdicts of its sets: the most severe verdict, and the sum of the
@@ -122,29 +121,6 @@ func isClearer(verdict, other *result.SetVerdict) bool {
 		return false // the earlier set shows how it went wrong
 	}
 	return len(other.Statements) == 0 || first.Compare(&other.Statements[0]) < 0
-}
-
-// MistakesSeenBefore reports whether earlier sets have already shown all mistakes of a set, by their diagnoses. It is
-// false for a set without diagnosed mistakes.
-//
-// An earlier set counts if it has failed, or has the same verdict as this one. Answers that were merely late count only
-// in a failed set.
-func MistakesSeenBefore(verdict *result.SetVerdict, earlier []result.SetVerdict) bool {
-	shownBefore := map[string]bool{} // by the name of a cause
-	for i := range earlier {
-		failed := earlier[i].Verdict == result.Fail
-		if !failed && earlier[i].Verdict != verdict.Verdict {
-			continue
-		}
-		for _, cause := range earlier[i].Causes {
-			if failed || !diagnosis.MerelyLate(&cause) {
-				shownBefore[cause.Name] = true
-			}
-		}
-	}
-	return len(verdict.Causes) > 0 && lists.All(verdict.Causes, func(cause result.Cause) bool {
-		return shownBefore[cause.Name]
-	})
 }
 
 // TryOf summarises a try that is discarded, for the record of the next try. contention is how many

@@ -56,13 +56,6 @@ func isLastTry(verdict *result.SetVerdict, earlier []record.Try) bool {
 	return len(ranAlone)+1 >= MaxTries || failedTwice
 }
 
-// IsFinalTry reports whether a try on nodes is final, however busy the machine was: it has passed, slowness
-// cannot explain its verdict, or it is the third try or the second failure. earlier are the tries that were
-// discarded before it.
-func IsFinalTry(verdict *result.SetVerdict, earlier []record.Try) bool {
-	return !ShouldRepeatTry(&record.Set{Earlier: earlier}, verdict, BusyMachine)
-}
-
 // AfterReruns returns the final verdict of a generated test that has failed and was run again. The test's own faults
 // slow the bank down, so it passes after all if slowness explains the failure and all reruns have passed.
 func AfterReruns(set *record.Set, failed *result.SetVerdict, reruns []result.Verdict) result.Verdict {
@@ -113,10 +106,4 @@ func isAbandonedSearch(check result.Check) bool {
 // for that work until the deadline, so the set must not pass through a later try.
 func StayedWrong(verdict *result.SetVerdict) bool {
 	return verdict.Verdict == result.Fail && !verdict.DelayExplains
-}
-
-// StayedStuck reports whether a set shows that waiting does not help this bank: the nodes never became idle, and the
-// set has failed in a way that slowness cannot explain.
-func StayedStuck(set *record.Set, verdict *result.SetVerdict) bool {
-	return indexed.NotIdleAtEnd(set) && StayedWrong(verdict)
 }

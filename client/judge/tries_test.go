@@ -121,31 +121,15 @@ func TestCounts(t *testing.T) {
 		{"the last try", unanswered, []record.Try{unknown, unknown}, true},
 		{"what no busy machine explains", &SetVerdict{Verdict: Fail}, nil, true},
 	} {
-		if got := IsFinalTry(c.v, c.earlier); got != c.want {
+		if got := isFinalTry(c.v, c.earlier); got != c.want {
 			t.Errorf("%s: %v, want %v", c.name, got, c.want)
-		}
-	}
-}
-
-func TestKnown(t *testing.T) {
-	for name, c := range map[string]struct {
-		earlier, now *SetVerdict
-		want         bool
-	}{
-		"the same":        {showing(Fail, "aborted-without-reason"), showing(Fail, "aborted-without-reason"), true},
-		"another mistake": {showing(Fail, "left-out-without-reason"), showing(Fail, "aborted-without-reason"), false},
-		"worse":           {showing(Unknown, "aborted-without-reason"), showing(Fail, "aborted-without-reason"), false},
-		"late again":      {showing(Unknown, "no-answer"), showing(Unknown, "no-answer"), false},
-	} {
-		if got := MistakesSeenBefore(c.now, []SetVerdict{*c.earlier}); got != c.want {
-			t.Errorf("%s: %t", name, got)
 		}
 	}
 }
 
 func TestAnOverlappedTryUsesUpNone(t *testing.T) {
 	for _, overlapped := range []bool{false, true} {
-		if IsFinalTry(delayed(Fail), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
+		if isFinalTry(delayed(Fail), []record.Try{{Verdict: string(Fail), Overlapped: overlapped}}) == overlapped {
 			t.Errorf("after a failure with overlapped %t, the next one counts: %[1]t", overlapped)
 		}
 	}
@@ -212,4 +196,14 @@ func TestAfterReruns(t *testing.T) {
 			t.Errorf("%s, then %v: %s, want %s", c.first.Checks[0].Check, c.reruns, got, c.want)
 		}
 	}
+}
+
+// delayed returns a verdict with one check, which a delay explains.
+func delayed(verdict Verdict) *SetVerdict {
+	return &SetVerdict{Verdict: verdict, Checks: []Check{{Verdict: verdict}}, DelayExplains: true}
+}
+
+// isFinalTry reports whether a try on nodes counts, however busy the machine was. earlier are the discarded tries.
+func isFinalTry(verdict *SetVerdict, earlier []record.Try) bool {
+	return !ShouldRepeatTry(&record.Set{Earlier: earlier}, verdict, BusyMachine)
 }

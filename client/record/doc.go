@@ -6,10 +6,7 @@
 //	          → Event  a fault, a reset, a process that exited
 //	          → Node   the state that a node reported at the end of the set
 //
-// Write and Read store a run as history.jsonl, with one JSON object per line:
-//
-//	err := record.Write(w, run)   // or a Writer, to write each set as it ends
-//	run, err := record.Read(r)
+// A Writer stores a run as history.jsonl, with one JSON object per line, and Read reads it.
 //
 // The package does no I/O of its own and has no network code. To add a fact, add a field
 // in run.go and in the line that stores it. A property test fails if a field is lost when

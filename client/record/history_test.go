@@ -94,7 +94,7 @@ func TestHistoryComesBack(t *testing.T) {
 		run := g.Draw(rt, "run")
 		run.CutOff = false // its place in the file is the lack of the last line
 		var b bytes.Buffer
-		if err := Write(&b, &run); err != nil {
+		if err := write(&b, &run); err != nil {
 			rt.Fatal(err)
 		}
 		got, err := Read(&b)
@@ -110,7 +110,7 @@ func TestHistoryComesBack(t *testing.T) {
 func written(t testing.TB, run *Run) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := Write(&b, run); err != nil {
+	if err := write(&b, run); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -347,14 +347,14 @@ func largeSet(b *testing.B, n int) *Run {
 func BenchmarkHistory(b *testing.B) {
 	run := largeSet(b, 30_000)
 	var text bytes.Buffer
-	if err := Write(&text, run); err != nil {
+	if err := write(&text, run); err != nil {
 		b.Fatal(err)
 	}
 	b.Run("write", func(b *testing.B) {
 		b.ReportAllocs()
 		b.SetBytes(int64(text.Len()))
 		for b.Loop() {
-			if err := Write(io.Discard, run); err != nil {
+			if err := write(io.Discard, run); err != nil {
 				b.Fatal(err)
 			}
 		}
@@ -374,11 +374,22 @@ func BenchmarkHistory(b *testing.B) {
 func TestHistoryWithEvilNames(t *testing.T) {
 	run := &Run{Topology: topology.Default()}
 	var out bytes.Buffer
-	if err := Write(&out, run); err != nil {
+	if err := write(&out, run); err != nil {
 		t.Fatal(err)
 	}
 	text := strings.Replace(out.String(), `"n1"`, `"../../evil"`, 1)
 	if _, err := Read(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), "cannot be the name of a node") {
 		t.Errorf("error %v", err)
 	}
+}
+
+// write writes a finished run.
+func write(w io.Writer, run *Run) error {
+	h := NewWriter(w)
+	h.Begin(run)
+	for i := range run.Sets {
+		h.Set(&run.Sets[i])
+	}
+	h.End(run)
+	return h.Err()
 }

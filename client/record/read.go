@@ -18,7 +18,7 @@ var ErrUnfinished = errors.New("the history stops before the end of its run")
 // program that stored too little to check a run.
 var ErrNoHistory = errors.New("not a history that can be checked")
 
-// Read reads what Write wrote. Errors name the line that is wrong, except
+// Read reads what a Writer wrote. Errors name the line that is wrong, except
 // ErrUnfinished and ErrNoHistory. An incomplete last line belongs to a set that was
 // being written, and is ignored with it.
 func Read(r io.Reader) (*Run, error) {

@@ -27,7 +27,7 @@ func TestLinksInTraces(t *testing.T) {
 		{setting.Partition, "P(a | b); F(a); R(a)", "0 a-b b-a, 1 a-b a-c b-a c-a, 2 a+c c+a"},
 		{setting.Partition, "F(c)", ""}, // the only one of its cluster: disconnected
 	} {
-		list, err := testset.ParseCommands(c.commands, top)
+		list, err := new(testset.Set).ParseTyped(c.commands, top, nil)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,22 +17,10 @@ const HistorySchema = "paxbank.history/1"
 // HistoryFile is the history's name in a run directory.
 const HistoryFile = "history.jsonl"
 
-// Write writes a finished run as history.jsonl: everything in it except the
-// addresses of nodes, which identify machines. Read returns the same Run.
-// results/README.md describes the lines.
-func Write(w io.Writer, run *Run) error {
-	h := NewWriter(w)
-	h.Begin(run)
-	for i := range run.Sets {
-		h.Set(&run.Sets[i])
-	}
-	h.End(run)
-	return h.err
-}
-
 // Writer writes a run piece by piece, so that the file grows with the run: Begin,
 // then Set for each set, then End. After an error it writes nothing more; Err
 // returns that error.
+// It stores everything but the addresses of nodes, which identify machines. results/README.md describes the lines.
 type Writer struct {
 	standard encoder
 	fast     encoder // for the lines of frequentTypes

@@ -39,9 +39,9 @@ func (b *blocks) open() *block {
 
 func (b *blocks) table(t *table) {
 	at := b.open()
-	if rest := len(t.rows) - DefaultMaxRows; rest > 0 {
-		at.Text += fmt.Sprintf("The first %d of %d rows; all are in summary.txt.\n", DefaultMaxRows, len(t.rows))
-		t.rows = t.rows[:DefaultMaxRows]
+	if rest := len(t.rows) - maxRows; rest > 0 {
+		at.Text += fmt.Sprintf("The first %d of %d rows; all are in summary.txt.\n", maxRows, len(t.rows))
+		t.rows = t.rows[:maxRows]
 	}
 	at.Table = t
 }
@@ -68,7 +68,7 @@ func (s *GradedSet) blocks() []block {
 	p.possibleBalances(s)
 	p.call(func() error { return PrintTransactions(b, set, Options{}) })
 	p.balances(set)
-	p.call(func() error { return printDB(b, set, DefaultMaxRows, wrongItemsOf(set, &s.SetVerdict)) })
+	p.call(func() error { return printDB(b, set, maxRows, wrongItemsOf(set, &s.SetVerdict)) })
 	if len(set.Calls) <= logCalls {
 		b.long = true
 		if slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return len(n.Log) > 0 }) {
@@ -103,7 +103,7 @@ func (p *printer) balances(set *record.Set) {
 	byCluster, owners := nodesOf(set), set.Owners()
 	t := itemTable(set, slices.Concat(byCluster...))
 	for i, item := range items {
-		if i == DefaultMaxRows {
+		if i == maxRows {
 			p.printf("%d more items were read.\n", len(items)-i)
 			break
 		}
@@ -136,7 +136,7 @@ func (s *GradedSet) printed() string {
 	p.printf("Tables of set %d\n", s.Set)
 	p.call(func() error { return PrintTransactions(&b, set, Options{}) })
 	p.balances(set)
-	p.call(func() error { return printDB(&b, set, DefaultMaxRows, wrongItemsOf(set, &s.SetVerdict)) })
+	p.call(func() error { return printDB(&b, set, maxRows, wrongItemsOf(set, &s.SetVerdict)) })
 	p.call(func() error { return PrintViews(&b, set) })
 	p.call(func() error { return PrintPerformance(&b, set) })
 	return strings.TrimSpace(b.String())
@@ -154,7 +154,7 @@ func (g *Grade) ofRun() []block {
 	}
 	// Sets share rows where the table would be cut before its totals.
 	const totals = 3 // all, healthy and failover
-	group := 1 + len(run.Sets)/(DefaultMaxRows-len(kinds)-totals)
+	group := 1 + len(run.Sets)/(maxRows-len(kinds)-totals)
 	b := &blocks{}
 	p := &printer{w: b}
 	p.excused(verdicts)

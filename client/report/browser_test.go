@@ -82,7 +82,7 @@ func long(t *testing.T) *record.Run {
 func split(t *testing.T) *record.Run {
 	t.Helper()
 	top := topology.Default()
-	commands, err := testset.ParseCommands("(1, 2, 3); P(n1 | n2, n3); (1, 2, 3); H; P(c1 > n4, n5)", top)
+	commands, err := new(testset.Set).ParseTyped("(1, 2, 3); P(n1 | n2, n3); (1, 2, 3); H; P(c1 > n4, n5)", top, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

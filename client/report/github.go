@@ -143,13 +143,6 @@ func property(s string) string {
 // ones.
 const maxStepSummary = 1 << 20
 
-// StepSummary writes Markdown for $GITHUB_STEP_SUMMARY, at most 1 MiB: the table of sections
-// and the details of those that did not pass. Sections that are not visible are omitted.
-func StepSummary(w io.Writer, g *Grade) error {
-	_, err := w.Write(stepSummary(g, maxStepSummary))
-	return err
-}
-
 func appendSummary(path string, g *Grade) error {
 	remaining := int64(maxStepSummary)
 	info, err := os.Stat(path)

@@ -18,7 +18,7 @@ import (
 )
 
 // Grade is the result of one run of a test set, or of one submission that was graded by a
-// suite. Gradescope, JUnit, Annotations, StepSummary, Markdown and HTML render it.
+// suite. Gradescope, JUnit, Annotations, Markdown and HTML render it.
 type Grade struct {
 	Submission string // "" for a run of a test set
 	Suite      string // the suite, or the test set of a single run
@@ -80,7 +80,6 @@ type Section struct {
 	Output string
 	// Note is the reason why there are no further results, such as NotRun.
 	Note     string
-	Tags     []string
 	Duration time.Duration
 	Sets     []GradedSet
 }

@@ -30,7 +30,7 @@ var formats = []struct {
 	{"results.json", Gradescope, validGradescope},
 	{"junit.xml", JUnit, validJUnit},
 	{"annotations.txt", Annotations, validAnnotations},
-	{"step-summary.md", StepSummary, validMarkdown},
+	{"step-summary.md", writeStepSummary, validMarkdown},
 	{"report.md", Markdown, validMarkdown},
 	{"report.html", HTML, validHTML},
 }
@@ -70,7 +70,7 @@ func suiteGrade(t *testing.T) *Grade {
 		Submission: "alice", Suite: "lab-3", Started: run.Started, Duration: 95 * time.Second, Containment: "own pid, mount and network namespaces", MachineFactor: 1.25,
 		Sections: []Section{
 			{Name: "Build", Verdict: result.Pass, Score: 1, Max: 1, Duration: 4 * time.Second, Output: "built in 4.0 s"},
-			{Name: "Transfers", Number: "2.1", TestSet: "tests/transfers.csv", Verdict: result.Fail, Score: 2.5, Max: 10, Tags: []string{"intra", "cross"}, Sets: []GradedSet{failed}, Duration: 60 * time.Second},
+			{Name: "Transfers", Number: "2.1", TestSet: "tests/transfers.csv", Verdict: result.Fail, Score: 2.5, Max: 10, Sets: []GradedSet{failed}, Duration: 60 * time.Second},
 			{Name: "Repeated, one of two", TestSet: "tests/flaky.csv", Verdict: result.Pass, Score: 5, Max: 5, Sets: []GradedSet{first, second}},
 			{Name: "Secret", TestSet: "tests/secret.csv", Visibility: Hidden, Verdict: result.Fail, Max: 20, Output: "the secret output", Sets: []GradedSet{set(result.Fail, bad)}},
 			{Name: "Later", TestSet: "tests/later.csv", Visibility: AfterPublished, Verdict: result.Pass, Score: 3, Max: 3},
@@ -247,7 +247,7 @@ func TestJoin(t *testing.T) {
 func TestPublicFormatsHideSections(t *testing.T) {
 	g := suiteGrade(t)
 	g.Sections[3].Name, g.Sections[3].TestSet, g.Sections[4].Name = "Sesame", "tests/sesame.csv", "Opensoon"
-	for _, f := range []func(io.Writer, *Grade) error{Annotations, StepSummary, StepOutputs} {
+	for _, f := range []func(io.Writer, *Grade) error{Annotations, writeStepSummary, StepOutputs} {
 		got := strings.ToLower(rendered(t, f, g))
 		for _, word := range []string{"sesame", "opensoon", "secret", "1234"} {
 			if strings.Contains(got, word) {
@@ -323,7 +323,7 @@ func TestGitHub(t *testing.T) {
 	if want := "\n::" + token + "::\n" + rendered(t, Annotations, g); log.String() != want {
 		t.Errorf("log %q, want %q", log.String(), want)
 	}
-	if got, want := contents(t, dir, "summary"), "of an earlier command\n"+rendered(t, StepSummary, g); got != want {
+	if got, want := contents(t, dir, "summary"), "of an earlier command\n"+rendered(t, writeStepSummary, g); got != want {
 		t.Errorf("summary -want +got:\n%s", cmp.Diff(want, got))
 	}
 	if got, want := contents(t, dir, "output"), "verdict=fail\npoints=8.5\nmax-points=24\n"; got != want {
@@ -342,7 +342,7 @@ func TestStepSummaryIsBounded(t *testing.T) {
 		g.Sections = append(g.Sections, Section{Name: fmt.Sprintf("Section %d", i), Verdict: result.Fail, Max: 1, Output: strings.Repeat("xy ", 4000)})
 	}
 	g.Total()
-	got := rendered(t, StepSummary, g)
+	got := rendered(t, writeStepSummary, g)
 	if len(got) > maxStepSummary || len(got) < maxStepSummary/2 || !strings.HasSuffix(got, "\n```\n\nThe rest is in the files of the run.\n") {
 		t.Errorf("%d bytes, ending in %q", len(got), got[max(0, len(got)-80):])
 	}
@@ -441,4 +441,10 @@ func TestJUnitNamesAreUnique(t *testing.T) {
 	if want := []string{"expected outcome (1, 2, 3)", "expected outcome (1, 2, 3) #2", "expected outcome (1, 2, 3) #3"}; !slices.Equal(names, want) {
 		t.Errorf("names %q", names)
 	}
+}
+
+// writeStepSummary renders the summary of a step as its own file would have it.
+func writeStepSummary(w io.Writer, g *Grade) error {
+	_, err := w.Write(stepSummary(g, maxStepSummary))
+	return err
 }

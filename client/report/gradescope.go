@@ -36,7 +36,6 @@ type gradescopeTest struct {
 	Number       string     `json:"number"`
 	Output       string     `json:"output"`
 	OutputFormat string     `json:"output_format"`
-	Tags         []string   `json:"tags,omitempty"`
 	Visibility   Visibility `json:"visibility"`
 	// ExtraData contains the verdict, since a test with the verdict unknown has the status
 	// failed.
@@ -80,7 +79,7 @@ func Gradescope(w io.Writer, g *Grade) error {
 		t := gradescopeTest{
 			Score: s.Score, MaxScore: s.Max, Status: "failed", Name: oneLine(s.titledName(), maxName), NameFormat: "text", Number: g.number(i),
 			Output: s.text(true), OutputFormat: "text", Visibility: cmp.Or(s.Visibility, Visible),
-			Tags: names(s.Tags), ExtraData: gradescopeVerdict{s.Verdict, oneLine(s.Setting, maxMessage)},
+			ExtraData: gradescopeVerdict{s.Verdict, oneLine(s.Setting, maxMessage)},
 		}
 		if s.Passed() {
 			t.Status = "passed"

@@ -63,7 +63,7 @@ func hostileGrade(t *testing.T, evil string) *Grade {
 		Submission: evil, Suite: evil, Note: evil + "\n" + evil, Containment: evil, Started: run.Started, Duration: time.Second,
 		Leaderboard: []Metric{{Name: evil, Value: 1}},
 		Sections: []Section{
-			{Name: evil, Number: evil, TestSet: evil, Line: 1, Verdict: result.Fail, Max: 3, Output: evil, Note: evil, Tags: []string{evil}, Sets: []GradedSet{{SetVerdict: v, Line: 1, Result: set}}},
+			{Name: evil, Number: evil, TestSet: evil, Line: 1, Verdict: result.Fail, Max: 3, Output: evil, Note: evil, Sets: []GradedSet{{SetVerdict: v, Line: 1, Result: set}}},
 			{Name: evil, TestSet: evil, Verdict: result.Unknown, Max: 1, Note: evil},
 			{Name: evil, TestSet: evil, Verdict: result.Fail, Max: 1, Output: evil},
 		},

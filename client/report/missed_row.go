@@ -105,7 +105,5 @@ func (s *Screen) correctRows(v *result.SetVerdict) {
 	s.cause(v, 0)
 	if s.Remedy != nil {
 		s.printf("%s\n", safe(lines(s.Remedy(), maxMessage)))
-	} else if s.Update != "" {
-		s.printf("To correct the file: %s\n", safe(oneLine(s.Update, maxMessage)))
 	}
 }

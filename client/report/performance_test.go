@@ -27,7 +27,7 @@ func TestOneThroughput(t *testing.T) {
 	run.Sets[1], run.Bank = quick, "./piggy (paxbank.yaml)"
 	verdicts := []result.SetVerdict{{Set: 1, Verdict: result.Pass}, {Set: 2, Verdict: result.Pass}}
 	dir := t.TempDir()
-	if err := Write(dir, run, verdicts); err != nil {
+	if err := NewRecorder(dir).Finish(run, verdicts); err != nil {
 		t.Fatal(err)
 	}
 	const all = `all \| +6/7 \| +\* 2.4/s` // 6 in 2.5 s
@@ -187,7 +187,7 @@ func TestEveryFileNamesTheSettingOfItsRun(t *testing.T) {
 	run.Course, run.Fault = "lab3", setting.Kill
 	run.Sets[0].Fault = run.Fault
 	dir := t.TempDir()
-	if err := Write(dir, run, verdicts); err != nil {
+	if err := NewRecorder(dir).Finish(run, verdicts); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range []string{HTMLFile, "report.md", "summary.txt", SummaryFile, "performance.csv"} {

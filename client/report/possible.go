@@ -23,11 +23,11 @@ func (p *printer) possibleBalances(s *GradedSet) {
 
 	p.title("Balances that can be right")
 	t := newTable(">Item", "Nodes", ">Printed", "Can be right", "Fits")
-	for _, row := range rows[:min(len(rows), DefaultMaxRows)] {
+	for _, row := range rows[:min(len(rows), maxRows)] {
 		t.add(row.item, orDash(strings.Join(row.nodes, " ")), row.printed, row.possible, row.fits)
 	}
 	p.table(t)
-	p.footnote(len(rows) > DefaultMaxRows, "Further rows are left out. Those that do not fit come first")
+	p.footnote(len(rows) > maxRows, "Further rows are left out. Those that do not fit come first")
 	p.footnote(true, "Each balance is taken by itself, so values that fit may still not add up")
 }
 

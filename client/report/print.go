@@ -43,7 +43,7 @@ func PrintSet(w io.Writer, set *record.Set, v *result.SetVerdict, opts Options) 
 	p.call(func() error { return printDB(w, set, opts.maxItems(), wrongItemsOf(set, v)) })
 	read, at := readItems(set), set.Owners()
 	for i, item := range read {
-		if len(read) > opts.maxRows() && i == excerptRows {
+		if len(read) > maxRows && i == excerptRows {
 			p.printf("\n… %d more items were read\n", len(read)-i)
 			break
 		}
@@ -108,7 +108,7 @@ func readItems(set *record.Set) []int64 {
 }
 
 // PrintTransactions prints the set's calls with outcome and latency, and the fault commands
-// between them. If there are more than opts.MaxRows, it prints the number of calls by kind and
+// between them. If there are more than maxRows, it prints the number of calls by kind and
 // outcome, the first and last calls, and those that were not committed.
 func PrintTransactions(w io.Writer, set *record.Set, opts Options) error {
 	if set.Console != nil {
@@ -120,7 +120,7 @@ func PrintTransactions(w io.Writer, set *record.Set, opts Options) error {
 		p.printf("none\n")
 		return p.err
 	}
-	limit := opts.maxRows()
+	limit := maxRows
 	if len(set.Calls) <= limit {
 		p.calls(set, func(int) bool { return true }, true)
 		return p.err

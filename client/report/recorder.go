@@ -242,11 +242,6 @@ func (r *Recorder) append(name string, size *int64, write func(io.Writer) error)
 	return nil
 }
 
-// Write writes all files of a run that has ended into dir, which must exist.
-func Write(dir string, run *record.Run, verdicts []result.SetVerdict) error {
-	return NewRecorder(dir).Finish(run, verdicts)
-}
-
 // Rewrite writes the files of a run that was checked again into its results directory. If the
 // content of a file changes, the previous version is kept as NAME.N.EXTENSION, with the lowest
 // unused N; kept contains these names. extra contains further files, by name, that are replaced

@@ -15,6 +15,7 @@ import (
 
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/record/recordtest"
 )
 
 func contents(t *testing.T, dir, name string) string {
@@ -30,7 +31,7 @@ func contents(t *testing.T, dir, name string) string {
 func written(t *testing.T, run *record.Run) string {
 	t.Helper()
 	var b bytes.Buffer
-	if err := record.Write(&b, run); err != nil {
+	if err := recordtest.Write(&b, run); err != nil {
 		t.Fatal(err)
 	}
 	return b.String()
@@ -102,7 +103,7 @@ func TestRecorderRemovesIncompleteLine(t *testing.T) {
 func TestRewriteKeepsPreviousFiles(t *testing.T) {
 	run, verdicts := sampleRun(t)
 	dir := t.TempDir()
-	if err := Write(dir, run, verdicts); err != nil {
+	if err := NewRecorder(dir).Finish(run, verdicts); err != nil {
 		t.Fatal(err)
 	}
 	history := contents(t, dir, record.HistoryFile)

@@ -191,7 +191,7 @@ func TestFiles(t *testing.T) {
 	run, verdicts := sampleRun(t)
 	dir := t.TempDir()
 	for range 2 { // the second time replaces the files
-		if err := Write(dir, run, verdicts); err != nil {
+		if err := NewRecorder(dir).Finish(run, verdicts); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -230,7 +230,7 @@ func TestFiles(t *testing.T) {
 
 func TestWriteErrorNamesTheFile(t *testing.T) {
 	run, verdicts := sampleRun(t)
-	err := Write(filepath.Join(t.TempDir(), "missing"), run, verdicts)
+	err := NewRecorder(filepath.Join(t.TempDir(), "missing")).Finish(run, verdicts)
 	if err == nil || !strings.Contains(err.Error(), "cannot write history.jsonl") {
 		t.Errorf("got %v", err)
 	}
@@ -255,7 +255,7 @@ func TestLargeSet(t *testing.T) {
 	golden(t, "large.txt", got)
 
 	dir := t.TempDir()
-	if err := Write(dir, run, []result.SetVerdict{v, v}); err != nil {
+	if err := NewRecorder(dir).Finish(run, []result.SetVerdict{v, v}); err != nil {
 		t.Fatal(err)
 	}
 	s := Summarize(run, []result.SetVerdict{v, v})

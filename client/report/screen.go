@@ -32,11 +32,9 @@ type Screen struct {
 	Stopped bool
 	// Explore is the command that runs random sets like those of the run, or "".
 	Explore string
-	// Update is the command that corrects the expected file, or "".
-	Update string
 	// Partial says that the run has only some sets of its file, so that its pass is not one of the file.
 	Partial bool
-	// Remedy returns the lines that say how to correct the expected file, in place of Update. It may be nil.
+	// Remedy returns the lines that say how to correct the expected file. It may be nil.
 	Remedy func() string
 
 	printer

@@ -18,17 +18,14 @@ import (
 type Options struct {
 	Color              bool
 	Log, Status, Locks bool
-	// MaxRows bounds the rows of the transaction table, and the balances of items that were
-	// read. Of a longer table only the first and last rows and the unusual ones are printed.
-	// 0 means DefaultMaxRows. The files contain all rows.
-	MaxRows int
 	// AllItems: PrintSet lists every modified item. Without it, of more than screenItems only
 	// the first ones and those on which replicas differ.
 	AllItems bool
 }
 
-// DefaultMaxRows is the default for Options.MaxRows.
-const DefaultMaxRows = 400
+// maxRows bounds the rows of a table. Of a longer one only the first and last rows and the unusual ones are printed.
+// The files contain all rows.
+const maxRows = 400
 
 // excerptRows is the number of rows that are printed of a table that is too long.
 const excerptRows = 40
@@ -41,14 +38,6 @@ func (o Options) maxItems() int {
 		return math.MaxInt
 	}
 	return screenItems
-}
-
-// maxRows returns MaxRows or its default.
-func (o Options) maxRows() int {
-	if o.MaxRows > 0 {
-		return o.MaxRows
-	}
-	return DefaultMaxRows
 }
 
 // OptionsFor returns options for printing to f. Colour is enabled on a terminal, unless

@@ -42,12 +42,6 @@ func (p *Process) StartBound() error {
 	return nil
 }
 
-// StartInTerminal is Start for a command whose standard input is to be its controlling terminal.
-func (p *Process) StartInTerminal() error {
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true} // a new session is a new group, too
-	return p.Start()
-}
-
 // Signal sends a signal to all processes. An error means that none is left.
 func (p *Process) Signal(sig syscall.Signal) error {
 	err := syscall.Kill(-p.cmd.Process.Pid, sig)

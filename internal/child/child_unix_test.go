@@ -10,10 +10,6 @@ import (
 	"os/exec"
 	"testing"
 	"time"
-
-	"github.com/creack/pty"
-
-	"paxbank/internal/testenv"
 )
 
 // A process that is killed takes with it what it has bound, and their children.
@@ -50,26 +46,5 @@ func TestStartBound(t *testing.T) {
 	_ = parent.Wait()
 	if _, err := io.ReadAll(out); err != nil {
 		t.Errorf("a process still has the pipe: %v", err)
-	}
-}
-
-func TestStartInTerminal(t *testing.T) {
-	terminal, tty, err := pty.Open()
-	if err != nil {
-		testenv.Unsupported(t, fmt.Sprintf("no pseudo-terminal: %v", err))
-	}
-	defer terminal.Close()
-	cmd := exec.Command("sh", "-c", "echo here >/dev/tty && sleep 60")
-	cmd.Stdin = tty
-	p := New(cmd)
-	if err := p.StartInTerminal(); err != nil {
-		t.Fatal(err)
-	}
-	tty.Close()
-	if line, err := bufio.NewReader(terminal).ReadString('\n'); line != "here\r\n" {
-		t.Errorf("%q, %v", line, err)
-	}
-	if p.Kill(); cmd.Wait() == nil {
-		t.Error("the program was not killed")
 	}
 }

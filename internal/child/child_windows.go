@@ -84,9 +84,6 @@ func (p *Process) findProgram() {
 // StartBound is Start: no process of a job outlives this one.
 func (p *Process) StartBound() error { return p.Start() }
 
-// StartInTerminal fails: Windows has no controlling terminals.
-func (p *Process) StartInTerminal() error { return errors.ErrUnsupported }
-
 // Signal sends what Windows has of signals: Ctrl-Break, which Go programs see as
 // os.Interrupt, for SIGTERM and SIGINT, and the end for SIGKILL.
 func (p *Process) Signal(sig syscall.Signal) error {

@@ -31,11 +31,11 @@ type conn struct {
 	closed bool
 }
 
-func newConn(near net.Conn, t *tap, out, back time.Duration) *conn {
+func newConn(near net.Conn, t *tap, delay time.Duration) *conn {
 	c := &conn{near: near, tap: t}
 	c.out, c.back = newOutlet(&c.severed), newOutlet(&c.severed)
-	c.out.delay.Store(int64(out))
-	c.back.delay.Store(int64(back))
+	c.out.delay.Store(int64(delay))
+	c.back.delay.Store(int64(delay))
 	return c
 }
 

@@ -2,7 +2,7 @@ package links
 
 import "time"
 
-// SetLatency makes every message take a time, one way: within a cluster, and between two. Unlike Delay this
+// SetLatency makes every message take a time, one way: within a cluster, and between two. This
 // is no fault, so Heal leaves it. Messages that are under way at once do not wait for each other.
 func (l *Links) SetLatency(within, between time.Duration) {
 	l.change(func() {

@@ -19,13 +19,10 @@ func TestLatencyOutlastsFaults(t *testing.T) {
 	within, between := &link{pair: pair{"n1", "n2"}}, &link{pair: pair{"n1", "n3"}}
 	l := &Links{topology: top, links: map[pair]*link{within.pair: within, between.pair: between}}
 	l.SetLatency(1, 40)
-	l.Delay("n1", "n2", 5, "slow")
-	if within.out != 6 || within.back != 1 {
-		t.Errorf("with a fault: %d there, %d back", within.out, within.back)
-	}
+	l.Cut("n1", "n2", "line 2")
 	l.Heal("")
-	if within.out != 1 || between.out != 40 || between.back != 40 {
-		t.Errorf("healed: %d within; %d there and %d back between clusters", within.out, between.out, between.back)
+	if within.latency != 1 || between.latency != 40 {
+		t.Errorf("healed: %d within a cluster, %d between clusters", within.latency, between.latency)
 	}
 }
 

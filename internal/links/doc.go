@@ -6,7 +6,7 @@
 //	defer l.Close()
 //	control.Configure(…, l.Topology("n1"))        // what n1 is told: its peers are at l
 //	l.Cut("n1", "n2", "line 7")                   // n1 cannot call n2; n2 can call n1
-//	l.Delay("n1", "n3", 50*time.Millisecond, "line 7")
+//	l.SetLatency(0, 50*time.Millisecond)          // between clusters
 //	l.Heal("line 7")                              // ends what this reason has caused
 //
 // The link n1 → n2 is for connections that n1 opens, with the answers on them. A cut link

@@ -43,13 +43,10 @@ type Options struct {
 	Reset bool
 }
 
-// Fault is something wrong with a link, and the reason for it. A link may have several.
+// Fault is a cut, through which From cannot call To, and the reason for it. A link may have several.
 type Fault struct {
 	From, To string
 	Reason   string
-	// Cut: From cannot call To. Otherwise what From sends To arrives later by Delay.
-	Cut   bool
-	Delay time.Duration
 }
 
 // Links are the links of a bank. All methods may be called concurrently.
@@ -84,8 +81,6 @@ type link struct {
 	conns     map[*conn]bool
 	cut       bool
 	opened    int
-	// out and back are the delays of what from and to send.
-	out, back time.Duration
 	latency   time.Duration // their part that is no fault
 }
 
@@ -188,13 +183,7 @@ func (l *Links) Moved(node, address string) {
 // Cut keeps a node from calling another one, for a reason, until Heal. What was being written
 // at that moment may still arrive.
 func (l *Links) Cut(from, to, reason string) {
-	l.change(func() { l.faults = append(l.faults, Fault{From: from, To: to, Reason: reason, Cut: true}) })
-}
-
-// Delay makes what a node sends another one arrive later, requests as well as answers. The
-// longest of several delays counts.
-func (l *Links) Delay(from, to string, by time.Duration, reason string) {
-	l.change(func() { l.faults = append(l.faults, Fault{From: from, To: to, Reason: reason, Delay: by}) })
+	l.change(func() { l.faults = append(l.faults, Fault{From: from, To: to, Reason: reason}) })
 }
 
 // Heal ends the faults that have this reason, "" being any: all of them, or those of links
@@ -222,9 +211,7 @@ func (l *Links) change(do func()) {
 	do()
 	for _, k := range l.links {
 		was := k.cut
-		k.cut, k.out = stateOf(l.faults, k.from, k.to)
-		_, k.back = stateOf(l.faults, k.to, k.from)
-		k.out, k.back = k.out+k.latency, k.back+k.latency
+		k.cut = slices.ContainsFunc(l.faults, func(f Fault) bool { return f.From == k.from && f.To == k.to })
 		for c := range k.conns {
 			switch {
 			case was && !k.cut:
@@ -232,21 +219,10 @@ func (l *Links) change(do func()) {
 			case k.cut:
 				c.severed.Store(true)
 			}
-			c.out.delay.Store(int64(k.out))
-			c.back.delay.Store(int64(k.back))
+			c.out.delay.Store(int64(k.latency))
+			c.back.delay.Store(int64(k.latency))
 		}
 	}
-}
-
-// stateOf computes the state of one direction from the faults.
-func stateOf(faults []Fault, from, to string) (cut bool, delay time.Duration) {
-	for _, f := range faults {
-		if f.From == from && f.To == to {
-			cut = cut || f.Cut
-			delay = max(delay, f.Delay)
-		}
-	}
-	return cut, delay
 }
 
 // OnlyAnswers reports whether a peer has opened connections to a node, and the node none to the peer.
@@ -313,7 +289,7 @@ func (l *Links) accept(k *link, listener net.Listener, offset int) {
 			}
 		}
 		l.mu.Lock()
-		c := newConn(near, newTap(&l.recorder, k.pair), k.out, k.back)
+		c := newConn(near, newTap(&l.recorder, k.pair), k.latency)
 		c.out.gate.Store(l.gates[k.pair])
 		c.back.gate.Store(l.gates[pair{k.to, k.from}])
 		c.resets, c.shield.leaked, c.shield.streams = l.options.Reset, &l.leaked, map[uint32]*stream{}

@@ -138,7 +138,7 @@ func TestCut(t *testing.T) {
 	back.call()
 	l.Heal("line 1")
 	to.silent()
-	want := []Fault{{From: "n1", To: "n2", Reason: "line 2", Cut: true}}
+	want := []Fault{{From: "n1", To: "n2", Reason: "line 2"}}
 	if diff := cmp.Diff(want, l.Faults()); diff != "" {
 		t.Error(diff)
 	}
@@ -164,26 +164,19 @@ func TestCut(t *testing.T) {
 func TestDelay(t *testing.T) {
 	l := nodes(t, Options{})
 	const by = 60 * time.Millisecond
-	to, back, other := connect(t, l, "n1", "n2"), connect(t, l, "n2", "n1"), connect(t, l, "n1", "n3")
-	for _, p := range []peer{to, back, other} {
+	to, back := connect(t, l, "n1", "n2"), connect(t, l, "n2", "n1")
+	for _, p := range []peer{to, back} {
 		p.call()
 	}
-	l.Delay("n1", "n2", by/2, "short")
-	l.Delay("n1", "n2", by, "long")
+	l.SetLatency(by/2, by/2)
 	for _, p := range []peer{to, back} {
 		if took := p.call(); took < by {
 			t.Errorf("a call took %s, want at least %s", took, by)
 		}
 	}
-	l.Delay("n1", "n2", 2*testTimeout, "endless")
-	other.call() // would time out if the delay reached its link
-	l.Heal("endless")
-	l.Heal("long")
-	if took := to.call(); took < by/2 {
-		t.Errorf("a call took %s, want at least %s", took, by/2)
-	}
-	l.Heal("short")
-	to.call()
+	l.SetLatency(2*testTimeout, 2*testTimeout)
+	l.SetLatency(0, 0)
+	to.call() // would time out if the delay had stayed
 }
 
 // More than the window of a connection passes a delayed link, in both directions at once.
@@ -222,8 +215,7 @@ func TestDelayedStream(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { l.Close() })
-	l.Delay("n1", "n2", 5*time.Millisecond, "both ways")
-	l.Delay("n2", "n1", 5*time.Millisecond, "both ways")
+	l.SetLatency(5*time.Millisecond, 0)
 	conn, err := grpc.NewClient("passthrough:///"+l.Addresses("n1")["n2"], grpc.WithTransportCredentials(insecure.NewCredentials()))
 	if err != nil {
 		t.Fatal(err)
@@ -385,7 +377,7 @@ func TestBytes(t *testing.T) {
 		t.Error(diff)
 	}
 	const by = 30 * time.Millisecond
-	l.Delay("n1", "n2", by, "slow")
+	l.SetLatency(by, 0)
 	c, err := net.Dial("unix", strings.TrimPrefix(l.Addresses("n1")["n2"], "unix://"))
 	if err != nil {
 		t.Fatal(err)

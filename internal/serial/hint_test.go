@@ -71,8 +71,8 @@ func TestHintsChangeNoVerdict(t *testing.T) {
 			want = Yes
 		}
 		count[want]++
-		budget := limit{steps: 1 << 20}
-		if searched, got := reduceAndSearch(ten, ops, budget), check(ten, ops, budget); searched.Verdict != want || got.Verdict != want {
+		budget := Limit{Steps: 1 << 20}
+		if searched, got := reduceAndSearch(ten, ops, budget), Check(ten, ops, budget); searched.Verdict != want || got.Verdict != want {
 			t.Fatalf("with hints %v, by search %v, by brute force %v:\n%s", got.Verdict, searched.Verdict, want, listing(ops))
 		}
 		for item := range int64(3) {

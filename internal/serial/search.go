@@ -14,27 +14,27 @@ import (
 // operations and a state for every step that it has found to be a dead end.
 const maxSearchBytes = 256 << 20
 
-// limit bounds the searches in time or in steps. One of them is 0.
-type limit struct {
-	time  time.Duration
-	steps int
+// Limit bounds the searches in time or in steps. One of them is 0.
+type Limit struct {
+	Time  time.Duration
+	Steps int
 }
 
 // share returns the part of the limit for each of n searches.
-func (l limit) share(n int) limit {
-	return limit{time: l.time / time.Duration(n), steps: l.steps / n}
+func (l Limit) share(n int) Limit {
+	return Limit{Time: l.Time / time.Duration(n), Steps: l.Steps / n}
 }
 
-func (l limit) String() string {
-	if l.steps > 0 {
-		return fmt.Sprintf("%d steps", l.steps)
+func (l Limit) String() string {
+	if l.Steps > 0 {
+		return fmt.Sprintf("%d steps", l.Steps)
 	}
-	return l.time.Round(time.Millisecond).String()
+	return l.Time.Round(time.Millisecond).String()
 }
 
 // search gives the pieces that no heuristic explained to porcupine, the smallest first,
 // each with an equal share of the budget.
-func search(hard []*piece, budget limit) Result {
+func search(hard []*piece, budget Limit) Result {
 	if len(hard) == 0 {
 		return Result{Verdict: Yes}
 	}
@@ -57,14 +57,14 @@ func search(hard []*piece, budget limit) Result {
 
 // search decides one piece, or returns Unknown. used is the number of steps that a
 // decision took.
-func (p *piece) search(budget limit) (verdict Verdict, used int) {
-	if budget.time <= 0 && budget.steps <= 0 {
+func (p *piece) search(budget Limit) (verdict Verdict, used int) {
+	if budget.Time <= 0 && budget.Steps <= 0 {
 		return Unknown, 0
 	}
 	perStep := len(p.ops)/8 + 8*len(p.items) + 128
 	most := maxSearchBytes / perStep
-	if budget.steps > 0 {
-		most = min(most, budget.steps)
+	if budget.Steps > 0 {
+		most = min(most, budget.Steps)
 	}
 	steps, exhausted := most, false
 	model := porcupine.Model{
@@ -98,7 +98,7 @@ func (p *piece) search(budget limit) (verdict Verdict, used int) {
 		}
 		ops[i] = porcupine.Operation{ClientId: i, Input: op, Call: int64(op.Call), Return: end}
 	}
-	result := porcupine.CheckOperationsTimeout(model, ops, budget.time) // 0: no timeout
+	result := porcupine.CheckOperationsTimeout(model, ops, budget.Time) // 0: no timeout
 	switch {
 	// After a timeout porcupine's goroutine may still be writing steps and exhausted.
 	case result == porcupine.Unknown:

@@ -100,20 +100,16 @@ type Result struct {
 	Ops     []int
 }
 
-// Check decides whether ops are strictly serialisable from the initial balances. budget
-// bounds the total time of the searches; most histories need none. Known final balances
-// can be added as reads that are called after all other operations.
-func Check(initial func(item int64) int64, ops []Op, budget time.Duration) Result {
-	return check(initial, ops, limit{time: budget})
-}
-
 // CheckSteps is Check with a budget in steps of the searches instead of time, so
 // that the same history has the same verdict on every machine.
 func CheckSteps(initial func(item int64) int64, ops []Op, steps int) Result {
-	return check(initial, ops, limit{steps: steps})
+	return Check(initial, ops, Limit{Steps: steps})
 }
 
-func check(initial func(item int64) int64, ops []Op, budget limit) Result {
+// Check decides whether ops are strictly serialisable from the initial balances. budget
+// bounds all searches together; most histories need none. Known final balances
+// can be added as reads that are called after all other operations.
+func Check(initial func(item int64) int64, ops []Op, budget Limit) Result {
 	for i := range ops {
 		if op := &ops[i]; op.Outcome != NoEffect {
 			if err := op.validate(); err != nil {
@@ -143,7 +139,7 @@ func check(initial func(item int64) int64, ops []Op, budget limit) Result {
 const itemShare = 10
 
 // reduceAndSearch decides a valid history without its hints.
-func reduceAndSearch(initial func(item int64) int64, ops []Op, budget limit) Result {
+func reduceAndSearch(initial func(item int64) int64, ops []Op, budget Limit) Result {
 	effective := slices.DeleteFunc(slices.Clone(ops), func(op Op) bool { return op.Outcome == NoEffect })
 	var hard []*piece
 	if bad := split(initial, effective, &hard); bad != nil {
@@ -154,7 +150,7 @@ func reduceAndSearch(initial func(item int64) int64, ops []Op, budget limit) Res
 
 // checkItems looks for an item whose operations have no order even alone. These are few enough to be searched. The
 // likeliest is the suspect, at which the bank's own order fails.
-func checkItems(suspect int64, initial func(item int64) int64, ops []Op, budget limit) Result {
+func checkItems(suspect int64, initial func(item int64) int64, ops []Op, budget Limit) Result {
 	byItem := map[int64][]Op{}
 	for _, op := range ops {
 		byItem[op.observed()] = append(byItem[op.observed()], op)
@@ -173,7 +169,7 @@ func checkItems(suspect int64, initial func(item int64) int64, ops []Op, budget 
 
 // checkItem checks the operations of one item, as if all other items had enough money and were never
 // read. That only allows more orders, so No holds for the whole history.
-func checkItem(item int64, initial func(item int64) int64, own []Op, budget limit) Result {
+func checkItem(item int64, initial func(item int64) int64, own []Op, budget Limit) Result {
 	alone := func(other int64) int64 {
 		if other == item {
 			return initial(item)

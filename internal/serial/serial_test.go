@@ -62,7 +62,7 @@ func TestCheck(t *testing.T) {
 			for i := range tc.ops {
 				tc.ops[i].ID = i
 			}
-			got := Check(ten, tc.ops, time.Second)
+			got := Check(ten, tc.ops, Limit{Time: time.Second})
 			if got.Verdict != tc.want || !strings.Contains(got.Reason, tc.reason) {
 				t.Errorf("got %v %q, want %v with %q", got.Verdict, got.Reason, tc.want, tc.reason)
 			}
@@ -167,7 +167,7 @@ func againstBruteForce(t *testing.T, count map[Verdict]int) {
 			want = Yes
 		}
 		count[want]++
-		if got := Check(two, ops, time.Minute); got.Verdict != want {
+		if got := Check(two, ops, Limit{Time: time.Minute}); got.Verdict != want {
 			t.Fatalf("got %v (%s), brute force reports %v for\n%s", got.Verdict, got.Reason, want, listing(ops))
 		}
 	})
@@ -261,7 +261,7 @@ func TestLargeHistoryWithALostUpdate(t *testing.T) {
 		}
 		ops = append(ops, Op{ID: len(ops), Read: true, Item: item, Value: b, Call: end, Return: end, Outcome: Value})
 	}
-	got := Check(ten, ops, time.Minute)
+	got := Check(ten, ops, Limit{Time: time.Minute})
 	if got.Verdict != No || !strings.Contains(got.Reason, "77") {
 		t.Errorf("got %v %q, want no with item 77", got.Verdict, got.Reason)
 	}
@@ -278,7 +278,7 @@ func TestBudget(t *testing.T) {
 		}
 	}
 	ops = append(ops, Op{ID: len(ops), Read: true, Item: 1, Value: 61, Return: 1000, Outcome: Value})
-	got := Check(ten, ops, 200*time.Millisecond)
+	got := Check(ten, ops, Limit{Time: 200 * time.Millisecond})
 	if got.Verdict == Yes {
 		t.Errorf("got yes for a history in which a balance exceeds all the money")
 	}

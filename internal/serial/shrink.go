@@ -42,7 +42,7 @@ func (p *piece) refuted() Result {
 func (p *piece) shrunk() *piece {
 	left := shrinkStepsAll
 	refutes := func(q *piece) bool {
-		verdict, used := q.search(limit{steps: shrinkStepsEach})
+		verdict, used := q.search(Limit{Steps: shrinkStepsEach})
 		left -= used + len(q.ops)
 		return verdict == No
 	}

@@ -40,7 +40,7 @@ func TestShrunk(t *testing.T) {
 			}
 		}
 		p := pieceOf(items, ops)
-		if verdict, _ := p.search(limit{steps: 1 << 20}); verdict != No {
+		if verdict, _ := p.search(Limit{Steps: 1 << 20}); verdict != No {
 			return
 		}
 		refuted++

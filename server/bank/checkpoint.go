@@ -132,14 +132,6 @@ func (s *State) NextPiece(piece []byte, size int) (_ []byte, last bool) {
 	return piece, last
 }
 
-// AppendCheckpoint appends a complete checkpoint of the current state.
-func (s *State) AppendCheckpoint(b []byte) []byte {
-	for page := range s.pageCount() {
-		b = s.appendPage(b, page)
-	}
-	return b
-}
-
 func (s *State) appendPage(b []byte, page int) []byte {
 	switch small := s.transactionPage(); {
 	case page == 0:

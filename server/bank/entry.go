@@ -26,13 +26,9 @@ const (
 	KindMove
 )
 
-// The formats of entries. Whatever older servers cannot read gets a higher one.
-const (
-	// Format adds KindMove.
-	Format = 3
-	// FormatFilter adds Entry.FilterPages. It is the newest that this version reads.
-	FormatFilter = 4
-)
+// FormatFilter is the newest format of entries that this version reads. It adds Entry.FilterPages. Whatever older
+// servers cannot read gets a higher one, and a leader must not propose it before all followers report it.
+const FormatFilter = 4
 
 // Phase is the step of two-phase commit that an entry records.
 type Phase uint8

@@ -79,9 +79,6 @@ func (s *State) change(item int64) *movedItem {
 	return m
 }
 
-// Moves reports whether an item of this cluster has ever moved, or is about to.
-func (s *State) Moves() bool { return s.moved.used }
-
 // Version returns the version at which this cluster has an item.
 func (s *State) Version(item int64) (version uint32, here bool) {
 	if m := s.moved.get(item); m != nil {

@@ -195,9 +195,6 @@ func (s *State) mix(a, b uint64) {
 // Applied returns the index of the last entry applied.
 func (s *State) Applied() uint64 { return s.applied }
 
-// View returns the highest VIEW applied.
-func (s *State) View() ids.Ballot { return s.view }
-
 // Checksum returns a checksum over all effects so far. Replicas that have applied
 // the same entries have the same one.
 func (s *State) Checksum() uint64 { return s.checksum }
@@ -242,17 +239,6 @@ func (s *State) PreparedSeqs() []uint64 { return slices.Sorted(s.prepared.Keys()
 func (s *State) CoordinatorPrepared(req ids.Request) *Entry {
 	if seq, ok := s.coordinated.Lookup(req); ok {
 		return s.Prepared(seq)
-	}
-	return nil
-}
-
-// ParticipantPrepared returns the P that this cluster has prepared as participant
-// of txn, or nil. It looks at all prepared transactions.
-func (s *State) ParticipantPrepared(txn ids.Txn) *Entry {
-	for _, seq := range s.PreparedSeqs() {
-		if s.participates(txn, seq) {
-			return s.Prepared(seq)
-		}
 	}
 	return nil
 }

@@ -285,3 +285,11 @@ func FuzzRestore(f *testing.F) {
 		_ = s.AppendCheckpoint(nil)
 	})
 }
+
+// AppendCheckpoint appends a complete checkpoint of the current state.
+func (s *State) AppendCheckpoint(b []byte) []byte {
+	for page := range s.pageCount() {
+		b = s.appendPage(b, page)
+	}
+	return b
+}

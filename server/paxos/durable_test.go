@@ -440,10 +440,10 @@ func TestMalformedMessagesAreIgnored(t *testing.T) {
 		&Prepare{Ballot: b2},
 		&PreVote{Ballot: b2},
 	} {
-		before := n.Malformed()
+		before := n.malformed
 		n.Step(now, 1, m)
-		if out := take(n, now); n.Malformed() != before+1 || len(out.Records)+len(out.Sends) != 0 {
-			t.Errorf("%s: counted %d, did %+v", describe(m), n.Malformed()-before, out)
+		if out := take(n, now); n.malformed != before+1 || len(out.Records)+len(out.Sends) != 0 {
+			t.Errorf("%s: counted %d, did %+v", describe(m), n.malformed-before, out)
 		}
 	}
 	n.Step(now, 9, &Prepare{Ballot: ids.Ballot{Counter: 1, Node: 9}})

@@ -211,7 +211,7 @@ func (n *Node) onReply(now ids.Time, p *peer, r reply) {
 			deferred: p.deferred, reset: true,
 		}
 	}
-	p.disk, p.joining, p.before, p.format = r.voter.Disk, r.voter.Joining, r.voter.Before, r.voter.Format
+	p.disk, p.joining, p.before = r.voter.Disk, r.voter.Joining, r.voter.Before
 	// Below the view no range is acknowledged.
 	upTo := max(r.upTo, n.accepted.first-1)
 	wasAway := p.reset || n.silent(now, p)

@@ -265,7 +265,7 @@ func (n *Node) endRound(now ids.Time) {
 // one that is not chosen yet.
 func (n *Node) admit(now ids.Time, p *peer) {
 	named := n.log.named.of(p.id)
-	if !n.keepsUp(now, p) || named != p.before || named == p.disk || !n.Upgraded() {
+	if !n.keepsUp(now, p) || named != p.before || named == p.disk {
 		return
 	}
 	j := join{Disk: Disk{p.id, p.disk}, before: p.before}

@@ -10,7 +10,6 @@ type progress struct {
 	before    uint64 // of a joining one: the disk that its own chosen log names
 	goal      uint64 // of a joining one: the commit index that it has to reach, and since when
 	goalAt    ids.Time
-	format    uint64   // of entries that it reads
 	known     bool     // commit was reported during this leadership
 	commit    uint64   // the follower's commit index, as last reported
 	heardAt   ids.Time // last answer

@@ -83,44 +83,8 @@ func (n *Node) Views() []View { return n.views }
 // Elections returns how often this node has won phase 1, also before a restart.
 func (n *Node) Elections() uint64 { return n.elections }
 
-// Malformed returns how many messages were ignored because they were malformed.
-func (n *Node) Malformed() uint64 { return n.malformed }
-
 // CheckpointBytes returns the size of the last checkpoint.
 func (n *Node) CheckpointBytes() uint64 { return n.checkpoint.total() }
-
-// Upgraded reports whether no follower that has answered this leader runs a version
-// without disk numbers, which does not know the entries that came with them.
-func (n *Node) Upgraded() bool {
-	for _, p := range n.peers {
-		if p.known && p.disk == 0 {
-			return false
-		}
-	}
-	return true
-}
-
-// Reads reports whether this node and every follower that has answered this leader read
-// entries of a format.
-func (n *Node) Reads(format uint64) bool {
-	for _, p := range n.peers {
-		if p.known && p.format < format {
-			return false
-		}
-	}
-	return n.cfg.Format >= format
-}
-
-// HeardAll reports whether every follower has answered this leader, so that Reads speaks
-// for all of them.
-func (n *Node) HeardAll() bool {
-	for _, p := range n.peers {
-		if !p.known {
-			return false
-		}
-	}
-	return true
-}
 
 // Data returns the data of the caller's entry at an index, or nil if the log has none there.
 func (n *Node) Data(index uint64) []byte {

@@ -33,7 +33,6 @@ type leadership struct {
 	endsInFlight   int // proposed ENDs that are not applied yet
 	boundsProposed bool
 	filterProposed bool
-	readyAt        ids.Time
 	timers         timers
 	ages           uint64
 	ageClock       ids.Time // highest clock in any age assigned or received
@@ -84,7 +83,6 @@ func (r *Replica) observeAge(a ids.Age) { r.lead.ageClock = max(r.lead.ageClock,
 // before any request is admitted.
 func (r *Replica) becomeReady() {
 	r.lead.ready = true
-	r.lead.readyAt = r.now
 	r.observeLeading(true)
 	// Decisions go first, because they release locks that attempts need.
 	for _, d := range r.bank.Decisions() {

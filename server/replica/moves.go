@@ -208,8 +208,6 @@ func (r *Replica) validateMove(e *Event) string {
 // startMove admits or retries a request to move an item that is here or arriving.
 func (r *Replica) startMove(req *request) {
 	switch {
-	case !r.px.Reads(bank.Format):
-		r.answerAll(req, bank.OutcomeAborted, false, "a node of this cluster runs an older version, which cannot move items")
 	case ids.Cluster(req.transfer.To) == r.cluster && r.presence(req.item, req.version) == itemHere:
 		req.state = stateProposed
 		r.propose(&bank.Entry{Kind: bank.KindMove, Txn: ids.Txn{Request: req.id}, DoneBelow: req.doneBelow, Since: r.since(req),
@@ -225,10 +223,7 @@ func (r *Replica) startMove(req *request) {
 // item that is to arrive has been here already.
 func (r *Replica) misplaced(p *participation) twopc.Reason {
 	if p.kind == bank.KindMove {
-		switch {
-		case !r.px.Reads(bank.Format):
-			return twopc.ReasonInvalid
-		case r.bank.Knows(p.item, uint32(p.Transfer.To)):
+		if r.bank.Knows(p.item, uint32(p.Transfer.To)) {
 			return twopc.ReasonVoid
 		}
 		return twopc.ReasonNone

@@ -2,7 +2,6 @@ package replica
 
 import (
 	"paxbank/server/bank"
-	"paxbank/server/ids"
 )
 
 const (
@@ -13,9 +12,6 @@ const (
 	// older servers cannot read the log from then on, but before the requests in progress
 	// can make the bank forget a client.
 	filterEarly = 4
-	// formatWait is the number of election timeouts for which a new leader waits to learn
-	// which format a silent follower reads.
-	formatWait = 2
 )
 
 // boundSessions proposes the bounds of sessions before they are needed. From then on the
@@ -32,20 +28,15 @@ func (r *Replica) sessionsAbove(divisor int) bool {
 	return sessions > int(r.lim.Sessions.Sessions)/divisor || outcomes > int(r.lim.Sessions.Outcomes)/divisor
 }
 
-// proposeBounds proposes the bounds of sessions and the filter, each once, if all nodes of
-// the cluster can read them.
+// proposeBounds proposes the bounds of sessions and the filter, each once.
 func (r *Replica) proposeBounds() {
-	if !r.lead.ready || !r.px.Upgraded() {
+	if !r.lead.ready {
 		return
 	}
-	reads, waited := r.px.Reads(bank.FormatFilter), r.now-r.lead.readyAt > formatWait*ids.Time(r.lim.ElectionMin)
 	switch {
-	case r.lim.FilterPages > 0 && !r.lead.filterProposed && r.bank.CanFilter() && r.sessionsAbove(filterEarly) && (!waited || reads):
-		// The bounds wait too: alone, they might forget clients at once.
-		if reads && (waited || r.px.HeardAll()) {
-			r.lead.boundsProposed, r.lead.filterProposed = true, true
-			r.propose(&bank.Entry{Kind: bank.KindBounds, Bounds: r.lim.Sessions, FilterPages: r.lim.FilterPages})
-		}
+	case r.lim.FilterPages > 0 && !r.lead.filterProposed && r.bank.CanFilter() && r.sessionsAbove(filterEarly):
+		r.lead.boundsProposed, r.lead.filterProposed = true, true
+		r.propose(&bank.Entry{Kind: bank.KindBounds, Bounds: r.lim.Sessions, FilterPages: r.lim.FilterPages})
 	case !r.lead.boundsProposed && r.bank.Bounds() != r.lim.Sessions:
 		r.lead.boundsProposed = true
 		r.propose(&bank.Entry{Kind: bank.KindBounds, Bounds: r.lim.Sessions})

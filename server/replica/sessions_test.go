@@ -6,10 +6,9 @@ import (
 	"paxbank/internal/topology"
 	"paxbank/server/bank"
 	"paxbank/server/ids"
-	"paxbank/server/paxos"
 )
 
-// TestClientsWithoutSince: the filter waits for the last node of a rolling upgrade. Then new
+// TestClientsWithoutSince: new
 // clients are served beyond the bounds, and forgotten ones are not, also after a restart.
 func TestClientsWithoutSince(t *testing.T) {
 	w := newWorld(t, 1, 3, 400, func(_ *topology.Topology, l *Limits) {
@@ -21,21 +20,7 @@ func TestClientsWithoutSince(t *testing.T) {
 		w.run(10 * Millisecond)
 		w.expect(c, want)
 	}
-	w.drop = func(p packet) bool { // n3 runs the older version
-		if m, ok := p.m.(*paxos.Accepted); ok && p.from == 3 {
-			m.Voter.Format = bank.Format
-		} else if m, ok := p.m.(*paxos.HeartbeatReply); ok && p.from == 3 {
-			m.Voter.Format = bank.Format
-		}
-		return false
-	}
 	for client := int64(1); client <= 200; client++ {
-		if client == 20 {
-			if b := w.nodes[3].r.bank; !b.CanFilter() || b.Bounds() != w.lim.Sessions {
-				t.Fatal("want bounds and no filter while a node cannot read one")
-			}
-			w.drop = nil
-		}
 		send(client, bank.OutcomeCommitted)
 	}
 	for n := ids.Node(1); n <= 3; n++ {

@@ -105,7 +105,7 @@ func TestHelpFitsTheBank(t *testing.T) {
 			t.Fatalf("%v: too few commands:\n%s", size, text)
 		}
 		for line := range strings.Lines(acts) {
-			if _, err := testset.ParseCommands(strings.TrimSpace(line[:22]), top); err != nil {
+			if _, err := new(testset.Set).ParseTyped(strings.TrimSpace(line[:22]), top, nil); err != nil {
 				t.Errorf("%v: %s: %v", size, line, err)
 			}
 		}

@@ -74,9 +74,6 @@ func (l *Language) Missing() (messages []string) {
 	return messages
 }
 
-// Create writes a project into a directory, which must be empty or not exist yet.
-func (l *Language) Create(dir string) error { return l.CreateFor(dir, "paxbank") }
-
 // CreateFor is Create for a user who starts the client in that directory as program. The commands
 // in the project's pages use that name.
 func (l *Language) CreateFor(dir, program string) error {

@@ -168,7 +168,7 @@ func TestPagesNameTheProgram(t *testing.T) {
 // The test sets that the commands in a project's pages name are in the project.
 func TestSuggestedTestSetsExist(t *testing.T) {
 	dir := t.TempDir()
-	if err := Languages[0].Create(dir); err != nil {
+	if err := Languages[0].CreateFor(dir, "paxbank"); err != nil {
 		t.Fatal(err)
 	}
 	top, _ := filepath.Glob(filepath.Join(dir, "*.md"))
@@ -191,7 +191,7 @@ func TestSuggestedTestSetsExist(t *testing.T) {
 func TestCreate(t *testing.T) {
 	for _, l := range Languages {
 		dir := filepath.Join(t.TempDir(), "a", "bank")
-		if err := l.Create(dir); err != nil {
+		if err := l.CreateFor(dir, "paxbank"); err != nil {
 			t.Fatal(err)
 		}
 		for _, name := range []string{"README.md", "paxbank.yaml", ".gitignore", "steps/README.md", "steps/9-course.csv", "proto/peer/peer.proto"} {
@@ -213,7 +213,7 @@ func TestCreate(t *testing.T) {
 				t.Errorf("docs/reference/protocol.md of a project: %v", err)
 			}
 		}
-		if err := l.Create(dir); err == nil || !strings.HasSuffix(err.Error(), "bank is not empty (it has .gitattributes): choose a new directory") {
+		if err := l.CreateFor(dir, "paxbank"); err == nil || !strings.HasSuffix(err.Error(), "bank is not empty (it has .gitattributes): choose a new directory") {
 			t.Errorf("a second project in a directory: %v", err)
 		}
 	}

@@ -174,7 +174,7 @@ func (s *sample) readSaved() {
 		}
 		s.printf("%s", set.Console.Doubt)
 	}
-	s.printf("%s", LearnText(s.text("saved"), s.run()).YAML(""))
+	s.printf("%s", learnText(s.text("saved"), s.run()).YAML(""))
 }
 
 var (

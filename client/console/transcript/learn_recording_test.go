@@ -261,7 +261,7 @@ func TestLogWithARestartIsLearnedFromItsFirstStart(t *testing.T) {
 	const log = "> |go|> |b 21|A!> |go|> |b 31|B!> \n" +
 		"[paxbank: started for set 2, which is set 1 in the program's file]\n> |go|> |b 31|B!> "
 	for _, first := range []string{"", "[paxbank: started for set 1, which is set 1 in the program's file]\n"} {
-		p := LearnText(session(first+log).Text(), twoSetRun(t))
+		p := learnText(session(first+log).Text(), twoSetRun(t))
 		if got := fmt.Sprint(p.Console.NextLines(), p.Console.Ask); got != "[go] [[b {item}]]" {
 			t.Errorf("got %s:\n%s", got, p.YAML(""))
 		}

@@ -15,10 +15,6 @@ const maxPrompts = 12
 // start: nothing was typed at the prompt before the note, and a set that follows may be a repetition.
 const nextStart = "\n[paxbank: "
 
-// LearnText learns from a saved output, such as one of script(1). What was typed is found by lines
-// that begin alike.
-func LearnText(text string, run *Run) *Proposal { return Learn(SavedSession(text, run), run) }
-
 // SavedSession returns the recording that explains most of a saved output's balances.
 func SavedSession(text string, run *Run) *Recording {
 	text, _, _ = strings.Cut(decoded(text), nextStart)

@@ -102,7 +102,7 @@ func TestLearnUsualConsoles(t *testing.T) {
 		for pair := range slices.Chunk(strings.Split(short.Replace(session), "|"), 2) {
 			r.Typed = append(r.Typed, Typed{pair[0], pair[1]})
 		}
-		for from, p := range map[string]*Proposal{"typed": Learn(r, run), "saved": LearnText(r.Text(), run)} {
+		for from, p := range map[string]*Proposal{"typed": Learn(r, run), "saved": learnText(r.Text(), run)} {
 			var fields []string
 			for _, f := range p.Fields {
 				fields = append(fields, f.Text)
@@ -113,3 +113,7 @@ func TestLearnUsualConsoles(t *testing.T) {
 		}
 	}
 }
+
+// learnText learns from a saved output, such as one of script(1). What was typed is found by lines
+// that begin alike.
+func learnText(text string, run *Run) *Proposal { return Learn(SavedSession(text, run), run) }

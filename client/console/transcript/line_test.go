@@ -208,7 +208,7 @@ func FuzzAnswer(f *testing.F) {
 				t.Fatalf("read %+v", b)
 			}
 		}
-		if yaml := LearnText(text, &Run{Sets: []*testset.Set{set}, On: []*topology.Topology{top}}).YAML("x"); parse(t, yaml).Start != "x" {
+		if yaml := learnText(text, &Run{Sets: []*testset.Set{set}, On: []*topology.Topology{top}}).YAML("x"); parse(t, yaml).Start != "x" {
 			t.Fatal(yaml)
 		}
 	})

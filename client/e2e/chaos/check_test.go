@@ -149,7 +149,7 @@ func (l *load) check(t *testing.T) {
 		ops = append(ops, serial.Op{ID: len(ops), Read: true, Item: item, Call: end, Return: end, Outcome: serial.Value, Value: want(item)})
 	}
 	started := time.Now()
-	result := serial.Check(b.topo.Balance, ops, historyBudget)
+	result := serial.Check(b.topo.Balance, ops, serial.Limit{Time: historyBudget})
 	t.Logf("history of %d operations, %d of them committed transfers: strictly serialisable: %v (%v) %s",
 		len(ops), effects, result.Verdict, time.Since(started).Round(time.Millisecond), result.Reason)
 	if result.Verdict == serial.No {

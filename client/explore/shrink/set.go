@@ -28,8 +28,6 @@ type SetOptions struct {
 	// Simplify allows amounts and items to change. It must be false if expectations
 	// refer to them.
 	Simplify bool
-	// Better, if set, is called with every set that is smaller than the best so far.
-	Better func(testset.Set)
 }
 
 // Set makes a failing set smaller. It assumes that set itself fails. fails runs a
@@ -111,9 +109,6 @@ func (s *search) fails(candidate testset.Set) (bool, error) {
 		return false, nil
 	}
 	s.best = candidate
-	if s.Better != nil {
-		s.Better(candidate)
-	}
 	return true, nil
 }
 

@@ -63,17 +63,13 @@ func lossy(least int64) func(testset.Set) (bool, error) {
 
 func TestSet(t *testing.T) {
 	set := parsedSet(t, busy)
-	better := 0
-	got, err := Set(set, topology.Default(), SetOptions{Simplify: true, Better: func(testset.Set) { better++ }}, lossy(5))
+	got, err := Set(set, topology.Default(), SetOptions{Simplify: true}, lossy(5))
 	if err != nil {
 		t.Fatal(err)
 	}
 	// n5 need not be live at the start.
 	if texts(got) != "(1, 3001, 5)" || len(got.Live) != 1 || got.Live[0] == "n5" {
 		t.Errorf("got %s, live %v", texts(got), got.Live)
-	}
-	if better < 3 {
-		t.Errorf("Better was called %d times", better)
 	}
 	if texts(set) != texts(parsedSet(t, busy)) || len(set.Live) != 9 {
 		t.Errorf("the set itself was changed: %s, live %v", texts(set), set.Live)

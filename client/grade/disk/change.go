@@ -23,20 +23,13 @@ const (
 // Interceptor stands between a change and the disk. It calls apply, or leaves the change out.
 type Interceptor func(path string, apply func() error) error
 
-// interceptors has an Interceptor by the directory that it is for.
-var interceptors sync.Map
-
-// Intercept passes all changes below a directory to f, until stop is called. The simulator kills gradings there.
-func Intercept(dir string, f Interceptor) (stop func()) {
-	prefix := dir + string(filepath.Separator)
-	interceptors.Store(prefix, f)
-	return func() { interceptors.Delete(prefix) }
-}
+// Interceptors has an Interceptor by the directory that it is for, which ends with a separator. Only tests add any.
+var Interceptors sync.Map
 
 // Change makes one change to the directory of a class. All that the grader writes or removes there goes through it.
 // Only builds and workers write by themselves, each into a directory that no finished result names.
 func Change(path string, apply func() error) error {
-	for prefix, f := range interceptors.Range {
+	for prefix, f := range Interceptors.Range {
 		if strings.HasPrefix(path, prefix.(string)) {
 			return f.(Interceptor)(path, apply)
 		}

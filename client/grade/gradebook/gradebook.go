@@ -75,15 +75,6 @@ func (c *Class) writeGradebook(w io.Writer) error {
 	return csv.NewWriter(w).WriteAll(rows)
 }
 
-// Scores returns the total scores as the gradebook has them, by submission. "" is no score.
-func (c *Class) Scores() map[string]string {
-	scores := map[string]string{}
-	for _, g := range c.All() {
-		scores[g.Submission] = score.Text(g.Score)
-	}
-	return scores
-}
-
 // severalMachines reports whether the class was graded on machines of several kinds. Then the
 // gradebook names them, since measured times and rates do not compare.
 func (c *Class) severalMachines() bool {

@@ -196,11 +196,6 @@ func (s *Suite) Files() []string {
 	return files
 }
 
-// DefaultOrder is that of client run. A console decides itself in which order it sends transfers.
-func (s *Suite) DefaultOrder() string {
-	return setting.Decide(setting.Question{Program: s.program()}).Order
-}
-
 // program returns how submissions are run, unless they have a description of their own.
 func (s *Suite) program() setting.Program {
 	if s.Console != "" {

@@ -74,7 +74,7 @@ leaderboard: {section: Fast, measure: p50}
 		},
 		Leaderboard: &score.Leaderboard{Section: "Fast", Measure: "p50"}, Semantics: "strict", submissionLimitGiven: true,
 	}
-	if diff := cmp.Diff(want, s, cmp.AllowUnexported(Suite{}, Section{}), cmpopts.IgnoreFields(Section{}, "wrong", "decided")); diff != "" {
+	if diff := cmp.Diff(want, s, cmp.AllowUnexported(Suite{}, Section{}), cmpopts.IgnoreFields(Section{}, "wrong")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 	if max := s.Sections[1].Max(); max != 6.5 {

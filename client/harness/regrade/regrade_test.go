@@ -68,7 +68,7 @@ func directory(t *testing.T, change func(*record.Run, []result.SetVerdict)) stri
 	}
 	change(run, verdicts)
 	dir := t.TempDir()
-	if err := report.Write(dir, run, verdicts); err != nil {
+	if err := report.NewRecorder(dir).Finish(run, verdicts); err != nil {
 		t.Fatal(err)
 	}
 	write(t, dir, plan.TestSetInput, string(testset))

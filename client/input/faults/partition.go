@@ -162,16 +162,6 @@ func (c Partition) Look(nodes []string, live func(i int) bool) View {
 	return v
 }
 
-// Behind returns the live nodes of a bank that may lack, after these commands, what their
-// cluster has committed.
-func Behind(t *topology.Topology, commands []testset.Command, live []string) []string {
-	var cuts Partition
-	for i := range commands {
-		cuts = cuts.After(&commands[i])
-	}
-	return cuts.Behind(t, live)
-}
-
 // Behind returns the live nodes of a bank that may lack what their cluster has committed.
 func (c Partition) Behind(t *topology.Topology, live []string) []string {
 	if c.None() {

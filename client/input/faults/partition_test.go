@@ -23,7 +23,7 @@ initial_balance: 1
 	if err != nil {
 		t.Fatal(err)
 	}
-	list, err := testset.ParseCommands(commands, top)
+	list, err := new(testset.Set).ParseTyped(commands, top, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -3,7 +3,6 @@ package plan
 import (
 	"paxbank/client/input/course"
 	"paxbank/client/input/testset"
-	"paxbank/internal/topology"
 )
 
 // Bank are the flags that choose a topology for commands without a test set.
@@ -22,19 +21,6 @@ func (b *Bank) Options() Options {
 		o.Topology = []string{b.Topology}
 	}
 	return o
-}
-
-// Choose returns the topology that the flags describe, or nil when no flag was given.
-// initialBalance applies unless a flag overrides it.
-func (b *Bank) Choose(initialBalance int64) (*topology.Topology, error) {
-	if *b == (Bank{}) {
-		return nil, nil
-	}
-	p, err := new(b.Options()).Blank(course.Bank{InitialBalance: &initialBalance})
-	if err != nil {
-		return nil, err
-	}
-	return p.Sets[0].Topology, nil
 }
 
 // Blank returns the plan of a command without a test set: one empty set, whose bank, course and rules are chosen as

@@ -24,10 +24,6 @@ const (
 	MaxSuite = 1 << 20
 	// MaxSummary is for the summary of a recorded run.
 	MaxSummary = 256 << 20
-	// MaxHistory is the largest history that releases up to 0.11.0 read.
-	//
-	// Deprecated: Package regrade reads larger ones.
-	MaxHistory = 1 << 30
 )
 
 // ReadFile reads a file of at most limit bytes. Its error does not contain the path:

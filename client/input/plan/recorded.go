@@ -8,7 +8,6 @@ import (
 	"paxbank/client/input/course"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	"paxbank/internal/topology"
 )
 
 // RecordedCourse returns the course of the run in dir. A run without one has the empty course.
@@ -22,21 +21,6 @@ func RecordedCourse(dir string) (*course.Course, error) {
 		return nil, fmt.Errorf("the recorded course cannot be read any more: %w", err)
 	}
 	return c, nil
-}
-
-// RecordedExpected reads an expected file as Read does, for the test set of the run in dir. ran has the sets
-// that were run, as they were recorded, and on returns their topologies. text is the file as CSV.
-//
-// Deprecated: use [Plan.ReadRecorded], which also gives the warnings.
-func RecordedExpected(dir, path string, data []byte, ran []testset.Set, on func(set int) *topology.Topology) (rows []testset.Expectation, text []byte, err error) {
-	p := &Plan{}
-	for _, set := range ran {
-		p.Sets = append(p.Sets, Set{Set: set, Topology: on(set.Number)})
-	}
-	if err := p.ReadRecorded(dir, path, data); err != nil {
-		return nil, nil, err
-	}
-	return p.Expected, p.Inputs[0].Data, nil
 }
 
 // ReadRecorded completes a plan that has the sets of the run in dir, as they were recorded. It reads an expected

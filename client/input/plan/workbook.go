@@ -204,11 +204,3 @@ func (read sheets) addressed(text string) string {
 		return m[1] + ":" + sheet.Address(line, column) + ":"
 	})
 }
-
-// ExpectedText returns the text of an expected file, which may be a workbook.
-//
-// Deprecated: use [Plan.ReadRecorded], or the Inputs of a plan.
-func ExpectedText(path string, data []byte) ([]byte, error) {
-	text, _, err := sheets{}.expected(path, data, "")
-	return text, err
-}

@@ -23,11 +23,6 @@ const (
 	maxOutput = 64 << 10
 )
 
-// RunBuild runs the build command in a directory.
-func (p *Project) RunBuild(ctx context.Context, dir string) error {
-	return Build(ctx, File, p.Build, dir)
-}
-
 // Build runs the build command that a file names, if there is one, in a directory. Its output is
 // part of the error if it fails. When ctx ends, the command and all that it started are stopped.
 func Build(ctx context.Context, file, command, dir string) error {

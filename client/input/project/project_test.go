@@ -89,17 +89,17 @@ func TestCommandMissing(t *testing.T) {
 
 func TestBuild(t *testing.T) {
 	dir := t.TempDir()
-	if err := (&Project{Build: "touch built"}).RunBuild(t.Context(), dir); err != nil {
+	if err := Build(t.Context(), File, "touch built", dir); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(filepath.Join(dir, "built")); err != nil {
 		t.Errorf("the build did not run in the directory: %v", err)
 	}
-	err := (&Project{Build: "sh -c 'echo main.go:7: undefined: x; exit 3'"}).RunBuild(t.Context(), dir)
+	err := Build(t.Context(), File, "sh -c 'echo main.go:7: undefined: x; exit 3'", dir)
 	if err == nil || !strings.Contains(err.Error(), "exit status 3") || !strings.HasSuffix(err.Error(), "\n    main.go:7: undefined: x") {
 		t.Errorf("a build that fails: %v", err)
 	}
-	if err := (&Project{Build: "no-such-compiler x"}).RunBuild(t.Context(), dir); err == nil || !strings.Contains(err.Error(), "not found") {
+	if err := Build(t.Context(), File, "no-such-compiler x", dir); err == nil || !strings.Contains(err.Error(), "not found") {
 		t.Errorf("a program that does not exist: %v", err)
 	}
 }
@@ -113,7 +113,7 @@ func TestBuildIsStopped(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() {
-		done <- (&Project{Build: "sh -c '(exec 3>pipe; sleep 1000) & wait'"}).RunBuild(ctx, dir)
+		done <- Build(ctx, File, "sh -c '(exec 3>pipe; sleep 1000) & wait'", dir)
 	}()
 	r, err := os.Open(pipe) // returns once the child has opened it
 	if err != nil {
@@ -174,7 +174,7 @@ func TestBuildsOfSeveralLines(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%q: %v", text, err)
 		}
-		err = p.RunBuild(t.Context(), dir)
+		err = Build(t.Context(), File, p.Build, dir)
 		if _, missing := os.Stat(filepath.Join(dir, want)); missing != nil || (err != nil) != (want == "") {
 			t.Errorf("%q: %v, %v", text, err, missing)
 		}

@@ -49,12 +49,8 @@ func (l Layout) Parse(name string, data []byte) (*File, error) {
 	return p.finish()
 }
 
-// Skim is Parse for a file that is checked or printed, but not run. It does not store the
-// commands, which take ten times the memory of their text. Check and Format parse them
-// again.
-func Skim(name string, data []byte) (*File, error) { return Layout{}.Skim(name, data) }
-
-// Skim is the function Skim for a file with this layout.
+// Skim is Parse for a file that is checked or printed, but not run. It does not store the commands, which take ten
+// times the memory of their text. Check and Format parse them again.
 func (l Layout) Skim(name string, data []byte) (*File, error) {
 	p := newParser(name, l)
 	p.take = func(Command) {}

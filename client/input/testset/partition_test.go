@@ -22,7 +22,7 @@ func TestPartitionGroups(t *testing.T) {
 		"P(n1, * | n5)":      {{"n1", "n2", "n3", "n4", "n6"}, {"n5"}},
 		"P(* > n2)":          {{"n1", "n3", "n4", "n5", "n6"}, {"n2"}},
 	} {
-		list, err := ParseCommands(text, top)
+		list, err := new(Set).ParseTyped(text, top, nil)
 		if err != nil || len(list) != 1 {
 			t.Fatalf("%s: %v, %v", text, list, err)
 		}
@@ -39,7 +39,7 @@ func TestPartitionOfNamedNodes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	list, err := ParseCommands("P(n1 | 2, s3); H(n1)", top)
+	list, err := new(Set).ParseTyped("P(n1 | 2, s3); H(n1)", top, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -53,7 +53,7 @@ func TestPartitionOfALargeBank(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := ParseCommands("P(c1 | c2)", top); err == nil || !strings.Contains(err.Error(), "up to 50 nodes, and this one has 51") {
+	if _, err := new(Set).ParseTyped("P(c1 | c2)", top, nil); err == nil || !strings.Contains(err.Error(), "up to 50 nodes, and this one has 51") {
 		t.Errorf("got %v", err)
 	}
 }

@@ -55,7 +55,7 @@ func TestSkim(t *testing.T) {
 		files[filepath.Base(path)] = string(data)
 	}
 	for name, text := range files {
-		if diff := cmp.Diff(results(t, Parse, []byte(text)), results(t, Skim, []byte(text))); diff != "" {
+		if diff := cmp.Diff(results(t, Parse, []byte(text)), results(t, Layout{}.Skim, []byte(text))); diff != "" {
 			t.Errorf("%s: -read +skimmed\n%s", name, diff)
 		}
 	}
@@ -87,7 +87,7 @@ func TestVeryManyErrors(t *testing.T) {
 func FuzzSkim(f *testing.F) {
 	f.Add([]byte("Set,T\n1,\"(1, 2, 3); (4)\"\n,F(n1)\n2,(A)\n"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		if diff := cmp.Diff(results(t, Parse, data), results(t, Skim, data)); diff != "" {
+		if diff := cmp.Diff(results(t, Parse, data), results(t, Layout{}.Skim, data)); diff != "" {
 			t.Errorf("-read +skimmed\n%s", diff)
 		}
 	})

@@ -7,21 +7,12 @@ import (
 	"paxbank/internal/topology"
 )
 
-// ParseCommands parses commands that a user typed, such as "F(n3); (1001, 3008, 4)", and checks
-// them against the topology. The commands have no line. The error has no position.
-func ParseCommands(text string, t *topology.Topology) ([]Command, error) {
-	return parseTyped(text, t, nil)
-}
-
-// ParseTyped is ParseCommands after a set that began with these leaders. Roles mean what they do in the set.
+// ParseTyped parses commands that a user typed, such as "F(n3); (1001, 3008, 4)", after a set that began with these
+// leaders. Roles mean what they do in the set. The commands have no line, and the error has no position.
 func (s *Set) ParseTyped(text string, t *topology.Topology, leaders []string) ([]Command, error) {
-	return parseTyped(text, t, s.rolesUnder(t, leaders))
-}
-
-func parseTyped(text string, t *topology.Topology, roles *Roles) ([]Command, error) {
 	diag := &diagnostics{}
 	reader := commandReader{diag, newCursor(text, place{Line: 1, Column: 1})}
-	checker := commandChecker{diag, newResolver(t), t, roles}
+	checker := commandChecker{diag, newResolver(t), t, s.rolesUnder(t, leaders)}
 	var commands []Command
 	for p := range (piece{text, 0}).unquote().parts(";") {
 		if p.text == "" {

@@ -26,7 +26,7 @@ func TestParseCommands(t *testing.T) {
 		"LF(c7)":           {"LF(c7): unknown cluster c7 (clusters are c1, c2)"},
 		"(1, 2":            {`"(1, 2" has no closing parenthesis (write (sender, receiver, amount))`},
 	} {
-		commands, err := ParseCommands(text, top)
+		commands, err := new(Set).ParseTyped(text, top, nil)
 		var got []string
 		for _, c := range commands {
 			if c.Line != 0 {

@@ -12,11 +12,6 @@ import (
 // the run, such as a wait that times out. If the bank seems stuck, the runner watches it for a while, and records in
 // Problem.Watched for how long it saw no progress. This file answers questions about these problems.
 
-// NotIdleAtEnd reports whether the nodes were still busy when the wait at the end of a set timed out.
-func NotIdleAtEnd(set *record.Set) bool {
-	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == record.NotIdleAtEnd })
-}
-
 // ShowsStuck reports whether the runner has watched the bank make no progress, with nothing in its way. Such a problem
 // fails the set, even if a later fault happens to free the bank.
 func ShowsStuck(problem *record.Problem) bool { return problem.Watched > 0 }

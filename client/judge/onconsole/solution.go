@@ -2,9 +2,7 @@ package onconsole
 
 import (
 	"paxbank/client/judge/finding"
-	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/witness"
-	"paxbank/client/record"
 )
 
 // This file has the result of the search for a witness. Items that no transfers connect are independent, so each group
@@ -86,14 +84,6 @@ func (ev *Evidence) BalanceChanges(steps []witness.Step) map[int64]int64 {
 		}
 	}
 	return change
-}
-
-// LeftOut searches for an execution that explains a console's output, and returns the positions of the transfers that
-// do not commit in it.
-func LeftOut(set *record.Set) (commands []int) {
-	corrected := indexed.WithoutEarlierErrors(set, nil)
-	ev, _ := gatherAndSolve(corrected, withSteps(WitnessSteps)) // nil with an error
-	return ev.LeftOut()
 }
 
 // LeftOut returns the positions of the set's own transfers that do not commit in the execution which explains the

@@ -44,9 +44,6 @@ func TestLinks(t *testing.T) {
 		if run(t, r, testset.Set{Number: 3, Commands: []testset.Command{read(1, 1)}}); !r.proxy.inUse {
 			t.Error("the set after it has none")
 		}
-		if err := r.Unlink(t.Context()); err != nil || r.proxy.inUse {
-			t.Errorf("the links are still used: %v", err)
-		}
 		if err := l.Close(); err != nil {
 			t.Error(err)
 		}

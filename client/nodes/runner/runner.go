@@ -168,20 +168,6 @@ func (r *Runner) Backlogged() bool { return r.traits.mayHaveBacklog }
 // nil, the records have the whole logs again.
 func (r *Runner) OmitLogs(known map[string]uint64) { r.omitLogsUpTo = known }
 
-// Unlink gives the nodes each other's real addresses in place of the proxy's. Call it if the nodes go on running after
-// the proxy has been closed. They keep their balances.
-func (r *Runner) Unlink(ctx context.Context) error {
-	r.proxy.links = nil
-
-	wereConfigured := r.control.epoch != 0
-	if !r.proxy.inUse || !wereConfigured {
-		return nil
-	}
-
-	r.proxy.inUse = false
-	return r.control.announceAddresses(ctx, r.nodes.ids)
-}
-
 // Release restarts and connects all nodes, so that a bank that paxbank did not start works again after the run.
 func (r *Runner) Release() error {
 	return r.control.bank.Release(r.options.Processes, r.proxy.links != nil)

@@ -1,7 +1,6 @@
 package sandbox
 
 import (
-	"net"
 	"slices"
 	"testing"
 
@@ -24,23 +23,6 @@ func TestOldBubblewrap(t *testing.T) {
 	for _, arg := range p.bubblewrap(&Step{Policy: &Policy{}}) {
 		if slices.Contains([]string{"--perms", "--chmod", "--clearenv", "--size", "--disable-userns", "--argv0", "--overlay"}, arg) {
 			t.Errorf("%s needs bubblewrap 0.5 or later", arg)
-		}
-	}
-}
-
-func TestInternetOnlyOnRequest(t *testing.T) {
-	contained(t)
-	registry, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer registry.Close()
-	s := newScene(t, Auto)
-	s.policy.Visible = []string{program(t)}
-	for _, internet := range []bool{true, false} {
-		_, text := s.run(t, func(s *Step) { s.Internet, s.OwnNetwork = internet, !internet }, program(t), "play", "download", registry.Addr().String())
-		if (text == "<nil>\n") != internet {
-			t.Errorf("Internet %t: %s", internet, text)
 		}
 	}
 }

@@ -46,9 +46,6 @@ const noFollow = syscall.O_NOFOLLOW
 func (p *Process) begin() error {
 	p.cmd.SysProcAttr = cmp.Or(p.cmd.SysProcAttr, &syscall.SysProcAttr{})
 	p.cmd.SysProcAttr.Setpgid, p.cmd.SysProcAttr.Pdeathsig = true, unix.SIGKILL
-	if p.terminal != nil { // a session of its own is a group of its own, too
-		p.cmd.SysProcAttr.Setpgid, p.cmd.SysProcAttr.Setsid, p.cmd.SysProcAttr.Setctty = false, true, true
-	}
 	return begin(p.cmd)
 }
 
@@ -81,7 +78,7 @@ func (p *Process) contain(s *Step) error {
 	}
 	p.report = os.NewFile(uintptr(pair[0]), "report")
 	files := []*os.File{os.NewFile(uintptr(pair[1]), "report")}
-	e := entry{User: p.group.User, Limits: limits, Dir: p.cmd.Dir, Env: p.cmd.Env, Args: s.Args, Internet: s.Internet}
+	e := entry{User: p.group.User, Limits: limits, Dir: p.cmd.Dir, Env: p.cmd.Env, Args: s.Args}
 	args := []string{strings.Join(p.group.Joins(), " ")}
 	if p.kind == bubblewrap {
 		rules, err := filterFile()
@@ -92,7 +89,7 @@ func (p *Process) contain(s *Step) error {
 	} else if e.Filter = true; landlocked() {
 		proc, _ := filepath.Glob("/proc/[a-z]*") // not the command lines of other processes
 		e.Write, e.Ports = p.written, slices.Concat(networkPorts(), unused(s.Ports))
-		v := s.view()
+		v := s.Policy.view()
 		e.Read, e.Masked = slices.Concat(resolved(v.granted), proc, []string{e.Dir}), slices.Collect(maps.Values(v.masked))
 	}
 	switch {
@@ -104,18 +101,6 @@ func (p *Process) contain(s *Step) error {
 	}
 	p.cmd, err = become(&e, `for f in $0; do echo 0 >"$f" || exit; done; exec "$@"`, files, args...)
 	return err
-}
-
-// view returns what a step may read besides its own files.
-func (s *Step) view() view {
-	v := s.Policy.view()
-	// Red Hat's certificates are links into the second.
-	for _, path := range []string{"/etc/resolv.conf", "/etc/pki/ca-trust"} {
-		if _, err := os.Stat(path); err == nil && s.Internet {
-			v.granted = append(v.granted, path)
-		}
-	}
-	return v
 }
 
 // become makes the command of a shell script that gets args and, as the last of them,
@@ -200,7 +185,7 @@ func (p *Process) bubblewrap(s *Step) []string {
 	default:
 		add("--unshare-user")
 	}
-	v := s.view()
+	v := s.Policy.view()
 	maps.DeleteFunc(v.masked, func(at, _ string) bool { return within(at, WorkDir) }) // Work covers them
 	m := mounts{made: map[string]bool{"/": true}}
 	m.show(v)
@@ -237,7 +222,7 @@ func (s *Step) CheckFiles() error {
 		return nil
 	}
 
-	v := s.view()
+	v := s.Policy.view()
 	taken := slices.Concat(v.granted, []string{"/dev", "/etc", "/proc", "/sys", WorkDir, DataDir, cmp.Or(s.Sockets, DataDir)})
 	taken = slices.AppendSeq(taken, maps.Keys(v.links))
 	for path := range s.Files {

@@ -8,7 +8,7 @@
 //	}
 //
 //	policy := &sandbox.Policy{Mode: sandbox.Auto, Work: dir}
-//	result, err := sandbox.Run(ctx, sandbox.Step{Policy: policy, Args: []string{"make"}, Log: "build.log", Timeout: time.Minute})
+//	end, err := sandbox.Execute(ctx, sandbox.Step{Policy: policy, Args: []string{"make"}, Log: "build.log", Timeout: time.Minute})
 //
 // A program sees an allow-list: its own directories, system libraries and compilers.
 // There are two ways to keep it to that, and Check refuses a system that has neither:

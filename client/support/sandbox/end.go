@@ -2,7 +2,6 @@ package sandbox
 
 import (
 	"fmt"
-	"strings"
 	"syscall"
 )
 
@@ -51,15 +50,3 @@ type Result string
 
 // Success is the result of a program that ended by itself, with status 0.
 const Success Result = "exit status 0"
-
-// TimedOut reports whether the program did not end in time.
-//
-// Deprecated: It reads the words of the result. Use End.Cause.
-func (r Result) TimedOut() bool { return strings.HasPrefix(string(r), "killed: not finished") }
-
-// Exceeded reports whether the program was ended for exceeding a limit, that of time included.
-//
-// Deprecated: It reads the words of the result. Use End.Exceeded.
-func (r Result) Exceeded() bool {
-	return strings.HasPrefix(string(r), "killed: ") || r == "signal: file size limit exceeded"
-}

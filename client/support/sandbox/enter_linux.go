@@ -30,7 +30,6 @@ type entry struct {
 	Masked      []string // in Read, and left out
 	Ports       []uint16 // the same of TCP, to connect to
 	Outlet      int      // a port to listen on for the test driver, or 0
-	Internet    bool     // all ports, and UDP for name servers
 	Dir         string
 	Env, Args   []string
 }
@@ -92,7 +91,7 @@ func enter(text string) error {
 	}
 	if e.Filter {
 		// A change of user clears the first.
-		err = errors.Join(unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0), unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), filterCalls(!e.Internet))
+		err = errors.Join(unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0), unix.Prctl(unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0), filterCalls())
 		if err != nil {
 			return fmt.Errorf("restricting system calls: %w", err)
 		}
@@ -172,9 +171,6 @@ func (e *entry) restrict() error {
 	}
 	for _, dir := range e.Write { // who syncs a new directory syncs the one above it as well
 		rules = append(rules, landlock.PathAccess(llsys.AccessFSReadDir, filepath.Dir(dir)))
-	}
-	if e.Internet {
-		return landlock.V4.RestrictPaths(rules...)
 	}
 	for _, port := range e.Ports {
 		rules = append(rules, landlock.ConnectTCP(port))

@@ -85,8 +85,8 @@ func newFilter(sharedNetwork bool) ([]bpf.RawInstruction, error) {
 }
 
 // filterCalls restricts this thread and what it becomes.
-func filterCalls(tcpOnly bool) error {
-	raw, err := newFilter(tcpOnly)
+func filterCalls() error {
+	raw, err := newFilter(true)
 	if err != nil {
 		return err
 	}

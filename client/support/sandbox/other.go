@@ -38,8 +38,5 @@ func (s *Step) CheckFiles() error { return nil }
 
 func (p *Process) begin() error {
 	p.all = child.New(p.cmd)
-	if p.terminal != nil {
-		return p.all.StartInTerminal()
-	}
 	return p.all.StartBound()
 }

@@ -52,10 +52,6 @@ func play(role string, args []string) {
 		name, _ := os.Hostname()
 		hosts, _ := os.ReadFile("/etc/hosts")
 		fmt.Println(err, slices.Contains(strings.Fields(string(hosts)), name))
-	case "download":
-		_, udp := net.Dial("udp", args[0])
-		_, tcp := net.Dial("tcp", args[0])
-		fmt.Println(errors.Join(udp, tcp))
 	case "connect": // by TCP alone, which is all that an outlet and the weaker sandbox have
 		conn, err := net.Dial("tcp", args[0])
 		if err == nil {
@@ -379,7 +375,8 @@ func (s *scene) run(t *testing.T, ours func(*Step), args ...string) (Result, str
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
-	r, err := Run(ctx, step)
+	end, err := Execute(ctx, step)
+	r := end.Result
 	if err != nil {
 		t.Fatalf("%q: %v", args, err)
 	}

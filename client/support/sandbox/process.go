@@ -29,9 +29,6 @@ type Step struct {
 	// Log gets what the program prints, appended to what it has. It must not lie
 	// where the program may write.
 	Log string
-	// Terminal, when set, is a terminal that the program has in place of the log. The caller
-	// closes it once the step has started.
-	Terminal *os.File
 	// Stdin, when set, is the program's standard input. The caller closes it once the step has started.
 	Stdin *os.File
 	// Ports are further TCP ports that a program without a network of its own may connect to, unless
@@ -53,20 +50,12 @@ type Step struct {
 	OwnNetwork bool
 	// Outlet, when set, is a port at which the program reaches this process. It needs OwnNetwork.
 	Outlet *Outlet
-	// Internet gives the program the network of this machine. It is never for a program of a submission.
-	Internet bool
-	// Timeout of Run; 0 means none but the context's.
+	// Timeout of Execute; 0 means none but the context's.
 	Timeout time.Duration
 	// Excused, when set, is a clock whose progress does not count towards Timeout.
 	Excused func() time.Duration
 	// Prepare, when set, may change the command of a program without a sandbox before it starts.
 	Prepare func(*exec.Cmd)
-}
-
-// Run is Execute for a caller that only reports how the program ended.
-func Run(ctx context.Context, s Step) (Result, error) {
-	end, err := Execute(ctx, s)
-	return end.Result, err
 }
 
 // Execute runs a step to its end. When its time is up, or ctx ends, everything in its
@@ -118,7 +107,6 @@ type Process struct {
 	kind        kind
 	cmd         *exec.Cmd
 	log         *os.File
-	terminal    *os.File // or nil
 	outlet      *Outlet  // or nil
 	work        string   // of its policy
 	temp        string   // directory of its temporary files
@@ -126,7 +114,7 @@ type Process struct {
 	containment          // what a sandbox has besides
 
 	killed atomic.Bool // by this process
-	late   atomic.Bool // Run's time was up
+	late   atomic.Bool // Execute's time was up
 	done   chan struct{}
 	end    End   // valid once done is closed
 	err    error // of this package; valid once done is closed
@@ -134,7 +122,7 @@ type Process struct {
 
 // Start starts a step. It succeeds only once the sandbox has come up and reached the command.
 func Start(s Step) (p *Process, err error) {
-	if err = s.Policy.Check(s.OwnNetwork || s.Internet); err == nil {
+	if err = s.Policy.Check(s.OwnNetwork); err == nil {
 		p, err = start(s.Policy.kind(), &s)
 	}
 	if err != nil && s.Policy.Mode != None { // without a sandbox, the program itself may be missing
@@ -155,7 +143,7 @@ func start(k kind, s *Step) (*Process, error) {
 	if err != nil {
 		return nil, err
 	}
-	p := &Process{kind: k, log: log, work: s.Policy.Work, terminal: s.Terminal, outlet: s.Outlet, done: make(chan struct{})}
+	p := &Process{kind: k, log: log, work: s.Policy.Work, outlet: s.Outlet, done: make(chan struct{})}
 	if err = p.prepare(s); err == nil {
 		if s.Stdin != nil {
 			p.cmd.Stdin = s.Stdin
@@ -223,9 +211,6 @@ func (p *Process) attend(started chan<- error) {
 	defer runtime.UnlockOSThread()
 	first := time.Now()
 	p.cmd.Stdout, p.cmd.Stderr = p.log, p.log
-	if p.terminal != nil {
-		p.cmd.Stdin, p.cmd.Stdout, p.cmd.Stderr = p.terminal, p.terminal, p.terminal
-	}
 	logged, _ := p.log.Seek(0, io.SeekEnd) // at worst, an error quotes too much
 	if err := p.begin(); err != nil {
 		started <- err

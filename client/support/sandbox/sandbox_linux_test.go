@@ -99,8 +99,8 @@ func TestTimeUp(t *testing.T) {
 		gone(t, nap)
 		ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)
 		defer cancel()
-		if r, err := Run(ctx, Step{Policy: s.policy, Args: []string{"sleep", nap}, Log: s.log, OwnNetwork: true}); !errors.Is(err, context.DeadlineExceeded) || r != "signal: killed" {
-			t.Errorf("the context ended: %s, %v", r, err)
+		if end, err := Execute(ctx, Step{Policy: s.policy, Args: []string{"sleep", nap}, Log: s.log, OwnNetwork: true}); !errors.Is(err, context.DeadlineExceeded) || end.Result != "signal: killed" {
+			t.Errorf("the context ended: %s, %v", end.Result, err)
 		}
 	})
 }

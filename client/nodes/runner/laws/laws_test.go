@@ -12,6 +12,7 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/judge"
+	"paxbank/client/judge/examine"
 	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/runner"
@@ -63,7 +64,7 @@ func everyBalanceIsJudged(t *testing.T, x *trial, set *record.Set) {
 	for _, n := range set.Nodes {
 		for item, balance := range n.Balances {
 			n.Balances[item] = impossible
-			v := judge.Quick(set, nil)
+			v := examine.Set(set, nil, 0).Report() // without the slow search for a serial order
 			n.Balances[item] = balance
 			// A record does not say where an item has been between its first cluster and the start of the set.
 			covered := x.kept && strings.Contains(x.csv(), fmt.Sprint("M(", item)) && slices.ContainsFunc(v.NotJudged, foreign)

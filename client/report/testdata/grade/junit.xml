@@ -15,7 +15,6 @@
    <property name="verdict" value="fail"></property>
    <property name="score" value="2.5"></property>
    <property name="max_score" value="10"></property>
-   <property name="tags" value="intra cross"></property>
    <property name="containment" value="own pid, mount and network namespaces"></property>
   </properties>
   <testcase name="invariant money c1" classname="Transfers" time="0.000"></testcase>
