@@ -115,7 +115,7 @@ func (c *benchCommand) consoleOptions(d *cli) (*stopwatch.Options, error) {
 			o.Pairs, o.Budget = c.Repeat, c.Budget
 		}
 	}
-	description, err := readConsole(c.Console)
+	description, err := d.readConsole(c.Console)
 	if err != nil {
 		return nil, err
 	}

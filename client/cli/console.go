@@ -10,10 +10,11 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
+	"paxbank/internal/yamlfile"
 )
 
 // readConsole reads the description of a console.
-func readConsole(path string) (*transcript.Console, error) {
+func (d *cli) readConsole(path string) (*transcript.Console, error) {
 	data, err := plan.ReadFile(path, plan.MaxCourse)
 	if err != nil {
 		return nil, usage("--console %s: %w", path, err)
@@ -22,6 +23,7 @@ func readConsole(path string) (*transcript.Console, error) {
 	if err != nil {
 		return nil, &exitError{result.ExitUsage, err}
 	}
+	d.noteEach(yamlfile.Warnings(path, data)...)
 	return c, nil
 }
 
@@ -59,7 +61,7 @@ func (f *harnessFlags) checkConsole(file string, step bool) error {
 func (f *harnessFlags) console(d *cli, file string, plans []*plan.Plan) (harness.Implementation, error) {
 	impl := harness.Implementation{Source: file, WorkDir: f.consoleDir(file)}
 	var err error
-	if impl.Console, err = readConsole(file); err != nil {
+	if impl.Console, err = d.readConsole(file); err != nil {
 		return impl, err
 	}
 	if missing := impl.Console.Missing(); missing != "" {

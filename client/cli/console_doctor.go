@@ -22,7 +22,7 @@ func (c *doctorCommand) examineConsole(d *cli) (int, error) {
 	if c.Console == "" || c.Attach || c.Server || c.NodeCmd != "" {
 		return result.ExitUsage, usage("a console is tested with: %s doctor TESTSET.csv --console FILE, and without --attach, --server or --node-cmd", invoked.Command())
 	}
-	description, err := readConsole(c.Console)
+	description, err := d.readConsole(c.Console)
 	if err != nil {
 		return result.ExitUsage, err
 	}

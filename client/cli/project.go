@@ -77,6 +77,7 @@ func (f *nodeFlags) project(d *cli) (*project.Project, error) {
 	case p.Name != project.File:
 		d.note("%s is read as %s", filepath.Join(p.Dir, p.Name), project.File)
 	}
+	d.noteEach(p.Warnings...)
 	if f.NoBuild || p.Build == "" {
 		return p, nil
 	}

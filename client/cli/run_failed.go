@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"paxbank/client/harness"
+	"paxbank/client/input/legacy"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/judge"
@@ -142,7 +143,7 @@ func storedInputs(run string) (inputs []plan.Input) {
 		name := entry.Name()
 		if name == plan.TestSetInput || name == plan.ExpectedInput || filepath.Ext(name) == ".yaml" {
 			data, _ := plan.ReadFile(filepath.Join(run, name), plan.MaxTestSet)
-			inputs = append(inputs, plan.Input{Name: name, Data: data})
+			inputs = append(inputs, plan.Input{Name: name, Data: legacy.Migrate(data)})
 		}
 	}
 	return inputs

@@ -11,6 +11,7 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/client/support/textfmt"
+	"paxbank/internal/textfile"
 )
 
 // transcriptCommand is `client transcript`.
@@ -34,7 +35,7 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 	}
 	p, console := plans[0], &transcript.Console{}
 	if c.Console != "" {
-		if console, err = readConsole(c.Console); err != nil {
+		if console, err = d.readConsole(c.Console); err != nil {
 			return result.ExitUsage, err
 		}
 	}
@@ -54,7 +55,12 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 		if err != nil {
 			return result.ExitUsage, usage("output %s: %w", path, err)
 		}
-		results = append(results, judgePrintout(path, run.Read(console, string(data))))
+		verdict := judgePrintout(path, run.Read(console, string(data)))
+		// A program may print a zero byte by mistake, so one counts only if nothing was understood.
+		if len(verdict.Silent()) == len(verdict.Sets) && textfile.IsBinary(textfile.Decode(data)) {
+			return result.ExitUsage, usage("output %s: the file is not text (save it as UTF-8)", path)
+		}
+		results = append(results, verdict)
 	}
 	d.note("%s", p.Bank)
 	d.noteEach(p.Warnings...)

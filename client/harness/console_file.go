@@ -28,7 +28,7 @@ func (p *consoleProgram) numbersOfReadableSets() (numbers []int) {
 // replaceTestSet replaces the whole test set in o with the program's file: the sets in p.originalNumbers, renumbered
 // and followed by a spare set where that applies. It returns an operator.LimitError, which blames paxbank and not the
 // project, if the program cannot be started with such a file.
-func (p *consoleProgram) replaceTestSet(o *operator.Options) (err error) {
+func (p *consoleProgram) replaceTestSet(o *operator.Options) error {
 	wholeFile := o.TestSet
 	firstNumber := p.originalNumbers[0]
 	if p.renumbersSets() {
@@ -38,10 +38,7 @@ func (p *consoleProgram) replaceTestSet(o *operator.Options) (err error) {
 
 	// Cut finds the sets by their lines in the original file, so it takes the original numbers.
 	keepsSet := func(number int) bool { return slices.Contains(p.originalNumbers, number) }
-	o.TestSet, err = p.plan.File.Cut(o.TestSet, keepsSet)
-	if err != nil {
-		return &operator.LimitError{Err: fmt.Errorf("%s: %w", p.plan.Path, err)}
-	}
+	o.TestSet = p.plan.File.Cut(o.TestSet, keepsSet)
 
 	getsFreshWorkingDir := p.description.RunsInCopy()
 	if !getsFreshWorkingDir {

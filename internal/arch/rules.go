@@ -17,14 +17,14 @@ var (
 	core = []string{
 		"server/ids", "server/bank", "server/paxos", "server/twopc", "server/replica", "server/tracing",
 		"server/internal/ringmap", "server/internal/freelist",
-		"internal/topology", "internal/disjoint", "internal/trace", "internal/reshard",
+		"internal/topology", "internal/disjoint", "internal/trace", "internal/reshard", "internal/textfile", "internal/yamlfile",
 	}
 	// pure are all pure packages. Those outside of the core use time.Duration, and libraries such as gocsv.
 	pure = slices.Concat(core, []string{
 		"client/record/...", "client/judge/...",
 		"client/support/crashlog", "client/support/lists", "client/support/textfmt",
 		"client/input/condition", "client/input/course", "client/input/faults", "client/input/outcome", "client/input/owners",
-		"client/input/rowkind", "client/input/setting", "client/input/testset", "client/input/traffic",
+		"client/input/legacy", "client/input/rowkind", "client/input/setting", "client/input/testset", "client/input/traffic",
 		"client/nodes/failover", "client/nodes/progress",
 		"client/console/handout", "client/console/recipe", "client/console/screen", "client/console/settle",
 		"client/console/transcript", "client/console/trust",

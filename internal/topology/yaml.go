@@ -1,15 +1,14 @@
 package topology
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"regexp"
 	"sort"
 	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
+
+	"paxbank/internal/yamlfile"
 )
 
 // DefaultBalance is the initial balance if a topology file has none.
@@ -29,98 +28,33 @@ const DefaultBalance = 10
 // type are errors of the form "name:line: what is wrong". The topology returned
 // is valid.
 func ParseYAML(name string, data []byte) (*Topology, error) {
-	p := yamlFile{name: name}
-	root, err := p.document(data)
-	if err != nil {
+	r := yamlfile.Reader{Name: name, Needs: "`clusters:`"}
+	root := r.Document(data)
+	if err := r.Err(); err != nil {
 		return nil, err
 	}
-	return p.topology(root)
+	return yamlFile{name}.topology(root)
 }
 
-// yamlFile reads the syntax tree itself, because the decoder's errors contain Go types
-// and those of Validate no line numbers.
+// yamlFile checks the rules of Validate on the syntax tree, which has the line numbers. It stops at the first error,
+// since later fields depend on earlier ones.
 type yamlFile struct{ name string }
 
 func (p yamlFile) errorf(line int, format string, args ...any) error {
 	return fmt.Errorf("%s:%d: %s", p.name, line, fmt.Sprintf(format, args...))
 }
 
-// yamlLine finds the line number in a syntax error of the library.
-var yamlLine = regexp.MustCompile(`\bline (\d+)(?:, column \d+|\.\d+)?:? ?`)
-
-func (p yamlFile) document(data []byte) (*yaml.Node, error) {
-	dec := yaml.NewDecoder(strings.NewReader(string(data)))
-	var doc yaml.Node
-	err := dec.Decode(&doc)
-	if errors.Is(err, io.EOF) {
-		return nil, p.errorf(1, "the file is empty; it needs `clusters:`")
-	}
-	if err != nil {
-		line, msg := 1, strings.TrimPrefix(strings.ReplaceAll(err.Error(), "\n", " "), "yaml: ")
-		if m := yamlLine.FindStringSubmatchIndex(msg); m != nil {
-			line, _ = strconv.Atoi(msg[m[2]:m[3]])
-			msg = msg[:m[0]] + msg[m[1]:]
-		}
-		return nil, p.errorf(line, "not YAML: %s", strings.TrimSpace(msg))
-	}
-	var more yaml.Node
-	if err := dec.Decode(&more); !errors.Is(err, io.EOF) {
-		return nil, p.errorf(max(more.Line, 1), "more than one YAML document in the file")
-	}
-	if doc.Kind != yaml.DocumentNode || len(doc.Content) != 1 {
-		return nil, p.errorf(1, "the file is empty; it needs `clusters:`")
-	}
-	return doc.Content[0], nil
-}
-
-// field is one key of a mapping.
-type field struct {
-	key   *yaml.Node
-	value *yaml.Node
-}
-
-// fields returns the entries of a mapping by key. what is its name in errors.
-func (p yamlFile) fields(n *yaml.Node, what string, known ...string) (map[string]field, error) {
-	if n.Kind != yaml.MappingNode {
-		return nil, p.errorf(n.Line, "%s must be a mapping with %s", what, strings.Join(known, ", "))
-	}
-	fields := map[string]field{}
-	for i := 0; i+1 < len(n.Content); i += 2 {
-		k, v := n.Content[i], resolveAlias(n.Content[i+1])
-		ok := false
-		for _, s := range known {
-			ok = ok || s == k.Value
-		}
-		if !ok {
-			return nil, p.errorf(k.Line, "%s has no field %q; it may have %s", what, k.Value, strings.Join(known, ", "))
-		}
-		if _, twice := fields[k.Value]; twice {
-			return nil, p.errorf(k.Line, "%s has the field %s twice", what, k.Value)
-		}
-		fields[k.Value] = field{k, v}
-	}
-	return fields, nil
-}
-
-func resolveAlias(n *yaml.Node) *yaml.Node {
-	for n.Kind == yaml.AliasNode && n.Alias != nil {
-		n = n.Alias
-	}
-	return n
+// fields returns the values of a mapping by key. what is its name in errors.
+func (p yamlFile) fields(n *yaml.Node, what string, known ...string) (yamlfile.Fields, error) {
+	r := yamlfile.Reader{Name: p.name}
+	fields := r.Mapping(n, what, known...)
+	return fields, r.Err()
 }
 
 func (p yamlFile) list(n *yaml.Node, what string) ([]*yaml.Node, error) {
-	if n.Kind != yaml.SequenceNode {
-		return nil, p.errorf(n.Line, "%s must be a list", what)
-	}
-	if len(n.Content) == 0 {
-		return nil, p.errorf(n.Line, "%s is an empty list", what)
-	}
-	all := make([]*yaml.Node, len(n.Content))
-	for i, c := range n.Content {
-		all[i] = resolveAlias(c)
-	}
-	return all, nil
+	r := yamlfile.Reader{Name: p.name}
+	list := r.List(n, what)
+	return list, r.Err()
 }
 
 func (p yamlFile) number(n *yaml.Node, what string) (int64, error) {
@@ -152,18 +86,18 @@ func (p yamlFile) topology(root *yaml.Node) (*Topology, error) {
 		return nil, p.errorf(root.Line, "the topology has no `clusters`")
 	}
 	if f, ok := fields["initial_balance"]; ok {
-		if t.InitialBalance, err = p.number(f.value, "initial_balance"); err != nil {
+		if t.InitialBalance, err = p.number(f, "initial_balance"); err != nil {
 			return nil, err
 		}
 		if t.InitialBalance < 0 {
-			return nil, p.errorf(f.value.Line, "initial_balance is negative: %d", t.InitialBalance)
+			return nil, p.errorf(f.Line, "initial_balance is negative: %d", t.InitialBalance)
 		}
 	}
-	if err := p.clusters(t, clusters.value); err != nil {
+	if err := p.clusters(t, clusters); err != nil {
 		return nil, err
 	}
-	if f, ok := fields["balances"]; ok && f.value.Tag != "!!null" {
-		if err := p.balances(t, f.value); err != nil {
+	if f, ok := fields["balances"]; ok && f.Tag != "!!null" {
+		if err := p.balances(t, f); err != nil {
 			return nil, err
 		}
 	}
@@ -172,13 +106,13 @@ func (p yamlFile) topology(root *yaml.Node) (*Topology, error) {
 			return nil, err
 		}
 	}
-	if f, ok := fields["item_names"]; ok && f.value.Tag != "!!null" {
-		if err := p.itemNames(t, f.value); err != nil {
+	if f, ok := fields["item_names"]; ok && f.Tag != "!!null" {
+		if err := p.itemNames(t, f); err != nil {
 			return nil, err
 		}
 	}
 	if err := t.Validate(); err != nil {
-		return nil, p.errorf(clusters.key.Line, "%v", err)
+		return nil, p.errorf(clusters.Line, "%v", err)
 	}
 	return t, nil
 }
@@ -218,7 +152,7 @@ func (p yamlFile) clusters(t *Topology, n *yaml.Node) error {
 		}
 		c := Cluster{ID: fmt.Sprintf("c%d", i+1)}
 		if id, ok := f["id"]; ok {
-			if c.ID, err = p.text(id.value, "id of "+what); err != nil {
+			if c.ID, err = p.text(id, "id of "+what); err != nil {
 				return err
 			}
 		}
@@ -230,7 +164,7 @@ func (p yamlFile) clusters(t *Topology, n *yaml.Node) error {
 		if !ok {
 			return p.errorf(cn.Line, "%s has no `nodes`", what)
 		}
-		nodeList, err := p.list(nodes.value, "nodes of "+what)
+		nodeList, err := p.list(nodes, "nodes of "+what)
 		if err != nil {
 			return err
 		}
@@ -285,11 +219,11 @@ func (p yamlFile) node(n *yaml.Node, what string) (Node, error) {
 		return Node{}, p.errorf(n.Line, "a node of %s has no `id`", what)
 	}
 	var node Node
-	if node.ID, err = p.text(id.value, "id of a node of "+what); err != nil {
+	if node.ID, err = p.text(id, "id of a node of "+what); err != nil {
 		return Node{}, err
 	}
-	if a, ok := f["address"]; ok && a.value.Tag != "!!null" && a.value.Value != "" {
-		if node.Address, err = p.text(a.value, "address of node "+node.ID); err != nil {
+	if a, ok := f["address"]; ok && a.Tag != "!!null" && a.Value != "" {
+		if node.Address, err = p.text(a, "address of node "+node.ID); err != nil {
 			return Node{}, err
 		}
 	}
@@ -297,7 +231,7 @@ func (p yamlFile) node(n *yaml.Node, what string) (Node, error) {
 }
 
 // ranges reads first_item and last_item, or items.
-func (p yamlFile) ranges(f map[string]field, n *yaml.Node, what string) ([]rangeAt, error) {
+func (p yamlFile) ranges(f yamlfile.Fields, n *yaml.Node, what string) ([]rangeAt, error) {
 	first, hasFirst := f["first_item"]
 	last, hasLast := f["last_item"]
 	items, hasItems := f["items"]
@@ -317,14 +251,14 @@ func (p yamlFile) ranges(f map[string]field, n *yaml.Node, what string) ([]range
 	}
 	switch {
 	case hasItems && (hasFirst || hasLast):
-		return nil, p.errorf(items.key.Line, "%s has both `items` and `first_item`/`last_item`; keep one", what)
+		return nil, p.errorf(items.Line, "%s has both `items` and `first_item`/`last_item`; keep one", what)
 	case hasFirst && hasLast:
-		r, err := one(first.value, last.value, "first_item", "last_item")
+		r, err := one(first, last, "first_item", "last_item")
 		return []rangeAt{r}, err
 	case hasFirst || hasLast || !hasItems:
 		return nil, p.errorf(n.Line, "%s needs first_item and last_item, or items", what)
 	}
-	list, err := p.list(items.value, "items of "+what)
+	list, err := p.list(items, "items of "+what)
 	if err != nil {
 		return nil, err
 	}
@@ -339,7 +273,7 @@ func (p yamlFile) ranges(f map[string]field, n *yaml.Node, what string) ([]range
 		if !okA || !okB {
 			return nil, p.errorf(rn.Line, "an item range of %s needs first and last", what)
 		}
-		r, err := one(a.value, b.value, "first", "last")
+		r, err := one(a, b, "first", "last")
 		if err != nil {
 			return nil, err
 		}
@@ -354,7 +288,7 @@ func (p yamlFile) balances(t *Topology, n *yaml.Node) error {
 	}
 	t.Balances = make(map[int64]int64, len(n.Content)/2)
 	for i := 0; i+1 < len(n.Content); i += 2 {
-		k, v := n.Content[i], resolveAlias(n.Content[i+1])
+		k, v := n.Content[i], yamlfile.ResolveAlias(n.Content[i+1])
 		item, err := p.number(k, "an item of balances")
 		if err != nil {
 			return err
@@ -386,7 +320,7 @@ func (p yamlFile) itemNames(t *Topology, n *yaml.Node) error {
 	t.ItemNames = make(map[int64]string, len(n.Content)/2)
 	names := make(map[string]bool, len(n.Content)/2)
 	for i := 0; i+1 < len(n.Content); i += 2 {
-		k, v := n.Content[i], resolveAlias(n.Content[i+1])
+		k, v := n.Content[i], yamlfile.ResolveAlias(n.Content[i+1])
 		name, err := p.text(k, "a name of item_names")
 		if err != nil {
 			return err

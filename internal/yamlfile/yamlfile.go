@@ -1,4 +1,4 @@
-// Package yamlfile reads YAML files that people write: project files, suites and course files.
+// Package yamlfile reads YAML files that people write: project files, suites, course files and topologies.
 // It collects all errors, each with its line. The decoder of the library stops early, and its
 // errors mention Go types.
 //
@@ -11,25 +11,22 @@
 package yamlfile
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"go.yaml.in/yaml/v4"
-	"golang.org/x/text/encoding/charmap"
 )
 
 // Reader reads a YAML tree and collects all errors.
 type Reader struct {
 	Name string // of the file, for errors
-	errs []lineError
+	// Needs is what the error about an empty file asks for. Optional.
+	Needs string
+	errs  []lineError
 }
 
 type lineError struct {
@@ -53,63 +50,6 @@ func (r *Reader) Err() error {
 		list[i] = e.error
 	}
 	return errors.Join(list...)
-}
-
-// yamlLine matches the line number in a syntax error of the library.
-var yamlLine = regexp.MustCompile(`\bline (\d+)(?:, column \d+|\.\d+)?:? ?`)
-
-var (
-	tabIndent = regexp.MustCompile(`(?m)^ *\t[ \t]*[^\s#]`)
-	oddSpace  = regexp.MustCompile(`(?m)^ *(?:-|[\w-]+: *)?[\x{a0}\x{2007}\x{202f}]`)
-)
-
-// invisible finds a character that looks like a space and is none in YAML. Tabs are allowed in some places, so
-// they are blamed only for a file that is broken.
-func invisible(text string, broken bool) (line int, what string) {
-	at, what := oddSpace.FindStringIndex(text), "a no-break space"
-	if at == nil && broken {
-		at, what = tabIndent.FindStringIndex(text), "a tab in its indentation"
-	}
-	if at == nil {
-		return 0, ""
-	}
-	return strings.Count(text[:at[0]], "\n") + 1, what
-}
-
-// Document returns the root of the only document in the file. If there is none, it
-// reports an error and returns nil.
-func (r *Reader) Document(data []byte) *yaml.Node {
-	// The library reads UTF-8, and UTF-16 with a byte order mark.
-	if !utf8.Valid(data) && !bytes.ContainsRune(data, 0) {
-		data, _ = charmap.Windows1252.NewDecoder().Bytes(data) // every byte has a character
-	}
-	decoder := yaml.NewDecoder(strings.NewReader(string(data)))
-	var doc, more yaml.Node
-	err := decoder.Decode(&doc)
-	if line, what := invisible(string(data), err != nil); line > 0 {
-		r.Bad(line, "not YAML: the line has %s (replace it by ordinary spaces)", what)
-		return nil
-	}
-	switch {
-	case errors.Is(err, io.EOF), err == nil && (doc.Kind != yaml.DocumentNode || len(doc.Content) != 1):
-		r.Bad(1, "the file is empty")
-		return nil
-	case err != nil:
-		line, text := 1, strings.TrimPrefix(strings.ReplaceAll(err.Error(), "\n", " "), "yaml: ")
-		if m := yamlLine.FindStringSubmatchIndex(text); m != nil {
-			line, _ = strconv.Atoi(text[m[2]:m[3]])
-			text = text[:m[0]] + text[m[1]:]
-		}
-		if strings.Contains(text, "mapping values") {
-			text = strings.TrimSpace(text) + ` (fields begin in the first column, and a value that contains ": " needs quotes)`
-		}
-		r.Bad(line, "not YAML: %s", strings.TrimSpace(text))
-		return nil
-	}
-	if err := decoder.Decode(&more); !errors.Is(err, io.EOF) {
-		r.Bad(max(more.Line, 1), "more than one YAML document in the file")
-	}
-	return doc.Content[0]
 }
 
 // Fields has the values of a mapping by key.

@@ -1,7 +1,6 @@
 package describe
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"paxbank/client/support/escape"
+	"paxbank/internal/textfile"
 )
 
 const (
@@ -34,11 +34,12 @@ func ReadIn(dir, name string) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, maxFile))
-	if bytes.IndexByte(text, 0) >= 0 {
+	data, err := io.ReadAll(io.LimitReader(f, maxFile))
+	text := textfile.Decode(data)
+	if textfile.IsBinary(text) {
 		return "", fmt.Errorf("%s is no text in UTF-8", name)
 	}
-	return strings.ReplaceAll(strings.TrimPrefix(string(text), "\ufeff"), "\r\n", "\n"), err
+	return strings.ReplaceAll(text, "\r\n", "\n"), err
 }
 
 // filesWith returns the files whose path has some text, those near the top first.

@@ -1,7 +1,6 @@
 package recipe
 
 import (
-	"bytes"
 	"io"
 	"io/fs"
 	"path"
@@ -11,6 +10,7 @@ import (
 	"strings"
 
 	"paxbank/client/support/escape"
+	"paxbank/internal/textfile"
 )
 
 // These limits are far above a course project. They keep a huge archive from filling the memory.
@@ -104,11 +104,11 @@ func readStart(files fs.FS, name string, limit int64) []byte {
 }
 
 func readText(files fs.FS, name string) string {
-	text := readStart(files, name, maxFileBytes)
-	if bytes.IndexByte(text, 0) >= 0 {
+	text := textfile.Decode(readStart(files, name, maxFileBytes))
+	if textfile.IsBinary(text) {
 		return ""
 	}
-	return strings.ReplaceAll(strings.TrimPrefix(string(text), "\ufeff"), "\r\n", "\n")
+	return strings.ReplaceAll(text, "\r\n", "\n")
 }
 
 // Files leaves out the folders of libraries and of earlier builds.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"paxbank/client/input/testset"
+	"paxbank/internal/textfile"
 	"paxbank/internal/topology"
 )
 
@@ -15,10 +16,10 @@ func dialectOf(file *testset.File, data []byte) testset.Dialect {
 // Renumbered returns a test set in which the given sets have the numbers 1, 2, …, on the same lines.
 // Many programs look their sets up by a counter.
 func Renumbered(file *testset.File, data []byte, numbers []int) []byte {
-	if len(numbers) == len(file.Sets) || slices.Contains(data, 0) || !dialectOf(file, data).Numbered {
+	if len(numbers) == len(file.Sets) || !dialectOf(file, data).Numbered {
 		return data
 	}
-	lines, next := strings.SplitAfter(string(data), "\n"), 0
+	lines, next := strings.SplitAfter(textfile.Decode(data), "\n"), 0
 	for i, set := range file.Sets {
 		if !slices.Contains(numbers, set.Number) {
 			continue
@@ -28,14 +29,15 @@ func Renumbered(file *testset.File, data []byte, numbers []int) []byte {
 			lines[k] = testset.WithSetNumber(lines[k], next)
 		}
 	}
-	return []byte(strings.Join(lines, ""))
+	return textfile.EncodeLike(data, strings.Join(lines, ""))
 }
 
 // Padded returns some sets of a file followed by one that is never run, with the given number. Many
 // programs end after their last set, before its balances can be asked for.
 func Padded(file *testset.File, data, sets []byte, number int, t *topology.Topology) []byte {
-	if d := dialectOf(file, data); len(file.Sets) > 1 && d.Own && !slices.Contains(data, 0) {
-		return d.Pad(sets, number, t)
+	if d := dialectOf(file, data); len(file.Sets) > 1 && d.Own {
+		padded := d.Pad([]byte(textfile.Decode(sets)), number, t)
+		return textfile.EncodeLike(sets, string(padded))
 	}
 	return sets
 }

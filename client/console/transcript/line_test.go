@@ -184,11 +184,9 @@ func TestUnreadTextIsQuoted(t *testing.T) {
 
 func TestUTF16(t *testing.T) {
 	for _, order := range []unicode.Endianness{unicode.LittleEndian, unicode.BigEndian} {
-		for _, mark := range []unicode.BOMPolicy{unicode.UseBOM, unicode.IgnoreBOM} {
-			text, err := unicode.UTF16(order, mark).NewEncoder().String("Set 2\r\nPrintBalance(21) n1 → 8\r\n")
-			if got := balances(&Console{}, text, 2, 1, 2); err != nil || got != "n1/21=8" {
-				t.Errorf("%q: got %q, %v", text, got, err)
-			}
+		text, err := unicode.UTF16(order, unicode.UseBOM).NewEncoder().String("Set 2\r\nPrintBalance(21) n1 → 8\r\n")
+		if got := balances(&Console{}, text, 2, 1, 2); err != nil || got != "n1/21=8" {
+			t.Errorf("%q: got %q, %v", text, got, err)
 		}
 	}
 }

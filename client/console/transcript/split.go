@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"paxbank/internal/textfile"
 	"paxbank/internal/topology"
 )
 
@@ -16,6 +17,15 @@ import (
 func (c *Console) Split(text string, sets []int, t *topology.Topology) map[int][]Part {
 	text = decoded(text)
 	return c.split(text, sets, t, c.typedSets(text, sets, t)).parts
+}
+
+// decoded returns the text of a saved output, with line feeds.
+func decoded(saved string) string {
+	text := textfile.Decode([]byte(saved))
+	if !strings.Contains(text, "\n") { // its lines end with carriage returns alone
+		return strings.ReplaceAll(text, "\r", "\n")
+	}
+	return text
 }
 
 // typedSets reports whether the sets of an output begin where `next` was typed. That may be missing in it.

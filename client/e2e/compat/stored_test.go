@@ -244,3 +244,33 @@ func TestLockHoldersAndNamedAccountsOpen(t *testing.T) {
 	// The stored benchmark has the trials of its search.
 	expect("bench --clusters 1 --nodes-per-cluster 1 --duration 1s --warmup 0s --compare light/bench/latest", "Compared with")
 }
+
+func TestFilesInWindows1252Open(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "tar", "gzip")
+	t.Parallel()
+	client, dir := testenv.Program(t, "client"), t.TempDir()
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.13.0.tar.gz", "-C", dir)
+
+	expect := func(line, want string) {
+		t.Helper()
+		if out := testenv.Run(t, dir, append([]string{client}, strings.Fields(line)...)...); !strings.Contains(out, want) {
+			t.Errorf("%s does not print %q:\n%s", line, want, out)
+		}
+	}
+
+	// A command of the run has a no-break space, and its title an accent.
+	expect("regrade results/latin/latest --write", "pass, 2 of 2 points")
+	if summary := testenv.ReadFile(t, dir, "results/latin/latest/summary.txt"); !strings.Contains(summary, "Café") {
+		t.Errorf("the title is lost:\n%s", summary)
+	}
+
+	const grade = "grade hal --suite latin.yaml --sandbox none --slow-machine-ok"
+	expect(grade, "(unchanged)")
+	for _, line := range []string{"grade --suite latin.yaml", "grade --suite latin.yaml --again", grade + " --again"} {
+		expect(line, "Windows-1252")
+		if got, want := testenv.ReadFile(t, dir, "results/class/latin/upload.csv"), "\ufeffStudent,Login,Lab\nRenée,hal,5\n"; got != want {
+			t.Errorf("%s: upload.csv is %q, want %q", line, got, want)
+		}
+	}
+}

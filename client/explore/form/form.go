@@ -4,7 +4,6 @@
 package form
 
 import (
-	"bytes"
 	"fmt"
 	"os"
 	"slices"
@@ -12,6 +11,7 @@ import (
 
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
+	"paxbank/internal/textfile"
 	"paxbank/internal/topology"
 )
 
@@ -37,11 +37,7 @@ func Of(course *plan.Plan, flags plan.Options) (*Form, error) {
 			f.traits[t] = true
 		}
 	}
-	data := Text(course)
-	if bytes.IndexByte(data, 0) >= 0 {
-		return nil, fmt.Errorf("%s: its style can be copied only if it is UTF-8; this one is UTF-16", course.Path)
-	}
-	text := strings.TrimPrefix(string(data), "\ufeff")
+	text := textfile.Decode(Text(course))
 	if !strings.Contains(text, "\n") {
 		text = strings.ReplaceAll(text, "\r", "\n")
 	}

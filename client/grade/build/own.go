@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/grade/intake"
 	"paxbank/client/support/sandbox"
+	"paxbank/internal/textfile"
 )
 
 const (
@@ -25,7 +26,7 @@ func (c *Copy) ownFiles() ownFiles {
 	known := map[string][]ownFile{}
 	// Scripts are repaired in the copy, and may get another first line.
 	plain := func(text []byte) []byte {
-		text = bytes.ReplaceAll(bytes.TrimPrefix(text, []byte("\ufeff")), []byte("\r"), nil)
+		text = bytes.ReplaceAll([]byte(textfile.Decode(text)), []byte("\r"), nil)
 		if bytes.HasPrefix(text, []byte("#!")) {
 			_, text, _ = bytes.Cut(text, []byte("\n"))
 		}

@@ -9,8 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+	"paxbank/internal/textfile"
 )
 
 // maxFile is the size from which a file is not read further.
@@ -145,7 +144,7 @@ func (s *source) read(name string) string {
 		return ""
 	}
 	defer f.Close()
-	text, _ := io.ReadAll(transform.NewReader(io.LimitReader(f, maxFile), unicode.BOMOverride(transform.Nop)))
+	text, _ := io.ReadAll(textfile.NewReader(io.LimitReader(f, maxFile)))
 	return string(text)
 }
 

@@ -134,8 +134,8 @@ func withRepeated(sec *suite.Section, r *score.SectionRun, number int) *suite.Se
 	if sec.Generated == nil || !sec.Generated.Like {
 		return sec
 	}
-	// A single set gets a second one, as in form.Write. Cut fails only for UTF-16, which is never generated.
-	text, _ := sec.Plan.File.Cut(form.Text(sec.Plan), func(set int) bool { return set <= max(number, 2) })
+	// A single set gets a second one, as in form.Write.
+	text := sec.Plan.File.Cut(form.Text(sec.Plan), func(set int) bool { return set <= max(number, 2) })
 	if c := r.Confirmation(number); c != nil && c.Reduced != "" {
 		text = []byte(c.Reduced)
 	}

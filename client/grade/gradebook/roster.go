@@ -20,8 +20,10 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/store"
 	"paxbank/client/grade/suite"
+	"paxbank/client/input/legacy"
 	"paxbank/client/input/plan"
 	"paxbank/client/support/textfmt"
+	"paxbank/internal/textfile"
 )
 
 // Files of a class that has a roster.
@@ -65,7 +67,11 @@ func ReadRoster(s *suite.Suite, export, key, column string) (*Roster, error) {
 }
 
 func (r *Roster) parse(s *suite.Suite) (*roster.Roster, error) {
-	return roster.Parse(disk.Shown(r.Export), r.data, roster.Options{Key: r.Key, Column: r.Column, Max: score.Format(suite.RosterMax(s)), Default: r.Column == s.Name})
+	data := r.data
+	if !r.given {
+		data = legacy.Migrate(data)
+	}
+	return roster.Parse(disk.Shown(r.Export), data, roster.Options{Key: r.Key, Column: r.Column, Max: score.Format(suite.RosterMax(s)), Default: r.Column == s.Name})
 }
 
 // OpenRoster takes the roster that was given, or else the one that the class has, if any.
@@ -85,6 +91,10 @@ func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) err
 		}
 	case err == nil:
 		r = stored
+		if len(textfile.Flaws(textfile.Decode(r.data))) > 0 {
+			const format = "the roster of this class is not UTF-8, and is read as Windows-1252; if names are garbled, save %s as CSV UTF-8 and name it with --roster"
+			r.notes = append(r.notes, fmt.Sprintf(format, disk.Shown(r.Export)))
+		}
 		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) && store.Hash(now) != r.Written {
 			r.notes = append(r.notes, fmt.Sprintf("%s has changed, and is not read again unless --roster names it", disk.Shown(r.Export)))
 		}

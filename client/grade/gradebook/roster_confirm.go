@@ -1,7 +1,6 @@
 package gradebook
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -18,6 +17,7 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/input/plan"
 	"paxbank/client/support/textfmt"
+	"paxbank/internal/textfile"
 	"paxbank/internal/yamlfile"
 )
 
@@ -71,7 +71,7 @@ func (c *Class) propose() error {
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		data = []byte(confirmedIntroduction)
-	} else if err != nil || bytes.ContainsRune(data, 0) { // UTF-16 cannot be added to; MatchesFile has the proposals too
+	} else if err != nil {
 		return err
 	}
 	// A line replaces all matches of its submission, so it repeats the certain ones.
@@ -81,18 +81,18 @@ func (c *Class) propose() error {
 			certain[m.Submission] = append(certain[m.Submission], strconv.Quote(m.Row))
 		}
 	}
-	size := len(data)
+	text, added := textfile.Decode(data), ""
 	for _, m := range r.matches {
 		if _, decided := r.confirmations[m.Submission]; m.Status != roster.Proposed || decided {
 			continue
 		}
 		line := fmt.Sprintf("%q: [%s]", m.Submission, strings.Join(slices.Concat(certain[m.Submission], []string{strconv.Quote(m.Row)}), ", "))
-		if !bytes.Contains(data, []byte(line)) {
-			data = fmt.Appendf(data, "\n# %s  # %s\n", line, textfmt.OneLine(strings.TrimPrefix(m.Student+": "+m.Reason, ": ")))
+		if !strings.Contains(text+added, line) {
+			added += fmt.Sprintf("\n# %s  # %s\n", line, textfmt.OneLine(strings.TrimPrefix(m.Student+": "+m.Reason, ": ")))
 		}
 	}
-	if len(data) == size && err == nil {
+	if added == "" && err == nil {
 		return nil
 	}
-	return disk.Replace(path, disk.Private, disk.Writing(data))
+	return disk.Replace(path, disk.Private, disk.Writing(textfile.EncodeLike(data, text+added)))
 }

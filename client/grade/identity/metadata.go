@@ -9,9 +9,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v4"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
+
+	"paxbank/internal/textfile"
 )
 
 // gradescopeFile lies beside the folders of Gradescope's download.
@@ -103,11 +102,7 @@ type receipt struct {
 }
 
 func readReceipt(data []byte, id Identity) receipt {
-	decoded, _, _ := transform.Bytes(unicode.BOMOverride(transform.Nop), data) // invalid units are replaced
-	text := string(decoded)
-	if strings.ToValidUTF8(text, "") != text {
-		text, _ = charmap.Windows1252.NewDecoder().String(text) // every byte has a character
-	}
+	text := strings.ToValidUTF8(textfile.Decode(data), "\ufffd")
 	r, previous := receipt{originals: map[string]string{}}, ""
 	for i, line := range strings.Split(strings.TrimSpace(text), "\n") {
 		value := ""

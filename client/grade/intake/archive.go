@@ -17,8 +17,6 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/text/encoding/charmap"
-
 	"paxbank/client/support/textfmt"
 )
 
@@ -81,7 +79,7 @@ func walkZip(f *os.File, each func(member) error) error {
 	}
 	for _, file := range archive.File {
 		// Names without UTF-8 are in code page 437 (APPNOTE, appendix D). PowerShell 5 writes backslashes.
-		name := strings.ReplaceAll(toUTF8(file.Name, charmap.CodePage437), `\`, "/")
+		name := strings.ReplaceAll(zipName(file.Name), `\`, "/")
 		m := member{name: path.Clean(name), mode: file.Mode(), size: int64(min(file.UncompressedSize64, 1<<60)), modified: file.Modified, open: file.Open, seekable: true}
 		if strings.HasSuffix(name, "/") {
 			m.mode = fs.ModeDir
@@ -131,10 +129,10 @@ func walkTar(r io.Reader, each func(member) error) error {
 		}
 		var content io.Reader = archive
 		if h.Linkname != "" {
-			content = strings.NewReader(toUTF8(h.Linkname, charmap.Windows1252))
+			content = strings.NewReader(fileName(h.Linkname))
 		}
 		err = each(member{
-			name: path.Clean(toUTF8(h.Name, charmap.Windows1252)), mode: h.FileInfo().Mode(), size: max(h.Size, 0), hardLink: h.Typeflag == tar.TypeLink,
+			name: path.Clean(fileName(h.Name)), mode: h.FileInfo().Mode(), size: max(h.Size, 0), hardLink: h.Typeflag == tar.TypeLink,
 			modified: h.ModTime, open: func() (io.ReadCloser, error) { return io.NopCloser(content), nil },
 		})
 		if err != nil {

@@ -12,8 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/text/encoding/charmap"
-
 	"paxbank/client/grade/identity"
 	"paxbank/client/support/textfmt"
 )
@@ -43,7 +41,7 @@ func (p Part) Base() string {
 	if p.Member != "" {
 		return path.Base(p.Member)
 	}
-	return toUTF8(filepath.Base(p.Path), charmap.Windows1252)
+	return fileName(filepath.Base(p.Path))
 }
 
 // Place returns the folder or download in which the part lies.

@@ -28,6 +28,7 @@ func CommandsOf(s *suite.Suite, dir, supplied string) (c Commands, notes []strin
 	if own.Name != "" && own.Name != ManifestFile {
 		notes = append(notes, own.Name+" is read as "+ManifestFile)
 	}
+	notes = append(notes, own.Warnings...)
 	c.Build = cmp.Or(own.Build, c.Build)
 	switch {
 	case supplied != "":

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/encoding/charmap"
 
 	"paxbank/client/grade/identity"
+	"paxbank/client/input/legacy"
 	"paxbank/client/input/project"
 )
 
@@ -36,13 +37,17 @@ func isJunk(path string) bool {
 	})
 }
 
-func toUTF8(name string, otherwise *charmap.Charmap) string {
+// zipName decodes a name in a zip file. The format prescribes code page 437 for what is not UTF-8.
+func zipName(name string) string {
 	if utf8.ValidString(name) {
 		return name
 	}
-	decoded, _ := otherwise.NewDecoder().String(name) // every byte has a character
+	decoded, _ := charmap.CodePage437.NewDecoder().String(name) // every byte has a character
 	return decoded
 }
+
+// fileName makes any other name of a file valid UTF-8. Stored classes know their submissions by these names.
+func fileName(name string) string { return legacy.Text(name) }
 
 // maxName leaves room for a suffix within the 255 bytes of a file name.
 const maxName = 240

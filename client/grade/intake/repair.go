@@ -9,13 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"golang.org/x/text/encoding/unicode"
+	"paxbank/internal/textfile"
 )
 
 // maxScript is the size up to which a script is rewritten. Larger ones carry data.
 const maxScript = 1 << 20
-
-var byteOrderMark = []byte("\ufeff")
 
 // Repair makes the scripts and programs in a copy of a submission runnable, and says what it changed.
 func Repair(dir string) (notes []string, err error) {
@@ -61,19 +59,15 @@ func readHead(file string) ([]byte, error) {
 		return nil, err
 	}
 	defer f.Close()
-	head, err := io.ReadAll(io.LimitReader(f, 8))
-	return bytes.TrimPrefix(head, byteOrderMark), err
+	head, err := io.ReadAll(io.LimitReader(f, 16))
+	return []byte(textfile.Decode(head)), err
 }
 
 func toUnixText(file string) (changed bool, err error) {
 	text, err := os.ReadFile(file)
-	unix := bytes.TrimPrefix(text, byteOrderMark)
-	if bytes.HasPrefix(text, []byte("\xff\xfe")) { // from a redirection in PowerShell
-		unix, _ = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewDecoder().Bytes(text) // invalid units are replaced
-	}
-	unix = bytes.ReplaceAll(unix, []byte("\r\n"), []byte("\n"))
-	if err != nil || len(unix) == len(text) || bytes.ContainsRune(unix, 0) {
+	unix := strings.ReplaceAll(textfile.Decode(text), "\r\n", "\n")
+	if err != nil || unix == string(text) || textfile.IsBinary(unix) {
 		return false, err
 	}
-	return true, os.WriteFile(file, unix, 0o644)
+	return true, os.WriteFile(file, []byte(unix), 0o644)
 }

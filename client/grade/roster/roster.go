@@ -8,10 +8,10 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"paxbank/client/grade/identity"
 	"paxbank/client/input/table"
+	"paxbank/internal/textfile"
 )
 
 // MaxBytes is the maximum size of a roster.
@@ -101,7 +101,7 @@ func read(name string, data []byte, key string) (*Roster, error) {
 	}
 	r := &Roster{
 		delimiter: delimiter, crlf: bytes.ContainsRune(data, '\r'),
-		bom: bytes.HasPrefix(data, []byte("\ufeff")) || !utf8.Valid(data), // Excel needs one to read UTF-8
+		bom: textfile.Decode(data) != string(data), // the export has a mark, and Excel needs one to read UTF-8
 	}
 	width := 0
 	for _, row := range cells {

@@ -164,7 +164,7 @@ func TestColumns(t *testing.T) {
 func TestCells(t *testing.T) {
 	for in, want := range map[string]string{
 		"ID,Lab 3,x\r\na,,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n":            "ID,Lab 3,x\r\na,7.5,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n" + "[filled left as it was no score yet no submission]",
-		"Title\nid;x\nA;M\xfcller\n":                                              "\ufeffTitle\nid;x;Lab 3\nA;Müller;7,5\n[filled]",
+		"\ufeffTitle\nid;x\nA;Müller\n":                                           "\ufeffTitle\nid;x;Lab 3\nA;Müller;7,5\n[filled]",
 		"ID,Lab 3\na,\"9,50\"\nb,-\n":                                             "ID,Lab 3\na,\"7,5\"\nb,0\n[replaced filled]",
 		"ID;Lab 3\na;7.50\nb;Needs Grading(85.00)\n":                              "ID;Lab 3\na;7.5\nb;0\n[filled replaced]",
 		"Nom,Prénom,Compte,Lab 3 [Points : 9] |1\nA,B,a,À noter\nC,D,b,À noter\n": "Nom,Prénom,Compte,Lab 3 [Points : 9] |1\nA,B,a,7.5\nC,D,b,0\n[replaced replaced]",

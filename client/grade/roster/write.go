@@ -11,16 +11,10 @@ import (
 	"paxbank/client/input/table"
 )
 
-// ignored is a table.Reporter for a file whose errors are known.
-type ignored struct{}
-
-func (ignored) Error(table.Place, string, ...any) {}
-func (ignored) Warn(table.Place, string, ...any)  {}
-
 // blankRows returns the lines without any text, by the row that follows them. Some sites count rows: Sakai skips
 // three, of which one is empty.
 func (r *Roster) blankRows(data []byte) map[int][]string {
-	text := table.Open(data, ignored{}, func([]table.Cell) bool { return true }).Text()
+	text := table.Open(data, table.Unheard{}, func([]table.Cell) bool { return true }).Text()
 	blanks, row, covered, number := map[int][]string{}, 0, 0, 0
 	for line := range strings.Lines(text) {
 		number++

@@ -50,6 +50,7 @@ func withUntestedNumbering(dir string) (names []string) {
 
 // Cautions returns what staff should know of a suite before anything is graded.
 func Cautions(s *Suite) (cautions []string) {
+	cautions = slices.Clone(s.warnings)
 	if slices.ContainsFunc(s.Sections, func(sec Section) bool { return sec.Plan.Rules.LocalExecution }) {
 		cautions = append(cautions, needsPerson)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"paxbank/internal/textfile"
 	"paxbank/internal/yamlfile"
 )
 
@@ -71,7 +72,7 @@ func (r *reader) size(f yamlfile.Fields, key string, to *int64) {
 
 // OnlyComments reports whether a YAML file has no content so far.
 func OnlyComments(data []byte) bool {
-	return !slices.ContainsFunc(strings.Split(strings.TrimPrefix(string(data), "\ufeff"), "\n"), func(line string) bool {
+	return !slices.ContainsFunc(strings.Split(textfile.Decode(data), "\n"), func(line string) bool {
 		content, _, _ := strings.Cut(line, "#")
 		return strings.TrimSpace(content) != ""
 	})

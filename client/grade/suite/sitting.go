@@ -3,7 +3,6 @@ package suite
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 
 	"paxbank/client/console/operator"
@@ -61,10 +60,7 @@ func selectedOnly(p *plan.Plan) (*plan.Plan, error) {
 	}
 	whole := operator.OptionsFor(p, nil).TestSet
 	selected := func(number int) bool { return slices.Contains(numbers, number) }
-	text, err := p.File.Cut(transcript.Renumbered(p.File, whole, numbers), selected)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", p.Path, err)
-	}
+	text := p.File.Cut(transcript.Renumbered(p.File, whole, numbers), selected)
 	return withSets(p, sets, transcript.Padded(p.File, whole, text, len(sets)+1, sets[0].Topology))
 }
 

@@ -28,6 +28,8 @@ import (
 type Suite struct {
 	Name string
 	Path string // as given by the user
+	// warnings are those about the text of the file.
+	warnings []string
 	// Build and Node are the commands for submissions without a manifest. Build is
 	// optional, and so is Node if every submission must have a manifest.
 	Build, Node string
@@ -169,7 +171,7 @@ func Read(path string) (*Suite, error) {
 	if err := r.Err(); err != nil {
 		return nil, err
 	}
-	s.Path = path
+	s.Path, s.warnings = path, yamlfile.Warnings(path, data)
 	return s, nil
 }
 

@@ -174,6 +174,7 @@ func (s *Options) readCourse(p *Plan) (*course.Course, string, error) {
 		return nil, "", err
 	}
 	p.Inputs, p.Course = append(p.Inputs, Input{CourseInput, data}), name
+	p.Warn(yamlfile.Warnings(name, data))
 	if name == s.Default || strings.Contains(name, "{") {
 		name = from
 	}

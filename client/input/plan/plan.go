@@ -15,6 +15,7 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/internal/topology"
+	"paxbank/internal/yamlfile"
 )
 
 // Plan is a checked test set with its topologies and expectations.
@@ -318,6 +319,7 @@ func (p *Plan) readTopology(path, inputName string) (*topology.Topology, error) 
 		return nil, err
 	}
 	p.Inputs = append(p.Inputs, Input{inputName, data})
+	p.Warn(yamlfile.Warnings(path, data))
 	return topology.ParseYAML(path, data)
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/course"
+	"paxbank/client/input/legacy"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 )
@@ -16,7 +17,7 @@ func RecordedCourse(dir string) (*course.Course, error) {
 	if err != nil {
 		return &course.Course{}, nil
 	}
-	c, err := course.Parse(CourseInput, course.Upgrade(data))
+	c, err := course.Parse(CourseInput, course.Upgrade(legacy.Migrate(data)))
 	if err != nil {
 		return nil, fmt.Errorf("the recorded course cannot be read any more: %w", err)
 	}
@@ -31,7 +32,7 @@ func (p *Plan) ReadRecorded(dir, path string, data []byte) error {
 	}
 	parse := testset.ReadExpected
 	if path == filepath.Join(dir, ExpectedInput) {
-		parse = p.File.ReadStoredExpected
+		parse, data = p.File.ReadStoredExpected, legacy.Migrate(data)
 	}
 	p.ExpectedPath = path
 	f := p.decodeExpected(data)
@@ -54,7 +55,7 @@ func (p *Plan) readRecordedTestSet(dir string) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", p.Path, err)
 	}
-	if p.File, err = c.Layout().Parse(p.Path, data); err != nil {
+	if p.File, err = c.Layout().Parse(p.Path, legacy.Migrate(data)); err != nil {
 		return fmt.Errorf("the recorded test set cannot be parsed any more: %w", err)
 	}
 	for i := range p.File.Sets {

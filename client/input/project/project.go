@@ -44,6 +44,8 @@ type Project struct {
 	Console string
 	// Name is the name of the file that was read: File, or a near miss.
 	Name string
+	// Warnings are about the text of the file.
+	Warnings []string
 	// Dir is where its commands run; "" is the working directory.
 	Dir      string
 	nodeLine int
@@ -77,7 +79,7 @@ func Read(dir string) (*Project, error) {
 		return nil, fmt.Errorf("%s cannot be read: %w", File, textfmt.Reason(err))
 	}
 	p, err := Parse(data)
-	p.Name = name
+	p.Name, p.Warnings = name, yamlfile.Warnings(name, data)
 	return p, err
 }
 

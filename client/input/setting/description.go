@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"paxbank/client/support/textfmt"
 )
 
 // Description is what has to be equal for two figures to be comparable. A part is "" if there is none.
@@ -33,7 +35,7 @@ func DescribeProgram(title string, earlyRelease bool) string {
 
 // DescribeBank describes the size of a bank.
 func DescribeBank(clusters, nodes int, items, balance int64) string {
-	return fmt.Sprintf("%s in %s, %d items with a balance of %d", counted(nodes, "node"), counted(clusters, "cluster"), items, balance)
+	return fmt.Sprintf("%s in %s, %d items with a balance of %d", textfmt.Count(nodes, "node"), textfmt.Count(clusters, "cluster"), items, balance)
 }
 
 // DescribeCourse names a course without its directory. One that is written out in braces stands for itself.
@@ -61,13 +63,6 @@ func Skew(zipf float64, hot string) string {
 		return fmt.Sprintf(", zipf %g", zipf)
 	}
 	return ""
-}
-
-func counted(n int, noun string) string {
-	if n != 1 {
-		noun += "s"
-	}
-	return fmt.Sprint(n, " ", noun)
 }
 
 type part struct{ name, format, value string }

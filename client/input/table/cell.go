@@ -40,9 +40,10 @@ func (c Cell) trim() Cell {
 	return Cell{Text: strings.TrimRight(left, blanks), Line: at.Line, Column: at.Column, Quoted: c.Quoted}
 }
 
-// errorValue matches what spreadsheets show for a formula that fails, also in other languages.
-var errorValue = regexp.MustCompile(`^(?:#[¡¿]?[\p{Lu}\p{Lo}][\p{Lu}\p{Lo}/0._]+[!?]|(?i:#(?:ref|value|num|div/0)!|#name\?|#\pL/\pL)|#REF!\S+|` +
-	`#(?:N[AVDB]|YOK|HIÁNYZIK|NEDOSTUPNÝ|NENÍ_K_DISPOZICI|GETTING_DATA)|Err:[0-9]{3})$`)
+// errorValue matches what spreadsheets show for a formula that fails, also in other languages. In a code page, their
+// letters have become U+FFFD.
+var errorValue = regexp.MustCompile(`^(?:#[¡¿]?[\p{Lu}\p{Lo}\x{fffd}][\p{Lu}\p{Lo}\x{fffd}/0._]+[!?]|(?i:#(?:ref|value|num|div/0)!|#name\?|#[\pL\x{fffd}]/[\pL\x{fffd}])|#REF!\S+|` +
+	`#(?:N[AVDB]|YOK|HI.NYZIK|NEDOSTUPN.|NEN._K_DISPOZICI|GETTING_DATA)|Err:[0-9]{3})$`)
 
 func isErrorValue(text string) bool {
 	return (strings.HasPrefix(text, "#") || strings.HasPrefix(text, "Err:")) && errorValue.MatchString(text)

@@ -8,9 +8,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
-	unicodes "golang.org/x/text/encoding/unicode"
+	"paxbank/internal/textfile"
 )
 
 // Layout is how an expected file arranges its rows.
@@ -31,30 +29,16 @@ type Editor struct {
 	delimiter string
 	lineEnd   string
 
-	mark       string            // the byte order mark of the file, or ""
-	utf16      encoding.Encoding // nil for any other encoding
-	inCodePage bool
+	original []byte
 }
 
 // NewEditor returns an editor for a table that Open has read without errors.
 func NewEditor(data []byte, delimiter byte) (*Editor, error) {
-	e := &Editor{delimiter: string(delimiter)}
-	for _, mark := range []string{"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"} {
-		if bytes.HasPrefix(data, []byte(mark)) {
-			e.mark = mark
-		}
-	}
-
-	text := string(data[len(e.mark):])
-	if order, isUTF16 := orderOfUTF16(data); isUTF16 {
-		e.utf16 = unicodes.UTF16(order, unicodes.IgnoreBOM)
-		text, _ = e.utf16.NewDecoder().String(text) // what is invalid is replaced, which the check below notices
-	}
-	e.inCodePage = !utf8.ValidString(text)
-	e.lines, e.lineEnd = splitLines(text)
+	e := &Editor{delimiter: string(delimiter), original: data}
+	e.lines, e.lineEnd = splitLines(textfile.Decode(data))
 
 	if !bytes.Equal(e.Bytes(), data) {
-		return nil, errors.New("it has characters that are not valid UTF-16 (save it as CSV UTF-8)")
+		return nil, errors.New("it has characters that are not valid UTF-16 " + saveAsUTF8)
 	}
 	return e, nil
 }
@@ -94,7 +78,7 @@ func (e *Editor) Replace(row []Cell, texts map[Column]string) {
 			if last.Quoted {
 				end = closingQuote(after)
 			}
-			return before + text + after[:end] + e.encode(further) + after[end:]
+			return before + text + after[:end] + further + after[end:]
 		})
 	}
 
@@ -106,7 +90,7 @@ func (e *Editor) Replace(row []Cell, texts map[Column]string) {
 		if !c.Quoted {
 			text = e.quote(text)
 		}
-		e.editCell(c, func(before, _, after string) string { return before + e.encode(text) + after })
+		e.editCell(c, func(before, _, after string) string { return before + text + after })
 	}
 }
 
@@ -141,14 +125,6 @@ func offsetOf(text string, characters int) int {
 		characters--
 	}
 	return len(text)
-}
-
-// encode writes new text, such as the name of an item, so that the reader gets it back.
-func (e *Editor) encode(text string) string {
-	if encoded, err := charmap.Windows1252.NewEncoder().String(text); e.inCodePage && err == nil {
-		return encoded
-	}
-	return text
 }
 
 // span returns the lines of a row. A quoted cell may have line breaks.
@@ -199,7 +175,7 @@ func (e *Editor) AppendLine(text string) {
 		}
 		break
 	}
-	e.lines = append(e.lines, e.encode(text)+e.lineEnd)
+	e.lines = append(e.lines, text+e.lineEnd)
 }
 
 // RemoveLine removes a line by its number.
@@ -214,17 +190,13 @@ func (e *Editor) quote(text string) string {
 
 // Bytes returns the table with all changes.
 func (e *Editor) Bytes() []byte {
-	text := strings.Join(e.lines, "")
-	if e.utf16 != nil {
-		text, _ = e.utf16.NewEncoder().String(text) // UTF-16 has every character
-	}
-	return []byte(e.mark + text)
+	return textfile.EncodeLike(e.original, strings.Join(e.lines, ""))
 }
 
 // FindComment returns the last comment of a table that begins with a prefix, and its line. The line is 0 if there is
 // none. The quotes and the empty cells that a spreadsheet adds are left out.
 func FindComment(data []byte, prefix string) (comment string, line int) {
-	text, _ := decode(data, &errorList{})
+	text := textfile.Decode(data)
 	number := 0
 	for candidate := range strings.Lines(withLineFeeds(text)) {
 		number++

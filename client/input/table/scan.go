@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"paxbank/internal/textfile"
 )
 
 // Scanner splits plain text into rows of cells. encoding/csv is not suitable: it splits
@@ -15,6 +17,8 @@ type Scanner struct {
 	diag      Reporter
 	i         int  // next byte
 	verbatim  bool // see Records
+	// flaws are the bytes that are not UTF-8. The text has U+FFFD in their places.
+	flaws []textfile.Flaw
 	// replaced are the typographic characters of the file. warned says that one of them has been reported.
 	replaced []replacement
 	warned   bool

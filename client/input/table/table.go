@@ -1,12 +1,15 @@
-// Package table reads tables as people and spreadsheets save them: in UTF-8, UTF-16 or Windows-1252, with
-// commas, semicolons or tabs, with titles and comments. It is the one reader of test sets, expected files and
-// rosters. Every cell keeps its position, for messages. The package does no I/O.
+// Package table reads tables as people and spreadsheets save them: with commas, semicolons or tabs, with titles and
+// comments. It is the one reader of test sets, expected files and rosters. Every cell keeps its position, for
+// messages. The package does no I/O.
 package table
 
 import (
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
+
+	"paxbank/internal/textfile"
 )
 
 // Reporter receives what is wrong or unusual in a file.
@@ -39,17 +42,46 @@ func Open(data []byte, diag Reporter, good func([]Cell) bool) *Scanner {
 }
 
 func open(data []byte, diag Reporter, good func([]Cell) bool, verbatim bool) *Scanner {
-	text, _ := decode(data, diag)
-	text = withLineFeeds(text)
+	text := withLineFeeds(textfile.Decode(data))
+	if textfile.IsBinary(text) { // one error explains more than hundreds of invalid rows
+		diag.Error(NewCursor(text, Place{1, 1}).At(strings.IndexByte(text, 0)), "file is not text %s", saveAsUTF8)
+		text = ""
+	}
+	flaws := textfile.Flaws(text)
+	if len(flaws) > 0 {
+		report := diag.Warn
+		if verbatim { // the text is written again
+			report = diag.Error
+		}
+		at, message := describe(flaws[0])
+		report(at, "%s", message)
+	}
+
 	var replaced []replacement
 	if !verbatim {
 		text, replaced = plainText(text)
 	}
-	s := &Scanner{Cursor: *NewCursor(text, Place{1, 1}), diag: diag, verbatim: verbatim, replaced: replaced}
+	s := &Scanner{Cursor: *NewCursor(text, Place{1, 1}), diag: diag, verbatim: verbatim, replaced: replaced, flaws: flaws}
 	if s.delimiter = s.directive(); s.delimiter == 0 {
 		s.delimiter = s.chooseDelimiter(good)
 	}
 	return s
+}
+
+const saveAsUTF8 = "(save the file as CSV UTF-8)"
+
+func describe(f textfile.Flaw) (at Place, message string) {
+	return Place{f.Line, f.Column}, f.String() + " " + saveAsUTF8
+}
+
+// NotUTF8 returns the message about a line that has bytes that are not UTF-8, or "". Open only warns of such bytes,
+// since a title or a note may have them. In any other cell they cause an error, which this message explains.
+func (s *Scanner) NotUTF8(line int) (at Place, message string) {
+	i, found := slices.BinarySearchFunc(s.flaws, line, func(f textfile.Flaw, line int) int { return f.Line - line })
+	if !found {
+		return Place{}, ""
+	}
+	return describe(s.flaws[i])
 }
 
 // withLineFeeds replaces the line ends of old Macs. An editor may have added a last line end of its own.

@@ -20,7 +20,7 @@ func texts(rows [][]Cell) (all [][]string) {
 }
 
 func TestRecordsKeepTheirText(t *testing.T) {
-	rows, delimiter, err := Records("r.csv", []byte("id;name;x\r\n#7;\x8aarka O\x92Neil (Sam;\"a \"\"b\"\", c\"\r\n"), wide)
+	rows, delimiter, err := Records("r.csv", []byte("id;name;x\r\n#7;Šarka O’Neil (Sam;\"a \"\"b\"\", c\"\r\n"), wide)
 	if want := [][]string{{"id", "name", "x"}, {"#7", "Šarka O’Neil (Sam", `a "b", c`}}; err != nil || delimiter != ';' || !reflect.DeepEqual(texts(rows), want) {
 		t.Errorf("%q with %q, %v", texts(rows), delimiter, err)
 	}
@@ -46,4 +46,12 @@ func FuzzRows(f *testing.F) {
 			}
 		}
 	})
+}
+
+// The text of a roster is written again, so no letter of it may be guessed.
+func TestRecordsRefuseACodePage(t *testing.T) {
+	_, _, err := Records("r.csv", []byte("id,name\r7,Dvo\xf8\xe1k\r"), func([]Cell) bool { return true })
+	if want := "r.csv:2:6: byte 0xf8 is not UTF-8 (save the file as CSV UTF-8)"; err == nil || err.Error() != want {
+		t.Errorf("got %v, want %s", err, want)
+	}
 }

@@ -25,6 +25,7 @@ type columnsFound struct {
 // open returns the rows of a file behind its header, and binds its columns.
 func (p *parser) open(data []byte) *table.Scanner {
 	s := table.Open(data, &p.diag, looksLikeTestSet)
+	p.diag.scanner, p.cellDiag.scanner = s, s
 	commented := s.CommentedHeader(plainlyHeader)
 	s.Comment = p.comment
 	header, titles := s.Header(headerScore)

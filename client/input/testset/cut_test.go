@@ -1,6 +1,10 @@
 package testset
 
-import "testing"
+import (
+	"testing"
+
+	"paxbank/internal/textfile"
+)
 
 func TestCut(t *testing.T) {
 	const header, one, two, three = "Set Number,Transactions,Live Nodes\r\n", "1,\"(1, 2, 3)\",\"[n1]\"\r\n,F(n1),\r\n", "2,\"(3, 4, 1)\",\r\n", "3,\"(5, 6, 1)\","
@@ -10,7 +14,7 @@ func TestCut(t *testing.T) {
 		t.Fatal(err)
 	}
 	for want, sets := range map[string][]int{text: {1, 2, 3}, header + one + three: {1, 3}, header + two: {2}} {
-		got, err := f.Cut([]byte(text), func(n int) bool {
+		got := f.Cut([]byte(text), func(n int) bool {
 			for _, s := range sets {
 				if s == n {
 					return true
@@ -18,11 +22,13 @@ func TestCut(t *testing.T) {
 			}
 			return false
 		})
-		if err != nil || string(got) != want {
-			t.Errorf("%v: %v\ngot  %q\nwant %q", sets, err, got, want)
+		if string(got) != want {
+			t.Errorf("%v:\ngot  %q\nwant %q", sets, got, want)
 		}
 	}
-	if _, err := f.Cut([]byte("\x001\x00,"), func(int) bool { return false }); err == nil {
-		t.Error("UTF-16 was cut by its bytes")
+	isFirst := func(set int) bool { return set == f.Sets[0].Number }
+	inUTF16 := f.Cut(textfile.EncodeLike([]byte("\xff\xfe"), text), isFirst)
+	if got, want := textfile.Decode(inUTF16), string(f.Cut([]byte(text), isFirst)); got != want {
+		t.Errorf("UTF-16 is cut to %q, want %q", got, want)
 	}
 }

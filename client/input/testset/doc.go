@@ -24,10 +24,10 @@
 // Nothing is ignored without a warning.
 //
 //	            accepted                         with a warning                   rejected
-//	text        UTF-8 with and without byte      bytes of Windows-1252;           NUL bytes, UTF-32
-//	            order mark; UTF-16 likewise;     typographic quotes, dashes,
-//	            \n, \r\n, \r; no-break and       full-width characters
-//	            zero-width spaces
+//	text        UTF-8; UTF-16 with a byte order  other bytes in titles, notes     other bytes elsewhere;
+//	            mark; \n, \r\n, \r; no-break     and comments; typographic        NUL bytes, UTF-32
+//	            and zero-width spaces            quotes, dashes, full-width
+//	                                             characters
 //	rows        comma, tab or semicolon,         title before the header;         text after a closing
 //	            chosen by content or sep=; no    header repeated; #3,(7) as a     quote; a quote that is
 //	            header, any header; blank rows;  comment                          never closed

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"unicode/utf8"
 
+	"paxbank/client/input/table"
 	"paxbank/client/support/textfmt"
 )
 
@@ -52,12 +53,19 @@ type diagnostics struct {
 	bare         bool  // there was a warning about transfers without parentheses
 	levelled     bool  // and one about transfers with a consistency level
 	stored       bool  // the file was accepted once, so what is ambiguous is only warned of
+	// scanner is that of the file, once it is open.
+	scanner *table.Scanner
 	// scan is set by ScanExpected.
 	scan *expectedScan
 }
 
 // Error and Warn make diagnostics a table.Reporter.
 func (d *diagnostics) Error(at place, format string, args ...any) {
+	if d.scanner != nil {
+		if flawAt, message := d.scanner.NotUTF8(at.Line); message != "" {
+			at, format, args = flawAt, "%s", []any{message}
+		}
+	}
 	d.wrong++
 	d.errors = d.list(d.errors, MaxErrors, false, at, format, args)
 }
@@ -113,12 +121,12 @@ func (d *diagnostics) make(at place, format string, args []any) Error {
 	return Error{File: d.file, Line: at.Line, Column: at.Column, Text: fmt.Sprintf(format, args...)}
 }
 
-// sorted sorts errors in file order.
+// sorted sorts errors in file order, and drops repetitions.
 func sorted(list Errors) Errors {
 	slices.SortStableFunc(list, func(a, b Error) int {
 		return cmp.Or(cmp.Compare(a.Line, b.Line), cmp.Compare(a.Column, b.Column))
 	})
-	return list
+	return slices.Compact(list)
 }
 
 // clipRunes is the maximum length of a quoted text in a message. Without a limit, a missing

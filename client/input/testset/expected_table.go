@@ -137,6 +137,7 @@ var unitInTitle = regexp.MustCompile(`\((us|µs|ms|s)\)$`)
 
 func expectations(data []byte, diag *diagnostics) []Expectation {
 	s := table.Open(data, diag, hasCheck)
+	diag.scanner = s
 	commented := s.CommentedHeader(func(row []table.Cell) bool {
 		_, known := expectedNames(row)
 		return known > 3

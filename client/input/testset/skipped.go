@@ -24,6 +24,11 @@ var someTuple = regexp.MustCompile(`[0-9]\s*,\s*[0-9]+\s*,\s*[0-9]|\([0-9]+\)`)
 // skipTitle warns of a title, and reports one that changes what the columns mean.
 func (p *parser) skipTitle(r []cell) {
 	p.diag.Warn(r[0].Place(), "this row is skipped as a title (put # in front of what is not part of the test set)")
+	// In a code page, a no-break space or a typographic quote hides a command.
+	hidesCommand := func(c cell) bool { return isCommand(strings.ReplaceAll(c.Text, "\ufffd", "")) }
+	if at, message := p.diag.scanner.NotUTF8(r[0].Line); message != "" && slices.ContainsFunc(r, hidesCommand) {
+		p.diag.Error(at, "%s", message)
+	}
 	if filled(r) == 1 && p.unsplit.Text == "" && someTuple.MatchString(r[0].Text) {
 		p.unsplit = r[0]
 	}

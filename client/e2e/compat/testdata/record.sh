@@ -168,19 +168,7 @@ cat lab.consoles/c_young.yaml - <<<'accounts: {a: 1, b: 2}' >named.consoles/gus.
 cp lab.yaml named.yaml
 ./client grade gus --suite named.yaml --sandbox none --slow-machine-ok
 
-# A run and a ninth class whose files are in Windows-1252. Only releases up to 0.13.0 accept them.
-printf '%b\n' 'Set Number,Transactions,Live Nodes,Title' '1,"(1,\xa02, 3)",,Caf\xe9' >latin.csv
-printf '%b\n' '# Jos\xe9' '1,balance,1,7,2' >latin.expected.csv
-./client run latin.csv --clusters 1 --nodes-per-cluster 1 --items 9 >/dev/null
-grep -q '"parts"' results/latin/latest/history.jsonl
-mkdir hal latin.consoles
-cp c_young/bank.sh hal
-{ printf '# Jos\xe9\n' && cat lab.consoles/c_young.yaml; } >latin.consoles/hal.yaml
-cp lab.yaml latin.yaml
-printf '%b\n' Student,Login,Lab 'Ren\xe9e,hal,' >latin.export.csv
-./client grade hal --suite latin.yaml --sandbox none --slow-machine-ok --roster latin.export.csv --roster-key Login
-
-# A tenth has a hidden section that is generated from the default seed.
+# A ninth has a hidden section that is generated from the default seed.
 printf '%s\n' 'course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}}' \
 	'sections: [{name: Basics, explore: {like: c.csv, histories: 1}, commands: hidden, points: 5}]' >hidden.yaml
 ./client grade ann --suite hidden.yaml --sandbox none --slow-machine-ok
@@ -188,4 +176,4 @@ printf '%s\n' 'course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}}' \
 # No command reads the pages, and they are large.
 tar -czf "$archive" --owner 0 --group 0 --exclude '*.html' --exclude .lock a.* suite.yaml bob c.csv lab.* staff.* c_young export.csv \
 	d.csv dee menu.* eve kept.* e.csv local.* long.csv traffic.csv failover.csv versioned.csv wrong.csv third.csv fay f.csv zero.* \
-	restored.* held.* gus named.* hal latin.* hidden.yaml light swept results
+	restored.* held.* gus named.* hidden.yaml light swept results

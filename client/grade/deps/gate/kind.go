@@ -15,8 +15,10 @@ import (
 	"strings"
 
 	"golang.org/x/mod/modfile"
-	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/runes"
 	"golang.org/x/text/transform"
+
+	"paxbank/internal/textfile"
 )
 
 // kind is what a file has to be, by its URL. Its value names it in messages.
@@ -186,8 +188,8 @@ func validateGzip(content *io.SectionReader) error {
 // validateMaven checks that a POM or a list of versions has its root element, and ends it. Like Maven, it does not
 // mind unknown entities and encodings.
 func validateMaven(content io.Reader) error {
-	asUTF8 := unicode.BOMOverride(unicode.UTF8.NewDecoder())
-	d := xml.NewDecoder(bufio.NewReader(transform.NewReader(content, asUTF8)))
+	text := transform.NewReader(textfile.NewReader(content), runes.ReplaceIllFormed())
+	d := xml.NewDecoder(bufio.NewReader(text))
 	d.Strict = false
 	d.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	for {
