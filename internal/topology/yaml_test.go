@@ -46,6 +46,7 @@ func TestParseYAMLErrors(t *testing.T) {
 		{"clusters: [\n", "f.yaml:2: not YAML"},
 		{"clusters:\n\t- id: c1\n", "f.yaml:2: not YAML: the line has a tab"},
 		{"clusters:\u00a0[]\n", "f.yaml:1: not YAML: the line has a no-break space"},
+		{"clusters:\n  - id:\u00a0c1\n    nodes: [n1]\n", "f.yaml:2: not YAML: the line has a no-break space"},
 		{"- 1\n", "f.yaml:1: the topology must be a mapping"},
 		{"initial_balance: 3\n", "f.yaml:1: the topology has no `clusters`"},
 		{good + "colour: red\n", `f.yaml:2: the topology has no field "colour"; it may have clusters, initial_balance, balances, item_names, restored_balances`},

@@ -107,7 +107,7 @@ func (r *Reader) badSyntax(err error) {
 
 var (
 	tabIndent = regexp.MustCompile(`(?m)^ *\t[ \t]*[^\s#]`)
-	oddSpace  = regexp.MustCompile(`(?m)^ *(?:-|[\w-]+: *)?[\x{a0}\x{2007}\x{202f}]`)
+	oddSpace  = regexp.MustCompile(`(?m)^ *(?:- *)?(?:[\w-]+: *)?[\x{a0}\x{2007}\x{202f}]`)
 )
 
 // invisible finds a character that looks like a space and is none in YAML. Tabs are allowed in some places, so
