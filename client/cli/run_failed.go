@@ -17,6 +17,7 @@ import (
 	"paxbank/client/report"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
+	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 )
 
@@ -58,7 +59,7 @@ func (r *runOfFiles) printLeftOut() {
 	if r.flags.JSON {
 		out = r.d.stderr
 	}
-	all := append([]string{invoked.Command()}, invoked.Without(r.d.args, map[string]bool{"--failed": false})...)
+	all := append([]string{invoked.Command()}, lists.WithoutFlags(r.d.args, map[string]bool{"--failed": false})...)
 	fmt.Fprintf(out, "Not run again: %s that passed earlier. To run all: %s\n", textfmt.Count(r.leftOut, "set"), escape.CommandLine(all))
 }
 

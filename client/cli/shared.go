@@ -21,6 +21,7 @@ import (
 	"paxbank/client/nodes/launch"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
+	"paxbank/client/support/lists"
 )
 
 // cli has what all commands share: standard input and output, the arguments, and the
@@ -137,7 +138,7 @@ func (d *cli) suggest(paths []string) func(string, *plan.Options) string {
 	return func(path string, o *plan.Options) string {
 		args := []string{invoked.Command()}
 		named := false
-		for _, word := range invoked.Without(d.args, bankFlags) {
+		for _, word := range lists.WithoutFlags(d.args, bankFlags) {
 			if named = named || word == path; word == path || !slices.Contains(paths, word) {
 				args = append(args, word)
 			}

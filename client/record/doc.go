@@ -9,7 +9,7 @@
 // A Writer stores a run as history.jsonl, with one JSON object per line, and Read reads it.
 //
 // The package does no I/O of its own and has no network code. To add a fact, add a field
-// in run.go and in the line that stores it. A property test fails if a field is lost when
+// with a JSON name to Set, or to another type and the line that stores it. A property test fails if a field is lost when
 // it is written and read again.
 //
 // # Files

@@ -2,6 +2,7 @@ package record
 
 import (
 	"bytes"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -92,7 +93,10 @@ func TestHistoryComesBack(t *testing.T) {
 	g := runs(t)
 	rapid.Check(t, func(rt *rapid.T) {
 		run := g.Draw(rt, "run")
-		run.CutOff = false // its place in the file is the lack of the last line
+		run.CutOff = false    // its place in the file is the lack of the last line
+		if run.Parts == nil { // that marks an old run, which Read completes
+			run.Parts = map[string]string{}
+		}
 		var b bytes.Buffer
 		if err := write(&b, &run); err != nil {
 			rt.Fatal(err)
@@ -196,7 +200,7 @@ func TestProblemsWithoutKind(t *testing.T) {
 func TestFilesAreWrittenAsTheyWereRead(t *testing.T) {
 	for _, name := range []string{"sample.jsonl", "recorded.jsonl"} {
 		run, text := stored(t, name)
-		if diff := cmp.Diff(text, written(t, run)); diff != "" {
+		if diff := cmp.Diff(objects(t, text), objects(t, written(t, run))); diff != "" {
 			t.Errorf("%s (-read +written):\n%s", name, diff)
 		}
 	}
@@ -392,4 +396,19 @@ func write(w io.Writer, run *Run) error {
 	}
 	h.End(run)
 	return h.Err()
+}
+
+// objects decodes each line of a history, since the order of keys is no part of the format.
+func objects(t *testing.T, text string) (all []map[string]any) {
+	t.Helper()
+	for line := range strings.Lines(text) {
+		decoder := json.NewDecoder(strings.NewReader(line))
+		decoder.UseNumber()
+		var object map[string]any
+		if err := decoder.Decode(&object); err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, object)
+	}
+	return all
 }

@@ -6,7 +6,6 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
-	"paxbank/client/record/blocking"
 )
 
 // The types of lines.
@@ -88,88 +87,38 @@ type runEndLine struct {
 // skippedText marks the line of a set that was not run.
 const skippedText = "skipped"
 
-// setLine begins a set.
+// setLine begins a set. Its own fields are those that the file has in another form.
 type setLine struct {
-	Type         string                     `json:"type"`
-	Set          int                        `json:"set"`
-	Line         int                        `json:"line,omitzero"`
-	Start        Duration                   `json:"start_us"`
-	End          Duration                   `json:"end_us,omitzero"`
-	Busy         Duration                   `json:"busy_us,omitzero"`
-	Text         string                     `json:"text,omitzero"`
-	Unfinished   string                     `json:"unfinished,omitzero"`
-	Obstacle     string                     `json:"obstacle,omitzero"`
-	Order        string                     `json:"order,omitzero"`
-	Fault        string                     `json:"fault,omitzero"`
-	Deadline     Duration                   `json:"deadline_us,omitzero"`
-	Quiet        bool                       `json:"quiet_offered,omitzero"`
-	Listed       []string                   `json:"live_listed,omitzero"`
-	ListedLine   int                        `json:"live_line,omitzero"`
-	ListedCol    int                        `json:"live_column,omitzero"`
-	Contacts     []string                   `json:"contacts,omitzero"`
-	Live         []string                   `json:"live,omitzero"`
-	Leaders      []string                   `json:"leaders,omitzero"` // at the start
-	LiveAtEnd    []string                   `json:"live_at_end,omitzero"`
-	Quorum       []string                   `json:"quorum,omitzero"` // clusters with one at the end
-	LockHold     Histogram                  `json:"lock_hold,omitzero"`
-	Topology     *storedTopology            `json:"topology,omitzero"`
-	Balances     map[int64]int64            `json:"balances,omitzero"` // at the start
-	Outdated     nodeBalances               `json:"outdated,omitzero"` // at the start
-	Down         nodeBalances               `json:"down,omitzero"`     // at the start
-	Former       nodeBalances               `json:"former,omitzero"`
-	SearchGaveUp bool                       `json:"search_gave_up,omitzero"`
-	Disputed     []int64                    `json:"disputed,omitzero"` // at the start
-	Deviations   map[string]map[int64]int64 `json:"deviations,omitzero"`
-	OmittedGain  map[int]int64              `json:"omitted_gain,omitzero"`
-	Departure    string                     `json:"departure,omitzero"`
-	Borrowed     map[int64]int64            `json:"borrowed,omitzero"`
-	Overlapped   bool                       `json:"overlapped,omitzero"`
-	Delay        string                     `json:"delay,omitzero"`
-	Failovers    []failover                 `json:"failovers,omitzero"`
-	HealthKnown  bool                       `json:"health_known,omitzero"`
-	Undelayed    string                     `json:"undelayed,omitzero"`
-	Carried      []callLine                 `json:"carried,omitzero"` // from earlier sets
-	Owners       map[int64]string           `json:"owners,omitzero"`  // at the start
-	Reshards     []reshardLine              `json:"reshards,omitzero"`
-	Semantics    string                     `json:"semantics,omitzero"`
-	Rules        outcome.Rules              `json:"rules,omitzero"`
-	Prints       []testset.Print            `json:"prints,omitzero"`
-	Tables       []string                   `json:"tables,omitzero"`
-	Crashed      map[string]string          `json:"crashed,omitzero"`
-	Exception    string                     `json:"exception,omitzero"`
-	Violations   []outcome.Violation        `json:"violations,omitzero"`
-	NoViews      bool                       `json:"no_views,omitzero"`
-	Unseen       string                     `json:"unseen,omitzero"`
-	Enforcement  *Enforcement               `json:"enforcement,omitzero"`
-	Console      *Console                   `json:"console,omitzero"`
-	Earlier      []Try                      `json:"earlier_tries,omitzero"`
-	Title        string                     `json:"title,omitzero"`
-	SafetyOnly   bool                       `json:"safety_only,omitzero"`
-	Traffic      bool                       `json:"traffic,omitzero"`
-	Midflight    *Midflight                 `json:"midflight,omitzero"`
-
-	LockHolders    []blocking.Transfer `json:"lock_holders,omitzero"` // at the start
-	NoLockReported bool                `json:"no_lock_reported,omitzero"`
-	FreeItems      []freeItem          `json:"free_items,omitzero"`
+	Type       string          `json:"type"`
+	Number     int             `json:"set"`
+	Line       int             `json:"line,omitzero"`
+	Start      Duration        `json:"start_us"`
+	End        Duration        `json:"end_us,omitzero"`
+	Busy       Duration        `json:"busy_us,omitzero"`
+	Text       string          `json:"text,omitzero"`
+	Deadline   Duration        `json:"deadline_us,omitzero"`
+	Listed     []string        `json:"live_listed,omitzero"`
+	ListedLine int             `json:"live_line,omitzero"`
+	ListedCol  int             `json:"live_column,omitzero"`
+	Contacts   []string        `json:"contacts,omitzero"`
+	Topology   *storedTopology `json:"topology,omitzero"`
+	Carried    []callLine      `json:"carried,omitzero"` // from earlier sets
+	Reshards   []reshardLine   `json:"reshards,omitzero"`
+	Prints     []testset.Print `json:"prints,omitzero"`
+	Title      string          `json:"title,omitzero"`
+	SafetyOnly bool            `json:"safety_only,omitzero"`
+	Traffic    bool            `json:"traffic,omitzero"`
+	Set
 }
 
-// nodeBalances are balances by node and item.
-type nodeBalances = map[string]map[int64]int64
-
 func setLineOf(s *Set) *setLine {
-	l := &setLine{Type: typeSet, Set: s.Set.Number, Line: s.Set.Line, Start: Duration(s.Started), End: Duration(s.Ended), Busy: Duration(s.Busy),
-		Unfinished: s.Unfinished, Obstacle: s.Obstacle, Order: s.Order, Fault: s.Fault, Deadline: Duration(s.Deadline), Quiet: s.IdleReported, Listed: s.Set.Live, ListedLine: s.Set.LiveLine, ListedCol: s.Set.LiveColumn, Contacts: s.Set.Contacts,
-		Live: s.Live, Leaders: s.Leaders, LiveAtEnd: s.LiveAtEnd, Quorum: s.QuorumAtEnd, LockHold: s.LockHold,
-		Topology: storedTopologyOf(s.Topology), Balances: s.StartBalances, Outdated: s.Outdated, Down: s.Down, Disputed: s.Disputed, Deviations: s.Deviations, Semantics: s.Semantics, Rules: s.Rules, Prints: s.Set.Prints, Tables: s.Tables, Crashed: s.Crashed, Exception: s.Exception, Violations: s.Violations, NoViews: s.NoViews, Unseen: s.Unseen, Enforcement: s.Enforcement, Console: s.Console, Earlier: s.Earlier}
-	l.Title, l.SafetyOnly, l.Midflight = s.Set.Title, s.Set.SafetyOnly, s.Midflight
-	l.Traffic = s.Set.Traffic
-	l.Carried, l.Owners = callLines(s.Set.Number, s.Carried), s.StartOwners
-	l.Borrowed = s.Borrowed
-	l.LockHolders, l.NoLockReported, l.FreeItems = s.LockHolders, s.NoLockReported, s.FreeItems
-	l.OmittedGain, l.Departure, l.Overlapped = s.OmittedGain, s.Departure, s.Overlapped
-	l.Failovers, l.HealthKnown = s.Failovers, s.HealthKnown
-	l.Delay, l.Undelayed, l.Former = s.Delay, s.Undelayed, s.Former
-	l.SearchGaveUp = s.SearchGaveUp
+	l := &setLine{
+		Type: typeSet, Set: *s, Number: s.Set.Number, Line: s.Set.Line,
+		Start: Duration(s.Started), End: Duration(s.Ended), Busy: Duration(s.Busy), Deadline: Duration(s.Deadline),
+		Listed: s.Set.Live, ListedLine: s.Set.LiveLine, ListedCol: s.Set.LiveColumn, Contacts: s.Set.Contacts,
+		Prints: s.Set.Prints, Title: s.Set.Title, SafetyOnly: s.Set.SafetyOnly, Traffic: s.Set.Traffic,
+		Topology: storedTopologyOf(s.Topology), Carried: callLines(s.Set.Number, s.Carried),
+	}
 	for i := range s.Reshards {
 		r := &s.Reshards[i]
 		l.Reshards = append(l.Reshards, reshardLine{*r, callLines(s.Set.Number, r.Moves)})
@@ -190,19 +139,17 @@ func (l *setLine) set() (Set, error) {
 		r.Moves, bad = callsOf(l.Reshards[i].Calls)
 		reshards, err = append(reshards, r), errors.Join(err, bad)
 	}
-	return Set{
-		Set:       testset.Set{Number: l.Set, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts, Prints: l.Prints, Title: l.Title, SafetyOnly: l.SafetyOnly, Traffic: l.Traffic},
-		Midflight: l.Midflight, Failovers: l.Failovers, HealthKnown: l.HealthKnown,
-		Started: time.Duration(l.Start), Ended: time.Duration(l.End), Busy: time.Duration(l.Busy),
-		Skipped: l.Text == skippedText, Unfinished: l.Unfinished, Obstacle: l.Obstacle, Live: l.Live, Leaders: l.Leaders, LiveAtEnd: l.LiveAtEnd, QuorumAtEnd: l.Quorum,
-		Borrowed:     l.Borrowed,
-		SearchGaveUp: l.SearchGaveUp,
-		Former:       l.Former, OmittedGain: l.OmittedGain, Departure: l.Departure, Overlapped: l.Overlapped, Delay: l.Delay, Undelayed: l.Undelayed,
-		LockHolders: l.LockHolders, NoLockReported: l.NoLockReported, FreeItems: l.FreeItems,
-		Order: l.Order, Fault: l.Fault, Deadline: time.Duration(l.Deadline), IdleReported: l.Quiet,
-		LockHold: l.LockHold, Topology: t, StartBalances: l.Balances, Outdated: l.Outdated, Down: l.Down, Disputed: l.Disputed, Deviations: l.Deviations, Carried: carried, StartOwners: l.Owners, Reshards: reshards,
-		Semantics: l.Semantics, Rules: l.Rules, Tables: l.Tables, Crashed: l.Crashed, Exception: l.Exception, Violations: l.Violations, NoViews: l.NoViews, Unseen: l.Unseen, Enforcement: l.Enforcement, Console: l.Console, Earlier: l.Earlier,
-	}, err
+
+	s := l.Set
+	s.Set = testset.Set{
+		Number: l.Number, Line: l.Line, Live: l.Listed, LiveLine: l.ListedLine, LiveColumn: l.ListedCol, Contacts: l.Contacts,
+		Prints: l.Prints, Title: l.Title, SafetyOnly: l.SafetyOnly, Traffic: l.Traffic,
+	}
+	s.Started, s.Ended = time.Duration(l.Start), time.Duration(l.End)
+	s.Busy, s.Deadline = time.Duration(l.Busy), time.Duration(l.Deadline)
+	s.Topology, s.Carried, s.Reshards = t, carried, reshards
+	s.Skipped = l.Text == skippedText
+	return s, err
 }
 
 // reshardLine is what a PrintReshard did.

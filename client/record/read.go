@@ -114,6 +114,7 @@ func (h *historyReader) begin(schema string, data []byte) error {
 	if err != nil {
 		return fmt.Errorf("line 1: %w", err)
 	}
+	deriveSetting(run)
 	h.run = run
 	return nil
 }

@@ -21,7 +21,7 @@ type Run struct {
 	// Parts has the value of each flag for the bank and the rules that can change a result, also if a file or a default
 	// has chosen it. It is nil in the records of releases up to 0.12.0.
 	Parts map[string]string
-	// TLS says that the nodes were called with mutual TLS. Those releases have that only in Args.
+	// TLS says that the nodes were called with mutual TLS.
 	TLS bool
 	// Bank names what was run, for people: "./my-node (paxbank.yaml)".
 	Bank string
@@ -65,140 +65,146 @@ func (r *Run) MarkAsRun(set int) {
 }
 
 // Set is one executed set. Times are offsets from the start of the run.
+//
+// The fields without a JSON name are converted by setLine, stored in lines of their own, or not stored.
 type Set struct {
-	Set      testset.Set
-	Topology *topology.Topology
+	Set      testset.Set        `json:"-"`
+	Topology *topology.Topology `json:"-"`
 
 	// How it was run.
-	Order, Fault string
-	Deadline     time.Duration // of a command
+	Order    string        `json:"order,omitzero"`
+	Fault    string        `json:"fault,omitzero"`
+	Deadline time.Duration `json:"-"` // of a command
 	// Semantics that the implementation may have, strict or course; "" is strict. Only
 	// checks use it.
-	Semantics string
+	Semantics string `json:"semantics,omitzero"`
 	// Rules of the course, which refine the semantics course.
-	Rules outcome.Rules
+	Rules outcome.Rules `json:"rules,omitzero"`
 	// StartBalances are the balances that the set started from, when they were not the
 	// topology's (--keep-state); else nil.
-	StartBalances map[int64]int64
+	StartBalances map[int64]int64 `json:"balances,omitzero"`
 	// OmittedGain is nil unless the set is Abridged. It has, by the position of the cluster, what the omitted items
 	// have more than their initial balances.
-	OmittedGain map[int]int64
+	OmittedGain map[int]int64 `json:"omitted_gain,omitzero"`
 	// Departure says why, with kept balances, the set did not begin where the file leads to: "set 1 was not run".
-	Departure string
+	Departure string `json:"departure,omitzero"`
 	// Borrowed has the items whose unit the warm-up of an earlier set may not have got back, with their balances before
 	// it. No command of the run names them.
-	Borrowed map[int64]int64
+	Borrowed map[int64]int64 `json:"borrowed,omitzero"`
 	// Outdated are the nodes that did not have all of StartBalances, since they were not live or had
 	// just come back: by item, the other balances that they had; nil if these are not known.
-	Outdated map[string]map[int64]int64
+	Outdated map[string]map[int64]int64 `json:"outdated,omitzero"`
 	// Former has, with StartBalances, the nodes that end the set with a state from before it: by item, the balances of that
 	// state that differ from StartBalances; nil if the earlier sets do not tell whether there was such a state. Former itself
 	// is nil for consoles, and in the records of earlier releases.
-	Former map[string]map[int64]int64
+	Former map[string]map[int64]int64 `json:"former,omitzero"`
 	// SearchGaveUp says that a search through the earlier sets ran out of steps, so that a mistake in this set could pass
 	// for a state which they have left. The set then cannot pass.
-	SearchGaveUp bool
+	SearchGaveUp bool `json:"search_gave_up,omitzero"`
 	// StepDivisor, if above 1, divides the limits of the judge's searches, to test what follows if they run out of steps.
-	StepDivisor int
+	StepDivisor int `json:"-"`
 	// Down has, with StartBalances, the nodes that are not live at the start: what they had of the items
 	// of the set's transfers, as far as that is known.
-	Down map[string]map[int64]int64
+	Down map[string]map[int64]int64 `json:"down,omitzero"`
 	// Disputed are, with StartBalances, the items on which live replicas disagreed after an earlier set,
 	// ascending.
-	Disputed []int64
+	Disputed []int64 `json:"disputed,omitzero"`
 	// Deviations are the balances of Disputed items on the replicas that had them wrong, by node and item.
-	Deviations map[string]map[int64]int64
+	Deviations map[string]map[int64]int64 `json:"deviations,omitzero"`
 	// StartOwners are the items that were not in their first cluster when the set began
 	// (--keep-state), with the id of the cluster that had them.
-	StartOwners map[int64]string
+	StartOwners map[int64]string `json:"owners,omitzero"`
 	// Carried are the transfers of earlier sets (--keep-state) whose outcome the client or one of their clusters did not
 	// know when the set began: each may have taken effect before, or in this set, on either side. Their outcome is what was
 	// found out in this set. StartBalances has none of them; if Former is nil, it may have any of their sides.
-	Carried []Call
+	Carried []Call `json:"-"`
 	// LockHolders are, with StartBalances, the transfers and moves of earlier sets that may still hold a lock when the set
 	// begins. It is nil in the records of releases up to 0.11.0, which do not know them.
-	LockHolders []blocking.Transfer
+	LockHolders []blocking.Transfer `json:"lock_holders,omitzero"`
 
 	// What happened.
-	Started, Ended time.Duration
-	Busy           time.Duration // with any command in flight or held
-	Calls          []Call
-	Events         []Event
-	Reshards       []Reshard // one for each PrintReshard that was executed
+	Started, Ended time.Duration `json:"-"`
+	Busy           time.Duration `json:"-"` // with any command in flight or held
+	Calls          []Call        `json:"-"`
+	Events         []Event       `json:"-"`
+	Reshards       []Reshard     `json:"-"` // one for each PrintReshard that was executed
 	// Live are the nodes live at the start, LiveAtEnd those live after the last fault
 	// command, and QuorumAtEnd the clusters that then have a majority of live nodes.
-	Live, LiveAtEnd, QuorumAtEnd []string
+	Live        []string `json:"live,omitzero"`
+	LiveAtEnd   []string `json:"live_at_end,omitzero"`
+	QuorumAtEnd []string `json:"quorum,omitzero"`
 	// Leaders are the nodes that reported before the first command that they lead.
-	Leaders []string
+	Leaders []string `json:"leaders,omitzero"`
 	// Crashed are the nodes whose process ended by itself, with how.
-	Crashed map[string]string
+	Crashed map[string]string `json:"crashed,omitzero"`
 	// Exception quotes one that a node has printed during the set, as in `n2 printed "KeyError: 7"`. It is only a hint.
-	Exception string
+	Exception string `json:"exception,omitzero"`
 	// Violations are what nodes answered or did against the contract.
-	Violations []outcome.Violation
+	Violations []outcome.Violation `json:"violations,omitzero"`
 
 	// Console is what the submission's own console showed, if the set was run with that. There
 	// are no calls then, and what it did not show is not known.
-	Console *Console
+	Console *Console `json:"console,omitzero"`
 
 	// Midflight is set if mid-flight commands were executed.
-	Midflight *Midflight
+	Midflight *Midflight `json:"midflight,omitzero"`
 
 	// What the nodes reported afterwards.
-	Nodes []Node // topology order
-	Views []View
+	Nodes []Node `json:"-"` // topology order
+	Views []View `json:"-"`
 	// NoViews: no node offers its views, so there is nothing to count.
-	NoViews  bool
-	LockHold Histogram
+	NoViews  bool      `json:"no_views,omitzero"`
+	LockHold Histogram `json:"lock_hold,omitzero"`
 	// IdleReported: a node reported Status.quiet, so everything that was waited for
 	// before each fault command was on disk.
-	IdleReported bool
+	IdleReported bool `json:"quiet_offered,omitzero"`
 	// NoLockReported: no node has counted a lock in its Status since the run began, so an idle bank may still hold some.
-	NoLockReported bool
+	NoLockReported bool `json:"no_lock_reported,omitzero"`
 	// FreeItems are the items that paxbank has found unlocked after their lock had been excused, in the order of time.
-	FreeItems []freeItem
+	FreeItems []freeItem `json:"free_items,omitzero"`
 	// Enforcement says whether failed nodes were really out of reach; nil if none failed.
-	Enforcement *Enforcement
+	Enforcement *Enforcement `json:"enforcement,omitzero"`
 	// Unseen is why nodes may have told each other something that Call.Reached does not count.
-	Unseen string
+	Unseen string `json:"unseen,omitzero"`
 	// Audit are the items that were read back at the end, ascending.
-	Audit []AuditRead
+	Audit []AuditRead `json:"-"`
 
 	// Tables are those that Set.Prints ask for, as they were printed at that point. Those that are missing
 	// show the end of the set.
-	Tables []string
+	Tables []string `json:"tables,omitzero"`
 
 	// Trace is the set's trace, packed by package trace; nil if none was recorded. It has a
 	// file of its own and is not part of the history: no check depends on it.
-	Trace []byte
+	Trace []byte `json:"-"`
 
 	// Delay is what messages between the nodes were to take, as --delay gives it. Undelayed says why they may not have.
-	Delay, Undelayed string
+	Delay     string `json:"delay,omitzero"`
+	Undelayed string `json:"undelayed,omitzero"`
 
 	// Overlapped: other copies of the bank were starting or running meanwhile, which slows it down.
-	Overlapped bool
+	Overlapped bool `json:"overlapped,omitzero"`
 
 	// Failovers are in the order in which they began.
-	Failovers []failover
+	Failovers []failover `json:"failovers,omitzero"`
 	// HealthKnown says that Call.Hindered and Failovers were recorded. That needs a bank that reports its leaders.
-	HealthKnown bool
+	HealthKnown bool `json:"health_known,omitzero"`
 
 	// Earlier are the tries of this set that do not count. This record is that of the next one.
-	Earlier []Try
+	Earlier []Try `json:"earlier_tries,omitzero"`
 
 	// What is missing.
 	//
 	// Problems kept the set from running as written: a wait that timed out, a node that
 	// could not be restarted. What depends on them is unknown.
-	Problems []Problem
+	Problems []Problem `json:"-"`
 	// Skipped: by the user (--step).
-	Skipped bool
+	Skipped bool `json:"-"`
 	// Unfinished is the reason when the set did not run to its end, so that nothing can
 	// be concluded from what is missing. The caller of the runner sets it.
-	Unfinished string
+	Unfinished string `json:"unfinished,omitzero"`
 	// Obstacle is why no set can pass on these nodes, such as a call that none of them
 	// implements. The rest of the set was left out.
-	Obstacle string
+	Obstacle string `json:"obstacle,omitzero"`
 }
 
 // StartBalance returns the balance of an item at the start of the set.

@@ -22,7 +22,7 @@ func (r *Run) Setting() setting.Description {
 		return strings.TrimPrefix(strings.Join(slices.Compact(values), " or "), " or ")
 	}
 	s := setting.Description{
-		Program: setting.DescribeProgram(cmp.Or(r.Bank, r.NodeCmd), r.formerlyGiven(setting.EarlyRelease)),
+		Program: r.Bank,
 		Bank:    cmp.Or(ofSets((*Set).bankText), "no set was run"),
 		Course:  r.Course,
 		Rules:   ofSets(func(set *Set) string { return setting.DescribeRules(set.Semantics) }),
@@ -32,7 +32,7 @@ func (r *Run) Setting() setting.Description {
 			"deadline": ofSets(func(set *Set) string { return set.Deadline.String() }),
 			"host":     r.Host,
 			"sandbox":  r.Containment,
-			"tls":      setting.Yes(r.TLS || r.formerlyGiven("--tls")),
+			"tls":      setting.Yes(r.TLS),
 			"overlap":  setting.Yes(slices.ContainsFunc(r.Sets, func(set Set) bool { return set.Overlapped })),
 		}),
 	}
@@ -45,12 +45,6 @@ func (r *Run) Setting() setting.Description {
 // KeptBalances reports whether a set has begun with the balances of an earlier one.
 func (r *Run) KeptBalances() bool {
 	return slices.ContainsFunc(r.Sets, func(set Set) bool { return set.StartBalances != nil })
-}
-
-// formerlyGiven reports whether a run without Parts had a flag in its command line.
-func (r *Run) formerlyGiven(flag string) bool {
-	isFlag := func(arg string) bool { return strings.HasPrefix(arg+"=", flag+"=") && arg != flag+"=false" }
-	return r.Parts == nil && slices.ContainsFunc(r.Args, isFlag)
 }
 
 func (s *Set) bankText() string {

@@ -130,7 +130,7 @@ func JSON(w io.Writer, run *record.Run, verdicts []result.SetVerdict) error {
 func text(w io.Writer, run *record.Run, verdicts []result.SetVerdict) error {
 	p := &printer{w: w}
 	p.printf("paxbank run of %s, %s\n", run.TestSet, run.Started.UTC().Format(time.RFC3339))
-	if bank := bankOf(run); bank != "" {
+	if bank := run.Bank; bank != "" {
 		p.printf("bank: %s\n", bank)
 	}
 	p.printf("setting: %s\n", run.Setting().String())

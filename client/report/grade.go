@@ -160,7 +160,7 @@ func (g *Grade) Total() {
 // FromRun returns the grade of a run, with a section for each set. verdicts[i] is the verdict
 // of run.Sets[i]. Planned sets that have not been run are sections without points.
 func FromRun(run *record.Run, verdicts []result.SetVerdict, planned ...Planned) *Grade {
-	g := &Grade{Suite: run.TestSet, Bank: bankOf(run), Setting: run.Setting().String(), Started: run.Started, Containment: run.Containment}
+	g := &Grade{Suite: run.TestSet, Bank: run.Bank, Setting: run.Setting().String(), Started: run.Started, Containment: run.Containment}
 	g.Version, g.Course = run.Version, run.Course
 	if len(run.Args) > 0 {
 		g.Command = escape.CommandLine(append([]string{"paxbank"}, run.Args...))

@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"strconv"
 
 	"paxbank/client/input/outcome"
@@ -237,7 +236,7 @@ func Summarize(run *record.Run, verdicts []result.SetVerdict) *Summary {
 		Schema: Schema, TestSet: run.TestSet, Verdict: rv.Verdict, Score: rv.Score, MaxScore: rv.MaxScore,
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
 		Parts: run.Parts, Setting: run.Setting(), TriesAhead: run.Ahead, Version: run.Version,
-		Bank: bankOf(run), Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
+		Bank: run.Bank, Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
 		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: judge.CausesOfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
 	if run.Topology != nil {
@@ -399,6 +398,3 @@ func performanceAt(measured *speed.Speed) Performance {
 	}
 	return p
 }
-
-// bankOf names the bank that was run. Older records have only the command of its nodes.
-func bankOf(run *record.Run) string { return cmp.Or(run.Bank, run.NodeCmd) }

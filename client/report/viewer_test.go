@@ -1,6 +1,7 @@
 package report
 
 import (
+	"bytes"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/record/recordtest"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer"
 )
@@ -141,6 +143,7 @@ func TestAgain(t *testing.T) {
 		if args != "" {
 			run.Args = strings.Split(args, "|")
 		}
+		run.Again = readBack(t, run).Again
 		if got := again(run, 1, strings.Contains(args, "|earlier.csv")); got != want {
 			t.Errorf("%s\ngot  %s\nwant %s", args, got, want)
 		}
@@ -148,6 +151,7 @@ func TestAgain(t *testing.T) {
 
 	// The command line counts only if the run has stored nothing else.
 	run := &record.Run{TestSet: "a.csv", Sets: sets, Args: []string{"run", "a.csv", "b.xlsx"}, Again: []string{"run", "a.csv", "--deadline", "9s"}}
+	run.Again = readBack(t, run).Again
 	if got := again(run, 1, false); got != "paxbank run a.csv --deadline 9s --sets 5" {
 		t.Errorf("got %s", got)
 	}
@@ -170,4 +174,18 @@ func TestFailedSetsKeepTheirEvents(t *testing.T) {
 	if b.String() != "false true false " {
 		t.Errorf("sets with events: %s; only the second one failed", &b)
 	}
+}
+
+// readBack stores the first line of a run, and reads it again.
+func readBack(t *testing.T, run *record.Run) *record.Run {
+	t.Helper()
+	var b bytes.Buffer
+	if err := recordtest.Write(&b, &record.Run{TestSet: run.TestSet, Args: run.Args, Again: run.Again}); err != nil {
+		t.Fatal(err)
+	}
+	read, err := record.Read(&b)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return read
 }

@@ -44,15 +44,10 @@ func (r *SectionRun) Settle() {
 
 // verdict returns the verdict of a test that has failed. c is nil if nothing is known of its reruns.
 func (c *Confirmation) verdict() result.Verdict {
-	switch {
-	case c == nil:
+	if c == nil {
 		return result.Unknown
-	case c.Verdict != "":
-		return c.Verdict
-	case c.Reduced == "":
-		return result.Pass
 	}
-	return result.Fail
+	return c.Verdict
 }
 
 // Confirm records what is known of a generated test's reruns, in place of what was known before.

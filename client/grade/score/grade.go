@@ -322,7 +322,7 @@ func (g *Grade) BuildFailure() *Failure {
 // Confirmation says what came of repeating a generated test that failed.
 type Confirmation struct {
 	Set int `json:"set"`
-	// Verdict is that of the test with its reruns. Releases up to 0.4.0 stored none.
+	// Verdict is that of the test with its reruns.
 	Verdict result.Verdict `json:"verdict,omitempty"`
 	// Reduced is the text of a smaller test set that fails in the same way, or "".
 	Reduced string `json:"reduced,omitempty"`

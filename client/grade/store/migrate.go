@@ -8,6 +8,7 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/client/input/plan"
+	"paxbank/client/judge/result"
 )
 
 // AdoptInputs completes a result of release 0.1.0, which stored no hash of its inputs. If the copies in
@@ -33,4 +34,30 @@ func AdoptInputs(r *score.SectionResult, sec *suite.Section, dir string) {
 		}
 	}
 	r.Inputs, r.Key = sec.Inputs, "" // its key has another form, and says nothing
+}
+
+// upgrade completes a grade that an earlier release has stored.
+func upgrade(g *score.Grade) {
+	for _, results := range [][]score.SectionResult{g.Sections, g.Kept} {
+		for i := range results {
+			for r := &results[i]; r != nil; r = r.Replacement {
+				for _, run := range r.Runs {
+					deriveVerdicts(run.Confirmations)
+				}
+			}
+		}
+	}
+}
+
+// deriveVerdicts is for releases up to 0.4.0. They reduced a test only if it had failed again, and stored no verdict.
+func deriveVerdicts(confirmations []score.Confirmation) {
+	for i := range confirmations {
+		switch c := &confirmations[i]; {
+		case c.Verdict != "":
+		case c.Reduced == "":
+			c.Verdict = result.Pass
+		default:
+			c.Verdict = result.Fail
+		}
+	}
 }

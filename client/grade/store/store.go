@@ -61,6 +61,7 @@ func Read(path string) (*score.Grade, error) {
 	if g.Schema != score.Schema {
 		return nil, nil
 	}
+	upgrade(&g)
 	return &g, nil
 }
 

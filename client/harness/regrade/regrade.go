@@ -97,12 +97,13 @@ func (r *Regrade) judge(rows []testset.Expectation) {
 	}
 }
 
-// Load reads the history and the traces of the run in dir, without judging it.
+// Load reads the history and the traces of the run in dir, without judging it. It completes an old record.
 func Load(dir string) (*Regrade, error) {
 	r := &Regrade{Dir: dir}
 	if err := r.readHistory(); err != nil {
 		return nil, err
 	}
+	r.upgrade()
 	if err := ReadTraces(dir, r.Run); err != nil {
 		r.Notes = append(r.Notes, fmt.Sprintf("%v; the report has fewer diagrams", err))
 	}
@@ -115,7 +116,6 @@ func loadJudged(dir string) (*Regrade, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.upgrade()
 	return r, r.readSummary()
 }
 

@@ -1,14 +1,20 @@
 package regrade
 
 import (
+	"strings"
 	"testing"
 
+	"paxbank/client/input/course"
+	"paxbank/client/input/outcome"
+	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/onconsole"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/record/recordtest"
+	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
@@ -35,7 +41,7 @@ func TestASetThatWasNotTypedChangesNoBalance(t *testing.T) {
 		"right":                  {printed(6, 14), result.Pass},
 		"as if set 2 were typed": {printed(4, 16), result.Fail},
 	} {
-		run := &record.Run{}
+		run := &record.Run{Topology: topology.Default()}
 		var carry onconsole.Carry
 		for i, console := range []*record.Console{printed(9, 11), {Untested: true, Doubt: "not run"}, c.last} {
 			set := record.Set{Set: file.Sets[i], Topology: topology.Default(), Order: setting.Serial, Console: console}
@@ -47,9 +53,48 @@ func TestASetThatWasNotTypedChangesNoBalance(t *testing.T) {
 			run.Sets = append(run.Sets, set)
 		}
 
-		(&Regrade{Dir: t.TempDir(), Run: run}).upgrade()
-		if got := judge.Run(run.Sets, nil)[2]; got.Verdict != c.want {
+		if got := judge.Run(loaded(t, run, "").Sets, nil)[2]; got.Verdict != c.want {
 			t.Errorf("%s: %s, want %s: %+v", name, got.Verdict, c.want, got.Checks)
 		}
 	}
+}
+
+// The feedback of a grade explains a loaded run, and must do so by the rules that gave its verdict.
+func TestALoadedRunHasTheRulesOfItsCourse(t *testing.T) {
+	old := &record.Run{Topology: topology.Default(), Sets: []record.Set{{Set: testset.Set{Number: 1}, Topology: topology.Default()}}}
+	someHaveRules := false
+	for _, name := range course.Names() {
+		text, _ := course.Shipped(name)
+		parsed, err := course.Parse(name, text)
+		if err != nil {
+			continue // it is for another protocol
+		}
+		someHaveRules = someHaveRules || parsed.Rules != outcome.Rules{}
+		if got := loaded(t, old, string(text)).Sets[0].Rules; got != parsed.Rules {
+			t.Errorf("%s: got %+v, want %+v", name, got, parsed.Rules)
+		}
+	}
+	if !someHaveRules {
+		t.Error("no shipped course has rules")
+	}
+}
+
+// loaded stores a run beside the text of its course, if it has one, and loads it.
+func loaded(t *testing.T, run *record.Run, courseText string) *record.Run {
+	t.Helper()
+	var history strings.Builder
+	if err := recordtest.Write(&history, run); err != nil {
+		t.Fatal(err)
+	}
+	files := map[string]string{"history.jsonl": history.String()}
+	if courseText != "" {
+		files[plan.CourseInput] = courseText
+	}
+	dir := t.TempDir()
+	testenv.WriteFiles(t, dir, files)
+	stored, err := Load(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return stored.Run
 }

@@ -20,17 +20,3 @@ func Command() string { return command }
 // Name returns the name of this program without its directory. It is for sentences, and for
 // command lines that are run somewhere else.
 func Name() string { return strings.TrimSuffix(filepath.Base(command), ".exe") }
-
-// Without returns arguments without some flags. flags says for each whether a value follows it.
-func Without(args []string, flags map[string]bool) (kept []string) {
-	for i := 0; i < len(args); i++ {
-		name, _, joined := strings.Cut(args[i], "=")
-		hasValue, dropped := flags[name]
-		if !dropped {
-			kept = append(kept, args[i])
-		} else if hasValue && !joined {
-			i++
-		}
-	}
-	return kept
-}
