@@ -60,7 +60,7 @@ export GOFLAGS := $(call setting,GOFLAGS)
 export CGO_ENABLED := $(if $(filter -race,$(TESTFLAGS)),1,$(call setting,CGO_ENABLED))
 
 .DEFAULT_GOAL := build
-.PHONY: build install test test-all race sim sim-grade sim-consoles mutants outside fuzz bench bench-once peers profile release gradescope lint audit notice proto proto-check viewer viewer-check site e2e clean help
+.PHONY: build install test test-all race sim sim-grade sim-consoles mutants outside fuzz bench bench-once peers profile release gradescope lint deadcode audit notice proto proto-check viewer viewer-check site e2e clean help
 
 build:
 	@GO='$(GO)' bash internal/tools/build.sh
@@ -155,7 +155,7 @@ gradescope:
 	$(GO) run ./examples/gradescope -o bin/gradescope.zip -suite $(SUITE) -arch $(BUNDLE_ARCH) $(if $(GO_TARBALL),-go $(GO_TARBALL)) \
 		$(if $(SANDBOX),-sandbox $(SANDBOX)) $(if $(MINUTES),-minutes $(MINUTES)) $(if $(FETCH),-fetch=$(FETCH))
 
-lint: proto-check viewer-check
+lint: proto-check viewer-check deadcode
 	@files=$$(gofmt -l $(SOURCES)); \
 		if [ -n "$$files" ]; then echo "not gofmt'ed (run: gofmt -w FILE):"; echo "$$files"; exit 1; fi
 	$(GO) mod tidy -diff
@@ -169,6 +169,16 @@ lint: proto-check viewer-check
 	cd internal/tools && $(GO) tool staticcheck ./crossvet
 	$(BUF) lint
 	$(TOOL) actionlint
+
+# Functions that no program needs to reach: helpers of tests, what only the page's WebAssembly calls, and the
+# exported names of adapter, which other modules use. A function for one system belongs in a file for that system.
+TEST_HELPERS = client/e2e|client/nodes/fakebank|client/[a-z]+/[a-z]+test|internal/(arch|gen|testenv|viewer/browser)
+MAY_BE_UNREACHED = ^($(TEST_HELPERS)|site/(page|world))/|^adapter/.*: ([A-Z][A-Za-z]*\.)?[A-Z][A-Za-z]*$$
+
+deadcode:
+	@all=$$(GOOS=linux "$$($(TOOL) -n deadcode)" ./...) || exit; \
+		dead=$$(echo "$$all" | grep -vE '$(MAY_BE_UNREACHED)'); \
+		if [ -n "$$dead" ]; then echo "no program calls these; delete them, or move them to a test:"; echo "$$dead"; exit 1; fi
 
 audit:
 	@GO="$(GO)" .ci/audit

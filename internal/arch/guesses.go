@@ -13,7 +13,7 @@ import (
 // A diagnosis is a guess. So a change to it must change no verdict, no point, and no decision to repeat an attempt.
 
 // ofDiagnosis are the fields and functions through which code can read a diagnosis.
-var ofDiagnosis = []string{"Causes", "Statements", "CausesOfRun", "MistakesSeenBefore", "NeedsSetsBefore", "Clearest"}
+var ofDiagnosis = []string{"Causes", "Statements", "CausesOfRun", "NeedsSetsBefore", "Clearest"}
 
 // deciding are the beginnings of the paths of the files that decide verdicts, points or repetitions.
 var deciding = []string{
