@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"math"
@@ -7,6 +7,8 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -26,7 +28,7 @@ func TestCarried(t *testing.T) {
 		{"another amount", map[int64]int64{1: -4, 11: 4}, Fail},
 		{"another item", map[int64]int64{2: -3}, Fail},
 	} {
-		set := scene(t, "1,\"(1, 2, 1)\"\n,(2)\n", "committed", "value")
+		set := judgetest.Scene(t, "1,\"(1, 2, 1)\"\n,(2)\n", "committed", "value")
 		set.StartBalances = map[int64]int64{1: 10, 11: 10}
 		command := testset.Command{Line: 9, Kind: testset.Transfer, From: 1, To: 11, Amount: 3, Text: "(1, 11, 3)"}
 		set.Carried = []record.Call{{Command: command, Kind: "cross", ClientID: 1, Timestamp: 99, Reply: outcome.Reply{Outcome: outcome.Unknown}}}
@@ -42,7 +44,7 @@ func TestCarried(t *testing.T) {
 				s.Balances[item] += d
 			}
 		}
-		if v := Judge(set, nil); v.Verdict != c.want {
+		if v := judge.Judge(set, nil); v.Verdict != c.want {
 			t.Errorf("%s: %s, want %s: %+v", c.name, v.Verdict, c.want, v.Checks[0])
 		}
 	}
@@ -50,11 +52,11 @@ func TestCarried(t *testing.T) {
 
 // Amounts near the maximum must not overflow into a balance.
 func TestCarriedAmountBeyondAllMoney(t *testing.T) {
-	set := scene(t, "1,\"(1, 2, 1)\"\n", "committed")
+	set := judgetest.Scene(t, "1,\"(1, 2, 1)\"\n", "committed")
 	set.StartBalances = map[int64]int64{1: 10}
 	command := testset.Command{Line: 9, Kind: testset.Transfer, From: 1, To: 11, Amount: math.MaxInt64, Text: "(1, 11, 9223372036854775807)"}
 	set.Carried = []record.Call{{Command: command, Kind: "cross", ClientID: 1, Timestamp: 99, Reply: outcome.Reply{Outcome: outcome.Unknown}}}
-	if v := Judge(set, nil); v.Verdict != Pass {
+	if v := judge.Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("%s: %+v", v.Verdict, v.Checks[0])
 	}
 }
@@ -62,7 +64,7 @@ func TestCarriedAmountBeyondAllMoney(t *testing.T) {
 // A carried transfer explains values that were read while it may take effect.
 func TestCarriedIsSeenByReads(t *testing.T) {
 	for value, want := range map[int64]Verdict{10: Pass, 13: Pass, 12: Fail} {
-		set := scene(t, "1,(11)\n", "value")
+		set := judgetest.Scene(t, "1,(11)\n", "value")
 		set.StartBalances = map[int64]int64{1: 10, 11: 10}
 		command := testset.Command{Line: 9, Kind: testset.Transfer, From: 1, To: 11, Amount: 3, Text: "(1, 11, 3)"}
 		set.Carried = []record.Call{{Command: command, Kind: "cross", ClientID: 1, Timestamp: 99, Reply: outcome.Reply{Outcome: outcome.Committed}, Resolved: true}}
@@ -72,7 +74,7 @@ func TestCarriedIsSeenByReads(t *testing.T) {
 				s.Balances[11] = value
 			}
 		}
-		if v := Judge(set, nil); v.Verdict != want {
+		if v := judge.Judge(set, nil); v.Verdict != want {
 			t.Errorf("a read of %d: %s, want %s: %+v", value, v.Verdict, want, v.Checks[0])
 		}
 	}
@@ -93,20 +95,20 @@ func TestCarriedMove(t *testing.T) {
 		{name: "it stays, and gains money", commands: "(1, 2, 1)", gain: 2, want: Fail},
 		{name: "it arrives with more money", commands: "(1, 2, 1)", arrives: true, gain: 2, want: Fail},
 	} {
-		set := scene(t, "1,\""+c.commands+"\"\n", "committed")
+		set := judgetest.Scene(t, "1,\""+c.commands+"\"\n", "committed")
 		set.StartBalances, set.Former = map[int64]int64{1: 10}, map[string]map[int64]int64{}
 		move := testset.Command{Line: 9, Kind: testset.Move, Item: 1, Cluster: "c2", Text: "M(1, c2)"}
 		set.Carried = []record.Call{{Command: move, Kind: "move", ClientID: 1, Timestamp: 99, Reply: outcome.Reply{Outcome: outcome.Unknown}}}
 		for _, name := range []string{"n1", "n2", "n3"} {
-			balances := node(set, name).Balances
+			balances := judgetest.Node(set, name).Balances
 			balances[1] = set.BalanceIn(balances, 1) + c.gain
 		}
 		if c.arrives {
 			relocate(set, 1, "c1", "c2")
 		}
 
-		if v := Judge(set, nil); v.Verdict != c.want {
-			t.Errorf("%s: %s, want %s: %q", c.name, v.Verdict, c.want, bad(v))
+		if v := judge.Judge(set, nil); v.Verdict != c.want {
+			t.Errorf("%s: %s, want %s: %q", c.name, v.Verdict, c.want, judgetest.Bad(v))
 		}
 	}
 }

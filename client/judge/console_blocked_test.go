@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 )
 
 func TestWhatABlockedTransferExcusesOnAConsole(t *testing.T) {
@@ -48,15 +50,15 @@ func TestWhatABlockedTransferExcusesOnAConsole(t *testing.T) {
 		v := SetVerdict{Verdict: Pass}
 		for text := range strings.SplitSeq(c.sets, ";") {
 			if v.Verdict != Pass {
-				t.Errorf("%s: an earlier set: %q", c.name, bad(v))
+				t.Errorf("%s: an earlier set: %q", c.name, judgetest.Bad(v))
 			}
-			set := shownSet(t, outcome.Rules{}, text)
+			set := judgetest.ShownSet(t, outcome.Rules{}, text)
 			carry.Begin(set)
-			v = Judge(set, nil)
+			v = judge.Judge(set, nil)
 			carry.End(set)
 		}
 		if v.Verdict != c.want || !strings.Contains(fmt.Sprint(v.Checks, v.NotJudged), c.says) {
-			t.Errorf("%s: %s, want %s with %q: %q %v", c.name, v.Verdict, c.want, c.says, bad(v), v.NotJudged)
+			t.Errorf("%s: %s, want %s with %q: %q %v", c.name, v.Verdict, c.want, c.says, judgetest.Bad(v), v.NotJudged)
 		}
 	}
 }

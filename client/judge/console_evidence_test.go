@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -6,7 +6,9 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/judge"
 	"paxbank/client/judge/examine"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -19,7 +21,7 @@ func judgedRun(t *testing.T, rules outcome.Rules, text string) []SetVerdict {
 	var views []record.View
 	for one := range strings.SplitSeq(text, ";") {
 		shown, printed, _ := strings.Cut(one, "@")
-		set := shownSet(t, rules, shown)
+		set := judgetest.ShownSet(t, rules, shown)
 		for i, word := range strings.Fields(printed) {
 			if leader, isView := strings.CutPrefix(word, "view:"); isView {
 				views = append(views, record.View{Cluster: "c1", Ballot: fmt.Sprint(len(views)), Leader: leader})
@@ -33,7 +35,7 @@ func judgedRun(t *testing.T, rules outcome.Rules, text string) []SetVerdict {
 		carry.End(set)
 		sets = append(sets, *set)
 	}
-	return Run(sets, nil)
+	return judge.Run(sets, nil)
 }
 
 // brief returns a verdict with what it leaves out.
@@ -94,9 +96,9 @@ func TestCancellingTransfersMayAbort(t *testing.T) {
 }
 
 func TestWithdrawnPassEarnsNoRows(t *testing.T) {
-	set := WithConduct(&record.Conduct{Idle: true}, shownSet(t, outcome.Rules{}, "(1,2,1) (2,1,1) || 1=10 2=10"))
+	set := WithConduct(&record.Conduct{Idle: true}, judgetest.ShownSet(t, outcome.Rules{}, "(1,2,1) (2,1,1) || 1=10 2=10"))
 	set.Set.Number = 1
-	if v := Judge(set, rowsOf(t, "1,balance,1,10\n")); v.Verdict != Unknown || v.Score != 0 || v.MaxScore != 1 {
+	if v := judge.Judge(set, rowsOf(t, "1,balance,1,10\n")); v.Verdict != Unknown || v.Score != 0 || v.MaxScore != 1 {
 		t.Errorf("%s, %g of %g points", v.Verdict, v.Score, v.MaxScore)
 	}
 }
@@ -158,7 +160,7 @@ func TestNodeThatIsStoppedWhileItCatchesUp(t *testing.T) {
 func TestProgramTextIsAValueOfItsOwn(t *testing.T) {
 	const printed = "SECRET"
 	for _, text := range []string{"(1,2,1) || 1=5 2=11", "(1,2,1) (1) || 1=9 2=11 #1=failed", "(1,2,1) (1) || 1=9 2=11 #1=5", "(1,2,1) || 1=9"} {
-		set := shownSet(t, outcome.Rules{}, text)
+		set := judgetest.ShownSet(t, outcome.Rules{}, text)
 		set.Set.Number, set.Console.End = 1, printed
 		for i := range set.Console.Balances {
 			set.Console.Balances[i].Text = printed
@@ -216,7 +218,7 @@ func TestPassWithoutCrossShardCommit(t *testing.T) {
 }
 
 func TestDisputedItemCountsOnce(t *testing.T) {
-	gaps := combineGaps(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11"))
+	gaps := judge.CombineGaps(judgedRun(t, outcome.Rules{}, "(1,2,1) || 1=9 2=11/12/11;(3,4,1) || 3=9 4=11;(5,6,1) || 5=9 6=11"))
 	if len(gaps) != 1 || gaps[0].What != "1 item" {
 		t.Errorf("got %v", gaps)
 	}

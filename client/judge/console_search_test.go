@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
@@ -15,17 +17,17 @@ import (
 // onFiveNodes judges a set in which item 1 pays item 2, by how much each node shows to be paid.
 func onFiveNodes(t *testing.T, commands string, paid []int64) SetVerdict {
 	t.Helper()
-	set := shownSet(t, outcome.Rules{NoLockAborts: true, LateCommits: true}, commands+" ||")
+	set := judgetest.ShownSet(t, outcome.Rules{NoLockAborts: true, LateCommits: true}, commands+" ||")
 	var err error
 	if set.Topology, err = topology.Uniform(1, 5, 10, 20); err != nil {
 		t.Fatal(err)
 	}
 	for n, amount := range paid {
 		set.Console.Balances = append(set.Console.Balances,
-			record.Printed{Node: nodeName(n), Item: 1, Balance: 20 - amount},
-			record.Printed{Node: nodeName(n), Item: 2, Balance: 20 + amount})
+			record.Printed{Node: judgetest.NodeName(n), Item: 1, Balance: 20 - amount},
+			record.Printed{Node: judgetest.NodeName(n), Item: 2, Balance: 20 + amount})
 	}
-	return Judge(set, nil)
+	return judge.Judge(set, nil)
 }
 
 // Any node may have been the leader, so it does not matter which one shows which state.
@@ -59,14 +61,14 @@ func TestLeaderThatIsBackIsNotBlamed(t *testing.T) {
 		paid := []int64{7, 7, 7, 7, 7}
 		paid[wrong] = 6 // without the first transfer
 		v := onFiveNodes(t, "(1,2,1) LF (1,2,2) LF (1,2,4)", paid)
-		if v.Verdict != Fail || len(v.Causes) != 1 || !slices.Equal(v.Causes[0].Nodes, []string{nodeName(wrong)}) {
+		if v.Verdict != Fail || len(v.Causes) != 1 || !slices.Equal(v.Causes[0].Nodes, []string{judgetest.NodeName(wrong)}) {
 			t.Errorf("%v: %s, %+v", paid, v.Verdict, v.Causes)
 		}
 	}
 }
 
 func TestReplicasThatDifferAreShownByTheirItem(t *testing.T) {
-	v := Judge(shownSet(t, outcome.Rules{}, "(1,2,1) (2,3,2) (3,2,4) || 1=15 2=11/13/11 3=10"), nil)
+	v := judge.Judge(judgetest.ShownSet(t, outcome.Rules{}, "(1,2,1) (2,3,2) (3,2,4) || 1=15 2=11/13/11 3=10"), nil)
 	if len(v.Causes) != 1 || v.Causes[0].Name != "replicas-differ" || !strings.Contains(v.Causes[0].Evidence, "13 on n2") {
 		t.Errorf("%+v", v.Causes)
 	}

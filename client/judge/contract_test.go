@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"slices"
@@ -6,18 +6,20 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
 // A violation of the protocol fails the set. It precedes its possible consequences and
 // names the nodes, the call, the number of occurrences, the first line and the rule.
 func TestContract(t *testing.T) {
-	set := good(t)
+	set := judgetest.Good(t)
 	set.Violations = []outcome.Violation{{Node: "n4", Call: "SubmitStream", Field: "result", Got: "RESULT_UNSPECIFIED",
 		Rule: "RESULT_UNSPECIFIED is never sent", Count: 3, Client: 1, Timestamp: 2}, {Node: "n5", Call: "SubmitStream", Field: "result", Got: "RESULT_UNSPECIFIED",
 		Rule: "RESULT_UNSPECIFIED is never sent", Count: 1}}
-	node(set, "n5").Balances[11] = 10
-	v := Judge(set, nil)
+	judgetest.Node(set, "n5").Balances[11] = 10
+	v := judge.Judge(set, nil)
 	if v.Verdict != Fail || v.Score != 0 {
 		t.Errorf("%s, %g points", v.Verdict, v.Score)
 	}
@@ -30,13 +32,13 @@ func TestContract(t *testing.T) {
 
 // Failed checks come first, causes before consequences, then unknown ones.
 func TestArrange(t *testing.T) {
-	set := good(t)
+	set := judgetest.Good(t)
 	set.Problems = []record.Problem{{Text: "waited"}}
 	set.Crashed = map[string]string{"n9": "exit status 1"}
-	node(set, "n1").Balances[1] = -3
+	judgetest.Node(set, "n1").Balances[1] = -3
 	set.Calls[2].Value = 9
 	var kinds []string
-	for _, c := range Judge(set, nil).Checks {
+	for _, c := range judge.Judge(set, nil).Checks {
 		if kind := string(c.Verdict) + " " + c.Check; c.Verdict != Pass && !slices.Contains(kinds, kind) {
 			kinds = append(kinds, kind)
 		}

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"strings"
@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -45,16 +47,16 @@ func TestCounters(t *testing.T) {
 		{"a lock that was held for longer than the set", func(_ *record.Set, n1 *record.Counters) { n1.LockHeld = record.Duration(time.Hour) }, "a maximum lock hold of 1h0m0s (Performance)"},
 		{"a clock that is a little off", func(_ *record.Set, n1 *record.Counters) { n1.LockHeld = record.Duration(2200 * time.Millisecond) }, ""},
 	} {
-		set := scene(t, plain, "committed", "committed", "insufficient_funds", "value")
+		set := judgetest.Scene(t, plain, "committed", "committed", "insufficient_funds", "value")
 		set.Ended = 2 * time.Second
 		for i := range set.Nodes {
 			set.Nodes[i].Counters = &record.Counters{}
 		}
 		n1 := set.Nodes[0].Counters
 		*n1 = record.Counters{Committed: 2, InsufficientFunds: 1, Reads: 1, Slowest: record.Duration(time.Millisecond)}
-		before := Judge(set, nil)
+		before := judge.Judge(set, nil)
 		c.change(set, n1)
-		v := Judge(set, nil)
+		v := judge.Judge(set, nil)
 		said := ""
 		for _, k := range v.Checks {
 			if strings.HasPrefix(k.Target, "performance") {

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -7,6 +7,8 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
@@ -38,11 +40,11 @@ func TestAVerdictSaysWhatItLeavesOut(t *testing.T) {
 		"the leader is back":     {"(3,4,1) LF (1,2,1) || 1=9 2=11 3=9 4=11", func(s *record.Set) { s.NoViews = true }, "pass 1 views-not-shown 1 leader-stop-not-shown"},
 		"a set that did not run": {"(1,2,1) ||", func(s *record.Set) { s.Skipped = true }, "unknown 1 sets-not-run"},
 	} {
-		set := shownSet(t, outcome.Rules{}, c.set)
+		set := judgetest.ShownSet(t, outcome.Rules{}, c.set)
 		if c.change != nil {
 			c.change(set)
 		}
-		v := Judge(set, nil)
+		v := judge.Judge(set, nil)
 		got := string(v.Verdict)
 		for _, g := range v.NotJudged {
 			if got += fmt.Sprintf(" %d %s", g.Count, g.Kind); g.Remedy == "" {
@@ -57,7 +59,7 @@ func TestAVerdictSaysWhatItLeavesOut(t *testing.T) {
 
 func TestSetsThatDidNotRunCountInTheMaximum(t *testing.T) {
 	run := &record.Run{NotRun: []record.NotRun{{Set: 2, MaxScore: 3}, {Set: 3, MaxScore: 1}}}
-	rv := Total(run, []SetVerdict{{Set: 1, Verdict: Pass, Score: 2, MaxScore: 2}})
+	rv := judge.Total(run, []SetVerdict{{Set: 1, Verdict: Pass, Score: 2, MaxScore: 2}})
 	if rv.Verdict != Unknown || rv.Score != 2 || rv.MaxScore != 6 || len(rv.Sets) != 1 || !strings.HasPrefix(rv.NotJudged[0].String(), "2 sets not judged (sets 2, 3)") {
 		t.Errorf("%+v", rv)
 	}
@@ -86,7 +88,7 @@ func TestLocalExecution(t *testing.T) {
 	} {
 		var carry Carry
 		for i, s := range sets {
-			r := printedSet(outcome.Rules{LocalExecution: true, NoLockAborts: true})
+			r := judgetest.PrintedSet(outcome.Rules{LocalExecution: true, NoLockAborts: true})
 			r.Topology, r.Console.OneReplica = top, true
 			if s.live != "" {
 				r.Set = testset.Set{Live: strings.Fields(s.live)}
@@ -98,7 +100,7 @@ func TestLocalExecution(t *testing.T) {
 				r.Console.Balances = append(r.Console.Balances, record.Printed{Item: int64(k + 1), Balance: balance})
 			}
 			carry.Begin(r)
-			if v := Judge(r, nil); v.Verdict != s.want {
+			if v := judge.Judge(r, nil); v.Verdict != s.want {
 				t.Errorf("%s, set %d: %s, want %s: %+v", name, i+1, v.Verdict, s.want, v.Checks[0])
 			}
 			carry.End(r)

@@ -1,10 +1,11 @@
-package judge
+package judge_test
 
 import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 
+	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
@@ -24,7 +25,7 @@ func TestCombineAndExitCode(t *testing.T) {
 		{[]result.SetVerdict{fail}, record.Run{NodesFailed: "n3 did not start"}, result.RunVerdict{Verdict: result.Fail, MaxScore: 2}, result.ExitNodes},
 		{[]result.SetVerdict{fail}, record.Run{Interrupted: true}, result.RunVerdict{Verdict: result.Fail, MaxScore: 2}, result.ExitInterrupted},
 	} {
-		rv := Combine(tc.sets)
+		rv := judge.Combine(tc.sets)
 		tc.want.Sets = tc.sets
 		if diff := cmp.Diff(tc.want, rv); diff != "" {
 			t.Errorf("-want +got:\n%s", diff)

@@ -1,8 +1,11 @@
-package judge
+package judge_test
 
 import (
 	"strings"
 	"testing"
+
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 )
 
 func TestNodeThatIsKilledAtALimitDidNotEndByItself(t *testing.T) {
@@ -11,9 +14,9 @@ func TestNodeThatIsKilledAtALimitDidNotEndByItself(t *testing.T) {
 		"signal: killed":                                        false,
 		"exit status 1: killed: used more than 2 GiB of memory": false,
 	} {
-		set := good(t)
+		set := judgetest.Good(t)
 		set.Crashed = map[string]string{"n9": how}
-		v := Judge(set, nil)
+		v := judge.Judge(set, nil)
 		if v.Verdict != Fail || len(v.Causes) == 0 {
 			t.Fatalf("%s: %s with the causes %+v", how, v.Verdict, v.Causes)
 		}

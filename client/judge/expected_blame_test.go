@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"slices"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -19,7 +21,7 @@ func TestAMissedRowSaysWhoseMistakeItIs(t *testing.T) {
 	}{
 		"a wrong balance":          {row: "1,balance,1,4", wrong: "item 1 ends with 3, because (1, 21, 9) in line 4 is refused for lack of money"},
 		"a wrong value":            {row: "1,value,(1),9", wrong: "(1) in line 3 reads 3"},
-		"a wrong bank":             {row: "1,balance,1,3", change: func(s *record.Set) { node(s, "n2").Balances[1] = 8 }},
+		"a wrong bank":             {row: "1,balance,1,3", change: func(s *record.Set) { judgetest.Node(s, "n2").Balances[1] = 8 }},
 		"a limit of speed":         {row: "1,p99,,<=1us"},
 		"after an unknown set":     {row: "1,balance,1,4", change: kept},
 		"wrong from the first set": {row: "1,balance,1,4", change: kept, impossible: true, wrong: "item 1 ends with 3"},
@@ -29,13 +31,13 @@ func TestAMissedRowSaysWhoseMistakeItIs(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			set := good(t)
+			set := judgetest.Good(t)
 			if c.change != nil {
 				c.change(set)
 			}
 			rows[0].Impossible = c.impossible
 
-			v := Judge(set, rows)
+			v := judge.Judge(set, rows)
 			var missed *MissedRow
 			for _, check := range v.Checks {
 				if check.Source == SourceExpected {
@@ -54,7 +56,7 @@ func TestAMissedRowSaysWhoseMistakeItIs(t *testing.T) {
 
 // The bank cannot move items. So item 1 stays in c1, and pays although c2 has no majority.
 func TestARowIsNotBlamedForAMoveThatFailed(t *testing.T) {
-	set := scene(t, "1,\"M(1, c2)\"\n,\"(1, 2, 3)\"\n", "failed", "committed")
+	set := judgetest.Scene(t, "1,\"M(1, c2)\"\n,\"(1, 2, 3)\"\n", "failed", "committed")
 	set.Calls[0].Kind, set.Calls[0].Value = "move", 0
 	losingAt(set, 1, "c2")
 
@@ -64,7 +66,7 @@ func TestARowIsNotBlamedForAMoveThatFailed(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		checks := Judge(set, rows).Checks
+		checks := judge.Judge(set, rows).Checks
 		at := slices.IndexFunc(checks, func(c Check) bool { return c.Missed != nil })
 		if at < 0 || checks[at].Verdict != Fail {
 			t.Fatalf("%s does not fail: %+v", row, checks)

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -10,6 +10,8 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/judge/oracle"
 	"paxbank/client/record"
 )
@@ -66,7 +68,7 @@ func (m rowModel) run(t *testing.T, order []int, refusal string) *record.Set {
 		fmt.Fprintf(&csv, "1,\"(%d, %d, %d)\"\n", c.from, c.to, c.amount)
 		outcomes[i] = strings.Replace(outcomes[i], "insufficient_funds", refusal, 1)
 	}
-	set := scene(t, csv.String(), outcomes...)
+	set := judgetest.Scene(t, csv.String(), outcomes...)
 	for i := range set.Calls {
 		set.Calls[i].Start = 0
 	}
@@ -83,7 +85,7 @@ func randomRow(random *rand.Rand) (subject, condition string) {
 }
 
 func checkOfRow(set *record.Set, rows []testset.Expectation) Check {
-	checks := Judge(set, rows).Checks
+	checks := judge.Judge(set, rows).Checks
 	return checks[slices.IndexFunc(checks, func(c Check) bool { return c.Source == SourceExpected })]
 }
 
@@ -93,7 +95,7 @@ func TestExactlyOneOfARowAndItsNegationPasses(t *testing.T) {
 		m := newRowModel(random)
 		subject, condition := randomRow(random)
 		for _, refusal := range []string{"insufficient_funds", "failed"} {
-			v := Judge(m.run(t, []int{0, 1, 2, 3}, refusal), rowsOf(t, subject+condition+"\n"+subject+"!="+condition+"\n"))
+			v := judge.Judge(m.run(t, []int{0, 1, 2, 3}, refusal), rowsOf(t, subject+condition+"\n"+subject+"!="+condition+"\n"))
 			if v.Score != 1 {
 				t.Fatalf("%v refused as %s: %s%s and its negation earn %g points", m, refusal, subject, condition, v.Score)
 			}
@@ -141,7 +143,7 @@ func TestLocksExcuseOnlyWhatOneExecutionGives(t *testing.T) {
 		"outcome,line:1,aborted": Pass, "balance,1,6": Pass, "value,*,6": Pass,
 		"outcome,*,aborted": Fail, "balance,1,10": Fail, "outcome,*,insufficient_funds": Fail,
 	} {
-		set := scene(t, "1,\"(1, 2, 3)\"\n,\"(1, 3, 4)\"\n,(1)\n", "committed", "committed", "value")
+		set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n,\"(1, 3, 4)\"\n,(1)\n", "committed", "committed", "value")
 		set.Order, set.Semantics = setting.Free, setting.Lenient
 		if got := checkOfRow(set, rowsOf(t, "1,"+row+"\n")); got.Verdict != want {
 			t.Errorf("%s: %s (%s), want %s", row, got.Verdict, got.Message, want)
@@ -150,7 +152,7 @@ func TestLocksExcuseOnlyWhatOneExecutionGives(t *testing.T) {
 }
 
 func TestAFirstElectionIsAddedOnlyIfItIsMissing(t *testing.T) {
-	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
+	set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 	set.Semantics, set.Views = setting.Lenient, []record.View{{Cluster: "c1", Leader: "n1"}}
 	for row, passes := range map[string]bool{"c1,>=2": false, "c2,1": true, ",3": true, ",4": false} {
 		if got := checkOfRow(set, rowsOf(t, "1,views,"+row+"\n")); (got.Verdict == Pass) != passes || got.Excused != passes {
@@ -160,13 +162,13 @@ func TestAFirstElectionIsAddedOnlyIfItIsMissing(t *testing.T) {
 }
 
 func TestAnotherStartSparesTheRowsButNotTheBank(t *testing.T) {
-	set, rows := scene(t, "1,\"(1, 2, 3)\"\n", "committed"), rowsOf(t, "1,balance,1,9\n")
+	set, rows := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n", "committed"), rowsOf(t, "1,balance,1,9\n")
 	set.Departure = "set 0 was skipped"
-	if v := Judge(set, rows); v.Verdict != Unknown || !strings.Contains(v.Checks[0].Message, set.Departure) {
-		t.Errorf("a right bank: %s, %q", v.Verdict, bad(v))
+	if v := judge.Judge(set, rows); v.Verdict != Unknown || !strings.Contains(v.Checks[0].Message, set.Departure) {
+		t.Errorf("a right bank: %s, %q", v.Verdict, judgetest.Bad(v))
 	}
-	node(set, "n1").Balances[1] = 8
-	if v := Judge(set, rows); v.Verdict != Fail {
+	judgetest.Node(set, "n1").Balances[1] = 8
+	if v := judge.Judge(set, rows); v.Verdict != Fail {
 		t.Errorf("a wrong bank: %s", v.Verdict)
 	}
 }

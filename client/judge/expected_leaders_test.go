@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"math/rand/v2"
@@ -7,6 +7,8 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 	"paxbank/internal/topology"
@@ -39,10 +41,10 @@ func TestARowKeepsItsPointsWhicheverNodesAreElected(t *testing.T) {
 	}
 	for _, leaders := range [][2]int{{0, 1}, {0, 2}, {1, 0}, {1, 2}, {2, 0}, {2, 1}} {
 		set := stopsTwoLeaders(t, leaders[0], leaders[1])
-		v := Judge(set, rows)
+		v := judge.Judge(set, rows)
 		said := lists.Count(v.Checks, func(c Check) bool { return strings.Contains(c.Message, "assumes other leaders") })
 		if v.Score != 3 || (said == 3) != (set.Calls[0].Outcome == outcome.Unavailable) {
-			t.Errorf("leaders %v: %g points, %d rows name the leaders: %q", leaders, v.Score, said, bad(v))
+			t.Errorf("leaders %v: %g points, %d rows name the leaders: %q", leaders, v.Score, said, judgetest.Bad(v))
 		}
 	}
 	refuses := stopsTwoLeaders(t, 1, 0)
@@ -50,7 +52,7 @@ func TestARowKeepsItsPointsWhicheverNodesAreElected(t *testing.T) {
 	for i := range refuses.Nodes {
 		refuses.Nodes[i].Balances = nil
 	}
-	if v := Judge(refuses, rows); v.Score != 0 {
+	if v := judge.Judge(refuses, rows); v.Score != 0 {
 		t.Errorf("a bank that refuses although it has a majority gets %g points", v.Score)
 	}
 }
@@ -97,8 +99,8 @@ func TestARowMayNameANodeInAnotherWayThanTheFault(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, kept := range []bool{false, true} {
-			if v := Judge(failsOneNode(t, c.fault, kept), rows); v.Verdict != c.want {
-				t.Errorf("%s after %+v, kept %t: %s %q", c.row, c.fault, kept, v.Verdict, bad(v))
+			if v := judge.Judge(failsOneNode(t, c.fault, kept), rows); v.Verdict != c.want {
+				t.Errorf("%s after %+v, kept %t: %s %q", c.row, c.fault, kept, v.Verdict, judgetest.Bad(v))
 			}
 		}
 	}

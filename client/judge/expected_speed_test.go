@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"slices"
@@ -8,7 +8,9 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
 	"paxbank/client/judge/expect"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/judge/onnodes"
 	"paxbank/client/record"
 )
@@ -66,7 +68,7 @@ func TestWrongRowsDoNotFollowFromEachOther(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v := Judge(scene(t, "1,\"(1, 2, 3)\"\n", "committed"), rows)
+	v := judge.Judge(judgetest.Scene(t, "1,\"(1, 2, 3)\"\n", "committed"), rows)
 	if len(v.Causes) != 1 || len(v.Causes[0].Checks) != 2 || v.Causes[0].Consequences != 0 {
 		t.Errorf("causes: %+v", v.Causes)
 	}
@@ -76,9 +78,9 @@ func TestWrongRowsDoNotFollowFromEachOther(t *testing.T) {
 }
 
 func TestNodesThatDidNotStartAreNotSlow(t *testing.T) {
-	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
+	set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 	set.Calls, set.Unfinished, set.Problems = nil, "node n1: Configure: the program has ended", []record.Problem{{Kind: record.Stopped}}
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "not-started" {
+	if v := judge.Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "not-started" {
 		t.Errorf("causes: %+v", v.Causes)
 	}
 }
@@ -89,9 +91,9 @@ func TestASetThatSentNothingIsNotCalledUnanswered(t *testing.T) {
 		"not-implemented":   {{Kind: record.NoLeader}, {Kind: record.Unimplemented}},
 		"not-settled":       nil,
 	} {
-		set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
+		set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 		set.Calls, set.Unfinished, set.Problems = nil, "the run has ended", problems
-		if v := Judge(set, nil); v.Verdict != Unknown || len(v.Causes) != 1 || v.Causes[0].Name != want {
+		if v := judge.Judge(set, nil); v.Verdict != Unknown || len(v.Causes) != 1 || v.Causes[0].Name != want {
 			t.Errorf("%s with %+v, want %s", v.Verdict, v.Causes, want)
 		}
 	}

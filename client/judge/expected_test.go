@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -17,12 +19,12 @@ func TestNoViews(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := good(t)
-	if v := Judge(set, rows); v.Verdict != Fail {
+	set := judgetest.Good(t)
+	if v := judge.Judge(set, rows); v.Verdict != Fail {
 		t.Errorf("no view where one is wanted: %s", v.Verdict)
 	}
 	set.NoViews = true
-	if v := Judge(set, rows); v.Verdict != Unknown || v.Score != 0 {
+	if v := judge.Judge(set, rows); v.Verdict != Unknown || v.Score != 0 {
 		t.Errorf("views that no node reports: %s, %g points", v.Verdict, v.Score)
 	}
 }
@@ -34,11 +36,11 @@ func TestRowsMissedForBeingSlow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := scene(t, "1,\"(1, 2, 3)\"\n,\"(1, 11, 4)\"\n,(11)\n", "committed", "aborted", "value")
+	set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n,\"(1, 11, 4)\"\n,(11)\n", "committed", "aborted", "value")
 	set.Deadline, set.Calls[1].End = 5*time.Second, set.Calls[1].Start+5*time.Second
 	set.Calls[2].Start, set.Calls[2].End, set.Ended = 6*time.Second, 7*time.Second, 8*time.Second
 	var got []string
-	v := Judge(set, rows)
+	v := judge.Judge(set, rows)
 	for _, c := range v.Checks {
 		if c.Source == SourceExpected {
 			got = append(got, fmt.Sprintf("%s %s %s", c.Verdict, c.Check, c.Target))
@@ -67,13 +69,13 @@ func TestViewsOfABusyMachine(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		set := scene(t, "1,\"(1, 2, 3)\"\n,\"(1, 11, 4)\"\n", "committed", "aborted")
+		set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n,\"(1, 11, 4)\"\n", "committed", "aborted")
 		set.Views = []record.View{{Cluster: "c1"}, {Cluster: "c1"}, {Cluster: "c2"}}
 		if c.timedOut {
 			set.Deadline, set.Calls[1].End = 5*time.Second, set.Calls[1].Start+5*time.Second
 			set.Ended = 8 * time.Second
 		}
-		for _, check := range Judge(set, rows).Checks {
+		for _, check := range judge.Judge(set, rows).Checks {
 			if check.Source == SourceExpected && check.Verdict != c.want {
 				t.Errorf("%s, timed out %t: %s (%s), want %s", c.row, c.timedOut, check.Verdict, check.Message, c.want)
 			}

@@ -1,89 +1,23 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 	"go.uber.org/goleak"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/internal/topology"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
-
-// scene returns the record of a test set with these outcomes, as a correct bank of 3×3
-// nodes with 30 items would produce it. Tests then modify it.
-func scene(t *testing.T, csv string, outcomes ...string) *record.Set {
-	t.Helper()
-	top, err := topology.Uniform(3, 3, 30, 10)
-	if err != nil {
-		t.Fatal(err)
-	}
-	file, err := testset.Parse("t.csv", []byte(csv))
-	if err != nil {
-		t.Fatal(err)
-	}
-	set := &record.Set{Set: file.Sets[0], Topology: top, QuorumAtEnd: []string{"c1", "c2", "c3"}, Busy: time.Second}
-	balances := map[int64]int64{}
-	at := func(item int64) int64 {
-		if b, ok := balances[item]; ok {
-			return b
-		}
-		return 10
-	}
-	for i, c := range set.Set.Commands {
-		call := record.Call{Command: c, Batch: 1, Kind: "read", ClientID: 1, Timestamp: uint64(i + 1),
-			Start: time.Duration(i) * 10 * time.Millisecond, End: time.Duration(i)*10*time.Millisecond + time.Millisecond, Reply: outcome.Reply{Outcome: outcome.Outcome(outcomes[i])}}
-		if c.Kind == testset.Transfer {
-			from, _ := top.Items.Cluster(c.From)
-			to, _ := top.Items.Cluster(c.To)
-			call.Kind = "intra"
-			if from != to {
-				call.Kind = "cross"
-			}
-			if call.Outcome == outcome.Committed {
-				balances[c.From], balances[c.To] = at(c.From)-c.Amount, at(c.To)+c.Amount
-			}
-		} else {
-			call.Value = at(c.Item)
-		}
-		set.Calls = append(set.Calls, call)
-	}
-	for ci, cl := range top.Clusters {
-		for _, n := range cl.Nodes {
-			set.Live = append(set.Live, n.ID)
-			s := record.Node{ID: n.ID, Cluster: cl.ID, Live: true, Reachable: true, AppliedIndex: 5, CommitIndex: 5, Checksum: 77, Balances: map[int64]int64{}}
-			for item, b := range balances {
-				if c, _ := top.Items.Cluster(item); c == ci {
-					s.Balances[item] = b
-				}
-			}
-			set.Nodes = append(set.Nodes, s)
-		}
-	}
-	set.LiveAtEnd = set.Live
-	set.Ended = time.Second
-	return set
-}
-
-// bad lists the checks that did not pass, "verdict check target: message".
-func bad(v SetVerdict) []string {
-	var out []string
-	for _, c := range v.Checks {
-		if c.Verdict != Pass {
-			out = append(out, fmt.Sprintf("%s %s %s: %s", c.Verdict, c.Check, c.Target, c.Message))
-		}
-	}
-	return out
-}
 
 // failing adds the failure of a node to the test set, at a place in its commands.
 func failing(set *record.Set, at int, id string) {
@@ -120,7 +54,7 @@ func losingAt(set *record.Set, at int, cluster string) {
 
 // byInvariants checks only the invariants of a set.
 func byInvariants(set *record.Set) SetVerdict {
-	v := Judge(set, nil)
+	v := judge.Judge(set, nil)
 	v.Checks = slices.DeleteFunc(v.Checks, func(c Check) bool { return c.Source != SourceInvariant })
 	v.Verdict = Pass
 	for _, c := range v.Checks {
@@ -142,25 +76,10 @@ func undo(set *record.Set, c *record.Call) {
 	}
 }
 
-func node(set *record.Set, id string) *record.Node {
-	for i := range set.Nodes {
-		if set.Nodes[i].ID == id {
-			return &set.Nodes[i]
-		}
-	}
-	panic("no node " + id)
-}
-
-const someSet = "1,\"(1, 2, 3)\"\n,\"(1, 11, 4)\"\n,(1)\n,\"(1, 21, 9)\"\n"
-
-func good(t *testing.T) *record.Set {
-	return scene(t, someSet, "committed", "committed", "value", "insufficient_funds")
-}
-
 func TestCorrectRunPasses(t *testing.T) {
-	v := Judge(good(t), nil)
-	if v.Verdict != Pass || v.Score != 1 || v.MaxScore != 1 || len(bad(v)) > 0 {
-		t.Errorf("got %s %g/%g %q", v.Verdict, v.Score, v.MaxScore, bad(v))
+	v := judge.Judge(judgetest.Good(t), nil)
+	if v.Verdict != Pass || v.Score != 1 || v.MaxScore != 1 || len(judgetest.Bad(v)) > 0 {
+		t.Errorf("got %s %g/%g %q", v.Verdict, v.Score, v.MaxScore, judgetest.Bad(v))
 	}
 }
 
@@ -174,42 +93,44 @@ func TestInvariants(t *testing.T) {
 		{"abort that does not undo", func(s *record.Set) {
 			s.Calls[3].Outcome = outcome.Aborted
 			for _, n := range []string{"n1", "n2", "n3"} {
-				node(s, n).Balances[1] = 2
+				judgetest.Node(s, n).Balances[1] = 2
 			}
 		}, Fail, []string{
 			"fail balance 1: item 1 on n1,n2,n3: 2, want 3 (10 at the start, -7 by committed transfers)",
 			"fail money c1: the items of c1 add up to 95 on n1, want 96 (-1): invariant money",
 			"fail money total: all balances add up to 299, want 300 (-1)"}},
-		{"credited on one replica only", func(s *record.Set) { node(s, "n5").Balances[11] = 10 }, Fail,
+		{"credited on one replica only", func(s *record.Set) { judgetest.Node(s, "n5").Balances[11] = 10 }, Fail,
 			[]string{"fail agreement n5: live replicas n4 (applied 5) and n5 (applied 5) differ: item 11 on n4,n6: 14; n5: 10"}},
 		{"does not catch up", func(s *record.Set) {
-			node(s, "n5").AppliedIndex = 3
-			node(s, "n4").Log = []record.LogRow{{Index: 4, Kind: "transfer"}}
+			judgetest.Node(s, "n5").AppliedIndex = 3
+			judgetest.Node(s, "n4").Log = []record.LogRow{{Index: 4, Kind: "transfer"}}
 		}, Fail, []string{"fail agreement n5: live replica n5 has applied up to index 3, n4 up to 5"}},
 		{"lacks only END entries", func(s *record.Set) {
-			node(s, "n5").AppliedIndex = 4
-			node(s, "n4").Log = []record.LogRow{{Index: 5, Kind: "end"}}
+			judgetest.Node(s, "n5").AppliedIndex = 4
+			judgetest.Node(s, "n4").Log = []record.LogRow{{Index: 5, Kind: "end"}}
 		}, Pass, nil},
-		{"other checksum", func(s *record.Set) { node(s, "n8").Checksum = 1 }, Fail, []string{"fail agreement n8: n7 and n8 have applied the same index 5"}},
+		{"other checksum", func(s *record.Set) { judgetest.Node(s, "n8").Checksum = 1 }, Fail, []string{"fail agreement n8: n7 and n8 have applied the same index 5"}},
 		{"failed node may be behind", func(s *record.Set) {
 			failing(s, 1, "n3") // after line 1
-			node(s, "n3").Balances[1], node(s, "n3").AppliedIndex = 7, 1
+			judgetest.Node(s, "n3").Balances[1], judgetest.Node(s, "n3").AppliedIndex = 7, 1
 		}, Pass, nil},
 		{"negative on a failed node", func(s *record.Set) {
 			failing(s, 4, "n3")
-			node(s, "n3").Balances[1] = -1
+			judgetest.Node(s, "n3").Balances[1] = -1
 		}, Fail, []string{"fail overdraft 1@n3: item 1 on n3: -1, want 0 or more"}},
-		{"undo record left", func(s *record.Set) { node(s, "n2").UndoRecords = 1 }, Fail, []string{"fail clean end undo records@n2: undo records on n2: 1 left, want 0"}},
+		{"undo record left", func(s *record.Set) { judgetest.Node(s, "n2").UndoRecords = 1 }, Fail, []string{"fail clean end undo records@n2: undo records on n2: 1 left, want 0"}},
 		{"lock left", func(s *record.Set) {
-			node(s, "n1").Locks, node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
+			judgetest.Node(s, "n1").Locks, judgetest.Node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
 		}, Fail, []string{"fail clean end locks@n1: locks on n1: 1 left, want 0", "(items 1)"}},
-		{"decision left", func(s *record.Set) { node(s, "n1").Decided = 1 }, Fail, []string{"fail clean end decided@n1"}},
+		{"decision left", func(s *record.Set) { judgetest.Node(s, "n1").Decided = 1 }, Fail, []string{"fail clean end decided@n1"}},
 		{"stale read", func(s *record.Set) { s.Calls[2].Value = 7 }, Fail,
 			[]string{"fail serialisable history: (1) = 7, but item 1 had 3 by everything that had ended before, and nothing changed it meanwhile (line 3): invariant strict serialisability"}},
 		{"refused although funded", func(s *record.Set) {
 			s.Calls[3].Command.Amount = 2
 		}, Fail, []string{"fail serialisable history: (1, 21, 2) insufficient_funds, but item 1 had 3"}},
-		{"live node does not answer", func(s *record.Set) { node(s, "n3").Reachable, node(s, "n3").Err = false, "connection refused" }, Unknown,
+		{"live node does not answer", func(s *record.Set) {
+			judgetest.Node(s, "n3").Reachable, judgetest.Node(s, "n3").Err = false, "connection refused"
+		}, Unknown,
 			[]string{"unknown reachable n3: live node n3 did not answer at the end of the set: connection refused"}},
 		{"problem of the runner", func(s *record.Set) { s.Problems = []record.Problem{{Text: "n3 was not quiet after 5 s"}} }, Unknown, []string{"unknown run : n3 was not quiet after 5 s"}},
 		{"no answer, but applied", func(s *record.Set) { s.Calls[1].Outcome = outcome.Unknown }, Pass, nil},
@@ -221,7 +142,7 @@ func TestInvariants(t *testing.T) {
 		{"unknown on one side only", func(s *record.Set) {
 			s.Calls[1].Outcome = outcome.Unknown
 			for _, n := range []string{"n4", "n5", "n6"} {
-				node(s, n).Balances[11] = 10
+				judgetest.Node(s, n).Balances[11] = 10
 			}
 		}, Fail, []string{
 			"fail balance 1: item 1 on n1,n2,n3: 3, want 7 (10 at the start, -3 by committed transfers), or 3 to 7 with transfers of unknown outcome, which must be applied on both sides or on neither",
@@ -229,16 +150,16 @@ func TestInvariants(t *testing.T) {
 		{"skipped", func(s *record.Set) { s.Skipped = true }, Unknown, []string{"the set was skipped"}},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			set := good(t)
+			set := judgetest.Good(t)
 			tc.spoil(set)
-			v := Judge(set, nil)
+			v := judge.Judge(set, nil)
 			if v.Verdict != tc.want {
 				t.Errorf("verdict %s, want %s", v.Verdict, tc.want)
 			}
 			if (v.Score == 1) != (tc.want == Pass) {
 				t.Errorf("score %g for a set that is %s", v.Score, v.Verdict)
 			}
-			all := strings.Join(bad(v), "\n")
+			all := strings.Join(judgetest.Bad(v), "\n")
 			for _, says := range tc.says {
 				if !strings.Contains(all, says) {
 					t.Errorf("no message contains %q in\n%s", says, all)
@@ -253,76 +174,76 @@ func TestInvariants(t *testing.T) {
 
 func TestWaitingForAClusterWithoutQuorum(t *testing.T) {
 	// The leader of c1 had lost its quorum, and still asked c2 to prepare (1, 11, 4).
-	set := scene(t, "1,\"(1, 11, 4)\"\n", "unknown")
+	set := judgetest.Scene(t, "1,\"(1, 11, 4)\"\n", "unknown")
 	losingAt(set, 0, "c1")
 	for _, id := range []string{"n4", "n5", "n6"} {
-		n := node(set, id)
+		n := judgetest.Node(set, id)
 		n.Balances[11], n.Prepared, n.UndoRecords = 14, 1, 1
 		n.Log = []record.LogRow{{Index: 2, Seq: 2, Phase: "P", Role: "participant", Kind: "transfer", Status: "E", Effect: "prepared", ClientID: 1, Timestamp: 1, From: 1, To: 11, Amount: 4}}
 	}
-	node(set, "n4").Locks = 1
+	judgetest.Node(set, "n4").Locks = 1
 	// A duplicate P that had no effect, and a C that was void, change nothing.
-	n4 := node(set, "n4")
+	n4 := judgetest.Node(set, "n4")
 	void := n4.Log[0]
 	void.Index, void.Seq, void.Effect = 3, 3, "duplicate"
 	unmatched := n4.Log[0]
 	unmatched.Index, unmatched.Phase, unmatched.Effect = 4, "C", "unmatched"
 	n4.Log = append(n4.Log, void, unmatched)
 	if v := byInvariants(set); v.Verdict != Pass {
-		t.Errorf("waiting for c1 is in order, got %q", bad(v))
+		t.Errorf("waiting for c1 is in order, got %q", judgetest.Bad(v))
 	}
 	// The same for a call that was aborted: the abort cannot be delivered.
 	set.Calls[0].Outcome = outcome.Aborted
 	if v := byInvariants(set); v.Verdict != Pass {
-		t.Errorf("an abort that cannot be delivered is in order, got %q", bad(v))
+		t.Errorf("an abort that cannot be delivered is in order, got %q", judgetest.Bad(v))
 	}
 	// If c1 should have a quorum but two of its nodes exited on their own,
 	// transfers that wait for it are not an error of c2.
 	set.QuorumAtEnd, set.LiveAtEnd, set.Set.Commands = []string{"c1", "c2", "c3"}, set.Live, set.Set.Commands[2:]
-	node(set, "n1").Reachable, node(set, "n2").Reachable = false, false
+	judgetest.Node(set, "n1").Reachable, judgetest.Node(set, "n2").Reachable = false, false
 	if v := byInvariants(set); v.Verdict != Unknown {
-		t.Errorf("got %s %q, want unknown", v.Verdict, bad(v))
+		t.Errorf("got %s %q, want unknown", v.Verdict, judgetest.Bad(v))
 	}
-	node(set, "n1").Reachable, node(set, "n2").Reachable = true, true
+	judgetest.Node(set, "n1").Reachable, judgetest.Node(set, "n2").Reachable = true, true
 	// Once c1 has a quorum again, nothing may be left.
 	set.QuorumAtEnd, set.LiveAtEnd = []string{"c1", "c2", "c3"}, set.Live
 	v := byInvariants(set)
-	if got := strings.Join(bad(v), "\n"); v.Verdict != Fail || !strings.Contains(got, "prepared on n4: 1 left, want 0") {
+	if got := strings.Join(judgetest.Bad(v), "\n"); v.Verdict != Fail || !strings.Contains(got, "prepared on n4: 1 left, want 0") {
 		t.Errorf("got %s %s", v.Verdict, got)
 	}
 
 	// c1 aborted (1, 11, 4), and c2 has no quorum to acknowledge that.
-	set = scene(t, "1,\"(1, 11, 4)\"\n", "aborted")
+	set = judgetest.Scene(t, "1,\"(1, 11, 4)\"\n", "aborted")
 	losingAt(set, 0, "c2")
-	node(set, "n1").Decided = 1
+	judgetest.Node(set, "n1").Decided = 1
 	if v := byInvariants(set); v.Verdict != Pass {
-		t.Errorf("an undelivered decision must pass without a log, got %q", bad(v))
+		t.Errorf("an undelivered decision must pass without a log, got %q", judgetest.Bad(v))
 	}
-	node(set, "n1").Decided = 2
+	judgetest.Node(set, "n1").Decided = 2
 	if v := byInvariants(set); v.Verdict != Fail {
 		t.Errorf("two decisions of one transfer are %s, want fail", v.Verdict)
 	}
-	node(set, "n1").Decided = 1
-	node(set, "n1").Log = []record.LogRow{{Index: 3, Seq: 2, Phase: "A", Role: "coordinator", Status: "E", From: 1, To: 11, Amount: 4}}
+	judgetest.Node(set, "n1").Decided = 1
+	judgetest.Node(set, "n1").Log = []record.LogRow{{Index: 3, Seq: 2, Phase: "A", Role: "coordinator", Status: "E", From: 1, To: 11, Amount: 4}}
 	if v := byInvariants(set); v.Verdict != Pass {
-		t.Errorf("an undelivered decision is in order, got %q", bad(v))
+		t.Errorf("an undelivered decision is in order, got %q", judgetest.Bad(v))
 	}
 }
 
 func TestUnknownOutcomesWithoutQuorum(t *testing.T) {
 	// c1 lost its quorum; only c2 shows whether (1, 11, 4) committed.
 	for _, happened := range []bool{false, true} {
-		set := scene(t, "1,\"(1, 11, 4)\"\n", "unknown")
+		set := judgetest.Scene(t, "1,\"(1, 11, 4)\"\n", "unknown")
 		losing(set, "c1")
 		if happened {
 			for _, id := range []string{"n4", "n5", "n6"} {
-				node(set, id).Balances[11] = 14
+				judgetest.Node(set, id).Balances[11] = 14
 			}
 		}
 		if v := byInvariants(set); v.Verdict != Pass {
-			t.Errorf("happened %v: %q", happened, bad(v))
+			t.Errorf("happened %v: %q", happened, judgetest.Bad(v))
 		}
-		node(set, "n4").Balances[11], node(set, "n5").Balances[11], node(set, "n6").Balances[11] = 12, 12, 12
+		judgetest.Node(set, "n4").Balances[11], judgetest.Node(set, "n5").Balances[11], judgetest.Node(set, "n6").Balances[11] = 12, 12, 12
 		if v := byInvariants(set); v.Verdict != Fail {
 			t.Errorf("half of an unknown transfer passed: %s", v.Verdict)
 		}
@@ -330,14 +251,14 @@ func TestUnknownOutcomesWithoutQuorum(t *testing.T) {
 }
 
 func TestKeptState(t *testing.T) {
-	set := scene(t, "1,(1)\n", "value")
+	set := judgetest.Scene(t, "1,(1)\n", "value")
 	set.StartBalances = map[int64]int64{1: 3, 2: 17}
 	set.Calls[0].Value = 3
 	for _, id := range []string{"n1", "n2", "n3"} {
-		node(set, id).Balances[1], node(set, id).Balances[2] = 3, 17
+		judgetest.Node(set, id).Balances[1], judgetest.Node(set, id).Balances[2] = 3, 17
 	}
-	if v := Judge(set, nil); v.Verdict != Pass {
-		t.Errorf("%q", bad(v))
+	if v := judge.Judge(set, nil); v.Verdict != Pass {
+		t.Errorf("%q", judgetest.Bad(v))
 	}
 }
 
@@ -361,10 +282,10 @@ func TestExpectations(t *testing.T) {
 		{"1,balance,1@n2,3", nil, Pass, "3", ""},
 		{"1,balance,1@n4,3", nil, Unknown, "", "n4 is not a node of c1"},
 		{"1,balance,99,3", nil, Unknown, "", "no cluster owns item 99"},
-		{"1,balance,1@n2,3", func(s *record.Set) { node(s, "n2").Err = "Database: EOF" }, Unknown, "", "n2 did not answer"},
+		{"1,balance,1@n2,3", func(s *record.Set) { judgetest.Node(s, "n2").Err = "Database: EOF" }, Unknown, "", "n2 did not answer"},
 		{"1,balance,1,3", func(s *record.Set) {
 			losing(s, "c1")
-			node(s, "n3").Balances[1], node(s, "n3").AppliedIndex = 8, 1
+			judgetest.Node(s, "n3").Balances[1], judgetest.Node(s, "n3").AppliedIndex = 8, 1
 		}, Pass, "3", ""},
 		{"1,outcome,\"(1, 2, 3)\",committed", nil, Pass, "committed", ""},
 		{"1,outcome,line:4,committed|aborted", nil, Fail, "insufficient_funds", "outcome of (1, 21, 9) in line 4: expected committed|aborted, got insufficient_funds"},
@@ -384,11 +305,11 @@ func TestExpectations(t *testing.T) {
 		{"2,balance,1,99", nil, "", "", ""},
 	} {
 		t.Run(tc.row, func(t *testing.T) {
-			set := good(t)
+			set := judgetest.Good(t)
 			if tc.spoil != nil {
 				tc.spoil(set)
 			}
-			v := Judge(set, expected(tc.row+"\n"))
+			v := judge.Judge(set, expected(tc.row+"\n"))
 			var got []Check
 			for _, c := range v.Checks {
 				if c.Source == SourceExpected {
@@ -418,7 +339,7 @@ func TestExpectationsOfAll(t *testing.T) {
 		t.Fatal(err)
 	}
 	var got []string
-	for _, c := range Judge(good(t), rows).Checks {
+	for _, c := range judge.Judge(judgetest.Good(t), rows).Checks {
 		if c.Source == SourceExpected {
 			got = append(got, fmt.Sprintf("%s %s %s: %s (%s)", c.Verdict, c.Check, c.Target, c.Actual, c.Message))
 		}
@@ -439,23 +360,23 @@ func TestScore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v := Judge(good(t), es); v.Score != 7 || v.MaxScore != 10 || v.Verdict != Fail {
+	if v := judge.Judge(judgetest.Good(t), es); v.Score != 7 || v.MaxScore != 10 || v.Verdict != Fail {
 		t.Errorf("got %s %g/%g, want fail 7/10", v.Verdict, v.Score, v.MaxScore)
 	}
-	broken := good(t)
-	node(broken, "n2").UndoRecords = 1
-	if v := Judge(broken, es); v.Score != 0 || v.MaxScore != 10 {
+	broken := judgetest.Good(t)
+	judgetest.Node(broken, "n2").UndoRecords = 1
+	if v := judge.Judge(broken, es); v.Score != 0 || v.MaxScore != 10 {
 		t.Errorf("a failed invariant left %g/%g points", v.Score, v.MaxScore)
 	}
 	tenths, err := testset.ParseExpected("e.csv", []byte(strings.Repeat("1,balance,1,3,0.1\n", 10)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if v := Judge(good(t), tenths); v.Score != 1 || v.MaxScore != 1 {
+	if v := judge.Judge(judgetest.Good(t), tenths); v.Score != 1 || v.MaxScore != 1 {
 		t.Errorf("ten tenths are %v/%v", v.Score, v.MaxScore)
 	}
 	// Only the check of the oracle fails here.
-	if v := Judge(scene(t, "1,\"(1, 2, 3)\"\n", "aborted"), nil); v.Verdict != Fail || v.Score != 0 {
+	if v := judge.Judge(judgetest.Scene(t, "1,\"(1, 2, 3)\"\n", "aborted"), nil); v.Verdict != Fail || v.Score != 0 {
 		t.Errorf("a check of the oracle was ignored: %s %g", v.Verdict, v.Score)
 	}
 }
@@ -466,11 +387,11 @@ func TestUnfinishedSetIsUnknown(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := good(t)
-	node(set, "n2").UndoRecords = 1
+	set := judgetest.Good(t)
+	judgetest.Node(set, "n2").UndoRecords = 1
 	set.Unfinished = "the user interrupted it"
-	v := Judge(set, es)
-	if got := strings.Join(bad(v), "\n"); v.Verdict != Unknown || v.Score != 0 || v.MaxScore != 4 || got != "unknown finished set 1: the user interrupted it" {
+	v := judge.Judge(set, es)
+	if got := strings.Join(judgetest.Bad(v), "\n"); v.Verdict != Unknown || v.Score != 0 || v.MaxScore != 4 || got != "unknown finished set 1: the user interrupted it" {
 		t.Errorf("got %s, %g of %g points, %s", v.Verdict, v.Score, v.MaxScore, got)
 	}
 }

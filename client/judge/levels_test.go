@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"slices"
@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"paxbank/client/input/setting"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -35,12 +37,12 @@ func TestLevelsInFreeOrder(t *testing.T) {
 			if tc.csv == during {
 				outcomes[1] = "value"
 			}
-			set := scene(t, strings.ReplaceAll(tc.csv, "LEVEL", tc.level), outcomes...)
+			set := judgetest.Scene(t, strings.ReplaceAll(tc.csv, "LEVEL", tc.level), outcomes...)
 			set.Order = setting.Free
 			if tc.spoil != nil {
 				tc.spoil(set)
 			}
-			got := bad(Judge(set, nil))
+			got := judgetest.Bad(judge.Judge(set, nil))
 			if tc.want == "" && len(got) > 0 || tc.want != "" && !slices.ContainsFunc(got, func(m string) bool { return strings.HasPrefix(m, "fail levels 1:") && strings.Contains(m, tc.want) }) {
 				t.Errorf("%q, want %q", got, tc.want)
 			}
@@ -52,17 +54,17 @@ func TestLevelsInFreeOrder(t *testing.T) {
 // could not wait for is an excuse.
 func TestLevelsInOrder(t *testing.T) {
 	wrong := func() *record.Set {
-		set := scene(t, "1,\"(1, 2, 3)\"\n,\"(1, eventual)\"\n", "committed", "value")
+		set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n,\"(1, eventual)\"\n", "committed", "value")
 		failing(set, 1, "n9")
 		set.Calls[1].Batch, set.Calls[1].Value, set.Calls[1].Node = 2, 10, "n2"
 		return set
 	}
-	if got := bad(Judge(wrong(), nil)); len(got) != 1 || !strings.HasPrefix(got[0], "fail value line:2") || !strings.Contains(got[0], "after a fault command none from before it") {
+	if got := judgetest.Bad(judge.Judge(wrong(), nil)); len(got) != 1 || !strings.HasPrefix(got[0], "fail value line:2") || !strings.Contains(got[0], "after a fault command none from before it") {
 		t.Errorf("%q", got)
 	}
 	set := wrong()
 	set.Problems = []record.Problem{{Kind: record.NotCaughtUp, Clusters: []string{"c1"}, Nodes: []string{"n2"}, Text: "node n2 did not catch up"}}
-	if got := bad(Judge(set, nil)); len(got) != 1 || !strings.HasPrefix(got[0], "unknown value line:2") {
+	if got := judgetest.Bad(judge.Judge(set, nil)); len(got) != 1 || !strings.HasPrefix(got[0], "unknown value line:2") {
 		t.Errorf("%q", got)
 	}
 }

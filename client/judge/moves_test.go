@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"slices"
@@ -7,6 +7,8 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -14,7 +16,7 @@ import (
 // bank would produce it.
 func moved(t *testing.T) *record.Set {
 	t.Helper()
-	set := scene(t, "1,\"(1, 2, 3)\",\n,\"M(1, c2)\",\n,\"(1, 11, 2)\",\n", "committed", "committed", "committed")
+	set := judgetest.Scene(t, "1,\"(1, 2, 3)\",\n,\"M(1, c2)\",\n,\"(1, 11, 2)\",\n", "committed", "committed", "committed")
 	set.Calls[1].Kind, set.Calls[1].Value = "move", 0
 	relocate(set, 1, "c1", "c2")
 	return set
@@ -39,7 +41,7 @@ func relocate(set *record.Set, item int64, from, to string) {
 // resharded returns the record of three transfers and a PrintReshard that moved items 1 and 2.
 func resharded(t *testing.T) *record.Set {
 	t.Helper()
-	set := scene(t, "1,\"(1, 11, 4)\",\n,\"(11, 1, 1)\",\n,\"(2, 21, 2)\",\n", "committed", "committed", "committed")
+	set := judgetest.Scene(t, "1,\"(1, 11, 4)\",\n,\"(11, 1, 1)\",\n,\"(2, 21, 2)\",\n", "committed", "committed", "committed")
 	set.Set.Commands = append(slices.Clone(set.Set.Commands), testset.Command{Line: 4, Kind: testset.Reshard, Text: "PrintReshard"})
 	move := func(item int64, to string) record.Call {
 		return record.Call{Kind: "move", Command: testset.Command{Line: 4, Kind: testset.Move, Item: item, Cluster: to, Text: testset.MoveText("1", to)},
@@ -107,7 +109,7 @@ func TestMovedItems(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			set := tc.set(t)
 			tc.change(set)
-			got := bad(Judge(set, nil))
+			got := judgetest.Bad(judge.Judge(set, nil))
 			if len(tc.want) == 0 {
 				if len(got) > 0 {
 					t.Errorf("got %q", got)
@@ -142,8 +144,8 @@ func TestMoveWithoutAnswer(t *testing.T) {
 		set := moved(t)
 		set.Calls[1].Outcome, set.Calls[1].End = outcome.Unknown, set.Calls[1].Start+set.Deadline
 		tc.change(set)
-		if v := Judge(set, nil); v.Verdict != tc.verdict || tc.verdict == Unknown && len(bad(v)) != 1 {
-			t.Errorf("%s: %s, want %s: %q", tc.name, v.Verdict, tc.verdict, bad(v))
+		if v := judge.Judge(set, nil); v.Verdict != tc.verdict || tc.verdict == Unknown && len(judgetest.Bad(v)) != 1 {
+			t.Errorf("%s: %s, want %s: %q", tc.name, v.Verdict, tc.verdict, judgetest.Bad(v))
 		}
 	}
 }
@@ -154,10 +156,10 @@ func TestPlanThatSavesNothing(t *testing.T) {
 	set.Reshards[0].Planned, set.Reshards[0].Moves = nil, nil
 	relocate(set, 1, "c2", "c1")
 	relocate(set, 2, "c3", "c1")
-	v := Judge(set, nil)
+	v := judge.Judge(set, nil)
 	i := slices.IndexFunc(v.Checks, func(c Check) bool { return c.Remark })
 	if v.Verdict != Pass || i < 0 || !strings.Contains(v.Checks[i].Message, "saves none of 3 cross-shard transfers; moving 2 items would save 3") {
-		t.Errorf("%s: %+v %q", v.Verdict, v.Checks[max(i, 0)], bad(v))
+		t.Errorf("%s: %+v %q", v.Verdict, v.Checks[max(i, 0)], judgetest.Bad(v))
 	}
 }
 
@@ -167,13 +169,13 @@ func TestRowsOfMovedItems(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got := bad(Judge(moved(t), rows)); len(got) != 1 || !strings.Contains(got[0], "item 1 is in c2 at the end, not on n1") {
+	if got := judgetest.Bad(judge.Judge(moved(t), rows)); len(got) != 1 || !strings.Contains(got[0], "item 1 is in c2 at the end, not on n1") {
 		t.Errorf("got %q", got)
 	}
 	if rows, err = testset.ParseExpected("e.csv", []byte("1,balance,1@n1,7\n")); err != nil {
 		t.Fatal(err)
 	}
-	if got := bad(Judge(resharded(t), rows)); len(got) > 0 {
+	if got := judgetest.Bad(judge.Judge(resharded(t), rows)); len(got) > 0 {
 		t.Errorf("got %q", got)
 	}
 }

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -11,7 +11,9 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
 	"paxbank/client/judge/finding"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -28,7 +30,7 @@ func fromOracle(v SetVerdict) []string {
 
 func TestOracleOnAGoodRun(t *testing.T) {
 	want := []string{"pass outcome line:1: ", "pass outcome line:2: ", "pass value line:3: ", "pass outcome line:4: ", "pass balance c1: ", "pass balance c2: ", "pass balance c3: "}
-	if diff := cmp.Diff(want, fromOracle(Judge(good(t), nil))); diff != "" {
+	if diff := cmp.Diff(want, fromOracle(judge.Judge(judgetest.Good(t), nil))); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)
 	}
 }
@@ -71,29 +73,29 @@ func TestOracleMessages(t *testing.T) {
 				"; if the machine was busy, try again with a longer --deadline, otherwise see nodes/ID.log of the nodes that were asked"}, ""},
 		{"unavailable, but its nodes are dead", func(s *record.Set) {
 			s.Calls[0].Outcome = outcome.Unavailable
-			node(s, "n1").Reachable, node(s, "n2").Reachable = false, false
+			judgetest.Node(s, "n1").Reachable, judgetest.Node(s, "n2").Reachable = false, false
 		}, []string{"unknown outcome line:1: line 1 (1, 2, 3): want committed (item 1 has 10, and c1 has a majority), got unavailable; nodes of c1 failed unexpectedly"}, "want committed, got unavailable"},
 		{"unavailable without a reason", func(s *record.Set) { s.Calls[0].Outcome = outcome.Unavailable }, []string{"fail outcome line:1: "}, "want committed, got unavailable"},
 		{"refused as malformed", func(s *record.Set) { s.Calls[0].Outcome = outcome.Invalid }, []string{"fail outcome line:1: "}, "want committed, got invalid"},
 		{"a failed node changed", func(s *record.Set) {
 			failing(s, 1, "n3")
-			node(s, "n3").Balances[2] = 12
-			node(s, "n3").Balances[1] = 7
+			judgetest.Node(s, "n3").Balances[2] = 12
+			judgetest.Node(s, "n3").Balances[1] = 7
 		}, []string{"fail balance 2@n3: item 2 on n3: want 13 (n3 failed at line 101 and keeps its state), got 12; touched by line 1"}, "n3: want 13, got 12"},
-		{"an item without transfers", func(s *record.Set) { node(s, "n8").Balances[25] = 11 }, []string{
+		{"an item without transfers", func(s *record.Set) { judgetest.Node(s, "n8").Balances[25] = 11 }, []string{
 			"fail balance 25@n8: item 25 on n8: want 10 (n8 is live and c3 has a majority, so it has applied everything), got 11; no transfer of the set touches it"}, "n8: want 10, got 11"},
 		{"not run as written", func(s *record.Set) {
 			s.Problems = []record.Problem{{Text: "timed out after 10s waiting for node n8 to be quiet"}}
-			node(s, "n8").Balances[25] = 11
+			judgetest.Node(s, "n8").Balances[25] = 11
 		}, []string{"unknown balance 25@n8: item 25 on n8: want 10 (n8 is live and c3 has a majority, so it has applied everything), got 11; no transfer of the set touches it; but the set was not run as written: timed out after 10s"}, ""},
 		{"fault command without effect", func(s *record.Set) { s.LiveAtEnd = s.LiveAtEnd[1:] }, []string{"unknown set : at the end node n1 is live according to the test set, but not live in the run"}, ""},
 		{"broken off", func(s *record.Set) { s.Calls = s.Calls[:2] }, []string{"unknown set : 2 commands of the set were not run, the first on line 3"}, ""},
 		{"an order that does not exist", func(s *record.Set) { s.Order = "random" }, []string{"unknown set : the oracle cannot evaluate the set: order \"random\""}, ""},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			set := good(t)
+			set := judgetest.Good(t)
 			tc.spoil(set)
-			v := Judge(set, nil)
+			v := judge.Judge(set, nil)
 			var got []string
 			for _, c := range v.Checks {
 				if c.Source != SourceOracle || c.Verdict == Pass {
@@ -118,9 +120,9 @@ func TestOracleMessages(t *testing.T) {
 
 // Results that depend on a command that reached its deadline do not fail.
 func TestGivenUpOpensWhatFollows(t *testing.T) {
-	set := scene(t, "1,\"(1, 2, 10)\"\n,\"(2, 11, 20)\"\n,(11)\n", "aborted", "insufficient_funds", "value")
+	set := judgetest.Scene(t, "1,\"(1, 2, 10)\"\n,\"(2, 11, 20)\"\n,(11)\n", "aborted", "insufficient_funds", "value")
 	set.Calls[0].Resolved = true
-	v := Judge(set, nil)
+	v := judge.Judge(set, nil)
 	if got := fromOracle(v); len(got) == 0 || !strings.HasPrefix(got[0], "unknown outcome line:1") || strings.Contains(strings.Join(got, " "), "fail") || v.Verdict != Unknown || v.Score != 0 {
 		t.Errorf("got %s %g %q", v.Verdict, v.Score, got)
 	}
@@ -128,29 +130,29 @@ func TestGivenUpOpensWhatFollows(t *testing.T) {
 
 // The oracle learns from the record which nodes LF failed.
 func TestFailedLeaders(t *testing.T) {
-	set := scene(t, "1,\"(1, 2, 3)\"\n", "committed")
+	set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n", "committed")
 	lf := testset.Command{Line: 2, Kind: testset.LeaderFail, Text: "LF"}
 	// A balance that only the failed node may have.
 	set.Set.Commands = []testset.Command{lf, set.Set.Commands[0]}
 	set.Events = []record.Event{{Line: 2, Kind: record.LeaderFailed, Nodes: []string{"n2", "n5", "n9"}}}
 	set.LiveAtEnd = []string{"n1", "n3", "n4", "n6", "n7", "n8"}
-	node(set, "n2").Balances = nil
-	if v := Judge(set, nil); v.Verdict != Pass {
-		t.Errorf("got %q", bad(v))
+	judgetest.Node(set, "n2").Balances = nil
+	if v := judge.Judge(set, nil); v.Verdict != Pass {
+		t.Errorf("got %q", judgetest.Bad(v))
 	}
-	node(set, "n1").Balances = map[int64]int64{1: 10, 2: 10}
-	if got := strings.Join(fromOracle(Judge(set, nil)), "\n"); !strings.Contains(got, "fail balance 1@n1: item 1 on n1: want 7") {
+	judgetest.Node(set, "n1").Balances = map[int64]int64{1: 10, 2: 10}
+	if got := strings.Join(fromOracle(judge.Judge(set, nil)), "\n"); !strings.Contains(got, "fail balance 1@n1: item 1 on n1: want 7") {
 		t.Errorf("got %s", got)
 	}
 }
 
 func TestSemantics(t *testing.T) {
-	set := scene(t, "1,\"(1, 11, 4)\"\n,\"(11, 12, 14)\"\n", "committed", "aborted")
-	if v := Judge(set, nil); v.Verdict != Fail {
+	set := judgetest.Scene(t, "1,\"(1, 11, 4)\"\n,\"(11, 12, 14)\"\n", "committed", "aborted")
+	if v := judge.Judge(set, nil); v.Verdict != Fail {
 		t.Errorf("strict: %s", v.Verdict)
 	}
-	if v := Judge(withSemantics(set, setting.Lenient), nil); v.Verdict != Pass {
-		t.Errorf("course: %q", bad(v))
+	if v := judge.Judge(withSemantics(set, setting.Lenient), nil); v.Verdict != Pass {
+		t.Errorf("course: %q", judgetest.Bad(v))
 	}
 }
 
@@ -161,11 +163,11 @@ func TestOracleAndPoints(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	set := scene(t, "1,\"(1, 2, 3)\"\n,\"(3, 11, 4)\"\n", "invalid", "committed")
-	if v := Judge(set, rows[1:]); v.Verdict != Fail || v.Score != 3 || v.MaxScore != 3 {
+	set := judgetest.Scene(t, "1,\"(1, 2, 3)\"\n,\"(3, 11, 4)\"\n", "invalid", "committed")
+	if v := judge.Judge(set, rows[1:]); v.Verdict != Fail || v.Score != 3 || v.MaxScore != 3 {
 		t.Errorf("got %s, %g of %g", v.Verdict, v.Score, v.MaxScore)
 	}
-	if v := Judge(set, nil); v.Verdict != Fail || v.Score != 0 || v.MaxScore != 1 {
+	if v := judge.Judge(set, nil); v.Verdict != Fail || v.Score != 0 || v.MaxScore != 1 {
 		t.Errorf("without rows: got %s, %g of %g", v.Verdict, v.Score, v.MaxScore)
 	}
 }
@@ -182,8 +184,8 @@ func TestLargeSetIsSummedUp(t *testing.T) {
 		fmt.Fprintf(&csv, "%s,\"(%d, %d, 1)\"\n", set, i%10+1, (i+1)%10+1)
 		outcomes[i] = "committed"
 	}
-	set := scene(t, csv.String(), outcomes...)
-	got := fromOracle(Judge(set, nil))
+	set := judgetest.Scene(t, csv.String(), outcomes...)
+	got := fromOracle(judge.Judge(set, nil))
 	if diff := cmp.Diff([]string{"pass outcome *: ", "pass balance c1: "}, got[:2]); diff != "" || len(got) > 4 {
 		t.Errorf("-want +got of %d:\n%s", len(got), diff)
 	}
@@ -192,7 +194,7 @@ func TestLargeSetIsSummedUp(t *testing.T) {
 			set.Calls[i].Outcome = outcome.Unavailable
 		}
 	}
-	got = fromOracle(Judge(set, nil))
+	got = fromOracle(judge.Judge(set, nil))
 	if len(got) > 40 || !strings.HasPrefix(got[finding.MaxListed], "fail outcome more: 980 more commands with a wrong outcome") {
 		t.Errorf("%d checks: %q", len(got), got[min(finding.MaxListed, len(got)-1)])
 	}

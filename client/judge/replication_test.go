@@ -1,10 +1,12 @@
-package judge
+package judge_test
 
 import (
 	"slices"
 	"strings"
 	"testing"
 
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/support/lists"
 )
 
@@ -27,14 +29,14 @@ func TestReplication(t *testing.T) {
 		{"most are alone, as far as seen", [3]int{1, 1, 2}, "node n1 has a connection of its own", Pass, true},
 		{"most are alone, off Linux", [3]int{1, 1, 2}, "this system does not tell to whom the nodes are connected", Unknown, false},
 	} {
-		set := scene(t, transfers, "committed", "committed", "committed")
+		set := judgetest.Scene(t, transfers, "committed", "committed", "committed")
 		for i := range set.Calls {
 			set.Calls[i].Reached = c.reached[i]
 		}
 		set.Unseen = c.unseen
-		v := Judge(set, nil)
+		v := judge.Judge(set, nil)
 		if v.Verdict != c.want || (v.Score == 1) != (c.want == Pass) {
-			t.Errorf("%s: %s, %g points: %q", c.name, v.Verdict, v.Score, bad(v))
+			t.Errorf("%s: %s, %g points: %q", c.name, v.Verdict, v.Score, judgetest.Bad(v))
 		}
 		i := slices.IndexFunc(v.Checks, func(k Check) bool { return k.Check == "replication" })
 		if (i >= 0) != (c.remark || c.want != Pass) {
@@ -52,10 +54,10 @@ func TestReplication(t *testing.T) {
 
 // Clusters of one node have nobody to tell.
 func TestReplicationAlone(t *testing.T) {
-	set := scene(t, `1,"(1, 2, 1)"`+"\n", "committed")
+	set := judgetest.Scene(t, `1,"(1, 2, 1)"`+"\n", "committed")
 	set.Topology.Clusters[0].Nodes = set.Topology.Clusters[0].Nodes[:1]
 	set.Calls[0].Reached = 1
-	if checks := lists.Filtered(Set(set, nil).Checks, func(c Check) bool { return c.Check == "replication" }); checks != nil {
+	if checks := lists.Filtered(judge.Set(set, nil).Checks, func(c Check) bool { return c.Check == "replication" }); checks != nil {
 		t.Error(checks)
 	}
 }

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"flag"
@@ -10,6 +10,8 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/judge/replicas"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
@@ -50,10 +52,10 @@ func checkSmallerLimits(t *testing.T, usualSeeds uint64, play func(r *rand.Rand,
 
 // contendedSet returns a set whose concurrent transfers may abort at locks, and that may lose its majority at the end.
 func (b *faultyBank) contendedSet() *record.Set {
-	set := printedSet(outcome.Rules{})
+	set := judgetest.PrintedSet(outcome.Rules{})
 	b.live = b.r.Perm(3)[:2+b.r.IntN(2)]
 	for _, n := range b.live {
-		set.Set.Live = append(set.Set.Live, nodeName(n))
+		set.Set.Live = append(set.Set.Live, judgetest.NodeName(n))
 	}
 	for range 2 + b.r.IntN(6) {
 		from := b.r.Int64N(3)
@@ -64,14 +66,14 @@ func (b *faultyBank) contendedSet() *record.Set {
 	gotLocks := slices.DeleteFunc(slices.Clone(set.Set.Commands[1:]), func(testset.Command) bool { return b.r.IntN(3) == 0 })
 	b.batch(append(gotLocks, set.Set.Commands[0]))
 	for range b.r.IntN(3) {
-		set.Set.Commands = append(set.Set.Commands, testset.Command{Kind: testset.Fail, Node: nodeName(b.live[0])})
+		set.Set.Commands = append(set.Set.Commands, testset.Command{Kind: testset.Fail, Node: judgetest.NodeName(b.live[0])})
 		b.live = b.live[1:]
 	}
 
 	silent := b.r.IntN(2) == 0
 	for n := range b.nodes {
 		for item := int64(1); item <= 3 && (!silent || slices.Contains(b.live, n)); item++ {
-			printed := record.Printed{Node: nodeName(n), Item: item, Balance: b.nodes[n][item]}
+			printed := record.Printed{Node: judgetest.NodeName(n), Item: item, Balance: b.nodes[n][item]}
 			set.Console.Balances = append(set.Console.Balances, printed)
 		}
 	}
@@ -80,7 +82,7 @@ func (b *faultyBank) contendedSet() *record.Set {
 
 // misprint moves some money between two items on one node, or on all.
 func misprint(r *rand.Rand, console *record.Console) {
-	node, everywhere, amount := nodeName(r.IntN(3)), r.IntN(2) == 0, 1+r.Int64N(4)
+	node, everywhere, amount := judgetest.NodeName(r.IntN(3)), r.IntN(2) == 0, 1+r.Int64N(4)
 	for i := range console.Balances {
 		if printed := &console.Balances[i]; everywhere || printed.Node == node {
 			printed.Balance += map[int64]int64{1: -amount, 2: amount}[printed.Item]
@@ -104,7 +106,7 @@ func TestSmallerLimitsOnlyMakeAConsoleUnknown(t *testing.T) {
 
 			set.StepDivisor = divisor
 			carry.Begin(set)
-			verdicts = append(verdicts, Set(set, nil).Verdict)
+			verdicts = append(verdicts, judge.Set(set, nil).Verdict)
 			carry.End(set)
 		}
 		return verdicts
@@ -153,12 +155,12 @@ func TestSmallerLimitsOnlyMakeNodesUnknown(t *testing.T) {
 			if r.IntN(2) == 0 {
 				b.withOddState()
 			}
-			return []Verdict{Set(b.set, nil).Verdict}
+			return []Verdict{judge.Set(b.set, nil).Verdict}
 		}
 
 		var history replicas.History
 		history.End(b.set)
-		first, next := Set(b.set, nil).Verdict, b.nextWithoutTransfers()
+		first, next := judge.Set(b.set, nil).Verdict, b.nextWithoutTransfers()
 		for _, call := range b.set.Calls {
 			if call.Outcome == outcome.Unknown {
 				next.Carried = append(next.Carried, call)
@@ -171,6 +173,6 @@ func TestSmallerLimitsOnlyMakeNodesUnknown(t *testing.T) {
 			next.Nodes = b.set.Nodes
 		}
 		history.End(next)
-		return []Verdict{first, Set(next, nil).Verdict}
+		return []Verdict{first, judge.Set(next, nil).Verdict}
 	})
 }

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -12,6 +12,7 @@ import (
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/examine"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -34,13 +35,13 @@ func overlapping(t *testing.T) *record.Set {
 		fmt.Fprintf(&csv, "1,%q\n", command)
 		outcomes = append(outcomes, string(o))
 	}
-	set := scene(t, csv.String(), outcomes...)
+	set := judgetest.Scene(t, csv.String(), outcomes...)
 	set.Order, set.Ended = setting.Free, time.Minute
 	logs := make([][]record.LogRow, 3)
 	logged := func(c *record.Call, item int64) uint64 {
 		cluster, _ := set.Topology.Items.Cluster(item)
 		index := uint64(len(logs[cluster]) + 1)
-		logs[cluster] = append(logs[cluster], row(index, index, "", "", "applied", c.Timestamp, c.Command.From, c.Command.To, c.Command.Amount))
+		logs[cluster] = append(logs[cluster], judgetest.Row(index, index, "", "", "applied", c.Timestamp, c.Command.From, c.Command.To, c.Command.Amount))
 		logs[cluster][index-1].ClientID = c.ClientID
 		return index
 	}
@@ -103,7 +104,7 @@ func TestOrderOfTheBank(t *testing.T) {
 		}
 		v := examine.Set(set, nil, 1000).Report()
 		if passes := v.Verdict == Pass; passes != tc.passes {
-			t.Errorf("%s: %s: %q", name, v.Verdict, bad(v))
+			t.Errorf("%s: %s: %q", name, v.Verdict, judgetest.Bad(v))
 		}
 	}
 }

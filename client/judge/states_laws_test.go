@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"fmt"
@@ -11,6 +11,8 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
@@ -224,8 +226,8 @@ func (b *tinyBank) String() string {
 
 func TestEveryRightExecutionPasses(t *testing.T) {
 	forTinyBanks(t, func(b *tinyBank) {
-		if v := Judge(b.set, nil); v.Verdict != Pass || len(v.NotJudged) > 0 {
-			t.Fatalf("%q %v\n%s", bad(v), v.NotJudged, b)
+		if v := judge.Judge(b.set, nil); v.Verdict != Pass || len(v.NotJudged) > 0 {
+			t.Fatalf("%q %v\n%s", judgetest.Bad(v), v.NotJudged, b)
 		}
 	})
 }
@@ -245,7 +247,7 @@ func TestAnImpossibleStateNeverPasses(t *testing.T) {
 		for i := range 1 + 2*b.rng.IntN(2) { // on that node, or on its whole cluster
 			b.set.Nodes[(node+i)%3].Balances = shown
 		}
-		if v := Judge(b.set, nil); v.Verdict != Fail {
+		if v := judge.Judge(b.set, nil); v.Verdict != Fail {
 			t.Fatalf("%s on %s\n%s", v.Verdict, tinyName(node), b)
 		}
 	})
@@ -265,7 +267,7 @@ func TestAnImpossibleAnswerNeverPasses(t *testing.T) {
 			call.Outcome = outcome.Committed // without the money or without a majority, and no node has it
 			if right == outcome.InsufficientFunds && b.set.Order == setting.Free {
 				call.Outcome = right // a concurrent transfer may have brought the money
-			} else if v := Judge(b.set, nil); v.Verdict == Pass {
+			} else if v := judge.Judge(b.set, nil); v.Verdict == Pass {
 				t.Fatalf("line %d passes\n%s", call.Command.Line, b)
 			}
 			call.Outcome = right
@@ -277,11 +279,11 @@ func TestAnImpossibleAnswerNeverPasses(t *testing.T) {
 func TestAPreparedTransferMayStayUndecided(t *testing.T) {
 	for _, answer := range []outcome.Outcome{outcome.Unknown, outcome.Aborted, outcome.Committed} {
 		for receiver, right := range map[int64]bool{10: true, 11: true, 12: false, 9: false} {
-			set := interrupted(t, "n1", answer, 10, receiver)
+			set := judgetest.Interrupted(t, "n1", answer, 10, receiver)
 			set.Events[1].Nodes = []string{"n1", "n2"}
 			set.Nodes, set.LiveAtEnd, set.QuorumAtEnd = set.Nodes[1:], set.LiveAtEnd[1:], set.QuorumAtEnd[1:]
-			if v := Judge(set, nil); (v.Verdict == Pass) != right {
-				t.Errorf("%s, and the receiver has %d: %s %q", answer, receiver, v.Verdict, bad(v))
+			if v := judge.Judge(set, nil); (v.Verdict == Pass) != right {
+				t.Errorf("%s, and the receiver has %d: %s %q", answer, receiver, v.Verdict, judgetest.Bad(v))
 			}
 		}
 	}

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"path/filepath"
@@ -7,6 +7,8 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
@@ -61,14 +63,14 @@ func TestSlowness(t *testing.T) {
 			r.Problems = []record.Problem{{Kind: record.Unimplemented, Text: "Submit: not implemented by this node"}}
 		}, false},
 	} {
-		b := &bank{t: t, top: top, mistakes: []string{"aborted-without-reason"}, fault: "pause"}
-		r := b.run(&file.Sets[0], nil)
+		b := &judgetest.Bank{T: t, Top: top, Mistakes: []string{"aborted-without-reason"}, Fault: "pause"}
+		r := b.Run(&file.Sets[0], nil)
 		c.change(r)
 		for _, semantics := range []string{"strict", "course"} {
 			r.Semantics = semantics
-			v := Judge(r, nil)
+			v := judge.Judge(r, nil)
 			if v.Verdict == Pass || v.DelayExplains != c.want {
-				t.Errorf("%s, %s: %s, a busy machine explains it: %v, want %v:%s", c.name, semantics, v.Verdict, !c.want, c.want, shown(&v))
+				t.Errorf("%s, %s: %s, a busy machine explains it: %v, want %v:%s", c.name, semantics, v.Verdict, !c.want, c.want, judgetest.Shown(&v))
 			}
 		}
 	}
@@ -76,27 +78,27 @@ func TestSlowness(t *testing.T) {
 
 // The same for a commit without a majority, and for recorded runs.
 func TestSlownessOfMistakes(t *testing.T) {
-	file, top := course(t)
-	b := &bank{t: t, top: top, mistakes: []string{"aborted-without-reason", "commit-without-majority"}, fault: "pause"}
-	r := b.run(&file.Sets[3], nil)
-	v := Judge(r, nil)
+	file, top := judgetest.Course(t)
+	b := &judgetest.Bank{T: t, Top: top, Mistakes: []string{"aborted-without-reason", "commit-without-majority"}, Fault: "pause"}
+	r := b.Run(&file.Sets[3], nil)
+	v := judge.Judge(r, nil)
 	if len(v.Causes) != 2 || v.DelayExplains {
-		t.Errorf("a commit without a majority is put down to a busy machine:%s", shown(&v))
+		t.Errorf("a commit without a majority is put down to a busy machine:%s", judgetest.Shown(&v))
 	}
 	paths, err := filepath.Glob("testdata/*.jsonl")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("%d histories: %v", len(paths), err)
 	}
 	for _, path := range paths {
-		run := recorded(t, path)
+		run := judgetest.Recorded(t, path)
 		for i := range run.Sets {
 			set := &run.Sets[i]
-			v := Judge(set, nil)
+			v := judge.Judge(set, nil)
 			name, _, _ := strings.Cut(filepath.Base(path), ".")
 			// These banks only refuse commands. What the diagnosis takes for the reason does not matter.
 			want := name == "aborted-without-reason" || name == "no-leader-in-time" || name == "first-node-asked"
 			if v.Verdict == Fail && v.DelayExplains != want {
-				t.Errorf("%s, set %d: a busy machine explains it: %v:%s", path, set.Set.Number, !want, shown(&v))
+				t.Errorf("%s, set %d: a busy machine explains it: %v:%s", path, set.Set.Number, !want, judgetest.Shown(&v))
 			}
 		}
 	}
@@ -156,21 +158,21 @@ func TestWhichReadingsADelayExplains(t *testing.T) {
 		"a wrong read":                   {"(1,2,1) (1) || 1=9 2=11 #1=5", false, false},
 		"an invalid transfer commits":    {"(1,1,1) (2,3,1) || 1=10 2=9 3=11 #0=committed", true, true},
 	} {
-		set := shownSet(t, outcome.Rules{}, c.set)
-		v := Judge(set, nil)
-		for _, by := range []Hindrance{BusyMachine, OwnLoad} {
-			if ShouldRepeatTry(set, &v, by) != c.void || Read(set, nil).LoadCouldExplain != (c.void && !c.stays) {
+		set := judgetest.ShownSet(t, outcome.Rules{}, c.set)
+		v := judge.Judge(set, nil)
+		for _, by := range []judge.Hindrance{judge.BusyMachine, judge.OwnLoad} {
+			if judge.ShouldRepeatTry(set, &v, by) != c.void || judge.Read(set, nil).LoadCouldExplain != (c.void && !c.stays) {
 				t.Errorf("%s: %s, want void to be %t", name, v.Verdict, c.void)
 			}
 		}
-		if c.void && StayedWrong(&v) != c.stays {
+		if c.void && judge.StayedWrong(&v) != c.stays {
 			t.Errorf("%s: a later try can pass: %t", name, c.stays)
 		}
-		if ShouldRepeatTry(set, &v, Unhindered) {
+		if judge.ShouldRepeatTry(set, &v, judge.Unhindered) {
 			t.Errorf("%s: void although nothing held it up", name)
 		}
 		set.Console.Exit = "exit status 2"
-		if v = Judge(set, nil); ShouldRepeatTry(set, &v, OwnLoad) {
+		if v = judge.Judge(set, nil); judge.ShouldRepeatTry(set, &v, judge.OwnLoad) {
 			t.Errorf("%s: void although the program crashed", name)
 		}
 	}
@@ -192,7 +194,7 @@ func TestAfterReruns(t *testing.T) {
 		{wrong, []Verdict{Pass, Pass, Pass}, Fail},
 		{wrong, nil, Fail},
 	} {
-		if got := AfterReruns(&record.Set{}, c.first, c.reruns); got != c.want {
+		if got := judge.AfterReruns(&record.Set{}, c.first, c.reruns); got != c.want {
 			t.Errorf("%s, then %v: %s, want %s", c.first.Checks[0].Check, c.reruns, got, c.want)
 		}
 	}
@@ -205,5 +207,5 @@ func delayed(verdict Verdict) *SetVerdict {
 
 // isFinalTry reports whether a try on nodes counts, however busy the machine was. earlier are the discarded tries.
 func isFinalTry(verdict *SetVerdict, earlier []record.Try) bool {
-	return !ShouldRepeatTry(&record.Set{Earlier: earlier}, verdict, BusyMachine)
+	return !judge.ShouldRepeatTry(&record.Set{Earlier: earlier}, verdict, judge.BusyMachine)
 }

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"slices"
@@ -8,14 +8,16 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
+	"paxbank/client/judge"
 	"paxbank/client/judge/gap"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
 // afterLoss returns a set under the lenient rules whose commands run while a cluster has no majority.
 func afterLoss(t *testing.T, cluster, csv string, outcomes ...string) *record.Set {
 	t.Helper()
-	set := scene(t, csv, outcomes...)
+	set := judgetest.Scene(t, csv, outcomes...)
 	losingAt(set, 0, cluster)
 	for i, c := range set.Set.Commands[:2] {
 		set.Events = append(set.Events, record.Event{Line: 100 + i, Kind: record.Failed, Nodes: []string{c.Node}})
@@ -40,25 +42,25 @@ func TestACoordinatorMustAbort(t *testing.T) {
 	counted := func(n *record.Node) { n.Locks, n.Prepared = 1, 1 }
 	for name, keep := range map[string]func(*record.Node){"the debit": debited, "the counts": counted} {
 		set := afterLoss(t, "c2", `1,"(1, 11, 4)"`, "unknown")
-		if v := Judge(set, nil); v.Verdict != Pass {
-			t.Fatalf("an abort without an answer: %q", bad(v))
+		if v := judge.Judge(set, nil); v.Verdict != Pass {
+			t.Fatalf("an abort without an answer: %q", judgetest.Bad(v))
 		}
 
 		changeCluster(set, 0, keep)
-		v := Judge(set, nil)
+		v := judge.Judge(set, nil)
 		if v.Verdict != Fail || v.Causes[0].Name != "coordinator-does-not-abort" || v.Causes[0].Line != 1 {
-			t.Errorf("it keeps %s: %s%s", name, v.Verdict, shown(&v))
+			t.Errorf("it keeps %s: %s%s", name, v.Verdict, judgetest.Shown(&v))
 		}
 
 		// A run that ended sooner cannot tell this bank from one with a long timeout.
 		set.Ended = 20 * time.Second
-		if v := Judge(set, nil); v.Verdict != Unknown {
-			t.Errorf("it keeps %s for 20 s: %s %q", name, v.Verdict, bad(v))
+		if v := judge.Judge(set, nil); v.Verdict != Unknown {
+			t.Errorf("it keeps %s for 20 s: %s %q", name, v.Verdict, judgetest.Bad(v))
 		}
 
 		set.Ended, set.Rules.CoordinatorMayBlock = time.Minute, true
-		if v := Judge(set, nil); v.Verdict != Pass || !hasGap(v, gap.BlockedCoordinator) {
-			t.Errorf("it keeps %s, and the course allows that: %s %q %v", name, v.Verdict, bad(v), v.NotJudged)
+		if v := judge.Judge(set, nil); v.Verdict != Pass || !hasGap(v, gap.BlockedCoordinator) {
+			t.Errorf("it keeps %s, and the course allows that: %s %q %v", name, v.Verdict, judgetest.Bad(v), v.NotJudged)
 		}
 	}
 }
@@ -70,9 +72,9 @@ func TestAWatchedCoordinatorFailsWithoutOtherEvidence(t *testing.T) {
 		Watched: record.Duration(45 * time.Second), Text: "they did not abort", Logged: `n1 printed "KeyError"`,
 	}}
 
-	v := Judge(set, nil)
+	v := judge.Judge(set, nil)
 	if v.Verdict != Fail || v.Causes[0].Name != "coordinator-does-not-abort" || !strings.Contains(v.Causes[0].Evidence, "KeyError") {
-		t.Errorf("%s%s", v.Verdict, shown(&v))
+		t.Errorf("%s%s", v.Verdict, judgetest.Shown(&v))
 	}
 }
 
@@ -94,20 +96,20 @@ func TestACoordinatorThatHasAbortedMayKeepOnlyItsLock(t *testing.T) {
 		set := afterLoss(t, "c2", `1,"(1, 11, 4)"`, "aborted")
 		set.Semantics = tc.semantics
 		changeCluster(set, 0, tc.keep)
-		if v := Judge(set, nil); v.Verdict != tc.want {
-			t.Errorf("it keeps %s: %s %q", name, v.Verdict, bad(v))
+		if v := judge.Judge(set, nil); v.Verdict != tc.want {
+			t.Errorf("it keeps %s: %s %q", name, v.Verdict, judgetest.Bad(v))
 		}
 	}
 }
 
 func TestATransferThatWasFinishedExcusesNothing(t *testing.T) {
-	set := scene(t, `1,"(1, 11, 4)"`, "committed")
+	set := judgetest.Scene(t, `1,"(1, 11, 4)"`, "committed")
 	set.Semantics = setting.Lenient
 	losing(set, "c2")
-	node(set, "n1").Locks = 1
+	judgetest.Node(set, "n1").Locks = 1
 
 	if v := byInvariants(set); v.Verdict != Fail {
-		t.Errorf("%s %q", v.Verdict, bad(v))
+		t.Errorf("%s %q", v.Verdict, judgetest.Bad(v))
 	}
 }
 
@@ -120,18 +122,18 @@ func TestAParticipantMayBlock(t *testing.T) {
 		set := afterLoss(t, "c1", "1,\"(1, 11, 4)\"\n,(11)\n,\"(12, 13, 1)\"", answer, "unavailable", "committed")
 		changeCluster(set, 3, func(n *record.Node) { n.Balances[11] = 14 })
 		set.Audit = unanswered(11)
-		if v := Judge(set, nil); v.Verdict != Pass || !hasGap(v, gap.HeldUp) {
-			t.Errorf("%s: %s %q %v", answer, v.Verdict, bad(v), v.NotJudged)
+		if v := judge.Judge(set, nil); v.Verdict != Pass || !hasGap(v, gap.HeldUp) {
+			t.Errorf("%s: %s %q %v", answer, v.Verdict, judgetest.Bad(v), v.NotJudged)
 		}
 
 		set.Audit = unanswered(12)
-		if v := Judge(set, nil); v.Verdict != Unknown {
+		if v := judge.Judge(set, nil); v.Verdict != Unknown {
 			t.Errorf("%s, and another item cannot be read: %s", answer, v.Verdict)
 		}
 
 		set.Audit = nil
 		changeCluster(set, 3, func(n *record.Node) { n.Balances[11] = 18 })
-		if v := Judge(set, nil); v.Verdict != Fail {
+		if v := judge.Judge(set, nil); v.Verdict != Fail {
 			t.Errorf("%s, and the credit is doubled: %s", answer, v.Verdict)
 		}
 	}
@@ -139,21 +141,21 @@ func TestAParticipantMayBlock(t *testing.T) {
 
 func TestABlockedParticipantMustServeOtherItems(t *testing.T) {
 	set := afterLoss(t, "c1", "1,\"(1, 11, 4)\"\n,\"(12, 13, 1)\"", "unknown", "aborted")
-	if v := Judge(set, nil); v.Verdict != Fail {
-		t.Errorf("%s %q", v.Verdict, bad(v))
+	if v := judge.Judge(set, nil); v.Verdict != Fail {
+		t.Errorf("%s %q", v.Verdict, judgetest.Bad(v))
 	}
 }
 
 func TestABankThatWasStuckFailsAlthoughItsEndIsClean(t *testing.T) {
-	set := scene(t, `1,"(1, 11, 4)"`, "committed")
+	set := judgetest.Scene(t, `1,"(1, 11, 4)"`, "committed")
 	set.Problems = []record.Problem{{
 		Kind: record.NotIdle, Reason: outcome.OpenTransactions, Clusters: []string{"c2"},
 		Watched: record.Duration(45 * time.Second), Text: "they did not finish two-phase commit", Logged: `n4 printed "KeyError"`,
 	}}
 
-	v := Judge(set, nil)
+	v := judge.Judge(set, nil)
 	if v.Verdict != Fail || v.Causes[0].Name != "lock-not-released" || !strings.Contains(v.Causes[0].Evidence, "KeyError") {
-		t.Errorf("%s%s", v.Verdict, shown(&v))
+		t.Errorf("%s%s", v.Verdict, judgetest.Shown(&v))
 	}
 }
 
@@ -173,7 +175,7 @@ func TestWhatAConsoleMayShowOfATransferWithoutAMajority(t *testing.T) {
 		"the participant has it twice":       {"n1 n4 n5 n6", 10, 18, false, Fail, ""},
 		"a participant without its majority": {"n1 n2 n3 n4", 10, 14, false, Fail, ""},
 	} {
-		set := printedSet(outcome.Rules{CoordinatorMayBlock: tc.mayBlock})
+		set := judgetest.PrintedSet(outcome.Rules{CoordinatorMayBlock: tc.mayBlock})
 		set.Set.Live = strings.Fields(tc.live)
 		set.Set.Commands = append(set.Set.Commands, transferCommand(1, 3001, 4))
 		for _, id := range set.Set.Live {
@@ -184,23 +186,23 @@ func TestWhatAConsoleMayShowOfATransferWithoutAMajority(t *testing.T) {
 			set.Console.Balances = append(set.Console.Balances, shown)
 		}
 
-		v := Judge(set, nil)
+		v := judge.Judge(set, nil)
 		noted := hasGap(v, gap.BlockedCoordinator) || hasGap(v, gap.BlockedParticipant)
 		if v.Verdict != tc.want || noted != (tc.gap != "") || noted != hasGap(v, tc.gap) {
-			t.Errorf("%s: %s %q %v", name, v.Verdict, bad(v), v.NotJudged)
+			t.Errorf("%s: %s %q %v", name, v.Verdict, judgetest.Bad(v), v.NotJudged)
 		}
 	}
 }
 
 func TestATransferThatRunsAwayIsMarked(t *testing.T) {
-	set := printedSet(outcome.Rules{})
+	set := judgetest.PrintedSet(outcome.Rules{})
 	set.Set.Commands = append(set.Set.Commands, transferCommand(1, 3001, 2))
 	for n := range 3 {
-		sender, receiver := record.Printed{Node: nodeName(n), Item: 1, Balance: -138}, record.Printed{Node: nodeName(n + 3), Item: 3001, Balance: 162}
+		sender, receiver := record.Printed{Node: judgetest.NodeName(n), Item: 1, Balance: -138}, record.Printed{Node: judgetest.NodeName(n + 3), Item: 3001, Balance: 162}
 		set.Console.Balances = append(set.Console.Balances, sender, receiver)
 	}
 
-	v := Judge(set, nil)
+	v := judge.Judge(set, nil)
 	if v.Verdict != Fail || MayStillPass(set) {
 		t.Fatalf("%s, and a delay explains it: %t", v.Verdict, MayStillPass(set))
 	}
@@ -210,19 +212,19 @@ func TestATransferThatRunsAwayIsMarked(t *testing.T) {
 }
 
 func TestNodesWithoutAMajorityAreNotToldToHaveATransfer(t *testing.T) {
-	set := printedSet(outcome.Rules{})
+	set := judgetest.PrintedSet(outcome.Rules{})
 	set.Set.Live = []string{"n1", "n4", "n5", "n6"}
 	set.Set.Commands = append(set.Set.Commands, transferCommand(1, 3001, 1))
 	set.Console.Answers = []record.Answer{{Command: 0, Outcome: outcome.Committed}}
 	for n, balance := range []int64{9, 10, 10} {
-		sender := record.Printed{Node: nodeName(n), Item: 1, Balance: balance}
-		receiver := record.Printed{Node: nodeName(n + 3), Item: 3001, Balance: 11}
+		sender := record.Printed{Node: judgetest.NodeName(n), Item: 1, Balance: balance}
+		receiver := record.Printed{Node: judgetest.NodeName(n + 3), Item: 3001, Balance: 11}
 		set.Console.Balances = append(set.Console.Balances, sender, receiver)
 	}
 
-	v := Judge(set, nil)
+	v := judge.Judge(set, nil)
 	if v.Verdict != Fail || v.Causes[0].Name != "commit-without-majority" {
-		t.Fatalf("%s%s", v.Verdict, shown(&v))
+		t.Fatalf("%s%s", v.Verdict, judgetest.Shown(&v))
 	}
 	for _, s := range v.Statements {
 		if slices.Contains(s.Nodes, "n2") {

@@ -1,4 +1,4 @@
-package judge
+package judge_test
 
 import (
 	"math/rand/v2"
@@ -7,6 +7,8 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -208,14 +210,14 @@ func (s *smallSet) inDoubt(at smallState, item, batches int) []int64 {
 }
 
 func (s *smallSet) record(shown [6][2]int64) *record.Set {
-	set := printedSet(outcome.Rules{NoLockAborts: !s.locks})
+	set := judgetest.PrintedSet(outcome.Rules{NoLockAborts: !s.locks})
 	set.Set.Live = []string{}
 	for n, balances := range shown {
 		if s.live[0][n] {
-			set.Set.Live = append(set.Set.Live, nodeName(n))
+			set.Set.Live = append(set.Set.Live, judgetest.NodeName(n))
 		}
 		for k, b := range balances {
-			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: nodeName(n), Item: smallItems[n/3*2+k], Balance: b})
+			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: judgetest.NodeName(n), Item: smallItems[n/3*2+k], Balance: b})
 		}
 	}
 	first := 0
@@ -223,7 +225,7 @@ func (s *smallSet) record(shown [6][2]int64) *record.Set {
 		set.Set.Commands = append(set.Set.Commands, transferCommand(smallItems[t.from], smallItems[t.to], t.amount))
 		first += 1 - t.batch
 	}
-	fault := testset.Command{Kind: testset.Recover, Node: nodeName(s.changed)}
+	fault := testset.Command{Kind: testset.Recover, Node: judgetest.NodeName(s.changed)}
 	if s.live[0][s.changed] {
 		fault.Kind = testset.Fail
 	}
@@ -277,7 +279,7 @@ func TestWitnessAgreesWithEnumeration(t *testing.T) {
 				want = Pass
 			}
 		}
-		if v := Judge(s.record(shown), nil); v.Verdict != want {
+		if v := judge.Judge(s.record(shown), nil); v.Verdict != want {
 			t.Errorf("seed %d: %s, want %s: %+v shows %v: %s", seed, v.Verdict, want, *s, shown, v.Checks[0].Message)
 		}
 		seen[want]++

@@ -1,65 +1,26 @@
-package judge
+package judge_test
 
 import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"paxbank/client/input/outcome"
-	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 	"paxbank/client/support/textfmt"
 	"paxbank/internal/testenv"
-	"paxbank/internal/topology"
 )
-
-func nodeName(n int) string { return "n" + strconv.Itoa(n+1) }
 
 func transferCommand(from, to, amount int64) testset.Command {
 	return testset.Command{Kind: testset.Transfer, From: from, To: to, Amount: amount, Text: fmt.Sprintf("(%d, %d, %d)", from, to, amount)}
-}
-
-func printedSet(rules outcome.Rules) *record.Set {
-	return &record.Set{Topology: topology.Default(), Order: setting.Free, Semantics: setting.Lenient, Rules: rules, Console: &record.Console{}}
-}
-
-// shownSet reads "commands | live nodes | balances". "1=9" is item 1 on all nodes of its cluster, "1=9/9/-" on
-// each, and "#0=committed" or "#0=9" the answer to the first command.
-func shownSet(t *testing.T, rules outcome.Rules, text string) *record.Set {
-	t.Helper()
-	parts, set := strings.Split(text, "|"), printedSet(rules)
-	file, err := testset.Parse("t.csv", []byte(`1,"`+strings.Join(strings.Fields(parts[0]), "\",\n,\"")+`",`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	if set.Set = file.Sets[0]; strings.TrimSpace(parts[1]) != "" {
-		set.Set.Live = strings.Fields(parts[1])
-	}
-	for word := range strings.FieldsSeq(parts[2]) {
-		name, values, _ := strings.Cut(word, "=")
-		item, _ := strconv.Atoi(strings.TrimPrefix(name, "#"))
-		if name[0] == '#' {
-			a := record.Answer{Command: item, Outcome: outcome.Value}
-			if a.Value, err = strconv.ParseInt(values, 10, 64); err != nil {
-				a.Outcome = outcome.Outcome(values)
-			}
-			set.Console.Answers = append(set.Console.Answers, a)
-			continue
-		}
-		for n, value := range slices.Repeat(strings.Split(values, "/"), 3)[:3] {
-			if b, err := strconv.ParseInt(value, 10, 64); err == nil {
-				set.Console.Balances = append(set.Console.Balances, record.Printed{Node: nodeName(item/3001*3 + n), Item: int64(item), Balance: b})
-			}
-		}
-	}
-	return set
 }
 
 func TestWitnessGivesNoReasonForATransferThatAnEarlierSetDropped(t *testing.T) {
@@ -124,9 +85,9 @@ func TestWitness(t *testing.T) {
 			if v.Verdict != Pass {
 				t.Errorf("%s: an earlier set: %+v", c.sets, v.Checks)
 			}
-			set := shownSet(t, c.rules, text)
+			set := judgetest.ShownSet(t, c.rules, text)
 			carry.Begin(set)
-			v = Judge(set, nil)
+			v = judge.Judge(set, nil)
 			carry.End(set)
 		}
 		if v.Verdict != c.want || !strings.Contains(fmt.Sprint(v.Checks), c.says) {
@@ -138,19 +99,19 @@ func TestWitness(t *testing.T) {
 // With answers, too, transfers within a cluster cannot all lose to each other.
 func TestAnsweredTransfersNeedAWinner(t *testing.T) {
 	for first, want := range map[outcome.Outcome]Verdict{outcome.Committed: Pass, outcome.Aborted: Fail} {
-		set := shownSet(t, outcome.Rules{}, "(7,8,1) (7,9,2) ||")
+		set := judgetest.ShownSet(t, outcome.Rules{}, "(7,8,1) (7,9,2) ||")
 		set.Console, set.QuorumAtEnd = nil, []string{"c1", "c2", "c3"}
 		for i, o := range []outcome.Outcome{first, outcome.Aborted} {
 			set.Calls = append(set.Calls, record.Call{Command: set.Set.Commands[i], Kind: "intra", Batch: 1, Reply: outcome.Reply{Outcome: o}})
 		}
 		for n := range 9 {
-			node := record.Node{ID: nodeName(n), Cluster: set.QuorumAtEnd[n/3], Live: true, Reachable: true, Balances: map[int64]int64{}}
+			node := record.Node{ID: judgetest.NodeName(n), Cluster: set.QuorumAtEnd[n/3], Live: true, Reachable: true, Balances: map[int64]int64{}}
 			if n < 3 && first == outcome.Committed {
 				node.Balances = map[int64]int64{7: 9, 8: 11}
 			}
 			set.Nodes, set.LiveAtEnd = append(set.Nodes, node), append(set.LiveAtEnd, node.ID)
 		}
-		if v := Judge(set, nil); v.Verdict != want || want == Fail && v.Checks[0].Actual != WithoutReason {
+		if v := judge.Judge(set, nil); v.Verdict != want || want == Fail && v.Checks[0].Actual != WithoutReason {
 			t.Errorf("first %s: %s: %+v", first, v.Verdict, v.Checks[0])
 		}
 	}
@@ -160,9 +121,9 @@ func TestAnsweredTransfersNeedAWinner(t *testing.T) {
 func TestStaleNodeCostsOneSet(t *testing.T) {
 	var carry Carry
 	for i, text := range []string{"(1,2,1) LF (1,2,1) || 1=9/9/8 2=11/11/12", "(1,2,3) || 1=5 2=15", "(1,2,1) || 1=5/4/5 2=15/16/15", "(1,2,1) || 1=3 2=17"} {
-		set := shownSet(t, outcome.Rules{NoLockAborts: true}, text)
+		set := judgetest.ShownSet(t, outcome.Rules{NoLockAborts: true}, text)
 		carry.Begin(set)
-		if v := Judge(set, nil); v.Verdict != []Verdict{Fail, Pass}[i%2] {
+		if v := judge.Judge(set, nil); v.Verdict != []Verdict{Fail, Pass}[i%2] {
 			t.Errorf("%s: %s: %s", text, v.Verdict, v.Checks[0].Message)
 		}
 		carry.End(set)
@@ -179,7 +140,7 @@ func TestMayStillPass(t *testing.T) {
 		"(1,2,1) F(n3) (1,2,2) || 1=7 2=13":                 false, // the failed node has gone on
 		"(1,2,1) F(n3) (1,2,2) R(n3) || 1=7/7/9 2=13/13/11": true,
 	} {
-		if got := MayStillPass(shownSet(t, outcome.Rules{}, text)); got != want {
+		if got := MayStillPass(judgetest.ShownSet(t, outcome.Rules{}, text)); got != want {
 			t.Errorf("%s: %t", text, got)
 		}
 	}
@@ -190,7 +151,7 @@ func TestWrongReadCannotBeMended(t *testing.T) {
 		values []int64
 		want   bool
 	}{{[]int64{7, 10}, true}, {[]int64{10, 13}, true}, {[]int64{5, 10}, false}, {[]int64{5}, true}} {
-		set := shownSet(t, outcome.Rules{}, "(1,2,3) (1) (2) || 1=7/7/10 2=13")
+		set := judgetest.ShownSet(t, outcome.Rules{}, "(1,2,3) (1) (2) || 1=7/7/10 2=13")
 		for i, value := range c.values {
 			set.Console.Answers = append(set.Console.Answers, record.Answer{Command: 1 + i, Outcome: outcome.Value, Value: value})
 		}
@@ -229,10 +190,10 @@ func (b *oneLogBank) batch(list []testset.Command) {
 }
 
 func (b *oneLogBank) set() *record.Set {
-	r, set := b.r, printedSet(outcome.Rules{NoLockAborts: true, LateCommits: true})
+	r, set := b.r, judgetest.PrintedSet(outcome.Rules{NoLockAborts: true, LateCommits: true})
 	b.live = r.Perm(3)[:min(1+r.IntN(4), 3)]
 	for _, n := range b.live {
-		set.Set.Live = append(set.Set.Live, nodeName(n))
+		set.Set.Live = append(set.Set.Live, judgetest.NodeName(n))
 	}
 	for k := range 1 + r.IntN(2) {
 		if k > 0 && len(b.live) > 1 {
@@ -248,7 +209,7 @@ func (b *oneLogBank) set() *record.Set {
 	silent := r.IntN(2) == 0
 	for n := range b.nodes {
 		for item := int64(1); item <= 3 && (!silent || slices.Contains(b.live, n)); item++ {
-			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: nodeName(n), Item: item, Balance: b.nodes[n][item]})
+			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: judgetest.NodeName(n), Item: item, Balance: b.nodes[n][item]})
 		}
 	}
 	return set
@@ -268,13 +229,13 @@ func TestKeptSetsOfARightBankPass(t *testing.T) {
 			set := b.set()
 			story += fmt.Sprintln(set.Set.Live, textfmt.List(lists.Map(set.Set.Commands, func(c testset.Command) string { return cmp.Or(c.Text, "LF") }), 9), b.nodes, len(set.Console.Balances))
 			carry.Begin(set)
-			if v := Judge(set, nil); v.Verdict != Pass {
+			if v := judge.Judge(set, nil); v.Verdict != Pass {
 				t.Errorf("seed %d: %s: %s\n%s", seed, v.Verdict, v.Checks[0].Message, story)
 				break
 			}
 			carry.End(set)
 			set.Console.Balances[b.r.IntN(len(set.Console.Balances))].Balance = 700
-			if v := Judge(set, nil); v.Verdict != Fail {
+			if v := judge.Judge(set, nil); v.Verdict != Fail {
 				t.Errorf("seed %d: %s with a balance of 700\n%s", seed, v.Verdict, story)
 			}
 		}
@@ -297,7 +258,7 @@ func (b *faultyBank) transfer(set *record.Set) {
 
 func (b *faultyBank) fault(set *record.Set) {
 	n := b.r.IntN(3)
-	c, at := testset.Command{Kind: testset.Fail, Node: nodeName(n)}, slices.Index(b.live, n)
+	c, at := testset.Command{Kind: testset.Fail, Node: judgetest.NodeName(n)}, slices.Index(b.live, n)
 	switch {
 	case slices.Contains(b.stopped, n):
 		return
@@ -313,11 +274,11 @@ func (b *faultyBank) fault(set *record.Set) {
 }
 
 func (b *faultyBank) set() *record.Set {
-	set := printedSet(outcome.Rules{NoLockAborts: true})
+	set := judgetest.PrintedSet(outcome.Rules{NoLockAborts: true})
 	b.live, b.stopped, set.Set.Live = b.r.Perm(3)[:min(1+b.r.IntN(5), 3)], nil, []string{}
 	for n := range b.nodes {
 		if slices.Contains(b.live, n) {
-			set.Set.Live = append(set.Set.Live, nodeName(n))
+			set.Set.Live = append(set.Set.Live, judgetest.NodeName(n))
 		}
 	}
 	for range 1 + b.r.IntN(6) {
@@ -335,7 +296,7 @@ func (b *faultyBank) set() *record.Set {
 	}
 	for n := range b.nodes {
 		for item, silent := int64(1), !slices.Contains(b.live, n) && b.r.IntN(2) == 0; item <= 3 && !silent; item++ {
-			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: nodeName(n), Item: item, Balance: b.nodes[n][item]})
+			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: judgetest.NodeName(n), Item: item, Balance: b.nodes[n][item]})
 		}
 	}
 	return set
@@ -358,7 +319,7 @@ func TestFaultsAcrossKeptSets(t *testing.T) {
 			carry.Begin(set)
 			// Silent nodes can leave open what a set began with.
 			undecidable = undecidable || len(console.Balances) == 0 || len(set.Console.Open) > 0
-			v := Judge(set, nil)
+			v := judge.Judge(set, nil)
 			if verdicts[v.Verdict]++; v.Verdict == Fail || v.Verdict == Unknown && !undecidable {
 				t.Errorf("seed %d: %s: %s\n%s", seed, v.Verdict, v.Checks[0].Message, story)
 				break
@@ -366,7 +327,7 @@ func TestFaultsAcrossKeptSets(t *testing.T) {
 			if !undecidable {
 				lost := &console.Balances[b.r.IntN(len(console.Balances))]
 				lost.Balance -= 1 + b.r.Int64N(3)
-				if carry.Begin(&damaged); Judge(&damaged, nil).Verdict == Pass {
+				if carry.Begin(&damaged); judge.Judge(&damaged, nil).Verdict == Pass {
 					t.Errorf("seed %d: pass with %+v\n%s", seed, *lost, story)
 				}
 			}
@@ -380,7 +341,7 @@ func TestFaultsAcrossKeptSets(t *testing.T) {
 
 // The answers are in the order in which the transfers took effect, which is far from that of the file.
 func TestAnswersGuideTheSearch(t *testing.T) {
-	r, set := rand.New(rand.NewPCG(1, 5)), printedSet(outcome.Rules{NoLockAborts: true})
+	r, set := rand.New(rand.NewPCG(1, 5)), judgetest.PrintedSet(outcome.Rules{NoLockAborts: true})
 	set.Console, set.QuorumAtEnd = nil, []string{"c1", "c2", "c3"}
 	const transfers, items = 2000, 12
 	set.Set.Commands, set.Calls = make([]testset.Command, transfers), make([]record.Call, transfers)
@@ -394,13 +355,13 @@ func TestAnswersGuideTheSearch(t *testing.T) {
 		set.Set.Commands[i], set.Calls[i] = c, record.Call{Command: c, Kind: "intra", Batch: 1, Start: time.Duration(2 * at), End: time.Duration(2*at + 1), Reply: outcome.Reply{Outcome: o}}
 	}
 	for n := range 9 {
-		node := record.Node{ID: nodeName(n), Cluster: set.QuorumAtEnd[n/3], Live: true, Reachable: true, Balances: map[int64]int64{}}
+		node := record.Node{ID: judgetest.NodeName(n), Cluster: set.QuorumAtEnd[n/3], Live: true, Reachable: true, Balances: map[int64]int64{}}
 		for item := int64(1); item <= items && n < 3; item++ {
 			node.Balances[item] = 10 + balances[item]
 		}
 		set.Nodes, set.LiveAtEnd = append(set.Nodes, node), append(set.LiveAtEnd, node.ID)
 	}
-	if v := Judge(set, nil); v.Verdict != Pass {
+	if v := judge.Judge(set, nil); v.Verdict != Pass {
 		t.Errorf("%s: %+v", v.Verdict, v.Checks[0])
 	}
 }
@@ -412,7 +373,7 @@ func BenchmarkWitness(b *testing.B) {
 		transfers, lost int
 		items, balance  int64
 	}{{"contended", 300, 30, 10, 10}, {"contended", 300, 30, 80, 10}, {"one-log", 300, 0, 10, 10}, {"all-commit", 3000, 0, 300, 1000}, {"all-commit", 30000, 0, 3000, 1000}} {
-		r, set := rand.New(rand.NewPCG(1, 3)), printedSet(outcome.Rules{NoLockAborts: c.name == "one-log"})
+		r, set := rand.New(rand.NewPCG(1, 3)), judgetest.PrintedSet(outcome.Rules{NoLockAborts: c.name == "one-log"})
 		set.Topology.InitialBalance = c.balance
 		balances := slices.Repeat([]int64{c.balance}, int(c.items))
 		set.Set.Commands = make([]testset.Command, c.transfers)
@@ -424,11 +385,11 @@ func BenchmarkWitness(b *testing.B) {
 			}
 		}
 		for k := range 3 * c.items {
-			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: nodeName(int(k % 3)), Item: k/3 + 1, Balance: balances[k/3]})
+			set.Console.Balances = append(set.Console.Balances, record.Printed{Node: judgetest.NodeName(int(k % 3)), Item: k/3 + 1, Balance: balances[k/3]})
 		}
 		b.Run(fmt.Sprintf("%s/%d-on-%d", c.name, c.transfers, c.items), func(b *testing.B) {
 			for b.Loop() {
-				if v := Judge(set, nil); v.Verdict != Pass {
+				if v := judge.Judge(set, nil); v.Verdict != Pass {
 					b.Fatal(v.Checks[0].Message)
 				}
 			}

@@ -52,7 +52,7 @@ var offline = []string{"client/input/...", "client/record/...", "client/judge/..
 
 // testHelpers are the packages that only tests and developers use.
 var testHelpers = []string{
-	"client/record/recordtest", "client/nodes/fakebank",
+	"client/record/recordtest", "client/judge/judgetest", "client/nodes/fakebank",
 	"client/report/gradescopetest", "client/harness/harnesstest",
 	"client/grade/gradetest", "client/e2e/...", "internal/arch", "internal/gen/...", "internal/testenv/...",
 }

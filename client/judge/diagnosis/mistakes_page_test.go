@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/reference/mistakes.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/mistakes.md and the explanations of the scenarios")
 
 const mistakesIntro = "# Names of mistakes\n\n" +
 	"The `name` of a [cause](judging.md#causes) in `summary.json` is one of these, or `other`. " +

@@ -1,10 +1,13 @@
-package judge
+package diagnosis_test
 
 import (
 	"strings"
 	"testing"
 
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/internal/topology"
 )
 
@@ -27,19 +30,19 @@ func TestLevels(t *testing.T) {
 		"read-of-uncommitted":         "n3 returned 11, but line 1 (1, 2, 4) left 14",
 		"eventual-read-refused":       "unavailable, but n1 of c1 is live",
 	} {
-		b := &bank{t: t, top: top, mistakes: []string{mistake}, fault: "pause"}
-		r := b.run(&file.Sets[0], nil)
+		b := &judgetest.Bank{T: t, Top: top, Mistakes: []string{mistake}, Fault: "pause"}
+		r := b.Run(&file.Sets[0], nil)
 		for _, semantics := range []string{"strict", "course"} {
 			r.Semantics = semantics
-			v := Judge(r, nil)
+			v := judge.Judge(r, nil)
 			if mistake == "" {
-				if v.Verdict != Pass {
+				if v.Verdict != result.Pass {
 					t.Errorf("%+v", v.Checks)
 				}
 				continue
 			}
 			if len(v.Causes) != 1 || v.Causes[0].Name != mistake || !strings.Contains(v.Causes[0].Evidence, evidence) {
-				t.Errorf("%s, %s:%s", mistake, semantics, shown(&v))
+				t.Errorf("%s, %s:%s", mistake, semantics, judgetest.Shown(&v))
 			}
 		}
 	}

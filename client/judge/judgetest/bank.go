@@ -1,4 +1,4 @@
-package judge
+package judgetest
 
 import (
 	"maps"
@@ -13,13 +13,13 @@ import (
 	"paxbank/internal/topology"
 )
 
-// bank executes sets without any network and records what nodes would have answered. Its
+// Bank executes sets without any network and records what nodes would have answered. Its
 // mistakes have the names of the causes that have to be found.
-type bank struct {
-	t        *testing.T
-	top      *topology.Topology
-	mistakes []string
-	fault    string // pause or kill
+type Bank struct {
+	T        *testing.T
+	Top      *topology.Topology
+	Mistakes []string
+	Fault    string // pause or kill
 
 	nodes  map[string]*fakeNode
 	logs   [][]entry // by cluster
@@ -45,51 +45,51 @@ type fakeNode struct {
 	applied  int
 }
 
-func (b *bank) has(mistake string) bool { return slices.Contains(b.mistakes, mistake) }
+func (b *Bank) has(mistake string) bool { return slices.Contains(b.Mistakes, mistake) }
 
-func (b *bank) cluster(item int64) int {
+func (b *Bank) cluster(item int64) int {
 	if c, moved := b.places[item]; moved {
 		return c
 	}
-	c, ok := b.top.Items.Cluster(item)
+	c, ok := b.Top.Items.Cluster(item)
 	if !ok {
-		b.t.Fatalf("no cluster has item %d", item)
+		b.T.Fatalf("no cluster has item %d", item)
 	}
 	return c
 }
 
-func (b *bank) balance(node string, item int64) int64 {
+func (b *Bank) balance(node string, item int64) int64 {
 	if v, ok := b.nodes[node].balances[item]; ok {
 		return v
 	}
 	if b.has("wrong-initial-balance") {
 		return 100
 	}
-	return b.top.Balance(item)
+	return b.Top.Balance(item)
 }
 
-func (b *bank) quorum(c int) bool {
+func (b *Bank) quorum(c int) bool {
 	n := 0
-	for _, node := range b.top.Clusters[c].Nodes {
+	for _, node := range b.Top.Clusters[c].Nodes {
 		if b.live[node.ID] {
 			n++
 		}
 	}
-	return n > len(b.top.Clusters[c].Nodes)/2
+	return n > len(b.Top.Clusters[c].Nodes)/2
 }
 
 // change commits a change of one item in its cluster.
-func (b *bank) change(item, by int64) {
+func (b *Bank) change(item, by int64) {
 	c := b.cluster(item)
 	b.logs[c] = append(b.logs[c], entry{item, by})
 	b.catchUp(c)
 }
 
-func (b *bank) catchUp(c int) {
+func (b *Bank) catchUp(c int) {
 	if !b.quorum(c) && !b.has("commit-without-majority") {
 		return
 	}
-	for _, node := range b.top.Clusters[c].Nodes {
+	for _, node := range b.Top.Clusters[c].Nodes {
 		n := b.nodes[node.ID]
 		for ; b.live[node.ID] && n.applied < len(b.logs[c]); n.applied++ {
 			if e := b.logs[c][n.applied]; !b.has("replica-left-out") || node.ID != "n3" {
@@ -100,8 +100,8 @@ func (b *bank) catchUp(c int) {
 }
 
 // elect gives every cluster with a majority a leader: the old one, or the next live node.
-func (b *bank) elect() {
-	for c, cl := range b.top.Clusters {
+func (b *Bank) elect() {
+	for c, cl := range b.Top.Clusters {
 		if !b.quorum(c) {
 			if !b.has("commit-without-majority") || !b.live[b.leader[c]] {
 				b.leader[c] = ""
@@ -127,14 +127,14 @@ func (b *bank) elect() {
 	}
 }
 
-func (b *bank) fail(id string) {
+func (b *Bank) fail(id string) {
 	b.live[id] = false
 }
 
-func (b *bank) recover(id string) {
+func (b *Bank) recover(id string) {
 	n := b.nodes[id]
 	c := 0
-	for i, cl := range b.top.Clusters {
+	for i, cl := range b.Top.Clusters {
 		if slices.ContainsFunc(cl.Nodes, func(n topology.Node) bool { return n.ID == id }) {
 			c = i
 		}
@@ -147,24 +147,24 @@ func (b *bank) recover(id string) {
 		n.balances = map[int64]int64{}
 	case b.has("applied-twice-after-recovery"):
 		for item, balance := range n.balances {
-			n.balances[item] = 2*balance - b.top.Balance(item)
+			n.balances[item] = 2*balance - b.Top.Balance(item)
 		}
 	}
 }
 
 // move moves an item with its balance.
-func (b *bank) move(c *testset.Command) outcome.Outcome {
+func (b *Bank) move(c *testset.Command) outcome.Outcome {
 	from := b.cluster(c.Item)
 	if b.has("item-not-moved") {
 		return outcome.Aborted
 	}
-	by := b.balance(b.leader[from], c.Item) - b.top.Balance(c.Item)
-	for _, n := range b.top.Clusters[from].Nodes {
+	by := b.balance(b.leader[from], c.Item) - b.Top.Balance(c.Item)
+	for _, n := range b.Top.Clusters[from].Nodes {
 		if !b.has("item-in-two-clusters") {
 			delete(b.nodes[n.ID].balances, c.Item)
 		}
 	}
-	b.places[c.Item] = slices.IndexFunc(b.top.Clusters, func(cl topology.Cluster) bool { return cl.ID == c.Cluster })
+	b.places[c.Item] = slices.IndexFunc(b.Top.Clusters, func(cl topology.Cluster) bool { return cl.ID == c.Cluster })
 	if !b.has("balance-lost-by-move") {
 		b.change(c.Item, by)
 	}
@@ -172,7 +172,7 @@ func (b *bank) move(c *testset.Command) outcome.Outcome {
 }
 
 // submit executes a transfer.
-func (b *bank) submit(c *testset.Command) (o outcome.Outcome, late bool) {
+func (b *Bank) submit(c *testset.Command) (o outcome.Outcome, late bool) {
 	for _, o := range outcome.All {
 		if b.has("all-" + string(o)) {
 			return o, o == outcome.Unknown
@@ -195,7 +195,7 @@ func (b *bank) submit(c *testset.Command) (o outcome.Outcome, late bool) {
 	}
 	if own != other {
 		blocked := b.leader[other] == "" || !b.live[b.leader[other]]
-		if b.has("first-node-asked") && b.leader[other] != b.top.Clusters[other].Nodes[0].ID {
+		if b.has("first-node-asked") && b.leader[other] != b.Top.Clusters[other].Nodes[0].ID {
 			blocked = true
 		}
 		if blocked {
@@ -242,8 +242,8 @@ func (b *bank) submit(c *testset.Command) (o outcome.Outcome, late bool) {
 }
 
 // replica returns the node that answers a session or eventual read: the last live one.
-func (b *bank) replica(c *testset.Command) (id string) {
-	for _, n := range b.top.Clusters[b.cluster(c.Item)].Nodes {
+func (b *Bank) replica(c *testset.Command) (id string) {
+	for _, n := range b.Top.Clusters[b.cluster(c.Item)].Nodes {
 		if b.live[n.ID] {
 			id = n.ID
 		}
@@ -251,7 +251,7 @@ func (b *bank) replica(c *testset.Command) (id string) {
 	return id
 }
 
-func (b *bank) read(c *testset.Command) (o outcome.Outcome, value int64, late bool) {
+func (b *Bank) read(c *testset.Command) (o outcome.Outcome, value int64, late bool) {
 	lead := b.leader[b.cluster(c.Item)]
 	if c.Level.Local() {
 		node := b.replica(c)
@@ -260,7 +260,7 @@ func (b *bank) read(c *testset.Command) (o outcome.Outcome, value int64, late bo
 			return outcome.Unavailable, 0, false
 		case b.has("session-misses-own-transfer") && c.Level == testset.Session, b.has("outdated-replica") && c.Level == testset.Eventual,
 			b.has("read-went-backwards") && c.Level == testset.Session && b.reads > 1:
-			return outcome.Value, b.top.Balance(c.Item), false
+			return outcome.Value, b.Top.Balance(c.Item), false
 		}
 		b.reads++
 		return outcome.Value, b.balance(node, c.Item) + b.undone[c.Item], false
@@ -274,18 +274,18 @@ func (b *bank) read(c *testset.Command) (o outcome.Outcome, value int64, late bo
 		if v, ok := b.old[lead][c.Item]; ok {
 			return outcome.Value, v, false
 		}
-		return outcome.Value, b.top.Balance(c.Item), false
+		return outcome.Value, b.Top.Balance(c.Item), false
 	}
 	return outcome.Value, b.balance(lead, c.Item) + b.undone[c.Item], false
 }
 
 // run executes a set on a new bank.
-func (b *bank) run(set *testset.Set, earlier map[int64]int64) *record.Set {
+func (b *Bank) Run(set *testset.Set, earlier map[int64]int64) *record.Set {
 	b.nodes, b.live, b.locked, b.undone = map[string]*fakeNode{}, map[string]bool{}, map[int64]bool{}, map[int64]int64{}
-	b.logs, b.leader, b.old, b.count = make([][]entry, len(b.top.Clusters)), make([]string, len(b.top.Clusters)), map[string]map[int64]int64{}, 0
+	b.logs, b.leader, b.old, b.count = make([][]entry, len(b.Top.Clusters)), make([]string, len(b.Top.Clusters)), map[string]map[int64]int64{}, 0
 	b.places = map[int64]int{}
-	r := &record.Set{Set: *set, Topology: b.top, Order: setting.Conflict, Fault: b.fault, Deadline: 5 * time.Second, IdleReported: true, Live: set.Live}
-	for c, cl := range b.top.Clusters {
+	r := &record.Set{Set: *set, Topology: b.Top, Order: setting.Conflict, Fault: b.Fault, Deadline: 5 * time.Second, IdleReported: true, Live: set.Live}
+	for c, cl := range b.Top.Clusters {
 		for _, n := range cl.Nodes {
 			b.nodes[n.ID] = &fakeNode{balances: map[int64]int64{}}
 			for item, v := range earlier {
@@ -312,7 +312,7 @@ func (b *bank) run(set *testset.Set, earlier map[int64]int64) *record.Set {
 			batch++
 			r.Events = append(r.Events, b.faultCommand(c, clock))
 			b.elect()
-			for k := range b.top.Clusters {
+			for k := range b.Top.Clusters {
 				b.catchUp(k)
 			}
 			continue
@@ -346,7 +346,7 @@ func (b *bank) run(set *testset.Set, earlier map[int64]int64) *record.Set {
 		r.Calls = append(r.Calls, call)
 	}
 	r.Ended, r.Busy = clock, clock
-	for c, cl := range b.top.Clusters {
+	for c, cl := range b.Top.Clusters {
 		if b.quorum(c) {
 			r.QuorumAtEnd = append(r.QuorumAtEnd, cl.ID)
 		}
@@ -379,7 +379,7 @@ func (b *bank) run(set *testset.Set, earlier map[int64]int64) *record.Set {
 	return r
 }
 
-func (b *bank) faultCommand(c *testset.Command, at time.Duration) record.Event {
+func (b *Bank) faultCommand(c *testset.Command, at time.Duration) record.Event {
 	e := record.Event{At: at, Line: c.Line, Kind: record.EventOf(c.Kind), Text: c.Text}
 	switch c.Kind {
 	case testset.Recover:
@@ -393,7 +393,7 @@ func (b *bank) faultCommand(c *testset.Command, at time.Duration) record.Event {
 			b.fail(c.Node)
 		}
 	case testset.LeaderFail:
-		for k, cl := range b.top.Clusters {
+		for k, cl := range b.Top.Clusters {
 			if id := b.leader[k]; (c.Cluster == "" || c.Cluster == cl.ID) && b.live[id] && b.quorum(k) {
 				e.Nodes = append(e.Nodes, id)
 				b.fail(id)

@@ -1,4 +1,4 @@
-package judge
+package diagnosis_test
 
 import (
 	"math/rand/v2"
@@ -10,6 +10,9 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
@@ -50,9 +53,9 @@ func TestCauseOfRandomHistoriesIsNeverFalse(t *testing.T) {
 	const histories = 500
 	for range histories {
 		p := &moneyMistakes[rng.IntN(len(moneyMistakes))]
-		set := interrupted(t, "n7", outcome.Aborted, 10, 10)
+		set := judgetest.Interrupted(t, "n7", outcome.Aborted, 10, 10)
 		set.Set.Commands = append(set.Set.Commands, testset.Command{Kind: testset.Heal}, set.Set.Commands[0])
-		balances := change{1: 10, 3001: 10}
+		balances := judgetest.Change{1: 10, 3001: 10}
 		for range 1 + rng.IntN(4) {
 			from := []int64{1, 3001}[rng.IntN(2)]
 			addTransfer(set, from, 3002-from, 1+rng.Int64N(2), []outcome.Outcome{outcome.Committed, outcome.Aborted}[rng.IntN(2)])
@@ -71,10 +74,10 @@ func TestCauseOfRandomHistoriesIsNeverFalse(t *testing.T) {
 				n.Balances[item] = balances[item]
 			}
 		}
-		for _, c := range Judge(set, nil).Causes {
+		for _, c := range judge.Judge(set, nil).Causes {
 			if c.Name == p.name {
 				named++
-			} else if !slices.Contains(vague, c.Name) {
+			} else if !slices.Contains(judgetest.Vague, c.Name) {
 				t.Fatalf("%s is called %s: %+v", p.name, c.Name, set.Calls)
 			}
 		}
@@ -85,18 +88,18 @@ func TestCauseOfRandomHistoriesIsNeverFalse(t *testing.T) {
 }
 
 func TestReadThatIsStaleOrDirty(t *testing.T) {
-	set := interrupted(t, "n7", outcome.Committed, 9, 11)
+	set := judgetest.Interrupted(t, "n7", outcome.Committed, 9, 11)
 	addTransfer(set, 3001, 1, 1, outcome.Aborted)
 	read := &set.Calls[1]
 	read.Outcome, read.Value, read.Start, read.End = outcome.Value, 10, time.Second, time.Second
-	if c := Judge(set, nil).Causes; len(c) != 1 || c[0].Name != "wrong-read" || c[0].Line != read.Command.Line {
+	if c := judge.Judge(set, nil).Causes; len(c) != 1 || c[0].Name != "wrong-read" || c[0].Line != read.Command.Line {
 		t.Errorf("%+v", c)
 	}
 }
 
 func TestLaggingExcusesOnlyPastStates(t *testing.T) {
-	for moved, want := range map[int64]Verdict{0: Pass, 1: Pass, 3: Pass, 2: Fail, 4: Fail, 5: Fail} {
-		set := interrupted(t, "n7", outcome.Aborted, 10, 10)
+	for moved, want := range map[int64]result.Verdict{0: result.Pass, 1: result.Pass, 3: result.Pass, 2: result.Fail, 4: result.Fail, 5: result.Fail} {
+		set := judgetest.Interrupted(t, "n7", outcome.Aborted, 10, 10)
 		addTransfer(set, 2, 3, 1, outcome.Committed)
 		addTransfer(set, 2, 3, 4, outcome.Aborted)
 		addTransfer(set, 2, 3, 2, outcome.Committed)
@@ -105,31 +108,31 @@ func TestLaggingExcusesOnlyPastStates(t *testing.T) {
 		}
 		set.Nodes[0].Balances[1] = 9 // the aborted cross-shard transfer, while it was prepared
 		set.Semantics, set.Nodes[0].AppliedIndex, set.Midflight.Lagging = setting.Lenient, 1, []string{"n1"}
-		if v := Judge(set, nil); v.Verdict != want {
+		if v := judge.Judge(set, nil); v.Verdict != want {
 			t.Errorf("a replica that has moved %d: %s, want %s", moved, v.Verdict, want)
 		}
 	}
 }
 
 func TestRightReplicaIsNotBlamed(t *testing.T) {
-	set := interrupted(t, "n7", outcome.Committed, 10, 11)
+	set := judgetest.Interrupted(t, "n7", outcome.Committed, 10, 11)
 	set.Nodes[2].Balances[1] = 9
-	if c := Judge(set, nil).Causes; len(c) != 1 || !slices.Equal(c[0].Nodes, []string{"n1", "n2"}) {
+	if c := judge.Judge(set, nil).Causes; len(c) != 1 || !slices.Equal(c[0].Nodes, []string{"n1", "n2"}) {
 		t.Errorf("%+v", c)
 	}
 }
 
 func TestLockDuringAnElectionIsUnknown(t *testing.T) {
-	for led, want := range map[bool]Verdict{true: Fail, false: Unknown} {
-		set := interrupted(t, "n7", outcome.Aborted, 10, 10)
+	for led, want := range map[bool]result.Verdict{true: result.Fail, false: result.Unknown} {
+		set := judgetest.Interrupted(t, "n7", outcome.Aborted, 10, 10)
 		set.Problems = []record.Problem{{Kind: record.NotIdleAtEnd}}
 		set.Nodes[3].Locks = 1
 		set.Nodes[0].Ready, set.Nodes[3].Ready, set.Nodes[6].Ready = led, true, true
-		if v := Judge(set, nil); v.Verdict != want {
+		if v := judge.Judge(set, nil); v.Verdict != want {
 			t.Errorf("the coordinator has a leader: %v: %s, want %s", led, v.Verdict, want)
 		}
 		set.Problems[0].Nodes = []string{"n1", "n2", "n3"}
-		if v := Judge(set, nil); v.Verdict != Unknown {
+		if v := judge.Judge(set, nil); v.Verdict != result.Unknown {
 			t.Errorf("the coordinator has just had no leader: %s", v.Verdict)
 		}
 	}
@@ -137,18 +140,18 @@ func TestLockDuringAnElectionIsUnknown(t *testing.T) {
 
 func TestNoFaultIsNamedWithoutAClaim(t *testing.T) {
 	for _, holds := range []int{1, 12} {
-		s := interrupted(t, "n1", outcome.Committed, 9, 10)
+		s := judgetest.Interrupted(t, "n1", outcome.Committed, 9, 10)
 		s.Events = append(slices.Repeat(s.Events[:1], holds), s.Events[1:]...)
-		if got := Judge(s, nil).Causes[0].Evidence; strings.Contains(got, "line") {
+		if got := judge.Judge(s, nil).Causes[0].Evidence; strings.Contains(got, "line") {
 			t.Errorf("%d holds: %q", holds, got)
 		}
 	}
 }
 
 func TestResendWithAnotherOutcomeBreaksTheProtocol(t *testing.T) {
-	s := interrupted(t, "n1", outcome.Committed, 9, 11)
+	s := judgetest.Interrupted(t, "n1", outcome.Committed, 9, 11)
 	s.Violations = []outcome.Violation{{Node: "n2", Call: "Submit", Field: "result", Got: "insufficient_funds for line 2"}}
-	if c := Judge(s, nil).Causes; len(c) != 1 || c[0].Name != "broken-answer" {
+	if c := judge.Judge(s, nil).Causes; len(c) != 1 || c[0].Name != "broken-answer" {
 		t.Errorf("%+v", c)
 	}
 }

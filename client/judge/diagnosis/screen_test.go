@@ -1,4 +1,4 @@
-package judge_test
+package diagnosis_test
 
 import (
 	"fmt"
@@ -19,7 +19,7 @@ import (
 // balance.
 func TestAFailureHasOneExplanation(t *testing.T) {
 	compared, contradictory := 0, 0
-	judge.VisitFailedSets(t, func(set *record.Set, v *result.SetVerdict) {
+	visitFailedSets(t, func(set *record.Set, v *result.SetVerdict) {
 		if len(v.Statements) == 0 {
 			return
 		}

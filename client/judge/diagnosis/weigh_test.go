@@ -1,4 +1,4 @@
-package judge
+package diagnosis_test
 
 import (
 	"testing"
@@ -6,6 +6,8 @@ import (
 
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
@@ -32,7 +34,7 @@ func TestOtherEvidenceDecides(t *testing.T) {
 		}
 		var sets []record.Set
 		for i := range file.Sets {
-			r := (&bank{t: t, top: topology.Default(), mistakes: []string{c.mistake}, fault: "pause"}).run(&file.Sets[i], nil)
+			r := (&judgetest.Bank{T: t, Top: topology.Default(), Mistakes: []string{c.mistake}, Fault: "pause"}).Run(&file.Sets[i], nil)
 			if r.Semantics = setting.Lenient; c.traced {
 				seen := record.TraceOf(time.Time{}, r)
 				seen.Events = []trace.Event{{Kind: trace.Send, Node: "n1", To: "n4", Commands: []int{3}}}
@@ -42,7 +44,7 @@ func TestOtherEvidenceDecides(t *testing.T) {
 			}
 			sets = append(sets, *r)
 		}
-		if got := CausesOfRun(Run(sets, nil)); len(got) != 1 || got[0].Title != c.want {
+		if got := judge.CausesOfRun(judge.Run(sets, nil)); len(got) != 1 || got[0].Title != c.want {
 			t.Errorf("%s on %q: %+v, want %q", c.mistake, c.text, got, c.want)
 		}
 	}

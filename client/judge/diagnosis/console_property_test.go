@@ -1,4 +1,4 @@
-package judge
+package diagnosis_test
 
 import (
 	"fmt"
@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/support/lists"
 	"paxbank/internal/testenv"
 )
@@ -175,7 +177,7 @@ func (b toyBank) made(name string) bool {
 }
 
 // untruths returns what is wrong in a cause.
-func (b toyBank) untruths(c Cause) (kinds []string) {
+func (b toyBank) untruths(c result.Cause) (kinds []string) {
 	if !b.made(c.Name) {
 		kinds = append(kinds, "wrong mistake")
 	}
@@ -194,28 +196,28 @@ func (b toyBank) untruths(c Cause) (kinds []string) {
 func TestCausesOfAModelBanksConsoleAreTrue(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	failed, located, marked := 0, 0, 0
-	for failed < testenv.Seeds(max(*modelRecords, 2000)) {
+	for failed < testenv.Seeds(max(*judgetest.ModelRecords, 2000)) {
 		script := toyScript(random)
 		right := toyBank{script: script}.shown()
-		if judgeKept(t, outcome.Rules{}, right+toyAnswers(script))[0].Verdict != Pass {
+		if judgetest.JudgeKept(t, outcome.Rules{}, right+toyAnswers(script))[0].Verdict != result.Pass {
 			continue // an abort that no lock explains would be a second fault
 		}
 		for _, bank := range toyBanks(script) {
-			v := judgeKept(t, outcome.Rules{}, bank.shown())[0]
-			if v.Verdict != Fail {
+			v := judgetest.JudgeKept(t, outcome.Rules{}, bank.shown())[0]
+			if v.Verdict != result.Fail {
 				continue
 			}
 			failed++
 			if v.Causes[0].Line != 0 || len(v.Causes[0].Nodes) > 0 {
 				located++
 			}
-			if line := falselyCertain(&v, []int{bank.line}); line != 0 {
+			if line := judgetest.FalselyCertain(&v, []int{bank.line}); line != 0 {
 				t.Fatalf("%s: line %d is %s on %v, but line %d is certain", bank.shown(), bank.line, bank.fault.name, bank.nodes, line)
 			}
 			if v.Statements == nil {
-				t.Fatalf("%s has no statement: %q", bank.shown(), bad(v))
+				t.Fatalf("%s has no statement: %q", bank.shown(), judgetest.Bad(v))
 			}
-			if pointsAt(&v, []int{bank.line}) {
+			if judgetest.PointsAt(&v, []int{bank.line}) {
 				marked++
 			}
 			for _, c := range v.Causes {

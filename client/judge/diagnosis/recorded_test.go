@@ -1,8 +1,7 @@
-package judge
+package diagnosis_test
 
 import (
 	"math/rand/v2"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,6 +10,10 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
+	"paxbank/client/judge"
+	"paxbank/client/judge/diagnosis"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -18,26 +21,26 @@ import (
 // The files of testdata are histories of examples/node-bank with a bug. The name of each
 // begins with the cause that has to be found first in every set that failed.
 func TestRecordedRuns(t *testing.T) {
-	paths, err := filepath.Glob("testdata/*.jsonl")
+	paths, err := filepath.Glob("../testdata/*.jsonl")
 	if err != nil || len(paths) == 0 {
 		t.Fatalf("%d histories: %v", len(paths), err)
 	}
 	for _, path := range paths {
 		want, _, _ := strings.Cut(strings.TrimSuffix(filepath.Base(path), ".jsonl"), ".")
 		t.Run(want, func(t *testing.T) {
-			run := recorded(t, path)
+			run := judgetest.Recorded(t, path)
 			failed := 0
 			for i := range run.Sets {
 				set := &run.Sets[i]
 				set.Semantics = "course"
-				v := Judge(set, nil)
-				if v.Verdict == Pass {
+				v := judge.Judge(set, nil)
+				if v.Verdict == result.Pass {
 					continue
 				}
 				failed++
 				proved(t, set, &v)
-				if len(v.Causes) == 0 || v.Causes[0].Name != want && !slices.Contains(v.Causes[0].Suspects, want) || len(v.Causes) > MaxCauses {
-					t.Errorf("set %d:%s", set.Set.Number, shown(&v))
+				if len(v.Causes) == 0 || v.Causes[0].Name != want && !slices.Contains(v.Causes[0].Suspects, want) || len(v.Causes) > diagnosis.MaxCauses {
+					t.Errorf("set %d:%s", set.Set.Number, judgetest.Shown(&v))
 				}
 			}
 			if failed == 0 {
@@ -47,52 +50,37 @@ func TestRecordedRuns(t *testing.T) {
 	}
 }
 
-// recorded reads a history.
-func recorded(t *testing.T, path string) *record.Run {
-	t.Helper()
-	f, err := os.Open(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	run, err := record.Read(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return run
-}
-
 // Whatever is missing or wrong in a record, the causes are few and refer to checks that did
 // not pass, each to its own.
 func TestDamagedRecords(t *testing.T) {
 	testenv.Long(t)
-	paths, err := filepath.Glob("testdata/*.jsonl")
+	paths, err := filepath.Glob("../testdata/*.jsonl")
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := rand.New(rand.NewPCG(1, 2))
 	for _, path := range paths {
 		for range 25 {
-			run := recorded(t, path)
+			run := judgetest.Recorded(t, path)
 			for i := range run.Sets {
 				set := &run.Sets[i]
 				for range 1 + r.IntN(4) {
 					damage(r, set)
 				}
-				v := Judge(set, nil)
+				v := judge.Judge(set, nil)
 				seen := map[int]bool{}
 				for _, c := range v.Causes {
 					if c.Name == "" || c.Title == "" || len(c.Checks) == 0 {
 						t.Errorf("%s: a cause without name, title or checks: %+v", path, c)
 					}
 					for _, k := range c.Checks {
-						if seen[k] || v.Checks[k].Verdict == Pass {
+						if seen[k] || v.Checks[k].Verdict == result.Pass {
 							t.Errorf("%s: %s refers to check %d, which passed or belongs to another cause", path, c.Name, k)
 						}
 						seen[k] = true
 					}
 				}
-				if len(v.Causes) > MaxCauses || (len(v.Causes) > 0) != (v.Verdict != Pass) {
+				if len(v.Causes) > diagnosis.MaxCauses || (len(v.Causes) > 0) != (v.Verdict != result.Pass) {
 					t.Errorf("%s: %s with %d causes", path, v.Verdict, len(v.Causes))
 				}
 			}
@@ -137,29 +125,29 @@ func damage(r *rand.Rand, set *record.Set) {
 
 // A coordinator in c3 is stuck, so the runner gives up before the commands for c1 and c2, which work.
 func TestCommandsThatWereNotSentHaveNoCause(t *testing.T) {
-	set := &recorded(t, "testdata/lock-not-released.unsent.jsonl").Sets[0]
-	v := Judge(set, nil)
+	set := &judgetest.Recorded(t, "../testdata/lock-not-released.unsent.jsonl").Sets[0]
+	v := judge.Judge(set, nil)
 	if len(v.Causes) != 1 || !slices.Equal(v.Causes[0].Nodes, []string{"n7", "n8", "n9"}) {
-		t.Errorf("causes:%s", shown(&v))
+		t.Errorf("causes:%s", judgetest.Shown(&v))
 	}
 }
 
 func TestTheWordsOfAStuckBankComeFirst(t *testing.T) {
 	const words = `n5 printed "KeyError: 'ballot'"`
-	set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
+	set := &judgetest.Recorded(t, "../testdata/no-leader-in-time.participant.jsonl").Sets[0]
 	set.Problems[0].Watched, set.Problems[0].Logged = record.Duration(30*time.Second), words
-	v := Judge(set, nil)
+	v := judge.Judge(set, nil)
 	if len(v.Causes) != 1 || v.Causes[0].Name != "no-new-leader" || !strings.HasPrefix(v.Causes[0].Evidence, words) {
-		t.Errorf("causes:%s", shown(&v))
+		t.Errorf("causes:%s", judgetest.Shown(&v))
 	}
 }
 
 func TestABusyMachineExcusesALateLeaderUnlessItWasWatched(t *testing.T) {
 	for watched, want := range map[record.Duration]bool{0: true, record.Duration(30 * time.Second): false} {
-		set := &recorded(t, "testdata/no-leader-in-time.participant.jsonl").Sets[0]
+		set := &judgetest.Recorded(t, "../testdata/no-leader-in-time.participant.jsonl").Sets[0]
 		set.Problems[0].Watched = watched
-		if v := Judge(set, nil); ShouldRepeatTry(set, &v, BusyMachine) != want {
-			t.Errorf("watched for %v: void is not %t:%s", watched, want, shown(&v))
+		if v := judge.Judge(set, nil); judge.ShouldRepeatTry(set, &v, judge.BusyMachine) != want {
+			t.Errorf("watched for %v: void is not %t:%s", watched, want, judgetest.Shown(&v))
 		}
 	}
 }

@@ -1,44 +1,16 @@
-package judge
+package diagnosis_test
 
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
-	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/internal/topology"
 )
-
-// interrupted returns the record of a transfer of 1 from item 1 to item 3001 and a read of the
-// receiver. A leader is killed meanwhile, with its messages to its followers held.
-func interrupted(t *testing.T, leader string, answer outcome.Outcome, sender, receiver int64) *record.Set {
-	t.Helper()
-	f, err := testset.Parse("f", []byte(strings.ReplaceAll("1,Hold(N > *)\n,\"Start(1, 3001, 1)\"\n,Kill(N)\n,(3001)\n", "N", leader)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	commands := f.Sets[0].Commands
-	set := &record.Set{Set: f.Sets[0], Topology: topology.Default(), Deadline: time.Second, Ended: 9, QuorumAtEnd: []string{"c1", "c2", "c3"}, Midflight: &record.Midflight{},
-		Calls: []record.Call{
-			{Command: commands[1], Kind: "cross", Start: 2, End: 3, Reply: outcome.Reply{Outcome: answer, Node: "n1"}},
-			{Command: commands[3], Kind: "read", Start: 6, End: 7, Reply: outcome.Reply{Outcome: outcome.Unavailable, Node: "n5"}}},
-		Events: []record.Event{{At: 1, Line: 1, Kind: "hold", Nodes: []string{leader}}, {At: 5, Line: 3, Kind: "kill", Nodes: []string{leader}}}}
-	for c, cl := range set.Topology.Clusters {
-		for _, n := range cl.Nodes {
-			if n.ID == leader {
-				continue
-			}
-			set.LiveAtEnd = append(set.LiveAtEnd, n.ID)
-			set.Midflight.Holds = append(set.Midflight.Holds, record.Hold{From: leader, To: n.ID, Start: 1, End: 4})
-			set.Nodes = append(set.Nodes, record.Node{ID: n.ID, Cluster: cl.ID, Live: true, Reachable: true, AppliedIndex: 2, Ready: leader == "n1" && n.ID == "n2",
-				Balances: []map[int64]int64{{1: sender}, {3001: receiver}, {}}[c]})
-		}
-	}
-	return set
-}
 
 func TestMidflight(t *testing.T) {
 	reads := func(value int64) func(*record.Set) {
@@ -66,7 +38,7 @@ func TestMidflight(t *testing.T) {
 	}
 	locked := func(s *record.Set) { s.Nodes[3].Locks = 1 }
 	behind := func(s *record.Set) {
-		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances, s.Midflight.Lagging = 1, change{1: 10}, []string{s.Nodes[0].ID}
+		s.Nodes[0].AppliedIndex, s.Nodes[0].Balances, s.Midflight.Lagging = 1, judgetest.Change{1: 10}, []string{s.Nodes[0].ID}
 	}
 	for i, c := range []struct {
 		killed           string
@@ -118,13 +90,13 @@ func TestMidflight(t *testing.T) {
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Problems = []record.Problem{{Kind: record.NotExecuted}} }, "unknown"},
 		{"n1", outcome.Aborted, 10, 10, func(s *record.Set) { s.Console = &record.Console{} }, "unknown"},
 	} {
-		set := withControl(interrupted(t, c.killed, c.answer, c.sender, c.receiver))
+		set := withControl(judgetest.Interrupted(t, c.killed, c.answer, c.sender, c.receiver))
 		if c.change != nil {
 			c.change(set)
 		}
-		v := Judge(set, nil)
+		v := judge.Judge(set, nil)
 		got := string(v.Verdict)
-		if v.Verdict == Fail {
+		if v.Verdict == result.Fail {
 			got = withSuspects(v.Causes[0])
 		}
 		if got != c.want {
@@ -134,29 +106,29 @@ func TestMidflight(t *testing.T) {
 }
 
 func TestEvidenceNamesNoFaultOfAnotherCluster(t *testing.T) {
-	set := interrupted(t, "n7", outcome.Committed, 9, 11)
+	set := judgetest.Interrupted(t, "n7", outcome.Committed, 9, 11)
 	set.Calls[1].Outcome, set.Calls[1].Value = outcome.Value, 10
 	const want = "a read of item 3001 returns 10 on n5, expected 11"
-	if got := Judge(set, nil).Causes[0].Evidence; got != want {
+	if got := judge.Judge(set, nil).Causes[0].Evidence; got != want {
 		t.Errorf("evidence: %s", got)
 	}
 }
 
 func TestEvidenceNamesAResend(t *testing.T) {
-	set := interrupted(t, "n1", outcome.Aborted, 9, 11)
+	set := judgetest.Interrupted(t, "n1", outcome.Aborted, 9, 11)
 	set.Calls[0].Attempts, set.Midflight.Resent = 1, []int{0}
-	if got := Judge(set, nil).Causes[0].Evidence; !strings.Contains(got, "(it was sent again)") {
+	if got := judge.Judge(set, nil).Causes[0].Evidence; !strings.Contains(got, "(it was sent again)") {
 		t.Errorf("evidence: %s", got)
 	}
 }
 
 func TestLagIsNoEvidenceIfACurrentNodeHasTheSameBalance(t *testing.T) {
 	for _, applied := range [][2]uint64{{1, 1}, {1, 2}, {2, 1}} {
-		set := interrupted(t, "n1", outcome.Committed, 9, 11)
+		set := judgetest.Interrupted(t, "n1", outcome.Committed, 9, 11)
 		for i, index := range applied { // n5 and n6
 			set.Nodes[3+i].AppliedIndex, set.Nodes[3+i].Balances = index, map[int64]int64{3001: 10}
 		}
-		got := Judge(set, nil).Causes[0]
+		got := judge.Judge(set, nil).Causes[0]
 		if bothBehind := applied == [2]uint64{1, 1}; strings.Contains(got.Title, "is behind") != bothBehind {
 			t.Errorf("with %v entries applied: %+v", applied, got)
 		} else if bothBehind && !strings.Contains(got.Evidence, "on n5 n6") {
@@ -166,10 +138,10 @@ func TestLagIsNoEvidenceIfACurrentNodeHasTheSameBalance(t *testing.T) {
 }
 
 func TestTwoFinalOutcomesAreNoInvalidResult(t *testing.T) {
-	set := interrupted(t, "n1", outcome.Committed, 9, 11)
+	set := judgetest.Interrupted(t, "n1", outcome.Committed, 9, 11)
 	const stored = "all sends of a request have the same final outcome"
 	set.Violations = []outcome.Violation{{Node: "n2", Call: "Submit", Field: "result", Got: "insufficient_funds", Rule: stored, Count: 1}}
-	if got := Judge(set, nil).Causes[0].Title; got != "a request gets two different final outcomes" {
+	if got := judge.Judge(set, nil).Causes[0].Title; got != "a request gets two different final outcomes" {
 		t.Errorf("title: %s", got)
 	}
 }

@@ -1,108 +1,16 @@
-package judge
+package judgetest
 
 import (
-	"flag"
-	"fmt"
-	"os"
-	"path/filepath"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
-
-var updateScenarios = flag.Bool("update", false, "rewrite the explanations of the scenarios in causes/testdata")
-
-// explanationFollows divides a scenario: its run stands before this line, and the explanation of its last set after it.
-const explanationFollows = "-- explanation --\n"
-
-// Each file in diagnosis/testdata describes a run, with one step on each line. See scenario.step for the steps.
-func TestScenarios(t *testing.T) {
-	for _, path := range scenarioFiles(t) {
-		t.Run(filepath.Base(path), func(t *testing.T) {
-			steps, want := readScenario(t, path)
-			sets := playScenario(t, steps)
-			verdicts := Run(sets, nil)
-			if !reflect.DeepEqual(sets, playScenario(t, steps)) {
-				t.Error("the diagnosis has changed the record")
-			}
-
-			got := explanationText(&verdicts[len(verdicts)-1])
-			if *updateScenarios {
-				want = got
-				if err := os.WriteFile(path, []byte(steps+explanationFollows+got), 0o644); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("(-want +got):\n%s", diff)
-			}
-		})
-	}
-}
-
-// scenarioFiles returns the paths of all scenarios.
-func scenarioFiles(t *testing.T) []string {
-	paths, err := filepath.Glob("diagnosis/testdata/*.txt")
-	if err != nil || len(paths) == 0 {
-		t.Fatalf("%d scenarios: %v", len(paths), err)
-	}
-	return paths
-}
-
-// readScenario returns the two parts of a scenario's file.
-func readScenario(t *testing.T, path string) (steps, explanation string) {
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	steps, explanation, _ = strings.Cut(string(data), explanationFollows)
-	return steps, explanation
-}
-
-// explanationText returns the causes of a verdict and its first statement, as the screen has them.
-func explanationText(v *SetVerdict) string {
-	var text strings.Builder
-	fmt.Fprintf(&text, "verdict: %s\n", v.Verdict)
-	for _, c := range v.Causes {
-		fmt.Fprintf(&text, "%s: %s\n  ", c.Name, c.Title)
-		if c.Line > 0 {
-			fmt.Fprintf(&text, "line %d %s: ", c.Line, c.Command)
-		}
-		fmt.Fprintln(&text, c.Evidence)
-	}
-	if NeedsSetsBefore(v) {
-		fmt.Fprintln(&text, "to repeat it, run the sets before too")
-	}
-	if v.Statements == nil {
-		return text.String()
-	}
-
-	s := &v.Statements[0]
-	fmt.Fprintf(&text, "\n%s\n", s.Title)
-	for _, r := range Fold(s.Rows) {
-		sign, balance := " ", ""
-		if r.Marked {
-			sign = ">"
-		} else if r.Wrong {
-			sign = "!"
-		}
-		if r.Balance != nil {
-			balance = strconv.FormatInt(*r.Balance, 10)
-		}
-		fmt.Fprintf(&text, "  %s %3s  %s\n", sign, balance, r.Text)
-	}
-	fmt.Fprintf(&text, "  %s\n", strings.Join(s.Notes, "\n  "))
-	return text.String()
-}
 
 // scenario makes the records of a run from its description.
 type scenario struct {
@@ -111,8 +19,8 @@ type scenario struct {
 	sets     []record.Set
 }
 
-// playScenario returns the records that some steps describe. Empty lines and lines that begin with # are passed over.
-func playScenario(t *testing.T, steps string) []record.Set {
+// PlayScenario returns the records that some steps describe. Empty lines and lines that begin with # are passed over.
+func PlayScenario(t *testing.T, steps string) []record.Set {
 	s := &scenario{t: t}
 	for line := range strings.Lines(steps) {
 		if line = strings.TrimSpace(line); line != "" && line[0] != '#' {
@@ -138,7 +46,7 @@ func (s *scenario) step(verb string, arguments []string, value string) {
 	case "set":
 		s.add(s.run(value))
 	case "console":
-		s.add(shownSet(s.t, outcome.Rules{}, value))
+		s.add(ShownSet(s.t, outcome.Rules{}, value))
 	default:
 		s.change(&s.sets[len(s.sets)-1], verb, arguments, value)
 	}
@@ -157,7 +65,7 @@ func (s *scenario) run(commands string) *record.Set {
 		s.t.Fatal(err)
 	}
 
-	set := (&bank{t: s.t, top: topology.Default(), mistakes: s.mistakes, fault: "pause"}).run(&file.Sets[0], nil)
+	set := (&Bank{T: s.t, Top: topology.Default(), Mistakes: s.mistakes, Fault: "pause"}).Run(&file.Sets[0], nil)
 	set.Audit = nil
 	if set.Set.Midflight() {
 		set.Midflight = &record.Midflight{Due: []int{len(set.Calls) - 1}} // no fault hinders the last request
@@ -194,17 +102,17 @@ func (s *scenario) change(set *record.Set, verb string, arguments []string, valu
 	case "ends":
 		for _, id := range arguments {
 			for item, balance := range s.balances(value) {
-				node(set, id).Balances[item] = balance
+				Node(set, id).Balances[item] = balance
 			}
 		}
 	case "log":
-		n := node(set, arguments[0])
+		n := Node(set, arguments[0])
 		for line := range strings.FieldsSeq(value) {
 			line, refused := strings.CutSuffix(line, "!")
 			effect := map[bool]string{false: "applied", true: "insufficient_funds"}[refused]
 			c := s.callOn(set, line)
 			index := uint64(len(n.Log) + 1)
-			n.Log = append(n.Log, row(index, index, "", "", effect, c.Timestamp, c.Command.From, c.Command.To,
+			n.Log = append(n.Log, Row(index, index, "", "", effect, c.Timestamp, c.Command.From, c.Command.To,
 				c.Command.Amount))
 		}
 	case "kept":
@@ -212,13 +120,13 @@ func (s *scenario) change(set *record.Set, verb string, arguments []string, valu
 	case "begins":
 		set.Outdated = map[string]map[int64]int64{arguments[0]: s.balances(value)}
 	case "locked":
-		node(set, arguments[0]).Locks = 1
+		Node(set, arguments[0]).Locks = 1
 		lock := record.Lock{Item: s.number(value)}
 		if len(arguments) > 1 {
 			holder := s.callOn(set, arguments[1])
 			lock.ClientID, lock.Timestamp = holder.ClientID, holder.Timestamp
 		}
-		node(set, arguments[0]).LockTable = []record.Lock{lock}
+		Node(set, arguments[0]).LockTable = []record.Lock{lock}
 	case "exits":
 		set.Crashed = map[string]string{arguments[0]: value}
 	case "violation":

@@ -1,4 +1,4 @@
-package judge
+package diagnosis_test
 
 import (
 	"os"
@@ -7,13 +7,16 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
 // What is granted to right banks does not help one that does nothing, or never answers.
 func TestIdleBanks(t *testing.T) {
-	file, top := course(t)
-	data, err := os.ReadFile("../../testsets/course.expected.csv")
+	file, top := judgetest.Course(t)
+	data, err := os.ReadFile("../../../testsets/course.expected.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,16 +43,16 @@ func TestIdleBanks(t *testing.T) {
 		for _, semantics := range []string{setting.Strict, setting.Lenient} {
 			passed, score, most := 0, 0.0, 0.0
 			for i := range file.Sets {
-				b := &bank{t: t, top: top, mistakes: []string{"all-" + string(tc.answer)}, fault: "pause"}
-				r := b.run(&file.Sets[i], nil)
+				b := &judgetest.Bank{T: t, Top: top, Mistakes: []string{"all-" + string(tc.answer)}, Fault: "pause"}
+				r := b.Run(&file.Sets[i], nil)
 				r.Semantics = semantics
 				for k := range r.Calls {
 					if c := &r.Calls[k]; tc.silent != nil && tc.silent(c) {
 						c.Outcome, c.Value = outcome.Unknown, 0
 					}
 				}
-				v := Judge(r, rows)
-				if score, most = score+v.Score, most+v.MaxScore; v.Verdict == Pass {
+				v := judge.Judge(r, rows)
+				if score, most = score+v.Score, most+v.MaxScore; v.Verdict == result.Pass {
 					passed++
 				}
 			}

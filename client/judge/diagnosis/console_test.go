@@ -1,4 +1,4 @@
-package judge
+package diagnosis_test
 
 import (
 	"fmt"
@@ -7,20 +7,10 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 )
-
-// judgeKept judges sets with kept balances, and returns the verdicts.
-func judgeKept(t *testing.T, rules outcome.Rules, sets string) (verdicts []SetVerdict) {
-	t.Helper()
-	var carry Carry
-	for text := range strings.SplitSeq(sets, ";") {
-		set := shownSet(t, rules, text)
-		carry.Begin(set)
-		verdicts = append(verdicts, Judge(set, nil))
-		carry.End(set)
-	}
-	return verdicts
-}
 
 func TestConsoleCauses(t *testing.T) {
 	for sets, want := range map[string]string{
@@ -56,7 +46,7 @@ func TestConsoleCauses(t *testing.T) {
 		"(1,2,3) || 1=7 2=13/700/13":               "replicas-differ",
 		"LF (1,2,3) || 1=7 2=10":                   "not-credited",
 	} {
-		verdicts := judgeKept(t, outcome.Rules{}, sets)
+		verdicts := judgetest.JudgeKept(t, outcome.Rules{}, sets)
 		v, got := verdicts[len(verdicts)-1], "no cause"
 		if len(v.Causes) > 0 {
 			got = strings.TrimSuffix(v.Causes[0].Name+": "+strings.Join(v.Causes[0].Suspects, ", "), ": ")
@@ -76,7 +66,7 @@ func TestOneMistakeCostsOneSet(t *testing.T) {
 		"(1,2,3) || 1=7 2=16; (1,2,1) || 1=6 2=17":                                                      "fail pass",
 	} {
 		var got []string
-		for _, v := range judgeKept(t, outcome.Rules{NoLockAborts: true}, sets) {
+		for _, v := range judgetest.JudgeKept(t, outcome.Rules{NoLockAborts: true}, sets) {
 			got = append(got, string(v.Verdict))
 		}
 		if strings.Join(got, " ") != want {
@@ -86,13 +76,13 @@ func TestOneMistakeCostsOneSet(t *testing.T) {
 }
 
 func TestOneMistakeCostsOneSetOnNodes(t *testing.T) {
-	for second, want := range map[int64]Verdict{2: Pass, 3: Fail} {
-		set := good(t)
-		n, item := node(set, "n2"), set.Calls[0].Command.From
+	for second, want := range map[int64]result.Verdict{2: result.Pass, 3: result.Fail} {
+		set := judgetest.Good(t)
+		n, item := judgetest.Node(set, "n2"), set.Calls[0].Command.From
 		set.Semantics, set.StartBalances, set.Disputed = setting.Lenient, map[int64]int64{}, []int64{item}
 		set.Deviate(n.ID, item, set.StartBalance(item)+2)
 		n.Balances[item] += second
-		if v := Judge(set, nil); v.Verdict != want {
+		if v := judge.Judge(set, nil); v.Verdict != want {
 			t.Errorf("off by 2, and then by %d: %s, want %s: %+v", second, v.Verdict, want, v.Checks[0])
 		}
 	}
@@ -107,7 +97,7 @@ func TestWhichLineAConsolesCauseNames(t *testing.T) {
 		// The second group shows the mistake of both, and has the clearest statement.
 		"(1,3001,3) (2,3001,1) (5,6,1) (5,7,2) (7,8,4) || 1=7 2=9 3001=11 5=7 6=10 7=8 8=14": 3,
 	} {
-		if v := judgeKept(t, outcome.Rules{}, set)[0]; len(v.Causes) == 0 || v.Causes[0].Line != want {
+		if v := judgetest.JudgeKept(t, outcome.Rules{}, set)[0]; len(v.Causes) == 0 || v.Causes[0].Line != want {
 			t.Errorf("%s: want line %d: %+v", set, want, v.Causes)
 		}
 	}
@@ -120,7 +110,7 @@ func TestAMistakeInEveryTransferOfALargeGroupIsNamed(t *testing.T) {
 		commands += fmt.Sprintf("(%d,1,%d) ", item, 1+item%5)
 		balances += fmt.Sprintf(" %d=%d", item, 9-item%5)
 	}
-	if v := judgeKept(t, outcome.Rules{}, commands+"|| "+balances)[0]; len(v.Causes) != 1 || v.Causes[0].Name != "not-credited" {
+	if v := judgetest.JudgeKept(t, outcome.Rules{}, commands+"|| "+balances)[0]; len(v.Causes) != 1 || v.Causes[0].Name != "not-credited" {
 		t.Errorf("%+v", v.Causes)
 	}
 }

@@ -1,10 +1,13 @@
-package judge
+package diagnosis_test
 
 import (
 	"testing"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
@@ -33,20 +36,20 @@ func TestMistakesWithMoves(t *testing.T) {
 		}},
 	} {
 		t.Run(tc.mistake, func(t *testing.T) {
-			b := &bank{t: t, top: top, mistakes: []string{tc.mistake}, fault: "pause"}
+			b := &judgetest.Bank{T: t, Top: top, Mistakes: []string{tc.mistake}, Fault: "pause"}
 			if tc.mistake == "moves-not-offered" {
-				b.mistakes = []string{"item-not-moved"}
+				b.Mistakes = []string{"item-not-moved"}
 			}
-			r := b.run(&file.Sets[0], nil)
+			r := b.Run(&file.Sets[0], nil)
 			if tc.change != nil {
 				tc.change(r)
 			}
-			v := Judge(r, nil)
-			if (v.Verdict == Pass) != (tc.mistake == "") {
-				t.Errorf("%s:%s", v.Verdict, shown(&v))
+			v := judge.Judge(r, nil)
+			if (v.Verdict == result.Pass) != (tc.mistake == "") {
+				t.Errorf("%s:%s", v.Verdict, judgetest.Shown(&v))
 			}
 			if tc.mistake != "" && (len(v.Causes) != 1 || v.Causes[0].Name != tc.mistake || v.Causes[0].Line == 0) {
-				t.Errorf("want %s:%s", tc.mistake, shown(&v))
+				t.Errorf("want %s:%s", tc.mistake, judgetest.Shown(&v))
 			}
 		})
 	}

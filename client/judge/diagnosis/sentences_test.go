@@ -1,7 +1,6 @@
-package judge
+package diagnosis_test
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -10,18 +9,12 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )
-
-// endingWith gives the nodes of c1 other final balances.
-func endingWith(set *record.Set, balances map[int64]int64) *record.Set {
-	for _, id := range []string{"n1", "n2", "n3"} {
-		maps.Copy(node(set, id).Balances, balances)
-	}
-	return set
-}
 
 // partitioned replaces the commands of a record by the same ones with cuts between them.
 func partitioned(t *testing.T, set *record.Set, commands string) *record.Set {
@@ -41,7 +34,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 	}{
 		"a transfer that was read, and is lost later": {
 			func() *record.Set {
-				set := interrupted(t, "n7", outcome.Committed, 10, 10)
+				set := judgetest.Interrupted(t, "n7", outcome.Committed, 10, 10)
 				set.Calls[1].Outcome, set.Calls[1].Value = outcome.Value, 11
 				return set
 			},
@@ -49,61 +42,63 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 		},
 		"a lost transfer that another lost one has funded": {
 			func() *record.Set {
-				set := scene(t, `1,"(1, 2, 5); (1, 2, 2); (2, 3, 16)"`, "committed", "committed", "committed")
-				return endingWith(set, map[int64]int64{1: 10, 2: 10, 3: 10})
+				set := judgetest.Scene(t, `1,"(1, 2, 5); (1, 2, 2); (2, 3, 16)"`, "committed", "committed", "committed")
+				return judgetest.EndingWith(set, map[int64]int64{1: 10, 2: 10, 3: 10})
 			},
 			"a committed transfer is missing from the balances", "committed, but item 3 is 10 on n1 n2 n3, expected 26",
 		},
 		"a commit without the money": {
 			func() *record.Set {
-				return endingWith(scene(t, `1,"(1, 2, 11)"`, "committed"), map[int64]int64{1: 10, 2: 10})
+				return judgetest.EndingWith(judgetest.Scene(t, `1,"(1, 2, 11)"`, "committed"), map[int64]int64{1: 10, 2: 10})
 			},
 			"a transfer that the sender cannot pay is answered as committed", "committed, but item 1 had only 10",
 		},
 		"a credit to another item": {
 			func() *record.Set {
-				return endingWith(scene(t, `1,"(1, 2, 3)"`, "committed"), map[int64]int64{2: 10, 3: 13})
+				return judgetest.EndingWith(judgetest.Scene(t, `1,"(1, 2, 3)"`, "committed"), map[int64]int64{2: 10, 3: 13})
 			},
 			"transfers change items that they do not name", "item 3 is 13 on n1 n2 n3, expected 10",
 		},
 		"a debit without an abort": {
 			func() *record.Set {
-				return endingWith(scene(t, `1,"(1, 2, 11)"`, "insufficient_funds"), map[int64]int64{1: -1})
+				return judgetest.EndingWith(judgetest.Scene(t, `1,"(1, 2, 11)"`, "insufficient_funds"), map[int64]int64{1: -1})
 			},
 			"the sender pays for a transfer that did not commit", "insufficient funds, but item 1 is -1 on n1 n2 n3, expected 10",
 		},
 		"a debit that a read has shown": {
 			func() *record.Set {
-				return endingWith(scene(t, `1,"(1, 2, 3); (1); (1, 3, 7)"`, "committed", "value", "committed"), map[int64]int64{1: 10})
+				return judgetest.EndingWith(judgetest.Scene(t, `1,"(1, 2, 3); (1); (1, 3, 7)"`, "committed", "value", "committed"), map[int64]int64{1: 10})
 			},
 			"balances do not match the committed transfers", "item 1 is 10 on n1 n2 n3, expected 0",
 		},
 		"a pattern that fits one of two wrong items": {
 			func() *record.Set {
-				return endingWith(scene(t, `1,"(1, 2, 3); (4, 5, 2)"`, "committed", "committed"), map[int64]int64{2: 16, 5: 19})
+				return judgetest.EndingWith(judgetest.Scene(t, `1,"(1, 2, 3); (4, 5, 2)"`, "committed", "committed"), map[int64]int64{2: 16, 5: 19})
 			},
 			"balances do not match the committed transfers", "item 2 is 16 on n1 n2 n3, expected 13",
 		},
 		"either of two equal transfers, with money for one": {
 			func() *record.Set {
-				return endingWith(scene(t, `1,"(1, 2, 6); (1, 2, 6)"`, "committed", "committed"), map[int64]int64{1: 4, 2: 16})
+				return judgetest.EndingWith(judgetest.Scene(t, `1,"(1, 2, 6); (1, 2, 6)"`, "committed", "committed"), map[int64]int64{1: 4, 2: 16})
 			},
 			"a transfer that the sender cannot pay is answered as committed",
 			"item 1 is 4 on n1 n2 n3, and it has paid 2 more than it had",
 		},
 		"a refund of what was not paid": {
-			func() *record.Set { return endingWith(scene(t, `1,"(1, 11, 3)"`, "aborted"), map[int64]int64{1: 13}) },
+			func() *record.Set {
+				return judgetest.EndingWith(judgetest.Scene(t, `1,"(1, 11, 3)"`, "aborted"), map[int64]int64{1: 13})
+			},
 			"more is taken back than a failed transfer has changed", "aborted, but item 1 is 13 on n1 n2 n3, expected 10",
 		},
 		"a transfer between the next items": {
 			func() *record.Set {
-				return endingWith(scene(t, `1,"(1, 5, 3)"`, "committed"), map[int64]int64{1: 10, 2: 7, 5: 10, 6: 13})
+				return judgetest.EndingWith(judgetest.Scene(t, `1,"(1, 5, 3)"`, "committed"), map[int64]int64{1: 10, 2: 7, 5: 10, 6: 13})
 			},
 			"transfers change items that they do not name", "item 2 is 7 on n1 n2 n3, expected 10",
 		},
 		"an error at the only command of a cluster": {
 			func() *record.Set {
-				set := scene(t, `1,"(1, 2, 3); (11)"`, "committed", "unknown")
+				set := judgetest.Scene(t, `1,"(1, 2, 3); (11)"`, "committed", "unknown")
 				set.Calls[1].Errored, set.Calls[1].Message = true, "n4: KeyError"
 				return set
 			},
@@ -111,7 +106,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 		},
 		"a refusal until the deadline": {
 			func() *record.Set {
-				set := scene(t, `1,"(1, 2, 3); (7)"`, "committed", "unavailable")
+				set := judgetest.Scene(t, `1,"(1, 2, 3); (7)"`, "committed", "unavailable")
 				set.Deadline, set.Calls[1].End, set.Calls[1].Message = time.Second, time.Second, "n1: no such key"
 				return set
 			},
@@ -119,7 +114,7 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 		},
 		"a lock that is released late": {
 			func() *record.Set {
-				set := scene(t, `1,"(1, 11, 1); (2, 12, 1); (1, 2, 1); (1, 2, 2)"`, "committed", "committed", "aborted", "committed")
+				set := judgetest.Scene(t, `1,"(1, 11, 1); (2, 12, 1); (1, 2, 1); (1, 2, 2)"`, "committed", "committed", "aborted", "committed")
 				set.Calls[2].Message = "locked"
 				return set
 			},
@@ -128,14 +123,14 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 		},
 		"a commit while all nodes are live, but apart": {
 			func() *record.Set {
-				set := partitioned(t, scene(t, `1,"(1, 2, 3)"`, "committed"), "P(n1 | n2 | n3); (1, 2, 3)")
+				set := partitioned(t, judgetest.Scene(t, `1,"(1, 2, 3)"`, "committed"), "P(n1 | n2 | n3); (1, 2, 3)")
 				set.QuorumAtEnd = []string{"c2", "c3"}
 				return set
 			},
 			"a transfer is answered as committed without a majority", "committed, but a partition leaves c1 without a majority",
 		},
 	} {
-		v := Judge(tc.set(), nil)
+		v := judge.Judge(tc.set(), nil)
 		if len(v.Causes) == 0 || v.Causes[0].Title != tc.title || v.Causes[0].Evidence != tc.evidence {
 			t.Errorf("%s: %+v", name, v.Causes)
 		}
@@ -143,56 +138,46 @@ func TestACauseSaysOnlyWhatWasSeen(t *testing.T) {
 }
 
 func TestATitleCountsOnlyTheSetsThatHaveIt(t *testing.T) {
-	var verdicts []SetVerdict
+	var verdicts []result.SetVerdict
 	for i, title := range []string{"after an abort", "after a commit", "after a commit"} {
-		verdicts = append(verdicts, SetVerdict{Set: i + 1, Causes: []Cause{{Name: "lock-not-released", Title: title}}})
+		verdicts = append(verdicts, result.SetVerdict{Set: i + 1, Causes: []result.Cause{{Name: "lock-not-released", Title: title}}})
 	}
-	if got := CausesOfRun(verdicts); len(got) != 2 || got[0].Title != "after a commit" || !slices.Equal(got[0].Sets, []int{2, 3}) {
+	if got := judge.CausesOfRun(verdicts); len(got) != 2 || got[0].Title != "after a commit" || !slices.Equal(got[0].Sets, []int{2, 3}) {
 		t.Errorf("%+v", got)
 	}
 }
 
-// rightRun returns the record of a bank without a bug.
-func rightRun(t *testing.T, commands string) *record.Set {
-	t.Helper()
-	file, err := testset.Parse("t.csv", []byte(`1,"`+commands+`"`))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return (&bank{t: t, top: topology.Default(), fault: "pause"}).run(&file.Sets[0], nil)
-}
-
 func TestANodeThatFailedBeforeTheMistakeIsNotBlamed(t *testing.T) {
 	for want, balances := range map[string]map[int64]int64{"applied-twice": {1: 4, 2: 16}, "acknowledged-and-lost": {}} {
-		set := rightRun(t, "(1, 2, 3); F(n1)")
-		node(set, "n2").Balances, node(set, "n3").Balances = balances, balances
+		set := judgetest.RightRun(t, "(1, 2, 3); F(n1)")
+		judgetest.Node(set, "n2").Balances, judgetest.Node(set, "n3").Balances = balances, balances
 		set.Audit = nil
-		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want || strings.Contains(v.Causes[0].Evidence, "n1") {
+		if v := judge.Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want || strings.Contains(v.Causes[0].Evidence, "n1") {
 			t.Errorf("want only %s: %+v", want, v.Causes)
 		}
 	}
 }
 
 func TestAReplicaIsNotBlamedForItsLeadersRefusal(t *testing.T) {
-	set := rightRun(t, "(1, 2, 8); F(n2); R(n2); F(n1); (2, 3, 15)")
-	set.Calls[1].Outcome, node(set, "n2").Balances = outcome.InsufficientFunds, map[int64]int64{}
+	set := judgetest.RightRun(t, "(1, 2, 8); F(n2); R(n2); F(n1); (2, 3, 15)")
+	set.Calls[1].Outcome, judgetest.Node(set, "n2").Balances = outcome.InsufficientFunds, map[int64]int64{}
 	set.Audit = nil
-	if v := Judge(set, nil); len(v.Causes) != 1 || !slices.Equal(v.Causes[0].Nodes, []string{"n2"}) {
+	if v := judge.Judge(set, nil); len(v.Causes) != 1 || !slices.Equal(v.Causes[0].Nodes, []string{"n2"}) {
 		t.Errorf("want only n2: %+v", v.Causes)
 	}
 }
 
 func TestAChangeOfLeaderIsNotBlamedForReadsThatWereStaleBefore(t *testing.T) {
-	set := rightRun(t, "(1, 2, 3); (1); F(n1); (1)")
+	set := judgetest.RightRun(t, "(1, 2, 3); (1); F(n1); (1)")
 	set.Calls[1].Value, set.Calls[2].Value = 10, 10
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "stale-read" {
+	if v := judge.Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "stale-read" {
 		t.Errorf("%+v", v.Causes)
 	}
 }
 
 func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
 	for asked, want := range map[string]string{"n4": "first-node-asked", "n5": "aborted-without-reason"} {
-		set := rightRun(t, "(5, 6, 1); F(n4); (1, 3001, 2)")
+		set := judgetest.RightRun(t, "(5, 6, 1); F(n4); (1, 3001, 2)")
 		set.Calls[1].Outcome, set.Audit = outcome.Aborted, nil
 		for _, n := range set.Nodes {
 			delete(n.Balances, 1)
@@ -204,14 +189,14 @@ func TestTheTraceShowsWhomACoordinatorAsked(t *testing.T) {
 		if set.Trace, err = trace.Pack(seen); err != nil {
 			t.Fatal(err)
 		}
-		if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want {
+		if v := judge.Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != want {
 			t.Errorf("%s was asked: %+v", asked, v.Causes)
 		}
 	}
 }
 
 func TestARightReadIsNotHeldAgainstAWrongBalance(t *testing.T) {
-	v := Judge(endingWith(rightRun(t, "(1, 2, 3)"), map[int64]int64{1: 10, 2: 10}), nil)
+	v := judge.Judge(judgetest.EndingWith(judgetest.RightRun(t, "(1, 2, 3)"), map[int64]int64{1: 10, 2: 10}), nil)
 	const want = "n1 returned 7 for item 1 at the end, but its balance is 10"
 	if len(v.Causes) != 2 || v.Causes[1].Name != "reports-differ" || v.Causes[1].Evidence != want {
 		t.Errorf("%+v", v.Causes)
@@ -219,10 +204,10 @@ func TestARightReadIsNotHeldAgainstAWrongBalance(t *testing.T) {
 }
 
 func TestAFailedNodeDoesNotTellWhichTransferWasRepeatedLater(t *testing.T) {
-	set := rightRun(t, "(1, 2, 3); F(n1); (1, 2, 3)")
+	set := judgetest.RightRun(t, "(1, 2, 3); F(n1); (1, 2, 3)")
 	repeated := map[int64]int64{1: 1, 2: 19}
-	node(set, "n2").Balances, node(set, "n3").Balances, set.Audit = repeated, repeated, nil
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "applied-twice" || v.Causes[0].Line != 0 {
+	judgetest.Node(set, "n2").Balances, judgetest.Node(set, "n3").Balances, set.Audit = repeated, repeated, nil
+	if v := judge.Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Name != "applied-twice" || v.Causes[0].Line != 0 {
 		t.Errorf("%+v", v.Causes)
 	}
 }
@@ -232,26 +217,26 @@ func TestWhichStatesANodeThatCameBackMayHave(t *testing.T) {
 	for _, tc := range []struct {
 		sender, receiver int64
 		applied          uint64
-		want             Verdict
-	}{{4, 16, 2, Pass}, {7, 13, 1, Pass}, {7, 13, 2, Pass}, {7, 16, 2, Fail}} {
-		set := rightRun(t, "(1, 2, 3); F(n1); (1, 2, 3); R(n1)")
+		want             result.Verdict
+	}{{4, 16, 2, result.Pass}, {7, 13, 1, result.Pass}, {7, 13, 2, result.Pass}, {7, 16, 2, result.Fail}} {
+		set := judgetest.RightRun(t, "(1, 2, 3); F(n1); (1, 2, 3); R(n1)")
 		set.Semantics = setting.Lenient
 		for i := range set.Nodes {
 			set.Nodes[i].AppliedIndex = 2
 		}
-		n := node(set, "n1")
+		n := judgetest.Node(set, "n1")
 		n.AppliedIndex, n.Balances = tc.applied, map[int64]int64{1: tc.sender, 2: tc.receiver}
-		v := Judge(set, nil)
-		if v.Verdict != tc.want || tc.want == Fail && v.Causes[0].Title != "a replica has only the credit of transfers" {
+		v := judge.Judge(set, nil)
+		if v.Verdict != tc.want || tc.want == result.Fail && v.Causes[0].Title != "a replica has only the credit of transfers" {
 			t.Errorf("%+v: %s with %+v", tc, v.Verdict, v.Causes)
 		}
 	}
 }
 
 func TestANodeThatIsCutOffMayHaveMishandledALaterTransfer(t *testing.T) {
-	set := partitioned(t, scene(t, `1,"(1, 2, 3); (1, 2, 3)"`, "committed", "committed"), "(1, 2, 3); P(n1 | n2, n3); (1, 2, 3)")
-	node(set, "n1").Balances = map[int64]int64{1: 10, 2: 13}
-	if v := Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Line != 0 || v.Causes[0].Evidence != "item 1 is 10 on n1, expected 7" {
+	set := partitioned(t, judgetest.Scene(t, `1,"(1, 2, 3); (1, 2, 3)"`, "committed", "committed"), "(1, 2, 3); P(n1 | n2, n3); (1, 2, 3)")
+	judgetest.Node(set, "n1").Balances = map[int64]int64{1: 10, 2: 13}
+	if v := judge.Judge(set, nil); len(v.Causes) != 1 || v.Causes[0].Line != 0 || v.Causes[0].Evidence != "item 1 is 10 on n1, expected 7" {
 		t.Errorf("%+v", v.Causes)
 	}
 }

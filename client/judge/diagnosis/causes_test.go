@@ -1,53 +1,21 @@
-package judge
+package diagnosis_test
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
 	"paxbank/client/judge/diagnosis"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
-
-// course returns the sets of testsets/course.csv.
-func course(t *testing.T) (*testset.File, *topology.Topology) {
-	t.Helper()
-	const path = "../../testsets/course.csv"
-	data, err := os.ReadFile(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	file, err := testset.Parse(path, data)
-	if err != nil {
-		t.Fatal(err)
-	}
-	top := topology.Default()
-	for i := range file.Sets {
-		if errs := file.Check(&file.Sets[i], top); len(errs) > 0 {
-			t.Fatal(errs)
-		}
-	}
-	return file, top
-}
-
-func shown(v *SetVerdict) string {
-	var out strings.Builder
-	for _, c := range v.Causes {
-		fmt.Fprintf(&out, "\n  %s: line %d %s %s (%d checks)", c.Name, c.Line, c.Command, c.Evidence, len(c.Checks))
-		if c.Name == "other" {
-			for _, i := range c.Checks {
-				fmt.Fprintf(&out, "\n      %s %s %s: %s", v.Checks[i].Source, v.Checks[i].Check, v.Checks[i].Target, v.Checks[i].Message)
-			}
-		}
-	}
-	return out.String()
-}
 
 // named reports whether a name is right. In some sets the record leaves open how it came
 // that a transfer was applied twice; and without a check of the sender's balance, a transfer
@@ -60,7 +28,7 @@ func named(name, mistake string) bool {
 
 // Whatever the set, the first cause is the mistake of the bank.
 func TestPlantedMistakes(t *testing.T) {
-	file, top := course(t)
+	file, top := judgetest.Course(t)
 	for k, mistake := range []string{
 		"", "not-paid-back", "credited-although-failed", "executed-although-failed", "applied-twice", "applied-twice-after-recovery",
 		"acknowledged-and-lost", "swapped", "not-credited", "not-debited", "replica-left-out", "no-catch-up", "state-lost", "commit-without-majority",
@@ -72,8 +40,8 @@ func TestPlantedMistakes(t *testing.T) {
 			earlier := map[int64]int64{}
 			for i := range file.Sets {
 				set := &file.Sets[i]
-				b := &bank{t: t, top: top, mistakes: []string{mistake}, fault: "pause"}
-				r := b.run(set, earlier)
+				b := &judgetest.Bank{T: t, Top: top, Mistakes: []string{mistake}, Fault: "pause"}
+				r := b.Run(set, earlier)
 				if mistake == "not-reset" {
 					for _, n := range r.Nodes {
 						for item, v := range n.Balances {
@@ -82,14 +50,14 @@ func TestPlantedMistakes(t *testing.T) {
 					}
 				}
 				r.Semantics = []string{"strict", "course"}[(i+k)%2]
-				v := Judge(r, nil)
-				if v.Verdict == Pass {
+				v := judge.Judge(r, nil)
+				if v.Verdict == result.Pass {
 					continue
 				}
 				found++
 				proved(t, r, &v)
-				if len(v.Causes) == 0 || !named(v.Causes[0].Name, mistake) && !slices.Contains(v.Causes[0].Suspects, mistake) || len(v.Causes) > MaxCauses {
-					t.Errorf("set %d, %s:%s", set.Number, r.Semantics, shown(&v))
+				if len(v.Causes) == 0 || !named(v.Causes[0].Name, mistake) && !slices.Contains(v.Causes[0].Suspects, mistake) || len(v.Causes) > diagnosis.MaxCauses {
+					t.Errorf("set %d, %s:%s", set.Number, r.Semantics, judgetest.Shown(&v))
 				}
 			}
 			if (found > 0) != (mistake != "") {
@@ -101,27 +69,27 @@ func TestPlantedMistakes(t *testing.T) {
 
 // A bank that says only "failed" has the same causes as one that gives reasons.
 func TestFailedWithoutReason(t *testing.T) {
-	file, top := course(t)
+	file, top := judgetest.Course(t)
 	for _, mistake := range []string{"first-node-asked", "no-new-leader", "commit-without-majority", "refuses-whole-balance"} {
 		found := 0
 		for i := range file.Sets {
-			b := &bank{t: t, top: top, mistakes: []string{mistake}, fault: "pause"}
-			r := b.run(&file.Sets[i], nil)
+			b := &judgetest.Bank{T: t, Top: top, Mistakes: []string{mistake}, Fault: "pause"}
+			r := b.Run(&file.Sets[i], nil)
 			r.Semantics = "course"
 			for k := range r.Calls {
 				if c := &r.Calls[k]; c.Kind != "read" && c.Outcome.WithoutEffect() {
 					c.Outcome = outcome.Failed
 				}
 			}
-			v := Judge(r, nil)
-			if v.Verdict == Pass {
+			v := judge.Judge(r, nil)
+			if v.Verdict == result.Pass {
 				continue
 			}
 			found++
 			proved(t, r, &v)
 			// If the only transfer that fails moves a whole balance, that is one of two suspects.
 			if len(v.Causes) == 0 || v.Causes[0].Name != mistake && !slices.Contains(v.Causes[0].Suspects, mistake) {
-				t.Errorf("%s, set %d:%s", mistake, file.Sets[i].Number, shown(&v))
+				t.Errorf("%s, set %d:%s", mistake, file.Sets[i].Number, judgetest.Shown(&v))
 			}
 		}
 		if found == 0 {
@@ -132,9 +100,9 @@ func TestFailedWithoutReason(t *testing.T) {
 
 // A live node that does not even answer Status is named, and not what it left undone.
 func TestHangingNode(t *testing.T) {
-	file, top := course(t)
-	b := &bank{t: t, top: top, fault: "pause"}
-	r := b.run(&file.Sets[2], nil)
+	file, top := judgetest.Course(t)
+	b := &judgetest.Bank{T: t, Top: top, Fault: "pause"}
+	r := b.Run(&file.Sets[2], nil)
 	r.Semantics = "course"
 	for i := range r.Nodes {
 		if n := &r.Nodes[i]; n.ID == "n4" {
@@ -142,35 +110,35 @@ func TestHangingNode(t *testing.T) {
 		}
 	}
 	r.Problems = []record.Problem{{Kind: record.NoState, Reason: outcome.NoStatus, Nodes: []string{"n4"}, Text: "node n4: Status: no answer in time"}}
-	v := Judge(r, nil)
-	if v.Verdict == Pass || len(v.Causes) != 1 || v.Causes[0].Name != "node-hangs" {
-		t.Errorf("%s:%s", v.Verdict, shown(&v))
+	v := judge.Judge(r, nil)
+	if v.Verdict == result.Pass || len(v.Causes) != 1 || v.Causes[0].Name != "node-hangs" {
+		t.Errorf("%s:%s", v.Verdict, judgetest.Shown(&v))
 	}
 }
 
 // Without a majority "unknown" is an honest answer. It explains no other check, and an item
 // that cannot be read at the end is named with the reason that the nodes gave.
 func TestUnknownWithoutMajority(t *testing.T) {
-	file, top := course(t)
+	file, top := judgetest.Course(t)
 	for message, want := range map[string]string{
 		"n1 n2 n3 could not serve the request (item is locked)": "lock-not-released",
 		"no answer from n1 for 2.0 s":                           "reads-unanswered",
 	} {
-		b := &bank{t: t, top: top, fault: "pause"}
-		r := b.run(&file.Sets[3], nil)
+		b := &judgetest.Bank{T: t, Top: top, Fault: "pause"}
+		r := b.Run(&file.Sets[3], nil)
 		r.Semantics = "course"
 		for i := range r.Calls {
 			if r.Calls[i].Outcome == outcome.Aborted {
 				r.Calls[i].Outcome = outcome.Unknown
 			}
 		}
-		if v := Judge(r, nil); v.Verdict != Pass {
+		if v := judge.Judge(r, nil); v.Verdict != result.Pass {
 			t.Fatalf("%s: %+v", v.Verdict, v.Checks)
 		}
 		r.Audit = []record.AuditRead{{Item: 1001, Reply: outcome.Reply{Outcome: outcome.Unavailable, Message: message}}}
-		v := Judge(r, nil)
+		v := judge.Judge(r, nil)
 		if len(v.Causes) != 1 || v.Causes[0].Name != want || v.Causes[0].Evidence != "item 1001 cannot be read at the end: "+message {
-			t.Errorf("want %s:%s", want, shown(&v))
+			t.Errorf("want %s:%s", want, judgetest.Shown(&v))
 		}
 	}
 }
@@ -194,12 +162,12 @@ func TestLargeSet(t *testing.T) {
 	}
 	for _, mistake := range []string{"applied-twice", "swapped", "acknowledged-and-lost", "not-credited", "replica-left-out", "wrong-initial-balance"} {
 		t.Run(mistake, func(t *testing.T) {
-			b := &bank{t: t, top: top, mistakes: []string{mistake}, fault: "pause"}
-			r := b.run(&set, nil)
-			v := Judge(r, nil)
+			b := &judgetest.Bank{T: t, Top: top, Mistakes: []string{mistake}, Fault: "pause"}
+			r := b.Run(&set, nil)
+			v := judge.Judge(r, nil)
 			proved(t, r, &v)
-			if len(v.Causes) == 0 || v.Causes[0].Name != mistake || len(v.Causes) > MaxCauses {
-				t.Error(shown(&v))
+			if len(v.Causes) == 0 || v.Causes[0].Name != mistake || len(v.Causes) > diagnosis.MaxCauses {
+				t.Error(judgetest.Shown(&v))
 			}
 		})
 	}

@@ -1,4 +1,4 @@
-package judge
+package diagnosis_test
 
 import (
 	"fmt"
@@ -11,6 +11,9 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
@@ -34,7 +37,7 @@ var (
 
 // disproved compares the evidence of a cause with the record. It returns the number of
 // statements that it compared, and those that are wrong.
-func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []string) {
+func disproved(set *record.Set, v *result.SetVerdict, c *result.Cause) (compared int, wrong []string) {
 	is := func(ok bool, format string, args ...any) {
 		if compared++; !ok {
 			wrong = append(wrong, fmt.Sprintf(format, args...))
@@ -95,7 +98,7 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 		for _, id := range strings.Fields(m[3]) {
 			is(balance(id, number(m[1])) == number(m[2]), "%s has %d", id, balance(id, number(m[1])))
 			for k := range v.Checks {
-				if o := &v.Checks[k]; o.Source == SourceOracle && strings.HasPrefix(o.Target, m[1]+"@") && slices.Contains(o.Nodes, id) {
+				if o := &v.Checks[k]; o.Source == result.SourceOracle && strings.HasPrefix(o.Target, m[1]+"@") && slices.Contains(o.Nodes, id) {
 					is(slices.Contains(strings.Split(o.Expected, ", "), m[4]) || answered(number(m[1])) == number(m[4]), "%s: the check wants %s", id, o.Expected)
 				}
 			}
@@ -122,8 +125,8 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 	if m := lockedOn.FindStringSubmatch(text); m != nil {
 		unreadable := slices.ContainsFunc(set.Audit, func(a record.AuditRead) bool { return a.Item == number(m[1]) && a.Outcome != outcome.Value })
 		for _, id := range strings.Fields(m[2]) {
-			listed := slices.ContainsFunc(node(set, id).LockTable, func(l record.Lock) bool { return l.Item == number(m[1]) })
-			is(listed || unreadable && node(set, id).Locks > 0, "%s has no such lock", id)
+			listed := slices.ContainsFunc(judgetest.Node(set, id).LockTable, func(l record.Lock) bool { return l.Item == number(m[1]) })
+			is(listed || unreadable && judgetest.Node(set, id).Locks > 0, "%s has no such lock", id)
 		}
 	}
 	if m := nodesDown.FindStringSubmatch(text); m != nil {
@@ -133,7 +136,7 @@ func disproved(set *record.Set, v *SetVerdict, c *Cause) (compared int, wrong []
 }
 
 // proved reports causes whose evidence the record contradicts, or has no number or node in it.
-func proved(t *testing.T, set *record.Set, v *SetVerdict) {
+func proved(t *testing.T, set *record.Set, v *result.SetVerdict) {
 	t.Helper()
 	for i := range v.Causes {
 		c := &v.Causes[i]
@@ -147,12 +150,12 @@ func proved(t *testing.T, set *record.Set, v *SetVerdict) {
 }
 
 func TestUndeliveredDecisionsAreNamed(t *testing.T) {
-	file, top := course(t)
-	r := (&bank{t: t, top: top, fault: "pause"}).run(&file.Sets[2], nil)
+	file, top := judgetest.Course(t)
+	r := (&judgetest.Bank{T: t, Top: top, Fault: "pause"}).Run(&file.Sets[2], nil)
 	r.Nodes[0].Decided = 2
-	v := Judge(r, nil)
+	v := judge.Judge(r, nil)
 	if len(v.Causes) != 1 || v.Causes[0].Evidence != "2 decisions still to be delivered on n1" {
-		t.Errorf("causes:%s", shown(&v))
+		t.Errorf("causes:%s", judgetest.Shown(&v))
 	}
 }
 
@@ -194,8 +197,8 @@ func TestWhoseLockIsLeft(t *testing.T) {
 			}
 		}
 		set.LiveAtEnd = set.Live
-		causes := Judge(set, nil).Causes
-		at := slices.IndexFunc(causes, func(c Cause) bool { return c.Name == "lock-not-released" })
+		causes := judge.Judge(set, nil).Causes
+		at := slices.IndexFunc(causes, func(c result.Cause) bool { return c.Name == "lock-not-released" })
 		if at < 0 || causes[at].Line != c.want {
 			t.Errorf("%s: want line %d: %+v", c.name, c.want, causes)
 		}

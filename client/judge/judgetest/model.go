@@ -1,4 +1,4 @@
-package judge
+package judgetest
 
 import (
 	"fmt"
@@ -20,7 +20,7 @@ import (
 // modelBug is what a model bank does wrong, once.
 type modelBug struct {
 	// names are the causes that are true of it.
-	names []string
+	Names []string
 	// sender and receiver are the errors of both sides, as multiples of the amount.
 	sender, receiver int64
 	hits             outcome.Outcome // the answer of the request that it hits
@@ -28,40 +28,40 @@ type modelBug struct {
 	stops, locks     bool // the node applies nothing from then on; the sender stays locked
 }
 
-var modelBugs = []modelBug{
-	{names: []string{"not-paid-back"}, sender: -1, hits: outcome.Aborted},
-	{names: []string{"credited-although-failed"}, receiver: 1, hits: outcome.Aborted},
-	{names: []string{"executed-although-failed"}, sender: -1, receiver: 1, hits: outcome.Aborted},
-	{names: []string{"applied-twice"}, sender: -1, receiver: 1, hits: outcome.Committed},
-	{names: []string{"acknowledged-and-lost"}, sender: 1, receiver: -1, hits: outcome.Committed},
-	{names: []string{"swapped"}, sender: 2, receiver: -2, hits: outcome.Committed},
-	{names: []string{"not-credited", "decisions-differ"}, receiver: -1, hits: outcome.Committed},
-	{names: []string{"not-debited"}, sender: 1, hits: outcome.Committed},
-	{names: []string{"debited-twice"}, sender: -1, hits: outcome.Committed},
-	{names: []string{"credited-twice"}, receiver: 1, hits: outcome.Committed},
-	{names: []string{"replica-left-out", "replica-skips-cross-shard"}, sender: 1, receiver: -1, hits: outcome.Committed, oneNode: true},
-	{names: []string{"replica-left-out", "replica-skips-cross-shard"}, receiver: -1, hits: outcome.Committed, oneNode: true},
-	{names: []string{"replica-left-out", "replica-skips-cross-shard"}, hits: outcome.Committed, oneNode: true, stops: true},
-	{names: []string{"applied-twice"}, sender: -1, receiver: 1, hits: outcome.Committed, oneNode: true},
-	{names: []string{"replica-keeps-aborted-debit"}, sender: -1, hits: outcome.Aborted, oneNode: true},
-	{names: []string{"lock-not-released"}, hits: outcome.Aborted, locks: true},
-	{names: []string{"lock-not-released"}, hits: outcome.Committed, locks: true},
-	{names: []string{"stale-read", "wrong-read"}, hits: outcome.Value},
-	{names: []string{"read-of-uncommitted", "wrong-read"}, hits: outcome.Value},
+var ModelBugs = []modelBug{
+	{Names: []string{"not-paid-back"}, sender: -1, hits: outcome.Aborted},
+	{Names: []string{"credited-although-failed"}, receiver: 1, hits: outcome.Aborted},
+	{Names: []string{"executed-although-failed"}, sender: -1, receiver: 1, hits: outcome.Aborted},
+	{Names: []string{"applied-twice"}, sender: -1, receiver: 1, hits: outcome.Committed},
+	{Names: []string{"acknowledged-and-lost"}, sender: 1, receiver: -1, hits: outcome.Committed},
+	{Names: []string{"swapped"}, sender: 2, receiver: -2, hits: outcome.Committed},
+	{Names: []string{"not-credited", "decisions-differ"}, receiver: -1, hits: outcome.Committed},
+	{Names: []string{"not-debited"}, sender: 1, hits: outcome.Committed},
+	{Names: []string{"debited-twice"}, sender: -1, hits: outcome.Committed},
+	{Names: []string{"credited-twice"}, receiver: 1, hits: outcome.Committed},
+	{Names: []string{"replica-left-out", "replica-skips-cross-shard"}, sender: 1, receiver: -1, hits: outcome.Committed, oneNode: true},
+	{Names: []string{"replica-left-out", "replica-skips-cross-shard"}, receiver: -1, hits: outcome.Committed, oneNode: true},
+	{Names: []string{"replica-left-out", "replica-skips-cross-shard"}, hits: outcome.Committed, oneNode: true, stops: true},
+	{Names: []string{"applied-twice"}, sender: -1, receiver: 1, hits: outcome.Committed, oneNode: true},
+	{Names: []string{"replica-keeps-aborted-debit"}, sender: -1, hits: outcome.Aborted, oneNode: true},
+	{Names: []string{"lock-not-released"}, hits: outcome.Aborted, locks: true},
+	{Names: []string{"lock-not-released"}, hits: outcome.Committed, locks: true},
+	{Names: []string{"stale-read", "wrong-read"}, hits: outcome.Value},
+	{Names: []string{"read-of-uncommitted", "wrong-read"}, hits: outcome.Value},
 }
 
 // modelEntry is an entry of a cluster's log.
 type modelEntry struct {
 	line   int
-	change change
+	change Change
 	// wrong is what the nodes with the bug add.
-	wrong change
+	wrong Change
 }
 
 type modelNode struct {
 	id       string
 	cluster  int
-	balances change
+	balances Change
 	applied  int
 	down     bool
 	held     bool // its leader's messages do not arrive
@@ -71,7 +71,7 @@ type modelNode struct {
 // change, all of which is harmless.
 type model struct {
 	*rand.Rand
-	set       *record.Set
+	Set       *record.Set
 	rows      []string
 	items     []int64
 	nodes     []*modelNode
@@ -82,25 +82,25 @@ type model struct {
 	disturbed bool
 	locks     []record.Lock
 
-	bug *modelBug // nil: none
+	Bug *modelBug // nil: none
 	// The truth: the lines that the bug has hit, the nodes that have it, and the causes that may be named.
-	lines   []int
-	culprit []string
+	Lines   []int
+	Culprit []string
 	names   []string
 }
 
-func newModel(t *testing.T, seed uint64, bug *modelBug) *model {
+func NewModel(t *testing.T, seed uint64, bug *modelBug) *model {
 	top, err := topology.Uniform(3, 3, 30, 10)
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &model{Rand: rand.New(rand.NewPCG(seed, 76)), bug: bug}
-	m.set = &record.Set{Topology: top, Order: setting.Conflict, Fault: setting.Pause, Deadline: time.Second, IdleReported: true}
-	m.set.Semantics = []string{setting.Strict, setting.Lenient}[m.IntN(2)]
+	m := &model{Rand: rand.New(rand.NewPCG(seed, 76)), Bug: bug}
+	m.Set = &record.Set{Topology: top, Order: setting.Conflict, Fault: setting.Pause, Deadline: time.Second, IdleReported: true}
+	m.Set.Semantics = []string{setting.Strict, setting.Lenient}[m.IntN(2)]
 	for c, cluster := range top.Clusters {
 		for _, n := range cluster.Nodes {
-			m.nodes = append(m.nodes, &modelNode{id: n.ID, cluster: c, balances: change{}})
-			m.set.Live = append(m.set.Live, n.ID)
+			m.nodes = append(m.nodes, &modelNode{id: n.ID, cluster: c, balances: Change{}})
+			m.Set.Live = append(m.Set.Live, n.ID)
 		}
 		m.leaders[c] = m.nodes[3*c]
 		for i := range 3 + m.Int64N(3) {
@@ -108,7 +108,7 @@ func newModel(t *testing.T, seed uint64, bug *modelBug) *model {
 		}
 	}
 	if m.midflight = m.IntN(2) == 0; m.midflight {
-		m.set.Midflight = &record.Midflight{}
+		m.Set.Midflight = &record.Midflight{}
 	}
 	requests := 4 + m.IntN(14)
 	first := m.IntN(requests * 2 / 3)
@@ -116,7 +116,7 @@ func newModel(t *testing.T, seed uint64, bug *modelBug) *model {
 		if m.IntN(4) == 0 || m.midflight && i == 0 {
 			m.disturb()
 		}
-		m.request(bug != nil && m.lines == nil && i >= first)
+		m.request(bug != nil && m.Lines == nil && i >= first)
 	}
 	m.finish(t)
 	return m
@@ -130,7 +130,7 @@ func modelCluster(item int64) int { return int(item-1) / 10 }
 
 func (m *model) event(kind testset.Kind, text string, nodes ...string) {
 	m.rows = append(m.rows, text)
-	m.set.Events = append(m.set.Events, record.Event{At: m.now(), Line: len(m.rows), Kind: record.EventOf(kind), Nodes: nodes})
+	m.Set.Events = append(m.Set.Events, record.Event{At: m.now(), Line: len(m.rows), Kind: record.EventOf(kind), Nodes: nodes})
 }
 
 // disturb fails, recovers or holds a node. Every cluster keeps a majority, except now and then in an ordinary set.
@@ -151,7 +151,7 @@ func (m *model) disturb() {
 		n.held, m.disturbed = true, true
 		m.event(testset.Hold, "Hold("+m.leaders[n.cluster].id+" > "+n.id+")", m.leaders[n.cluster].id)
 		hold := record.Hold{From: m.leaders[n.cluster].id, To: n.id, Start: record.Duration(m.now()), End: record.Duration(time.Hour)}
-		m.set.Midflight.Holds = append(m.set.Midflight.Holds, hold)
+		m.Set.Midflight.Holds = append(m.Set.Midflight.Holds, hold)
 	case m.midflight:
 		n.down, m.disturbed = true, true
 		m.event(testset.Kill, "Kill("+n.id+")", n.id)
@@ -167,8 +167,8 @@ func (m *model) disturb() {
 
 func (m *model) endFaults() {
 	m.event(testset.Wait, "Wait(idle)")
-	for i := range m.set.Midflight.Holds {
-		h := &m.set.Midflight.Holds[i]
+	for i := range m.Set.Midflight.Holds {
+		h := &m.Set.Midflight.Holds[i]
 		h.End = min(h.End, record.Duration(m.now()))
 	}
 	for _, n := range m.nodes {
@@ -191,7 +191,7 @@ func (m *model) elect(cluster int) {
 	case before == nil || before.down:
 		m.leaders[cluster], m.changed[cluster] = live[m.IntN(len(live))], true
 	}
-	if m.set.Semantics == setting.Strict || m.leaders[cluster] != before {
+	if m.Set.Semantics == setting.Strict || m.leaders[cluster] != before {
 		m.spread(cluster)
 	}
 }
@@ -200,10 +200,10 @@ func (m *model) elect(cluster int) {
 func (m *model) spread(cluster int) {
 	for _, n := range m.members(cluster) {
 		for ; !n.down && !n.held && n.applied < len(m.logs[cluster]); n.applied++ {
-			e, buggy := m.logs[cluster][n.applied], slices.Contains(m.culprit, n.id)
-			if buggy && m.bug.stops && e.line >= m.lines[0] {
+			e, buggy := m.logs[cluster][n.applied], slices.Contains(m.Culprit, n.id)
+			if buggy && m.Bug.stops && e.line >= m.Lines[0] {
 				for _, missed := range m.logs[cluster][n.applied:] {
-					m.lines = lists.Merged(m.lines, []int{missed.line})
+					m.Lines = lists.Merged(m.Lines, []int{missed.line})
 				}
 				break
 			}
@@ -223,7 +223,7 @@ func (m *model) request(mayHit bool) {
 	case from == to || isLocked:
 		m.request(mayHit)
 	case m.IntN(4) == 0:
-		m.read(from, mayHit && m.bug.hits == outcome.Value)
+		m.read(from, mayHit && m.Bug.hits == outcome.Value)
 	default:
 		m.transfer(from, to, 1+m.Int64N(7), mayHit)
 	}
@@ -232,12 +232,12 @@ func (m *model) request(mayHit bool) {
 func (m *model) call(kind, text string, cluster int) *record.Call {
 	m.rows = append(m.rows, text)
 	c := record.Call{Kind: kind, Start: m.now(), End: m.now() + time.Millisecond, ClientID: 1, Timestamp: uint64(len(m.rows))}
-	c.Batch, c.Attempts, c.Outcome, c.Command.Line = 1+len(m.set.Events), 1, outcome.Unavailable, len(m.rows)
+	c.Batch, c.Attempts, c.Outcome, c.Command.Line = 1+len(m.Set.Events), 1, outcome.Unavailable, len(m.rows)
 	if m.leaders[cluster] != nil {
 		c.Node = m.leaders[cluster].id
 	}
-	m.set.Calls = append(m.set.Calls, c)
-	return &m.set.Calls[len(m.set.Calls)-1]
+	m.Set.Calls = append(m.Set.Calls, c)
+	return &m.Set.Calls[len(m.Set.Calls)-1]
 }
 
 func (m *model) read(item int64, hit bool) {
@@ -247,8 +247,8 @@ func (m *model) read(item int64, hit bool) {
 		return
 	}
 	c.Outcome, c.Value = outcome.Value, 10+m.leaders[cluster].balances[item]
-	stale := hit && m.bug.names[0] == "stale-read"
-	for _, t := range slices.Backward(m.set.Calls) {
+	stale := hit && m.Bug.Names[0] == "stale-read"
+	for _, t := range slices.Backward(m.Set.Calls) {
 		by := changeOf(&t, -1, 1)[item]
 		switch {
 		case !hit || by == 0:
@@ -260,7 +260,7 @@ func (m *model) read(item int64, hit bool) {
 		default:
 			return
 		}
-		m.lines, m.culprit, m.names = []int{c.Command.Line}, []string{c.Node}, m.bug.names
+		m.Lines, m.Culprit, m.names = []int{c.Command.Line}, []string{c.Node}, m.Bug.Names
 		if stale && m.changed[cluster] {
 			m.names = append(slices.Clip(m.names), "stale-read-after-leader-change")
 		}
@@ -283,13 +283,13 @@ func (m *model) transfer(from, to, amount int64, mayHit bool) {
 	default:
 		c.Outcome = outcome.Committed
 	}
-	sides, wrong := change{from: 0, to: 0}, change{}
+	sides, wrong := Change{from: 0, to: 0}, Change{}
 	if c.Outcome == outcome.Committed {
 		sides = changeOf(c, -1, 1)
 	}
-	hit := mayHit && m.bug.hits == c.Outcome
+	hit := mayHit && m.Bug.hits == c.Outcome
 	if hit {
-		wrong = changeOf(c, m.bug.sender, m.bug.receiver)
+		wrong = changeOf(c, m.Bug.sender, m.Bug.receiver)
 		m.plant(c)
 	}
 	for _, cluster := range lists.Merged([]int{own}, []int{other}) {
@@ -308,30 +308,30 @@ func (m *model) transfer(from, to, amount int64, mayHit bool) {
 // plant lets the bug hit a transfer.
 func (m *model) plant(c *record.Call) {
 	own, other := modelCluster(c.Command.From), modelCluster(c.Command.To)
-	if m.bug.receiver != 0 && m.leaders[other] == nil {
+	if m.Bug.receiver != 0 && m.leaders[other] == nil {
 		return // the receiver's cluster can change nothing
 	}
-	m.lines, m.names = []int{c.Command.Line}, slices.Clip(m.bug.names)
-	if m.bug.locks {
+	m.Lines, m.names = []int{c.Command.Line}, slices.Clip(m.Bug.Names)
+	if m.Bug.locks {
 		m.locks = []record.Lock{{Item: c.Command.From}}
 		if m.IntN(2) == 0 {
 			m.locks[0].ClientID, m.locks[0].Timestamp = c.ClientID, c.Timestamp
 		}
 	}
-	if !m.bug.oneNode {
+	if !m.Bug.oneNode {
 		for _, n := range slices.Concat(m.members(own), m.members(other)) {
-			m.culprit = append(m.culprit, n.id)
+			m.Culprit = append(m.Culprit, n.id)
 		}
 		if m.names[0] == "acknowledged-and-lost" && slices.ContainsFunc(m.members(own), func(n *modelNode) bool { return n.held }) {
 			m.names = append(m.names, "lost-by-new-leader") // a node that lacked it may come to lead
 		}
 		return
 	}
-	if m.bug.sender == 0 {
+	if m.Bug.sender == 0 {
 		own = other
 	}
 	n := m.members(own)[m.IntN(3)]
-	m.culprit, m.names = []string{n.id}, append(m.names, "replicas-differ")
+	m.Culprit, m.names = []string{n.id}, append(m.names, "replicas-differ")
 	if n.down && m.names[0] == "replica-left-out" {
 		m.names = append(m.names, "no-catch-up")
 	}
@@ -339,7 +339,7 @@ func (m *model) plant(c *record.Call) {
 
 // finish ends the faults, and records what the nodes have.
 func (m *model) finish(t *testing.T) {
-	set := m.set
+	set := m.Set
 	if m.midflight {
 		m.endFaults()
 		for c := range m.leaders { // no replica may lag after this
@@ -361,12 +361,12 @@ func (m *model) finish(t *testing.T) {
 	}
 	for _, n := range m.nodes {
 		mayLag := set.Semantics == setting.Lenient && slices.Contains(m.rows, "R("+n.id+")")
-		if (m.midflight && n.down || mayLag) && m.bug != nil && m.bug.oneNode && slices.Contains(m.culprit, n.id) {
+		if (m.midflight && n.down || mayLag) && m.Bug != nil && m.Bug.oneNode && slices.Contains(m.Culprit, n.id) {
 			m.blameAnswersOf(n.id)
 		}
 		index := uint64(n.applied)
 		state := record.Node{ID: n.id, Cluster: set.Topology.Clusters[n.cluster].ID, Live: !n.down, Reachable: !n.down || !m.midflight,
-			Ready: n == m.leaders[n.cluster], LastIndex: index, CommitIndex: index, AppliedIndex: index, Balances: change{}}
+			Ready: n == m.leaders[n.cluster], LastIndex: index, CommitIndex: index, AppliedIndex: index, Balances: Change{}}
 		for _, call := range set.Calls {
 			for _, item := range call.Command.Items() {
 				if modelCluster(item) == n.cluster && state.Reachable {
@@ -389,19 +389,19 @@ func (m *model) finish(t *testing.T) {
 // blameAnswersOf is for a node with the bug that was killed, or may lag. Only its answers show its wrong balances.
 func (m *model) blameAnswersOf(id string) {
 	m.names = append(slices.Clip(m.names), "stale-read", "read-of-uncommitted", "wrong-read")
-	for _, c := range m.set.Calls {
-		if c.Node == id && c.Command.Line > m.lines[0] {
-			m.lines = append(m.lines, c.Command.Line)
+	for _, c := range m.Set.Calls {
+		if c.Node == id && c.Command.Line > m.Lines[0] {
+			m.Lines = append(m.Lines, c.Command.Line)
 		}
 	}
 }
 
-// change is an amount by item.
-type change = map[int64]int64
+// Change is an amount by item.
+type Change = map[int64]int64
 
 // changeOf returns multiples of a transfer's amount for its sender and receiver.
-func changeOf(c *record.Call, sender, receiver int64) change {
-	d := change{c.Command.From: sender * c.Command.Amount}
+func changeOf(c *record.Call, sender, receiver int64) Change {
+	d := Change{c.Command.From: sender * c.Command.Amount}
 	d[c.Command.To] += receiver * c.Command.Amount
 	maps.DeleteFunc(d, func(_, by int64) bool { return by == 0 })
 	return d

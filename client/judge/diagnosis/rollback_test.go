@@ -1,4 +1,4 @@
-package judge
+package diagnosis_test
 
 import (
 	"slices"
@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"paxbank/client/input/outcome"
+	"paxbank/client/judge"
+	"paxbank/client/judge/judgetest"
 	"paxbank/client/record"
 )
 
@@ -22,9 +24,9 @@ func TestAPaymentMayHaveBeenRolledBack(t *testing.T) {
 		"an abort of another item": {transfer(2, outcome.Aborted), ""},
 		"a lack of money":          {transfer(1, outcome.InsufficientFunds), ""},
 	} {
-		set := interrupted(t, "n7", outcome.Committed, 10, 11)
+		set := judgetest.Interrupted(t, "n7", outcome.Committed, 10, 11)
 		tc.change(set)
-		c := Judge(set, nil).Causes[0]
+		c := judge.Judge(set, nil).Causes[0]
 		right := c.Name == "not-debited" && c.Line == 2
 		if tc.rival != "" {
 			blamesPayment := c.Line != 0 || strings.Contains(c.Evidence, "committed, but")
@@ -38,11 +40,11 @@ func TestAPaymentMayHaveBeenRolledBack(t *testing.T) {
 
 // The credit of line 2 is missing, and another transfer of the same kind was paid.
 func TestASuspectBesideARollbackKeepsItsPreciseName(t *testing.T) {
-	set := withControl(interrupted(t, "n1", outcome.Committed, 9, 10))
+	set := withControl(judgetest.Interrupted(t, "n1", outcome.Committed, 9, 10))
 	addTransfer(set, 3001, 3, 40, outcome.Aborted)
 
 	want := []string{"decisions-differ", "abort-undoes-others"}
-	if c := Judge(set, nil).Causes[0]; !slices.Equal(c.Suspects, want) {
+	if c := judge.Judge(set, nil).Causes[0]; !slices.Equal(c.Suspects, want) {
 		t.Errorf("want the suspects %v: %+v", want, c)
 	}
 }

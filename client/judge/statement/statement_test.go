@@ -1,4 +1,4 @@
-package judge
+package statement_test
 
 import (
 	"fmt"
@@ -13,53 +13,36 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
 	"paxbank/client/judge/diagnosis"
 	"paxbank/client/judge/examine"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
+	"paxbank/client/judge/statement"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 )
 
-// falselyCertain returns the line of a transfer that is marked as certain and was not damaged, or 0.
-func falselyCertain(v *SetVerdict, damaged []int) int {
-	for _, s := range v.Statements {
-		for _, m := range s.Marks {
-			if m.Certain && m.Effect != "wrong-read" && !slices.Contains(damaged, m.Line) {
-				return m.Line
-			}
-		}
-	}
-	return 0
-}
-
-// pointsAt reports whether the clearest statement marks at most three commands, and one of them is damaged.
-func pointsAt(v *SetVerdict, damaged []int) bool {
-	if len(v.Statements) == 0 {
-		return false
-	}
-	marks := v.Statements[0].Marks
-	return len(marks) <= 3 && slices.ContainsFunc(marks, func(m Mark) bool { return slices.Contains(damaged, m.Line) })
-}
-
 func TestStatementsOfAModelBankMarkItsBug(t *testing.T) {
 	failed, marked := 0, 0
-	for seed := uint64(0); failed < *modelRecords; seed++ {
-		m := newModel(t, seed, &modelBugs[seed%uint64(len(modelBugs))])
-		j := examine.Set(m.set, nil, examine.HistorySteps)
-		if j.Verdict != Fail {
+	for seed := uint64(0); failed < *judgetest.ModelRecords; seed++ {
+		m := judgetest.NewModel(t, seed, &judgetest.ModelBugs[seed%uint64(len(judgetest.ModelBugs))])
+		j := examine.Set(m.Set, nil, examine.HistorySteps)
+		if j.Verdict != result.Fail {
 			continue
 		}
 		failed++
-		v := &SetVerdict{Statements: diagnosis.Of(j, nil).Statements}
-		if line := falselyCertain(v, m.lines); line != 0 {
-			t.Errorf("seed %d: line %d is certain, but %s hit %v on %v%s", seed, line, m.bug.names[0], m.lines, m.culprit, m)
+		v := &result.SetVerdict{Statements: diagnosis.Of(j, nil).Statements}
+		if line := judgetest.FalselyCertain(v, m.Lines); line != 0 {
+			t.Errorf("seed %d: line %d is certain, but %s hit %v on %v%s", seed, line, m.Bug.Names[0], m.Lines, m.Culprit, m)
 		}
 		for _, f := range j.Findings {
-			if f.Verdict == Fail && f.Item != 0 && v.Statements == nil {
+			if f.Verdict == result.Fail && f.Item != 0 && v.Statements == nil {
 				t.Errorf("seed %d: item %d fails the check %q, and there is no statement%s", seed, f.Item, f.Kind.Name, m)
 			}
 		}
-		if pointsAt(v, m.lines) {
+		if judgetest.PointsAt(v, m.Lines) {
 			marked++
 		}
 		if diff := cmp.Diff(v.Statements, diagnosis.Of(j, nil).Statements); diff != "" {
@@ -75,8 +58,8 @@ func TestStatementsOfAModelBankMarkItsBug(t *testing.T) {
 // In these records a node rightly lags, and fails a check only because of a wrong refusal.
 func TestALaggingNodeBlamesNoTransfer(t *testing.T) {
 	for _, seed := range []uint64{2133, 34569} {
-		m := newModel(t, seed, &modelBugs[seed%uint64(len(modelBugs))])
-		if line := falselyCertain(new(Judge(m.set, nil)), m.lines); line != 0 {
+		m := judgetest.NewModel(t, seed, &judgetest.ModelBugs[seed%uint64(len(judgetest.ModelBugs))])
+		if line := judgetest.FalselyCertain(new(judge.Judge(m.Set, nil)), m.Lines); line != 0 {
 			t.Errorf("seed %d: line %d is certain%s", seed, line, m)
 		}
 	}
@@ -92,14 +75,14 @@ func played(t *testing.T, commands string) *record.Set {
 		}
 		rows, outcomes = append(rows, text+")"), append(outcomes, strings.TrimSpace(ended))
 	}
-	return scene(t, `1,"`+strings.Join(rows, "\"\n,\"")+`"`, outcomes...)
+	return judgetest.Scene(t, `1,"`+strings.Join(rows, "\"\n,\"")+`"`, outcomes...)
 }
 
 // marksOf lists the marks of an item's statement, with "?" after those that are not certain.
-func marksOf(t *testing.T, v SetVerdict, item int64) string {
-	at := slices.IndexFunc(v.Statements, func(s Statement) bool { return s.Item == item })
+func marksOf(t *testing.T, v result.SetVerdict, item int64) string {
+	at := slices.IndexFunc(v.Statements, func(s result.Statement) bool { return s.Item == item })
 	if at < 0 {
-		t.Fatalf("no statement of item %d: %q", item, bad(v))
+		t.Fatalf("no statement of item %d: %q", item, judgetest.Bad(v))
 	}
 	var marks []string
 	for _, m := range v.Statements[at].Marks {
@@ -114,51 +97,51 @@ func TestWhatAStatementMarks(t *testing.T) {
 	}
 	for _, tc := range []struct {
 		name, commands string
-		ends           change
+		ends           judgetest.Change
 		spoil          func(*record.Set)
 		want           string // for item 1
 	}{
-		{"doubled", "(2, 1, 2); (3, 1, 3)", change{1: 17, 2: 6}, nil, "1 doubled"},
-		{"lost", "(2, 1, 2); (3, 1, 3)", change{1: 12, 3: 10}, nil, "2 lost"},
-		{"half", "(11, 1, 2)", change{1: 10}, nil, "1 half-applied"},
-		{"two are hurt", "(2, 1, 3); (3, 1, 5)", change{1: 10, 2: 10, 3: 10}, nil, "1 lost, 2 lost"},
-		{"the other item decides", "(2, 1, 2); (3, 1, 2)", change{1: 12, 2: 10}, nil, "1 lost?"},
-		{"the other items outweigh one amount", "(2, 1, 1); (3, 1, 2); (4, 1, 3)", change{1: 13, 2: 10, 3: 10}, nil, "1 lost?, 2 lost?"},
-		{"nothing decides", "(11, 1, 2); (12, 1, 2)", change{1: 12}, nil, "2 half-applied?, 1 half-applied?"},
-		{"a right read decides", "(11, 1, 2); (1); (12, 1, 2)", change{1: 12}, nil, "3 half-applied?"},
-		{"a wrong read decides", "(11, 1, 2); (1); (12, 1, 2)", change{1: 12}, reading(1, 10), "1 half-applied?"},
-		{"the log decides", "(2, 1, 2); (2, 1, 2)", change{1: 12, 2: 8}, func(s *record.Set) {
-			node(s, "n1").Log = []record.LogRow{row(1, 1, "", "", "applied", 2, 2, 1, 2)}
+		{"doubled", "(2, 1, 2); (3, 1, 3)", judgetest.Change{1: 17, 2: 6}, nil, "1 doubled"},
+		{"lost", "(2, 1, 2); (3, 1, 3)", judgetest.Change{1: 12, 3: 10}, nil, "2 lost"},
+		{"half", "(11, 1, 2)", judgetest.Change{1: 10}, nil, "1 half-applied"},
+		{"two are hurt", "(2, 1, 3); (3, 1, 5)", judgetest.Change{1: 10, 2: 10, 3: 10}, nil, "1 lost, 2 lost"},
+		{"the other item decides", "(2, 1, 2); (3, 1, 2)", judgetest.Change{1: 12, 2: 10}, nil, "1 lost?"},
+		{"the other items outweigh one amount", "(2, 1, 1); (3, 1, 2); (4, 1, 3)", judgetest.Change{1: 13, 2: 10, 3: 10}, nil, "1 lost?, 2 lost?"},
+		{"nothing decides", "(11, 1, 2); (12, 1, 2)", judgetest.Change{1: 12}, nil, "2 half-applied?, 1 half-applied?"},
+		{"a right read decides", "(11, 1, 2); (1); (12, 1, 2)", judgetest.Change{1: 12}, nil, "3 half-applied?"},
+		{"a wrong read decides", "(11, 1, 2); (1); (12, 1, 2)", judgetest.Change{1: 12}, reading(1, 10), "1 half-applied?"},
+		{"the log decides", "(2, 1, 2); (2, 1, 2)", judgetest.Change{1: 12, 2: 8}, func(s *record.Set) {
+			judgetest.Node(s, "n1").Log = []record.LogRow{judgetest.Row(1, 1, "", "", "applied", 2, 2, 1, 2)}
 		}, "1 lost"},
-		{"no answer, and only one side", "(11, 1, 2) unknown", change{1: 12}, nil, "1 half-applied?"},
-		{"an unnamed item is wrong too", "(2, 1, 2)", change{1: 14, 7: 3}, nil, ""},
+		{"no answer, and only one side", "(11, 1, 2) unknown", judgetest.Change{1: 12}, nil, "1 half-applied?"},
+		{"an unnamed item is wrong too", "(2, 1, 2)", judgetest.Change{1: 14, 7: 3}, nil, ""},
 		{"a stale read", "(2, 1, 2); (1)", nil, reading(1, 10), "2 wrong-read, 1 unseen?"},
 		{"a read that two earlier balances fit", "(2, 1, 2); (1, 2, 2); (3, 1, 3); (1)", nil, reading(3, 10), "4 wrong-read, 3 unseen?"},
-		{"tripled", "(2, 1, 1); (3, 1, 5)", change{1: 18, 2: 7}, nil, "1 doubled"},
+		{"tripled", "(2, 1, 1); (3, 1, 5)", judgetest.Change{1: 18, 2: 7}, nil, "1 doubled"},
 		{"a dirty read", "(1, 11, 2) aborted; (1)", nil, reading(1, 8), "2 wrong-read, 1 seen?"},
-		{"one replica", "(2, 1, 2); (3, 1, 3)", nil, func(s *record.Set) { node(s, "n3").Balances[1] = 12 }, "2 lost"},
+		{"one replica", "(2, 1, 2); (3, 1, 3)", nil, func(s *record.Set) { judgetest.Node(s, "n3").Balances[1] = 12 }, "2 lost"},
 		{"a wrong refusal", "(2, 1, 2); (3, 1, 3) aborted", nil, nil, "2 contradicts?"},
-		{"kept balances", "(2, 1, 2)", change{1: 20}, func(s *record.Set) { s.StartBalances = change{1: 20} }, "1 half-applied"},
+		{"kept balances", "(2, 1, 2)", judgetest.Change{1: 20}, func(s *record.Set) { s.StartBalances = judgetest.Change{1: 20} }, "1 half-applied"},
 		{"a lock that is only counted", "(11, 1, 2); (12, 2, 2)", nil, func(s *record.Set) {
-			node(s, "n1").Locks = 1
+			judgetest.Node(s, "n1").Locks = 1
 			s.Audit = []record.AuditRead{{Item: 1, Reply: outcome.Reply{Outcome: outcome.Unavailable}}}
 		}, "1 holds-lock"},
 		{"a lock with two candidates", "(11, 1, 2); (12, 1, 2) unknown", nil, func(s *record.Set) {
-			node(s, "n1").Locks, node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
+			judgetest.Node(s, "n1").Locks, judgetest.Node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
 		}, ""},
 		{"a lock that a read may hold", "(11, 1, 2); (1)", nil, func(s *record.Set) {
 			s.Calls[1].Value = 12
-			node(s, "n1").Locks, node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
+			judgetest.Node(s, "n1").Locks, judgetest.Node(s, "n1").LockTable = 1, []record.Lock{{Item: 1}}
 		}, ""},
-		{"an abort may have undone it", "(1, 11, 2); (1, 12, 3) aborted", change{1: 10}, nil, "1 half-applied?"},
-		{"a transfer that is repeated without end", "(2, 1, 1)", change{1: 17, 2: 4}, nil, "1 doubled?"},
+		{"an abort may have undone it", "(1, 11, 2); (1, 12, 3) aborted", judgetest.Change{1: 10}, nil, "1 half-applied?"},
+		{"a transfer that is repeated without end", "(2, 1, 1)", judgetest.Change{1: 17, 2: 4}, nil, "1 doubled?"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
-			set := endingWith(played(t, tc.commands), tc.ends)
+			set := judgetest.EndingWith(played(t, tc.commands), tc.ends)
 			if tc.spoil != nil {
 				tc.spoil(set)
 			}
-			if got := marksOf(t, Judge(set, nil), 1); got != tc.want {
+			if got := marksOf(t, judge.Judge(set, nil), 1); got != tc.want {
 				t.Errorf("got %q, want %q", got, tc.want)
 			}
 		})
@@ -167,11 +150,11 @@ func TestWhatAStatementMarks(t *testing.T) {
 
 func TestAFollowerThatHasOnlyPreparedHasNoLock(t *testing.T) {
 	set := played(t, "(11, 1, 2); (12, 1, 2) unknown")
-	node(set, "n1").Locks, node(set, "n1").LockTable = 1, []record.Lock{{Item: 1, TxnID: "t7"}}
-	node(set, "n2").Prepared = 1
+	judgetest.Node(set, "n1").Locks, judgetest.Node(set, "n1").LockTable = 1, []record.Lock{{Item: 1, TxnID: "t7"}}
+	judgetest.Node(set, "n2").Prepared = 1
 	set.Audit = []record.AuditRead{{Item: 1, Reply: outcome.Reply{Outcome: outcome.Unavailable}}}
 
-	s := Judge(set, nil).Statements[0]
+	s := judge.Judge(set, nil).Statements[0]
 	if s.Title != "item 1 is still locked on n1 at the end" || !strings.HasSuffix(s.Notes[0], `line 1 (11, 1, 2), line 2 (12, 1, 2); the bank calls the holder "t7"`) {
 		t.Errorf("%s: %q", s.Title, s.Notes)
 	}
@@ -179,10 +162,10 @@ func TestAFollowerThatHasOnlyPreparedHasNoLock(t *testing.T) {
 
 func TestATransferWithoutAMajorityIsMarked(t *testing.T) {
 	for answer, want := range map[outcome.Outcome]string{outcome.Unknown: "wrongly-applied", outcome.Committed: "contradicts"} {
-		set := rightRun(t, "(1, 2, 3); F(n2); F(n3); (1, 2, 4)")
+		set := judgetest.RightRun(t, "(1, 2, 3); F(n2); F(n3); (1, 2, 4)")
 		set.Calls[1].Outcome = answer
-		node(set, "n1").Balances = change{1: 3, 2: 17}
-		if marks := Judge(set, nil).Statements[0].Marks; len(marks) != 1 || marks[0].Text != "(1, 2, 4)" || marks[0].Effect != want {
+		judgetest.Node(set, "n1").Balances = judgetest.Change{1: 3, 2: 17}
+		if marks := judge.Judge(set, nil).Statements[0].Marks; len(marks) != 1 || marks[0].Text != "(1, 2, 4)" || marks[0].Effect != want {
 			t.Errorf("%s: got %+v, want the second transfer as %s", answer, marks, want)
 		}
 	}
@@ -193,7 +176,7 @@ func TestAConsolesStatementAfterALeaderHasFailed(t *testing.T) {
 		"LF (1,2,3) || 1=10 2=10":     "lost",
 		"LF (1,2,3) || 1=10/7/7 2=10": "half-applied",
 	} {
-		s := judgeKept(t, outcome.Rules{}, shown)[0].Statements[0]
+		s := judgetest.JudgeKept(t, outcome.Rules{}, shown)[0].Statements[0]
 		if len(s.Marks) != 1 || s.Marks[0].Effect != want || s.Marks[0].Certain || !s.Rows[len(s.Rows)-1].Wrong {
 			t.Errorf("%s: want %s, got %+v", shown, want, s)
 		}
@@ -203,18 +186,18 @@ func TestAConsolesStatementAfterALeaderHasFailed(t *testing.T) {
 // No pattern fits all items, since the second transfer has gone wrong in another way.
 func TestMarksNameAMistakeThatBothItemsShow(t *testing.T) {
 	for receiver, want := range map[int64]string{14: "applied-twice", 10: "wrong-balance"} {
-		set := endingWith(played(t, "(1, 2, 2); (3, 4, 3)"), change{1: 6, 2: receiver, 4: 19})
-		if c := Judge(set, nil).Causes[0]; c.Name != want {
+		set := judgetest.EndingWith(played(t, "(1, 2, 2); (3, 4, 3)"), judgetest.Change{1: 6, 2: receiver, 4: 19})
+		if c := judge.Judge(set, nil).Causes[0]; c.Name != want {
 			t.Errorf("want %s: %+v", want, c)
 		}
 	}
 }
 
 func TestAStatementBeginsWhereItsItemWasLastRight(t *testing.T) {
-	set := endingWith(rightRun(t, "(2, 1, 5); (1); F(n7); F(n1); (3, 1, 2); R(n1)"), change{1: 15})
+	set := judgetest.EndingWith(judgetest.RightRun(t, "(2, 1, 5); (1); F(n7); F(n1); (3, 1, 2); R(n1)"), judgetest.Change{1: 15})
 	set.Audit = nil
 	var got []string
-	for _, r := range Judge(set, nil).Statements[0].Rows {
+	for _, r := range judge.Judge(set, nil).Statements[0].Rows {
 		got = append(got, r.Kind)
 	}
 	if diff := cmp.Diff([]string{"read", "fault", "leader", "transfer", "fault", "end"}, got); diff != "" {
@@ -223,12 +206,12 @@ func TestAStatementBeginsWhereItsItemWasLastRight(t *testing.T) {
 }
 
 func TestTheClearestSetIsTheOneToBeginWith(t *testing.T) {
-	passed := Judge(played(t, "(11, 1, 2)"), nil)
-	undecided := Judge(endingWith(played(t, "(11, 1, 2); (12, 1, 2)"), change{1: 12}), nil)
-	certain := Judge(endingWith(played(t, "(11, 1, 2)"), change{1: 10}), nil)
-	sets := []SetVerdict{passed, {Verdict: Unknown, Skipped: true}, {Verdict: Unknown}, {Verdict: Fail}, undecided, certain, certain}
+	passed := judge.Judge(played(t, "(11, 1, 2)"), nil)
+	undecided := judge.Judge(judgetest.EndingWith(played(t, "(11, 1, 2); (12, 1, 2)"), judgetest.Change{1: 12}), nil)
+	certain := judge.Judge(judgetest.EndingWith(played(t, "(11, 1, 2)"), judgetest.Change{1: 10}), nil)
+	sets := []result.SetVerdict{passed, {Verdict: result.Unknown, Skipped: true}, {Verdict: result.Unknown}, {Verdict: result.Fail}, undecided, certain, certain}
 	for last, want := range []int{-1, -1, 2, 3, 4, 5, 5} {
-		if got := Clearest(sets[:last+1]); got != want {
+		if got := judge.Clearest(sets[:last+1]); got != want {
 			t.Errorf("of the first %d sets: %d, want %d", last+1, got, want)
 		}
 	}
@@ -236,17 +219,17 @@ func TestTheClearestSetIsTheOneToBeginWith(t *testing.T) {
 
 func TestASetThatOnlyInheritsAWrongBalanceIsNotTheOneToBeginWith(t *testing.T) {
 	first := played(t, "(2, 1, 2)")
-	node(first, "n3").Balances[1] = 17
+	judgetest.Node(first, "n3").Balances[1] = 17
 
-	second := endingWith(played(t, "(3, 4, 1)"), change{1: 12, 2: 8})
-	second.StartBalances = change{1: 12, 2: 8}
+	second := judgetest.EndingWith(played(t, "(3, 4, 1)"), judgetest.Change{1: 12, 2: 8})
+	second.StartBalances = judgetest.Change{1: 12, 2: 8}
 	second.Disputed = []int64{1}
 	second.Deviate("n3", 1, 17)
-	node(second, "n3").Balances[1] = 17
+	judgetest.Node(second, "n3").Balances[1] = 17
 
-	verdicts := Run([]record.Set{*first, *second}, nil)
-	if marks := marksOf(t, verdicts[1], 1); marks != "0 wrong-before?" || Clearest(verdicts) != 0 {
-		t.Errorf("the second set marks %q, and the clearest is at %d", marks, Clearest(verdicts))
+	verdicts := judge.Run([]record.Set{*first, *second}, nil)
+	if marks := marksOf(t, verdicts[1], 1); marks != "0 wrong-before?" || judge.Clearest(verdicts) != 0 {
+		t.Errorf("the second set marks %q, and the clearest is at %d", marks, judge.Clearest(verdicts))
 	}
 }
 
@@ -258,7 +241,7 @@ func largeSet(tb testing.TB, rows, every int, items int64) *record.Set {
 	if err != nil {
 		tb.Fatal(err)
 	}
-	random, balances := rand.New(rand.NewPCG(1, 1)), change{}
+	random, balances := rand.New(rand.NewPCG(1, 1)), judgetest.Change{}
 	set := &record.Set{Topology: top, Order: setting.Conflict, Live: []string{"n1"}, LiveAtEnd: []string{"n1"}, QuorumAtEnd: []string{"c1"}}
 	for i := range rows {
 		from := 1 + random.Int64N(items)
@@ -281,13 +264,13 @@ func largeSet(tb testing.TB, rows, every int, items int64) *record.Set {
 }
 
 func TestALongStatementKeepsItsMarkAndItsSum(t *testing.T) {
-	s := Judge(largeSet(t, 2000, 2000, 3), nil).Statements[0]
-	for _, rows := range [][]Row{s.Rows, Excerpt(s.Rows, 8)} {
+	s := judge.Judge(largeSet(t, 2000, 2000, 3), nil).Statements[0]
+	for _, rows := range [][]result.Row{s.Rows, statement.Excerpt(s.Rows, 8)} {
 		balance := *rows[0].Balance
 		for _, r := range rows {
 			balance += r.Change
 		}
-		marked := slices.ContainsFunc(rows, func(r Row) bool { return r.Marked && r.Line == 1001 })
+		marked := slices.ContainsFunc(rows, func(r result.Row) bool { return r.Marked && r.Line == 1001 })
 		if want := *rows[len(rows)-1].Balance; !marked || balance != want || len(rows) > 200 {
 			t.Errorf("%d rows add up to %d, want %d; marked: %t", len(rows), balance, want, marked)
 		}
@@ -302,7 +285,7 @@ func BenchmarkStatements(b *testing.B) {
 			b.Run(fmt.Sprintf("items=%d,hurt=%d/rows=%d", items, hurt, rows), func(b *testing.B) {
 				set := largeSet(b, rows, rows/hurt, int64(items))
 				for b.Loop() {
-					if first := Judge(set, nil).Statements[0].Marks[0]; set.Set.Commands[first.Command].Amount != 1000 {
+					if first := judge.Judge(set, nil).Statements[0].Marks[0]; set.Set.Commands[first.Command].Amount != 1000 {
 						b.Fatalf("line %d is marked, and was not doubled", first.Line)
 					}
 				}

@@ -1,4 +1,4 @@
-package judge
+package diagnosis_test
 
 import (
 	"compress/gzip"
@@ -12,9 +12,12 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"paxbank/client/judge"
 	"paxbank/client/judge/diagnosis"
 	"paxbank/client/judge/examine"
 	"paxbank/client/judge/finding"
+	"paxbank/client/judge/judgetest"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
@@ -22,7 +25,7 @@ import (
 // make outside builds: of its failed sets, one for each cause. causes.csv lists what is true of each bug.
 func planted(t *testing.T, visit func(bug string, truths []string, sets []record.Set)) {
 	t.Helper()
-	data, err := os.ReadFile("testdata/planted/causes.csv")
+	data, err := os.ReadFile("../testdata/planted/causes.csv")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -31,7 +34,7 @@ func planted(t *testing.T, visit func(bug string, truths []string, sets []record
 		t.Fatal(err)
 	}
 	for _, row := range rows[1:] {
-		f, err := os.Open("testdata/planted/" + row[0] + ".jsonl.gz")
+		f, err := os.Open("../testdata/planted/" + row[0] + ".jsonl.gz")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,33 +50,30 @@ func planted(t *testing.T, visit func(bug string, truths []string, sets []record
 	}
 }
 
-// vague causes say only that a check failed, which is true of every bug.
-var vague = []string{"other", "wrong-balance", "no-serial-order", "not-settled"}
-
 // A vague cause is tolerable, and a false one is not. Suspects must include a true one.
 func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
 	var bugs []string
 	planted(t, func(bug string, truths []string, sets []record.Set) {
 		bugs = append(bugs, bug)
-		control := *rightRun(t, "(1, 2, 3)") // stands for the sets that have passed
-		for _, v := range Run(append(sets, control), nil)[:len(sets)] {
+		control := *judgetest.RightRun(t, "(1, 2, 3)") // stands for the sets that have passed
+		for _, v := range judge.Run(append(sets, control), nil)[:len(sets)] {
 			if len(v.Causes) == 0 {
 				t.Errorf("%s, set %d: %s without a cause", bug, v.Set, v.Verdict)
 				continue
 			}
-			if bug == "node-bank.moves-without-balance" && falselyCertain(&v, nil) != 0 {
+			if bug == "node-bank.moves-without-balance" && judgetest.FalselyCertain(&v, nil) != 0 {
 				t.Errorf("%s: a transfer is blamed for what a move has done", bug)
 			}
 			isTrue := func(name string) bool { return slices.Contains(truths, name) }
 			c := v.Causes[0]
-			if !isTrue(c.Name) && !slices.Contains(vague, c.Name) || c.Suspects != nil && !slices.ContainsFunc(c.Suspects, isTrue) {
+			if !isTrue(c.Name) && !slices.Contains(judgetest.Vague, c.Name) || c.Suspects != nil && !slices.ContainsFunc(c.Suspects, isTrue) {
 				t.Errorf("%s, set %d: %s %v is not one of %v: %s", bug, v.Set, c.Name, c.Suspects, truths, c.Evidence)
 			}
 		}
 	})
 	for prefix, list := range map[string]struct{ file, names string }{
-		"node-bank.": {"../../examples/node-bank/variants.csv", `(?m)^bug,([\w-]+),`},
-		"server.":    {"../../server/sim/mutants/textbook.go", "(?s)textbook = strings.Fields\\(`(.*?)`"},
+		"node-bank.": {"../../../examples/node-bank/variants.csv", `(?m)^bug,([\w-]+),`},
+		"server.":    {"../../../server/sim/mutants/textbook.go", "(?s)textbook = strings.Fields\\(`(.*?)`"},
 	} {
 		data, err := os.ReadFile(list.file)
 		matches := regexp.MustCompile(list.names).FindAllStringSubmatch(string(data), -1)
@@ -83,7 +83,7 @@ func TestFirstCauseIsTrueOfPlantedBugs(t *testing.T) {
 		for _, m := range matches {
 			for _, name := range strings.Fields(m[1]) {
 				if !slices.Contains(bugs, prefix+name) {
-					t.Errorf("testdata/planted lacks %s%s", prefix, name)
+					t.Errorf("../testdata/planted lacks %s%s", prefix, name)
 				}
 			}
 		}
@@ -98,7 +98,7 @@ func TestWordingChangesNoDiagnosis(t *testing.T) {
 			f := &j.Findings[i]
 			f.Wording, f.Wanted.Words, f.Seen.Words = finding.Wording{Message: finding.Say("reworded")}, nil, nil
 		}
-		if diff := cmp.Diff(want, diagnosis.Of(j, nil).Causes, cmpopts.IgnoreFields(Cause{}, "Evidence", "Rule")); diff != "" {
+		if diff := cmp.Diff(want, diagnosis.Of(j, nil).Causes, cmpopts.IgnoreFields(result.Cause{}, "Evidence", "Rule")); diff != "" {
 			t.Errorf("%s (-before +after):\n%s", bug, diff)
 		}
 	})
