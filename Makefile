@@ -22,7 +22,7 @@
 # make proto      regenerate proto/ (needs npm, but no protoc)
 # make site       bin/site, the page that runs the bank in a browser (needs only Go)
 # make viewer     bundle the programs of report.html and of the site (needs only Go)
-# make clean      remove bin/ and the results of runs
+# make clean      remove what make has built in bin/; results stay
 # make help       print this
 
 GO        ?= go
@@ -228,9 +228,11 @@ site:
 e2e:
 	.ci/e2e
 
+BUILT = client server paxbank paxbank-server peer-hashicorp-raft peer-dragonboat peer-table gradescope.zip release site \
+	test-all.json test-container.json .build.*
 clean:
-	rm -rf bin
-	find results -mindepth 1 -maxdepth 1 ! -name README.md ! -name sample -exec rm -rf {} +
+	rm -rf $(addprefix bin/,$(BUILT))
+	@rmdir bin 2>/dev/null || true
 
 # The comment at the head of this file.
 help:

@@ -237,6 +237,9 @@ func serverListener(flagName, address string) (net.Listener, error) {
 		return nil, fail(exitUsage, "--%s %s: %v", flagName, address, err)
 	}
 	if kind == "unix" {
+		if info, err := os.Lstat(name); err == nil && info.Mode().Type() != os.ModeSocket {
+			return nil, fail(exitUnavailable, "cannot listen on %s: the path exists and is not a socket; choose another --%s", address, flagName)
+		}
 		// A killed node leaves its socket behind. One that answers belongs to another
 		// process.
 		if c, err := net.DialTimeout(kind, name, time.Second); err == nil {

@@ -337,3 +337,14 @@ func TestReference(t *testing.T) {
 		t.Errorf("docs/reference/cli-server.md: want\n%s", want)
 	}
 }
+
+func TestAFileAtThePathOfTheSocketStays(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "notes")
+	if err := os.WriteFile(path, []byte("the only copy"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	_, err := serverListener("listen", "unix://"+path)
+	if text, _ := os.ReadFile(path); err == nil || !strings.Contains(err.Error(), "not a socket") || string(text) != "the only copy" {
+		t.Errorf("%v; the file has %q", err, text)
+	}
+}

@@ -102,6 +102,9 @@ func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 		return exitUsage, err
 	}
 	if c.CPUProfile != "" {
+		if err := keepProfile(c.CPUProfile, env.Stderr); err != nil {
+			return exitUsage, fmt.Errorf("--cpuprofile: %w", err)
+		}
 		f, err := os.Create(c.CPUProfile)
 		if err != nil {
 			return exitUsage, fmt.Errorf("--cpuprofile: %w", err)

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"paxbank/client/nodes/launch"
+	"paxbank/client/support/userfile"
 )
 
 // profileKinds are the profiles: their names in file names and under /debug/pprof/.
@@ -132,7 +133,17 @@ func (p *profiler) take(ctx context.Context, t profileTarget, path, file string)
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(file, data, 0o644)
+	_, err = userfile.File{Path: file, Mode: 0o644}.Replace(data)
+	return err
+}
+
+// keepProfile copies a file that a profile is about to replace, and says so.
+func keepProfile(path string, notes io.Writer) error {
+	kept, err := userfile.File{Path: path}.Keep()
+	if kept != "" {
+		fmt.Fprintln(notes, userfile.Note(path, kept))
+	}
+	return err
 }
 
 // takeAllocs is take for allocations. The profile covers the time up to the last garbage

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
@@ -15,6 +17,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/report"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/userfile"
 )
 
 // exploreCommand is `client explore`.
@@ -87,13 +90,13 @@ func (c *exploreCommand) course(d *cli) (*plan.Plan, *form.Form, error) {
 
 // write writes the sets that a suite gets for the same numbers.
 func (c *exploreCommand) write(d *cli) (int, error) {
-	if _, err := os.Lstat(c.Write); err == nil {
-		return result.ExitUsage, usage("--write %s: the file exists; remove it, or choose another name", c.Write)
-	}
 	list := explore.List{Schedules: c.Schedules, Histories: c.Histories, Seed: c.Seed, Restarts: c.Restarts}
 	p, err := suite.ReadPlan(c.Like, &suite.Generated{List: list, Like: c.Like != ""}, c.Options)
 	if err == nil {
-		err = os.WriteFile(c.Write, form.Text(p), 0o644)
+		err = userfile.Create(c.Write, 0o666, form.Text(p))
+	}
+	if errors.Is(err, fs.ErrExist) {
+		return result.ExitUsage, usage("--write %s: the file exists; remove it, or choose another name", c.Write)
 	}
 	if err != nil {
 		return result.ExitUsage, usage("%w", err)

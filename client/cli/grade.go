@@ -70,6 +70,9 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	if err := c.checkFlags(jobs, len(submissions), o.Fetch); err != nil {
 		return result.ExitUsage, err
 	}
+	if err := d.keep(c.Gradescope); err != nil {
+		return result.ExitUsage, err
+	}
 	// Write this file before any step that takes long or can fail, so that Gradescope
 	// finds it in every case.
 	if err := c.pending(suite, ""); err != nil {
@@ -248,6 +251,7 @@ func nothingGraded(dir string) error {
 
 // print prints the class. err is the error of grading it.
 func (c *gradeCommand) print(d *cli, class *gradebook.Class, err error) (int, error) {
+	d.noteEach(class.Kept...)
 	// A shard and Gradescope see only a part of the class.
 	if names := class.UnknownNames(); len(names) > 0 && c.Shard == "" && c.Gradescope == "" && err == nil && !class.Interrupted {
 		unknown := usage("%s: %q is not the name of exactly one submission or student: use the names of the gradebook. There is no file to upload until then", class.Suite.OverridesPath, names)

@@ -13,6 +13,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
+	"paxbank/client/support/userfile"
 	"paxbank/testsets"
 )
 
@@ -54,7 +55,7 @@ func (c *testsetsCommand) write(d *cli, name, source string) error {
 	}
 	existing, err := os.ReadFile(target)
 	if errors.Is(err, fs.ErrNotExist) {
-		return os.WriteFile(target, shipped, 0o666)
+		return userfile.Create(target, 0o666, shipped)
 	}
 	if err == nil && !bytes.Equal(existing, shipped) {
 		d.note("kept %s, which differs from the shipped file", target)

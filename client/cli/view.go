@@ -22,6 +22,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/report"
+	"paxbank/client/support/userfile"
 	"paxbank/internal/trace"
 )
 
@@ -108,10 +109,10 @@ func (c *viewCommand) export(d *cli, dir string) (int, error) {
 	}
 	if c.Export == "-" {
 		_, err = io.Copy(d.stdout, &b)
-	} else if err = os.WriteFile(c.Export, b.Bytes(), 0o644); err == nil {
+	} else if err = d.replace(userfile.File{Path: c.Export, Mode: 0o666}, b.Bytes()); err == nil {
 		d.note("traces of %d sets written to %s: open it at https://ui.perfetto.dev", len(traces), c.Export)
 	}
-	return result.ExitPass, err
+	return codeOf(err), err
 }
 
 // listenLoopback listens on an address that other machines cannot reach.

@@ -238,7 +238,7 @@ func TestNoTextOfARunReachesAHiddenSection(t *testing.T) {
 		s.Sections[0].Score(&result)
 		g := &score.Grade{Submission: "ann", Sections: []score.SectionResult{result}}
 		g.Total()
-		if err := feedback.Write(g, s, dir); err != nil {
+		if _, err := feedback.Write(g, s, dir); err != nil {
 			t.Fatal(err)
 		}
 		expectHidden(t, dir, []string{secret})

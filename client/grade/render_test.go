@@ -83,7 +83,7 @@ func TestStudentFilesKeepSecrets(t *testing.T) {
 	}
 	g.Total()
 	dir := t.TempDir()
-	if err := feedback.Write(g, s, dir); err != nil {
+	if _, err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
 	if want := "repeated because the machine was busy: Open, set 1 (transfers are aborted), and 4 other sets"; !strings.HasSuffix(gradebook.Note(g), want) {
@@ -129,7 +129,7 @@ func TestStudentFilesKeepTheGradersTroubles(t *testing.T) {
 	sub.endAll(errors.New("hush.csv was changed"))
 	g.Total()
 	dir := t.TempDir()
-	if err := feedback.Write(g, s, dir); err != nil {
+	if _, err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
 	for _, name := range append(slices.Clip(studentFiles), report.GradescopeFile) {
@@ -172,7 +172,7 @@ func TestDiagramsOfVisibleSections(t *testing.T) {
 		}
 	}
 	g.Total()
-	if err := feedback.Write(g, s, dir); err != nil {
+	if _, err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
 	for name, want := range map[string]int{report.HTMLFile: 1, feedback.StaffFile: len(s.Sections)} {

@@ -37,7 +37,7 @@ func samplePages(t *testing.T) gradetest.Files {
 		s.Sections[i].Score(&r)
 		g.Sections = append(g.Sections, r)
 	}
-	if err := feedback.Write(g, s, dir); err != nil {
+	if _, err := feedback.Write(g, s, dir); err != nil {
 		t.Fatal(err)
 	}
 	return gradetest.Files{report.HTMLFile: testenv.ReadFile(t, dir, report.HTMLFile), feedback.StaffFile: testenv.ReadFile(t, dir, feedback.StaffFile)}

@@ -186,7 +186,11 @@ func (s *submission) publish() error {
 	if err := s.folder.Tidy(s.grade, homes); err != nil {
 		return err
 	}
-	if err := feedback.Write(s.grade, s.Suite, s.folder.Dir); err != nil {
+	notes, err := feedback.Write(s.grade, s.Suite, s.folder.Dir)
+	for _, note := range notes {
+		s.Note("%s: %s", escape.Text(s.grade.Submission), note)
+	}
+	if err != nil {
 		return err
 	}
 	s.grade.Reports = feedback.Version

@@ -70,7 +70,7 @@ func WriteGrade(dir string, g *Grade) error { return writeFiles(dir, gradeFiles(
 func writeFiles(dir string, list []file, jobs ...func() error) error {
 	for _, f := range list {
 		if f.name != SummaryFile {
-			jobs = append(jobs, func() error { return writeAtomically(filepath.Join(dir, f.name), f.write, nil) })
+			jobs = append(jobs, func() error { return writeAtomically(filepath.Join(dir, f.name), f.write) })
 		}
 	}
 	errs, panics := make([]error, len(jobs)), make([]any, len(jobs))
@@ -93,7 +93,7 @@ func writeFiles(dir string, list []file, jobs ...func() error) error {
 	if err := cmp.Or(errs...); err != nil || i < 0 {
 		return err
 	}
-	return writeAtomically(filepath.Join(dir, SummaryFile), list[i].write, nil)
+	return writeAtomically(filepath.Join(dir, SummaryFile), list[i].write)
 }
 
 // files returns all files of a results directory except the history. The summary is the last

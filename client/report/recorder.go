@@ -7,16 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/userfile"
 	"paxbank/internal/atomicfile"
 	"paxbank/internal/trace"
 )
@@ -256,61 +255,26 @@ func Rewrite(dir string, run *record.Run, verdicts []result.SetVerdict, extra ma
 			return err
 		}})
 	}
-	keep := func(path string, fresh []byte) error {
-		old, err := os.ReadFile(path)
-		if errors.Is(err, fs.ErrNotExist) || err == nil && bytes.Equal(old, fresh) {
-			return nil
+	for _, f := range append(list, files(dir, run, verdicts, nil)...) {
+		var fresh bytes.Buffer
+		if err := f.write(&fresh); err != nil {
+			return kept, cannotWrite(f.name, err)
+		}
+		stored := userfile.File{Path: filepath.Join(dir, f.name), Mode: 0o644, Expendable: func([]byte) bool { return f.rendered }}
+		earlier, err := stored.Replace(fresh.Bytes())
+		if earlier != "" {
+			kept = append(kept, filepath.Base(earlier))
 		}
 		if err != nil {
-			return err
-		}
-		name, err := backUp(path, old)
-		kept = append(kept, name)
-		return err
-	}
-	for _, f := range append(list, files(dir, run, verdicts, nil)...) {
-		keep := keep
-		if f.rendered {
-			keep = nil
-		}
-		if err := writeAtomically(filepath.Join(dir, f.name), f.write, keep); err != nil {
-			return kept, err
+			return kept, cannotWrite(f.name, err)
 		}
 	}
 	return kept, nil
 }
 
-// backUp stores the previous content of a file under an unused name.
-func backUp(path string, data []byte) (name string, err error) {
-	extension := filepath.Ext(path)
-	stem := strings.TrimSuffix(path, extension)
-	for n := 1; ; n++ {
-		kept := fmt.Sprintf("%s.%d%s", stem, n, extension)
-		f, err := os.OpenFile(kept, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-		if errors.Is(err, fs.ErrExist) {
-			continue
-		}
-		if err != nil {
-			return "", err
-		}
-		_, err = f.Write(data)
-		return filepath.Base(kept), errors.Join(err, f.Sync(), f.Close())
-	}
-}
-
-// writeAtomically replaces a file. If keep is not nil, it is called with the new content first.
-func writeAtomically(path string, write func(io.Writer) error, keep func(path string, fresh []byte) error) error {
-	err := atomicfile.Write(path, 0o644, func(w io.Writer) error {
-		if keep == nil {
-			return write(w)
-		}
-		var fresh bytes.Buffer
-		if err := write(io.MultiWriter(w, &fresh)); err != nil {
-			return err
-		}
-		return keep(path, fresh.Bytes())
-	})
-	if err != nil {
+// writeAtomically replaces a file of a run in progress.
+func writeAtomically(path string, write func(io.Writer) error) error {
+	if err := atomicfile.Write(path, 0o644, write); err != nil {
 		return cannotWrite(filepath.Base(path), err)
 	}
 	return nil

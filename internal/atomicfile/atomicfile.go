@@ -15,7 +15,18 @@ import (
 
 // Write streams the new content to a temporary file beside path, syncs it and renames it. A symbolic
 // link at path is replaced, not followed. The umask applies to mode. After an error the old file is unchanged.
-func Write(path string, mode fs.FileMode, write func(io.Writer) error) (err error) {
+func Write(path string, mode fs.FileMode, write func(io.Writer) error) error {
+	return Fill(path, mode, func(f *os.File) error {
+		w := bufio.NewWriterSize(f, 1<<16)
+		if err := write(w); err != nil {
+			return err
+		}
+		return w.Flush()
+	})
+}
+
+// Fill is Write for a caller that needs the temporary file itself, as to set its owner.
+func Fill(path string, mode fs.FileMode, fill func(*os.File) error) (err error) {
 	temporary := filepath.Join(filepath.Dir(path), fmt.Sprintf(".%s.%d", filepath.Base(path), rand.Uint32()))
 	f, err := os.OpenFile(temporary, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
@@ -27,11 +38,10 @@ func Write(path string, mode fs.FileMode, write func(io.Writer) error) (err erro
 			os.Remove(f.Name())
 		}
 	}()
-	w := bufio.NewWriterSize(f, 1<<16)
-	if err := write(w); err != nil {
+	if err := fill(f); err != nil {
 		return err
 	}
-	if err := cmp.Or(w.Flush(), f.Sync(), f.Close()); err != nil {
+	if err := cmp.Or(f.Sync(), f.Close()); err != nil {
 		return err
 	}
 	return os.Rename(f.Name(), path)

@@ -77,7 +77,7 @@ func ReadDraft(description string) (*Draft, error) {
 func (d *Draft) Write(description string) error {
 	typed := d.typed()
 	if continues := len(typed) >= len(d.stored) && slices.Equal(typed[:len(d.stored)], d.stored); !continues {
-		if _, err := keepCopy(description+SessionEnding, ""); err != nil {
+		if _, err := personsFile(description + SessionEnding).Keep(); err != nil {
 			return err
 		}
 	}

@@ -1,51 +1,38 @@
 package describe
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"paxbank/client/console/transcript"
 	"paxbank/client/support/escape"
+	"paxbank/client/support/userfile"
 )
 
 // A person's work is never overwritten: a description, a draft that was edited and a recording get a copy first.
 
 // Replace writes a description. It returns the path that has the earlier one, or "".
 func Replace(path, text string) (earlier string, err error) {
-	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() { // such as /dev/stdout
-		return "", os.WriteFile(path, []byte(text), 0o644)
-	}
-	if earlier, err = keepCopy(path, text); err != nil {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return "", err
 	}
-	return earlier, WriteFile(path, text)
+	return personsFile(path).Replace([]byte(text))
 }
 
-// keepCopy copies a file to the first of PATH.old, PATH.old.2, … that is free or has the same text. It returns that
-// path, or "" if the file is missing or has the expendable text.
-func keepCopy(path, expendable string) (string, error) {
-	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && string(text) == expendable {
-		return "", nil
-	}
-	if err != nil {
-		return "", err
-	}
-	for n, to := 2, path+".old"; ; n, to = n+1, fmt.Sprintf("%s.old.%d", path, n) {
-		other, err := os.ReadFile(to)
-		if errors.Is(err, fs.ErrNotExist) {
-			return to, WriteFile(to, string(text))
+// personsFile returns a file whose copies are PATH.old, PATH.old.2 and so on. With the usual ending, a copy would pass
+// for the description of another submission.
+func personsFile(path string) userfile.File {
+	return userfile.File{Path: path, Mode: 0o644, CopyName: func(n int) string {
+		if n == 1 {
+			return path + ".old"
 		}
-		if err != nil || bytes.Equal(other, text) {
-			return to, err
-		}
-	}
+		return fmt.Sprintf("%s.old.%d", path, n)
+	}}
 }
 
 // SetAside makes the next sitting of a description begin anew. A recording stays, in a copy. Of the draft only Written
@@ -53,7 +40,7 @@ func keepCopy(path, expendable string) (string, error) {
 func SetAside(description string) error {
 	d, _ := ReadDraft(description)
 	if d == nil || d.typed() != nil { // also one that cannot be read
-		if _, err := keepCopy(description+SessionEnding, ""); err != nil {
+		if _, err := personsFile(description + SessionEnding).Keep(); err != nil {
 			return err
 		}
 	}
@@ -126,7 +113,9 @@ func (s *Sitting) SaveDraft(text string) error {
 	if s.Path == "" {
 		return nil
 	}
-	edited, err := keepCopy(s.Path+DraftEnding, s.Draft.Written)
+	draft := personsFile(s.Path + DraftEnding)
+	draft.Expendable = func(old []byte) bool { return string(old) == s.Draft.Written }
+	edited, err := draft.Keep()
 	if err == nil {
 		s.Draft.Written = text
 		err = errors.Join(s.Draft.Write(s.Path), WriteFile(s.Path+DraftEnding, text))

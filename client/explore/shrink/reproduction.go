@@ -21,6 +21,7 @@ import (
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/userfile"
 )
 
 // reproduction is the result of a search: a smaller test set that still fails.
@@ -40,6 +41,9 @@ func (s *shrinking) finish(ctx context.Context, how string) (repeat.Tally, error
 	var tallies []repeat.Tally
 	var r *reproduction
 	var verifyErr error
+	if err := s.keepOutput(); err != nil {
+		return repeat.Tally{}, err
+	}
 	for _, f := range finalists(append(s.failed, candidate{s.best, s.before})) {
 		next := s.reproductionOf(f, how)
 		if _, err := next.write(); err != nil {
@@ -67,6 +71,31 @@ func (s *shrinking) finish(ctx context.Context, how string) (repeat.Tally, error
 		s.Note("the result does not fail dependably: run it with --repeat 10")
 	}
 	return r.tally, errors.Join(verifyErr, r.print(files))
+}
+
+// keepOutput copies the user's files that the result is about to replace.
+func (s *shrinking) keepOutput() error {
+	if s.Output == "" || s.Output == "-" {
+		return nil
+	}
+	paths := []string{s.Output}
+	if s.failure.Expected() {
+		paths = append(paths, expectedBeside(s.Output))
+	}
+	for _, path := range paths {
+		kept, err := userfile.File{Path: path}.Keep()
+		if err != nil {
+			return fmt.Errorf("%s cannot be written: %w", path, err)
+		}
+		if kept != "" {
+			s.Note("%s", userfile.Note(path, harness.Shown(kept)))
+		}
+	}
+	return nil
+}
+
+func expectedBeside(testSet string) string {
+	return strings.TrimSuffix(testSet, filepath.Ext(testSet)) + ".expected.csv"
 }
 
 // reproductionOf gives a finalist a copy of the search's state, which its runs change.
@@ -126,7 +155,7 @@ func (r *reproduction) write() (*Files, error) {
 		err = os.WriteFile(r.path, slices.Concat(files.TestSet, comments(foot)), 0o644)
 	}
 	if err == nil && files.Expected != nil {
-		err = os.WriteFile(strings.TrimSuffix(r.path, filepath.Ext(r.path))+".expected.csv", files.Expected, 0o644)
+		err = os.WriteFile(expectedBeside(r.path), files.Expected, 0o644)
 	}
 	return files, err
 }

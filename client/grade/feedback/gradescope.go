@@ -1,7 +1,7 @@
 package feedback
 
 import (
-	"io"
+	"bytes"
 	"strings"
 	"time"
 
@@ -9,6 +9,7 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/client/report"
+	"paxbank/client/support/userfile"
 )
 
 // Pending writes results.json for Gradescope in its state before any run: every section
@@ -35,5 +36,11 @@ func Gradescope(g *score.Grade, s *suite.Suite, dir, path string) error {
 	if g.Status == score.Open && g.Note == "" && g.Review() == nil {
 		m.Note = strings.TrimSpace(m.Note + "\n" + Unfinished)
 	}
-	return disk.Replace(path, 0o644, func(w io.Writer) error { return report.Gradescope(w, &m) })
+	var text bytes.Buffer
+	if err := report.Gradescope(&text, &m); err != nil {
+		return err
+	}
+	isKept := func([]byte) bool { return true } // by the command, before its first writing
+	_, err := disk.Update(userfile.File{Path: path, Mode: 0o644, Expendable: isKept}, text.Bytes())
+	return err
 }

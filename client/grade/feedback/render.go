@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -29,25 +28,18 @@ const Version = 2
 // Write writes the grade in the other formats, next to grade.json, with the tables of the
 // stored runs. report.html, report.md and junit.xml may be given to students, so they contain
 // only visible sections. Gradescope handles visibility itself and gets all sections.
-func Write(g *score.Grade, s *suite.Suite, dir string) error {
+// The notes name the edited files that were kept.
+func Write(g *score.Grade, s *suite.Suite, dir string) (notes []string, err error) {
 	all := Model(g, s, dir)
 	shown := forStudents(g, s, all)
 	public := visibleOnly(g, s, shown)
-	for _, f := range []struct {
-		name  string
-		mode  fs.FileMode
-		write func(io.Writer, *report.Grade) error
-		model *report.Grade
-	}{
-		{report.GradescopeFile, disk.Private, report.Gradescope, shown}, {StaffFile, disk.Private, report.HTML, all},
-		{report.HTMLFile, disk.Public, report.HTML, public}, {report.MarkdownFile, disk.Public, report.Markdown, public},
-		{report.JUnitFile, disk.Public, report.JUnit, public},
-	} {
-		if err := disk.Replace(filepath.Join(dir, f.name), f.mode, func(w io.Writer) error { return f.write(w, f.model) }); err != nil {
-			return err
-		}
+	file := func(name string, write func(io.Writer, *report.Grade) error, model *report.Grade) disk.Output {
+		return disk.Output{Name: name, Write: func(w io.Writer) error { return write(w, model) }}
 	}
-	return nil
+	return disk.Publish(dir,
+		file(report.GradescopeFile, report.Gradescope, shown), file(StaffFile, report.HTML, all),
+		file(report.HTMLFile, report.HTML, public), file(report.MarkdownFile, report.Markdown, public),
+		file(report.JUnitFile, report.JUnit, public))
 }
 
 // Model converts the grade for package report. Sections that have not run yet have no

@@ -21,6 +21,8 @@ type Class struct {
 	Board       *score.Board   // nil if the suite has no leaderboard
 	Interrupted bool
 	Spent       bool // the budget is used up
+	// Kept says where the files are that a person had changed.
+	Kept []string
 
 	Roster *Roster // nil if the class has none
 	// Elsewhere are the identities of the whole class, if this is a shard.

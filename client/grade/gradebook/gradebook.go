@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"iter"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,16 +31,21 @@ const (
 func (c *Class) Write() error {
 	c.Board = c.Suite.Leaderboard.Rank(c.All())
 	rosterErr := c.WriteRoster() // first, because it may tell who is late
-	if err := disk.Replace(filepath.Join(c.Dir, GradebookFile), disk.Private, c.writeGradebook); err != nil {
-		return err
+	files := []disk.Output{
+		{Name: GradebookFile, Write: c.writeGradebook, Table: true},
+		{Name: ClassPageFile, Write: c.Overview().WritePage},
 	}
-	if err := disk.Replace(filepath.Join(c.Dir, ClassPageFile), disk.Private, c.Overview().WritePage); err != nil {
-		return err
+	if c.Board != nil {
+		files = append(files, disk.Output{Name: LeaderboardFile, Write: func(w io.Writer) error { return writeBoard(c.Board, w) }, Table: true})
 	}
-	if rosterErr != nil || c.Board == nil {
-		return rosterErr
-	}
-	return disk.Replace(filepath.Join(c.Dir, LeaderboardFile), disk.Public, func(w io.Writer) error { return writeBoard(c.Board, w) })
+	return errors.Join(rosterErr, c.publish(files...))
+}
+
+// publish writes files of the class, and notes the versions that it has kept.
+func (c *Class) publish(files ...disk.Output) error {
+	notes, err := disk.Publish(c.Dir, files...)
+	c.Kept = append(c.Kept, notes...)
+	return err
 }
 
 // Finish writes all files of the class, also those that only matter once the grading is over.

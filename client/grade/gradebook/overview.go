@@ -24,7 +24,7 @@ import (
 )
 
 func (c *Class) writeWorkbook() error {
-	return disk.Replace(filepath.Join(c.Dir, WorkbookFile), disk.Private, c.Overview().WriteWorkbook)
+	return c.publish(disk.Output{Name: WorkbookFile, Write: c.Overview().WriteWorkbook, Table: true})
 }
 
 // Overview converts the class for its page and its workbook.

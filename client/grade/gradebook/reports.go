@@ -21,7 +21,6 @@ import (
 // WriteReports writes the archive of the students' reports. REQUIRES: the roster is written. A shard leaves that to
 // the merge.
 func (c *Class) WriteReports() error {
-	file := filepath.Join(c.Dir, ReportsFile)
 	if c.Elsewhere != nil {
 		return nil
 	}
@@ -33,9 +32,9 @@ func (c *Class) WriteReports() error {
 	}
 	c.reports = new(newDelivery(c.byName(), matches))
 	if len(c.reports.Files) == 0 {
-		return disk.RemoveAll(file)
+		return c.publish(disk.Output{Name: ReportsFile})
 	}
-	return disk.Replace(file, disk.Private, func(w io.Writer) error {
+	return c.publish(disk.Output{Name: ReportsFile, Write: func(w io.Writer) error {
 		archive := zip.NewWriter(w)
 		for _, f := range c.reports.Files {
 			if err := c.addReport(archive, f); err != nil {
@@ -43,7 +42,7 @@ func (c *Class) WriteReports() error {
 			}
 		}
 		return archive.Close()
-	})
+	}})
 }
 
 func (c *Class) addReport(archive *zip.Writer, f File) error {

@@ -7,18 +7,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 
 	"github.com/gocarina/gocsv"
 
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/roster"
 	"paxbank/client/grade/score"
-	"paxbank/client/grade/store"
 	"paxbank/client/grade/suite"
 	"paxbank/client/input/legacy"
 	"paxbank/client/input/plan"
@@ -42,9 +39,6 @@ type Roster struct {
 	Export string `json:"export"` // absolute path
 	Key    string `json:"key"`
 	Column string `json:"column"`
-	// Written and Uploaded are hashes of RosterFile and UploadFile, which show whether a person has changed them since.
-	Written  string `json:"written"`
-	Uploaded string `json:"upload_written,omitempty"`
 
 	data          []byte // of the export
 	given         bool   // by this command
@@ -85,7 +79,6 @@ func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) err
 	}
 	switch {
 	case r != nil:
-		r.Written, r.Uploaded = stored.Written, stored.Uploaded
 		if err := disk.Replace(filepath.Join(c.Dir, rosterExportFile), disk.Private, disk.Writing(r.data)); err != nil {
 			return err
 		}
@@ -95,7 +88,7 @@ func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) err
 			const format = "the roster of this class is not UTF-8, and is read as Windows-1252; if names are garbled, save %s as CSV UTF-8 and name it with --roster"
 			r.notes = append(r.notes, fmt.Sprintf(format, disk.Shown(r.Export)))
 		}
-		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) && store.Hash(now) != r.Written {
+		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) && !disk.ReadWritten(c.Dir).Has(RosterFile, now) {
 			r.notes = append(r.notes, fmt.Sprintf("%s has changed, and is not read again unless --roster names it", disk.Shown(r.Export)))
 		}
 	default:
@@ -116,7 +109,7 @@ func (c *Class) WriteRoster() (err error) {
 		return nil
 	}
 	if r.filled, err = r.parse(c.Suite); err != nil {
-		return errors.Join(err, disk.RemoveAll(filepath.Join(c.Dir, RosterFile)), disk.RemoveAll(filepath.Join(c.Dir, UploadFile)))
+		return errors.Join(err, c.publish(disk.Output{Name: RosterFile, Table: true}, disk.Output{Name: UploadFile, Table: true}))
 	}
 	r.matches = r.filled.Fill(c.forRoster(), roster.Attempts(c.Suite.Attempts), r.confirmations)
 	c.markStale(r.matches)
@@ -124,12 +117,12 @@ func (c *Class) WriteRoster() (err error) {
 	if c.Elsewhere == nil && len(c.UnknownNames()) > 0 { // it would lack a decision
 		upload = nil
 	}
-	err = errors.Join(
-		r.replace(filepath.Join(c.Dir, RosterFile), &r.Written, r.filled.Write),
-		r.replace(filepath.Join(c.Dir, UploadFile), &r.Uploaded, upload))
+	err = c.publish(
+		disk.Output{Name: RosterFile, Write: r.filled.Write, Table: true},
+		disk.Output{Name: UploadFile, Write: upload, Table: true},
+		disk.Output{Name: MatchesFile, Write: r.writeMatches, Table: true})
 	return errors.Join(err,
-		disk.Replace(filepath.Join(c.Dir, rosterStateFile), disk.Private, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) }),
-		disk.Replace(filepath.Join(c.Dir, MatchesFile), disk.Private, r.writeMatches))
+		disk.Replace(filepath.Join(c.Dir, rosterStateFile), disk.Private, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) }))
 }
 
 // ResolveNames applies the overrides that name a student as the roster does to the student's submissions.
@@ -168,46 +161,6 @@ func (c *Class) forRoster() (all []roster.Submission) {
 		}
 	}
 	return all
-}
-
-// replace writes a table, and its hash to written. A version that a person has changed is moved aside first.
-// Without write, the table is removed.
-func (r *Roster) replace(path string, written *string, write func(io.Writer) error) error {
-	var next bytes.Buffer
-	if write != nil {
-		if err := write(&next); err != nil {
-			return err
-		}
-	}
-	old, err := os.ReadFile(path)
-	edited := err == nil && *written != "" && store.Hash(old) != *written && !bytes.Equal(old, next.Bytes())
-	if edited {
-		if err := r.moveAside(path); err != nil {
-			return err
-		}
-	}
-	if write == nil {
-		return disk.RemoveAll(path)
-	}
-	if err := disk.Replace(path, disk.Private, disk.Writing(next.Bytes())); err != nil {
-		return err
-	}
-	*written = store.Hash(next.Bytes())
-	return nil
-}
-
-func (r *Roster) moveAside(path string) error {
-	for n := 1; ; n++ {
-		aside := fmt.Sprintf("%s.%d.csv", strings.TrimSuffix(path, ".csv"), n)
-		_, err := os.Lstat(aside)
-		if errors.Is(err, fs.ErrNotExist) {
-			r.notes = append(r.notes, fmt.Sprintf("%s was changed by hand; that version is kept as %s", filepath.Base(path), filepath.Base(aside)))
-			return disk.Rename(path, aside)
-		}
-		if err != nil {
-			return err
-		}
-	}
 }
 
 // matchRow is a row of MatchesFile.

@@ -1,6 +1,7 @@
 package gradebook
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -17,6 +18,7 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/input/plan"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/userfile"
 	"paxbank/internal/textfile"
 	"paxbank/internal/yamlfile"
 )
@@ -94,5 +96,7 @@ func (c *Class) propose() error {
 	if added == "" && err == nil {
 		return nil
 	}
-	return disk.Replace(path, disk.Private, disk.Writing(textfile.EncodeLike(data, text+added)))
+	isRepeated := func(old []byte) bool { return bytes.Equal(old, data) }
+	_, err = disk.Update(userfile.File{Path: path, Mode: disk.Private, Expendable: isRepeated}, textfile.EncodeLike(data, text+added))
+	return err
 }
