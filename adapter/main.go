@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/grpc"
 
+	"paxbank/internal/auth"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -41,7 +42,8 @@ func Serve(n Node, id, listen, data string) error {
 	if err != nil {
 		return errors.Join(err, listener.Close())
 	}
-	server := grpc.NewServer(grpc.ChainUnaryInterceptor(a.signed), grpc.MaxConcurrentStreams(1<<20))
+	checks := auth.ServerOptions("this node", nil, os.Getenv(auth.TokenVariable), nil)
+	server := grpc.NewServer(append(checks, grpc.ChainUnaryInterceptor(a.signed), grpc.MaxConcurrentStreams(1<<20))...)
 	pb.RegisterControlServer(server, control{adapter: a})
 	pb.RegisterBankServer(server, bank{adapter: a})
 	pb.RegisterInspectServer(server, inspect{adapter: a})

@@ -16,10 +16,12 @@ import (
 	"google.golang.org/grpc/encoding"
 	"google.golang.org/grpc/encoding/proto"
 	"google.golang.org/grpc/mem"
+	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protowire"
 	protobuf "google.golang.org/protobuf/proto"
 
+	"paxbank/internal/auth"
 	"paxbank/internal/testenv"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -68,6 +70,7 @@ func TestManyLargeCalls(t *testing.T) {
 	topo := write(t, "alone.yaml", "clusters: [{id: c1, nodes: [{id: n1}], first_item: 1, last_item: 500000}]\n")
 	// Built without the race detector, which would use most of the memory.
 	program := testenv.Program(t, "server")
+	t.Setenv(auth.TokenVariable, "token")
 	p := startCommand(t, exec.CommandContext(t.Context(), program, "--id", "n1", "--listen", "127.0.0.1:0", "--data", filepath.Join(t.TempDir(), "data"), "--topology", topo))
 	transfer, err := protobuf.Marshal(&pb.TransactionRequest{Epoch: 1, ClientId: 1, Timestamp: 1, Transfer: &pb.Transfer{From: 1, To: 2, Amount: 1}})
 	if err != nil {
@@ -76,6 +79,7 @@ func TestManyLargeCalls(t *testing.T) {
 	request := nested(1, transfer)
 	ctx, cancel := context.WithTimeout(t.Context(), 6*testTimeout)
 	defer cancel()
+	ctx = metadata.AppendToOutgoingContext(ctx, "paxbank-control-token", "token")
 	for _, c := range []struct {
 		method string
 		body   []byte

@@ -127,7 +127,8 @@ One node of the bank. Without --topology it waits until it is configured over gR
   --log-json        log JSON lines
   --version         print the version
 
-Calls of Control need the token in PAXBANK_CONTROL_TOKEN, if it is set.
+Calls of Control need the token in PAXBANK_CONTROL_TOKEN, if it is set. With
+--topology, and neither that token nor --tls, Control answers only Status.
 server certificates creates a test authority in DIR, and below it a directory for
 --tls for every node (without a topology, those of the default bank) and for the
 client.
@@ -367,7 +368,11 @@ func run(args []string, stderr io.Writer) (err error) {
 		}
 	}
 	refused := func(err error) { log.Warn(err.Error()) }
-	server := grpc.NewServer(append(service.ServerOptions(), auth.ServerOptions(o.id, identity, token, refused)...)...)
+	checks := auth.ServerOptions(o.id, identity, token, refused)
+	if topo != nil && checks == nil {
+		checks = append(checks, auth.OnlyStatus(o.id))
+	}
+	server := grpc.NewServer(append(service.ServerOptions(), checks...)...)
 	node.Register(server)
 	served := make(chan error, 1)
 	go func() { served <- server.Serve(service.Listen(listener)) }()

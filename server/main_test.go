@@ -21,6 +21,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials/insecure"
 
+	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
 	"paxbank/internal/version"
 	pb "paxbank/proto/paxbank/v1"
@@ -346,5 +347,22 @@ func TestAFileAtThePathOfTheSocketStays(t *testing.T) {
 	_, err := serverListener("listen", "unix://"+path)
 	if text, _ := os.ReadFile(path); err == nil || !strings.Contains(err.Error(), "not a socket") || string(text) != "the only copy" {
 		t.Errorf("%v; the file has %q", err, text)
+	}
+}
+
+func TestNobodyResetsABankWithoutAToken(t *testing.T) {
+	t.Setenv(auth.TokenVariable, "")
+	p := startProcess(t, "--id", "n1", "--listen", "127.0.0.1:0", "--data", t.TempDir(), "--topology", write(t, "alone.yaml", alone))
+	ctx, control := t.Context(), pb.NewControlClient(connect(t, p.address))
+	_, reset := control.Reset(ctx, &pb.ResetRequest{Epoch: 2}, grpc.WaitForReady(true))
+	_, configure := control.Configure(ctx, &pb.ConfigureRequest{NodeId: "n1", Epoch: 2})
+	_, setLive := control.SetLive(ctx, &pb.SetLiveRequest{})
+	for _, err := range []error{reset, configure, setLive} {
+		if !strings.Contains(auth.Refusal(err), auth.TokenVariable) {
+			t.Errorf("%v, want a refusal that names the variable", err)
+		}
+	}
+	if state, err := control.Status(ctx, &pb.StatusRequest{}); err != nil || state.Epoch != 1 || !state.Live {
+		t.Errorf("%v, %v", state, err)
 	}
 }

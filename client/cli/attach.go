@@ -2,31 +2,58 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/status"
 
 	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
-	"paxbank/client/nodes/rpc"
 	"paxbank/client/nodes/session"
 	"paxbank/internal/auth"
+	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
 )
 
 // attachTimeout is how long running nodes may take to say what they hold.
 const attachTimeout = 10 * time.Second
 
-// refuseToErase returns an error if --keep-state was given for a running bank that has been used. The first
-// set of every run resets the bank, which is the opposite of what the flag's name promises.
-func refuseToErase(p *plan.Plan, access *auth.Access) error {
-	if !p.KeepStateAsked {
-		return nil
+// eraseFlag is the user's consent to lose the data of running nodes.
+type eraseFlag struct {
+	Erase bool `group:"Running nodes and TLS:" help:"Test running nodes even if their bank is in use. That erases its balances."`
+}
+
+// checkRunning returns an error unless the plans may reset the running nodes that they name.
+func (f eraseFlag) checkRunning(plans []*plan.Plan, access *auth.Access) error {
+	checked := map[string]bool{}
+	for _, p := range plans {
+		for _, set := range p.Sets {
+			nodes := set.Topology.Nodes()
+			for _, n := range nodes {
+				if n.Address == "" {
+					return usage("--attach: node %s has no address; use a --topology file with addresses", n.ID)
+				}
+			}
+			key := fmt.Sprint(nodes)
+			if f.Erase || checked[key] {
+				continue
+			}
+			checked[key] = true
+			if err := refuseToErase(set.Topology, access); err != nil {
+				return err
+			}
+		}
 	}
+	return nil
+}
+
+// refuseToErase returns an error unless every node says that it has no changed balance.
+func refuseToErase(bank *topology.Topology, access *auth.Access) error {
 	ctx, cancel := context.WithTimeout(context.Background(), attachTimeout)
 	defer cancel()
-	bank := p.Sets[0].Topology
 	if err := access.Check(ctx, bank.Nodes()); err != nil {
 		return &exitError{result.ExitNodes, err}
 	}
@@ -35,25 +62,38 @@ func refuseToErase(p *plan.Plan, access *auth.Access) error {
 		return &exitError{result.ExitNodes, err}
 	}
 	defer nodes.Close()
+
+	const advice = "Nothing was changed. If its balances may be lost, add --erase"
 	for _, n := range bank.Nodes() {
-		switch modified, err := modifiedItems(ctx, nodes, n.ID); {
-		case modified > 0:
-			return usage("--attach --keep-state: the first set would reset the running bank, and erase the balances on %s. Nothing was changed. "+
-				"To start from the initial balances and keep them from set to set, replace --keep-state by `sets: kept` in the course", n.ID)
+		state, err := nodes.Control(n.ID).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true))
+		if err != nil {
+			return &exitError{result.ExitNodes, fmt.Errorf("node %s at %s gives no status: %w", n.ID, n.Address, err)}
+		}
+		if !state.GetConfigured() {
+			continue
+		}
+		switch changed, err := hasChangedBalances(ctx, nodes.Inspect(n.ID)); {
+		case changed:
+			return usage("--attach: the bank is in use: node %s has changed balances, and a test would erase them. %s", n.ID, advice)
 		case err != nil:
-			return &exitError{result.ExitNodes, fmt.Errorf("node %s at %s does not say whether it has balances to keep: %w", n.ID, n.Address, err)}
+			return usage("--attach: a test erases the bank, and node %s does not say whether it is in use (Inspect.Database: %s). %s",
+				n.ID, status.Code(err), advice)
 		}
 	}
 	return nil
 }
 
-// modifiedItems returns how many items a node lists as modified.
-func modifiedItems(ctx context.Context, nodes *session.Nodes, id string) (n int, err error) {
-	status, err := nodes.Control(id).Status(ctx, &pb.StatusRequest{}, grpc.WaitForReady(true))
-	if err != nil || !status.GetConfigured() {
-		return 0, err
+// hasChangedBalances reports whether a node lists any item as modified.
+func hasChangedBalances(ctx context.Context, node pb.InspectClient) (bool, error) {
+	stream, err := node.Database(ctx, &pb.DatabaseRequest{})
+	for err == nil {
+		var part *pb.DatabaseReply
+		if part, err = stream.Recv(); len(part.GetItems()) > 0 {
+			return true, nil
+		}
 	}
-	stream, err := nodes.Inspect(id).Database(ctx, &pb.DatabaseRequest{})
-	err = rpc.Drain(stream, err, func(m *pb.DatabaseReply) { n += len(m.GetItems()) })
-	return n, err
+	if errors.Is(err, io.EOF) {
+		return false, nil
+	}
+	return false, err
 }

@@ -83,7 +83,7 @@ func (c *benchCommand) run(d *cli) (int, error) {
 	if err := c.Command.Check(env); err != nil { // before a build
 		return result.ExitUsage, usage("%w", err)
 	}
-	impl, err := c.implementation(d, nil)
+	impl, err := c.implementation(d, []*plan.Plan{{Sets: []plan.Set{{Topology: env.Topology}}}})
 	if err != nil {
 		return result.ExitUsage, err
 	}

@@ -36,7 +36,7 @@ type benchConsoleFlags struct {
 var notForConsoles = []string{
 	"--transactions", "--duration", "--warmup", "--clients", "--inflight", "--rate", "--arrivals", "--unary", "--read-level", "--groups", "--reshard",
 	"--fail", "--recover", "--fault", "--deadline", "--delay", "--compare", "--sweep", "--threshold", "--serve", "--floor", "--cpuprofile", "--profile",
-	"--node-cmd", "--server", "--attach", "--early-release", "--fault-cmd", "--tls",
+	"--node-cmd", "--server", "--attach", "--erase", "--early-release", "--fault-cmd", "--tls",
 }
 
 // defaultConsoleBudget leaves the time to end the program within three minutes.

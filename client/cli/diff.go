@@ -29,6 +29,7 @@ type diffCommand struct {
 	plan.Options `group:"Test set and bank:"`
 	runFlags     `group:"How sets are run:"`
 	tlsFlag
+	eraseFlag
 	A    string `name:"a" placeholder:"\"CMD {id} {listen} {data}\"" help:"The command that starts a node of bank A. attach:FILE uses running nodes at the addresses in a topology file. Default: the reference server."`
 	B    string `name:"b" placeholder:"\"CMD {id} {listen} {data}\"" help:"The same for bank B. Default: the command in paxbank.yaml. With a stored run, B is the bank that runs now; without paxbank.yaml that is the reference server."`
 	JSON bool   `name:"json" help:"Print the comparison as JSON."`
@@ -195,7 +196,7 @@ func (c *diffCommand) print(d *cli, x *diff.Comparison) error {
 func (c *diffCommand) prepare(d *cli, s *diff.Contender) error {
 	topologyFlags, nodes := c.Options, nodeFlags{NodeCmd: s.Spec, Server: s.Spec == "" && s.Flag == "--a", tlsFlag: c.tlsFlag}
 	if file, attached := strings.CutPrefix(s.Spec, attachPrefix); attached {
-		nodes = nodeFlags{Attach: true, tlsFlag: c.tlsFlag}
+		nodes = nodeFlags{Attach: true, eraseFlag: c.eraseFlag, tlsFlag: c.tlsFlag}
 		if len(topologyFlags.Topology)+len(topologyFlags.Bank.Args()) > 0 {
 			return usage("%s %s: the file specifies the topology; remove --topology and the size flags", s.Flag, s.Spec)
 		}

@@ -20,8 +20,9 @@ import (
 type nodeFlags struct {
 	NodeCmd string `placeholder:"\"CMD {id} {listen} {data}\"" help:"Program to start as a node. Default: the one that paxbank.yaml names, in this directory or above it, else the reference server."`
 	Server  bool   `help:"Use the reference server, even if there is a paxbank.yaml."`
-	Attach  bool   `group:"Running nodes and TLS:" help:"Use nodes that are already running, at the addresses in the topology. A run resets their bank, which erases its balances."`
-	NoBuild bool   `help:"Do not run the build command of paxbank.yaml."`
+	Attach  bool   `group:"Running nodes and TLS:" help:"Use nodes that are already running, at the addresses in the topology. A test resets their bank, so one that has changed balances is refused."`
+	eraseFlag
+	NoBuild bool `help:"Do not run the build command of paxbank.yaml."`
 	// EarlyRelease is passed on to the server.
 	EarlyRelease bool `help:"Use the reference server with --early-release. It then unlocks and answers a cross-shard transfer before the participant acknowledges the commit."`
 	// FaultCmd is for running nodes.
@@ -98,6 +99,8 @@ func (f *nodeFlags) check() error {
 	switch {
 	case f.Attach && f.NodeCmd != "":
 		return usage("--attach and --node-cmd exclude each other: nodes are either running or started by paxbank")
+	case f.Erase && !f.Attach:
+		return usage("--erase is for running nodes: add --attach, or leave it out")
 	case f.FaultCmd != "" && !f.Attach:
 		return usage("--fault-cmd is for running nodes: add --attach, or leave it out, since paxbank kills nodes that it has started by itself")
 	case f.Server && f.namesOwnNodes():
@@ -123,18 +126,7 @@ func (f *nodeFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implemen
 	}
 	switch {
 	case f.Attach:
-		for _, p := range plans {
-			for _, s := range p.Sets {
-				for _, n := range s.Topology.Nodes() {
-					if n.Address == "" {
-						return impl, usage("--attach: node %s has no address; use a --topology file with addresses", n.ID)
-					}
-				}
-			}
-			if err := refuseToErase(p, impl.Access); err != nil {
-				return impl, err
-			}
-		}
+		return impl, f.checkRunning(plans, impl.Access)
 	case f.NodeCmd != "":
 		if impl.Command, err = launch.ParseCommand(f.NodeCmd); err != nil {
 			return impl, usage("%w", err)
@@ -168,11 +160,11 @@ func (f *nodeFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implemen
 
 // implementation returns the implementation that the flags select, with its sandbox.
 func (f *harnessFlags) implementation(d *cli, plans []*plan.Plan) (harness.Implementation, error) {
+	if err := f.checkFault(d, plans); err != nil {
+		return harness.Implementation{}, err
+	}
 	impl, err := f.nodeFlags.implementation(d, plans)
 	if err != nil {
-		return impl, err
-	}
-	if err := f.checkFault(d, plans); err != nil {
 		return impl, err
 	}
 	impl.Listen = f.Listen

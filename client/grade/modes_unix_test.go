@@ -24,7 +24,7 @@ func TestModesOfTheResults(t *testing.T) {
 		syscall.Umask(before)
 		for name, mode := range map[string]int{
 			gradebook.GradebookFile: 0o660, gradebook.ClassPageFile: 0o660, "secret": 0o660, ".lock": 0o660, "submissions": 0o777,
-			"submissions/ann/" + store.GradeFile: 0o660, "submissions/ann/" + feedback.StaffFile: 0o660, "submissions/ann/report.html": 0o666,
+			"submissions/ann/" + store.GradeFile: 0o660, "submissions/ann/" + feedback.StaffFile: 0o660, "submissions/ann/report.html": 0o660,
 			"submissions/ann/01-a": 0o770, "submissions/ann/01-a/run-1/nodes": 0o770,
 		} {
 			if info, err := os.Stat(filepath.Join(c.Dir, name)); err != nil || int(info.Mode().Perm()) != mode&^umask {

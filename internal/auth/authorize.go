@@ -54,6 +54,19 @@ func ServerOptions(node string, identity *Identity, token string, report func(er
 	return options
 }
 
+// OnlyStatus returns the option of a node that keeps a bank and cannot tell its callers apart. It refuses the calls of
+// Control that would erase or stop the bank.
+func OnlyStatus(node string) grpc.ServerOption {
+	return grpc.InTapHandle(func(ctx context.Context, call *tap.Info) (context.Context, error) {
+		if !strings.HasPrefix(call.FullMethodName, controlPrefix) || call.FullMethodName == statusMethod {
+			return ctx, nil
+		}
+		return ctx, status.Errorf(codes.PermissionDenied,
+			"%s was started with --topology, and lets nobody reset or stop its bank: set %s to the same secret for the nodes and the caller, or use --tls",
+			node, TokenVariable)
+	})
+}
+
 // OncePerMinute returns a function that passes the first error to report, and later ones at
 // most once per minute: a refused peer tries again at once.
 func OncePerMinute(report func(error)) func(error) {

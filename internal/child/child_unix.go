@@ -20,7 +20,7 @@ func attributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: tr
 func (p *Process) Start() error { return p.cmd.Start() }
 
 // StartBound is Start for processes that must not outlive this one, even if it is killed. The caller
-// has to call Kill.
+// has to call Kill or Unbind.
 func (p *Process) StartBound() error {
 	// A shell reads the program's ID, and kills its group when the pipe from this process is closed.
 	watcher := exec.Command("/bin/sh", "-c", `read id || exit; read end; kill -9 "-$id"`)
@@ -45,8 +45,15 @@ func (p *Process) StartBound() error {
 // Signal sends a signal to all processes. An error means that none is left.
 func (p *Process) Signal(sig syscall.Signal) error {
 	err := syscall.Kill(-p.cmd.Process.Pid, sig)
-	if p.watcher != nil && sig == syscall.SIGKILL {
-		_ = p.watcher.Kill() // it may have been killed before
+	if sig == syscall.SIGKILL {
+		p.Unbind()
 	}
 	return err
+}
+
+// Unbind lets what is left of a program of StartBound outlive this process.
+func (p *Process) Unbind() {
+	if p.watcher != nil {
+		_ = p.watcher.Kill() // it may have been killed before
+	}
 }

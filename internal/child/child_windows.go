@@ -84,6 +84,9 @@ func (p *Process) findProgram() {
 // StartBound is Start: no process of a job outlives this one.
 func (p *Process) StartBound() error { return p.Start() }
 
+// Unbind does nothing, since a process cannot leave its job.
+func (p *Process) Unbind() {}
+
 // Signal sends what Windows has of signals: Ctrl-Break, which Go programs see as
 // os.Interrupt, for SIGTERM and SIGINT, and the end for SIGKILL.
 func (p *Process) Signal(sig syscall.Signal) error {

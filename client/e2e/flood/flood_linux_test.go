@@ -132,7 +132,7 @@ func TestFloods(t *testing.T) {
 				deadline = "1s"
 			}
 			began := time.Now()
-			output, code, memory := measured(t, highWater, "run", set, "--topology", topologyFile, "--attach", "--results", filepath.Join(dir, "results"), "--deadline", deadline)
+			output, code, memory := measured(t, highWater, "run", set, "--topology", topologyFile, "--attach", "--erase", "--results", filepath.Join(dir, "results"), "--deadline", deadline)
 			t.Logf("%d MiB, %s, exit code %d, %d bytes printed", memory>>20, time.Since(began).Round(time.Millisecond), code, len(output))
 			if memory > mostMemory {
 				t.Errorf("the driver took %d MiB", memory>>20)

@@ -73,7 +73,7 @@ func (s *Options) buildBanks(p *Plan, c *choices, own course.Bank) error {
 	c.answer = setting.Decide(setting.Question{Files: c.said})
 
 	p.said = c.said
-	p.KeepState, p.KeepStateAsked = c.answer.Kept(), c.said.BankFlags.Kept()
+	p.KeepState = c.answer.Kept()
 	p.Order, p.Semantics = c.course.Order, c.course.Semantics
 	p.Rules, p.Fault = c.course.Rules, cmp.Or(c.course.Fault, faultBeside(p))
 

@@ -30,8 +30,6 @@ type Plan struct {
 	Course string
 	// KeepState: balances carry over from set to set.
 	KeepState bool
-	// KeepStateAsked: the flag says so, and not only the course.
-	KeepStateAsked bool
 	// Order and Semantics are those of the course; "" if it has none. Flags come before them.
 	Order, Semantics string
 	Rules            outcome.Rules // of the course

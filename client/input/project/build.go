@@ -40,7 +40,8 @@ func Build(ctx context.Context, file, command, dir string) error {
 	cmd.Dir, cmd.Stdout, cmd.Stderr = dir, out, out
 	build := child.New(cmd)
 	cmd.Cancel, cmd.WaitDelay = build.Terminate, buildGrace
-	if err = build.Start(); err == nil {
+	if err = build.StartBound(); err == nil {
+		defer build.Unbind() // a build may leave a daemon for the next one
 		err = cmd.Wait()
 		if timed.Err() != nil {
 			build.Kill()

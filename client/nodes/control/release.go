@@ -7,7 +7,9 @@ import (
 	"slices"
 
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
 
 	"paxbank/client/nodes/rpc"
 	"paxbank/client/support/escape"
@@ -47,7 +49,8 @@ func (r nodeReport) usesOtherTopology() bool {
 }
 
 // Release leaves nodes that paxbank has not started as a working bank: running, connected, in one epoch, and if
-// possible with the topology that they were started with. It does nothing if paxbank has never begun to reset them.
+// possible with the topology that they were started with. They have their initial balances, so that the next test does
+// not take them for a bank in use. Release does nothing if paxbank has never begun to reset them.
 //
 // hosts restarts nodes that do not answer, and may be nil. proxied says that the nodes were given the addresses of a
 // proxy. Release takes no context, since it must also work after an interrupt, even in the middle of a reset.
@@ -67,7 +70,10 @@ func (b *Bank) Release(hosts Restarter, proxied bool) error {
 		return nil // there never was a bank
 	}
 
-	reconnectErr := b.reconnect(ctx, ids, reports, proxied)
+	reconnectErr := b.reconnect(ctx, ids, reports, proxied, unreachableErr == nil)
+	if status.Code(reconnectErr) == codes.PermissionDenied {
+		return nil // the nodes have refused the test too, and its error says why
+	}
 	rosterErr := b.SendRoster(ctx, ids, &pb.Roster{Live: ids}) // some banks must be told which nodes are live
 	if err := cmp.Or(unreachableErr, reconnectErr, rosterErr); err != nil {
 		const message = "not all nodes could be connected again, so restart them before you use the bank: %s"
@@ -78,7 +84,7 @@ func (b *Bank) Release(hosts Restarter, proxied bool) error {
 
 // reconnect brings all nodes to one epoch and one topology without a proxy, and makes them live. reports has what each
 // node has said about itself. proxied says that the nodes were given the addresses of a proxy.
-func (b *Bank) reconnect(ctx context.Context, ids []string, reports []nodeReport, proxied bool) error {
+func (b *Bank) reconnect(ctx context.Context, ids []string, reports []nodeReport, proxied, allAnswer bool) error {
 	epoch := b.Begun // the epoch of the last reset that paxbank has begun
 	for _, report := range reports {
 		epoch = max(epoch, report.status.GetEpoch())
@@ -91,9 +97,11 @@ func (b *Bank) reconnect(ctx context.Context, ids []string, reports []nodeReport
 		newTopology = pbconv.TopologyToProto(b.Topology)
 	}
 
-	// The data of one topology does not fit another, so a change needs a new epoch.
+	// The data of one topology does not fit another, so a change needs a new epoch. Otherwise a node that does not
+	// answer must find the others in its epoch when it comes back.
 	topologyChanges := returnToOwn && slices.ContainsFunc(reports, nodeReport.usesOtherTopology)
-	if topologyChanges {
+	beginsAnew := allAnswer || topologyChanges
+	if beginsAnew {
 		epoch++
 	}
 
@@ -102,7 +110,7 @@ func (b *Bank) reconnect(ctx context.Context, ids []string, reports []nodeReport
 		// epoch than the chosen one. Existing is false only if that epoch was created above.
 		isInOtherEpoch := reports[i].status.GetEpoch() != epoch
 		if proxied || returnToOwn || isInOtherEpoch {
-			request := &pb.ConfigureRequest{NodeId: id, Topology: newTopology, Epoch: epoch, Existing: !topologyChanges}
+			request := &pb.ConfigureRequest{NodeId: id, Topology: newTopology, Epoch: epoch, Existing: !beginsAnew}
 			if _, err := b.Node(id).Configure(ctx, request); err != nil {
 				return fmt.Errorf("node %s: Configure: %w", id, err)
 			}
@@ -135,9 +143,9 @@ func (b *Bank) askForReport(ctx context.Context, id string, waitForConnection bo
 
 	var header metadata.MD
 	options := []grpc.CallOption{grpc.WaitForReady(waitForConnection), grpc.Header(&header)}
-	status, err := b.Node(id).Status(ctx, &pb.StatusRequest{}, options...)
+	reply, err := b.Node(id).Status(ctx, &pb.StatusRequest{}, options...)
 	if err != nil {
 		return nodeReport{}, fmt.Errorf("node %s: Status: %w", id, err)
 	}
-	return nodeReport{status: status, ownFingerprint: header.Get(grpcopts.OwnTopology)}, nil
+	return nodeReport{status: reply, ownFingerprint: header.Get(grpcopts.OwnTopology)}, nil
 }

@@ -70,11 +70,11 @@ func TestRelease(t *testing.T) {
 		epoch, topology uint64
 	}{
 		"untouched":             {0, otherFile, otherFile, 5, ofRun},
-		"failed and stopped":    {5, plain, leftNode{epoch: 5, topology: ofRun, down: true}, 5, ofRun},
-		"half of a reset":       {5, plain, leftNode{epoch: 4, topology: ofFile}, 5, ofRun},
-		"the same topology":     {5, sameFile, sameFile, 5, ofRun},
+		"failed and stopped":    {5, plain, leftNode{epoch: 5, topology: ofRun, down: true}, 6, ofRun},
+		"half of a reset":       {5, plain, leftNode{epoch: 4, topology: ofFile}, 6, ofRun},
+		"the same topology":     {5, sameFile, sameFile, 6, ofRun},
 		"another topology":      {5, otherFile, otherFile, 6, ofFile},
-		"only one could return": {5, otherFile, plain, 5, ofRun},
+		"only one could return": {5, otherFile, plain, 6, ofRun},
 	} {
 		nodes := leftNodes{"n1": &c.n1, "n2": &c.n2}
 		b := &Bank{Topology: topo, Begun: c.begun, StatusTimeout: time.Second, Node: func(id string) pb.ControlClient { return nodes[id] }}

@@ -1,11 +1,11 @@
 package launch
 
 import (
-	"fmt"
+	"errors"
 	"os/exec"
-	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
@@ -58,40 +58,22 @@ type plain struct {
 	killed sync.Once
 }
 
-// spawner starts processes from one OS thread that lives as long as they do. The kernel
-// sends a child its parent-death signal when the thread that started it ends (prctl(2),
-// PR_SET_PDEATHSIG), and Go may end any other thread.
+// spawner starts processes that end with this one, even if it is killed.
 type spawner struct {
-	env  []string // of the processes
-	dir  string   // in which they start
-	work chan func()
-	done chan struct{}
-	once sync.Once
+	env    []string // of the processes
+	dir    string   // in which they start
+	closed atomic.Bool
 }
 
-func newSpawner(env []string) *spawner {
-	s := &spawner{env: env, work: make(chan func()), done: make(chan struct{})}
-	go func() {
-		runtime.LockOSThread()
-		// Unlock at the end, when no child is left: Go destroys a thread whose goroutine
-		// ends while it is locked.
-		defer runtime.UnlockOSThread()
-		for {
-			select {
-			case f := <-s.work:
-				f()
-			case <-s.done:
-				return
-			}
-		}
-	}()
-	return s
-}
+func newSpawner(env []string) *spawner { return &spawner{env: env} }
 
-func (s *spawner) close() { s.once.Do(func() { close(s.done) }) }
+func (s *spawner) close() { s.closed.Store(true) }
 
 // start starts a program in its own process group and appends its output to the file log.
 func (s *spawner) start(args []string, log string) (process, error) {
+	if s.closed.Load() {
+		return nil, errors.New("the nodes are being stopped")
+	}
 	out, err := openOutput(log, !isOwn(args)) // our own server writes each line at once anyway
 	if err != nil {
 		return nil, err
@@ -102,14 +84,7 @@ func (s *spawner) start(args []string, log string) (process, error) {
 	// With its own process group, a node does not receive Ctrl-C from the terminal: this
 	// program does, and stops the nodes in order. Children of a node are killed with it.
 	p := &plain{cmd: cmd, all: child.New(cmd), done: make(chan struct{})}
-	started := make(chan error, 1)
-	select {
-	case s.work <- func() { started <- p.startBound() }:
-	case <-s.done:
-		out.close()
-		return nil, fmt.Errorf("the nodes are being stopped")
-	}
-	if err := <-started; err != nil {
+	if err := p.all.StartBound(); err != nil {
 		out.close()
 		return nil, err
 	}
