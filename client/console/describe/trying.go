@@ -54,11 +54,35 @@ type finding struct {
 	obstacle error // or nil
 	// prompts: the recipe's client waits for input. With an obstacle, its servers were not seen.
 	prompts bool
+	// doubtful are the modules that the obstacle misses, and that were not installed.
+	doubtful []string
 }
 
-// search tries recipes until one works. It changes nothing in the draft.
+// search tries recipes until one works. It changes nothing in the draft. Only a person can let it install a package
+// that paxbank does not know.
 func (s *Sitting) search(ctx context.Context) finding {
+	for approved := []string(nil); ; {
+		found := s.searchWith(ctx, approved)
+		if found.doubtful == nil || !s.Keyboard.Person || ctx.Err() != nil {
+			return found
+		}
+		s.say(s.Out, "%s", mayBeForgotten(found.doubtful))
+		question := fmt.Sprintf("Run `pip install %s`, and try again?", strings.Join(found.doubtful, " "))
+		if agreed, _ := s.Keyboard.Agrees(ctx, s.Out, question); !agreed { // no answer is no consent
+			return found
+		}
+		approved = append(approved, found.doubtful...)
+	}
+}
+
+func mayBeForgotten(modules []string) string {
+	return fmt.Sprintf("The project imports %s, and lists no such package. A file such as %s.py may have been forgotten. "+
+		"A package of that name could be a stranger's.", strings.Join(modules, ", "), modules[0])
+}
+
+func (s *Sitting) searchWith(ctx context.Context, approved []string) finding {
 	search := s.Source.Search(s.known()...)
+	search.Approve(approved)
 	r, more := search.Next()
 	if !more {
 		s.say(s.Out, "paxbank has found no program in %s that it could try to start.", escape.Text(s.Name))
@@ -119,7 +143,7 @@ func (s *Sitting) obstacleOf(search *recipe.Search, last recipe.Recipe) finding 
 	if failure.Err == nil {
 		r = last
 	}
-	return finding{recipe: s.withGiven(r), obstacle: failure.Err, prompts: failure.NoServers}
+	return finding{recipe: s.withGiven(r), obstacle: failure.Err, prompts: failure.NoServers, doubtful: failure.Doubtful}
 }
 
 // simplest returns a recipe that has worked, without its servers if the client brings up as many by itself. Both sets
@@ -156,6 +180,9 @@ func (s *Sitting) showObstacle(f finding) {
 	s.say(s.Out, "\n%s", heading)
 	s.showRecipe(f.recipe, recipe.Recipe{})
 	s.showFailure(f.obstacle)
+	if f.doubtful != nil {
+		s.say(s.Out, "%s\n", mayBeForgotten(f.doubtful))
+	}
 }
 
 // usual returns the commands that the suite or the project's paxbank.yaml have.

@@ -53,7 +53,8 @@ func (e *modulesError) Unwrap() error { return e.error }
 
 func (e *modulesError) Error() string {
 	list := strings.Join(e.packages, " ")
-	return fmt.Sprintf("%v\nThe project imports what is not installed: %s. If these are packages, let its build run "+
+	return fmt.Sprintf("%v\nThe project imports what is not installed: %s. A file of that name may have been forgotten. "+
+		"If these are packages, let its build run "+
 		"`pip install %s`, or add them to `python_packages` in the suite. In a class, both need --fetch.",
 		e.error, list, list)
 }

@@ -27,6 +27,6 @@
 //
 // The client, the servers and a relay are told apart by their names, and by which of them reads the keyboard. After a
 // failure, the search changes the arguments or the working directory of the process that has failed. If that lacks a
-// Python package or a folder for its files, the build gets pip install or mkdir. The commands of the README come last,
+// known Python package or a folder for its files, the build gets pip install or mkdir. The commands of the README come last,
 // in their order.
 package recipe

@@ -355,6 +355,8 @@ func TestABuildFailsOnlyOnce(t *testing.T) {
 func TestTheBuildSuppliesWhatIsMissing(t *testing.T) {
 	for output, want := range map[string]string{
 		"No module named 'yaml'":                       "pip install PyYAML",
+		"No module named 'helpers'":                    "",
+		"No module named 'numpy'":                      "pip install numpy",
 		"No module named 'ledger'":                     "",
 		"No module named 'bank_pb2'":                   "",
 		"No such file or directory: 'state//n1.json'":  "mkdir -p state",
@@ -413,6 +415,27 @@ func TestCommandsForAPerson(t *testing.T) {
 	} {
 		if got := (files{"README.md": readme, "client/run.sh": ""}).project().Commands(installed); !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAnUnknownModuleIsInstalledOnlyIfListedOrApproved(t *testing.T) {
+	for _, c := range []struct {
+		file, text string
+		approved   []string
+		installs   bool
+	}{
+		{"README.md", "The helpers are in helpers.py.\npip install helpers-more", nil, false},
+		{"README.md", "Run `pip install helpers` first.", nil, true},
+		{"docs/requirements.txt", "helpers>=1\n", nil, true},
+		{"README.md", "", []string{"helpers"}, true},
+	} {
+		s := files{"client.py": pyClient, c.file: c.text}.project().Search()
+		s.Approve(c.approved)
+		tried, _ := search(s, func(Recipe) (int, string) { return 0, "No module named 'helpers'" })
+		installs := slices.ContainsFunc(tried, func(r Recipe) bool { return strings.Contains(r.Build, "pip install helpers") })
+		if _, f := s.Obstacle(); installs != c.installs || slices.Contains(f.Doubtful, "helpers") == c.installs {
+			t.Errorf("%v: doubts %q after %q", c, f.Doubtful, tried)
 		}
 	}
 }

@@ -39,6 +39,8 @@ type Failure struct {
 	Seen      int
 	// Final: other commands would fail in the same way.
 	Final bool
+	// Doubtful are missing modules of Python that the search does not install. It sets them itself.
+	Doubtful []string
 	// Err is for the caller.
 	Err error
 }
@@ -61,7 +63,7 @@ func (a *attempt) weight() int {
 		return -1
 	}
 	f := a.failure
-	isReal := f.Step == BuildStep || !wrongCommand.MatchString(f.Output)
+	isReal := f.Step == BuildStep || f.Doubtful != nil || !wrongCommand.MatchString(f.Output)
 	// A try that has reached the prompt beats all others, and the more it has brought up the better.
 	progress := 4 + f.Seen + len(a.recipe.Starts())
 	return points(2, isReal) + points(1, f.Step != BuildStep) + points(progress, f.NoServers)
@@ -98,6 +100,9 @@ func (p *Project) Search(known ...Recipe) *Search {
 	}
 	return s
 }
+
+// Approve lets the search install packages that it would doubt.
+func (s *Search) Approve(modules []string) { s.supplies.approved = modules }
 
 func planOf(r Recipe) plan {
 	known := plan{toolchain: toolchain{root: ".", build: r.Build}}
@@ -164,6 +169,7 @@ func inTurn(steps []string) string { return strings.Join(distinct(nonEmpty(steps
 
 // Failed takes the failure of the recipe that Next has returned.
 func (s *Search) Failed(f Failure) {
+	_, f.Doubtful = s.project.missingPackages(f.Output, s.supplies.approved)
 	s.last = &attempt{s.recipe(s.plans[0]), f}
 	if f.Final {
 		s.obstacle, s.plans = s.last, nil

@@ -15,6 +15,8 @@ type supplies struct {
 	packages []string
 	// folders were empty or ignored, so the archive does not have them.
 	folders []string
+	// approved are packages to which a person has agreed.
+	approved []string
 }
 
 // maxSupplies ends the search for a program that makes up a new name at each start.
@@ -35,7 +37,8 @@ func (s *supplies) steps() (all []string) {
 func (s *supplies) add(p *Project, dir, output string) bool {
 	before := len(s.packages) + len(s.folders)
 	if before < maxSupplies {
-		s.packages = distinct(append(s.packages, p.missingPackages(output)...))
+		packages, _ := p.missingPackages(output, s.approved)
+		s.packages = distinct(append(s.packages, packages...))
 		s.folders = distinct(append(s.folders, p.missingFolders(dir, output)...))
 	}
 	return len(s.packages)+len(s.folders) > before
@@ -49,16 +52,39 @@ var packageOf = map[string]string{
 	"dotenv": "python-dotenv", "Crypto": "pycryptodome", "mysql": "mysql-connector-python",
 }
 
-// missingPackages leaves out the project's own modules. They are missing because of the working directory, and a
-// package of that name would be a stranger's.
-func (p *Project) missingPackages(output string) (all []string) {
+// wellKnown are the usual modules whose package has the same name.
+var wellKnown = strings.Fields(`aiohttp colorama cryptography fastapi flask matplotlib msgpack numpy openpyxl pandas
+	prettytable psutil pymongo redis requests rich sqlalchemy tabulate termcolor tinydb tqdm uvicorn websockets`)
+
+// requirementsFile is where a project declares its packages.
+var requirementsFile = regexp.MustCompile(`(?i)(^|/)(requirements[^/]*\.txt|pyproject\.toml|Pipfile)$`)
+
+// missingPackages returns the packages for the modules that an output misses. A module that is neither well known,
+// listed nor approved is doubtful: its file may have been forgotten, and a package of that name would be a stranger's.
+// The project's own modules are left out, since they are missing because of the working directory.
+func (p *Project) missingPackages(output string, approved []string) (packages, doubtful []string) {
 	for _, module := range captures(missingModule, output) {
 		own := regexp.MustCompile(`(?:^|/)` + module + `(?:/|\.py$)`)
-		if len(p.matching(own)) == 0 && !strings.Contains(module, "_pb2") {
-			all = append(all, cmp.Or(packageOf[module], module))
+		name := cmp.Or(packageOf[module], module)
+		switch {
+		case len(p.matching(own)) > 0 || strings.Contains(module, "_pb2"):
+		case name != module || slices.Contains(wellKnown, module) || slices.Contains(approved, module) || p.lists(module):
+			packages = append(packages, name)
+		default:
+			doubtful = append(doubtful, module)
 		}
 	}
-	return all
+	return packages, distinct(doubtful)
+}
+
+// lists reports whether a file of requirements names a package, or a README installs it.
+func (p *Project) lists(name string) bool {
+	required := regexp.MustCompile(`(?im)^\s*["']?` + name + `\s*($|["'=<>~!\[;])`)
+	installed := regexp.MustCompile(`(?im)pip3? +install\b.* ` + name + `($|[^\w./-])`)
+	return slices.ContainsFunc(p.files, func(file string) bool {
+		return requirementsFile.MatchString(file) && required.MatchString(p.text[file]) ||
+			isReadme(file) && installed.MatchString(p.text[file])
+	})
 }
 
 // missingFile is the error of Python, of Go, or of Java.

@@ -84,7 +84,7 @@ func (c *Copy) openSupplier(ctx context.Context) (*deps.Supplier, error) {
 		Owners:  []string{"name " + c.Name, "content " + c.Files.Hash},
 		Scratch: c.ClassScratch,
 		Build:   c.Commands.Build, Start: c.startText(),
-		PythonPackages: c.Suite.PythonPackages, Downloads: c.Suite.Downloads, Fetch: c.Fetch, Policy: *policy,
+		PythonPackages: c.Suite.PythonPackages, Downloads: c.Suite.Downloads, Logins: c.Suite.Logins, Fetch: c.Fetch, Policy: *policy,
 		Timeout: machine.Scaled(FetchLimit, c.Factor), Log: filepath.Join(c.Logs, "fetch.log"), Progress: c.Progress,
 	}
 	if c.Dependencies != "" {

@@ -38,7 +38,7 @@ func (c *class) setMachine(settings files) {
 
 // sourcesFor describes the sources of a registry, or the error.
 func sourcesFor(ctx context.Context, url string) (text string) {
-	for _, r := range registries(ctx, []string{url}) {
+	for _, r := range registries(ctx, []string{url}, []string{"m.test"}) {
 		if r.URLs[0] != url {
 			continue
 		}
@@ -167,4 +167,21 @@ func TestProxyOfAToolReplacesThatOfTheSystem(t *testing.T) {
 			t.Errorf("with an exception for %s the proxy is %v (%v), want %s", noProxy, got, err, want)
 		}
 	}
+}
+
+func TestAMirrorGetsALoginOnlyIfTheSuiteNamesIt(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, password, _ := r.BasicAuth(); password != "invented" {
+			w.WriteHeader(http.StatusUnauthorized)
+			return
+		}
+		io.WriteString(w, `{"name": "answer 42"}`)
+	}))
+	defer server.Close()
+	c := newClass(t, "curl", "npm")
+	c.setMachine(files{".npmrc": "registry = " + server.URL, ".netrc": "machine 127.0.0.1 login staff password invented"})
+	const build = "curl -s " + npmURL + "/answer"
+	c.expect(c.try("ann", files{"a": ""}, true, build, ""), "`logins: [127.0.0.1]`", "")
+	c.Logins = []string{"127.0.0.1"}
+	c.expect(c.try("ann", files{"a": ""}, true, build, ""), "answer 42", "")
 }

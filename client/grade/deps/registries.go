@@ -39,16 +39,19 @@ func extraIndexURL(i int) string { return fmt.Sprintf("https://extra-index-%d.in
 type sources = func() ([]gate.Source, error)
 
 // registries returns all that builds may download from. The machine's settings are read when a build needs them.
-func registries(ctx context.Context, downloads []string) []gate.Registry {
+func registries(ctx context.Context, downloads, logins []string) []gate.Registry {
 	asking := func(read func(context.Context) ([]gate.Source, error)) sources {
-		return func() ([]gate.Source, error) { return read(ctx) }
+		return func() ([]gate.Source, error) {
+			list, err := read(ctx)
+			return withNamedLogins(list, logins), err
+		}
 	}
 	all := []gate.Registry{
 		{Protocol: gate.Go, URLs: []string{goURL}, Sources: asking(goProxies)},
 		{Protocol: gate.Npm, URLs: []string{npmURL, yarnURL}, Sources: asking(npmRegistries)},
 		{Protocol: gate.Maven, URLs: []string{mavenURL, "https://repo1.maven.org/maven2"}, Sources: asking(mavenCentral)},
 		{Protocol: gate.Maven, URLs: []string{pluginsURL}, Sources: asking(gradlePlugins)},
-		{Protocol: gate.Cargo, URLs: []string{cratesURL}, Sources: cargoIndex},
+		{Protocol: gate.Cargo, URLs: []string{cratesURL}, Sources: asking(func(context.Context) ([]gate.Source, error) { return cargoIndex() })},
 	}
 	indexes, indexURLs := sync.OnceValues(asking(pythonIndexes)), []string{pypiURL}
 	for i := range maxExtraIndexes {
@@ -61,7 +64,7 @@ func registries(ctx context.Context, downloads []string) []gate.Registry {
 		}
 		all = append(all, gate.Registry{Protocol: gate.PyPI, URLs: []string{name}, Sources: one})
 	}
-	files := func() ([]gate.Source, error) { return pypiFiles(ctx, indexes) }
+	files := asking(func(ctx context.Context) ([]gate.Source, error) { return pypiFiles(ctx, indexes) })
 	all = append(all, gate.Registry{
 		Protocol: gate.Files, URLs: []string{pypiFilesURL}, Sources: files, Indexes: indexURLs,
 	})
@@ -70,6 +73,26 @@ func registries(ctx context.Context, downloads []string) []gate.Registry {
 		all = append(all, gate.Registry{Protocol: gate.Other, URLs: []string{address}, Sources: itself})
 	}
 	return all
+}
+
+// withNamedLogins leaves a login only to the mirrors whose host the suite names. The machine's logins are a person's
+// own, and may read more than students should.
+func withNamedLogins(mirrors []gate.Source, hosts []string) []gate.Source {
+	for i := range mirrors {
+		m := &mirrors[i]
+		hasCertificate := m.TLS != nil && m.TLS.Certificates != nil
+		isNamed := slices.ContainsFunc(hosts, func(host string) bool { return strings.EqualFold(host, m.URL.Hostname()) })
+		if isNamed || m.Authorization == "" && !hasCertificate {
+			continue
+		}
+		line := fmt.Sprintf("`logins: [%s]`", strings.Join(append(slices.Clone(hosts), m.URL.Hostname()), ", "))
+		m.Anonymous, m.LoginSetting = true, "if builds may read all that your login there can, put this line into the suite: "+line
+		if hasCertificate {
+			m.TLS.Certificates = nil
+			m.CertificateSetting += ", or send yours with " + line + " in the suite"
+		}
+	}
+	return mirrors
 }
 
 // extraIndexes returns the further indexes of pip that a build gets.

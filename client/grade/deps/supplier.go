@@ -38,6 +38,8 @@ type Request struct {
 	PythonPackages []string
 	// Downloads are URLs that builds may fetch besides those of the registries.
 	Downloads []string
+	// Logins are the hosts of the mirrors at which builds download with this machine's login.
+	Logins []string
 	// Fetch permits downloads. Without it, a build gets only what was fetched for the submission before.
 	Fetch  bool
 	Policy sandbox.Policy
@@ -71,7 +73,7 @@ func Open(ctx context.Context, r Request) (*Supplier, error) {
 	r.Fetch = r.Fetch && r.Store != ""
 	s := &Supplier{Request: r, log: &lazyFile{name: r.Log}}
 	config := gate.Config{
-		Owners: r.Owners, Fetch: r.Fetch, Registries: registries(ctx, r.Downloads), Log: s.log,
+		Owners: r.Owners, Fetch: r.Fetch, Registries: registries(ctx, r.Downloads, r.Logins), Log: s.log,
 		Limits: gate.Limits{Bytes: maxBytes, Requests: maxRequests, Time: r.Timeout},
 	}
 	if r.Fetch {

@@ -130,7 +130,8 @@ var changes = []struct {
 	{"tools", setup{}, top("tools", "[tool]"), runsAgain},
 	{"python_packages", setup{}, top("python_packages", "[grpcio]"), runsAgain},
 	{"downloads", setup{}, top("downloads", "[https://example.org/x]"), runsAgain},
-	// These two decide only about builds that have no score, which every grading tries again.
+	// These decide only about builds that have no score, which every grading tries again.
+	{"logins", setup{}, top("logins", "[example.org]"), independent},
 	{"versions", setup{}, top("versions", "{java: 17}"), independent},
 	{"failed_builds", setup{}, top("failed_builds", "zero"), independent},
 	{"limits", setup{}, top("limits", "{memory: 64MiB}"), runsAgain},

@@ -28,6 +28,8 @@ func (s *Suite) Mentions() string {
 type Building struct {
 	// Downloads are URLs below which builds may fetch, besides those of the registries.
 	Downloads []string `json:",omitempty"`
+	// Logins are the hosts of the mirrors that get this machine's login. They decide only about failed builds.
+	Logins []string `json:"-"`
 	// Versions are those that the class was told to write for, by language. They decide only about failed builds.
 	Versions map[string]string `json:"-"`
 	// FailedBuilds is FailedBuildsZero if every failed build gets 0 that lacked nothing.
@@ -43,11 +45,12 @@ var versionForms = map[string]string{"go": "1.26", "java": "17", "python": "3.11
 var versionNumber = regexp.MustCompile(`^\d+(\.\d+)*$`)
 
 // buildingFields are the fields of the file that building reads.
-var buildingFields = []string{"python_packages", "downloads", "versions", "failed_builds"}
+var buildingFields = []string{"python_packages", "downloads", "logins", "versions", "failed_builds"}
 
 func (r *suiteReader) building(f yamlfile.Fields, s *Suite) {
 	r.pythonPackages(f, s)
 	r.downloads(f, s)
+	r.logins(f, s)
 	r.versions(f, s)
 	r.Choice(f, "failed_builds", &s.FailedBuilds, "review", FailedBuildsZero)
 }
@@ -58,6 +61,18 @@ func (r *suiteReader) downloads(f yamlfile.Fields, s *Suite) {
 			r.Bad(n.Line, "downloads: this is no URL such as https://example.com/files/: %v", err)
 		}
 		s.Downloads = append(s.Downloads, n.Value)
+	}
+}
+
+// hostName matches a name or an address, without a port.
+var hostName = regexp.MustCompile(`^([\w.-]+|[0-9a-fA-F]*:[0-9a-fA-F:]*:[0-9a-fA-F]*)$`)
+
+func (r *suiteReader) logins(f yamlfile.Fields, s *Suite) {
+	for _, n := range r.List(f["logins"], "logins") {
+		if !hostName.MatchString(n.Value) {
+			r.Bad(n.Line, "logins: write only the host of a mirror, such as mirror.example.edu")
+		}
+		s.Logins = append(s.Logins, n.Value)
 	}
 }
 

@@ -168,6 +168,8 @@ func (p *Policy) view() view {
 		return withinAny(link, v.granted) || slices.ContainsFunc(v.granted, func(path string) bool { return within(path, link) })
 	})
 	named := resolved(p.Visible)
+	logins, again := hideLogins(v.filesWithLogins(), private)
+	private = append(private, logins...)
 	slices.Sort(private)
 	for _, dir := range v.granted {
 		real, err := filepath.EvalSymlinks(dir)
@@ -178,6 +180,13 @@ func (p *Policy) view() view {
 			}
 			if inner[path] = true; !inner[filepath.Dir(path)] {
 				v.masked[filepath.Join(dir, path[len(real):])] = path
+			}
+		}
+	}
+	for _, path := range again {
+		for at, real := range v.masked {
+			if real == filepath.Dir(path) {
+				v.granted = append(v.granted, filepath.Join(at, filepath.Base(path)))
 			}
 		}
 	}

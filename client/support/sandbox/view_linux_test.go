@@ -70,3 +70,16 @@ func TestReleaseFilesAreReadable(t *testing.T) {
 		t.Errorf("%s: %s", r, text)
 	}
 }
+
+func TestLoginsOfAnInstallationAreHidden(t *testing.T) {
+	s, dir := prefixScene(t, map[string]string{
+		"a/bin/tool": "", "a/conf/m2.conf": "beside\n", "a/conf/settings.xml": "<password>" + canary + "</password>",
+		"a/etc/npmrc": "//m.test/:_authToken=" + canary, "a/pip.conf": "index-url = https://staff:" + canary + "@m.test/",
+		"b/bin/tool": "", "b/conf/settings.xml": "<!-- <password>example</password> -->\n", "b/pip.conf": "quiet = 1\n",
+	})
+	t.Setenv("PATH", os.Getenv("PATH")+":"+dir+"/a/bin:"+dir+"/b/bin")
+	_, text := s.shell(t, "cd "+dir+"; cat a/conf/m2.conf b/pip.conf b/conf/settings.xml a/conf/settings.xml a/etc/npmrc a/pip.conf")
+	if !strings.HasPrefix(text, "beside\nquiet = 1\n<!--") || strings.Contains(text, canary) {
+		t.Errorf("it printed:\n%s", text)
+	}
+}

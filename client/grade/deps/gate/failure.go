@@ -55,6 +55,8 @@ func statusFailure(response *http.Response, from Source) *failure {
 	switch {
 	case code == http.StatusNotFound || code == http.StatusGone:
 		return errAbsent
+	case from.Anonymous && (code == http.StatusUnauthorized || code == http.StatusForbidden):
+		f.why = said + "; " + from.LoginSetting
 	case code == http.StatusUnauthorized:
 		f.why = said + "; give it a valid login in " + from.LoginSetting
 	case code == http.StatusForbidden:

@@ -57,6 +57,8 @@ type Source struct {
 	URL *url.URL
 	// Authorization is the value of that header, or "". It goes only to the server of URL.
 	Authorization string
+	// Anonymous: Authorization is not sent. It is still kept out of what builds get.
+	Anonymous bool
 	// Optional lets the next source be asked after any failure, and not only after "not found".
 	Optional bool
 	// Scope is "", or a scope of npm such as @course. Its packages come from this source alone.

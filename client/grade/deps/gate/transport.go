@@ -125,7 +125,7 @@ func (g *Gate) follow(ctx context.Context, at location, header http.Header) (*ht
 // send makes one request on behalf of a source, to its own server or to another.
 func (g *Gate) send(request *http.Request, from Source) (*http.Response, error) {
 	key := transportKey{tls: from.TLS, isSource: from.serves(request.URL)}
-	if key.isSource && from.Authorization != "" {
+	if key.isSource && from.Authorization != "" && !from.Anonymous {
 		request.Header.Set("Authorization", from.Authorization)
 	}
 	proxy, err := from.proxyFor(request)
