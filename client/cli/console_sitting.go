@@ -14,6 +14,7 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
 	"paxbank/client/support/invoked"
+	"paxbank/client/support/sandbox"
 )
 
 // learning is a sitting of `console --learn` or `describe`, with its temporary files.
@@ -48,7 +49,7 @@ func (d *cli) newSitting(p *plan.Plan, project describe.Project, keyboard *opera
 	if err != nil {
 		return nil, err
 	}
-	if err := os.Chmod(dir, 0o711); err != nil { // a sandbox may run the program as another user
+	if err := (&sandbox.Policy{Mode: sandbox.Auto}).LetEnter(dir); err != nil {
 		return nil, errors.Join(err, os.Remove(dir))
 	}
 	session := operator.OptionsFor(p, nil)

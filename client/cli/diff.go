@@ -80,7 +80,10 @@ func (c *diffCommand) twoBanks(d *cli) (int, error) {
 	if err := sameTopologies(sides); err != nil {
 		return result.ExitUsage, err
 	}
-	dir, err := harness.RunDir(c.Results, c.TestSet, time.Now())
+	if err := c.checkUnused(sides[:]...); err != nil {
+		return codeOf(err), err
+	}
+	dir, err := harness.RunDir(c.Results, c.TestSet, time.Now(), sides[0].Plan.ExpectedPath)
 	if err != nil {
 		return result.ExitUsage, &exitError{result.ExitUsage, err}
 	}
@@ -155,6 +158,9 @@ func (c *diffCommand) againstStored(d *cli) (int, error) {
 	if err := diff.SameBank(stored, side.Plan); err != nil {
 		return result.ExitUsage, usage("%w", err)
 	}
+	if err := c.checkUnused(side); err != nil {
+		return codeOf(err), err
+	}
 	side.Plan.Warn(expectfile.Warnings(side.Plan, c.Order))
 	d.notes(side.Plan)
 
@@ -162,7 +168,7 @@ func (c *diffCommand) againstStored(d *cli) (int, error) {
 	defer stop()
 	o := c.runFlags.options(side.Implementation, d)
 	o.TraceLimit, o.Progress = record.TraceLimit, progressTo(d.stderr)
-	if o.Dir, err = harness.RunDir(c.Results, c.TestSet, time.Now()); err != nil {
+	if o.Dir, err = runDirFor(c.Results, side.Plan, &side.Implementation); err != nil {
 		return result.ExitUsage, usage("%w", err)
 	}
 	defer d.note("Report of the new run: %s", harness.Shown(filepath.Join(o.Dir, report.HTMLFile)))
@@ -192,11 +198,30 @@ func (c *diffCommand) print(d *cli, x *diff.Comparison) error {
 	return x.Print(d.stdout, fitting{d.stdout}.Wrap)
 }
 
+// checkUnused refuses running nodes whose bank is in use.
+func (c *diffCommand) checkUnused(sides ...*diff.Contender) error {
+	for _, s := range sides {
+		if !s.Implementation.Attach {
+			continue
+		}
+		if err := c.checkRunning([]*plan.Plan{s.Plan}, s.Implementation.Access); err != nil {
+			return inTermsOf(s, err)
+		}
+	}
+	return nil
+}
+
+// inTermsOf gives an error of `paxbank run` the flag of a side.
+func inTermsOf(s *diff.Contender, err error) error {
+	text := strings.NewReplacer("--node-cmd", s.Flag, "--attach:", s.Flag+":").Replace(err.Error())
+	return &exitError{codeOf(err), errors.New(text)}
+}
+
 // prepare reads the test set for a side and selects its nodes.
 func (c *diffCommand) prepare(d *cli, s *diff.Contender) error {
 	topologyFlags, nodes := c.Options, nodeFlags{NodeCmd: s.Spec, Server: s.Spec == "" && s.Flag == "--a", tlsFlag: c.tlsFlag}
 	if file, attached := strings.CutPrefix(s.Spec, attachPrefix); attached {
-		nodes = nodeFlags{Attach: true, eraseFlag: c.eraseFlag, tlsFlag: c.tlsFlag}
+		nodes = nodeFlags{Attach: true, eraseFlag: eraseFlag{Erase: true}, tlsFlag: c.tlsFlag} // checkUnused comes later
 		if len(topologyFlags.Topology)+len(topologyFlags.Bank.Args()) > 0 {
 			return usage("%s %s: the file specifies the topology; remove --topology and the size flags", s.Flag, s.Spec)
 		}
@@ -212,9 +237,7 @@ func (c *diffCommand) prepare(d *cli, s *diff.Contender) error {
 	s.Plan = plans[0]
 	d.noteRecordedBank(s.Plan)
 	if s.Implementation, err = nodes.implementation(d, plans); err != nil {
-		// The errors are those of client run, which names other flags.
-		text := strings.ReplaceAll(err.Error(), "--node-cmd", s.Flag)
-		return &exitError{codeOf(err), errors.New(strings.ReplaceAll(text, "--attach:", s.Flag+":"))}
+		return inTermsOf(s, err)
 	}
 	s.Spec = cmp.Or(s.Spec, s.Implementation.Name) // of paxbank.yaml
 	return nil

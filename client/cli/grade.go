@@ -70,6 +70,11 @@ func (c *gradeCommand) run(d *cli) (int, error) {
 	if err := c.checkFlags(jobs, len(submissions), o.Fetch); err != nil {
 		return result.ExitUsage, err
 	}
+	if runs := len(submissions) > 0 || c.Check; runs {
+		if err := suite.CheckRunnable(); err != nil {
+			return result.ExitUsage, &exitError{result.ExitUsage, err}
+		}
+	}
 	if err := d.keep(c.Gradescope); err != nil {
 		return result.ExitUsage, err
 	}

@@ -49,7 +49,7 @@ func (c *runCommand) checkRepeat() (repeat.Budget, error) {
 // or nodes that cannot be started, end the series; the results so far are printed and
 // written.
 func (c *runCommand) runRepeated(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation, budget repeat.Budget) (int, error) {
-	dir, err := newRunDir(c.Results, p.Path, &impl)
+	dir, err := newRunDir(c.Results, p, &impl)
 	if err != nil {
 		return result.ExitUsage, &exitError{result.ExitUsage, err}
 	}

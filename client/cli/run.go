@@ -114,7 +114,7 @@ func (c *runCommand) run(d *cli) (int, error) {
 // runPlan runs one test set and returns its exit code. In all cases it stops the nodes
 // that it started and writes the results so far.
 func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation, began time.Time, grades *[]*report.Grade) (code int, quit bool, err error) {
-	dir, err := newRunDir(c.Results, p.Path, &impl)
+	dir, err := newRunDir(c.Results, p, &impl)
 	if err != nil {
 		return result.ExitUsage, false, &exitError{result.ExitUsage, err}
 	}

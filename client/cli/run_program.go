@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/harness"
+	"paxbank/client/input/plan"
 )
 
 // A pass says nothing about another program, so a run notes which one it has tested. The summary cannot tell: it leaves
@@ -23,8 +24,8 @@ func programID(bank *harness.Implementation) string {
 }
 
 // newRunDir creates the directory for a run of a bank.
-func newRunDir(results, testSet string, bank *harness.Implementation) (string, error) {
-	dir, err := harness.RunDir(results, testSet, time.Now())
+func newRunDir(results string, p *plan.Plan, bank *harness.Implementation) (string, error) {
+	dir, err := runDirFor(results, p, bank)
 	if err != nil {
 		return "", err
 	}
@@ -35,4 +36,13 @@ func newRunDir(results, testSet string, bank *harness.Implementation) (string, e
 func hasTested(dir string, bank *harness.Implementation) bool {
 	id, _ := os.ReadFile(filepath.Join(dir, programFile)) // a run without the file vouches for no bank
 	return string(id) == programID(bank)
+}
+
+// runDirFor creates the directory for the runs of a test set.
+func runDirFor(results string, p *plan.Plan, bank *harness.Implementation) (string, error) {
+	dir, err := harness.RunDir(results, p.Path, time.Now(), p.ExpectedPath)
+	if err != nil {
+		return "", err
+	}
+	return dir, bank.Sandbox.LetEnter(dir)
 }

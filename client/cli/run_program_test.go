@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"paxbank/client/harness"
+	"paxbank/client/input/plan"
 )
 
 func TestARunVouchesOnlyForItsOwnProgram(t *testing.T) {
@@ -19,7 +20,7 @@ func TestARunVouchesOnlyForItsOwnProgram(t *testing.T) {
 		{Name: "./bank", Command: []string{"./bank"}, WorkDir: "bob"},
 	}
 	for i := range banks {
-		dir, err := newRunDir(results, "t.csv", &banks[i])
+		dir, err := newRunDir(results, &plan.Plan{Path: "t.csv"}, &banks[i])
 		if err != nil {
 			t.Fatal(err)
 		}

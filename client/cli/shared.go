@@ -110,7 +110,11 @@ func (d *cli) plansBy(read func(string) (*plan.Plan, error), o *plan.Options, pa
 		if info, err := os.Stat(path); err == nil && info.Size() > largeFile {
 			progress("reading " + path)
 		}
-		return read(path)
+		p, err := read(path)
+		if err == nil && p.File.Ambiguous != nil {
+			return nil, p.File.Ambiguous
+		}
+		return p, err
 	}, paths)
 }
 

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -14,6 +15,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"sync/atomic"
 	"time"
 
 	"paxbank/client/harness"
@@ -58,14 +60,14 @@ func (c *viewCommand) run(d *cli) (int, error) {
 	d.idle.Store(true)
 	ctx, stop := d.interruptible()
 	defer stop()
-	address := "http://" + l.Addr().String() + "/"
-	d.note("report of %s: %s (Ctrl-C ends)", harness.Shown(dir), address)
+	site, paths := "http://"+l.Addr().String(), newSecretPaths()
+	d.note("report of %s: %s (Ctrl-C ends)", harness.Shown(dir), site+paths.page)
 	if name, args := browser(os.Getenv, exec.LookPath); name != "" {
-		if err := exec.Command(name, append(args, address)...).Start(); err != nil {
+		if err := exec.Command(name, append(args, site+paths.ticket)...).Start(); err != nil {
 			d.note("no browser was opened: %v", err)
 		}
 	}
-	return result.ExitPass, servePage(ctx, l, page)
+	return result.ExitPass, servePage(ctx, l, paths, page)
 }
 
 // reportOf returns the report of a run as one page. A run with a history is checked again, and
@@ -109,7 +111,7 @@ func (c *viewCommand) export(d *cli, dir string) (int, error) {
 	}
 	if c.Export == "-" {
 		_, err = io.Copy(d.stdout, &b)
-	} else if err = d.replace(userfile.File{Path: c.Export, Mode: 0o666}, b.Bytes()); err == nil {
+	} else if err = d.replace(userfile.File{Path: c.Export, Mode: 0o666 & userfile.Audience(filepath.Dir(c.Export), f.Name())}, b.Bytes()); err == nil {
 		d.note("traces of %d sets written to %s: open it at https://ui.perfetto.dev", len(traces), c.Export)
 	}
 	return codeOf(err), err
@@ -131,19 +133,32 @@ func listenLoopback(address string) (net.Listener, error) {
 	return l, nil
 }
 
+// secretPaths keep a page from the other users of the machine, who can all reach its port.
+type secretPaths struct {
+	page string
+	// ticket leads to the page once. It is for the command line of a browser, which other users can read.
+	ticket string
+}
+
+func newSecretPaths() secretPaths { return secretPaths{"/" + rand.Text(), "/" + rand.Text()} }
+
 // servePage serves one page until ctx ends.
-func servePage(ctx context.Context, l net.Listener, page []byte) error {
+func servePage(ctx context.Context, l net.Listener, paths secretPaths, page []byte) error {
+	var ticketUsed atomic.Bool
 	_, port, _ := net.SplitHostPort(l.Addr().String())
 	server := &http.Server{
 		ReadHeaderTimeout: 10 * time.Second,
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			w.Header().Set("Cache-Control", "no-store")
+			w.Header().Set("Referrer-Policy", "no-referrer")
 			w.Header().Set("X-Content-Type-Options", "nosniff")
 			switch {
 			case r.Host != l.Addr().String() && r.Host != "localhost:"+port:
 				// Another site could give its name this address, and read the page.
 				http.Error(w, "this server is "+l.Addr().String(), http.StatusForbidden)
-			case r.URL.Path != "/":
+			case r.URL.Path == paths.ticket && !ticketUsed.Swap(true):
+				http.Redirect(w, r, paths.page, http.StatusSeeOther)
+			case r.URL.Path != paths.page:
 				http.NotFound(w, r)
 			case r.Method != http.MethodGet && r.Method != http.MethodHead:
 				http.Error(w, "only GET", http.StatusMethodNotAllowed)

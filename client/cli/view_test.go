@@ -70,7 +70,8 @@ func TestServePage(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
-	go func() { ended <- servePage(ctx, l, []byte("<title>report</title>")) }()
+	paths := newSecretPaths()
+	go func() { ended <- servePage(ctx, l, paths, []byte("<title>report</title>")) }()
 	get := func(method, path, host string) (int, string) {
 		t.Helper()
 		r, err := http.NewRequestWithContext(ctx, method, "http://"+l.Addr().String()+path, nil)
@@ -89,13 +90,16 @@ func TestServePage(t *testing.T) {
 		}
 		return reply.StatusCode, reply.Header.Get("Content-Type") + " " + string(text)
 	}
-	if code, text := get("GET", "/", ""); code != 200 || text != "text/html; charset=utf-8 <title>report</title>" {
+	if code, text := get("GET", paths.page, ""); code != 200 || text != "text/html; charset=utf-8 <title>report</title>" {
 		t.Errorf("%d %s", code, text)
 	}
 	for _, c := range []struct {
 		method, path, host string
 		want               int
-	}{{"GET", "/", "evil.example", 403}, {"GET", "/history.jsonl", "", 404}, {"POST", "/", "", 405}} {
+	}{
+		{"GET", paths.page, "evil.example", 403}, {"GET", "/", "", 404}, {"GET", "/history.jsonl", "", 404}, {"POST", paths.page, "", 405},
+		{"GET", paths.ticket, "", 200}, {"GET", paths.ticket, "", 404},
+	} {
 		if code, text := get(c.method, c.path, c.host); code != c.want {
 			t.Errorf("%v: %d %s", c, code, text)
 		}

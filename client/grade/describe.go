@@ -107,7 +107,7 @@ func (o *Opened) makeScratch() (err error) {
 		return err
 	}
 	g.Dir = filepath.Join(g.scratch, "class")
-	return cmp.Or(os.Chmod(g.scratch, 0o711), os.MkdirAll(o.s.resultDir(), 0o755))
+	return cmp.Or(g.policy().LetEnter(g.scratch), os.MkdirAll(o.s.resultDir(), 0o755))
 }
 
 // reserveSandbox checks the sandbox, and takes it if only one may use it at a time.

@@ -156,7 +156,7 @@ func Run(ctx context.Context, o Options) (_ *gradebook.Class, err error) {
 	if err := policy.Check(true); err != nil {
 		return nil, err
 	}
-	if err := g.withhold(); err != nil {
+	if err := cmp.Or(g.withhold(), policy.LetEnter(g.scratch)); err != nil {
 		return nil, err
 	}
 	if g.Sandbox == sandbox.None {
@@ -212,6 +212,9 @@ func newGrader(o Options) *grader {
 func (g *grader) open() (lockFile *os.File, err error) {
 	if err := disk.MakeDir(filepath.Join(g.Dir, "submissions")); err != nil {
 		return nil, fmt.Errorf("the class directory %s cannot be created: %w", g.Dir, disk.Reason(err))
+	}
+	if err := cmp.Or(disk.CloseToOthers(g.classDir), disk.CloseToOthers(g.Dir)); err != nil {
+		g.Note("warning: other users can read this class, and only its owner can close it: chmod o= %s", disk.Shown(g.classDir))
 	}
 	if g.rules, err = fingerprint.Read(g.Suite); err != nil {
 		return nil, err

@@ -23,7 +23,7 @@ func TestModesOfTheResults(t *testing.T) {
 		c := k.play("ppp")
 		syscall.Umask(before)
 		for name, mode := range map[string]int{
-			gradebook.GradebookFile: 0o660, gradebook.ClassPageFile: 0o660, "secret": 0o660, ".lock": 0o660, "submissions": 0o777,
+			gradebook.GradebookFile: 0o660, gradebook.ClassPageFile: 0o660, "secret": 0o660, ".lock": 0o660, "submissions": 0o777, ".": 0o770,
 			"submissions/ann/" + store.GradeFile: 0o660, "submissions/ann/" + feedback.StaffFile: 0o660, "submissions/ann/report.html": 0o660,
 			"submissions/ann/01-a": 0o770, "submissions/ann/01-a/run-1/nodes": 0o770,
 		} {

@@ -10,25 +10,28 @@ import (
 	"time"
 
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/userfile"
 )
 
 // maxRunsPerSecond limits how many directory names are tried for runs that begin in the same second.
 const maxRunsPerSecond = 1000
 
 // RunDir creates the directory RESULTS/NAME/TIME for a new run, and points RESULTS/NAME/latest to it. NAME is the name
-// of the test set without its extension. Further runs in the same second get TIME-2, TIME-3 and so on.
-func RunDir(results, testset string, now time.Time) (string, error) {
+// of the test set without its extension. Further runs in the same second get TIME-2, TIME-3 and so on. The directory
+// is no more open than the files whose content it gets: the test set and the other sources.
+func RunDir(results, testset string, now time.Time, sources ...string) (string, error) {
 	parent := filepath.Join(results, Stem(testset))
 	if err := os.MkdirAll(parent, 0o755); err != nil {
 		return "", unwritableResultsError(results, err)
 	}
 
+	mode := 0o755 & userfile.Audience(parent, append(sources, testset)...)
 	timestamp := now.UTC().Format("20060102T150405Z")
 	name := timestamp
-	err := os.Mkdir(filepath.Join(parent, name), 0o755)
+	err := os.Mkdir(filepath.Join(parent, name), mode)
 	for n := 2; errors.Is(err, fs.ErrExist) && n <= maxRunsPerSecond; n++ {
 		name = fmt.Sprintf("%s-%d", timestamp, n)
-		err = os.Mkdir(filepath.Join(parent, name), 0o755)
+		err = os.Mkdir(filepath.Join(parent, name), mode)
 	}
 	if err != nil {
 		return "", unwritableResultsError(results, err)

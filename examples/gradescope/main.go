@@ -58,6 +58,9 @@ func pack(path, out, arch, tarball string, s settings) error {
 	if err = errors.Join(err, s.check()); err != nil {
 		return err
 	}
+	if err := suite.CheckRunnable(); err != nil {
+		return err
+	}
 	if suite.Limits.Submission > s.gradingTime() {
 		fmt.Fprintf(os.Stderr, "limits.submission is %s, but grading stops after %s; sections that are not finished by then are not graded\n", suite.Limits.Submission, s.gradingTime())
 	}

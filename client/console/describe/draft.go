@@ -102,10 +102,10 @@ func RemoveDraft(description string, endings ...string) (err error) {
 
 // WriteFile replaces a file as a whole, so that Ctrl-C leaves no half of one.
 func WriteFile(path, text string) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(path), 0o770); err != nil {
 		return err
 	}
-	return atomicfile.WriteBytes(path, 0o644, []byte(text))
+	return atomicfile.WriteBytes(path, 0o660, []byte(text))
 }
 
 // set replaces fields of Base, unless the result is no valid description.

@@ -18,7 +18,7 @@ import (
 
 // Replace writes a description. It returns the path that has the earlier one, or "".
 func Replace(path, text string) (earlier string, err error) {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+	if err := os.MkdirAll(filepath.Dir(path), 0o770); err != nil {
 		return "", err
 	}
 	return personsFile(path).Replace([]byte(text))

@@ -68,7 +68,7 @@ func (w *workspace) chooseDataDir() error {
 	dir, err := filepath.Abs(w.options.Dir)
 	if err == nil && unusualInPath.MatchString(dir) {
 		if w.plainDir, err = os.MkdirTemp("", "paxbank-testset-"); err == nil {
-			dir, err = w.plainDir, os.Chmod(w.plainDir, 0o711) // the sandbox may have another user
+			dir, err = w.plainDir, w.options.Sandbox.LetEnter(w.plainDir)
 		}
 	}
 	w.dataDir = filepath.Join(dir, "files")
@@ -111,7 +111,7 @@ func (w *workspace) copyProject() error {
 	seesAllFiles := w.policy.Mode == sandbox.None
 	ofPaxbank := []string{w.copyParent, w.plainDir, runDir} // may lie inside the project
 	c := copier{skip: slices.Concat(w.policy.Hidden, ofPaxbank), runDir: runDir, linkLibraries: seesAllFiles}
-	if err := errors.Join(os.Chmod(w.copyParent, 0o711), c.dir(project, copied)); err != nil {
+	if err := errors.Join(w.policy.LetEnter(w.copyParent), c.dir(project, copied)); err != nil {
 		return err
 	}
 	if seesAllFiles {

@@ -1,6 +1,8 @@
 package compat
 
 import (
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -272,5 +274,37 @@ func TestFilesInWindows1252Open(t *testing.T) {
 		if got, want := testenv.ReadFile(t, dir, "results/class/latin/upload.csv"), "\ufeffStudent,Login,Lab\nRenée,hal,5\n"; got != want {
 			t.Errorf("%s: upload.csv is %q, want %q", line, got, want)
 		}
+	}
+}
+
+func TestClassWithAGuessableHiddenSectionOpens(t *testing.T) {
+	testenv.Long(t)
+	testenv.Need(t, "tar", "gzip")
+	t.Parallel()
+	client, dir := filepath.Join(testenv.Programs(t, "client", "server"), "client"), t.TempDir()
+	testenv.Run(t, "testdata", "tar", "-xzf", "0.13.0.tar.gz", "-C", dir)
+	class := filepath.Join(dir, "results", "class", "hidden")
+	scores := func() string {
+		_, row, _ := strings.Cut(testenv.ReadFile(t, class, "gradebook.csv"), "\n")
+		return strings.Join(strings.Split(row, ",")[:6], ",")
+	}
+	stored := scores()
+	if err := os.Chmod(class, 0o755); err != nil || !strings.Contains(stored, ",graded,") {
+		t.Fatal(stored, err)
+	}
+
+	late := exec.Command(client, "grade", "ann", "--suite", "hidden.yaml", "--sandbox", "none", "--slow-machine-ok", "--again")
+	late.Dir = dir
+	if out, _ := late.CombinedOutput(); late.ProcessState.ExitCode() != 64 || !strings.Contains(string(out), "seed:") {
+		t.Errorf("a new run is not refused:\n%s", out)
+	}
+	for _, flags := range [][]string{nil, {"--again"}} {
+		testenv.Run(t, dir, append([]string{client, "grade", "--suite", "hidden.yaml"}, flags...)...)
+		if now := scores(); now != stored {
+			t.Errorf("%q: the scores are %s, and were %s", flags, now, stored)
+		}
+	}
+	if info, err := os.Stat(class); err != nil || info.Mode().Perm() != 0o750 {
+		t.Errorf("the class is not closed: %v, %v", info.Mode(), err)
 	}
 }

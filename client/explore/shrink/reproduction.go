@@ -73,17 +73,19 @@ func (s *shrinking) finish(ctx context.Context, how string) (repeat.Tally, error
 	return r.tally, errors.Join(verifyErr, r.print(files))
 }
 
-// keepOutput copies the user's files that the result is about to replace.
+// keepOutput copies the user's files that the result is about to replace, and empties them. New ones are no more open
+// than the files that they are made from.
 func (s *shrinking) keepOutput() error {
 	if s.Output == "" || s.Output == "-" {
 		return nil
 	}
 	paths := []string{s.Output}
-	if s.failure.Expected() {
+	if s.failure.Expected() && s.Form == nil {
 		paths = append(paths, expectedBeside(s.Output))
 	}
 	for _, path := range paths {
-		kept, err := userfile.File{Path: path}.Keep()
+		mode := 0o666 & userfile.Audience(filepath.Dir(path), s.plan.Path, s.plan.ExpectedPath)
+		kept, err := userfile.File{Path: path, Mode: mode}.Replace(nil)
 		if err != nil {
 			return fmt.Errorf("%s cannot be written: %w", path, err)
 		}

@@ -13,9 +13,8 @@ import (
 	"paxbank/internal/atomicfile"
 )
 
-// The modes of results, before the umask. Private ones are for staff, who may share a group.
+// The modes of results, before the umask. They are for staff, who may share a group.
 const (
-	Public     = 0o666
 	Private    = 0o660
 	privateDir = 0o770
 )
@@ -50,6 +49,16 @@ func MakeDir(dir string) error { return makeDir(dir, 0o777) }
 
 // MakePrivateDir is MakeDir for runs, which have copies of test sets.
 func MakePrivateDir(dir string) error { return makeDir(dir, privateDir) }
+
+// CloseToOthers takes all rights to a directory from the users outside its group, and so to everything below it.
+func CloseToOthers(dir string) error {
+	const ofOthers = 0o007
+	info, err := os.Stat(dir)
+	if err != nil || info.Mode()&ofOthers == 0 {
+		return err
+	}
+	return os.Chmod(dir, info.Mode()&^ofOthers)
+}
 
 // ShareDirs gives the directories below one its mode, so that all who may remove it can.
 func ShareDirs(dir string) {

@@ -44,5 +44,5 @@ func Claim(dir, suite string) error {
 	if err != nil || relative == string(data) {
 		return err
 	}
-	return disk.Replace(path, disk.Public, disk.Writing([]byte(relative)))
+	return disk.Replace(path, disk.Private, disk.Writing([]byte(relative)))
 }

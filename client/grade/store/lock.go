@@ -56,7 +56,7 @@ func NewScratch(lockFile *os.File) (string, error) {
 			return "", fmt.Errorf("removing the scratch directory of the last grading: %w", err)
 		}
 	}
-	dir, err := disk.MakeScratch("", disk.ScratchPrefix)
+	dir, err := os.MkdirTemp("", disk.ScratchPrefix)
 	if err != nil {
 		return "", err
 	}

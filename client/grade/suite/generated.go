@@ -25,6 +25,7 @@ const (
 	// GeneratedFile is the name that the schedules have as a test set.
 	GeneratedFile       = "explore.csv"
 	MaxSchedules        = 1000
+	defaultSeed         = 1 // also that of `paxbank explore`, and of the shipped traffic
 	maxSeed             = 1<<31 - 1
 	defaultShrinkBudget = time.Minute
 	// scheduleLimit covers a schedule that fails, with the runs that confirm it.
@@ -58,7 +59,7 @@ func (r *suiteReader) generated(section yamlfile.Fields, s *Section) {
 	if f["schedules"] == nil && f["histories"] == nil && r.Errors() == before {
 		r.Bad(n.Line, "explore needs the number of `schedules` or `histories`, as in {histories: 20, seed: 7}")
 	}
-	g, seed := &Generated{ShrinkBudget: defaultShrinkBudget}, 1
+	g, seed := &Generated{ShrinkBudget: defaultShrinkBudget}, defaultSeed
 	r.Number(f, "schedules", &g.Schedules, 1, MaxSchedules)
 	r.Number(f, "histories", &g.Histories, 1, MaxSchedules)
 	r.Number(f, "seed", &seed, 0, maxSeed)

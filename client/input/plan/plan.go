@@ -37,6 +37,7 @@ type Plan struct {
 	Fault string
 	// Generated: the file only says how to generate the sets. Their lines are those of TestSetInput.
 	Generated bool
+	Seed      uint64 // of the generated sets
 	// ExpectedPath is the expected file; "" when there is none.
 	ExpectedPath string
 	// Notes tell the user which files were found beside the test set and read.

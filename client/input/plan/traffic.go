@@ -24,7 +24,7 @@ func (p *Plan) expand(data []byte, c *choices) ([]byte, error) {
 	c.traffic, c.answer, p.said = true, setting.Decide(setting.Question{Files: c.said}), c.said
 	p.KeepState = c.answer.Kept()
 	c.course.Sets, c.course.Columns = course.Fresh, nil
-	p.Generated = true
+	p.Generated, p.Seed = true, recipe.Seed
 	p.Rules.Delay = cmp.Or(p.Rules.Delay, traffic.Delay)
 	p.Notes = append(p.Notes, fmt.Sprintf("The sets are generated. Line numbers are those of %s in the results.", TestSetInput))
 	if need, lacks := traffic.LacksItems(c.of(1)); lacks {

@@ -1,6 +1,8 @@
 package testset
 
 import (
+	"cmp"
+	"fmt"
 	"iter"
 	"path/filepath"
 	"regexp"
@@ -251,6 +253,8 @@ func (p *parser) liveCell(c cell) {
 	case set.LiveLine == 0 && set.count == 0:
 		if list.nodes == nil && noNodes.MatchString(c.Text) {
 			p.cellDiag.Warn(c.Place(), "%s is read as all nodes alive, like an empty cell (%s)", c.Text, outageTip)
+			text := fmt.Sprintf("%s could mean no node or all nodes (leave the cell empty for all; %s)", c.Text, outageTip)
+			p.file.Ambiguous = cmp.Or(p.file.Ambiguous, error(Error{File: p.diag.file, Line: c.Line, Column: c.Column, Text: text}))
 		}
 		set.Live, set.liveAt = list.nodes, list.at
 		set.LiveLine, set.LiveColumn = c.Line, c.Column

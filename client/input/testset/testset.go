@@ -167,6 +167,8 @@ type File struct {
 	Sets []Set
 	// Warnings have the form "file:line:column: warning: text".
 	Warnings []string
+	// Ambiguous is the error to give before a new run, or nil. Stored results of such a file still open.
+	Ambiguous error
 	// Byzantine: the file is for a protocol with Byzantine nodes, and the error says so.
 	Byzantine bool
 	// LikelyByzantine is the error to give if the file does not fit its bank: a column without a header was

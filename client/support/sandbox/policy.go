@@ -100,6 +100,19 @@ func (p *Policy) HasOwnFiles() bool { return p.kind() == bubblewrap }
 // namespaces they would reach each other's nodes over the network.
 func (p *Policy) Alone() bool { return p.kind() == ownUser }
 
+// LetEnter opens the way through a directory if programs need that: without namespaces they run as other users, and
+// reach their files by this machine's paths. p may be nil.
+func (p *Policy) LetEnter(dir string) error {
+	if p == nil || !p.Alone() {
+		return nil
+	}
+	info, err := os.Stat(dir)
+	if err != nil {
+		return err
+	}
+	return os.Chmod(dir, info.Mode()|0o011)
+}
+
 // reserveTimeout is enough for a test driver that was killed to disappear.
 const reserveTimeout = 5 * time.Second
 

@@ -10,3 +10,5 @@ import (
 // Here a file has no group, and gets its rights from its directory.
 
 func adoptOwner(*os.File, fs.FileInfo) error { return nil }
+
+func sharesGroup(_, _ fs.FileInfo) bool { return true }

@@ -5,6 +5,7 @@ package userfile
 import (
 	"io/fs"
 	"os"
+	"runtime"
 	"syscall"
 )
 
@@ -22,3 +23,11 @@ func adoptOwner(file *os.File, like fs.FileInfo) error {
 }
 
 func group(file fs.FileInfo) int { return int(file.Sys().(*syscall.Stat_t).Gid) }
+
+// sharesGroup reports whether a file has the group that new files get in a directory.
+func sharesGroup(file, dir fs.FileInfo) bool {
+	if inherits := runtime.GOOS != "linux" || dir.Mode()&fs.ModeSetgid != 0; inherits {
+		return group(file) == group(dir)
+	}
+	return group(file) == os.Getegid()
+}

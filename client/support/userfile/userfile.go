@@ -31,14 +31,18 @@ type File struct {
 // kill, the file has its old bytes or all the new ones. Its mode, its group and a symbolic link to it stay.
 func (f File) Replace(content []byte) (kept string, err error) {
 	old, err := os.Stat(f.Path)
-	if err == nil && !old.Mode().IsRegular() { // such as /dev/stdout
+	exists := err == nil
+	if exists && !old.Mode().IsRegular() { // such as /dev/stdout
 		return "", os.WriteFile(f.Path, content, f.Mode)
 	}
 
 	if kept, err = f.keep(func(old []byte) bool { return bytes.Equal(old, content) }); err != nil {
 		return "", err
 	}
-	return kept, write(target(f.Path), f.Mode, old, content)
+	if !exists {
+		return "", atomicfile.WriteBytes(f.Path, f.Mode, content)
+	}
+	return kept, writeLike(target(f.Path), old, old.Mode(), content)
 }
 
 // Keep is the first half of Replace, for a file that is about to be removed or to be written many times.
@@ -51,7 +55,7 @@ func Create(path string, mode fs.FileMode, content []byte) error {
 	if _, err := os.Lstat(path); err == nil {
 		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
 	}
-	return write(path, mode, nil, content)
+	return atomicfile.WriteBytes(path, mode, content)
 }
 
 // Note tells the user of a copy.
@@ -77,7 +81,7 @@ func (f File) keep(stays func(old []byte) bool) (string, error) {
 		name := f.copyName(n)
 		other, err := os.ReadFile(name)
 		if errors.Is(err, fs.ErrNotExist) {
-			err = cmp.Or(os.MkdirAll(filepath.Dir(name), 0o777), write(name, f.Mode, info, old))
+			err = cmp.Or(os.MkdirAll(filepath.Dir(name), 0o777), f.writeCopy(name, info, old))
 			other = old
 		}
 		if err != nil {
@@ -87,6 +91,15 @@ func (f File) keep(stays func(old []byte) bool) (string, error) {
 			return name, nil
 		}
 	}
+}
+
+// writeCopy makes a copy that is no more open than the file, even in another directory.
+func (f File) writeCopy(path string, original fs.FileInfo, content []byte) error {
+	mode := original.Mode()
+	if dir := filepath.Dir(path); dir != filepath.Dir(f.Path) {
+		mode &= Audience(dir, f.Path)
+	}
+	return writeLike(path, original, mode, content)
 }
 
 // CopyError says that a file was left alone, because it could not be kept.
@@ -113,16 +126,13 @@ func target(path string) string {
 	return cmp.Or(real, path)
 }
 
-// write replaces a file in one step. It gets the rights of like, unless that is nil.
-func write(path string, mode fs.FileMode, like fs.FileInfo, content []byte) error {
-	if like == nil {
-		return atomicfile.WriteBytes(path, mode, content)
-	}
+// writeLike replaces a file in one step. It gets the group of another, and the mode without regard to the umask.
+func writeLike(path string, like fs.FileInfo, mode fs.FileMode, content []byte) error {
 	return atomicfile.Fill(path, 0o600, func(file *os.File) error {
 		if err := adoptOwner(file, like); err != nil {
 			return fmt.Errorf("its group cannot be kept: %v", textfmt.Reason(err))
 		}
-		_ = file.Chmod(like.Mode().Perm()) // some file systems have no modes
+		_ = file.Chmod(mode.Perm()) // some file systems have no modes
 		_, err := file.Write(content)
 		return err
 	})

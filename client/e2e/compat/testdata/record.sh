@@ -168,9 +168,9 @@ cat lab.consoles/c_young.yaml - <<<'accounts: {a: 1, b: 2}' >named.consoles/gus.
 cp lab.yaml named.yaml
 ./client grade gus --suite named.yaml --sandbox none --slow-machine-ok
 
-# A ninth has a hidden section that is generated from the default seed.
+# A ninth has a hidden section that is generated.
 printf '%s\n' 'course: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9}}' \
-	'sections: [{name: Basics, explore: {like: c.csv, histories: 1}, commands: hidden, points: 5}]' >hidden.yaml
+	'sections: [{name: Basics, explore: {like: c.csv, histories: 1, seed: 918273}, commands: hidden, points: 5}]' >hidden.yaml
 ./client grade ann --suite hidden.yaml --sandbox none --slow-machine-ok
 
 # No command reads the pages, and they are large.

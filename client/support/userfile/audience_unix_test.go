@@ -1,0 +1,26 @@
+//go:build unix
+
+package userfile
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func TestAudience(t *testing.T) {
+	for _, c := range []struct{ folder, file, want fs.FileMode }{
+		{0o755, 0o644, 0o777}, {0o711, 0o644, 0o777}, {0o755, 0o640, 0o770}, {0o750, 0o644, 0o770},
+		{0o755, 0o600, 0o700}, {0o700, 0o644, 0o700},
+	} {
+		top := t.TempDir()
+		folder := filepath.Join(top, "sets")
+		file := filepath.Join(folder, "t.csv")
+		err := errors.Join(os.Mkdir(folder, 0o700), os.WriteFile(file, nil, 0o600), os.Chmod(file, c.file), os.Chmod(folder, c.folder))
+		if got := Audience(top, "", "missing.csv", file); got != c.want || err != nil {
+			t.Errorf("a file of %o in a folder of %o: %o, want %o (%v)", c.file, c.folder, got, c.want, err)
+		}
+	}
+}
