@@ -293,7 +293,7 @@ func TestClassWithAGuessableHiddenSectionOpens(t *testing.T) {
 		t.Fatal(stored, err)
 	}
 
-	late := exec.Command(client, "grade", "ann", "--suite", "hidden.yaml", "--sandbox", "none", "--slow-machine-ok", "--again")
+	late := exec.Command(client, "grade", "bob", "--suite", "hidden.yaml", "--sandbox", "none", "--slow-machine-ok", "--again")
 	late.Dir = dir
 	if out, _ := late.CombinedOutput(); late.ProcessState.ExitCode() != 64 || !strings.Contains(string(out), "seed:") {
 		t.Errorf("a new run is not refused:\n%s", out)
