@@ -32,12 +32,12 @@ func rerunLast(t *testing.T, p *plan.Plan, flags plan.Options) (result.Verdict, 
 // The bank fails in at most one rerun, so nothing is reduced.
 func TestRerunDecidesWithoutTheReduction(t *testing.T) {
 	testenv.Long(t)
-	for wrongEpoch, want := range map[uint64]result.Verdict{0: result.Pass, 2: result.Fail} {
+	for wrongEpoch, want := range map[uint64]result.Verdict{0: result.Pass, 3: result.Fail} { // each run ends with a reset
 		bank, p, flags := harnesstest.OnFakeBank(t, "1,\"(1, 2, 3)\"\n")
 		harnesstest.Steal(bank, 2, func(epoch uint64) bool { return epoch == wrongEpoch })
 		got, reduced, err := rerunLast(t, p, flags)
 		if got != want || reduced != (Reduced{}) || err != nil {
-			t.Errorf("wrong in run %d: %s, %q, %v; want %s", wrongEpoch, got, reduced, err, want)
+			t.Errorf("wrong in epoch %d: %s, %q, %v; want %s", wrongEpoch, got, reduced, err, want)
 		}
 	}
 }

@@ -73,6 +73,10 @@ func joinsUnderLoad(t *testing.T, duration time.Duration) bool {
 		}
 		return b.epoch > 1 && dropped > 0 || len(ended) > 0, b.status("n3").String()
 	})
+	if len(ended) > 0 { // and has reset the bank
+		t.Logf("the load has ended before the first checkpoint: %v\n%s", <-ended, &out)
+		return false
+	}
 	elections := func() (won uint64) {
 		for _, id := range []string{"n1", "n2"} {
 			won += b.status(id).GetElections()

@@ -26,7 +26,7 @@ func TestReduce(t *testing.T) {
 		original []result.Verdict
 	}{
 		"always wrong": {harnesstest.Always, result.ExitPass, []result.Verdict{fail}},
-		"wrong once":   {func(epoch uint64) bool { return epoch == 2 }, result.ExitUnknown, []result.Verdict{pass, fail}},
+		"wrong once":   {func(epoch uint64) bool { return epoch == 3 }, result.ExitUnknown, []result.Verdict{pass, fail}}, // each run ends with a reset
 		"right":        {func(uint64) bool { return false }, result.ExitUnknown, []result.Verdict{pass, pass}},
 	} {
 		t.Run(name, func(t *testing.T) {
