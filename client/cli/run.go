@@ -44,7 +44,6 @@ type runCommand struct {
 	Failed    bool `group:"How sets are run:" help:"Run only the sets that failed last time, have changed since they passed, or never ran with this node command, and the sets on which they depend. If there are none, run all."`
 	FailFast  bool `group:"How sets are run:" help:"Stop after the first set that does not pass. The sets that are left earn no points."`
 	NoOverlap bool `group:"How sets are run:" help:"Run one set after the other. By default, while a set waits, later sets may run on additional nodes (docs/reference/protocol-run.md) or copies of a console (docs/reference/consoles.md)."`
-	FullWaits bool `group:"How sets are run:" help:"Always wait for the full timeouts, as paxbank grade does. By default, paxbank waits less once the bank has failed a set and is stuck."`
 }
 
 // execution is a run of one test set.
@@ -160,7 +159,6 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 		o.Progress = progressTo(d.stderr) // nothing may overwrite a prompt
 	}
 	o.After = x.after
-	o.ShortWaits = !c.FullWaits
 	o.Overlap = !c.NoOverlap && !c.prints("timeline") // timelines are asked of the nodes after a set
 	res, err := harness.Run(ctx, p, o)
 	if watch.Outdated(ctx) {

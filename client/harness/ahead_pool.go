@@ -35,9 +35,9 @@ type worker struct {
 }
 
 // isReadyFor reports whether the worker can take the set at a position without a restart. Its nodes must be running,
-// have the topology of that set, and have no requests of the last set left in their queues.
+// have the topology of that set, and have nothing left of the last set.
 func (w *worker) isReadyFor(position int) bool {
-	return w.nodes.hasBankFor(position) && !w.nodes.bank.backlogged
+	return w.nodes.hasBankFor(position) && !w.nodes.bank.hasLeftovers
 }
 
 // workerPool has all workers of a run. Only the goroutine of the main loop may call its methods.

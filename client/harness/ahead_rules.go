@@ -49,8 +49,8 @@ func hasExpectedSpeed(p *plan.Plan, position int) bool {
 }
 
 // showsThatSetsInteract reports whether an execution of a set shows that one set may affect the next on the same nodes:
-// the bank broke down, or an item of an earlier set has a wrong balance, as after a reset that has left it. Running
-// sets on new nodes would hide that defect.
+// the bank broke down, or an item of an earlier set has a wrong balance, as when a log that the reset has left is
+// applied after the next election. Running sets on new nodes would hide that defect.
 func showsThatSetsInteract(p *plan.Plan, a *attempt) bool {
 	position := slices.IndexFunc(p.Sets, func(set plan.Set) bool { return set.Number == a.setNumber() })
 	mayBeLeftOver := func(c result.Check) bool {

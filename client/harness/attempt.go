@@ -2,7 +2,6 @@ package harness
 
 import (
 	"errors"
-	"slices"
 
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
@@ -46,11 +45,6 @@ func (a *attempt) showsThatNoSetCanPass() bool { return isError[*runner.Obstacle
 // leftBankUnusable reports whether the bank broke down in this execution of a set, so that the next set needs a new
 // one. It is false if the nodes merely lack something that every set needs.
 func (a *attempt) leftBankUnusable() bool { return a.failure != nil && !a.showsThatNoSetCanPass() }
-
-// hasProblem reports whether a record has a problem of some kind, such as a wait for a leader that timed out.
-func hasProblem(set *record.Set, kind record.ProblemKind) bool {
-	return slices.ContainsFunc(set.Problems, func(p record.Problem) bool { return p.Kind == kind })
-}
 
 // isError reports whether err is an error of type E, or wraps one.
 func isError[E error](err error) bool {

@@ -8,7 +8,7 @@
 //	code := res.ExitCode()
 //
 // [Run] always stops the nodes that it started and writes the results so far, also after an error, an interrupt or a
-// panic. If the nodes cannot be reset after a set, their processes are replaced, so that the next set is not affected.
+// panic. If the reset after a set fails, their processes are replaced, so that the next set is not affected.
 //
 // # Where to begin
 //
@@ -16,7 +16,7 @@
 //
 //	execute   a source runs the set and makes its record     source.go
 //	judge     the record gets a verdict                      set_judge.go
-//	repeat    if load on the machine may be the cause        repeater.go
+//	repeat    if load or chance may be the cause             repeater.go
 //	report    the caller sees the set, and it is written     result_store.go
 //
 // There are two kinds of source. The files nodes_*.go run sets on nodes that serve paxbank's gRPC contract, through

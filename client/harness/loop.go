@@ -9,8 +9,8 @@ import (
 	"paxbank/client/input/plan"
 )
 
-// setLoop takes the sets of a plan through their steps, one set after the other: execute, judge, repeat if load on the
-// machine may be why it did not pass, report.
+// setLoop takes the sets of a plan through their steps, one set after the other: execute, judge, repeat if chance may
+// be why it did not pass, report.
 //
 // Sets are named by their position in the plan.
 type setLoop struct {
@@ -89,7 +89,7 @@ func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err erro
 	}
 
 	// Even after an error there is an attempt that counts. It is reported before the error ends the run.
-	counted, repeatErr := l.repeater.repeatIfLoadMayBeTheCause(ctx, position, first)
+	counted, repeatErr := l.repeater.repeatIfChanceMayBeTheCause(ctx, position, first)
 	l.count(counted)
 	l.source.noteCounted(counted) // after count, which has revised the explanation in the light of the earlier sets
 
@@ -139,7 +139,7 @@ func (l *setLoop) reportUnsupportedSet(ctx context.Context, position int) (goOn 
 }
 
 // count adds an execution of a set to the results, as the one that gives the set its verdict, and remembers its final
-// balances and defects for later sets. It tells the user if the added network delay may be why the set did not pass.
+// balances for later sets. It tells the user if the added network delay may be why the set did not pass.
 func (l *setLoop) count(a *attempt) {
 	if delayMayBeTheCause(a) {
 		l.output.notice(fmt.Sprintf("Set %d did not pass. %s", a.setNumber(), course.LikelyCause(a.record.Delay)))

@@ -34,14 +34,19 @@ type bank struct {
 	startupTime time.Duration
 	// damaged says that after the last set a node had exited, did not answer, or had failed to restart from its disk.
 	damaged bool
-	// backlogged says that the nodes may still have requests of the last set in a queue, which a reset need not empty.
-	backlogged bool
+	// hasLeftovers says that the reset after the last set has failed, or that the nodes may still have requests of that
+	// set in a queue, which a reset need not empty.
+	hasLeftovers bool
+	// lastSet is the record of the set that the nodes have run last.
+	lastSet record.Set
 }
 
 // setRunner executes sets on a bank. It is a *runner.Runner, except in tests.
 type setRunner interface {
 	// RunSet executes a set, and returns all that was observed. The error says why the nodes cannot go on.
 	RunSet(context.Context, testset.Set) (record.Set, error)
+	// StartOver gives up the kept balances after the set with some record, and reports whether the reset has worked.
+	StartOver(context.Context, *record.Set) bool
 	// OmitLogs lets the next record leave out each node's log entries up to an index. With nil it has all entries.
 	OmitLogs(known map[string]uint64)
 	// Backlogged reports whether the nodes may still have requests of the last set in a queue.
@@ -71,12 +76,12 @@ type nodeProcesses interface {
 // startedByPaxbank reports whether paxbank has started the nodes, rather than attached to running ones.
 func (b *bank) startedByPaxbank() bool { return b.processes != nil }
 
-// noteConditionAfter updates two flags from the set that the bank has just executed. backlogged says that the nodes may
-// still have its requests queued. damaged says that a node has exited, given no state or failed to restart, and is set
-// only for nodes that paxbank has started.
+// noteConditionAfter takes the record of the set that the bank has just executed. Only nodes that paxbank has started
+// count as damaged.
 func (b *bank) noteConditionAfter(set *record.Set) {
 	endedByUserOrTimeLimit := set.CutShort()
-	b.backlogged = b.runner.Backlogged() || endedByUserOrTimeLimit
+	b.hasLeftovers = b.runner.Backlogged() || endedByUserOrTimeLimit || set.ResetFailed()
+	b.lastSet = *set
 	if !b.startedByPaxbank() {
 		return // paxbank could not replace damaged nodes anyway
 	}
@@ -84,7 +89,7 @@ func (b *bank) noteConditionAfter(set *record.Set) {
 	nodeExited := len(b.processes.Ended()) > 0
 	nodeSilent := slices.ContainsFunc(set.Nodes, func(n record.Node) bool { return n.Err != "" })
 	mayKillNodes := set.Fault == setting.Kill || set.Set.Midflight()
-	restartFailed := mayKillNodes && hasProblem(set, record.NotExecuted)
+	restartFailed := mayKillNodes && set.HasProblem(record.NotExecuted)
 	b.damaged = nodeExited || nodeSilent || restartFailed
 }
 

@@ -22,24 +22,22 @@ import (
 // bankLauncher starts and stops banks of nodes. A start has three steps: start the processes or attach to running
 // nodes, put the proxy between the nodes (nodes_proxy.go), and create the runner, which executes sets on them.
 type bankLauncher struct {
-	plan         *plan.Plan
-	options      *Options
-	runStarted   time.Time
-	knownDefects *knownDefects
-	mergedLog    *mergedLog
-	output       *bankOutput
-	dirs         bankDirs
+	plan       *plan.Plan
+	options    *Options
+	runStarted time.Time
+	mergedLog  *mergedLog
+	output     *bankOutput
+	dirs       bankDirs
 }
 
 func newBankLauncher(parts *sharedParts, dirs bankDirs, output *bankOutput) *bankLauncher {
 	return &bankLauncher{
-		plan:         parts.plan,
-		options:      parts.options,
-		runStarted:   parts.started,
-		knownDefects: parts.knownDefects,
-		mergedLog:    parts.mergedLog,
-		output:       output,
-		dirs:         dirs,
+		plan:       parts.plan,
+		options:    parts.options,
+		runStarted: parts.started,
+		mergedLog:  parts.mergedLog,
+		output:     output,
+		dirs:       dirs,
 	}
 }
 
@@ -182,18 +180,17 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 		TraceLimit: o.TraceLimit,
 		Schema:     o.Schema.Clone(), // decodes the messages between the nodes, for diagrams
 
+		// A user may still look at attached nodes, or at the bank between two sets.
+		EndsWithReset: !l.plan.KeepState && !o.Attach && !o.asksBeforeEachSet(),
+
 		// What the bank is allowed to do.
 		Nudge:               lenientRules, // it may then need a read to prompt an election or a catch-up
 		CoordinatorMayBlock: l.plan.Rules.CoordinatorMayBlock,
 		LimitsLockAborts:    l.plan.Rules.NoLockAborts || l.plan.Rules.MinCommitted > 0,
 
 		// How patient the runner is with a bank that makes no progress.
-		StuckAfter: time.Duration(l.plan.Rules.StuckAfterSeconds) * time.Second,
+		StuckAfter: l.stuckAfter(),
 		Hasty:      o.Hasty, // all waits are cut to a few seconds
-
-		// What earlier sets have shown. These are functions, because the answers change while the runner lives.
-		KnownWrong: l.knownDefects.failedRegardlessOfSpeed.Load,
-		FoundStuck: func() bool { return o.FoundStuck || l.knownDefects.madeNoProgress.Load() },
 
 		// What the user sees.
 		Progress: l.output.progress,
@@ -203,6 +200,17 @@ func (l *bankLauncher) runnerOptions() runner.Options {
 			return report.Table(&withOriginalItems, table)
 		},
 	}
+}
+
+// briefStuckCheck is the length of a stuck check with Options.BriefStuckCheck.
+const briefStuckCheck = 5 * time.Second
+
+// stuckAfter returns for how long a bank must make no progress to count as stuck, or 0 for the usual time.
+func (l *bankLauncher) stuckAfter() time.Duration {
+	if l.options.BriefStuckCheck {
+		return briefStuckCheck
+	}
+	return time.Duration(l.plan.Rules.StuckAfterSeconds) * time.Second
 }
 
 // stop ends the processes of a bank and closes its connections. Attached nodes are left running as a working bank.

@@ -23,12 +23,12 @@ func (s *nodeSource) hasBankFor(position int) bool {
 	return s.bank != nil && s.bank.plannedTopology == s.plan.Sets[position].Topology
 }
 
-// mustReplaceProcesses reports whether the last set has left the running nodes unusable or with queued requests, and
+// mustReplaceProcesses reports whether the last set has left the running nodes unusable or with leftovers, and
 // paxbank can replace them. It can only if it has started them, and balances do not carry over between sets.
 func (s *nodeSource) mustReplaceProcesses() bool {
 	replaceable := s.bank.startedByPaxbank() && !s.plan.KeepState
 	lastSetBrokeDown := s.failures > 0
-	impaired := lastSetBrokeDown || s.bank.backlogged
+	impaired := lastSetBrokeDown || s.bank.hasLeftovers
 	return replaceable && impaired
 }
 
@@ -46,11 +46,18 @@ func (s *nodeSource) stopBank() {
 	}
 }
 
-// repetitionNeedsNewNodes reports whether the running nodes must be replaced before a set is repeated. They must if
-// they are damaged, or if balances carry over between sets, so that no reset clears them.
-func (s *nodeSource) repetitionNeedsNewNodes() bool {
-	damaged := s.bank != nil && s.bank.damaged
-	return s.plan.KeepState || damaged
+// prepareForRepetition reports whether the running nodes can take a set again after its last attempt.
+//
+// Kept balances are usually cleared by new processes, since such a bank never needed its Reset. But after a refusal the
+// same processes are reset, if that works: new ones may be slow at their first calls, and refuse again.
+func (s *nodeSource) prepareForRepetition(ctx context.Context, last *attempt) bool {
+	if s.bank == nil || s.bank.damaged {
+		return false
+	}
+	if !s.plan.KeepState {
+		return true
+	}
+	return last.verdict.OnlyRefused && s.bank.runner.StartOver(ctx, &s.bank.lastSet)
 }
 
 // handleBreakdown returns an error if the run must end after a set has left the nodes unusable: paxbank has not started

@@ -191,7 +191,7 @@ func (s *nodeSource) waitForOtherSets() {}
 
 // repeat executes and judges a set again, from the same starting state.
 func (s *nodeSource) repeat(ctx context.Context, r repetition) (*attempt, error) {
-	if s.repetitionNeedsNewNodes() {
+	if !s.prepareForRepetition(ctx, r.last) {
 		s.stopBank()
 	}
 

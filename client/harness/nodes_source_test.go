@@ -32,7 +32,7 @@ func TestNodeThatCannotRestartCostsOneSet(t *testing.T) {
 func TestOnlyADamagedBankIsReplacedForAnotherAttempt(t *testing.T) {
 	for _, damaged := range []bool{false, true} {
 		source := &nodeSource{plan: &plan.Plan{}, bank: &bank{damaged: damaged}}
-		if replaced := source.repetitionNeedsNewNodes(); replaced != damaged {
+		if replaced := !source.prepareForRepetition(t.Context(), &attempt{}); replaced != damaged {
 			t.Errorf("damaged %t: replaced %t", damaged, replaced)
 		}
 	}
@@ -45,13 +45,13 @@ func TestNodesWithABacklogAreReplaced(t *testing.T) {
 		kept, replaced bool
 	}{
 		"idle nodes":     {bank{processes: started}, false, false},
-		"a backlog":      {bank{processes: started, backlogged: true}, false, true},
-		"kept balances":  {bank{processes: started, backlogged: true}, true, false},
-		"attached nodes": {bank{backlogged: true}, false, false},
+		"a backlog":      {bank{processes: started, hasLeftovers: true}, false, true},
+		"kept balances":  {bank{processes: started, hasLeftovers: true}, true, false},
+		"attached nodes": {bank{hasLeftovers: true}, false, false},
 	} {
 		p := &plan.Plan{KeepState: c.kept, Sets: []plan.Set{{}}}
 		w := worker{nodes: &nodeSource{plan: p, bank: &c.bank}}
-		if w.nodes.mustReplaceProcesses() != c.replaced || w.isReadyFor(0) == c.bank.backlogged {
+		if w.nodes.mustReplaceProcesses() != c.replaced || w.isReadyFor(0) == c.bank.hasLeftovers {
 			t.Errorf("%s: replaced %t, used ahead %t", name, w.nodes.mustReplaceProcesses(), w.isReadyFor(0))
 		}
 	}

@@ -36,9 +36,9 @@ type Options struct {
 
 	// Graded gives a console that is busy at its deadline much more time, and records whether it has hung.
 	Graded bool
-	// FoundStuck says that an earlier run has seen this bank make no progress for a long time. This run then needs
-	// only a short time to confirm that it is stuck.
-	FoundStuck bool
+	// BriefStuckCheck calls a bank stuck after a few seconds without progress. It is for the search for a smaller set,
+	// whose result is verified with the full wait.
+	BriefStuckCheck bool
 	// Hasty cuts all waits to a few seconds, so a failure proves nothing. It is for the search for a smaller set on
 	// which a stuck bank is still stuck.
 	Hasty bool
@@ -58,9 +58,6 @@ type Options struct {
 	// StartDeadline, unless 0, replaces a console's deadline while it starts.
 	StartDeadline time.Duration
 
-	// ShortWaits saves time on a bank that has already failed a set in a way that no delay explains. Later sets that
-	// are stuck then do not repeat their waits.
-	ShortWaits bool
 	// Links and Direct override whether the nodes talk to each other through paxbank's proxy, which can count, delay,
 	// hold and cut their messages. By default a student's nodes do, and the reference server does only if the sets
 	// need it. Links makes the reference server use the proxy too. Direct treats a student's nodes like the reference

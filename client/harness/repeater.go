@@ -8,41 +8,38 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/plan"
 	"paxbank/client/judge"
-	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/record"
 )
 
-// repeater runs a set again if load on the machine may be why it did not pass. A right bank that gets too little
-// processor time aborts transfers or answers late, and that must not cost points.
+// repeater runs a set again if chance may be why it did not pass. A right bank that gets too little processor time, or
+// that pauses once, aborts transfers or answers late, and that must not cost points.
 //
 // When a set is repeated, the attempt before is discarded: it is stored, but does not count. An attempt was held up if
 // its processes had to wait for processors because paxbank's other sets or runs used them all.
 type repeater struct {
-	plan         *plan.Plan
-	options      *Options
-	source       source // executes the sets
-	setJudge     *setJudge
-	results      *resultStore
-	knownDefects *knownDefects
+	plan     *plan.Plan
+	options  *Options
+	source   source // executes the sets
+	setJudge *setJudge
+	results  *resultStore
 }
 
 func newRepeater(parts *sharedParts, source source) *repeater {
 	return &repeater{
-		plan:         parts.plan,
-		options:      parts.options,
-		source:       source,
-		setJudge:     parts.setJudge,
-		results:      parts.results,
-		knownDefects: parts.knownDefects,
+		plan:     parts.plan,
+		options:  parts.options,
+		source:   source,
+		setJudge: parts.setJudge,
+		results:  parts.results,
 	}
 }
 
-// repeatIfLoadMayBeTheCause takes the first execution of the set at a position, and repeats the set for as long as load
-// on the machine may explain why it did not pass. It stores the earlier executions as ones that do not count. It
+// repeatIfChanceMayBeTheCause takes the first execution of the set at a position, and repeats the set for as long as
+// judge.ShouldRepeatTry says. It stores the earlier executions as ones that do not count. It
 // returns the one that counts, also with an error.
-func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, first *attempt) (*attempt, error) {
+func (r *repeater) repeatIfChanceMayBeTheCause(ctx context.Context, position int, first *attempt) (*attempt, error) {
 	latest := first
 	var discarded []record.Try
 	timesHeldUp := 0
@@ -50,9 +47,9 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 
 	for ctx.Err() == nil && r.canRepeat(latest) && someLoadCouldExplain(latest) {
 		contention := r.options.contention() // how many times slower than usual the machine is now
-		blamesOtherSets := r.otherSetsMayBeTheCause(latest)
+		blamesOtherSets := latest.overlapped
 		actualLoad := classifyLoad(latest.interference, blamesOtherSets, contention)
-		if !loadExplains(latest, actualLoad) {
+		if !judge.ShouldRepeatTry(&latest.record, &latest.verdict, actualLoad) {
 			break
 		}
 
@@ -61,7 +58,11 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 			break
 		}
 
-		discarded = append(discarded, r.results.discard(latest, discardedUnderLoad, contention))
+		reason := discardedUnderLoad
+		if actualLoad == judge.Unhindered {
+			reason = record.RefusedOnce
+		}
+		discarded = append(discarded, r.results.discard(latest, reason, contention))
 		if err := r.results.discardErr; err != nil {
 			return r.withoutVerdict(position, latest, err), nil // the main loop finds this error in the store, and ends the run
 		}
@@ -69,7 +70,7 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 		if latest.interference == wasHeldUp {
 			timesHeldUp++
 		}
-		request := repetition{position: position, timesHeldUp: timesHeldUp, blamesOtherSets: blamesOtherSets}
+		request := repetition{position: position, timesHeldUp: timesHeldUp, blamesOtherSets: blamesOtherSets, last: latest}
 		repeated, err := r.source.repeat(ctx, request)
 		if err != nil {
 			return r.giveUp(position, latest, err)
@@ -77,7 +78,7 @@ func (r *repeater) repeatIfLoadMayBeTheCause(ctx context.Context, position int, 
 
 		stayedWrong = stayedWrong || judge.StayedWrong(&latest.verdict)
 		latest = repeated
-		latest.record.Earlier = discarded // so that loadExplains can limit the number of attempts
+		latest.record.Earlier = discarded // so that the judge can limit the number of attempts
 	}
 
 	if stayedWrong && latest.passed() {
@@ -102,13 +103,7 @@ func (r *repeater) withdrawPass(a *attempt) {
 // that. If not, there is no need to measure the actual load, which takes time.
 func someLoadCouldExplain(a *attempt) bool {
 	const worstLoad = judge.OwnLoad // paxbank's own sets or runs have taken the processors
-	return loadExplains(a, worstLoad)
-}
-
-// loadExplains reports whether an execution of a set did not pass, and a right bank could have fared the same under the
-// given kind of load. If other programs cause the load, it is false once the set has used up its repetitions.
-func loadExplains(a *attempt, load judge.Hindrance) bool {
-	return judge.ShouldRepeatTry(&a.record, &a.verdict, load)
+	return judge.ShouldRepeatTry(&a.record, &a.verdict, worstLoad)
 }
 
 // canRepeat reports whether a set may be executed again, and whether that could give another result than a.
@@ -135,15 +130,8 @@ func (r *repeater) canRepeat(a *attempt) bool {
 
 	// Load can explain a breakdown of the bank only if a prompt was late, or the attempt was held up.
 	bankSurvived := a.failure == nil
-	promptCameLate := hasProblem(&a.record, record.NoPrompt) // in a student's own client program
+	promptCameLate := a.record.HasProblem(record.NoPrompt) // in a student's own client program
 	return bankSurvived || promptCameLate || a.interference == wasHeldUp
-}
-
-// otherSetsMayBeTheCause reports whether a set ran at the same time as other sets. It is false if the bank was found
-// stuck both in this set and in an earlier one: running alone would only repeat those waits.
-func (r *repeater) otherSetsMayBeTheCause(a *attempt) bool {
-	stuckAsBefore := r.knownDefects.madeNoProgress.Load() && indexed.FoundStuck(&a.record)
-	return a.overlapped && !stuckAsBefore
 }
 
 // classifyLoad says what has slowed down one execution of a set:

@@ -62,7 +62,6 @@ type sharedParts struct {
 	results      *resultStore  // collects the attempts, and writes them to the run directory
 	mergedLog    *mergedLog    // collects what the bank prints
 	keptBalances *keptBalances // follows the balances from set to set
-	knownDefects *knownDefects // what earlier sets have shown to be wrong with the bank
 	disk         *diskWatch    // ends the run when its disk is full
 	cpuTurns     *load.Machine // if sets run on several copies of the bank, keeps one's judging from slowing another
 }
@@ -74,12 +73,11 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	started := clock.Now()
 	output := &userOutput{showProgress: options.Progress, showNotice: options.Notice}
 	kept := newKeptBalances(p, options)
-	defects := &knownDefects{}
 	cpuTurns := &load.Machine{}
 	disk := &diskWatch{dir: options.Dir, probe: options.probeDisk}
 
 	setJudge := &setJudge{
-		plan: p, options: options, output: output, keptBalances: kept, knownDefects: defects, cpuTurns: cpuTurns,
+		plan: p, options: options, output: output, keptBalances: kept, cpuTurns: cpuTurns,
 		disk: disk,
 	}
 
@@ -96,7 +94,6 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 		results:            newResultStore(options.Dir, header, output, cpuTurns),
 		mergedLog:          newMergedLog(options.Dir, started, cpuTurns),
 		keptBalances:       kept,
-		knownDefects:       defects,
 		disk:               disk,
 		cpuTurns:           cpuTurns,
 	}

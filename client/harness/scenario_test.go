@@ -177,7 +177,7 @@ func (r *scriptedRun) callRun(t *testing.T) (result string) {
 func (r *scriptedRun) options(t *testing.T, interrupt func()) Options {
 	has := func(option string) bool { return r.script.has("options", option) }
 	o := Options{
-		Dir: r.dir, Overlap: has("overlap"), Once: has("once"), ShortWaits: has("short waits"), Graded: has("graded"),
+		Dir: r.dir, Overlap: has("overlap"), Once: has("once"), Graded: has("graded"),
 		Progress:      r.showProgress,
 		Machine:       scriptedMachine{r},
 		startScripted: r.startNodes,

@@ -133,7 +133,7 @@ func drawScript(seed uint64) string {
 
 	sets := 1 + random.IntN(8)
 	line("sets", fmt.Sprint(sets))
-	options := slices.Concat(some(5, "kept balances"), some(3, "short waits"), some(12, "once", "step", "named limit"))
+	options := slices.Concat(some(5, "kept balances"), some(12, "once", "step", "named limit"))
 	mistakes := []string{"aborts", "aborts", "creates money"}
 	traits := []string{"measured", "mid-flight"}
 	if seed%3 == 0 || seed >= exactSeeds {

@@ -64,6 +64,12 @@ func (n *scriptedNodes) OmitLogs(known map[string]uint64) {
 	n.run.logDetail(fmt.Sprint("nodes ", n.number), "omit logs %v", known)
 }
 
+func (n *scriptedNodes) StartOver(context.Context, *record.Set) bool {
+	n.log("start over")
+	clear(n.balances)
+	return true
+}
+
 func (n *scriptedNodes) Release() error {
 	n.log("are released")
 	return nil
@@ -87,9 +93,7 @@ func (e runnerError) Unwrap() error { return e.kind }
 func (n *scriptedNodes) RunSet(ctx context.Context, set testset.Set) (record.Set, error) {
 	o := &n.options
 	behavior, takes := n.run.script.execution(set.Number, n.run.count(fmt.Sprint("set ", set.Number)))
-	n.run.logDetail(fmt.Sprint("nodes ", n.number),
-		"begin set %d; known of the bank: wrong %t, no progress %t",
-		set.Number, o.KnownWrong(), o.FoundStuck())
+	n.run.logDetail(fmt.Sprint("nodes ", n.number), "begin set %d", set.Number)
 	o.Progress(fmt.Sprint("running set ", set.Number))
 
 	started := time.Since(o.Started)
@@ -166,6 +170,8 @@ func (n *scriptedNodes) misbehave(r *record.Set, behavior string) error {
 		r.Midflight = &record.Midflight{Missed: "nothing was sent"}
 	case "loses a node":
 		r.Nodes[0].Err = "it does not answer"
+	case "is not reset":
+		r.Violations = []outcome.Violation{{Node: "n1", Call: "Reset", Field: "balance", Rule: outcome.RuleReset, Count: 1}}
 	case "leaves a backlog":
 		n.backlogged = true
 	case "gives a notice":

@@ -8,7 +8,6 @@ import (
 
 	"paxbank/client/input/plan"
 	"paxbank/client/judge"
-	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/onconsole"
 	"paxbank/client/record"
 	"paxbank/client/report"
@@ -27,7 +26,6 @@ type setJudge struct {
 	options      *Options
 	output       *userOutput
 	keptBalances *keptBalances
-	knownDefects *knownDefects
 	cpuTurns     *load.Machine
 	disk         *diskWatch
 
@@ -57,9 +55,6 @@ func (j *setJudge) judgeExecuted(position int, executed *record.Set, failure err
 
 	a := j.examine(set)
 	a.failure = failure
-	if j.options.ShortWaits { // later sets are to wait less on a bank that is known to be wrong
-		j.knownDefects.noteFailure(a)
-	}
 	return a
 }
 
@@ -147,15 +142,12 @@ func (j *setJudge) withOriginalItemsAndHistory(executed *record.Set) *record.Set
 	return onconsole.WithConduct(j.consoleHistory.Load(), &restored)
 }
 
-// learnFrom remembers what later sets need from the execution that gives a set its verdict: the final balances, what a
-// student's client program has printed, and whether the bank was found stuck.
+// learnFrom remembers what later sets need from the execution that gives a set its verdict: the final balances, and
+// what a student's client program has printed.
 func (j *setJudge) learnFrom(counted *attempt) {
 	j.keptBalances.update(&counted.record)
 	if history := counted.verdict.Conduct; history != nil {
 		j.consoleHistory.Store(history)
-	}
-	if indexed.FoundStuck(&counted.record) {
-		j.knownDefects.madeNoProgress.Store(true)
 	}
 }
 

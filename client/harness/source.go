@@ -49,6 +49,8 @@ type repetition struct {
 	timesHeldUp int
 	// blamesOtherSets says that sets which ran beside the last attempt may be why it did not pass.
 	blamesOtherSets bool
+	// last is the attempt that does not count.
+	last *attempt
 }
 
 // failureStreak is the number of sets in a row that have left the bank unusable.

@@ -16,6 +16,9 @@ import (
 // pass may be void: it does not count, and the set runs again. This file has the one rule for that. A try is void only
 // if something has slowed it down, and slowness can explain all that went wrong. The findings say whether it can, and
 // never the diagnosis, which is a guess.
+//
+// A right bank can also pause by itself, as for a garbage collection, and then refuse a command. Nothing that paxbank
+// sees tells that from a mistake, but a mistake comes again. So a try that has failed only by refusals is void once.
 
 // MaxTries is how often a set is run at most on a busy machine. A machine that is busy three times in a row stays busy.
 const MaxTries = 3
@@ -33,20 +36,21 @@ const (
 	OwnLoad
 )
 
-// ShouldRepeatTry reports whether a try should be discarded and repeated: it did not pass, something has slowed it
-// down, and a correct but slow bank could give the same result. On a busy machine, the third try or the second failure
-// is never discarded. set.Earlier must have the tries that were discarded before.
+// ShouldRepeatTry reports whether a try should be discarded and repeated: it did not pass, it was slowed down or has
+// failed only by refusals, and a correct but slow bank could give the same result. Of the tries that ran alone, the
+// third or the second failure is never discarded. set.Earlier must have the tries that were discarded before.
 func ShouldRepeatTry(set *record.Set, verdict *result.SetVerdict, hindrance Hindrance) bool {
-	if verdict.Verdict == result.Pass || hindrance == Unhindered {
+	mayBeChance := hindrance != Unhindered || verdict.OnlyRefused
+	if verdict.Verdict == result.Pass || !mayBeChance {
 		return false
 	}
-	if hindrance == BusyMachine && isLastTry(verdict, set.Earlier) {
+	if hindrance != OwnLoad && isLastTry(verdict, set.Earlier) {
 		return false
 	}
 	return delayExplains(set, verdict)
 }
 
-// isLastTry reports whether a try on a busy machine has to count: it is the third try, or the second
+// isLastTry reports whether a try that ran alone has to count: it is the third try, or the second
 // one that has failed, not counting tries that ran beside other sets. Further tries would hide mistakes that show
 // only in some runs.
 func isLastTry(verdict *result.SetVerdict, earlier []record.Try) bool {

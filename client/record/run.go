@@ -218,6 +218,16 @@ func (s *Set) BalanceIn(modified map[int64]int64, item int64) int64 {
 	return s.Topology.Balance(item)
 }
 
+// HasProblem reports whether the set has a problem of some kind, such as a wait for a leader that timed out.
+func (s *Set) HasProblem(kind ProblemKind) bool {
+	return slices.ContainsFunc(s.Problems, func(p Problem) bool { return p.Kind == kind })
+}
+
+// ResetFailed reports whether the reset after the set has failed, or has left balances behind.
+func (s *Set) ResetFailed() bool {
+	return s.HasProblem(NotReset) || slices.ContainsFunc(s.Violations, outcome.Violation.IsOfReset)
+}
+
 // Enforcement says whether the failure of nodes was enforced, or only requested from them.
 type Enforcement struct {
 	Enforced bool   `json:"enforced"`
@@ -241,6 +251,9 @@ type Try struct {
 	// pass while the processors were busy, and that alone can be the reason. Package judge decides that.
 	Reason string `json:"reason,omitzero"`
 }
+
+// RefusedOnce is the Reason of a try that has failed only by refusals, on a machine that was not busy.
+const RefusedOnce = "by a refusal that may have been chance"
 
 // Doubtful reports whether a rare mistake of the bank could look like the try.
 func (t Try) Doubtful() bool { return t.Reason == "" || t.Verdict == "fail" }
@@ -400,6 +413,8 @@ const (
 	NoPrompt ProblemKind = "prompt"
 	// Unimplemented: Nodes do not implement a call of Bank that the set needs.
 	Unimplemented ProblemKind = "unimplemented"
+	// NotReset: the nodes did not answer the reset after the set.
+	NotReset ProblemKind = "reset"
 	// Stopped: the set was interrupted, or the nodes could not be used.
 	Stopped ProblemKind = "stopped"
 )

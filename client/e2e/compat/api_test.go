@@ -58,6 +58,7 @@ func TestCommandLineIsCompatible(t *testing.T) {
 	old, current := testenv.ReleasedPrograms(t, "client", "server"), testenv.Programs(t, "client", "server")
 	run := func(dir, line string) (string, int) { return testenv.Try(t, dir, "sh", "-c", "./"+line) }
 
+	upgradeSteps := testenv.ReadFile(t, testenv.ModuleRoot(t), "docs", "upgrading.md")
 	overview, _ := run(old, "client --help")
 	helps := []string{"server --help"}
 	for _, command := range matches(commandInHelp, overview) {
@@ -74,8 +75,8 @@ func TestCommandLineIsCompatible(t *testing.T) {
 			t.Errorf("%s: exit code %d; the release has the flags %q", line, code, flags)
 		}
 		for _, flag := range flags {
-			if !slices.Contains(matches(flagInHelp, after), flag) {
-				t.Errorf("%s no longer has %s", line, flag)
+			if !slices.Contains(matches(flagInHelp, after), flag) && !strings.Contains(upgradeSteps, "`"+flag+"` is gone") {
+				t.Errorf("%s no longer has %s, and docs/upgrading.md does not say that it is gone", line, flag)
 			}
 		}
 	}

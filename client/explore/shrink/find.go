@@ -67,7 +67,7 @@ func (s *shrinking) choose(v *result.SetVerdict) (failure Failure, seen result.C
 		failure, seen = stuck, watch
 	}
 	s.Harness.Hasty = s.isStuck(failure)
-	s.Harness.FoundStuck = (watched || failure.Check == result.CheckCleanEnd) && !s.Harness.Hasty
+	s.Harness.BriefStuckCheck = (watched || failure.Check == result.CheckCleanEnd) && !s.Harness.Hasty
 	return failure, seen, true
 }
 

@@ -157,8 +157,8 @@ func TestWhichFailuresAreReducedInHaste(t *testing.T) {
 		"lags, not watched": {[]result.Check{behind}, false, false},
 	} {
 		s := shrinking{plan: &plan.Plan{Sets: []plan.Set{{Set: drawn(t, 1)}}}}
-		if s.choose(&result.SetVerdict{Checks: c.checks}); s.Harness.Hasty != c.hasty || s.Harness.FoundStuck != c.brief {
-			t.Errorf("%s: haste %v, brief watches %v", name, s.Harness.Hasty, s.Harness.FoundStuck)
+		if s.choose(&result.SetVerdict{Checks: c.checks}); s.Harness.Hasty != c.hasty || s.Harness.BriefStuckCheck != c.brief {
+			t.Errorf("%s: haste %v, brief watches %v", name, s.Harness.Hasty, s.Harness.BriefStuckCheck)
 		}
 	}
 }

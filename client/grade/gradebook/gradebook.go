@@ -138,18 +138,22 @@ func setsOf(g *score.Grade) iter.Seq2[string, *score.SetRun] {
 	}
 }
 
-// runAgain names the first set of which load has voided a try, and counts the others.
+// runAgain names the first set of which load or a single refusal has voided a try, and counts the others.
 func runAgain(g *score.Grade) string {
 	first, others := "", 0
 	for section, set := range setsOf(g) {
-		underLoad := slices.IndexFunc(set.Earlier, func(t record.Try) bool { return t.Reason == "" })
+		voided := slices.IndexFunc(set.Earlier, func(t record.Try) bool { return t.Reason == "" || t.Reason == record.RefusedOnce })
 		switch {
-		case underLoad < 0:
+		case voided < 0:
 		case first != "":
 			others++
 		default:
-			first = fmt.Sprintf("repeated because the machine was busy: %s, set %d", section, set.Set)
-			if found := set.Earlier[underLoad].Found; len(found) > 0 {
+			why := "because the machine was busy"
+			if set.Earlier[voided].Reason == record.RefusedOnce {
+				why = "after a refusal"
+			}
+			first = fmt.Sprintf("repeated %s: %s, set %d", why, section, set.Set)
+			if found := set.Earlier[voided].Found; len(found) > 0 {
 				first += " (" + found[0].Title + ")"
 			}
 		}

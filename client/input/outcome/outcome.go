@@ -91,6 +91,12 @@ type Violation struct {
 // RuleDisconnected is the Rule of a Violation by a failed node that still serves clients.
 const RuleDisconnected = "a disconnected node refuses all calls of Bank"
 
+// RuleReset is the Rule of a Violation by a node that a reset does not return to the initial balances.
+const RuleReset = "Reset gives every item its initial balance, on every node"
+
+// IsOfReset reports whether the violation was found at the reset after its set.
+func (v Violation) IsOfReset() bool { return v.Rule == RuleReset }
+
 // ClientID identifies a client of the bank, and together with a timestamp a request. It is
 // written as 16 hexadecimal digits, since most programs read JSON numbers as floating
 // point and would lose digits.

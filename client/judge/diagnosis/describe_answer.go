@@ -164,7 +164,7 @@ func (d *describer) contrastWithRightAnswer(call int) string {
 	c := d.evidence.call(call)
 	switch right := d.model.rightAnswer(call); right.outcome {
 	case outcome.Committed:
-		return answerWithMessage(c) + ", but " + d.whyShouldCommit(call)
+		return answerWithMessage(c) + ", but " + d.whyShouldCommit(call) + noteOnLateAbort(d.evidence, call)
 	case outcome.Value:
 		return fmt.Sprintf("%s, expected %d", answerInWords(c), right.value)
 	default:
@@ -185,6 +185,28 @@ func (d *describer) whyShouldCommit(call int) string {
 
 	text := fmt.Sprintf("item %d had %d, %s were live", e.call(call).Command.From, d.model.senderBalance(call), live)
 	return text + textfmt.If(!e.wasContended(call), " and no other transfer used these items meanwhile")
+}
+
+// lateAbort is the time from which an abort may have come from a timeout. It decides only about a note.
+const lateAbort = 200 * time.Millisecond
+
+// noteOnLateAbort says how long an abort across clusters took and how many transfers were under way, if it came late.
+// Otherwise it returns "".
+func noteOnLateAbort(e *evidence, call int) string {
+	c := e.call(call)
+	if c.Kind != "cross" || c.Outcome != outcome.Aborted || c.Latency() < lateAbort {
+		return ""
+	}
+
+	underWay := len(e.callsWhere(func(other int) bool {
+		o := e.call(other)
+		return o.Kind != "read" && o.Start < c.End && c.Start < o.End
+	}))
+	note := fmt.Sprintf("; the abort came after %.1f s, with %s under way", c.Latency().Seconds(), textfmt.Count(underWay, "transfer"))
+	if underWay == 1 {
+		return note + ": the coordinator's timeout may have expired"
+	}
+	return note + ": the coordinator's timeout may be too short for that load"
 }
 
 // wasRefusedUntilDeadline reports whether a call that has timed out was refused each time, and never left unanswered.

@@ -1,6 +1,9 @@
 package diagnosis
 
-import "paxbank/client/judge/result"
+import (
+	"paxbank/client/input/outcome"
+	"paxbank/client/judge/result"
+)
 
 // mistake is a known bug of banks, with the words in which a report names it. Mistakes are compared by address, since
 // two wordings may share a name. This file is their catalogue; the code that detects them is in the other files.
@@ -69,6 +72,11 @@ var (
 		name:        "reports-differ",
 		title:       "a node reports two balances for the same item",
 		requirement: "Balance, PrintDB and reads return the same balances",
+	}
+	resetFails = &mistake{
+		name:        "reset-fails",
+		title:       "a reset does not restore the initial balances",
+		requirement: outcome.RuleReset,
 	}
 	failureIgnored = &mistake{
 		name:        "failure-ignored",
@@ -313,7 +321,7 @@ var (
 	notReset = &mistake{
 		name:        NotReset,
 		title:       "items that no transfer names are wrong, as after an incomplete reset",
-		requirement: "Reset gives every item its initial balance, on every node",
+		requirement: outcome.RuleReset,
 	}
 	wrongInitialBalance = &mistake{
 		name:        "wrong-initial-balance",

@@ -25,9 +25,10 @@ var brokenAnswerTitles = map[string]string{
 	"message":              "answers cannot be decoded",
 }
 
-// findBrokenContract returns an explanation for each recorded violation. It blames one of three mistakes:
+// findBrokenContract returns an explanation for each recorded violation. It blames one of four mistakes:
 //   - A node reports two balances for an item.
 //   - A node goes on working after it was told to fail.
+//   - The reset after the set does not restore the initial balances.
 //   - An answer is malformed.
 func findBrokenContract(e *evidence, _ *theory) (found []explanation) {
 	var firstBrokenAnswer *outcome.Violation
@@ -45,6 +46,9 @@ func findBrokenContract(e *evidence, _ *theory) (found []explanation) {
 			expl.text = v.Node + ": " + v.Got
 		case v.Call == "SetLive" || readWhileDisconnected:
 			expl.mistake = failureIgnored
+			expl.text = v.Node + ": " + v.Got
+		case v.IsOfReset():
+			expl.mistake = resetFails
 			expl.text = v.Node + ": " + v.Got
 		default:
 			// All malformed answers end up in one cause, which takes its wording from the first of them.

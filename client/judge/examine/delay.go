@@ -26,3 +26,10 @@ func (j *Judgement) DelayExplains() bool {
 	differsWithoutReason := failed[finding.AfterDelay] && !mayHaveGivenUp
 	return !failed[finding.NeverDelayed] && !differsWithoutReason
 }
+
+// onlyRefused reports whether a set on nodes has failed by a refused command, and by nothing that a delay could not
+// explain too.
+func (j *Judgement) onlyRefused() bool {
+	isWrongRefusal := func(f finding.Finding) bool { return finding.Fails(f) && f.Seen.Outcome.Refused() }
+	return j.Set.Console == nil && slices.ContainsFunc(j.Findings, isWrongRefusal) && j.DelayExplains()
+}

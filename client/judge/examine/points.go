@@ -19,6 +19,7 @@ func (j *Judgement) Report() result.SetVerdict {
 		NotJudged: slices.Clone(j.Gaps),
 
 		DelayExplains: j.DelayExplains(),
+		OnlyRefused:   j.onlyRefused(),
 	}
 
 	for i := range j.Findings {

@@ -36,6 +36,12 @@ func Check(set *record.Set, historySteps int) (*Evidence, finding.Results) {
 	if results.Verdict() != result.Fail {
 		results.Merge(checkStatesOfAllNodes(ev))
 	}
+
+	// Wrong balances after the reset may only repeat a broken invariant, as with a wrong initial balance.
+	breaksInvariant := func(f finding.Finding) bool { return finding.Fails(f) && f.Kind.Invariant() }
+	if !slices.ContainsFunc(results.Findings, breaksInvariant) {
+		results.Add(checkReset(ev)...)
+	}
 	return ev, results
 }
 

@@ -1,6 +1,7 @@
 package onnodes
 
 import (
+	"slices"
 	"strings"
 
 	"paxbank/client/input/outcome"
@@ -11,9 +12,18 @@ import (
 // checkNoProtocolViolation fails for each way in which nodes have violated docs/reference/protocol.md. The runner
 // records every violation, because a client that retries would hide most of them. Nodes that break the same rule in the
 // same field of the same call share one finding.
-func checkNoProtocolViolation(ev *Evidence) (findings []finding.Finding) {
+func checkNoProtocolViolation(ev *Evidence) []finding.Finding {
+	return checkViolations(ev, slices.DeleteFunc(slices.Clone(ev.Set.Violations), outcome.Violation.IsOfReset))
+}
+
+// checkReset fails if the reset after the set has not restored the initial balances.
+func checkReset(ev *Evidence) []finding.Finding {
+	return checkViolations(ev, lists.Filtered(ev.Set.Violations, outcome.Violation.IsOfReset))
+}
+
+func checkViolations(ev *Evidence, all []outcome.Violation) (findings []finding.Finding) {
 	sameMistake := func(v outcome.Violation) [3]string { return [3]string{v.Call, v.Field, v.Rule} }
-	for _, violations := range lists.GroupBy(ev.Set.Violations, sameMistake) {
+	for _, violations := range lists.GroupBy(all, sameMistake) {
 		findings = append(findings, violationFinding(ev, violations))
 	}
 	return finding.Limit(findings, "kinds of protocol violations")

@@ -97,6 +97,9 @@ type SetVerdict struct {
 	// DelayExplains is true if a right bank that gets too little processor time can fail all the checks that have
 	// failed. It is not stored: judge the record again to get it.
 	DelayExplains bool `json:"-"`
+	// OnlyRefused is true if a set on nodes has failed only by refused commands, and by what follows from them. It is
+	// not stored either.
+	OnlyRefused bool `json:"-"`
 }
 
 // Cause is one mistake that explains checks of a set. The JSON names are those of

@@ -85,7 +85,7 @@ func (b *Bank) Statuses(ctx context.Context, ids []string) []*pb.StatusReply {
 
 		// A node that cannot be reached does not lead. One that is merely too slow for this call may.
 		if !rpc.CutShort(ctx) {
-			b.noteStatus(cluster, id, reply.GetReady(), asked)
+			b.noteStatus(cluster, id, reply, asked)
 		}
 		return nil
 	})

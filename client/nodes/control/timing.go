@@ -7,7 +7,9 @@ import (
 	"time"
 
 	"paxbank/client/nodes/failover"
+	"paxbank/client/nodes/quota"
 	"paxbank/internal/clock"
+	pb "paxbank/proto/paxbank/v1"
 )
 
 // This file measures failovers. Package failover does the computing. The code here gives it the time, and polls a
@@ -111,10 +113,15 @@ func (b *Bank) NoteUnserved(cluster int, node string, asked time.Time) {
 
 // noteStatus records whether a node has claimed to lead in its answer to a poll that was sent at asked. If that shows a
 // new failover, the node's cluster is polled from now on.
-func (b *Bank) noteStatus(cluster int, node string, claimsToLead bool, asked time.Time) {
+func (b *Bank) noteStatus(cluster int, node string, reply *pb.StatusReply, asked time.Time) {
 	t := &b.timer
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
+	claimsToLead := reply.GetReady()
+	if claimsToLead {
+		t.log.NoteBallot(cluster, quota.Clip(reply.GetBallot(), quota.WordBytes), clock.Since(t.origin))
+	}
 
 	// Without a leader, HasLeaderSince is failover.Never, the largest time. So it falls when the cluster gets one.
 	ledSinceBefore := t.log.HasLeaderSince(cluster)

@@ -27,6 +27,10 @@ type clusterState struct {
 	leaderChanged time.Duration
 	latestOutage  *outage
 
+	// ballots are those under which a node has claimed to lead. newBallotAt is when the last of them was first seen.
+	ballots     map[string]bool
+	newBallotAt time.Duration
+
 	// The next two are failovers that may have begun. They become real if the leader turns out not to lead any more.
 
 	suspectedSinceCut     *Span // a link that the leader needs was cut in one direction
@@ -252,6 +256,23 @@ func (l *Log) NodesToPoll(cluster int) (able []string, asked time.Duration) {
 	}
 	return c.able, c.latestOutage.span.End
 }
+
+// NoteBallot records the ballot of a node that has claimed to lead a cluster. A leader that wins another election
+// between two polls shows only in this.
+func (l *Log) NoteBallot(cluster int, ballot string, now time.Duration) {
+	c := l.cluster(cluster)
+	if c.ballots[ballot] {
+		return
+	}
+	if c.ballots == nil {
+		c.ballots = map[string]bool{}
+	}
+	c.ballots[ballot] = true
+	c.newBallotAt = now
+}
+
+// HasBallotSince returns the time at which the latest ballot of a cluster was first seen.
+func (l *Log) HasBallotSince(cluster int) time.Duration { return l.cluster(cluster).newBallotAt }
 
 // HasLeaderSince returns the time since which a cluster has had a majority and a node that claims to lead, or Never.
 func (l *Log) HasLeaderSince(cluster int) time.Duration {

@@ -8,19 +8,15 @@ import (
 
 // This file decides how long the runner waits during one set. It has no clock and makes no calls.
 //
-// The runner reports events, such as "the wait for a leader has timed out". A History sums them up, and Limits derives
-// the time for the next wait from it. The idea: a bank that may be right gets all its time, and a bank that is known to
-// be wrong is not waited for twice. The scenarios in testdata show how each event changes the limits.
-//
-// Package progress decides when one wait ends, given its limits.
+// The runner reports events, such as "the wait for a leader has timed out". A History sums them up, and Timeouts
+// derives the time for the next wait from it. The idea: a bank that may be right gets all its time, and a wait that has
+// failed is not made twice in a set. The scenarios in testdata show how each event changes the limits.
 
 // EventKind says what has happened. The comment of each kind names the fields of Event that it uses.
 type EventKind string
 
 // Events that concern the whole bank.
 const (
-	// FaultBegan: the runner has begun a fault command at the time At.
-	FaultBegan EventKind = "fault-began"
 	// BecameIdle: a wait for idle nodes has succeeded.
 	BecameIdle EventKind = "became-idle"
 	// IdleTimedOut: a wait for idle nodes has timed out.
@@ -31,8 +27,6 @@ const (
 
 // Events that concern the clusters in Event.Clusters.
 const (
-	// LeaderElected: they have a leader again after a fault command.
-	LeaderElected EventKind = "leader-elected"
 	// ElectionTimedOut: the wait for their leader after a fault command has timed out.
 	ElectionTimedOut EventKind = "election-timed-out"
 	// NodeReturned: one of their nodes has come back.
@@ -42,8 +36,6 @@ const (
 	NotSeenReady EventKind = "not-seen-ready"
 	// ProvedReady: they have committed a transfer.
 	ProvedReady EventKind = "proved-ready"
-	// RequestExecuted: they have executed a request.
-	RequestExecuted EventKind = "request-executed"
 )
 
 // Events that concern the nodes in Event.Nodes.
@@ -91,17 +83,12 @@ type Event struct {
 // History sums up the events of one set. The zero value stands for the start of a set. A History never changes: After
 // returns a new one.
 type History struct {
-	hasHadFault bool
-	lastFaultAt time.Duration
-
 	// idleTimedOut is cleared when the nodes become idle.
 	idleTimedOut      bool
 	totalLimitReached bool
 
 	// failedToElect are the clusters whose election has timed out, until one of their nodes returns.
 	failedToElect []int
-	// leaderless are the clusters whose election has timed out, until they have a leader or execute a request.
-	leaderless    []int
 	notKnownReady []int
 
 	unresponsive, failedToStepDown []string
@@ -119,9 +106,6 @@ type History struct {
 // After returns the history with one more event.
 func (h History) After(event Event) History {
 	switch event.Kind {
-	case FaultBegan:
-		h.hasHadFault = true
-		h.lastFaultAt = event.At
 	case BecameIdle:
 		h.idleTimedOut = false
 	case IdleTimedOut:
@@ -129,11 +113,8 @@ func (h History) After(event Event) History {
 	case TotalLimitReached:
 		h.totalLimitReached = true
 
-	case LeaderElected, RequestExecuted:
-		h.leaderless = without(h.leaderless, event.Clusters)
 	case ElectionTimedOut:
 		h.failedToElect = with(h.failedToElect, event.Clusters)
-		h.leaderless = with(h.leaderless, event.Clusters)
 	case NodeReturned:
 		h.failedToElect = without(h.failedToElect, event.Clusters)
 	case NotSeenReady:

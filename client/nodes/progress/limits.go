@@ -2,7 +2,6 @@ package progress
 
 import (
 	"cmp"
-	"slices"
 	"time"
 )
 
@@ -28,12 +27,8 @@ const (
 	StepDown = 5 * time.Second
 	// midflightElection is added to the first Election of a mid-flight set, because its commands name the leaders.
 	midflightElection = 20 * time.Second
-	// repeatedStuckCheck is the length of a stuck check if the bank has been found stuck in another set.
-	repeatedStuckCheck = 5 * time.Second
 	// shrinkingAfterProblem replaces the usual limit of a wait in a shrinking run, once the set has a problem.
 	shrinkingAfterProblem = 500 * time.Millisecond
-	// fewPolls is just enough for a wait to find out what is missing, so that its message can say so.
-	fewPolls = 150 * time.Millisecond
 )
 
 // Settings are the inputs of the limits that stay the same during a set.
@@ -50,51 +45,14 @@ type Settings struct {
 	Midflight bool
 }
 
-// Timeouts tells how long each wait may last at one moment of a set. The waits have their usual limits, except in these
-// cases:
+// Timeouts tells how long each wait may last at one moment of a set. No other set changes them. The waits have their
+// usual limits, except in these cases:
 //
-//	the bank was wrong in another set           waits for a cluster whose election has timed out are short
-//	it was found stuck in another set           a stuck check takes 5 s and not 45 s
-//	it was found stuck in this mid-flight set   only held locks are still waited for
+//	the bank is stuck in this mid-flight set    only held locks are still waited for
 //	the run shrinks a failing set               a wait takes at most two deadlines of a command
 type Timeouts struct {
 	Settings Settings
 	History  History
-	// Now counts from the start of the run.
-	Now time.Duration
-
-	// WrongInOtherSet says that the bank has failed another set in a way that no delay explains.
-	WrongInOtherSet bool
-	// StuckInOtherSet says that a stuck check has confirmed in another set that the bank was stuck.
-	StuckInOtherSet bool
-}
-
-// leftAfterLastFault returns how much is left of a period that began with the last fault command. Of 10 s, 7 s are left
-// 3 s after the command. It returns 0 if the set has had no fault command.
-func (l Timeouts) leftAfterLastFault(period time.Duration) time.Duration {
-	if !l.History.hasHadFault {
-		return 0
-	}
-	return max(0, l.History.lastFaultAt+period-l.Now)
-}
-
-// IsWrongAndNeedNotRecover reports whether the bank has already failed another set, and nothing is lost if paxbank
-// gives up on it early. It is false if balances carry over to the next set, or this set injects faults while transfers
-// are under way.
-func (l Timeouts) IsWrongAndNeedNotRecover() bool {
-	return l.WrongInOtherSet && !l.Settings.KeepState && !l.Settings.Midflight
-}
-
-// GivesUpOnElection reports whether waits for a cluster are cut short as long as it has no leader. That is so if its
-// election has already timed out, and the bank is known to be wrong.
-func (l Timeouts) GivesUpOnElection(cluster int) bool {
-	return slices.Contains(l.History.leaderless, cluster) && l.IsWrongAndNeedNotRecover()
-}
-
-// WhileLeaderless returns how long to wait for a cluster whose election has already timed out, in a bank that is known
-// to be wrong. It is what is left of one second since the last fault command, but at least 150 ms.
-func (l Timeouts) WhileLeaderless() time.Duration {
-	return max(fewPolls, l.leftAfterLastFault(ShortWait))
 }
 
 // ShortenedIfShrinking returns the time limit of a wait, which is normally the usual one. A run that searches for a
@@ -115,31 +73,19 @@ func (l Timeouts) ShortenedIfShrinking(usual time.Duration, setHasProblems bool)
 func (l Timeouts) ExtendedByProgress(withoutProgress time.Duration) Limits {
 	limits := Limits{WithoutProgress: withoutProgress, Total: withoutProgress}
 	if !l.History.totalLimitReached {
-		limits.Total = max(withoutProgress, Extension*l.stuckAfter())
+		limits.Total = max(withoutProgress, Extension*l.StuckCheck())
 	}
 	return limits
 }
 
-// stuckAfter returns how long a bank must make no progress to count as stuck.
-func (l Timeouts) stuckAfter() time.Duration { return cmp.Or(l.Settings.StuckAfter, StuckAfter) }
-
 // StuckCheck returns for how long paxbank goes on trying after a timeout before a bank without progress counts as
-// stuck: usually 45 s, and at most 5 s if the bank was stuck in another set.
-func (l Timeouts) StuckCheck() time.Duration {
-	if l.StuckInOtherSet {
-		return min(l.stuckAfter(), repeatedStuckCheck)
-	}
-	return l.stuckAfter()
-}
+// stuck: usually 45 s.
+func (l Timeouts) StuckCheck() time.Duration { return cmp.Or(l.Settings.StuckAfter, StuckAfter) }
 
 // ExtraTimeForFirstElection returns how long the election at the start of a set may go on after its usual 10 s. A
 // course that sets stuck_after to 60 s gives it 50 s more. A set that injects faults during transfers gets extra time
-// even without that setting. A bank that was stuck in another set gets none.
+// even without that setting.
 func (l Timeouts) ExtraTimeForFirstElection() time.Duration {
-	if l.StuckInOtherSet {
-		return 0
-	}
-
 	// Only a course that sets stuck_after asks for more time. The default of 45 s does not.
 	allowedByCourse := max(0, l.Settings.StuckAfter-Election)
 	if l.Settings.Midflight {

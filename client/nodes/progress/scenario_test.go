@@ -11,7 +11,7 @@ import (
 )
 
 // answers lists all that comes out, for cluster 0 and node n1.
-func answers(l Timeouts) []string {
+func answers(l Timeouts, now time.Duration) []string {
 	var all []string
 	add := func(question string, answer any) { all = append(all, fmt.Sprint(question, ": ", answer)) }
 	add("wait", l.ShortenedIfShrinking(Idle, false))
@@ -20,20 +20,18 @@ func answers(l Timeouts) []string {
 	add("watch", l.StuckCheck())
 	add("slow election", l.ExtraTimeForFirstElection())
 	add("resolve", l.ResolveAll(false))
-	add("stalled wait", l.WhileLeaderless())
 	add("short rest at a fault", l.ShortensIdleWait(IdleWait{}))
 	add("short rest at the end", l.ShortensIdleWait(IdleWait{AtEndOfSet: true}))
 	add("short rest with a lock", l.ShortensIdleWait(IdleWait{AtEndOfSet: true, HasOpenTransactions: true}))
 	add("short rest in an election", l.ShortensIdleWait(IdleWait{AtEndOfSet: true, LacksLeader: true}))
 	add("retries", l.History.AllowsRetries())
-	add("may stall", l.GivesUpOnElection(0))
 	add("awaits leader", !l.History.FailedToElect(0))
 	add("awaits node", !slices.Contains(l.History.UnresponsiveNodes(), "n1"))
 	add("awaits step-down", !l.History.FailedToStepDown("n1"))
 	add("doubted", l.History.ClustersNotKnownReady())
 	add("watched", l.History.HasFailedStuckCheck())
 	add("watches rest", l.History.IdleTimeoutNeedsCheck())
-	add("ignored for", l.History.TimeWithoutAnswer(l.Now))
+	add("ignored for", l.History.TimeWithoutAnswer(now))
 	return all
 }
 
@@ -42,28 +40,27 @@ func answers(l Timeouts) []string {
 func TestScenarios(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		var l Timeouts
+		var now time.Duration
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
-			before := l
+			before := answers(l, now)
 			switch d.Cmd {
 			case "set":
-				before = Timeouts{}
+				before, now = answers(Timeouts{}, 0), time.Second
 				l = Timeouts{
-					Now: time.Second,
 					Settings: Settings{
 						Deadline: 2 * time.Second, Shrinking: d.HasArg("hasty"), KeepState: d.HasArg("kept"), Midflight: d.HasArg("midflight"),
 					},
-					WrongInOtherSet: d.HasArg("known-wrong"), StuckInOtherSet: d.HasArg("found-stuck"),
 				}
 			case "after":
 				passed, err := time.ParseDuration(d.CmdArgs[0].Key)
 				if err != nil {
 					t.Fatal(err)
 				}
-				l.Now += passed
+				now += passed
 			default:
-				l.History = l.History.After(Event{Kind: EventKind(d.Cmd), At: l.Now, Clusters: []int{0}, Nodes: []string{"n1"}})
+				l.History = l.History.After(Event{Kind: EventKind(d.Cmd), At: now, Clusters: []int{0}, Nodes: []string{"n1"}})
 			}
-			return strings.Join(without(answers(l), answers(before)), "\n")
+			return strings.Join(without(answers(l, now), before), "\n")
 		})
 	})
 }

@@ -61,8 +61,7 @@ func (f *faultRunner) execute(ctx context.Context, position int) {
 	command := f.record.set.Set.Commands[position]
 
 	// If the next command has to wait for an election, that time counts as a part of its latency.
-	now := f.latency.startLatencyOfNextCommand()
-	f.limits.addEventsToHistory(progress.Event{Kind: progress.FaultBegan, At: now})
+	f.latency.startLatencyOfNextCommand()
 
 	if command.Kind == testset.Reshard {
 		f.resharder.reshard(ctx, position)

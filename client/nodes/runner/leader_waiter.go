@@ -117,8 +117,6 @@ func (w *leaderWaiter) waitForLeadersAfterFault(ctx context.Context) []record.Pr
 	for cluster, leader := range election.leaders {
 		if leader == "" {
 			w.limits.addToHistory(progress.ElectionTimedOut, cluster)
-		} else {
-			w.limits.addToHistory(progress.LeaderElected, cluster)
 		}
 	}
 	return election.problems

@@ -23,6 +23,8 @@ type nodeControl struct {
 	epoch uint64
 	// fingerprint is the nodes' hash of the topology that they were configured with. It is 0 if they need a new one.
 	fingerprint uint64
+	// epochIsUnused says that the nodes have been reset, and have neither been connected since nor need a new topology.
+	epochIsUnused bool
 }
 
 // newNodeControl returns the control of nodes that have not been configured yet.
@@ -70,7 +72,10 @@ func (c *nodeControl) resetBank(ctx context.Context) error {
 func (c *nodeControl) closeTransferStreams() { c.connections.CloseStreams() }
 
 // sendTopologyWithNextReset makes the next reset configure the nodes anew, because their peers' addresses have changed.
-func (c *nodeControl) sendTopologyWithNextReset() { c.fingerprint = 0 }
+func (c *nodeControl) sendTopologyWithNextReset() {
+	c.fingerprint = 0
+	c.epochIsUnused = false
+}
 
 // configureAgain sends a node the topology and the present epoch. The node goes on with the balances on its disk, and
 // is disconnected afterwards.
@@ -180,3 +185,6 @@ func copyBalances(into map[int64]int64, from []*pb.BalanceReply_Item) {
 		into[item.GetItem()] = item.GetBalance()
 	}
 }
+
+// isReadyLeader reports whether a node says that it leads its cluster and takes requests. status may be nil.
+func isReadyLeader(status *pb.StatusReply) bool { return status.GetReady() }

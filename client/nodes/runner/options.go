@@ -77,6 +77,10 @@ type Options struct {
 	// items.
 	KeptSets []testset.Set
 
+	// EndsWithReset ends each set with the reset for the next one, and a look at the balances. So what a reset leaves
+	// behind counts against the set that has left it. The nodes cannot be asked about a set afterwards.
+	EndsWithReset bool
+
 	// Started is the start of the run. All recorded times count from it.
 	Started time.Time
 
@@ -86,14 +90,8 @@ type Options struct {
 	// KeepGoing runs every set to its end, even on nodes on which no set can pass. See ObstacleError.
 	KeepGoing bool
 
-	// KnownWrong reports whether the bank has failed another set in a way that no delay explains. The runner then waits
-	// only once for a cluster that elects no leader. It may be nil, and is called concurrently.
-	KnownWrong func() bool
 	// StuckAfter is how long a bank must make no progress to count as stuck. 0 means 45 s.
 	StuckAfter time.Duration
-	// FoundStuck reports whether the bank has been stuck for that long in another set. A few seconds are enough then.
-	// It may be nil, and is called concurrently.
-	FoundStuck func() bool
 	// Hasty is for runs that look for a smaller set on which a stuck bank is still stuck. It cuts Deadline to two
 	// fifths (2 s by default), sets StuckAfter to that time, and shortens the other waits. A failure in such a run
 	// proves nothing.

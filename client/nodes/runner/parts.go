@@ -36,7 +36,6 @@ type setParts struct {
 	record     *recorder
 	exits      *exitMonitor
 	responsive *responsiveNodes
-	leaderless *leaderlessClusters
 	probe      *probeReader
 	roster     *roster
 	prompter   *electionPrompter
@@ -98,7 +97,6 @@ func (p *setParts) addRecordingAndLimits(r *Runner, set *record.Set) {
 			Deadline: o.Deadline, StuckAfter: o.StuckAfter, Shrinking: o.Hasty, KeepState: o.KeepState,
 			Midflight: set.Set.Midflight(),
 		},
-		clock: r.clock, wrongInOtherSet: o.KnownWrong, stuckInOtherSet: o.FoundStuck,
 	}
 	p.display = &progressDisplay{
 		setNumber: set.Set.Number, showLine: o.Progress, notice: o.Notice,
@@ -134,8 +132,7 @@ func (p *setParts) addElectionsAndTiming(r *Runner, set *record.Set) {
 // addWaits creates the parts that wait for the bank, and that confirm that it is stuck.
 func (p *setParts) addWaits(r *Runner, set *record.Set) {
 	p.responsive = &responsiveNodes{nodes: r.nodes, limits: p.limits}
-	p.leaderless = &leaderlessClusters{nodes: r.nodes, control: r.control, limits: p.limits}
-	p.poller = &poller{clock: r.clock, limits: p.limits, leaderless: p.leaderless, display: p.display}
+	p.poller = &poller{clock: r.clock, limits: p.limits, display: p.display}
 	p.leaderWaiter = &leaderWaiter{
 		traits: r.traits, nodes: r.nodes, control: r.control, record: p.record, limits: p.limits, display: p.display,
 		exits: p.exits, responsive: p.responsive, poller: p.poller, prompter: p.prompter,

@@ -16,10 +16,9 @@ const statusOfNode = control.StatusOf
 
 // poller polls the nodes until a condition holds. The waits for leaders, for idle nodes and for catching up use it.
 type poller struct {
-	clock      runClock
-	limits     *waitLimits
-	leaderless *leaderlessClusters
-	display    *progressDisplay
+	clock   runClock
+	limits  *waitLimits
+	display *progressDisplay
 }
 
 // pollResult says how a wait has ended. It has no timeout if the condition was met, or the run was interrupted.
@@ -34,31 +33,9 @@ type pollResult struct {
 // timedOut reports whether the wait was given up.
 func (r pollResult) timedOut() bool { return r.timeoutText != "" }
 
-// pollUntil calls poll until poll reports success. It gives up when the bank has made no progress for the given time.
-//
-// The wait is cut to at most a second while p.leaderless knows of a cluster that is not worth waiting for: the bank has
-// failed another set, the cluster's election has timed out, and it still has no leader.
+// pollUntil calls poll until poll reports success, the bank has made no progress for the given time, or the wait has
+// reached its total limit. During a long wait, it shows the user what the runner is waiting for.
 func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll control.Poll) pollResult {
-	if !p.leaderless.anyIsStillLeaderless(ctx) {
-		return p.pollFor(ctx, timeout, poll)
-	}
-
-	shortTimeout := p.limits.current().WhileLeaderless().Round(10 * time.Millisecond)
-	shortWait := p.pollFor(ctx, min(timeout, shortTimeout), poll)
-	if !shortWait.timedOut() || p.leaderless.anyIsStillLeaderless(ctx) {
-		return shortWait
-	}
-
-	// The cluster has found a leader after all, so the bank gets its full time.
-	fullWait := p.pollFor(ctx, timeout, poll)
-	fullWait.problems = append(shortWait.problems, fullWait.problems...)
-	return fullWait
-}
-
-// pollFor calls poll until poll reports success, the bank has made no progress for the given time, or the wait has
-// reached its total limit. During a
-// long wait, it shows the user what the runner is waiting for.
-func (p *poller) pollFor(ctx context.Context, timeout time.Duration, poll control.Poll) pollResult {
 	began := p.clock.now()
 	limits := p.limits.current().ExtendedByProgress(timeout)
 

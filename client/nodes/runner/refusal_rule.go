@@ -25,9 +25,10 @@ const (
 	maxWaitForFirstTries = time.Second
 )
 
-// refusalRule decides whether a command that the bank has refused is sent again. That happens only while something
-// that paxbank has seen can explain the refusal: a cluster of the command was not ready, or an earlier transfer may
-// still have held one of its items. How long the refusal took says nothing, since a mistake can be slow too.
+// refusalRule decides whether a command that the bank has refused is sent again. That happens only for a fact: a
+// cluster of the command had no leader or has a new ballot, or an earlier transfer may still have held one of its
+// items. How long the refusal or a poll took says nothing, since a wrong bank can be slow too. After any other refusal,
+// the harness runs the whole set once more.
 //
 // Its methods may be called concurrently during a batch.
 type refusalRule struct {
@@ -98,8 +99,10 @@ func (r *refusalRule) deservesSecondTry(ctx context.Context, call *record.Call, 
 	mayHaveMetLock := !itemsWereFree && r.earlierTransfer(call, call.Start) != noEarlierTransfer
 	isShared := func(item int64) bool { return r.commandsByItem()[item] > 1 }
 	mayStand := r.lockAbortsStand[call.Kind] && slices.ContainsFunc(call.Command.Items(), isShared)
-	someNodeIsSlow := func() bool { return !mayStand && !r.pollNodes(ctx, call) }
-	isExplained := mayHaveMetLock || someNodeIsSlow() || r.wasNotReadySince(call, call.Start)
+	if !mayHaveMetLock && !mayStand {
+		r.pollNodes(ctx, call)
+	}
+	isExplained := mayHaveMetLock || r.hadElectionSince(call, call.Start)
 	if !isExplained {
 		return false
 	}
@@ -119,27 +122,29 @@ func (r *refusalRule) awaitFirstTries(ctx context.Context) {
 // explainsFurtherRefusal reports whether something explains the refusal of a further try, which was sent at a given
 // time. Any lock will do now, since the try before may have left one.
 func (r *refusalRule) explainsFurtherRefusal(ctx context.Context, call *record.Call, sent time.Duration) bool {
-	return r.mayBeLockedNow(ctx, call) || !r.pollNodes(ctx, call) || r.wasNotReadySince(call, sent)
+	if r.mayBeLockedNow(ctx, call) {
+		return true
+	}
+	r.pollNodes(ctx, call)
+	return r.hadElectionSince(call, sent)
 }
 
 // pollNodes asks the nodes of a call's clusters for their status, which shows a new election to the log of failovers.
-// It reports whether that was quick. A node that is slow to answer may have held the call up as well.
-func (r *refusalRule) pollNodes(ctx context.Context, call *record.Call) bool {
-	asked := time.Now()
+func (r *refusalRule) pollNodes(ctx context.Context, call *record.Call) {
 	r.control.statuses(ctx, r.nodes.nodesWithMajority(r.items.routeOf(&call.Command).clusters...))
-	return time.Since(asked) <= progress.QuickAnswerWithLeaders
 }
 
-// wasNotReadySince reports whether a cluster of a call has been without a leader at some time from a given one on, or
-// a wait for the cluster has timed out and it has committed nothing since.
-func (r *refusalRule) wasNotReadySince(call *record.Call, since time.Duration) (notReady bool) {
+// hadElectionSince reports whether a cluster of a call has been without a leader or got a new ballot since a given
+// time, or a wait for the cluster has timed out and it has committed nothing since.
+func (r *refusalRule) hadElectionSince(call *record.Call, since time.Duration) (hadElection bool) {
 	afterTimeout := r.limits.history().ClustersNotKnownReady()
 	r.control.bank.WithFailoverLog(func(log *failover.Log) {
-		notReady = slices.ContainsFunc(r.items.routeOf(&call.Command).clusters, func(cluster int) bool {
-			return log.HasLeaderSince(cluster) > since || slices.Contains(afterTimeout, cluster)
+		hadElection = slices.ContainsFunc(r.items.routeOf(&call.Command).clusters, func(cluster int) bool {
+			settledAt := max(log.HasLeaderSince(cluster), log.HasBallotSince(cluster))
+			return settledAt > since || slices.Contains(afterTimeout, cluster)
 		})
 	})
-	return notReady
+	return hadElection
 }
 
 // earlierTransfer returns which kind of transfer may still hold an item of a call that is sent at a given time.

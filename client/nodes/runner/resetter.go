@@ -90,8 +90,13 @@ func (r *resetter) reset(ctx context.Context) error {
 		r.record.note(line, "node %s restarted", id)
 	}
 
-	if err := r.control.resetBank(ctx); err != nil {
-		return err
+	// Behind an adapter, a reset restarts the student's program. So the one that has ended the last set is not repeated.
+	isFresh := r.control.epochIsUnused && len(restarted) == 0
+	r.control.epochIsUnused = false
+	if !isFresh {
+		if err := r.control.resetBank(ctx); err != nil {
+			return err
+		}
 	}
 	r.record.note(line, "reset: epoch %d", r.control.epoch)
 	return nil

@@ -115,7 +115,13 @@ func (r *Runner) RunSet(ctx context.Context, set testset.Set) (record.Set, error
 
 	// Usually this calls runOnce once. But some nodes open another port for their peers' calls in the middle of a set.
 	// The proxy has to forward each such port, and the set then begins again.
-	return r.repeatAfterLatePort(ctx, runOnce)
+	result, err := r.repeatAfterLatePort(ctx, runOnce)
+
+	// 5. Reset the bank for the next set, and see that this one has left nothing behind.
+	if err == nil && r.options.EndsWithReset {
+		r.closeWithReset(ctx, &result)
+	}
+	return result, err
 }
 
 // beginSet creates the empty record of a set, and the parts that will run the set. It also sets how large the nodes'

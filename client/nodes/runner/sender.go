@@ -203,9 +203,6 @@ func (s *sender) sendOnce(ctx context.Context, call *record.Call, deadline time.
 	}
 
 	call.Reply.Attempts += earlierSends
-	if call.Outcome.Succeeded() {
-		s.limits.addToHistory(progress.RequestExecuted, s.items.routeOf(&call.Command).clusters...)
-	}
 	return unknown
 }
 

@@ -116,12 +116,11 @@ func TestACourseCanAllowASlowFirstElection(t *testing.T) {
 	for _, tc := range []struct {
 		commands         []testset.Command
 		stuckAfter, want time.Duration
-		stuck            bool
 	}{
-		{nil, 0, 0, false}, {nil, time.Minute, 50 * time.Second, false}, {nil, time.Minute, 0, true},
-		{midflight, 0, 20 * time.Second, false}, {midflight, time.Minute, 50 * time.Second, false},
+		{nil, 0, 0}, {nil, time.Minute, 50 * time.Second},
+		{midflight, 0, 20 * time.Second}, {midflight, time.Minute, 50 * time.Second},
 	} {
-		r := &Runner{options: Options{StuckAfter: tc.stuckAfter, FoundStuck: func() bool { return tc.stuck }}, nodes: &nodeStates{}}
+		r := &Runner{options: Options{StuckAfter: tc.stuckAfter}, nodes: &nodeStates{}}
 		if got := r.newParts(&record.Set{Set: testset.Set{Commands: tc.commands}}).limits.current().ExtraTimeForFirstElection(); got != tc.want {
 			t.Errorf("%+v: %s", tc, got)
 		}

@@ -63,19 +63,16 @@ func (c *stuckChecker) couldFindNewBug() bool {
 }
 
 // progressIsRequired reports whether a bank that makes no progress now should be reported as stuck. It should not if a
-// node has crashed or broken the protocol, if waits are shortened because the bank has failed another set, or if this
-// set asks only for safety and its faults have begun.
+// node has crashed or broken the protocol, or if this set asks only for safety and its faults have begun.
 func (c *stuckChecker) progressIsRequired() bool {
 	onlySafetyCounts := c.record.set.Set.SafetyOnly && c.midflightFaultsBegun
 	return !onlySafetyCounts && !c.bankHasOtherBug()
 }
 
-// bankHasOtherBug reports whether the bank has shown a bug that no slow machine explains: a crash, an answer that
-// breaks the protocol, or a wrong result in another set. The last does not count if later sets or commands need the
-// bank to recover.
+// bankHasOtherBug reports whether this set has shown a bug that no slow machine explains: a crash, or an answer that
+// breaks the protocol.
 func (c *stuckChecker) bankHasOtherBug() bool {
-	setHasFailed := c.record.hasCrashes() || c.control.connections.HasViolations()
-	return setHasFailed || c.limits.current().IsWrongAndNeedNotRecover()
+	return c.record.hasCrashes() || c.control.connections.HasViolations()
 }
 
 // check calls attempt again and again until it succeeds, or the given clusters have made no progress for usually 45 s.

@@ -7,16 +7,12 @@ import (
 	"paxbank/client/nodes/progress"
 )
 
-// waitLimits tells how long each wait of a set may last. That depends on how the earlier waits have ended: a bank that
-// may be right gets its full time, and a bank that is known to be wrong is not waited for twice.
+// waitLimits tells how long each wait of a set may last. That depends on how its earlier waits have ended.
 //
-// Package progress has the rules. This type gives them the clock and a lock, so its methods may be called concurrently.
+// Package progress has the rules. This type gives them a lock, so its methods may be called concurrently.
 type waitLimits struct {
-	clock runClock
 	// settings has all inputs of the rules that do not change during the set.
 	settings progress.Settings
-	// These two say whether the bank has failed another set, and how. Each may be nil.
-	wrongInOtherSet, stuckInOtherSet func() bool
 
 	mu     sync.Mutex
 	events progress.History
@@ -52,19 +48,9 @@ func (l *waitLimits) history() progress.History {
 	return l.events
 }
 
-// current returns a snapshot from which the time limit of any wait can be computed: the settings, the events of this
-// set so far, the present time, and whether the bank was wrong or stuck in another set.
+// current returns a snapshot from which the time limit of any wait can be computed.
 func (l *waitLimits) current() progress.Timeouts {
-	holds := func(condition func() bool) bool { return condition != nil && condition() }
-
-	return progress.Timeouts{
-		Settings: l.settings,
-		History:  l.history(),
-		Now:      l.clock.now(),
-
-		WrongInOtherSet: holds(l.wrongInOtherSet),
-		StuckInOtherSet: holds(l.stuckInOtherSet),
-	}
+	return progress.Timeouts{Settings: l.settings, History: l.history()}
 }
 
 // shortenedIfShrinking returns the time limit of a wait, which is normally the usual one. A run that searches for a

@@ -10,7 +10,7 @@ import (
 // None of these waits sleeps for a fixed time. Each polls, and ends as soon as its condition holds.
 //
 // A time with + counts only while the bank makes no progress. As long as it does make progress, the wait goes on, for
-// up to 180 s in all. Package progress shortens the waits for a bank that is already known to be wrong or stuck.
+// up to 180 s in all. Package progress shortens a wait that repeats one which has failed in the same set.
 //
 // Most timeouts add a problem to the record, which says why the set did not run as written. Some are followed by a
 // stuck check, which goes on trying in order to tell a stuck bank from a slow one.
@@ -49,6 +49,7 @@ import (
 //	idle nodes                       10 s +          a problem, and a stuck check of lagging nodes and held locks
 //	each read of a final balance     2 s, twice      a stuck check
 //	the state of all nodes           30 s            a problem for each node that has not answered
+//	the reset for the next set       30 s            a problem
 //
 //	A STUCK CHECK
 //	the missing progress             45 s +          the set fails; it is unknown if the machine was too busy to tell

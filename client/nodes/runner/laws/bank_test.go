@@ -21,16 +21,15 @@ import (
 
 // pace says how slowly a model bank works.
 type pace struct {
-	election      time.Duration // after the first one
-	catchUp       time.Duration // for each entry that a follower has missed
-	vote          time.Duration // until a coordinator gives up on the other cluster
-	finish        time.Duration // until it forgets a decided transfer
-	status        time.Duration // of one node, for a while after the first transfer. It applies nothing meanwhile
-	stall         time.Duration // in which the second cluster commits nothing after its first transfer
-	stalledStatus time.Duration // of its nodes meanwhile. A stall that shows nowhere excuses no abort
-	queue         time.Duration // for each request, in the order of arrival, even if its client has given up or a reset has come
-	unlock        time.Duration // in which item 5 cannot send after the first transfer of its cluster. Status shows no lock
-	lateLock      time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
+	election time.Duration // after the first one
+	catchUp  time.Duration // for each entry that a follower has missed
+	vote     time.Duration // until a coordinator gives up on the other cluster
+	finish   time.Duration // until it forgets a decided transfer
+	status   time.Duration // of one node, for a while after the first transfer. It applies nothing meanwhile
+	stall    time.Duration // in which the second cluster commits nothing after its first transfer
+	queue    time.Duration // for each request, in the order of arrival, even if its client has given up or a reset has come
+	unlock   time.Duration // in which item 5 cannot send after the first transfer of its cluster. Status shows no lock
+	lateLock time.Duration // a mistake: so long after its first transfer, a cluster takes a lock for good
 }
 
 // habits are those of right banks that the reference server does not have.
@@ -73,6 +72,8 @@ type modelBank struct {
 	// requests has the names of the transfers that a bank with locks has got. A reset does not clear it.
 	requests      map[[2]uint64]bool
 	firstItemOfC2 int64
+	// hasPaused says that a bank which pauses once in its life has done so.
+	hasPaused bool
 }
 
 type modelCluster struct {
@@ -81,7 +82,8 @@ type modelCluster struct {
 	log                       []map[int64]int64
 	leader, firstLeader       *modelNode
 	elected, finished, queued time.Time
-	firstUsed                 time.Time
+	firstUsed, lastVote       time.Time
+	ballot                    int
 }
 
 type modelNode struct {
@@ -130,17 +132,31 @@ func startModelBank(top *topology.Topology, p pace, h habits, seed uint64, log *
 
 func (b *modelBank) reset(epoch uint64) {
 	b.epoch, b.results = epoch, map[[2]uint64]pb.Result{}
+	remembered := b.remembered
 	b.lockState = newLockState()
+	if b.has(staleLeaderOutlivesReset) && remembered != nil {
+		b.remembered = remembered
+	}
 	for at, c := range b.clusters {
 		initial := map[int64]int64{}
 		for item := range b.top.Items.Of(at) {
 			initial[item] = b.top.Balance(item)
 		}
-		*c = modelCluster{nodes: c.nodes, queued: c.queued, log: []map[int64]int64{initial}}
 		for _, n := range c.nodes {
-			n.live, n.applied, n.errors = false, 0, nil
+			left := map[int64]int64{}
+			if b.has(downNodeIsNotReset) && !n.live && c.log != nil {
+				for item, balance := range c.log[n.applied] {
+					left[item] = balance + n.errors[item] - initial[item]
+				}
+			}
+			n.live, n.applied, n.errors = false, 0, left
 		}
+		*c = modelCluster{nodes: c.nodes, queued: c.queued, log: []map[int64]int64{initial}}
 	}
+}
+
+func (b *modelBank) has(mistake lockMistake) bool {
+	return b.locking != nil && b.locking.mistake == mistake
 }
 
 func (b *modelBank) dial(ctx context.Context, address string) (net.Conn, error) {
@@ -260,6 +276,7 @@ func (b *modelBank) elect(c *modelCluster) {
 	case c.leader == nil && !time.Now().Before(c.elected):
 		c.leader = candidates[(int(b.seed)+len(c.log))%len(candidates)]
 		c.leader.applied = len(c.log) - 1
+		c.ballot++
 		c.firstLeader = cmp.Or(c.firstLeader, c.leader)
 	}
 }

@@ -137,7 +137,9 @@ func draw(seed uint64) *trial {
 		x.pace = pace{
 			election: oneOf(d, 0, s, 14*s), catchUp: oneOf(d, 0, 3*s, 18*s), vote: oneOf(d, s/3, s, 4600*time.Millisecond),
 			finish: oneOf(d, 0, 0, 13*s), status: oneOf(d, 0, 0, 4*s), stall: oneOf(d, 0, 0, 7*s), queue: oneOf(d, 0, s/4),
-			stalledStatus: s / 3,
+		}
+		if x.stall > 0 {
+			x.vote = 4600 * time.Millisecond // a bank that stalls after every reset needs a timeout that bears it
 		}
 	}
 	midflight := d.IntN(2 * setsOfTrial)

@@ -3,6 +3,7 @@ package laws
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -22,11 +23,14 @@ type locking struct {
 	readsSkipLocks  bool // a read waits only for an undecided transfer
 	retriesPrepare  bool // a participant that has found a lock tries again, until it learns of the abort
 	keepsPrepare    bool // a participant without a majority executes the prepare once it has one
+	pausesOnce      bool // the first vote in its life comes too late
+	reElects        bool // after each reset, the first coordinator wins a new ballot unseen, and aborts what is undecided
 
 	voteTimeout time.Duration
 	resend      time.Duration // of a decision that was not acknowledged
 	ackDelay    time.Duration // until a decision is first sent
 	voteDelay   time.Duration // the least time until a commit, in which a poll can see the locks
+	statusTakes time.Duration // and holds nothing else up
 	lateUnlock  time.Duration // from the answer to a transfer within a cluster until its sender is unlocked
 
 	offers  optional
@@ -51,6 +55,10 @@ const (
 	refusesFirstTry       lockMistake = "a transfer of an odd amount is aborted the first time"
 	lockOnlyExpires       lockMistake = "the coordinator's lock is not released, but expires"
 	hiddenLockOnlyExpires lockMistake = "the coordinator's lock is no longer reported, but only expires"
+
+	staleLeaderOutlivesReset lockMistake = "the prepare goes only to the remembered leader, even after a reset"
+	votesTooSlowly           lockMistake = "the participant votes once in 200 ms, which is too slow for the coordinator's timeout"
+	downNodeIsNotReset       lockMistake = "a node that is down at a reset keeps its balances"
 )
 
 // lockLifetime is for how long a lock that only expires outlasts its transfer.
@@ -66,8 +74,10 @@ type attempt struct {
 	// asked: a node of the participant has got the prepare. prepared: the participant has executed it.
 	asked, prepared, acknowledged bool
 	seq                           uint64
-	// misdirected: the prepare went to a node that does not lead.
+	// misdirected: the prepare went to a node that does not lead, or that stands still.
 	misdirected bool
+	// voteDue is when a slow participant comes to this prepare.
+	voteDue time.Time
 	// expires is when the sender's lock ends by itself, if it does.
 	expires time.Time
 }
@@ -208,7 +218,14 @@ func (b *modelBank) begin(name [2]uint64, t *pb.Transfer, isLate bool) *attempt 
 		}
 	default:
 		remembered := cmp.Or(b.remembered[a.route()], a.participant.firstLeader)
-		a.misdirected = b.locking.mistake == asksStaleLeader && remembered != a.participant.leader
+		a.misdirected = (b.has(asksStaleLeader) || b.has(staleLeaderOutlivesReset)) && remembered != a.participant.leader
+		if b.locking.pausesOnce && !b.hasPaused {
+			a.misdirected, b.hasPaused = true, true
+		}
+		if b.has(votesTooSlowly) {
+			a.voteDue = time.Now().Add(max(0, time.Until(a.participant.lastVote)) + 200*time.Millisecond)
+			a.participant.lastVote = a.voteDue
+		}
 		b.locks[t.From] = a
 		b.attempts = append(b.attempts, a)
 		b.writePhase(a, a.coordinator, "P")
@@ -228,7 +245,7 @@ func (b *modelBank) advance(a *attempt) {
 	connected := coordinatorWorks && participantWorks && a.coordinator.leader.reaches(a.participant.leader)
 
 	reachesSomeNode := coordinatorWorks && !a.misdirected && len(a.participant.where(a.coordinator.leader.reaches)) > 0
-	a.asked = a.asked && l.keepsPrepare || a.decision == 0 && reachesSomeNode
+	a.asked = a.asked && l.keepsPrepare || a.decision == 0 && reachesSomeNode && !time.Now().Before(a.voteDue)
 	refuses := l.mistake == votesNo && receiver == b.firstItemOfC2 || l.abortsAtLock && b.locks[receiver] != nil
 	a.asked = a.asked && (l.retriesPrepare || !connected || !refuses)
 	if a.asked && participantWorks && !a.prepared && !refuses && b.locks[receiver] == nil {
@@ -240,6 +257,9 @@ func (b *modelBank) advance(a *attempt) {
 	switch {
 	case a.decision != 0 || !coordinatorWorks:
 	case connected && a.prepared && time.Since(a.began) < l.voteDelay:
+	case connected && a.prepared && l.reElects && a == b.attempts[0]:
+		a.coordinator.ballot++
+		b.decide(a, pb.Result_RESULT_ABORTED)
 	case connected && a.prepared:
 		b.decide(a, pb.Result_RESULT_COMMITTED)
 	case connected && refuses, timedOut:
@@ -388,6 +408,7 @@ func (n *modelNode) heldLocks() (held []*pb.LocksReply_Lock) {
 func (n *modelNode) addOptionalFields(status *pb.StatusReply) {
 	offers := n.bank.locking.offers
 	status.Quiet = status.Quiet && offers.quiet
+	status.Ballot = fmt.Sprint(n.cluster.ballot)
 	if !offers.counts || !n.current() {
 		return
 	}

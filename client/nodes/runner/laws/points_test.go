@@ -1,7 +1,6 @@
 package laws
 
 import (
-	"context"
 	"flag"
 	"fmt"
 	"os"
@@ -14,7 +13,6 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	"paxbank/client/judge"
 	"paxbank/client/judge/indexed"
 	"paxbank/client/judge/result"
 	"paxbank/client/nodes/runner"
@@ -31,6 +29,7 @@ var update = flag.Bool("update", false, "rewrite the table of points")
 type contestant struct {
 	name   string
 	strict bool
+	kept   bool // balances; each set is then worth one point
 	pace
 	locking
 }
@@ -66,6 +65,10 @@ func contestants() []contestant {
 	lenient("aborts-at-lock", locking{abortsAtLock: true, ackDelay: 300 * ms}, "all", "counts", "quiet", "bare")
 	lenient("unlocks-after-ack", locking{abortsAtLock: true, unlocksAfterAck: true, resend: 8 * s}, "counts", "table", "quiet", "bare")
 	lenient("answers-before-unlock", locking{abortsAtLock: true, lateUnlock: 20 * ms}, "counts", "bare")
+	lenient("pauses-once", locking{pausesOnce: true}, "counts", "bare")
+	lenient("re-elects", locking{reElects: true}, "counts", "bare")
+	lenient("slow-status", locking{statusTakes: 300 * ms}, "counts")
+	add(contestant{name: "kept-pauses-once", kept: true, locking: locking{pausesOnce: true}}, "counts")
 	add(contestant{name: "strict-waits", strict: true, pace: pace{election: 200 * ms}}, "all")
 	add(contestant{name: "strict-vote-timeout", strict: true, pace: electsSlowly}, "all")
 	add(contestant{name: "strict-short-vote-timeout", strict: true, pace: electsSlowly, locking: locking{voteTimeout: 20 * ms}}, "all")
@@ -74,6 +77,11 @@ func contestants() []contestant {
 	lenient("stale-leader", stale, "all", "counts", "bare")
 	add(contestant{name: "strict-stale-leader", strict: true, pace: electsSlowly, locking: stale}, "all")
 	lenient("stale-leader-slow", locking{mistake: asksStaleLeader}, "counts", "bare")
+	lenient("stale-slow-status", locking{mistake: asksStaleLeader, voteTimeout: 20 * ms, statusTakes: 300 * ms}, "counts", "bare")
+	lenient("stale-after-reset", locking{mistake: staleLeaderOutlivesReset, voteTimeout: 20 * ms}, "counts")
+	add(contestant{name: "kept-stale-leader", kept: true, locking: stale}, "counts")
+	lenient("votes-too-slowly", locking{mistake: votesTooSlowly}, "counts")
+	lenient("down-node-is-not-reset", locking{mistake: downNodeIsNotReset}, "counts")
 	lenient("refuses-first-try", locking{mistake: refusesFirstTry}, "counts", "bare")
 	lenient("lock-expires", locking{mistake: lockOnlyExpires, abortsAtLock: true, readsSkipLocks: true}, "counts", "bare")
 	lenient("hidden-lock-expires", locking{mistake: hiddenLockOnlyExpires, abortsAtLock: true, readsSkipLocks: true}, "all")
@@ -82,6 +90,7 @@ func contestants() []contestant {
 	lenient("lock-without-funds", locking{mistake: keepsLockWithoutFunds, abortsAtLock: true, readsSkipLocks: true}, "counts", "bare")
 	lenient("receiver-stays-locked", locking{mistake: keepsReceiverLocked, abortsAtLock: true, readsSkipLocks: true}, "counts", "bare")
 	lenient("credits-twice", locking{mistake: creditsTwice}, "counts")
+	add(contestant{name: "slow-and-credits-twice", pace: pace{election: 35 * s}, locking: locking{mistake: creditsTwice}}, "counts")
 	lenient("votes-no", locking{mistake: votesNo}, "counts", "bare")
 	return all
 }
@@ -116,7 +125,7 @@ func TestTableOfPoints(t *testing.T) {
 
 // play runs a shipped test set on the bank, and returns a row for each set. A right bank must pass them all.
 func (c contestant) play(t *testing.T, name string) (rows string) {
-	x := &trial{shipped: name, rules: setting.Lenient, pace: c.pace, habits: habits{locking: &c.locking}}
+	x := &trial{shipped: name, kept: c.kept, rules: setting.Lenient, pace: c.pace, habits: habits{locking: &c.locking}}
 
 	// A request takes an odd time, so that it never ends at the same instant as a poll, where chance would order the two.
 	x.queue = 37 * time.Microsecond
@@ -126,14 +135,20 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 	}
 	expected, err := testset.ParseExpected(name+".expected.csv", shippedFile(name+".expected.csv"))
 	must(t, err)
+	if c.kept {
+		expected = nil // its rows are for sets that begin with a reset
+	}
 
-	x.withRunner(t, nil, nil, func(p *plan.Plan, bank *modelBank, r *runner.Runner) {
-		for _, s := range p.Sets {
-			set, err := r.RunSet(context.Background(), s.Set)
-			must(t, err)
-			set.Semantics = x.rules
+	endWithReset := func(o *runner.Options) { o.EndsWithReset = !c.kept }
+	var points []string
+	x.withRunner(t, nil, endWithReset, func(p *plan.Plan, bank *modelBank, r *runner.Runner) {
+		for position, s := range p.Sets {
+			set, verdict := x.attempt(t, r, p, position, expected)
+			if set.ResetFailed() {
+				bank.forgetLeftovers()
+			}
+			points = append(points, pointsOf(verdict))
 
-			verdict := judge.Judge(&set, expected)
 			if c.mistake == "" && verdict.Verdict != result.Pass {
 				t.Errorf("a right bank does not pass %s: %s", name, x.report(verdict))
 			}
@@ -141,12 +156,38 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 			if indexed.FoundStuck(&set) {
 				requests = "until stuck" // their number depends on which poll ends the wait
 			}
+			if len(set.Earlier) > 0 {
+				requests += ", second attempt"
+			}
 			rows += fmt.Sprintf("%-30s %-10s %2d  %-7s %5s  failed %3.0f %%  requests %s\n",
-				c.name, name, s.Number, verdict.Verdict, fmt.Sprintf("%g/%g", verdict.Score, verdict.MaxScore),
+				c.name, name, s.Number, verdict.Verdict, pointsOf(verdict),
 				speed.FiguresOf(set).Rates[condition.Failed], requests)
 		}
 	})
+
+	// The law: a set has the same points alone as in its file. A bank whose memory outlives the reset is not the same
+	// bank in both places.
+	if c.kept || c.mistake == staleLeaderOutlivesReset {
+		return rows
+	}
+	for position := 1; position < len(points); position++ {
+		x.withRunner(t, nil, endWithReset, func(p *plan.Plan, _ *modelBank, r *runner.Runner) {
+			if _, alone := x.attempt(t, r, p, position, expected); pointsOf(alone) != points[position] {
+				t.Errorf("%s %d has %s alone, and %s in its file", name, alone.Set, pointsOf(alone), points[position])
+			}
+		})
+	}
 	return rows
+}
+
+func pointsOf(v result.SetVerdict) string { return fmt.Sprintf("%g/%g", v.Score, v.MaxScore) }
+
+// forgetLeftovers does what new processes do after a reset that has left balances behind.
+func (b *modelBank) forgetLeftovers() {
+	defer b.enter()()
+	for _, n := range b.nodes {
+		n.errors = nil
+	}
 }
 
 // takeRequestCount returns how many transfers with different names the bank has got since the last call.

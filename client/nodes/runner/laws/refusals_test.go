@@ -1,14 +1,18 @@
 package laws
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 	"time"
 
 	"paxbank/client/input/condition"
 	"paxbank/client/input/outcome"
+	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
+	"paxbank/client/nodes/runner"
 	"paxbank/client/record/speed"
 )
 
@@ -37,6 +41,8 @@ func TestARefusalNeedsAnExplanationThatWasSeen(t *testing.T) {
 		"a finished transfer explains nothing": {stale(quick, counts), afterElection, result.Fail, false},
 		"nor with a lock table":                {stale(quick, table), afterElection, result.Fail, false},
 		"nor if the refusal is slow":           {stale(slow, counts), afterElection, result.Fail, false},
+		"nor if Status is slow":                {locking{mistake: asksStaleLeader, voteTimeout: quick, statusTakes: 300 * time.Millisecond, offers: counts}, []string{"(1, 13, 1)", "F(c2.leader)", "(2, 14, 2)"}, result.Fail, false},
+		"a new ballot of the same leader":      {locking{reElects: true, offers: counts}, []string{"(1, 13, 1)"}, result.Pass, true},
 		"a later command explains nothing":     {locking{mistake: refusesFirstTry}, []string{"(1, 2, 1)", "(1, 3, 2)"}, result.Fail, false},
 		"a lock that is counted":               {expires(lockOnlyExpires, counts), sameSender, result.Pass, true},
 		"a lock that is listed":                {expires(lockOnlyExpires, table), sameSender, result.Pass, true},
@@ -93,6 +99,35 @@ func TestUnderTheStrictRulesOnlyAVoteMayTimeOutAtALock(t *testing.T) {
 		x.rules, x.queue = setting.Strict, time.Millisecond
 		if verdict := x.verdictOfRun(t); verdict.Verdict != want {
 			t.Error(x.describe(verdict))
+		}
+	}
+}
+
+func TestARefusalCountsIfItComesAgain(t *testing.T) {
+	for name, tc := range map[string]struct {
+		bank     locking
+		verdict  result.Verdict
+		attempts int
+		says     string
+	}{
+		"one pause":                     {locking{pausesOnce: true}, result.Pass, 2, ""},
+		"a stale leader":                {locking{mistake: asksStaleLeader}, result.Fail, 2, "s, with 1 transfer under way: the coordinator's timeout"},
+		"a refusal and a wrong balance": {locking{pausesOnce: true, mistake: creditsTwice}, result.Fail, 1, ""},
+	} {
+		for _, kept := range []bool{false, true} {
+			tc.bank.voteTimeout, tc.bank.offers = time.Second, optional{counts: true, quiet: true}
+			x := withLocks(tc.bank, nil)
+			x.kept = kept
+			x.sets = []drawnSet{{commands: []string{"(3, 4, 1)"}}, {commands: []string{"(15, 16, 1)", "F(c2.leader)", "(2, 14, 2)"}}}
+
+			x.withRunner(t, nil, nil, func(p *plan.Plan, _ *modelBank, r *runner.Runner) {
+				x.attempt(t, r, p, 0, nil)
+				set, verdict := x.attempt(t, r, p, 1, nil)
+				attempts := len(set.Earlier) + 1
+				if verdict.Verdict != tc.verdict || attempts != tc.attempts || !strings.Contains(fmt.Sprint(verdict.Causes), tc.says) {
+					t.Errorf("%s, kept %t: %d attempts, %v %s", name, kept, attempts, verdict.Causes, x.describe(verdict))
+				}
+			})
 		}
 	}
 }

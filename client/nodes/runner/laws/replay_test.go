@@ -33,8 +33,8 @@ var transcriptDirectory = flag.String("transcripts", "", "the directory into whi
 // replay is a trial with further options and mishaps. The laws do not hold for all of them, but the transcript repeats.
 type replay struct {
 	*trial
-	hasty, knownWrong, foundStuck bool
-	keepGoing, mayBlock, traffic  bool
+	hasty                        bool
+	keepGoing, mayBlock, traffic bool
 	// startedHere: the nodes look like processes that paxbank has started.
 	startedHere bool
 	stuckAfter  time.Duration
@@ -82,8 +82,6 @@ func drawReplay(seed uint64) *replay {
 			pace{vote: never}, pace{vote: 8 * s}, pace{queue: 6 * s}, pace{status: 20 * s}, pace{unlock: 3 * s, vote: s},
 			pace{lateLock: s / 100, vote: s}, pace{election: 6 * s, vote: s})
 		x.slow = true
-		x.knownWrong = d.IntN(3) == 0
-		x.foundStuck = d.IntN(3) == 0
 		x.hasty = rarely()
 	}
 
@@ -153,8 +151,6 @@ func (x *replay) play(t *testing.T, show func(lines []transcriptLine, set *recor
 		o.KeepGoing = x.keepGoing
 		o.CoordinatorMayBlock = x.mayBlock
 		o.StuckAfter = x.stuckAfter
-		o.KnownWrong = func() bool { return x.knownWrong }
-		o.FoundStuck = func() bool { return x.foundStuck }
 		o.TraceLimit = 6
 		if x.slow {
 			o.Outstanding = 1 // of two commands that time out at the same instant, either could get the stuck check

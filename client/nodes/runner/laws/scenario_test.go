@@ -48,7 +48,6 @@ func scenarioOf(t *testing.T, d *datadriven.TestData) *replay {
 	x.adapter = d.HasArg("adapter")
 	x.resolves = d.HasArg("offers-resolve")
 	x.losesPort = d.HasArg("port-is-taken")
-	x.knownWrong = d.HasArg("wrong-in-earlier-set")
 	if d.HasArg("lenient") {
 		x.rules = setting.Lenient
 	}

@@ -61,13 +61,12 @@ func (n *modelNode) Status(context.Context, *pb.StatusRequest) (*pb.StatusReply,
 	if b.locking != nil {
 		n.addOptionalFields(st)
 	}
-	isStalled := b.isStalled(n.cluster)
 	leave()
 	if heldUp {
 		time.Sleep(b.status)
 	}
-	if isStalled {
-		time.Sleep(b.stalledStatus)
+	if b.locking != nil {
+		time.Sleep(b.locking.statusTakes)
 	}
 	return st, nil
 }

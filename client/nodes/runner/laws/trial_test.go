@@ -178,6 +178,33 @@ func (x *trial) run(t *testing.T) (records []record.Set) {
 	return records
 }
 
+// attempt runs the set at a position as the harness does on an idle machine, and returns the attempt that counts.
+func (x *trial) attempt(t *testing.T, r *runner.Runner, p *plan.Plan, position int, expected []testset.Expectation) (record.Set, result.SetVerdict) {
+	var earlier []record.Try
+	for {
+		set, err := r.RunSet(context.Background(), p.Sets[position].Set)
+		must(t, err)
+		set.Semantics, set.Earlier = x.rules, earlier
+
+		verdict := judge.Judge(&set, expected)
+		if !judge.ShouldRepeatTry(&set, &verdict, judge.Unhindered) {
+			return set, verdict
+		}
+		earlier = append(earlier, record.Try{Verdict: string(verdict.Verdict)})
+
+		if !x.kept {
+			continue
+		}
+		if !r.StartOver(context.Background(), &set) {
+			t.Fatal("the reset has failed")
+		}
+		for _, before := range p.Sets[:position] {
+			_, err := r.RunSet(context.Background(), before.Set)
+			must(t, err)
+		}
+	}
+}
+
 // judged returns the verdict of the first set.
 func (x *trial) judged(t *testing.T) result.SetVerdict { return judge.Judge(&x.run(t)[0], nil) }
 
