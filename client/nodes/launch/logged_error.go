@@ -22,13 +22,14 @@ func (f *Processes) LoggedErrors() func(id string) string {
 		}
 	}
 	return func(id string) string {
-		last := lastWords(logs[id], sizes[id])
-		if !complaint.MatchString(last) {
+		log := endOfLog(logs[id], sizes[id], crashBytes)
+		_, last := lastComplaint(log)
+		if last == "" {
 			return ""
 		}
 
 		// Either may have been cut short. Every text contains "", which stands for no stack trace.
-		first := firstException(endOfLog(logs[id], sizes[id], crashBytes))
+		first := firstException(log)
 		if strings.Contains(last, strings.TrimSuffix(first, "…")) {
 			return last
 		}

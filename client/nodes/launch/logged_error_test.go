@@ -12,11 +12,14 @@ func TestLoggedErrorsAreOnlyNewOnes(t *testing.T) {
 	for printed, want := range map[string]string{
 		"":                          "",
 		"heartbeat without error\n": "",
-		"Exception in thread Thread-1:\nTraceback (most recent call last):\nKeyError: 'ballot'\nheartbeat\n": "KeyError: 'ballot'",
-		"NotImplementedError: Method not implemented!\n":                                                     "",
-		"KeyError: 3\nNotImplementedError: Method not implemented!\n":                                        "KeyError: 3",
-		"io.grpc.StatusRuntimeException: UNIMPLEMENTED: Method Log is unimplemented\n":                       "",
-		"NotImplementedError: elections\n":                                                                   "NotImplementedError: elections",
+		"Exception in thread Thread-1:\nTraceback (most recent call last):\nKeyError: 'ballot'\nheartbeat\n":             "KeyError: 'ballot'",
+		"NotImplementedError: Method not implemented!\n":                                                                 "",
+		"KeyError: 3\nNotImplementedError: Method not implemented!\n":                                                    "KeyError: 3",
+		"io.grpc.StatusRuntimeException: UNIMPLEMENTED: Method Log is unimplemented\n":                                   "",
+		"thread 'worker' (21660) panicked at src/node.rs:42:27:\nindex out of bounds\nnote: run with RUST_BACKTRACE=1\n": "panic: index out of bounds",
+		"Traceback (most recent call last):\n  File \"node.py\", line 30, in vote\n_queue.Empty\n":                       "_queue.Empty",
+		"Traceback (most recent call last):\n  File \"node.py\", line 30, in vote\nstruct.error: bad char\n":             "struct.error: bad char",
+		"NotImplementedError: elections\n":                                                                               "NotImplementedError: elections",
 	} {
 		log := filepath.Join(t.TempDir(), "n1.log")
 		if err := os.WriteFile(log, []byte(earlier), 0o600); err != nil {

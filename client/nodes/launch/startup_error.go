@@ -1,14 +1,17 @@
 package launch
 
 import (
+	"maps"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"paxbank/client/nodes/rpc"
+	"paxbank/client/support/crashlog"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/textfmt"
 )
@@ -47,27 +50,40 @@ func endOfLog(path string, offset, most int64) string {
 	return escape.Shown(string(data[:n]))
 }
 
-// complaint matches lines with which programs say why they end: a panic, an exception. A recovered panic
-// is often logged behind a name or a time.
-var complaint = regexp.MustCompile(`^((\S+ ){0,3}panic: |fatal error: |thread '.*' panicked |Exception in thread |terminate called |(Caused by: |Uncaught )?[\w.]*(Error|Exception)\b)`)
-
 // notOffered matches what the code that gRPC generates prints for a call that a bank leaves out. paxbank tries
 // optional calls on every bank, and itself names a missing one that it needs.
 var notOffered = regexp.MustCompile(`NotImplementedError.*Method not implemented!|\bUNIMPLEMENTED: |code = Unimplemented`)
 
-// lastWords returns the line of a log after offset that says why the program ended: the last
-// one with a panic or an exception, else the last one of all. It is "" if there is none.
+// lastComplaint returns the last panic or exception of a log with the number of its line, or "" if there is none.
+func lastComplaint(log string) (line int, text string) {
+	complaints := crashlog.Complaints(log)
+	maps.DeleteFunc(complaints, func(_ int, text string) bool { return notOffered.MatchString(text) })
+	if len(complaints) == 0 {
+		return 0, ""
+	}
+	line = slices.Max(slices.Collect(maps.Keys(complaints)))
+	return line, quoted(complaints[line])
+}
+
+// lastWords returns what a log says after offset on why the program ended: its last panic or exception, or else its
+// last line. It is "" if there is none.
 func lastWords(path string, offset int64) string {
+	log := endOfLog(path, offset, crashBytes)
+	if _, complaint := lastComplaint(log); complaint != "" {
+		return complaint
+	}
+
 	last := ""
-	for l := range strings.Lines(endOfLog(path, offset, crashBytes)) {
-		l = strings.TrimRight(l, " \t\r\n")
-		telling := l != "" && !notOffered.MatchString(l)
-		if telling && (complaint.MatchString(l) || !complaint.MatchString(last)) {
-			last = l
+	for line := range strings.Lines(log) {
+		if line = strings.TrimRight(line, " \t\r\n"); line != "" && !notOffered.MatchString(line) {
+			last = line
 		}
 	}
-	return escape.Text(textfmt.Cut(last, tailColumns))
+	return quoted(last)
 }
+
+// quoted makes a line of an untrusted program fit to show.
+func quoted(line string) string { return escape.Text(textfmt.Cut(line, tailColumns)) }
 
 // tail returns the last lines of a node's log after offset, for an error message, or those that
 // begin with its last complaint: a stack trace may follow. The log is the output of an untrusted
@@ -79,15 +95,12 @@ func tail(path string, offset int64) string {
 	}
 	lines := strings.Split(text, "\n")
 	from := max(len(lines)-tailLines, 0)
-	for i := len(lines) - 1; i >= 0; i-- {
-		if complaint.MatchString(lines[i]) {
-			from = min(from, i)
-			break
-		}
+	if line, complaint := lastComplaint(text); complaint != "" {
+		from = min(from, line)
 	}
 	lines = lines[from:min(from+tailLines, len(lines))]
 	for i, l := range lines {
-		lines[i] = escape.Text(textfmt.Cut(l, tailColumns))
+		lines[i] = quoted(l)
 	}
 	return "; the end of its log:\n    " + strings.Join(lines, "\n    ")
 }

@@ -26,8 +26,9 @@ var runtimes = []struct {
 var (
 	pythonFrame   = regexp.MustCompile(`File "([^"]+)", line (\d+)`)
 	pythonLibrary = regexp.MustCompile(`/lib(?:64)?/python|-packages/|File "<`)
-	// pythonMessage wants the name of a class, so that a line of another thread is not taken for the message.
-	pythonMessage = regexp.MustCompile(`^(?:\w+\.)*_?[A-Z]\w*[a-z]\w*(?:: .*)?$`)
+	// pythonMessage wants the name of a class, so that a line of another thread is not taken for the message. Some
+	// classes of modules are in lower case, such as struct.error.
+	pythonMessage = regexp.MustCompile(`^(?:(?:[\w<>]+\.)*_?[A-Z]\w*[a-z]\w*|(?:\w+\.)+(?:\w*error|timeout))(?:: .*)?$`)
 	// pythonUncaught is what threading, asyncio and multiprocessing print above a trace that nothing has handled.
 	pythonUncaught = regexp.MustCompile(`Exception in thread|exception was never retrieved|Process \w*Process-[\d:]+$`)
 )

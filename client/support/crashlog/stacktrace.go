@@ -1,6 +1,7 @@
 package crashlog
 
 import (
+	"iter"
 	"regexp"
 	"slices"
 	"strings"
@@ -30,21 +31,63 @@ const (
 
 // Exceptions returns the exceptions of a text in their order.
 func Exceptions(text string) (all []Exception) {
-	lines := strings.Split(strings.ReplaceAll(text, "\r", ""), "\n")
-	for i := 0; i < len(lines) && len(all) < maxExceptions; i++ {
-		for _, r := range runtimes {
-			if len(lines[i]) > maxLine || !strings.Contains(lines[i], r.mark) {
-				continue
-			}
-			t := trace{before: lines[max(0, i-3):i], first: lines[i], rest: lines[i+1 : min(len(lines), i+maxTraceLines)]}
-			if e := r.read(t); e.Message != "" {
-				e.Message = textfmt.Cut(strings.Join(strings.Fields(e.Message), " "), maxMessage)
-				all = append(all, e)
-				break
-			}
+	for _, e := range exceptionsIn(splitLines(text)) {
+		if all = append(all, e); len(all) == maxExceptions {
+			break
 		}
 	}
 	return all
+}
+
+// headline matches a line that names a panic or an exception, with or without a trace. A recovered panic is often
+// logged behind a name or a time.
+var headline = regexp.MustCompile(`^((\S+ ){0,3}panic: |fatal error: |Exception in thread |(Caused by: |Uncaught )?[\w.]*(Error|Exception)\b)`)
+
+// Complaints returns, by the number of its line from 0, each exception of a text and each line that names one without a
+// trace. Unlike an exception, such a line may be the program's own message, so it is only fit for quoting.
+func Complaints(text string) map[int]string {
+	lines := splitLines(text)
+	byLine := map[int]string{}
+	for line, e := range exceptionsIn(lines) {
+		if anyFrame.MatchString(lines[line]) {
+			line-- // Java and Node.js print the message above the first frame
+		}
+		byLine[line] = e.Message
+	}
+	for i, line := range lines {
+		if headline.MatchString(line) {
+			byLine[i] = strings.TrimSpace(line)
+		}
+	}
+	return byLine
+}
+
+func splitLines(text string) []string { return strings.Split(strings.ReplaceAll(text, "\r", ""), "\n") }
+
+// exceptionsIn yields each exception with the line at which it is recognised.
+func exceptionsIn(lines []string) iter.Seq2[int, Exception] {
+	return func(yield func(int, Exception) bool) {
+		for i := range lines {
+			if e := exceptionAt(lines, i); e.Message != "" && !yield(i, e) {
+				return
+			}
+		}
+	}
+}
+
+// exceptionAt returns the exception that is recognised at a line. It has no message if there is none.
+func exceptionAt(lines []string, i int) Exception {
+	for _, r := range runtimes {
+		if len(lines[i]) > maxLine || !strings.Contains(lines[i], r.mark) {
+			continue
+		}
+		t := trace{before: lines[max(0, i-3):i], first: lines[i], rest: lines[i+1 : min(len(lines), i+maxTraceLines)]}
+		if e := r.read(t); e.Message != "" {
+			e.Message = textfmt.Cut(strings.Join(strings.Fields(e.Message), " "), maxMessage)
+			return e
+		}
+	}
+	return Exception{}
 }
 
 // Likeliest returns the exception that most likely explains why a running program has gone wrong: the first uncaught
