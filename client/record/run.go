@@ -158,7 +158,7 @@ type Set struct {
 	// IdleReported: a node reported Status.quiet, so everything that was waited for
 	// before each fault command was on disk.
 	IdleReported bool `json:"quiet_offered,omitzero"`
-	// NoLockReported: no node has counted a lock in its Status since the run began, so an idle bank may still hold some.
+	// NoLockReported: no node has counted a lock in its Status since the last reset, so an idle bank may still hold some.
 	NoLockReported bool `json:"no_lock_reported,omitzero"`
 	// FreeItems are the items that paxbank has found unlocked after their lock had been excused, in the order of time.
 	FreeItems []freeItem `json:"free_items,omitzero"`

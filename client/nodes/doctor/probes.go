@@ -48,7 +48,7 @@ var calls = []call{
 	{0, "Control.Status", "no set starts (exit code 69): paxbank cannot know whether a node is there or leads"},
 	{0, "Bank.Submit", "no set can pass, and a run ends after its first set"},
 	{0, "Bank.Read", "no set can pass, because its result cannot be read, and a run ends after its first set"},
-	{0, "Control.Reset", "every other set is unknown, and the nodes are restarted after it. With --attach the run ends at the second set"},
+	{0, "Control.Reset", "every set fails, and the nodes are restarted after it. With --attach the run ends at the second set"},
 	{1, "Control.Configure", "no set starts (exit code 69): the nodes cannot be configured"},
 	{1, "Control.SetLive", "no set starts (exit code 69): nodes stay disconnected"},
 	{1, "Inspect.Database", "no set can pass, because paxbank cannot know what the nodes store, and a run ends after its first set"},

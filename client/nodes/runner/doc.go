@@ -77,7 +77,7 @@
 //
 // A transfer excuses only commands that ended after it began, and no longer its sender once a later transfer from that
 // item has committed. A count of 0 locks looks like a missing count, so the runner polls the status during the first
-// transfers of a run, until it has seen a lock. It sends no transfer of its own to test a lock if the run has a
+// transfers after a reset, until it has seen a lock. It sends no transfer of its own to test a lock if the run has a
 // PrintReshard, no item is unused, or a transfer of the item has an unknown outcome.
 //
 // The time limit of every wait starts again whenever the bank gets nearer to what is awaited:

@@ -275,7 +275,7 @@ func (p *setParts) addSteps(r *Runner, set *record.Set) {
 	resetter := &resetter{
 		nodes: r.nodes, items: r.items, proxy: r.proxy, control: r.control, record: p.record, display: p.display,
 		restarter: p.restarter, unknown: r.unknownCalls, transferHistory: r.transferHistory, lockHolds: r.lockHolds,
-		locks: r.locks, loans: r.loans,
+		locks: r.locks, loans: r.loans, traits: r.traits,
 	}
 	p.starter = &starter{
 		continuesPreviousSet: r.options.KeepState && r.hasRunSet,

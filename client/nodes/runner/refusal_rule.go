@@ -71,7 +71,7 @@ func (r *refusalRule) seesItemsFree(ctx context.Context, call *record.Call, now 
 	return isWorthAsking && !r.mayBeLockedNow(ctx, call)
 }
 
-// beginFirstTry notes that a call is about to be sent. If it is one of the first transfers in the run, paxbank also tries
+// beginFirstTry notes that a call is about to be sent. If it is one of the first transfers since the reset, paxbank also tries
 // to see the bank count its lock. The caller calls end when the call has its result.
 func (r *refusalRule) beginFirstTry(ctx context.Context, call *record.Call) (end func()) {
 	r.firstTries.Add(1)

@@ -11,6 +11,7 @@ import (
 
 // resetter gives all nodes their initial balances again, and makes the runner forget what earlier sets have done.
 type resetter struct {
+	traits    *bankTraits
 	nodes     *nodeStates
 	items     *itemLocations
 	proxy     *proxy
@@ -104,6 +105,7 @@ func (r *resetter) reset(ctx context.Context) error {
 
 // forgetEarlierSets clears what the runner remembers of earlier sets: locks and their holders, the unknown outcomes,
 // the transfers that resharding is based on, its own loans, the moved items, and which nodes are live or lack entries.
+// It even forgets that the bank counts its locks, since that decides about second tries.
 func (r *resetter) forgetEarlierSets() {
 	*r.lockHolds = lockHolds{}
 	r.unknown.calls = nil
@@ -112,4 +114,6 @@ func (r *resetter) forgetEarlierSets() {
 	r.loans.reset()
 	r.items.reset()
 	r.nodes.reset()
+	r.control.bank.CountsLocks.Store(false)
+	r.traits.watchedTransfers.Store(0)
 }

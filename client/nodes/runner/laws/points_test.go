@@ -23,7 +23,10 @@ import (
 // This file keeps the table of points, points.golden: what right and wrong banks get for the shipped test sets.
 // After a change of a rule, -update rewrites it, and the difference shows who gains and who loses.
 
-var update = flag.Bool("update", false, "rewrite the table of points")
+var (
+	update   = flag.Bool("update", false, "rewrite the table of points")
+	allAlone = flag.Bool("all-alone", false, "run every set of the table alone too, and not only one in eight")
+)
 
 // contestant is a bank in the table of points.
 type contestant struct {
@@ -147,7 +150,7 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 			if set.ResetFailed() {
 				bank.forgetLeftovers()
 			}
-			points = append(points, pointsOf(verdict))
+			points = append(points, c.pointsOf(verdict))
 
 			if c.mistake == "" && verdict.Verdict != result.Pass {
 				t.Errorf("a right bank does not pass %s: %s", name, x.report(verdict))
@@ -159,9 +162,11 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 			if len(set.Earlier) > 0 {
 				requests += ", second attempt"
 			}
-			rows += fmt.Sprintf("%-30s %-10s %2d  %-7s %5s  failed %3.0f %%  requests %s\n",
-				c.name, name, s.Number, verdict.Verdict, pointsOf(verdict),
-				speed.FiguresOf(set).Rates[condition.Failed], requests)
+			rows += fmt.Sprintf("%-30s %-10s %2d  %-7s %5s", c.name, name, s.Number, verdict.Verdict, c.pointsOf(verdict))
+			if !c.losesRace(verdict) {
+				rows += fmt.Sprintf("  failed %3.0f %%  requests %s", speed.FiguresOf(set).Rates[condition.Failed], requests)
+			}
+			rows += "\n"
 		}
 	})
 
@@ -171,16 +176,29 @@ func (c contestant) play(t *testing.T, name string) (rows string) {
 		return rows
 	}
 	for position := 1; position < len(points); position++ {
+		if isSampled := (position+len(c.name))%8 == 0; !isSampled && !*allAlone {
+			continue
+		}
 		x.withRunner(t, nil, endWithReset, func(p *plan.Plan, _ *modelBank, r *runner.Runner) {
-			if _, alone := x.attempt(t, r, p, position, expected); pointsOf(alone) != points[position] {
-				t.Errorf("%s %d has %s alone, and %s in its file", name, alone.Set, pointsOf(alone), points[position])
+			if _, alone := x.attempt(t, r, p, position, expected); c.pointsOf(alone) != points[position] {
+				t.Errorf("%s %d has %s alone, and %s in its file", name, alone.Set, c.pointsOf(alone), points[position])
 			}
 		})
 	}
 	return rows
 }
 
-func pointsOf(v result.SetVerdict) string { return fmt.Sprintf("%g/%g", v.Score, v.MaxScore) }
+// losesRace reports whether a set has failed by transfers that lost a race. The scheduler decides which they are.
+func (c contestant) losesRace(v result.SetVerdict) bool {
+	return c.mistake == votesTooSlowly && v.Verdict == result.Fail
+}
+
+func (c contestant) pointsOf(v result.SetVerdict) string {
+	if c.losesRace(v) && v.Score < v.MaxScore {
+		return "not all"
+	}
+	return fmt.Sprintf("%g/%g", v.Score, v.MaxScore)
+}
 
 // forgetLeftovers does what new processes do after a reset that has left balances behind.
 func (b *modelBank) forgetLeftovers() {

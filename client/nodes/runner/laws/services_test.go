@@ -20,10 +20,10 @@ func (n *modelNode) Configure(_ context.Context, q *pb.ConfigureRequest) (*pb.Co
 	if n.ended {
 		return nil, status.Error(codes.Unavailable, "connection refused")
 	}
-	n.live = false
 	if q.Epoch != n.bank.epoch {
 		n.bank.reset(q.Epoch)
 	}
+	n.live = false
 	return &pb.ConfigureReply{Topology: 1, Epoch: q.Epoch}, nil
 }
 
