@@ -14,11 +14,11 @@ import (
 // rowWidth limits the text of a row.
 const rowWidth = 160
 
-// statement prints a statement with at most so many rows and notes.
+// statement prints a statement with at most so many rows and notes. The rows that it blames stay in any case.
 func (p *printer) statement(s *result.Statement, rows, notes int) {
 	p.text("", 0, 2, capitalised(s.Title)+". Its history:")
 	shown := statement.Excerpt(s.Rows, rows)
-	for kept := rows - 1; len(shown) > rows; kept-- { // gaps take rows too
+	for kept := rows - 1; len(shown) > rows && kept >= 0; kept-- { // gaps take rows too
 		shown = statement.Excerpt(s.Rows, kept)
 	}
 	columns := statementColumns(shown)

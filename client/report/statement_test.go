@@ -185,3 +185,20 @@ func TestFilesHaveAllStatementsAsText(t *testing.T) {
 		}
 	}
 }
+
+func TestEveryBlamedCommandKeepsItsRow(t *testing.T) {
+	s := result.Statement{Title: "item 1 is 4, expected 7"}
+	for line := 1; line <= 60; line++ {
+		s.Rows = append(s.Rows, result.Row{
+			Kind: "transfer", Line: line, Text: fmt.Sprintf("<%d>", line), Marked: line%10 == 5, Suspected: line == 40,
+		})
+	}
+
+	var screen strings.Builder
+	(&printer{w: &screen}).clearestStatement(&result.SetVerdict{Statements: []result.Statement{s}}, statementSize{rows: 4})
+	for _, row := range s.Rows[1:59] {
+		if shown := strings.Contains(screen.String(), row.Text); shown != (row.Marked || row.Suspected) {
+			t.Errorf("line %d is shown: %t\n%s", row.Line, shown, &screen)
+		}
+	}
+}

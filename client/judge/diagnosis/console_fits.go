@@ -4,6 +4,7 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/judge/onconsole"
 	"paxbank/client/judge/witness"
+	"paxbank/client/support/lists"
 )
 
 // This file finds the mistakes that fit the wrong balances which a console has printed for a group of items. It takes
@@ -121,6 +122,8 @@ func (w *wrongGroup) fittingGuesses(patterns []pattern, steps []witness.Step, sh
 			w.search.GaveUp = true
 			if wrong, explained := explainPartly(terms, off); len(explained) == len(off) {
 				subsets = append(subsets, subset{wrong: wrong})
+			} else if mayAddUp(terms, off) {
+				w.notRuledOut = lists.Including(w.notRuledOut, p.mistake)
 			}
 		}
 		for _, s := range subsets {

@@ -140,6 +140,8 @@ type wrongGroup struct {
 	statesByCluster [][]shownState
 	// crossShardWorksElsewhere means that in another group all nodes have applied a transfer between clusters.
 	crossShardWorksElsewhere bool
+	// notRuledOut are the mistakes that may fit the balances, although their search has given up.
+	notRuledOut []*mistake
 }
 
 // shownState is a state of a group's items that some nodes of one cluster show.
@@ -248,13 +250,15 @@ func (w *wrongGroup) showsOnlyOneSide(position int) bool {
 }
 
 // cautiousConsensus is like consensus, but returns only the fallback if the agreement may be chance. That is so if a
-// search has given up, and so may have missed a rival, while the guesses agree on only a few transfers.
+// search has given up, and so may have missed a rival, while the guesses agree on only a few transfers, or
+// another mistake is not ruled out.
 func (w *wrongGroup) cautiousConsensus(guesses []guess, fallback *mistake) *guess {
 	const fewTransfers = 2
 
 	// That transfers were left out without a reason stands even for few transfers.
 	agreed := consensus(guesses, fallback)
-	mayBeCoincidence := len(agreed.transfers) <= fewTransfers && agreed.mistake != leftOutWithoutReason
+	mayHaveRival := slices.ContainsFunc(w.notRuledOut, func(m *mistake) bool { return m != agreed.mistake })
+	mayBeCoincidence := (len(agreed.transfers) <= fewTransfers || mayHaveRival) && agreed.mistake != leftOutWithoutReason
 	if w.search.GaveUp && mayBeCoincidence {
 		return &guess{mistake: fallback, parts: guesses}
 	}

@@ -23,6 +23,8 @@ type fit struct {
 	calls   []int    // the transfers, ascending; one that went wrong twice is there twice
 	flipped []int    // the unanswered transfers that must have had the other outcome than was assumed
 	items   []int64  // the wrong items that the fit explains, ascending
+	// allAreKnown means that the search has found every fit that explains the same items.
+	allAreKnown bool
 }
 
 // fromFirstCall lets a search use the transfers of the whole set.
@@ -67,6 +69,9 @@ func findFits(e *evidence, known *theory, diff discrepancy, patterns []pattern) 
 		fits, complete = findWholeFits(e, known, diff, patterns, twice)
 	}
 	if complete && fits != nil {
+		for i := range fits {
+			fits[i].allAreKnown = true
+		}
 		return fits, true
 	}
 
@@ -115,14 +120,18 @@ func findWholeFits(
 // findPartialFit returns a fit of a pattern that explains as many wrong items of diff as it can, which may be none. It
 // blames only answered transfers, and none before the position from.
 func findPartialFit(e *evidence, diff discrepancy, p *pattern, from int) fit {
-	var transfers []witness.Transfer
+	calls, items := explainPartly(errorTerms(p, transfersMatching(e, diff, p, from), diff.isKnown), diff.off)
+	return fit{pattern: p, calls: calls, items: items}
+}
+
+// transfersMatching returns the transfers from a position on whose answers allow a pattern.
+func transfersMatching(e *evidence, diff discrepancy, p *pattern, from int) (transfers []witness.Transfer) {
 	for i := from; i < diff.callCount; i++ {
 		if p.matchesAnswer(e.call(i)) {
 			transfers = append(transfers, transferAt(e, i))
 		}
 	}
-	calls, items := explainPartly(errorTerms(p, transfers, diff.isKnown), diff.off)
-	return fit{pattern: p, calls: calls, items: items}
+	return transfers
 }
 
 // someMistakeExplains reports whether one of some mistakes explains all wrong items of diff, without blaming a transfer

@@ -40,14 +40,16 @@ func findWrongTransfers(e *evidence, known *theory) (found []explanation) {
 		}
 
 		// A doubtful fit still accounts for the balances, but the report then only says that balances are wrong.
-		var expl explanation
+		expl := best.fits[0].blaming(wrongBalance)
 		isLaterRound := round > 0
-		if reliable && !isDoubtful(e, known, diff, best, isLaterRound) {
+		isOneOfMany := !best.fits[0].allAreKnown && mayHaveRival(e, diff, best.fits[0])
+		if reliable && !isOneOfMany && !isDoubtful(e, known, diff, best, isLaterRound) {
 			expl = explanationOfFits(e, known, diff, best.fits)
-		} else {
-			expl = best.fits[0].blaming(wrongBalance)
 		}
 		expl.fits = best.fits
+		if isOneOfMany { // statements mark the transfers of fits, and any others would do as well as these
+			expl.fits = lists.Filtered(best.fits, func(f fit) bool { return standsOut(e, f) })
+		}
 
 		// A transfer that was executed should not have been answered as failed, even if a refusal was allowed.
 		if best.fits[0].pattern.mistake == executedAlthoughFailed {

@@ -57,6 +57,8 @@ type Row struct {
 	Change  int64  `json:"change,omitempty"`
 	Balance *int64 `json:"balance,omitempty"`
 	Marked  bool   `json:"marked,omitempty"`
+	// Suspected: the explanation blames the row's command too, but it is not marked.
+	Suspected bool `json:"-"`
 	// Cited: the explanation names the row, or it is a change of leader that may have led to the mistake.
 	Cited bool `json:"-"`
 	// Wrong: the row shows a balance that the answers do not give.

@@ -35,6 +35,11 @@ func (l *Ledger) blameTransfers(draft *draftStatement, s *suspects) {
 		})
 	}
 	draft.notes = l.transferNotes(draft, s, mistakes, allCertain)
+	for _, named := range lists.First(s.explanations, textfmt.MaxNamed) {
+		for _, mistake := range lists.First(named, maxDescribed) {
+			draft.accused = append(draft.accused, mistake.side.transfer)
+		}
+	}
 	if len(s.explanations) == 1 {
 		l.blameEarlierMistakes(draft, mistakes)
 	}
@@ -152,7 +157,7 @@ func (l *Ledger) whyNoTransfer(draft *draftStatement) string {
 	case draft.account.contradictsLastRead(draft.wrong):
 		return "the last read of the item is right, so the node reports another balance than it has"
 	}
-	return "paxbank has found no transfers that explain the difference"
+	return "paxbank cannot tell which transfers make the difference"
 }
 
 // concurrentTransfers returns the transfers that used a draft's item while its first blamed request was under way,

@@ -31,7 +31,7 @@ func Fold(rows []result.Row) []result.Row {
 	for i, r := range rows {
 		isRequest := r.Kind == "transfer" || r.Kind == "read" || r.Kind == "gap"
 		isOutermost := i == 0 || i == len(rows)-1
-		kept[i] = !isRequest || isOutermost || r.Marked || r.Cited || duringMarked[i] || i == firstWrong
+		kept[i] = !isRequest || isOutermost || r.Marked || r.Suspected || r.Cited || duringMarked[i] || i == firstWrong
 	}
 	keepSingleRows(kept)
 	return withGaps(rows, kept)
@@ -54,8 +54,8 @@ func duringMarkedRequests(rows []result.Row) []bool {
 }
 
 // mostImportant reports, for each row of a statement, whether to keep it: it is among the limit most important
-// rows, or alone between two of them. Most important are the blamed rows, the first wrong one, the beginning and the
-// end, then the cited rows, and then the rows nearest to a blamed one.
+// rows, or alone between two of them. The rows that are blamed or suspected, the first wrong one, the beginning and the
+// end stay whatever the limit. Then come the cited rows, and then the rows nearest to a blamed one.
 func mostImportant(rows []result.Row, limit int) []bool {
 	ranks := rowRanks(rows)
 	order := make([]int, len(rows))
@@ -65,23 +65,23 @@ func mostImportant(rows []result.Row, limit int) []bool {
 	slices.SortStableFunc(order, func(a, b int) int { return cmp.Compare(ranks[a], ranks[b]) })
 
 	kept := make([]bool, len(rows))
-	for _, i := range order[:min(len(rows), limit)] {
-		kept[i] = true
+	for place, i := range order {
+		kept[i] = place < limit || ranks[i] == indispensable
 	}
 	keepSingleRows(kept)
 	return kept
 }
+
+// indispensable is the rank of the rows that no limit removes.
+const indispensable = -2
 
 // rowRanks returns a number for each row of a statement: the lower, the more important. The rows that show the failure
 // have negative ranks. The others go by their distance from a blamed request. Faults and new leaders count as nearer,
 // and requests that have changed nothing as farther.
 func rowRanks(rows []result.Row) []int {
 	const (
-		ofFirstMark  = -4
-		ofFirstWrong = -3
-		outermost    = -2
-		important    = -1
-		ofCited      = 0
+		important = -1
+		ofCited   = 0
 		// withoutEffect is added for a request that has not changed the balance.
 		withoutEffect = 4
 	)
@@ -92,7 +92,6 @@ func rowRanks(rows []result.Row) []int {
 			marked = append(marked, i)
 		}
 	}
-	firstMarked := slices.IndexFunc(rows, func(r result.Row) bool { return r.Marked })
 	firstWrong := slices.IndexFunc(rows, func(r result.Row) bool { return r.Wrong })
 	duringMarked := duringMarkedRequests(rows)
 
@@ -105,13 +104,9 @@ func rowRanks(rows []result.Row) []int {
 
 		isEvent := r.Kind == "fault" || r.Kind == "leader"
 		switch {
-		case i == firstMarked:
-			ranks[i] = ofFirstMark
-		case i == firstWrong:
-			ranks[i] = ofFirstWrong
-		case i == 0 || i == len(rows)-1:
-			ranks[i] = outermost
-		case r.Marked || r.Kind == "end":
+		case r.Marked || r.Suspected || i == firstWrong || i == 0 || i == len(rows)-1:
+			ranks[i] = indispensable
+		case r.Kind == "end":
 			ranks[i] = important
 		case r.Cited:
 			ranks[i] = ofCited

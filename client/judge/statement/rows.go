@@ -10,6 +10,7 @@ import (
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
+	"paxbank/client/support/textfmt"
 )
 
 // This file makes the rows of a statement, the report on one wrong item. As in a bank statement, each row is something
@@ -112,11 +113,13 @@ func withSentRows(rows []row, blames []blame) []row {
 func (l *Ledger) shownRows(draft *draftStatement, rows []row) []result.Row {
 	shown := make([]result.Row, len(rows))
 	cited := l.citedRows(draft, rows)
+	suspected := slices.Concat(draft.accused, lists.First(draft.candidates, textfmt.MaxNamed))
 	for i, r := range rows {
 		marked := r.kind != "sent" && slices.ContainsFunc(draft.blames, func(b blame) bool { return b.isOn(r) })
 		shown[i] = result.Row{
 			Kind: r.kind, Command: r.position, Line: r.line, At: l.sinceStart(r.at), Text: r.text,
 			Change: r.change, Balance: r.balance, Marked: marked, Cited: cited[i], Wrong: r.wrong,
+			Suspected: !marked && r.kind != "sent" && slices.Contains(suspected, r.request),
 		}
 	}
 

@@ -51,6 +51,8 @@ type draftStatement struct {
 	blames     []blame
 	// candidates are requests that may be at fault and are not marked, such as the possible holders of a lock.
 	candidates []*request
+	// accused are the transfers that the notes list as explanations. There may be too many to mark them all.
+	accused []*request
 	// consequences are the transfers that have gone wrong only because a blamed one had before.
 	consequences []*request
 	notes        []string
@@ -61,13 +63,13 @@ func (draft *draftStatement) isBlamed(r *request) bool {
 	return slices.ContainsFunc(draft.blames, func(b blame) bool { return b.request == r })
 }
 
-// firstBlamedAt returns when the earliest blamed request or candidate was sent, or atEnd if there is none.
+// firstBlamedAt returns when the earliest request was sent that is blamed or may be, or atEnd if there is none.
 func (draft *draftStatement) firstBlamedAt() time.Duration {
 	first := atEnd
 	for _, b := range draft.blames {
 		first = min(first, b.request.start)
 	}
-	for _, r := range draft.candidates {
+	for _, r := range slices.Concat(draft.candidates, draft.accused) {
 		first = min(first, r.start)
 	}
 	return first
