@@ -34,6 +34,8 @@ type balanceWait struct {
 
 	// serverCrash is the message of a server that was found to have crashed during the wait, or "".
 	serverCrash string
+	// outlook is that of the last reading that came twice.
+	outlook settle.Outlook
 }
 
 // newBalanceWait asks nothing yet.
@@ -72,6 +74,9 @@ func (w *balanceWait) untilSettled(ctx context.Context) error {
 
 	console := set.record.Console
 	console.Doubt = cmp.Or(w.doubtAfter(end), console.Doubt)
+	if end == settle.Settled && w.outlook == settle.Pending {
+		console.WaitRanOut = set.description.Deadline
+	}
 	return nil
 }
 
@@ -83,7 +88,10 @@ func (w *balanceWait) askOnce(ctx context.Context, waited time.Duration) (settle
 	balances := operator.Balances(w.set.record.Console.Balances)
 
 	// Judging takes long, so package settle calls this only if the reading equals the one before.
-	outlook := func() settle.Outlook { return w.examineStableReading(balances, waited) }
+	outlook := func() settle.Outlook {
+		w.outlook = w.examineStableReading(balances, waited)
+		return w.outlook
+	}
 	return settle.Reading{Balances: balances, Outlook: outlook}, err
 }
 

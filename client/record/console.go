@@ -30,6 +30,8 @@ type Console struct {
 	Pending []testset.Command `json:"pending,omitzero"`
 	// OneReplica: the console shows an item on one node of its cluster.
 	OneReplica bool `json:"one_replica,omitzero"`
+	// NodesMatched: replicas without names show different balances, and paxbank has chosen which node has which.
+	NodesMatched bool `json:"nodes_matched,omitzero"`
 	// NewProcesses is true if the program was started anew for this set, so that no reset was needed.
 	NewProcesses bool `json:"new_processes,omitzero"`
 	// Said are the lines that name transfers of the set, printed while it ran.
@@ -67,6 +69,8 @@ type Console struct {
 	// Outlasted is the description's `deadline`, if the set took longer. With kept balances it may still
 	// have ended and be judged.
 	Outlasted time.Duration `json:"outlasted_ns,omitzero"`
+	// WaitRanOut is the description's `deadline`, if paxbank has waited that long for pending transfers in vain.
+	WaitRanOut time.Duration `json:"wait_ran_out_ns,omitzero"`
 	// AtLimit: with kept balances, the program has not answered although paxbank waited as long as it ever does.
 	AtLimit bool `json:"at_limit,omitzero"`
 	// Unanswered says how a graded program has hung in the set, or has ended with status 0. Quit is set for the latter.
@@ -127,6 +131,18 @@ func (c *Console) Silent() bool { return c != nil && (c.Read == 0 || c.Doubt != 
 // Unheard reports whether perhaps the program was not told to run the set: no balance has changed in any set
 // so far, and it printed nothing about the transfers.
 func (c *Console) Unheard() bool { return c.NoEffect != nil && c.Said == nil && c.Exit == "" }
+
+// Caveats returns what a reader has to know about how the balances of a set that has not passed were read.
+func (c *Console) Caveats() (sentences []string) {
+	if c.WaitRanOut > 0 {
+		const ranOut = "the wait for pending transfers ran out after %s (`deadline` in the description)"
+		sentences = append(sentences, fmt.Sprintf(ranOut, c.WaitRanOut))
+	}
+	if c.NodesMatched {
+		sentences = append(sentences, "the console names no nodes, so paxbank has matched its lines to them")
+	}
+	return sentences
+}
 
 // ExitMessage says which process has ended, and how.
 func (c *Console) ExitMessage() string {

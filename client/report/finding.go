@@ -31,10 +31,16 @@ const maxEvidence = 400
 // Findings returns the mistakes of a set, the most important first, or nil if it passed or was skipped.
 func Findings(v *result.SetVerdict) []Finding {
 	list := findingsOfChecks(v)
-	if len(list) > 0 { // an exception, or an answer that paxbank has typed, may explain the most important one
-		list[0].Evidence = strings.Join(nonEmpty(list[0].Evidence, untoldException(v, &list[0]), v.Replies), "; ")
+	if len(list) > 0 {
+		list[0].Evidence = strings.Join(append(nonEmpty(list[0].Evidence), factsOfSet(v, &list[0])...), "; ")
 	}
 	return list
+}
+
+// factsOfSet returns what may explain all mistakes of a set, and belongs to no single command: an exception, the
+// answers that paxbank has typed, and how the balances were read.
+func factsOfSet(v *result.SetVerdict, first *Finding) []string {
+	return append(nonEmpty(untoldException(v, first), v.Replies), v.Caveats...)
 }
 
 // untoldException returns the exception of a set, unless its first finding quotes one already.

@@ -235,8 +235,7 @@ func (p *printer) cause(v *result.SetVerdict, i int) (further string) {
 	return f.Rest()
 }
 
-// heading prints the title of the i-th mistake of a set, if it has one. Below the first it prints the facts that may
-// explain all of them: an exception, and the answers that paxbank has typed. These belong to no single command.
+// heading prints the title of the i-th mistake of a set, if it has one. Below the first it prints the factsOfSet.
 func (p *printer) heading(v *result.SetVerdict, i int) {
 	list := findingsOfChecks(v)
 	if i >= len(list) {
@@ -244,7 +243,7 @@ func (p *printer) heading(v *result.SetVerdict, i int) {
 	}
 
 	p.text("", 0, 2, fmt.Sprintf("Set %d: %s", v.Set, list[i].Title))
-	if facts := nonEmpty(untoldException(v, &list[0]), v.Replies); i == 0 && len(facts) > 0 {
+	if facts := factsOfSet(v, &list[0]); i == 0 && len(facts) > 0 {
 		p.text("  ", 2, 4, strings.Join(facts, "; "))
 	}
 }

@@ -9,7 +9,6 @@ import (
 
 	"paxbank/client/console/operator"
 	"paxbank/client/console/transcript"
-	"paxbank/client/support/escape"
 	"paxbank/internal/topology"
 )
 
@@ -19,7 +18,7 @@ import (
 const maxRows = 6
 
 // Answered reads the last answer by the most likely description. That may take seconds, so it runs beside the recording.
-func (g *guide) Answered(r *transcript.Recording, files func() []string) <-chan operator.Remark {
+func (g *guide) Answered(r *transcript.Recording) <-chan operator.Remark {
 	g.keep(r, true)
 	remark, run, base := make(chan operator.Remark, 1), g.Run, g.Draft.Base
 	go func() {
@@ -30,16 +29,16 @@ func (g *guide) Answered(r *transcript.Recording, files func() []string) <-chan 
 		}
 		remark <- func(out io.Writer) {
 			g.proposal = p
-			g.remark(out, &glance, unread, files)
+			g.remark(out, &glance, unread)
 		}
 	}()
 	return remark
 }
 
 // remark shows what was read, and saves the draft. unread is a command whose answer may have balances, or "".
-func (g *guide) remark(out io.Writer, glance *transcript.Glance, unread string, files func() []string) {
+func (g *guide) remark(out io.Writer, glance *transcript.Glance, unread string) {
 	if glance.Balances != nil {
-		g.tell(out, glance, files)
+		g.tell(out, glance)
 	} else if unread != "" && g.once(unread) {
 		g.say(out, "[paxbank] paxbank saw no balance there. If there was one, type `@ pick`.")
 	}
@@ -141,7 +140,7 @@ func rowsOf(balances []transcript.Compared) (rows []*row) {
 }
 
 // tell prints the balances of an answer, and whether they are right.
-func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []string) {
+func (g *guide) tell(out io.Writer, glance *transcript.Glance) {
 	g.say(out, "[paxbank] %s", summaryOf(glance, g.Run.On[0]))
 	rows := rowsOf(glance.Balances)
 	for _, r := range rows[:min(len(rows), maxRows)] {
@@ -158,7 +157,8 @@ func (g *guide) tell(out io.Writer, glance *transcript.Glance, files func() []st
 	}
 	wrongFromStart := slices.ContainsFunc(glance.Balances, func(b transcript.Compared) bool { return !b.Right && b.Untouched })
 	if wrongFromStart && g.once("saved state") {
-		g.tellSavedState(out, files())
+		g.say(out, "[paxbank] Accounts that no transfer has touched do not have their initial balances. If the program "+
+			"has loaded old ones from a file, the trial run will look for it.")
 	}
 }
 
@@ -204,14 +204,4 @@ func (g *guide) line(r *row) string {
 		return fmt.Sprintf("    %-44s several values can be right", text)
 	}
 	return fmt.Sprintf("    %-44s want %s", text, r.balance.Want)
-}
-
-func (g *guide) tellSavedState(out io.Writer, written []string) {
-	groups := operator.SimilarFiles(written)
-	if groups == nil {
-		return
-	}
-	g.say(out, "[paxbank] Accounts that no transfer has touched do not have their initial balances. The program may "+
-		"have loaded old ones from %s, which came with the project. To remove that before each start, type:", escape.Text(operator.Listed(groups[0])))
-	fmt.Fprintf(out, "@ setup: %s\n", escape.Text(operator.RemoveCommand(groups[0])))
 }

@@ -176,7 +176,7 @@ func (g *guide) learnBalances(out io.Writer, fields []transcript.Field, err erro
 	}
 	g.propose()
 	if glance := g.proposal.Glance(); glance.Balances != nil {
-		g.tell(out, &glance, func() []string { return nil })
+		g.tell(out, &glance)
 	} else {
 		g.say(out, "[paxbank] From now on, such lines are read as balances. Print some again to check.")
 	}

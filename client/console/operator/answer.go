@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"paxbank/client/console/transcript"
+	"paxbank/client/record"
 )
 
 // answer collects the output that follows a question, and knows whether it has all balances.
@@ -20,6 +21,7 @@ type answer struct {
 	// At the last call of isComplete:
 	size, balances int
 	complete       bool
+	unnamed        bool      // a balance has no node, so those of other replicas may follow
 	grown          time.Time // when it has gained a balance last
 }
 
@@ -67,6 +69,8 @@ func (a *answer) isComplete() bool {
 		a.grown = time.Now()
 	}
 	a.size, a.balances = size, len(balances)
+	hasReplicas := len(q.bank.Nodes()) > len(q.bank.Clusters)
+	a.unnamed = hasReplicas && slices.ContainsFunc(balances, func(b record.Printed) bool { return b.Node == "" })
 
 	// A question for views or speed wants no balance. Anything beyond the echo of its Enter answers it.
 	hasBegun := len(balances) > 0 || len(q.wanted.Commands) == 0 && size > len("\r\n")

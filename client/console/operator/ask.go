@@ -32,11 +32,15 @@ type asker struct {
 
 	itemsMoved bool            // the set may have moved items to other clusters
 	fruitless  map[string]bool // kinds of questions whose missing balances did not come late
+	brief      map[string]bool // kinds of questions whose unnamed balance was not followed by all replicas
 	mute       map[string]bool // nodes that are down, and do not answer in their terminal
 }
 
 func newAsker(o *Options, down *downNodes, p *processes, r *router, w *waiter, output *setOutput) *asker {
-	return &asker{options: o, down: down, processes: p, router: r, waiter: w, output: output, fruitless: map[string]bool{}, mute: map[string]bool{}}
+	return &asker{
+		options: o, down: down, processes: p, router: r, waiter: w, output: output,
+		fruitless: map[string]bool{}, brief: map[string]bool{}, mute: map[string]bool{},
+	}
 }
 
 func (a *asker) beginSet(set *testset.Set) {
@@ -47,6 +51,7 @@ func (a *asker) beginSet(set *testset.Set) {
 // forgetSilences is called when other nodes may be live than at the last question.
 func (a *asker) forgetSilences() {
 	clear(a.fruitless)
+	clear(a.brief)
 	clear(a.mute)
 }
 
@@ -151,6 +156,8 @@ func (a *asker) hasEnded(reply *answer, began time.Time) (bool, error) {
 	switch {
 	case t == a.processes.client && t.failed():
 		return false, &EndedError{"its answer", t.exit, t.lastLines()}
+	case complete && reply.unnamed && !prompted:
+		return a.noReplicaFollows(reply, stalled), nil
 	case complete: // a table may go on with items that were not asked for
 		return !isTable || prompted || stalled >= shortSilence, nil
 	case prompted && (reply.balances > 0 || wasFruitless):
@@ -162,6 +169,18 @@ func (a *asker) hasEnded(reply *answer, began time.Time) (bool, error) {
 	}
 	a.fruitless[q.kind()] = true
 	return true, nil
+}
+
+// noReplicaFollows reports whether an answer with an unnamed balance has ended. Its first line may be that of a node
+// which is down, so the others are awaited.
+func (a *asker) noReplicaFollows(reply *answer, stalled time.Duration) bool {
+	kind := reply.question.kind()
+	if a.brief[kind] {
+		return stalled >= shortSilence
+	}
+	isWorking := stalled < a.patience(reply.question) && a.processes.input(reply.at) == working
+	a.brief[kind] = stalled >= longSilence && !isWorking
+	return a.brief[kind]
 }
 
 // patience returns how long a missing balance is awaited.

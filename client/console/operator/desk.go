@@ -23,9 +23,9 @@ type Remark func(out io.Writer)
 
 // Guide tells the person who makes a recording what paxbank has understood so far.
 type Guide interface {
-	// Answered is called when the program has answered a line. files returns the files of the project that it has written to.
+	// Answered is called when the program has answered a line.
 	// It returns at once. Its remark is made later, unless the person has typed on by then.
-	Answered(r *transcript.Recording, files func() []string) <-chan Remark
+	Answered(r *transcript.Recording) <-chan Remark
 	// MayEnd is called at a person's Ctrl-D. It must agree at the second time.
 	MayEnd(out io.Writer, r *transcript.Recording) bool
 	// Handle takes a line for paxbank. An error ends the session, and is returned by Record.

@@ -117,7 +117,7 @@ type listeningGuide struct {
 	answered []string
 }
 
-func (g *listeningGuide) Answered(r *transcript.Recording, _ func() []string) <-chan Remark {
+func (g *listeningGuide) Answered(r *transcript.Recording) <-chan Remark {
 	g.answered = append(g.answered, r.Typed[len(r.Typed)-1].Line)
 	return nil
 }

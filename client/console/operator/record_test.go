@@ -34,7 +34,7 @@ type slowGuide struct {
 	typing io.Writer
 }
 
-func (g slowGuide) Answered(*transcript.Recording, func() []string) <-chan Remark {
+func (g slowGuide) Answered(*transcript.Recording) <-chan Remark {
 	fmt.Fprintln(g.typing, "second")
 	return make(chan Remark)
 }

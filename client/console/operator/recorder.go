@@ -146,11 +146,7 @@ func (r *recorder) tellGuide() {
 		return
 	}
 
-	writtenFiles := func() []string {
-		written, _ := r.workspace.openedFiles(r.processes.host) // a file that is only read may be the program's configuration
-		return written
-	}
-	r.remark = r.desk.Guide.Answered(r.notes.snapshot(), writtenFiles)
+	r.remark = r.desk.Guide.Answered(r.notes.snapshot())
 	r.toldSize, r.overtaken = size, false
 }
 

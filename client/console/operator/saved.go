@@ -43,7 +43,7 @@ func (t *Trial) blameSavedState(ctx context.Context, o Options, c *transcript.Ca
 
 	if files := removalThatHelps(ctx, o, c, items, groupsToTry(t.opened)); files != nil {
 		reason := fmt.Sprintf("the bank starts from saved state that was handed in (%s); %s", Listed(files), before)
-		t.Fault = &transcript.Fault{Field: "setup", Works: "setup: " + RemoveCommand(files), Reason: reason}
+		t.Fault = &transcript.Fault{Field: "setup", Works: "setup: " + removeCommand(files), Reason: reason}
 	}
 	return ctx.Err()
 }
@@ -51,7 +51,7 @@ func (t *Trial) blameSavedState(ctx context.Context, o Options, c *transcript.Ca
 // groupsToTry returns the first groups of similar files. Callers list the files that were written before those that
 // were only read, so these groups most likely have the saved state.
 func groupsToTry(opened []string) [][]string {
-	groups := SimilarFiles(opened)
+	groups := similarFiles(opened)
 	return groups[:min(len(groups), maxRemovals)]
 }
 
@@ -62,7 +62,7 @@ func removalThatHelps(ctx context.Context, o Options, c *transcript.Calibration,
 			continue
 		}
 		changed := o
-		changed.Console, changed.Note = Without(o.Console, files), "paxbank: trying "+RemoveCommand(files)
+		changed.Console, changed.Note = Without(o.Console, files), "paxbank: trying "+removeCommand(files)
 		wrong, answered, _ := wrongBalanceAtStart(ctx, changed, c, items) // a start that fails gives no answer
 		if answered && wrong == nil {
 			return files
@@ -143,8 +143,8 @@ func wrongBalanceAtStart(
 	return wrong, answered, errors.Join(s.Close(), ctx.Err())
 }
 
-// SimilarFiles groups files by their directory and extension, in the order of their first members.
-func SimilarFiles(names []string) (groups [][]string) {
+// similarFiles groups files by their directory and extension, in the order of their first members.
+func similarFiles(names []string) (groups [][]string) {
 	at := map[[2]string]int{}
 	for _, name := range names {
 		kind := [2]string{path.Dir(name), path.Ext(name)}
@@ -156,8 +156,8 @@ func SimilarFiles(names []string) (groups [][]string) {
 	return groups
 }
 
-// RemoveCommand returns the command that removes files of the project, for a person to read and to put into `setup`.
-func RemoveCommand(files []string) string {
+// removeCommand returns the command that removes files of the project, for a person to read and to put into `setup`.
+func removeCommand(files []string) string {
 	return escape.CommandLine(append([]string{"rm", "-f", "--"}, allAsSeen(files)...))
 }
 

@@ -29,7 +29,7 @@ type Console struct {
 	Answers []Answer
 	// Deadline limits every wait for the prompt.
 	Deadline time.Duration
-	// OneReplica: an item is shown on one node of its cluster, and not on all.
+	// OneReplica: an item need not be shown on each node of its cluster by name.
 	OneReplica bool
 	// ChangedOnly: tables list only the items that have changed.
 	ChangedOnly bool

@@ -117,7 +117,7 @@ func (p *Proposal) readings(t *topology.Topology, parts []Part, want map[int64]i
 		all = append(all, p.without("replicas", "tables").with())
 	}
 	for _, each := range all {
-		all = append(all, each.with(guess("replicas", "one", "the program prints one balance for each account")))
+		all = append(all, each.with(guess("replicas", "one", "the program does not show each node by its name")))
 	}
 	return all
 }

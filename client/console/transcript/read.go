@@ -21,7 +21,8 @@ type Shown struct {
 
 	foreign   []record.Printed // on nodes outside the cluster of their item
 	forms     map[place]lazyForm
-	omissions []string // the forms of items that listings lack, or would lack
+	omissions []string                   // the forms of items that listings lack, or would lack
+	differing map[int64][]record.Printed // see sheet.differingReplicas
 }
 
 func (s *Shown) formOf(b *record.Printed) string { return s.forms[place{b.Node, b.Item}]() }

@@ -1,14 +1,22 @@
 package transcript
 
-import "paxbank/client/record"
+import (
+	"slices"
+	"strconv"
+
+	"paxbank/client/record"
+	"paxbank/client/support/lists"
+)
 
 // foundBalance is a balance in a part.
 type foundBalance struct {
 	printed record.Printed
 	form    lazyForm
 	asked   int64 // the item that the part answers, or 0
-	// valid is false for a fraction or a contradiction. Such a balance takes back what was read before.
-	valid bool
+	// A fraction is not whole, and a balance that contradicts another is mixed. Both take back what was read before.
+	whole, mixed bool
+	// byPosition: the console has not named the node. See nameReplicas.
+	byPosition bool
 }
 
 // findings collects the balances of one part, whether a table, a line or a pattern has shown them.
@@ -35,14 +43,35 @@ func (f *findings) add(r row, at place, number string, form lazyForm) {
 	}
 
 	// Two different balances under one heading mean that the output of several nodes is mixed, so neither counts.
-	balance, valid := whole(number)
-	if before, twice := f.sinceHeading[at]; twice && before != balance {
-		valid = false
-	} else {
+	balance, isWhole := whole(number)
+	before, twice := f.sinceHeading[at]
+	mixed := twice && before != balance
+	if !mixed {
 		f.sinceHeading[at] = balance
 	}
 
 	printed := f.part.quote(r, at.node)
 	printed.Item, printed.Balance = at.item, balance
-	f.all = append(f.all, foundBalance{printed: printed, form: form, asked: f.asked, valid: valid})
+	f.all = append(f.all, foundBalance{printed: printed, form: form, asked: f.asked, whole: isWhole, mixed: mixed})
+}
+
+// dropServerNumbers gives the balances of an answer to the item that was asked for, if every line has its server's own
+// number in the place of an item, as "Server S1 (ID: 1): 8" has.
+func (f *findings) dropServerNumbers() {
+	callsItAccount := func(t token) bool { return itemLabels[t.key] && t.key != "id" }
+	hasOwnNumber := func(b foundBalance) bool {
+		numbered, _ := f.names.node(strconv.FormatInt(b.printed.Item, 10))
+		isOwn := numbered != "" && numbered == b.printed.Node
+		return isOwn && !slices.ContainsFunc(tokens(b.printed.Text), callsItAccount)
+	}
+	hasNamedAccounts := f.names.bank.ItemName(f.asked) != strconv.FormatInt(f.asked, 10)
+	if f.asked == 0 || hasNamedAccounts || !lists.All(f.all, hasOwnNumber) {
+		return
+	}
+
+	owner, _ := f.names.bank.Items.Cluster(f.asked)
+	for i := range f.all {
+		b := &f.all[i].printed
+		b.Node, b.Item = f.names.inCluster(b.Node, owner, f.part), f.asked
+	}
 }

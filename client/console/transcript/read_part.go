@@ -41,7 +41,7 @@ func (r *partReader) read(counts bool) []foundBalance {
 	}
 	r.listings.beginPart(r.part, r.asked, r.subject.node)
 
-	var bareNumber row // the last row that is just a number
+	var bareNumbers []row // the rows that are just a number
 	for i := range rows {
 		r.row = rows[i]
 		r.views.read(r.row.text, r.part, r.subject.node)
@@ -56,15 +56,20 @@ func (r *partReader) read(counts bool) []foundBalance {
 			r.listings.noteRow(r.row, r.subject.node, r.found.all[before:])
 		}
 		if number, ok := r.bareNumber(); ok {
-			bareNumber = row{number, r.row.line}
+			bareNumbers = append(bareNumbers, row{number, r.row.line})
 		}
 	}
 
 	// The whole answer may be a number, if it need not say which node has it.
 	needsNoNode := r.console.OneReplica || r.part.Node != ""
-	if len(r.found.all) == 0 && bareNumber.text != "" && r.console.balance == nil && needsNoNode {
-		r.found.add(bareNumber, place{r.subject.node, r.asked}, bareNumber.text, plainForm("line", bareNumber.text))
+	if len(r.found.all) == 0 && r.console.balance == nil && needsNoNode {
+		for _, number := range bareNumbers {
+			r.found.beginHeading() // so the last one counts, unless they are replicas
+			r.found.add(number, place{r.subject.node, r.asked}, number.text, plainForm("line", number.text))
+		}
 	}
+	r.found.dropServerNumbers()
+	r.found.nameReplicas()
 	return r.found.all
 }
 
@@ -175,8 +180,10 @@ func (r *partReader) byLine() {
 
 	belowNode := r.belowNode
 	r.belowNode = false
-	if number, ok := r.bareNumber(); ok && belowNode {
-		r.found.add(r.row, r.subject, number, plainForm("line", number))
+	if number, ok := r.bareNumber(); ok {
+		if belowNode {
+			r.found.add(r.row, r.subject, number, plainForm("line", number))
+		}
 		return
 	}
 

@@ -22,6 +22,8 @@ type sheet struct {
 	balances map[place]record.Printed
 	forms    map[place]lazyForm
 	answered map[place]bool // the balance is from the answer about its item, and not from a table
+	// byPosition has the items whose replicas have no names.
+	byPosition map[int64]bool
 
 	unread      map[place]record.Printed // the last number for the place cannot be used
 	unreadLines []string                 // the first lines with such a number
@@ -31,7 +33,7 @@ type sheet struct {
 func newSheet(n *names) *sheet {
 	return &sheet{
 		names: n, balances: map[place]record.Printed{}, forms: map[place]lazyForm{},
-		answered: map[place]bool{}, unread: map[place]record.Printed{},
+		answered: map[place]bool{}, byPosition: map[int64]bool{}, unread: map[place]record.Printed{},
 	}
 }
 
@@ -44,13 +46,18 @@ func (s *sheet) keep(p *Part, found []foundBalance) (kept []foundBalance) {
 			b.printed.Node = p.Process
 		}
 		at := place{b.printed.Node, b.printed.Item}
-		isLateMessage := b.asked != 0 && at.item != b.asked && s.answered[at] // such as the result of a read
+		isAnswered := s.answered[at] || at.node == "" && s.byPosition[at.item]
+		isLateMessage := b.asked != 0 && at.item != b.asked && isAnswered // such as the result of a read
 
 		switch {
 		case !s.names.holds(at.node, at.item):
 			s.foreign = append(s.foreign, b.printed)
 		case isLateMessage:
-		case b.valid:
+		case b.whole && !b.mixed:
+			if b.byPosition {
+				s.byPosition[at.item] = true
+				delete(s.balances, place{item: at.item})
+			}
 			s.put(b.printed, b.form)
 			s.answered[at] = at.item == b.asked
 			delete(s.unread, at)
@@ -82,10 +89,11 @@ func (s *sheet) withdraw(line record.Printed) {
 func (s *sheet) shown(set *testset.Set) Shown {
 	byLine := func(a, b record.Printed) int { return a.Compare(&b) }
 	return Shown{
-		Balances: withoutErrorValues(slices.SortedFunc(maps.Values(s.balances), byLine), set),
-		Unread:   slices.SortedFunc(maps.Values(s.unread), byLine),
-		foreign:  s.foreign,
-		forms:    s.forms,
+		Balances:  withoutErrorValues(slices.SortedFunc(maps.Values(s.balances), byLine), set),
+		Unread:    slices.SortedFunc(maps.Values(s.unread), byLine),
+		foreign:   s.foreign,
+		forms:     s.forms,
+		differing: s.differingReplicas(),
 	}
 }
 

@@ -6,9 +6,11 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
+	"paxbank/client/judge"
 	"paxbank/client/judge/examine"
 	"paxbank/client/judge/onconsole"
 	"paxbank/client/judge/oracle"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/topology"
 )
@@ -39,10 +41,19 @@ func (b *Bank) Read(c *Console, set *testset.Set, t *topology.Topology, parts []
 	if !b.Keep || b.last != t { // another topology is another bank
 		b.carry, b.last, b.missed = onconsole.Carry{}, t, map[string]int{}
 	}
-	shown := c.readSet(parts, set, t, b.carry.Balances())
+	reading := b.reading(c, set, t, parts, c.readSet(parts, set, t, b.carry.Balances()))
+	mayHaveOtherOrder := len(reading.shown.differing) > 0 && reading.predicted != nil
+	if mayHaveOtherOrder && judge.Read(&reading.Record, nil).Verdict != result.Pass {
+		return b.reading(c, set, t, parts, reading.rearranged())
+	}
+	return reading
+}
 
+// reading makes the record of a set from the balances and views that were found in its parts.
+func (b *Bank) reading(c *Console, set *testset.Set, t *topology.Topology, parts []Part, shown Shown) *Reading {
 	printed := &record.Console{
 		OneReplica: c.OneReplica, End: shown.End, Performance: c.selfReported(parts),
+		NodesMatched: len(shown.differing) > 0,
 		NewProcesses: c.RestartEachSet && !b.Keep,
 		ReadPattern:  c.reads != nil && (c.Type == nil || c.Type[testset.Read] != nil),
 	}

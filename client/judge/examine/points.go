@@ -30,6 +30,7 @@ func (j *Judgement) Report() result.SetVerdict {
 	}
 	if console := j.Set.Console; console != nil && j.Verdict != result.Pass {
 		verdict.Exception, verdict.Replies = console.Exception, console.Replies
+		verdict.Caveats = console.Caveats()
 	}
 	if j.Console != nil {
 		verdict.Conduct = j.Console.Conduct()

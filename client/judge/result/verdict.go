@@ -92,6 +92,8 @@ type SetVerdict struct {
 	Exception string `json:",omitempty"`
 	// Replies is record.Console.Replies, for a set that has not passed.
 	Replies string `json:",omitempty"`
+	// Caveats are record.Console.Caveats, for a set that has not passed.
+	Caveats []string `json:",omitempty"`
 	// Conduct is what a console has shown up to the end of this set, or nil.
 	Conduct *record.Conduct `json:"-"`
 	// DelayExplains is true if a right bank that gets too little processor time can fail all the checks that have
