@@ -1,8 +1,10 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"paxbank/client/console/transcript"
 	"paxbank/client/input/plan"
@@ -50,18 +52,43 @@ func (c *transcriptCommand) run(d *cli) (int, error) {
 		}
 	}
 	var results []printoutVerdict
+	var unread []error
 	for _, path := range c.Outputs {
-		data, err := plan.ReadFile(path, maxTranscript)
+		verdict, err := judgeOutput(path, run, console)
 		if err != nil {
-			return result.ExitUsage, usage("output %s: %w", path, err)
-		}
-		verdict := judgePrintout(path, run.Read(console, string(data)))
-		// A program may print a zero byte by mistake, so one counts only if nothing was understood.
-		if len(verdict.Silent()) == len(verdict.Sets) && textfile.IsBinary(textfile.Decode(data)) {
-			return result.ExitUsage, usage("output %s: the file is not text (save it as UTF-8)", path)
+			unread = append(unread, fmt.Errorf("output %s: %w", path, err))
+			continue
 		}
 		results = append(results, verdict)
 	}
+	if results == nil {
+		return result.ExitUsage, usage("%w", errors.Join(unread...))
+	}
+	code, err := c.print(d, p, console, results)
+	if unread != nil {
+		return result.ExitUsage, usage("%w", errors.Join(append(unread, err)...))
+	}
+	return code, err
+}
+
+// judgeOutput judges a saved output, unless it cannot be read.
+func judgeOutput(path string, run *transcript.Run, console *transcript.Console) (printoutVerdict, error) {
+	data, err := plan.ReadFile(path, maxTranscript)
+	if err != nil {
+		return printoutVerdict{}, err
+	}
+	verdict := judgePrintout(path, run.Read(console, string(data)))
+	text, err := textfile.Read(data)
+	// A program may print a zero byte by mistake, so one counts only if nothing was understood.
+	isStrayZero := errors.Is(err, textfile.ErrBinary) && len(verdict.Silent()) < len(verdict.Sets)
+	if err != nil && !isStrayZero {
+		return printoutVerdict{}, fmt.Errorf("line %d: %w (save the file as UTF-8)", strings.Count(text, "\n")+1, err)
+	}
+	return verdict, nil
+}
+
+// print prints the verdicts, and returns the exit code of the worst.
+func (c *transcriptCommand) print(d *cli, p *plan.Plan, console *transcript.Console, results []printoutVerdict) (int, error) {
 	d.note("%s", p.Bank)
 	d.noteEach(p.Warnings...)
 	code := result.ExitPass

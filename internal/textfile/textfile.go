@@ -4,6 +4,7 @@ package textfile
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -12,6 +13,34 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 )
+
+// The errors of Read.
+var (
+	ErrBinary  = errors.New("file is not text, or is UTF-16 without a byte order mark")
+	ErrDamaged = errors.New("file begins as UTF-16, but is cut or damaged here")
+)
+
+// Read is Decode for a file that must be whole. With an error it returns the text before the cause, which gives its place.
+func Read(data []byte) (string, error) {
+	text := Decode(data)
+	if strings.Contains(text, "\ufffd") { // it stands for damage, unless the file has it too
+		if again := EncodeLike(data, text); !bytes.Equal(again, data) {
+			same := commonPrefix(data, again)
+			return Decode(data[:same-same%2]), ErrDamaged
+		}
+	}
+	if before, _, hasZero := strings.Cut(text, "\x00"); hasZero {
+		return before, ErrBinary
+	}
+	return text, nil
+}
+
+func commonPrefix(a, b []byte) (length int) {
+	for length < min(len(a), len(b)) && a[length] == b[length] {
+		length++
+	}
+	return length
+}
 
 // Decode returns the text of a file, without its byte order mark. Bytes that are not UTF-8 stay; Flaws finds them.
 func Decode(data []byte) string {

@@ -19,11 +19,12 @@ const saveAsUTF8 = "(save the file as UTF-8)"
 // Document returns the root of the only document in the file. If there is none, it reports an error and returns nil.
 // Bytes that are not UTF-8 are an error unless only comments have them; see Warnings.
 func (r *Reader) Document(data []byte) *yaml.Node {
-	text := textfile.Decode(data)
-	if textfile.IsBinary(text) {
-		r.Bad(1, "the file is not text %s", saveAsUTF8)
+	text, err := textfile.Read(data)
+	if err != nil {
+		r.Bad(strings.Count(text, "\n")+1, "%v %s", err, saveAsUTF8)
 		return nil
 	}
+	earlier := r.errs
 	root := r.parse(strings.ToValidUTF8(text, "\ufffd"))
 
 	flaws := textfile.Flaws(text)
@@ -38,6 +39,7 @@ func (r *Reader) Document(data []byte) *yaml.Node {
 		return root
 	}
 	flaw := flaws[max(0, slices.IndexFunc(flaws, func(f textfile.Flaw) bool { return f.Line >= line }))]
+	r.errs = earlier // the syntax is judged once the text is known
 	r.Bad(flaw.Line, "%v %s", flaw, saveAsUTF8)
 	return nil
 }

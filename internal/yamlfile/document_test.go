@@ -13,7 +13,9 @@ func TestOnlyCommentsMayHaveOtherBytesThanUTF8(t *testing.T) {
 		"# Jos\xe9\na: b\nc: Caf\xe8\n":   "f:3: byte 0xe8 is not UTF-8 (save the file as UTF-8)",
 		"a:\n\xa0\xa0b: c\n":              "f:2: byte 0xa0 is not UTF-8 (save the file as UTF-8)",
 		"a: |\n  b\n  # \xe9\n":           "f:3: byte 0xe9 is not UTF-8 (save the file as UTF-8)",
-		"a\x00:\x00 \x00b\x00":            "f:1: the file is not text (save the file as UTF-8)",
+		"a\x00:\x00 \x00b\x00":            "f:1: file is not text, or is UTF-16 without a byte order mark (save the file as UTF-8)",
+		"a: b\nc:\xa020\nd: e\n":          "f:2: byte 0xa0 is not UTF-8 (save the file as UTF-8)",
+		"\xff\xfea\x00\n\x00#\x00b":       "f:2: file begins as UTF-16, but is cut or damaged here (save the file as UTF-8)",
 	} {
 		r := Reader{Name: "f"}
 		root := r.Document([]byte(text))

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"path/filepath"
 	"reflect"
+	"sync"
 	"time"
 
 	"paxbank/client/grade/intake"
@@ -60,12 +61,18 @@ const (
 type Suite struct {
 	suite    *suite.Suite
 	provided string
+	// formerInputs is suite.FormerInputs by the name of a section. Few gradings need it.
+	formerInputs map[string]func() []string
 }
 
 // Read hashes the files that a suite provides.
 func Read(s *suite.Suite) (Suite, error) {
 	provided, err := s.HashProvided()
-	return Suite{s, provided}, err
+	former := map[string]func() []string{}
+	for _, sec := range s.Sections {
+		former[sec.Name] = sync.OnceValue(func() []string { return suite.FormerInputs(sec.Plan) })
+	}
+	return Suite{s, provided, former}, err
 }
 
 // Of returns the fingerprint of a section, for a submission with this content and these commands.

@@ -173,6 +173,13 @@ var changes = []struct {
 	{"the budget for reducing", generated, section("explore", "{schedules: 2, shrink_budget: 5s}"), runsAgain},
 	{"an order that only a console lacked", top("consoles", "descriptions"), section("order", "conflict"), runsAgain},
 	{"the default limit, given to a console", byConsole, section("limit", "3m"), runsAgain},
+	{"a test set that was converted", file("t.csv", "# \xdcbung\n1,(1)\n"), file("t.csv", "\ufeff# Übung\n1,(1)\n"), independent},
+	{"a test set that was converted and edited", file("t.csv", "# \xdcbung\n1,(1)\n"), file("t.csv", "# Übung\n1,(2)\n"), runsAgain},
+	{"a test set that was converted and got another title", file("t.csv", "# \xdc\nSet Number,Transactions,Title\n1,(1),a\n"), file("t.csv", "# Ü\nSet Number,Transactions,Title\n1,(1),b\n"), independent},
+	{
+		"a course that was converted beside a test set in UTF-8",
+		file("t.csv", "# Ü\n1,(1)\n").with(file("t.course.yaml", "sets: kept # \xdc\n")), file("t.course.yaml", "sets: kept # Ü\n"), independent,
+	},
 	{"the test set", setup{}, file("t.csv", "1,\"(1, 2, 9)\",\n"), runsAgain},
 	{"the expected file", setup{}, file("t.expected.csv", "Set Number,Check,Target,Expected,Points\n1,balance,2,13,3\n"), judgedAgain},
 	{"a topology beside the test set", setup{}, file("t.yaml", usual().files["bank.yaml"]), runsAgain},

@@ -61,7 +61,7 @@ func (f Fingerprint) asRun(r *score.SectionResult) *Fingerprint {
 }
 
 // Adopt prepares a stored result for comparisons. It records what release 0.6.0 has not, as long as that is
-// unchanged, and it takes over files of the test set that differ only in their comments or titles.
+// unchanged, and it takes over files of the test set that differ only in their comments, titles or encoding.
 func (s Suite) Adopt(r *score.SectionResult, sec *suite.Section) {
 	if r == nil || r.Fingerprint == nil {
 		return
@@ -74,9 +74,9 @@ func (s Suite) Adopt(r *score.SectionResult, sec *suite.Section) {
 	switch {
 	case r.Inputs == sec.Inputs:
 		r.Gist = sec.Gist
-	case r.Gist == sec.Gist:
+	case r.Gist == sec.Gist, slices.Contains(s.formerInputs[sec.Name](), r.Inputs):
 		r.Fingerprint = maps.Clone(r.Fingerprint)
 		r.Fingerprint[TestSetPart] = parts[TestSetPart]
-		r.Inputs, r.Key = sec.Inputs, store.Hash(r.Fingerprint)
+		r.Inputs, r.Gist, r.Key = sec.Inputs, sec.Gist, store.Hash(r.Fingerprint)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/roster"
 	"paxbank/client/grade/suite"
+	"paxbank/client/input/legacy"
 	"paxbank/client/input/plan"
 	"paxbank/client/support/textfmt"
 	"paxbank/client/support/userfile"
@@ -45,7 +46,7 @@ func readConfirmations(path string) (map[string][]string, error) {
 		return nil, fmt.Errorf("%s cannot be read: %w", path, err)
 	}
 	r, all := yamlfile.Reader{Name: path}, map[string][]string{}
-	r.Pairs(r.Document(data), "the file", "a mapping such as `submission: account`", func(key, value *yaml.Node) {
+	r.Pairs(r.Document(legacy.FromWindows(data)), "the file", "a mapping such as `submission: account`", func(key, value *yaml.Node) {
 		rows := []*yaml.Node{value}
 		if value.Kind == yaml.SequenceNode {
 			rows = value.Content
@@ -89,7 +90,7 @@ func (c *Class) propose() error {
 			continue
 		}
 		line := fmt.Sprintf("%q: [%s]", m.Submission, strings.Join(slices.Concat(certain[m.Submission], []string{strconv.Quote(m.Row)}), ", "))
-		if !strings.Contains(text+added, line) {
+		if !strings.Contains(legacy.Text(text)+added, line) {
 			added += fmt.Sprintf("\n# %s  # %s\n", line, textfmt.OneLine(strings.TrimPrefix(m.Student+": "+m.Reason, ": ")))
 		}
 	}

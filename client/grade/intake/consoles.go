@@ -10,6 +10,7 @@ import (
 	"paxbank/client/console/transcript"
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
+	"paxbank/client/input/legacy"
 	"paxbank/client/input/plan"
 	"paxbank/client/support/textfmt"
 )
@@ -35,7 +36,8 @@ func SuppliedConsole(s *suite.Suite, submission string) (string, error) {
 	return string(text), err
 }
 
-// ownConsole returns a submission's description within the suite's rules, and what these overruled.
+// ownConsole returns a submission's description within the suite's rules, and what these overruled. Like its manifest,
+// it may be in Windows-1252.
 func ownConsole(s *suite.Suite, dir, name string) (text []byte, overruled []string, err error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
@@ -48,7 +50,7 @@ func ownConsole(s *suite.Suite, dir, name string) (text []byte, overruled []stri
 	if text, err = root.ReadFile(name); err != nil {
 		return nil, nil, Unreadable(name, err)
 	}
-	if text, overruled, err = transcript.Restrict(name, text, []byte(s.Console)); err != nil {
+	if text, overruled, err = transcript.Restrict(name, legacy.FromWindows(text), []byte(s.Console)); err != nil {
 		return nil, nil, &score.HeldError{Review: score.BadDescription, Detail: err.Error()}
 	}
 	return text, overruled, nil

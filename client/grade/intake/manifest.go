@@ -58,7 +58,7 @@ func manifestOf(s *suite.Suite, dir string) (project.Project, error) {
 	if s.Manifest == suite.ManifestIgnored {
 		return project.Project{}, nil
 	}
-	own, err := project.Read(dir)
+	own, err := project.ReadSubmitted(dir)
 	switch {
 	case err == nil:
 		return *own, nil

@@ -20,6 +20,8 @@ func TestManifest(t *testing.T) {
 		{suite.ManifestAllowed, "./suite", "", Commands{Build: "make", Node: "./suite"}, ""},
 		{suite.ManifestAllowed, "./suite", node, Commands{Build: "make", Node: "./mine {id} {listen} {data}"}, ""},
 		{suite.ManifestAllowed, "./suite", "build: ./b\n" + node, Commands{Build: "./b", Node: "./mine {id} {listen} {data}"}, ""},
+		{suite.ManifestAllowed, "./suite", "build: echo Gr\xfc\xdfe\n", Commands{Build: "echo Grüße", Node: "./suite"}, ""},
+		{suite.ManifestAllowed, "./suite", "\xff\xfe#\x00\x00\xd8", Commands{}, "cut or damaged"},
 		{suite.ManifestIgnored, "./suite", node, Commands{Build: "make", Node: "./suite"}, ""},
 		{suite.ManifestRequired, "./suite", "", Commands{}, "it has no paxbank.yaml"},
 		{suite.ManifestAllowed, "", "build: x", Commands{}, "no `node` command"},
@@ -44,5 +46,17 @@ func TestManifest(t *testing.T) {
 	testenv.NamedPipe(t, filepath.Join(dir, ManifestFile))
 	if _, _, err := CommandsOf((&suite.Suite{Manifest: suite.ManifestAllowed}), dir, ""); err == nil || !strings.Contains(err.Error(), "is not a file") {
 		t.Errorf("a pipe as manifest: %v", err)
+	}
+}
+
+func TestOwnDescriptionMayBeInWindows1252(t *testing.T) {
+	dir := t.TempDir()
+	gradetest.Write(t, dir, map[string]string{
+		ManifestFile: "console: c.yaml\n",
+		"c.yaml":     "start: sh b\xe4nk.sh {testset}\nprompt: '> '\nnext: go\nask: [show]\n",
+	})
+	got, _, err := CommandsOf(&suite.Suite{Manifest: suite.ManifestAllowed, OwnConsole: true}, dir, "")
+	if err != nil || got.Node != "sh bänk.sh {testset}" {
+		t.Errorf("got %+v, %v", got, err)
 	}
 }

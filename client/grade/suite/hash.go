@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"paxbank/client/grade/disk"
+	"paxbank/client/input/legacy"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/support/textfmt"
@@ -18,6 +19,31 @@ import (
 // HashInputs returns a hash of the selected sets and of the files of a plan, without the
 // expected file: the runs do not depend on it.
 func HashInputs(p *plan.Plan) string { return hashInputs(p, false) }
+
+// maxFormerInputs limits the combinations of encodings, since each set may have a topology file.
+const maxFormerInputs = 256
+
+// FormerInputs returns what HashInputs may have been before some files of a plan were converted to UTF-8.
+func FormerInputs(p *plan.Plan) (hashes []string) {
+	combinations := [][]plan.Input{nil}
+	for _, in := range p.Inputs {
+		if in.Name == plan.ExpectedInput {
+			continue
+		}
+		var longer [][]plan.Input
+		for _, original := range legacy.Originals(in.Data) {
+			for _, before := range combinations {
+				longer = append(longer, append(slices.Clip(before), plan.Input{Name: in.Name, Data: original}))
+			}
+		}
+		combinations = longer[:min(len(longer), maxFormerInputs)]
+	}
+	former := *p
+	for _, former.Inputs = range combinations {
+		hashes = append(hashes, HashInputs(&former))
+	}
+	return hashes
+}
 
 // hashInputs leaves out a column of titles, and the comments and the layout of the YAML files, if only the gist is wanted.
 func hashInputs(p *plan.Plan, gist bool) string {
@@ -29,8 +55,8 @@ func hashInputs(p *plan.Plan, gist bool) string {
 		if gist && strings.HasSuffix(in.Name, ".yaml") {
 			in.Data = []byte(Gist(string(in.Data), ""))
 		}
-		if gist && in.Name == plan.TestSetInput {
-			in.Data = testset.WithoutTitleColumn(p.File, in.Data)
+		if gist && in.Name == plan.TestSetInput && p.File.TitleColumn > 0 {
+			in.Data = testset.WithoutTitleColumn(p.File, legacy.Migrate(in.Data)) // as stored hashes have it
 		}
 		fmt.Fprintf(sum, "%q %d\n", in.Name, len(in.Data))
 		sum.Write(in.Data)

@@ -72,7 +72,8 @@ func (r *reader) size(f yamlfile.Fields, key string, to *int64) {
 
 // OnlyComments reports whether a YAML file has no content so far.
 func OnlyComments(data []byte) bool {
-	return !slices.ContainsFunc(strings.Split(textfile.Decode(data), "\n"), func(line string) bool {
+	text, err := textfile.Read(data)
+	return err == nil && !slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool {
 		content, _, _ := strings.Cut(line, "#")
 		return strings.TrimSpace(content) != ""
 	})

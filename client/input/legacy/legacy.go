@@ -3,10 +3,14 @@
 package legacy
 
 import (
+	"bytes"
+	"errors"
 	"strings"
 	"unicode/utf8"
 
+	"golang.org/x/text/encoding"
 	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
 
 	"paxbank/internal/textfile"
 )
@@ -14,16 +18,41 @@ import (
 // Migrate returns a stored file with the text that those releases saw, in a form that package textfile reads. A file
 // that it reads already stays as it is.
 func Migrate(stored []byte) []byte {
+	switch strings.IndexByte(textfile.Decode(stored), 0) { // UTF-16 without a mark was accepted if it began with ASCII
+	case 0:
+		stored = append([]byte("\xfe\xff"), stored...)
+	case 1:
+		stored = append([]byte("\xff\xfe"), stored...)
+	}
+	_, err := textfile.Read(stored)
+	hasLoneSurrogate := errors.Is(err, textfile.ErrDamaged) && len(stored)%2 == 0 // an odd length was refused
+	if hasLoneSurrogate {
+		return []byte("\ufeff" + textfile.Decode(stored))
+	}
+	return FromWindows(stored)
+}
+
+// FromWindows is Migrate for a YAML file, for which only Windows-1252 was guessed.
+func FromWindows(stored []byte) []byte {
 	text := textfile.Decode(stored)
-	switch {
-	case strings.IndexByte(text, 0) == 0: // UTF-16 without a mark was accepted if it began with ASCII
-		return append([]byte("\xfe\xff"), stored...)
-	case strings.IndexByte(text, 0) == 1:
-		return append([]byte("\xff\xfe"), stored...)
-	case utf8.ValidString(text):
+	if utf8.ValidString(text) {
 		return stored
 	}
 	return []byte("\ufeff" + Text(text))
+}
+
+// Originals returns the bytes that a file may have had before it was converted to UTF-8, and those that it has.
+func Originals(converted []byte) [][]byte {
+	text := []byte(textfile.Decode(converted))
+	originals := [][]byte{converted}
+	for _, guessed := range []encoding.Encoding{
+		charmap.Windows1252, unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+	} {
+		if original, err := guessed.NewEncoder().Bytes(text); err == nil && !bytes.Equal(original, converted) {
+			originals = append(originals, original)
+		}
+	}
+	return originals
 }
 
 // Text reads each byte that is not UTF-8 as Windows-1252.

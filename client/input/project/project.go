@@ -22,6 +22,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"paxbank/client/input/legacy"
 	"paxbank/client/support/shell"
 	"paxbank/client/support/textfmt"
 	"paxbank/internal/yamlfile"
@@ -53,7 +54,15 @@ type Project struct {
 
 // Read reads the file in a directory. If there is none, the error is fs.ErrNotExist. It
 // does not follow links out of the directory.
-func Read(dir string) (*Project, error) {
+func Read(dir string) (*Project, error) { return read(dir, Parse) }
+
+// ReadSubmitted is Read for a student's file. Staff cannot convert it and stored scores depend on it, so it may be in
+// Windows-1252.
+func ReadSubmitted(dir string) (*Project, error) {
+	return read(dir, func(data []byte) (*Project, error) { return Parse(legacy.FromWindows(data)) })
+}
+
+func read(dir string, parse func([]byte) (*Project, error)) (*Project, error) {
 	root, err := os.OpenRoot(dir)
 	if err != nil {
 		return nil, err
@@ -78,7 +87,7 @@ func Read(dir string) (*Project, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s cannot be read: %w", File, textfmt.Reason(err))
 	}
-	p, err := Parse(data)
+	p, err := parse(data)
 	p.Name, p.Warnings = name, yamlfile.Warnings(name, data)
 	return p, err
 }

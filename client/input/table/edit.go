@@ -1,8 +1,6 @@
 package table
 
 import (
-	"bytes"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -33,14 +31,10 @@ type Editor struct {
 }
 
 // NewEditor returns an editor for a table that Open has read without errors.
-func NewEditor(data []byte, delimiter byte) (*Editor, error) {
+func NewEditor(data []byte, delimiter byte) *Editor {
 	e := &Editor{delimiter: string(delimiter), original: data}
 	e.lines, e.lineEnd = splitLines(textfile.Decode(data))
-
-	if !bytes.Equal(e.Bytes(), data) {
-		return nil, errors.New("it has characters that are not valid UTF-16 " + saveAsUTF8)
-	}
-	return e, nil
+	return e
 }
 
 // splitLines returns the lines of a text as the scanner counts them, and the line end for new ones.

@@ -42,9 +42,10 @@ func Open(data []byte, diag Reporter, good func([]Cell) bool) *Scanner {
 }
 
 func open(data []byte, diag Reporter, good func([]Cell) bool, verbatim bool) *Scanner {
-	text := withLineFeeds(textfile.Decode(data))
-	if textfile.IsBinary(text) { // one error explains more than hundreds of invalid rows
-		diag.Error(NewCursor(text, Place{1, 1}).At(strings.IndexByte(text, 0)), "file is not text %s", saveAsUTF8)
+	text, err := textfile.Read(data)
+	text = withLineFeeds(text)
+	if err != nil { // one error explains more than hundreds of invalid rows
+		diag.Error(NewCursor(text, Place{1, 1}).At(len(text)), "%v %s", err, saveAsUTF8)
 		text = ""
 	}
 	flaws := textfile.Flaws(text)

@@ -117,7 +117,9 @@ func TestParseErrors(t *testing.T) {
 		{"live changes", "1,(1),\"[n1, n2]\"\n,(2),[n1]\n", `f.csv:2:6: live nodes [n1] in the middle of set 1`},
 		{"further command", "1,(1),[n1],(2)\n", `f.csv:1:12: command "(2)" in a further column`},
 		{"byzantine", "Set,Transactions,Live,Byzantine\n1,(1),[n1],\n", `f.csv:1:23: "Byzantine": this test set is for another protocol`},
-		{"utf-16 of odd length", "\xff\xfe1\x00,\x00(", `f.csv:1:3: "�" is not a command`},
+		{"utf-16 of odd length", "\xff\xfe1\x00,\x00(", "f.csv:1:3: file begins as UTF-16, but is cut or damaged here"},
+		{"utf-16 that is cut in a comment", "\xff\xfe(\x001\x00)\x00\n\x00#\x00a", "f.csv:2:2: file begins as UTF-16, but is cut or damaged here"},
+		{"utf-16 with half a character in a comment", "\xff\xfe#\x00\x00\xd8\n\x00(\x001\x00)\x00", "f.csv:1:2: file begins as UTF-16, but is cut or damaged here"},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			_, err := Parse("dir/f.csv", []byte(tc.in))
@@ -132,8 +134,8 @@ func TestParseErrors(t *testing.T) {
 // A binary file gets one error, and a message quotes only the start of a long cell.
 func TestUnreadableFilesGetOneShortError(t *testing.T) {
 	for name, data := range map[string]string{
-		"f.csv:1:1: file is not text (save the file as CSV UTF-8)":           "\xff\xfe\x00\x001\x00\x00\x00",
-		"f.csv:2:3: file is not text (save the file as CSV UTF-8)":           "PK\x03\x04\n1,\x00\x00\n2,(7)\n",
+		"f.csv:1:1: file is not text, or is UTF-16 without a byte order mark (save the file as CSV UTF-8)": "\xff\xfe\x00\x001\x00\x00\x00",
+		"f.csv:2:3: file is not text, or is UTF-16 without a byte order mark (save the file as CSV UTF-8)": "PK\x03\x04\n1,\x00\x00\n2,(7)\n",
 		"f.csv:1:1: file is not text":                                        "\x00",
 		"f.csv:1:3: unknown command \"" + strings.Repeat("x", 200) + "…\" (": "1," + strings.Repeat("x", 5000),
 	} {

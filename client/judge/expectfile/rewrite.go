@@ -25,11 +25,8 @@ type Change struct {
 }
 
 // rewrite returns the new text of a file. comment says which bank it is for, or is "".
-func (file *expectedFile) rewrite(comment string) (text []byte, changes []Change, err error) {
-	editor, err := table.NewEditor(file.text, file.layout.Delimiter)
-	if err != nil {
-		return nil, nil, err
-	}
+func (file *expectedFile) rewrite(comment string) (text []byte, changes []Change) {
+	editor := table.NewEditor(file.text, file.layout.Delimiter)
 	hasComma := func(row *fileRow) bool { return strings.Contains(file.layout.Points.Of(row.cells).Text, ",") }
 	w := &rewriter{editor: editor, layout: file.layout, decimalComma: slices.ContainsFunc(file.rows, hasComma)}
 
@@ -46,22 +43,19 @@ func (file *expectedFile) rewrite(comment string) (text []byte, changes []Change
 		}
 		editor.AppendLine(comment)
 	}
-	return editor.Bytes(), changes, nil
+	return editor.Bytes(), changes
 }
 
 // withSetNumbers returns the text of a file with other set numbers. The rows of sets that are gone keep theirs.
-func (file *expectedFile) withSetNumbers(newNumbers map[int]int) ([]byte, error) {
-	editor, err := table.NewEditor(file.text, file.layout.Delimiter)
-	if err != nil {
-		return nil, err
-	}
+func (file *expectedFile) withSetNumbers(newNumbers map[int]int) []byte {
+	editor := table.NewEditor(file.text, file.layout.Delimiter)
 	for _, row := range file.rows {
 		cell := file.layout.Set.Of(row.cells).Text
 		if number, isMoved := newNumbers[setOf(&row.written)]; isMoved && number != gone && cell != "" {
 			editor.Replace(row.cells, map[table.Column]string{file.layout.Set: withNumber(cell, number)})
 		}
 	}
-	return editor.Bytes(), nil
+	return editor.Bytes()
 }
 
 var digits = regexp.MustCompile(`[0-9]+`)

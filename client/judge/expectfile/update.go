@@ -113,9 +113,7 @@ func (u *Updater) Apply(name string, old []byte) (*Update, error) {
 	update.PointsAfter = total(u.shares(staying))
 
 	comment := u.comment(file, staying, listsAll || len(update.Unlisted) == 0 && u.hasAllSets())
-	if update.Text, update.Changes, err = file.rewrite(comment); err != nil {
-		return nil, err
-	}
+	update.Text, update.Changes = file.rewrite(comment)
 
 	// What replaces the user's file must be readable, whatever form that file had.
 	if _, err := testset.ParseExpected(name, update.Text); err != nil {
@@ -202,10 +200,7 @@ func (u *Updater) followRenumberedSets(file *expectedFile) ([]Move, error) {
 	}
 
 	// Only the reader can look a row's target up in its new set. So it gets the text with the new numbers.
-	text, err := file.withSetNumbers(newNumbers)
-	if err != nil {
-		return nil, err
-	}
+	text := file.withSetNumbers(newNumbers)
 	renumbered, err := readFile(u.Plan, file.name, text)
 	if err != nil {
 		return nil, err
