@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -203,7 +203,7 @@ func (e *engine) firstDifference(a, b map[int64]int64) (item int64, same bool) {
 
 // database returns the modified items of a node.
 func database(ctx context.Context, p *peer) (map[int64]int64, error) {
-	ctx, cancel := context.WithTimeout(ctx, control.ResetTimeout)
+	ctx, cancel := context.WithTimeout(ctx, readiness.ResetTimeout)
 	defer cancel()
 	items := map[int64]int64{}
 	stream, err := pb.NewInspectClient(p.connection()).Database(ctx, &pb.DatabaseRequest{})

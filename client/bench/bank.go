@@ -13,8 +13,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/quota"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
 	"paxbank/internal/auth"
 	"paxbank/internal/grpcopts"
@@ -42,7 +42,7 @@ type bank struct {
 	nodes       []*peer // all, in topology order
 	leaders     []atomic.Int32
 	epoch, hash uint64
-	control     *control.Bank
+	control     *readiness.Bank
 	proxy       *links.Links // nil without a delay
 
 	mu   sync.Mutex
@@ -55,7 +55,7 @@ func connect(t *topology.Topology, access *auth.Access) (*bank, error) {
 	// The audit may receive every item.
 	answers := 16<<20 + 2*answerBytesPerItem*t.ItemCount()
 	b := &bank{topology: t, leaders: make([]atomic.Int32, len(t.Clusters)), live: map[string]bool{}}
-	b.control = &control.Bank{
+	b.control = &readiness.Bank{
 		Topology:      t,
 		Node:          func(id string) pb.ControlClient { return pb.NewControlClient(b.peer(id).connection()) },
 		TopologyFor:   b.told,

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"paxbank/client/bench/workload"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -27,7 +27,7 @@ type electionError struct{ error }
 // reset gives all nodes a fresh bank in a new epoch, makes them live and waits for the leader of every cluster.
 func (b *bank) reset(ctx context.Context) error {
 	b.control.Topology = b.topology
-	epoch, err := b.control.Reset(ctx, control.Epoch{Number: b.epoch})
+	epoch, err := b.control.Reset(ctx, readiness.Epoch{Number: b.epoch})
 	if err != nil {
 		return err
 	}
@@ -116,15 +116,15 @@ func (b *bank) sendRoster(ctx context.Context, beginsSet bool, unled ...int) err
 // awaitLeaders waits until every cluster with a majority has a leader, or the proxy turns out to be in their way. Some
 // banks work and name no leader, so after the first wait a cluster that answers a read will do.
 func (b *bank) awaitLeaders(ctx context.Context) error {
-	nudges := control.NewPromptSchedule(control.FirstPromptDelay)
-	election := control.Election{
+	nudges := readiness.NewPromptSchedule(readiness.FirstPromptDelay)
+	election := readiness.Election{
 		Clusters:        b.working(),
 		Timeout:         leaderTimeout,
 		PossibleLeaders: b.able,
 		AfterFailedPoll: func(ctx context.Context, missing []int) { nudges.IfDue(func() { b.unreadable(ctx, missing) }) },
 		NameStandIns:    func(ctx context.Context, missing []int) error { return b.sendRoster(ctx, false, missing...) },
-		Await: func(ctx context.Context, timeout time.Duration, poll control.Poll) string {
-			return control.Until(ctx, progress.Limits{WithoutProgress: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
+		Await: func(ctx context.Context, timeout time.Duration, poll readiness.Poll) string {
+			return readiness.Until(ctx, progress.Limits{WithoutProgress: timeout, Total: timeout}, func(ctx context.Context) (bool, string) {
 				done, missing := poll(ctx)
 				return done || b.missesPorts(), missing
 			}).Timeout()
@@ -149,9 +149,9 @@ func (b *bank) awaitLeaders(ctx context.Context) error {
 func (b *bank) unreadable(ctx context.Context, clusters []int) []int {
 	items := workload.NewLayout(b.topology)
 	return slices.DeleteFunc(slices.Clone(clusters), func(c int) bool {
-		ctx, cancel := context.WithTimeout(ctx, control.PromptTimeout)
+		ctx, cancel := context.WithTimeout(ctx, readiness.PromptTimeout)
 		defer cancel()
-		q := &pb.ReadRequest{Epoch: b.epoch, Topology: b.hash, Item: items.Clusters[c].Item(0), DeadlineMs: uint32(control.PromptTimeout.Milliseconds())}
+		q := &pb.ReadRequest{Epoch: b.epoch, Topology: b.hash, Item: items.Clusters[c].Item(0), DeadlineMs: uint32(readiness.PromptTimeout.Milliseconds())}
 		return slices.ContainsFunc(b.liveIn(c), func(p *peer) bool {
 			reply, _ := pb.NewBankClient(p.connection()).Read(ctx, q) // nil with an error
 			return reply.GetResult() == pb.Result_RESULT_COMMITTED
@@ -164,16 +164,16 @@ func (b *bank) unreadable(ctx context.Context, clusters []int) []int {
 func (b *bank) awaitIdle(ctx context.Context) error {
 	working := b.working()
 	whole := len(working) == len(b.clusters)
-	rest, nudges := control.IdleTracker{LogsSuffice: !whole}, control.NewPromptSchedule(control.FirstPromptDelay)
+	rest, nudges := readiness.IdleTracker{LogsSuffice: !whole}, readiness.NewPromptSchedule(readiness.FirstPromptDelay)
 	return await(ctx, idleTimeout, func(ctx context.Context) (missing string) {
 		var lagging []int
 		for _, c := range working {
 			replies, silent := b.control.PollForIdleness(ctx, &rest, b.liveIDs(c))
 			if silent != "" {
-				return control.StatusOf + silent
+				return readiness.StatusOf + silent
 			}
 			for i := 0; whole && i < len(replies); i++ {
-				missing = cmp.Or(missing, control.DescribeOpenTransactions(replies[i]))
+				missing = cmp.Or(missing, readiness.DescribeOpenTransactions(replies[i]))
 			}
 			what, behind := rest.WhatKeepsBusy(b.topology.Clusters[c].ID, replies)
 			if behind {

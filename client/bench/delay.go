@@ -11,7 +11,7 @@ import (
 
 	"paxbank/client/bench/workload"
 	"paxbank/client/input/course"
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/internal/links"
 	"paxbank/internal/topology"
 )
@@ -43,8 +43,8 @@ func (c *Command) checkDelay(env *Env, p *plan) (err error) {
 		longest = course.Delay{Within: 2 * p.delay.Within, Between: 2 * p.delay.Between}
 		crossShard = len(p.topology.Clusters) > 1
 	}
-	p.timeouts = control.ReferenceLimits(longest)
-	return control.CheckReference(longest, p.load.deadline, crossShard)
+	p.timeouts = readiness.ReferenceLimits(longest)
+	return readiness.CheckReference(longest, p.load.deadline, crossShard)
 }
 
 // startProxy puts the proxy between the nodes, from their next reset on.

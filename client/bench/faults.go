@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/failover"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/support/textfmt"
 	"paxbank/internal/topology"
 )
@@ -177,7 +177,7 @@ func (n *nemesis) inject(ctx context.Context, ev *event, p *peer) error {
 	if err := b.moved(p.id, address); err != nil {
 		return err
 	}
-	callCtx, cancel := context.WithTimeout(ctx, control.ResetTimeout)
+	callCtx, cancel := context.WithTimeout(ctx, readiness.ResetTimeout)
 	defer cancel()
 	// With the epoch unchanged, the node continues with the state on its disk.
 	if _, err := b.control.Configure(callCtx, p.id, b.epoch, true); err != nil {

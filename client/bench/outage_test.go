@@ -19,7 +19,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 
 	"paxbank/client/bench/workload"
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/internal/testenv"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -136,7 +136,7 @@ func bankInMemory(t *testing.T, n pb.BankServer) *bank {
 		t.Fatal(err)
 	}
 	nodes := []*peer{{id: "n1", conns: slices.Repeat([]*grpc.ClientConn{conn}, 1+connections)}}
-	return &bank{topology: one, nodes: nodes, clusters: [][]*peer{nodes}, leaders: make([]atomic.Int32, 1), control: new(control.Bank)}
+	return &bank{topology: one, nodes: nodes, clusters: [][]*peer{nodes}, leaders: make([]atomic.Int32, 1), control: new(readiness.Bank)}
 }
 
 // dueOf counts the operations that a load has to measure.

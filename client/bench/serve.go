@@ -18,7 +18,7 @@ import (
 	"google.golang.org/protobuf/types/descriptorpb"
 
 	"paxbank/client/bench/workload"
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/textfmt"
 )
@@ -63,7 +63,7 @@ func serve(ctx context.Context, p *point) (exitCode int, err error) {
 	}
 	told := map[string]bool{}
 	for len(told) < len(s.bank.nodes) {
-		if !control.Pause(ctx, endedInterval) {
+		if !readiness.Pause(ctx, endedInterval) {
 			return exitPass, nil
 		}
 		for id, reason := range s.processes.Ended() {

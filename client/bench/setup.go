@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"sync/atomic"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/readiness"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -97,7 +97,7 @@ func (s *setup) release() {
 	if !s.env.Attach {
 		return
 	}
-	var hosts control.Restarter
+	var hosts readiness.Restarter
 	if len(s.env.FaultCommand) > 0 {
 		hosts = launch.NewHosts(s.env.FaultCommand, s.plan.topology, s.env.Access)
 	}

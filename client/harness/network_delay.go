@@ -10,7 +10,7 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 )
 
@@ -31,7 +31,7 @@ func (o *Options) CheckDelay(p *plan.Plan) error {
 	rules := o.Decide(p)
 	delay, _ := course.ParseDelay(rules.Delay) // it was checked when it was read
 	hasSeveralClusters := len(p.Sets[0].Topology.Clusters) > 1
-	return control.CheckReference(delay, rules.Deadline, hasSeveralClusters)
+	return readiness.CheckReference(delay, rules.Deadline, hasSeveralClusters)
 }
 
 // delayMayBeTheCause reports whether a set that ran with an added network delay did not pass, and the delay can explain

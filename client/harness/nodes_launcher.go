@@ -8,8 +8,8 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/runner"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
@@ -150,7 +150,7 @@ func (l *bankLauncher) connect(b *bank, access *auth.Access, processControl runn
 	if delaysMessages {
 		b.proxy.SetLatency(delay.Within, delay.Between)
 		if l.options.isReferenceServer() {
-			o.Limits = control.ReferenceLimits(delay) // longer timeouts
+			o.Limits = readiness.ReferenceLimits(delay) // longer timeouts
 		}
 	}
 

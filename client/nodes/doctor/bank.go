@@ -11,7 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/internal/pbconv"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -177,15 +177,15 @@ func (s *suite) leaders(ctx context.Context) error {
 
 // leader waits until one of the given nodes of a cluster is its ready leader. REQUIRES: there is a node.
 func (s *suite) leader(ctx context.Context, among []*node) (*node, error) {
-	cluster, nudges := among[0].cluster, control.NewPromptSchedule(control.PromptTimeout)
-	var poll control.Poll
+	cluster, nudges := among[0].cluster, readiness.NewPromptSchedule(readiness.PromptTimeout)
+	var poll readiness.Poll
 	var err error
-	elected := s.control.AwaitLeaders(ctx, control.Election{
+	elected := s.control.AwaitLeaders(ctx, readiness.Election{
 		Clusters:        []int{cluster},
 		Timeout:         leaderTimeout,
 		Purpose:         fmt.Sprintf(": one of %s to report ready", names(among)),
 		PossibleLeaders: func(int) []string { return idsOf(among) },
-		Await: func(ctx context.Context, timeout time.Duration, p control.Poll) string {
+		Await: func(ctx context.Context, timeout time.Duration, p readiness.Poll) string {
 			poll = p
 			if err = await(ctx, timeout, poll); err != nil {
 				return err.Error()
@@ -193,7 +193,7 @@ func (s *suite) leader(ctx context.Context, among []*node) (*node, error) {
 			return ""
 		},
 		AfterFailedPoll: func(ctx context.Context, _ []int) {
-			nudges.IfDue(func() { _, _ = s.readAt(ctx, among[0], s.items[cluster][0], control.PromptTimeout) }) // only its arrival matters
+			nudges.IfDue(func() { _, _ = s.readAt(ctx, among[0], s.items[cluster][0], readiness.PromptTimeout) }) // only its arrival matters
 		},
 		NameStandIns: func(ctx context.Context, _ []int) error {
 			s.standIns = append(s.standIns, among[0].id)
@@ -335,14 +335,14 @@ func (s *suite) balanceError(ctx context.Context, cluster int, item, want int64)
 // idle: either they report quiet, or their indices are stable. reportedIdle is true when
 // every node reported quiet.
 func (s *suite) awaitIdle(ctx context.Context) (reportedIdle bool, err error) {
-	rest := control.IdleTracker{LogsSuffice: true} // a probe tells of nodes that do not report quiet
+	rest := readiness.IdleTracker{LogsSuffice: true} // a probe tells of nodes that do not report quiet
 	err = await(ctx, idleTimeout, func(ctx context.Context) (bool, string) {
 		reportedIdle = true
 		missing := ""
 		for c, cluster := range s.top.Clusters {
 			replies, silent := s.control.PollForIdleness(ctx, &rest, idsOf(s.nodesOf(c)))
 			if silent != "" {
-				return false, control.StatusOf + silent
+				return false, readiness.StatusOf + silent
 			}
 			what, _ := rest.WhatKeepsBusy(cluster.ID, replies)
 			missing = cmp.Or(missing, what)

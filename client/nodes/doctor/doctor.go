@@ -12,8 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/launch"
+	"paxbank/client/nodes/readiness"
 	"paxbank/internal/auth"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -74,7 +74,7 @@ type suite struct {
 	timestamp     uint64 // of the last request
 	transfersFail bool   // a first transfer did not commit
 
-	control  *control.Bank
+	control  *readiness.Bank
 	standIns []string // as in the last roster
 }
 
@@ -122,7 +122,7 @@ func Examine(ctx context.Context, o Options) (*Report, error) {
 		o.Processes = func(*launch.Processes) {}
 	}
 	s := &suite{Options: o, top: o.Topology, findings: map[id]*Finding{}, shown: map[id]bool{}}
-	s.control = &control.Bank{
+	s.control = &readiness.Bank{
 		Topology:      o.Topology,
 		Node:          func(id string) pb.ControlClient { return s.node(id).control },
 		TopologyFor:   func(string) *topology.Topology { return s.top },

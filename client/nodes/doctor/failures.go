@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -187,7 +187,7 @@ func (s *suite) awaitCaughtUp(ctx context.Context, n *node) error {
 		if leader == nil {
 			return false, "a ready leader"
 		}
-		return control.CaughtUp(back, leader, replies),
+		return readiness.CaughtUp(back, leader, replies),
 			fmt.Sprintf("node %s to catch up with %s (applied %d of %d; it names leader %q)",
 				n.id, leader.GetNodeId(), back.GetAppliedIndex(), leader.GetCommitIndex(), back.GetLeader())
 	})
@@ -226,7 +226,7 @@ func (s *suite) checkNoQuorum(ctx context.Context, left []*node) {
 			if err != nil {
 				return false, "the status of node " + n.id
 			}
-			if !control.SteppedDown(st) {
+			if !readiness.SteppedDown(st) {
 				return false, fmt.Sprintf("node %s to notice that its cluster has no majority (ready %t, leader %q, quorum %t)",
 					n.id, st.GetReady(), st.GetLeader(), st.GetQuorum())
 			}

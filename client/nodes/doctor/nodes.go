@@ -13,9 +13,9 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
 	"paxbank/client/nodes/quota"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
 	"paxbank/internal/auth"
 	pb "paxbank/proto/paxbank/v1"
@@ -52,7 +52,7 @@ func connect(access *auth.Access, id, address string, cluster int, options ...gr
 func (n *node) status(ctx context.Context) (*pb.StatusReply, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	return control.Status(ctx, n.control, n.id, n.cluster)
+	return readiness.Status(ctx, n.control, n.id, n.cluster)
 }
 
 // balance returns the balance of an item on this replica; ok is false when the answer does
@@ -120,9 +120,9 @@ func each(nodes []*node, do func(*node) error) error {
 
 // await polls until the wait is done, or the bank has got no nearer for some time. It then returns an error with the
 // condition that was missing.
-func await(ctx context.Context, stall time.Duration, poll control.Poll) error {
+func await(ctx context.Context, stall time.Duration, poll readiness.Poll) error {
 	limits := progress.Limits{WithoutProgress: stall, Total: progress.Extension * progress.StuckAfter}
-	switch w := control.Until(ctx, limits, poll); w.Answer {
+	switch w := readiness.Until(ctx, limits, poll); w.Answer {
 	case progress.Done:
 		return nil
 	case progress.Waiting:
@@ -134,7 +134,7 @@ func await(ctx context.Context, stall time.Duration, poll control.Poll) error {
 
 // orWatch gives a wait that has timed out the further time that a test set would give it. After one such watch without
 // success the bank is known to be wrong, and there is no other.
-func (s *suite) orWatch(ctx context.Context, timedOut error, poll control.Poll) error {
+func (s *suite) orWatch(ctx context.Context, timedOut error, poll readiness.Poll) error {
 	if timedOut == nil || s.stuck.Load() {
 		return timedOut
 	}

@@ -8,8 +8,8 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -76,10 +76,10 @@ func (w *catchUpWaiter) noteNotCaughtUp(id, text string) record.Problem {
 // newPoll returns a function that checks once whether a node has caught up with its leader. If the bank may put off
 // catching up until a request comes, the function also sends reads. If two of them bring the node no further, it gives
 // up on the node, and reports that it is done.
-func (w *catchUpWaiter) newPoll(id string) control.Poll {
+func (w *catchUpWaiter) newPoll(id string) readiness.Poll {
 	cluster := w.nodes.clusterOf[id]
 	possibleLeaders := w.nodes.possibleLeaders(cluster)
-	promptSchedule := control.NewPromptSchedule(control.FirstPromptDelay)
+	promptSchedule := readiness.NewPromptSchedule(readiness.FirstPromptDelay)
 
 	var lastApplied uint64
 	promptsWithoutProgress := 0
@@ -87,7 +87,7 @@ func (w *catchUpWaiter) newPoll(id string) control.Poll {
 	return func(ctx context.Context) (done bool, waitingFor string) {
 		statuses := w.control.statuses(ctx, w.responsive.inCluster(cluster))
 		node, leader := findNodeAndLeader(statuses, id, possibleLeaders)
-		if leader != nil && control.CaughtUp(node, leader, statuses) {
+		if leader != nil && readiness.CaughtUp(node, leader, statuses) {
 			return true, ""
 		}
 

@@ -6,8 +6,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 )
 
 const (
@@ -65,7 +65,7 @@ func (d *progressDisplay) showBatchProgress(ctx context.Context, total int, unfi
 	left := unfinished.Load()
 	lastChange := d.clock.now()
 
-	for control.Pause(ctx, batchProgressInterval) {
+	for readiness.Pause(ctx, batchProgressInterval) {
 		if leftNow := unfinished.Load(); leftNow != left {
 			left = leftNow
 			lastChange = d.clock.now()

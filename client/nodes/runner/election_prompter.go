@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/failover"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/session"
 	"paxbank/client/support/lists"
 	pb "paxbank/proto/paxbank/v1"
@@ -64,7 +64,7 @@ func (p *electionPrompter) waitForRunningPrompts() { p.runningPrompts.Wait() }
 
 // promptIfDue sends a read to each of some clusters to trigger an election or a catch-up, and reports whether it has
 // done so. It sends only if the schedule says that it is time, and the rules allow the bank to wait for a request.
-func (p *electionPrompter) promptIfDue(ctx context.Context, schedule *control.PromptSchedule, clusters []int) bool {
+func (p *electionPrompter) promptIfDue(ctx context.Context, schedule *readiness.PromptSchedule, clusters []int) bool {
 	return p.traits.lenientRules && schedule.IfDue(func() { p.probe.readIn(ctx, clusters...) })
 }
 
@@ -72,10 +72,10 @@ func (p *electionPrompter) promptIfDue(ctx context.Context, schedule *control.Pr
 // none if the rules make the bank elect unasked. It is for a wait that must notice its end at once, and so cannot wait
 // for the answer to a read.
 func (p *electionPrompter) promptInBackground(
-	ctx context.Context, schedule *control.PromptSchedule, clusters []int,
+	ctx context.Context, schedule *readiness.PromptSchedule, clusters []int,
 ) (stop func()) {
 	return inBackground(ctx, func(ctx context.Context) {
-		for p.traits.lenientRules && control.Pause(ctx, time.Until(schedule.Next)) {
+		for p.traits.lenientRules && readiness.Pause(ctx, time.Until(schedule.Next)) {
 			p.promptIfDue(ctx, schedule, clusters)
 		}
 	})
@@ -145,7 +145,7 @@ func (p *electionPrompter) readUntilLeaderAppears(
 ) {
 	isAllowed := func(id string) bool { return slices.Contains(allowed, id) }
 
-	for control.Pause(ctx, failover.Resolution) {
+	for readiness.Pause(ctx, failover.Resolution) {
 		candidates := lists.Filtered(p.candidatesInFailover(cluster), isAllowed)
 		if len(candidates) == 0 {
 			return

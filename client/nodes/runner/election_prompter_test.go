@@ -12,7 +12,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
@@ -45,7 +45,7 @@ func TestNudgesGoOnBesideAWait(t *testing.T) {
 	res := run(t, r, testset.Set{Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	r.options.Nodes.CloseStreams()
 	mute.Store(true)
-	due := &control.PromptSchedule{}
+	due := &readiness.PromptSchedule{}
 	stop := r.newParts(&res).prompter.promptInBackground(t.Context(), due, []int{0})
 	<-asked
 	stop()

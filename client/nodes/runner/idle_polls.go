@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
 )
 
@@ -33,7 +33,7 @@ type idlePolls struct {
 
 	// Some banks elect a leader, or bring a recovered node up to date, only when a request arrives. A prompt is a read
 	// that is sent for this purpose. The first is due after 300 ms, and the further ones at growing intervals.
-	promptSchedule *control.PromptSchedule
+	promptSchedule *readiness.PromptSchedule
 	promptsSent    int
 
 	// busyClusters are the clusters in which the latest poll has found no leader, or nodes that are still at work.
@@ -54,7 +54,7 @@ func (p *idlePolls) poll(ctx context.Context) (done bool, waitingFor string) {
 	hasOpenTransactions := work.openTransactions != ""
 	hasWork := hasBusyCluster || hasOpenTransactions
 	if hasWork && p.deservesOnlyShortWait(work) {
-		control.Shorten(ctx, progress.ShortWait)
+		readiness.Shorten(ctx, progress.ShortWait)
 	}
 
 	if hasBusyCluster {

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 )
 
@@ -147,7 +147,7 @@ func (w *idleWaiter) timeoutProblem(kind idleWaitKind, polls *idlePolls, text st
 func (w *idleWaiter) newIdlePolls(kind idleWaitKind) *idlePolls {
 	observer := &workObserver{
 		allowance:    w.unfinished.whatMayStayOpen(),
-		tracker:      control.IdleTracker{NodesReportIdleness: w.traits.nodesReportIdleness},
+		tracker:      readiness.IdleTracker{NodesReportIdleness: w.traits.nodesReportIdleness},
 		appliedIndex: map[string]uint64{},
 
 		traits: w.traits, nodes: w.nodes, control: w.control, exits: w.exits, responsive: w.responsive,
@@ -156,7 +156,7 @@ func (w *idleWaiter) newIdlePolls(kind idleWaitKind) *idlePolls {
 		isEndOfSet:     kind.isEndOfSet,
 		blockedAfter:   kind.blockedAfter,
 		roundTrip:      w.roundTrip,
-		promptSchedule: control.NewPromptSchedule(control.FirstPromptDelay),
+		promptSchedule: readiness.NewPromptSchedule(readiness.FirstPromptDelay),
 
 		nodes: w.nodes, limits: w.limits, prompter: w.prompter, observer: observer,
 	}

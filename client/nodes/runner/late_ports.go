@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 )
 
@@ -82,7 +82,7 @@ func (p *proxy) runWhileWatchingPorts(ctx context.Context, runOnce setAttempt, c
 	defer stopSet(nil)
 
 	stopWatching := inBackground(ctx, func(ctx context.Context) {
-		for pause := firstPortCheck; control.Pause(ctx, pause); pause = min(2*pause, longestPortCheck) {
+		for pause := firstPortCheck; readiness.Pause(ctx, pause); pause = min(2*pause, longestPortCheck) {
 			if p.lacksPort() {
 				stopSet(errLatePort)
 			}

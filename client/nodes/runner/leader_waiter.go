@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 )
 
@@ -55,14 +55,14 @@ func (w *leaderWaiter) waitForLeaders(
 	w.prompter.waitForRunningPrompts()
 
 	var problems []record.Problem
-	pollUntil := func(ctx context.Context, timeout time.Duration, poll control.Poll) (timeoutText string) {
+	pollUntil := func(ctx context.Context, timeout time.Duration, poll readiness.Poll) (timeoutText string) {
 		result := w.poller.pollUntil(ctx, timeout, poll)
 		problems = append(problems, result.problems...)
 		return result.timeoutText
 	}
 
 	began := time.Now()
-	promptSchedule := control.NewPromptSchedule(control.FirstPromptDelay)
+	promptSchedule := readiness.NewPromptSchedule(readiness.FirstPromptDelay)
 	afterFailedPoll := func(ctx context.Context, withoutLeader []int) {
 		names := w.nodes.clusterIDs(withoutLeader...)
 		w.announceSlowFirstElection(names, time.Since(began))
@@ -72,7 +72,7 @@ func (w *leaderWaiter) waitForLeaders(
 
 	// Some banks elect only when a transfer arrives, and pass a transfer on only to a node that leads. If the wait
 	// times out on such a bank, NameStandIns lets one node take transfers without leading, and the wait goes on.
-	elected := w.control.bank.AwaitLeaders(ctx, control.Election{
+	elected := w.control.bank.AwaitLeaders(ctx, readiness.Election{
 		Clusters:        clusters,
 		Timeout:         timeout,
 		Purpose:         purpose,
@@ -163,7 +163,7 @@ func (w *leaderWaiter) pollStepDown(ctx context.Context, ids []string) (done boo
 		if status == nil {
 			return false, statusOfNode + ids[i]
 		}
-		if !control.SteppedDown(status) {
+		if !readiness.SteppedDown(status) {
 			leader := cmp.Or(status.GetLeader(), "none")
 			return false, fmt.Sprintf("node %s to notice that its cluster has no majority (it reports leader %s)",
 				ids[i], leader)

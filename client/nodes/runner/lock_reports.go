@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/support/lists"
 	pb "paxbank/proto/paxbank/v1"
 )
@@ -57,7 +57,7 @@ const firstLockPoll = 250 * time.Microsecond
 // watchForLock polls a cluster at growing intervals, until the bank has counted a lock or the context ends. A count of
 // 0 looks like a missing one, so only a poll during a transfer shows whether the bank counts.
 func (c *nodeControl) watchForLock(ctx context.Context, cluster int) {
-	for pause := firstLockPoll; !c.bank.CountsLocks.Load() && control.Pause(ctx, pause); pause *= 2 {
+	for pause := firstLockPoll; !c.bank.CountsLocks.Load() && readiness.Pause(ctx, pause); pause *= 2 {
 		c.statuses(ctx, c.nodes.nodesWithMajority(cluster))
 	}
 }

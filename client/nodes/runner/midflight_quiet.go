@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 )
 
 const (
@@ -54,7 +54,7 @@ func (w *quietWaiter) waitUntilQuiet(ctx context.Context) {
 		}
 
 		previous = current
-		control.Pause(ctx, w.quietPeriod)
+		readiness.Pause(ctx, w.quietPeriod)
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/support/lists"
 )
 
@@ -68,7 +68,7 @@ func (r *roleSelector) waitForCurrentLeaders(ctx context.Context) []string {
 	isElecting := func(cluster int) bool { return leaders[cluster] == "" && r.leaderWaiter.canExpectLeader(cluster) }
 
 	timeout := r.limits.shortenedIfShrinking(findLeaderTimeout, r.record.hasProblems())
-	control.Until(ctx, fixedLimit(timeout), func(ctx context.Context) (done bool, waitingFor string) {
+	readiness.Until(ctx, fixedLimit(timeout), func(ctx context.Context) (done bool, waitingFor string) {
 		for _, cluster := range r.nodes.clustersWhere(isElecting) {
 			leaders[cluster] = r.control.leaderOf(ctx, cluster)
 		}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/support/lists"
 )
 
@@ -62,7 +62,7 @@ func (w *midflightWaiter) pollForSuccessors(
 	ctx context.Context, candidates []string, clusters []int, limit time.Duration,
 ) (successors []string, electing []int, timeoutText string) {
 	// Most banks elect by themselves, so the first read to trigger an election comes only after a second.
-	stopPrompting := w.prompter.promptInBackground(ctx, control.NewPromptSchedule(probeReadTimeout), clusters)
+	stopPrompting := w.prompter.promptInBackground(ctx, readiness.NewPromptSchedule(probeReadTimeout), clusters)
 	defer stopPrompting()
 
 	electing = slices.Clone(clusters)
@@ -70,7 +70,7 @@ func (w *midflightWaiter) pollForSuccessors(
 		return slices.Contains(candidates, id) && slices.Contains(electing, w.nodes.clusterOf[id])
 	}
 
-	result := control.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, waitingFor string) {
+	result := readiness.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, waitingFor string) {
 		w.exits.recordCrashes()
 
 		for _, status := range w.control.statuses(ctx, lists.Filtered(w.responsive.notFrozen(), mayWin)) {

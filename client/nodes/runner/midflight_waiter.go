@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/session"
 	"paxbank/client/support/lists"
 	pb "paxbank/proto/paxbank/v1"
@@ -78,12 +78,12 @@ func (w *midflightWaiter) wait(
 	latest := w.phase.latestSend
 	switch {
 	case step.Until == testset.UntilElapsed:
-		control.Pause(ctx, ownLimit)
+		readiness.Pause(ctx, ownLimit)
 		return "the time has passed", nil
 	case latest == nil:
 		return "", situationMissedError("no request was started")
 	case step.Until == testset.UntilDeadline:
-		control.Pause(ctx, latest.deadline+afterDeadline-w.clock.now())
+		readiness.Pause(ctx, latest.deadline+afterDeadline-w.clock.now())
 		return "the deadline of the request has passed", nil
 	}
 	return waitForAnswer(latest, ownLimit)
@@ -118,7 +118,7 @@ func (w *midflightWaiter) waitForHeldMessage(
 	hasMessage := func(l link) bool { return w.proxy.links.Queued(l.from, l.to) }
 
 	limit = cmp.Or(limit, max(heldMessageTimeout, w.deadline/2))
-	result := control.Until(ctx, fixedLimit(limit), func(context.Context) (done bool, waitingFor string) {
+	result := readiness.Until(ctx, fixedLimit(limit), func(context.Context) (done bool, waitingFor string) {
 		return slices.ContainsFunc(links, hasMessage), "a message"
 	})
 	if result.TimedOut() {
@@ -142,7 +142,7 @@ func (w *midflightWaiter) waitForRejoin(ctx context.Context, restarted []string,
 	})
 	knowsNoLeader := func(status *pb.StatusReply) bool { return status.GetLeader() == "" }
 
-	control.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, waitingFor string) {
+	readiness.Until(ctx, fixedLimit(limit), func(ctx context.Context) (done bool, waitingFor string) {
 		return !slices.ContainsFunc(w.control.statuses(ctx, ids), knowsNoLeader), "restarted nodes to know a leader"
 	})
 }

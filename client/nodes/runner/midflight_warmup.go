@@ -8,7 +8,7 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 )
 
 const (
@@ -142,7 +142,7 @@ func (w *warmUp) giveBack(ctx context.Context, from, to int64) bool {
 		}
 
 		w.record.addProblems(w.idleWaiter.waitUntilIdle(ctx, betweenCommands))
-		control.Pause(ctx, pause)
+		readiness.Pause(ctx, pause)
 		pause *= 2
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/session"
 	"paxbank/internal/topology"
 	pb "paxbank/proto/paxbank/v1"
@@ -13,7 +13,7 @@ import (
 // nodeControl makes the calls that configure, connect, disconnect and query the nodes.
 type nodeControl struct {
 	// bank has the calls that the runner shares with the commands bench and doctor.
-	bank        *control.Bank
+	bank        *readiness.Bank
 	connections *session.Nodes
 	session     *session.Session
 	nodes       *nodeStates
@@ -30,7 +30,7 @@ type nodeControl struct {
 // newNodeControl returns the control of nodes that have not been configured yet.
 func newNodeControl(options Options, client *session.Session, nodes *nodeStates, proxy *proxy) *nodeControl {
 	c := &nodeControl{connections: options.Nodes, session: client, nodes: nodes, proxy: proxy}
-	c.bank = &control.Bank{
+	c.bank = &readiness.Bank{
 		Topology:      nodes.topology,
 		Node:          options.Nodes.Control,
 		TopologyFor:   c.topologyFor,
@@ -55,7 +55,7 @@ func (c *nodeControl) topologyFor(id string) *topology.Topology {
 // resetBank begins a new epoch, in which all nodes have the initial balances and are disconnected.
 func (c *nodeControl) resetBank(ctx context.Context) error {
 	c.bank.Topology = c.nodes.topology
-	epoch, err := c.bank.Reset(ctx, control.Epoch{Number: c.epoch, Fingerprint: c.fingerprint})
+	epoch, err := c.bank.Reset(ctx, readiness.Epoch{Number: c.epoch, Fingerprint: c.fingerprint})
 	if err != nil {
 		return readableError(err)
 	}

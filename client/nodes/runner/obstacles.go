@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"paxbank/client/input/outcome"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 )
 
@@ -135,7 +135,7 @@ func (o *obstacleFinder) cancelOnObstacle(ctx context.Context) (batchCtx context
 	batchCtx, cancelBatch := context.WithCancel(ctx)
 	stop = inBackground(ctx, func(whileBatchRuns context.Context) {
 		defer cancelBatch()
-		for !o.skipsRestOfSet() && control.Pause(whileBatchRuns, obstacleCheckInterval) {
+		for !o.skipsRestOfSet() && readiness.Pause(whileBatchRuns, obstacleCheckInterval) {
 			// The check gets the outer context. If the end of the batch cut its reads off, they would look like
 			// refusals.
 			o.checkRequiredCalls(ctx)
@@ -196,7 +196,7 @@ func (o *obstacleFinder) anyReadSucceeds(ctx context.Context) bool {
 		clusters := o.nodes.clustersWhere(o.responsive.formMajorityIn)
 		return o.probe.readIn(ctx, clusters...), "a read"
 	}
-	return control.Until(ctx, fixedLimit(lastChanceTimeout), tryReads).Answer == progress.Done
+	return readiness.Until(ctx, fixedLimit(lastChanceTimeout), tryReads).Answer == progress.Done
 }
 
 // nodesThatShouldWork returns the live nodes of the clusters that have a majority. Other nodes may refuse everything.

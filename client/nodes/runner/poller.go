@@ -5,14 +5,14 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
 	"paxbank/client/record"
 )
 
 // statusOfNode, followed by an id, is what a wait says it is waiting for if that node does not answer.
-const statusOfNode = control.StatusOf
+const statusOfNode = readiness.StatusOf
 
 // poller polls the nodes until a condition holds. The waits for leaders, for idle nodes and for catching up use it.
 type poller struct {
@@ -35,7 +35,7 @@ func (r pollResult) timedOut() bool { return r.timeoutText != "" }
 
 // pollUntil calls poll until poll reports success, the bank has made no progress for the given time, or the wait has
 // reached its total limit. During a long wait, it shows the user what the runner is waiting for.
-func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll control.Poll) pollResult {
+func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll readiness.Poll) pollResult {
 	began := p.clock.now()
 	limits := p.limits.current().ExtendedByProgress(timeout)
 
@@ -43,7 +43,7 @@ func (p *poller) pollUntil(ctx context.Context, timeout time.Duration, poll cont
 	// what the wait was about while all nodes still answered.
 	waitedForWhileAllAnswered := ""
 
-	wait := control.Until(ctx, limits, func(ctx context.Context) (done bool, waitingFor string) {
+	wait := readiness.Until(ctx, limits, func(ctx context.Context) (done bool, waitingFor string) {
 		done, waitingFor = poll(ctx)
 
 		waitIsEnding := rpc.CutShort(ctx)

@@ -5,14 +5,14 @@ import (
 	"slices"
 
 	"paxbank/client/input/outcome"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/failover"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
 )
 
 // probeReadTimeout is the deadline of a read that the runner sends for its own purposes.
-const probeReadTimeout = control.PromptTimeout
+const probeReadTimeout = readiness.PromptTimeout
 
 // probeReader sends reads that are no commands of the set, and that the record does not list. Such a read shows whether
 // a cluster works, and makes a bank do what it does only on a request.

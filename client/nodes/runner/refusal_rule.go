@@ -9,9 +9,9 @@ import (
 
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/failover"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 )
 
@@ -116,7 +116,7 @@ func (r *refusalRule) deservesSecondTry(ctx context.Context, call *record.Call, 
 // requests of a second try would slow them down.
 func (r *refusalRule) awaitFirstTries(ctx context.Context) {
 	limits := progress.Limits{WithoutProgress: maxWaitForFirstTries, Total: maxWaitForFirstTries}
-	control.Until(ctx, limits, func(context.Context) (bool, string) { return r.firstTries.Load() == 0, "other commands" })
+	readiness.Until(ctx, limits, func(context.Context) (bool, string) { return r.firstTries.Load() == 0, "other commands" })
 }
 
 // explainsFurtherRefusal reports whether something explains the refusal of a further try, which was sent at a given

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/support/load"
 )
 
@@ -34,7 +34,7 @@ func (r *resetter) resetAndSetUpProxy(ctx context.Context) error {
 
 	// Through the proxy, each node has its own addresses for its peers. If the nodes include addresses in their
 	// fingerprint (a hash of the topology), they now disagree about it.
-	fingerprintsDiffer := errors.Is(err, control.ErrFingerprints)
+	fingerprintsDiffer := errors.Is(err, readiness.ErrFingerprints)
 	if fingerprintsDiffer && r.proxy.required {
 		return fmt.Errorf("links between nodes can be cut or delayed only if the fingerprint does not depend on "+
 			"addresses, since each node gets others: %w", err)

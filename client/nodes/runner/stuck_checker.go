@@ -8,8 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/session"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
@@ -82,7 +82,7 @@ func (c *stuckChecker) bankHasOtherBug() bool {
 // progress.CannotTell if the nodes were too slow to answer the polls.
 func (c *stuckChecker) check(
 	ctx context.Context, clusters []int, waitingFor string, attempt stuckAttempt,
-) control.Result {
+) readiness.Result {
 	c.display.runningStuckChecks.Add(1)
 	defer c.display.runningStuckChecks.Add(-1)
 
@@ -90,18 +90,18 @@ func (c *stuckChecker) check(
 	poll := c.newPoll(clusters, waitingFor, limits)
 
 	// The polls run beside the attempts, and decide when the time is up.
-	var result control.Result
+	var result readiness.Result
 	whilePolling, endPolling := context.WithCancel(ctx)
 	stopPolling := inBackground(ctx, func(ctx context.Context) {
 		defer endPolling()
-		result = control.Until(ctx, limits, poll)
+		result = readiness.Until(ctx, limits, poll)
 	})
 
 	// A slow bank gets a long deadline for each try: 15 s in a check of 45 s.
 	deadline := max(c.limits.settings.Deadline, limits.WithoutProgress/3)
 	succeeded := attempt(deadline)
 	for !succeeded && whilePolling.Err() == nil {
-		control.Pause(whilePolling, control.StuckCheckPause)
+		readiness.Pause(whilePolling, readiness.StuckCheckPause)
 		succeeded = attempt(deadline)
 	}
 	stopPolling()
@@ -134,7 +134,7 @@ func (c *stuckChecker) checkLimits() progress.Limits {
 
 // newPoll returns a function that asks the nodes of some clusters for their status once, and updates the progress line.
 // It never reports success: it only lets a wait see whether the bank makes progress, and how fast the nodes answer.
-func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progress.Limits) control.Poll {
+func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progress.Limits) readiness.Poll {
 	ids := c.nodes.nodesWithMajority(clusters...)
 	began := c.clock.now()
 	commitsBefore := c.commits.Load()
@@ -142,7 +142,7 @@ func (c *stuckChecker) newPoll(clusters []int, waitingFor string, limits progres
 	return func(ctx context.Context) (bool, string) {
 		statuses := c.control.statuses(ctx, ids)
 		newCommits := c.commits.Load() - commitsBefore
-		control.Executed(ctx, newCommits) // tells the wait of this progress
+		readiness.Executed(ctx, newCommits) // tells the wait of this progress
 
 		c.display.countdown.noteLeaderless(c.namesWithoutLeader(clusters, statuses))
 		c.display.showWait(waitingFor, began, limits)
@@ -166,7 +166,7 @@ func (c *stuckChecker) namesWithoutLeader(clusters []int, statuses []*pb.StatusR
 // what they did not do, as in "they did not execute line 3". A set with commands such as Start and Hold sends no
 // further requests after this.
 func (c *stuckChecker) stuckProblem(
-	problem record.Problem, check control.Result, clusters []int, failure string,
+	problem record.Problem, check readiness.Result, clusters []int, failure string,
 ) record.Problem {
 	if c.limits.settings.Midflight {
 		c.limits.addToHistory(progress.MidflightSetStuck)

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"paxbank/client/input/testset"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/launch"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 )
 
@@ -124,8 +124,8 @@ func TestAStuckBankIsQuoted(t *testing.T) {
 	res := run(t, r, testset.Set{Number: 1, Commands: []testset.Command{transfer(1, 1, 2, 1)}})
 	s := r.newParts(&res)
 	s.checker.quoteLoggedError = func(id string) string { return map[string]string{"n1": "KeyError: 1", "n3": "KeyError: 3"}[id] }
-	lags := s.checker.stuckProblem(record.Problem{Kind: record.NotCaughtUp, Nodes: []string{"n3"}}, control.Result{}, []int{0}, "n3 lags").Logged
-	other := s.checker.stuckProblem(record.Problem{Kind: record.NoLeader}, control.Result{}, []int{1}, "none leads").Logged
+	lags := s.checker.stuckProblem(record.Problem{Kind: record.NotCaughtUp, Nodes: []string{"n3"}}, readiness.Result{}, []int{0}, "n3 lags").Logged
+	other := s.checker.stuckProblem(record.Problem{Kind: record.NoLeader}, readiness.Result{}, []int{1}, "none leads").Logged
 	if lags != `n3 printed "KeyError: 3"` || other != "" {
 		t.Errorf("the node that lags: %q; another cluster: %q", lags, other)
 	}

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"paxbank/client/input/outcome"
-	"paxbank/client/nodes/control"
 	"paxbank/client/nodes/progress"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/record"
 )
 
@@ -109,7 +109,7 @@ func (c *commandStuckChecker) tryWhileExplained(ctx context.Context, call *recor
 	isUnexplained := false
 	attempt := func(deadline time.Duration) (isLast bool) {
 		// An aborted try may keep its own locks for a while. So the pauses grow, or each try could meet the one before.
-		control.Pause(ctx, pause)
+		readiness.Pause(ctx, pause)
 		pause = min(2*pause, longestPause)
 
 		sent := clock.now()

@@ -3,7 +3,7 @@ package runner
 import (
 	"time"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 )
 
 // This page lists every wait of the runner: for what it waits, how long, and what follows if it ends without success.
@@ -63,7 +63,7 @@ const (
 	// statusTimeout limits a call that does little work, such as Status or SetLive.
 	statusTimeout = 3 * time.Second
 	// resetTimeout limits a call that replaces the data on a node's disk, and the killing of a node.
-	resetTimeout = control.ResetTimeout
+	resetTimeout = readiness.ResetTimeout
 	// findLeaderTimeout limits the search for a leader that a fault command is to hit.
 	findLeaderTimeout = 5 * time.Second
 	// catchUpTimeout limits the wait for a recovered node to catch up.

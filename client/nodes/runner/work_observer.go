@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	"paxbank/client/nodes/rpc"
 	"paxbank/client/support/lists"
 	pb "paxbank/proto/paxbank/v1"
@@ -28,7 +28,7 @@ type workObserver struct {
 	// The remaining fields last from one poll to the next.
 
 	// tracker knows for how long the log and the open transactions of each node have stayed the same.
-	tracker control.IdleTracker
+	tracker readiness.IdleTracker
 	// appliedIndex has the last index that each node has reported as applied.
 	appliedIndex map[string]uint64
 	// unresponsiveNode is a node that has missed a poll and has not answered since, or "".
@@ -97,7 +97,7 @@ func (o *workObserver) observeCluster(ctx context.Context, cluster int, work *re
 
 	for _, status := range statuses {
 		o.appliedIndex[status.GetNodeId()] = status.GetAppliedIndex()
-		work.openTransactions = cmp.Or(work.openTransactions, control.DescribeOpenTransactions(status))
+		work.openTransactions = cmp.Or(work.openTransactions, readiness.DescribeOpenTransactions(status))
 		work.someTransactionCouldFinish = work.someTransactionCouldFinish || o.allowance.isExceededBy(cluster, status)
 	}
 

@@ -15,7 +15,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"paxbank/client/nodes/control"
+	"paxbank/client/nodes/readiness"
 	pb "paxbank/proto/paxbank/v1"
 )
 
@@ -100,7 +100,7 @@ func (log *transcript) dialOptions() []grpc.DialOption {
 		conn *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption,
 	) error {
 		// A call is never sent if its context ends at the instant at which it begins.
-		if !control.Pause(ctx, time.Nanosecond) || ctx.Err() != nil {
+		if !readiness.Pause(ctx, time.Nanosecond) || ctx.Err() != nil {
 			return status.FromContextError(ctx.Err()).Err()
 		}
 

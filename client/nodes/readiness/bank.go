@@ -1,7 +1,7 @@
-// Package control prepares the nodes of a bank for transfers, through their gRPC service Control. The commands run,
+// Package readiness prepares the nodes of a bank for transfers, through their gRPC service Control. The commands run,
 // bench and doctor all use it, so a bank that works with one of them starts with the others too.
 //
-//	control.go   the calls to single nodes: status, configure, connect
+//	bank.go      the calls to single nodes: status, configure, connect
 //	reset.go     returning all nodes to the initial balances
 //	wait.go      polling until a condition holds; package progress decides when to give up
 //	leaders.go   waiting until each cluster has a leader
@@ -9,7 +9,7 @@
 //	timing.go    polling during failovers, to measure them
 //	release.go   leaving attached nodes as a working bank
 //	delay.go     the reference server's timeouts under a network delay
-package control
+package readiness
 
 import (
 	"context"
