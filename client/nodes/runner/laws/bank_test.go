@@ -72,8 +72,8 @@ type modelBank struct {
 	// requests has the names of the transfers that a bank with locks has got. A reset does not clear it.
 	requests      map[[2]uint64]bool
 	firstItemOfC2 int64
-	// hasPaused says that a bank which pauses once in its life has done so.
-	hasPaused bool
+	// pausedAt is when a bank that pauses once in its life has done so.
+	pausedAt time.Time
 }
 
 type modelCluster struct {

@@ -23,8 +23,8 @@ type locking struct {
 	readsSkipLocks  bool // a read waits only for an undecided transfer
 	retriesPrepare  bool // a participant that has found a lock tries again, until it learns of the abort
 	keepsPrepare    bool // a participant without a majority executes the prepare once it has one
-	pausesOnce      bool // the first vote in its life comes too late
-	reElects        bool // after each reset, the first coordinator wins a new ballot unseen, and aborts what is undecided
+	pausesOnce      bool // the participants stand still at the first prepare in its life, for as long as a vote may take
+	reElects        bool // during the first try of a transfer of 2, the coordinator wins a new ballot unseen, and aborts
 
 	voteTimeout time.Duration
 	resend      time.Duration // of a decision that was not acknowledged
@@ -75,7 +75,7 @@ type attempt struct {
 	asked, prepared, acknowledged bool
 	seq                           uint64
 	// misdirected: the prepare went to a node that does not lead, or that stands still.
-	misdirected bool
+	misdirected, meetsElection bool
 	// voteDue is when a slow participant comes to this prepare.
 	voteDue time.Time
 	// expires is when the sender's lock ends by itself, if it does.
@@ -219,9 +219,11 @@ func (b *modelBank) begin(name [2]uint64, t *pb.Transfer, isLate bool) *attempt 
 	default:
 		remembered := cmp.Or(b.remembered[a.route()], a.participant.firstLeader)
 		a.misdirected = (b.has(asksStaleLeader) || b.has(staleLeaderOutlivesReset)) && remembered != a.participant.leader
-		if b.locking.pausesOnce && !b.hasPaused {
-			a.misdirected, b.hasPaused = true, true
+		if b.locking.pausesOnce {
+			b.pausedAt = cmp.Or(b.pausedAt, time.Now())
+			a.misdirected = time.Since(b.pausedAt) < b.locking.voteTimeout
 		}
+		a.meetsElection = b.locking.reElects && isFirstTry && t.Amount == 2
 		if b.has(votesTooSlowly) {
 			a.voteDue = time.Now().Add(max(0, time.Until(a.participant.lastVote)) + 200*time.Millisecond)
 			a.participant.lastVote = a.voteDue
@@ -257,7 +259,7 @@ func (b *modelBank) advance(a *attempt) {
 	switch {
 	case a.decision != 0 || !coordinatorWorks:
 	case connected && a.prepared && time.Since(a.began) < l.voteDelay:
-	case connected && a.prepared && l.reElects && a == b.attempts[0]:
+	case connected && a.prepared && a.meetsElection:
 		a.coordinator.ballot++
 		b.decide(a, pb.Result_RESULT_ABORTED)
 	case connected && a.prepared:

@@ -101,20 +101,26 @@ func contestants() []contestant {
 func TestTableOfPoints(t *testing.T) {
 	testenv.Long(t)
 	banks := contestants()
-	rows := make([]string, len(banks))
+	rows, hasPlayed := make([]string, len(banks)), make([]bool, len(banks))
 	t.Run("banks", func(t *testing.T) {
 		for i, bank := range banks {
 			t.Run(bank.name, func(t *testing.T) {
 				t.Parallel()
 				rows[i] = bank.play(t, "course") + bank.play(t, "partitions")
+				hasPlayed[i] = true
 			})
 		}
 	})
-	if slices.Contains(rows, "") {
-		return // only some banks have played
+
+	// If -run has selected some banks, the others keep their rows.
+	const file = "points.golden"
+	for line := range strings.Lines(testenv.ReadFile(t, ".", file)) {
+		name, _, _ := strings.Cut(line, " ")
+		if i := slices.IndexFunc(banks, func(c contestant) bool { return c.name == name }); i >= 0 && !hasPlayed[i] {
+			rows[i] += line
+		}
 	}
 
-	const file = "points.golden"
 	got := strings.Join(rows, "\n")
 	if *update {
 		must(t, os.WriteFile(file, []byte(got), 0o644))

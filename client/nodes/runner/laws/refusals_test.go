@@ -42,7 +42,7 @@ func TestARefusalNeedsAnExplanationThatWasSeen(t *testing.T) {
 		"nor with a lock table":                {stale(quick, table), afterElection, result.Fail, false},
 		"nor if the refusal is slow":           {stale(slow, counts), afterElection, result.Fail, false},
 		"nor if Status is slow":                {locking{mistake: asksStaleLeader, voteTimeout: quick, statusTakes: 300 * time.Millisecond, offers: counts}, []string{"(1, 13, 1)", "F(c2.leader)", "(2, 14, 2)"}, result.Fail, false},
-		"a new ballot of the same leader":      {locking{reElects: true, offers: counts}, []string{"(1, 13, 1)"}, result.Pass, true},
+		"a new ballot of the same leader":      {locking{reElects: true, offers: counts}, []string{"(1, 13, 2)"}, result.Pass, true},
 		"a later command explains nothing":     {locking{mistake: refusesFirstTry}, []string{"(1, 2, 1)", "(1, 3, 2)"}, result.Fail, false},
 		"a lock that is counted":               {expires(lockOnlyExpires, counts), sameSender, result.Pass, true},
 		"a lock that is listed":                {expires(lockOnlyExpires, table), sameSender, result.Pass, true},
