@@ -217,15 +217,21 @@ func inTermsOf(s *diff.Contender, err error) error {
 	return &exitError{codeOf(err), errors.New(text)}
 }
 
+// startsASide reports whether paxbank starts one of two banks. The flags of the topology are then for that one.
+func (c *diffCommand) startsASide() bool {
+	bothRun := strings.HasPrefix(c.A, attachPrefix) && strings.HasPrefix(c.B, attachPrefix)
+	return c.Second == "" && !bothRun
+}
+
 // prepare reads the test set for a side and selects its nodes.
 func (c *diffCommand) prepare(d *cli, s *diff.Contender) error {
 	topologyFlags, nodes := c.Options, nodeFlags{NodeCmd: s.Spec, Server: s.Spec == "" && s.Flag == "--a", tlsFlag: c.tlsFlag}
 	if file, attached := strings.CutPrefix(s.Spec, attachPrefix); attached {
 		nodes = nodeFlags{Attach: true, eraseFlag: eraseFlag{Erase: true}, tlsFlag: c.tlsFlag} // checkUnused comes later
-		if len(topologyFlags.Topology)+len(topologyFlags.Bank.Args()) > 0 {
+		if !c.startsASide() && len(topologyFlags.Topology)+len(topologyFlags.Bank.Args()) > 0 {
 			return usage("%s %s: the file specifies the topology; remove --topology and the size flags", s.Flag, s.Spec)
 		}
-		topologyFlags.Topology = []string{file}
+		topologyFlags.Topology, topologyFlags.Bank = []string{file}, plan.Options{}.Bank
 		if c.Fault == "kill" {
 			return usage("--fault kill works only with nodes that paxbank starts: %s names running nodes", s.Flag)
 		}

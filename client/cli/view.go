@@ -111,7 +111,7 @@ func (c *viewCommand) export(d *cli, dir string) (int, error) {
 	}
 	if c.Export == "-" {
 		_, err = io.Copy(d.stdout, &b)
-	} else if err = d.replace(userfile.File{Path: c.Export, Mode: 0o666 & userfile.Audience(filepath.Dir(c.Export), f.Name())}, b.Bytes()); err == nil {
+	} else if err = d.replace(userfile.File{Path: c.Export, Mode: 0o666, Sources: []string{f.Name()}}, b.Bytes()); err == nil {
 		d.note("traces of %d sets written to %s: open it at https://ui.perfetto.dev", len(traces), c.Export)
 	}
 	return codeOf(err), err

@@ -10,6 +10,7 @@ import (
 	"paxbank/client/cli/watch"
 	"paxbank/client/harness"
 	"paxbank/client/judge/result"
+	"paxbank/client/report"
 	"paxbank/client/support/shell"
 )
 
@@ -42,7 +43,7 @@ func (c *runCommand) watch(d *cli) (int, error) {
 		one := *c
 		one.Results = results
 		for _, path := range c.TestSets {
-			if err := os.RemoveAll(filepath.Join(results, harness.Stem(path))); err != nil {
+			if err := removeRuns(d, results, harness.Stem(path)); err != nil {
 				return usage("results of the previous run: %w", err)
 			}
 		}
@@ -60,6 +61,20 @@ func (c *runCommand) watch(d *cli) (int, error) {
 		return result.ExitUsage, err
 	}
 	return result.ExitInterrupted, nil
+}
+
+// removeRuns removes the watched runs of a test set. What a person has added or changed there is kept.
+func removeRuns(d *cli, results, name string) error {
+	runs, kept := filepath.Join(results, name), filepath.Join(results+"-kept", name)
+	_ = os.Remove(filepath.Join(runs, "latest")) // it may be a file, and is not a person's
+	count, err := report.Rescue(runs, kept)
+	if count > 0 {
+		d.note("%s", report.RescueNote(count, harness.Shown(kept)))
+	}
+	if err != nil {
+		return err
+	}
+	return os.RemoveAll(runs)
 }
 
 // watched returns the watcher for the project and the files of the command line.

@@ -187,6 +187,10 @@ func (s *submission) publish() error {
 		return err
 	}
 	notes, err := feedback.Write(s.grade, s.Suite, s.folder.Dir)
+	if s.folder.Rescued > 0 {
+		notes = append(notes, report.RescueNote(s.folder.Rescued, disk.Shown(s.folder.Path(store.KeptDir))))
+		s.folder.Rescued = 0
+	}
 	for _, note := range notes {
 		s.Note("%s: %s", escape.Text(s.grade.Submission), note)
 	}

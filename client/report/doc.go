@@ -17,7 +17,6 @@
 //	report.JSON(w, run, verdicts)                      // the content of summary.json, for --json
 //
 //	g := report.FromRun(run, verdicts)                 // a Grade with a section for each set
-//	report.WriteGrade(dir, g)                          // results.json, junit.xml, report.md, report.html
 //	report.GitHubFrom(os.Getenv).Finish(w, g)          // in GitHub Actions: annotations, summary, output
 //
 // --print and --step print single tables:

@@ -61,10 +61,6 @@ func gradeFiles(g *Grade) []file {
 	return []file{rendered(GradescopeFile, Gradescope), rendered(JUnitFile, JUnit), rendered(MarkdownFile, Markdown), rendered(HTMLFile, HTML)}
 }
 
-// WriteGrade writes results.json, junit.xml, report.md and report.html of a grade into dir,
-// which must exist. Each file is replaced atomically.
-func WriteGrade(dir string, g *Grade) error { return writeFiles(dir, gradeFiles(g)) }
-
 // writeFiles renders and syncs the files at the same time, since the next set waits for them. So do the
 // further jobs. The summary comes after them all, since it names the other files.
 func writeFiles(dir string, list []file, jobs ...func() error) error {

@@ -421,7 +421,7 @@ func TestFormatsReturnTheErrorOfWriting(t *testing.T) {
 			}
 		}
 	}
-	if err := WriteGrade(filepath.Join(t.TempDir(), "missing"), g); err == nil || !strings.Contains(err.Error(), "cannot write results.json") {
+	if err := writeFiles(filepath.Join(t.TempDir(), "missing"), gradeFiles(g)); err == nil || !strings.Contains(err.Error(), "cannot write results.json") {
 		t.Errorf("got %v", err)
 	}
 	g.Sections[0].Score = math.NaN()

@@ -42,16 +42,18 @@ type Recorder struct {
 	paged time.Duration
 	sided int      // number of sets that the side files are up to date with
 	tries []*tries // by number of the try, from 1
+	// written has the checksums of the files that a person may edit later.
+	written userfile.Written
 }
 
 // NewRecorder returns a recorder for dir, which must exist and must not contain a history.
-func NewRecorder(dir string) *Recorder { return &Recorder{dir: dir} }
+func NewRecorder(dir string) *Recorder { return &Recorder{dir: dir, written: userfile.Written{}} }
 
 // Begin writes the grade with no points for the planned sets that have yet to run. The files therefore exist even if the
 // run is killed immediately. It is called again if the plan grows, and then keeps the verdicts that Write has got.
 func (r *Recorder) Begin(run *record.Run, planned []Planned) error {
 	r.planned = planned
-	return WriteGrade(r.dir, FromRun(run, r.verdicts, planned...))
+	return r.publish(gradeFiles(FromRun(run, r.verdicts, planned...)))
 }
 
 // Write appends the new sets of run to the history and writes the other files that are due.
@@ -97,7 +99,22 @@ func (r *Recorder) replace(run *record.Run, list []file, jobs ...func() error) e
 		return err
 	}
 	r.sided = len(run.Sets)
-	return writeFiles(r.dir, rest)
+	return r.publish(rest)
+}
+
+// publish writes files, and then their checksums.
+func (r *Recorder) publish(list []file) error {
+	contents := make([]bytes.Buffer, len(list))
+	for i, f := range list {
+		list[i].write = func(w io.Writer) error { return f.write(io.MultiWriter(w, &contents[i])) }
+	}
+	if err := writeFiles(r.dir, list); err != nil {
+		return err
+	}
+	for i, f := range list {
+		r.written[f.name] = []string{userfile.Checksum(contents[i].Bytes())}
+	}
+	return r.written.Store(r.dir)
 }
 
 // pages are the files with the tables of every set.
@@ -244,9 +261,8 @@ func (r *Recorder) append(name string, size *int64, write func(io.Writer) error)
 // Rewrite writes the files of a run that was checked again into its results directory. If the
 // content of a file changes, the previous version is kept as NAME.N.EXTENSION, with the lowest
 // unused N; kept contains these names. extra contains further files, by name, that are replaced
-// in the same way. Files that are rendered from the grade are replaced without keeping the
-// previous version, since the summary contains the same information. The history is not
-// changed.
+// in the same way. Files that are rendered from the grade are kept only if a person may have
+// changed them, since the summary contains the same information. The history is not changed.
 func Rewrite(dir string, run *record.Run, verdicts []result.SetVerdict, extra map[string][]byte) (kept []string, err error) {
 	var list []file
 	for _, name := range slices.Sorted(maps.Keys(extra)) {
@@ -255,21 +271,25 @@ func Rewrite(dir string, run *record.Run, verdicts []result.SetVerdict, extra ma
 			return err
 		}})
 	}
+	written := userfile.ReadWritten(dir)
 	for _, f := range append(list, files(dir, run, verdicts, nil)...) {
 		var fresh bytes.Buffer
 		if err := f.write(&fresh); err != nil {
 			return kept, cannotWrite(f.name, err)
 		}
-		stored := userfile.File{Path: filepath.Join(dir, f.name), Mode: 0o644, Expendable: func([]byte) bool { return f.rendered }}
+		stored := userfile.File{Path: filepath.Join(dir, f.name), Mode: 0o644}
+		stored.Expendable = func(old []byte) bool { return f.rendered && written.Has(f.name, old) }
 		earlier, err := stored.Replace(fresh.Bytes())
 		if earlier != "" {
 			kept = append(kept, filepath.Base(earlier))
+			written[filepath.Base(earlier)] = written[f.name] // an unedited copy is paxbank's own too
 		}
 		if err != nil {
 			return kept, cannotWrite(f.name, err)
 		}
+		written[f.name] = []string{userfile.Checksum(fresh.Bytes())}
 	}
-	return kept, nil
+	return kept, written.Store(dir)
 }
 
 // writeAtomically replaces a file of a run in progress.

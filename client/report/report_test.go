@@ -206,11 +206,11 @@ func TestFiles(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if e.Name() != record.HistoryFile { // tested by package record
+		if e.Name() != record.HistoryFile && e.Name() != ".written" { // they have tests of their own
 			golden(t, e.Name(), string(data))
 		}
 	}
-	if diff := cmp.Diff([]string{"history.jsonl", "junit.xml", "performance.csv", "report.html", "report.md", "results.json", "summary.json", "summary.txt"}, names); diff != "" {
+	if diff := cmp.Diff([]string{".written", "history.jsonl", "junit.xml", "performance.csv", "report.html", "report.md", "results.json", "summary.json", "summary.txt"}, names); diff != "" {
 		t.Errorf("files -want +got:\n%s", diff)
 	}
 	var b bytes.Buffer

@@ -73,7 +73,7 @@ func (s *shrinking) finish(ctx context.Context, how string) (repeat.Tally, error
 	return r.tally, errors.Join(verifyErr, r.print(files))
 }
 
-// keepOutput copies the user's files that the result is about to replace, and empties them. New ones are no more open
+// keepOutput copies the user's files that the result is about to replace, and empties them. They become no more open
 // than the files that they are made from.
 func (s *shrinking) keepOutput() error {
 	if s.Output == "" || s.Output == "-" {
@@ -84,8 +84,7 @@ func (s *shrinking) keepOutput() error {
 		paths = append(paths, expectedBeside(s.Output))
 	}
 	for _, path := range paths {
-		mode := 0o666 & userfile.Audience(filepath.Dir(path), s.plan.Path, s.plan.ExpectedPath)
-		kept, err := userfile.File{Path: path, Mode: mode}.Replace(nil)
+		kept, err := userfile.File{Path: path, Mode: 0o666, Sources: []string{s.plan.Path, s.plan.ExpectedPath}}.Replace(nil)
 		if err != nil {
 			return fmt.Errorf("%s cannot be written: %w", path, err)
 		}

@@ -30,7 +30,7 @@ func TestPublishKeepsOnlyWhatAPersonHasChanged(t *testing.T) {
 		if step.content != "" {
 			write = Writing([]byte(step.content))
 		}
-		notes, err := Publish(dir, Output{Name: "book.csv", Write: write, Table: true})
+		notes, err := Publish(dir, Output{Name: "book.csv", Write: write})
 		if got, _ := os.ReadFile(path); err != nil || string(got) != step.content || (notes == nil) != (step.copy == "") {
 			t.Fatalf("%v: the file has %q; %q, %v", step, got, notes, err)
 		}

@@ -41,6 +41,6 @@ func Gradescope(g *score.Grade, s *suite.Suite, dir, path string) error {
 		return err
 	}
 	isKept := func([]byte) bool { return true } // by the command, before its first writing
-	_, err := disk.Update(userfile.File{Path: path, Mode: disk.Private, Expendable: isKept}, text.Bytes())
+	_, err := disk.Update(userfile.File{Path: path, Mode: disk.Private, Private: true, Expendable: isKept}, text.Bytes())
 	return err
 }

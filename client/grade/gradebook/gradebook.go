@@ -32,11 +32,11 @@ func (c *Class) Write() error {
 	c.Board = c.Suite.Leaderboard.Rank(c.All())
 	rosterErr := c.WriteRoster() // first, because it may tell who is late
 	files := []disk.Output{
-		{Name: GradebookFile, Write: c.writeGradebook, Table: true},
+		{Name: GradebookFile, Write: c.writeGradebook},
 		{Name: ClassPageFile, Write: c.Overview().WritePage},
 	}
 	if c.Board != nil {
-		files = append(files, disk.Output{Name: LeaderboardFile, Write: func(w io.Writer) error { return writeBoard(c.Board, w) }, Table: true})
+		files = append(files, disk.Output{Name: LeaderboardFile, Write: func(w io.Writer) error { return writeBoard(c.Board, w) }})
 	}
 	return errors.Join(rosterErr, c.publish(files...))
 }

@@ -24,7 +24,7 @@ import (
 )
 
 func (c *Class) writeWorkbook() error {
-	return c.publish(disk.Output{Name: WorkbookFile, Write: c.Overview().WriteWorkbook, Table: true})
+	return c.publish(disk.Output{Name: WorkbookFile, Write: c.Overview().WriteWorkbook})
 }
 
 // Overview converts the class for its page and its workbook.

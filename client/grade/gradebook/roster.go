@@ -20,6 +20,7 @@ import (
 	"paxbank/client/input/legacy"
 	"paxbank/client/input/plan"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/userfile"
 	"paxbank/internal/textfile"
 )
 
@@ -88,7 +89,7 @@ func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) err
 			const format = "the roster of this class is not UTF-8, and is read as Windows-1252; if names are garbled, save %s as CSV UTF-8 and name it with --roster"
 			r.notes = append(r.notes, fmt.Sprintf(format, disk.Shown(r.Export)))
 		}
-		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) && !disk.ReadWritten(c.Dir).Has(RosterFile, now) {
+		if now, err := plan.ReadFile(r.Export, roster.MaxBytes); err == nil && !bytes.Equal(now, r.data) && !userfile.ReadWritten(c.Dir).Has(RosterFile, now) {
 			r.notes = append(r.notes, fmt.Sprintf("%s has changed, and is not read again unless --roster names it", disk.Shown(r.Export)))
 		}
 	default:
@@ -109,7 +110,7 @@ func (c *Class) WriteRoster() (err error) {
 		return nil
 	}
 	if r.filled, err = r.parse(c.Suite); err != nil {
-		return errors.Join(err, c.publish(disk.Output{Name: RosterFile, Table: true}, disk.Output{Name: UploadFile, Table: true}))
+		return errors.Join(err, c.publish(disk.Output{Name: RosterFile}, disk.Output{Name: UploadFile}))
 	}
 	r.matches = r.filled.Fill(c.forRoster(), roster.Attempts(c.Suite.Attempts), r.confirmations)
 	c.markStale(r.matches)
@@ -118,9 +119,9 @@ func (c *Class) WriteRoster() (err error) {
 		upload = nil
 	}
 	err = c.publish(
-		disk.Output{Name: RosterFile, Write: r.filled.Write, Table: true},
-		disk.Output{Name: UploadFile, Write: upload, Table: true},
-		disk.Output{Name: MatchesFile, Write: r.writeMatches, Table: true})
+		disk.Output{Name: RosterFile, Write: r.filled.Write},
+		disk.Output{Name: UploadFile, Write: upload},
+		disk.Output{Name: MatchesFile, Write: r.writeMatches})
 	return errors.Join(err,
 		disk.Replace(filepath.Join(c.Dir, rosterStateFile), disk.Private, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) }))
 }

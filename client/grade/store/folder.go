@@ -10,19 +10,25 @@ import (
 
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/score"
+	"paxbank/client/report"
 )
 
 // AsideDir, in the results of a submission, has the runs that cannot be in their section's directory, and work in
 // progress. Tidy removes from it what the grade does not name.
 const AsideDir = "aside"
 
+// KeptDir, in the results of a submission, has the files that a person had added or changed in runs that are gone.
+const KeptDir = "kept"
+
 // Folder has the results of one submission. Writing grade.json is the one step by which they change: runs are written
 // before it names them, and removed only after it has ceased to. So a kill leaves the old results or the new ones.
 type Folder struct {
 	Dir string
-	// stored are the directories that the grade on the disk names, and logs that only it needs.
-	stored []string
-	aside  int // the last number that was given out
+	// Rescued is the number of files that have gone to KeptDir.
+	Rescued int
+	// stored are the directories that the grade on the disk names, and obsolete the logs that only it needs.
+	stored, obsolete []string
+	aside            int // the last number that was given out
 }
 
 // OpenFolder returns the folder in a directory, which need not exist, and its grade or nil.
@@ -66,15 +72,42 @@ func directories(g *score.Grade) (dirs []string) {
 }
 
 // Save stores a grade, and then removes the runs that it no longer names.
-func (f *Folder) Save(g *score.Grade) (err error) {
+func (f *Folder) Save(g *score.Grade) error {
+	named := directories(g)
+	for _, dir := range f.stored {
+		if slices.Contains(named, dir) {
+			continue
+		}
+		if err := f.rescue(dir); err != nil {
+			return err
+		}
+	}
+	return f.commit(g)
+}
+
+// rescue copies a person's files out of runs that are about to be removed.
+func (f *Folder) rescue(dir string) error {
+	if _, err := os.Lstat(f.Path(dir)); err != nil {
+		return nil
+	}
+	to := f.Path(path.Join(KeptDir, dir))
+	return disk.Change(to, func() error {
+		count, err := report.Rescue(f.Path(dir), to)
+		f.Rescued += count
+		return err
+	})
+}
+
+// commit is Save for runs of which nothing is lost.
+func (f *Folder) commit(g *score.Grade) (err error) {
 	if err := disk.MakeDir(f.Dir); err != nil {
 		return err
 	}
 	if err := Write(g, f.Dir); err != nil {
 		return err
 	}
-	before := f.stored
-	f.stored = directories(g)
+	before := slices.Concat(f.stored, f.obsolete)
+	f.stored, f.obsolete = directories(g), nil
 	for _, dir := range before {
 		if !slices.Contains(f.stored, dir) {
 			err = errors.Join(err, disk.RemoveAll(f.Path(dir)))
@@ -88,6 +121,9 @@ func (f *Folder) Place(home string) (dir string, err error) {
 	dir = home
 	if slices.Contains(f.stored, home) {
 		dir = f.Aside()
+	}
+	if err := f.rescue(dir); err != nil {
+		return "", err
 	}
 	return dir, disk.RemoveAll(f.Path(dir))
 }
@@ -136,6 +172,9 @@ func (f *Folder) move(g *score.Grade, target func(i int, dir string) string) err
 		if from == "" || from == to {
 			continue
 		}
+		if err := f.rescue(to); err != nil {
+			return err
+		}
 		if err := disk.Duplicate(f.Path(from), f.Path(to)); err != nil {
 			return err
 		}
@@ -145,7 +184,7 @@ func (f *Folder) move(g *score.Grade, target func(i int, dir string) string) err
 	if !moved {
 		return nil
 	}
-	return f.Save(g)
+	return f.commit(g)
 }
 
 // Sweep removes from AsideDir what no result names.
@@ -184,6 +223,6 @@ func (f *Folder) TakeLogs(from string, names ...string) error {
 			return err
 		}
 	}
-	f.stored = append(f.stored, obsolete...)
+	f.obsolete = append(f.obsolete, obsolete...)
 	return nil
 }

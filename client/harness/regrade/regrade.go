@@ -30,6 +30,7 @@ import (
 	"paxbank/client/report"
 	"paxbank/client/support/invoked"
 	"paxbank/client/support/textfmt"
+	"paxbank/client/support/userfile"
 	"paxbank/internal/trace"
 )
 
@@ -48,6 +49,7 @@ type Regrade struct {
 
 	rows     []testset.Expectation // that Verdicts are made with
 	expected []byte                // content of an expected file that replaces the recorded one, or nil
+	source   string                // the expected file that the user has named, or ""
 }
 
 // Open reads the run in dir and checks it against the named expected file, or against
@@ -61,6 +63,7 @@ func Open(dir, expected string) (*Regrade, error) {
 	if err != nil {
 		return nil, err
 	}
+	r.source = expected
 	r.judge(rows)
 	return r, nil
 }
@@ -133,8 +136,11 @@ func (r *Regrade) ExitCode() int {
 
 // Write stores the new verdict in the directory. It keeps the old version of each file
 // that changes under another name, such as summary.1.json, and returns these names. The
-// history stays unchanged.
+// history stays unchanged. The directory becomes no more open than a new expected file.
 func (r *Regrade) Write() (kept []string, err error) {
+	if err := userfile.Restrict(r.Dir, r.source); err != nil {
+		return nil, fmt.Errorf("%s cannot be closed to those who may not read %s: %w", r.Dir, r.source, textfmt.Reason(err))
+	}
 	extra := map[string][]byte{}
 	if r.expected != nil {
 		extra[plan.ExpectedInput] = r.expected

@@ -41,6 +41,30 @@ func Audience(dir string, sources ...string) fs.FileMode {
 	return allowed
 }
 
+// audienceOfExisting is Audience for a file or directory that may have another group than a new one would.
+func audienceOfExisting(path string, info fs.FileInfo, sources []string) fs.FileMode {
+	dir := filepath.Dir(resolve(path))
+	allowed := Audience(dir, sources...)
+	home, err := os.Stat(dir)
+	if err == nil && allowed != fs.ModePerm && !sharesGroup(info, home) {
+		allowed &^= ofGroup
+	}
+	return allowed
+}
+
+// Restrict closes a directory to those who cannot read the files whose content it is about to get.
+func Restrict(dir string, sources ...string) error {
+	info, err := os.Stat(dir)
+	if err != nil {
+		return err
+	}
+	excess := info.Mode().Perm() &^ audienceOfExisting(dir, info, sources)
+	if excess == 0 {
+		return nil
+	}
+	return os.Chmod(dir, info.Mode()&^excess)
+}
+
 // admitted returns the bits of those who have a right to a file. The group is that of new files in home.
 func admitted(file fs.FileInfo, right fs.FileMode, home fs.FileInfo) fs.FileMode {
 	switch granted := file.Mode() & right; {

@@ -21,6 +21,10 @@ type File struct {
 	Path string
 	// Mode is that of a new file, before the umask. An existing file keeps its own.
 	Mode fs.FileMode
+	// Sources are the files that the content is made from. The file, new or not, is closed to those who cannot read them.
+	Sources []string
+	// Private closes it to the users outside its group, also if it exists.
+	Private bool
 	// Expendable reports whether an old content needs no copy, as when paxbank has written it. nil keeps every one.
 	Expendable func(old []byte) bool
 	// CopyName returns the nth path to try for a copy, from 1 on. nil is NAME.N.EXTENSION beside the file.
@@ -28,7 +32,8 @@ type File struct {
 }
 
 // Replace gives the file a new content, and returns the path of the copy of the old one, or "". After an error or a
-// kill, the file has its old bytes or all the new ones. Its mode, its group and a symbolic link to it stay.
+// kill, the file has its old bytes or all the new ones. Its group and a symbolic link to it stay, and so does
+// its mode, as far as the content allows.
 func (f File) Replace(content []byte) (kept string, err error) {
 	old, err := os.Stat(f.Path)
 	exists := err == nil
@@ -40,9 +45,13 @@ func (f File) Replace(content []byte) (kept string, err error) {
 		return "", err
 	}
 	if !exists {
-		return "", atomicfile.WriteBytes(f.Path, f.Mode, content)
+		return "", atomicfile.WriteBytes(f.Path, f.Mode&Audience(filepath.Dir(f.Path), f.Sources...), content)
 	}
-	return kept, writeLike(target(f.Path), old, old.Mode(), content)
+	mode := old.Mode() & audienceOfExisting(f.Path, old, f.Sources)
+	if f.Private {
+		mode &^= ofOthers
+	}
+	return kept, writeLike(target(f.Path), old, mode, content)
 }
 
 // Keep is the first half of Replace, for a file that is about to be removed or to be written many times.
@@ -50,12 +59,12 @@ func (f File) Keep() (kept string, err error) {
 	return f.keep(func([]byte) bool { return false })
 }
 
-// Create writes a new file. If the path is taken, the error is fs.ErrExist.
-func Create(path string, mode fs.FileMode, content []byte) error {
+// Create writes a new file, which is no more open than its sources. If the path is taken, the error is fs.ErrExist.
+func Create(path string, mode fs.FileMode, content []byte, sources ...string) error {
 	if _, err := os.Lstat(path); err == nil {
 		return &fs.PathError{Op: "create", Path: path, Err: fs.ErrExist}
 	}
-	return atomicfile.WriteBytes(path, mode, content)
+	return atomicfile.WriteBytes(path, mode&Audience(filepath.Dir(path), sources...), content)
 }
 
 // Note tells the user of a copy.
@@ -116,8 +125,18 @@ func (f File) copyName(n int) string {
 	if f.CopyName != nil {
 		return f.CopyName(n)
 	}
-	extension := filepath.Ext(f.Path)
-	return fmt.Sprintf("%s.%d%s", strings.TrimSuffix(f.Path, extension), n, extension)
+	return Numbered(f.Path)(n + 1)
+}
+
+// Numbered is a CopyName that gives a path, and then NAME.1.EXTENSION and so on beside it.
+func Numbered(path string) func(n int) string {
+	extension := filepath.Ext(path)
+	return func(n int) string {
+		if n == 1 {
+			return path
+		}
+		return fmt.Sprintf("%s.%d%s", strings.TrimSuffix(path, extension), n-1, extension)
+	}
 }
 
 // target returns the file to which a symbolic link leads, or else the path.
