@@ -194,6 +194,14 @@ func TestAnEndingIsTriedAgainWithOtherTools(t *testing.T) {
 	expectGrade(t, k.play(""), "bob", 2, "")
 }
 
+func TestAnEndingWithoutPointsIsListedOnce(t *testing.T) {
+	page := testenv.ReadFile(t, newPlayed(t).play("eee").Dir, gradebook.ClassPageFile)
+	looks, _, _ := strings.Cut(page, `<section id="sets">`)
+	if strings.Count(looks, ">ann</a>") != 1 || !strings.Contains(looks, "ended with: OSError: no ledgerfmt (1)") || !strings.Contains(looks, "(score 0)") {
+		t.Errorf("want ann once, with her ending and her score:\n%s", looks)
+	}
+}
+
 func TestCertainPoints(t *testing.T) {
 	k := newPlayed(t)
 	k.add("wrong", gradetest.Files{"bank.py": "wrong"})

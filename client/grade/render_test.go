@@ -106,6 +106,10 @@ func TestStudentFilesKeepSecrets(t *testing.T) {
 			t.Errorf("%s, which staff read, shows only %q", name, found)
 		}
 	}
+	marks := []string{"For staff only", "hidden sets", `href="../../` + gradebook.ClassPageFile + `"`}
+	if found := shows(t, filepath.Join(dir, feedback.StaffFile), marks); len(found) != len(marks) {
+		t.Errorf("%s has only %q of %q", feedback.StaffFile, found, marks)
+	}
 	// Gradescope shows the text of a visible section to students.
 	if found := shows(t, filepath.Join(dir, report.GradescopeFile), []string{"71005"}); len(found) > 0 {
 		t.Errorf("%s shows commands that the suite hides", report.GradescopeFile)

@@ -48,6 +48,8 @@ type Grade struct {
 	Note string
 	// ForStudents leaves out advice that only staff can follow.
 	ForStudents bool
+	// ClassPage is the URL of the class page. Only the page for staff has it, which then says that it is not for students.
+	ClassPage string
 }
 
 // Visibility specifies when students can see a section, as defined by Gradescope.

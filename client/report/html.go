@@ -29,7 +29,7 @@ type (
 		Title, Bank, Score, Tally string
 		Verdict                   result.Verdict // of a run; "" for a graded submission, whose result is its score
 		Viewer                    interactive
-		Note                      string
+		Note, ClassPage           string
 		Mistakes                  []mistake
 		More                      int // mistakes that are not listed
 		NotJudged                 []string
@@ -103,7 +103,7 @@ func writeHTML(w io.Writer, g *Grade, limit int) error {
 func htmlPageOf(g *Grade) *htmlPage {
 	page := &htmlPage{Title: g.title(), Bank: oneLine(g.Bank, maxMessage), NotJudged: g.notJudged(), Note: lines(strings.TrimSpace(g.Note), maxOutput)}
 	page.Score, page.Tally = g.heading()
-	page.ExpectedRows = g.expectedRows()
+	page.ExpectedRows, page.ClassPage = g.expectedRows(), g.ClassPage
 	// A single mistake needs no index: it is the first thing below.
 	if list, more := g.mistakes(); len(list) > 1 {
 		page.Mistakes, page.More = list, more

@@ -22,6 +22,9 @@ import (
 // StaffFile is the full report, including hidden sections.
 const StaffFile = "staff.html"
 
+// classPage leads from the folder of a submission to the page of its class.
+const classPage = "../../class.html"
+
 // Version changes when reports that were written before must not reach students any more.
 const Version = 2
 
@@ -33,11 +36,13 @@ func Write(g *score.Grade, s *suite.Suite, dir string) (notes []string, err erro
 	all := Model(g, s, dir)
 	shown := forStudents(g, s, all)
 	public := visibleOnly(g, s, shown)
+	forStaff := *all
+	forStaff.ClassPage = classPage
 	file := func(name string, write func(io.Writer, *report.Grade) error, model *report.Grade) disk.Output {
 		return disk.Output{Name: name, Write: func(w io.Writer) error { return write(w, model) }}
 	}
 	return disk.Publish(dir,
-		file(report.GradescopeFile, report.Gradescope, shown), file(StaffFile, report.HTML, all),
+		file(report.GradescopeFile, report.Gradescope, shown), file(StaffFile, report.HTML, &forStaff),
 		file(report.HTMLFile, report.HTML, public), file(report.MarkdownFile, report.Markdown, public),
 		file(report.JUnitFile, report.JUnit, public))
 }

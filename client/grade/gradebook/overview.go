@@ -63,6 +63,9 @@ func (c *Class) Overview() *overview.Class {
 		}
 		row.Stale, row.Doubts = g.Score != nil && g.Stale() != "", slices.Concat(failedTwice(g), doubts(g), doubtfulLosses(g), notSearched(g))
 		attention := Attention(g)
+		if attention == noPoints && doubtfulLosses(g) != nil { // it is listed with what may have cost them
+			attention = score.Review{}
+		}
 		if unaskedConsole(c.Suite, g) {
 			attention, row.Notices = cmp.Or(attention, ReadsHiddenSets), append(row.Notices, ReadsHiddenSets.Cause)
 		}
@@ -315,12 +318,14 @@ func Attention(g *score.Grade) score.Review {
 	case g.Changes() != nil:
 		return score.Review{Cause: g.Stale(), Next: "Name the submission to grade it again."}
 	case *g.Score == 0 && g.Max > 0 && g.Adjustments == nil:
-		return score.Review{Cause: "no points", Next: "Check that the cause is the student's."}
+		return noPoints
 	case runAgain(g) != "" && !lostNothing(g):
 		return score.Review{Cause: "lost points on a busy machine", Next: "If in doubt, grade it with --again on an idle machine."}
 	}
 	return score.Review{}
 }
+
+var noPoints = score.Review{Cause: "no points", Next: "Check that the cause is the student's."}
 
 // ReadsHiddenSets asks staff whether submissions may bring their own console.
 var ReadsHiddenSets = score.Review{Cause: "it brings its own console to hidden test sets", Next: "A program that only reads the file and prints balances can pass. Read its source, then set `own_console` in the suite."}

@@ -48,15 +48,31 @@ func Mentioned(text string) bool {
 	return errorWords.MatchString(text) || strings.Contains(text, "panic")
 }
 
-// Last returns the last line of an output that speaks of an error, or else its last line.
-func Last(output string) (last string) {
+var (
+	// logTime matches the time with which loggers begin a line: "2027/01/05 13:38:06 ", "[13:38:06.120] ",
+	// "time=2027-01-05T13:38:06Z ".
+	logTime = regexp.MustCompile(`(?:time=)?["\[]?\b(?:\d{4}[/-]\d\d[/-]\d\d[ T])?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?["\]]?\s+(?:- )?`)
+	// goFatal matches a line of Go's package log at the end of an output, as log.Fatal leaves it. go run adds the status.
+	goFatal = regexp.MustCompile(`(.*\d{4}/\d\d/\d\d \d\d:\d\d:\d\d.*)(?:\s+exit status 1)?\s*$`)
+)
+
+// Last returns the line with which a program has most likely ended, without the time at which it was logged. That is the
+// message of log.Fatal, or the last line that speaks of an error, or else the last line.
+func Last(output string) string {
+	line := cmp.Or(group(goFatal, output), lastError(output))
+	return cmp.Or(strings.TrimSpace(logTime.ReplaceAllString(line, "")), "no output")
+}
+
+// lastError returns the last line of an output that speaks of an error, or else its last line.
+func lastError(output string) (last string) {
 	for _, line := range slices.Backward(strings.Split(output, "\n")) {
 		line = strings.TrimSpace(line)
 		isStackFrame := strings.HasPrefix(line, "at ")
-		if strings.HasPrefix(line, "panic:") || errorWords.MatchString(line) && !isStackFrame {
+		namesError := errorWords.MatchString(line) && !isStackFrame
+		if strings.HasPrefix(line, "panic:") || namesError {
 			return line
 		}
 		last = cmp.Or(last, line)
 	}
-	return cmp.Or(last, "no output")
+	return last
 }

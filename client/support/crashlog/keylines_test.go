@@ -18,3 +18,22 @@ func TestKeyLinesAreTheFirstErrorAndTheLastLine(t *testing.T) {
 		}
 	}
 }
+
+func TestLastIsTheMessageWithoutItsTime(t *testing.T) {
+	const retry = "2027/01/05 13:38:05 failed to dial n2\n"
+	for output, want := range map[string]string{
+		"2027/01/05 13:38:06 open config.json: no such file or directory\n": "open config.json: no such file or directory",
+		retry + "2027/01/05 13:38:06.123456 address in use\n":               "address in use",
+		retry + "2027/01/05 13:38:06 bad flag\nexit status 1\n":             "bad flag",
+		retry + "[n1] 2027/01/05 13:38:06 main.go:7: bad flag":              "[n1] main.go:7: bad flag",
+		retry + "panic: no leader\n\ngoroutine 1 [running]:\n":              "panic: no leader",
+		"2027-01-05 13:38:06,120 - ERROR - no leader\nbye\n":                "ERROR - no leader",
+		"time=2027-01-05T13:38:06.120+01:00 level=ERROR msg=bye\n":          "level=ERROR msg=bye",
+		"[13:38:06] cannot bind 127.0.0.1:9001\n":                           "cannot bind 127.0.0.1:9001",
+		"\n": "no output",
+	} {
+		if got := Last(output); got != want {
+			t.Errorf("%q: got %q, want %q", output, got, want)
+		}
+	}
+}

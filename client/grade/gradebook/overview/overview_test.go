@@ -73,7 +73,7 @@ func TestPage(t *testing.T) {
 	root, dir := testenv.ModuleRoot(t), t.TempDir()
 	browser.Find(t, root)
 	pages := map[string]string{"report.html": "<title>the report</title>"}
-	for _, n := range []int{10, 600} {
+	for _, n := range []int{10, 100, 600} {
 		var page strings.Builder
 		if err := class(n).WritePage(&page); err != nil {
 			t.Fatal(err)

@@ -11,10 +11,14 @@ import (
 	"sync"
 
 	"paxbank/client/report"
+	"paxbank/internal/viewer"
 )
 
 //go:embed page.html.tmpl
 var pageText string
+
+//go:embed table.js
+var tableScript string
 
 var pageTemplate = sync.OnceValue(func() *template.Template {
 	marks := map[string]string{"pass": "✓", "fail": "✗", "unknown": "?"}
@@ -124,16 +128,37 @@ func byFirstMistake(s *Submission) group {
 	return group{Title: "not run", key: "not run", rank: 1}
 }
 
-// WritePage writes one HTML file that needs no script and no network.
+// row is a submission in the table. Mistake is the position of its group among the first mistakes.
+type row struct {
+	*Submission
+	Mistake int
+}
+
+// rows returns the submissions in their own order. Each is in one of the groups.
+func (c *Class) rows(mistakes []*group) (rows []row) {
+	for i := range c.Submissions {
+		s := &c.Submissions[i]
+		hasIt := func(g *group) bool { return slices.Contains(g.Members, s) }
+		rows = append(rows, row{s, slices.IndexFunc(mistakes, hasIt)})
+	}
+	return rows
+}
+
+// WritePage writes one HTML file that needs no network. Its script only sorts and filters the table.
 func (c *Class) WritePage(w io.Writer) error {
 	page := struct {
 		*Class
 		Attention, Mistakes []*group
 		Doubted             []doubtGroup
 		Passed              []int // by column of sets
-		Scored, Columns     int
+		Rows                []row
+		Scored              int
+		Script              template.JS
+		ScriptSource        string
 		Mean, Median        *float64
 	}{Class: c, Attention: c.groupBy(byAttention), Mistakes: c.groupBy(byFirstMistake), Doubted: c.byDoubt()}
+	page.Rows = c.rows(page.Mistakes)
+	page.Script, page.ScriptSource = template.JS(tableScript), viewer.SourceOf(tableScript)
 	for i, section := range c.Sections {
 		passed := make([]int, len(section.Sets))
 		for _, s := range c.Submissions {
@@ -145,7 +170,6 @@ func (c *Class) WritePage(w io.Writer) error {
 		}
 		page.Passed = append(page.Passed, passed...)
 	}
-	page.Columns = len(page.Passed) + 3 // name, score, note
 	var scores []float64
 	for _, s := range c.Submissions {
 		if s.Score != nil {

@@ -1,17 +1,52 @@
 // Run by TestPage, which writes the pages.
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
-import {accessible, browse, phone, wide} from '../../../../../../internal/viewer/browser/browse.mjs';
+import {accessible, browse, phone, wide} from '../../../../../internal/viewer/browser/browse.mjs';
 
 test('a class of 600 starts with what needs a look, and leads to the reports', () => browse('600.html', wide, '', 'table', async page => {
   assert.match(await page.locator('section').first().innerText(), /a dependency is missing \(60\)\. Grade again with --fetch/);
   assert.ok((await page.locator('thead').boundingBox()).y < wide.viewport.height);
-  assert.deepEqual(await page.locator('[scope=rowgroup]').allInnerTexts(), ['money was lost (180)', 'not run (60)', 'every set passed (360)']);
+  assert.deepEqual(await page.locator('#sets > details > summary').allInnerTexts(), ['money was lost (180)', 'not run (60)', 'every set passed (360)']);
   assert.equal(await page.locator('tbody [scope=row] a').count(), 600);
   assert.deepEqual((await page.locator('thead td').allInnerTexts()).slice(1, 3), ['540', '360']);
   assert.equal(await page.locator('img').count(), 0);
   await page.locator('.fail a').last().click();
   await page.waitForURL(/report.html#section-0$/);
+}));
+
+const column = (page, n) => page.locator(`tbody tr:visible > :nth-child(${n})`).allInnerTexts();
+
+test('a student is found by name, by score and by mistake', () => browse('100.html', wide, '', 'table', async page => {
+  await page.getByLabel('Name').fill('MULLER');
+  assert.deepEqual(await column(page, 1), ['Müller 王']);
+  await page.locator('tbody tr:visible th a').click();
+  await page.goBack();
+  assert.deepEqual(await column(page, 1), ['Müller 王'], 'after a look at the report');
+  await page.getByLabel('Name').fill('');
+  await page.getByLabel('to', {exact: true}).fill('9.17');
+  assert.deepEqual(await column(page, 2), Array(30).fill('9.17'), 'no score is not a low score');
+  await page.getByLabel('to', {exact: true}).fill('');
+  await page.getByLabel('Score from').fill('9.5');
+  assert.equal(await page.locator('#shown').innerText(), '60 of 100 shown');
+  await page.getByLabel('Score from').fill('');
+  await page.getByLabel('First mistake').selectOption({label: 'not run'});
+  assert.deepEqual(await column(page, 2), Array(10).fill('–'));
+}));
+
+test('the table is sorted by a click on a heading', () => browse('100.html', wide, '', 'table', async page => {
+  const distinct = async n => [...new Set(await column(page, n))], sortBy = name => page.getByRole('button', {name}).click();
+  assert.deepEqual((await column(page, 1)).slice(-94, -89), ['student-6', 'student-7', 'student-8', 'student-9', 'student-10']);
+  await sortBy('Score');
+  assert.deepEqual(await distinct(2), ['9.17', '10', '–']);
+  await sortBy('Score');
+  assert.deepEqual(await distinct(2), ['10', '9.17', '–']);
+  await sortBy('First mistake');
+  assert.deepEqual(await distinct(15), ['money was lost', 'not run', 'every set passed']);
+}));
+
+test('without JavaScript the table is whole, and offers nothing that does not work', () => browse('100.html', {...wide, javaScriptEnabled: false}, '', 'table', async page => {
+  assert.equal((await column(page, 1)).length, 100);
+  assert.equal(await page.locator('input:visible, select:visible, button').count(), 0);
 }));
 
 for (const [name, options] of Object.entries({wide, 'dark phone': {...phone, colorScheme: 'dark'}})) {
