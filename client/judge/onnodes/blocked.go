@@ -39,6 +39,10 @@ func (ev *Evidence) MayStayLocked(item int64) bool {
 // MayStayPrepared reports whether a prepare entry in a cluster's log may stay undecided. The entry need not be a call
 // of this set: it may be from an earlier set, or belong to a move.
 func (ev *Evidence) MayStayPrepared(cluster int, entry record.LogRow) bool {
+	if entry.Kind == "move" {
+		return mayKeepMovePrepared(ev, cluster, &entry)
+	}
+
 	transfer := blocking.Transfer{Sender: entry.From, Receiver: entry.To, Coordinator: cluster, Participant: cluster}
 
 	var otherItemExists bool
@@ -48,6 +52,17 @@ func (ev *Evidence) MayStayPrepared(cluster int, entry record.LogRow) bool {
 		transfer.Coordinator, otherItemExists = ev.Index.OwnerAtEnd(entry.From)
 	}
 	return otherItemExists && ev.unfinished().atEnd.Allowed(cluster, transfer).Prepared
+}
+
+// mayKeepMovePrepared is MayStayPrepared for the entry of a move. Such an entry does not name the other cluster, but the
+// request for the move does.
+func mayKeepMovePrepared(ev *Evidence, cluster int, entry *record.LogRow) bool {
+	unfinished := ev.unfinished()
+	return slices.ContainsFunc(unfinished.account.Holders(), func(holder *blocking.Holder) bool {
+		move := holder.Transfer
+		isOfEntry := requestOfEntry(entry) == indexed.Request{Client: move.Client, Timestamp: move.Timestamp}
+		return isOfEntry && unfinished.atEnd.Allowed(cluster, move).Prepared
+	})
 }
 
 // MayHaveMetLock reports whether a call was refused or not answered, and may have waited for a lock that a blocked
