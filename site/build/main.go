@@ -33,9 +33,6 @@ func main() {
 	}
 }
 
-// samples are the test sets of the page, from testsets.
-var samples = []string{"walkthrough", "course", "partitions", "resharding", "levels"}
-
 // start is what the page shows first: a transfer across clusters, in the middle.
 const start = "file=walkthrough&set=1&line=2&t=5.2"
 
@@ -172,7 +169,7 @@ func (b *builder) planted() {
 // page writes the page with its data, and what it loads.
 func (b *builder) page() {
 	data := page.Data{Bugs: bugs.All, Variable: mutants.Env, Start: start}
-	for _, name := range samples {
+	for _, name := range page.Samples {
 		s := page.Sample{Name: name, Text: string(b.read(filepath.Join("testsets", name+".csv")))}
 		if bank, err := os.ReadFile(filepath.Join("testsets", name+".yaml")); err == nil {
 			s.Bank = string(bank)

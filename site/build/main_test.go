@@ -14,6 +14,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/internal/testenv"
 	"paxbank/internal/viewer/browser"
+	"paxbank/site/page"
 )
 
 // TestPage builds the page, serves it below a path like any static web server, and drives it in
@@ -59,7 +60,7 @@ func expected(t *testing.T) []byte {
 		Want   string `json:"want"`
 	}
 	all := map[string][]row{}
-	for _, name := range samples {
+	for _, name := range page.Samples {
 		data, err := os.ReadFile("testsets/" + name + ".expected.csv")
 		if err != nil {
 			t.Fatal(err)

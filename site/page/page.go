@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
@@ -62,6 +61,9 @@ type Data struct {
 	Start string `json:"start"`
 }
 
+// Samples are the names of the page's test sets in the folder testsets.
+var Samples = []string{"walkthrough", "course", "partitions", "resharding", "levels"}
+
 // Sample is a test set to begin with. Bank is its topology; "" is the default bank.
 type Sample struct {
 	Name string `json:"name"`
@@ -73,7 +75,9 @@ type Sample struct {
 type Bug struct {
 	Name  string `json:"name"` // in package mutants
 	Title string `json:"title"`
+	// Text says what the build does wrong in any set, and Story what happens where Link leads.
 	Text  string `json:"text"`
+	Story string `json:"story"`
 	Link  string `json:"link"`
 }
 
@@ -154,17 +158,15 @@ func (r *Reply) play(set *testset.Set, top *topology.Topology, q *Request, shown
 		r.Played = &shown
 		return
 	}
-	judgePlayed(run.Set, opt.Faults, &shown)
+	judgePlayed(run.Set, &shown)
 	r.Played, r.Trace = &shown, run.Trace
 }
 
 // judgePlayed adds the verdict about a set.
-func judgePlayed(set *record.Set, faults []world.Fault, shown *viewer.Set) {
-	if len(faults) > 0 {
-		set = withFaults(set, faults)
-	}
+func judgePlayed(set *record.Set, shown *viewer.Set) {
+	clicked := set.Midflight != nil
 	v := judge.Judge(set, nil)
-	if len(faults) > 0 { // what they leave unknown is not the bank's doing
+	if clicked { // what they leave unknown is not the bank's doing
 		v.Causes = slices.DeleteFunc(v.Causes, func(c result.Cause) bool {
 			return !slices.ContainsFunc(c.Checks, func(i int) bool { return v.Checks[i].Verdict == result.Fail })
 		})
@@ -183,71 +185,8 @@ func judgePlayed(set *record.Set, faults []world.Fault, shown *viewer.Set) {
 	if len(shown.Causes) == 0 && shown.Failed > 0 {
 		c := shown.Checks[0]
 		shown.Causes = []viewer.Cause{{Title: cmp.Or(c.Message, fmt.Sprintf("%s %s: want %s, got %s", c.Check, c.Target, c.Expected, c.Actual)), Nodes: c.Nodes}}
-		if len(faults) > 0 && v.Verdict == result.Unknown {
+		if clicked && v.Verdict == result.Unknown {
 			shown.Causes[0].Title, shown.Causes[0].Evidence = "nothing wrong was seen, but after your faults not all could be checked", c.Message
 		}
 	}
-}
-
-// withFaults returns the record as if the test set contained the faults: each as a fault
-// command after the transfer that was in progress. The outcome of this one is then open, as
-// after a timeout, and what nodes had applied at that moment is not known.
-func withFaults(set *record.Set, faults []world.Fault) *record.Set {
-	out := *set
-	out.Fault, out.IdleReported = setting.Kill, false // so a failed node may have any earlier state
-	out.Calls, out.Set.Commands = slices.Clone(set.Calls), nil
-	out.Events, out.Problems = slices.Clone(set.Events), slices.Clone(set.Problems)
-	for i := range out.Calls {
-		// Resolved after other commands, it may have taken effect after them.
-		if c := &out.Calls[i]; c.Resolved && c.ResolvedAt > c.End {
-			c.Outcome, c.Resolved = outcome.Unknown, false
-		}
-	}
-	faults = slices.Clone(faults)
-	slices.SortStableFunc(faults, func(a, b world.Fault) int { return cmp.Compare(a.At, b.At) })
-	calls, events, batch := 0, 0, 1
-	insert := func(until time.Duration, line int) {
-		for ; len(faults) > 0 && set.Started+faults[0].At < until; faults = faults[1:] {
-			f := faults[0]
-			c := testset.Command{Line: line, Kind: testset.Fail, Node: f.Node, Text: fmt.Sprintf("F(%s)", f.Node)}
-			if f.Live {
-				c.Kind, c.Text = testset.Recover, fmt.Sprintf("R(%s)", f.Node)
-			}
-			out.Set.Commands = append(out.Set.Commands, c)
-			out.Events = slices.Insert(out.Events, events, record.Event{At: set.Started + f.At, Line: line, Kind: record.EventOf(c.Kind), Nodes: []string{f.Node}, Text: c.Text})
-			events++
-			out.Problems = append(out.Problems, record.Problem{Kind: record.NotIdle, Text: "a node failed at any moment"})
-			batch++
-		}
-	}
-	commands := set.Set.Commands
-	for i := 0; i < len(commands); {
-		if c := commands[i]; c.Marker() {
-			insert(set.Events[events-(len(out.Events)-len(set.Events))].At, c.Line)
-			out.Set.Commands = append(out.Set.Commands, c)
-			events++
-			batch++
-			i++
-			continue
-		}
-		n := 1 // commands that may be in progress at the same time
-		for set.Order != setting.Serial && i+n < len(commands) && !commands[i+n].Marker() {
-			n++
-		}
-		insert(out.Calls[calls].Start, commands[i].Line)
-		end := time.Duration(0)
-		for k := range n {
-			call := &out.Calls[calls+k]
-			call.Batch = batch
-			end = max(end, call.End)
-			if slices.ContainsFunc(faults, func(f world.Fault) bool { return set.Started+f.At >= call.Start && set.Started+f.At < call.End }) && call.Outcome != outcome.Unknown {
-				call.Resolved = true
-			}
-		}
-		out.Set.Commands = append(out.Set.Commands, commands[i:i+n]...)
-		insert(end, commands[i+n-1].Line)
-		i, calls = i+n, calls+n
-	}
-	insert(set.Ended+1, set.Set.Line)
-	return &out
 }

@@ -5,11 +5,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"paxbank/client/input/testset"
 	"paxbank/client/judge/result"
-	"paxbank/internal/testenv"
+	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 	"paxbank/internal/viewer"
+	"paxbank/site/world"
 )
 
 func text(t testing.TB, name string) string {
@@ -26,58 +29,25 @@ func blamed(r *Reply) bool {
 	return r.Played.Verdict == string(result.Fail) || slices.ContainsFunc(r.Played.Causes, func(c viewer.Cause) bool { return c.Name != "" })
 }
 
-// While the sender's cluster has no majority, a transfer reaches its deadline. What depends on it is not known.
+// What could not be checked after a click is no pass, and names no mistake.
 func TestUnknownIsNoPass(t *testing.T) {
-	q := Request{Topology: text(t, "walkthrough.yaml"), Set: 1, TestSet: "1,\"(1001, 3001, 10)\",\n,\"(3001, 1001, 55)\",\n,(1001),\n"}
-	q.Faults = []Fault{{Time: 600, Node: "n2"}, {Time: 900, Node: "n1"}, {Time: 1_500_600, Node: "n2", On: true}, {Time: 1_500_900, Node: "n1", On: true}}
-	if r := Answer(&q); r.Played.Verdict != string(result.Unknown) || r.Played.Failed == 0 || blamed(r) {
+	file, err := testset.Parse("t.csv", []byte("1,\"(1, 3001, 1)\",\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	run, err := world.Play(&file.Sets[0], topology.Default(), world.Options{Faults: []world.Fault{{At: time.Millisecond, Node: "n2"}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	run.Set.Nodes = run.Set.Nodes[:8] // the state of n9 is missing
+	r := &Reply{Played: &viewer.Set{}}
+	judgePlayed(run.Set, r.Played)
+	if r.Played.Verdict != string(result.Unknown) || r.Played.Failed == 0 || blamed(r) {
 		t.Errorf("%+v", r.Played)
 	}
-	q.Faults = []Fault{{Time: 600, Node: "n2"}}
-	if r := Answer(&q); r.Played.Verdict != string(result.Pass) {
-		t.Errorf("with one follower failed: %+v", r.Played)
-	}
 }
 
-// A correct bank is never blamed, whatever the user fails and recovers at any moment, also while
-// links are cut.
-func TestCorrectBankIsNotBlamed(t *testing.T) {
-	testenv.Long(t)
-	for name, most := range map[string]int{"course.csv": 16, "partitions.csv": 7, "resharding.csv": 7, "levels.csv": 5} {
-		file := text(t, name)
-		sets := Answer(&Request{TestSet: file}).Sets
-		if len(sets) < most {
-			t.Fatalf("%s: %d sets", name, len(sets))
-		}
-		for i := range sets {
-			q := Request{TestSet: file, Set: i + 1}
-			whole := Answer(&q)
-			if whole.Played == nil || whole.Played.Verdict != string(result.Pass) {
-				t.Fatalf("%s, set %d: %+v", name, i+1, whole.Played)
-			}
-			// Every node fails once, and every second one comes back.
-			end := whole.Trace.End
-			for k, node := range []string{"n1", "n5", "n4"} {
-				for part := int64(1); part < 3; part++ {
-					q.Faults = []Fault{{Time: end * part / 4, Node: node}}
-					if k%2 == 0 {
-						q.Faults = append(q.Faults, Fault{Time: end*part/4 + 700_000, Node: node, On: true})
-					}
-					r := Answer(&q)
-					if blamed(r) {
-						t.Errorf("%s, set %d with %+v: %s %+v", name, i+1, q.Faults, r.Played.Verdict, r.Played.Causes)
-					}
-					named := slices.ContainsFunc(whole.Trace.Commands, func(c trace.Command) bool { return slices.Contains(c.Nodes, node) })
-					if !named && !slices.ContainsFunc(r.Trace.Events, func(e trace.Event) bool { return e.Kind == trace.Live }) && slices.Contains(r.Trace.Live, node) {
-						t.Errorf("%s, set %d with %+v: the fault is missing", name, i+1, q.Faults)
-					}
-				}
-			}
-		}
-	}
-}
-
-// The same with all commands at once, which then wait for each other's locks.
+// Commands that are sent at once wait for each other's locks.
 func TestTogether(t *testing.T) {
 	course, waited := text(t, "course.csv"), false
 	for i := range Answer(&Request{TestSet: course}).Sets {

@@ -3,10 +3,12 @@ import {App, type Place, type Source} from '../../internal/viewer/src/app';
 import {duration, esc} from '../../internal/viewer/src/text';
 import type {Trace} from '../../internal/viewer/src/types.gen';
 import {Core} from './core';
-import {read, write, type State} from './state';
+import {read, sameRun, write, type State} from './state';
 import type {Bug, Data, Fault, Problem, Reply} from './types.gen';
 
 const find = <T extends HTMLElement>(id: string): T => document.getElementById(id) as T;
+
+const linkTo = (bug: Bug): string => `#${bug.link}&bug=${encodeURIComponent(bug.name)}`;
 
 /** Waits until nothing more comes for a while. */
 function later(pause: number, f: () => void): () => void {
@@ -28,13 +30,14 @@ class Site {
   private core: Core;
   private running = ''; // the planted bug of the core
   private runs = 0;
-  private readonly faults = new Map<string, Fault[]>(); // by set
+  private readonly examples = new Map<string, State>(); // where each planted bug shows
+  private own: State | undefined; // the visitor's edited test set, while another one is shown
   private readonly traces = new Map<string, Trace>(); // of the sets that were played, by number
   private written = '';
 
   constructor(private readonly data: Data) {
     const first = data.samples[0]!;
-    this.state = {file: first.name, text: first.text, bank: first.bank ?? '', bug: '', together: false, set: '', faults: []};
+    this.state = {file: first.name, text: first.text, bank: first.bank ?? '', bug: '', together: false, set: '', faults: {}};
     this.core = this.server('');
     this.file.innerHTML = data.samples.map(s => `<option value="${esc(s.name)}">${esc(s.name)}.csv</option>`).join('') + '<option value="" hidden>your own</option>';
     this.bugs.innerHTML = '<option value="">no planted bug</option>' + data.bugs.map(b => `<option value="${esc(b.name)}">${esc(b.title)}</option>`).join('');
@@ -59,23 +62,42 @@ class Site {
 
   // ---- running ----
 
-  /** Shows what an address says. */
-  async open(hash: string): Promise<void> {
+  async start(hash: string): Promise<void> {
+    for (const bug of this.data.bugs) this.examples.set(bug.name, await this.stateAt(bug.link));
+    await this.open(hash);
+  }
+
+  private async stateAt(hash: string): Promise<State> {
     const wanted = await read(hash), sample = this.data.samples.find(s => s.name === wanted.file) ?? this.data.samples[0]!;
     const own = wanted.file === '' && !!wanted.text;
-    this.state = {
+    return {
       file: own ? '' : sample.name, text: own ? wanted.text! : sample.text, bank: own ? wanted.bank ?? '' : sample.bank ?? '',
-      bug: this.data.bugs.some(b => b.name === wanted.bug) ? wanted.bug! : '', together: wanted.together ?? false, set: wanted.set ?? '', line: wanted.line, t: wanted.t, faults: wanted.faults ?? [],
+      bug: this.data.bugs.some(b => b.name === wanted.bug) ? wanted.bug! : '', together: wanted.together ?? false, set: wanted.set ?? '', line: wanted.line, t: wanted.t, faults: wanted.faults ?? {},
     };
-    this.faults.clear();
-    if (this.state.set) this.faults.set(this.state.set, this.state.faults);
-    this.text.value = this.state.text;
-    this.bank.value = this.state.bank;
+  }
+
+  /** Shows what an address says. */
+  private async open(hash: string): Promise<void> { await this.show(await this.stateAt(hash)); }
+
+  private async show(state: State): Promise<void> {
+    if (this.hasWork && this.state.file === '') this.own = this.state;
+    this.state = state;
+    this.text.value = state.text;
+    this.bank.value = state.bank;
     await this.run();
   }
 
+  /** Whether the visitor has edited the test set or clicked a node. */
+  private get hasWork(): boolean {
+    const clicked = Object.values(this.state.faults).some(list => list.length > 0);
+    if ([...this.examples.values()].some(example => sameRun(example, this.state))) return false;
+    return clicked || this.state.file === '';
+  }
+
+  private faultsOf(set: string): Fault[] { return this.state.faults[set] ?? []; }
+
   private ask(set: string): Promise<Reply> {
-    return this.core.ask({testset: this.state.text, topology: this.state.bank, set: Number(set) || 0, together: this.state.together, faults: this.faults.get(set) ?? []});
+    return this.core.ask({testset: this.state.text, topology: this.state.bank, set: Number(set) || 0, together: this.state.together, faults: this.faultsOf(set)});
   }
 
   /** Runs the set that is shown, and then the others. */
@@ -125,15 +147,14 @@ class Site {
 
   /** Fails a node, or brings it back, and shows what happens then. */
   private fault(node: string, on: boolean, t: number): void {
-    const {set} = this.app.place, list = this.faults.get(set) ?? [], at = Math.round(t);
+    const {set} = this.app.place, list = this.faultsOf(set), at = Math.round(t);
     // What was planned for this node later would no longer make sense. A second click takes the first one back.
     const rest = list.filter(f => f.node !== node || f.t < at), back = list.some(f => f.node === node && f.t === at);
     this.change(set, back ? rest : [...rest, {t: at, node, ...(on ? {on} : {})}], !back);
   }
 
   private change(set: string, list: Fault[], play = false): void {
-    this.faults.set(set, list.sort((a, b) => a.t - b.t));
-    this.state = {...this.state, ...this.app.place, faults: list};
+    this.state = {...this.state, ...this.app.place, faults: {...this.state.faults, [set]: list.sort((a, b) => a.t - b.t)}};
     void this.run(play);
     this.address(false);
   }
@@ -147,14 +168,21 @@ class Site {
   }
 
   private controls(): void {
-    const {file, bug} = this.state, list = this.faults.get(this.state.set) ?? [];
+    const {file, bug} = this.state, list = this.faultsOf(this.state.set);
     this.file.value = file;
     this.order.value = this.state.together ? 'together' : '';
     this.bugs.value = bug;
-    find('about').textContent = this.bug?.text ?? '';
+    this.file.querySelector<HTMLElement>('[value=""]')!.hidden = !this.own;
+    find('about').innerHTML = this.bug ? this.about(this.bug) : '';
     find('about').hidden = bug === '';
     find('faults').innerHTML = list.map((f, i) =>
       `<button type="button" data-fault="${i}" class="${f.on ? 'on' : ''}" aria-label="${esc(`${f.node} ${f.on ? 'is back' : 'fails'} ${this.when(f.t)}: remove`)}">${esc(f.node)} ${f.on ? 'is back' : 'fails'} ${esc(this.when(f.t))} <span aria-hidden="true">\u00d7</span></button>`).join('');
+  }
+
+  /** What a planted bug does. Its story is true only of its example. */
+  private about(bug: Bug): string {
+    const example = this.examples.get(bug.name)!, shown = sameRun(example, this.state) && example.set === this.state.set;
+    return `${esc(bug.text)} ${shown ? esc(bug.story) : `Not every set shows that. <a href="${esc(linkTo(bug))}">Show a set that does.</a>`}`;
   }
 
   private say(text: string, wrong = false): void {
@@ -192,7 +220,7 @@ class Site {
 
   private moved(place: Place): void {
     const other = place.set !== this.state.set;
-    this.state = {...this.state, ...place, faults: this.faults.get(place.set) ?? []};
+    this.state = {...this.state, ...place};
     if (other) this.controls();
     this.save();
   }
@@ -208,31 +236,48 @@ class Site {
     });
   }
 
+  /** Takes over what the editor has. It returns whether that is new. */
+  private takeText(): boolean {
+    const {value: text} = this.text, {value: bank} = this.bank, same = this.data.samples.find(s => s.text === text && (s.bank ?? '') === bank);
+    if (text === this.state.text && bank === this.state.bank) return false;
+    this.state = {...this.state, ...this.app.place, file: same?.name ?? '', text, bank};
+    return true;
+  }
+
+  /** Runs the same set in another way. */
+  private vary(change: Partial<State>): void {
+    this.state = {...this.state, ...this.app.place, ...change};
+    this.address(true);
+    void this.run();
+  }
+
   private listen(): void {
     const go = (hash: string) => { history.pushState(null, '', hash); this.written = hash; void this.open(hash); };
-    this.file.addEventListener('change', () => { go(`#file=${encodeURIComponent(this.file.value)}${this.state.bug ? `&bug=${this.state.bug}` : ''}`); });
+    this.file.addEventListener('change', () => {
+      const {bug} = this.state;
+      this.takeText();
+      if (this.file.value) { go(`#file=${encodeURIComponent(this.file.value)}${bug ? `&bug=${bug}` : ''}`); return; }
+      void this.show({...this.own ?? this.state, bug});
+      this.address(true);
+    });
     this.bugs.addEventListener('change', () => {
       const bug = this.data.bugs.find(b => b.name === this.bugs.value);
-      if (bug) { go(`#${bug.link}&bug=${encodeURIComponent(bug.name)}`); return; }
-      this.state = {...this.state, bug: ''}; // the same, with a correct server
-      this.address(true);
-      void this.run();
+      this.takeText();
+      if (bug && !this.hasWork) go(linkTo(bug));
+      else this.vary({bug: this.bugs.value});
     });
-    this.order.addEventListener('change', () => {
-      this.faults.clear();
-      this.state = {...this.state, ...this.app.place, together: this.order.value !== '', faults: []};
-      this.address(true);
-      void this.run();
+    find('about').addEventListener('click', e => {
+      if (!(e.target instanceof HTMLAnchorElement) || e.ctrlKey || e.metaKey) return;
+      e.preventDefault(); // the address is written with a delay, so the browser may believe that it is there already
+      go(e.target.hash);
     });
+    this.order.addEventListener('change', () => { this.vary({together: this.order.value !== ''}); });
     find('edit').addEventListener('click', () => {
       this.edit(find('editor').hidden === true);
       if (!find('editor').hidden) this.text.focus({preventScroll: true});
     });
     const edited = later(250, () => {
-      const {value: text} = this.text, {value: bank} = this.bank, same = this.data.samples.find(s => s.text === text && (s.bank ?? '') === bank);
-      if (text === this.state.text && bank === this.state.bank) return;
-      this.faults.clear();
-      this.state = {...this.state, ...this.app.place, file: same?.name ?? '', text, bank, faults: []};
+      if (!this.takeText()) return;
       this.address(false);
       void this.run();
     });
@@ -244,7 +289,7 @@ class Site {
     });
     find('faults').addEventListener('click', e => {
       const i = (e.target as HTMLElement).closest<HTMLElement>('[data-fault]')?.dataset['fault'], {set} = this.app.place;
-      if (i !== undefined) this.change(set, (this.faults.get(set) ?? []).filter((_, k) => k !== Number(i)));
+      if (i !== undefined) this.change(set, this.faultsOf(set).filter((_, k) => k !== Number(i)));
     });
     find('share').addEventListener('click', () => {
       void write(this.state).then(async hash => {
@@ -258,7 +303,7 @@ class Site {
 }
 
 const data = JSON.parse(find('data').textContent) as Data;
-void new Site(data).open(location.hash || `#${data.start}`);
+void new Site(data).start(location.hash || `#${data.start}`);
 
 // Works on https and on this machine only. Without it, the page just needs its server.
 if ('serviceWorker' in navigator && isSecureContext) navigator.serviceWorker.register('sw.js').catch(() => { /* not allowed here */ });

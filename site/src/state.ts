@@ -12,7 +12,7 @@ export interface State {
   set: string;
   line?: number | undefined;
   t?: number | undefined; // µs since the command began
-  faults: Fault[]; // of this set
+  faults: Record<string, Fault[]>; // by set
 }
 
 const stream = (bytes: BlobPart, through: GenericTransformStream) => new Response(new Blob([bytes]).stream().pipeThrough(through as ReadableWritablePair<Uint8Array<ArrayBuffer>, Uint8Array<ArrayBuffer>>));
@@ -30,14 +30,14 @@ export async function unpack(packed: string): Promise<string> {
 
 const moments = (faults: readonly Fault[], on: boolean) => faults.filter(f => (f.on ?? false) === on).map(f => `${f.node}@${f.t}`).join(',');
 
-function faults(text: string | null, on: boolean): Fault[] {
-  return (text ?? '').split(',').flatMap(part => {
+function faults(text: string, on: boolean): Fault[] {
+  return text.split(',').flatMap(part => {
     const [, node, t] = /^([^@]+)@(\d{1,9})$/.exec(part) ?? [];
     return node && t ? [{node, t: Number(t), ...(on ? {on} : {})}] : [];
   });
 }
 
-/** Writes the part of an address after the #. */
+/** Writes the part of an address after the #. "fail" has the faults of the set that is shown, and "fail-2" those of set 2. */
 export async function write(s: State): Promise<string> {
   const q = new URLSearchParams();
   if (s.file) q.set('file', s.file);
@@ -48,9 +48,11 @@ export async function write(s: State): Promise<string> {
   q.set('set', s.set);
   if (s.line) q.set('line', String(s.line));
   if (s.line && s.t !== undefined) q.set('t', String(Math.round(s.t) / 1000));
-  for (const [key, on] of [['fail', false], ['recover', true]] as const) {
-    const list = moments(s.faults, on);
-    if (list) q.set(key, list);
+  for (const [set, ofSet] of Object.entries(s.faults)) {
+    for (const [key, on] of [['fail', false], ['recover', true]] as const) {
+      const list = moments(ofSet, on);
+      if (list) q.set(set === s.set ? key : `${key}-${set}`, list);
+    }
   }
   return q.toString().replaceAll('%40', '@').replaceAll('%2C', ',');
 }
@@ -71,6 +73,15 @@ export async function read(hash: string): Promise<Partial<State>> {
   if (q.has('set')) s.set = q.get('set')!;
   if (line > 0) s.line = line;
   if (t !== null && Number.isFinite(Number(t))) s.t = Number(t) * 1000;
-  s.faults = [...faults(q.get('fail'), false), ...faults(q.get('recover'), true)].sort((a, b) => a.t - b.t);
+  s.faults = {};
+  for (const [key, list] of q) {
+    const [, kind, set = s.set ?? ''] = /^(fail|recover)(?:-(\d+))?$/.exec(key) ?? [];
+    if (kind && /^\d+$/.test(set)) s.faults[set] = [...s.faults[set] ?? [], ...faults(list, kind === 'recover')].sort((a, b) => a.t - b.t);
+  }
   return s;
 }
+
+const runOf = (s: State) => JSON.stringify([s.text, s.bank, s.together, Object.entries(s.faults).filter(([, list]) => list.length > 0)]);
+
+/** Whether two states give a server the same to do. */
+export const sameRun = (a: State, b: State): boolean => runOf(a) === runOf(b);

@@ -47,5 +47,6 @@ export interface Bug {
   name: string;
   title: string;
   text: string;
+  story: string;
   link: string;
 }

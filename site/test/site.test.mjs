@@ -169,6 +169,61 @@ test('every planted bug shows where its link leads, and the correct server passe
   }
 }));
 
+const verdict = (page, run, kind) => page.waitForSelector(`html[data-judged="${run}"] #viewer .verdict b.${kind}`);
+
+test('two clicks on the start page block a transfer, and the server passes', () => visit(wide, '', async page => {
+  for (const node of ['n1', 'n2']) {
+    await page.locator(`[data-node=${node}]`).click();
+    await page.waitForSelector(`[data-node=${node}].down`);
+  }
+  await verdict(page, 3, 'pass');
+}));
+
+test('a planted bug runs on my set with my fault, and a link offers its example', () => visit(wide, middle, async page => {
+  const mine = 'Set Number,Transactions,Live Nodes\n3,"(1, 3001, 4)",\n', editor = page.locator('#text');
+  await page.locator('#edit').click();
+  await editor.fill(mine);
+  await page.waitForSelector('#viewer[data-ready="3"]');
+  await page.locator('[data-node=n2]').click();
+  await page.waitForSelector('[data-node=n2].down');
+  await page.locator('#bug').selectOption('abort-does-not-undo');
+  await verdict(page, 4, 'pass');
+  assert.equal(await editor.inputValue(), mine);
+  assert.match(await text(page, '#faults'), /n2 fails/);
+  await page.locator('#about a').click();
+  await verdict(page, 5, 'fail');
+  await page.locator('#file').selectOption({label: 'your own'});
+  await verdict(page, 6, 'pass');
+  assert.equal(await editor.inputValue(), mine);
+  await editor.fill(`${mine},(1),\n`);
+  await verdict(page, 7, 'pass');
+  assert.match(await text(page, '#faults'), /n2 fails/, 'after the way back and an edit');
+}));
+
+test('the fault of another set outlasts a reload', () => visit(wide, `${middle}&fail=n1@6000`, async page => {
+  await page.locator('#viewer nav button').nth(1).click();
+  await page.waitForURL(/set=2/);
+  await page.reload();
+  await page.waitForSelector('#viewer[data-ready="2"]');
+  assert.equal(await fault(page).count(), 0);
+  await page.locator('#viewer nav button').first().click();
+  await fault(page).waitFor();
+  assert.match(await text(page, '#faults'), /n1 fails 6\.00 ms into line 2/);
+}));
+
+test('the story of a planted bug is told only at its example', () => visit(wide, '', async page => {
+  await page.locator('#bug').selectOption('abort-does-not-undo');
+  await verdict(page, 2, 'fail');
+  assert.match(await text(page, '#about'), /Here the receiver's cluster has no majority/);
+  for (const leave of [() => page.locator('#viewer nav button').first().click(), () => page.locator('#file').selectOption('levels')]) {
+    await leave();
+    await page.waitForSelector('#about a');
+    assert.match(await text(page, '#about'), /^This build logs an abort, but does not restore the sender's balance\. Not every set/);
+    await page.locator('#about a').click();
+    await page.waitForSelector('#about a', {state: 'detached'});
+  }
+}));
+
 test('once loaded, the page needs no network', () => visit(wide, '', async (page, context) => {
   await page.evaluate(() => navigator.serviceWorker.ready);
   await context.setOffline(true);

@@ -15,5 +15,6 @@
 //	node.go      a node: its disk, its connections and its core
 //	client.go    the client: finds the leader, tries again, resolves unknown outcomes
 //	play.go      the commands of a set, and the waits between them
+//	midflight.go the faults that come at any moment
 //	collect.go   the state of the nodes at the end
 package world

@@ -185,13 +185,14 @@ func (n *node) reset(peer *node) {
 	}
 }
 
-// fault is a Fault that happens now.
-func (n *node) fault(live bool) {
+// fault is a Fault that happens now. It reports whether that has changed anything.
+func (n *node) fault(live bool) bool {
 	if n.live == live || n.crashed != "" {
-		return
+		return false
 	}
 	if n.recorder != nil {
 		n.changes = append(n.changes, trace.Event{Time: int64(n.w.now) / 1000, Kind: trace.Live, On: live})
 	}
 	n.setLive(live)
+	return true
 }

@@ -27,13 +27,6 @@ const (
 	poll  = 1000 * microsecond
 )
 
-// Fault fails or recovers a node at any moment, also in the middle of a transfer.
-type Fault struct {
-	At   time.Duration // since the start of the set
-	Node string
-	Live bool // it recovers
-}
-
 // Run is a set that was played.
 type Run struct {
 	Set   *record.Set
@@ -45,7 +38,12 @@ type player struct {
 	*world
 	client *client
 	res    *record.Set
-	faults int // that have not happened yet
+
+	begun     int // how many commands have begun
+	scheduled int // faults that have not happened yet
+	injected  []injected
+	disturbed bool  // a fault has happened since the nodes were last idle
+	due       []int // see record.Midflight
 }
 
 // Options of a run.
@@ -83,15 +81,16 @@ func Play(set *testset.Set, t *topology.Topology, opt Options) (run Run, err err
 		if n == nil {
 			return run, fmt.Errorf("there is no node %s to fail", f.Node)
 		}
-		p.faults++
-		w.after(ids.Duration(f.At), func() { p.faults--; n.fault(f.Live) })
+		p.schedule(f, n)
 	}
 	p.commands()
-	w.until(settleTimeout, func() bool { return p.faults == 0 })
+	w.until(settleTimeout, func() bool { return p.scheduled == 0 })
 	p.resolveOpen()
 	p.settle(record.NotIdleAtEnd, "the end of the set")
 	p.collect()
-	return Run{p.res, p.trace()}, nil
+	drawn := p.trace() // it has the faults as events of their nodes, and not as commands
+	p.recordInjected()
+	return Run{p.res, drawn}, nil
 }
 
 // start connects the live nodes of the set and waits until every cluster that can have a
@@ -148,6 +147,7 @@ func (p *player) commands() {
 	for i, batch := 0, 1; i < len(commands); {
 		if c := &commands[i]; c.Marker() {
 			p.settle(record.NotIdle, fmt.Sprintf("line %d", c.Line))
+			p.begun++
 			p.faultCommand(c, i)
 			p.settle(record.NotIdle, fmt.Sprintf("the command after line %d", c.Line))
 			i++
@@ -166,11 +166,20 @@ func (p *player) commands() {
 func (p *player) batch(number, at int, commands []testset.Command) {
 	base := len(p.res.Calls)
 	for i := range commands {
-		p.res.Calls = append(p.res.Calls, record.Call{Command: commands[i], Batch: number, Kind: p.kindOf(&commands[i])})
+		p.res.Calls = append(p.res.Calls, record.Call{Command: commands[i], Batch: number})
 	}
 	var tasks []*task
-	for i := range commands {
-		tasks = append(tasks, begin(func(t *task) { p.client.run(&request{t, &p.res.Calls[base+i], at + i + 1}) }))
+	latestMove := map[int64]*task{} // by item
+	for i, c := range commands {
+		// As in package runner, the moves of an item keep their order, so that it is known where the item ends up.
+		var earlier *task
+		if c.Kind == testset.Move {
+			earlier = latestMove[c.Item]
+		}
+		tasks = append(tasks, p.send(base+i, at+i, earlier))
+		if c.Kind == testset.Move {
+			latestMove[c.Item] = tasks[i]
+		}
 		if p.res.Order == setting.Serial {
 			p.finish(tasks...)
 		}
@@ -185,11 +194,26 @@ func (p *player) batch(number, at int, commands []testset.Command) {
 	}
 }
 
+// send begins the call at a position, which belongs to the command at another one. It first waits for earlier, unless
+// that is nil.
+func (p *player) send(call, command int, earlier *task) *task {
+	p.begun++
+	return begin(func(t *task) {
+		for earlier != nil && !earlier.done {
+			t.pause(p.world, poll)
+		}
+		c := &p.res.Calls[call]
+		c.Kind = p.kindOf(&c.Command)
+		p.client.run(&request{t, c, command + 1})
+		p.noteDue(call)
+	})
+}
+
 // finish waits until tasks are done, and then until followers know it too. Every command has a
 // deadline, so they end.
 func (p *player) finish(tasks ...*task) {
 	const longest = 3 * deadline // to send a command and to resolve it
-	p.until(longest, func() bool { return !slices.ContainsFunc(tasks, func(t *task) bool { return !t.done }) })
+	p.until(longest*ids.Duration(len(tasks)), func() bool { return !slices.ContainsFunc(tasks, func(t *task) bool { return !t.done }) })
 	p.pass(betweenCalls)
 }
 
@@ -279,8 +303,8 @@ func (p *player) settle(kind record.ProblemKind, before string) {
 		if len(waiting) > 0 {
 			return false
 		}
-		blocked := !p.cuts.None() || slices.ContainsFunc(p.clusters, func(m []*node) bool { return !p.quorum(m[0].cluster) })
-		return !unfinished || blocked && p.now-since >= ids.Time(stall)
+		stalled := p.mayBlock() && p.now-since >= ids.Time(stall)
+		return !unfinished || stalled
 	}
 	for end := p.now + ids.Time(settleTimeout); !idle(); p.pass(poll) {
 		if p.now >= end {
@@ -289,6 +313,12 @@ func (p *player) settle(kind record.ProblemKind, before string) {
 			return
 		}
 	}
+	p.disturbed = false
+}
+
+// mayBlock reports whether a link is cut or a cluster has no majority, so that transactions may be unable to finish.
+func (p *player) mayBlock() bool {
+	return !p.cuts.None() || slices.ContainsFunc(p.clusters, func(m []*node) bool { return !p.quorum(m[0].cluster) })
 }
 
 func mix(h, v uint64) uint64 { return (h ^ v) * 0x100000001b3 }

@@ -2,6 +2,7 @@ package world
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -16,6 +17,7 @@ import (
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
+	"paxbank/client/record"
 	"paxbank/internal/topology"
 	"paxbank/internal/trace"
 )
@@ -184,5 +186,53 @@ func BenchmarkPlay(b *testing.B) {
 	file, top, _ := read(b, "course")
 	for b.Loop() {
 		play(b, &file.Sets[1], top)
+	}
+}
+
+// The judge knows a Fault as a mid-flight command. It excuses what two-phase commit has to keep, and nothing else.
+func TestAFaultExcusesOnlyWhatIsBlocked(t *testing.T) {
+	for _, command := range []string{"(10, 3001, 1)", "M(10, c2)"} {
+		file, err := testset.Parse("t.csv", fmt.Appendf(nil, "1,%q,\n", command))
+		if err != nil {
+			t.Fatal(err)
+		}
+		const prepared = 4 * time.Millisecond
+		set, top := &file.Sets[0], topology.Default()
+		cut := []Fault{{At: prepared, Node: "n1"}, {At: prepared, Node: "n2"}}
+		blocked := play(t, set, top, cut...).Set
+		released := play(t, set, top, append(cut, Fault{At: time.Second, Node: "n2", Live: true})...).Set
+		if n4 := blocked.Nodes[3]; n4.Prepared != 1 {
+			t.Fatalf("%s: n4 has %d prepared, want 1", command, n4.Prepared)
+		}
+
+		neverFinishes := *released
+		neverFinishes.Nodes = slices.Concat(released.Nodes[:3], blocked.Nodes[3:])
+		for name, c := range map[string]struct {
+			set  *record.Set
+			want result.Verdict
+		}{"blocked": {blocked, result.Pass}, "released": {released, result.Pass}, "c2 never finishes": {&neverFinishes, result.Fail}} {
+			if v := judge.Judge(c.set, nil); v.Verdict != c.want {
+				t.Errorf("%s, %s: %s, want %s: %+v", command, name, v.Verdict, c.want, v.Causes)
+			}
+		}
+	}
+}
+
+// A transfer that has ended before a fault had to be executed. One that the fault has met may be refused.
+func TestOnlyUnhinderedCallsAreDue(t *testing.T) {
+	file, err := testset.Parse("t.csv", []byte("1,\"(1, 2, 1)\",\n,\"(1, 3001, 1)\",\n,F(n9),\n,(1),\n"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	set := play(t, &file.Sets[0], topology.Default(), Fault{At: 9 * time.Millisecond, Node: "n5"}).Set
+	var played []string
+	for _, c := range set.Set.Commands {
+		played = append(played, c.Text)
+	}
+	if want := []string{"(1, 2, 1)", "(1, 3001, 1)", "Kill(n5)", "F(n9)", "(1)"}; !slices.Equal(played, want) || len(set.Executed()) != 2 {
+		t.Errorf("the record has %q with the events %+v, want %q", played, set.Events, want)
+	}
+	if want := []int{0, 2}; !slices.Equal(set.Midflight.Due, want) {
+		t.Errorf("the calls %v are due, want %v", set.Midflight.Due, want)
 	}
 }
