@@ -93,9 +93,10 @@ func split(t *testing.T) *record.Run {
 		if c.Line = i + 2; c.Marker() {
 			set.Events = append(set.Events, record.Event{At: at, Line: c.Line, Kind: record.EventOf(c.Kind)})
 		} else {
-			set.Calls = append(set.Calls, record.Call{Command: *c, Reply: outcome.Reply{Outcome: outcome.Committed, Node: "n2"}, Start: at, End: at + time.Millisecond})
+			set.Calls = append(set.Calls, record.Call{Command: *c, Reply: outcome.Reply{Outcome: outcome.Committed, Node: "n2", Attempts: 1}, Start: at, End: at + time.Millisecond})
 		}
 	}
+	set.Calls[1].Held = 113 * time.Millisecond // for an election
 	set.Set = testset.Set{Number: 1, Commands: commands}
 	tr := record.TraceOf(time.Time{}, &set)
 	tr.Events = append(tr.Events, trace.Event{Time: 20_100, Arrived: 20_200, Kind: trace.Send, Node: "n2", To: "n3", Message: "Append", Commands: []int{3}, Body: []byte(`{"term":3,"entries":["<b>"]}`)})
@@ -103,6 +104,17 @@ func split(t *testing.T) *record.Run {
 		t.Fatal(err)
 	}
 	return &record.Run{TestSet: "split.csv", Topology: top, Sets: []record.Set{set}}
+}
+
+// rich returns a failed run in which a node lacks a credit on a large balance.
+func rich(t *testing.T) *Grade {
+	t.Helper()
+	run := split(t)
+	set := &run.Sets[0]
+	set.Trace, set.StartBalances = nil, map[int64]int64{1: 10, 2: 24_999_994}
+	set.Nodes = []record.Node{{ID: "n2", Cluster: "c1", Reachable: true, Balances: map[int64]int64{2: 12_000_000}}}
+	wrong := result.Cause{Title: "a credit is missing", Items: []int64{2}, Nodes: []string{"n2"}}
+	return FromRun(run, []result.SetVerdict{{Set: 1, Verdict: result.Fail, MaxScore: 1, Causes: []result.Cause{wrong}}})
 }
 
 // TestViewer drives reports in a browser: internal/viewer/test.
@@ -135,6 +147,7 @@ func TestViewer(t *testing.T) {
 	write("recorded.html", FromRun(run, verdicts))
 	write("long.html", FromRun(long(t), []result.SetVerdict{{Set: 1, Verdict: result.Pass, Score: 1, MaxScore: 1}}))
 	write("split.html", FromRun(split(t), []result.SetVerdict{{Set: 1, Verdict: result.Pass, Score: 1, MaxScore: 1}}))
+	write("rich.html", rich(t))
 	write("hostile.html", hostileGrade(t, `<img src=x onerror=globalThis.broken=1><script>globalThis.broken=2</script>`))
 
 	browser.Run(t, root, "internal/viewer/test", "VIEWER_PAGES="+dir)

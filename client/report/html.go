@@ -205,10 +205,23 @@ func htmlSetOf(s *GradedSet) htmlSet {
 		set.Differing, set.Excerpts = s.differing(), s.excerpts()
 		set.Statements = htmlStatements(s.Statements)
 	}
-	for _, b := range s.blocks() {
+	tables := s.blocks()
+	if !set.Open {
+		tables = transactionsLast(tables)
+	}
+	for _, b := range tables {
 		set.Blocks = append(set.Blocks, htmlOf(b))
 	}
 	return set
+}
+
+// transactionsLast puts the four tables first, for those who look for the results of a set and not for a mistake.
+func transactionsLast(tables []block) []block {
+	first := slices.IndexFunc(tables, func(b block) bool { return strings.HasPrefix(b.Title, "Print") })
+	if first < 0 {
+		return tables
+	}
+	return slices.Concat(tables[first:], tables[:first])
 }
 
 func (s *GradedSet) row() htmlRow {

@@ -144,11 +144,30 @@ func names(all []string) (out []string) {
 	return out
 }
 
+// unusualLatencies returns viewer.Set.Latencies.
+func unusualLatencies(set *record.Set) map[int]string {
+	if len(set.Set.Commands) > maxDrawn {
+		return nil
+	}
+	latencies := map[int]string{}
+	calls := set.Calls
+	for i, command := range set.Set.Commands {
+		if command.Marker() || len(calls) == 0 {
+			continue
+		}
+		if c := &calls[0]; c.SinceDue() != c.Latency() || c.Resolved {
+			latencies[i] = span(c.SinceDue())
+		}
+		calls = calls[1:]
+	}
+	return latencies
+}
+
 func viewerSet(g *Grade, section int, set *GradedSet) viewer.Set {
 	s := &g.Sections[section]
 	out := viewer.Set{
 		Name: oneLine(s.Name, maxName), Number: g.number(section), TestSet: oneLine(s.TestSet, maxName),
-		Verdict: string(set.Verdict), Score: set.Score, Max: set.MaxScore,
+		Verdict: string(set.Verdict), Score: set.Score, Max: set.MaxScore, Latencies: unusualLatencies(set.Result),
 	}
 	if len(set.Statements) > 0 {
 		out.Marked = mergedlog.Blamed(&set.SetVerdict)

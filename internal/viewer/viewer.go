@@ -48,6 +48,10 @@ type Page struct {
 
 // Set is one set. Its trace is in an element of its own.
 type Set struct {
+	// Latencies has the latency of the tables by the position of a command, where that may be another time than the one
+	// from its first send to its answer.
+	Latencies map[int]string `json:"latencies,omitzero"`
+
 	Name    string  `json:"name"`
 	Number  string  `json:"number"`
 	TestSet string  `json:"testset"`

@@ -212,6 +212,9 @@ export class App {
       const times = [story.start, story.end, c.end, ...story.events.flatMap(e => e.arrived === undefined ? [e.t] : [e.t, e.arrived]), ...story.marks.map(k => k.t)];
       const gone = missing(m, i, this.source.sets[this.set]!, this.found.get(c.line)?.wanted);
       const sentences = tell(m, i, story, gone, this.found.get(c.line)?.cause), entries = (m.trace.logs ?? []).filter(e => e.command === i + 1).length;
+      if (this.latency(i) !== duration(c.end - c.start)) {
+        sentences.unshift({t: c.start, text: `The times here count from the first send. The latency, ${this.latency(i)}, counts from when the command was due until its first result.`});
+      }
       // Log entries of one node are above each other, with what they changed.
       const chips = Math.max(0, ...m.nodes.map(n => new Set(story.events.filter(e => e.node === n && (e.kind === 'log' || e.kind === 'apply')).map(e => `${e.kind}${e.index}`)).size));
       const scale = new Scale(times.filter(t => t >= story.start && t <= story.end), Math.max(entries && 60 + 26 * entries, Math.min(150 * chips, 1200)), same ? before.scale : undefined);
@@ -302,6 +305,7 @@ export class App {
       const after = [...this.drawn.keys()].filter(k => k > i).sort((a, b) => a - b)[0];
       rows.insertBefore(made, after === undefined ? null : this.drawn.get(after)!);
       this.drawn.set(i, made);
+      if (i === this.opened?.index) this.moment(); // a new row does not know how far it has come
     }
   }
 
@@ -354,7 +358,13 @@ ${d.background}<g fill="none" mask="url(#past)">${d.ink}</g>${d.text}<g class="h
     const apart = network.whole ? '' : `<span class="hidden">. ${esc(network.text)}</span>`;
     const got = c.outcome === 'value' ? `returns ${c.value ?? 0}` : words(c.outcome ?? '');
     if (finding?.wanted) return esc(`${got}, expected ${words(finding.wanted)}`) + apart;
-    return `${esc(got)}<span class="latency">, ${duration(c.end - c.start)}</span>${apart}`;
+    return `${esc(got)}<span class="latency">, ${esc(this.latency(i))}</span>${apart}`;
+  }
+
+  /** The latency of a command, as the tables have it. */
+  private latency(i: number): string {
+    const c = this.model!.trace.commands[i]!;
+    return this.source.sets[this.set]?.latencies?.[i] ?? duration(c.end - c.start);
   }
 
   /** What the marks of the picture mean, of those that it has. */

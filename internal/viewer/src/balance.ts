@@ -56,12 +56,14 @@ export function series(model: Model, findings: ReadonlyMap<number, Finding>, ite
 
 /** Draws the wanted balance beside the one that was found. */
 export function chart(model: Model, s: Series): string {
-  const width = 460, height = 196, left = 44, right = 84, top = 16, bottom = 40;
   // Only the last commands fit.
   const most = 9, points = s.points.slice(-most), before = s.points.at(-most - 1);
   const start = {wanted: before?.wanted ?? s.start, found: before ? before.found : s.start};
   const values = [start.wanted, start.found, s.end, ...points.flatMap(p => [p.wanted, p.found])].filter((v): v is number => v !== undefined);
-  const low = Math.min(0, ...values), high = Math.max(low + 1, ...values), step = (width - left - right) / (points.length + 1);
+  const low = Math.min(0, ...values), high = Math.max(low + 1, ...values);
+  // The margins have room for the longest number.
+  const digits = Math.max(String(low).length, String(high).length), left = 20 + 8 * digits, right = 76 + 8 * digits;
+  const plot = 332, width = left + plot + right, height = 196, top = 16, bottom = 40, step = plot / (points.length + 1);
   const x = (k: number) => left + step * k, y = (v: number) => top + (height - top - bottom) * (high - v) / (high - low);
   const path = (value: (p: Point) => number | undefined, first: number | undefined) => {
     let d = '', last = first;

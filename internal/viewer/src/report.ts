@@ -16,6 +16,17 @@ interface Place {
   diagram: HTMLDetailsElement;
 }
 
+function button(text: string, click: () => void): HTMLElement {
+  return Object.assign(document.createElement('button'), {type: 'button', textContent: text, onclick: click});
+}
+
+/** A row of buttons that lead to other parts of a set. */
+function goto(...buttons: HTMLElement[]): HTMLElement {
+  const row = Object.assign(document.createElement('p'), {className: 'goto'});
+  row.append(...buttons);
+  return row;
+}
+
 export class Report {
   private readonly root = Object.assign(document.createElement('div'), {id: 'viewer'});
   private readonly app: App;
@@ -35,7 +46,8 @@ export class Report {
     const first = named ?? open.find(p => target?.contains(p.set) ?? true) ?? (this.places.length === 1 ? this.places[0] : undefined);
     const t = wanted.get('t');
     if (first) await this.show(first, Number(wanted.get('line')) || undefined, t === null ? undefined : Number(t) * 1000);
-    if (named && named !== this.places[0]) named.set.scrollIntoView();
+    if (named?.set.matches('.pass') && wanted.has('line')) this.app.goto(Number(wanted.get('line'))); // it is below the tables
+    else if (named && named !== this.places[0]) named.set.scrollIntoView();
     else target?.scrollIntoView(); // the charts have moved it
     document.body.dataset['ready'] = '';
   }
@@ -43,8 +55,12 @@ export class Report {
   private extend(set: HTMLDetailsElement): Place {
     const diagram = Object.assign(document.createElement('details'), {className: 'diagram', innerHTML: '<summary>Diagram</summary>'});
     const place = {index: Number(set.dataset['diagram']), set, diagram}, tables = set.querySelector<HTMLDetailsElement>('.tables');
-    set.insertBefore(diagram, set.querySelector('.log, .others') ?? tables);
-    if (tables && this.sets[place.index]!.traced) tables.open = false; // the diagram says it better
+    if (tables?.open) { // of a set that passed
+      tables.after(diagram);
+      tables.before(goto(button('Show the diagram', () => void this.choose(place).then(() => { diagram.scrollIntoView(); }))));
+    } else {
+      set.insertBefore(diagram, set.querySelector('.log, .others') ?? tables);
+    }
     diagram.firstElementChild!.addEventListener('click', e => {
       e.preventDefault();
       if (diagram.open) this.hide();
@@ -62,20 +78,13 @@ export class Report {
   private buttons(place: Place): void {
     const info = this.sets[place.index]!, lines = info.traced ? blamedLines(info).slice(0, 5) : [];
     if (lines.length === 0) return;
-    const row = Object.assign(document.createElement('p'), {className: 'goto'});
-    for (const line of lines) {
-      const button = Object.assign(document.createElement('button'), {type: 'button', textContent: `Show line ${line}`});
-      button.addEventListener('click', () => void this.choose(place).then(() => { this.app.goto(line); }));
-      row.append(button);
-    }
+    const row = goto(...lines.map(line => button(`Show line ${line}`, () => void this.choose(place).then(() => { this.app.goto(line); }))));
     const log = place.set.querySelector<HTMLDetailsElement>('.log');
     if (log) {
-      const button = Object.assign(document.createElement('button'), {type: 'button', textContent: 'Show the log'});
-      button.addEventListener('click', () => {
+      row.append(button('Show the log', () => {
         log.open = true;
         log.scrollIntoView();
-      });
-      row.append(button);
+      }));
     }
     place.set.querySelector('.cause > div')?.append(row);
   }

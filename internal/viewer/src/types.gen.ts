@@ -84,6 +84,7 @@ export interface Page {
 }
 
 export interface Set {
+  latencies?: Record<string, string>;
   name: string;
   number: string;
   testset: string;

@@ -3,14 +3,21 @@
 //	VIEWER_PAGES=DIR CHROMIUM=/usr/bin/chromium node --test test/
 //
 // failed.html is a run with a failed set and without events of nodes, recorded.html one with
-// them, long.html has a set of 300 commands, split.html links that are cut, and hostile.html texts
-// that try to break out.
+// them, long.html has a set of 300 commands, split.html links that are cut, rich.html a large wrong
+// balance, and hostile.html texts that try to break out.
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
 import {accessible, browse, phone, wide} from '../browser/browse.mjs';
 
 /** Opens a report and runs f. */
 const report = (name, options, hash, f) => browse(name, options, hash, 'body[data-ready]', f);
+
+/** Opens a report whose set has passed, and goes on to its diagram. */
+const diagram = (name, options, hash, f) => report(name, options, hash, async page => {
+  await page.getByText('Show the diagram').locator('visible=true').click();
+  await page.waitForSelector('#viewer .row');
+  await f(page);
+});
 
 const open = '.row.open', clock = '#viewer output';
 const text = (page, selector) => page.locator(selector).first().innerText();
@@ -46,10 +53,14 @@ test('the log shows the transfer, and the rest on request', () => report('failed
   assert.match(await text(page, '.printed'), /bystander/);
 }));
 
-test('a set that passed shows its diagram when it is opened', () => report('recorded.html', wide, '', async page => {
+test('a set that passed shows its four tables first, and then its diagram', () => report('recorded.html', wide, '', async page => {
   assert.equal(await page.locator('#viewer').count(), 0);
   for (const set of [1, 2]) {
     await page.locator('.set > summary').nth(set - 1).click();
+    const section = page.locator(`#section-${set - 1}`), titles = await section.locator('.tables h4:visible').allInnerTexts();
+    assert.match(titles.join(), /^(PrintBalance,)?PrintDB.*PrintView.*Performance.*Transactions$/);
+    assert.ok((await section.locator('.tables').boundingBox()).y < (await section.locator('.diagram').boundingBox()).y);
+    await section.getByText('Show the diagram').click();
     await page.waitForSelector(`#section-${set - 1} #viewer[data-ready="${set}"] .row`);
   }
   assert.equal(await page.locator('.diagram[open]').count(), 1);
@@ -95,7 +106,7 @@ test('what would push the mistake off the screen is folded', async () => {
   });
 });
 
-test('a click opens a transfer, and dragging moves the time', () => report('recorded.html', wide, '#set=1', async page => {
+test('a click opens a transfer, and dragging moves the time', () => diagram('recorded.html', wide, '#set=1', async page => {
   await page.locator('#viewer .line').first().click();
   const row = page.locator(open);
   if (await row.count() === 0) await page.locator('#viewer .line').first().click();
@@ -119,7 +130,7 @@ test('a click opens a transfer, and dragging moves the time', () => report('reco
   await page.locator('#viewer [data-do=play]').click();
 }));
 
-test('the keyboard does the same', () => report('recorded.html', wide, '#set=3', async page => {
+test('the keyboard does the same', () => diagram('recorded.html', wide, '#set=3', async page => {
   await page.locator('#viewer .line').first().focus();
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
@@ -148,7 +159,7 @@ test('a finger does, too', () => report('recorded.html', phone, '#set=1&line=2&t
   await page.waitForSelector('#viewer[data-ready="2"]');
 }));
 
-test('300 commands: only what is visible is drawn', () => report('long.html', wide, '', async page => {
+test('300 commands: only what is visible is drawn', () => diagram('long.html', wide, '', async page => {
   const rows = () => page.locator('#viewer .row').count();
   assert.ok(await rows() < 60, `${await rows()} rows are drawn`);
   assert.equal(await page.locator('.row.folded').count(), 0, 'nothing failed');
@@ -187,6 +198,29 @@ test('links that are cut are drawn and said', () => report('split.html', wide, '
   assert.equal(await walls(), 0);
 }));
 
+test('a command has one latency', () => report('split.html', wide, '#set=1&line=4', async page => {
+  assert.match(await page.locator('.tables tr', {hasText: /^4.*\(1, 2, 3\)/}).innerText(), /114 ms/);
+  assert.equal(await text(page, `${open} .latency`), ', 114 ms');
+  assert.match(await text(page, `${open} .story`), /The latency, 114 ms, counts from when the command was due/);
+}));
+
+test('a diagram is the same after it was out of sight', () => report('long.html', wide, '#set=1&line=3', async page => {
+  const before = await page.locator(open).innerHTML();
+  await page.evaluate(() => { document.activeElement.blur(); scrollBy(0, 5000); });
+  await page.waitForSelector(open, {state: 'detached'});
+  await page.evaluate(() => { scrollBy(0, -5000); });
+  assert.equal(await page.locator(open).innerHTML(), before);
+}));
+
+test('a chart has room for its numbers', () => report('rich.html', phone, '', async page => {
+  assert.match(await page.locator('.chart svg').textContent(), /expected 25000000\s*found 12000000/);
+  const cut = await page.locator('.chart svg').evaluate(svg => [...svg.querySelectorAll('text')].filter(text => {
+    const {x, width} = text.getBBox();
+    return x < 0 || x + width > svg.viewBox.baseVal.width;
+  }).map(text => text.textContent));
+  assert.deepEqual(cut, []);
+}));
+
 test('texts of nodes stay texts', () => report('hostile.html', wide, '', async page => {
   assert.equal(await page.evaluate(() => globalThis.broken), undefined);
   assert.equal(await page.locator('img').count(), 0);
@@ -195,7 +229,7 @@ test('texts of nodes stay texts', () => report('hostile.html', wide, '', async p
 
 for (const [size, options] of [['1280 px', wide], ['390 px', phone]]) for (const colorScheme of ['light', 'dark']) {
   test(`${size}, ${colorScheme}: accessible, and nothing sticks out`, async () => {
-    for (const name of ['failed.html', 'recorded.html']) await report(name, {...options, colorScheme, bypassCSP: true}, name === 'recorded.html' ? '#set=1' : '', async page => {
+    for (const name of ['failed.html', 'recorded.html']) await report(name, {...options, colorScheme, bypassCSP: true}, name === 'recorded.html' ? '#set=1&line=2' : '', async page => {
       if (await page.locator(open).count() === 0) await page.locator('#viewer .line').first().click();
       await accessible(page, name, 'body');
     });
