@@ -19,6 +19,7 @@ import (
 	"paxbank/client/input/course"
 	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
+	"paxbank/client/nodes/launch"
 	"paxbank/client/report"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/textfmt"
@@ -75,8 +76,14 @@ func (c *benchCommand) measureConsole(ctx context.Context, d *cli) (int, error) 
 		d.note("The course's delay of %s is left out, since paxbank has not started the nodes.", delay)
 	}
 	fmt.Fprintln(out, "Measuring:", escape.Text(o.Describe().String()))
+	watch := &launch.Watch{Dir: dir}
+	ctx, stopWatching := watch.Start(ctx)
+	defer stopWatching()
 	measured, err := stopwatch.Measure(ctx, *o)
 	progress("")
+	if full, ok := errors.AsType[*launch.FullDiskError](context.Cause(ctx)); ok {
+		return result.ExitInternal, &exitError{result.ExitInternal, full}
+	}
 	if err != nil {
 		return result.ExitNodes, &exitError{result.ExitNodes, err}
 	}

@@ -2,7 +2,9 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"path/filepath"
+	"syscall"
 	"time"
 
 	"paxbank/client/harness"
@@ -63,6 +65,8 @@ func (c *doctorCommand) run(d *cli) (int, error) {
 	switch {
 	case ctx.Err() != nil:
 		return result.ExitInterrupted, nil
+	case errors.Is(err, syscall.ENOSPC):
+		return result.ExitInternal, &exitError{result.ExitInternal, err}
 	case err != nil:
 		return result.ExitNodes, &exitError{result.ExitNodes, err}
 	}

@@ -28,6 +28,7 @@ type bankLauncher struct {
 	mergedLog  *mergedLog
 	output     *bankOutput
 	dirs       bankDirs
+	watch      *launch.Watch
 }
 
 func newBankLauncher(parts *sharedParts, dirs bankDirs, output *bankOutput) *bankLauncher {
@@ -38,6 +39,7 @@ func newBankLauncher(parts *sharedParts, dirs bankDirs, output *bankOutput) *ban
 		mergedLog:  parts.mergedLog,
 		output:     output,
 		dirs:       dirs,
+		watch:      parts.disk,
 	}
 }
 
@@ -74,6 +76,7 @@ func (l *bankLauncher) startProcesses(ctx context.Context, t *topology.Topology)
 		LogDir:   l.dirs.logs,
 		DataDir:  l.dirs.data,
 		Notice:   l.output.notice,
+		Watch:    l.watch,
 	})
 	if err != nil {
 		nodeLogs.Close()

@@ -90,7 +90,7 @@ type Options struct {
 	copies func(nodeProcesses) int
 	// delay returns how long the watched processes have had to wait for processors since a moment.
 	delay func(*load.Watch, time.Time) load.Delay
-	// probeDisk writes a little to a directory.
+	// probeDisk is launch.Watch.Probe.
 	probeDisk func(dir string) error
 	// startScripted, unless nil, returns fakes for the processes of a bank and for their runner.
 	startScripted func(context.Context, runner.Options) (nodeProcesses, setRunner, error)
@@ -150,9 +150,6 @@ func (o Options) withDefaults(p *plan.Plan) *Options {
 	}
 	if o.delay == nil {
 		o.delay = (*load.Watch).Delay
-	}
-	if o.probeDisk == nil {
-		o.probeDisk = writeOneBlock
 	}
 	return &o
 }

@@ -5,22 +5,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"paxbank/client/support/invoked"
 )
 
-// Shown returns a path as messages show it: relative to the working directory where that is possible, such as
-// "../results".
-func Shown(dir string) string {
-	workingDir, err := os.Getwd()
-	if err != nil || !filepath.IsAbs(dir) {
-		return dir
-	}
-
-	relative, err := filepath.Rel(workingDir, dir)
-	if err != nil {
-		return dir
-	}
-	return relative
-}
+// Shown returns a path as messages show it.
+func Shown(dir string) string { return invoked.Path(dir) }
 
 // Relative returns a path as results store it. An absolute path inside the working directory becomes relative. Of one
 // outside, only the last element is left: "/opt/bank/node.jar" becomes "node.jar".

@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
+	"paxbank/client/nodes/launch"
 	"paxbank/client/support/load"
 	"paxbank/internal/clock"
 )
@@ -20,7 +21,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 	source := newSource(parts)
 	loop := newSetLoop(parts, source)
 
-	ctx, stopWatching := parts.disk.start(ctx)
+	ctx, stopWatching := parts.disk.Start(ctx)
 	defer stopWatching()
 
 	// Stopping the bank and writing the final files are deferred, so that they also follow a panic. The bank is
@@ -33,9 +34,9 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 
 	res = parts.results.result
 	if err != nil {
-		parts.disk.check() // a full disk may be why the nodes did not start
+		parts.disk.CheckDisk() // a full disk may be why the nodes did not start
 	}
-	if full, ok := errors.AsType[*fullDiskError](context.Cause(ctx)); ok {
+	if full, ok := errors.AsType[*launch.FullDiskError](context.Cause(ctx)); ok {
 		parts.results.writeErrReturned = true // the final files may not fit either
 		return res, full
 	}
@@ -62,7 +63,7 @@ type sharedParts struct {
 	results      *resultStore  // collects the attempts, and writes them to the run directory
 	mergedLog    *mergedLog    // collects what the bank prints
 	keptBalances *keptBalances // follows the balances from set to set
-	disk         *diskWatch    // ends the run when its disk is full
+	disk         *launch.Watch // ends the run when its disk is full
 	cpuTurns     *load.Machine // if sets run on several copies of the bank, keeps one's judging from slowing another
 }
 
@@ -74,7 +75,7 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 	output := &userOutput{showProgress: options.Progress, showNotice: options.Notice}
 	kept := newKeptBalances(p, options)
 	cpuTurns := &load.Machine{}
-	disk := &diskWatch{dir: options.Dir, probe: options.probeDisk}
+	disk := &launch.Watch{Dir: options.Dir, Probe: options.probeDisk} // a caller that uses Options.Scratch watches that disk
 
 	setJudge := &setJudge{
 		plan: p, options: options, output: output, keptBalances: kept, cpuTurns: cpuTurns,

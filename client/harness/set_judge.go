@@ -9,6 +9,7 @@ import (
 	"paxbank/client/input/plan"
 	"paxbank/client/judge"
 	"paxbank/client/judge/onconsole"
+	"paxbank/client/nodes/launch"
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/client/support/load"
@@ -27,7 +28,7 @@ type setJudge struct {
 	output       *userOutput
 	keptBalances *keptBalances
 	cpuTurns     *load.Machine
-	disk         *diskWatch
+	disk         *launch.Watch
 
 	// consoleHistory is what a console has printed in the sets that count so far, as far as later verdicts depend on
 	// it: the leaders that it has listed in PrintView, for example. Package judge calls this its conduct. It stays nil
@@ -61,11 +62,11 @@ func (j *setJudge) judgeExecuted(position int, executed *record.Set, failure err
 // markIfInterrupted notes in a record that the set was cut short, if the disk is full or ctx has been cancelled. For a
 // cancellation, the record names the caller's time limit for the whole run if there is one, and otherwise the user.
 func (j *setJudge) markIfInterrupted(ctx context.Context, set *record.Set) {
-	j.disk.check() // a node may have died of it a moment ago
+	j.disk.CheckDisk() // a node may have died of it a moment ago
 
 	switch {
 	case ctx.Err() == nil:
-	case isError[*fullDiskError](context.Cause(ctx)):
+	case isError[*launch.FullDiskError](context.Cause(ctx)):
 		set.Unfinished = record.DiskFull
 	case j.options.LimitName != "":
 		set.EndAtLimit(j.options.LimitName)

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
-	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -85,9 +84,8 @@ func TestAFullDiskIsNotHeldAgainstTheBank(t *testing.T) {
 		diskErr        error
 		want           result.Verdict
 	}{
-		{"the bank hangs", "gives no answer after 90s", errDiskFull, result.Unknown},
-		{"the bank breaks at once", "creates money after 300ms", errDiskFull, result.Unknown},
-		{"a quota", "creates money after 300ms", syscall.EDQUOT, result.Unknown},
+		{"the bank hangs", "gives no answer after 90s", syscall.EDQUOT, result.Unknown},
+		{"the bank breaks at once", "creates money after 300ms", syscall.EDQUOT, result.Unknown},
 		{"there is room", "creates money after 300ms", nil, result.Fail},
 		{"another error", "creates money after 300ms", os.ErrPermission, result.Fail},
 	} {
@@ -115,13 +113,5 @@ func TestAFullDiskIsNotHeldAgainstTheBank(t *testing.T) {
 		if causes := res.Verdicts[1].Causes; (causes == nil) != isFull {
 			t.Errorf("%s: the bank is blamed for %+v", c.name, causes)
 		}
-	}
-}
-
-func TestTheProbeLeavesNoFile(t *testing.T) {
-	dir := t.TempDir()
-	err := writeOneBlock(dir)
-	if left, _ := filepath.Glob(filepath.Join(dir, "*")); err != nil || left != nil {
-		t.Errorf("error %v, files %q", err, left)
 	}
 }

@@ -31,3 +31,28 @@ func openAtEnd(path string, flag int) (*os.File, error) {
 	}
 	return file, nil
 }
+
+// LogPart is how much of its beginning, and of its end, the log of a node keeps when it is cut.
+const LogPart = 4 << 20
+
+// CutLog replaces all of a log but its first head bytes and its last tail bytes by a mark. REQUIRES: the log is that
+// long, is open for reading too, and has no other writer.
+func CutLog(log *os.File, head int64, mark string, tail int64) error {
+	size, err := log.Seek(0, io.SeekEnd)
+	if err != nil {
+		return err
+	}
+	last := make([]byte, tail)
+	if _, err := log.ReadAt(last, size-tail); err != nil {
+		return err
+	}
+
+	if err := log.Truncate(head); err != nil {
+		return err
+	}
+	if _, err := log.Seek(0, io.SeekEnd); err != nil { // on Windows, a log is not opened for appending
+		return err
+	}
+	_, err = log.Write(append([]byte(mark), last...))
+	return err
+}

@@ -1,6 +1,7 @@
 package doctor
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -112,7 +113,7 @@ func Suits(t *topology.Topology) error {
 }
 
 // Examine runs the check suite on an implementation. It returns an error if the nodes
-// cannot be started or reached, or if ctx ends; all other problems are in the report. All
+// cannot be started or reached, if the disk is full, or if ctx ends; all other problems are in the report. All
 // started nodes are stopped in any case.
 func Examine(ctx context.Context, o Options) (*Report, error) {
 	if o.Progress == nil {
@@ -139,19 +140,23 @@ func Examine(ctx context.Context, o Options) (*Report, error) {
 	ranges := o.Topology.Items.Ranges
 	s.unowned = ranges[len(ranges)-1].Last + 1
 	s.client = rand.Uint64() | 1 // not 0
+	watch := &launch.Watch{Dir: o.Dir}
+	ctx, stopWatching := watch.Start(ctx)
+	defer stopWatching()
 	defer s.close()
-	if err := s.open(ctx); err != nil {
-		return nil, err
+	if err := s.open(ctx, watch); err != nil {
+		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	failed := 0
 	for _, sc := range scenarios {
-		if ctx.Err() != nil {
-			return nil, ctx.Err()
-		}
 		o.Progress(sc.name)
 		why := errSetup
 		if failed < maxFailedSetups {
 			why = s.try(ctx, &sc)
+		}
+		watch.CheckDisk() // what a full disk causes is no finding
+		if ctx.Err() != nil {
+			return nil, context.Cause(ctx)
 		}
 		if errors.Is(why, errSetup) {
 			failed++
@@ -172,7 +177,7 @@ func Examine(ctx context.Context, o Options) (*Report, error) {
 		s.show(sc.probes)
 	}
 	o.Progress("")
-	return s.report(), ctx.Err()
+	return s.report(), context.Cause(ctx)
 }
 
 // try runs a scenario within scenarioTimeout.
@@ -236,12 +241,12 @@ func pickItems(t *topology.Topology) ([][2]int64, error) {
 }
 
 // open starts the nodes unless they are running, and connects to them.
-func (s *suite) open(ctx context.Context) error {
+func (s *suite) open(ctx context.Context, watch *launch.Watch) error {
 	if !s.Attach {
 		s.Progress(fmt.Sprintf("starting %d nodes", len(s.top.Nodes())))
 		processes, err := launch.Start(ctx, launch.Config{
 			Topology: s.top, Command: s.Command, WorkDir: s.WorkDir, Access: s.Access,
-			LogDir: filepath.Join(s.Dir, "nodes"), DataDir: filepath.Join(s.Dir, "data"), Notice: s.Notice,
+			LogDir: filepath.Join(s.Dir, "nodes"), DataDir: filepath.Join(s.Dir, "data"), Notice: s.Notice, Watch: watch,
 		})
 		if err != nil {
 			return err
@@ -286,7 +291,7 @@ func (s *suite) ended() string {
 	ended := s.processes.Ended()
 	var parts []string
 	for _, id := range slices.Sorted(maps.Keys(ended)) {
-		parts = append(parts, fmt.Sprintf("node %s ended by itself (%s): see nodes/%s.log", id, ended[id], id))
+		parts = append(parts, (&launch.CrashError{Node: id, Reason: ended[id]}).Error())
 	}
 	return strings.Join(parts, "; ")
 }

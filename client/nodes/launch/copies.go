@@ -37,7 +37,7 @@ func (f *Processes) Copies() int {
 		}
 		running++
 		pids := family(children, n.process.pid())
-		if !own && (listensElsewhere(pids, n.address) || storesElsewhere(pids, filepath.Join(f.cfg.DataDir, id), n.log)) {
+		if !own && (listensElsewhere(pids, n.address) || storesElsewhere(pids, filepath.Join(f.cfg.DataDir, id), f.logs[id].path)) {
 			return 0
 		}
 		for _, pid := range pids {

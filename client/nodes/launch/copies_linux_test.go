@@ -34,7 +34,7 @@ func TestCopies(t *testing.T) {
 				}
 			}
 			pids := []int{n.process.pid()}
-			if got := !storesElsewhere(pids, data, n.log) && !listensElsewhere(pids, n.address); got != c.want || !got && f.Copies() > 0 {
+			if got := !storesElsewhere(pids, data, f.logs[n.id].path) && !listensElsewhere(pids, n.address); got != c.want || !got && f.Copies() > 0 {
 				t.Errorf("keeps to itself: %t, with %d copies; it writes %q", got, f.Copies(), writtenFiles(pids))
 			}
 		})

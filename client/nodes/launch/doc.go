@@ -11,4 +11,6 @@
 // and then serves the Control service there. Start returns once every node answers
 // Control.Status. Untrusted programs can run in a sandbox (Config.Sandbox and package
 // sandbox).
+//
+// A Watch ends a command when its disk is full or, if the command wishes, when a node ends by itself.
 package launch

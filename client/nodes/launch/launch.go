@@ -3,6 +3,7 @@ package launch
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
@@ -84,6 +85,8 @@ type Config struct {
 	// Notice, when set, is called with a sentence about nodes that start slowly, or not at
 	// all: students should not have to wait for the timeout to see the reason.
 	Notice func(string)
+	// Watch, when set, has been started, and hears of each node that ends by itself.
+	Watch *Watch
 
 	contention func() float64 // replaces Contention, for tests
 }
@@ -109,6 +112,7 @@ type Processes struct {
 	topology  *topology.Topology // with addresses
 	nodes     map[string]*node
 	endpoints map[string]endpoint // by node
+	logs      map[string]*nodeLog // by node; not changed after Start
 	sockets   string              // directory of ListenUnix
 	stopped   bool
 }
@@ -116,9 +120,9 @@ type Processes struct {
 type node struct {
 	id, address string
 	process     process
-	log         string // the file with its output, which begins at logFrom
-	logFrom     int64
-	exit        string // how the process ended; set by Ended
+	killed      bool // on purpose
+	// exit says how the process ended, with its last words. REQUIRES: it has ended.
+	exit func() string
 }
 
 // DefaultCommand returns the command of our own server, which is in the directory of the
@@ -167,6 +171,7 @@ func Start(ctx context.Context, cfg Config) (*Processes, error) {
 		}
 	}
 	cfg.ReadyTimeout = cmp.Or(cfg.ReadyTimeout, DefaultReadyTimeout)
+	cfg.Watch = cmp.Or(cfg.Watch, &Watch{})
 	// The names of directories, logs and sockets contain the id.
 	for _, n := range cfg.Topology.Nodes() {
 		if !topology.ValidName(n.ID) {
@@ -196,6 +201,10 @@ func Start(ctx context.Context, cfg Config) (*Processes, error) {
 	f.spawner.dir = cfg.WorkDir
 	f.earlier = presentSockets()
 	ids := cfg.Topology.Nodes()
+	f.logs = map[string]*nodeLog{}
+	for _, n := range ids {
+		f.logs[n.ID] = &nodeLog{path: filepath.Join(cfg.LogDir, n.ID+".log")}
+	}
 	if err := f.prepare(); err != nil {
 		f.Stop()
 		return nil, err
@@ -213,6 +222,7 @@ func Start(ctx context.Context, cfg Config) (*Processes, error) {
 	wg.Wait()
 	slow.Stop()
 	if err := cmp.Or(errs...); err != nil {
+		cfg.Watch.CheckDisk() // before Stop makes room
 		f.Stop()
 		return nil, err // the first in topology order; usually all have the same cause
 	}
@@ -297,6 +307,9 @@ func (f *Processes) Kill(id string) error {
 	if err != nil {
 		return err
 	}
+	f.mu.Lock()
+	n.killed = n.killed || !hasEnded(n.process)
+	f.mu.Unlock()
 	n.process.kill()
 	return nil
 }
@@ -363,6 +376,9 @@ func (f *Processes) Restart(ctx context.Context, id string) (address string, err
 		p.release()
 		err = f.startNode(ctx, id, startTries)
 	}
+	if ended, ok := errors.AsType[*EndedError](err); ok {
+		f.reportEnd(ended.node)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -405,13 +421,7 @@ func (f *Processes) Ended() map[string]string {
 	ended := map[string]string{}
 	for id, n := range f.nodes {
 		if hasEnded(n.process) {
-			if n.exit == "" {
-				n.exit = n.process.exitReason()
-				if words := lastWords(n.log, n.logFrom); words != "" && !strings.HasPrefix(n.exit, "signal: ") {
-					n.exit += ": " + words
-				}
-			}
-			ended[id] = n.exit
+			ended[id] = n.exit()
 		}
 	}
 	return ended

@@ -1,7 +1,7 @@
 package launch
 
 import (
-	"os"
+	"cmp"
 	"slices"
 	"strings"
 
@@ -13,16 +13,13 @@ import (
 // or "". A thread can die of one while its process goes on. Later ones often follow from the first, so a different
 // first one stands before it: "KeyError: 7 … TimeoutError".
 func (f *Processes) LoggedErrors() func(id string) string {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	logs, sizes := map[string]string{}, map[string]int64{}
-	for id, n := range f.nodes {
-		if info, err := os.Stat(n.log); err == nil {
-			logs[id], sizes[id] = n.log, info.Size()
-		}
+	positions := map[string]int64{}
+	for id, log := range f.logs {
+		positions[id] = log.position()
 	}
 	return func(id string) string {
-		log := endOfLog(logs[id], sizes[id], crashBytes)
+		file := cmp.Or(f.logs[id], &nodeLog{})
+		log := endOfLog(file.path, file.offset(positions[id]), crashBytes)
 		_, last := lastComplaint(log)
 		if last == "" {
 			return ""

@@ -25,7 +25,7 @@ func TestLoggedErrorsAreOnlyNewOnes(t *testing.T) {
 		if err := os.WriteFile(log, []byte(earlier), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		logged := (&Processes{nodes: map[string]*node{"n1": {log: log}}}).LoggedErrors()
+		logged := (&Processes{logs: map[string]*nodeLog{"n1": {path: log}}}).LoggedErrors()
 		if err := os.WriteFile(log, []byte(earlier+printed), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -51,7 +51,7 @@ func TestALaterErrorDoesNotHideTheFirst(t *testing.T) {
 		if err := os.WriteFile(log, nil, 0o600); err != nil {
 			t.Fatal(err)
 		}
-		quote := (&Processes{nodes: map[string]*node{"n1": {log: log}}}).LoggedErrors()
+		quote := (&Processes{logs: map[string]*nodeLog{"n1": {path: log}}}).LoggedErrors()
 		if err := os.WriteFile(log, []byte(c.printed), 0o600); err != nil {
 			t.Fatal(err)
 		}

@@ -12,17 +12,16 @@ import (
 // the terminal open for that long.
 const drainTimeout = time.Second
 
-// output leads what a node prints into its log.
+// output leads what a node prints into its log. This process copies it there, and so can bound the log.
 //
-// The libraries of C, Python, Ruby and Perl write each line at once to a terminal. For a file they collect some KiB
-// first, so the lines come late, and are lost when the node is killed. That is why a node prints to a terminal, which
-// this process copies to the log.
+// The libraries of C, Python, Ruby and Perl write each line at once to a terminal. For a pipe they collect some KiB
+// first, so the lines come late, and are lost when the node is killed. That is why a node prints to a terminal.
 type output struct {
 	// file is the node's standard output and error.
 	file *os.File
-	// isTerminal is false if file is the log itself.
+	// isTerminal is false if file is a pipe.
 	isTerminal bool
-	// copied is closed when all that was printed to the terminal is in the log.
+	// copied is closed when all that was printed is in the log.
 	copied chan struct{}
 }
 
@@ -30,22 +29,30 @@ type output struct {
 // threads can mix. In a terminal they do not.
 var withoutTerminal = []string{"PYTHONUNBUFFERED=1"}
 
-// openOutput opens the log. The node writes to the log itself if no terminal is wanted, or if the system has none to
-// give, as on Windows.
-func openOutput(path string, wantsTerminal bool) (*output, error) {
-	log, err := child.OpenLog(path, os.O_WRONLY)
+// openOutput opens the log. The node writes to a pipe if no terminal is wanted, or if the system has none to give, as
+// on Windows.
+func openOutput(log *nodeLog, wantsTerminal bool) (*output, error) {
+	file, err := child.OpenLog(log.path, os.O_RDWR)
 	if err != nil {
 		return nil, err
 	}
 
+	o := &output{copied: make(chan struct{})}
+	var screen *os.File
 	if wantsTerminal {
-		if screen, terminal, err := openTerminal(); err == nil {
-			copied := make(chan struct{})
-			go copyScreen(log, screen, copied)
-			return &output{file: terminal, isTerminal: true, copied: copied}, nil
-		}
+		screen, o.file, err = openTerminal()
+		o.isTerminal = err == nil
 	}
-	return &output{file: log}, nil
+	if !o.isTerminal {
+		screen, o.file, err = os.Pipe()
+	}
+	if err != nil {
+		file.Close()
+		return nil, err
+	}
+
+	go copyScreen(boundedWriter{log, file}, screen, o.copied)
+	return o, nil
 }
 
 // variables returns what a node needs for this output.
@@ -57,12 +64,12 @@ func (o *output) variables() []string {
 }
 
 // copyScreen copies until no process has the terminal open any more, which Linux reports as an error.
-func copyScreen(log, screen *os.File, copied chan<- struct{}) {
+func copyScreen(log boundedWriter, screen *os.File, copied chan<- struct{}) {
 	_, _ = io.Copy(log, screen)
 	_, _ = io.Copy(io.Discard, screen) // with a full disk, the node must still be able to print
 
 	screen.Close()
-	log.Close()
+	log.file.Close()
 	close(copied)
 }
 
@@ -71,13 +78,8 @@ func copyScreen(log, screen *os.File, copied chan<- struct{}) {
 // On macOS, the last close of a terminal discards what has not been read (pexpect/pexpect#662). So this process has
 // the terminal open for longer than the node, and closes it only when nothing is unread.
 func (o *output) close() {
-	if !o.isTerminal {
-		o.file.Close()
-		return
-	}
-
 	deadline := time.Now().Add(drainTimeout)
-	for hasUnreadOutput(o.file) && time.Now().Before(deadline) {
+	for o.isTerminal && hasUnreadOutput(o.file) && time.Now().Before(deadline) {
 		time.Sleep(pollInterval)
 	}
 	o.file.Close()

@@ -21,7 +21,7 @@ func TestANodePrintsToATerminalThatEndsInItsLog(t *testing.T) {
 	script := `test -t 1 && echo "1 → 2"; seq 50000; echo last >&2`
 	log := filepath.Join(t.TempDir(), "n1.log")
 	for range 2 {
-		p, err := s.start([]string{"sh", "-c", script}, log)
+		p, err := s.start([]string{"sh", "-c", script}, &nodeLog{path: log})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -60,7 +60,7 @@ func TestOrdinaryProgramsWorkOnANodesTerminal(t *testing.T) {
 			s.dir = t.TempDir()
 
 			log := filepath.Join(t.TempDir(), "n1.log")
-			p, err := s.start([]string{"sh", "-c", c.script}, log)
+			p, err := s.start([]string{"sh", "-c", c.script}, &nodeLog{path: log})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -81,7 +81,7 @@ func TestOrdinaryProgramsWorkOnANodesTerminal(t *testing.T) {
 // If the node's close were the last one, macOS would discard its last lines.
 func TestTheTerminalOutlivesTheNode(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "n1.log")
-	out, err := openOutput(log, true)
+	out, err := openOutput(&nodeLog{path: log}, true)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -69,8 +69,8 @@ func newSpawner(env []string) *spawner { return &spawner{env: env} }
 
 func (s *spawner) close() { s.closed.Store(true) }
 
-// start starts a program in its own process group and appends its output to the file log.
-func (s *spawner) start(args []string, log string) (process, error) {
+// start starts a program in its own process group and appends its output to a log.
+func (s *spawner) start(args []string, log *nodeLog) (process, error) {
 	if s.closed.Load() {
 		return nil, errors.New("the nodes are being stopped")
 	}

@@ -66,11 +66,8 @@ func (f *Processes) startOnce(ctx context.Context, id string, p endpoint) (retry
 	if err := os.MkdirAll(data, 0o755); err != nil {
 		return false, err
 	}
-	log := filepath.Join(f.cfg.LogDir, id+".log")
-	var before int64 // size of the log, to skip the output of earlier attempts
-	if info, err := os.Stat(log); err == nil {
-		before = info.Size()
-	}
+	log := f.logs[id]
+	before := log.position() // to skip the output of earlier attempts
 	p.clear()
 	proc, err := f.startProcess(id, address, data, log)
 	if err != nil {
@@ -82,7 +79,9 @@ func (f *Processes) startOnce(ctx context.Context, id string, p endpoint) (retry
 		proc.kill()
 		return false, fmt.Errorf("node %s: the nodes are being stopped", id)
 	}
-	f.nodes[id] = &node{id: id, address: address, process: proc, log: log, logFrom: before}
+	started := &node{id: id, address: address, process: proc}
+	started.exit = sync.OnceValue(func() string { return describeExit(proc, log.path, log.offset(before)) })
+	f.nodes[id] = started
 	f.mu.Unlock()
 
 	var timeout *timeoutError
@@ -92,19 +91,21 @@ func (f *Processes) startOnce(ctx context.Context, id string, p endpoint) (retry
 	}
 	switch {
 	case err == nil:
+		go f.reportEnd(started)
 		return false, nil
 	case errors.Is(err, errEnded):
-		return true, &EndedError{fmt.Sprintf("node %s ended right after its start (%s)%s", id, proc.exitReason(), tail(log, before))}
+		text := fmt.Sprintf("node %s ended right after its start (%s)%s", id, proc.exitReason(), tail(log.path, log.offset(before)))
+		return true, &EndedError{text, started}
 	default:
 		proc.kill()
-		return false, fmt.Errorf("node %s on %s is not ready: %w%s", id, address, err, tail(log, before))
+		return false, fmt.Errorf("node %s on %s is not ready: %w%s", id, address, err, tail(log.path, log.offset(before)))
 	}
 }
 
 // startProcess starts the program of a node, in a sandbox if one is configured.
-func (f *Processes) startProcess(id, address, data, log string) (process, error) {
+func (f *Processes) startProcess(id, address, data string, log *nodeLog) (process, error) {
 	if f.cfg.Sandbox != nil {
-		return f.startSandboxed(id, address, data, log)
+		return f.startSandboxed(id, address, data, log.path) // which has limits of its own
 	}
 	return f.spawner.start(f.arguments(id, address, data), log)
 }
@@ -115,7 +116,10 @@ func (f *Processes) arguments(id, address, data string) []string {
 }
 
 // EndedError reports that a node ended by itself before it was ready.
-type EndedError struct{ text string }
+type EndedError struct {
+	text string
+	node *node
+}
 
 func (e *EndedError) Error() string { return e.text }
 

@@ -65,6 +65,16 @@ func lastComplaint(log string) (line int, text string) {
 	return line, quoted(complaints[line])
 }
 
+// describeExit says how a process has ended, and what its log says about that after offset. A program that a signal
+// has ended had no last words.
+func describeExit(p process, path string, offset int64) string {
+	reason := p.exitReason()
+	if words := lastWords(path, offset); words != "" && !strings.HasPrefix(reason, "signal: ") {
+		return reason + ": " + words
+	}
+	return reason
+}
+
 // lastWords returns what a log says after offset on why the program ended: its last panic or exception, or else its
 // last line. It is "" if there is none.
 func lastWords(path string, offset int64) string {

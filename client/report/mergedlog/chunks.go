@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"paxbank/internal/child"
 )
 
 const (
@@ -15,6 +17,8 @@ const (
 	maxChunk = 64 << 10
 	// lineOverhead is about what the time and the node add to a line.
 	lineOverhead = 20
+	// gone is the offset of a chunk that the file no longer has. Nothing can be read there.
+	gone = -1
 )
 
 // nodeLog is the file to which one node prints.
@@ -40,6 +44,14 @@ func (l *nodeLog) noteGrowth(now func() time.Time) bool {
 	}
 	before := l.size
 	l.size = info.Size()
+	if before-l.size >= child.LogPart { // a flood was cut out, and later text has taken its place
+		for _, c := range l.chunks {
+			if c.offset+c.size > min(child.LogPart, l.size) {
+				c.offset = gone
+			}
+		}
+		return false
+	}
 	if l.size < before { // a console has erased a line, or a sandbox has cut a flood
 		for _, c := range l.chunks {
 			c.size = max(0, min(c.size, l.size-c.offset))

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"paxbank/internal/child"
 )
 
 // printing lets nodes print at chosen times.
@@ -118,5 +120,21 @@ func TestWritesAreReportedInTheirOrder(t *testing.T) {
 	}
 	if got := written(); !slices.Equal(got, []string{"n2.log", "n1.log"}) {
 		t.Error(got)
+	}
+}
+
+func TestWhatACutRemovesIsReportedAsLeftOut(t *testing.T) {
+	p := newPrinting(t)
+	p.print(1, "n2", "first\n")
+	p.print(2, "n2", strings.Repeat("flood\n", child.LogPart/2))
+	if err := os.Truncate(filepath.Join(p.path, "n2.log"), child.LogPart); err != nil {
+		t.Fatal(err)
+	}
+	p.print(3, "n2", "moved here\n")
+	p.print(4, "n2", "last\n")
+
+	want := []string{"1s n2 first", "2s  12582912 bytes of nodes/n2.log are left out", "4s n2 last"}
+	if got := p.merged(1 << 20); !slices.Equal(got, want) {
+		t.Errorf("%.200q, want %q", got, want)
 	}
 }

@@ -273,18 +273,8 @@ func shorten(log *os.File) error {
 	if err != nil || info.Size() <= keep {
 		return err
 	}
-	last := make([]byte, keep/4)
-	if _, err := log.ReadAt(last, info.Size()-keep/4); err != nil {
-		return err
-	}
-	if err := log.Truncate(keep - keep/4); err != nil {
-		return err
-	}
-	if _, err := log.Seek(0, io.SeekEnd); err != nil { // on Windows, a log is not opened for appending
-		return err
-	}
-	_, err = fmt.Fprintf(log, "\n[%d bytes of output are left out here]\n%s", info.Size()-keep, last)
-	return err
+	mark := fmt.Sprintf("\n[%d bytes of output are left out here]\n", info.Size()-keep)
+	return child.CutLog(log, keep-keep/4, mark, keep/4)
 }
 
 // Done is closed when the program has ended and nothing of it is left.

@@ -1,6 +1,6 @@
 //go:build !windows
 
-package harness
+package launch
 
 import "syscall"
 
