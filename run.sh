@@ -2,7 +2,7 @@
 # Builds paxbank and the server and runs test sets: ./run.sh [ARGS of paxbank run].
 # Without a test set among ARGS it runs testsets/course.csv. It works from any
 # directory; file names in ARGS are relative to that directory. Without ARGS it
-# runs one set at a time, and so ends with a throughput and a latency to quote.
+# runs one set at a time, so that no set slows another down.
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -15,7 +15,7 @@ if [ "$PWD" != "$here" ]; then
 else
 	export PAXBANK_TESTSET="${PAXBANK_TESTSET:-testsets/course.csv}"
 fi
-# Sets that share the machine with other copies of the bank give no throughput to quote.
+# Sets that share the machine with other copies of the bank seem slower than they are.
 if [ $# -eq 0 ]; then
 	set -- --no-overlap
 fi

@@ -90,9 +90,8 @@ func (p *printer) performance(run *record.Run, group int, moreNotes ...string) {
 	p.setTable(rows)
 	p.kindTable(whole)
 
-	quote := quoteNote(rows[len(rows)-1], slices.ContainsFunc(run.Sets, metBusyMachine))
 	p.performanceNotes(slices.Concat(
-		[]string{quote, marksNote(rows, whole), failoverNote(speed.Failovers("", run.Sets...).Latency())},
+		[]string{overlapNote(whole), marksNote(rows, whole), failoverNote(speed.Failovers("", run.Sets...).Latency())},
 		moreNotes, []string{leftOutNote(whole)}))
 }
 

@@ -5,17 +5,12 @@ import (
 	"slices"
 	"strings"
 
-	"paxbank/client/record"
 	"paxbank/client/record/speed"
 	"paxbank/client/support/textfmt"
 )
 
-const (
-	// maxPerformanceNotes are shown as text. Each fits a line of 80 columns. The pages have all.
-	maxPerformanceNotes = 3
-	// leastToQuote is the number of successful commands below which a throughput is mostly chance.
-	leastToQuote = 100
-)
+// maxPerformanceNotes are shown as text. Each fits a line of 80 columns. The pages have all.
+const maxPerformanceNotes = 3
 
 // performanceNotes prints the notes that are not empty. The most important come first.
 func (p *printer) performanceNotes(notes []string) {
@@ -28,26 +23,9 @@ func (p *printer) performanceNotes(notes []string) {
 	}
 }
 
-// quoteNote gives the figures of the row that sums up a run, if they were measured fairly.
-// paxbank looks for other programs only after a set has not passed, so it never knows that the machine was idle.
-func quoteNote(total speedRow, machineBusy bool) string {
-	m := total.measured
-	perSecond, ok := m.Throughput()
-	switch {
-	case m.Overlapped:
-		return "No throughput to quote: sets ran in parallel. --no-overlap runs each alone"
-	case !ok || m.MostlyWaiting() || m.All.Committed+m.All.Read < leastToQuote:
-		return ""
-	case machineBusy:
-		return "No throughput to quote: the machine was busy. Run again when it is idle"
-	}
-	return fmt.Sprintf("To quote (row %s) if the machine was idle: %s/s, mean latency %s",
-		total.name, textfmt.Rate(perSecond), textfmt.Latency(m.All.Latency().Mean))
-}
-
-// metBusyMachine reports whether a set had to run again because other programs slowed it down.
-func metBusyMachine(set record.Set) bool {
-	return slices.ContainsFunc(set.Earlier, func(try record.Try) bool { return try.Reason == "" && !try.Overlapped })
+// overlapNote warns that sets have shared the machine.
+func overlapNote(whole *speed.Speed) string {
+	return textfmt.If(whole.Overlapped, "Sets ran in parallel, which lowers their speed. --no-overlap runs each alone")
 }
 
 // marksNote explains the marks that the tables have.
