@@ -25,6 +25,7 @@ export interface Options {
   lines: Line[];
   shades?: Shade[];
   logarithmic?: boolean;
+  endsWithLines?: boolean; // beyond its last point, a line has no value
   x: (x: number) => string;
   y: (y: number) => string;
   ticks?: number[]; // of the x axis
@@ -52,6 +53,7 @@ export class Chart {
   private readonly values: HTMLElement[] = [];
   private readonly size: ResizeObserver;
   private readonly position = document.createElement('li'); // of the values in the legend
+  private shown: number | undefined; // the x of these values
 
   constructor(private readonly root: HTMLElement, private readonly o: Options) {
     const legend = document.createElement('ul'), canvas = document.createElement('div');
@@ -86,7 +88,8 @@ export class Chart {
       cursor: {y: false, drag: {x: !!o.zoomed, y: false}, points: {size: 7}},
       hooks: {
         drawAxes: [u => this.shade(u)],
-        draw: [() => o.drawn?.()],
+        // uPlot has no scales before it has drawn, and other ones after a change of size.
+        draw: [() => { o.drawn?.(); queueMicrotask(() => this.mark()); }],
         setCursor: [u => { if (u.cursor.left !== undefined && u.cursor.left >= 0 && u.cursor.event) o.moved(u.posToVal(u.cursor.left, 'x')); }],
         setScale: [(u, key) => { if (key === 'x') o.zoomed?.(u.scales['x']!.min!, u.scales['x']!.max!); }],
       },
@@ -109,10 +112,16 @@ export class Chart {
   show(x: number, byMouse: boolean): void {
     this.position.textContent = `At ${this.o.x(x)}:`;
     this.o.lines.forEach((l, i) => {
-      const y = l.y[nearest(l.x, x)];
+      const y = this.o.endsWithLines && x > l.x.at(-1)! ? null : l.y[nearest(l.x, x)];
       this.values[i]!.textContent = y === null || y === undefined ? '–' : this.o.y(y);
     });
-    if (!byMouse) this.plot.setCursor({left: this.plot.valToPos(x, 'x'), top: 0}, false);
+    this.shown = x;
+    if (!byMouse) this.mark();
+  }
+
+  /** Puts the marker where the legend says. */
+  private mark(): void {
+    if (this.shown !== undefined) this.plot.setCursor({left: this.plot.valToPos(this.shown, 'x'), top: 0}, false);
   }
 
   zoom(from: number, to: number): void {

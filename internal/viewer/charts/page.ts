@@ -190,7 +190,7 @@ export class Page {
     const end = Math.max(...lines.map(l => l.x.at(-1)!));
     const percent = (x: number): string => `${Number((100 - 100 * 10 ** -x).toPrecision(Math.max(2, Math.ceil(x) + 1)))} %`;
     const chart = this.distribution = new Chart(this.el['distribution']!, {
-      label: 'Latency by percentile', lines, y: duration, x: percent, logarithmic: true, range: [0, end],
+      label: 'Latency by percentile', lines, y: duration, x: percent, logarithmic: true, endsWithLines: true, range: [0, end],
       ticks: marks.map(nines).filter(x => x <= end + 1e-9), moved: x => chart.show(x, true),
     });
     chart.show(Math.min(nines(99), end), false);

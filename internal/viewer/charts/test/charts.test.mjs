@@ -74,6 +74,23 @@ test('two benchmarks are drawn together, with what the difference is worth', () 
   assert.notEqual(await legend(page, 'rate'), before, 'another run is drawn');
 }));
 
+test('the marker of the percentiles is where the legend says', () => page('one.html', wide, async page => {
+  // The axis counts nines. 40,000 operations have percentiles up to 86/24 of them, and 99 % has two.
+  const atTwoNines = () => page.waitForFunction(() => {
+    const box = name => document.querySelector(`[data-el=distribution] ${name}`).getBoundingClientRect();
+    const area = box('.u-over');
+    return area.right <= innerWidth && Math.abs((box('.u-cursor-x').left - area.left) / area.width - 2 / (86 / 24)) < .01;
+  });
+  assert.match(await legend(page, 'distribution'), /At 99 %/);
+  await atTwoNines();
+  await page.setViewportSize({width: 500, height: 900});
+  await atTwoNines();
+
+  const area = page.locator('[data-el=distribution] .u-over');
+  await area.hover({position: {x: (await area.boundingBox()).width - 2, y: 50}});
+  assert.match(await legend(page, 'distribution'), /all\s+[\d.]+ ms\s+within a cluster\s+–/, 'a kind has too few operations for it');
+}));
+
 test('short and long runs', async () => {
   await page('short.html', wide, async page => {
     assert.match(await legend(page, 'rate'), /250/);
