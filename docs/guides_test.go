@@ -14,10 +14,13 @@ import (
 // fence matches a code block with the marker on the line before it:
 //
 //	<!-- exit 1 -->                  the sh block's last command ends with this code
+//	<!-- exit 1 unless busy -->      the same, but a benchmark may say instead that the machine was busy
 //	<!-- not run: reason -->         the sh block is not run
 //	<!-- output -->                  each line occurs in the output of the last sh block; … is anything
 //	<!-- finished bank: COMMAND -->  each line occurs in the output of COMMAND on the reference server
 var fence = regexp.MustCompile("(?m)^(?:<!-- (.*) -->\n+)?```(\\w*)\n((?s:.*?))^```")
+
+const unlessBusy = " unless busy"
 
 // step is an sh block with what is expected of it.
 type step struct{ script, exit, output string }
@@ -53,7 +56,8 @@ func follow(t *testing.T, steps []step, dir, bin string) error {
 	script := `PATH="$0:$PATH"; export COLUMNS=80` + "\n"
 	for _, s := range steps {
 		if s.exit != "" {
-			s.script = "set +e\n" + s.script + "code=$?; set -e; echo exit code $code; test $code = " + s.exit + "\n"
+			codes := strings.Replace(s.exit, unlessBusy, "|2", 1)
+			s.script = "set +e\n" + s.script + "code=$?; set -e; echo exit code $code; case $code in " + codes + ") ;; *) false; esac\n"
 		}
 		script += s.script + "printf '" + separator + "'\n"
 	}
@@ -62,6 +66,9 @@ func follow(t *testing.T, steps []step, dir, bin string) error {
 	for i, s := range steps {
 		if i == len(outputs)-1 {
 			return fmt.Errorf("%s\nfailed:\n%s", s.script, outputs[i])
+		}
+		if strings.HasSuffix(s.exit, unlessBusy) && strings.HasSuffix(outputs[i], "exit code 2\n") {
+			s.output = "unknown (…machine busy)"
 		}
 		for line := range strings.Lines(steady(s.output)) {
 			pattern := regexp.MustCompile(` ?… ?`).ReplaceAllString(regexp.QuoteMeta(strings.TrimSpace(line)), ".*")
@@ -135,10 +142,12 @@ func TestOutputsOfAFinishedBank(t *testing.T) {
 func TestWrongGuideIsNoticed(t *testing.T) {
 	for page, right := range map[string]bool{
 		"```sh\nx=a\n```\n<!-- exit 1 -->\n```sh\necho $x b c; false\n```\n<!-- output -->\n```text\na … c\n```": true,
-		"<!-- not run: why -->\n```sh\nfalse\n```":             true,
-		"```sh\nfalse\ntrue\n```":                              false,
-		"<!-- exit 1 -->\n```sh\ntrue\n```":                    false,
-		"```sh\necho a\n```\n<!-- output -->\n```text\nb\n```": false,
+		"<!-- not run: why -->\n```sh\nfalse\n```":                                         true,
+		"<!-- exit 1 unless busy -->\n```sh\necho 'unknown (machine busy)'; (exit 2)\n```": true,
+		"<!-- exit 1 unless busy -->\n```sh\n(exit 2)\n```":                                false,
+		"```sh\nfalse\ntrue\n```":                                                          false,
+		"<!-- exit 1 -->\n```sh\ntrue\n```":                                                false,
+		"```sh\necho a\n```\n<!-- output -->\n```text\nb\n```":                             false,
 	} {
 		if err := follow(t, stepsOf(page), t.TempDir(), t.TempDir()); (err == nil) != right {
 			t.Errorf("%s: %v", page, err)

@@ -2,6 +2,7 @@ package bench
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -31,13 +32,19 @@ func (p *point) measure(ctx context.Context) (result *Result, exitCode int, err 
 		// A lower load gets new nodes, since the old ones may still work on their backlog.
 		if s, err = open(ctx, p.plan, p.env); err == nil {
 			result.Runs, err = p.runs(ctx, s)
+			if err != nil {
+				s.awaitCause(ctx)
+			}
 			s.close()
 		}
 	}
 	p.env.Progress("")
 	switch {
+	case crashOf(ctx) != nil:
+		result.Runs = append(result.Runs, crashedRun(crashOf(ctx)))
+		exitCode, err = exitFail, nil
 	case ctx.Err() != nil:
-		exitCode, err = exitInterrupted, nil
+		exitCode, err = whyEnded(ctx)
 	case err != nil:
 		exitCode = exitNodes
 	case s.profiled != nil:
@@ -50,9 +57,12 @@ func (p *point) measure(ctx context.Context) (result *Result, exitCode int, err 
 	p.blameLoad(result.Run)
 	result.Settings, result.Trials = p.plan.settings, p.tried
 	result.checkThresholds(p.plan.thresholds)
+	for _, limit := range p.plan.changeLimits {
+		result.Thresholds = append(result.Thresholds, (&comparison{p.env.Before, result}).check(limit))
+	}
 	if p.env.Dir != "" {
-		if err := result.write(p.env.Dir, p.env.Before); err != nil {
-			return result, exitInternal, err
+		if writing := result.write(p.env.Dir, p.env.Before); writing != nil {
+			return result, exitInternal, errors.Join(err, writing)
 		}
 	}
 	return result, exitCode, err
@@ -103,6 +113,9 @@ func (s *setup) repetition(ctx context.Context, c *Command, n int) (*Run, error)
 
 	if run.Verdict == Pass && c.measuresLightLoad() && !run.asTrial(&l).Overloaded {
 		light, checks := s.measureLightLoad(ctx, l.lightened(run.Seconds), title+", light load")
+		if crashOf(ctx) != nil {
+			return nil, ctx.Err()
+		}
 		if checks.failed() {
 			run = full.result(checks) // a wrong bank has no rates, whichever load has shown the mistake
 		} else {

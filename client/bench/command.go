@@ -71,12 +71,14 @@ type Env struct {
 	// Processes is called with the started processes, and with nil when they have ended. It
 	// may be nil.
 	Processes func(*launch.Processes)
+
+	watch *launch.Watch // set by Run
 }
 
 // Run runs the benchmark and returns the exit code: 0 when every run passed, 1
-// when a check found something wrong or a threshold was missed, 2 when something is unknown or a run is
-// void, 64 for wrong usage, 69 when nodes could not be started or reached, 70 after an
-// internal error, 130 when ctx ended. The error is a message for the user.
+// when a check found something wrong, a node crashed or a threshold was missed, 2 when something is unknown or a run is
+// void, 64 for wrong usage, 69 when nodes could not be started or reached, 70 with a full disk
+// or after an internal error, 130 when ctx ended. The error is a message for the user.
 func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 	if os.Getenv("GOGC") == "" {
 		debug.SetGCPercent(gcPercent)
@@ -97,6 +99,10 @@ func (c *Command) Run(ctx context.Context, env Env) (exitCode int, err error) {
 	if env.Processes == nil {
 		env.Processes = func(*launch.Processes) {}
 	}
+	env.watch = &launch.Watch{Dir: env.Dir, EndsOnCrash: !c.Serve} // with --serve, the user may end nodes
+	ctx, stopWatching := env.watch.Start(ctx)
+	defer stopWatching()
+
 	points, err := c.checked(env)
 	if err != nil {
 		return exitUsage, err

@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
@@ -32,8 +33,9 @@ func (c *Command) Earlier() ([]*Result, error) {
 	if len(c.Compare) > 0 && len(c.Sweep) > 0 {
 		return nil, errors.New("--compare and --sweep exclude each other: a sweep stores each value in a directory of its own, so give --compare two of these")
 	}
-	if len(c.Compare) == 2 && (c.Serve || len(c.Threshold) > 0) {
-		return nil, errors.New("--compare with two directories starts no bank: leave --threshold and --serve out")
+	needsBank := c.Serve || slices.ContainsFunc(c.Threshold, func(text string) bool { return !limitsChange(text) })
+	if len(c.Compare) == 2 && needsBank {
+		return nil, errors.New("--compare with two directories starts no bank: leave --serve out, and each --threshold that limits no change")
 	}
 	var all []*Result
 	for _, dir := range c.Compare {
@@ -47,14 +49,28 @@ func (c *Command) Earlier() ([]*Result, error) {
 }
 
 // Compare prints the differences between two benchmarks, and writes the page of the second
-// one, which has the files in dir, with both.
-func Compare(stdout io.Writer, dir string, before, now *Result) error {
-	if err := writeFiles(dir, []file{{PageFile, func(w io.Writer) error { return now.page(w, before) }}}); err != nil {
-		return fmt.Errorf("%s: %w", dir, err)
+// one, which has the files in dir, with both. The exit code is that of some thresholds on the change.
+func Compare(stdout io.Writer, dir string, before, now *Result, thresholds ...string) (exitCode int, err error) {
+	c := &comparison{before, now}
+	judged, err := c.checkStored(thresholds)
+	if err != nil {
+		return exitUsage, err
 	}
+	if err := writeFiles(dir, []file{{PageFile, func(w io.Writer) error { return now.page(w, before) }}}); err != nil {
+		return exitUsage, fmt.Errorf("%s: %w", dir, err)
+	}
+
 	p := &printer{w: stdout}
-	p.section((&comparison{before, now}).section())
-	return p.err
+	p.section(c.section())
+	p.table("Thresholds", thresholdHeader, thresholdRows(judged))
+	if busy, percent := now.busyRuns(); busy > 0 {
+		p.line("%s", busyRemark(now.inRuns(busy), percent))
+	}
+	verdict := Pass
+	for _, t := range judged {
+		verdict = worse(verdict, t.Verdict)
+	}
+	return exitCodes[verdict], p.err
 }
 
 // readResult reads the files that write has written to dir.
@@ -143,7 +159,7 @@ func (c *comparison) section() section {
 	for _, q := range compared {
 		before, now := c.before.values(q), c.now.values(q)
 		if len(before) > 0 && len(now) > 0 && q.under(c.before).comparable(q.under(c.now)) {
-			s.Rows = append(s.Rows, c.row(q, repetition(before), repetition(now)))
+			s.Rows = append(s.Rows, c.row(q))
 		}
 	}
 
@@ -156,36 +172,61 @@ func (c *comparison) section() section {
 	return s
 }
 
-// row compares the medians of a figure.
-func (c *comparison) row(q quantity, before, now Repetition) []string {
-	beforeOpen, nowOpen := c.before.isLowerBound(q), c.now.isLowerBound(q)
-	beyondNoise := "no"
-	switch {
-	case before.Low == nil, now.Low == nil, beforeOpen, nowOpen:
-		beyondNoise = "not known"
-	case *before.Low > *now.High, *now.Low > *before.High:
-		beyondNoise = "yes"
+// change is a figure of two benchmarks. An open one is a lower bound.
+type change struct {
+	before, now         Repetition
+	beforeOpen, nowOpen bool
+}
+
+const notKnown = "not known"
+
+// changeOf returns the medians of a figure. REQUIRES: each benchmark has a run with it.
+func (c *comparison) changeOf(q quantity) change {
+	// Beside a benchmark that was given the same load, a peak is simply the throughput under that load.
+	sameLoad := c.before.fullLoad().text == c.now.fullLoad().text
+	exact := sameLoad && c.before.Settings.Searched != c.now.Settings.Searched
+	return change{
+		before: repetition(c.before.values(q)), now: repetition(c.now.values(q)),
+		beforeOpen: !exact && c.before.isLowerBound(q), nowOpen: !exact && c.now.isLowerBound(q),
 	}
+}
+
+func (c change) percent() float64 { return 100 * (c.now.Median - c.before.Median) / c.before.Median }
+
+// beyondNoise returns "yes", "no" or notKnown.
+func (c change) beyondNoise() string {
+	switch {
+	case c.before.Low == nil, c.now.Low == nil, c.beforeOpen, c.nowOpen:
+		return notKnown
+	case *c.before.Low > *c.now.High, *c.now.Low > *c.before.High:
+		return "yes"
+	}
+	return "no"
+}
+
+// text returns the change in percent.
+func (c change) text() string {
+	switch {
+	case c.before.Median <= 0:
+		return noValue
+	case c.beforeOpen && c.nowOpen:
+		return notKnown
+	}
+	return when(c.nowOpen, "at least ") + when(c.beforeOpen, "at most ") + fmt.Sprintf("%+.1f %%", c.percent())
+}
+
+// row compares the medians of a figure.
+func (c *comparison) row(q quantity) []string {
+	v := c.changeOf(q)
 	return []string{
-		q.title, when(beforeOpen, "at least ") + q.show(before.Median), when(nowOpen, "at least ") + q.show(now.Median),
-		difference(before.Median, now.Median, beforeOpen, nowOpen), beyondNoise,
+		q.title, when(v.beforeOpen, "at least ") + q.show(v.before.Median), when(v.nowOpen, "at least ") + q.show(v.now.Median),
+		v.text(), v.beyondNoise(),
 	}
 }
 
 // isLowerBound reports whether the true value of a quantity may be higher than the measured one.
 func (r *Result) isLowerBound(q quantity) bool {
 	return q.name == throughputFigure.name && r.peakRemark() != ""
-}
-
-// difference returns the change between two figures in percent. An open figure is a lower bound.
-func difference(before, now float64, beforeOpen, nowOpen bool) string {
-	switch {
-	case before <= 0:
-		return noValue
-	case beforeOpen && nowOpen:
-		return "not known"
-	}
-	return when(nowOpen, "at least ") + when(beforeOpen, "at most ") + fmt.Sprintf("%+.1f %%", 100*(now/before-1))
 }
 
 // loadRemark says which figures are left out because paxbank chose another load, and how to get them.

@@ -127,7 +127,7 @@ func TestCompareStoredBenchmarks(t *testing.T) {
 		t.Fatal(err)
 	}
 	var out bytes.Buffer
-	if err := Compare(&out, now, all[0], all[1]); err != nil {
+	if _, err := Compare(&out, now, all[0], all[1]); err != nil {
 		t.Fatal(err)
 	}
 	page, err := os.ReadFile(filepath.Join(now, PageFile))

@@ -61,7 +61,7 @@ func (c *Command) cost(ctx context.Context, env Env, p *plan) (int, error) {
 	result, err := measureCost(ctx, p, env)
 	switch {
 	case ctx.Err() != nil:
-		return exitInterrupted, nil
+		return whyEnded(ctx)
 	case err != nil:
 		return exitNodes, err
 	}
@@ -88,11 +88,12 @@ func measureCost(ctx context.Context, p *plan, env Env) (*costResult, error) {
 	}
 	defer s.close()
 	s.bank.proxy.SetLatency(0, 0)
-	if err := s.bank.reset(ctx); err != nil {
-		return nil, err
+	var before map[string]uint64
+	if err = s.bank.reset(ctx); err == nil {
+		before, err = s.bank.applied(ctx)
 	}
-	before, err := s.bank.applied(ctx)
 	if err != nil {
+		s.awaitCause(ctx)
 		return nil, err
 	}
 	e := newEngine(load{clients: 1, inflight: 1, unary: true, deadline: p.load.deadline}, s.bank)
@@ -107,6 +108,9 @@ func measureCost(ctx context.Context, p *plan, env Env) (*costResult, error) {
 	e.resolver.round(ctx)
 	all := e.result()
 	a := e.audit(ctx, before, all.commits)
+	if !a.passed() {
+		s.awaitCause(ctx)
+	}
 	probe.result.conclude(a, s.undelayed(all), probe.err)
 	return probe.result, nil
 }

@@ -77,7 +77,11 @@ var (
 	baselineFigure = quantity{
 		title: "baseline (--floor), transfers/s", show: textfmt.Rate, under: (*Result).fullLoad, of: baselineRate,
 	}
-	healthyFigure = quantity{of: func(r *Run) *float64 { return r.HealthyPerS }}
+	// throughputFigures are by the target of a threshold.
+	throughputFigures = map[string]quantity{
+		"":                throughputFigure,
+		condition.Healthy: {under: (*Result).fullLoad, of: func(r *Run) *float64 { return r.HealthyPerS }},
+	}
 
 	fullMean, lightMean = fullLatency(statMean), lightLatency(statMean)
 
@@ -103,16 +107,15 @@ type reportedLatencies struct {
 	figures, plotted []quantity
 	under            string // continues "latency"
 	lead             string // begins the title of a table
-	plotTitle        string
 	note             string
 }
 
 var (
-	underFullLoad  = reportedLatencies{figures: fullFigures, plotted: fullFigures[1:], plotTitle: "Latency"}
+	underFullLoad  = reportedLatencies{figures: fullFigures, plotted: fullFigures[1:]}
 	underLightLoad = reportedLatencies{
-		figures: lightFigures, plotted: lightFigures[:2], under: " under a light load", plotTitle: "Light-load latency",
+		figures: lightFigures, plotted: lightFigures[:2], under: " under a light load",
 		lead: "Figures to report: ",
-		note: "The throughput is that under the full load, and the latency that under a light load, in which no operation queues.",
+		note: "The throughput is that under the full load. Under the light load, one operation runs at a time, so none queues.",
 	}
 )
 

@@ -78,8 +78,11 @@ func TestTheFilesOfASweepGiveEachLoad(t *testing.T) {
 	if s.csv(&table) != nil || !strings.Contains(table.String(), ",4096,0,") || !strings.Contains(table.String(), ",16,4096,") {
 		t.Errorf("sweep.csv:\n%s", &table)
 	}
-	if s.plot(&plot) != nil || !strings.Contains(plot.String(), "4,096 at 0 %; 16 at 100 %") || strings.Contains(plot.String(), "per client") {
+	if s.plot(&plot) != nil || strings.Contains(plot.String(), "per client") {
 		t.Errorf("sweep.svg:\n%s", &plot)
+	}
+	if rows := s.section().Rows; rows[0][1] != "4,096" || rows[1][1] != "16" {
+		t.Errorf("the table has the rows %q", rows)
 	}
 }
 

@@ -24,10 +24,11 @@ const seriesFile = "series.csv"
 
 // write writes the files of the result to dir: bench.json, bench.txt with the tables,
 // performance.csv, series.csv, gobench.txt for benchstat, latency.hlog with the histograms,
-// and the page, which compares the result with an earlier one, if there is one.
+// junit.xml, the plot, and the two reports, which compare the result with an earlier one, if there is one.
 func (r *Result) write(dir string, before *Result) error {
 	return writeFiles(dir, []file{
 		{"performance.csv", r.csv}, {seriesFile, r.seriesCSV}, {"gobench.txt", r.goBench}, {"latency.hlog", r.histograms}, {"bench.txt", r.print},
+		{junitFile, r.junit}, {benchPlotFile, r.plot}, {MarkdownFile, func(w io.Writer) error { return r.markdown(w, before) }},
 		{PageFile, func(w io.Writer) error { return r.page(w, before) }}, {"bench.json", r.json},
 	})
 }

@@ -52,6 +52,9 @@ func (m *measurement) take(ctx context.Context, title string) error {
 	m.env.Progress("checking balances and replicas")
 	m.record = m.engine.result()
 	m.checks = m.engine.audit(ctx, applied, m.record.commits)
+	if !m.checks.passed() {
+		m.awaitCause(ctx)
+	}
 	if ctx.Err() != nil { // the checks were cut short
 		return ctx.Err()
 	}

@@ -66,7 +66,7 @@ func (s *sweep) page(w io.Writer) error {
 	}
 
 	p := page{
-		Headline: "Throughput and latency for each value of " + s.flagNames(),
+		Headline: s.headline(),
 		Verdict:  s.verdict(),
 		Lead:     s.afterVerdict() + " · " + strings.Join(s.conditions(), " · ") + " · " + s.Points[0].Result.origin(),
 		Tables:   []section{s.section()},

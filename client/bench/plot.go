@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -9,83 +10,141 @@ import (
 	"paxbank/client/support/textfmt"
 )
 
-// plot draws latency against throughput: two latencies for one swept flag, and the first of them for two flags.
-func (s *sweep) plot(w io.Writer) error {
-	reported := toReport(s.results()...)
-	subject, latencies := reported.plotTitle, reported.plotted
-	first := latencies[0]
+const throughputAxis = "throughput (committed operations/s)"
 
-	picture := chart.Chart{Hint: "each point is a value of --" + s.Flag, Notes: s.caption(having(s.Points, first))}
-	if s.SecondFlag == "" {
-		second := s.curve(1, latencies[1].statistic.name, s.Points, latencies[1])
-		picture.Curves = []chart.Curve{s.curve(0, first.statistic.name, s.Points, first), withoutLabels(second)}
-	} else {
-		subject += " (" + first.statistic.name + ")"
-		picture.Legend, picture.Curves = "--"+s.SecondFlag+":", s.secondFlagCurves(first)
+// plot draws a benchmark: the throughput and the latency of the shown run over time.
+func (r *Result) plot(w io.Writer) error {
+	rate := chart.Curve{}
+	latencies := []chart.Curve{{Name: "p50"}, {Name: "max", Style: 1}}
+	for _, s := range r.series {
+		if s.From < 0 || s.To <= s.From { // the warm-up, or no time at all
+			continue
+		}
+		rate.Points = append(rate.Points, chart.Point{X: s.To, Y: float64(s.Committed) / (s.To - s.From)})
+		for i, us := range []*float64{s.P50, s.Max} {
+			if us != nil {
+				latencies[i].Points = append(latencies[i].Points, chart.Point{X: s.To, Y: *us / 1000})
+			}
+		}
 	}
-	picture.Title = subject + " against throughput, by " + s.flagNames()
+
+	return chart.Chart{
+		Title: "Throughput and latency over time" + r.ofShownRun(), X: "time (s)", WithoutDots: true,
+		Panels: []chart.Panel{{Y: throughputAxis, Curves: []chart.Curve{rate}}, {Y: "latency (ms)", Curves: latencies}},
+		Notes:  []string{r.Settings.setting().String(), "Verdict: " + r.cautionedVerdict()},
+	}.Write(w)
+}
+
+// headline says what the table and the plot of a sweep show.
+func (s *sweep) headline() string {
+	names := textfmt.And(s.each(s.Points[0], func(flag string, _ float64) string { return sweepable[flag].words }))
+	return cmp.Or(when(s.variesLoad(), "Latency against throughput, by "), "Throughput and latency by ") + names
+}
+
+// variesLoad reports whether the first swept flag says how hard the bank is driven.
+func (s *sweep) variesLoad() bool { return sweepable[s.Flag].sets == thePressure }
+
+// plot draws a sweep. Over a load, it draws latency against throughput. Over any other flag, the two may come from
+// different loads, so each gets a panel.
+func (s *sweep) plot(w io.Writer) error {
+	latencies := s.plottedLatencies()
+	latency := chart.Panel{Y: "latency" + toReport(s.results()...).under + " (ms)"}
+	if s.SecondFlag != "" {
+		latency.Y = latencies[0].statistic.name + " " + latency.Y
+	}
+	for i, q := range latencies {
+		for _, curve := range s.curves(q) {
+			curve.Name, curve.Style = cmp.Or(curve.Name, q.statistic.name), curve.Style+i
+			latency.Curves = append(latency.Curves, curve)
+		}
+	}
+
+	picture := chart.Chart{Title: s.headline(), Notes: s.caption(having(s.Points, latencies[0]))}
+	if s.SecondFlag != "" {
+		picture.Legend = sweepable[s.SecondFlag].label() + ":"
+	}
+	if s.variesLoad() {
+		picture.X, picture.Panels = throughputAxis, []chart.Panel{latency}
+	} else {
+		throughput := chart.Panel{Y: when(s.searched(), "peak ") + throughputAxis, Curves: s.curves(throughputFigure)}
+		picture.X, picture.XValues, picture.Panels = sweepable[s.Flag].label(), s.Values, []chart.Panel{throughput, latency}
+	}
 	return picture.Write(w)
 }
 
-// having returns the points that have a latency. The others have no rate, or too few operations.
-func having(points []sweepPoint, latency quantity) []sweepPoint {
-	return slices.DeleteFunc(slices.Clone(points), func(p sweepPoint) bool { return p.Result.median(latency) == nil })
-}
-
-// The colours can be told apart by the colour-blind (Okabe and Ito), and the dashes in grey.
-var (
-	curveColours = []string{"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#000"}
-	curveDashes  = []string{"none", "6 4", "2 3", "10 3 2 3"}
-)
-
-// curve returns the curve of a latency through some points, for a position of the legend.
-func (s *sweep) curve(position int, name string, points []sweepPoint, latency quantity) chart.Curve {
-	curve := chart.Curve{Name: name, Colour: curveColours[position%len(curveColours)], Dashes: curveDashes[position%len(curveDashes)]}
-	for _, p := range having(points, latency) {
-		curve.Points = append(curve.Points, s.dot(p, latency))
+// plottedLatencies returns two latencies for one swept flag, and one for two flags. The mean stands in for a first one
+// that some points have too few operations for.
+func (s *sweep) plottedLatencies() []quantity {
+	reported := toReport(s.results()...)
+	latencies, mean := reported.plotted, reported.figures[0]
+	if len(having(s.Points, latencies[0])) < len(having(s.Points, mean)) {
+		latencies = []quantity{mean, latencies[0]}
 	}
-	return curve
+	return latencies[:1+maxSweeps-len(s.flags())]
 }
 
-func withoutLabels(curve chart.Curve) chart.Curve {
-	for i := range curve.Points {
-		curve.Points[i].Label = ""
-	}
-	return curve
+// having returns the points that have a figure. The others have no rate, or too few operations.
+func having(points []sweepPoint, q quantity) []sweepPoint {
+	return slices.DeleteFunc(slices.Clone(points), func(p sweepPoint) bool { return p.Result.median(q) == nil })
 }
 
-// secondFlagCurves returns a curve of one latency for each value of the second flag.
-func (s *sweep) secondFlagCurves(latency quantity) (all []chart.Curve) {
+// curves returns the curve of a figure, or one for each value of the second flag.
+func (s *sweep) curves(q quantity) []chart.Curve {
+	all := make([]chart.Curve, max(len(s.SecondValues), 1))
 	for i, value := range s.SecondValues {
-		points := slices.DeleteFunc(slices.Clone(s.Points), func(p sweepPoint) bool { return *p.SecondValue != value })
-		all = append(all, s.curve(i, valueLabel(s.SecondFlag, value), points, latency))
+		all[i] = chart.Curve{Name: textfmt.Number(value), Style: i}
+	}
+	for _, p := range having(s.Points, q) {
+		i := 0
+		if p.SecondValue != nil {
+			i = slices.Index(s.SecondValues, *p.SecondValue)
+		}
+		all[i].Points = append(all[i].Points, s.dot(p, q))
 	}
 	return all
 }
 
-// dot returns the throughput and a latency of a point, labelled with its value and marked as in the table.
-func (s *sweep) dot(p sweepPoint, latency quantity) chart.Point {
-	return chart.Point{
-		PerSecond: *p.Result.median(throughputFigure),
-		Micros:    *p.Result.median(latency),
-		Label:     textfmt.Number(p.Value) + sweepable[s.Flag].unit + when(s.queued(p), " *"),
-		Behind:    p.Result.behindRuns() > 0,
-		AtLeast:   p.Result.isLowerBound(throughputFigure),
+// dot returns a figure of a point, marked as in the table.
+func (s *sweep) dot(p sweepPoint, q quantity) chart.Point {
+	r, isLatency := p.Result, q.statistic.name != ""
+	scale := 1.0
+	if isLatency {
+		scale = 1000 // microseconds in a millisecond
 	}
+
+	dot := chart.Point{X: p.Value, Y: *r.median(q) / scale, Hollow: r.behindRuns() > 0, AtLeast: r.isLowerBound(q)}
+	if interval := r.Repeated[q.name]; interval.Low != nil {
+		dot.Low, dot.High = *interval.Low/scale, *interval.High/scale
+	}
+
+	labelled := isLatency && q.name == s.plottedLatencies()[0].name
+	dot.Label = when(labelled && s.queued(p), "*")
+	if s.variesLoad() {
+		dot.X, dot.Label = *r.median(throughputFigure), when(labelled, textfmt.Number(p.Value))+dot.Label
+	}
+	return dot
 }
 
 // caption returns the lines below the plot of some points.
 func (s *sweep) caption(points []sweepPoint) []string {
-	isLowerBound := func(p sweepPoint) bool { return p.Result.isLowerBound(throughputFigure) }
-	wasBusy := func(p sweepPoint) bool { runs, _ := p.Result.busyRuns(); return runs > 0 }
+	some := func(has func(*Result) bool) bool {
+		return slices.ContainsFunc(points, func(p sweepPoint) bool { return has(p.Result) })
+	}
+	isLowerBound := func(r *Result) bool { return r.isLowerBound(throughputFigure) }
+	wasBehind := func(r *Result) bool { return r.behindRuns() > 0 }
+	wasBusy := func(r *Result) bool { runs, _ := r.busyRuns(); return runs > 0 }
+	hasIntervals := func(r *Result) bool { return len(r.Runs) >= minRepetitions }
 	missing := s.size() - len(points)
 
-	return nonEmpty(append(s.conditions(),
-		s.chosenLoads(),
-		toReport(s.results()...).note,
+	return nonEmpty([]string{
+		when(s.variesLoad(), "Labels: "+sweepable[s.Flag].label()+"."),
+		when(some(hasIntervals), "Bars: 95 % confidence intervals."),
+		when(some(isLowerBound), "Arrow: the peak is at least this high."),
+		when(some(wasBehind), "Hollow mark: the bank did not keep up."),
 		when(slices.ContainsFunc(points, s.queued), queueFootnote),
-		when(slices.ContainsFunc(points, isLowerBound), "An arrow means that the peak throughput is at least this high. sweep.txt says why."),
-		"Machine: "+orUnknown(s.Points[0].Result.Settings.Host)+
-			when(slices.ContainsFunc(points, wasBusy), "; the machine was busy")+
-			when(missing > 0, fmt.Sprintf("; %d of %d values are not drawn", missing, s.size()))))
+		when(some(wasBusy), "The machine was busy, so the figures are unreliable."),
+		when(missing > 0, fmt.Sprintf("%d of %d values are not drawn.", missing, s.size())),
+		s.common().String() + ". Load: " + s.workload() + ". Each point is " + s.Points[0].Result.Settings.length() +
+			". Machine: " + orUnknown(s.Points[0].Result.Settings.Host) + ".",
+	})
 }

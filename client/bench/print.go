@@ -65,6 +65,9 @@ func (p *printer) line(format string, args ...any) {
 }
 
 func (p *printer) section(s section) {
+	if s.narrow {
+		s.Header = wrapped(s.Header)
+	}
 	p.table(s.Title, s.Header, s.Rows)
 	if s.Remark != "" {
 		p.line("%s", s.Remark)

@@ -63,6 +63,9 @@ type recorder struct {
 	// The operations in the window: those with a known outcome, the commits, and the commits that met no outage.
 	definiteInWindow, committedInWindow, healthyInWindow int64
 
+	// trend is that of all commits, including the warm-up, in which a queue may have built up.
+	trend trend
+
 	// outages keeps the operations that may have met one. It is nil outside of an engine.
 	outages *outages
 	// commits is the number of committed transfers that each cluster took part in,
@@ -97,6 +100,7 @@ func (r *recorder) end(o *workload.Op, out outcome, now int64, inWindow bool) {
 	r.served[o.Kind] = r.served[o.Kind] || out == committed || out == insufficientFunds
 	if out == committed {
 		_ = r.recent.latency.RecordValue(latencyOf(o.Start, now)) // in range
+		r.trend.add(float64(o.Start), float64(now-o.Start))
 		if o.Kind == workload.Cross {
 			r.recent.cross++
 		}
@@ -181,6 +185,7 @@ func (r *recorder) merge(other *recorder) {
 	for c := range r.commits {
 		r.commits[c] += other.commits[c]
 	}
+	r.trend.merge(other.trend)
 	r.reasons.merge(&other.reasons)
 	r.healthy.merge(other.healthy)
 	r.healthyInWindow += other.healthyInWindow

@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,7 +29,7 @@ func (r *Result) remarks() []string {
 		if run.refused() {
 			say(run.losses())
 		}
-		if inClosing := run == r.Run && run.Verdict == Void; !inClosing {
+		if inClosing := run == r.Run && run.explainsClosing(); !inClosing {
 			for _, text := range run.Problems {
 				say(inWords(text))
 			}
@@ -37,14 +38,18 @@ func (r *Result) remarks() []string {
 
 	all = append(all, r.limitRemarks()...)
 	if r.behindRuns() > 0 {
-		all = append(all, fmt.Sprintf("The bank did not keep up with %s operations/s%s, so the latencies are mostly time "+
-			"in a growing queue. Lower --rate.", textfmt.Number(r.Settings.TargetPerS), r.inRuns(r.behindRuns())))
+		all = append(all, fmt.Sprintf("The bank did not keep up with %s operations/s%s%s. Lower --rate.",
+			textfmt.Number(r.Settings.TargetPerS), r.inRuns(r.behindRuns()),
+			when(r.queueGrows(), ", so the latencies are mostly time in a growing queue")))
 	}
 	if runs, most := r.busyRuns(); runs > 0 {
 		all = append(all, busyRemark(r.inRuns(runs), most))
 	}
 	return all
 }
+
+// explainsClosing reports whether the last line has the problems of a run, if that run is shown.
+func (r *Run) explainsClosing() bool { return r.Verdict == Void || r.Crashed != nil }
 
 // limitRemarks say why a figure to report is missing, or only a bound.
 func (r *Result) limitRemarks() (all []string) {
@@ -55,6 +60,10 @@ func (r *Result) limitRemarks() (all []string) {
 	}
 	if text := r.peakRemark(); text != "" {
 		all = append(all, text)
+	}
+	if r.tooShort() {
+		all = append(all, "The run is too short for this latency: many answers came after its end, so the throughput is too low. "+
+			"Raise --warmup or --duration.")
 	}
 	if r.strainedByDelay() {
 		all = append(all, course.LikelyCause(r.Settings.Delay))
@@ -127,6 +136,14 @@ func (r *Result) behindRuns() (runs int) {
 	return runs
 }
 
+func (r *Result) queueGrows() bool {
+	return slices.ContainsFunc(r.Runs, func(run *Run) bool { return run.LatencyGrows })
+}
+
+func (r *Result) tooShort() bool {
+	return slices.ContainsFunc(r.Runs, func(run *Run) bool { return run.TooShort && run.Verdict == Pass })
+}
+
 // busyRuns counts the runs on a busy machine, and returns the largest share of other programs.
 func (r *Result) busyRuns() (runs int, percent float64) {
 	for _, run := range r.Runs {
@@ -164,6 +181,9 @@ func (r *Result) cautions() (all []string) {
 	if r.behindRuns() > 0 {
 		all = append(all, "the bank did not keep up")
 	}
+	if r.tooShort() {
+		all = append(all, "run too short")
+	}
 	if runs, _ := r.busyRuns(); runs > 0 {
 		all = append(all, "machine busy")
 	}
@@ -174,7 +194,7 @@ func (r *Result) cautions() (all []string) {
 func (r *Result) figures() []string {
 	switch r.Verdict {
 	case Fail:
-		return []string{"no throughput, because a check failed"}
+		return []string{"no throughput, because " + cmp.Or(when(r.Crashed != nil, strings.Join(r.Problems, " ")), "a check failed")}
 	case Unknown:
 		return []string{"no throughput, because the bank's state could not be checked"}
 	case Void:

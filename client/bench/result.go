@@ -81,6 +81,8 @@ type Period struct {
 type Run struct {
 	Verdict  string   `json:"verdict"`
 	Problems []string `json:"problems,omitempty"`
+	// Crashed has the node that has ended by itself, with its exit status and its exception. Nothing is then counted.
+	Crashed map[string]string `json:"crashed,omitempty"`
 	// Seconds of the measured window.
 	Seconds float64 `json:"seconds"`
 	// The rates are omitted if the run did not pass. Throughput counts all definite
@@ -100,6 +102,10 @@ type Run struct {
 	NotStarted int64 `json:"not_started"`
 	// Behind reports that the bank did not keep up with the schedule of an open loop.
 	Behind bool `json:"behind_schedule,omitempty"`
+	// LatencyGrows reports that it is behind because of a queue.
+	LatencyGrows bool `json:"latency_grows,omitempty"`
+	// TooShort reports that too few answers came within the window, though no queue grew and no operation was lost.
+	TooShort bool `json:"too_short,omitempty"`
 	// OtherCPUPercent is the share of the processors that other programs used. It is omitted
 	// where they cannot be told from the nodes. Busy reports that it lowers the result.
 	OtherCPUPercent *float64 `json:"other_cpu_percent,omitempty"`

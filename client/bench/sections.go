@@ -19,6 +19,22 @@ type section struct {
 	Header []string // ">" marks a column that is aligned to the right
 	Rows   [][]string
 	Remark string
+	// narrow: on the screen, the headings take several lines.
+	narrow bool
+}
+
+// withoutEmptyColumns leaves out the columns that have no figure in any row.
+func (s section) withoutEmptyColumns() section {
+	for column := len(s.Header) - 1; column >= 0; column-- {
+		if slices.ContainsFunc(s.Rows, func(row []string) bool { return row[column] != noValue }) {
+			continue
+		}
+		s.Header = slices.Delete(s.Header, column, column+1)
+		for i, row := range s.Rows {
+			s.Rows[i] = slices.Delete(row, column, column+1)
+		}
+	}
+	return s
 }
 
 // noValue stands in a cell without a figure. The remark below its table says why.
@@ -34,7 +50,11 @@ func (r *Result) sections(columns []statistic) []section {
 		r.overTimeSection(), r.faultsSection(), r.reshardingSection(), r.baselineSection(),
 		r.thresholdSection(),
 	}
-	return slices.DeleteFunc(all, func(s section) bool { return len(s.Rows) == 0 })
+	all = slices.DeleteFunc(all, func(s section) bool { return len(s.Rows) == 0 })
+	for i, s := range all {
+		all[i] = s.withoutEmptyColumns()
+	}
+	return all
 }
 
 // cell formats a figure that may be missing.
@@ -159,15 +179,24 @@ func withLatencies(row []string, latency *Percentiles, columns []statistic) []st
 
 // tooFewRemark says how many operations are needed for the percentiles that have an empty cell.
 func (s *section) tooFewRemark() string {
-	var needs []string
+	var lacking []statistic
 	for _, p := range allPercentiles {
 		column := slices.Index(s.Header, p.heading())
 		if column >= 0 && slices.ContainsFunc(s.Rows, func(row []string) bool { return row[column] == noValue }) {
-			samples := math.Round(100 * minSamplesBeyond / (100 - p.percentile))
-			needs = append(needs, p.name+" needs "+textfmt.Number(samples))
+			lacking = append(lacking, p)
 		}
 	}
-	return when(needs != nil, `"-" means too few committed operations: `+strings.Join(needs, ", ")+".")
+	return tooFewFor(lacking, "")
+}
+
+// tooFewFor says how many operations some percentiles need, which are missing under a load.
+func tooFewFor(lacking []statistic, under string) string {
+	var needs []string
+	for _, p := range lacking {
+		samples := math.Round(100 * minSamplesBeyond / (100 - p.percentile))
+		needs = append(needs, p.name+" needs "+textfmt.Number(samples))
+	}
+	return when(needs != nil, "A percentile is left out if too few operations committed"+under+": "+strings.Join(needs, ", ")+".")
 }
 
 // ofShownRun names the run that a table is about, if there are several.
@@ -232,8 +261,8 @@ func (r *Result) faultsSection() section {
 
 		notes[when(f.AtSeconds > r.Seconds, lateFaultNote)] = true
 		notes[when(f.FailoverUnfinished, `Failover with ">": at least this long, since no new leader worked in time.`)] = true
-		notes[when(f.FailoverMillis == nil, `Failover with "-": the fault did not start a failover.`)] = true
-		notes[when(next == noValue, `Next commit with "-": no commit of that cluster was timed after the fault.`)] = true
+		notes[when(f.FailoverMillis == nil, "A fault has no failover if it did not start one.")] = true
+		notes[when(next == noValue, "A fault has no next commit if none of its cluster was timed after it.")] = true
 	}
 	s.Remark = paragraphs(slices.Sorted(maps.Keys(notes))...)
 	return s

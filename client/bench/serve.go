@@ -54,7 +54,7 @@ func serve(ctx context.Context, p *point) (exitCode int, err error) {
 	}
 	p.env.Progress("")
 	if ctx.Err() != nil {
-		return exitInterrupted, nil
+		return whyEnded(ctx)
 	} else if err != nil {
 		return exitNodes, err
 	}
@@ -64,7 +64,10 @@ func serve(ctx context.Context, p *point) (exitCode int, err error) {
 	told := map[string]bool{}
 	for len(told) < len(s.bank.nodes) {
 		if !readiness.Pause(ctx, endedInterval) {
-			return exitPass, nil
+			if code, err := whyEnded(ctx); err != nil {
+				return code, err
+			}
+			return exitPass, nil // Ctrl-C is the way to end it
 		}
 		for id, reason := range s.processes.Ended() {
 			if !told[id] {

@@ -41,8 +41,9 @@ type plan struct {
 	events   []event
 	settings Settings
 	// thresholds are those about operations that the load has.
-	thresholds []testset.Expectation
-	limits     []costLimit // those of the preset cost
+	thresholds   []testset.Expectation
+	changeLimits []changeLimit
+	limits       []costLimit // those of the preset cost
 	// proxied: the nodes talk through a proxy, which gives their messages the delay.
 	proxied bool
 	delay   course.Delay

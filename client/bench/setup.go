@@ -61,6 +61,7 @@ func open(ctx context.Context, p *plan, env Env) (s *setup, err error) {
 		}
 		s.processes, err = launch.Start(ctx, launch.Config{
 			Topology: t, Command: command, WorkDir: s.env.WorkDir, Access: access, LogDir: s.logs(), DataDir: filepath.Join(s.dir, "data"),
+			Watch: env.watch,
 		})
 		if err != nil {
 			return s, err

@@ -9,6 +9,9 @@ import (
 // runs. REQUIRES: there is a run.
 func (r *Result) summarise() {
 	failed := slices.IndexFunc(r.Runs, func(run *Run) bool { return run.Verdict != Pass })
+	if last := len(r.Runs) - 1; r.Runs[last].Crashed != nil {
+		failed = last
+	}
 	if failed >= 0 {
 		r.Run = r.Runs[failed]
 		return

@@ -134,7 +134,8 @@ func (c *Command) sweep(ctx context.Context, env Env, points []*point) (exitCode
 	var writing error
 	if env.Dir != "" {
 		writing = writeFiles(env.Dir, []file{
-			{"sweep.csv", s.csv}, {"sweep.json", s.json}, {"sweep.txt", s.print}, {"sweep.svg", s.plot}, {PageFile, s.page},
+			{"sweep.csv", s.csv}, {"sweep.json", s.json}, {"sweep.txt", s.print}, {sweepPlotFile, s.plot}, {PageFile, s.page},
+			{MarkdownFile, s.markdown}, {junitFile, s.junit},
 		})
 	}
 	if writing = errors.Join(writing, show(env.Stdout)); writing != nil {

@@ -28,27 +28,36 @@ const (
 
 // sweptFlag is a flag that --sweep can vary.
 type sweptFlag struct {
-	sets  aspect
-	unit  string // follows a value, also in the names of files and columns
-	sign  string // follows a value for people
-	parse func(text string) (float64, error)
+	sets aspect
+	// words name the flag in headings and plots, and measuredIn is their unit. It may be empty.
+	words, measuredIn string
+	unit              string // follows a value, also in the names of files and columns
+	sign              string // follows a value for people
+	parse             func(text string) (float64, error)
 	// set gives the flag a value. It is nil for a size of the bank.
 	set func(c *Command, value float64)
 }
 
+// label returns the words with their unit, as in "reads (%)".
+func (f sweptFlag) label() string { return f.words + enclosed(" (", f.measuredIn, ")") }
+
 var sweepable = map[string]sweptFlag{
-	"rate":     {sets: thePressure, parse: parseRate, set: func(c *Command, v float64) { c.Rate = v }},
-	"clients":  {sets: thePressure, parse: parseCount, set: func(c *Command, v float64) { c.Clients = new(int(v)) }},
-	"inflight": {sets: thePressure, parse: parseCount, set: func(c *Command, v float64) { c.Inflight = new(int(v)) }},
+	"rate": {words: "offered load", measuredIn: "operations/s", sets: thePressure, parse: parseRate,
+		set: func(c *Command, v float64) { c.Rate = v }},
+	"clients": {words: "clients", sets: thePressure, parse: parseCount, set: func(c *Command, v float64) { c.Clients = new(int(v)) }},
+	"inflight": {words: "operations in flight per client", sets: thePressure, parse: parseCount,
+		set: func(c *Command, v float64) { c.Inflight = new(int(v)) }},
 
-	"cross": {sign: " %", parse: parseNumber, set: func(c *Command, v float64) { c.Cross = &v }},
-	"read":  {sign: " %", parse: parseNumber, set: func(c *Command, v float64) { c.Read = &v }},
-	"skew":  {parse: parseNumber, set: func(c *Command, v float64) { c.Skew = &v }},
-	"delay": {unit: "ms", parse: parseDelay, set: func(c *Command, ms float64) { c.Delay = textfmt.Exact(ms) + "ms" }},
+	"cross": {words: "transfers across clusters", measuredIn: "%", sign: " %", parse: parseNumber,
+		set: func(c *Command, v float64) { c.Cross = &v }},
+	"read": {words: "reads", measuredIn: "%", sign: " %", parse: parseNumber, set: func(c *Command, v float64) { c.Read = &v }},
+	"skew": {words: "skew", measuredIn: "Zipf exponent", parse: parseNumber, set: func(c *Command, v float64) { c.Skew = &v }},
+	"delay": {words: "network delay", measuredIn: "ms", unit: "ms", parse: parseDelay,
+		set: func(c *Command, ms float64) { c.Delay = textfmt.Exact(ms) + "ms" }},
 
-	"clusters":          {sets: theBank, parse: parseCount},
-	"nodes-per-cluster": {sets: theBank, parse: parseCount},
-	"items":             {sets: theBank, parse: parseCount},
+	"clusters":          {words: "clusters", sets: theBank, parse: parseCount},
+	"nodes-per-cluster": {words: "nodes per cluster", sets: theBank, parse: parseCount},
+	"items":             {words: "items", sets: theBank, parse: parseCount},
 }
 
 // maxSweeps is what a table and a plot can show.
@@ -72,7 +81,7 @@ func (c *Command) points(env Env) (all []*point, err error) {
 		return nil, fmt.Errorf("--sweep names %s twice: give all its values in one list", flags[0])
 	}
 
-	all = []*point{{command: *c, env: env}}
+	all = []*point{{command: c.withLoadOf(env.Before), env: env}}
 	for _, sweep := range c.Sweep {
 		if err := c.checkSweep(sweep, &env); err != nil {
 			return nil, err

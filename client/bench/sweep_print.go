@@ -15,18 +15,10 @@ import (
 
 // conditions says in three lines which bank ran, what load all points have in common, and how each was measured.
 func (s *sweep) conditions() []string {
-	t := &s.Points[0].Result.Settings
-	runs, length := "one run", fmt.Sprintf("%g s", t.DurationSeconds)
-	if t.Repeat > 1 {
-		runs = fmt.Sprintf("the median of %d runs", t.Repeat)
-	}
-	if t.Transactions > 0 {
-		length = textfmt.Thousands(t.Transactions) + " operations"
-	}
 	return []string{
 		s.common().String(),
 		"Load: " + s.workload(),
-		fmt.Sprintf("For each value of %s: %s of %s", s.flagNames(), runs, length),
+		"For each value of " + s.flagNames() + ": " + s.Points[0].Result.Settings.length(),
 	}
 }
 
@@ -50,8 +42,10 @@ func (s *sweep) pressure() string {
 	switch {
 	case s.searched():
 		return "at the load with the highest throughput"
-	case s.varies("rate"), s.chosenLoads() != "":
+	case s.varies("rate"):
 		return ""
+	case slices.ContainsFunc(s.results(), func(r *Result) bool { return r.fullLoad().chosen }):
+		return "at the load that the table gives"
 	case t.TargetPerS > 0:
 		return t.pressure()
 	case s.varies("clients"):
@@ -60,17 +54,6 @@ func (s *sweep) pressure() string {
 		return "clients: " + textfmt.Thousands(int64(t.Clients))
 	}
 	return t.pressure()
-}
-
-// chosenLoads names the load of each point if paxbank has chosen some of them, and is otherwise "".
-func (s *sweep) chosenLoads() string {
-	var loads []string
-	for _, p := range s.Points {
-		t := &p.Result.Settings
-		loads = append(loads, textfmt.Thousands(int64(t.Clients*t.Inflight))+" at "+strings.Join(s.each(p, valueLabel), " and "))
-	}
-	chosen := slices.ContainsFunc(s.results(), func(r *Result) bool { return r.fullLoad().chosen })
-	return when(chosen, "Operations in flight: "+strings.Join(loads, "; "))
 }
 
 // common returns the setting without the load, and without what the sweep varies.
@@ -88,14 +71,6 @@ func (s *sweep) common() setting.Description {
 
 func (s *sweep) searched() bool {
 	return slices.ContainsFunc(s.Points, func(p sweepPoint) bool { return p.Result.Settings.Searched })
-}
-
-// header returns the columns of the swept flags, and then some others.
-func (s *sweep) header(others ...string) (columns []string) {
-	for _, flag := range s.flags() {
-		columns = append(columns, ">--"+flag)
-	}
-	return append(columns, others...)
 }
 
 // print writes the table of the sweep, and what limits its figures.
@@ -151,61 +126,6 @@ func (s *sweep) results() (all []*Result) {
 	return all
 }
 
-// section returns the table with the throughput and the latencies of each point.
-func (s *sweep) section() section {
-	results := s.results()
-	reported := toReport(results...)
-	t := section{
-		Title:  capitalized(reported.lead + when(s.searched(), "peak ") + "throughput and latency" + reported.under),
-		Header: s.header(">Committed/s"),
-	}
-	for _, q := range reported.figures {
-		t.Header = append(t.Header, q.statistic.heading())
-	}
-	t.Header = append(t.Header, "Verdict")
-	t.Rows = s.rows(s.Points, reported.figures)
-
-	measured := section{Header: t.Header, Rows: s.rows(having(s.Points, reported.figures[0]), reported.figures)}
-	tooFew := measured.tooFewRemark()
-	advice := when(results[0].Settings.queues(), queueAdvice)
-	if reported == &underLightLoad {
-		advice = when(tooFew != "", longerLightAdvice(results...))
-	}
-
-	t.Remark = paragraphs(
-		s.chosenLoads(),
-		s.cautionsRemark(),
-		when(slices.ContainsFunc(s.Points, s.queued), queueFootnote),
-		reported.note,
-		tooFew,
-		advice,
-		when(len(measured.Rows) < len(t.Rows), "A row without figures has its reason below."),
-		when(slices.ContainsFunc(results, func(r *Result) bool { return r.Settings.Reads != "" }), readsRemark),
-		when(slices.ContainsFunc(results, func(r *Result) bool { return r.verdict() == Pass }), passNote))
-	return t
-}
-
-// rows returns for each of some points its values, its throughput, some latencies and its verdict.
-func (s *sweep) rows(points []sweepPoint, latencies []quantity) (rows [][]string) {
-	for _, p := range points {
-		r := p.Result
-		var cells []string
-		for _, q := range latencies {
-			cells = append(cells, cell(r.median(q), q.show))
-		}
-		cells[0] = when(s.queued(p), "* ") + cells[0]
-
-		verdict := inWords(r.verdict())
-		for _, caution := range r.cautions() {
-			verdict += s.mark(caution)
-		}
-
-		throughput := r.throughputText(r.median(throughputFigure))
-		rows = append(rows, slices.Concat(s.each(p, valueLabel), []string{throughput}, cells, []string{verdict}))
-	}
-	return rows
-}
-
 const (
 	queueFootnote = "* Mostly time in a queue, not the time that one operation alone takes."
 	passNote      = `"pass" means that paxbank checked the balances afterwards, and they were right.`
@@ -213,7 +133,7 @@ const (
 
 // queued reports whether the latency of a point is mostly queueing.
 func (s *sweep) queued(p sweepPoint) bool {
-	behind := p.Result.Verdict == Pass && p.Result.behindRuns() > 0
+	behind := p.Result.Verdict == Pass && p.Result.queueGrows()
 	return behind || mostlyQueueing(p.Result.median(fullMean), s.lightestLike(p).Result.median(fullMean))
 }
 

@@ -53,7 +53,7 @@ func TestSweepFiles(t *testing.T) {
 	s := &sweep{Flag: "rate", Values: []float64{1000, 2000, 4000, 8000, 9000}}
 	for i, run := range []*Run{answered(workload.Intra, 1000, 900*time.Microsecond), answered(workload.Intra, 2000, 2*time.Millisecond), answered(workload.Intra, 2500, 300*time.Millisecond),
 		{Verdict: Void, Problems: []string{"void: 9 % got no answer in time."}}} {
-		run.Behind = i >= 2
+		run.Behind, run.LatencyGrows = i >= 2, i >= 2
 		r := resultOf(run)
 		r.Settings = Settings{Mix: "transfers", TargetPerS: s.Values[i], DurationSeconds: 1, Clusters: 3, Nodes: 9, Items: 90, InitialBalance: 10, Repeat: 1, Host: "<test>"}
 		s.Points = append(s.Points, sweepPoint{Value: s.Values[i], Result: r})
@@ -205,7 +205,7 @@ func TestPlotHasTheFiguresToReport(t *testing.T) {
 	s.Points[0].Result.Settings.PeakLimit = string(peak.Time)
 
 	plot := written(t, s.plot)
-	for text, want := range map[string]int{`class="at-least"`: 1, ">--clusters:<": 1, "Light-load latency (mean)": 2, "time in a queue": 0, `"end">1,000<`: 0} {
+	for text, want := range map[string]int{`class="at-least"`: 1, ">clusters:<": 1, "mean latency under a light load": 1, "time in a queue": 0, "log scale": 0} {
 		if got := strings.Count(plot, text); got != want {
 			t.Errorf("the plot has %s %d times, want %d", text, got, want)
 		}

@@ -5,6 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/olekukonko/tablewriter/pkg/twwarp"
+
 	"paxbank/client/support/grid"
 )
 
@@ -29,4 +31,15 @@ func table(w io.Writer, header []string, rows [][]string) error {
 		}
 	}
 	return grid.Draw(w, names, rows, right)
+}
+
+// wrapped breaks the names of columns into lines that are about as wide as a figure.
+func wrapped(header []string) (names []string) {
+	const figureWidth = 8
+	for _, h := range header {
+		name, right := strings.CutPrefix(h, ">")
+		lines, _ := twwarp.WrapString(name, figureWidth)
+		names = append(names, when(right, ">")+strings.Join(lines, "\n"))
+	}
+	return names
 }

@@ -74,11 +74,19 @@ func (r *Result) judgedPercentiles() string {
 	return paragraphs(lines...)
 }
 
+const lacksKind = "the workload has no operations of the kind %s; --cross and --read set the shares"
+
 // addThresholds gives each point the thresholds about operations that it has.
 func (c *Command) addThresholds(points []*point) error {
 	for _, text := range c.Threshold {
 		if costLimitForm.MatchString(text) {
 			return fmt.Errorf("--threshold %q limits the cost of one transfer: add the preset cost", text)
+		}
+		if limitsChange(text) { // a comparison is no sweep, and so has one point
+			if err := points[0].plan.addChangeLimit(text, points[0].env.Before); err != nil {
+				return fmt.Errorf("--threshold %q: %w", text, err)
+			}
+			continue
 		}
 		var e testset.Expectation
 		err := e.ParseSpeed(text)
@@ -95,7 +103,7 @@ func (c *Command) addThresholds(points []*point) error {
 			}
 		}
 		if !applies {
-			return fmt.Errorf("--threshold %q: the workload has no operations of the kind %s; --cross and --read set the shares", text, e.Target)
+			return fmt.Errorf("--threshold %q: "+lacksKind, text, e.Target)
 		}
 	}
 	return nil
@@ -133,13 +141,20 @@ func (r *Result) checkThresholds(all []testset.Expectation) {
 			got = got.OrWorse(e.Check)
 		}
 		t.Verdict = verdictOf[e.Decide(got)]
-		r.Thresholds = append(r.Thresholds, t)
+		r.Thresholds = append(r.Thresholds, r.unlessBusy(t))
 	}
 }
 
+// unlessBusy takes back that a threshold is missed, if other programs may be the cause.
+func (r *Result) unlessBusy(t threshold) threshold {
+	if busy, _ := r.busyRuns(); busy > 0 && t.Verdict == Fail {
+		t.Verdict = Unknown
+	}
+	return t
+}
+
 func (r *Result) throughput(target string) condition.Figure {
-	rates := map[string]quantity{"": throughputFigure, condition.Healthy: healthyFigure}
-	if median := r.median(rates[target]); median != nil {
+	if median := r.median(throughputFigures[target]); median != nil {
 		return condition.Exactly(*median)
 	}
 	return condition.Figure{}

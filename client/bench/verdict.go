@@ -55,9 +55,9 @@ func (m *measurement) result(a *audit) *Run {
 	}
 	switch l := &e.load; {
 	case l.rate > 0 && l.transactions > 0:
-		r.Behind = r.behind(time.Duration(e.due.Load()-e.warmEnd), 0)
+		r.checkSchedule(time.Duration(e.due.Load()-e.warmEnd), 0)
 	case l.rate > 0:
-		r.Behind = r.behind(l.duration, l.warmup)
+		r.checkSchedule(l.duration, l.warmup)
 	}
 	// Attached and killed nodes would count as other programs.
 	if share, known := m.others.Share(); known && !m.env.Attach && !m.killed() {
@@ -76,7 +76,18 @@ func (m *measurement) result(a *audit) *Run {
 	return r
 }
 
-// behind reports whether the bank did not keep up with operations that were due within span. lead
+// checkSchedule says why the window has too few answers, if it has. The arguments are those of behind.
+func (r *Run) checkSchedule(span, lead time.Duration) {
+	if !r.behind(span, lead) {
+		return
+	}
+	lost := r.Counts.Unavailable + r.Counts.Unknown + r.NotStarted
+	r.LatencyGrows = r.record.trend.grows()
+	r.Behind = r.LatencyGrows || lost > 0
+	r.TooShort = !r.Behind
+}
+
+// behind reports whether the window has too few answers for the operations that were due within span. lead
 // is the time of a warm-up whose answers count if they come in the window.
 func (r *Run) behind(span, lead time.Duration) bool {
 	if span <= 0 {
@@ -124,7 +135,7 @@ func (r *Run) setVerdict(a *audit, uniform bool) {
 		r.Verdict = Fail
 	case len(a.cutOff) > 0:
 		r.Verdict, r.cutOff = Void, true
-		r.Behind, r.LostLeaders = false, nil
+		r.Behind, r.LatencyGrows, r.LostLeaders = false, false, nil
 		r.Problems = append(r.Problems, cutOffProblem(a.cutOff))
 	case !a.passed():
 		r.Verdict = Unknown

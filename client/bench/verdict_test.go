@@ -47,12 +47,41 @@ func TestBehindTheSchedule(t *testing.T) {
 	}
 }
 
+// 200 operations are due within a second, without a warm-up.
+func TestAQueueIsBlamedOnlyIfLatencyGrows(t *testing.T) {
+	const ms = time.Millisecond
+	flat := func(due time.Duration) time.Duration { return 200*ms + due%(15*ms)*20 }
+	for _, c := range []struct {
+		latency    func(due time.Duration) time.Duration
+		notStarted int64
+		want       string
+	}{
+		{flat, 0, "too short for this latency"},
+		{flat, 50, "keep up with 0 operations/s. Lower"},
+		{func(due time.Duration) time.Duration { return 200*ms + due/2 }, 0, "growing queue"},
+		{func(due time.Duration) time.Duration { return ms + due/5 }, 0, "growing queue"},
+	} {
+		run := answered(workload.Intra, 0, 0)
+		run.Counts.Committed, run.NotStarted = 200, c.notStarted
+		for due := time.Duration(0); due < time.Second; due += 5 * ms {
+			end := due + c.latency(due)
+			run.record.end(&workload.Op{Start: int64(due), Measured: true}, committed, int64(end), end < time.Second)
+		}
+		run.checkSchedule(time.Second, 0)
+
+		text := strings.Join(resultOf(run).remarks(), "\n")
+		if !strings.Contains(text, c.want) || strings.Contains(text, "queue") != (c.want == "growing queue") {
+			t.Errorf("want %q:\n%s", c.want, text)
+		}
+	}
+}
+
 func TestCautionsStandBesideTheFigures(t *testing.T) {
 	run := answered(workload.Intra, 42, time.Millisecond)
 	if got := resultOf(run).closing(); got != "pass: throughput 42 committed/s,\n  mean latency 1.00 ms (p50 1.00 ms)" {
 		t.Errorf("an ordinary run ends with %q", got)
 	}
-	run.Behind, run.Busy, run.OtherCPUPercent = true, true, ptr(80.0)
+	run.Behind, run.LatencyGrows, run.Busy, run.OtherCPUPercent = true, true, true, ptr(80.0)
 	r := resultOf(run)
 	r.Settings.TargetPerS = 0.5
 	text := strings.Join(append(r.remarks(), r.closing()), "\n")

@@ -59,11 +59,12 @@ func (c *benchCommand) run(d *cli) (int, error) {
 			d.note("--json is ignored: a comparison is only text. Each directory has its figures in bench.json")
 		}
 		dir := c.Compare[1]
-		if err := bench.Compare(env.Stdout, dir, earlier[0], earlier[1]); err != nil {
+		code, err := bench.Compare(env.Stdout, dir, earlier[0], earlier[1], c.Threshold...)
+		if err != nil {
 			return result.ExitUsage, err
 		}
 		d.note("Report: %s", harness.Shown(filepath.Join(dir, bench.PageFile)))
-		return result.ExitPass, nil
+		return code, nil
 	}
 	if err := c.chooseBank(d, &env); err != nil {
 		return result.ExitUsage, usage("%w", err)
@@ -134,6 +135,7 @@ func (c *benchCommand) measureNodes(ctx context.Context, d *cli, env bench.Env) 
 	switch {
 	case exists(page):
 		d.note("Report: %s", harness.Shown(page))
+		d.note("As Markdown: %s", harness.Shown(filepath.Join(env.Dir, bench.MarkdownFile)))
 	case exists(filepath.Join(env.Dir, "cost.json")):
 		d.note("Results: %s", harness.Shown(env.Dir))
 	default:

@@ -68,7 +68,45 @@ func JUnit(w io.Writer, g *Grade) error {
 		out.Errors += s.Errors
 		out.Suites = append(out.Suites, s)
 	}
-	text, err := xml.MarshalIndent(&out, "", " ")
+	return out.write(w)
+}
+
+// Test is a check of a command that has no grade, such as a threshold of a benchmark.
+type Test struct {
+	Class, Name string
+	Verdict     result.Verdict
+	Message     string // says why it did not pass
+}
+
+// JUnitOf writes some tests as one suite, with failures and errors as in JUnit.
+func JUnitOf(w io.Writer, name string, tests []Test) error {
+	s := junitSuite{Name: name, Time: seconds(0)}
+	for _, t := range tests {
+		defect := &junitDefect{Message: oneLine(t.Message, maxName), Type: string(t.Verdict), Text: lines(t.Message, maxMessage)}
+		s.add(junitCase{Name: oneLine(t.Name, maxName), ClassName: oneLine(t.Class, maxName)}, defect, t.Verdict)
+	}
+	out := junitSuites{Name: name, Time: s.Time, Tests: s.Tests, Failures: s.Failures, Errors: s.Errors, Suites: []junitSuite{s}}
+	return out.write(w)
+}
+
+// add adds a test case. It gets the defect unless it has passed.
+func (s *junitSuite) add(c junitCase, d *junitDefect, v result.Verdict) {
+	c.Time = seconds(0)
+	switch v {
+	case result.Pass:
+	case result.Fail:
+		c.Failure = d
+		s.Failures++
+	default:
+		c.Error = d
+		s.Errors++
+	}
+	s.Tests++
+	s.Cases = append(s.Cases, c)
+}
+
+func (s *junitSuites) write(w io.Writer) error {
+	text, err := xml.MarshalIndent(s, "", " ")
 	if err != nil {
 		return err
 	}
@@ -100,18 +138,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 		if seen[name]++; seen[name] > 1 { // readers merge tests with the same name
 			name = fmt.Sprintf("%s #%d", name, seen[name])
 		}
-		c := junitCase{Name: name, ClassName: class, Time: seconds(0)}
-		switch v {
-		case result.Pass:
-		case result.Fail:
-			c.Failure = d
-			out.Failures++
-		default:
-			c.Error = d
-			out.Errors++
-		}
-		out.Tests++
-		out.Cases = append(out.Cases, c)
+		out.add(junitCase{Name: name, ClassName: class}, d, v)
 	}
 	explained := false
 	for j := range s.Sets {

@@ -1,4 +1,4 @@
-// Package chart draws latency against throughput, as an SVG file that needs nothing else.
+// Package chart draws curves in panels with a common x axis, as an SVG file that needs nothing else.
 package chart
 
 import (
@@ -7,130 +7,220 @@ import (
 	"image"
 	"io"
 	"slices"
-	"strings"
 
-	"github.com/olekukonko/tablewriter/pkg/twwarp"
+	"paxbank/client/support/textfmt"
 )
 
-// Chart is a picture with some curves.
+// Chart is a picture with some panels, one below the other.
 type Chart struct {
-	Title  string
-	Hint   string // says what the labels of the points are
-	Legend string // says what the names of the curves are; may be empty
+	Title string
+	X     string // the name of the x axis, with its unit
+	// XValues are the ticks of the x axis, in ascending order. Without them, it has round ticks from 0 on.
+	XValues []float64
+	Panels  []Panel
+	// Legend says what the names of the curves are, if all panels have the same ones. Otherwise each has its own legend.
+	Legend      string
+	WithoutDots bool     // for curves of many points
+	Notes       []string // below the panels
+}
+
+// Panel is some curves with a y axis.
+type Panel struct {
+	Y      string // the name of the axis, with its unit
 	Curves []Curve
-	Notes  []string // below the plot
 }
 
-// Curve is a line through some points. Colour and Dashes are as in SVG.
+// Curve is a line through some points. One without a name has no entry in the legend.
 type Curve struct {
-	Name, Colour, Dashes string
-	Points               []Point
+	Name   string
+	Style  int // from 0 on; chooses the colour, the dashes and the marks
+	Points []Point
 }
 
-// Point is a throughput with its latency.
+// Point is a point of a curve.
 type Point struct {
-	PerSecond, Micros float64
-	Label             string // may be empty
-	Behind            bool   // the bank did not keep up
-	AtLeast           bool   // the throughput is a lower bound
+	X, Y      float64
+	Low, High float64 // an interval around Y; both 0 without one
+	Label     string  // may be empty
+	Hollow    bool
+	AtLeast   bool // Y is a lower bound
 }
 
-// Write writes the picture. Curves without points are left out.
+// panelsHeight is shared by the plot areas of all panels.
+const panelsHeight = 300
+
+// Write writes the picture. Curves and panels without points are left out.
 func (ch Chart) Write(w io.Writer) error {
-	var notes []string
+	c := &canvas{bottom: margin / 2}
+	c.paragraph(ch.Title, titleSize)
+	if panels := ch.drawnPanels(); panels != nil {
+		ch.draw(c, panels)
+	}
+	c.bottom += margin / 2
 	for _, note := range ch.Notes {
-		wrapped, _ := twwarp.WrapString(note, noteLetters)
-		notes = append(notes, wrapped...)
+		c.paragraph(note, noteSize)
 	}
-	curves := slices.DeleteFunc(slices.Clone(ch.Curves), func(c Curve) bool { return len(c.Points) == 0 })
 
-	c := new(canvas)
-	c.line(`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%[1]d" height="%[2]d" role="img" `+
-		`font-family="sans-serif" font-size="13">`, plotWidth, notesTop+noteHeight*len(notes))
-	c.line(`<title>%s</title>`+"\n"+`<rect width="100%%" height="100%%" fill="#fff"/>`, html.EscapeString(ch.Title))
-	c.text(plotLeft, 30, `font-size="17"`, ch.Title)
-	if len(curves) > 0 {
-		c.plot(curves, ch.Legend, ch.Hint)
-	}
-	for i, note := range notes {
-		c.text(16, notesTop+noteHeight*i, `font-size="11" fill="#444"`, note)
-	}
-	c.line("</svg>")
-
-	_, err := io.WriteString(w, c.svg.String())
+	_, err := fmt.Fprintf(w, `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 %d %d" width="%[1]d" height="%[2]d" role="img" `+
+		`font-family="Helvetica, Arial, sans-serif" font-size="%[3]d" class="ink" color="#000" fill="currentColor">
+<title>%s</title>
+<style>%s</style>
+<rect class="paper" width="100%%" height="100%%" fill="#fff"/>
+%s</svg>
+`, width, c.bottom+margin, textSize, html.EscapeString(ch.Title), darkStyle(), c.svg.String())
 	return err
 }
 
-// The legend is a row above the plot.
-const (
-	legendY      = plotTop - 22
-	legendStep   = 90 // for a short name
-	legendSample = 32 // the piece of line before a name
-	legendLetter = 7  // the width of a letter
-)
+func (ch Chart) drawnPanels() (drawn []Panel) {
+	for _, panel := range ch.Panels {
+		panel.Curves = slices.DeleteFunc(slices.Clone(panel.Curves), func(c Curve) bool { return len(c.Points) == 0 })
+		if len(panel.Curves) > 0 {
+			drawn = append(drawn, panel)
+		}
+	}
+	return drawn
+}
 
-// plot draws the axes, the curves with their legend, and the labels.
-func (c *canvas) plot(curves []Curve, legend, hint string) {
-	var points []Point
+func (ch Chart) draw(c *canvas, panels []Panel) {
+	x := ch.xAxis(panels)
+	if ch.Legend != "" {
+		c.bottom += margin / 2
+		ch.legend(c, panels[0].Curves)
+	}
+	for _, panel := range panels {
+		y := yAxis(panel)
+		c.bottom += margin
+		c.paragraph(y.title(panel.Y), textSize)
+		if ch.Legend == "" {
+			ch.legend(c, panel.Curves)
+		}
+		y.to = c.bottom + 2*margin // leaves room for an arrow
+		y.from = y.to + panelsHeight/len(panels)
+		c.bottom = y.from
+		ch.plot(c, panel, x, y)
+		c.xTicks(x)
+	}
+	c.bottom += 2 * margin
+	c.text((plotLeft+plotRight)/2, c.bottom, `text-anchor="middle"`, x.title(ch.X))
+}
+
+func (ch Chart) xAxis(panels []Panel) axis {
+	if ch.XValues != nil {
+		const inset = 20 // keeps the first marks off the y axis
+		return axis{ticks: ch.XValues, logarithmic: spansMagnitudes(ch.XValues), from: plotLeft + inset, to: plotRight - inset}
+	}
+
+	highest := 0.0
+	for _, p := range panels[0].points() {
+		highest = max(highest, p.X)
+	}
+	x := linearAxis(highest)
+	x.from, x.to = plotLeft, plotRight
+	return x
+}
+
+func yAxis(panel Panel) axis {
+	var values []float64
+	for _, p := range panel.points() {
+		values = append(values, p.Y)
+		if p.High > 0 {
+			values = append(values, p.Low, p.High)
+		}
+	}
+	return axisFor(values)
+}
+
+func (p Panel) points() (all []Point) {
+	for _, curve := range p.Curves {
+		all = append(all, curve.Points...)
+	}
+	return all
+}
+
+// legend adds as many rows as the curves with a name need.
+func (ch Chart) legend(c *canvas, curves []Curve) {
+	const rowHeight, sample, gap = 22, 36, 14
+	left := width // no row has begun
+	place := func(length int) (x int) {
+		if left+length > width-margin {
+			left, c.bottom = margin, c.bottom+rowHeight
+		}
+		x, left = left, left+length+gap
+		return x
+	}
+
+	if ch.Legend != "" {
+		x := place(textWidth(ch.Legend, textSize) - gap)
+		c.text(x, c.bottom, "", ch.Legend)
+	}
 	for _, curve := range curves {
-		points = append(points, curve.Points...)
+		if curve.Name == "" {
+			continue
+		}
+		x := place(sample + 6 + textWidth(curve.Name, textSize))
+		y := c.bottom - textSize/3
+		c.styled(curve.Style, func() {
+			c.stroke(curve.Style, image.Pt(x, y), image.Pt(x+sample, y))
+			if !ch.WithoutDots {
+				c.mark(curve.Style, image.Pt(x+sample/2, y), false)
+			}
+		})
+		c.text(x+sample+6, c.bottom, "", curve.Name)
 	}
-	c.fit(points)
-	c.axes()
+}
 
-	legendX := plotLeft
-	if legend != "" {
-		c.text(legendX, legendY+4, "", legend)
-		legendX += legendLetter * (len(legend) + 1)
+// plot draws the y axis of a panel, its curves, and their labels.
+func (ch Chart) plot(c *canvas, panel Panel, x, y axis) {
+	for _, v := range y.ticks {
+		c.line(`<path class="grid" d="M%d %dH%d" stroke="#ddd"/>`, plotLeft, y.at(v), plotRight)
+		c.text(plotLeft-8, y.at(v)+textSize/3, `text-anchor="end"`, textfmt.Number(round(v)))
 	}
-	step := min(legendStep, (plotRight-legendX)/len(curves))
-	for _, curve := range curves {
-		c.curve(curve, legendX)
-		legendX += step
-	}
-	if slices.ContainsFunc(points, func(p Point) bool { return p.Behind }) {
-		c.dot(image.Pt(legendX+5, legendY), "#444", true)
-		const meaning = "did not keep up"
-		c.text(legendX+16, legendY+4, "", meaning)
-		legendX += 16 + legendLetter*len(meaning)
-	}
-	hintY := legendY + 4
-	if fitsBeside := legendX+legendLetter*len(hint) <= plotRight; !fitsBeside {
-		hintY += noteHeight
-	}
-	c.text(plotRight, hintY, `text-anchor="end" fill="#444"`, hint)
+	c.line(`<path d="M%d %dV%dH%d" stroke="currentColor" fill="none"/>`, plotLeft, y.to, y.from, plotRight)
 
-	for _, p := range points {
+	for _, curve := range panel.Curves {
+		c.styled(curve.Style, func() { ch.curve(c, curve, x, y) })
+	}
+	for _, p := range panel.points() {
 		if p.Label != "" {
-			c.label(c.place(p), p.Label)
+			c.label(image.Pt(x.at(p.X), y.at(p.Y)), p.Label)
 		}
 	}
 }
 
-// fit chooses axes on which all points have a place.
-func (c *canvas) fit(points []Point) {
-	var rates, latencies []float64
-	for _, p := range points {
-		rates, latencies = append(rates, p.PerSecond), append(latencies, p.Micros)
-	}
-	c.x, c.y = throughputAxis(slices.Max(rates)), latencyAxis(slices.Min(latencies), slices.Max(latencies))
-}
-
-// curve draws a curve, and its entry in the legend.
-func (c *canvas) curve(curve Curve, legendX int) {
-	var path []string
+func (ch Chart) curve(c *canvas, curve Curve, x, y axis) {
+	var places []image.Point
 	for _, p := range curve.Points {
-		path = append(path, fmt.Sprintf("%d,%d", c.place(p).X, c.place(p).Y))
+		places = append(places, image.Pt(x.at(p.X), y.at(p.Y)))
+	}
+	c.stroke(curve.Style, places...)
+	if ch.WithoutDots && len(places) > 1 {
+		return
 	}
 
-	style := fmt.Sprintf(`stroke="%s" stroke-dasharray="%s" stroke-width="2" fill="none"`, curve.Colour, curve.Dashes)
-	c.line(`<polyline points="%s" %s/>`, strings.Join(path, " "), style)
-	c.line(`<path d="M%d %dh26" %s/>`, legendX, legendY, style)
-	c.text(legendX+legendSample, legendY+4, "", curve.Name)
-	for _, p := range curve.Points {
-		c.dot(c.place(p), curve.Colour, p.Behind)
+	for i, p := range curve.Points {
+		at := places[i]
+		if p.High > 0 {
+			c.line(`<path class="interval" d="M%d %dh10m-5 0V%dm-5 0h10" stroke-width="1"/>`, at.X-5, y.at(p.Low), y.at(p.High))
+		}
 		if p.AtLeast {
-			c.arrow(c.place(p), curve.Colour)
+			c.line(`<path class="at-least" d="M%d %dv-18m-4 5l4 -5l4 5"/>`, at.X, at.Y)
+		}
+		c.mark(curve.Style, at, p.Hollow)
+	}
+}
+
+// xTicks adds the ticks below a panel. A number that would touch the one before it is left out.
+func (c *canvas) xTicks(x axis) {
+	const height = 22
+	free := 0
+	for _, v := range x.ticks {
+		c.line(`<path d="M%d %dv5" stroke="currentColor"/>`, x.at(v), c.bottom)
+		text := textfmt.Number(v)
+		half := textWidth(text, textSize)/2 + 2
+		if centre := min(x.at(v), width-half); centre-half >= free {
+			c.text(centre, c.bottom+height, `text-anchor="middle"`, text)
+			free = centre + half
 		}
 	}
+	c.bottom += height
 }

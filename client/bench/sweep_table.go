@@ -1,0 +1,111 @@
+package bench
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/support/textfmt"
+)
+
+// section returns the table of a sweep, for the screen, the page and the Markdown alike.
+func (s *sweep) section() section {
+	results := s.results()
+	reported := toReport(results...)
+	t := section{
+		Title: capitalized(reported.lead + when(s.searched(), "peak ") + "throughput and latency"),
+		Rows:  make([][]string, len(s.Points)), narrow: true,
+	}
+	add := func(heading string, cell func(sweepPoint) string) {
+		t.Header = append(t.Header, heading)
+		for i, p := range s.Points {
+			t.Rows[i] = append(t.Rows[i], cell(p))
+		}
+	}
+
+	number := func(_ string, value float64) string { return textfmt.Number(value) }
+	for i, flag := range s.flags() {
+		add(">"+capitalized(sweepable[flag].label()), func(p sweepPoint) string { return s.each(p, number)[i] })
+	}
+	if heading := s.loadHeading(); heading != "" {
+		add(heading, loadCell)
+	}
+	add(">Throughput (commits/s)", s.throughputCell)
+
+	columns, lacking := s.latencyColumns()
+	for i, q := range columns {
+		add(latencyHeading(q, reported), func(p sweepPoint) string {
+			return when(i == 0 && s.queued(p), "* ") + cell(p.Result.median(q), q.show)
+		})
+	}
+	if slices.ContainsFunc(s.Points, func(p sweepPoint) bool { return p.Result.verdict() != Pass }) {
+		add("Verdict", func(p sweepPoint) string { return inWords(p.Result.verdict()) })
+	}
+
+	advice := when(results[0].Settings.queues(), queueAdvice)
+	if reported == &underLightLoad {
+		advice = when(lacking != nil, longerLightAdvice(results...))
+	}
+	t.Remark = paragraphs(
+		s.cautionsRemark(),
+		when(slices.ContainsFunc(s.Points, s.queued), queueFootnote),
+		reported.note,
+		when(reported == &underLightLoad && slices.ContainsFunc(columns, isUnderFullLoad), "A latency under the full load includes time in queues."),
+		tooFewFor(lacking, reported.under),
+		advice,
+		when(len(having(s.Points, reported.figures[0])) < len(s.Points), "A row without figures has its reason below."),
+		when(slices.ContainsFunc(results, func(r *Result) bool { return r.Settings.Reads != "" }), readsRemark),
+		when(slices.ContainsFunc(results, func(r *Result) bool { return r.verdict() == Pass }), passNote))
+	return t.withoutEmptyColumns()
+}
+
+// loadHeading names the column of the load. It is "" if a swept flag has that column.
+func (s *sweep) loadHeading() string {
+	if slices.ContainsFunc(s.flags(), func(flag string) bool { return sweepable[flag].sets == thePressure }) {
+		return ""
+	}
+	return cmp.Or(when(s.Points[0].Result.Settings.TargetPerS > 0, ">Load (operations/s)"), ">Load (in flight)")
+}
+
+func loadCell(p sweepPoint) string {
+	t := &p.Result.Settings
+	slots := int64(t.Clients * t.Inflight)
+	inFlight := min(slots, cmp.Or(t.Transactions, slots))
+	return textfmt.Number(cmp.Or(t.TargetPerS, float64(inFlight)))
+}
+
+// latencyColumns returns the latencies of the table, and the statistics for which some points have too few operations.
+// If that holds for the p99 of the light load, the full load has more, and gives the column.
+func (s *sweep) latencyColumns() (columns []quantity, lacking []statistic) {
+	figures := toReport(s.results()...).figures
+	measured := having(s.Points, figures[0])
+	for _, q := range figures {
+		known := len(having(measured, q))
+		if known < len(measured) {
+			lacking = append(lacking, q.statistic)
+		}
+		if full := fullLatency(q.statistic); q.statistic.name == statP99.name && len(having(measured, full)) > known {
+			q = full
+		}
+		columns = append(columns, q)
+	}
+	return columns, lacking
+}
+
+func isUnderFullLoad(q quantity) bool { return q.name == fullLatency(q.statistic).name }
+
+// latencyHeading names a latency, and its load if the sweep has two.
+func latencyHeading(q quantity, reported *reportedLatencies) string {
+	load := cmp.Or(when(isUnderFullLoad(q), " (full load)"), " (light load)")
+	return q.statistic.heading() + " latency" + when(reported == &underLightLoad, load)
+}
+
+// throughputCell returns the throughput of a point, after the marks of its cautions. "at least" would be too wide.
+func (s *sweep) throughputCell(p sweepPoint) string {
+	r, marks := p.Result, ""
+	for _, caution := range r.cautions() {
+		marks += s.mark(caution)
+	}
+	return cell(r.median(throughputFigure), func(v float64) string {
+		return enclosed("", marks, " ") + when(r.isLowerBound(throughputFigure), "≥") + textfmt.Rate(v)
+	})
+}
