@@ -242,7 +242,10 @@ func (e *Expectation) Final(item int64) Values { return e.atEnd(item) }
 // between items are lost, so the next prediction may allow more than is possible.
 func (e *Expectation) After() Options {
 	next := Options{Order: e.opt.Order, Semantics: e.opt.Semantics, DiskLags: e.opt.DiskLags, NoLockAborts: e.opt.NoLockAborts, Kept: true, Outdated: e.outdated(), Owners: e.ownersUnderAllLeaders(), Start: map[int64]int64{}, May: map[int64]Values{}}
-	items := slices.Concat(e.Items(), slices.Collect(maps.Keys(e.opt.Start)), slices.Collect(maps.Keys(e.opt.May)))
+	if e.opt.Start != nil { // a certain balance stays unless the set names its item
+		next.Start = maps.Clone(e.opt.Start)
+	}
+	items := slices.Concat(e.Items(), slices.Collect(maps.Keys(e.opt.May)))
 	for _, other := range e.others {
 		maps.Copy(next.Outdated, other.outdated())
 	}
@@ -252,6 +255,7 @@ func (e *Expectation) After() Options {
 			next.Start[item] = balance
 		} else {
 			next.May[item] = v
+			delete(next.Start, item)
 		}
 	}
 	return next

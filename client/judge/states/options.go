@@ -15,7 +15,7 @@ import (
 func (s *search) addNode(node *Node) {
 	r := &replica{node: node, items: map[int64]*account{}, taken: map[int]bool{}}
 	r.total.reached.position = node.AtLeast
-	for item, change := range node.Changes {
+	for item, change := range changesThatMatter(s.transfers, node) {
 		r.items[item] = &account{unexplained: change}
 		r.total.unexplained += change
 	}
@@ -42,6 +42,28 @@ func (s *search) addNode(node *Node) {
 		}
 	}
 	s.replicas = append(s.replicas, r)
+}
+
+// changesThatMatter returns the changes of a node without the items that are unchanged and that no transfer names.
+// Every execution explains those, and with kept balances they are nearly all.
+func changesThatMatter(transfers []Transfer, node *Node) map[int64]int64 {
+	if fewItems := len(node.Changes) <= 2*len(transfers); fewItems {
+		return node.Changes
+	}
+	changes := map[int64]int64{}
+	for item, change := range node.Changes {
+		if change != 0 {
+			changes[item] = change
+		}
+	}
+	for i := range transfers {
+		for _, item := range [...]int64{transfers[i].From, transfers[i].To} {
+			if change, isOfNode := node.Changes[item]; isOfNode {
+				changes[item] = change
+			}
+		}
+	}
+	return changes
 }
 
 // appendEffects appends what a transfer does to the node's items, and then what it does to the node's total.

@@ -143,7 +143,7 @@ func splitByConnectedItems(transfers []Transfer, nodes []Node) (parts []Node) {
 
 	for _, node := range nodes {
 		changesOfGroup := map[int64]map[int64]int64{}
-		for _, item := range slices.Sorted(maps.Keys(node.Changes)) {
+		for _, item := range slices.Sorted(maps.Keys(changesThatMatter(transfers, &node))) {
 			group := groups.Find(item)
 			if changesOfGroup[group] == nil {
 				changesOfGroup[group] = map[int64]int64{}

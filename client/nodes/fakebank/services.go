@@ -282,11 +282,12 @@ func (s inspectService) Database(_ *pb.DatabaseRequest, stream grpc.ServerStream
 	return stream.Send(reply)
 }
 
-func (s inspectService) Log(_ *pb.LogRequest, stream grpc.ServerStreamingServer[pb.LogReply]) error {
+func (s inspectService) Log(q *pb.LogRequest, stream grpc.ServerStreamingServer[pb.LogReply]) error {
 	b := s.n.bank
 	b.mu.Lock()
 	reply := &pb.LogReply{Entries: slices.Clone(s.n.replica().log)}
 	b.mu.Unlock()
+	reply.Entries = slices.DeleteFunc(reply.Entries, func(e *pb.LogEntry) bool { return e.GetIndex() < q.GetFromIndex() })
 	return stream.Send(reply)
 }
 
