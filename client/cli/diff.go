@@ -168,7 +168,7 @@ func (c *diffCommand) againstStored(d *cli) (int, error) {
 	defer stop()
 	o := c.runFlags.options(side.Implementation, d)
 	o.TraceLimit, o.Progress = record.TraceLimit, progressTo(d.stderr)
-	if o.Dir, err = runDirFor(c.Results, side.Plan, &side.Implementation); err != nil {
+	if o.Dir, err = runDirFor(c.Results, harness.Latest, side.Plan, &side.Implementation); err != nil {
 		return result.ExitUsage, usage("%w", err)
 	}
 	defer d.note("Report of the new run: %s", harness.Shown(filepath.Join(o.Dir, report.HTMLFile)))
@@ -186,7 +186,7 @@ func (c *diffCommand) againstStored(d *cli) (int, error) {
 	}
 	fresh.Dir, fresh.Notes = harness.Shown(o.Dir), nil // its warnings were printed before it ran
 	selected, _ := plan.ParseSets(c.Sets)              // the plan has checked them
-	x := diff.Stored(stored, fresh, selected)
+	x := diff.Since(stored, fresh, selected)
 	d.noteEach(x.Notes...)
 	return x.ExitCode(), c.print(d, x)
 }
@@ -238,6 +238,9 @@ func (c *diffCommand) prepare(d *cli, s *diff.Contender) error {
 	}
 	plans, err := d.plans(&topologyFlags, []string{c.TestSet})
 	if err != nil {
+		return err
+	}
+	if err := refuseOverlooked(plans); err != nil {
 		return err
 	}
 	s.Plan = plans[0]

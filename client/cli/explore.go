@@ -118,7 +118,11 @@ func (c *exploreCommand) run(d *cli) (int, error) {
 	if err != nil {
 		return result.ExitUsage, err
 	}
-	dir, err := harness.RunDir(c.Results, "explore", time.Now())
+	link := harness.Latest
+	if exists(harness.ResolveLatest(filepath.Join(c.Results, "explore", link, report.SummaryFile))) { // of a test set explore.csv
+		link = "latest-explore"
+	}
+	dir, err := harness.LinkedDir(c.Results, "explore", link, time.Now())
 	if err == nil && bank == nil {
 		bank, err = explore.Bank(dir, &c.Options)
 	}

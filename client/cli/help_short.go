@@ -12,7 +12,7 @@ import (
 )
 
 // usualCommands are those that -h explains. It only names the others.
-var usualCommands = []string{"run", "view", "bench", "init", "doctor", "shrink", "grade", "console"}
+var usualCommands = []string{"run", "expect", "diff", "view", "bench", "init", "shrink", "grade", "console", "describe"}
 
 // usualFlag is a flag as -h shows it, on one line.
 type usualFlag struct{ typed, meaning string }

@@ -3,10 +3,10 @@ package cli
 import (
 	"context"
 	"errors"
+	"io"
 
 	"paxbank/client/harness"
 	"paxbank/client/harness/repeat"
-	"paxbank/client/input/plan"
 	"paxbank/client/judge/result"
 	"paxbank/client/support/textfmt"
 )
@@ -45,14 +45,10 @@ func (c *runCommand) checkRepeat() (repeat.Budget, error) {
 	return budget, nil
 }
 
-// runRepeated runs one test set several times and returns the exit code. An interrupt,
-// or nodes that cannot be started, end the series; the results so far are printed and
-// written.
-func (c *runCommand) runRepeated(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation, budget repeat.Budget) (int, error) {
-	dir, err := newRunDir(c.Results, p, &impl)
-	if err != nil {
-		return result.ExitUsage, &exitError{result.ExitUsage, err}
-	}
+// runRepeated runs one test set several times. An interrupt, or nodes that cannot be started, end the series; the
+// results so far are printed and written.
+func (c *runCommand) runRepeated(ctx context.Context, d *cli, f *testFile, impl harness.Implementation, budget repeat.Budget) error {
+	p, dir := f.plan, f.dir
 	d.notes(p)
 	d.noteSandbox(&impl)
 	defer d.note("results in %s", harness.Shown(dir))
@@ -62,10 +58,13 @@ func (c *runCommand) runRepeated(ctx context.Context, d *cli, p *plan.Plan, impl
 		Harness: o, Runs: *c.Repeat, Budget: budget, OnlyFailed: c.RepeatFailed, Note: d.note,
 		Command: func(v *result.SetVerdict) []string { return c.repeatArgs(p, v) },
 	})
-	if c.JSON {
-		err = errors.Join(err, textfmt.JSON(d.stdout, k))
-	} else {
-		err = errors.Join(err, k.Print(d.stdout))
+	if f.result = k.Result(); f.result == nil {
+		return err
 	}
-	return k.ExitCode(), err
+	f.json = func(w io.Writer) error { return textfmt.JSON(w, k) }
+	err = errors.Join(err, f.result.Store())
+	if c.JSON {
+		return err
+	}
+	return errors.Join(err, k.Print(d.stdout))
 }

@@ -87,7 +87,11 @@ func TestRepeatInterrupted(t *testing.T) {
 	ctx, d, p, stdout := interrupted(t, 2*setsPerRun+1, "1,\"(1, 2, 3)\",\n2,\"(1, 3, 3)\",\n")
 	times := 10
 	c := &runCommand{harnessFlags: attached(t.TempDir()), repeatFlags: repeatFlags{Repeat: &times}, JSON: true}
-	code, err := c.runRepeated(ctx, d, p, harness.Implementation{Attach: true}, repeat.Budget{})
+	r := &runOfFiles{flags: c, d: d, bank: harness.Implementation{Attach: true}, files: []*testFile{{path: p.Path, folder: "set", plan: p}}}
+	if err := r.makeDirs(); err != nil {
+		t.Fatal(err)
+	}
+	code, err := r.conclude(r.runEach(ctx))
 	if code != result.ExitInterrupted || err != nil {
 		t.Errorf("exit code %d, error %v", code, err)
 	}
@@ -121,7 +125,7 @@ func TestShrinkInterrupted(t *testing.T) {
 	if code != result.ExitInterrupted || err != nil {
 		t.Errorf("exit code %d, error %v", code, err)
 	}
-	small, err := (&plan.Options{}).Read(filepath.Join(c.Results, "set", "latest", "shrunk.csv"))
+	small, err := (&plan.Options{}).Read(filepath.Join(c.Results, "set", "latest-shrink", "shrunk.csv"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -143,7 +147,7 @@ func TestShrinkBudget(t *testing.T) {
 	if code != result.ExitPass || err != nil {
 		t.Errorf("exit code %d, error %v", code, err)
 	}
-	small, err := (&plan.Options{}).Read(filepath.Join(c.Results, "set", "latest", "shrunk.csv"))
+	small, err := (&plan.Options{}).Read(filepath.Join(c.Results, "set", "latest-shrink", "shrunk.csv"))
 	if err != nil {
 		t.Fatal(err)
 	}

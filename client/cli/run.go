@@ -23,7 +23,6 @@ import (
 	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/client/support/escape"
-	"paxbank/client/support/invoked"
 )
 
 // runCommand is `client run`.
@@ -35,8 +34,8 @@ type runCommand struct {
 	repeatFlags `group:"Repeated runs:"`
 	watchFlag
 	Console string   `group:"Nodes:" placeholder:"FILE" help:"Operate the project's own client program as FILE describes, and check the balances that it prints (docs/reference/consoles.md). The nodes need no gRPC services of paxbank."`
-	Step    bool     `help:"Stop after each set, so that you can type commands such as PrintDB, PrintBalance(2) or F(n1)."`
-	Print   []string `enum:"all,log,status,locks,timeline" placeholder:"all,log,status,locks,timeline" help:"Print tables for every set, not only for one: all tables, or only the nodes' logs, the status of each transfer, the locks, or the timeline of each transfer across clusters. The file summary.txt in the results has the tables of every set."`
+	Step    bool     `help:"Show the commands and outcomes of each set, and stop after it, so that you can type commands such as PrintDB, PrintBalance(2) or F(n1)."`
+	Print   []string `enum:"all,balance,db,view,performance,log,status,locks,timeline" placeholder:"TABLE,..." help:"Print these tables for every set: balance, db, view, performance, log (of each node), status (of each transfer), locks, timeline (of each transfer across clusters), or all. The file summary.txt in the results has the tables of every set."`
 	Quiet   bool     `help:"Print only whether each set passed, and if not, why. The report still has the tables. Progress shows only on a terminal."`
 	JSON    bool     `name:"json" help:"Print only the summary, as JSON."`
 	Trace   int      `default:"1000" placeholder:"N" help:"Record the messages between nodes in sets of up to N commands, for the report's diagrams (default: 1000). With 0 nothing is recorded, and nodes call each other directly unless the test set cuts or holds links."`
@@ -76,7 +75,11 @@ func (c *runCommand) buildFirst(d *cli) ([]string, error) {
 			d.noteRecordedBank(plans[0])
 		}
 	}
-	return c.nodeFlags.buildFirst(d)
+	flags, buildErr := c.nodeFlags.buildFirst(d)
+	if buildErr != nil {
+		_, buildErr = c.runFiles(d, func(*runOfFiles) error { return buildErr })
+	}
+	return flags, buildErr
 }
 
 func isRegular(path string) bool {
@@ -89,42 +92,21 @@ func (c *runCommand) run(d *cli) (int, error) {
 	if c.Watch && d.parent == nil {
 		return c.watch(d)
 	}
-	r := &runOfFiles{flags: c, d: d, began: time.Now()}
-	for _, prepare := range []func() error{r.checkFlags, r.readFiles, r.chooseBank, r.selectFailed} {
-		if err := prepare(); err != nil {
-			return result.ExitUsage, err
-		}
-	}
-	ctx, stop := d.interruptible()
-	defer stop()
-	finishSummary, err := r.beginGitHubSummary()
-	if err != nil {
-		return result.ExitInternal, err
-	}
-	defer finishSummary()
-	code, err := r.runEach(ctx)
-	if len(r.plans) > 1 {
-		printFiles(d.stdout, r.plans, r.codes, r.leftOut > 0, time.Since(r.began))
-	}
-	r.printLeftOut()
-	return code, err
+	return c.runFiles(d, (*runOfFiles).chooseBank)
 }
 
-// runPlan runs one test set and returns its exit code. In all cases it stops the nodes
-// that it started and writes the results so far.
-func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl harness.Implementation, began time.Time, grades *[]*report.Grade) (code int, quit bool, err error) {
-	dir, err := newRunDir(c.Results, p, &impl)
-	if err != nil {
-		return result.ExitUsage, false, &exitError{result.ExitUsage, err}
-	}
+// runPlan runs one test set, and gives it its result. In all cases it stops the nodes that it started and writes the
+// results so far. next is the command to try after a pass, or "".
+func (c *runCommand) runPlan(ctx context.Context, d *cli, f *testFile, impl harness.Implementation, began time.Time, next string) (err error) {
+	p, dir := f.plan, f.dir
 	columns, _ := report.Size(d.stdout)
 	x := &execution{flags: c, d: d, plan: p, out: report.Fit(d.stdout, columns), opts: c.options(d.stdout), began: began}
 	if c.JSON {
 		x.out = io.Discard
 	}
 	x.screen = report.NewScreen(x.out, p, x.opts)
-	x.screen.Quiet, x.screen.Reference = c.Quiet, impl.Name == "" && !impl.Attach && impl.Console == nil
-	x.screen.Partial = c.Failed && len(p.Sets) < len(p.File.Sets)
+	x.screen.Quiet, x.screen.Reference = c.Quiet, isReference(&impl)
+	x.screen.PassedEarlier, x.screen.Next = f.leftOut, next
 	x.screen.LinesAreIn(harness.Shown(p.Path))
 	if p.Generated {
 		x.screen.LinesAreIn(harness.Shown(filepath.Join(dir, plan.TestSetInput)))
@@ -132,8 +114,8 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 	ended := false
 	defer func() {
 		if v := recover(); v != nil {
-			d.note("%s: internal error: %v\n%s", invoked.Name(), v, debug.Stack())
-			code, err = result.ExitInternal, nil
+			d.note("%s", debug.Stack())
+			err = fmt.Errorf("internal error: %v", v)
 		}
 		if (!ended || c.JSON) && !watch.Outdated(ctx) { // otherwise the screen ends with the path of the report
 			d.note("results in %s", harness.Shown(dir))
@@ -149,29 +131,28 @@ func (c *runCommand) runPlan(ctx context.Context, d *cli, p *plan.Plan, impl har
 		d.notes(p)
 	}
 	if err := x.screen.Begin(filepath.Base(p.Path), impl.Title(), o.Decide(p).Semantics); err != nil {
-		return result.ExitInternal, false, fmt.Errorf("printing: %w", err)
+		return fmt.Errorf("printing: %w", err)
 	}
 	d.noteSandbox(&impl)
 	if c.Step {
 		o.Links = true // the user may cut them
 		o.Before = x.before
-		o.ProcessIDs = func(ids string) { d.note("Process ids, for a debugger: %s", ids) }
+		o.ProcessIDs = onceEach(func(ids string) { d.note("Process ids, for a debugger: %s", ids) })
 		o.Progress = progressTo(d.stderr) // nothing may overwrite a prompt
 	}
-	o.After = x.after
+	o.After, o.EndsAtFailure = x.after, c.Watch || c.FailFast
 	o.Overlap = !c.NoOverlap && !c.prints("timeline") // timelines are asked of the nodes after a set
-	res, err := harness.Run(ctx, p, o)
-	if watch.Outdated(ctx) {
-		return result.ExitInterrupted, false, nil
+	f.result, err = harness.Run(ctx, p, o)
+	if c.JSON || watch.Outdated(ctx) {
+		return err
 	}
-	*grades = append(*grades, res.Grade())
-	if c.JSON {
-		err = errors.Join(err, report.JSON(d.stdout, &res.Run, res.Verdicts))
-	} else {
-		err = errors.Join(err, x.end(res))
-		ended = true
-	}
-	return maxSeverity(res.ExitCode(), codeOf(err)), res.Quit, err
+	ended = true
+	return errors.Join(err, x.end(f.result))
+}
+
+// isReference reports whether a bank is the reference server.
+func isReference(bank *harness.Implementation) bool {
+	return bank.Name == "" && !bank.Attach && bank.Console == nil
 }
 
 // noteSandbox prints how the nodes are contained, if they are.
@@ -231,7 +212,7 @@ func (c *runCommand) harnessOptions(d *cli, p *plan.Plan, impl harness.Implement
 }
 
 func (x *execution) before(ctx context.Context, set *plan.Set) harness.Answer {
-	return x.d.dialogue().Before(ctx, set.Number, len(set.Commands))
+	return x.d.dialogue().Before(ctx, x.plan, set)
 }
 
 // after prints a set that was checked and, with --step, accepts commands about it.
@@ -245,7 +226,7 @@ func (x *execution) after(ctx context.Context, r *runner.Runner, set *record.Set
 	if x.flags.prints("timeline") && r != nil {
 		x.printTimelines(ctx, r, set)
 	}
-	if x.flags.Step && ctx.Err() == nil && x.d.dialogue().After(ctx, r, set) == harness.Quit {
+	if x.flags.Step && ctx.Err() == nil && x.d.dialogue().After(ctx, r, x.plan, set) == harness.Quit {
 		return harness.Quit, nil
 	}
 	if (x.flags.Watch || x.flags.FailFast) && v.Verdict != result.Pass {
@@ -300,6 +281,8 @@ func (x *execution) shrinkLine(v *result.SetVerdict) string {
 func (c *runCommand) options(out *os.File) report.Options {
 	o := report.OptionsFor(out)
 	o.Log, o.Status, o.Locks = c.prints("log"), c.prints("status"), c.prints("locks")
+	o.Balance, o.DB, o.View, o.Performance = c.prints("balance"), c.prints("db"), c.prints("view"), c.prints("performance")
+	o.Outcomes = c.Step
 	return o
 }
 

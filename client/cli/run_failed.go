@@ -30,24 +30,37 @@ func (r *runOfFiles) selectFailed() error {
 	if !r.flags.Failed {
 		return nil
 	}
-	var left []*plan.Plan
-	leftOut := 0
-	for _, p := range r.plans {
-		sets := failedSets(p, r.lastVerdicts(p))
-		leftOut += len(p.Sets) - len(sets)
-		if len(sets) > 0 {
-			r.d.note("--failed: running %d of %s of %s: those that failed, have changed or have not run with this bank and these rules, and any that they depend on",
-				len(sets), textfmt.Count(len(p.Sets), "set"), p.Path)
-			p.Sets = sets
-			left = append(left, p)
+	chosen := map[*testFile][]plan.Set{}
+	for _, f := range r.files {
+		if sets := failedSets(f.plan, r.lastVerdicts(f)); sets != nil {
+			chosen[f] = sets
 		}
 	}
-	if left == nil {
+	if len(chosen) == 0 {
 		r.d.note("--failed: every set has passed as it is now, so all sets run")
 		return nil
 	}
-	r.plans, r.leftOut = left, leftOut
-	return nil
+
+	var left []*testFile
+	var err error
+	for _, f := range r.files {
+		all, sets := len(f.plan.Sets), chosen[f]
+		switch {
+		case sets != nil:
+			numbers := lists.Map(sets, func(s plan.Set) int { return s.Number })
+			r.d.note("--failed: running %d of %s of %s: %s", len(sets), textfmt.Count(all, "set"), f.path, plan.FormatSets(numbers))
+			f.plan.Sets, f.leftOut = sets, all-len(sets)
+			left = append(left, f)
+		case readSummary(filepath.Join(filepath.Dir(f.dir), f.previous), f.path).Verdict == result.Pass:
+			f.leftOut = all
+			err = cmp.Or(err, f.withdrawDir())
+		default: // left out, it would keep a latest that does not pass
+			left = append(left, f)
+		}
+		r.leftOut += f.leftOut
+	}
+	r.files = left
+	return err
 }
 
 // printLeftOut ends a run that has left sets out. They have passed earlier, and an edit of the bank may have broken them.
@@ -79,10 +92,11 @@ func failedSets(p *plan.Plan, last map[int]*result.SetVerdict) (sets []plan.Set)
 
 // lastVerdicts returns the verdict that each set of a plan got when it last ran on this bank, by its number. The verdict
 // of a set that has changed since is unknown.
-func (r *runOfFiles) lastVerdicts(p *plan.Plan) map[int]*result.SetVerdict {
+func (r *runOfFiles) lastVerdicts(f *testFile) map[int]*result.SetVerdict {
+	p := f.plan
 	now := describeSets(p.Inputs, p.Decide(*r.flags.Use).Record(), p.KeepState)
 	last := map[int]*result.SetVerdict{}
-	runs := runsByTime(filepath.Join(r.flags.Results, harness.Stem(p.Path)))
+	runs := runsByTime(filepath.Dir(f.dir))
 	for _, dir := range slices.Backward(runs[max(0, len(runs)-maxEarlierRuns):]) {
 		if !hasTested(dir, &r.bank) {
 			continue
@@ -161,6 +175,7 @@ type storedSet struct {
 // storedSummary is the part of summary.json that --failed reads.
 type storedSummary struct {
 	TestSet string
+	Verdict result.Verdict
 	Args    []string
 	Parts   map[string]string
 	Sets    []storedSet

@@ -3,9 +3,9 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +18,7 @@ import (
 	"paxbank/client/report"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
+	"paxbank/client/support/lists"
 )
 
 // runOfFiles is what the steps of the run command hand on to each other.
@@ -27,13 +28,56 @@ type runOfFiles struct {
 	began time.Time
 
 	budget repeat.Budget // of --repeat
-	plans  []*plan.Plan
+	files  []*testFile
 	bank   harness.Implementation
 	// leftOut is the number of sets that --failed does not run again.
 	leftOut int
-	// codes are the exit codes of the files that were run, and grades their results.
-	codes  []int
-	grades []*report.Grade
+	// interrupted says that the user has interrupted the command, and so any files that have no result.
+	interrupted bool
+}
+
+// runFiles runs the test sets of the command line on the bank that chooseBank provides. However that ends, each test
+// set gets a result.
+func (c *runCommand) runFiles(d *cli, chooseBank func(*runOfFiles) error) (int, error) {
+	c.TestSets = c.testSets()
+	r := &runOfFiles{flags: c, d: d, began: time.Now(), files: testFiles(c.TestSets)}
+	step, log := report.GitHubFrom(os.Getenv), d.stdout
+	if c.JSON {
+		log = d.stderr
+	}
+	if step != nil {
+		_ = step.Begin(log) // what is printed next fails too
+	}
+
+	err := r.prepare(chooseBank)
+	if err == nil {
+		ctx, stop := d.interruptible()
+		defer stop()
+		err = r.runEach(ctx)
+		r.printEnd()
+	}
+
+	code, err := r.conclude(err)
+	if step != nil {
+		if err := step.Finish(log, r.gradeOfAll(step)); err != nil {
+			d.note("%s: GitHub Actions summary: %v", invoked.Name(), err)
+		}
+	}
+	return code, err
+}
+
+// prepare does all that comes before the first set.
+func (r *runOfFiles) prepare(chooseBank func(*runOfFiles) error) error {
+	// The files are read before latest moves on, since the command line may name some through it.
+	for _, step := range []func() error{r.checkFlags, r.readFiles, r.makeDirs} {
+		if err := step(); err != nil {
+			return err
+		}
+	}
+	if err := chooseBank(r); err != nil {
+		return err
+	}
+	return r.selectFailed()
 }
 
 // checkFlags refuses flags that do not go together.
@@ -54,21 +98,34 @@ func (r *runOfFiles) checkFlags() (err error) {
 }
 
 // readFiles reads and checks all test sets with their expected files, before anything starts.
-func (r *runOfFiles) readFiles() (err error) {
+func (r *runOfFiles) readFiles() error {
 	r.flags.ExpectedFile, r.flags.Use = r.flags.Expected, r.flags.question()
-	if r.plans, err = r.d.plans(&r.flags.Options, r.flags.TestSets); err != nil {
+	plans, err := r.d.plans(&r.flags.Options, r.flags.TestSets)
+	if err != nil {
 		return err
 	}
-	limitGarbageOfRun(r.plans)
+	if err := refuseOverlooked(plans); err != nil {
+		return err
+	}
+	limitGarbageOfRun(plans)
 	warnings := expectfile.WarningsBeforeRun
 	if r.flags.JSON || r.flags.Repeat != nil { // their output does not end with the mistakes
 		warnings = expectfile.Warnings
 	}
-	for _, p := range r.plans {
+	for i, p := range plans {
+		r.files[i].plan = p
 		if r.flags.RepeatFailed && p.KeepState {
 			return usage("--repeat-failed: the balances of %s are kept from set to set, and a set that depends on an earlier one cannot be repeated alone", p.Path)
 		}
 		p.Warn(warnings(p, r.flags.Order))
+	}
+	return nil
+}
+
+// refuseOverlooked refuses test sets that would pass without the expected results that were meant for them.
+func refuseOverlooked(plans []*plan.Plan) error {
+	if err := errors.Join(lists.Map(plans, func(p *plan.Plan) error { return p.Overlooked })...); err != nil {
+		return usage("%w", err)
 	}
 	return nil
 }
@@ -90,13 +147,14 @@ func (c *runCommand) question() *setting.Question {
 
 // chooseBank finds the nodes or the console to run, and builds them.
 func (r *runOfFiles) chooseBank() (err error) {
-	r.d.noteRecordedBank(r.plans[0])
-	r.bank, err = r.flags.nodesOrConsole(r.d, r.flags.Console, r.plans)
+	plans := lists.Map(r.files, func(f *testFile) *plan.Plan { return f.plan })
+	r.d.noteRecordedBank(plans[0])
+	r.bank, err = r.flags.nodesOrConsole(r.d, r.flags.Console, plans)
 	if err != nil {
 		return err
 	}
 	o := r.flags.harnessFlags.options(r.bank, r.d)
-	for _, p := range r.plans {
+	for _, p := range plans {
 		if err := o.CheckDelay(p); err != nil {
 			return usage("%w", err)
 		}
@@ -104,94 +162,73 @@ func (r *runOfFiles) chooseBank() (err error) {
 	return nil
 }
 
-// beginGitHubSummary begins the report of a step of GitHub Actions, if this is one.
-func (r *runOfFiles) beginGitHubSummary() (finish func(), err error) {
-	step := report.GitHubFrom(os.Getenv)
-	if step == nil {
-		return func() {}, nil
-	}
-	log := r.d.stdout
-	if r.flags.JSON {
-		log = r.d.stderr
-	}
-	finish = func() {
-		if err := step.Finish(log, r.gradeOfAll()); err != nil {
-			r.d.note("%s: GitHub Actions summary: %v", invoked.Name(), err)
-		}
-	}
-	return finish, step.Begin(log)
-}
-
-// gradeOfAll joins the grades of the files. A file that was not run keeps the whole from passing.
-func (r *runOfFiles) gradeOfAll() *report.Grade {
-	grades := slices.Clone(r.grades)
-	for _, p := range r.plans[len(grades):] {
-		notRun := report.Section{Name: "All sets", TestSet: p.Path, Verdict: result.Unknown, Note: "not run"}
-		grades = append(grades, &report.Grade{Suite: p.Path, Verdict: result.Unknown, Sections: []report.Section{notRun}})
-	}
-	return report.Join(grades)
-}
-
-// runEach runs the files in turn, until one has an error or the user ends the run. It returns the most severe
-// exit code.
-func (r *runOfFiles) runEach(ctx context.Context) (int, error) {
-	worst := result.ExitPass
+// runEach runs the files in turn, until one has an error or the user ends the run.
+func (r *runOfFiles) runEach(ctx context.Context) error {
 	since := r.began // the first file also took the time to read and to build
-	for i, p := range r.plans {
+	for i, f := range r.files {
 		if i > 0 {
 			fmt.Fprintln(r.d.stdout)
 		}
-		code, quit, err := r.runOne(ctx, p, since)
+		if err := r.runOne(ctx, f, since); err != nil {
+			return err
+		}
 		since = time.Now()
-		r.codes = append(r.codes, maxSeverity(code, codeOf(err)))
-		worst = maxSeverity(worst, code)
-		switch left := len(r.plans) - i - 1; {
-		case err != nil:
-			return worst, err
-		case ctx.Err() != nil:
-			return maxSeverity(worst, result.ExitInterrupted), nil
-		case quit && left > 0:
+
+		left := len(r.files) - i - 1
+		if f.result == nil || ctx.Err() != nil {
+			r.interrupted = true
+			return nil
+		}
+		if f.result.Quit && left > 0 {
 			r.d.note("quit: %d more test sets (files) were not run", left)
-			return maxSeverity(worst, result.ExitUnknown), nil
+			return nil
 		}
 	}
-	return worst, nil
+	return nil
 }
 
-func (r *runOfFiles) runOne(ctx context.Context, p *plan.Plan, since time.Time) (code int, quit bool, err error) {
-	if r.flags.Repeat == nil {
-		return r.flags.runPlan(ctx, r.d, p, r.bank, since, &r.grades)
+func (r *runOfFiles) runOne(ctx context.Context, f *testFile, since time.Time) error {
+	if err := assignDir(f.dir, &r.bank); err != nil {
+		return usage("%w", err)
 	}
-	r.grades = append(r.grades, &report.Grade{Suite: p.Path, Verdict: result.Unknown}) // a series has no points
-	code, err = r.flags.runRepeated(ctx, r.d, p, r.bank, r.budget)
-	return code, false, err
+	if r.flags.Repeat != nil {
+		return r.flags.runRepeated(ctx, r.d, f, r.bank, r.budget)
+	}
+	return r.flags.runPlan(ctx, r.d, f, r.bank, since, r.trafficLine(f))
 }
 
-// printFiles ends a run of several files with one verdict for all. codes are the exit codes of those that were run.
-// partial says that --failed has left sets out.
-func printFiles(out *os.File, plans []*plan.Plan, codes []int, partial bool, took time.Duration) {
+// printEnd prints what concerns all files.
+func (r *runOfFiles) printEnd() {
+	if len(r.files) > 1 {
+		r.printFiles()
+	}
+	r.printLeftOut()
+}
+
+// printFiles ends a run of several files with one verdict for all.
+func (r *runOfFiles) printFiles() {
 	verdict := result.Pass
 	var others []string
-	for i, p := range plans {
-		switch {
-		case i >= len(codes):
-			others = append(others, p.Path+" (not run)")
-		case codes[i] == result.ExitFail:
-			verdict, others = result.Fail, append(others, p.Path+" (fail)")
-		case codes[i] != result.ExitPass:
-			others = append(others, p.Path+" (unknown)")
+	for _, f := range r.files {
+		own, label := result.Unknown, "not run"
+		if f.result != nil {
+			own = f.result.Verdict().Verdict
+			label = string(own)
 		}
+		if own != result.Pass {
+			others = append(others, fmt.Sprintf("%s (%s)", f.path, label))
+		}
+		verdict = result.MoreSevere(verdict, own)
 	}
-	if verdict == result.Pass && others != nil {
-		verdict = result.Unknown
-	}
-	line := fmt.Sprintf("All files: %s, %d of %d passed, %.1f s", verdict, len(plans)-len(others), len(plans), took.Seconds())
-	if partial && verdict == result.Pass {
-		line = fmt.Sprintf("All files: no failure in the sets that ran, %.1f s", took.Seconds())
+
+	took := time.Since(r.began).Seconds()
+	line := fmt.Sprintf("All files: %s, %d of %d passed, %.1f s", verdict, len(r.files)-len(others), len(r.files), took)
+	if r.leftOut > 0 && verdict == result.Pass {
+		line = fmt.Sprintf("All files: the sets that ran now passed, %.1f s", took)
 	}
 	if others != nil {
 		line += "; not passed: " + strings.Join(others, ", ")
 	}
-	columns, _ := report.Size(out)
-	fmt.Fprintf(out, "\n%s\n", report.Wrap(escape.Text(line), columns))
+	columns, _ := report.Size(r.d.stdout)
+	fmt.Fprintf(r.d.stdout, "\n%s\n", report.Wrap(escape.Text(line), columns))
 }

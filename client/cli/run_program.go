@@ -23,13 +23,12 @@ func programID(bank *harness.Implementation) string {
 	return fmt.Sprintf("%x\n", sha256.Sum256(fmt.Appendf(nil, "%t %q %q %q", bank.Attach, bank.Name, bank.Command, dir)))
 }
 
-// newRunDir creates the directory for a run of a bank.
-func newRunDir(results string, p *plan.Plan, bank *harness.Implementation) (string, error) {
-	dir, err := runDirFor(results, p, bank)
-	if err != nil {
-		return "", err
+// assignDir prepares a run directory for the bank that is to be tested.
+func assignDir(dir string, bank *harness.Implementation) error {
+	if err := bank.Sandbox.LetEnter(dir); err != nil {
+		return err
 	}
-	return dir, os.WriteFile(filepath.Join(dir, programFile), []byte(programID(bank)), 0o644)
+	return os.WriteFile(filepath.Join(dir, programFile), []byte(programID(bank)), 0o644)
 }
 
 // hasTested reports whether the run in a directory has tested a bank.
@@ -38,9 +37,9 @@ func hasTested(dir string, bank *harness.Implementation) bool {
 	return string(id) == programID(bank)
 }
 
-// runDirFor creates the directory for the runs of a test set.
-func runDirFor(results string, p *plan.Plan, bank *harness.Implementation) (string, error) {
-	dir, err := harness.RunDir(results, p.Path, time.Now(), p.ExpectedPath)
+// runDirFor creates a directory beside the runs of a test set, and points a link to it.
+func runDirFor(results, link string, p *plan.Plan, bank *harness.Implementation) (string, error) {
+	dir, err := harness.LinkedDir(results, harness.Stem(p.Path), link, time.Now(), p.Path, p.ExpectedPath)
 	if err != nil {
 		return "", err
 	}

@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"paxbank/client/harness"
-	"paxbank/client/input/plan"
 )
 
 func TestARunVouchesOnlyForItsOwnProgram(t *testing.T) {
@@ -20,8 +19,8 @@ func TestARunVouchesOnlyForItsOwnProgram(t *testing.T) {
 		{Name: "./bank", Command: []string{"./bank"}, WorkDir: "bob"},
 	}
 	for i := range banks {
-		dir, err := newRunDir(results, &plan.Plan{Path: "t.csv"}, &banks[i])
-		if err != nil {
+		dir := t.TempDir()
+		if err := assignDir(dir, &banks[i]); err != nil {
 			t.Fatal(err)
 		}
 		for j := range banks {

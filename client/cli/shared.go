@@ -158,15 +158,20 @@ func (d *cli) suggest(paths []string) func(string, *plan.Options) string {
 	}
 }
 
-// readPlans reads test sets. A pattern such as testsets/*.csv also names their expected files, which
-// are no test sets.
+// withoutExpectedFiles returns the test sets among some paths. A pattern such as testsets/*.csv also names their
+// expected files.
+func withoutExpectedFiles(paths []string) []string {
+	return slices.DeleteFunc(slices.Clone(paths), func(path string) bool {
+		stem, isExpected := strings.CutSuffix(path, ".expected.csv")
+		return isExpected && slices.Contains(paths, stem+".csv")
+	})
+}
+
+// readPlans reads test sets.
 func readPlans(read func(string) (*plan.Plan, error), paths []string) ([]*plan.Plan, error) {
 	var list []*plan.Plan
 	var errs []error
-	for _, path := range paths {
-		if stem, ok := strings.CutSuffix(path, ".expected.csv"); ok && slices.Contains(paths, stem+".csv") {
-			continue
-		}
+	for _, path := range withoutExpectedFiles(paths) {
 		p, err := read(path)
 		if err != nil {
 			errs = append(errs, errors.Join(err, shippedHint(path)))

@@ -99,7 +99,7 @@ func (c *shrinkCommand) run(d *cli) (int, error) {
 // shrink finds a failing set, reduces it and measures how often the result fails.
 func (c *shrinkCommand) shrink(ctx context.Context, d *cli, p *plan.Plan, like *form.Form,
 	impl harness.Implementation) (int, error) {
-	dir, err := runDirFor(c.Results, p, &impl)
+	dir, err := runDirFor(c.Results, "latest-shrink", p, &impl)
 	if err != nil {
 		return result.ExitUsage, &exitError{result.ExitUsage, err}
 	}

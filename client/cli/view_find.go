@@ -22,7 +22,14 @@ func newestRun(results string) (string, error) {
 	for _, parent := range slices.Concat(subdirectories(results), subdirectories(filepath.Join(results, watchDir))) {
 		started = append(started, runsByTime(parent)...)
 	}
-	slices.SortStableFunc(started, func(a, b string) int { return cmp.Compare(filepath.Base(b), filepath.Base(a)) })
+	slices.SortStableFunc(started, func(a, b string) int {
+		if byName := cmp.Compare(filepath.Base(b), filepath.Base(a)); byName != 0 {
+			return byName
+		}
+		first, _ := writtenAt(a) // the test sets of one command have the same time
+		second, _ := writtenAt(b)
+		return second.Compare(first)
+	})
 	for _, dir := range started {
 		if run := runIn(dir); run != "" {
 			return run, nil
@@ -43,7 +50,7 @@ func runsByTime(parent string) []string {
 // runIn returns the run that a directory stands for, or "". shrink, explore, diff and --repeat
 // write several runs below theirs: of these it is the last that did not pass, or else the last.
 func runIn(dir string) string {
-	if _, ok := writtenAt(dir); ok {
+	if _, ok := writtenAt(dir); ok && !exists(filepath.Join(dir, "repeat.json")) {
 		return dir
 	}
 	if newest := harness.ResolveLatest(filepath.Join(dir, "latest")); exists(newest) {

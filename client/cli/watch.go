@@ -42,8 +42,8 @@ func (c *runCommand) watch(d *cli) (int, error) {
 		}
 		one := *c
 		one.Results = results
-		for _, path := range c.TestSets {
-			if err := removeRuns(d, results, harness.Stem(path)); err != nil {
+		for _, f := range testFiles(c.TestSets) {
+			if err := removeRuns(d, results, f.folder); err != nil {
 				return usage("results of the previous run: %w", err)
 			}
 		}

@@ -10,16 +10,19 @@ import (
 // This file keeps results/NAME/latest, which stands for the newest run beside it. It is a link if the user can
 // make one, and otherwise a file with the name of that run.
 
-const latestName = "latest"
+// Latest is the name of that link.
+const Latest = "latest"
 
 // A maker lets a new path stand for a run beside it.
 type maker func(run, path string) error
 
 // PointLatest lets latest in parent stand for a run there. The run is of use without it, so a failure is not reported.
-func PointLatest(parent, run string) { point(parent, run, os.Symlink, junction, pointerFile) }
+func PointLatest(parent, run string) { pointLink(parent, Latest, run) }
+
+func pointLink(parent, link, run string) { point(parent, link, run, os.Symlink, junction, pointerFile) }
 
 // point uses the first maker that works.
-func point(parent, run string, makers ...maker) {
+func point(parent, link, run string, makers ...maker) {
 	draft := filepath.Join(parent, ".latest-"+run)
 	for _, create := range makers {
 		_ = create(run, draft) // Wine reports success without making a link
@@ -29,7 +32,7 @@ func point(parent, run string, makers ...maker) {
 		os.Remove(draft)
 	}
 	// By renaming, there always is one.
-	path := filepath.Join(parent, latestName)
+	path := filepath.Join(parent, link)
 	if os.Rename(draft, path) != nil { // Windows renames nothing over a link to a directory
 		// This fails only for a folder with files, which zip or scp has made of the link. It may be the only copy of a run.
 		if os.Remove(path) != nil {
@@ -44,7 +47,7 @@ func pointerFile(run, path string) error { return os.WriteFile(path, []byte(run+
 
 // LatestRun returns the name of the run that latest in parent stands for, or "".
 func LatestRun(parent string) string {
-	path := filepath.Join(parent, latestName)
+	path := filepath.Join(parent, Latest)
 	if target, err := os.Readlink(path); err == nil {
 		return filepath.Base(target) // that of a junction is absolute
 	}
@@ -63,7 +66,7 @@ func readPointer(path string) string {
 	return runName.FindString(strings.TrimSpace(string(text)))
 }
 
-var element = regexp.MustCompile(`(?:^|[/\\])(` + latestName + `)(?:$|[/\\])`)
+var element = regexp.MustCompile(`(?:^|[/\\])(` + Latest + `(?:-shrink|-explore)?)(?:$|[/\\])`)
 
 // ResolveLatest follows a pointer file in a path, as the system follows a link. Any other text stays as it is.
 func ResolveLatest(path string) string {

@@ -22,7 +22,7 @@ func TestEachKindReplacesTheOthers(t *testing.T) {
 	pretends := func(string, string) error { return nil }
 	for i, link := range []maker{os.Symlink, os.Symlink, refuses, pretends, junction, junction, os.Symlink} {
 		run := []string{first, second}[i%2]
-		point("r", run, link, pointerFile)
+		point("r", Latest, run, link, pointerFile)
 		if read := testenv.ReadFile(t, ResolveLatest("r/latest/name")); read != run || LatestRun("r") != run {
 			t.Errorf("step %d: latest leads to %s and names %s, want %s", i, read, LatestRun("r"), run)
 		}
@@ -34,9 +34,9 @@ func TestEachKindReplacesTheOthers(t *testing.T) {
 
 func TestResolveArguments(t *testing.T) {
 	twoRuns(t)
-	point("r", first, pointerFile)
+	point("r", Latest, first, pointerFile)
 	for _, arg := range []string{"r/latest", "./r/latest/", "r/latest/*.csv", "--compare=r/latest/a,r/latest/b"} {
-		if got, want := ResolveLatestInArguments([]string{arg})[0], strings.ReplaceAll(arg, latestName, first); got != want {
+		if got, want := ResolveLatestInArguments([]string{arg})[0], strings.ReplaceAll(arg, Latest, first); got != want {
 			t.Errorf("%s becomes %s, want %s", arg, got, want)
 		}
 	}
@@ -52,7 +52,7 @@ func TestAFolderIsKeptUnderAnotherName(t *testing.T) {
 		twoRuns(t)
 		testenv.WriteFiles(t, "r", map[string]string{"latest/name": "a copy"})
 
-		point("r", second, link, pointerFile)
+		point("r", Latest, second, link, pointerFile)
 		if read := testenv.ReadFile(t, ResolveLatest("r/latest/name")); read != second {
 			t.Errorf("latest leads to %s", read)
 		}

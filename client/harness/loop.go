@@ -23,6 +23,7 @@ type setLoop struct {
 	results      *resultStore
 	keptBalances *keptBalances // follows the balances from set to set, in a run without resets
 	output       *userOutput
+	mergedLog    *mergedLog
 }
 
 func newSetLoop(parts *sharedParts, source source) *setLoop {
@@ -35,6 +36,7 @@ func newSetLoop(parts *sharedParts, source source) *setLoop {
 		results:      parts.results,
 		keptBalances: parts.keptBalances,
 		output:       parts.output,
+		mergedLog:    parts.mergedLog,
 	}
 }
 
@@ -83,6 +85,8 @@ func (l *setLoop) handleSet(ctx context.Context, position int) (goOn bool, err e
 // runSet executes and judges the set at a position, repeats it if necessary, and reports it. goOn says whether the loop
 // continues with the next set.
 func (l *setLoop) runSet(ctx context.Context, position int) (goOn bool, err error) {
+	defer l.mergedLog.reached(l.plan.Sets[position].Number)
+
 	first, err := l.source.executeAndJudge(ctx, position)
 	if err != nil {
 		return false, err

@@ -2,6 +2,7 @@ package harness
 
 import (
 	"fmt"
+	"sync"
 	"time"
 
 	"paxbank/client/judge/result"
@@ -17,10 +18,29 @@ type mergedLog struct {
 	writer     mergedlog.Writer
 	runStarted time.Time
 	cpuTurns   *load.Machine
+
+	mu sync.Mutex
+	// waiting has the writes of each set, by its number, until the run reaches that set. It is nil if sets are written at
+	// once.
+	waiting map[int][]func()
 }
 
-func newMergedLog(dir string, runStarted time.Time, cpuTurns *load.Machine) *mergedLog {
-	return &mergedLog{writer: mergedlog.Writer{Dir: dir}, runStarted: runStarted, cpuTurns: cpuTurns}
+func newMergedLog(o *Options, runStarted time.Time, cpuTurns *load.Machine) *mergedLog {
+	l := &mergedLog{writer: mergedlog.Writer{Dir: o.Dir}, runStarted: runStarted, cpuTurns: cpuTurns}
+	if o.EndsAtFailure {
+		l.waiting = map[int][]func(){}
+	}
+	return l
+}
+
+// reached writes what has waited for the run to reach a set.
+func (l *mergedLog) reached(set int) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, write := range l.waiting[set] {
+		write()
+	}
+	delete(l.waiting, set)
 }
 
 // addSet appends what the nodes have printed during a set that has just ended, and what paxbank did in that set. The
@@ -45,7 +65,15 @@ func (l *mergedLog) addSet(nodeLogs *mergedlog.Follower, set *record.Set, verdic
 	}
 
 	title := fmt.Sprintf("set %d begins, %s UTC", set.Set.Number, began.UTC().Format("15:04:05.000"))
-	l.writer.Append(set.Started, title, lines)
+	started := set.Started
+	write := func() { l.writer.Append(started, title, lines) }
+	if l.waiting == nil {
+		write()
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.waiting[set.Set.Number] = append(l.waiting[set.Set.Number], write)
 }
 
 // addFinalOutput appends what stopped nodes have printed since their last set, and closes nodeLogs, which may be nil.

@@ -107,6 +107,7 @@ func (s *nodeSource) attemptOnce(ctx context.Context, position int) *attempt {
 // the next set as they are.
 func (s *nodeSource) execute(ctx context.Context, position int) (record.Set, error) {
 	if s.options.ProcessIDs != nil && s.bank.startedByPaxbank() {
+		s.userOutput.clearProgress()
 		s.options.ProcessIDs(s.bank.listProcessIDs())
 	}
 

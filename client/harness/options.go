@@ -47,6 +47,9 @@ type Options struct {
 	// Overlap lets later sets start early on further copies of the bank while a set waits, where that is safe. Sets are
 	// still reported in order. The hook After then gets no runner, and Processes and Restore are called concurrently.
 	Overlap bool
+	// EndsAtFailure says that the hook After ends the run at the first set that does not pass. Later sets that have
+	// started early are then left out of merged.log.
+	EndsAtFailure bool
 
 	// Machine coordinates the run of a console with other runs on the same machine. It is nil if there are none.
 	Machine Machine

@@ -1,6 +1,8 @@
 package harness
 
 import (
+	"cmp"
+
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
@@ -18,13 +20,24 @@ type Result struct {
 	Quit bool
 	// Stopped says that the run ended early, because no set can pass on these nodes.
 	Stopped bool
+	// Notes are shown with the sets in the reports, by the number of the set.
+	Notes map[int]string
 
 	// planned has the maximum score of every set in the plan, also of sets that were not run.
 	planned []report.Planned
 }
 
 // Grade returns the score of the run, with a section for each planned set.
-func (r *Result) Grade() *report.Grade { return report.FromRun(&r.Run, r.Verdicts, r.planned...) }
+func (r *Result) Grade() *report.Grade {
+	g := report.FromRun(&r.Run, r.Verdicts, r.planned...)
+	for i := range r.Run.Sets {
+		g.Sections[i].Note = cmp.Or(r.Notes[r.Run.Sets[i].Set.Number], g.Sections[i].Note)
+	}
+	return g
+}
+
+// Store writes the summary and the reports to the run directory. Run does that by itself.
+func (r *Result) Store() error { return report.Store(r.Dir, &r.Run, r.Verdicts, r.Grade()) }
 
 // Verdict returns the verdict of the whole run.
 func (r *Result) Verdict() result.RunVerdict { return judge.Total(&r.Run, r.Verdicts) }

@@ -26,7 +26,12 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 
 	// Stopping the bank and writing the final files are deferred, so that they also follow a panic. The bank is
 	// stopped first, because the files include its last output.
-	defer func() { err = errors.Join(err, parts.results.finish(parts.mergedLog.err())) }()
+	defer func() {
+		if panicked := res == nil; panicked {
+			parts.results.result.Run.Error = "internal error"
+		}
+		err = errors.Join(err, parts.results.finish(parts.mergedLog.err()))
+	}()
 	defer func() { err = errors.Join(err, source.close()) }()
 
 	err = loop.run(ctx)
@@ -48,6 +53,12 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (res *Result, err error) 
 		res.Run.NodesFailed = nodesErr.Error()
 	}
 	return res, err
+}
+
+// NotStarted returns the result of a plan of which no set was run. It copies the plan's files to o.Dir.
+func NotStarted(p *plan.Plan, o Options) (*Result, error) {
+	parts := newSharedParts(p, o)
+	return parts.results.result, parts.results.registerNewSets(p, parts.setJudge.maxScore)
 }
 
 // sharedParts are the things of which a run has exactly one. Constructors copy the ones that they need.
@@ -93,7 +104,7 @@ func newSharedParts(p *plan.Plan, given Options) *sharedParts {
 		output:             output,
 		setJudge:           setJudge,
 		results:            newResultStore(options.Dir, header, output, cpuTurns),
-		mergedLog:          newMergedLog(options.Dir, started, cpuTurns),
+		mergedLog:          newMergedLog(options, started, cpuTurns),
 		keptBalances:       kept,
 		disk:               disk,
 		cpuTurns:           cpuTurns,

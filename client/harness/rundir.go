@@ -20,12 +20,17 @@ const maxRunsPerSecond = 1000
 // of the test set without its extension. Further runs in the same second get TIME-2, TIME-3 and so on. The directory
 // is no more open than the files whose content it gets: the test set and the other sources.
 func RunDir(results, testset string, now time.Time, sources ...string) (string, error) {
-	parent := filepath.Join(results, Stem(testset))
+	return LinkedDir(results, Stem(testset), Latest, now, append(sources, testset)...)
+}
+
+// LinkedDir is RunDir for the directory RESULTS/FOLDER/TIME, to which RESULTS/FOLDER/LINK then points.
+func LinkedDir(results, folder, link string, now time.Time, sources ...string) (string, error) {
+	parent := filepath.Join(results, folder)
 	if err := os.MkdirAll(parent, 0o755); err != nil {
 		return "", unwritableResultsError(results, err)
 	}
 
-	mode := 0o755 & userfile.Audience(parent, append(sources, testset)...)
+	mode := 0o755 & userfile.Audience(parent, sources...)
 	timestamp := now.UTC().Format("20060102T150405Z")
 	name := timestamp
 	err := os.Mkdir(filepath.Join(parent, name), mode)
@@ -37,7 +42,7 @@ func RunDir(results, testset string, now time.Time, sources ...string) (string, 
 		return "", unwritableResultsError(results, err)
 	}
 
-	PointLatest(parent, name)
+	pointLink(parent, link, name)
 	return filepath.Join(parent, name), nil
 }
 

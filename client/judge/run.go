@@ -31,7 +31,7 @@ func Combine(sets []result.SetVerdict) result.RunVerdict {
 }
 
 // Total returns the verdict of a run, allowing for the sets that the run did not get to. These are unknown, and their
-// points count in the maximum. sets are the verdicts of the sets that did run. A run that was cut off does not pass.
+// points count in the maximum. sets are the verdicts of the sets that did run. A run that has ended badly does not pass.
 func Total(run *record.Run, sets []result.SetVerdict) result.RunVerdict {
 	all := slices.Clip(sets)
 	for _, notRun := range run.NotRun {
@@ -41,7 +41,7 @@ func Total(run *record.Run, sets []result.SetVerdict) result.RunVerdict {
 
 	total := Combine(all)
 	total.Sets = sets
-	if run.CutOff {
+	if run.EndedBadly() {
 		total.Verdict = result.MoreSevere(total.Verdict, result.Unknown)
 	}
 	return total

@@ -1,6 +1,7 @@
 package record
 
 import (
+	"iter"
 	"maps"
 	"slices"
 
@@ -32,7 +33,7 @@ func (s *Set) Enter(known map[int64]int64) {
 // at its start and on every replica they have the balance that the earlier sets have entered as known. It has the
 // same verdict. Read puts these items back.
 func (s *Set) Abridged(known map[int64]int64, rows []testset.Expectation) Set {
-	if len(s.StartBalances) <= fewInherited || s.Console != nil || s.Reshards != nil {
+	if len(s.StartBalances) <= fewInherited || s.Console != nil || s.Reshards != nil || s.OmittedGain != nil {
 		return *s
 	}
 	out := *s
@@ -114,23 +115,48 @@ func (s *Set) replicas() map[int][]map[int64]int64 {
 	return byCluster
 }
 
-// complete undoes Abridged.
-func (s *Set) complete(known ledger) {
-	if s.OmittedGain == nil || s.StartBalances == nil {
-		return
+// Complete undoes Abridged for the sets from a position on.
+func (r *Run) Complete(from int) {
+	known := ledger{}
+	for i := range r.Sets {
+		if set := &r.Sets[i]; i >= from && set.OmittedGain != nil && set.StartBalances != nil {
+			set.putBack(known, maps.Keys(known))
+			set.OmittedGain = nil
+		}
+		r.Sets[i].Enter(known)
 	}
+}
+
+// PutBack undoes Abridged for some items of each set.
+func (r *Run) PutBack(itemsOf func(*Set) iter.Seq[int64]) {
+	known := ledger{}
+	for i := range r.Sets {
+		if set := &r.Sets[i]; set.OmittedGain != nil && set.StartBalances != nil {
+			set.putBack(known, itemsOf(set))
+		}
+		r.Sets[i].Enter(known)
+	}
+}
+
+// PutBackFor lets abridged sets be judged by other rows than those of their run.
+func (r *Run) PutBackFor(rows []testset.Expectation) {
+	r.PutBack(func(s *Set) iter.Seq[int64] { return maps.Keys(s.involved(rows)) })
+}
+
+func (s *Set) putBack(known ledger, items iter.Seq[int64]) {
 	replicas := s.replicas()
-	for item, balance := range known {
-		if _, listed := s.StartBalances[item]; listed {
+	for item := range items {
+		balance, isKnown := known[item]
+		if _, listed := s.StartBalances[item]; listed || !isKnown {
 			continue
 		}
 		s.StartBalances[item] = balance
 		home, _ := s.Topology.Items.Cluster(item)
+		s.OmittedGain[home] -= balance - s.Topology.Balance(item)
 		for _, balances := range replicas[home] {
 			balances[item] = balance
 		}
 	}
-	s.OmittedGain = nil
 }
 
 // SettledLogs returns, by node, the index up to which a set that continues this one need not record the log: those

@@ -73,6 +73,40 @@ func TestAbridgedSetsAreSmallAndComeBackWhole(t *testing.T) {
 	}
 }
 
+// A row of another expected file may name an item that the record has left out.
+func TestItemsArePutBackForNewRows(t *testing.T) {
+	whole := keptRun(t, rand.New(rand.NewPCG(1, 0)))
+	var rows []testset.Expectation
+	for item := int64(1); item <= 600; item += 7 {
+		rows = append(rows, testset.Expectation{AllSets: true, Item: item})
+	}
+	abridge := func(rows []testset.Expectation) *Run {
+		short, known := &Run{}, ledger{}
+		for i := range whole.Sets {
+			short.Sets = append(short.Sets, whole.Sets[i].Abridged(known, rows))
+			short.Sets[i].Enter(known)
+		}
+		return short
+	}
+
+	want, got := abridge(rows), abridge(nil)
+	got.PutBackFor(rows)
+	for i := range want.Sets {
+		want, got := &want.Sets[i], &got.Sets[i]
+		for _, row := range rows {
+			same := func(a, b Node) bool {
+				return want.BalanceIn(a.Balances, row.Item) == got.BalanceIn(b.Balances, row.Item)
+			}
+			if want.StartBalance(row.Item) != got.StartBalance(row.Item) || !slices.EqualFunc(want.Nodes, got.Nodes, same) {
+				t.Fatalf("item %d of set %d differs", row.Item, i)
+			}
+		}
+		if want.OmittedGain[0] != got.OmittedGain[0] || want.OmittedGain[1] != got.OmittedGain[1] {
+			t.Fatalf("set %d omits %v, want %v", i, got.OmittedGain, want.OmittedGain)
+		}
+	}
+}
+
 func TestOpenTransactionsStayInTheLog(t *testing.T) {
 	set := Set{Nodes: []Node{
 		{ID: "long", EarlierIndex: 200, AppliedIndex: 300, Log: []LogRow{{Index: 301}}},

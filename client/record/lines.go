@@ -80,6 +80,7 @@ type runEndLine struct {
 	Type        string        `json:"type"`
 	Interrupted bool          `json:"interrupted,omitzero"`
 	NodesFailed string        `json:"nodes_failed,omitzero"`
+	Error       string        `json:"error,omitzero"`
 	NotRun      []NotRun      `json:"not_run,omitzero"`
 	Ahead       map[int][]Try `json:"tries_ahead,omitzero"`
 }

@@ -22,7 +22,16 @@ var ErrNoHistory = errors.New("not a history that can be checked")
 // ErrUnfinished and ErrNoHistory. An incomplete last line belongs to a set that was
 // being written, and is ignored with it.
 func Read(r io.Reader) (*Run, error) {
-	h := historyReader{in: bufio.NewReaderSize(r, 1<<16), known: ledger{}}
+	run, err := ReadAbridged(r)
+	if run != nil {
+		run.Complete(0)
+	}
+	return run, err
+}
+
+// ReadAbridged is Read, but leaves the sets Abridged as they are stored. Its time grows only with the file.
+func ReadAbridged(r io.Reader) (*Run, error) {
+	h := historyReader{in: bufio.NewReaderSize(r, 1<<16)}
 	for {
 		line, err := nextLine(h.in)
 		if err == io.EOF {
@@ -47,9 +56,8 @@ func Read(r io.Reader) (*Run, error) {
 // historyReader is the state of reading a history.
 type historyReader struct {
 	in     *bufio.Reader
-	number int  // of the line
-	run    *Run // it is cut off until its last line has been read
-	known  ledger
+	number int      // of the line
+	run    *Run     // it is cut off until its last line has been read
 	open   *openSet // nil between sets
 }
 
@@ -148,8 +156,6 @@ func (h *historyReader) endSet() error {
 	if err != nil {
 		return fmt.Errorf("set %d: %w", set.Set.Number, err)
 	}
-	set.complete(h.known)
-	set.Enter(h.known)
 	h.run.Sets = append(h.run.Sets, set)
 	h.run.MarkAsRun(set.Set.Number)
 	h.open = nil
@@ -158,6 +164,6 @@ func (h *historyReader) endSet() error {
 
 func (h *historyReader) endRun(l *runEndLine) error {
 	h.run.Interrupted, h.run.NodesFailed, h.run.NotRun, h.run.CutOff = l.Interrupted, l.NodesFailed, l.NotRun, false
-	h.run.Ahead = l.Ahead
+	h.run.Ahead, h.run.Error = l.Ahead, l.Error
 	return nil
 }

@@ -48,8 +48,15 @@ type Run struct {
 	Interrupted bool
 	// NodesFailed is the reason when nodes could not be started or reached.
 	NodesFailed string
+	// Error is any other reason why the run did not come to its end, such as a mistake in its files or a full disk.
+	Error string
 	// Ahead has the tries that sets of NotRun had ahead of their turn, by the number of the set.
 	Ahead map[int][]Try
+}
+
+// EndedBadly reports whether something other than the verdict of a set keeps the run from passing.
+func (r *Run) EndedBadly() bool {
+	return r.CutOff || r.Interrupted || r.NodesFailed != "" || r.Error != ""
 }
 
 // NotRun is a set that was planned and not run.

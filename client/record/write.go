@@ -60,7 +60,7 @@ func (h *Writer) Begin(run *Run) {
 
 // End writes what is known of a run after its last set.
 func (h *Writer) End(run *Run) {
-	h.line(&runEndLine{Type: typeRunEnd, Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, NotRun: run.NotRun, Ahead: run.Ahead})
+	h.line(&runEndLine{Type: typeRunEnd, Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Error: run.Error, NotRun: run.NotRun, Ahead: run.Ahead})
 }
 
 // Set writes one set. Its last line tells a reader that the set is complete.

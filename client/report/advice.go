@@ -134,8 +134,12 @@ func statementRepeatsCause(v *result.SetVerdict) bool {
 // explore tells a bank that has passed how to look for the mistakes that its sets do not show.
 func (s *Screen) explore(run *record.Run, rv *result.RunVerdict) {
 	passedAll := rv.Verdict == result.Pass && !run.Interrupted
-	if s.Explore != "" && passedAll && !s.Quiet {
+	switch {
+	case !passedAll || s.Quiet:
+	case s.Explore != "":
 		s.printf("These few sets can miss a mistake. To try random ones:\n  %s\n", safe(oneLine(s.Explore, maxMessage)))
+	case s.Next != "":
+		s.printf("Nodes failed only between transfers. Next: %s\n", safe(oneLine(s.Next, maxMessage)))
 	}
 }
 

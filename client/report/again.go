@@ -1,11 +1,7 @@
 package report
 
 import (
-	"fmt"
-	"slices"
-	"strconv"
-	"strings"
-
+	"paxbank/client/input/plan"
 	"paxbank/client/record"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
@@ -19,26 +15,18 @@ func again(run *record.Run, i int, earlier bool) string {
 		return ""
 	}
 
+	command := append([]string{invoked.Command()}, run.Again...)
+	if run.Sets[i].Departure != "" { // it needs sets of the file that the run may not have
+		return escape.CommandLine(command)
+	}
+
 	first := i
 	if earlier || run.Sets[i].StartBalances != nil {
 		first = 0
 	}
-	return escape.CommandLine(slices.Concat([]string{invoked.Command()}, run.Again, []string{"--sets", selection(run.Sets[first : i+1])}))
-}
-
-// selection returns the value of --sets for some sets. A long list has ranges.
-func selection(sets []record.Set) string {
-	var parts []string
-	for len(sets) > 0 {
-		first, n := sets[0].Set.Number, 1
-		for n < len(sets) && sets[n].Set.Number == first+n {
-			n++
-		}
-		part := fmt.Sprintf("%d-%d", first, first+n-1)
-		if n <= fewSets {
-			part, n = strconv.Itoa(first), 1
-		}
-		parts, sets = append(parts, part), sets[n:]
+	var numbers []int
+	for k := first; k <= i; k++ {
+		numbers = append(numbers, run.Sets[k].Set.Number)
 	}
-	return strings.Join(parts, ",")
+	return escape.CommandLine(append(command, "--sets", plan.FormatSets(numbers)))
 }

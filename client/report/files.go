@@ -94,8 +94,8 @@ func writeFiles(dir string, list []file, jobs ...func() error) error {
 
 // files returns all files of a results directory except the history. The summary is the last
 // one, so that the files that it names exist when it is written.
-func files(dir string, run *record.Run, verdicts []result.SetVerdict, planned []Planned) []file {
-	list := append(gradeFiles(FromRun(run, verdicts, planned...).ReadOutputFrom(dir)),
+func files(dir string, run *record.Run, verdicts []result.SetVerdict, g *Grade) []file {
+	list := append(gradeFiles(g.ReadOutputFrom(dir)),
 		file{name: "performance.csv", write: func(w io.Writer) error { return PerformanceCSV(w, run) }},
 		file{name: "summary.txt", write: func(w io.Writer) error { return text(w, run, verdicts) }},
 	)

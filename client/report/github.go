@@ -2,12 +2,14 @@ package report
 
 import (
 	"bytes"
+	"cmp"
 	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"paxbank/client/judge/result"
@@ -17,6 +19,7 @@ import (
 type GitHub struct {
 	// Summary and Output are the paths in $GITHUB_STEP_SUMMARY and $GITHUB_OUTPUT, or "".
 	Summary, Output string
+	workspace       string // the top of the repository, or ""
 	token           string // enables workflow commands again
 }
 
@@ -26,7 +29,20 @@ func GitHubFrom(getenv func(string) string) *GitHub {
 	if getenv("GITHUB_ACTIONS") != "true" {
 		return nil
 	}
-	return &GitHub{Summary: getenv("GITHUB_STEP_SUMMARY"), Output: getenv("GITHUB_OUTPUT")}
+	return &GitHub{Summary: getenv("GITHUB_STEP_SUMMARY"), Output: getenv("GITHUB_OUTPUT"), workspace: getenv("GITHUB_WORKSPACE")}
+}
+
+// PathInRepository returns the path by which an annotation has to name a file, or "" if the file is not in the
+// repository. GitHub does not know the working directory of the step.
+func (h *GitHub) PathInRepository(file string) string {
+	absolute, errAbsolute := filepath.Abs(file)
+	dir, errDir := filepath.EvalSymlinks(filepath.Dir(absolute))
+	top, errTop := filepath.EvalSymlinks(h.workspace)
+	relative, errRelative := filepath.Rel(top, filepath.Join(dir, filepath.Base(file)))
+	if errors.Join(errAbsolute, errDir, errTop, errRelative) != nil || !filepath.IsLocal(relative) {
+		return ""
+	}
+	return filepath.ToSlash(relative)
 }
 
 // Begin disables workflow commands in the log until Finish, because the output that follows
@@ -40,13 +56,12 @@ func (h *GitHub) Begin(w io.Writer) error {
 // Finish enables workflow commands again, prints annotations to w, appends to the summary of
 // the step and sets its outputs.
 func (h *GitHub) Finish(w io.Writer, g *Grade) error {
+	var err error
 	if h.token != "" {
-		if _, err := fmt.Fprintf(w, "\n::%s::\n", h.token); err != nil {
-			return err
-		}
+		_, err = fmt.Fprintf(w, "\n::%s::\n", h.token)
 		h.token = ""
 	}
-	err := Annotations(w, g)
+	err = cmp.Or(err, Annotations(w, g)) // the outputs do not depend on the log
 	if h.Summary != "" {
 		err = errors.Join(err, appendSummary(h.Summary, g))
 	}

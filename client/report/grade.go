@@ -118,6 +118,9 @@ type Metric struct {
 // NotRun is the note of a section that has not been started. It has no points until then.
 const NotRun = "not run yet"
 
+// endOfRun names the section that is no set, and says why a run has not passed.
+const endOfRun = "End of the run"
+
 // cutOff is the note for a run whose history has no end.
 const cutOff = "the run was cut off, so sets may be missing"
 
@@ -193,6 +196,8 @@ func FromRun(run *record.Run, verdicts []result.SetVerdict, planned ...Planned) 
 		g.Note, missing = "nodes failed: "+run.NodesFailed, "not run: nodes failed"
 	case run.Interrupted:
 		g.Note, missing = "interrupted", "not run: interrupted"
+	case run.Error != "":
+		g.Note, missing = run.Error, "not run"
 	}
 	for _, p := range run.NotRun { // a stored run has no plan
 		planned = append(slices.Clip(planned), Planned{Set: p.Set, Max: p.MaxScore})
@@ -206,10 +211,14 @@ func FromRun(run *record.Run, verdicts []result.SetVerdict, planned ...Planned) 
 			done[p.Set] = true
 		}
 	}
-	if run.CutOff { // formats such as JUnit have no verdict but those of their sections
-		g.Sections = append(g.Sections, Section{Name: "End of the run", TestSet: run.TestSet, Verdict: result.Unknown, Note: cutOff})
-	}
 	g.Total()
+
+	// Formats such as JUnit have no verdict but those of their sections.
+	noSetShowsIt := run.EndedBadly() && !slices.ContainsFunc(g.Sections, func(s Section) bool { return !s.Passed() })
+	if run.CutOff || noSetShowsIt {
+		g.Sections = append(g.Sections, Section{Name: endOfRun, TestSet: run.TestSet, Verdict: result.Unknown, Note: cmp.Or(g.Note, cutOff)})
+		g.Total()
+	}
 	if g.Verdict == result.Pass {
 		g.measure(run)
 	}

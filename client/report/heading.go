@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"paxbank/client/judge/result"
@@ -27,14 +28,15 @@ func (g *Grade) heading() (score, tally string) {
 // tally counts the sections by how they ended, or returns "" if there are none. The sections of
 // a run are its sets.
 func (g *Grade) tally() string {
-	if len(g.Sections) == 0 {
+	sections := slices.DeleteFunc(slices.Clone(g.Sections), func(s Section) bool { return s.Name == endOfRun })
+	if len(sections) == 0 {
 		return ""
 	}
-	parts, all, noun := g.Sections, textfmt.Count(len(g.Sections), "section"), "set"
+	parts, all, noun := sections, textfmt.Count(len(sections), "section"), "set"
 	if len(parts) == 1 && !parts[0].NotGraded && len(parts[0].Sets) > 1 { // "0 of 1 section" would say little
 		parts = lists.Map(parts[0].Sets, func(set GradedSet) Section { return Section{Verdict: set.Verdict} })
 	}
-	if g.Submission == "" || len(parts) != len(g.Sections) {
+	if g.Submission == "" || len(parts) != len(sections) {
 		all, noun = textfmt.Count(len(parts), "set"), ""
 	}
 

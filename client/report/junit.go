@@ -5,6 +5,7 @@ import (
 	"encoding/xml"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -55,14 +56,21 @@ type (
 	}
 )
 
+// maxReason has room for the output that is kept of a failed build, whose end has the error.
+const maxReason = 256 << 10
+
 // JUnit writes the grade as JUnit XML, with a test suite for each section and a test case for
 // each check. A check that failed is a failure. One that is unknown or was not run is an
 // error, since it does not show that the implementation is wrong. Some readers count "skipped"
 // as a success, so it is used only for what costs nothing: a fault that did not happen.
 func JUnit(w io.Writer, g *Grade) error {
 	out := junitSuites{Name: g.title(), Time: seconds(g.Duration)}
+	firstNotRun := slices.IndexFunc(g.Sections, func(s Section) bool { return s.notRun() })
 	for i := range g.Sections {
 		s := g.junitSuite(i)
+		if i == firstNotRun && g.Submission == "" { // only once, since the reason may quote a whole build
+			s.addToError(lines(g.Note, maxReason))
+		}
 		out.Tests += s.Tests
 		out.Failures += s.Failures
 		out.Errors += s.Errors
@@ -169,7 +177,7 @@ func (g *Grade) junitSuite(i int) junitSuite {
 				continue
 			}
 			explained = explained || v == s.Verdict
-			add(strings.TrimSpace(prefix+c.Source+" "+c.Check+" "+c.Target), junitOf(c), v)
+			add(strings.TrimSpace(prefix+checkName(c)), junitOf(c), v)
 		}
 	}
 	// If no check explains the verdict of the section (not run, not built, too slow), add a
@@ -178,6 +186,15 @@ func (g *Grade) junitSuite(i int) junitSuite {
 		add(s.Name, &junitDefect{Message: oneLine(firstLine(s.Note, s.Output, string(s.Verdict)), maxName), Type: string(s.Verdict), Text: s.text(false)}, s.Verdict)
 	}
 	return out
+}
+
+// addToError adds a paragraph to the errors of a suite.
+func (s *junitSuite) addToError(text string) {
+	for _, c := range s.Cases {
+		if c.Error != nil {
+			c.Error.Text = strings.TrimSpace(c.Error.Text + "\n\n" + text)
+		}
+	}
 }
 
 func junitOf(c *result.Check) *junitDefect {

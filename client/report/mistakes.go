@@ -9,12 +9,16 @@ import (
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
+	"paxbank/client/support/textfmt"
 )
 
 // A run tells each mistake once, after its tables. The one to begin with comes last, where the eye rests: see Advise.
 
 // maxCauses is the number of mistakes that are printed for a set.
 const maxCauses = 3
+
+// maxOthers is the number of mistakes, and that of other missed rows, that are printed for a run.
+const maxOthers = 10
 
 // told is a mistake on the screen: the cause of a set, by their positions, and further sets that have the same.
 type told struct {
@@ -81,10 +85,14 @@ func setToBeginWith(run *record.Run, rv *result.RunVerdict) int {
 	return i
 }
 
-// otherMistakes prints the mistakes that Advise leaves out, and then the missed rows that no mistake quotes.
-func (s *Screen) otherMistakes(run *record.Run, rv *result.RunVerdict, expectedFile string) {
+// otherMistakes prints the mistakes that Advise leaves out, and then the missed rows that no mistake quotes. It
+// prints only the first ones, and names the file that has all.
+func (s *Screen) otherMistakes(run *record.Run, rv *result.RunVerdict, expectedFile, fileWithAll string) {
 	first := setToBeginWith(run, rv)
 	all := mistakesOf(rv.Sets, first)
+
+	leftOut := max(len(all)-maxOthers, 0)
+	all = all[:len(all)-leftOut]
 
 	headed := false
 	for _, m := range all {
@@ -103,8 +111,21 @@ func (s *Screen) otherMistakes(run *record.Run, rv *result.RunVerdict, expectedF
 		}
 	}
 
+	s.restIsIn(leftOut, "more mistake", fileWithAll)
+
 	if !s.Quiet {
-		s.titled("Other missed rows of "+expectedFile, rowTable(untold(rv.Sets, all), isMismatch))
+		t := rowTable(untold(rv.Sets, all), isMismatch)
+		leftOut = max(len(t.rows)-maxOthers, 0)
+		t.rows = t.rows[:len(t.rows)-leftOut]
+		s.titled("Other missed rows of "+expectedFile, t)
+		s.restIsIn(leftOut, "more missed row", fileWithAll)
+	}
+}
+
+// restIsIn names the file that has the things which the screen has left out, if there are any.
+func (p *printer) restIsIn(leftOut int, noun, file string) {
+	if leftOut > 0 {
+		p.text("", 0, 2, fmt.Sprintf("%s: see %s", textfmt.Count(leftOut, noun), file))
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"paxbank/client/input/outcome"
 	"paxbank/client/record/speed"
 	"paxbank/client/support/textfmt"
 )
@@ -54,9 +55,9 @@ func failoverNote(times speed.Latency) string {
 	case 0:
 		return ""
 	case 1:
-		return "Failover (time without a leader or a majority): " + longest
+		return "Failover (from a lost leader or a regained majority to an answer): " + longest
 	}
-	return fmt.Sprintf("Failover (no leader or majority): %d times, mean %s, longest %s", times.Count, textfmt.Latency(times.Mean), longest)
+	return fmt.Sprintf("%d failovers (from a lost leader or regained majority): mean %s, max %s", times.Count, textfmt.Latency(times.Mean), longest)
 }
 
 func lockNote(held speed.Latency) string {
@@ -68,8 +69,12 @@ func lockNote(held speed.Latency) string {
 }
 
 func leftOutNote(whole *speed.Speed) string {
-	if others := otherOutcomes(whole.Outcomes); others != "" {
-		return `"Succeeded" and "Throughput" leave out ` + others
+	others := otherOutcomes(whole.Outcomes)
+	switch refused := whole.Outcomes[outcome.InsufficientFunds] + whole.Outcomes[outcome.Aborted]; {
+	case refused > 0:
+		return `"Succeeded" leaves out ` + others + "; a refusal can be right"
+	case others != "":
+		return `"Succeeded" leaves out ` + others
 	}
 	return ""
 }

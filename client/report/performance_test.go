@@ -172,7 +172,7 @@ func TestOverlappedSetsAreMarkedEverywhere(t *testing.T) {
 	for _, beside := range []bool{false, true} {
 		run, verdicts := sampleRun(t)
 		run.Sets[0].Overlapped = beside
-		for _, f := range files("", run, verdicts, nil) {
+		for _, f := range files("", run, verdicts, FromRun(run, verdicts)) {
 			mark, shows := map[string]string{"summary.txt": "ran in parallel", HTMLFile: "ran in parallel", SummaryFile: `"overlapped"`, "performance.csv": ",2,true"}[f.name]
 			var out strings.Builder
 			if err := f.write(&out); err != nil || shows && strings.Contains(out.String(), mark) != beside {

@@ -48,7 +48,7 @@ func PrintSet(w io.Writer, set *record.Set, v *result.SetVerdict, opts Options) 
 			break
 		}
 		p.title("PrintBalance(%s)", set.Topology.ItemName(item))
-		p.text("", 0, 2, balanceText(set, at, item))
+		p.text("", 0, 2, balanceText(set, at, item, ""))
 	}
 	p.call(func() error { return PrintViews(w, set) })
 	if set.Console == nil { // otherwise "empty" would be a claim about what it does not show
@@ -400,6 +400,9 @@ func PrintRun(w io.Writer, run *record.Run, rv *result.RunVerdict, opts Options)
 	}
 	if run.Interrupted {
 		p.printf("interrupted\n")
+	}
+	if run.Error != "" {
+		p.text("", 0, 2, firstLine(run.Error))
 	}
 	if len(run.Sets) == 0 {
 		p.printf("\n%s: %s, no set was run\n", run.TestSet, opts.paint(rv.Verdict))

@@ -70,7 +70,7 @@ func (r *Recorder) Write(run *record.Run, verdicts []result.SetVerdict) error {
 		return nil
 	}
 	r.scored = len(run.Sets)
-	list := files(r.dir, run, verdicts, r.planned)
+	list := files(r.dir, run, verdicts, FromRun(run, verdicts, r.planned...))
 	if !r.pagesDue(run, verdicts) {
 		list = slices.DeleteFunc(list, func(f file) bool { return slices.Contains(pages, f.name) })
 	}
@@ -169,7 +169,7 @@ func (r *Recorder) Finish(run *record.Run, verdicts []result.SetVerdict) error {
 		}
 		return err
 	}
-	return r.replace(run, files(r.dir, run, verdicts, r.planned), records)
+	return r.replace(run, files(r.dir, run, verdicts, FromRun(run, verdicts, r.planned...)), records)
 }
 
 // history appends to history.jsonl. It first removes an incomplete line that a failed attempt
@@ -258,6 +258,13 @@ func (r *Recorder) append(name string, size *int64, write func(io.Writer) error)
 	return nil
 }
 
+// Store writes all files of a results directory but the history, for a result that no Recorder has followed. g is the
+// grade of the run.
+func Store(dir string, run *record.Run, verdicts []result.SetVerdict, g *Grade) error {
+	r := NewRecorder(dir)
+	return r.replace(run, files(dir, run, verdicts, g))
+}
+
 // Rewrite writes the files of a run that was checked again into its results directory. If the
 // content of a file changes, the previous version is kept as NAME.N.EXTENSION, with the lowest
 // unused N; kept contains these names. extra contains further files, by name, that are replaced
@@ -272,7 +279,7 @@ func Rewrite(dir string, run *record.Run, verdicts []result.SetVerdict, extra ma
 		}})
 	}
 	written := userfile.ReadWritten(dir)
-	for _, f := range append(list, files(dir, run, verdicts, nil)...) {
+	for _, f := range append(list, files(dir, run, verdicts, FromRun(run, verdicts))...) {
 		var fresh bytes.Buffer
 		if err := f.write(&fresh); err != nil {
 			return kept, cannotWrite(f.name, err)

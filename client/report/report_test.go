@@ -153,7 +153,7 @@ func TestPrintSingleTables(t *testing.T) {
 	}{
 		{"balance", "n1 : 79, n2 : 79\n", func(w io.Writer) error { return PrintBalance(w, set, 3) }},
 		{"balance never modified", "n1 : 10, n2 : 10\n", func(w io.Writer) error { return PrintBalance(w, set, 9) }},
-		{"balance of an unreachable node", "n3 : 30, n4 : ?\n", func(w io.Writer) error { return PrintBalance(w, set, 12) }},
+		{"balance of an unreachable node", "n3 : 30, n4 : ? (down: n4)\n", func(w io.Writer) error { return PrintBalance(w, set, 12) }},
 		{"balance of no item", "no cluster owns item 99\n", func(w io.Writer) error { return PrintBalance(w, set, 99) }},
 		{"log of no node", "unknown node n9\n", func(w io.Writer) error { return PrintLog(w, set, "n9") }},
 		{"log of an unreachable node", "\nPrintLog(n4 (down))\nthe node could not be reached: connection refused\n", func(w io.Writer) error { return PrintLog(w, set, "n4") }},

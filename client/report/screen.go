@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"paxbank/client/input/outcome"
 	"paxbank/client/input/plan"
 	"paxbank/client/input/setting"
 	"paxbank/client/judge/result"
@@ -32,8 +32,10 @@ type Screen struct {
 	Stopped bool
 	// Explore is the command that runs random sets like those of the run, or "".
 	Explore string
-	// Partial says that the run has only some sets of its file, so that its pass is not one of the file.
-	Partial bool
+	// Next is the command that tests faults during transfers, if the run has tested only faults between them; or "".
+	Next string
+	// PassedEarlier is the number of sets that the run leaves out because they have passed before.
+	PassedEarlier int
 	// Remedy returns the lines that say how to correct the expected file. It may be nil.
 	Remedy func() string
 
@@ -75,7 +77,7 @@ func NewScreen(w io.Writer, p *plan.Plan, opts Options) *Screen {
 		}
 	}
 	for _, size := range []int{10, 20, 50, 100, 200, 500, 1000} {
-		if !opts.Log && !opts.Status && !opts.Locks && s.group*screenSets < untitled {
+		if !opts.showsEachSet() && s.group*screenSets < untitled {
 			s.group = size
 		}
 	}
@@ -132,6 +134,9 @@ func (s *Screen) Set(set *record.Set, v *result.SetVerdict) error {
 		return s.err
 	}
 	s.flush()
+	if s.opts.Outcomes {
+		s.outcomes(set)
+	}
 	s.line(&l)
 	for _, remark := range remarks {
 		s.text("", 0, 2, fmt.Sprintf("Set %d %s", v.Set, remark))
@@ -139,7 +144,14 @@ func (s *Screen) Set(set *record.Set, v *result.SetVerdict) error {
 	if !s.Quiet {
 		s.asked(set)
 	}
+	if s.opts.selectsMainTables() {
+		s.mainTables(set, v, s.opts, s.opts.maxItems(), math.MaxInt)
+	}
 	s.optional(set, s.opts)
+	if s.opts.Outcomes || s.opts.selectsMainTables() { // the last heading is far above the next line
+		s.headed = false
+		s.printf("\n")
+	}
 	return s.err
 }
 
@@ -301,11 +313,11 @@ func late(set *record.Set) bool {
 // the mistakes and the verdict. repeat returns the command that runs a set again, and file the path of the report.
 func (s *Screen) End(run *record.Run, rv *result.RunVerdict, repeat func(v *result.SetVerdict) string, file string) error {
 	s.flush()
-	if !run.Interrupted && !s.Quiet {
+	if !run.Interrupted && !s.Quiet && !s.opts.selectsMainTables() {
 		s.tables(run, rv, file)
 		s.performance(run, s.group)
 	}
-	s.otherMistakes(run, rv, cmp.Or(s.plan.ExpectedPath, "the expected file"))
+	s.otherMistakes(run, rv, cmp.Or(s.plan.ExpectedPath, "the expected file"), summaryBeside(file))
 	s.closing(run, rv)
 	return s.Advise(run, rv, repeat, file)
 }
@@ -324,8 +336,9 @@ func (s *Screen) closing(run *record.Run, rv *result.RunVerdict) {
 	if s.Stopped && plain == string(result.Unknown) {
 		verdict, plain = "stopped", "stopped"
 	}
-	if s.Partial && plain == string(result.Pass) {
-		verdict, plain = "no failure in the sets that ran", "no failure in the sets that ran"
+	if s.PassedEarlier > 0 && plain == string(result.Pass) {
+		plain = fmt.Sprintf("%s passed now and %d earlier", textfmt.Count(len(run.Sets), "set"), s.PassedEarlier)
+		verdict = safe(plain)
 	}
 	head := safe(visible(run.TestSet, "")) + ": " + verdict + ", "
 	used := widthOf(run.TestSet + ": " + plain + ", ")
@@ -376,14 +389,7 @@ func PrintContinued(w io.Writer, before, after *record.Set) error {
 	}
 	for i := len(before.Calls); i < len(after.Calls); i++ {
 		c := &after.Calls[i]
-		text := c.Command.Text + ": " + string(c.Outcome)
-		if c.Outcome == outcome.Value {
-			text = c.Command.Text + ": " + strconv.FormatInt(c.Value, 10)
-		}
-		if note := noteOf(c); note != "" {
-			text += ", " + note
-		}
-		list = append(list, entry{c.Start, text + " (" + span(c.SinceDue()) + ")"})
+		list = append(list, entry{c.Start, c.Command.Text + ": " + answerOf(c) + " (" + span(c.SinceDue()) + ")"})
 	}
 	slices.SortStableFunc(list, func(a, b entry) int { return cmp.Compare(a.at, b.at) })
 	for _, e := range list {

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"paxbank/client/input/outcome"
-	"paxbank/client/input/owners"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
@@ -48,18 +47,44 @@ func (s *Screen) tables(run *record.Run, rv *result.RunVerdict, file string) {
 	s.printf("\n=== Set %d (line %d) ===\n", set.Set.Number, set.Set.Line)
 	if len(ran) > 1 {
 		s.text("", 0, 2, fmt.Sprintf("These tables show set %d, %s; Performance has all sets. For the others, add --print all or read %s",
-			set.Set.Number, why, filepath.Join(filepath.Dir(file), "summary.txt")))
+			set.Set.Number, why, summaryBeside(file)))
 		s.printf("\n")
 	}
 
+	reportsOwnSpeed := set.Console != nil
+	s.mainTables(set, v, Options{Balance: true, DB: true, View: true, Performance: reportsOwnSpeed}, screenful, maxViews)
+}
+
+// summaryBeside returns the path of the file with all tables, given that of the report.
+func summaryBeside(report string) string { return filepath.Join(filepath.Dir(report), "summary.txt") }
+
+// mainTables prints those of PrintBalance, PrintDB, PrintView and Performance that are selected. PrintDB and PrintView
+// are cut at so many items and rows.
+func (s *Screen) mainTables(set *record.Set, v *result.SetVerdict, selected Options, items, views int) {
+	if !hasTables(set) {
+		return
+	}
 	wrong := wrongItemsOf(set, v)
-	s.balanceLines(set, wrong)
-	s.call(func() error { return PrintReshards(s.w, set, s.opts) })
-	s.call(func() error { return printDB(s.w, set, screenful, wrong) })
-	s.call(func() error { return printViews(s.w, set, maxViews) })
-	if set.Console != nil { // what it says itself
+	if selected.Balance {
+		s.balanceLines(set, wrong)
+	}
+	if selected.DB {
+		s.call(func() error { return PrintReshards(s.w, set, s.opts) })
+		s.call(func() error { return printDB(s.w, set, items, wrong) })
+	}
+	if selected.View {
+		s.call(func() error { return printViews(s.w, set, views) })
+	}
+	if selected.Performance {
 		s.call(func() error { return PrintPerformance(s.w, set) })
 	}
+}
+
+func (o Options) selectsMainTables() bool { return o.Balance || o.DB || o.View || o.Performance }
+
+// showsEachSet reports whether a set gets more than its line.
+func (o Options) showsEachSet() bool {
+	return o.selectsMainTables() || o.Outcomes || o.Log || o.Status || o.Locks
 }
 
 // hasTables reports whether the bank got far enough in a set to have anything to show.
@@ -83,7 +108,7 @@ func (p *printer) balanceLines(set *record.Set, wrong wrongItems) {
 	at := set.Owners()
 	for _, item := range items {
 		head := fmt.Sprintf("PrintBalance(%s)  ", oneLine(set.Topology.ItemName(item), maxName))
-		p.text(safe(head), widthOf(head), 2, balanceText(set, at, item)+balanceRemark(set, at, item, wrong.expected[item]))
+		p.text(safe(head), widthOf(head), 2, balanceText(set, at, item, wrong.expected[item]))
 	}
 
 	ofBothCalls := func(v outcome.Violation) bool { return v.Call == "Balance, Database" }
@@ -107,17 +132,15 @@ func balancesOf(set *record.Set, wrong wrongItems) (items []int64, which string)
 }
 
 // balanceRemark explains a line of PrintBalance: " (expected 12; down: n3)". A node that is down may rightly be behind.
-func balanceRemark(set *record.Set, at *owners.Map, item int64, expected string) string {
+func balanceRemark(set *record.Set, nodes []*record.Node, expected string) string {
 	var remarks, down []string
 	if expected != "" {
 		remarks = append(remarks, "expected "+expected)
 	}
 
-	if owner, owned := at.End(item); owned {
-		for _, n := range nodesOf(set)[owner] {
-			if isDown(set, n) {
-				down = append(down, n.ID)
-			}
+	for _, n := range nodes {
+		if isDown(set, n) {
+			down = append(down, n.ID)
 		}
 	}
 	if len(down) > 0 {

@@ -65,6 +65,8 @@ func printDB(w io.Writer, set *record.Set, limit int, wrong wrongItems) error {
 	}) {
 		p.footnote(true, "? means that the node did not report the balance")
 	}
+	warmedUp := len(set.OwnCalls()) < len(set.Calls)
+	p.footnote(warmedUp, "Items that the set does not name were used by paxbank's warm-up")
 	p.footnote(len(items) < all,
 		fmt.Sprintf("Only %d of %d items are shown: %s. All are in summary.txt, beside the report", len(items), all, shown))
 	return p.err
@@ -231,21 +233,23 @@ func neverBegan(set *record.Set) bool {
 // PrintBalance prints one item on the nodes of its cluster: n4 : 8, n5 : 8, n6 : 10.
 func PrintBalance(w io.Writer, set *record.Set, item int64) error {
 	p := &printer{w: w}
-	p.text("", 0, 2, balanceText(set, set.Owners(), item))
+	p.text("", 0, 2, balanceText(set, set.Owners(), item, ""))
 	return p.err
 }
 
-func balanceText(set *record.Set, at *owners.Map, item int64) string {
+// balanceText is the line of PrintBalance, wherever that is printed. expected is the right balance of a wrong item, or "".
+func balanceText(set *record.Set, at *owners.Map, item int64, expected string) string {
 	owner, ok := at.End(item)
 	if !ok {
 		return fmt.Sprintf("no cluster owns item %d", item)
 	}
 
 	var parts []string
-	for _, n := range nodesOf(set)[owner] {
+	nodes := nodesOf(set)[owner]
+	for _, n := range nodes {
 		parts = append(parts, n.ID+" : "+balanceOn(set, n, item))
 	}
-	return strings.Join(parts, ", ")
+	return strings.Join(parts, ", ") + balanceRemark(set, nodes, expected)
 }
 
 // PrintViews prints every NEW-VIEW message with all its parameters, and a row for each of its
@@ -370,7 +374,7 @@ var phaseNames = map[string]string{"P": "prepare", "C": "commit", "A": "abort"}
 func entryInWords(e *record.LogRow) string {
 	text := logText(e)
 	if text == "view" {
-		return "no-op"
+		return "marks the new view"
 	}
 	return strings.TrimSpace(cmp.Or(phaseNames[e.Phase], e.Phase) + " " + text)
 }

@@ -53,9 +53,10 @@ type Summary struct {
 	Setting setting.Description `json:"setting"`
 	// Containment describes the sandbox of the nodes, or that there was none.
 	Containment string `json:"containment,omitempty"`
-	// Interrupted and NodesFailed are reasons why sets may be missing.
+	// Interrupted, NodesFailed and Error are reasons why sets may be missing.
 	Interrupted bool            `json:"interrupted,omitempty"`
 	NodesFailed string          `json:"nodes_failed,omitempty"`
+	Error       string          `json:"error,omitempty"`
 	Topology    record.Topology `json:"topology"`
 	// TriesAhead are those of the missing sets, by their numbers. They do not count.
 	TriesAhead map[int][]record.Try `json:"tries_ahead,omitempty"`
@@ -237,7 +238,7 @@ func Summarize(run *record.Run, verdicts []result.SetVerdict) *Summary {
 		Started: run.Started.UTC().Format("2006-01-02T15:04:05.000Z07:00"), Order: run.Order, Fault: run.Fault,
 		Parts: run.Parts, Setting: run.Setting(), TriesAhead: run.Ahead, Version: run.Version,
 		Bank: run.Bank, Performance: performanceOf(run.Sets...), NodeCmd: run.NodeCmd, Args: run.Args, Host: run.Host, Commit: run.Commit, Containment: run.Containment,
-		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Causes: judge.CausesOfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
+		Interrupted: run.Interrupted, NodesFailed: run.NodesFailed, Error: run.Error, Causes: judge.CausesOfRun(verdicts), NotJudged: rv.NotJudged, Sets: []Set{},
 	}
 	if run.Topology != nil {
 		s.Topology = record.TopologyOf(run.Topology)

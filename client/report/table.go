@@ -16,6 +16,10 @@ import (
 
 // Options specify the layout of tables, and which optional tables PrintSet adds.
 type Options struct {
+	// Balance, DB, View and Performance let a Screen print these tables for every set, and none at its end.
+	Balance, DB, View, Performance bool
+	// Outcomes lets a Screen print each command of a set with its outcome.
+	Outcomes           bool
 	Color              bool
 	Log, Status, Locks bool
 	// AllItems: PrintSet lists every modified item. Without it, of more than screenItems only

@@ -6,13 +6,16 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/mattn/go-isatty"
 
 	"paxbank/client/console/operator"
 	"paxbank/client/harness"
-	"paxbank/client/support/textfmt"
+	"paxbank/client/input/plan"
+	"paxbank/client/input/testset"
+	"paxbank/client/report"
 )
 
 // Dialogue reads the user's input for all test sets of a command line.
@@ -24,6 +27,8 @@ type Dialogue struct {
 	explained bool // the user was told about the commands
 	// next is what the user has already said about the next set, or nil.
 	next *harness.Answer
+	// shown is the set whose commands were printed last.
+	shown *plan.Set
 }
 
 // New begins to read stdin. Tables go to stdout, prompts to stderr, and messages to note.
@@ -60,15 +65,51 @@ func (d *Dialogue) ask(ctx context.Context, prompt string) (string, bool) {
 	return strings.TrimSpace(line), ok
 }
 
-// Before asks what to do with the next set. The end of the input ends the run.
-func (d *Dialogue) Before(ctx context.Context, number, commands int) harness.Answer {
+// show prints the live nodes and the commands of the next set, unless that was done.
+func (d *Dialogue) show(set *plan.Set) {
+	if d.shown != set {
+		d.shown = set
+		columns, _ := report.Size(d.stdout)
+		_ = report.PrintNextSet(report.Fit(d.stdout, columns), set) // the run notices when it prints the set
+	}
+}
+
+// Before shows a set of a plan, and asks what to do with it. The end of the input ends the run.
+func (d *Dialogue) Before(ctx context.Context, p *plan.Plan, set *plan.Set) harness.Answer {
+	d.show(set)
+	answer := d.askBefore(ctx, set)
+	if answer == harness.Skip && laterRowsNeedBalances(p, set.Number) {
+		d.note("%s", rowsUnjudged)
+	}
+	return answer
+}
+
+// rowsUnjudged is said when the user makes the balances depart from those that the test set leads to.
+const rowsUnjudged = "Balances are kept from set to set, so from now on an expected row that is missed cannot be judged, and earns no points."
+
+// setsAfter returns the sets of a plan that follow the one with some number.
+func setsAfter(p *plan.Plan, number int) []plan.Set {
+	return p.Sets[slices.IndexFunc(p.Sets, func(s plan.Set) bool { return s.Number == number })+1:]
+}
+
+// laterRowsNeedBalances reports whether expected rows of later sets count on the balances that a set leaves.
+func laterRowsNeedBalances(p *plan.Plan, number int) bool {
+	hasRow := func(set plan.Set) bool {
+		return slices.ContainsFunc(p.Expected, func(row testset.Expectation) bool {
+			return row.Applies(set.Number) && !testset.Measured(row.Check)
+		})
+	}
+	return p.KeepState && slices.ContainsFunc(setsAfter(p, number), hasRow)
+}
+
+func (d *Dialogue) askBefore(ctx context.Context, set *plan.Set) harness.Answer {
 	if answer := d.next; answer != nil {
 		d.next = nil
 		return *answer
 	}
 
 	for {
-		line, ok := d.ask(ctx, fmt.Sprintf("set %d, %s: press Enter to run, or type skip or quit > ", number, textfmt.Count(commands, "command")))
+		line, ok := d.ask(ctx, fmt.Sprintf("set %d: press Enter to run, or type skip or quit > ", set.Number))
 		if !ok {
 			return harness.Quit
 		}

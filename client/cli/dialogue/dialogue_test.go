@@ -98,7 +98,7 @@ func TestHelpFitsTheBank(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text := help(&record.Set{Topology: top, Nodes: []record.Node{{Reachable: true}}})
+		text := help(&record.Set{Topology: top, Nodes: []record.Node{{Reachable: true}}}, false)
 		_, acts, _ := strings.Cut(text, "files:\n")
 		acts, _, _ = strings.Cut(acts, "Go on:")
 		if strings.Count(acts, "\n") < 3 {

@@ -47,8 +47,9 @@ func hint(set *record.Set) string {
 	return fmt.Sprintf("Try PrintDB, PrintBalance(%s) or F(%s); help lists all commands. Enter runs the next set.", s.item, s.node)
 }
 
-// help lists the commands that work on the bank of a set, with its own items and nodes.
-func help(set *record.Set) string {
+// help lists the commands that work on the bank of a set, with its own items and nodes. kept says that the
+// next set begins with the balances of this one.
+func help(set *record.Set, kept bool) string {
 	s := samplesOf(set)
 	var b strings.Builder
 	row := func(works bool, command, meaning string) {
@@ -65,7 +66,11 @@ func help(set *record.Set) string {
 	row(s.offersOptionals, "PrintStatus(2)", "how far transfer number 2 is on each node (status 2)")
 	row(s.offersOptionals, "PrintLocks", "locks that are held (locks)")
 	row(s.offersOptionals && s.crossShardLine > 0, fmt.Sprintf("PrintTimeline(%d)", s.crossShardLine), fmt.Sprintf("the locks of the transfer on that line (timeline %d)", s.crossShardLine))
-	b.WriteString("Act on the bank; this changes neither the verdict nor the files:\n")
+	if kept {
+		b.WriteString("Act on the bank. Balances are kept, so all but a read carries into the later\nsets, and leaves the expected rows that they miss unjudged:\n")
+	} else {
+		b.WriteString("Act on the bank; this changes neither the verdict nor the files:\n")
+	}
 	row(s.transfer != "", s.transfer, "transfer 1 from the first item to the second")
 	row(true, "("+s.item+")", "read an item")
 	row(true, "F("+s.node+"); R("+s.node+")", "fail a node, then recover it")

@@ -14,6 +14,7 @@ import (
 	"github.com/mattn/go-isatty"
 
 	"paxbank/client/harness"
+	"paxbank/client/input/plan"
 	"paxbank/client/input/testset"
 	"paxbank/client/nodes/runner"
 	"paxbank/client/record"
@@ -28,6 +29,11 @@ type inspection struct {
 	*Dialogue
 	out    io.Writer
 	runner *runner.Runner
+	plan   *plan.Plan
+	// recorded is the set as it was judged. Its figures are those of the reports.
+	recorded *record.Set
+	// warned says that the user knows what typed commands mean for later rows.
+	warned bool
 	// now is the set with the commands that the user added, and the present state of the
 	// nodes. The recorded set does not change.
 	now *record.Set
@@ -35,10 +41,14 @@ type inspection struct {
 	typed string
 }
 
-// After accepts commands about a set that has run, until an empty line or quit, which ends the
-// run.
-func (d *Dialogue) After(ctx context.Context, r *runner.Runner, set *record.Set) harness.Answer {
-	i := &inspection{Dialogue: d, out: d.stdout, runner: r, now: set}
+// After accepts commands about a set of a plan that has run, until an empty line or quit, which ends the run. It first
+// shows the next set, since Enter runs that.
+func (d *Dialogue) After(ctx context.Context, r *runner.Runner, p *plan.Plan, set *record.Set) harness.Answer {
+	i := &inspection{Dialogue: d, out: d.stdout, runner: r, plan: p, recorded: set, now: set}
+	later := setsAfter(p, set.Set.Number)
+	if len(later) > 0 {
+		d.show(&later[0])
+	}
 	if isatty.IsTerminal(d.stdin.Fd()) && !d.explained {
 		d.explained = true
 		d.note("%s", hint(set))
@@ -53,7 +63,7 @@ func (d *Dialogue) After(ctx context.Context, r *runner.Runner, set *record.Set)
 		}
 		switch strings.ToLower(line) {
 		case "", "next", "run":
-			if isatty.IsTerminal(d.stdin.Fd()) { // a script answers both prompts, but one Enter is enough for a person
+			if isatty.IsTerminal(d.stdin.Fd()) && len(later) > 0 { // a script answers both prompts, but one Enter is enough for a person
 				d.next = new(harness.Go)
 			}
 			return harness.Go
@@ -151,7 +161,7 @@ func (i *inspection) execute(ctx context.Context, out io.Writer, line string) er
 	set := i.now
 	switch name {
 	case "help":
-		_, err := io.WriteString(out, help(set))
+		_, err := io.WriteString(out, help(set, i.plan.KeepState))
 		return err
 	case "balance":
 		asked := testset.Print{Table: testset.PrintBalance, Of: arg}
@@ -182,7 +192,11 @@ func (i *inspection) execute(ctx context.Context, out io.Writer, line string) er
 	case "view", "views":
 		return report.PrintViews(out, set)
 	case "performance":
-		return report.PrintPerformance(out, set)
+		err := report.PrintPerformance(out, i.recorded)
+		if len(set.Calls) > len(i.recorded.Calls) {
+			fmt.Fprintln(out, "The commands that you typed are not counted.")
+		}
+		return err
 	case "locks", "lock":
 		return report.PrintLocks(out, set)
 	case "timeline":
@@ -200,6 +214,11 @@ func (i *inspection) change(ctx context.Context, out io.Writer, line string) err
 	commands, err := i.now.Set.ParseTyped(strings.TrimSuffix(line, ";"), i.now.Topology, i.now.Leaders)
 	if err != nil {
 		return err
+	}
+	changesBank := slices.ContainsFunc(commands, func(c testset.Command) bool { return c.Kind != testset.Read })
+	if changesBank && !i.warned && laterRowsNeedBalances(i.plan, i.now.Set.Number) {
+		i.warned = true
+		i.note("%s", rowsUnjudged)
 	}
 	before := i.now
 	after := i.runner.Continue(ctx, before, commands)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -46,6 +47,7 @@ func (r *Result) Describe(o Outcome) string {
 		lines = append(lines, r.describeRows(o.DryRun)...)
 	}
 
+	lines = append(lines, r.explainNodeRow()...)
 	lines = append(lines, r.summary(o)...)
 	if o.SpreadsPoints {
 		lines = append(lines, r.describeSetsWithoutRows()...)
@@ -85,6 +87,22 @@ func (r *Result) describeMoves() (lines []string) {
 
 func isAdded(c expectfile.Change) bool   { return c.Before == "" }
 func isRemoved(c expectfile.Change) bool { return c.After == "" }
+
+// nodeTarget matches the target of a row about one node, such as 21@n3.
+var nodeTarget = regexp.MustCompile(`(\w+)@(\w+)`)
+
+// explainNodeRow explains the first row about a single node, if the file had none before.
+func (r *Result) explainNodeRow() []string {
+	if nodeTarget.Match(r.Old) {
+		return nil
+	}
+	for _, c := range r.Changes {
+		if target := nodeTarget.FindStringSubmatch(c.After); target != nil {
+			return []string{fmt.Sprintf("%s means item %s on the node %s alone, which a fault has left behind.", target[0], target[1], target[2])}
+		}
+	}
+	return nil
+}
 
 // describeRows shows the changes of a CSV file.
 func (r *Result) describeRows(all bool) (lines []string) {

@@ -107,7 +107,7 @@ func (s *shrinking) reproductionOf(f candidate, how string) *reproduction {
 	if s.Output != "" && s.Output != "-" {
 		r.path = s.Output
 	}
-	r.how = fmt.Sprintf("%s, of %s; %s", sizeOf(&f.set, &s.set), sizeOf(&s.set.Set, &s.set), how)
+	r.how = fmt.Sprintf("from %s to %s; %s", sizeOf(&s.set.Set, &s.set), sizeOf(&f.set, &s.set), how)
 	if len(f.before) > 0 {
 		r.how += "; it needs " + textfmt.Count(len(f.before), "earlier set")
 	}
@@ -295,7 +295,7 @@ func (r *reproduction) rate() string {
 	if r.tally.Runs() == 0 {
 		return "not verified"
 	}
-	rate := fmt.Sprintf("fails in %d of %d runs (95 %% interval %s)", r.tally.Fail, r.tally.Runs(), repeat.Wilson(r.tally.Fail, r.tally.Runs()))
+	rate := fmt.Sprintf("fails in %d of %d runs", r.tally.Fail, r.tally.Runs())
 	if r.otherwise > 0 {
 		rate += fmt.Sprintf("; %d failed in another way", r.otherwise)
 	}

@@ -7,6 +7,9 @@ import (
 	"paxbank/client/judge/result"
 )
 
+// noSuchRow is the result of a side whose expected file lacks a row.
+const noSuchRow = "no such row"
+
 // checks adds all remaining checks: invariants, rows of the expected file, and sets that
 // the oracle could not evaluate. A check that exists on one side only counts as passed
 // on the other, since details are listed only for failures. But a row that only one
@@ -21,7 +24,7 @@ func (c *comparison) checks() {
 		}
 		absent := string(result.Pass)
 		if n.source == result.SourceExpected && slices.Contains(shown[:], "") {
-			absent = "no such row"
+			absent = noSuchRow
 			a = finding{verdict: result.Unknown, message: cmp.Or(a.message, "the expected file of this run has no such row")}
 			b = finding{verdict: result.Unknown, message: cmp.Or(b.message, "the expected file of this run has no such row")}
 		}

@@ -2,6 +2,7 @@ package diff
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
 	"paxbank/client/judge/result"
@@ -16,6 +17,7 @@ const (
 	Bug         Class = "bug"
 	Freedom     Class = "permitted freedom"
 	Undecidable Class = "undecidable"
+	Fixed       Class = "fixed" // a bug of a stored run that the run of now does not have
 )
 
 // Kinds of differences.
@@ -47,6 +49,9 @@ type Difference struct {
 	Why string `json:"why"`
 	// Cause is the number of the cause, from 1 within the set; see Groups.
 	Cause int `json:"cause"`
+
+	// rightInB says that B's result was checked, and is allowed.
+	rightInB bool
 }
 
 // Sets compares one set. The differences come in the order of the kinds above.
@@ -79,19 +84,35 @@ func (s Side) state() string {
 	return "complete"
 }
 
-// Worst returns the most severe class: Bug, then Undecidable, then Freedom; "" if there
+// Worst returns the most severe class: Bug, then Undecidable, then Fixed, then Freedom; "" if there
 // is no difference.
 func Worst(list []Difference) Class {
-	var worst Class
-	for i := range list {
-		switch c := list[i].Class; {
-		case c == Bug:
-			return Bug
-		case c == Undecidable, worst == "":
-			worst = c
+	for _, c := range bySeverity {
+		if slices.ContainsFunc(list, func(d Difference) bool { return d.Class == c.class }) {
+			return c.class
 		}
 	}
-	return worst
+	return ""
+}
+
+// markFixed classes the bugs that only A has as fixed. A bug is not known to be fixed where B could not be checked.
+func markFixed(list []Difference, a, b Side) {
+	if a.Verdict == nil || b.Verdict == nil || a.Verdict.Verdict != result.Fail {
+		return
+	}
+	passesNow := b.Verdict.Verdict == result.Pass
+	for i := range list {
+		d := &list[i]
+		onlyInA := d.Class == Bug && d.Bug == "A"
+		// A set that fails may also leave things unchecked, as when it has too many failures to list, or a node has ended.
+		followsFromFailure := d.Class == Undecidable && d.B != noSuchRow
+		switch {
+		case onlyInA && d.rightInB, onlyInA && passesNow, followsFromFailure && passesNow:
+			d.Class, d.Bug = Fixed, ""
+		case onlyInA:
+			d.Class, d.Bug = Undecidable, ""
+		}
+	}
 }
 
 // classify derives the class of a difference from the verdicts of both sides: Pass means
@@ -127,7 +148,7 @@ type finding struct {
 
 // add adds a difference. freedom explains why the protocol allows it, if it does.
 func (c *comparison) add(kind, target, a, b string, ja, jb finding, at location, freedom string) {
-	d := Difference{Kind: kind, Target: target, A: a, B: b}
+	d := Difference{Kind: kind, Target: target, A: a, B: b, rightInB: jb.verdict == result.Pass}
 	d.Class, d.Bug = classify(ja.verdict, jb.verdict)
 	var why []string
 	for _, side := range []struct {

@@ -66,6 +66,7 @@ var bySeverity = []struct {
 }{
 	{Bug, "bug", "Bug in "},
 	{Undecidable, "unclear difference", "Unclear whether this is a bug"},
+	{Fixed, "fixed bug", "Fixed"},
 	{Freedom, "allowed difference", "Allowed"},
 }
 
@@ -89,7 +90,7 @@ func (x *Comparison) conclusion() string {
 		return "same outcomes, balances and leaders"
 	case !beyondLeaders:
 		return "same outcomes and balances. Only the elected leaders differ, which is allowed."
-	case x.Causes[Bug] == 0:
+	case x.Causes[Bug] == 0 && x.Causes[Fixed] == 0:
 		return "no bug found, " + tally(x.Causes)
 	}
 	return tally(x.Causes)
@@ -158,6 +159,10 @@ func subject(d *Difference) string {
 	if source == result.SourceExpected {
 		check, target, _ := strings.Cut(check, " ")
 		return "expected row for the " + expect.Subject(check, target)
+	}
+	name := strings.TrimSpace(check)
+	if words := report.InvariantInWords(name); words != name {
+		return "whether " + words
 	}
 	return fmt.Sprintf("the check %q", check)
 }

@@ -3,12 +3,15 @@ package diff
 import (
 	"fmt"
 	"io"
+	"iter"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
 
 	"paxbank/client/harness/regrade"
 	"paxbank/client/input/plan"
+	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
 	"paxbank/client/record"
 	"paxbank/client/record/speed"
@@ -19,6 +22,19 @@ import (
 // Stored compares two stored runs, set by set. Each has been judged with its own expected file. selected says which
 // sets are compared; nil means all.
 func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
+	return compareStored(a, b, selected, Sets)
+}
+
+// Since is Stored for an earlier run and one that was made just now. A bug that only the earlier one has is fixed.
+func Since(earlier, now *regrade.Regrade, selected func(set int) bool) *Comparison {
+	return compareStored(earlier, now, selected, func(a, b Side) []Difference {
+		list := Sets(a, b)
+		markFixed(list, a, b)
+		return list
+	})
+}
+
+func compareStored(a, b *regrade.Regrade, selected func(set int) bool, compareSets func(a, b Side) []Difference) *Comparison {
 	x := newComparison(a.Run.TestSet, a.Run.Order, a.Run.Fault)
 	x.A = comparedSide{Name: a.Dir, Verdict: a.Verdict().Verdict}
 	x.B = comparedSide{Name: b.Dir, Verdict: b.Verdict().Verdict}
@@ -37,6 +53,8 @@ func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
 	for _, difference := range Differences(a.Run, b.Run) {
 		x.Notes = append(x.Notes, settingNote(difference))
 	}
+	listSameItems(a, b)
+	listSameItems(b, a)
 	var numbers []int
 	for _, run := range []*record.Run{a.Run, b.Run} {
 		for i := range run.Sets {
@@ -53,7 +71,7 @@ func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
 			x.add(number, sideA, sideB, []Difference{{Kind: KindSet, Target: "itself", A: a.Run.TestSet, B: b.Run.TestSet, Class: Undecidable, Cause: 1,
 				Why: "the commands, the live nodes or the bank of this set differ between the runs, so outcomes and balances are not compared"}})
 		} else {
-			x.add(number, sideA, sideB, Sets(sideA, sideB))
+			x.add(number, sideA, sideB, compareSets(sideA, sideB))
 		}
 		set := &x.Sets[len(x.Sets)-1]
 		set.SpeedA, set.SpeedB = speedOf(sideA.Result), speedOf(sideB.Result)
@@ -61,10 +79,26 @@ func Stored(a, b *regrade.Regrade, selected func(set int) bool) *Comparison {
 	return x
 }
 
+// listSameItems gives the abridged sets of a run the items that the other run lists. An item that both leave out has
+// not changed since it was last compared.
+func listSameItems(run, other *regrade.Regrade) {
+	run.Run.PutBack(func(set *record.Set) iter.Seq[int64] {
+		items := map[int64]int64{}
+		if counterpart := storedSet(other, set.Set.Number).Result; counterpart != nil {
+			counterpart.Enter(items)
+		}
+		return maps.Keys(items)
+	})
+}
+
 // settingNote explains a difference in how two runs were made, such as "delay: 3ms → none".
 func settingNote(difference string) string {
 	if strings.HasPrefix(difference, "overlap:") {
 		return "In one of the runs some sets ran in parallel on copies of the bank. That affects only the speed."
+	}
+	if rules, isOfRules := strings.CutPrefix(difference, "semantics: "); isOfRules {
+		a, b, _ := strings.Cut(strings.ReplaceAll(escape.Text(rules), setting.Lenient, "lenient"), " → ")
+		return fmt.Sprintf("A was judged by the %s rules, and B by the %s ones.", a, b)
 	}
 	return "The runs differ in their " + escape.Text(difference) + " (A → B)"
 }

@@ -90,6 +90,7 @@ func Against(dir string, p *plan.Plan) (*Regrade, error) {
 
 // judge makes the new verdicts. What the sets that did not run are worth depends on the rows too.
 func (r *Regrade) judge(rows []testset.Expectation) {
+	r.Run.PutBackFor(rows)
 	r.rows, r.Verdicts = rows, judge.Run(r.Run.Sets, rows)
 	for i := range r.Run.NotRun {
 		if len(r.Run.Sets) > 0 {
@@ -102,10 +103,21 @@ func (r *Regrade) judge(rows []testset.Expectation) {
 
 // Load reads the history and the traces of the run in dir, without judging it. It completes an old record.
 func Load(dir string) (*Regrade, error) {
+	r, err := loadAbridged(dir)
+	if err == nil {
+		r.Run.Complete(0)
+	}
+	return r, err
+}
+
+// loadAbridged is Load, but only the last set has all balances, as in a run. Otherwise a run with kept balances would
+// take time in the square of its sets.
+func loadAbridged(dir string) (*Regrade, error) {
 	r := &Regrade{Dir: dir}
 	if err := r.readHistory(); err != nil {
 		return nil, err
 	}
+	r.Run.Complete(len(r.Run.Sets) - 1)
 	r.upgrade()
 	if err := ReadTraces(dir, r.Run); err != nil {
 		r.Notes = append(r.Notes, fmt.Sprintf("%v; the report has fewer diagrams", err))
@@ -113,9 +125,9 @@ func Load(dir string) (*Regrade, error) {
 	return r, nil
 }
 
-// loadJudged is Load with the stored verdict.
+// loadJudged is loadAbridged with the stored verdict.
 func loadJudged(dir string) (*Regrade, error) {
-	r, err := Load(dir)
+	r, err := loadAbridged(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -166,7 +178,7 @@ func (r *Regrade) readHistory() error {
 	if info, err := f.Stat(); err == nil && info.Size() > maxHistory {
 		return fmt.Errorf("%s: the history is larger than %s, which is the limit", r.Dir, textfmt.Size(maxHistory))
 	}
-	run, err := record.Read(f)
+	run, err := record.ReadAbridged(f)
 	switch {
 	case errors.Is(err, record.ErrUnfinished) && len(run.Sets) > 0:
 		r.Incomplete = err.Error()
@@ -178,6 +190,8 @@ func (r *Regrade) readHistory() error {
 		r.Incomplete = "the nodes failed: " + run.NodesFailed
 	case run.Interrupted:
 		r.Incomplete = "the run was interrupted"
+	case run.Error != "":
+		r.Incomplete = "the run ended with an error: " + run.Error
 	}
 	r.Run = run
 	return nil
@@ -216,6 +230,8 @@ func (r *Regrade) noHistory(err error) error {
 	switch {
 	case !errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("%s: %w", r.Dir, textfmt.Reason(err))
+	case has("repeat.json"):
+		return fmt.Errorf("%s has the runs of --repeat: name one of its folders run-N", r.Dir)
 	case has(report.SummaryFile):
 		return fmt.Errorf("%s: the run has no %s, so it cannot be checked again", r.Dir, record.HistoryFile)
 	case has("latest/" + record.HistoryFile):

@@ -12,7 +12,6 @@ import (
 	"paxbank/client/harness"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
-	"paxbank/client/record"
 	"paxbank/client/report"
 	"paxbank/client/support/escape"
 	"paxbank/client/support/invoked"
@@ -45,6 +44,7 @@ type Campaign struct {
 
 	budget Budget
 	dir    string
+	first  *harness.Result // of the first run, or nil
 }
 
 // campaignSchema is the version of repeat.json. Fields may be added within a version; a
@@ -74,6 +74,8 @@ type repeatedSet struct {
 	Repeat string `json:"repeat,omitempty"`
 
 	repeat []string // the same command with the original paths
+	// examples has the first execution with each verdict.
+	examples []example
 }
 
 type notPassed struct {
@@ -108,6 +110,9 @@ func (k *Campaign) add(res *harness.Result, repeat func(v *result.SetVerdict) []
 		at := slices.IndexFunc(k.Sets, func(s repeatedSet) bool { return s.Set == v.Set })
 		s := &k.Sets[at]
 		s.Tally.Add(v.Verdict)
+		if s.exampleWith(v.Verdict) < 0 {
+			s.examples = append(s.examples, example{len(k.Runs), r.Sets[i], *v})
+		}
 		if v.Verdict == result.Pass {
 			passed = append(passed, v.Set)
 			if line, why := r.Sets[i].MissedFault(); why != "" {
@@ -145,11 +150,6 @@ func (k *Campaign) updateVerdicts(best result.Verdict) {
 		verdicts = append(verdicts, result.SetVerdict{Verdict: s.Verdict})
 	}
 	k.Verdict = judge.Combine(verdicts).Verdict
-}
-
-// ExitCode returns the exit code of the process for the series.
-func (k *Campaign) ExitCode() int {
-	return result.ExitCode(&record.Run{Interrupted: k.Interrupted, NodesFailed: k.NodesFailed}, result.RunVerdict{Verdict: k.Verdict})
 }
 
 // maxListed is how many runs of a set that did not pass are printed; repeat.json has

@@ -49,6 +49,7 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (k *Campaign, err error) 
 		h.Progress = harness.Prefixed(label, h.Progress)
 		var res *harness.Result
 		res, err = harness.Run(ctx, next, h)
+		k.first = cmp.Or(k.first, res)
 		passed := k.add(res, o.Command)
 		o.Note("%s: %d of %d sets passed", label, len(passed), len(next.Sets))
 		err = errors.Join(err, k.store(result.Unknown))
@@ -61,7 +62,8 @@ func Run(ctx context.Context, p *plan.Plan, o Options) (k *Campaign, err error) 
 	}
 
 	if cmp.Or(err, ctx.Err()) != nil {
-		return k, err
+		k.Interrupted = ctx.Err() != nil // also between two runs
+		return k, errors.Join(err, k.store(result.Unknown))
 	}
 	return k, k.store(result.Pass)
 }

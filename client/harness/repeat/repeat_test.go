@@ -41,8 +41,8 @@ func TestSeries(t *testing.T) {
 				t.Fatal(err)
 			}
 			first, second := k.Sets[0].Tally, k.Sets[1].Tally
-			if k.ExitCode() != c.exitCode || first != (Tally{Pass: c.firstRuns}) || second != (Tally{Pass: 2, Fail: 1}) {
-				t.Errorf("exit code %d, set 1 %+v, set 2 %+v", k.ExitCode(), first, second)
+			if k.Result().ExitCode() != c.exitCode || first != (Tally{Pass: c.firstRuns}) || second != (Tally{Pass: 2, Fail: 1}) {
+				t.Errorf("exit code %d, set 1 %+v, set 2 %+v", k.Result().ExitCode(), first, second)
 			}
 		})
 	}
@@ -92,8 +92,8 @@ func TestNothingPassesBeforeTheLastRunIsStored(t *testing.T) {
 				t.Fatal(err)
 			}
 			finished := interruptAfter == 0
-			if saysPass() != finished || (k.ExitCode() == result.ExitPass) != finished {
-				t.Errorf("repeat.json says pass: %t, exit code %d", saysPass(), k.ExitCode())
+			if saysPass() != finished || (k.Result().ExitCode() == result.ExitPass) != finished {
+				t.Errorf("repeat.json says pass: %t, exit code %d", saysPass(), k.Result().ExitCode())
 			}
 		})
 	}

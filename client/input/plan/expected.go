@@ -58,7 +58,7 @@ func (p *Plan) decodeExpected(data []byte) expectedFile {
 // that the test set and its topologies have no errors.
 func (s *Options) addExpected(p *Plan, f expectedFile, read sheets, valid bool) []error {
 	if cmp.Or(s.ExpectedFile, p.Path) == p.Path { // the user has not chosen one
-		p.Warn(overlooked(p.Path, p.ExpectedPath))
+		p.noteOverlooked()
 	}
 	if p.ExpectedPath == "" {
 		return nil
@@ -98,9 +98,30 @@ func expectedBeside(testSet string) string {
 const meantAsExpected = `(?i)^(?:%[1]s(?:\.csv|\.xlsx)?[ ._(-]*)?(?:ex[cp]{1,2}e[a-z]{0,2}t(?:ed|d|s|ations?)?|exp|answers)` +
 	`(?:[ ._-]?(?:results?|outputs?|values?))?\)?(?:[ ._-]*%[1]s)?(?: ?\([0-9]+\)| (?:- )?copy)? *(?:\.(?:csv|tsv|txt|xlsx?|ods))*$`
 
-// overlooked returns a warning for each file beside a test set that was meant as its expected file, but is not
-// the one that is used.
-func overlooked(testSet, used string) (warnings []string) {
+// noteOverlooked warns of each file that was meant as the expected file, and sets Overlooked if none is read.
+func (p *Plan) noteOverlooked() {
+	right := cmp.Or(p.ExpectedPath, stem(p.Path)+".expected.csv")
+	for _, name := range overlooked(p.Path, p.ExpectedPath) {
+		text := fmt.Sprintf("%s: warning: this file is not read (the expected results of %s are those in %s, or in the file that --expected names)",
+			name, filepath.Base(p.Path), filepath.Base(right))
+		p.Warn([]string{escape.Text(text)})
+		if p.ExpectedPath != "" || p.Overlooked != nil {
+			continue
+		}
+
+		path, rightName := filepath.Join(filepath.Dir(p.Path), name), filepath.Base(right)
+		if strings.EqualFold(filepath.Ext(name), ".xlsx") {
+			rightName = stem(rightName) + ".xlsx"
+		}
+		text = fmt.Sprintf("%s looks like the expected file of %s, but would not be read: rename it to %s, or add %s. If it is something else, move it away",
+			path, filepath.Base(p.Path), rightName, escape.CommandLine([]string{"--expected", path}))
+		p.Overlooked = errors.New(escape.Text(text))
+	}
+}
+
+// overlooked returns the names of the files beside a test set that were meant as its expected file, but are not the one
+// that is used.
+func overlooked(testSet, used string) (names []string) {
 	dir, name := filepath.Dir(testSet), filepath.Base(stem(testSet))
 	meant := regexp.MustCompile(fmt.Sprintf(meantAsExpected, regexp.QuoteMeta(strings.ToValidUTF8(name, "\uFFFD"))))
 	usedFile, _ := os.Stat(used)  // nil if there is none
@@ -110,12 +131,10 @@ func overlooked(testSet, used string) (warnings []string) {
 			continue
 		}
 		if file, err := os.Stat(filepath.Join(dir, entry.Name())); err == nil && !file.IsDir() && !os.SameFile(file, usedFile) {
-			text := fmt.Sprintf("%s: warning: this file is not read (the expected results of %s are those in %s, or in the file that --expected names)",
-				entry.Name(), filepath.Base(testSet), filepath.Base(cmp.Or(used, name+".expected.csv")))
-			warnings = append(warnings, escape.Text(text))
+			names = append(names, entry.Name())
 		}
 	}
-	return warnings
+	return names
 }
 
 // rowReader is testset.ReadExpected, or its form for stored runs.

@@ -24,6 +24,14 @@ func TestAMisnamedExpectedFileIsNamed(t *testing.T) {
 		if noticed := read || strings.Contains(strings.Join(p.Warnings, ""), name); noticed != meant {
 			t.Errorf("%s: warnings %q", name, p.Warnings)
 		}
+		if wantRefusal := meant && !read; wantRefusal != (p.Overlooked != nil) {
+			t.Errorf("%s: overlooked: %v", name, p.Overlooked)
+		}
+
+		testenv.WriteFiles(t, dir, map[string]string{"t.expected.csv": "1,balance,1,10\n"})
+		if p, err = new(Options).Read(filepath.Join(dir, "t.csv")); err != nil || p.Overlooked != nil {
+			t.Errorf("%s beside the right file: %v, %+v", name, err, p)
+		}
 	}
 }
 

@@ -14,12 +14,16 @@ import (
 	"paxbank/client/input/outcome"
 	"paxbank/client/input/setting"
 	"paxbank/client/input/testset"
+	"paxbank/client/support/lists"
 	"paxbank/internal/topology"
 	"paxbank/internal/yamlfile"
 )
 
 // Plan is a checked test set with its topologies and expectations.
 type Plan struct {
+	// Overlooked says what to rename, if no expected results are read although a file or sheet seems to have them.
+	Overlooked error
+
 	Path     string
 	File     *testset.File
 	Sets     []Set
@@ -214,6 +218,9 @@ func (s *Options) read(path string, parse func(testset.Layout, string, []byte) (
 		return nil, errors.Join(errs...)
 	}
 	ofSheets := read.warnings()
+	if at := slices.IndexFunc(ofSheets, func(w string) bool { return strings.Contains(w, straySheet) }); at >= 0 && p.ExpectedPath == "" {
+		p.Overlooked = errors.New(strings.Replace(ofSheets[at], "warning: ", "", 1))
+	}
 	p.Warnings, p.Warned = append(ofSheets, p.Warnings...), p.Warned+len(ofSheets)
 	if more := p.Warned - testset.MaxWarnings; more > 0 {
 		p.Warnings = append(p.Warnings[:testset.MaxWarnings], fmt.Sprintf("%s: warning: and %d more", filepath.Base(path), more))
@@ -351,14 +358,34 @@ func (p *Plan) KeptSets() (sets []testset.Set) {
 	return sets
 }
 
-// SetsToRepeat returns the value of --sets that runs a set again: alone, or after the sets before it.
+// SetsToRepeat returns the value of --sets that runs a set again: alone, or after the sets before it. Kept balances
+// need all of those in the file, whether they are selected now or not.
 func (p *Plan) SetsToRepeat(number int, withEarlier bool) string {
-	var numbers []string
-	if withEarlier {
-		at := slices.IndexFunc(p.Sets, func(set Set) bool { return set.Number == number })
-		for _, set := range p.Sets[:max(at, 0)] {
-			numbers = append(numbers, strconv.Itoa(set.Number))
-		}
+	if !withEarlier {
+		return strconv.Itoa(number)
 	}
-	return strings.Join(append(numbers, strconv.Itoa(number)), ",")
+	numbers := lists.Map(p.Sets, func(set Set) int { return set.Number })
+	if p.KeepState && p.File != nil {
+		numbers = lists.Map(p.File.Sets, func(set testset.Set) int { return set.Number })
+	}
+	at := max(slices.Index(numbers, number), 0)
+	return FormatSets(append(numbers[:at], number))
+}
+
+// FormatSets returns the value of --sets for some sets. A long list has ranges.
+func FormatSets(numbers []int) string {
+	const mostListed = 20
+	var parts []string
+	for len(numbers) > 0 {
+		first, n := numbers[0], 1
+		for n < len(numbers) && numbers[n] == first+n {
+			n++
+		}
+		part := fmt.Sprintf("%d-%d", first, first+n-1)
+		if n <= mostListed {
+			part, n = strconv.Itoa(first), 1
+		}
+		parts, numbers = append(parts, part), numbers[n:]
+	}
+	return strings.Join(parts, ",")
 }

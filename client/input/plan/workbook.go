@@ -86,7 +86,7 @@ func (read sheets) testSet(path string, data []byte, name string, layout testset
 	expected = expectedOf(name, all)
 	for _, other := range all {
 		if other != expected && !strings.EqualFold(other, name) && isStray(book, other, all) {
-			sheet.Warnings = append(sheet.Warnings, fmt.Sprintf("the sheet %q seems to have expected results, but is not read (those of %q belong on a sheet named %q)", other, name, name+" expected"))
+			sheet.Warnings = append(sheet.Warnings, fmt.Sprintf("the sheet %q %s (those of %q belong on a sheet named %q)", other, straySheet, name, name+" expected"))
 		}
 	}
 	return sheet.CSV, expected, nil
@@ -204,3 +204,6 @@ func (read sheets) addressed(text string) string {
 		return m[1] + ":" + sheet.Address(line, column) + ":"
 	})
 }
+
+// straySheet is what a warning says of a sheet that was meant to have the expected results.
+const straySheet = "seems to have expected results, but is not read"

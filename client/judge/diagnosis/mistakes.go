@@ -499,7 +499,7 @@ var (
 	}
 	notSettled = &mistake{
 		name:  "not-settled",
-		title: "no verdict: what was seen neither confirms nor refutes the results",
+		title: "not judged, for this reason",
 	}
 	fewCommitted = &mistake{
 		name:        "too-few-committed",

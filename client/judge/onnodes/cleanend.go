@@ -129,8 +129,7 @@ func checkLeftover(node *record.Node, left leftover) finding.Finding {
 	f.Leftover = left.what
 	f.Nodes = []string{node.ID}
 	f.Rule = "C and A leave no undo record, and an idle bank has no locks and nothing prepared or decided"
-	f.Explain("%s on %s: %d left, want %d: invariant clean end, a finished transfer leaves nothing behind",
-		left.what, node.ID, left.count, left.allowed)
+	f.Explain("%s on %s: %d left, want %d at the end", left.what, node.ID, left.count, left.allowed)
 
 	if left.what == LeftLocks && len(node.LockTable) > 0 {
 		lockedItem := func(lock record.Lock) string { return fmt.Sprint(lock.Item) }

@@ -142,7 +142,7 @@ func (l *Ledger) doubtAbout(draft *draftStatement, mistakes []transferMistake, c
 		return ""
 	}
 	if slices.ContainsFunc(mistakes, func(mistake transferMistake) bool { return l.logs.contradict(mistake, draft) }) {
-		return fmt.Sprintf("the log of %s shows no mistake here, so this is only a guess: ", draft.wrong.firstNode())
+		return "only a guess: "
 	}
 	return "probably: "
 }

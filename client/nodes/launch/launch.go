@@ -242,7 +242,7 @@ func (f *Processes) noticeSlow(ids []topology.Node, ready []atomic.Bool) {
 		n := f.nodes[ids[i].ID]
 		f.mu.Unlock()
 		if n != nil {
-			f.cfg.Notice(fmt.Sprintf("node %s runs, but its Control.Status does not answer on %s yet (waiting up to %s)", n.id, n.address, f.cfg.ReadyTimeout))
+			f.cfg.Notice(fmt.Sprintf("Waiting for node %s to start and answer on %s, for up to %s", n.id, n.address, f.cfg.ReadyTimeout))
 		}
 		return
 	}
