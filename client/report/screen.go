@@ -144,6 +144,9 @@ func (s *Screen) Set(set *record.Set, v *result.SetVerdict) error {
 	if !s.Quiet {
 		s.asked(set)
 	}
+	if s.opts.Balance { // the other tables begin with an empty line
+		s.printf("\n")
+	}
 	if s.opts.selectsMainTables() {
 		s.mainTables(set, v, s.opts, s.opts.maxItems(), math.MaxInt)
 	}
