@@ -1,8 +1,10 @@
 package grade
 
 import (
+	"cmp"
 	"errors"
 	"slices"
+	"syscall"
 
 	"paxbank/client/grade/build"
 	"paxbank/client/grade/intake"
@@ -26,6 +28,10 @@ func (s *submission) compare(how intake.Commands) {
 		}
 		if r.Status.Final() {
 			s.rules.Restamp(r, sec, s.fingerprint(sec, how), s.supplied)
+		}
+		if isCurrent(r) && r.OwnConsole != how.OwnConsole { // staff have adopted the student's description, or ceased to
+			r.OwnConsole = how.OwnConsole
+			sec.Score(r)
 		}
 	}
 }
@@ -61,7 +67,7 @@ func (s *submission) mayHaveLackedATool(r *score.SectionResult) bool {
 // due reports whether a section has to run. docs/reference/grading.md lists the same reasons.
 func (s *submission) due(r *score.SectionResult) bool {
 	ruling, _ := score.RulingOn(r)
-	unfetched := slices.ContainsFunc(r.Faults, func(f score.Fault) bool { return f.Review == score.NotFetched })
+	unfetched := slices.ContainsFunc(r.Faults, func(f score.Fault) bool { return f.Reason == score.NotFetched })
 	fetchMayHelp := s.Fetch && unfetched && ruling != score.Stands
 	return !isCurrent(r) || r.Again || score.AwaitsRetry(r) || fetchMayHelp
 }
@@ -73,7 +79,7 @@ func (s *submission) begin(i int, how intake.Commands) {
 	sec := &s.Suite.Sections[i]
 	f := s.fingerprint(sec, how)
 	attempt := new(s.openSection(sec))
-	attempt.Console = how.Console
+	attempt.Console, attempt.OwnConsole = how.Console, how.OwnConsole
 	s.rules.Stamp(attempt, f, s.supplied)
 	s.attempts[i] = attempt
 
@@ -122,7 +128,7 @@ func (s *submission) postpone() {
 // stillHas reports whether the build has shown the fault again that a result waits for.
 func (s *submission) stillHas(r *score.SectionResult) bool {
 	_, awaited := score.RulingOn(r)
-	return slices.ContainsFunc(s.faults, func(f score.Fault) bool { return f.Kind == awaited.Kind && f.Review == awaited.Review })
+	return slices.ContainsFunc(s.faults, func(f score.Fault) bool { return f.Kind == awaited.Kind && f.Reason == awaited.Reason })
 }
 
 // open returns the positions of the sections that have an attempt.
@@ -143,6 +149,7 @@ func (s *submission) offer(i int) {
 	if score.Offer(s.grade, i, *attempt) && outdated {
 		s.grade.Majority = nil
 	}
+	s.grade.Majority = cmp.Or(s.majorityResult, s.grade.Majority)
 }
 
 // end offers an attempt for the last time.
@@ -176,9 +183,9 @@ func (s *submission) outcomeOf(err error) score.Outcome {
 	}
 	fault := breakdown(err)
 	if held, is := errors.AsType[*score.HeldError](err); is {
-		fault = score.NewFault(score.Obstacle, held.Review, held.Detail)
+		fault = score.NewFault(score.Obstacle, held.Reason, held.Detail)
 		// The error describes a missed download better than the gate does: it also has what the build printed.
-		sameCause := func(f score.Fault) bool { return f.Kind == score.Temporary && f.Review == held.Review }
+		sameCause := func(f score.Fault) bool { return f.Kind == score.Temporary && f.Reason == held.Reason }
 		if slices.ContainsFunc(s.faults, sameCause) {
 			fault.Kind = score.Temporary
 		}
@@ -187,6 +194,9 @@ func (s *submission) outcomeOf(err error) score.Outcome {
 }
 
 func breakdown(err error) score.Fault {
+	if errors.Is(err, syscall.ENOSPC) {
+		return score.NewFault(score.Breakdown, score.FullDisk, err.Error())
+	}
 	return score.NewFault(score.Breakdown, score.GraderFailed, err.Error())
 }
 

@@ -170,7 +170,7 @@ func TestBuildsDownloadThroughTheGate(t *testing.T) {
 	c := k.grade(t.Context(), offline)
 	expectGrade(t, c, "ann", 1, "")
 	expectGrade(t, c, "wrong", 0, "did not build")
-	expectGrade(t, c, "late", -1, score.NotFetched.Cause)
+	expectGrade(t, c, "late", -1, score.NotFetched.Cause())
 	if requests.Load() > 0 {
 		t.Errorf("%d requests without Fetch", requests.Load())
 	}

@@ -222,7 +222,7 @@ func Undescribed(o Options) (names []string) {
 	for _, g := range store.All(o.Dir) {
 		info, err := os.Stat(o.Suite.DescriptionOf(g.Submission))
 		described := err == nil && info.ModTime().After(g.Started)
-		if r := g.Review(); r != nil && r.Review.NeedsDescription() && !described {
+		if r := g.Review(); r != nil && r.Reason().NeedsDescription() && !described {
 			names = append(names, g.Submission)
 		}
 	}
@@ -298,11 +298,11 @@ func (e *buildError) Cause() string {
 	}
 	held, isHeld := errors.AsType[*build.HeldError](e.error)
 	switch {
-	case !isHeld, held.Review == score.CompileError, held.Review == score.UnexplainedBuild:
+	case !isHeld, held.Reason == score.CompileError, held.Reason == score.UnexplainedBuild:
 		return ""
-	case held.Review == score.SlowBuild:
+	case held.Reason == score.SlowBuild:
 		return "it took longer than the suite's `limits.build` allows"
-	case held.Review == score.NotFetched:
+	case held.Reason == score.NotFetched:
 		return "it needs downloads: add --fetch"
 	}
 	return held.Error()

@@ -8,8 +8,8 @@ import (
 )
 
 func TestCauseOfAFailedBuildAddsToItsOutput(t *testing.T) {
-	held := func(r score.Review) error {
-		return &build.HeldError{HeldError: score.HeldError{Review: r, Detail: "mvn"}}
+	held := func(r score.Reason) error {
+		return &build.HeldError{HeldError: score.HeldError{Reason: r, Detail: "mvn"}}
 	}
 	for _, c := range []struct {
 		err  error

@@ -17,6 +17,7 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/worker"
 	"paxbank/client/judge/result"
+	"paxbank/client/support/sandbox"
 	"paxbank/client/support/textfmt"
 )
 
@@ -153,10 +154,15 @@ func (r *runEvents) disturbance(err error) error {
 		return worker.ErrCutShort
 	case r.s.pulse.StoodStillSince(r.began):
 		return errStoodStill
-	case score.NamesKill(r.run.Note), slices.ContainsFunc(r.run.Sets, func(set score.SetRun) bool { return set.Killed }):
+	case r.wasKilled():
 		return errKilled
 	}
 	return nil
+}
+
+// wasKilled reports whether a signal has ended a process of the run, at its start or in a set.
+func (r *runEvents) wasKilled() bool {
+	return sandbox.NamesKill(r.run.Note) || slices.ContainsFunc(r.run.Sets, func(set score.SetRun) bool { return set.Killed })
 }
 
 func isFailed(set score.SetRun) bool { return set.Verdict == result.Fail }
@@ -167,7 +173,7 @@ func carryLosses(run *score.SectionRun, earlier []score.SetRun) {
 		if now := run.Set(lost.Set); now != nil && isFailed(lost) && (!isFailed(*now) || now.Score > lost.Score) {
 			replaced := now.Verdict
 			*now = lost
-			now.Carried, now.Note = true, fmt.Sprintf("%s; in another attempt of a run that was disturbed (in this one: %s)", lost.Note, replaced)
+			now.FromOtherAttempt, now.Note = true, fmt.Sprintf("%s; in another attempt of a run that was disturbed (in this one: %s)", lost.Note, replaced)
 		}
 	}
 }

@@ -175,7 +175,7 @@ func TestFilesBesideWithoutBubblewrap(t *testing.T) {
 		k.add("bob", gradetest.Files{"app/bank.py": source, "config/a.json": "{}"})
 		c := k.play("pfp")
 		if expectGrade(t, c, "bob", want, ""); want < 0 {
-			expectGrade(t, c, "bob", want, score.FilesBeside.Cause+": config")
+			expectGrade(t, c, "bob", want, score.FilesBeside.Cause()+": config")
 		}
 	}
 }
@@ -216,7 +216,7 @@ func TestCertainPoints(t *testing.T) {
 		expectGrade(t, c, "wrong", c.Suite.Max()/3, "")
 	}
 	c := k.play("pep pff")
-	expectGrade(t, c, "ann", -1, "2 of 3 points so far; "+score.OtherVersion.Cause)
+	expectGrade(t, c, "ann", -1, "2 of 3 points so far; "+score.OtherVersion.Cause())
 	if page := testenv.ReadFile(t, c.Dir, gradebook.ClassPageFile); !strings.Contains(page, "&#34;ann&#34;: {score: certain, reason: WHY}") {
 		t.Errorf("the page has no line to paste:\n%s", page)
 	}

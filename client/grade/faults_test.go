@@ -72,11 +72,11 @@ func TestNotesNameTheCause(t *testing.T) {
 		k.add(name, gradetest.Files{"main.py": ""})
 	}
 	c := k.grade(t.Context(), k.options())
-	expectGrade(t, c, "ring", -1, score.DeniedCall.Cause+": io_uring")
+	expectGrade(t, c, "ring", -1, score.DeniedCall.Cause()+": io_uring")
 	expectGrade(t, c, "crash", 0, "index out of range")
-	expectGrade(t, c, "cmake", -1, score.MissingTool.Cause)
+	expectGrade(t, c, "cmake", -1, score.MissingTool.Cause())
 	expectGrade(t, c, "cmake", -1, "c++-99")
-	expectGrade(t, c, "ann", -1, score.BadCommand.Cause)
+	expectGrade(t, c, "ann", -1, score.BadCommand.Cause())
 	var printed strings.Builder
 	if err := c.Print(&printed); err != nil {
 		t.Fatal(err)

@@ -87,6 +87,8 @@ type Options struct {
 	standInBuild func(context.Context, *build.Copy) (deps.Outcome, string, error)
 	runWorker    func(context.Context, []string, *worker.Job, time.Duration, func(*worker.Event)) (*worker.End, error)
 	readSpace    func(dir string) machine.Space
+	// oomKills replaces machine.OOMKills, for tests.
+	oomKills func() int
 	// tools replaces build.Tools, for tests.
 	tools func() string
 	// Progress is called with short progress messages, Note with messages worth a line.
@@ -199,6 +201,9 @@ func newGrader(o Options) *grader {
 	if g.readSpace == nil {
 		g.readSpace = machine.ReadSpace
 	}
+	if g.oomKills == nil {
+		g.oomKills = machine.OOMKills
+	}
 	if g.tools == nil {
 		g.tools = sync.OnceValue(func() string { return build.Tools(g.policy(), g.Suite) })
 	}
@@ -242,12 +247,15 @@ func (g *grader) class(ctx context.Context) (*gradebook.Class, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := c.Withdraw(); err != nil {
+		return nil, err
+	}
 	g.resolveOverrides(c)
 	named := make([]*submission, len(g.Submissions))
 	for i, dir := range g.Submissions {
 		s, err := g.load(dir)
-		if err == nil && s.last == nil { // it belongs to the class, even if it is not reached
-			err = s.save()
+		if err == nil {
+			err = s.enrol()
 		}
 		if err != nil {
 			return nil, err
@@ -261,27 +269,23 @@ func (g *grader) class(ctx context.Context) (*gradebook.Class, error) {
 		return nil, err
 	}
 	var wg sync.WaitGroup
-	var mu sync.Mutex // guards c and failure
+	var mu sync.Mutex // guards failure
 	var failure error
-	files := gradebook.NewRefresher(func() error {
-		mu.Lock()
-		defer mu.Unlock()
-		return c.Write()
-	})
+	files := gradebook.NewRefresher(c)
 	g.machine.Jobs = g.Jobs
 	most := g.mostJobs()
 	for i, s := range named {
 		named[i] = nil // its lists of files need not outlive it
+		s.announce = func(grade *score.Grade, save func() error) error { return files.Announce(i, grade, save) }
 		g.machine.Begin(ctx, most, g.admit)
 		wg.Go(func() {
 			defer g.machine.End()
 			err := s.run(ctx)
 			mu.Lock()
-			c.Grades[i] = s.grade
 			g.finished(s)
 			failure = errors.Join(failure, err)
 			mu.Unlock()
-			files.Request()
+			files.Finish(i, s.grade)
 		})
 	}
 	wg.Wait()

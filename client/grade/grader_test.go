@@ -357,7 +357,7 @@ func TestHanging(t *testing.T) {
 	g = k.grade(t.Context(), o).Grades[0]
 	a, b := g.Sections[0], g.Sections[1]
 	// Both sections have shared that limit, so their order would decide the score.
-	if a.Score != nil || b.Score != nil || !strings.HasSuffix(b.Note, machine.ErrSubmissionTime.Error()) || !g.MeetsLimit() {
+	if a.Score != nil || b.Score != nil || !strings.HasSuffix(b.Note, machine.ErrSubmissionTime.Error()) || !g.NeedsOwnLine() {
 		t.Errorf("%s; A: %s, %q; B: %s, %q", g.Status, a.Status, a.Note, b.Status, b.Note)
 	}
 }

@@ -56,11 +56,12 @@ func TestLimitsOfAConsole(t *testing.T) {
 		defaults     procgroup.Limits
 		points       float64
 		cause        string
+		reason       score.Reason
 	}{
 		"servers have more tasks than one program": {greed: manyTasks, points: 1},
-		"too many tasks":           {greed: manyTasks, defaults: procgroup.Limits{Tasks: 100}, points: 0.5, cause: "over-limit"},
+		"too many tasks":           {greed: manyTasks, defaults: procgroup.Limits{Tasks: 100}, points: noScore, cause: "over-limit", reason: score.SandboxLimit},
 		"memory that staff chose":  {greed: hog, suite: "limits: {memory: 96MiB}\n", points: 0.5, cause: "over-limit"},
-		"memory that nobody chose": {greed: hog, defaults: memory, points: noScore},
+		"memory that nobody chose": {greed: hog, defaults: memory, points: noScore, reason: score.DefaultMemory},
 		"a crash within limits":    {greed: "exit 3", defaults: memory, points: 0.5, cause: "node-exits"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -77,7 +78,7 @@ func TestLimitsOfAConsole(t *testing.T) {
 			if got := gradetest.Points(section.Score); got != c.points {
 				t.Fatalf("%v points, want %v: %s %+v", got, c.points, section.Note, section.Sets)
 			}
-			if held := section.Review != nil && *section.Review == score.SharedMemory; held != (c.points == noScore) {
+			if section.Reason() != c.reason {
 				t.Errorf("the review is %+v", section.Review)
 			}
 			if tasks := o.Programs.Tasks; tasks == 0 && !strings.Contains(g.Containment, "10240 processes") {
@@ -111,7 +112,26 @@ func TestSetsAfterTheTimeLimitOfAConsoleAreALimitOfPaxbank(t *testing.T) {
 	o.runWorker = func(context.Context, []string, *worker.Job, time.Duration, func(*worker.Event)) (*worker.End, error) {
 		return &worker.End{Stopped: true}, nil
 	}
-	if g := find(t, k.grade(t.Context(), o), "ann"); g.Score != nil || !g.MeetsLimit() {
+	if g := find(t, k.grade(t.Context(), o), "ann"); g.Score != nil || !g.NeedsOwnLine() {
 		t.Errorf("%+v", g.Sections)
+	}
+}
+
+func TestANodeThatTheKernelKillsForMemoryLosesNoPoints(t *testing.T) {
+	for name, want := range map[string]score.Reason{"the machine lacks memory": score.OutOfMemory, "it kills itself": ""} {
+		k := newClass(t, "sections: [{testset: a.csv}]")
+		k.add("ann", nil)
+		o, kills := k.options(), 0
+		o.contention = func() float64 { return 1 }
+		o.oomKills = func() int { return kills }
+		o.runWorker = func(context.Context, []string, *worker.Job, time.Duration, func(*worker.Event)) (*worker.End, error) {
+			if want != "" {
+				kills++
+			}
+			return &worker.End{Nodes: "n1 ended (signal: killed)", Ended: true}, nil
+		}
+		if r := find(t, k.grade(t.Context(), o), "ann").Sections[0]; r.Reason() != want || (r.Score == nil) != (want != "") {
+			t.Errorf("%s: %+v", name, r)
+		}
 	}
 }

@@ -29,39 +29,60 @@ const (
 	majorityDir = "majority"
 )
 
-// tryMajority finds out whether a submission that runs by a console needs a majority of its processes. The try begins
-// beside the sections if the machine has room, and otherwise in finish, which is called after them. That returns no
-// error, so the try cannot change a score.
-func (s *submission) tryMajority(ctx context.Context, how intake.Commands) (finish func(wanted bool)) {
+// majorityTry finds out whether a submission that runs by a console needs a majority of its processes. It begins beside
+// the first section if the machine has room, and otherwise after it. A try that fails shows nothing, and costs nothing.
+type majorityTry struct {
+	begin, cancel context.CancelFunc
+	logs          string        // those of the last try stay until this one has ended
+	ended         chan struct{} // closed once result is set
+	result        *record.Majority
+}
+
+// startMajorityTry returns nil for a bank on nodes. The caller must stop the try.
+func (s *submission) startMajorityTry(ctx context.Context, how intake.Commands) *majorityTry {
 	if how.Console == "" {
-		return func(bool) {}
+		return nil
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	waiting, begin := context.WithCancel(ctx)
-	logs := s.folder.Path(s.folder.Aside()) // those of the last try stay until this one has ended
-	result := make(chan *record.Majority)
+	try := &majorityTry{begin: begin, cancel: cancel, logs: s.folder.Path(s.folder.Aside()), ended: make(chan struct{})}
 	go func() {
+		defer close(try.ended)
 		if !s.Overlap || !s.policy().HasOwnFiles() || s.machine.Admit(waiting, s.admitLater) != nil {
 			<-waiting.Done()
 		}
-		result <- majorityOf(s.majority(ctx, how, logs))
+		try.result = majorityOf(s.majority(ctx, how, try.logs))
 	}()
-	return func(wanted bool) {
-		defer cancel()
-		defer begin()
-		if !wanted || !slices.ContainsFunc(s.grade.Sections, func(r score.SectionResult) bool { return r.Status == score.Graded }) {
-			cancel()
-			<-result
-			return
-		}
+	return try
+}
+
+func (t *majorityTry) stop() {
+	if t != nil {
+		t.cancel()
+		<-t.ended
+	}
+}
+
+// awaitMajorityTry gives the result of the try to a section that has run. The try can hold the score, so no section is
+// complete before it. It reports false if staff have interrupted the try.
+func (s *submission) awaitMajorityTry(ctx context.Context, try *majorityTry, attempt *score.SectionResult) bool {
+	if try == nil || attempt.Status != score.Graded {
+		return true
+	}
+
+	if s.majorityResult == nil {
 		s.time.Stop()
 		s.progress(s.grade.Submission, "a transfer without a majority")
-		begin()
-		if m := <-result; ctx.Err() == nil || s.grade.Majority == nil {
-			s.grade.Majority = m
-			_ = s.folder.TakeLogs(logs, majorityDir) // the result quotes its evidence
+		try.begin()
+		<-try.ended
+		if ctx.Err() != nil && !outOfTime(ctx) {
+			return false
 		}
+		s.majorityResult = try.result
+		_ = s.folder.TakeLogs(try.logs, majorityDir) // the result quotes its evidence
 	}
+	attempt.NoMajority = s.majorityResult.Result == record.MajorityNotNeeded
+	return true
 }
 
 // majorityOf returns the result of a try as the grade has it.
@@ -88,8 +109,6 @@ func (s *submission) majority(ctx context.Context, how intake.Commands, logs str
 		return record.NotShown("not tried, since the course has `execution: local`"), nil
 	case why != "":
 		return record.NotShown(why), nil
-	case s.Budget > 0 && time.Since(s.started) >= s.Budget:
-		return record.NotShown("not tried, since the time budget was used up"), nil
 	}
 	node, err := shell.Argv(how.Node)
 	if err != nil {

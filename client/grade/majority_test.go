@@ -7,6 +7,7 @@ import (
 
 	"paxbank/client/grade/gradebook"
 	"paxbank/client/grade/gradetest"
+	"paxbank/client/grade/score"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/internal/testenv"
@@ -33,8 +34,9 @@ func TestMajorityOnTheClassPage(t *testing.T) {
 	k := votingClass(t, "", map[string]int{"replicated": 2, "script": 0})
 	for _, grading := range []string{"first", "stored"} {
 		c := k.collect()
+		expectGrade(t, c, "replicated", 1, "")
+		expectGrade(t, c, "script", -1, score.NoMajority.Cause())
 		for name, want := range map[string]string{"replicated": record.MajorityShown, "script": record.MajorityNotNeeded} {
-			expectGrade(t, c, name, 1, "")
 			if m := find(t, c, name).Majority; m == nil || m.Result != want {
 				t.Errorf("%s grading of %s: got %+v, want %s", grading, name, m, want)
 			}
@@ -44,7 +46,7 @@ func TestMajorityOnTheClassPage(t *testing.T) {
 		if !pointedOut || strings.Contains(top, ">replicated</a>") || !strings.Contains(table, "stops when most servers are down") {
 			t.Errorf("%s grading: the page is\n%s%s", grading, top, table)
 		}
-		if c.ExitCode() != result.ExitPass {
+		if c.ExitCode() != result.ExitUnknown {
 			t.Errorf("%s grading: exit code %d", grading, c.ExitCode())
 		}
 	}

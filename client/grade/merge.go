@@ -47,6 +47,10 @@ func Merge(ctx context.Context, o Options, dirs []string) (*gradebook.Class, []M
 			return nil, nil, fmt.Errorf("%s has no shards: name the directories to merge", filepath.Join(o.Dir, store.ShardsDir))
 		}
 	}
+	before := &gradebook.Class{Dir: g.Dir}
+	if err := before.Withdraw(); err != nil {
+		return nil, nil, err
+	}
 	var shards []shardRecord
 	for _, dir := range dirs {
 		record, err := readShard(dir)
@@ -67,6 +71,7 @@ func Merge(ctx context.Context, o Options, dirs []string) (*gradebook.Class, []M
 	if err != nil {
 		return c, nil, err
 	}
+	c.Kept = append(before.Kept, c.Kept...)
 	return c, missing(c, shards), nil
 }
 

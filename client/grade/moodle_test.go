@@ -60,10 +60,13 @@ func (k *moodleCourse) gradeAndUpload(download, worksheet string, bonus float64)
 	if err := o.UseRoster(filepath.Join(k.files, worksheet), "", ""); err != nil {
 		t.Fatal(err)
 	}
-	c := &gradebook.Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir), Roster: o.roster}
+	c := &gradebook.Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir)}
+	if err := c.OpenRoster(o.roster, t.Logf); err != nil {
+		t.Fatal(err)
+	}
 	writeReports(t, c, gradetest.Files{report.HTMLFile: "SCORE"})
 	var out strings.Builder
-	if err := errors.Join(c.WriteRoster(), c.WriteReports(), c.PrintRoster(&out), c.PrintReports(&out)); err != nil {
+	if err := errors.Join(c.Write(), c.WriteReports(), c.PrintRoster(&out), c.PrintReports(&out)); err != nil {
 		t.Fatal(err)
 	}
 	k.uploadFeedback(unzip(t, testenv.ReadFile(t, o.Dir, gradebook.ReportsFile))) // the harder order

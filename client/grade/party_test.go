@@ -52,9 +52,9 @@ func TestTheFileOfStaffCostsNoPoints(t *testing.T) {
 	k.add("refuses", gradetest.Files{"bank.sh": refusing("5, 6"), "tests.csv": "1,\"(1, 2, 3)\",[S1]\n"})
 	c := k.collect()
 	expectGrade(t, c, "strict", 1, "")
-	expectGrade(t, c, "refuses", -1, score.OddTestSet.Cause)
+	expectGrade(t, c, "refuses", -1, score.OddTestSet.Cause())
 	expectGrade(t, c, "refuses", -1, "only its own has nodes such as S1")
-	if page := testenv.ReadFile(t, c.Dir, gradebook.ClassPageFile); strings.Contains(page, score.NotSearched.Cause) {
-		t.Errorf("the page says that %s", score.NotSearched.Cause)
+	if page := testenv.ReadFile(t, c.Dir, gradebook.ClassPageFile); strings.Contains(page, score.NotSearched.Cause()) {
+		t.Errorf("the page says that %s", score.NotSearched.Cause())
 	}
 }

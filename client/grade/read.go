@@ -65,7 +65,7 @@ func (s *submission) unpack() (err error) {
 	case errors.Is(err, os.ErrPermission) || errors.Is(err, os.ErrNotExist):
 		return intake.Unreadable(".", err)
 	}
-	return &score.HeldError{Review: score.BadArchive, Detail: err.Error()}
+	return &score.HeldError{Reason: score.BadArchive, Detail: err.Error()}
 }
 
 // enterProject moves root to the folder with the manifest or, without one, through the top folders.
@@ -73,7 +73,7 @@ func (s *submission) enterProject(supplied string) error {
 	content := intake.Survey(s.root)
 	manifests := content.Manifests
 	if content.Link != "" && !content.HasSource && manifests == nil {
-		return &score.HeldError{Review: score.Elsewhere, Detail: content.Link}
+		return &score.HeldError{Reason: score.Elsewhere, Detail: content.Link}
 	}
 	if s.Suite.Manifest == suite.ManifestIgnored {
 		manifests = nil
@@ -85,7 +85,7 @@ func (s *submission) enterProject(supplied string) error {
 	case len(manifests) == 1 && (!selfContained || manifests[0] == "."):
 		inner = manifests[0]
 	case len(manifests) > 1 && !selfContained && supplied == "":
-		return &score.HeldError{Review: score.NoCommands, Detail: "it has a " + intake.ManifestFile + " in each of " + strings.Join(manifests, ", ")}
+		return &score.HeldError{Reason: score.NoCommands, Detail: "it has a " + intake.ManifestFile + " in each of " + strings.Join(manifests, ", ")}
 	}
 	s.root, s.inner = filepath.Join(s.root, inner), inner
 	if inner != "." {

@@ -153,7 +153,11 @@ func TestPrintNotGraded(t *testing.T) {
 
  bob    it did not build
  carol  the grader failed: no space is left on the disk no space is left on the
-        disk no space is left on the disk no space is left on the disk no space…
+        disk no space is left on the disk no space is left on the disk no space
+        is left on the disk no space is left on the disk
+
+1 without a score, because the grader failed.
+Remove the cause and grade again.
 `
 	if diff := cmp.Diff(want, b.String()); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

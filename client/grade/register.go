@@ -204,9 +204,10 @@ func waitsForCopy(g *score.Grade) bool {
 		return false
 	}
 	packed := slices.ContainsFunc(g.Sources, func(s score.Source) bool { return s.Member != "" || identity.ArchiveSuffix.MatchString(s.Path) })
-	cause := r.Review.Cause
-	cannotBeEdited := packed && (cause == score.NoCommands.Cause || cause == score.BadManifest.Cause)
-	return cannotBeEdited || slices.Contains([]string{score.BadArchive.Cause, score.Elsewhere.Cause, score.UnclearRoot.Cause, score.OtherSystem.Cause, score.OtherShell.Cause}, cause)
+	remedy := r.Reason().Meaning().Remedy
+	editsManifest := remedy == score.EditManifest || remedy == score.DescribeOrCopy
+	cannotBeEdited := packed && editsManifest
+	return cannotBeEdited || remedy == score.GradeCopy
 }
 
 func (r *Register) sameAtSite(c *candidate) *score.Grade {

@@ -16,6 +16,8 @@ import (
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/worker"
 	"paxbank/client/support/escape"
+	"paxbank/client/support/procgroup"
+	"paxbank/client/support/sandbox"
 	"paxbank/client/support/textfmt"
 )
 
@@ -44,15 +46,18 @@ func (s *submission) runOnce(ctx context.Context, events *runEvents, f *fingerpr
 	if err != nil {
 		return s.outcomeOf(err), err
 	}
-	stop := s.watch()
+	stop, oomKills := s.watch(), s.oomKills()
 	end, err := s.execute(ctx, j, events)
 	faults := append(stop(), s.faults...)
+	if events.wasKilled() && s.oomKills() > oomKills {
+		faults = append(faults, score.NewFault(score.Mismatch, score.OutOfMemory, "it had not used up the memory that it may use"))
+	}
 	disk.ShareDirs(j.Dir)
-	if slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Review == score.FilledDisk }) {
+	if slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Reason == score.FilledDisk }) {
 		// Its build may have filled the disk, which the run then finds full.
-		faults = slices.DeleteFunc(faults, func(f score.Fault) bool { return f.Review == score.FullDisk })
+		faults = slices.DeleteFunc(faults, func(f score.Fault) bool { return f.Reason == score.FullDisk })
 		if end != nil && end.NoSpace {
-			run.Note, err = score.FilledDisk.Cause, nil
+			run.Note, err = score.FilledDisk.Cause(), nil
 		}
 	}
 	if err != nil {
@@ -66,9 +71,7 @@ func (s *submission) outcomeOfRun(run *score.SectionRun, j *worker.Job, end *wor
 	console := j.Commands.Console != ""
 	passed := run.Passed()
 	faults = append(s.copy.DiagnoseRun(run, console, j.Dir), faults...)
-	if console && s.Suite.Limits.Memory == 0 {
-		faults = append(faults, score.SharedMemoryFaults(run, textfmt.Size(s.Programs.OrDefaults().Memory))...)
-	}
+	faults = append(faults, s.faultsOfExcess(end.Excess, j.Policy.Limits)...)
 	if end.Ending != "" {
 		faults, run.Tools = append(faults, s.copy.EndingFaults(end.Ending)...), s.tools()
 	}
@@ -87,6 +90,19 @@ func (s *submission) outcomeOfRun(run *score.SectionRun, j *worker.Job, end *wor
 		s.copy.Forget()
 	}
 	return score.Outcome{FullPoints: passed == sets, Ran: ran, Faults: faults}
+}
+
+// faultsOfExcess returns the fault of a program that was killed at a limit which the suite does not name.
+func (s *submission) faultsOfExcess(excess sandbox.Result, limits procgroup.Limits) []score.Fault {
+	overMemory := excess == sandbox.OverMemory(limits)
+	reason := score.SandboxLimit
+	switch {
+	case excess == "", overMemory && s.Suite.Limits.Memory > 0:
+		return nil
+	case overMemory:
+		reason = score.DefaultMemory
+	}
+	return []score.Fault{score.NewFault(score.Mismatch, reason, string(excess))}
 }
 
 // execute gives a job to a worker, and notes in its run how that has ended.

@@ -27,8 +27,11 @@ import (
 func (s *submission) sections(ctx context.Context, how intake.Commands) error {
 	node, err := shell.Argv(how.Node)
 	if err != nil {
-		return &score.HeldError{Review: score.BadCommand, Detail: err.Error()}
+		return &score.HeldError{Reason: score.BadCommand, Detail: err.Error()}
 	}
+	try := s.startMajorityTry(ctx, how)
+	defer try.stop()
+
 	for _, i := range s.open() {
 		if outOfTime(ctx) {
 			return s.timeError()
@@ -38,11 +41,16 @@ func (s *submission) sections(ctx context.Context, how intake.Commands) error {
 		}
 		attempt, sec := s.attempts[i], &s.Suite.Sections[i]
 		if how.Console != "" && suite.Midflight(sec.Generated) {
-			attempt.Hold(&score.HeldError{Review: score.NoSchedules, Detail: "the messages of a program that runs by its console cannot be held"})
+			attempt.Hold(&score.HeldError{Reason: score.NoSchedules, Detail: "the messages of a program that runs by its console cannot be held"})
 		} else if held := sec.NeedsTestSet(how.Console); held != nil {
 			attempt.Hold(held)
 		} else if ended, err := s.section(ctx, i, s.fingerprint(sec, how), node); !ended {
 			return err
+		}
+
+		if !s.awaitMajorityTry(ctx, try, attempt) {
+			attempt.Status = score.Open // the next grading keeps its runs, and makes the try
+			return nil
 		}
 		s.end(i)
 		if err := s.checkpoint(); err != nil {
@@ -57,7 +65,7 @@ func (s *submission) timeError() error {
 	if err := s.delayed(); err != nil {
 		return err
 	}
-	return &score.HeldError{Review: score.NoTimeLeft, Detail: machine.ErrSubmissionTime.Error()}
+	return &score.HeldError{Reason: score.NoTimeLeft, Detail: machine.ErrSubmissionTime.Error()}
 }
 
 // section runs one section as often as the suite specifies, and reports whether its attempt has got a status. If it
@@ -104,7 +112,8 @@ func (s *submission) section(ctx context.Context, i int, f *fingerprint.Fingerpr
 // counts reports whether a run shows what a submission can do, even if its lost points are not final.
 func counts(o score.Outcome) bool {
 	ruling, fault := score.Decide(o)
-	return ruling == score.Stands || ruling == score.StandsOut || ruling == score.Retry && o.Ran || fault.Kind == score.Mismatch
+	ranBesideFault := ruling == score.Retry && o.Ran
+	return ruling.IsFinal() || ranBesideFault || fault.Kind == score.Mismatch
 }
 
 // use says how the runs of a section use the machine.

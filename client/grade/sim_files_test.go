@@ -2,6 +2,7 @@ package grade
 
 import (
 	"archive/zip"
+	"bytes"
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
@@ -48,16 +49,19 @@ func (w *world) checkFiles(shard int) {
 		return (set || w.suite.added[who] != 0) && w.cell(book, who, "status") == ""
 	})
 	// A shard may lack a student whom another has.
-	table := gradebook.UploadFile
-	if _, err := os.Stat(filepath.Join(dir, table)); err == nil && namesNobody && shard == 0 {
-		w.fail("there is a file to upload, although an override names nobody")
-	} else if err != nil && namesNobody {
+	table, blocked := gradebook.UploadFile, w.suite.otherMaximum || namesNobody && shard == 0
+	if _, err := os.Stat(filepath.Join(dir, table)); (err != nil) != blocked {
+		w.fail("the file to upload exists: %t, although the site has another maximum or an override names nobody: %t", err == nil, blocked)
+	} else if blocked {
 		table = gradebook.RosterFile
 	}
 	upload := w.text(dir, table)
 	for _, g := range inOrder(w.stored[shard]) {
 		who, points := g.Submission, score.Text(g.Score)
-		if a, b := w.cell(book, who, "score"), w.cell(upload, who, "Lab"); a != points || b != points {
+		isPresent := g.Stale() == "" && gradebook.Unreplaced(g) == nil
+		uploaded := map[bool]string{true: points}[isPresent && who != w.suite.byTeacher]
+		a, b := w.cell(book, who, "score"), w.cell(upload, who, w.suite.column())
+		if keepsTeachers := blocked && who == w.suite.byTeacher && b == "0.07"; a != points || b != uploaded && !keepsTeachers {
 			w.fail("%s has %q points, %q in the gradebook and %q in the upload", who, points, a, b)
 		}
 		if !strings.Contains(w.cell(book, who, "note"), g.Stale()) {
@@ -70,8 +74,27 @@ func (w *world) checkFiles(shard int) {
 		}
 		w.checkReports(g, reports)
 		checksum, gets := sent[who]
-		if shard == 0 && (gets != (g.Score != nil) || gets && checksum != crc32.ChecksumIEEE([]byte(reports[report.HTMLFile]))) {
+		if shard == 0 && (gets != (uploaded != "") || gets && checksum != crc32.ChecksumIEEE([]byte(reports[report.HTMLFile]))) {
 			w.fail("the archive does not have the report of %s for %q points", who, points)
+		}
+	}
+}
+
+// checkFilesAfterKill: what staff pass on has only the scores that are stored, or is gone.
+func (w *world) checkFilesAfterKill(shard int) {
+	dir := w.results(shard)
+	upload, _ := os.ReadFile(filepath.Join(dir, gradebook.UploadFile))
+	rows, _ := csv.NewReader(bytes.NewReader(upload)).ReadAll()
+	sent := w.sentReports(dir)
+	for _, g := range inOrder(w.stored[shard]) {
+		who := g.Submission
+		for _, row := range rows {
+			if points := row[len(row)-1]; slices.Contains(row, who) && points != score.Text(g.Score) {
+				w.fail("after a kill, %s has %q points, and %s in the upload", who, score.Text(g.Score), points)
+			}
+		}
+		if checksum, gets := sent[who]; gets && checksum != crc32.ChecksumIEEE([]byte(w.text(dir, "submissions", who, report.HTMLFile))) {
+			w.fail("after a kill, the archive has an old report of %s", who)
 		}
 	}
 }

@@ -98,9 +98,10 @@ func newHistorian(seed uint64) *historian {
 		flaws: []flaw{
 			flawless, flawless, flawless, flawless, flawless, failsSet2, failsSet2, flaky, flaky,
 			hangsInSet2, fillsDisk, crashes, doesNotBuild, badSyntax, tooLarge, noCompiler, deniedCall,
+			overLimit, needsNoMajority, needsNoMajority, executesNothing, hidesReads,
 		},
 		downloads:    []download{noDownload, unused, forBuild, forStart, forSet2, forSet2, refusedURL, absentPackage},
-		descriptions: []description{undescribed, described, notYAML, openQuote, wrongServers},
+		descriptions: []description{undescribed, described, described, notYAML, openQuote, wrongServers},
 		stops:        someOf(r, killed, killed, killed, ctrlC, ctrlC, resultsFull, oneBadWrite),
 		troubles: someOf(r, registryDown, registryDown, registryDown, registryDown, tempFull, tempFills, noBuildSandbox,
 			noPipSandbox, noNodeSandbox, noSecondSandbox, workerEndedOnce, workersEnded, machineBusy),
@@ -141,7 +142,13 @@ func (h *historian) handIn(who string) step {
 	h.versions++
 	work := handIn{who, h.versions, oneOf(h.Rand, h.flaws...), oneOf(h.Rand, h.downloads...)}
 	text := fmt.Sprintf("%s hands in a bank that %s, and downloads %s", who, work.flaw, work.download)
-	return step{text, func(w *world) { w.receive(work) }}
+	if work.flaw != needsNoMajority && work.flaw != executesNothing {
+		return step{text, func(w *world) { w.receive(work) }}
+	}
+	return step{text + "; staff describe its console", func(w *world) {
+		w.receive(work)
+		w.edit(func(s *simSuite) { s.descriptions[who] = described })
+	}}
 }
 
 func (h *historian) command() command {
@@ -233,6 +240,8 @@ func (h *historian) edit() step {
 		ofSuite("switch `manifest: required`", func(s *simSuite) { s.needsManifest = !s.needsManifest }),
 		ofSuite("give 0 to the group without a compiler", func(s *simSuite) { s.zeroGroup = true }),
 		ofSuite(fmt.Sprintf("set the score of %s to %d", who, n), func(s *simSuite) { s.setScores[who] = n }),
+		ofSuite("switch the maximum on the site", func(s *simSuite) { s.otherMaximum = !s.otherMaximum }),
+		ofSuite("a teacher enters a grade for "+who, func(s *simSuite) { s.byTeacher = who }),
 		ofSuite("add a point for "+who, func(s *simSuite) { s.added[who]++ }),
 	)
 }

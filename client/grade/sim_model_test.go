@@ -15,6 +15,9 @@ import (
 // simFiles are the test sets, with the receivers of their two sets. These numbers give a set away.
 var simFiles = map[string][2]int{"a": {7171, 7272}, "b": {8181, 8282}, "c": {9191, 9292}}
 
+// timedFile has expected rows about speed.
+const timedFile = "c"
+
 var simStudents = []string{"annika", "bogdan", "cyprian"}
 
 type simSection struct {
@@ -47,6 +50,8 @@ type simSuite struct {
 	wrongExpected map[string]bool // for set 2, by file
 	setScores     map[string]int
 	added         map[string]int
+	otherMaximum  bool   // on the course site
+	byTeacher     string // the student whose grade a teacher has entered there
 	descriptions  map[string]description
 }
 
@@ -58,7 +63,7 @@ func (s simSuite) clone() simSuite {
 
 // files returns the suite as files. An empty text stands for a file that does not exist.
 func (s simSuite) files(provide, group string) gradetest.Files {
-	text := "name: Lab\ncourse: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9999}}\noverrides: scores.yaml\n" +
+	text := "name: Lab\ncourse: {bank: {clusters: 1, nodes_per_cluster: 1, items: 9999}}\noverrides: scores.yaml\nown_console: true\n" +
 		"node: sh node.sh --id {id} --listen {listen} --data {data}\nlimits: {bytes: 1KiB, submission: 9h}\n" +
 		fmt.Sprintf("build: sh build.sh %d\nenv: {ROUND: '%d'}\n", s.build, s.env) + provide
 	if s.needsManifest {
@@ -79,15 +84,18 @@ func (s simSuite) files(provide, group string) gradetest.Files {
 		}
 		text += "}\n"
 	}
-	files := gradetest.Files{"suite.yaml": text, "scores.yaml": "# decisions\n", "export.csv": "Student,Login,Lab\n"}
+	files := gradetest.Files{"suite.yaml": text, "scores.yaml": "# decisions\n", "export.csv": "Student,Login," + s.column() + "\n"}
 	for file, to := range simFiles {
 		second := map[bool]int{false: 13, true: 99}[s.wrongExpected[file]]
 		files[file+".csv"] = fmt.Sprintf("1,\"(1, %d, 3)\",\n2,\"(1, %d, 3)\",\n", to[0], to[1])
 		files[file+".expected.csv"] = "Set Number,Check,Target,Expected,Points\n" +
 			fmt.Sprintf("1,balance,%d,13,1\n2,balance,%d,%d,1\n", to[0], to[1], second)
+		if file == timedFile {
+			files[file+".expected.csv"] += "*,max,,<=60s,1\n"
+		}
 	}
 	for _, who := range simStudents {
-		files["export.csv"] += fmt.Sprintf("%s,%s,\n", strings.ToUpper(who), who)
+		files["export.csv"] += fmt.Sprintf("%s,%s,%s\n", strings.ToUpper(who), who, map[string]string{s.byTeacher: "0.07"}[who])
 		files["suite.consoles/"+who+".yaml"] = s.descriptions[who].text()
 		if points, set := s.setScores[who]; set {
 			files["scores.yaml"] += fmt.Sprintf("%s: {score: %d, reason: shown}\n", who, points)
@@ -101,8 +109,13 @@ func (s simSuite) files(provide, group string) gradetest.Files {
 	return files
 }
 
+// column returns the heading of the scores in the site's export.
+func (s simSuite) column() string {
+	return map[bool]string{false: "Lab", true: "Lab (999 pts)"}[s.otherMaximum]
+}
+
 func (d description) text() string {
-	const right = "start: ./client {testset}\nprompt: '> '\nask: [db]\n"
+	const right = "servers: ./server {number}\nstart: ./client {testset}\nprompt: '> '\nask: [db]\n"
 	return map[description]string{
 		described: right, notYAML: right + "next: [\n", openQuote: right + "build: make 'all\n",
 		wrongServers: right + "setup: echo " + string(wrongServers) + "\n",
@@ -124,7 +137,16 @@ const (
 	tooLarge     flaw = "is too large"
 	deniedCall   flaw = "needs io_uring"
 	noCompiler   flaw = "needs a compiler that is missing"
+	overLimit    flaw = "exceeds a limit of the sandbox in set 2"
+	// These three are right on nodes.
+	needsNoMajority flaw = "commits without a majority"
+	executesNothing flaw = "changes no balance"
+	hidesReads      flaw = "has its own description, without the field for reads"
 )
+
+func (f flaw) passesAllSets() bool {
+	return slices.Contains([]flaw{flawless, needsNoMajority, executesNothing, hidesReads}, f)
+}
 
 // download is what the build of a submission asks a registry for.
 type download string
@@ -152,7 +174,10 @@ type handIn struct {
 // files returns the submission. Its scripts are for histories with real processes.
 func (h handIn) files() gradetest.Files {
 	files := gradetest.Files{"README": fmt.Sprintf("# %v\n", h), "build.sh": "true\n", "node.sh": "exec ./server \"$@\"\n"}
+	files["paxbank.yaml"], files["own.yaml"] = "", ""
 	switch h.flaw {
+	case hidesReads:
+		files["paxbank.yaml"], files["own.yaml"] = "console: own.yaml\n", described.text()
 	case tooLarge:
 		files["README"] += strings.Repeat("#", 2000)
 	case doesNotBuild:
@@ -171,7 +196,7 @@ const noScore = -1.0
 // sectionScore returns the right score in a section, when nothing is disturbed.
 func (s simSuite) sectionScore(h handIn, sec simSection) float64 {
 	d := s.descriptions[h.who]
-	console := d != undescribed
+	console := d != undescribed || h.flaw == hidesReads
 	switch {
 	case h.flaw == tooLarge, s.needsManifest && !console:
 		return 0
@@ -189,11 +214,22 @@ func (s simSuite) sectionScore(h handIn, sec simSection) float64 {
 		return noScore
 	case h.flaw == crashes:
 		return 0
-	case h.flaw == flaky && !s.wrongExpected[sec.file] && sec.forgivesSecondRun():
-	case h.flaw != flawless || s.wrongExpected[sec.file]:
-		return float64(sec.points) / 2
+	case h.flaw == fillsDisk, h.flaw == overLimit:
+		return noScore
+	case console && (sec.file == timedFile || h.flaw == needsNoMajority || h.flaw == executesNothing):
+		return noScore
+	case h.flaw == hidesReads && d == undescribed:
+		return noScore
 	}
-	return float64(sec.points)
+
+	runsSet2 := h.flaw.passesAllSets() || h.flaw == flaky && sec.forgivesSecondRun()
+	switch {
+	case runsSet2 && !s.wrongExpected[sec.file]:
+		return float64(sec.points)
+	case runsSet2 && sec.file == timedFile: // it still meets the row about speed
+		return float64(sec.points) * 3 / 4
+	}
+	return float64(sec.points) / 2
 }
 
 // score returns the right total.

@@ -59,7 +59,9 @@ func (w *world) checkScores(c command, before map[string]*score.Grade) {
 			w.fail("%s has %v points, want %v", who, got, want)
 		}
 		for i, sec := range w.suite.sections {
-			w.checkSection(work, sec, &g.Sections[i])
+			if mayStillExecute := work.flaw == executesNothing && g.Score == nil; !mayStillExecute {
+				w.checkSection(work, sec, &g.Sections[i])
+			}
 		}
 		complete := named && c.Stop == "" && c.Budget == 0 && w.isHarmless(c.Trouble, work)
 		known := c.Stop == "" && w.hasAllRuns(before[who], work)
@@ -213,7 +215,8 @@ func (w *world) checkNothingIsLost(c command, before map[string]*score.Grade) {
 			mayReplace := c.Merge || slices.Contains(c.share(), who)
 			stays := slices.ContainsFunc(now, func(r score.SectionResult) bool {
 				sameSection := r.Name == old.Name || r.Inputs == old.Inputs
-				return r.Key == old.Key || mayReplace && sameSection && (r.Score != nil || old.Score == nil)
+				isComplete := r.Score != nil || r.Reason() == score.NoMajority || r.Reason() == score.NoTransfer
+				return r.Key == old.Key || mayReplace && sameSection && (isComplete || old.Score == nil)
 			})
 			if !stays {
 				w.fail("%s: the result of %s has gone without a replacement", who, old.Name)
@@ -265,6 +268,7 @@ func verdictsOf(sets []score.SetRun) (list string) {
 // checkExitCode: 0 says that all has been done and that no expected row is wrong, and nothing else does.
 func (w *world) checkExitCode(c command, code int) {
 	done := !slices.ContainsFunc(w.suite.sections, func(sec simSection) bool { return w.suite.wrongExpected[sec.file] })
+	done = done && (!w.suite.otherMaximum || c.Shard > 0)
 	for _, who := range c.share() {
 		g := w.stored[c.Shard][who]
 		if g == nil || g.Override != nil {

@@ -23,6 +23,7 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/suite"
 	"paxbank/client/grade/worker"
+	"paxbank/client/input/testset"
 	"paxbank/client/judge"
 	"paxbank/client/record"
 	"paxbank/client/record/recordtest"
@@ -145,6 +146,10 @@ func (s *standIns) writeFile(path string, data []byte) error {
 }
 
 func (s *standIns) run(ctx context.Context, _ []string, j *worker.Job, _ time.Duration, each func(*worker.Event)) (*worker.End, error) {
+	if j.Majority {
+		shown := map[bool]string{false: record.MajorityShown, true: record.MajorityNotNeeded}[s.work.flaw == needsNoMajority]
+		return &worker.End{Majority: &record.Majority{Result: shown}}, s.writeFile(filepath.Join(j.Dir, runLog), nil)
+	}
 	now := s.begin()
 	sec := simSection{
 		file: strings.TrimSuffix(filepath.Base(j.TestSet), ".csv"), repeats: j.Repeats, deadline: int(j.Deadline.Seconds()),
@@ -212,9 +217,11 @@ func (s *standIns) play(ctx context.Context, now trouble, j *worker.Job, file st
 		end.Incident = errSandbox.Error()
 	case s.work.flaw == fillsDisk:
 		s.fill(j.Scratch)
+	case s.work.flaw == overLimit:
+		end.Excess = "killed: used more than 2 GiB of disk"
 	}
 	hindered := lacks(forSet2) || now == tempFull || now == tempFills || now == noSecondSandbox
-	right := s.work.flaw == flawless || s.work.flaw == flaky && filepath.Base(j.Dir) != "run-2"
+	right := s.work.flaw.passesAllSets() || s.work.flaw == flaky && filepath.Base(j.Dir) != "run-2"
 	return end, s.endSet(j, file, 2, hindered || !right, each)
 }
 
@@ -245,7 +252,11 @@ func (s *standIns) fill(dir string) {
 // endSet stores the reference server's record up to a set, with a wrong balance if that set fails, and reports what the
 // real judge makes of it.
 func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, each func(*worker.Event)) error {
-	name := fmt.Sprint(file, number, fails, s.reachesLimit(j, number), j.Expected)
+	var printed flaw // that only the output of a console shows
+	if j.Commands.Console != "" && (s.work.flaw == executesNothing || s.work.flaw == hidesReads) {
+		printed = s.work.flaw
+	}
+	name := fmt.Sprint(file, number, fails, s.reachesLimit(j, number), j.Expected, printed)
 	judged, known := s.w.judged[name]
 	if !known {
 		run := *s.w.records[file]
@@ -257,6 +268,11 @@ func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, ea
 			set.Nodes = slices.Clone(set.Nodes)
 			set.Nodes[0].Balances = maps.Clone(set.Nodes[0].Balances)
 			set.Nodes[0].Balances[int64(simFiles[file][number-1])]++
+		}
+		for i := range run.Sets {
+			if printed != "" {
+				run.Sets[i] = asPrinted(&run.Sets[i], printed)
+			}
 		}
 		at := slices.IndexFunc(s.suite.Sections, func(sec suite.Section) bool { return sec.Inputs == j.Inputs })
 		verdicts := judge.Run(run.Sets, s.suite.Sections[at].Plan.Expected)
@@ -270,6 +286,27 @@ func (s *standIns) endSet(j *worker.Job, file string, number int, fails bool, ea
 	}
 	each(&worker.Event{Set: &judged.result})
 	return nil
+}
+
+// asPrinted returns the record of a console with a flaw, which prints the final balances of a node.
+func asPrinted(onNodes *record.Set, f flaw) record.Set {
+	transfer := onNodes.Set.Commands[0]
+	set := record.Set{
+		Set: onNodes.Set, Topology: onNodes.Topology, Order: onNodes.Order, Semantics: onNodes.Semantics,
+		LiveAtEnd: onNodes.LiveAtEnd, Console: &record.Console{Read: 2, Said: []record.Said{{Text: "sent"}}},
+	}
+	for _, item := range []int64{transfer.From, transfer.To} {
+		set.Console.Balances = append(set.Console.Balances, record.Printed{Node: "n1", Item: item, Balance: onNodes.Nodes[0].Balances[item]})
+	}
+
+	second := testset.Command{Kind: testset.Read, Item: transfer.From, Line: transfer.Line, Text: "(1)"}
+	if f == executesNothing { // the set begins with the expected balances, and its two transfers cancel each other
+		second = transfer
+		second.From, second.To, second.Text = transfer.To, transfer.From, "back"
+		set.StartBalances = map[int64]int64{transfer.From: 7, transfer.To: 13}
+	}
+	set.Set.Commands = []testset.Command{transfer, second}
+	return set
 }
 
 type judgedSet struct {

@@ -168,6 +168,9 @@ func (w *world) perform(c command) {
 	if exitCode == endedEarly || c.Stop == oneBadWrite {
 		clear(w.finishedRuns) // the last one may not have been stored
 	}
+	if exitCode == endedEarly && c.Stop == killed {
+		w.checkFilesAfterKill(c.Shard)
+	}
 	if exitCode != endedEarly {
 		w.checkScores(c, before)
 		w.checkExitCode(c, exitCode)

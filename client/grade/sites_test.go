@@ -309,7 +309,7 @@ func (site site) check(t *testing.T, r *rand.Rand, language int, pages gradetest
 		t.Fatal(err)
 	}
 	c := &gradebook.Class{Suite: o.Suite, Dir: o.Dir, Others: store.All(o.Dir), Roster: o.roster}
-	if err := c.WriteRoster(); err != nil {
+	if err := c.Write(); err != nil {
 		t.Fatal(err)
 	}
 	got, err := csv.NewReader(strings.NewReader(testenv.ReadFile(t, o.Dir, gradebook.RosterFile))).ReadAll()

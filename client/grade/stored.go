@@ -31,9 +31,20 @@ func (g *grader) load(dir string) (s *submission, err error) {
 	return s, nil
 }
 
+// enrol stores what the files of the class are about to say of a submission, even if its grading is never reached.
+func (s *submission) enrol() error {
+	switch {
+	case s.last == nil:
+		return s.save()
+	case score.Text(s.last.Score) != score.Text(s.grade.Score):
+		return s.publish()
+	}
+	return nil
+}
+
 // newGrade returns a grade by the current suite, with the results of the last grading. old may be nil.
 func (g *grader) newGrade(name string, old *score.Grade) *score.Grade {
-	grade := &score.Grade{Schema: score.Schema, Factor: score.Tidy(g.factor), Started: g.started.UTC(), Version: version.Number}
+	grade := &score.Grade{Schema: score.Schema, Factor: score.Tidy(g.factor), Started: g.started.UTC(), Version: version.Number, HasCodes: true}
 	if old != nil {
 		grade = score.Clone(old)
 	}
@@ -52,7 +63,7 @@ func (g *grader) newGrade(name string, old *score.Grade) *score.Grade {
 // openSection returns a section without results.
 func (g *grader) openSection(sec *suite.Section) score.SectionResult {
 	return score.SectionResult{
-		Name: sec.Name, Inputs: sec.Inputs, Gist: sec.Gist, Expected: sec.Expected, Status: score.Open,
+		Name: sec.Name, Inputs: sec.Inputs, BareInputs: sec.Gist, Expected: sec.Expected, Status: score.Open,
 		Factor: score.Tidy(g.factor), Machine: g.Machine.Kind(),
 	}
 }
@@ -113,6 +124,7 @@ func rescore(r *score.SectionResult, sec *suite.Section) {
 
 // total brings up to date what follows from the sections of a grade. old is the last grading, or nil.
 func (g *grader) total(grade, old *score.Grade) {
+	grade.HoldForConduct()
 	grade.Override, grade.Adjustments = g.Suite.OverrideOf(grade), g.Suite.Adjustments[grade.Submission]
 	grade.BindOverride(old)
 	grade.Total()
@@ -165,6 +177,9 @@ func (s *submission) recheck(i int) error {
 func (s *submission) save() error {
 	s.total(s.grade, s.last)
 	s.grade.Reports = 0
+	if s.announce != nil {
+		return s.announce(s.grade, func() error { return s.folder.Save(s.grade) })
+	}
 	return s.folder.Save(s.grade)
 }
 

@@ -14,6 +14,7 @@ import (
 	"paxbank/client/grade/score"
 	"paxbank/client/grade/store"
 	"paxbank/client/grade/suite"
+	"paxbank/client/record"
 	"paxbank/client/support/sandbox"
 	"paxbank/internal/version"
 )
@@ -43,6 +44,10 @@ type submission struct {
 	faults     []score.Fault // of its build
 	conditions score.Conditions
 	built      bool
+	// majorityResult is that of this grading's try, or nil.
+	majorityResult *record.Majority
+	// announce, if set, stores a grade with save, and keeps the files of the class from contradicting it.
+	announce func(g *score.Grade, save func() error) error
 	// saved are the files with saved state that its last run has found, and without those that its runs do not get.
 	saved, without []string
 	// temp has all that its programs write, in the scratch directory. It is "" before the copy is prepared.
@@ -128,10 +133,7 @@ func (s *submission) grading(ctx context.Context) error {
 	if how.Console != "" {
 		defer s.machine.AsConsole()()
 	}
-	finishTry := s.tryMajority(ctx, how)
-	err = s.sections(ctx, how)
-	finishTry(err == nil)
-	return err
+	return s.sections(ctx, how)
 }
 
 // examine reads the submission, and begins the attempts that its files call for.
@@ -155,9 +157,9 @@ func (s *submission) examine() (intake.Commands, error) {
 		s.grade.Content, s.grade.Started = content, time.Now().UTC()
 	}
 	if s.beside != nil && content == cmp.Or(s.last, s.grade).Content {
-		s.besideChanged = s.grade.Beside != "" && s.grade.Beside != s.beside.Hash
+		s.besideChanged = s.grade.OuterFiles != "" && s.grade.OuterFiles != s.beside.Hash
 	}
-	s.grade.Beside = cmp.Or(s.beside, &intake.Files{}).Hash
+	s.grade.OuterFiles = cmp.Or(s.beside, &intake.Files{}).Hash
 	if err == nil {
 		return how, s.plan(how)
 	}

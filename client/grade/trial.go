@@ -61,6 +61,7 @@ func (o *Opened) Try(ctx context.Context) (lines []string, fits bool, err error)
 		return nil, false, err
 	}
 	r := &s.grade.Sections[0]
+	g.Suite.Sections[0].Score(r) // a few sets say nothing of the whole submission's conduct
 	lines, obstacle := t.verdicts(r)
 	if obstacle != "" {
 		return append(lines, wouldWait+obstacle), onlyNeedsPerson(r), nil
@@ -77,7 +78,7 @@ func (o *Opened) Try(ctx context.Context) (lines []string, fits bool, err error)
 
 // run gives a worker the trial's part of a job, and what is left of its time.
 func (t *trial) run(ctx context.Context, command []string, j *worker.Job, limit time.Duration, each func(*worker.Event)) (*worker.End, error) {
-	if j.Majority { // it changes no score
+	if j.Majority { // it says nothing about the description
 		return &worker.End{}, nil
 	}
 	began := time.Now()
@@ -125,7 +126,7 @@ func (t *trial) verdicts(r *score.SectionResult) (lines []string, obstacle strin
 	if !waits {
 		return lines, ""
 	}
-	if ruling, fault := score.RulingOn(r); ruling > score.StandsOut {
+	if ruling, fault := score.RulingOn(r); !ruling.IsFinal() {
 		return lines, fault.String()
 	}
 	return lines, r.Review.Cause
@@ -135,9 +136,9 @@ func (t *trial) verdicts(r *score.SectionResult) (lines []string, obstacle strin
 func onlyNeedsPerson(r *score.SectionResult) bool {
 	ruling, _ := score.RulingOn(r)
 	mayBeMended := func(set score.SetScore) bool {
-		return set.Party == score.OfDescription || set.Reason.Review().NeedsDescription()
+		return set.Party == score.OfDescription || set.Reason.NeedsDescription()
 	}
-	return r.Status == score.Graded && ruling <= score.StandsOut && !slices.ContainsFunc(r.Sets, mayBeMended)
+	return r.Status == score.Graded && ruling.IsFinal() && !slices.ContainsFunc(r.Sets, mayBeMended)
 }
 
 // laterObstacle returns why a description cannot run a set that the trial has left out, or nil.

@@ -54,7 +54,7 @@ func TestSolutionsAreOutOfReach(t *testing.T) {
 	expectGrade(t, c, "reads", 1, "")
 	expectGrade(t, c, "installed", 0, "cannot be started")
 	for name, want := range map[string]bool{"reads": true, "installed": true, "behind a script": true, "own": false} {
-		if got := gradebook.Attention(find(t, c, name)); (got == score.ReferenceNode) != want {
+		if got := gradebook.Attention(find(t, c, name)); (got.Reason == score.ReferenceNode) != want {
 			t.Errorf("%s: %q", name, got.Cause)
 		}
 	}

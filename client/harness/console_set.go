@@ -108,6 +108,7 @@ func copyObservations(to, from *record.Set) {
 	to.Console.Quit = from.Console.Quit
 
 	to.Console.Doubt = cmp.Or(from.Console.Doubt, to.Console.Doubt)
+	to.Console.DoubtKind = from.Console.DoubtKind
 	to.Console.NoEffect = from.Console.NoEffect
 	to.Console.Untested = from.Console.Untested
 }

@@ -36,7 +36,7 @@ func (s *consoleSource) executeUntilTrusted(ctx context.Context, position int, p
 
 		s.storeUncounted(set, discardedBeforeCalibration)
 		if err := s.restartFor(ctx, position); err != nil {
-			set.record.Console.Doubt = err.Error() // why the output must not be judged
+			set.record.Console.Doubt, set.record.Console.DoubtKind = err.Error(), "" // why the output must not be judged
 			set.failure = err
 			return set
 		}
@@ -127,6 +127,7 @@ func (s *consoleSource) completeRecord(ctx context.Context, set *consoleSet, dec
 func (s *consoleSource) withholdVerdict(set *consoleSet) {
 	whyFailed := s.operator.Fault().String()
 	set.record.Console.Doubt = "not judged, since the description fails its calibration; " + whyFailed
+	set.record.Console.DoubtKind = ""
 	if set.interference == wasHeldUp {
 		set.ignoreLoad() // a repetition would not be judged either
 	}

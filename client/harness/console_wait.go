@@ -1,7 +1,6 @@
 package harness
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -13,6 +12,7 @@ import (
 	"paxbank/client/console/transcript"
 	"paxbank/client/judge"
 	"paxbank/client/judge/result"
+	"paxbank/client/record"
 )
 
 // balanceWait waits for the final balances of one set on a console, which is a student's own client program.
@@ -73,7 +73,9 @@ func (w *balanceWait) untilSettled(ctx context.Context) error {
 	}
 
 	console := set.record.Console
-	console.Doubt = cmp.Or(w.doubtAfter(end), console.Doubt)
+	if kind, doubt := w.doubtAfter(end); doubt != "" {
+		console.DoubtKind, console.Doubt = kind, doubt
+	}
 	if end == settle.Settled && w.outlook == settle.Pending {
 		console.WaitRanOut = set.description.Deadline
 	}
@@ -205,27 +207,27 @@ func isFinalFailure(preview judge.Reading) bool {
 
 // doubtAfter returns a sentence that says why the balances that were read last must not fail the set, or "" if they
 // count. end says how the wait for them has ended.
-func (w *balanceWait) doubtAfter(end settle.End) string {
+func (w *balanceWait) doubtAfter(end settle.End) (record.DoubtKind, string) {
 	set := w.set
 	deadline := set.description.Deadline
 
 	if end == settle.StillChanging {
 		if isFinalFailure(w.previewWithoutSuspects()) {
-			return ""
+			return "", ""
 		}
 		const doubt = "the balances were still changing after %s; if the set needs more time, raise `deadline`"
-		return fmt.Sprintf(doubt, deadline)
+		return record.TooEarly, fmt.Sprintf(doubt, deadline)
 	}
 
 	waitWasKeptShort := end == settle.Abandoned // outside a replay, that is because the set will be repeated
 	if waitWasKeptShort && !set.isReplay {
-		return "the machine was busy: other programs had held up the bank, so its balances may have been read too early"
+		return record.HeldUp, "the machine was busy: other programs had held up the bank, so its balances may have been read too early"
 	}
 
 	endedByForce := set.run.CutShort()
 	if endedByForce && set.preview().Verdict == result.Fail && set.mayStillTurnRight() {
 		const doubt = "the set was still running when `on_timeout` was typed after %s; raise `deadline`"
-		return fmt.Sprintf(doubt, deadline)
+		return record.TooEarly, fmt.Sprintf(doubt, deadline)
 	}
-	return ""
+	return "", ""
 }

@@ -28,9 +28,6 @@ type Options struct {
 	// TraceLimit is the largest number of commands for which the messages of a set are traced. 0 traces no set.
 	TraceLimit int
 
-	// LimitName is what the record of a set calls the time limit at which the caller cancels the run. With "", it says
-	// that the user interrupted it.
-	LimitName string
 	// SetLimit returns the time after which one attempt of a set on nodes is ended. The run then goes on. Optional.
 	SetLimit func(*plan.Set) time.Duration
 
@@ -160,3 +157,9 @@ func (o Options) withDefaults(p *plan.Plan) *Options {
 // asksBeforeEachSet reports whether the caller decides before each set whether it runs, as with --step. A user may
 // then also type commands between the sets.
 func (o *Options) asksBeforeEachSet() bool { return o.Before != nil }
+
+// TimeLimit is the cause with which a caller cancels a run that has taken too long. It names the limit, as in "the
+// section's time limit of 3m0s". Any other cause counts as an interrupt.
+type TimeLimit string
+
+func (l TimeLimit) Error() string { return "the run has reached " + string(l) }

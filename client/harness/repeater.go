@@ -93,6 +93,7 @@ func (r *repeater) withdrawPass(a *attempt) {
 	a.record.Console.Doubt = "it passed only in a later attempt. Before, other programs had held up the bank, " +
 		"but its balances stayed wrong until the deadline although it answered. " +
 		"That may be a rare mistake: run the set on an idle machine with --repeat"
+	a.record.Console.DoubtKind = record.HeldUp
 
 	doubted := r.setJudge.examine(a.record)
 	doubted.verdict.Conduct = a.verdict.Conduct // later sets still depend on what it has printed

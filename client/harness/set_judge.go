@@ -3,6 +3,7 @@ package harness
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"sync/atomic"
 
@@ -60,16 +61,17 @@ func (j *setJudge) judgeExecuted(position int, executed *record.Set, failure err
 }
 
 // markIfInterrupted notes in a record that the set was cut short, if the disk is full or ctx has been cancelled. For a
-// cancellation, the record names the caller's time limit for the whole run if there is one, and otherwise the user.
+// cancellation, the record names the caller's TimeLimit if that is the cause, and otherwise the user.
 func (j *setJudge) markIfInterrupted(ctx context.Context, set *record.Set) {
 	j.disk.CheckDisk() // a node may have died of it a moment ago
 
+	limit, reachedLimit := errors.AsType[TimeLimit](context.Cause(ctx))
 	switch {
 	case ctx.Err() == nil:
 	case isError[*launch.FullDiskError](context.Cause(ctx)):
 		set.Unfinished = record.DiskFull
-	case j.options.LimitName != "":
-		set.EndAtLimit(j.options.LimitName)
+	case reachedLimit:
+		set.EndAtLimit(string(limit))
 	default:
 		set.Unfinished = record.Interrupted
 	}

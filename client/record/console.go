@@ -60,6 +60,8 @@ type Console struct {
 	Replies string `json:"replies,omitzero"`
 	// Doubt says why what was read cannot be judged. The set is unknown then.
 	Doubt string `json:"doubt,omitzero"`
+	// DoubtKind is set if the description is not why.
+	DoubtKind DoubtKind `json:"doubt_kind,omitzero"`
 	// Untested: the reason for Doubt is a limit of paxbank.
 	Untested bool `json:"untested,omitzero"`
 	// Performance is what the program says of its own speed.
@@ -85,6 +87,15 @@ type Console struct {
 	// Before is what the program has shown in the sets before.
 	Before *Conduct `json:"before,omitzero"`
 }
+
+// DoubtKind says why the balances of a console may not be its final ones.
+type DoubtKind string
+
+// The kinds of doubt.
+const (
+	HeldUp   DoubtKind = "held-up"   // other programs have used the processors
+	TooEarly DoubtKind = "too-early" // the set was still running at its deadline
+)
 
 // Conduct is what a console has shown up to the end of a set, as far as later sets are judged by it. It has
 // hashes in place of the program's text.

@@ -28,6 +28,7 @@ var overflow = sandbox.Result(fmt.Sprintf("killed: printed more than %s", textfm
 // refused a thread looks as if it had crashed.
 func EndAtLimit(s *Session) sandbox.Result {
 	if s.processes.client.overflowed() {
+		sandbox.ReportExcess(overflow)
 		return overflow
 	}
 	if !s.sandboxed() {

@@ -121,6 +121,14 @@ func TestFirstRecipe(t *testing.T) {
 				Start: "cd src && python3 main.py {testset}",
 			},
 		},
+		"Python, whose .proto file imports another": {
+			files{"main.py": "import bank_pb2\n" + pyClient, "bank.proto": `import "types.proto";`, "types.proto": "", "unused.proto": ""},
+			Recipe{
+				Build: "python3 -m grpc_tools.protoc -I. --python_out=. --grpc_python_out=. bank.proto && " +
+					"python3 -m grpc_tools.protoc -I. --python_out=. --grpc_python_out=. types.proto",
+				Start: "python3 main.py {testset}",
+			},
+		},
 		"variables of the README": {
 			files{
 				"client.py": pyClient, "server.py": pyServer,

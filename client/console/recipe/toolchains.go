@@ -155,13 +155,33 @@ func (p *Project) python() []toolchain {
 	var steps []string
 	for _, proto := range p.matching(protoFile) {
 		stubs := regexp.MustCompile(`(?:^|/)` + regexp.QuoteMeta(stem(proto)) + `_pb2\.py$`)
-		users := filter(t.programs, func(one *program) bool { return strings.Contains(one.source, stem(proto)+"_pb2") })
+		importers := p.importersOf(proto)
+		users := filter(t.programs, func(one *program) bool {
+			return slices.ContainsFunc(importers, func(file string) bool { return strings.Contains(one.source, stem(file)+"_pb2") })
+		})
 		if len(p.matching(stubs)) == 0 && len(users) > 0 {
 			steps = append(steps, protoc(t.root, proto, users))
 		}
 	}
 	t.build = inTurn(steps)
 	return []toolchain{t}
+}
+
+var protoImport = regexp.MustCompile(`(?m)^\s*import\s+(?:public\s+|weak\s+)?["']([^"']+)["']`)
+
+// importersOf returns a .proto file, and all that import it, also indirectly. protoc generates nothing for an import,
+// but the code of the importer needs it.
+func (p *Project) importersOf(proto string) []string {
+	all := []string{proto}
+	for i := 0; i < len(all); i++ {
+		isThis := func(imported string) bool { return strings.HasSuffix("/"+all[i], "/"+imported) }
+		for _, other := range p.matching(protoFile) {
+			if !slices.Contains(all, other) && slices.ContainsFunc(captures(protoImport, p.text[other]), isThis) {
+				all = append(all, other)
+			}
+		}
+	}
+	return all
 }
 
 // protoc writes the generated files wherever Python looks for them: at the top, beside the .proto file, and beside the

@@ -28,7 +28,7 @@ func (c *Copy) Build(ctx context.Context, clock *machine.Allowance) (*score.Buil
 	b := &score.Build{Command: c.Commands.Build}
 	args, err := c.args()
 	if err != nil {
-		return b, &score.HeldError{Review: score.BadCommand, Detail: "build: " + err.Error()}
+		return b, &score.HeldError{Reason: score.BadCommand, Detail: "build: " + err.Error()}
 	}
 	clock.Stop()
 	last, err := c.buildOrRestore(ctx, args)
@@ -45,7 +45,7 @@ func (c *Copy) Build(ctx context.Context, clock *machine.Allowance) (*score.Buil
 	case b.OK:
 		return b, c.share()
 	case errors.Is(err, exec.ErrNotFound): // without a sandbox
-		return b, &score.HeldError{Review: score.MissingTool, Detail: err.Error()}
+		return b, &score.HeldError{Reason: score.MissingTool, Detail: err.Error()}
 	case ctx.Err() != nil && !errors.Is(context.Cause(ctx), machine.ErrSubmissionTime):
 		return nil, nil // interrupted: the sections stay open
 	case err != nil: // the sandbox could not be set up, or the machine is busy
@@ -111,7 +111,7 @@ func (c *Copy) buildWithGate(ctx context.Context, args []string) (last buildRun,
 			return last, err
 		case last.Cause == sandbox.OutOfTime && last.shared && turn != machine.Exclusive:
 			turn = machine.Exclusive
-		case score.NamesKill(string(last.Result)) && !killed:
+		case sandbox.NamesKill(string(last.Result)) && !killed:
 			killed = true
 		case c.wantsBash(last.output):
 			c.withBash = true

@@ -65,23 +65,23 @@ var (
 
 func anyOf(patterns ...string) *regexp.Regexp { return regexp.MustCompile(strings.Join(patterns, "|")) }
 
-// lacking returns the review that the output of a failed build or start calls for, or nil. module is that for a
+// lacking returns the reason that the output of a failed build or start calls for, or nil. module is that for a
 // missing module, and dependency that for a failed download.
-func lacking(output string, module, dependency score.Review) *score.HeldError {
+func lacking(output string, module, dependency score.Reason) *score.HeldError {
 	for line := range strings.Lines(output) {
 		switch {
 		case shellSigns.MatchString(line):
-			return &score.HeldError{Review: score.OtherShell, Detail: line}
+			return &score.HeldError{Reason: score.OtherShell, Detail: line}
 		case toolSigns.MatchString(line):
-			return &score.HeldError{Review: score.MissingTool, Detail: line}
+			return &score.HeldError{Reason: score.MissingTool, Detail: line}
 		case newerLanguage.MatchString(line):
-			return &score.HeldError{Review: score.OldCompiler, Detail: line}
+			return &score.HeldError{Reason: score.OldCompiler, Detail: line}
 		case moduleSigns.MatchString(line):
-			return &score.HeldError{Review: module, Detail: line}
+			return &score.HeldError{Reason: module, Detail: line}
 		case dependencySigns.MatchString(line):
-			return &score.HeldError{Review: dependency, Detail: line}
+			return &score.HeldError{Reason: dependency, Detail: line}
 		case systemSigns.MatchString(line):
-			return &score.HeldError{Review: score.OtherSystem, Detail: line}
+			return &score.HeldError{Reason: score.OtherSystem, Detail: line}
 		}
 	}
 	return nil
@@ -100,7 +100,7 @@ func otherCase(output string, files []intake.Entry) *score.HeldError {
 		for _, file := range fileName.FindAllString(line, -1) {
 			for name := range strings.SplitSeq(file, "/") {
 				if other, found := folded[strings.ToLower(name)]; found && !exact[name] {
-					return &score.HeldError{Review: score.OtherSystem, Detail: fmt.Sprintf("it asks for %s and has %s, which differ in case", file, other)}
+					return &score.HeldError{Reason: score.OtherSystem, Detail: fmt.Sprintf("it asks for %s and has %s, which differ in case", file, other)}
 				}
 			}
 		}
@@ -108,23 +108,23 @@ func otherCase(output string, files []intake.Entry) *score.HeldError {
 	return nil
 }
 
-// diagnose returns the review that the output of a failed build or start calls for, or nil.
+// diagnose returns the reason that the output of a failed build or start calls for, or nil.
 func (c *Copy) diagnose(output string) *score.HeldError {
 	if names := intake.Alternatives(c.Root); len(names) > 0 && c.bySuite() {
-		return &score.HeldError{Review: score.UnclearRoot, Detail: "the suite's commands fail beside " + strings.Join(names, ", ")}
+		return &score.HeldError{Reason: score.UnclearRoot, Detail: "the suite's commands fail beside " + strings.Join(names, ", ")}
 	}
 	if sign := compilerSigns.FindString(output); sign != "" {
-		return &score.HeldError{Review: score.MissingTool, Detail: strings.Join(strings.Fields(sign), " ")}
+		return &score.HeldError{Reason: score.MissingTool, Detail: strings.Join(strings.Fields(sign), " ")}
 	}
-	return cmp.Or(lacking(output, c.moduleReview(), dependencyReview(c.Fetch)), otherCase(output, c.Files.Entries))
+	return cmp.Or(lacking(output, c.moduleReason(), dependencyReason(c.Fetch)), otherCase(output, c.Files.Entries))
 }
 
-// moduleReview blames a missing module on a download only if one has failed.
-func (c *Copy) moduleReview() score.Review {
+// moduleReason blames a missing module on a download only if one has failed.
+func (c *Copy) moduleReason() score.Reason {
 	if deps.Lacked(c.misses) == nil && len(c.deps.Problems) == 0 {
 		return score.AbsentModule
 	}
-	return dependencyReview(c.Fetch)
+	return dependencyReason(c.Fetch)
 }
 
 // hintForBuild is diagnose for a build. That of a console description may not fit the submission.
@@ -134,19 +134,19 @@ func (c *Copy) hintForBuild(output string) *score.HeldError {
 	}
 	for line := range strings.Lines(output) {
 		if c.Commands.Console != "" && misfitSigns.MatchString(line) {
-			return &score.HeldError{Review: score.MisfitBuild, Detail: line}
+			return &score.HeldError{Reason: score.MisfitBuild, Detail: line}
 		}
 	}
 	return cmp.Or(c.diagnose(output), c.deniedCall(output))
 }
 
-// deniedCall returns the review for a program that has failed at a system call that its sandbox denies, or nil.
+// deniedCall returns the reason for a program that has failed at a system call that its sandbox denies, or nil.
 func (c *Copy) deniedCall(output string) *score.HeldError {
 	name := sandbox.DeniedCallIn(output)
 	if name == "" || c.Policy().Mode == sandbox.None {
 		return nil
 	}
-	return &score.HeldError{Review: score.DeniedCall, Detail: name}
+	return &score.HeldError{Reason: score.DeniedCall, Detail: name}
 }
 
 // startOfLog is how much of a process's log is searched for the reason why it did not start.
@@ -174,7 +174,7 @@ func (c *Copy) DiagnoseRun(run *score.SectionRun, console bool, dir string) []sc
 	if held == nil {
 		return nil
 	}
-	return []score.Fault{score.NewFault(score.Obstacle, held.Review, held.Detail)}
+	return []score.Fault{score.NewFault(score.Obstacle, held.Reason, held.Detail)}
 }
 
 // logsOf returns the beginning and the end of what each program of a run has printed.
@@ -190,14 +190,14 @@ func logsOf(dir string) (outputs []string) {
 	return outputs
 }
 
-// diagnoseStart returns the review that the output of a program calls for that has not started, or nil.
+// diagnoseStart returns the reason that the output of a program calls for that has not started, or nil.
 func (c *Copy) diagnoseStart(output string) *score.HeldError {
 	if held := c.diagnose(output); held != nil {
 		return held
 	}
 	for line := range strings.Lines(output) {
 		if managerSigns.MatchString(line) {
-			return &score.HeldError{Review: dependencyReview(c.Fetch), Detail: line}
+			return &score.HeldError{Reason: dependencyReason(c.Fetch), Detail: line}
 		}
 	}
 	e := firstError(output, c.ownFiles())
@@ -208,7 +208,7 @@ func (c *Copy) diagnoseStart(output string) *score.HeldError {
 	if settled && e.isOwn {
 		return nil
 	}
-	return &score.HeldError{Review: score.CompileError, Detail: cmp.Or(compiler, "its interpreter") + " refuses " + e.String()}
+	return &score.HeldError{Reason: score.CompileError, Detail: cmp.Or(compiler, "its interpreter") + " refuses " + e.String()}
 }
 
 // FailedUnfairly recognises a zero that a release before 0.3.0 gave for something missing. All other stored zeros stay.

@@ -123,31 +123,31 @@ func TestRealSyntaxErrors(t *testing.T) {
 }
 
 func TestLacking(t *testing.T) {
-	for output, want := range map[string]score.Review{
+	for output, want := range map[string]score.Reason{
 		"main.go:3:8: module lookup disabled by GOPROXY=off":                               score.NotFetched,
 		`Get "https://proxy.example/x/@v/v1.zip": dial tcp: lookup x`:                      score.NotFetched,
 		"npm error code EAI_AGAIN":                                                         score.NotFetched,
 		"Error: Cannot find module '@grpc/grpc-js'":                                        score.AbsentModule,
-		"Plugin x or one of its dependencies could not be resolved":                        {},
-		"error: failed to get `tokio` as a dependency":                                     {},
+		"Plugin x or one of its dependencies could not be resolved":                        "",
+		"error: failed to get `tokio` as a dependency":                                     "",
 		"sh: 1: protoc: not found\nmake: *** Error 127":                                    score.MissingTool,
 		"make: cargo: No such file or directory":                                           score.MissingTool,
 		"go: go.mod requires go >= 1.99":                                                   score.MissingTool,
 		"b.sh: 2: set: Illegal option -o pipefail":                                         score.OtherShell,
 		"b.sh: 1: source: not found":                                                       score.OtherShell,
-		`./bank cannot be started: exec: "./bank": stat ./bank: no such file or directory`: {},
-		"./main.go:7:2: undefined: ballot":                                                 {},
-		"failed to get item 5: not found":                                                  {},
-		"sh: 1: ./bank: not found":                                                         {},
-		"Error: Cannot find module './peers.js'":                                           {},
-		"dial tcp 127.0.0.1:5001: connection refused":                                      {},
+		`./bank cannot be started: exec: "./bank": stat ./bank: no such file or directory`: "",
+		"./main.go:7:2: undefined: ballot":                                                 "",
+		"failed to get item 5: not found":                                                  "",
+		"sh: 1: ./bank: not found":                                                         "",
+		"Error: Cannot find module './peers.js'":                                           "",
+		"dial tcp 127.0.0.1:5001: connection refused":                                      "",
 	} {
-		var got score.Review
+		var got score.Reason
 		if held := lacking(output, score.AbsentModule, score.NotFetched); held != nil {
-			got = held.Review
+			got = held.Reason
 		}
 		if got != want {
-			t.Errorf("%s: %q, want %q", output, got.Cause, want.Cause)
+			t.Errorf("%s: %q, want %q", output, got, want)
 		}
 	}
 }
@@ -156,15 +156,15 @@ func TestAMissingModuleIsAFailedDownloadOnlyAfterOne(t *testing.T) {
 	missed := func(reason gate.Reason) []gate.Miss { return []gate.Miss{{Reason: reason}} }
 	for name, c := range map[string]struct {
 		copy Copy
-		want score.Review
+		want score.Reason
 	}{
 		"no download":                {Copy{}, score.AbsentModule},
 		"a file that need not exist": {Copy{misses: missed(gate.Absent)}, score.AbsentModule},
 		"a file that is not stored":  {Copy{misses: missed(gate.NotStored)}, score.NotFetched},
 		"a failed installation":      {Copy{deps: deps.Environment{Problems: []string{"pip"}}}, score.NotFetched},
 	} {
-		hint := lacking("No module named 'locks'", c.copy.moduleReview(), score.NotFetched)
-		if got := (facts{hint: hint, zeroBySuite: true}).review(); got == nil || got.Review != c.want {
+		hint := lacking("No module named 'locks'", c.copy.moduleReason(), score.NotFetched)
+		if got := (facts{hint: hint, zeroBySuite: true}).review(); got == nil || got.Reason != c.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 func (c *Copy) Faults() (faults []score.Fault) {
 	add := func(kind score.FaultKind, detail string) {
 		if !slices.ContainsFunc(faults, func(f score.Fault) bool { return f.Kind == kind }) {
-			faults = append(faults, score.NewFault(kind, dependencyReview(c.Fetch), detail))
+			faults = append(faults, score.NewFault(kind, dependencyReason(c.Fetch), detail))
 		}
 	}
 	for _, miss := range c.misses {
@@ -41,7 +41,7 @@ func (c *Copy) Faults() (faults []score.Fault) {
 	return faults
 }
 
-// unparsed returns the review for a command of staff that no shell can parse, or nil. It is asked after the command
+// unparsed returns the reason for a command of staff that no shell can parse, or nil. It is asked after the command
 // has failed: some lines work as plain words although they are no script.
 func (c *Copy) unparsed(command string) *score.HeldError {
 	byStaff := c.Commands.Console != "" || command == c.Suite.Build || command == c.Suite.Node
@@ -55,7 +55,7 @@ func (c *Copy) unparsed(command string) *score.HeldError {
 	}
 	for _, script := range scripts {
 		if _, err := syntax.NewParser().Parse(strings.NewReader(script), ""); err != nil {
-			return &score.HeldError{Review: score.BadCommand, Detail: command + ": " + err.Error()}
+			return &score.HeldError{Reason: score.BadCommand, Detail: command + ": " + err.Error()}
 		}
 	}
 	return nil
@@ -65,11 +65,9 @@ func (c *Copy) unparsed(command string) *score.HeldError {
 // class page shows one missing tool behind many losses.
 func (c *Copy) EndingFaults(output string) []score.Fault {
 	line := crashlog.Last(c.plain(output))
-	ending := score.Review{
-		Cause: "a program ended with: " + failureOf(line, c.ownNames()).Symptom,
-		Next:  "If this machine lacks a tool or library, install it and grade again: these submissions then run again.",
-	}
-	faults := []score.Fault{score.NewFault(score.Remark, ending, line)}
+	ending := score.NewFault(score.Remark, score.ProgramEnded, line)
+	ending.Cause = "a program ended with: " + failureOf(line, c.ownNames()).Symptom
+	faults := []score.Fault{ending}
 	if other := c.otherVersion(context.Background()); other != "" { // it has a timeout
 		faults = append(faults, score.NewFault(score.Mismatch, score.OtherVersion, other))
 	}

@@ -18,6 +18,7 @@ import (
 type facts struct {
 	exceeded, silent bool
 	outOfTime        bool
+	overLimit        bool // it was killed at a limit of the sandbox, which no suite can name
 	misses           []gate.Miss
 	problems         []string         // of the steps before the build
 	hint             *score.HeldError // what the output says about this machine, or nil
@@ -36,7 +37,10 @@ func (f facts) isOwnSyntaxError() bool {
 
 // review returns why a failed build needs a look, or nil if it gets 0.
 func (f facts) review() *score.HeldError {
-	hinted := func(r score.Review) bool { return f.hint != nil && f.hint.Review == r }
+	hinted := func(r score.Reason) bool { return f.hint != nil && f.hint.Reason == r }
+	if f.overLimit {
+		return &score.HeldError{Reason: score.SandboxLimit}
+	}
 	if hinted(score.UnclearRoot) || hinted(score.BadCommand) {
 		return f.hint
 	}
@@ -50,7 +54,7 @@ func (f facts) review() *score.HeldError {
 	case hinted(score.MisfitBuild), hinted(score.DeniedCall): // staff have chosen the command and the sandbox
 		return f.hint
 	case f.otherVersion != "" && !f.exceeded && (f.zeroBySuite || f.silent):
-		return &score.HeldError{Review: score.OtherVersion, Detail: f.otherVersion}
+		return &score.HeldError{Reason: score.OtherVersion, Detail: f.otherVersion}
 	case f.zeroBySuite:
 		return nil
 	case f.hint != nil:
@@ -58,25 +62,25 @@ func (f facts) review() *score.HeldError {
 	case f.exceeded || f.silent:
 		return nil
 	case f.first != nil && !f.first.format.shell:
-		return &score.HeldError{Review: score.CompileError, Detail: f.first.String()}
+		return &score.HeldError{Reason: score.CompileError, Detail: f.first.String()}
 	}
-	return &score.HeldError{Review: score.UnexplainedBuild}
+	return &score.HeldError{Reason: score.UnexplainedBuild}
 }
 
-// missing returns the review for a download, tool or module that the build may have lacked, or nil.
+// missing returns the reason for a download, tool or module that the build may have lacked, or nil.
 func (f facts) missing() *score.HeldError {
-	dependency := dependencyReview(f.fetch)
+	dependency := dependencyReason(f.fetch)
 	if miss := deps.Lacked(f.misses); miss != nil {
-		return &score.HeldError{Review: dependency, Detail: miss.Error()}
+		return &score.HeldError{Reason: dependency, Detail: miss.Error()}
 	}
-	if f.hint != nil && slices.Contains([]score.Review{score.MissingTool, score.AbsentModule, dependency}, f.hint.Review) {
+	if f.hint != nil && slices.Contains([]score.Reason{score.MissingTool, score.AbsentModule, dependency}, f.hint.Reason) {
 		return f.hint
 	}
 	if f.problems != nil {
-		return &score.HeldError{Review: dependency, Detail: f.problems[0]}
+		return &score.HeldError{Reason: dependency, Detail: f.problems[0]}
 	}
 	if f.first != nil && f.first.lacksModule && f.hint == nil {
-		return &score.HeldError{Review: score.MissingModule, Detail: f.first.String()}
+		return &score.HeldError{Reason: score.MissingModule, Detail: f.first.String()}
 	}
 	// Package managers also ask for files that need not exist. A build that has reached its compiler did without them.
 	if len(f.misses) == 0 || f.first != nil && !f.exceeded {
@@ -84,22 +88,22 @@ func (f facts) missing() *score.HeldError {
 	}
 	last := f.misses[len(f.misses)-1]
 	if f.saysNotFound || f.silent {
-		return &score.HeldError{Review: dependency, Detail: last.Error()}
+		return &score.HeldError{Reason: dependency, Detail: last.Error()}
 	}
 	if f.outOfTime {
-		return &score.HeldError{Review: score.SlowBuild}
+		return &score.HeldError{Reason: score.SlowBuild}
 	}
-	return cmp.Or(f.hint, &score.HeldError{Review: score.UnexplainedBuild})
+	return cmp.Or(f.hint, &score.HeldError{Reason: score.UnexplainedBuild})
 }
 
-func dependencyReview(fetch bool) score.Review {
+func dependencyReason(fetch bool) score.Reason {
 	if fetch {
 		return score.NotFetchable
 	}
 	return score.NotFetched
 }
 
-// HeldError is the score.HeldError of a failed build. Its Review is score.NotFetched if the build needs --fetch.
+// HeldError is the score.HeldError of a failed build. Its Reason is score.NotFetched if the build needs --fetch.
 type HeldError struct {
 	score.HeldError
 	Failure *score.Failure
@@ -113,7 +117,7 @@ func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 		exceeded: run.Exceeded(), silent: strings.TrimSpace(run.output) == "", misses: run.Misses, problems: c.deps.Problems,
 		hint: c.hintForBuild(run.output), saysNotFound: managerSigns.MatchString(run.output) || strings.Contains(run.output, "404"),
 		first: firstError(run.output, c.ownFiles()), zeroBySuite: c.Suite.FailedBuilds == suite.FailedBuildsZero, fetch: c.Fetch,
-		otherVersion: c.otherVersion(ctx),
+		otherVersion: c.otherVersion(ctx), overLimit: run.Cause == sandbox.OverLimit,
 	}
 	how := string(run.Result)
 	if f.outOfTime = run.Cause == sandbox.OutOfTime; f.outOfTime {
@@ -124,16 +128,15 @@ func (c *Copy) judgeBuild(ctx context.Context, run buildRun) error {
 	c.Printed = crashlog.FirstError(run.output)
 	held := f.review()
 	if held == nil {
-		certain := f.isOwnSyntaxError() || run.Cause == sandbox.OverLimit
-		return &score.RejectedError{Why: "it did not build: " + how + quoted("", c.Printed), Certain: certain, Ended: !f.exceeded}
+		return &score.RejectedError{Why: "it did not build: " + how + quoted("", c.Printed), Certain: f.isOwnSyntaxError(), Ended: !f.exceeded}
 	}
-	otherCause := []score.Review{dependencyReview(c.Fetch), score.AbsentModule, score.SlowBuild, score.BadCommand}
+	otherCause := []score.Reason{dependencyReason(c.Fetch), score.AbsentModule, score.SlowBuild, score.BadCommand}
 	lacksOtherTool := compilerSigns.MatchString(held.Detail)
-	if compiler != "" && !slices.Contains(otherCause, held.Review) && !lacksOtherTool {
+	if compiler != "" && !slices.Contains(otherCause, held.Reason) && !lacksOtherTool {
 		how += " with " + compiler
 	}
 	return &HeldError{
-		score.HeldError{Review: held.Review, Detail: how + quoted(held.Detail, c.Printed)},
+		score.HeldError{Reason: held.Reason, Detail: how + quoted(held.Detail, c.Printed)},
 		failureOf(cmp.Or(strings.TrimSpace(run.output), held.Detail, how), c.ownNames()),
 	}
 }

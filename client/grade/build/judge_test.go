@@ -16,42 +16,43 @@ func TestWhichFailedBuildsGetZero(t *testing.T) {
 	other := firstError("A.java:2: error: cannot find symbol", files)
 	module := firstError("A.java:1: error: package a does not exist", files)
 	missed := func(reason gate.Reason) []gate.Miss { return []gate.Miss{{URL: "https://a.test/b", Reason: reason}} }
-	hint := func(r score.Review) *score.HeldError { return &score.HeldError{Review: r} }
-	var zero score.Review
+	hint := func(r score.Reason) *score.HeldError { return &score.HeldError{Reason: r} }
+	var zero score.Reason
 	for name, c := range map[string]struct {
 		facts
 		// want is the result as it is, and bySuite that with `failed_builds: zero`.
-		want, bySuite score.Review
+		want, bySuite score.Reason
 	}{
-		"unexplained":                {facts{}, score.UnexplainedBuild, zero},
-		"silent":                     {facts{silent: true}, zero, zero},
-		"over a limit":               {facts{exceeded: true}, zero, zero},
-		"silent, not fetched":        {facts{silent: true, misses: missed(gate.NotStored)}, score.NotFetched, score.NotFetched},
-		"silent, absent":             {facts{silent: true, fetch: true, misses: missed(gate.Absent)}, score.NotFetchable, score.NotFetchable},
-		"over a limit, failed":       {facts{exceeded: true, fetch: true, misses: missed(gate.Failed)}, score.NotFetchable, score.NotFetchable},
-		"over a limit, upload":       {facts{exceeded: true, misses: missed(gate.NoDownload)}, score.UnexplainedBuild, score.UnexplainedBuild},
-		"silent, incomplete":         {facts{silent: true, problems: []string{"a"}}, score.NotFetched, score.NotFetched},
-		"only says so":               {facts{saysNotFound: true}, score.UnexplainedBuild, zero},
-		"syntax":                     {facts{first: syntax}, score.CompileError, zero},
-		"settled syntax":             {facts{first: syntax, settled: true}, zero, zero},
-		"settled syntax, refused":    {facts{first: syntax, settled: true, misses: missed(gate.Refused)}, zero, zero},
-		"settled, but a preview":     {facts{first: syntax, settled: true, hint: hint(score.OldCompiler)}, score.OldCompiler, zero},
-		"settled, but which folder":  {facts{first: syntax, settled: true, hint: hint(score.UnclearRoot)}, score.UnclearRoot, score.UnclearRoot},
-		"other error":                {facts{first: other, settled: true}, score.CompileError, zero},
-		"other error after a probe":  {facts{first: other, misses: missed(gate.Absent)}, score.CompileError, zero},
-		"other error after refusal":  {facts{first: other, fetch: true, misses: missed(gate.Refused)}, score.NotFetchable, score.NotFetchable},
-		"other error without a tool": {facts{first: other, hint: hint(score.MissingTool)}, score.MissingTool, score.MissingTool},
-		"module":                     {facts{first: module}, score.MissingModule, score.MissingModule},
-		"other system":               {facts{hint: hint(score.OtherSystem)}, score.OtherSystem, zero},
-		"command of staff":           {facts{hint: hint(score.MisfitBuild)}, score.MisfitBuild, score.MisfitBuild},
+		"unexplained":                 {facts{}, score.UnexplainedBuild, zero},
+		"silent":                      {facts{silent: true}, zero, zero},
+		"over a limit":                {facts{exceeded: true}, zero, zero},
+		"over a limit of the sandbox": {facts{exceeded: true, overLimit: true}, score.SandboxLimit, score.SandboxLimit},
+		"silent, not fetched":         {facts{silent: true, misses: missed(gate.NotStored)}, score.NotFetched, score.NotFetched},
+		"silent, absent":              {facts{silent: true, fetch: true, misses: missed(gate.Absent)}, score.NotFetchable, score.NotFetchable},
+		"over a limit, failed":        {facts{exceeded: true, fetch: true, misses: missed(gate.Failed)}, score.NotFetchable, score.NotFetchable},
+		"over a limit, upload":        {facts{exceeded: true, misses: missed(gate.NoDownload)}, score.UnexplainedBuild, score.UnexplainedBuild},
+		"silent, incomplete":          {facts{silent: true, problems: []string{"a"}}, score.NotFetched, score.NotFetched},
+		"only says so":                {facts{saysNotFound: true}, score.UnexplainedBuild, zero},
+		"syntax":                      {facts{first: syntax}, score.CompileError, zero},
+		"settled syntax":              {facts{first: syntax, settled: true}, zero, zero},
+		"settled syntax, refused":     {facts{first: syntax, settled: true, misses: missed(gate.Refused)}, zero, zero},
+		"settled, but a preview":      {facts{first: syntax, settled: true, hint: hint(score.OldCompiler)}, score.OldCompiler, zero},
+		"settled, but which folder":   {facts{first: syntax, settled: true, hint: hint(score.UnclearRoot)}, score.UnclearRoot, score.UnclearRoot},
+		"other error":                 {facts{first: other, settled: true}, score.CompileError, zero},
+		"other error after a probe":   {facts{first: other, misses: missed(gate.Absent)}, score.CompileError, zero},
+		"other error after refusal":   {facts{first: other, fetch: true, misses: missed(gate.Refused)}, score.NotFetchable, score.NotFetchable},
+		"other error without a tool":  {facts{first: other, hint: hint(score.MissingTool)}, score.MissingTool, score.MissingTool},
+		"module":                      {facts{first: module}, score.MissingModule, score.MissingModule},
+		"other system":                {facts{hint: hint(score.OtherSystem)}, score.OtherSystem, zero},
+		"command of staff":            {facts{hint: hint(score.MisfitBuild)}, score.MisfitBuild, score.MisfitBuild},
 	} {
-		for _, want := range []score.Review{c.want, c.bySuite} {
-			var got score.Review
+		for _, want := range []score.Reason{c.want, c.bySuite} {
+			var got score.Reason
 			if held := c.review(); held != nil {
-				got = held.Review
+				got = held.Reason
 			}
 			if got != want {
-				t.Errorf("%s, zero by the suite %t: %q, want %q", name, c.zeroBySuite, got.Cause, want.Cause)
+				t.Errorf("%s, zero by the suite %t: %q, want %q", name, c.zeroBySuite, got, want)
 			}
 			c.zeroBySuite = true
 		}

@@ -137,7 +137,7 @@ func (d *setDetails) of(set *reportedSet) report.GradedSet {
 	for i := range m.Checks {
 		m.Checks[i].Points = score.Round(m.Checks[i].Points * unit)
 	}
-	if d.dir != "" && !ran.Carried {
+	if d.dir != "" && !ran.FromOtherAttempt {
 		d.addRecord(&m, set)
 	}
 	return m
@@ -148,7 +148,10 @@ func withReason(findings []report.Finding, set *score.SetScore) []report.Finding
 	if set.Reason == "" || set.Party == score.OfProgram {
 		return findings
 	}
-	title := "Not judged: " + set.Reason.Review().Cause + ". " + set.Reason.Whose()
+	title := "Not judged: " + set.Reason.Cause() + ". " + set.Reason.Whose()
+	if set.Verdict == result.Fail {
+		return append(findings, report.Finding{Title: title})
+	}
 	return []report.Finding{{Title: title, Evidence: set.Note}}
 }
 

@@ -154,7 +154,7 @@ func hiddenSet(set *reportedSet) report.GradedSet {
 		m.Findings = append(m.Findings, report.Finding{Title: "checks that did not pass: " + strings.Join(kinds, ", ")})
 	}
 	scored := cmp.Or(set.score, &score.SetScore{})
-	m.Findings = withReason(m.Findings, &score.SetScore{Reason: scored.Reason, Party: scored.Party}) // without its note
+	m.Findings = withReason(m.Findings, &score.SetScore{Verdict: scored.Verdict, Reason: scored.Reason, Party: scored.Party}) // without its note
 	return m
 }
 

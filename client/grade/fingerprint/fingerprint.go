@@ -139,8 +139,8 @@ func (f *Fingerprint) BuildKey() string {
 
 // Stamp records that a result belongs to a fingerprint. supplied is staff's description of the submission, or "".
 func (s Suite) Stamp(r *score.SectionResult, f *Fingerprint, supplied string) {
-	r.Key, r.Fingerprint, r.Offered, r.Outdated = f.Key(), f.parts(), s.offered(r, supplied, gist), nil
-	r.Bounds = f.bounds()
+	r.Key, r.Fingerprint, r.SuiteCommands, r.Outdated = f.Key(), f.parts(), s.offered(r, supplied, gist), nil
+	r.Limits = f.bounds()
 }
 
 // offered returns a hash of the suite's side of a submission's commands. The other side is in its files.
@@ -178,9 +178,9 @@ func (s Suite) Restamp(r *score.SectionResult, sec *suite.Section, f *Fingerprin
 	differences := s.Differences(r, sec, f)
 	switch {
 	case differences == nil:
-		r.Key, r.Fingerprint, r.Offered = f.Key(), f.parts(), s.offered(r, supplied, gist)
+		r.Key, r.Fingerprint, r.SuiteCommands = f.Key(), f.parts(), s.offered(r, supplied, gist)
 	case r.Fingerprint == nil:
-		r.Fingerprint, r.Offered = f.parts(), s.offered(r, supplied, gist)
+		r.Fingerprint, r.SuiteCommands = f.parts(), s.offered(r, supplied, gist)
 		r.Fingerprint[differences[0]] = "other"
 	}
 }
@@ -194,7 +194,7 @@ func (s Suite) Changes(g *score.Grade, r *score.SectionResult, sec *suite.Sectio
 	f := s.Of(sec, g.Content, intake.Commands{Console: r.Console})
 	current := f.asRun(r).parts()
 	current[commandsPart] = r.Fingerprint[commandsPart]
-	if r.Offered != s.offered(r, supplied, gist) && r.Offered != s.offered(r, supplied, verbatim) {
+	if r.SuiteCommands != s.offered(r, supplied, gist) && r.SuiteCommands != s.offered(r, supplied, verbatim) {
 		current[commandsPart] = "other"
 	}
 	return differing(r.Fingerprint, current)

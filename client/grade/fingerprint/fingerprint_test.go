@@ -216,7 +216,7 @@ func TestEffectOfEveryChange(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			before := usual().with(c.before)
 			old, now := before.read(t), before.with(c.then).read(t)
-			r := &score.SectionResult{Status: score.Graded, Verdict: result.Pass, Console: old.print.Commands.Console, Inputs: old.sec.Inputs, Gist: old.sec.Gist}
+			r := &score.SectionResult{Status: score.Graded, Verdict: result.Pass, Console: old.print.Commands.Console, Inputs: old.sec.Inputs, BareInputs: old.sec.Gist}
 			old.rules.Stamp(r, &old.print, old.supplied)
 			now.rules.Adopt(r, now.sec)
 			got := independent

@@ -36,16 +36,16 @@ func describedAsRun(r *score.SectionResult, today string) string {
 	return today
 }
 
-func (f *Fingerprint) bounds() *score.Bounds {
+func (f *Fingerprint) bounds() *score.Limits {
 	l := f.Limits
-	return &score.Bounds{Build: l.Build, Submission: l.Submission, Run: f.Limit, Bytes: l.Bytes, Files: l.Files, Memory: l.Memory}
+	return &score.Limits{Build: l.Build, Submission: l.Submission, Run: f.Limit, Bytes: l.Bytes, Files: l.Files, Memory: l.Memory}
 }
 
 // asRun returns f without the changes that cannot alter a result.
 func (f Fingerprint) asRun(r *score.SectionResult) *Fingerprint {
 	f.Commands.Console = describedAsRun(r, f.Commands.Console)
 	f.OneTest = f.OneTest && r.Fingerprint[oneTestPart] != "" // runs with all sets can be scored as one test
-	was, l := r.Bounds, &f.Limits
+	was, l := r.Limits, &f.Limits
 	if was == nil || r.Status != score.Graded && r.Tools == "" { // its build may have met one
 		return &f
 	}
@@ -68,15 +68,15 @@ func (s Suite) Adopt(r *score.SectionResult, sec *suite.Section) {
 	}
 	f := s.Of(sec, "", intake.Commands{Console: r.Console})
 	parts := f.parts()
-	if r.Bounds == nil && r.Fingerprint["limits"] == parts["limits"] && r.Fingerprint["limit"] == parts["limit"] {
-		r.Bounds = f.bounds()
+	if r.Limits == nil && r.Fingerprint["limits"] == parts["limits"] && r.Fingerprint["limit"] == parts["limit"] {
+		r.Limits = f.bounds()
 	}
 	switch {
 	case r.Inputs == sec.Inputs:
-		r.Gist = sec.Gist
-	case r.Gist == sec.Gist, slices.Contains(s.formerInputs[sec.Name](), r.Inputs):
+		r.BareInputs = sec.Gist
+	case r.BareInputs == sec.Gist, slices.Contains(s.formerInputs[sec.Name](), r.Inputs):
 		r.Fingerprint = maps.Clone(r.Fingerprint)
 		r.Fingerprint[TestSetPart] = parts[TestSetPart]
-		r.Inputs, r.Gist, r.Key = sec.Inputs, sec.Gist, store.Hash(r.Fingerprint)
+		r.Inputs, r.BareInputs, r.Key = sec.Inputs, sec.Gist, store.Hash(r.Fingerprint)
 	}
 }

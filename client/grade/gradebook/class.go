@@ -55,11 +55,12 @@ func (c *Class) shown() []*score.Grade {
 }
 
 // ExitCode returns 0 if every submission has a final grade, whatever its score; 130
-// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient, a review is needed, or an
-// expected row is wrong.
+// after an interrupt, 70 if the grader failed, and 2 if the budget was not sufficient, a review is needed, an
+// expected row is wrong, or the site has another maximum.
 func (c *Class) ExitCode() int {
 	code := result.ExitPass
-	if suite.WrongRows(c.Suite) != nil {
+	lacksUpload := c.HasOtherMaximum() && c.Elsewhere == nil // a shard leaves the upload to the merge
+	if suite.WrongRows(c.Suite) != nil || lacksUpload {
 		code = result.ExitUnknown
 	}
 	for _, g := range c.shown() {
@@ -100,6 +101,6 @@ func (c *Class) UnknownNames() []string {
 	slices.Sort(names)
 	grades := c.byName()
 	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
-		return grades[name] != nil || name == score.AllWaiting || strings.HasPrefix(name, "build-")
+		return grades[name] != nil || name == score.AllWaiting || score.IsLineForReason(name) || strings.HasPrefix(name, "build-")
 	})
 }

@@ -45,7 +45,7 @@ const (
 	notInClass   = "no report, since they are not in the download"
 	noScore      = "no report, since they have no score yet"
 	unconfirmed  = "no report until their submission is confirmed"
-	marked       = "no report, since their cell has a mark"
+	marked       = "no report, since their cell has a mark or another number"
 	noRow        = "no report, since they are not in the roster"
 	unreachable  = "no report, since the site has no file of theirs to attach it to"
 	onlyInGroup  = "no report, unless Canvas has their team as a group"

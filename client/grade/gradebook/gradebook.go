@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,7 +32,7 @@ const (
 // Write replaces the files of the class.
 func (c *Class) Write() error {
 	c.Board = c.Suite.Leaderboard.Rank(c.All())
-	rosterErr := c.WriteRoster() // first, because it may tell who is late
+	ofRoster, rosterErr := c.fillRoster() // first, because it may tell who is late
 	files := []disk.Output{
 		{Name: GradebookFile, Write: c.writeGradebook},
 		{Name: ClassPageFile, Write: c.Overview().WritePage},
@@ -38,7 +40,21 @@ func (c *Class) Write() error {
 	if c.Board != nil {
 		files = append(files, disk.Output{Name: LeaderboardFile, Write: func(w io.Writer) error { return writeBoard(c.Board, w) }})
 	}
-	return errors.Join(rosterErr, c.publish(files...))
+	return errors.Join(rosterErr, c.publish(slices.Concat(files, ofRoster)...))
+}
+
+// Withdraw removes the files that staff pass on, before a score changes. Write brings back the upload, and Finish all.
+func (c *Class) Withdraw() error {
+	var present []disk.Output
+	for _, name := range []string{UploadFile, ReportsFile, WorkbookFile} {
+		if _, err := os.Lstat(filepath.Join(c.Dir, name)); err == nil {
+			present = append(present, disk.Output{Name: name})
+		}
+	}
+	if present == nil {
+		return nil
+	}
+	return c.publish(present...)
 }
 
 // publish writes files of the class, and notes the versions that it has kept.
@@ -110,14 +126,17 @@ func Note(g *score.Grade) string {
 		why := cmp.Or(strings.TrimPrefix(textfmt.OneLine(next.Note), "not graded: "), "the last grading did not finish")
 		marks = append(marks, "this is the earlier result, because "+why)
 	}
+	if reason := g.WouldWait(); reason != "" {
+		marks = append(marks, "from an earlier release; today it would have no score, because "+reason.Cause())
+	}
 	return textfmt.Remarks(append(marks, remark(g), outlasted(g), runAgain(g))...)
 }
 
 // outlasted names the first set that has a verdict although it took longer than the deadline of its description.
 func outlasted(g *score.Grade) string {
 	for section, set := range setsOf(g) {
-		if set.Outlasted > 0 && set.Verdict != result.Unknown && set.Unanswered == "" {
-			return fmt.Sprintf("%s, set %d outlasted `deadline` (%s): raise it in the console description", section, set.Set, set.Outlasted)
+		if set.MissedDeadline > 0 && set.Verdict != result.Unknown && set.Unanswered == "" {
+			return fmt.Sprintf("%s, set %d outlasted `deadline` (%s): raise it in the console description", section, set.Set, set.MissedDeadline)
 		}
 	}
 	return ""
@@ -171,6 +190,9 @@ func firstDoubt(r *score.SectionResult) string {
 		return ""
 	}
 	run := &r.Runs[r.Sets[at].Run]
+	if r.Sets[at].Reason == score.FieldMissing {
+		return r.Sets[at].Note
+	}
 	if set := run.Set(r.Sets[at].Set); set != nil {
 		return set.Doubt
 	}

@@ -16,18 +16,20 @@ import (
 // This file tells staff what paxbank could not judge or check.
 
 // fitsLineForAll reports whether `all-waiting` would give a submission a score.
-func fitsLineForAll(g *score.Grade) bool { return hasCertainPoints(g) && !g.MeetsLimit() }
+func fitsLineForAll(g *score.Grade) bool { return hasCertainPoints(g) && !g.NeedsOwnLine() }
 
 // limits says which expected rows cost every submission points, whom the line for all leaves waiting, and whom it has
 // cost points before it did so.
 func (c *Class) limits() []string {
-	waits := func(g *score.Grade) bool { return hasCertainPoints(g) && g.MeetsLimit() }
+	waits := func(g *score.Grade) bool { return hasCertainPoints(g) && g.NeedsOwnLine() }
+	wouldWait := func(g *score.Grade) bool { return g.WouldWait() != "" }
 	return slices.Concat(
 		suite.WrongRows(c.Suite),
-		c.naming(waits, "You must score these by hand, because paxbank cannot judge all their sets. "+
-			"The override `all-waiting` skips them: %s"),
+		c.naming(waits, "You must score these by hand, or by their reason. The override `all-waiting` skips them: %s"),
 		c.naming((*score.Grade).LostToLimit, "Warning: all-waiting has counted as lost what paxbank cannot judge. "+
 			"These scores stay, and are probably too low. Read the reports, and set each score in the overrides: %s"),
+		c.naming(wouldWait, "Warning: an earlier release has given these a final score, and today they would wait for you. "+
+			"The scores stay, and their notes say why. Check them, or grade them with --again: %s"),
 		c.naming(c.lostToSharedTime, "Warning: an earlier release has counted sets as lost because other sets had used up their time. "+
 			"These scores stay, and may be too low. Grade them with --again: %s"),
 	)
@@ -73,7 +75,7 @@ func (c *Class) naming(applies func(*score.Grade) bool, format string) []string 
 func notSearched(g *score.Grade) []overview.Doubt {
 	for _, r := range g.Sections {
 		if slices.ContainsFunc(r.Runs, func(run score.SectionRun) bool { return run.NotSearched }) {
-			return []overview.Doubt{{Title: score.NotSearched.Cause, Next: score.NotSearched.Next, Where: r.Name}}
+			return []overview.Doubt{{Title: score.NotSearched.Cause(), Next: score.NotSearched.Review().Next, Where: r.Name}}
 		}
 	}
 	return nil

@@ -269,7 +269,7 @@ func setOverview(r *score.SectionResult, number int) overview.Set {
 	switch {
 	case set.Verdict == result.Pass:
 	case set.Reason != "":
-		o.Cause = set.Reason.Review().Cause
+		o.Cause = set.Reason.Cause()
 	case len(ran.Causes) > 0:
 		o.Cause = ran.Causes[0].Title
 	default:
@@ -303,18 +303,23 @@ func Attention(g *score.Grade) score.Review {
 	case g.OverrideOutlived():
 		return score.Review{Cause: g.Stale(), Next: "Read its new report. Then remove its line from `overrides`, or keep the score and change the reason."}
 	case g.LostToLimit():
-		return score.LimitCostPoints
+		return score.LimitCostPoints.Review()
 	case g.Override != nil && g.Stale() == "":
 	case r != nil:
 		return grouped(r)
 	case g.Status == score.Broken:
-		return score.GraderFailed
+		return breakdownOf(g).Review()
 	case g.Status == score.Open:
 		return score.Review{Cause: "not graded yet", Next: "Run the same command again."}
 	case Unreplaced(g) != nil:
 		return score.Review{Cause: "its last grading was not completed", Next: "It keeps its earlier score. Name the submission to grade it again."}
+	case g.WouldWait() != "":
+		return score.Review{
+			Cause: "an earlier release gave its score, although " + g.WouldWait().Cause(),
+			Next:  "The score stays. Check it, or name the submission with --again.",
+		}
 	case g.RanReference():
-		return score.ReferenceNode
+		return score.ReferenceNode.Review()
 	case g.Changes() != nil:
 		return score.Review{Cause: g.Stale(), Next: "Name the submission to grade it again."}
 	case *g.Score == 0 && g.Max > 0 && g.Adjustments == nil:
@@ -326,6 +331,17 @@ func Attention(g *score.Grade) score.Review {
 }
 
 var noPoints = score.Review{Cause: "no points", Next: "Check that the cause is the student's."}
+
+// breakdownOf returns why the grader has failed on a submission.
+func breakdownOf(g *score.Grade) score.Reason {
+	for i := range g.Sections {
+		if r := &g.Sections[i]; r.Status == score.Broken {
+			_, fault := score.RulingOn(r)
+			return cmp.Or(fault.Reason, score.GraderFailed)
+		}
+	}
+	return score.GraderFailed
+}
 
 // ReadsHiddenSets asks staff whether submissions may bring their own console.
 var ReadsHiddenSets = score.Review{Cause: "it brings its own console to hidden test sets", Next: "A program that only reads the file and prints balances can pass. Read its source, then set `own_console` in the suite."}
@@ -351,7 +367,7 @@ func (c *Class) describeArgs() []string {
 // describeCommand returns the command that describes a submission, if that is what its review asks for; or "".
 func describeCommand(g *score.Grade, args []string) string {
 	r := g.Review()
-	if r == nil || !r.Review.NeedsDescription() {
+	if r == nil || !r.Reason().NeedsDescription() {
 		return ""
 	}
 	if strings.HasPrefix(g.Submission, "-") {
@@ -367,7 +383,7 @@ func grouped(r *score.SectionResult) score.Review {
 	}
 	return score.Review{
 		Cause: fmt.Sprintf("%s, in the group `%s`", r.Review.Cause, r.Failure.Group),
-		Next:  fmt.Sprintf("%s To give the whole group 0, add this line to the file that the suite's `overrides` names: `%s: {score: 0, reason: WHY}`", strings.TrimSuffix(r.Review.Next, score.SeeGroups), r.Failure.Group),
+		Next:  fmt.Sprintf("%s To give the whole group 0, add this line to the file that the suite's `overrides` names: `%s: {score: 0, reason: WHY}`", r.Review.Next, r.Failure.Group),
 	}
 }
 

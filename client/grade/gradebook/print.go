@@ -89,10 +89,15 @@ func (c *Class) averages() [][]string {
 const (
 	noteLines   = 2
 	reviewLines = 6
+	// An error of the grader has its cause at the end, after paths that may be long.
+	errorLines = 40
 )
 
 func linesFor(g *score.Grade) int {
-	if g.Review() != nil || g.Marks() != nil || Unreplaced(g) != nil {
+	if next := Unreplaced(g); g.Status == score.Broken || next != nil {
+		return errorLines
+	}
+	if g.Review() != nil || g.Marks() != nil || g.WouldWait() != "" {
 		return reviewLines
 	}
 	return noteLines
@@ -120,7 +125,7 @@ func (c *Class) notes() (list []printedNote) {
 		text := texts[i]
 		if counts[text] >= sharedFrom {
 			if !printed[text] {
-				list = append(list, printedNote{fmt.Sprintf("%d submissions", counts[text]), text, reviewLines})
+				list = append(list, printedNote{fmt.Sprintf("%d submissions", counts[text]), text, max(reviewLines, linesFor(g))})
 			}
 			printed[text], text = true, ""
 		}
@@ -256,8 +261,13 @@ func (c *Class) buildLogs() []string {
 func (c *Class) nextSteps() []string {
 	counts := map[score.Review]int{}
 	for _, g := range c.shown() {
-		if r := g.Review(); r != nil {
+		switch r := g.Review(); {
+		case r != nil && r.Failure != nil:
+			counts[score.Review{Cause: r.Review.Cause, Next: r.Review.Next + " The class page groups equal failures."}]++
+		case r != nil:
 			counts[*r.Review]++
+		case g.Status == score.Broken:
+			counts[breakdownOf(g).Review()]++
 		}
 	}
 	var steps []string

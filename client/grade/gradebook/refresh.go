@@ -1,31 +1,73 @@
 package gradebook
 
 import (
+	"encoding/json"
 	"sync"
 	"time"
+
+	"paxbank/client/grade/score"
 )
 
 // refreshShare is the inverse of the share of time that goes into writing the files of the class. They have a row for
 // every submission, so writing them after each would take time in the square of the class's size.
 const refreshShare = 20
 
-// refresher writes the files of a class soon after they have changed.
-type refresher struct {
-	write func() error
-
+// Refresher owns a class while its submissions are graded, and writes its files soon after they have changed.
+type Refresher struct {
 	mu     sync.Mutex
+	class  *Class
 	next   time.Time   // before which nothing is written
 	timer  *time.Timer // of a write that waits for next, or nil
 	closed bool
 }
 
 // NewRefresher returns a refresher. The caller must close it.
-func NewRefresher(write func() error) *refresher { return &refresher{write: write} }
+func NewRefresher(class *Class) *Refresher { return &Refresher{class: class} }
 
-// Request writes the files, at once unless that was done a moment ago.
-func (r *refresher) Request() {
+// Announce stores the i-th grade of the class with save. If its score changes, the files for the course site go first,
+// so that a kill cannot leave them with the old one.
+func (r *Refresher) Announce(i int, g *score.Grade, save func() error) error {
+	r.mu.Lock()
+	if old := r.class.Grades[i]; score.Text(g.Score) == score.Text(old.Score) && isPresent(g) == isPresent(old) {
+		r.mu.Unlock()
+		return save()
+	}
+	defer r.mu.Unlock()
+
+	copied, err := deepCopy(g) // its grading goes on
+	if err != nil {
+		return err
+	}
+	if err := r.class.Withdraw(); err != nil {
+		return err
+	}
+	if err := save(); err != nil {
+		return err
+	}
+	r.class.Grades[i] = copied
+	r.refresh()
+	return nil
+}
+
+func deepCopy(g *score.Grade) (copied *score.Grade, err error) {
+	data, err := json.Marshal(g)
+	if err != nil {
+		return nil, err
+	}
+	err = json.Unmarshal(data, &copied)
+	return copied, err
+}
+
+// Finish takes over the i-th grade, whose grading has ended.
+func (r *Refresher) Finish(i int, g *score.Grade) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	r.class.Grades[i] = g
+	r.refresh()
+}
+
+// refresh writes the files, at once unless that was done a moment ago. REQUIRES: mu is locked.
+func (r *Refresher) refresh() {
 	if r.closed {
 		return
 	}
@@ -34,15 +76,19 @@ func (r *refresher) Request() {
 	}
 	start := time.Now()
 	if start.Before(r.next) {
-		r.timer = time.AfterFunc(r.next.Sub(start), r.Request)
+		r.timer = time.AfterFunc(r.next.Sub(start), func() {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			r.refresh()
+		})
 		return
 	}
-	_ = r.write() // the caller's last write reports an error that lasts
+	_ = r.class.Write() // the caller's last write reports an error that lasts
 	r.next = time.Now().Add(refreshShare * time.Since(start))
 }
 
 // Close waits for a write in progress. The caller writes the last state.
-func (r *refresher) Close() {
+func (r *Refresher) Close() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.closed = true

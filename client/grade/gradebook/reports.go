@@ -18,7 +18,7 @@ import (
 	"paxbank/client/support/textfmt"
 )
 
-// WriteReports writes the archive of the students' reports. REQUIRES: the roster is written. A shard leaves that to
+// WriteReports writes the archive of the students' reports. REQUIRES: Write has run. A shard leaves that to
 // the merge.
 func (c *Class) WriteReports() error {
 	if c.Elsewhere != nil {

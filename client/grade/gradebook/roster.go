@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -40,10 +39,13 @@ type Roster struct {
 	Export string `json:"export"` // absolute path
 	Key    string `json:"key"`
 	Column string `json:"column"`
+	// Given has the scores that uploads have had for each row, the latest last.
+	Given map[string][]string `json:"given"`
 
 	data          []byte // of the export
 	given         bool   // by this command
 	confirmations map[string][]string
+	replacements  map[string][]string // see replacePrefix
 	// filled and matches are the result of the last filling.
 	filled  *roster.Roster
 	matches []roster.Match
@@ -53,6 +55,7 @@ type Roster struct {
 // ReadRoster reads the table that a course site has exported.
 func ReadRoster(s *suite.Suite, export, key, column string) (*Roster, error) {
 	r := &Roster{Export: disk.Abs(export), Key: cmp.Or(key, roster.DefaultKey), Column: cmp.Or(column, s.Name), given: true}
+	r.Given = map[string][]string{}
 	var err error
 	if r.data, err = plan.ReadFile(export, roster.MaxBytes); err != nil {
 		return nil, fmt.Errorf("%s cannot be read: %w", export, err)
@@ -98,38 +101,42 @@ func (c *Class) OpenRoster(r *Roster, note func(format string, args ...any)) err
 		}
 		return nil
 	}
+	if r.Given = stored.Given; r.Given == nil {
+		r.Given = givenByEarlierRelease(c.Dir)
+	}
 	r.confirmations, err = readConfirmations(filepath.Join(c.Dir, ConfirmedFile))
+	r.takeReplacements()
 	c.Roster = r
 	return err
 }
 
-// WriteRoster fills the roster with the current scores.
-func (c *Class) WriteRoster() (err error) {
+// fillRoster fills the roster with the current scores, and returns its files. Those without content are to be removed.
+func (c *Class) fillRoster() (files []disk.Output, err error) {
 	r := c.Roster
 	if r == nil {
-		return nil
+		return nil, nil
 	}
 	if r.filled, err = r.parse(c.Suite); err != nil {
-		return errors.Join(err, c.publish(disk.Output{Name: RosterFile}, disk.Output{Name: UploadFile}))
+		return []disk.Output{{Name: RosterFile}, {Name: UploadFile}}, err
 	}
+	r.filled.Replaceable = r.replaceable()
 	r.matches = r.filled.Fill(c.forRoster(), roster.Attempts(c.Suite.Attempts), r.confirmations)
-	c.markStale(r.matches)
-	upload := r.filled.WriteUpload
-	if c.Elsewhere == nil && len(c.UnknownNames()) > 0 { // it would lack a decision
-		upload = nil
+	c.markEarlier(r.matches)
+
+	upload := disk.Output{Name: UploadFile}
+	lacksDecision := c.Elsewhere == nil && len(c.UnknownNames()) > 0
+	if !lacksDecision && !c.HasOtherMaximum() {
+		upload.Write = r.filled.WriteUpload
+		r.noteGiven()
 	}
-	err = c.publish(
-		disk.Output{Name: RosterFile, Write: r.filled.Write},
-		disk.Output{Name: UploadFile, Write: upload},
-		disk.Output{Name: MatchesFile, Write: r.writeMatches})
-	return errors.Join(err,
-		disk.Replace(filepath.Join(c.Dir, rosterStateFile), disk.Private, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) }))
+	err = disk.Replace(filepath.Join(c.Dir, rosterStateFile), disk.Private, func(w io.Writer) error { return json.NewEncoder(w).Encode(r) })
+	return []disk.Output{{Name: RosterFile, Write: r.filled.Write}, {Name: MatchesFile, Write: r.writeMatches}, upload}, err
 }
 
 // ResolveNames applies the overrides that name a student as the roster does to the student's submissions.
 func (c *Class) ResolveNames() {
 	table, err := c.Roster.parse(c.Suite)
-	if err != nil { // WriteRoster reports it
+	if err != nil { // Write reports it
 		return
 	}
 	submissionsOf := table.Finder(c.forRoster(), c.Roster.confirmations)
@@ -138,12 +145,12 @@ func (c *Class) ResolveNames() {
 	}
 }
 
-// markStale adds to the reason of each match why its score may be out of date.
-func (c *Class) markStale(matches []roster.Match) {
+// markEarlier adds to the reason of each match why its score is not a present one.
+func (c *Class) markEarlier(matches []roster.Match) {
 	grades := c.byName()
 	for i := range matches {
 		if g := grades[matches[i].Submission]; g != nil {
-			matches[i].Reason = textfmt.Remarks(matches[i].Reason, g.Stale())
+			matches[i].Reason = textfmt.Remarks(matches[i].Reason, whyEarlier(g))
 		}
 	}
 }

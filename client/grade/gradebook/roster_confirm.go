@@ -31,6 +31,10 @@ const confirmedIntroduction = `# Whose a submission is, where the files do not s
 #   "a team's submission": [alee, bwu]
 #   "one that does not count": []
 #
+# A number of the export stays unless paxbank has given it, or you allow the change:
+#
+#   "replace alee": 40
+#
 # To confirm a proposal below, remove its first "# ". Then grade again.
 `
 
@@ -86,12 +90,19 @@ func (c *Class) propose() error {
 	}
 	text, added := textfile.Decode(data), ""
 	for _, m := range r.matches {
-		if _, decided := r.confirmations[m.Submission]; m.Status != roster.Proposed || decided {
-			continue
+		var line, why string
+		_, decided := r.confirmations[m.Submission]
+		switch {
+		case r.keepsNumber(m):
+			line = fmt.Sprintf("%q: %q", replacePrefix+m.Row, r.filled.NumberIn(m.Before))
+			why = "paxbank has " + m.Score
+		case m.Status == roster.Proposed && !decided:
+			rows := slices.Concat(certain[m.Submission], []string{strconv.Quote(m.Row)})
+			line = fmt.Sprintf("%q: [%s]", m.Submission, strings.Join(rows, ", "))
+			why = m.Reason
 		}
-		line := fmt.Sprintf("%q: [%s]", m.Submission, strings.Join(slices.Concat(certain[m.Submission], []string{strconv.Quote(m.Row)}), ", "))
-		if !strings.Contains(legacy.Text(text)+added, line) {
-			added += fmt.Sprintf("\n# %s  # %s\n", line, textfmt.OneLine(strings.TrimPrefix(m.Student+": "+m.Reason, ": ")))
+		if line != "" && !strings.Contains(legacy.Text(text)+added, line) {
+			added += fmt.Sprintf("\n# %s  # %s\n", line, textfmt.OneLine(strings.TrimPrefix(m.Student+": "+why, ": ")))
 		}
 	}
 	if added == "" && err == nil {

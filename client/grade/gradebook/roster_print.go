@@ -9,6 +9,7 @@ import (
 
 	"paxbank/client/grade/disk"
 	"paxbank/client/grade/roster"
+	"paxbank/client/grade/score"
 	"paxbank/client/support/textfmt"
 )
 
@@ -26,7 +27,7 @@ func (c *Class) PrintRoster(w io.Writer) error {
 		}
 	}
 	text := fmt.Sprintf("\nRoster with %d of %d submissions: %s\n", len(filled), len(c.All()), disk.Shown(disk.Abs(filepath.Join(c.Dir, RosterFile))))
-	lines := slices.Concat(c.aboutColumn(), c.aboutMaximum(), c.notTaken(), r.notes, c.outdated(filled), r.findings())
+	lines := slices.Concat(c.aboutColumn(), c.aboutMaximum(), c.notTaken(), r.notes, r.findings(c.byName()))
 	for _, line := range lines {
 		text += "  " + textfmt.OneLine(line) + "\n"
 	}
@@ -36,19 +37,12 @@ func (c *Class) PrintRoster(w io.Writer) error {
 	}) {
 		text += "Confirm or correct matches in " + ConfirmedFile + ", and grade again.\n"
 	}
+	if slices.ContainsFunc(r.matches, r.keepsNumber) {
+		text += "paxbank has not given the numbers that it left as they were. To replace one,\nconfirm that in " + ConfirmedFile + ", and grade again.\n"
+	}
 	text += c.uploadSteps()
 	_, err := io.WriteString(w, text)
 	return err
-}
-
-// outdated names the scores in the roster that a new grading may change.
-func (c *Class) outdated(filled map[string]bool) (lines []string) {
-	for _, g := range c.All() {
-		if filled[g.Submission] && g.Stale() != "" {
-			lines = append(lines, fmt.Sprintf("outdated: %s (%s)", g.Submission, g.Stale()))
-		}
-	}
-	return lines
 }
 
 func (c *Class) aboutColumn() []string {
@@ -70,7 +64,7 @@ func (c *Class) aboutColumn() []string {
 }
 
 // findings returns a line for each match that staff should know of, the most important first.
-func (r *Roster) findings() (lines []string) {
+func (r *Roster) findings(grades map[string]*score.Grade) (lines []string) {
 	list := func(is roster.Status, format func(roster.Match) string) {
 		for _, m := range r.matches {
 			if m.Status == is {
@@ -90,7 +84,12 @@ func (r *Roster) findings() (lines []string) {
 		return fmt.Sprintf("left as it was: %s of %s (the submission has %s)", m.Before, m.Row, textfmt.OrNoScore(m.Score))
 	})
 	list(roster.NoRow, withReason)
-	list(roster.NoScore, func(m roster.Match) string { return "no score yet: " + m.Submission })
+	list(roster.NoScore, func(m roster.Match) string {
+		if g := grades[m.Submission]; g != nil && g.Score != nil {
+			return fmt.Sprintf("outdated, so left out: %s (%s)", m.Submission, whyEarlier(g))
+		}
+		return "no score yet: " + m.Submission
+	})
 	list(roster.NotCounted, withReason)
 	for _, m := range r.matches {
 		if m.Doubt {

@@ -1,6 +1,7 @@
 package gradebook
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -14,10 +15,24 @@ import (
 	"paxbank/client/support/textfmt"
 )
 
+// isPresent reports whether a grade has a score that is final, and for today's files and suite.
+func isPresent(g *score.Grade) bool { return g.Score != nil && whyEarlier(g) == "" }
+
+// whyEarlier says why a score is only an earlier one, or returns "".
+func whyEarlier(g *score.Grade) string {
+	if Unreplaced(g) != nil {
+		return cmp.Or(g.Stale(), "its last grading was not completed")
+	}
+	return g.Stale()
+}
+
 // rosterScore returns a submission's score as the roster gets it, or "".
 func (c *Class) rosterScore(g *score.Grade) string {
+	if !isPresent(g) {
+		return ""
+	}
 	from, to := c.Suite.Max(), suite.RosterMax(c.Suite)
-	if g.Score == nil || from == to {
+	if from == to {
 		return score.Text(g.Score)
 	}
 	return score.Format(score.Tidy(*g.Score * to / from))
@@ -30,17 +45,30 @@ func (c *Class) aboutMaximum() (lines []string) {
 	if own != full {
 		lines = append(lines, fmt.Sprintf("the scores are scaled from %s to %s points; the reports are not", own, full))
 	}
-	stated, isStated := table.Maximum()
-	switch {
-	case isStated && score.Format(stated) != full:
-		lines = append(lines, fmt.Sprintf("warning: its maximum is %s, but the scores are out of %s", table.Max, full))
-		if stated > 0 {
-			lines = append(lines, fmt.Sprintf("to scale them, write `scale_to: %s` in the suite", score.Format(stated)))
-		}
-	case !isStated && table.Importer().HidesMax:
+	if _, isStated := table.Maximum(); !isStated && table.Importer().HidesMax {
 		lines = append(lines, fmt.Sprintf("the export has no maximum; if it is not %s, set `scale_to` in the suite", full))
 	}
 	return lines
+}
+
+// HasOtherMaximum reports whether the site's maximum differs from that of the scores. There is no upload then.
+func (c *Class) HasOtherMaximum() bool {
+	if c.Roster == nil || c.Roster.filled == nil {
+		return false
+	}
+	stated, isStated := c.Roster.filled.Maximum()
+	return isStated && score.Format(stated) != score.Format(suite.RosterMax(c.Suite))
+}
+
+// aboutOtherMaximum says why there is no upload, and what mends it.
+func (c *Class) aboutOtherMaximum() string {
+	stated, _ := c.Roster.filled.Maximum()
+	text := fmt.Sprintf("There is no %s: the site's maximum is %s, but the scores are out of %s.\n",
+		UploadFile, score.Format(stated), score.Format(suite.RosterMax(c.Suite)))
+	if stated > 0 {
+		text += fmt.Sprintf("To scale them, write `scale_to: %s` in the suite, and grade again.\n", score.Format(stated))
+	}
+	return text + "If the site's maximum is wrong, correct it there, and export again.\n"
 }
 
 // notTaken names every student whose score the site will not take as it is.
@@ -55,7 +83,7 @@ func (c *Class) notTaken() (lines []string) {
 		switch {
 		case m.Locked:
 			lines = append(lines, fmt.Sprintf("grade cannot be changed: %s has %s; Moodle will drop it", m.Row, m.Score))
-		case m.Scored() && hasLimit && points > limit:
+		case m.Scored() && hasLimit && points > limit && !c.HasOtherMaximum():
 			lines = append(lines, fmt.Sprintf("above the maximum: %s has %s; %s", m.Row, m.Score, importer.AboveMax))
 		}
 	}
@@ -64,6 +92,9 @@ func (c *Class) notTaken() (lines []string) {
 
 // uploadSteps says how the scores get to the site.
 func (c *Class) uploadSteps() string {
+	if c.HasOtherMaximum() {
+		return c.aboutOtherMaximum()
+	}
 	if !slices.ContainsFunc(c.Roster.matches, func(m roster.Match) bool { return m.Scored() }) {
 		return "There is no score to upload yet.\n"
 	}
@@ -72,6 +103,6 @@ func (c *Class) uploadSteps() string {
 	for _, step := range c.Roster.filled.Importer().Steps {
 		text += report.Wrap("  - "+step, textfmt.Columns) + "\n"
 	}
-	return text + "  This also overwrites a grade that a teacher has changed on the site.\n" +
-		"  To keep such a grade, first put it into the suite's `overrides`.\n"
+	return text + "  It overwrites a grade that a teacher has changed since the export.\n" +
+		"  So export again first, and name that file with --roster.\n"
 }

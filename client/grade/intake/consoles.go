@@ -18,7 +18,7 @@ import (
 func (c *Commands) useConsole(name string, text []byte) error {
 	console, err := suite.ParseConsole(name, text)
 	if err != nil {
-		return &score.HeldError{Review: score.BadDescription, Detail: err.Error()}
+		return &score.HeldError{Reason: score.BadDescription, Detail: err.Error()}
 	}
 	c.Build, c.Node, c.Console = cmp.Or(console.Build, c.Build), console.Start, string(text)
 	return nil
@@ -45,13 +45,13 @@ func ownConsole(s *suite.Suite, dir, name string) (text []byte, overruled []stri
 	}
 	defer root.Close()
 	if info, err := root.Stat(name); err != nil || !info.Mode().IsRegular() || info.Size() > plan.MaxCourse {
-		return nil, nil, &score.HeldError{Review: score.BadDescription, Detail: fmt.Sprintf("%s is not a file of the submission, or larger than %s", name, textfmt.Size(plan.MaxCourse))}
+		return nil, nil, &score.HeldError{Reason: score.BadDescription, Detail: fmt.Sprintf("%s is not a file of the submission, or larger than %s", name, textfmt.Size(plan.MaxCourse))}
 	}
 	if text, err = root.ReadFile(name); err != nil {
 		return nil, nil, Unreadable(name, err)
 	}
 	if text, overruled, err = transcript.Restrict(name, legacy.FromWindows(text), []byte(s.Console)); err != nil {
-		return nil, nil, &score.HeldError{Review: score.BadDescription, Detail: err.Error()}
+		return nil, nil, &score.HeldError{Reason: score.BadDescription, Detail: err.Error()}
 	}
 	return text, overruled, nil
 }

@@ -37,14 +37,22 @@ type Entry struct {
 	modified time.Time // of a file
 }
 
-// TooManyFiles rejects a submission for the number of its files.
+// TooManyFiles stops a submission for the number of its files.
 func TooManyFiles(l suite.Limits) error {
-	return &score.RejectedError{Why: fmt.Sprintf("it has more than %d files", l.Files)}
+	return overLimit(fmt.Sprintf("it has more than %d files", l.Files), l.FilesByDefault)
 }
 
-// TooLarge rejects a submission for the size of its files.
+// TooLarge stops a submission for the size of its files.
 func TooLarge(l suite.Limits) error {
-	return &score.RejectedError{Why: "its files are larger than " + textfmt.Size(l.Bytes)}
+	return overLimit("its files are larger than "+textfmt.Size(l.Bytes), l.BytesByDefault)
+}
+
+// overLimit gives 0 only for a limit that staff have chosen.
+func overLimit(why string, byDefault bool) error {
+	if byDefault {
+		return &score.HeldError{Reason: score.DefaultSize, Detail: why}
+	}
+	return &score.RejectedError{Why: why}
 }
 
 // Unreadable returns the error for a submitted file that cannot be read. That depends on the

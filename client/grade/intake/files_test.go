@@ -88,3 +88,13 @@ func TestScan(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyALimitThatTheSuiteNamesRejects(t *testing.T) {
+	onlyBytes := suite.Limits{FilesByDefault: true}
+	if _, rejected := errors.AsType[*score.RejectedError](TooLarge(onlyBytes)); !rejected {
+		t.Errorf("too large: %v", TooLarge(onlyBytes))
+	}
+	if held, _ := errors.AsType[*score.HeldError](TooManyFiles(onlyBytes)); held == nil || held.Reason != score.DefaultSize {
+		t.Errorf("too many files: %v", TooManyFiles(onlyBytes))
+	}
+}

@@ -18,12 +18,14 @@ type Commands struct {
 	Build, Node string
 	// Console is the text of the description by which it runs, or "". Node is its start command then.
 	Console string
+	// OwnConsole: the student has written that description. It changes no run, and so no fingerprint.
+	OwnConsole bool `json:"-"`
 }
 
 // CommandsOf returns the commands of the suite, replaced by those in the submission's
 // manifest as far as the suite permits, and then by those of a description that staff have supplied.
 func CommandsOf(s *suite.Suite, dir, supplied string) (c Commands, notes []string, err error) {
-	c = Commands{s.Build, s.Node, s.Console}
+	c = Commands{Build: s.Build, Node: s.Node, Console: s.Console}
 	own, err := manifestOf(s, dir)
 	if own.Name != "" && own.Name != ManifestFile {
 		notes = append(notes, own.Name+" is read as "+ManifestFile)
@@ -43,7 +45,9 @@ func CommandsOf(s *suite.Suite, dir, supplied string) (c Commands, notes []strin
 		if err == nil {
 			err = c.useConsole(own.Console, text)
 		}
-		return c, append(append(notes, suite.OwnConsoleNotice+own.Console), overruled...), err
+		c.OwnConsole = true
+		notes = append(notes, "run by its own console description, "+own.Console)
+		return c, append(notes, overruled...), err
 	case own.Console != "":
 		notes = append(notes, "its console description is ignored: the suite does not accept one")
 	}
@@ -65,12 +69,12 @@ func manifestOf(s *suite.Suite, dir string) (project.Project, error) {
 	case errors.Is(err, fs.ErrPermission):
 		return project.Project{}, Unreadable(ManifestFile, err)
 	case errors.Is(err, project.ErrSeveral):
-		return project.Project{}, &score.HeldError{Review: score.NoCommands, Detail: err.Error()}
+		return project.Project{}, &score.HeldError{Reason: score.NoCommands, Detail: err.Error()}
 	case !errors.Is(err, fs.ErrNotExist):
 		return project.Project{}, heldWithSource(dir, score.BadManifest, err.Error())
 	}
 	if name := project.Misnamed(dir); name != "" {
-		return project.Project{}, &score.HeldError{Review: score.NoCommands, Detail: name + " looks like a " + ManifestFile}
+		return project.Project{}, &score.HeldError{Reason: score.NoCommands, Detail: name + " looks like a " + ManifestFile}
 	}
 	if s.Manifest == suite.ManifestRequired {
 		return project.Project{}, &score.RejectedError{Why: "it has no " + ManifestFile}
@@ -79,9 +83,9 @@ func manifestOf(s *suite.Suite, dir string) (project.Project, error) {
 }
 
 // heldWithSource is the error of a submission that nothing says how to start. If it has source code, staff can.
-func heldWithSource(dir string, review score.Review, why string) error {
+func heldWithSource(dir string, reason score.Reason, why string) error {
 	if Survey(dir).HasSource {
-		return &score.HeldError{Review: review, Detail: why}
+		return &score.HeldError{Reason: reason, Detail: why}
 	}
 	return &score.RejectedError{Why: why}
 }

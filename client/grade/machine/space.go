@@ -59,7 +59,7 @@ func diskFaults(before, now Space, dir string, limit int64) []score.Fault {
 	written := min(sizeOf(dir), before.Free-now.Free)
 	if now.filledBy(written, limit) {
 		detail := fmt.Sprintf("it wrote %d MiB to a disk of %d MiB", written>>20, now.Size>>20)
-		return []score.Fault{score.NewFault(score.Remark, score.FilledDisk, detail)}
+		return []score.Fault{score.NewFault(score.Mismatch, score.FilledDisk, detail)}
 	}
 	return []score.Fault{score.NewFault(score.Shortage, score.FullDisk, "no space was left for temporary files")}
 }

@@ -16,10 +16,10 @@ func TestWhoHasFilledTheDisk(t *testing.T) {
 	const mib, limit = 1 << 20, 200
 	for name, c := range map[string]struct {
 		size, before, now, has int64
-		want                   score.Review
+		want                   score.Reason
 	}{
-		"room":                  {100, 90, 30, 60, score.Review{}},
-		"not known":             {0, 0, 0, 60, score.Review{}},
+		"room":                  {100, 90, 30, 60, ""},
+		"not known":             {0, 0, 0, 60, ""},
 		"full before":           {100, 0, 0, 60, score.FullDisk},
 		"filled by a classmate": {100, 90, 0, 1, score.FullDisk},
 		"took the little left":  {1000, 80, 0, 80, score.FullDisk},
@@ -31,13 +31,13 @@ func TestWhoHasFilledTheDisk(t *testing.T) {
 		if err := errors.Join(os.WriteFile(file, nil, 0o644), os.Truncate(file, c.has*mib)); err != nil {
 			t.Fatal(err)
 		}
-		var got score.Review
+		var got score.Reason
 		before, now := Space{c.size * mib, c.before * mib}, Space{c.size * mib, c.now * mib}
 		for _, fault := range diskFaults(before, now, filepath.Dir(file), limit*mib) {
-			got = fault.Review
+			got = fault.Reason
 		}
 		if got != c.want {
-			t.Errorf("%s: %q, want %q", name, got.Cause, c.want.Cause)
+			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
 }

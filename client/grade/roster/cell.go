@@ -2,6 +2,7 @@ package roster
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 
 	"paxbank/client/grade/identity"
@@ -52,22 +53,44 @@ func (r *Roster) scoreIn(cell string) string {
 	return cell
 }
 
-// write fills a cell, unless it has a mark such as EX.
-func (r *Roster) write(row int, score string, comma bool, status string) Status {
+// Shows reports whether a cell has a score, in whatever form the site writes it.
+func (r *Roster) Shows(cell, score string) bool {
+	have, isNumber := points(r.scoreIn(cell))
+	want, isScore := points(score)
+	return isNumber && isScore && have == want
+}
+
+// write fills a cell, unless it has a mark such as EX, or another number than those that may be replaced.
+func (r *Roster) write(row int, score string, comma bool, status string, replaceable []string) Status {
 	before := r.rows[row][r.score]
-	old, hadScore := points(r.scoreIn(before))
+	_, hasNumber := points(r.scoreIn(before))
 	isEmpty := noGrade.MatchString(before)
+	isSame := r.Shows(before, score)
+	mayBeReplaced := slices.ContainsFunc(replaceable, func(number string) bool { return r.Shows(before, number) })
 	switch {
-	case !hadScore && !isEmpty && before != status:
+	case !hasNumber && !isEmpty && before != status:
 		return Marked
 	case score == "":
 		return NoScore
+	case hasNumber && !isSame && !mayBeReplaced:
+		return Marked
 	}
-	if r.rows[row][r.score] = score; comma {
+
+	r.rows[row][r.score] = score
+	if comma {
 		r.rows[row][r.score] = strings.Replace(score, ".", ",", 1)
 	}
-	if fresh, _ := points(score); hadScore && old == fresh || isEmpty {
+	if isSame || isEmpty {
 		return Filled
 	}
 	return Replaced
+}
+
+// NumberIn returns the number that a cell has, or "".
+func (r *Roster) NumberIn(cell string) string {
+	number := r.scoreIn(cell)
+	if _, isNumber := points(number); !isNumber {
+		return ""
+	}
+	return number
 }

@@ -139,7 +139,7 @@ func (r *Roster) Fill(submissions []Submission, attempts Attempts, confirmations
 		}
 		r.unscored[row] = true
 		if l := counted[row]; l != nil {
-			match := of(l, r.write(row, l.Score, comma, status))
+			match := of(l, r.write(row, l.Score, comma, status, r.Replaceable[about.Row]))
 			match.Account, match.Participant, match.Reachable = m.accountOf(row), m.participantOf(row), m.reaches(l, counted)
 			match.Doubt = strings.HasSuffix(l.reason, otherName)
 			r.addStatus(&match, row, submittedState)

@@ -41,6 +41,8 @@ type Roster struct {
 	Similar []string
 	// Max is the maximum that the export states for the column, or "".
 	Max string
+	// Replaceable has the numbers that Fill may write over, by Match.Row. Any other number stays.
+	Replaceable map[string][]string
 
 	rows     [][]string
 	lines    []int            // of the rows, in the file

@@ -166,6 +166,7 @@ func TestCells(t *testing.T) {
 		"ID,Lab 3,x\r\na,,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n":            "ID,Lab 3,x\r\na,7.5,\"\"\"Al\"\"\"\r\nb,EX,\r\nc,3,\r\nd,4,\r\n" + "[filled left as it was no score yet no submission]",
 		"\ufeffTitle\nid;x\nA;Müller\n":                                           "\ufeffTitle\nid;x;Lab 3\nA;Müller;7,5\n[filled]",
 		"ID,Lab 3\na,\"9,50\"\nb,-\n":                                             "ID,Lab 3\na,\"7,5\"\nb,0\n[replaced filled]",
+		"ID,Lab 3\na,85\nb,Needs Grading(9.50)\n":                                 "ID,Lab 3\na,85\nb,Needs Grading(9.50)\n[left as it was left as it was]",
 		"ID;Lab 3\na;7.50\nb;Needs Grading(85.00)\n":                              "ID;Lab 3\na;7.5\nb;0\n[filled replaced]",
 		"Nom,Prénom,Compte,Lab 3 [Points : 9] |1\nA,B,a,À noter\nC,D,b,À noter\n": "Nom,Prénom,Compte,Lab 3 [Points : 9] |1\nA,B,a,7.5\nC,D,b,0\n[replaced replaced]",
 		"Username,Lab 3 [Total Pts: 9] |1\na,Exempt\nb,Exempt\n":                  "Username,Lab 3 [Total Pts: 9] |1\na,Exempt\nb,Exempt\n[left as it was left as it was]",
@@ -174,6 +175,7 @@ func TestCells(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		r.Replaceable = map[string][]string{"a": {"9.5"}, "b": {"85"}}
 		var statuses []Status
 		for _, m := range r.Fill([]Submission{{Name: "a", Score: "7.5"}, {Name: "b", Score: "0"}, {Name: "c"}}, Latest, nil) {
 			if m.Line > 0 {

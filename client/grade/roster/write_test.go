@@ -46,6 +46,7 @@ func TestWhatIsWritten(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%s: %v", name, err)
 		}
+		r.Replaceable = map[string][]string{"alee": {"4"}}
 		r.Fill([]Submission{{Name: "alee", Score: "7.5"}}, Latest, nil)
 		var whole, upload strings.Builder
 		if err := errors.Join(r.Write(&whole), r.WriteUpload(&upload)); err != nil {

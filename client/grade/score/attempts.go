@@ -75,7 +75,7 @@ func (r *SectionRun) FailuresSetAside(set *SetRun) (failures int) {
 			}
 		}
 	}
-	if set.Carried && set.Verdict == result.Fail { // it is one of these
+	if set.FromOtherAttempt && set.Verdict == result.Fail { // it is one of these
 		failures--
 	} else {
 		attempts = append(attempts, set.Earlier...)

@@ -34,17 +34,17 @@ func TestLimitOfKeptBalancesCostsNoPointsByItself(t *testing.T) {
 		run.CountUnanswered()
 
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{run}}
-		rules := Rules{Points: 30, Passes: PassesAll, Kept: true, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}
+		rules := Rules{Points: 30, Passes: PassesAll, Kept: true, Sets: []Weight{{Number: 1, Max: 1}, {Number: 2, Max: 1}, {Number: 3, Max: 1}}}
 		rules.Apply(&r)
 		return &Grade{Sections: []SectionResult{r}}
 	}
 
 	waiting := graded(record.Console{AtLimit: true, Worked: true})
 	r := waiting.Sections[0]
-	if r.Score != nil || *r.Review != HungOrSlow || !strings.HasPrefix(r.Note, "it hangs or is very slow in set 2, 3;") {
+	if r.Score != nil || r.Reason() != WaitLimit || !strings.HasPrefix(r.Note, "it hangs or is very slow in set 2, 3;") {
 		t.Errorf("the score is %q, with the note %q", Text(r.Score), r.Note)
 	}
-	if certain, ran, ok := waiting.CertainPoints(); certain != 10 || !ran || !ok || waiting.MeetsLimit() {
+	if certain, ran, ok := waiting.CertainPoints(); certain != 10 || !ran || !ok || waiting.NeedsOwnLine() {
 		t.Errorf("%s would not give it 10 points: %v are certain", AllWaiting, certain)
 	}
 

@@ -1,21 +1,12 @@
 package score
 
 import (
-	"fmt"
 	"slices"
-	"strconv"
-	"strings"
 
 	"paxbank/client/judge"
 	"paxbank/client/judge/gap"
 	"paxbank/client/judge/result"
 	"paxbank/client/record"
-	"paxbank/client/support/textfmt"
-)
-
-var (
-	NoSchedules       = Review{"the generated tests cannot run on it", "Read its report. Then test its faults by hand, and set a score in `overrides`."}
-	UndecidedSchedule = Review{"a generated test has no verdict", "Read its report. Then grade it with --again, or set a score in `overrides`."}
 )
 
 // Settle lets only confirmed failures of generated tests stand. All schedules weigh the same, so
@@ -76,31 +67,4 @@ func (r *SetRun) failedOnce() bool {
 // PassedLater reports whether a set passed, but not at its first try.
 func (r *SetRun) PassedLater() bool {
 	return r.Verdict == result.Pass && (slices.ContainsFunc(r.Earlier, record.Try.Doubtful) || r.failedOnce())
-}
-
-// holdUndecided withdraws the score of generated tests that would rest on a guess.
-func (r *SectionResult) holdUndecided(earned float64) {
-	run := &r.Runs[0]
-	var undecided []string
-	tested := run.NodesFailed && len(run.Sets) == 0 // nodes that do not start fail every test
-	for i := range r.Sets {
-		score := &r.Sets[i]
-		switch set := run.Set(score.Set); {
-		case set == nil && tested && len(run.Sets) == 0:
-		case set == nil || score.Verdict == result.Unknown:
-			undecided = append(undecided, strconv.Itoa(score.Set))
-		case score.Verdict == result.Fail || set.Reached:
-			tested = true
-		default:
-			score.Note = set.WhyNoProof()
-		}
-	}
-	switch {
-	case !tested:
-		r.Note = NoSchedules.Cause + ": no schedule reached its situation with a verdict"
-		r.Score, r.Review, r.Verdict = nil, &NoSchedules, result.Unknown
-	case len(undecided) > 0:
-		r.Note = fmt.Sprintf("%s: set %s; %s of %s points are certain", UndecidedSchedule.Cause, textfmt.OneLine(strings.Join(undecided, ", ")), Text(Points(earned)), Format(r.Max))
-		r.Score, r.Review = nil, &UndecidedSchedule
-	}
 }

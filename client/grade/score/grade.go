@@ -71,7 +71,7 @@ type Grade struct {
 	Identity *Identity `json:"identity,omitempty"`
 	// Sources are all places that the submission was read from, the most recent last.
 	Sources []Source `json:"sources,omitempty"`
-	// Majority says whether a bank that ran by a console needs a majority of its processes. No score depends on it.
+	// Majority says whether a bank that ran by a console needs a majority of its processes, in the last try.
 	Majority *record.Majority `json:"majority,omitempty"`
 	// OverrideFor is the Content for which staff set Override.
 	OverrideFor *string `json:"override_content,omitempty"`
@@ -79,14 +79,16 @@ type Grade struct {
 	Adjustments []Adjustment `json:"adjustments,omitempty"`
 	// Reports is the version of the reports beside this file. Older ones are written again.
 	Reports int `json:"reports,omitempty"`
-	// Beside is a hash of the files around its source folder, if it uses any of them.
-	Beside string `json:"beside,omitempty"`
+	// OuterFiles is a hash of the files around its source folder, if it uses any of them.
+	OuterFiles string `json:"beside,omitempty"`
 	// Version is that of paxbank in the last grading that ran anything. Releases up to 0.9.0 stored none.
 	Version string `json:"version,omitempty"`
 	// Fetched: it was graded with --fetch.
 	Fetched bool `json:"fetched,omitempty"`
 	// Kept are the results that no section shows at present. They come back if an edit is undone.
 	Kept []SectionResult `json:"kept,omitempty"`
+	// HasCodes is false only in a file of a release up to 0.13.0. Package store adds the codes when it reads one.
+	HasCodes bool `json:"has_codes,omitempty"`
 }
 
 // Build is the result of building the submission.
@@ -103,10 +105,10 @@ type Build struct {
 type SectionResult struct {
 	Name string `json:"name"`
 	Key  string `json:"key"` // hash of everything that the runs depend on
-	// Fingerprint has a hash for each of these things, by name. Offered is a hash of the commands that the suite had
+	// Fingerprint has a hash for each of these things, by name. SuiteCommands is a hash of the commands that the suite had
 	// for the submission. Releases up to 0.4.0 stored neither.
-	Fingerprint map[string]string `json:"fingerprint,omitempty"`
-	Offered     string            `json:"offered,omitempty"`
+	Fingerprint   map[string]string `json:"fingerprint,omitempty"`
+	SuiteCommands string            `json:"offered,omitempty"`
 	// Outdated names what has changed in the suite since the runs. The score stays until the section runs again.
 	Outdated []string `json:"outdated,omitempty"`
 	// Inputs and Expected are hashes of the test set with its topologies, and of the
@@ -133,6 +135,14 @@ type SectionResult struct {
 	Runs       []SectionRun      `json:"runs,omitempty"`
 	// Console is the description by which the section ran, or "".
 	Console string `json:"console,omitempty"`
+	// OwnConsole: the student has written that description.
+	OwnConsole bool `json:"own_console,omitempty"`
+	// NoMajority: paxbank has seen this program commit a transfer without a majority.
+	NoMajority bool `json:"no_majority,omitempty"`
+	// Exempt: a release up to 0.13.0 has judged the runs. Its score may be published, so the reasons that were added
+	// since do not hold it. WouldWait is one that applies.
+	Exempt    bool   `json:"exempt,omitempty"`
+	WouldWait Reason `json:"would_wait,omitempty"`
 	// Review is set if there is no score until staff have acted.
 	Review *Review `json:"review,omitempty"`
 	// Failure is set if the Review is about a failed build.
@@ -143,9 +153,9 @@ type SectionResult struct {
 	Conditions *Conditions `json:"conditions,omitempty"`
 	// Tools is a hash of the machine's tools, if the build has failed by itself.
 	Tools string `json:"tools,omitempty"`
-	// Bounds are the limits of its runs, and Gist is Inputs without comments. Release 0.6.0 stored neither.
-	Bounds *Bounds `json:"limits,omitempty"`
-	Gist   string  `json:"inputs_gist,omitempty"`
+	// Limits are those of its runs, and BareInputs is Inputs without comments. Release 0.6.0 stored neither.
+	Limits     *Limits `json:"limits,omitempty"`
+	BareInputs string  `json:"inputs_gist,omitempty"`
 	// Certain are the points that its runs have earned for good, while it has no Score.
 	Certain float64 `json:"certain_score,omitempty"`
 	// Again: staff have asked for new runs, and these are not complete.
@@ -154,8 +164,8 @@ type SectionResult struct {
 	Replacement *SectionResult `json:"replacement,omitempty"`
 }
 
-// Bounds are limits that can be raised without a change for a submission that has not met them.
-type Bounds struct {
+// Limits can be raised without a new run of a submission that has not reached them.
+type Limits struct {
 	Build      time.Duration `json:"build_ns"`
 	Submission time.Duration `json:"submission_ns"`
 	Run        time.Duration `json:"run_ns"`
@@ -192,7 +202,7 @@ type SetScore struct {
 	// runs that passed.
 	Run    int `json:"run"`
 	Passed int `json:"passed"`
-	// Reason says why the set is unknown, and Party whose that is.
+	// Reason says why the set is unknown or not wholly judged, and Party whose that is.
 	Reason Reason `json:"reason,omitempty"`
 	Party  Party  `json:"party,omitempty"`
 }
@@ -250,27 +260,31 @@ type SetRun struct {
 	Score   float64        `json:"score"` // points of the expected file, or at most 1 without one
 	Max     float64        `json:"max_score"`
 	Note    string         `json:"note,omitempty"` // the first mistake
-	// Reason says why the set is unknown, as far as it shows that itself. Releases up to 0.7.0 stored none.
+	// Reason says why the set is unknown, as far as it shows that itself.
 	Reason Reason `json:"reason,omitempty"`
 	// Reached: a set with mid-flight commands came to its situation.
 	Reached bool `json:"reached,omitempty"`
 	// Midflight: the set has mid-flight commands.
 	Midflight bool `json:"midflight,omitempty"`
-	// Outlasted is the `deadline` of the console's description, if the set took longer.
-	Outlasted time.Duration `json:"outlasted_ns,omitempty"`
+	// Executed: a console has shown a changed balance. Idle: it has shown none, although it had a transfer to execute.
+	Executed bool `json:"executed,omitempty"`
+	Idle     bool `json:"idle,omitempty"`
+	// MissedDeadline is the `deadline` of the console's description, if the set took longer.
+	MissedDeadline time.Duration `json:"outlasted_ns,omitempty"`
 	// Doubt says why what a console printed cannot be judged. It may quote the program.
 	Doubt string `json:"doubt,omitempty"`
 	// Unproven: a console printed a wrong balance in a form that is not known to show balances.
 	Unproven bool `json:"unproven,omitempty"`
-	// Unanswered says how a console has hung or quit in the set. Worked: its description is known to work.
+	// Unanswered says how a console has hung or quit in the set.
 	Unanswered string `json:"unanswered,omitempty"`
-	Worked     bool   `json:"worked,omitempty"`
+	// DescriptionWorks: this set or a calibration has shown that the description fits the console.
+	DescriptionWorks bool `json:"worked,omitempty"`
 	// Output is the end of what a console has printed in a set without a verdict.
 	Output string `json:"output,omitempty"`
 	// Killed: a process was ended by a signal that may have come from outside.
 	Killed bool `json:"killed,omitempty"`
-	// Carried: the set did not pass in another attempt of a run that was disturbed. The run's files do not show it.
-	Carried bool `json:"carried,omitempty"`
+	// FromOtherAttempt: the set did not pass in another attempt of a run that was disturbed. The run's files do not show it.
+	FromOtherAttempt bool `json:"carried,omitempty"`
 	// Causes are the mistakes, the most important first.
 	Causes []report.Finding `json:"causes,omitempty"`
 	// NotJudged is what the verdict does not cover.

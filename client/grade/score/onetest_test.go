@@ -13,7 +13,7 @@ func runOfLetters(letters string) SectionRun {
 	for i, letter := range letters {
 		set := map[rune]SetRun{
 			'p': {Verdict: result.Pass, Score: 1}, 'f': {Verdict: result.Fail, Score: 0.5},
-			's': {Verdict: result.Unknown, Reason: searchLimit}, 'h': {Verdict: result.Unknown, Reason: outOfTime},
+			's': {Verdict: result.Unknown, Reason: SearchLimit}, 'h': {Verdict: result.Unknown, Reason: TimeLimit},
 		}[letter]
 		set.Set, set.Max = i+1, 1
 		run.Sets = append(run.Sets, set)
@@ -25,7 +25,7 @@ const waitsForStaff = -1
 
 func pointsOf(oneTest bool, passes string, runs ...SectionRun) (points, certain float64) {
 	r := &SectionResult{Status: Graded, Runs: runs}
-	(&Rules{Points: 12, Passes: passes, OneTest: oneTest, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}).Apply(r)
+	(&Rules{Points: 12, Passes: passes, OneTest: oneTest, Sets: []Weight{{Number: 1, Max: 1}, {Number: 2, Max: 1}, {Number: 3, Max: 1}}}).Apply(r)
 	if r.Score == nil {
 		return waitsForStaff, r.Certain
 	}

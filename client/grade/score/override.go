@@ -22,18 +22,26 @@ type Override struct {
 // AllWaiting is the name in the overrides for all submissions that have run, and wait for staff.
 const AllWaiting = "all-waiting"
 
+// IsLineForReason reports whether a name in the overrides stands for all submissions that wait for one reason.
+func IsLineForReason(name string) bool {
+	return slices.ContainsFunc(Reasons, func(m Meaning) bool { return m.Effect != Final && m.Reason.Line() == name })
+}
+
 // CertainPoints returns the total of a grade if staff accept the points that are certain. ok is false unless every
 // section without a score waits for staff, and one does. ran is true if all of these have run.
 func (g *Grade) CertainPoints() (total float64, ran, ok bool) {
 	ran = true
 	for i := range g.Sections {
-		switch r := &g.Sections[i]; {
+		r := &g.Sections[i]
+		switch {
 		case r.Score != nil:
 			total += *r.Score
 		case r.Review == nil:
 			return 0, false, false
 		default:
-			total, ran, ok = total+r.Certain, ran && r.Status == Graded, true
+			total += r.Certain
+			ran = ran && r.Status == Graded
+			ok = true
 		}
 	}
 	return Tidy(total), ran, ok
@@ -42,17 +50,7 @@ func (g *Grade) CertainPoints() (total float64, ran, ok bool) {
 // LostToLimit reports whether a grade keeps a score of an earlier release, in which the line for all has counted as
 // lost what paxbank cannot judge.
 func (g *Grade) LostToLimit() bool {
-	if g.Override == nil || !g.Override.Certain {
-		return false
-	}
-	refused := slices.ContainsFunc(g.Sections, func(r SectionResult) bool { return len(r.Runs) > 0 && r.Runs[0].refusedWholeFile() })
-	return g.Override.Line == "" || g.Override.Line == AllWaiting && refused
-}
-
-// LimitCostPoints is the review of such a grade.
-var LimitCostPoints = Review{
-	"`all-waiting` has cost it points that paxbank cannot judge",
-	"Its score stays, and is probably too low. " + decideByHand,
+	return g.Override != nil && g.Override.Certain && g.Override.Line == ""
 }
 
 // String returns the override as a note.

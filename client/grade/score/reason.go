@@ -1,265 +1,115 @@
 package score
 
-import (
-	"cmp"
-	"fmt"
-	"slices"
-	"strconv"
-	"strings"
+// Reason is a code for why a score may not be final. The code that sees the cause stores it, and grade.json has it.
+// Nothing is decided by the words of a message.
+type Reason string
 
-	"paxbank/client/judge/finding"
-	"paxbank/client/judge/result"
-)
-
-// Party is who has to answer for a set without a verdict.
+// Party is who has to answer for a reason.
 type Party string
 
 // The parties.
 const (
 	OfProgram     Party = "program"
-	OfDescription Party = "description"
+	OfDescription Party = "description" // of a console
+	OfStaff       Party = "staff"
 	OfMachine     Party = "machine"
 	OfPaxbank     Party = "paxbank"
 )
 
-var partyWords = map[Party]string{
-	OfProgram:     "This lies with the program",
-	OfDescription: "This may lie with the description of its console",
-	OfMachine:     "This may lie with the grading machine",
-	OfPaxbank:     "This is a limit of paxbank, and says nothing against the program",
+var partySentences = map[Party]string{
+	OfProgram:     "This lies with the program.",
+	OfDescription: "This may lie with the description of its console.",
+	OfStaff:       "This lies with the suite, and says nothing against the program.",
+	OfMachine:     "This may lie with the grading machine.",
+	OfPaxbank:     "This is a limit of paxbank, and says nothing against the program.",
 }
 
-// Reason says why a set is unknown. Every text about such a set is made from it. The values are stored in grade.json.
-type Reason string
+// Effect says whether a score is final although a reason applies to it.
+type Effect string
 
-// The reasons.
+// The effects. A score that waits is empty in the gradebook, until staff set it or the reason is gone.
 const (
-	localExecution  Reason = "local-execution"
-	needsNodes      Reason = "needs-nodes"
-	notTested       Reason = "not-tested"
-	searchLimit     Reason = "search-limit"
-	openEvidence    Reason = "open-evidence"
-	heldUp          Reason = "held-up"
-	unconfirmed     Reason = "unconfirmed"
-	outlasted       Reason = "deadline"
-	misfit          Reason = "description-fails"
-	unprovenForm    Reason = "unproven-pattern"
-	notStarted      Reason = "not-started"
-	missingBalances Reason = "balances-missing"
-	missingAnswers  Reason = "answers-missing"
-	noAnswer        Reason = "no-answer"
-	leaderStop      Reason = "leader-stop-not-shown"
-	openStart       Reason = "open-start"
-	outOfTime       Reason = "time-limit"
-	noTimeLeft      Reason = "no-time-left"
-	endedEarly      Reason = "ended-early"
-	atWaitLimit     Reason = "wait-limit"
+	// Final: the score stands, and the class page names the reason.
+	Final Effect = "final"
+	// LostOnNodes: a bank on nodes loses the set, and its score is final. A console waits, because from outside a
+	// description that does not fit looks like a program that hangs.
+	LostOnNodes Effect = "final on nodes; a console waits"
+	// WaitsIfLost: full points are final. If any are lost the score waits, as far as Decide says.
+	WaitsIfLost Effect = "waits if points are lost"
+	// WaitsIfEarned: 0 points are final. If any are earned the score waits, because they were not judged.
+	WaitsIfEarned Effect = "waits if points are earned"
+	// Waits: there is no score.
+	Waits Effect = "waits"
 )
 
+// Remedy is a next step for which paxbank has a command of its own.
+type Remedy int
+
+// The remedies.
 const (
-	decideByHand  = "Its report has the balances. Decide these sets from them, and set its score in `overrides`."
-	describeAgain = "Read its report. Then " + supplyDescription + ", or set a score in `overrides`."
-	gradeAgain    = "Read its report. Then grade it with --again on an idle machine, or set a score in `overrides`."
+	Describe       Remedy = iota + 1 // paxbank describe
+	GradeCopy                        // staff correct a copy, which then takes the submission's place
+	DescribeOrCopy                   // Describe, or EditManifest
+	EditManifest                     // in a copy, if the submission is an archive
 )
 
-type meaning struct {
-	party  Party
-	review *Review
+// Meaning is a row of the table of reasons.
+type Meaning struct {
+	Reason Reason
+	Party  Party
+	Effect Effect
+	// OwnLine: the override `all-waiting` does not decide it. That takes a line for the submission or for this reason.
+	OwnLine bool
+	Remedy  Remedy
+	// Cause completes "There is no score, because". It quotes nothing, so students may see it of a hidden section.
+	Cause string
+	// Next is what staff can do.
+	Next string
 }
 
-// ofLaterRelease is the meaning of a stored reason that is not known here.
-var ofLaterRelease = meaning{OfPaxbank, &Review{"a later release of paxbank could not judge it", decideByHand}}
-
-var reasons = map[Reason]meaning{
-	"":              {review: &Review{}}, // of a set with a verdict
-	localExecution:  {OfPaxbank, &Review{"paxbank cannot judge local execution", decideByHand}},
-	needsNodes:      {OfPaxbank, &NoMidflight},
-	notTested:       {OfPaxbank, &Review{"paxbank has not tested it", describeAgain}},
-	noTimeLeft:      {OfPaxbank, &NoTimeLeft},
-	searchLimit:     {OfPaxbank, &Review{"paxbank's search reached its limit", decideByHand}},
-	openEvidence:    {OfPaxbank, &OpenEvidence},
-	heldUp:          {OfMachine, &Review{"other programs held it up", gradeAgain}},
-	unconfirmed:     {OfMachine, &Review{"it was killed, and a repeat had no verdict", gradeAgain}},
-	outlasted:       {OfDescription, &SlowSet},
-	misfit:          {OfDescription, &Misfit},
-	unprovenForm:    {OfDescription, &UnprovenForm},
-	notStarted:      {OfDescription, &Review{"it stopped, or did not start", "If it refuses the test set, mend that file. " + describeAgain}},
-	missingBalances: {OfDescription, &Review{"not all of its balances were found", describeAgain}},
-	missingAnswers:  {OfDescription, &Review{"not all of its answers were found", describeAgain}},
-	noAnswer:        {OfProgram, &Review{"its nodes did not answer, or not in time", gradeAgain}},
-	leaderStop:      {OfProgram, &Review{"it does not show that `LF` stopped its leader", decideByHand}},
-	openStart:       {OfProgram, &Review{"an earlier set left its balances open", decideByHand}},
-	outOfTime:       {OfProgram, &SlowRun},
-	endedEarly:      {OfProgram, &EndedEarly},
-	atWaitLimit:     {OfProgram, &HungOrSlow},
+// Meaning returns the row of a reason. The empty reason is that of a score without any.
+func (r Reason) Meaning() Meaning {
+	if r == "" {
+		return Meaning{Effect: Final}
+	}
+	for i := range Reasons {
+		if Reasons[i].Reason == r {
+			return Reasons[i]
+		}
+	}
+	return Meaning{
+		Reason: r, Party: OfPaxbank, Effect: Waits, OwnLine: true,
+		Cause: "a later release of paxbank could not judge it", Next: decideByHand,
+	}
 }
 
 // Party returns whose the reason is.
-func (r Reason) Party() Party { return cmp.Or(reasons[r], ofLaterRelease).party }
+func (r Reason) Party() Party { return r.Meaning().Party }
 
-// Review returns the reason in fixed words, with the advice for staff.
-func (r Reason) Review() *Review { return cmp.Or(reasons[r], ofLaterRelease).review }
+// Cause returns the reason in words.
+func (r Reason) Cause() string { return r.Meaning().Cause }
 
 // Whose says in a sentence whose the reason is.
-func (r Reason) Whose() string { return partyWords[r.Party()] + "." }
+func (r Reason) Whose() string { return partySentences[r.Party()] }
 
-// openCheck is a kind of check without a verdict. An empty text stands for any.
-type openCheck struct{ name, text string }
-
-// reasonsOfChecks has the reason that a check gives, by what it has got or wanted, or else by its name.
-var reasonsOfChecks = map[openCheck]Reason{
-	{result.CheckRules, ""}:                          localExecution,
-	{result.CheckWitness, finding.Unsettled}:         searchLimit,
-	{result.CheckWitness, "no known start"}:          openStart,
-	{result.CheckWitness, "nothing to compare"}:      missingBalances,
-	{result.CheckWitness, "an LF that is shown"}:     leaderStop,
-	{result.CheckWitness, "the leader stays behind"}: leaderStop,
-	{result.CheckWitness, ""}:                        openEvidence,
-	{"committed", ""}:                                openEvidence,
-	{"set", ""}:                                      openEvidence,
-	{"serialisable", ""}:                             searchLimit,
-	{"levels", ""}:                                   searchLimit,
-	{"balance", ""}:                                  missingBalances,
-	{"outcome", ""}:                                  missingAnswers,
-	{"views", ""}:                                    missingAnswers,
+// NeedsDescription reports whether the next step is to describe the submission's console.
+func (r Reason) NeedsDescription() bool {
+	remedy := r.Meaning().Remedy
+	return remedy == Describe || remedy == DescribeOrCopy
 }
 
-// reasonOfChecks returns what the checks of a set say. It is a limit of paxbank only if nothing else is open.
-func reasonOfChecks(checks []result.Check) Reason {
-	var limit Reason
-	for _, c := range checks {
-		restsOnLimit := limit != "" && c.Source == result.SourceExpected // rows come last
-		if c.Verdict != result.Unknown || restsOnLimit {
-			continue
-		}
-		by := func(text string) Reason { return reasonsOfChecks[openCheck{c.Check, text}] }
-		reason := cmp.Or(by(c.Actual), by(c.Expected), by(""), misfit)
-		if reason.Party() != OfPaxbank {
-			return reason
-		}
-		limit = cmp.Or(limit, reason)
-	}
-	return cmp.Or(limit, misfit)
+// Line returns the name in the overrides for all submissions that wait for this reason.
+func (r Reason) Line() string { return "all-" + string(r) }
+
+// Review is a reason together with its words, as grade.json and the class page have it.
+type Review struct {
+	Reason Reason `json:"reason,omitempty"`
+	Cause  string `json:"cause"`
+	Next   string `json:"next"`
 }
 
-// reasonOnNodes returns the reason of an unknown set that ran on nodes, which have no description.
-func (set *SetRun) reasonOnNodes() Reason {
-	if reason := reasonOfChecks(set.Checks); reason.Party() == OfPaxbank {
-		return reason
-	}
-	return noAnswer
-}
-
-// reasonOnConsole returns the reason of an unknown set of a console. It reads only what all releases have stored.
-func (set *SetRun) reasonOnConsole() Reason {
-	ofChecks := reasonOfChecks(set.Checks)
-	switch {
-	case set.Midflight:
-		return needsNodes
-	case set.Unproven:
-		return unprovenForm
-	case strings.Contains(set.Doubt, "other programs had held up"):
-		return heldUp
-	case set.Outlasted > 0 && ofChecks.Party() != OfPaxbank, strings.HasSuffix(set.Doubt, "raise `deadline`"):
-		return outlasted
-	case set.Doubt != "":
-		return misfit
-	}
-	return ofChecks
-}
-
-// whyUnknown returns the reason of a set of a run. before is that of the set before it, or "".
-func (r *SectionResult) whyUnknown(run *SectionRun, number int, before Reason) Reason {
-	set := run.Set(number)
-	switch {
-	case set == nil:
-		return whyNotRun(run, before)
-	case set.Reason == outOfTime && run.OutOfTime:
-		return whyNotRun(run, before)
-	case r.Console == "": // releases up to 0.7.0 stored none, and their scores stay
-		return set.Reason
-	}
-	reason := cmp.Or(set.Reason, set.reasonOnConsole())
-	switch {
-	case reason == openStart:
-		return cmp.Or(before, reason)
-	case reason == misfit && run.OutOfTime && set == &run.Sets[len(run.Sets)-1]:
-		return outOfTime
-	}
-	return reason
-}
-
-func whyNotRun(run *SectionRun, before Reason) Reason {
-	switch {
-	case run.OutOfTime && run.Untested: // releases up to 0.8.0 never stored both, and their scores stay
-		return noTimeLeft
-	case run.OutOfTime:
-		return outOfTime
-	case run.Untested, run.refusedWholeFile():
-		return notTested
-	case hasWorked(run) && hasEnded(run):
-		return endedEarly
-	case before == atWaitLimit, before.Party() == OfDescription:
-		return before
-	}
-	return notStarted
-}
-
-// refusedWholeFile reports whether a release up to 0.8.0 has not started a program that runs its whole file.
-func (r *SectionRun) refusedWholeFile() bool {
-	return strings.HasPrefix(r.Note, "`next: None` starts the program for each set")
-}
-
-// holdUnknown gives each unknown set its reason, and withdraws the score unless all are certainly the program's. A
-// console's never are: from outside, a description that does not fit looks like a program that hangs.
-func (r *SectionResult) holdUnknown(earned float64) {
-	var before Reason
-	var waitsFor []Reason
-	numbers := map[Reason][]string{}
-	for i := range r.Sets {
-		set := &r.Sets[i]
-		if set.Verdict == result.Unknown {
-			set.Reason = r.whyUnknown(&r.Runs[set.Run], set.Set, before)
-		}
-		set.Party, before = set.Reason.Party(), set.Reason
-		if !r.waitsFor(set.Party) {
-			continue
-		}
-		if numbers[set.Reason] == nil {
-			waitsFor = append(waitsFor, set.Reason)
-		}
-		numbers[set.Reason] = append(numbers[set.Reason], strconv.Itoa(set.Set))
-	}
-	if waitsFor == nil {
-		return
-	}
-	for _, reason := range waitsFor {
-		r.Note += fmt.Sprintf("%s in set %s; ", reason.Review().Cause, strings.Join(numbers[reason], ", "))
-	}
-	r.Note += fmt.Sprintf("%s of %s points are certain", Text(Points(earned)), Format(r.Max))
-	r.Score, r.Review = nil, waitsFor[0].Review()
-	if numbers[atWaitLimit] != nil { // it has ended the run, so staff must decide that first
-		r.Review = atWaitLimit.Review()
-	}
-}
-
-func (r *SectionResult) waitsFor(p Party) bool {
-	if r.Console != "" {
-		return p != ""
-	}
-	return p == OfPaxbank || p == OfMachine
-}
-
-// MeetsLimit reports whether a limit of paxbank keeps some of a grade's points from being certain.
-func (g *Grade) MeetsLimit() bool {
-	return slices.ContainsFunc(g.Sections, func(r SectionResult) bool {
-		untested := r.Review != nil && slices.Contains([]Review{NoTimeLeft, NoSchedules, unmeasured, undelayed, OddTestSet}, *r.Review)
-		return untested || slices.ContainsFunc(r.Sets, func(set SetScore) bool { return set.Party == OfPaxbank })
-	})
-}
-
-// Unconfirm withdraws the pass of a set that was killed, since a repeat has come to no verdict.
-func (set *SetRun) Unconfirm() {
-	set.Verdict, set.Score, set.Carried = result.Unknown, 0, true
-	set.Reason, set.Note = unconfirmed, unconfirmed.Review().Cause
+// Review returns the reason with its words.
+func (r Reason) Review() Review {
+	meaning := r.Meaning()
+	return Review{r, meaning.Cause, meaning.Next}
 }

@@ -1,27 +1,83 @@
 package score
 
 import (
+	"flag"
+	"fmt"
 	"math/rand/v2"
-	"path/filepath"
-	"strconv"
+	"os"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"paxbank/client/judge/result"
+	"paxbank/client/record"
 	"paxbank/internal/testenv"
 )
 
-func openIn(name, actual string) []result.Check {
-	row := result.Check{Source: result.SourceExpected, Check: "balance", Verdict: result.Unknown}
-	return []result.Check{{Check: name, Actual: actual, Verdict: result.Unknown}, row}
+var update = flag.Bool("update", false, "rewrite the page of reasons")
+
+const pageIntroduction = `# Why a score waits
+
+A submission that waits has no score until you [set one](grading.md#setting-a-score), or remove the cause. ` +
+	"`grade.json` has the code as `reason`. The class page says what to do. This page is generated from the source." + `
+
+` + "`all-waiting` does not decide the reasons with a `*`." + `
+
+| reason | whose | the score | because |
+|---|---|---|---|
+`
+
+func TestPageOfReasons(t *testing.T) {
+	const path = "../../../docs/reference/reasons.md"
+	want := pageIntroduction
+	for _, m := range Reasons {
+		mark := map[bool]string{true: "*"}[m.OwnLine]
+		want += fmt.Sprintf("| `%s`%s | %s | %s | %s |\n", m.Reason, mark, m.Party, m.Effect, m.Cause)
+	}
+	if *update {
+		if err := os.WriteFile(path, []byte(want), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if testenv.ReadFile(t, path) != want {
+		t.Errorf("%s is out of date, run go test ./client/grade/score -run TestPageOfReasons -update", path)
+	}
+}
+
+func TestEveryCodeHasOneRow(t *testing.T) {
+	codes := regexp.MustCompile(`(?m)^\t\w+ .*= `).FindAllString(testenv.ReadFile(t, "codes.go"), -1)
+	seen := map[string]bool{}
+	for _, m := range Reasons {
+		if seen[string(m.Reason)] || seen[m.Cause] || m.Next == "" || m.Reason.Whose() == "" {
+			t.Errorf("the row is incomplete, or not the first of its kind: %+v", m)
+		}
+		seen[string(m.Reason)], seen[m.Cause] = true, true
+
+		for _, line := range regexp.MustCompile("`(all-[a-z-]+):").FindAllStringSubmatch(m.Next, -1) {
+			if line[1] != m.Reason.Line() && (line[1] != AllWaiting || m.OwnLine) {
+				t.Errorf("%s advises the line %s, which does not decide it", m.Reason, line[1])
+			}
+		}
+	}
+	if len(codes) != len(Reasons) {
+		t.Errorf("%d codes, and %d rows", len(codes), len(Reasons))
+	}
+}
+
+// unknownSet returns a set whose first check is unknown for a reason, and whose expected row rests on that check.
+func unknownSet(console *record.Console, reason result.Reason) SetRun {
+	row := result.Check{Source: result.SourceExpected, Verdict: result.Unknown, Reason: result.BalancesMissing}
+	checks := []result.Check{{Verdict: result.Unknown, Reason: reason}, row}
+	return *SetRunOf(&record.Set{Console: console}, &result.SetVerdict{Verdict: result.Unknown, Checks: checks})
 }
 
 func gradeOf(console string, sets ...SetRun) *Grade {
 	rules := Rules{Points: 10, Passes: PassesAll}
 	for i := range sets {
 		sets[i].Set, sets[i].Max = i+1, 1
-		rules.Sets = append(rules.Sets, Weight{i + 1, 1})
+		rules.Sets = append(rules.Sets, Weight{Number: i + 1, Max: 1})
 	}
 	r := SectionResult{Status: Graded, Console: console, Runs: []SectionRun{{Sets: sets}}}
 	rules.Apply(&r)
@@ -31,19 +87,21 @@ func gradeOf(console string, sets ...SetRun) *Grade {
 // In any company, an unknown set has its own reason, the note names that, and no limit of paxbank goes unnoticed.
 func TestEveryUnknownSetHasItsReason(t *testing.T) {
 	kinds := []struct {
-		set   SetRun
-		party Party
+		set    SetRun
+		reason Reason
 	}{
 		{SetRun{Verdict: result.Pass, Score: 1}, ""},
 		{SetRun{Verdict: result.Fail}, ""},
-		{SetRun{Verdict: result.Unknown, Checks: openIn("rules", "")}, OfPaxbank},
-		{SetRun{Verdict: result.Unknown, Checks: openIn("rules", ""), Outlasted: time.Second}, OfPaxbank},
-		{SetRun{Verdict: result.Unknown, Checks: openIn("witness", "not settled")}, OfPaxbank},
-		{SetRun{Verdict: result.Unknown, Midflight: true}, OfPaxbank},
-		{SetRun{Verdict: result.Unknown, Checks: openIn("rules", ""), Doubt: "it fails its calibration"}, OfDescription},
-		{SetRun{Verdict: result.Unknown, Checks: openIn("balance", "none")}, OfDescription},
-		{SetRun{Verdict: result.Unknown, Doubt: "other programs had held up the bank"}, OfMachine},
-		{SetRun{Verdict: result.Unknown, Checks: openIn("witness", "an LF that is shown")}, OfProgram},
+		{unknownSet(&record.Console{}, result.LocalExecution), LocalExecution},
+		{unknownSet(&record.Console{Outlasted: time.Second}, result.LocalExecution), LocalExecution},
+		{unknownSet(&record.Console{Outlasted: time.Second}, result.BalancesMissing), MissedDeadline},
+		{unknownSet(&record.Console{}, result.SearchLimit), SearchLimit},
+		{unknownSet(&record.Console{Doubt: "raise `deadline`"}, result.LocalExecution), Misfit},
+		{unknownSet(&record.Console{Doubt: "early", DoubtKind: record.TooEarly}, ""), MissedDeadline},
+		{unknownSet(&record.Console{Doubt: "busy", DoubtKind: record.HeldUp}, ""), HeldUp},
+		{unknownSet(&record.Console{Doubt: "untyped", Untested: true}, ""), NotTested},
+		{unknownSet(&record.Console{}, result.BalancesMissing), BalancesMissing},
+		{unknownSet(&record.Console{}, result.LeaderStopNotShown), LeaderStopNotShown},
 	}
 	random := rand.New(rand.NewPCG(1, 1))
 	for range 200 {
@@ -55,68 +113,52 @@ func TestEveryUnknownSetHasItsReason(t *testing.T) {
 		g := gradeOf("start: x", sets...)
 		r, limited, unknown := g.Sections[0], false, false
 		for i, set := range r.Sets {
-			want := kinds[drawn[i]].party
-			limited, unknown = limited || want == OfPaxbank, unknown || want != ""
-			if set.Party != want || !strings.Contains(r.Note, set.Reason.Review().Cause) {
+			want := kinds[drawn[i]].reason
+			limited = limited || slices.Contains([]Reason{LocalExecution, SearchLimit, NotTested}, want)
+			unknown = unknown || want != ""
+			if set.Reason != want || !strings.Contains(r.Note, want.Cause()) {
 				t.Fatalf("kinds %v: set %d is %+v, with the note %q", drawn, set.Set, set, r.Note)
 			}
 		}
-		if g.MeetsLimit() != limited || (r.Score == nil) != unknown {
-			t.Fatalf("kinds %v: meets a limit: %t, score %q", drawn, g.MeetsLimit(), Text(r.Score))
+		if g.NeedsOwnLine() != limited || (r.Score == nil) != unknown {
+			t.Fatalf("kinds %v: needs its own line: %t, score %q", drawn, g.NeedsOwnLine(), Text(r.Score))
 		}
 	}
 }
 
 func TestNodesLoseOnlyTheirOwnUnknownSets(t *testing.T) {
-	for name, waits := range map[string]bool{"serialisable": true, "rules": true, "outcome": false, "reachable": false} {
-		set := SetRun{Verdict: result.Unknown, Checks: openIn(name, "")}
-		if gradeOf("", set).Sections[0].Score == nil {
-			t.Errorf("%s: a result of an earlier release has lost its score", name)
-		}
-		set.Reason = set.reasonOnNodes()
-		if r := gradeOf("", set).Sections[0]; (r.Score == nil) != waits {
-			t.Errorf("%s: score %q, note %q", name, Text(r.Score), r.Note)
+	for reason, waits := range map[result.Reason]bool{
+		result.SearchLimit: true, result.LocalExecution: true, result.AnswersMissing: false, "": false,
+	} {
+		if r := gradeOf("", unknownSet(nil, reason)).Sections[0]; (r.Score == nil) != waits {
+			t.Errorf("%q: score %q, note %q", reason, Text(r.Score), r.Note)
 		}
 	}
-}
 
-// Stored checks have only their words, so a judge with other words needs further rows.
-func TestTheJudgeStillUsesTheWordsOfTheReasons(t *testing.T) {
-	var source strings.Builder
-	for _, pattern := range []string{"../../judge/*.go", "../../judge/*/*.go", "../../input/testset/*.go", "../../harness/*.go"} {
-		files, _ := filepath.Glob(pattern)
-		for _, file := range files {
-			source.WriteString(testenv.ReadFile(t, file))
-		}
+	unmeasured := result.Check{Source: result.SourceExpected, Verdict: result.Unknown, Reason: result.SpeedNotMeasured}
+	set := SetRunOf(&record.Set{}, &result.SetVerdict{Verdict: result.Unknown, Checks: []result.Check{unmeasured}})
+	if r := gradeOf("", *set).Sections[0]; r.Reason() != SpeedRows {
+		t.Errorf("a row without a figure: score %q, note %q", Text(r.Score), r.Note)
 	}
-	words := []string{"other programs had held up", "raise `deadline`\""}
-	for c := range reasonsOfChecks {
-		words = append(words, strconv.Quote(c.name), strconv.Quote(c.text))
-	}
-	for _, word := range words {
-		if !strings.Contains(source.String(), word) {
-			t.Errorf("nothing says %s any more", word)
-		}
+	if gradeOf("", SetRun{Verdict: result.Unknown}).Sections[0].Score == nil {
+		t.Error("a result of release 0.7.0, which has no reason, has lost its score")
 	}
 }
 
 func TestSetsThatPaxbankLeftOutAreItsLimit(t *testing.T) {
-	const released = "`next: None` starts the program for each set, so balances cannot be kept from set to set"
 	for name, c := range map[string]struct {
-		run          SectionRun
-		limit, stays bool
+		run  SectionRun
+		want Reason
 	}{
-		"it did not start":      {SectionRun{NodesFailed: true}, false, false},
-		"it was not started":    {SectionRun{NodesFailed: true, Untested: true}, true, false},
-		"by an earlier release": {SectionRun{NodesFailed: true, Note: released}, true, true},
-		"no time was left":      {SectionRun{OutOfTime: true, Untested: true}, true, false},
-		"as 0.8.0 stored that":  {SectionRun{OutOfTime: true}, false, false},
+		"it did not start":     {SectionRun{NodesFailed: true}, NotStarted},
+		"it was not started":   {SectionRun{NodesFailed: true, Untested: true}, NotTested},
+		"no time was left":     {SectionRun{OutOfTime: true, Untested: true}, NoTimeLeft},
+		"as 0.8.0 stored that": {SectionRun{OutOfTime: true}, TimeLimit},
 	} {
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{c.run}}
-		(&Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{1, 1}}}).Apply(&r)
-		g := Grade{Sections: []SectionResult{r}, Override: &Override{Certain: true, Line: AllWaiting}}
-		if r.Score != nil || g.MeetsLimit() != c.limit || g.LostToLimit() != c.stays {
-			t.Errorf("%s: meets a limit: %t, keeps its score: %t, %+v", name, g.MeetsLimit(), g.LostToLimit(), r)
+		(&Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{Number: 1, Max: 1}}}).Apply(&r)
+		if r.Score != nil || r.Reason() != c.want {
+			t.Errorf("%s: %+v", name, r)
 		}
 	}
 }

@@ -8,9 +8,9 @@ func TestAnInterruptedAttemptHidesOnlyAnObstacleThatWasMended(t *testing.T) {
 		old   SectionResult
 		shown bool
 	}{
-		{"a description was added", SectionResult{Status: Open, Review: &NoCommands}, true},
-		{"nothing has changed", SectionResult{Key: "new", Status: Open, Review: &MissingTool}, false},
-		{"a group of builds may have a score", SectionResult{Status: Open, Review: &CompileError, Failure: &Failure{}}, false},
+		{"a description was added", SectionResult{Status: Open, Review: new(NoCommands.Review())}, true},
+		{"nothing has changed", SectionResult{Key: "new", Status: Open, Review: new(MissingTool.Review())}, false},
+		{"a group of builds may have a score", SectionResult{Status: Open, Review: new(CompileError.Review()), Failure: &Failure{}}, false},
 		{"it has points", SectionResult{Status: Graded, Score: new(5.0)}, false},
 	} {
 		grade := &Grade{Sections: []SectionResult{c.old}}

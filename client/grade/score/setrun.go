@@ -1,7 +1,6 @@
 package score
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,67 +10,66 @@ import (
 	"paxbank/client/support/textfmt"
 )
 
-// SetRunOf returns the result of a set for the grade. Text from nodes is escaped, and on
-// one line.
+// SetRunOf returns the result of a set for the grade. Text from nodes is escaped, and on one line.
 func SetRunOf(set *record.Set, v *result.SetVerdict) *SetRun {
-	r := &SetRun{Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(set, v), NotJudged: v.NotJudged, Reached: set.Reached()}
-	r.Midflight = set.Set.Midflight()
-	for _, how := range set.Crashed {
-		r.Killed = r.Killed || NamesKill(how)
+	r := &SetRun{
+		Set: v.Set, Verdict: v.Verdict, Score: v.Score, Max: v.MaxScore, Checks: checks(set, v), NotJudged: v.NotJudged,
+		Reached: set.Reached(), Midflight: set.Set.Midflight(), Executed: v.Executed, Idle: v.Idle,
 	}
-	for _, p := range set.Problems { // such as a node that did not come back
-		r.Killed = r.Killed || NamesKill(p.Text)
+	if set.Console != nil {
+		r.addConsole(set.Console)
 	}
-	if c := set.Console; c != nil {
-		r.Killed = NamesKill(c.Exit) || NamesKill(c.Doubt)
-		r.Outlasted, r.Unproven = c.Outlasted, len(c.Unproven) > 0
-		r.Doubt, r.Unanswered, r.Worked = textfmt.OneLine(c.Doubt), textfmt.OneLine(c.Unanswered), c.Worked
-		if r.Unanswered != "" {
-			r.Unanswered = textfmt.Remarks(r.Unanswered, textfmt.OneLine(c.Exception), textfmt.OneLine(c.Replies))
-		}
-		if v.Verdict == result.Unknown {
-			r.Output, r.Reason = c.End, r.reasonOnConsole()
-		}
-		if v.Verdict == result.Unknown && c.AtLimit {
-			r.Reason = atWaitLimit
-		}
-		if c.Untested {
-			r.Reason = notTested
-		}
+
+	leftOut := set.Console != nil && set.Console.Untested
+	if set.Skipped || leftOut {
+		r.Reason = NotTested
 	} else if v.Verdict == result.Unknown {
-		r.Reason = r.reasonOnNodes()
-		if set.CutShort() {
-			r.Reason = outOfTime
-		}
+		r.Reason = whyUnknown(set, v.Checks)
 	}
-	if set.Skipped {
-		r.Reason = notTested
+
+	r.addEarlier(set.Earlier)
+	r.addCauses(report.Findings(v))
+	return r
+}
+
+func (r *SetRun) addConsole(c *record.Console) {
+	r.MissedDeadline, r.Unproven, r.DescriptionWorks = c.Outlasted, len(c.Unproven) > 0, c.Worked
+	r.Doubt = textfmt.OneLine(c.Doubt)
+	if c.Unanswered != "" {
+		r.Unanswered = textfmt.Remarks(textfmt.OneLine(c.Unanswered), textfmt.OneLine(c.Exception), textfmt.OneLine(c.Replies))
 	}
-	for _, t := range set.Earlier {
-		t.Set, t.Found = nil, slices.Clone(t.Found)
-		for i := range t.Found {
-			f := &t.Found[i]
+	if r.Verdict == result.Unknown {
+		r.Output = c.End
+	}
+}
+
+func (r *SetRun) addEarlier(tries []record.Try) {
+	for _, try := range tries {
+		try.Set, try.Found = nil, slices.Clone(try.Found)
+		for i := range try.Found {
+			f := &try.Found[i]
 			f.Title, f.Command, f.Evidence = textfmt.OneLine(f.Title), textfmt.OneLine(f.Command), textfmt.OneLine(f.Evidence)
 		}
-		r.Earlier = append(r.Earlier, t)
+		r.Earlier = append(r.Earlier, try)
 	}
-	for i, f := range report.Findings(v) {
-		f.Title, f.Command, f.Evidence, f.Rule = textfmt.OneLine(f.Title), textfmt.OneLine(f.Command), textfmt.OneLine(f.Evidence), textfmt.OneLine(f.Rule)
-		if i == 0 {
-			r.Note = explain(&f)
-		}
-		if i < maxCauses {
-			r.Causes = append(r.Causes, f)
-		}
+}
+
+func (r *SetRun) addCauses(findings []report.Finding) {
+	for _, f := range findings[:min(len(findings), maxCauses)] {
+		f.Title, f.Command = textfmt.OneLine(f.Title), textfmt.OneLine(f.Command)
+		f.Evidence, f.Rule = textfmt.OneLine(f.Evidence), textfmt.OneLine(f.Rule)
+		r.Causes = append(r.Causes, f)
 	}
-	return r
+	if len(r.Causes) > 0 {
+		r.Note = explain(&r.Causes[0])
+	}
 }
 
 // CountUnanswered fails the sets in which a console has hung or quit, if its description has worked in the run.
 func (r *SectionRun) CountUnanswered() {
 	for i := range r.Sets {
 		set := &r.Sets[i]
-		if set.Unanswered == "" || set.Verdict != result.Unknown || !hasWorked(r) {
+		if set.Unanswered == "" || set.Verdict != result.Unknown || !r.descriptionWorks() {
 			continue
 		}
 		cause := report.Finding{Name: "no-answer", Title: "the program did not answer", Evidence: set.Unanswered}
@@ -80,11 +78,25 @@ func (r *SectionRun) CountUnanswered() {
 	}
 }
 
-// kill matches the signals that people and systems send to end a process, also as a shell reports them.
-var kill = regexp.MustCompile(`signal: (hangup|interrupt|killed|terminated)|exit status (129|130|137|143)\b`)
+// descriptionWorks reports whether a run has shown that the description fits its program.
+func (r *SectionRun) descriptionWorks() bool {
+	return slices.ContainsFunc(r.Sets, func(set SetRun) bool { return set.Verdict == result.Pass || set.DescriptionWorks })
+}
 
-// NamesKill reports whether a text says that a process was ended by a signal that no crash or limit causes.
-func NamesKill(text string) bool { return kill.MatchString(text) }
+// programEnded reports whether a program has ended or hung in the last set that was run.
+func (r *SectionRun) programEnded() bool {
+	last := r.Sets[len(r.Sets)-1]
+	return last.processEnded() || last.Unanswered != ""
+}
+
+func (r SetRun) processEnded() bool {
+	return slices.ContainsFunc(r.Checks, func(c result.Check) bool { return c.Check == result.CheckProcess && c.Verdict == result.Fail })
+}
+
+// MayHaveLackedMemory reports whether a process of a run has ended, at its start or later.
+func MayHaveLackedMemory(run SectionRun) bool {
+	return run.NodesFailed || slices.ContainsFunc(run.Sets, SetRun.processEnded)
+}
 
 // The grade has at most maxCauses mistakes of a set, maxChecks checks for each verdict, and
 // about maxCheckBytes of text. The run directory has all checks.

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"paxbank/client/judge/result"
+	"paxbank/client/record"
 )
 
 func withSections(points ...*float64) *Grade {
@@ -74,55 +75,58 @@ func TestAScoreOfStaffBelongsToTheFilesThatTheySaw(t *testing.T) {
 
 func TestConsoleThatEndsNeedsADescriptionOnlyIfItNeverWorked(t *testing.T) {
 	ended := SetRun{Set: 2, Verdict: result.Fail, Max: 1, Checks: []result.Check{{Check: "process", Verdict: result.Fail}}}
-	for first, want := range map[result.Verdict]*Review{result.Pass: &EndedEarly, result.Fail: notStarted.Review()} {
+	for first, want := range map[result.Verdict]Reason{result.Pass: EndedEarly, result.Fail: NotStarted} {
 		run := SectionRun{Sets: []SetRun{{Set: 1, Verdict: first, Max: 1}, ended}, NodesFailed: true}
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{run}}
-		rules := Rules{Points: 3, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}
+		rules := Rules{Points: 3, Passes: PassesAll, Sets: []Weight{{Number: 1, Max: 1}, {Number: 2, Max: 1}, {Number: 3, Max: 1}}}
 		rules.Apply(&r)
-		if r.Review != want || r.Score != nil || r.Review.NeedsDescription() == (first == result.Pass) {
-			t.Errorf("first set %v: want %q, got %q", first, want.Cause, r.Note)
+		if r.Reason() != want || r.Score != nil || r.Reason().NeedsDescription() == (first == result.Pass) {
+			t.Errorf("first set %v: want %q, got %q", first, want, r.Note)
 		}
 	}
 }
 
 func TestConsoleThatWasReadNeedsNoDescription(t *testing.T) {
-	witness := result.Check{Check: "witness", Verdict: result.Unknown}
+	witness := result.Check{Reason: result.OpenEvidence, Verdict: result.Unknown}
 	read := result.Check{Check: "balance", Verdict: result.Pass}
-	unread := result.Check{Check: "balance", Verdict: result.Unknown}
+	unread := result.Check{Reason: result.BalancesMissing, Verdict: result.Unknown}
 	for _, c := range []struct {
 		first  result.Verdict
 		second []result.Check
-		want   *Review
+		want   Reason
 	}{
-		{result.Pass, []result.Check{witness, read}, &OpenEvidence},
-		{result.Pass, []result.Check{witness, unread}, missingBalances.Review()},
-		{result.Pass, nil, &Misfit},
-		{result.Fail, []result.Check{witness, read}, &OpenEvidence},
+		{result.Pass, []result.Check{witness, read}, OpenEvidence},
+		{result.Pass, []result.Check{witness, unread}, BalancesMissing},
+		{result.Pass, nil, Misfit},
+		{result.Fail, []result.Check{witness, read}, OpenEvidence},
 	} {
-		sets := []SetRun{{Set: 1, Verdict: c.first, Max: 1}, {Set: 2, Verdict: result.Unknown, Max: 1, Checks: c.second}}
+		sets := []SetRun{{Set: 1, Verdict: c.first, Max: 1}, {Set: 2, Verdict: result.Unknown, Max: 1, Reason: reasonOfChecks(c.second)}}
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{{Sets: sets}}}
-		rules := Rules{Points: 2, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}}}
+		rules := Rules{Points: 2, Passes: PassesAll, Sets: []Weight{{Number: 1, Max: 1}, {Number: 2, Max: 1}}}
 		rules.Apply(&r)
-		if r.Review != c.want || r.Score != nil || r.Review.NeedsDescription() != (c.want != &OpenEvidence) {
-			t.Errorf("%v, then %v: want %q, got %q", c.first, c.second, c.want.Cause, r.Note)
+		if r.Reason() != c.want || r.Score != nil || r.Reason().NeedsDescription() != (c.want != OpenEvidence) {
+			t.Errorf("%v, then %v: want %q, got %q", c.first, c.second, c.want, r.Note)
 		}
 	}
 }
 
 func TestWhyAConsoleHasNoScore(t *testing.T) {
 	passed := SetRun{Set: 1, Verdict: result.Pass, Score: 1, Max: 1}
-	for want, run := range map[*Review]SectionRun{
-		&SlowSet:            {Sets: []SetRun{passed, {Set: 2, Verdict: result.Unknown, Outlasted: time.Second}}, NodesFailed: true},
-		&UnprovenForm:       {Sets: []SetRun{passed, {Set: 2, Verdict: result.Unknown, Unproven: true}}},
-		&NoMidflight:        {Sets: []SetRun{passed, {Set: 2, Verdict: result.Unknown, Midflight: true}}},
-		&SlowRun:            {Sets: []SetRun{passed}, OutOfTime: true},
-		notStarted.Review(): {Sets: []SetRun{passed}, NodesFailed: true},
+	unknown := func(c record.Console, midflight bool) SetRun {
+		return SetRun{Set: 2, Verdict: result.Unknown, Reason: WhyUnknownOnConsole(&c, midflight, nil)}
+	}
+	for want, run := range map[Reason]SectionRun{
+		MissedDeadline:  {Sets: []SetRun{passed, unknown(record.Console{Outlasted: time.Second}, false)}, NodesFailed: true},
+		UnprovenPattern: {Sets: []SetRun{passed, unknown(record.Console{Unproven: []record.Printed{{}}}, false)}},
+		NeedsNodes:      {Sets: []SetRun{passed, unknown(record.Console{}, true)}},
+		TimeLimit:       {Sets: []SetRun{passed}, OutOfTime: true},
+		NotStarted:      {Sets: []SetRun{passed}, NodesFailed: true},
 	} {
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{run}}
-		rules := Rules{Points: 3, Passes: PassesAll, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}
+		rules := Rules{Points: 3, Passes: PassesAll, Sets: []Weight{{Number: 1, Max: 1}, {Number: 2, Max: 1}, {Number: 3, Max: 1}}}
 		rules.Apply(&r)
-		if r.Review != want || r.Score != nil || r.Sets[2].Verdict != result.Unknown {
-			t.Errorf("want %q and no failed set, got %q and %+v", want.Cause, r.Note, r.Sets)
+		if r.Reason() != want || r.Score != nil || r.Sets[2].Verdict != result.Unknown {
+			t.Errorf("want %q and no failed set, got %q and %+v", want, r.Note, r.Sets)
 		}
 	}
 }
@@ -130,7 +134,7 @@ func TestWhyAConsoleHasNoScore(t *testing.T) {
 func TestConsoleThatDoesNotAnswer(t *testing.T) {
 	passed := SetRun{Set: 1, Verdict: result.Pass, Score: 1, Max: 1}
 	unread := SetRun{Set: 1, Verdict: result.Unknown, Max: 1}
-	wrong := SetRun{Set: 1, Verdict: result.Fail, Max: 1, Worked: true}
+	wrong := SetRun{Set: 1, Verdict: result.Fail, Max: 1, DescriptionWorks: true}
 	hung := SetRun{Set: 2, Verdict: result.Unknown, Max: 1, Unanswered: "waited 20s for the prompt"}
 	third := SetRun{Set: 3, Verdict: result.Pass, Score: 1, Max: 1}
 	for name, c := range map[string]struct {
@@ -147,7 +151,7 @@ func TestConsoleThatDoesNotAnswer(t *testing.T) {
 		run := SectionRun{Sets: c.sets, NodesFailed: len(c.sets) < 3}
 		run.CountUnanswered()
 		r := SectionResult{Status: Graded, Console: "start: x", Runs: []SectionRun{run}}
-		rules := Rules{Points: 3, Passes: PassesAll, Kept: c.kept, Sets: []Weight{{1, 1}, {2, 1}, {3, 1}}}
+		rules := Rules{Points: 3, Passes: PassesAll, Kept: c.kept, Sets: []Weight{{Number: 1, Max: 1}, {Number: 2, Max: 1}, {Number: 3, Max: 1}}}
 		rules.Apply(&r)
 		if got := Text(r.Score); got != c.want {
 			t.Errorf("%s: %q points, want %q: %s", name, got, c.want, r.Note)

@@ -38,6 +38,9 @@ func AdoptInputs(r *score.SectionResult, sec *suite.Section, dir string) {
 
 // upgrade completes a grade that an earlier release has stored.
 func upgrade(g *score.Grade) {
+	if !g.HasCodes {
+		addCodes(g)
+	}
 	for _, results := range [][]score.SectionResult{g.Sections, g.Kept} {
 		for i := range results {
 			for r := &results[i]; r != nil; r = r.Replacement {

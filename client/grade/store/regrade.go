@@ -23,7 +23,7 @@ func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
 		if len(run.Sets) == 0 { // the nodes did not start, for example
 			continue
 		}
-		if slices.ContainsFunc(run.Sets, func(set score.SetRun) bool { return set.Carried }) {
+		if slices.ContainsFunc(run.Sets, func(set score.SetRun) bool { return set.FromOtherAttempt }) {
 			return fmt.Errorf("%s has a verdict of another attempt", run.Dir)
 		}
 		stored, err := regrade.Against(filepath.Join(dir, filepath.FromSlash(run.Dir)), sec.Plan)
@@ -35,6 +35,7 @@ func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
 		}
 		run.Sets = nil
 		for j := range stored.Verdicts {
+			addKindOfDoubt(stored.Run.Sets[j].Console)
 			run.Sets = append(run.Sets, *score.SetRunOf(&stored.Run.Sets[j], &stored.Verdicts[j]))
 		}
 		run.CountUnanswered()
@@ -51,6 +52,9 @@ func Recheck(r *score.SectionResult, sec *suite.Section, dir string) error {
 		}
 	}
 	r.Runs, r.Expected = runs, sec.Expected
+	if r.Status == score.Graded { // today's rules have judged it
+		r.Exempt, r.WouldWait = false, ""
+	}
 	sec.Score(r)
 	return nil
 }

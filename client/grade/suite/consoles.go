@@ -53,9 +53,6 @@ func ParseConsole(name string, text []byte) (*transcript.Console, error) {
 	return c, err
 }
 
-// OwnConsoleNotice begins the notice of a submission that ran by its own description.
-const OwnConsoleNotice = "run by its own console description, "
-
 // WithConsole returns the suite as it applied to a submission that ran by this description.
 func (s *Suite) WithConsole(text string) *Suite {
 	if text == "" || text == s.Console {
@@ -91,7 +88,7 @@ func (s *Section) NeedsTestSet(description string) *score.HeldError {
 		return nil
 	}
 	if c, err := transcript.ParseConsole("console", []byte(description)); err == nil && !c.TakesTestSet() {
-		return &score.HeldError{Review: score.BadDescription, Detail: "the section is randomised, and the description gives the program no test set"}
+		return &score.HeldError{Reason: score.BadDescription, Detail: "the section is randomised, and the description gives the program no test set"}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"cmp"
 	"maps"
 	"math"
 	"slices"
@@ -114,30 +115,61 @@ func (s *Suite) Override(submission string) *score.Override {
 	return nil
 }
 
-// OverrideOf returns the score that staff have set for a submission, for its failure or for all that wait; or nil.
+// OverrideOf returns the score that staff have set for a submission, for its failure, for a reason for which it waits,
+// or for all that wait; or nil.
 func (s *Suite) OverrideOf(g *score.Grade) *score.Override {
-	certain, ran, waits := g.CertainPoints()
 	o := s.Override(g.Submission)
 	if f := g.BuildFailure(); f != nil && o == nil {
 		o = s.Override(f.Group)
 	}
-	if ran && o == nil {
-		o = s.Override(score.AllWaiting)
+	if o == nil {
+		o = s.overrideForReasons(g)
 	}
 	if o == nil || !o.Certain {
 		return o
 	}
+
+	certain, _, waits := g.CertainPoints()
 	if !waits {
 		return nil
 	}
 	o.Score = certain
-	if o.Line != score.AllWaiting || !g.MeetsLimit() {
-		return o
+	return o
+}
+
+// overrideForReasons returns what staff have decided about the reasons for which a submission waits, or nil. A number
+// for any of them is its score. Its certain points count only if they are accepted for all of them.
+func (s *Suite) overrideForReasons(g *score.Grade) *score.Override {
+	certain, ran, waits := g.CertainPoints()
+	if !waits {
+		return nil
 	}
-	// A limit of paxbank costs no points. But an upgrade takes no score away that may have been published.
-	if g.LostToLimit() && g.Override.Score == certain {
-		o.Line = ""
-		return o
+	var forAll *score.Override
+	if ran {
+		forAll = s.Override(score.AllWaiting)
+	}
+
+	var accepted *score.Override
+	undecided := false
+	for _, reason := range g.WaitsFor() {
+		o := s.Override(reason.Line())
+		switch {
+		case o != nil && !o.Certain:
+			return o
+		case o != nil:
+			accepted = o
+		case forAll == nil || reason.Meaning().OwnLine:
+			undecided = true
+		}
+	}
+	if !undecided {
+		return cmp.Or(accepted, forAll)
+	}
+
+	// An upgrade takes no score away that may have been published.
+	if forAll != nil && g.LostToLimit() && g.Override.Score == certain {
+		forAll.Line = ""
+		return forAll
 	}
 	return nil
 }

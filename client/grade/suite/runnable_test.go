@@ -3,6 +3,7 @@ package suite
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -35,6 +36,42 @@ func TestSuitesThatOpenButDoNotRun(t *testing.T) {
 		}
 		if got := fmt.Sprint(s.CheckRunnable()); !strings.Contains(got, want) {
 			t.Errorf("%s: %s, want %q", sections, got, want)
+		}
+	}
+}
+
+func TestPointsForASpeedThatCannotBeMeasuredAreRefused(t *testing.T) {
+	const console = "console: c.yaml\n"
+	for _, c := range []struct{ suite, row, want string }{
+		{"", "1,p50,,<=1s,1", "<nil>"},
+		{"", "1,p50,read,<=1s,1", "the set has no read"},
+		{console, "1,p50,,<=1s,1", "a console does not show"},
+		{console, "1,p50,,<=1s,0", "<nil>"},
+		{console, "1,outcome,*,committed,1", "<nil>"},
+	} {
+		dir := t.TempDir()
+		testenv.WriteFiles(t, dir, map[string]string{
+			"suite.yaml": c.suite + "sections: [{testset: t.csv}]", "c.yaml": "start: x\nask: [db]\n",
+			"t.csv": "1,\"(1, 2, 3)\"\n", "t.expected.csv": c.row + "\n",
+		})
+		s, err := Read(filepath.Join(dir, "suite.yaml"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(s.CheckRunnable()); !strings.Contains(got, c.want) {
+			t.Errorf("%+v: %s", c, got)
+		}
+	}
+}
+
+func TestCheckWarnsIfNoSetChangesABalance(t *testing.T) {
+	const cancelling = "1,\"(1, 2, 3)\"\n,\"(2, 1, 3)\"\n"
+	for sets, warns := range map[string]bool{cancelling: true, cancelling + "2,\"(1, 2, 3)\"\n": false} {
+		dir := t.TempDir()
+		testenv.WriteFiles(t, dir, map[string]string{"suite.yaml": "sections: [{testset: t.csv}]", "t.csv": sets})
+		s, err := Read(filepath.Join(dir, "suite.yaml"))
+		if err != nil || slices.Contains(Advice(s), noChange) != warns {
+			t.Errorf("%q: %q, %v", sets, Advice(s), err)
 		}
 	}
 }

@@ -58,8 +58,7 @@ func (s *Section) rules() *score.Rules {
 		OneTest: s.OneTest, Visibility: s.Visibility, Commands: s.Commands,
 	}
 	for i := range s.Plan.Sets {
-		number := s.Plan.Sets[i].Number
-		rules.Sets = append(rules.Sets, score.Weight{Number: number, Max: s.setMax(number)})
+		rules.Sets = append(rules.Sets, s.weight(s.Plan.Sets[i].Number))
 	}
 	return rules
 }
@@ -72,19 +71,31 @@ func (s *Section) Max() float64 {
 // Score calculates the score of a result of this section.
 func (s *Section) Score(r *score.SectionResult) { s.rules().Apply(r) }
 
-// setMax returns the points of a set within the test set: the sum of its expected rows,
-// or 1 if there are none.
-func (s *Section) setMax(number int) float64 {
-	max, any := 0.0, false
+// weight returns the points of a set within the test set: the sum of its expected rows, or 1 if there are none.
+func (s *Section) weight(number int) score.Weight {
+	weight, hasRows := score.Weight{Number: number}, false
 	for i := range s.Plan.Expected {
-		if e := &s.Plan.Expected[i]; e.Applies(number) {
-			max, any = max+e.Points, true
+		row := &s.Plan.Expected[i]
+		if !row.Applies(number) {
+			continue
+		}
+
+		hasRows = true
+		weight.Max += row.Points
+		switch {
+		case testset.Measured(row.Check):
+			weight.Speed += row.Points
+		case row.Check == testset.CheckViews:
+			weight.Views += row.Points
+		case row.Check == testset.CheckOutcome:
+			weight.Outcomes += row.Points
 		}
 	}
-	if !any {
-		return 1
+	if !hasRows {
+		weight.Max = 1
 	}
-	return score.Tidy(max)
+	weight.Max, weight.Speed = score.Tidy(weight.Max), score.Tidy(weight.Speed)
+	return weight
 }
 
 // Visible reports whether students see the section at once.
@@ -92,5 +103,5 @@ func (s *Section) Visible() bool { return s.Visibility == "visible" || s.Visibil
 
 // RanByOwnConsole reports whether a submission ran by a description that it brought itself.
 func RanByOwnConsole(g *score.Grade) bool {
-	return slices.ContainsFunc(g.Notices, func(notice string) bool { return strings.HasPrefix(notice, OwnConsoleNotice) })
+	return slices.ContainsFunc(g.Sections, func(r score.SectionResult) bool { return r.OwnConsole })
 }

@@ -85,6 +85,8 @@ type Limits struct {
 	Files      int           // number of submitted files
 	// Memory of a node in bytes; 0 means the limit of the sandbox.
 	Memory int64 `json:",omitempty"`
+	// BytesByDefault and FilesByDefault: the suite does not name that limit. They change no run, and so no fingerprint.
+	BytesByDefault, FilesByDefault bool `json:"-"`
 }
 
 // Section is a test set with its options and points.
@@ -263,6 +265,7 @@ func (r *suiteReader) suite(data []byte) *Suite {
 	s.submissionLimitGiven = l["submission"] != nil
 	r.size(l, "bytes", &s.Limits.Bytes)
 	r.Number(l, "files", &s.Limits.Files, 1, 10_000_000)
+	s.Limits.BytesByDefault, s.Limits.FilesByDefault = l["bytes"] == nil, l["files"] == nil
 	r.size(l, "memory", &s.Limits.Memory)
 	if f["sections"] == nil {
 		r.Bad(root.Line, "the suite has no `sections`")

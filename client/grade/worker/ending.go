@@ -2,6 +2,7 @@ package worker
 
 import (
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,9 +10,9 @@ import (
 	"time"
 
 	"paxbank/client/console/transcript"
-	"paxbank/client/grade/score"
 	"paxbank/client/record"
 	"paxbank/client/support/escape"
+	"paxbank/client/support/sandbox"
 	"paxbank/client/support/textfmt"
 )
 
@@ -52,6 +53,18 @@ func (w *worker) endOfLog(node string) string {
 	return escape.Shown(string(text))
 }
 
+// wasKilled reports whether a process of a set was ended by a signal that may have come from outside.
+func wasKilled(set *record.Set) bool {
+	if c := set.Console; c != nil {
+		return sandbox.NamesKill(c.Exit) || sandbox.NamesKill(c.Doubt)
+	}
+	ends := slices.Collect(maps.Values(set.Crashed))
+	for _, problem := range set.Problems { // such as a node that did not come back
+		ends = append(ends, problem.Text)
+	}
+	return slices.ContainsFunc(ends, sandbox.NamesKill)
+}
+
 // exitDelay is how much later than the break of its connections the end of a node may be known.
 const exitDelay = time.Second
 
@@ -65,6 +78,6 @@ func (w *worker) nodeWasKilled(set *record.Set) bool {
 		for w.nodes.Ended()[n.ID] == "" && time.Now().Before(end) {
 			time.Sleep(exitDelay / 100)
 		}
-		return score.NamesKill(w.nodes.Ended()[n.ID])
+		return sandbox.NamesKill(w.nodes.Ended()[n.ID])
 	})
 }

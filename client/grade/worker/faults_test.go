@@ -37,11 +37,11 @@ func TestWhichEndsMayBeRefusalsOfTheFile(t *testing.T) {
 		"shows": {Read: 3}, "ends": {Exit: "exit status 1"}, "quits": {Quit: true},
 		"server": {Exit: "exit status 1", Crashed: "n1"}, "memory": {Exit: "killed: used more"},
 	}
-	var final score.Review
+	var final score.Reason
 	for _, c := range []struct {
 		sets string
 		odd  []int
-		want score.Review
+		want score.Reason
 	}{
 		{"ends ends", nil, score.RefusedTestSet},
 		{"quits ends", nil, score.RefusedTestSet},
@@ -66,7 +66,7 @@ func TestWhichEndsMayBeRefusalsOfTheFile(t *testing.T) {
 			sets = append(sets, record.Set{Set: w.plan.Sets[i].Set, Console: &console})
 		}
 		faults := w.faultsOfConsole(sets, &operator.EndedError{})
-		if _, got := score.Decide(score.Outcome{Ran: true, Faults: faults}); got.Review != c.want {
+		if _, got := score.Decide(score.Outcome{Ran: true, Faults: faults}); got.Reason != c.want {
 			t.Errorf("%q with the odd lines %v: got %q", c.sets, c.odd, got)
 		}
 	}

@@ -22,6 +22,8 @@ type question struct {
 type reply struct {
 	ID  int
 	Yes bool
+	// TimeIsUp answers no question. It ends the run at its time limit, which a signal could not tell from an interrupt.
+	TimeIsUp bool
 }
 
 // remoteMachine is the worker's side.
@@ -51,9 +53,12 @@ func (m *remoteMachine) ask(ctx context.Context, q question) bool {
 	return false
 }
 
-// listen passes on the replies until the input ends.
-func (m *remoteMachine) listen(in *json.Decoder) {
+// listen passes on the replies until the input ends, or the time of the run is up.
+func (m *remoteMachine) listen(in *json.Decoder) (timeIsUp bool) {
 	for r := (reply{}); in.Decode(&r) == nil; {
+		if r.TimeIsUp {
+			return true
+		}
 		m.mu.Lock()
 		if replied := m.replies[r.ID]; replied != nil {
 			replied <- r.Yes
@@ -61,6 +66,7 @@ func (m *remoteMachine) listen(in *json.Decoder) {
 		}
 		m.mu.Unlock()
 	}
+	return false
 }
 
 func (m *remoteMachine) Admit(ctx context.Context) error {
@@ -102,7 +108,7 @@ func (r *Responder) receive(ctx context.Context, q *question) {
 		yes := r.answer(ctx, q)
 		r.writing.Lock()
 		defer r.writing.Unlock()
-		_ = json.NewEncoder(r.out).Encode(reply{q.ID, yes}) // the worker may have ended
+		_ = json.NewEncoder(r.out).Encode(reply{ID: q.ID, Yes: yes}) // the worker may have ended
 	})
 }
 

@@ -41,7 +41,6 @@ func Run(ctx context.Context, command []string, j *Job, limit time.Duration, eac
 	defer cancel(nil)
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	worker := child.New(cmd) // so that it is the grader who stops it, and not a Ctrl-C
-	cmd.Cancel, cmd.WaitDelay = worker.Terminate, StopGrace
 	if j.Policy.HasOwnFiles() && sandbox.Worker(cmd) {
 		runtime.LockOSThread() // see sandbox.Worker
 		defer runtime.UnlockOSThread()
@@ -50,6 +49,13 @@ func Run(ctx context.Context, command []string, j *Job, limit time.Duration, eac
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err
+	}
+	cmd.WaitDelay = StopGrace
+	cmd.Cancel = func() error {
+		if cause := context.Cause(ctx); cause == errTimeUp || errors.Is(cause, machine.ErrSubmissionTime) {
+			return json.NewEncoder(stdin).Encode(reply{TimeIsUp: true})
+		}
+		return worker.Terminate()
 	}
 	events := &eventWriter{each: each}
 	if r := j.Responder; r != nil {
@@ -74,7 +80,8 @@ func Run(ctx context.Context, command []string, j *Job, limit time.Duration, eac
 		// It was stuck itself, as in the start of a sandbox that was killed. That says nothing about the submission.
 		return nil, fmt.Errorf("%w, since it did not stop at its time limit", ErrCutShort)
 	case ctx.Err() != nil:
-		return &End{Stopped: true, Incident: cmp.Or(events.end, &End{}).Incident}, nil
+		last := cmp.Or(events.end, &End{})
+		return &End{Stopped: true, Incident: last.Incident, Excess: last.Excess}, nil
 	case events.end != nil && events.end.Stopped:
 		return nil, ErrCutShort
 	case events.end == nil && cmd.ProcessState != nil && !cmd.ProcessState.Exited():

@@ -105,6 +105,8 @@ type End struct {
 	Ending string
 	// Incident is the first failure of a sandbox, or "". The run may have gone on without it.
 	Incident string
+	// Excess is the end of the first program that was killed at a limit other than time, or "".
+	Excess sandbox.Result
 	// Untested: it was paxbank that left out the sets which did not run.
 	Untested bool
 	// Stopped: the worker was told to stop before the run had ended.
@@ -129,8 +131,8 @@ type End struct {
 func Main(stdin io.Reader, stdout io.Writer) int {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, syscall.SIGINT, syscall.SIGHUP)
 	defer stop()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
 	var j Job
 	in := json.NewDecoder(stdin)
 	if err := in.Decode(&j); err != nil {
@@ -141,15 +143,17 @@ func Main(stdin io.Reader, stdout io.Writer) int {
 	w := &worker{Job: &j, out: json.NewEncoder(stdout)}
 	w.machine = &remoteMachine{send: w.send, ended: ctx.Done(), replies: map[int]chan bool{}}
 	go func() {
-		w.machine.listen(in) // the grader keeps the pipe open until it exits
-		cancel()
+		if timeIsUp := w.machine.listen(in); timeIsUp { // the grader keeps the pipe open until it exits
+			cancel(harness.TimeLimit(j.LimitName))
+		}
+		cancel(nil)
 	}()
 	incidents := sandbox.WatchIncidents(sandbox.Anywhere)
 	e := w.run(ctx)
 	if err := incidents(); err != nil {
 		e.Incident = err.Error()
 	}
-	e.Stopped = ctx.Err() != nil
+	e.Stopped, e.Excess = ctx.Err() != nil, sandbox.FirstExcess()
 	w.send(Event{End: e})
 	if e.Error != "" {
 		return result.ExitInternal
@@ -182,7 +186,7 @@ func (w *worker) send(e Event) {
 
 func (w *worker) sendSet(set *record.Set, v *result.SetVerdict) {
 	ran := score.SetRunOf(set, v)
-	ran.Killed = ran.Killed || slices.Contains(w.killed, v.Set)
+	ran.Killed = wasKilled(set) || slices.Contains(w.killed, v.Set)
 	w.send(Event{Set: ran})
 }
 
@@ -372,7 +376,7 @@ func (w *worker) options() harness.Options {
 	}
 	return harness.Options{
 		Implementation: w.implementation(), Rules: rules, Overlap: w.Overlap, Machine: shared, Graded: true,
-		TraceLimit: traceLimit, SetLimit: setLimit, LimitName: w.LimitName,
+		TraceLimit: traceLimit, SetLimit: setLimit,
 		Dir: w.Dir, Scratch: w.Scratch, Restore: w.variant.Restore,
 		Progress: func(text string) { w.send(Event{Progress: text}) },
 		Hooks: harness.Hooks{

@@ -34,6 +34,7 @@ func (j *Judgement) Report() result.SetVerdict {
 	}
 	if j.Console != nil {
 		verdict.Conduct = j.Console.Conduct()
+		verdict.Executed, verdict.Idle = j.Console.Activity()
 	}
 	return verdict
 }

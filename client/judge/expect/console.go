@@ -33,7 +33,7 @@ func OnConsole(ev *onconsole.Evidence, rows []testset.Expectation) (findings []f
 
 // comparePrintedViews checks a row about the number of views against what a console has printed.
 func comparePrintedViews(ev *onconsole.Evidence, row *testset.Expectation, _ *Feasibility) finding.Finding {
-	f := compareViews(ev.Set, row)
+	f := compareViews(ev.Set, row).Because(result.AnswersMissing)
 	if f.Verdict == result.Fail && len(ev.Set.Views) == 0 {
 		// The console may print its views in a form that paxbank does not know.
 		f.MakeUnknown("no new-view message was found, expected %s", row.Expected)
@@ -45,7 +45,7 @@ func comparePrintedViews(ev *onconsole.Evidence, row *testset.Expectation, _ *Fe
 func comparePrintedBalance(ev *onconsole.Evidence, row *testset.Expectation, feasibility *Feasibility) finding.Finding {
 	printed, silentNodes := printedBalances(ev, row)
 
-	f := newFinding(row)
+	f := newFinding(row).Because(result.BalancesMissing)
 	var values []string
 	hasOtherRightResult := false
 	for _, balance := range printed {

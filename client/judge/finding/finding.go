@@ -48,6 +48,8 @@ type Finding struct {
 	Permanent bool
 	// Delay is that of the kind, unless the check knows better from what it has seen.
 	Delay Delay
+	// WhyUnknown replaces the reason of the kind.
+	WhyUnknown result.Reason
 
 	Wording
 }
@@ -91,6 +93,12 @@ func (f Finding) WantOutcome(wanted outcome.Outcome) Finding {
 // GotOutcome returns the finding with the outcome that a command has had.
 func (f Finding) GotOutcome(seen outcome.Outcome) Finding {
 	f.Seen = Value{Outcome: seen}
+	return f
+}
+
+// Because returns the finding with the reason that it has if it is unknown.
+func (f Finding) Because(reason result.Reason) Finding {
+	f.WhyUnknown = reason
 	return f
 }
 

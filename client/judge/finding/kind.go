@@ -22,6 +22,8 @@ type Kind struct {
 	UnderAnyRules bool
 	// Delay says whether a right bank can fail this check if it is slowed down.
 	Delay Delay
+	// WhyUnknown is the reason of an unknown finding of this kind, unless the finding has its own.
+	WhyUnknown result.Reason
 }
 
 // AboutWitness reports whether findings of this kind come from the search for a witness.

@@ -22,17 +22,18 @@ var (
 // The comparisons with the oracle's prediction that are made on nodes and on consoles.
 var (
 	// KindOutcome: a command has an outcome that the oracle allows. Its Delay depends on the answer.
-	KindOutcome = &Kind{Source: result.SourceOracle, Name: testset.CheckOutcome}
+	KindOutcome = &Kind{Source: result.SourceOracle, Name: testset.CheckOutcome, WhyUnknown: result.AnswersMissing}
 	// KindPredictedBalance: an item ends with a balance that the oracle allows, on every node.
 	KindPredictedBalance = &Kind{
 		Source: result.SourceOracle, Name: testset.CheckBalance, NamesNodes: true, Delay: AfterDelay,
+		WhyUnknown: result.BalancesMissing,
 	}
 	// KindFewCommitted: the share of transfers that committed is at least what the course requires.
-	KindFewCommitted = &Kind{Source: result.SourceOracle, Name: "committed", Delay: Delayed}
+	KindFewCommitted = &Kind{Source: result.SourceOracle, Name: "committed", Delay: Delayed, WhyUnknown: result.OpenEvidence}
 	// KindStuck: the bank makes progress when nothing is in its way.
 	KindStuck = &Kind{
 		Source: result.SourceOracle, Name: result.CheckProgress, Rule: result.ElectionRule, Delay: Delayed,
 	}
 	// kindNotComparable: the set has no prediction that the record could be compared with.
-	kindNotComparable = &Kind{Source: result.SourceOracle, Name: "set"}
+	kindNotComparable = &Kind{Source: result.SourceOracle, Name: "set", WhyUnknown: result.OpenEvidence}
 )

@@ -1,6 +1,10 @@
 package finding
 
-import "paxbank/client/judge/result"
+import (
+	"cmp"
+
+	"paxbank/client/judge/result"
+)
 
 // Items that share no transfer are independent, so each group of connected items has a witness of its own, or lacks
 // one.
@@ -31,11 +35,14 @@ var kindOfReason = map[string]*Kind{
 	WrongAnswer:     {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WrongAnswer},
 	WithoutMajority: {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutMajority},
 	WithoutReason:   {Source: result.SourceOracle, Name: result.CheckWitness, Reason: WithoutReason, Delay: Delayed},
-	Unsettled:       {Source: result.SourceOracle, Name: result.CheckWitness}, // its finding is made unknown
+
+	// Its finding is made unknown.
+	Unsettled: {Source: result.SourceOracle, Name: result.CheckWitness, WhyUnknown: result.SearchLimit},
 }
 
 // NoWitness returns a failed finding that says that no execution of the set explains what was seen. reason, such as
 // WrongBalances or WrongAnswer, selects the kind of finding. The caller adds the message.
 func NoWitness(reason string) Finding {
-	return Fail(kindOfReason[reason]).Want(OneExecution).Got("%s", reason)
+	kind := kindOfReason[reason]
+	return Fail(kind).Want(OneExecution).Got("%s", reason).Because(cmp.Or(kind.WhyUnknown, result.OpenEvidence))
 }

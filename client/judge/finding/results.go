@@ -56,7 +56,7 @@ func Limit(findings []Finding, plural string) []Finding {
 	}
 
 	omitted := findings[MaxListed:]
-	summary := Finding{Kind: omitted[0].Kind, Verdict: omitted[0].Verdict, Omitted: len(omitted)}
+	summary := Finding{Kind: omitted[0].Kind, Verdict: omitted[0].Verdict, Omitted: len(omitted), WhyUnknown: omitted[0].WhyUnknown}
 	summary.Delay = slices.MinFunc(omitted, compareByHarm).Delay
 	summary.Explain("%d more %s", len(omitted), plural)
 	return append(slices.Clip(findings[:MaxListed]), summary.Got("%d", len(omitted)))

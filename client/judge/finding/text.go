@@ -139,6 +139,9 @@ func (f *Finding) Result() result.Check {
 	if f.Verdict != result.Pass || f.Remark {
 		check.Rule = cmp.Or(f.Rule, f.Kind.Rule)
 	}
+	if f.Verdict == result.Unknown {
+		check.Reason = cmp.Or(f.WhyUnknown, f.Kind.WhyUnknown)
+	}
 
 	if row := f.Row; row != nil {
 		check.Check = row.Check

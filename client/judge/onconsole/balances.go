@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"paxbank/client/judge/finding"
+	"paxbank/client/judge/result"
 	"paxbank/client/support/lists"
 )
 
@@ -56,7 +57,7 @@ func checkWitnessProvesSomething(ev *Evidence, ranToEnd bool) []finding.Finding 
 		return []finding.Finding{searchGaveUp(ev, best)}
 
 	case len(unknownStart) > 0:
-		f := finding.Unknown(kindWitness).Want(finding.OneExecution).Got("no known start")
+		f := finding.Unknown(kindWitness).Want(finding.OneExecution).Got("no known start").Because(result.OpenStart)
 		f.Explain("the set before left open what item %s began with", listItems(ev, unknownStart))
 		return []finding.Finding{f}
 
@@ -75,7 +76,7 @@ func checkWitnessProvesSomething(ev *Evidence, ranToEnd bool) []finding.Finding 
 func judgeWithNothingToCompare(ev *Evidence) finding.Finding {
 	console := ev.Set.Console
 	if len(console.Balances) > 0 {
-		f := finding.Unknown(kindWitness).Want(finding.OneExecution).Got("nothing to compare")
+		f := finding.Unknown(kindWitness).Want(finding.OneExecution).Got("nothing to compare").Because(result.BalancesMissing)
 		f.Explain("%d balances were read, but only on nodes that may lag or may not hold the item",
 			len(console.Balances))
 		return f
@@ -95,7 +96,7 @@ func judgeWithNothingToCompare(ev *Evidence) finding.Finding {
 // searchGaveUp returns the unknown finding that says why the search for an execution has given up: there were too many
 // guesses about which nodes were stopped, or one group of items has used up its steps.
 func searchGaveUp(ev *Evidence, solution *Solution) finding.Finding {
-	f := finding.Unknown(kindWitness).Want(finding.OneExecution).Got(finding.Unsettled)
+	f := finding.Unknown(kindWitness).Want(finding.OneExecution).Got(finding.Unsettled).Because(result.SearchLimit)
 	if solution.refutationIsInconclusive {
 		f.Explain("no witness was found, and there are too many ways in which LF can have failed nodes to try them all")
 		return f

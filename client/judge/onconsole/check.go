@@ -20,10 +20,10 @@ import (
 // The checks that only consoles have.
 var (
 	// KindLocalExecution: the set fits a course in which servers execute transfers without consensus.
-	KindLocalExecution = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckRules}
+	KindLocalExecution = &finding.Kind{Source: result.SourceInvariant, Name: result.CheckRules, WhyUnknown: result.LocalExecution}
 	// kindWitness: one execution explains the output. A failure has the kind of its reason instead; see
 	// finding.NoWitness.
-	kindWitness = &finding.Kind{Source: result.SourceOracle, Name: result.CheckWitness}
+	kindWitness = &finding.Kind{Source: result.SourceOracle, Name: result.CheckWitness, WhyUnknown: result.OpenEvidence}
 )
 
 // Check gathers the evidence of a set that ran on a console, searches for an execution that explains it, and returns

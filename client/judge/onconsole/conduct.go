@@ -63,11 +63,18 @@ func (ev *Evidence) Conduct() *record.Conduct {
 
 // showsNoChange reports whether balances were printed, and each is the one that its node began the set with.
 func showsNoChange(ev *Evidence) bool {
-	isAsAtStart := func(printed record.Printed) bool {
-		return printed.Balance == ev.StartBalance(printed.Item) ||
-			ev.MayBeStale(printed.Node, printed.Item, printed.Balance)
-	}
-	return len(ev.allPrinted) > 0 && lists.All(ev.allPrinted, isAsAtStart)
+	return len(ev.allPrinted) > 0 && lists.All(ev.allPrinted, ev.isAsAtStart)
+}
+
+func (ev *Evidence) isAsAtStart(printed record.Printed) bool {
+	return printed.Balance == ev.StartBalance(printed.Item) || ev.MayBeStale(printed.Node, printed.Item, printed.Balance)
+}
+
+// Activity reports whether the program has shown a changed balance, or none although it had a transfer to execute.
+func (ev *Evidence) Activity() (executed, idle bool) {
+	executed = !lists.All(ev.allPrinted, ev.isAsAtStart)
+	hadWork := len(ev.Best.Refuted) > 0 || len(ev.Best.committed()) > 0
+	return executed, hadWork && !executed
 }
 
 // newViews returns the views that the program has printed in this set, and not already in an earlier set of the same

@@ -7,6 +7,7 @@ import (
 	"paxbank/client/input/faults"
 	"paxbank/client/input/testset"
 	"paxbank/client/judge/finding"
+	"paxbank/client/judge/result"
 	"paxbank/client/record"
 	"paxbank/client/support/lists"
 )
@@ -27,7 +28,7 @@ func checkLeaderStops(ev *Evidence) (notShown int, doubt *finding.Finding) {
 	}
 
 	if follower, leaders := findStoppedFollower(ev); follower != "" {
-		f := finding.Unknown(kindWitness).Want("the leader stays behind").Got("%s", follower)
+		f := finding.Unknown(kindWitness).Want("the leader stays behind").Got("%s", follower).Because(result.LeaderStopNotShown)
 		f.Explain("%s stays behind as if LF had stopped it, but the program's views name only %s as leader",
 			follower, strings.Join(leaders, " "))
 		return 0, &f
@@ -41,7 +42,7 @@ func checkLeaderStops(ev *Evidence) (notShown int, doubt *finding.Finding) {
 		return notShown, nil
 	}
 
-	f := finding.Unknown(kindWitness).Want("an LF that is shown").Got("not shown")
+	f := finding.Unknown(kindWitness).Want("an LF that is shown").Got("not shown").Because(result.LeaderStopNotShown)
 	f.Explain("the course requires that LF is shown by a node that stays behind, a refused transfer or a new view; "+
 		"%d of %d are not", notShown, len(stops))
 	return notShown, &f

@@ -61,6 +61,23 @@ func Weaknesses(blank *record.Set, judge func(*record.Set) result.Verdict) (foun
 	return found, after
 }
 
+// ActivityOfRightBank is Evidence.Activity for a correct bank. blank is the record of the set without results.
+func ActivityOfRightBank(blank *record.Set) (executed, idle bool) {
+	ev, err := gatherEvidence(withFinalBalances(blank, nil))
+	if err != nil {
+		return false, false
+	}
+	executed = !maps.Equal(executeEachTransfer(ev, 0), executeEachTransfer(ev, 1))
+
+	for position, command := range ev.Commands {
+		mayCommit := ev.isValidTransfer(position) && !ev.Oracle.LacksQuorum(position)
+		if mayCommit && blank.StartBalance(command.From) >= command.Amount {
+			return executed, !executed
+		}
+	}
+	return executed, false
+}
+
 // withFinalBalances returns a copy of a set whose console has printed these balances, by item, and nothing else.
 func withFinalBalances(blank *record.Set, balances map[int64]int64) *record.Set {
 	set := *blank

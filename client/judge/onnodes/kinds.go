@@ -33,7 +33,7 @@ var (
 	// kindCounters: the performance counters of the nodes match what the client has seen.
 	kindCounters = &finding.Kind{Source: result.SourceInvariant, Name: "claims"}
 	// KindSerialisable: one serial order that respects real time explains all answers.
-	KindSerialisable = &finding.Kind{Source: result.SourceInvariant, Name: "serialisable"}
+	KindSerialisable = &finding.Kind{Source: result.SourceInvariant, Name: "serialisable", WhyUnknown: result.SearchLimit}
 
 	// KindState: one execution explains the balances of all nodes, including those that lag.
 	KindState = &finding.Kind{
@@ -60,7 +60,7 @@ var (
 	// kindValue: a read returns a balance that the oracle allows.
 	kindValue = &finding.Kind{Source: result.SourceOracle, Name: testset.CheckValue, SameAs: finding.KindOutcome}
 	// KindLevels: reads of the weaker consistency levels keep the promises of their levels.
-	KindLevels = &finding.Kind{Source: result.SourceOracle, Name: "levels"}
+	KindLevels = &finding.Kind{Source: result.SourceOracle, Name: "levels", WhyUnknown: result.SearchLimit}
 )
 
 // The checks of items that move to another cluster. They share a name, and differ in their rule.

@@ -66,6 +66,8 @@ type Check struct {
 	Excused bool `json:"excused,omitempty"`
 	// Permanent marks an unknown check that would be unknown on any machine, so the set is not run again for it.
 	Permanent bool `json:"permanent,omitempty"`
+	// Reason says why the check is unknown. It is not stored: judge the record again to get it.
+	Reason Reason `json:"-"`
 }
 
 // NodeBalance is a wrong balance on one node.
@@ -102,6 +104,9 @@ type SetVerdict struct {
 	// OnlyRefused is true if a set on nodes has failed only by refused commands, and by what follows from them. It is
 	// not stored either.
 	OnlyRefused bool `json:"-"`
+	// Executed is true if a console has shown a balance that the set has changed. Idle is true if it has shown none,
+	// although the set had a transfer to execute. Neither is stored.
+	Executed, Idle bool `json:"-"`
 }
 
 // Cause is one mistake that explains checks of a set. The JSON names are those of

@@ -42,7 +42,8 @@ func (l Limits) String() string {
 	return fmt.Sprintf("memory %s, %d processes and threads, disk %s", textfmt.Size(l.Memory), l.Tasks, textfmt.Size(l.Disk))
 }
 
-func (l Limits) memoryExceeded() string {
+// MemoryExceeded says what a group has done that is killed for its memory.
+func (l Limits) MemoryExceeded() string {
 	return "used more than " + textfmt.Size(l.Memory) + " of memory"
 }
 

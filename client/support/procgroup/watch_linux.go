@@ -67,8 +67,8 @@ func (g *Group) Joins() (files []string) {
 func (g *Group) Exceeded() string {
 	for _, dir := range g.cgroup {
 		for _, e := range [][3]string{
-			{"memory.events", "oom_kill", g.limits.memoryExceeded()},
-			{"memory.oom_control", "oom_kill", g.limits.memoryExceeded()},
+			{"memory.events", "oom_kill", g.limits.MemoryExceeded()},
+			{"memory.oom_control", "oom_kill", g.limits.MemoryExceeded()},
 			{"pids.events", "max", g.limits.tasksExceeded()},
 		} {
 			text, _ := os.ReadFile(filepath.Join(dir, e[0]))
@@ -161,7 +161,7 @@ func (l Limits) compare(pids []int) string {
 	// Shared memory that is in use and not resident.
 	shared, mappings := deleted(pids, 0, map[file]bool{})
 	if pages+kernel+shared+mappings*mappingMemory > l.Memory {
-		return l.memoryExceeded()
+		return l.MemoryExceeded()
 	}
 	return ""
 }

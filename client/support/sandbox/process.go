@@ -236,7 +236,7 @@ func (p *Process) attend(started chan<- error) {
 	p.clear()
 	switch status := p.cmd.ProcessState.Sys().(syscall.WaitStatus); {
 	case why != "":
-		p.end = End{OverLimit, Result("killed: " + why)}
+		p.end = End{OverLimit, killedFor(why)}
 	case p.late.Load():
 		p.end = End{OutOfTime, Result(fmt.Sprintf("killed: not finished after %s", time.Since(first).Round(time.Millisecond)))}
 	case status.Signaled():
@@ -248,6 +248,9 @@ func (p *Process) attend(started chan<- error) {
 		p.end = endBy(syscall.Signal(status.ExitStatus() - 128))
 	default:
 		p.end = endWith(status.ExitStatus())
+	}
+	if p.end.Cause == OverLimit {
+		ReportExcess(p.end.Result)
 	}
 	p.err = errors.Join(p.log.Chmod(0o644), shorten(p.log), p.log.Close(), p.remove())
 }

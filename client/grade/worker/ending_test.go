@@ -1,9 +1,8 @@
-package score
+package worker
 
 import (
 	"testing"
 
-	"paxbank/client/judge/result"
 	"paxbank/client/record"
 )
 
@@ -14,7 +13,7 @@ func TestWhichEndsMayComeFromOutside(t *testing.T) {
 		"killed: used more than 512 MiB of memory": false, "signal: file size limit exceeded": false,
 	} {
 		for _, set := range []record.Set{{Crashed: map[string]string{"n1": how}}, {Console: &record.Console{Exit: how}}} {
-			if got := SetRunOf(&set, &result.SetVerdict{}).Killed; got != want {
+			if got := wasKilled(&set); got != want {
 				t.Errorf("%s: got %t", how, got)
 			}
 		}

@@ -1,7 +1,6 @@
 package score
 
 import (
-	"fmt"
 	"slices"
 
 	"paxbank/client/support/textfmt"
@@ -28,7 +27,8 @@ const (
 	Temporary FaultKind = "temporary"
 	// Obstacle: the submission has failed at something that only staff can mend, such as a missing compiler.
 	Obstacle FaultKind = "obstacle"
-	// Mismatch: the machine differs from what the suite promises. The run still shows which points are certain.
+	// Mismatch: the machine, a limit or the test set differs from what students were promised. The run still shows
+	// which points are certain.
 	Mismatch FaultKind = "mismatch"
 	// Doubt: something was not supplied, and nothing shows that it was needed, such as a refused URL.
 	Doubt FaultKind = "doubt"
@@ -39,8 +39,8 @@ const (
 var gravestFirst = []FaultKind{Breakdown, Shortage, Temporary, Obstacle, Mismatch, Doubt, Remark}
 
 // NewFault returns a fault. detail may be the text of a submission.
-func NewFault(kind FaultKind, review Review, detail string) Fault {
-	return Fault{kind, review, textfmt.OneLine(detail)}
+func NewFault(kind FaultKind, reason Reason, detail string) Fault {
+	return Fault{kind, reason.Review(), textfmt.OneLine(detail)}
 }
 
 func (f Fault) String() string { return f.Cause + ": " + f.Detail }
@@ -74,24 +74,37 @@ const (
 	Void                    // no result at all; it is repeated
 )
 
+// IsFinal reports whether the points count as they are.
+func (r Ruling) IsFinal() bool { return r == Stands || r == StandsOut }
+
 // Decide is the rule that lost points are final only if all that others supplied has worked. It returns the fault
 // on which the ruling rests, unless that is Stands. No ruling gives a point, so it does not pay to cause a fault.
 func Decide(o Outcome) (Ruling, Fault) {
 	if o.FullPoints || o.OwnFault || len(o.Faults) == 0 {
 		return Stands, Fault{}
 	}
-	f := slices.MinFunc(o.Faults, func(a, b Fault) int {
+	gravest := slices.MinFunc(o.Faults, func(a, b Fault) int {
 		return slices.Index(gravestFirst, a.Kind) - slices.Index(gravestFirst, b.Kind)
 	})
+	rulings, known := rulingsOnLostPoints[gravest.Kind]
 	switch {
-	case f.Kind == Breakdown, f.Kind == Shortage && !o.Ran:
-		return Void, f
-	case f.Kind == Shortage, f.Kind == Temporary:
-		return Retry, f
-	case f.Kind == Obstacle, f.Kind == Mismatch, f.Kind == Doubt && !o.Ran:
-		return NeedsLook, f
+	case !known: // of a later release
+		return NeedsLook, gravest
+	case o.Ran:
+		return rulings.ifRan, gravest
 	}
-	return StandsOut, f
+	return rulings.ifNotStarted, gravest
+}
+
+// rulingsOnLostPoints says what each kind of fault means for a submission that has lost points.
+var rulingsOnLostPoints = map[FaultKind]struct{ ifRan, ifNotStarted Ruling }{
+	Breakdown: {Void, Void},
+	Shortage:  {Retry, Void},
+	Temporary: {Retry, Retry},
+	Obstacle:  {NeedsLook, NeedsLook},
+	Mismatch:  {NeedsLook, NeedsLook},
+	Doubt:     {StandsOut, NeedsLook},
+	Remark:    {StandsOut, StandsOut},
 }
 
 // RulingOn returns the ruling on a section that has been scored.
@@ -102,17 +115,3 @@ func RulingOn(r *SectionResult) (Ruling, Fault) {
 
 // AwaitsRetry reports whether a section has no score because of a fault that may pass.
 func AwaitsRetry(r *SectionResult) bool { return r.Score == nil && MayPass(r.Faults) }
-
-// holdExcused withdraws a score whose lost points are not final. earned are the points of its runs.
-func (r *SectionResult) holdExcused(earned float64) {
-	ruling, fault := RulingOn(r)
-	if ruling == Stands || ruling == StandsOut {
-		return
-	}
-	why := fault.String()
-	if fault.Kind == Breakdown { // students see the note, and this detail may name the files of the suite
-		why = fault.Cause
-	}
-	r.Note = fmt.Sprintf("%s of %s points so far; %s", Format(earned), Format(r.Max), why)
-	r.Score, r.Review = nil, &fault.Review
-}

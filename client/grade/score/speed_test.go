@@ -25,7 +25,7 @@ func timedSet(took time.Duration, undelayed string) record.Set {
 // Whichever sets lacked their delay, the runs with such a set decide no goal. With no other run, staff decide.
 func TestOnlyRunsWithTheirDelayDecideAGoal(t *testing.T) {
 	const goal, bypass = 50 * time.Millisecond, "the nodes bypass the proxy"
-	rules := Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{1, 1}}, Performance: []Threshold{
+	rules := Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{Number: 1, Max: 1}}, Performance: []Threshold{
 		{Measure: "p50", Want: float64(goal.Microseconds()), Points: 2},
 		{Measure: "throughput", Want: 1 / goal.Seconds(), Points: 4},
 	}}
@@ -57,7 +57,7 @@ func TestOnlyRunsWithTheirDelayDecideAGoal(t *testing.T) {
 		}
 		seen[want] = true
 		explained := strings.Contains(r.Note, "the delay of 20ms could not be applied, since "+bypass) && r.Certain == 1
-		limit := (&Grade{Sections: []SectionResult{r}}).MeetsLimit()
+		limit := (&Grade{Sections: []SectionResult{r}}).NeedsOwnLine()
 		if Text(r.Score) != want || explained != waits || limit != waits || len(Values(r.Runs, "p50", "")) != delayedRuns {
 			t.Fatalf("%d of %d runs had their delay and took %s: score %q, want %q; note %q", delayedRuns, len(r.Runs), took, Text(r.Score), want, r.Note)
 		}
@@ -68,7 +68,7 @@ func TestOnlyRunsWithTheirDelayDecideAGoal(t *testing.T) {
 }
 
 func TestAWrongBankWithoutItsDelayNeedsNoLook(t *testing.T) {
-	rules := Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{1, 1}}, Performance: []Threshold{{Measure: "throughput", Want: 1, Points: 2}}}
+	rules := Rules{Points: 1, Passes: PassesAll, Sets: []Weight{{Number: 1, Max: 1}}, Performance: []Threshold{{Measure: "throughput", Want: 1, Points: 2}}}
 	measured := MeasureRun([]record.Set{timedSet(time.Millisecond, "the nodes bypass the proxy")})
 	r := SectionResult{Status: Graded, Runs: []SectionRun{{Sets: []SetRun{{Set: 1, Verdict: result.Fail, Max: 1}}, Measured: measured}}}
 	rules.Apply(&r)

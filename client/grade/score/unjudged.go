@@ -1,0 +1,67 @@
+package score
+
+import (
+	"cmp"
+	"slices"
+
+	"paxbank/client/judge/gap"
+	"paxbank/client/judge/result"
+	"paxbank/client/support/textfmt"
+)
+
+// A console shows less than nodes do, and the judge passes a set by what it can see. This file takes back the points
+// that such a pass would give for something else.
+
+// withoutUnjudgedPoints returns the score of a set in one run with only the share that was judged. If it takes anything
+// back, the score gets the reason, and a pass becomes unknown.
+func (r *SectionResult) withoutUnjudgedPoints(score SetScore, set *SetRun, weight Weight) SetScore {
+	if r.Console == "" || score.Share == 0 {
+		return score
+	}
+
+	var why string
+	field := missingField(set, weight)
+	switch {
+	case r.OwnConsole && field != "":
+		score.Reason, score.Share = FieldMissing, 0
+		why = field
+	case weight.Speed > 0:
+		score.Reason = SpeedRows
+		score.Share *= 1 - weight.Speed/weight.Max
+		why = "a console does not show the speed of a set"
+	default:
+		return score
+	}
+
+	if score.Verdict == result.Pass {
+		score.Verdict = result.Unknown
+	}
+	score.Note = textfmt.Remarks(score.Note, why)
+	return score
+}
+
+// missingField says what a set needs of a description that has not supplied it, or returns "".
+func missingField(set *SetRun, weight Weight) string {
+	switch {
+	case set.hasGap(gap.ReadPattern):
+		return "its reads need `read`"
+	case set.hasGap(gap.Views) && weight.Views > 0:
+		return "the expected views need `view`"
+	case set.hasGap(gap.Cancelling) && weight.Outcomes > 0: // the balances confirm all other outcomes
+		return "the expected outcomes need `outcome`"
+	}
+	return ""
+}
+
+func (set *SetRun) hasGap(kind gap.Kind) bool {
+	return slices.ContainsFunc(set.NotJudged, func(g gap.Gap) bool { return gap.Kind(g.Kind) == kind })
+}
+
+// noteExemption notes why an exempt section would be held for points that were not judged.
+func (s *Rules) noteExemption(r *SectionResult) {
+	today := *r
+	today.Exempt = false
+	for _, set := range s.setScores(&today) {
+		r.WouldWait = cmp.Or(r.WouldWait, set.Reason)
+	}
+}

@@ -1,0 +1,105 @@
+package score
+
+import (
+	"slices"
+	"testing"
+
+	"paxbank/client/judge/gap"
+	"paxbank/client/judge/result"
+)
+
+func TestAPassEarnsOnlyWhatWasJudged(t *testing.T) {
+	const own, byStaff, nodes = "own", "by staff", ""
+	for name, c := range map[string]struct {
+		console string
+		gap     gap.Kind
+		weight  Weight
+		earned  float64 // of the set's 4 points
+		reason  Reason
+		points  float64 // final, or certain
+	}{
+		"reads without the field":       {own, gap.ReadPattern, Weight{}, 4, FieldMissing, 0},
+		"and a partly wrong set":        {own, gap.ReadPattern, Weight{}, 2, FieldMissing, 0},
+		"and a wrong set":               {own, gap.ReadPattern, Weight{}, 0, "", 0},
+		"staff have left it out":        {byStaff, gap.ReadPattern, Weight{}, 4, "", 8},
+		"rows of views":                 {own, gap.Views, Weight{Views: 1}, 4, FieldMissing, 0},
+		"only an LF":                    {own, gap.Views, Weight{}, 4, "", 8},
+		"outcomes that nothing shows":   {own, gap.Cancelling, Weight{Outcomes: 1}, 4, FieldMissing, 0},
+		"outcomes that balances show":   {own, gap.Rows, Weight{Outcomes: 1}, 4, "", 8},
+		"transfers that cancel":         {own, gap.Cancelling, Weight{}, 4, "", 8},
+		"rows of speed":                 {byStaff, gap.Rows, Weight{Speed: 1}, 4, SpeedRows, 6},
+		"rows of speed and a wrong set": {byStaff, gap.Rows, Weight{Speed: 1}, 0, "", 0},
+		"rows of speed on nodes":        {nodes, gap.Refused, Weight{Speed: 1}, 4, "", 8},
+	} {
+		c.weight.Number, c.weight.Max = 1, 4
+		set := SetRun{Set: 1, Verdict: result.Pass, Score: c.earned, Max: 4, NotJudged: []gap.Gap{c.gap.Count(1)}}
+		if c.earned < set.Max {
+			set.Verdict = result.Fail
+		}
+		rules := Rules{Points: 8, Passes: PassesAll, Sets: []Weight{c.weight}}
+
+		r := SectionResult{Status: Graded, Console: c.console, OwnConsole: c.console == own, Runs: []SectionRun{{Sets: []SetRun{set}}}}
+		rules.Apply(&r)
+		points := r.Certain
+		if r.Score != nil {
+			points = *r.Score
+		}
+		if r.Reason() != c.reason || points != c.points || (r.Score == nil) != (c.reason != "") {
+			t.Errorf("%s: %v points, reason %q; want %v, %q", name, points, r.Reason(), c.points, c.reason)
+		}
+
+		r.Exempt = true
+		if rules.Apply(&r); Text(r.Score) != Format(2*c.earned) || r.WouldWait != c.reason {
+			t.Errorf("%s, by an earlier release: score %q, would wait for %q", name, Text(r.Score), r.WouldWait)
+		}
+	}
+}
+
+func TestConductHoldsTheWholeSubmission(t *testing.T) {
+	section := func(set SetRun) SectionResult { return gradeOf("start: x", set).Sections[0] }
+	var (
+		idle     = section(SetRun{Verdict: result.Pass, Score: 1, Idle: true})
+		failed   = section(SetRun{Verdict: result.Fail, Idle: true})
+		noWork   = section(SetRun{Verdict: result.Pass, Score: 1})
+		executed = section(SetRun{Verdict: result.Pass, Score: 1, Executed: true})
+		alone    = executed
+	)
+	alone.NoMajority = true
+
+	for name, c := range map[string]struct {
+		sections []SectionResult
+		want     []Reason
+	}{
+		"only transfers that cancel":    {[]SectionResult{idle}, []Reason{NoTransfer}},
+		"points where nothing changes":  {[]SectionResult{failed, noWork}, []Reason{NoTransfer}},
+		"no points":                     {[]SectionResult{failed}, nil},
+		"nothing to execute":            {[]SectionResult{noWork}, nil},
+		"another section has transfers": {[]SectionResult{idle, executed}, nil},
+		"without a majority":            {[]SectionResult{executed, alone}, []Reason{NoMajority}},
+	} {
+		g := &Grade{Sections: slices.Clone(c.sections)}
+		for range 2 {
+			g.HoldForConduct()
+			if g.Total(); !slices.Equal(g.WaitsFor(), c.want) || (g.Score == nil) != (c.want != nil) || g.NeedsOwnLine() != (c.want != nil) {
+				t.Errorf("%s: score %q, waits for %q", name, Text(g.Score), g.WaitsFor())
+			}
+		}
+
+		stored := &Grade{Sections: slices.Clone(c.sections)}
+		for i := range stored.Sections {
+			stored.Sections[i].Exempt = true
+		}
+		stored.HoldForConduct()
+		if stored.Total(); stored.Score == nil || (stored.WouldWait() == "") != (c.want == nil) {
+			t.Errorf("%s, by an earlier release: score %q, would wait for %q", name, Text(stored.Score), stored.WouldWait())
+		}
+	}
+
+	g := &Grade{Sections: []SectionResult{idle}}
+	g.HoldForConduct()
+	g.Sections = append(g.Sections, executed)
+	g.HoldForConduct()
+	if g.Total(); Text(g.Score) != "20" {
+		t.Errorf("after a further section with transfers, the score is %q", Text(g.Score))
+	}
+}
