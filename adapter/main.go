@@ -42,11 +42,7 @@ func Serve(n Node, id, listen, data string) error {
 	if err != nil {
 		return errors.Join(err, listener.Close())
 	}
-	checks := auth.ServerOptions("this node", nil, os.Getenv(auth.TokenVariable), nil)
-	server := grpc.NewServer(append(checks, grpc.ChainUnaryInterceptor(a.signed), grpc.MaxConcurrentStreams(1<<20))...)
-	pb.RegisterControlServer(server, control{adapter: a})
-	pb.RegisterBankServer(server, bank{adapter: a})
-	pb.RegisterInspectServer(server, inspect{adapter: a})
+	server := newServer(a, os.Getenv(auth.TokenVariable))
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	go func() {
@@ -55,4 +51,14 @@ func Serve(n Node, id, listen, data string) error {
 	}()
 	err = server.Serve(listener)
 	return errors.Join(err, a.close())
+}
+
+// newServer returns the services of a node. With a token, calls of Control need it.
+func newServer(a *adapter, token string) *grpc.Server {
+	checks := auth.ServerOptions("this node", nil, token, nil)
+	server := grpc.NewServer(append(checks, grpc.ChainUnaryInterceptor(a.signed), grpc.MaxConcurrentStreams(1<<20))...)
+	pb.RegisterControlServer(server, control{adapter: a})
+	pb.RegisterBankServer(server, bank{adapter: a})
+	pb.RegisterInspectServer(server, inspect{adapter: a})
+	return server
 }

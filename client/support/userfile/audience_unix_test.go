@@ -24,3 +24,18 @@ func TestAudience(t *testing.T) {
 		}
 	}
 }
+
+func TestAnExistingFileIsClosedForPrivateContent(t *testing.T) {
+	dir := t.TempDir()
+	source, output := filepath.Join(dir, "hidden.csv"), filepath.Join(dir, "small.csv")
+	err := errors.Join(os.WriteFile(source, nil, 0o600), os.WriteFile(output, []byte("old"), 0o644), os.Chmod(output, 0o644))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := (File{Path: output, Mode: 0o666, Sources: []string{source}}).Replace([]byte("secret")); err != nil {
+		t.Fatal(err)
+	}
+	if info, err := os.Stat(output); err != nil || info.Mode().Perm() != 0o600 {
+		t.Errorf("%v, %v", info, err)
+	}
+}
