@@ -240,6 +240,9 @@ func (h *historian) edit() step {
 		ofSuite("switch `manifest: required`", func(s *simSuite) { s.needsManifest = !s.needsManifest }),
 		ofSuite("give 0 to the group without a compiler", func(s *simSuite) { s.zeroGroup = true }),
 		ofSuite(fmt.Sprintf("set the score of %s to %d", who, n), func(s *simSuite) { s.setScores[who] = n }),
+		ofSuite("give points for speed in the "+which+" section, and describe the console of "+who, func(s *simSuite) {
+			s.sections[at(s)].file, s.descriptions[who] = timedFile, described
+		}),
 		ofSuite("switch the maximum on the site", func(s *simSuite) { s.otherMaximum = !s.otherMaximum }),
 		ofSuite("a teacher enters a grade for "+who, func(s *simSuite) { s.byTeacher = who }),
 		ofSuite("add a point for "+who, func(s *simSuite) { s.added[who]++ }),
